@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/settle-cm/settle/testdata/executable"
 )
 
 // pageCommand is a command of a page, with the output that is shown of it.
@@ -105,7 +107,7 @@ mkdir -p "${host%:}"
 exec cp -r "$2" "${host%:}"
 `
 	for name, text := range map[string]string{"ssh": ssh, "scp": scp} {
-		if err := os.WriteFile(filepath.Join(programs, name), []byte(text), 0o755); err != nil {
+		if err := executable.Write(filepath.Join(programs, name), []byte(text), 0o755); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/helper"
 	"github.com/settle-cm/settle/providers/proc"
+	"github.com/settle-cm/settle/testdata/executable"
 )
 
 var long = flag.Bool("long", false, "fail a thousand times in each way")
@@ -39,7 +40,7 @@ func script(text string) model.Command { return command("/bin/sh", "-c", text) }
 func write(t *testing.T, name, content string, mode os.FileMode) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), name)
-	if err := os.WriteFile(path, []byte(content), mode); err != nil {
+	if err := executable.Write(path, []byte(content), mode); err != nil {
 		t.Fatal(err)
 	}
 	return path

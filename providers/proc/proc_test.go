@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/testdata/executable"
 )
 
 // roleVar makes the test binary play one of roles instead of running tests: for
@@ -314,7 +315,7 @@ func copyFile(t *testing.T, from, to string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(to, content, 0o755); err != nil {
+	if err := executable.Write(to, content, 0o755); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/testdata/executable"
 )
 
 // oddFiles makes a directory of files that cannot be started, and one that can.
@@ -27,7 +28,7 @@ func oddFiles(t *testing.T) string {
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(path, []byte(content), mode); err != nil {
+		if err := executable.Write(path, []byte(content), mode); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -117,7 +118,7 @@ func TestForeignMachine(t *testing.T) {
 	}
 	machine := content[18]
 	content[18] = 0xf0 // none there is
-	if err := os.WriteFile(elf, content, 0o755); err != nil {
+	if err := executable.Write(elf, content, 0o755); err != nil {
 		t.Fatal(err)
 	}
 	c := model.Command{Argv: []string{elf}, Dir: "/"}
@@ -126,7 +127,7 @@ func TestForeignMachine(t *testing.T) {
 	}
 	content[18] = machine
 	content = []byte(strings.Replace(string(content), "/ld-linux", "/no-linux", 1))
-	if err := os.WriteFile(elf, content, 0o755); err != nil {
+	if err := executable.Write(elf, content, 0o755); err != nil {
 		t.Fatal(err)
 	}
 	if e, err := Run(t.Context(), c); e.Began || err == nil || !strings.Contains(err.Error(), "/no-linux") || !strings.HasSuffix(err.Error(), "not found: it was built for another system") {
@@ -148,7 +149,7 @@ func TestSearchPathSelectsProgram(t *testing.T) {
 	}
 	script := []byte("#!/bin/sh\necho $0 in $(pwd)\n")
 	for name, mode := range map[string]os.FileMode{"/a/tool": 0o644, "/b/tool": 0o755, "/sub/mine": 0o755} {
-		if err := os.WriteFile(dir+name, script, mode); err != nil {
+		if err := executable.Write(dir+name, script, mode); err != nil {
 			t.Fatal(err)
 		}
 	}

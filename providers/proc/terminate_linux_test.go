@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/testdata/executable"
 )
 
 func TestTimeoutEndsTheGroup(t *testing.T) {
@@ -113,7 +114,7 @@ func TestReforkingProcessesAreEnded(t *testing.T) {
 			t.Parallel()
 			dir := t.TempDir()
 			text := "#!/bin/sh\ntrap '' TERM\nexec >/dev/null 2>&1 3>>held\nexec \"$0\"\n" // without the directory it ends
-			if err := os.WriteFile(dir+"/run", []byte(text), 0o755); err != nil {
+			if err := executable.Write(dir+"/run", []byte(text), 0o755); err != nil {
 				t.Fatal(err)
 			}
 			c := mark(sh("cd %s; setsid ./run & sleep 60", dir), "r/"+t.Name())

@@ -25,6 +25,7 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources"
+	"github.com/settle-cm/settle/testdata/executable"
 )
 
 const identity = "node1.example.net"
@@ -70,7 +71,7 @@ func (s *site) write(name, content string) string {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		s.Fatal(err)
 	}
-	if err := os.WriteFile(path, []byte(content), 0o644); err != nil {
+	if err := executable.Write(path, []byte(content), 0o644); err != nil {
 		s.Fatal(err)
 	}
 	return path

@@ -18,6 +18,7 @@ import (
 
 	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/providers/proc"
+	"github.com/settle-cm/settle/testdata/executable"
 )
 
 // node is one resource of a random manifest.
@@ -173,7 +174,7 @@ func (n *node) entry(nodes []node, v variant, off bool) string {
 }
 
 func (w *world) write(name, text string, mode os.FileMode) {
-	if err := os.WriteFile(filepath.Join(w.dir, name), []byte(text), mode); err != nil {
+	if err := executable.Write(filepath.Join(w.dir, name), []byte(text), mode); err != nil {
 		w.Fatal(err)
 	}
 }

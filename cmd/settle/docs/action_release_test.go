@@ -16,6 +16,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/settle-cm/settle/testdata/executable"
 )
 
 // releasedProgram stands in for the settle of a release.
@@ -149,7 +151,7 @@ func TestReleaseNotesAreTheSectionOfTheVersion(t *testing.T) {
 	}
 	dir := t.TempDir()
 	put := func(name, text string) {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o755); err != nil {
+		if err := executable.Write(filepath.Join(dir, name), []byte(text), 0o755); err != nil {
 			t.Fatal(err)
 		}
 	}

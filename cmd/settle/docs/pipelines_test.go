@@ -17,6 +17,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/render"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/testdata/executable"
 )
 
 // The pipelines of docs/pipelines.md are run here as they stand there: their jobs are
@@ -72,7 +73,7 @@ func (p *pipelineRun) must(err error) {
 
 func (p *pipelineRun) put(name, text string, mode os.FileMode) {
 	p.t.Helper()
-	p.must(os.WriteFile(filepath.Join(p.dir, name), []byte(text), mode))
+	p.must(executable.Write(filepath.Join(p.dir, name), []byte(text), mode))
 }
 
 func (p *pipelineRun) text(name string) string {

@@ -20,6 +20,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/cmd/internal/settletest"
+	"github.com/settle-cm/settle/testdata/executable"
 )
 
 // docWorld is what the blocks of one scene run in: a machine of their own below
@@ -48,7 +49,7 @@ func newDocWorld(root string) (*docWorld, error) {
 		return w, nil // no Python here
 	}
 	w.python = strings.TrimSpace(string(out)) // not a shim that needs its home
-	return w, os.WriteFile(filepath.Join(w.bin(), "python3"), []byte("#!/bin/sh\nexec "+w.python+" \"$@\"\n"), 0o755)
+	return w, executable.Write(filepath.Join(w.bin(), "python3"), []byte("#!/bin/sh\nexec "+w.python+" \"$@\"\n"), 0o755)
 }
 
 // command is a program of the scene, with nothing of our own environment.
@@ -134,7 +135,7 @@ func (w *docWorld) put(name, text string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}
-	return os.WriteFile(path, []byte(text), mode)
+	return executable.Write(path, []byte(text), mode)
 }
 
 func (w *docWorld) ends(program string, args ...string) error {

@@ -19,6 +19,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/settletest"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/testdata/executable"
 )
 
 func TestMain(m *testing.M) { settletest.Main(m, "../../..") }
@@ -91,7 +92,7 @@ func newHostileTrial(t *testing.T, value string) *hostileTrial {
 	for _, dir := range []string{"out", "files", "made", "etc", filepath.Join("dirs", h.part), filepath.Join("bin", h.part)} {
 		h.must(os.MkdirAll(filepath.Join(h.dir, dir), 0o755))
 	}
-	h.must(os.WriteFile(filepath.Join(h.dir, "bin", h.part, "tool"), []byte("#!/bin/sh\nprintf found >out/path\n"), 0o755))
+	h.must(executable.Write(filepath.Join(h.dir, "bin", h.part, "tool"), []byte("#!/bin/sh\nprintf found >out/path\n"), 0o755))
 	h.must(os.WriteFile(filepath.Join(h.dir, "m.yaml"), []byte(hostilePlaces), 0o644))
 	return h
 }
