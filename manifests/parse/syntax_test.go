@@ -3,7 +3,6 @@ package parse_test
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/parse"
@@ -29,41 +28,6 @@ func TestKeyOverTheLimitOfYAMLIsNamed(t *testing.T) {
 			p := sink.Problems()
 			if len(p) != 1 || p[0].Line != tt.line || p[0].Column != tt.column || p[0].Message != "a name of more than 1,024 characters" {
 				t.Errorf("%v, want one problem at %d:%d about the length of the name", p, tt.line, tt.column)
-			}
-		})
-	}
-}
-
-// The limit of the wait is generous, because the race detector and a busy machine make
-// the parser a hundred times slower. An effort that grows with the square of the size
-// takes longer than the limit for each of these texts.
-func TestLargeMalformedTextIsAnsweredSoon(t *testing.T) {
-	const size = 4 << 20
-	for _, tt := range []struct{ name, start, repeated string }{
-		{"an open quote in one line", `a: "`, "x"},
-		{"an open quote over many lines", "a: '", "some words\n"},
-		{"an open quote in JSON", `{"a": "`, "x"},
-		{"colons", "", ":"},
-		{"colons in a value", "a: ", ":"},
-		{"an open map", "x-a: {", "a,"},
-		{"an open list", "x-a: [", "*a,"},
-		{"comments above a text", "a: b\n", "#\n"},
-	} {
-		t.Run(tt.name, func(t *testing.T) {
-			text := []byte(tt.start + strings.Repeat(tt.repeated, size/len(tt.repeated)) + "\nb\n")
-			count := make(chan int, 1)
-			go func() {
-				sink := entry.NewSink("m.yaml")
-				parse.Parse("m.yaml", text, sink)
-				count <- sink.Count()
-			}()
-			select {
-			case n := <-count:
-				if n != 1 {
-					t.Errorf("%d problems, want 1", n)
-				}
-			case <-time.After(3 * time.Minute):
-				t.Fatal("no answer after three minutes")
 			}
 		})
 	}

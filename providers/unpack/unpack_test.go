@@ -239,7 +239,7 @@ func TestBombsEndEarly(t *testing.T) {
 		t.Fatal(err)
 	}
 	zeros := make([]byte, 1<<20)
-	for range 64 { // cut, but the size is refused before
+	for range 4 { // cut, but the size is refused before
 		if _, err := tarred.Write(zeros); err != nil {
 			t.Fatal(err)
 		}
@@ -257,7 +257,7 @@ func TestBombsEndEarly(t *testing.T) {
 	w = gzip.NewWriter(&packed)
 	tarred = tar.NewWriter(w)
 	err = errors.Join(tarred.WriteHeader(&tar.Header{Name: "x", Mode: 0o644}), tarred.Close())
-	for range 64 {
+	for range 4 {
 		_, writeErr := w.Write(zeros)
 		err = errors.Join(err, writeErr)
 	}

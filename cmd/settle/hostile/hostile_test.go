@@ -1,6 +1,6 @@
 //go:build unix
 
-// Package hostile checks that values stay data, whatever is in them.
+// Package hostile gives settle hostile input: values that look like code, and huge malformed texts.
 package hostile
 
 import (
