@@ -3,6 +3,7 @@ package escape
 
 import (
 	"bytes"
+	"encoding/binary"
 	"fmt"
 	"strings"
 	"unicode"
@@ -20,7 +21,14 @@ func Line(text string) string { return escape(text, "\t") }
 
 // AppendLine appends a line of output to a buffer, escaped as by Line.
 func AppendLine(to, line []byte) []byte {
-	for _, c := range line {
+	const ones, tops = 0x0101010101010101, 0x8080808080808080
+	rest := line
+	for ; len(rest) >= 8; rest = rest[8:] { // all output of commands passes here, so eight bytes are checked at once
+		if x := binary.LittleEndian.Uint64(rest); (x|(x-' '*ones)|(x+ones))&tops != 0 { // outside ASCII, below space, or DEL
+			break
+		}
+	}
+	for _, c := range rest {
 		if (c < ' ' || c > '~') && c != '\t' {
 			return append(to, Line(string(line))...)
 		}
