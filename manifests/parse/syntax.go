@@ -37,7 +37,7 @@ var rules = []struct {
 }{
 	{"", (*fault).findTab},
 	{"", (*fault).findNoBreakSpace},
-	{"expected", (*fault).findBareExpression},
+	{"expected ',' or", (*fault).findBareExpression},
 	{"expected", (*fault).findPuppetReference},
 	{"expected", (*fault).findExtraBracket},
 	{"expected", (*fault).findCutReference},

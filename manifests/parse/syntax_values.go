@@ -49,6 +49,9 @@ var noBreakSpace = model.Pattern("^[ -]*(\u00a0)|[:-](\u00a0)")
 func (f *fault) findNoBreakSpace() finding {
 	for n := f.at + 1; n > f.at-3 && n > 0; n-- {
 		line := f.lineAt(n)
+		if !strings.Contains(line, "\u00a0") { // far faster than the pattern on a long line
+			continue
+		}
 		if m := noBreakSpace().FindStringIndex(line); m != nil {
 			return finding{n, column(line, m[1]-len("\u00a0")), "a no-break space", "write a plain space"}
 		}
@@ -182,6 +185,9 @@ var startsFlow = model.Pattern(`^ *(?:- +)*(?:[^ {}\[\]][^{}\[\]]*: +)?[{\[]`)
 // goes on with the list or map of the line above may close that one.
 func (f *fault) findExtraBracket() finding {
 	for n := f.at; n > f.at-2 && n > 0; n-- {
+		if !strings.ContainsAny(f.lineAt(n), "]}") {
+			continue
+		}
 		line, above := blankQuotes(f.lineAt(n)), strings.TrimRight(f.lineAt(n-1), " ")
 		if !startsFlow().MatchString(line) || strings.HasSuffix(above, ",") || strings.HasSuffix(above, "{") || strings.HasSuffix(above, "[") {
 			continue
@@ -212,6 +218,9 @@ var cutReference = model.Pattern(`[{\[,:] *([a-z]+)( +)#([^ #,}\]]+)[^#]*[}\]]`)
 func (f *fault) findCutReference() finding {
 	for n := f.at; n > f.at-3 && n > 0; n-- {
 		line := f.lineAt(n)
+		if !strings.Contains(line, " #") {
+			continue
+		}
 		if m := cutReference().FindStringSubmatchIndex(blankQuotes(line)); m != nil {
 			return finding{n, column(line, m[5]), `" #" begins a comment: it ends the value`, fmt.Sprintf("write %s#%s", line[m[2]:m[3]], line[m[6]:m[7]])}
 		}
