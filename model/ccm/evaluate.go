@@ -123,9 +123,11 @@ func (w World) lookup(result *Result, params []any) (any, error) {
 		return v, nil
 	}
 	if len(params) == 2 && params[1] != nil {
+		w.warnOfBuiltinFact(result, steps)
 		return params[1], nil
 	}
 	if w.Lenient {
+		w.warnOfBuiltinFact(result, steps)
 		return "", nil
 	}
 	e, empty := w.explainMissing(steps)
@@ -218,12 +220,13 @@ var pathPattern = model.Pattern(`\b(Data|Facts)((?:\??\.\w+)+)`)
 // empty text where that is allowed.
 func (w World) explainNothing(code string, result Result) (Result, error) {
 	result.Value = ""
-	if w.Lenient {
-		return result, nil
-	}
 	for _, m := range pathPattern().FindAllStringSubmatch(code, -1) {
 		steps := strings.Split(strings.ToLower(m[1])+strings.ReplaceAll(m[2], "?", ""), ".")
 		if _, ok := w.at(steps); ok {
+			continue
+		}
+		if w.Lenient {
+			w.warnOfBuiltinFact(&result, steps)
 			continue
 		}
 		e, empty := w.explainMissing(steps)
@@ -232,6 +235,9 @@ func (w World) explainNothing(code string, result Result) (Result, error) {
 			return result, nil
 		}
 		return result, e
+	}
+	if w.Lenient {
+		return result, nil
 	}
 	return result, model.NewAdvice("the expression leads to nothing", "write ?? 'TEXT' behind it for a default")
 }

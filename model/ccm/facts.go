@@ -8,6 +8,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // factNames maps the paths of CCM's facts about the host to settle's facts.
@@ -43,6 +45,25 @@ func Facts(ours, given map[string]any) map[string]any {
 		facts["memory"] = map[string]any{"virtual": map[string]any{"total": mb << 20}}
 	}
 	return Merge(facts, given)
+}
+
+// builtinFamilies are the families of facts that CCM gathers itself, and of which settle
+// has only a part.
+var builtinFamilies = []string{"host", "cpu", "memory", "partition"}
+
+// warnOfBuiltinFact warns of a missing fact that CCM may have on the same machine. An empty
+// text or a default in its place would change the result of the manifest without a word.
+func (w World) warnOfBuiltinFact(result *Result, steps []string) {
+	if len(steps) < 2 || steps[0] != "facts" || !slices.Contains(builtinFamilies, steps[1]) {
+		return
+	}
+	if len(steps) == 4 && steps[2] == "info" && factNames[steps[3]] != "" {
+		return // settle gathers it too, so this machine has no value for it
+	}
+	if _, ok := follow(addFieldNames(w.Facts), steps[1:]); !ok {
+		missing, _ := w.explainMissing(steps)
+		result.Warnings = append(result.Warnings, model.AdviceOf(missing))
+	}
 }
 
 // fieldNames are the names of fields that do not just begin with a capital.
