@@ -63,18 +63,22 @@ func (s stamp) settled(now time.Time) stamp {
 	return s
 }
 
-// batch is how many files a worker takes at once.
-const batch = 32
+// maxBatch is how many files a worker takes at once when most of them need no reading.
+const maxBatch = 32
 
 // readFiles looks at each file, and sums up the content of those that are not as last
 // knows them. It reports whether it has read any.
 func readFiles(ctx context.Context, q Query, files, last []file, now time.Time) (reread bool, err error) {
+	batch := maxBatch
+	if len(last) == 0 && q.Key != nil { // every file is read, and a few large ones should use all processors
+		batch = 1
+	}
 	var next atomic.Int64
 	var read atomic.Bool
 	work := func() error {
 		r := reader{dir: q.Dir, now: now, key: q.Key}
 		for {
-			from := int(next.Add(batch)) - batch
+			from := int(next.Add(int64(batch))) - batch
 			if from >= len(files) {
 				return nil
 			}

@@ -22,5 +22,8 @@ func look(path string) (s stamp, st state, err error) {
 	default:
 		st = isSpecial
 	}
+	if info.Blocks == 0 { // as in /proc and /sys, where a content changes and its times do not
+		return stamp{}, st, nil
+	}
 	return stamp{info.Size, info.Mtim.Nano(), info.Ctim.Nano(), info.Ino, uint64(info.Dev)}, st, nil
 }
