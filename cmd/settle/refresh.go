@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
@@ -25,13 +26,26 @@ func resolveRefreshes(all []*loadedManifest, refs []string) []string {
 	if unselected, _ := s.FindUnknown(selected); refused == nil && len(unselected) > 0 {
 		refused = exit.Refuse(exit.Usage, "--refresh: %s is not selected: name it with --only too", unselected[0])
 	}
-	if refused == nil {
+	if refused = cmp.Or(refused, refuseOff(selected, s.Only)); refused == nil {
 		return s.Only
 	}
 	for _, l := range all {
 		l.refuse(refused)
 	}
 	return refs
+}
+
+// refuseOff refuses to refresh a resource whose condition is false. The refresh would stay
+// owed, and run the resource in some later apply.
+func refuseOff(manifests []*model.Manifest, refs []string) *exit.Refusal {
+	for _, m := range manifests {
+		for i := range m.Resources {
+			if r := &m.Resources[i]; r.Off != "" && isNamed(r, refs) {
+				return exit.Refuse(exit.Usage, "--refresh: %s does not run on this machine: its condition is false", r.ID())
+			}
+		}
+	}
+	return nil
 }
 
 // isNamed reports whether one of the references, which have types, names a resource.
