@@ -61,7 +61,7 @@ type decoder struct {
 	out      entry.Entries
 	applied  map[string][]string // the resources that a reference to an applied file stands for
 	unrolled int                 // resources made by for_each
-	weight   int                 // bytes of text in all resources
+	size     size                // of all resources so far
 	// body serves one resource after the other. A new one for each, with its map,
 	// would take a third of the time of loading.
 	body model.Body
@@ -121,6 +121,10 @@ func (d *decoder) decodeAll(f file, item outline.Item, defs *defaults) {
 
 // decodeNamed reads the name of a resource and decodes the resource.
 func (d *decoder) decodeNamed(f file, item outline.Item, each *eval.Item, defs *defaults) {
+	if d.size.isExcessive() { // a for_each would read its properties again for each item
+		d.out.Incomplete = entry.Put(d.out.Incomplete, item.Type.Name, true)
+		return
+	}
 	frame := eval.Frame{File: f.File, Scope: f.scope, Item: each, Subject: entry.Subject{Property: "name"}}
 	name, found, ok := d.env.ReadName(frame, item.Name, item.Type.Has("command"))
 	switch {

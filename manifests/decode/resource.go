@@ -32,7 +32,7 @@ func (d *decoder) decodeResource(f file, item outline.Item, r resource, defs *de
 	since := d.sink.Mark()
 	d.readProperties(frame, item, body, &r)
 	d.inherit(frame, v, defs, body, &r)
-	if !d.withinTextLimit(frame.Subject, body, r.found.Uses) {
+	if !d.admit(v, body, r.found.Uses) {
 		d.addUnread(body.Ref)
 		return
 	}
@@ -237,34 +237,6 @@ func (d *decoder) redactSince(v *schema.Vocabulary, since entry.Mark) {
 			p.Message = quotedText().ReplaceAllString(p.Message, "***")
 		}
 	})
-}
-
-// withinTextLimit counts the text of a resource. It returns false when all of them
-// exceed the limit, which it reports once.
-func (d *decoder) withinTextLimit(s entry.Subject, body *model.Body, uses []model.ValueUse) bool {
-	before := d.weight
-	for _, v := range body.Values {
-		d.weight += textSize(v)
-	}
-	if d.weight <= entry.MaxText {
-		return true
-	}
-	if before <= entry.MaxText {
-		d.refuse(entry.Subject{ID: s.ID}, body.Pos, uses, fmt.Sprintf("the resources have more than %d MiB of text together, by defaults, aliases and for_each", entry.MaxText>>20), "put long texts into files")
-	}
-	return false
-}
-
-// textSize returns the bytes of text in a value.
-func textSize(v model.Value) int {
-	sum := len(v.Text)
-	for _, item := range v.Items {
-		sum += textSize(item)
-	}
-	for _, pair := range v.Pairs {
-		sum += len(pair.Key) + textSize(pair.Value)
-	}
-	return sum
 }
 
 // refuseUnfilled refuses values in commands that the type has not made words of:

@@ -42,6 +42,12 @@ const (
 	// Defaults, aliases and for_each give one text to many resources, and each may
 	// keep a copy.
 	MaxText = 128 << 20
+	// MaxItems, MaxWords and MaxPaths bound in the same way the items of lists and maps,
+	// the words of commands, and the paths that resources read or write. Each of them
+	// takes far more memory than its text.
+	MaxItems, MaxWords, MaxPaths = 1_500_000, 8_000_000, 1_000_000
+	// MaxMatches bounds how often a pattern of inputs is compared with a declared path.
+	MaxMatches = 10_000_000
 	// MaxGuesses bounds how many names are compared with references that name
 	// nothing: a file may have very many of both.
 	MaxGuesses = 200_000

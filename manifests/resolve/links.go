@@ -34,6 +34,22 @@ func (l *declaredLinks) follow(path string) string {
 	return filepath.Join(l.followDir(filepath.Dir(path), maxLinks), filepath.Base(path))
 }
 
+// trace returns a path, and each further path that a reader of it passes over declared links.
+func (l *declaredLinks) trace(path string) []string {
+	paths := []string{path}
+	for len(paths) <= maxLinks {
+		next, isLink := l.targets[path]
+		if !isLink {
+			next = l.follow(path)
+		}
+		if next == path {
+			break
+		}
+		path, paths = next, append(paths, next)
+	}
+	return paths
+}
+
 func (l *declaredLinks) followDir(dir string, most int) string {
 	if real, ok := l.known[dir]; ok || most == 0 {
 		if !ok {

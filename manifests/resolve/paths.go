@@ -3,7 +3,6 @@ package resolve
 import (
 	"fmt"
 	"path/filepath"
-	"slices"
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
@@ -107,8 +106,8 @@ func addParents(in entry.Entries, sink *entry.Sink) {
 		refuseBelow(in, w, above, sink)
 	}
 	joinImplied(in.Resources, edges, model.ByParent)
-	addReads(in, occupied, found)
-	joinImplied(in.Resources, listTreeReads(in), model.BySource)
+	addReads(in, links, occupied, sink)
+	joinImplied(in.Resources, listTreeReads(in, links, sink), model.BySource)
 }
 
 // indexOccupied returns the index in in.Occupied of each occupied path.
@@ -145,19 +144,21 @@ func refuseBelow(in entry.Entries, m made, above entry.OccupiedPath, sink *entry
 
 // listTreeReads returns an edge for each resource that reads a whole directory, to each
 // resource that makes something in it.
-func listTreeReads(in entry.Entries) (edges [][2]int) {
+func listTreeReads(in entry.Entries, links *declaredLinks, sink *entry.Sink) (edges [][2]int) {
 	if len(in.Trees) == 0 {
 		return nil
 	}
 	roots := make(map[string]int, len(in.Trees)) // indexes of readers
 	var readers [][]int
 	for _, r := range in.Trees {
-		at, known := roots[r.Path]
-		if !known {
-			at = len(readers)
-			roots[r.Path], readers = at, append(readers, nil)
+		for _, path := range links.trace(r.Path) {
+			at, known := roots[path]
+			if !known {
+				at = len(readers)
+				roots[path], readers = at, append(readers, nil)
+			}
+			readers[at] = append(readers[at], r.Resource)
 		}
-		readers[at] = append(readers[at], r.Resource)
 	}
 	found := map[string]int{}
 	for _, m := range listAllMade(in) {
@@ -169,6 +170,10 @@ func listTreeReads(in entry.Entries) (edges [][2]int) {
 			if reader != m.resource {
 				edges = append(edges, [2]int{reader, m.resource})
 			}
+		}
+		if len(edges) > entry.MaxLinks {
+			refuseReads(in, readers[at][0], sink)
+			return nil
 		}
 	}
 	return edges
@@ -202,11 +207,15 @@ func joinImplied(resources []model.Resource, edges [][2]int, by model.EdgeKind) 
 		upstream[e[0]] = append(upstream[e[0]], e[1])
 	}
 	component, _ := graph.Components(upstream)
-	for _, e := range edges {
-		r := &resources[e[0]]
-		known := slices.ContainsFunc(r.Upstream, func(u model.Edge) bool { return u.On == e[1] })
-		if !known && component[e[0]] != component[e[1]] {
-			r.Upstream = append(r.Upstream, model.Edge{On: e[1], By: by})
+	joined := make([]int, len(resources)) // for each resource, 1 + the last one that waits for it
+	for n := range resources {
+		r := &resources[n]
+		written := len(r.Upstream)
+		for i, on := range upstream[n] {
+			if i >= written && joined[on] != n+1 && component[n] != component[on] {
+				r.Upstream = append(r.Upstream, model.Edge{On: on, By: by})
+			}
+			joined[on] = n + 1
 		}
 	}
 }

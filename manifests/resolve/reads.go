@@ -10,37 +10,25 @@ import (
 )
 
 // addReads makes a resource that reads a path wait for the resource that makes the path,
-// or a directory above it.
-func addReads(in entry.Entries, occupied, found map[string]int) {
-	if len(in.Reads) == 0 {
+// or a directory above it. The same holds for the paths behind declared links.
+func addReads(in entry.Entries, links *declaredLinks, occupied map[string]int, sink *entry.Sink) {
+	if len(in.Reads) == 0 || len(in.Occupied)+len(in.Makes)+len(in.Claims) == 0 {
 		return
 	}
-	makers := make(map[string]int, len(in.Makes)) // by path, the first resource that makes it
-	for _, m := range in.Makes {
-		if _, ok := makers[m.Path]; !ok && len(m.Path) <= entry.MaxPath {
-			makers[m.Path] = m.Resource
-		}
-	}
-	above := map[string]int{} // as found, for makers
-	patterns := newPatterns(in)
+	makers := newMakers(in, links, occupied)
 	edges := map[model.EdgeKind][][2]int{} // by the By of the edges
 	for _, r := range in.Reads {
 		if len(r.Path) > entry.MaxPath {
 			continue
 		}
-		add := func(maker int) {
+		for _, maker := range append(makers.listAt(r.Path), makers.listMatching(r.ReadPath)...) {
 			if maker != r.Resource {
 				edges[r.By] = append(edges[r.By], [2]int{r.Resource, maker})
 			}
 		}
-		if at := findNearest(r.Path, occupied, found); at >= 0 && !in.Occupied[at].Absent {
-			add(in.Occupied[at].Resource)
-		}
-		if maker := findNearest(r.Path, makers, above); maker >= 0 {
-			add(maker)
-		}
-		for _, maker := range patterns.listMakers(r) {
-			add(maker)
+		if len(edges[r.By]) > entry.MaxLinks || makers.compared > entry.MaxMatches {
+			refuseReads(in, r.Resource, sink)
+			return
 		}
 	}
 	for _, by := range []model.EdgeKind{model.BySource, model.ByInputs} {
@@ -48,42 +36,82 @@ func addReads(in entry.Entries, occupied, found map[string]int) {
 	}
 }
 
-// patterns finds the resources that make something which a pattern matches.
-type patterns struct {
-	made  []made           // by path
-	known map[string][]int // resources by pattern: many commands may share one
+// refuseReads refuses a manifest whose implied edges exceed the limits at resource n. Their
+// number is the product of readers and writers.
+func refuseReads(in entry.Entries, n int, sink *entry.Sink) {
+	sink.Refuse(entry.Subject{ID: in.IDs[n]}.Problem(in.Resources[n].Pos,
+		"too many resources read a directory in which many others write", "name smaller directories, or split it into several manifests"))
 }
 
-func newPatterns(in entry.Entries) *patterns {
-	p := &patterns{known: map[string][]int{}}
+// makers finds the resources that make a path, or something that a pattern matches.
+type makers struct {
+	in    entry.Entries
+	links *declaredLinks
+
+	occupied, created         map[string]int // by path: the index in in.Occupied, and the first resource in in.Makes
+	nearOccupied, nearCreated map[string]int // the answers of findNearest for each
+
+	made     []made           // sorted by path
+	matching map[string][]int // resources by pattern: many commands may share one
+	compared int              // how often a path was compared with a pattern
+}
+
+func newMakers(in entry.Entries, links *declaredLinks, occupied map[string]int) *makers {
+	m := &makers{
+		in: in, links: links, occupied: occupied, created: make(map[string]int, len(in.Makes)),
+		nearOccupied: map[string]int{}, nearCreated: map[string]int{}, matching: map[string][]int{},
+	}
+	for _, p := range in.Makes {
+		if _, ok := m.created[p.Path]; !ok && len(p.Path) <= entry.MaxPath {
+			m.created[p.Path] = p.Resource
+		}
+	}
 	if slices.ContainsFunc(in.Reads, func(r entry.ReadPath) bool { return r.Pattern != "" }) {
-		p.made = listAllMade(in)
-		slices.SortStableFunc(p.made, func(a, b made) int { return strings.Compare(a.path, b.path) })
+		m.made = listAllMade(in)
+		slices.SortStableFunc(m.made, func(a, b made) int { return strings.Compare(a.path, b.path) })
 	}
-	return p
+	return m
 }
 
-// listMakers returns the resources that make something which a pattern matches. Only
+// listAt returns the resources that make a path or a directory above it.
+func (m *makers) listAt(path string) (resources []int) {
+	for _, path := range m.links.trace(path) {
+		if at := findNearest(path, m.occupied, m.nearOccupied); at >= 0 && !m.in.Occupied[at].Absent {
+			resources = append(resources, m.in.Occupied[at].Resource)
+		}
+		if n := findNearest(path, m.created, m.nearCreated); n >= 0 {
+			resources = append(resources, n)
+		}
+	}
+	return resources
+}
+
+// listMatching returns the resources that make something which a pattern matches. Only
 // paths below the pattern's directory are compared: the list may have 100,000 paths.
-func (p *patterns) listMakers(r entry.ReadPath) []int {
-	if r.Pattern == "" {
-		return nil
+func (m *makers) listMatching(r model.ReadPath) []int {
+	resources, known := m.matching[r.Pattern]
+	if known || r.Pattern == "" {
+		return resources
 	}
-	if makers, ok := p.known[r.Pattern]; ok {
-		return makers
-	}
-	var makers []int
-	dir := strings.TrimSuffix(r.Path, "/") + "/"
-	from := sort.Search(len(p.made), func(i int) bool { return p.made[i].path >= dir })
-	for _, o := range p.made[from:] {
-		if !strings.HasPrefix(o.path, dir) {
-			break
+	written := strings.TrimSuffix(r.Path, "/") + "/"
+	for _, dir := range m.links.trace(r.Path) {
+		dir = strings.TrimSuffix(dir, "/") + "/"
+		from := sort.Search(len(m.made), func(i int) bool { return m.made[i].path >= dir })
+		for _, o := range m.made[from:] {
+			name, below := strings.CutPrefix(o.path, dir)
+			if !below {
+				break
+			}
+			if m.compared++; !r.Match(written+name, o.tree) {
+				continue
+			}
+			resources = append(resources, o.resource)
+			if target, isLink := m.links.targets[o.path]; isLink {
+				resources = append(resources, m.listAt(target)...)
+			}
 		}
-		if r.Match(o.path, o.tree) {
-			makers = append(makers, o.resource)
-		}
 	}
-	slices.Sort(makers)
-	p.known[r.Pattern] = slices.Compact(makers)
-	return p.known[r.Pattern]
+	slices.Sort(resources)
+	m.matching[r.Pattern] = slices.Compact(resources)
+	return m.matching[r.Pattern]
 }

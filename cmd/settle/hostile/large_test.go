@@ -5,6 +5,7 @@ package hostile
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"os/exec"
 	"strings"
 	"testing"
@@ -29,18 +30,54 @@ func TestLargeMalformedTextIsAnsweredSoon(t *testing.T) {
 		{"comments above a text", "a: b\n", "#\n"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-			defer cancel()
-			cmd := exec.CommandContext(ctx, "settle", "validate", "-o", "json", "-")
-			cmd.Stdin = strings.NewReader(tt.start + strings.Repeat(tt.repeated, size/len(tt.repeated)) + "\nb\n")
-			out, ended := cmd.Output()
-			var report model.Report
-			if err := json.Unmarshal(out, &report); err != nil {
-				t.Fatalf("no report within a minute: %v, %v", ended, err)
-			}
-			if report.ExitCode != 65 || len(report.Problems) != 1 || report.Problems[0].Line == 0 {
-				t.Errorf("want exit 65 and one problem with its place, got %.2000s", out)
-			}
+			refusedOnce(t, tt.start+strings.Repeat(tt.repeated, size/len(tt.repeated))+"\nb\n", "")
 		})
+	}
+}
+
+// Each of these manifests has a megabyte at most, and would take gigabytes without its limit.
+func TestMultipliedPropertiesAreRefused(t *testing.T) {
+	list := "[" + repeat("a%d,", 1000) + "]"
+	many := func(kind, defaults string) string {
+		return "- " + kind + ":\n  - defaults: {" + defaults + "}\n" + repeat("  - r%d:\n", 20_000)
+	}
+	files := "- file:\n" + repeat("  - /src/%d: {content: x}\n", 10_000)
+	for _, tt := range []struct{ name, text, want string }{
+		{"inputs", many("exec", "inputs: "+list), "1,000,000 paths"},
+		{"tags", many("exec", "tags: "+list), "1,500,000 items"},
+		{"for_each", "- exec:\n  - ${each.key}: {for_each: [" + repeat("r%d,", 20_000) + "], tags: " + list + "}\n", "1,500,000 items"},
+		{"words", many("exec", "command: echo"+strings.Repeat(" a", 1000)), "8,000,000 words"},
+		{"references", files + many("exec", "require: ["+repeat("file#/src/%d,", 1000)+"]"), "2,000,000 references"},
+		{"one pattern", files + many("exec", "inputs: /src/*"), "too many resources read a directory"},
+		{"many patterns", files + many("exec", "inputs: '/src/${self.name}*'"), "too many resources read a directory"},
+		{"trees", files + many("file", "path: '/to/${self.name}', source: /src, recurse: true"), "too many resources read a directory"},
+	} {
+		t.Run(tt.name, func(t *testing.T) { refusedOnce(t, tt.text, tt.want) })
+	}
+}
+
+// repeat formats each number below count.
+func repeat(format string, count int) string {
+	var text strings.Builder
+	for n := range count {
+		fmt.Fprintf(&text, format, n)
+	}
+	return text.String()
+}
+
+// refusedOnce expects that a manifest has one problem, with a place and with want in its message.
+func refusedOnce(t *testing.T, manifest, want string) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "settle", "validate", "-o", "json", "-")
+	cmd.Stdin = strings.NewReader(manifest)
+	out, ended := cmd.Output()
+	var report model.Report
+	if err := json.Unmarshal(out, &report); err != nil {
+		t.Fatalf("no report within two minutes: %v, %v", ended, err)
+	}
+	if p := report.Problems; report.ExitCode != 65 || len(p) != 1 || p[0].Line == 0 || !strings.Contains(p[0].Message, want) {
+		t.Errorf("want exit 65 and one problem %q with its place, got %.2000s", want, out)
 	}
 }
