@@ -246,6 +246,7 @@ type Decision struct {
 	Guards    []GuardResult // every guard that was read
 	Missing   bool          // a path in creates was missing
 	Diff      string        // the changes that acting would make, as far as they can be shown
+	InputSum  string        // keyed sum of the files that acting reads; "" without such files, or with Ask.Early
 	MayChange bool          // acting may change nothing: a plan says may_run
 	Warnings  []string      // for the user, beside the reason
 	Obstacles []error       // why acting would fail now; a preview reports them as warnings

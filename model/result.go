@@ -17,7 +17,7 @@ type Result struct {
 	Attempts int
 	Duration time.Duration
 	Diff     string
-	DiffSum  string // SHA-256 of the diff that Check returned, in hex, "" without one
+	Sums     ChangeSums
 	Warnings []string
 
 	NotPermitted bool      // it failed because settle lacks rights

@@ -40,7 +40,14 @@ type PlannedFiles map[string]string
 type SavedDecision struct {
 	ID     string `json:"id"`
 	Status Status `json:"status"`
-	Diff   string `json:"diff,omitempty"` // keyed sum of the diff that the plan showed
+	Diff   string `json:"diff,omitempty"`   // keyed sum of the diff that the plan showed
+	Inputs string `json:"inputs,omitempty"` // Decision.InputSum
+}
+
+// ChangeSums identify the change that Check has decided on. A saved plan is bound to them.
+type ChangeSums struct {
+	Diff   string // SHA-256 of Decision.Diff in hex, "" without a diff
+	Inputs string // Decision.InputSum
 }
 
 // KeyedSum returns the sum of a text under the key of the state directory.
@@ -58,7 +65,7 @@ func (k KeyedSum) of(text string) string {
 func SavePlan(m *Manifest, files PlannedFiles, position string, selection Selection, results []Result, sum KeyedSum) SavedPlan {
 	s := SavedPlan{Schema: SavedSchema, Manifest: m.Path, Hash: sum(m.Hash), Files: files, Identity: m.Identity, Position: position, Selection: selection}
 	for i := range results {
-		s.Decisions = append(s.Decisions, SavedDecision{results[i].ID, results[i].Status, sum.of(results[i].DiffSum)})
+		s.Decisions = append(s.Decisions, SavedDecision{results[i].ID, results[i].Status, sum.of(results[i].Sums.Diff), results[i].Sums.Inputs})
 	}
 	return s
 }
@@ -67,6 +74,10 @@ func SavePlan(m *Manifest, files PlannedFiles, position string, selection Select
 func (d SavedDecision) ShowedDiff(diffSum string, sum KeyedSum) bool {
 	return d.Diff == sum.of(diffSum)
 }
+
+// AllowsInputs reports whether the resource may act with the input files of this sum. A
+// plan has no sum for a resource whose upstream may still write these files.
+func (d SavedDecision) AllowsInputs(sum string) bool { return d.Inputs == "" || d.Inputs == sum }
 
 // DescribeChanges returns which of the inputs of the plan have changed since, as
 // one text, "" when none has.

@@ -204,6 +204,9 @@ func (a *app) runManifest(ctx context.Context, j *job, l *loadedManifest, show *
 // runResources walks the resources of a manifest and records the results in the
 // report, and in e how the walk ended.
 func (a *app) runResources(ctx context.Context, j *job, l *loadedManifest, known *memory, show *publish.Publisher, e *exit.Ending) {
+	if j.savesPlan() {
+		j.sum(true) // the checks need the key to sum up inputs; save reports a failure
+	}
 	a.printMessage(l.manifest.PreMessage)
 	results, err := engine.Run(ctx, &model.Plan{Manifest: l.manifest, Memory: known.Memory, Run: l.report.Run}, engine.Options{
 		Act: j.act, Jobs: parallelism(j, l.manifest), FailFast: (j.FailFast || l.manifest.FailFast) && j.mode == "apply",

@@ -118,10 +118,13 @@ func (l *loadedManifest) sumFiles(sum model.KeyedSum) model.PlannedFiles {
 	return files
 }
 
+// savesPlan reports whether the plan is kept for an apply: in a file, or for --confirm.
+func (j *job) savesPlan() bool { return j.out != "" || j.keepPlan }
+
 // save writes the plan that was just made. It replaces an older one whole, and
 // only the user may read it.
 func (j *job) save(l *loadedManifest, known *memory, results []model.Result) error {
-	if j.out == "" && !j.keepPlan {
+	if !j.savesPlan() {
 		return nil
 	}
 	// For root the rename would succeed and replace a device such as /dev/null.

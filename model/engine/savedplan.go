@@ -62,10 +62,14 @@ func Hold(planned map[string]model.SavedDecision, sum model.KeyedSum) Act {
 			same, now = was == model.WouldRun || was == model.WouldRefresh, "would run: "+o.Reason
 		}
 		difference := "the plan said " + words[was] + ", now it " + now
-		if same && rest != nil && !planned[o.ID].ShowedDiff(o.DiffSum, sum) {
+		if same && rest != nil && !planned[o.ID].ShowedDiff(o.Sums.Diff, sum) {
 			same, difference = false, "it would make another change than the plan showed: "+o.Reason
 		}
-		if same || was == model.MayRun {
+		same = same || was == model.MayRun
+		if same && rest != nil && !planned[o.ID].AllowsInputs(o.Sums.Inputs) {
+			same, difference = false, "its inputs changed since the plan was made"
+		}
+		if same {
 			return o, rest
 		}
 		o.Status, o.Settles = model.NotReached, false

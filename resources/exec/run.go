@@ -35,9 +35,11 @@ func (c *command) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		guards.Commands[i].Command = c.show(&c.guardTexts[i])
 	}
 	guards.Exists = exists
+	var inputSum string
 	if len(c.inputs.patterns) > 0 {
 		guards.ReadInputs = func(ctx context.Context) (string, []string, error) {
 			now, err := c.inputs.read(ctx, dir, guards.Creates, c.relevantTexts, false)
+			inputSum = now.files.Sum
 			return c.inputs.due(&now, ask), now.warnings(ask), err
 		}
 	}
@@ -45,6 +47,9 @@ func (c *command) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	d, err := guards.Decide(ctx, ask)
 	if err != nil {
 		return d, c.redactError(err)
+	}
+	if d.Act && !ask.Early {
+		d.InputSum = inputSum
 	}
 	switch {
 	case !d.Act:
