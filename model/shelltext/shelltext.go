@@ -86,6 +86,7 @@ var rules = map[string]rule{
 	"su": starter, "runuser": starter, "script": starter, "flock": starter,
 	"ssh": remote, "slogin": remote, "rsh": remote, "autossh": remote, "dbclient": remote,
 	"sg":       {reads: func(before []string, _ string) bool { return len(before) > 0 }, way: asVariable, joins: true},
+	"env":      {reads: followsSplitOption, way: "write the command without env -S", joins: true},
 	"watch":    {reads: readsWatched, way: asVariable, joins: true},
 	"parallel": {reads: readsParallel, way: asVariable, joins: true},
 }
@@ -138,16 +139,26 @@ func splitOptions(words []string) (o shellOptions) {
 }
 
 // commandOption matches an option whose argument is a command: as the next word, or
-// behind it in the same word.
+// behind it in the same word. Long options may be abbreviated.
 var (
-	commandOption  = pattern(`^(-[A-Za-z]*c|--command|--session-command)$`)
-	commandInside  = pattern(`^(-[A-Za-z]*c|--command=|--session-command=)`)
+	commandOption  = pattern(`^(-[A-Za-z]*c|--co(m|mm|mma|mman|mmand)|--session-c[a-z]*)$`)
+	commandInside  = pattern(`^(-[A-Za-z]*c|--co(m|mm|mma|mman|mmand)=|--session-c[a-z]*=)`)
+	splitOption    = pattern(`^(-[iv]*S|--split-string)`)
 	remoteCommands = pattern(`^(-[A-Za-z]*o *)?["']?(ProxyCommand|LocalCommand|RemoteCommand|KnownHostsCommand)[ =]`)
 )
 
 // followsCommandOption is the rule of su, runuser, script and flock.
 func followsCommandOption(before []string, front string) bool {
 	return commandInside().MatchString(front) || len(before) > 0 && commandOption().MatchString(before[len(before)-1])
+}
+
+// followsSplitOption is the rule of env. With -S it splits a text into words, which may
+// start a shell.
+func followsSplitOption(before []string, front string) bool {
+	if len(before) > 0 {
+		front = before[0]
+	}
+	return splitOption().MatchString(front)
 }
 
 // sshOptions are the options of ssh that take an argument (OpenSSH 9).

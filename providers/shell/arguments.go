@@ -29,6 +29,11 @@ var assignmentPrefix = model.Pattern(`^[A-Za-z_][A-Za-z0-9_]*\+?=`)
 // checkArgument says why a command does not treat placeholder n as data.
 func (w *walker) checkArgument(n int, parent, child syntax.Node) *reason {
 	switch p := parent.(type) {
+	case *syntax.Assign:
+		if w.executed == nil {
+			w.executed = findExecuted(w.stack[0])
+		}
+		return reasonIf(p.Name != nil && w.executed[p.Name.Value], &inText)
 	case *syntax.DeclClause:
 		switch {
 		case !slices.Contains(assigningCommands, p.Variant.Value):
@@ -57,6 +62,32 @@ func (w *walker) checkArgument(n int, parent, child syntax.Node) *reason {
 		return w.checkBuiltin(words, i, front)
 	}
 	return nil
+}
+
+// findExecuted returns the variables that a text hands to eval or to another shell as
+// commands, as in sh -c "$NAME". It does not follow a value through further variables.
+func findExecuted(file syntax.Node) map[string]bool {
+	names := map[string]bool{}
+	addNames := func(node syntax.Node) bool {
+		if p, ok := node.(*syntax.ParamExp); ok && p.Param != nil && p.Exp == nil {
+			names[p.Param.Value] = true
+		}
+		_, isSubstitution := node.(*syntax.CmdSubst) // it may quote the value, as printf %q does
+		return !isSubstitution
+	}
+	syntax.Walk(file, func(node syntax.Node) bool {
+		if call, ok := node.(*syntax.CallExpr); ok {
+			words := literalTexts(call.Args)
+			reader := shelltext.NewReader(words)
+			for i, word := range words {
+				if front, _, expands := strings.Cut(word, model.PlaceholderByte); expands && (words[0] == "eval" || reader(i, front) != "") {
+					syntax.Walk(call.Args[i], addNames)
+				}
+			}
+		}
+		return true
+	})
+	return names
 }
 
 // refuseShellText refuses an argument that another shell reads as text.
@@ -120,7 +151,9 @@ func isComparison(operator string) bool {
 func literalTexts(words []*syntax.Word) []string {
 	texts := make([]string, len(words))
 	for i, word := range words {
-		texts[i] = literalText(word)
+		if texts[i] = literalText(word); texts[i] == standIn {
+			texts[i] = model.PlaceholderByte // a value is as unknown as an expansion: it may name a shell
+		}
 	}
 	return texts
 }

@@ -67,6 +67,7 @@ func TestFill(t *testing.T) {
 		{"case", "case % in %|b) f() { echo %; }; f;; esac", []string{"*", "*", "x"}, "case '*' in '*'|b) f() { echo 'x'; }; f;; esac"},
 		{"a hash is no comment within a word", "echo a#% \"#%\" # why\n", []string{"x", "y"}, "echo a#'x' \"#y\" # why\n"},
 		{"sh -c with arguments", `sh -c 'echo "$1"' sh %`, []string{"x"}, `sh -c 'echo "$1"' sh 'x'`},
+		{"a variable that stays an argument", `c=%; sh -c 'echo "$1"' sh "$c"`, []string{"x"}, `c='x'; sh -c 'echo "$1"' sh "$c"`},
 		{"what a substitution prints may be text", `eval "$(ssh-agent -a %)"`, []string{"x"}, `eval "$(ssh-agent -a 'x')"`},
 		{"a value with marks and expressions", "echo % %", []string{"${var.v1} %", "x"}, "echo '${var.v1} %' 'x'"},
 		{"invalid UTF-8", "echo %", []string{"\xff'\xfe"}, "echo '\xff'\\''\xfe'"},
@@ -111,6 +112,11 @@ func TestFillRefuses(t *testing.T) {
 		{"dollar double quotes", `echo $"%"`, "", ""},
 		{"a duplicated descriptor", `echo a >&%`, "behind >& or <&", "write > ${var.v0} 2>&1 for a file, ${raw.var.v0} for a number"},
 		{"eval", `eval echo %`, "read as a command again", "sh -c 'echo \"$1\"' sh ${var.v0}"},
+		{"a value names the shell", `% -c 'echo %'`, "read as a command again", ""},
+		{"a variable that a shell reads", `c='echo %'; sh -c "$c"`, "read as a command again", ""},
+		{"a variable that eval reads", `export c=%; eval "echo ${c}"`, "read as a command again", ""},
+		{"env splits a text", `env -S 'sh -c' 'echo %'`, "read as a command again", "without env -S"},
+		{"an abbreviated option", `su --comm 'echo %'`, "read as a command again", ""},
 		{"eval in other words", `command \eval "echo '%'"`, "read as a command again", ""},
 		{"trap", `trap "rm %" EXIT`, "read as a command again", ""},
 		{"sh -c", `sudo sh -ec "echo %"`, "read as a command again", "sh -c 'echo \"$1\"' sh ${var.v0}"},
@@ -124,7 +130,8 @@ func TestFillRefuses(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			text, err := fill(nil, marked(tt.text), placeholders("x"))
+			values := placeholders("x", "y")[:strings.Count(marked(tt.text), model.PlaceholderByte)]
+			text, err := fill(nil, marked(tt.text), values)
 			var refused *model.AdviceError
 			if !errors.As(err, &refused) {
 				t.Fatalf("Fill(%q) = %s, %v; want an error of ours", tt.text, text, err)
@@ -132,7 +139,7 @@ func TestFillRefuses(t *testing.T) {
 			if !strings.Contains(refused.Message, tt.where) || !strings.Contains(refused.Suggestion, tt.way) || refused.Suggestion == "" {
 				t.Errorf("Fill(%q): %s; %s\nwant %q and %q", tt.text, refused.Message, refused.Suggestion, tt.where, tt.way)
 			}
-			if tt.where != "" && !strings.HasPrefix(refused.Message, "${var.v0} stands ") {
+			if last := values[len(values)-1]; tt.where != "" && !strings.HasPrefix(refused.Message, last.Expr+" stands ") {
 				t.Errorf("%s: it does not begin with the expression", refused.Message)
 			}
 		})

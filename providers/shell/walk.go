@@ -65,6 +65,8 @@ type walker struct {
 	call   *syntax.CallExpr // the last command that was looked at, with its words
 	words  []string
 	reader shelltext.Reader
+
+	executed map[string]bool // the result of findExecuted, nil before the first assignment
 }
 
 // visit looks at one node. The parser calls it with nil at the end of a node.
