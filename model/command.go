@@ -34,7 +34,8 @@ type Command struct {
 	Sensitive bool
 	// Started is called with a process that does not end within milliseconds. An
 	// error ends the process.
-	Started func(Process) error
+	Started      func(Process) error
+	RecordAtOnce bool // call Started also for a process that ends within milliseconds
 }
 
 // MaxReply is how many bytes a helper of a provision, or systemctl, may answer with.

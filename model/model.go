@@ -299,6 +299,15 @@ type Stage struct {
 	Watching       func()                // to be called once, when only watching is left: others may run meanwhile; may be nil
 }
 
+// Record returns run for the programs of a resource that do not carry its ProcessTag. Each
+// process gets into the journal at once, so that a later run finds it when this one is killed.
+func (s Stage) Record(run func(context.Context, Command) (Exit, error)) func(context.Context, Command) (Exit, error) {
+	return func(ctx context.Context, c Command) (Exit, error) {
+		c.Started, c.RecordAtOnce = s.Started, true
+		return run(ctx, c)
+	}
+}
+
 // Process identifies a process, also after its pid was reused.
 type Process struct {
 	PID   int    `json:"pid"`

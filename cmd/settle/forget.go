@@ -8,6 +8,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/providers/proc"
 )
 
 type forgetCommand struct {
@@ -56,35 +57,20 @@ func (c *forgetCommand) run(a *app) []exit.Ending {
 	return a.change(o, c.LockTimeout, func(j *journal.Journal) error {
 		memory := j.Memory()
 		a.warnOfNameConflict(o, &memory)
-		refreshes, unfinished, left := countForgotten(memory, record)
+		dropped := listForgotten(memory, record)
 		switch {
-		case refreshes+unfinished+left > 0:
+		case len(dropped) > 0:
 			if err := j.Append([]model.Record{record}, true); err != nil {
 				return err
 			}
+			a.say("dropped " + strings.Join(dropped, ", "))
 		case !known:
 			return exit.Refuse(exit.Usage, "%s: no resource %s, and no state of it; settle list shows the resources, and settle owed the owed refreshes", o.report.Manifest, ref)
+		default:
+			a.say("nothing to forget")
 		}
-		a.say(forgottenText(refreshes, unfinished, left))
 		return nil
 	})
-}
-
-// forgottenText returns the message that counts the dropped entries by kind.
-func forgottenText(refreshes, unfinished, files int) string {
-	var kinds []string
-	add := func(n int, noun string) {
-		if n > 0 {
-			kinds = append(kinds, model.CountNoun(n, noun))
-		}
-	}
-	add(refreshes, "owed refresh")
-	add(unfinished, "unfinished resource")
-	add(files, "file record")
-	if len(kinds) == 0 {
-		return "nothing to forget"
-	}
-	return "dropped " + strings.Join(kinds, ", ")
 }
 
 // makeForgetRecord returns the record that drops the state of a resource. ref is any
@@ -108,15 +94,32 @@ func makeForgetRecord(ref string, m *model.Manifest) (record model.Record, known
 	return record, false, nil
 }
 
-// countForgotten counts the entries that a record is going to drop.
-func countForgotten(m model.Memory, record model.Record) (refreshes, unfinished, left int) {
+// listForgotten counts the entries that a record drops, with one text for each kind.
+func listForgotten(m model.Memory, record model.Record) (kinds []string) {
 	meant := func(id string) bool { return record.ID == "" || id == record.ID || id == record.Alias }
-	for _, debt := range m.Owed {
-		if meant(debt.ID) {
+	add := func(n int, noun string) {
+		if n > 0 {
+			kinds = append(kinds, model.CountNoun(n, noun))
+		}
+	}
+	refreshes := 0
+	for _, owed := range m.Owed {
+		if meant(owed.ID) {
 			refreshes++
 		}
 	}
-	return refreshes, countIDs(m.Unfinished, meant), countIDs(m.LastStates, meant)
+	add(refreshes, "owed refresh")
+	add(countIDs(m.Unfinished, meant), "unfinished resource")
+	add(countIDs(m.LastStates, meant), "file record")
+	add(countIDs(m.Strays, func(id string) bool { return meant(id) && isFoundByTag(m.Strays[id]) }), "process record")
+	return kinds
+}
+
+// isFoundByTag reports whether a process of a killed run is alive that is not the recorded
+// one. Only such a process can be forgotten: it may be a daemon.
+func isFoundByTag(stray model.StrayProcess) bool {
+	found, alive := proc.FindStray(stray)
+	return alive && found != stray.Process
 }
 
 // countIDs counts the keys that a record concerns.

@@ -53,9 +53,8 @@ func (p Programs) Ask(ctx context.Context, c model.Command) (model.Exit, error) 
 // Change runs a command that changes the machine. Cancelled, its program gets INT first,
 // alone, and at least a minute: apt-get and dnf then finish the package that they work on.
 func (p Programs) Change(ctx context.Context, c model.Command, stage model.Stage) (model.Exit, error) {
-	c.Started = stage.Started
 	c.Grace, c.InterruptLeader = max(c.Grace, MinGrace), true
-	exit, err := p.Run(ctx, c)
+	exit, err := stage.Record(p.Run)(ctx, c)
 	switch {
 	case err != nil:
 		return exit, err

@@ -150,7 +150,8 @@ func hasDied(script []byte, name string) bool {
 // Do takes one step (start, stop, restart, reload, enable, disable, reset-failed) and
 // returns the output. OpenRC reads its scripts at every call, so there is nothing to do
 // for daemon-reload.
-func (m Manager) Do(ctx context.Context, timeout time.Duration, verb, name string) (string, error) {
+func (m Manager) Do(ctx context.Context, stage model.Stage, timeout time.Duration, verb, name string) (string, error) {
+	m.Run = stage.Record(m.Run)
 	switch verb {
 	case "daemon-reload":
 		return "", nil

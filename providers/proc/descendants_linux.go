@@ -90,13 +90,11 @@ func readTags(pid int) string {
 	return strings.Join(all, " ")
 }
 
-// findLeader returns a process that leads a group and carries a tag which matches,
-// 0 without one. Members of the group do not count: a command is done when its
-// leader exits.
-func findLeader(matches func(tag string) bool) int {
+// findTagged returns a process whose group and one of whose tags match, 0 without one.
+func findTagged(matches func(group int, tag string) bool) int {
 	for _, pid := range listPIDs() {
 		s, ok := readStat(pid)
-		if ok && !s.isDead() && s.group == pid && slices.ContainsFunc(strings.Fields(readTags(pid)), matches) {
+		if ok && !s.isDead() && slices.ContainsFunc(strings.Fields(readTags(pid)), func(tag string) bool { return matches(s.group, tag) }) {
 			return pid
 		}
 	}

@@ -117,8 +117,8 @@ func isDeadOrReused(pid int, _ uint64) bool {
 // hasProcfs reports that there is no /proc.
 func hasProcfs() bool { return false }
 
-// findLeader returns 0: the environment of other processes cannot be read here.
-func findLeader(func(tag string) bool) int { return 0 }
+// findTagged returns 0: the environment of other processes cannot be read here.
+func findTagged(func(group int, tag string) bool) int { return 0 }
 
 // BootID returns the id of this boot, "" where the system does not say.
 func BootID() string {

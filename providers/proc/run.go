@@ -96,7 +96,7 @@ func (p *process) supervise() error {
 	}
 	if p.c.Started != nil {
 		p.recordAt = time.Now()
-		if hasProcfs() {
+		if hasProcfs() && !p.c.RecordAtOnce {
 			p.recordAt = p.recordAt.Add(recordDelay)
 		}
 	}

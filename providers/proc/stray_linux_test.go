@@ -8,8 +8,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A killed run may have started a process without recording its pid: the leader
-// of a group that carries the tag is that process, its children are not.
+// A killed run may have started a process without recording its pid: every process
+// with the tag belongs to it, also a child whose parent is gone.
 func TestStrayIsFoundByItsTag(t *testing.T) {
 	t.Parallel()
 	start := func(group bool) *exec.Cmd {
@@ -23,10 +23,11 @@ func TestStrayIsFoundByItsTag(t *testing.T) {
 		return cmd
 	}
 	stray := model.StrayProcess{Tag: "stray-test/5.0"}
-	start(false)
-	if p, ok := FindStray(stray); ok {
-		t.Errorf("a member of another group is %+v", p)
+	child := start(false)
+	if p, ok := FindStray(stray); !ok || p.PID != child.Process.Pid {
+		t.Errorf("found %+v, %v, want pid %d", p, ok, child.Process.Pid)
 	}
+	_, _ = child.Process.Kill(), child.Wait()
 	leader := start(true)
 	if p, ok := FindStray(stray); !ok || p != Identify(leader.Process.Pid) {
 		t.Errorf("found %+v, %v, want pid %d", p, ok, leader.Process.Pid)

@@ -221,7 +221,8 @@ func (m Manager) isEnabled(ctx context.Context, timeout time.Duration, ids ...st
 // its output. A non-zero exit is an error that holds systemctl's first line.
 // Links of unit files are changed without a word to systemd: it would load all files each
 // time. It knows the links after the next daemon-reload.
-func (m Manager) Do(ctx context.Context, timeout time.Duration, verb, unit string) (string, error) {
+func (m Manager) Do(ctx context.Context, stage model.Stage, timeout time.Duration, verb, unit string) (string, error) {
+	m.Run = stage.Record(m.Run)
 	switch verb {
 	case "daemon-reload":
 		if !IsBooted() {

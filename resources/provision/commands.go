@@ -33,8 +33,8 @@ func (s *server) command(ctx context.Context, stage model.Stage, property string
 		key, _, _ := strings.Cut(kv, "=")
 		cmd.Env = append(slices.DeleteFunc(cmd.Env, func(have string) bool { return strings.HasPrefix(have, key+"=") }), kv)
 	}
-	cmd.Output, cmd.Started = stage.Output, stage.Started
-	exit, err := s.w.Run(ctx, cmd)
+	cmd.Output = stage.Output
+	exit, err := stage.Record(s.w.Run)(ctx, cmd)
 	effect.Began = effect.Began || exit.Began
 	effect.Warnings = append(effect.Warnings, exit.Warnings...)
 	switch {

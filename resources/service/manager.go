@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/spelling"
 	"github.com/settle-cm/settle/model/units"
 )
@@ -22,7 +23,7 @@ type Manager struct {
 	// ReadFileStates reads from the disk whether units start at boot or are masked. It is
 	// nil where Show does that itself, and not from the memory of the manager.
 	ReadFileStates func(ctx context.Context, timeout time.Duration, list []*units.Unit) error
-	Do             func(ctx context.Context, timeout time.Duration, verb, unit string) (output string, err error)
+	Do             func(ctx context.Context, stage model.Stage, timeout time.Duration, verb, unit string) (output string, err error)
 	// Log returns the last lines that a unit wrote since a moment; nil where the manager keeps none.
 	Log func(ctx context.Context, timeout time.Duration, unit string, since time.Time) string
 	// FindFailedDependency returns the failed unit that kept another one from starting, "" for none.

@@ -53,7 +53,7 @@ func (r *run) do(ctx context.Context, s step) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	text, err := r.manager.Do(ctx, timeout, s.verb, s.unit)
+	text, err := r.manager.Do(ctx, r.stage, timeout, s.verb, s.unit)
 	if text = strings.TrimSpace(text); text != "" {
 		r.said = append(r.said, text)
 		if r.stage.Output != nil {
@@ -144,7 +144,7 @@ func (r *run) changeState(ctx context.Context, s step, restarts int) error {
 		if err != nil {
 			return err
 		}
-		_, _ = r.manager.Do(ctx, timeout, "reset-failed", s.unit)
+		_, _ = r.manager.Do(ctx, r.stage, timeout, "reset-failed", s.unit)
 		restarts = 0
 	}
 	_, err := r.do(ctx, s)

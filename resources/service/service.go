@@ -73,7 +73,7 @@ func (m *machine) declare(s *service, b *model.Body) {
 // About describes the resource without asking the service manager. The command is what a
 // person runs to look at the unit.
 func (s *service) About() model.About {
-	about := model.About{Command: "systemctl status " + s.unit, Watches: s.steady > 0 && s.ensure != "stopped"}
+	about := model.About{Command: "systemctl status " + s.unit, Waits: true, Watches: s.steady > 0 && s.ensure != "stopped"}
 	if m, d, err := s.manager(); err == nil && m.Name == "openrc" {
 		about.Command = "rc-service " + d.unit + " status"
 	}

@@ -223,10 +223,34 @@ func TestServicesThatFailAndOtherManagers(t *testing.T) {
 		{"a unit that systemd restarts is never called stable", (*host).testFlapping},
 		{"a slow journal does not hide the words of a failure", (*host).testSlowJournal},
 		{"systemd's limit of starts does not stop a declared start", (*host).testStartLimit},
+		{"a refresh waits for the start that a killed run began", (*host).testKilledStart},
 		{"nginx", (*host).testNginx},
 		{"systemd does not run", (*host).testOffline},
 		{"openrc", (*host).testOpenRC},
 	})
+}
+
+func (h *host) testKilledStart() {
+	const manifest = `name: killed-start
+resources:
+  - service:
+      - gated: {tags: gated, steady: 0}
+  - exec:
+      - announce: {command: "true", refreshonly: true, subscribe: service#gated}
+`
+	h.sh(`mkfifo /run/gate
+printf '[Service]\nExecStartPre=/bin/cat /run/gate\nExecStart=/bin/sleep 1000\n' >/etc/systemd/system/gated.service
+/share/settle apply --state-dir /root/state ` + h.Write(h.t, "settle.yaml", manifest) + ` >/dev/null 2>&1 &
+timeout 60 sh -c 'until pid=$(pgrep -f "^systemctl.* start .*gated") && grep -q "pid.:$pid," /root/state/killed-start/journal; do sleep 0.01; done'
+kill -9 $!
+wait`)
+	if out, code := h.manifest("apply --skip-tags gated", manifest); code != 1 || !strings.Contains(out, "still runs service#gated") {
+		h.t.Errorf("exit %d while the unit starts:\n%s", code, out)
+	}
+	h.sh("timeout 60 sh -c 'echo >/run/gate'; timeout 60 sh -c 'while pgrep -x systemctl; do sleep 0.01; done'")
+	if out, code := h.manifest("apply", manifest); code != 0 || !strings.Contains(out, "exec#announce") {
+		h.t.Errorf("exit %d, or no refresh:\n%s", code, out)
+	}
 }
 
 // withFile is a manifest in which a service subscribes to a file.
