@@ -31,6 +31,7 @@ var (
 	databases = []string{
 		"/var/lib/rpm/rpmdb.sqlite", "/var/lib/rpm/rpmdb.sqlite-wal", "/var/lib/rpm/Packages", "/var/lib/rpm/Packages.db",
 		"/usr/lib/sysimage/rpm/rpmdb.sqlite", "/usr/lib/sysimage/rpm/rpmdb.sqlite-wal", "/usr/lib/sysimage/rpm/Packages.db",
+		"/root/.rpmdb/rpmdb.sqlite", "/root/.rpmdb/rpmdb.sqlite-wal", // of Debian's rpm
 	}
 	// pidFiles are the locks of dnf 4: each holds the pid of its owner.
 	pidFiles = []string{rpmLock, "/var/cache/dnf/metadata_lock.pid", "/var/cache/dnf/download_lock.pid"}

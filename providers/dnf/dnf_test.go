@@ -223,6 +223,8 @@ func TestFirstErrorNamesTheCause(t *testing.T) {
 		"Error: \n Problem: conflicting requests\n  - nothing provides /bin/sh needed by slow-1.0-1.noarch\n(try to add": "slow-1.0-1.noarch needs /bin/sh, which no repository provides",
 		"Error: \n Problem: x\n  - package rival-1.0-1.noarch conflicts with app provided by app-1.0-1.noarch\n":         "package rival-1.0-1.noarch conflicts with app provided by app-1.0-1.noarch",
 		"No match for argument: nosuch\nError: Unable to find a match: nosuch\n":                                         "Unable to find a match: nosuch",
+		"error: %prein(tf-1-1.noarch) scriptlet failed, exit status 1\nFailed:\n  tf-1-1.noarch\n":                       "the %prein script of tf failed",
+		"However, you do not have any GPG public keys installed. You need\nusername: \n":                                 "dnf has no key to check signatures with: set gpgkey of the repository, or run rpm --import",
 		"": "dnf gave no reason",
 	} {
 		if got := FirstError(output); got != want {

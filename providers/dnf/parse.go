@@ -272,6 +272,12 @@ func FirstError(output string) string {
 	if m := problem().FindStringSubmatch(output); m != nil {
 		return m[1]
 	}
+	if m := failedScriptlet().FindStringSubmatch(output); m != nil && strings.HasPrefix(m[1], "pre") {
+		return "the %" + m[1] + " script of " + m[2] + " failed"
+	}
+	if strings.Contains(output, "do not have any GPG public keys") {
+		return "dnf has no key to check signatures with: set gpgkey of the repository, or run rpm --import"
+	}
 	last := ""
 	for line := range strings.Lines(output) {
 		line = strings.TrimSpace(line)
