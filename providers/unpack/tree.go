@@ -164,6 +164,9 @@ func (t *tree) strip(name string) (string, error) {
 	case strings.Count(name, "/") > maxDepth:
 		return "", t.refuse(name, fmt.Sprintf("it is more than %d directories deep", maxDepth))
 	}
+	if t.Strip > 0 && strings.HasPrefix(name, "./") {
+		clean = "./" + clean // tar counts the dot as an element
+	}
 	for range t.Strip {
 		_, rest, ok := strings.Cut(clean, "/")
 		if !ok {

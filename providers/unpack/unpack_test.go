@@ -149,6 +149,17 @@ func TestTheLastOfTwoEntriesOfOneNameWins(t *testing.T) {
 	}
 }
 
+func TestStripCountsALeadingDotAsTarDoes(t *testing.T) {
+	t.Parallel()
+	dir, _, err := unpackTar(t, Options{Strip: 1}, plainFile("./app/x"))
+	if err == nil {
+		_, err = os.Stat(filepath.Join(dir, "tree", "app", "x"))
+	}
+	if err != nil {
+		t.Error(err)
+	}
+}
+
 func TestNothingIsLeftAfterStrip(t *testing.T) {
 	t.Parallel()
 	_, _, err := unpackTar(t, Options{Strip: 3}, plainFile("a/b"))
