@@ -231,7 +231,7 @@ func TestUnpackedTreeIsNotCompared(t *testing.T) { // a1
 	}
 	s.write("app/b", "edited")
 	s.step(model.Stable, "as declared", 0, one, "extract_parent: DIR/app")
-	s.step(model.Changed, "extract_parent, strip, owner or group changed", 1, one, "extract_parent: DIR/app", fmt.Sprintf("owner: %d", os.Getuid()))
+	s.step(model.Changed, "extract_parent, strip, purge, owner or group changed", 1, one, "extract_parent: DIR/app", fmt.Sprintf("owner: %d", os.Getuid()))
 	s.expect(map[string]string{"app/a": "one", "app/b": "two"})
 }
 
@@ -316,6 +316,27 @@ func TestKeptArchiveIsReadOnlyWhenItChanged(t *testing.T) { // whatever its size
 	s.step(model.Stable, "as declared", 0, one, "path: DIR/kept.tar.gz")
 	if reads != 2 { // by plan and by apply
 		t.Errorf("an archive that was touched is read %d times", reads)
+	}
+}
+
+func TestPurgeThatIsAddedLaterRemovesOtherFiles(t *testing.T) {
+	s := newSite(t)
+	one := s.release("1.tar.gz", map[string]string{"x": "one"})
+	s.step(model.Changed, "is missing", 1, one, "extract_parent: DIR/app")
+	s.write("app/stale", "old")
+	s.step(model.Changed, "purge", 1, one, "extract_parent: DIR/app", "purge: true")
+	s.expect(map[string]string{"app/x": "one"})
+}
+
+// A resource with the version in its name has no state after an upgrade.
+func TestTreeOfAnUnknownArchiveIsWarnedOfOnce(t *testing.T) {
+	s := newSite(t)
+	two := s.release("2.tar.gz", map[string]string{"x": "two"})
+	s.write("app/x", "one")
+	for _, want := range []int{1, 0} {
+		if o := s.walk(engine.Apply, two, "extract_parent: DIR/app", "creates: DIR/app/x"); len(o.Warnings) != want {
+			t.Errorf("warnings %q, want %d", o.Warnings, want)
+		}
 	}
 }
 

@@ -64,6 +64,7 @@ func (a *archive) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		d.Reason = v.note
 		if v.adopt && ask.RemembersState {
 			d.LastState = lastState{place: a.placeTag(), unpacked: a.request.Checksum.String()}.String()
+			d.Warnings = append(d.Warnings, v.note+": if it is another version, remove it and apply again")
 		}
 		a.checkSource(&v, ask, &d)
 		return d, nil
@@ -291,7 +292,7 @@ func (a *archive) lookTree(v *view, unfinished string) error {
 	case v.last == nil || v.last.unpacked == "":
 		reason = a.decideUnknownTree(v)
 	case v.last.place != a.placeTag():
-		reason = "extract_parent, strip, owner or group changed"
+		reason = "extract_parent, strip, purge, owner or group changed"
 	case a.request.Checksum.Hex != "" && !isSum(v.last.unpacked, a.request.Checksum):
 		reason = "checksum changed"
 	}

@@ -51,7 +51,11 @@ func parseLastState(text string) *lastState {
 // placeTag returns the fingerprint of everything but the archive that decides how
 // the unpacked tree looks.
 func (a *archive) placeTag() string {
-	return fingerprint(fmt.Sprintf("%s\x00%d\x00%s\x00%s", a.extract, a.strip, a.owner, a.group))
+	text := fmt.Sprintf("%s\x00%d\x00%s\x00%s", a.extract, a.strip, a.owner, a.group)
+	if a.purge {
+		text += "\x00purge"
+	}
+	return fingerprint(text)
 }
 
 // fingerprint returns a short text that identifies a longer one.

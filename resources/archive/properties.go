@@ -4,7 +4,7 @@ import "github.com/settle-cm/settle/model"
 
 const more = `To install another version, change url and checksum. To go back, restore the old ones. Both have to change: while the checksum is that of the unpacked version, nothing is downloaded. The command sha256sum prints the checksum of a file.
 
-With purge, the files of the other version go, and the whole directory changes in one step. A service that runs from it restarts after a change if it has subscribe: archive#NAME.`
+Keep the version out of the name of the resource: settle remembers the unpacked version by that name. With purge, the files of the other version go, and the whole directory changes in one step. A service that runs from it restarts after a change if it has subscribe: archive#NAME.`
 
 const example = `- app:
     url: https://example.org/app-1.2.tar.gz
