@@ -53,8 +53,24 @@ func (d *decoder) readProperty(frame eval.Frame, p *model.Property, key, under *
 		}
 	} else {
 		r.wrong = entry.Put(r.wrong, p.Name, true)
+		if p.Secret {
+			d.addSecretTexts(under)
+		}
 	}
 	return ok
+}
+
+// addSecretTexts makes secrets of the values in a node that its type never gets: the
+// problem about the node would show them.
+func (d *decoder) addSecretTexts(n *yaml.Node) {
+	if n.Kind == yaml.ScalarNode {
+		d.out.Secrets.Add(n.Value)
+	}
+	for i, child := range n.Content {
+		if isKey := n.Kind == yaml.MappingNode && i%2 == 0; !isKey {
+			d.addSecretTexts(child)
+		}
+	}
 }
 
 // replaceApplied returns references with those to applied files replaced by references
