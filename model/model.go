@@ -246,11 +246,19 @@ type Decision struct {
 	Guards    []GuardResult // every guard that was read
 	Missing   bool          // a path in creates was missing
 	Diff      string        // the changes that acting would make, as far as they can be shown
+	Shared    *SharedWork   // nil when no other resource can do a part of its work
 	InputSum  string        // keyed sum of the files that acting reads; "" without such files, or with Ask.Early
 	MayChange bool          // acting may change nothing: a plan says may_run
 	Warnings  []string      // for the user, beside the reason
 	Obstacles []error       // why acting would fail now; a preview reports them as warnings
 	LastState string        // of a resource that need not act: as Effect.LastState; "" keeps the former one
+}
+
+// SharedWork describes a change that overlaps with those of other resources, as two
+// transactions that install the same dependency. The first resource to act does the common part.
+type SharedWork struct {
+	Steps []string // the parts of the change; a saved plan allows every step that it showed for any resource
+	For   []string // ids of resources that are due, and whose work this one may do: a killed run owes their subscribers too
 }
 
 // Action is the kind of change that a resource makes or would make.
@@ -290,13 +298,14 @@ var ErrReported = errors.New("reported already")
 // Stage connects a running resource with its walk until its Run returns. Output may
 // be called from any goroutine, Started only from the goroutine of Run.
 type Stage struct {
-	Output         func(line []byte)     // one line of output without its end; nil: output is not shown
-	Started        func(p Process) error // reports a process of the resource that has started
-	Refreshed      bool                  // the resource is refreshed
-	LastState      string                // as in Ask
-	ProcessTag     string                // for the process of this attempt; "" leaves the choice to the type
-	RemembersState bool                  // a later run will read the effect's LastState
-	Watching       func()                // to be called once, when only watching is left: others may run meanwhile; may be nil
+	Output         func(line []byte)          // one line of output without its end; nil: output is not shown
+	Started        func(p Process) error      // reports a process of the resource that has started
+	Refreshed      bool                       // the resource is refreshed
+	LastState      string                     // as in Ask
+	ProcessTag     string                     // for the process of this attempt; "" leaves the choice to the type
+	RemembersState bool                       // a later run will read the effect's LastState
+	Approve        func(steps []string) error // to be called before SharedWork.Steps are taken; nil allows all
+	Watching       func()                     // to be called once, when only watching is left: others may run meanwhile; may be nil
 }
 
 // Record returns run for the programs of a resource that do not carry its ProcessTag. Each

@@ -17,7 +17,7 @@ type Result struct {
 	Attempts int
 	Duration time.Duration
 	Diff     string
-	Sums     ChangeSums
+	Change   Change
 	Warnings []string
 
 	NotPermitted bool      // it failed because settle lacks rights

@@ -38,16 +38,18 @@ type PlannedFiles map[string]string
 
 // SavedDecision is the decision of a plan for one resource.
 type SavedDecision struct {
-	ID     string `json:"id"`
-	Status Status `json:"status"`
-	Diff   string `json:"diff,omitempty"`   // keyed sum of the diff that the plan showed
-	Inputs string `json:"inputs,omitempty"` // Decision.InputSum
+	ID     string   `json:"id"`
+	Status Status   `json:"status"`
+	Diff   string   `json:"diff,omitempty"`   // keyed sum of the diff that the plan showed
+	Inputs string   `json:"inputs,omitempty"` // Decision.InputSum
+	Steps  []string `json:"steps,omitempty"`  // keyed sums of SharedWork.Steps
 }
 
-// ChangeSums identify the change that Check has decided on. A saved plan is bound to them.
-type ChangeSums struct {
-	Diff   string // SHA-256 of Decision.Diff in hex, "" without a diff
-	Inputs string // Decision.InputSum
+// Change identifies the change that Check has decided on. A saved plan is bound to it.
+type Change struct {
+	DiffSum  string      // SHA-256 of Decision.Diff in hex, "" without a diff
+	InputSum string      // as in Decision
+	Shared   *SharedWork // as in Decision
 }
 
 // KeyedSum returns the sum of a text under the key of the state directory.
@@ -65,7 +67,14 @@ func (k KeyedSum) of(text string) string {
 func SavePlan(m *Manifest, files PlannedFiles, position string, selection Selection, results []Result, sum KeyedSum) SavedPlan {
 	s := SavedPlan{Schema: SavedSchema, Manifest: m.Path, Hash: sum(m.Hash), Files: files, Identity: m.Identity, Position: position, Selection: selection}
 	for i := range results {
-		s.Decisions = append(s.Decisions, SavedDecision{results[i].ID, results[i].Status, sum.of(results[i].Sums.Diff), results[i].Sums.Inputs})
+		change := results[i].Change
+		d := SavedDecision{ID: results[i].ID, Status: results[i].Status, Diff: sum.of(change.DiffSum), Inputs: change.InputSum}
+		if change.Shared != nil {
+			for _, step := range change.Shared.Steps {
+				d.Steps = append(d.Steps, sum(step))
+			}
+		}
+		s.Decisions = append(s.Decisions, d)
 	}
 	return s
 }

@@ -215,9 +215,9 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 	o := model.Result{ID: t.ID}
 	d, err := t.Resource.Spec.Check(ctx, t.Ask)
 	o.Action, o.Reason, o.Missing, o.Diff = d.Action, d.Reason, d.Missing, d.Diff
-	o.Sums.Inputs = d.InputSum
+	o.Change = model.Change{InputSum: d.InputSum, Shared: d.Shared}
 	if d.Diff != "" {
-		o.Sums.Diff = fmt.Sprintf("%x", sha256.Sum256([]byte(d.Diff)))
+		o.Change.DiffSum = fmt.Sprintf("%x", sha256.Sum256([]byte(d.Diff)))
 	}
 	o.Guards = append(o.Guards, d.Guards...)
 	for _, note := range d.Warnings {

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/settle-cm/settle/model"
@@ -27,7 +28,7 @@ func (e *ErrDiffers) Error() string {
 // listEarlier returns the resources that have acted and on which resource n does not depend.
 func (w *walk) listEarlier(n int) (ids []string) {
 	for i := range w.results {
-		if w.results[i].Acted && !slices.ContainsFunc(w.m.Resources[n].Upstream, func(e model.Edge) bool { return e.On == i }) {
+		if i != n && w.results[i].Acted && !slices.ContainsFunc(w.m.Resources[n].Upstream, func(e model.Edge) bool { return e.On == i }) {
 			ids = append(ids, w.results[i].ID)
 		}
 	}
@@ -45,6 +46,7 @@ var words = map[model.Status]string{
 // the only accepted difference, because a plan cannot foresee them: a failure skips
 // its dependents, and an ignored one does not refresh its subscribers.
 func Hold(planned map[string]model.SavedDecision, sum model.KeyedSum) Act {
+	approve := newApproval(planned, sum)
 	return func(ctx context.Context, t Task) (model.Result, Rest) {
 		o, rest := Apply(ctx, t)
 		was := planned[o.ID].Status
@@ -62,18 +64,74 @@ func Hold(planned map[string]model.SavedDecision, sum model.KeyedSum) Act {
 			same, now = was == model.WouldRun || was == model.WouldRefresh, "would run: "+o.Reason
 		}
 		difference := "the plan said " + words[was] + ", now it " + now
-		if same && rest != nil && !planned[o.ID].ShowedDiff(o.Sums.Diff, sum) {
-			same, difference = false, "it would make another change than the plan showed: "+o.Reason
-		}
-		same = same || was == model.MayRun
-		if same && rest != nil && !planned[o.ID].AllowsInputs(o.Sums.Inputs) {
-			same, difference = false, "its inputs changed since the plan was made"
-		}
-		if same {
-			return o, rest
+		if same || was == model.MayRun {
+			if rest == nil {
+				return o, nil
+			}
+			if difference = compareChange(planned[o.ID], &o, sum, approve); difference == "" {
+				return o, holdSteps(planned[o.ID], rest, approve)
+			}
 		}
 		o.Status, o.Settles = model.NotReached, false
 		o.Stop = &ErrDiffers{ID: o.ID, Difference: difference}
 		return o, nil
+	}
+}
+
+const anotherChange = "it would make another change than the plan showed: "
+
+// compareChange says how the change of a resource differs from the planned one, "" when the
+// plan allows it.
+func compareChange(planned model.SavedDecision, o *model.Result, sum model.KeyedSum, approve approval) string {
+	switch {
+	case !planned.AllowsInputs(o.Change.InputSum):
+		return "its inputs changed since the plan was made"
+	case o.Change.Shared != nil && len(planned.Steps) > 0:
+		if err := approve(o.Change.Shared.Steps); err != nil {
+			return err.Error()
+		}
+	case o.Change.Shared != nil: // the plan said that it could not know the steps
+	case planned.Status != model.MayRun && !planned.ShowedDiff(o.Change.DiffSum, sum):
+		return anotherChange + o.Reason
+	}
+	return ""
+}
+
+// approval returns an error that names the steps which a plan did not show.
+type approval func(steps []string) error
+
+func newApproval(planned map[string]model.SavedDecision, sum model.KeyedSum) approval {
+	shown := map[string]bool{}
+	for _, d := range planned {
+		for _, step := range d.Steps {
+			shown[step] = true
+		}
+	}
+	return func(steps []string) error {
+		others := slices.DeleteFunc(slices.Clone(steps), func(step string) bool { return shown[sum(step)] })
+		if len(others) == 0 {
+			return nil
+		}
+		return errors.New(anotherChange + model.ListPaths(others))
+	}
+}
+
+// holdSteps returns work that stops the walk before a step that the plan did not show. A
+// resource may find other steps while it acts, as after an update of the package index.
+func holdSteps(planned model.SavedDecision, rest Rest, approve approval) Rest {
+	if len(planned.Steps) == 0 {
+		return rest
+	}
+	return func(ctx context.Context, stage model.Stage) model.Result {
+		var refused error
+		stage.Approve = func(steps []string) error {
+			refused = approve(steps)
+			return refused
+		}
+		o := rest(ctx, stage)
+		if refused != nil {
+			o.Stop = &ErrDiffers{ID: o.ID, Difference: refused.Error()}
+		}
+		return o
 	}
 }

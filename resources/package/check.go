@@ -36,6 +36,9 @@ func (r *resource) Check(ctx context.Context, ask model.Ask) (model.Decision, er
 	}
 	if len(v.needs) == 0 && !v.stale {
 		d.Reason = r.stableReason(m, v.table)
+		if _, d.Act = r.machine.doneBy.Load(r); d.Act { // Run reports the change, so that subscribers are refreshed
+			d.Shared = &model.SharedWork{}
+		}
 		return d, nil
 	}
 	// A stale index alone may turn out to know nothing newer, so the plan cannot promise a change.
@@ -51,7 +54,8 @@ func (r *resource) Check(ctx context.Context, ask model.Ask) (model.Decision, er
 	if err != nil {
 		return d, err
 	}
-	d.Diff = diff(t.changes)
+	d.Shared = &model.SharedWork{Steps: listSteps(t.changes), For: r.listServed(m, v, t)}
+	d.Diff = diff(d.Shared.Steps)
 	return d, nil
 }
 
@@ -226,7 +230,10 @@ func (r *resource) prepare(ctx context.Context, db *database, v view) (transacti
 	if err != nil {
 		return t, r.advise(db.manager, v.table, err)
 	}
-	repairs = slices.DeleteFunc(repairs, func(repaired packages.Change) bool { // the transaction says more
+	t = r.machine.pinDependencies(ctx, db, transaction{t.request, changes})
+	changes = t.changes
+	t.request.Removals = r.removals || slices.ContainsFunc(changes, r.machine.isDeclaredRemoval) // judge refuses any other removal
+	repairs = slices.DeleteFunc(repairs, func(repaired packages.Change) bool {                   // the transaction says more
 		return slices.ContainsFunc(changes, func(c packages.Change) bool { return c.Name == repaired.Name })
 	})
 	t.changes = append(append(repairs, changes...), holdChanges(v.needs)...)
@@ -317,19 +324,22 @@ func (r *resource) addInstall(m Manager, n need, v view, request *packages.Reque
 	return nil
 }
 
-// diff returns changes as lines, a long list cut visibly.
-func diff(changes []packages.Change) string {
-	lines := make([]string, 0, len(changes))
+// listSteps returns a line for each change.
+func listSteps(changes []packages.Change) []string {
+	steps := make([]string, len(changes))
 	for i, c := range changes {
-		if i == diffLimit {
-			lines = append(lines, fmt.Sprintf("… and %d more", len(changes)-i))
-			break
+		steps[i] = c.String()
+		if c.Old == "" && c.New == "" { // of holdChanges
+			steps[i] = c.Name
 		}
-		if c.Old == "" && c.New == "" {
-			lines = append(lines, c.Name)
-			continue
-		}
-		lines = append(lines, c.String())
 	}
-	return strings.Join(lines, "\n")
+	return steps
+}
+
+// diff joins steps, a long list cut visibly.
+func diff(steps []string) string {
+	if len(steps) > diffLimit {
+		return fmt.Sprintf("%s\n… and %d more", strings.Join(steps[:diffLimit], "\n"), len(steps)-diffLimit)
+	}
+	return strings.Join(steps, "\n")
 }

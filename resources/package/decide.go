@@ -96,8 +96,7 @@ func (r *resource) need(m Manager, t target, entries []packages.Package, offer p
 	return n, err
 }
 
-// explain returns the reason with the version that is going to be installed. A saved
-// plan that no longer holds, because the repository moved, then tells to which version.
+// explain returns the reason with the version that is going to be installed.
 func (n need) explain(version string) string {
 	switch {
 	case n.repair:
@@ -202,7 +201,7 @@ func (r *resource) judge(m Manager, changes []packages.Change, table packages.Ta
 	}
 	var removed []string
 	for _, c := range changes {
-		if r.names(m, c.Name) {
+		if r.names(m, c.Name) || r.machine.isDeclaredRemoval(c) && !slices.ContainsFunc(find(m, table, c.Name), isHeld) {
 			continue
 		}
 		entries := find(m, table, c.Name)
@@ -220,6 +219,8 @@ func (r *resource) judge(m Manager, changes []packages.Change, table packages.Ta
 	}
 	return nil
 }
+
+func isHeld(p packages.Package) bool { return p.Held }
 
 // contradicts returns an error for a change to a state that a resource of the manifest does
 // not want: that resource would undo the change, and no run would end with both satisfied.

@@ -178,7 +178,7 @@ func TestDiffOfManyChangesIsCut(t *testing.T) {
 	for i := range changes {
 		changes[i] = packages.Change{Name: "x", New: "1"}
 	}
-	lines := strings.Split(diff(changes), "\n")
+	lines := strings.Split(diff(listSteps(changes)), "\n")
 	if len(lines) != diffLimit+1 || lines[0] != "+ x 1" || lines[diffLimit] != "… and 3 more" {
 		t.Errorf("%d lines, the last is %q", len(lines), lines[len(lines)-1])
 	}

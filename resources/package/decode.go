@@ -27,7 +27,7 @@ var anyName = model.Pattern(`^[A-Za-z0-9][A-Za-z0-9._+-]*(:[a-z0-9-]+)?$`)
 // mistake in the body.
 func (m *machine) decode(b *model.Body) model.Spec {
 	r := &resource{
-		machine: m, ensure: b.Text("ensure"), removals: b.Bool("removals") || b.CCM && !b.Has("removals"),
+		machine: m, ref: b.Ref, ensure: b.Text("ensure"), removals: b.Bool("removals") || b.CCM && !b.Has("removals"),
 		recommends: b.OptionalBool("recommends"), hold: b.OptionalBool("hold"), newConfig: b.Text("conffiles") == "new",
 		update: "auto", lockTimeout: defaultLockTimeout, provider: b.Text("provider"), timeout: b.Duration("timeout"),
 	}
@@ -184,6 +184,7 @@ func (r *resource) declare(b *model.Body) {
 	if b.Off {
 		return
 	}
+	r.machine.resources = append(r.machine.resources, r)
 	for _, t := range r.targets {
 		mine := &declaration{b.Ref, b.Pos, cmp.Or(t.version, r.ensure), r.hold}
 		other, found := r.machine.declared.LoadOrStore(t.name, mine)

@@ -74,6 +74,8 @@ type machine struct {
 	Options
 	detect    func() string
 	declared  sync.Map             // package name → *declaration, to find contradictions
+	resources []*resource          // those that are not off
+	doneBy    sync.Map             // *resource → model.Ref of the resource whose transaction has changed its packages
 	turn      chan struct{}        // held by the resource that changes packages: they take turns
 	databases map[string]*database // by the name of the manager
 }
@@ -118,6 +120,7 @@ type target struct {
 // resource is one package resource as declared.
 type resource struct {
 	machine     *machine
+	ref         model.Ref
 	targets     []target
 	ensure      string // present, latest, absent or purged
 	downgrade   bool
@@ -133,9 +136,9 @@ type resource struct {
 }
 
 // About says that Run waits for every package manager that runs, and that an interrupted one
-// finishes its package.
+// finishes its package. The journal records it also without edges: see listOverlapping.
 func (r *resource) About() model.About {
-	return model.About{Waits: true, MinGrace: packages.MinGrace}
+	return model.About{Waits: true, Journaled: true, MinGrace: packages.MinGrace}
 }
 
 // listChoices returns the names of all packages whose version the run is going to choose.

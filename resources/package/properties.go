@@ -10,7 +10,9 @@ const example = `- nginx: {}
 
 const more = `settle looks at the package database itself, in a plan too: no creates, onlyif or unless is needed. It runs dpkg-query (with dnf: rpm) once for all packages. Where something is due, it also runs apt-cache and apt-get -s (dnf repoquery and dnf --assumeno), which change nothing: so a plan lists every package that apply will install, upgrade or remove.
 
-A package that is as declared is left alone. To upgrade it whenever there is a newer version, write ensure: latest. To keep it at a version, write that version, and hold: true, so that apt upgrade leaves it alone too.`
+A package that is as declared is left alone. To upgrade it whenever there is a newer version, write ensure: latest. To keep it at a version, write that version, and hold: true, so that apt upgrade leaves it alone too. Packages that need each other in one version go in one list: package: [nginx=1.22.1-9, nginx-common=1.22.1-9].
+
+A transaction may install or remove a package that another resource declares. That resource then counts as changed, and refreshes its subscribers.`
 
 var properties = []model.Property{
 	{
@@ -31,7 +33,7 @@ A version is the whole version as the package manager writes it (1.22.1-9), or a
 	},
 	{
 		Name: "removals", Kind: model.Bool, Default: "false", Meaning: "whether the transaction may remove packages that are not named here",
-		More:    `By default, a transaction that would remove other packages is an error that names them, in plan and in apply.`,
+		More:    `By default, a transaction that would remove other packages is an error that names them, in plan and in apply. It may always remove a package that the manifest declares absent.`,
 		Example: "true",
 	},
 	{

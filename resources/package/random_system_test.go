@@ -174,7 +174,7 @@ awk 'BEGIN { RS = ""; ORS = "\n\n" } !/Version: 2:/' Packages.old >Packages; apt
 	}
 	h.Shell(h.t, "cd /srv/repo; mv Packages.old Packages; apt-get -q update >/dev/null")
 	out, code := h.settle("apply --plan /root/plan.json", "tool: {}")
-	if code != 69 || !strings.Contains(out, "tool 2:0.5-1 is not installed") {
+	if code != 69 || !strings.Contains(out, "than the plan showed: + tool 2:0.5-1") {
 		h.t.Errorf("apply exits %d:\n%s", code, out)
 	}
 	h.expect("tool", "")

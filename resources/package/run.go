@@ -100,16 +100,23 @@ func (a *attempt) bring(ctx context.Context) (model.Exit, error) {
 		return model.Exit{}, err
 	}
 	t, err := a.r.prepare(ctx, a.db, v)
+	if err == nil && a.stage.Approve != nil {
+		err = a.stage.Approve(listSteps(t.changes))
+	}
 	if err != nil {
 		return model.Exit{}, err
 	}
+	return a.carryOut(ctx, v, t)
+}
+
+// carryOut carries out a transaction, and sets the holds.
+func (a *attempt) carryOut(ctx context.Context, v view, t transaction) (exit model.Exit, err error) {
 	// A hold ends before the transaction, which would refuse to change the package.
 	if a.r.hold != nil && !*a.r.hold {
 		if err := a.markHold(ctx, false, v.needs); err != nil {
 			return model.Exit{}, err
 		}
 	}
-	var exit model.Exit
 	if len(t.request.Install)+len(t.request.Remove) > 0 {
 		exit, err = a.do(ctx, func() (model.Exit, error) { return a.m.Apply(ctx, t.request, a.stage) })
 		if err != nil {
@@ -134,10 +141,18 @@ func (a *attempt) repair(ctx context.Context) (view, error) {
 			request.Install = append(request.Install, packages.Target{Name: n.name})
 		}
 	}
-	if _, err := a.do(ctx, func() (model.Exit, error) { return a.m.Repair(ctx, request, a.stage) }); err != nil {
-		return v, fmt.Errorf("repair the interrupted package manager: %w", err)
+	_, failure := a.do(ctx, func() (model.Exit, error) { return a.m.Repair(ctx, request, a.stage) })
+	if v, err = a.r.look(ctx, a.db, unknown); failure == nil {
+		return v, err
 	}
-	return a.r.look(ctx, a.db, unknown)
+	// A package whose script always fails is repaired only by another version.
+	if err == nil && len(request.Install) > 0 {
+		v, err = a.refreshIndex(ctx, v)
+	}
+	if err != nil || !slices.ContainsFunc(v.needs, func(n need) bool { return n.repair && n.install }) {
+		return v, fmt.Errorf("repair the interrupted package manager: %w", failure)
+	}
+	return v, nil
 }
 
 // brokenNames returns the names of the packages that are half-way.
@@ -225,7 +240,11 @@ func (a *attempt) end(ctx context.Context, before packages.Table, exit model.Exi
 	}
 	after, err := a.db.read(context.WithoutCancel(ctx), unknown)
 	// A download that failed has changed nothing: it refreshes no subscriber, and is tried again.
-	effect.Began = err != nil && a.acted || !equal(before, after)
+	other, served := a.r.machine.doneBy.LoadAndDelete(a.r)
+	effect.Began = served || err != nil && a.acted || !equal(before, after)
+	if err == nil {
+		a.r.noteServed(a.m, before, after)
+	}
 	effect.Again = !effect.Began
 	effect.Warnings = append(effect.Warnings, a.m.Warnings(effect.Output)...)
 	broken := brokenNames(after)
@@ -244,6 +263,9 @@ func (a *attempt) end(ctx context.Context, before packages.Table, exit model.Exi
 		return effect, err
 	}
 	effect.Reason = a.r.stableReason(a.m, after)
+	if served {
+		effect.Reason += fmt.Sprintf(" (with %s)", other)
+	}
 	effect.Output, effect.Truncated = "", false // as an exec shows output: after a failure
 	return effect, nil
 }

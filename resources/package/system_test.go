@@ -35,6 +35,9 @@ build app 1.0 'Depends: lib\n' '' ''
 build rival 1.0 'Conflicts: app\n' '' ''
 build quiet 1.0 '' 'test "$DEBIAN_FRONTEND" = noninteractive && test "$NEEDRESTART_SUSPEND" = 1 && ! read answer' ''
 build mta 1.0 'Provides: mail-agent\n' '' ''
+build plugin 1.0 'Depends: tool (>= 1.1)\n' '' ''
+build addon 1.0 'Depends: tool\n' '' ''
+build bad 0.9 '' '' ''
 build friend 1.0 'Recommends: mta\n' '' ''
 (cd $repo && dpkg-scanpackages -m . >Packages 2>/dev/null)
 rm -rf /etc/apt/sources.list /etc/apt/sources.list.d/* /var/lib/apt/lists/*
@@ -120,6 +123,10 @@ func TestPackagesOfApt(t *testing.T) {
 		{"a plan lists what the database shows afterwards", (*host).testRandomChanges},
 		{"a killed run is finished by the next one", (*host).testKills},
 		{"a plan does not hold when the repository moved", (*host).testMovedRepository},
+		{"a plan does not hold when apply finds other versions", (*host).testMovedDuringApply},
+		{"a plan holds when transactions overlap", (*host).testOverlappingPlan},
+		{"a package that comes with another one refreshes its subscribers", (*host).testServedRefresh},
+		{"another version replaces a package whose script fails", (*host).testRollback},
 		{"a virtual package names its providers", (*host).testVirtual},
 		{"recommended packages come as declared, else as configured", (*host).testRecommends},
 		{"what runs before a package may change the answer", (*host).testUpstream},

@@ -1,0 +1,92 @@
+package pkg
+
+import (
+	"context"
+	"slices"
+
+	"github.com/settle-cm/settle/model/packages"
+)
+
+// A transaction also changes dependencies, which other resources of the manifest may
+// declare. The functions of this file keep those resources true: their versions hold, and
+// their subscribers are refreshed.
+
+// listOverlapping returns the other resources that are due in a table, and of which a
+// package changes.
+func (r *resource) listOverlapping(m Manager, table packages.Table, changes func(name string) bool) (list []*resource) {
+	for _, o := range r.machine.resources {
+		if o == r || !slices.ContainsFunc(o.targets, func(t target) bool { return changes(t.name) }) {
+			continue
+		}
+		// A package that gets another version was not the latest one.
+		if needs, _ := o.needs(m, table, nil); o.ensure == "latest" || len(needs) > 0 { // its own Check reports an error
+			list = append(list, o)
+		}
+	}
+	return list
+}
+
+// listServed returns the ids of the resources whose work a transaction may do. While the
+// transaction is unknown, it may install every package that is missing.
+func (r *resource) listServed(m Manager, v view, t transaction) (ids []string) {
+	changes := func(name string) bool {
+		if v.unknown != nil {
+			return len(find(m, v.table, name)) == 0
+		}
+		base, _ := m.SplitName(name)
+		return slices.ContainsFunc(t.changes, func(c packages.Change) bool { return c.Name == name || c.Name == base })
+	}
+	for _, o := range r.listOverlapping(m, v.table, changes) {
+		ids = append(ids, o.ref.String())
+	}
+	return ids
+}
+
+// noteServed notes the resources whose packages have changed with those of this one. They
+// count as changed when their turn comes.
+func (r *resource) noteServed(m Manager, before, after packages.Table) {
+	changed := func(name string) bool { return !slices.Equal(find(m, before, name), find(m, after, name)) }
+	for _, o := range r.listOverlapping(m, before, changed) {
+		r.machine.doneBy.Store(o, r.ref)
+	}
+}
+
+// findDeclaration returns the declaration of a package, nil without one.
+func (m *machine) findDeclaration(name string) *declaration {
+	value, _ := m.declared.Load(name)
+	d, _ := value.(*declaration)
+	return d
+}
+
+// isDeclaredRemoval reports whether a change removes a package that the manifest declares absent.
+func (m *machine) isDeclaredRemoval(c packages.Change) bool {
+	d := m.findDeclaration(c.Name)
+	return c.New == "" && d != nil && (d.ensure == "absent" || d.ensure == "purged")
+}
+
+// pinDependencies returns a transaction that installs new dependencies in their declared
+// versions, not in the newest. When that is impossible it returns t, which judge refuses.
+func (m *machine) pinDependencies(ctx context.Context, db *database, t transaction) transaction {
+	pinned := t.request
+	pinned.Install = slices.Clone(pinned.Install)
+	for _, c := range t.changes {
+		d := m.findDeclaration(c.Name)
+		if d == nil || c.New == "" || d.accepts(db.manager, c.New) {
+			continue
+		}
+		offers, err := db.offer(ctx, []string{c.Name}, nil)
+		version, unknown := choose(db.manager, need{target: target{c.Name, d.ensure}}, offers[c.Name])
+		if err != nil || unknown != nil {
+			return t
+		}
+		pinned.Install = append(pinned.Install, packages.Target{Name: c.Name, Version: version})
+	}
+	if len(pinned.Install) == len(t.request.Install) || len(pinned.Remove) > 0 {
+		return t
+	}
+	changes, err := db.simulate(ctx, pinned)
+	if err != nil {
+		return t
+	}
+	return transaction{pinned, changes}
+}
