@@ -8,9 +8,6 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// compactAbove is the size in bytes above which a run compacts the journal first.
-const compactAbove = 1 << 20
-
 // Journal is the locked state of one identity. Records that are appended reach the
 // next run. Snapshot is the state that Lock found; Close releases the lock. It is
 // safe for concurrent use.
@@ -167,39 +164,6 @@ func (j *Journal) openFile() error {
 	}
 	if j.sync == nil {
 		j.sync = file.Sync
-	}
-	return nil
-}
-
-// compact rewrites the journal when that makes it much shorter. It saves time and
-// space only: while the long journal stands, it is just as good. After an error
-// the file is looked at again, because the short one may stand already. The error
-// is of a short journal that a power loss could take back with all later records.
-func (j *Journal) compact(path string) error {
-	memory := j.memory()
-	if memory.Size() > len(j.records)/2 { // most of it is still needed
-		return nil
-	}
-	if j.pruneBackups() != nil { // of runs that the compacted journal no longer contains
-		return nil
-	}
-	text := encode([]byte(header), model.Compact(j.records, j.store.Boot))
-	size := int64(len(text))
-	if size > j.size/2 {
-		return nil
-	}
-	write := replaceFile
-	if j.replace != nil {
-		write = j.replace
-	}
-	err := write(path, text)
-	if err == nil {
-		j.size, j.synced = size, size
-		return nil
-	}
-	info, statErr := os.Stat(path)
-	if statErr != nil || info.Size() < j.size {
-		return err
 	}
 	return nil
 }
