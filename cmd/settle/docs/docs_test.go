@@ -65,7 +65,7 @@ func TestPages(t *testing.T) {
 
 // A page that shows something else than what happens fails.
 func TestWrongPagesAreDetected(t *testing.T) {
-	const hello = "<!-- file: settle.yaml -->\n```yaml\n- exec: {name: touch made, creates: made}\n```\n"
+	const hello = "Save `settle.yaml`:\n<!-- file: settle.yaml -->\n```yaml\n- exec: {name: touch made, creates: made}\n```\n"
 	for name, c := range map[string]struct{ page, want string }{
 		"good":             {hello + "```console\n$ settle plan\n~ exec#touch made  would run  creates /home/…/made is missing\n…\n$ settle apply -q\n```\n", ""},
 		"another output":   {"```console\n$ echo a\nb\n```\n", "-- is\na"},
@@ -90,6 +90,13 @@ func TestWrongPagesAreDetected(t *testing.T) {
 		"no reason":        {"<!-- not run: -->\n```\nwhat\n```\n", "why is it not run?"},
 		"no such mark":     {"<!-- aplied: twice -->\n```yaml\n- exec: {name: \"true\"}\n```\n", "line 1: no such mark"},
 		"no end":           {"```sh\ntrue\n", "has no end"},
+		"hidden name":      {"<!-- file: a -->\n```json\n1\n```\n", "does not name the file `a`"},
+		"hidden scene":     {"<!-- scene: a -->\n```sh\ntrue\n```\n", "empty directory"},
+		"hidden setup":     {"<!-- setup:\ntouch a\n-->\n```sh\ncat a\n```\n", "show its commands"},
+		"hidden chmod":     {"`a`\n<!-- file: a -->\n```sh\n#!/bin/sh\n```\n```console\n$ ./a\n```\n", "exits 126"},
+		"hidden mkdir":     {"`a/b`\n<!-- file: a/b -->\n```json\n1\n```\n", "no such file"},
+		"hidden apply":     {"<!-- applied: -->\n```yaml\n- exec: {name: touch a, creates: a}\n```\n```console\n$ cat a\n```\n", "hidden apply"},
+		"hidden variable":  {"```console\n$ rm -r \"$SETTLE_STATE_DIR\"\n```\n", "another $SETTLE_STATE_DIR"},
 		"no block":         {"<!-- file: a -->\nwords\n", "above no block"},
 	} {
 		t.Run(name, func(t *testing.T) {

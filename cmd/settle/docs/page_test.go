@@ -18,6 +18,7 @@ type docBlock struct {
 	lang  string
 	text  string
 	is    string // of a console: the same with the output that there really is
+	prose string // the visible text since the previous block, on one line
 	marks []docMark
 }
 
@@ -41,6 +42,7 @@ var docComment = regexp.MustCompile(`^<!-- (` + strings.Join(docKeys, "|") + `):
 func parsePage(text string) (blocks []docBlock, err error) {
 	lines := strings.Split(text, "\n")
 	var marks []docMark
+	var prose []string
 	for i := 0; i < len(lines); i++ {
 		switch found := docComment.FindStringSubmatch(lines[i]); {
 		case found != nil:
@@ -57,8 +59,8 @@ func parsePage(text string) (blocks []docBlock, err error) {
 		case strings.HasPrefix(lines[i], "<!--") && i+1 < len(lines) && strings.HasPrefix(lines[i+1], "```"):
 			return nil, fmt.Errorf("line %d: no such mark", i+1)
 		case strings.HasPrefix(lines[i], "```"):
-			b := docBlock{line: i + 1, lang: strings.TrimPrefix(lines[i], "```"), marks: marks}
-			marks = nil
+			b := docBlock{line: i + 1, lang: strings.TrimPrefix(lines[i], "```"), marks: marks, prose: strings.Join(prose, " ")}
+			marks, prose = nil, nil
 			var body strings.Builder
 			for i++; i < len(lines) && lines[i] != "```"; i++ {
 				body.WriteString(lines[i] + "\n")
@@ -70,6 +72,8 @@ func parsePage(text string) (blocks []docBlock, err error) {
 			blocks = append(blocks, b)
 		case strings.TrimSpace(lines[i]) != "" && len(marks) > 0:
 			return nil, fmt.Errorf("line %d: a mark stands above no block", i+1)
+		case !strings.HasPrefix(lines[i], "<!--"):
+			prose = append(prose, strings.Fields(lines[i])...)
 		}
 	}
 	if len(marks) > 0 {
@@ -78,7 +82,27 @@ func parsePage(text string) (blocks []docBlock, err error) {
 	return blocks, nil
 }
 
+var standIn = regexp.MustCompile(`^stands in for (the network|Go|the machine)\b`)
+
+// checkVisible fails when a mark does a step that the reader has to do too, and
+// the page does not say so. A rendered page shows no marks.
+func checkVisible(b *docBlock) error {
+	for _, m := range b.marks {
+		switch {
+		case m.key == "file" && !strings.Contains(b.prose, "`"+m.value+"`"):
+			return fmt.Errorf("the text above the block does not name the file `%s`", m.value)
+		case m.key == "scene" && !strings.Contains(b.prose, "empty directory"):
+			return errors.New("the text above a new scene does not ask for an empty directory")
+		case m.key == "setup" && !standIn.MatchString(m.value):
+			return errors.New("a setup only stands in for the network, Go or the machine: say which, or show its commands")
+		}
+	}
+	return nil
+}
+
 var (
+	// The test sets these variables. For a reader they are empty, or name real data.
+	testVariable = regexp.MustCompile(`\$\{?(SETTLE_STATE_DIR|TMPDIR|BIN|TOP)\b`)
 	// A scene cannot keep paths of the machine under the test for itself, nor
 	// programs that change it.
 	machinePath    = regexp.MustCompile(`(?m)(?:^|[^\w.}/~-])(~?/(?:usr|etc|var|opt|srv|root|boot|lib|run|home|sys|mnt)\b)`)
@@ -101,6 +125,9 @@ func tame(b *docBlock) error {
 		for _, c := range commands {
 			run += c.command
 		}
+	}
+	if found := testVariable.FindStringSubmatch(run); found != nil {
+		return fmt.Errorf("the reader has another $%s than the test: use a path of the example", found[1])
 	}
 	found := machinePath.FindStringSubmatch(searchPath.Replace(run))
 	if found == nil && b.lang != "yaml" {

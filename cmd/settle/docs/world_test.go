@@ -26,8 +26,9 @@ import (
 // docWorld is what the blocks of one scene run in: a machine of their own below
 // root, where a home, the state directory and programs that stand in for others are.
 type docWorld struct {
-	root   string
-	python string // what runs python3; "" when there is none
+	root    string
+	python  string // what runs python3; "" when there is none
+	applied bool   // the mark "applied" has changed the scene, which the reader does not see
 }
 
 func (w *docWorld) dir() string { return filepath.Join(w.root, "home", "you", "site") }
@@ -105,6 +106,8 @@ func (w *docWorld) do(b *docBlock) error {
 		return w.ends("sh", "-n", "-c", b.text)
 	case b.lang == "yaml":
 		return w.manifest(b, name)
+	case b.lang == "console" && w.applied:
+		return errors.New("the block follows a hidden apply: show that apply, or start a new scene")
 	case b.lang == "console":
 		return w.console(b)
 	case isFile:
@@ -126,16 +129,9 @@ func parses(decode func(any) error) error {
 	}
 }
 
-// put writes a block into the scene; what begins like a program can be run.
+// put saves a block as an editor does. The page has to show mkdir and chmod.
 func (w *docWorld) put(name, text string) error {
-	path, mode := filepath.Join(w.dir(), name), os.FileMode(0o644)
-	if strings.HasPrefix(text, "#!") {
-		mode = 0o755
-	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		return err
-	}
-	return executable.Write(path, []byte(text), mode)
+	return executable.Write(filepath.Join(w.dir(), name), []byte(text), 0o644)
 }
 
 func (w *docWorld) ends(program string, args ...string) error {
@@ -160,6 +156,7 @@ func (w *docWorld) manifest(b *docBlock, name string) error {
 	if _, applied := b.mark("applied"); !applied {
 		return nil
 	}
+	w.applied = true
 	for n, want := range []int{2, 0} {
 		for _, command := range []string{"plan", "apply"} {
 			cmd := w.command("settle", command, "--detailed-exitcode", name)
@@ -266,7 +263,7 @@ func tryPage(text string, root func() string) (tried int, right string, wrong []
 		if _, not := b.mark("not run"); !not {
 			tried++
 		}
-		if err := w.do(b); err != nil {
+		if err := errors.Join(checkVisible(b), w.do(b)); err != nil {
 			wrong = append(wrong, fmt.Errorf("line %d: %w", b.line, err))
 		}
 		if b.is != "" {
