@@ -39,6 +39,22 @@ func pages(t *testing.T) map[string]string {
 	return texts
 }
 
+// makeRoot returns a temporary directory for a scene. The path of t.TempDir contains
+// the name of the page, which a grep in an example could match.
+func makeRoot(t *testing.T) string {
+	t.Helper()
+	root, err := os.MkdirTemp("", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := os.RemoveAll(root); err != nil {
+			t.Error(err)
+		}
+	})
+	return root
+}
+
 // Every block of a page is run and has to do what the page shows, or says why not.
 func TestPages(t *testing.T) {
 	for name, text := range pages(t) {
@@ -47,7 +63,7 @@ func TestPages(t *testing.T) {
 			if _, err := exec.LookPath("python3"); err != nil && strings.Contains(text, "python3") {
 				t.Skip("no python3 here")
 			}
-			tried, right, wrong := tryPage(text, t.TempDir)
+			tried, right, wrong := tryPage(text, func() string { return makeRoot(t) })
 			if *settletest.Update && right != text {
 				if err := os.WriteFile(filepath.Join(top, name), []byte(right), 0o644); err != nil {
 					t.Fatal(err)
@@ -69,6 +85,7 @@ func TestWrongPagesAreDetected(t *testing.T) {
 	for name, c := range map[string]struct{ page, want string }{
 		"good":             {hello + "```console\n$ settle plan\n~ exec#touch made  would run  creates /home/…/made is missing\n…\n$ settle apply -q\n```\n", ""},
 		"another output":   {"```console\n$ echo a\nb\n```\n", "-- is\na"},
+		"old duration":     {"```console\n$ echo 4ms\n0.0s\n```\n", "-- is\n4ms"},
 		"more output":      {"```console\n$ echo a; echo b\na\n```\n", "-- is\na\nb"},
 		"no output":        {"```console\n$ true\na\n```\n", "-- is\n"},
 		"fails":            {"```console\n$ false\n```\n", "exits 1, not 0"},

@@ -180,7 +180,7 @@ var docVolatile = []struct {
 }{
 	{regexp.MustCompile(`\b\d{8}T\d{6}Z-\w{6}\b`), "RUN"},
 	{regexp.MustCompile(`\b\d{4}-\d\d-\d\d[T ]\d\d:\d\d(:\d\d)?Z?`), "TIME"},
-	{regexp.MustCompile(`\b\d+(\.\d+)?(ms|s)\b`), "DURATION"},
+	{regexp.MustCompile(`\b(\d+ms|0\.[1-9]s|[1-9]\d*(\.\d+)?s)\b`), "DURATION"}, // settle never prints 0.0s
 	{regexp.MustCompile(`\bpid \d+`), "pid N"},
 	{regexp.MustCompile(`  +`), "  "},
 }
