@@ -14,12 +14,13 @@ type docMark struct{ key, value, rest string }
 
 // docBlock is one fenced block of a page, with the marks above it.
 type docBlock struct {
-	line  int // of its beginning, from 1
-	lang  string
-	text  string
-	is    string // of a console: the same with the output that there really is
-	prose string // the visible text since the previous block, on one line
-	marks []docMark
+	line    int // of its beginning, from 1
+	lang    string
+	text    string
+	is      string // of a console: the same with the output that there really is
+	printed string // of a console: the commands and their exact output, with colours
+	prose   string // the visible text since the previous block, on one line
+	marks   []docMark
 }
 
 // mark returns what a mark says of the block.
@@ -185,12 +186,21 @@ var docVolatile = []struct {
 	{regexp.MustCompile(`  +`), "  "},
 }
 
+var colourCode = regexp.MustCompile(`\x1b\[([\d;]*)m`)
+
+// normalise removes colour codes, and replaces the parts that differ from run to run.
+func normalise(text string) string {
+	text = colourCode.ReplaceAllString(text, "")
+	for _, v := range docVolatile {
+		text = v.find.ReplaceAllString(text, v.put)
+	}
+	return text
+}
+
 // looksLike compares an output with what is shown of it, in which "…" stands for
 // anything within a line, and a line of nothing else for any lines.
 func looksLike(shown, got string) bool {
-	for _, v := range docVolatile {
-		shown, got = v.find.ReplaceAllString(shown, v.put), v.find.ReplaceAllString(got, v.put)
-	}
+	shown, got = normalise(shown), normalise(got)
 	var pattern strings.Builder
 	for line := range strings.Lines(shown) {
 		if strings.TrimSpace(line) == "…" {

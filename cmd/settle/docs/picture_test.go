@@ -4,8 +4,8 @@ package docs
 
 import (
 	"bytes"
-	"encoding/xml"
 	"fmt"
+	"html"
 	"os"
 	"strings"
 	"testing"
@@ -16,8 +16,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/settletest"
 )
 
-// A picture shows the console block it stands for. TestPages compares the block
-// with a real run, so the picture cannot show anything else than what happens.
+// A picture shows a real run of its console block, in the colours that settle prints.
 func TestPicturesShowTheirBlocks(t *testing.T) {
 	drawn := 0
 	for name, text := range pages(t) {
@@ -31,18 +30,16 @@ func TestPicturesShowTheirBlocks(t *testing.T) {
 				continue
 			}
 			drawn++
-			want := drawTerminal(blocks[i].text)
-			if *settletest.Update {
-				if err := os.WriteFile(file, want, 0o644); err != nil {
-					t.Fatal(err)
-				}
-			}
+			want := drawTerminal(t, runInColour(t, blocks[:i+1]))
 			got, err := os.ReadFile(file)
+			if *settletest.Update && normalise(string(got)) != normalise(string(want)) {
+				got, err = want, os.WriteFile(file, want, 0o644)
+			}
 			if err != nil {
 				t.Fatal(err)
 			}
-			if diff := cmp.Diff(string(want), string(got)); diff != "" {
-				t.Errorf("%s is not the picture of %s (run the test twice with -update): -want +got\n%s", file, name, diff)
+			if diff := cmp.Diff(normalise(string(want)), normalise(string(got))); diff != "" {
+				t.Errorf("%s is not the picture of %s (run the test with -update): -want +got\n%s", file, name, diff)
 			}
 		}
 	}
@@ -57,21 +54,43 @@ const (
 	margin      = 16
 )
 
-// colours gives a line of output the colour that settle gives it on a terminal.
-var colours = []struct{ prefix, colour string }{
-	{"$ ", "#ffffff"}, {"+ ", "#7ee787"}, {"    +", "#7ee787"}, {"~ ", "#e3b341"}, {"! ", "#ff7b72"}, {"↻ ", "#79c0ff"},
-	{"? ", "#d2a8ff"}, {"· ", "#8b949e"}, {"    ", "#8b949e"},
+// runInColour runs the last scene of the blocks, and returns the transcript of the
+// last block with settle's escape sequences.
+func runInColour(t *testing.T, blocks []docBlock) string {
+	t.Helper()
+	first := 0
+	for i := range blocks {
+		if _, ok := blocks[i].mark("scene"); ok {
+			first = i
+		}
+	}
+	w, err := newDocWorld(makeRoot(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer w.limit()()
+	w.env = []string{"TERM=xterm", "CLICOLOR_FORCE=1"}
+	for i := first; i < len(blocks); i++ {
+		if err := w.do(&blocks[i]); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return blocks[len(blocks)-1].printed
 }
 
+// palette maps the colour codes of a terminal to the colours of a dark theme.
+var palette = map[string]string{"2": "#8b949e", "31": "#ff7b72", "32": "#7ee787", "33": "#e3b341", "35": "#d2a8ff", "36": "#56d4dd"}
+
 // drawTerminal returns an SVG of a terminal that shows the text of a console block.
-func drawTerminal(text string) []byte {
+func drawTerminal(t *testing.T, text string) []byte {
+	t.Helper()
 	lines := strings.Split(strings.TrimRight(text, "\n"), "\n")
 	columns := 0
 	for i, line := range lines {
 		if strings.HasPrefix(line, "$ ") { // the comment is for the test
 			lines[i], _, _ = strings.Cut(line, "   # exit")
 		}
-		columns = max(columns, utf8.RuneCountInString(lines[i]))
+		columns = max(columns, utf8.RuneCountInString(colourCode.ReplaceAllString(lines[i], "")))
 	}
 	width, height := int(float64(columns)*columnWidth)+2*margin, len(lines)*lineHeight+2*margin
 	var b bytes.Buffer
@@ -82,19 +101,24 @@ func drawTerminal(text string) []byte {
 		if line == "" {
 			continue
 		}
-		fmt.Fprintf(&b, "<text x=\"%d\" y=\"%d\"%s>", margin, margin+(i+1)*lineHeight-5, fill(line))
-		_ = xml.EscapeText(&b, []byte(strings.ReplaceAll(line, " ", "\u00a0"))) // spaces in a row would be joined; a bytes.Buffer takes every write
-		b.WriteString("</text>\n")
+		fmt.Fprintf(&b, "<text x=\"%d\" y=\"%d\">%s</text>\n", margin, margin+(i+1)*lineHeight-5, drawLine(t, line))
 	}
 	b.WriteString("</g>\n</svg>\n")
 	return b.Bytes()
 }
 
-func fill(line string) string {
-	for _, c := range colours {
-		if strings.HasPrefix(line, c.prefix) {
-			return fmt.Sprintf(" fill=%q", c.colour)
+// drawLine returns a line as SVG text, with a tspan for each coloured part.
+func drawLine(t *testing.T, line string) string {
+	t.Helper()
+	line = html.EscapeString(strings.ReplaceAll(line, " ", "\u00a0")) // spaces in a row would be joined
+	return colourCode.ReplaceAllStringFunc(line, func(sequence string) string {
+		code := colourCode.FindStringSubmatch(sequence)[1]
+		if code == "0" {
+			return "</tspan>"
 		}
-	}
-	return ""
+		if palette[code] == "" {
+			t.Errorf("the palette has no colour for %q", sequence)
+		}
+		return fmt.Sprintf("<tspan fill=%q>", palette[code])
+	})
 }

@@ -27,8 +27,9 @@ import (
 // root, where a home, the state directory and programs that stand in for others are.
 type docWorld struct {
 	root    string
-	python  string // what runs python3; "" when there is none
-	applied bool   // the mark "applied" has changed the scene, which the reader does not see
+	python  string   // what runs python3; "" when there is none
+	env     []string // overrides the environment of its commands
+	applied bool     // the mark "applied" has changed the scene, which the reader does not see
 }
 
 func (w *docWorld) dir() string { return filepath.Join(w.root, "home", "you", "site") }
@@ -64,6 +65,7 @@ func (w *docWorld) command(name string, args ...string) *exec.Cmd {
 		w.entry(), "TOP=" + repository, "TMPDIR=" + filepath.Join(w.root, "tmp"), "TERM=dumb", "TZ=UTC", "LC_ALL=C.UTF-8",
 		"SETTLE_STATE_DIR=" + filepath.Join(w.root, "var", "lib", "settle"),
 	}
+	cmd.Env = append(cmd.Env, w.env...)
 	return cmd
 }
 
@@ -201,19 +203,21 @@ func (w *docWorld) console(b *docBlock) error {
 		if code != c.exit {
 			wrong = append(wrong, fmt.Errorf("$ %sexits %d, not %d", c.command, code, c.exit))
 		}
-		is.WriteString("$ " + strings.ReplaceAll(strings.TrimSuffix(c.command, "\n"), "\n", "\n> ") + "\n")
-		if got = w.plain(got); !looksLike(c.output, got) {
+		typed := "$ " + strings.ReplaceAll(strings.TrimSuffix(c.command, "\n"), "\n", "\n> ") + "\n"
+		got = w.plain(got)
+		b.printed += typed + got
+		if !looksLike(c.output, got) {
 			wrong = append(wrong, fmt.Errorf("$ %s-- shown\n%s-- is\n%s", c.command, c.output, got))
 			c.output = got
 		}
-		is.WriteString(c.output)
+		is.WriteString(typed + c.output)
 	}
 	b.is = is.String()
 	return errors.Join(wrong...)
 }
 
 // others is said where the root of the machine under the test has used settle.
-var others = regexp.MustCompile(`(?m)^warning: .*: root may have state of this manifest in .*\n`)
+var others = regexp.MustCompile(`(?m)^.*warning:.*: root may have state of this manifest in .*\n`)
 
 // plain is an output as a page shows it: the scene's root is the machine's, and
 // who runs it is you.
