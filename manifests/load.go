@@ -185,7 +185,7 @@ func load(src Source, types schema.Types, keepBodies bool) loaded {
 func (l *loaded) warnAboutEmpty(sections []decode.Section) {
 	hasEntries := func(s decode.Section) bool { return s.Entries != nil && len(s.Entries.Content) > 0 }
 	if l.sink.Count() == 0 && !slices.ContainsFunc(sections, hasEntries) {
-		l.sink.Warn(model.Problem{Pos: model.Pos{File: l.src.Path, Line: 1, Column: 1}, Advice: model.Advice{Message: "the manifest declares no resource", Suggestion: "list resources under resources:; settle init writes an example"}})
+		l.sink.Warn(model.Problem{Pos: model.Pos{File: l.src.Path, Line: 1, Column: 1}, Advice: model.Advice{Message: "the manifest declares no resource", Suggestion: "add a resources list, or run settle init in an empty directory for an example"}})
 	}
 }
 

@@ -96,10 +96,10 @@ Without require, resources run in the order of the file, and a failure does not 
 
 A refresh is owed, and recorded in the journal, from the moment when the publisher begins. It therefore survives a failed run, Ctrl-C and a crash. The next run delivers it even when the publisher is unchanged then. settle owed lists owed refreshes.`,
 		Example: "[exec#unpack, exec#configure]"},
-	{Name: "before", Kind: Refs, Meaning: "run before these resources: require, declared at the other end",
+	{Name: "before", Kind: Refs, Meaning: "run before these resources: the reverse of require",
 		More:    `Use it when the other resource should not refer to this one.`,
 		Example: "exec#start"},
-	{Name: "notify", Kind: Refs, Meaning: "refresh these resources after a change: subscribe, declared at the other end",
+	{Name: "notify", Kind: Refs, Meaning: "refresh these resources after a change: the reverse of subscribe",
 		More:    `Use it when the other resource should not refer to this one. See subscribe for the effect of a refresh.`,
 		Example: "exec#reload"},
 	{Name: "on_refresh", Kind: Choice, Choices: []string{"run", "check"}, Default: "run", Meaning: "run: a refresh runs the resource regardless of creates and guards; check: creates and guards decide after a refresh too",

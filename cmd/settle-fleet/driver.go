@@ -203,9 +203,9 @@ func (d *driver) end(machines []rollout.Machine) error {
 			return err
 		}
 	}
-	text := fmt.Sprintf("%s: halted: %s; no other machine takes it", d.name(), d.rollout.Halted)
+	text := fmt.Sprintf("%s: halted: %s; no more machines get this release", d.name(), d.rollout.Halted)
 	if d.rollout.Revert {
-		text += fmt.Sprintf(", and those that have it go back to %s@%d, which applies that manifest and undoes nothing else", d.rollout.Name, d.rollout.Before)
+		text += fmt.Sprintf("; updated machines go back to %s@%d and apply its manifest; other changes are not undone", d.rollout.Name, d.rollout.Before)
 	}
 	return exitWith(exitHalted, errors.New(text))
 }

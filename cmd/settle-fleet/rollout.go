@@ -137,7 +137,7 @@ func (c *rolloutStart) checkRelease(ctx context.Context, a *app, conn *bus.Conn,
 		return exitWith(exitUsage, fmt.Errorf("--revert: no version of %s was released to all machines before %s: leave --revert out", next.Name, r))
 	}
 	if c.Revert && r.MayRevertTo != next.Before {
-		return exitWith(exitUsage, fmt.Errorf("--revert: %s does not allow to go back to version %d: publish it with --may-revert-to %d", r, next.Before, next.Before))
+		return exitWith(exitUsage, fmt.Errorf("--revert: %s does not allow going back to version %d: publish it with --may-revert-to %d", r, next.Before, next.Before))
 	}
 	return nil
 }

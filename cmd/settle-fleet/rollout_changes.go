@@ -104,7 +104,7 @@ func (c *rolloutAbort) runOver(ctx context.Context, a *app, conn *bus.Conn) erro
 	if err != nil {
 		return err
 	}
-	return a.printf("%s is aborted in wave %d: no other machine takes it\n", d.name(), d.rollout.Wave)
+	return a.printf("%s is aborted in wave %d: no more machines get this release\n", d.name(), d.rollout.Wave)
 }
 
 // rolloutResume takes over from a controller that has ended. All that it needs to know is

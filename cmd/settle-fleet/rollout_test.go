@@ -49,7 +49,7 @@ func TestBadReleaseHaltsAtItsCanaryAndIsReverted(t *testing.T) {
 	w.ok("publish", "site", "--name", "web", "--sign", "key", "--may-revert-to", "1")
 	out, code := w.try("rollout", "web@2", "--sign", "key", "--first", "web2", "--revert")
 	if code != exitHalted || !strings.Contains(out, "web2: exec#migrate failed: exit 3") ||
-		!strings.Contains(out, "web@2: halted: 1 of 1 machines failed; no other machine takes it, and those that have it go back to web@1") {
+		!strings.Contains(out, "web@2: halted: 1 of 1 machines failed; no more machines get this release; updated machines go back to web@1") {
 		t.Fatalf("exits %d\n%s", code, out)
 	}
 	if got := w.ok("show", "web2", w.toldRuns("web2")[1]); !strings.Contains(got, "exec#migrate   failed   exit 3\n  command  echo no table; exit 3\n  | no table\n") {
@@ -72,7 +72,7 @@ func TestBadReleaseHaltsAtItsCanaryAndIsReverted(t *testing.T) {
 	// --revert has to be allowed by the release
 	w.ok("publish", "site", "--name", "web", "--sign", "key")
 	out, code = w.try("rollout", "web@4", "--sign", "key", "--revert")
-	if code != exitUsage || !strings.Contains(out, "--revert: web@4 does not allow to go back to version 3: publish it with --may-revert-to 3") {
+	if code != exitUsage || !strings.Contains(out, "--revert: web@4 does not allow going back to version 3: publish it with --may-revert-to 3") {
 		t.Errorf("exits %d\n%s", code, out)
 	}
 	// opened to all without a canary, it fails everywhere: one line for all machines

@@ -21,7 +21,7 @@ type applyCommand struct {
 	Confirm bool           `help:"Show the plan, and ask before it is applied."`
 	Adopt   bool           `help:"Take over the state of another manifest with the same name, with the refreshes that it owes."`
 	Label   cmdline.Labels `sep:"none" placeholder:"KEY=VALUE" help:"Store a label with the run, such as a commit. Reports and the history show it. Repeatable."`
-	Keep    int            `default:"50" placeholder:"N" help:"How many runs of each kind to keep in the history. Default: 50."`
+	Keep    int            `default:"50" placeholder:"N" help:"Keep N runs with changes or failures in the history, and N other runs. Default: 50."`
 }
 
 // Validate refuses flags that exclude each other. kong calls it.

@@ -44,7 +44,7 @@ type runFlags struct {
 	LockTimeout    span   `placeholder:"TIME" help:"How long to wait for another apply of the same manifest. Default: no wait. plan never waits."`
 	OnMissingState string `enum:",ignore,refresh,fail" default:"" placeholder:"ACTION" help:"When there is no state of earlier runs: ignore, refresh (every subscriber once) or fail. Default: on_missing_state in the manifest, else ignore."`
 
-	Refresh []string `sep:"none" placeholder:"REF" help:"Refresh this resource (type#name, or a name that one resource has), and its dependents as usual. Repeatable."`
+	Refresh []string `sep:"none" placeholder:"REF" help:"Force a refresh of this resource (type#name, or only the name if it is unique). If it changes, settle refreshes its subscribers. Repeatable."`
 
 	DetailedExitcode bool `help:"Exit 2 when apply changed something or plan found something to do."`
 }
@@ -74,7 +74,7 @@ func (f *runFlags) Validate() error {
 
 // selectFlags belong to the commands that can be about a part of a manifest.
 type selectFlags struct {
-	Only     []string `sep:"none" placeholder:"REF" help:"Select this resource (type#name, or a name that one resource has) and everything it depends on. Repeatable."`
+	Only     []string `sep:"none" placeholder:"REF" help:"Select this resource (type#name, or only the name if it is unique) and everything it depends on. Repeatable."`
 	Tags     []string `placeholder:"TAG" help:"Select resources with one of these tags and everything they depend on."`
 	SkipTags []string `placeholder:"TAG" help:"Leave out resources with one of these tags. Their dependents do not wait for them."`
 }

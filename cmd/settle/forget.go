@@ -21,7 +21,7 @@ type forgetCommand struct {
 
 // Help is shown by settle forget --help.
 func (*forgetCommand) Help() string {
-	return `Drops three things: refreshes that are owed to the resource; the record that a failed or killed attempt left its creates paths unfinished, so that settle takes existing paths as complete; and the state in which settle left a file.
+	return `Drops the owed refreshes of a resource. Accepts its existing creates paths as complete, even after a failed or killed attempt. Forgets the recorded state of a file.
 
 Examples:
 

@@ -18,7 +18,7 @@ var Keys = []model.Property{
 	{Name: "clean_env", Kind: model.Bool, Default: "false", Meaning: "give commands only PATH, HOME, USER, LOGNAME, SHELL and LANG, instead of settle's environment", Example: "true"},
 	{Name: "secrets", Kind: model.Lines, Meaning: "names of environment variables whose values are redacted in all output",
 		More: `This covers values in settle's own environment and values that environment properties set. Values shorter than four characters cannot be redacted.`, Example: "[DEPLOY_TOKEN]"},
-	{Name: "on_missing_state", Kind: model.Choice, Choices: []string{"ignore", "refresh", "fail"}, Default: "ignore", Meaning: "what a run without earlier state does: refresh refreshes every subscriber once, fail exits 73",
+	{Name: "on_missing_state", Kind: model.Choice, Choices: []string{"ignore", "refresh", "fail"}, Default: "ignore", Meaning: "what a run without earlier state does. With refresh, settle refreshes every subscriber once. With fail, it exits 73",
 		More: `For machines that lose the state directory but keep what the manifest changed. The first run on a new machine has no state either.`, Example: "refresh"},
 	{Name: "include", Kind: model.Includes, Meaning: "files with further resources of this manifest; they come before its own",
 		More: fmt.Sprintf(`A path is relative to the file that includes. An included file is a list of entries, or a map with description, secrets, include, vars, defaults and resources. Its defaults apply only to its own resources, and relative paths in it start at its own directory. Names of resources are unique over all files, and references reach all of them.

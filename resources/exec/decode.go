@@ -16,7 +16,7 @@ func Type(opts Options) model.Type {
 	w := &world{Options: opts}
 	return model.Type{
 		Name:    "exec",
-		Meaning: "a command that runs only when it is needed: by creates, guards and subscriptions",
+		Meaning: "a command that runs only when needed. Its creates paths, guards and subscriptions decide that",
 		Example: `- unpack:
     command: tar -xzf app.tar.gz
     creates: bin/app

@@ -24,6 +24,6 @@ var properties = []model.Property{
 	{Name: "parents", Kind: model.Bool, Default: "false", Meaning: "create missing parent directories", Example: "true"},
 	{Name: "backup", Kind: model.Bool, Default: "false", Meaning: "keep the replaced or removed file in the state directory, under .backup and the id of the run, as long as the run is in the history", Example: "true"},
 	{Name: "validate", Kind: model.CommandLine, Meaning: "a command that must exit 0 before the new file replaces the old one; % stands for the path of the new file, and %% for a percent sign", Example: "visudo -cf %"},
-	{Name: "force", Kind: model.Bool, Default: "false", Meaning: "allow to replace or remove a directory with everything in it, or to replace a file by a directory", Example: "true"},
+	{Name: "force", Kind: model.Bool, Default: "false", Meaning: "allow settle to replace or remove a directory with everything in it, or to replace a file by a directory", Example: "true"},
 	{Name: "provider", Kind: model.Choice, Choices: []string{"posix"}, Default: "posix", Meaning: "accepted for CCM manifests, without effect", Example: "posix"},
 }

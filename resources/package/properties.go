@@ -60,7 +60,7 @@ A version is the whole version as the package manager writes it (1.22.1-9), or a
 		Example: "15m",
 	},
 	{
-		Name: "provider", Kind: model.Choice, Choices: []string{"apt", "dnf"}, Default: "the one of the machine", Meaning: "the package manager",
+		Name: "provider", Kind: model.Choice, Choices: []string{"apt", "dnf"}, Default: "detected automatically", Meaning: "the package manager",
 		Example: "apt",
 	},
 }

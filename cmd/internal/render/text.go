@@ -245,7 +245,9 @@ const placeColumn = 49
 func (t *textReport) failureHead(o *model.ResourceReport) {
 	head := escape.Text(o.ID) + " " + statusText(o.Status)
 	reason, _ := cutSearched(o.Reason)
-	if reason != "" {
+	if signal, ok := strings.CutPrefix(reason, "interrupted by "); ok && o.Status == model.Interrupted {
+		head += " by " + escape.Text(signal)
+	} else if reason != "" {
 		head += ": " + escape.Text(reason)
 	}
 	switch {
@@ -254,7 +256,7 @@ func (t *textReport) failureHead(o *model.ResourceReport) {
 	case o.Reason == "killed by SIGKILL": // settle's own kills have a longer reason
 		head += " (out of memory?)"
 	case ignoredSignal(o):
-		head += " (killed by SIGKILL)"
+		head += ", then killed by SIGKILL"
 	}
 	color := red
 	if o.Ignored {
