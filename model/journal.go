@@ -22,7 +22,7 @@ const (
 	RecordSettled    RecordKind = "settle"   // a check decided not to act, which settles its owed refreshes: Run, ID, Alias
 	RecordOwed       RecordKind = "owe"      // a refresh is owed: ID (subscriber), By, Run (since)
 	RecordUnfinished RecordKind = "mark"     // an attempt left creates unfinished: ID, Run (of the attempt)
-	RecordLastState  RecordKind = "last"     // the last state of a resource, "" when it is unknown: ID, Alias, LastState
+	RecordLastState  RecordKind = "last"     // the last state of a resource, "" when it is unknown: Run, ID, Alias, LastState
 	RecordManifest   RecordKind = "manifest" // the manifest that the state belongs to: Path
 	RecordForget     RecordKind = "forget"   // the memory of ID (and Alias) is dropped; of all resources when ID is ""
 )
@@ -140,6 +140,7 @@ type Memory struct {
 	Unfinished map[string]string       // by id: the run that left its creates unfinished
 	Strays     map[string]StrayProcess // by id: the process that may still run
 	LastStates map[string]string       // by id: its last state, in the type's own form
+	LastRuns   map[string]string       // by id: the run that left its last state; older journals do not name it
 	Manifest   string                  // absolute path of the manifest that was applied last, "" when it is not known
 	Running    []string                // ids of the resources that a run in progress has begun and not ended
 	Reboots    map[string]Record       // by id: the attempt of this boot to reboot that did not succeed, as its begin
@@ -214,6 +215,12 @@ func (m *Memory) StrayOf(r *Resource) (StrayProcess, bool) {
 func (m *Memory) LastStateOf(r *Resource) string {
 	last, _ := findValue(m.LastStates, r)
 	return last
+}
+
+// LastRunOf returns the run that left the last state of the resource, "" when it is unknown.
+func (m *Memory) LastRunOf(r *Resource) string {
+	run, _ := findValue(m.LastRuns, r)
+	return run
 }
 
 // DropLastStates returns the records that drop the last states of resources which
@@ -293,7 +300,7 @@ func (m *Memory) Records() []Record {
 		records = append(records, Record{Kind: RecordUnfinished, ID: id, Run: m.Unfinished[id]})
 	}
 	for _, id := range slices.Sorted(maps.Keys(m.LastStates)) {
-		records = append(records, Record{Kind: RecordLastState, ID: id, LastState: m.LastStates[id]})
+		records = append(records, Record{Kind: RecordLastState, Run: m.LastRuns[id], ID: id, LastState: m.LastStates[id]})
 	}
 	for _, id := range slices.Sorted(maps.Keys(m.Strays)) {
 		stray := m.Strays[id]

@@ -51,6 +51,7 @@ type replayState struct {
 	unfinished map[string]string
 	strays     map[string]StrayProcess
 	lastStates map[string]string
+	lastRuns   map[string]string
 	manifest   string
 	open       map[string]Record // attempts that began and have not ended
 	boot       string            // id of this boot
@@ -99,7 +100,7 @@ func newReplayState(records []Record, boot string) *replayState {
 	f := &replayState{
 		owed: map[string]*owedRefreshes{}, unfinished: map[string]string{},
 		strays: map[string]StrayProcess{}, lastStates: map[string]string{}, open: map[string]Record{}, recorded: map[string]int{},
-		boot: boot, reboots: map[string]Record{},
+		lastRuns: map[string]string{}, boot: boot, reboots: map[string]Record{},
 	}
 	for _, record := range records {
 		f.addRecord(record)
@@ -142,15 +143,21 @@ func (f *replayState) addRecord(record Record) {
 	case RecordUnfinished:
 		f.unfinished[record.ID] = record.Run
 	case RecordLastState:
-		delete(f.lastStates, record.ID)
-		delete(f.lastStates, record.Alias)
+		f.dropLastState(record.ID, record.Alias)
 		if record.LastState != "" {
-			f.lastStates[record.ID] = record.LastState
+			f.lastStates[record.ID], f.lastRuns[record.ID] = record.LastState, record.Run
 		}
 	case RecordManifest:
 		f.manifest = record.Path
 	case RecordForget:
 		f.forget(record)
+	}
+}
+
+func (f *replayState) dropLastState(ids ...string) {
+	for _, id := range ids {
+		delete(f.lastStates, id)
+		delete(f.lastRuns, id)
 	}
 }
 
@@ -185,12 +192,12 @@ func (f *replayState) endAttempt(record Record) {
 	}
 	switch record.End {
 	case EndShutdown:
-		f.lastStates[record.ID] = lastShutdown
+		f.lastStates[record.ID], f.lastRuns[record.ID] = lastShutdown, record.Run
 	case EndNothing: // the attempt had no effect
 	default:
 		for _, id := range []string{record.ID, record.Alias} {
 			if f.lastStates[id] == lastShutdown {
-				delete(f.lastStates, id)
+				f.dropLastState(id)
 			}
 		}
 	}
@@ -303,6 +310,7 @@ func (f *replayState) forget(record Record) {
 		clear(f.owed)
 		clear(f.unfinished)
 		clear(f.lastStates)
+		clear(f.lastRuns)
 		clear(f.reboots)
 		for id := range f.strays {
 			f.dropExpectedStray(id)
@@ -311,8 +319,7 @@ func (f *replayState) forget(record Record) {
 	}
 	f.dropExpectedStray(record.ID)
 	f.dropExpectedStray(record.Alias)
-	delete(f.lastStates, record.ID)
-	delete(f.lastStates, record.Alias)
+	f.dropLastState(record.ID, record.Alias)
 	f.settle(record.ID, record.Alias)
 	f.clearUnfinished(record.ID, record.Alias)
 }
@@ -337,7 +344,7 @@ func (f *replayState) toMemory() Memory {
 		all = append(all, owed.list...)
 	}
 	slices.SortFunc(all, func(a, b numberedRefresh) int { return cmp.Compare(a.n, b.n) })
-	m := Memory{Unfinished: f.unfinished, Strays: f.strays, LastStates: f.lastStates, Manifest: f.manifest, Reboots: f.reboots}
+	m := Memory{Unfinished: f.unfinished, Strays: f.strays, LastStates: f.lastStates, LastRuns: f.lastRuns, Manifest: f.manifest, Reboots: f.reboots}
 	for _, refresh := range all {
 		m.Owed = append(m.Owed, refresh.OwedRefresh)
 	}

@@ -1,29 +1,39 @@
 package model
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
+
+// ChangedOutside is the cause in a reason when a resource is not as settle left it.
+// It comes first in the parentheses that list the causes.
+const ChangedOutside = "changed outside"
 
 // ResourceReport is the resource object of a report. All of its texts are
 // redacted.
 type ResourceReport struct {
 	Declaration
-	Status       Status        `json:"status"`
-	Action       Action        `json:"action,omitempty"`
-	Ignored      bool          `json:"ignored"`
-	Reason       string        `json:"reason"` // never holds a duration or a time of this run
-	RefreshedBy  []string      `json:"refreshed_by"`
-	RootCause    string        `json:"root_cause"` // id of the failure that a skip goes back to
-	Command      string        `json:"command"`
-	Cwd          string        `json:"cwd"`
-	Guards       []GuardResult `json:"guards"`
-	Exit         *int          `json:"exit"`
-	Signal       string        `json:"signal"`
-	Attempts     int           `json:"attempts"`
-	DurationMS   int64         `json:"duration_ms"`
-	Output       string        `json:"output"`
-	Truncated    bool          `json:"output_truncated"`
-	Diff         string        `json:"diff"`
-	Warnings     []Problem     `json:"warnings"`
-	Values       []ValueUse    `json:"values,omitempty"` // that were put into the resource
+	Status      Status        `json:"status"`
+	Action      Action        `json:"action,omitempty"`
+	Ignored     bool          `json:"ignored"`
+	Reason      string        `json:"reason"` // never holds a duration or a time of this run
+	RefreshedBy []string      `json:"refreshed_by"`
+	RootCause   string        `json:"root_cause"` // id of the failure that a skip goes back to
+	Command     string        `json:"command"`
+	Cwd         string        `json:"cwd"`
+	Guards      []GuardResult `json:"guards"`
+	Exit        *int          `json:"exit"`
+	Signal      string        `json:"signal"`
+	Attempts    int           `json:"attempts"`
+	DurationMS  int64         `json:"duration_ms"`
+	Output      string        `json:"output"`
+	Truncated   bool          `json:"output_truncated"`
+	Diff        string        `json:"diff"`
+	Warnings    []Problem     `json:"warnings"`
+	Values      []ValueUse    `json:"values,omitempty"` // that were put into the resource
+	// OutsideSince is the run after which the resource was changed outside. It is not
+	// part of Reason, so that a fleet can group machines by reason.
+	OutsideSince string `json:"changed_outside_since,omitempty"`
 	Presentation `json:"-"`
 }
 
@@ -60,6 +70,9 @@ func NewResourceReport(r *Resource, result *Result, redact func(string) string) 
 		Exit: result.Exit, Signal: result.Signal, Attempts: result.Attempts, DurationMS: result.Duration.Milliseconds(),
 		Output: result.Output, Truncated: result.Truncated, Diff: result.Diff, Warnings: []Problem{}, Values: r.Values,
 		Presentation: Presentation{Expects: about.Expects, Quiet: about.Quiet},
+	}
+	if strings.Contains(result.Reason, "("+ChangedOutside) {
+		report.OutsideSince = result.LastRun
 	}
 	if about.Check {
 		report.Action = ActionCheck

@@ -29,8 +29,14 @@ type Result struct {
 	Owes         bool      // an earlier attempt may have changed something: its subscribers are owed a refresh
 	Refreshes    Certainty // whether it refreshes its subscribers
 	Pending      bool      // set by a preview: it is going to act, which may change what Check reads downstream
-	LastState    string    // passed to its next Check
 	Stop         error     // why the walk must stop; nil lets it continue
+	Remembered
+}
+
+// Remembered is the part of a result that the journal carries from run to run.
+type Remembered struct {
+	LastState string // passed to the next Check
+	LastRun   string // the run that left the previous state, "" when it is unknown
 }
 
 // ProcessEnd is how the last process of a resource ended, and its output.

@@ -275,7 +275,7 @@ func (w *walk) handle(ctx context.Context, msg message, due []message) []message
 	}
 	r := &w.m.Resources[msg.n]
 	if w.nodes[msg.n].hasState { // its last state is unknown until it has ended
-		w.records = append(w.records, lastStateRecord(r, ""))
+		w.records = append(w.records, lastStateRecord(r, "", ""))
 	}
 	if w.nodes[msg.n].journaled {
 		record := model.Record{
@@ -333,6 +333,7 @@ func (w *walk) finish(ctx context.Context, msg message, itself bool) message {
 // end stores the result of a resource and makes those ready that waited for it alone.
 func (w *walk) end(n int, o model.Result) {
 	r := &w.m.Resources[n]
+	o.LastRun = w.plan.Memory.LastRunOf(r)
 	w.results[n] = o
 	if o.Acted {
 		w.acted++
@@ -342,7 +343,7 @@ func (w *walk) end(n int, o model.Result) {
 		w.records = append(w.records, endRecords(w.plan.Run, r, &o)...)
 	}
 	if o.LastState != "" || o.Acted && w.stillRemembers(n) {
-		w.records = append(w.records, lastStateRecord(r, o.LastState))
+		w.records = append(w.records, lastStateRecord(r, o.LastState, lastStateRun(w.plan.Run, &o)))
 	}
 	if o.Stop != nil && w.stop == nil {
 		if differs, ok := errors.AsType[*ErrDiffers](o.Stop); ok {

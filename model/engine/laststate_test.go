@@ -89,7 +89,7 @@ func TestWhileItActsNoOneKnowsHowThingsAre(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []model.Record{{Kind: model.RecordLastState, ID: "exec#0"}, {Kind: model.RecordLastState, ID: "exec#0", LastState: "b"}}
+	want := []model.Record{{Kind: model.RecordLastState, ID: "exec#0"}, {Kind: model.RecordLastState, Run: "r", ID: "exec#0", LastState: "b"}}
 	if d := cmp.Diff(want, j.facts); d != "" {
 		t.Errorf("facts (-want +got):\n%s", d)
 	}
@@ -103,7 +103,7 @@ func TestKeptStateIsNotDroppedBeforeTheResourceActs(t *testing.T) {
 		err    error
 		want   []model.Record
 	}{
-		{"another state", model.Effect{Began: true, LastState: "b"}, nil, []model.Record{{Kind: model.RecordLastState, ID: "exec#0", LastState: "b"}}},
+		{"another state", model.Effect{Began: true, LastState: "b"}, nil, []model.Record{{Kind: model.RecordLastState, Run: "r", ID: "exec#0", LastState: "b"}}},
 		{"no state", model.Effect{Began: true}, nil, []model.Record{{Kind: model.RecordLastState, ID: "exec#0"}}},
 		{"no effect", model.Effect{}, errors.New("no answer"), []model.Record{{Kind: model.RecordLastState, ID: "exec#0", LastState: "a"}}},
 	} {
@@ -131,5 +131,32 @@ func TestMeasuresAreSummedAndAgainAllowsAnotherAttempt(t *testing.T) {
 	results, _ := apply(t, m, model.Memory{}, engine.Options{})
 	if results[0].Attempts != 3 || results[0].Measures["tries"] != 3 {
 		t.Errorf("%d attempts, %v", results[0].Attempts, results[0].Measures)
+	}
+}
+
+func TestLastStateNamesTheRunThatLeftIt(t *testing.T) {
+	for name, row := range map[string]struct {
+		spec *leaving
+		want string
+	}{
+		"changed":               {&leaving{effect: model.Effect{Began: true, LastState: "b"}}, "r1"},
+		"failed without effect": {&leaving{err: errors.New("broken")}, "earlier"},
+		"failed half way":       {&leaving{effect: model.Effect{Began: true}, err: errors.New("broken")}, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := &model.Manifest{Order: []int{0}, Resources: []model.Resource{{
+				Ref: model.Ref{Type: "exec", Name: "0"}, Alias: "former", Tries: 1, Spec: row.spec,
+			}}}
+			before := []model.Record{{Kind: model.RecordLastState, Run: "earlier", ID: "exec#former", LastState: "a"}}
+			results, records := apply(t, m, model.Replay(before), engine.Options{Jobs: 1})
+			if got := results[0].LastRun; got != "earlier" {
+				t.Errorf("the result names run %q, want the earlier one", got)
+			}
+			after := model.Replay(append(before, records...))
+			compacted := model.Replay(after.Records())
+			if got := compacted.LastRunOf(&m.Resources[0]); got != row.want {
+				t.Errorf("the journal names run %q, want %q", got, row.want)
+			}
+		})
 	}
 }

@@ -37,7 +37,19 @@ func endRecords(run string, r *model.Resource, o *model.Result) []model.Record {
 	return records
 }
 
+// lastStateRun returns the run that left the last state of a result. A failure
+// without an effect restores the previous state, which keeps its run.
+func lastStateRun(current string, o *model.Result) string {
+	switch {
+	case o.LastState == "":
+		return ""
+	case o.Status == model.Failed || o.Status == model.Interrupted:
+		return o.LastRun
+	}
+	return current
+}
+
 // lastStateRecord returns the record of a last state; "" drops it.
-func lastStateRecord(r *model.Resource, state string) model.Record {
-	return model.Record{Kind: model.RecordLastState, ID: r.ID(), Alias: r.AliasID(), LastState: state}
+func lastStateRecord(r *model.Resource, state, run string) model.Record {
+	return model.Record{Kind: model.RecordLastState, Run: run, ID: r.ID(), Alias: r.AliasID(), LastState: state}
 }

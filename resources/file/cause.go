@@ -2,6 +2,8 @@ package file
 
 import (
 	"strings"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // The properties of a path that can differ.
@@ -142,7 +144,7 @@ func (s *causes) describe(c *comparison) string {
 	for _, cause := range []struct {
 		text       string
 		properties []string
-	}{{"changed outside", outside}, {"the source changed", source}, {"the manifest changed", manifest}} {
+	}{{model.ChangedOutside, outside}, {"the source changed", source}, {"the manifest changed", manifest}} {
 		switch len(cause.properties) {
 		case 0:
 		case len(changes):

@@ -93,7 +93,7 @@ func resultKey(o *model.ResourceReport) string {
 // newPageResource returns a resource without its key and its links.
 func newPageResource(o *model.ResourceReport) pageResource {
 	x := pageResource{
-		style: styleOf(o), ID: escape.Text(o.ID), Type: escape.Text(o.Type), Name: escape.Text(o.Name), Status: resultKey(o), group: groupOf(o), Reason: escape.Text(o.Reason),
+		style: styleOf(o), ID: escape.Text(o.ID), Type: escape.Text(o.Type), Name: escape.Text(o.Name), Status: resultKey(o), group: groupOf(o), Reason: reasonText(o),
 		Place: escape.Text(o.String()), Alias: escape.Text(o.Alias), Description: escape.Text(o.Description),
 		Command: escapeLines(o.Command), Cwd: escape.Text(o.Cwd), Output: escapeLines(strings.Join(outputLines(o), "\n")), Truncated: o.Truncated,
 		Ended: endText(o), Diff: diffLines(o.Diff), Open: isFailure(o),

@@ -121,7 +121,7 @@ func newRunFigure(r *model.Report, edges []Edge, target func(n int) string) figu
 	f.target = func(n int) string { return target(numbers[n]) }
 	f.titles = func(n int) string {
 		o := &r.Resources[numbers[n]]
-		return escape.Text(o.ID) + "\n" + f.styles[n].Word + ": " + escape.Text(o.Reason)
+		return escape.Text(o.ID) + "\n" + f.styles[n].Word + ": " + reasonText(o)
 	}
 	return f
 }

@@ -122,6 +122,16 @@ func countDropped(o *model.ResourceReport, lines []string) int {
 	return 0
 }
 
+// reasonText returns the escaped reason of a resource. For an outside change it
+// adds the run that last wrote the resource.
+func reasonText(o *model.ResourceReport) string {
+	if o.OutsideSince == "" {
+		return escape.Text(o.Reason)
+	}
+	const cause = "(" + model.ChangedOutside
+	return escape.Text(strings.ReplaceAll(o.Reason, cause, cause+" since run "+o.OutsideSince))
+}
+
 // ignoredSignal reports whether settle had to kill a command that did not end at
 // the first signal.
 func ignoredSignal(o *model.ResourceReport) bool {

@@ -111,6 +111,7 @@ func planReport() model.Report {
 	unpack.Action = model.ActionCreate
 	unpack.Description = "the program itself"
 	motd := outcome("file#/etc/motd", 5, model.WouldRun, "content, mode 0600 → 0640 (changed outside)")
+	motd.OutsideSince = "20260101T030405Z-cccccc"
 	motd.Command, motd.Action, motd.Diff = "", model.ActionChange, "--- /etc/motd\n+++ /etc/motd\n@@ -1 +1 @@\n-Welcome\n+Welcome to db1\n"
 	old := outcome("file#/etc/old.conf", 6, model.WouldRun, "a file is there")
 	old.Command, old.Action = "", model.ActionRemove

@@ -180,7 +180,7 @@ func startsFile(lines []string) bool {
 // noteText returns what the last column says of a resource: its reason, how long
 // it took, or both.
 func noteText(o *model.ResourceReport, verbose bool) string {
-	reason := escape.Text(o.Reason)
+	reason := reasonText(o)
 	if isUnresolved(o) {
 		reason, _ = cutSearched(reason)
 	}
