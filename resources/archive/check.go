@@ -291,10 +291,10 @@ func (a *archive) lookTree(v *view, unfinished string) error {
 		v.created, reason = true, "creates "+missing+" is missing"
 	case v.last == nil || v.last.unpacked == "":
 		reason = a.decideUnknownTree(v)
-	case v.last.place != a.placeTag():
-		reason = "extract_parent, strip, purge, owner or group changed"
 	case a.request.Checksum.Hex != "" && !isSum(v.last.unpacked, a.request.Checksum):
 		reason = "checksum changed"
+	case v.last.place != a.placeTag():
+		reason = "extract_parent, strip, purge, owner or group changed"
 	}
 	if v.unpack = reason != ""; v.unpack {
 		v.reasons = append(v.reasons, reason)
