@@ -61,3 +61,10 @@ func (r *Result) Blocks() bool {
 	}
 	return false
 }
+
+// Change identifies the change that Check has decided on. A saved plan is bound to it.
+type Change struct {
+	DiffSum  string      // SHA-256 of Decision.Diff in hex, "" without a diff
+	InputSum string      // as in Decision
+	Shared   *SharedWork // as in Decision
+}

@@ -45,13 +45,6 @@ type SavedDecision struct {
 	Steps  []string `json:"steps,omitempty"`  // keyed sums of SharedWork.Steps
 }
 
-// Change identifies the change that Check has decided on. A saved plan is bound to it.
-type Change struct {
-	DiffSum  string      // SHA-256 of Decision.Diff in hex, "" without a diff
-	InputSum string      // as in Decision
-	Shared   *SharedWork // as in Decision
-}
-
 // KeyedSum returns the sum of a text under the key of the state directory.
 type KeyedSum func(text string) string
 

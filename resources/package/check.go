@@ -343,3 +343,18 @@ func diff(steps []string) string {
 	}
 	return strings.Join(steps, "\n")
 }
+
+// listChoices returns the names of all packages whose version the run is going to choose.
+// apt-cache takes half a second for one name, and as long for a hundred.
+func (m *machine) listChoices(manager Manager, table packages.Table) []string {
+	var names []string
+	m.declared.Range(func(name, value any) bool {
+		d := value.(*declaration)
+		isMissing := !d.accepts(manager, "") && best(manager, find(manager, table, name.(string)), "").State < packages.Broken
+		if d.ensure == "latest" || isMissing {
+			names = append(names, name.(string))
+		}
+		return true
+	})
+	return names
+}

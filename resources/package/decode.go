@@ -2,7 +2,6 @@ package pkg
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,8 +10,6 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/spelling"
 )
-
-var errNoManager = errors.New("no package manager is installed here that settle knows (apt, dnf)")
 
 const defaultLockTimeout = 5 * time.Minute
 
@@ -150,9 +147,6 @@ func (r *resource) decodeVersion(b *model.Body) {
 func (r *resource) hasVersion() bool {
 	return slices.ContainsFunc(r.targets, func(t target) bool { return t.version != "" })
 }
-
-// removes reports whether the resource takes packages away.
-func (r *resource) removes() bool { return r.ensure == "absent" || r.ensure == "purged" }
 
 // refuseContradictions refuses properties that exclude each other.
 func (r *resource) refuseContradictions(b *model.Body) {

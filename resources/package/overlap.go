@@ -51,19 +51,6 @@ func (r *resource) noteServed(m Manager, before, after packages.Table) {
 	}
 }
 
-// findDeclaration returns the declaration of a package, nil without one.
-func (m *machine) findDeclaration(name string) *declaration {
-	value, _ := m.declared.Load(name)
-	d, _ := value.(*declaration)
-	return d
-}
-
-// isDeclaredRemoval reports whether a change removes a package that the manifest declares absent.
-func (m *machine) isDeclaredRemoval(c packages.Change) bool {
-	d := m.findDeclaration(c.Name)
-	return c.New == "" && d != nil && (d.ensure == "absent" || d.ensure == "purged")
-}
-
 // pinDependencies returns a transaction that installs new dependencies in their declared
 // versions, not in the newest. When that is impossible it returns t, which judge refuses.
 func (m *machine) pinDependencies(ctx context.Context, db *database, t transaction) transaction {

@@ -1,0 +1,43 @@
+package pkg
+
+import (
+	"context"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/packages"
+)
+
+// Manager is a package manager as functions. See package apt for their contracts.
+type Manager struct {
+	Name        string
+	Own         string // its own package, whose architecture is that of the machine
+	HoldWith    string // the command that holds a package, for messages
+	UnholdWith  string // the command that ends a hold
+	Conffiles   bool   // it tracks configuration files: purged and conffiles: new are possible
+	SplitName   func(name string) (base, arch string)
+	Compare     func(a, b string) int
+	Matches     func(version, wanted string) bool // whether a version is the wanted one, or fits it as a pattern
+	Warnings    func(output string) []string      // about a transaction that succeeded
+	Stamp       func() string
+	Table       func(context.Context) (packages.Table, error)
+	Offers      func(context.Context, []string) (map[string]packages.Offer, error)
+	Simulate    func(context.Context, packages.Request) ([]packages.Change, error)
+	Apply       func(context.Context, packages.Request, model.Stage) (model.Exit, error)
+	Interrupted func() bool
+	Repair      func(context.Context, packages.Request, model.Stage) (model.Exit, error)
+	Update      func(context.Context, packages.Request, model.Stage) (model.Exit, error)
+	IndexTime   func() time.Time
+	IndexStamp  func() string // changes whenever Offers may answer otherwise
+	Hold        func(ctx context.Context, hold bool, names []string, stage model.Stage) (model.Exit, error)
+	LockHolder  func() (string, error)
+	IsLocked    func(error) bool // whether an error of Apply says that another manager runs
+}
+
+// Options are what the type needs from the program around it.
+type Options struct {
+	Managers map[string]Manager // by the name that provider has for it
+	Detect   func() string      // the manager of this machine, "" without one
+	Root     bool               // settle runs as root
+	Now      func() time.Time
+}
