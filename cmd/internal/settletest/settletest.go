@@ -7,7 +7,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -50,6 +49,9 @@ var raceDir string
 
 func main(m *testing.M, top string, folders ...string) {
 	flag.Parse()
+	// go test cannot see the sources of the program that is built here, and would repeat an old
+	// result after they changed. Without this log it keeps no result.
+	_ = flag.Set("test.testlogfile", "") // the flag exists
 	// These tests mostly wait for processes and timeouts, so more of them than there
 	// are processors run at once. A -parallel on the command line wins.
 	parallel := false
@@ -67,7 +69,6 @@ func mainCode(m *testing.M, top string, folders []string) int {
 		return 1
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // a directory below TMPDIR
-	err = watchSources(top)
 	for _, folder := range slices.Compact(folders) {
 		err = errors.Join(err, build(top, filepath.Join(dir, folder), folder == "race"))
 	}
@@ -169,26 +170,6 @@ func build(top, dir string, race bool) error {
 		return fmt.Errorf("%w\n%s", err, out)
 	}
 	return nil
-}
-
-// watchSources reads the directories of the program's sources. `go test` keeps the
-// results of a package for as long as the files that its tests looked at stay the
-// same; it cannot see which files the build of settle looks at.
-func watchSources(top string) error {
-	for _, dir := range []string{"cmd", "manifests", "model", "providers", "resources"} {
-		err := filepath.WalkDir(filepath.Join(top, dir), func(path string, entry fs.DirEntry, err error) error {
-			if err == nil && !entry.IsDir() && !strings.HasSuffix(path, "_test.go") {
-				_, err = os.Stat(path)
-			}
-			return err
-		})
-		if err != nil {
-			return err
-		}
-	}
-	_, errMod := os.Stat(filepath.Join(top, "go.mod"))
-	_, errSum := os.Stat(filepath.Join(top, "go.sum"))
-	return errors.Join(errMod, errSum)
 }
 
 // WaitUntil calls done every 5 ms until it returns true, and stops the test with
