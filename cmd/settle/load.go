@@ -92,6 +92,10 @@ func (a *app) load(ctx context.Context, path string, o loadOptions) *loadedManif
 // largeManifest is a size in bytes above which loading needs hundreds of MB.
 const largeManifest = 4 << 20
 
+// loadMemory is how many bytes the collector tries to stay below while a manifest loads. Only
+// manifests near the limits reach it.
+const loadMemory = 640 << 20
+
 // read loads the manifest, or only its name.
 func (o *loadOptions) read(src manifests.Source) (m *model.Manifest, problems, warnings model.Problems) {
 	if o.named {
@@ -100,6 +104,9 @@ func (o *loadOptions) read(src manifests.Source) (m *model.Manifest, problems, w
 	}
 	if len(src.Bytes) > largeManifest && os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(100) // memory counts from here on
+	}
+	if os.Getenv("GOMEMLIMIT") == "" {
+		defer debug.SetMemoryLimit(debug.SetMemoryLimit(loadMemory))
 	}
 	return manifests.Load(src, resources.Types(o.world))
 }
