@@ -65,7 +65,7 @@ func Types(w World) []model.Type {
 	return []model.Type{
 		exec.Type(commands),
 		file.Type(file.Options{
-			Disk: files.Disk(), Download: (&fetch.Client{}).Functions(),
+			Disk: files.Disk(), Download: (&fetch.Client{Open: files.OpenSource}).Functions(),
 			Run: proc.Run, LookPath: proc.LookPath, Argv: posix.Argv, Join: posix.Join,
 			Command: commands.Commands.New, SearchPath: commands.Commands.SearchPath,
 			Key: journal.Key(w.StateDir), BackupDir: journal.BackupDir(w.StateDir, w.Run), StateDir: w.StateDir, Redact: w.Redact,
@@ -95,7 +95,7 @@ func commandInputs(w World) exec.Inputs {
 func archives(w World, purged *sync.Map) archive.Options {
 	uid, gid := file.Owners()
 	return archive.Options{
-		Disk: files.Disk(), Download: (&fetch.Client{}).Functions(), Format: unpack.Format,
+		Disk: files.Disk(), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Format: unpack.Format,
 		UID: uid, GID: gid, StateDir: w.StateDir, Purged: purged,
 		Stage: func(path string, purge bool) (archive.Staging, error) {
 			s, err := files.NewStaging(path, purge)

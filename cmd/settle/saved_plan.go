@@ -16,6 +16,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/source"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/providers/replace"
 )
@@ -145,8 +146,19 @@ func (j *job) save(l *loadedManifest, known *memory, results []model.Result) err
 	if err != nil {
 		return fmt.Errorf("save plan %s: %w", j.out, err)
 	}
-	if err := replace.File(j.out, append(text, '\n'), 0o600); err != nil {
+	if err := writePlan(j.out, append(text, '\n')); err != nil {
 		return fmt.Errorf("save plan %s: %w", j.out, replace.ExplainError(err))
 	}
 	return nil
+}
+
+// writePlan replaces the file or link at a path by a plan.
+func writePlan(path string, text []byte) error {
+	dir, name := filepath.Split(path)
+	dir, release, err := files.Pin(dir + ".")
+	if err != nil {
+		return err
+	}
+	defer release()
+	return replace.File(dir+"/"+name, text, 0o600)
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"strings"
 )
 
@@ -124,6 +125,9 @@ type Functions struct {
 	Follow func(path string) (target string, linkOwner uint32, err error)
 	// Open opens the regular file at a path for reading.
 	Open func(path string) (io.ReadCloser, error)
+	// OpenSource opens the file or directory that a path leads to for reading. It fails
+	// where a link of another user leads root to files of others.
+	OpenSource func(path string) (fs.File, error)
 	// Contents returns the first paths below a directory, at most limit of them,
 	// and how many there are.
 	Contents func(path string, limit int) (paths []string, total int, err error)

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net"
 	"net/http"
 	"net/url"
@@ -33,6 +34,8 @@ type Client struct {
 	Transport http.RoundTripper
 	// ProgressEvery is the time between two calls of Progress; 0: five seconds.
 	ProgressEvery time.Duration
+	// Open opens the file of a file URL; nil: os.Open.
+	Open func(path string) (fs.File, error)
 }
 
 // Functions returns the functions of a client as a resource type receives them.
@@ -72,7 +75,7 @@ func (c *Client) Get(ctx context.Context, r download.Request, w io.Writer) (down
 // open starts a transfer and returns the content and its announced length.
 func (c *Client) open(ctx context.Context, u *url.URL, r download.Request) (io.ReadCloser, int64, error) {
 	if u.Scheme == schemeFile {
-		return openLocal(u.Path)
+		return c.openLocal(u.Path)
 	}
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
 	if err != nil {
@@ -118,13 +121,17 @@ func newTransport() *http.Transport {
 
 // openLocal opens the file of a file URL. It goes through the same checks as a download,
 // so that a manifest can be tried with local files.
-func openLocal(path string) (io.ReadCloser, int64, error) {
+func (c *Client) openLocal(path string) (io.ReadCloser, int64, error) {
 	info, err := os.Stat(path) // before opening: a pipe would block
 	if err == nil && !info.Mode().IsRegular() {
 		err = fmt.Errorf("%s is no regular file", path)
 	}
 	if err != nil {
 		return nil, 0, err
+	}
+	if c.Open != nil {
+		f, err := c.Open(path)
+		return f, info.Size(), err
 	}
 	f, err := os.Open(path)
 	return f, info.Size(), err

@@ -1,8 +1,9 @@
 // Package files reads and replaces the entries at paths. A new entry is created
 // under a temporary name in the same directory, finished, synced and then moved
 // to its place in one step. A reader, and a run after a crash, finds the old
-// entry or the new one, never a part of it. No operation follows a link at the
-// end of a path, or a link on the way that another user may have planted.
+// entry or the new one, never a part of it. No operation follows a link by which
+// another user could lead it to files of others. A link at the end of a path is
+// followed only where a function says so.
 package files
 
 import (

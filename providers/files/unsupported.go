@@ -28,6 +28,12 @@ func Follow(path string) (string, uint32, error) { return "", 0, unsupported("fo
 // Open opens the regular file at a path for reading.
 func Open(path string) (io.ReadCloser, error) { return nil, unsupported("open", path) }
 
+// OpenThrough opens a file that exists.
+func OpenThrough(path string, flags int) (*os.File, error) { return os.OpenFile(path, flags, 0) }
+
+// Pin returns the path itself: this system has no root.
+func Pin(path string) (string, func(), error) { return path, func() {}, nil }
+
 // Contents returns the first paths below a directory.
 func Contents(path string, _ int) ([]string, int, error) {
 	return nil, 0, unsupported("list", path)

@@ -30,6 +30,7 @@ type way struct {
 	path      string
 	exposed   bool   // another user than root may have replaced a directory on it
 	linkOwner uint32 // the user whose link was followed, 0 without one
+	overProc  bool   // a link in /proc was followed, whose text may not say where it leads
 }
 
 // followWay opens a directory name by name.
@@ -38,6 +39,19 @@ func followWay(dir string) (*way, error) {
 	if err := w.restart(); err != nil {
 		return nil, fail("open directory", "/", err)
 	}
+	if err := w.walk(dir); err != nil {
+		w.close()
+		return nil, err
+	}
+	if w.linkOwner != 0 && w.stat.Uid != w.linkOwner {
+		w.close()
+		return nil, fail("open directory", dir, errLeavesOwner)
+	}
+	return w, nil
+}
+
+// walk goes on to a directory, name by name.
+func (w *way) walk(dir string) error {
 	todo := strings.Split(dir, "/")
 	for links := 0; len(todo) > 0; {
 		name := todo[0]
@@ -48,8 +62,7 @@ func followWay(dir string) (*way, error) {
 		here := filepath.Join(w.path, name)
 		next, err := openEntry(w.fd, name)
 		if err != nil {
-			w.close()
-			return nil, fail("open directory", here, err)
+			return fail("open directory", here, err)
 		}
 		if next.stat.Mode&unix.S_IFMT == unix.S_IFDIR {
 			w.enter(next, here)
@@ -66,16 +79,11 @@ func followWay(dir string) (*way, error) {
 			err = w.follow(next)
 		}
 		if err != nil {
-			w.close()
-			return nil, fail("open directory", here, err)
+			return fail("open directory", here, err)
 		}
 		todo = append(strings.Split(next.target, "/"), todo...)
 	}
-	if w.linkOwner != 0 && w.stat.Uid != w.linkOwner {
-		w.close()
-		return nil, fail("open directory", dir, errLeavesOwner)
-	}
-	return w, nil
+	return nil
 }
 
 func (w *way) close() { _ = unix.Close(w.fd) } // nothing was written through the descriptor
@@ -107,6 +115,7 @@ func (w *way) follow(link *entry) error {
 	if err := w.trust(link); err != nil {
 		return err
 	}
+	w.overProc = w.overProc || strings.HasPrefix(w.path, "/proc/")
 	if filepath.IsAbs(link.target) {
 		return w.restart()
 	}

@@ -91,7 +91,7 @@ func (s *causes) findOfProperty(c *comparison, d *difference) (found cause) {
 }
 
 func (s *causes) findOfContent(c *comparison) (found cause) {
-	want, size, err := c.open()
+	want, size, err := c.open(&s.w.Disk)
 	if err != nil {
 		return found // Run opens it again and reports the error
 	}

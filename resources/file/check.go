@@ -237,7 +237,7 @@ func (f *file) currentText(c *comparison) (string, error) {
 
 // declaredText returns the declared content, as far as a diff shows it.
 func (f *file) declaredText(c *comparison) (string, error) {
-	r, _, err := c.open()
+	r, _, err := c.open(&f.w.Disk)
 	if err != nil {
 		return "", f.sourceError(c.source, err)
 	}

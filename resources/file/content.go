@@ -20,7 +20,7 @@ var blockPairs = sync.Pool{New: func() any { return new([2][blockSize]byte) }}
 // sameContent reports whether a file has its declared content. It compares the
 // size and then every byte, in constant memory.
 func (f *file) sameContent(ctx context.Context, c *comparison) (bool, error) {
-	want, size, err := c.open()
+	want, size, err := c.open(&f.w.Disk)
 	if err != nil {
 		return false, f.sourceError(c.source, err)
 	}

@@ -83,6 +83,11 @@ func (f *file) visitTree(fn func(desired) error) error {
 	if info, err := os.Stat(f.source); err == nil && !info.IsDir() {
 		return fmt.Errorf("source %s is no directory: recurse is for directories", f.source)
 	}
+	dir, err := f.w.Disk.OpenSource(f.source) // WalkDir would follow any link to it
+	if err != nil {
+		return f.sourceError(f.source, err)
+	}
+	_ = dir.Close()                               // nothing was read
 	root := f.source + string(filepath.Separator) // the separator makes WalkDir follow a link here
 	var inner []*file                             // trees of other resources inside of this one
 	return filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
@@ -166,7 +171,7 @@ func (f *file) sourceError(path string, err error) error {
 }
 
 // open returns the declared content of the file and its size.
-func (p *desired) open() (r io.ReadCloser, size int64, err error) {
+func (p *desired) open(from *disk.Functions) (r io.ReadCloser, size int64, err error) {
 	if p.source == "" {
 		content := ""
 		if p.content != nil {
@@ -174,7 +179,7 @@ func (p *desired) open() (r io.ReadCloser, size int64, err error) {
 		}
 		return io.NopCloser(strings.NewReader(content)), int64(len(content)), nil
 	}
-	source, err := os.Open(p.source)
+	source, err := from.OpenSource(p.source)
 	if err != nil {
 		return nil, 0, err
 	}

@@ -79,7 +79,7 @@ func (f *file) sumDeclared(key []byte) (of, sum string, err error) {
 		return "", "", nil
 	}
 	p := f.desired()
-	r, size, err := p.open()
+	r, size, err := p.open(&f.w.Disk)
 	if err != nil {
 		return "", "", err
 	}
@@ -106,7 +106,7 @@ func (f *file) sumSourceTree(key []byte) (string, error) {
 		if p.kind != disk.Regular || left < 0 {
 			return nil
 		}
-		r, size, err := p.open()
+		r, size, err := p.open(&f.w.Disk)
 		if err != nil {
 			return err
 		}

@@ -130,7 +130,7 @@ func (f *file) openNewContent(c *comparison) (io.ReadCloser, error) {
 	if !c.showsContent {
 		return f.w.Disk.Open(c.path)
 	}
-	r, _, err := c.open()
+	r, _, err := c.open(&f.w.Disk)
 	if err != nil {
 		return nil, f.sourceError(c.source, err)
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
@@ -17,7 +16,7 @@ const maxFile = model.MaxReply
 
 // read returns the content of a file that the manifest names.
 func (s *server) read(path string) (string, error) {
-	f, err := os.Open(path)
+	f, err := s.w.Disk.OpenSource(path)
 	if errors.Is(err, fs.ErrPermission) {
 		return "", model.NotPermitted(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/replace"
 )
 
@@ -22,8 +23,9 @@ func writeReport(path string, text []byte) error {
 // outputFile is a file that a report is written to.
 type outputFile struct {
 	*os.File
-	path   string // the file is renamed to it when it is complete; "" when it is written in place
-	shared bool   // it is settle's own standard output or error
+	path    string // the file is renamed to it when it is complete; "" when it is written in place
+	release func() // ends the use of path
+	shared  bool   // it is settle's own standard output or error
 }
 
 // newOutputFile opens a new file that will replace the file at path, or the one
@@ -34,26 +36,43 @@ func newOutputFile(path string) (*outputFile, error) {
 	info, err := os.Stat(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		path = FollowLinks(path)
-		temp, err := replace.Create(path, 0o666)
-		return &outputFile{File: temp, path: path}, err
+		return newReplacement(path, FollowLinks(path), 0o666)
 	case err != nil:
 		return nil, err
 	case !info.Mode().IsRegular():
-		out, err := os.OpenFile(path, os.O_WRONLY, 0)
+		out, err := files.OpenThrough(path, os.O_WRONLY)
 		return &outputFile{File: out}, err
 	}
 	if f := standardStream(info); f != nil {
 		return &outputFile{File: f, shared: true}, nil
 	}
-	if path, err = filepath.EvalSymlinks(path); err != nil {
-		return nil, err
-	}
-	temp, err := replace.Create(path, info.Mode().Perm())
+	target, err := filepath.EvalSymlinks(path)
 	if err != nil {
 		return nil, err
 	}
-	return &outputFile{File: temp, path: path}, temp.Chmod(info.Mode().Perm())
+	s, err := newReplacement(path, target, info.Mode().Perm())
+	if err != nil {
+		return nil, err
+	}
+	return s, s.Chmod(info.Mode().Perm())
+}
+
+// newReplacement opens a new file beside the target that a path leads to, unless a link of
+// another user would make root replace a file of others.
+func newReplacement(path, target string, mode fs.FileMode) (*outputFile, error) {
+	pinned, release, err := files.Pin(path)
+	if err != nil {
+		return nil, err
+	}
+	if pinned != path {
+		target = pinned
+	}
+	temp, err := replace.Create(target, mode)
+	if err != nil {
+		release()
+		return nil, err
+	}
+	return &outputFile{File: temp, path: target, release: release}, nil
 }
 
 // standardStream returns standard output or error if it goes to this file, else nil.
@@ -89,6 +108,7 @@ func (s *outputFile) close(err error) error {
 	case s.path == "":
 		return errors.Join(err, s.Close())
 	}
+	defer s.release()
 	return replace.Finish(s.File, s.path, err)
 }
 

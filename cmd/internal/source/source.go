@@ -15,6 +15,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/files"
 )
 
 // DefaultManifest is the manifest of a command line that names none.
@@ -164,7 +165,7 @@ func (r *Files) include(path string) ([]byte, error) {
 	case !info.Mode().IsRegular():
 		return nil, errors.New("is not a regular file")
 	}
-	f, err := os.Open(path)
+	f, err := files.OpenSource(path)
 	if err != nil {
 		return nil, model.WithoutPath(err)
 	}
