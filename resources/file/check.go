@@ -108,6 +108,9 @@ func (f *file) summarize(s *summary, c *comparison) error {
 		s.diff.Reset()
 		s.diff.WriteString(hidden)
 		return nil
+	case c.sensitive: // one file of a tree
+		fmt.Fprintf(&s.diff, "--- %s\n+++ %s\n%s\n", c.path, c.path, hidden)
+		return nil
 	}
 	diff, err := f.diff(c)
 	s.diff.WriteString(diff)

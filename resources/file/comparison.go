@@ -20,6 +20,8 @@ type comparison struct {
 	replace       bool              // a new entry takes the place of this one
 	remove        bool
 	showsContent  bool    // the content changes, or all of it: it deserves a diff and a backup
+	sensitive     bool    // the content is not shown
+	owner, group  string  // declared for this path
 	uid, gid      *uint32 // declared; nil: not declared, or not known yet
 	differences   []difference
 	warnings      []string
@@ -61,7 +63,8 @@ func (f *file) compare(ctx context.Context, p desired) (*comparison, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &comparison{desired: p, have: have}
+	c := &comparison{desired: p, have: have, owner: f.owner, group: f.group, sensitive: f.sensitive}
+	isShared := f.leaveAttributes(c)
 	if have.Remains != "" {
 		c.add("", "a killed run left "+have.Remains)
 	}
@@ -74,7 +77,7 @@ func (f *file) compare(ctx context.Context, p desired) (*comparison, error) {
 	if p.kind != disk.Missing && (have.Kind == p.kind || c.replace) {
 		f.compareAttributes(c)
 	}
-	if c.differs() && !p.mustExist {
+	if c.differs() && !p.mustExist && !isShared {
 		c.rival = f.findRival(c)
 	}
 	if c.rival != nil && f.recurse && p.path != f.path {
@@ -227,8 +230,8 @@ func (f *file) compareContent(ctx context.Context, c *comparison) error {
 // resolves the declared owner and group.
 func (f *file) compareAttributes(c *comparison) {
 	isNew, before := c.have.Kind != c.kind, len(c.differences)
-	c.uid = c.compareID(propOwner, f.owner, c.have.UID, f.w.uid, userName)
-	c.gid = c.compareID(propGroup, f.group, c.have.GID, f.w.gid, groupName)
+	c.uid = c.compareID(propOwner, c.owner, c.have.UID, f.w.uid, userName)
+	c.gid = c.compareID(propGroup, c.group, c.have.GID, f.w.gid, groupName)
 	const setID = 0o6000 // setuid and setgid: a new owner would lend his rights to a program that he has not chosen
 	if len(c.differences) > before && c.mode == nil && c.kind == disk.Regular && c.have.Mode&setID != 0 {
 		c.mode = new(c.have.Mode &^ setID)

@@ -107,14 +107,15 @@ func (f *file) visitTree(fn func(desired) error) error {
 }
 
 // leaveToOthers reports whether another resource declares the entry of a tree.
-// That resource wins. Inner collects trees that other resources declare inside.
+// That resource wins, unless it has only attributes: see leaveAttributes.
+// Inner collects trees that other resources declare inside.
 func (f *file) leaveToOthers(p *desired, d fs.DirEntry, inner *[]*file) (skip bool, err error) {
 	if slices.ContainsFunc(*inner, func(other *file) bool { return other.copies(p.path) }) {
 		return true, nil
 	}
 	other := f.w.declaredAt(p.path)
 	switch {
-	case other == nil || other == f:
+	case other == nil || other == f || other.hasOnlyAttributes():
 		return false, nil
 	case d.IsDir() && other.kind != disk.Directory:
 		return true, fs.SkipDir

@@ -1,6 +1,7 @@
 package file
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -38,9 +39,38 @@ func (f *file) findRival(c *comparison) *file {
 	return nil
 }
 
+// leaveAttributes shares an entry of a tree with a resource that has only attributes for
+// it, and reports whether there is one. The tree copies the content, and does not compare
+// the attributes that the other one declares.
+func (f *file) leaveAttributes(c *comparison) bool {
+	if !f.recurse || c.path == f.path {
+		return false
+	}
+	other := cmp.Or(f.w.declaredAt(c.path), f.findRival(c))
+	if other == nil || !other.hasOnlyAttributes() {
+		return false
+	}
+	if other.owner != "" {
+		c.owner = ""
+	}
+	if other.group != "" {
+		c.group = ""
+	}
+	c.sensitive = c.sensitive || other.sensitive
+	switch { // a new entry must not be open to more users until the other resource runs
+	case other.mode != nil && c.kind == disk.Directory:
+		c.mode, c.defaultMode = nil, new(*other.mode&0o777|0o700)
+	case other.mode != nil && c.kind == disk.Regular:
+		c.mode, c.defaultMode = nil, new(*other.mode&0o777)
+	case other.sensitive && c.kind == disk.Regular:
+		c.defaultMode = new(c.bits & 0o700)
+	}
+	return true
+}
+
 // changesNothing reports whether a resource only wants a file to be there.
 func (f *file) changesNothing() bool {
-	return f.kind == disk.Regular && f.content == nil && f.source == "" && f.mode == nil && f.owner == "" && f.group == ""
+	return f.hasOnlyAttributes() && f.mode == nil && f.owner == "" && f.group == ""
 }
 
 // declaredThroughLinks returns the resource whose declared path leads to a path over

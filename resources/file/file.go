@@ -120,6 +120,11 @@ type file struct {
 	sensitive  bool
 }
 
+// hasOnlyAttributes reports whether a resource declares neither kind nor content.
+func (f *file) hasOnlyAttributes() bool {
+	return f.kind == disk.Regular && f.content == nil && f.source == "" && f.download == nil
+}
+
 // copies reports whether the tree of a resource has an entry for a path below its own.
 func (f *file) copies(path string) bool {
 	rel, err := filepath.Rel(f.path, path)
