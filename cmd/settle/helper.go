@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
+	"os"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/escape"
@@ -11,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/source"
 	"github.com/settle-cm/settle/cmd/internal/trial"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/resources/provision"
 	"github.com/settle-cm/settle/resources/provision/contract"
 )
@@ -131,6 +133,14 @@ func (c *helperRunCommand) run(a *app) []exit.Ending {
 		return []exit.Ending{{Refused: exit.Refuse(exit.Failed, "refused")}}
 	case contract.Defer:
 		return []exit.Ending{{Refused: exit.Refuse(exit.Later, "deferred")}}
+	}
+	return nil
+}
+
+// Validate refuses a report in the state directory. kong calls it.
+func (c *helperTestCommand) Validate() error {
+	if dir, err := journal.Dir("", os.Getenv, os.Geteuid()); err == nil {
+		return publish.CheckOutsideState(dir, c.Report)
 	}
 	return nil
 }

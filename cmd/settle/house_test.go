@@ -85,7 +85,7 @@ var edges = map[string][]string{
 	"cmd/internal/tally":      {"cmd/internal/escape", "cmd/internal/render", "model", "providers/replace", "resources/provision"},
 	"cmd/internal/trial":      {"cmd/internal/escape", "cmd/internal/render", "model", "providers/*", "resources/exec", "resources/provision"},
 
-	"cmd/internal/publish":  {"cmd/internal/escape", "cmd/internal/render", "cmd/internal/terminal", "model", "model/engine", "providers/files", "providers/replace"},
+	"cmd/internal/publish":  {"cmd/internal/escape", "cmd/internal/render", "cmd/internal/terminal", "model", "model/disk", "model/engine", "providers/files", "providers/replace"},
 	"cmd/internal/source":   {"manifests", "model", "model/spelling", "providers/files"},
 	"cmd/internal/starter":  {"cmd/internal/source", "providers/replace", "model"},
 	"cmd/internal/terminal": {"cmd/internal/escape", "cmd/internal/render"},

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 
 	"github.com/settle-cm/settle/cmd/internal/publish"
-	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/providers/journal"
 )
 
@@ -38,30 +37,7 @@ func (f *reportFlags) checkOutsideState(r *runFlags, writes ...string) error {
 	if r.NoState || err != nil { // openState reports the error
 		return nil
 	}
-	for _, report := range f.Report {
-		writes = append(writes, report.Path)
-	}
-	for _, path := range writes {
-		if path == "" {
-			continue
-		}
-		if disk.IsWithin(realPath(path), realPath(dir)) {
-			return fmt.Errorf("%s is in the state directory: name a file elsewhere", path)
-		}
-	}
-	return nil
-}
-
-// realPath returns an absolute path without links, as far as it exists.
-func realPath(path string) string {
-	path, err := filepath.Abs(publish.FollowLinks(path))
-	if err != nil {
-		return ""
-	}
-	if dir, err := filepath.EvalSymlinks(filepath.Dir(path)); err == nil {
-		return filepath.Join(dir, filepath.Base(path))
-	}
-	return path
+	return publish.CheckOutsideState(dir, f.Report, writes...)
 }
 
 // isSameFile reports whether two paths lead to the same regular file, also when it does

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"path"
 	"strings"
 )
 
@@ -123,6 +124,8 @@ type Functions struct {
 	// fails where another user may have planted a link on the way, unless the link
 	// leads to a path of that user: then linkOwner names the user.
 	Follow func(path string) (target string, linkOwner uint32, err error)
+	// Real returns a path without links, as far as it exists. It is for comparing paths.
+	Real func(path string) string
 	// Open opens the regular file at a path for reading.
 	Open func(path string) (io.ReadCloser, error)
 	// OpenSource opens the file or directory that a path leads to for reading. It fails
@@ -150,4 +153,21 @@ type Functions struct {
 	Sweep func(path string) error
 	// Backup copies the entry at a path to the same path below dir.
 	Backup func(path, dir string) error
+}
+
+// CheckOutsideState returns an error when a change of the entry at a path would change
+// something in the state directory, over whichever links. removes says that the entry goes
+// with all that is in it. Only the machine tells this: a manifest does not name all links.
+func (f *Functions) CheckOutsideState(at, stateDir string, removes bool) error {
+	if at == "" || stateDir == "" {
+		return nil
+	}
+	dir, state := f.Real(path.Dir(at)), f.Real(stateDir)
+	switch {
+	case IsWithin(dir, state):
+		return fmt.Errorf("%s is in the state directory of settle: choose another place", at)
+	case removes && (at == stateDir || IsWithin(state, path.Join(dir, path.Base(at)))):
+		return fmt.Errorf("the state directory of settle would be removed with %s: choose another place", at)
+	}
+	return nil
 }

@@ -3,6 +3,7 @@ package files
 import (
 	"io/fs"
 	"os"
+	"path/filepath"
 
 	"github.com/settle-cm/settle/model/disk"
 )
@@ -10,7 +11,7 @@ import (
 // Disk returns the functions of this package as a resource type receives them.
 func Disk() disk.Functions {
 	return disk.Functions{
-		Look: Look, Follow: Follow, Open: Open, OpenSource: OpenSource, Contents: Contents, Obstacle: Obstacle, IsWritable: IsWritable,
+		Look: Look, Follow: Follow, Real: Real, Open: Open, OpenSource: OpenSource, Contents: Contents, Obstacle: Obstacle, IsWritable: IsWritable,
 		Put: Put, Adjust: Adjust, MayGive: MayGive, Remove: Remove, Sweep: Sweep, Backup: Backup,
 	}
 }
@@ -22,4 +23,15 @@ func OpenSource(path string) (fs.File, error) {
 		return nil, err
 	}
 	return file, nil
+}
+
+// Real returns an absolute path without links, as far as it exists.
+func Real(path string) string {
+	if real, err := filepath.EvalSymlinks(path); err == nil {
+		return real
+	}
+	if dir := filepath.Dir(path); path != "" && dir != path {
+		return filepath.Join(Real(dir), filepath.Base(path))
+	}
+	return path
 }

@@ -147,6 +147,9 @@ func (a *archive) mayGive(v *view) error {
 func (a *archive) look(ctx context.Context, last, unfinished string) (view, error) {
 	v := view{last: parseLastState(last), note: "as declared"}
 	a.findOwners(&v)
+	if err := a.Disk.CheckOutsideState(a.path, a.StateDir, false); err != nil {
+		return v, err
+	}
 	if a.path != "" {
 		var err error
 		if v.kept, err = a.Disk.Look(a.path); err == nil {
@@ -270,6 +273,9 @@ func (a *archive) decideUnknownTree(v *view) (reason string) {
 // compared: it belongs to the programs that use it.
 func (a *archive) lookTree(v *view, unfinished string) error {
 	if err := a.findTree(v); err != nil {
+		return err
+	}
+	if err := a.Disk.CheckOutsideState(v.into, a.StateDir, a.purge); err != nil {
 		return err
 	}
 	if v.tree.Kind != disk.Missing && v.tree.Kind != disk.Directory {

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path"
+	"path/filepath"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
@@ -231,6 +232,9 @@ func (t *attempt) unpackTo(ctx context.Context, open func(context.Context, *os.R
 	}
 	defer tree.Close() // a handle only
 	done, err := t.Unpack(ctx, file, tree, Unpacking{Format: t.format, Strip: t.strip, UID: t.view.uid, GID: t.view.gid})
+	if err == nil {
+		err = t.checkStaged(tree)
+	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", t.archiveName(), err)
 	}
@@ -242,6 +246,18 @@ func (t *attempt) unpackTo(ctx context.Context, open func(context.Context, *os.R
 	t.effect.Began = true
 	t.effect.Warnings = append(t.effect.Warnings, done.Warnings...)
 	t.effect.Output += fmt.Sprintf("unpacked %d entries, %s, into %s\n", done.Entries, download.Size(done.Bytes), t.extract)
+	return nil
+}
+
+// checkStaged refuses an unpacked tree that would be merged into the state directory.
+func (t *attempt) checkStaged(tree *os.Root) error {
+	name, err := filepath.Rel(t.Disk.Real(t.view.into), t.Disk.Real(t.StateDir))
+	if err == nil {
+		_, err = tree.Lstat(name) // fails for a name outside of the tree
+	}
+	if err == nil {
+		return fmt.Errorf("it would be unpacked in the state directory of settle, %s: choose another place", t.StateDir)
+	}
 	return nil
 }
 

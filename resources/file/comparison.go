@@ -83,10 +83,14 @@ func (f *file) compare(ctx context.Context, p desired) (*comparison, error) {
 	if c.rival != nil && f.recurse && p.path != f.path {
 		return &comparison{desired: p, have: have}, nil // a declared resource wins over the copy
 	}
-	if f.recurse && c.differs() {
-		return c, f.w.checkPurged(c.path)
+	if !c.differs() {
+		return c, nil
 	}
-	return c, nil
+	err = f.w.Disk.CheckOutsideState(c.path, f.w.StateDir, c.remove || c.replace && have.Kind != disk.Missing)
+	if err == nil && f.recurse {
+		err = f.w.checkPurged(c.path)
+	}
+	return c, err
 }
 
 // compareEntry compares the kind of the entry at a path, then its content or target.

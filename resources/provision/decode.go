@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/spelling"
 	"github.com/settle-cm/settle/resources/provision/contract"
 )
@@ -113,6 +114,12 @@ func (s *server) decodePaths(b *model.Body) {
 	s.pauseFile = path("pause_file", "")
 	if s.verify = b.Text("jwt_verify"); !isHexKey(s.verify) {
 		s.verify = path("jwt_verify", "")
+	}
+	for _, place := range []struct{ property, path string }{{"directory", s.dir}, {"config_file", s.config}, {"ssldir", s.ssldir}} {
+		if disk.IsWithin(place.path, s.w.StateDir) {
+			b.Refuse(place.property, place.path+" is in the state directory of settle", "choose another place")
+			break
+		}
 	}
 	if s.dir == "/" {
 		b.Refuse("directory", "the root directory is not for a server's files", "")

@@ -30,6 +30,9 @@ func (s *server) compare(targets []target) ([]change, error) {
 	}
 	var list []change
 	for _, t := range targets {
+		if err := s.w.Disk.CheckOutsideState(t.path, s.w.StateDir, false); err != nil {
+			return nil, err
+		}
 		c := change{target: t, uid: uid, gid: gid}
 		differs, err := s.differs(&c)
 		if err != nil {

@@ -4,11 +4,14 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/render"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/replace"
 )
 
@@ -99,4 +102,29 @@ func (f *reportFiles) write(reports []model.Report, families []render.Family) er
 func WriteFiles(to []File, reports []model.Report) error {
 	f := &reportFiles{to: to} // there are no events: a report is all that jsonl gets
 	return f.write(reports, nil)
+}
+
+// CheckOutsideState refuses reports and other files to write in the state directory dir.
+func CheckOutsideState(dir string, reports []File, writes ...string) error {
+	for _, report := range reports {
+		writes = append(writes, report.Path)
+	}
+	for _, path := range writes {
+		if path == "" {
+			continue
+		}
+		if disk.IsWithin(realPath(path), realPath(dir)) {
+			return fmt.Errorf("%s is in the state directory: name a file elsewhere", path)
+		}
+	}
+	return nil
+}
+
+// realPath returns an absolute path without links, as far as it exists.
+func realPath(path string) string {
+	path, err := filepath.Abs(FollowLinks(path))
+	if err != nil {
+		return ""
+	}
+	return files.Real(path)
 }
