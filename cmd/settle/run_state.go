@@ -69,6 +69,9 @@ func (a *app) readPlanState(j *job, l *loadedManifest, store journal.Store) (*me
 	}
 	l.report.State.Found = snap.Found
 	m := &memory{Journal: engine.NoJournal{}, Memory: snap.Memory(), place: snap.Position(), lost: snap.Lost}
+	if err := store.FindUntrusted(); err != nil {
+		l.warn("apply will refuse: "+err.Error(), "")
+	}
 	if snap.Active != nil {
 		a.err.Info(l.report.Manifest + ": an apply is running: it may change what is left to do")
 	}

@@ -99,8 +99,8 @@ func TestBackupThatCannotBeRemovedIsReported(t *testing.T) {
 	if err := os.RemoveAll(BackupDir(s.Dir, "")); err != nil {
 		t.Fatal(err)
 	}
-	write(t, BackupDir(s.Dir, ""), "no directory")
 	j := locked(t, s, "r1")
+	write(t, BackupDir(s.Dir, ""), "no directory")
 	report := &model.Report{ExitCode: 1}
 	if err := j.Finish(report, 1); err == nil || !strings.HasPrefix(err.Error(), "cannot prune backups: "+BackupDir(s.Dir, "")+": not a directory") {
 		t.Errorf("says %v", err)

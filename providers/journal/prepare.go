@@ -2,11 +2,13 @@ package journal
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 
 	"github.com/settle-cm/settle/providers/replace"
@@ -31,6 +33,9 @@ func (s Store) prepare() error {
 	if err := checkWritable(dir); err != nil {
 		return s.explain("write to state directory", dir, err)
 	}
+	if err := s.checkEntries(dir, ownEntries); err != nil {
+		return err
+	}
 	return s.checkContents()
 }
 
@@ -51,9 +56,6 @@ func (s Store) checkContents() error {
 	if _, err := os.Lstat(runs); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	if err := s.checkTrust(runs, false); err != nil {
-		return err
-	}
 	if err := checkWritable(runs); err != nil {
 		return s.explain("save reports", runs, err)
 	}
@@ -68,7 +70,48 @@ func (s Store) prepareDir() error {
 	if err != nil {
 		return s.explain("make state directory", s.Dir, err)
 	}
-	return s.checkTrust(s.Dir, true)
+	if err := s.checkTrust(s.Dir, true); err != nil {
+		return err
+	}
+	return s.checkEntries(s.Dir, sharedEntries)
+}
+
+// The entries that settle relies on, in the state directory and in that of an identity.
+// Directories end with a slash.
+var (
+	sharedEntries = []string{".key", ".paused", ".backup/", ".provision/"}
+	ownEntries    = []string{"journal", "lock", "paused", "inputs", "runs/"}
+)
+
+// FindUntrusted returns why Lock would not trust the state, or nil. It changes nothing.
+func (s Store) FindUntrusted() error {
+	err := cmp.Or(s.checkTrust(s.Dir, true), s.checkEntries(s.Dir, sharedEntries),
+		s.checkTrust(s.Path(), false), s.checkEntries(s.Path(), ownEntries))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return err
+}
+
+// checkEntries refuses entries of a directory that another user may have written. A file
+// that is missing or not regular is left to openRegular.
+func (s Store) checkEntries(dir string, names []string) error {
+	for _, name := range names {
+		path := filepath.Join(dir, name)
+		info, err := os.Lstat(path)
+		switch {
+		case err != nil:
+			continue
+		case strings.HasSuffix(name, "/"):
+			err = s.checkTrust(path, false)
+		case info.Mode().IsRegular():
+			err = checkOwn(path, info)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // makeParents makes the missing directories above one of ours, and syncs them:
@@ -105,16 +148,22 @@ func (s Store) checkTrust(dir string, link bool) error {
 	if err != nil {
 		return s.explain("use state directory", dir, err)
 	}
-	uid, known := ownerOf(info)
 	switch {
 	case info.Mode()&fs.ModeSymlink != 0:
 		return &Error{Message: fmt.Sprintf("cannot use state directory: %s is a symbolic link; remove it, or name another directory with --state-dir", dir)}
 	case !info.IsDir():
 		return s.explain("use state directory", dir, syscall.ENOTDIR)
+	}
+	return checkOwn(dir, info)
+}
+
+// checkOwn refuses a file or directory of another user, or one that others may write.
+func checkOwn(path string, info fs.FileInfo) error {
+	switch uid, known := ownerOf(info); {
 	case known && uid != os.Geteuid():
-		return &Error{Message: fmt.Sprintf("cannot use state directory: %s is owned by %s, and this is %s%s", dir, userName(uid), userName(os.Geteuid()), adviceStateDir)}
+		return &Error{Message: fmt.Sprintf("cannot use state directory: %s is owned by %s, and this is %s%s", path, userName(uid), userName(os.Geteuid()), adviceStateDir)}
 	case known && info.Mode().Perm()&0o022 != 0:
-		return &Error{Message: fmt.Sprintf("cannot use state directory: others may write to %s; look at what is in it, then run chmod go-w %s%s", dir, dir, adviceStateDir)}
+		return &Error{Message: fmt.Sprintf("cannot use state directory: others may write to %s; look at what is in it, then run chmod go-w %s%s", path, path, adviceStateDir)}
 	}
 	return nil
 }

@@ -56,7 +56,7 @@ func TestOpenModesAreCorrected(t *testing.T) {
 	j := locked(t, s, "r1")
 	appendAll(t, j, owe)
 	closed(t, j)
-	for path, mode := range map[string]os.FileMode{s.Path(): 0o755, s.file("journal"): 0o777, s.file("lock"): 0o777} {
+	for path, mode := range map[string]os.FileMode{s.Path(): 0o755, s.file("journal"): 0o755, s.file("lock"): 0o644} {
 		if err := os.Chmod(path, mode); err != nil {
 			t.Fatal(err)
 		}
