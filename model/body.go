@@ -34,8 +34,9 @@ type Body struct {
 // PathClaim is an exclusive claim of a resource to write a path. The loader
 // refuses a second resource that claims the same path.
 type PathClaim struct {
-	Path string // absolute
-	Pos  Pos    // of the property that declares the path
+	Path    string // absolute
+	Pos     Pos    // of the property that declares the path
+	Content bool   // the resource always sets the content, so no other one can declare it
 }
 
 // ReadPath is a path that a resource reads. The resource waits for the one that makes the
@@ -56,6 +57,7 @@ type OccupiedPath struct {
 	Target string // absolute path that a link leads to; "" for another entry
 	Absent bool   // the resource makes the path absent, so it makes nothing there
 	Leaf   bool   // the entry cannot be a directory, so nothing can be below the path
+	Resets bool   // the resource undoes a content that another one writes at the path
 	Fills  bool   // the resource makes entries below the path that the manifest does not name
 	Whole  bool   // it also removes everything else there, so no other resource can make anything
 }
@@ -351,7 +353,12 @@ func (b *Body) ResolvePath(property string, v Value) (string, bool) {
 // ClaimPath adds an exclusive claim to write a path, at the place of the property
 // that declares it.
 func (b *Body) ClaimPath(property, path string) {
-	b.Claims = append(b.Claims, PathClaim{path, b.posOf(property)})
+	b.Claims = append(b.Claims, PathClaim{Path: path, Pos: b.posOf(property)})
+}
+
+// ClaimContent is ClaimPath for a file whose content the resource always sets.
+func (b *Body) ClaimContent(property, path string) {
+	b.Claims = append(b.Claims, PathClaim{Path: path, Pos: b.posOf(property), Content: true})
 }
 
 // ReadPath notes that the resource reads a path. It then waits for the resource that

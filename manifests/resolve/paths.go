@@ -3,6 +3,7 @@ package resolve
 import (
 	"fmt"
 	"path/filepath"
+	"sync"
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
@@ -15,9 +16,13 @@ func checkClaims(in entry.Entries, sink *entry.Sink) {
 	writers := make(map[string]int, len(in.Claims))
 	refused := -1
 	links := newDeclaredLinks(in)
+	resetters := sync.OnceValue(func() map[string]int { return indexResetters(in, links) })
 	for _, c := range in.Claims {
 		path := links.follow(c.Path)
 		other, taken := writers[path]
+		if !taken && c.Content {
+			other, taken = resetters()[path]
+		}
 		switch {
 		case c.Resource == refused || taken && other == c.Resource:
 		case !taken:
@@ -30,6 +35,17 @@ func checkClaims(in entry.Entries, sink *entry.Sink) {
 			sink.RefuseValue(p, r.Values)
 		}
 	}
+}
+
+// indexResetters returns, by path, the resources that undo what another one writes there.
+func indexResetters(in entry.Entries, links *declaredLinks) map[string]int {
+	resetters := map[string]int{}
+	for _, p := range in.Occupied {
+		if p.Resets {
+			resetters[links.follow(p.Path)] = p.Resource
+		}
+	}
+	return resetters
 }
 
 // made is a path at which a resource makes something.

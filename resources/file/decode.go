@@ -96,7 +96,10 @@ func (f *file) occupiedPath() model.OccupiedPath {
 		}
 		target = filepath.Clean(target)
 	}
-	return model.OccupiedPath{Path: f.path, Target: target, Fills: f.recurse, Absent: absent, Leaf: absent || f.kind == disk.Regular && !f.onlyCreate}
+	return model.OccupiedPath{
+		Path: f.path, Target: target, Fills: f.recurse, Absent: absent, Leaf: absent || f.kind == disk.Regular && !f.onlyCreate,
+		Resets: !f.hasOnlyAttributes() && !f.onlyCreate,
+	}
 }
 
 func (f *file) decodeSource(b *model.Body) {

@@ -135,7 +135,7 @@ func (s *server) claim(b *model.Body) {
 		}
 		return "directory"
 	}
-	b.ClaimPath(said("config_file"), s.config)
+	b.ClaimContent(said("config_file"), s.config)
 	for _, path := range []string{s.seedFile(), s.tokenFile(), s.actionPolicies(), s.opaPolicies()} {
 		b.ClaimPath("directory", path)
 	}

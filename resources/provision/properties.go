@@ -11,7 +11,7 @@ var properties = []model.Property{
 	{Name: "site", Kind: model.Line, Meaning: "the value of the site label in metrics", Example: "london"},
 	{Name: "features", Kind: model.Lines, Meaning: "optional features: pki (sends a certificate request to the helper), ed25519 (creates a signed server token; includes jwt), jwt (verifies provisioning.jwt), upgrades", Example: "[pki, upgrades]"},
 	{Name: "directory", Kind: model.Line, Path: true, Default: "/etc/choria", Meaning: "directory of the server's files; relative paths of this type start at the manifest's directory", Example: "/etc/choria"},
-	{Name: "config_file", Kind: model.Line, Path: true, Default: "server.conf in directory", Meaning: "the server's configuration file", Example: "/etc/choria/server.conf"},
+	{Name: "config_file", Kind: model.Line, Path: true, Default: "server.conf in directory", Meaning: "the server's configuration file; a file resource may declare its content only with replace: false", Example: "/etc/choria/server.conf"},
 	{Name: "ssldir", Kind: model.Line, Path: true, Default: "ssl in directory", Meaning: "directory of private.pem, csr.pem, certificate.pem and ca.pem. With the feature pki, settle sends this path to the helper. Otherwise the helper may choose another directory", Example: "/etc/choria/ssl"},
 	{Name: "owner", Kind: model.Line, Default: "the user who runs settle", Meaning: "owner of the written files, by name or number", Example: "choria"},
 	{Name: "group", Kind: model.Line, Default: "as the system sets it", Meaning: "group of the written files, by name or number", Example: "choria"},
