@@ -2,6 +2,7 @@ package archive
 
 import (
 	"fmt"
+	"net/url"
 	"path/filepath"
 	"strings"
 
@@ -77,6 +78,9 @@ func (a *archive) decodeRequest(b *model.Body) {
 		}
 	case !a.absent:
 		b.Refuse("url", "url is missing", "say where the archive comes from")
+	}
+	if u, err := url.Parse(a.request.URL); err == nil && u.Scheme == "file" && !a.absent {
+		b.ReadPath(filepath.Clean(u.Path))
 	}
 	authorized := a.decodeHeaders(b)
 	if a.request.Password != "" {
