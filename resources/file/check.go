@@ -42,6 +42,9 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 		return d, err
 	case s.count == 0:
 		d.Reason = "as declared"
+		if ask.RemembersState && !heldSecret(ask.LastState) && f.declaresSecret() {
+			d.LastState = ask.LastState + secretMark // settle has not written it, or not as a secret
+		}
 		return d, nil
 	}
 	d.Act, d.Action, d.Reason = true, s.action, s.reason()
@@ -112,7 +115,7 @@ func (f *file) summarize(s *summary, c *comparison) error {
 		fmt.Fprintf(&s.diff, "--- %s\n+++ %s\n%s\n", c.path, c.path, hidden)
 		return nil
 	}
-	diff, err := f.diff(c)
+	diff, err := f.diff(c, heldSecret(s.lastState))
 	s.diff.WriteString(diff)
 	return err
 }
@@ -194,7 +197,7 @@ func (f *file) obstacles(c *comparison) []error {
 
 // diff returns how the content at a path would change. It returns "" when one
 // side is a directory or a link: the reason says everything then.
-func (f *file) diff(c *comparison) (string, error) {
+func (f *file) diff(c *comparison, heldSecret bool) (string, error) {
 	from, to := c.path, c.path
 	var before, after string
 	var err error
@@ -225,7 +228,7 @@ func (f *file) diff(c *comparison) (string, error) {
 	if max(len(before), len(after)) > diffBytes {
 		return fmt.Sprintf("--- %s\n+++ %s\ntoo large to be shown line by line\n", from, to), nil
 	}
-	return Unified(from, to, before, after, f.w.Redact), nil
+	return unified(from, to, before, after, f.w.Redact, heldSecret), nil
 }
 
 // currentText returns the content of the file that is there, as far as a diff shows it.
@@ -246,6 +249,15 @@ func (f *file) declaredText(c *comparison) (string, error) {
 	}
 	defer r.Close()
 	return readBounded(r)
+}
+
+// copiesSecret reports whether a source has a secret, as far as a diff shows it.
+func (f *file) copiesSecret(c *comparison) bool {
+	if c.source == "" {
+		return false
+	}
+	text, _ := f.declaredText(c) // the copy reports the error
+	return f.w.Redact.Redact(text) != text
 }
 
 // readBounded reads at most one byte more than a diff shows.

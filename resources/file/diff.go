@@ -23,6 +23,11 @@ const hidden = "***"
 // Unified returns the difference of two texts in the unified format, without secrets. It
 // shows at most diffLines lines of diffWidth bytes, and is "" when the texts are equal.
 func Unified(from, to, before, after string, redact model.Redactor) string {
+	return unified(from, to, before, after, redact, false)
+}
+
+// unified is Unified. heldSecret says that before has a secret that redact may not know.
+func unified(from, to, before, after string, redact model.Redactor, heldSecret bool) string {
 	if before == after {
 		return ""
 	}
@@ -36,7 +41,7 @@ func Unified(from, to, before, after string, redact model.Redactor) string {
 	var b strings.Builder
 	b.WriteString(header)
 	shown, omitted := 0, 0
-	removed := removedLine(after, redact)
+	removed := removedLine(after, redact, heldSecret)
 	for line := range strings.Lines(text) {
 		isHunk := strings.HasPrefix(line, "@@ ")
 		if isHunk {
@@ -66,11 +71,11 @@ func Unified(from, to, before, after string, redact model.Redactor) string {
 func isBinary(content string) bool { return strings.IndexByte(content, 0) >= 0 }
 
 // removedLine returns a function that hides the secrets in a removed line. A secret that
-// was rotated is no longer known, and may have been anywhere. So while the new text holds
+// was rotated is no longer known, and may have been anywhere. So while either text holds
 // a secret, a removed line shows only what the new text shows as well: a whole line, or
 // the beginning of a line up to its secret.
-func removedLine(after string, redact model.Redactor) func(line string) string {
-	if redact.Redact(after) == after {
+func removedLine(after string, redact model.Redactor, heldSecret bool) func(line string) string {
+	if !heldSecret && redact.Redact(after) == after {
 		return func(line string) string { return line }
 	}
 	kept, fronts := map[string]bool{}, []string{}

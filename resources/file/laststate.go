@@ -12,6 +12,17 @@ import (
 // noSum takes the place of a sum in the text of a LastState that has none.
 const noSum = "-"
 
+// secretMark ends the LastState of a file that holds a secret. A later run may not know the
+// value any more, and must not show the lines that it removes.
+const secretMark = " secret"
+
+func heldSecret(lastState string) bool { return strings.HasSuffix(lastState, secretMark) }
+
+// declaresSecret reports whether the manifest puts a secret into the file.
+func (f *file) declaresSecret() bool {
+	return f.sensitive || f.content != nil && f.w.Redact.Redact(*f.content) != *f.content
+}
+
 // lastState is the state of a path after settle last applied its resource.
 type lastState struct {
 	kind        disk.Kind

@@ -227,7 +227,7 @@ func TestLastStateHoldsNoSecret(t *testing.T) {
 	if again := remembers(`content: hunter2`); again != last {
 		t.Errorf("remembers %q, and then %q", last, again)
 	}
-	if last := remembers(`content: hunter2, sensitive: true`); !strings.HasSuffix(last, " - -") {
+	if last := remembers(`content: hunter2, sensitive: true`); !strings.HasSuffix(last, " - - secret") {
 		t.Errorf("of a sensitive one it remembers %q", last)
 	}
 	info, err := os.Stat(r.path("state/.key"))

@@ -24,6 +24,7 @@ var errNoBackup = errors.New("backup: there is no state directory to keep the ol
 // Run compares every declared path again and changes those that differ.
 func (f *file) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
 	effect := model.Effect{Unchanged: true}
+	hasSecret := heldSecret(stage.LastState)
 	err := f.visit(func(p desired) error {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
@@ -33,10 +34,15 @@ func (f *file) Run(ctx context.Context, stage model.Stage) (model.Effect, error)
 			return err
 		}
 		effect.Unchanged = false
+		keepsContent := !c.showsContent || f.recurse // a tree keeps that of its other files
+		hasSecret = hasSecret && keepsContent || f.declaresSecret() || f.copiesSecret(c)
 		return f.change(ctx, c, stage, &effect)
 	})
 	if err == nil && stage.RemembersState {
 		effect.LastState = f.lastStateText(ctx)
+		if hasSecret {
+			effect.LastState += secretMark
+		}
 	}
 	return effect, err
 }
