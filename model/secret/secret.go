@@ -8,6 +8,7 @@
 package secret
 
 import (
+	"path"
 	"slices"
 	"strings"
 )
@@ -51,6 +52,10 @@ func New(values []string) (m *Redactor, short []string) {
 			continue
 		}
 		texts = append(texts, quotedForms(whole)...)
+		// As part of a path it loses doubled slashes, a last slash and dots.
+		if clean := path.Clean("/" + whole)[1:]; len(clean) >= MinLength && clean != strings.TrimPrefix(whole, "/") {
+			texts = append(texts, quotedForms(clean)...)
+		}
 		if !strings.ContainsAny(whole, "\r\n") {
 			continue
 		}
