@@ -42,6 +42,15 @@ func SuggestionOf(err error) string {
 	return ""
 }
 
+// SuggestWithoutProvider returns the suggestion for a wrong command line of a type that
+// has no property provider.
+func SuggestWithoutProvider(err error) string {
+	if suggestion := SuggestionOf(err); suggestion != "" && !strings.Contains(suggestion, "provider") {
+		return suggestion
+	}
+	return "put it into a script, or write it as a list of words with a shell in front: [/bin/sh, -c, …]"
+}
+
 // AdviceOf returns the message of an error, and its suggestion if it has one.
 func AdviceOf(err error) Advice {
 	return Advice{Message: err.Error(), Suggestion: SuggestionOf(err)}

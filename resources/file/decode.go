@@ -133,7 +133,7 @@ func (f *file) decodeValidate(b *model.Body) {
 	} else {
 		var err error
 		if f.validate, err = f.w.Argv(v.Text, escapePercents(v.Placeholders.Each())); err != nil {
-			b.Refuse("validate", err.Error(), model.SuggestionOf(err))
+			b.Refuse("validate", err.Error(), model.SuggestWithoutProvider(err))
 			return
 		}
 		if v.Placeholders != nil {

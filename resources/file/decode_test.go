@@ -61,7 +61,7 @@ func TestDecodeReportsEveryProblem(t *testing.T) {
 		`{source: /, recurse: true}`:                {`source: the copy would be part of what it copies`},
 		`{source: x, recurse: true, validate: x %}`: {`validate: validate is for one file, and recurse for many`},
 		`{validate: "true"}`:                        {`validate: nothing in it names the new file; write % where the file's path belongs`},
-		`{validate: "test % | cat"}`:                {`validate: "|" would be an argument: no shell reads this command; use provider: shell, or quote it`},
+		`{validate: "test % | cat"}`:                {`validate: "|" would be an argument: no shell reads this command; put it into a script, or write it as a list of words with a shell in front: [/bin/sh, -c, …]`},
 		`{validate: "date +%%F"}`:                   {`validate: nothing in it names the new file; write % where the file's path belongs`},
 		`{validate: []}`:                            {`validate: command is empty`},
 	} {

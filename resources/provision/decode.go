@@ -85,11 +85,7 @@ func (w *world) words(b *model.Body, property string) []string {
 		}
 		return argv
 	}
-	suggestion := "put it into a script, or write it as a list of words with a shell in front: [/bin/sh, -c, …]"
-	if other := model.SuggestionOf(err); other != "" && !strings.Contains(other, "provider") {
-		suggestion = other
-	}
-	b.Refuse(property, err.Error(), suggestion)
+	b.Refuse(property, err.Error(), model.SuggestWithoutProvider(err))
 	return nil
 }
 
