@@ -19,6 +19,11 @@ mkdir -p "$root/etc/systemd/system" "$root/old" "$root/share"
 rm -f "$root/usr/sbin/policy-rc.d"
 rm -f "$root/etc/apt/apt.conf.d/docker-clean" # it drops apt's cache, which takes a second to make again
 ln -sf /dev/null "$root/etc/systemd/system/tmp.mount"
+# The first service pulls in sysinit.target. These units of it would change the kernel, the
+# clock and /dev, which the machine shares with its host.
+for unit in sysctl binfmt modules-load random-seed timesyncd tmpfiles-setup-dev udevd; do
+  ln -sf /dev/null "$root/etc/systemd/system/systemd-$unit.service"
+done
 # Every daemon-reload runs all generators. Two of them make units that tests need.
 mkdir -p "$root/etc/systemd/system-generators"
 for generator in "$root"/lib/systemd/system-generators/*; do
