@@ -171,14 +171,3 @@ func build(top, dir string, race bool) error {
 	}
 	return nil
 }
-
-// WaitUntil calls done every 5 ms until it returns true, and stops the test with
-// the message after a minute.
-func WaitUntil(t *testing.T, message string, done func() bool) {
-	t.Helper()
-	for deadline := time.Now().Add(time.Minute); !done(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			t.Fatalf("%s: it did not happen within a minute", message)
-		}
-	}
-}
