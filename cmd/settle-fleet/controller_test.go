@@ -109,7 +109,7 @@ func (r *record) check(machines []*simulated) {
 		}
 		if last != nil && last.Version == next.Version {
 			switch {
-			case next.N != last.N+1:
+			case next.N <= last.N:
 				r.t.Errorf("rollout %d follows rollout %d", next.N, last.N)
 			case next.Wave != last.Wave && next.Wave != last.Wave+1:
 				r.t.Errorf("web@%d: wave %d follows wave %d", next.Version, next.Wave, last.Wave)

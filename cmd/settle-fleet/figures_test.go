@@ -208,7 +208,7 @@ func (f *figures) heardByAll(heard *atomic.Int64) {
 	f.t.Helper()
 	heard.Store(0)
 	began := time.Now()
-	f.w.writeRollout(release.OpenAll("demo", "web", 1, 0, 9))
+	f.w.writeRollout(release.OpenAll("demo", "web", 1, 0, numberAfter(0)))
 	f.w.until(func() bool { return heard.Load() == int64(len(f.machines)) })
 	f.log("one rollout write is heard by all", "2 s", time.Since(began), "")
 }

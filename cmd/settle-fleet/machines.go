@@ -100,6 +100,17 @@ func needMatch(text string, known []machineStatus) error {
 	return exitWith(exitUsage, fmt.Errorf("no machine matches %q: %s", text, hint))
 }
 
+// warnOfUsedVersion names a machine that has another bundle under the version of a release, or a
+// newer version. It only warns, because a machine that lies must not block a release.
+func warnOfUsedVersion(a *app, r *release.Release, machines []machineStatus) {
+	for _, m := range machines {
+		if has := m.Releases[r.Name]; has.Version > r.Version || has.Version == r.Version && has.Digest != r.Digest {
+			a.log.Warn("machines that have used this version or a newer one keep what they have: publish again with a higher --version", "machine", m.Machine, "has", has.Name(r.Name))
+			return
+		}
+	}
+}
+
 // keeps reports whether the flags ask for a machine.
 func (c *machinesCommand) keeps(m *machineStatus) bool {
 	if c.Silent && !m.Silent {

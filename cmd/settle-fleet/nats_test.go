@@ -109,7 +109,7 @@ func TestReleaseOverNATS(t *testing.T) {
 			t.Errorf("%s exits %d\n%s", c.args, code, out)
 		}
 	}
-	w.writeRollout(release.OpenAll("demo", "web", 1, 0, 9))
+	w.writeRollout(release.OpenAll("demo", "web", 1, 0, numberAfter(0)))
 	out, code := w.try("agent", "--once", "--config", "alpha/fleet.yaml")
 	if code != exitInvalid || !strings.Contains(out, "web@1 is older than web@2, which this machine has had: publish it again under a new version") {
 		t.Errorf("exits %d\n%s", code, out)
@@ -285,6 +285,27 @@ func TestRestoredStateContinues(t *testing.T) {
 	}
 	if got := w.toldRuns("alpha"); len(got) != 3 {
 		t.Errorf("told %v", got)
+	}
+}
+
+func TestMachinesFollowAServerThatLostItsStore(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, "", "alpha")
+	w.ok("open", "web@1", "--sign", "key")
+	w.round("alpha")
+	w.kill()
+	w.sh("rm -r store && sed -i s/one/two/ site/settle.yaml")
+	w.start()
+	w.ok("init")
+	w.round("alpha")
+	w.ok("publish", "site", "--name", "web", "--sign", "key")
+	if out, _ := w.try("open", "web@1", "--sign", "key"); !strings.Contains(out, "publish again with a higher --version") {
+		t.Errorf("a version that is used twice\n%s", out)
+	}
+	w.ok("publish", "site", "--name", "web", "--sign", "key")
+	w.ok("open", "web@2", "--sign", "key")
+	if out := w.round("alpha"); w.read("alpha/page") != "two\n" {
+		t.Errorf("says\n%s", out)
 	}
 }
 

@@ -24,7 +24,8 @@ func (c *openCommand) runOver(ctx context.Context, a *app, conn *bus.Conn) error
 	if err != nil {
 		return exitWith(exitUsage, err)
 	}
-	if _, err := publishedRelease(ctx, a, conn, c.Signers, name, version); err != nil {
+	published, err := publishedRelease(ctx, a, conn, c.Signers, name, version)
+	if err != nil {
 		return err
 	}
 	last, revision, err := readRollout(ctx, conn, name)
@@ -50,6 +51,8 @@ func (c *openCommand) runOver(ctx context.Context, a *app, conn *bus.Conn) error
 	}
 	if last != nil && last.Version > version && !last.Revert {
 		a.log.Warn("machines that have a newer version keep it: publish the release again under a new version", "newer", fmt.Sprintf("%s@%d", name, last.Version))
+	} else {
+		warnOfUsedVersion(a, published, machines)
 	}
 	return a.printf("%s@%d is open to every machine of fleet %s\n", name, version, c.Fleet)
 }

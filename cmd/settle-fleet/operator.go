@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bus"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
@@ -85,6 +86,11 @@ func readRollout(ctx context.Context, conn *bus.Conn, name string) (*release.Rol
 	r, err := release.ParseRollout([]byte(signed.Text))
 	return r, revision, exitWith(exitInvalid, err)
 }
+
+// numberAfter returns the n of a rollout that an operator writes. Machines refuse an n that is not
+// above all that they have seen, and a server that lost its store no longer knows these. The clock
+// has passed them. Statuses are not asked: they are not signed, and may be lost too.
+func numberAfter(last int64) int64 { return max(last+1, time.Now().UnixMilli()) }
 
 // publishedRelease returns a release, which has to be there. It refuses one that machines would
 // refuse, by its expiry and by the allowed_signers file, if one is given.

@@ -68,10 +68,14 @@ func (c *rolloutStart) runOver(ctx context.Context, a *app, conn *bus.Conn) erro
 	if err != nil {
 		return err
 	}
-	if err := c.checkRelease(ctx, a, conn, next); err != nil {
+	known, _, err := readMachineStatuses(ctx, conn)
+	if err != nil {
 		return err
 	}
-	if err := c.checkSelectors(ctx, conn); err != nil {
+	if err := c.checkRelease(ctx, a, conn, next, known); err != nil {
+		return err
+	}
+	if err := c.checkSelectors(known); err != nil {
 		return err
 	}
 	d := &driver{a: a, conn: conn, sign: &signFlags{c.Sign, c.Signers}, rollout: next, revision: revision}
@@ -80,14 +84,13 @@ func (c *rolloutStart) runOver(ctx context.Context, a *app, conn *bus.Conn) erro
 
 // checkSelectors returns an error when --to or --first chooses no known machine: the rollout would
 // wait for nobody, or skip the wave that is to halt it.
-func (c *rolloutStart) checkSelectors(ctx context.Context, conn *bus.Conn) error {
-	known, _, err := readMachineStatuses(ctx, conn)
+func (c *rolloutStart) checkSelectors(known []machineStatus) error {
 	for _, selector := range append([]string{c.To}, c.First...) {
-		if err == nil {
-			err = needMatch(selector, known)
+		if err := needMatch(selector, known); err != nil {
+			return err
 		}
 	}
-	return err
+	return nil
 }
 
 // next returns the rollout before its first wave.
@@ -116,23 +119,25 @@ func (c *rolloutStart) next(name string, version int64, last *release.Rollout) (
 func putBehind(next, last *release.Rollout) error {
 	switch {
 	case last == nil:
+		next.N = numberAfter(0)
 		return nil
 	case last.State == release.Running || last.State == release.Paused:
 		return exitWith(exitLater, fmt.Errorf("%s@%d is being rolled out by %s: resume or abort that first", last.Name, last.Version, last.By))
 	case next.Version < last.ReleasedToAll():
 		return exitWith(exitUsage, fmt.Errorf("%s@%d is older than %s@%d, which was released to all machines: publish it again under a new version", next.Name, next.Version, last.Name, last.ReleasedToAll()))
 	}
-	next.N, next.Before = last.N+1, last.ReleasedToAll()
+	next.N, next.Before = numberAfter(last.N), last.ReleasedToAll()
 	return nil
 }
 
 // checkRelease makes sure that the release is there, and that it may be reverted
 // when that is asked for.
-func (c *rolloutStart) checkRelease(ctx context.Context, a *app, conn *bus.Conn, next *release.Rollout) error {
+func (c *rolloutStart) checkRelease(ctx context.Context, a *app, conn *bus.Conn, next *release.Rollout, known []machineStatus) error {
 	r, err := publishedRelease(ctx, a, conn, c.Signers, next.Name, next.Version)
 	if err != nil {
 		return err
 	}
+	warnOfUsedVersion(a, r, known)
 	if c.Revert && next.Before == 0 {
 		return exitWith(exitUsage, fmt.Errorf("--revert: no version of %s was released to all machines before %s: leave --revert out", next.Name, r))
 	}

@@ -73,7 +73,7 @@ func (c *changeFlags) change(ctx context.Context, a *app, conn *bus.Conn, change
 		return nil, err
 	}
 	next := *r
-	next.N, next.By = r.N+1, controller()
+	next.N, next.By = numberAfter(r.N), controller()
 	change(&next)
 	d := &driver{a: a, conn: conn, sign: &c.signFlags, rollout: r, revision: revision}
 	return d, d.write(ctx, &next)
