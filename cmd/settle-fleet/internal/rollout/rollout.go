@@ -227,8 +227,11 @@ func Advance(r *release.Rollout, machines []Machine, opened, now time.Time) (*re
 	}
 	over := now.Sub(opened) >= wait
 	switch {
-	case len(t[Done]) == present && (present > 0 || over):
-	case over && len(t[Done])*100 >= enough*present && present > 0:
+	case over && present == 0:
+		reason := fmt.Sprintf("after %s no machine of wave %d has answered", r.Wait, r.Wave)
+		return halt(r, reason), reason
+	case len(t[Done]) == present && present > 0:
+	case over && len(t[Done])*100 >= enough*present:
 	case over && len(t[Waiting])+failed > 0:
 		reason := fmt.Sprintf("after %s only %d of %d machines are done", r.Wait, len(t[Done]), present)
 		return halt(r, reason), reason

@@ -100,6 +100,9 @@ func TestAdvance(t *testing.T) {
 				m[i].Silent = true
 			}
 		}, time.Minute, "", "wave 1: 0 done, 0 soaking, 0 failed, 0 waiting, 10 absent"},
+		"a silent canary": {func(r *release.Rollout, m []Machine) {
+			r.Waves, r.First, r.Open, m[2].Silent = []string{FirstWave, "100%"}, []string{"web2"}, 0, true
+		}, time.Hour, release.Halted, "after 15m no machine of wave 1 has answered"},
 		"soaking": {func(r *release.Rollout, m []Machine) { r.Soak = "10m" }, time.Minute, "", "wave 1: 0 done, 10 soaking, 0 failed, 0 waiting, 0 absent"},
 		"soaked":  {func(r *release.Rollout, m []Machine) { r.Soak = "10m" }, 10 * time.Minute, release.Done, "all waves are done"},
 		"a clock a year off": {func(r *release.Rollout, m []Machine) {
