@@ -20,7 +20,7 @@ import (
 const FirstWave = "first"
 
 // enough is the share of a wave, in percent, that has to be done when the time
-// to wait is over.
+// to wait is over. Allowed failures count as done.
 const enough = 90
 
 // Pace is the time between two machines that fetch a bundle. All 10,000 machines of a fleet
@@ -226,19 +226,27 @@ func Advance(r *release.Rollout, machines []Machine, opened, now time.Time) (*re
 		return halt(r, reason), reason
 	}
 	over := now.Sub(opened) >= wait
+	finished := len(t[Done])
+	if tooMany, _ := exceeds(r.MaxFailures, failed, ok+failed); !tooMany {
+		finished += failed
+	}
 	switch {
 	case over && present == 0:
 		reason := fmt.Sprintf("after %s no machine of wave %d has answered", r.Wait, r.Wave)
 		return halt(r, reason), reason
-	case len(t[Done]) == present && present > 0:
-	case over && len(t[Done])*100 >= enough*present:
-	case over && len(t[Waiting])+failed > 0:
+	case finished == present && present > 0:
+	case over && finished*100 >= enough*present:
+	case over && len(t[Waiting]) > 0:
 		reason := fmt.Sprintf("after %s only %d of %d machines are done", r.Wait, len(t[Done]), present)
 		return halt(r, reason), reason
 	default:
 		return nil, fmt.Sprintf("wave %d: %d done, %d soaking, %d failed, %d waiting, %d absent", r.Wave, len(t[Done]), len(t[Soaking]), failed, len(t[Waiting]), len(t[Absent]))
 	}
 	if r.Wave == len(r.Waves) {
+		if ok == 0 {
+			const reason = "the release has succeeded on no machine"
+			return halt(r, reason), reason
+		}
 		next := *r
 		next.N, next.State, next.Open = r.N+1, release.Done, release.EverythingOpen
 		return &next, "all waves are done"

@@ -79,8 +79,14 @@ func TestAdvance(t *testing.T) {
 		why    string
 	}{
 		"a failure":            {func(r *release.Rollout, m []Machine) { m[3].Status.State = status.Failed }, time.Minute, release.Halted, "1 of 10 machines failed"},
-		"an allowed failure":   {func(r *release.Rollout, m []Machine) { r.MaxFailures = "1"; m[3].Status.State = status.Failed }, time.Minute, "", "wave 1: 9 done, 0 soaking, 1 failed, 0 waiting, 0 absent"},
+		"an allowed failure":   {func(r *release.Rollout, m []Machine) { r.MaxFailures = "1"; m[3].Status.State = status.Failed }, time.Minute, release.Done, "all waves are done"},
 		"and the time is over": {func(r *release.Rollout, m []Machine) { r.MaxFailures = "10%"; m[3].Status.State = status.Failed }, time.Hour, release.Done, "all waves are done"},
+		"an allowed failure and a slow machine": {func(r *release.Rollout, m []Machine) {
+			r.MaxFailures, m[3].Status.State, m[4].Status.Version = "1", status.Failed, 16
+		}, time.Hour, release.Done, "all waves are done"},
+		"nothing but allowed failures": {func(r *release.Rollout, m []Machine) {
+			r.MaxFailures, r.Selector, m[3].Status.State = "1", "web3", status.Failed
+		}, time.Minute, release.Halted, "the release has succeeded on no machine"},
 		"too few answers": {func(r *release.Rollout, m []Machine) {
 			r.MinAnswers = 5
 			for i := range m {
