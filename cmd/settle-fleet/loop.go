@@ -65,6 +65,10 @@ func wait(ctx context.Context, a *agent.Agent, desk *agent.Desk, heard *news) fu
 	next := agent.NextRound(time.Now(), a.Config.Machine, a.Config.Interval)
 	timer := time.NewTimer(time.Until(next))
 	defer timer.Stop()
+	var reconnected <-chan struct{}
+	if a.Conn != nil {
+		reconnected = a.Conn.Reconnected
+	}
 	for {
 		select {
 		case <-ctx.Done():
@@ -76,6 +80,8 @@ func wait(ctx context.Context, a *agent.Agent, desk *agent.Desk, heard *news) fu
 				return nil
 			}
 			return func(ctx context.Context) int { return a.Do(ctx, r) }
+		case <-reconnected:
+			a.CatchUp(ctx, heard.put)
 		case <-heard.rang:
 			for name, rollout := range heard.take() {
 				// Each machine fetches at a time of its own, so that not all ask at once.

@@ -339,21 +339,24 @@ func TestAgentHearsOfARollout(t *testing.T) {
 	}
 	endFirst := start()
 	w.until(func() bool { return refused() > before+1 }) // the library gives up after two by itself
+	// It finds what was opened while it had no connection.
+	w.ok("publish", "site", "--name", "web", "--sign", "key")
+	w.ok("open", "web@2", "--sign", "key")
 	w.reload(known)
-	w.until(func() bool { _, code := w.try("run", "alpha", "--plan"); return code == 0 })
+	w.until(func() bool { return strings.Contains(w.ok("machines"), "web@2   ok") })
 	// a second agent of the same state directory
 	if out, code := w.try("agent", "--once", "--config", "alpha/fleet.yaml"); code != exitLater || !strings.Contains(out, "another agent works with this state directory") {
 		t.Errorf("a second agent exits %d\n%s", code, out)
 	}
 	w.sh("sed -i s/one/two/ site/settle.yaml")
 	w.ok("publish", "site", "--name", "web", "--sign", "key")
-	w.ok("open", "web@2", "--sign", "key")
-	w.until(func() bool { return strings.Contains(w.ok("machines"), "web@2   ok") })
+	w.ok("open", "web@3", "--sign", "key")
+	w.until(func() bool { return strings.Contains(w.ok("machines"), "web@3   ok") })
 	// The next agent of an updated package waits for the end of this one.
 	endSecond := start()
 	w.until(func() bool { return strings.Contains(said.String(), "waiting for another agent to end") })
 	endFirst()
-	w.until(func() bool { return strings.Count(said.String(), "applied release=web@2 state=ok") == 2 })
+	w.until(func() bool { return strings.Count(said.String(), "applied release=web@3 state=ok") == 2 })
 	endSecond()
 }
 

@@ -347,6 +347,18 @@ func (a *Agent) follow(name string, signed *release.Signed, inForce int64) (rele
 	return release.Pick(a.Config.Machine, a.Labels, r, inForce), r, err
 }
 
+// CatchUp calls heard with the rollout of each name, or with nil when it cannot be read. The
+// server does not repeat what it announced while this machine had no connection.
+func (a *Agent) CatchUp(ctx context.Context, heard func(name string, rollout *release.Signed)) {
+	ctx, stop := context.WithTimeout(ctx, lookLimit)
+	defer stop()
+	for _, r := range a.Config.Releases {
+		if news, err := a.Conn.Look(ctx, r.Name); err != nil || news.Rollout != nil {
+			heard(r.Name, news.Rollout)
+		}
+	}
+}
+
 // Meant reports whether a rollout that was just written changes the version of this machine,
 // and over which time such machines spread their rounds. Most writes open a wave to others:
 // without this look each of them would start a run on every machine of a fleet.

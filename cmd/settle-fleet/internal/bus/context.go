@@ -195,10 +195,20 @@ func Connect(c *Context, fleet string, o Options) (*Conn, error) {
 				o.Warn(err)
 			}
 		}))
+	reconnected := make(chan struct{}, 1)
+	ring := func(nc *nats.Conn) {
+		if nc.Stats().Reconnects > 0 { // the first attempt has missed nothing
+			select {
+			case reconnected <- struct{}{}:
+			default:
+			}
+		}
+	}
 	switch {
 	case o.Keep:
 		options = append(options, nats.RetryOnFailedConnect(true), nats.MaxReconnects(-1), nats.IgnoreAuthErrorAbort(),
-			nats.ReconnectWait(2*time.Second), nats.ReconnectJitter(5*time.Second, 5*time.Second))
+			nats.ReconnectWait(2*time.Second), nats.ReconnectJitter(5*time.Second, 5*time.Second),
+			nats.ConnectHandler(ring), nats.ReconnectHandler(ring))
 	case o.Once:
 		options = append(options, nats.NoReconnect())
 	default:
@@ -212,7 +222,7 @@ func Connect(c *Context, fleet string, o Options) (*Conn, error) {
 	if err != nil {
 		return nil, fmt.Errorf("connect to NATS at %s: %w", c.URL, err)
 	}
-	conn := &Conn{nc: nc, Fleet: fleet, api: "$JS.API", domain: c.Domain}
+	conn := &Conn{nc: nc, Fleet: fleet, api: "$JS.API", domain: c.Domain, Reconnected: reconnected}
 	if c.Domain != "" {
 		conn.api = "$JS." + c.Domain + ".API"
 	}

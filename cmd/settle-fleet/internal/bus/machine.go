@@ -25,6 +25,9 @@ type Conn struct {
 	Fleet  string
 	api    string
 	domain string
+
+	// Reconnected rings when a kept connection is there after a time without it.
+	Reconnected <-chan struct{}
 }
 
 // Close ends the connection.
