@@ -159,6 +159,11 @@ func (c *publishCommand) release(ctx context.Context, a *app, last *release.Rele
 		r.Digest, r.Size = last.Digest, last.Size
 		return r, nil, nil
 	}
+	for _, key := range c.Sign {
+		if err := packing.CheckKey(c.Dir, key); err != nil {
+			return nil, nil, exitWith(exitInvalid, err)
+		}
+	}
 	packed, info, err := pack(ctx, a, c.Dir, c.packFlags)
 	r.Digest, r.Size = "sha256:"+info.Digest, info.Size
 	return r, packed, err

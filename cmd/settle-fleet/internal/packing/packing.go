@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -48,6 +49,24 @@ func Check(ctx context.Context, settle *runner.Settle, dir string, allowRelative
 		}
 	}
 	return nil
+}
+
+// CheckKey refuses a directory that holds the file of a private signing key. key may name the
+// public part, as for ssh-keygen. Files are compared, because paths may lead through links.
+func CheckKey(dir, key string) error {
+	private, err := os.Stat(strings.TrimSuffix(key, ".pub"))
+	if err != nil {
+		return nil // an ssh-agent has it, or signing will fail
+	}
+	return fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || name == ".git" && entry.IsDir() {
+			return fs.SkipDir // bundle.Pack reports the one and leaves out the other
+		}
+		if info, err := entry.Info(); err == nil && os.SameFile(info, private) {
+			return fmt.Errorf("pack %s: %q is the private signing key, and every machine would get it: move it out of the directory", dir, name)
+		}
+		return nil
+	})
 }
 
 // sharedValues returns the files of values that are not one host's. Which
