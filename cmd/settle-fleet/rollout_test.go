@@ -167,6 +167,7 @@ func TestControllersOfOneRollout(t *testing.T) {
 	if code := fourth.ProcessState.ExitCode(); code != exitLater {
 		t.Errorf("the controller of an aborted rollout exits %d", code)
 	}
+	w.sh("rm -r web1/agent/releases/web/v2-*") // it fetches the version that it had
 	w.round("web1")
 	w.round("web2")
 	if got := strings.Count(w.ok("machines"), "web@2   ok"); got != 2 {

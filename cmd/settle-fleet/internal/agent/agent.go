@@ -175,7 +175,10 @@ func (a *Agent) roundOf(ctx context.Context, r config.Release, s status.Release)
 		return s, runner.ExitBlocked
 	}
 	if inForce == nil {
-		s.State, s.Why = status.Nothing, "no release is in force"
+		s = status.Release{State: status.Nothing, Why: "no release is in force", Refused: s.Refused, News: s.News, N: s.N}
+		if s.News != "" {
+			exit = exitNoNews
+		}
 		if s.News == "" && s.Refused == nil {
 			a.Log.Info("no release is in force", "name", r.Name)
 		}
@@ -206,9 +209,6 @@ func (a *Agent) explain(name string, s *status.Release, err error) int {
 	}
 	s.News = shorten(err.Error())
 	a.Log.Warn("no news", "name", name, "err", err)
-	if s.Version == 0 {
-		return exitNoNews
-	}
 	return 0
 }
 
@@ -255,16 +255,17 @@ func (a *Agent) prepare(ctx context.Context, src source.Source, c *machine.Candi
 func (a *Agent) choose(ctx context.Context, r config.Release, src source.Source, news source.News, inForce *machine.InForce, s *status.Release) (*machine.Candidate, error) {
 	signed, revert, version := news.Release, false, int64(0)
 	if news.Rollout != nil {
-		var have int64
-		if inForce != nil {
-			have = inForce.Release.Version
-		}
+		have := a.State.LinkedVersion(r.Name)
 		choice, rollout, err := a.follow(r.Name, news.Rollout, have)
 		if err != nil {
 			return nil, &refusal{0, err}
 		}
 		s.N = rollout.N
-		if choice.Version == 0 || choice.Version == have {
+		stays := choice.Version == 0 || choice.Version == have
+		if stays && have > 0 && inForce == nil {
+			// Its directory is lost. The machine may have come to this version by a revert.
+			choice = release.Choice{Version: have, Revert: true}
+		} else if stays {
 			if rollout.Version != have {
 				a.Log.Info(choice.Why)
 			}

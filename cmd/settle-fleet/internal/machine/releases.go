@@ -37,7 +37,7 @@ type accepted struct {
 func (s *State) InForce(name string) (*InForce, error) {
 	current := filepath.Join(s.nameDir(name), "current")
 	target, err := os.Readlink(current)
-	if errors.Is(err, fs.ErrNotExist) {
+	if errors.Is(err, fs.ErrNotExist) || err == nil && isLost(filepath.Join(s.nameDir(name), filepath.Dir(target))) {
 		return nil, nil
 	}
 	if err != nil {
@@ -52,6 +52,20 @@ func (s *State) InForce(name string) (*InForce, error) {
 		return nil, fmt.Errorf("read state %s: %w", current, err)
 	}
 	return &InForce{r, a.Signer, current}, nil
+}
+
+// isLost reports whether the directory of a release, or one of its two parts, is not there.
+func isLost(dir string) bool {
+	_, tree := os.Stat(filepath.Join(dir, "tree"))
+	_, text := os.Stat(filepath.Join(dir, "release.json"))
+	return errors.Is(tree, fs.ErrNotExist) || errors.Is(text, fs.ErrNotExist)
+}
+
+// LinkedVersion returns the version that was put in force last, also when its directory is lost.
+func (s *State) LinkedVersion(name string) (version int64) {
+	target, _ := os.Readlink(filepath.Join(s.nameDir(name), "current")) // InForce reports errors
+	_, _ = fmt.Sscanf(target, "v%d-", &version)                         // 0 without a link
+	return version
 }
 
 // Candidate is a verified release that a machine is about to take up.
@@ -74,7 +88,7 @@ func (s *State) TakeUp(ctx context.Context, c Candidate) error {
 	}
 	version := versionDir(c.Release)
 	target := filepath.Join(s.nameDir(name), version)
-	if _, err := os.Stat(target); err != nil {
+	if isLost(target) {
 		if err := s.unpack(ctx, c, target); err != nil {
 			return err
 		}
@@ -93,9 +107,6 @@ func (s *State) TakeUp(ctx context.Context, c Candidate) error {
 // it. Nothing is remembered: the release may still be refused, or never be opened.
 func (s *State) TryOut(ctx context.Context, c Candidate, look func(dir string)) error {
 	target := filepath.Join(s.nameDir(c.Release.Name), "preview")
-	if err := os.RemoveAll(target); err != nil { // of an agent that was killed
-		return fmt.Errorf("unpack release: %w", err)
-	}
 	defer os.RemoveAll(target)
 	if err := s.unpack(ctx, c, target); err != nil {
 		return err
@@ -104,11 +115,12 @@ func (s *State) TryOut(ctx context.Context, c Candidate, look func(dir string)) 
 	return nil
 }
 
-// unpack makes the directory of a release. It appears whole or not at all.
+// unpack makes the directory of a release. It appears whole or not at all, and replaces
+// the remains of an earlier one.
 func (s *State) unpack(ctx context.Context, c Candidate, target string) error {
 	incoming := filepath.Join(s.nameDir(c.Release.Name), "incoming")
 	tree := filepath.Join(incoming, "tree")
-	if err := errors.Join(os.RemoveAll(incoming), os.MkdirAll(tree, 0o700)); err != nil {
+	if err := errors.Join(os.RemoveAll(target), os.RemoveAll(incoming), os.MkdirAll(tree, 0o700)); err != nil {
 		return fmt.Errorf("unpack release: %w", err)
 	}
 	defer os.RemoveAll(incoming)
