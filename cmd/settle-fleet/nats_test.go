@@ -309,6 +309,33 @@ func TestMachinesFollowAServerThatLostItsStore(t *testing.T) {
 	}
 }
 
+func TestReportsOutlastARenamedManifest(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, "", "alpha")
+	var said output
+	a := w.agent("alpha", &said)
+	conn, teller := a.Conn, a.Teller
+	defer conn.Close()
+	a.Conn, a.Teller = nil, nil // releases arrive, and reports wait
+	a.Round(t.Context())
+	rename := func(name, version string) {
+		w.write("site/settle.yaml", strings.NewReplacer("web", name, "one", name).Replace(siteManifest))
+		w.ok("publish", "site", "--name", "web", "--sign", "key")
+		w.ok("open", version, "--sign", "key")
+		a.Round(t.Context())
+	}
+	rename("other", "web@2")
+	if w.read("alpha/page") != "one\n" || !strings.Contains(said.String(), `no news name=web err="the release changes the name`) {
+		t.Errorf("while reports wait it says\n%s", &said)
+	}
+	a.Conn, a.Teller = conn, teller
+	a.Round(t.Context())
+	rename("web", "web@3")
+	if got := w.toldRuns("alpha"); len(got) != 3 || strings.Count(said.String(), "WARN") != 1 {
+		t.Errorf("told %v\n%s", got, &said)
+	}
+}
+
 func TestAgentHearsOfARollout(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, "", "alpha")

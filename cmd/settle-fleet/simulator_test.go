@@ -97,6 +97,8 @@ type standIn struct {
 func (s *standIn) Version(context.Context) (string, error)         { return "0.1.0", nil }
 func (s *standIn) Validate(context.Context, runner.Manifest) error { return nil }
 
+func (s *standIn) JournalName(context.Context, runner.Manifest) string { return "web" }
+
 func (s *standIn) Walk(_ context.Context, mode string, _ runner.Manifest, _ string, flags ...string) (int, *runner.Report, error) {
 	if mode == "plan" {
 		one := runner.Outcome{ID: "file#page", Status: "would_run", Action: "change", Reason: "content (the manifest changed)"}

@@ -67,6 +67,7 @@ type Agent struct {
 type Settle interface {
 	Version(ctx context.Context) (string, error)
 	Validate(ctx context.Context, m runner.Manifest) error
+	JournalName(ctx context.Context, m runner.Manifest) string
 	Walk(ctx context.Context, mode string, m runner.Manifest, reportFile string, flags ...string) (int, *runner.Report, error)
 	History(ctx context.Context, m runner.Manifest, since string) ([]runner.Run, error)
 	Show(ctx context.Context, m runner.Manifest, run string) ([]byte, error)
@@ -233,8 +234,9 @@ func (a *Agent) update(ctx context.Context, r config.Release, s *status.Release)
 		return err
 	}
 	a.prepare(ctx, src, c)
+	c.Leave = func(dir string) error { return a.leaveJournal(ctx, inForce, dir) }
 	err = a.State.TakeUp(ctx, *c)
-	if errors.Is(err, machine.ErrUnreachable) || err != nil && ctx.Err() != nil {
+	if errors.Is(err, machine.ErrUnreachable) || errors.Is(err, errReportsWait) || err != nil && ctx.Err() != nil {
 		return err // a signal says nothing against the release
 	}
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bus"
+	"github.com/settle-cm/settle/cmd/settle-fleet/internal/machine"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/runner"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/spool"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/status"
@@ -116,6 +117,29 @@ func (b *Bus) tellRuns(ctx context.Context, a *Agent, s *status.Status, name str
 	return left, err
 }
 
+// errReportsWait puts a release off. It says nothing against the release.
+var errReportsWait = errors.New("the release changes the name of the manifest, and waits until all earlier reports are sent")
+
+// leaveJournal tells all waiting runs if the bundle in dir renames the manifest. settle keeps a
+// journal for each name, and the old one cannot be read through the new manifest.
+func (a *Agent) leaveJournal(ctx context.Context, old *machine.InForce, dir string) error {
+	if old == nil || a.Config.NATS == "" {
+		return nil
+	}
+	from, fromErr := a.manifest(old.Dir)
+	to, err := a.manifest(dir)
+	if fromErr != nil || err != nil || a.Settle.JournalName(ctx, from) == a.Settle.JournalName(ctx, to) {
+		return err // a damaged old release must not keep the new one out
+	}
+	if a.Conn == nil {
+		return errors.Join(errReportsWait, bus.ErrOffline)
+	}
+	if left, err := (&Bus{a.Conn}).tellRuns(ctx, a, &status.Status{}, old.Release.Name); left > 0 {
+		return errors.Join(errReportsWait, err)
+	}
+	return a.State.MarkTold(old.Release.Name)
+}
+
 // teller tells the runs of one release name.
 type teller struct {
 	*Bus
@@ -132,6 +156,10 @@ func (t *teller) round(ctx context.Context, s *status.Status) (left int, err err
 		return 0, err
 	}
 	journal, err := t.journal(ctx, told.Run)
+	whole := errors.Is(err, runner.ErrNoRun)
+	if whole {
+		journal, err = t.journal(ctx, "")
+	}
 	if err != nil {
 		return 0, err
 	}
@@ -143,6 +171,14 @@ func (t *teller) round(ctx context.Context, s *status.Status) (left int, err err
 		if journal, err = t.journal(ctx, ""); err != nil { // the whole, to go back in it
 			return 0, err
 		}
+		whole = true
+	}
+	if whole {
+		marks, err := t.a.State.Marks(t.name)
+		if err != nil {
+			return len(journal), err
+		}
+		journal = spool.SkipMarked(journal, last, marks)
 	}
 	d := spool.Decide(told, last, spool.Machine{Instance: t.a.Identity.Instance, Adopted: t.a.Identity.Adopted}, journal, t.a.Now().Add(-bus.MaxAge))
 	if d.Conflict != "" {
@@ -226,9 +262,6 @@ func (t *teller) last(ctx context.Context) (*spool.Last, error) {
 // first. A converged run only touches the status.
 func (t *teller) journal(ctx context.Context, since string) ([]spool.Run, error) {
 	history, err := t.a.Settle.History(ctx, t.manifest, since)
-	if errors.Is(err, runner.ErrNoRun) {
-		history, err = t.a.Settle.History(ctx, t.manifest, "")
-	}
 	if err != nil {
 		return nil, err
 	}

@@ -109,6 +109,28 @@ func (s *State) SaveTold(name string, told spool.Told) error {
 	return s.write(filepath.Join("releases", name, "told.json"), told)
 }
 
+// Marks returns the runs that were told last before the manifest of a release name was renamed.
+func (s *State) Marks(name string) (runs []string, err error) {
+	err = s.read(filepath.Join("releases", name, "marks.json"), &runs)
+	if errors.Is(err, fs.ErrNotExist) {
+		err = nil
+	}
+	return runs, err
+}
+
+// MarkTold adds the run that was told last to the marks.
+func (s *State) MarkTold(name string) error {
+	told, err := s.Told(name)
+	if err != nil {
+		return err
+	}
+	runs, err := s.Marks(name)
+	if err != nil || slices.Contains(runs, told.Run) {
+		return err
+	}
+	return s.write(filepath.Join("releases", name, "marks.json"), append(runs, told.Run))
+}
+
 // ReadJSON reads a file of the state directory into a value.
 func (s *State) ReadJSON(name string, into any) error { return s.read(name, into) }
 

@@ -76,6 +76,7 @@ type Candidate struct {
 	Signer  string
 	Fetch   func(ctx context.Context, w io.Writer) error
 	Check   func(dir string) error // of the unpacked bundle
+	Leave   func(dir string) error // the last step under the release before; dir as for Check
 }
 
 // TakeUp fetches, checks and unpacks a release and puts it in force. Until its
@@ -93,6 +94,9 @@ func (s *State) TakeUp(ctx context.Context, c Candidate) error {
 			return err
 		}
 	} else if err := c.Check(filepath.Join(target, "tree")); err != nil {
+		return err
+	}
+	if err := c.Leave(filepath.Join(target, "tree")); err != nil {
 		return err
 	}
 	known = known.Take(c.Release)

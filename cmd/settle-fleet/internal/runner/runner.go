@@ -4,6 +4,7 @@ package runner
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -11,6 +12,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"syscall"
 	"time"
@@ -134,6 +136,15 @@ func (s *Settle) Validate(ctx context.Context, m Manifest) error {
 		return errors.New(report.Error)
 	}
 	return errors.Join(problems...)
+}
+
+// JournalName tells the journals of manifests in one directory apart. It is the name in
+// the manifest, or else that of its file.
+func (s *Settle) JournalName(ctx context.Context, m Manifest) string {
+	out, _, _ := s.capture(ctx, append([]string{"validate", "-o", "json", "--ci", "none"}, m.args()...)...)
+	var report struct{ Name string }
+	_ = json.Unmarshal(out, &report) // Validate reports errors
+	return cmp.Or(report.Name, filepath.Base(m.Path))
 }
 
 // Render returns a manifest with every value put in, as JSON.

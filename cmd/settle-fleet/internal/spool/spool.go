@@ -99,6 +99,17 @@ func decideEmpty(told Told, journal []Run, oldest time.Time) Decision {
 	return d
 }
 
+// SkipMarked returns a whole journal without the runs that were told before the machine left it
+// for another one. If the broker's last run is in this journal, or it has none, Decide needs all.
+func SkipMarked(journal []Run, last *Last, marks []string) []Run {
+	if last != nil && index(journal, last.Run) < 0 {
+		for _, mark := range marks {
+			journal = journal[index(journal, mark)+1:]
+		}
+	}
+	return journal
+}
+
 // MessageID returns the identity of a run on the bus.
 func MessageID(machine, name, run string) string { return machine + "/" + name + "/" + run }
 
