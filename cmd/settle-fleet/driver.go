@@ -206,6 +206,8 @@ func (d *driver) end(machines []rollout.Machine) error {
 	text := fmt.Sprintf("%s: halted: %s; no more machines get this release", d.name(), d.rollout.Halted)
 	if d.rollout.Revert {
 		text += fmt.Sprintf("; updated machines go back to %s@%d and apply its manifest; other changes are not undone", d.rollout.Name, d.rollout.Before)
+	} else if len(t[rollout.Failed]) > 0 {
+		text += "; a failure counts until the machine runs again: after a repair there, use settle-fleet run before the next rollout"
 	}
 	return exitWith(exitHalted, errors.New(text))
 }

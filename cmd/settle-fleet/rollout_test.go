@@ -90,6 +90,9 @@ func TestBadReleaseHaltsAtItsCanaryAndIsReverted(t *testing.T) {
 	if got := w.ok("machines", "web*", "-o", "html"); !strings.Contains(got, "<b>3 machines</b>: exec#migrate failed: exit 3") || !strings.Contains(got, "<li>web@5: done, 3 failed, by ") {
 		t.Errorf("page\n%s", got)
 	}
+	if out, code := w.try("rollout", "web@5", "--sign", "key"); code != exitHalted || !strings.Contains(out, "use settle-fleet run before the next rollout") {
+		t.Errorf("a rollout over old failures exits %d\n%s", code, out)
+	}
 }
 
 // A controller is killed and another goes on; two at once are told apart; a
