@@ -267,7 +267,7 @@ func failuresOf(r *release.Rollout, machines []rollout.Machine) map[string][]str
 		case s.Refused != nil && s.Refused.Version == r.Version:
 			failures[m.Name] = []string{"refused: " + s.Refused.Why}
 		case s.Version == r.Version && isFailed(s) && len(s.Failure) > 0:
-			failures[m.Name] = s.Failure
+			failures[m.Name] = s.FailureLines()
 		case s.Version == r.Version && isFailed(s):
 			failures[m.Name] = []string{s.Why}
 		}

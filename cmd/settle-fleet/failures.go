@@ -21,7 +21,7 @@ func reasonsOf(r *status.Release) []string {
 	case !isFailed(r):
 		return nil
 	case len(r.Failure) > 0:
-		return r.Failure
+		return r.FailureLines()
 	}
 	return []string{r.Why}
 }

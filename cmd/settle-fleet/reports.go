@@ -105,7 +105,10 @@ func writeReport(a *app, e *event) error {
 		}
 	}
 	var details struct {
-		Resources []struct{ Command, Output string } // with their line feeds
+		Resources []struct {
+			Command, Output string // with their line feeds
+			Cut             bool   `json:"output_truncated"`
+		}
 	}
 	if err := json.Unmarshal(e.Report, &details); err != nil {
 		return exitWith(exitInvalid, err)
@@ -119,6 +122,9 @@ func writeReport(a *app, e *event) error {
 			text += "  command  " + told.Line(one.Command) + "\n"
 			for line := range strings.Lines(one.Output) {
 				text += "  | " + escape.Line(strings.TrimSuffix(line, "\n")) + "\n"
+			}
+			if one.Cut {
+				text += "  the output was cut: settle show on the machine may have more\n"
 			}
 		}
 		if err := a.printf("%s", text); err != nil {

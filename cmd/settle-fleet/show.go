@@ -45,13 +45,15 @@ func explain(r *status.Release) []string {
 		}
 	}
 	add(r.Why != "", "%s", r.Why)
-	for _, failure := range r.Failure {
+	for _, failure := range r.FailureLines() {
 		add(true, "%s", failure)
 	}
 	add(r.Signer != "", "signed by %s", r.Signer)
 	add(r.Stale, "stale: it has expired")
 	if r.Drift != nil {
 		add(true, "drift: %s", strings.Join(r.Drift.Resources, ", "))
+		more := r.Drift.Count - len(r.Drift.Resources)
+		add(more > 0, "… and %d more", more)
 	}
 	if r.Refused != nil {
 		add(true, "refused: %s", r.Refused.Why)

@@ -70,7 +70,7 @@ func (a *Agent) notStarted(s *status.Release, err error) int {
 
 // note puts the end of a run into the status.
 func (a *Agent) note(s *status.Release, code int, report *runner.Report) {
-	s.Failure, s.Why = nil, ""
+	s.Failure, s.More, s.Why = nil, 0, ""
 	s.State = a.stateOf(code)
 	s.Run = &status.Run{Exit: code}
 	if report == nil && code > 128 { // in the words of the report that settle shows of such a run
@@ -80,7 +80,8 @@ func (a *Agent) note(s *status.Release, code int, report *runner.Report) {
 		a.settle = report.Version
 		s.Run.ID, s.Run.Started, s.Run.Summary = report.Run, report.Started, counted(report.Summary)
 		s.Why = shorten(report.Error)
-		s.Failure = failures(report)
+		all := failures(report)
+		s.Failure, s.More = all[:min(len(all), maxListed)], max(len(all)-maxListed, 0)
 	}
 	if code != runner.ExitOK {
 		if code != runner.ExitLater {
@@ -137,7 +138,7 @@ const maxListed = 5
 // grouped by it.
 func failures(report *runner.Report) (all []string) {
 	for _, outcome := range report.Resources {
-		if (outcome.Status == "failed" || outcome.Status == "interrupted") && !outcome.Ignored && len(all) < maxListed {
+		if (outcome.Status == "failed" || outcome.Status == "interrupted") && !outcome.Ignored {
 			all = append(all, shorten(outcome.ID+" "+outcome.Status+": "+outcome.Reason))
 		}
 	}

@@ -60,7 +60,8 @@ type Release struct {
 	Refused *Refused  `json:"refused,omitempty"`
 	News    string    `json:"news,omitempty"` // why the source could not be asked
 	Failure []string  `json:"failure,omitempty"`
-	N       int64     `json:"n,omitempty"` // of the rollout that this machine follows
+	More    int       `json:"more_failures,omitempty"` // that Failure does not list
+	N       int64     `json:"n,omitempty"`             // of the rollout that this machine follows
 }
 
 // Run is the end of one run.
@@ -93,6 +94,14 @@ func (r *Release) Name(name string) string {
 	return fmt.Sprintf("%s@%d", name, r.Version)
 }
 
+// FailureLines returns the listed failures, and a line that counts the others.
+func (r *Release) FailureLines() []string {
+	if r.More == 0 {
+		return r.Failure
+	}
+	return append(slices.Clone(r.Failure), fmt.Sprintf("… and %d more: settle-fleet show lists them", r.More))
+}
+
 // Silent reports whether a machine was last seen more than two intervals before now.
 func Silent(interval int64, seen, now time.Time) bool {
 	return now.Sub(seen) > 2*time.Duration(interval)*time.Second
@@ -113,7 +122,7 @@ func (s *Status) Short() *Status {
 	for name, r := range s.Releases {
 		r.Why, r.News, r.Drift, r.Signer = "", "", nil, ""
 		if len(r.Failure) > 1 {
-			r.Failure = r.Failure[:1]
+			r.Failure, r.More = r.Failure[:1], r.More+len(r.Failure)-1
 		}
 		short.Releases[name] = r
 	}

@@ -1,0 +1,21 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/cmd/settle-fleet/internal/status"
+)
+
+func TestWhatWasCutIsMarked(t *testing.T) {
+	t.Parallel()
+	var out strings.Builder
+	e := &event{Report: []byte(`{"resources": [{"status": "failed", "command": "x", "output_truncated": true}]}`)}
+	if err := writeReport(&app{out: &out}, e); err != nil || !strings.Contains(out.String(), "the output was cut") {
+		t.Errorf("%v\n%s", err, &out)
+	}
+	r := &status.Release{Failure: []string{"a"}, More: 145, Drift: &status.Drift{Count: 3, Resources: []string{"b"}}}
+	if got := strings.Join(explain(r), "; "); got != "a; … and 145 more: settle-fleet show lists them; drift: b; … and 2 more" {
+		t.Error(got)
+	}
+}
