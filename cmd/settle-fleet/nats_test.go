@@ -286,6 +286,14 @@ func TestRestoredStateContinues(t *testing.T) {
 	if got := w.toldRuns("alpha"); len(got) != 3 {
 		t.Errorf("told %v", got)
 	}
+	// A clone is noticed although its runs change nothing.
+	w.sh("cp -r alpha clone")
+	for i, m := range []string{"clone", "alpha", "clone"} {
+		w.round(m)
+		if got := w.ok("machines"); i > 0 && !strings.Contains(got, "a newer status of this instance: the state was restored or cloned") {
+			t.Errorf("after a round of %s\n%s", m, got)
+		}
+	}
 }
 
 func TestMachinesFollowAServerThatLostItsStore(t *testing.T) {

@@ -120,6 +120,9 @@ func (a *Agent) finish(ctx context.Context, s *status.Status) error {
 		s.Settle = version
 	}
 	err := a.State.WriteJSON(statusFile, s)
+	if err != nil {
+		s.Serial = 0 // the next round would repeat the number, as a clone does
+	}
 	if a.Teller != nil && ctx.Err() == nil {
 		a.Teller.Tell(ctx, a, s)
 	}
@@ -146,6 +149,7 @@ func (a *Agent) newStatus() *status.Status {
 		Schema: status.Schema, Fleet: a.Config.Fleet, Machine: a.Config.Machine, Instance: a.Identity.Instance,
 		Labels: a.Labels, Agent: a.Version, BootID: bootID(), Interval: int64(a.Config.Interval / time.Second),
 		Mode: a.Config.Mode, Releases: map[string]status.Release{}, Other: last.Other, Unsent: last.Unsent, Asked: last.Asked,
+		Serial: last.Serial + 1,
 	}
 	for _, r := range a.Config.Releases {
 		s.Releases[r.Name] = last.Releases[r.Name]

@@ -34,6 +34,7 @@ type Bus struct{ Conn *bus.Conn }
 // Tell sends every run that was not told yet, and then the status.
 func (b *Bus) Tell(ctx context.Context, a *Agent, s *status.Status) {
 	s.Unsent, s.Notes = 0, nil
+	serial := s.Serial
 	if err := b.lookForOther(ctx, a, s); err != nil {
 		a.Log.Warn("not told", "err", err)
 	}
@@ -42,6 +43,13 @@ func (b *Bus) Tell(ctx context.Context, a *Agent, s *status.Status) {
 		s.Unsent += left
 		if err != nil {
 			a.Log.Warn("reports wait", "name", r.Name, "runs", left, "err", err)
+		}
+	}
+	if s.Serial != serial && len(s.Notes) == 0 { // else the reports have shown it
+		const note = "the server has a newer status of this instance: " + spool.Cloned
+		a.Log.Warn(note)
+		for _, r := range a.Config.Releases {
+			s.Notes = append(s.Notes, r.Name+": "+note)
 		}
 	}
 	if s.Other != "" {
@@ -56,7 +64,8 @@ func (b *Bus) Tell(ctx context.Context, a *Agent, s *status.Status) {
 }
 
 // lookForOther reads this machine's own last status: another instance in it
-// means that two machines have one name.
+// means that two machines have one name. A serial that this state has not used yet
+// is that of a copy. s then goes on behind it, so that the copy notices too.
 func (b *Bus) lookForOther(ctx context.Context, a *Agent, s *status.Status) error {
 	ctx, stop := context.WithTimeout(ctx, lookLimit)
 	defer stop()
@@ -70,6 +79,9 @@ func (b *Bus) lookForOther(ctx context.Context, a *Agent, s *status.Status) erro
 	}
 	if s.Other = ""; last.Instance != s.Instance && !a.Identity.Replaces(last.Instance) {
 		s.Other = last.Instance
+	}
+	if last.Instance == s.Instance && s.Serial > 0 && last.Serial >= s.Serial {
+		s.Serial = last.Serial + 1
 	}
 	return nil
 }

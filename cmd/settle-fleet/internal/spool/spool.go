@@ -14,6 +14,9 @@ import (
 // more runs than that, the oldest reports are lost to the fleet, and that is said.
 const Keep = 500
 
+// Cloned ends a note about a message that this instance has sent and does not remember.
+const Cloned = "the state was restored or cloned; on a clone, remove the state directory of settle-fleet"
+
 // Told is the memory of a machine: the last run that was acknowledged, and its
 // sequence in the stream.
 type Told struct {
@@ -76,7 +79,7 @@ func Decide(told Told, last *Last, me Machine, journal []Run, oldest time.Time) 
 	}
 	return Decision{
 		Told: Told{told.Run, last.Sequence}, Send: journal[remembered+1:],
-		Note: fmt.Sprintf("run %s was told by this instance and is not in the journal: the state was restored or cloned; on a clone, remove the state directory of settle-fleet", last.Run),
+		Note: fmt.Sprintf("run %s was told by this instance and is not in the journal: %s", last.Run, Cloned),
 	}
 }
 

@@ -30,6 +30,7 @@ type Status struct {
 	Fleet    string             `json:"fleet"`
 	Machine  string             `json:"machine"`
 	Instance string             `json:"instance"`
+	Serial   int64              `json:"serial,omitempty"`         // grows with each status of this instance; 0: it could not be stored
 	Other    string             `json:"other_instance,omitempty"` // another machine tells under this name
 	Labels   map[string]string  `json:"labels"`
 	Settle   string             `json:"settle"`
