@@ -79,19 +79,24 @@ func (c *machinesCommand) runOver(ctx context.Context, a *app, conn *bus.Conn) e
 	return writeMachines(a.out, shown)
 }
 
-// needMatch returns an error when a selector chooses no known machine, with the closest name. The
-// empty selector stands for all machines, also while the fleet has no machines.
+// needMatch returns an error when a selector chooses no known machine or names an unknown one, with
+// the closest name. The empty selector stands for all machines, also while the fleet has no machines.
 func needMatch(text string, known []machineStatus) error {
 	selector, err := release.ParseSelector(text)
 	if err != nil || text == "" {
 		return exitWith(exitUsage, err)
 	}
-	names := make([]string, len(known))
+	names, matches := make([]string, len(known)), false
 	for i := range known {
-		if selector.Matches(known[i].Machine, known[i].Labels) {
+		matches = matches || selector.Matches(known[i].Machine, known[i].Labels)
+		names[i] = known[i].Machine
+	}
+	if matches {
+		unknown := slices.DeleteFunc(selector.Names(), func(name string) bool { return slices.Contains(names, name) })
+		if len(unknown) == 0 {
 			return nil
 		}
-		names[i] = known[i].Machine
+		text = unknown[0]
 	}
 	hint := "settle-fleet machines lists them"
 	if near := spelling.Suggest(text, names); near != "" {

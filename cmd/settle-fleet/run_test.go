@@ -64,7 +64,7 @@ func TestRunNow(t *testing.T) {
 	w.until(func() bool {
 		return strings.HasPrefix(w.ok("machines", "--silent"), "web3   web@1   ok   silent since ")
 	})
-	if out, code := w.try("run", "wbe1"); code != exitUsage || !strings.Contains(out, `no machine matches "wbe1": did you mean web1?`) {
+	if out, code := w.try("run", "web2,wbe1"); code != exitUsage || !strings.Contains(out, `no machine matches "wbe1": did you mean web1?`) {
 		t.Errorf("a machine that does not exist exits %d\n%s", code, out)
 	}
 	if out, code := w.try("rollout", "web@1", "--sign", "key", "--first", "web2", "--first", "nosuch"); code != exitUsage || !strings.Contains(out, `no machine matches "nosuch": settle-fleet machines lists them`) {

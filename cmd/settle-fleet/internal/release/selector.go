@@ -39,6 +39,16 @@ func ParseSelector(text string) (Selector, error) {
 	return s, nil
 }
 
+// Names returns the machines that the selector asks for by their whole name.
+func (s Selector) Names() (names []string) {
+	for _, t := range s.terms {
+		if t.key == "" && !t.negated && !strings.Contains(t.value, "*") {
+			names = append(names, t.value)
+		}
+	}
+	return names
+}
+
 // Matches reports whether the selector chooses a machine.
 func (s Selector) Matches(machine string, labels map[string]string) bool {
 	names, named := 0, false
