@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/alecthomas/kong"
+
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bus"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/rollout"
@@ -17,10 +19,23 @@ import (
 type runCommand struct {
 	Selector string `arg:"" optional:"" help:"${selector}"`
 	fleetFlags
-	Plan   bool   `help:"Only plan: show what a run would do."`
-	Spread string `default:"0s" placeholder:"TIME" help:"Spread the starts over this time. Default: 0s."`
-	Wait   string `default:"10m" placeholder:"TIME" help:"How long to wait for the results; 0s does not wait. Default: 10m."`
+	Plan   bool     `help:"Only plan: show what a run would do."`
+	Spread string   `default:"0s" placeholder:"TIME" help:"Spread the starts over this time. Default: 0s."`
+	Wait   waitFlag `default:"10m" placeholder:"TIME" help:"How long to wait for the results; 0s does not wait. Default, also without TIME: 10m."`
 	sumFlags
+}
+
+// waitFlag is a time that may be left out.
+type waitFlag string
+
+// Decode takes the next word only if it is a time: it may be the selector. kong calls it.
+func (w *waitFlag) Decode(ctx *kong.DecodeContext) error {
+	*w = waitFlag(ctx.Value.Default)
+	next := ctx.Scan.Peek()
+	if _, err := model.ParseDuration(next.String()); err == nil || next.Type == kong.FlagValueToken {
+		*w = waitFlag(ctx.Scan.Pop().String())
+	}
+	return nil
 }
 
 // Validate refuses what no machine could do. kong calls it.
@@ -28,7 +43,7 @@ func (c *runCommand) Validate() error {
 	if _, err := release.ParseSelector(c.Selector); err != nil {
 		return err
 	}
-	_, waitErr := model.ParseDuration(c.Wait)
+	_, waitErr := model.ParseDuration(string(c.Wait))
 	if _, err := model.ParseDuration(c.Spread); err != nil || waitErr != nil {
 		return errors.New("--wait and --spread take a time such as 30s")
 	}
@@ -42,7 +57,7 @@ func (c *runCommand) runOver(ctx context.Context, a *app, conn *bus.Conn) error 
 	if err != nil {
 		return exitWith(exitUsage, err)
 	}
-	wait, err := model.ParseDuration(c.Wait)
+	wait, err := model.ParseDuration(string(c.Wait))
 	if err != nil {
 		return exitWith(exitUsage, err)
 	}

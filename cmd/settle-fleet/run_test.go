@@ -3,6 +3,7 @@
 package main
 
 import (
+	"io"
 	"os"
 	"strings"
 	"testing"
@@ -72,5 +73,17 @@ func TestRunNow(t *testing.T) {
 	}
 	if out, code := w.try("run", "web1,,"); code != exitUsage || !strings.Contains(out, "write NAME, NAME* or LABEL=VALUE") {
 		t.Errorf("a wrong selector exits %d\n%s", code, out)
+	}
+}
+
+func TestWaitNeedsNoTime(t *testing.T) {
+	t.Parallel()
+	for args, want := range map[string]waitFlag{
+		"web1": "10m", "web1 --wait": "10m", "--wait web1": "10m", "--wait --plan web1": "10m", "--wait 0s web1": "0s", "--wait=5s web1": "5s",
+	} {
+		g, _, err := parse(strings.Fields("run --fleet demo "+args), io.Discard)
+		if err != nil || g.Run.Wait != want || g.Run.Selector != "web1" {
+			t.Errorf("%s does not wait %s for web1: %v", args, want, err)
+		}
 	}
 }
