@@ -151,7 +151,7 @@ func (r *request) lineOf(name string, waited bool) ([]string, int) {
 func deferredLines(m *machineStatus) []string {
 	var all []string
 	for _, name := range sortedKeys(m.Releases) {
-		if r := m.Releases[name]; r.State == status.Later {
+		if r := m.Releases[name]; r.State == status.Later || r.State == status.Paused {
 			all = append(all, "not done: "+r.Why)
 		}
 	}

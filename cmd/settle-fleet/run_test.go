@@ -62,6 +62,9 @@ func TestRunNow(t *testing.T) {
 	if !strings.Contains(out, "db1: not done: ") || !strings.Contains(out, "paused by ") || !strings.Contains(out, "moving the database") {
 		t.Errorf("a paused machine says\n%s", out)
 	}
+	if got := w.ok("machines", "db1"); !strings.HasPrefix(got, "db1   web@1   paused ") {
+		t.Errorf("a paused machine is shown as\n%s", got)
+	}
 	w.until(func() bool {
 		return strings.HasPrefix(w.ok("machines", "--silent"), "web3   web@1   ok   silent since ")
 	})

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/machine"
@@ -80,6 +81,9 @@ func (a *Agent) note(s *status.Release, code int, report *runner.Report) {
 		a.settle = report.Version
 		s.Run.ID, s.Run.Started, s.Run.Summary = report.Run, report.Started, counted(report.Summary)
 		s.Why = shorten(report.Error)
+		if s.State == status.Later && strings.Contains(report.Error, ": paused by ") {
+			s.State = status.Paused
+		}
 		all := failures(report)
 		s.Failure, s.More = all[:min(len(all), maxListed)], max(len(all)-maxListed, 0)
 	}

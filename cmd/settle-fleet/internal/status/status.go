@@ -18,7 +18,8 @@ const MaxText = 4 << 10
 const (
 	OK      = "ok"
 	Failed  = "failed"
-	Later   = "later"   // paused, locked or deferred: settle exits 75
+	Paused  = "paused"  // by settle pause: settle exits 75
+	Later   = "later"   // locked or deferred: settle exits 75
 	Blocked = "blocked" // settle's state needs a person: settle exits 73
 	Nothing = "nothing" // no release is in force
 	Planned = "planned" // mode plan: nothing was done
