@@ -264,7 +264,7 @@ func failuresOf(r *release.Rollout, machines []rollout.Machine) map[string][]str
 		s := &m.Status
 		switch {
 		case !r.IsOpen(m.Name, m.Labels):
-		case s.Refused != nil && s.Refused.Version == r.Version:
+		case rollout.Refuses(r, s):
 			failures[m.Name] = []string{"refused: " + s.Refused.Why}
 		case s.Version == r.Version && isFailed(s) && len(s.Failure) > 0:
 			failures[m.Name] = s.FailureLines()

@@ -75,6 +75,12 @@ func TestBadReleaseHaltsAtItsCanaryAndIsReverted(t *testing.T) {
 	if code != exitUsage || !strings.Contains(out, "--revert: web@4 does not allow going back to version 3: publish it with --may-revert-to 3") {
 		t.Errorf("exits %d\n%s", code, out)
 	}
+	// a machine that refuses the rollout itself has failed
+	w.sh("ssh-keygen -q -t ed25519 -N '' -f stranger")
+	out, code = w.try("rollout", "web@4", "--sign", "stranger", "--to", "web2", "--wait", "1m")
+	if code != exitHalted || !strings.Contains(out, "web2: refused: the rollout is not accepted: ") {
+		t.Errorf("exits %d\n%s", code, out)
+	}
 	// opened to all without a canary, it fails everywhere: one line for all machines
 	w.write("site/settle.yaml", badManifest)
 	w.ok("publish", "site", "--name", "web", "--sign", "key")

@@ -196,6 +196,7 @@ func (a *Agent) roundOf(ctx context.Context, r config.Release, s status.Release)
 // refusal is a release that must not be taken up, with its version.
 type refusal struct {
 	version int64
+	n       int64 // of a refused rollout
 	err     error
 }
 
@@ -208,7 +209,7 @@ const exitNoNews = 66
 // explain puts an error of looking or taking up into the status and the log.
 func (a *Agent) explain(name string, s *status.Release, err error) int {
 	if refused, ok := errors.AsType[*refusal](err); ok {
-		s.Refused = &status.Refused{Version: refused.version, Why: shorten(err.Error())}
+		s.Refused = &status.Refused{Version: refused.version, N: refused.n, Why: shorten(err.Error())}
 		a.Log.Error("refused", "name", name, "err", err)
 		return runner.ExitInvalid
 	}
@@ -244,7 +245,7 @@ func (a *Agent) update(ctx context.Context, r config.Release, s *status.Release)
 		return err // a signal says nothing against the release
 	}
 	if err != nil {
-		return &refusal{c.Release.Version, err}
+		return &refusal{version: c.Release.Version, err: err}
 	}
 	a.Log.Info("accepted", "release", c.Release.String(), "signer", c.Signer)
 	return nil
@@ -264,7 +265,9 @@ func (a *Agent) choose(ctx context.Context, r config.Release, src source.Source,
 		have := a.State.LinkedVersion(r.Name)
 		choice, rollout, err := a.follow(r.Name, news.Rollout, have)
 		if err != nil {
-			return nil, &refusal{0, err}
+			var claimed struct{ N int64 } // not verified: it only tells the controller which text is meant
+			_ = json.Unmarshal([]byte(news.Rollout.Text), &claimed)
+			return nil, &refusal{n: claimed.N, err: err}
 		}
 		s.N = rollout.N
 		stays := choice.Version == 0 || choice.Version == have
@@ -299,20 +302,20 @@ func (a *Agent) choose(ctx context.Context, r config.Release, src source.Source,
 func (a *Agent) accept(name string, version int64, signed *release.Signed, inForce *machine.InForce, revert bool) (*machine.Candidate, error) {
 	verified, signer, err := a.verify(signed)
 	if err != nil {
-		return nil, &refusal{version, err}
+		return nil, &refusal{version: version, err: err}
 	}
 	known, err := a.State.Known(name)
 	if err != nil {
 		return nil, err
 	}
 	if version != 0 && verified.Version != version {
-		return nil, &refusal{version, fmt.Errorf("the release under version %d is %s", version, verified)}
+		return nil, &refusal{version: version, err: fmt.Errorf("the release under version %d is %s", version, verified)}
 	}
 	if inForce != nil && inForce.Release.Version == verified.Version && inForce.Release.Digest == verified.Digest {
 		return nil, nil
 	}
 	if err := known.Accept(verified, a.Config.Fleet, name, a.Now(), revert); err != nil {
-		return nil, &refusal{verified.Version, err}
+		return nil, &refusal{version: verified.Version, err: err}
 	}
 	return &machine.Candidate{Release: verified, Signed: *signed, Signer: signer}, nil
 }

@@ -190,9 +190,16 @@ func lastWave(r *release.Rollout, machines []Machine) *release.Rollout {
 	return OpenWave(&before, machines)
 }
 
+// Refuses reports whether a machine refuses a rollout or its release. The refusal of an earlier
+// rollout does not count, but the write that ends a rollout keeps those of its last wave.
+func Refuses(r *release.Rollout, s *status.Release) bool {
+	no := s.Refused
+	return no != nil && (no.Version == r.Version || no.N == r.N || no.N > 0 && no.N == r.N-1 && r.State != release.Running)
+}
+
 func answer(r *release.Rollout, m *Machine, soak time.Duration, opened, now time.Time) Answer {
 	s := &m.Status
-	refused := s.Refused != nil && s.Refused.Version == r.Version
+	refused := Refuses(r, s)
 	switch {
 	case m.Silent:
 		return Absent

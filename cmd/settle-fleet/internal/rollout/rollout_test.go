@@ -98,6 +98,9 @@ func TestAdvance(t *testing.T) {
 		"refused": {func(r *release.Rollout, m []Machine) {
 			m[2].Status = status.Release{Version: 16, State: status.OK, Refused: &status.Refused{Version: 17}}
 		}, time.Minute, release.Halted, "1 of 10 machines failed"},
+		"refused an earlier rollout": {func(r *release.Rollout, m []Machine) {
+			m[2].Status = status.Release{Version: 16, State: status.OK, Refused: &status.Refused{N: r.N - 1}}
+		}, time.Minute, "", "wave 1: 9 done, 0 soaking, 0 failed, 1 waiting, 0 absent"},
 		"blocked": {func(r *release.Rollout, m []Machine) { m[2].Status.State = status.Blocked }, time.Minute, "", "wave 1: 9 done, 0 soaking, 0 failed, 1 waiting, 0 absent"},
 		"paused":  {func(r *release.Rollout, m []Machine) { m[2].Status.State = status.Paused }, time.Minute, "", "wave 1: 9 done, 0 soaking, 0 failed, 1 waiting, 0 absent"},
 		"silent":  {func(r *release.Rollout, m []Machine) { m[2].Silent = true; m[2].Status.Version = 16 }, time.Minute, release.Done, "all waves are done"},

@@ -84,7 +84,8 @@ type Drift struct {
 
 // Refused is a release that the machine did not take up.
 type Refused struct {
-	Version int64  `json:"version"` // 0: it could not be read
+	Version int64  `json:"version"`     // 0: it could not be read
+	N       int64  `json:"n,omitempty"` // of the rollout, when the rollout itself was refused
 	Why     string `json:"why"`
 }
 
