@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 
 	"github.com/settle-cm/settle/model"
@@ -26,10 +27,24 @@ func File(path string, text []byte, mode fs.FileMode) error {
 	return Finish(temp, path, err)
 }
 
+// tempPrefix begins the name of a file that is not complete yet.
+const tempPrefix = ".settle-"
+
+// Sweep removes the files that killed writers have left in a directory. A writer that still
+// works there would fail.
+func Sweep(dir string) {
+	entries, _ := os.ReadDir(dir) // what stays does no harm
+	for _, entry := range entries {
+		if strings.HasPrefix(entry.Name(), tempPrefix) {
+			_ = os.Remove(filepath.Join(dir, entry.Name()))
+		}
+	}
+}
+
 // Create opens a new file beside path, with what the umask leaves of the mode. Its name is
 // random, because others may write to the directory too.
 func Create(path string, mode fs.FileMode) (*os.File, error) {
-	file, err := os.OpenFile(filepath.Join(filepath.Dir(path), ".settle-"+rand.Text()), os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
+	file, err := os.OpenFile(filepath.Join(filepath.Dir(path), tempPrefix+rand.Text()), os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
 	return file, nameFile(err, path)
 }
 

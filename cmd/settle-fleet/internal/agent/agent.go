@@ -95,6 +95,9 @@ func (a *Agent) Round(ctx context.Context) int {
 		before := s.Releases[r.Name]
 		now, exit := a.roundOf(ctx, r, before)
 		s.Releases[r.Name] = now
+		if now.State != status.Later { // else the settle of a killed agent may still write its report
+			a.State.RemoveLeftovers(r.Name)
+		}
 		code = worse(code, exit)
 	}
 	if a.asked != nil {

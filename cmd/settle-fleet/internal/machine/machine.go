@@ -77,6 +77,12 @@ func (s *State) Lock(wait bool) (unlock func(), err error) {
 	return unlock, nil
 }
 
+// RemoveLeftovers removes the temporary files of killed agents, at the top and of a release name.
+func (s *State) RemoveLeftovers(name string) {
+	replace.Sweep(s.Dir)
+	replace.Sweep(s.nameDir(name))
+}
+
 // Known returns the stored record of a release name.
 func (s *State) Known(name string) (release.Known, error) {
 	known := release.Known{Kept: map[int64]string{}}
