@@ -28,7 +28,7 @@ func (c *openCommand) runOver(ctx context.Context, a *app, conn *bus.Conn) error
 	if err != nil {
 		return err
 	}
-	last, revision, err := readRollout(ctx, conn, name)
+	last, revision, err := c.readPredecessor(ctx, a, conn, name)
 	if err != nil {
 		return err
 	}

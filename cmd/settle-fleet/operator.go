@@ -87,6 +87,37 @@ func readRollout(ctx context.Context, conn *bus.Conn, name string) (*release.Rol
 	return r, revision, exitWith(exitInvalid, err)
 }
 
+// readTrustedRollout is readRollout for a command that signs the rollout again. It also
+// returns the revision with errUntrusted.
+func (f *signFlags) readTrustedRollout(ctx context.Context, conn *bus.Conn, name string) (*release.Rollout, uint64, error) {
+	stored, revision, err := conn.Rollout(ctx, name)
+	if err != nil || stored == nil {
+		return nil, 0, exitWith(exitUnreadable, err)
+	}
+	if err := f.verifyStored(ctx, "the rollout of "+name, release.RolloutNamespace, stored); err != nil {
+		return nil, revision, err
+	}
+	r, err := release.ParseRollout([]byte(stored.Text))
+	if err == nil && (r.Fleet != conn.Fleet || r.Name != name) {
+		err = fmt.Errorf("verify the rollout of %s: %w: it is for %s of fleet %s", name, errUntrusted, r.Name, r.Fleet)
+	}
+	return r, revision, exitWith(exitInvalid, err)
+}
+
+// readPredecessor returns the rollout that a new one follows. One that machines with the file of
+// --signers refuse counts as none, so that an operator can replace it.
+func (f *signFlags) readPredecessor(ctx context.Context, a *app, conn *bus.Conn, name string) (*release.Rollout, uint64, error) {
+	if f.Signers == "" { // only a version number is taken over, and the command warns that nothing was checked
+		return readRollout(ctx, conn, name)
+	}
+	last, revision, err := f.readTrustedRollout(ctx, conn, name)
+	if errors.Is(err, errUntrusted) {
+		a.log.Warn("the last rollout is ignored", "err", err)
+		return nil, revision, nil
+	}
+	return last, revision, err
+}
+
 // numberAfter returns the n of a rollout that an operator writes. Machines refuse an n that is not
 // above all that they have seen, and a server that lost its store no longer knows these. The clock
 // has passed them. Statuses are not asked: they are not signed, and may be lost too.

@@ -71,7 +71,7 @@ type publishCommand struct {
 
 // target is where releases are published.
 type target interface {
-	Last(ctx context.Context, name string) (*release.Release, error)
+	Last(ctx context.Context, name string) (*release.Signed, error)
 	PutRelease(ctx context.Context, r *release.Release, signed *release.Signed, packed []byte) error
 }
 
@@ -105,9 +105,13 @@ func (c *publishCommand) run(ctx context.Context, a *app) error {
 		return err
 	}
 	defer done()
-	last, err := target.Last(ctx, c.Name)
+	stored, err := target.Last(ctx, c.Name)
 	if err != nil {
 		return exitWith(exitUnreadable, err)
+	}
+	last, err := c.parseLast(ctx, stored)
+	if err != nil {
+		return err
 	}
 	r, packed, err := c.release(ctx, a, last)
 	if err != nil {
@@ -124,6 +128,22 @@ func (c *publishCommand) run(ctx context.Context, a *app) error {
 		return exitWith(exitUnwritten, err)
 	}
 	return a.printf("published %s of fleet %s, %s, until %s\n", r, r.Fleet, r.Digest, r.Expires.Format(time.RFC3339))
+}
+
+// parseLast returns the last release, nil for none. --renew signs its digest again, so it
+// has to be a verified release of this fleet and name.
+func (c *publishCommand) parseLast(ctx context.Context, stored *release.Signed) (*release.Release, error) {
+	if stored == nil {
+		return nil, nil
+	}
+	last, err := release.Parse([]byte(stored.Text))
+	if err != nil || !c.Renew {
+		return last, exitWith(exitUnreadable, err)
+	}
+	if last.Fleet != c.Fleet || last.Name != c.Name {
+		return nil, exitWith(exitInvalid, fmt.Errorf("--renew: the last release is %s of fleet %s: publish the directory again", last, last.Fleet))
+	}
+	return last, c.verifyStored(ctx, last.String(), release.Namespace, stored)
 }
 
 // release returns the new release and its bundle; no bundle with --renew.

@@ -60,7 +60,8 @@ func (c *rolloutStart) runOver(ctx context.Context, a *app, conn *bus.Conn) erro
 	if c.Plan {
 		return c.preview(ctx, a, conn, name, version)
 	}
-	last, revision, err := readRollout(ctx, conn, name)
+	sign := &signFlags{c.Sign, c.Signers}
+	last, revision, err := sign.readPredecessor(ctx, a, conn, name)
 	if err != nil {
 		return err
 	}
@@ -78,7 +79,7 @@ func (c *rolloutStart) runOver(ctx context.Context, a *app, conn *bus.Conn) erro
 	if err := c.checkSelectors(known); err != nil {
 		return err
 	}
-	d := &driver{a: a, conn: conn, sign: &signFlags{c.Sign, c.Signers}, rollout: next, revision: revision}
+	d := &driver{a: a, conn: conn, sign: sign, rollout: next, revision: revision}
 	return d.drive(ctx)
 }
 

@@ -19,7 +19,7 @@ type rolloutStatus struct {
 
 // runOver prints the counts and the causes of failures, as the controller does at its end.
 func (c *rolloutStatus) runOver(ctx context.Context, a *app, conn *bus.Conn) error {
-	r, _, err := needRollout(ctx, conn, c.Name)
+	r, _, err := needRollout(ctx, conn, c.Name, readRollout)
 	if err != nil {
 		return err
 	}
@@ -44,12 +44,15 @@ func (c *rolloutStatus) runOver(ctx context.Context, a *app, conn *bus.Conn) err
 	return nil
 }
 
+// rolloutReader returns the rollout of a name and its revision, nil for none.
+type rolloutReader func(ctx context.Context, conn *bus.Conn, name string) (*release.Rollout, uint64, error)
+
 // needRollout returns the rollout of a name, which has to be there.
-func needRollout(ctx context.Context, conn *bus.Conn, name string) (*release.Rollout, uint64, error) {
+func needRollout(ctx context.Context, conn *bus.Conn, name string, read rolloutReader) (*release.Rollout, uint64, error) {
 	if err := release.CheckName("name", name); err != nil {
 		return nil, 0, exitWith(exitUsage, err)
 	}
-	r, revision, err := readRollout(ctx, conn, name)
+	r, revision, err := read(ctx, conn, name)
 	if err == nil && r == nil {
 		err = exitWith(exitUnreadable, fmt.Errorf("nothing was rolled out as %s yet", name))
 	}
@@ -65,7 +68,7 @@ type changeFlags struct {
 
 // change writes a rollout that is running or paused in another state.
 func (c *changeFlags) change(ctx context.Context, a *app, conn *bus.Conn, change func(*release.Rollout)) (*driver, error) {
-	r, revision, err := needRollout(ctx, conn, c.Name)
+	r, revision, err := needRollout(ctx, conn, c.Name, c.readTrustedRollout)
 	if err == nil && r.State != release.Running && r.State != release.Paused {
 		err = exitWith(exitUsage, fmt.Errorf("%s@%d is %s: there is no rollout to change", r.Name, r.Version, r.State))
 	}

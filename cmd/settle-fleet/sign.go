@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"time"
@@ -41,6 +42,36 @@ func (f *signFlags) sign(ctx context.Context, namespace string, text []byte) (*r
 		_, err = signers.Verify(text, signed.Signatures, namespace, time.Now())
 	}
 	return signed, exitWith(exitInvalid, err)
+}
+
+// errUntrusted is the error of a stored text that no trusted key has signed.
+var errUntrusted = errors.New("it is not trusted")
+
+// verifyStored checks a text from the server or directory before a part of it is signed again.
+// Otherwise anyone who can write there could get a signature. subject names the text.
+func (f *signFlags) verifyStored(ctx context.Context, subject, namespace string, stored *release.Signed) error {
+	signers, err := f.findTrusted(ctx)
+	if err != nil {
+		return err
+	}
+	if _, err := signers.Verify([]byte(stored.Text), stored.Signatures, namespace, time.Now()); err != nil {
+		return exitWith(exitInvalid, fmt.Errorf("verify %s: %w: %w; --signers names the keys of other operators", subject, errUntrusted, err))
+	}
+	return nil
+}
+
+// findTrusted returns the keys of --signers, or else those of --sign. Their public halves come
+// from a signature, because settle-fleet never reads a key file.
+func (f *signFlags) findTrusted(ctx context.Context) (*signature.Signers, error) {
+	if f.Signers != "" {
+		return readSigners(f.Signers)
+	}
+	const namespace = "settle-key@v1" // no machine accepts it
+	signed, err := f.sign(ctx, namespace, nil)
+	if err != nil {
+		return nil, err
+	}
+	return signature.SignersOf(nil, signed.Signatures, namespace), nil
 }
 
 // warnUnchecked says that machines may refuse what this command reports as done.

@@ -100,7 +100,7 @@ func encodeSigned(signed *release.Signed) []byte {
 }
 
 // Last returns the newest release of a name, or nil without a release.
-func (c *Conn) Last(ctx context.Context, name string) (*release.Release, error) {
+func (c *Conn) Last(ctx context.Context, name string) (*release.Signed, error) {
 	js, err := c.jetStream()
 	if err != nil {
 		return nil, err
@@ -123,11 +123,7 @@ func (c *Conn) Last(ctx context.Context, name string) (*release.Release, error) 
 	if highest == 0 {
 		return nil, nil
 	}
-	signed, err := c.Release(ctx, name, highest)
-	if err != nil || signed == nil {
-		return nil, err
-	}
-	return release.Parse([]byte(signed.Text))
+	return c.Release(ctx, name, highest)
 }
 
 // Rollout returns the rollout of a name and its revision; nil and 0 without

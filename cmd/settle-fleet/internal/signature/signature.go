@@ -72,6 +72,18 @@ func (s *Signers) Verify(text []byte, armours []string, namespace string, now ti
 	return "", errors.Join(reasons...)
 }
 
+// SignersOf returns the keys that made valid signatures of a text, as the allowed signers
+// of every namespace.
+func SignersOf(text []byte, armours []string, namespace string) *Signers {
+	s := &Signers{}
+	for _, armour := range armours {
+		if key, err := check(text, []byte(armour), namespace); err == nil {
+			s.lines = append(s.lines, signer{key: key})
+		}
+	}
+	return s
+}
+
 // check verifies one signature and returns the key that made it.
 func check(text, armour []byte, namespace string) (key []byte, err error) {
 	blob, err := decodeArmour(armour)

@@ -20,15 +20,12 @@ type Target string
 var ErrPublished = errors.New("this version was published already")
 
 // Last returns the newest published release of a name, or nil without a release.
-func (t Target) Last(ctx context.Context, name string) (*release.Release, error) {
+func (t Target) Last(ctx context.Context, name string) (*release.Signed, error) {
 	if _, err := os.Stat(string(t)); errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}
 	news, err := Directory(string(t)).Look(ctx, name)
-	if err != nil || news.Release == nil {
-		return nil, err
-	}
-	return release.Parse([]byte(news.Release.Text))
+	return news.Release, err
 }
 
 // PutRelease puts a release in the place of the last one, which has to be older. The bundle may

@@ -20,7 +20,7 @@ func TestAVersionIsPublishedOnce(t *testing.T) {
 			t.Errorf("command %d: %v, want %v", i+1, err, want)
 		}
 	}
-	if last, err := target.Last(t.Context(), "web"); err != nil || last.Digest[7] != 'a' {
+	if last, err := target.Last(t.Context(), "web"); err != nil || !strings.Contains(last.Text, "sha256:a") {
 		t.Errorf("the last release is %v, %v", last, err)
 	}
 }
