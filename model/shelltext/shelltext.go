@@ -23,6 +23,9 @@ type Reader func(i int, front string) string
 func NewReader(words []string) Reader {
 	var programs []int
 	for k, word := range words[:max(0, len(words)-1)] {
+		if (k == 0 || k == 1 && words[0] == "sudo") && slices.Contains(namers, path.Base(word)) {
+			break
+		}
 		rule := rules[path.Base(word)]
 		if rule.joins && k > 0 && !slices.Contains(wrappers, path.Base(words[0])) {
 			continue
@@ -83,7 +86,7 @@ var (
 var rules = map[string]rule{
 	unknownShell: shell, "sh": shell, "ash": shell, "dash": shell, "bash": shell, "rbash": shell, "ksh": shell, "mksh": shell,
 	"oksh": shell, "yash": shell, "zsh": shell, "fish": shell, "csh": shell, "tcsh": shell, "posh": shell,
-	"su": starter, "runuser": starter, "script": starter, "flock": starter,
+	"su": starter, "script": starter, "runuser": {reads: readsForUser, way: asVariable}, "flock": {reads: readsUnderLock, way: asVariable},
 	"ssh": remote, "slogin": remote, "rsh": remote, "autossh": remote, "dbclient": remote,
 	"sg":       {reads: func(before []string, _ string) bool { return len(before) > 0 }, way: asVariable, joins: true},
 	"env":      {reads: followsSplitOption, way: "write the command without env -S", joins: true},
@@ -96,6 +99,9 @@ var wrappers = []string{
 	"sudo", "doas", "env", "nice", "ionice", "nohup", "setsid", "timeout", "stdbuf", "time", "command", "exec", "builtin",
 	"sshpass", "flock", "xargs", "chronic", "systemd-run", "systemd-cat", "unbuffer", "runuser", "su", "chroot", "unshare", "nsenter",
 }
+
+// namers are programs that take the names of shells and of ssh as data, and start neither.
+var namers = []string{"useradd", "usermod", "adduser", "apt", "apt-get", "dnf", "yum", "apk", "ufw", "systemctl"}
 
 // IsText reports whether a shell with these options reads the next word as its text.
 func IsText(options []string) bool { return readsText(options, "") }
@@ -147,9 +153,26 @@ var (
 	remoteCommands = pattern(`^(-[A-Za-z]*o *)?["']?(ProxyCommand|LocalCommand|RemoteCommand|KnownHostsCommand)[ =]`)
 )
 
-// followsCommandOption is the rule of su, runuser, script and flock.
+// followsCommandOption is the rule of su and script.
 func followsCommandOption(before []string, front string) bool {
 	return commandInside().MatchString(front) || len(before) > 0 && commandOption().MatchString(before[len(before)-1])
+}
+
+// readsForUser is the rule of runuser. Behind -u USER -- stands a program with options of its own.
+func readsForUser(before []string, front string) bool {
+	hasProgram := len(before) > 3 && before[0] == "-u" && before[2] == "--"
+	return !hasProgram && followsCommandOption(before, front)
+}
+
+// readsUnderLock is the rule of flock. Behind the file and a program, -c belongs to that program.
+func readsUnderLock(before []string, front string) bool {
+	operands := 0
+	for _, word := range before[:min(len(before), maxOptions)] {
+		if strings.IndexAny(word, "-.0123456789\x00") != 0 { // no option, nor the number that one takes
+			operands++
+		}
+	}
+	return operands < 2 && followsCommandOption(before, front)
 }
 
 // followsSplitOption is the rule of env. With -S it splits a text into words, which may
