@@ -21,6 +21,7 @@ type comparison struct {
 	remove        bool
 	showsContent  bool    // the content changes, or all of it: it deserves a diff and a backup
 	sensitive     bool    // the content is not shown
+	keepsContent  bool    // replace: false, of the resource or of another one for this path
 	owner, group  string  // declared for this path
 	uid, gid      *uint32 // declared; nil: not declared, or not known yet
 	differences   []difference
@@ -63,7 +64,7 @@ func (f *file) compare(ctx context.Context, p desired) (*comparison, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &comparison{desired: p, have: have, owner: f.owner, group: f.group, sensitive: f.sensitive}
+	c := &comparison{desired: p, have: have, owner: f.owner, group: f.group, sensitive: f.sensitive, keepsContent: f.onlyCreate}
 	isShared := f.leaveAttributes(c)
 	if have.Remains != "" {
 		c.add("", "a killed run left "+have.Remains)
@@ -98,13 +99,13 @@ func (f *file) compareEntry(ctx context.Context, c *comparison) error {
 	switch have := c.have; {
 	case c.kind == disk.Missing:
 		return f.compareMissing(c)
-	case have.Kind != disk.Missing && f.onlyCreate && have.Kind != c.kind:
+	case have.Kind != disk.Missing && c.keepsContent && have.Kind != c.kind:
 		// replace: false accepts every kind of entry
 	case have.Kind != c.kind:
 		return f.compareKind(c)
 	case c.kind == disk.Regular:
 		return f.compareContent(ctx, c)
-	case c.kind == disk.Link && have.Target != c.target && !f.onlyCreate:
+	case c.kind == disk.Link && have.Target != c.target && !c.keepsContent:
 		c.replace, c.showsContent = true, true
 		c.addChange(propTarget, have.Target, c.target)
 	}
@@ -213,7 +214,7 @@ func (f *file) compareKind(c *comparison) error {
 
 // compareContent compares the content of a regular file.
 func (f *file) compareContent(ctx context.Context, c *comparison) error {
-	if !c.hasContent() || f.onlyCreate {
+	if !c.hasContent() || c.keepsContent {
 		return nil
 	}
 	same, err := false, error(nil)

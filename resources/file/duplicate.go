@@ -57,6 +57,7 @@ func (f *file) leaveAttributes(c *comparison) bool {
 		c.group = ""
 	}
 	c.sensitive = c.sensitive || other.sensitive
+	c.keepsContent = c.keepsContent || other.onlyCreate
 	switch { // a new entry must not be open to more users until the other resource runs
 	case other.mode != nil && c.kind == disk.Directory:
 		c.mode, c.defaultMode = nil, new(*other.mode&0o777|0o700)
