@@ -111,13 +111,13 @@ func listForgotten(m model.Memory, record model.Record) (kinds []string) {
 	add(refreshes, "owed refresh")
 	add(countIDs(m.Unfinished, meant), "unfinished resource")
 	add(countIDs(m.LastStates, meant), "file record")
-	add(countIDs(m.Strays, func(id string) bool { return meant(id) && isFoundByTag(m.Strays[id]) }), "process record")
+	add(countIDs(m.Strays, func(id string) bool { return meant(id) && hasRemains(m.Strays[id]) }), "process record")
 	return kinds
 }
 
-// isFoundByTag reports whether a process of a killed run is alive that is not the recorded
+// hasRemains reports whether a process of a killed run is alive that is not the recorded
 // one. Only such a process can be forgotten: it may be a daemon.
-func isFoundByTag(stray model.StrayProcess) bool {
+func hasRemains(stray model.StrayProcess) bool {
 	found, alive := proc.FindStray(stray)
 	return alive && found != stray.Process
 }

@@ -3,7 +3,6 @@
 package proc
 
 import (
-	"strings"
 	"syscall"
 
 	"github.com/settle-cm/settle/model"
@@ -16,8 +15,8 @@ func Identify(pid int) model.Process {
 }
 
 // FindStray returns the process that a killed run left, if it still runs. A
-// process without a record is found by its tag. So is the rest of a group whose leader
-// is gone: a shell dies when it writes to the pipe of the killed run, and its children go on.
+// process without a record is found by its tag. The rest of its session counts too:
+// a shell dies when it writes to the pipe of the killed run, and its children go on.
 func FindStray(stray model.StrayProcess) (model.Process, bool) {
 	if Alive(stray.Process) {
 		return stray.Process, true
@@ -25,10 +24,7 @@ func FindStray(stray model.StrayProcess) (model.Process, bool) {
 	if stray.Tag == "" { // settle forget has ended the search
 		return model.Process{}, false
 	}
-	belongs := func(group int, tag string) bool {
-		return stray.IsUnrecorded(tag) || group == stray.PID && strings.HasPrefix(tag, stray.Run+"/")
-	}
-	if pid := findTagged(belongs); pid > 0 {
+	if pid := findRemains(stray); pid > 0 {
 		return Identify(pid), true
 	}
 	return model.Process{}, false

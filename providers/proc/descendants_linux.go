@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // candidate is a process that may belong to a command of this run.
@@ -90,11 +92,15 @@ func readTags(pid int) string {
 	return strings.Join(all, " ")
 }
 
-// findTagged returns a process whose group and one of whose tags match, 0 without one.
-func findTagged(matches func(group int, tag string) bool) int {
+// findRemains returns a process in the session of a stray whose own process is gone, or one
+// with the tag of an attempt that has no record. It returns 0 without one.
+func findRemains(stray model.StrayProcess) int {
+	// The id of a session is not given to a new process while the session has members.
+	other, taken := readStat(stray.PID)
+	hasSession := stray.PID > 0 && stray.Boot == BootID() && (!taken || other.start == stray.Start)
 	for _, pid := range listPIDs() {
 		s, ok := readStat(pid)
-		if ok && !s.isDead() && slices.ContainsFunc(strings.Fields(readTags(pid)), func(tag string) bool { return matches(s.group, tag) }) {
+		if ok && !s.isDead() && (hasSession && s.session == stray.PID || slices.ContainsFunc(strings.Fields(readTags(pid)), stray.IsUnrecorded)) {
 			return pid
 		}
 	}

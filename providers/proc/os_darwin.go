@@ -8,6 +8,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // childAttributes returns the attributes of a child: a session of its own without
@@ -117,8 +119,8 @@ func isDeadOrReused(pid int, _ uint64) bool {
 // hasProcfs reports that there is no /proc.
 func hasProcfs() bool { return false }
 
-// findTagged returns 0: the environment of other processes cannot be read here.
-func findTagged(func(group int, tag string) bool) int { return 0 }
+// findRemains returns 0: the environment of other processes cannot be read here.
+func findRemains(model.StrayProcess) int { return 0 }
 
 // BootID returns the id of this boot, "" where the system does not say.
 func BootID() string {

@@ -21,6 +21,7 @@ type stat struct {
 	state   byte
 	parent  int
 	group   int
+	session int
 	start   uint64 // clock ticks since boot
 	execing bool   // its new program has no environment yet
 }
@@ -44,6 +45,7 @@ func readStat(pid int) (s stat, ok bool) {
 	s.state = fields[0][0]
 	s.parent, _ = strconv.Atoi(fields[1])
 	s.group, _ = strconv.Atoi(fields[2])
+	s.session, _ = strconv.Atoi(fields[3])
 	s.start, err = strconv.ParseUint(fields[19], 10, 64)
 	if flags, _ := strconv.ParseUint(fields[6], 10, 64); flags&kernelThread == 0 && len(fields) > 48 {
 		s.execing = fields[48] == "0" // env_end
