@@ -258,7 +258,7 @@ type Decision struct {
 // transactions that install the same dependency. The first resource to act does the common part.
 type SharedWork struct {
 	Steps []string // the parts of the change; a saved plan allows every step that it showed for any resource
-	For   []string // ids of resources that are due, and whose work this one may do: a killed run owes their subscribers too
+	For   []string // ids of resources that are due, and whose work this one may do: their subscribers are owed a refresh
 }
 
 // Action is the kind of change that a resource makes or would make.

@@ -5,6 +5,7 @@ package model
 // A preview therefore walks it by the same rules as an apply.
 type Plan struct {
 	Manifest *Manifest
+	Whole    *Manifest // with the resources that are not selected; nil: the same
 	Memory   Memory
 	Run      string // id of this run
 }

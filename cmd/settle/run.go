@@ -208,7 +208,7 @@ func (a *app) runResources(ctx context.Context, j *job, l *loadedManifest, known
 		j.sum(true) // the checks need the key to sum up inputs; save reports a failure
 	}
 	a.printMessage(l.manifest.PreMessage)
-	results, err := engine.Run(ctx, &model.Plan{Manifest: l.manifest, Memory: known.Memory, Run: l.report.Run}, engine.Options{
+	results, err := engine.Run(ctx, &model.Plan{Manifest: l.manifest, Whole: l.whole, Memory: known.Memory, Run: l.report.Run}, engine.Options{
 		Act: j.act, Jobs: parallelism(j, l.manifest), FailFast: (j.FailFast || l.manifest.FailFast) && j.mode == "apply",
 		SkipGuards: j.skipGuards, Probe: j.askHelpers, Journal: known, RemembersState: known.locked != nil, Boot: proc.BootID(),
 		Watch: known.recordProgress(l.manifest, show.Watch()), FindStray: proc.FindStray, Now: time.Now,

@@ -247,7 +247,7 @@ func (w *walk) actsItself() bool { return w.opts.Jobs == 1 && w.watching == 0 }
 // longer known, or that it has rebooted the machine. A refresh that is owed to the resource itself is on the disk
 // already, and stays owed until its success is there too.
 func (w *walk) needsSync(msg message) bool {
-	return w.nodes[msg.n].journaled && (len(w.listSubscribers(msg)) > 0 || msg.result.Missing || w.nodes[msg.n].reboots) || w.nodes[msg.n].hasState
+	return w.nodes[msg.n].journaled && (w.m.Resources[msg.n].Publishes() || msg.result.Change.Shared != nil || msg.result.Missing || w.nodes[msg.n].reboots) || w.nodes[msg.n].hasState
 }
 
 // handle handles one message. It adds the message to due when its resource has to
@@ -280,12 +280,12 @@ func (w *walk) handle(ctx context.Context, msg message, due []message) []message
 	if w.nodes[msg.n].journaled {
 		record := model.Record{
 			Kind: model.RecordBegan, Run: w.plan.Run, ID: r.ID(), Alias: r.AliasID(),
-			Subscribers: w.listSubscribers(msg), Missing: msg.result.Missing, Tag: w.tag(msg.n),
+			Subscribers: r.Subscribers, Missing: msg.result.Missing, Tag: w.tag(msg.n),
 		}
 		if w.nodes[msg.n].reboots {
 			record.Boot = w.opts.Boot
 		}
-		w.records = append(w.records, record)
+		w.records = append(append(w.records, w.oweForOthers(msg.result.Change.Shared)...), record)
 	}
 	return append(due, msg)
 }

@@ -85,7 +85,7 @@ const anotherChange = "it would make another change than the plan showed: "
 func compareChange(planned model.SavedDecision, o *model.Result, sum model.KeyedSum, approve approval) string {
 	switch {
 	case !planned.AllowsInputs(o.Change.InputSum):
-		return "its inputs changed since the plan was made"
+		return "its inputs changed since the plan was made: " + o.Reason
 	case o.Change.Shared != nil && len(planned.Steps) > 0:
 		if err := approve(o.Change.Shared.Steps); err != nil {
 			return err.Error()

@@ -41,6 +41,16 @@ func (h *host) testServedRefresh() {
 	h.Shell(h.t, old)
 	h.exits(0, "refreshed by package#tool", "apply", "plugin: {}", "tool: {ensure: latest}"+restart)
 
+	h.Shell(h.t, old)
+	h.exits(0, "1 refresh owed", "apply --only plugin", "plugin: {}", "tool: {ensure: latest}"+restart)
+	h.exits(0, "by package#tool", "apply", "plugin: {}", "tool: {ensure: latest}"+restart)
+
+	// The subscriber may run before the other transaction has ended: it is owed no second refresh.
+	h.Shell(h.t, old)
+	both := []string{"tool: {ensure: latest}", "plugin: {}" + restart}
+	h.exits(0, "refreshed by package#tool", "apply --parallel 3", both...)
+	h.exits(0, "0 changed", "apply", both...)
+
 	// The run is killed between the two packages.
 	const kill = "\n  - exec:\n      - kill: {provider: shell, command: kill -9 $PPID}\n  - package:"
 	h.Shell(h.t, old)
@@ -51,8 +61,8 @@ func (h *host) testServedRefresh() {
 }
 
 func (h *host) testRollback() {
-	h.fails("half-way: bad", "bad: {}")
+	h.exits(1, "1 changed, 1 failed", "apply", "both: {package: [bad, app]}", "lib: {}") // lib needs no repair
 	h.converges("bad: {ensure: 0.9}")
 	h.expect("bad", "0.9 ii")
-	h.Shell(h.t, "dpkg --purge bad")
+	h.Shell(h.t, "dpkg --purge bad app lib")
 }

@@ -12,7 +12,7 @@ const more = `settle looks at the package database itself, in a plan too: no cre
 
 A package that is as declared is left alone. To upgrade it whenever there is a newer version, write ensure: latest. To keep it at a version, write that version, and hold: true, so that apt upgrade leaves it alone too. Packages that need each other in one version go in one list: package: [nginx=1.22.1-9, nginx-common=1.22.1-9].
 
-A transaction may install or remove a package that another resource declares. That resource then counts as changed, and refreshes its subscribers.`
+A transaction may install or remove a package that another resource declares. That resource then counts as changed, and refreshes its subscribers. A resource that was as declared before stays unchanged, also when its package is upgraded as a dependency.`
 
 var properties = []model.Property{
 	{

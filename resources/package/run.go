@@ -135,6 +135,9 @@ func (a *attempt) repair(ctx context.Context) (view, error) {
 	if err != nil || !a.m.Interrupted() && len(a.r.repairs(a.m, v.table)) == 0 {
 		return v, err
 	}
+	if _, served := a.r.machine.doneBy.Load(a.r); served && len(v.needs) == 0 {
+		return v, nil // the resource that installed its packages has reported what else failed
+	}
 	request := packages.Request{NewConfigFiles: a.r.newConfig, LockTimeout: a.r.lockTimeout}
 	for _, n := range v.needs {
 		if n.repair {
