@@ -5,8 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"os/user"
 	"strings"
 	"time"
 
@@ -18,16 +16,6 @@ import (
 
 // exitHalted is the code of a rollout that halted.
 const exitHalted = exitFailed
-
-// controller says who drives a rollout.
-func controller() string {
-	who := "someone"
-	if me, err := user.Current(); err == nil {
-		who = me.Username
-	}
-	host, _ := os.Hostname() // a machine without a name has an empty one
-	return fmt.Sprintf("%s@%s since %s", who, host, time.Now().UTC().Format("2006-01-02 15:04"))
-}
 
 // driver is a controller in the foreground. It holds nothing that the signed
 // rollout and the statuses do not say.

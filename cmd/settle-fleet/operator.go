@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"os/user"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bus"
@@ -116,6 +118,32 @@ func (f *signFlags) readPredecessor(ctx context.Context, a *app, conn *bus.Conn,
 		return nil, revision, nil
 	}
 	return last, revision, err
+}
+
+// controller says who drives a rollout.
+func controller() string {
+	who := "someone"
+	if me, err := user.Current(); err == nil {
+		who = me.Username
+	}
+	host, _ := os.Hostname() // a machine without a name has an empty one
+	return fmt.Sprintf("%s@%s since %s", who, host, time.Now().UTC().Format("2006-01-02 15:04"))
+}
+
+// putBehind gives a rollout its place behind the last one of the name, which may be nil. It refuses
+// an older version than all machines may have: they would refuse it too.
+func putBehind(next, last *release.Rollout) error {
+	switch {
+	case last == nil:
+		next.N = numberAfter(0)
+		return nil
+	case last.State == release.Running || last.State == release.Paused:
+		return exitWith(exitLater, fmt.Errorf("%s@%d is being rolled out by %s: resume or abort that first", last.Name, last.Version, last.By))
+	case next.Version < last.ReleasedToAll():
+		return exitWith(exitUsage, fmt.Errorf("%s@%d is older than %s@%d, which was released to all machines: publish it again under a new version", next.Name, next.Version, last.Name, last.ReleasedToAll()))
+	}
+	next.N, next.Before = numberAfter(last.N), last.ReleasedToAll()
+	return nil
 }
 
 // numberAfter returns the n of a rollout that an operator writes. Machines refuse an n that is not

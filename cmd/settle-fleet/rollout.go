@@ -115,22 +115,6 @@ func (c *rolloutStart) next(name string, version int64, last *release.Rollout) (
 	return next, exitWith(exitUsage, rollout.Check(next))
 }
 
-// putBehind gives a rollout its place behind the last one of the name, which may be nil. It refuses
-// an older version than all machines may have: they would refuse it too.
-func putBehind(next, last *release.Rollout) error {
-	switch {
-	case last == nil:
-		next.N = numberAfter(0)
-		return nil
-	case last.State == release.Running || last.State == release.Paused:
-		return exitWith(exitLater, fmt.Errorf("%s@%d is being rolled out by %s: resume or abort that first", last.Name, last.Version, last.By))
-	case next.Version < last.ReleasedToAll():
-		return exitWith(exitUsage, fmt.Errorf("%s@%d is older than %s@%d, which was released to all machines: publish it again under a new version", next.Name, next.Version, last.Name, last.ReleasedToAll()))
-	}
-	next.N, next.Before = numberAfter(last.N), last.ReleasedToAll()
-	return nil
-}
-
 // checkRelease makes sure that the release is there, and that it may be reverted
 // when that is asked for.
 func (c *rolloutStart) checkRelease(ctx context.Context, a *app, conn *bus.Conn, next *release.Rollout, known []machineStatus) error {
