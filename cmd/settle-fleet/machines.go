@@ -31,11 +31,12 @@ type machineStatus struct {
 type machinesCommand struct {
 	Selector string `arg:"" optional:"" help:"${selector}"`
 	fleetFlags
-	Drift  bool   `help:"Only machines where a run changed something although the release was the same."`
-	Failed bool   `help:"Only machines where a release failed, is blocked or was refused."`
-	Silent bool   `help:"Only machines that have not reported for two intervals."`
-	On     string `placeholder:"NAME@VERSION" help:"Only machines whose current release is this one."`
-	Output string `short:"o" enum:"text,json,metrics,html" default:"text" placeholder:"FORMAT" help:"text, json, metrics or html (a self-contained page)."`
+	Drift   bool   `help:"Only machines where a run changed something although the release was the same."`
+	Failed  bool   `help:"Only machines where a release failed, is blocked or was refused."`
+	Silent  bool   `help:"Only machines that have not reported for two intervals."`
+	On      string `placeholder:"NAME@VERSION" help:"Only machines whose current release is this one."`
+	Reports uint   `default:"200" placeholder:"N" help:"With -o html: how many machines have their last report in the page, failing ones first. Default: 200."`
+	Output  string `short:"o" enum:"text,json,metrics,html" default:"text" placeholder:"FORMAT" help:"text, json, metrics or html (a self-contained page)."`
 }
 
 // Validate refuses a selector or a release that could match nothing. kong calls it.

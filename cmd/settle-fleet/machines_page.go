@@ -37,6 +37,14 @@ func (c *machinesCommand) writePage(ctx context.Context, w io.Writer, conn *bus.
 			}
 		}
 	}
+	for i := range min(c.Reports, uint(len(f.Rows))) {
+		row := &f.Rows[i]
+		name, _, _ := strings.Cut(row.Release, "@")
+		var err error
+		if row.Report, err = readLastReport(ctx, conn, name, row.Machine); err != nil {
+			return err
+		}
+	}
 	_, err := w.Write(page.HTML(f))
 	return exitWith(exitUnwritten, err)
 }

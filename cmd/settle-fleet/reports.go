@@ -84,54 +84,71 @@ func (c *showCommand) runOver(ctx context.Context, a *app, conn *bus.Conn) error
 		if c.Output == "json" {
 			return a.printf("%s", e.Report)
 		}
-		return writeReport(a, e)
+		text, err := formatReport(e)
+		if err != nil {
+			return exitWith(exitInvalid, err)
+		}
+		return a.printf("%s", text)
 	}
 	return exitWith(exitUsage, fmt.Errorf("%s has told no run %s: settle-fleet events %s lists them", c.Machine, c.Run, c.Machine))
 }
 
-// writeReport prints the resources that were not stable, with command and output of a failed one. Of
+// readLastReport returns the text of a machine's last report for a release name, "" without
+// a valid one. Both names come from a status, which is not trusted.
+func readLastReport(ctx context.Context, conn *bus.Conn, name, machine string) (string, error) {
+	if release.CheckName("name", name) != nil || release.CheckMachine(machine) != nil {
+		return "", nil
+	}
+	m, err := conn.LastRun(ctx, name, machine)
+	if err != nil || m == nil {
+		return "", exitWith(exitUnreadable, err)
+	}
+	e := readEvent(m)
+	if e == nil {
+		return "", nil
+	}
+	text, _ := formatReport(e) // settle-fleet show names the error
+	return text, nil
+}
+
+// formatReport lists the resources that were not stable, with command and output of a failed one. Of
 // hundreds that are as declared, a reader learns nothing.
-func writeReport(a *app, e *event) error {
-	report, err := runner.ParseReport(e.Report)
-	if err != nil {
-		return exitWith(exitInvalid, err)
-	}
-	if err := a.printf("run %s of %s on %s: exit %d\n", e.Run, e.Release, e.Machine, e.ExitCode); err != nil {
-		return err
-	}
-	if report.Error != "" {
-		if err := a.printf("%s\n", report.Error); err != nil {
-			return err
-		}
-	}
+func formatReport(e *event) (string, error) {
 	var details struct {
 		Resources []struct {
 			Command, Output string // with their line feeds
 			Cut             bool   `json:"output_truncated"`
 		}
 	}
-	if err := json.Unmarshal(e.Report, &details); err != nil {
-		return exitWith(exitInvalid, err)
+	report, err := runner.ParseReport(e.Report)
+	if err == nil {
+		err = json.Unmarshal(e.Report, &details)
+	}
+	if err != nil {
+		return "", err
+	}
+	var text strings.Builder
+	fmt.Fprintf(&text, "run %s of %s on %s: exit %d\n", e.Run, e.Release, e.Machine, e.ExitCode)
+	if report.Error != "" {
+		fmt.Fprintln(&text, report.Error)
 	}
 	for i, outcome := range report.Resources {
 		if outcome.Status == "stable" {
 			continue
 		}
-		text := fmt.Sprintf("%s   %s   %s\n", outcome.ID, outcome.Status, outcome.Reason)
+		fmt.Fprintf(&text, "%s   %s   %s\n", outcome.ID, outcome.Status, outcome.Reason)
 		if one := details.Resources[i]; outcome.Status == "failed" && one.Command != "" {
-			text += "  command  " + told.Line(one.Command) + "\n"
+			fmt.Fprintf(&text, "  command  %s\n", told.Line(one.Command))
 			for line := range strings.Lines(one.Output) {
-				text += "  | " + escape.Line(strings.TrimSuffix(line, "\n")) + "\n"
+				fmt.Fprintf(&text, "  | %s\n", escape.Line(strings.TrimSuffix(line, "\n")))
 			}
 			if one.Cut {
-				text += "  the output was cut: settle show on the machine may have more\n"
+				fmt.Fprintln(&text, "  the output was cut: settle show on the machine may have more")
 			}
 		}
-		if err := a.printf("%s", text); err != nil {
-			return err
-		}
 	}
-	return a.printf("%d changed, %d failed, %d unchanged\n", report.Summary["changed"], report.Summary["failed"], report.Summary["stable"])
+	fmt.Fprintf(&text, "%d changed, %d failed, %d unchanged\n", report.Summary["changed"], report.Summary["failed"], report.Summary["stable"])
+	return text.String(), nil
 }
 
 // eventsCommand lists runs in the order in which the server got them. The clocks of

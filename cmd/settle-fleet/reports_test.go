@@ -9,10 +9,9 @@ import (
 
 func TestWhatWasCutIsMarked(t *testing.T) {
 	t.Parallel()
-	var out strings.Builder
 	e := &event{Report: []byte(`{"resources": [{"status": "failed", "command": "x", "output_truncated": true}]}`)}
-	if err := writeReport(&app{out: &out}, e); err != nil || !strings.Contains(out.String(), "the output was cut") {
-		t.Errorf("%v\n%s", err, &out)
+	if out, err := formatReport(e); err != nil || !strings.Contains(out, "the output was cut") {
+		t.Errorf("%v\n%s", err, out)
 	}
 	r := &status.Release{Failure: []string{"a"}, More: 145, Drift: &status.Drift{Count: 3, Resources: []string{"b"}}}
 	if got := strings.Join(explain(r), "; "); got != "a; … and 145 more: settle-fleet show lists them; drift: b; … and 2 more" {

@@ -96,6 +96,12 @@ func TestBadReleaseHaltsAtItsCanaryAndIsReverted(t *testing.T) {
 	if got := w.ok("machines", "web*", "-o", "html"); !strings.Contains(got, "<b>3 machines</b>: exec#migrate failed: exit 3") || !strings.Contains(got, "<li>web@5: done, 3 failed, by ") {
 		t.Errorf("page\n%s", got)
 	}
+	got := w.ok("machines", "-o", "html", "--reports", "2")
+	for _, want := range []string{`<a href="#r-1">`, `<aside id="r-1">`, "of web@5 on web2: exit 1\n", "<code>settle-fleet show web3 "} {
+		if !strings.Contains(got, want) {
+			t.Errorf("no %q in the page\n%s", want, got)
+		}
+	}
 	if out, code := w.try("rollout", "web@5", "--sign", "key"); code != exitHalted || !strings.Contains(out, "use settle-fleet run before the next rollout") {
 		t.Errorf("a rollout over old failures exits %d\n%s", code, out)
 	}

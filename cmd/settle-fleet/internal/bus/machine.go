@@ -106,6 +106,9 @@ func (c *Conn) direct(ctx context.Context, ask *nats.Msg) (*Message, error) {
 		return nil, fmt.Errorf("ask %s: the answer has no sequence", ask.Subject)
 	}
 	m.Subject = answer.Header.Get(nats.JSSubject)
+	if len(answer.Header.Values(nats.JSSubject)) == 1 {
+		answer.Header.Del(nats.JSSubject) // of this answer, and not of the stored message: see Forged
+	}
 	m.Time, _ = time.Parse(time.RFC3339Nano, answer.Header.Get(nats.JSTimeStamp)) // zero when it is missing
 	return m, nil
 }

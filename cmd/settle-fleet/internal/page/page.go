@@ -58,6 +58,7 @@ type Row struct {
 	Machine, Release, State string
 	Bad                     bool
 	Notes                   string
+	Report                  string // the text of the last report, "" when the page does not hold it
 	Run                     string // id of the last run, "" without one
 }
 
@@ -172,13 +173,15 @@ func (w *writer) silent(f *Fleet) {
 	w.WriteString("</p></details>\n")
 }
 
-// rows has the command that shows the last report: a page that loads nothing cannot hold
-// 10,000 reports.
+// maxReport is how many bytes of one report the page holds.
+const maxReport = 16 << 10
+
+// rows writes the table. A row links to its last report, or has the command that shows it.
 func (w *writer) rows(f *Fleet) {
 	w.WriteString("<section><div class=\"tools\"><h2>Machines</h2><input type=\"search\" id=\"find\" placeholder=\"Find: name, state, reason\" aria-label=\"Find machines\"><span id=\"shown\" class=\"soft\" role=\"status\"></span></div>\n")
 	w.WriteString("<table><thead><tr><th>machine</th><th>release</th><th>state</th><th>notes</th><th>last report</th></tr></thead><tbody>\n")
 	last := ""
-	for _, r := range f.Rows {
+	for i, r := range f.Rows {
 		w.WriteString("<tr")
 		if r.Machine != last { // the first row of a machine is the one that links lead to
 			w.put(" id=\"%s\"", "m-"+r.Machine)
@@ -188,12 +191,22 @@ func (w *writer) rows(f *Fleet) {
 			w.WriteString(" class=\"bad\"")
 		}
 		w.put("><td>%s</td><td>%s</td><td>%s</td><td>%s</td><td>", r.Machine, r.Release, r.State, r.Notes)
-		if r.Run != "" {
+		if r.Report != "" {
+			w.put("<a href=\"#r-%d\">show</a>", i)
+		} else if r.Run != "" {
 			w.put("<code>settle-fleet show %s %s</code>", r.Machine, r.Run)
 		}
 		w.WriteString("</td></tr>\n")
 	}
 	w.WriteString("</tbody></table></section>\n")
+	for i, r := range f.Rows {
+		if len(r.Report) > maxReport {
+			r.Report = strings.ToValidUTF8(r.Report[:maxReport], "") + "\n… settle-fleet show has the rest"
+		}
+		if r.Report != "" { // the style shows the one that the address names
+			w.put("<aside id=\"r-%d\"><a href=\"#m-%s\">close</a><pre>%s</pre></aside>\n", i, r.Machine, r.Report)
+		}
+	}
 }
 
 func hashOf(text string) string {
