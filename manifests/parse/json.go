@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 	"unicode/utf16"
 	"unicode/utf8"
@@ -25,14 +26,28 @@ func FromJSON(data []byte) []byte {
 			continue
 		}
 		r, size := utf8.DecodeRune(data[i:])
-		if NeedsEscape(r) {
+		switch {
+		case NeedsEscape(r):
 			made = fmt.Appendf(made, `\u%04x`, r)
-		} else {
+		case r == '\t': // valid JSON has none in texts, and YAML allows none around the object
+			made = append(made, ' ')
+		case r == ':':
+			made = appendColon(made)
+		default:
 			made = append(made, data[i:i+size]...)
 		}
 		i += size
 	}
 	return made
+}
+
+// appendColon appends a colon. One that begins a line goes behind its key, where YAML needs it.
+func appendColon(made []byte) []byte {
+	end := len(bytes.TrimRight(made, " \r\n"))
+	if bytes.ContainsAny(made[end:], "\r\n") {
+		return append(slices.Insert(made, end, ':'), ' ')
+	}
+	return append(made, ':')
 }
 
 // NeedsEscape reports whether YAML only allows a character escaped, although a

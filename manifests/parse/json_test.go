@@ -13,6 +13,7 @@ func FuzzFromJSON(f *testing.F) {
 	for _, seed := range []string{
 		`{}`, `{"a": "\ud83d\ude00"}`, `{"a": "x\/y", "b": ["\\/", "\\\/"]}`, "{\"a\": \"\x7f\u0085\u2028\ufeff\"}", `{"a": "\ud83d x \ude00"}`, `{"\u00e9": "\"\b\f\n\r\t"}`,
 		"{\n\t\"a\": \"b\"\n}\n", `{"a": "\u0041\uFFFF"}`, "a: \"\\/\"", `{"a`,
+		"\t{}\n\t", "{\"a :\"\n :\"b\"}",
 	} {
 		f.Add(seed)
 	}
