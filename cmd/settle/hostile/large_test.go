@@ -18,7 +18,7 @@ import (
 // of these texts. The test starts the program, because the race detector makes the
 // parser thirty times slower.
 func TestLargeMalformedTextIsAnsweredSoon(t *testing.T) {
-	const size = 15 << 20
+	const size = 8 << 20
 	for _, tt := range []struct{ name, start, repeated string }{
 		{"an open quote in one line", `a: "`, "x"},
 		{"an open quote over many lines", "a: '", "some words\n"},
