@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"runtime"
 	"slices"
 	"sort"
 	"strings"
+	"sync"
 	"text/tabwriter"
 	"time"
 
@@ -142,19 +144,39 @@ func readMachineStatuses(ctx context.Context, conn *bus.Conn) (all []machineStat
 	}
 	prefix := conn.StatusSubject("")
 	now := time.Now()
-	for _, message := range messages {
-		name := strings.TrimPrefix(message.Subject, prefix)
-		m := machineStatus{Told: message.Time}
-		if message.Forged() || told.Unmarshal(message.Data, &m.Status) != nil || m.Machine != name || m.Schema != status.Schema {
+	decoded := decodeStatuses(messages)
+	all = decoded[:0]
+	for i, m := range decoded {
+		name := strings.TrimPrefix(messages[i].Subject, prefix)
+		if messages[i].Forged() || m.Machine != name || m.Schema != status.Schema {
 			forged = append(forged, name)
 			continue
 		}
+		m.Told = messages[i].Time
 		m.Silent = status.Silent(m.Interval, m.Told, now)
 		all = append(all, m)
 	}
 	// slices.SortFunc would compile a sort for this type alone: 8 KB, and the program has a limit.
 	sort.Slice(all, func(i, j int) bool { return all[i].Machine < all[j].Machine })
 	return all, forged, nil
+}
+
+// decodeStatuses returns the status in each message, the zero value for a malformed one. It
+// uses all processors, because a fleet may have 10,000 machines.
+func decodeStatuses(messages []bus.Message) []machineStatus {
+	decoded, workers := make([]machineStatus, len(messages)), runtime.GOMAXPROCS(0)
+	var wait sync.WaitGroup
+	for first := range workers {
+		wait.Go(func() {
+			for i := first; i < len(messages); i += workers {
+				if told.Unmarshal(messages[i].Data, &decoded[i].Status) != nil {
+					decoded[i] = machineStatus{}
+				}
+			}
+		})
+	}
+	wait.Wait()
+	return decoded
 }
 
 // writeMachines prints a line for each release of each machine, then the sum, and the
