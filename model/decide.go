@@ -182,21 +182,30 @@ func RefreshReason(ask Ask) string {
 		}
 		return "refresh owed " + owed
 	}
+	reason := "refreshed by " + listSome(ask.RefreshedBy, maxPublishers)
+	if earlier := ListEarlierPublishers(ask); len(earlier) > 0 {
+		reason += ", and owed by " + listSome(earlier, maxPublishers)
+	}
+	return reason
+}
+
+// ListEarlierPublishers returns the ids of the publishers that owe a refresh from earlier runs,
+// and have not changed in this one.
+func ListEarlierPublishers(ask Ask) (ids []string) {
+	if len(ask.Owed) == 0 {
+		return nil // the usual case, which needs no set of a thousand publishers
+	}
 	named := map[string]bool{"": true}
 	for _, id := range ask.RefreshedBy {
 		named[id] = true
 	}
-	var earlier []string
 	for _, owed := range ask.Owed {
 		if !named[owed.By] {
-			earlier = append(earlier, owed.By)
+			named[owed.By] = true
+			ids = append(ids, owed.By)
 		}
 	}
-	reason := "refreshed by " + listSome(ask.RefreshedBy, maxPublishers)
-	if len(earlier) > 0 {
-		reason += ", and owed by " + listSome(earlier, maxPublishers)
-	}
-	return reason
+	return ids
 }
 
 // DescribeOwed names the resources whose changes left refreshes of one resource owed, and the

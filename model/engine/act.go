@@ -241,18 +241,7 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 // refreshers returns the ids of the publishers that refresh a resource, those of
 // this run before those of earlier runs, each once.
 func refreshers(ask model.Ask) []string {
-	ids := append([]string{}, ask.RefreshedBy...)
-	seen := map[string]bool{"": true}
-	for _, id := range ids {
-		seen[id] = true
-	}
-	for _, debt := range ask.Owed {
-		if !seen[debt.By] {
-			seen[debt.By] = true
-			ids = append(ids, debt.By)
-		}
-	}
-	return ids
+	return append(append([]string{}, ask.RefreshedBy...), model.ListEarlierPublishers(ask)...)
 }
 
 // act runs the resource, with as many attempts as its tries allow.
