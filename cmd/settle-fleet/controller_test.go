@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -23,9 +24,10 @@ var (
 
 // record is every rollout that was written and every version that a machine has taken.
 type record struct {
-	t  *testing.T
-	mu sync.Mutex
+	t     *testing.T
+	world *world
 
+	mu       sync.Mutex
 	rollouts []*release.Rollout
 	taken    []taking
 }
@@ -41,7 +43,7 @@ type taking struct {
 // newRecord begins a record and starts the agents of all machines.
 func newRecord(w *world, operator *bus.Conn, machines []*simulated, fail func(machine, release string) bool) *record {
 	w.t.Helper()
-	r := &record{t: w.t}
+	r := &record{t: w.t, world: w}
 	err := operator.Wanted(func(_ string, signed *release.Signed) {
 		written, err := release.ParseRollout([]byte(signed.Text))
 		if err != nil {
@@ -89,17 +91,31 @@ func newRecord(w *world, operator *bus.Conn, machines []*simulated, fail func(ma
 	return r
 }
 
+// copyEntries returns the entries so far. It waits for the last write, which may reach the
+// subscription after its controller has ended.
+func (r *record) copyEntries() (rollouts []*release.Rollout, takings []taking) {
+	r.t.Helper()
+	stored := r.world.lastRollout()
+	r.world.until(func() bool {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		rollouts, takings = slices.Clone(r.rollouts), slices.Clone(r.taken)
+		// The world has opened version 1 before the record began.
+		return stored.Version == 1 || len(rollouts) > 0 && rollouts[len(rollouts)-1].N >= stored.N
+	})
+	return rollouts, takings
+}
+
 // check holds all rollouts so far to the invariants: waves open one after the other and once,
 // no machine takes a version before its wave or after a halt, and no wave is larger than it
 // says.
 func (r *record) check(machines []*simulated) {
 	r.t.Helper()
-	r.mu.Lock()
-	defer r.mu.Unlock()
+	rollouts, takings := r.copyEntries()
 	labels := machines[0].Labels
 	byN := map[int64]*release.Rollout{}
 	var last *release.Rollout
-	for _, next := range r.rollouts {
+	for _, next := range rollouts {
 		byN[next.N] = next
 		open := 0
 		for _, m := range machines {
@@ -124,7 +140,7 @@ func (r *record) check(machines []*simulated) {
 		}
 		last = next
 	}
-	for _, taken := range r.taken {
+	for _, taken := range takings {
 		followed := byN[taken.n]
 		if followed == nil || fmt.Sprintf("web@%d", followed.Version) != taken.release {
 			continue // web@1, or back to the version before
@@ -172,7 +188,8 @@ func TestRolloutOverManyMachines(t *testing.T) {
 	})
 	record.check(machines)
 	bad := 0
-	for _, taken := range record.taken {
+	_, takings := record.copyEntries()
+	for _, taken := range takings {
 		if taken.release == "web@3" {
 			bad++
 		}
@@ -204,7 +221,7 @@ func TestAKilledControllerOpensNoWaveTwice(t *testing.T) {
 	const steps = 45 // a controller that is not killed exchanges about so many messages in two waves
 	version := 1
 	for kill := range *controllerKills {
-		state := w.rolloutState()
+		state := w.lastRollout().State
 		args := []string{"rollout", "resume", "web", "--sign", "key"}
 		if state != release.Running {
 			w.ok("publish", "--renew", "--name", "web", "--sign", "key")
@@ -230,21 +247,22 @@ func TestAKilledControllerOpensNoWaveTwice(t *testing.T) {
 		_ = cmd.Wait() // any end will do
 	}
 	between.set(func(int64, bool) (bool, error) { return false, nil })
-	if w.rolloutState() == release.Running {
+	if w.lastRollout().State == release.Running {
 		if out, code := w.try("rollout", "resume", "web", "--sign", "key"); code != 0 {
 			t.Errorf("the last controller exits %d\n%s", code, out)
 		}
 	}
 	record.check(machines)
-	t.Logf("%d kills, %d versions, %d writes", *controllerKills, version-1, len(record.rollouts))
+	rollouts, _ := record.copyEntries()
+	t.Logf("%d kills, %d versions, %d writes", *controllerKills, version-1, len(rollouts))
 }
 
-// rolloutState returns the state of the last rollout.
-func (w *world) rolloutState() string {
+// lastRollout returns the rollout that the server has.
+func (w *world) lastRollout() release.Rollout {
 	w.t.Helper()
 	var answer struct{ Rollout release.Rollout }
 	if err := json.Unmarshal([]byte(w.ok("rollout", "status", "web", "-o", "json")), &answer); err != nil {
 		w.t.Fatal(err)
 	}
-	return answer.Rollout.State
+	return answer.Rollout
 }

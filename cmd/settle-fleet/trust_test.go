@@ -3,7 +3,6 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"strings"
 	"testing"
@@ -46,7 +45,7 @@ func TestWithheldReleaseAllowsNoDowngrade(t *testing.T) {
 	w.ok("open", "web@2", "--sign", "key")
 	w.round("web1")
 	w.writeRollout(release.OpenAll("demo", "web", 1, 0, numberAfter(0)))
-	var said bytes.Buffer
+	var said output
 	machine := w.agent("web1", &said)
 	defer machine.Conn.Close()
 	machine.Sources["nats"] = withholding{machine.Sources["nats"]}
