@@ -121,7 +121,7 @@ func (d *decoder) decodeAll(f file, item outline.Item, defs *defaults) {
 
 // decodeNamed reads the name of a resource and decodes the resource.
 func (d *decoder) decodeNamed(f file, item outline.Item, each *eval.Item, defs *defaults) {
-	if d.size.isExcessive() { // a for_each would read its properties again for each item
+	if d.size.isExcessive() || d.env.IsOverLimit() { // a limit saves time and memory only if decoding ends
 		d.out.Incomplete = entry.Put(d.out.Incomplete, item.Type.Name, true)
 		return
 	}

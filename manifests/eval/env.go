@@ -214,6 +214,9 @@ func (t *valueCounter) add(expression string, v any) bool {
 	return true
 }
 
+// IsOverLimit reports whether the manifest was refused for too many expressions or conditions.
+func (e *Env) IsOverLimit() bool { return e.valueCounter.reported || e.manyConditions }
+
 // answer is the result of evaluating a condition.
 type answer struct {
 	holds    bool

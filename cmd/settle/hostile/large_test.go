@@ -56,6 +56,18 @@ func TestMultipliedPropertiesAreRefused(t *testing.T) {
 	}
 }
 
+// The last resource has a mistake, which is a second problem if decoding goes on. The reference
+// to that resource is no mistake.
+func TestDecodingEndsAtALimit(t *testing.T) {
+	const first, last = "- exec:\n  - first: {require: exec#last}\n", "  - last: {comand: x}\n"
+	for _, tt := range []struct{ name, resources, want string }{
+		{"expressions", "  - a: {command: '" + strings.Repeat("${self.name}", 250_001) + "'}\n", "250,000 expressions"},
+		{"conditions", repeat("  - r%[1]d: {when: 0 <= %[1]d}\n", 20_001), "20000 different conditions"},
+	} {
+		t.Run(tt.name, func(t *testing.T) { refusedOnce(t, first+tt.resources+last, tt.want) })
+	}
+}
+
 // repeat formats each number below count.
 func repeat(format string, count int) string {
 	var text strings.Builder
