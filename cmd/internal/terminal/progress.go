@@ -200,6 +200,9 @@ func (p *Progress) statusLines(now time.Time, columns, rows int) []string {
 	case 0:
 		return nil
 	case 1:
+		if p.failed > 0 {
+			count += "; running" // "1 failed exec#a" would blame the running resource
+		}
 		return []string{p.running[0].line(count+" ", now, width)}
 	}
 	lines := []string{render.Shorten(count, width)}

@@ -40,6 +40,7 @@ func TestStatusAreaFitsTheTerminal(t *testing.T) {
 	check(1, 24, "…")
 
 	p.failed = 2
+	check(80, 24, "7/120, 2 failed; running exec#build 12s")
 	add("exec#日本語のテスト", 40*time.Second)
 	add("exec#x\x1b]0;y", 80*time.Second)
 	check(80, 24, "7/120, 2 failed", "  exec#build 12s", `  exec#日本語のテスト 52s`, `  exec#x\x1b]0;y 1m32s`)

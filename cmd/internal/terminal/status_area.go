@@ -43,8 +43,9 @@ func sizeOf(f *os.File) (columns, rows int) {
 
 const (
 	// eraseBelow goes to the first column, since an echoed ^C may have moved the
-	// cursor, and clears to the end of the screen.
-	eraseBelow = "\r\x1b[J"
+	// cursor, and clears to the end of the screen. It clears the rows below from the
+	// second column: tmux keeps a screen in its history that is cleared from the corner.
+	eraseBelow = "\r\x1b[K\x1b[C\x1b[J\r"
 	// wrapOff and wrapOn keep a line on one row that is wider than the terminal:
 	// the terminal may become narrower right before the line is written.
 	wrapOff, wrapOn = "\x1b[?7l", "\x1b[?7h\r"

@@ -119,3 +119,20 @@ func TestStatusAreaEndsWithAnInterrupt(t *testing.T) {
 		t.Errorf("the line is still there:\n%s", last)
 	}
 }
+
+func TestStatusAreaInTheFirstRowStaysOutOfTheHistory(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "settle.yaml"), []byte("- exec: {name: x, command: timeout 120 sh -c 'until test -e go; do sleep 0.02; done'}\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	x := startTerminal(t, 80, dir)
+	x.types("clear; settle apply; echo exit $?")
+	x.sees("0/1 exec#x")
+	if err := os.WriteFile(filepath.Join(dir, "go"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	x.sees("1 changed", "exit 0")
+	if history := x.do("capture-pane", "-p", "-S", "-"); strings.Contains(history, "0/1") {
+		t.Errorf("the history has the status area:\n%s", history)
+	}
+}
