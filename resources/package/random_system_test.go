@@ -202,7 +202,8 @@ exec apt-mark "$@"
 S
 chmod +x apt-mark`)
 	path := h.Write(h.t, "settle.yaml", "name: packages\nresources:\n  - package:\n      - lib: {hold: true}\n")
-	h.Shell(h.t, `/share/settle apply --state-dir /root/state `+path+` >/root/wait.log 2>&1 &
+	h.Shell(h.t, `: >/root/wait.log # grep may read it before the background shell has emptied it
+/share/settle apply --state-dir /root/state `+path+` >/root/wait.log 2>&1 &
 settle=$!
 until grep -q 'waiting for another package manager' /root/wait.log; do
   test -d /proc/$settle || { cat /root/wait.log; exit 1; }

@@ -321,7 +321,8 @@ func (h *host) awaitsLock(lock, name, resource string) {
 	holder := fmt.Sprintf("pid %s (%s)", pid, name)
 	h.fails("another package manager runs: "+holder+", waited 1s", fmt.Sprintf(resource, ", lock_timeout: 1s"))
 	path := h.Write(h.t, "wait.yaml", "name: packages\nresources:\n  - package:\n      - "+fmt.Sprintf(resource, "")+"\n")
-	out := h.Shell(h.t, `/share/settle apply --state-dir /root/state `+path+` >/root/wait.log 2>&1 &
+	out := h.Shell(h.t, `: >/root/wait.log # grep may read it before the background shell has emptied it
+/share/settle apply --state-dir /root/state `+path+` >/root/wait.log 2>&1 &
 settle=$!
 until grep -q 'waiting for another package manager: `+holder+`' /root/wait.log; do
   test -d /proc/$settle || { cat /root/wait.log; exit 1; }
