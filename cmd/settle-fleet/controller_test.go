@@ -24,7 +24,6 @@ var (
 
 // record is every rollout that was written and every version that a machine has taken.
 type record struct {
-	t     *testing.T
 	world *world
 
 	mu       sync.Mutex
@@ -43,7 +42,7 @@ type taking struct {
 // newRecord begins a record and starts the agents of all machines.
 func newRecord(w *world, operator *bus.Conn, machines []*simulated, fail func(machine, release string) bool) *record {
 	w.t.Helper()
-	r := &record{t: w.t, world: w}
+	r := &record{world: w}
 	err := operator.Wanted(func(_ string, signed *release.Signed) {
 		written, err := release.ParseRollout([]byte(signed.Text))
 		if err != nil {
@@ -94,7 +93,7 @@ func newRecord(w *world, operator *bus.Conn, machines []*simulated, fail func(ma
 // copyEntries returns the entries so far. It waits for the last write, which may reach the
 // subscription after its controller has ended.
 func (r *record) copyEntries() (rollouts []*release.Rollout, takings []taking) {
-	r.t.Helper()
+	r.world.t.Helper()
 	stored := r.world.lastRollout()
 	r.world.until(func() bool {
 		r.mu.Lock()
@@ -110,7 +109,7 @@ func (r *record) copyEntries() (rollouts []*release.Rollout, takings []taking) {
 // no machine takes a version before its wave or after a halt, and no wave is larger than it
 // says.
 func (r *record) check(machines []*simulated) {
-	r.t.Helper()
+	r.world.t.Helper()
 	rollouts, takings := r.copyEntries()
 	labels := machines[0].Labels
 	byN := map[int64]*release.Rollout{}
@@ -126,16 +125,16 @@ func (r *record) check(machines []*simulated) {
 		if last != nil && last.Version == next.Version {
 			switch {
 			case next.N <= last.N:
-				r.t.Errorf("rollout %d follows rollout %d", next.N, last.N)
+				r.world.t.Errorf("rollout %d follows rollout %d", next.N, last.N)
 			case next.Wave != last.Wave && next.Wave != last.Wave+1:
-				r.t.Errorf("web@%d: wave %d follows wave %d", next.Version, next.Wave, last.Wave)
+				r.world.t.Errorf("web@%d: wave %d follows wave %d", next.Version, next.Wave, last.Wave)
 			case next.Wave == last.Wave && next.Open != last.Open && next.State != release.Done:
-				r.t.Errorf("web@%d: wave %d was opened twice", next.Version, next.Wave)
+				r.world.t.Errorf("web@%d: wave %d was opened twice", next.Version, next.Wave)
 			}
 		}
 		if next.State == release.Running {
 			if size := waveMachines(next, len(machines)); open != size {
-				r.t.Errorf("web@%d: wave %d is open to %d machines, not to %d", next.Version, next.Wave, open, size)
+				r.world.t.Errorf("web@%d: wave %d is open to %d machines, not to %d", next.Version, next.Wave, open, size)
 			}
 		}
 		last = next
@@ -146,7 +145,7 @@ func (r *record) check(machines []*simulated) {
 			continue // web@1, or back to the version before
 		}
 		if !followed.IsOpen(taken.machine, labels) || followed.State == release.Halted || followed.State == release.Aborted {
-			r.t.Errorf("%s takes %s in wave %d, which is %s and not open to it", taken.machine, taken.release, followed.Wave, followed.State)
+			r.world.t.Errorf("%s takes %s in wave %d, which is %s and not open to it", taken.machine, taken.release, followed.Wave, followed.State)
 		}
 	}
 }

@@ -61,9 +61,7 @@ func startConfigured(t *testing.T, shell, start string, lines ...string) *keyboa
 		if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		writeFile(t, file, text)
 	}
 	k := &keyboard{startTerminal(t, 200, dir), dir, filepath.Join(t.TempDir(), "words")}
 	keep := `settle() { printf '%s\0' "$@" > ` + k.out + `.new; mv ` + k.out + `.new ` + k.out + `; }`
@@ -233,9 +231,7 @@ func TestManifestsComeFirst(t *testing.T) {
 	}
 	dir := t.TempDir()
 	for _, name := range []string{"a.txt", "b.yaml", "c.yml"} {
-		if err := os.WriteFile(filepath.Join(dir, name), nil, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		writeFile(t, filepath.Join(dir, name), "")
 	}
 	cmd := exec.Command("fish", "--no-config", "-c", "settle completion fish | source; complete -C 'settle plan '; echo ==; complete -C 'settle plan --out '")
 	cmd.Dir = dir

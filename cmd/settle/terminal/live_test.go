@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -28,12 +27,7 @@ func TestStatusAreaOnATerminal(t *testing.T) {
 	for _, columns := range []int{80, 20} {
 		t.Run(fmt.Sprint(columns), func(t *testing.T) {
 			dir := t.TempDir()
-			put := func(name, text string) {
-				if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
-					t.Fatal(err)
-				}
-			}
-			put("settle.yaml", watched)
+			writeFile(t, filepath.Join(dir, "settle.yaml"), watched)
 			x := startTerminal(t, columns, dir)
 			x.types("settle apply; echo exit $?")
 			status := map[int]string{80: "  exec#a command with a long name that needs most of a line", 20: "  exec#a…a line"}[columns]
@@ -42,9 +36,9 @@ func TestStatusAreaOnATerminal(t *testing.T) {
 			x.sees("1/3\n  exec#a")
 			x.do("resize-window", "-x", "20")
 			x.sees("1/3\n  exec#a…a line", "\n  exec#another")
-			put("go", "")
+			writeFile(t, filepath.Join(dir, "go"), "")
 			x.sees("in between", "1/3\n  exec#a…a line", "\n  exec#another")
-			put("on", "")
+			writeFile(t, filepath.Join(dir, "on"), "")
 			last := x.sees("3 changed", "exit 0")
 			if strings.Contains(last, "1/3") || strings.Contains(last, "2/3") || strings.Contains(last, "\n  exec#a") {
 				t.Errorf("the area is still there:\n%s", last)
@@ -76,9 +70,7 @@ func TestLongDownloadShowsItsProgress(t *testing.T) {
 	defer server.Close()
 	dir := t.TempDir()
 	manifest := fmt.Sprintf("- archive:\n    - tool: {url: %q, path: tool.zip}\n", server.URL+"/tool.zip")
-	if err := os.WriteFile(filepath.Join(dir, "settle.yaml"), []byte(manifest), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	writeFile(t, filepath.Join(dir, "settle.yaml"), manifest)
 	x := startTerminal(t, 80, dir)
 	x.types("settle apply; echo exit $?")
 	x.sees("archive#tool | downloaded ", "0/1 archive#tool")
@@ -90,9 +82,7 @@ func TestLongDownloadShowsItsProgress(t *testing.T) {
 
 func TestNoStatusAreaWithoutATerminal(t *testing.T) {
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "settle.yaml"), []byte("- exec: {name: x, command: sleep 0.7}\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	writeFile(t, filepath.Join(dir, "settle.yaml"), "- exec: {name: x, command: sleep 0.7}\n")
 	x := startTerminal(t, 80, dir)
 	for _, command := range []string{
 		"TERM=dumb settle apply 2>&1 | cat -v", "settle apply -q", "settle apply 2>err; cat -v err", "TERM=dumb settle apply",
@@ -108,9 +98,7 @@ func TestNoStatusAreaWithoutATerminal(t *testing.T) {
 // Ctrl-C ends the run and removes the status area.
 func TestStatusAreaEndsWithAnInterrupt(t *testing.T) {
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "settle.yaml"), []byte("- exec: {name: x, provider: shell, command: \"trap 'sleep 0.1; exit 1' INT; while :; do sleep 0.01; done\"}\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	writeFile(t, filepath.Join(dir, "settle.yaml"), "- exec: {name: x, provider: shell, command: \"trap 'sleep 0.1; exit 1' INT; while :; do sleep 0.01; done\"}\n")
 	x := startTerminal(t, 80, dir)
 	x.types("settle apply; echo exit $?")
 	x.sees("0/1 exec#x")
@@ -122,15 +110,11 @@ func TestStatusAreaEndsWithAnInterrupt(t *testing.T) {
 
 func TestStatusAreaInTheFirstRowStaysOutOfTheHistory(t *testing.T) {
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "settle.yaml"), []byte("- exec: {name: x, command: timeout 120 sh -c 'until test -e go; do sleep 0.02; done'}\n"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	writeFile(t, filepath.Join(dir, "settle.yaml"), "- exec: {name: x, command: timeout 120 sh -c 'until test -e go; do sleep 0.02; done'}\n")
 	x := startTerminal(t, 80, dir)
 	x.types("clear; settle apply; echo exit $?")
 	x.sees("0/1 exec#x")
-	if err := os.WriteFile(filepath.Join(dir, "go"), nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
+	writeFile(t, filepath.Join(dir, "go"), "")
 	x.sees("1 changed", "exit 0")
 	if history := x.do("capture-pane", "-p", "-S", "-"); strings.Contains(history, "0/1") {
 		t.Errorf("the history has the status area:\n%s", history)

@@ -115,3 +115,10 @@ func (x *terminals) types(line string) {
 	x.t.Helper()
 	x.do("send-keys", line, "Enter")
 }
+
+func writeFile(t *testing.T, path, text string) {
+	t.Helper()
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
