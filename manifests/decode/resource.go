@@ -32,6 +32,7 @@ func (d *decoder) decodeResource(f file, item outline.Item, r resource, defs *de
 	since := d.sink.Mark()
 	d.readProperties(frame, item, body, &r)
 	d.inherit(frame, v, defs, body, &r)
+	d.env.DropUnset(body.Values)
 	if !d.admit(v, body, r.found.Uses) {
 		d.addUnread(body.Ref)
 		return

@@ -2,10 +2,13 @@ package eval
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/manifests/shape"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/ccm"
 	"github.com/settle-cm/settle/model/value"
@@ -34,9 +37,13 @@ func (e *Env) evaluateCCM(f Frame, n *yaml.Node, code string, lenient bool, refu
 		world.Data, world.NoData = f.Scope.data, false
 	}
 	if world.Lenient = lenient; lenient { // in data, which cannot use itself
-		world.Data = nil
+		world.Data, world.Environ = nil, nil
 	}
-	world.Environ = e.environ.Get
+	if !lenient {
+		world.Environ = e.ccmEnviron()
+	} else if namesEnviron().MatchString(code) {
+		e.sink.Warn(f.Problem(f.File.Pos(n), "the environment is empty here, as in CCM", "use it in a resource, or give the value by --var or --fact"))
+	}
 	if strings.Contains(code, "acts") { // Facts, or a path of facts
 		if !e.gatherFacts(f, n) {
 			return nil, false
@@ -52,6 +59,17 @@ func (e *Env) evaluateCCM(f Frame, n *yaml.Node, code string, lenient bool, refu
 		return nil, false
 	}
 	return ccm.Normalize(result.Value), true
+}
+
+// namesEnviron matches an expression that reads the environment.
+var namesEnviron = model.Pattern(`\bEnviron\b|["']environ\.`)
+
+// ccmEnviron returns the whole environment, because an expression may compute a name.
+func (e *Env) ccmEnviron() map[string]string {
+	if e.world.Environ == nil {
+		e.world.Environ = e.environ.All()
+	}
+	return e.world.Environ
 }
 
 // ccmFacts returns the gathered facts under CCM's names.
@@ -79,6 +97,38 @@ func (e *Env) conditionCCM(f Frame, n *yaml.Node, text string) (holds, ok bool) 
 }
 
 // isCCMCondition reports whether a condition in a CCM manifest is in CCM's language.
-func (e *Env) isCCMCondition(text string) bool {
-	return e.ccm && (strings.Contains(text, "lookup") || strings.Contains(text, "Facts") || strings.Contains(text, "Data") || strings.Contains(text, "Environ"))
+// Without a name of either language, control is CCM's and when is settle's.
+func (e *Env) isCCMCondition(f Frame, text string) bool {
+	return e.ccm && (ccmNames().MatchString(text) || strings.HasPrefix(f.Property, "control") && !ownNames().MatchString(text))
+}
+
+var (
+	ccmNames = model.Pattern(`lookup|Facts|Data|Environ`)
+	ownNames = model.Pattern(`\b(var|env|host|each|version)\b`)
+)
+
+// optionalInCCM are the properties that CCM treats as not set when they are empty.
+var optionalInCCM = []string{"alias", "provider", "cwd", "creates", "onlyif", "unless", "timeout", "returns", "source", "checksum", "username", "password", "extract_parent"}
+
+// leavesUnset reports whether the expanded node of a property leaves it unset, as in
+// checksum: ${ lookup('data.sum', "") }.
+func (e *Env) leavesUnset(p *model.Property, n *yaml.Node, fill *shape.Fill) bool {
+	if !e.ccm || !slices.Contains(optionalInCCM, p.Name) {
+		return false
+	}
+	if e.world.NoData && fill != nil && strings.Contains(strings.ToLower(strings.Join(fill.From, "")), "data") {
+		return false // a forgotten data file must not remove a guard or a checksum
+	}
+	if n.Value == model.PlaceholderByte && fill != nil && fill.Placeholders != nil { // a command of one value
+		return fill.Placeholders.Items[0].Text == ""
+	}
+	return n.Value == "" && len(n.Content) == 0
+}
+
+// DropUnset removes the properties that Read returned as unset: they have no position.
+// Call it after defaults are inherited, because an empty property also cancels its default.
+func (e *Env) DropUnset(values map[string]model.Value) {
+	if e.ccm {
+		maps.DeleteFunc(values, func(_ string, v model.Value) bool { return v.Pos == model.Pos{} })
+	}
 }

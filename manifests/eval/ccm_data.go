@@ -233,15 +233,18 @@ func readAs(text string, like any) (any, error) {
 	return value.ToNative(v), err
 }
 
-// checkAnnotations checks the values of data by the comments above their keys:
+// checkAnnotations checks the values of data by the comments above and behind their keys:
 // @require, and @validate with a condition.
 func (e *Env) checkAnnotations(f Frame, n *yaml.Node, data map[string]any) {
+	above := "" // the parser gives a comment before an empty line to the previous key
 	for key, under := range parse.Pairs(n) {
 		v := data[key.Value]
-		for line := range strings.Lines(key.HeadComment) {
-			e.checkAnnotation(f, key, strings.TrimSpace(strings.TrimLeft(line, "# \t")), v)
+		for line := range strings.Lines(strings.Join([]string{above, key.HeadComment, key.LineComment, under.LineComment}, "\n")) {
+			e.checkAnnotation(f, key, strings.TrimSpace(strings.TrimPrefix(strings.TrimSpace(line), "#")), v)
 		}
-		if below, isMap := v.(map[string]any); isMap && under.Kind == yaml.MappingNode {
+		above = key.FootComment
+		if under.Kind == yaml.MappingNode {
+			below, _ := v.(map[string]any) // an override may have replaced the map
 			e.checkAnnotations(f, under, below)
 		}
 	}
@@ -252,12 +255,12 @@ func (e *Env) checkAnnotation(f Frame, key *yaml.Node, line string, v any) {
 	word, condition, _ := strings.Cut(line, " ")
 	switch {
 	case !strings.HasPrefix(word, "@"):
-	case word == "@require" || word == "@required":
+	case line == "@require" || line == "@required":
 		if v == nil || v == "" {
 			e.refuse(f, key, key.Value+" is required and empty", fmt.Sprintf("give it with --var %s=…", key.Value))
 		}
-	case word != "@validate":
-		e.sink.Warn(f.Problem(f.File.Pos(key), fmt.Sprintf("unknown directive %s above %s", word, key.Value), "write @require or @validate"))
+	case word != "@validate" || condition == "":
+		e.sink.Warn(f.Problem(f.File.Pos(key), fmt.Sprintf("unknown directive %s above %s", line, key.Value), "write @require or @validate CONDITION"))
 	default:
 		switch v.(type) {
 		case nil, []any, map[string]any:

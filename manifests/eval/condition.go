@@ -30,7 +30,7 @@ func (e *Env) readCondition(f Frame, n *yaml.Node) (model.Value, bool) {
 
 // readControl reads the conditions of CCM: a map of if and unless.
 func (e *Env) readControl(f Frame, n *yaml.Node) (model.Value, bool) {
-	if n.Kind != yaml.MappingNode || len(n.Content) == 0 {
+	if n.Kind != yaml.MappingNode || len(n.Content) == 0 && !e.ccm {
 		suggestion := ""
 		if n.Kind == yaml.ScalarNode {
 			suggestion = "write it under if:, or as when:"
@@ -45,6 +45,9 @@ func (e *Env) readControl(f Frame, n *yaml.Node) (model.Value, bool) {
 			e.refuse(f, key, "unknown key "+parse.Quote(key.Value), cmp.Or(entry.DidYouMean(meant), "write if or unless"))
 			all = false
 			continue
+		}
+		if e.ccm && under.Kind == yaml.ScalarNode && (under.Value == "" || parse.IsNull(under)) {
+			continue // CCM ignores an empty condition
 		}
 		read, ok := e.readCondition(part, under)
 		all = all && ok
@@ -120,7 +123,7 @@ func (e *Env) SkipReason(f Frame, values map[string]model.Value, wrong map[strin
 // evaluateCondition evaluates a condition. It returns false after reporting that
 // the text is not a valid condition.
 func (e *Env) evaluateCondition(f Frame, v model.Value) (holds bool, found Found, ok bool) {
-	if e.isCCMCondition(v.Text) {
+	if e.isCCMCondition(f, v.Text) {
 		holds, ok = e.conditionCCM(f, &yaml.Node{Line: v.Line, Column: v.Column}, v.Text)
 		return holds, found, ok
 	}

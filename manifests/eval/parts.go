@@ -66,6 +66,9 @@ func (e *Env) split(text string) ([]value.Part, []value.Problem) {
 	return value.Parse(text)
 }
 
+// isFileText reports whether the value at a frame becomes the content of a file.
+func isFileText(f Frame) bool { return f.Property == "content" || f.Property == "template" }
+
 // refuseRaw refuses raw expressions, which only the text of a command may have. It
 // returns true when the parts contain no raw expression.
 func (e *Env) refuseRaw(f Frame, n *yaml.Node, parts []value.Part) bool {
@@ -100,7 +103,7 @@ func (e *Env) lookupParts(f Frame, n *yaml.Node, parts []value.Part, found *Foun
 			continue
 		}
 		v, ok := e.lookup(f, n, p.Expr, found)
-		if ok && len(parts) > 1 {
+		if ok && (len(parts) > 1 || p.Expr.Root == ccmRoot && isFileText(f)) {
 			_, isText := value.Text(v)
 			if !isText && p.Expr.Root == ccmRoot { // CCM writes a list or a map into the text
 				v, isText = fmt.Sprint(value.ToNative(v)), true

@@ -33,6 +33,9 @@ func (e *Env) Read(f Frame, p *model.Property, key, n *yaml.Node) (model.Value, 
 		return e.readTemplate(f, n)
 	}
 	if !e.mayExpand(n) {
+		if e.leavesUnset(p, n, nil) {
+			return model.Value{}, Found{}, true
+		}
 		isLink := p.Kind == model.Refs && f.Ref != nil
 		if isLink {
 			r.Room = e.rooms[p.Name]
@@ -48,6 +51,9 @@ func (e *Env) Read(f Frame, p *model.Property, key, n *yaml.Node) (model.Value, 
 	found := e.finish(f, g.found)
 	if expanded == nil || !valid && len(expanded.Content) == 0 {
 		return model.Value{}, found, false
+	}
+	if e.leavesUnset(p, expanded, g.nodes.Of(expanded)) {
+		return model.Value{}, found, true
 	}
 	r.Fills, r.Uses = g.nodes, g.found.Uses
 	v, ok := r.Read(p, expanded)

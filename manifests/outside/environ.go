@@ -35,3 +35,12 @@ func (e *Environ) Asked(name string) string {
 	}
 	return e.values[name]
 }
+
+// All returns every variable by name. All of them count as asked for.
+func (e *Environ) All() map[string]string {
+	for _, pair := range e.List {
+		name, _, _ := strings.Cut(pair, "=")
+		e.Get(name)
+	}
+	return e.values
+}

@@ -38,11 +38,9 @@ func TestFind(t *testing.T) {
 
 func world() ccm.World {
 	return ccm.World{
-		Facts: ccm.Facts(map[string]any{"os": "linux", "family": "debian", "arch": "amd64", "memory_mb": 2, "interfaces": map[string]any{"eth0": map[string]any{"mtu": 1500, "mac": "aa", "addresses": []any{"10.0.0.1/8"}}}}, map[string]any{"role": "web"}),
-		Data:  map[string]any{"port": 80, "name": "web", "list": []any{"a", map[string]any{"n": 1}}, "m": map[string]any{"a.b": true}},
-		Environ: func(name string) (string, bool) {
-			return map[string]string{"HOME": "/root"}[name], name == "HOME"
-		},
+		Facts:   ccm.Facts(map[string]any{"os": "linux", "family": "debian", "arch": "amd64", "memory_mb": 2, "interfaces": map[string]any{"eth0": map[string]any{"mtu": 1500, "mac": "aa", "addresses": []any{"10.0.0.1/8"}}}}, map[string]any{"role": "web"}),
+		Data:    map[string]any{"port": 80, "name": "web", "list": []any{"a", map[string]any{"n": 1}}, "m": map[string]any{"a.b": true}},
+		Environ: map[string]string{"HOME": "/root"},
 	}
 }
 
@@ -55,6 +53,7 @@ func TestEvaluate(t *testing.T) {
 		"Facts.host.info.PlatformFamily + Facts.host.info.OS": "debianlinux", "map(Facts.network.interfaces, .Name)": []any{"eth0"}, "Environ.HOME": "/root",
 		"lookup('environ.HOME')": "/root", "lookup('environ.NO', 'd')": "d", "upper(Data.name)": "WEB", "Data.no ?? 'x'": "x", "Data.port > 79 ? 'a' : 'b'": "a",
 		"3 / 2": 1.5, "4 / 2": 2, "Data.list": []any{"a", map[string]any{"n": 1}}, "map(Data.list, 1)": []any{1, 1}, "lookup('facts.memory.virtual.total')": 2 << 20,
+		"'HOME' in Environ": true, "Environ['HO' + 'ME']": "/root", "'NO' in Environ ? Environ.NO : 'd'": "d", "lookup('data.getty@tty1', 'd')": "d",
 		"let x = Data.port; x + 1": 81, "Data.no == nil": true, "(Data.no ?? 'x') == 'x'": true, "Facts.host.info.OS == 'linux'": true,
 	} {
 		result, err := world().Evaluate(code)
@@ -85,6 +84,7 @@ func TestMistakesAreExplained(t *testing.T) {
 		"kvGet('a', 'b')":                     "settle has no kvGet(); give the value by --var",
 		"registrations('a', 'b', 'c', 'd')":   "settle has no registrations()",
 		"1 +":                                 "invalid expression: the expression ends too early",
+		"int('vanilla')":                      "invalid expression: invalid operation",
 		"lookup()":                            "lookup wants a path",
 		"lookup(1)":                           "lookup wants a path in quotes",
 		"lookup('data.list.#(n==1)')":         `lookup("data.list.#(n==1)") has a "("`,
@@ -120,6 +120,14 @@ func TestMissingValuesAreEmptyInPlaces(t *testing.T) {
 	}
 }
 
+func TestLoopbackIsTheFirstInterface(t *testing.T) {
+	t.Parallel()
+	w := ccm.World{Facts: ccm.Facts(map[string]any{"interfaces": map[string]any{"eth0": nil, "lo": nil}}, nil)}
+	if result, err := w.Evaluate("lookup('facts.network.interfaces.0.name')"); err != nil || result.Value != "lo" {
+		t.Errorf("%v, %v", result, err)
+	}
+}
+
 func TestValidate(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
@@ -129,6 +137,8 @@ func TestValidate(t *testing.T) {
 	}{
 		{"isIP(value)", "::1", true}, {"is_ipv4(value)", "::1", false}, {"isIPv4(value) || isIPv6(value)", "::1", true}, {"isInt(value)", 3, true}, {"isInt(value)", "x", false},
 		{"isFloat(value)", 1.5, true}, {"isDuration(value)", "1h30m", true}, {"isDuration(value)", "soon", false}, {`isRegex(value, "^[a-z]+$")`, "abc", true},
+		{"isIP(value)", "fe80::1%eth0", false}, {"isIPv6(value)", "::ffff:10.0.0.1", false}, {"isDuration(value)", 0, true}, {"isDuration(value)", "+.5h", true},
+		{"isShellSafe(Value)", "*.log", true}, {"isHostname(value)", "web.", false}, {"isFQDN(value)", "10.0.0.1", false}, {"isFQDN(value)", "example.net.", true},
 		{"isShellSafe(value)", "a;b", false}, {"isShellSafe(value)", "/usr/bin/x", true}, {"isHostname(value)", "web-1", true}, {"isFQDN(value)", "web-1", false}, {"is_fqdn(value)", "a.example.net", true},
 	} {
 		if got, err := ccm.Validate(tt.condition, tt.value); got != tt.want || err != nil {

@@ -19,7 +19,7 @@ import (
 type World struct {
 	Facts   map[string]any
 	Data    map[string]any
-	Environ func(name string) (string, bool)
+	Environ map[string]string
 	// Lenient makes a missing value an empty text: so it is in data, and in the
 	// hierarchy.
 	Lenient bool
@@ -61,13 +61,13 @@ func (w World) Evaluate(code string) (result Result, err error) {
 	if err != nil {
 		return result, reword(err)
 	}
-	v := visitor{world: w, environ: map[string]string{}}
+	v := visitor{world: w}
 	v.visit(tree.Node, 0)
 	if v.err != nil {
 		return result, v.err
 	}
 	lookup := func(params ...any) (any, error) { return w.lookup(&result, params) }
-	env := map[string]any{"Facts": map[string]any{}, "Data": orEmpty(w.Data), "Environ": v.environ}
+	env := map[string]any{"Facts": map[string]any{}, "Data": orEmpty(w.Data), "Environ": w.Environ}
 	if strings.Contains(code, "Facts") {
 		env["Facts"] = addFieldNames(w.Facts)
 	}
@@ -78,7 +78,7 @@ func (w World) Evaluate(code string) (result Result, err error) {
 	result.Warnings = append(result.Warnings, v.warnings...)
 	result.Value, err = expr.Run(program, env)
 	switch {
-	case err != nil && (strings.Contains(err.Error(), "cannot fetch") || strings.Contains(err.Error(), "nil")): // a missing value in a path or a function
+	case err != nil && missingValue().MatchString(firstLine(err).Error()):
 		return w.explainNothing(code, result)
 	case err != nil:
 		return result, reword(err)
@@ -97,6 +97,9 @@ func (w World) Evaluate(code string) (result Result, err error) {
 	}
 	return result, nil
 }
+
+// missingValue matches the library's errors about a missing value in a path or a function.
+var missingValue = model.Pattern(`cannot fetch|\bnil\b`)
 
 // orEmpty returns a map in place of none.
 func orEmpty(m map[string]any) map[string]any {
@@ -146,14 +149,10 @@ func (w World) at(steps []string) (any, bool) {
 	case "facts":
 		return follow(w.Facts, steps[1:])
 	case "environ":
-		if len(steps) == 2 && w.Environ != nil {
-			return fromPair(w.Environ(steps[1]))
-		}
+		return follow(w.Environ, steps[1:])
 	}
 	return nil, false
 }
-
-func fromPair(text string, ok bool) (any, bool) { return text, ok }
 
 // explainMissing describes a path that leads to nothing. It returns true when that
 // is only a warning.
@@ -245,7 +244,6 @@ func (w World) explainNothing(code string, result Result) (Result, error) {
 // visitor looks through the tree of an expression before it is compiled.
 type visitor struct {
 	world    World
-	environ  map[string]string // the variables that the expression names
 	warnings []model.Advice
 	err      error
 
@@ -254,7 +252,7 @@ type visitor struct {
 }
 
 // visit reports functions that settle does not have, and conditions that are nested
-// too deep. It collects the variables of the environment. The compiler knows nothing of
+// too deep. It warns of missing environment variables. The compiler knows nothing of
 // the functions of CCM, so its error cannot say what to write instead of them.
 func (v *visitor) visit(n ast.Node, depth int) {
 	if depth > maxDepth && v.err == nil {
@@ -278,7 +276,7 @@ func (v *visitor) visit(n ast.Node, depth int) {
 	case *ast.MemberNode:
 		root, isName := n.Node.(*ast.IdentifierNode)
 		if key, ok := n.Property.(*ast.StringNode); ok && isName && root.Value == "Environ" {
-			v.addEnviron(key.Value)
+			v.checkEnviron(key.Value)
 		}
 	}
 	for _, child := range children(n) {
@@ -306,16 +304,11 @@ func (v *visitor) addCompared(n ast.Node) {
 
 var comparedPath = model.Pattern(`^(Data|Facts)(\.\w+)+$`)
 
-// addEnviron adds a variable of the environment. A missing one is empty, as in CCM.
-func (v *visitor) addEnviron(name string) {
-	text, ok := "", false
-	if v.world.Environ != nil {
-		text, ok = v.world.Environ(name)
-	}
-	if !ok && !v.world.Lenient {
+// checkEnviron warns of a missing environment variable. It is empty, as in CCM.
+func (v *visitor) checkEnviron(name string) {
+	if _, ok := v.world.Environ[name]; !ok && !v.world.Lenient {
 		v.warnings = append(v.warnings, model.Advice{Message: fmt.Sprintf("the environment has no %s, so the value is empty", name), Suggestion: "settle does not read .env: set the variable"})
 	}
-	v.environ[name] = text
 }
 
 // children returns the nodes directly below a node. ast.Walk visits them before their

@@ -49,7 +49,7 @@ func Facts(ours, given map[string]any) map[string]any {
 
 // builtinFamilies are the families of facts that CCM gathers itself, and of which settle
 // has only a part.
-var builtinFamilies = []string{"host", "cpu", "memory", "partition"}
+var builtinFamilies = []string{"host", "cpu", "memory", "network", "partition"}
 
 // warnOfBuiltinFact warns of a missing fact that CCM may have on the same machine. An empty
 // text or a default in its place would change the result of the manifest without a word.
@@ -117,7 +117,11 @@ func interfaces(ours any) []any {
 			}
 			one["addrs"] = addrs
 		}
-		list = append(list, one)
+		if name == "lo" { // CCM has the order of the kernel, which begins with it
+			list = slices.Insert(list, 0, any(one))
+		} else {
+			list = append(list, one)
+		}
 	}
 	return list
 }

@@ -68,7 +68,7 @@ func splitPath(path string) ([]string, error) {
 		case c == '.':
 			steps = append(steps, step.String())
 			step.Reset()
-		case strings.IndexByte("|*?(){}[]@!", c) >= 0:
+		case strings.IndexByte("|*?(){}[]", c) >= 0, step.Len() == 0 && (c == '@' || c == '!'):
 			return nil, fmt.Errorf("lookup(%q) has a %q, and settle knows names, numbers and # only", path, string(c))
 		default:
 			step.WriteByte(c)

@@ -18,8 +18,10 @@ func decodeMode(b *model.Body) *uint32 {
 	text := v.Text
 	mode, err := strconv.ParseUint(text, 8, 32)
 	octal := err == nil && (len(text) == 3 || len(text) == 4)
+	// CCM reads 644 as meant, but 0644 as 420. A number from data may have been either.
+	isPlainForCCM := b.CCM && octal && text[0] != '0' && v.Placeholders == nil
 	switch {
-	case octal && v.Quoted:
+	case octal && v.Quoted, isPlainForCCM:
 		m := uint32(mode)
 		return &m
 	case octal:
