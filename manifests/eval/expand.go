@@ -110,7 +110,7 @@ func (e *Env) expandText(f Frame, n *yaml.Node, kind model.Kind, g *expansion) (
 	if !isCommand(kind) { // a shell may read it
 		e.warnShortForm(f, n.Value, at)
 	}
-	if !e.hasExpression(n.Value) {
+	if isEscaped := isFileText(f) && strings.Contains(n.Value, "$${"); !isEscaped && !e.hasExpression(n.Value) {
 		return n, true
 	}
 	parts, valid := e.parseParts(f, n)
@@ -199,7 +199,7 @@ func (e *Env) warnShortForm(f Frame, text string, at func(offset int) *yaml.Node
 		start := next // the offset of ${ before the piece
 		next += len("${") + len(piece)
 		name, _, isClosed := strings.Cut(piece, "}")
-		if start < 0 || !isClosed || strings.ContainsAny(name, "-.") {
+		if start < 0 || !isClosed || strings.ContainsAny(name, "-.") || isFileText(f) && strings.HasSuffix(text[:start], "$") {
 			continue
 		}
 		expression := e.expressionOf(f, name)

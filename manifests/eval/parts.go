@@ -51,7 +51,7 @@ func (e *Env) parseParts(f Frame, n *yaml.Node) ([]value.Part, bool) {
 		e.refuseMore(f, n)
 		return nil, false
 	}
-	parts, faults := e.split(n.Value)
+	parts, faults := e.split(f, n.Value)
 	for _, fault := range faults {
 		e.refuse(f, n, fault.Message, fault.Suggestion)
 	}
@@ -59,9 +59,12 @@ func (e *Env) parseParts(f Frame, n *yaml.Node) ([]value.Part, bool) {
 }
 
 // split cuts a text into parts, in the language of the manifest.
-func (e *Env) split(text string) ([]value.Part, []value.Problem) {
+func (e *Env) split(f Frame, text string) ([]value.Part, []value.Problem) {
 	if e.ccm {
 		return splitCCM(text)
+	}
+	if isFileText(f) {
+		return value.ParseContent(text)
 	}
 	return value.Parse(text)
 }

@@ -64,7 +64,7 @@ func YAML(in Input, sink *entry.Sink) []byte {
 	}
 	redacted := slices.Clone(in.Redacted)
 	for _, text := range in.Redacted {
-		redacted = append(redacted, escape(text))
+		redacted = append(redacted, escape(text), value.EscapeContent(text))
 	}
 	redactor, _ := secret.New(redacted)
 	if !redactTree(top, redactor) {

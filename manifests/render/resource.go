@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 
 	"gopkg.in/yaml.v3"
 
@@ -27,7 +28,11 @@ func renderResource(v *schema.Vocabulary, body *model.Body, dir string) *yaml.No
 					read = redactValue(read)
 				}
 			}
-			properties.Content = append(properties.Content, textNode(word, true), renderValue(kind, read))
+			rendered := renderValue(kind, read)
+			if word == "content" && !body.CCM && strings.Contains(read.Text, "$${") {
+				rendered = textNode(value.EscapeContent(read.Text), true)
+			}
+			properties.Content = append(properties.Content, textNode(word, true), rendered)
 		}
 	}
 	name := textNode(escape(body.Name), true)

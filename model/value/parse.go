@@ -51,23 +51,42 @@ func HasExpression(text string) bool {
 }
 
 // Escape returns a text that Parse reads as the given one, without expressions.
-func Escape(text string) string {
+func Escape(text string) string { return escape(text, keep) }
+
+// EscapeContent is Escape for a text that ParseContent reads.
+func EscapeContent(text string) string {
+	return escape(text, func(plain string) string { return strings.ReplaceAll(plain, "$${", "$$${") })
+}
+
+func keep(plain string) string { return plain }
+
+// escape escapes the expressions of a text, and passes the text between them through convert.
+func escape(text string, convert func(string) string) string {
 	var b strings.Builder
 	from := 0
 	for {
 		start, after := findExpression(text, from)
 		if start < 0 {
-			b.WriteString(text[from:])
+			b.WriteString(convert(text[from:]))
 			return b.String()
 		}
-		b.WriteString(text[from:start] + "$" + text[start:after])
+		b.WriteString(convert(text[from:start]) + "$" + text[start:after])
 		from = after
 	}
 }
 
 // Parse splits a text into its parts. An expression begins with ${, a word and a
 // dot. One more dollar in front escapes it. Everything else is plain text.
-func Parse(text string) (parts []Part, problems []Problem) {
+func Parse(text string) ([]Part, []Problem) { return parse(text, keep) }
+
+// ParseContent is Parse for the content of a file, where every $${ stands for ${. Other
+// texts keep $${x}, because a shell reads $$ as its process id.
+func ParseContent(text string) ([]Part, []Problem) {
+	return parse(text, func(plain string) string { return strings.ReplaceAll(plain, "$${", "${") })
+}
+
+// parse splits a text, and passes the text between its expressions through convert.
+func parse(text string, convert func(string) string) (parts []Part, problems []Problem) {
 	var literal strings.Builder
 	flush := func() {
 		if literal.Len() > 0 {
@@ -85,11 +104,11 @@ func Parse(text string) (parts []Part, problems []Problem) {
 			break
 		}
 		if start > from && text[start-1] == '$' {
-			literal.WriteString(text[from:start-1] + text[start:after])
+			literal.WriteString(convert(text[from:start-1]) + text[start:after])
 			from = after
 			continue
 		}
-		literal.WriteString(text[from:start])
+		literal.WriteString(convert(text[from:start]))
 		expr, problem := parseExpression(text[start:])
 		from = start + len(expr.Text)
 		if problem != nil {
@@ -100,7 +119,7 @@ func Parse(text string) (parts []Part, problems []Problem) {
 		flush()
 		parts = append(parts, Part{Text: expr.Text, Expr: expr, At: start})
 	}
-	literal.WriteString(text[from:])
+	literal.WriteString(convert(text[from:]))
 	flush()
 	return parts, problems
 }

@@ -109,7 +109,7 @@ func TestFaults(t *testing.T) {
 // FuzzParse cuts any text: the parts make the text again, and what is escaped
 // means itself.
 func FuzzParse(f *testing.F) {
-	for _, text := range []string{"${var.x}", "a$${var.x}b", "$$${env.X:-y}", "${raw.var.x} ${foo.bar}", "${var.x:-", "${", "$${a.", "${var.${var.x}}", "$$$$${each.key}"} {
+	for _, text := range []string{"${var.x}", "a$${var.x}b", "$$${env.X:-y}", "${raw.var.x} ${foo.bar}", "${var.x:-", "${", "$${a.", "${var.${var.x}}", "$$$$${each.key}", "$${x} $$${y} ${z}"} {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
@@ -130,6 +130,9 @@ func FuzzParse(f *testing.F) {
 			if diff := cmp.Diff(outline(parts), outline(back)); diff != "" || len(faults) > 0 {
 				t.Errorf("%q made again is %q: %s %v", text, again.String(), diff, faults)
 			}
+		}
+		if parts, _ := value.ParseContent(value.EscapeContent(text)); outline(parts) != text {
+			t.Fatalf("escaped content %q is read as %q", text, outline(parts))
 		}
 		escaped := value.Escape(text)
 		parts, faults = value.Parse(escaped)
