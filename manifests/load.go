@@ -8,8 +8,10 @@
 package manifests
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+	"sync"
 
 	"gopkg.in/yaml.v3"
 
@@ -23,7 +25,8 @@ import (
 	"github.com/settle-cm/settle/manifests/resolve"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/value"
+	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/secret"
 )
 
 // MaxSize is how many bytes all files of a manifest may have together.
@@ -35,7 +38,8 @@ type Source struct {
 	Dir      string // absolute; what relative paths in it are relative to
 	Identity string // the absolute path of the file, "" for standard input: used when the manifest has no name
 	Bytes    []byte
-	Environ  []string // settle's own environment: for ${env.…}, SETTLE_VAR_… and the values of secrets to redact
+	Environ  []string       // settle's own environment: for ${env.…}, SETTLE_VAR_… and the values of secrets to redact
+	Budget   *budget.Budget // for one load, where the types spend it too; nil for one of the loader alone
 	Inputs
 }
 
@@ -60,15 +64,27 @@ type Given = outside.Value
 // ValueFile is a file of values, YAML or JSON.
 type ValueFile = outside.File
 
-// Load reads a manifest of resources of the given types. The manifest is non-nil
-// exactly when there is no problem. There may be warnings in both cases.
-func Load(src Source, types []model.Type) (m *model.Manifest, problems, warnings model.Problems) {
+// Result is a manifest, or the reasons why there is none.
+type Result struct {
+	Manifest           *model.Manifest // nil exactly when there is a problem
+	Name               string          // that the manifest gives itself, also when its rest is invalid; "" for none
+	Problems, Warnings model.Problems
+}
+
+// Read reads a manifest of resources of the given types.
+func Read(src Source, types []model.Type) Result {
 	l := load(src, schema.NewTypes(types), false)
-	problems, warnings = l.finish()
-	if len(problems) > 0 {
-		return nil, problems, warnings
+	r := Result{Name: cmp.Or(l.manifest.Name, l.sources.name)}
+	if r.Problems, r.Warnings = l.finish(); len(r.Problems) == 0 {
+		r.Manifest = l.manifest
 	}
-	return l.manifest, nil, warnings
+	return r
+}
+
+// Load is Read for callers that do not need the name of an invalid manifest.
+func Load(src Source, types []model.Type) (m *model.Manifest, problems, warnings model.Problems) {
+	r := Read(src, types)
+	return r.Manifest, r.Problems, r.Warnings
 }
 
 // LoadGraph loads a manifest for `settle graph`. Unlike Load it accepts dependency
@@ -136,6 +152,7 @@ type loaded struct {
 // open gathers the files of a manifest and makes a manifest without content.
 func open(src Source) loaded {
 	l := loaded{src: src, sink: entry.NewSink(src.Path)}
+	l.sink.Budget = cmp.Or(src.Budget, l.sink.Budget)
 	l.sources = gather(src, l.sink)
 	l.manifest = &model.Manifest{
 		Path: src.Path, Dir: src.Dir, Identity: src.Identity, Parallel: 1,
@@ -174,9 +191,13 @@ func load(src Source, types schema.Types, keepBodies bool) loaded {
 	opts := decode.Options{Types: types, CleanEnv: m.CleanEnv, Secrets: m.Secrets, KeepBodies: keepBodies}
 	l.warnAboutEmpty(sections)
 	l.entries = decode.Decode(sections, l.env, opts, l.sink)
+	l.addHashAndSecrets()
+	if !l.admitSecrets() {
+		return l
+	}
+	l.redactCutValues()
 	result := resolve.Resolve(l.entries, resolve.Options{Types: types.Names, Partial: l.sources.partial}, l.sink)
 	m.Resources, m.Order, l.cycles = l.entries.Resources, result.Order, result.Cycles
-	l.addHashAndSecrets()
 	return l
 }
 
@@ -201,13 +222,27 @@ func (l *loaded) addHashAndSecrets() {
 		}
 	}
 	m.SecretValues = secrets.Values()
-	if len(m.SecretValues) == 0 {
-		return
-	}
-	for i := range m.Resources {
-		for j, u := range m.Resources[i].Values {
-			if strings.HasSuffix(u.Value, "…") { // a redactor does not recognise a secret that was cut
-				m.Resources[i].Values[j].Value = excerpt.RedactCut(u.Value, m.SecretValues)
+}
+
+// admitSecrets spends the budget for redacting the secrets. It returns false after reporting
+// that the budget is exhausted, by them or by earlier work.
+func (l *loaded) admitSecrets() bool {
+	secret.Admit(l.manifest.SecretValues, func(bytes int) bool { return l.sink.Budget.Spend(budget.SecretBytes, bytes) })
+	return l.sink.Spend(model.Pos{File: l.src.Path, Line: 1, Column: 1}, budget.SecretBytes, 0)
+}
+
+// redactCutValues redacts the values that were shortened for reports: a redactor does not
+// recognise a secret that was cut.
+func (l *loaded) redactCutValues() {
+	redactor := sync.OnceValue(func() *secret.Redactor {
+		r, _ := secret.New(l.manifest.SecretValues)
+		return r
+	})
+	for i := range l.entries.Resources {
+		uses := l.entries.Resources[i].Values
+		for j, u := range uses {
+			if strings.HasSuffix(u.Value, "…") {
+				uses[j].Value = redactor().RedactCut(u.Value)
 			}
 		}
 	}
@@ -232,7 +267,11 @@ func (l *loaded) finish() (problems, warnings model.Problems) {
 	if l.env != nil {
 		files = append(files, l.env.DataFiles()...)
 	}
-	w := excerpt.New(files, l.secretValues())
+	secrets := l.secretValues()
+	if err := l.sink.Budget.Err(); err != nil && len(secrets) > 0 { // other problems may hold a secret, and redacting them is more work
+		return model.Problems{{Pos: model.Pos{File: l.src.Path, Line: 1, Column: 1}, Advice: model.AdviceOf(err)}}, nil
+	}
+	w := excerpt.New(files, secrets)
 	return w.Finish(l.sink.Problems()), w.Finish(l.sink.Warnings())
 }
 
@@ -275,26 +314,4 @@ func Variables(src Source) []string {
 	src.Inputs = Inputs{Include: src.Include, Follow: src.Follow}
 	l := open(src)
 	return newEnv(src, l.sources, l.sink).VariableNames()
-}
-
-// Name returns the name that a manifest gives itself, "" when it has none or is no
-// valid YAML. It works when the rest of the manifest is invalid.
-func Name(src Source) string {
-	root := parse.Root(src.Bytes)
-	if root == nil || root.Kind != yaml.MappingNode {
-		return ""
-	}
-	for i := 0; i+1 < len(root.Content); i += 2 { // not parse.Pairs: the tree was not checked
-		key, name := root.Content[i], root.Content[i+1]
-		if key.Value != "name" || name.Kind != yaml.ScalarNode || parse.IsNull(name) || strings.ContainsAny(name.Value, "\r\n") {
-			continue
-		}
-		if !value.HasExpression(name.Value) {
-			return name.Value
-		}
-		if m, _ := Identify(src); m != nil {
-			return m.Name
-		}
-	}
-	return ""
 }

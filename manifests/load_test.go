@@ -146,14 +146,14 @@ func TestNameOfInvalidManifest(t *testing.T) {
 		{"resources:\n  - exec: {name: x, comand: y}\nname: 007\n", "007"},
 		{"name: null\nx: 1\n", ""},
 		{"name: [web]\n", ""},
-		{"name: |\n  web\n", ""},
+		{"name: |\n  web\n", "web"},
 		{"x: 1\n", ""},
 		{"a: &a\n  <<: *a\n<<: *a\nname: web\n", "web"},
 		{"- exec: {name: x}\n", ""},
 		{"name: web\n\tx: [\n", ""},
 		{"", ""},
 	} {
-		if got := manifests.Name(manifests.Source{Path: "m.yaml", Bytes: []byte(tt.text)}); got != tt.want {
+		if got := manifests.Read(manifests.Source{Path: "m.yaml", Bytes: []byte(tt.text)}, nil).Name; got != tt.want {
 			t.Errorf("%q: got %q, want %q", tt.text, got, tt.want)
 		}
 	}

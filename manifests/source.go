@@ -9,10 +9,13 @@ import (
 	"slices"
 	"strings"
 
+	"gopkg.in/yaml.v3"
+
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
 )
 
 // file is one file of a manifest: its own, or one that another file includes.
@@ -35,6 +38,7 @@ type sources struct {
 	main    *file
 	all     []*file // in the order of their resources: included files first
 	partial bool    // a file cannot be read, so its resources and variables are unknown
+	name    string  // of the manifest, where it is written without an expression
 	hash    string  // of the bytes of all files
 }
 
@@ -105,7 +109,24 @@ func (g *gatherer) open(f *file, data []byte) {
 	f.File = parse.Parse(f.Path, data, g.sink)
 	g.partial = g.partial || f.Root == nil && g.sink.Count() > before
 	g.texts[f.abs] = text{f.File, len(data)}
+	if f == g.main {
+		g.name = findName(f.Root)
+	}
 	g.add(f, len(data))
+}
+
+// findName returns the name in the tree of a manifest, "" when it has none or one with an expression.
+func findName(root *yaml.Node) string {
+	if root == nil || root.Kind != yaml.MappingNode {
+		return ""
+	}
+	for i := 0; i+1 < len(root.Content); i += 2 { // not parse.Pairs: the tree was not checked
+		key, name := root.Content[i], root.Content[i+1]
+		if key.Value == "name" && name.Kind == yaml.ScalarNode && !parse.IsNull(name) && !strings.ContainsAny(name.Value, "\r\n") && !value.HasExpression(name.Value) {
+			return name.Value
+		}
+	}
+	return ""
 }
 
 // add adds a parsed file, after those that it includes. A file that is included

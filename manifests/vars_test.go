@@ -224,7 +224,7 @@ func TestNamesWithValues(t *testing.T) {
 	for text, want := range map[string]string{
 		"vars: {x: web}\nname: ${var.x}-${env.COUNT}\n": "web-3", "name: ${var.x}\n": "", "name: $${var.x}\n": "${var.x}", "vars: {a: &a [*a]}\nname: ${var.a}\n": "",
 	} {
-		if got := manifests.Name(source(text)); got != want {
+		if got := manifests.Read(source(text), nil).Name; got != want {
 			t.Errorf("%q is called %q, want %q", text, got, want)
 		}
 	}
@@ -311,7 +311,7 @@ func TestTooMuchText(t *testing.T) {
 		}
 		src.Vars[0].Text = strings.Repeat("a,", 10_000)
 		_, problems, _ := manifests.Load(src, []model.Type{fillingType})
-		if len(problems) != 1 || !strings.Contains(problems.Error(), "the resources have more than 128 MiB of text together, by defaults, aliases and for_each (from ${each.key}); put long texts into files") {
+		if len(problems) != 1 || !strings.Contains(problems.Error(), "mostly because of its texts; put long texts into files") {
 			t.Errorf("%s: %d problems: %.500s", name, len(problems), problems.Error())
 		}
 	}
@@ -322,7 +322,7 @@ func TestTooManyValues(t *testing.T) {
 	many := strings.Repeat("  - ${each.key}: {for_each: \"${var.l}\", text: \"${var.v}\"}\n", 1)
 	src := source("vars: {v: '', l: []}\nresources:\n- probe:\n" + many)
 	src.Vars = []manifests.Given{{Key: "v", Text: strings.Repeat("x", 1<<20)}, {Key: "l", Text: strings.Repeat("a,", 99)}}
-	if _, problems, _ := manifests.Load(src, []model.Type{fillingType}); len(problems) != 1 || !strings.Contains(problems.Error(), "their values have more than 64 MiB together") {
+	if _, problems, _ := manifests.Load(src, []model.Type{fillingType}); len(problems) != 1 || !strings.Contains(problems.Error(), "mostly because of its texts") {
 		t.Errorf("%d problems", len(problems))
 	}
 	src.Vars = []manifests.Given{{Key: "l", Text: strings.Repeat("a,", 100_000)}}

@@ -291,10 +291,6 @@ type notPermittedError struct{ error }
 
 func (e notPermittedError) Unwrap() []error { return []error{e.error, ErrNotPermitted} }
 
-// ErrReported is the error of a value whose mistake is one of the whole manifest, and was
-// reported at an earlier value.
-var ErrReported = errors.New("reported already")
-
 // Stage connects a running resource with its walk until its Run returns. Output may
 // be called from any goroutine, Started only from the goroutine of Run.
 type Stage struct {

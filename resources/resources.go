@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/packages"
 	"github.com/settle-cm/settle/providers/apt"
 	"github.com/settle-cm/settle/providers/dnf"
@@ -38,6 +39,7 @@ import (
 // World holds the settings of a run that the types need. The zero value is enough to load a
 // manifest, but not to apply one.
 type World struct {
+	Budget   *budget.Budget // for loading the manifest; may be nil
 	Environ  []string       // settle's own environment
 	CleanEnv bool           // start every process from a clean one
 	Grace    time.Duration  // between TERM and KILL
@@ -49,7 +51,7 @@ type World struct {
 
 // Types returns the table.
 func Types(w World) []model.Type {
-	texts := &shell.Texts{}
+	texts := &shell.Texts{Budget: w.Budget}
 	commands := exec.Options{
 		Run: proc.Run, LookPath: proc.LookPath, Join: posix.Join,
 		Posix: exec.Provider{Argv: posix.Argv, Warnings: posix.Warnings},

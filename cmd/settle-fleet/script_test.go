@@ -133,3 +133,15 @@ func TestSettleKnowsNothingOfTheFleet(t *testing.T) {
 		}
 	}
 }
+
+// The Go runtime exits 2 after a fatal error, and to the callers of settle that means "changed".
+func TestAFatalErrorAborts(t *testing.T) {
+	t.Parallel()
+	if runtime.GOOS != "linux" {
+		t.Skip("needs ulimit -v of Linux")
+	}
+	out, _ := exec.Command("sh", "-c", `ulimit -c 0; ulimit -v 400000; "$0" version; echo "exit $?"`, filepath.Join(settleDir, "settle-fleet")).Output()
+	if string(out) != "exit 134\n" {
+		t.Errorf("without memory: %q", out)
+	}
+}

@@ -37,7 +37,7 @@ func (c *graphCommand) run(a *app) []exit.Ending {
 	e := exit.Ending{Report: &l.report}
 	var loops [][]int
 	if l.refused != nil && l.refused.Code == exit.Invalid {
-		if m, found := manifests.LoadGraph(l.src, resources.Types(resources.World{})); m != nil {
+		if m, found := manifests.LoadGraph(shareBudget(l.src, resources.World{})); m != nil {
 			e.Refused = l.refused
 			e.Finish()
 			a.printProblems(l) // and draw the cycle all the same

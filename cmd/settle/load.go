@@ -14,6 +14,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/tally"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/secret"
 	inputfiles "github.com/settle-cm/settle/providers/inputs"
 	"github.com/settle-cm/settle/resources"
@@ -62,7 +63,8 @@ func (a *app) load(ctx context.Context, path string, o loadOptions) *loadedManif
 	l := &loadedManifest{report: newReport(o.mode, path), src: src, files: files, read: &inputfiles.Memory{}}
 	o.world.Run, o.world.Inputs = l.report.Run, l.read
 	o.world.Redact = func() func([]byte, bool) []byte { return l.redactor.Stream() } // the secrets are known once the manifest is
-	m, problems, warnings := o.read(src)
+	read := o.read(src)
+	m, problems, warnings := read.Manifest, read.Problems, read.Warnings
 	if m != nil {
 		warnings = dropRefreshed(warnings, m, o.refresh)
 		warnings = append(warnings, l.makeRedactor(m, src.Environ)...)
@@ -81,7 +83,7 @@ func (a *app) load(ctx context.Context, path string, o loadOptions) *loadedManif
 	case ctx.Err() != nil:
 		l.refuse(exit.Refuse(exit.Unreadable, "%s: %w", path, context.Cause(ctx)))
 	case len(problems) > 0:
-		l.report.Name = manifests.Name(src)
+		l.report.Name = read.Name
 		l.refuse(exit.Refuse(exit.Invalid, "%s: %s", path, model.CountNoun(len(problems), "problem")))
 	default:
 		l.manifest, l.whole = m, m
@@ -97,18 +99,25 @@ const largeManifest = 4 << 20
 const loadMemory = 640 << 20
 
 // read loads the manifest, or only its name.
-func (o *loadOptions) read(src manifests.Source) (m *model.Manifest, problems, warnings model.Problems) {
+func (o *loadOptions) read(src manifests.Source) manifests.Result {
 	if o.named {
-		m, problems = manifests.Identify(src)
-		return m, problems, nil
+		m, problems := manifests.Identify(src)
+		return manifests.Result{Manifest: m, Problems: problems}
 	}
 	if len(src.Bytes) > largeManifest && os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(100) // memory counts from here on
 	}
-	if os.Getenv("GOMEMLIMIT") == "" {
+	if os.Getenv("GOMEMLIMIT") == "" && os.Getenv(budget.LargeVariable) == "" {
 		defer debug.SetMemoryLimit(debug.SetMemoryLimit(loadMemory))
 	}
-	return manifests.Load(src, resources.Types(o.world))
+	return manifests.Read(shareBudget(src, o.world))
+}
+
+// shareBudget returns a source and types that spend one new budget for loading.
+func shareBudget(src manifests.Source, world resources.World) (manifests.Source, []model.Type) {
+	src.Budget = &budget.Budget{Large: os.Getenv(budget.LargeVariable) != ""}
+	world.Budget = src.Budget
+	return src, resources.Types(world)
 }
 
 // loadAlone loads a manifest for a command that only needs signals handled while

@@ -18,6 +18,7 @@ import (
 	"syscall"
 	"time"
 
+	_ "github.com/settle-cm/settle/cmd/internal/abort" // a crash must not exit 2
 	"github.com/settle-cm/settle/cmd/internal/cmdline"
 	"github.com/settle-cm/settle/cmd/internal/complete"
 	"github.com/settle-cm/settle/cmd/internal/early"

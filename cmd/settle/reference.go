@@ -44,6 +44,7 @@ var environmentEntries = []entry{
 	{Name: "CI", Meaning: "not empty: warn when a manifest with subscribers has no state, as with --ci github and gitlab"},
 	{Name: "GITHUB_ACTIONS", Meaning: "true: write output for GitHub Actions, unless --ci is given; settle then reads GITHUB_WORKSPACE, GITHUB_OUTPUT and GITHUB_STEP_SUMMARY"},
 	{Name: "GITLAB_CI", Meaning: "true: write output for GitLab, unless --ci is given"},
+	{Name: "SETTLE_LARGE_MANIFEST", Meaning: "not empty: a manifest may take ten times the usual time and memory to load"},
 	{Name: "SETTLE_DEBUG", Meaning: "not empty: a bug in settle (exit 70) prints its stack"},
 	{Name: "GOGC", Meaning: "target of the garbage collector, as in every Go program; default: 200"},
 	{Name: "SETTLE_RUN_ID", Meaning: "set for every command: the id of the run and the number of the resource, appended to a value that exists already"},

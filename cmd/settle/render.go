@@ -7,6 +7,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/publish"
 	"github.com/settle-cm/settle/cmd/internal/render"
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
 )
 
@@ -35,7 +36,12 @@ func (c *renderCommand) run(a *app) []exit.Ending {
 	if l.refused != nil {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}
 	}
-	text, _, warnings := manifests.Render(l.src, resources.Types(resources.World{}))
+	text, problems, warnings := manifests.Render(shareBudget(l.src, resources.World{}))
+	if len(problems) > 0 { // an included file has changed, or the budget is exhausted only now
+		l.report.Problems = problems
+		l.refuse(exit.Refuse(exit.Invalid, "%s: %s", l.src.Path, model.CountNoun(len(problems), "problem")))
+		return []exit.Ending{a.reportRefusal(l, c.Output)}
+	}
 	for _, w := range warnings { // loading has reported some of them already
 		if !slices.Contains(l.report.Warnings, w) {
 			l.report.Warnings = append(l.report.Warnings, w)

@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 )
 
 // Options are what Decode knows of the manifest around the resources.
@@ -61,7 +62,6 @@ type decoder struct {
 	out      entry.Entries
 	applied  map[string][]string // the resources that a reference to an applied file stands for
 	unrolled int                 // resources made by for_each
-	size     size                // of all resources so far
 	// body serves one resource after the other. A new one for each, with its map,
 	// would take a third of the time of loading.
 	body model.Body
@@ -101,7 +101,7 @@ func (d *decoder) addUnread(ref model.Ref) { d.out.Unread = entry.Put(d.out.Unre
 
 // decodeAll decodes one resource, or as many as its for_each has items.
 func (d *decoder) decodeAll(f file, item outline.Item, defs *defaults) {
-	if d.sink.Count() > entry.MaxProblems {
+	if d.sink.Count() > entry.MaxProblems || d.sink.Budget.IsExhausted() {
 		return // no further problem would be kept
 	}
 	under := parse.Lookup(item.Properties, "for_each")
@@ -121,8 +121,7 @@ func (d *decoder) decodeAll(f file, item outline.Item, defs *defaults) {
 
 // decodeNamed reads the name of a resource and decodes the resource.
 func (d *decoder) decodeNamed(f file, item outline.Item, each *eval.Item, defs *defaults) {
-	if d.size.isExcessive() || d.env.IsOverLimit() { // a limit saves time and memory only if decoding ends
-		d.out.Incomplete = entry.Put(d.out.Incomplete, item.Type.Name, true)
+	if !d.sink.Spend(f.Pos(item.Name), budget.Resources, 1) {
 		return
 	}
 	frame := eval.Frame{File: f.File, Scope: f.scope, Item: each, Subject: entry.Subject{Property: "name"}}

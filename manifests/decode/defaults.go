@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 )
 
 // defaults are values for the properties of many resources. Nil means no defaults.
@@ -104,6 +105,9 @@ func (d *decoder) readDefaults(f file, v *schema.Vocabulary, n *yaml.Node) *defa
 // readDefault reads one default. Its values are noted beside it, so that only the
 // resources that take the default over report them.
 func (d *decoder) readDefault(frame eval.Frame, p *model.Property, key, under *yaml.Node, defs *defaults) {
+	if spendOnNode(d.sink.Budget, under); !d.sink.Spend(frame.File.Pos(key), budget.Properties, 1) {
+		return
+	}
 	v, found, ok := d.env.Read(frame, p, key, under)
 	isCondition := p.Kind == model.Condition || p.Kind == model.Control
 	if !ok || isCondition && !d.env.CheckCondition(frame, v) {

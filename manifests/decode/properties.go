@@ -53,6 +53,7 @@ func (d *decoder) readProperty(frame eval.Frame, p *model.Property, key, under *
 		}
 	} else {
 		r.wrong = entry.Put(r.wrong, p.Name, true)
+		spendOnNode(d.sink.Budget, under)
 		if p.Secret {
 			d.addSecretTexts(under)
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/settle-cm/settle/manifests/outline"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 )
 
 // decodeResource decodes one resource: its own properties, with defaults for those
@@ -33,15 +34,13 @@ func (d *decoder) decodeResource(f file, item outline.Item, r resource, defs *de
 	d.readProperties(frame, item, body, &r)
 	d.inherit(frame, v, defs, body, &r)
 	d.env.DropUnset(body.Values)
-	if !d.admit(v, body, r.found.Uses) {
-		d.addUnread(body.Ref)
-		return
+	if d.admit(v, body, r.found.Uses) {
+		spec, off := d.runType(frame, v, body, &r)
+		d.add(v, body, frame.ID, off, spec, r)
 	}
-	spec, off := d.runType(frame, v, body, &r)
 	if body.Bool("sensitive") || r.wrong["sensitive"] {
 		d.redactSince(v, since)
 	}
-	d.add(v, body, frame.ID, off, spec, r)
 }
 
 // resetBody prepares the shared body for the next resource. The entries must not
@@ -91,7 +90,9 @@ func (d *decoder) checkNameless(f file, item outline.Item, each *eval.Item, uses
 	if r.found.Add(found); off == "" {
 		d.refuseMissing(r.found)
 	}
-	v.Decode(&body)
+	if d.admit(v, &body, uses) {
+		v.Decode(&body)
+	}
 	for property := range v.ByName {
 		if !body.Has(property) {
 			r.wrong[property] = true
@@ -111,6 +112,7 @@ func (d *decoder) checkNameless(f file, item outline.Item, each *eval.Item, uses
 // add adds a decoded resource to the entries.
 func (d *decoder) add(v *schema.Vocabulary, body *model.Body, id, off string, spec model.Spec, r resource) {
 	n := len(d.out.Resources)
+	d.sink.Spend(body.Pos, budget.Paths, len(body.Claims)+len(body.Reads)+len(body.Makes)+len(body.Trees))
 	if off == "" { // on this machine another resource may write the same paths
 		for _, c := range body.Claims {
 			d.out.Claims = append(d.out.Claims, entry.PathClaim{Resource: n, PathClaim: c})

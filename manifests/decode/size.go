@@ -1,76 +1,56 @@
 package decode
 
 import (
-	"strings"
+	"gopkg.in/yaml.v3"
 
-	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 )
 
-// size measures resources after defaults, aliases and for_each have multiplied their
-// properties. The size of the file does not bound it: a default of a thousand items
-// costs a thousand items for each line that names a resource.
-type size struct {
-	text  int // bytes
-	items int // of lists and maps, without references
-	links int // references
-	words int // of commands, estimated by the blanks between them
-	paths int // that resources read or write
-}
-
-// admit adds a resource to the size of the manifest. It reports a problem and returns
-// false when the manifest exceeds a limit with it.
+// admit spends the budget for a resource, after defaults, aliases and for_each have given
+// it its properties: a default of a thousand items costs a thousand items for each line
+// that names a resource. It returns false after reporting that the budget is exhausted.
 func (d *decoder) admit(v *schema.Vocabulary, body *model.Body, uses []model.ValueUse) bool {
 	for name, value := range body.Values {
-		d.size.add(v.ByName[name].Kind, &value)
+		spendOnValue(d.sink.Budget, v.ByName[name].Kind, &value)
 	}
-	d.size.paths = len(d.out.Claims) + len(d.out.Reads) + len(d.out.Makes) + len(d.out.Trees)
-	limit, suggestion := d.size.findExcess()
-	if limit != "" {
-		d.refuse(entry.Subject{ID: body.Ref.String()}, body.Pos, uses, "the resources have more than "+limit+" together, by defaults, aliases and for_each", suggestion)
-	}
-	return limit == ""
+	d.sink.Budget.Spend(budget.CheckedBytes, len(body.Name))
+	return d.sink.Spend(body.Pos, budget.Properties, len(body.Values)+len(uses))
 }
 
-func (s *size) add(kind model.Kind, v *model.Value) {
-	s.text += len(v.Text)
-	if kind == model.CommandLine || kind == model.CommandLines {
-		s.words += strings.Count(v.Text, " ") + strings.Count(v.Text, "\t")
+// spendOnValue spends the budget for the value of a property.
+func spendOnValue(b *budget.Budget, kind model.Kind, v *model.Value) {
+	bytes, items := budget.CheckedBytes, budget.Items
+	switch kind {
+	case model.Refs:
+		bytes, items = budget.TextBytes, budget.References
+	case model.Text, model.Template:
+		bytes = budget.TextBytes
+	case model.AnyValue: // its type converts it and checks it again
+		b.Spend(items, 1)
 	}
-	if kind == model.Refs {
-		s.links += len(v.Items)
-	} else {
-		s.items += len(v.Items) + len(v.Pairs)
+	b.Spend(bytes, len(v.Text))
+	b.Spend(items, len(v.Items)+len(v.Pairs))
+	for _, p := range v.Placeholders.Each() {
+		b.Spend(bytes, len(p.Text))
 	}
 	for i := range v.Items {
-		s.add(kind, &v.Items[i])
+		spendOnValue(b, kind, &v.Items[i])
 	}
 	for i := range v.Pairs {
-		s.text += len(v.Pairs[i].Key)
-		s.add(kind, &v.Pairs[i].Value)
+		b.Spend(bytes, len(v.Pairs[i].Key))
+		spendOnValue(b, kind, &v.Pairs[i].Value)
 	}
 }
 
-// findExcess names the first limit that the size exceeds, "" for none.
-func (s *size) findExcess() (limit, suggestion string) {
-	const split = "split it into several manifests"
-	switch {
-	case s.text > entry.MaxText:
-		return "128 MiB of text", "put long texts into files"
-	case s.words > entry.MaxWords:
-		return "8,000,000 words in commands", "put long commands into scripts"
-	case s.items > entry.MaxItems:
-		return "1,500,000 items of lists and maps", split
-	case s.links > entry.MaxLinks:
-		return "2,000,000 references", split
-	case s.paths > entry.MaxPaths:
-		return "1,000,000 paths", split
+// spendOnNode spends the budget for a node that was read without becoming a value of a resource.
+func spendOnNode(b *budget.Budget, n *yaml.Node) {
+	n = parse.Target(n)
+	if b.Spend(budget.Items, 1) && b.Spend(budget.TextBytes, len(n.Value)) {
+		for _, child := range n.Content {
+			spendOnNode(b, child)
+		}
 	}
-	return "", ""
-}
-
-func (s *size) isExcessive() bool {
-	limit, _ := s.findExcess()
-	return limit != ""
 }

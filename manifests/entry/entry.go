@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 )
 
 // Subject says which part of a manifest a problem belongs to.
@@ -24,6 +25,11 @@ func (s Subject) Problem(pos model.Pos, message, suggestion string) model.Proble
 // MaxProblems of each and drops repetitions: every resource that uses a default
 // or an anchor reads it again and finds the same mistakes.
 type Sink struct {
+	// Budget bounds the work of all stages. The first problem after it is exhausted says so.
+	// Later ones are dropped: they may follow from work that was left undone.
+	Budget *budget.Budget
+
+	stopped  bool   // the exhausted budget was reported
 	path     string // of the manifest
 	problems model.Problems
 	warnings model.Problems
@@ -38,13 +44,36 @@ type report struct {
 }
 
 // NewSink returns an empty sink for the manifest at a path.
-func NewSink(path string) *Sink { return &Sink{path: path, reported: map[report]bool{}} }
+func NewSink(path string) *Sink {
+	return &Sink{Budget: new(budget.Budget), path: path, reported: map[report]bool{}}
+}
 
 // Refuse records a problem: the manifest cannot be loaded.
-func (s *Sink) Refuse(p model.Problem) { s.problems = s.add(s.problems, p) }
+func (s *Sink) Refuse(p model.Problem) {
+	if s.Spend(p.Pos, budget.Mistakes, 1) {
+		s.problems = s.add(s.problems, p)
+	}
+}
 
 // Warn records a warning: the manifest loads, but may not mean what its author intended.
-func (s *Sink) Warn(p model.Problem) { s.warnings = s.add(s.warnings, p) }
+func (s *Sink) Warn(p model.Problem) {
+	if s.Spend(p.Pos, budget.Mistakes, 1) {
+		s.warnings = s.add(s.warnings, p)
+	}
+}
+
+// Spend counts work for a place in the manifest. It returns false when the budget is
+// exhausted, and reports that once.
+func (s *Sink) Spend(pos model.Pos, w budget.Work, amount int) bool {
+	if s.Budget.Spend(w, amount) {
+		return true
+	}
+	if !s.stopped {
+		s.stopped = true
+		s.problems = append(s.problems, model.Problem{Pos: pos, Advice: model.AdviceOf(s.Budget.Err())})
+	}
+	return false
+}
 
 func (s *Sink) add(list model.Problems, p model.Problem) model.Problems {
 	key := report{p.Pos, p.Message}

@@ -3,7 +3,8 @@ package entry
 import "fmt"
 
 // The limits of a manifest. They are far above what people write, and keep the
-// time and memory for a hostile or generated file within reason.
+// time and memory for a hostile or generated file within reason. Package budget bounds
+// the sum of all work.
 const (
 	// MaxProblems is how many problems, and how many warnings, are kept.
 	MaxProblems = 10_000
@@ -28,24 +29,8 @@ const (
 	// MaxLine is how many bytes of a line are searched for a place. People do not
 	// write longer lines, and searching generated ones takes too long.
 	MaxLine = 2000
-	// MaxPut is how many bytes all values put in by expressions may have together.
-	MaxPut = 64 << 20
-	// MaxExpressions is how many expressions may be evaluated, those of each resource of
-	// a for_each by themselves. Each takes ten microseconds and half a kilobyte.
-	MaxExpressions = 250_000
-	// MaxConditions is how many different conditions there may be. Each is compiled,
-	// which takes a tenth of a millisecond.
-	MaxConditions = 20_000
 	// MaxUnrolled is how many resources all for_each may make together.
 	MaxUnrolled = 100_000
-	// MaxText is how many bytes all properties of all resources may have together.
-	// Defaults, aliases and for_each give one text to many resources, and each may
-	// keep a copy.
-	MaxText = 128 << 20
-	// MaxItems, MaxWords and MaxPaths bound in the same way the items of lists and maps,
-	// the words of commands, and the paths that resources read or write. Each of them
-	// takes far more memory than its text.
-	MaxItems, MaxWords, MaxPaths = 1_500_000, 8_000_000, 1_000_000
 	// MaxMatches bounds how often a pattern of inputs is compared with a declared path.
 	MaxMatches = 10_000_000
 	// MaxGuesses bounds how many names are compared with references that name

@@ -8,9 +8,12 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/shape"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/ccm"
+	"github.com/settle-cm/settle/model/meter"
 	"github.com/settle-cm/settle/model/value"
 )
 
@@ -50,12 +53,23 @@ func (e *Env) evaluateCCM(f Frame, n *yaml.Node, code string, lenient bool, refu
 		}
 		world.Facts = e.ccmFacts()
 	}
-	result, err := world.Evaluate(code)
+	key := f.Scope.key(code)
+	result, known := e.results[key]
+	if !known || lenient {
+		world.Budget = e.sink.Budget
+		result.Result, result.err = world.Evaluate(code)
+	}
+	if !lenient { // many resources may have the same expression
+		e.results = entry.Put(e.results, key, result)
+	}
+	if !e.sink.Spend(f.File.Pos(n), budget.Steps, meter.Size(result.Value)) {
+		return nil, false
+	}
 	for _, w := range result.Warnings {
 		e.sink.Warn(f.Problem(f.File.Pos(n), w.Message, w.Suggestion))
 	}
-	if err != nil {
-		refuse(model.AdviceOf(err))
+	if result.err != nil {
+		refuse(model.AdviceOf(result.err))
 		return nil, false
 	}
 	return ccm.Normalize(result.Value), true

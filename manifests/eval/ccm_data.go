@@ -266,7 +266,7 @@ func (e *Env) checkAnnotation(f Frame, key *yaml.Node, line string, v any) {
 		case nil, []any, map[string]any:
 			return
 		}
-		holds, err := ccm.Validate(strings.TrimSpace(condition), v)
+		holds, err := ccm.Validate(strings.TrimSpace(condition), v, e.sink.Budget)
 		if err != nil {
 			e.refuse(f, key, fmt.Sprintf("@validate of %s: %v", key.Value, err), "write a condition such as isIPv4(value)")
 		} else if !holds {

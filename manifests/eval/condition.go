@@ -14,6 +14,7 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/condition"
 	"github.com/settle-cm/settle/model/value"
 )
@@ -115,7 +116,7 @@ func (e *Env) SkipReason(f Frame, values map[string]model.Value, wrong map[strin
 		}
 	}
 	if hasWhen || hasControl {
-		e.valueCounter.addToHash("when", reason)
+		e.valueHash.addToHash("when", reason)
 	}
 	return reason, found
 }
@@ -123,6 +124,9 @@ func (e *Env) SkipReason(f Frame, values map[string]model.Value, wrong map[strin
 // evaluateCondition evaluates a condition. It returns false after reporting that
 // the text is not a valid condition.
 func (e *Env) evaluateCondition(f Frame, v model.Value) (holds bool, found Found, ok bool) {
+	if !e.sink.Spend(v.Pos, budget.TextBytes, len(v.Text)) {
+		return false, found, false
+	}
 	if e.isCCMCondition(f, v.Text) {
 		holds, ok = e.conditionCCM(f, &yaml.Node{Line: v.Line, Column: v.Column}, v.Text)
 		return holds, found, ok
@@ -133,12 +137,9 @@ func (e *Env) evaluateCondition(f Frame, v model.Value) (holds bool, found Found
 	case usesItem(v) && f.Item != nil && f.Item.Unknown:
 		return false, Found{}, false
 	case usesItem(v):
-		a = e.answer(f, v, itemNames(f.Item))
+		a = e.answer(f, v, e.itemNames(f.Item))
 	case known:
 		a.found.Uses = nil // the first resource has them
-	case len(e.answers) == entry.MaxConditions:
-		e.refuseMoreConditions(f, v)
-		return false, Found{}, false
 	default:
 		a = e.answer(f, v, nil)
 		e.answers = entry.Put(e.answers, key, a)
@@ -152,7 +153,7 @@ func (e *Env) evaluateCondition(f Frame, v model.Value) (holds bool, found Found
 		e.sink.Warn(f.Problem(placeInside(f.File, v, w.Line, w.Column), w.Message, w.Suggestion))
 	}
 	found.Add(a.found)
-	if a.wrong != nil {
+	if !e.sink.Spend(v.Pos, budget.Properties, len(a.used)) || a.wrong != nil {
 		return false, found, false
 	}
 	for _, u := range a.used {
@@ -161,20 +162,19 @@ func (e *Env) evaluateCondition(f Frame, v model.Value) (holds bool, found Found
 	return a.holds, found, true
 }
 
-// refuseMoreConditions reports once that the manifest has too many different conditions.
-func (e *Env) refuseMoreConditions(f Frame, v model.Value) {
-	if !e.manyConditions {
-		e.manyConditions = true
-		e.sink.Refuse(f.Problem(v.Pos, fmt.Sprintf("the manifest has more than %d different conditions", entry.MaxConditions), "declare a variable with the values that they compare, or write several manifests"))
-	}
-}
-
 // itemNames returns the names under each in a condition.
-func itemNames(item *Item) map[string]any {
+func (e *Env) itemNames(item *Item) map[string]any {
 	if item == nil {
 		return nil
 	}
-	return map[string]any{"key": item.Key, "value": value.ToNative(item.Value)}
+	return map[string]any{"key": item.Key, "value": e.toNative(item.Value)}
+}
+
+// toNative converts a value for a condition, and spends the budget for its copy and its type.
+func (e *Env) toNative(v any) any {
+	const steps = 10 // for each value in it
+	value.EachScalar(v, func(any) { e.sink.Budget.Spend(budget.Steps, steps) })
+	return value.ToNative(v)
 }
 
 // answer evaluates a condition, for an item or for none. A condition is compiled
@@ -190,7 +190,7 @@ func (e *Env) answer(f Frame, v model.Value, each map[string]any) (a answer) {
 			e.conditions = entry.Put(e.conditions, key, c)
 		}
 	} else {
-		c, err = c.WithEach(each)
+		c = c.WithEach(each)
 	}
 	if err == nil {
 		a.used, a.warnings = c.Uses(), c.Warnings()
@@ -206,7 +206,7 @@ func (e *Env) answer(f Frame, v model.Value, each map[string]any) (a answer) {
 func (e *Env) conditionNames(f Frame, pos model.Pos, found *Found) condition.Names {
 	at := &yaml.Node{Line: pos.Line, Column: pos.Column}
 	return condition.Names{
-		Vars: e.vars.namesIn(f.Scope), Facts: outside.FactNames,
+		Vars: e.vars.namesIn(f.Scope), Facts: outside.FactNames, Budget: e.sink.Budget,
 		IsVar: func(name string) bool { return e.vars.find(f.Scope, name) != nil },
 		Var: func(name string) (any, *condition.Error) {
 			variable := e.vars.find(f.Scope, name)
@@ -221,7 +221,7 @@ func (e *Env) conditionNames(f Frame, pos model.Pos, found *Found) condition.Nam
 			case v == nil:
 				return nil, &condition.Error{Advice: model.Advice{Message: fmt.Sprintf("the variable %s has no value", name), Suggestion: fmt.Sprintf("give it with --var %s=…, or a default", name)}, NoValue: true}
 			}
-			return value.ToNative(v), nil
+			return e.toNative(v), nil
 		},
 		Host: func(name string) (any, *condition.Error) {
 			if !e.gatherFacts(f, at) {
@@ -231,7 +231,7 @@ func (e *Env) conditionNames(f Frame, pos model.Pos, found *Found) condition.Nam
 			if !ok {
 				return nil, &condition.Error{Advice: model.Advice{Message: fmt.Sprintf("this machine does not say host.%s", name), Suggestion: fmt.Sprintf("give it with --fact %s=…", name)}, NoValue: true}
 			}
-			return value.ToNative(v), nil
+			return e.toNative(v), nil
 		},
 		Env: e.environ.Get,
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/shape"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/spelling"
 	"github.com/settle-cm/settle/model/value"
 )
@@ -28,6 +29,9 @@ func (e *Env) declareAll(s Source, n *yaml.Node) {
 	}
 	if n.Kind != yaml.MappingNode {
 		_, _ = e.reader(f).RefuseForm(n, model.Vars.String(), "write each on a line of its own: NAME: DEFAULT")
+		return
+	}
+	if !e.sink.Spend(f.File.Pos(n), budget.Variables, len(parse.Flatten(n))/2) {
 		return
 	}
 	if e.vars.byName == nil { // in one piece: growing costs as much as filling

@@ -29,27 +29,27 @@ import (
 // Env is everything that the expressions of one manifest can lead to. Variables
 // and facts are evaluated once, when an expression first needs them.
 type Env struct {
-	sink           *entry.Sink
-	vars           variables
-	environ        outside.Environ
-	facts          outside.Facts
-	valueCounter   valueCounter
-	conditions     map[string]*condition.Condition // by text and shape of the item
-	answers        map[string]answer               // of conditions without an item, by text
-	manyConditions bool                            // it was reported that there are too many
-	secrets        entry.Secrets
-	dataFiles      []*parse.File        // files of levels, and templates
-	templates      map[string]*template // by absolute path
-	listFiles      func(dir string) ([]string, error)
-	readFile       func(path string) ([]byte, error) // reads a file that the manifest names; may be nil
-	peek           func(path string) []byte          // reads the beginning of a file; may be nil
-	rooms          map[string][]model.Value          // memory for the references of a resource, by property
-	guesses        int                               // names compared for suggestions so far
-	hasLevels      bool                              // the manifest has a hierarchy
-	partial        bool                              // a file could not be read: it may declare an unknown variable
-	world          ccm.World                         // of a CCM manifest
-	outside        map[string]any                    // data that a CCM manifest is given from outside
-	ccm            bool                              // the manifest is a CCM manifest
+	sink       *entry.Sink
+	vars       variables
+	environ    outside.Environ
+	facts      outside.Facts
+	valueHash  valueHash
+	conditions map[string]*condition.Condition // by text and shape of the item
+	answers    map[string]answer               // of conditions without an item, by text
+	results    map[string]evaluation           // of CCM's expressions, by text
+	secrets    entry.Secrets
+	dataFiles  []*parse.File        // files of levels, and templates
+	templates  map[string]*template // by absolute path
+	listFiles  func(dir string) ([]string, error)
+	readFile   func(path string) ([]byte, error) // reads a file that the manifest names; may be nil
+	peek       func(path string) []byte          // reads the beginning of a file; may be nil
+	rooms      map[string][]model.Value          // memory for the references of a resource, by property
+	guesses    int                               // names compared for suggestions so far
+	hasLevels  bool                              // the manifest has a hierarchy
+	partial    bool                              // a file could not be read: it may declare an unknown variable
+	world      ccm.World                         // of a CCM manifest
+	outside    map[string]any                    // data that a CCM manifest is given from outside
+	ccm        bool                              // the manifest is a CCM manifest
 }
 
 // hasExpression reports whether a text has an expression.
@@ -79,7 +79,7 @@ func (e *Env) DataFiles() []*parse.File { return e.dataFiles }
 
 // Hash returns the hash of a manifest with the values that were put into it. It
 // returns hash, that of the files, when nothing was put in.
-func (e *Env) Hash(hash string) string { return e.valueCounter.hash(hash) }
+func (e *Env) Hash(hash string) string { return e.valueHash.hash(hash) }
 
 // Frame is where in a manifest a value stands. It is passed by value: nothing has
 // to be saved and restored when an expression leads to another file.
@@ -164,17 +164,14 @@ func (e *Env) reader(f Frame) shape.Reader {
 	return shape.Reader{File: f.File, Subject: f.Subject, Sink: e.sink}
 }
 
-// valueCounter counts and hashes the values that are put into a manifest.
-type valueCounter struct {
-	number   int
-	bytes    int
-	reported bool      // that they are too many
-	sum      hash.Hash // nil before the first value
-	buffer   []byte    // of addToHash
+// valueHash hashes the values that are put into a manifest.
+type valueHash struct {
+	sum    hash.Hash // nil before the first value
+	buffer []byte    // of addToHash
 }
 
 // addToHash adds texts to the hash.
-func (t *valueCounter) addToHash(texts ...string) {
+func (t *valueHash) addToHash(texts ...string) {
 	if t.sum == nil {
 		t.sum = sha256.New()
 	}
@@ -187,35 +184,13 @@ func (t *valueCounter) addToHash(texts ...string) {
 
 // hash returns the hash of the files and of all values, that of the files alone
 // when there were no values.
-func (t *valueCounter) hash(files string) string {
+func (t *valueHash) hash(files string) string {
 	if t.sum == nil {
 		return files
 	}
 	_, _ = t.sum.Write([]byte(files)) // a hash accepts every write
 	return hex.EncodeToString(t.sum.Sum(nil))
 }
-
-// add counts a value and adds it to the hash, under the text of its expression. It
-// returns false when all values together exceed the limit.
-func (t *valueCounter) add(expression string, v any) bool {
-	text, isText := value.Text(v)
-	size := len(text)
-	if !isText {
-		const each = 64 // bytes that one more value costs, whatever it is
-		value.EachScalar(v, func(any) { size += each })
-		text = value.JSON(v)
-		size += len(text)
-	}
-	t.number++
-	if t.bytes += size; t.bytes > entry.MaxPut || t.number > entry.MaxExpressions {
-		return false
-	}
-	t.addToHash(expression, text)
-	return true
-}
-
-// IsOverLimit reports whether the manifest was refused for too many expressions or conditions.
-func (e *Env) IsOverLimit() bool { return e.valueCounter.reported || e.manyConditions }
 
 // answer is the result of evaluating a condition.
 type answer struct {
@@ -224,6 +199,12 @@ type answer struct {
 	wrong    *condition.Error // nil for a valid condition
 	warnings []condition.Error
 	found    Found // of the variables that it names
+}
+
+// evaluation is the result of an expression of CCM.
+type evaluation struct {
+	ccm.Result
+	err error
 }
 
 // template is a file with expressions. A file is read and parsed once.

@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/shape"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/value"
 )
 
@@ -105,6 +106,9 @@ func (e *Env) refuseVariableName(f Frame, n *yaml.Node) bool {
 
 // expandText puts values into one scalar.
 func (e *Env) expandText(f Frame, n *yaml.Node, kind model.Kind, g *expansion) (*yaml.Node, bool) {
+	if !e.sink.Spend(f.File.Pos(n), budget.TextBytes, len(n.Value)) {
+		return nil, false
+	}
 	at := func(int) *yaml.Node { return n }
 	e.warnDoubleBraces(f, n.Value, at)
 	if !isCommand(kind) { // a shell may read it
@@ -146,7 +150,7 @@ var pipelineRoots = map[string]string{"vars": "var", "inputs": "var", "matrix": 
 // warning, and one that has ${var.x} too is a template of another tool. at returns the node at
 // an offset of the text.
 func (e *Env) warnDoubleBraces(f Frame, text string, at func(offset int) *yaml.Node) {
-	if e.ccm || !strings.Contains(text, "{{") {
+	if e.ccm || !strings.Contains(text, "{{") || !e.sink.Budget.Spend(budget.CheckedBytes, len(text)) {
 		return
 	}
 	isPipeline := strings.Contains(text, "steps:") || strings.Contains(text, "jobs:")
@@ -158,7 +162,7 @@ func (e *Env) warnDoubleBraces(f Frame, text string, at func(offset int) *yaml.N
 		switch {
 		case !strings.HasPrefix(written, "$"):
 			meant := e.expressionOf(f, strings.TrimPrefix(ours+"."+name, "."))
-			if meant == "" || strings.Contains(text, meant) {
+			if meant == "" || e.hasText(text, meant) {
 				continue
 			}
 			suggestion = "write " + meant
@@ -170,6 +174,12 @@ func (e *Env) warnDoubleBraces(f Frame, text string, at func(offset int) *yaml.N
 		e.sink.Warn(f.Problem(f.File.Pos(at(m[0])), fmt.Sprintf("%q is not an expression and stays as it is", written), suggestion))
 		return
 	}
+}
+
+// hasText reports whether a text contains another one. It is true without a search when the
+// budget is exhausted: a long text may be searched once for each of its expressions.
+func (e *Env) hasText(text, part string) bool {
+	return !e.sink.Budget.Spend(budget.TextBytes, len(text)) || strings.Contains(text, part)
 }
 
 // expressionOf returns the expression for a path as Jinja has it: a declared variable, or the
@@ -203,7 +213,7 @@ func (e *Env) warnShortForm(f Frame, text string, at func(offset int) *yaml.Node
 			continue
 		}
 		expression := e.expressionOf(f, name)
-		if expression == "" || strings.Contains(text, expression) || slices.Contains(meant, expression) {
+		if expression == "" || slices.Contains(meant, expression) || e.hasText(text, expression) {
 			continue
 		}
 		if meant = append(meant, expression); len(meant) == 1 {

@@ -8,9 +8,9 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/value"
 )
 
@@ -47,8 +47,7 @@ func variesByResource(x *value.Expr) bool {
 // parseParts cuts a scalar into parts. It returns false after reporting mistakes
 // in its expressions.
 func (e *Env) parseParts(f Frame, n *yaml.Node) ([]value.Part, bool) {
-	if e.valueCounter.number+strings.Count(n.Value, "${") > entry.MaxExpressions {
-		e.refuseMore(f, n)
+	if !e.admitText(f.File.Pos(n), n.Value) {
 		return nil, false
 	}
 	parts, faults := e.split(f, n.Value)
@@ -105,6 +104,9 @@ func (e *Env) lookupParts(f Frame, n *yaml.Node, parts []value.Part, found *Foun
 		if p.Expr == nil {
 			continue
 		}
+		if e.sink.Budget.IsExhausted() {
+			return values, false
+		}
 		v, ok := e.lookup(f, n, p.Expr, found)
 		if ok && (len(parts) > 1 || p.Expr.Root == ccmRoot && isFileText(f)) {
 			_, isText := value.Text(v)
@@ -133,22 +135,20 @@ func countExpressions(parts []value.Part) (n int) {
 }
 
 // put notes that a value goes into a node: for the hash, for reports, and against
-// the limit. It returns false when the limit is exceeded, which it reports once.
+// the budget. It returns false after reporting that the budget is exhausted.
 func (e *Env) put(f Frame, n *yaml.Node, p value.Part, v any, found *Found) bool {
-	if !e.valueCounter.add(p.Text, v) {
-		e.refuseMore(f, n)
+	text, isText := value.Text(v)
+	if !isText {
+		value.EachScalar(v, func(any) { e.sink.Budget.Spend(budget.Items, 1) })
+		text = value.JSON(v)
+	}
+	const copies = 3 // it is hashed, joined to its text, and checked
+	if !e.sink.Spend(f.File.Pos(n), budget.TextBytes, copies*len(text)) {
 		return false
 	}
+	e.valueHash.addToHash(p.Text, text)
 	found.Uses = append(found.Uses, model.ValueUse{Expression: p.Text, Value: value.Show(v), From: e.levelsOf(f, p.Expr), Pos: f.File.Pos(n)})
 	return true
-}
-
-// refuseMore reports once that a manifest has too many expressions, or too long values.
-func (e *Env) refuseMore(f Frame, n *yaml.Node) {
-	if !e.valueCounter.reported {
-		e.valueCounter.reported = true
-		e.refuse(f, n, fmt.Sprintf("the manifest has more than %d,000 expressions, or their values have more than %d MiB together", entry.MaxExpressions/1000, entry.MaxPut>>20), "split it into several manifests")
-	}
 }
 
 // expressions yields the expressions in a node and its children, and those in their
@@ -195,4 +195,11 @@ func (e *Env) levelsOf(f Frame, x *value.Expr) string {
 func (e *Env) levelsOfName(f Frame, name string) string {
 	path := strings.Split(name, ".")
 	return e.levelsOf(f, &value.Expr{Root: path[0], Path: path[1:]})
+}
+
+// admitText spends the budget for the expressions in a text at a place. It returns false after
+// reporting that the budget is exhausted.
+func (e *Env) admitText(pos model.Pos, text string) bool {
+	e.sink.Budget.Spend(budget.TextBytes, len(text))
+	return e.sink.Spend(pos, budget.Expressions, strings.Count(text, "${")+strings.Count(text, "{{"))
 }

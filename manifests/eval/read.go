@@ -113,6 +113,9 @@ func (e *Env) readTemplate(f Frame, n *yaml.Node) (model.Value, Found, bool) {
 		found.Missing = append(found.Missing, f.Problem(path.Pos, fmt.Sprintf("read %s: %v", parse.Quote(path.Text), t.err), suggestion))
 		return model.Value{}, e.finish(f, found), false
 	}
+	if !e.admitText(path.Pos, t.text) {
+		return model.Value{}, found, false
+	}
 	text, ok := e.fillTemplate(f, t, &found)
 	path.Items = []model.Value{{Pos: path.Pos, Text: text, Quoted: true}}
 	return path, e.finish(f, found), ok

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
-	"unicode/utf8"
 
 	"gopkg.in/yaml.v3"
 
@@ -39,8 +38,10 @@ func (e *Env) openTemplate(f Frame, path string) *template {
 	}
 	t.text = string(data)
 	t.file = &parse.File{Path: show} // without its text: problems show no line of it, which may belong to a sensitive resource
-	t.parts, t.problems = e.split(f, t.text)
-	e.valueCounter.addToHash("template", path, t.text)
+	if e.admitText(model.Pos{File: show, Line: 1, Column: 1}, t.text) {
+		t.parts, t.problems = e.split(f, t.text)
+	}
+	e.valueHash.addToHash("template", path, t.text)
 	return t
 }
 
@@ -104,27 +105,22 @@ func (e *Env) WarnSource(f Frame, v model.Value) {
 
 // placer finds the places of offsets in a text, in ascending order.
 type placer struct {
-	text  string
-	from  int // offset of the line
-	line  int
-	until int // offset up to which lines are counted
+	text                 string
+	offset, line, column int // of the last call
 }
 
 // at returns a node at the place of an offset.
 func (p *placer) at(offset int) *yaml.Node {
-	if p.line == 0 || offset < p.from { // the first call, or the next pass over the text
-		*p = placer{text: p.text, line: 1}
+	if p.line == 0 || offset < p.offset { // the first call, or the next pass over the text
+		*p = placer{text: p.text, line: 1, column: 1}
 	}
-	for p.until < offset {
-		next := strings.IndexByte(p.text[p.until:offset], '\n')
-		if next < 0 {
-			break
+	for _, r := range p.text[p.offset:offset] {
+		if p.column++; r == '\n' {
+			p.line, p.column = p.line+1, 1
 		}
-		p.until += next + 1
-		p.from, p.line = p.until, p.line+1
 	}
-	p.until = max(p.until, p.from)
-	return &yaml.Node{Kind: yaml.ScalarNode, Line: p.line, Column: 1 + utf8.RuneCountInString(p.text[p.from:offset])}
+	p.offset = offset
+	return &yaml.Node{Kind: yaml.ScalarNode, Line: p.line, Column: p.column}
 }
 
 // nameAt returns the name at the start of a text, up to the end of an expression or

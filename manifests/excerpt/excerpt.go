@@ -16,14 +16,13 @@ import (
 // Writer redacts problems and adds their lines.
 type Writer struct {
 	files    []*parse.File
-	secrets  []string // values to redact
 	redactor *secret.Redactor
 	hidden   map[string]*hidden // by the path of a file; filled on first use
 }
 
 // New returns a writer for problems in files that keeps secrets out of them.
 func New(files []*parse.File, secrets []string) *Writer {
-	w := &Writer{files: files, secrets: secrets, hidden: map[string]*hidden{}}
+	w := &Writer{files: files, hidden: map[string]*hidden{}}
 	w.redactor, _ = secret.New(secrets)
 	return w
 }
@@ -66,7 +65,7 @@ func (w *Writer) Finish(problems model.Problems) model.Problems {
 			p.Excerpt = w.cut(h.text, p.Pos)
 		}
 		for _, text := range []*string{&p.ID, &p.Property, &p.Message, &p.Suggestion} {
-			*text = w.redactor.Redact(RedactCut(*text, w.secrets))
+			*text = w.redactor.Redact(w.redactor.RedactCut(*text))
 		}
 	}
 	return problems

@@ -8,6 +8,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/model/budget"
 )
 
 // Counts are how many values the files of a manifest hold so far: the limits
@@ -77,6 +78,9 @@ func (c *checker) visit(n *yaml.Node, depth int, areLinks bool) size {
 	}
 	if n.Kind == yaml.AliasNode {
 		return c.countAlias(n, areLinks)
+	}
+	if c.unsafe = !c.sink.Spend(c.file.Pos(n), budget.YAMLValues, len(n.Content)); c.unsafe {
+		return size{}
 	}
 	c.checkTag(n)
 	if n.Kind == yaml.MappingNode {

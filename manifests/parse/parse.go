@@ -14,6 +14,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 )
 
 // File is a parsed file.
@@ -36,6 +37,9 @@ func Parse(path string, data []byte, sink *entry.Sink) *File {
 		sink.Refuse(*problem)
 		return f
 	}
+	if !sink.Spend(model.Pos{File: path, Line: 1, Column: 1}, budget.FileBytes, len(data)) {
+		return f
+	}
 	r := strings.NewReader(f.Text.All)
 	documents, err := decodeDocuments(r)
 	if err != nil {
@@ -49,20 +53,6 @@ func Parse(path string, data []byte, sink *entry.Sink) *File {
 		f.Root = documents[0].Content[0]
 	}
 	return f
-}
-
-// Root returns the tree of a text, nil when it holds nothing or is no valid YAML.
-func Root(data []byte) *yaml.Node {
-	f := &File{}
-	var problem *model.Problem
-	if f.Text, problem = newText(data); problem != nil || f.checkSize() != nil {
-		return nil
-	}
-	documents, err := decodeDocuments(strings.NewReader(f.Text.All))
-	if err != nil || len(documents) == 0 {
-		return nil
-	}
-	return documents[0].Content[0]
 }
 
 func (f *File) checkSize() *model.Problem {

@@ -141,11 +141,11 @@ func TestValidate(t *testing.T) {
 		{"isShellSafe(Value)", "*.log", true}, {"isHostname(value)", "web.", false}, {"isFQDN(value)", "10.0.0.1", false}, {"isFQDN(value)", "example.net.", true},
 		{"isShellSafe(value)", "a;b", false}, {"isShellSafe(value)", "/usr/bin/x", true}, {"isHostname(value)", "web-1", true}, {"isFQDN(value)", "web-1", false}, {"is_fqdn(value)", "a.example.net", true},
 	} {
-		if got, err := ccm.Validate(tt.condition, tt.value); got != tt.want || err != nil {
+		if got, err := ccm.Validate(tt.condition, tt.value, nil); got != tt.want || err != nil {
 			t.Errorf("%s of %v: %v, %v", tt.condition, tt.value, got, err)
 		}
 	}
-	if _, err := ccm.Validate("isNothing(value)", 1); err == nil {
+	if _, err := ccm.Validate("isNothing(value)", 1, nil); err == nil {
 		t.Error("an unknown function is accepted")
 	}
 }

@@ -9,14 +9,16 @@ import (
 	"github.com/expr-lang/expr"
 	"github.com/expr-lang/expr/ast"
 	"github.com/expr-lang/expr/file"
-	"github.com/expr-lang/expr/parser"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/meter"
 	"github.com/settle-cm/settle/model/spelling"
 )
 
 // World is everything that an expression can lead to.
 type World struct {
+	Budget  *budget.Budget // may be nil
 	Facts   map[string]any
 	Data    map[string]any
 	Environ map[string]string
@@ -54,15 +56,12 @@ func (w World) Evaluate(code string) (result Result, err error) {
 			err = model.NewAdvice(fmt.Sprintf("invalid expression: %v", p), "")
 		}
 	}()
-	if len(code) > maxCode {
-		return result, model.NewAdvice(fmt.Sprintf("the expression has more than %d bytes", maxCode), "compute the value outside, and give it by --var")
-	}
-	tree, err := parser.Parse(code)
+	tree, err := parse(code, w.Budget)
 	if err != nil {
 		return result, reword(err)
 	}
 	v := visitor{world: w}
-	v.visit(tree.Node, 0)
+	v.visit(tree, 0)
 	if v.err != nil {
 		return result, v.err
 	}
@@ -71,12 +70,12 @@ func (w World) Evaluate(code string) (result Result, err error) {
 	if strings.Contains(code, "Facts") {
 		env["Facts"] = addFieldNames(w.Facts)
 	}
-	program, err := expr.Compile(code, expr.Env(env), expr.Function("lookup", lookup))
+	program, err := compile(code, w.Budget, expr.Env(env), expr.Function("lookup", lookup))
 	if err != nil {
 		return result, reword(err)
 	}
 	result.Warnings = append(result.Warnings, v.warnings...)
-	result.Value, err = expr.Run(program, env)
+	result.Value, err = program.Run(env)
 	switch {
 	case err != nil && missingValue().MatchString(firstLine(err).Error()):
 		return w.explainNothing(code, result)
@@ -100,6 +99,23 @@ func (w World) Evaluate(code string) (result Result, err error) {
 
 // missingValue matches the library's errors about a missing value in a path or a function.
 var missingValue = model.Pattern(`cannot fetch|\bnil\b`)
+
+// parse returns the tree of code. It refuses code that is too long, by itself or for the rest of a budget.
+func parse(code string, b *budget.Budget) (ast.Node, error) {
+	if len(code) > maxCode {
+		return nil, model.NewAdvice(fmt.Sprintf("the expression has more than %d bytes", maxCode), "compute the value outside, and give it by --var")
+	}
+	return meter.Parse(code, nil, b)
+}
+
+// compile returns a program that runs within a budget.
+func compile(code string, b *budget.Budget, options ...expr.Option) (*meter.Program, error) {
+	checked, err := expr.Compile(code, options...)
+	if err != nil {
+		return nil, err
+	}
+	return meter.New(checked, b, options...)
+}
 
 // orEmpty returns a map in place of none.
 func orEmpty(m map[string]any) map[string]any {
@@ -353,6 +369,9 @@ var unknownName = model.Pattern(`^unknown name (\S+)$`)
 func reword(err error) error {
 	if own, ok := errors.AsType[*model.AdviceError](err); ok {
 		return own
+	}
+	if errors.Is(err, meter.ErrTooLong) {
+		return model.NewAdvice("the expression would take too long", "compute the value outside, and give it by --var")
 	}
 	message := firstLine(err).Error()
 	if found, ok := errors.AsType[*file.Error](err); ok {

@@ -10,6 +10,7 @@ import (
 	"github.com/expr-lang/expr"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 )
 
 // checks are the functions of @validate. Each takes a text, and isRegex a pattern too.
@@ -75,7 +76,10 @@ func isHostname(v string) bool {
 
 // Validate reports whether a value passes the condition of @validate. It fails for a
 // condition that is not valid.
-func Validate(condition string, value any) (bool, error) {
+func Validate(condition string, value any, b *budget.Budget) (bool, error) {
+	if _, err := parse(condition, b); err != nil {
+		return false, firstLine(err)
+	}
 	env := map[string]any{"value": fmt.Sprint(value), "Value": fmt.Sprint(value)}
 	options := []expr.Option{expr.Env(env), expr.AsBool()}
 	add := func(name string, check func(string, ...string) bool) {
@@ -96,11 +100,11 @@ func Validate(condition string, value any) (bool, error) {
 	for name, of := range otherNames {
 		add(name, checks[of])
 	}
-	program, err := expr.Compile(condition, options...)
+	program, err := compile(condition, b, options...)
 	if err != nil {
 		return false, firstLine(err)
 	}
-	result, err := expr.Run(program, env)
+	result, err := program.Run(env)
 	if err != nil {
 		return false, firstLine(err)
 	}

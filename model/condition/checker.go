@@ -27,8 +27,6 @@ type checker struct {
 	err      *Error  // the first mistake
 	next     **Error // where to store the next one
 	warnings []Error
-	depth    int     // nesting of conditions on the items of lists
-	split    bool    // it calls split, which makes a list of a text
 	versions bool    // it calls version
 	guarded  []guard // keys that exist where the node is evaluated
 	optional int     // how many ?., ?? and comparisons with nil surround the node
@@ -57,68 +55,66 @@ func (c *checker) refuse(n ast.Node, message, suggestion string) {
 	c.next = &(*c.next).Next
 }
 
-// visit checks a node and everything below it. nested counts the conditions on
-// items that surround it.
-func (c *checker) visit(n ast.Node, nested int) {
-	c.depth = max(c.depth, nested)
+// visit checks a node and everything below it.
+func (c *checker) visit(n ast.Node) {
 	switch n := n.(type) {
 	case *ast.NilNode, *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.StringNode, *ast.PointerNode:
 	case *ast.IdentifierNode:
 		c.refuseBare(n)
 	case *ast.UnaryNode:
-		c.visit(n.Node, nested)
+		c.visit(n.Node)
 	case *ast.BinaryNode:
-		c.visitBinary(n, nested)
+		c.visitBinary(n)
 	case *ast.ChainNode:
-		c.visitOptional(n.Node, nested, true)
+		c.visitOptional(n.Node, true)
 	case *ast.MemberNode:
-		c.visitMember(n, nested)
+		c.visitMember(n)
 	case *ast.BuiltinNode:
-		c.visitCall(n, nested)
+		c.visitCall(n)
 	case *ast.PredicateNode:
-		c.visit(n.Node, nested+1)
+		c.visit(n.Node)
 	case *ast.CallNode:
 		c.refuseCall(n)
 	case *ast.ConditionalNode:
-		c.visit(n.Cond, nested)
-		c.visitGuarded(n.Exp1, nested, guardsOf(n.Cond, true))
-		c.visitGuarded(n.Exp2, nested, guardsOf(n.Cond, false))
+		c.visit(n.Cond)
+		c.visitGuarded(n.Exp1, guardsOf(n.Cond, true))
+		c.visitGuarded(n.Exp2, guardsOf(n.Cond, false))
 	case *ast.MapNode:
-		c.visitAll(nested, n.Pairs...)
+		c.visitAll(n.Pairs...)
 	case *ast.PairNode:
-		c.visitAll(nested, n.Key, n.Value)
+		c.visitAll(n.Key, n.Value)
 	case *ast.ArrayNode:
-		c.visitAll(nested, n.Nodes...)
+		c.visitAll(n.Nodes...)
 	default:
 		c.refuse(n, "a condition can only compare values", "")
 	}
 }
 
-func (c *checker) visitAll(nested int, nodes ...ast.Node) {
+func (c *checker) visitAll(nodes ...ast.Node) {
 	for _, n := range nodes {
-		c.visit(n, nested)
+		c.visit(n)
 	}
 }
 
 // visitBinary allows a range FROM..TO only behind in, where the library makes no
 // list of it.
-func (c *checker) visitBinary(n *ast.BinaryNode, nested int) {
+func (c *checker) visitBinary(n *ast.BinaryNode) {
 	defer c.warnOfFacts(n) // once the facts are known
 	if n.Operator == ".." {
 		c.refuse(n, `".." is allowed only after in`, "write VALUE in FROM..TO")
 	}
-	c.visitOptional(n.Left, nested, n.Operator == "??" || isNil(n.Right))
+	c.visitOptional(n.Left, n.Operator == "??" || isNil(n.Right))
 	if r, ok := n.Right.(*ast.BinaryNode); ok && r.Operator == ".." && n.Operator == "in" {
-		c.visitAll(nested, r.Left, r.Right)
+		c.visitAll(r.Left, r.Right)
 		return
 	}
 	switch n.Operator {
 	case "&&", "and":
-		c.visitGuarded(n.Right, nested, guardsOf(n.Left, true))
+		c.visitGuarded(n.Right, guardsOf(n.Left, true))
 	case "||", "or":
-		c.visitGuarded(n.Right, nested, guardsOf(n.Left, false))
+		c.visitGuarded(n.Right, guardsOf(n.Left, false))
 	default:
-		c.visitOptional(n.Right, nested, isNil(n.Left))
+		c.visitOptional(n.Right, isNil(n.Left))
 	}
 }
 
@@ -128,29 +124,28 @@ func isNil(n ast.Node) bool {
 }
 
 // visitOptional visits a node that may be nil without a mistake, if optional is set.
-func (c *checker) visitOptional(n ast.Node, nested int, optional bool) {
+func (c *checker) visitOptional(n ast.Node, optional bool) {
 	before := c.optional
 	if optional {
 		c.optional++
 	}
-	c.visit(n, nested)
+	c.visit(n)
 	c.optional = before
 }
 
 // visitGuarded visits a node that is evaluated only where some keys exist.
-func (c *checker) visitGuarded(n ast.Node, nested int, guards []guard) {
+func (c *checker) visitGuarded(n ast.Node, guards []guard) {
 	before := len(c.guarded)
 	c.guarded = append(c.guarded, guards...)
-	c.visit(n, nested)
+	c.visit(n)
 	c.guarded = c.guarded[:before]
 }
 
-func (c *checker) visitCall(n *ast.BuiltinNode, nested int) {
+func (c *checker) visitCall(n *ast.BuiltinNode) {
 	if !slices.Contains(functions, n.Name) {
 		c.refuse(n, fmt.Sprintf("unknown function %q in a condition", n.Name), "")
 	}
-	c.split = c.split || n.Name == "split"
-	c.visitAll(nested, n.Arguments...)
+	c.visitAll(n.Arguments...)
 }
 
 // roots are the first names of all paths.
@@ -194,10 +189,10 @@ func (c *checker) refuseRoot(root *ast.IdentifierNode, path []*ast.MemberNode) {
 }
 
 // visitMember looks up the value of a path of names.
-func (c *checker) visitMember(n *ast.MemberNode, nested int) {
+func (c *checker) visitMember(n *ast.MemberNode) {
 	root, path := splitPath(n)
 	if root == nil {
-		c.visitAll(nested, n.Node, n.Property)
+		c.visitAll(n.Node, n.Property)
 		return
 	}
 	first, ok := path[0].Property.(*ast.StringNode)
@@ -235,7 +230,7 @@ func (c *checker) visitMember(n *ast.MemberNode, nested int) {
 		c.addUse("var."+first.Value, c.vars[first.Value], path[1:])
 	}
 	for _, m := range path[1:] {
-		c.visit(m.Property, nested)
+		c.visit(m.Property)
 	}
 }
 
@@ -339,7 +334,7 @@ func (c *checker) refuseCall(n *ast.CallNode) {
 	callee, ok := n.Callee.(*ast.IdentifierNode)
 	if ok && callee.Value == "version" && len(n.Arguments) == 1 {
 		c.versions = true
-		c.visitAll(0, n.Arguments...)
+		c.visitAll(n.Arguments...)
 		return
 	}
 	if !ok {
@@ -376,53 +371,4 @@ func (c *checker) listTypes() types.Map {
 // listValues returns all values in use, by root.
 func (c *checker) listValues() map[string]any {
 	return map[string]any{"var": c.vars, "host": c.hosts, "env": c.env, "each": c.names.Each}
-}
-
-// limitWork refuses a condition that may take too long.
-func (c *checker) limitWork() error {
-	if c.estimateWork() > maxWork {
-		return &Error{Line: 1, Column: 1, Advice: model.Advice{Message: "the condition would take too long: it visits every item of long lists", Suggestion: "compute the value outside and set a variable"}}
-	}
-	return nil
-}
-
-// estimateWork returns an upper bound of the cost of an evaluation. Each condition
-// on the items of a list may read all values, once for each item of the lists
-// around it.
-func (c *checker) estimateWork() float64 {
-	items, size := measure(c.vars)
-	moreItems, moreSize := measure(c.hosts)
-	itemItems, itemSize := measure(c.names.Each)
-	items, size = items+moreItems+itemItems, size+moreSize+itemSize+len(c.text)
-	for _, text := range c.env {
-		size += len(text)
-	}
-	if c.split {
-		items += size
-	}
-	work := float64(size)
-	for range c.depth {
-		work *= float64(items)
-	}
-	return work
-}
-
-// measure counts the values in a value, and the bytes of all texts.
-func measure(value any) (items, size int) {
-	items = 1
-	switch v := value.(type) {
-	case string:
-		size = len(v)
-	case []any:
-		for _, item := range v {
-			n, s := measure(item)
-			items, size = items+n, size+s
-		}
-	case map[string]any:
-		for key, item := range v {
-			n, s := measure(item)
-			items, size = items+n, size+s+len(key)
-		}
-	}
-	return items, size
 }

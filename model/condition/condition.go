@@ -4,7 +4,7 @@
 // caller passes functions that return the values which a condition names.
 //
 // A condition is a pure function of those values. It has no clock, no definitions
-// and no loops of its own, and its cost is bounded before it is evaluated.
+// and no loops of its own, and package meter bounds its cost.
 package condition
 
 import (
@@ -17,11 +17,11 @@ import (
 	"github.com/expr-lang/expr"
 	"github.com/expr-lang/expr/conf"
 	"github.com/expr-lang/expr/file"
-	"github.com/expr-lang/expr/parser"
 	"github.com/expr-lang/expr/types"
-	"github.com/expr-lang/expr/vm"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/meter"
 )
 
 // Names are the names that a condition can use: var.NAME, env.NAME, host.NAME, and
@@ -29,6 +29,8 @@ import (
 // names that the condition uses. Values are strings, bools, ints, float64s, []any
 // and map[string]any.
 type Names struct {
+	Budget *budget.Budget // for compiling and evaluating; may be nil
+
 	Vars  []string                        // all declared variables
 	Facts []string                        // all known facts
 	Var   func(name string) (any, *Error) // the place in the error is ignored
@@ -40,7 +42,7 @@ type Names struct {
 
 // Condition is a compiled condition with the values that it uses.
 type Condition struct {
-	program *vm.Program
+	program *meter.Program
 	checker *checker // has the values
 }
 
@@ -57,15 +59,11 @@ func (c *Condition) Uses() []Use { return c.checker.used }
 func (c *Condition) Warnings() []Error { return c.checker.warnings }
 
 // WithEach returns the condition for another item of for_each. Its key and value
-// must have the Shape of those that the condition was compiled with. The error is
-// an *Error.
-func (c *Condition) WithEach(each map[string]any) (*Condition, error) {
+// must have the Shape of those that the condition was compiled with.
+func (c *Condition) WithEach(each map[string]any) *Condition {
 	checker := *c.checker
 	checker.names.Each = each
-	if err := checker.limitWork(); err != nil {
-		return nil, err
-	}
-	return &Condition{c.program, &checker}, nil
+	return &Condition{c.program, &checker}
 }
 
 // Error is a mistake in a condition with its place in the text.
@@ -81,12 +79,8 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%d:%d: %s", e.Line, e.Column, e.Advice)
 }
 
-const (
-	// maxText limits the length of a condition in bytes: nested brackets cost stack.
-	maxText = 4096
-	// maxWork limits the number of bytes and values that an evaluation may read.
-	maxWork = 1e10
-)
+// maxText limits the length of a condition in bytes: nested brackets cost stack.
+const maxText = 4096
 
 // functions are the functions that a condition may call. Each depends on its
 // arguments only, and returns nothing much larger than them.
@@ -116,25 +110,29 @@ func Compile(text string, names Names) (c *Condition, err error) {
 	for name := range config.Disabled {
 		delete(config.Builtins, name)
 	}
-	tree, err := parser.ParseWithConfig(text, config)
+	tree, err := meter.Parse(text, config, names.Budget)
 	if err != nil {
 		return nil, rewordError(text, err)
 	}
 	checker := newChecker(text, names)
-	checker.visit(tree.Node, 0)
+	checker.visit(tree)
 	if checker.err != nil {
 		return nil, checker.err
 	}
-	if err := checker.limitWork(); err != nil {
-		return nil, err
-	}
+	return compileChecked(checker, options)
+}
+
+// compileChecked checks the types in a condition whose names are known, and compiles it.
+func compileChecked(checker *checker, options []expr.Option) (*Condition, error) {
+	text := checker.text
 	if checker.versions {
 		options = append(options, versionOptions()...)
 	}
 	if checker.unset != nil {
 		options = append(options, expr.Patch(checker.unset))
 	}
-	program, err := expr.Compile(text, append(options, expr.Env(checker.listTypes()))...)
+	options = append(options, expr.Env(checker.listTypes()))
+	program, err := expr.Compile(text, options...)
 	if err != nil {
 		return nil, rewordError(text, err)
 	}
@@ -142,14 +140,21 @@ func Compile(text string, names Names) (c *Condition, err error) {
 		line, column := placeOf(text, n.Location().From)
 		return nil, &Error{Line: line, Column: column, Advice: model.Advice{Message: fmt.Sprintf("%q compares two texts letter by letter", n.Operator), Suggestion: "write version(…) for versions, or int(…) for numbers, around both"}}
 	}
-	return &Condition{program, checker}, nil
+	metered, err := meter.New(program, checker.names.Budget, options...)
+	if err != nil {
+		return nil, rewordError(text, err)
+	}
+	return &Condition{metered, checker}, nil
 }
 
 // Holds evaluates the condition. The error is an *Error, such as that of int() with
 // a text that is not a number.
 func (c *Condition) Holds() (bool, error) {
-	text := c.program.Source().String()
-	result, err := expr.Run(c.program, c.checker.listValues())
+	text := c.checker.text
+	result, err := c.program.Run(c.checker.listValues())
+	if errors.Is(err, meter.ErrTooLong) {
+		return false, &Error{Line: 1, Column: 1, Advice: model.Advice{Message: "the condition would take too long: it visits every item of long lists", Suggestion: "compute the value outside and set a variable"}}
+	}
 	if err != nil {
 		return false, rewordError(text, err)
 	}

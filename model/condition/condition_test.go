@@ -243,11 +243,7 @@ func TestFor(t *testing.T) {
 		if condition.Shape(tt.each) != condition.Shape(n.Each) {
 			t.Errorf("%v has another shape", tt.each)
 		}
-		other, err := c.WithEach(tt.each)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if holds, err := other.Holds(); err != nil || holds != tt.holds {
+		if holds, err := c.WithEach(tt.each).Holds(); err != nil || holds != tt.holds {
 			t.Errorf("%v: %v, %v", tt.each, holds, err)
 		}
 	}
@@ -257,11 +253,11 @@ func TestFor(t *testing.T) {
 		}
 	}
 	n.Each = item(0, true, make([]any, 1)...)
-	c, err = condition.Compile(`any(each.value.sites, any(each.value.sites, # == nil))`, n)
+	c, err = condition.Compile(`any(each.value.sites, any(each.value.sites, # != nil))`, n)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := c.WithEach(item(0, true, make([]any, 100_000)...)); err == nil {
+	if _, err := c.WithEach(item(0, true, make([]any, 100_000)...)).Holds(); err == nil {
 		t.Error("a list may be as long as it likes")
 	}
 }

@@ -3,6 +3,7 @@ package secret
 import (
 	"fmt"
 	"html"
+	"iter"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,7 +15,37 @@ import (
 // ways in which a shell quotes or prints it, and each of them again as a Go string or as
 // JSON. Only the text between the quotes counts. Its forms in a URL and in HTML are among
 // them.
-func quotedForms(text string) []string {
+func quotedForms(text string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		seen := map[string]bool{}
+		yieldNew := func(forms ...string) bool {
+			for _, form := range forms {
+				if !seen[form] && !yield(form) {
+					return false
+				}
+				seen[form] = true
+			}
+			return true
+		}
+		for _, quoted := range shellForms(text) {
+			for _, f := range jsonForms {
+				if !yieldNew(f.quote(quoted)) {
+					return
+				}
+			}
+			if !yieldNew(quoted, unquoted(strconv.Quote(quoted)), unquoted(strconv.QuoteToASCII(quoted))) {
+				return
+			}
+		}
+		yieldNew(append(urlForms(text), html.EscapeString(text), inHTML.Replace(text))...)
+	}
+}
+
+// jsonForms are the styles of JSON, the longest first.
+var jsonForms = []jsonForm{{all: true}, {all: true, upper: true}, {}, {slash: true}, {html: true}, {ascii: true}, {ascii: true, slash: true}, {ascii: true, html: true}, {ascii: true, upper: true}, {html: true, upper: true}}
+
+// shellForms returns the different ways in which a shell quotes or prints a text.
+func shellForms(text string) []string {
 	inShell := []string{
 		text,
 		strings.ReplaceAll(text, "'", `'\''`), // single quotes
@@ -26,26 +57,20 @@ func quotedForms(text string) []string {
 		jsonForm{ascii: true}.quote(text),
 	}
 	slices.Sort(inShell)
-	forms := append(urlForms(text), html.EscapeString(text), inHTML.Replace(text))
-	for _, quoted := range slices.Compact(inShell) { // most secrets look the same in all
-		forms = append(forms, quoted, unquoted(strconv.Quote(quoted)), unquoted(strconv.QuoteToASCII(quoted)))
-		for _, f := range []jsonForm{{}, {slash: true}, {html: true}, {ascii: true}, {ascii: true, slash: true}, {ascii: true, html: true}, {ascii: true, upper: true}, {html: true, upper: true}, {all: true}, {all: true, upper: true}} {
-			forms = append(forms, f.quote(quoted))
-		}
-	}
-	slices.Sort(forms)
-	return slices.Compact(forms)
+	return slices.Compact(inShell) // most secrets look the same in all
 }
 
 // inHTML escapes as most languages but Go do.
 var inHTML = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", `"`, "&quot;", "'", "&#x27;")
+
+const lowerDigits, upperDigits = "0123456789abcdef", "0123456789ABCDEF"
 
 // urlForms returns the forms of a text in the path and in the query of a URL. Programs differ
 // in the characters that they keep, and in the case of the digits.
 func urlForms(text string) []string {
 	var forms []string
 	for _, kept := range []string{"", "/", "$&+:=@", "$&+,/:;=@", "!'()*", "!'()*;,/?:@&=+$#"} {
-		for _, digits := range []string{"%%%02X", "%%%02x"} {
+		for _, digits := range []string{upperDigits, lowerDigits} {
 			form := quoteURL(text, kept, digits)
 			forms = append(forms, form, strings.ReplaceAll(form, "%20", "+"))
 		}
@@ -59,7 +84,7 @@ func quoteURL(text, kept, digits string) string {
 		if 'a' <= c|0x20 && c|0x20 <= 'z' || '0' <= c && c <= '9' || strings.IndexByte("-_.~"+kept, c) >= 0 {
 			b.WriteByte(c)
 		} else {
-			fmt.Fprintf(&b, digits, c)
+			b.Write([]byte{'%', digits[c>>4], digits[c&15]})
 		}
 	}
 	return b.String()
@@ -116,9 +141,9 @@ type jsonForm struct {
 
 func (f jsonForm) quote(text string) string {
 	const named = "\"\\\b\f\n\r\t"
-	digits := `\u%04x`
+	digits := lowerDigits
 	if f.upper {
-		digits = `\u%04X`
+		digits = upperDigits
 	}
 	var b strings.Builder
 	for _, r := range text {
@@ -128,8 +153,8 @@ func (f jsonForm) quote(text string) string {
 		}
 		switch {
 		case f.all, f.ascii && r >= 0x7f, f.html && strings.ContainsRune("<>&\u2028\u2029", r), r < ' ' && at < 0:
-			for _, unit := range utf16.Encode([]rune{r}) {
-				fmt.Fprintf(&b, digits, unit)
+			for _, unit := range utf16.AppendRune(make([]uint16, 0, 2), r) {
+				b.Write([]byte{'\\', 'u', digits[unit>>12], digits[unit>>8&15], digits[unit>>4&15], digits[unit&15]})
 			}
 		case at >= 0:
 			b.WriteByte('\\')

@@ -41,9 +41,48 @@ type node struct {
 // value is redacted by itself too. Space around a value or a line does not count,
 // because a shell may drop it.
 func New(values []string) (m *Redactor, short []string) {
-	var texts []string
+	texts, short := listTexts(values)
+	if len(texts) == 0 {
+		return nil, short
+	}
+	m = &Redactor{nodes: make([]node, 1)}
+	for _, text := range texts {
+		for form := range quotedForms(text) {
+			m.add(form)
+		}
+	}
+	m.link()
+	return m, short
+}
+
+// Admit passes to spend how many bytes the redactor of some values looks for, part by part, until
+// spend returns false. New takes time and memory in proportion to their sum.
+func Admit(values []string, spend func(bytes int) bool) {
+	const reading, overhead = 4, 100 // for each byte of a value before it has forms; for each form
+	for _, v := range values {
+		if !spend(reading * len(v)) {
+			return
+		}
+	}
+	texts, _ := listTexts(values)
+	for _, text := range texts {
+		for form := range quotedForms(text) {
+			if !spend(overhead + len(form)) {
+				return
+			}
+		}
+	}
+}
+
+// maxWhole is the length in bytes above which a multi-line value is only redacted line by
+// line. Line ends multiply its forms, and a bundle of certificates is long.
+const maxWhole = 16 << 10
+
+// listTexts returns the different texts to redact for some values, and those that are too short.
+func listTexts(values []string) (texts, short []string) {
 	for _, v := range values {
 		whole := strings.TrimSpace(v)
+		hasLines := strings.ContainsAny(whole, "\r\n")
 		switch {
 		case whole == "":
 			continue
@@ -51,37 +90,29 @@ func New(values []string) (m *Redactor, short []string) {
 			short = append(short, v)
 			continue
 		}
-		texts = append(texts, quotedForms(whole)...)
-		// As part of a path it loses doubled slashes, a last slash and dots.
-		if clean := path.Clean("/" + whole)[1:]; len(clean) >= MinLength && clean != strings.TrimPrefix(whole, "/") {
-			texts = append(texts, quotedForms(clean)...)
-		}
-		if !strings.ContainsAny(whole, "\r\n") {
-			continue
-		}
+		before := len(short)
 		for line := range strings.FieldsFuncSeq(whole, func(r rune) bool { return r == '\n' || r == '\r' }) {
 			switch line = strings.TrimSpace(line); {
 			case len(line) >= MinLength:
-				texts = append(texts, quotedForms(line)...)
+				texts = append(texts, line)
 			case line != "":
 				short = append(short, line)
 			}
 		}
+		if hasLines && len(whole) > maxWhole && len(short) == before {
+			continue
+		}
+		texts = append(texts, whole)
+		// As part of a path it loses doubled slashes, a last slash and dots.
+		if clean := path.Clean("/" + whole)[1:]; len(clean) >= MinLength && clean != strings.TrimPrefix(whole, "/") {
+			texts = append(texts, clean)
+		}
 	}
-	if len(texts) == 0 {
-		return nil, short
-	}
-	m = &Redactor{nodes: make([]node, 1)}
 	slices.Sort(texts)
-	for _, t := range slices.Compact(texts) {
-		m.add(t)
-	}
-	m.link()
-	return m, short
+	return slices.Compact(texts), short
 }
 
-// add adds a value or a match. A match ends after all earlier ones and is merged
-// with those that it overlaps.
+// add adds a text to look for.
 func (m *Redactor) add(text string) {
 	at := int32(0)
 	for i := range len(text) {
@@ -139,6 +170,24 @@ func (m *Redactor) next(at int32, c byte) int32 {
 
 // Redact returns text with *** in place of every value.
 func (m *Redactor) Redact(text string) string { return m.Replace(text, replacement) }
+
+// RedactCut returns text with *** in place of the beginning of a value before an ellipsis.
+// Messages shorten long texts, and Redact recognises only whole values.
+func (m *Redactor) RedactCut(text string) string {
+	const ellipsis = "…"
+	if m == nil || !strings.Contains(text, ellipsis) {
+		return text
+	}
+	var out []byte
+	at, kept := int32(0), 0 // the last kept bytes of out are as the text has them
+	for i := range len(text) {
+		if depth := int(m.nodes[at].depth); depth >= MinLength && strings.HasPrefix(text[i:], ellipsis) {
+			out, kept = append(out[:len(out)-min(depth, kept)], replacement...), 0
+		}
+		out, kept, at = append(out, text[i]), kept+1, m.next(at, text[i])
+	}
+	return string(out)
+}
 
 // Replace returns text with another text in place of every value.
 func (m *Redactor) Replace(text, by string) string {

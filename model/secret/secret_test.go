@@ -2,6 +2,8 @@ package secret
 
 import (
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -126,7 +128,7 @@ func FuzzChunks(f *testing.F) {
 		m, _ := New(values)
 		var forms []string
 		for _, v := range values {
-			forms = append(forms, quotedForms(v)...)
+			forms = slices.AppendSeq(forms, quotedForms(v))
 		}
 		want := naive(forms, text)
 		if got := m.Redact(text); got != want {
@@ -186,6 +188,30 @@ func TestJSONInJSONIsRedacted(t *testing.T) {
 		twice := strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(once)
 		if got := m.Redact(twice); got != "***" {
 			t.Errorf("%s becomes %s", twice, got)
+		}
+	}
+}
+
+func TestRedactCut(t *testing.T) {
+	m, _ := New([]string{`hunter"22`, "abcd…efgh"})
+	for text, want := range map[string]string{
+		"x hunt… y hunter…": "x ***… y ***…", `"hunter\"2…"`: `"***…"`, "hun…": "hun…", "hunter": "hunter", "abcd…ef…": "******…",
+	} {
+		if got := m.RedactCut(text); got != want {
+			t.Errorf("%q gives %q, want %q", text, got, want)
+		}
+	}
+}
+
+func TestLongValueIsRedactedLineByLine(t *testing.T) {
+	var value strings.Builder
+	for n := 0; value.Len() <= maxWhole+1; n++ {
+		fmt.Fprintf(&value, "line %d of a 'bundle'\n", n)
+	}
+	m, _ := New([]string{value.String()})
+	for _, text := range []string{value.String(), strconv.Quote(value.String())} {
+		if rest := strings.Trim(m.Redact(text), "*\n\\n\""); rest != "" {
+			t.Errorf("%.100q is shown", rest)
 		}
 	}
 }

@@ -132,7 +132,7 @@ func checkLine(line string, placeholders []model.Placeholder) error {
 		switch {
 		case strings.Contains(w.open, "\r"): // intended in single quotes
 			return model.NewAdvice("a carriage return in the command", "take it out: it is half of a Windows line end")
-		case several:
+		case several || !strings.ContainsAny(w.bare, "|&;<>$`!"):
 		case operator().MatchString(w.bare) || i == 0 && w.bare == "!":
 			return model.NewAdvice(fmt.Sprintf("%q would be an argument: no shell reads this command", w.text), "use provider: shell, or quote it")
 		case isGlued(w.bare):
@@ -176,6 +176,9 @@ func describeExpansion(start string) (shown, instead string) {
 	return start, "write ${env.NAME} or ${var.NAME}, " // the name may be a secret
 }
 
+// maxWarnings is how many warnings about one line are enough to show that it needs a shell.
+const maxWarnings = 10
+
 // Warnings lists the parts of a line that a shell would expand and settle does not. The
 // values of its placeholders raise no warning.
 func Warnings(line string, placeholders []model.Placeholder) []model.Advice {
@@ -196,7 +199,10 @@ func Warnings(line string, placeholders []model.Placeholder) []model.Advice {
 				warnings = append(warnings, warning)
 			}
 		}
-		for _, name := range variable().FindAllString(w.open, -1) {
+		if len(warnings) >= maxWarnings || !strings.ContainsAny(w.open, specialBytes) {
+			continue
+		}
+		for _, name := range variable().FindAllString(w.open, maxWarnings) {
 			if strings.HasPrefix(name, "${{") { // the loader warns of it
 				continue
 			}

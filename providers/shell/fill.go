@@ -9,6 +9,7 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 )
 
 // maxPlaceholders bounds the values of one text: each is judged by everything
@@ -21,18 +22,18 @@ const (
 	maxText = 128<<10 - 1
 	// maxDepth bounds how deep its parentheses and braces are nested.
 	maxDepth = 1000
-	// maxParsed bounds the different texts with values in one manifest. Parsing one
-	// takes 20 microseconds, as long as loading a whole resource.
-	maxParsed = 20_000
+	// baseBytes is the cost of parsing the shortest text, in bytes of text.
+	baseBytes = 40
 )
 
 // Texts fills the shell texts of one manifest. It remembers the places of values by
 // text, because for_each gives one text to many resources. The zero value is ready.
 type Texts struct {
+	Budget *budget.Budget // for parsing; may be nil
+
 	mu     sync.Mutex
 	parser *syntax.Parser // its buffers are large, so all texts share one
 	places map[parsed][]place
-	full   bool // a text above maxParsed was refused
 }
 
 // parsed identifies a text that was parsed. Its values are not a part of it.
@@ -135,13 +136,8 @@ func (t *Texts) findPlaces(text string, placeholders []model.Placeholder, langua
 	if t.parser == nil {
 		t.parser, t.places = syntax.NewParser(syntax.KeepComments(true)), map[parsed][]place{}
 	}
-	switch {
-	case t.full:
-		return nil, model.ErrReported
-	case len(t.places) == maxParsed:
-		t.full = true
-		return nil, model.NewAdvice(fmt.Sprintf("the manifest has more than %d different shell texts with values", maxParsed),
-			environment(placeholders[0], `as "$NAME"`)+", or write several manifests")
+	if !t.Budget.Spend(budget.ShellBytes, baseBytes+len(text)) {
+		return nil, t.Budget.Err()
 	}
 	places, err := newForm(text, placeholders).findPlaces(t.parser, languages)
 	if err == nil {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 )
 
 // placeholders are values written as ${var.v0}, ${var.v1}, …
@@ -284,19 +285,18 @@ func fill(words []string, text string, placeholders []model.Placeholder) (string
 // One text with other values is parsed once, so for_each may give it to any number of
 // resources. Different texts are bounded.
 func TestOnlyDifferentTextsWithValuesAreBounded(t *testing.T) {
-	var texts Texts
-	for n := range maxParsed {
-		if _, err := texts.Fill(nil, marked(fmt.Sprintf("echo %d %%", n)), placeholders("x")); err != nil {
-			t.Fatalf("text %d: %v", n, err)
+	texts := Texts{Budget: new(budget.Budget)}
+	long := " " + strings.Repeat("a", 100_000)
+	for n := range 100 {
+		if _, err := texts.Fill(nil, marked("echo %"+long), placeholders(fmt.Sprint(n))); err != nil {
+			t.Fatalf("a known text with value %d: %v", n, err)
 		}
 	}
-	if got, err := texts.Fill(nil, marked("echo 7 %"), placeholders("a b")); err != nil || got != "echo 7 'a b'" {
-		t.Errorf("a known text with another value: %s, %v", got, err)
+	var err error
+	for n := 0; n < 100 && err == nil; n++ {
+		_, err = texts.Fill(nil, marked(fmt.Sprint("echo % ", n, long)), placeholders("x"))
 	}
-	if _, err := texts.Fill(nil, marked("true %"), placeholders("x")); err == nil || !strings.Contains(err.Error(), "more than 20000 different shell texts") {
-		t.Errorf("one text more: %v", err)
-	}
-	if _, err := texts.Fill(nil, marked("false %"), placeholders("x")); !errors.Is(err, model.ErrReported) {
-		t.Errorf("a manifest of many more would be refused once for each: %v", err)
+	if err == nil || !strings.Contains(err.Error(), "different shell texts") {
+		t.Errorf("different texts: %v", err)
 	}
 }

@@ -29,12 +29,7 @@ func (t *Texts) Argv(text string, placeholders []model.Placeholder) ([]string, e
 	return []string{"/bin/sh", "-c", text}, nil
 }
 
-var (
-	stopsOnError    = model.Pattern(`\bset\b[^\n;&|]*\s(-[a-zA-Z]*e|errexit)|\bpipefail\b`)
-	quotedOrComment = model.Pattern(`(?s)'[^']*'|"(\\.|[^"\\])*"|\\.|(^|[ \t\n;])#[^\n]*`)
-	continued       = model.Pattern(`(&&|\|\|?)[ \t]*$`)
-	pipe            = model.Pattern(`(^|[^|>])\|([^|]|$)`)
-)
+var stopsOnError = model.Pattern(`\bset\b[^\n;&|]*\s(-[a-zA-Z]*e|errexit)|\bpipefail\b`)
 
 // Warnings lists the parts of a text that may hide a failure. The
 // values of its placeholders do not matter.
@@ -43,7 +38,7 @@ func Warnings(text string, _ []model.Placeholder) []model.Advice {
 	if len(text) > model.MaxCommand {
 		return nil
 	}
-	stops := stopsOnError().MatchString(text)
+	stops := (strings.Contains(text, "set") || strings.Contains(text, "pipefail")) && stopsOnError().MatchString(text)
 	text = stripQuoted(text)
 	var warnings []model.Advice
 	if !strings.Contains(text, "<<") { // the text of a here-document is data
@@ -55,7 +50,7 @@ func Warnings(text string, _ []model.Placeholder) []model.Advice {
 	if countCommands(text) > 1 {
 		warnings = append(warnings, model.Advice{Message: "only the last line decides whether it failed", Suggestion: way})
 	}
-	if pipe().MatchString(text) {
+	if hasPipe(text) {
 		warnings = append(warnings, model.Advice{Message: "only the last command of a pipe decides whether it failed", Suggestion: "set shell: [/bin/bash, -euo, pipefail, -c]"})
 	}
 	return warnings
@@ -64,15 +59,40 @@ func Warnings(text string, _ []model.Placeholder) []model.Advice {
 // stripQuoted returns a text without comments and without the content of quotes,
 // where neither a newline nor a pipe is syntax.
 func stripQuoted(text string) string {
-	return quotedOrComment().ReplaceAllStringFunc(text, func(part string) string {
-		switch part[0] {
-		case '\'', '"', '\\':
-			return "''"
-		case '#':
-			return ""
+	var b strings.Builder
+	for i := 0; i < len(text); i++ {
+		switch c := text[i]; {
+		case c == '\\':
+			b.WriteString("''")
+			i++
+		case c == '\'' || c == '"':
+			b.WriteString("''")
+			i = findClosingQuote(text, i)
+		case c == '#' && (i == 0 || strings.IndexByte(" \t\n;", text[i-1]) >= 0):
+			comment, _, _ := strings.Cut(text[i+1:], "\n")
+			i += len(comment)
+		default:
+			b.WriteByte(c)
 		}
-		return part[:1] // the separator before the comment
-	})
+	}
+	return b.String()
+}
+
+// findClosingQuote returns the offset of the quote that closes the one at an offset, or the
+// end of the text.
+func findClosingQuote(text string, open int) int {
+	i := open + 1
+	for ; i < len(text) && text[i] != text[open]; i++ {
+		if text[i] == '\\' && text[open] == '"' {
+			i++
+		}
+	}
+	return i
+}
+
+// hasPipe reports whether a text has a | that is no part of || or >|.
+func hasPipe(text string) bool {
+	return strings.Count(text, "|") > 2*strings.Count(text, "||")+strings.Count(text, ">|")
 }
 
 // countCommands counts the lines that start a command of their own.
@@ -86,7 +106,7 @@ func countCommands(text string) int {
 		if !goesOn {
 			n++
 		}
-		goesOn = continued().MatchString(line)
+		goesOn = strings.HasSuffix(line, "&&") || strings.HasSuffix(line, "|")
 	}
 	return n
 }

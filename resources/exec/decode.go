@@ -104,11 +104,7 @@ func (c *command) split(b *model.Body, property string, v model.Value) (argv []s
 	}
 	shell := b.Texts("shell")
 	argv, filled, err := c.fill(shell, v.Text, v.Placeholders.Each())
-	switch {
-	case errors.Is(err, model.ErrReported):
-		v.Placeholders.Filled = text.filled // no complaint about its values is due
-		return nil, text
-	case err != nil:
+	if err != nil {
 		b.RefuseAt(v.Pos, property, err.Error(), model.SuggestionOf(err))
 		return nil, text
 	}

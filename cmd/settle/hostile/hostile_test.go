@@ -115,7 +115,7 @@ func (h *hostileTrial) settle(args ...string) (out []byte) {
 	h.must(err)
 	h.must(os.WriteFile(filepath.Join(h.dir, "values.json"), text, 0o644))
 	cmd := exec.Command("settle", args...)
-	cmd.Dir, cmd.Env = h.dir, append(os.Environ(), "HOME=/home/me", "SETTLE_STATE_DIR="+filepath.Join(h.dir, ".state"))
+	cmd.Dir, cmd.Env = h.dir, append(os.Environ(), "HOME=/home/me", "SETTLE_LARGE_MANIFEST=1", "SETTLE_STATE_DIR="+filepath.Join(h.dir, ".state"))
 	if h.environment {
 		cmd.Env = append(cmd.Env, "SETTLE_VAR_v="+h.value)
 	}

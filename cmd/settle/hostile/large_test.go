@@ -6,8 +6,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"os"
 	"os/exec"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -35,37 +37,62 @@ func TestLargeMalformedTextIsAnsweredSoon(t *testing.T) {
 	}
 }
 
-// Each of these manifests has a megabyte at most, and would take gigabytes without its limit.
-func TestMultipliedPropertiesAreRefused(t *testing.T) {
+// costly is a manifest that would take minutes or gigabytes without a limit.
+type costly struct{ name, text, want string }
+
+// listCostly returns a manifest for each kind of work. Most have less than a megabyte.
+func listCostly() []costly {
+	const vars, ccm = "vars: {v: a}\nresources:\n", "ccm:\n resources:\n - exec:\n"
 	list := "[" + repeat("a%d,", 1000) + "]"
 	many := func(kind, defaults string) string {
 		return "- " + kind + ":\n  - defaults: {" + defaults + "}\n" + repeat("  - r%d:\n", 20_000)
 	}
 	files := "- file:\n" + repeat("  - /src/%d: {content: x}\n", 10_000)
-	for _, tt := range []struct{ name, text, want string }{
-		{"inputs", many("exec", "inputs: "+list), "1,000,000 paths"},
-		{"tags", many("exec", "tags: "+list), "1,500,000 items"},
-		{"for_each", "- exec:\n  - ${each.key}: {for_each: [" + repeat("r%d,", 20_000) + "], tags: " + list + "}\n", "1,500,000 items"},
-		{"words", many("exec", "command: echo"+strings.Repeat(" a", 1000)), "8,000,000 words"},
-		{"references", files + many("exec", "require: ["+repeat("file#/src/%d,", 1000)+"]"), "2,000,000 references"},
+	return []costly{
+		{"inputs", many("exec", "inputs: "+list), "paths"},
+		{"tags", many("exec", "tags: "+list), "items"},
+		{"for_each", "- exec:\n  - ${each.key}: {for_each: [" + repeat("r%d,", 20_000) + "], tags: " + list + "}\n", "items"},
+		{"words", many("exec", "command: echo"+strings.Repeat(" a", 1000)), "commands"},
+		{"quotes", many("exec", "provider: shell, command: echo"+strings.Repeat(`"a"b;`, 10_000)), "commands"},
+		{"shell texts", vars + "- exec:\n" + repeat("  - r%[1]d: {provider: shell, command: 'echo %[1]d ${var.v}"+strings.Repeat(";a", 30_000)+"'}\n", 80), "shell texts"},
+		{"references", files + many("exec", "require: ["+repeat("file#/src/%d,", 1000)+"]"), "references"},
 		{"one pattern", files + many("exec", "inputs: /src/*"), "too many resources read a directory"},
 		{"many patterns", files + many("exec", "inputs: '/src/${self.name}*'"), "too many resources read a directory"},
 		{"trees", files + many("file", "path: '/to/${self.name}', source: /src, recurse: true"), "too many resources read a directory"},
-	} {
+		{"conditions", "- exec:\n" + repeat("  - r%[1]d: {when: 0 <= %[1]d}\n", 30_000), "different conditions"},
+		{"loops", ccm + repeat("   - r%[1]d: {command: 'echo ${ count(1..100000, # > %[1]d) }'}\n", 10_000), "evaluation"},
+		{"doubling", ccm + "   - r: {command: 'echo ${ reduce(1..60, #acc + #acc, `a`) }'}\n", "too long"},
+		{"secrets", "vars: {s: {secret: true, default: '" + repeat(`%d"$é<\`, 50_000) + "'}}\nresources: []\n", "secrets"},
+		{"resources", "- service:\n" + repeat("  - s%d:\n", 300_000), "too large to load"},
+	}
+}
+
+func TestCostlyManifestsAreRefused(t *testing.T) {
+	for _, tt := range listCostly() {
 		t.Run(tt.name, func(t *testing.T) { refusedOnce(t, tt.text, tt.want) })
 	}
 }
 
-// The last resource has a mistake, which is a second problem if decoding goes on. The reference
-// to that resource is no mistake.
-func TestDecodingEndsAtALimit(t *testing.T) {
-	const first, last = "- exec:\n  - first: {require: exec#last}\n", "  - last: {comand: x}\n"
-	for _, tt := range []struct{ name, resources, want string }{
-		{"expressions", "  - a: {command: '" + strings.Repeat("${self.name}", 250_001) + "'}\n", "250,000 expressions"},
-		{"conditions", repeat("  - r%[1]d: {when: 0 <= %[1]d}\n", 20_001), "20000 different conditions"},
-	} {
-		t.Run(tt.name, func(t *testing.T) { refusedOnce(t, first+tt.resources+last, tt.want) })
+// BenchmarkLargestManifests shows whether the amounts in model/budget still fit: each
+// manifest should take at most three seconds and 700 MB.
+func BenchmarkLargestManifests(b *testing.B) {
+	for _, tt := range listCostly() {
+		b.Run(tt.name, func(b *testing.B) {
+			for b.Loop() {
+				usage := refusedOnce(b, tt.text, tt.want).SysUsage().(*syscall.Rusage)
+				b.ReportMetric(float64(usage.Maxrss)/1024, "MB") // Linux counts in KiB
+			}
+		})
 	}
+}
+
+// The last resource has a mistake, which is a second problem if decoding goes on. The reference
+// to that resource is no mistake. With a large budget settle finds the mistake.
+func TestDecodingEndsWithTheBudget(t *testing.T) {
+	text := "- exec:\n  - defaults: {stdin: " + strings.Repeat("x", 1<<20) + "}\n  - first: {require: exec#last}\n" + repeat("  - r%d:\n", 300) + "  - last: {comand: x}\n"
+	refusedOnce(t, text, "too large to load")
+	t.Setenv("SETTLE_LARGE_MANIFEST", "1")
+	refusedOnce(t, text, "unknown property")
 }
 
 // repeat formats each number below count.
@@ -78,7 +105,7 @@ func repeat(format string, count int) string {
 }
 
 // refusedOnce expects that a manifest has one problem, with a place and with want in its message.
-func refusedOnce(t *testing.T, manifest, want string) {
+func refusedOnce(t testing.TB, manifest, want string) *os.ProcessState {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
@@ -92,4 +119,5 @@ func refusedOnce(t *testing.T, manifest, want string) {
 	if p := report.Problems; report.ExitCode != 65 || len(p) != 1 || p[0].Line == 0 || !strings.Contains(p[0].Message, want) {
 		t.Errorf("want exit 65 and one problem %q with its place, got %.2000s", want, out)
 	}
+	return cmd.ProcessState
 }

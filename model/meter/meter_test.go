@@ -1,0 +1,96 @@
+package meter_test
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/expr-lang/expr"
+
+	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/meter"
+)
+
+var env = map[string]any{
+	"text": "a,b", "long": strings.Repeat("a", 100_000), "list": []any{3, 1, 2}, "m": map[string]any{"a": map[string]any{"b": 1}},
+}
+
+func compile(t *testing.T, code string, b *budget.Budget) *meter.Program {
+	t.Helper()
+	checked, err := expr.Compile(code, expr.Env(env))
+	if err != nil {
+		t.Fatal(err)
+	}
+	p, err := meter.New(checked, b, expr.Env(env))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
+func TestCountingChangesNoResult(t *testing.T) {
+	for _, code := range []string{
+		`1 + list[0] * 2`, `nil`, `m.x?.y ?? "none"`, `m.x?.y == nil`, `m?.[text]?.b`, `text in ["a,b"]`, `"a" in m`, `list[0] in 1..5`, `1 < list[0] < 5`,
+		`text matches "^a,[a-z]{1,3}$"`, `text not matches "x"`, `split(text, ",") | map(upper(#)) | join("-")`, `len(filter(list, # > 1))`,
+		`map(filter(list, # > 1), # * 2)`, `filter(list, # > 1)[0]`, `reduce(list, #acc + #, 10)`, `sortBy(list, #, "desc")`, `sum(list)`, `count([true, false])`,
+		`let x = text + text; {x: x, y: [x]}`, `text[1:]`, `date("2020-01-02").Year()`, `list[5]`, `int(text)`, `false && list[5] == 1`,
+	} {
+		plain, err := expr.Compile(code, expr.Env(env))
+		if err != nil {
+			t.Fatal(err)
+		}
+		want, wantErr := expr.Run(plain, env)
+		if got, err := compile(t, code, nil).Run(env); !reflect.DeepEqual(got, want) || fmt.Sprint(err) != fmt.Sprint(wantErr) {
+			t.Errorf("%s = %v, %v; want %v, %v", code, got, err, want, wantErr)
+		}
+	}
+}
+
+// double returns code that makes a value of the one before it, sixty times.
+func double(format string) string {
+	code := "let v0 = text; "
+	for n := range 60 {
+		code += fmt.Sprintf("let v%d = %s; ", n+1, fmt.Sprintf(format, n))
+	}
+	return code + "v60"
+}
+
+func TestEndlessWorkIsStopped(t *testing.T) {
+	for _, code := range []string{
+		double("v%[1]d + v%[1]d"), double("[v%[1]d, v%[1]d]"), `reduce(1..100, #acc + #acc, text)`,
+		`repeat(long, 900000)`, `replace(long, "a", long)`, `join(split(long, ""), long)`, `uniq(1..100000)`,
+		`let l = 1..100000; all(l, all(l, true))`, `map(filter(1..100000, true), upper(long))`, `long matches "(a?b?){900}c"`,
+	} {
+		if _, err := compile(t, code, nil).Run(env); !errors.Is(err, meter.ErrTooLong) {
+			t.Errorf("%.60s: %v", code, err)
+		}
+	}
+}
+
+func TestEvaluationsShareABudget(t *testing.T) {
+	b := new(budget.Budget)
+	p := compile(t, `long == long + ""`, b)
+	for range 10_000 {
+		if _, err := p.Run(env); err != nil {
+			if !b.IsExhausted() {
+				t.Errorf("the budget is not exhausted: %v", err)
+			}
+			return
+		}
+	}
+	t.Error("no evaluation was refused")
+}
+
+func TestNestedComparisonsAreNotCompiled(t *testing.T) {
+	for _, format := range []string{"(0 < %s < 2 ? 1 : 0)", "(%s in 0..2 ? 1 : 0)"} {
+		code := "list[0]"
+		for range 50 {
+			code = fmt.Sprintf(format, code)
+		}
+		if _, err := meter.Parse(code, nil, nil); !errors.Is(err, meter.ErrTooLong) {
+			t.Errorf("%s: %v", format, err)
+		}
+	}
+}

@@ -1,0 +1,134 @@
+package meter
+
+import (
+	"reflect"
+	"strconv"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// bytesPerStep is how many bytes of a text count as much as one value.
+const bytesPerStep = 4
+
+// Size returns the steps for reading all of a value. It stops counting above the steps of
+// one evaluation: a list that holds one list twice, forty levels deep, takes little memory.
+func Size(value any) int { return addSize(0, reflect.ValueOf(value)) }
+
+func addSize(size int, v reflect.Value) int {
+	switch v.Kind() {
+	case reflect.Interface:
+		return addSize(size, v.Elem())
+	case reflect.String:
+		size += v.Len() / bytesPerStep
+	case reflect.Slice, reflect.Array:
+		for i := 0; i < v.Len() && size <= maxSteps; i++ {
+			size = addSize(size, v.Index(i))
+		}
+	case reflect.Map:
+		const entry = 8 // hashing and sorting keys costs more than reading items
+		for pairs := v.MapRange(); size <= maxSteps && pairs.Next(); {
+			size = addSize(addSize(size+entry, pairs.Key()), pairs.Value())
+		}
+	}
+	return size + 1
+}
+
+// estimateSteps returns the steps of an operator or a function. Most read each operand once.
+func estimateSteps(operation string, operands []any) int {
+	first, last := operands[0], operands[len(operands)-1]
+	switch operation {
+	case "len", "first", "last":
+		if _, isText := first.(string); !isText {
+			return 1
+		}
+	case "in":
+		if reflect.ValueOf(last).Kind() == reflect.Map {
+			return Size(first)
+		}
+		return multiply(length(last), 1+Size(first)/8)
+	}
+	steps := estimateProduct(operation, operands)
+	for _, operand := range operands {
+		steps += Size(operand)
+	}
+	return steps
+}
+
+// estimateProduct returns the further steps of an operation whose work or result grows faster
+// than its operands.
+func estimateProduct(operation string, operands []any) int {
+	padded := [3]any{}
+	copy(padded[:], operands)
+	a, b, c := padded[0], padded[1], padded[2]
+	text, _ := a.(string)
+	pattern, _ := b.(string)
+	switch operation {
+	case "..":
+		return multiply(number(b)-number(a), 1)
+	case "repeat":
+		return multiply(number(b), Size(a))
+	case "replace":
+		return multiply(float64(strings.Count(text, pattern)), Size(c))
+	case "join", "trim", "indexOf", "lastIndexOf", "contains", "split", "splitAfter":
+		return multiply(length(a), Size(b))
+	case "uniq":
+		return multiply(length(a), Size(a))
+	case "sort", "sortBy", "median", "groupBy", "toJSON", "fromJSON", "string", "version":
+		return multiply(8, Size(a))
+	case "matches", "isRegex", "is_regex":
+		const compiling = 16 // as long as matching so many bytes
+		return multiply(compiling+length(a)/bytesPerStep, len(pattern)+countRepetitions(pattern))
+	case "date", "timezone":
+		return 1000 // they read the file of a time zone
+	}
+	return 0
+}
+
+// multiply returns a product between 0 and just above maxSteps.
+func multiply(times float64, steps int) int {
+	if product := times * float64(steps); product <= maxSteps {
+		return int(max(0, product))
+	}
+	return maxSteps + 1
+}
+
+// length returns the items of a list or the bytes of a text, 0 for another value.
+func length(value any) float64 {
+	if v := reflect.ValueOf(value); v.Kind() == reflect.Slice || v.Kind() == reflect.String {
+		return float64(v.Len())
+	}
+	return 0
+}
+
+// number returns a value as a number, 0 for a value of another kind.
+func number(value any) float64 {
+	switch v := reflect.ValueOf(value); {
+	case v.CanInt():
+		return float64(v.Int())
+	case v.CanFloat():
+		return v.Float()
+	}
+	return 0
+}
+
+var repetition = model.Pattern(`(\)?)\{(?:\d+,)?(\d{1,4}),?\}`)
+
+// countRepetitions estimates by how many bytes the regular expressions in a text grow when
+// repetitions such as {1000} are written out, as package regexp does.
+func countRepetitions(text string) int {
+	if !strings.Contains(text, "{") {
+		return 0
+	}
+	const mostCopies = 1000 // package regexp refuses more
+	size, copies := len(text), 1
+	for _, m := range repetition().FindAllStringSubmatch(text, -1) {
+		times, _ := strconv.Atoi(m[2]) // it has digits only
+		if isGroup := m[1] != ""; isGroup {
+			copies = min(mostCopies, copies*max(1, times))
+		} else {
+			size += times
+		}
+	}
+	return max(0, multiply(float64(copies), size)-len(text))
+}
