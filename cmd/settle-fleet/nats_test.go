@@ -35,7 +35,7 @@ func TestReleaseOverNATS(t *testing.T) {
 	if got := w.ok("machines"); got != "alpha              web@1   ok   \nbeta.example.com   web@1   ok   \n2 machines, 0 silent\n" {
 		t.Errorf("machines\n%s", got)
 	}
-	if got := w.ok("show", "beta.example.com"); !strings.Contains(got, "of web@1 on beta.example.com: exit 0\nfile#page   changed   missing\n1 changed, 0 failed, 0 unchanged\n") {
+	if got := w.ok("show", "beta.example.com"); !strings.Contains(got, "of web@1 on beta.example.com: exit 0\nfile#page   changed   was missing\n1 changed, 0 failed, 0 unchanged\n") {
 		t.Errorf("show\n%s", got)
 	}
 	// A published release changes nothing before it is opened.

@@ -136,6 +136,9 @@ func formatReport(e *event) (string, error) {
 		if outcome.Status == "stable" {
 			continue
 		}
+		if ref, ok := model.ParseRef(outcome.ID); ok && outcome.Status == "changed" {
+			outcome.Reason = model.PastReason(ref.Type, outcome.Reason)
+		}
 		fmt.Fprintf(&text, "%s   %s   %s\n", outcome.ID, outcome.Status, outcome.Reason)
 		if one := details.Resources[i]; outcome.Status == "failed" && one.Command != "" {
 			fmt.Fprintf(&text, "  command  %s\n", told.Line(one.Command))

@@ -10,7 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/escape"
 	"github.com/settle-cm/settle/cmd/internal/render"
 	"github.com/settle-cm/settle/cmd/internal/terminal"
 	"github.com/settle-cm/settle/model"
@@ -214,10 +213,7 @@ func (p *Publisher) printProgress(r *model.ResourceReport) {
 	if !p.Err.Progress || p.Mode != "apply" || p.Output == "text" && p.Err.Terminal == (p.Columns > 0) {
 		return
 	}
-	line := escape.Text(r.ID) + " " + strings.ReplaceAll(r.Status.String(), "_", " ")
-	if r.Reason != "" {
-		line += ": " + escape.Text(r.Reason)
-	}
+	line := render.ResultLine(r)
 	switch r.Status {
 	case model.Failed:
 		p.Err.Error(line)

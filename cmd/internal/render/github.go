@@ -62,7 +62,7 @@ func Annotations(reports []model.Report, place func(file string) string) []byte 
 
 // failureMessage returns the failure of a resource, with the last line of its output.
 func failureMessage(o *model.ResourceReport) string {
-	message := o.ID + " " + statusText(o.Status) + ": " + o.Reason
+	message := o.ID + " " + joinReason(statusText(o.Status), o.Reason)
 	if line := lastOutputLine(o); line != "" {
 		message += ": " + line
 	}

@@ -164,7 +164,7 @@ func resourceCase(o *model.ResourceReport) junitCase {
 		if isDueCheck(o) { // it changes nothing: passed
 			break
 		}
-		result.Message = statusText(o.Status) + ": " + result.Message
+		result.Message = joinReason(statusText(o.Status), result.Message)
 		c.Skipped = result
 	case model.Failed:
 		if !o.Ignored {
@@ -178,7 +178,7 @@ func resourceCase(o *model.ResourceReport) junitCase {
 		result.Type, result.Body = "interrupted", failureDetails(o)
 		c.Error = result
 	default:
-		result.Message = statusText(o.Status) + ": " + result.Message
+		result.Message = joinReason(statusText(o.Status), result.Message)
 		c.Skipped = result
 	}
 	if text := escapeLines(strings.Join(outputLines(o), "\n")); text != "" {

@@ -214,8 +214,9 @@ func failureDetailsBlock(r *model.Report, o *model.ResourceReport) string {
 	if o.Ignored {
 		emblem = "⚠️"
 	}
-	fmt.Fprintf(&b, "<details><summary>%s %s %s: %s</summary>\n\n%s\n\n", emblem,
-		htmlCode(o.ID), statusText(o.Status), htmlCode(o.Reason), code(fmt.Sprintf("%s:%d", o.File, o.Line)))
+	separator, reason := trimStatus(statusText(o.Status), o.Reason)
+	fmt.Fprintf(&b, "<details><summary>%s %s %s%s</summary>\n\n%s\n\n", emblem,
+		htmlCode(o.ID), statusText(o.Status)+separator, htmlCode(reason), code(fmt.Sprintf("%s:%d", o.File, o.Line)))
 	var text []string
 	for _, field := range []struct{ label, text string }{{"command", o.Command}, {"cwd", o.Cwd}} {
 		if t := escapeLines(field.text); t != "" {

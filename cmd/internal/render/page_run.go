@@ -121,7 +121,7 @@ func newRunFigure(r *model.Report, edges []Edge, target func(n int) string) figu
 	f.target = func(n int) string { return target(numbers[n]) }
 	f.titles = func(n int) string {
 		o := &r.Resources[numbers[n]]
-		return escape.Text(o.ID) + "\n" + f.styles[n].Word + ": " + reasonText(o)
+		return escape.Text(o.ID) + "\n" + joinReason(f.styles[n].Word, reasonText(o))
 	}
 	return f
 }
@@ -247,6 +247,7 @@ func (p *pageRun) addResources(r *model.Report, edges []Edge) {
 		if x.Open {
 			p.Failures = append(p.Failures, pageFailure{[]pageLink{anchors[o.ID]}, x.Reason, lastOutputLine(o), failureCost(r, o)})
 		}
+		_, x.Reason = trimStatus(x.Word, x.Reason) // only the row has the status beside it
 		p.Resources = append(p.Resources, x)
 	}
 	if more := len(p.Failures) - maxBlocks; more > 0 {

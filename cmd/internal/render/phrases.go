@@ -122,14 +122,41 @@ func countDropped(o *model.ResourceReport, lines []string) int {
 	return 0
 }
 
-// reasonText returns the escaped reason of a resource. For an outside change it
-// adds the run that last wrote the resource.
+// reasonText returns the escaped reason of a resource, in the past tense after a change.
+// For an outside change it adds the run that last wrote the resource.
 func reasonText(o *model.ResourceReport) string {
-	if o.OutsideSince == "" {
-		return escape.Text(o.Reason)
+	reason := o.Reason
+	if o.Status == model.Changed {
+		reason = model.PastReason(o.Type, reason)
 	}
-	const cause = "(" + model.ChangedOutside
-	return escape.Text(strings.ReplaceAll(o.Reason, cause, cause+" since run "+o.OutsideSince))
+	if o.OutsideSince != "" {
+		const cause = "(" + model.ChangedOutside
+		reason = strings.ReplaceAll(reason, cause, cause+" since run "+o.OutsideSince)
+	}
+	return escape.Text(reason)
+}
+
+// trimStatus returns a reason for a place beside its status: "by SIGINT" for "interrupted
+// by SIGINT". separator joins the two in a sentence.
+func trimStatus(status, reason string) (separator, rest string) {
+	switch {
+	case reason == "":
+		return "", ""
+	case strings.HasPrefix(reason, status+" by "):
+		return " ", reason[len(status)+1:]
+	}
+	return ": ", reason
+}
+
+// joinReason returns a status with its reason, such as "failed: exit 1".
+func joinReason(status, reason string) string {
+	separator, rest := trimStatus(status, reason)
+	return status + separator + rest
+}
+
+// ResultLine returns the id, status and reason of a resource as one escaped line of a log.
+func ResultLine(o *model.ResourceReport) string {
+	return escape.Text(o.ID) + " " + joinReason(statusText(o.Status), reasonText(o))
 }
 
 // ignoredSignal reports whether settle had to kill a command that did not end at

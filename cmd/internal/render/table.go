@@ -96,6 +96,7 @@ func foldedRow(o *model.ResourceReport, n int) row {
 
 func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
 	line := row{symbol: symbol(o), id: escape.Text(o.ID), status: resultText(o), note: noteText(o, opts.Verbose)}
+	_, line.note = trimStatus(line.status, line.note)
 	line.color = symbolColors[line.symbol]
 	if o.Ignored {
 		line.color = yellow
@@ -217,7 +218,7 @@ func successNote(o *model.ResourceReport, reason, took string, verbose bool) str
 	switch {
 	case took == "":
 		return reason
-	case o.Command == "" && o.Action == model.ActionCreate && reason == "missing":
+	case o.Command == "" && o.Action == model.ActionCreate && o.Reason == "missing":
 		return took // it was created: the reason says no more
 	case o.Command == "" && reason != "" && !verbose:
 		return reason // without a command the reason describes the change

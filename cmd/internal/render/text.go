@@ -243,13 +243,8 @@ const placeColumn = 49
 
 // failureHead writes the line that says what failed, why, and where it is declared.
 func (t *textReport) failureHead(o *model.ResourceReport) {
-	head := escape.Text(o.ID) + " " + statusText(o.Status)
 	reason, _ := cutSearched(o.Reason)
-	if signal, ok := strings.CutPrefix(reason, "interrupted by "); ok && o.Status == model.Interrupted {
-		head += " by " + escape.Text(signal)
-	} else if reason != "" {
-		head += ": " + escape.Text(reason)
-	}
+	head := escape.Text(o.ID + " " + joinReason(statusText(o.Status), reason))
 	switch {
 	case o.Exit != nil && o.Expects != "" && strings.HasPrefix(o.Reason, "exit "):
 		head += " (" + o.Expects + ")"

@@ -1,0 +1,28 @@
+package model
+
+import "strings"
+
+// pastPhrases maps the phrases in which checks describe the machine to the past tense. Each
+// ends a part of a reason, so that the same words inside a path stay as they are.
+var pastPhrases = map[string]string{
+	"missing": "was missing", ": missing": ": was missing", " is missing": " was missing", " are missing": " were missing",
+	" is there": " was there", " differs": " differed",
+}
+
+var presentPhrase = Pattern(`(^missing|: missing| is missing| are missing| is there| differs)($|[,;] | \()`)
+
+// PastReason returns the reason of a changed resource for people. A check words its reason
+// before the change, and "missing" beside "created" would read as the present state.
+func PastReason(resourceType, reason string) string {
+	switch {
+	case reason == "" || strings.HasPrefix(reason, "refresh"):
+		return reason
+	case resourceType == "service": // its reasons are states in the words of the service manager
+		return "before: " + strings.TrimPrefix(reason, "is ")
+	}
+	reason, _, _ = strings.Cut(reason, ": it runs again;") // the advice comes too late
+	return presentPhrase().ReplaceAllStringFunc(reason, func(match string) string {
+		m := presentPhrase().FindStringSubmatch(match)
+		return pastPhrases[m[1]] + m[2]
+	})
+}
