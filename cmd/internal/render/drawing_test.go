@@ -60,20 +60,30 @@ func TestShortenIDKeepsBothEnds(t *testing.T) {
 	}
 }
 
-func TestAssignLanesSeparatesOverlaps(t *testing.T) {
+func TestTimelineLeavesOutShortChecks(t *testing.T) {
 	var r model.Report
 	for range 5 {
 		r.Resources = append(r.Resources, model.ResourceReport{Attempts: 1})
 	}
 	r.Resources[4].Attempts = 0
 	r.Times = []model.Times{{FromMS: 0, ToMS: 500}, {FromMS: 10, ToMS: 20}, {}, {FromMS: 20, ToMS: 500}, {FromMS: 499, ToMS: 500}}
-	bars, n, end, short, fast := assignLanes(&r)
-	if n != 2 || end != 500*time.Millisecond || short != 1 || fast != 0 || len(bars) != 3 {
-		t.Fatalf("%d bars in %d lanes to %v, %d too short, %d too fast", len(bars), n, end, short, fast)
+	bars, end, short, fast := selectBars(&r)
+	if end != 500*time.Millisecond || short != 1 || fast != 0 || len(bars) != 3 {
+		t.Fatalf("%d bars to %v, %d too short, %d too fast", len(bars), end, short, fast)
 	}
-	for i, want := range []int{0, 1, 1} {
-		if bars[i].lane != want {
-			t.Errorf("bar %d is in lane %d", i, bars[i].lane)
+}
+
+func TestTimelineSeparatesASlowGuardFromTheRun(t *testing.T) {
+	o := outcome("exec#guarded", 1, model.Changed, "")
+	o.Attempts, o.DurationMS = 1, 10
+	r := model.Report{Resources: []model.ResourceReport{o}, Times: []model.Times{{FromMS: 590, ToMS: 1000}}}
+	out := drawTimeline(&r, func(int) string { return "#" })
+	for _, want := range []string{
+		"~ exec#guarded</span>", `x1="59.00%" x2="99.00%"`, `<rect x="99.00%" y="4" width="1.00%"`,
+		"<span>0.4s</span><span>" + newPageResource(&o).Took + "</span>",
+	} {
+		if !strings.Contains(out, want) {
+			t.Errorf("%s is missing in %s", want, out)
 		}
 	}
 }
@@ -86,7 +96,7 @@ func TestTimelineShowsTheSlowestResources(t *testing.T) {
 		r.Times = append(r.Times, model.Times{FromMS: int64(i) * 1000, ToMS: int64(i+1)*1000 + int64(i%3)*60_000})
 	}
 	out := drawTimeline(&r, func(int) string { return "#" })
-	if n := strings.Count(out, `class="bar `); n != 20 || strings.Contains(out, ">exec#0 ") || !strings.Contains(out, ">exec#1 ") || !strings.Contains(out, ">exec#29 ") {
+	if n := strings.Count(out, `class="lane bar `); n != 20 || strings.Contains(out, " exec#0</span>") || !strings.Contains(out, " exec#1</span>") || !strings.Contains(out, " exec#29</span>") {
 		t.Errorf("%d bars: %s", n, out)
 	}
 	if !strings.Contains(out, "These are the slowest 20 of 30 resources.") {

@@ -156,7 +156,7 @@ const contrast = `(() => {
 	const behind = (e) => {
 		const layers = [];
 		for (; e; e = e.parentElement) {
-			const shape = e.matches(".node, .bar > svg") && e.querySelector("path, rect");
+			const shape = e.matches(".node") && e.querySelector("path, rect");
 			const c = parse(shape ? getComputedStyle(shape).fill : getComputedStyle(e).backgroundColor);
 			layers.push(c);
 			if (c.a === 1) break;

@@ -12,11 +12,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-const (
-	laneHeight = 24
-	axisHeight = 22
-	maxBars    = 20 // more of them are a block in which nothing can be read
-)
+// maxBars is how many rows a timeline has at most, so that it fits on a screen.
+const maxBars = 20
 
 // span is the time in which a resource was checked and run, counted from the
 // start of its run. Both are zero for a resource that was never started.
@@ -32,15 +29,14 @@ func listSpans(r *model.Report) []span {
 
 // bar is one resource on the timeline.
 type bar struct {
-	n, lane int
+	n int
 	span
 }
 
-// assignLanes puts resources that ran at the same time side by side: each span goes
-// into the first free lane. It leaves out spans that are too short to be seen, unless
-// a command ran in them, and then all but the slowest. It returns how many it left out
-// for each reason.
-func assignLanes(r *model.Report) (bars []bar, lanes int, end time.Duration, short, fast int) {
+// selectBars returns the bars in the order of their start. It leaves out spans that are too
+// short to be seen, unless their resource ran, and then all but the slowest. It returns how
+// many it left out for each reason.
+func selectBars(r *model.Report) (bars []bar, end time.Duration, short, fast int) {
 	spans := listSpans(r)
 	for _, s := range spans {
 		end = max(end, s.to)
@@ -58,18 +54,7 @@ func assignLanes(r *model.Report) (bars []bar, lanes int, end time.Duration, sho
 		bars = bars[:maxBars]
 		slices.SortStableFunc(bars, func(a, b bar) int { return cmp.Compare(a.from, b.from) })
 	}
-	var free []time.Duration
-	for i, s := range bars {
-		lane := 0
-		for lane < len(free) && free[lane] > s.from {
-			lane++
-		}
-		if lane == len(free) {
-			free = append(free, 0)
-		}
-		free[lane], bars[i].lane = s.to, lane
-	}
-	return bars, len(free), end, short, max(fast, 0)
+	return bars, end, short, max(fast, 0)
 }
 
 // startOrder returns the indexes of the resources that were started, in the order
@@ -85,44 +70,55 @@ func startOrder(spans []span) []int {
 	return order
 }
 
-// labelWidth is the width of a character as a part of a wide page. A narrower bar has no
-// label, only its tooltip.
-const labelWidth = 0.006
+// maxBarLabel is how many cells of an id fit into the first column of .lane in report.css.
+const maxBarLabel = 40
 
 // slowPlan is how long a plan must take to get a timeline. A faster one shows only noise.
 const slowPlan = time.Second
 
-// drawTimeline returns a drawing of when each resource ran, as wide as the page.
+// drawTimeline returns a drawing of when each resource ran. Each has a row of its own,
+// because most bars are too narrow for a label.
 func drawTimeline(r *model.Report, target func(n int) string) string {
-	bars, count, end, short, fast := assignLanes(r)
+	bars, end, short, fast := selectBars(r)
 	if len(bars) == 0 || r.Mode == "plan" && end < slowPlan {
 		return ""
 	}
 	var b strings.Builder
-	height := axisHeight + count*laneHeight
-	fmt.Fprintf(&b, `<svg class="timeline" width="100%%" height="%d" role="group" aria-label="Timeline">`+"\n", height)
+	b.WriteString(`<div class="timeline" role="group" aria-label="Timeline">` + "\n" + `<div class="lane axis"><span></span><svg>`)
+	grid := ""
 	for _, at := range ticks(end) {
-		x := percent(at, end)
-		fmt.Fprintf(&b, `<line x1="%s" x2="%s" y1="14" y2="%d"/><text class="tick" x="%s" y="10">%s</text>`+"\n", x, x, height, x, tickText(at, end))
+		fmt.Fprintf(&b, `<text class="tick" x="%s" y="14">%s</text>`, percent(at, end), tickText(at, end))
+		grid += fmt.Sprintf(`<line x1="%s" x2="%[1]s" y2="100%%"/>`, percent(at, end))
 	}
+	b.WriteString("</svg><span>check</span><span>run</span></div>\n")
 	for _, bar := range bars {
 		o := &r.Resources[bar.n]
-		l, label := styleOf(o), ""
-		if width := float64(bar.to-bar.from) / float64(end); width > labelWidth*float64(len(o.ID)+3) {
-			label = fmt.Sprintf(`<text x="6" y="14"><tspan class="mark">%s</tspan> %s</text>`, html.EscapeString(l.Marker), html.EscapeString(escape.Text(o.ID)))
-		}
-		fmt.Fprintf(&b, `<a href="%s" class="bar %s"><title>%s</title><svg x="%s" y="%d" width="%s" height="%d"><rect width="100%%" height="100%%" rx="3"/>%s</svg></a>`+"\n",
-			html.EscapeString(target(bar.n)), l.Tone, html.EscapeString(fmt.Sprintf("%s %s, from %s to %s", escape.Text(o.ID), l.Word, exactTime(bar.from), exactTime(bar.to))),
-			percent(bar.from, end), axisHeight+bar.lane*laneHeight, percent(max(bar.to-bar.from, end/400), end), laneHeight-4, label)
+		l, id := styleOf(o), escape.Text(o.ID)
+		title := fmt.Sprintf("%s %s, from %s to %s", id, l.Word, exactTime(bar.from), exactTime(bar.to))
+		fmt.Fprintf(&b, `<a href="%s" class="lane bar %s" title="%s"><span>%s %s</span>%s</a>`+"\n",
+			html.EscapeString(target(bar.n)), l.Tone, html.EscapeString(title), l.Marker, html.EscapeString(ShortenID(id, maxBarLabel)), drawSpan(o, bar.span, end, grid))
 	}
-	b.WriteString("</svg>\n")
+	b.WriteString("</div>\n" + `<p class="note">A line is the check of a resource, with its guards and the time to save state. A bar is its run.`)
 	switch {
 	case fast > 0:
-		fmt.Fprintf(&b, "<p class=\"note\">These are the slowest %d of %d resources.</p>\n", maxBars, maxBars+fast+short)
+		fmt.Fprintf(&b, " These are the slowest %d of %d resources.", maxBars, maxBars+fast+short)
 	case short > 0:
-		fmt.Fprintf(&b, "<p class=\"note\">%d more took next to no time and changed nothing.</p>\n", short)
+		fmt.Fprintf(&b, " %d more took almost no time and changed nothing.", short)
 	}
+	b.WriteString("</p>\n")
 	return b.String()
+}
+
+// drawSpan returns the drawing and the two times of a row. The bar is the duration that every
+// report gives for the resource. The rest of the span is a line before it.
+func drawSpan(o *model.ResourceReport, s span, end time.Duration, grid string) string {
+	began, run, took := s.to, "", ""
+	if o.Attempts > 0 {
+		began, took = max(s.to-time.Duration(o.DurationMS)*ms, s.from), Duration(o.DurationMS)
+		run = fmt.Sprintf(`<rect x="%s" y="4" width="%s" height="14" rx="2"/>`, percent(began, end), percent(max(s.to-began, end/400), end))
+	}
+	return fmt.Sprintf(`<svg aria-hidden="true">%s<line class="check" x1="%s" x2="%s" y1="11" y2="11"/>%s</svg><span>%s</span><span>%s</span>`,
+		grid, percent(s.from, end), percent(began, end), run, Duration((began - s.from).Milliseconds()), took)
 }
 
 func percent(at, end time.Duration) string {
