@@ -81,7 +81,20 @@ func TestHistoryPageLinksEachRunToItsReport(t *testing.T) {
 			t.Errorf("%s is missing", want)
 		}
 	}
-	if strings.Contains(string(page), `href="#r0"`) {
-		t.Error("a run without a report has a link")
+}
+
+func TestHistoryPageSaysWhyARunHasOnlyItsSummary(t *testing.T) {
+	large := &model.Report{Resources: make([]model.ResourceReport, maxIndexResources+1)}
+	for want, run := range map[string]PastRun{
+		"has not ended yet":              {RunRecord: model.RunRecord{Running: true}},
+		"killed and left no report":      {},
+		"Every resource was as declared": {RunRecord: model.RunRecord{ExitCode: new(0)}},
+		"run settle show old":            {RunRecord: model.RunRecord{Run: "old", ExitCode: new(1)}, Report: large},
+		`"verdict bad">exit 73<`:         {RunRecord: model.RunRecord{ExitCode: new(73)}},
+	} {
+		page := string(HistoryPage("web", "site.yaml", []PastRun{run}))
+		if !strings.Contains(page, want) || !strings.Contains(page, `href="#r0"`) || !strings.Contains(page, `id="r0"`) {
+			t.Errorf("%s, the link or its target is missing", want)
+		}
 	}
 }

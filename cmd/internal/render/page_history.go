@@ -24,19 +24,19 @@ type pageIndex struct {
 	Rows              []indexRow
 }
 
-// indexRow is one run. Its Href is empty when its report is not on the page.
+// indexRow is one run. Href leads to its report on the page.
 type indexRow struct {
 	style
 	Href, Run, Started, Took, User, End string
 	Changed, Failed, Total              int
 }
 
-// maxIndexResources bounds the size of a history's page: the reports of older runs
-// are left out beyond this number of resources.
+// maxIndexResources bounds the size of a history's page: older runs have only their
+// summary beyond this number of resources.
 const maxIndexResources = 20_000
 
 // HistoryPage returns the history of a manifest as a page: trends, a list of the
-// runs, and the report of each run that is still known. Runs come newest first.
+// runs, and the report of each run. Runs come newest first.
 func HistoryPage(name, manifest string, runs []PastRun) []byte {
 	index := &pageIndex{Heading: escape.Text(name), Manifest: escape.Text(manifest)}
 	p := page{Title: index.Heading + ": settle history", Index: index}
@@ -47,17 +47,42 @@ func HistoryPage(name, manifest string, runs []PastRun) []byte {
 		if r.Report != nil {
 			resources += len(r.Report.Resources)
 		}
+		var run pageRun
 		if r.Report != nil && resources <= maxIndexResources {
-			run := newPageRun(r.Report, nil, i)
-			row.Href = "#" + run.Key
-			p.Runs = append(p.Runs, run)
+			run = newPageRun(r.Report, nil, i)
+		} else {
+			run = newSummaryRun(name, r, i)
 		}
-		index.Rows = append(index.Rows, row)
+		row.Href = "#" + run.Key
+		p.Runs, index.Rows = append(p.Runs, run), append(index.Rows, row)
 	}
 	if len(runs) > 1 {
 		index.Trends = drawTrends(runs, index.Rows)
 	}
 	return p.bytes()
+}
+
+// newSummaryRun returns report n of a page from the record of a run alone, and says why
+// it lists no resources.
+func newSummaryRun(name string, r *PastRun, n int) pageRun {
+	p := newPageRun(&model.Report{Mode: "apply", Name: name, Summary: r.Summary, DurationMS: r.DurationMS}, nil, n)
+	p.Facts = []fact{{"run", escape.Text(r.Run)}, {"started", r.Started.UTC().Format(time.RFC3339)}, {"user", escape.Text(r.User)}, {"result", endOfRun(&r.RunRecord)}}
+	switch {
+	case r.Running:
+		p.Verdict, p.Tone, p.Line = "running", "still", "The run has not ended yet."
+	case r.ExitCode == nil:
+		p.Verdict, p.Tone, p.Line = "killed", "bad", "The run was killed and left no report."
+	case r.Converged():
+		p.Note = "Every resource was as declared. settle stores only the summary of such a run."
+	case r.Report != nil:
+		p.Note = "This page has no room for the resources of this run. To see them, run settle show " + escape.Text(r.Run) + "."
+	default:
+		p.Note = "The state directory has only the summary of this run."
+	}
+	if p.Tone != "bad" && newIndexRow(&r.RunRecord).Tone == "bad" { // the counts do not show an error of the run itself
+		p.Verdict, p.Tone = endOfRun(&r.RunRecord), "bad"
+	}
+	return p
 }
 
 func newIndexRow(r *model.RunRecord) indexRow {
@@ -112,10 +137,7 @@ func drawTrend(title string, rows []indexRow, value func(i int) (n int64, text s
 		row := &rows[i]
 		bar := fmt.Sprintf(`<g class="%s"><title>%s: %s</title><rect x="%d" y="%d" width="%d" height="%d"/></g>`,
 			row.Tone, html.EscapeString(row.Started), html.EscapeString(text), width-(i+1)*(trendBar+trendGap), trendHeight-height, trendBar, height)
-		if row.Href != "" {
-			bar = fmt.Sprintf(`<a href="%s">%s</a>`, row.Href, bar)
-		}
-		b.WriteString(bar + "\n")
+		fmt.Fprintf(&b, `<a href="%s">%s</a>`+"\n", row.Href, bar)
 	}
 	b.WriteString("</svg></figure>\n")
 	return template.HTML(b.String()) //nolint:gosec // every text in it is escaped

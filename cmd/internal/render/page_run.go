@@ -20,6 +20,7 @@ type pageRun struct {
 	Mode, Manifest, Name string
 	Verdict, Tone        string
 	Line                 string // the summary line of the text report
+	Note                 string // why no resources are listed
 	Error                string
 	Facts                []fact
 	Tiles                []tile
@@ -30,8 +31,6 @@ type pageRun struct {
 	LargeGraph           bool // closed until the reader opens it
 	Resources            []pageResource
 	First, Rest          pageList // the resources above and below the drawings
-	Refused              bool
-	Total                int
 }
 
 // pageList is a part of the resources under a title.
@@ -64,7 +63,7 @@ type pageFailure struct {
 func newPageRun(r *model.Report, edges []Edge, n int) pageRun {
 	p := pageRun{
 		Key: fmt.Sprintf("r%d", n), Mode: r.Mode, Manifest: escape.Text(r.Manifest), Name: escape.Text(r.Name),
-		Heading: escape.Text(displayName(r)), Line: summaryLine(r), Error: escape.Text(r.Error), Total: len(r.Resources), Refused: len(r.Resources) == 0 && r.Error != "",
+		Heading: escape.Text(displayName(r)), Line: summaryLine(r), Error: escape.Text(r.Error),
 	}
 	p.Verdict, p.Tone = verdict(r)
 	checks := 0
