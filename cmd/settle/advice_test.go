@@ -33,6 +33,11 @@ func TestWrongCommandLinesSayWhatToWrite(t *testing.T) {
 		{"plan --grace", `--grace: TIME is missing`},
 		{"plan --parallel", `--parallel: N is missing`},
 		{"plan -o", `--output: FORMAT is missing`},
+		{"plan -o html", `--output: html is written only to a file; use --report html=FILE`},
+		{"apply --output=metrics", `--output: metrics is written only to a file; use --report metrics=FILE`},
+		{"validate -ojunit", `--output: junit is written only to a file; use --report junit=FILE`},
+		{"plan -o pdf", `--output must be one of "text","json","jsonl" but got "pdf"`},
+		{"list -o html", `--output must be one of "text","json" but got "html"`}, // it has no --report
 		{"plan --report", `--report: FORMAT=FILE is missing`},
 		{"plan --parallel x", `--parallel: want an integer, got "x"`},
 		{"completion", `SHELL is missing. The shell: bash, zsh or fish`},

@@ -11,6 +11,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/settle-cm/settle/cmd/internal/cmdline"
+	"github.com/settle-cm/settle/cmd/internal/render"
 	"github.com/settle-cm/settle/cmd/internal/source"
 )
 
@@ -31,7 +32,12 @@ func parseArgs(args []string, help io.Writer) (*grammar, *kong.Context, error) {
 		return g, ctx, nil
 	}
 	ctx, err := parseInto(g, args, help) // help and suggestions need every command
-	return g, ctx, cmdline.Explain(err, source.Extensions)
+	return g, ctx, cmdline.Explain(err, source.Extensions, listFileFormats())
+}
+
+// listFileFormats returns the formats that --report takes.
+func listFileFormats() []string {
+	return render.FormatNames(func(f render.Format) bool { return f.InFile })
 }
 
 // selectGrammar returns an empty grammar with the general flags and only those

@@ -23,7 +23,7 @@ func TestAPartOfTheGrammarMeansTheSame(t *testing.T) {
 		g, ctx, err := parseArgs(args, &said)
 		whole := &grammar{}
 		want, wantErr := parseInto(whole, args, &wants)
-		wantErr = cmdline.Explain(wantErr, source.Extensions)
+		wantErr = cmdline.Explain(wantErr, source.Extensions, listFileFormats())
 		switch {
 		case (err == nil) != (wantErr == nil) || err != nil && err.Error() != wantErr.Error():
 			t.Errorf("%q: %v, want %v", line, err, wantErr)

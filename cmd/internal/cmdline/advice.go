@@ -41,6 +41,7 @@ var (
 	unknownMessage  = model.Pattern(`(?s)^(unknown flag|unexpected argument) (.*?)(, did you mean .*)?$`)
 	missingMessage  = model.Pattern(`^--([a-z-]+): (missing value|expected \w+ value but got "EOL")`)
 	integerMessage  = model.Pattern(`(?s)^--([a-z-]+): expected a valid 64 bit int but got (.*)$`)
+	formatMessage   = model.Pattern(`^--output must be one of .* but got "(\w+)"$`)
 	argumentMessage = model.Pattern(`^expected "<([a-z.]+)>`)
 )
 
@@ -58,7 +59,8 @@ func (m *Mistake) Unwrap() error { return m.cause }
 
 // Explain returns an error of kong as a Mistake, or err itself when its message
 // needs no other words. extensions are those of manifests, such as .yaml.
-func Explain(err error, extensions []string) error {
+// fileFormats are the formats that --report takes.
+func Explain(err error, extensions, fileFormats []string) error {
 	var wrong *kong.ParseError
 	if !errors.As(err, &wrong) || wrong.Context == nil {
 		return err
@@ -80,6 +82,8 @@ func Explain(err error, extensions []string) error {
 		advice.Message = fmt.Sprintf("--%s: want an integer, got %s", m[1], m[2])
 	} else if m := argumentMessage().FindStringSubmatch(said); m != nil {
 		advice = explainMissingArgument(node, m[1])
+	} else if m := formatMessage().FindStringSubmatch(said); m != nil && slices.Contains(fileFormats, m[1]) && FindFlag(node, "--report") != nil {
+		advice = model.Advice{Message: "--output: " + m[1] + " is written only to a file", Suggestion: "use --report " + m[1] + "=FILE"}
 	}
 	if advice.Message == "" {
 		return err
