@@ -26,6 +26,9 @@ const (
 	faint   = "2"
 )
 
+// bold goes before a colour.
+const bold = "1;"
+
 // paint colours a text, where colours are wanted. No color leaves it as it is.
 func (o *Options) paint(color, text string) string {
 	if !o.Color || color == "" {

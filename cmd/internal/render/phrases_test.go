@@ -37,3 +37,37 @@ func TestOnlyAChangedResourceHasItsReasonInThePast(t *testing.T) {
 		}
 	}
 }
+
+func TestPlanShowsTheBeginningOfEachDueCommand(t *testing.T) {
+	long := strings.Repeat("x", 100)
+	for _, row := range []struct {
+		id            string
+		status        model.Status
+		command, want string
+	}{
+		{"exec#a", model.WouldRun, "set -e\nmake\n", `command: set -e\nmake`},
+		{"exec#a", model.MayRun, long, "command: " + long[:maxCommand-1] + "…"},
+		{"exec#make", model.WouldRun, "make", ""},
+		{"exec#a", model.Skipped, "make", ""},
+		{"service#a", model.WouldRefresh, "systemctl status a", ""},
+	} {
+		o := outcome(row.id, 1, row.status, "")
+		o.Command = row.command
+		text := string(Text([]model.Report{report("plan", 0, []model.ResourceReport{o})}, Options{Color: true}))
+		if got := strings.TrimSpace(regexp.MustCompile(`  command: .*`).FindString(text)); got != row.want {
+			t.Errorf("%s %s: got %q, want %q", row.id, row.status, got, row.want)
+		}
+		if !strings.Contains(text, "\n\x1b[1;33m") {
+			t.Errorf("the summary is not bold: %q", text)
+		}
+	}
+}
+
+func TestCommandOfAPlanIsWrappedInItsColumn(t *testing.T) {
+	o := outcome("exec#a", 1, model.WouldRun, "")
+	o.Command = "echo one two three four five six seven"
+	text := string(Text([]model.Report{report("plan", 0, []model.ResourceReport{o})}, Options{Columns: 60}))
+	if !strings.Contains(text, "six\n"+strings.Repeat(" ", idWidth+2)+"seven\n") {
+		t.Error(text)
+	}
+}

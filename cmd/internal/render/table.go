@@ -108,8 +108,8 @@ func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
 	if opts.Verbose && len(o.Tags) > 0 {
 		line.below = append(line.below, "tags: "+escape.Text(strings.Join(o.Tags, ", ")))
 	}
-	if opts.Verbose && o.Command != "" && o.Command != o.Name {
-		line.below = append(line.below, "command: "+escape.Text(o.Command))
+	if command := commandText(o, opts); command != "" {
+		line.below = append(line.below, "command: "+command)
 	}
 	if opts.Verbose {
 		for _, value := range valueLines(o) {
@@ -123,6 +123,24 @@ func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
 		line.diff = paintDiff(o, opts)
 	}
 	return line
+}
+
+// maxCommand is how many cells of a command a plan shows without -v.
+const maxCommand = 60
+
+// commandText returns the command to show below a row, or "". A plan shows the beginning of
+// each exec that is due, as it shows the diff of a file. The commands of other types only
+// describe them: that of a service is "systemctl status".
+func commandText(o *model.ResourceReport, opts Options) string {
+	switch {
+	case o.Command == o.Name:
+		return ""
+	case opts.Verbose:
+		return escape.Text(o.Command)
+	case o.Type == "exec" && isDue(o):
+		return Shorten(escape.Text(strings.TrimSpace(o.Command)), maxCommand)
+	}
+	return ""
 }
 
 // maxDiffs is how many diffs a table has without -v. More of them would hide its rows.

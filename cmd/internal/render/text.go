@@ -81,7 +81,7 @@ func (t *textReport) results(r *model.Report) {
 		t.line("%s", t.legendLine())
 		summary += stateText(r)
 	}
-	t.line("%s", t.paint(outcomeColor(r), summary))
+	t.line("%s", t.paint(bold+outcomeColor(r), summary))
 }
 
 // maxBlocks is how many failures are shown with their details without -v. Further ones get
@@ -151,7 +151,7 @@ func (t *textReport) problems(r *model.Report) {
 		t.line("%s", ProblemText(p, t.Options))
 	}
 	t.warnings(r, allWarnings(r))
-	t.line("%s", model.CountNoun(len(r.Problems), "problem"))
+	t.line("%s", t.paint(bold+red, model.CountNoun(len(r.Problems), "problem")))
 }
 
 func (t *textReport) warnings(r *model.Report, list []model.Problem) {
@@ -211,7 +211,7 @@ func (t *textReport) rows(rows []row) {
 			t.line("%s%s%s", head, t.paint(r.color, r.status)+padding(r.status, statusWidth), t.wrapNote(r.note, width+2+statusWidth))
 		}
 		for _, line := range r.below {
-			t.line("%s%s", strings.Repeat(" ", width+2), line)
+			t.line("%s%s", strings.Repeat(" ", width+2), t.wrapNote(line, width+2))
 		}
 		for _, line := range r.diff { // diff lines are long: less indentation
 			t.line("    %s", line)

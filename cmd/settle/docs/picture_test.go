@@ -116,9 +116,13 @@ func drawLine(t *testing.T, line string) string {
 		if code == "0" {
 			return "</tspan>"
 		}
+		weight := ""
+		if colour, ok := strings.CutPrefix(code, "1;"); ok {
+			code, weight = colour, ` font-weight="bold"`
+		}
 		if palette[code] == "" {
 			t.Errorf("the palette has no colour for %q", sequence)
 		}
-		return fmt.Sprintf("<tspan fill=%q>", palette[code])
+		return fmt.Sprintf("<tspan fill=%q%s>", palette[code], weight)
 	})
 }
