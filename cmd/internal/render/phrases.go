@@ -126,8 +126,11 @@ func countDropped(o *model.ResourceReport, lines []string) int {
 // For an outside change it adds the run that last wrote the resource.
 func reasonText(o *model.ResourceReport) string {
 	reason := o.Reason
-	if o.Status == model.Changed {
+	switch o.Status {
+	case model.Changed:
 		reason = model.PastReason(o.Type, reason)
+	case model.WouldRefresh: // the status has the verb, and nothing is refreshed yet
+		reason = strings.TrimPrefix(strings.TrimPrefix(reason, "refreshed "), "refresh ")
 	}
 	if o.OutsideSince != "" {
 		const cause = "(" + model.ChangedOutside

@@ -208,8 +208,6 @@ func noteText(o *model.ResourceReport, verbose bool) string {
 		took = Duration(o.DurationMS)
 	}
 	switch o.Status {
-	case model.WouldRefresh:
-		return strings.TrimPrefix(strings.TrimPrefix(reason, "refreshed "), "refresh ")
 	case model.Changed, model.Stable:
 		return successNote(o, reason, took, verbose)
 	case model.Failed:
