@@ -12,7 +12,9 @@ inputs:
       the release of the tag by which the action is used, else a build
     default: ""
   checksum:
-    description: "the SHA-256 of the release's archive for this runner. Default: the one in the release's SHA256SUMS"
+    description: >-
+      the SHA-256 of the release's archive for this runner. With it, the action runs that release or fails. Default: the
+      checksum in the release's SHA256SUMS
     default: ""
   command:
     description: apply, plan or validate
