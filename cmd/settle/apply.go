@@ -19,8 +19,8 @@ type applyCommand struct {
 	valueFlags
 	Plan    string         `placeholder:"FILE" help:"Apply this saved plan, or stop when it is out of date (exit 69). The manifest and the selection come from the plan."`
 	Confirm bool           `help:"Show the plan, and ask before it is applied."`
-	Adopt   bool           `help:"Take over the state of another manifest with the same name, with the refreshes that it owes."`
-	Label   cmdline.Labels `sep:"none" placeholder:"KEY=VALUE" help:"Store a label with the run, such as a commit. Reports and the history show it. Repeatable."`
+	Adopt   bool           `help:"Take over the state of another manifest with the same name, including its owed refreshes."`
+	Label   cmdline.Labels `sep:"none" placeholder:"KEY=VALUE" help:"Store a label with the run, such as a commit. The JSON report and history -o json show it. Repeatable."`
 	Keep    int            `default:"50" placeholder:"N" help:"Keep N runs with changes or failures in the history, and N other runs. Default: 50."`
 }
 
@@ -93,7 +93,7 @@ func (*applyCommand) Help() string {
     settle apply site.yaml app.yaml       one after the other
     settle apply --parallel 4 site.yaml   up to four resources at once
     settle apply --only exec#reload       this one and everything it depends on
-    settle apply --refresh exec#deploy    run it again, and what subscribes to it
+    settle apply --refresh exec#deploy    run it again and refresh its subscribers
     settle apply --var env=test           set ${var.env}
     settle apply --plan plan.json         apply a saved plan
     settle apply -o json site.yaml        a report for programs

@@ -150,7 +150,7 @@ func reportFromRecord(past *model.RunRecord, of *model.Report) *model.Report {
 	case past.ExitCode != nil:
 		r.ExitCode = *past.ExitCode
 	case past.Running:
-		r.Error = "the run goes on"
+		r.Error = "the run goes on" // the agent of settle-fleet compares this text
 	default:
 		r.Error, r.ExitCode = "the run was killed and left no report", exit.Failed
 	}

@@ -75,7 +75,7 @@ func (c *pauseCommand) run(a *app) []exit.Ending {
 
 type resumeCommand struct {
 	manifestArg
-	All bool `help:"End settle pause --all."`
+	All bool `help:"End the pause that settle pause --all started."`
 	valueFlags
 	lockFlags
 }

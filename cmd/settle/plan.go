@@ -57,7 +57,7 @@ func (*planCommand) Help() string {
     settle plan --detailed-exitcode          exit 2 when there is something to do
     settle plan --no-guards site.yaml        start no process at all
     settle plan -v site.yaml                 list unchanged resources too, with the reason
-    settle plan --tags web site.yaml         a part and everything it depends on
+    settle plan --tags web site.yaml         tagged resources and their dependencies
     settle plan --var-file test.yaml         set ${var.…} from a file
     settle plan --out plan.json site.yaml    save it for settle apply --plan
 

@@ -132,7 +132,7 @@ func reportOwed(store journal.Store, l *loadedManifest) {
 // describeLostJournal returns the warning about a journal that is gone while reports of
 // its runs are there.
 func describeLostJournal(dir string) string {
-	return "the journal in " + dir + " is empty or gone, and reports of earlier runs are there: refreshes that these runs left owed are not known"
+	return "the journal in " + dir + " is empty or gone, and reports of earlier runs are there: settle cannot tell which refreshes are owed"
 }
 
 // warnOfLoss adds a warning about lost state to the report. It is printed with --quiet
@@ -175,7 +175,7 @@ func (a *app) handleMissingState(j *job, l *loadedManifest, m *memory) *exit.Ref
 	}
 	action := cmp.Or(j.OnMissingState, l.manifest.OnMissingState)
 	if action == "" && !m.lost && (os.Getenv("CI") != "" || publish.DetectCI(j.CI) != "none") {
-		a.warnOfLoss(l, "no state of earlier runs in "+l.report.State.Dir+": refreshes that they left owed are not known",
+		a.warnOfLoss(l, "no state of earlier runs in "+l.report.State.Dir+": settle cannot tell which refreshes are owed",
 			"--on-missing-state refresh refreshes every subscriber once, --on-missing-state ignore accepts the loss")
 	}
 	switch action {

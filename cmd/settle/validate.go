@@ -34,7 +34,7 @@ func (*validateCommand) Help() string {
     settle validate manifests           every manifest in a directory
     generate | settle validate -        a manifest from standard input
 
-A directory stands for its *.yaml and *.yml files, without those that another of them includes.
+For a directory, settle validates each *.yaml and *.yml file. It validates an included file only as part of the manifest that includes it.
 
 Exits 0 when there is no problem, 65 when there are problems, 66 when a manifest cannot be read.`
 }
