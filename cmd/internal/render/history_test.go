@@ -98,3 +98,16 @@ func TestHistoryPageSaysWhyARunHasOnlyItsSummary(t *testing.T) {
 		}
 	}
 }
+
+func TestKeysOfAHistoryActOnTheVisibleRun(t *testing.T) {
+	c := startChromium(t)
+	defer c.serve(t)()
+	c.open(HistoryPage("web", "site.yaml", []PastRun{{}, {RunRecord: model.RunRecord{Run: "older"}, Report: new(applyReport())}}), ".html")
+	c.click(`.index a[href="#r1"]`)
+	c.until(`location.hash === "#r1"`)
+	c.key("/")
+	if c.number(`document.activeElement.matches("#r1 input") ? 1 : 0`) != 1 {
+		t.Error("/ does not lead to the filter of the run")
+	}
+	c.quiet()
+}

@@ -121,7 +121,7 @@
   addEventListener("keydown", (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
     const typing = event.target.matches?.("input");
-    const run = runs.find((r) => r.root.contains(document.activeElement)) ?? runs[0];
+    const run = runs.find((r) => r.root.contains(document.activeElement)) ?? runs.find((r) => r.root.offsetParent); // a history shows one run
     if (!run?.input) return;
     if (event.key === "Escape") { clear(run); run.input.blur(); return; }
     if (typing) return;
