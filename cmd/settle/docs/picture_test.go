@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"html"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -16,7 +17,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/settletest"
 )
 
-// A picture shows a real run of its console block, in the colours that settle prints.
+// A picture shows a real run of its console block, in the colours that settle prints, beside
+// the manifest in the block before it.
 func TestPicturesShowTheirBlocks(t *testing.T) {
 	drawn := 0
 	for name, text := range pages(t) {
@@ -30,7 +32,7 @@ func TestPicturesShowTheirBlocks(t *testing.T) {
 				continue
 			}
 			drawn++
-			want := drawTerminal(t, runInColour(t, blocks[:i+1]))
+			want := drawPicture(t, blocks[i-1].text, runInColour(t, blocks[:i+1]))
 			got, err := os.ReadFile(file)
 			if *settletest.Update && normalise(string(got)) != normalise(string(want)) {
 				got, err = want, os.WriteFile(file, want, 0o644)
@@ -49,9 +51,10 @@ func TestPicturesShowTheirBlocks(t *testing.T) {
 }
 
 const (
-	columnWidth = 8.4 // of a character, in pixels
-	lineHeight  = 19
-	margin      = 16
+	columnWidth     = 8.4 // of a character, in pixels
+	lineHeight      = 19
+	margin          = 16
+	terminalColumns = 70
 )
 
 // runInColour runs the last scene of the blocks, and returns the transcript of the
@@ -81,30 +84,69 @@ func runInColour(t *testing.T, blocks []docBlock) string {
 // palette maps the colour codes of a terminal to the colours of a dark theme.
 var palette = map[string]string{"2": "#8b949e", "31": "#ff7b72", "32": "#7ee787", "33": "#e3b341", "35": "#d2a8ff", "36": "#56d4dd"}
 
-// drawTerminal returns an SVG of a terminal that shows the text of a console block.
-func drawTerminal(t *testing.T, text string) []byte {
+// paint returns a text in the colour of a code of the palette.
+func paint(code, text string) string { return "\x1b[" + code + "m" + text + "\x1b[0m" }
+
+// countColumns returns the width of a line on a terminal.
+func countColumns(line string) int {
+	return utf8.RuneCountInString(colourCode.ReplaceAllString(line, ""))
+}
+
+// listManifest returns the lines of a manifest below its name, with grey comments.
+func listManifest(text string) []string {
+	lines := []string{paint("1;35", "settle.yaml"), ""}
+	for line := range strings.SplitSeq(strings.TrimRight(text, "\n"), "\n") {
+		if strings.HasPrefix(strings.TrimSpace(line), "#") {
+			line = paint("2", line)
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+// listTerminal returns the lines of a console block. A typed comment becomes a caption, and a
+// long line goes on at the right edge of the next one.
+func listTerminal(text string) (lines []string) {
+	for line := range strings.SplitSeq(strings.TrimRight(text, "\n"), "\n") {
+		line, _, _ = strings.Cut(line, "   # exit") // this comment is for the test
+		if command, caption, ok := strings.Cut(line, "   # "); ok {
+			line, lines = command, append(lines, "", paint("1;35", caption))
+		}
+		end := len(line)
+		for countColumns(line[:end]) > terminalColumns {
+			end = strings.LastIndexByte(line[:end], ' ')
+		}
+		if lines = append(lines, line[:end]); end < len(line) {
+			lines = append(lines, fmt.Sprintf("%*s", countColumns(line[:end]), line[end:]))
+		}
+	}
+	return lines[slices.IndexFunc(lines, func(line string) bool { return line != "" }):]
+}
+
+// drawPicture returns an SVG of a manifest, and of a terminal that shows a console block.
+func drawPicture(t *testing.T, manifest, console string) []byte {
 	t.Helper()
-	lines := strings.Split(strings.TrimRight(text, "\n"), "\n")
-	columns := 0
-	for i, line := range lines {
-		if strings.HasPrefix(line, "$ ") { // the comment is for the test
-			lines[i], _, _ = strings.Cut(line, "   # exit")
+	var panes bytes.Buffer
+	width, height := 0, 0
+	for _, lines := range [][]string{listManifest(manifest), listTerminal(console)} {
+		if width > 0 {
+			fmt.Fprintf(&panes, "<rect x=\"%d\" width=\"1\" height=\"100%%\" fill=\"#484f58\"/>\n", width)
 		}
-		columns = max(columns, utf8.RuneCountInString(colourCode.ReplaceAllString(lines[i], "")))
-	}
-	width, height := int(float64(columns)*columnWidth)+2*margin, len(lines)*lineHeight+2*margin
-	var b bytes.Buffer
-	fmt.Fprintf(&b, "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\" viewBox=\"0 0 %d %d\" role=\"img\">\n", width, height, width, height)
-	b.WriteString("<title>settle in a terminal</title>\n<rect width=\"100%\" height=\"100%\" rx=\"8\" fill=\"#0d1117\"/>\n")
-	b.WriteString("<g font-family=\"ui-monospace, SFMono-Regular, Menlo, Consolas, 'DejaVu Sans Mono', monospace\" font-size=\"14\" fill=\"#c9d1d9\" xml:space=\"preserve\">\n")
-	for i, line := range lines {
-		if line == "" {
-			continue
+		columns := 0
+		for i, line := range lines {
+			if columns = max(columns, countColumns(line)); line != "" {
+				fmt.Fprintf(&panes, "<text x=\"%d\" y=\"%d\">%s</text>\n", width+margin, margin+(i+1)*lineHeight-5, drawLine(t, line))
+			}
 		}
-		fmt.Fprintf(&b, "<text x=\"%d\" y=\"%d\">%s</text>\n", margin, margin+(i+1)*lineHeight-5, drawLine(t, line))
+		width, height = width+int(float64(columns)*columnWidth)+2*margin, max(height, len(lines)*lineHeight+2*margin)
 	}
-	b.WriteString("</g>\n</svg>\n")
-	return b.Bytes()
+	return fmt.Appendf(nil, `<svg xmlns="http://www.w3.org/2000/svg" width="%[1]d" height="%[2]d" viewBox="0 0 %[1]d %[2]d" role="img">
+<title>a manifest, and settle in a terminal</title>
+<rect width="100%%" height="100%%" rx="8" fill="#0d1117"/>
+<g font-family="ui-monospace, SFMono-Regular, Menlo, Consolas, 'DejaVu Sans Mono', monospace" font-size="14" fill="#c9d1d9" xml:space="preserve">
+%[3]s</g>
+</svg>
+`, width, height, &panes)
 }
 
 // drawLine returns a line as SVG text, with a tspan for each coloured part.
