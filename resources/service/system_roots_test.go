@@ -82,7 +82,7 @@ chmod 755 /etc/init.d/told
 
 // testOpenRC reads OpenRC by exit codes and files (s15).
 func (h *host) testOpenRC() {
-	h.updateIndex()
+	h.RequirePackages(h.t, "openrc")
 	h.sh(openrc)
 	h.makeRoot("/openrc")
 	h.fails("no service manager runs here", "plain: {provider: openrc}")
@@ -132,18 +132,10 @@ func (h *host) testOpenRC() {
 	h.fails("openrc cannot mask a service", "plain: {ensure: stopped, masked: true}")
 }
 
-// updateIndex reads apt's index. Only a machine without a network lacks one.
-func (h *host) updateIndex() {
-	h.t.Helper()
-	if out, code := h.Run(h.t, "sh", "-c", "apt-cache show openrc nginx >/dev/null 2>&1 || apt-get -q -o Acquire::Retries=3 --error-on=any update"); code != 0 {
-		h.t.Skipf("installs packages: no Debian mirror can be reached:\n%s", out)
-	}
-}
-
 // testNginx applies the example manifest to a machine without nginx: first with a mistake
 // in the site, then without it.
 func (h *host) testNginx() {
-	h.updateIndex()
+	h.RequirePackages(h.t, "nginx")
 	example, err := os.ReadFile("../../manifests/examples/nginx/settle.yaml")
 	if err != nil {
 		h.t.Fatal(err)

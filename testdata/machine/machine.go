@@ -26,6 +26,9 @@ import (
 // Variable is the environment variable that turns system tests on.
 const Variable = "SETTLE_SYSTEM_TESTS"
 
+// isOn is read at the start, because some tests clear the variables of settle.
+var isOn = os.Getenv(Variable) == "1"
+
 const (
 	bootLimit    = 60 * time.Second // for systemd to come up
 	commandLimit = 3 * time.Minute  // for one command in the machine
@@ -50,7 +53,7 @@ type Machine struct {
 func Require(t testing.TB) {
 	t.Helper()
 	switch {
-	case os.Getenv(Variable) != "1":
+	case !isOn:
 		t.Skipf("boots a machine: set %s=1", Variable)
 	case os.Geteuid() != 0:
 		t.Skip("boots a machine: needs root")
@@ -205,6 +208,15 @@ func (m *Machine) Shell(t testing.TB, script string) string {
 		t.Fatalf("exit %d: %s\n%s", code, script, output)
 	}
 	return output
+}
+
+// RequirePackages reads apt's index unless it knows some packages, separated by blanks. It skips
+// the test on a machine without a network.
+func (m *Machine) RequirePackages(t testing.TB, names string) {
+	t.Helper()
+	if out, code := m.Run(t, "sh", "-c", "apt-cache show "+names+" >/dev/null 2>&1 || apt-get -q -o Acquire::Retries=3 --error-on=any update"); code != 0 {
+		t.Skipf("installs packages: no Debian mirror can be reached:\n%s", out)
+	}
 }
 
 // Write writes a file in the shared directory and returns its path in the machine.

@@ -14,13 +14,12 @@ type docMark struct{ key, value, rest string }
 
 // docBlock is one fenced block of a page, with the marks above it.
 type docBlock struct {
-	line    int // of its beginning, from 1
-	lang    string
-	text    string
-	is      string // of a console: the same with the output that there really is
-	printed string // of a console: the commands and their exact output, with colours
-	prose   string // the visible text since the previous block, on one line
-	marks   []docMark
+	line  int // of its beginning, from 1
+	lang  string
+	text  string
+	is    string // of a console: the same with the output that there really is
+	prose string // the visible text since the previous block, on one line
+	marks []docMark
 }
 
 // mark returns what a mark says of the block.
@@ -182,6 +181,7 @@ var docVolatile = []struct {
 	{regexp.MustCompile(`\b\d{8}T\d{6}Z-\w{6}\b`), "RUN"},
 	{regexp.MustCompile(`\b\d{4}-\d\d-\d\d[T ]\d\d:\d\d(:\d\d)?Z?`), "TIME"},
 	{regexp.MustCompile(`\b(\d+ms|0\.[1-9]s|[1-9]\d*(\.\d+)?s)\b`), "DURATION"}, // settle never prints 0.0s
+	{regexp.MustCompile(`\d{4}/\d\d/\d\d.[\d:]{8}|\b\d+#\d+`), "NGINX"},         // the time and the process in its log
 	{regexp.MustCompile(`\bpid \d+`), "pid N"},
 	{regexp.MustCompile(`  +`), "  "},
 }

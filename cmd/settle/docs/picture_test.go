@@ -1,4 +1,4 @@
-//go:build unix
+//go:build linux
 
 package docs
 
@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"html"
 	"os"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -15,11 +16,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/settle-cm/settle/cmd/internal/settletest"
+	"github.com/settle-cm/settle/testdata/machine"
 )
 
-// A picture shows a real run of its console block, in the colours that settle prints, beside
+// A picture shows a real run of the commands in its block, in the colours that settle prints, beside
 // the manifest in the block before it.
 func TestPicturesShowTheirBlocks(t *testing.T) {
+	t.Parallel()
 	drawn := 0
 	for name, text := range pages(t) {
 		blocks, err := parsePage(text)
@@ -32,7 +35,7 @@ func TestPicturesShowTheirBlocks(t *testing.T) {
 				continue
 			}
 			drawn++
-			want := drawPicture(t, blocks[i-1].text, runInColour(t, blocks[:i+1]))
+			want := drawPicture(t, blocks[i-1].text, runOnWebServer(t, blocks[i-1].text, blocks[i].text))
 			got, err := os.ReadFile(file)
 			if *settletest.Update && normalise(string(got)) != normalise(string(want)) {
 				got, err = want, os.WriteFile(file, want, 0o644)
@@ -57,28 +60,26 @@ const (
 	terminalColumns = 70
 )
 
-// runInColour runs the last scene of the blocks, and returns the transcript of the
-// last block with settle's escape sequences.
-func runInColour(t *testing.T, blocks []docBlock) string {
+// installNginx starts nginx without a site: the machine shares its ports with the host.
+const installNginx = `printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod +x /usr/sbin/policy-rc.d &&
+apt-get install -qy -o Acquire::Retries=3 --no-install-recommends nginx && rm /etc/nginx/sites-enabled/default && systemctl start nginx`
+
+// runOnWebServer runs each line of a script beside a manifest, in a disposable machine with
+// nginx. It returns the lines and their output, with settle's escape sequences.
+func runOnWebServer(t *testing.T, manifest, script string) string {
 	t.Helper()
-	first := 0
-	for i := range blocks {
-		if _, ok := blocks[i].mark("scene"); ok {
-			first = i
-		}
+	m := machine.Start(t)
+	if out, err := exec.Command("sh", "-c", `cp "$(command -v settle)" "$0"`, m.Share).CombinedOutput(); err != nil { // TestMain has built it
+		t.Fatalf("copy settle: %v: %s", err, out)
 	}
-	w, err := newDocWorld(makeRoot(t))
-	if err != nil {
-		t.Fatal(err)
+	m.RequirePackages(t, "nginx")
+	m.Shell(t, installNginx+" && cp "+m.Write(t, "settle.yaml", manifest)+" /root")
+	var transcript strings.Builder
+	for line := range strings.Lines(script) { // without the log, which a terminal does not show
+		output, _ := m.Run(t, "sh", "-c", "cd /root; export PATH=/share:$PATH LC_ALL=C.UTF-8 TERM=xterm CLICOLOR_FORCE=1; exec 2>/dev/null; "+line)
+		transcript.WriteString("$ " + line + output)
 	}
-	defer w.limit()()
-	w.env = []string{"TERM=xterm", "CLICOLOR_FORCE=1"}
-	for i := first; i < len(blocks); i++ {
-		if err := w.do(&blocks[i]); err != nil {
-			t.Fatal(err)
-		}
-	}
-	return blocks[len(blocks)-1].printed
+	return transcript.String()
 }
 
 // palette maps the colour codes of a terminal to the colours of a dark theme.
@@ -104,26 +105,27 @@ func listManifest(text string) []string {
 	return lines
 }
 
-// listTerminal returns the lines of a console block. A typed comment becomes a caption, and a
-// long line goes on at the right edge of the next one.
+// listTerminal returns the lines of a transcript. A typed comment becomes a caption, and a
+// long line goes on below its last column.
 func listTerminal(text string) (lines []string) {
 	for line := range strings.SplitSeq(strings.TrimRight(text, "\n"), "\n") {
-		line, _, _ = strings.Cut(line, "   # exit") // this comment is for the test
-		if command, caption, ok := strings.Cut(line, "   # "); ok {
-			line, lines = command, append(lines, "", paint("1;35", caption))
+		if caption, ok := strings.CutPrefix(line, "$ # "); ok {
+			line, lines = paint("1;35", caption), append(lines, "")
 		}
-		end := len(line)
-		for countColumns(line[:end]) > terminalColumns {
-			end = strings.LastIndexByte(line[:end], ' ')
+		for countColumns(line) > terminalColumns {
+			end := len(line)
+			for countColumns(line[:end]) > terminalColumns {
+				end = strings.LastIndexByte(line[:end], ' ')
+			}
+			indent := countColumns(line[:strings.LastIndex(line[:end], "  ")+1])
+			line, lines = strings.Repeat(" ", indent)+line[end:], append(lines, line[:end])
 		}
-		if lines = append(lines, line[:end]); end < len(line) {
-			lines = append(lines, fmt.Sprintf("%*s", countColumns(line[:end]), line[end:]))
-		}
+		lines = append(lines, line)
 	}
 	return lines[slices.IndexFunc(lines, func(line string) bool { return line != "" }):]
 }
 
-// drawPicture returns an SVG of a manifest, and of a terminal that shows a console block.
+// drawPicture returns an SVG of a manifest, and of a terminal that shows a transcript.
 func drawPicture(t *testing.T, manifest, console string) []byte {
 	t.Helper()
 	var panes bytes.Buffer

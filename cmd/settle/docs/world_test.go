@@ -27,9 +27,8 @@ import (
 // root, where a home, the state directory and programs that stand in for others are.
 type docWorld struct {
 	root    string
-	python  string   // what runs python3; "" when there is none
-	env     []string // overrides the environment of its commands
-	applied bool     // the mark "applied" has changed the scene, which the reader does not see
+	python  string // what runs python3; "" when there is none
+	applied bool   // the mark "applied" has changed the scene, which the reader does not see
 }
 
 func (w *docWorld) dir() string { return filepath.Join(w.root, "home", "you", "site") }
@@ -65,18 +64,18 @@ func (w *docWorld) command(name string, args ...string) *exec.Cmd {
 		w.entry(), "TOP=" + repository, "TMPDIR=" + filepath.Join(w.root, "tmp"), "TERM=dumb", "TZ=UTC", "LC_ALL=C.UTF-8",
 		"SETTLE_STATE_DIR=" + filepath.Join(w.root, "var", "lib", "settle"),
 	}
-	cmd.Env = append(cmd.Env, w.env...)
 	return cmd
 }
 
 // do does what a block is for, and says what is wrong with it.
 func (w *docWorld) do(b *docBlock) error {
 	why, leave := b.mark("not run")
+	_, isPicture := b.mark("picture") // TestPicturesShowTheirBlocks runs it
 	reason, syntax := b.mark("syntax only")
 	switch {
 	case (leave || syntax) && len(strings.Fields(why+reason)) < 3:
 		return errors.New("why is it not run?")
-	case leave:
+	case leave || isPicture:
 		return nil
 	}
 	for _, m := range b.marks {
@@ -205,7 +204,6 @@ func (w *docWorld) console(b *docBlock) error {
 		}
 		typed := "$ " + strings.ReplaceAll(strings.TrimSuffix(c.command, "\n"), "\n", "\n> ") + "\n"
 		got = w.plain(got)
-		b.printed += typed + got
 		if !looksLike(c.output, got) {
 			wrong = append(wrong, fmt.Errorf("$ %s-- shown\n%s-- is\n%s", c.command, c.output, got))
 			c.output = got
