@@ -64,6 +64,7 @@ type Problem struct {
 	Advice
 
 	Excerpt Excerpt `json:"-"` // zero when the line must not be shown
+	Values  string  `json:"-"` // that expressions put in at its place, which the advice may quote in part; "" after loading
 }
 
 // Excerpt is the line of a manifest that has a problem, split at the problem's

@@ -137,7 +137,8 @@ func services(command func(argv []string, extra ...string) model.Command) servic
 func provisions(w World, commands exec.Options) provision.Options {
 	uid, gid := file.Owners()
 	return provision.Options{
-		Ask: helper.Asker(proc.Run), Run: proc.Run, LookPath: proc.LookPath, Argv: posix.Argv, Join: posix.Join,
+		Budget: w.Budget,
+		Ask:    helper.Asker(proc.Run), Run: proc.Run, LookPath: proc.LookPath, Argv: posix.Argv, Join: posix.Join,
 		Command: commands.Commands.New, SearchPath: commands.Commands.SearchPath, Conditions: exec.Guards(commands),
 		Disk: files.Disk(),
 		UID:  uid, GID: gid, Diff: file.Unified, Redact: w.Redact, Facts: facts.Gather, Now: time.Now,

@@ -36,7 +36,7 @@ func (c *graphCommand) run(a *app) []exit.Ending {
 	l := a.loadAlone(c.Manifest, loadOptions{mode: "graph"}, c.valueFlags)
 	e := exit.Ending{Report: &l.report}
 	var loops [][]int
-	if l.refused != nil && l.refused.Code == exit.Invalid {
+	if l.refused != nil && l.refused.Code == exit.Invalid && l.src.Bytes != nil { // an abandoned manifest has no source
 		if m, found := manifests.LoadGraph(shareBudget(l.src, resources.World{})); m != nil {
 			e.Refused = l.refused
 			e.Finish()

@@ -48,7 +48,7 @@ var edges = map[string][]string{
 	"manifests/eval":      {"manifests/entry", "manifests/outside", "manifests/parse", "manifests/schema", "manifests/shape", "model", "model/budget", "model/meter", "model/ccm", "model/condition", "model/spelling", "model/value"},
 	"manifests/outline":   {"manifests/entry", "manifests/parse", "manifests/schema", "manifests/shape"},
 	"manifests/decode":    {"manifests/entry", "manifests/eval", "manifests/outline", "manifests/parse", "manifests/schema", "model", "model/budget", "model/value"},
-	"manifests/resolve":   {"manifests/entry", "model", "model/budget", "model/graph", "model/spelling"},
+	"manifests/resolve":   {"manifests/entry", "model", "model/graph", "model/spelling"},
 	"manifests/excerpt":   {"manifests/entry", "manifests/parse", "manifests/schema", "model", "model/secret"},
 	"manifests/render":    {"manifests/entry", "manifests/parse", "manifests/schema", "model", "model/secret", "model/value"},
 	"providers/proc":      {"model"},
@@ -70,11 +70,12 @@ var edges = map[string][]string{
 	"providers/shell":     {"model", "model/budget", "model/shelltext"},
 	"resources":           {"model", "model/budget", "model/packages", "resources/*", "providers/*"},
 	"resources/*":         {"model", "model/disk", "model/download", "model/packages", "model/spelling", "model/units"},
-	"resources/provision": {"model", "model/disk", "model/secret", "model/spelling", "resources/provision/contract"},
+	"resources/provision": {"model", "model/budget", "model/disk", "model/secret", "model/spelling", "resources/provision/contract"},
 
 	"resources/provision/contract": {"model", "model/spelling"},
 
 	"cmd/internal/abort":      {},
+	"cmd/internal/watchdog":   {},
 	"cmd/internal/early":      {},
 	"cmd/internal/escape":     {},
 	"cmd/internal/exit":       {"model", "providers/proc"},

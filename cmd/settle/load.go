@@ -6,12 +6,14 @@ import (
 	"runtime/debug"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/publish"
 	"github.com/settle-cm/settle/cmd/internal/render"
 	"github.com/settle-cm/settle/cmd/internal/source"
 	"github.com/settle-cm/settle/cmd/internal/tally"
+	"github.com/settle-cm/settle/cmd/internal/watchdog"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
@@ -63,7 +65,10 @@ func (a *app) load(ctx context.Context, path string, o loadOptions) *loadedManif
 	l := &loadedManifest{report: newReport(o.mode, path), src: src, files: files, read: &inputfiles.Memory{}}
 	o.world.Run, o.world.Inputs = l.report.Run, l.read
 	o.world.Redact = func() func([]byte, bool) []byte { return l.redactor.Stream() } // the secrets are known once the manifest is
-	read := o.read(src)
+	read, err := watchdog.Run(ctx, loadLimits(), func() manifests.Result { return o.read(src) })
+	if err != nil {
+		return newAbandoned(ctx, o.mode, path, err)
+	}
 	m, problems, warnings := read.Manifest, read.Problems, read.Warnings
 	if m != nil {
 		warnings = dropRefreshed(warnings, m, o.refresh)
@@ -96,7 +101,28 @@ const largeManifest = 4 << 20
 
 // loadMemory is how many bytes the collector tries to stay below while a manifest loads. Only
 // manifests near the limits reach it.
-const loadMemory = 640 << 20
+const loadMemory = 560 << 20
+
+// loadLimits returns the limits for work that the budget of a manifest misses. The time is far
+// above that of the budget, so that slow machines load large manifests too.
+func loadLimits() watchdog.Limits {
+	limits := watchdog.Limits{Time: 10 * time.Second, Memory: 660 << 20}
+	if os.Getenv(budget.LargeVariable) != "" || os.Getenv("GOMEMLIMIT") != "" {
+		limits.Time, limits.Memory = budget.LargeTimes*limits.Time, budget.LargeTimes*limits.Memory
+	}
+	return limits
+}
+
+// newAbandoned returns a manifest that is refused because its loading was interrupted, or
+// exceeded a limit.
+func newAbandoned(ctx context.Context, mode, path string, err error) *loadedManifest {
+	l := newUnreadable(mode, path, err)
+	if ctx.Err() == nil {
+		l.report.Problems = model.Problems{l.newWarning("the manifest is too large to load: "+err.Error(), "split it into several manifests; or set "+budget.LargeVariable+"=1")}
+		l.refuse(exit.Refuse(exit.Invalid, "%s: 1 problem", path))
+	}
+	return l
+}
 
 // read loads the manifest, or only its name.
 func (o *loadOptions) read(src manifests.Source) manifests.Result {

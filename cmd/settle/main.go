@@ -26,6 +26,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/render"
 	"github.com/settle-cm/settle/cmd/internal/signals"
 	"github.com/settle-cm/settle/cmd/internal/terminal"
+	"github.com/settle-cm/settle/cmd/internal/watchdog"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/facts"
 	"github.com/settle-cm/settle/providers/proc"
@@ -137,7 +138,8 @@ func (a *app) runCommand(args []string, c command) (endings []exit.Ending) {
 			err := fmt.Errorf("this is a bug in settle %s: %v", version, p)
 			a.err.PrintError(fmt.Sprintf("%v: please report it, with the manifest; SETTLE_DEBUG=1 shows where it is", err))
 			if os.Getenv("SETTLE_DEBUG") != "" {
-				a.err.PrintText(string(debug.Stack()))
+				first, _ := p.(watchdog.Panic)
+				a.err.PrintText(string(first.Stack) + string(debug.Stack()))
 			}
 			endings = []exit.Ending{{Bug: err}}
 			a.reportWithoutCommand(args, endings)

@@ -11,14 +11,14 @@ import (
 // RefuseValue is Refuse for a problem of a value. uses are the expressions of its resource:
 // the message names those that the value came from.
 func (s *Sink) RefuseValue(p model.Problem, uses []model.ValueUse) {
-	if !isFull(s.problems) {
+	if !isFull(s.problems) && !s.stopped {
 		s.Refuse(attribute(p, s.uses.find(uses, p.Pos)))
 	}
 }
 
 // WarnValue is Warn for a value, as RefuseValue is Refuse.
 func (s *Sink) WarnValue(p model.Problem, uses []model.ValueUse) {
-	if !isFull(s.warnings) {
+	if !isFull(s.warnings) && !s.stopped {
 		s.Warn(attribute(p, s.uses.find(uses, p.Pos)))
 	}
 }
@@ -26,6 +26,7 @@ func (s *Sink) WarnValue(p model.Problem, uses []model.ValueUse) {
 // attribute returns a problem whose message names the expressions that the value
 // at its place came from: without them a reader looks for the wrong text in vain.
 func attribute(p model.Problem, uses []model.ValueUse) model.Problem {
+	p.Values = JoinValues(uses, p.Pos)
 	if len(uses) == 0 || strings.HasPrefix(p.Message, "$") || strings.HasPrefix(p.Message, "{{") {
 		return p // the message is about one expression alone
 	}
@@ -53,6 +54,17 @@ func attribute(p model.Problem, uses []model.ValueUse) model.Problem {
 		p.Message += " (from " + all + ")"
 	}
 	return p
+}
+
+// JoinValues returns the values of the expressions at a place, for model.Problem.Values.
+func JoinValues(uses []model.ValueUse, pos model.Pos) string {
+	var b strings.Builder
+	for _, u := range uses {
+		if u.Pos == pos {
+			b.WriteString(u.Value + "\n")
+		}
+	}
+	return b.String()
 }
 
 // concerns reports whether a quoted part of a text may come from a value. The value of a

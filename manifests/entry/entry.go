@@ -50,16 +50,22 @@ func NewSink(path string) *Sink {
 
 // Refuse records a problem: the manifest cannot be loaded.
 func (s *Sink) Refuse(p model.Problem) {
-	if s.Spend(p.Pos, budget.Mistakes, 1) {
+	if s.admit(p) {
 		s.problems = s.add(s.problems, p)
 	}
 }
 
 // Warn records a warning: the manifest loads, but may not mean what its author intended.
 func (s *Sink) Warn(p model.Problem) {
-	if s.Spend(p.Pos, budget.Mistakes, 1) {
+	if s.admit(p) {
 		s.warnings = s.add(s.warnings, p)
 	}
+}
+
+// admit spends the budget for a problem or a warning.
+func (s *Sink) admit(p model.Problem) bool {
+	const usual = 200 // bytes
+	return s.Spend(p.Pos, budget.Mistakes, 1+(len(p.Message)+len(p.Suggestion)+len(p.Values))/usual)
 }
 
 // Spend counts work for a place in the manifest. It returns false when the budget is

@@ -12,6 +12,8 @@ const (
 	MaxSize = 16 << 20
 	// MaxIncludes is how deep files may include each other.
 	MaxIncludes = 10
+	// MaxLevels is how many entries a hierarchy may have. Each is compared with every level of overrides.
+	MaxLevels = 100
 	// MaxChain is how many variables may depend on each other in a row. Following a
 	// chain costs stack.
 	MaxChain = 1000
@@ -32,7 +34,7 @@ const (
 	// MaxUnrolled is how many resources all for_each may make together.
 	MaxUnrolled = 100_000
 	// MaxMatches bounds how often a pattern of inputs is compared with a declared path.
-	MaxMatches = 10_000_000
+	MaxMatches = 4_000_000
 	// MaxGuesses bounds how many names are compared with references that name
 	// nothing: a file may have very many of both.
 	MaxGuesses = 200_000

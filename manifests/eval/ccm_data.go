@@ -13,6 +13,7 @@ import (
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/ccm"
 	"github.com/settle-cm/settle/model/spelling"
 	"github.com/settle-cm/settle/model/value"
@@ -22,6 +23,8 @@ import (
 // What is missing is empty there.
 func (e *Env) native(f Frame, n *yaml.Node) any {
 	switch n = parse.Target(n); {
+	case !e.sink.Spend(f.File.Pos(n), budget.Properties, 1):
+		return map[string]any{} // callers accept a map at every place
 	case n.Kind == yaml.SequenceNode:
 		list := make([]any, 0, len(n.Content))
 		for _, child := range n.Content {
@@ -48,6 +51,9 @@ func (e *Env) native(f Frame, n *yaml.Node) any {
 // nativeText returns the value of a text with expressions, and whether any of them
 // led to something.
 func (e *Env) nativeText(f Frame, n *yaml.Node) (v any, matched bool) {
+	if !e.admitText(f.File.Pos(n), n.Value) {
+		return "", false
+	}
 	parts, problems := splitCCM(n.Value)
 	for _, p := range problems {
 		e.refuse(f, n, p.Message, p.Suggestion)

@@ -144,9 +144,15 @@ func (e *Env) evaluateCondition(f Frame, v model.Value) (holds bool, found Found
 		a = e.answer(f, v, nil)
 		e.answers = entry.Put(e.answers, key, a)
 	}
+	var uses []model.ValueUse
+	for _, u := range a.used {
+		uses = append(uses, model.ValueUse{Expression: u.Name, Value: value.Show(u.Value), From: e.levelsOfName(f, u.Name), Pos: v.Pos})
+	}
 	for wrong := a.wrong; wrong != nil; wrong = wrong.Next {
 		if wrong.Message != "" { // without a message the value itself was reported
-			e.sink.Refuse(f.Problem(placeInside(f.File, v, wrong.Line, wrong.Column), wrong.Message, wrong.Suggestion))
+			p := f.Problem(placeInside(f.File, v, wrong.Line, wrong.Column), wrong.Message, wrong.Suggestion)
+			p.Values = entry.JoinValues(uses, v.Pos)
+			e.sink.Refuse(p)
 		}
 	}
 	for _, w := range a.warnings {
@@ -156,9 +162,7 @@ func (e *Env) evaluateCondition(f Frame, v model.Value) (holds bool, found Found
 	if !e.sink.Spend(v.Pos, budget.Properties, len(a.used)) || a.wrong != nil {
 		return false, found, false
 	}
-	for _, u := range a.used {
-		found.Uses = append(found.Uses, model.ValueUse{Expression: u.Name, Value: value.Show(u.Value), From: e.levelsOfName(f, u.Name), Pos: v.Pos})
-	}
+	found.Uses = append(found.Uses, uses...)
 	return a.holds, found, true
 }
 
@@ -172,8 +176,8 @@ func (e *Env) itemNames(item *Item) map[string]any {
 
 // toNative converts a value for a condition, and spends the budget for its copy and its type.
 func (e *Env) toNative(v any) any {
-	const steps = 10 // for each value in it
-	value.EachScalar(v, func(any) { e.sink.Budget.Spend(budget.Steps, steps) })
+	const steps = 5 // for each value in it
+	e.sink.Budget.Spend(budget.Steps, steps*value.Count(v))
 	return value.ToNative(v)
 }
 

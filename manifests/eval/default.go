@@ -12,7 +12,7 @@ import (
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/spelling"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/value"
 )
 
@@ -131,7 +131,7 @@ func (e *Env) readVariable(v *variable, found *Found) (result any, ok bool) {
 			return nil, false
 		}
 		one, ok := e.convert(newFrame(s.file, "vars"), v, raw, s.file.Pos(s.node), HasExpression(s.node), found.Uses)
-		if !ok {
+		if !ok || i > 0 && !e.sink.Spend(s.file.Pos(s.node), budget.Properties, value.Count(result)) {
 			return nil, false
 		}
 		if i == 0 {
@@ -178,6 +178,10 @@ func (e *Env) convert(f Frame, v *variable, raw any, pos model.Pos, fromText boo
 
 // checkEnum refuses a value, or an item of a list, that the enum of a variable lacks.
 func (e *Env) checkEnum(f Frame, v *variable, result any, pos model.Pos, uses []model.ValueUse) bool {
+	const steps = 4 // for each item of the enum
+	if !e.sink.Spend(pos, budget.Steps, len(v.enum.Content)*(steps+value.Count(result)/8)) {
+		return false
+	}
 	var allowed []string
 	for _, item := range v.enum.Content {
 		allowed = append(allowed, value.Show(outside.Plain(item)))
@@ -191,7 +195,7 @@ func (e *Env) checkEnum(f Frame, v *variable, result any, pos model.Pos, uses []
 		if slices.Contains(allowed, text) {
 			continue
 		}
-		suggestion := cmp.Or(entry.DidYouMean(spelling.Suggest(text, allowed)), "give one of "+strings.Join(allowed, ", "))
+		suggestion := cmp.Or(entry.DidYouMean(e.suggest(text, allowed)), "give one of "+strings.Join(allowed, ", "))
 		shown := parse.Quote(text)
 		if v.secret {
 			shown, suggestion = "***", "the enum of a secret is not shown"

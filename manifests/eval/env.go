@@ -252,7 +252,10 @@ func (e *Env) hideDefault(v any) {
 			e.hide(scalar)
 			return
 		}
-		parts, _ := value.Parse(text)
+		parts, problems := value.Parse(text)
+		if len(problems) > 0 && !strings.HasPrefix(text, "${") { // a password with ${ in it
+			e.hide(text[problems[0].At:])
+		}
 		for _, p := range parts {
 			if p.Expr != nil && p.Expr.Default != "" {
 				e.hide(p.Expr.Default)

@@ -13,6 +13,7 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/value"
 )
 
@@ -41,6 +42,9 @@ func (e *Env) readHierarchy(file *parse.File) *hierarchy {
 	switch {
 	case order.Kind != yaml.SequenceNode:
 		_, _ = e.reader(f).RefuseForm(order, "a list of levels", `write them in brackets: ["family:${host.family}"]`)
+		return nil
+	case len(order.Content) > entry.MaxLevels:
+		e.refuse(f, order, fmt.Sprintf("a hierarchy of more than %d levels", entry.MaxLevels), `write one entry for many, such as "host:${host.hostname}"`)
 		return nil
 	case len(order.Content) == 0 && !e.ccm:
 		e.refuse(f, order, "a hierarchy without levels", "name a level, or drop the hierarchy")
@@ -102,7 +106,7 @@ func (h *hierarchy) mayHold(level string) bool {
 
 // warnOfLevel warns of a level under overrides that no entry of the hierarchy can name.
 func (e *Env) warnOfLevel(f Frame, h *hierarchy, level *yaml.Node) {
-	if h == nil || len(h.order) == 0 || h.mayHold(level.Value) {
+	if h == nil || len(h.order) == 0 || !e.sink.Spend(f.File.Pos(level), budget.Steps, len(h.forms)*len(level.Value)) || h.mayHold(level.Value) {
 		return
 	}
 	var written []string

@@ -7,9 +7,11 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/shape"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/spelling"
 	"github.com/settle-cm/settle/model/value"
 )
@@ -86,7 +88,7 @@ func (e *Env) follow(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, b
 		}
 		result, more, ok := e.evaluateVariable(v)
 		found.Add(more)
-		return walk(result, x.Path[1:]), ok
+		return e.walk(result, x.Path[1:]), ok
 	case "env":
 		text, ok := e.environ.Get(strings.Join(x.Path, "."))
 		if !ok {
@@ -97,7 +99,7 @@ func (e *Env) follow(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, b
 		if !e.checkFactName(f, n, x) || !e.gatherFacts(f, n) {
 			return nil, false
 		}
-		return walk(e.facts.All, x.Path), true
+		return e.walk(e.facts.All, x.Path), true
 	case "self":
 		return e.lookupSelf(f, n, x)
 	}
@@ -166,7 +168,7 @@ func (e *Env) lookupItem(f Frame, n *yaml.Node, x *value.Expr) (any, bool) {
 		e.refuse(f, n, x.Text+" stands outside of a resource with for_each", "give the resource for_each: with a list or a map")
 		return nil, false
 	case x.Path[0] == "value":
-		return walk(f.Item.Value, x.Path[1:]), !f.Item.Unknown
+		return e.walk(f.Item.Value, x.Path[1:]), !f.Item.Unknown
 	case len(x.Path) == 1 && x.Path[0] == "key":
 		return f.Item.Key, !f.Item.Unknown
 	}
@@ -185,7 +187,7 @@ func (e *Env) describeMissing(f Frame, x *value.Expr) (message, suggestion strin
 	case "var":
 		v := e.vars.find(f.Scope, x.Path[0])
 		whole = v.value
-		if level := v.levelNames(); level != "" && !v.deep && v.fallback != nil && walk(outside.Plain(v.fallback), x.Path[1:]) != nil {
+		if level := v.levelNames(); level != "" && !v.deep && v.fallback != nil && e.walk(outside.Plain(v.fallback), x.Path[1:]) != nil {
 			suggestion = fmt.Sprintf("the level %s replaces the whole map: write %s there too, or merge: deep in the hierarchy", level, x.Path[len(x.Path)-1])
 		}
 	case "host":
@@ -205,14 +207,7 @@ func (e *Env) describeMissing(f Frame, x *value.Expr) (message, suggestion strin
 		return fmt.Sprintf("%s: the variable %s has no value", x.Text, x.Path[0]), fmt.Sprintf("give it with --var %s=…, or %s", x.Path[0], suggestion)
 	case value.Map:
 		message = fmt.Sprintf("%s: %s has no %q", x.Text, written, x.Path[1+steps])
-		keys := "it is empty"
-		if len(last) > 0 {
-			keys = "it has " + listKeys(last.Keys())
-		}
-		if meant := spelling.Suggest(x.Path[1+steps], last.Keys()); meant != "" {
-			keys = fmt.Sprintf("did you mean %q? It has %s", meant, listKeys(last.Keys()))
-		}
-		suggestion = keys + "; " + suggestion
+		suggestion = e.describeKeys(last, x.Path[1+steps]) + "; " + suggestion
 	case []any:
 		message = fmt.Sprintf("%s: %s has no item %q", x.Text, written, x.Path[1+steps])
 		if len(last) > 0 {
@@ -282,15 +277,19 @@ func (e *Env) evaluateText(f Frame, n *yaml.Node, found *Found) (any, bool) {
 }
 
 // walk follows a path in a value. It returns nil when the path leads to nothing.
-func walk(v any, path []string) any {
-	if v == nil {
-		return nil
+func (e *Env) walk(v any, path []string) any {
+	const keysPerStep = 16 // a map is searched key by key
+	for i := range path {
+		if m, isMap := v.(value.Map); isMap {
+			e.sink.Budget.Spend(budget.Steps, len(m)/keysPerStep)
+		}
+		next, steps := value.At(v, path[i:i+1])
+		if steps == 0 {
+			return nil
+		}
+		v = next
 	}
-	found, steps := value.At(v, path)
-	if steps < len(path) {
-		return nil
-	}
-	return found
+	return v
 }
 
 // withName writes an expression with another first name in its path.
@@ -298,12 +297,20 @@ func withName(x *value.Expr, name string) string {
 	return "${" + strings.Join(append([]string{x.Root, name}, x.Path[1:]...), ".") + "}"
 }
 
-// listKeys lists the keys of a map in a sentence, the first twenty of many.
-func listKeys(keys []string) string {
+// describeKeys says which keys a map has in place of a missing one: the first twenty of many.
+func (e *Env) describeKeys(m value.Map, missing string) string {
 	const most = 20
-	more := ""
-	if n := len(keys) - most; n > 0 {
-		keys, more = keys[:most], fmt.Sprintf(" and %d more", n)
+	if len(m) == 0 {
+		return "it is empty"
 	}
-	return strings.Join(keys, ", ") + more
+	keys := strings.Join(m[:min(most, len(m))].Keys(), ", ")
+	if len(m) > most {
+		keys += fmt.Sprintf(" and %d more", len(m)-most)
+	}
+	if e.guesses < entry.MaxGuesses {
+		if meant := e.suggest(missing, m.Keys()); meant != "" {
+			return fmt.Sprintf("did you mean %q? It has %s", meant, keys)
+		}
+	}
+	return "it has " + keys
 }

@@ -139,7 +139,7 @@ func countExpressions(parts []value.Part) (n int) {
 func (e *Env) put(f Frame, n *yaml.Node, p value.Part, v any, found *Found) bool {
 	text, isText := value.Text(v)
 	if !isText {
-		value.EachScalar(v, func(any) { e.sink.Budget.Spend(budget.Items, 1) })
+		e.sink.Budget.Spend(budget.Items, value.Count(v))
 		text = value.JSON(v)
 	}
 	const copies = 3 // it is hashed, joined to its text, and checked

@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 )
 
 // Read reads the value of a property at a node, with values in place of its
@@ -113,7 +114,7 @@ func (e *Env) readTemplate(f Frame, n *yaml.Node) (model.Value, Found, bool) {
 		found.Missing = append(found.Missing, f.Problem(path.Pos, fmt.Sprintf("read %s: %v", parse.Quote(path.Text), t.err), suggestion))
 		return model.Value{}, e.finish(f, found), false
 	}
-	if !e.admitText(path.Pos, t.text) {
+	if e.sink.Budget.Spend(budget.TextBytes, len(t.text)); !e.sink.Spend(path.Pos, budget.Expressions, countExpressions(t.parts)/3) { // they are parsed already
 		return model.Value{}, found, false
 	}
 	text, ok := e.fillTemplate(f, t, &found)

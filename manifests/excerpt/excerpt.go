@@ -63,10 +63,13 @@ func (w *Writer) Finish(problems model.Problems) model.Problems {
 		p := &problems[i]
 		if h := w.linesOf(p.File); p.Line > 0 && !h.all && !h.lines[p.Line] {
 			p.Excerpt = w.cut(h.text, p.Pos)
+		} else {
+			p.Message = aliasOrTag().ReplaceAllString(p.Message, "${1}…")
 		}
 		for _, text := range []*string{&p.ID, &p.Property, &p.Message, &p.Suggestion} {
-			*text = w.redactor.Redact(w.redactor.RedactCut(*text))
+			*text = w.redact(*text)
 		}
+		p.Advice, p.Values = w.redactParts(p.Advice, p.Values), ""
 	}
 	return problems
 }

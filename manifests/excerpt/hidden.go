@@ -16,13 +16,13 @@ type hidden struct {
 	lines map[int]bool
 }
 
-// findHidden finds the lines of sensitive resources: of every map with a key
-// sensitive, whatever it belongs to, and of the anchors that it uses. When defaults
+// findHidden finds the lines of sensitive resources and secret variables: of every map with
+// such a key, whatever it belongs to, and of the anchors that it uses. When defaults
 // set sensitive, or the file is not valid YAML, it hides the whole file.
 func findHidden(f *parse.File) *hidden {
 	h := &hidden{text: &f.Text, lines: map[int]bool{}}
 	switch {
-	case !strings.Contains(f.Text.All, "sensitive"):
+	case !strings.Contains(f.Text.All, "sensitive") && !strings.Contains(f.Text.All, "secret:") && !strings.Contains(f.Text.All, `"secret"`):
 	case f.Root == nil:
 		h.all = true
 	default:
@@ -54,7 +54,7 @@ func (v *visitor) findMaps(n *yaml.Node, inside bool) {
 	if n.Kind == yaml.MappingNode {
 		for key, value := range parse.Pairs(n) {
 			switch {
-			case key.Value == "sensitive" && value.Value != "false":
+			case key.Value == "sensitive" && value.Value != "false", key.Value == "secret" && value.Value == "true":
 				inside = true
 				v.sensitive[n] = true
 			case key.Value == schema.Reserved && containsKey(value, "sensitive"):

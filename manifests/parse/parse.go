@@ -55,7 +55,13 @@ func Parse(path string, data []byte, sink *entry.Sink) *File {
 	return f
 }
 
+// checkSize refuses a text for which the library would need too much time or memory.
 func (f *File) checkSize() *model.Problem {
+	if at := f.Text.findTagDirective(); at >= 0 {
+		p := &model.Problem{Advice: model.Advice{Message: "%TAG means nothing in a manifest", Suggestion: "leave it out"}}
+		p.Line, p.Column = f.Text.Place(at)
+		return p
+	}
 	at := f.Text.findExcess()
 	if at < 0 {
 		return nil

@@ -138,8 +138,12 @@ func (t *Text) findExcess() int {
 		switch c := t.All[i]; c {
 		case '[', '{', ',':
 			signs++
+		case '#': // the library keeps comments, at a higher price than values
+			if i > 0 && t.All[i-1] <= ' ' {
+				signs += 3
+			}
 		case '-', '?', ':':
-			ends := i+1 == len(t.All) || strings.IndexByte(" \n,]}", t.All[i+1]) >= 0
+			ends := i+1 == len(t.All) || strings.IndexByte(" \t\r\n,]}\xc2\xe2", t.All[i+1]) >= 0 // U+0085 and U+2028 end lines too
 			if ends || c == ':' && i > 0 && (t.All[i-1] == '"' || t.All[i-1] == '\'') {
 				signs++
 			}
@@ -153,6 +157,20 @@ func (t *Text) findExcess() int {
 	}
 	return -1
 }
+
+// findTagDirective returns the offset of the first %TAG at the start of a line, -1 for none. The
+// library copies its prefix into every tag that uses it.
+func (t *Text) findTagDirective() int {
+	if !strings.Contains(t.All, "%TAG") {
+		return -1
+	}
+	if m := tagDirective().FindStringSubmatchIndex(t.All); m != nil {
+		return m[2]
+	}
+	return -1
+}
+
+var tagDirective = model.Pattern(`(?:^|[\r\n\x{85}\x{2028}\x{2029}])(%TAG)[ \t]`)
 
 // decodeUTF16 returns a text of UTF-16 with a byte order mark as UTF-8. Editors and shells
 // of Windows write it. It returns false for any other text.

@@ -3,6 +3,7 @@ package resolve
 import (
 	"fmt"
 	"path/filepath"
+	"strings"
 	"sync"
 
 	"github.com/settle-cm/settle/manifests/entry"
@@ -195,18 +196,20 @@ func listTreeReads(in entry.Entries, links *declaredLinks, sink *entry.Sink) (ed
 	return edges
 }
 
-// findNearest returns the index of the innermost occupied path at a directory or
-// above it, -1 for none. It keeps every answer in found, for the next path.
+// findNearest returns the index of the innermost occupied path at a clean directory or
+// above it, -1 for none. It keeps the answer in found, for the next path.
 func findNearest(dir string, occupied, found map[string]int) int {
 	at, known := found[dir]
-	if known {
-		return at
-	}
-	at, isOccupied := occupied[dir]
-	if up := filepath.Dir(dir); !isOccupied && up != dir {
-		at = findNearest(up, occupied, found)
-	} else if !isOccupied {
-		at = -1
+	for up := dir; !known; {
+		if at, known = occupied[up]; known {
+			break
+		}
+		end := strings.LastIndexByte(up, filepath.Separator) // filepath.Dir would clean it again for each level
+		if end < 0 || len(up) == 1 {
+			at = -1
+			break
+		}
+		up = up[:max(1, end)]
 	}
 	found[dir] = at
 	return at

@@ -35,7 +35,7 @@ var works = [...]struct {
 	noun, suggestion string
 }{
 	FileBytes:    {80 << 20, "the size of its files", splitManifest},
-	YAMLValues:   {2_200_000, "its values", splitManifest},
+	YAMLValues:   {1_900_000, "its values", splitManifest},
 	Variables:    {600_000, "its variables", splitManifest},
 	Resources:    {500_000, "its resources", splitManifest},
 	Properties:   {2_000_000, "the properties of its resources", splitManifest},
@@ -68,7 +68,7 @@ type Budget struct {
 
 const (
 	wholeBudget int64 = 1 << 40 // the sum of the shares in a usual budget
-	largeTimes        = 10
+	LargeTimes        = 10      // how many usual budgets make a large one
 )
 
 // LargeVariable is the environment variable with which a user asks for a large budget.
@@ -79,7 +79,7 @@ const LargeVariable = "SETTLE_LARGE_MANIFEST"
 func (b *Budget) Spend(w Work, amount int) bool {
 	if b != nil && !b.IsExhausted() {
 		most := int64(works[w].most)
-		share := min(int64(amount), 2*largeTimes*most) * (wholeBudget / most) // more could overflow
+		share := min(int64(amount), 2*LargeTimes*most) * (wholeBudget / most) // more could overflow
 		b.shares[w] += share
 		b.spent += share
 	}
@@ -88,7 +88,7 @@ func (b *Budget) Spend(w Work, amount int) bool {
 
 // IsExhausted reports whether more work was asked for than the budget has.
 func (b *Budget) IsExhausted() bool {
-	return b != nil && b.spent > wholeBudget && (!b.Large || b.spent > largeTimes*wholeBudget)
+	return b != nil && b.spent > wholeBudget && (!b.Large || b.spent > LargeTimes*wholeBudget)
 }
 
 // Err returns nil until the budget is exhausted, and then a *model.AdviceError that names the

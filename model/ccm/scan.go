@@ -12,10 +12,14 @@ type Match struct {
 	IsOpen     bool   // its closing brace is missing: it ends behind its opening one
 }
 
+// maxOpen is the number of expressions without an end at which Find stops. Each is a mistake,
+// and costs a search through the rest of the text.
+const maxOpen = 10
+
 // Find returns the expressions of a text in order.
 func Find(text string) []Match {
 	var all []Match
-	for at := 0; at+1 < len(text); {
+	for at, open := 0, 0; at+1 < len(text) && open < maxOpen; {
 		double := strings.HasPrefix(text[at:], "{{")
 		single := strings.HasPrefix(text[at:], "${") && !strings.HasPrefix(text[at:], "${{")
 		if !double && !single {
@@ -25,7 +29,7 @@ func Find(text string) []Match {
 		end := findEnd(text[at+2:], double)
 		if end < 0 {
 			all = append(all, Match{Start: at, End: at + 2, IsOpen: true})
-			at += 2
+			at, open = at+2, open+1
 			continue
 		}
 		braces := 1
@@ -41,7 +45,7 @@ func Find(text string) []Match {
 
 // Has reports whether a text has an expression.
 func Has(text string) bool {
-	return strings.Contains(text, "{") && len(Find(text)) > 0
+	return strings.Contains(text, "${") || strings.Contains(text, "{{")
 }
 
 // findEnd returns the offset of the braces that end an expression, -1 for none.

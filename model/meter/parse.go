@@ -10,7 +10,7 @@ import (
 
 const (
 	// baseBytes is the cost of compiling the shortest code, in bytes of code.
-	baseBytes = 80
+	baseBytes = 60
 	// maxNodes bounds a tree. The library copies b in a < b < c, and x in x in 1..5, so nested
 	// comparisons double the tree at each level.
 	maxNodes = 10_000
@@ -19,7 +19,7 @@ const (
 // Parse parses code, and spends the budget for compiling it. config may be nil. Its errors
 // are those of Run.
 func Parse(code string, config *conf.Config, b *budget.Budget) (ast.Node, error) {
-	if !b.Spend(budget.CodeBytes, baseBytes+len(code)+countRepetitions(code)) {
+	if !b.Spend(budget.CodeBytes, baseBytes+budget.SizeOfPattern(code)) {
 		return nil, b.Err()
 	}
 	tree, err := parser.ParseWithConfig(code, config)

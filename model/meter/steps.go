@@ -2,10 +2,9 @@ package meter
 
 import (
 	"reflect"
-	"strconv"
 	"strings"
 
-	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 )
 
 // bytesPerStep is how many bytes of a text count as much as one value.
@@ -13,25 +12,26 @@ const bytesPerStep = 4
 
 // Size returns the steps for reading all of a value. It stops counting above the steps of
 // one evaluation: a list that holds one list twice, forty levels deep, takes little memory.
-func Size(value any) int { return addSize(0, reflect.ValueOf(value)) }
+func Size(value any) int { return addSize(0, 0, reflect.ValueOf(value)) }
 
-func addSize(size int, v reflect.Value) int {
+// addSize adds the size of a value at a depth. A deep value counts more, because JSON indents it.
+func addSize(size, depth int, v reflect.Value) int {
 	switch v.Kind() {
 	case reflect.Interface:
-		return addSize(size, v.Elem())
+		return addSize(size, depth, v.Elem())
 	case reflect.String:
 		size += v.Len() / bytesPerStep
 	case reflect.Slice, reflect.Array:
 		for i := 0; i < v.Len() && size <= maxSteps; i++ {
-			size = addSize(size, v.Index(i))
+			size = addSize(size, depth+1, v.Index(i))
 		}
 	case reflect.Map:
 		const entry = 8 // hashing and sorting keys costs more than reading items
 		for pairs := v.MapRange(); size <= maxSteps && pairs.Next(); {
-			size = addSize(addSize(size+entry, pairs.Key()), pairs.Value())
+			size = addSize(addSize(size+entry, 0, pairs.Key()), depth+1, pairs.Value())
 		}
 	}
-	return size + 1
+	return size + 1 + depth/bytesPerStep
 }
 
 // estimateSteps returns the steps of an operator or a function. Most read each operand once.
@@ -78,7 +78,7 @@ func estimateProduct(operation string, operands []any) int {
 		return multiply(8, Size(a))
 	case "matches", "isRegex", "is_regex":
 		const compiling = 16 // as long as matching so many bytes
-		return multiply(compiling+length(a)/bytesPerStep, len(pattern)+countRepetitions(pattern))
+		return multiply(compiling+length(a)/bytesPerStep, budget.SizeOfPattern(pattern))
 	case "date", "timezone":
 		return 1000 // they read the file of a time zone
 	}
@@ -110,25 +110,4 @@ func number(value any) float64 {
 		return v.Float()
 	}
 	return 0
-}
-
-var repetition = model.Pattern(`(\)?)\{(?:\d+,)?(\d{1,4}),?\}`)
-
-// countRepetitions estimates by how many bytes the regular expressions in a text grow when
-// repetitions such as {1000} are written out, as package regexp does.
-func countRepetitions(text string) int {
-	if !strings.Contains(text, "{") {
-		return 0
-	}
-	const mostCopies = 1000 // package regexp refuses more
-	size, copies := len(text), 1
-	for _, m := range repetition().FindAllStringSubmatch(text, -1) {
-		times, _ := strconv.Atoi(m[2]) // it has digits only
-		if isGroup := m[1] != ""; isGroup {
-			copies = min(mostCopies, copies*max(1, times))
-		} else {
-			size += times
-		}
-	}
-	return max(0, multiply(float64(copies), size)-len(text))
 }

@@ -3,6 +3,10 @@ package spelling
 
 import "strings"
 
+// maxWord is the length in bytes of the longest word that gets a suggestion. The time for
+// a comparison grows with the square of the length.
+const maxWord = 128
+
 // Tolerance returns the edit distance from which on a candidate is too far from word.
 func Tolerance(word string) int { return min(4, 1+len(word)/3) }
 
@@ -10,6 +14,9 @@ func Tolerance(word string) int { return min(4, 1+len(word)/3) }
 // that distance. It returns "" and limit when every distance is limit or more. Case,
 // spaces, hyphens and underscores do not count.
 func Closest(word string, candidates []string, limit int) (string, int) {
+	if len(word) > maxWord {
+		return "", limit
+	}
 	best := ""
 	word = normalize(word)
 	for _, c := range candidates {

@@ -17,6 +17,9 @@ type path struct {
 	problem *Problem      // a mistake in brackets; nil without one
 }
 
+// maxSteps limits the length of a path. No value is nested so deep.
+const maxSteps = 200
+
 // maxKeys limits how deep brackets may be nested.
 const maxKeys = 10
 
@@ -35,6 +38,9 @@ func scanPath(text string, at, depth int) path {
 		}
 		p.end = at
 		switch {
+		case len(p.names) > maxSteps:
+			p.problem = &Problem{Advice: model.Advice{Message: fmt.Sprintf("%q has more than %d steps", Short(text), maxSteps)}}
+			return p
 		case at < len(text) && text[at] == '.':
 			dot = true
 			at++

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -166,11 +167,13 @@ func Text(v any) (string, bool) {
 // Show returns a value as text for the user: the text of a scalar, or JSON. It cuts
 // a long text.
 func Show(v any) string {
+	const limit = 1000
 	text, ok := Text(v)
 	if !ok {
-		text = JSON(v)
+		var b strings.Builder
+		writeJSON(&b, v, limit)
+		text = b.String()
 	}
-	const limit = 1000
 	if len(text) > limit {
 		text = strings.ToValidUTF8(text[:limit], "") + "…"
 	}
@@ -180,31 +183,36 @@ func Show(v any) string {
 // JSON returns a value as JSON, with the order of its maps.
 func JSON(v any) string {
 	var b strings.Builder
-	writeJSON(&b, v)
+	writeJSON(&b, v, math.MaxInt)
 	return b.String()
 }
 
-func writeJSON(b *strings.Builder, v any) {
+// writeJSON writes a value. Only the first limit bytes of b are complete.
+func writeJSON(b *strings.Builder, v any, limit int) {
 	switch v := v.(type) {
 	case Map:
 		for i, e := range v {
-			b.WriteString(map[bool]string{true: "{", false: ","}[i == 0])
+			b.WriteString(choose(i == 0, "{", ","))
 			b.WriteString(quote(e.Key) + ":")
-			writeJSON(b, e.Value)
+			if writeJSON(b, e.Value, limit); b.Len() > limit {
+				return
+			}
 		}
-		b.WriteString(map[bool]string{true: "{}", false: "}"}[len(v) == 0])
+		b.WriteString(choose(len(v) == 0, "{}", "}"))
 	case []any:
 		for i, item := range v {
-			b.WriteString(map[bool]string{true: "[", false: ","}[i == 0])
-			writeJSON(b, item)
+			b.WriteString(choose(i == 0, "[", ","))
+			if writeJSON(b, item, limit); b.Len() > limit {
+				return
+			}
 		}
-		b.WriteString(map[bool]string{true: "[]", false: "]"}[len(v) == 0])
+		b.WriteString(choose(len(v) == 0, "[]", "]"))
 	case map[string]any: // as conditions get it
 		var m Map
 		for _, key := range slices.Sorted(maps.Keys(v)) {
 			m = append(m, Entry{key, v[key]})
 		}
-		writeJSON(b, m)
+		writeJSON(b, m, limit)
 	case string:
 		b.WriteString(quote(v))
 	default:
@@ -213,7 +221,17 @@ func writeJSON(b *strings.Builder, v any) {
 	}
 }
 
+func choose(condition bool, yes, no string) string {
+	if condition {
+		return yes
+	}
+	return no
+}
+
 func quote(text string) string {
+	if IsName(text) {
+		return `"` + text + `"`
+	}
 	var b strings.Builder
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)
@@ -237,6 +255,22 @@ func EachScalar(v any, yield func(any)) {
 	default:
 		yield(v)
 	}
+}
+
+// Count returns the number of values in a value, with itself.
+func Count(v any) int {
+	n := 1
+	switch v := v.(type) {
+	case Map:
+		for _, e := range v {
+			n += Count(e.Value)
+		}
+	case []any:
+		for _, item := range v {
+			n += Count(item)
+		}
+	}
+	return n
 }
 
 // ToNative returns a value with Go's own maps and lists.

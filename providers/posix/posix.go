@@ -20,13 +20,6 @@ import (
 // file of a redirection.
 var operator = model.Pattern(`^(\|\|?|\|&|&&?|;;?|&>>?.*|[0-9]*[<>].*)$`)
 
-// glued matches an operator that is written without blanks around it, as in
-// "make;make install". None of them can be meant as data without quotes.
-var glued = model.Pattern(`;|&&|\||&$`)
-
-// gluedInURL is glued for a word with a URL, in which ; and | have a meaning.
-var gluedInURL = model.Pattern(`(;|&&|\|\|?|&)$`)
-
 // single matches characters that are operators to a shell and also common in data.
 var single = model.Pattern(`[&<>]`)
 
@@ -147,11 +140,13 @@ func checkLine(line string, placeholders []model.Placeholder) error {
 	return nil
 }
 
+// isGlued reports whether a word has an operator without blanks around it, as in "make;make
+// install". None of them can be meant as data without quotes, but within a URL.
 func isGlued(bare string) bool {
-	if strings.Contains(bare, "://") {
-		return gluedInURL().MatchString(bare)
+	if strings.TrimRight(bare, ";|&") != bare {
+		return true
 	}
-	return glued().MatchString(bare)
+	return !strings.Contains(bare, "://") && (strings.ContainsAny(bare, ";|") || strings.Contains(bare, "&&"))
 }
 
 var (

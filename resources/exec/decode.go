@@ -195,8 +195,12 @@ func (c *command) decodeCodes(b *model.Body) {
 		return
 	}
 	c.unchanged = b.Codes("unchanged")
+	if len(c.unchanged) == 0 {
+		return
+	}
+	returns := slices.Compact(slices.Sorted(slices.Values(c.returns))) // at most 256, however long the list is
 	for _, v := range b.Values["unchanged"].Items {
-		if !slices.Contains(c.returns, v.Int) {
+		if !slices.Contains(returns, v.Int) {
 			b.RefuseAt(v.Pos, "unchanged", fmt.Sprintf("%d is not in returns", v.Int), "add it to returns: only a success can be unchanged")
 		}
 	}

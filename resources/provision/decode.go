@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/spelling"
 	"github.com/settle-cm/settle/resources/provision/contract"
@@ -162,11 +163,11 @@ func (s *server) decodeFeatures(b *model.Body) {
 		b.Refuse("features", "pki and ed25519 exclude each other", "a server has certificates or tokens: keep one")
 	}
 	s.features.JWT = s.features.JWT || s.features.Ed25519
-	s.deny = denyList(b)
+	s.deny = s.w.denyList(b)
 }
 
 // denyList returns the expressions of cert_deny_list, or the default ones.
-func denyList(b *model.Body) []*regexp.Regexp {
+func (w *world) denyList(b *model.Body) []*regexp.Regexp {
 	if !b.Has("cert_deny_list") {
 		return defaultDenyList()
 	}
@@ -176,7 +177,7 @@ func denyList(b *model.Body) []*regexp.Regexp {
 		if len(text) > 2 && text[0] == '/' && text[len(text)-1] == '/' { // Choria writes an expression between slashes
 			text = text[1 : len(text)-1]
 		}
-		re, err := regexp.Compile(text)
+		re, err := w.compile(text)
 		if err != nil {
 			b.RefuseAt(v.Pos, "cert_deny_list", strings.TrimPrefix(err.Error(), "error parsing regexp: "), "")
 			continue
@@ -184,6 +185,21 @@ func denyList(b *model.Body) []*regexp.Regexp {
 		list = append(list, re)
 	}
 	return list
+}
+
+// compile compiles a regular expression once for all servers, within the budget.
+func (w *world) compile(text string) (*regexp.Regexp, error) {
+	if known, ok := w.patterns.Load(text); ok {
+		return known.(*regexp.Regexp), nil
+	}
+	if !w.Budget.Spend(budget.CodeBytes, budget.SizeOfPattern(text)) {
+		return nil, w.Budget.Err()
+	}
+	re, err := regexp.Compile(text)
+	if err == nil {
+		w.patterns.Store(text, re)
+	}
+	return re, err
 }
 
 // decodeTokens checks that each feature has the keys that it needs.

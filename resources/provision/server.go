@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/resources/provision/contract"
 )
@@ -35,6 +36,7 @@ type Options struct {
 	Diff       func(from, to, before, after string, redact model.Redactor) string
 	Redact     model.Redactor // removes the secrets of the manifest; nil: there are none
 	Tokens     Tokens
+	Budget     *budget.Budget                        // for loading the manifest; may be nil
 	Facts      func(context.Context) ([]byte, error) // of this machine, as a JSON object
 	Now        func() time.Time
 	StateDir   string // where keys wait that no reply has confirmed; "" is nowhere
@@ -49,6 +51,7 @@ type world struct {
 		sync.Mutex
 		*contract.Inventory
 	}
+	patterns sync.Map // the compiled expressions of cert_deny_list, by text
 }
 
 // facts gathers the facts of this machine once a run. Gathering takes longer than a

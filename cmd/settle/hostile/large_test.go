@@ -63,6 +63,12 @@ func listCostly() []costly {
 		{"loops", ccm + repeat("   - r%[1]d: {command: 'echo ${ count(1..100000, # > %[1]d) }'}\n", 10_000), "evaluation"},
 		{"doubling", ccm + "   - r: {command: 'echo ${ reduce(1..60, #acc + #acc, `a`) }'}\n", "too long"},
 		{"secrets", "vars: {s: {secret: true, default: '" + repeat(`%d"$é<\`, 50_000) + "'}}\nresources: []\n", "secrets"},
+		{"tag directive", "%TAG !a! " + strings.Repeat("x", 1<<20) + "\n---\n" + repeat("- !a!b %d\n", 9000), "%TAG"},
+		{"other line ends", strings.Repeat("-\u0085", 5_000_000), "1,000,000 values"},
+		{"comments", "a: b\n" + strings.Repeat("  #\n#\n", 2_000_000), "1,000,000 values"},
+		{"patterns", "- provision:\n  - a: {helper: x, cert_deny_list: [" + repeat(`'^\pL{990}%d$',`, 3000) + "]}\n", "expressions"},
+		{"open braces", ccm + "   - r: {stdin: '" + strings.Repeat("${ ", 500_000) + "'}\n", "has no end"},
+		{"levels", "resources: []\nhierarchy: " + list, "100 levels"},
 		{"resources", "- service:\n" + repeat("  - s%d:\n", 300_000), "too large to load"},
 	}
 }
