@@ -85,6 +85,26 @@ func escape(text string) string {
 	return value.Escape(text)
 }
 
+// ccmBraces writes the braces that begin an expression of CCM as expressions: CCM has no escape.
+var ccmBraces = strings.NewReplacer("${", `${ "${" }`, "{{", `{{ "{{" }}`)
+
+// escapeForCCM replaces the work of escape in a tree by the form that a CCM manifest needs.
+func escapeForCCM(n *yaml.Node) {
+	for _, child := range n.Content {
+		escapeForCCM(child)
+	}
+	if !strings.Contains(n.Value, "{") {
+		return
+	}
+	pieces := strings.Split(n.Value, value.Redacted)
+	for i, piece := range pieces {
+		if parts, _ := value.Parse(piece); len(parts) == 1 { // an escaped text is one part
+			pieces[i] = ccmBraces.Replace(parts[0].Text)
+		}
+	}
+	n.Value = strings.Join(pieces, value.Redacted)
+}
+
 // simpleText matches texts that every reader of YAML takes as they stand, unless
 // they are among oldWords.
 var simpleText = model.Pattern(`^[A-Za-z/.$][A-Za-z0-9_/.$=+@%^~-]*([ ,:;()]?[A-Za-z0-9_/.$=+@%^~#"'{}\[\]&|<>*-]+)*$`)

@@ -70,6 +70,9 @@ func YAML(in Input, sink *entry.Sink) []byte {
 	if !redactTree(top, redactor) {
 		sink.Warn(model.Problem{Pos: model.Pos{File: in.Path}, Advice: model.Advice{Message: "a value has bytes that are not UTF-8, which YAML cannot hold: they are replaced in what is rendered"}})
 	}
+	if in.CCM {
+		escapeForCCM(top)
+	}
 	var b bytes.Buffer
 	e := yaml.NewEncoder(&b)
 	e.SetIndent(2)
