@@ -30,17 +30,18 @@ func (s *server) compare(targets []target) ([]change, error) {
 	}
 	var list []change
 	for _, t := range targets {
-		if err := s.w.Disk.CheckOutsideState(t.path, s.w.StateDir, false); err != nil {
-			return nil, err
-		}
 		c := change{target: t, uid: uid, gid: gid}
 		differs, err := s.differs(&c)
 		if err != nil {
 			return nil, err
 		}
-		if differs {
-			list = append(list, c)
+		if !differs {
+			continue
 		}
+		if err := s.w.Disk.CheckOutsideState(t.path, s.w.StateDir, false); err != nil {
+			return nil, err
+		}
+		list = append(list, c)
 	}
 	return list, nil
 }
@@ -84,7 +85,7 @@ func (s *server) differs(c *change) (bool, error) {
 		c.replace = true
 		return true, nil
 	}
-	if c.before, _, err = s.readIfThere(c.path); err != nil {
+	if c.before, err = s.readDeclared(c.path); err != nil {
 		return false, err
 	}
 	c.replace = c.before != c.text

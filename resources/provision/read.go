@@ -33,12 +33,17 @@ func (s *server) readIfThere(path string) (string, bool, error) {
 	if err != nil || state.Kind == disk.Missing {
 		return "", false, err
 	}
+	text, err := s.readDeclared(path)
+	return text, err == nil, err
+}
+
+// readDeclared returns the text of a file that the resource keeps.
+func (s *server) readDeclared(path string) (string, error) {
 	f, err := s.w.Disk.Open(path)
 	if err != nil {
-		return "", false, err
+		return "", err
 	}
-	text, err := readAll(f, path)
-	return text, err == nil, err
+	return readAll(f, path)
 }
 
 // readAll reads a file up to maxFile and closes it.
