@@ -51,6 +51,11 @@ func New(values []string) (m *Redactor, short []string) {
 			m.add(form)
 		}
 	}
+	for _, v := range values {
+		if whole := strings.TrimSpace(v); len(whole) > maxWhole {
+			m.add(whole)
+		}
+	}
 	m.link()
 	return m, short
 }
@@ -74,9 +79,9 @@ func Admit(values []string, spend func(bytes int) bool) {
 	}
 }
 
-// maxWhole is the length in bytes above which a multi-line value is only redacted line by
-// line. Line ends multiply its forms, and a bundle of certificates is long.
-const maxWhole = 16 << 10
+// maxWhole is the length in bytes above which the quoted forms of a multi-line value are only
+// redacted line by line. Line ends multiply the forms, and a manifest may have many keys.
+const maxWhole = 1 << 10
 
 // listTexts returns the different texts to redact for some values, and those that are too short.
 func listTexts(values []string) (texts, short []string) {
