@@ -39,7 +39,7 @@ func (e *Env) openTemplate(f Frame, path string) *template {
 	t.text = string(data)
 	t.file = &parse.File{Path: show} // without its text: problems show no line of it, which may belong to a sensitive resource
 	if e.admitText(model.Pos{File: show, Line: 1, Column: 1}, t.text) {
-		t.parts, t.problems = e.split(f, t.text)
+		t.parts, t.problems = e.split(f.In("template"), t.text)
 	}
 	e.valueHash.addToHash("template", path, t.text)
 	return t

@@ -15,14 +15,16 @@ import (
 
 // Writer redacts problems and adds their lines.
 type Writer struct {
-	files    []*parse.File
-	redactor *secret.Redactor
-	hidden   map[string]*hidden // by the path of a file; filled on first use
+	// With secret variables, a line that cannot be read may give one of them its value, in any file.
+	hasSecrets bool
+	files      []*parse.File
+	redactor   *secret.Redactor
+	hidden     map[string]*hidden // by the path of a file; filled on first use
 }
 
 // New returns a writer for problems in files that keeps secrets out of them.
 func New(files []*parse.File, secrets []string) *Writer {
-	w := &Writer{files: files, hidden: map[string]*hidden{}}
+	w := &Writer{files: files, hasSecrets: slices.ContainsFunc(files, declaresSecrets), hidden: map[string]*hidden{}}
 	w.redactor, _ = secret.New(secrets)
 	return w
 }
@@ -61,7 +63,8 @@ func (w *Writer) Finish(problems model.Problems) model.Problems {
 	problems = problems.Sort()
 	for i := range problems {
 		p := &problems[i]
-		if h := w.linesOf(p.File); p.Line > 0 && !h.all && !h.lines[p.Line] {
+		mayBeSecret := w.hasSecrets && aliasOrTag().MatchString(p.Message)
+		if h := w.linesOf(p.File); p.Line > 0 && !mayBeSecret && !h.all && !h.lines[p.Line] {
 			p.Excerpt = w.cut(h.text, p.Pos)
 		} else {
 			p.Message = aliasOrTag().ReplaceAllString(p.Message, "${1}…")
@@ -101,7 +104,7 @@ func (w *Writer) linesOf(path string) *hidden {
 	}
 	h := &hidden{all: true}
 	for _, f := range w.files {
-		if f.Path == path {
+		if f.Path == path && (f.Root != nil || !w.hasSecrets) {
 			h = findHidden(f)
 		}
 	}

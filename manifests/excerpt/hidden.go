@@ -22,7 +22,7 @@ type hidden struct {
 func findHidden(f *parse.File) *hidden {
 	h := &hidden{text: &f.Text, lines: map[int]bool{}}
 	switch {
-	case !strings.Contains(f.Text.All, "sensitive") && !strings.Contains(f.Text.All, "secret:") && !strings.Contains(f.Text.All, `"secret"`):
+	case !strings.Contains(f.Text.All, "sensitive") && !declaresSecrets(f):
 	case f.Root == nil:
 		h.all = true
 	default:
@@ -32,6 +32,11 @@ func findHidden(f *parse.File) *hidden {
 		v.hideUpTo(strings.Count(f.Text.All, "\n") + 1)
 	}
 	return h
+}
+
+// declaresSecrets reports whether a file may declare a secret variable. It works without a tree.
+func declaresSecrets(f *parse.File) bool {
+	return strings.Contains(f.Text.All, "secret:") || strings.Contains(f.Text.All, `"secret"`)
 }
 
 // visitor walks one file to fill its hidden lines.

@@ -175,7 +175,7 @@ func TestMistakes(t *testing.T) {
 		{`any(var.name, # == "w")`, `1:9: any wants a list, not a text`},
 		{`any(var.sites, #)`, `1:16: want true or false for each item, got a text`},
 		{`var.sites[5] == "a"`, `1:10: the list has no item 5; items count from 0`},
-		{`int(host.version) > 12`, `1:1: "12.5" is not a number`},
+		{`int(host.version) > 12`, `1:1: "12.5" is not an integer; write version(…) or float(…)`},
 		{`var.name matches "("`, "1:10: invalid regular expression: missing closing ): `(`"},
 		{strings.Repeat("(", 4096) + "x", `1:1: the condition has more than 4096 bytes; compute the value outside and set a variable`},
 		{`3 % 0 == 1`, `1:3: invalid condition: integer divide by zero`},

@@ -49,6 +49,7 @@ var rewordings = sync.OnceValue(func() []rewording {
 		{`^invalid operation: in \(mismatched types string and string\)$`, `"in" wants a list, not a text`, `write in ["a", "b"] for one of several texts, or contains for a part of a text`, false},
 		{`^invalid operation: (and|or|&&|\|\|) \(mismatched types (?:bool and string|string and bool)\)$`, `"$1" joins comparisons, and a text is none`, `write in ["a", "b"] to compare with several texts`, false},
 		{`^invalid operation: (\S+) \(mismatched types (.*) and (.*)\)$`, `"$1" does not go with $2 and $3`, "int(…) turns a text into a number, string(…) a number into a text", true},
+		{`^invalid operation: int\((\d+\.[\d.]+)\)$`, `"$1" is not an integer`, "write version(…) or float(…)", false},
 		{`^invalid operation: (int|float)\((.*)\)$`, `"$2" is not a number`, "", false},
 		{`^invalid operation: (\S+) (<|>|<=|>=|\+|-|\*|/|%|==|!=) (\S+)$`, `"$2" does not go with $1 and $3`, "", true},
 		{`^type (.*) has no field (.*)$`, `$1 has no key "$2"`, "", true},

@@ -64,12 +64,16 @@ func (p *Program) Run(env any) (any, error) {
 
 // count replaces a node by a call that passes its value on, and counts steps for it.
 func (p *Program) count(n *ast.Node, steps func(value any) int) {
-	pass := func(values ...any) any {
+	wrap(n, func(values ...any) any {
 		if p.steps += steps(values[0]); p.steps > maxSteps {
 			panic(ErrTooLong) // the library turns it into an error, and has no other way to stop
 		}
 		return values[0]
-	}
+	})
+}
+
+// wrap replaces a node by a call of a function with its value.
+func wrap(n *ast.Node, pass func(values ...any) any) {
 	callee := &ast.ConstantNode{Value: pass}
 	callee.SetType(reflect.TypeOf(pass))
 	call := &ast.CallNode{Callee: callee, Arguments: []ast.Node{*n}}
@@ -105,23 +109,24 @@ type patcher struct {
 }
 
 // Visit implements ast.Visitor.
-func (p patcher) Visit(n *ast.Node) {
-	if p.seen[*n] {
+func (p patcher) Visit(at *ast.Node) {
+	if p.seen[*at] {
 		return
 	}
-	p.seen[*n] = true
-	switch n := (*n).(type) {
+	p.seen[*at] = true
+	switch n := (*at).(type) {
 	case *ast.PredicateNode:
 		p.countBody(&n.Node)
 	case *ast.BuiltinNode:
 		p.countOperands(n.Name, listOperands(n.Arguments)...)
+		orderByKey(at, n)
 		if n.Map != nil { // the optimizer joins map and filter, and ast.Walk leaves this part out
 			ast.Walk(&n.Map, p)
 			p.countBody(&n.Map)
 		}
 	case *ast.CallNode:
 		switch callee := n.Callee.(type) {
-		case *ast.ConstantNode: // a counter
+		case *ast.ConstantNode: // made by wrap
 		case *ast.IdentifierNode:
 			p.countOperands(callee.Value, listOperands(n.Arguments)...)
 		default:

@@ -94,3 +94,12 @@ func TestNestedComparisonsAreNotCompiled(t *testing.T) {
 		}
 	}
 }
+
+func TestMapsAreListedInTheOrderOfTheirKeys(t *testing.T) {
+	p := compile(t, `let x = {c: 1, a: 2, d: 3, b: 4}; [keys(x), values(x), toPairs(x), fromPairs(toPairs(x)).d, 0 < values(x)[0] < 3]`, nil)
+	for range 50 {
+		if got, err := p.Run(env); fmt.Sprint(got) != "[[a b c d] [2 4 1 3] [[a 2] [b 4] [c 1] [d 3]] 3 true]" {
+			t.Fatalf("got %v, %v", got, err)
+		}
+	}
+}

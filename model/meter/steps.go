@@ -74,7 +74,7 @@ func estimateProduct(operation string, operands []any) int {
 		return multiply(length(a), Size(b))
 	case "uniq":
 		return multiply(length(a), Size(a))
-	case "sort", "sortBy", "median", "groupBy", "toJSON", "fromJSON", "string", "version":
+	case "sort", "sortBy", "median", "keys", "values", "toPairs", "groupBy", "toJSON", "fromJSON", "string", "version":
 		return multiply(8, Size(a))
 	case "matches", "isRegex", "is_regex":
 		const compiling = 16 // as long as matching so many bytes

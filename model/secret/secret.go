@@ -45,19 +45,16 @@ func New(values []string) (m *Redactor, short []string) {
 	if len(texts) == 0 {
 		return nil, short
 	}
-	m = &Redactor{nodes: make([]node, 1)}
+	var forms []string
 	for _, text := range texts {
-		for form := range quotedForms(text) {
-			m.add(form)
-		}
+		forms = slices.AppendSeq(forms, quotedForms(text))
 	}
 	for _, v := range values {
 		if whole := strings.TrimSpace(v); len(whole) > maxWhole {
-			m.add(whole)
+			forms = append(forms, whole)
 		}
 	}
-	m.link()
-	return m, short
+	return build(forms), short
 }
 
 // Admit passes to spend how many bytes the redactor of some values looks for, part by part, until
@@ -117,22 +114,48 @@ func listTexts(values []string) (texts, short []string) {
 	return slices.Compact(texts), short
 }
 
-// add adds a text to look for.
-func (m *Redactor) add(text string) {
-	at := int32(0)
-	for i := range len(text) {
-		next := m.step(at, text[i])
-		if next == 0 {
-			next = int32(len(m.nodes))
-			m.nodes = append(m.nodes, node{char: text[i], depth: int32(i + 1), sibling: m.nodes[at].child})
-			m.nodes[at].child = next
-			if at == 0 {
-				m.roots[text[i]] = next
+// build returns the redactor of some texts. It adds their first bytes, then their second bytes,
+// and so on: the fail state of a new state is shorter, and so it is complete already.
+func build(texts []string) *Redactor {
+	type cursor struct {
+		rest string
+		at   int32
+	}
+	cursors, size := make([]cursor, len(texts)), 1
+	for i, text := range texts {
+		cursors[i].rest, size = text, size+len(text)
+	}
+	m := &Redactor{nodes: make([]node, 1, size)}
+	for len(cursors) > 0 {
+		longer := cursors[:0]
+		for _, c := range cursors {
+			if at := m.add(c.at, c.rest[0]); len(c.rest) > 1 {
+				longer = append(longer, cursor{c.rest[1:], at})
+			} else {
+				m.nodes[at].found = m.nodes[at].depth
 			}
 		}
-		at = next
+		cursors = longer
 	}
-	m.nodes[at].found = int32(len(text))
+	return m
+}
+
+// add returns the state one byte below another one, and makes it if it is new.
+func (m *Redactor) add(at int32, c byte) int32 {
+	if next := m.step(at, c); next != 0 {
+		return next
+	}
+	next, parent := int32(len(m.nodes)), m.nodes[at]
+	n := node{char: c, depth: parent.depth + 1, sibling: parent.child}
+	if at == 0 {
+		m.roots[c] = next
+	} else {
+		n.fail = m.next(parent.fail, c)
+	}
+	n.found = m.nodes[n.fail].found
+	m.nodes[at].child = next
+	m.nodes = append(m.nodes, n)
+	return next
 }
 
 // step returns the state one byte further down the tree, 0 without one.
@@ -145,22 +168,6 @@ func (m *Redactor) step(at int32, c byte) int32 {
 		n = m.nodes[n].sibling
 	}
 	return n
-}
-
-// link finds the fail state of each state, the shallow ones first.
-func (m *Redactor) link() {
-	queue := []int32{0}
-	for len(queue) > 0 {
-		at := queue[0]
-		queue = queue[1:]
-		for n := m.nodes[at].child; n != 0; n = m.nodes[n].sibling {
-			queue = append(queue, n)
-			if at != 0 {
-				m.nodes[n].fail = m.next(m.nodes[at].fail, m.nodes[n].char)
-			}
-			m.nodes[n].found = max(m.nodes[n].found, m.nodes[m.nodes[n].fail].found)
-		}
-	}
 }
 
 // next returns the state after one more byte.

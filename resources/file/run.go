@@ -152,6 +152,9 @@ func (f *file) runValidator(ctx context.Context, path string, effect *model.Effe
 	effect.Output += exit.Output
 	effect.Truncated = exit.Truncated
 	text := f.w.Join(f.validate)
+	if f.sensitive {
+		text = "***"
+	}
 	switch {
 	case err != nil:
 		return fmt.Errorf("validate with %s: %w", text, err)

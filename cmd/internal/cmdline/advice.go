@@ -142,6 +142,9 @@ func explainMissingArgument(node *kong.Node, name string) model.Advice {
 func CheckEncoding(args []string) error {
 	for _, arg := range args {
 		if !utf8.ValidString(arg) {
+			if name, _, hasValue := strings.Cut(arg, "="); hasValue {
+				arg = name + "=***" // the value may be a secret
+			}
 			return fmt.Errorf("the argument %+q is not UTF-8: rename the file that it names, or set SETTLE_VAR_NAME to the value of a variable", arg)
 		}
 	}
