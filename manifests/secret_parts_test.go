@@ -15,6 +15,8 @@ func TestProblemsShowNoPartOfASecret(t *testing.T) {
 		{"Zq7wert:Kx9pass", `when: 'int(split(var.s, ":")[0]) > 0'`},
 		{"Zq7wertKx9pass", `when: 'int(upper(var.s)) > 0'`},
 		{"Zq7wert[Kx9pass", `when: '"a" matches var.s'`},
+		{"&a Zq7wert:Kx9pass", "path: *a"},
+		{"Zq7wert,Kx9pass\n  d: {type: list, default: '${var.s}'}", `returns: "${var.d}"`},
 		{"*Zq7wertKx9pass", ""},
 		{"!Zq7wertKx9pass", ""},
 		{"@Zq7wertKx9pass", ""},

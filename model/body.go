@@ -324,7 +324,15 @@ func (b *Body) Refuse(property, message, suggestion string) {
 
 // RefuseAt is Refuse at the place of a part of the property's value.
 func (b *Body) RefuseAt(pos Pos, property, message, suggestion string) {
-	b.Problems = append(b.Problems, Problem{Pos: pos, ID: b.Ref.String(), Property: property, Advice: Advice{Message: message, Suggestion: suggestion}})
+	b.Problems = append(b.Problems, Problem{Pos: pos, ID: b.shareID(b.Problems), Property: property, Advice: Advice{Message: message, Suggestion: suggestion}})
+}
+
+// shareID returns the id of the resource without a copy for each problem: a name may be long.
+func (b *Body) shareID(earlier Problems) string {
+	if len(earlier) > 0 {
+		return earlier[0].ID
+	}
+	return b.Ref.String()
 }
 
 // Warn adds a warning of a property. It fails nothing without --strict.
@@ -334,7 +342,7 @@ func (b *Body) Warn(property, message, suggestion string) {
 
 // WarnAt is Warn at the place of a part of the property's value.
 func (b *Body) WarnAt(pos Pos, property, message, suggestion string) {
-	b.Warnings = append(b.Warnings, Problem{Pos: pos, ID: b.Ref.String(), Property: property, Advice: Advice{Message: message, Suggestion: suggestion}})
+	b.Warnings = append(b.Warnings, Problem{Pos: pos, ID: b.shareID(b.Warnings), Property: property, Advice: Advice{Message: message, Suggestion: suggestion}})
 }
 
 // ResolvePath returns a path of the manifest as a clean absolute one. A relative path starts at

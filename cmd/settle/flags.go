@@ -117,6 +117,8 @@ type assignment manifests.Given
 func (g *assignment) UnmarshalText(text []byte) error {
 	name, value, ok := strings.Cut(string(text), "=")
 	switch {
+	case !ok && strings.Contains(name, ":"): // the value may be a secret
+		return errors.New("want NAME=VALUE, not NAME:VALUE")
 	case !ok:
 		return fmt.Errorf("want NAME=VALUE, not %q", text)
 	case strings.TrimSpace(name) == "":

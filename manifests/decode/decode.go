@@ -35,6 +35,7 @@ type Section struct {
 
 // Decode decodes the resources of all files, in order. Problems go to the sink.
 func Decode(sections []Section, env *eval.Env, opts Options, sink *entry.Sink) entry.Entries {
+	opts.Secrets = slices.Sorted(slices.Values(opts.Secrets))
 	d := &decoder{Options: opts, env: env, sink: sink, body: model.Body{Values: map[string]model.Value{}}}
 	for _, s := range sections {
 		f := file{

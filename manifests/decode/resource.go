@@ -180,7 +180,7 @@ func (d *decoder) addSecrets(v *schema.Vocabulary, body *model.Body) {
 	}
 	for _, property := range v.Environments {
 		for _, pair := range body.Values[property].Pairs {
-			if slices.Contains(d.Secrets, pair.Key) {
+			if _, isSecret := slices.BinarySearch(d.Secrets, pair.Key); isSecret {
 				d.out.Secrets.Add(pair.Value.Text)
 			}
 		}

@@ -65,7 +65,7 @@ func (s *Sink) Warn(p model.Problem) {
 // admit spends the budget for a problem or a warning.
 func (s *Sink) admit(p model.Problem) bool {
 	const usual = 200 // bytes
-	return s.Spend(p.Pos, budget.Mistakes, 1+(len(p.Message)+len(p.Suggestion)+len(p.Values))/usual)
+	return s.Spend(p.Pos, budget.Mistakes, 1+(len(p.ID)+len(p.Property)+len(p.Message)+len(p.Suggestion)+len(p.Values))/usual)
 }
 
 // Spend counts work for a place in the manifest. It returns false when the budget is

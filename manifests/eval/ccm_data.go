@@ -117,6 +117,9 @@ func (e *Env) Apply(f Frame, given *yaml.Node, file *parse.File, to *Scope) {
 		}
 		over = ccm.Merge(m, e.outside)
 	}
+	if !e.sink.Spend(to.at, budget.Steps, 10*len(over)) { // each file keeps a copy
+		return
+	}
 	to.data = ccm.Merge(e.resolveData(file), over)
 	e.checkData(file, to.data)
 }

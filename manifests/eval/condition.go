@@ -177,7 +177,7 @@ func (e *Env) itemNames(item *Item) map[string]any {
 // toNative converts a value for a condition, and spends the budget for its copy and its type.
 func (e *Env) toNative(v any) any {
 	const steps = 5 // for each value in it
-	e.sink.Budget.Spend(budget.Steps, steps*value.Count(v))
+	e.sink.Budget.Spend(budget.Steps, steps*value.Weigh(v))
 	return value.ToNative(v)
 }
 
@@ -209,6 +209,9 @@ func (e *Env) answer(f Frame, v model.Value, each map[string]any) (a answer) {
 // conditionNames returns the names that a condition can use.
 func (e *Env) conditionNames(f Frame, pos model.Pos, found *Found) condition.Names {
 	at := &yaml.Node{Line: pos.Line, Column: pos.Column}
+	if f.Scope != nil {
+		e.sink.Budget.Spend(budget.Steps, len(e.vars.names)) // namesIn copies them
+	}
 	return condition.Names{
 		Vars: e.vars.namesIn(f.Scope), Facts: outside.FactNames, Budget: e.sink.Budget,
 		IsVar: func(name string) bool { return e.vars.find(f.Scope, name) != nil },

@@ -139,7 +139,7 @@ func readDeclaration(r shape.Reader, d declaration, n *yaml.Node) (declaration, 
 			}
 		case "secret":
 			read, _ := r.ReadBool(under)
-			d.secret = read.Bool
+			d.secret = read.Bool || under.Value != "false" // a wrong value must not reveal it
 		case "required":
 			read, _ := r.ReadBool(under)
 			d.required = read.Bool
@@ -226,6 +226,9 @@ func (e *Env) findDeclared(name string, pos model.Pos, in outside.Inputs) *varia
 	if reason := e.vars.explainGiven(name); reason != "" {
 		e.sink.Refuse(model.Problem{Pos: pos, Property: "vars", Advice: model.Advice{Message: reason, Suggestion: suggestGiven(name)}})
 		return nil
+	}
+	if end := strings.IndexAny(name, ":="); end >= 0 {
+		name = name[:end+1] + "…" // the rest is a value, and may be a secret
 	}
 	suggestion := cmp.Or(entry.DidYouMean(e.suggest(name, e.vars.names)), "declare it under vars")
 	e.sink.Refuse(model.Problem{Pos: pos, Property: "vars", Advice: model.Advice{Message: fmt.Sprintf("the manifest declares no variable %q", name), Suggestion: suggestion}})

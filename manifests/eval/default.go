@@ -131,7 +131,7 @@ func (e *Env) readVariable(v *variable, found *Found) (result any, ok bool) {
 			return nil, false
 		}
 		one, ok := e.convert(newFrame(s.file, "vars"), v, raw, s.file.Pos(s.node), HasExpression(s.node), found.Uses)
-		if !ok || i > 0 && !e.sink.Spend(s.file.Pos(s.node), budget.Properties, value.Count(result)) {
+		if !ok || i > 0 && !e.sink.Spend(s.file.Pos(s.node), budget.Steps, 15*value.Weigh(result)) {
 			return nil, false
 		}
 		if i == 0 {
@@ -179,7 +179,7 @@ func (e *Env) convert(f Frame, v *variable, raw any, pos model.Pos, fromText boo
 // checkEnum refuses a value, or an item of a list, that the enum of a variable lacks.
 func (e *Env) checkEnum(f Frame, v *variable, result any, pos model.Pos, uses []model.ValueUse) bool {
 	const steps = 4 // for each item of the enum
-	if !e.sink.Spend(pos, budget.Steps, len(v.enum.Content)*(steps+value.Count(result)/8)) {
+	if !e.sink.Spend(pos, budget.Steps, len(v.enum.Content)*(steps+value.Weigh(result)/8)) {
 		return false
 	}
 	var allowed []string

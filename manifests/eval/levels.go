@@ -141,6 +141,7 @@ func (e *Env) listLevels(h *hierarchy) []level {
 		switch {
 		case !isText:
 			e.refuse(f, n, "want the name of a level, got "+value.Describe(v), "name one value in it")
+		case slices.ContainsFunc(levels, func(l level) bool { return l.name == name }): // a level counts once
 		case e.checkLevelName(f, n, name):
 			levels = append(levels, level{name, n})
 		}

@@ -139,7 +139,7 @@ func countExpressions(parts []value.Part) (n int) {
 func (e *Env) put(f Frame, n *yaml.Node, p value.Part, v any, found *Found) bool {
 	text, isText := value.Text(v)
 	if !isText {
-		e.sink.Budget.Spend(budget.Items, value.Count(v))
+		e.sink.Budget.Spend(budget.Steps, 10*value.Weigh(v))
 		text = value.JSON(v)
 	}
 	const copies = 3 // it is hashed, joined to its text, and checked

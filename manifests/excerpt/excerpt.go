@@ -19,6 +19,7 @@ type Writer struct {
 	hasSecrets bool
 	files      []*parse.File
 	redactor   *secret.Redactor
+	words      map[string]bool    // in the secrets
 	hidden     map[string]*hidden // by the path of a file; filled on first use
 }
 
@@ -26,6 +27,9 @@ type Writer struct {
 func New(files []*parse.File, secrets []string) *Writer {
 	w := &Writer{files: files, hasSecrets: slices.ContainsFunc(files, declaresSecrets), hidden: map[string]*hidden{}}
 	w.redactor, _ = secret.New(secrets)
+	for _, text := range word().FindAllString(strings.Join(secrets, " "), -1) {
+		w.words = entry.Put(w.words, text, true)
+	}
 	return w
 }
 

@@ -7,7 +7,8 @@ import (
 )
 
 var (
-	word = model.Pattern(`[\pL\pN]{4,}`)
+	quotedWord = model.Pattern(`"[\pL\pN]{4,}"`)
+	word       = model.Pattern(`[\pL\pN]{4,}`)
 	// An unquoted password that begins with * or ! is an alias or a tag to YAML.
 	aliasOrTag = model.Pattern(`(^\*|there is no &|^the tag !)[^\s*]\S*`)
 )
@@ -15,7 +16,16 @@ var (
 // redactParts redacts the words of an advice that are parts of its values, if a secret is among
 // these. A message may quote the half of a value before a colon, or the value in upper case.
 func (w *Writer) redactParts(a model.Advice, values string) model.Advice {
-	if w.redact(values) == values {
+	if w.redactor == nil {
+		return a
+	}
+	if w.redact(values) == values { // a secret may also have come by an alias, or as the items of a list
+		a.Message = quotedWord().ReplaceAllStringFunc(a.Message, func(quoted string) string {
+			if w.words[strings.Trim(quoted, `"`)] {
+				return `"***"`
+			}
+			return quoted
+		})
 		return a
 	}
 	values = strings.ToLower(values)

@@ -51,14 +51,16 @@ func ReadFacts(in Inputs, ccm bool, sink *entry.Sink) value.Map {
 	given := value.Map{}
 	for _, file := range in.FactFiles {
 		f, _ := Parse(file, sink)
+		var read value.Map
 		for key, n := range f.Pairs() {
 			if !ccm && !checkFact(key.Value, f.Pos(key), sink) {
 				continue
 			}
 			if v, ok := ReadData(f.File, n, sink); ok {
-				given = given.Merge(value.Map{{Key: key.Value, Value: v}})
+				read = append(read, value.Entry{Key: key.Value, Value: v})
 			}
 		}
+		given = given.Merge(read)
 	}
 	for _, g := range in.Facts {
 		path := strings.Split(g.Key, ".")

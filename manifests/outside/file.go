@@ -30,6 +30,7 @@ func (f Parsed) Pairs() iter.Seq2[*yaml.Node, *yaml.Node] {
 // It returns false after reporting why the file cannot be read.
 func Parse(in File, sink *entry.Sink) (Parsed, bool) {
 	own := entry.NewSink(in.Path)
+	own.Budget = sink.Budget
 	f := parse.Parse(in.Path, parse.FromJSON(in.Bytes), own)
 	if f.Root != nil {
 		if _, safe := f.Check(parse.Counts{}, own); !safe {
@@ -37,7 +38,11 @@ func Parse(in File, sink *entry.Sink) (Parsed, bool) {
 		}
 	}
 	if f.Root != nil && f.Root.Kind != yaml.MappingNode {
-		f.Refuse(own, f.Root, "a file of values is a map, not "+parse.Describe(f.Root), "write NAME: VALUE")
+		got := "a text" // it may be NAME=SECRET
+		if f.Root.Kind != yaml.ScalarNode {
+			got = parse.Describe(f.Root)
+		}
+		f.Refuse(own, f.Root, "a file of values is a map, not "+got, "write NAME: VALUE")
 	}
 	for _, p := range own.Problems() {
 		p.Message = strings.Replace(p.Message, "the manifest is larger", "the file is larger", 1)

@@ -22,12 +22,13 @@ type Counts struct {
 // size is how many values a node stands for, and how many references beside them.
 type size struct {
 	values, links int
+	bytes         int // of its texts
 	references    int // how many references the node is where a property asks for some; 0 for another node
 }
 
 func (s size) plus(other size) size {
 	const enough = 1 << 40 // keeps sums from overflowing
-	return size{values: min(s.values+other.values, enough), links: min(s.links+other.links, enough)}
+	return size{values: min(s.values+other.values, enough), links: min(s.links+other.links, enough), bytes: min(s.bytes+other.bytes, enough)}
 }
 
 // Check looks for mistakes that a walk over the tree cannot see (keys given
@@ -39,18 +40,19 @@ func (f *File) Check(counts Counts, sink *entry.Sink) (Counts, bool) {
 	if !c.unsafe && c.Aliased > min(max(entry.MinAliased, 10*c.Written), entry.MaxAliased) {
 		c.refuse(c.largest, "too many aliases: they stand for more values than a manifest may have", "")
 	}
-	return c.Counts, !c.unsafe
+	return c.Counts, !c.unsafe && sink.Spend(f.Pos(f.Root), budget.TextBytes, 2*c.aliasedBytes)
 }
 
 // checker visits every node of one file once.
 type checker struct {
 	Counts
-	file    *File
-	sink    *entry.Sink
-	sizes   map[*yaml.Node]size // of each anchor, with its aliases expanded
-	largest *yaml.Node          // the alias that expands to most values
-	most    int                 // their number
-	unsafe  bool                // a walk over the tree would take too long, or never end
+	file         *File
+	sink         *entry.Sink
+	sizes        map[*yaml.Node]size // of each anchor, with its aliases expanded
+	largest      *yaml.Node          // the alias that expands to most values
+	most         int                 // their number
+	aliasedBytes int                 // of the texts that all aliases stand for
+	unsafe       bool                // a walk over the tree would take too long, or never end
 
 	line, column, offset int // place of the last call of rest
 }
@@ -86,7 +88,7 @@ func (c *checker) visit(n *yaml.Node, depth int, areLinks bool) size {
 	if n.Kind == yaml.MappingNode {
 		c.checkKeys(n)
 	}
-	sum := size{values: 1}
+	sum := size{values: 1, bytes: len(n.Value)}
 	references := 0
 	if (areLinks || n.Anchor != "") && isReferences(n) {
 		references = len(n.Content)
@@ -96,6 +98,7 @@ func (c *checker) visit(n *yaml.Node, depth int, areLinks bool) size {
 		c.countLinks(n, references)
 		for _, item := range n.Content {
 			c.checkTag(item)
+			sum.bytes += len(item.Value)
 		}
 	} else {
 		for i, child := range n.Content {
@@ -170,8 +173,9 @@ func (c *checker) countAlias(n *yaml.Node, areLinks bool) size {
 		return size{}
 	}
 	if areLinks && stands.references > 0 {
-		stands = size{values: 1, links: stands.references}
+		stands = size{values: 1, links: stands.references, bytes: stands.bytes}
 	}
+	c.aliasedBytes = stands.plus(size{bytes: c.aliasedBytes}).bytes
 	c.Aliased = stands.plus(size{values: c.Aliased}).values
 	if stands.values > c.most {
 		c.largest, c.most = n, stands.values
@@ -193,6 +197,9 @@ func (c *checker) checkKeys(n *yaml.Node) {
 		if key.Kind != yaml.ScalarNode {
 			c.file.Refuse(c.sink, key, "a key must be a text, not "+Describe(key), `quote a value that begins with "{" or "["`)
 			continue
+		}
+		if key != n.Content[i] && !c.sink.Spend(c.file.Pos(n), budget.CheckedBytes, len(key.Value)) {
+			return
 		}
 		if isMerge(n.Content[i]) {
 			c.checkMerged(n.Content[i+1])

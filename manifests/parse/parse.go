@@ -44,6 +44,7 @@ func Parse(path string, data []byte, sink *entry.Sink) *File {
 	documents, err := decodeDocuments(r)
 	if err != nil {
 		sink.Refuse(*f.explainSyntax(err, len(f.Text.All)-r.Len()))
+		sink.Budget.Spend(budget.YAMLValues, min(len(data), entry.MaxValues)) // Check cannot count them, and more files may follow
 		return f
 	}
 	if len(documents) > 1 {

@@ -133,29 +133,53 @@ func (t *Text) findExcess() int {
 	if len(t.All) <= maxSigns {
 		return -1
 	}
-	signs := 0
-	for i := 0; i < len(t.All) && signs <= maxSigns; i++ {
-		switch c := t.All[i]; c {
-		case '[', '{', ',':
-			signs++
-		case '#': // the library keeps comments, at a higher price than values
-			if i > 0 && t.All[i-1] <= ' ' {
-				signs += 3
-			}
-		case '-', '?', ':':
-			ends := i+1 == len(t.All) || strings.IndexByte(" \t\r\n,]}\xc2\xe2", t.All[i+1]) >= 0 // U+0085 and U+2028 end lines too
-			if ends || c == ':' && i > 0 && (t.All[i-1] == '"' || t.All[i-1] == '\'') {
-				signs++
-			}
-			if ends && c == ':' { // a key, and its value
-				signs++
-			}
-		}
-		if signs > maxSigns {
+	var counter signCounter
+	for i := range len(t.All) {
+		if counter.add(t.All, i); counter.signs > maxSigns {
 			return i
 		}
 	}
 	return -1
+}
+
+// signCounter estimates the number of values in a text without parsing it.
+type signCounter struct {
+	signs int
+	inKey bool // in a key between braces, which has a value even without a colon
+}
+
+// add counts the byte at an offset of a text.
+func (s *signCounter) add(text string, i int) {
+	switch c := text[i]; c {
+	case '[', '{':
+		s.signs, s.inKey = s.signs+1, c == '{'
+	case '}':
+		s.inKey = false
+	case ',':
+		if s.signs++; s.inKey {
+			s.signs++
+		}
+	case '#': // the library keeps comments, at a higher price than values
+		if i > 0 && text[i-1] <= ' ' {
+			s.signs += 3
+		}
+	case '-', '?':
+		if endsWord(text, i) {
+			s.signs++
+		}
+	case ':':
+		if s.inKey = false; endsWord(text, i) {
+			s.signs += 2 // a key, and its value
+		} else if i > 0 && strings.IndexByte(`"'`, text[i-1]) >= 0 {
+			s.signs++
+		}
+	}
+}
+
+// endsWord reports whether the byte at an offset may be the last one of a word. To YAML, U+0085
+// and U+2028 end lines too.
+func endsWord(text string, i int) bool {
+	return i+1 == len(text) || strings.IndexByte(" \t\r\n,]}\xc2\xe2", text[i+1]) >= 0
 }
 
 // findTagDirective returns the offset of the first %TAG at the start of a line, -1 for none. The

@@ -64,6 +64,9 @@ func (l *declaredLinks) followDir(dir string, most int) string {
 	if target, ok := l.targets[real]; ok {
 		real = l.followDir(target, most-1)
 	}
+	if len(real) > entry.MaxPath { // a link into itself; no system follows it
+		real = dir
+	}
 	l.known[dir] = real
 	return real
 }

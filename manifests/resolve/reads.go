@@ -102,7 +102,9 @@ func (m *makers) listMatching(r model.ReadPath) []int {
 			if !below {
 				break
 			}
-			if m.compared++; !r.Match(written+name, o.tree) {
+			const usual = 64 // the time for a match grows with the product of both lengths
+			m.compared += 1 + (len(r.Pattern)-len(r.Path))*len(name)/usual
+			if m.compared > entry.MaxMatches || !r.Match(written+name, o.tree) {
 				continue
 			}
 			resources = append(resources, o.resource)

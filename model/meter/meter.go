@@ -119,7 +119,7 @@ func (p patcher) Visit(at *ast.Node) {
 		p.countBody(&n.Node)
 	case *ast.BuiltinNode:
 		p.countOperands(n.Name, listOperands(n.Arguments)...)
-		orderByKey(at, n)
+		p.orderByKey(at, n)
 		if n.Map != nil { // the optimizer joins map and filter, and ast.Walk leaves this part out
 			ast.Walk(&n.Map, p)
 			p.countBody(&n.Map)

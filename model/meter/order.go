@@ -10,12 +10,13 @@ import (
 
 // orderByKey makes keys, values and toPairs return their items in the order of the keys. The
 // library returns the random order of a Go map, so a plan could differ from its apply.
-func orderByKey(n *ast.Node, call *ast.BuiltinNode) {
+func (p patcher) orderByKey(n *ast.Node, call *ast.BuiltinNode) {
 	part := slices.Index([]string{"keys", "values", "toPairs"}, call.Name)
 	if part < 0 {
 		return
 	}
 	ast.Patch(n, &ast.BuiltinNode{Name: "toPairs", Arguments: call.Arguments}) // call may have a second parent
+	p.seen[*n] = true
 	wrap(n, func(values ...any) any {
 		pairs := values[0].([][2]any)
 		slices.SortFunc(pairs, func(a, b [2]any) int { return strings.Compare(textOf(a[0]), textOf(b[0])) })

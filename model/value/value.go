@@ -64,17 +64,31 @@ func (m Map) With(path []string, v any) Map {
 // Merge returns a copy of the map with another one merged into it: maps are merged
 // key by key, all other values are replaced.
 func (m Map) Merge(other Map) Map {
-	m = slices.Clone(m)
-	for _, e := range other {
-		above, isMap := e.Value.(Map)
-		if below, ok := m.At(e.Key); ok && isMap {
-			if under, ok := below.(Map); ok {
-				e.Value = under.Merge(above)
-			}
+	return m.mergeBy(other, func(below, above any) any {
+		under, isMap := below.(Map)
+		if over, ok := above.(Map); ok && isMap {
+			return under.Merge(over)
 		}
-		m = m.With([]string{e.Key}, e.Value)
+		return above
+	})
+}
+
+// mergeBy returns a copy of the map with the entries of another one. join returns the value of
+// a key that both have.
+func (m Map) mergeBy(other Map, join func(below, above any) any) Map {
+	merged, at := slices.Clone(m), make(map[string]int, len(m))
+	for i, e := range m {
+		at[e.Key] = i
 	}
-	return m
+	for _, e := range other {
+		if i, ok := at[e.Key]; ok {
+			merged[i].Value = join(merged[i].Value, e.Value)
+		} else {
+			at[e.Key] = len(merged)
+			merged = append(merged, e)
+		}
+	}
+	return merged
 }
 
 // Merge returns a value with another one merged into it: maps are merged by key, to
@@ -87,20 +101,7 @@ func Merge(v, other any) any {
 		if !ok {
 			return other
 		}
-		merged := slices.Clone(below)
-		at := make(map[string]int, len(below))
-		for i, e := range below {
-			at[e.Key] = i
-		}
-		for _, e := range above {
-			if i, ok := at[e.Key]; ok {
-				merged[i].Value = Merge(merged[i].Value, e.Value)
-			} else {
-				at[e.Key] = len(merged)
-				merged = append(merged, e)
-			}
-		}
-		return merged
+		return below.mergeBy(above, Merge)
 	case []any:
 		below, ok := v.([]any)
 		if !ok {
@@ -257,17 +258,18 @@ func EachScalar(v any, yield func(any)) {
 	}
 }
 
-// Count returns the number of values in a value, with itself.
-func Count(v any) int {
+// Weigh returns the cost of copying a value, counted in items of a list.
+func Weigh(v any) int {
+	const key = 10 // it is hashed and sorted
 	n := 1
 	switch v := v.(type) {
 	case Map:
 		for _, e := range v {
-			n += Count(e.Value)
+			n += key + Weigh(e.Value)
 		}
 	case []any:
 		for _, item := range v {
-			n += Count(item)
+			n += Weigh(item)
 		}
 	}
 	return n

@@ -68,6 +68,8 @@ func listCostly() []costly {
 		{"comments", "a: b\n" + strings.Repeat("  #\n#\n", 2_000_000), "1,000,000 values"},
 		{"patterns", "- provision:\n  - a: {helper: x, cert_deny_list: [" + repeat(`'^\pL{990}%d$',`, 3000) + "]}\n", "expressions"},
 		{"open braces", ccm + "   - r: {stdin: '" + strings.Repeat("${ ", 500_000) + "'}\n", "has no end"},
+		{"aliases of a long text", "x-a: &a " + strings.Repeat("a", 1<<20) + "\nsecrets: [" + strings.Repeat("*a,", 50_000) + "]\n", "texts"},
+		{"keys without values", "x-a: {" + strings.Repeat("a,", 1_400_000), "1,000,000 values"},
 		{"levels", "resources: []\nhierarchy: " + list, "100 levels"},
 		{"resources", "- service:\n" + repeat("  - s%d:\n", 300_000), "too large to load"},
 	}
