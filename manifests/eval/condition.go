@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -144,9 +145,15 @@ func (e *Env) evaluateCondition(f Frame, v model.Value) (holds bool, found Found
 		a = e.answer(f, v, nil)
 		e.answers = entry.Put(e.answers, key, a)
 	}
-	var uses []model.ValueUse
-	for _, u := range a.used {
-		uses = append(uses, model.ValueUse{Expression: u.Name, Value: value.Show(u.Value), From: e.levelsOfName(f, u.Name), Pos: v.Pos})
+	return e.reportAnswer(f, v, a)
+}
+
+// reportAnswer reports the mistakes in an answer at the place of a condition, and returns the
+// results of evaluateCondition.
+func (e *Env) reportAnswer(f Frame, v model.Value, a answer) (holds bool, found Found, ok bool) {
+	uses := slices.Clone(a.used)
+	for i := range uses {
+		uses[i].Pos = v.Pos
 	}
 	for wrong := a.wrong; wrong != nil; wrong = wrong.Next {
 		if wrong.Message != "" { // without a message the value itself was reported
@@ -197,7 +204,10 @@ func (e *Env) answer(f Frame, v model.Value, each map[string]any) (a answer) {
 		c = c.WithEach(each)
 	}
 	if err == nil {
-		a.used, a.warnings = c.Uses(), c.Warnings()
+		for _, u := range c.Uses() {
+			a.used = append(a.used, model.ValueUse{Expression: u.Name, Value: value.Show(u.Value), From: e.levelsOfName(f, u.Name)})
+		}
+		a.warnings = c.Warnings()
 		a.holds, err = c.Holds()
 	}
 	if err != nil {

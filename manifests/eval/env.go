@@ -195,7 +195,7 @@ func (t *valueHash) hash(files string) string {
 // answer is the result of evaluating a condition.
 type answer struct {
 	holds    bool
-	used     []condition.Use
+	used     []model.ValueUse // without their place
 	wrong    *condition.Error // nil for a valid condition
 	warnings []condition.Error
 	found    Found // of the variables that it names

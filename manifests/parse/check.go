@@ -66,23 +66,11 @@ func (c *checker) refuse(n *yaml.Node, message, suggestion string) {
 // visit returns the size of a node with its aliases expanded. areLinks is set for the value of
 // a property that refers to other resources.
 func (c *checker) visit(n *yaml.Node, depth int, areLinks bool) size {
-	if c.unsafe {
-		return size{}
-	}
-	c.Written++
-	switch {
-	case depth > entry.MaxDepth:
-		c.refuse(n, fmt.Sprintf("nested deeper than %d levels", entry.MaxDepth), "")
-		return size{}
-	case c.Written > entry.MaxValues:
-		c.refuse(n, "more than 1,000,000 values", "split it into several manifests")
+	if c.unsafe || !c.admit(n, depth) {
 		return size{}
 	}
 	if n.Kind == yaml.AliasNode {
 		return c.countAlias(n, areLinks)
-	}
-	if c.unsafe = !c.sink.Spend(c.file.Pos(n), budget.YAMLValues, len(n.Content)); c.unsafe {
-		return size{}
 	}
 	c.checkTag(n)
 	if n.Kind == yaml.MappingNode {
@@ -111,6 +99,20 @@ func (c *checker) visit(n *yaml.Node, depth int, areLinks bool) size {
 		c.sizes[n] = sum
 	}
 	return sum
+}
+
+// admit counts a node. It returns false after reporting that it exceeds a limit.
+func (c *checker) admit(n *yaml.Node, depth int) bool {
+	c.Written++
+	switch {
+	case depth > entry.MaxDepth:
+		c.refuse(n, fmt.Sprintf("nested deeper than %d levels", entry.MaxDepth), "")
+	case c.Written > entry.MaxValues:
+		c.refuse(n, "more than 1,000,000 values", "split it into several manifests")
+	default:
+		c.unsafe = !c.sink.Spend(c.file.Pos(n), budget.YAMLValues, len(n.Content))
+	}
+	return !c.unsafe
 }
 
 func isLinkProperty(key *yaml.Node) bool { return slices.Contains(entry.LinkProperties[:], key.Value) }

@@ -3,6 +3,7 @@ package resolve
 import (
 	"fmt"
 	"path/filepath"
+	"strings"
 
 	"github.com/settle-cm/settle/manifests/entry"
 )
@@ -31,7 +32,7 @@ func (l *declaredLinks) follow(path string) string {
 	if len(l.targets) == 0 || len(path) > entry.MaxPath {
 		return path
 	}
-	return filepath.Join(l.followDir(filepath.Dir(path), maxLinks), filepath.Base(path))
+	return joinClean(l.followDir(filepath.Dir(path), maxLinks), filepath.Base(path))
 }
 
 // trace returns a path, and each further path that a reader of it passes over declared links.
@@ -59,7 +60,7 @@ func (l *declaredLinks) followDir(dir string, most int) string {
 	}
 	real := dir
 	if up := filepath.Dir(dir); up != dir {
-		real = filepath.Join(l.followDir(up, most), filepath.Base(dir))
+		real = joinClean(l.followDir(up, most), filepath.Base(dir))
 	}
 	if target, ok := l.targets[real]; ok {
 		real = l.followDir(target, most-1)
@@ -69,6 +70,12 @@ func (l *declaredLinks) followDir(dir string, most int) string {
 	}
 	l.known[dir] = real
 	return real
+}
+
+// joinClean joins a clean directory and a name. filepath.Join would read the whole path again.
+func joinClean(dir, name string) string {
+	const separator = string(filepath.Separator)
+	return strings.TrimSuffix(dir, separator) + separator + strings.TrimPrefix(name, separator)
 }
 
 // refuseSecondPaths refuses an entry that two resources declare under two paths, one

@@ -204,21 +204,29 @@ func Warnings(line string, placeholders []model.Placeholder) []model.Advice {
 			shown, instead := describeExpansion(name)
 			warn(shown, "is not expanded", instead)
 		}
-		switch {
-		case strings.Contains(w.open, "://"): // ? and * are common in URLs
-		case strings.HasPrefix(w.bare, "~"):
-			warn(w.text, "is not expanded", "")
-		case operator().MatchString(w.bare): // refused by Argv
-		case single().MatchString(w.bare):
-			warn(w.text, "is passed on as it stands: no shell reads the "+single().FindString(w.bare), "")
-		case strings.ContainsAny(w.bare, "*?") || brackets().MatchString(w.bare):
-			warn(w.text, "matches no files: it is passed on as it stands", "")
+		if why := explainUnread(w); why != "" {
+			warn(w.text, why, "")
 		}
 		if i == 0 && assignment().MatchString(w.bare) {
 			warnings = append(warnings, model.Advice{Message: fmt.Sprintf("%q is taken for the program", w.text), Suggestion: "set variables with environment"})
 		}
 	}
 	return warnings
+}
+
+// explainUnread says what a shell would do with a word and settle does not, "" for nothing.
+func explainUnread(w word) string {
+	switch {
+	case strings.Contains(w.open, "://"): // ? and * are common in URLs
+	case strings.HasPrefix(w.bare, "~"):
+		return "is not expanded"
+	case operator().MatchString(w.bare): // refused by Argv
+	case single().MatchString(w.bare):
+		return "is passed on as it stands: no shell reads the " + single().FindString(w.bare)
+	case strings.ContainsAny(w.bare, "*?") || brackets().MatchString(w.bare):
+		return "matches no files: it is passed on as it stands"
+	}
+	return ""
 }
 
 // word is one word as written, and twice with maskByte in place of quoted bytes
