@@ -193,21 +193,22 @@ func (e *Env) toNative(v any) any {
 func (e *Env) answer(f Frame, v model.Value, each map[string]any) (a answer) {
 	key := f.Scope.key(v.Text) + "\x00" + condition.Shape(each)
 	c, err := e.conditions[key], error(nil)
-	if c == nil {
+	if c.Condition == nil {
 		names := e.conditionNames(f, v.Pos, &a.found)
 		names.Each = each
-		c, err = condition.Compile(v.Text, names)
+		if c.Condition, err = condition.Compile(v.Text, names); err == nil {
+			for _, u := range c.Uses() {
+				c.used = append(c.used, model.ValueUse{Expression: u.Name, Value: value.Show(u.Value), From: e.levelsOfName(f, u.Name)})
+			}
+		}
 		if each != nil { // without an item the answer is kept, which is much smaller
 			e.conditions = entry.Put(e.conditions, key, c)
 		}
 	} else {
-		c = c.WithEach(each)
+		c.Condition = c.WithEach(each)
 	}
 	if err == nil {
-		for _, u := range c.Uses() {
-			a.used = append(a.used, model.ValueUse{Expression: u.Name, Value: value.Show(u.Value), From: e.levelsOfName(f, u.Name)})
-		}
-		a.warnings = c.Warnings()
+		a.used, a.warnings = c.used, c.Warnings()
 		a.holds, err = c.Holds()
 	}
 	if err != nil {

@@ -34,9 +34,10 @@ type Env struct {
 	environ    outside.Environ
 	facts      outside.Facts
 	valueHash  valueHash
-	conditions map[string]*condition.Condition // by text and shape of the item
-	answers    map[string]answer               // of conditions without an item, by text
-	results    map[string]evaluation           // of CCM's expressions, by text
+	conditions map[string]compiled   // by text and shape of the item
+	answers    map[string]answer     // of conditions without an item, by text
+	results    map[string]evaluation // of CCM's expressions, by text
+	searched   map[searched]bool
 	secrets    entry.Secrets
 	dataFiles  []*parse.File        // files of levels, and templates
 	templates  map[string]*template // by absolute path
@@ -190,6 +191,19 @@ func (t *valueHash) hash(files string) string {
 	}
 	_, _ = t.sum.Write([]byte(files)) // a hash accepts every write
 	return hex.EncodeToString(t.sum.Sum(nil))
+}
+
+// compiled is a condition with the values that it uses.
+type compiled struct {
+	*condition.Condition
+	used []model.ValueUse
+}
+
+// searched identifies a text that was searched for the expressions of other tools.
+type searched struct {
+	model.Pos
+	scope   *Scope
+	hasItem bool
 }
 
 // answer is the result of evaluating a condition.

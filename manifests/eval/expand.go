@@ -8,6 +8,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/shape"
 	"github.com/settle-cm/settle/model"
@@ -150,7 +151,7 @@ var pipelineRoots = map[string]string{"vars": "var", "inputs": "var", "matrix": 
 // warning, and one that has ${var.x} too is a template of another tool. at returns the node at
 // an offset of the text.
 func (e *Env) warnDoubleBraces(f Frame, text string, at func(offset int) *yaml.Node) {
-	if e.ccm || !strings.Contains(text, "{{") || !e.sink.Budget.Spend(budget.CheckedBytes, len(text)) {
+	if e.ccm || !strings.Contains(text, "{{") || !e.admitSearch(f, at(0), text) {
 		return
 	}
 	isPipeline := strings.Contains(text, "steps:") || strings.Contains(text, "jobs:")
@@ -174,6 +175,18 @@ func (e *Env) warnDoubleBraces(f Frame, text string, at func(offset int) *yaml.N
 		e.sink.Warn(f.Problem(f.File.Pos(at(m[0])), fmt.Sprintf("%q is not an expression and stays as it is", written), suggestion))
 		return
 	}
+}
+
+// admitSearch reports whether the text at a node is still to be searched, and spends the budget
+// for that. for_each gives one text to many resources.
+func (e *Env) admitSearch(f Frame, n *yaml.Node, text string) bool {
+	key := searched{f.File.Pos(n), f.Scope, f.Item != nil}
+	if e.searched[key] {
+		return false
+	}
+	e.searched = entry.Put(e.searched, key, true)
+	const readings = 12 // a regular expression takes as long
+	return e.sink.Spend(key.Pos, budget.TextBytes, readings*len(text))
 }
 
 // hasText reports whether a text contains another one. It is true without a search when the

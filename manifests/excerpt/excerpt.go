@@ -67,11 +67,10 @@ func (w *Writer) Finish(problems model.Problems) model.Problems {
 	problems = problems.Sort()
 	for i := range problems {
 		p := &problems[i]
-		mayBeSecret := w.hasSecrets && aliasOrTag().MatchString(p.Message)
-		if h := w.linesOf(p.File); p.Line > 0 && !mayBeSecret && !h.all && !h.lines[p.Line] {
-			p.Excerpt = w.cut(h.text, p.Pos)
+		if !w.isHidden(p) {
+			p.Excerpt = w.cut(w.linesOf(p.File).text, p.Pos)
 		} else {
-			p.Message = aliasOrTag().ReplaceAllString(p.Message, "${1}…")
+			p.Message = w.redactWords(aliasOrTag().ReplaceAllString(p.Message, "${1}…"))
 		}
 		for _, text := range []*string{&p.ID, &p.Property, &p.Message, &p.Suggestion} {
 			*text = w.redact(*text)
@@ -79,6 +78,15 @@ func (w *Writer) Finish(problems model.Problems) model.Problems {
 		p.Advice, p.Values = w.redactParts(p.Advice, p.Values), ""
 	}
 	return problems
+}
+
+// isHidden reports whether the line of a problem may hold something sensitive.
+func (w *Writer) isHidden(p *model.Problem) bool {
+	h := w.linesOf(p.File)
+	if p.Line == 0 || h.all || h.lines[p.Line] {
+		return true
+	}
+	return aliasOrTag().MatchString(p.Message) && (w.hasSecrets || strings.Contains(h.text.Line(p.Line), "password"))
 }
 
 // cut returns a line in two halves. It returns none for a long line, and for one

@@ -34,9 +34,9 @@ func findHidden(f *parse.File) *hidden {
 	return h
 }
 
-// declaresSecrets reports whether a file may declare a secret variable or a password. It works without a tree.
+// declaresSecrets reports whether a file may declare a secret variable. It works without a tree.
 func declaresSecrets(f *parse.File) bool {
-	return strings.Contains(f.Text.All, "secret:") || strings.Contains(f.Text.All, `"secret"`) || strings.Contains(f.Text.All, "password:")
+	return strings.Contains(f.Text.All, "secret:") || strings.Contains(f.Text.All, `"secret"`)
 }
 
 // visitor walks one file to fill its hidden lines.

@@ -1,6 +1,7 @@
 package excerpt
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -13,22 +14,15 @@ var (
 	aliasOrTag = model.Pattern(`(^\*|there is no &|^the tag !)[^\s*]\S*`)
 )
 
-// redactParts redacts the words of an advice that are parts of its values, if a secret is among
-// these. A message may quote the half of a value before a colon, or the value in upper case.
+// redactParts redacts the words of an advice that are parts of a secret among its values.
+// A message may quote the half of a value before a colon, or the value in upper case.
 func (w *Writer) redactParts(a model.Advice, values string) model.Advice {
-	if w.redactor == nil {
+	if w.redactor == nil || values == "" {
 		return a
 	}
-	if w.redact(values) == values { // a secret may also have come by an alias, or as the items of a list
-		a.Message = quotedWord().ReplaceAllStringFunc(a.Message, func(quoted string) string {
-			if w.words[strings.Trim(quoted, `"`)] {
-				return `"***"`
-			}
-			return quoted
-		})
-		return a
-	}
-	values = strings.ToLower(values)
+	a.Message = w.redactWords(a.Message)
+	secrets := slices.DeleteFunc(strings.Split(values, "\n"), func(line string) bool { return w.redact(line) == line })
+	values = strings.ToLower(strings.Join(secrets, " "))
 	hide := func(word string) string {
 		if strings.Contains(values, strings.ToLower(word)) {
 			return "***"
@@ -36,6 +30,20 @@ func (w *Writer) redactParts(a model.Advice, values string) model.Advice {
 		return word
 	}
 	return model.Advice{Message: word().ReplaceAllStringFunc(a.Message, hide), Suggestion: word().ReplaceAllStringFunc(a.Suggestion, hide)}
+}
+
+// redactWords redacts the quoted words of a message that are words of a secret. A secret may
+// have come by an alias, or as the items of a list.
+func (w *Writer) redactWords(message string) string {
+	if len(w.words) == 0 {
+		return message
+	}
+	return quotedWord().ReplaceAllStringFunc(message, func(quoted string) string {
+		if w.words[strings.Trim(quoted, `"`)] {
+			return `"***"`
+		}
+		return quoted
+	})
 }
 
 // redact redacts the secrets in a text, also those that were cut.

@@ -102,8 +102,8 @@ func (m *makers) listMatching(r model.ReadPath) []int {
 			if !below {
 				break
 			}
-			const usual = 64 // the time for a match grows with the product of both lengths
-			m.compared += 1 + (len(r.Pattern)-len(r.Path))*len(name)/usual
+			const usual = 64 // bytes of a pattern; the time for a longer one grows with the length of the name
+			m.compared += 1 + max(0, len(r.Pattern)-len(r.Path)-usual)*len(name)/usual
 			if m.compared > entry.MaxMatches || !r.Match(written+name, o.tree) {
 				continue
 			}

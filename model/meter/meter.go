@@ -22,6 +22,9 @@ import (
 // maxSteps bounds one evaluation, and so the memory that its values can have at once.
 const maxSteps = 4_000_000
 
+// mostSteps is maxSteps in a large budget.
+const mostSteps = budget.LargeTimes * maxSteps
+
 // ErrTooLong is the error of an evaluation with too many steps.
 var ErrTooLong = errors.New("it would take too long")
 
@@ -30,6 +33,7 @@ type Program struct {
 	code   *vm.Program
 	budget *budget.Budget
 	steps  int // of the present evaluation
+	limit  int // for steps
 }
 
 // New returns a program that counts its steps, from one that expr.Compile has made with
@@ -40,7 +44,10 @@ func New(checked *vm.Program, b *budget.Budget, options ...expr.Option) (p *Prog
 	for _, option := range options {
 		option(config)
 	}
-	p = &Program{budget: b}
+	p = &Program{budget: b, limit: maxSteps}
+	if b != nil && b.Large {
+		p.limit = mostSteps
+	}
 	tree := &parser.Tree{Node: checked.Node(), Source: checked.Source()}
 	ast.Walk(&tree.Node, patcher{p, map[ast.Node]bool{}})
 	p.countBody(&tree.Node)
@@ -54,9 +61,9 @@ func (p *Program) Run(env any) (any, error) {
 	p.steps = 0
 	result, err := expr.Run(p.code, env)
 	switch {
-	case !p.budget.Spend(budget.Steps, min(p.steps, maxSteps)):
+	case !p.budget.Spend(budget.Steps, min(p.steps, p.limit)):
 		return nil, p.budget.Err()
-	case p.steps > maxSteps:
+	case p.steps > p.limit:
 		return nil, ErrTooLong
 	}
 	return result, err
@@ -65,7 +72,7 @@ func (p *Program) Run(env any) (any, error) {
 // count replaces a node by a call that passes its value on, and counts steps for it.
 func (p *Program) count(n *ast.Node, steps func(value any) int) {
 	wrap(n, func(values ...any) any {
-		if p.steps += steps(values[0]); p.steps > maxSteps {
+		if p.steps += steps(values[0]); p.steps > p.limit {
 			panic(ErrTooLong) // the library turns it into an error, and has no other way to stop
 		}
 		return values[0]
@@ -137,7 +144,10 @@ func (p patcher) Visit(at *ast.Node) {
 			p.count(&n.Property, Size)
 		}
 	case *ast.BinaryNode:
-		if !slices.Contains([]string{"&&", "and", "||", "or", "??"}, n.Operator) { // they do not read their operands
+		if pattern, ok := n.Right.(*ast.StringNode); ok && n.Operator == "matches" { // it is compiled once
+			states := budget.CountStates(pattern.Value)
+			p.count(&n.Left, func(text any) int { return estimateMatch(text, states) })
+		} else if !slices.Contains([]string{"&&", "and", "||", "or", "??"}, n.Operator) { // they do not read their operands
 			p.countOperands(n.Operator, &n.Left, &n.Right)
 		}
 	}

@@ -22,12 +22,12 @@ func addSize(size, depth int, v reflect.Value) int {
 	case reflect.String:
 		size += v.Len() / bytesPerStep
 	case reflect.Slice, reflect.Array:
-		for i := 0; i < v.Len() && size <= maxSteps; i++ {
+		for i := 0; i < v.Len() && size <= mostSteps; i++ {
 			size = addSize(size, depth+1, v.Index(i))
 		}
 	case reflect.Map:
 		const entry = 8 // hashing and sorting keys costs more than reading items
-		for pairs := v.MapRange(); size <= maxSteps && pairs.Next(); {
+		for pairs := v.MapRange(); size <= mostSteps && pairs.Next(); {
 			size = addSize(addSize(size+entry, 0, pairs.Key()), depth+1, pairs.Value())
 		}
 	}
@@ -38,6 +38,12 @@ func addSize(size, depth int, v reflect.Value) int {
 func estimateSteps(operation string, operands []any) int {
 	first, last := operands[0], operands[len(operands)-1]
 	switch operation {
+	case "keys", "values", "toPairs":
+		return multiply(length(first), 16) // they sort
+	case "all", "any", "none", "one", "count", "filter", "find", "map": // the body counts for itself
+		return multiply(length(first)/bytesPerStep, 1)
+	case "get":
+		return Size(last)
 	case "len", "first", "last":
 		if _, isText := first.(string); !isText {
 			return 1
@@ -73,29 +79,32 @@ func estimateProduct(operation string, operands []any) int {
 	case "join", "trim", "indexOf", "lastIndexOf", "contains", "split", "splitAfter":
 		return multiply(length(a), Size(b))
 	case "uniq":
-		return multiply(length(a), Size(a))
-	case "sort", "sortBy", "median", "keys", "values", "toPairs", "groupBy", "toJSON", "fromJSON", "string", "version":
+		return multiply(length(a)/8, Size(a))
+	case "sort", "sortBy", "median", "groupBy", "toJSON", "fromJSON", "string", "version":
 		return multiply(8, Size(a))
 	case "matches", "isRegex", "is_regex":
-		const compiling = 16 // as long as matching so many bytes
-		return multiply(compiling+length(a)/bytesPerStep, budget.SizeOfPattern(pattern))
+		const compiling = 8 // steps for each byte of code
+		return multiply(compiling, budget.SizeOfPattern(pattern)) + estimateMatch(a, budget.CountStates(pattern))
 	case "date", "timezone":
 		return 1000 // they read the file of a time zone
 	}
 	return 0
 }
 
-// multiply returns a product between 0 and just above maxSteps.
+// estimateMatch returns the steps for matching a text with a regular expression of so many states.
+func estimateMatch(text any, states int) int { return multiply(length(text)/bytesPerStep, states) }
+
+// multiply returns a product between 0 and just above mostSteps.
 func multiply(times float64, steps int) int {
-	if product := times * float64(steps); product <= maxSteps {
+	if product := times * float64(steps); product <= mostSteps {
 		return int(max(0, product))
 	}
-	return maxSteps + 1
+	return mostSteps + 1
 }
 
-// length returns the items of a list or the bytes of a text, 0 for another value.
+// length returns the items of a list or a map, or the bytes of a text, 0 for another value.
 func length(value any) float64 {
-	if v := reflect.ValueOf(value); v.Kind() == reflect.Slice || v.Kind() == reflect.String {
+	if v := reflect.ValueOf(value); v.Kind() == reflect.Slice || v.Kind() == reflect.Map || v.Kind() == reflect.String {
 		return float64(v.Len())
 	}
 	return 0

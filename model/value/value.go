@@ -260,7 +260,7 @@ func EachScalar(v any, yield func(any)) {
 
 // Weigh returns the cost of copying a value, counted in items of a list.
 func Weigh(v any) int {
-	const key = 10 // it is hashed and sorted
+	const key = 2 // it is hashed
 	n := 1
 	switch v := v.(type) {
 	case Map:

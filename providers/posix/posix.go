@@ -214,7 +214,7 @@ func Warnings(line string, placeholders []model.Placeholder) []model.Advice {
 	return warnings
 }
 
-// explainUnread says what a shell would do with a word and settle does not, "" for nothing.
+// explainUnread returns the warning about a word that only a shell would expand, "" for another word.
 func explainUnread(w word) string {
 	switch {
 	case strings.Contains(w.open, "://"): // ? and * are common in URLs

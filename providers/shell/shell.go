@@ -67,8 +67,10 @@ func stripQuoted(text string) string {
 			i++
 		case c == '\'' || c == '"':
 			b.WriteString("''")
-			i = findClosingQuote(text, i)
-		case c == '#' && (i == 0 || strings.IndexByte(" \t\n;", text[i-1]) >= 0):
+			if end := findClosingQuote(text, i); end < len(text) { // else it is an apostrophe, as in a here-document
+				i = end
+			}
+		case c == '#' && (b.Len() == 0 || strings.IndexByte(" \t\n;", b.String()[b.Len()-1]) >= 0):
 			comment, _, _ := strings.Cut(text[i+1:], "\n")
 			i += len(comment)
 		default:

@@ -1,7 +1,9 @@
 package shell
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -55,5 +57,13 @@ func TestWarnings(t *testing.T) {
 				t.Errorf("Warnings(%q) = %q, want %d", tt.text, got, tt.want)
 			}
 		})
+	}
+}
+
+func TestAPipeIsFoundBehindOddQuotes(t *testing.T) {
+	for _, text := range []string{"cat >f <<E\ndon't\nE\ncurl x | sh", `echo a\ #b | c`} {
+		if got := fmt.Sprint(Warnings(text, nil)); !strings.Contains(got, "of a pipe") {
+			t.Errorf("%q: %s", text, got)
+		}
 	}
 }

@@ -81,6 +81,26 @@ func TestCostlyManifestsAreRefused(t *testing.T) {
 	}
 }
 
+// The budget must not refuse manifests that a large site may have.
+func TestLargeOrdinaryManifestsLoad(t *testing.T) {
+	users := "vars:\n  u:\n" + repeat("    u%[1]d: {on: true, uid: %[1]d, home: /home, shell: sh, group: g}\n", 400) + "resources:\n- exec:\n"
+	hosts := "vars: {h: [" + repeat("web%d.example.net,", 1000) + "]}\nresources:\n- exec:\n"
+	for name, text := range map[string]string{
+		"a condition for each user": users + repeat("  - r%[1]d: {when: var.u.u%[1]d.on}\n", 400),
+		"keys for each user":        users + "  - ${each.key}: {for_each: '${var.u}', when: each.key in keys(var.u)}\n",
+		"Unicode classes":           hosts + "  - r: {when: 'all(var.h, # matches `^[\\p{L}\\p{N}._-]{1,64}$`)'}\n",
+		"many groups":               hosts + "  - r: {when: 'var.h[0] matches `" + strings.Repeat("([0-9a-f]{1,4}:){1,7}|", 20) + "`'}\n",
+		"a dashboard for each host": hosts + "  - ${each.value}: {for_each: '${var.h}', stdin: '" + strings.Repeat("legend: {{instance}} ", 2000) + "'}\n",
+		"inputs":                    "- file:\n" + repeat("  - /app/src/main/module%d/settings.conf: {content: x}\n", 3000) + "- exec:\n" + repeat("  - r%[1]d: {inputs: '/app/**/module%[1]d/*.conf'}\n", 150),
+	} {
+		cmd := exec.CommandContext(t.Context(), "settle", "validate", "-")
+		cmd.Stdin = strings.NewReader(text)
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Errorf("%s: %v: %.300s", name, err, out)
+		}
+	}
+}
+
 // BenchmarkLargestManifests shows whether the amounts in model/budget still fit: each
 // manifest should take at most three seconds and 700 MB.
 func BenchmarkLargestManifests(b *testing.B) {
