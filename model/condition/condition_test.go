@@ -30,6 +30,7 @@ func names() condition.Names {
 		n.Facts = append(n.Facts, name)
 	}
 	slices.Sort(n.Facts)
+	slices.Sort(n.Vars) // of two equally close names the first is suggested
 	n.Vars = append(n.Vars, "unset")
 	n.Each = map[string]any{"key": 1, "value": map[string]any{"on": true}}
 	return n
