@@ -5,8 +5,10 @@ package journal
 import (
 	"bytes"
 	"errors"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -195,6 +197,51 @@ func TestLostSectorsDropTheUnsyncedTail(t *testing.T) {
 	}
 	if records, good, err := decode("j", append(make([]byte, sector), whole[sector:]...)); err == nil {
 		t.Errorf("a lost header with a record that was synced: %d records in %d bytes", len(records), good)
+	}
+}
+
+// A sector that a file system has assigned and not yet written holds what an earlier file left.
+func TestStaleSectorsDropTheUnsyncedTail(t *testing.T) {
+	t.Parallel()
+	records := slices.Repeat([]model.Record{{Kind: model.RecordBegan, Run: "r1", ID: "exec#" + strings.Repeat("y", 50)}}, 40)
+	unsynced := text(records...)
+	synced := encode(bytes.Clone(unsynced), []model.Record{{Kind: model.RecordForget, ID: "exec#a", Synced: int64(len(unsynced))}})
+	binary := make([]byte, sector)
+	_, _ = rand.NewChaCha8([32]byte{}).Read(binary) // never fails
+	log := bytes.Repeat([]byte("Dec 25 03:00:01 web1 CRON[812]: session opened for user root\n"), 9)[:sector]
+	for _, stale := range [][]byte{binary, log} {
+		for from := 0; from+sector < len(unsynced); from += sector {
+			image := bytes.Clone(unsynced)
+			copy(image[from:], stale)
+			_, good, err := decode("j", image)
+			if want := bytes.LastIndexByte(unsynced[:from], '\n') + 1; good != want || (err != nil) != (from == 0) {
+				t.Errorf("%.9q at %d: %d good bytes, want %d; %v", stale, from, good, want, err)
+			}
+			image = bytes.Clone(synced)
+			copy(image[from:], stale)
+			if _, _, err := decode("j", image); err == nil {
+				t.Errorf("%.9q at %d, which was synced, is no damage", stale, from)
+			}
+		}
+	}
+}
+
+// No record says that the last ones were synced, so a changed byte must not look like a hole.
+func TestChangedByteIsNoStaleSector(t *testing.T) {
+	t.Parallel()
+	var records []model.Record
+	for _, length := range []int{1, 1, 1200, 400, 200, 200, 200, 1, 300} {
+		records = append(records, model.Record{Kind: model.RecordBegan, ID: strings.Repeat("y", length)})
+	}
+	whole := text(records...)
+	for n := range len(whole) - 1 {
+		for _, b := range []byte{'\n', 1, 'x'} {
+			image := bytes.Clone(whole)
+			image[n] = b
+			if _, _, err := decode("j", image); err == nil && whole[n] != b {
+				t.Fatalf("%q at %d is no damage", b, n)
+			}
+		}
 	}
 }
 

@@ -47,9 +47,10 @@ func encode(to []byte, records []model.Record) []byte {
 // lines. What follows the last line end is a line that was being written when
 // its writer died: nothing was done on its strength, so it is dropped.
 // A hole is the same: a sector that did not reach the disk before a power loss,
-// while later ones did, reads as zero bytes. Everything behind it is dropped,
-// unless a later record says that the place was synced. Anything else that is not
-// as it was written is damage.
+// while later ones did, reads as zero bytes or as its former content. Everything
+// behind it is dropped, unless a later record says that the place was synced. Anything
+// else that is not as it was written is damage: dropping a record with a flipped bit
+// could lose a refresh.
 func decode(path string, text []byte) (records []model.Record, good int, err error) {
 	first, rest, ok := strings.Cut(string(text), "\n")
 	switch {
@@ -91,6 +92,11 @@ func decode(path string, text []byte) (records []model.Record, good int, err err
 // isHole reports whether a line that does not check, at this offset, was lost with
 // its sector before it was synced.
 func isHole(text []byte, at int, line string) bool {
+	return (hasZeroedSector(text, at, line) || hasStaleSector(text, at, line)) && !isSynced(text, at)
+}
+
+// hasZeroedSector reports whether zero bytes reach from within a line to the end of a sector.
+func hasZeroedSector(text []byte, at int, line string) bool {
 	from := strings.IndexByte(line, 0)
 	if from < 0 {
 		return false
@@ -100,22 +106,45 @@ func isHole(text []byte, at int, line string) bool {
 	for to < len(text) && text[to] == 0 {
 		to++
 	}
-	switch {
-	case to%sector != 0 && to < len(text): // a lost sector is zero to its end
-		return false
-	case to-from < 2 && from != at: // one changed bit makes a zero byte, but not of the first digit of a checksum
+	if to%sector != 0 && to < len(text) {
 		return false
 	}
+	return to-from >= 2 || from == at // one changed bit makes a zero byte, but not of the first digit of a checksum
+}
+
+// hasStaleSector reports whether a sector that begins within a line holds the content of
+// another file, as ext4 with data=writeback can leave it. The first sector never counts,
+// so that another file in the place of the journal is refused and not overwritten.
+func hasStaleSector(text []byte, at int, line string) bool {
+	for from := max(sector, (at+sector-1)/sector*sector); from <= at+len(line); from += sector {
+		content := text[from:min(from+sector, len(text))]
+		controls := 0
+		for _, b := range content {
+			if b < ' ' {
+				controls++
+			}
+		}
+		// The only control character of a journal is the line end. Three of them enclose
+		// two records, and one changed byte cannot hide the beginnings of both.
+		if controls >= 4 && !bytes.Contains(content, []byte(` {"kind":"`)) {
+			return true
+		}
+	}
+	return false
+}
+
+// isSynced reports whether a record behind an offset says that the offset was synced.
+func isSynced(text []byte, at int) bool {
 	for rest := range bytes.Lines(text[at:]) {
 		rest = bytes.TrimLeft(bytes.TrimSuffix(rest, []byte("\n")), "\x00")
 		if checkSum(rest) != nil {
 			continue
 		}
 		if record, err := parseRecord(string(rest[sumLen:])); err == nil && record.Synced > int64(at) {
-			return false
+			return true
 		}
 	}
-	return true
+	return false
 }
 
 // checkSum compares a line with its checksum.
