@@ -3,6 +3,7 @@ package condition
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,10 +28,10 @@ type checker struct {
 	err      *Error  // the first mistake
 	next     **Error // where to store the next one
 	warnings []Error
-	versions bool    // it calls version
-	guarded  []guard // keys that exist where the node is evaluated
-	optional int     // how many ?., ?? and comparisons with nil surround the node
-	unset    places  // where an unset environment variable is nil, not ""
+	versions bool // it calls version
+	deferred deferred
+	optional int    // how many ?., ?? and comparisons with nil surround the node
+	unset    places // where an unset environment variable is nil, not ""
 }
 
 // places are the places of nodes in the text that the library replaces by nil.
@@ -44,7 +45,7 @@ func (p places) Visit(n *ast.Node) {
 }
 
 func newChecker(text string, names Names) *checker {
-	c := &checker{text: text, names: names, vars: map[string]any{}, hosts: map[string]any{}, env: map[string]string{}}
+	c := &checker{text: text, names: names, deferred: deferred{text: text}, vars: map[string]any{}, hosts: map[string]any{}, env: map[string]string{}}
 	c.next = &c.err
 	return c
 }
@@ -76,9 +77,7 @@ func (c *checker) visit(n ast.Node) {
 	case *ast.CallNode:
 		c.refuseCall(n)
 	case *ast.ConditionalNode:
-		c.visit(n.Cond)
-		c.visitGuarded(n.Exp1, guardsOf(n.Cond, true))
-		c.visitGuarded(n.Exp2, guardsOf(n.Cond, false))
+		c.visitAll(n.Cond, n.Exp1, n.Exp2)
 	case *ast.MapNode:
 		c.visitAll(n.Pairs...)
 	case *ast.PairNode:
@@ -100,6 +99,7 @@ func (c *checker) visitAll(nodes ...ast.Node) {
 // list of it.
 func (c *checker) visitBinary(n *ast.BinaryNode) {
 	defer c.warnOfFacts(n) // once the facts are known
+	c.deferred.orders = c.deferred.orders || isOrdering(n)
 	if n.Operator == ".." {
 		c.refuse(n, `".." is allowed only after in`, "write VALUE in FROM..TO")
 	}
@@ -108,14 +108,7 @@ func (c *checker) visitBinary(n *ast.BinaryNode) {
 		c.visitAll(r.Left, r.Right)
 		return
 	}
-	switch n.Operator {
-	case "&&", "and":
-		c.visitGuarded(n.Right, guardsOf(n.Left, true))
-	case "||", "or":
-		c.visitGuarded(n.Right, guardsOf(n.Left, false))
-	default:
-		c.visitOptional(n.Right, isNil(n.Left))
-	}
+	c.visitOptional(n.Right, isNil(n.Left))
 }
 
 func isNil(n ast.Node) bool {
@@ -131,14 +124,6 @@ func (c *checker) visitOptional(n ast.Node, optional bool) {
 	}
 	c.visit(n)
 	c.optional = before
-}
-
-// visitGuarded visits a node that is evaluated only where some keys exist.
-func (c *checker) visitGuarded(n ast.Node, guards []guard) {
-	before := len(c.guarded)
-	c.guarded = append(c.guarded, guards...)
-	c.visit(n)
-	c.guarded = c.guarded[:before]
 }
 
 func (c *checker) visitCall(n *ast.BuiltinNode) {
@@ -221,11 +206,11 @@ func (c *checker) visitMember(n *ast.MemberNode) {
 			c.unset[n.Location().From] = true
 		}
 	case root.Value == "host":
-		c.lookUp(first, root.Value, c.hosts, c.names.Facts, c.names.Host)
+		c.lookUp(path[0], root.Value, c.hosts, c.names.Facts, c.names.Host)
 		c.checkKeys(c.hosts[first.Value], path[1:])
 		c.addUse("host."+first.Value, c.hosts[first.Value], path[1:])
 	default:
-		c.lookUp(first, root.Value, c.vars, c.names.Vars, c.names.Var)
+		c.lookUp(path[0], root.Value, c.vars, c.names.Vars, c.names.Var)
 		c.checkKeys(c.vars[first.Value], path[1:])
 		c.addUse("var."+first.Value, c.vars[first.Value], path[1:])
 	}
@@ -263,7 +248,8 @@ func listNames(path []*ast.MemberNode) []string {
 }
 
 // lookUp adds the value of the name after a root to found.
-func (c *checker) lookUp(n *ast.StringNode, root string, found map[string]any, known []string, value func(string) (any, *Error)) {
+func (c *checker) lookUp(step *ast.MemberNode, root string, found map[string]any, known []string, value func(string) (any, *Error)) {
+	n := step.Property.(*ast.StringNode)
 	name := n.Value
 	isKnown := root == "var" && c.names.IsVar != nil && c.names.IsVar(name)
 	if !isKnown && !slices.Contains(known, name) {
@@ -277,15 +263,18 @@ func (c *checker) lookUp(n *ast.StringNode, root string, found map[string]any, k
 		c.refuse(n, fmt.Sprintf("%s.%s is not defined", root, name), suggestion)
 		return
 	}
-	if _, ok := found[name]; ok {
+	if found[name] != nil {
 		return
 	}
-	v, err := value(name)
-	if err != nil && !(err.NoValue && c.optional > 0) {
+	switch v, err := value(name); {
+	case err == nil:
+		found[name] = v
+	case err.NoValue:
+		found[name] = nil
+		c.noteMissing(step, err.Advice)
+	default:
 		c.refuse(n, err.Message, err.Suggestion)
-		return
 	}
-	found[name] = v
 }
 
 // addUse notes the value at the end of a path, as far as the path has plain names.
@@ -303,7 +292,7 @@ func (c *checker) addUse(name string, value any, path []*ast.MemberNode) {
 	}
 }
 
-// checkKeys refuses a path to a missing key, as far as the path has plain names.
+// checkKeys notes the first missing key of a path, as far as the path has plain names.
 func (c *checker) checkKeys(value any, path []*ast.MemberNode) {
 	for _, step := range path {
 		m, isMap := value.(map[string]any)
@@ -311,22 +300,28 @@ func (c *checker) checkKeys(value any, path []*ast.MemberNode) {
 		if !isMap || !ok {
 			return
 		}
-		if value, ok = m[key.Value]; !ok && (c.optional > 0 || c.isGuarded(step.Node.String(), key.Value)) {
-			return
+		if value, ok = m[key.Value]; ok {
+			continue
 		}
-		if !ok {
-			var keys []string
-			for k := range m {
-				keys = append(keys, k)
-			}
-			slices.Sort(keys)
-			suggestion := ""
-			if meant := spelling.Suggest(key.Value, keys); meant != "" {
-				suggestion = "did you mean " + strconv.Quote(meant) + "?"
-			}
-			c.refuse(key, fmt.Sprintf("%s has no key %q", step.Node, key.Value), suggestion)
+		suggestion := "write ?. in front of a key that may be missing"
+		if meant := spelling.Suggest(key.Value, slices.Sorted(maps.Keys(m))); meant != "" {
+			suggestion = "did you mean " + strconv.Quote(meant) + "?"
 		}
+		c.noteMissing(step, model.Advice{Message: fmt.Sprintf("%s has no key %q", step.Node, key.Value), Suggestion: suggestion})
+		return
 	}
+}
+
+// noteMissing makes it a mistake to evaluate a step of a path, unless the condition allows for nil there.
+func (c *checker) noteMissing(step *ast.MemberNode, advice model.Advice) {
+	if c.optional > 0 {
+		return
+	}
+	if c.deferred.missing == nil {
+		c.deferred.missing = map[int]*Error{}
+	}
+	line, column := placeOf(c.text, step.Property.Location().From)
+	c.deferred.missing[step.Location().From] = &Error{Line: line, Column: column, Advice: advice}
 }
 
 // refuseCall refuses a call of an unknown function.

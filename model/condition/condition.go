@@ -71,7 +71,7 @@ type Error struct {
 	Line, Column int // from 1, in characters
 	model.Advice
 	Next    *Error // the next mistake; nil for the last one
-	NoValue bool   // the name is known and has no value: no mistake before ??
+	NoValue bool   // the name is known and has no value: a mistake only where it is evaluated without ??
 }
 
 // Error returns the place, the message and the suggestion as one line.
@@ -131,14 +131,14 @@ func compileChecked(checker *checker, options []expr.Option) (*Condition, error)
 	if checker.unset != nil {
 		options = append(options, expr.Patch(checker.unset))
 	}
+	options = append(options, checker.deferred.options()...)
 	options = append(options, expr.Env(checker.listTypes()))
 	program, err := expr.Compile(text, options...)
 	if err != nil {
 		return nil, rewordError(text, err)
 	}
 	if n := findOrderedTexts(program.Node()); n != nil {
-		line, column := placeOf(text, n.Location().From)
-		return nil, &Error{Line: line, Column: column, Advice: model.Advice{Message: fmt.Sprintf("%q compares two texts letter by letter", n.Operator), Suggestion: "write version(…) for versions, or int(…) for numbers, around both"}}
+		return nil, newOrderError(text, n.Location().From, n.Operator)
 	}
 	metered, err := meter.New(program, checker.names.Budget, options...)
 	if err != nil {
@@ -155,6 +155,9 @@ func (c *Condition) Holds() (bool, error) {
 	if errors.Is(err, meter.ErrTooLong) {
 		return false, &Error{Line: 1, Column: 1, Advice: model.Advice{Message: "the condition would take too long: it visits every item of long lists", Suggestion: "compute the value outside and set a variable"}}
 	}
+	if mistake, ok := errors.AsType[*Error](err); ok {
+		return false, mistake
+	}
 	if err != nil {
 		return false, rewordError(text, err)
 	}
@@ -165,13 +168,12 @@ func (c *Condition) Holds() (bool, error) {
 	return holds, nil
 }
 
-// typeOf returns the type of a value. The type of a map has exactly the map's keys,
-// so that other keys are mistakes. The type of a list is that of all its items.
+// typeOf returns the type of a value. The type of a list is that of all its items.
 // Values of one Shape have one type.
 func typeOf(value any) types.Type {
 	switch v := value.(type) {
 	case map[string]any:
-		m := types.Map{types.Extra: types.Any} // a missing key is nothing; the checker refuses it unless a guard precedes it
+		m := types.Map{types.Extra: types.Any} // the checker deals with missing keys
 		for key, item := range v {
 			m[key] = typeOf(item)
 		}

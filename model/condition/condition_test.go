@@ -121,13 +121,13 @@ func TestMistakes(t *testing.T) {
 		{`vars.name == "x"`, `1:1: unknown name "vars"; did you mean "var"?`},
 		{`facts.os == "x"`, `1:1: unknown name "facts"; did you mean "host"?`},
 		{`ohst.os == "x"`, `1:1: unknown name "ohst"; did you mean "host"?`},
-		{`"acme" in var.site or var.site.acme == 1`, `1:32: var.site has no key "acme"`},
-		{`"tls" in var.site and var.site.acme == 1`, `1:32: var.site has no key "acme"`},
-		{`var.site.acme != nil || var.site.acme == 1`, `1:34: var.site has no key "acme"`},
-		{`var.site.acme == nil && var.site.acme == 1`, `1:34: var.site has no key "acme"`},
+		{`"acme" in var.site or var.site.acme == 1`, `1:32: var.site has no key "acme"; write ?. in front of a key that may be missing`},
+		{`"tls" in var.site and var.site.acme == 1`, `1:32: var.site has no key "acme"; write ?. in front of a key that may be missing`},
+		{`var.site.acme != nil || var.site.acme == 1`, `1:34: var.site has no key "acme"; write ?. in front of a key that may be missing`},
+		{`var.site.acme == nil && var.site.acme == 1`, `1:34: var.site has no key "acme"; write ?. in front of a key that may be missing`},
 		{`version("1.10") > "1.9"`, `1:17: ">" does not go with a version and a text; write version("1.9") for a version`},
 		{`1 == version("1.10")`, `1:3: "==" does not go with a version and an integer; write version("1.9") for a version`},
-		{`("acme" in var.site) == false and var.site.acme == 1`, `1:44: var.site has no key "acme"`},
+		{`("acme" in var.site) == false and var.site.acme == 1`, `1:44: var.site has no key "acme"; write ?. in front of a key that may be missing`},
 		{`host.os == debian`, `1:12: unknown name "debian"; write "debian" in quotes if it is a text`},
 		{`name == "x"`, `1:1: unknown name "name"; did you mean var.name?`},
 		{`os == "x"`, `1:1: unknown name "os"; did you mean host.os?`},
@@ -137,7 +137,14 @@ func TestMistakes(t *testing.T) {
 		{`$env.var.name == "x"`, `1:1: unknown name "$env"; did you mean "env"?`},
 		{`var.unset == "x"`, `1:5: nobody gives it; give it`},
 		{`var.site.prot == 80`, `1:10: var.site has no key "prot"; did you mean "port"?`},
-		{`var.site.tls.crt == ""`, `1:14: var.site.tls has no key "crt"`},
+		{`var.site.tls.crt == ""`, `1:14: var.site.tls has no key "crt"; write ?. in front of a key that may be missing`},
+		{`var.on && var.site.prot.more == 80`, `1:20: var.site has no key "prot"; did you mean "port"?`},
+		{`not var.on || var.site["prot"] > 80`, `1:24: var.site has no key "prot"; did you mean "port"?`},
+		{`any(var.ports, # == var.site.prot)`, `1:30: var.site has no key "prot"; did you mean "port"?`},
+		{`var.on && var.unset == "x"`, `1:15: nobody gives it; give it`},
+		{`(var.site.prot ?? "1.10") > "1.9"`, `1:27: ">" compares two texts letter by letter; write version(…) for versions, or int(…) for numbers, around both`},
+		{`"1.9" <= first(var.mixed)`, `1:7: "<=" compares two texts letter by letter; write version(…) for versions, or int(…) for numbers, around both`},
+		{`get(var.site.tls, "key") < var.mixed[0]`, `1:26: "<" compares two texts letter by letter; write version(…) for versions, or int(…) for numbers, around both`},
 		{`var.name.x == 80`, `1:10: a text has no key "x"`},
 		{`${var.name} == "x"`, `1:1: a condition names values without ${}; write var.NAME == "x"`},
 		{`var.on and {{ x }}`, `1:12: a condition names values without {{}}; write var.NAME == "x"`},
@@ -187,7 +194,7 @@ func TestMistakes(t *testing.T) {
 		n.Var = func(name string) (any, *condition.Error) {
 			switch name {
 			case "unset":
-				return nil, &condition.Error{Advice: model.Advice{Message: "nobody gives it", Suggestion: "give it"}}
+				return nil, &condition.Error{Advice: model.Advice{Message: "nobody gives it", Suggestion: "give it"}, NoValue: true}
 			case "long":
 				return make([]any, 100_000), nil
 			}
@@ -324,11 +331,13 @@ func TestDeepConditions(t *testing.T) {
 	}
 }
 
-// A guard before a missing key is Expr's own: in, ?. and ?? are no mistakes.
+// As in Expr, a missing key is no mistake behind ?. and before ??, or where && || and ? : skip it.
 func TestGuardedKeysMayBeMissing(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]bool{
 		`"prot" in var.site && var.site.prot == 80`: false, `"port" in var.site && var.site.port == 80`: true,
+		`host.family == "rhel" && var.site.prot.more == 80`: false, `var.on || var.site.prot > 80`: true, `var.on ? true : var.site.prot`: true,
+		`any(var.empty, # == var.site.prot)`: false, `(var.site.prot ?? 2) > last(var.mixed)`: true,
 		`var.site?.prot == 80`: false, `var.site?.prot?.more == nil`: true, `(var.site.prot ?? 80) == 80`: true, `(var.site.prot ?? {}) == {}`: true, `var.site?.port == 80`: true,
 		`var.site.prot != nil && var.site.prot.more == 80`: false, `nil != var.site.port && var.site.port > 79`: true, `var.site.prot == nil || var.site.prot > 80`: true,
 		`!(var.site.prot == nil) && var.site.prot == 80`: false, `var.site?.prot != nil ? var.site.prot > 80 : true`: true, `var.site?.prot?.more != nil && var.site.prot.more.x == 1`: false,
@@ -372,6 +381,28 @@ func TestVersionsAreCompared(t *testing.T) {
 	for _, text := range []string{`version("1") > "1"`, `version(1) > version(2)`, `version("1", "2") > version("1")`} {
 		if _, err := condition.Compile(text, names()); err == nil {
 			t.Errorf("%s is accepted", text)
+		}
+	}
+}
+
+func TestVersionsHaveOneOrder(t *testing.T) {
+	t.Parallel()
+	ascending := [][]string{
+		{"0.9"}, {"1.0~"}, {"1.0a1", "1.0.0a1"}, {"1.0-alpha"}, {"1.0~beta2", "1.0-BETA2"}, {"1.0-rc1", "1.0.0-rc.1"}, {"1", "1.0.0", "v1.00", "0:1"},
+		{"1.0a"}, {"1.0+dfsg"}, {"1.0.el9"}, {"1.0k"}, {"1.0p1"}, {"1.0p10"}, {"1.0.1"}, {"1.9"}, {"1.10"}, {"1.99999999999999999999"}, {"1:0.1"},
+	}
+	for i, these := range ascending {
+		for j, those := range ascending {
+			for _, a := range these {
+				text := fmt.Sprintf(`(version(%[1]q) < version(%[2]q)) == %[3]v && (version(%[1]q) in [version(%[2]q)]) == %[4]v`, a, those[0], i < j, i == j)
+				c, err := condition.Compile(text, names())
+				if err != nil {
+					t.Fatalf("%s: %v", text, err)
+				}
+				if holds, err := c.Holds(); !holds {
+					t.Errorf("%s does not hold: %v", text, err)
+				}
+			}
 		}
 	}
 }

@@ -3,86 +3,94 @@ package condition
 import (
 	"cmp"
 	"fmt"
-	"strconv"
 	"strings"
 
 	"github.com/expr-lang/expr"
-	"github.com/expr-lang/expr/ast"
 
 	"github.com/settle-cm/settle/model"
 )
 
-// Version is the value of version(text): its epoch, and then its parts in order.
-type Version []string
+// Version is the value of version(text): its epoch, and then its parts in order. Equal versions
+// have equal parts, because "in" compares them part by part.
+type Version []part
 
-// validVersion matches a version with an epoch, as in 1:2.3-1, or a v in front.
-var validVersion = model.Pattern(`^[vV]?(?:([0-9]+):)?([0-9][0-9A-Za-z.+~^_-]*)$`)
+// part is a number or a word of a version.
+type part struct {
+	rank rank
+	text string // a number without leading zeros, or a word in lower case
+}
+
+// rank orders parts of different kinds: 1.0-rc1 < 1.0 < 1.0p1 < 1.0.1.
+type rank int
+
+const (
+	preRelease rank = iota - 1
+	endOfVersion
+	suffix
+	number
+)
+
+// maxVersion limits the length of a version in bytes, and so the cost of its patterns.
+const maxVersion = 128
+
+var (
+	// validVersion matches a version with an epoch, as in 1:2.3-1, or a v in front.
+	validVersion = model.Pattern(`^[vV]?(?:([0-9]+):)?([0-9][0-9A-Za-z.+~^_-]*)$`)
+	versionPart  = model.Pattern(`[0-9]+|~[a-z]*|[a-z]+`)
+	// preReleaseWord matches the rest of a version from a word that marks a pre-release. Python
+	// has 3.13.0a1 before 3.13.0, and OpenSSL has 1.1.1a after 1.1.1.
+	preReleaseWord = model.Pattern(`^(?:~|[ab][0-9]|(?:alpha|beta|rc|pre|preview|dev|snapshot)(?:$|[^a-z]))`)
+)
 
 // newVersion splits a version into its numbers and words.
 func newVersion(text string) (Version, error) {
-	m := validVersion().FindStringSubmatch(text)
-	if m == nil {
+	m := validVersion().FindStringSubmatch(text[:min(len(text), maxVersion)])
+	if m == nil || len(text) > maxVersion {
 		return nil, fmt.Errorf("%q is not a version", text)
 	}
-	v := Version{cmp.Or(m[1], "0")}
-	text = m[2]
-	kind := func(c byte) int {
-		switch {
-		case '0' <= c && c <= '9':
-			return 1
-		case 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || c == '~':
-			return 2
+	v := Version{{number, strings.TrimLeft(m[1], "0")}}
+	text = strings.ToLower(m[2])
+	for _, at := range versionPart().FindAllStringIndex(text, -1) {
+		switch word := text[at[0]:at[1]]; {
+		case word[0] <= '9':
+			v = append(v, part{number, strings.TrimLeft(word, "0")})
+		case preReleaseWord().MatchString(text[at[0]:]):
+			v = append(v.trimZeros(), part{preRelease, strings.TrimPrefix(word, "~")})
+		default:
+			v = append(v.trimZeros(), part{suffix, word})
 		}
-		return 0
 	}
-	for i := 0; i < len(text); {
-		end := i
-		for end < len(text) && kind(text[end]) == kind(text[i]) {
-			end++
-		}
-		if kind(text[i]) != 0 {
-			v = append(v, text[i:end])
-		}
-		i = end
-	}
-	return v, nil
+	return v.trimZeros(), nil
 }
 
-// compare returns the order of two versions: numbers by value, words by letter. A
-// word where the other version ends makes it the earlier one, as in 1.0-rc1 and 1.0. A
-// missing number is 0.
+// trimZeros drops the zeros at the end, behind the epoch and the first number: 1.2.0 is 1.2.
+func (v Version) trimZeros() Version {
+	for len(v) > 2 && v[len(v)-1] == (part{rank: number}) {
+		v = v[:len(v)-1]
+	}
+	return v
+}
+
+// compare returns the order of two versions: numbers by value, words by letter.
 func (v Version) compare(other Version) int {
 	for i := range max(len(v), len(other)) {
 		a, b := v.at(i), other.at(i)
-		n, errA := strconv.Atoi(a)
-		m, errB := strconv.Atoi(b)
-		if a == "" && errB == nil || b == "" && errA == nil {
-			errA, errB = nil, nil
+		digits := 0
+		if a.rank == number {
+			digits = cmp.Compare(len(a.text), len(b.text))
 		}
-		switch {
-		case errA == nil && errB == nil && n != m:
-			return cmp.Compare(n, m)
-		case errA == nil && errB == nil || a == b:
-		case a == "":
-			return 1
-		case b == "":
-			return -1
-		case errA == nil: // a number is later than a word
-			return 1
-		case errB == nil:
-			return -1
-		default:
-			return strings.Compare(a, b)
+		if order := cmp.Or(cmp.Compare(a.rank, b.rank), digits, strings.Compare(a.text, b.text)); order != 0 {
+			return order
 		}
 	}
 	return 0
 }
 
-func (v Version) at(i int) string {
+func (v Version) at(i int) part {
 	if i < len(v) {
 		return v[i]
 	}
-	return ""
+	return part{rank: endOfVersion}
 }
 
 // versionOptions make version() and the comparison of its results known to the library.
@@ -103,29 +111,4 @@ func versionOptions() []expr.Option {
 		}, new(func(Version, Version) bool)))
 	}
 	return options
-}
-
-// findOrderedTexts returns the first comparison of two texts by < or >, nil for none.
-// It compares letter by letter, so that "10" comes before "9".
-func findOrderedTexts(root ast.Node) *ast.BinaryNode {
-	v := &orderVisitor{}
-	ast.Walk(&root, v)
-	return v.found
-}
-
-type orderVisitor struct{ found *ast.BinaryNode }
-
-// Visit keeps the first ordering of two texts.
-func (v *orderVisitor) Visit(n *ast.Node) {
-	b, ok := (*n).(*ast.BinaryNode)
-	if !ok || v.found != nil {
-		return
-	}
-	isText := func(n ast.Node) bool { return n.Type() != nil && n.Type().Kind().String() == "string" }
-	switch b.Operator {
-	case "<", "<=", ">", ">=":
-		if isText(b.Left) && isText(b.Right) {
-			v.found = b
-		}
-	}
 }
