@@ -91,7 +91,7 @@ func TestLevelsAreReported(t *testing.T) {
 	}
 	want := []string{
 		"${var.service} from family:debian", "${var.workers} from host:web01", "${var.packages} from family:debian, host:web01",
-		"${var.server} from family:debian, host:web01", "${var.env} from ", "${host.hostname} from ", "${var.site:-none} from family:debian, host:web01",
+		"${var.server} from family:debian, host:web01", "${var.env} from ", "${host.hostname} from ", "${var.site:-none} from host:web01",
 		"${var.env} from ", "var.service from family:debian",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
@@ -108,7 +108,7 @@ func TestLevelsAreReported(t *testing.T) {
   env: default
   packages: "family:debian, host:web01 (m.yaml:14:15)"
   server: "family:debian, host:web01 (m.yaml:15:13)"
-  site: "family:debian, host:web01 (m.yaml:16:11)"
+  site: "host:web01 (m.yaml:16:11)"
 `, origins); diff != "" {
 		t.Error(diff)
 	}

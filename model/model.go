@@ -116,7 +116,7 @@ type Resource struct {
 type ValueUse struct {
 	Expression string `json:"expression"`     // as it is written: ${var.x}
 	Value      string `json:"value"`          // as text; *** for a secret
-	From       string `json:"from,omitempty"` // the levels that gave it; "" for a value that no level gave
+	From       string `json:"from,omitempty"` // the levels, include or option that gave it; "" for a default
 	Pos
 }
 

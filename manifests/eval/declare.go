@@ -84,14 +84,8 @@ func (e *Env) declare(f Frame, key, under *yaml.Node, v *variable) {
 	if v.fallback != nil && parse.IsNull(v.fallback) {
 		v.fallback = nil
 	}
-	if !v.secret {
-		return
-	}
-	if v.fallback != nil {
+	if v.secret && v.fallback != nil {
 		e.hideDefault(outside.Plain(v.fallback))
-	}
-	for _, o := range v.overrides { // the value that an include gives
-		e.hideDefault(outside.Plain(o.node))
 	}
 }
 

@@ -145,10 +145,21 @@ func (e *Env) readVariable(v *variable, found *Found) (result any, ok bool) {
 
 // typeOfValues returns the type that every value of a variable must have, "" for any.
 func (v *variable) typeOfValues() value.Type {
-	if v.typ == "" && v.fallback != nil && !HasExpression(v.fallback) {
+	if v.typ == "" && v.fallback != nil && !isSingleExpression(v.fallback) {
 		v.typ = outside.TypeOf(v.fallback)
 	}
 	return v.typ
+}
+
+// isSingleExpression reports whether a node is one expression and no more, so that its
+// value may have any type.
+func isSingleExpression(n *yaml.Node) bool {
+	text := parse.Target(n).Value
+	if !strings.HasPrefix(text, "${") {
+		return false
+	}
+	parts, _ := value.Parse(text)
+	return len(parts) == 1 && parts[0].Expr != nil
 }
 
 // convert returns a value as one that a variable may have. fromText says that a text

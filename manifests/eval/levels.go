@@ -14,6 +14,7 @@ import (
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/spelling"
 	"github.com/settle-cm/settle/model/value"
 )
 
@@ -102,6 +103,19 @@ func levelPattern(written string) string {
 // mayHold reports whether a level has the form of an entry.
 func (h *hierarchy) mayHold(level string) bool {
 	return slices.ContainsFunc(h.forms, func(p *regexp.Regexp) bool { return p.MatchString(level) })
+}
+
+// suggestLevel returns the level that a name is meant to be when its first word is nearly that of
+// an entry, such as family:debian for famly:debian or family/debian. It returns "" for other names.
+func (h *hierarchy) suggestLevel(name string) string {
+	end := strings.IndexAny(name, ":/-_.")
+	for _, n := range h.order {
+		prefix, _, found := strings.Cut(n.Value, "${")
+		if found && end > 0 && len(prefix) > 1 && spelling.Suggest(name[:end], []string{prefix[:len(prefix)-1]}) != "" && h.mayHold(prefix+name[end+1:]) {
+			return prefix + name[end+1:]
+		}
+	}
+	return ""
 }
 
 // warnOfLevel warns of a level under overrides that no entry of the hierarchy can name.

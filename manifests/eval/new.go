@@ -25,6 +25,7 @@ func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env
 		}
 		unscoped[f.File] = unscoped[f.File] || f.Scope == nil
 	}
+	e.keepSecrets()
 	unread := e.giveAll(in)
 	if len(files) > 0 {
 		e.overrideAll(files)

@@ -42,7 +42,7 @@ type dataDir struct {
 	node *yaml.Node
 	path string          // absolute
 	show string          // as messages show it
-	read map[string]bool // the levels that were read
+	read map[string]bool // the files that were read
 }
 
 // overrideAll gives the variables the overrides of the levels that hold on this
@@ -215,10 +215,10 @@ func (o *overriding) readLevel(l level) []overridesBlock {
 // readLevelFile reads and checks one file of a directory. It returns false without a file,
 // and after reporting that it cannot be used.
 func (o *overriding) readLevelFile(d *dataDir, name, level string) (overridesBlock, bool) {
-	d.read[name] = true
 	data, err := o.readFile(filepath.Join(d.path, name))
+	d.read[name] = !errors.Is(err, fs.ErrNotExist)
 	switch {
-	case errors.Is(err, fs.ErrNotExist):
+	case !d.read[name]:
 		return overridesBlock{}, false
 	case err != nil:
 		o.refuse(newFrame(d.file, "overrides_from"), d.node, fmt.Sprintf("read %q: %v", filepath.Join(d.show, name), err), "")
@@ -259,16 +259,22 @@ func (o *overriding) checkDir(d dataDir) {
 	}
 	names, err := o.listFiles(d.path)
 	if err != nil {
-		o.refuse(f, d.node, fmt.Sprintf("read %q: %v", d.show, err), "")
+		o.refuse(f, d.node, fmt.Sprintf("read %q: %v", d.show, model.WithoutPath(err)), "name a directory with a file for each level")
 	}
 	for _, name := range names {
 		ext := filepath.Ext(name)
 		switch level := strings.TrimSuffix(name, ext); {
-		case d.read[name] || !o.hierarchy.mayHold(level):
+		case d.read[name] || ext != ".yaml" && ext != ".yml":
+		case !o.hierarchy.mayHold(level):
+			if meant := o.hierarchy.suggestLevel(level); meant != "" {
+				o.sink.Warn(f.Problem(f.File.Pos(d.node), parse.Quote(filepath.Join(d.show, name))+" is not read", "name it "+meant+".yaml"))
+			}
 		case ext == ".yml":
 			o.sink.Warn(f.Problem(f.File.Pos(d.node), parse.Quote(filepath.Join(d.show, name))+" is not read", "name it "+level+".yaml"))
-		case ext == ".yaml":
-			o.readLevelFile(&d, name, level)
+		default:
+			if o.readLevelFile(&d, name, level); !d.read[name] {
+				o.refuse(f, d.node, parse.Quote(filepath.Join(d.show, name))+" is a link to nothing", "repair or remove it")
+			}
 		}
 	}
 }

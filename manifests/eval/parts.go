@@ -147,7 +147,7 @@ func (e *Env) put(f Frame, n *yaml.Node, p value.Part, v any, found *Found) bool
 		return false
 	}
 	e.valueHash.addToHash(p.Text, text)
-	found.Uses = append(found.Uses, model.ValueUse{Expression: p.Text, Value: value.Show(v), From: e.levelsOf(f, p.Expr), Pos: f.File.Pos(n)})
+	found.Uses = append(found.Uses, model.ValueUse{Expression: p.Text, Value: value.Show(v), From: e.originOf(f, p.Expr), Pos: f.File.Pos(n)})
 	return true
 }
 
@@ -180,21 +180,30 @@ func yieldExpressions(n *yaml.Node, yield func(*value.Expr) bool) bool {
 	return true
 }
 
-// levelsOf returns the levels that gave the variable of an expression its value.
-func (e *Env) levelsOf(f Frame, x *value.Expr) string {
+// originOf returns the levels, the include or the option that gave an expression its value,
+// and "" for a default.
+func (e *Env) originOf(f Frame, x *value.Expr) string {
 	if !e.hasLevels && f.Scope == nil || x.Root != "var" {
 		return ""
 	}
-	if v := e.vars.find(f.Scope, x.Path[0]); v != nil {
-		return v.levelNames()
+	v := e.vars.find(f.Scope, x.Path[0])
+	if v == nil {
+		return ""
 	}
-	return ""
+	if v.given.value != nil {
+		return v.given.by
+	}
+	end := 1
+	for end < len(x.Path) && x.Keys[end] == nil { // a computed key is not known here
+		end++
+	}
+	return v.levelNames(x.Path[1:end]...)
 }
 
-// levelsOfName is levelsOf for a name in a condition, such as var.x.
-func (e *Env) levelsOfName(f Frame, name string) string {
+// originOfName is originOf for a name in a condition, such as var.x.
+func (e *Env) originOfName(f Frame, name string) string {
 	path := strings.Split(name, ".")
-	return e.levelsOf(f, &value.Expr{Root: path[0], Path: path[1:]})
+	return e.originOf(f, &value.Expr{Root: path[0], Path: path[1:]})
 }
 
 // admitText spends the budget for the expressions in a text at a place. It returns false after

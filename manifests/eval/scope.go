@@ -11,6 +11,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
@@ -35,6 +36,25 @@ func (e *Env) openScopes(files []Source) {
 			}
 		}
 		s.file, s.files = f.File, entry.Put(s.files, f.File, true) // the included file comes last
+	}
+}
+
+// keepSecrets redacts the values that includes give to secrets. A value is a secret too when
+// it replaces one of the manifest or of an outer include.
+func (e *Env) keepSecrets() {
+	for _, s := range e.vars.scopes {
+		for _, name := range s.names {
+			v := s.vars[name]
+			if replaced := e.vars.byName[name]; replaced != nil && replaced.secret {
+				v.secret = true
+			}
+			for outer := s.outer; outer != nil; outer = outer.outer {
+				v.secret = v.secret || outer.vars[name] != nil && outer.vars[name].secret
+			}
+			if v.secret {
+				e.hideDefault(outside.Plain(v.overrides[0].node))
+			}
+		}
 	}
 }
 

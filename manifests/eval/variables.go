@@ -94,13 +94,24 @@ type override struct {
 	scope *Scope // of the file, for an override that is still to be checked
 }
 
-// levelNames returns the levels that gave the value of a variable, "" for none.
-func (v *variable) levelNames() string {
+// levelNames returns the levels that gave the value at a path in a variable, "" for none. Several
+// levels make up a map or a list; any other value is that of the last one.
+func (v *variable) levelNames(path ...string) string {
 	if v.given.value != nil {
 		return ""
 	}
 	var names []string
 	for _, o := range v.overrides {
+		n := parse.Target(o.node)
+		for i := 0; v.deep && n != nil && n.Kind == yaml.MappingNode && i < len(path); i++ {
+			n = parse.Lookup(n, path[i])
+		}
+		if n == nil {
+			continue
+		}
+		if n.Kind == yaml.ScalarNode && !isSingleExpression(n) {
+			names = nil
+		}
 		names = append(names, o.level)
 	}
 	return strings.Join(names, ", ")

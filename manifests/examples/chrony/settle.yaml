@@ -4,10 +4,10 @@ name: chrony
 vars:
   service: chronyd
   config: /etc/chrony.conf
-  pools: [2.pool.ntp.org]
+  pool: 2.pool.ntp.org
 hierarchy: ["family:${host.family}"]
 overrides:
-  family:debian: {service: chrony, config: /etc/chrony/chrony.conf, pools: [2.debian.pool.ntp.org]}
+  family:debian: {service: chrony, config: /etc/chrony/chrony.conf, pool: 2.debian.pool.ntp.org}
 resources:
   - package:
       - chrony: {ensure: present, removals: true} # on Debian it takes the place of systemd-timesyncd
@@ -15,7 +15,7 @@ resources:
       - ${var.config}:
           mode: "0644"
           content: |
-            pool ${var.pools.0} iburst
+            pool ${var.pool} iburst
             driftfile /var/lib/chrony/drift
             makestep 1 3
           require: package#chrony
