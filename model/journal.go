@@ -92,8 +92,8 @@ type StrayProcess struct {
 	Process        // PID is 0 when settle was killed before it could record the process
 	Run     string // the run that started it
 	ID      string // its resource
-	// Tag identifies a later attempt whose process was started but not recorded:
-	// it carries a tag of AttemptTag with a higher attempt. "" excludes one.
+	// Tag finds the processes of other attempts: the tag of the first attempt, a dot, and
+	// the number of recorded processes. "" ends the search.
 	Tag string
 }
 
@@ -106,10 +106,10 @@ func AttemptTag(tag string, attempt int) string {
 	return tag + "." + strconv.Itoa(attempt)
 }
 
-// IsUnrecorded reports whether a process with this ProcessTag belongs to an attempt
-// of the resource that has no process in the journal.
-func (s *StrayProcess) IsUnrecorded(tag string) bool {
-	base, last, ok := cutAttempt(s.Tag)
+// IsOfOtherAttempt reports whether a process with this ProcessTag may belong to another
+// attempt of the resource than that of Process: an earlier one, or one without a record.
+func (s *StrayProcess) IsOfOtherAttempt(tag string) bool {
+	base, recorded, ok := cutAttempt(s.Tag)
 	if !ok || !strings.HasPrefix(tag, base) {
 		return false
 	}
@@ -121,7 +121,7 @@ func (s *StrayProcess) IsUnrecorded(tag string) bool {
 		}
 		attempt = n
 	}
-	return attempt > last
+	return attempt != recorded
 }
 
 // cutAttempt splits a tag of the form run/n.attempt into run/n and the attempt.
@@ -313,6 +313,15 @@ func (m *Memory) Records() []Record {
 		records = append(records, m.Reboots[id])
 	}
 	return records
+}
+
+// HasState reports whether a journal remembers anything. Its first records only name the
+// manifest and the run, and owe the refreshes of a missing state. A power loss can cut
+// that list, so the state counts as missing until another record follows.
+func HasState(records []Record) bool {
+	return slices.ContainsFunc(records, func(r Record) bool {
+		return r.Kind != RecordManifest && r.Kind != RecordRun && (r.Kind != RecordOwed || r.By != "")
+	})
 }
 
 // OweAll returns the records that owe one refresh to every subscriber of a

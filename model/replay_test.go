@@ -204,7 +204,7 @@ func TestBeginWithoutEndLeavesATag(t *testing.T) {
 	}{
 		{"no process was recorded", []Record{began}, []string{"r/3", "r/3.2"}, []string{"r/33", "r/3.x", "r/4", "s/3", ""}, false},
 		{"the first was", []Record{began, led}, []string{"r/3.2", "r/3.10"}, []string{"r/3", "r/3.1"}, false},
-		{"two were", []Record{began, led, led}, []string{"r/3.3"}, []string{"r/3", "r/3.2"}, false},
+		{"two were", []Record{began, led, led}, []string{"r/3", "r/3.3"}, []string{"r/3.2"}, false},
 		{"it ended", []Record{began, led, {Kind: RecordEnded, Run: "r", ID: "a", End: EndFailed}}, nil, nil, true},
 		{"a begin without a tag", []Record{{Kind: RecordBegan, Run: "r", ID: "a"}}, nil, nil, true},
 		{"it was forgotten", []Record{began, {Kind: RecordForget, ID: "a"}}, nil, nil, true},
@@ -219,12 +219,12 @@ func TestBeginWithoutEndLeavesATag(t *testing.T) {
 				t.Fatalf("%+v", m.Strays)
 			}
 			for _, tag := range tt.yes {
-				if !stray.IsUnrecorded(tag) {
+				if !stray.IsOfOtherAttempt(tag) {
 					t.Errorf("%q does not match %+v", tag, stray)
 				}
 			}
 			for _, tag := range tt.no {
-				if stray.IsUnrecorded(tag) {
+				if stray.IsOfOtherAttempt(tag) {
 					t.Errorf("%q matches %+v", tag, stray)
 				}
 			}

@@ -79,14 +79,15 @@ func (j *Journal) append(records []model.Record, durable bool) error {
 // was going on: the records of the run are in no file that a later run reads.
 var errRemoved = errors.New("it was removed or replaced during the run, which may have left refreshes owed")
 
-// checkInPlace returns an error unless the open files are still at their paths.
+// checkInPlace returns an error unless the open files are still at their paths, and the
+// journal has the length that this run gave it.
 func (j *Journal) checkInPlace() error {
 	for _, file := range []*os.File{j.lock, j.file} {
 		if file == nil {
 			continue
 		}
 		same, err := isCurrent(file)
-		if err == nil && !same {
+		if err == nil && (!same || file == j.file && !hasSize(file, j.size)) {
 			err = errRemoved
 		}
 		if err != nil {
@@ -95,6 +96,11 @@ func (j *Journal) checkInPlace() error {
 		}
 	}
 	return nil
+}
+
+func hasSize(file *os.File, size int64) bool {
+	info, err := file.Stat()
+	return err == nil && info.Size() == size
 }
 
 func (j *Journal) writeLines(records []model.Record) error {

@@ -114,9 +114,23 @@ func TestStateRemovedDuringTheRunIsAnError(t *testing.T) {
 	}
 }
 
+// cp keeps the inode when it restores an older journal.
+func TestJournalOverwrittenDuringTheRunIsAnError(t *testing.T) {
+	t.Parallel()
+	s := newStore(t)
+	j := locked(t, s, "r1")
+	appendAll(t, j, owe)
+	write(t, s.file("journal"), header)
+	if err := j.Finish(changedReport(), 0); err == nil || !strings.Contains(err.Error(), "removed or replaced") {
+		t.Errorf("says %v", err)
+	}
+	_ = j.Close()
+}
+
 func TestJournalWithoutRecordsIsNotFound(t *testing.T) {
 	t.Parallel()
-	for _, text := range []string{"", header} {
+	cutList := text(model.Record{Kind: model.RecordManifest, Path: "/m"}, model.Record{Kind: model.RecordRun, Run: "r1"}, model.Record{Kind: model.RecordOwed, ID: "exec#a", Run: "r1"})
+	for _, text := range []string{"", header, string(cutList)} {
 		s := newStore(t)
 		write(t, s.file("journal"), text)
 		snap, err := s.Read()

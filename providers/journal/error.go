@@ -9,7 +9,7 @@ import (
 	"syscall"
 )
 
-// Error returns the message.
+// Error says why the state cannot be read or written, and what to do next.
 type Error struct {
 	Message string
 	Err     error // the cause, nil without one
@@ -29,6 +29,8 @@ func (s Store) explain(do, path string, err error) error {
 	switch {
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
 		return &Error{fmt.Sprintf("cannot %s: %s (%s)", do, why, path), err}
+	case errors.Is(err, errRemoved):
+		return &Error{fmt.Sprintf("cannot %s: %s: %s; deliver them with settle apply --refresh REF", do, path, why), err}
 	case errors.Is(err, syscall.EROFS):
 		why = "it is on a read-only file system"
 	case errors.Is(err, syscall.ELOOP):

@@ -51,8 +51,8 @@ type Holder struct {
 
 // Snapshot is the state of an identity as it was when it was read.
 type Snapshot struct {
-	Found  bool    // the journal has a record; a first line alone remembers nothing
-	Lost   bool    // it has no record, and there are reports of earlier runs
+	Found  bool    // the journal remembers something: see model.HasState
+	Lost   bool    // it does not, and there are reports of earlier runs
 	Active *Holder // the process that holds the lock now, nil without one
 
 	store    Store
@@ -98,7 +98,8 @@ func (s Store) read() (*Snapshot, error) {
 		}
 		records, good, err := decode(path, text)
 		if err == nil {
-			return &Snapshot{Found: len(records) > 0, Lost: len(records) == 0 && s.hasReports(), store: s, records: records, size: int64(good), position: endPosition(text[:good])}, nil
+			found := model.HasState(records)
+			return &Snapshot{Found: found, Lost: !found && s.hasReports(), store: s, records: records, size: int64(good), position: endPosition(text[:good])}, nil
 		}
 		if attempt == 3 {
 			return nil, err

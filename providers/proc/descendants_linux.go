@@ -93,14 +93,14 @@ func readTags(pid int) string {
 }
 
 // findRemains returns a process in the session of a stray whose own process is gone, or one
-// with the tag of an attempt that has no record. It returns 0 without one.
+// with the tag of another attempt. It returns 0 without one.
 func findRemains(stray model.StrayProcess) int {
 	// The id of a session is not given to a new process while the session has members.
 	other, taken := readStat(stray.PID)
 	hasSession := stray.PID > 0 && stray.Boot == BootID() && (!taken || other.start == stray.Start)
 	for _, pid := range listPIDs() {
 		s, ok := readStat(pid)
-		if ok && !s.isDead() && (hasSession && s.session == stray.PID || slices.ContainsFunc(strings.Fields(readTags(pid)), stray.IsUnrecorded)) {
+		if ok && !s.isDead() && (hasSession && s.session == stray.PID || slices.ContainsFunc(strings.Fields(readTags(pid)), stray.IsOfOtherAttempt)) {
 			return pid
 		}
 	}
