@@ -50,20 +50,20 @@ func (c *graphCommand) run(a *app) []exit.Ending {
 	// loops has the numbers of the resources in the whole manifest, which a selection changes
 	all := publish.Edges(l.manifest, loops)
 	selectResources([]*loadedManifest{l}, c.selection())
-	var statuses map[string]string
+	var results map[string]*model.ResourceReport
 	if l.refused == nil && c.Run != "" {
-		statuses = a.readStatuses(l, c.Run, c.StateDir)
+		results = a.readResults(l, c.Run, c.StateDir)
 	}
 	if l.refused != nil {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}
 	}
-	a.print(render.Graphs[c.Output](part(all, l.manifest, statuses)))
+	a.print(render.Graphs[c.Output](part(all, l.manifest, results)))
 	return []exit.Ending{e}
 }
 
-// readStatuses returns the status of each resource in a run. It refuses the manifest
+// readResults returns the result of each resource in a run. It refuses the manifest
 // when the run cannot be read.
-func (a *app) readStatuses(l *loadedManifest, run, dir string) map[string]string {
+func (a *app) readResults(l *loadedManifest, run, dir string) map[string]*model.ResourceReport {
 	store, refused := findStore(l, dir)
 	if refused != nil {
 		l.refuse(refused)
@@ -79,31 +79,35 @@ func (a *app) readStatuses(l *loadedManifest, run, dir string) map[string]string
 		l.refuse(exit.Refuse(exit.Usage, "%s: %w", l.report.Manifest, err))
 		return nil
 	}
-	statuses := map[string]string{}
+	results := map[string]*model.ResourceReport{}
 	if report == nil { // a run that found all as declared leaves a line
 		if past.Summary.Total != len(l.whole.Resources) {
 			a.err.Info(fmt.Sprintf("run %s found all of %s as declared; which ones is not kept", past.Run, model.CountNoun(past.Summary.Total, "resource")))
 			return nil
 		}
 		for i := range l.manifest.Resources {
-			statuses[l.manifest.Resources[i].ID()] = model.Stable.String()
+			results[l.manifest.Resources[i].ID()] = &model.ResourceReport{Status: model.Stable}
 		}
-		return statuses
+		return results
 	}
 	for i := range report.Resources {
-		statuses[report.Resources[i].ID] = report.Resources[i].Status.String()
+		results[report.Resources[i].ID] = &report.Resources[i]
 	}
-	return statuses
+	return results
 }
 
 // part returns the graph of the selected resources, with the edges between them.
-func part(all []render.Edge, m *model.Manifest, statuses map[string]string) render.Graph {
+func part(all []render.Edge, m *model.Manifest, results map[string]*model.ResourceReport) render.Graph {
 	g := render.Graph{Name: cmp.Or(m.Name, m.Path), Nodes: []render.Node{}, Edges: []render.Edge{}}
 	kept := map[string]bool{}
 	for i := range m.Resources {
 		id := m.Resources[i].ID()
 		kept[id] = true
-		g.Nodes = append(g.Nodes, render.Node{ID: id, Status: statuses[id]})
+		node := render.Node{ID: id, Result: results[id]}
+		if node.Result != nil {
+			node.Status = node.Result.Status.String()
+		}
+		g.Nodes = append(g.Nodes, node)
 	}
 	for _, e := range all {
 		if kept[e.From] && kept[e.To] {

@@ -66,7 +66,7 @@ func (c *historyCommand) run(a *app) []exit.Ending {
 	case c.Output == "json":
 		a.print(render.Document(map[string][]model.RunRecord{"runs": append([]model.RunRecord{}, runs...)}))
 	default:
-		a.print(render.History(runs))
+		a.print(render.History(runs, a.columns))
 	}
 	return []exit.Ending{o.end}
 }

@@ -40,7 +40,7 @@ func (c *owedCommand) run(a *app) []exit.Ending {
 	if c.Output == "json" {
 		a.print(render.Document(map[string][]render.OwedRefresh{"owed": refreshes}))
 	} else if len(refreshes)+len(unfinished) > 0 || !others && !snap.Lost {
-		a.print(render.Owed(refreshes, unfinished))
+		a.print(render.Owed(refreshes, unfinished, a.columns))
 	} else if !snap.Lost { // what a lost journal owed is not known
 		a.say("nothing is owed in " + o.report.State.Dir)
 	}

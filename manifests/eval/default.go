@@ -151,17 +151,6 @@ func (v *variable) typeOfValues() value.Type {
 	return v.typ
 }
 
-// isSingleExpression reports whether a node is one expression and no more, so that its
-// value may have any type.
-func isSingleExpression(n *yaml.Node) bool {
-	text := parse.Target(n).Value
-	if !strings.HasPrefix(text, "${") {
-		return false
-	}
-	parts, _ := value.Parse(text)
-	return len(parts) == 1 && parts[0].Expr != nil
-}
-
 // convert returns a value as one that a variable may have. fromText says that a text
 // stands for a value of any type, as it does on the command line. It returns false
 // after reporting a value of another type or outside of the enum.

@@ -117,6 +117,17 @@ func (v *variable) levelNames(path ...string) string {
 	return strings.Join(names, ", ")
 }
 
+// isSingleExpression reports whether a node is one expression and no more, so that its
+// value may have any type.
+func isSingleExpression(n *yaml.Node) bool {
+	text := parse.Target(n).Value
+	if !strings.HasPrefix(text, "${") {
+		return false
+	}
+	parts, _ := value.Parse(text)
+	return len(parts) == 1 && parts[0].Expr != nil
+}
+
 // overridden reports whether a level gave the variable a value already, by another
 // entry of the hierarchy or at another place, which was reported.
 func (v *variable) overridden(level string, n *yaml.Node) bool {

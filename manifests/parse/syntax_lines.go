@@ -138,8 +138,9 @@ func (f *fault) findUnknownAnchor() finding {
 	return finding{line, column, fmt.Sprintf("*%s stands for nothing: there is no &%s before it", name, name), `quote a value that begins with "*"`}
 }
 
-// inBracketsBare finds an expression in a value between brackets.
-var inBracketsBare = model.Pattern(`(?:^|[^$])[\[{](?:.*[\[{,:])?[^\[\]{}#]*?(\$\{[A-Za-z_][A-Za-z0-9_]*\.)`)
+// inBracketsBare finds an expression in a value between brackets. Only a # behind a space
+// begins a comment: file#${var.x} has none.
+var inBracketsBare = model.Pattern(`(?:^|[^$])[\[{](?:.*[\[{,:])?(?:[^\[\]{}#]|[^\[\]{}# ]#)*?(\$\{[A-Za-z_][A-Za-z0-9_]*\.)`)
 
 // findBareExpression finds an unquoted expression between brackets. YAML reads
 // its brace as the start of a map there.

@@ -1,5 +1,7 @@
 package render
 
+import "github.com/settle-cm/settle/model"
+
 // Graph holds the resources of a manifest and their dependencies, in its order.
 type Graph struct {
 	Name  string `json:"-"` // of the manifest
@@ -11,6 +13,8 @@ type Graph struct {
 type Node struct {
 	ID     string `json:"id"`
 	Status string `json:"status,omitempty"` // in the run that the graph is coloured by
+	// Result chooses the symbol in a drawing, as in the report of that run; nil without a run.
+	Result *model.ResourceReport `json:"-"`
 }
 
 // Edge points from an upstream resource to the one that depends on it.

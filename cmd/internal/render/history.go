@@ -11,8 +11,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// History returns a list of runs for people, in the order given.
-func History(runs []model.RunRecord) []byte {
+// History returns a list of runs for people, in the order given. It wraps the lines at
+// the columns of a terminal, and not at all with 0.
+func History(runs []model.RunRecord, columns int) []byte {
 	if len(runs) == 0 {
 		return []byte("no runs yet\n")
 	}
@@ -25,7 +26,7 @@ func History(runs []model.RunRecord) []byte {
 		}
 		rows = append(rows, row)
 	}
-	return AlignColumns(rows)
+	return wrapLines(AlignColumns(rows), columns)
 }
 
 // endOfRun returns in words how a run of the history ended.

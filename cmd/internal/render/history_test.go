@@ -30,7 +30,7 @@ func TestOwedListsRefreshesAndUnfinished(t *testing.T) {
 				"exec#m        unfinished     by run 3: it runs again, even if its creates paths exist\n"},
 	}
 	for _, row := range rows {
-		if got := string(Owed(row.debts, row.marks)); got != row.want {
+		if got := string(Owed(row.debts, row.marks, 0)); got != row.want {
 			t.Errorf("%s:\n%s\nwant\n%s", row.name, got, row.want)
 		}
 	}
@@ -38,7 +38,7 @@ func TestOwedListsRefreshesAndUnfinished(t *testing.T) {
 
 func TestHistoryListsRunsInColumns(t *testing.T) {
 	t.Parallel()
-	if got := string(History(nil)); got != "no runs yet\n" {
+	if got := string(History(nil, 0)); got != "no runs yet\n" {
 		t.Errorf("none: %q", got)
 	}
 	exit := 1
@@ -50,7 +50,7 @@ func TestHistoryListsRunsInColumns(t *testing.T) {
 	want := "20260103T030000Z-pqrstu   2026-01-02 03:04:05   alice   is running\n" +
 		"20260102T030405Z-abcdef   2026-01-02 03:04:05   alice   exit 1   0 changed, 1 failed, 2 unchanged in 1.9s, 1 refresh owed\n" +
 		"20260102T030000Z-ghjkmn   2026-01-02 03:04:05   bob     was killed\n"
-	if got := string(History([]model.RunRecord{going, ended, killed})); got != want {
+	if got := string(History([]model.RunRecord{going, ended, killed}, 0)); got != want {
 		t.Errorf("\n%s\nwant\n%s", got, want)
 	}
 	if got, want := string(RunHeader(&ended)), "run 20260102T030405Z-abcdef of 2026-01-02 03:04:05 by alice: exit 1\n"; got != want {

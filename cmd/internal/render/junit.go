@@ -209,7 +209,7 @@ func failureDetails(o *model.ResourceReport) string {
 			fmt.Fprintf(&b, "%s: %s\n", label, text)
 		}
 	}
-	add("command", o.Command)
+	add(commandLabel(o), o.Command)
 	add("cwd", o.Cwd)
 	for _, g := range o.Guards {
 		b.WriteString(guardText(g) + "\n")

@@ -218,7 +218,7 @@ func failureDetailsBlock(r *model.Report, o *model.ResourceReport) string {
 	fmt.Fprintf(&b, "<details><summary>%s %s %s%s</summary>\n\n%s\n\n", emblem,
 		htmlCode(o.ID), statusText(o.Status)+separator, htmlCode(reason), code(fmt.Sprintf("%s:%d", o.File, o.Line)))
 	var text []string
-	for _, field := range []struct{ label, text string }{{"command", o.Command}, {"cwd", o.Cwd}} {
+	for _, field := range []struct{ label, text string }{{commandLabel(o), o.Command}, {"cwd", o.Cwd}} {
 		if t := escapeLines(field.text); t != "" {
 			if len(t) > markdownCommand {
 				t = strings.ToValidUTF8(t[:markdownCommand], "") + " …"

@@ -15,8 +15,9 @@ type OwedRefresh struct {
 // `settle owed` shows it.
 type Unfinished struct{ ID, Run string }
 
-// Owed returns the owed refreshes and unfinished resources of a manifest, for people.
-func Owed(owed []OwedRefresh, unfinished []Unfinished) []byte {
+// Owed returns the owed refreshes and unfinished resources of a manifest, for people. It wraps
+// the lines as History does.
+func Owed(owed []OwedRefresh, unfinished []Unfinished, columns int) []byte {
 	if len(owed)+len(unfinished) == 0 {
 		return []byte("nothing is owed\n")
 	}
@@ -42,7 +43,7 @@ func Owed(owed []OwedRefresh, unfinished []Unfinished) []byte {
 	for _, u := range unfinished {
 		rows = append(rows, []string{u.ID, "unfinished", "by run " + u.Run + ": it runs again, even if its creates paths exist"})
 	}
-	return AlignColumns(rows)
+	return wrapLines(AlignColumns(rows), columns)
 }
 
 // ListOwed lists owed refreshes in the order in which they were recorded, and

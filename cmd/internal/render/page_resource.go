@@ -25,7 +25,8 @@ type pageResource struct {
 	Reason, Took, Place         string
 	Alias, Description          string
 	Tags                        []string
-	Command, Cwd, Ended         string
+	Command                     fact
+	Cwd, Ended                  string
 	Guards, Values              []string
 	pageLinks
 	Output     string
@@ -95,7 +96,7 @@ func newPageResource(o *model.ResourceReport) pageResource {
 	x := pageResource{
 		style: styleOf(o), ID: escape.Text(o.ID), Type: escape.Text(o.Type), Name: escape.Text(o.Name), Status: resultKey(o), group: groupOf(o), Reason: reasonText(o),
 		Place: escape.Text(o.String()), Alias: escape.Text(o.Alias), Description: escape.Text(o.Description),
-		Command: escapeLines(o.Command), Cwd: escape.Text(o.Cwd), Output: escapeLines(strings.Join(outputLines(o), "\n")), Truncated: o.Truncated,
+		Command: fact{commandLabel(o), escapeLines(o.Command)}, Cwd: escape.Text(o.Cwd), Output: escapeLines(strings.Join(outputLines(o), "\n")), Truncated: o.Truncated,
 		Ended: endText(o), Diff: diffLines(o.Diff), Open: isFailure(o),
 	}
 	if x.Reason != "" && strings.HasPrefix(x.Ended+",", x.Reason+",") { // "exit 3" is both: say it once

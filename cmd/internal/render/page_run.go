@@ -28,7 +28,8 @@ type pageRun struct {
 	Failures             []pageFailure
 	MoreFailures         string // how many are not in Failures, "" for none
 	Graph, Timeline      template.HTML
-	LargeGraph           bool // closed until the reader opens it
+	NotDrawn             string // how many resources the graph leaves out, "" for none
+	LargeGraph           bool   // closed until the reader opens it
 	Resources            []pageResource
 	First, Rest          pageList // the resources above and below the drawings
 }
@@ -89,6 +90,9 @@ func newPageRun(r *model.Report, edges []Edge, n int) pageRun {
 	if f := newRunFigure(r, edges, target); len(f.Nodes) > 0 {
 		p.Graph = template.HTML(f.svg("")) //nolint:gosec // every text in it is escaped
 		p.Legend, p.LargeGraph = usedEdgeStyles(f.Edges), len(f.Nodes) >= largeGraph
+		if n := len(r.Resources) - len(f.Nodes); n > 0 {
+			p.NotDrawn = model.CountNoun(n, "resource")
+		}
 	}
 	p.Timeline = template.HTML(drawTimeline(r, target)) //nolint:gosec // every text in it is escaped
 	return p
@@ -252,7 +256,25 @@ func (p *pageRun) addResources(r *model.Report, edges []Edge) {
 	if more := len(p.Failures) - maxBlocks; more > 0 {
 		p.Failures, p.MoreFailures = p.Failures[:maxBlocks], model.CountNoun(more, "more failure")
 	}
+	p.openPlanned(r)
 	p.sortResources()
+}
+
+// openPlanned opens the diffs and commands of a short plan, because a reviewer has to read
+// them. The resources must still have the order of the report.
+func (p *pageRun) openPlanned(r *model.Report) {
+	var due []int
+	for i := range r.Resources {
+		if o := &r.Resources[i]; isDue(o) && (o.Diff != "" || o.Type == "exec") {
+			due = append(due, i)
+		}
+	}
+	if len(due) > maxAboveTimeline {
+		return
+	}
+	for _, i := range due {
+		p.Resources[i].Open = true
+	}
 }
 
 // resourceKey returns the anchor of the resource with index n in the report.

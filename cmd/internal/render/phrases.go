@@ -45,6 +45,15 @@ func shownAction(o *model.ResourceReport) model.Action {
 	return o.Action
 }
 
+// commandLabel returns the word in front of the command of a resource. The command of a
+// service is not one that settle runs: it shows a person the state of the unit.
+func commandLabel(o *model.ResourceReport) string {
+	if o.Type == "service" {
+		return "inspect"
+	}
+	return "command"
+}
+
 // displayName returns the name of a report's manifest, or its path when it has
 // no name. It is not escaped.
 func displayName(r *model.Report) string { return cmp.Or(r.Name, r.Manifest) }

@@ -38,15 +38,18 @@ func TestOnlyAChangedResourceHasItsReasonInThePast(t *testing.T) {
 	}
 }
 
-func TestPlanShowsTheBeginningOfEachDueCommand(t *testing.T) {
-	long := strings.Repeat("x", 100)
+func TestPlanShowsEachDueCommand(t *testing.T) {
+	long := strings.Repeat("x", maxCommandCells)
 	for _, row := range []struct {
 		id            string
 		status        model.Status
 		command, want string
 	}{
-		{"exec#a", model.WouldRun, "set -e\nmake\n", `command: set -e\nmake`},
-		{"exec#a", model.MayRun, long, "command: " + long[:maxCommand-1] + "…"},
+		{"exec#a", model.WouldRun, "set -e\nmake\n", "command: set -e make"},
+		{"exec#a", model.MayRun, long, "command: " + long},
+		{"exec#a", model.MayRun, long + "y", "command: " + long[1:] + "… (cut: -v shows all)"},
+		{"exec#a", model.WouldRun, strings.Repeat("a\n", maxCommandLines), "command:" + strings.Repeat(" a", maxCommandLines)},
+		{"exec#a", model.WouldRun, strings.Repeat("a\n", maxCommandLines) + "b", "command:" + strings.Repeat(" a", maxCommandLines) + " (cut: -v shows all)"},
 		{"exec#make", model.WouldRun, "make", ""},
 		{"exec#a", model.Skipped, "make", ""},
 		{"service#a", model.WouldRefresh, "systemctl status a", ""},
@@ -54,7 +57,7 @@ func TestPlanShowsTheBeginningOfEachDueCommand(t *testing.T) {
 		o := outcome(row.id, 1, row.status, "")
 		o.Command = row.command
 		text := string(Text([]model.Report{report("plan", 0, []model.ResourceReport{o})}, Options{Color: true}))
-		if got := strings.TrimSpace(regexp.MustCompile(`  command: .*`).FindString(text)); got != row.want {
+		if got := strings.Join(strings.Fields(regexp.MustCompile(`  (command|inspect): .*(\n .*)*`).FindString(text)), " "); got != row.want {
 			t.Errorf("%s %s: got %q, want %q", row.id, row.status, got, row.want)
 		}
 		if !strings.Contains(text, "\n\x1b[1;33m") {
@@ -69,5 +72,23 @@ func TestCommandOfAPlanIsWrappedInItsColumn(t *testing.T) {
 	text := string(Text([]model.Report{report("plan", 0, []model.ResourceReport{o})}, Options{Columns: 60}))
 	if !strings.Contains(text, "six\n"+strings.Repeat(" ", idWidth+2)+"seven\n") {
 		t.Error(text)
+	}
+}
+
+func TestReasonsHaveOnlyASCIIWithoutUTF8(t *testing.T) {
+	o := outcome("file#a", 1, model.WouldRun, "mode 0600 → 0640")
+	if text := Text([]model.Report{report("plan", 0, []model.ResourceReport{o})}, Options{ASCII: true}); !strings.Contains(string(text), "mode 0600 -> 0640") {
+		t.Errorf("%s", text)
+	}
+}
+
+// A reader would take "command systemctl status" for the step that failed.
+func TestCommandOfAServiceIsOneToInspectIt(t *testing.T) {
+	o := outcome("service#a", 1, model.Failed, "reload: a.service failed")
+	o.Command = "systemctl status a.service"
+	for format, render := range map[string]func([]model.Report, Options) []byte{"text": Text, "markdown": Markdown, "junit": JUnit, "html": HTML} {
+		if text := render([]model.Report{report("apply", 1, []model.ResourceReport{o})}, Options{}); !strings.Contains(string(text), "inspect") {
+			t.Errorf("%s: %s", format, text)
+		}
 	}
 }

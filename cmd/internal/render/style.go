@@ -32,6 +32,9 @@ const (
 // show them.
 var asciiSymbols = map[string]string{refreshSymbol: "r", skippedSymbol: "."}
 
+// asciiSigns does the same for the signs in reasons.
+var asciiSigns = strings.NewReplacer("→", "->", "…", "...")
+
 // legend explains the symbols in the order in which a plan counts them.
 var legend = []struct{ symbol, text string }{
 	{createSymbol, "create"}, {changeSymbol, "change or run"}, {removeSymbol, "remove"}, {refreshSymbol, "refresh"},

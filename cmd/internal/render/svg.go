@@ -74,18 +74,17 @@ func renderSVG(g Graph) []byte {
 	return []byte(f.svg("<style>" + graphCSS + "</style>\n"))
 }
 
-// newFigure takes the styles from the statuses of the nodes, where they have any.
+// newFigure takes the styles from the results of the nodes, where they have any.
 func newFigure(g Graph) figure {
 	f := figure{Graph: g}
 	for i, n := range g.Nodes {
-		var s model.Status
-		if n.Status == "" || s.UnmarshalText([]byte(n.Status)) != nil {
+		if n.Result == nil {
 			continue
 		}
 		if f.styles == nil {
 			f.styles = make([]style, len(g.Nodes))
 		}
-		f.styles[i] = statusStyle(s)
+		f.styles[i] = styleOf(n.Result)
 	}
 	return f
 }

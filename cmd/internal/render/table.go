@@ -37,7 +37,7 @@ func tableRows(r *model.Report, opts Options, before []bool) []row {
 			continue
 		case folded[key] > 0:
 			if listed[key]++; listed[key] > skipsListed {
-				if listed[key] == folded[key] {
+				if listed[key] == skipsListed+1 {
 					rows = append(rows, foldedRow(o, folded[key]-skipsListed))
 				}
 				continue
@@ -108,9 +108,7 @@ func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
 	if opts.Verbose && len(o.Tags) > 0 {
 		line.below = append(line.below, "tags: "+escape.Text(strings.Join(o.Tags, ", ")))
 	}
-	if command := commandText(o, opts); command != "" {
-		line.below = append(line.below, "command: "+command)
-	}
+	line.below = append(line.below, commandLines(o, opts)...)
 	if opts.Verbose {
 		for _, value := range valueLines(o) {
 			line.below = append(line.below, "value  "+value)
@@ -125,22 +123,35 @@ func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
 	return line
 }
 
-// maxCommand is how many cells of a command a plan shows without -v.
-const maxCommand = 60
+// Without -v a plan shows this many lines of a command, and cells of each line.
+const (
+	maxCommandLines = 20
+	maxCommandCells = 400
+)
 
-// commandText returns the command to show below a row, or "". A plan shows the beginning of
-// each exec that is due, as it shows the diff of a file. The commands of other types only
-// describe them: that of a service is "systemctl status".
-func commandText(o *model.ResourceReport, opts Options) string {
-	switch {
-	case o.Command == o.Name:
-		return ""
-	case opts.Verbose:
-		return escape.Text(o.Command)
-	case o.Type == "exec" && isDue(o):
-		return Shorten(escape.Text(strings.TrimSpace(o.Command)), maxCommand)
+// commandLines returns the command to show below a row. A plan shows each exec that is due, as
+// it shows the diff of a file, and says so when it leaves a part out. The commands of other
+// types only describe them.
+func commandLines(o *model.ResourceReport, opts Options) []string {
+	if o.Command == o.Name || !opts.Verbose && (o.Type != "exec" || !isDue(o)) {
+		return nil
 	}
-	return ""
+	var lines []string
+	label, isCut := commandLabel(o)+": ", false
+	for i, line := range splitLines(o.Command) {
+		line = escape.Line(line)
+		if !opts.Verbose {
+			isCut = isCut || i == maxCommandLines || Cells(line) > maxCommandCells
+			if line = Shorten(line, maxCommandCells); i == maxCommandLines {
+				break
+			}
+		}
+		lines, label = append(lines, label+line), strings.Repeat(" ", len(label))
+	}
+	if isCut {
+		lines = append(lines, label+"(cut: -v shows all)")
+	}
+	return lines
 }
 
 // maxDiffs is how many diffs a table has without -v. More of them would hide its rows.

@@ -78,10 +78,10 @@ func (t *textReport) results(r *model.Report) {
 	t.failures(r)
 	summary := summaryLine(r)
 	if t.Verbose && r.Mode == "plan" && len(r.Resources) > 0 {
-		t.line("%s", t.legendLine())
+		t.legend()
 		summary += stateText(r)
 	}
-	t.line("%s", t.paint(bold+outcomeColor(r), summary))
+	t.line("%s", t.paint(bold+outcomeColor(r), wrap(summary, 0, 2, t.Columns)))
 }
 
 // maxBlocks is how many failures are shown with their details without -v. Further ones get
@@ -133,12 +133,24 @@ func (t *textReport) symbol(s string) string {
 	return s
 }
 
-func (t *textReport) legendLine() string {
-	var parts []string
+// legend explains the symbols, in as few lines as the terminal allows.
+func (t *textReport) legend() {
+	column := 0
 	for _, l := range legend {
-		parts = append(parts, t.paint(symbolColors[l.symbol], t.symbol(l.symbol))+" "+l.text)
+		width := 2 + len(l.text)
+		switch {
+		case column == 0:
+		case t.Columns > 0 && column+2+width > t.Columns:
+			t.b.WriteByte('\n')
+			column = 0
+		default:
+			t.b.WriteString("  ")
+			column += 2
+		}
+		t.b.WriteString(t.paint(symbolColors[l.symbol], t.symbol(l.symbol)) + " " + l.text)
+		column += width
 	}
-	return strings.Join(parts, "  ")
+	t.b.WriteByte('\n')
 }
 
 func (t *textReport) line(format string, args ...any) {
@@ -222,6 +234,9 @@ func (t *textReport) rows(rows []row) {
 // wrapNote wraps the last column, or lets its further lines begin below the ids where
 // too little room is left.
 func (t *textReport) wrapNote(note string, column int) string {
+	if t.ASCII {
+		note = asciiSigns.Replace(note)
+	}
 	if t.Columns-column < minWrapped {
 		return wrap(note, column, 4, t.Columns)
 	}
@@ -270,7 +285,7 @@ func (t *textReport) failureHead(o *model.ResourceReport) {
 // failureDetails writes the command of a failed resource, its output, and what was skipped
 // because of it.
 func (t *textReport) failureDetails(r *model.Report, o *model.ResourceReport) {
-	t.field("command", splitLines(o.Command))
+	t.field(commandLabel(o), splitLines(o.Command))
 	t.field("cwd", splitLines(o.Cwd))
 	_, searched := cutSearched(o.Reason)
 	t.field("searched", splitLines(searched))
@@ -287,11 +302,10 @@ func (t *textReport) failureDetails(r *model.Report, o *model.ResourceReport) {
 
 // field writes a labelled text, its further lines below its first.
 func (t *textReport) field(label string, lines []string) {
-	for i, line := range lines {
-		if i > 0 {
-			label = ""
-		}
-		t.line("%s", strings.TrimRight(fmt.Sprintf("  %-9s%s", label, escape.Line(line)), " "))
+	const column = 11
+	for _, line := range lines {
+		t.line("%s", strings.TrimRight(fmt.Sprintf("  %-*s%s", column-2, label, wrap(escape.Line(line), column, column, t.Columns)), " "))
+		label = ""
 	}
 }
 

@@ -36,3 +36,11 @@ func wrap(text string, start, indent, columns int) string {
 	}
 	return b.String()
 }
+
+// wrapLines wraps each line of a text.
+func wrapLines(text []byte, columns int) (wrapped []byte) {
+	for _, line := range splitLines(string(text)) {
+		wrapped = append(wrapped, wrap(line, 0, leastIndent, columns)+"\n"...)
+	}
+	return wrapped
+}

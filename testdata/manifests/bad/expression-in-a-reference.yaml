@@ -1,0 +1,4 @@
+vars: {x: a}
+resources:
+  - exec:
+      - greet: {command: "true", require: [file#${var.x}]}
