@@ -157,7 +157,7 @@ func Preview(ctx context.Context, t Task) (model.Result, Rest) {
 func foresee(t *Task, d *model.Decision, reason string, err error) (model.Status, string) {
 	switch {
 	case err != nil:
-		return model.MayRun, fmt.Sprintf("%s, before %s runs", err, t.Upstream)
+		return model.MayRun, fmt.Sprintf("before %s runs: %s", t.Upstream, err)
 	case len(d.Unread) > 0:
 		return model.MayRun, strings.Join(d.Unread, " and ") + " not read"
 	case t.Upstream != "" && len(d.Read) > 0:

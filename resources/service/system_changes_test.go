@@ -111,7 +111,7 @@ resources:
             [Install]
             WantedBy=multi-user.target
 `
-	if out, code := h.manifest("plan", text); code != 0 || !strings.Contains(out, "there is no unit new.service, before file#/etc/systemd/system/new.service runs") {
+	if out, code := h.manifest("plan", text); code != 0 || !strings.Contains(out, "before file#/etc/systemd/system/new.service runs: there is no unit new.service") {
 		h.t.Errorf("plan exits %d:\n%s", code, out)
 	}
 	if out, code := h.manifest("apply", text); code != 0 || !strings.Contains(out, "2 changed") {

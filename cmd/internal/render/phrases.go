@@ -141,6 +141,9 @@ func reasonText(o *model.ResourceReport) string {
 	case model.WouldRefresh: // the status has the verb, and nothing is refreshed yet
 		reason = strings.TrimPrefix(strings.TrimPrefix(reason, "refreshed "), "refresh ")
 	}
+	if !isUnresolved(o) && strings.HasPrefix(reason, "creates /") { // people read the property as a verb
+		reason = reason[len("creates "):]
+	}
 	if o.OutsideSince != "" {
 		const cause = "(" + model.ChangedOutside
 		reason = strings.ReplaceAll(reason, cause, cause+" since run "+o.OutsideSince)
