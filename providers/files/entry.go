@@ -4,6 +4,7 @@ package files
 
 import (
 	"errors"
+	"os"
 
 	"github.com/settle-cm/settle/model/disk"
 	"golang.org/x/sys/unix"
@@ -30,6 +31,15 @@ func openRetry(dir int, name string, flags int, mode uint32) (int, error) {
 			return fd, err
 		}
 	}
+}
+
+// openDirectoryAt opens a directory for listing. It does not follow a link.
+func openDirectoryAt(dir int, name string) (*os.File, error) {
+	fd, err := openRetry(dir, name, unix.O_RDONLY|unix.O_DIRECTORY|unix.O_NOFOLLOW, 0)
+	if err != nil {
+		return nil, err
+	}
+	return os.NewFile(uintptr(fd), name), nil
 }
 
 // kind returns the kind of a stat.

@@ -52,15 +52,6 @@ func (s *Staging) merge(ctx context.Context, purge bool) (began bool, err error)
 	return m.began, fail("sync", below.path, SyncFilesystem(below.fd))
 }
 
-// openDirectoryAt opens a directory for listing. It does not follow a link.
-func openDirectoryAt(dir int, name string) (*os.File, error) {
-	fd, err := openRetry(dir, name, unix.O_RDONLY|unix.O_DIRECTORY|unix.O_NOFOLLOW, 0)
-	if err != nil {
-		return nil, err
-	}
-	return os.NewFile(uintptr(fd), name), nil
-}
-
 // check looks for an entry that cannot take its place. A directory never takes
 // the place of a file without a word, nor the other way round.
 func (m *merging) check(from *os.File, to *parent) error {
@@ -82,6 +73,9 @@ func (m *merging) check(from *os.File, to *parent) error {
 
 // move moves the entries. A directory that is missing moves with all its contents.
 func (m *merging) move(from *os.File, to *parent) error {
+	if m.purge && isMount(to.fd, ".") { // removeAll sees only the mounts below it
+		return fail("replace", to.path, mountedError(to.path))
+	}
 	var names []string
 	if m.purge { // read before they move away
 		var err error

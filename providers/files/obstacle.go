@@ -21,8 +21,8 @@ func Obstacle(path string) error {
 	if err := unix.Faccessat(p.fd, ".", unix.W_OK|unix.X_OK, unix.AT_EACCESS); err != nil {
 		return fail("write in", p.path, err)
 	}
-	if at := p.mountPoint(base); at != "" {
-		return fail("change", path, mountedError(at))
+	if err := p.checkUnmounted(base); err != nil {
+		return fail("change", path, err)
 	}
 	if name := p.immutablePath(base); name != "" {
 		return fail("change", path, immutableError(name))
@@ -89,16 +89,6 @@ func (p *parent) describe(verb, base string, err error) error {
 	}
 	return fail(verb, path, err)
 }
-
-// mountedError is the path of a mount that forbids a change.
-type mountedError string
-
-func (e mountedError) Error() string {
-	return "something is mounted at " + string(e) + ", which can only be changed where it comes from"
-}
-
-// Is lets errors.Is find disk.ErrMountPoint.
-func (e mountedError) Is(target error) bool { return target == disk.ErrMountPoint }
 
 // IsWritable reports whether settle may write into the file at a path.
 func IsWritable(path string) bool {

@@ -68,8 +68,8 @@ func (p *parent) replaceable(base string, n *disk.NewFile) error {
 	switch {
 	case is == disk.Special:
 		return fail("replace", p.join(base), errors.New("it is "+is.String()+", which is never replaced"))
-	case is == disk.Directory && n.Force && p.mountPoint(base) != "":
-		return fail("replace", p.join(base), mountedError(p.mountPoint(base)))
+	case is == disk.Directory && n.Force:
+		return fail("replace", p.join(base), p.checkUnmounted(base))
 	case (is == disk.Directory || n.Kind == disk.Directory) && !n.Force:
 		return fail("replace", p.join(base), errors.New("it is "+is.String()+", which only force replaces"))
 	}
@@ -147,6 +147,9 @@ func (p *parent) move(temp, base string, n *disk.NewFile) (swapped bool, err err
 	case err == nil && (directory || kind(&was) == disk.Directory):
 		if !n.Force {
 			return false, errCreatedMeanwhile
+		}
+		if err := p.checkUnmounted(base); err != nil { // again: a download or a validator takes time
+			return false, err
 		}
 		err := exchangeAt(p.fd, temp, p.fd, base)
 		if errors.Is(err, unix.EXDEV) || isUnknownRename(err) { // a directory of a container's image cannot be moved

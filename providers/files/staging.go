@@ -81,7 +81,7 @@ func (s *Staging) choosePlace(path string, purge bool) error {
 	if err := unix.Fstat(s.p.fd, &above); err != nil {
 		return fail("look at", s.p.path, err)
 	}
-	within := s.base == "" || st.Dev != above.Dev
+	within := s.base == "" || st.Dev != above.Dev || isMount(s.p.fd, s.base)
 	if purge {
 		if at := s.p.mountPoint(s.base); within || at != "" {
 			return fail("exchange", path, disk.ErrMountPoint)
@@ -195,6 +195,9 @@ func (s *Staging) Place(ctx context.Context, n Placement) (began bool, err error
 // exchange puts the tree at the place of the old one, which goes with the staging.
 // The new directory gets the attributes of the old one where none are declared.
 func (s *Staging) exchange(old *unix.Stat_t, n Placement) (began bool, err error) {
+	if err := s.p.checkUnmounted(s.base); err != nil { // again: downloading and unpacking take time
+		return false, err
+	}
 	tree, err := openEntry(s.made.hold, stagedTree)
 	if err != nil {
 		return false, err
@@ -228,6 +231,9 @@ func (p *parent) finishExchange(staging int, st *unix.Stat_t, base string) error
 	if kind(st) != disk.Directory || int(st.Uid) != unix.Geteuid() || // another user could plant a tree
 		unix.Fstatat(staging, stagedReady, &ready, unix.AT_SYMLINK_NOFOLLOW) != nil {
 		return nil
+	}
+	if err := p.checkUnmounted(base); err != nil {
+		return fail("replace", p.join(base), err)
 	}
 	err := unix.Renameat(p.fd, base, staging, stagedOld)
 	switch {

@@ -35,8 +35,16 @@ func (i *entry) chmod(dir int, name string, mode uint32) error {
 // version returns the inode and the time of the last change of an entry.
 func version(st *unix.Stat_t) (inode uint64, changed int64) { return st.Ino, st.Ctim.Nano() }
 
-// mountPoint needs the table of mounts, which this system does not offer as a file.
-func (p *parent) mountPoint(string) string { return "" }
+// isMount reports whether something is mounted at an entry. On this system only a
+// directory can be, and every mount is a device of its own.
+func isMount(dir int, name string) bool {
+	var st, above unix.Stat_t
+	return unix.Fstatat(dir, name, &st, unix.AT_SYMLINK_NOFOLLOW) == nil && st.Mode&unix.S_IFMT == unix.S_IFDIR &&
+		unix.Fstatat(dir, name+"/..", &above, 0) == nil && st.Dev != above.Dev
+}
+
+// lookUpMount needs the table of mounts, which this system does not offer as a file.
+func (p *parent) lookUpMount(string) (at string, known bool) { return "", false }
 
 // exchangeAt swaps two entries of directories in one step.
 func exchangeAt(dirA int, a string, dirB int, b string) error {

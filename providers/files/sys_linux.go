@@ -55,15 +55,23 @@ func (i *entry) chmod(_ int, _ string, mode uint32) error {
 // version returns the inode and the time of the last change of an entry.
 func version(st *unix.Stat_t) (inode uint64, changed int64) { return st.Ino, st.Ctim.Nano() }
 
-// mountPoint returns the path of a mount at an entry or below it, or "".
-func (p *parent) mountPoint(base string) string {
+// isMount reports whether something is mounted at an entry, also a part of the same file
+// system. A kernel before 5.8 does not tell.
+func isMount(dir int, name string) bool {
+	var st unix.Statx_t
+	err := unix.Statx(dir, name, unix.AT_SYMLINK_NOFOLLOW|unix.AT_NO_AUTOMOUNT|unix.AT_STATX_DONT_SYNC, 0, &st)
+	return err == nil && st.Attributes&unix.STATX_ATTR_MOUNT_ROOT != 0
+}
+
+// lookUpMount is mountPoint by the table of mounts. Known is false without /proc.
+func (p *parent) lookUpMount(base string) (at string, known bool) {
 	dir, err := os.Readlink("/proc/self/fd/" + strconv.Itoa(p.fd))
 	if err != nil {
-		return ""
+		return "", false
 	}
 	table, err := os.ReadFile("/proc/self/mountinfo")
 	if err != nil {
-		return "" // the kernel refuses what it can
+		return "", false
 	}
 	path := filepath.Join(dir, base)
 	unescape := strings.NewReplacer(`\040`, " ", `\011`, "\t", `\012`, "\n", `\134`, `\`)
@@ -75,10 +83,10 @@ func (p *parent) mountPoint(base string) string {
 		}
 		at := unescape.Replace(fields[pointField])
 		if at == path || strings.HasPrefix(at, path+"/") {
-			return at
+			return at, true
 		}
 	}
-	return ""
+	return "", true
 }
 
 // exchangeAt swaps two entries of directories in one step.

@@ -176,6 +176,9 @@ func (p *parent) removeRemains(name string) error {
 		if now, err := p.stat(temp); err != nil || unix.Fstat(fd, &opened) != nil || now.Ino != opened.Ino {
 			return nil // another run has removed it
 		}
+		if err := p.checkUnmounted(temp); err != nil {
+			return fmt.Errorf("remove %s of an earlier run: %w", p.join(temp), err)
+		}
 		if err := p.finishExchange(fd, &opened, name); err != nil {
 			return err
 		}
