@@ -55,6 +55,21 @@ func TestCertificates(t *testing.T) {
 	s.want(s.apply(pki), model.Failed, "helper ./helper for "+identity+`: the reply is refused: $.certificate: the certificate is for "node2.example.net", not for "node1.example.net"`)
 }
 
+// Only the signature tells two authorities of one name apart.
+func TestANewKeyOfTheAuthorityReplacesTheCertificate(t *testing.T) {
+	s := newSite(t)
+	for _, written := range []string{
+		"ssl/private.pem written, ssl/csr.pem written, ssl/ca.pem written, ssl/certificate.pem written, server.conf written",
+		"ssl/ca.pem written, ssl/certificate.pem written",
+	} {
+		how := newSigning(t)
+		how.NoKeyID = true
+		s.signs(how)
+		s.want(s.apply("features: [pki]"), model.Changed, written)
+		s.want(s.apply("features: [pki]"), model.Stable, "as the helper says")
+	}
+}
+
 // request is the certificate request that the helper was asked to sign.
 func (s *site) request() (string, *x509.CertificateRequest) {
 	s.Helper()

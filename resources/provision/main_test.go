@@ -251,6 +251,7 @@ type signing struct {
 	Age           time.Duration // how long ago it was signed
 	Name          string        // "": as asked for
 	SANs          []string
+	NoKeyID       bool // the certificate does not name the key of its authority
 	Defer         bool // it has to wait for someone to approve
 	Reply         map[string]any
 }
@@ -302,6 +303,9 @@ func (how signing) sign(public crypto.PublicKey, name string) (string, error) {
 	serial, err := rand.Int(rand.Reader, big.NewInt(1<<60))
 	if err != nil {
 		return "", err
+	}
+	if how.NoKeyID {
+		ca.SubjectKeyId = nil
 	}
 	from := time.Now().Add(-how.Age)
 	cert := &x509.Certificate{SerialNumber: serial, Subject: pkix.Name{CommonName: name}, NotBefore: from, NotAfter: from.Add(how.Validity), DNSNames: how.SANs}

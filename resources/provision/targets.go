@@ -167,17 +167,17 @@ func (s *server) credentialTargets(r *contract.Reply, m *material) []target {
 		list = append(list,
 			target{path: in(caFile), mode: 0o644, text: r.CA},
 			target{path: in(certificateFile), mode: 0o644, text: r.Certificate, good: func(have string) (bool, error) {
-				return isAcceptable(have, r.Certificate, s.w.Now()), nil
+				return isAcceptable(have, r.Certificate, r.CA, s.w.Now()), nil
 			}})
 	}
 	return list
 }
 
 // isAcceptable reports whether a present certificate can stay although the helper has
-// signed another one: subject, names, key and issuer are the same, and a third of its
-// validity is left. A helper that signs in every call would otherwise restart the
-// server in every run.
-func isAcceptable(have, want string, now time.Time) bool {
+// signed another one: subject, names, key and issuer are the same, the new ca has signed
+// it, and a third of its validity is left. A helper that signs in every call would
+// otherwise restart the server in every run.
+func isAcceptable(have, want, ca string, now time.Time) bool {
 	if have == want {
 		return true
 	}
@@ -198,7 +198,26 @@ func isAcceptable(have, want string, now time.Time) bool {
 	left, whole := old.NotAfter.Sub(now), old.NotAfter.Sub(old.NotBefore)
 	return left >= whole/3 && contract.EqualKeys(old.PublicKey, fresh.PublicKey) &&
 		slices.Equal(old.RawSubject, fresh.RawSubject) && slices.Equal(old.RawIssuer, fresh.RawIssuer) &&
-		slices.Equal(old.AuthorityKeyId, fresh.AuthorityKeyId) && slices.Equal(names(old), names(fresh))
+		slices.Equal(old.AuthorityKeyId, fresh.AuthorityKeyId) && slices.Equal(names(old), names(fresh)) &&
+		isSigned(olds, ca)
+}
+
+// isSigned reports whether the signatures of a chain lead to one of the certificates of ca.
+// The issuer's name does not tell: a ca may get a new key, and the id of a key is optional.
+func isSigned(chain []*x509.Certificate, ca string) bool {
+	authorities, _ := contract.ParseCertificates(ca) // without any nothing is signed
+	for i, cert := range chain {
+		hasSigned := func(by *x509.Certificate) bool {
+			return by.CheckSignature(cert.SignatureAlgorithm, cert.RawTBSCertificate, cert.Signature) == nil
+		}
+		if slices.ContainsFunc(authorities, hasSigned) {
+			return true
+		}
+		if !slices.ContainsFunc(chain[i+1:], hasSigned) {
+			break
+		}
+	}
+	return false
 }
 
 // names returns the alternative names of a certificate, sorted.
