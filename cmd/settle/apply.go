@@ -26,7 +26,7 @@ type applyCommand struct {
 
 // Validate refuses flags that exclude each other. kong calls it.
 func (c *applyCommand) Validate() error {
-	if err := errors.Join(c.manifestArgs.Validate(), c.runFlags.Validate(), c.selectFlags.Validate(), c.checkFiles(append(defaultToSettleYAML(c.Manifests), append(c.files(), c.Plan)...)), c.checkOutsideState(&c.runFlags)); err != nil {
+	if err := errors.Join(c.manifestArgs.Validate(), c.runFlags.Validate(), c.selectFlags.Validate(), c.checkFiles(append(defaultToSettleYAML(c.Manifests), append(c.files(), c.Plan)...)), c.checkOutsideState(c.StateDir)); err != nil {
 		return err
 	}
 	if err := c.Label.Check(); err != nil {

@@ -30,14 +30,15 @@ func (f *reportFlags) checkFiles(reads []string, writes ...string) error {
 	return nil
 }
 
-// checkOutsideState refuses to write into the state directory: a report or a plan
-// would replace a journal.
-func (f *reportFlags) checkOutsideState(r *runFlags, writes ...string) error {
-	dir, err := journal.Dir(r.StateDir, os.Getenv, os.Geteuid())
-	if r.NoState || err != nil { // openState reports the error
+// checkOutsideState refuses to write into the state directory: a report, a plan or a file
+// of the pipeline would damage a journal. A command without state is checked too, because
+// the directory holds the state of other runs. stateDir is the value of --state-dir.
+func (f *reportFlags) checkOutsideState(stateDir string, writes ...string) error {
+	dir, err := journal.Dir(stateDir, os.Getenv, os.Geteuid())
+	if err != nil { // openState reports the error
 		return nil
 	}
-	return publish.CheckOutsideState(dir, f.Report, writes...)
+	return publish.CheckOutsideState(dir, f.Report, append(writes, publish.PipelineFiles(f.CI)...)...)
 }
 
 // isSameFile reports whether two paths lead to the same regular file, also when it does

@@ -14,9 +14,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Validate refuses reports that would replace an input. kong calls it.
+// Validate refuses reports that would replace an input or the state. kong calls it.
 func (c *validateCommand) Validate() error {
-	return errors.Join(c.manifestArgs.Validate(), c.checkFiles(append(defaultToSettleYAML(c.Manifests), c.files()...)))
+	return errors.Join(c.manifestArgs.Validate(), c.checkFiles(append(defaultToSettleYAML(c.Manifests), c.files()...)), c.checkOutsideState(""))
 }
 
 type validateCommand struct {

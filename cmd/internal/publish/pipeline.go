@@ -27,6 +27,21 @@ func DetectCI(flag string) string {
 	return "none"
 }
 
+// The variables in which GitHub names the files that a step appends to.
+const (
+	summaryVariable = "GITHUB_STEP_SUMMARY"
+	outputVariable  = "GITHUB_OUTPUT"
+)
+
+// PipelineFiles returns the files that a publisher appends to, for a value of --ci.
+// A file that the pipeline does not name is "".
+func PipelineFiles(flag string) []string {
+	if DetectCI(flag) != "github" {
+		return nil
+	}
+	return []string{os.Getenv(summaryVariable), os.Getenv(outputVariable)}
+}
+
 // Pipeline is the CI system around this process, if there is one. It gets
 // annotations, sections and summaries in the form that it understands.
 type Pipeline struct {
@@ -105,7 +120,7 @@ func (p *Pipeline) end(reports []model.Report, asText bool, print func([]byte)) 
 	} else {
 		p.annotate(reports, p.console.WriteCommand)
 	}
-	if err := appendTo("GITHUB_STEP_SUMMARY", render.Markdown(reports, render.Options{})); err != nil {
+	if err := appendTo(summaryVariable, render.Markdown(reports, render.Options{})); err != nil {
 		p.console.PrintError(err.Error()) // only people read it, so the run ends as before
 	}
 }
@@ -115,7 +130,7 @@ func (p *Pipeline) writeOutputs(reports []model.Report) error {
 	if p.system != "github" {
 		return nil
 	}
-	return appendTo("GITHUB_OUTPUT", render.Outputs(reports))
+	return appendTo(outputVariable, render.Outputs(reports))
 }
 
 // Annotate makes the pipeline show failures beside the lines of the manifests.
