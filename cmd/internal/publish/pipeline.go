@@ -148,7 +148,7 @@ func appendTo(variable string, text []byte) error {
 	if path == "" {
 		return nil
 	}
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o644)
+	file, err := openToAppend(path)
 	if err == nil {
 		_, err = file.Write(text)
 		err = cmp.Or(err, file.Close())

@@ -75,6 +75,23 @@ func newReplacement(path, target string, mode fs.FileMode) (*outputFile, error) 
 	return &outputFile{File: temp, path: target, release: release}, nil
 }
 
+// openToAppend opens or creates a file. It follows the links that a report follows.
+func openToAppend(path string) (*os.File, error) {
+	file, err := files.OpenThrough(path, os.O_WRONLY|os.O_APPEND)
+	if !errors.Is(err, fs.ErrNotExist) {
+		return file, err
+	}
+	pinned, release, err := files.Pin(path)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	if pinned == path {
+		pinned = FollowLinks(path)
+	}
+	return os.OpenFile(pinned, os.O_WRONLY|os.O_APPEND|os.O_CREATE|os.O_EXCL, 0o644) // O_EXCL follows no new link
+}
+
 // standardStream returns standard output or error if it goes to this file, else nil.
 func standardStream(info fs.FileInfo) *os.File {
 	for _, f := range []*os.File{os.Stdout, os.Stderr} {

@@ -64,7 +64,7 @@ func readFile(path string, stdin io.Reader) ([]byte, error) {
 	if path == "-" {
 		return readLimited(stdin, maxSize)
 	}
-	f, err := os.Open(path)
+	f, err := files.OpenSource(path) // values end up in files that other users may read
 	if err != nil {
 		return nil, model.WithoutPath(err)
 	}
@@ -187,7 +187,7 @@ func peekFile(path string) []byte {
 	if err != nil || !info.Mode().IsRegular() {
 		return nil
 	}
-	f, err := os.Open(path)
+	f, err := files.OpenSource(path)
 	if err != nil {
 		return nil
 	}
