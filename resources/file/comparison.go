@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
@@ -88,10 +89,27 @@ func (f *file) compare(ctx context.Context, p desired) (*comparison, error) {
 		return c, nil
 	}
 	err = f.w.Disk.CheckOutsideState(c.path, f.w.StateDir, c.remove || c.replace && have.Kind != disk.Missing)
+	if err == nil {
+		err = f.checkStateItself(c.path)
+	}
 	if err == nil && f.recurse {
 		err = f.w.checkPurged(c.path)
 	}
 	return c, err
+}
+
+// checkStateItself refuses a change of the state directory by a link or a copy. Only a
+// resource that names the directory may change its owner and mode: that is no accident.
+func (f *file) checkStateItself(path string) error {
+	if f.w.StateDir == "" {
+		return nil
+	}
+	state := f.w.Disk.Real(f.w.StateDir)
+	isNamed := !f.recurse && (f.path == f.w.StateDir || f.path == state)
+	if isNamed || filepath.Join(f.w.Disk.Real(filepath.Dir(path)), filepath.Base(path)) != state {
+		return nil
+	}
+	return fmt.Errorf("change %s: it is the state directory of settle; choose another place", path)
 }
 
 // compareEntry compares the kind of the entry at a path, then its content or target.
