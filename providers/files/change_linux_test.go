@@ -159,3 +159,42 @@ func expectSparse(t *testing.T, source, path string) {
 		t.Error("the copy differs")
 	}
 }
+
+// The default list of the directory above must not let more users in than before.
+func TestAReplacementKeepsTheAccessListOrNone(t *testing.T) {
+	const access, inherited = "system.posix_acl_access", "system.posix_acl_default"
+	// user::rwx user:ID:r-- group::r-- mask::r-- other::---
+	list := func(id string) []byte {
+		const none = "\xff\xff\xff\xff"
+		return []byte("\x02\x00\x00\x00\x01\x00\x07\x00" + none + "\x02\x00\x04\x00" + id + "\x00\x00\x00" +
+			"\x04\x00\x04\x00" + none + "\x10\x00\x04\x00" + none + "\x20\x00\x00\x00" + none)
+	}
+	for _, want := range [][]byte{nil, list("\x01")} {
+		dir := t.TempDir()
+		file, tree := filepath.Join(dir, "file"), filepath.Join(dir, "tree")
+		write(t, file, "old")
+		must(t, os.Mkdir(tree, 0o740))
+		if err := unix.Setxattr(dir, inherited, list("\x02"), 0); err != nil {
+			t.Skipf("no access lists here: %v", err)
+		}
+		lists := [][2]string{{file, access}, {tree, access}, {tree, inherited}}
+		for _, l := range lists {
+			if want != nil {
+				must(t, unix.Setxattr(l[0], l[1], want, 0))
+			}
+		}
+		_, _, err := files.Put(file, disk.NewFile{Kind: disk.Regular, Content: text("new"), Mode: bits(0o740)})
+		must(t, err)
+		s, err := files.NewStaging(tree, true)
+		must(t, err)
+		_, err = s.Place(t.Context(), files.Placement{Purge: true})
+		must(t, errors.Join(err, s.Close()))
+		for _, l := range lists {
+			got := make([]byte, 100)
+			n, _ := unix.Getxattr(l[0], l[1], got) // -1 without a list
+			if got = got[:max(n, 0)]; !bytes.Equal(got, want) {
+				t.Errorf("%s is %q, want %q", l, got, want)
+			}
+		}
+	}
+}

@@ -88,7 +88,9 @@ func (p *parent) finish(made *newEntry, temp, base string, n *disk.NewFile) (los
 				return nil, err
 			}
 		}
-		lost = p.copyAttributes(made.file, base, n.Mode)
+		if lost, err = p.copyAttributes(made.file, base, n.Mode); err != nil {
+			return nil, err
+		}
 	}
 	if err := p.setAttributes(made, temp, n); err != nil {
 		return nil, err

@@ -198,6 +198,9 @@ func (s *Staging) exchange(old *unix.Stat_t, n Placement) (began bool, err error
 	if err := s.p.checkUnmounted(s.base); err != nil { // again: downloading and unpacking take time
 		return false, err
 	}
+	if err := s.keepLists(); err != nil {
+		return false, err
+	}
 	tree, err := openEntry(s.made.hold, stagedTree)
 	if err != nil {
 		return false, err
@@ -220,6 +223,28 @@ func (s *Staging) exchange(old *unix.Stat_t, n Placement) (began bool, err error
 	}
 	err = unix.Renameat(s.made.hold, stagedTree, s.made.hold, stagedReady) // Close does the rest
 	return err == nil, err
+}
+
+// keepLists gives the tree the access lists of the old directory, in place of those that it
+// has inherited from the directory above.
+func (s *Staging) keepLists() error {
+	old, err := openDirectoryAt(s.p.fd, s.base)
+	if err != nil {
+		return err
+	}
+	defer old.Close()
+	tree, err := openDirectoryAt(s.made.hold, stagedTree)
+	if err != nil {
+		return err
+	}
+	defer tree.Close()
+	for _, name := range []string{accessList, defaultList} {
+		list, _ := readAttribute(int(old.Fd()), name) // nil without one
+		if err := setList(int(tree.Fd()), name, list); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // finishExchange moves the tree that is ready in a staging directory to its place, where

@@ -34,6 +34,9 @@ func OpenThrough(path string, flags int) (*os.File, error) { return os.OpenFile(
 // Pin returns the path itself: this system has no root.
 func Pin(path string) (string, func(), error) { return path, func() {}, nil }
 
+// KeepAccessList does nothing: this system has no such lists.
+func KeepAccessList(*os.File, string) error { return nil }
+
 // Contents returns the first paths below a directory.
 func Contents(path string, _ int) ([]string, int, error) {
 	return nil, 0, unsupported("list", path)

@@ -5,6 +5,7 @@ package files
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"os"
 	"slices"
 
@@ -18,18 +19,19 @@ var notCopied = []string{"security.capability", "security.ima", "security.evm"}
 
 // copyAttributes copies the extended attributes of the former file to a new one:
 // access lists, the SELinux context, attributes of users. It returns the
-// attributes that were refused.
-func (p *parent) copyAttributes(file *os.File, base string, mode *uint32) (lost []string) {
+// attributes that were refused. The new file has the old access list or none: the
+// one that it has inherited from its directory may let more users in.
+func (p *parent) copyAttributes(file *os.File, base string, mode *uint32) (lost []string, err error) {
 	st, err := p.stat(base)
 	if err != nil || kind(&st) != disk.Regular {
-		return nil
+		return nil, nil
 	}
+	to, hasList := int(file.Fd()), false
 	from, err := openRetry(p.fd, base, unix.O_RDONLY|unix.O_NOFOLLOW|unix.O_NONBLOCK, 0)
 	if err != nil {
-		return nil // its attributes cannot be read either
+		return nil, setList(to, accessList, nil) // its attributes cannot be read either
 	}
 	defer unix.Close(from)
-	to := int(file.Fd())
 	for _, name := range listAttributes(from) {
 		if slices.Contains(notCopied, name) {
 			continue
@@ -41,18 +43,56 @@ func (p *parent) copyAttributes(file *os.File, base string, mode *uint32) (lost 
 		if name == accessList && mode != nil {
 			value = limitAccess(value, *mode)
 		}
-		if has, err := readAttribute(to, name); err == nil && bytes.Equal(has, value) {
-			continue
-		}
-		if err := unix.Fsetxattr(to, name, value, 0); err != nil {
+		if err := setAttribute(to, name, value); err != nil {
 			lost = append(lost, name+": "+err.Error())
+		} else if name == accessList {
+			hasList = true
 		}
 	}
-	return lost
+	if hasList {
+		return lost, nil
+	}
+	return lost, setList(to, accessList, nil)
 }
 
-// accessList is the attribute that holds the access list of a file.
-const accessList = "system.posix_acl_access"
+// setAttribute sets an attribute that differs. Setting an equal one may need more rights.
+func setAttribute(fd int, name string, value []byte) error {
+	if has, err := readAttribute(fd, name); err == nil && bytes.Equal(has, value) {
+		return nil
+	}
+	return unix.Fsetxattr(fd, name, value, 0)
+}
+
+// The attributes that hold the access list of an entry, and the list that a directory
+// passes on to new entries.
+const (
+	accessList  = "system.posix_acl_access"
+	defaultList = "system.posix_acl_default"
+)
+
+// setList sets one of these lists. nil removes it.
+func setList(fd int, name string, list []byte) (err error) {
+	if list != nil {
+		err = setAttribute(fd, name, list)
+	} else if _, missing := readAttribute(fd, name); missing == nil {
+		err = unix.Fremovexattr(fd, name)
+	}
+	if err != nil {
+		return fmt.Errorf("keep the access list: %w", err)
+	}
+	return nil
+}
+
+// KeepAccessList gives a new file the access list of the file at a path that it is going
+// to replace, so none if that has none. The mode of the new file stays as it is.
+func KeepAccessList(file *os.File, path string) error {
+	info, err := file.Stat()
+	if err != nil {
+		return err
+	}
+	list, _ := readGrowing(func(buf []byte) (int, error) { return unix.Lgetxattr(path, accessList, buf) }) // nil without one
+	return setList(int(file.Fd()), accessList, limitAccess(list, uint32(info.Mode().Perm())))
+}
 
 // limitAccess returns an access list as a change of the mode would leave it. The
 // new file has its stricter mode later than its list, and the users in the list

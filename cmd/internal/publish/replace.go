@@ -50,11 +50,17 @@ func newOutputFile(path string) (*outputFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, err := newReplacement(path, target, info.Mode().Perm())
+	s, err := newReplacement(path, target, 0o600) // private while it has the access list of its directory
 	if err != nil {
 		return nil, err
 	}
-	return s, s.Chmod(info.Mode().Perm())
+	if err = files.KeepAccessList(s.File, s.path); err == nil {
+		err = s.Chmod(info.Mode().Perm())
+	}
+	if err != nil {
+		return nil, s.close(err)
+	}
+	return s, nil
 }
 
 // newReplacement opens a new file beside the target that a path leads to, unless a link of
