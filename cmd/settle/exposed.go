@@ -18,6 +18,9 @@ func warnExposed(m *model.Manifest, read []string) []model.Problem {
 	paths, shown := make([]string, 0, len(read)), map[string]string{}
 	for _, path := range read {
 		if absolute, err := filepath.Abs(path); err == nil {
+			if strings.HasSuffix(path, "/") { // all of a directory
+				absolute += "/"
+			}
 			paths, shown[absolute] = append(paths, absolute), path
 		}
 	}

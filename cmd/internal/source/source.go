@@ -31,7 +31,7 @@ var Extensions = []string{".yaml", ".yml"}
 
 // Files are the files of one manifest: they are read as the loader asks for them.
 type Files struct {
-	Paths []string          // the manifest and the files that it includes, as the user named them
+	Paths []string          // the manifest and the files that it includes, as the user named them; a directory ends with a slash
 	Read  map[string][]byte // the included files, templates and overrides, by absolute path
 
 	from string // the manifest, as the user named it
@@ -45,7 +45,7 @@ func ReadManifest(ctx context.Context, path string, stdin io.Reader) (src manife
 		r := &Files{from: path, left: maxSize, Read: map[string][]byte{}}
 		source, err := r.main(path, stdin)
 		r.left -= len(source.Bytes)
-		source.Include, source.Follow, source.List, source.Peek = r.include, r.followLinks, listFiles, peekFile
+		source.Include, source.Follow, source.List, source.Peek = r.include, r.followLinks, r.listFiles, peekFile
 		return func() { src, files = source, r }, err
 	})
 	return src, files, err
@@ -139,8 +139,10 @@ func (r *Files) followLinks(path string) string {
 	return real
 }
 
-// listFiles returns the files below a directory, by their paths in it.
-func listFiles(dir string) (files []string, err error) {
+// listFiles returns the files below a directory, by their paths in it. A new file there
+// may become a level of overrides, so the directory is among the paths.
+func (r *Files) listFiles(dir string) (files []string, err error) {
+	r.Paths = append(r.Paths, r.displayPath(dir)+"/")
 	err = fs.WalkDir(os.DirFS(dir), ".", func(path string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() {
 			files = append(files, path)
