@@ -57,7 +57,7 @@ func (c *Client) Get(ctx context.Context, r download.Request, w io.Writer) (down
 	}
 	defer body.Close()
 	h := r.Checksum.New()
-	n, err := c.copy(io.MultiWriter(w, h), &stallReader{body, stall}, length, r.Progress)
+	n, err := c.copy(io.MultiWriter(keepHoles(w, body), h), &stallReader{body, stall}, length, r.Progress)
 	switch {
 	case errors.Is(err, io.ErrUnexpectedEOF), err == nil && length >= 0 && n != length:
 		of := ""
