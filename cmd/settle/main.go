@@ -99,15 +99,22 @@ func parseCommand(args []string, help io.Writer) (generalFlags, command, error) 
 	return g.General, ctx.Selected().Target.Addr().Interface().(command), nil
 }
 
-// reportWithoutCommand prints a JSON report for a program that asked for JSON,
-// when no command came to print one.
+// reportWithoutCommand prints a report for a program that asked for JSON or for events,
+// when no command came to print one. Events that have begun do not begin again.
 func (a *app) reportWithoutCommand(args []string, endings []exit.Ending) {
-	if wantsOutput(args, "json") && args[0] != complete.Command {
-		r := newReport("", "")
-		endings[0].Report = &r
-		endings[0].Finish()
-		a.print(render.JSON([]model.Report{r}, render.Options{}))
+	format := render.JSON
+	switch {
+	case len(args) == 0 || args[0] == complete.Command:
+		return
+	case wantsOutput(args, "jsonl") && !a.out.HasOutput():
+		format = render.Events
+	case !wantsOutput(args, "json"):
+		return
 	}
+	r := newReport("", "")
+	endings[0].Report = &r
+	endings[0].Finish()
+	a.print(format([]model.Report{r}, render.Options{}))
 }
 
 // unreadTime is how long a report may wait for a reader after a signal.
@@ -124,7 +131,7 @@ func (a *app) handleSignals(args []string) {
 		}
 		endings := []exit.Ending{{Refused: &exit.Refusal{Code: exit.Failed, Err: &proc.Signalled{Signal: by.(syscall.Signal)}}}}
 		time.AfterFunc(unreadTime, func() { os.Exit(exit.Code(endings...)) })
-		if len(args) > 0 && !a.out.HasOutput() {
+		if !a.out.HasOutput() {
 			a.reportWithoutCommand(args, endings)
 		}
 		os.Exit(exit.Code(endings...))

@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"flag"
+	"io"
 	"os"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
@@ -46,6 +48,20 @@ func TestABugIsSaidToBeOne(t *testing.T) {
 	}
 	if err := json.Unmarshal(out.Bytes(), &r); err != nil || r.ExitCode != exit.Bug || r.Error == "" {
 		t.Errorf("%v: %s", err, &out)
+	}
+}
+
+// A reader of events gets the first and the last one, also when a signal precedes the command.
+func TestEventsEndWithoutACommand(t *testing.T) {
+	var out bytes.Buffer
+	a := &app{out: terminal.NewStream(&out), err: terminal.NewConsole(io.Discard, terminal.Options{Color: "never"})}
+	for range 2 { // the second call finds that events have begun
+		a.reportWithoutCommand([]string{"apply", "-o", "jsonl"}, []exit.Ending{{Refused: &exit.Refusal{Code: exit.Failed, Err: &proc.Signalled{Signal: syscall.SIGTERM}}}})
+	}
+	lines := strings.Split(strings.TrimSpace(out.String()), "\n")
+	if len(lines) != 3 || !strings.Contains(lines[0], `"type":"version"`) ||
+		!strings.Contains(lines[2], `"type":"run_finished"`) || !strings.Contains(lines[2], `"exit_code":143`) {
+		t.Errorf("the events are\n%s", &out)
 	}
 }
 
