@@ -81,7 +81,7 @@ func (s *Staging) choosePlace(path string, purge bool) error {
 	if err := unix.Fstat(s.p.fd, &above); err != nil {
 		return fail("look at", s.p.path, err)
 	}
-	within := s.base == "" || st.Dev != above.Dev
+	within := s.base == "" || st.Dev != above.Dev || isMount(s.p.fd, s.base)
 	if purge {
 		if at := s.p.mountPoint(s.base); within || at != "" {
 			return fail("exchange", path, disk.ErrMountPoint)
@@ -195,6 +195,12 @@ func (s *Staging) Place(ctx context.Context, n Placement) (began bool, err error
 // exchange puts the tree at the place of the old one, which goes with the staging.
 // The new directory gets the attributes of the old one where none are declared.
 func (s *Staging) exchange(old *unix.Stat_t, n Placement) (began bool, err error) {
+	if err := s.p.checkUnmounted(s.base); err != nil { // again: downloading and unpacking take time
+		return false, err
+	}
+	if err := s.keepLists(); err != nil {
+		return false, err
+	}
 	tree, err := openEntry(s.made.hold, stagedTree)
 	if err != nil {
 		return false, err
@@ -219,6 +225,28 @@ func (s *Staging) exchange(old *unix.Stat_t, n Placement) (began bool, err error
 	return err == nil, err
 }
 
+// keepLists gives the tree the access lists of the old directory, in place of those that it
+// has inherited from the directory above.
+func (s *Staging) keepLists() error {
+	old, err := openDirectoryAt(s.p.fd, s.base)
+	if err != nil {
+		return err
+	}
+	defer old.Close()
+	tree, err := openDirectoryAt(s.made.hold, stagedTree)
+	if err != nil {
+		return err
+	}
+	defer tree.Close()
+	for _, name := range []string{accessList, defaultList} {
+		list, _ := readAttribute(int(old.Fd()), name) // nil without one
+		if err := setList(int(tree.Fd()), name, list); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // finishExchange moves the tree that is ready in a staging directory to its place, where
 // the file system cannot exchange directories. That takes several steps, so everything
 // that removes a staging directory has to call this first: the run that made it, and the
@@ -228,6 +256,9 @@ func (p *parent) finishExchange(staging int, st *unix.Stat_t, base string) error
 	if kind(st) != disk.Directory || int(st.Uid) != unix.Geteuid() || // another user could plant a tree
 		unix.Fstatat(staging, stagedReady, &ready, unix.AT_SYMLINK_NOFOLLOW) != nil {
 		return nil
+	}
+	if err := p.checkUnmounted(base); err != nil {
+		return fail("replace", p.join(base), err)
 	}
 	err := unix.Renameat(p.fd, base, staging, stagedOld)
 	switch {

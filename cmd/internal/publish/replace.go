@@ -50,11 +50,17 @@ func newOutputFile(path string) (*outputFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, err := newReplacement(path, target, info.Mode().Perm())
+	s, err := newReplacement(path, target, 0o600) // private while it has the access list of its directory
 	if err != nil {
 		return nil, err
 	}
-	return s, s.Chmod(info.Mode().Perm())
+	if err = files.KeepAccessList(s.File, s.path); err == nil {
+		err = s.Chmod(info.Mode().Perm())
+	}
+	if err != nil {
+		return nil, s.close(err)
+	}
+	return s, nil
 }
 
 // newReplacement opens a new file beside the target that a path leads to, unless a link of
@@ -73,6 +79,23 @@ func newReplacement(path, target string, mode fs.FileMode) (*outputFile, error) 
 		return nil, err
 	}
 	return &outputFile{File: temp, path: target, release: release}, nil
+}
+
+// openToAppend opens or creates a file. It follows the links that a report follows.
+func openToAppend(path string) (*os.File, error) {
+	file, err := files.OpenThrough(path, os.O_WRONLY|os.O_APPEND)
+	if !errors.Is(err, fs.ErrNotExist) {
+		return file, err
+	}
+	pinned, release, err := files.Pin(path)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	if pinned == path {
+		pinned = FollowLinks(path)
+	}
+	return os.OpenFile(pinned, os.O_WRONLY|os.O_APPEND|os.O_CREATE|os.O_EXCL, 0o644) // O_EXCL follows no new link
 }
 
 // standardStream returns standard output or error if it goes to this file, else nil.
