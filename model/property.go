@@ -66,7 +66,7 @@ func (k Kind) String() string { return kindWords[k] }
 // Common lists the properties of every type, in the order of the reference.
 var Common = []Property{
 	{Name: "name", Kind: Line, Meaning: "the resource's name: unique within its type, used in references", Example: "reload"},
-	{Name: "alias", Kind: Line, Meaning: "a second name for references; the old name after a rename, so that its owed refreshes are kept",
+	{Name: "alias", Kind: Line, Meaning: "a second name for references. After a rename, set it to the old name to keep the owed refreshes",
 		More: `References may use the name or the alias. Names and aliases are unique within their type.
 
 After a rename, give the old name as alias. Refreshes owed to the old name, and the record of an unfinished attempt, then apply to the renamed resource.`,
@@ -83,7 +83,7 @@ After a rename, give the old name as alias. Refreshes owed to the old name, and 
 
 var.NAME is a variable, env.NAME an environment variable ("" when unset) and host.NAME a fact of the machine. With for_each there are also each.key and each.value. Operators: == != < <= > >=, in, contains, startsWith, endsWith and matches (a regular expression), joined by and, or and not. version("1.10") > version("1.9") compares versions, and < between two texts is an error. Functions: version, len, lower, upper, trim, split, int, float, string, and for lists any, all, none, one and count. An unknown name is an error.`,
 		Example: `host.family == "debian" and var.env != "test"`},
-	{Name: "control", Kind: Control, Meaning: "the form of when in CCM manifests: conditions under if and unless",
+	{Name: "control", Kind: Control, Meaning: "the CCM equivalent of the property when, with conditions under the keys if and unless",
 		More:    `if and unless are conditions like that of when. The resource is for the machine when the condition of if is true and that of unless is false.`,
 		Example: "if: host.os == \"linux\"\nunless: env.CI == \"true\""},
 	{Name: "require", Kind: Refs, Meaning: "run after these resources; skip this one when one of them failed",
@@ -114,7 +114,7 @@ Guards have the same limit, or five minutes without one.`,
 		More:    `Every failure is tried again, except when the process could not start. creates and guards are not read again between attempts.`,
 		Example: "3"},
 	{Name: "try_sleep", Kind: Duration, Default: "1s", Meaning: "pause between attempts", Example: "10s"},
-	{Name: "sensitive", Kind: Bool, Default: "false", Meaning: "show *** for its command, guards, stdin, environment and output everywhere; an exec then needs command",
+	{Name: "sensitive", Kind: Bool, Default: "false", Meaning: "show *** for its command, guards, stdin, environment and output everywhere. An exec must then set the property command",
 		More:    `References and reports use the name, so it stays visible and command has to be given separately. When only one value is secret, list it under secrets at the top of the manifest: settle then redacts that value and shows the rest.`,
 		Example: "true"},
 	{Name: "ignore_failure", Kind: Bool, Default: "false", Meaning: "a failure is reported and ignored: dependents run, subscribers are not refreshed",

@@ -99,5 +99,5 @@ func (*applyCommand) Help() string {
     settle apply -o json site.yaml        a report for programs
     generate | settle apply -             a manifest from standard input
 
-Exits 0 when the machine is as declared, 1 when a resource failed, and with --detailed-exitcode 2 when something changed.`
+Exits 0 when the machine is as declared, or 1 when a resource failed. With --detailed-exitcode it exits 2 when something changed.`
 }

@@ -44,7 +44,7 @@ type helperRunCommand struct {
 
 type helperTestCommand struct {
 	trialFlags
-	Dir    string         `arg:"" optional:"" help:"A directory of cases: NAME.input.json is the input, and the answer must contain NAME.expect.json."`
+	Dir    string         `arg:"" optional:"" help:"A directory of cases: NAME.input.json is the input, and the answer must contain everything in NAME.expect.json."`
 	Report []publish.File `sep:"none" placeholder:"FORMAT=FILE" help:"Write the result to a file, such as junit=FILE. Repeatable."`
 }
 

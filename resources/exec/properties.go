@@ -32,7 +32,7 @@ ${raw.var.x} inserts the value into shell text without quotes, for a number in a
 	{Name: "returns", Kind: model.Codes, Default: "[0]", Meaning: "exit codes that mean success",
 		More:    `A command that is killed by a signal or times out always fails.`,
 		Example: "[0, 1, 2]"},
-	{Name: "unchanged", Kind: model.CodesOrTrue, Meaning: "true, or exit codes from returns, that mean: the command ran and changed nothing",
+	{Name: "unchanged", Kind: model.CodesOrTrue, Meaning: "exit codes from returns that mean that the command ran and changed nothing; true stands for all of them",
 		More:    `Such a run is reported as unchanged and refreshes no subscriber. If every success is unchanged, the command is a check: plan shows it, but does not count it as something to do.`,
 		Example: "[0]"},
 	{Name: "creates", Kind: model.Lines, Meaning: "paths that the command creates; it does not run when all of them exist. Relative paths start at cwd",

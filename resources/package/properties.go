@@ -51,7 +51,7 @@ A version is the whole version as the package manager writes it (1.22.1-9), or a
 		Example: "new",
 	},
 	{
-		Name: "update", Kind: model.Line, Default: "auto", Meaning: "when settle updates the package index: auto (a package or version is not in it), never, or when it is older than a duration",
+		Name: "update", Kind: model.Line, Default: "auto", Meaning: "when settle updates the package index: auto (when a package or version is missing from it), never, or a duration (when the index is older than that)",
 		More:    `auto updates an index that does not have a package or version, at most once in a run. A duration such as 1d also updates an older index.`,
 		Example: "1d",
 	},

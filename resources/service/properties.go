@@ -59,7 +59,7 @@ A refresh that fails stays owed: the next run tries it again.`,
 		Example: "5s",
 	},
 	{
-		Name: "provider", Kind: model.Choice, Choices: []string{"systemd", "openrc"}, Default: "the one that runs", Meaning: "the service manager",
+		Name: "provider", Kind: model.Choice, Choices: []string{"systemd", "openrc"}, Default: "detected automatically", Meaning: "the service manager",
 		Example: "systemd",
 	},
 }
