@@ -1,6 +1,7 @@
 package secret
 
 import (
+	"encoding/json"
 	"fmt"
 	"html"
 	"iter"
@@ -55,9 +56,17 @@ func shellForms(text string) []string {
 		echoed.Replace(text),                  // as some shells print it with echo
 		jsonForm{}.quote(text),                // JSON, as in a log message that is JSON too
 		jsonForm{ascii: true}.quote(text),
+		marshal(text),          // as in the inventory, which is a JSON string in the input of a helper
+		marshal(marshal(text)), // that input, for a helper whose log is JSON too
 	}
 	slices.Sort(inShell)
 	return slices.Compact(inShell) // most secrets look the same in all
+}
+
+// marshal quotes a text as settle itself writes JSON.
+func marshal(text string) string {
+	data, _ := json.Marshal(text) // every string has a JSON form
+	return unquoted(string(data))
 }
 
 // inHTML escapes as most languages but Go do.

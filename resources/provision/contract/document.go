@@ -118,8 +118,8 @@ func (r *reader) begins(at int) string {
 	const most = 40
 	rest := string(r.data[at:])
 	if r.redact != nil {
-		front, whole := r.redact(decodeUnicode(string(r.data[:at]))), r.redact(decodeUnicode(string(r.data)))
-		if rest = r.redact(decodeUnicode(rest)); front+rest != whole {
+		redact := func(text string) string { return r.redact(decodeUnicode(r.redact(text))) } // decoding spoils JSON inside JSON
+		if rest = redact(rest); redact(string(r.data[:at]))+rest != redact(string(r.data)) {
 			return `"***"`
 		}
 	}
