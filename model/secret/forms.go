@@ -2,7 +2,6 @@ package secret
 
 import (
 	"encoding/json"
-	"fmt"
 	"html"
 	"iter"
 	"slices"
@@ -52,13 +51,13 @@ func shellForms(text string) []string {
 		strings.ReplaceAll(text, "'", `'\''`), // single quotes
 		inDouble.Replace(text),                // double quotes
 		quoteBytes(text),                      // no quotes, a backslash before each special byte
-		quoteANSI(text),                       // $'…', as shells trace commands
 		echoed.Replace(text),                  // as some shells print it with echo
 		jsonForm{}.quote(text),                // JSON, as in a log message that is JSON too
 		jsonForm{ascii: true}.quote(text),
 		marshal(text),          // as in the inventory, which is a JSON string in the input of a helper
 		marshal(marshal(text)), // that input, for a helper whose log is JSON too
 	}
+	inShell = append(inShell, escapedForms(text)...)
 	slices.Sort(inShell)
 	return slices.Compact(inShell) // most secrets look the same in all
 }
@@ -116,25 +115,6 @@ func quoteBytes(text string) string {
 			b.WriteByte('\\')
 		}
 		b.WriteByte(c)
-	}
-	return b.String()
-}
-
-// quoteANSI quotes as $'…' does.
-func quoteANSI(text string) string {
-	const named = "\a\b\x1b\f\n\r\t\v\\'"
-	var b strings.Builder
-	for i := range len(text) {
-		c := text[i]
-		switch at := strings.IndexByte(named, c); {
-		case at >= 0:
-			b.WriteByte('\\')
-			b.WriteByte(`abEfnrtv\'`[at])
-		case c < ' ' || c == 0x7f:
-			fmt.Fprintf(&b, `\%03o`, c)
-		default:
-			b.WriteByte(c)
-		}
 	}
 	return b.String()
 }

@@ -215,3 +215,27 @@ func TestLongValueIsRedactedLineByLine(t *testing.T) {
 		}
 	}
 }
+
+// The texts are what coreutils 9.1 and bash 5.2 print, with LC_ALL=C and with UTF-8.
+func TestEscapedBytesAreRedacted(t *testing.T) {
+	for _, tt := range []struct{ value, text, want string }{
+		{"Paßwort", `cat: 'Pa'$'\303\237''wort'`, `cat: '***'`},
+		{"Paßwort", `mkdir: '/x/Pa\303\237wort'`, `mkdir: '/x/***'`},
+		{"Paßwort", `+ : $'Pa\303\237wort'`, `+ : $'***'`},
+		{"Paßwort", `"cat: 'Pa'$'\\303\\237''wort'"`, `"cat: '***'"`},
+		{"ßabcß", `''$'\303\237''abc'$'\303\237'`, `''$'***'`},
+		{"ßabcß", `'x'$'\303\244\303\237''abc'$'\303\237''y'`, `'x'$'\303\244***''y'`},
+		{"aß'b", `'a'$'\303\237'\''b' 'a\303\237\'b'`, `'***' '***'`},
+		{"it'ß", `'it'\'''$'\303\237'`, `'***'`},
+		{"a\tb\x1bc\x7f\x01d", `'a'$'\t''b'$'\033''c'$'\177\001''d'`, `'***'`},
+		{"a\tb\x1bc\x7f\x01d", `'a\tb\033c\177\001d' $'a\tb\Ec\177\001d'`, `'***' $'***'`},
+		{"é\x1bb\\c", `'é'$'\033''b\c' ''$'\303\251\033''b\c' $'\303\251\Eb\\c'`, `'***' ''$'***' $'***'`},
+		{"it's\té", `‘it's\té’`, `‘***’`},
+		{"ab\xffé\u0085c", `'ab'$'\377''é'$'\302\205''c' $'ab\377é\302\205c'`, `'***' $'***'`},
+	} {
+		m, _ := New([]string{tt.value})
+		if got := m.Redact(tt.text); got != tt.want {
+			t.Errorf("%q in %s: got %s, want %s", tt.value, tt.text, got, tt.want)
+		}
+	}
+}
