@@ -98,7 +98,7 @@ func archives(w World, purged *sync.Map) archive.Options {
 	uid, gid := file.Owners()
 	return archive.Options{
 		Disk: files.Disk(), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Format: unpack.Format,
-		UID: uid, GID: gid, StateDir: w.StateDir, Purged: purged,
+		UID: uid, GID: gid, StateDir: w.StateDir, Purged: purged, Redact: w.Redact,
 		Stage: func(path string, purge bool) (archive.Staging, error) {
 			s, err := files.NewStaging(path, purge)
 			if err != nil {

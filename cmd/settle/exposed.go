@@ -14,7 +14,7 @@ import (
 // warnExposed warns when another user may change a file that controls a run of root: the
 // manifest and its values, or a program or source of a resource. It names the first such file.
 // m is nil for a manifest with problems.
-func warnExposed(m *model.Manifest, read []string) []model.Problem {
+func warnExposed(m *model.Manifest, read []string, redact func(string) string) []model.Problem {
 	paths, shown := make([]string, 0, len(read)), map[string]string{}
 	for _, path := range read {
 		if absolute, err := filepath.Abs(path); err == nil {
@@ -50,5 +50,6 @@ func warnExposed(m *model.Manifest, read []string) []model.Problem {
 			Suggestion: "chown root " + entry + " && chmod go-w " + entry,
 		}
 	}
-	return []model.Problem{{Pos: model.Pos{File: name}, Advice: advice}}
+	advice.Message, advice.Suggestion = redact(advice.Message), redact(advice.Suggestion) // a source or a program may be named by a secret
+	return []model.Problem{{Pos: model.Pos{File: redact(name)}, Advice: advice}}
 }

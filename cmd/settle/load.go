@@ -75,7 +75,7 @@ func (a *app) load(ctx context.Context, path string, o loadOptions) *loadedManif
 		warnings = append(warnings, l.makeRedactor(m, src.Environ)...)
 	}
 	if os.Geteuid() == 0 && (o.mode == "plan" || o.mode == "apply") {
-		warnings = append(warnings, warnExposed(m, slices.Concat(files.Paths, o.files))...)
+		warnings = append(warnings, warnExposed(m, slices.Concat(files.Paths, o.files), l.redactor.RedactPaths)...)
 	}
 	if o.strict {
 		problems, warnings = append(problems, warnings...).Sort(), nil

@@ -23,7 +23,7 @@ func (a *app) newPublisher(mode string, f reportFlags, titled bool) *publish.Pub
 
 // published returns the manifest as a publisher needs it.
 func (l *loadedManifest) published() publish.Run {
-	return publish.Run{Manifest: l.manifest, Report: &l.report, Redact: l.redactor.Redact}
+	return publish.Run{Manifest: l.manifest, Report: &l.report, Redact: l.redactor.RedactPaths}
 }
 
 // closeReports writes the report files and all output that needs every report.

@@ -98,6 +98,21 @@ func quoteURL(text, kept, digits string) string {
 	return b.String()
 }
 
+// decodeURL replaces each %XX by its byte. net/url is not for packages below model.
+func decodeURL(text string) string {
+	var b strings.Builder
+	for i := 0; i < len(text); i++ {
+		c := text[i]
+		if c == '%' && i+2 < len(text) {
+			if n, err := strconv.ParseUint(text[i+1:i+3], 16, 8); err == nil {
+				c, i = byte(n), i+2
+			}
+		}
+		b.WriteByte(c)
+	}
+	return b.String()
+}
+
 func unquoted(text string) string { return text[1 : len(text)-1] }
 
 // echoed interprets a text as the echo of dash does.

@@ -109,6 +109,10 @@ func listTexts(values []string) (texts, short []string) {
 		if clean := path.Clean("/" + whole)[1:]; len(clean) >= MinLength && clean != strings.TrimPrefix(whole, "/") {
 			texts = append(texts, clean)
 		}
+		// As part of a file URL it becomes a path, without its escapes.
+		if decoded := decodeURL(whole); len(decoded) >= MinLength {
+			texts = append(texts, decoded)
+		}
 	}
 	slices.Sort(texts)
 	return slices.Compact(texts), short

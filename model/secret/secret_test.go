@@ -239,3 +239,26 @@ func TestEscapedBytesAreRedacted(t *testing.T) {
 		}
 	}
 }
+
+func TestRedactPaths(t *testing.T) {
+	m, _ := New([]string{"first/second/third", "my horse?9", "root#123", "https://example.org/T0KEN/x?y", "T0KEN"})
+	for text, want := range map[string]string{
+		"open /x/first/second: no":            "open /x/***: no",
+		`mkdir "/x/first", /x/first`:          `mkdir "/x/***", /x/***`,
+		"/x/first/second/third.txt":           "/x/***.txt",
+		"/x/first/second/.third.settle-new":   "/x/***.settle-new",
+		"/x/.T0KEN.settle-new":                "/x/.***.settle-new",
+		"http://h/my horse http://h/root":     "http://h/*** http://h/***",
+		"404: http://h/my%20horse":            "404: http://h/***",
+		"get https://example.org/T0KEN/x now": "get *** now",
+	} {
+		if got := m.RedactPaths(text); got != want {
+			t.Errorf("%q gives %q, want %q", text, got, want)
+		}
+	}
+	for _, text := range []string{"su root", "/x\nfirst", "/x/firstly", "/x/first/other", "/x/my", "https://example.org/other", "write https:// here"} {
+		if got := m.RedactPaths(text); got != text {
+			t.Errorf("%q gives %q", text, got)
+		}
+	}
+}

@@ -27,8 +27,9 @@ type Options struct {
 	// Unpack unpacks an archive into an empty directory.
 	Unpack   func(ctx context.Context, archive *os.File, into *os.Root, how Unpacking) (Unpacked, error)
 	UID, GID func(name string) (uint32, error)
-	StateDir string    // of settle, where nothing is unpacked; "": not known
-	Purged   *sync.Map // gets the archive (model.Ref) of each directory with purge; may be nil
+	StateDir string         // of settle, where nothing is unpacked; "": not known
+	Purged   *sync.Map      // gets the archive (model.Ref) of each directory with purge; may be nil
+	Redact   model.Redactor // removes the secrets of the manifest; nil: there are none
 }
 
 // Staging is a private directory beside a path, as functions.

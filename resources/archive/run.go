@@ -261,12 +261,13 @@ func (t *attempt) checkStaged(tree *os.Root) error {
 	return nil
 }
 
-// archiveName returns the last element of the archive's path or URL.
+// archiveName returns the last element of the archive's path or URL. It redacts first,
+// because the end of a secret with a slash is not recognised later.
 func (t *attempt) archiveName() string {
 	if t.path != "" {
-		return path.Base(t.path)
+		return path.Base(t.Redact.Redact(t.path))
 	}
-	return path.Base(t.request.Address())
+	return path.Base(download.Request{URL: t.Redact.Redact(t.request.URL)}.Address())
 }
 
 // verify checks that the paths of creates exist after unpacking. Otherwise each run would
