@@ -49,10 +49,11 @@ func splitCCM(text string) ([]value.Part, []value.Problem) {
 	return parts, problems
 }
 
-// isOurs reports whether an expression in a CCM manifest is one of settle.
+// isOurs reports whether an expression in a CCM manifest is one of settle. The text for
+// a redacted secret is, so that it is refused as such.
 func isOurs(written string) bool {
 	word, _, ok := strings.Cut(strings.TrimPrefix(written, "${"), ".")
-	return ok && strings.HasPrefix(written, "${") && (word == "raw" || slices.Contains(value.Roots, word))
+	return ok && strings.HasPrefix(written, "${") && (word == "raw" || written == value.Redacted || slices.Contains(value.Roots, word))
 }
 
 // plainCharacters mean the same with and without quotes.
