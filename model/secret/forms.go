@@ -1,7 +1,7 @@
 package secret
 
 import (
-	"fmt"
+	"encoding/json"
 	"html"
 	"iter"
 	"slices"
@@ -51,13 +51,21 @@ func shellForms(text string) []string {
 		strings.ReplaceAll(text, "'", `'\''`), // single quotes
 		inDouble.Replace(text),                // double quotes
 		quoteBytes(text),                      // no quotes, a backslash before each special byte
-		quoteANSI(text),                       // $'…', as shells trace commands
 		echoed.Replace(text),                  // as some shells print it with echo
 		jsonForm{}.quote(text),                // JSON, as in a log message that is JSON too
 		jsonForm{ascii: true}.quote(text),
+		marshal(text),          // as in the inventory, which is a JSON string in the input of a helper
+		marshal(marshal(text)), // that input, for a helper whose log is JSON too
 	}
+	inShell = append(inShell, escapedForms(text)...)
 	slices.Sort(inShell)
 	return slices.Compact(inShell) // most secrets look the same in all
+}
+
+// marshal quotes a text as settle itself writes JSON.
+func marshal(text string) string {
+	data, _ := json.Marshal(text) // every string has a JSON form
+	return unquoted(string(data))
 }
 
 // inHTML escapes as most languages but Go do.
@@ -90,6 +98,21 @@ func quoteURL(text, kept, digits string) string {
 	return b.String()
 }
 
+// decodeURL replaces each %XX by its byte. net/url is not for packages below model.
+func decodeURL(text string) string {
+	var b strings.Builder
+	for i := 0; i < len(text); i++ {
+		c := text[i]
+		if c == '%' && i+2 < len(text) {
+			if n, err := strconv.ParseUint(text[i+1:i+3], 16, 8); err == nil {
+				c, i = byte(n), i+2
+			}
+		}
+		b.WriteByte(c)
+	}
+	return b.String()
+}
+
 func unquoted(text string) string { return text[1 : len(text)-1] }
 
 // echoed interprets a text as the echo of dash does.
@@ -107,25 +130,6 @@ func quoteBytes(text string) string {
 			b.WriteByte('\\')
 		}
 		b.WriteByte(c)
-	}
-	return b.String()
-}
-
-// quoteANSI quotes as $'…' does.
-func quoteANSI(text string) string {
-	const named = "\a\b\x1b\f\n\r\t\v\\'"
-	var b strings.Builder
-	for i := range len(text) {
-		c := text[i]
-		switch at := strings.IndexByte(named, c); {
-		case at >= 0:
-			b.WriteByte('\\')
-			b.WriteByte(`abEfnrtv\'`[at])
-		case c < ' ' || c == 0x7f:
-			fmt.Fprintf(&b, `\%03o`, c)
-		default:
-			b.WriteByte(c)
-		}
 	}
 	return b.String()
 }

@@ -215,3 +215,50 @@ func TestLongValueIsRedactedLineByLine(t *testing.T) {
 		}
 	}
 }
+
+// The texts are what coreutils 9.1 and bash 5.2 print, with LC_ALL=C and with UTF-8.
+func TestEscapedBytesAreRedacted(t *testing.T) {
+	for _, tt := range []struct{ value, text, want string }{
+		{"Paßwort", `cat: 'Pa'$'\303\237''wort'`, `cat: '***'`},
+		{"Paßwort", `mkdir: '/x/Pa\303\237wort'`, `mkdir: '/x/***'`},
+		{"Paßwort", `+ : $'Pa\303\237wort'`, `+ : $'***'`},
+		{"Paßwort", `"cat: 'Pa'$'\\303\\237''wort'"`, `"cat: '***'"`},
+		{"ßabcß", `''$'\303\237''abc'$'\303\237'`, `''$'***'`},
+		{"ßabcß", `'x'$'\303\244\303\237''abc'$'\303\237''y'`, `'x'$'\303\244***''y'`},
+		{"aß'b", `'a'$'\303\237'\''b' 'a\303\237\'b'`, `'***' '***'`},
+		{"it'ß", `'it'\'''$'\303\237'`, `'***'`},
+		{"a\tb\x1bc\x7f\x01d", `'a'$'\t''b'$'\033''c'$'\177\001''d'`, `'***'`},
+		{"a\tb\x1bc\x7f\x01d", `'a\tb\033c\177\001d' $'a\tb\Ec\177\001d'`, `'***' $'***'`},
+		{"é\x1bb\\c", `'é'$'\033''b\c' ''$'\303\251\033''b\c' $'\303\251\Eb\\c'`, `'***' ''$'***' $'***'`},
+		{"it's\té", `‘it's\té’`, `‘***’`},
+		{"ab\xffé\u0085c", `'ab'$'\377''é'$'\302\205''c' $'ab\377é\302\205c'`, `'***' $'***'`},
+	} {
+		m, _ := New([]string{tt.value})
+		if got := m.Redact(tt.text); got != tt.want {
+			t.Errorf("%q in %s: got %s, want %s", tt.value, tt.text, got, tt.want)
+		}
+	}
+}
+
+func TestRedactPaths(t *testing.T) {
+	m, _ := New([]string{"first/second/third", "my horse?9", "root#123", "https://example.org/T0KEN/x?y", "T0KEN"})
+	for text, want := range map[string]string{
+		"open /x/first/second: no":            "open /x/***: no",
+		`mkdir "/x/first", /x/first`:          `mkdir "/x/***", /x/***`,
+		"/x/first/second/third.txt":           "/x/***.txt",
+		"/x/first/second/.third.settle-new":   "/x/***.settle-new",
+		"/x/.T0KEN.settle-new":                "/x/.***.settle-new",
+		"http://h/my horse http://h/root":     "http://h/*** http://h/***",
+		"404: http://h/my%20horse":            "404: http://h/***",
+		"get https://example.org/T0KEN/x now": "get *** now",
+	} {
+		if got := m.RedactPaths(text); got != want {
+			t.Errorf("%q gives %q, want %q", text, got, want)
+		}
+	}
+	for _, text := range []string{"su root", "/x\nfirst", "/x/firstly", "/x/first/other", "/x/my", "https://example.org/other", "write https:// here"} {
+		if got := m.RedactPaths(text); got != text {
+			t.Errorf("%q gives %q", text, got)
+		}
+	}
+}
