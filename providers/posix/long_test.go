@@ -18,3 +18,17 @@ func TestCommandsThatNoSystemStartsAreRefused(t *testing.T) {
 		t.Errorf("a longer one: %v", err)
 	}
 }
+
+// for_each repeats a long command, so the work for each word has to be small.
+func TestWordsAreCheckedWithoutAllocations(t *testing.T) {
+	for _, word := range []string{"*", "$a", "~", "a>b", "|", "“", "'a'", "$1", "[a", "${{", "a=b"} {
+		line := "echo =" + strings.Repeat(" "+word, 2000)
+		allocations := testing.AllocsPerRun(1, func() {
+			_ = checkLine(line, nil)
+			Warnings(line, nil)
+		})
+		if allocations > 200 {
+			t.Errorf("2000 times %s: %.0f allocations", word, allocations)
+		}
+	}
+}

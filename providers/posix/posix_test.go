@@ -168,7 +168,8 @@ func FuzzArgv(f *testing.F) {
 		if err != nil {
 			return
 		}
-		words, _ := splitWords(strings.TrimSuffix(line, "\n"), nil)
+		all, _ := splitWords(strings.TrimSuffix(line, "\n"), nil)
+		words := slices.Collect(all)
 		if len(words) != len(argv) {
 			t.Fatalf("scan(%q) sees %d words, Argv %q", line, len(words), argv)
 		}
