@@ -136,7 +136,7 @@ func (t *Texts) findPlaces(text string, placeholders []model.Placeholder, langua
 	if t.parser == nil {
 		t.parser, t.places = syntax.NewParser(syntax.KeepComments(true)), map[parsed][]place{}
 	}
-	if !t.Budget.Spend(budget.ShellBytes, baseBytes+len(text)) {
+	if !t.Budget.Spend(budget.ShellBytes, weigh(text)) {
 		return nil, t.Budget.Err()
 	}
 	places, err := newForm(text, placeholders).findPlaces(t.parser, languages)
@@ -144,6 +144,17 @@ func (t *Texts) findPlaces(text string, placeholders []model.Placeholder, langua
 		t.places[key] = places
 	}
 	return places, err
+}
+
+// weigh returns the cost of parsing a text, in bytes of text. Each operator of a chain such as
+// a|b|c nests the tree once more, and a deep tree takes much longer to walk.
+func weigh(text string) int {
+	const usual, bytesEach = 100, 3
+	operators := 0
+	for _, operator := range []string{"|", "&", "(", "="} {
+		operators += strings.Count(text, operator)
+	}
+	return baseBytes + len(text) + bytesEach*max(0, operators-usual)
 }
 
 func (f *form) findPlaces(parser *syntax.Parser, languages []syntax.LangVariant) ([]place, error) {
