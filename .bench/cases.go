@@ -351,7 +351,7 @@ func million(l *lab, n int) ([]program, error) {
 	loads := l.apply(settled, file, fmt.Sprintf("0 changed, %d unchanged", n))
 	loads.argv = append([]string{"/usr/bin/env", "SETTLE_LARGE_MANIFEST=1"}, loads.argv...)
 	if 3*n > limit { // a name, its map and what it is: each resource is three values
-		loads = l.apply(settled+", refused", file, "more than 1,000,000 values", "-o", "json")
+		loads = l.apply(settled+", refused", file, "more than 1,500,000 values", "-o", "json")
 		loads.exit = 65
 	}
 	return []program{

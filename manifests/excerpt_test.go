@@ -106,9 +106,9 @@ func TestExcessIsRefusedEarly(t *testing.T) {
 		last       string
 	}{
 		{"values", "[" + strings.Repeat("a,", 1_000_000) + "]", 1, "m.yaml:1:2000000: more than 1,000,000 values; split it into several manifests"},
-		{"brackets", "[" + strings.Repeat("[],", 4_000_000) + "]", 1, "m.yaml:1:2250001: more than 1,000,000 values, by the brackets, commas, dashes and colons so far; split it into several manifests"},
-		{"dashes", strings.Repeat("-\n", 6_000_000), 1, "m.yaml:1500001:1: more than 1,000,000 values, by the brackets, commas, dashes and colons so far; split it into several manifests"},
-		{"keys in JSON", "{" + strings.Repeat(`"a":"b",`, 1_500_000) + "}", 1, "m.yaml:1:6000001: more than 1,000,000 values, by the brackets, commas, dashes and colons so far; split it into several manifests"},
+		{"brackets", "[" + strings.Repeat("[],", 2_000_000) + "]", 1, "m.yaml:1:4500002: more than 1,500,000 values and references in one file; split it into several manifests"},
+		{"dashes", strings.Repeat("-\n", 6_000_000), 1, "m.yaml:1500001:1: more than 1,500,000 values and references in one file; split it into several manifests"},
+		{"keys in JSON", "{" + strings.Repeat(`"a":"b",`, 1_500_000) + "}", 1, "m.yaml:1:6000002: more than 1,500,000 values and references in one file; split it into several manifests"},
 		{"expressions", "vars: {v: a}\nresources:\n- exec:\n  - a: {command: cat, stdin: '" + strings.Repeat("${var.v}", 600_001) + "'}\n", 1, "m.yaml:4:30: the manifest is too large to load, mostly because of its expressions; split it into several manifests; or set SETTLE_LARGE_MANIFEST=1"},
 		{"prose is no value", "x-text: |\n" + strings.Repeat("  a manifest, as a rule: a short one - it has few values.\n", 40_000) + "resources: x\n", 1, `m.yaml:40002:12: want a list of entries under resources, got "x"; begin each entry with a dash: "- exec:"`},
 		{"problems", strings.Repeat("- x\n", 20_000), 10_001, `m.yaml:10000:3: want a type with its resources, got "x"; write the type first: "- exec:"`},

@@ -22,6 +22,9 @@ const (
 	// MaxValues is how many values may be written out: a hundred for each of ten
 	// thousand resources.
 	MaxValues = 1_000_000
+	// MaxParsed is how many values and references one file may have together. They are
+	// counted before it is parsed, when they cannot be told apart yet.
+	MaxParsed = 1_500_000
 	// MinAliased and MaxAliased bound how many values all aliases may stand for.
 	// Between them the bound is ten for each value that is written out.
 	MinAliased, MaxAliased = 500_000, 10_000_000

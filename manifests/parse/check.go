@@ -110,7 +110,9 @@ func (c *checker) admit(n *yaml.Node, depth int) bool {
 	case c.Written > entry.MaxValues:
 		c.refuse(n, "more than 1,000,000 values", "split it into several manifests")
 	default:
-		c.unsafe = !c.sink.Spend(c.file.Pos(n), budget.YAMLValues, len(n.Content))
+		paid := min(len(n.Content), c.file.prepaid)
+		c.file.prepaid -= paid
+		c.unsafe = !c.sink.Spend(c.file.Pos(n), budget.YAMLValues, len(n.Content)-paid)
 	}
 	return !c.unsafe
 }

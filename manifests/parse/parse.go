@@ -22,6 +22,8 @@ type File struct {
 	Path string // as messages show it
 	Text Text
 	Root *yaml.Node // nil when the file holds nothing, or no valid YAML
+
+	prepaid int // values for which Parse has spent the budget, so that Check need not
 }
 
 // Parse reads the one document of a file. Problems go to the sink. The tree may
@@ -29,22 +31,19 @@ type File struct {
 func Parse(path string, data []byte, sink *entry.Sink) *File {
 	text, problem := newText(data)
 	f := &File{Path: path, Text: text}
-	if problem == nil {
-		problem = f.checkSize()
-	}
 	if problem != nil {
 		problem.File = path
 		sink.Refuse(*problem)
 		return f
 	}
-	if !sink.Spend(model.Pos{File: path, Line: 1, Column: 1}, budget.FileBytes, len(data)) {
+	if !f.admit(len(data), sink) {
 		return f
 	}
 	r := strings.NewReader(f.Text.All)
 	documents, err := decodeDocuments(r)
 	if err != nil {
 		sink.Refuse(*f.explainSyntax(err, len(f.Text.All)-r.Len()))
-		sink.Budget.Spend(budget.YAMLValues, min(len(data), entry.MaxValues)) // Check cannot count them, and more files may follow
+		sink.Budget.Spend(budget.YAMLValues, max(0, min(len(data), entry.MaxValues)-f.prepaid)) // Check cannot count them, and more files may follow
 		return f
 	}
 	if len(documents) > 1 {
@@ -56,20 +55,32 @@ func Parse(path string, data []byte, sink *entry.Sink) *File {
 	return f
 }
 
-// checkSize refuses a text for which the library would need too much time or memory.
-func (f *File) checkSize() *model.Problem {
+// admit spends the budget for parsing. It returns false after refusing a text for which
+// the library would need too much time or memory.
+func (f *File) admit(size int, sink *entry.Sink) bool {
+	refuse := func(at int, message, suggestion string) bool {
+		line, column := f.Text.Place(at)
+		f.Refuse(sink, &yaml.Node{Line: line, Column: column}, message, suggestion)
+		return false
+	}
 	if at := f.Text.findTagDirective(); at >= 0 {
-		p := &model.Problem{Advice: model.Advice{Message: "%TAG means nothing in a manifest", Suggestion: "leave it out"}}
-		p.Line, p.Column = f.Text.Place(at)
-		return p
+		return refuse(at, "%TAG means nothing in a manifest", "leave it out")
 	}
-	at := f.Text.findExcess()
-	if at < 0 {
-		return nil
+	if at := f.Text.findRiskyMark(); at >= 0 {
+		return refuse(at, "a byte order mark (U+FEFF) within a large file", `take it out, or write it as an escape in double quotes: "\uFEFF"`)
 	}
-	p := &model.Problem{Advice: model.Advice{Message: "more than 1,000,000 values, by the brackets, commas, dashes and colons so far", Suggestion: "split it into several manifests"}}
-	p.Line, p.Column = f.Text.Place(at)
-	return p
+	start := model.Pos{File: f.Path, Line: 1, Column: 1}
+	if !sink.Spend(start, budget.FileBytes, size) {
+		return false
+	}
+	found, at := f.Text.count()
+	if found.values > entry.MaxParsed {
+		return refuse(at, "more than 1,500,000 values and references in one file", "split it into several manifests")
+	}
+	f.prepaid = found.values
+	sink.Budget.Spend(budget.YAMLValues, found.values)
+	sink.Budget.Spend(budget.Anchors, found.anchors)
+	return sink.Spend(start, budget.Comments, found.comments)
 }
 
 // Pos returns the place of a node of the file.

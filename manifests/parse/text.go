@@ -87,7 +87,7 @@ func newText(data []byte) (Text, *model.Problem) {
 	if name := wideEncoding(data); name != "" {
 		return Text{}, &model.Problem{Pos: start, Advice: model.Advice{Message: "the file is " + name + " text", Suggestion: "save it as UTF-8"}}
 	}
-	t := Text{All: string(bytes.TrimPrefix(data, []byte("\ufeff")))}
+	t := Text{All: string(bytes.TrimPrefix(data, []byte(byteOrderMark)))}
 	if strings.Contains(t.All, "\r\n") {
 		t.All = strings.ReplaceAll(t.All, "\r\n", "\n")
 	}
@@ -122,64 +122,35 @@ func (t *Text) findForbidden() (at int, message, suggestion string) {
 	return 0, "", ""
 }
 
-// maxSigns bounds how many characters may look like the start of a value. It is
-// checked before the library builds a tree, which takes some 350 bytes for each
-// value. It exceeds MaxValues by half, for commas and dashes in sentences.
-const maxSigns = entry.MaxValues + entry.MaxValues/2
+// count returns the amounts of the text, and the offset where the count ended. It returns
+// zeros for a text that cannot have too much of anything, to save the time.
+func (t *Text) count() (a amounts, at int) {
+	const usual = 32 // bytes for each comment or anchor
+	if len(t.All) <= entry.MaxParsed && usual*countAny(t.All, "#&") <= len(t.All) {
+		return amounts{}, 0
+	}
+	return count(t.All, entry.MaxParsed)
+}
 
-// findExcess returns the offset at which a text has more than maxSigns signs of a
-// value, -1 when it has fewer. A text with fewer bytes than that is not searched.
-func (t *Text) findExcess() int {
-	if len(t.All) <= maxSigns {
+const byteOrderMark = "\ufeff"
+
+// findRiskyMark returns the offset of a byte order mark within a text that may have too many
+// values, -1 for none. Behind such a mark the library may skip the first character of any
+// line, depending on its buffer. So the counter cannot follow it.
+func (t *Text) findRiskyMark() int {
+	at := strings.Index(t.All, byteOrderMark)
+	if at < 0 || 2*countAny(t.All, "[{,:-?#&") <= entry.MaxParsed {
 		return -1
 	}
-	var counter signCounter
-	for i := range len(t.All) {
-		if counter.add(t.All, i); counter.signs > maxSigns {
-			return i
-		}
+	return at
+}
+
+// countAny returns how many bytes of a text are one of some ASCII characters.
+func countAny(text, characters string) (n int) {
+	for i := range len(characters) {
+		n += strings.Count(text, characters[i:i+1])
 	}
-	return -1
-}
-
-// signCounter estimates the number of values in a text without parsing it.
-type signCounter struct {
-	signs int
-	inKey bool // in a key between braces, which has a value even without a colon
-}
-
-// add counts the byte at an offset of a text.
-func (s *signCounter) add(text string, i int) {
-	switch c := text[i]; c {
-	case '[', '{':
-		s.signs, s.inKey = s.signs+1, c == '{'
-	case '}':
-		s.inKey = false
-	case ',':
-		if s.signs++; s.inKey {
-			s.signs++
-		}
-	case '#': // the library keeps comments, at a higher price than values
-		if i > 0 && text[i-1] <= ' ' {
-			s.signs += 3
-		}
-	case '-', '?':
-		if endsWord(text, i) {
-			s.signs++
-		}
-	case ':':
-		if s.inKey = false; endsWord(text, i) {
-			s.signs += 2 // a key, and its value
-		} else if i > 0 && strings.IndexByte(`"'`, text[i-1]) >= 0 {
-			s.signs++
-		}
-	}
-}
-
-// endsWord reports whether the byte at an offset may be the last one of a word. To YAML, U+0085
-// and U+2028 end lines too.
-func endsWord(text string, i int) bool {
-	return i+1 == len(text) || strings.IndexByte(" \t\r\n,]}\xc2\xe2", text[i+1]) >= 0
+	return n
 }
 
 // findTagDirective returns the offset of the first %TAG at the start of a line, -1 for none. The

@@ -10,6 +10,8 @@ type Work int
 const (
 	FileBytes    Work = iota // of YAML that is parsed
 	YAMLValues               // that are parsed
+	Anchors                  // that are parsed
+	Comments                 // that are parsed; adjacent lines are one
 	Variables                // that are declared
 	Resources                // that are decoded
 	Properties               // of resources, with those of defaults
@@ -36,6 +38,8 @@ var works = [...]struct {
 }{
 	FileBytes:    {80 << 20, "the size of its files", splitManifest},
 	YAMLValues:   {1_900_000, "its values", splitManifest},
+	Anchors:      {500_000, "its anchors", "keep only those that an alias uses"},
+	Comments:     {800_000, "its comments", "take them out"},
 	Variables:    {600_000, "its variables", splitManifest},
 	Resources:    {500_000, "its resources", splitManifest},
 	Properties:   {2_000_000, "the properties of its resources", splitManifest},

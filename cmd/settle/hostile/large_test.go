@@ -64,12 +64,15 @@ func listCostly() []costly {
 		{"doubling", ccm + "   - r: {command: 'echo ${ reduce(1..60, #acc + #acc, `a`) }'}\n", "too long"},
 		{"secrets", "vars: {s: {secret: true, default: '" + repeat(`%d"$é<\`, 50_000) + "'}}\nresources: []\n", "secrets"},
 		{"tag directive", "%TAG !a! " + strings.Repeat("x", 1<<20) + "\n---\n" + repeat("- !a!b %d\n", 9000), "%TAG"},
-		{"other line ends", strings.Repeat("-\u0085", 5_000_000), "1,000,000 values"},
-		{"comments", "a: b\n" + strings.Repeat("  #\n#\n", 2_000_000), "1,000,000 values"},
+		{"other line ends", strings.Repeat("-\u0085", 5_000_000), "1,500,000 values"},
+		{"comments", "a: b\n" + strings.Repeat("  #\n#\n", 2_000_000), "its comments"},
+		{"anchors", "x-a:\n" + repeat("- &a%d\n", 500_000), "its anchors"},
+		{"values behind a block in quotes", "x-a: ['\nb: |\n  '," + strings.Repeat("a,", 1_600_000), "1,500,000 values"},
+		{"values behind a byte order mark", "x-a: [\ufeff,\n#" + strings.Repeat("a,", 1_600_000), "byte order mark"},
 		{"patterns", "- provision:\n  - a: {helper: x, cert_deny_list: [" + repeat(`'^\pL{990}%d$',`, 3000) + "]}\n", "expressions"},
 		{"open braces", ccm + "   - r: {stdin: '" + strings.Repeat("${ ", 500_000) + "'}\n", "has no end"},
 		{"aliases of a long text", "x-a: &a " + strings.Repeat("a", 1<<20) + "\nsecrets: [" + strings.Repeat("*a,", 50_000) + "]\n", "texts"},
-		{"keys without values", "x-a: {" + strings.Repeat("a,", 1_400_000), "1,000,000 values"},
+		{"keys without values", "x-a: {" + strings.Repeat("a,", 1_400_000), "1,500,000 values"},
 		{"levels", "resources: []\nhierarchy: " + list, "100 levels"},
 		{"resources", "- service:\n" + repeat("  - s%d:\n", 300_000), "too large to load"},
 	}
@@ -91,6 +94,9 @@ func TestLargeOrdinaryManifestsLoad(t *testing.T) {
 		"Unicode classes":           hosts + "  - r: {when: 'all(var.h, # matches `^[\\p{L}\\p{N}._-]{1,64}$`)'}\n",
 		"many groups":               hosts + "  - r: {when: 'var.h[0] matches `" + strings.Repeat("([0-9a-f]{1,4}:){1,7}|", 20) + "`'}\n",
 		"a dashboard for each host": hosts + "  - ${each.value}: {for_each: '${var.h}', stdin: '" + strings.Repeat("legend: {{instance}} ", 2000) + "'}\n",
+		"a table as content":        "- file:\n  - name: /f\n    content: |\n" + strings.Repeat("      1,\"2\",3,4,5,6,7,8\n", 220_000),
+		"a table in quotes":         "- file: {name: /f, content: '" + strings.Repeat("1,", 1_600_000) + "'}\n",
+		"lines of comments":         strings.Repeat("# a, b\n", 600_000) + "- exec: {name: a}\n",
 		"inputs":                    "- file:\n" + repeat("  - /app/src/main/module%d/settings.conf: {content: x}\n", 3000) + "- exec:\n" + repeat("  - r%[1]d: {inputs: '/app/**/module%[1]d/*.conf'}\n", 150),
 	} {
 		cmd := exec.CommandContext(t.Context(), "settle", "validate", "-")
