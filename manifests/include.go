@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/manifests/shape"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/value"
 )
 
@@ -43,6 +44,9 @@ func (r includeReader) read(root *yaml.Node) (list []inclusion, all bool) {
 	items := []*yaml.Node{under}
 	if under.Kind == yaml.SequenceNode {
 		items = under.Content
+	}
+	if !r.Sink.Spend(r.File.Pos(under), budget.Includes, len(items)) {
+		return nil, false
 	}
 	all = true
 	for _, item := range items {

@@ -246,3 +246,24 @@ func TestFileOfTwoIncludesIsLoadedOnce(t *testing.T) {
 		t.Errorf("the resources are %s", joined)
 	}
 }
+
+// Each search for a file takes a system call for every directory on its path.
+func TestSearchesForIncludedFilesAreBounded(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct {
+		path  string
+		most  int
+		loads bool
+	}{
+		{"a.yaml", 2, true},
+		{strings.Repeat("d/", 1000) + "missing.yaml", 500, false},
+	} {
+		searches := 0
+		src := source("include:\n" + strings.Repeat("- "+tt.path+"\n", 600))
+		src.Dir, src.Include = "/srv", folder{"a.yaml": one("a")}.read
+		src.Follow = func(path string) string { searches++; return path }
+		if m, _, _ := manifests.Load(src, execType()); searches > tt.most || (m != nil) != tt.loads {
+			t.Errorf("%.20s: %d searches, loaded: %t", tt.path, searches, m != nil)
+		}
+	}
+}

@@ -15,6 +15,7 @@ import (
 	"github.com/settle-cm/settle/manifests/eval"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/value"
 )
 
@@ -100,6 +101,7 @@ type opening struct {
 type text struct {
 	*parse.File
 	size int
+	real string // of its file
 }
 
 // open parses a file and adds it.
@@ -108,7 +110,7 @@ func (g *gatherer) open(f *file, data []byte) {
 	before := g.sink.Count()
 	f.File = parse.Parse(f.Path, data, g.sink)
 	g.partial = g.partial || f.Root == nil && g.sink.Count() > before
-	g.texts[f.abs] = text{f.File, len(data)}
+	g.texts[f.abs] = text{f.File, len(data), f.real}
 	if f == g.main {
 		g.name = findName(f.Root)
 	}
@@ -170,6 +172,24 @@ func (g *gatherer) followLinks(path string) string {
 	return g.follow(path)
 }
 
+// findReal sets the real path of a file. path is the path as it is written. It returns false
+// after reporting that the budget is exhausted.
+func (g *gatherer) findReal(in *file, path string) bool {
+	const anyFile = 18       // steps beside one for each directory on its path
+	steps := len(path) / 100 // aliases may repeat a long path
+	known, isKnown := g.texts[in.abs]
+	if !isKnown {
+		steps += anyFile + strings.Count(path, "/")
+	}
+	if !g.sink.Spend(in.at, budget.Includes, steps) {
+		return false
+	}
+	if in.real = known.real; !isKnown {
+		in.real = g.followLinks(in.abs)
+	}
+	return true
+}
+
 // include opens one file that f includes, and returns it.
 func (g *gatherer) include(r includeReader, f *file, one inclusion) *file {
 	path := one.path.Text
@@ -178,7 +198,10 @@ func (g *gatherer) include(r includeReader, f *file, one inclusion) *file {
 		in.Path, in.abs = filepath.Join(filepath.Dir(f.Path), path), filepath.Join(f.dir, path)
 	}
 	in.abs = filepath.Clean(in.abs)
-	in.real = g.followLinks(in.abs)
+	if !g.findReal(in, path) {
+		g.partial = true
+		return in
+	}
 	in.dir = filepath.Dir(in.abs)
 	if one.vars != nil || one.isApplied {
 		in.scope = eval.NewScope(f.scope, f.File, one.vars, in.at)

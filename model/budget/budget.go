@@ -12,6 +12,7 @@ const (
 	YAMLValues               // that are parsed
 	Anchors                  // that are parsed
 	Comments                 // that are parsed; adjacent lines are one
+	Includes                 // entries, and the steps of finding their files
 	Variables                // that are declared
 	Resources                // that are decoded
 	Properties               // of resources, with those of defaults
@@ -40,6 +41,7 @@ var works = [...]struct {
 	YAMLValues:   {1_900_000, "its values", splitManifest},
 	Anchors:      {500_000, "its anchors", "keep only those that an alias uses"},
 	Comments:     {800_000, "its comments", "take them out"},
+	Includes:     {500_000, "its includes", "include fewer files, and each of them once"},
 	Variables:    {600_000, "its variables", splitManifest},
 	Resources:    {500_000, "its resources", splitManifest},
 	Properties:   {2_000_000, "the properties of its resources", splitManifest},

@@ -73,6 +73,7 @@ func listCostly() []costly {
 		{"open braces", ccm + "   - r: {stdin: '" + strings.Repeat("${ ", 500_000) + "'}\n", "has no end"},
 		{"aliases of a long text", "x-a: &a " + strings.Repeat("a", 1<<20) + "\nsecrets: [" + strings.Repeat("*a,", 50_000) + "]\n", "texts"},
 		{"keys without values", "x-a: {" + strings.Repeat("a,", 1_400_000), "1,500,000 values"},
+		{"includes", "include: [" + strings.Repeat("a,", 500_000) + "]\n", "its includes"},
 		{"levels", "resources: []\nhierarchy: " + list, "100 levels"},
 		{"resources", "- service:\n" + repeat("  - s%d:\n", 300_000), "too large to load"},
 	}
