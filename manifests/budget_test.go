@@ -1,10 +1,13 @@
 package manifests_test
 
 import (
+	"fmt"
+	"runtime"
 	"strings"
 	"testing"
 
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/resources"
 )
@@ -43,4 +46,37 @@ ccm:
 			}
 		}
 	}
+}
+
+// The search for a suggestion takes most of the time of a mistake, and allocates for each
+// known word. It is left out for a mistake that is repeated or not shown.
+func TestDroppedMistakesGetNoSuggestion(t *testing.T) {
+	const lines = 2000
+	full := "x-a: {" + strings.Repeat("a,", entry.MaxProblems-10) + "}\n" // nearly: else no resource is decoded
+	for _, tt := range []struct {
+		start, line string
+		most        uint64 // allocations for each line
+	}{
+		{full, "key_%d: 1\n", 13},
+		{full + "resources:\n", "- exe_%d:\n", 15},
+		{full + "defaults:\n", " exe_%d: 1\n", 13},
+		{full + "resources:\n- exec:\n  - r:\n", "     comand_%d: 1\n", 13},
+		{"x-a: &a {comand: 1}\nresources:\n- exec:\n", "  - r%d: *a\n", 26},
+	} {
+		var text strings.Builder
+		for n := range lines {
+			fmt.Fprintf(&text, tt.line, n)
+		}
+		if with, without := countAllocations(tt.start+text.String()), countAllocations(tt.start); with > without+lines*tt.most {
+			t.Errorf("%q: %d allocations each", tt.line, (with-without)/lines)
+		}
+	}
+}
+
+func countAllocations(text string) uint64 {
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	load("m.yaml", text)
+	runtime.ReadMemStats(&after)
+	return after.Mallocs - before.Mallocs
 }

@@ -138,6 +138,9 @@ func (r keyReader) readValue(p *model.Property, key, value *yaml.Node) (model.Va
 // refuseUnknown reports an unknown key. The nodes below it are still read where its
 // meaning is clear, so that the mistakes there are reported too.
 func (r keyReader) refuseUnknown(k *keys, key, value *yaml.Node) {
+	if r.sink.SkipProblem(r.file.Pos(key)) {
+		return
+	}
 	u := schema.UnknownKey(key.Value, r.isCCM(), r.types.Names)
 	r.file.Refuse(r.sink, key, u.Message, u.Suggestion)
 	switch {

@@ -66,6 +66,8 @@ type decoder struct {
 	// body serves one resource after the other. A new one for each, with its map,
 	// would take a third of the time of loading.
 	body model.Body
+
+	unknown map[[2]string]schema.Unknown // by type and property: for_each and aliases repeat a mistake
 }
 
 // file is one file while its resources are decoded.

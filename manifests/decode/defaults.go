@@ -63,13 +63,12 @@ func (d *decoder) readFileDefaults(f file, n *yaml.Node) map[string]*defaults {
 	}
 	all := map[string]*defaults{}
 	for key, value := range parse.Pairs(n) {
-		v := d.Types.ByName[key.Value]
-		if v == nil {
+		if v := d.Types.ByName[key.Value]; v != nil {
+			all[key.Value] = d.readDefaults(f, v, value)
+		} else if !d.sink.SkipProblem(f.Pos(key)) {
 			u := schema.UnknownType(key.Value, d.Types.Names)
 			f.Refuse(d.sink, key, u.Message, u.Suggestion)
-			continue
 		}
-		all[key.Value] = d.readDefaults(f, v, value)
 	}
 	return all
 }

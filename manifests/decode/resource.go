@@ -201,7 +201,14 @@ func (d *decoder) refuseMissing(found eval.Found) {
 
 // refuseProperty reports a property that the type lacks.
 func (d *decoder) refuseProperty(frame eval.Frame, v *schema.Vocabulary, key *yaml.Node) {
-	u := v.UnknownProperty(key.Value)
+	if d.sink.SkipProblem(frame.File.Pos(key)) {
+		return
+	}
+	u, ok := d.unknown[[2]string{v.Name, key.Value}]
+	if !ok {
+		u = v.UnknownProperty(key.Value)
+		d.unknown = entry.Put(d.unknown, [2]string{v.Name, key.Value}, u)
+	}
 	d.refuse(frame.In(key.Value).Subject, frame.File.Pos(key), nil, u.Message, u.Suggestion)
 }
 

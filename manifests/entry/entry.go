@@ -62,6 +62,16 @@ func (s *Sink) Warn(p model.Problem) {
 	}
 }
 
+// SkipProblem reports whether the sink keeps no more problems, and then counts one. The
+// caller saves the search for a suggestion that would not be shown.
+func (s *Sink) SkipProblem(pos model.Pos) bool {
+	if !isFull(s.problems) && !s.stopped {
+		return false
+	}
+	s.Spend(pos, budget.Mistakes, 1)
+	return true
+}
+
 // admit spends the budget for a problem or a warning.
 func (s *Sink) admit(p model.Problem) bool {
 	const usual = 200 // bytes

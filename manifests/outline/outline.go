@@ -130,6 +130,9 @@ func (w walker) walkType(key, value *yaml.Node) {
 // refuseType reports an unknown type. It returns the type that was probably meant,
 // else one without properties: the names of its resources are still needed.
 func (w walker) refuseType(key *yaml.Node) *schema.Vocabulary {
+	if w.sink.SkipProblem(w.file.Pos(key)) {
+		return schema.UnknownVocabulary(key.Value)
+	}
 	u := schema.UnknownType(key.Value, w.types.Names)
 	w.refuse(key, u.Message, u.Suggestion)
 	if v := w.types.ByName[u.Meant]; v != nil {
