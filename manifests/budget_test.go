@@ -80,3 +80,18 @@ func countAllocations(text string) uint64 {
 	runtime.ReadMemStats(&after)
 	return after.Mallocs - before.Mallocs
 }
+
+func TestShortWordsCostMoreThanTheirBytes(t *testing.T) {
+	t.Parallel()
+	const whole, left = 20 << 20, 2000 // CheckedBytes
+	for _, property := range []string{"name: echo", "name: r, command: echo", "name: r, unless: echo"} {
+		for words, fits := range map[string]bool{" abcde": true, " a b c": false} {
+			src := source("- exec: {" + property + strings.Repeat(words, 150) + "}")
+			src.Budget = new(budget.Budget)
+			src.Budget.Spend(budget.CheckedBytes, whole-left)
+			if m, problems, _ := manifests.Load(src, execType()); (m != nil) != fits {
+				t.Errorf("%s%s: %v", property, words, problems)
+			}
+		}
+	}
+}

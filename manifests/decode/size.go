@@ -16,7 +16,7 @@ func (d *decoder) admit(v *schema.Vocabulary, body *model.Body, uses []model.Val
 	for name, value := range body.Values {
 		spendOnValue(d.sink.Budget, v.ByName[name].Kind, &value)
 	}
-	d.sink.Budget.Spend(budget.CheckedBytes, len(body.Name))
+	d.sink.Budget.Spend(budget.CheckedBytes, weighWords(body.Name)) // it may be the command
 	return d.sink.Spend(body.Pos, budget.Properties, len(body.Values)+len(uses))
 }
 
@@ -28,6 +28,8 @@ func spendOnValue(b *budget.Budget, kind model.Kind, v *model.Value) {
 		bytes, items = budget.TextBytes, budget.References
 	case model.Text, model.Template:
 		bytes = budget.TextBytes
+	case model.CommandLine, model.CommandLines:
+		b.Spend(bytes, weighWords(v.Text)-len(v.Text))
 	case model.AnyValue: // its type converts it and checks it again
 		b.Spend(items, 1)
 	}
@@ -43,6 +45,19 @@ func spendOnValue(b *budget.Budget, kind model.Kind, v *model.Value) {
 		b.Spend(bytes, len(v.Pairs[i].Key))
 		spendOnValue(b, kind, &v.Pairs[i].Value)
 	}
+}
+
+// weighWords returns the cost of a command in bytes: its length, or more for very short
+// words. They take as long to split, check and quote as usual ones.
+func weighWords(text string) int {
+	const usual = 6 // bytes
+	words := 0
+	for i := 1; i < len(text); i++ {
+		if text[i-1] <= ' ' && text[i] > ' ' {
+			words++
+		}
+	}
+	return max(len(text), usual*words)
 }
 
 // spendOnNode spends the budget for a node that was read without becoming a value of a resource.
