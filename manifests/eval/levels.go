@@ -105,17 +105,25 @@ func (h *hierarchy) mayHold(level string) bool {
 	return slices.ContainsFunc(h.forms, func(p *regexp.Regexp) bool { return p.MatchString(level) })
 }
 
-// suggestLevel returns the level that a name is meant to be when its first word is nearly that of
-// an entry, such as family:debian for famly:debian or family/debian. It returns "" for other names.
+// suggestLevel returns the level that a misspelled name stands for, such as common for comon, or
+// family:debian for famly:debian and family/debian. It returns "" for other names.
 func (h *hierarchy) suggestLevel(name string) string {
 	end := strings.IndexAny(name, ":/-_.")
 	for _, n := range h.order {
-		prefix, _, found := strings.Cut(n.Value, "${")
-		if found && end > 0 && len(prefix) > 1 && spelling.Suggest(name[:end], []string{prefix[:len(prefix)-1]}) != "" && h.mayHold(prefix+name[end+1:]) {
+		prefix, _, hasValue := strings.Cut(n.Value, "${")
+		switch {
+		case !hasValue && spelling.Suggest(name, []string{prefix}) != "":
+			return prefix
+		case hasValue && end > 0 && len(prefix) > 1 && spelling.Suggest(name[:end], []string{prefix[:len(prefix)-1]}) != "" && h.mayHold(prefix+name[end+1:]):
 			return prefix + name[end+1:]
 		}
 	}
 	return ""
+}
+
+// hasDirectory reports whether the files of some levels are below a directory of this name.
+func (h *hierarchy) hasDirectory(name string) bool {
+	return slices.ContainsFunc(h.order, func(n *yaml.Node) bool { return strings.HasPrefix(n.Value, name+"/") })
 }
 
 // warnOfLevel warns of a level under overrides that no entry of the hierarchy can name.

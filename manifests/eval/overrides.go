@@ -262,20 +262,33 @@ func (o *overriding) checkDir(d dataDir) {
 		o.refuse(f, d.node, fmt.Sprintf("read %q: %v", d.show, model.WithoutPath(err)), "name a directory with a file for each level")
 	}
 	for _, name := range names {
-		ext := filepath.Ext(name)
-		switch level := strings.TrimSuffix(name, ext); {
-		case d.read[name] || ext != ".yaml" && ext != ".yml":
-		case !o.hierarchy.mayHold(level):
-			if meant := o.hierarchy.suggestLevel(level); meant != "" {
-				o.sink.Warn(f.Problem(f.File.Pos(d.node), parse.Quote(filepath.Join(d.show, name))+" is not read", "name it "+meant+".yaml"))
-			}
-		case ext == ".yml":
-			o.sink.Warn(f.Problem(f.File.Pos(d.node), parse.Quote(filepath.Join(d.show, name))+" is not read", "name it "+level+".yaml"))
-		default:
-			if o.readLevelFile(&d, name, level); !d.read[name] {
-				o.refuse(f, d.node, parse.Quote(filepath.Join(d.show, name))+" is a link to nothing", "repair or remove it")
-			}
+		if !d.read[name] && !strings.HasPrefix(filepath.Base(name), ".") { // editors keep their locks in hidden links
+			o.checkFile(&d, name)
 		}
+	}
+}
+
+// checkFile checks a file of a directory that is no level of this machine.
+func (o *overriding) checkFile(d *dataDir, name string) {
+	f, shown := newFrame(d.file, "overrides_from"), parse.Quote(filepath.Join(d.show, name))
+	ext, exists := filepath.Ext(name), true
+	switch level := strings.TrimSuffix(name, ext); {
+	case o.hierarchy.hasDirectory(name): // a link in the place of a directory
+		_, err := o.readFile(filepath.Join(d.path, name))
+		exists = !errors.Is(err, fs.ErrNotExist)
+	case ext == ".yaml" && o.hierarchy.mayHold(level):
+		o.readLevelFile(d, name, level)
+		exists = d.read[name]
+	case ext == ".yaml" || ext == ".yml":
+		if !o.hierarchy.mayHold(level) {
+			level = o.hierarchy.suggestLevel(level)
+		}
+		if level != "" {
+			o.sink.Warn(f.Problem(f.File.Pos(d.node), shown+" is not read", "name it "+level+".yaml"))
+		}
+	}
+	if !exists {
+		o.refuse(f, d.node, shown+" is a link to nothing", "repair or remove it")
 	}
 }
 

@@ -69,7 +69,7 @@ func (e *Env) addLocal(f Source, unscoped map[*parse.File]bool) {
 	known := map[*variable]bool{}
 	for key := range parse.Pairs(under) {
 		v := e.vars.byName[key.Value]
-		if v == nil || v.file != f.File || !e.dependsOnScope(v, f.Scope, known) {
+		if v == nil || v.file != f.File || f.Scope.gives(key.Value) || !e.dependsOnScope(v, f.Scope, known) {
 			continue
 		}
 		local := *v

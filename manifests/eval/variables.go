@@ -207,6 +207,11 @@ func (s *Scope) findGiven(name string) *variable {
 	return nil
 }
 
+// gives reports whether this include or an outer one gives a value to a variable.
+func (s *Scope) gives(name string) bool {
+	return s != nil && (parse.Lookup(s.given, name) != nil || s.outer.gives(name))
+}
+
 // explainWithin returns why a variable has no value in a scope, "" when it may have one.
 func (v *variable) explainWithin() string {
 	if v.within == nil {
