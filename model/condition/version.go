@@ -20,12 +20,13 @@ type part struct {
 	text string // a number without leading zeros, or a word in lower case
 }
 
-// rank orders parts of different kinds: 1.0-rc1 < 1.0 < 1.0p1 < 1.0.1.
+// rank orders parts of different kinds: 1.0-rc1 < 1.0 < 1.0-2 < 1.0p1 < 1.0.1.
 type rank int
 
 const (
 	preRelease rank = iota - 1
 	endOfVersion
+	revision // of a package: the dash in front of its number
 	suffix
 	number
 )
@@ -36,10 +37,10 @@ const maxVersion = 128
 var (
 	// validVersion matches a version with an epoch, as in 1:2.3-1, or a v in front.
 	validVersion = model.Pattern(`^[vV]?(?:([0-9]+):)?([0-9][0-9A-Za-z.+~^_-]*)$`)
-	versionPart  = model.Pattern(`[0-9]+|~[a-z]*|[a-z]+`)
-	// preReleaseWord matches the rest of a version from a word that marks a pre-release. Python
-	// has 3.13.0a1 before 3.13.0, and OpenSSL has 1.1.1a after 1.1.1.
-	preReleaseWord = model.Pattern(`^(?:~|[ab][0-9]|(?:alpha|beta|rc|pre|preview|dev|snapshot)(?:$|[^a-z]))`)
+	versionPart  = model.Pattern(`[0-9]+|~[a-z]*|[a-z]+|-`)
+	// preReleaseWord matches a word that marks a pre-release, with the character before it. Python has
+	// 3.13.0a1 before 3.13.0, but OpenSSL has 1.1.1a after 1.1.1, and Debian 1.2-1+b1 after 1.2-1.
+	preReleaseWord = model.Pattern(`^(?:.~|[0-9][ab][0-9]|.(?:alpha|beta|rc|pre|preview|dev|snapshot)(?:$|[^a-z]))`)
 )
 
 // newVersion splits a version into its numbers and words.
@@ -52,9 +53,13 @@ func newVersion(text string) (Version, error) {
 	text = strings.ToLower(m[2])
 	for _, at := range versionPart().FindAllStringIndex(text, -1) {
 		switch word := text[at[0]:at[1]]; {
+		case word == "-":
+			if rest := text[at[1]:]; rest != "" && '0' <= rest[0] && rest[0] <= '9' {
+				v = append(v.trimZeros(), part{rank: revision})
+			}
 		case word[0] <= '9':
 			v = append(v, part{number, strings.TrimLeft(word, "0")})
-		case preReleaseWord().MatchString(text[at[0]:]):
+		case preReleaseWord().MatchString(text[at[0]-1:]):
 			v = append(v.trimZeros(), part{preRelease, strings.TrimPrefix(word, "~")})
 		default:
 			v = append(v.trimZeros(), part{suffix, word})
