@@ -187,9 +187,10 @@ func TestAReplacementKeepsTheAccessListOrNone(t *testing.T) {
 		must(t, err)
 		s, err := files.NewStaging(tree, true)
 		must(t, err)
+		must(t, s.Root.Mkdir("tree/unpacked", 0o740))
 		_, err = s.Place(t.Context(), files.Placement{Purge: true})
 		must(t, errors.Join(err, s.Close()))
-		for _, l := range lists {
+		for _, l := range append(lists, [2]string{filepath.Join(tree, "unpacked"), inherited}) {
 			got := make([]byte, 100)
 			n, _ := unix.Getxattr(l[0], l[1], got) // -1 without a list
 			if got = got[:max(n, 0)]; !bytes.Equal(got, want) {

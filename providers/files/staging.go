@@ -110,6 +110,9 @@ func (s *Staging) open() error {
 	if err = unix.Mkdirat(made.hold, stagedTree, 0o755); err == nil {
 		err = unix.Fchmodat(made.hold, stagedTree, 0o755, 0) // whatever the umask is
 	}
+	if err == nil && s.base != "" {
+		_ = s.keepLists(defaultList) // for what is unpacked; without an old directory the inherited one is right
+	}
 	if err == nil {
 		s.Root, err = os.OpenRoot(s.p.join(s.temp))
 	}
@@ -198,7 +201,7 @@ func (s *Staging) exchange(old *unix.Stat_t, n Placement) (began bool, err error
 	if err := s.p.checkUnmounted(s.base); err != nil { // again: downloading and unpacking take time
 		return false, err
 	}
-	if err := s.keepLists(); err != nil {
+	if err := s.keepLists(accessList, defaultList); err != nil {
 		return false, err
 	}
 	tree, err := openEntry(s.made.hold, stagedTree)
@@ -225,9 +228,9 @@ func (s *Staging) exchange(old *unix.Stat_t, n Placement) (began bool, err error
 	return err == nil, err
 }
 
-// keepLists gives the tree the access lists of the old directory, in place of those that it
+// keepLists gives the tree these access lists of the old directory, in place of those that it
 // has inherited from the directory above.
-func (s *Staging) keepLists() error {
+func (s *Staging) keepLists(names ...string) error {
 	old, err := openDirectoryAt(s.p.fd, s.base)
 	if err != nil {
 		return err
@@ -238,7 +241,7 @@ func (s *Staging) keepLists() error {
 		return err
 	}
 	defer tree.Close()
-	for _, name := range []string{accessList, defaultList} {
+	for _, name := range names {
 		list, _ := readAttribute(int(old.Fd()), name) // nil without one
 		if err := setList(int(tree.Fd()), name, list); err != nil {
 			return err

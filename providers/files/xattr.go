@@ -70,10 +70,13 @@ const (
 	defaultList = "system.posix_acl_default"
 )
 
-// setList sets one of these lists. nil removes it.
+// setList sets one of these lists. nil removes it, and so does a list that cannot be written
+// here: in a user namespace it may name users that have no number.
 func setList(fd int, name string, list []byte) (err error) {
 	if list != nil {
-		err = setAttribute(fd, name, list)
+		if err = setAttribute(fd, name, list); errors.Is(err, unix.EINVAL) {
+			return setList(fd, name, nil)
+		}
 	} else if _, missing := readAttribute(fd, name); missing == nil {
 		err = unix.Fremovexattr(fd, name)
 	}
