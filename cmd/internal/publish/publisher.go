@@ -4,6 +4,7 @@
 package publish
 
 import (
+	"bytes"
 	"errors"
 	"os"
 	"strings"
@@ -151,6 +152,9 @@ func (p *Publisher) outputWriter(m *model.Manifest) func(n int, line []byte) {
 	prefixes := make([]string, len(m.Resources)) // each is made by one goroutine at a time
 	return func(n int, line []byte) {
 		p.progress.HadOutput(n)
+		if bytes.IndexByte(line, '/') >= 0 { // whole secrets are gone, but a path may end inside one
+			line = []byte(p.run.Redact(string(line)))
+		}
 		if p.wantsEvents() {
 			text := strings.ToValidUTF8(string(line), "\uFFFD")
 			p.writeEvent(render.Event{Type: render.EventOutput, ID: m.Resources[n].ID(), Line: &text})
