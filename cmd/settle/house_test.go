@@ -119,7 +119,7 @@ var libraries = map[string][]string{
 	"providers/facts":  {"github.com/shirou/gopsutil"},
 	"providers/inputs": {"github.com/bmatcuk/doublestar/v4"},
 
-	"cmd/internal/terminal": {"cmd/internal/escape", "github.com/charmbracelet/log", "github.com/muesli/termenv", "golang.org/x/term"},
+	"cmd/internal/terminal": {"cmd/internal/escape", "github.com/charmbracelet/log", "github.com/muesli/termenv", "golang.org/x/sys", "golang.org/x/term"},
 
 	"cmd/settle":            {"github.com/alecthomas/kong"},
 	"cmd/internal/cmdline":  {"github.com/alecthomas/kong"},

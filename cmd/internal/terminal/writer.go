@@ -33,6 +33,18 @@ func (w *Writer) Write(p []byte) (int, error) {
 	if w.stuck {
 		return 0, errNotRead
 	}
+	written := 0
+	if f, ok := w.w.(*os.File); ok { // a goroutine for each line costs a twentieth of a short command
+		if written = writeNow(f, p); written == len(p) {
+			return written, nil
+		}
+	}
+	n, err := w.waitForWrite(p[written:])
+	return written + n, err
+}
+
+// waitForWrite writes in a goroutine of its own, which it can leave behind.
+func (w *Writer) waitForWrite(p []byte) (int, error) {
 	w.data = append(w.data[:0], p...)
 	var n int
 	var err error
