@@ -83,7 +83,7 @@ func TestPages(t *testing.T) {
 func TestWrongPagesAreDetected(t *testing.T) {
 	const hello = "Save `settle.yaml`:\n<!-- file: settle.yaml -->\n```yaml\n- exec: {name: touch made, creates: made}\n```\n"
 	for name, c := range map[string]struct{ page, want string }{
-		"good":             {hello + "```console\n$ settle plan\n~ exec#touch made  would run  creates /home/…/made is missing\n…\n$ settle apply -q\n```\n", ""},
+		"good":             {hello + "```console\n$ settle plan\n~ exec#touch made  would run  /home/…/made is missing\n…\n$ settle apply -q\n```\n", ""},
 		"another output":   {"```console\n$ echo a\nb\n```\n", "-- is\na"},
 		"old duration":     {"```console\n$ echo 4ms\n0.0s\n```\n", "-- is\n4ms"},
 		"more output":      {"```console\n$ echo a; echo b\na\n```\n", "-- is\na\nb"},
