@@ -18,7 +18,7 @@ import (
 )
 
 // Journal keeps records. When durable is set they, and all before them, must
-// survive a power loss once Append returns.
+// survive a power loss once Append returns. Append is called from any goroutine.
 type Journal interface {
 	Append(records []model.Record, durable bool) error
 }
@@ -119,8 +119,9 @@ type message struct {
 	rest    Rest           // the work that is left; nil when the result is final
 	process *model.Process // a process of the resource that has started
 	reply   chan<- error
-	watches bool // from now on the resource only watches
-	bug     any  // a worker's panic
+	watches bool  // from now on the resource only watches
+	err     error // of the journal, which did not take the begin of the resource
+	bug     any   // a worker's panic
 }
 
 func newWalk(plan *model.Plan, opts Options) *walk {
@@ -176,15 +177,25 @@ func (w *walk) start(ctx context.Context) {
 			w.opts.Watch.Started(n)
 		}
 		itself := w.actsItself()
-		w.work(itself, func() message {
-			result, rest := w.opts.Act(ctx, task)
-			msg := message{n: n, result: result, rest: rest}
-			if rest == nil || w.nodes[n].journaled || w.nodes[n].hasState || w.nodes[n].watches || w.stopped.Load() || ctx.Err() != nil {
-				return msg
-			}
-			return w.finish(ctx, msg, itself) // no record has to come first, and a second message would cost as much as this one
-		})
+		w.work(itself, func() message { return w.runTask(ctx, n, task, itself) })
 	}
+}
+
+// runTask checks a resource. It also lets the resource act, unless its begin needs a sync,
+// which the deciding goroutine shares between resources. A second message would wake two
+// threads, and cost 4 % of a parallel run of short commands.
+func (w *walk) runTask(ctx context.Context, n int, task Task, itself bool) message {
+	result, rest := w.opts.Act(ctx, task)
+	msg := message{n: n, result: result, rest: rest}
+	if rest == nil || w.needsSync(msg) || w.nodes[n].watches || w.stopped.Load() || ctx.Err() != nil {
+		return msg
+	}
+	if w.nodes[n].journaled {
+		if msg.err = w.opts.Journal.Append([]model.Record{w.beginRecord(msg)}, false); msg.err != nil {
+			return msg
+		}
+	}
+	return w.finish(ctx, msg, itself)
 }
 
 // work has a worker do a piece of work, or this goroutine itself.
@@ -253,6 +264,10 @@ func (w *walk) needsSync(msg message) bool {
 // handle handles one message. It adds the message to due when its resource has to
 // act once its begin is in the journal.
 func (w *walk) handle(ctx context.Context, msg message, due []message) []message {
+	if msg.err != nil {
+		w.err = cmp.Or(w.err, msg.err)
+		w.stopped.Store(true)
+	}
 	switch {
 	case msg.bug != nil:
 		panic(msg.bug)
@@ -278,16 +293,22 @@ func (w *walk) handle(ctx context.Context, msg message, due []message) []message
 		w.records = append(w.records, lastStateRecord(r, "", ""))
 	}
 	if w.nodes[msg.n].journaled {
-		record := model.Record{
-			Kind: model.RecordBegan, Run: w.plan.Run, ID: r.ID(), Alias: r.AliasID(),
-			Subscribers: r.Subscribers, Missing: msg.result.Missing, Tag: w.tag(msg.n),
-		}
-		if w.nodes[msg.n].reboots {
-			record.Boot = w.opts.Boot
-		}
-		w.records = append(append(w.records, w.oweForOthers(msg.result.Change.Shared)...), record)
+		w.records = append(append(w.records, w.oweForOthers(msg.result.Change.Shared)...), w.beginRecord(msg))
 	}
 	return append(due, msg)
+}
+
+// beginRecord returns the record that a checked resource is about to act.
+func (w *walk) beginRecord(msg message) model.Record {
+	r := &w.m.Resources[msg.n]
+	record := model.Record{
+		Kind: model.RecordBegan, Run: w.plan.Run, ID: r.ID(), Alias: r.AliasID(),
+		Subscribers: r.Subscribers, Missing: msg.result.Missing, Tag: w.tag(msg.n),
+	}
+	if w.nodes[msg.n].reboots {
+		record.Boot = w.opts.Boot
+	}
+	return record
 }
 
 // tag returns the ProcessTag of a resource's first attempt. The journal has it

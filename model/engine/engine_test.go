@@ -371,6 +371,24 @@ func TestNothingStartsWithoutItsBegin(t *testing.T) {
 	}
 }
 
+// A begin that needs no sync is written by the worker, so its error takes another way.
+func TestNothingStartsWithoutItsUnsyncedBegin(t *testing.T) {
+	for _, jobs := range []int{1, 2} {
+		m, w := chain(&spec{about: model.About{Journaled: true}}, &spec{})
+		m.Resources[0].Subscribers, m.Resources[1].Upstream[0].Refresh = nil, false
+		j := &tape{fail: 1}
+		outcomes, err := engine.Run(t.Context(), &model.Plan{Manifest: m, Run: "r"}, engine.Options{Act: engine.Apply, Jobs: jobs, Journal: j, Now: clock})
+		if err == nil || len((*w).ran) != 0 || len(j.facts) != 0 {
+			t.Errorf("%d jobs: error %v, ran %v, records %v", jobs, err, (*w).ran, j.facts)
+		}
+		for _, o := range outcomes {
+			if o.Status != model.NotReached || o.Reason != "the run stopped: its state cannot be saved" {
+				t.Errorf("%d jobs: %s is %v (%s)", jobs, o.ID, o.Status, o.Reason)
+			}
+		}
+	}
+}
+
 func TestConvergedWritesNothing(t *testing.T) {
 	m, w := chain(&spec{cond: model.Guards{RefreshOnly: true}}, &spec{cond: model.Guards{RefreshOnly: true}})
 	outcomes, facts := apply(t, m, model.Memory{}, engine.Options{Jobs: 1})
