@@ -181,9 +181,10 @@ func (w *walk) start(ctx context.Context) {
 	}
 }
 
-// runTask checks a resource. It also lets the resource act, unless its begin needs a sync,
-// which the deciding goroutine shares between resources. A second message would wake two
-// threads, and cost 4 % of a parallel run of short commands.
+// runTask checks a resource and lets it act: a second message would wake two threads, and
+// cost about 3 % of a parallel run of short commands. It hands back a resource whose begin
+// needs a sync, which the deciding goroutine shares between resources, and one that watches,
+// which needs a worker even with one job.
 func (w *walk) runTask(ctx context.Context, n int, task Task, itself bool) message {
 	result, rest := w.opts.Act(ctx, task)
 	msg := message{n: n, result: result, rest: rest}
@@ -265,8 +266,7 @@ func (w *walk) needsSync(msg message) bool {
 // act once its begin is in the journal.
 func (w *walk) handle(ctx context.Context, msg message, due []message) []message {
 	if msg.err != nil {
-		w.err = cmp.Or(w.err, msg.err)
-		w.stopped.Store(true)
+		w.stopForJournal(msg.err)
 	}
 	switch {
 	case msg.bug != nil:
@@ -399,9 +399,14 @@ func (w *walk) append(durable bool) {
 		return
 	}
 	if err := w.opts.Journal.Append(w.records, durable); err != nil {
-		w.err = err
-		w.stopped.Store(true)
+		w.stopForJournal(err)
 	}
 	w.unsynced = !durable
 	w.records = w.records[:0]
+}
+
+// stopForJournal keeps the first error of the journal, and lets nothing more start.
+func (w *walk) stopForJournal(err error) {
+	w.err = cmp.Or(w.err, err)
+	w.stopped.Store(true)
 }
