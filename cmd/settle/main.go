@@ -47,7 +47,7 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 	args = cmdline.TranslateWords(args)
 	endNow := make(chan struct{})
-	stdout, stderr = terminal.NewWriter(stdout, endNow), terminal.NewWriter(stderr, endNow)
+	stdout, stderr = terminal.NewWriters(stdout, stderr, endNow)
 	var help strings.Builder
 	general, c, err := parseCommand(args, &help)
 	a := &app{

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"sync"
 	"time"
 )
 
@@ -19,6 +20,7 @@ var errNotRead = errors.New("the reader takes no data")
 // line is lost. Once the channel is closed (the second signal), a write that is
 // not taken within readTimeout fails, and so do all later writes.
 type Writer struct {
+	mu     sync.Mutex // held for a whole write
 	w      io.Writer
 	endNow <-chan struct{}
 	data   []byte // a copy: after a timeout the write goes on reading it
@@ -28,8 +30,34 @@ type Writer struct {
 // NewWriter returns a writer to w that stops to wait once endNow is closed.
 func NewWriter(w io.Writer, endNow <-chan struct{}) *Writer { return &Writer{w: w, endNow: endNow} }
 
-// Write is called by one goroutine at a time.
+// NewWriters returns the writers for standard output and standard error. When both are
+// one pipe or socket (2>&1), they are one writer: a full pipe takes a long write in
+// parts, and a write to the other stream would land in the middle of a line.
+func NewWriters(stdout, stderr io.Writer, endNow <-chan struct{}) (out, err *Writer) {
+	out = NewWriter(stdout, endNow)
+	if os.SameFile(statPipe(stdout), statPipe(stderr)) {
+		return out, out
+	}
+	return out, NewWriter(stderr, endNow)
+}
+
+// statPipe returns the pipe or socket that w writes to, and nil for anything else.
+func statPipe(w io.Writer) os.FileInfo {
+	f, ok := fileOf(w)
+	if !ok {
+		return nil
+	}
+	info, err := f.Stat()
+	if err != nil || info.Mode()&(os.ModeNamedPipe|os.ModeSocket) == 0 {
+		return nil
+	}
+	return info
+}
+
+// Write writes p whole before it takes the next write, from any goroutine.
 func (w *Writer) Write(p []byte) (int, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	if w.stuck {
 		return 0, errNotRead
 	}

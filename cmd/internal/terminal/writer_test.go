@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"sync"
 	"testing"
 )
 
@@ -46,5 +47,42 @@ func TestFullPipeDoesNotHoldSettleAfterTheSecondSignal(t *testing.T) {
 	close(endNow)
 	if _, err := NewWriter(w, endNow).Write(make([]byte, 2<<20)); !errors.Is(err, errNotRead) {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestStreamsThatShareAPipeDoNotTearLines(t *testing.T) {
+	t.Parallel()
+	const lines, length = 50, 200_000 // each is longer than the pipe
+	r, w := newPipe(t)
+	stdout, stderr := NewWriters(w, w, nil)
+	go func() {
+		var writers sync.WaitGroup
+		for letter, stream := range map[byte]*Writer{'o': stdout, 'e': stderr} {
+			writers.Go(func() {
+				for range lines {
+					_, _ = stream.Write(append(bytes.Repeat([]byte{letter}, length), '\n')) // the reader counts the bytes
+				}
+			})
+		}
+		writers.Wait()
+		_ = w.Close()
+	}()
+	got, err := io.ReadAll(r)
+	if err != nil || len(got) != 2*lines*(length+1) {
+		t.Fatalf("read %d bytes: %v", len(got), err)
+	}
+	for line := range bytes.Lines(got) {
+		if bytes.Count(line, line[:1]) != length || len(line) != length+1 {
+			t.Fatalf("a line of %d bytes is torn", len(line))
+		}
+	}
+}
+
+func TestSeparatePipesKeepTheirWriters(t *testing.T) {
+	t.Parallel()
+	_, first := newPipe(t)
+	_, second := newPipe(t)
+	if stdout, stderr := NewWriters(first, second, nil); stdout == stderr {
+		t.Error("standard error is written to the pipe of standard output")
 	}
 }
