@@ -59,7 +59,7 @@ func looksLike(shown, got string) bool {
 
 // The page is typed as it stands, in one shell: what it shows is what happens.
 // Only the port of the server is another one.
-func TestPageManyMachines(t *testing.T) {
+func TestPageFleet(t *testing.T) {
 	t.Parallel()
 	server, err := natsServer()
 	if err != nil {
@@ -68,7 +68,7 @@ func TestPageManyMachines(t *testing.T) {
 		}
 		t.Skip("no nats-server: ", err)
 	}
-	text, err := os.ReadFile(filepath.Join("docs", "many-machines.md"))
+	text, err := os.ReadFile(filepath.Join("docs", "fleet.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -101,15 +101,8 @@ mkdir -p "$host"
 cd "$host"
 exec env -i HOME="$HOME" PATH="$PATH" SETTLE_FLEET_DIR="$host" SETTLE_FLEET_CONFIG="$host/fleet.yaml" SETTLE_FLEET_STATE_DIR="$host/agent" SETTLE_STATE_DIR="$host/settle" sh -c "$*"
 `
-	const scp = `#!/bin/sh
-host=$HOME/hosts/${3#root@}
-mkdir -p "${host%:}"
-exec cp -r "$2" "${host%:}"
-`
-	for name, text := range map[string]string{"ssh": ssh, "scp": scp} {
-		if err := executable.Write(filepath.Join(programs, name), []byte(text), 0o755); err != nil {
-			t.Fatal(err)
-		}
+	if err := executable.Write(filepath.Join(programs, "ssh"), []byte(ssh), 0o755); err != nil {
+		t.Fatal(err)
 	}
 	cmd := exec.Command("bash", "-c", script.String())
 	cmd.Dir = home
