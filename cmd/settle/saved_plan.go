@@ -42,6 +42,9 @@ func readSavedPlan(path string) (*model.SavedPlan, *exit.Refusal) {
 	if err != nil || saved.Schema != model.SavedSchema {
 		return nil, exit.Refuse(exit.Stale, "read plan %s: it is not a plan that this version of settle has saved: make a new one with settle plan --out", path)
 	}
+	if saved.Files == nil { // the first release wrote the same schema, with sums that have no key
+		return nil, exit.Refuse(exit.Stale, "read plan %s: an earlier release of settle saved it, and version %s cannot compare it with the manifest: make a new one with settle plan --out", path, version)
+	}
 	return &saved, nil
 }
 

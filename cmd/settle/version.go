@@ -13,7 +13,7 @@ import (
 )
 
 // version is the version of settle. A release sets it with -ldflags "-X main.version=…".
-var version = "0.1.0"
+var version = "0.2.0"
 
 // build is the document of `settle version --json`.
 type build struct {
