@@ -159,6 +159,7 @@ type Placeholders struct {
 	Expressions []string      // of any other text: the expressions as written, in the order of the text
 	Items       []Placeholder // of a command, in the order of the text
 	Filled      string        // of a command: the text with its values, quoted for a manifest; set by the type that splits it
+	ArePlain    bool          // of any other text: no value can become syntax of a shell
 }
 
 // Placeholder is one value of a command's text.
@@ -225,7 +226,7 @@ func (v Value) Template() string {
 }
 
 // RefuseShellText refuses a list of words in which a value stands in a text that a
-// shell reads, as in [sh, -c, "echo ${var.x}"].
+// shell reads, as in [sh, -c, "echo ${var.x}"], unless the value is plain.
 func (b *Body) RefuseShellText(property string, items []Value) {
 	words := make([]string, len(items))
 	for i, item := range items {
@@ -234,7 +235,7 @@ func (b *Body) RefuseShellText(property string, items []Value) {
 	reader := shelltext.NewReader(words)
 	for i, item := range items {
 		front, _, ok := strings.Cut(words[i], PlaceholderByte)
-		if !ok || item.Placeholders == nil || len(item.Placeholders.Expressions) == 0 {
+		if !ok || item.Placeholders == nil || len(item.Placeholders.Expressions) == 0 || item.Placeholders.ArePlain {
 			continue
 		}
 		if program := reader(i, front); program != "" {
@@ -248,7 +249,7 @@ func (b *Body) RefuseShellText(property string, items []Value) {
 // standard input. argv are the words of that command.
 func (b *Body) RefuseShellInput(property string, argv []string) {
 	v := b.Values[property]
-	if v.Placeholders == nil || len(v.Placeholders.Expressions) == 0 {
+	if v.Placeholders == nil || len(v.Placeholders.Expressions) == 0 || v.Placeholders.ArePlain {
 		return
 	}
 	if program := shelltext.InputReader(argv); program != "" {

@@ -6,6 +6,7 @@ package shape
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"gopkg.in/yaml.v3"
@@ -14,6 +15,7 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // Reader reads the value of one property.
@@ -143,10 +145,18 @@ func (r Reader) ValueAt(n *yaml.Node) model.Value {
 	if f := r.Of(n); f != nil {
 		v.Quoted = v.Quoted && !f.Number
 		if v.Placeholders = f.Placeholders; f.Placeholders == nil || n.Value != f.Template {
-			v.Placeholders = &model.Placeholders{Template: cmp.Or(f.Template, model.PlaceholderByte), Expressions: f.From}
+			v.Placeholders = &model.Placeholders{Template: cmp.Or(f.Template, model.PlaceholderByte), Expressions: f.From, ArePlain: f.isPlain(n.Value)}
 		}
 	}
 	return v
+}
+
+// isPlain reports whether no value in the filled text can become syntax of a shell.
+func (f *Fill) isPlain(text string) bool {
+	if f.Placeholders == nil { // the text is one value
+		return shelltext.IsPlain(text)
+	}
+	return !slices.ContainsFunc(f.Placeholders.Items, func(p model.Placeholder) bool { return !shelltext.IsPlain(p.Text) })
 }
 
 // WarnComment warns of a comment right behind a value. Where values rarely hold a

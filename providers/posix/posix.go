@@ -7,6 +7,7 @@ package posix
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/kballard/go-shellquote"
@@ -84,20 +85,21 @@ func split(line string) ([]string, error) {
 }
 
 // refuseShellText returns an error for the first value in a word that a shell started
-// by this command would read as its text.
+// by this command would read as its text, unless the value is plain.
 func refuseShellText(argv []string, placeholders []model.Placeholder) error {
-	n, reader := 0, shelltext.NewReader(argv)
+	reader := shelltext.NewReader(argv)
 	for i, word := range argv {
 		front, _, ok := strings.Cut(word, model.PlaceholderByte)
 		if !ok {
 			continue
 		}
-		if n < len(placeholders) {
+		inWord := placeholders[:min(strings.Count(word, model.PlaceholderByte), len(placeholders))]
+		placeholders = placeholders[len(inWord):]
+		if n := slices.IndexFunc(inWord, func(p model.Placeholder) bool { return !shelltext.IsPlain(p.Text) }); n >= 0 {
 			if program := reader(i, front); program != "" {
-				return model.NewAdvice(shelltext.Advise(program, placeholders[n].Expr))
+				return model.NewAdvice(shelltext.Advise(program, inWord[n].Expr))
 			}
 		}
-		n += strings.Count(word, model.PlaceholderByte)
 	}
 	return nil
 }

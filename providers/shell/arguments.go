@@ -52,7 +52,7 @@ func (w *walker) checkArgument(n int, parent, child syntax.Node) *reason {
 			w.reader = shelltext.NewReader(w.words)
 		}
 		front := w.text[child.Pos().Offset():w.at[n]]
-		if why := w.refuseShellText(n, i, front); why != nil {
+		if why := w.refuseShellText(i, front); why != nil {
 			return why
 		}
 		words := w.words
@@ -91,12 +91,12 @@ func findExecuted(file syntax.Node) map[string]bool {
 }
 
 // refuseShellText refuses an argument that another shell reads as text.
-func (w *walker) refuseShellText(n, i int, front string) *reason {
+func (w *walker) refuseShellText(i int, front string) *reason {
 	program := w.reader(i, strings.TrimLeft(front, `"'`))
 	if program == "" {
 		return nil
 	}
-	_, way := shelltext.Advise(program, w.placeholders[n].Expr)
+	_, way := shelltext.Advise(program, "EXPR") // the place serves every resource with this text
 	return &reason{inText.where, way}
 }
 

@@ -1,6 +1,7 @@
 package shell
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/shelltext"
 )
 
 // maxPlaceholders bounds the values of one text: each is judged by everything
@@ -76,6 +78,11 @@ func (t *Texts) Fill(words []string, text string, placeholders []model.Placehold
 	places, err := t.findPlaces(text, placeholders, languages)
 	if err != nil {
 		return "", err
+	}
+	for n, p := range places {
+		if p.reread != nil && !shelltext.IsPlain(placeholders[n].Text) {
+			return "", (&form{placeholders: placeholders}).newPlaceError(n, *p.reread)
+		}
 	}
 	n := -1
 	return model.Fill(text, placeholders, func(h model.Placeholder) string {
@@ -172,6 +179,7 @@ func (f *form) findPlaces(parser *syntax.Parser, languages []syntax.LangVariant)
 				return nil, f.newPlaceError(n, reason{"where not every shell of this name reads the same", "set shell: [/bin/bash, -c] if it is for bash"})
 			}
 			places[n].apart = places[n].apart || found[n].apart
+			places[n].reread = cmp.Or(places[n].reread, found[n].reread)
 		}
 	}
 	return places, nil
@@ -179,8 +187,9 @@ func (f *form) findPlaces(parser *syntax.Parser, languages []syntax.LangVariant)
 
 // place is where a value goes.
 type place struct {
-	quotes byte // the quotes around it: 0, ' or "
-	apart  bool // in double quotes behind a $NAME, which a letter more would make another name
+	quotes byte    // the quotes around it: 0, ' or "
+	apart  bool    // in double quotes behind a $NAME, which a letter more would make another name
+	reread *reason // another shell reads it, so only a plain value may stand here
 }
 
 // quote returns the text that a shell in this place reads as the value.

@@ -131,7 +131,7 @@ func TestFillRefuses(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			values := placeholders("x", "y")[:strings.Count(marked(tt.text), model.PlaceholderByte)]
+			values := placeholders("x x", "y y")[:strings.Count(marked(tt.text), model.PlaceholderByte)]
 			text, err := fill(nil, marked(tt.text), values)
 			var refused *model.AdviceError
 			if !errors.As(err, &refused) {

@@ -1,6 +1,7 @@
 package shell
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -126,7 +127,8 @@ func (w *walker) placeOf(n int, leaf syntax.Node) (place, *reason) {
 			}
 		}
 	}
-	return p, w.checkAncestors(n, up, leaf)
+	why := w.checkAncestors(n, &p, up, leaf)
+	return p, why
 }
 
 // extendsName reports whether placeholder n directly follows the name in $NAME: the
@@ -170,8 +172,8 @@ func (w *walker) isEscaped(n int, leaf *syntax.Lit) bool {
 }
 
 // checkAncestors says why a node around the leaf refuses placeholder n. It goes
-// from the inside out.
-func (w *walker) checkAncestors(n int, up []syntax.Node, child syntax.Node) *reason {
+// from the inside out. What only a second reading would refuse is noted in the place.
+func (w *walker) checkAncestors(n int, p *place, up []syntax.Node, child syntax.Node) *reason {
 	sub := false     // inside a substitution whose text does not hold the value
 	printed := false // a command writes the value to its output
 	for _, parent := range slices.Backward(up) {
@@ -179,13 +181,15 @@ func (w *walker) checkAncestors(n int, up []syntax.Node, child syntax.Node) *rea
 			return why
 		}
 		if !sub {
-			if why := w.checkArgument(n, parent, child); why != nil {
+			if why := w.checkArgument(n, parent, child); why != nil && why.where == inText.where {
+				p.reread = cmp.Or(p.reread, why)
+			} else if why != nil {
 				return why
 			}
 		}
 		printed = printed || isPrinted(parent)
 		if printed && w.isInput(parent, child) {
-			return &inInput
+			p.reread = cmp.Or(p.reread, &inInput)
 		}
 		switch parent.(type) {
 		case *syntax.CmdSubst, *syntax.ProcSubst:

@@ -1,5 +1,5 @@
 # A value in the standard input of a shell would become a command.
-vars: {b: main}
+vars: {b: "main; id"}
 resources:
   - exec:
       - defaults: {stdin: "echo ${var.b}\n"}
