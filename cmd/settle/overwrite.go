@@ -30,7 +30,7 @@ func (f *reportFlags) checkFiles(reads []string, writes ...string) error {
 	return nil
 }
 
-// checkOutsideState refuses to write into the state directory: a report, a plan or a file
+// checkOutsideState refuses to write over the files of the state directory: a report, a plan or a file
 // of the pipeline would damage a journal. A command without state is checked too, because
 // the directory holds the state of other runs. stateDir is the value of --state-dir.
 func (f *reportFlags) checkOutsideState(stateDir string, writes ...string) error {

@@ -162,7 +162,7 @@ func checkOwn(path string, info fs.FileInfo) error {
 	switch uid, known := ownerOf(info); {
 	case known && uid != os.Geteuid():
 		return &Error{Message: fmt.Sprintf("cannot use state directory: %s is owned by %s, and this is %s%s", path, userName(uid), userName(os.Geteuid()), adviceStateDir)}
-	case known && info.Mode().Perm()&0o022 != 0:
+	case known && (info.Mode()&0o002 != 0 || info.Mode()&0o020 != 0 && !hasPrivateGroup(path, info)):
 		return &Error{Message: fmt.Sprintf("cannot use state directory: others may write to %s; look at what is in it, then run chmod go-w %s%s", path, path, adviceStateDir)}
 	}
 	return nil

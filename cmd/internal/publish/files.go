@@ -10,8 +10,8 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/render"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/providers/files"
+	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/providers/replace"
 )
 
@@ -104,7 +104,8 @@ func WriteFiles(to []File, reports []model.Report) error {
 	return f.write(reports, nil)
 }
 
-// CheckOutsideState refuses reports and other files to write in the state directory dir.
+// CheckOutsideState refuses reports and other files that would replace something of settle's
+// own in the state directory dir.
 func CheckOutsideState(dir string, reports []File, writes ...string) error {
 	for _, report := range reports {
 		writes = append(writes, report.Path)
@@ -113,8 +114,8 @@ func CheckOutsideState(dir string, reports []File, writes ...string) error {
 		if path == "" {
 			continue
 		}
-		if disk.IsWithin(realPath(path), realPath(dir)) {
-			return fmt.Errorf("%s is in the state directory: name a file elsewhere", path)
+		if inside, err := filepath.Rel(realPath(dir), realPath(path)); err == nil && filepath.IsLocal(inside) && journal.IsOwn(inside) {
+			return fmt.Errorf("%s is in the state directory, and settle keeps its own state there: name another file", path)
 		}
 	}
 	return nil
