@@ -43,7 +43,7 @@ var edges = map[string][]string{
 	"manifests/entry":     {"model", "model/budget"},
 	"manifests/parse":     {"manifests/entry", "model", "model/budget", "model/value"},
 	"manifests/schema":    {"manifests/entry", "model", "model/spelling", "model/value"},
-	"manifests/shape":     {"manifests/entry", "manifests/parse", "manifests/schema", "model"},
+	"manifests/shape":     {"manifests/entry", "manifests/parse", "manifests/schema", "model", "model/shelltext"},
 	"manifests/outside":   {"manifests/entry", "manifests/parse", "manifests/shape", "model", "model/spelling", "model/value"},
 	"manifests/eval":      {"manifests/entry", "manifests/outside", "manifests/parse", "manifests/schema", "manifests/shape", "model", "model/budget", "model/meter", "model/ccm", "model/condition", "model/spelling", "model/value"},
 	"manifests/outline":   {"manifests/entry", "manifests/parse", "manifests/schema", "manifests/shape"},
@@ -69,7 +69,7 @@ var edges = map[string][]string{
 	"providers/systemd":   {"model", "model/units"},
 	"providers/shell":     {"model", "model/budget", "model/shelltext"},
 	"resources":           {"model", "model/budget", "model/packages", "resources/*", "providers/*"},
-	"resources/*":         {"model", "model/disk", "model/download", "model/packages", "model/spelling", "model/units"},
+	"resources/*":         {"model", "model/disk", "model/download", "model/packages", "model/secret", "model/spelling", "model/units"},
 	"resources/provision": {"model", "model/budget", "model/disk", "model/secret", "model/spelling", "resources/provision/contract"},
 
 	"resources/provision/contract": {"model", "model/spelling"},
@@ -80,16 +80,16 @@ var edges = map[string][]string{
 	"cmd/internal/escape":     {},
 	"cmd/internal/exit":       {"model", "providers/proc"},
 	"cmd/internal/layout":     {},
-	"cmd/internal/render":     {"cmd/internal/escape", "cmd/internal/layout", "model"},
+	"cmd/internal/render":     {"cmd/internal/escape", "cmd/internal/layout", "model", "model/secret"},
 	"cmd/internal/cmdline":    {"model"},
 	"cmd/internal/manpage":    {"cmd/internal/cmdline", "model"},
 	"cmd/internal/complete":   {"cmd/internal/escape", "cmd/internal/cmdline", "cmd/internal/render", "model"},
 	"cmd/internal/settletest": {}, // for tests alone
 	"cmd/internal/signals":    {"providers/proc"},
 	"cmd/internal/tally":      {"cmd/internal/escape", "cmd/internal/render", "model", "providers/replace", "resources/provision"},
-	"cmd/internal/trial":      {"cmd/internal/escape", "cmd/internal/render", "model", "providers/*", "resources/exec", "resources/provision"},
+	"cmd/internal/trial":      {"cmd/internal/escape", "cmd/internal/render", "model", "providers/*", "resources/exec", "resources/provision", "resources/provision/contract"},
 
-	"cmd/internal/publish":  {"cmd/internal/escape", "cmd/internal/render", "cmd/internal/terminal", "model", "model/disk", "model/engine", "providers/files", "providers/replace"},
+	"cmd/internal/publish":  {"cmd/internal/escape", "cmd/internal/render", "cmd/internal/terminal", "model", "model/engine", "providers/files", "providers/journal", "providers/replace"},
 	"cmd/internal/source":   {"manifests", "model", "model/spelling", "providers/files"},
 	"cmd/internal/starter":  {"cmd/internal/source", "providers/replace", "model"},
 	"cmd/internal/terminal": {"cmd/internal/escape", "cmd/internal/render"},
@@ -97,9 +97,9 @@ var edges = map[string][]string{
 	"cmd/settle": {"*"},
 
 	// the second program knows settle from outside only
-	"cmd/settle-fleet":                  {"cmd/internal/abort", "cmd/internal/escape", "cmd/settle-fleet/internal", "model", "model/spelling", "providers/facts", "providers/replace"},
-	"cmd/settle-fleet/internal/machine": {"cmd/settle-fleet/internal", "providers/files", "providers/replace"},
-	"cmd/settle-fleet/internal/*":       {"cmd/internal/escape", "cmd/settle-fleet/internal", "model", "model/spelling", "providers/replace"},
+	"cmd/settle-fleet":                  {"cmd/internal/abort", "cmd/internal/escape", "cmd/settle-fleet/internal/*", "model", "model/spelling", "providers/facts", "providers/replace"},
+	"cmd/settle-fleet/internal/machine": {"cmd/settle-fleet/internal/*", "providers/files", "providers/replace"},
+	"cmd/settle-fleet/internal/*":       {"cmd/internal/escape", "cmd/settle-fleet/internal/*", "model", "model/spelling", "providers/replace"},
 }
 
 // libraries says who may import what is not ours and not of the standard library.
@@ -128,7 +128,7 @@ var libraries = map[string][]string{
 
 	"cmd/settle-fleet":                  {"github.com/alecthomas/kong"},
 	"cmd/settle-fleet/internal/config":  {"gopkg.in/yaml.v3"},
-	"cmd/settle-fleet/internal/machine": {"cmd/settle-fleet/internal", "providers/files", "providers/replace"},
+	"cmd/settle-fleet/internal/machine": {"cmd/settle-fleet/internal/*", "providers/files", "providers/replace"},
 	"cmd/settle-fleet/internal/bus":     {"github.com/nats-io/nats.go", "github.com/nats-io/nkeys"},
 
 	"manifests/parse":   {"gopkg.in/yaml.v3"},
@@ -194,11 +194,23 @@ func rule(table map[string][]string, pkg string) ([]string, bool) {
 	return allowed, ok
 }
 
+// matches reports whether a row of edges allows a package. A name allows nothing below it.
 func matches(patterns []string, name string) bool {
 	return slices.ContainsFunc(patterns, func(pattern string) bool {
 		ok, _ := path.Match(pattern, name) // our own patterns
-		return ok || pattern == "*" || name == pattern || strings.HasPrefix(name, pattern+"/")
+		return ok || pattern == "*"
 	})
+}
+
+// isPartOf reports whether a package belongs to one of some libraries.
+func isPartOf(libraries []string, name string) bool {
+	return slices.ContainsFunc(libraries, func(library string) bool { return strings.HasPrefix(name+"/", library+"/") })
+}
+
+func TestARowAllowsNothingBelowItsNames(t *testing.T) {
+	if matches([]string{"model"}, "model/engine") || matches([]string{"resources/*"}, "resources/provision/contract") || !matches([]string{"model/*"}, "model/engine") {
+		t.Error("a row allows other packages than it names")
+	}
 }
 
 func TestImports(t *testing.T) {
@@ -214,7 +226,7 @@ func TestImports(t *testing.T) {
 			switch {
 			case isOurs && !matches(allowed, ours):
 				t.Errorf("%s must not import %s", pkg, ours)
-			case !isOurs && strings.Contains(first, ".") && !matches(others, p):
+			case !isOurs && strings.Contains(first, ".") && !isPartOf(others, p):
 				t.Errorf("%s must not import %s", pkg, p)
 			}
 		}
@@ -228,7 +240,7 @@ func TestModelDoesNoIO(t *testing.T) {
 			continue
 		}
 		for _, p := range paths {
-			if p != "net/netip" && matches([]string{"os", "net", "syscall", "log", "io/ioutil", "path/filepath", "unsafe"}, p) {
+			if p != "net/netip" && isPartOf([]string{"os", "net", "syscall", "log", "io/ioutil", "path/filepath", "unsafe"}, p) {
 				t.Errorf("%s imports %s", pkg, p)
 			}
 		}
