@@ -62,6 +62,7 @@ type Problem struct {
 	ID       string `json:"id"`       // type#name, "" for the manifest as a whole
 	Property string `json:"property"` // "" when no property is at fault
 	Advice
+	Note bool `json:"note,omitempty"` // a warning about something that may be meant: --strict lets it pass
 
 	Excerpt Excerpt `json:"-"` // zero when the line must not be shown
 	Values  string  `json:"-"` // that expressions put in at its place, which the advice may quote in part; "" after loading

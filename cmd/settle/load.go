@@ -78,7 +78,7 @@ func (a *app) load(ctx context.Context, path string, o loadOptions) *loadedManif
 		warnings = append(warnings, warnExposed(m, slices.Concat(files.Paths, o.files), l.redactor.RedactPaths)...)
 	}
 	if o.strict {
-		problems, warnings = append(problems, warnings...).Sort(), nil
+		problems, warnings = refuseWarnings(problems, warnings)
 	}
 	l.report.Problems, l.report.Warnings = problems, warnings
 	if m != nil {
@@ -94,6 +94,18 @@ func (a *app) load(ctx context.Context, path string, o loadOptions) *loadedManif
 		l.manifest, l.whole = m, m
 	}
 	return l
+}
+
+// refuseWarnings makes problems of all warnings but the notes, for --strict.
+func refuseWarnings(problems, warnings model.Problems) (all, notes model.Problems) {
+	for _, w := range warnings {
+		if w.Note {
+			notes = append(notes, w)
+		} else {
+			problems = append(problems, w)
+		}
+	}
+	return problems.Sort(), notes
 }
 
 // largeManifest is a size in bytes above which loading needs hundreds of MB.

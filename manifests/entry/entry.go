@@ -62,6 +62,12 @@ func (s *Sink) Warn(p model.Problem) {
 	}
 }
 
+// Note records a warning that --strict lets pass: the manifest may well be right as it is.
+func (s *Sink) Note(p model.Problem) {
+	p.Note = true
+	s.Warn(p)
+}
+
 // SkipProblem reports whether the sink keeps no more problems, and then counts one. The
 // caller saves the search for a suggestion that would not be shown.
 func (s *Sink) SkipProblem(pos model.Pos) bool {

@@ -45,6 +45,9 @@ func problemText(label string, p model.Problem, o Options) string {
 
 // WarningText is ProblemText for a warning.
 func WarningText(p model.Problem, o Options) string {
+	if p.Note {
+		return problemText("note: ", p, o)
+	}
 	return problemText("warning: ", p, o)
 }
 
