@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bundle"
+	"github.com/settle-cm/settle/cmd/internal/bundle"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/packing"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/source"

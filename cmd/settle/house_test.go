@@ -75,6 +75,7 @@ var edges = map[string][]string{
 	"resources/provision/contract": {"model", "model/spelling"},
 
 	"cmd/internal/abort":      {},
+	"cmd/internal/bundle":     {"model"},
 	"cmd/internal/watchdog":   {},
 	"cmd/internal/early":      {},
 	"cmd/internal/escape":     {},
@@ -97,9 +98,9 @@ var edges = map[string][]string{
 	"cmd/settle": {"*"},
 
 	// the second program knows settle from outside only
-	"cmd/settle-fleet":                  {"cmd/internal/abort", "cmd/internal/escape", "cmd/settle-fleet/internal/*", "model", "model/spelling", "providers/facts", "providers/replace"},
-	"cmd/settle-fleet/internal/machine": {"cmd/settle-fleet/internal/*", "providers/files", "providers/replace"},
-	"cmd/settle-fleet/internal/*":       {"cmd/internal/escape", "cmd/settle-fleet/internal/*", "model", "model/spelling", "providers/replace"},
+	"cmd/settle-fleet":                  {"cmd/internal/abort", "cmd/internal/bundle", "cmd/internal/escape", "cmd/settle-fleet/internal/*", "model", "model/spelling", "providers/facts", "providers/replace"},
+	"cmd/settle-fleet/internal/machine": {"cmd/internal/bundle", "cmd/settle-fleet/internal/*", "providers/files", "providers/replace"},
+	"cmd/settle-fleet/internal/*":       {"cmd/internal/bundle", "cmd/internal/escape", "cmd/settle-fleet/internal/*", "model", "model/spelling", "providers/replace"},
 }
 
 // libraries says who may import what is not ours and not of the standard library.
@@ -119,6 +120,7 @@ var libraries = map[string][]string{
 	"providers/facts":  {"github.com/shirou/gopsutil"},
 	"providers/inputs": {"github.com/bmatcuk/doublestar/v4"},
 
+	"cmd/internal/bundle":   {"github.com/bmatcuk/doublestar/v4"},
 	"cmd/internal/terminal": {"cmd/internal/escape", "github.com/charmbracelet/log", "github.com/muesli/termenv", "golang.org/x/sys", "golang.org/x/term"},
 
 	"cmd/settle":            {"github.com/alecthomas/kong"},

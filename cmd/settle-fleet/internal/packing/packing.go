@@ -5,7 +5,6 @@ package packing
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -13,7 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bundle"
+	"github.com/settle-cm/settle/cmd/internal/bundle"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/runner"
 )
 
@@ -93,63 +92,12 @@ func checkVariant(ctx context.Context, settle *runner.Settle, m runner.Manifest,
 	case err != nil:
 		err = cmp.Or(settle.Validate(ctx, m), err)
 	case !allowRelative:
-		err = CheckRelative(rendered)
+		if err = bundle.CheckRelative(rendered); err != nil {
+			err = errors.Join(err, errors.New("each release has a directory of its own: write absolute paths, or give --allow-relative"))
+		}
 	}
 	if err != nil && len(m.Values) > 0 {
 		return fmt.Errorf("with %s:\n%w", strings.Join(m.Values, ", "), err)
 	}
 	return err
-}
-
-// CheckRelative looks for paths below the manifest's directory in a rendered
-// manifest. The error names every one of them.
-func CheckRelative(rendered []byte) error {
-	var manifest struct {
-		Resources []map[string][]map[string]json.RawMessage
-	}
-	if err := json.Unmarshal(rendered, &manifest); err != nil {
-		return fmt.Errorf("read rendered manifest: %w", err)
-	}
-	var problems []error
-	for _, entry := range manifest.Resources {
-		for kind, resources := range entry {
-			for _, resource := range resources {
-				for name, text := range resource {
-					if err := checkPaths(kind, text); err != nil {
-						problems = append(problems, fmt.Errorf("%s#%s: %w", kind, name, err))
-					}
-				}
-			}
-		}
-	}
-	if len(problems) > 0 {
-		problems = append(problems, errors.New("each release has a directory of its own: write absolute paths, or give --allow-relative"))
-	}
-	return errors.Join(problems...)
-}
-
-// checkPaths refuses relative paths in what settle renders: each version is unpacked into
-// a directory of its own, and a relative file or creates would begin anew with every
-// release.
-func checkPaths(kind string, text json.RawMessage) error {
-	var properties map[string]any
-	if json.Unmarshal(text, &properties) != nil {
-		return nil // no properties
-	}
-	property := func(key string) string { value, _ := properties[key].(string); return value }
-	switch kind {
-	case "exec":
-		cwd := property("cwd")
-		switch {
-		case cwd == "" && property("user") == "":
-			return errors.New("it has no cwd")
-		case cwd != "" && !filepath.IsAbs(cwd):
-			return fmt.Errorf("cwd %s is relative", cwd)
-		}
-	case "file", "archive":
-		if path := property("path"); path != "" && !filepath.IsAbs(path) {
-			return fmt.Errorf("path %s is relative", path)
-		}
-	}
-	return nil
 }

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bundle"
+	"github.com/settle-cm/settle/cmd/internal/bundle"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/signature"
 	"github.com/settle-cm/settle/model"

@@ -29,13 +29,18 @@ const hostDir = "hosts"
 // It leaves out the files of other machines in hosts/; an empty machine keeps
 // all. Nothing is ever written outside of root.
 func Unpack(packed io.Reader, root *os.Root, machine string, limits Limits) error {
-	if err := unpack(packed, root, machine, limits); err != nil {
+	err := Extract(packed, root, machine, limits)
+	if err == nil {
+		_, err = FindManifest(root)
+	}
+	if err != nil {
 		return fmt.Errorf("unpack bundle: %w", err)
 	}
 	return nil
 }
 
-func unpack(packed io.Reader, root *os.Root, machine string, limits Limits) error {
+// Extract is Unpack for an archive whose manifest may have any name.
+func Extract(packed io.Reader, root *os.Root, machine string, limits Limits) error {
 	buffered := bufio.NewReader(io.LimitReader(packed, limits.Packed+1))
 	compressed, err := gzip.NewReader(buffered)
 	if err != nil {
@@ -63,8 +68,7 @@ func unpack(packed io.Reader, root *os.Root, machine string, limits Limits) erro
 	if _, err := buffered.ReadByte(); !errors.Is(err, io.EOF) {
 		return errors.New("bytes follow the archive")
 	}
-	_, err = FindManifest(root)
-	return err
+	return nil
 }
 
 type unpacker struct {

@@ -10,10 +10,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -44,22 +44,53 @@ type Info struct {
 	Size   int64  // packed bytes
 }
 
-// Pack writes the files below dir to w as a tar.gz. The same files give the same
-// bytes: names are sorted, times and owners are zero, modes are 0644 or 0755.
-// A directory .git at the top is left out.
+// Pack writes the entries that List finds below dir to w as a tar.gz. The same files give
+// the same bytes: names are sorted, times and owners are zero, modes are 0644 or 0755.
 func Pack(dir string, w io.Writer, limits Limits) (Info, error) {
-	root, err := os.OpenRoot(dir)
-	if err != nil {
-		return Info{}, fmt.Errorf("pack %s: %w", dir, model.WithoutPath(err))
-	}
-	defer root.Close()
-	p := &packer{root: root, limits: limits, out: &countingWriter{w: w, limit: limits.Packed}}
 	hash := sha256.New()
-	p.out.w = io.MultiWriter(w, hash)
-	if err := p.pack(); err != nil {
+	out := &countingWriter{w: io.MultiWriter(w, hash), limit: limits.Packed}
+	if err := pack(dir, out, limits); err != nil {
 		return Info{}, fmt.Errorf("pack %s: %w", dir, err)
 	}
-	return Info{hex.EncodeToString(hash.Sum(nil)), p.out.n}, nil
+	return Info{hex.EncodeToString(hash.Sum(nil)), out.n}, nil
+}
+
+func pack(dir string, w io.Writer, limits Limits) error {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return model.WithoutPath(err)
+	}
+	defer root.Close()
+	manifest, err := FindManifest(root)
+	if err != nil {
+		return err
+	}
+	entries, err := List(root, limits)
+	if err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(entries, func(e Entry) bool { return e.Name == manifest }) {
+		return fmt.Errorf("%s names %s: remove that pattern", IgnoreFile, manifest)
+	}
+	compressed, err := gzip.NewWriterLevel(w, gzip.BestCompression)
+	if err != nil {
+		return err
+	}
+	if err := WriteTar(root, entries, compressed, limits); err != nil {
+		return err
+	}
+	return compressed.Close()
+}
+
+// WriteTar writes some entries of List to w as the archive of a bundle, without compression.
+func WriteTar(root *os.Root, entries []Entry, w io.Writer, limits Limits) error {
+	p := &packer{root: root, limits: limits, tar: tar.NewWriter(w)}
+	for _, entry := range entries {
+		if err := p.add(entry.Name); err != nil {
+			return fmt.Errorf("%s: %w", entry.Name, err)
+		}
+	}
+	return p.tar.Close()
 }
 
 // packer writes one bundle. It reads through an os.Root, so that a link that changes
@@ -67,48 +98,9 @@ func Pack(dir string, w io.Writer, limits Limits) (Info, error) {
 type packer struct {
 	root    *os.Root
 	limits  Limits
-	out     *countingWriter
 	tar     *tar.Writer
 	entries int
 	bytes   int64
-}
-
-func (p *packer) pack() error {
-	if _, err := FindManifest(p.root); err != nil {
-		return err
-	}
-	compressed, err := gzip.NewWriterLevel(p.out, gzip.BestCompression)
-	if err != nil {
-		return err
-	}
-	p.tar = tar.NewWriter(compressed)
-	if err := p.addDirectory("."); err != nil {
-		return err
-	}
-	return errors.Join(p.tar.Close(), compressed.Close())
-}
-
-// addDirectory adds everything in a directory. ReadDir sorts by name.
-func (p *packer) addDirectory(dir string) error {
-	entries, err := fs.ReadDir(p.root.FS(), dir)
-	if err != nil {
-		return model.WithoutPath(err)
-	}
-	for _, entry := range entries {
-		name := path.Join(dir, entry.Name())
-		if name == ".git" {
-			continue
-		}
-		if err := p.add(name); err != nil {
-			return fmt.Errorf("%s: %w", name, err)
-		}
-		if entry.IsDir() {
-			if err := p.addDirectory(name); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
 }
 
 // add writes one entry with fixed times and owners: the same files have to give the same

@@ -1,0 +1,77 @@
+package bundle
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// KeyKind is a kind of secret key, as a message names it.
+type KeyKind string
+
+// The kinds of keys that FindKeys knows.
+const (
+	PrivateKey KeyKind = "private key" // of OpenSSH, TLS, OpenPGP or PuTTY
+	AgeKey     KeyKind = "age key"
+	NATSKey    KeyKind = "NATS credential"
+)
+
+// Key is a file that holds a secret key.
+type Key struct {
+	Name string
+	Kind KeyKind
+}
+
+// keyHead is how many bytes of a file are searched. A key may follow a chain of certificates.
+const keyHead = 64 << 10
+
+// FindKeys returns the files with a secret key that a bundle of dir holds.
+func FindKeys(dir string) ([]Key, error) {
+	names, err := Files(dir)
+	if err != nil {
+		return nil, err
+	}
+	var keys []Key
+	head := make([]byte, keyHead)
+	for _, name := range names {
+		file, err := os.Open(filepath.Join(dir, name))
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", name, model.WithoutPath(err))
+		}
+		n, _ := io.ReadFull(file, head) // packing reports what cannot be read
+		_ = file.Close()                // only read
+		if kind := findKey(head[:n]); kind != "" {
+			keys = append(keys, Key{name, kind})
+		}
+	}
+	return keys, nil
+}
+
+// findKey returns the kind of key in a text, or "". Key files have it at the start of a line;
+// a manifest or a page that mentions one does not.
+func findKey(text []byte) KeyKind {
+	for raw := range bytes.Lines(bytes.TrimPrefix(text, []byte("\uFEFF"))) {
+		line := strings.TrimRight(string(raw), " \r\n")
+		isArmor := strings.HasPrefix(line, "-----BEGIN ")
+		switch {
+		case isArmor && strings.Contains(line, "NKEY SEED"), isSeed(line):
+			return NATSKey
+		case isArmor && strings.Contains(line, "PRIVATE KEY"), strings.HasPrefix(line, "PuTTY-User-Key-File-"):
+			return PrivateKey
+		case strings.HasPrefix(line, "AGE-SECRET-KEY-"):
+			return AgeKey
+		}
+	}
+	return ""
+}
+
+// isSeed reports whether a line is the seed of a NATS user, account or operator.
+func isSeed(line string) bool {
+	const length, base32 = 58, "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567"
+	return len(line) == length && line[0] == 'S' && strings.Contains("UAO", line[1:2]) && strings.Trim(line, base32) == ""
+}
