@@ -20,14 +20,11 @@ import (
 	"github.com/settle-cm/settle/providers/helper"
 	"github.com/settle-cm/settle/providers/inputs"
 	"github.com/settle-cm/settle/providers/journal"
-	"github.com/settle-cm/settle/providers/openrc"
 	"github.com/settle-cm/settle/providers/posix"
 	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/providers/shell"
 	"github.com/settle-cm/settle/providers/system"
-	"github.com/settle-cm/settle/providers/systemd"
 	"github.com/settle-cm/settle/providers/tokens"
-	"github.com/settle-cm/settle/providers/unpack"
 	"github.com/settle-cm/settle/resources/archive"
 	"github.com/settle-cm/settle/resources/exec"
 	"github.com/settle-cm/settle/resources/file"
@@ -90,46 +87,6 @@ func commandInputs(w World) exec.Inputs {
 		},
 		Key: journal.Key(w.StateDir), HasState: w.StateDir != "",
 		IsPattern: inputs.IsPattern, IsValid: inputs.IsValid, Base: inputs.Base, Match: inputs.Match,
-	}
-}
-
-// archives gives the archive type the functions that download and unpack.
-func archives(w World, purged *sync.Map) archive.Options {
-	uid, gid := file.Owners()
-	return archive.Options{
-		Disk: files.Disk(), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Format: unpack.Format,
-		UID: uid, GID: gid, StateDir: w.StateDir, Purged: purged, Redact: w.Redact,
-		Stage: func(path string, purge bool) (archive.Staging, error) {
-			s, err := files.NewStaging(path, purge)
-			if err != nil {
-				return archive.Staging{}, err
-			}
-			place := func(ctx context.Context, p archive.Placement) (bool, error) { return s.Place(ctx, files.Placement(p)) }
-			return archive.Staging{Root: s.Root, Place: place, Close: s.Close}, nil
-		},
-		Unpack: func(ctx context.Context, from *os.File, into *os.Root, how archive.Unpacking) (archive.Unpacked, error) {
-			done, err := unpack.Unpack(ctx, from, into, unpack.Options{Format: how.Format, Strip: how.Strip, UID: how.UID, GID: how.GID})
-			return archive.Unpacked(done), err
-		},
-	}
-}
-
-// services joins the service type to the service managers.
-func services(command func(argv []string, extra ...string) model.Command) service.Options {
-	sd := systemd.Manager{Run: proc.Run, Command: command, Clock: system.Clock}
-	rc := openrc.Manager{Run: proc.Run, Command: command}
-	return service.Options{
-		Managers: []service.Manager{
-			{
-				Name: "systemd", IsInstalled: func() bool { return system.IsInstalled("systemctl") }, IsBooted: systemd.IsBooted,
-				Show: sd.Show, ReadFileStates: sd.ReadFileStates, Do: sd.Do, Log: sd.Log, FindFailedDependency: sd.FindFailedDependency, Names: systemd.Names, ShowsMany: true,
-			},
-			{
-				Name: "openrc", IsInstalled: func() bool { return system.IsInstalled("rc-service") }, IsBooted: openrc.IsBooted,
-				Show: rc.Show, Do: rc.Do, Names: openrc.Names, CannotMask: true,
-			},
-		},
-		Root: os.Geteuid() == 0,
 	}
 }
 

@@ -1,0 +1,34 @@
+package resources
+
+import (
+	"context"
+	"os"
+	"sync"
+
+	"github.com/settle-cm/settle/providers/fetch"
+	"github.com/settle-cm/settle/providers/files"
+	"github.com/settle-cm/settle/providers/unpack"
+	"github.com/settle-cm/settle/resources/archive"
+	"github.com/settle-cm/settle/resources/file"
+)
+
+// archives gives the archive type the functions that download and unpack.
+func archives(w World, purged *sync.Map) archive.Options {
+	uid, gid := file.Owners()
+	return archive.Options{
+		Disk: files.Disk(), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Format: unpack.Format,
+		UID: uid, GID: gid, StateDir: w.StateDir, Purged: purged, Redact: w.Redact,
+		Stage: func(path string, purge bool) (archive.Staging, error) {
+			s, err := files.NewStaging(path, purge)
+			if err != nil {
+				return archive.Staging{}, err
+			}
+			place := func(ctx context.Context, p archive.Placement) (bool, error) { return s.Place(ctx, files.Placement(p)) }
+			return archive.Staging{Root: s.Root, Place: place, Close: s.Close}, nil
+		},
+		Unpack: func(ctx context.Context, from *os.File, into *os.Root, how archive.Unpacking) (archive.Unpacked, error) {
+			done, err := unpack.Unpack(ctx, from, into, unpack.Options{Format: how.Format, Strip: how.Strip, UID: how.UID, GID: how.GID})
+			return archive.Unpacked(done), err
+		},
+	}
+}

@@ -1,0 +1,31 @@
+package resources
+
+import (
+	"os"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/openrc"
+	"github.com/settle-cm/settle/providers/proc"
+	"github.com/settle-cm/settle/providers/system"
+	"github.com/settle-cm/settle/providers/systemd"
+	"github.com/settle-cm/settle/resources/service"
+)
+
+// services joins the service type to the service managers.
+func services(command func(argv []string, extra ...string) model.Command) service.Options {
+	sd := systemd.Manager{Run: proc.Run, Command: command, Clock: system.Clock}
+	rc := openrc.Manager{Run: proc.Run, Command: command}
+	return service.Options{
+		Managers: []service.Manager{
+			{
+				Name: "systemd", IsInstalled: func() bool { return system.IsInstalled("systemctl") }, IsBooted: systemd.IsBooted,
+				Show: sd.Show, ReadFileStates: sd.ReadFileStates, Do: sd.Do, Log: sd.Log, FindFailedDependency: sd.FindFailedDependency, Names: systemd.Names, ShowsMany: true,
+			},
+			{
+				Name: "openrc", IsInstalled: func() bool { return system.IsInstalled("rc-service") }, IsBooted: openrc.IsBooted,
+				Show: rc.Show, Do: rc.Do, Names: openrc.Names, CannotMask: true,
+			},
+		},
+		Root: os.Geteuid() == 0,
+	}
+}
