@@ -2,14 +2,12 @@ package unpack
 
 import (
 	"bufio"
-	"bytes"
 	"compress/bzip2"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 
-	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
 )
 
@@ -24,37 +22,30 @@ var magics = map[string][]byte{
 
 var formatNames = map[string]string{"tar.gz": "gzip", "tar.bz2": "bzip2", "tar.zst": "zstd", "tar.xz": "xz", "zip": "zip", "tar": "tar"}
 
-// checkMagic returns an error when a file does not begin as its format does. An
+// describeStart returns the error about a file that begins as no format does. An
 // error page instead of an archive is the usual reason.
-func checkMagic(start []byte, format string) error {
+func describeStart(start []byte, named string) error {
+	start = start[:min(len(start), 5)]
 	switch {
 	case len(start) == 0:
 		return errors.New("the file is empty")
-	case format == "tar" && len(start) < tarBlock: // it has no magic that all of them share
-	case bytes.HasPrefix(start, magics[format]):
-		return nil
+	case named == "":
+		return fmt.Errorf("not a tar, zip, gzip, bzip2, xz or zstd file (starts with %q)", start)
 	}
-	return fmt.Errorf("not a %s file (starts with %q)", formatNames[format], start[:min(len(start), 5)])
+	return fmt.Errorf("not a %s file (starts with %q)", formatNames[named], start)
 }
 
-// decompress returns the tar archive in a file, and a function that ends reading.
+// decompress returns the content of a file, and a function that ends reading.
 func decompress(archive *os.File, format string) (io.Reader, func(), error) {
 	in := bufio.NewReaderSize(archive, blockSize)
-	start, err := in.Peek(tarBlock)
-	if err != nil && !errors.Is(err, io.EOF) {
-		return nil, nil, err
-	}
-	if err := checkMagic(start, format); err != nil {
-		return nil, nil, err
-	}
 	switch format {
 	case "tar":
 		return in, func() {}, nil
 	case "tar.gz":
-		r, err := gzip.NewReader(in)
+		r, err := newPaddedGzip(in)
 		return r, func() {}, err
 	case "tar.bz2":
-		return bzip2.NewReader(in), func() {}, nil
+		return &paddedBzip2{in, bzip2.NewReader(in)}, func() {}, nil
 	case "tar.zst":
 		r, err := zstd.NewReader(in, zstd.WithDecoderMaxWindow(maxWindow), zstd.WithDecoderConcurrency(1), zstd.WithDecoderLowmem(true))
 		if err != nil {

@@ -61,12 +61,13 @@ func describeDamage(err error) error {
 // error: a file that is left out in silence would be missed much later.
 func (t *tree) addTarEntry(h *tar.Header, r io.Reader) error {
 	e := entry{name: h.Name, mode: h.FileInfo().Mode(), size: h.Size, modified: h.ModTime}
+	const label, incrementalDir = 'V', 'D' // of GNU tar
 	switch h.Typeflag {
-	case tar.TypeXGlobalHeader:
+	case tar.TypeXGlobalHeader, label:
 		return nil
 	case tar.TypeReg, tar.TypeRegA, tar.TypeGNUSparse, tar.TypeCont: //nolint:staticcheck // old archives have TypeRegA
 		e.kind, e.content, e.sparse = regular, r, isSparse(h)
-	case tar.TypeDir:
+	case tar.TypeDir, incrementalDir:
 		e.kind = directory
 	case tar.TypeSymlink:
 		e.kind, e.target = symlink, h.Linkname

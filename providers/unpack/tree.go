@@ -37,6 +37,9 @@ type entry struct {
 	sparse   bool      // long runs of zeros take no space on the disk
 }
 
+// unknownSize is the size of a single compressed file, which only its end tells.
+const unknownSize = -1
+
 // Bounds of names. Every element costs a system call, so an archive of a few
 // kilobytes could keep settle busy for hours.
 const (
@@ -262,8 +265,8 @@ func (t *tree) enter(dir, named string) error {
 // addFile writes a regular file. The last of two entries of one name wins. The former
 // one is removed and never opened: it may be a link.
 func (t *tree) addFile(e entry, base string) error {
-	if t.bytes += e.size; t.bytes > t.MaxBytes || t.bytes < 0 {
-		return fmt.Errorf("it unpacks to more than %d bytes: nothing was unpacked", t.MaxBytes)
+	if err := t.count(max(e.size, 0)); err != nil {
+		return err
 	}
 	const flags = os.O_WRONLY | os.O_CREATE | os.O_EXCL
 	f, err := t.open.OpenFile(base, flags, 0o600)
@@ -293,10 +296,22 @@ func (t *tree) addFile(e entry, base string) error {
 	return plain(t.open.Chtimes(base, e.modified, e.modified))
 }
 
+// count adds bytes of files, and checks their bound.
+func (t *tree) count(n int64) error {
+	if t.bytes += n; t.bytes > t.MaxBytes || t.bytes < 0 {
+		return fmt.Errorf("it unpacks to more than %d bytes: nothing was unpacked", t.MaxBytes)
+	}
+	return nil
+}
+
 // copy copies the content of a file, and not a byte more than was announced: the bound
 // on bytes is checked against the announced size, before anything is written.
 func (t *tree) copy(f *os.File, e entry) error {
-	content := io.LimitReader(e.content, e.size+1)
+	most := e.size
+	if e.size == unknownSize {
+		most = t.MaxBytes
+	}
+	content := io.LimitReader(e.content, most+1)
 	var n int64
 	for {
 		m, err := content.Read(t.block)
@@ -307,11 +322,13 @@ func (t *tree) copy(f *os.File, e entry) error {
 			n += int64(m)
 		}
 		switch {
+		case errors.Is(err, io.EOF) && e.size == unknownSize:
+			return t.count(n)
 		case errors.Is(err, io.EOF) && n == e.size && e.sparse:
 			return plain(f.Truncate(n)) // the end may be a hole
 		case errors.Is(err, io.EOF) && n == e.size:
 			return nil
-		case errors.Is(err, io.EOF), n > e.size:
+		case errors.Is(err, io.EOF), n > e.size && e.size != unknownSize:
 			return t.refuse(e.name, "its size is not the one that the archive says")
 		case err != nil:
 			return describeDamage(err)

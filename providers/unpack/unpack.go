@@ -4,6 +4,7 @@
 package unpack
 
 import (
+	"bufio"
 	"context"
 	"fmt"
 	"io"
@@ -13,7 +14,8 @@ import (
 
 // Options say how an archive is unpacked.
 type Options struct {
-	Format string  // one of Formats
+	Format string  // as Format returns it for the name; the content goes first
+	Name   string  // of the archive: a single compressed file is named after it
 	Strip  int     // leading elements of each name to drop
 	UID    *uint32 // owner of every entry; nil: the user of settle
 	GID    *uint32
@@ -67,11 +69,13 @@ func Unpack(ctx context.Context, archive *os.File, root *os.Root, o Options) (Re
 	if _, err := archive.Seek(0, io.SeekStart); err != nil {
 		return Result{}, err
 	}
-	var err error
-	if o.Format == "zip" {
+	format, err := detect(archive, o.Format)
+	switch {
+	case err != nil:
+	case format == "zip":
 		err = t.addZip(archive)
-	} else {
-		err = t.addCompressed(archive, o.Format)
+	default:
+		err = t.addCompressed(archive, format)
 	}
 	if err == nil {
 		err = t.finish()
@@ -79,8 +83,8 @@ func Unpack(ctx context.Context, archive *os.File, root *os.Root, o Options) (Re
 	return Result{Entries: t.entries, Bytes: t.bytes, Warnings: t.warnings()}, err
 }
 
-// addCompressed unpacks a tar archive that may be compressed. The limit on decompressed
-// bytes also covers what the archive has beside files: headers, padding, and zeros
+// addCompressed unpacks a tar archive that may be compressed, or a single file. The limit on
+// decompressed bytes also covers what the archive has beside files: headers, padding, and zeros
 // behind its end.
 func (t *tree) addCompressed(archive *os.File, format string) error {
 	r, end, err := decompress(archive, format)
@@ -90,7 +94,12 @@ func (t *tree) addCompressed(archive *os.File, format string) error {
 	ahead := readAhead(&limitedReader{ctx: t.ctx, r: r, left: t.MaxBytes + int64(t.MaxEntries)*tarOverhead})
 	defer end()
 	defer ahead.stop()
-	return t.addTar(ahead)
+	content := bufio.NewReaderSize(ahead, tarBlock) // larger reads bypass it
+	start, _ := content.Peek(tarBlock)              // the next read has the error again
+	if t.Format == "" && !isTarHeader(start) {
+		return t.addSingle(content)
+	}
+	return t.addTar(content)
 }
 
 // tarOverhead is more than the header of an entry in a tar archive usually takes.

@@ -207,7 +207,7 @@ func TestAttacksInZipAreRefused(t *testing.T) {
 	}{
 		"an absolute name":       {zip.FileHeader{Name: "/etc/x"}, "x", keep, "absolute"},
 		"a name that leads out":  {zip.FileHeader{Name: "a/../../x"}, "x", keep, "leads out"},
-		"a name with backslash":  {zip.FileHeader{Name: `..\x`}, "x", keep, "backslash"},
+		"a name with backslash":  {zip.FileHeader{Name: `..\x`}, "x", keep, "leads out"},
 		"a link that leads out":  {linkHeader, "../etc", keep, "may lead out"},
 		"a link of a megabyte":   {linkHeader, strings.Repeat("x", 1<<20), keep, "link is damaged"},
 		"a device":               {device, "", keep, "device"},

@@ -2,6 +2,7 @@ package unpack
 
 import (
 	"archive/zip"
+	"compress/bzip2"
 	"errors"
 	"io"
 	"io/fs"
@@ -13,22 +14,24 @@ import (
 
 const (
 	encrypted   = 0x1     // in the flags of an entry
+	zipBzip2    = 12      // a method of compression
 	maxLinkText = 4 << 10 // bytes of a link's target
 )
+
+// hasZipDirectory reports whether a file ends as a zip archive does.
+func hasZipDirectory(archive *os.File) bool {
+	info, err := archive.Stat()
+	if err == nil {
+		_, err = zip.NewReader(archive, info.Size())
+	}
+	return err == nil
+}
 
 // addZip unpacks a zip archive. Only its central directory counts: the headers before
 // each file may say something else, and programs that read them would be misled.
 func (t *tree) addZip(archive *os.File) error {
 	info, err := archive.Stat()
 	if err != nil {
-		return err
-	}
-	start := make([]byte, len(magics["zip"])+4)
-	n, err := archive.ReadAt(start, 0)
-	if err != nil && !errors.Is(err, io.EOF) {
-		return err
-	}
-	if err := checkMagic(start[:n], "zip"); err != nil {
 		return err
 	}
 	z, err := zip.NewReader(archive, info.Size())
@@ -39,6 +42,7 @@ func (t *tree) addZip(archive *os.File) error {
 		return describeDamage(err)
 	}
 	z.RegisterDecompressor(zip.Deflate, flate.NewReader)
+	z.RegisterDecompressor(zipBzip2, func(r io.Reader) io.ReadCloser { return io.NopCloser(bzip2.NewReader(r)) })
 	for _, f := range z.File {
 		if err := t.addZipEntry(f); err != nil {
 			return err
@@ -50,17 +54,17 @@ func (t *tree) addZip(archive *os.File) error {
 // addZipEntry turns a header into an entry. Zip has no field for links: their target is
 // the content of the entry.
 func (t *tree) addZipEntry(f *zip.File) error {
-	e := entry{name: f.Name, mode: f.Mode(), size: int64(f.UncompressedSize64), modified: f.Modified}
+	name := zipName(&f.FileHeader)
+	e := entry{name: name, mode: zipMode(&f.FileHeader, name), size: int64(f.UncompressedSize64), modified: f.Modified}
 	switch {
-	case strings.Contains(f.Name, `\`):
-		return t.refuse(f.Name, "its name has a backslash, so it was made for another system")
+	case name == "/": // some programs list the top directory
+		return nil
+	case t.Strip > 0 && strings.HasPrefix(name, "__MACOSX/"): // Finder's attributes, which strip would mix with the files
+		return nil
 	case f.Flags&encrypted != 0:
-		return t.refuse(f.Name, "it is encrypted")
+		return t.refuse(name, "it is encrypted")
 	case e.size < 0:
-		return t.refuse(f.Name, "its size is damaged")
-	}
-	if f.ExternalAttrs>>16 == 0 && e.mode.IsRegular() {
-		e.mode = 0o644 // made on a system without modes
+		return t.refuse(name, "its size is damaged")
 	}
 	switch e.mode & fs.ModeType {
 	case fs.ModeDir:
@@ -68,11 +72,11 @@ func (t *tree) addZipEntry(f *zip.File) error {
 		return t.add(e)
 	case 0, fs.ModeSymlink:
 	default:
-		return t.refuse(f.Name, "it is a device or a pipe")
+		return t.refuse(name, "it is a device or a pipe")
 	}
 	r, err := f.Open()
 	if err != nil {
-		return t.refuse(f.Name, err.Error())
+		return t.refuse(name, err.Error())
 	}
 	defer r.Close()
 	if e.mode&fs.ModeSymlink == 0 {
@@ -81,7 +85,7 @@ func (t *tree) addZipEntry(f *zip.File) error {
 	}
 	text, err := io.ReadAll(io.LimitReader(r, maxLinkText+1))
 	if err != nil || len(text) > maxLinkText {
-		return t.refuse(f.Name, "its link is damaged")
+		return t.refuse(name, "its link is damaged")
 	}
 	e.kind, e.target, e.size = symlink, string(text), 0
 	return t.add(e)

@@ -1,0 +1,90 @@
+package unpack
+
+import (
+	"archive/zip"
+	"encoding/binary"
+	"hash/crc32"
+	"io/fs"
+	"strings"
+	"unicode/utf8"
+)
+
+// isFromWindows reports whether an entry was written by the rules of DOS and Windows. Java
+// writes such entries on every system.
+func isFromWindows(h *zip.FileHeader) bool {
+	const fat, hpfs, ntfs, ntfsOfInfoZip, vfat = 0, 6, 10, 11, 14
+	switch h.CreatorVersion >> 8 {
+	case fat, hpfs, ntfs, ntfsOfInfoZip, vfat:
+		return true
+	}
+	return false
+}
+
+// zipName returns the name of an entry in UTF-8 and with slashes. A name from Unix stays as
+// it is: there, a backslash is a character like any other.
+func zipName(h *zip.FileHeader) string {
+	name, found := findUnicodePath(h)
+	if !found {
+		name = h.Name
+	}
+	if !isFromWindows(h) {
+		return name
+	}
+	if !utf8.ValidString(name) { // many programs write UTF-8 without the flag for it
+		name = fromCP437(name)
+	}
+	return strings.ReplaceAll(name, `\`, "/")
+}
+
+// findUnicodePath returns the name in Info-ZIP's extra field. The field holds the checksum of
+// the plain name, and is void after a program has changed only that.
+func findUnicodePath(h *zip.FileHeader) (string, bool) {
+	const id, head, prefix = 0x7075, 4, 5 // prefix: a version and the checksum
+	for extra := h.Extra; len(extra) >= head; {
+		kind, size := binary.LittleEndian.Uint16(extra), int(binary.LittleEndian.Uint16(extra[2:]))
+		if size > len(extra)-head {
+			break
+		}
+		data := extra[head : head+size]
+		if kind == id && size > prefix && data[0] == 1 && binary.LittleEndian.Uint32(data[1:]) == crc32.ChecksumIEEE([]byte(h.Name)) {
+			return string(data[prefix:]), true
+		}
+		extra = extra[head+size:]
+	}
+	return "", false
+}
+
+// cp437 is the upper half of the code page that the zip format takes for names by default.
+const cp437 = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐" +
+	"└┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u00a0"
+
+func fromCP437(name string) string {
+	upper := []rune(cp437)
+	var text strings.Builder
+	for _, b := range []byte(name) {
+		if b < utf8.RuneSelf {
+			text.WriteByte(b)
+		} else {
+			text.WriteRune(upper[b-utf8.RuneSelf])
+		}
+	}
+	return text.String()
+}
+
+// zipMode returns the mode of an entry. One without Unix modes gets the usual ones.
+func zipMode(h *zip.FileHeader, name string) fs.FileMode {
+	const unix, macOS, readOnly = 3, 19, 0x1
+	mode, system := h.Mode(), h.CreatorVersion>>8
+	if strings.HasSuffix(name, "/") {
+		mode |= fs.ModeDir
+	}
+	switch {
+	case (system == unix || system == macOS) && h.ExternalAttrs>>16 != 0:
+		return mode
+	case mode.IsDir():
+		return fs.ModeDir | dirMode
+	case h.ExternalAttrs&readOnly != 0:
+		return 0o444
+	}
+	return 0o644
+}
