@@ -25,7 +25,7 @@ func statusError(r *http.Response, u *url.URL) error {
 	case r.StatusCode == http.StatusProxyAuthRequired:
 		text += "; put the proxy's user and password into http_proxy"
 	case r.StatusCode != http.StatusUnauthorized:
-	case r.Request.URL.Host != u.Host:
+	case !isSameServer(r.Request.URL, u):
 		text += "; it leads to " + r.Request.URL.Host + ", which gets no credentials"
 	case strings.HasPrefix(r.Request.Header.Get("Authorization"), "Basic "):
 		text += "; the server refused the user or the password"
@@ -55,6 +55,9 @@ func checkConnect(_ context.Context, proxy *url.URL, request *http.Request, r *h
 func describe(err error, u *url.URL) error {
 	if wrapped, ok := errors.AsType[*url.Error](err); ok {
 		err = wrapped.Err
+		if last, err := url.Parse(wrapped.URL); err == nil && last.Host != "" {
+			u = last // the target of a redirect
+		}
 	}
 	var connection *net.OpError
 	if errors.As(err, &connection) && connection.Op == "proxyconnect" {

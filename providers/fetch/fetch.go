@@ -5,6 +5,7 @@ package fetch
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -36,6 +37,8 @@ type Client struct {
 	ProgressEvery time.Duration
 	// Open opens the file of a file URL; nil: os.Open.
 	Open func(path string) (fs.File, error)
+
+	pauses pauses
 }
 
 // Functions returns the functions of a client as a resource type receives them.
@@ -47,6 +50,9 @@ func (c *Client) Functions() download.Functions {
 func (c *Client) Get(ctx context.Context, r download.Request, w io.Writer) (download.Checksum, error) {
 	u, err := parse(r.URL)
 	if err != nil {
+		return download.Checksum{}, err
+	}
+	if err := c.pauses.wait(ctx, u.String()); err != nil {
 		return download.Checksum{}, err
 	}
 	stall := newStall(ctx, c.StallAfter)
@@ -92,20 +98,32 @@ func (c *Client) open(ctx context.Context, u *url.URL, r download.Request) (io.R
 	if r.Username != "" || r.Password != "" {
 		request.SetBasicAuth(r.Username, r.Password)
 	}
-	transport := c.Transport
-	if transport == nil {
-		transport = newTransport()
-	}
-	client := &http.Client{Transport: transport, CheckRedirect: checkRedirect}
-	response, err := client.Do(request)
+	response, err := c.send(request)
 	if err != nil {
 		return nil, 0, describe(err, u)
 	}
-	if response.StatusCode != http.StatusOK {
+	if response.StatusCode != http.StatusOK && response.StatusCode != http.StatusNonAuthoritativeInfo { // the 200 of some proxies
 		_ = response.Body.Close() // its text is for browsers
-		return nil, 0, statusError(response, u)
+		return nil, 0, c.pauses.note(u.String(), response, statusError(response, u))
 	}
 	return response.Body, response.ContentLength, nil
+}
+
+// send sends a request and follows its redirects.
+func (c *Client) send(request *http.Request) (*http.Response, error) {
+	over := func(transport http.RoundTripper) (*http.Response, error) {
+		return (&http.Client{Transport: escapingLocations{transport}, CheckRedirect: checkRedirect}).Do(request)
+	}
+	if c.Transport != nil {
+		return over(c.Transport)
+	}
+	response, err := over(newTransport())
+	if !lacksAuthority(err) {
+		return response, err
+	}
+	transport := newTransport()
+	transport.TLSClientConfig = &tls.Config{RootCAs: readAuthorities()}
+	return over(transport)
 }
 
 // newTransport returns a transport that passes contents as they are stored: a

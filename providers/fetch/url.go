@@ -1,6 +1,7 @@
 package fetch
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
@@ -20,7 +21,7 @@ func Check(text string) error {
 }
 
 func parse(text string) (*url.URL, error) {
-	u, err := url.Parse(text)
+	u, err := url.Parse(escape(text))
 	switch {
 	case err != nil:
 		return nil, model.NewAdvice("it is no URL", "write https://HOST/PATH")
@@ -36,12 +37,47 @@ func parse(text string) (*url.URL, error) {
 		return nil, model.NewAdvice("the host is missing", "write "+u.Scheme+"://HOST/PATH")
 	}
 	u.Fragment = ""
-	u.RawQuery = notInQuery().ReplaceAllStringFunc(u.RawQuery, url.PathEscape)
 	return u, nil
 }
 
-// notInQuery matches characters that a query must escape. net/http sends it as it stands.
-var notInQuery = model.Pattern("[^!-~]|[\"<>\\\\^`{|}]")
+var (
+	// notInURL matches the characters that a URL must escape, except control characters.
+	notInURL = model.Pattern("[^\\x00-\\x7f]|[ \"<>\\\\^`{|}]")
+	percent  = model.Pattern(`%([0-9A-Fa-f]{2})?`)
+)
+
+// escape escapes what people and servers leave unescaped in a URL, and keeps the escapes that
+// it has. net/http sends a query as it stands, and turns the %2F of a path into a slash when
+// another character needs an escape.
+func escape(text string) string {
+	end := strings.IndexAny(text+"?", "?#")
+	path := percent().ReplaceAllStringFunc(text[:end], func(found string) string {
+		if found == "%" {
+			return "%25"
+		}
+		return found
+	})
+	return notInURL().ReplaceAllStringFunc(path+text[end:], url.PathEscape)
+}
+
+// escapingLocations is a transport that escapes the targets of redirects.
+type escapingLocations struct{ http.RoundTripper }
+
+func (t escapingLocations) RoundTrip(request *http.Request) (*http.Response, error) {
+	response, err := t.RoundTripper.RoundTrip(request)
+	if err == nil && response.Header.Get("Location") != "" {
+		response.Header.Set("Location", escape(response.Header.Get("Location")))
+	}
+	return response, err
+}
+
+// isSameServer reports whether two URLs have one host and one port. The default ports count as
+// one, so that a server may lead from http to https.
+func isSameServer(a, b *url.URL) bool {
+	defaults := map[string]string{"http": "80", "https": "443"}
+	portA, portB := cmp.Or(a.Port(), defaults[a.Scheme]), cmp.Or(b.Port(), defaults[b.Scheme])
+	return strings.EqualFold(a.Hostname(), b.Hostname()) && (portA == portB || portA == defaults[a.Scheme] && portB == defaults[b.Scheme])
+}
 
 // show returns a URL for messages. A query may hold a token, so it is left out.
 func show(u *url.URL) string {
@@ -67,9 +103,9 @@ func checkRedirect(next *http.Request, before []*http.Request) error {
 	case next.URL.User != nil:
 		return errors.New("a redirect holds a user and a password, which is not followed")
 	}
-	foreign := next.URL.Host != first.URL.Host
+	foreign := !isSameServer(next.URL, first.URL)
 	for _, r := range before {
-		foreign = foreign || r.URL.Host != first.URL.Host
+		foreign = foreign || !isSameServer(r.URL, first.URL)
 	}
 	next.Header.Del("Referer")
 	if foreign {

@@ -1,0 +1,50 @@
+package fetch
+
+import (
+	"crypto/x509"
+	"errors"
+	"os"
+	"path/filepath"
+)
+
+// bundles are the files in which distributions keep their certificate authorities. The first
+// one that exists counts.
+var bundles = []string{
+	"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem",
+	"/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", "/etc/ssl/cert.pem",
+}
+
+// lacksAuthority reports whether a request failed because no trusted authority signed the certificate.
+func lacksAuthority(err error) bool {
+	return errors.As(err, new(x509.UnknownAuthorityError)) || errors.As(err, new(x509.SystemRootsError))
+}
+
+// readAuthorities reads the authorities that the machine trusts now. The standard library reads
+// them once for a process, and misses one that an earlier resource has installed.
+func readAuthorities() *x509.CertPool {
+	pool := x509.NewCertPool()
+	add := func(path string) bool {
+		text, err := os.ReadFile(path)
+		pool.AppendCertsFromPEM(text)
+		return err == nil
+	}
+	files, dirs := bundles, []string{"/etc/ssl/certs", "/etc/pki/tls/certs"}
+	if file := os.Getenv("SSL_CERT_FILE"); file != "" {
+		files = []string{file}
+	}
+	if list := os.Getenv("SSL_CERT_DIR"); list != "" {
+		dirs = filepath.SplitList(list)
+	}
+	for _, file := range files {
+		if add(file) {
+			break
+		}
+	}
+	for _, dir := range dirs {
+		entries, _ := os.ReadDir(dir) // a missing directory has no authorities
+		for _, e := range entries {
+			add(filepath.Join(dir, e.Name()))
+		}
+	}
+	return pool
+}
