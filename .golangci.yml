@@ -1,5 +1,4 @@
-# golangci-lint v2. Not needed to build or to test: the two rules that carry the
-# architecture are Go tests as well (cmd/settle/house_test.go).
+# golangci-lint v2, as .ci/lint runs it: only findings in new files count.
 version: "2"
 
 linters:

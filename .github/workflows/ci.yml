@@ -36,7 +36,7 @@ jobs:
         with: {go-version: stable}
       - run: go build ./... && go vet ./...
       - run: go run ./cmd/settle apply manifests/examples/hello.yaml
-  advice: # of tools that are newest on their own account, and so may fail without a change of ours
+  advice: # it may fail without a change of ours, when a new vulnerability is published
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
@@ -44,6 +44,4 @@ jobs:
         with: {persist-credentials: false}
       - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
         with: {go-version: stable}
-      - run: go run github.com/golangci/golangci-lint/v2/cmd/golangci-lint@latest run
-      - if: always()
-        run: go run golang.org/x/vuln/cmd/govulncheck@latest ./...
+      - run: go run golang.org/x/vuln/cmd/govulncheck@latest ./...

@@ -41,6 +41,14 @@ func MainWithRaceDetector(m *testing.M, top string) { main(m, top, raceFolder) }
 // detector.
 func MainWithBoth(m *testing.M, top string) { main(m, top, "bin", raceFolder) }
 
+// MainWithFleet is Main with settle-fleet beside settle.
+func MainWithFleet(m *testing.M, top string) {
+	programs = append(programs, "./cmd/settle-fleet")
+	Main(m, top)
+}
+
+var programs = []string{"./cmd/settle"}
+
 // RaceDir returns the folder of the program with the race detector. It is the folder
 // of the plain program when the tests are built without the detector.
 func RaceDir() string { return raceDir }
@@ -164,7 +172,7 @@ func build(top, dir string, race bool) error {
 	if race {
 		args, cgo = append(args, "-race"), "CGO_ENABLED=1"
 	}
-	cmd := exec.CommandContext(ctx, "go", append(args, "./cmd/settle")...)
+	cmd := exec.CommandContext(ctx, "go", append(args, programs...)...)
 	cmd.Dir, cmd.Env = top, append(os.Environ(), cgo)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("%w\n%s", err, out)
