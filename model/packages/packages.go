@@ -38,13 +38,21 @@ type Table map[string][]Package
 
 // Offer is what the package index knows of one name.
 type Offer struct {
-	Candidate string   // the version that an upgrade would take, "" for none
-	Versions  []string // all versions, newest first
-	Provides  []string // packages that provide a virtual package of this name
+	Candidate string            // the version that an upgrade would take, "" for none
+	Versions  []string          // all versions, newest first
+	Provides  []string          // packages that provide a virtual package of this name
+	Barred    []string          // versions that a pin keeps from being chosen
+	Deferred  bool              // the candidate is in phasing, and an upgrade of this machine does not take it yet
+	Arch      map[string]string // the architecture of each version, where the manager has to be told
 }
 
 // Target is a package with the exact version to install.
-type Target struct{ Name, Version string }
+type Target struct {
+	Name, Version string
+	Arch          string // as in Offer
+	Suite         string // the suite that has this version; its dependencies may come from there too
+	File          string // absolute path of the file that holds it; "" for a package of the index
+}
 
 // Request is one transaction.
 type Request struct {
@@ -59,6 +67,7 @@ type Request struct {
 	Recommends     *bool
 	NewConfigFiles bool // a changed configuration file is replaced by the package's
 	LockTimeout    time.Duration
+	Environment    []string // KEY=VALUE for the scripts of the packages
 }
 
 // Change is the effect of a transaction on one package. Old is "" for a new package,

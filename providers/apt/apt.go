@@ -50,58 +50,8 @@ func (m Manager) Stamp() string { return m.Files(statusFile, updatesDir+"/*") }
 
 // Table reads the whole package database with one dpkg-query process.
 func (m Manager) Table(ctx context.Context) (packages.Table, error) {
-	text, err := m.Query(ctx, "dpkg-query", "-W", "-f="+queryFormat)
+	text, err := m.Query(ctx, "dpkg-query", "-W", "-f="+queryFormat, "*") // without a pattern it omits holds of missing packages
 	return ParseTable(text), err
-}
-
-// Offers returns what the package index knows of the names, from one apt-cache
-// process. A name that it does not know is missing from the map. A virtual package
-// has no versions, and costs a second process for the packages that provide it.
-func (m Manager) Offers(ctx context.Context, names []string) (map[string]packages.Offer, error) {
-	plain, err := m.withoutNative(ctx, names)
-	if err != nil {
-		return nil, err
-	}
-	text, err := m.Query(ctx, append([]string{"apt-cache", "policy", "--"}, plain...)...)
-	if err != nil {
-		return nil, err
-	}
-	known, offers := ParsePolicy(text, plain), map[string]packages.Offer{}
-	var virtual []string
-	for i, name := range names {
-		o, ok := known[plain[i]]
-		if ok && len(o.Versions) == 0 {
-			virtual = append(virtual, plain[i])
-		}
-		if ok {
-			offers[name] = o
-		}
-	}
-	if len(virtual) == 0 {
-		return offers, nil
-	}
-	text, err = m.Query(ctx, append([]string{"apt-cache", "showpkg", "--"}, virtual...)...)
-	for name, providers := range ParseProviders(text) {
-		if o, ok := offers[name]; ok {
-			o.Provides = providers
-			offers[name] = o
-		}
-	}
-	return offers, err
-}
-
-// withoutNative drops the machine's own architecture from names: apt-cache answers
-// for nginx:amd64 under the heading nginx.
-func (m Manager) withoutNative(ctx context.Context, names []string) ([]string, error) {
-	plain := slices.Clone(names)
-	if !slices.ContainsFunc(names, func(name string) bool { return strings.Contains(name, ":") }) {
-		return plain, nil
-	}
-	native, err := m.Query(ctx, "dpkg", "--print-architecture")
-	for i := range plain {
-		plain[i] = strings.TrimSuffix(strings.TrimSuffix(plain[i], ":all"), ":"+strings.TrimSpace(native))
-	}
-	return plain, err
 }
 
 // Simulate returns the changes that a request would lead to. It changes nothing.
@@ -120,9 +70,13 @@ func (m Manager) Simulate(ctx context.Context, r packages.Request) ([]packages.C
 
 // Apply carries a request out.
 func (m Manager) Apply(ctx context.Context, r packages.Request, stage model.Stage) (model.Exit, error) {
-	return m.change(ctx, r, stage, append([]string{
+	exit, err := m.change(ctx, r, stage, append([]string{
 		"apt-get", "-q", "-y", "-o", "Dpkg::Use-Pty=0", "-o", "DPkg::Lock::Timeout=" + seconds(r.LockTimeout),
 	}, arguments(r)...)...)
+	if err != nil && outdated().MatchString(exit.Output) {
+		err = packages.Because(packages.ErrStaleIndex, err)
+	}
+	return exit, err
 }
 
 // arguments returns apt-get's arguments for a request, the same for a simulation
@@ -151,7 +105,14 @@ func arguments(r packages.Request) []string {
 	add(!r.Removals, "--no-remove")
 	args = append(args, "install", "--")
 	for _, t := range r.Install {
-		args = append(args, t.Name+"="+t.Version)
+		switch {
+		case t.File != "":
+			args = append(args, t.File)
+		case t.Suite != "": // with NAME=VERSION, apt-get takes no dependency from that suite
+			args = append(args, t.Name+"/"+t.Suite)
+		default:
+			args = append(args, t.Name+"="+t.Version)
+		}
 	}
 	return args
 }
@@ -176,12 +137,12 @@ func (m Manager) Repair(ctx context.Context, r packages.Request, stage model.Sta
 			return exit, err
 		}
 	}
-	exit, err := m.change(ctx, packages.Request{}, stage, "dpkg", "--configure", "-a", "--force-confold")
+	exit, err := m.change(ctx, packages.Request{Environment: r.Environment}, stage, "dpkg", "--configure", "-a", "--force-confold")
 	table, tableErr := m.Table(ctx)
 	if tableErr != nil {
 		return exit, tableErr
 	}
-	again := packages.Request{Fix: true, Reinstall: true, LockTimeout: r.LockTimeout}
+	again := packages.Request{Fix: true, Reinstall: true, LockTimeout: r.LockTimeout, Environment: r.Environment}
 	for _, entries := range table {
 		for _, p := range entries {
 			if p.Gone {
@@ -196,7 +157,7 @@ func (m Manager) Repair(ctx context.Context, r packages.Request, stage model.Sta
 		exit, err = m.Apply(ctx, again, stage)
 	}
 	if err != nil && ctx.Err() == nil { // a dependency may be missing, or the script may fail again
-		exit, err = m.Apply(ctx, packages.Request{Fix: true, LockTimeout: r.LockTimeout}, stage)
+		exit, err = m.Apply(ctx, packages.Request{Fix: true, LockTimeout: r.LockTimeout, Environment: r.Environment}, stage)
 	}
 	return exit, err
 }
@@ -217,32 +178,6 @@ func (m Manager) offered(ctx context.Context, targets []packages.Target) error {
 	return err
 }
 
-// Update reads the package index anew. A source that cannot be reached is an error: by default
-// apt-get goes on with the old lists, and says that it succeeded.
-func (m Manager) Update(ctx context.Context, r packages.Request, stage model.Stage) (model.Exit, error) {
-	return m.change(ctx, r, stage, "apt-get", "-q", "-o", "APT::Update::Error-Mode=any", "update")
-}
-
-// IndexTime returns when the package index was last read, the zero time when it
-// never was.
-func (Manager) IndexTime() time.Time {
-	info, err := os.Stat(listsDir)
-	if err != nil {
-		return time.Time{}
-	}
-	newest := info.ModTime()
-	if partial, err := os.Stat(listsDir + "/partial"); err == nil && partial.ModTime().After(newest) {
-		newest = partial.ModTime() // apt-get update touches it also when nothing is new
-	}
-	return newest
-}
-
-// IndexStamp returns a text that changes whenever Offers may answer otherwise: with
-// the lists, and with the files that say which sources and versions count.
-func (m Manager) IndexStamp() string {
-	return m.Files(listsDir, listsDir+"/partial", "/etc/apt/*", "/etc/apt/*.d/*")
-}
-
 // Hold marks packages as held, or takes the mark away.
 func (m Manager) Hold(ctx context.Context, hold bool, names []string, stage model.Stage) (model.Exit, error) {
 	verb := map[bool]string{true: "hold", false: "unhold"}[hold]
@@ -255,7 +190,7 @@ func (m Manager) change(ctx context.Context, r packages.Request, stage model.Sta
 	if r.NewConfigFiles {
 		ucf = "UCF_FORCE_CONFFNEW=1"
 	}
-	return m.Change(ctx, m.Command(argv, append(slices.Clone(quiet), ucf)...), stage)
+	return m.Change(ctx, m.Command(argv, slices.Concat(quiet, []string{ucf}, r.Environment)...), stage)
 }
 
 func seconds(d time.Duration) string { return strconv.Itoa(int(d.Seconds())) }

@@ -41,6 +41,8 @@ func ParseTable(output string) packages.Table {
 			p.State = packages.Installed
 		case status[2] == "config-files":
 			p.State = packages.ConfigFiles
+		case status[2] == "not-installed" && p.Held: // the hold keeps it out
+			p.State = packages.Missing
 		case status[2] == "not-installed":
 			continue
 		default:
@@ -59,7 +61,7 @@ func ParsePolicy(output string, names []string) map[string]packages.Offer {
 		wanted[name] = true
 	}
 	offers := map[string]packages.Offer{}
-	name := ""
+	name, isInstalled := "", false
 	for line := range strings.Lines(output) {
 		line = strings.TrimRight(line, "\n")
 		trimmed := strings.TrimSpace(line)
@@ -67,6 +69,8 @@ func ParsePolicy(output string, names []string) map[string]packages.Offer {
 		case line != "" && line[0] != ' ':
 			name = strings.TrimSuffix(line, ":")
 		case !wanted[name]:
+		case strings.HasPrefix(trimmed, "Installed: "):
+			isInstalled = trimmed != "Installed: (none)"
 		case strings.HasPrefix(trimmed, "Candidate: "):
 			offer := offers[name]
 			if offer.Candidate = strings.TrimPrefix(trimmed, "Candidate: "); offer.Candidate == "(none)" {
@@ -74,8 +78,13 @@ func ParsePolicy(output string, names []string) map[string]packages.Offer {
 			}
 			offers[name] = offer
 		case versionLine().MatchString(line):
-			offer := offers[name]
-			offer.Versions = append(offer.Versions, versionLine().FindStringSubmatch(line)[1])
+			offer, m := offers[name], versionLine().FindStringSubmatch(line)
+			offer.Versions = append(offer.Versions, m[2])
+			if m[3] == "-" {
+				offer.Barred = append(offer.Barred, m[2])
+			}
+			// Phasing concerns upgrades only. Whether it defers this one, Offers asks apt-get.
+			offer.Deferred = offer.Deferred || m[4] != "" && m[2] == offer.Candidate && m[1] != "*** " && isInstalled
 			offers[name] = offer
 		}
 	}
@@ -83,8 +92,11 @@ func ParsePolicy(output string, names []string) map[string]packages.Offer {
 }
 
 // versionLine matches a version in apt-cache's version table: five characters of
-// indentation or of the mark of the installed version, the version, its priority.
-var versionLine = model.Pattern(`^ (?:    |\*\*\* )(\S+) -?\d+$`)
+// indentation or of the mark of the installed version, the version, its priority, its phasing.
+var versionLine = model.Pattern(`^ (    |\*\*\* )(\S+) (-?)\d+( \(phased \d+%\))?$`)
+
+// outdated matches the failed download of a package that the repository has replaced.
+var outdated = model.Pattern(`(?m)^E: Failed to fetch \S+\s+(?:404|410|403|Hash Sum mismatch|File has unexpected size|File not found|Failed to stat)`)
 
 // ParseProviders reads the output of apt-cache showpkg: for each package the names of
 // those that provide it.

@@ -1,17 +1,17 @@
 // Package dnf reads and changes the packages of a Fedora-like system by running rpm
-// and dnf (version 4, and dnf5, which takes the same words). It decides nothing:
+// and dnf (version 4 and dnf5, with words that both take). It decides nothing:
 // which packages have to change is for the resource type to say.
 package dnf
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/packages"
@@ -20,10 +20,8 @@ import (
 const (
 	lockedExit = 200 // dnf's exit code when another dnf runs, with exit_on_lock
 
-	rpmLock     = "/var/lib/dnf/rpmdb_lock.pid" // holds the pid of the dnf that changes packages
-	versionlock = "/etc/dnf/plugins/versionlock.list"
-	// dnf5 keeps its locks of versions elsewhere, in TOML.
-	versionlock5 = "/etc/dnf/versionlock.toml"
+	rpmLock  = "/var/lib/dnf/rpmdb_lock.pid"  // holds the pid of the dnf that changes packages
+	rpmLock5 = "/run/dnf/rpmtransaction.lock" // exists and is locked while dnf5 changes packages
 )
 
 var (
@@ -35,10 +33,11 @@ var (
 	}
 	// pidFiles are the locks of dnf 4: each holds the pid of its owner.
 	pidFiles = []string{rpmLock, "/var/cache/dnf/metadata_lock.pid", "/var/cache/dnf/download_lock.pid"}
-	// rpmLocks are the locks that rpm itself, and so dnf5 too, holds while it changes packages.
-	rpmLocks = []string{"/var/lib/rpm/.rpm.lock", "/usr/lib/sysimage/rpm/.rpm.lock"}
-	// indexes match the files that dnf and dnf5 touch whenever they check a repository.
-	indexes = []string{"/var/cache/dnf/*/repodata/*primary.xml*", "/var/cache/libdnf5/*/repodata/*primary.xml*"}
+	// rpmLocks are the locks of rpm itself and of dnf5.
+	rpmLocks = []string{
+		"/var/lib/rpm/.rpm.lock", "/usr/lib/sysimage/rpm/.rpm.lock",
+		rpmLock5, "/var/lib/dnf/system-repo.lock", "/usr/lib/sysimage/libdnf5/system-repo.lock",
+	}
 )
 
 var errLocked = errors.New("another dnf runs")
@@ -55,13 +54,7 @@ type Manager struct {
 
 // Stamp returns a text that changes whenever the package database does.
 func (m Manager) Stamp() string {
-	return m.Files(append(slices.Clone(databases), rpmLock, versionlock, versionlock5)...)
-}
-
-// IndexStamp returns a text that changes whenever Offers may answer otherwise: with
-// the index, and with the files that say which repositories count.
-func (m Manager) IndexStamp() string {
-	return m.Files(append(slices.Clone(indexes), "/etc/dnf/*", "/etc/yum.repos.d", "/etc/yum.repos.d/*", "/etc/dnf/modules.d/*")...)
+	return m.Files(append(slices.Clone(databases), rpmLock, rpmLock5, versionlock, versionlock5)...)
 }
 
 // Table reads the whole package database with one rpm process. rpm knows no
@@ -73,7 +66,7 @@ func (m Manager) Table(ctx context.Context) (packages.Table, error) {
 		return nil, err
 	}
 	table := ParseTable(text)
-	markHeld(table, lockedNames())
+	markHeld(table, readLocks().held)
 	if !m.wasInterrupted() {
 		return table, nil
 	}
@@ -87,8 +80,14 @@ func (m Manager) Table(ctx context.Context) (packages.Table, error) {
 // wasInterrupted reports whether a dnf that is gone left its lock behind. dnf
 // itself takes such a lock over without a word.
 func (m Manager) wasInterrupted() bool {
-	pid, ok := readPID(rpmLock)
-	return ok && m.Process(pid) == ""
+	if pid, ok := readPID(rpmLock); ok && m.Process(pid) == "" {
+		return true
+	}
+	if _, err := os.Stat(rpmLock5); err != nil {
+		return false
+	}
+	holder, err := m.Holder(rpmLock5)
+	return holder == "" && err == nil
 }
 
 // LockHolder describes the process that holds one of the locks of dnf and rpm. It
@@ -113,24 +112,6 @@ func readPID(name string) (pid int, ok bool) {
 	return pid, err == nil && pid > 0
 }
 
-// lockedNames returns the names that the versionlock plugin keeps at a version.
-func lockedNames() []string {
-	list, _ := os.ReadFile(versionlock) // no file: no locks
-	toml, _ := os.ReadFile(versionlock5)
-	return append(parseVersionlock(string(list)), parseVersionlockTOML(string(toml))...)
-}
-
-// Offers returns what the cached package index knows of the names. A name that it
-// does not know is missing from the map, as are all without an index.
-func (m Manager) Offers(ctx context.Context, names []string) (map[string]packages.Offer, error) {
-	argv := append([]string{"dnf", "-q", "-C", "--disableplugin=versionlock", "repoquery", "--available", "--qf", offerFormat, "--"}, names...)
-	text, err := m.Query(ctx, argv...)
-	if err != nil && strings.Contains(err.Error(), "no cache for") {
-		return nil, nil
-	}
-	return ParseOffers(text, names), err
-}
-
 // Simulate returns the changes that a request would lead to. It changes nothing,
 // and uses the index as it is.
 func (m Manager) Simulate(ctx context.Context, r packages.Request) ([]packages.Change, error) {
@@ -139,25 +120,69 @@ func (m Manager) Simulate(ctx context.Context, r packages.Request) ([]packages.C
 	if err != nil {
 		return nil, err
 	}
+	argv := []string{"dnf", "-C", "--assumeno", "--setopt=debuglevel=2", "--setopt=color=never"} // a lower level has no table
+	if len(lockedByDnf5(r)) > 0 {
+		argv = append(argv, "--setopt=disable_excludes=*") // the only switch that lifts its locks
+	}
 	// dnf5 cuts its table at the width of the terminal.
-	exit, err := m.Ask(ctx, m.Command(append([]string{"dnf", "-C", "--assumeno"}, arguments(r)...), "FORCE_COLUMNS=1000"))
+	exit, err := m.Ask(ctx, m.Command(append(argv, arguments(r)...), "FORCE_COLUMNS=1000"))
 	if err != nil {
 		return nil, err
 	}
 	changes := ParseTransaction(string(exit.Reply), table)
 	if len(changes) == 0 && exit.Code != 0 {
-		return nil, errors.New(FirstError(exit.Output + "\n" + string(exit.Reply)))
+		return nil, explain(exit)
 	}
 	return changes, nil
 }
 
+// lockedByDnf5 returns the packages of a request that may change although dnf5 holds them.
+func lockedByDnf5(r packages.Request) []string {
+	if !r.Held {
+		return nil
+	}
+	var names []string
+	for _, t := range r.Install {
+		names = append(names, t.Name)
+	}
+	l := readLocks()
+	return among(among(names, l.builtIn), l.held)
+}
+
 // Apply carries a request out. It reads no newer index than the simulation did.
 func (m Manager) Apply(ctx context.Context, r packages.Request, stage model.Stage) (model.Exit, error) {
-	return m.change(ctx, stage, append([]string{"dnf", "-y", "--setopt=*.metadata_expire=never"}, arguments(r)...)...)
+	locked := lockedByDnf5(r)
+	if len(locked) == 0 {
+		return m.transact(ctx, r, stage, append([]string{"dnf", "-y", "--setopt=*.metadata_expire=never"}, arguments(r)...))
+	}
+	if exit, err := m.Hold(ctx, false, locked, stage); err != nil {
+		return exit, err
+	}
+	exit, err := m.Apply(ctx, packages.Request{
+		Install: r.Install, Removals: r.Removals, Recommends: r.Recommends, Environment: r.Environment,
+	}, stage)
+	_, holdErr := m.Hold(context.WithoutCancel(ctx), true, locked, stage) // also after a failure
+	return exit, cmp.Or(err, holdErr)
+}
+
+// transact runs a transaction.
+func (m Manager) transact(ctx context.Context, r packages.Request, stage model.Stage, argv []string) (model.Exit, error) {
+	exit, err := m.Change(ctx, m.Command(argv, r.Environment...), stage)
+	switch {
+	case err == nil || ctx.Err() != nil:
+	case exit.Code == lockedExit || strings.Contains(exit.Output, "Failed to obtain rpm transaction lock"):
+		err = packages.Because(errLocked, err)
+	case outdated().MatchString(exit.Output):
+		err = packages.Because(packages.ErrStaleIndex, err)
+	case exit.Code == 1 && onlyWarns(exit.Output):
+		err = nil
+	}
+	return exit, err
 }
 
 // arguments returns dnf's arguments for a request, the same for a simulation and
-// for the real transaction.
+// for the real transaction. They have no "--", which dnf5 refuses before 5.4.3: no name
+// begins with a hyphen.
 func arguments(r packages.Request) []string {
 	args := []string{"--setopt=exit_on_lock=True"}
 	if r.Held {
@@ -168,14 +193,15 @@ func arguments(r packages.Request) []string {
 	}
 	if len(r.Remove) > 0 {
 		// dependencies that no other package needs stay: the manifest does not name them
-		return append(append(args, "--setopt=clean_requirements_on_remove=False", "remove", "--"), r.Remove...)
+		return append(append(args, "--setopt=clean_requirements_on_remove=False", "remove"), r.Remove...)
 	}
+	args = append(args, "install")
 	if r.Removals {
-		args = append(args, "--allowerasing")
+		args = append(args, "--allowerasing") // with dnf5 an option of the command
 	}
-	args = append(args, "install", "--")
 	for _, t := range r.Install {
-		args = append(args, spec(t.Name, t.Version))
+		base, arch := SplitName(t.Name)
+		args = append(args, cmp.Or(t.File, spec(JoinName(base, cmp.Or(arch, t.Arch)), t.Version)))
 	}
 	return args
 }
@@ -205,59 +231,41 @@ func (m Manager) Repair(ctx context.Context, r packages.Request, stage model.Sta
 	if err != nil {
 		return model.Exit{}, err
 	}
-	argv := []string{"dnf", "-y", "--setopt=exit_on_lock=True", "reinstall", "--"}
+	argv := []string{"dnf", "-y", "--setopt=exit_on_lock=True", "reinstall"}
 	for _, p := range newestBroken(table) {
 		argv = append(argv, spec(p.Name+"."+p.Arch, p.Version))
 	}
-	return m.change(ctx, stage, argv...)
-}
-
-// Update reads the package index anew.
-func (m Manager) Update(ctx context.Context, r packages.Request, stage model.Stage) (model.Exit, error) {
-	return m.change(ctx, stage, "dnf", "-q", "--setopt=exit_on_lock=True", "--refresh", "makecache")
-}
-
-// IndexTime returns when the package index was last read, the zero time when it
-// never was.
-func (Manager) IndexTime() time.Time {
-	var newest time.Time
-	for _, pattern := range indexes {
-		names, _ := filepath.Glob(pattern) // the patterns are well-formed
-		for _, name := range names {
-			if info, err := os.Stat(name); err == nil && info.ModTime().After(newest) {
-				newest = info.ModTime()
-			}
-		}
-	}
-	return newest
-}
-
-// Hold keeps packages at their installed version with the versionlock plugin, or
-// takes the locks away.
-func (m Manager) Hold(ctx context.Context, hold bool, names []string, stage model.Stage) (model.Exit, error) {
-	if old := intersect(names, lockedNames()); len(old) > 0 { // a lock names a version: that of an older one has to go
-		exit, err := m.change(ctx, stage, append([]string{"dnf", "-q", "-C", "versionlock", "delete"}, old...)...)
-		if err != nil || !hold {
-			return exit, err
-		}
-	}
-	if !hold {
-		return model.Exit{}, nil
-	}
-	exit, err := m.change(ctx, stage, append([]string{"dnf", "-q", "-C", "versionlock", "add"}, names...)...)
-	if err != nil && strings.Contains(exit.Output, "No such command") {
-		return exit, errors.New("dnf has no versionlock here: install python3-dnf-plugin-versionlock (Debian: dnf-plugins-core)")
-	}
-	return exit, err
+	return m.transact(ctx, r, stage, argv)
 }
 
 // change runs a program that changes the machine.
 func (m Manager) change(ctx context.Context, stage model.Stage, argv ...string) (model.Exit, error) {
 	exit, err := m.Change(ctx, m.Command(argv), stage)
 	if exit.Code == lockedExit {
-		return exit, errLocked
+		return exit, packages.Because(errLocked, err)
 	}
 	return exit, err
+}
+
+// query runs a dnf that changes nothing, and returns its standard output.
+func (m Manager) query(ctx context.Context, argv ...string) (string, error) {
+	exit, err := m.Ask(ctx, m.Command(argv))
+	if err == nil && (exit.Code != 0 || exit.Signal != "") {
+		err = fmt.Errorf("dnf: %s: %w", exit, explain(exit))
+	}
+	return string(exit.Reply), err
+}
+
+// explain returns the error of a query or a simulation that has failed.
+func explain(exit model.Exit) error {
+	err := errors.New(FirstError(exit.Output + "\n" + string(exit.Reply)))
+	switch text := err.Error(); {
+	case exit.Code == lockedExit:
+		return packages.Because(errLocked, err)
+	case strings.Contains(text, "superuser privileges") || strings.Contains(text, "Permission denied"):
+		return model.NotPermitted(err)
+	}
+	return err
 }
 
 // IsLocked reports whether an error of dnf says that another one runs.

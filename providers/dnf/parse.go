@@ -1,6 +1,7 @@
 package dnf
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -12,9 +13,6 @@ const (
 	// queryFormat makes rpm print one line for each installed package. The epoch is
 	// left out where a package has none.
 	queryFormat = `%{NAME}\t%{ARCH}\t%|EPOCH?{%{EPOCH}:}|%{VERSION}-%{RELEASE}\n`
-	// offerFormat makes dnf repoquery print one line for each version of a package.
-	// dnf ends each item with a newline of its own, dnf5 does not.
-	offerFormat = `%{name}\t%{epoch}:%{version}-%{release}\n`
 )
 
 // architectures are those that may stand behind a name: glibc.i686. A name may
@@ -30,6 +28,14 @@ func SplitName(name string) (base, arch string) {
 		return name[:at], name[at+1:]
 	}
 	return name, ""
+}
+
+// JoinName is the reverse of SplitName.
+func JoinName(base, arch string) string {
+	if !slices.Contains(architectures, arch) {
+		return base
+	}
+	return base + "." + arch
 }
 
 // ParseTable reads the output of rpm in queryFormat.
@@ -93,7 +99,7 @@ func newestBroken(table packages.Table) []packages.Package {
 // ParseHistory reads "dnf history info last", and returns the names of the packages
 // that the transaction was changing when it was interrupted.
 func ParseHistory(output string) []string {
-	_, altered, found := strings.Cut(output, "Packages Altered:\n")
+	_, altered, found := strings.Cut(strings.Replace(output, "Packages altered:", "Packages Altered:", 1), "Packages Altered:\n")
 	if !found || !failedTransaction().MatchString(output) {
 		return nil
 	}
@@ -107,7 +113,7 @@ func ParseHistory(output string) []string {
 }
 
 var (
-	failedTransaction = model.Pattern(`(?m)^Return-Code\s*: (Failure|Aborted)`)
+	failedTransaction = model.Pattern(`(?m)^(Return-Code\s*: (Failure|Aborted)|Status\s*: Started)`)
 	// alteredPackage matches "** Upgrade slow-1.1-1.noarch @test".
 	alteredPackage = model.Pattern(`^\s+(?:\*\* )?[A-Z][A-Za-z-]+\s+(\S+)-[^-\s]+-[^-\s]+\.\w+\s`)
 )
@@ -125,51 +131,6 @@ func parseVersionlock(text string) []string {
 }
 
 var lockEntry = model.Pattern(`^([^#!\s]\S*)-(?:\d+:)?[^-\s]+-[^-\s]+$`)
-
-// parseVersionlockTOML reads the names from the file of dnf5.
-func parseVersionlockTOML(text string) []string {
-	var names []string
-	for _, m := range lockName().FindAllStringSubmatch(text, -1) {
-		names = append(names, m[1])
-	}
-	return names
-}
-
-var lockName = model.Pattern(`(?m)^\s*name\s*=\s*["']([^"']+)["']`)
-
-func intersect(a, b []string) []string {
-	var both []string
-	for _, text := range a {
-		if slices.Contains(b, text) {
-			both = append(both, text)
-		}
-	}
-	return both
-}
-
-// ParseOffers reads the output of dnf repoquery in offerFormat. dnf also answers
-// with packages that provide a name, so only the names that were asked for are kept.
-func ParseOffers(output string, names []string) map[string]packages.Offer {
-	versions := map[string][]string{}
-	for line := range strings.Lines(output) {
-		name, version, ok := strings.Cut(strings.TrimSpace(line), "\t")
-		version = withoutZero(version)
-		if ok && !slices.Contains(versions[name], version) { // once for each architecture
-			versions[name] = append(versions[name], version)
-		}
-	}
-	offers := map[string]packages.Offer{}
-	for _, name := range names {
-		base, _ := SplitName(name)
-		known := slices.Clone(versions[base])
-		if len(known) == 0 {
-			continue
-		}
-		slices.SortFunc(known, func(a, b string) int { return Compare(b, a) })
-		offers[name] = packages.Offer{Candidate: known[0], Versions: known}
-	}
-	return offers
-}
 
 // ParseTransaction reads the table of packages that dnf prints before a
 // transaction. The versions that are replaced come from the package database.
@@ -242,9 +203,19 @@ func appendReplaced(changes []packages.Change, fields []string) []packages.Chang
 
 var (
 	failedScriptlet = model.Pattern(`%(\w+)\((\S+)-[^-\s]+-[^-\s]+\.\w+\) scriptlet failed, (?:exit status (\d+)|signal (\d+))`)
-	keptFile        = model.Pattern(`(?m)warning: (\S+) created as (\S+\.rpmnew)`)
+	keptFile        = model.Pattern(`(\S+) created as (\S+\.rpmnew)`)
 	missingNeed     = model.Pattern(`nothing provides (.+) needed by (\S+)`)
-	problem         = model.Pattern(`(?m)^\s+- (package .+)$`)
+	problem         = model.Pattern(`(?m)^\s+- ((?:installed )?package .+)$`)
+	// causes match the lines that say more than the last one, the most telling first.
+	causes = []func() *regexp.Regexp{
+		model.Pattern(`(?m)^ ?Problem(?: \d+)?: (.+)$`),
+		model.Pattern(`(?m)^(Malformed lock file .+)$`),
+		model.Pattern(`(?m)^(?:No match for argument: .+|Argument '.+' matches only .+)$`),
+		model.Pattern(`(?m)^(?:\s+- )?(file .+ conflicts with file .+)$`),
+		model.Pattern(`(?m)^ Librepo error: (.+)$`),
+	}
+	// outdated matches the failed download of a package that the repository has replaced.
+	outdated = model.Pattern(`Status code: (?:404|410|403) for \S+\.rpm|Could not open file \S+\.rpm|Couldn't open file \S+\.rpm|Error opening \S+\.rpm|checksum doesn't match`)
 )
 
 // Warnings returns the warnings about a transaction that succeeded: it names files
@@ -264,6 +235,12 @@ func Warnings(output string) []string {
 	return warnings
 }
 
+// onlyWarns reports whether a transaction has failed only in scripts that run after a package
+// is in place. dnf 4 succeeds then, and dnf5 with rpm 6 does not.
+func onlyWarns(output string) bool {
+	return strings.Contains(output, "Non-critical error in %") && !strings.Contains(output, ">>> Error in ") && !strings.Contains(output, ">>> Unpack error")
+}
+
 // FirstError returns the line of dnf's output that says why it failed.
 func FirstError(output string) string {
 	if m := missingNeed().FindStringSubmatch(output); m != nil {
@@ -278,13 +255,34 @@ func FirstError(output string) string {
 	if strings.Contains(output, "do not have any GPG public keys") {
 		return "dnf has no key to check signatures with: set gpgkey of the repository, or run rpm --import"
 	}
+	if text := findError(output); text != "" {
+		return text
+	}
+	for _, cause := range causes {
+		if m := cause().FindStringSubmatch(output); m != nil {
+			return m[len(m)-1]
+		}
+	}
+	return lastLine(output)
+}
+
+// findError returns the reason that dnf 4 gives on the line of its error, "" without one.
+func findError(output string) string {
+	for line := range strings.Lines(output) {
+		if text, ok := strings.CutPrefix(strings.TrimSpace(line), "Error: "); ok {
+			return strings.TrimSpace(text)
+		}
+	}
+	return ""
+}
+
+// lastLine returns the last line that is neither a warning nor a hint.
+func lastLine(output string) string {
 	last := ""
 	for line := range strings.Lines(output) {
 		line = strings.TrimSpace(line)
-		if text, ok := strings.CutPrefix(line, "Error: "); ok {
-			return strings.TrimSpace(text)
-		}
-		if line != "" && line != "Operation aborted." {
+		isNoise := func(start string) bool { return strings.HasPrefix(line, start) }
+		if line != "" && !slices.ContainsFunc([]string{"Operation aborted", "Warning: ", "(try to add", "You can try", "--"}, isNoise) {
 			last = line
 		}
 	}

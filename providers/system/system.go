@@ -19,7 +19,7 @@ var inherited = []string{"SETTLE_RUN_ID", "http_proxy", "https_proxy", "no_proxy
 
 // Commands returns a builder of commands for system programs. It takes a command
 // from child, and replaces its environment and search path. Extra variables
-// (KEY=VALUE) are added to the environment.
+// (KEY=VALUE) are added to the environment; the last one of a name counts.
 func Commands(child func(argv []string) model.Command) func(argv []string, extra ...string) model.Command {
 	return func(argv []string, extra ...string) model.Command {
 		c := child(argv)
@@ -29,7 +29,11 @@ func Commands(child func(argv []string) model.Command) func(argv []string, extra
 				env = append(env, variable)
 			}
 		}
-		c.Env, c.Path, c.Dir = append(env, extra...), path, "/"
+		for _, variable := range extra {
+			name, _, _ := strings.Cut(variable, "=")
+			env = append(slices.DeleteFunc(env, func(old string) bool { return strings.HasPrefix(old, name+"=") }), variable)
+		}
+		c.Env, c.Path, c.Dir = env, path, "/"
 		return c
 	}
 }

@@ -1,0 +1,24 @@
+package packages
+
+import "errors"
+
+// Source is a file that names repositories, in one state of its content.
+type Source struct{ Path, Sum string }
+
+// ErrStaleIndex is wrapped by the error of a transaction whose packages could not be
+// downloaded as the index describes them. Nothing was installed.
+var ErrStaleIndex = errors.New("the package index is stale")
+
+// ErrUnreadSource is wrapped by the error of an update that could not read a repository
+// which was added or changed: the index knows none of its packages.
+var ErrUnreadSource = errors.New("a new source was not read")
+
+// Because returns an error with the text of err that also is the cause.
+func Because(cause, err error) error { return causedError{err, cause} }
+
+type causedError struct {
+	error
+	cause error
+}
+
+func (e causedError) Unwrap() []error { return []error{e.error, e.cause} }

@@ -1,0 +1,41 @@
+package apt
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/packages"
+)
+
+// marksFile is what apt-mark showauto reads. That program also loads the whole index, which
+// takes longer than all the rest of a converged run.
+const marksFile = "/var/lib/apt/extended_states"
+
+// MarksStamp returns a text that changes whenever Automatic may answer otherwise.
+func (m Manager) MarksStamp() string { return m.Files(marksFile) }
+
+// Automatic returns the packages that autoremove takes once nothing needs them. A package
+// for all architectures has the native one here.
+func (Manager) Automatic(context.Context) (packages.Table, error) {
+	text, err := os.ReadFile(marksFile)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, fs.ErrPermission) {
+		return nil, fmt.Errorf("read the marks of apt: %w", err)
+	}
+	table := packages.Table{}
+	for stanza := range strings.SplitSeq(string(text), "\n\n") {
+		if p := parseControl(strings.TrimLeft(stanza, "\n")); strings.Contains(stanza, "Auto-Installed: 1") {
+			table[p.Name] = append(table[p.Name], p)
+		}
+	}
+	return table, nil
+}
+
+// MarkManual marks packages as installed on purpose.
+func (m Manager) MarkManual(ctx context.Context, names []string, stage model.Stage) (model.Exit, error) {
+	return m.change(ctx, packages.Request{}, stage, append([]string{"apt-mark", "manual", "--"}, names...)...)
+}

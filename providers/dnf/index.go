@@ -1,0 +1,121 @@
+package dnf
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/packages"
+	"github.com/settle-cm/settle/providers/internal/sources"
+)
+
+var (
+	// caches are the directories of dnf and dnf5 that have the index of each repository.
+	caches = []string{"/var/cache/dnf", "/var/cache/libdnf5"}
+	record = sources.Record{
+		Path:     "/var/cache/dnf/settle-updated",
+		Patterns: []string{"/etc/yum.repos.d/*.repo", "/etc/distro.repos.d/*.repo", "/usr/share/dnf5/repos.d/*.repo", "/etc/dnf/repos.override.d/*.repo"},
+	}
+)
+
+// indexesOf returns patterns for the files that dnf touches whenever it checks a repository.
+// The name of its directory is the id, a hyphen and a sum of the URL.
+func indexesOf(id string) []string {
+	patterns := make([]string, len(caches))
+	for i, cache := range caches {
+		patterns[i] = cache + "/" + id + "-" + strings.Repeat("?", 16) + "/repodata/*primary.xml*"
+	}
+	return patterns
+}
+
+// checkTime returns when dnf last checked one of the repositories whose ids match a pattern.
+func checkTime(id string) time.Time {
+	var newest time.Time
+	for _, pattern := range indexesOf(id) {
+		names, _ := filepath.Glob(pattern) // no match for an id that is not well-formed
+		for _, name := range names {
+			if info, err := os.Stat(name); err == nil && info.ModTime().After(newest) {
+				newest = info.ModTime()
+			}
+		}
+	}
+	return newest
+}
+
+// Update reads the package index anew. It accepts the key that a repository names, as the
+// transaction does.
+func (m Manager) Update(ctx context.Context, _ packages.Request, stage model.Stage) (model.Exit, error) {
+	all, changed := record.List(), m.ChangedSources()
+	if err := record.Begin(m.IndexTime(), all, changed); err != nil {
+		return model.Exit{}, err
+	}
+	exit, err := m.change(ctx, stage, "dnf", "-q", "-y", "--setopt=exit_on_lock=True", "--refresh", "makecache")
+	unread := slices.DeleteFunc(changed, isRead)
+	switch {
+	case err == nil: // also when it has skipped a repository with skip_if_unavailable
+		return exit, record.Succeed(all, unread)
+	case ctx.Err() != nil || m.IsLocked(err):
+		return exit, err
+	}
+	return exit, sources.Unread(unread, err)
+}
+
+// ChangedSources returns the .repo files whose repositories the index may lack.
+func (Manager) ChangedSources() []packages.Source {
+	return slices.DeleteFunc(record.Changed(checkTime("*")), isRead)
+}
+
+// isRead reports whether dnf has checked every enabled repository of a file since the file
+// was written.
+func isRead(s packages.Source) bool {
+	text, _ := os.ReadFile(s.Path) // a file that is gone names no repository
+	written := sources.ChangeTime(s.Path)
+	return !slices.ContainsFunc(parseEnabled(string(text)), func(id string) bool { return checkTime(id).Before(written) })
+}
+
+// parseEnabled returns the ids of the enabled repositories of a .repo file, as patterns: an id
+// may hold variables such as $basearch.
+func parseEnabled(text string) []string {
+	var ids []string
+	inEnabled := false
+	for line := range strings.Lines(text) {
+		line = strings.TrimSpace(line)
+		switch {
+		case strings.HasPrefix(line, "["):
+			id, _, _ := strings.Cut(line[1:], "]")
+			ids, inEnabled = append(ids, variable().ReplaceAllString(id, "*")), true
+		case inEnabled && disabled().MatchString(line):
+			ids, inEnabled = ids[:len(ids)-1], false
+		}
+	}
+	return ids
+}
+
+var (
+	variable = model.Pattern(`\$\{?\w+\}?`)
+	disabled = model.Pattern(`(?i)^enabled\s*=\s*(0|no|false|off)$`)
+)
+
+// IndexTime returns when the package index was last read successfully, the zero time when
+// there is none.
+func (Manager) IndexTime() time.Time {
+	newest := checkTime("*")
+	switch last, failedSince := record.Time(); {
+	case !failedSince || last.After(newest):
+		return newest
+	case last.Unix() <= 1: // no update has succeeded yet
+		return time.Time{}
+	default: // the repositories before the one that failed were checked all the same
+		return last
+	}
+}
+
+// IndexStamp returns a text that changes whenever Offers may answer otherwise: with
+// the index, and with the files that say which repositories and versions count.
+func (m Manager) IndexStamp() string {
+	return m.Files(slices.Concat(indexesOf("*"), record.Patterns, []string{"/etc/dnf/*", "/etc/dnf/modules.d/*", versionlock})...)
+}

@@ -1,0 +1,136 @@
+package dnf
+
+import (
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/packages"
+)
+
+const (
+	versionlock = "/etc/dnf/plugins/versionlock.list"
+	// dnf5 keeps its locks of versions elsewhere, in TOML.
+	versionlock5 = "/etc/dnf/versionlock.toml"
+)
+
+// locks are the entries of versionlock.
+type locks struct {
+	held     []string // names that stay at a version
+	builtIn  []string // names that have any entry with dnf5, where versionlock is not a plugin
+	excluded []string // versions that are never installed, as dnf takes them
+}
+
+func readLocks() locks {
+	list, _ := os.ReadFile(versionlock) // no file: no locks
+	toml, _ := os.ReadFile(versionlock5)
+	l := parseLocks5(string(toml))
+	l.held = append(l.held, parseVersionlock(string(list))...)
+	for line := range strings.Lines(string(list)) {
+		if spec, ok := strings.CutPrefix(strings.TrimSpace(line), "!"); ok {
+			l.excluded = append(l.excluded, spec)
+		}
+	}
+	return l
+}
+
+// parseLocks5 reads the file of dnf5. It allows a version that fits any entry of its name, so
+// a name is held only when each of its entries names one version.
+func parseLocks5(text string) locks {
+	var l locks
+	var loose []string
+	for _, entry := range strings.Split(text, "[[packages]]")[1:] {
+		name := tomlValue(entry, "name")
+		l.builtIn = append(l.builtIn, name)
+		isHold := false
+		for _, condition := range strings.Split(entry, "[[packages.conditions]]")[1:] {
+			isVersion, comparator := tomlValue(condition, "key") == "evr", tomlValue(condition, "comparator")
+			isHold = isHold || isVersion && comparator == "="
+			if isVersion && comparator == "!=" {
+				l.excluded = append(l.excluded, spec(name, tomlValue(condition, "value")))
+			}
+		}
+		if !isHold {
+			loose = append(loose, name)
+		}
+	}
+	l.held = slices.DeleteFunc(slices.Clone(l.builtIn), func(name string) bool { return slices.Contains(loose, name) })
+	return l
+}
+
+// tomlValue returns the string of the first line that sets a key.
+func tomlValue(text, key string) string {
+	for line := range strings.Lines(text) {
+		if name, value, _ := strings.Cut(line, "="); strings.TrimSpace(name) == key {
+			return strings.Trim(strings.TrimSpace(value), `"'`)
+		}
+	}
+	return ""
+}
+
+// among returns the names, without their architectures, that are in one of the lists.
+func among(names []string, lists ...[]string) []string {
+	var found []string
+	for _, name := range names {
+		base, _ := SplitName(name)
+		if slices.ContainsFunc(lists, func(list []string) bool { return slices.Contains(list, base) }) {
+			found = append(found, base)
+		}
+	}
+	return found
+}
+
+// Hold keeps packages at their installed version with versionlock, or takes the locks away.
+func (m Manager) Hold(ctx context.Context, hold bool, names []string, stage model.Stage) (model.Exit, error) {
+	l := readLocks()
+	if old := among(names, l.held, l.builtIn); len(old) > 0 { // a lock names a version: that of an older one has to go
+		exit, err := m.change(ctx, stage, append([]string{"dnf", "-q", "-C", "versionlock", "delete"}, old...)...)
+		if err != nil || !hold {
+			return exit, err
+		}
+	}
+	if !hold {
+		return model.Exit{}, nil
+	}
+	exit, err := m.change(ctx, stage, append([]string{"dnf", "-q", "-C", "versionlock", "add"}, names...)...)
+	if err != nil && strings.Contains(exit.Output, "No such command") {
+		return exit, errors.New("dnf has no versionlock here: install python3-dnf-plugin-versionlock (Debian: dnf-plugins-core)")
+	}
+	return exit, err
+}
+
+// MarksStamp returns a text that changes whenever Automatic may answer otherwise.
+func (m Manager) MarksStamp() string {
+	return m.Files("/var/lib/dnf/history.sqlite", "/var/lib/dnf/history.sqlite-wal", "/usr/lib/sysimage/libdnf5/packages.toml")
+}
+
+// Automatic returns the packages that came as dependencies, and that autoremove takes once
+// nothing needs them.
+func (m Manager) Automatic(ctx context.Context) (packages.Table, error) {
+	text, err := m.query(ctx, "dnf", "-q", "-C", "--setopt=exit_on_lock=True", "--disablerepo=*",
+		"repoquery", "--installed", "--qf", "%{name}\t%{arch}\t%{reason}\\n")
+	table := packages.Table{}
+	for line := range strings.Lines(text) {
+		fields := strings.Split(line, "\t") // dependency, weak-dependency; with dnf5 Dependency, Weak Dependency
+		if len(fields) == 3 && strings.Contains(strings.ToLower(fields[2]), "dependency") {
+			table[fields[0]] = append(table[fields[0]], packages.Package{Name: fields[0], Arch: fields[1]})
+		}
+	}
+	return table, err
+}
+
+// MarkManual marks packages as installed on purpose.
+func (m Manager) MarkManual(ctx context.Context, names []string, stage model.Stage) (model.Exit, error) {
+	version, err := m.Query(ctx, "dnf", "--version")
+	if err != nil {
+		return model.Exit{}, err
+	}
+	word := "install"
+	if strings.HasPrefix(version, "dnf5") {
+		word = "user"
+	}
+	return m.change(ctx, stage, append([]string{"dnf", "-q", "-y", "-C", "--setopt=exit_on_lock=True", "--disablerepo=*", "mark", word}, names...)...)
+}
