@@ -109,7 +109,7 @@ func TestSplitNameKnowsArchitectures(t *testing.T) {
 func TestParseTable(t *testing.T) {
 	table := ParseTable("kernel\tx86_64\t5.14-1\nkernel\tx86_64\t5.14-2\ngpg-pubkey\t(none)\t1-1\nnginx\tx86_64\t1:1.20-1\nzero\tnoarch\t0:2-1\n")
 	markHeld(table, parseVersionlock("# comment\n!other-0:1-1.*\nnginx-1:1.20-1.*\nremoved-0:1-1.*\n\n"))
-	markHeld(table, parseVersionlockTOML("version = \"1.0\"\n[[packages]]\nname = \"zero\"\n[[packages.conditions]]\nkey = \"evr\"\n"))
+	markHeld(table, parseLocks5("[[packages]]\nname = \"zero\"\n[[packages.conditions]]\nkey = \"evr\"\ncomparator = \"=\"\n").held)
 	want := packages.Table{
 		"kernel": {
 			{Name: "kernel", Arch: "x86_64", Version: "5.14-1", State: packages.Installed},

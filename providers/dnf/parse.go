@@ -226,6 +226,9 @@ func Warnings(output string) []string {
 		warnings = append(warnings, "kept "+m[1]+"; the package's is "+m[2])
 	}
 	for _, m := range failedScriptlet().FindAllStringSubmatch(output, -1) {
+		if strings.HasPrefix(m[1], "pre") { // that one keeps the package out
+			continue
+		}
 		end := "exit " + m[3]
 		if m[3] == "" {
 			end = "signal " + m[4]
