@@ -21,6 +21,7 @@ type Body struct {
 	Named    Value            // the name with its placeholders, for a type that can use the name as its command
 	Values   map[string]Value // by property, with the defaults of the manifest
 	Off      bool             // the resource is not for this machine, so another one may write the same paths
+	Objects  []Claim          // see Owns, Provides and Needs
 	Claims   []PathClaim
 	Occupied OccupiedPath
 	Reads    []ReadPath
@@ -43,7 +44,7 @@ type PathClaim struct {
 // path, or a directory above it.
 type ReadPath struct {
 	Path    string   // absolute; of a pattern the directory that holds everything it matches
-	By      EdgeKind // BySource or ByInputs
+	By      EdgeKind // BySource, ByInputs or ByObject
 	Pattern string   // "" for one path
 	// Match reports whether the pattern matches a path; with below set also whether it
 	// may match something below that path.
@@ -363,11 +364,17 @@ func (b *Body) ResolvePath(property string, v Value) (string, bool) {
 // that declares it.
 func (b *Body) ClaimPath(property, path string) {
 	b.Claims = append(b.Claims, PathClaim{Path: path, Pos: b.posOf(property)})
+	b.Owns(property, PathObject(path), partWritten)
 }
+
+// partWritten is the part of a path that ClaimPath owns. It overlaps with no part that a file owns.
+const partWritten = "written"
 
 // ClaimContent is ClaimPath for a file whose content the resource always sets.
 func (b *Body) ClaimContent(property, path string) {
 	b.Claims = append(b.Claims, PathClaim{Path: path, Pos: b.posOf(property), Content: true})
+	b.Owns(property, PathObject(path), partWritten)
+	b.Owns(property, PathObject(path), PartContent)
 }
 
 // ReadPath notes that the resource reads a path. It then waits for the resource that

@@ -63,10 +63,11 @@ func (c *Guards) Decide(ctx context.Context, ask Ask) (Decision, error) {
 		} else {
 			d.Action, d.Reason = ActionCreate, "creates "+missing
 		}
+		d.Causes = append(d.Causes, Cause{Kind: CauseUnfinished, Property: "creates"})
 	case missing != "":
 		d.Action, d.Reason = ActionCreate, "creates "+missing
-	default:
-		d.Reason = due
+	case due != "":
+		d.Reason, d.Causes = due, []Cause{{Kind: CauseDiffers, Property: "inputs"}}
 	}
 	return c.runGuards(ctx, ask, d)
 }
@@ -106,6 +107,7 @@ func (c *Guards) checkCreates() (d Decision, missing string, err error) {
 			err = readErr
 		case readErr == nil && !exists:
 			absent, d.Missing = append(absent, path), true
+			d.Causes = append(d.Causes, Cause{Kind: CauseMissing, Object: PathObject(path), Property: "creates"})
 		}
 		if warning != "" {
 			d.Warnings = append(d.Warnings, warning)
@@ -155,7 +157,7 @@ func (c *Guards) runGuards(ctx context.Context, ask Ask, d Decision) (Decision, 
 		d.Guards = append(d.Guards, result)
 		answer := fmt.Sprintf("%s exit %d", g.Property, exit)
 		if (exit == 0) != (g.Property == "onlyif") {
-			d.Reason = answer
+			d.Reason, d.Causes = answer, []Cause{{Kind: CauseGuard, Property: g.Property}}
 			return d, nil
 		}
 		answers = append(answers, answer)

@@ -83,9 +83,10 @@ const (
 	ByParent // another resource makes the directory that this one is in
 	BySource // another resource makes the file that this one reads
 	ByInputs // another resource makes one of its inputs
+	ByObject // another resource owns or provides an object that it needs, such as its user
 )
 
-var edgeKinds = [...]string{"require", "subscribe", "before", "notify", "parent", "source", "inputs"}
+var edgeKinds = [...]string{"require", "subscribe", "before", "notify", "parent", "source", "inputs", "object"}
 
 // String returns the property that made the edge, or "parent" for a directory.
 func (k EdgeKind) String() string { return edgeKinds[k] }
@@ -109,6 +110,7 @@ type Resource struct {
 	HasUnselectedPublisher bool
 	Off                    string     // why it is not for this machine (its when is false), else ""
 	Values                 []ValueUse // the values that were inserted into its properties
+	Objects                []Claim    // what it owns, provides and needs; none when it is off
 	Spec                   Spec
 }
 
@@ -169,6 +171,10 @@ type Type struct {
 	Example    string     // resources as a list in YAML, for explain
 	Properties []Property // its own; those of every type are in Common
 	Decode     func(*Body) Spec
+	// Remove returns the step that removes what a resource of the type has created. Its Check
+	// does not act when that is gone already, and sets Decision.Keep when it has to stay.
+	// nil: the type removes nothing.
+	Remove func(Leftover) Spec
 }
 
 // Spec is the declaration of one resource. It is the only interface of a type.
@@ -197,6 +203,8 @@ type About struct {
 	Reboots    bool   // it reboots the machine, which may end settle before the resource ends
 	Watches    bool   // after its last change it only watches the result for a while (Stage.Watching)
 	Waits      bool   // its Run waits by itself for a process that a killed run left
+	Guarded    bool   // it is not a command, and has onlyif or unless
+	Joins      bool   // its Check asks for Ask.Peers
 	KeepsState bool   // its last state stays true while it acts, so a killed run does not lose it
 	// MinGrace is how long it may take to end after a signal, also when --grace is shorter.
 	MinGrace time.Duration
@@ -205,8 +213,11 @@ type About struct {
 	// that ends with a slash stands for everything in that directory, and a word
 	// without a slash for a program of that name in PATH.
 	Inputs []string
-	// Independent is set when the resource reads and changes one object only, such
-	// as one file. No two independent resources then affect each other's checks.
+	// Sources are the paths of Inputs whose content the resource copies. A saved plan is bound to them.
+	Sources []string
+	// Independent is set when Check asks Ask.Ahead for everything that it reads, and
+	// Decision.Leaves is everything that acting changes. A plan is then certain of an
+	// independent resource after other independent ones.
 	Independent bool
 }
 
@@ -224,6 +235,11 @@ type Ask struct {
 
 	RemembersState bool // as in Stage
 	Early          bool // resources upstream have yet to act, so what is read now may change
+
+	Ahead *Foresight // in a plan, what earlier resources will leave; may be nil
+	// Peers returns the resources of its type that could act together with it, itself included.
+	// It is nil without About.Joins, and without such resources.
+	Peers func() []*Resource
 }
 
 // Certainty is how sure a walk is of something.
@@ -252,6 +268,16 @@ type Decision struct {
 	Warnings  []string      // for the user, beside the reason
 	Obstacles []error       // why acting would fail now; a preview reports them as warnings
 	LastState string        // of a resource that need not act: as Effect.LastState; "" keeps the former one
+
+	Causes []Cause   // the reason as data; DescribeCauses words them when Reason is ""
+	Leaves []Outcome // what acting will leave; with none, all that the resource owns counts as unknown
+	Traces []Trace   // what acting will create or change; they are recorded before Run
+	Keep   string    // of a step of Type.Remove: why the object has to stay
+
+	Optional bool // a saved plan that found it unchanged leaves this work to the next run
+	Quiet    bool // acting refreshes no subscriber
+	// Hedged is set when Reason already says how resources upstream may change the decision.
+	Hedged bool
 }
 
 // SharedWork describes a change that overlaps with those of other resources, as two
@@ -350,4 +376,9 @@ type Effect struct {
 	Appeared  string   // a creates path that was missing before and exists after a failure
 	Warnings  []string // e.g. creates is still missing after a success
 	LastState string   // of a success: a short text for its next Check; "" for none
+	Traces    []Trace  // corrections of Decision.Traces, and additions
+	Quiet     bool     // the change refreshes no subscriber
+	// Finally is called once at the end of the walk, after a success. A result other than ""
+	// replaces LastState. May be nil.
+	Finally func() string
 }

@@ -2,7 +2,6 @@ package model
 
 import (
 	"slices"
-	"strings"
 )
 
 // ChangedOutside is the cause in a reason when a resource is not as settle left it.
@@ -30,6 +29,7 @@ type ResourceReport struct {
 	Truncated   bool          `json:"output_truncated"`
 	Diff        string        `json:"diff"`
 	Warnings    []Problem     `json:"warnings"`
+	Causes      []Cause       `json:"causes,omitempty"`
 	Values      []ValueUse    `json:"values,omitempty"` // that were put into the resource
 	// OutsideSince is the run after which the resource was changed outside. It is not
 	// part of Reason, so that a fleet can group machines by reason.
@@ -69,9 +69,10 @@ func NewResourceReport(r *Resource, result *Result, redact func(string) string) 
 		RootCause: result.RootCause, Command: about.Command, Cwd: about.Cwd, Guards: append([]GuardResult{}, result.Guards...),
 		Exit: result.Exit, Signal: result.Signal, Attempts: result.Attempts, DurationMS: result.Duration.Milliseconds(),
 		Output: result.Output, Truncated: result.Truncated, Diff: result.Diff, Warnings: []Problem{}, Values: r.Values,
+		Causes:       slices.Clone(result.Causes),
 		Presentation: Presentation{Expects: about.Expects, Quiet: about.Quiet},
 	}
-	if strings.Contains(result.Reason, "("+ChangedOutside) {
+	if HasCause(result.Causes, CauseChangedOutside) {
 		report.OutsideSince = result.LastRun
 	}
 	if about.Check {
@@ -79,6 +80,9 @@ func NewResourceReport(r *Resource, result *Result, redact func(string) string) 
 	}
 	for _, warning := range result.Warnings {
 		report.Warnings = append(report.Warnings, Problem{Pos: r.Pos, ID: result.ID, Advice: Advice{Message: warning}})
+	}
+	for _, note := range result.Notes {
+		report.Warnings = append(report.Warnings, Problem{Pos: r.Pos, ID: result.ID, Advice: Advice{Message: note}, Note: true})
 	}
 	if r.Sensitive {
 		report.redactAll()
@@ -110,6 +114,10 @@ func (r *ResourceReport) redactSecrets(redact func(string) string) {
 	}
 	for i := range r.Warnings {
 		r.Warnings[i].Message = redact(r.Warnings[i].Message)
+	}
+	for i := range r.Causes {
+		c := &r.Causes[i]
+		c.Object.Name, c.From, c.To = redact(c.Object.Name), redact(c.From), redact(c.To)
 	}
 	r.Values = slices.Clone(r.Values) // they belong to the resource
 	for i := range r.Values {

@@ -19,6 +19,11 @@ type Result struct {
 	Diff     string
 	Change   Change
 	Warnings []string
+	Notes    []string // like warnings, of what is likely to be right
+	Causes   []Cause
+	Leaves   []Outcome     // set by a preview, as in Decision
+	Finally  func() string // as in Effect
+	Traces   []Trace       // as in Decision, then those of Effect
 
 	NotPermitted bool      // it failed because settle lacks rights
 	Measures     Measures  // summed over its attempts

@@ -29,6 +29,8 @@ type SavedPlan struct {
 
 	OnMissingState string `json:"on_missing_state,omitempty"` // --on-missing-state
 
+	Sources PlannedFiles `json:"sources,omitempty"` // keyed sums of About.Sources, by absolute path
+
 	Decisions []SavedDecision `json:"decisions"`
 }
 

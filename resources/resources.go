@@ -28,6 +28,7 @@ import (
 	"github.com/settle-cm/settle/resources/archive"
 	"github.com/settle-cm/settle/resources/exec"
 	"github.com/settle-cm/settle/resources/file"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	pkg "github.com/settle-cm/settle/resources/package"
 	"github.com/settle-cm/settle/resources/provision"
 	"github.com/settle-cm/settle/resources/service"
@@ -61,20 +62,27 @@ func Types(w World) []model.Type {
 	}
 	purged := &sync.Map{} // directories that are an archive's alone
 	child := func(argv []string) model.Command { return commands.Commands.New(model.Base{Dir: "/"}, argv) }
-	return []model.Type{
+	env := &kit.Env{
+		Disk: files.Disk(), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Run: proc.Run, System: system.Commands(child),
+		Command: commands.Commands.New, SearchPath: commands.Commands.SearchPath, LookPath: proc.LookPath, Argv: posix.Argv, Join: posix.Join,
+		Key: journal.Key(w.StateDir), Redact: w.Redact, StateDir: w.StateDir, BackupDir: journal.BackupDir(w.StateDir, w.Run), Root: os.Geteuid() == 0,
+	}
+	types := []model.Type{
 		exec.Type(commands),
 		file.Type(file.Options{
-			Disk: files.Disk(), Download: (&fetch.Client{Open: files.OpenSource}).Functions(),
-			Run: proc.Run, LookPath: proc.LookPath, Argv: posix.Argv, Join: posix.Join,
-			Command: commands.Commands.New, SearchPath: commands.Commands.SearchPath,
-			Key: journal.Key(w.StateDir), BackupDir: journal.BackupDir(w.StateDir, w.Run), StateDir: w.StateDir, Redact: w.Redact,
-			Purged: purged,
+			Disk: env.Disk, Download: env.Download, Run: env.Run, LookPath: env.LookPath, Argv: env.Argv, Join: env.Join,
+			Command: env.Command, SearchPath: env.SearchPath,
+			Key: env.Key, BackupDir: env.BackupDir, StateDir: w.StateDir, Redact: w.Redact, Purged: purged,
 		}),
 		pkg.Type(packageManagers(system.Commands(child))),
 		service.Type(services(system.Commands(child))),
 		archive.Type(archives(w, purged)),
 		provision.Type(provisions(w, commands)),
 	}
+	for i := range types {
+		types[i] = exec.WithGuards(types[i], commands)
+	}
+	return types
 }
 
 // commandInputs gives the exec type the functions that find and remember input files.

@@ -113,7 +113,9 @@ func (d *decoder) checkNameless(f file, item outline.Item, each *eval.Item, uses
 func (d *decoder) add(v *schema.Vocabulary, body *model.Body, id, off string, spec model.Spec, r resource) {
 	n := len(d.out.Resources)
 	d.sink.Spend(body.Pos, budget.Paths, len(body.Claims)+len(body.Reads)+len(body.Makes)+len(body.Trees))
+	var objects []model.Claim
 	if off == "" { // on this machine another resource may write the same paths
+		objects = body.Objects
 		for _, c := range body.Claims {
 			d.out.Claims = append(d.out.Claims, entry.PathClaim{Resource: n, PathClaim: c})
 		}
@@ -138,6 +140,7 @@ func (d *decoder) add(v *schema.Vocabulary, body *model.Body, id, off string, sp
 		Alias: body.Text("alias"), Description: body.Text("description"), Tags: body.Texts("tags"),
 		OnRefresh: onRefresh(body), Tries: max(1, body.Values["tries"].Int), TrySleep: trySleep(body),
 		Sensitive: body.Bool("sensitive"), IgnoreFailure: body.Bool("ignore_failure"), Off: off, Values: listUses(body, r.found.Uses), Spec: spec,
+		Objects: objects,
 	})
 	d.addSecrets(v, body)
 	if d.KeepBodies {

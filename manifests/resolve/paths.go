@@ -3,51 +3,13 @@ package resolve
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
-	"sync"
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/graph"
 )
-
-// checkClaims refuses a path that two resources write: each would undo the work of
-// the other. One path of a resource is enough to report.
-func checkClaims(in entry.Entries, sink *entry.Sink) {
-	writers := make(map[string]int, len(in.Claims))
-	refused := -1
-	links := newDeclaredLinks(in)
-	resetters := sync.OnceValue(func() map[string]int { return indexResetters(in, links) })
-	for _, c := range in.Claims {
-		path := links.follow(c.Path)
-		other, taken := writers[path]
-		if !taken && c.Content {
-			other, taken = resetters()[path]
-		}
-		switch {
-		case c.Resource == refused || taken && other == c.Resource:
-		case !taken:
-			writers[path] = c.Resource
-		default:
-			refused = c.Resource
-			r := &in.Resources[c.Resource]
-			message := fmt.Sprintf("%s is written by %s at %s already", c.Path, in.IDs[other], entry.Line(in.Resources[other].Pos))
-			p := entry.Subject{ID: in.IDs[c.Resource]}.Problem(c.PathClaim.Pos, message, "let one resource write it")
-			sink.RefuseValue(p, r.Values)
-		}
-	}
-}
-
-// indexResetters returns, by path, the resources that undo what another one writes there.
-func indexResetters(in entry.Entries, links *declaredLinks) map[string]int {
-	resetters := map[string]int{}
-	for _, p := range in.Occupied {
-		if p.Resets {
-			resetters[links.follow(p.Path)] = p.Resource
-		}
-	}
-	return resetters
-}
 
 // made is a path at which a resource makes something.
 type made struct {
@@ -78,7 +40,7 @@ func listMade(in entry.Entries) []made {
 // directory above them has to be declared.
 func listAllMade(in entry.Entries) []made {
 	list := listMade(in)
-	for _, m := range in.Makes {
+	for _, m := range slices.Concat(in.Makes, listEdited(in)) {
 		if len(m.Path) <= entry.MaxPath {
 			list = append(list, made{resource: m.Resource, path: m.Path})
 		}

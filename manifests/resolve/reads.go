@@ -12,7 +12,7 @@ import (
 // addReads makes a resource that reads a path wait for the resource that makes the path,
 // or a directory above it. The same holds for the paths behind declared links.
 func addReads(in entry.Entries, links *declaredLinks, occupied map[string]int, sink *entry.Sink) {
-	if len(in.Reads) == 0 || len(in.Occupied)+len(in.Makes)+len(in.Claims) == 0 {
+	if len(in.Reads) == 0 {
 		return
 	}
 	makers := newMakers(in, links, occupied)
@@ -21,7 +21,7 @@ func addReads(in entry.Entries, links *declaredLinks, occupied map[string]int, s
 		if len(r.Path) > entry.MaxPath {
 			continue
 		}
-		for _, maker := range append(makers.listAt(r.Path), makers.listMatching(r.ReadPath)...) {
+		for _, maker := range slices.Concat(makers.listAt(r.Path), makers.listMatching(r.ReadPath), makers.listEditors(r)) {
 			if maker != r.Resource {
 				edges[r.By] = append(edges[r.By], [2]int{r.Resource, maker})
 			}
@@ -31,7 +31,7 @@ func addReads(in entry.Entries, links *declaredLinks, occupied map[string]int, s
 			return
 		}
 	}
-	for _, by := range []model.EdgeKind{model.BySource, model.ByInputs} {
+	for _, by := range []model.EdgeKind{model.ByObject, model.BySource, model.ByInputs} {
 		joinImplied(in.Resources, edges[by], by)
 	}
 }
@@ -51,6 +51,8 @@ type makers struct {
 	occupied, created         map[string]int // by path: the index in in.Occupied, and the first resource in in.Makes
 	nearOccupied, nearCreated map[string]int // the answers of findNearest for each
 
+	editors map[string][]int // by path: the resources that own a piece of the file
+
 	made     []made           // sorted by path
 	matching map[string][]int // resources by pattern: many commands may share one
 	compared int              // how often a path was compared with a pattern
@@ -59,7 +61,7 @@ type makers struct {
 func newMakers(in entry.Entries, links *declaredLinks, occupied map[string]int) *makers {
 	m := &makers{
 		in: in, links: links, occupied: occupied, created: make(map[string]int, len(in.Makes)),
-		nearOccupied: map[string]int{}, nearCreated: map[string]int{}, matching: map[string][]int{},
+		nearOccupied: map[string]int{}, nearCreated: map[string]int{}, matching: map[string][]int{}, editors: indexEditors(in),
 	}
 	for _, p := range in.Makes {
 		if _, ok := m.created[p.Path]; !ok && len(p.Path) <= entry.MaxPath {
@@ -84,6 +86,14 @@ func (m *makers) listAt(path string) (resources []int) {
 		}
 	}
 	return resources
+}
+
+// listEditors returns the resources that edit a file which is copied, or is an input.
+func (m *makers) listEditors(r entry.ReadPath) []int {
+	if r.By == model.ByObject { // the reader is one of them, and they take turns
+		return nil
+	}
+	return m.editors[r.Path]
 }
 
 // listMatching returns the resources that make something which a pattern matches. Only

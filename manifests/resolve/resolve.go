@@ -1,6 +1,6 @@
 // Package resolve connects the entries of a manifest: references become edges,
-// edges an order. It finds names given twice, references to nothing, paths that two
-// resources write and dependency cycles. It knows no YAML.
+// edges an order. It finds names given twice, references to nothing, objects that two
+// resources own and dependency cycles. It knows no YAML.
 package resolve
 
 import (
@@ -26,11 +26,12 @@ type Result struct {
 // Resolve adds the dependencies and subscribers to the resources of the entries
 // and returns their order. Problems go to the sink.
 func Resolve(in entry.Entries, opts Options, sink *entry.Sink) Result {
-	checkClaims(in, sink)
+	refuseSecondOwners(in, sink)
 	refuseSecondPaths(in, sink)
 	names := indexNames(in, sink)
 	cycles := addEdges(in, names, opts, sink)
 	addSubscribers(in, sink)
+	addNeeds(in, sink)
 	addParents(in, sink)
 	order, more := sortResources(in, names, sink)
 	return Result{order, append(cycles, more...)}

@@ -55,6 +55,9 @@ type State struct {
 // ErrMountPoint is the cause when a directory cannot be exchanged as a whole.
 var ErrMountPoint = errors.New("it is a mount point, or has one in it: unpack without purge")
 
+// ErrChangedMeanwhile is the cause when an entry differs from NewFile.Was.
+var ErrChangedMeanwhile = errors.New("another process has changed it meanwhile, and the change is kept: run settle again")
+
 // FindMountPoint returns the first obstacle that is a mount point, nil without one. It is
 // certain that acting fails then, so a Check returns it as its error.
 func FindMountPoint(obstacles []error) error {

@@ -5,8 +5,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io/fs"
-	"strings"
+	"strconv"
 	"time"
 
 	"github.com/settle-cm/settle/model"
@@ -31,6 +30,8 @@ type Task struct {
 	Stray    *model.StrayProcess // a process of an earlier run that still runs
 	Recorded bool                // a later run will know how this one ended
 	now      func() time.Time
+	first    string // a preview's: the resource that Follows is about
+	unseen   string // a preview's: the first of them whose changes cannot be foreseen
 }
 
 // task returns the task for a resource whose upstream has ended.
@@ -49,7 +50,13 @@ func (w *walk) task(n int) Task {
 	}
 	w.inherit(n)
 	first := w.nodes[n].pending
-	t.Follows = first >= 0
+	if t.Follows = first >= 0; t.Follows {
+		t.first = w.results[first].ID
+		t.Ask.Ahead = w.outcomes.Foresight()
+	}
+	if at := w.nodes[n].pendingAny; at >= 0 {
+		t.unseen = w.results[at].ID
+	}
 	if w.nodes[n].independent {
 		first = w.nodes[n].pendingAny
 	}
@@ -109,6 +116,11 @@ func (w *walk) inherit(n int) {
 		setFirst(&to.pendingAny, e.On, on.pendingAny, o.Pending && !on.independent)
 		setFirst(&to.ignored, e.On, on.ignored, o.Ignored)
 	}
+	for _, turn := range to.turns {
+		on, o := &w.nodes[turn], &w.results[turn]
+		setFirst(&to.pending, turn, on.pending, o.Pending)
+		setFirst(&to.pendingAny, turn, on.pendingAny, o.Pending && !on.independent)
+	}
 }
 
 // setFirst sets first, unless it is set already: to the neighbour on where the
@@ -121,69 +133,6 @@ func setFirst(first *int, on, further int, holds bool) {
 	default:
 		*first = further
 	}
-}
-
-// Preview decides what Apply would do, and changes nothing. It takes into account
-// that a resource which runs before may change the answers of this check.
-func Preview(ctx context.Context, t Task) (model.Result, Rest) {
-	o, d, err := check(ctx, &t)
-	for _, obstacle := range d.Obstacles {
-		// The resource upstream may create the directory, user or program that is missing.
-		if !t.Follows || !errors.Is(obstacle, fs.ErrNotExist) {
-			o.Warn(obstacle.Error())
-		}
-	}
-	switch {
-	case o.Status == model.Interrupted:
-		return o, nil
-	case err != nil && t.Upstream == "":
-		return failed(t.Resource, o, err), nil
-	}
-	o.Status, o.Reason = foresee(&t, &d, o.Reason, err)
-	if o.Status == model.Stable {
-		return o, nil
-	}
-	if len(o.RefreshedBy) == 0 && t.MayBy != "" && o.Status == model.MayRun {
-		o.RefreshedBy = []string{t.MayBy}
-	}
-	about := t.Resource.Spec.About()
-	o.Pending = !about.Check
-	o.Refreshes = foreseeRefresh(about, o.Status)
-	return o, nil
-}
-
-// foresee returns the status of a resource in a preview, with its reason. An error
-// of the check may be gone once the resource upstream has run.
-func foresee(t *Task, d *model.Decision, reason string, err error) (model.Status, string) {
-	switch {
-	case err != nil:
-		return model.MayRun, fmt.Sprintf("before %s runs: %s", t.Upstream, err)
-	case len(d.Unread) > 0:
-		return model.MayRun, strings.Join(d.Unread, " and ") + " not read"
-	case t.Upstream != "" && len(d.Read) > 0:
-		return model.MayRun, fmt.Sprintf("depends on %s after %s runs", d.Read[len(d.Read)-1], t.Upstream)
-	case d.Act && d.MayChange:
-		return model.MayRun, reason
-	case d.Act && t.Ask.Refresh == model.Yes:
-		return model.WouldRefresh, reason
-	case d.Act:
-		return model.WouldRun, reason
-	case t.MayBy != "":
-		return model.MayRun, t.MayBy + " may change or not"
-	}
-	return model.Stable, reason
-}
-
-// foreseeRefresh returns whether a resource that is going to act refreshes its
-// subscribers.
-func foreseeRefresh(about model.About, status model.Status) model.Certainty {
-	switch {
-	case about.Check:
-		return model.No
-	case about.MayChange || status == model.MayRun:
-		return model.Maybe
-	}
-	return model.Yes
 }
 
 // Apply checks the resource and, where it has to act, returns the work that acts.
@@ -215,6 +164,9 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 	o := model.Result{ID: t.ID}
 	d, err := t.Resource.Spec.Check(ctx, t.Ask)
 	o.Action, o.Reason, o.Missing, o.Diff = d.Action, d.Reason, d.Missing, d.Diff
+	if o.Causes, o.Traces = d.Causes, d.Traces; o.Reason == "" {
+		o.Reason = model.DescribeCauses(d.Causes)
+	}
 	o.Change = model.Change{InputSum: d.InputSum, Shared: d.Shared}
 	if d.Diff != "" {
 		o.Change.DiffSum = fmt.Sprintf("%x", sha256.Sum256([]byte(d.Diff)))
@@ -234,6 +186,7 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 		d.Act, d.MayChange, o.Reason = true, true, left.Error()
 	case err == nil && d.Act && t.Ask.Refresh == model.Yes:
 		o.RefreshedBy = refreshers(t.Ask)
+		o.Causes = append(o.Causes, model.Cause{Kind: model.CauseRefresh})
 	}
 	return o, d, err
 }
@@ -269,6 +222,7 @@ func act(ctx context.Context, t *Task, stage model.Stage, o model.Result) model.
 	o.Duration = t.now().Sub(start)
 	o.Exit, o.Signal = effect.Exit, effect.Signal
 	o.Output, o.Truncated = effect.Output, effect.Truncated
+	o.Traces = append(o.Traces, effect.Traces...)
 	if effect.Diff != "" {
 		o.Diff = effect.Diff
 	}
@@ -306,6 +260,7 @@ func successful(o model.Result, effect *model.Effect) model.Result {
 	if effect.Reason != "" {
 		o.Reason = effect.Reason
 	}
+	o.Finally = effect.Finally
 	return o
 }
 
@@ -314,6 +269,7 @@ func unsuccessful(ctx context.Context, t *Task, o model.Result, effect *model.Ef
 		o.Status, o.Reason = model.Interrupted, context.Cause(ctx).Error()
 	} else {
 		o = failed(t.Resource, o, err)
+		o.Causes = appendProcessEnd(o.Causes, effect)
 	}
 	if !o.Began { // nothing has changed since the last state
 		o.LastState = t.Ask.LastState
@@ -322,6 +278,18 @@ func unsuccessful(ctx context.Context, t *Task, o model.Result, effect *model.Ef
 		o.Warn(fmt.Sprintf("%s appeared although the command failed: it runs again; `settle forget %s` keeps it as it is", effect.Appeared, o.ID))
 	}
 	return o
+}
+
+// appendProcessEnd adds how the process of a failed resource ended, unless settle ended it.
+func appendProcessEnd(causes []model.Cause, effect *model.Effect) []model.Cause {
+	switch {
+	case model.HasCause(causes, model.CauseTimeout):
+	case effect.Signal != "":
+		return append(causes, model.Cause{Kind: model.CauseSignal, To: effect.Signal})
+	case effect.Exit != nil && *effect.Exit != 0:
+		return append(causes, model.Cause{Kind: model.CauseExit, To: strconv.Itoa(*effect.Exit)})
+	}
+	return causes
 }
 
 // stillRuns is the error of a resource whose process from a killed run still runs, or that
@@ -345,6 +313,9 @@ func failed(r *model.Resource, o model.Result, err error) model.Result {
 	o.Status, o.Reason = model.Failed, err.Error()
 	o.Ignored = r.IgnoreFailure && !errors.As(err, &left)
 	o.NotPermitted = errors.Is(err, model.ErrNotPermitted)
+	if errors.Is(err, model.ErrTimedOut) {
+		o.Causes = append(o.Causes, model.Cause{Kind: model.CauseTimeout})
+	}
 	return o
 }
 

@@ -69,6 +69,7 @@ func Run(ctx context.Context, plan *model.Plan, opts Options) ([]model.Result, e
 		}
 		w.receive(ctx)
 	}
+	w.recordFinalStates()
 	w.append(w.unsynced)
 	w.explainNotReached(ctx)
 	return w.results, cmp.Or(w.err, w.stop)
@@ -89,10 +90,11 @@ type walk struct {
 	actedOf  map[string]int // the same by type
 	unsynced bool           // something was journaled since the last sync
 	records  []model.Record
-	inbox    chan message // from workers
-	own      chan message // from this goroutine, when it does the work itself
-	err      error        // of the journal: it takes nothing more
-	stop     error        // Result.Stop of the first resource that has one
+	outcomes model.Outcomes // of the resources that a preview expects to act
+	inbox    chan message   // from workers
+	own      chan message   // from this goroutine, when it does the work itself
+	err      error          // of the journal: it takes nothing more
+	stop     error          // Result.Stop of the first resource that has one
 }
 
 // node is the state of one resource in a walk. Indexes of resources are -1 for no
@@ -100,6 +102,7 @@ type walk struct {
 type node struct {
 	waits       int   // how many upstream resources have not ended
 	downstream  []int // neighbours, once each
+	turns       []int // resources that go first only because they own the same object
 	root        int   // of a skipped resource: the failure that the skip goes back to
 	pending     int   // first resource upstream that a preview expects to run before
 	pendingAny  int   // the same, without the independent resources
@@ -146,6 +149,9 @@ func newWalk(plan *model.Plan, opts Options) *walk {
 				on.downstream = append(on.downstream, i)
 			}
 		}
+	}
+	w.takeTurns()
+	for i := range w.nodes {
 		if w.nodes[i].waits == 0 {
 			w.ready = append(w.ready, i)
 		}
@@ -355,6 +361,9 @@ func (w *walk) finish(ctx context.Context, msg message, itself bool) message {
 func (w *walk) end(n int, o model.Result) {
 	r := &w.m.Resources[n]
 	o.LastRun = w.plan.Memory.LastRunOf(r)
+	if o.Pending {
+		w.expect(r, &o)
+	}
 	w.results[n] = o
 	if o.Acted {
 		w.acted++

@@ -18,6 +18,7 @@ func (w *walk) blocked(n int) (cause int, ok bool) {
 }
 
 func (w *walk) skip(n, cause int) {
+	w.inherit(n) // for the next owner of its objects
 	root := cause
 	if w.nodes[cause].root >= 0 {
 		root = w.nodes[cause].root
@@ -36,6 +37,7 @@ func (w *walk) endOff(n int) {
 	w.inherit(n)
 	o := w.results[n]
 	o.Status, o.Reason = model.Stable, w.m.Resources[n].Off
+	o.Causes = []model.Cause{{Kind: model.CauseOff}}
 	w.end(n, o)
 }
 

@@ -168,9 +168,6 @@ func (p *parent) move(temp, base string, n *disk.NewFile) (swapped bool, err err
 	return false, unix.Renameat(p.fd, temp, p.fd, base)
 }
 
-// errChangedMeanwhile reports an entry that differs from the one that was compared.
-var errChangedMeanwhile = errors.New("another process has changed it meanwhile, and the change is kept: run settle again")
-
 // unchanged returns an error when an entry is not the one that was compared.
 func (p *parent) unchanged(base string, was *disk.State) error {
 	if was == nil {
@@ -186,7 +183,7 @@ func (p *parent) unchanged(base string, was *disk.State) error {
 		return errCreatedMeanwhile
 	}
 	if inode, changed := version(&st); inode != was.Inode || changed != was.Changed {
-		return errChangedMeanwhile
+		return disk.ErrChangedMeanwhile
 	}
 	return nil
 }
@@ -206,7 +203,7 @@ func (p *parent) writeInPlace(base string, n *disk.NewFile) (done bool, err erro
 	}
 	switch {
 	case kind(&st) != disk.Regular:
-		return false, errChangedMeanwhile
+		return false, disk.ErrChangedMeanwhile
 	case p.hasForeignNames(&st):
 		return false, errForeignNames
 	}

@@ -16,6 +16,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // Signalled is the cause to cancel a context with when settle itself gets a signal
@@ -32,6 +34,9 @@ type TimedOut struct{ After time.Duration }
 
 // Error names the timeout.
 func (t *TimedOut) Error() string { return "timed out after " + formatDuration(t.After) }
+
+// Unwrap returns model.ErrTimedOut.
+func (*TimedOut) Unwrap() error { return model.ErrTimedOut }
 
 // ReplyTooLong is the error of a command that wrote more to standard output than
 // Command.Reply allows.

@@ -1,13 +1,14 @@
 package exec
 
 import (
+	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"os/user"
 	"strconv"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/accounts"
 )
 
 // account is the account that a command runs as.
@@ -67,7 +68,7 @@ func (c *command) account() (account, error) {
 	if c.group == "" {
 		return who, nil
 	}
-	gid, err := lookupGroup(c.group)
+	gid, err := accounts.GID(c.group)
 	who.credential.GID = gid
 	return who, err
 }
@@ -80,37 +81,18 @@ func (c *command) requireRoot() error {
 	return nil
 }
 
-// unknownError reports a user or group that does not exist (yet).
-type unknownError struct{ kind, name string }
-
-func (e unknownError) Error() string { return fmt.Sprintf("%s %q does not exist", e.kind, e.name) }
-func (e unknownError) Unwrap() error { return fs.ErrNotExist }
-
 // lookupUser returns the account of a name or a uid. The uid may be one without an account.
 func lookupUser(name string) (*user.User, error) {
 	if u, err := user.Lookup(name); err == nil {
 		return u, nil
 	}
 	if _, err := strconv.ParseUint(name, 10, 32); err != nil {
-		return nil, unknownError{"user", name}
+		return nil, model.MissingAccountError{Object: model.UserObject(name)}
 	}
 	if u, err := user.LookupId(name); err == nil {
 		return u, nil
 	}
 	return &user.User{Uid: name, Gid: name, Username: name, HomeDir: "/"}, nil // a uid needs no name
-}
-
-// lookupGroup returns the id of a group that is given by name or number.
-func lookupGroup(name string) (uint32, error) {
-	text := name
-	if g, err := user.LookupGroup(name); err == nil {
-		text = g.Gid
-	}
-	gid, err := strconv.ParseUint(text, 10, 32)
-	if err != nil {
-		return 0, unknownError{"group", name}
-	}
-	return uint32(gid), nil
 }
 
 // groups returns the user's supplementary groups. A user without a name has none.
@@ -135,4 +117,29 @@ func currentAccount() account {
 		return account{name: u.Username, home: u.HomeDir}
 	}
 	return account{name: strconv.Itoa(os.Geteuid()), home: "/"}
+}
+
+// listMissingAccounts returns the obstacles that remain of an error of account, after the earlier
+// resources of a plan have created theirs.
+func (c *command) listMissingAccounts(ahead *model.Foresight, err error) (obstacles []error) {
+	if _, ok := errors.AsType[model.MissingAccountError](err); !ok {
+		return []error{err}
+	}
+	for _, account := range []model.Object{model.UserObject(c.user), model.GroupObject(c.group)} {
+		if account.Name == "" {
+			continue
+		}
+		if err := accounts.Foresee(ahead, account); err != nil {
+			obstacles = append(obstacles, err)
+		}
+	}
+	return obstacles
+}
+
+// adviseAccount adds the next step to the error about a missing account.
+func adviseAccount(err error, ask model.Ask) error {
+	if missing, ok := errors.AsType[model.MissingAccountError](err); ok && !ask.Early {
+		return fmt.Errorf("%w: declare it with the type %s, or require the resource that creates it", err, missing.Kind)
+	}
+	return err
 }

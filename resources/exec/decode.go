@@ -54,6 +54,7 @@ func (w *world) decode(b *model.Body) model.Spec {
 	c.decodeCommand(b)
 	b.RefuseShellInput("stdin", c.argv)
 	b.RefuseGroupIn("user")
+	b.NeedsAccount("user", "group")
 	c.decodeSurroundings(b)
 	c.decodeCodes(b)
 	c.decodeGuards(b)
@@ -105,7 +106,11 @@ func (c *command) split(b *model.Body, property string, v model.Value) (argv []s
 	shell := b.Texts("shell")
 	argv, filled, err := c.fill(shell, v.Text, v.Placeholders.Each())
 	if err != nil {
-		b.RefuseAt(v.Pos, property, err.Error(), model.SuggestionOf(err))
+		suggestion := model.SuggestionOf(err)
+		if c.ofOtherType && suggestion != model.SuggestWithoutProvider(err) {
+			suggestion = "write sh -c '…' around it"
+		}
+		b.RefuseAt(v.Pos, property, err.Error(), suggestion)
 		return nil, text
 	}
 	if len(argv) == 0 || argv[0] == "" {
@@ -207,9 +212,6 @@ func (c *command) decodeCodes(b *model.Body) {
 }
 
 func (c *command) decodeGuards(b *model.Body) {
-	if b.Text("on_refresh") == "check" {
-		c.guards.OnRefresh = model.RefreshChecks
-	}
 	c.guards.RefreshOnly = b.Bool("refreshonly")
 	refuseEmptyList(b, "creates", "a path")
 	for _, v := range b.Each("creates") {
@@ -217,6 +219,13 @@ func (c *command) decodeGuards(b *model.Body) {
 			b.RefuseAt(v.Pos, "creates", "the path is empty", "")
 		}
 		c.guards.Creates = append(c.guards.Creates, v.Text)
+	}
+	c.decodeGuardCommands(b)
+}
+
+func (c *command) decodeGuardCommands(b *model.Body) {
+	if b.Text("on_refresh") == "check" {
+		c.guards.OnRefresh = model.RefreshChecks
 	}
 	for _, property := range []string{"onlyif", "unless"} {
 		lines := b.Each(property)

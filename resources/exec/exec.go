@@ -64,6 +64,8 @@ type command struct {
 	timeout    time.Duration
 	sensitive  bool
 	reboots    bool
+
+	ofOtherType bool // it is only the guards of another type, which has no property provider: shell
 }
 
 type pair struct{ key, value string }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/secret"
+	"github.com/settle-cm/settle/resources/internal/accounts"
 )
 
 // guardTimeout is the limit of a guard whose resource has no timeout.
@@ -25,7 +26,7 @@ const guardTimeout = 5 * time.Minute
 func (c *command) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	who, accountErr := c.account()
 	if accountErr != nil && len(c.guards.Commands)+len(c.guards.Creates)+len(c.inputs.patterns) > 0 {
-		return model.Decision{}, accountErr
+		return model.Decision{}, adviseAccount(accountErr, ask)
 	}
 	guards := c.guards
 	dir := c.dir(who)
@@ -54,7 +55,7 @@ func (c *command) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	switch {
 	case !d.Act:
 	case accountErr != nil:
-		d.Obstacles = append(d.Obstacles, accountErr)
+		d.Obstacles = c.listMissingAccounts(ask.Ahead, accountErr)
 	case len(c.argv) > 0:
 		var path []string
 		if !strings.Contains(c.argv[0], "/") { // a path with a slash is not searched
@@ -177,6 +178,7 @@ func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 		cmd.Output = stage.Output
 	}
 	exit, err := c.w.Run(ctx, cmd)
+	accounts.Forget()
 	effect := model.Effect{
 		Began: exit.Began, Signal: exit.Signal, Output: exit.Output,
 		Truncated: exit.Truncated, Warnings: exit.Warnings,

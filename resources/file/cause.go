@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
 )
 
 // The properties of a path that can differ.
@@ -20,6 +21,7 @@ const (
 type difference struct {
 	property string // "" for remains of a killed run, which have no cause to look for
 	text     string // the change that acting makes
+	from, to string // of an attribute or a target
 }
 
 // causes finds the causes of differences: it compares a path and its
@@ -31,6 +33,7 @@ type causes struct {
 	// sameTree is set when the declaration of a tree equals that of the last
 	// apply. Every difference in the tree was then made outside of settle.
 	sameTree bool
+	found    []model.Cause // of all paths that were described
 }
 
 func (f *file) causes(text string) *causes {
@@ -124,6 +127,7 @@ func (s *causes) describe(c *comparison) string {
 	for i := range c.differences {
 		d := &c.differences[i]
 		found := s.find(c, d)
+		s.note(c, d, found)
 		text := d.text
 		if d.property == propContent && (found.outside || found.manifest) {
 			text = propContent // the cause, which follows, says the rest
@@ -134,7 +138,7 @@ func (s *causes) describe(c *comparison) string {
 		}
 		switch {
 		case !found.manifest:
-		case d.property == propContent && s.last.summed == sumSource && s.source != "":
+		case s.isOfSource(d):
 			source = append(source, d.property)
 		default:
 			manifest = append(manifest, d.property)
@@ -158,4 +162,40 @@ func (s *causes) describe(c *comparison) string {
 		text += " (" + strings.Join(known, "; ") + ")"
 	}
 	return text
+}
+
+// isOfSource reports whether a change of the declaration is one of the source.
+func (s *causes) isOfSource(d *difference) bool {
+	return d.property == propContent && s.last.summed == sumSource && s.source != ""
+}
+
+// note adds a difference and its origin to the causes for the report.
+func (s *causes) note(c *comparison, d *difference, origin cause) {
+	o := model.PathObject(c.path)
+	add := func(kind model.CauseKind) {
+		s.found = append(s.found, model.Cause{Kind: kind, Object: o, Property: d.property})
+	}
+	switch {
+	case d.property == "":
+		s.found = append(s.found, model.Cause{Kind: model.CauseUnfinished, Object: o})
+	case d.property != propKind:
+		s.found = append(s.found, model.Cause{Kind: model.CauseDiffers, Object: o, Property: d.property, From: d.from, To: d.to})
+	case c.have.Kind == disk.Missing:
+		s.found = append(s.found, model.Cause{Kind: model.CauseMissing, Object: o})
+	case c.remove:
+		s.found = append(s.found, model.Cause{Kind: model.CauseUnwanted, Object: o})
+	default:
+		name := func(kind disk.Kind) string { return strings.TrimPrefix(kind.String(), "a ") }
+		s.found = append(s.found, model.Cause{Kind: model.CauseDiffers, Object: o, Property: propKind, From: name(c.have.Kind), To: name(c.kind)})
+	}
+	if origin.outside {
+		add(model.CauseChangedOutside)
+	}
+	switch {
+	case !origin.manifest:
+	case s.isOfSource(d):
+		add(model.CauseSourceChanged)
+	default:
+		add(model.CauseManifestChanged)
+	}
 }

@@ -1,6 +1,7 @@
 package file
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // The bounds of a decision about a tree.
@@ -24,8 +26,11 @@ const (
 func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	property := f.comparedProperty()
 	d := model.Decision{Read: []string{property}}
+	if f.foreseeEntry(ask.Ahead, &d) {
+		return d, nil
+	}
 	s := summary{lastState: ask.LastState}
-	err := f.visit(func(p desired) error {
+	err := f.visit(ask.Ahead, func(p desired) error {
 		c, err := f.compare(ctx, p)
 		if err == nil && c.differs() {
 			err = f.summarize(&s, c)
@@ -49,6 +54,7 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 	}
 	d.Act, d.Action, d.Reason = true, s.action, s.reason()
 	d.Warnings, d.Obstacles, d.Diff = s.warnings, s.obstacles, s.losses.diff()+s.diff.String()
+	d.Causes, d.Leaves = append(s.causes.found, s.initial...), s.leaves
 	return d, disk.FindMountPoint(d.Obstacles)
 }
 
@@ -72,6 +78,8 @@ type summary struct {
 	texts     []string
 	warnings  []string
 	obstacles []error
+	initial   []model.Cause // the attributes of a new entry
+	leaves    []model.Outcome
 	losses    losses
 	diff      strings.Builder
 }
@@ -104,15 +112,21 @@ func (f *file) summarize(s *summary, c *comparison) error {
 	if s.count == 1 {
 		s.obstacles = f.obstacles(c)
 	}
+	if s.count == 1 && c.action() == model.ActionCreate {
+		s.initial = f.attributes(cmp.Or(c.mode, c.defaultMode))
+	}
+	if !f.recurse {
+		s.leaves = []model.Outcome{f.outcome(c)}
+	}
 	switch {
 	case !c.showsContent || s.diff.Len() > maxTreeDiff:
 		return nil
 	case f.sensitive: // do not even read the content
 		s.diff.Reset()
-		s.diff.WriteString(hidden)
+		s.diff.WriteString(kit.Hidden)
 		return nil
 	case c.sensitive: // one file of a tree
-		fmt.Fprintf(&s.diff, "--- %s\n+++ %s\n%s\n", c.path, c.path, hidden)
+		fmt.Fprintf(&s.diff, "--- %s\n+++ %s\n%s\n", c.path, c.path, kit.Hidden)
 		return nil
 	}
 	diff, err := f.diff(c, heldSecret(s.lastState))
@@ -181,15 +195,13 @@ func (f *file) obstacles(c *comparison) []error {
 	if err := f.findPathObstacle(c); err != nil {
 		list = append(list, err)
 	}
-	if c.unknownOwners != nil {
-		list = append(list, c.unknownOwners)
-	}
+	list = append(list, c.unknownOwners...)
 	if f.backup && f.w.BackupDir == "" {
-		list = append(list, errNoBackup)
+		list = append(list, kit.ErrNoBackup)
 	}
-	if len(f.validate) > 0 && c.replace {
-		if err := f.findValidator(); err != nil {
-			list = append(list, fmt.Errorf("validate: %w", err))
+	if c.replace {
+		if err := f.validator.Find(); err != nil {
+			list = append(list, err)
 		}
 	}
 	return list
@@ -225,10 +237,10 @@ func (f *file) diff(c *comparison, heldSecret bool) (string, error) {
 	default:
 		return "", nil
 	}
-	if max(len(before), len(after)) > diffBytes {
+	if max(len(before), len(after)) > kit.DiffBytes {
 		return fmt.Sprintf("--- %s\n+++ %s\ntoo large to be shown line by line\n", from, to), nil
 	}
-	return unified(from, to, before, after, f.w.Redact, heldSecret), nil
+	return kit.Differ{Redact: f.w.Redact, HeldSecret: heldSecret}.Unified(from, to, before, after), nil
 }
 
 // currentText returns the content of the file that is there, as far as a diff shows it.
@@ -263,7 +275,7 @@ func (f *file) copiesSecret(c *comparison) bool {
 // readBounded reads at most one byte more than a diff shows.
 func readBounded(r io.Reader) (string, error) {
 	var b strings.Builder
-	_, err := io.CopyN(&b, r, diffBytes+1)
+	_, err := io.CopyN(&b, r, kit.DiffBytes+1)
 	if errors.Is(err, io.EOF) {
 		err = nil
 	}

@@ -2,14 +2,15 @@ package file
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/download"
+	"github.com/settle-cm/settle/resources/internal/accounts"
 )
 
 // comparison is the state of one path beside its declaration, and the changes
@@ -27,8 +28,8 @@ type comparison struct {
 	uid, gid      *uint32 // declared; nil: not declared, or not known yet
 	differences   []difference
 	warnings      []string
-	unknownOwners error // declared users or groups that do not exist
-	rival         *file // another resource that declares the same entry; nil for none
+	unknownOwners []error // declared users or groups that do not exist
+	rival         *file   // another resource that declares the same entry; nil for none
 }
 
 // differs reports whether the path has to change.
@@ -46,12 +47,12 @@ func (c *comparison) action() model.Action {
 }
 
 func (c *comparison) add(property, text string) {
-	c.differences = append(c.differences, difference{property, text})
+	c.differences = append(c.differences, difference{property: property, text: text})
 }
 
 // addChange adds a difference that is described as a change from have to want.
 func (c *comparison) addChange(property, have, want string) {
-	c.add(property, property+" "+have+" → "+want)
+	c.differences = append(c.differences, difference{property, property + " " + have + " → " + want, have, want})
 }
 
 // addKind adds the difference that the path has another kind than declared.
@@ -64,6 +65,9 @@ func (f *file) compare(ctx context.Context, p desired) (*comparison, error) {
 	have, err := f.look(&p)
 	if err != nil {
 		return nil, err
+	}
+	if have.Path != "" {
+		p.ahead.Distrust(model.PathObject(have.Path)) // an earlier resource may know it by that path
 	}
 	c := &comparison{desired: p, have: have, owner: f.owner, group: f.group, sensitive: f.sensitive, keepsContent: f.onlyCreate}
 	isShared := f.leaveAttributes(c)
@@ -158,7 +162,7 @@ func (f *file) checkLinkOwner(path string, linkOwner uint32) error {
 		return nil
 	}
 	var declared *uint32
-	if id, err := f.w.uid(f.owner); err == nil {
+	if id, err := accounts.UID(f.owner); err == nil {
 		declared = &id
 	}
 	return disk.CheckLinkOwner(path, linkOwner, declared)
@@ -253,8 +257,8 @@ func (f *file) compareContent(ctx context.Context, c *comparison) error {
 // resolves the declared owner and group.
 func (f *file) compareAttributes(c *comparison) {
 	isNew, before := c.have.Kind != c.kind, len(c.differences)
-	c.uid = c.compareID(propOwner, c.owner, c.have.UID, f.w.uid, userName)
-	c.gid = c.compareID(propGroup, c.group, c.have.GID, f.w.gid, groupName)
+	c.uid = c.compareID(propOwner, model.UserObject(c.owner), c.have.UID, accounts.UserName)
+	c.gid = c.compareID(propGroup, model.GroupObject(c.group), c.have.GID, accounts.GroupName)
 	const setID = 0o6000 // setuid and setgid: a new owner would lend his rights to a program that he has not chosen
 	if len(c.differences) > before && c.mode == nil && c.kind == disk.Regular && c.have.Mode&setID != 0 {
 		c.mode = new(c.have.Mode &^ setID)
@@ -269,20 +273,22 @@ func (f *file) compareAttributes(c *comparison) {
 }
 
 // compareID compares an owner or a group and returns the declared id. It
-// returns nil when no id is declared, and when the name does not exist.
-func (c *comparison) compareID(property, declared string, have uint32, lookUp func(name string) (uint32, error), name func(id uint32) string) *uint32 {
-	if declared == "" {
+// returns nil when no id is declared, and when the name does not exist yet.
+func (c *comparison) compareID(property string, declared model.Object, have uint32, name func(id uint32) string) *uint32 {
+	if declared.Name == "" {
 		return nil
 	}
-	id, err := lookUp(declared)
-	if c.have.Kind == c.kind && (err != nil || id != have) {
-		c.addChange(property, name(have), declared)
+	id, err := accounts.ForeseeID(c.ahead, declared)
+	if c.have.Kind == c.kind && (id == nil || *id != have) {
+		c.addChange(property, name(have), declared.Name)
+	}
+	if id == nil && err == nil && c.have.Kind == c.kind && name(have) == strconv.FormatUint(uint64(have), 10) {
+		c.ahead.Distrust(declared) // the new account may get the id that the entry has
 	}
 	if err != nil {
-		c.unknownOwners = errors.Join(c.unknownOwners, err)
-		return nil
+		c.unknownOwners = append(c.unknownOwners, err)
 	}
-	return &id
+	return id
 }
 
 // newFile returns the entry that takes the path's place. When it replaces an

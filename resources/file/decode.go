@@ -12,13 +12,6 @@ import (
 	"github.com/settle-cm/settle/model/download"
 )
 
-// The markers in validate: pathMarker is replaced by the path of the new file,
-// percent by one '%'.
-const (
-	pathMarker = "%"
-	percent    = "%%"
-)
-
 // kinds maps the values of ensure.
 var kinds = map[string]disk.Kind{
 	"": disk.Regular, "present": disk.Regular, "absent": disk.Missing,
@@ -51,13 +44,33 @@ func (w *world) decode(b *model.Body) model.Spec {
 	f.decodePath(b)
 	f.decodeSource(b)
 	f.decodeChecksum(b)
-	f.decodeValidate(b)
+	f.validator = w.env.DecodeValidator(b)
 	f.refuseForeignProperties(b)
 	f.chooseContent(b)
 	f.refuseConflicts(b)
 	f.clearUnused()
 	b.Occupied = f.occupiedPath()
+	f.claim(b)
 	return f
+}
+
+// claim declares the parts of its path that the resource owns, and the accounts that it needs.
+func (f *file) claim(b *model.Body) {
+	if f.path == "" {
+		return
+	}
+	property := ""
+	if b.Has("path") {
+		property = "path"
+	}
+	b.Objects = make([]model.Claim, 0, 2)
+	b.Owns(property, model.PathObject(f.path), model.PartAttributes)
+	if b.Occupied.Resets {
+		b.Owns(property, model.PathObject(f.path), model.PartContent)
+	}
+	if f.kind != disk.Missing {
+		b.NeedsAccount("owner", "group")
+	}
 }
 
 func (f *file) decodePath(b *model.Body) {
@@ -75,12 +88,8 @@ func (f *file) decodePath(b *model.Body) {
 		if f.path == filepath.Dir(f.path) {
 			b.Refuse(property, f.path+" is not for a resource to change", "")
 		}
-		if b.Off {
-			return
-		}
-		if other, ok := f.w.paths.LoadOrStore(f.path, f); ok && other.(*file).ref != f.ref {
-			pos := other.(*file).pos
-			b.Refuse(property, fmt.Sprintf("%s is already declared by %s at %s:%d", f.path, other.(*file).ref, pos.File, pos.Line), "declare all of it in one place")
+		if !b.Off {
+			f.w.paths.LoadOrStore(f.path, f) // the loader refuses a second one
 		}
 	}
 }
@@ -120,45 +129,6 @@ func (f *file) decodeSource(b *model.Body) {
 			b.ReadTree(path)
 		}
 	}
-}
-
-func (f *file) decodeValidate(b *model.Body) {
-	v, ok := b.Values["validate"]
-	if !ok {
-		return
-	}
-	if v.Shape == model.List {
-		f.validate = b.Texts("validate")
-		b.RefuseShellText("validate", v.Items)
-	} else {
-		var err error
-		if f.validate, err = f.w.Argv(v.Text, escapePercents(v.Placeholders.Each())); err != nil {
-			b.Refuse("validate", err.Error(), model.SuggestWithoutProvider(err))
-			return
-		}
-		if v.Placeholders != nil {
-			v.Placeholders.Filled = f.w.Join(f.validate)
-		}
-	}
-	namesFile := func(word string) bool {
-		return strings.Contains(strings.ReplaceAll(word, percent, ""), pathMarker)
-	}
-	switch {
-	case len(f.validate) == 0 || f.validate[0] == "":
-		b.Refuse("validate", "command is empty", "")
-	case !slices.ContainsFunc(f.validate, namesFile):
-		b.Refuse("validate", "nothing in it names the new file", "write % where the file's path belongs")
-	}
-}
-
-// escapePercents returns placeholders with every '%' of their values doubled:
-// only the manifest's own '%' stands for the new file.
-func escapePercents(placeholders []model.Placeholder) []model.Placeholder {
-	placeholders = slices.Clone(placeholders)
-	for i := range placeholders {
-		placeholders[i].Text = strings.ReplaceAll(placeholders[i].Text, pathMarker, percent)
-	}
-	return placeholders
 }
 
 // propertiesOf lists the properties that have a meaning for each kind.
@@ -247,7 +217,7 @@ func (f *file) clearUnused() {
 		f.kind = disk.Directory
 	}
 	if f.kind != disk.Regular {
-		f.content, f.download, f.validate = nil, nil, nil
+		f.content, f.download, f.validator.Words = nil, nil, nil
 	}
 	if !f.recurse && f.kind != disk.Regular {
 		f.source = ""

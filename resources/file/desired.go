@@ -29,6 +29,8 @@ type desired struct {
 	keepKind    bool    // only attributes are declared: an entry keeps its kind, and a link is followed
 	mustExist   bool    // only a missing entry differs: another resource declares the rest
 	bits        uint32  // permissions of the source, for a new entry without both; 0: none
+
+	ahead *model.Foresight // as in model.Ask
 }
 
 // hasContent reports whether the content of the file is declared.
@@ -36,11 +38,18 @@ func (p *desired) hasContent() bool { return p.content != nil || p.source != "" 
 
 // visit calls fn for every path that the resource declares, a directory before
 // its contents. It stops at the first error.
-func (f *file) visit(fn func(desired) error) error {
+func (f *file) visit(ahead *model.Foresight, fn func(desired) error) error {
 	if f.recurse {
-		return f.visitTree(fn)
+		return f.visitTree(func(p desired) error {
+			p.ahead = ahead
+			return fn(p)
+		})
 	}
 	p := f.desired()
+	p.ahead = ahead
+	if err := f.foreseeSource(&p); err != nil {
+		return err
+	}
 	if f.sensitive && f.kind == disk.Regular {
 		p.defaultMode = new(uint32(0o600))
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/download"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // Options are the functions and settings that the type needs from the program.
@@ -41,7 +42,10 @@ type Options struct {
 
 // Type returns the file type.
 func Type(opts Options) model.Type {
-	w := &world{Options: opts}
+	w := &world{Options: opts, env: &kit.Env{
+		Disk: opts.Disk, Run: opts.Run, Command: opts.Command, SearchPath: opts.SearchPath, LookPath: opts.LookPath, Argv: opts.Argv, Join: opts.Join,
+		Key: opts.Key, Redact: opts.Redact, StateDir: opts.StateDir, BackupDir: opts.BackupDir,
+	}}
 	return model.Type{
 		Name:    "file",
 		Meaning: "a file, directory or link, with its content, owner, group and mode",
@@ -55,9 +59,8 @@ func Type(opts Options) model.Type {
 // world is shared by all files of a run.
 type world struct {
 	Options
-	users  sync.Map // user name -> id
-	groups sync.Map // group name -> id
-	paths  sync.Map // path -> *file, of every resource
+	env   *kit.Env
+	paths sync.Map // path -> *file, of every resource
 
 	indexLinked sync.Once
 	linked      sync.Map // path without links -> *file, of those that declare it through a link
@@ -114,7 +117,7 @@ type file struct {
 	inPlace    bool // write: in_place
 	parents    bool
 	backup     bool
-	validate   []string // words with % for the new file
+	validator  kit.Validator
 	force      bool
 	timeout    time.Duration
 	sensitive  bool
@@ -135,34 +138,14 @@ func (f *file) copies(path string) bool {
 	return err == nil
 }
 
-// About returns the facts that need no look at the machine. A plain file or
-// directory is independent of other resources, because no two may declare the
-// same path. A tree, an entry that replaces a directory, or a copy of another resource's
-// file is not.
+// About returns the facts that need no look at the machine.
 func (f *file) About() model.About {
-	plain := f.kind == disk.Regular || f.kind == disk.Directory
-	inputs := f.base.FilesOf(f.validate)
+	var sources []string
 	switch {
 	case f.recurse:
-		inputs = append(inputs, f.source+"/")
+		sources = []string{f.source + "/"}
 	case f.source != "":
-		inputs = append(inputs, f.source)
+		sources = []string{f.source}
 	}
-	return model.About{Independent: plain && !f.recurse && !f.force && !f.readsDeclared(), Inputs: inputs}
-}
-
-// readsDeclared reports whether another file resource declares the source, or a
-// directory above it.
-func (f *file) readsDeclared() bool {
-	if f.source == "" {
-		return false
-	}
-	for path := f.source; ; path = filepath.Dir(path) {
-		if other, ok := f.w.paths.Load(path); ok && other.(*file).ref != f.ref {
-			return true
-		}
-		if path == filepath.Dir(path) {
-			return false
-		}
-	}
+	return model.About{Independent: f.isIndependent(), Inputs: append(f.validator.Inputs(), sources...), Sources: sources}
 }

@@ -50,7 +50,7 @@ func (f *file) lastStateText(ctx context.Context) string {
 		return ""
 	}
 	var s lastState
-	err = f.visit(func(p desired) error {
+	err = f.visit(nil, func(p desired) error {
 		if sum == "" {
 			p.content, p.source = nil, ""
 		}

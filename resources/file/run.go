@@ -6,26 +6,17 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
-	"slices"
-	"strings"
-	"time"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/download"
 )
 
-// validateTimeout is the limit of a validator whose resource has no timeout.
-const validateTimeout = 5 * time.Minute
-
-var errNoBackup = errors.New("backup: there is no state directory to keep the old file in")
-
 // Run compares every declared path again and changes those that differ.
 func (f *file) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
 	effect := model.Effect{Unchanged: true}
 	hasSecret := heldSecret(stage.LastState)
-	err := f.visit(func(p desired) error {
+	err := f.visit(nil, func(p desired) error {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
@@ -53,7 +44,7 @@ func (f *file) change(ctx context.Context, c *comparison, stage model.Stage, eff
 	case c.rival != nil:
 		return &rivalError{f.path, c.rival}
 	case c.unknownOwners != nil:
-		return c.unknownOwners
+		return errors.Join(c.unknownOwners...)
 	}
 	if c.have.Remains != "" {
 		if err := f.w.Disk.Sweep(c.path); err != nil {
@@ -61,7 +52,7 @@ func (f *file) change(ctx context.Context, c *comparison, stage model.Stage, eff
 		}
 	}
 	if f.backup && c.showsContent && c.have.Kind != disk.Missing {
-		if err := f.backUp(c, effect); err != nil {
+		if err := f.w.env.BackUp(c.path, effect); err != nil {
 			return err
 		}
 	}
@@ -91,18 +82,6 @@ func (f *file) remove(c *comparison) (done bool, err error) {
 	return f.w.Disk.Remove(c.path, f.force)
 }
 
-// backUp copies the entry that is about to go to the state directory.
-func (f *file) backUp(c *comparison, effect *model.Effect) error {
-	if f.w.BackupDir == "" {
-		return errNoBackup
-	}
-	if err := f.w.Disk.Backup(c.path, f.w.BackupDir); err != nil {
-		return err
-	}
-	effect.Output += "kept as " + filepath.Join(f.w.BackupDir, c.path) + "\n"
-	return nil
-}
-
 // replace creates the new entry and moves it to its place. A download is written there
 // directly: nothing sees the new file before its checksum was compared.
 func (f *file) replace(ctx context.Context, c *comparison, stage model.Stage, effect *model.Effect) error {
@@ -119,8 +98,8 @@ func (f *file) replace(ctx context.Context, c *comparison, stage model.Stage, ef
 		defer r.Close()
 		n.Content = copyFrom(ctx, r)
 	}
-	if len(f.validate) > 0 && c.showsContent {
-		n.Ready = func(path string) error { return f.runValidator(ctx, path, effect) }
+	if c.showsContent {
+		n.Ready = f.validator.Ready(ctx, effect)
 	}
 	done, lost, err := f.w.Disk.Put(c.path, n)
 	effect.Began = effect.Began || done
@@ -143,55 +122,12 @@ func (f *file) openNewContent(c *comparison) (io.ReadCloser, error) {
 	return r, nil
 }
 
-// runValidator runs the validator on a new file.
-func (f *file) runValidator(ctx context.Context, path string, effect *model.Effect) error {
-	exit, err := f.w.Run(ctx, f.validatorCommand(path))
-	if err == nil && exit.Signal == "" && exit.Code == 0 {
-		return nil // its output is of no interest, as that of a command that succeeded
-	}
-	effect.Output += exit.Output
-	effect.Truncated = exit.Truncated
-	text := f.w.Join(f.validate)
-	if f.sensitive {
-		text = "***"
-	}
-	switch {
-	case err != nil:
-		return fmt.Errorf("validate with %s: %w", text, err)
-	case exit.Signal != "":
-		return fmt.Errorf("validate with %s: killed by %s", text, exit.Signal)
-	}
-	effect.Exit = &exit.Code
-	return fmt.Errorf("validate with %s: exit %d", text, exit.Code)
-}
-
-// validatorCommand returns the command that checks the new file at a path.
-func (f *file) validatorCommand(path string) model.Command {
-	argv := slices.Clone(f.validate)
-	replacer := strings.NewReplacer(percent, pathMarker, pathMarker, path)
-	for i, word := range argv {
-		argv[i] = replacer.Replace(word)
-	}
-	cmd := f.w.Command(f.base, argv)
-	cmd.Timeout, cmd.Sensitive = f.timeout, f.sensitive
-	if cmd.Timeout == 0 {
-		cmd.Timeout = validateTimeout
-	}
-	return cmd
-}
-
-// findValidator returns why the validator's program cannot be found, or nil.
-func (f *file) findValidator() error {
-	_, err := f.w.LookPath(f.validate[0], f.base.Dir, f.w.SearchPath(f.base))
-	return err
-}
-
 // downloadTo returns a function that downloads the file. The new file takes its
 // place only when the download is complete and has its checksum.
 func (f *file) downloadTo(ctx context.Context, stage model.Stage, effect *model.Effect) func(io.Writer) error {
 	return func(w io.Writer) error {
 		if f.timeout > 0 {
-			limited, cancel := context.WithTimeoutCause(ctx, f.timeout, fmt.Errorf("timed out after %s", f.timeout))
+			limited, cancel := context.WithTimeoutCause(ctx, f.timeout, fmt.Errorf("%w after %s", model.ErrTimedOut, f.timeout))
 			defer cancel()
 			ctx = limited
 		}

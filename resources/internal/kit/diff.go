@@ -1,4 +1,4 @@
-package file
+package kit
 
 import (
 	"fmt"
@@ -12,22 +12,23 @@ import (
 
 // The bounds of a diff. A diff is for people: beyond them a summary says more.
 const (
-	diffBytes = 256 << 10 // of either side; larger files are not compared by line
+	DiffBytes = 256 << 10 // of either side; larger files are not compared by line
 	diffLines = 200       // lines that are shown
 	diffWidth = 500       // bytes of a line that are shown
 )
 
-// hidden stands for a secret.
-const hidden = "***"
+// Hidden stands for a secret.
+const Hidden = "***"
+
+// Differ shows changes of texts.
+type Differ struct {
+	Redact     model.Redactor
+	HeldSecret bool // the former text has a secret that Redact may not know
+}
 
 // Unified returns the difference of two texts in the unified format, without secrets. It
 // shows at most diffLines lines of diffWidth bytes, and is "" when the texts are equal.
-func Unified(from, to, before, after string, redact model.Redactor) string {
-	return unified(from, to, before, after, redact, false)
-}
-
-// unified is Unified. heldSecret says that before has a secret that redact may not know.
-func unified(from, to, before, after string, redact model.Redactor, heldSecret bool) string {
+func (d Differ) Unified(from, to, before, after string) string {
 	if before == after {
 		return ""
 	}
@@ -41,7 +42,7 @@ func unified(from, to, before, after string, redact model.Redactor, heldSecret b
 	var b strings.Builder
 	b.WriteString(header)
 	shown, omitted := 0, 0
-	removed := removedLine(after, redact, heldSecret)
+	removed := removedLine(after, d.Redact, d.HeldSecret)
 	for line := range strings.Lines(text) {
 		isHunk := strings.HasPrefix(line, "@@ ")
 		if isHunk {
@@ -56,7 +57,7 @@ func unified(from, to, before, after string, redact model.Redactor, heldSecret b
 			if sign == "-" {
 				content = removed(content)
 			}
-			b.WriteString(sign + boundLine(redact.Redact(content)))
+			b.WriteString(sign + boundLine(d.Redact.Redact(content)))
 		case !isHunk:
 			omitted++
 		}
@@ -83,7 +84,7 @@ func removedLine(after string, redact model.Redactor, heldSecret bool) func(line
 		shown := redact.Redact(line)
 		kept[line] = true
 		if shown != line {
-			front, _, _ := strings.Cut(shown, hidden)
+			front, _, _ := strings.Cut(shown, Hidden)
 			fronts = append(fronts, front)
 		}
 	}
@@ -93,10 +94,10 @@ func removedLine(after string, redact model.Redactor, heldSecret bool) func(line
 		}
 		for _, front := range fronts {
 			if front != "" && strings.HasPrefix(line, front) {
-				return front + hidden
+				return front + Hidden
 			}
 		}
-		return hidden
+		return Hidden
 	}
 }
 

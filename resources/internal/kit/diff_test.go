@@ -1,4 +1,4 @@
-package file
+package kit
 
 import (
 	"fmt"
@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/secret"
 )
 
@@ -38,7 +39,7 @@ func TestUnifiedShowsABoundedDiff(t *testing.T) {
 		{"a long line", "", strings.Repeat("é", 400) + "\n", head + "@@ -0,0 +1 @@\n+" + strings.Repeat("é", 250) + "… 300 more bytes\n"},
 		{"many lines", "", numbers(250), head + "@@ -0,0 +1,250 @@\n+" + strings.Join(strings.Split(numbers(200), "\n")[:200], "\n+") + "\n… 50 more lines\n"},
 	} {
-		if diff := cmp.Diff(tt.want, Unified("a", "b", tt.before, tt.after, nil)); diff != "" {
+		if diff := cmp.Diff(tt.want, unified("a", "b", tt.before, tt.after, nil)); diff != "" {
 			t.Errorf("%s: %s", tt.name, diff)
 		}
 	}
@@ -61,7 +62,7 @@ func TestARotatedSecretIsHiddenInADiff(t *testing.T) {
 		{"a secret at the end of what is shown", "", strings.Repeat("x", diffWidth-5) + "new-secret\n", "@@ -0,0 +1 @@\n+" + strings.Repeat("x", diffWidth-5) + "***\n"},
 		{"no secret", "old\n", "a\n", "@@ -1 +1 @@\n-old\n+a\n"},
 	} {
-		if diff := cmp.Diff(head+tt.want, Unified("a", "b", tt.before, tt.after, secrets.Stream)); diff != "" {
+		if diff := cmp.Diff(head+tt.want, unified("a", "b", tt.before, tt.after, secrets.Stream)); diff != "" {
 			t.Errorf("%s: %s", tt.name, diff)
 		}
 	}
@@ -88,7 +89,7 @@ func TestPatchAppliesADiff(t *testing.T) {
 	dir := t.TempDir()
 	for range 30 {
 		before, after := random(r, 40), random(r, 40)
-		diff := Unified("a", "a", before, after, nil)
+		diff := unified("a", "a", before, after, nil)
 		if diff == "" {
 			continue
 		}
@@ -111,11 +112,11 @@ func TestPatchAppliesADiff(t *testing.T) {
 	}
 }
 
-func FuzzUnified(f *testing.F) {
+func Fuzzunified(f *testing.F) {
 	f.Add("a\nb\n", "a\nc")
 	f.Add("\x00", "\xff\xfe")
 	f.Fuzz(func(t *testing.T, before, after string) {
-		diff := Unified("a", "b", before, after, nil)
+		diff := unified("a", "b", before, after, nil)
 		if (diff == "") != (before == after) {
 			t.Errorf("equal: %v, diff %q", before == after, diff)
 		}
@@ -128,14 +129,6 @@ func FuzzUnified(f *testing.F) {
 	})
 }
 
-func TestSuggestionForASymbolicModeIsOctal(t *testing.T) {
-	for text, want := range map[string]string{
-		"u=rwx,go=rx": `write "0755"`, "ugo=r": `write "0444"`, "=rw": `write "0666"`, "u=rw,g=,o=": `write "0600"`,
-		"rw-rw----": `write "0660"`, "u=rws,go=": "", "u+x": "", "u=rw,g=r": "", "x=r": "", "rwsr-xr-x": "",
-	} {
-		got := suggestOctal(text)
-		if want != "" && got != want || want == "" && !strings.HasPrefix(got, "write the whole mode") {
-			t.Errorf("%s: %s; want %s", text, got, want)
-		}
-	}
+func unified(from, to, before, after string, redact model.Redactor) string {
+	return Differ{Redact: redact}.Unified(from, to, before, after)
 }

@@ -1,0 +1,37 @@
+package engine
+
+import "github.com/settle-cm/settle/model"
+
+// takeTurns makes each owner of an object wait for the one before it in the order of the
+// manifest. That order is the same for every number of jobs, and so is each diff. Unlike an
+// edge, a turn passes on no failure and selects nothing.
+func (w *walk) takeTurns() {
+	last := map[model.Object]int{}
+	for _, n := range w.m.Order {
+		claims := w.m.Resources[n].Objects
+		for i := range claims {
+			if !claims[i].IsExclusive() {
+				continue
+			}
+			if before, ok := last[claims[i].Object]; ok && before != n {
+				w.nodes[n].waits++
+				w.nodes[n].turns = append(w.nodes[n].turns, before)
+				w.nodes[before].downstream = append(w.nodes[before].downstream, n)
+			}
+			last[claims[i].Object] = n
+		}
+	}
+}
+
+// expect notes what a resource of a preview will leave, for the checks after it.
+func (w *walk) expect(r *model.Resource, o *model.Result) {
+	leaves := o.Leaves
+	for i := 0; len(o.Leaves) == 0 && i < len(r.Objects); i++ {
+		if c := &r.Objects[i]; c.Role != model.RoleNeeds {
+			leaves = append(leaves, model.Outcome{Object: c.Object, Unknown: true})
+		}
+	}
+	if len(leaves) > 0 {
+		w.outcomes.Add(o.ID, o.Status != model.MayRun, leaves)
+	}
+}

@@ -1,0 +1,117 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Preview decides what Apply would do, and changes nothing. It takes into account
+// that a resource which runs before may change the answers of this check.
+func Preview(ctx context.Context, t Task) (model.Result, Rest) {
+	o, d, err := check(ctx, &t)
+	t.Upstream = cmp.Or(t.Upstream, t.Ask.Ahead.Doubt())
+	if len(d.Guards) > 0 { // a guard may read anything
+		t.Upstream = cmp.Or(t.Upstream, t.first)
+	}
+	for _, obstacle := range d.Obstacles {
+		reportObstacle(&t, &o, obstacle)
+	}
+	switch {
+	case o.Status == model.Interrupted:
+		return o, nil
+	case err != nil && t.Upstream == "":
+		return failed(t.Resource, o, err), nil
+	}
+	foresee(&t, &d, &o, err)
+	if o.Status == model.Stable {
+		return o, nil
+	}
+	if len(o.RefreshedBy) == 0 && t.MayBy != "" && o.Status == model.MayRun {
+		o.RefreshedBy = []string{t.MayBy}
+	}
+	about := t.Resource.Spec.About()
+	o.Pending, o.Leaves = !about.Check, d.Leaves
+	o.Refreshes = foreseeRefresh(about, o.Status)
+	return o, nil
+}
+
+// reportObstacle reports why acting would fail now. A resource upstream may create the
+// directory or program that is missing. A missing account is always named, because it is
+// often a misspelling.
+func reportObstacle(t *Task, o *model.Result, obstacle error) {
+	_, isAccount := errors.AsType[model.MissingAccountError](obstacle)
+	creator := cmp.Or(t.Ask.Ahead.Doubt(), t.unseen)
+	switch {
+	case isAccount && creator != "":
+		o.Notes = append(o.Notes, fmt.Sprintf("%s, and no resource declares it: this fails unless %s creates it", obstacle, creator))
+	case isAccount || !t.Follows || !errors.Is(obstacle, fs.ErrNotExist):
+		o.Warn(obstacle.Error())
+	}
+}
+
+// foresee sets the status of a resource in a preview, and its reason. An error
+// of the check may be gone once the resource upstream has run.
+func foresee(t *Task, d *model.Decision, o *model.Result, err error) {
+	o.Status = model.MayRun
+	switch {
+	case err != nil:
+		dependOn(o, t.Upstream, fmt.Sprintf("before %s runs: %s", t.Upstream, err))
+	case len(d.Unread) > 0:
+		o.Reason = strings.Join(d.Unread, " and ") + " not read"
+	case t.Upstream != "" && (len(d.Read) > 0 || t.Resource.Spec.About().Independent):
+		dependOn(o, t.Upstream, describeDoubt(t, d, o.Reason))
+	case d.Act && d.MayChange:
+	case d.Act && t.Ask.Refresh == model.Yes:
+		o.Status = model.WouldRefresh
+	case d.Act:
+		o.Status = model.WouldRun
+	case t.MayBy != "":
+		dependOn(o, t.MayBy, t.MayBy+" may change or not")
+	default:
+		o.Status = model.Stable
+	}
+}
+
+func dependOn(o *model.Result, id, reason string) {
+	o.Reason = reason
+	o.Causes = append(o.Causes, model.Cause{Kind: model.CauseUpstream, Object: model.Object{Kind: model.ObjectResource, Name: id}})
+}
+
+// describeDoubt says what would happen to a resource, and how the one upstream may prevent
+// that. Of a command it can only say which answer may change.
+func describeDoubt(t *Task, d *model.Decision, reason string) string {
+	about := t.Resource.Spec.About()
+	switch {
+	case d.Hedged:
+		return reason
+	case len(d.Read) > 0 && (len(d.Guards) > 0 || about.Command != ""):
+		return fmt.Sprintf("depends on %s after %s runs", d.Read[len(d.Read)-1], t.Upstream)
+	case !d.Act:
+		return "stays as it is, unless " + t.Upstream + " changes it"
+	case d.Action == model.ActionRemove:
+		return "will be removed, unless " + t.Upstream + " removes it"
+	case d.Action != model.ActionCreate:
+		return fmt.Sprintf("will be changed (%s), unless %s makes the same change", reason, t.Upstream)
+	case strings.HasPrefix(t.Upstream, "package#") && t.Resource.Type == "file":
+		return "will be created, unless " + t.Upstream + " installs the same file"
+	}
+	return "will be created, unless " + t.Upstream + " creates it"
+}
+
+// foreseeRefresh returns whether a resource that is going to act refreshes its
+// subscribers.
+func foreseeRefresh(about model.About, status model.Status) model.Certainty {
+	switch {
+	case about.Check:
+		return model.No
+	case about.MayChange || status == model.MayRun:
+		return model.Maybe
+	}
+	return model.Yes
+}

@@ -1,0 +1,83 @@
+package exec
+
+import (
+	"context"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// guardProperties are the properties that WithGuards adds to a type.
+var guardProperties = []model.Property{
+	{
+		Name: "onlyif", Kind: model.CommandLines, Meaning: "check and change the resource only if every one of these commands exits 0",
+		More:    "A guard runs without a shell in the manifest's directory. settle plan runs guards too, so they must not change anything.",
+		Example: "test -e /etc/app.conf",
+	},
+	{
+		Name: "unless", Kind: model.CommandLines, Meaning: "check and change the resource only if none of these commands exits 0",
+		More: "See onlyif for how guards run.", Example: "test -e /etc/app.frozen",
+	},
+}
+
+// WithGuards returns a type with the properties onlyif and unless, unless it has them already.
+// They decide as those of an exec do, before the type's own check.
+func WithGuards(t model.Type, opts Options) model.Type {
+	if slices.ContainsFunc(t.Properties, func(p model.Property) bool { return p.Name == "onlyif" }) {
+		return t
+	}
+	w, decode := &world{Options: opts}, t.Decode
+	t.Properties = slices.Concat(t.Properties, guardProperties)
+	t.Decode = func(b *model.Body) model.Spec {
+		spec := decode(b)
+		if !b.Has("onlyif") && !b.Has("unless") {
+			return spec
+		}
+		c := &command{w: w, base: b.Base, cwd: b.Dir, timeout: b.Duration("timeout"), sensitive: b.Bool("sensitive"), ofOtherType: true}
+		c.decodeGuardCommands(b)
+		c.warnOfGuards(b)
+		return &guarded{Spec: spec, guards: c}
+	}
+	return t
+}
+
+// warnOfGuards adds the warnings that an exec gets for its guards.
+func (c *command) warnOfGuards(b *model.Body) {
+	for _, property := range []string{"onlyif", "unless"} {
+		for _, v := range b.Each(property) {
+			for _, warning := range c.w.Posix.Warnings(v.Text, v.Placeholders.Each()) {
+				b.WarnAt(v.Pos, property, warning.Message, "write sh -c '…' if a shell should read it")
+			}
+		}
+	}
+	if b.Has("subscribe") && !b.Has("on_refresh") {
+		b.Warn("subscribe", "after a refresh the guards are not read", "write on_refresh: run if that is meant, on_refresh: check if they should decide")
+	}
+}
+
+// guarded is a resource of another type with its guards.
+type guarded struct {
+	model.Spec
+	guards *command
+}
+
+// About returns the facts of the resource.
+func (g *guarded) About() model.About {
+	about := g.Spec.About()
+	about.Guarded, about.Joins = true, false
+	return about
+}
+
+// Check asks the resource when the guards let it act.
+func (g *guarded) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	allowed, err := g.guards.Check(ctx, ask)
+	if err != nil || !allowed.Act {
+		return allowed, err
+	}
+	d, err := g.Spec.Check(ctx, ask)
+	d.Guards, d.Read = allowed.Guards, append(d.Read, allowed.Read...)
+	if d.Act {
+		d.Unread = append(d.Unread, allowed.Unread...)
+	}
+	return d, err
+}

@@ -1,0 +1,109 @@
+// Package accounts translates between the names and the ids of users and groups, for all
+// types. Accounts belong to the machine, so the process has one cache of them.
+package accounts
+
+import (
+	"os/user"
+	"strconv"
+	"sync"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// ids caches the id of each account that was found. A missing name is not cached.
+var (
+	mu  sync.Mutex
+	ids map[model.Object]uint32
+)
+
+// Forget drops the cache. Call it after a program that may have changed accounts.
+func Forget() {
+	mu.Lock()
+	defer mu.Unlock()
+	ids = nil
+}
+
+// UID returns the id of a user that is given by name or number.
+func UID(name string) (uint32, error) { return ID(model.UserObject(name)) }
+
+// GID returns the id of a group that is given by name or number.
+func GID(name string) (uint32, error) { return ID(model.GroupObject(name)) }
+
+// ID returns the id of a user or a group. A number that is not a name is its own id. The error
+// is a model.MissingAccountError.
+func ID(account model.Object) (uint32, error) {
+	mu.Lock()
+	defer mu.Unlock()
+	if id, ok := ids[account]; ok {
+		return id, nil
+	}
+	id, err := strconv.ParseUint(lookUp(account), 10, 32)
+	if err != nil {
+		return 0, model.MissingAccountError{Object: account}
+	}
+	if ids == nil {
+		ids = map[model.Object]uint32{}
+	}
+	ids[account] = uint32(id)
+	return uint32(id), nil
+}
+
+// lookUp returns the id of an account as text, or its name when there is no such account.
+func lookUp(account model.Object) string {
+	if account.Kind == model.ObjectGroup {
+		if g, err := user.LookupGroup(account.Name); err == nil {
+			return g.Gid
+		}
+	} else if u, err := user.Lookup(account.Name); err == nil {
+		return u.Uid
+	}
+	return account.Name
+}
+
+// ForeseeID is ID after the earlier resources of a plan. It returns nil without an error for a
+// new account whose id the system is going to choose.
+func ForeseeID(ahead *model.Foresight, account model.Object) (*uint32, error) {
+	outcome, foreseen := ahead.Of(account)
+	if foreseen && outcome.Absent {
+		return nil, model.MissingAccountError{Object: account}
+	}
+	property := "uid"
+	if account.Kind == model.ObjectGroup {
+		property = "gid"
+	}
+	if id, err := strconv.ParseUint(outcome.Values[property], 10, 32); err == nil {
+		return new(uint32(id)), nil
+	}
+	id, err := ID(account)
+	switch {
+	case err == nil:
+		return &id, nil
+	case foreseen:
+		return nil, nil
+	}
+	return nil, err
+}
+
+// Foresee returns an error unless an account exists after the earlier resources of a plan.
+func Foresee(ahead *model.Foresight, account model.Object) error {
+	_, err := ForeseeID(ahead, account)
+	return err
+}
+
+// UserName returns the name of a user id, or the number when it has no name.
+func UserName(id uint32) string {
+	text := strconv.FormatUint(uint64(id), 10)
+	if u, err := user.LookupId(text); err == nil {
+		return u.Username
+	}
+	return text
+}
+
+// GroupName returns the name of a group id, or the number when it has no name.
+func GroupName(id uint32) string {
+	text := strconv.FormatUint(uint64(id), 10)
+	if g, err := user.LookupGroupId(text); err == nil {
+		return g.Name
+	}
+	return text
+}

@@ -1,0 +1,132 @@
+package kit
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+)
+
+// MaxEdit is the size in bytes of the largest file that ReadFile reads.
+const MaxEdit = 64 << 20
+
+// maxCompared is the size in bytes of the largest edited file that gets a diff.
+const maxCompared = 16 * DiffBytes
+
+// File is a regular file with its content, or a path without an entry.
+type File struct {
+	Path   string // as declared
+	Exists bool
+	Text   string
+	State  disk.State // of the entry on the disk now, after a link at Path
+	target string     // where a link at Path leads; "" without a link
+}
+
+// place returns the path of the entry itself.
+func (f File) place() string {
+	if f.target != "" {
+		return f.target
+	}
+	return f.Path
+}
+
+// Leave returns the outcome of writing a text to the file.
+func (f File) Leave(text string) model.Outcome {
+	return model.Outcome{Object: model.PathObject(f.Path), Content: func() (string, error) { return text, nil }}
+}
+
+// ReadFile returns the file at a path as the earlier resources of a plan will leave it. ahead is
+// nil for the file as it is. It follows links, except those of other users.
+func (e *Env) ReadFile(ahead *model.Foresight, path string) (File, error) {
+	outcome, foreseen := ahead.Of(model.PathObject(path))
+	f, err := e.look(path)
+	if other := cmp.Or(f.State.Path, f.target); other != "" && !foreseen {
+		ahead.Distrust(model.PathObject(other)) // an earlier resource may know it by that path
+	}
+	switch {
+	case foreseen && outcome.Absent:
+		return File{Path: path}, nil
+	case foreseen && outcome.Directory:
+		return f, fmt.Errorf("read %s: it will be a directory", path)
+	case foreseen && outcome.Content != nil:
+		f.Exists = true
+		f.Text, err = outcome.Content()
+		return f, err
+	case err != nil:
+		return f, err
+	case f.State.Kind == disk.Missing:
+		f.Exists = foreseen
+		return f, nil
+	case f.State.Kind != disk.Regular:
+		return f, fmt.Errorf("read %s: it is %s", f.place(), f.State.Kind)
+	}
+	r, err := e.Disk.Open(f.place())
+	if err != nil {
+		return f, err
+	}
+	defer r.Close()
+	f.Exists = true
+	f.Text, err = ReadText(r, path, f.State.Size)
+	return f, err
+}
+
+// ReadText reads a file of about this size, up to MaxEdit.
+func ReadText(r io.Reader, path string, size int64) (string, error) {
+	var b strings.Builder
+	buffer := make([]byte, min(size+1, 64<<10))
+	if _, err := io.CopyBuffer(&b, io.LimitReader(r, MaxEdit+1), buffer); err != nil {
+		return "", fmt.Errorf("read %s: %w", path, model.WithoutPath(err))
+	}
+	if b.Len() > MaxEdit {
+		return "", fmt.Errorf("read %s: it is larger than %d MiB", path, MaxEdit>>20)
+	}
+	return b.String(), nil
+}
+
+// look returns a file without its content.
+func (e *Env) look(path string) (f File, err error) {
+	f.Path = path
+	if f.State, err = e.Disk.Look(path); err != nil {
+		return f, err
+	}
+	linkOwner := f.State.LinkOwner
+	if linkOwner == 0 && f.State.Kind == disk.Link {
+		if f.target, linkOwner, err = e.Disk.Follow(path); err != nil {
+			return f, err
+		}
+		if f.State, err = e.Disk.Look(f.target); err != nil {
+			return f, err
+		}
+	}
+	if linkOwner != 0 {
+		return f, fmt.Errorf("refusing to follow %s: a link on the way belongs to user %d; name the path without the link", path, linkOwner)
+	}
+	return f, nil
+}
+
+// Diff returns the change of a file to a text, without secrets.
+func (e *Env) Diff(f File, after string, sensitive bool) string {
+	from := f.Path
+	if !f.Exists {
+		from = "/dev/null"
+	}
+	return e.diff(from, f.Path, f.Text, after, sensitive)
+}
+
+// DiffRemoval returns the removal of a file as a diff.
+func (e *Env) DiffRemoval(f File, sensitive bool) string {
+	return e.diff(f.Path, "/dev/null", f.Text, "", sensitive)
+}
+
+func (e *Env) diff(from, to, before, after string, sensitive bool) string {
+	if sensitive {
+		return Hidden
+	}
+	if before != after && max(len(before), len(after)) > maxCompared {
+		return fmt.Sprintf("--- %s\n+++ %s\ntoo large to be shown line by line\n", from, to)
+	}
+	return Differ{Redact: e.Redact}.Unified(from, to, before, after)
+}

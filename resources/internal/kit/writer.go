@@ -1,0 +1,145 @@
+package kit
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path/filepath"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+)
+
+// ErrNoBackup is the error of a backup in a run without state.
+var ErrNoBackup = errors.New("backup: there is no state directory to keep the old file in")
+
+// Writer replaces the content of files in one step. A file keeps its extended attributes, and the
+// owner and mode that are not set here.
+type Writer struct {
+	*Env
+	Validator      Validator
+	Backup         bool
+	Mode, UID, GID *uint32
+	Parents        bool // create missing directories
+}
+
+// DecodeWriter returns the writer for the properties validate, backup, sensitive and timeout.
+func (e *Env) DecodeWriter(b *model.Body) Writer {
+	return Writer{Env: e, Validator: e.DecodeValidator(b), Backup: b.Bool("backup")}
+}
+
+// Obstacles returns the reasons why a change of a file would fail now, for Decision.Obstacles.
+func (w Writer) Obstacles(ahead *model.Foresight, f File) (list []error) {
+	err := w.Disk.Obstacle(f.place())
+	if parent, _ := ahead.Of(model.PathObject(filepath.Dir(f.Path))); errors.Is(err, fs.ErrNotExist) && (w.Parents || parent.Directory) {
+		err = nil
+	}
+	if n := w.newFile(f); err == nil {
+		err = w.Disk.MayGive(n.UID, n.GID)
+	}
+	for _, err := range []error{err, w.Disk.CheckOutsideState(f.place(), w.StateDir, false), w.Validator.Find()} {
+		if err != nil {
+			list = append(list, err)
+		}
+	}
+	if w.Backup && w.BackupDir == "" {
+		list = append(list, ErrNoBackup)
+	}
+	return list
+}
+
+// Edit replaces the content of a file by the result of edit, unless that is the same. When
+// another program changes the file meanwhile, Edit starts again from the new content.
+func (w Writer) Edit(ctx context.Context, path string, effect *model.Effect, edit func(File) (string, error)) error {
+	const attempts = 3
+	for attempt := 1; ; attempt++ {
+		f, err := w.ReadFile(nil, path)
+		if err != nil {
+			return err
+		}
+		text, err := edit(f)
+		if err != nil || text == f.Text {
+			effect.Unchanged = err == nil && !effect.Began
+			return err
+		}
+		err = w.Write(ctx, f, text, effect)
+		if attempt == attempts || !errors.Is(err, disk.ErrChangedMeanwhile) && !errors.Is(err, fs.ErrExist) {
+			return err
+		}
+	}
+}
+
+// Write replaces the content of a file, or creates it. It fails when the file has changed since
+// it was read.
+func (w Writer) Write(ctx context.Context, f File, text string, effect *model.Effect) error {
+	if err := w.prepare(f, effect); err != nil {
+		return err
+	}
+	n := w.newFile(f)
+	n.Content = func(to io.Writer) error {
+		_, err := io.WriteString(to, text)
+		return err
+	}
+	n.Ready = w.Validator.Ready(ctx, effect)
+	done, lost, err := w.Disk.Put(f.place(), n)
+	effect.Began = effect.Began || done
+	for _, attribute := range lost {
+		effect.Warnings = append(effect.Warnings, fmt.Sprintf("%s lost an attribute: %s", f.Path, attribute))
+	}
+	if done && f.State.Names > 1 {
+		effect.Warnings = append(effect.Warnings, f.Path+" has other names (hard links): they keep what they have")
+	}
+	return err
+}
+
+// Remove removes a file, and not a link that leads to it.
+func (w Writer) Remove(f File, effect *model.Effect) error {
+	if err := w.prepare(f, effect); err != nil {
+		return err
+	}
+	done, err := w.Disk.Remove(f.place(), false)
+	effect.Began = effect.Began || done
+	return err
+}
+
+// prepare removes what a killed run left beside the file, and makes the backup.
+func (w Writer) prepare(f File, effect *model.Effect) error {
+	if err := w.Disk.CheckOutsideState(f.place(), w.StateDir, false); err != nil {
+		return err
+	}
+	if f.State.Remains != "" {
+		if err := w.Disk.Sweep(f.place()); err != nil {
+			return err
+		}
+	}
+	if !w.Backup || f.State.Kind == disk.Missing {
+		return nil
+	}
+	return w.BackUp(f.place(), effect)
+}
+
+// BackUp copies the entry at a path to the backup of this run, and says so in the output.
+func (e *Env) BackUp(path string, effect *model.Effect) error {
+	if e.BackupDir == "" {
+		return ErrNoBackup
+	}
+	if err := e.Disk.Backup(path, e.BackupDir); err != nil {
+		return err
+	}
+	effect.Output += "kept as " + filepath.Join(e.BackupDir, path) + "\n"
+	return nil
+}
+
+func (w Writer) newFile(f File) disk.NewFile {
+	n := disk.NewFile{Kind: disk.Regular, Mode: w.Mode, UID: w.UID, GID: w.GID, Parents: w.Parents, Was: &f.State}
+	switch {
+	case f.State.Kind == disk.Regular:
+		n.Mode, n.UID, n.GID = cmp.Or(w.Mode, &f.State.Mode), cmp.Or(w.UID, &f.State.UID), cmp.Or(w.GID, &f.State.GID)
+	case w.Validator.sensitive:
+		n.Mode = cmp.Or(w.Mode, new(uint32(0o600)))
+	}
+	return n
+}
