@@ -60,8 +60,8 @@ var edges = map[string][]string{
 	"providers/facts":     {},
 	"providers/inputs":    {"model"},
 	"providers/openrc":    {"model", "model/units"},
-	"providers/apt":       {"model", "model/packages"},
-	"providers/dnf":       {"model", "model/packages"},
+	"providers/apt":       {"model", "model/packages", "providers/internal/sources"},
+	"providers/dnf":       {"model", "model/packages", "providers/internal/sources"},
 	"providers/posix":     {"model", "model/shelltext"},
 	"providers/fetch":     {"model", "model/download"},
 	"providers/unpack":    {"model"},
@@ -73,6 +73,7 @@ var edges = map[string][]string{
 	"resources/provision": {"model", "model/budget", "model/disk", "model/secret", "model/spelling", "resources/provision/contract"},
 
 	"resources/internal/*":         {"model", "model/disk", "model/download", "model/packages", "model/spelling", "resources/internal/*"},
+	"providers/internal/sources":   {"model/packages"},
 	"resources/provision/contract": {"model", "model/spelling"},
 
 	"cmd/internal/abort":      {},
