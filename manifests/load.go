@@ -56,6 +56,13 @@ type Inputs struct {
 	List      func(dir string) ([]string, error)        // returns the files below a directory, by their paths in it; may be nil
 	Follow    func(path string) string                  // returns a path without the links on it; may be nil
 	Include   func(path string) (src []byte, err error) // reads a file that a manifest names, such as one that it includes, by its absolute path
+
+	// Decrypt returns the clear text of a file of values whose name ends in .age. path is absolute
+	// for a file that the manifest names.
+	Decrypt func(path string, data []byte) ([]byte, error)
+	// MaySkip reports that loading goes on after this error of Decrypt, with a note. The manifest
+	// then lacks what depends on the file, and must not be planned or applied.
+	MaySkip func(error) bool
 }
 
 // Given is a value given on the command line, K=V.
@@ -166,6 +173,7 @@ func newEnv(src Source, s sources, sink *entry.Sink) *eval.Env {
 	in := outside.Inputs{
 		Environ: src.Environ, Vars: src.Vars, VarFiles: src.VarFiles,
 		Facts: src.Facts, FactFiles: src.FactFiles, Host: src.Host, Elsewhere: src.Elsewhere, ReadFile: src.Include, List: src.List, Peek: src.Peek,
+		Decrypt: src.Decrypt, MaySkip: src.MaySkip,
 	}
 	return eval.New(in, s.sections(), s.partial, sink)
 }
@@ -188,6 +196,7 @@ func load(src Source, types schema.Types, keepBodies bool) loaded {
 		}
 	}
 	l.env.WarnUnnamed()
+	l.refuseLockedName()
 	opts := decode.Options{Types: types, CleanEnv: m.CleanEnv, Secrets: m.Secrets, KeepBodies: keepBodies}
 	l.warnAboutEmpty(sections)
 	l.entries = decode.Decode(sections, l.env, opts, l.sink)
@@ -199,6 +208,15 @@ func load(src Source, types schema.Types, keepBodies bool) loaded {
 	result := resolve.Resolve(l.entries, resolve.Options{Types: types.Names, Partial: l.sources.partial}, l.sink)
 	m.Resources, m.Order, l.cycles = l.entries.Resources, result.Order, result.Cycles
 	return l
+}
+
+// refuseLockedName refuses a name that depends on an encrypted file which was not opened: without
+// it, commands would look at the state of another manifest.
+func (l *loaded) refuseLockedName() {
+	n := parse.Lookup(l.sources.main.Root, "name")
+	if l.env.IsLocked() && n != nil && l.manifest.Name == "" && l.sink.Count() == 0 {
+		l.sources.main.Refuse(l.sink, n, "the name needs a value that may be in an encrypted file", "give the value with --var, or a key with --identity")
+	}
 }
 
 // warnAboutEmpty warns when no file of the manifest has an entry: a mistake such as a
@@ -288,6 +306,7 @@ func Identify(src Source) (*model.Manifest, model.Problems) {
 			}
 			return l.manifest, nil // other problems do not concern the identity
 		}
+		l.refuseLockedName()
 	}
 	if l.sink.Count() > 0 {
 		problems, _ := l.finish()

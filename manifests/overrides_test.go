@@ -139,7 +139,7 @@ m.yaml:9:53: overrides: server: want a map, got a list`},
 		{"a hierarchy that is no list", "family", "", `m.yaml:8:12: hierarchy: want a list of levels, got "family"; write them in brackets: ["family:${host.family}"]`},
 		{"a hierarchy without order", "{merge: deep}", "", `m.yaml:8:12: hierarchy: a hierarchy without order; write order: with a list of levels`},
 		{"an unknown key and word", "{orders: [a], merge: all, order: [b]}", "", `m.yaml:8:13: hierarchy: unknown key "orders"; did you mean "order"?
-m.yaml:8:33: hierarchy.merge: unknown merge "all"; write first or deep`},
+m.yaml:8:33: hierarchy.merge: unknown merge "all"; write first, deep or variable`},
 		{"an undeclared variable in an entry", `["a:${var.envs}"]`, "", `m.yaml:8:13: hierarchy: ${var.envs}: no variable "envs" is declared; did you mean "${var.env}"?`},
 		{"a list in an entry", `["${var.packages}"]`, "", `m.yaml:8:13: hierarchy: want the name of a level, got a list; name one value in it`},
 		{"values that wait for each other", `[a]`, "overrides: {a: {service: \"${var.site}\", site: \"${var.service}\"}}", `m.yaml:7:3: vars: these variables wait for each other: site, service, site; give one of them a value of its own`},

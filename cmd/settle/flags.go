@@ -108,6 +108,7 @@ type valueFlags struct {
 	VarFile   []string     `sep:"none" placeholder:"FILE" help:"A YAML or JSON file with values of variables; - is standard input. Repeatable; later files win."`
 	Fact      []assignment `sep:"none" placeholder:"NAME=VALUE" help:"Replace the fact $${host.NAME}. Repeatable."`
 	FactsFile []string     `sep:"none" placeholder:"FILE" help:"A YAML or JSON file with facts; - is standard input. --fact wins over it. Repeatable."`
+	keyFlags
 }
 
 // assignment is one --var or --fact.
@@ -137,7 +138,7 @@ func convertGiven(list []assignment) []manifests.Given {
 }
 
 // files returns the files of values. settle reads them, so no report may replace them.
-func (f *valueFlags) files() []string { return slices.Concat(f.VarFile, f.FactsFile) }
+func (f *valueFlags) files() []string { return slices.Concat(f.VarFile, f.FactsFile, f.Identity) }
 
 // stateFlags are the flags of the commands that read the state.
 type stateFlags struct {

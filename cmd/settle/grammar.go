@@ -22,6 +22,7 @@ type grammar struct {
 	Validate validateCommand `cmd:"" group:"write" help:"Report every problem in a manifest. Runs nothing."`
 	Render   renderCommand   `cmd:"" group:"write" help:"Print a manifest with all expressions evaluated."`
 	Explain  explainCommand  `cmd:"" group:"write" help:"Describe a resource type or a property."`
+	Secret   secretCommands  `cmd:"" group:"write" help:"Edit files of encrypted values, and change their keys."`
 	Schema   schemaCommand   `cmd:"" group:"write" help:"Print the JSON Schema of manifests, for editors."`
 
 	Helper helperCommands `cmd:"" group:"helpers" help:"Write and test helpers for the provision type."`

@@ -81,6 +81,7 @@ var edges = map[string][]string{
 	"cmd/internal/watchdog":   {},
 	"cmd/internal/early":      {},
 	"cmd/internal/escape":     {},
+	"cmd/internal/encrypted":  {"model"},
 	"cmd/internal/exit":       {"model", "providers/proc"},
 	"cmd/internal/layout":     {},
 	"cmd/internal/render":     {"cmd/internal/escape", "cmd/internal/layout", "model", "model/secret"},
@@ -122,7 +123,9 @@ var libraries = map[string][]string{
 	"providers/facts":        {"github.com/shirou/gopsutil"},
 	"providers/inputs":       {"github.com/bmatcuk/doublestar/v4"},
 
-	"cmd/internal/bundle":   {"github.com/bmatcuk/doublestar/v4"},
+	"cmd/internal/bundle":    {"github.com/bmatcuk/doublestar/v4"},
+	"cmd/internal/encrypted": {"filippo.io/age", "golang.org/x/crypto/ssh", "golang.org/x/term"},
+
 	"cmd/internal/terminal": {"cmd/internal/escape", "github.com/charmbracelet/log", "github.com/muesli/termenv", "golang.org/x/sys", "golang.org/x/term"},
 
 	"cmd/settle":            {"github.com/alecthomas/kong"},

@@ -2,10 +2,12 @@ package main
 
 import (
 	"context"
+	"errors"
 	"os"
 	"slices"
 	"sync"
 
+	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/source"
 	"github.com/settle-cm/settle/manifests"
@@ -40,11 +42,23 @@ type inputs struct {
 	manifests.Inputs
 	files   []string      // that were read for them
 	refused *exit.Refusal // set when they cannot be read
+	keys    *encrypted.Keys
+}
+
+// allowMissingKey lets a command that changes nothing go on without the values of a file that
+// no key opens. Such a command asks for no passphrase.
+func (in *inputs) allowMissingKey() {
+	in.MaySkip = func(err error) bool { return errors.Is(err, encrypted.ErrNoKey) }
+	if in.keys != nil {
+		in.keys.StopAsking()
+	}
 }
 
 // inputs reads the values that the flags name, for these manifests.
 func (a *app) inputs(ctx context.Context, f valueFlags, paths ...string) inputs {
 	in := inputs{Inputs: manifests.Inputs{Vars: convertGiven(f.Var), Facts: convertGiven(f.Fact), Host: a.host, Elsewhere: a.declaredByOthers(ctx, paths)}}
+	keys := f.keys()
+	in.keys, in.Decrypt = keys, func(_ string, data []byte) ([]byte, error) { return keys.Decrypt(data) }
 	dashes := 0
 	for _, path := range slices.Concat(paths, f.files()) {
 		if path == "-" {

@@ -61,6 +61,9 @@ func (a *app) load(ctx context.Context, path string, o loadOptions) *loadedManif
 		return newUnreadable(o.mode, path, err)
 	}
 	o.Include, o.Follow, o.List, o.Peek = src.Include, src.Follow, src.List, src.Peek
+	if o.named || slices.Contains([]string{"validate", "list", "graph", "owed", "forget"}, o.mode) {
+		o.allowMissingKey()
+	}
 	src.Inputs = o.Inputs
 	l := &loadedManifest{report: newReport(o.mode, path), src: src, files: files, read: &inputfiles.Memory{}}
 	o.world.Run, o.world.Inputs = l.report.Run, l.read

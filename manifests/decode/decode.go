@@ -129,6 +129,9 @@ func (d *decoder) decodeNamed(f file, item outline.Item, each *eval.Item, defs *
 	}
 	frame := eval.Frame{File: f.File, Scope: f.scope, Item: each, Subject: entry.Subject{Property: "name"}}
 	name, found, ok := d.env.ReadName(frame, item.Name, item.Type.Has("command"))
+	if !ok && d.env.IsLocked() {
+		d.out.Incomplete = entry.Put(d.out.Incomplete, item.Type.Name, true)
+	}
 	switch {
 	case !ok && item.Properties != nil:
 		d.checkNameless(f, item, each, found.Uses)

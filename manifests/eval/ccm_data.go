@@ -174,7 +174,7 @@ func (e *Env) overrideCCM(file *parse.File, data map[string]any) map[string]any 
 			continue
 		}
 		values := e.nativeMap(f, level)
-		if !h.deep {
+		if h.merge != mergeDeep {
 			maps.Copy(data, values)
 			return data
 		}

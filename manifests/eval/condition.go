@@ -102,7 +102,7 @@ func (e *Env) SkipReason(f Frame, values map[string]model.Value, wrong map[strin
 	check := func(property string, v model.Value, want bool) {
 		holds, more, ok := e.evaluateCondition(f.In(property), v)
 		found.Add(more)
-		if ok && holds != want && reason == "" {
+		if (ok && holds != want || !ok && e.locked) && reason == "" {
 			reason = fmt.Sprintf("skipped (%s): %s", property, strings.Join(strings.Fields(v.Text), " "))
 		}
 	}

@@ -106,7 +106,7 @@ func findDeclarationKeys(n *yaml.Node) (declares, other *yaml.Node) {
 // because one of them may have been meant as a secret.
 func (e *Env) refuseMixed(f Frame, n, declares, other *yaml.Node) {
 	suggestion := cmp.Or(entry.DidYouMean(e.suggest(other.Value, declarationKeys)), "write the whole value under default:")
-	e.refuse(f, other, fmt.Sprintf("%q stands beside %q, which declares a variable", other.Value, declares.Value), suggestion)
+	e.refuse(f, other, fmt.Sprintf("%q stands beside the key %s, which declares a variable", other.Value, declares.Value), suggestion)
 	e.hideDefault(outside.Plain(n))
 }
 
@@ -155,19 +155,7 @@ func (e *Env) giveAll(in outside.Inputs) (unread bool) {
 		e.giveEnvironment(in.Environ)
 	}
 	for _, file := range in.VarFiles {
-		f, ok := outside.Parse(file, e.sink)
-		unread = unread || !ok
-		for key, n := range f.Pairs() {
-			v := e.findDeclared(key.Value, f.Pos(key), in)
-			if v == nil {
-				continue
-			}
-			if data, ok := outside.ReadData(f.File, n, e.sink); ok {
-				e.give(v, given{data, f.Path, f.Pos(n)})
-			} else {
-				v.wrong = true
-			}
-		}
+		unread = !e.giveFile(file, file.Path, in) || unread
 	}
 	for _, g := range in.Vars {
 		pos := model.Pos{File: "--var"}
@@ -235,7 +223,7 @@ func (e *Env) findDeclared(name string, pos model.Pos, in outside.Inputs) *varia
 func (e *Env) checkVariable(v *variable, unread bool) {
 	switch {
 	case v.given.value == nil && len(v.overrides) == 0 && v.required:
-		if !unread {
+		if !unread && !e.locked {
 			e.sink.Refuse(newFrame(v.file, "vars").Problem(v.pos, fmt.Sprintf("the variable %s is required and not given", v.name), fmt.Sprintf("give it with --var %s=…", v.name)))
 		}
 		v.wrong = true

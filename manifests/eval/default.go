@@ -125,10 +125,16 @@ func (e *Env) readVariable(v *variable, found *Found) (result any, ok bool) {
 	if v.given.value != nil {
 		return e.convert(newFrame(v.file, "vars"), v, v.given.value, v.at, true, nil)
 	}
+	if e.mayBeLocked(v) {
+		return nil, false
+	}
 	for i, s := range v.sources() {
 		raw, ok := e.evaluateNode(v.frame(s.file), s.node, found)
 		if !ok {
 			return nil, false
+		}
+		if s.secret {
+			e.hide(raw)
 		}
 		one, ok := e.convert(newFrame(s.file, "vars"), v, raw, s.file.Pos(s.node), HasExpression(s.node), found.Uses)
 		if !ok || i > 0 && !e.sink.Spend(s.file.Pos(s.node), budget.Steps, 15*value.Weigh(result)) {

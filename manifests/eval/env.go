@@ -51,6 +51,10 @@ type Env struct {
 	world      ccm.World                         // of a CCM manifest
 	outside    map[string]any                    // data that a CCM manifest is given from outside
 	ccm        bool                              // the manifest is a CCM manifest
+
+	decrypt func(path string, data []byte) ([]byte, error) // may be nil
+	maySkip func(error) bool                               // may be nil
+	locked  bool                                           // an encrypted file was not opened
 }
 
 // hasExpression reports whether a text has an expression.

@@ -22,9 +22,16 @@ import (
 type hierarchy struct {
 	file  *parse.File
 	order []*yaml.Node     // texts, mostly with expressions
-	deep  bool             // all levels count, not only the first one that exists
+	merge string           // how the levels combine
 	forms []*regexp.Regexp // match the names of all levels that may hold on some machine
 }
+
+// The ways to combine levels.
+const (
+	mergeFirst    = "first"    // only the first level that exists counts
+	mergeVariable = "variable" // each variable comes from the first level that has it
+	mergeDeep     = "deep"     // all levels are merged into the default
+)
 
 // readHierarchy reads the key hierarchy of a file. It returns nil when the file has
 // none or after reporting why it cannot be used.
@@ -33,10 +40,10 @@ func (e *Env) readHierarchy(file *parse.File) *hierarchy {
 	if order == nil {
 		return nil
 	}
-	h := &hierarchy{file: file}
+	h := &hierarchy{file: file, merge: mergeFirst}
 	f := newFrame(file, "hierarchy")
 	if order.Kind == yaml.MappingNode {
-		if order, h.deep = e.readOrder(f, order); order == nil {
+		if order, h.merge = e.readOrder(f, order); order == nil {
 			return nil
 		}
 	}
@@ -64,16 +71,22 @@ func (e *Env) readHierarchy(file *parse.File) *hierarchy {
 	return h
 }
 
-// readOrder reads a hierarchy that is a map: its list of levels, and whether they are merged.
+// readOrder reads a hierarchy that is a map: its list of levels, and how they combine.
 // The list is nil after it has reported that there is none.
-func (e *Env) readOrder(f Frame, n *yaml.Node) (order *yaml.Node, deep bool) {
+func (e *Env) readOrder(f Frame, n *yaml.Node) (order *yaml.Node, merge string) {
+	merge = mergeFirst
 	for key, under := range parse.Pairs(n) {
 		switch key.Value {
 		case "order":
 			order = under
 		case "merge":
-			choice, _ := e.reader(f.In("hierarchy.merge")).ReadChoice(under, &model.Property{Name: "merge", Choices: []string{"first", "deep"}})
-			deep = choice.Text == "deep"
+			choices := []string{mergeFirst, mergeDeep, mergeVariable}
+			if e.ccm {
+				choices = choices[:2]
+			}
+			if choice, ok := e.reader(f.In("hierarchy.merge")).ReadChoice(under, &model.Property{Name: "merge", Choices: choices}); ok {
+				merge = choice.Text
+			}
 		default:
 			meant := schema.Near(key.Value, []string{"order", "merge"}, schema.ChoiceSynonyms)
 			e.refuse(f, key, "unknown key "+parse.Quote(key.Value), cmp.Or(entry.DidYouMean(meant), "a hierarchy has order and merge"))
@@ -82,7 +95,7 @@ func (e *Env) readOrder(f Frame, n *yaml.Node) (order *yaml.Node, deep bool) {
 	if order == nil {
 		e.refuse(f, n, "a hierarchy without order", "write order: with a list of levels")
 	}
-	return order, deep
+	return order, merge
 }
 
 // levelPattern returns a pattern for the names that an entry of the hierarchy can have on any

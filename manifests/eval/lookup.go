@@ -33,6 +33,9 @@ func (e *Env) lookup(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, b
 	if x.HasDefault && (v == nil || v == "") {
 		return x.Default, true
 	}
+	if v == nil && e.locked && (x.Root == "var" || x.Root == "each") { // the file that was not opened may have it
+		return nil, false
+	}
 	if v == nil {
 		message, suggestion := e.describeMissing(f, x)
 		found.Missing = append(found.Missing, f.Problem(f.File.Pos(n), message, suggestion))

@@ -34,6 +34,8 @@ type overridesBlock struct {
 	key   *yaml.Node // the level
 	vars  *yaml.Node
 	scope *Scope // of the file
+
+	secret bool // the file is encrypted
 }
 
 // dataDir is a directory that overrides_from names.
@@ -67,13 +69,9 @@ func (e *Env) overrideAll(sources []Source) {
 	for _, l := range e.listLevels(o.hierarchy) {
 		blocks := slices.Concat(o.levels[l.name], o.readLevel(l))
 		for _, b := range blocks {
-			for key, under := range parse.Pairs(b.vars) {
-				if v := e.vars.byName[key.Value]; v != nil && o.fixed[v] == nil && !v.overridden(l.name, under) {
-					v.overrides, v.deep = append(v.overrides, override{level: l.name, file: b.file, node: under}), o.hierarchy.deep
-				}
-			}
+			o.override(l.name, b)
 		}
-		if len(blocks) > 0 && !o.hierarchy.deep {
+		if len(blocks) > 0 && o.hierarchy.merge == mergeFirst {
 			break
 		}
 	}
@@ -84,6 +82,18 @@ func (e *Env) overrideAll(sources []Source) {
 		f := newFrame(u.file, "overrides")
 		f.Scope = u.scope
 		o.followNode(f, u.node, nil)
+	}
+}
+
+// override gives the variables the values of one block of a level that holds.
+func (o *overriding) override(level string, b overridesBlock) {
+	for key, under := range parse.Pairs(b.vars) {
+		v := o.vars.byName[key.Value]
+		if v == nil || o.fixed[v] != nil || v.overridden(level, under) || o.hierarchy.merge == mergeVariable && len(v.overrides) > 0 {
+			continue
+		}
+		v.overrides = append(v.overrides, override{level: level, file: b.file, node: under, secret: b.secret})
+		v.deep = o.hierarchy.merge == mergeDeep
 	}
 }
 
@@ -104,7 +114,7 @@ func (o *overriding) collect(s Source) {
 		_, _ = o.reader(f).RefuseForm(under, "a map of levels", "write LEVEL: {NAME: VALUE}")
 	default:
 		for key, vars := range parse.Pairs(under) {
-			b := overridesBlock{s.File, key, vars, s.Scope}
+			b := overridesBlock{file: s.File, key: key, vars: vars, scope: s.Scope}
 			if o.checkLevelName(f, key, key.Value) && o.checkBlock(b) {
 				o.levels[key.Value] = append(o.levels[key.Value], b)
 				o.warnOfLevel(f, o.hierarchy, key)
@@ -129,6 +139,9 @@ func (o *overriding) checkBlock(b overridesBlock) bool {
 		return false
 	}
 	for key, under := range parse.Pairs(b.vars) {
+		if b.secret {
+			o.hideDefault(outside.Plain(under))
+		}
 		v := o.vars.byName[key.Value]
 		switch {
 		case v == nil && !o.partial:
@@ -205,8 +218,16 @@ func (o *overriding) readLevel(l level) []overridesBlock {
 			o.refuse(newFrame(o.hierarchy.file, "hierarchy"), l.node, fmt.Sprintf("the level %s names no file below %s", parse.Quote(l.name), d.show), "a level is the name of a file in that directory")
 			continue
 		}
-		if b, ok := o.readLevelFile(d, name, l.name); ok {
+		plain, ok := o.readLevelFile(d, name, l.name)
+		if ok {
+			blocks = append(blocks, plain)
+			o.levels[l.name] = append(o.levels[l.name], plain) // the encrypted file must not repeat its variables
+		}
+		if b, ok := o.readLevelFile(d, name+encryptedExtension, l.name); ok {
 			blocks = append(blocks, b)
+		}
+		if ok {
+			o.levels[l.name] = o.levels[l.name][:len(o.levels[l.name])-1]
 		}
 	}
 	return blocks
@@ -224,18 +245,21 @@ func (o *overriding) readLevelFile(d *dataDir, name, level string) (overridesBlo
 		o.refuse(newFrame(d.file, "overrides_from"), d.node, fmt.Sprintf("read %q: %v", filepath.Join(d.show, name), err), "")
 		return overridesBlock{}, false
 	}
-	return o.parseLevel(filepath.Join(d.show, name), level, data)
+	return o.parseLevel(outside.File{Path: filepath.Join(d.show, name), Bytes: data}, filepath.Join(d.path, name), level)
 }
 
 // parseLevel parses the file of a level. It returns false after reporting that the
 // file cannot be read.
-func (o *overriding) parseLevel(path, level string, data []byte) (overridesBlock, bool) {
-	file, ok := outside.Parse(outside.File{Path: path, Bytes: data}, o.sink)
-	o.dataFiles = append(o.dataFiles, file.File)
-	if !ok {
+func (o *overriding) parseLevel(in outside.File, abs, level string) (overridesBlock, bool) {
+	file, ok := o.parseValues(in, abs)
+	secret := isSecretFile(in)
+	if !secret { // problems show the lines of these files
+		o.dataFiles = append(o.dataFiles, file.File)
+	}
+	if !ok && !secret { // a level whose encrypted file is not opened exists all the same
 		return overridesBlock{}, false
 	}
-	b := overridesBlock{file: file.File, key: &yaml.Node{Value: level, Line: 1, Column: 1}, vars: file.Root}
+	b := overridesBlock{file: file.File, key: &yaml.Node{Value: level, Line: 1, Column: 1}, vars: file.Root, secret: secret}
 	if b.vars == nil { // an empty file is a level without values
 		b.vars = &yaml.Node{Kind: yaml.MappingNode}
 	}
@@ -271,20 +295,24 @@ func (o *overriding) checkDir(d dataDir) {
 // checkFile checks a file of a directory that is no level of this machine.
 func (o *overriding) checkFile(d *dataDir, name string) {
 	f, shown := newFrame(d.file, "overrides_from"), parse.Quote(filepath.Join(d.show, name))
-	ext, exists := filepath.Ext(name), true
-	switch level := strings.TrimSuffix(name, ext); {
-	case o.hierarchy.hasDirectory(name): // a link in the place of a directory
+	plain, isEncrypted := strings.CutSuffix(name, encryptedExtension)
+	ext, exists := filepath.Ext(plain), true
+	if isEncrypted && ext != ".yaml" && ext != ".yml" { // .yaml was left out
+		ext = ""
+	}
+	switch level := strings.TrimSuffix(plain, ext); {
+	case o.hierarchy.hasDirectory(name), isEncrypted && ext == ".yaml" && o.hierarchy.mayHold(level): // a link in the place of a directory; the secrets of other machines
 		_, err := o.readFile(filepath.Join(d.path, name))
 		exists = !errors.Is(err, fs.ErrNotExist)
 	case ext == ".yaml" && o.hierarchy.mayHold(level):
 		o.readLevelFile(d, name, level)
 		exists = d.read[name]
-	case ext == ".yaml" || ext == ".yml":
+	case ext == ".yaml" || ext == ".yml" || isEncrypted:
 		if !o.hierarchy.mayHold(level) {
 			level = o.hierarchy.suggestLevel(level)
 		}
 		if level != "" {
-			o.sink.Warn(f.Problem(f.File.Pos(d.node), shown+" is not read", "name it "+level+".yaml"))
+			o.sink.Warn(f.Problem(f.File.Pos(d.node), shown+" is not read", "name it "+level+".yaml"+name[len(plain):]))
 		}
 	}
 	if !exists {

@@ -92,6 +92,8 @@ type override struct {
 	file  *parse.File
 	node  *yaml.Node
 	scope *Scope // of the file, for an override that is still to be checked
+
+	secret bool // the file is encrypted
 }
 
 // levelNames returns the levels that gave the value at a path in a variable, "" for none. Several

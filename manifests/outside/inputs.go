@@ -14,6 +14,9 @@ type Inputs struct {
 	Peek      func(path string) []byte           // returns the beginning of a regular file, nil for anything else; may be nil
 	List      func(dir string) ([]string, error) // returns the files below a directory, by their paths in it; may be nil
 	ReadFile  func(path string) ([]byte, error)  // reads a file that the manifest names, by its absolute path; may be nil
+
+	Decrypt func(path string, data []byte) ([]byte, error) // returns the clear text of an encrypted file of values; may be nil
+	MaySkip func(error) bool                               // reports that loading goes on after this error of Decrypt; may be nil
 }
 
 // Value is a value from the command line, K=V.
@@ -23,4 +26,6 @@ type Value struct{ Key, Text string }
 type File struct {
 	Path  string // as the user gave it
 	Bytes []byte
+
+	Secret bool // Bytes were decrypted already: all values are secret
 }

@@ -182,7 +182,7 @@ var kindSchemas = map[model.Kind]func() object{
 	model.Vars:     describeVars,
 	model.Hierarchy: func() object {
 		order := object{"type": "array", "items": object{"type": "string", "pattern": `^[^\n]+$`}, "minItems": 1}
-		return object{"anyOf": list(order, closed(object{"order": order, "merge": object{"enum": list("first", "deep")}}, "required", list("order")))}
+		return object{"anyOf": list(order, closed(object{"order": order, "merge": object{"enum": list("first", "deep", "variable")}}, "required", list("order")))}
 	},
 	model.Overrides: func() object {
 		return object{"type": list("object", "null"), "propertyNames": object{"pattern": `^[^\n]+$`}, "additionalProperties": object{"type": list("object", "null")}}

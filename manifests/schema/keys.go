@@ -30,16 +30,20 @@ Includes can be nested %d deep, and all files together can have %d MiB. A file t
 		More: `Write the default value, or a map with type (string, int, bool, list or map), default, description, enum, secret and required. ${var.NAME:-TEXT} is TEXT if there is no value.
 
 SETTLE_VAR_NAME in the environment replaces the default, --var-file replaces both, and --var NAME=VALUE replaces all of them. ${env.NAME} is a variable of the environment, ${host.os} and others are facts of the machine, ${self.name} is the resource's name. $${var.NAME} is that text itself.`, Example: "{release: \"1.4\", stage: {enum: [test, live], required: true}}"},
+	{Name: "vars_from", Kind: model.Lines, Path: true, Meaning: "files with values of variables; a file whose name ends in .age is encrypted",
+		More: `Each file is a map from declared variables to values, as for --var-file. Later files win. The values replace defaults and overrides; SETTLE_VAR_NAME, --var-file and --var replace them.
+
+settle decrypts a .age file in memory, and all its values are secret. settle secret edit creates and changes it.`, Example: "secrets.yaml.age"},
 	{Name: "hierarchy", Kind: model.Hierarchy, Meaning: "levels of overrides for this machine, in order",
 		More: `Each entry is the name of a level under overrides, usually with an expression: "family:${host.family}". settle skips levels that have no overrides, and entries whose expression has no value on this machine.
 
-By default (merge: first), settle uses only the first level that exists. With {order: […], merge: deep}, it uses all of them: later levels win, maps are merged by key, and new items are appended to lists, also to the default.
+By default (merge: first), settle uses only the first level that exists. With {order: […], merge: variable}, each variable comes from the first level that has it. With merge: deep, settle uses all levels: later levels win, maps are merged by key, and new items are appended to lists, also to the default.
 
 A variable in an entry cannot be overridden.`, Example: "[\"family:${host.family}\", \"host:${host.hostname}\"]"},
 	{Name: "overrides", Kind: model.Overrides, Meaning: "values of variables by level of the hierarchy; they replace the defaults of vars",
-		More: `A level is a map from variables to values. A value has the type of the variable, and the variable must be declared under vars. SETTLE_VAR_NAME, --var-file and --var replace overrides.`, Example: "{\"family:debian\": {service: chrony}}"},
+		More: `A level is a map from variables to values. A value has the type of the variable, and the variable must be declared under vars. vars_from, SETTLE_VAR_NAME, --var-file and --var replace overrides.`, Example: "{\"family:debian\": {service: chrony}}"},
 	{Name: "overrides_from", Kind: model.Line, Path: true, Meaning: "a directory with a file LEVEL.yaml for each level: a map of variables as under overrides",
-		More: `settle reads only the files of the levels of this machine. A level can be under overrides and in a file, but not with the same variable.`, Example: "data/"},
+		More: `LEVEL.yaml.age holds encrypted values; settle decrypts only those of the levels of this machine. A level can be under overrides and in a file, but not with the same variable.`, Example: "data/"},
 	{Name: "defaults", Kind: model.Settings, Meaning: "default properties by type, for all resources of the file",
 		More: `A list of resources can begin with its own defaults: "- defaults: {cwd: /opt}". They replace those of the file, and properties of a resource replace both. Lists are replaced, not merged. Names and aliases cannot have defaults.`, Example: "{exec: {cwd: /opt}}"},
 	{Name: "resources", Kind: model.Entries, Meaning: "a list of entries, each with resources of one type", Example: "[{exec: [{/bin/true: {}}]}]"},

@@ -1,0 +1,58 @@
+package encrypted
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// editorGrace is how long an editor gets to end when settle is interrupted.
+const editorGrace = 2 * time.Second
+
+// Edit lets the user change the clear text of a file in an editor, and returns the result. The
+// text is in a private directory in memory meanwhile, and so are the editor's swap files.
+func Edit(ctx context.Context, file string, text []byte) ([]byte, error) {
+	dir, err := makePrivateDir()
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = os.RemoveAll(dir) }() // it is our own
+	path := filepath.Join(dir, strings.TrimSuffix(filepath.Base(file), Extension))
+	if err := os.WriteFile(path, text, 0o600); err != nil {
+		return nil, err
+	}
+	editor := cmp.Or(os.Getenv("EDITOR"), os.Getenv("VISUAL"), "vi")
+	cmd := exec.CommandContext(ctx, "/bin/sh", "-c", "exec "+editor+` "$@"`, "sh", path) // it may have arguments, as for git
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
+	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(syscall.SIGTERM) }, editorGrace
+	switch err := cmd.Run(); {
+	case ctx.Err() != nil:
+		return nil, context.Cause(ctx)
+	case err != nil:
+		return nil, model.NewAdvice(fmt.Sprintf("the editor %q failed: %v", editor, err), "nothing was changed")
+	}
+	return os.ReadFile(path)
+}
+
+// makePrivateDir makes a directory that only the user can enter, in a file system in memory
+// where the machine has one.
+func makePrivateDir() (string, error) {
+	const pattern = "settle-secret-"
+	for _, parent := range []string{os.Getenv("XDG_RUNTIME_DIR"), "/dev/shm"} {
+		if parent == "" {
+			continue
+		}
+		if dir, err := os.MkdirTemp(parent, pattern); err == nil {
+			return dir, nil
+		}
+	}
+	return os.MkdirTemp("", pattern)
+}

@@ -1,0 +1,85 @@
+package encrypted
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"filippo.io/age"
+	"filippo.io/age/agessh"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// recipientsName is the name of a file of public keys, or the end of it.
+const recipientsName = ".recipients"
+
+// ErrNoRecipients is the error for a file without a list of public keys.
+var ErrNoRecipients = errors.New("no recipients")
+
+// Recipients are the public keys that a file is encrypted for.
+type Recipients struct {
+	Path string // of the file that lists them
+	list []age.Recipient
+}
+
+// Count returns the number of keys.
+func (r Recipients) Count() int { return len(r.list) }
+
+// ReadRecipients returns the keys for a file: those in FILE.recipients, or else in .recipients beside it.
+func ReadRecipients(file string) (Recipients, error) {
+	own, shared := file+recipientsName, filepath.Join(filepath.Dir(file), recipientsName)
+	for _, path := range []string{own, shared} {
+		if _, err := os.Lstat(path); errors.Is(err, fs.ErrNotExist) {
+			continue // but not at a link to nothing: the shared list may be wider
+		}
+		data, err := os.ReadFile(path)
+		if err != nil {
+			return Recipients{}, fmt.Errorf("read %s: %w", path, model.WithoutPath(err))
+		}
+		return parseRecipients(path, string(data))
+	}
+	return Recipients{}, fmt.Errorf("%w: %w", ErrNoRecipients, model.NewAdvice(fmt.Sprintf("there is neither %s nor %s", own, shared),
+		"list the public keys there, one a line: cat ~/.ssh/id_ed25519.pub >>"+shared))
+}
+
+// parseRecipients reads one key from each line that is not empty or a comment.
+func parseRecipients(path, text string) (Recipients, error) {
+	r := Recipients{Path: path}
+	for i, line := range strings.Split(strings.TrimPrefix(text, byteOrderMark), "\n") {
+		if line = strings.TrimSpace(line); line == "" || strings.HasPrefix(line, "#") {
+			continue
+		}
+		one, err := parseRecipient(line)
+		if err != nil {
+			return Recipients{}, fmt.Errorf("%s:%d: %w", path, i+1, err)
+		}
+		r.list = append(r.list, one)
+	}
+	if len(r.list) == 0 {
+		return Recipients{}, model.NewAdvice(path+" has no key", "list the public keys there, one a line")
+	}
+	return r, nil
+}
+
+// parseRecipient reads an age key, or an ssh key as in authorized_keys or from ssh-keyscan. Its
+// errors do not quote the line, which may be a secret.
+func parseRecipient(line string) (age.Recipient, error) {
+	if isPrivateKey(line) {
+		return nil, model.NewAdvice("this is a private key", "remove it, and list its public key")
+	}
+	if list, err := age.ParseRecipients(strings.NewReader(strings.Fields(line)[0])); err == nil {
+		return list[0], nil
+	}
+	if strings.Count(line, " AAAA") > 1 { // the second would count as the comment of the first
+		return nil, model.NewAdvice("two keys are on one line", "give each a line of its own")
+	}
+	one, err := agessh.ParseRecipient(line)
+	if err != nil {
+		return nil, model.NewAdvice("not a public key that age can use", "list keys that begin with age1, ssh-ed25519 or ssh-rsa")
+	}
+	return one, nil
+}

@@ -1,0 +1,139 @@
+package eval
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"strings"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/manifests/schema"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// encryptedExtension ends the name of a file of values that is encrypted.
+const encryptedExtension = ".age"
+
+// IsLocked reports whether an encrypted file was not opened. The values that it may hold are
+// unknown then, and what depends on them is left out without a problem.
+func (e *Env) IsLocked() bool { return e.locked }
+
+// mayBeLocked reports whether a variable probably has its value in a file that was not opened.
+func (e *Env) mayBeLocked(v *variable) bool {
+	return e.locked && v.given.value == nil && (len(v.sources()) == 0 || v.secret && len(v.overrides) == 0)
+}
+
+// giveVarsFrom gives the values of the files that the files of a manifest name under vars_from.
+// It returns false when one of them cannot be read.
+func (e *Env) giveVarsFrom(files []Source, in outside.Inputs) bool {
+	all := true
+	seen := map[*parse.File]bool{}
+	for _, s := range files {
+		n := parse.Lookup(s.Root, "vars_from")
+		if n == nil || seen[s.File] {
+			continue
+		}
+		seen[s.File] = true
+		f := newFrame(s.File, "vars_from")
+		paths, ok := e.reader(f).Read(schema.Find(schema.Keys, "vars_from"), n)
+		if all = all && ok; !ok {
+			continue
+		}
+		for _, path := range paths.Each() {
+			file, abs, ok := e.readVarsFrom(f, s.Dir, path)
+			all = ok && e.giveFile(file, abs, in) && all
+		}
+	}
+	return all
+}
+
+// readVarsFrom reads one file, and returns it with its absolute path.
+func (e *Env) readVarsFrom(f Frame, dir string, path model.Value) (file outside.File, abs string, ok bool) {
+	file.Path, abs = path.Text, filepath.Clean(path.Text)
+	if !filepath.IsAbs(abs) {
+		file.Path, abs = filepath.Join(filepath.Dir(f.File.Path), path.Text), filepath.Join(dir, path.Text)
+	}
+	var message, suggestion string
+	switch {
+	case value.HasExpression(path.Text):
+		message, suggestion = parse.Quote(path.Text)+" cannot stand in vars_from", "choose files by a value with hierarchy and overrides_from"
+	case e.readFile == nil:
+		message = "vars_from is not possible here"
+	default:
+		var err error
+		if file.Bytes, err = e.readFile(abs); err == nil {
+			return file, abs, true
+		}
+		message = fmt.Sprintf("read %q: %v", file.Path, err)
+		if errors.Is(err, fs.ErrNotExist) && strings.HasSuffix(abs, encryptedExtension) {
+			suggestion = "create it with settle secret edit " + file.Path
+		}
+	}
+	e.sink.Refuse(f.Problem(path.Pos, message, suggestion))
+	return file, abs, false
+}
+
+// giveFile gives the values of a file to their variables. It returns false when the file cannot be read.
+func (e *Env) giveFile(file outside.File, abs string, in outside.Inputs) bool {
+	f, ok := e.parseValues(file, abs)
+	for key, n := range f.Pairs() {
+		v := e.findDeclared(key.Value, f.Pos(key), in)
+		if v == nil {
+			continue
+		}
+		v.secret = v.secret || isSecretFile(file)
+		if data, ok := outside.ReadData(f.File, n, e.sink); ok {
+			e.give(v, given{data, f.Path, f.Pos(n)})
+		} else {
+			v.wrong = true
+		}
+	}
+	return ok
+}
+
+func isSecretFile(file outside.File) bool {
+	return file.Secret || strings.HasSuffix(file.Path, encryptedExtension)
+}
+
+// parseValues parses a file of values, and decrypts it first if it is encrypted. It returns false
+// after reporting why the file cannot be read. No problem quotes the text of a secret file.
+func (e *Env) parseValues(file outside.File, abs string) (outside.Parsed, bool) {
+	if !isSecretFile(file) {
+		return outside.Parse(file, e.sink)
+	}
+	none := outside.Parsed{File: &parse.File{Path: file.Path}}
+	if !file.Secret && !e.decryptFile(&file, abs) {
+		e.locked = true
+		return none, false
+	}
+	own := entry.NewSink(file.Path)
+	own.Budget = e.sink.Budget
+	f, ok := outside.Parse(file, own)
+	if ok {
+		return f, true
+	}
+	for _, p := range own.Problems() {
+		e.sink.Refuse(model.Problem{Pos: p.Pos, Advice: model.Advice{Message: "the decrypted text is not a valid map of values", Suggestion: "correct it with settle secret edit " + file.Path}})
+	}
+	return none, false
+}
+
+// decryptFile replaces the bytes of a file by its clear text. It returns false after reporting why it cannot.
+func (e *Env) decryptFile(file *outside.File, abs string) bool {
+	err := errors.New("decrypting is not possible here")
+	if e.decrypt != nil {
+		file.Bytes, err = e.decrypt(abs, file.Bytes)
+	}
+	switch pos := (model.Pos{File: file.Path}); {
+	case err == nil:
+	case e.maySkip != nil && e.maySkip(err):
+		e.sink.Note(model.Problem{Pos: pos, Advice: model.Advice{Message: "its values are not checked, because " + err.Error()}})
+	default:
+		e.sink.Refuse(model.Problem{Pos: pos, Advice: model.AdviceOf(err)})
+	}
+	return err == nil
+}
