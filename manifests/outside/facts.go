@@ -22,10 +22,10 @@ type Facts struct {
 }
 
 // FactNames are the facts that every machine has.
-var FactNames = []string{"os", "family", "distribution", "version", "arch", "hostname", "fqdn", "kernel", "cpus", "memory_mb", "virtualization", "interfaces"}
+var FactNames = []string{"os", "family", "distribution", "version", "major", "codename", "arch", "hostname", "fqdn", "kernel", "cpus", "memory_mb", "virtualization", "ipv4", "ipv6", "interfaces"}
 
 // numberFacts are the names of facts whose values are numbers.
-var numberFacts = []string{"cpus", "memory_mb", "mtu"}
+var numberFacts = []string{"major", "cpus", "memory_mb", "mtu"}
 
 // Gather asks the machine for its facts, once, and lays the given ones over them.
 func (f *Facts) Gather() error {
@@ -40,6 +40,14 @@ func (f *Facts) Gather() error {
 			return err
 		}
 		f.All, _ = value.FromNative(host).(value.Map)
+	}
+	if version, ok := f.Given.At("version"); ok { // the machine's own major version would contradict it
+		f.All = slices.DeleteFunc(f.All, func(e value.Entry) bool { return e.Key == "major" })
+		text, _ := value.Text(version)
+		first, _, _ := strings.Cut(text, ".")
+		if major, err := strconv.Atoi(first); err == nil {
+			f.All = f.All.With([]string{"major"}, major)
+		}
 	}
 	f.All = f.All.Merge(f.Given)
 	return nil

@@ -1,12 +1,16 @@
 package facts
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"io/fs"
 	stdnet "net"
 	"net/netip"
 	"os"
 	"runtime"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -44,21 +48,26 @@ func ofHost(ctx context.Context) map[string]any {
 	add("distribution", distribution, err)
 	add("family", family, err)
 	add("version", version, err)
+	root := os.DirFS("/")
+	facts["codename"] = codename(root)
+	first, _, _ := strings.Cut(version, ".")
+	if major, err := strconv.Atoi(first); err == nil {
+		facts["major"] = major
+	}
 	kernel, err := host.KernelVersionWithContext(ctx)
 	add("kernel", kernel, err)
 	arch, err := host.KernelArch()
 	add("arch", architecture(arch), err)
-	facts["virtualization"] = ""
-	system, role, err := host.VirtualizationWithContext(ctx)
-	if role == "guest" {
-		add("virtualization", system, err)
-	}
+	system, role, _ := host.VirtualizationWithContext(ctx) // "" with an error
+	facts["virtualization"] = virtualization(root, system, role)
 	if m, err := mem.VirtualMemoryWithContext(ctx); err == nil {
 		facts["memory_mb"] = int(m.Total >> 20)
 	}
 	if list, err := net.InterfacesWithContext(ctx); err == nil {
 		facts["interfaces"] = interfaces(list)
+		add("ipv4", defaultIPv4(root, list), nil)
 	}
+	add("ipv6", defaultIPv6(root), nil)
 	add("fqdn", <-full, nil)
 	return facts
 }
@@ -88,14 +97,26 @@ var families = map[string]string{
 	"debian": "debian", "ubuntu": "debian", "rhel": "rhel", "centos": "rhel", "fedora": "rhel", "suse": "suse", "opensuse": "suse",
 }
 
-// release reads an os-release file.
-func release(text string) (id, family, version string) {
+// codename returns the name of the release, such as bookworm, and "" where releases have none.
+func codename(root fs.FS) string {
+	values := parseRelease(cmp.Or(readText(root, "etc/os-release"), readText(root, "usr/lib/os-release")))
+	return cmp.Or(values["VERSION_CODENAME"], values["UBUNTU_CODENAME"])
+}
+
+// parseRelease returns the values in an os-release file.
+func parseRelease(text string) map[string]string {
 	values := map[string]string{}
 	for line := range strings.Lines(text) {
 		if key, value, ok := strings.Cut(strings.TrimSpace(line), "="); ok {
 			values[key] = strings.Trim(value, `"'`)
 		}
 	}
+	return values
+}
+
+// release reads an os-release file.
+func release(text string) (id, family, version string) {
+	values := parseRelease(text)
 	id, family = values["ID"], values["ID"]
 	like := strings.Fields(values["ID_LIKE"])
 	if len(like) > 0 {
@@ -129,6 +150,9 @@ func architecture(machine string) string {
 // /etc/hosts, then DNS. It is the short name where there is no other, and ""
 // without an answer.
 func fullName(ctx context.Context, name string) string {
+	if full := findInHosts(readText(os.DirFS("/"), "etc/hosts"), name); full != "" {
+		return full
+	}
 	if strings.Contains(name, ".") || name == "" {
 		return name
 	}
@@ -138,10 +162,21 @@ func fullName(ctx context.Context, name string) string {
 	var refused *stdnet.DNSError
 	full = strings.TrimSuffix(full, ".")
 	switch {
-	case err == nil && strings.HasPrefix(full, name+"."):
+	case err == nil && strings.Contains(full, "."):
 		return full
 	case err == nil, errors.As(err, &refused) && refused.IsNotFound:
 		return name
+	}
+	return ""
+}
+
+// findInHosts returns the first name on the first line of a hosts file that has a name, "" for none.
+func findInHosts(hosts, name string) string {
+	for line := range strings.Lines(hosts) {
+		line, _, _ = strings.Cut(line, "#")
+		if f := strings.Fields(line); len(f) > 1 && slices.ContainsFunc(f[1:], func(n string) bool { return strings.EqualFold(n, name) }) {
+			return f[1]
+		}
 	}
 	return ""
 }

@@ -52,8 +52,8 @@ func TestHostMatchesSystemTools(t *testing.T) {
 	if out := output(t, "sh", "-c", `. /etc/os-release && echo "$ID $VERSION_ID"`); out != strings.TrimSuffix(fmt.Sprintf("%v %v", facts["distribution"], facts["version"]), " <nil>") {
 		t.Errorf("the distribution is %v %v, /etc/os-release says %s", facts["distribution"], facts["version"], out)
 	}
-	if full, ok := facts["fqdn"].(string); ok && !strings.HasPrefix(full, facts["hostname"].(string)) {
-		t.Errorf("fqdn is %s, hostname %v", full, facts["hostname"])
+	if findInHosts(readText(os.DirFS("/"), "etc/hosts"), facts["hostname"].(string)) != "" { // else the answer depends on DNS
+		same("fqdn", output(t, "hostname", "-f"))
 	}
 }
 
