@@ -9,7 +9,7 @@
       <property name="exit_code" value="75"></property>
     </properties>
     <testcase classname="web" name="manifest" time="0.000" file="site.yaml">
-      <error type="exit 75" message="web is applied by pid 4711 since 2026-01-02T03:04:00Z: exec#migrate runs"></error>
+      <error type="exit 75" message="web is applied by pid 4711 since 2026-01-02T03:04:00Z: exec#migrate runs"><![CDATA[web is applied by pid 4711 since 2026-01-02T03:04:00Z: exec#migrate runs]]></error>
     </testcase>
   </testsuite>
 </testsuites>

@@ -121,6 +121,11 @@ func newSuite(r *model.Report, used map[string]int) junitSuite {
 }
 
 func (s *junitSuite) add(c junitCase) {
+	for _, result := range []*junitResult{c.Failure, c.Error, c.Skipped} {
+		if result != nil && result.Type != "manifest" { // GitLab shows the text, and ignores the attribute
+			result.Body = strings.TrimSpace(result.Message + "\n" + result.Body)
+		}
+	}
 	s.Tests++
 	switch {
 	case c.Failure != nil:
