@@ -132,11 +132,19 @@ func (s *Stream) SetFence(begin, end string) {
 	}
 }
 
+// HasFenced reports whether the fence was ever opened.
+func (s *Stream) HasFenced() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.fence.wasOpen
+}
+
 // fence is a pair of lines between which a pipeline reads no commands. The zero
 // value writes no lines.
 type fence struct {
 	begin, end string
 	isOpen     bool
+	wasOpen    bool
 }
 
 // open appends the first line of the fence, unless it is open.
@@ -144,7 +152,7 @@ func (f *fence) open(b []byte) []byte {
 	if f.isOpen || f.begin == "" {
 		return b
 	}
-	f.isOpen = true
+	f.isOpen, f.wasOpen = true, true
 	return append(b, f.begin...)
 }
 
