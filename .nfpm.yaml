@@ -14,6 +14,7 @@ maintainer: the settle authors <settle-cm@users.noreply.github.com>
 vendor: the settle authors
 homepage: https://github.com/settle-cm/settle
 license: Apache-2.0
+recommends: [ca-certificates] # for downloads over https
 description: |
   bring a machine into the state that a manifest declares
   settle reads a YAML manifest of files, commands and helpers, does what is not
