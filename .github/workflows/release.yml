@@ -28,4 +28,6 @@ jobs:
           subject-checksums: .dist/SHA256SUMS
       - env:
           GH_TOKEN: ${{ github.token }}
-        run: gh release create "$GITHUB_REF_NAME" --verify-tag --notes-file "$RUNNER_TEMP/notes.md" .dist/*
+        run: |
+          case $GITHUB_REF_NAME in *-*) candidate=--prerelease ;; *) candidate= ;; esac
+          gh release create "$GITHUB_REF_NAME" $candidate --verify-tag --notes-file "$RUNNER_TEMP/notes.md" .dist/*
