@@ -28,7 +28,8 @@ inputs:
   state-key:
     description: >-
       keep the state of applies in the cache under this name, also after a failure. For runners that are discarded after
-      the job; a machine that settle manages keeps its state itself
+      the job; a machine that settle manages keeps its state itself. Without a cache, every subscriber is refreshed once,
+      unless the manifest sets on_missing_state
     default: ""
 
 outputs:
@@ -57,20 +58,68 @@ runs:
       run: |
         "$GITHUB_ACTION_PATH/.packaging/fetch" "$RUNNER_TEMP/settle-bin"
         echo "$RUNNER_TEMP/settle-bin" >>"$GITHUB_PATH"
+    - id: go
+      if: steps.get.outputs.from == 'source'
+      shell: bash
+      run: | # setup-go puts its Go first in PATH, so keep a way to that of the job
+        awk '$1 == "go" { split($2, v, "."); print "version=" v[1] "." v[2] }' "$GITHUB_ACTION_PATH/go.mod" >>"$GITHUB_OUTPUT"
+        mkdir -p "$RUNNER_TEMP/settle-go"
+        for name in go gofmt; do
+          own=$RUNNER_TEMP/settle-go/$name
+          if found=$(command -v "$name") && [ "$found" != "$own" ]; then
+            printf '#!/usr/bin/env bash\nexec %q "$@"\n' "$found" >"$own" && chmod +x "$own"
+          fi
+        done
     - if: steps.get.outputs.from == 'source'
       uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
       with:
-        go-version-file: ${{ github.action_path }}/go.mod
+        go-version: ${{ steps.go.outputs.version }}
+        check-latest: true # the newest patch
         cache: false
     - if: steps.get.outputs.from == 'source'
       shell: bash
-      run: go build -C "$GITHUB_ACTION_PATH" -o "$RUNNER_TEMP/settle-bin/settle" ./cmd/settle
-    - if: inputs.state-key != ''
+      run: |
+        go build -C "$GITHUB_ACTION_PATH" -o "$RUNNER_TEMP/settle-bin/settle" ./cmd/settle
+        echo "$RUNNER_TEMP/settle-go" >>"$GITHUB_PATH"
+    - id: state
+      if: inputs.state-key != ''
+      shell: bash
+      env:
+        STATE_KEY: ${{ inputs.state-key }}
+        RUN: ${{ github.run_id }}-${{ github.run_attempt }}
+      run: |
+        # Caches are found by prefix: with its length, site is not the start of site-eu.
+        prefix=settle.${#STATE_KEY}.$STATE_KEY-
+        echo "prefix=$prefix" >>"$GITHUB_OUTPUT"
+        # A cache cannot be changed, so each step saves one of its own.
+        echo "key=$prefix$RUN-$RANDOM.$RANDOM.$RANDOM" >>"$GITHUB_OUTPUT"
+        # An earlier step of this job may have left the state of another key.
+        last=$RUNNER_TEMP/settle-state-key
+        if [ -e "$last" ] && [ "$(cat "$last")" != "$STATE_KEY" ]; then rm -rf .settle-state; fi
+        printf %s "$STATE_KEY" >"$last"
+    - id: restore
+      if: inputs.state-key != ''
+      uses: actions/cache/restore@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
+      with:
+        path: .settle-state
+        key: ${{ steps.state.outputs.key }}
+        restore-keys: ${{ steps.state.outputs.prefix }}
+    - id: older # version 0.1 saved settle-KEY-RUN-ATTEMPT; a digit after the key leaves most longer keys out
+      if: inputs.state-key != '' && steps.restore.outputs.cache-matched-key == ''
       uses: actions/cache/restore@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
       with:
         path: .settle-state
         key: settle-${{ inputs.state-key }}-${{ github.run_id }}-${{ github.run_attempt }}
-        restore-keys: settle-${{ inputs.state-key }}-
+        restore-keys: |
+          settle-${{ inputs.state-key }}-9
+          settle-${{ inputs.state-key }}-8
+          settle-${{ inputs.state-key }}-7
+          settle-${{ inputs.state-key }}-6
+          settle-${{ inputs.state-key }}-5
+          settle-${{ inputs.state-key }}-4
+          settle-${{ inputs.state-key }}-3
+          settle-${{ inputs.state-key }}-2
+          settle-${{ inputs.state-key }}-1
     - id: settle
       shell: bash
       env: # not written into the script, where a title or a branch could become part of it
@@ -78,12 +127,18 @@ runs:
         MANIFEST: ${{ inputs.manifest }}
         ARGS: ${{ inputs.args }}
         STATE_KEY: ${{ inputs.state-key }}
+        OLDER: ${{ steps.older.outputs.cache-matched-key }}
       run: |
         set -f
-        if [ -n "$STATE_KEY" ]; then export SETTLE_STATE_DIR=$PWD/.settle-state; fi
+        if [ -n "$OLDER" ] && ! [[ ${OLDER#"settle-$STATE_KEY-"} =~ ^[0-9]+-[0-9]+$ ]]; then
+          rm -rf .settle-state # it is that of a longer key, such as site-2
+        fi
+        if [ -n "$STATE_KEY" ]; then # GitHub removes a cache that is not used for a week
+          export SETTLE_STATE_DIR=$PWD/.settle-state SETTLE_ON_MISSING_STATE=${SETTLE_ON_MISSING_STATE:-refresh}
+        fi
         settle "$COMMAND" $ARGS $MANIFEST
-    - if: always() && inputs.state-key != '' && inputs.command == 'apply'
+    - if: always() && steps.state.outputs.key != '' && inputs.command == 'apply'
       uses: actions/cache/save@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
       with:
         path: .settle-state
-        key: settle-${{ inputs.state-key }}-${{ github.run_id }}-${{ github.run_attempt }}
+        key: ${{ steps.state.outputs.key }}

@@ -173,7 +173,7 @@ func (a *app) handleMissingState(j *job, l *loadedManifest, m *memory) *exit.Ref
 	if len(owed) == 0 {
 		return nil
 	}
-	action := cmp.Or(j.OnMissingState, l.manifest.OnMissingState)
+	action := cmp.Or(j.OnMissingState, l.manifest.OnMissingState, os.Getenv("SETTLE_ON_MISSING_STATE"))
 	if action == "" && !m.lost && (os.Getenv("CI") != "" || publish.DetectCI(j.CI) != "none") {
 		a.warnOfLoss(l, "no state of earlier runs in "+l.report.State.Dir+": settle cannot tell which refreshes are owed",
 			"--on-missing-state refresh refreshes every subscriber once, --on-missing-state ignore accepts the loss")
@@ -184,6 +184,9 @@ func (a *app) handleMissingState(j *job, l *loadedManifest, m *memory) *exit.Ref
 	case "refresh":
 		m.Memory = model.Replay(owed)
 		return refuseForState(m.Append(owed, false))
+	case "", "ignore":
+	default:
+		return exit.Refuse(exit.Usage, "SETTLE_ON_MISSING_STATE is %q: set it to ignore, refresh or fail", action)
 	}
 	return nil
 }

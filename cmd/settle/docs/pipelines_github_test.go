@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -64,10 +65,14 @@ func (p *pipelineRun) steps(steps []githubStep) {
 		case !pinned || !regexp.MustCompile(`@[0-9a-f]{40}$`).MatchString(s.Uses):
 			p.t.Errorf("%s is not pinned by its hash", s.Uses)
 		case name == "actions/cache/restore":
-			p.restore(with["key"], with["restore-keys"], with["path"])
+			p.outputs[s.ID+".cache-matched-key"] = p.restore(with["key"], with["restore-keys"], with["path"])
 		case name == "actions/cache/save":
-			p.save(with["key"], with["path"])
-		case name != "actions/checkout" && name != "actions/upload-artifact" && name != "actions/setup-go":
+			if !slices.ContainsFunc(p.caches, func(c cache) bool { return c.key == with["key"] }) { // GitHub never replaces one
+				p.save(with["key"], with["path"])
+			}
+		case name == "actions/setup-go":
+			p.setUpGo(with)
+		case name != "actions/checkout" && name != "actions/upload-artifact":
 			p.t.Errorf("nobody plays %s", s.Uses)
 		}
 	}
@@ -92,6 +97,7 @@ func (p *pipelineRun) step(s githubStep, i int) {
 	}
 	if dir, err := os.ReadFile(output + ".path"); err == nil {
 		p.path = strings.TrimSpace(string(dir)) + ":" + p.path
+		p.must(os.Remove(output + ".path"))
 	}
 	text, err := os.ReadFile(output)
 	p.must(err)

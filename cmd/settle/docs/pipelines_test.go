@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -41,7 +42,7 @@ type pipelineRun struct {
 	work    string            // the checkout of the job
 	vars    map[string]string // what expressions and scripts see
 	outputs map[string]string // of steps: id.name
-	caches  map[string]string // key to directory
+	caches  []cache           // the oldest first
 	path    string            // directories that a step has put before PATH, each with its colon
 	system  string            // the PATH that the runner has
 	env     []string          // of the whole workflow
@@ -51,7 +52,7 @@ type pipelineRun struct {
 
 func newPipelineRun(t *testing.T) *pipelineRun {
 	t.Helper()
-	p := &pipelineRun{t: t, dir: t.TempDir(), caches: map[string]string{}, system: os.Getenv("PATH")}
+	p := &pipelineRun{t: t, dir: t.TempDir(), system: os.Getenv("PATH")}
 	for _, dir := range []string{"machine", "bin", "home", "tmp"} {
 		p.must(os.Mkdir(filepath.Join(p.dir, dir), 0o700))
 	}
@@ -113,7 +114,10 @@ func (p *pipelineRun) run(script string, env map[string]string) error {
 	return cmd.Run()
 }
 
-// save and restore are a cache: whole directories by key, the newest of a prefix.
+// cache is a directory that was saved under a key.
+type cache struct{ key, dir string }
+
+// save and restore are a cache: whole directories by key.
 func (p *pipelineRun) save(key, path string) {
 	p.t.Helper()
 	from := filepath.Join(p.work, path)
@@ -122,18 +126,22 @@ func (p *pipelineRun) save(key, path string) {
 	}
 	to := filepath.Join(p.dir, "cache-"+fmt.Sprint(len(p.caches)))
 	p.must(exec.Command("cp", "-a", from, to).Run())
-	p.caches[key], p.caches["newest"] = to, to
+	p.caches = append(p.caches, cache{key, to})
 }
 
-func (p *pipelineRun) restore(key, prefix, path string) {
+// restore takes the newest cache of the first prefix that has one, and returns its key.
+// prefixes has one on each line.
+func (p *pipelineRun) restore(key, prefixes, path string) string {
 	p.t.Helper()
-	from := p.caches[key]
-	if newest := p.caches["newest"]; from == "" && prefix != "" {
-		from = newest
+	for _, prefix := range append([]string{key}, strings.Fields(prefixes)...) {
+		for _, c := range slices.Backward(p.caches) {
+			if strings.HasPrefix(c.key, prefix) {
+				p.must(exec.Command("cp", "-a", c.dir+"/.", filepath.Join(p.work, path)).Run())
+				return c.key
+			}
+		}
 	}
-	if from != "" {
-		p.must(exec.Command("cp", "-a", from, filepath.Join(p.work, path)).Run())
-	}
+	return ""
 }
 
 // block returns the code block of docs/pipelines.md that begins with a line.
