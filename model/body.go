@@ -348,10 +348,9 @@ func (b *Body) WarnAt(pos Pos, property, message, suggestion string) {
 }
 
 // ResolvePath returns a path of the manifest as a clean absolute one. A relative path starts at
-// the directory of the manifest. It returns false after refusing ~, which only a shell expands.
+// the directory of the manifest. It returns false after refusing ~ or $HOME, which only a shell expands.
 func (b *Body) ResolvePath(property string, v Value) (string, bool) {
-	if v.Text == "~" || strings.HasPrefix(v.Text, "~/") {
-		b.RefuseAt(v.Pos, property, "~ is not expanded here", "write the home directory out")
+	if !b.CheckExpanded(property, v) {
 		return v.Text, false
 	}
 	if path.IsAbs(v.Text) {

@@ -3,17 +3,20 @@ package model
 import (
 	"errors"
 	"strconv"
+	"strings"
 	"time"
 )
 
 var (
 	bareNumber   = Pattern(`^-?[0-9]+(\.[0-9]+)?$`)
-	durationPart = Pattern(`^([0-9]+(?:\.[0-9]+)?)(ns|us|µs|ms|s|m|h|d|w)`) // one number with its unit
+	durationPart = Pattern(`^([0-9]+(?:\.[0-9]+)?) *([a-zµ]+) *`) // one number with its unit
 )
 
 var durationUnits = map[string]time.Duration{
 	"ns": time.Nanosecond, "us": time.Microsecond, "µs": time.Microsecond, "ms": time.Millisecond,
 	"s": time.Second, "m": time.Minute, "h": time.Hour, "d": 24 * time.Hour, "w": 7 * 24 * time.Hour,
+	"usec": time.Microsecond, "msec": time.Millisecond, "sec": time.Second, "second": time.Second, "min": time.Minute,
+	"minute": time.Minute, "hr": time.Hour, "hour": time.Hour, "day": 24 * time.Hour, "week": 7 * 24 * time.Hour,
 }
 
 // ErrDuration and ErrUnit are the errors of ParseDuration. ErrUnit is for a bare
@@ -24,7 +27,7 @@ var (
 )
 
 // ParseDuration parses a duration of a manifest or a flag: Go's form, also with d
-// for 24 hours and w for seven days, and never negative. 0 needs no unit.
+// for 24 hours and w for seven days, or systemd's (1h 30min), and never negative. 0 needs no unit.
 func ParseDuration(text string) (time.Duration, error) {
 	if text == "0" {
 		return 0, nil
@@ -39,8 +42,12 @@ func ParseDuration(text string) (time.Duration, error) {
 			return 0, ErrDuration
 		}
 		n, err := strconv.ParseFloat(part[1], 64)
-		total += n * float64(durationUnits[part[2]])
-		if err != nil || total >= 1<<63 {
+		unit := durationUnits[part[2]]
+		if unit == 0 && len(part[2]) > 2 && !strings.HasSuffix(part[2], "ss") {
+			unit = durationUnits[strings.TrimSuffix(part[2], "s")] // minutes
+		}
+		total += n * float64(unit)
+		if err != nil || unit == 0 || total >= 1<<63 {
 			return 0, ErrDuration
 		}
 		if rest = rest[len(part[0]):]; rest == "" {

@@ -75,7 +75,7 @@ func parseInto(grammar any, args []string, help io.Writer) (*kong.Context, error
 	case err != nil:
 		return nil, err
 	}
-	return ctx, nil
+	return ctx, cmdline.CheckPaths(ctx)
 }
 
 // commandModel returns the model of the whole grammar.

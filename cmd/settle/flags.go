@@ -105,7 +105,7 @@ func isEmptyList(tags []string) bool {
 // expressions.
 type valueFlags struct {
 	Var       []assignment `sep:"none" placeholder:"NAME=VALUE" help:"A value for $${var.NAME}. Repeatable."`
-	VarFile   []string     `sep:"none" placeholder:"FILE" help:"A YAML or JSON file with values of variables; - is standard input. Repeatable; later files win."`
+	VarFile   []string     `sep:"none" placeholder:"FILE" help:"A YAML, JSON or .env file with values of variables; - is standard input. Repeatable; later files win."`
 	Fact      []assignment `sep:"none" placeholder:"NAME=VALUE" help:"Replace the fact $${host.NAME}. Repeatable."`
 	FactsFile []string     `sep:"none" placeholder:"FILE" help:"A YAML or JSON file with facts; - is standard input. --fact wins over it. Repeatable."`
 	keyFlags

@@ -307,7 +307,7 @@ func TestEveryResourceTypeIsInTheTable(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, folder := range folders {
-		if folder.IsDir() && !slices.Contains(table, module+"resources/"+folder.Name()) {
+		if folder.IsDir() && folder.Name() != "internal" && !slices.Contains(table, module+"resources/"+folder.Name()) {
 			t.Errorf("resources/%s is not in resources.go", folder.Name())
 		}
 	}

@@ -47,6 +47,7 @@ type Env struct {
 	rooms      map[string][]model.Value          // memory for the references of a resource, by property
 	guesses    int                               // names compared for suggestions so far
 	hasLevels  bool                              // the manifest has a hierarchy
+	unread     bool                              // a file of values was refused: it may hold a missing value
 	partial    bool                              // a file could not be read: it may declare an unknown variable
 	world      ccm.World                         // of a CCM manifest
 	outside    map[string]any                    // data that a CCM manifest is given from outside

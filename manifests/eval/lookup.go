@@ -33,7 +33,7 @@ func (e *Env) lookup(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, b
 	if x.HasDefault && (v == nil || v == "") {
 		return x.Default, true
 	}
-	if v == nil && e.locked && (x.Root == "var" || x.Root == "each") { // the file that was not opened may have it
+	if v == nil && (e.locked || e.unread) && (x.Root == "var" || x.Root == "each") { // the file that was not opened may have it
 		return nil, false
 	}
 	if v == nil {

@@ -29,6 +29,7 @@ func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env
 	e.keepSecrets()
 	unread := !e.giveVarsFrom(files, in)
 	unread = e.giveAll(in) || unread
+	e.unread = unread
 	if len(files) > 0 {
 		e.overrideAll(files)
 	}

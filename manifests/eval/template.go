@@ -1,6 +1,7 @@
 package eval
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -36,7 +37,10 @@ func (e *Env) openTemplate(f Frame, path string) *template {
 		t.err = err
 		return t
 	}
-	t.text = string(data)
+	if t.text = string(data); strings.Contains(t.text, "$\x00{\x00") || strings.Contains(t.text, "\x00$\x00{") {
+		t.err = errors.New("it is UTF-16 text, in which no expression is found: save it as UTF-8")
+		return t
+	}
 	t.file = &parse.File{Path: show} // without its text: problems show no line of it, which may belong to a sensitive resource
 	if e.admitText(model.Pos{File: show, Line: 1, Column: 1}, t.text) {
 		t.parts, t.problems = e.split(f.In("template"), t.text)

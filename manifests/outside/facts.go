@@ -65,6 +65,9 @@ func ReadFacts(in Inputs, ccm bool, sink *entry.Sink) value.Map {
 				continue
 			}
 			if v, ok := ReadData(f.File, n, sink); ok {
+				if number, is := v.(int); is && !ccm && !slices.Contains(numberFacts, key.Value) {
+					v = strconv.Itoa(number) // version: 12 is a text, as on a machine
+				}
 				read = append(read, value.Entry{Key: key.Value, Value: v})
 			}
 		}

@@ -26,12 +26,12 @@ func (f Parsed) Pairs() iter.Seq2[*yaml.Node, *yaml.Node] {
 	return parse.Pairs(f.Root)
 }
 
-// Parse reads a file of values: YAML by the rules for manifests, or JSON.
+// Parse reads a file of values: YAML by the rules for manifests, JSON, or a .env file.
 // It returns false after reporting why the file cannot be read.
 func Parse(in File, sink *entry.Sink) (Parsed, bool) {
 	own := entry.NewSink(in.Path)
 	own.Budget = sink.Budget
-	f := parse.Parse(in.Path, parse.FromJSON(in.Bytes), own)
+	f := parse.Values(in.Path, parse.FromJSON(in.Bytes), own)
 	if f.Root != nil {
 		if _, safe := f.Check(parse.Counts{}, own); !safe {
 			f.Root = nil

@@ -10,12 +10,12 @@ import (
 	"unicode/utf8"
 )
 
-// FromJSON returns a JSON object as YAML of the same meaning, and other data as it
+// FromJSON returns a JSON object or array as YAML of the same meaning, and other data as it
 // is. JSON differs from YAML in a few characters of its texts: the escapes of a
 // slash and of characters above U+FFFF, and characters that YAML only allows
 // escaped. Every line keeps its number, so that places stay right.
 func FromJSON(data []byte) []byte {
-	if trimmed := bytes.TrimSpace(data); len(trimmed) == 0 || trimmed[0] != '{' || !json.Valid(data) {
+	if trimmed := bytes.TrimSpace(data); len(trimmed) == 0 || trimmed[0] != '{' && trimmed[0] != '[' || !json.Valid(data) {
 		return data
 	}
 	made := make([]byte, 0, len(data))

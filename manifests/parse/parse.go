@@ -42,6 +42,15 @@ func Parse(path string, data []byte, sink *entry.Sink) *File {
 	r := strings.NewReader(f.Text.All)
 	documents, err := decodeDocuments(r)
 	if err != nil {
+		if mended := mend(f.Text.All); mended != f.Text.All {
+			if f.Text.All = mended; !f.admit(len(data), sink) {
+				return f
+			}
+			r.Reset(mended)
+			documents, err = decodeDocuments(r)
+		}
+	}
+	if err != nil {
 		sink.Refuse(*f.explainSyntax(err, len(f.Text.All)-r.Len()))
 		sink.Budget.Spend(budget.YAMLValues, max(0, min(len(data), entry.MaxValues)-f.prepaid)) // Check cannot count them, and more files may follow
 		return f

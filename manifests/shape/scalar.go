@@ -57,8 +57,10 @@ func (r Reader) readArgument(n *yaml.Node, want string) (model.Value, bool) {
 func (r Reader) ReadBool(n *yaml.Node) (model.Value, bool) {
 	v := r.ValueAt(n)
 	if n.Kind == yaml.ScalarNode && n.Style == 0 {
-		switch v.Bool = n.Value == "true"; n.Value {
-		case "true", "false":
+		switch n.Value {
+		case "true", "True", "TRUE", "false", "False", "FALSE":
+			v.Text = strings.ToLower(n.Value)
+			v.Bool = v.Text == "true"
 			return v, true
 		}
 	}

@@ -111,11 +111,23 @@ const (
 	sha512Name = "sha512"
 )
 
-// ParseChecksum reads sha256:HEX, sha512:HEX, or the digits of SHA-256 alone. Its
-// error carries a suggestion.
+// taggedLine matches a line of sha256sum --tag, or of openssl dgst.
+var taggedLine = model.Pattern(`^SHA(?:2-)?(256|512) ?\(.*\) ?= (\S+)$`)
+
+// ParseChecksum reads sha256:HEX, sha512:HEX, the digits alone, or a line that sha256sum
+// or sha512sum prints. Its error carries a suggestion.
 func ParseChecksum(text string) (Checksum, error) {
+	text = taggedLine().ReplaceAllString(strings.TrimSpace(text), "sha$1:$2")
+	text, _, _ = strings.Cut(strings.Replace(text, ": ", ":", 1), " ") // the name of the file follows
 	algorithm, digits, ok := strings.Cut(text, ":")
-	if !ok {
+	switch weak := map[int]string{32: "MD5", 40: "SHA-1"}[len(text)]; {
+	case strings.Contains(text, "://"):
+		return Checksum{}, model.NewAdvice("want the checksum itself, not the URL of one", "download it, and paste the line of the file")
+	case !ok && weak != "":
+		return Checksum{}, model.NewAdvice("this looks like "+weak+", which is too weak", "write the output of sha256sum")
+	case !ok && len(text) == 2*sha512.Size:
+		algorithm, digits = sha512Name, text
+	case !ok:
 		algorithm, digits = sha256Name, text
 	}
 	c := Checksum{Algorithm: strings.ToLower(algorithm), Hex: strings.ToLower(digits)}

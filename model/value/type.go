@@ -111,6 +111,9 @@ func ParseAs(text string, t Type) (any, error) {
 	case Table:
 		return nil, fmt.Errorf("want %s, got %s", t, Describe(text))
 	}
+	if t == Bool && (strings.EqualFold(text, "true") || strings.EqualFold(text, "false")) {
+		text = strings.ToLower(text)
+	}
 	if v := ParsePlain(text); TypeOf(v) == t {
 		return v, nil
 	}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+
+	"github.com/settle-cm/settle/model"
 )
 
 const systemDir = "/var/lib/settle"
@@ -15,6 +17,9 @@ func Dir(flag string, env func(string) string, uid int) (string, error) {
 	for _, dir := range []string{flag, env("SETTLE_STATE_DIR")} {
 		if dir == "" {
 			continue
+		}
+		if word := model.FindUnexpanded(dir); word != "" && flag == "" {
+			return "", &Error{Message: fmt.Sprintf("cannot tell where to keep state: SETTLE_STATE_DIR begins with %s, which no shell has expanded; write the whole path", word)}
 		}
 		abs, err := filepath.Abs(dir)
 		if err != nil {

@@ -40,6 +40,7 @@ func (a *archive) decodePaths(b *model.Body) {
 	switch {
 	case b.Has("path"):
 		a.path = resolvePath(b, "path", b.Values["path"])
+		b.RefuseDirectoryName("path", b.Values["path"])
 	case filepath.IsAbs(b.Name):
 		a.path = filepath.Clean(b.Name)
 	}

@@ -24,7 +24,7 @@ var properties = []model.Property{
 		Example: "/opt/downloads/app-1.2.tar.gz",
 	},
 	{
-		Name: "checksum", Kind: model.Line, Meaning: "checksum of the archive: sha256:HEX, sha512:HEX, or the 64 digits of SHA-256",
+		Name: "checksum", Kind: model.Line, Meaning: "checksum of the archive: sha256:HEX, sha512:HEX, or a line of sha256sum or sha512sum",
 		More: `settle verifies the download before it changes anything. When the checksum in the manifest changes, settle downloads and unpacks the archive again, also an older version. Without state, creates decides: settle assumes that existing paths come from this archive, and the reason says so.
 
 Without a checksum, a new url has no effect on a machine that already has the archive. A warning says so.`,

@@ -182,7 +182,7 @@ func (c *command) decodeSurroundings(b *model.Body) {
 		switch {
 		case err != nil || mask > 0o777:
 			b.Refuse("umask", fmt.Sprintf("%q is not an octal umask", text), `write it as "0022"`)
-		case !b.Values["umask"].Quoted: // 0022 is 18 to YAML, also when it comes from a variable
+		case !b.IsOctal(b.Values["umask"]):
 			b.Refuse("umask", "umask "+text+" is a number to YAML", b.Values["umask"].SuggestQuotes(fmt.Sprintf("%04o", mask), "0022"))
 		}
 		n := int(mask)

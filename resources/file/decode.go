@@ -79,6 +79,16 @@ func (f *file) decodePath(b *model.Body) {
 		property, v = "", model.Value{Pos: b.Pos, Text: b.Name}
 	}
 	path, ok := b.ResolvePath(property, v)
+	if f.kind == disk.Regular && !f.recurse && strings.HasSuffix(v.Text, "/") {
+		if isOwn(b, "content") || isOwn(b, "template") || isOwn(b, "jinja") || isOwn(b, "source") {
+			b.RefuseDirectoryName(property, v)
+		} else {
+			f.kind = disk.Directory
+		}
+	}
+	if f.kind == disk.Link {
+		b.CheckExpanded("target", b.Values["target"])
+	}
 	switch {
 	case !ok || v.Text == "": // the loader reports an empty path
 	case property == "" && !filepath.IsAbs(v.Text):

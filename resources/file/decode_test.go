@@ -26,7 +26,6 @@ func TestDecodeReportsEveryProblem(t *testing.T) {
 		`{validate: "visudo -cf %"}`:      nil,
 		`{validate: [check, "--file=%"]}`: nil,
 		`{provider: posix}`:               nil,
-		`{mode: 0644}`:                    {`mode: mode 0644 is a number to YAML; quote it: "0644"`},
 		`{mode: 644}`:                     {`mode: mode 644 is a number to YAML; quote it: "0644"`},
 		`{mode: "u=rw,g=r,o="}`:           {`mode: symbolic mode "u=rw,g=r,o="; write "0640"`},
 		`{mode: "a=rx"}`:                  {`mode: symbolic mode "a=rx"; write "0555"`},

@@ -8,8 +8,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// decodeMode reads a mode: three or four octal digits in quotes. YAML reads
-// digits without quotes as a number, and its versions disagree on the base.
+// decodeMode reads a mode: three or four octal digits, in quotes or after a 0.
 func decodeMode(b *model.Body) *uint32 {
 	v, ok := b.Values["mode"]
 	if !ok {
@@ -17,11 +16,11 @@ func decodeMode(b *model.Body) *uint32 {
 	}
 	text := v.Text
 	mode, err := strconv.ParseUint(text, 8, 32)
-	octal := err == nil && (len(text) == 3 || len(text) == 4)
+	octal := err == nil && (len(text) == 3 || len(text) == 4 || len(text) == 5 && text[0] == '0')
 	// CCM reads 644 as meant, but 0644 as 420. A number from data may have been either.
 	isPlainForCCM := b.CCM && octal && text[0] != '0' && v.Placeholders == nil
 	switch {
-	case octal && v.Quoted, isPlainForCCM:
+	case octal && b.IsOctal(v), isPlainForCCM:
 		m := uint32(mode)
 		return &m
 	case octal:

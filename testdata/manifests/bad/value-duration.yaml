@@ -5,4 +5,4 @@ resources:
       - c: {command: /bin/true, timeout: -5s}
       - d: {command: /bin/true, timeout: [5s]}
       - e: {command: /bin/true, try_sleep: 1.5}
-      - f: {command: /bin/true, timeout: 5 minutes}
+      - f: {command: /bin/true, timeout: 5 months}

@@ -1,3 +1,3 @@
-%YAML 1.2
+%YAML 2.0
 ---
 resources: []

@@ -1,0 +1,41 @@
+package cmdline
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/alecthomas/kong"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// CheckPaths refuses a flag whose path begins with ~ or $HOME. A shell leaves them as they
+// are in quotes, and ~ also after "=": the path would lie below the working directory.
+func CheckPaths(ctx *kong.Context) error {
+	for _, flag := range ctx.Flags() {
+		if flag.PlaceHolder != "DIR" && !strings.HasSuffix(flag.PlaceHolder, "FILE") {
+			continue
+		}
+		for _, path := range givenTo(ctx.Args, "--"+flag.Name) {
+			if strings.Contains(flag.PlaceHolder, "=") {
+				_, path, _ = strings.Cut(path, "=")
+			}
+			if word := model.FindUnexpanded(path); word != "" {
+				return fmt.Errorf("--%s: the shell did not expand %s in %q; write $HOME without single quotes, or the whole path", flag.Name, word, path)
+			}
+		}
+	}
+	return nil
+}
+
+// givenTo returns the values of a flag as they were typed.
+func givenTo(args []string, flag string) (values []string) {
+	for i, arg := range args {
+		if value, ok := strings.CutPrefix(arg, flag+"="); ok {
+			values = append(values, value)
+		} else if arg == flag && i+1 < len(args) {
+			values = append(values, args[i+1])
+		}
+	}
+	return values
+}

@@ -1,0 +1,82 @@
+package parse
+
+import (
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+)
+
+var (
+	// A file is taken for a .env file by its first line that says something.
+	dotenvStart = model.Pattern(`\A(?:[ \t]*(?:#.*)?\n)*[ \t]*(?:export[ \t]+)?[A-Za-z_][\w-]*[ \t]*=`)
+	dotenvName  = model.Pattern(`\A([ \t]*(?:export[ \t]+)?)([A-Za-z_][\w-]*)[ \t]*=[ \t]*`)
+	dotenvValue = model.Pattern(`\A(?:'([^']*)'|"((?s:[^"\\]|\\.)*)"|([^'"\n].*?)??)(?:[ \t]+#.*|[ \t]*)(?:\n|\z)`)
+	// dotenvVariable matches what some readers of such files expand and others do not.
+	dotenvVariable = model.Pattern(`(?:^|[^\\])\$[A-Za-z_{(]`)
+)
+
+// Values reads a file of values: as Parse does, or lines of NAME=VALUE, which give a map.
+func Values(path string, data []byte, sink *entry.Sink) *File {
+	text, problem := newText(data)
+	if problem != nil || !dotenvStart().MatchString(text.All) {
+		return Parse(path, data, sink)
+	}
+	f := &File{Path: path} // without its text: no message may show a line, which is often a secret
+	if sink.Spend(model.Pos{File: path, Line: 1, Column: 1}, budget.FileBytes, len(data)) {
+		f.Root = f.readDotenv(text.All, sink)
+	}
+	return f
+}
+
+// readDotenv returns the map of a .env file, nil after refusing a line.
+func (f *File) readDotenv(rest string, sink *entry.Sink) *yaml.Node {
+	root := &yaml.Node{Kind: yaml.MappingNode, Tag: "!!map", Line: 1, Column: 1}
+	for line := 1; rest != ""; {
+		first, others, _ := strings.Cut(rest, "\n")
+		if first = strings.TrimSpace(first); first == "" || first[0] == '#' {
+			line, rest = line+1, others
+			continue
+		}
+		name := dotenvName().FindStringSubmatch(rest)
+		if name == nil {
+			f.Refuse(sink, &yaml.Node{Line: line, Column: 1}, "this line is not NAME=VALUE, as the first one is", "put a value of several lines in quotes")
+			return nil
+		}
+		key := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: name[2], Line: line, Column: 1 + len(name[1])}
+		value := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Line: line, Column: 1 + len(name[0])}
+		rest = rest[len(name[0]):]
+		if strings.HasPrefix(rest, "#") && !strings.HasSuffix(name[0], "=") { // a comment after an empty value
+			rest = " " + rest
+		}
+		length, problem := readDotenvValue(rest, value)
+		if problem.Message != "" {
+			f.Refuse(sink, value, key.Value+": "+problem.Message, problem.Suggestion)
+			return nil
+		}
+		root.Content = append(root.Content, key, value)
+		line, rest = line+strings.Count(rest[:length], "\n"), rest[length:]
+	}
+	return root
+}
+
+// readDotenvValue reads the value at the start of a text into a node, and returns the length
+// up to the next line.
+func readDotenvValue(text string, n *yaml.Node) (length int, problem model.Advice) {
+	m := dotenvValue().FindStringSubmatch(text)
+	switch {
+	case m == nil:
+		return 0, model.Advice{Message: "the quotes of the value are not closed, or text follows them", Suggestion: "put the whole value in one pair of quotes"}
+	case dotenvVariable().MatchString(m[2] + m[3]):
+		return 0, model.Advice{Message: "the value has a $, and settle expands no variable here", Suggestion: "write the value out, in single quotes if the $ is part of it"}
+	case m[3] != "":
+		n.Value = m[3]
+	default:
+		escapes := strings.NewReplacer(`\n`, "\n", `\r`, "\r", `\t`, "\t", `\"`, `"`, `\\`, `\`, `\$`, "$", "\\`", "`")
+		n.Value, n.Style = m[1]+escapes.Replace(m[2]), yaml.DoubleQuotedStyle
+	}
+	return len(m[0]), model.Advice{}
+}

@@ -1,4 +1,0 @@
-resources:
-  - exec:
-      - a:
-	
