@@ -20,6 +20,7 @@ const (
 	inCSynced  = "C with a journal"
 	inGo       = "Go loop"
 	settled    = "settle"
+	byScript   = "a script"
 	settledTwo = "settle --parallel 2"
 )
 
@@ -63,6 +64,7 @@ func cases(quick bool) []benchCase {
 		list = append(list, benchCase{"packages", "packages that are installed: nothing to do", size(100, 1000), installed})
 	}
 	if !quick {
+		list = append(list, machineCases()...)
 		list = append(list, benchCase{"million", "commands whose creates is there, in one manifest: more than it may hold", []int{300_000, 1_000_000}, million})
 	}
 	return list
@@ -101,6 +103,9 @@ func converged(l *lab, n int) ([]program, error) {
 		{name: inC, argv: []string{l.floor, "stat", manifest, prefix, strconv.Itoa(n)}},
 		{name: inGo, argv: []string{l.self, loopWord, "converged", manifest}},
 		l.apply(settled, manifest, fmt.Sprintf("0 changed, %d unchanged", n)),
+	}
+	if list, err = l.andRelease(list); err != nil {
+		return nil, err
 	}
 	return l.andPeers(list, "converged", n, nodes)
 }

@@ -23,6 +23,7 @@ type program struct {
 	prepare func() error // before each run, not measured
 	want    string       // what its standard output has to hold when the work was done
 	exit    int          // the exit code that it has to end with
+	on      *box         // the disposable machine in which it runs; nil for this one
 }
 
 // sample is one measured run.
@@ -139,6 +140,9 @@ func (l *lab) once(ctx context.Context, p *program) (sample, error) {
 	_ = os.Remove(out) // of the run before
 	cmd := exec.CommandContext(ctx, l.floor, append([]string{"measure", out}, p.argv...)...)
 	cmd.Dir, cmd.Env = l.dir, l.env
+	if p.on != nil {
+		cmd, out = p.on.measure(ctx, p.argv)
+	}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) }
 	cmd.WaitDelay = 5 * time.Second

@@ -145,6 +145,8 @@ func most(name, what string, of func(sample) float64, limit float64) bar {
 }
 
 var bars = []bar{
+	against("server-first", settled, byScript, 1.5),
+	against("server-converged", settled, "puppet", 0.01),
 	against("converged", settled, inGo, 2),
 	{"converged: 10,000, times 1,000", func(rs results) float64 {
 		large, small := rs.find("converged", 10_000, settled), rs.find("converged", 1000, settled)
@@ -153,6 +155,7 @@ var bars = []bar{
 		}
 		return large.median(wall) / small.median(wall)
 	}, 12, false},
+	against("converged", settled, released, 1.05),
 	most("converged", "peak RSS at 10,000, MB", rss, 100),
 	against("run", settled, inC, 1.3),
 	against("run", settledTwo, inC, 0.75),

@@ -107,6 +107,17 @@ var buildSettle = sync.OnceValues(func() ([]byte, error) {
 	return os.ReadFile(program)
 })
 
+// Boot boots a machine for a program that is not a test. The caller has to call Stop.
+func Boot() (*Machine, error) { return boot() }
+
+// Stop ends a machine of Boot.
+func (m *Machine) Stop() { m.stop() }
+
+// Command returns a command that runs in the machine.
+func (m *Machine) Command(ctx context.Context, argv ...string) *exec.Cmd {
+	return m.command(ctx, argv...)
+}
+
 func boot() (*Machine, error) {
 	dir, err := os.MkdirTemp("", "settle-machine-")
 	if err != nil {

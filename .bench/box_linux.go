@@ -1,0 +1,73 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+
+	"github.com/settle-cm/settle/testdata/machine"
+)
+
+// machineCases lists the cases that run in a disposable machine, which needs root and systemd.
+func machineCases() []benchCase {
+	if _, err := os.Stat("/lib/systemd/systemd"); err != nil || os.Geteuid() != 0 {
+		return nil
+	}
+	return slices.Concat(
+		serverCases(),
+	)
+}
+
+// box is a disposable machine. It has the measured settle as /share/settle.
+type box struct {
+	lab     *lab
+	machine *machine.Machine // nil until it is booted
+}
+
+// newBox returns a machine that is not booted yet. It is stopped when the benchmark ends.
+func (l *lab) newBox() *box {
+	b := &box{lab: l}
+	l.boxes = append(l.boxes, b)
+	return b
+}
+
+// boot replaces the machine with a fresh one.
+func (b *box) boot() (err error) {
+	b.stop()
+	if b.machine, err = machine.Boot(); err != nil {
+		return err
+	}
+	for name, from := range map[string]string{"settle": b.lab.settle, "floor": b.lab.floor} {
+		text, readErr := os.ReadFile(from)
+		err = errors.Join(err, readErr, os.WriteFile(filepath.Join(b.machine.Share, name), text, 0o755))
+	}
+	return err
+}
+
+func (b *box) stop() {
+	if b.machine != nil {
+		b.machine.Stop()
+		b.machine = nil
+	}
+}
+
+// write writes a file that the machine sees below /share.
+func (b *box) write(name, text string) error {
+	path := filepath.Join(b.machine.Share, name)
+	return errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(text), 0o644))
+}
+
+// shell runs a script in the machine, which has to succeed.
+func (b *box) shell(script string) error {
+	return build(b.machine.Command(context.Background(), "sh", "-euc", script), "")
+}
+
+// measure returns the command that measures a program in the machine, and the file of its result.
+func (b *box) measure(ctx context.Context, argv []string) (cmd *exec.Cmd, result string) {
+	result = filepath.Join(b.machine.Share, "measured")
+	_ = os.Remove(result) // of the last run
+	return b.machine.Command(ctx, append([]string{"/share/floor", "measure", "/share/measured"}, argv...)...), result
+}

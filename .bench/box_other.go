@@ -1,0 +1,17 @@
+//go:build unix && !linux
+
+package main
+
+import (
+	"context"
+	"os/exec"
+)
+
+// box is a disposable machine, which only Linux has.
+type box struct{}
+
+func machineCases() []benchCase { return nil }
+
+func (*box) stop() {}
+
+func (*box) measure(context.Context, []string) (*exec.Cmd, string) { return nil, "" }
