@@ -35,7 +35,7 @@ func essenceOf(m *model.Manifest) essence {
 		}
 		about.Inputs = nil // a validator that is written as ./check starts elsewhere, and a warning says so
 		e.About = append(e.About, about)
-		r.Spec, r.Pos, r.Values = nil, model.Pos{}, nil
+		r.Spec, r.Pos, r.Values, r.Objects = nil, model.Pos{}, nil, nil
 		if r.Off != "" {
 			r.Off = "off"
 		}

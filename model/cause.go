@@ -37,10 +37,16 @@ const (
 	CauseRefresh  CauseKind = "refresh"  // a publisher has changed, or a refresh is owed
 	CauseOff      CauseKind = "off"      // its when is false
 	CauseUpstream CauseKind = "upstream" // the resource in Object may change what the check has read
-	CauseExit     CauseKind = "exit"     // its process ended with the exit code in To
+	CauseExit     CauseKind = "exit"     // it failed, and its last process ended with the exit code in To
 	CauseSignal   CauseKind = "signal"   // its process was killed by the signal in To, and not by settle
 	CauseTimeout  CauseKind = "timeout"  // it reached its timeout
 	CauseRemoved  CauseKind = "removed"  // its resource has left the manifest
+)
+
+// The causes of a whole report.
+const (
+	CauseRunning CauseKind = "running" // the run has not ended yet
+	CausePaused  CauseKind = "paused"  // the manifest is paused
 )
 
 // ObjectResource is the kind of object by which a cause names a resource.

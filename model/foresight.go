@@ -8,7 +8,7 @@ import (
 	"sync"
 )
 
-// Outcome is what a resource will leave of an object when it acts.
+// Outcome is the state in which a resource will leave an object when it acts.
 type Outcome struct {
 	Object
 	Absent    bool // it will not exist

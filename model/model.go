@@ -171,8 +171,8 @@ type Type struct {
 	Example    string     // resources as a list in YAML, for explain
 	Properties []Property // its own; those of every type are in Common
 	Decode     func(*Body) Spec
-	// Remove returns the step that removes what a resource of the type has created. Its Check
-	// does not act when that is gone already, and sets Decision.Keep when it has to stay.
+	// Remove returns the step that removes an object that the type has created. Its Check
+	// does not act when the object is gone already, and sets Decision.Keep when it has to stay.
 	// nil: the type removes nothing.
 	Remove func(Leftover) Spec
 }

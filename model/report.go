@@ -25,6 +25,7 @@ type Report struct {
 	DurationMS int64             `json:"duration_ms"`
 	ExitCode   int               `json:"exit_code"`
 	Error      string            `json:"error"`
+	Causes     []Cause           `json:"causes,omitempty"` // of Error, where a program may have to tell them apart
 	State      State             `json:"state"`
 	Summary    Summary           `json:"summary"`
 	Problems   Problems          `json:"problems"`

@@ -19,11 +19,6 @@ type Result struct {
 	Diff     string
 	Change   Change
 	Warnings []string
-	Notes    []string // like warnings, of what is likely to be right
-	Causes   []Cause
-	Leaves   []Outcome     // set by a preview, as in Decision
-	Finally  func() string // as in Effect
-	Traces   []Trace       // as in Decision, then those of Effect
 
 	NotPermitted bool      // it failed because settle lacks rights
 	Measures     Measures  // summed over its attempts
@@ -36,6 +31,17 @@ type Result struct {
 	Pending      bool      // set by a preview: it is going to act, which may change what Check reads downstream
 	Stop         error     // why the walk must stop; nil lets it continue
 	Remembered
+	Findings
+}
+
+// Findings are the parts of a result that are about objects.
+type Findings struct {
+	Causes  []Cause
+	Notes   []string      // like warnings, about something that is likely to be right
+	Leaves  []Outcome     // set by a preview, as in Decision
+	Traces  []Trace       // those of Decision, then those of Effect
+	Keep    string        // as in Decision
+	Finally func() string // as in Effect
 }
 
 // Remembered is the part of a result that the journal carries from run to run.

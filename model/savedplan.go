@@ -29,7 +29,7 @@ type SavedPlan struct {
 
 	OnMissingState string `json:"on_missing_state,omitempty"` // --on-missing-state
 
-	Sources PlannedFiles `json:"sources,omitempty"` // keyed sums of About.Sources, by absolute path
+	Sources PlannedFiles `json:"sources,omitempty"` // keyed sums of About.Sources, by path as in Files
 
 	Decisions []SavedDecision `json:"decisions"`
 }
@@ -109,6 +109,19 @@ func (s *SavedPlan) DescribeChanges(m *Manifest, files PlannedFiles, position st
 		changes = append(changes, "it was made for another selection")
 	}
 	return strings.Join(changes, "; ")
+}
+
+// DescribeSources returns which of the sources of the plan have changed since, "" when none has.
+// A source that the plan could not read is not compared.
+func (s *SavedPlan) DescribeSources(now PlannedFiles) string {
+	changed := slices.DeleteFunc(s.Sources.changed(now), func(path string) bool { return s.Sources[path] == "" })
+	switch len(changed) {
+	case 0:
+		return ""
+	case 1:
+		return "the source " + changed[0] + " changed"
+	}
+	return "the sources " + ListPaths(changed) + " changed"
 }
 
 // changed returns the files that are new, gone or different now.

@@ -1,6 +1,6 @@
 package model
 
-// Trace is what a resource does to an object that it owns, or to a part of it. The journal keeps
+// Trace is the effect of a resource on an object that it owns, or to a part of it. The journal keeps
 // it, so that settle can remove what it has created when the resource leaves the manifest.
 type Trace struct {
 	Object

@@ -150,7 +150,7 @@ func reportFromRecord(past *model.RunRecord, of *model.Report) *model.Report {
 	case past.ExitCode != nil:
 		r.ExitCode = *past.ExitCode
 	case past.Running:
-		r.Error = "the run goes on" // the agent of settle-fleet compares this text
+		r.Error, r.Causes = "the run goes on", []model.Cause{{Kind: model.CauseRunning}} // agents of earlier releases compare the text
 	default:
 		r.Error, r.ExitCode = "the run was killed and left no report", exit.Failed
 	}

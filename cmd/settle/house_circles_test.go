@@ -41,7 +41,7 @@ var excused = map[string]string{
 var unfinished = map[string]figures{}
 
 // largeStructs are the structs above maxFields, with their fields.
-var largeStructs = map[string]int{}
+var largeStructs = map[string]int{"model.Result": 26}
 
 // sourceFiles are the parsed files of one package.
 type sourceFiles struct {

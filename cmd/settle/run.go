@@ -32,9 +32,10 @@ type job struct {
 	askHelpers bool
 	keep       int
 	adopt      bool
-	keepPlan   bool             // keep the plan in made
-	made       *model.SavedPlan // the plan that this job has made
-	together   []string         // absolute paths of all manifests of this command
+	keepPlan   bool               // keep the plan in made
+	made       *model.SavedPlan   // the plan that this job has made
+	sources    model.PlannedFiles // of that plan
+	together   []string           // absolute paths of all manifests of this command
 	labels     map[string]string
 	out        string           // where the plan is saved, "" for nowhere
 	plan       string           // the file of the saved plan that apply is held to
@@ -205,7 +206,9 @@ func (a *app) runManifest(ctx context.Context, j *job, l *loadedManifest, show *
 // report, and in e how the walk ended.
 func (a *app) runResources(ctx context.Context, j *job, l *loadedManifest, known *memory, show *publish.Publisher, e *exit.Ending) {
 	if j.savesPlan() {
-		j.sum(true) // the checks need the key to sum up inputs; save reports a failure
+		if sum := j.sum(true); sum != nil { // the checks need the key to sum up inputs; save reports a failure
+			j.sources = l.sumSources(sum) // before the checks read them
+		}
 	}
 	a.printMessage(l.manifest.PreMessage)
 	results, err := engine.Run(ctx, &model.Plan{Manifest: l.manifest, Whole: l.whole, Memory: known.Memory, Run: l.report.Run}, engine.Options{

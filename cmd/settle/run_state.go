@@ -114,6 +114,7 @@ func lockState(ctx context.Context, j *job, l *loadedManifest, store journal.Sto
 func checkPaused(store journal.Store, l *loadedManifest) *exit.Refusal {
 	pause, err := store.Paused(time.Now())
 	if err == nil && pause != nil {
+		l.report.Causes = []model.Cause{{Kind: model.CausePaused}}
 		return exit.Refuse(exit.Later, "%s: %w", l.report.Manifest, pause)
 	}
 	return refuseForState(err)

@@ -77,6 +77,12 @@ func (j *job) checkSavedPlan(l *loadedManifest, known *memory) *exit.Refusal {
 	if what := j.saved.DescribeChanges(l.manifest, l.sumFiles(sum), known.place, j.selection(), sum); what != "" {
 		return j.refuseStale(what)
 	}
+	if len(j.saved.Sources) == 0 {
+		return nil
+	}
+	if what := j.saved.DescribeSources(l.sumSources(sum)); what != "" {
+		return j.refuseStale(what)
+	}
 	return nil
 }
 
@@ -141,7 +147,7 @@ func (j *job) save(l *loadedManifest, known *memory, results []model.Result) err
 	}
 	saved := model.SavePlan(l.manifest, l.sumFiles(sum), known.place, j.selection(), results, sum)
 	saved.Dir, saved.Refresh, saved.OnMissingState = l.src.Dir, j.Refresh, j.OnMissingState
-	saved.Version, saved.Created = version, l.report.Started
+	saved.Version, saved.Created, saved.Sources = version, l.report.Started, j.sources
 	if j.made = &saved; j.out == "" {
 		return nil
 	}

@@ -34,107 +34,6 @@ type Task struct {
 	unseen   string // a preview's: the first of them whose changes cannot be foreseen
 }
 
-// task returns the task for a resource whose upstream has ended.
-func (w *walk) task(n int) Task {
-	r := &w.m.Resources[n]
-	t := Task{Resource: r, ID: w.results[n].ID, Recorded: w.opts.RemembersState, now: w.opts.Now}
-	for _, e := range r.Upstream {
-		o := &w.results[e.On]
-		switch {
-		case !e.Refresh:
-		case o.Refreshes == model.Yes:
-			t.Ask.RefreshedBy = append(t.Ask.RefreshedBy, o.ID)
-		case o.Refreshes == model.Maybe && t.MayBy == "":
-			t.MayBy = o.ID
-		}
-	}
-	w.inherit(n)
-	first := w.nodes[n].pending
-	if t.Follows = first >= 0; t.Follows {
-		t.first = w.results[first].ID
-		t.Ask.Ahead = w.outcomes.Foresight()
-	}
-	if at := w.nodes[n].pendingAny; at >= 0 {
-		t.unseen = w.results[at].ID
-	}
-	if w.nodes[n].independent {
-		first = w.nodes[n].pendingAny
-	}
-	if first >= 0 {
-		t.Upstream = w.results[first].ID
-	}
-	if first := w.nodes[n].ignored; first >= 0 {
-		t.Ignored = w.results[first].ID
-	}
-	t.Ask.ID = t.ID
-	t.Ask.Owed = w.plan.Memory.OwedTo(r)
-	t.Ask.Unfinished = w.plan.Memory.UnfinishedIn(r)
-	t.Ask.LastState = w.plan.Memory.LastStateOf(r)
-	t.Ask.SkipGuards, t.Ask.Probe = w.opts.SkipGuards, w.opts.Probe
-	t.Ask.Acted, t.Ask.RemembersState = w.acted-w.actedOf[r.Type], w.opts.RemembersState
-	t.Ask.Early = t.Upstream != ""
-	switch {
-	case len(t.Ask.RefreshedBy) > 0 || len(t.Ask.Owed) > 0:
-		t.Ask.Refresh = model.Yes
-	case t.MayBy != "":
-		t.Ask.Refresh = model.Maybe
-	}
-	t.Stray = w.findStray(r, t.Ask.Owed)
-	return t
-}
-
-// findStray returns a live process of the resource, or of a publisher that owes
-// it a refresh. Such a publisher may not be part of this run: not selected, off,
-// or gone. What its process changes is yet to come, so the refresh has to wait.
-func (w *walk) findStray(r *model.Resource, owed []model.OwedRefresh) *model.StrayProcess {
-	if w.opts.FindStray == nil || len(w.plan.Memory.Strays) == 0 {
-		return nil
-	}
-	own, ok := w.plan.Memory.StrayOf(r)
-	for i := -1; i < len(owed); i++ {
-		if i >= 0 {
-			own, ok = w.plan.Memory.Strays[owed[i].By]
-		}
-		if !ok {
-			continue
-		}
-		if p, runs := w.opts.FindStray(own); runs {
-			own.Process = p
-			return &own
-		}
-	}
-	return nil
-}
-
-// inherit finds for n the first resource upstream that is going to run before it,
-// and the first whose failure is ignored. Neighbours have their own answers already.
-func (w *walk) inherit(n int) {
-	to := &w.nodes[n]
-	for _, e := range w.m.Resources[n].Upstream {
-		on, o := &w.nodes[e.On], &w.results[e.On]
-		setFirst(&to.pending, e.On, on.pending, o.Pending)
-		setFirst(&to.pendingAny, e.On, on.pendingAny, o.Pending && !on.independent)
-		setFirst(&to.ignored, e.On, on.ignored, o.Ignored)
-	}
-	for _, turn := range to.turns {
-		on, o := &w.nodes[turn], &w.results[turn]
-		setFirst(&to.pending, turn, on.pending, o.Pending)
-		setFirst(&to.pendingAny, turn, on.pendingAny, o.Pending && !on.independent)
-	}
-}
-
-// setFirst sets first, unless it is set already: to the neighbour on where the
-// claim holds for it, else to the one that on has found upstream.
-func setFirst(first *int, on, further int, holds bool) {
-	switch {
-	case *first >= 0:
-	case holds:
-		*first = on
-	default:
-		*first = further
-	}
-}
-
 // Apply checks the resource and, where it has to act, returns the work that acts.
 func Apply(ctx context.Context, t Task) (model.Result, Rest) {
 	o, d, err := check(ctx, &t)
@@ -164,7 +63,7 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 	o := model.Result{ID: t.ID}
 	d, err := t.Resource.Spec.Check(ctx, t.Ask)
 	o.Action, o.Reason, o.Missing, o.Diff = d.Action, d.Reason, d.Missing, d.Diff
-	if o.Causes, o.Traces = d.Causes, d.Traces; o.Reason == "" {
+	if o.Causes, o.Traces, o.Keep = d.Causes, d.Traces, d.Keep; o.Reason == "" {
 		o.Reason = model.DescribeCauses(d.Causes)
 	}
 	o.Change = model.Change{InputSum: d.InputSum, Shared: d.Shared}
@@ -286,7 +185,7 @@ func appendProcessEnd(causes []model.Cause, effect *model.Effect) []model.Cause 
 	case model.HasCause(causes, model.CauseTimeout):
 	case effect.Signal != "":
 		return append(causes, model.Cause{Kind: model.CauseSignal, To: effect.Signal})
-	case effect.Exit != nil && *effect.Exit != 0:
+	case effect.Exit != nil:
 		return append(causes, model.Cause{Kind: model.CauseExit, To: strconv.Itoa(*effect.Exit)})
 	}
 	return causes

@@ -23,7 +23,7 @@ func (w *walk) takeTurns() {
 	}
 }
 
-// expect notes what a resource of a preview will leave, for the checks after it.
+// expect notes the outcomes of a resource in a preview, for the checks after it.
 func (w *walk) expect(r *model.Resource, o *model.Result) {
 	leaves := o.Leaves
 	for i := 0; len(o.Leaves) == 0 && i < len(r.Objects); i++ {

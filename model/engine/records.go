@@ -53,18 +53,3 @@ func lastStateRun(current string, o *model.Result) string {
 func lastStateRecord(r *model.Resource, state, run string) model.Record {
 	return model.Record{Kind: model.RecordLastState, Run: run, ID: r.ID(), Alias: r.AliasID(), LastState: state}
 }
-
-// recordFinalStates records the last states that resources can only tell when all have ended.
-func (w *walk) recordFinalStates() {
-	for n := range w.results {
-		o := &w.results[n]
-		if o.Finally == nil {
-			continue
-		}
-		if state := o.Finally(); state != "" && state != o.LastState {
-			o.LastState = state
-			w.records = append(w.records, lastStateRecord(&w.m.Resources[n], state, w.plan.Run))
-		}
-		o.Finally = nil
-	}
-}

@@ -25,16 +25,6 @@ func (e *ErrDiffers) Error() string {
 	return message
 }
 
-// listEarlier returns the resources that have acted and on which resource n does not depend.
-func (w *walk) listEarlier(n int) (ids []string) {
-	for i := range w.results {
-		if i != n && w.results[i].Acted && !slices.ContainsFunc(w.m.Resources[n].Upstream, func(e model.Edge) bool { return e.On == i }) {
-			ids = append(ids, w.results[i].ID)
-		}
-	}
-	return ids
-}
-
 var words = map[model.Status]string{
 	model.Stable: "it is unchanged", model.WouldRun: "it would run", model.WouldRefresh: "it would be refreshed",
 	model.MayRun: "it may run", model.Failed: "it cannot be decided", model.Skipped: "it is skipped",

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"slices"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -70,4 +71,29 @@ func (w *walk) explainNotReached(ctx context.Context) {
 			w.results[n].Reason = reason
 		}
 	}
+}
+
+// recordFinalStates records the last states that resources can only tell when all have ended.
+func (w *walk) recordFinalStates() {
+	for n := range w.results {
+		o := &w.results[n]
+		if o.Finally == nil {
+			continue
+		}
+		if state := o.Finally(); state != "" && state != o.LastState {
+			o.LastState = state
+			w.records = append(w.records, lastStateRecord(&w.m.Resources[n], state, w.plan.Run))
+		}
+		o.Finally = nil
+	}
+}
+
+// listEarlier returns the resources that have acted and on which resource n does not depend.
+func (w *walk) listEarlier(n int) (ids []string) {
+	for i := range w.results {
+		if i != n && w.results[i].Acted && !slices.ContainsFunc(w.m.Resources[n].Upstream, func(e model.Edge) bool { return e.On == i }) {
+			ids = append(ids, w.results[i].ID)
+		}
+	}
+	return ids
 }

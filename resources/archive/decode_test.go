@@ -30,12 +30,12 @@ func TestPlacesAreClaimed(t *testing.T) {
 func TestGuardsOfExecAreExplainedForOtherTypes(t *testing.T) {
 	t.Parallel()
 	const manifest = `
-- archive: [{a: {url: "https://h/a.zip", extract_parent: /opt/a, unless: test -e /opt/a}}]
+- archive: [{a: {url: "https://h/a.zip", extract_parent: /opt/a, refreshonly: true}}]
 - package: [{nginx: {not_if: which nginx}}]
 - service: [{nginx: {refreshonly: true}}]
-- file: [{/etc/motd: {content: x, onlyif: test -d /etc}}]`
+- file: [{/etc/motd: {content: x, creates: /etc/motd}}]`
 	want := []string{
-		"archive looks at the machine itself: use creates or when", "package looks at the machine itself: leave it out, or use when",
+		"archive looks at the machine itself: use creates or when", `did you mean "unless"?`,
 		"service looks at the machine itself: leave it out, or use when", "file looks at the machine itself: leave it out, or use when",
 	}
 	_, problems, _ := manifests.Load(manifests.Source{Path: "m.yaml", Dir: "/site", Bytes: []byte(manifest)}, resources.Types(resources.World{}))

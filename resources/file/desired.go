@@ -42,6 +42,7 @@ func (f *file) visit(ahead *model.Foresight, fn func(desired) error) error {
 	if f.recurse {
 		return f.visitTree(func(p desired) error {
 			p.ahead = ahead
+			ahead.Distrust(model.PathObject(p.path))
 			return fn(p)
 		})
 	}
@@ -202,4 +203,21 @@ func (p *desired) open(from *disk.Functions) (r io.ReadCloser, size int64, err e
 		return nil, 0, err
 	}
 	return source, info.Size(), nil
+}
+
+// foreseeSource puts the future content of a source in its place, when an earlier resource of
+// the plan writes it.
+func (f *file) foreseeSource(p *desired) error {
+	if p.ahead == nil || p.source == "" {
+		return nil
+	}
+	outcome, ok := p.ahead.Of(model.PathObject(p.source))
+	if !ok || outcome.Content == nil {
+		p.ahead.Distrust(model.PathObject(p.source))
+		p.ahead.Distrust(model.PathObject(f.w.Disk.Real(p.source)))
+		return nil
+	}
+	text, err := outcome.Content()
+	p.content, p.source = &text, ""
+	return err
 }

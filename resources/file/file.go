@@ -149,3 +149,26 @@ func (f *file) About() model.About {
 	}
 	return model.About{Independent: f.isIndependent(), Inputs: append(f.validator.Inputs(), sources...), Sources: sources}
 }
+
+// isIndependent reports whether a plan can foresee the resource, and what it does to others. A
+// tree, a removal and a link that may lead to a directory affect paths that no outcome names.
+func (f *file) isIndependent() bool {
+	switch {
+	case f.recurse || f.force || f.kind == disk.Missing:
+		return false
+	case f.kind == disk.Link:
+		target := f.w.declaredAt(f.occupiedPath().Target)
+		return target != nil && target.kind == disk.Regular && !target.hasOnlyAttributes()
+	}
+	return !f.readsThroughDeclared()
+}
+
+// readsThroughDeclared reports whether the way to the source passes a declared link or tree.
+func (f *file) readsThroughDeclared() bool {
+	for path := f.source; path != "" && path != filepath.Dir(path); path = filepath.Dir(path) {
+		if other := f.w.declaredAt(path); other != nil && other.ref != f.ref && (other.kind == disk.Link || other.recurse) {
+			return true
+		}
+	}
+	return false
+}

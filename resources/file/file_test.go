@@ -259,7 +259,7 @@ func TestMissingDirectoryFailsTheFile(t *testing.T) {
 	}
 }
 
-// A package, a command or another file may create the directory, the user and the program.
+// A package, a command or another file may create the directory and the program.
 func TestPlanDoesNotWarnOfWhatAnUpstreamResourceMayCreate(t *testing.T) {
 	dir := t.TempDir()
 	for upstream, want := range map[string]model.Status{
@@ -272,7 +272,10 @@ func TestPlanDoesNotWarnOfWhatAnUpstreamResourceMayCreate(t *testing.T) {
     - second: {path: DIR/a/sub/file, content: x, owner: nginx-user, validate: DIR/check %, require: FIRST}
 `, "DIR", dir)
 		yaml = strings.Replace(yaml, "FIRST", strings.SplitN(upstream, ":", 2)[0]+"#first", 1)
-		if o := walk(t, dir, yaml, engine.Preview)[1]; o.Status != want || len(o.Warnings) > 0 {
+		// The user is named in any case: in a note where the resource upstream may create it.
+		o := walk(t, dir, yaml, engine.Preview)[1]
+		named := map[bool][]string{true: o.Notes, false: o.Warnings}[want == model.MayRun]
+		if o.Status != want || len(o.Warnings)+len(o.Notes) != 1 || len(named) != 1 || !strings.Contains(named[0], "nginx-user") {
 			t.Errorf("after %s: %s", upstream, shown(&o, dir))
 		}
 	}
@@ -284,7 +287,7 @@ func TestUnknownOwnerFailsBeforeAnyChange(t *testing.T) {
 		t.Fatal(err)
 	}
 	planned := one(t, dir, `owner: no-such-user, group: no-such-group`, engine.Preview)
-	if planned.Status != model.WouldRun || len(planned.Warnings) != 1 || !strings.Contains(planned.Reason, "→ no-such-user, group") {
+	if planned.Status != model.WouldRun || len(planned.Warnings) != 2 || !strings.Contains(planned.Reason, "→ no-such-user, group") {
 		t.Errorf("plan: %s", shown(&planned, dir))
 	}
 	applied := one(t, dir, `owner: no-such-user, group: no-such-group`, engine.Apply)

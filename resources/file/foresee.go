@@ -3,52 +3,11 @@ package file
 import (
 	"cmp"
 	"fmt"
-	"path/filepath"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
-
-// isIndependent reports whether a plan can foresee the resource, and what it does to others. A
-// tree, a removal and a link that may lead to a directory affect paths that no outcome names.
-func (f *file) isIndependent() bool {
-	switch {
-	case f.recurse || f.force || f.kind == disk.Missing:
-		return false
-	case f.kind == disk.Link:
-		target := f.w.declaredAt(f.occupiedPath().Target)
-		return target != nil && target.kind == disk.Regular && !target.hasOnlyAttributes()
-	}
-	return !f.readsThroughDeclared()
-}
-
-// readsThroughDeclared reports whether the way to the source passes a declared link or tree.
-func (f *file) readsThroughDeclared() bool {
-	for path := f.source; path != "" && path != filepath.Dir(path); path = filepath.Dir(path) {
-		if other := f.w.declaredAt(path); other != nil && other.ref != f.ref && (other.kind == disk.Link || other.recurse) {
-			return true
-		}
-	}
-	return false
-}
-
-// foreseeSource puts the future content of a source in its place, when an earlier resource of
-// the plan writes it.
-func (f *file) foreseeSource(p *desired) error {
-	if p.ahead == nil || p.source == "" {
-		return nil
-	}
-	outcome, ok := p.ahead.Of(model.PathObject(p.source))
-	if !ok || outcome.Content == nil {
-		p.ahead.Distrust(model.PathObject(p.source))
-		p.ahead.Distrust(model.PathObject(f.w.Disk.Real(p.source)))
-		return nil
-	}
-	text, err := outcome.Content()
-	p.content, p.source = &text, ""
-	return err
-}
 
 // foreseeEntry decides for a directory that an earlier resource of the plan creates, as a user
 // does with its home. It returns false when the disk decides.

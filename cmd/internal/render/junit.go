@@ -195,7 +195,7 @@ func resourceCase(o *model.ResourceReport) junitCase {
 // failureType returns the kind of a failure: one of a few that readers filter by.
 func failureType(o *model.ResourceReport) string {
 	switch {
-	case strings.Contains(o.Reason, "timed out after "):
+	case o.Has(model.CauseTimeout):
 		return "timeout"
 	case o.Signal != "":
 		return "signal"

@@ -89,7 +89,7 @@ func isRefreshed(o *model.ResourceReport) bool {
 	if o.Action == model.ActionRemove { // a stopped service is not refreshed
 		return false
 	}
-	return len(o.RefreshedBy) > 0 || strings.HasPrefix(o.Reason, "refresh ")
+	return len(o.RefreshedBy) > 0 || o.Has(model.CauseRefresh)
 }
 
 // isDue reports whether a resource of a plan would or may run.
@@ -143,6 +143,9 @@ func reasonText(o *model.ResourceReport) string {
 	}
 	if !isUnresolved(o) && strings.HasPrefix(reason, "creates /") { // people read the property as a verb
 		reason = reason[len("creates "):]
+	}
+	if initial := model.DescribeInitial(o.Causes); initial != "" && isDue(o) {
+		reason += " (" + initial + ")"
 	}
 	if o.OutsideSince != "" {
 		const cause = "(" + model.ChangedOutside

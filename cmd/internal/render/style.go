@@ -106,7 +106,7 @@ func actionSymbol(a model.Action) string {
 
 // isExcluded reports whether the condition of a resource excludes this machine.
 func isExcluded(o *model.ResourceReport) bool {
-	return o.Status == model.Stable && strings.HasPrefix(o.Reason, "skipped (")
+	return o.Status == model.Stable && o.Has(model.CauseOff)
 }
 
 // verb is what a resource does, and what it did.

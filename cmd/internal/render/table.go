@@ -224,7 +224,7 @@ func noteText(o *model.ResourceReport, verbose bool) string {
 	case model.Failed:
 		return failureNote(o, reason, took)
 	case model.Interrupted:
-		return addDuration(reason, took)
+		return addDuration(o, reason, took)
 	}
 	return reason
 }
@@ -259,11 +259,10 @@ func successNote(o *model.ResourceReport, reason, took string, verbose bool) str
 
 // addDuration appends to a reason how long the command ran, if the reason says
 // how the command ended. Other reasons (a timeout) speak of a time already.
-func addDuration(reason, took string) string {
-	for _, how := range []string{"exit ", "killed by ", "interrupted by "} {
-		if took != "" && strings.HasPrefix(reason, how) {
-			return reason + " after " + took
-		}
+func addDuration(o *model.ResourceReport, reason, took string) string {
+	ended := o.Type == "exec" && (o.Has(model.CauseExit) || o.Has(model.CauseSignal))
+	if took != "" && (ended || o.Status == model.Interrupted && strings.HasPrefix(reason, "interrupted by ")) {
+		return reason + " after " + took
 	}
 	return reason
 }
@@ -271,7 +270,7 @@ func addDuration(reason, took string) string {
 // failureNote adds to a reason the facts that a reason must not hold, because
 // they differ from run to run.
 func failureNote(o *model.ResourceReport, reason, took string) string {
-	reason = addDuration(reason, took)
+	reason = addDuration(o, reason, took)
 	if o.Attempts > 1 {
 		reason += fmt.Sprintf(", %d attempts", o.Attempts)
 	}

@@ -261,9 +261,9 @@ func (t *textReport) failureHead(o *model.ResourceReport) {
 	reason, _ := cutSearched(o.Reason)
 	head := escape.Text(o.ID + " " + joinReason(statusText(o.Status), reason))
 	switch {
-	case o.Exit != nil && o.Expects != "" && strings.HasPrefix(o.Reason, "exit "):
+	case o.Exit != nil && o.Expects != "" && o.Has(model.CauseExit):
 		head += " (" + o.Expects + ")"
-	case o.Reason == "killed by SIGKILL": // settle's own kills have a longer reason
+	case o.Type == "exec" && o.Signal == "SIGKILL" && o.Has(model.CauseSignal): // not a kill by settle
 		head += " (out of memory?)"
 	case ignoredSignal(o):
 		head += ", then killed by SIGKILL"

@@ -46,13 +46,13 @@ type Env struct {
 // programTimeout limits a validator or a system program whose resource has no timeout.
 const programTimeout = 5 * time.Minute
 
-// NeedRoot returns an error unless settle runs as root. what is such as "changing users". Check
+// NeedRoot returns an error unless settle runs as root. work is such as "changing users". Check
 // adds the error to its obstacles, and Run returns it.
-func (e *Env) NeedRoot(what string) error {
+func (e *Env) NeedRoot(work string) error {
 	if e.Root {
 		return nil
 	}
-	return model.NotPermitted(errors.New(what + " needs root"))
+	return model.NotPermitted(errors.New(work + " needs root"))
 }
 
 // Sum returns a digest of texts under the key of the state directory, so that a reader of the

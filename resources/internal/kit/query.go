@@ -11,7 +11,7 @@ type Query[T any] struct {
 	acted  int
 }
 
-// Get returns the answer, and calls read when there is none. acted is Ask.Acted: the answer is
+// Get returns the answer, and calls read without one. acted is Ask.Acted: the answer is
 // out of date once a resource of another type has acted. Others wait for the same call of read.
 func (q *Query[T]) Get(acted int, read func() (T, error)) (T, error) {
 	q.mu.Lock()

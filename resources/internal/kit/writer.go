@@ -105,7 +105,7 @@ func (w Writer) Remove(f File, effect *model.Effect) error {
 	return err
 }
 
-// prepare removes what a killed run left beside the file, and makes the backup.
+// prepare removes the remains of a killed run beside the file, and makes the backup.
 func (w Writer) prepare(f File, effect *model.Effect) error {
 	if err := w.Disk.CheckOutsideState(f.place(), w.StateDir, false); err != nil {
 		return err

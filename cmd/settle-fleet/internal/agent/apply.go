@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/machine"
@@ -81,7 +80,7 @@ func (a *Agent) note(s *status.Release, code int, report *runner.Report) {
 		a.settle = report.Version
 		s.Run.ID, s.Run.Started, s.Run.Summary = report.Run, report.Started, counted(report.Summary)
 		s.Why = shorten(report.Error)
-		if s.State == status.Later && strings.Contains(report.Error, ": paused by ") {
+		if s.State == status.Later && report.IsPaused() {
 			s.State = status.Paused
 		}
 		all := failures(report)

@@ -302,7 +302,7 @@ func (t *teller) report(ctx context.Context, run string) (text []byte, going boo
 	if err != nil {
 		return nil, false, fmt.Errorf("run %s: %w", run, err)
 	}
-	return text, report.Error == "the run goes on", nil
+	return text, report.IsRunning(), nil
 }
 
 // OtherInstances returns the instances that told last under the name of an

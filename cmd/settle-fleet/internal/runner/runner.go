@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/told"
+	"github.com/settle-cm/settle/model"
 )
 
 // Exit codes of settle that an agent tells apart.
@@ -56,14 +57,15 @@ func (m Manifest) args() []string {
 
 // Report is the part of settle's report that an agent looks at.
 type Report struct {
-	Version   string    `json:"version"` // of settle
-	Run       string    `json:"run"`
-	Started   time.Time `json:"started"`
-	ExitCode  int       `json:"exit_code"`
-	Error     string    `json:"error"`
-	Summary   Summary   `json:"summary"`
-	Problems  []Problem `json:"problems"`
-	Resources []Outcome `json:"resources"`
+	Version   string        `json:"version"` // of settle
+	Run       string        `json:"run"`
+	Started   time.Time     `json:"started"`
+	ExitCode  int           `json:"exit_code"`
+	Error     string        `json:"error"`
+	Causes    []model.Cause `json:"causes"`
+	Summary   Summary       `json:"summary"`
+	Problems  []Problem     `json:"problems"`
+	Resources []Outcome     `json:"resources"`
 }
 
 // Summary counts the resources of a run by status.
