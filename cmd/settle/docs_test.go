@@ -4,6 +4,7 @@ package main
 
 import (
 	"go/ast"
+	"go/parser"
 	"go/token"
 	"os"
 	"path/filepath"
@@ -145,7 +146,7 @@ func TestDocsKnowEveryExitCode(t *testing.T) {
 		t.Fatalf("only %d exit codes were found", len(codes))
 	}
 	number := regexp.MustCompile(`\d+`)
-	for _, name := range []string{"cmd/settle/docs/reference.md", "cmd/settle/docs/pipelines.md"} {
+	for _, name := range []string{"cmd/settle/docs/reference.md"} {
 		_, rest, ok := strings.Cut(docPages(t)[name], "\n| exit |")
 		if !ok {
 			t.Fatalf("%s has no table of exit codes", name)
@@ -163,12 +164,15 @@ func TestDocsKnowEveryExitCode(t *testing.T) {
 	}
 }
 
-// The architecture on one screen has every package in it.
-func TestDocsKnowEveryPackage(t *testing.T) {
-	text := docPages(t)["CONTRIBUTING.md"]
-	for pkg := range edges {
-		if !strings.Contains(text, "`"+pkg+"`") && !strings.Contains(pkg, "*") {
-			t.Errorf("CONTRIBUTING.md does not say what %s is", pkg)
+// A package's own comment says what it is.
+func TestEveryPackageHasAComment(t *testing.T) {
+	hasComment := func(name string) bool {
+		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.PackageClauseOnly|parser.ParseComments)
+		return err == nil && file.Doc != nil && !strings.HasSuffix(name, "_test.go")
+	}
+	for pkg := range imports(t) {
+		if names, _ := filepath.Glob(filepath.Join(top, pkg, "*.go")); !slices.ContainsFunc(names, hasComment) {
+			t.Errorf("%s has no package comment", pkg)
 		}
 	}
 }

@@ -1,15 +1,7 @@
-# A small manifest: it creates a file once, and prints the file when it is new.
+# A small manifest: it writes a file, and prints the file when it has changed.
 name: example-hello
 resources:
+  - file:
+      - greeting: {path: work/hello/greeting.txt, content: "hello from ${host.os}\n", parents: true}
   - exec:
-      - greet:
-          description: a greeting in a file
-          provider: shell
-          command: mkdir -p work/hello && echo "hello from $(uname -s)" > work/hello/greeting.txt
-          creates: work/hello/greeting.txt
-      - show:
-          description: show it when it is new
-          command: cat work/hello/greeting.txt
-          refreshonly: true
-          subscribe: exec#greet
-          logoutput: true
+      - show: {command: cat work/hello/greeting.txt, refreshonly: true, subscribe: file#greeting, logoutput: true}

@@ -71,11 +71,12 @@ func (w *docWorld) command(name string, args ...string) *exec.Cmd {
 func (w *docWorld) do(b *docBlock) error {
 	why, leave := b.mark("not run")
 	_, isPicture := b.mark("picture") // TestPicturesShowTheirBlocks runs it
+	_, isServer := b.mark("server")   // TestPagesOnAServer runs it
 	reason, syntax := b.mark("syntax only")
 	switch {
 	case (leave || syntax) && len(strings.Fields(why+reason)) < 3:
 		return errors.New("why is it not run?")
-	case leave || isPicture:
+	case leave || isPicture || isServer:
 		return nil
 	}
 	for _, m := range b.marks {
