@@ -34,7 +34,7 @@ const (
 
 // The causes that the engine adds.
 const (
-	CauseRefresh  CauseKind = "refresh"  // a publisher has changed, or a refresh is owed
+	CauseRefresh  CauseKind = "refresh"  // a publisher has changed, or a refresh is owed; To is restart or reload for a service
 	CauseOff      CauseKind = "off"      // its when is false
 	CauseUpstream CauseKind = "upstream" // the resource in Object may change what the check has read
 	CauseExit     CauseKind = "exit"     // it failed, and its last process ended with the exit code in To

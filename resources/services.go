@@ -19,7 +19,8 @@ func services(command func(argv []string, extra ...string) model.Command) servic
 		Managers: []service.Manager{
 			{
 				Name: "systemd", IsInstalled: func() bool { return system.IsInstalled("systemctl") }, IsBooted: systemd.IsBooted,
-				Show: sd.Show, ReadFileStates: sd.ReadFileStates, Do: sd.Do, Log: sd.Log, FindFailedDependency: sd.FindFailedDependency, Names: systemd.Names, ShowsMany: true,
+				Show: sd.Show, ReadFileStates: sd.ReadFileStates, Do: sd.Do, Log: sd.Log, FindFailedDependency: sd.FindFailedDependency,
+				Names: systemd.Names, AskedLinks: systemd.AskedLinks, HasLink: systemd.HasLink, ShowsMany: true,
 			},
 			{
 				Name: "openrc", IsInstalled: func() bool { return system.IsInstalled("rc-service") }, IsBooted: openrc.IsBooted,

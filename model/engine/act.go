@@ -85,7 +85,9 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 		d.Act, d.MayChange, o.Reason = true, true, left.Error()
 	case err == nil && d.Act && t.Ask.Refresh == model.Yes:
 		o.RefreshedBy = refreshers(t.Ask)
-		o.Causes = append(o.Causes, model.Cause{Kind: model.CauseRefresh})
+		if !model.HasCause(o.Causes, model.CauseRefresh) {
+			o.Causes = append(o.Causes, model.Cause{Kind: model.CauseRefresh})
+		}
 	}
 	return o, d, err
 }

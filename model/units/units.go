@@ -18,7 +18,7 @@ type Unit struct {
 	File       string        // UnitFileState, "" where there is no unit file
 	Hidden     string        // of a masked unit: File as it is without the mask
 	Fragment   string        // path of the unit file, "" without one
-	Modified   time.Time     // of the unit file
+	Modified   time.Time     // the latest of the unit file and its drop-ins
 	Linked     string        // the file elsewhere that Fragment links to (`systemctl link`), "" for a file in its place
 	Result     string        // success, or how the unit failed
 	ExitStatus int           // of the main process
@@ -30,6 +30,9 @@ type Unit struct {
 	CanReload  bool
 	CanStart   bool // false for a unit that refuses a manual start
 }
+
+// Respawning is the Sub of a service whose program has ended, and that OpenRC is about to start again.
+const Respawning = "respawning"
 
 // suffixes are the kinds of units.
 var suffixes = []string{
@@ -88,6 +91,8 @@ func (u Unit) WhyNotRunning() string {
 		return "failed, and systemd is about to restart it"
 	case u.Sub == "auto-restart":
 		return fmt.Sprintf("restarts again and again (NRestarts %d)", u.Restarts)
+	case u.Sub == Respawning:
+		return "its program has ended, and supervise-daemon is about to restart it"
 	case u.Active == "activating":
 		return "is starting"
 	case u.Active == "failed" && u.ExitStatus != 0:

@@ -29,6 +29,7 @@ var statuses = map[int][2]string{
 	8:  {"activating", "starting"},
 	16: {"activating", "inactive"},
 	32: {"failed", "crashed"},
+	64: {"failed", unsupervised},
 }
 
 // Manager runs rc-service and rc-update.
@@ -96,12 +97,16 @@ func (m Manager) show(ctx context.Context, timeout time.Duration, name string) (
 		state = statuses[32]
 	}
 	u.Active, u.Sub = state[0], state[1]
+	readSupervised(&u)
 	if u.Active == "failed" {
 		u.Result = u.Sub
 	}
 	// OpenRC makes this link at every start.
 	if info, err := os.Lstat(filepath.Join("/run/openrc/started", name)); err == nil {
 		u.Invocation = info.ModTime().String()
+		if exit.Code == 1 && !setsStatus(text) && !hasDied(text, name) { // a start or a stop then fails with the cause
+			u.Active, u.Sub, u.Result = "unknown", "its script fails", ""
+		}
 	}
 	return u, nil
 }
@@ -123,6 +128,15 @@ var reloadCommand = model.Pattern(`(?m)^\s*(extra_started_commands=.*\breload\b|
 // declaresReload reports whether a service script has a reload command.
 func declaresReload(script []byte) bool { return reloadCommand().Match(script) }
 
+var statusFunction = model.Pattern(`(?m)^\s*status\s*\(\)`)
+
+// setsStatus reports whether a service script chooses the exit code of status itself. Otherwise 1
+// is an error of openrc-run, such as a missing file of required_files, and the program may run.
+func setsStatus(script []byte) bool {
+	first, _, _ := strings.Cut(string(script), "\n")
+	return !strings.Contains(first, "openrc-run") || statusFunction().Match(script)
+}
+
 var (
 	pidFile     = model.Pattern(`(?m)^\s*pidfile=["']?([^"'\s]+)`)
 	serviceName = model.Pattern(`\$(RC_)?SVCNAME\b|\$\{(RC_)?SVCNAME\}`)
@@ -143,8 +157,7 @@ func hasDied(script []byte, name string) bool {
 	if err != nil {
 		return false
 	}
-	_, err = os.Stat(fmt.Sprintf("/proc/%d", pid))
-	return errors.Is(err, os.ErrNotExist)
+	return isGone(pid)
 }
 
 // Do takes one step (start, stop, restart, reload, enable, disable, reset-failed) and
@@ -161,22 +174,28 @@ func (m Manager) Do(ctx context.Context, stage model.Stage, timeout time.Duratio
 		return m.act(ctx, timeout, append([]string{"rc-update", "-q", "del", name}, findRunlevels(name)...)...)
 	case "reset-failed":
 		return "", nil
-	case "start", "restart":
-		return m.start(ctx, timeout, verb, name)
-	case "stop", "reload":
+	case "start", "restart", "stop":
+		return m.changeState(ctx, timeout, verb, name)
+	case "reload":
 		return m.act(ctx, timeout, "rc-service", name, verb)
 	}
 	return "", fmt.Errorf("openrc has no %s", verb)
 }
 
-// start starts or restarts a service. OpenRC counts one whose process was killed as
+// changeState starts, restarts or stops a service. OpenRC counts one whose process was killed as
 // started, and fails to stop it: zap makes it forget that.
-func (m Manager) start(ctx context.Context, timeout time.Duration, verb, name string) (string, error) {
+func (m Manager) changeState(ctx context.Context, timeout time.Duration, verb, name string) (string, error) {
 	u, err := m.show(ctx, timeout, name)
 	if err != nil {
 		return "", err
 	}
-	if u.Active == "failed" {
+	switch {
+	case u.Active == unsupervised:
+		return "", refuseOrphan(name)
+	case verb == "stop":
+	case u.Sub == units.Respawning: // start does nothing while the supervisor runs
+		verb = "restart"
+	case u.Active == "failed":
 		if text, err := m.act(ctx, timeout, "rc-service", name, "zap"); err != nil {
 			return text, err
 		}

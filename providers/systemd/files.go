@@ -64,28 +64,23 @@ func linkedFile(fragment string) string {
 	return target
 }
 
+// findLinked is linkedFile for a loaded unit. systemd 239 names the target of the link as its file.
+func findLinked(id, fragment string) string {
+	if target := linkedFile(fragment); target != "" || fragment == "" || slices.Contains(directories, filepath.Dir(fragment)) {
+		return target
+	}
+	if linkedFile(findFragment(id)) == fragment {
+		return fragment
+	}
+	return ""
+}
+
 // hasNewDropIn reports whether a unit has drop-ins of which systemd has loaded none.
 // It does not notice the first one itself: NeedDaemonReload looks only into directories
 // that were there when the unit was loaded (seen with systemd 252).
 func hasNewDropIn(id, loaded string) bool {
-	for _, name := range []string{id, units.Template(id)} {
-		if name == "" {
-			continue
-		}
-		for _, dir := range directories[:4] { // the last one is the fourth, or a link to it
-			entries, err := os.ReadDir(filepath.Join(dir, name+".d"))
-			if err != nil {
-				continue // most units have none
-			}
-			for _, e := range entries {
-				// A file of this name in another directory may have taken its place.
-				if strings.HasSuffix(e.Name(), ".conf") && !strings.Contains(loaded, "/"+e.Name()) {
-					return true
-				}
-			}
-		}
-	}
-	return false
+	// A file of this name in another directory may have taken its place.
+	return slices.ContainsFunc(findDropIns(id), func(path string) bool { return !strings.Contains(loaded, "/"+filepath.Base(path)) })
 }
 
 // findHidden returns the state that a masked unit has without its mask: enabled, disabled or

@@ -42,16 +42,21 @@ func (m Manager) Show(ctx context.Context, timeout time.Duration, names ...strin
 	if !IsBooted() {
 		return findUnits(names), nil
 	}
-	text, err := m.show(ctx, timeout, properties, names...)
+	text, err := m.show(ctx, timeout, properties, append(slices.Clip(names), witness)...)
 	if err != nil {
 		return nil, err
 	}
-	list := Parse(text, m.Clock())
-	if len(list) != len(names) {
-		return nil, fmt.Errorf("systemctl show: %d units were asked for, %d were answered", len(names), len(list))
+	blocks := parseBlocks(text)
+	if len(blocks) != len(names)+1 {
+		return nil, fmt.Errorf("systemctl show: %d units were asked for, %d were answered", len(names)+1, len(blocks))
 	}
-	for i := range list {
-		list[i].Name = names[i]
+	list, now := make([]units.Unit, len(names)), m.Clock()
+	for i, name := range names {
+		list[i] = parseUnit(blocks[i], now)
+		list[i].Name = name
+		if blocks[len(names)]["NeedDaemonReload"] == "yes" { // so it says nothing about this unit
+			list[i].Stale = list[i].Modified.After(lastLoad()) || hasNewDropIn(list[i].ID, blocks[i]["DropInPaths"])
+		}
 	}
 	return list, nil
 }
@@ -83,7 +88,7 @@ func (m Manager) FindFailedDependency(ctx context.Context, timeout time.Duration
 			if v["ActiveState"] == "failed" && v["Id"] != unit {
 				return v["Id"]
 			}
-			for _, name := range strings.Fields(v["Requires"] + " " + v["Requisite"] + " " + v["BindsTo"]) {
+			for _, name := range parseList(v["Requires"] + " " + v["Requisite"] + " " + v["BindsTo"]) {
 				if !slices.Contains(found, name) {
 					found = append(found, name)
 				}
@@ -120,18 +125,26 @@ func parseBlocks(output string) []map[string]string {
 	return list
 }
 
+// parseList reads a list of systemctl show. It quotes an item with a backslash, as in an escaped name.
+func parseList(text string) []string {
+	items := strings.Fields(text)
+	for i, item := range items {
+		if plain, err := strconv.Unquote(item); err == nil {
+			items[i] = plain
+		}
+	}
+	return items
+}
+
 func parseUnit(v map[string]string, now time.Duration) units.Unit {
 	number := func(key string) int {
 		n, _ := strconv.Atoi(v[key]) // a unit that is no service has no such property
 		return n
 	}
-	var modified time.Time // a generated file is written at each daemon-reload
-	if info, err := os.Stat(v["FragmentPath"]); err == nil && !strings.HasPrefix(v["FragmentPath"], "/run/systemd/generator") {
-		modified = info.ModTime()
-	}
+	modified := lastModified(append(parseList(v["DropInPaths"]), v["FragmentPath"]))
 	return units.Unit{
 		ID: v["Id"], Load: v["LoadState"], Active: v["ActiveState"], Sub: v["SubState"],
-		File: v["UnitFileState"], Fragment: v["FragmentPath"], Modified: modified, Linked: linkedFile(v["FragmentPath"]), Result: v["Result"],
+		File: v["UnitFileState"], Fragment: v["FragmentPath"], Modified: modified, Linked: findLinked(v["Id"], v["FragmentPath"]), Result: v["Result"],
 		ExitStatus: number("ExecMainStatus"), Restarts: number("NRestarts"), Invocation: v["InvocationID"],
 		Up:        now - time.Duration(number("ActiveEnterTimestampMonotonic"))*time.Microsecond,
 		Transient: v["Type"] == "oneshot" && v["RemainAfterExit"] == "no",
@@ -229,6 +242,8 @@ func (m Manager) Do(ctx context.Context, stage model.Stage, timeout time.Duratio
 			return "", nil
 		}
 		return m.systemctl(ctx, timeout, nil, verb)
+	case "unlink": // of a path that AskedLinks returned
+		return removeLink(unit)
 	case "enable", "reenable", "link", "mask":
 		return m.changeLinks(ctx, timeout, verb, "--", unit)
 	case "disable", "unmask":
@@ -237,7 +252,10 @@ func (m Manager) Do(ctx context.Context, stage model.Stage, timeout time.Duratio
 		}
 		// Links that last until the next boot are kept apart, and hold as long as they are there.
 		runtime, err := m.changeLinks(ctx, timeout, verb, "--runtime", "--", unit)
-		if err != nil {
+		switch {
+		case strings.Contains(runtime, "--runtime cannot be used"): // systemd 239, whose plain call covers both
+			runtime = ""
+		case err != nil:
 			return runtime, err
 		}
 		text, err := m.changeLinks(ctx, timeout, verb, "--", unit)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -24,7 +25,7 @@ type work struct {
 // step is one call of the service manager.
 type step struct {
 	verb  string
-	unit  string // or the path of a unit file
+	unit  string // or the path of a unit file or link
 	maybe bool   // it may turn out to change nothing
 }
 
@@ -74,10 +75,37 @@ func (w *work) reason(ask model.Ask, refreshed bool) string {
 	return strings.Join(w.reasons, ", ")
 }
 
+// causes returns the steps as data, for a unit in state u.
+func (w *work) causes(object model.Object, u units.Unit) (list []model.Cause) {
+	for _, s := range w.steps {
+		c := model.Cause{Kind: model.CauseDiffers, Object: object}
+		switch s.verb {
+		case "start":
+			c.Property, c.From, c.To = "ensure", u.Active, "running"
+		case "stop":
+			c.Property, c.From, c.To = "ensure", u.Active, "stopped"
+		case "enable", "disable":
+			c.Property, c.From, c.To = "enable", u.File, s.verb+"d"
+		case "mask", "unmask":
+			c.Property, c.From, c.To = "masked", strconv.FormatBool(s.verb == "unmask"), strconv.FormatBool(s.verb == "mask")
+		case "restart", "reload":
+			c.Kind, c.Property, c.To = model.CauseRefresh, "refresh", s.verb
+		default:
+			continue
+		}
+		if c.From == c.To { // only its links differ
+			c.From, c.To = "", ""
+		}
+		list = append(list, c)
+	}
+	return list
+}
+
 // situation holds the inputs of a decision that are not part of the unit's state.
 type situation struct {
 	refreshed bool // a unit that runs is restarted or reloaded as well
 	linkless  bool // the last `systemctl enable` made no link, so the next one may not either
+	links     links
 }
 
 // decide compares a unit with its declaration. The error says why the declared state
@@ -91,7 +119,7 @@ func (d *declaration) decide(u units.Unit, in situation) (work, error) {
 	if u.IsMasked() && w.isDue() { // it is unmasked first
 		behind.File = u.Hidden
 	}
-	if err := d.decideEnable(behind, in.linkless, &w); err != nil {
+	if err := d.decideEnable(behind, in, &w); err != nil {
 		return w, err
 	}
 	if err := d.decideRun(u, in.refreshed, &w); err != nil {
@@ -138,21 +166,19 @@ func (d *declaration) decideMask(u units.Unit, w *work) error {
 	return nil
 }
 
-func (d *declaration) decideEnable(u units.Unit, linkless bool, w *work) error {
+func (d *declaration) decideEnable(u units.Unit, in situation, w *work) error {
 	switch {
 	case d.enable == nil:
 		return nil
 	case !*d.enable:
-		d.decideDisable(u, w)
+		d.decideDisable(u, in.links, w)
 		return nil
 	case u.Load == "not-found":
 		return d.missing()
 	}
 	switch u.File {
 	case "enabled":
-		if u.Stale { // its [Install] section may have changed
-			w.add("reenable", fileOf(u), "its unit file changed since systemd loaded it", "enabled by the old unit file", "enabled by the new unit file")
-		}
+		in.links.follow(u, w)
 	case "static", "generated":
 		w.warnings = append(w.warnings, whyNotEnabled(d.unit, u.File))
 	case "indirect", "alias":
@@ -162,7 +188,7 @@ func (d *declaration) decideEnable(u units.Unit, linkless bool, w *work) error {
 	case "transient", "bad", "":
 		return fmt.Errorf("%s cannot be enabled: its unit file is %q", d.unit, u.File)
 	default: // disabled, enabled-runtime, linked, linked-runtime
-		if linkless {
+		if in.linkless {
 			w.addMaybe("enable", u.ID, u.File+": the last systemctl enable made no link")
 			break
 		}
@@ -179,16 +205,10 @@ func whyNotEnabled(unit, state string) string {
 	return unit + " is generated from other configuration, such as /etc/fstab, and cannot be enabled: change that configuration"
 }
 
-// fileOf returns the name of a unit for steps that remove all its links. For a linked unit it is
-// the path of the file elsewhere, because the link in the unit directory is removed as well.
-func fileOf(u units.Unit) string {
-	if u.Linked != "" {
-		return u.Linked
+func (d *declaration) decideDisable(u units.Unit, l links, w *work) {
+	if u.File == "indirect" && len(l.made) > 0 { // its Also= has enabled other units
+		u.File = "enabled"
 	}
-	return u.ID
-}
-
-func (d *declaration) decideDisable(u units.Unit, w *work) {
 	switch u.File {
 	case "enabled", "enabled-runtime":
 		w.add("disable", u.ID, "enabled", u.File, "disabled")
@@ -235,7 +255,7 @@ func (d *declaration) checkRestarts(u units.Unit, w *work) {
 	case u.Restarts == 0:
 	case u.Up < loopTime:
 		w.addMaybe("watch", u.ID, fmt.Sprintf("the service manager restarted it %s ago (NRestarts %d)", u.Up.Round(time.Millisecond), u.Restarts))
-	case u.Up < recentTime:
+	case u.Up < recentTime && units.Suffix(d.unit) != "": // OpenRC has no journal to point to
 		w.warnings = append(w.warnings, fmt.Sprintf("%s ended by itself and was restarted %s ago (NRestarts %d): see journalctl -u %s",
 			d.unit, u.Up.Round(time.Second), u.Restarts, d.unit))
 	}

@@ -120,14 +120,15 @@ func TestDecideEnable(t *testing.T) {
 	on, off := declaration{ensure: "any", enable: yes()}, declaration{ensure: "any", enable: no()}
 	stale, linked := unitIn("inactive", "dead", "enabled"), unitIn("inactive", "dead", "enabled")
 	stale.Stale, linked.Linked = true, "/opt/x.service"
-	staleLinked := linked
-	staleLinked.Stale = true
+	moved := situation{links: links{missing: []string{"b.target.wants/x.service"}, obsolete: []string{"a.target.wants/x.service"}}}
+	also := situation{links: links{made: []string{"sockets.target.wants/x.socket"}}}
 	missing := units.Unit{ID: "x.service", Load: "not-found"}
 	file := func(state string) units.Unit { return unitIn("inactive", "dead", state) }
 	for name, r := range map[string]row{
 		"true: enabled":                     {d: on, unit: file("enabled")},
-		"true: enabled, file changed":       {d: on, unit: stale, steps: "reenable"}, // s6
-		"true: enabled, linked, changed":    {d: on, unit: staleLinked, steps: "reenable /opt/x.service"},
+		"true: enabled, file changed":       {d: on, unit: stale},
+		"true: enabled, Install changed":    {d: on, unit: stale, in: moved, steps: "enable, unlink a.target.wants/x.service"},
+		"false: indirect, with links":       {d: off, unit: file("indirect"), in: also, steps: "disable"},
 		"true: alias":                       {d: on, unit: file("alias"), steps: "enable?"},
 		"true: disabled":                    {d: on, unit: file("disabled"), steps: "enable"},
 		"true: disabled, nothing to link":   {d: on, unit: file("disabled"), in: situation{linkless: true}, steps: "enable?"},

@@ -28,6 +28,10 @@ type Manager struct {
 	Log func(ctx context.Context, timeout time.Duration, unit string, since time.Time) string
 	// FindFailedDependency returns the failed unit that kept another one from starting, "" for none.
 	FindFailedDependency func(ctx context.Context, timeout time.Duration, unit string) string
+	// AskedLinks returns the links that enabling a unit makes, and HasLink reports whether one
+	// exists. Both are nil where a unit does not choose its links.
+	AskedLinks func(unit string) []string
+	HasLink    func(link string) bool
 	// Names returns the names of the units that have a file, with their suffix.
 	Names func() []string
 

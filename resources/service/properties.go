@@ -11,7 +11,7 @@ const example = `- nginx:
 
 const more = `settle looks at the service itself, in a plan too: no creates, onlyif or unless is needed. With systemd it runs systemctl show, and systemctl is-enabled for units that are not enabled, once for all services; with OpenRC it runs rc-service status.
 
-A service that is as declared is left alone. Only a change of a resource to which it subscribes restarts it. It waits for files of the manifest that are its unit file or drop-ins, and systemd loads them before anything happens (daemon-reload).
+A service that is as declared is left alone. Only a change of a resource to which it subscribes restarts it. It waits for files of the manifest that are its unit file or drop-ins. systemd loads such a file as soon as settle has changed it (daemon-reload), also when no service is declared.
 
 A failure shows the last lines that the service wrote.`
 
@@ -35,6 +35,8 @@ Where no service manager runs, as in a container or while an image is built, onl
 		Name: "enable", Kind: model.Bool, Default: "unchanged", Meaning: "whether the service starts at boot",
 		More: `A static unit has no [Install] section, and a generated one comes from another file such as /etc/fstab. Neither can be enabled: that is a warning.
 
+When the [Install] section of an enabled unit changes, settle makes the links that it newly asks for, and removes those that it no longer asks for. Other links stay, such as those of systemctl add-wants.
+
 systemd cannot tell whether an indirect unit is enabled (its [Install] section names other units). Each run enables it, and a plan says "may run". It counts as changed only when systemctl made a link.
 
 With OpenRC a service is added to the runlevel default. One in boot or sysinit is enabled, too.`,
@@ -55,7 +57,7 @@ A refresh that fails stays owed: the next run tries it again.`,
 	},
 	{
 		Name: "steady", Kind: model.Duration, Default: "1s", Meaning: "how long the service must keep running after a start, restart or reload; 0 turns this check off",
-		More:    `For systemd, a program that dies right after its start has succeeded. settle watches it for this time, and the resource fails when the unit has stopped or was restarted meanwhile. Other resources run in this time, unless fail_fast is set. A unit that systemd restarted by itself less than ten seconds ago is watched too.`,
+		More:    `For the service manager, a program that dies right after its start has succeeded. settle watches it for this time, and the resource fails when the unit has stopped or was restarted meanwhile. Other resources run in this time, unless fail_fast is set. A unit that the service manager restarted by itself less than ten seconds ago is watched too.`,
 		Example: "5s",
 	},
 	{

@@ -18,11 +18,14 @@ type query struct {
 	acted    int                   // the latest Ask.Acted
 	changed  time.Time             // when anything but a service may have changed files
 	loaded   time.Time             // when the manager began to load all files the last time
-	// modified has the times of the unit files at the first look, and stale the units whose
-	// files are newer than what the manager had loaded. It forgets that when it loads them.
-	modified map[string]time.Time
-	stale    map[string]bool
+	began    time.Time             // of the run
+	// stale has the units whose files are newer than what the manager had loaded, or than the
+	// run. The manager forgets that when it loads them.
+	stale map[string]bool
 }
+
+// fileTick is how far the times of files may lag behind the clock.
+const fileTick = 10 * time.Millisecond
 
 // asked is a unit to ask about.
 type asked struct {
@@ -39,6 +42,16 @@ func (q *query) add(d *declaration) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.declared = append(q.declared, d.asked())
+}
+
+// names returns the declared units, as a manager writes them.
+func (q *query) names(m Manager) (names []string) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for _, a := range q.declared {
+		names = append(names, m.nameFor(a.unit))
+	}
+	return names
 }
 
 // look returns the state of a declared unit. acted is Ask.Acted: when it has grown, all
@@ -102,7 +115,7 @@ func (q *query) unanswered(after string, limit int) []asked {
 func (q *query) learn(ctx context.Context, m Manager, batch []asked) error {
 	list, err := m.ask(ctx, batch)
 	if q.stale == nil {
-		q.stale, q.modified = map[string]bool{}, map[string]time.Time{}
+		q.stale = map[string]bool{}
 	}
 	for i, u := range list {
 		name := batch[i].unit
@@ -110,11 +123,7 @@ func (q *query) learn(ctx context.Context, m Manager, batch []asked) error {
 		if u.Stale {
 			q.changed = time.Now()
 		}
-		first, known := q.modified[name]
-		q.stale[name] = q.stale[name] || u.Stale || known && !u.Modified.Equal(first)
-		if !known {
-			q.modified[name] = u.Modified
-		}
+		q.stale[name] = q.stale[name] || u.Stale || u.Modified.After(q.began)
 	}
 	return err
 }
@@ -143,7 +152,6 @@ func (q *query) forgetStale(unit string) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	delete(q.stale, unit)
-	delete(q.modified, unit)
 }
 
 // ask returns the state of units: one process tells how they run, and another one whether

@@ -23,6 +23,7 @@ type run struct {
 	changed  bool      // a step had an effect that a look at the unit does not show
 	linked   time.Time // when links were changed of which the manager does not know yet
 	linkless bool      // enable succeeded and made no link
+	traces   []model.Trace
 }
 
 func newRun(m Manager, d declaration, s *service, stage model.Stage) *run {
@@ -66,7 +67,7 @@ func (r *run) do(ctx context.Context, s step) (string, error) {
 	case err == nil:
 		return text, nil
 	case ctx.Err() == nil && !r.deadline.IsZero() && !time.Now().Before(r.deadline): // its error names only the time that was left
-		err = fmt.Errorf("timed out after %s", r.timeout)
+		err = fmt.Errorf("%w after %s", model.ErrTimedOut, r.timeout)
 	}
 	return text, fmt.Errorf("%s: %w", s.verb, err)
 }
@@ -87,7 +88,7 @@ func (r *run) text() string { return strings.Join(r.said, "\n") }
 // reach takes all steps that are due, and stops at the first failure. It returns the verb
 // that started, stopped or refreshed the unit, "" for none.
 func (r *run) reach(ctx context.Context, u units.Unit, refreshed bool) (verb string, err error) {
-	w, err := r.decide(u, situation{refreshed: refreshed})
+	w, err := r.decideNow(u, refreshed)
 	if err != nil || !w.isDue() {
 		return "", err
 	}
@@ -101,7 +102,7 @@ func (r *run) reach(ctx context.Context, u units.Unit, refreshed bool) (verb str
 		if u, err = r.look(ctx); err != nil {
 			return "", err
 		}
-		if w, err = r.decide(u, situation{refreshed: refreshed}); err != nil {
+		if w, err = r.decideNow(u, refreshed); err != nil {
 			return "", err
 		}
 	}
@@ -116,8 +117,14 @@ func (r *run) reach(ctx context.Context, u units.Unit, refreshed bool) (verb str
 		if err != nil {
 			return verb, err
 		}
+		r.traces = append(r.traces, r.service.traces(&work{steps: []step{s}}, u, r.manager)...)
 	}
 	return verb, nil
+}
+
+// decideNow compares the unit with its declaration, as Check does.
+func (r *run) decideNow(u units.Unit, refreshed bool) (work, error) {
+	return r.decide(u, situation{refreshed: refreshed, links: r.service.readLinks(r.manager, u, r.stage.LastState)})
 }
 
 // changeLinks enables, disables or masks the unit.
@@ -192,6 +199,19 @@ func pause(ctx context.Context, d time.Duration) error {
 	}
 }
 
+// unmetCondition matches the line about a condition that kept a unit from starting. Each version of
+// systemd words it differently: in the journal with or without parentheses, or only in the status.
+var unmetCondition = model.Pattern(`(?m)condition check \(?(Condition\w+=.*?)(?:\)\.)?$|(Condition\w+=.*) was not met`)
+
+// findCondition returns the unmet condition that a log names, "" for none.
+func findCondition(log string) string {
+	found := unmetCondition().FindStringSubmatch(log)
+	if found == nil {
+		return ""
+	}
+	return found[1] + found[2]
+}
+
 // explainFailure completes the effect of an attempt that did not reach the declared
 // state: its output is the unit's own last lines, so that the report is enough to repair it.
 func (r *run) explainFailure(ctx context.Context, effect model.Effect, after units.Unit, verb string, failure error) (model.Effect, error) {
@@ -207,8 +227,7 @@ func (r *run) explainFailure(ctx context.Context, effect model.Effect, after uni
 	if log := strings.TrimSpace(r.manager.Log(ctx, showTimeout, speaker, r.start)); log != "" {
 		effect.Output = log
 		// systemd forgets the condition together with the unit that did not start.
-		if _, text, found := strings.Cut(log, "unmet condition check ("); found {
-			condition, _, _ := strings.Cut(text, ").")
+		if condition := findCondition(log); condition != "" && after.Active == "inactive" {
 			return effect, fmt.Errorf("%s: a condition of the unit is not met: %s", verb, condition)
 		}
 	}

@@ -24,7 +24,7 @@ type Options struct {
 
 // Type returns the service type.
 func Type(opts Options) model.Type {
-	shared := &machine{Options: opts}
+	shared := &machine{Options: opts, query: query{began: time.Now().Add(-fileTick)}}
 	return model.Type{
 		Name:       "service",
 		Meaning:    "a service of the machine: whether it runs, starts at boot or is masked",
@@ -32,17 +32,18 @@ func Type(opts Options) model.Type {
 		Example:    example,
 		Properties: properties,
 		Decode: func(b *model.Body) model.Spec {
-			s := &service{machine: shared, declaration: decode(b), ref: b.Ref, pos: b.Pos}
+			s := &service{machine: shared, declaration: decode(b), ref: b.Ref}
 			shared.declare(s, b)
 			return s
 		},
+		Remove: shared.remove,
 	}
 }
 
 // machine is what all services of a run share.
 type machine struct {
 	Options
-	declared sync.Map // unit → *service, to find two declarations of one unit
+	declared sync.Map // unit → *service, to find a unit that is declared under two of its names
 	query    query
 }
 
@@ -51,21 +52,16 @@ type service struct {
 	declaration
 	machine *machine
 	ref     model.Ref
-	pos     model.Pos
 }
 
-// declare refuses a second declaration of one unit, under whatever name: each would undo
-// the work of the other. A resource that is off declares nothing.
+// declare makes the resource the owner of its unit. A resource that is off declares nothing.
 func (m *machine) declare(s *service, b *model.Body) {
 	if s.unit == "" || b.Off {
 		return
 	}
-	if other, found := m.declared.LoadOrStore(s.unit, s); found && other.(*service).ref != s.ref {
-		first := other.(*service)
-		property, _ := unitProperty(b)
-		b.Refuse(property, fmt.Sprintf("unit %s is already declared by %s at %s:%d", s.unit, first.ref, first.pos.File, first.pos.Line), "declare it in one place")
-		return
-	}
+	property, _ := unitProperty(b)
+	b.Owns(property, model.UnitObject(s.unit), model.Whole)
+	m.declared.LoadOrStore(s.unit, s)
 	m.query.add(&s.declaration)
 	s.readFiles(b)
 }
@@ -99,6 +95,9 @@ var errNotRoot = model.NotPermitted(errors.New("changing services needs root"))
 // refuseSecondName returns an error when another resource declares the same unit, under its
 // main name or another one. Each would undo the work of the other.
 func (s *service) refuseSecondName(unit, id string) error {
+	if s.ref == (model.Ref{}) { // a leftover declares nothing
+		return nil
+	}
 	if other, found := s.machine.declared.LoadOrStore(id, s); found && other.(*service).ref != s.ref {
 		return fmt.Errorf("%s is another name of %s, which %s declares: declare it in one place", unit, id, other.(*service).ref)
 	}
@@ -123,10 +122,11 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		return model.Decision{}, err
 	}
 	refreshed := ask.Refresh == model.Yes && s.onRefresh == model.RefreshRuns
-	w, err := d.decide(u, situation{refreshed: refreshed, linkless: ask.LastState == noLink})
+	in := situation{refreshed: refreshed, linkless: ask.LastState == noLink, links: s.readLinks(m, u, ask.LastState)}
+	w, err := d.decide(u, in)
 	decision := model.Decision{
 		Act: w.isDue(), Action: w.action(), Reason: w.reason(ask, refreshed), MayChange: !w.isCertain(),
-		Diff: strings.Join(w.diff, "\n"), Warnings: w.warnings,
+		Diff: strings.Join(w.diff, "\n"), Warnings: w.warnings, Causes: w.causes(model.UnitObject(s.unit), u), Traces: s.traces(&w, u, m),
 	}
 	switch {
 	case err != nil && u.Stale: // what speaks against it may be gone once the files are loaded
@@ -137,6 +137,9 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		return model.Decision{}, suggestUnit(err, m)
 	case !w.isDue():
 		decision.Reason = describe(u)
+		if ask.RemembersState && in.links.state != ask.LastState {
+			decision.LastState = in.links.state
+		}
 	}
 	if !refreshed || s.ensure != "running" { // a refreshed one acts in any state
 		decision.Read = []string{"service"}
@@ -181,7 +184,7 @@ func (s *service) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 		failure = cmp.Or(failure, r.load(ctx, r.linked))
 	}
 	after, err := r.look(ctx)
-	effect := model.Effect{Began: r.changed || err != nil || after.Differs(before), Output: r.text()}
+	effect := model.Effect{Began: r.changed || err != nil || after.Differs(before), Output: r.text(), Traces: r.traces}
 	if failure == nil && err == nil {
 		failure = r.verify(after)
 	}
@@ -192,6 +195,7 @@ func (s *service) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	if effect.Unchanged = !effect.Began; effect.Unchanged {
 		effect.Reason = describe(after)
 	}
+	effect.LastState = s.readLinks(m, after, "").state
 	if r.linkless && (after.File == "disabled" || after.File == "linked") {
 		effect.LastState = noLink
 	}
@@ -201,7 +205,7 @@ func (s *service) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 // verify checks that the unit is in the declared state.
 func (r *run) verify(u units.Unit) error {
 	u.Stale = false // its files have just been loaded
-	w, err := r.decide(u, situation{linkless: r.linkless})
+	w, err := r.decide(u, situation{linkless: r.linkless, links: r.service.readLinks(r.manager, u, "")})
 	if err != nil || !w.isCertain() {
 		return err
 	}

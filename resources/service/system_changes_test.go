@@ -36,7 +36,7 @@ func (h *host) invocation(unit string) string {
 func (h *host) testEnableAndRestart() { // s7
 	h.sh("systemctl disable -q sleeper; systemctl start sleeper")
 	before := h.invocation("sleeper")
-	if out, code := h.manifest("apply", withFile("/root/enable", "new", "sleeper: {enable: true, steady: 0, subscribe: file#/root/enable}")); code != 0 {
+	if out, code := h.manifest("apply", withFile("/root/enable", "new", "sleeper: {enable: true, steady: 0, subscribe: file#/root/enable}")); code != 0 || !strings.Contains(out, " restarted ") {
 		h.t.Fatalf("exit %d:\n%s", code, out)
 	}
 	h.expect("sleeper", "UnitFileState", "enabled")
@@ -53,7 +53,7 @@ func (h *host) testChangedInstallSections() {
 	before := h.invocation("sleeper")
 	h.sh("sed -i s/multi-user.target/graphical.target/ /etc/systemd/system/sleeper.service /etc/systemd/system/second.service /opt/linked.service")
 	h.converges(services...)
-	h.sh("cd /etc/systemd/system/graphical.target.wants; test -L sleeper.service; test -L second.service; test -L linked.service")
+	h.sh("cd /etc/systemd/system/graphical.target.wants; test -L sleeper.service; test -L second.service; test -L linked.service; test ! -L ../multi-user.target.wants/second.service")
 	if h.invocation("sleeper") != before {
 		h.t.Error("the unit was restarted although it subscribes to nothing") // s14
 	}
@@ -84,7 +84,7 @@ func (h *host) testRefresh() { // s9
 	if out, code := h.manifest("plan", withFile("/root/refresh", "2", service)); code != 0 || !strings.Contains(out, "would refresh") {
 		h.t.Errorf("plan exits %d:\n%s", code, out)
 	}
-	if out, code := h.manifest("apply", withFile("/root/refresh", "2", service)); code != 0 || !strings.Contains(out, "2 changed") {
+	if out, code := h.manifest("apply", withFile("/root/refresh", "2", service)); code != 0 || !strings.Contains(out, "2 changed") || !strings.Contains(out, " reloaded ") {
 		h.t.Errorf("exit %d:\n%s", code, out)
 	}
 	checks := strings.Replace(service, "{", "{on_refresh: check, ", 1)

@@ -130,6 +130,7 @@ func (h *host) testOpenRC() {
 	h.sh("test ! -e /etc/runlevels/boot/plain; ! rc-service -q plain status")
 	h.fails("there is no unit nosuch", "nosuch: {}")
 	h.fails("openrc cannot mask a service", "plain: {ensure: stopped, masked: true}")
+	h.testSupervised()
 }
 
 // testNginx applies the example manifest to a machine without nginx: first with a mistake

@@ -125,6 +125,11 @@ var verbsOf = map[string]map[model.Action]verb{
 
 // verbOf returns the verb for the action of a resource, which is empty for a command.
 func verbOf(o *model.ResourceReport) verb {
+	for _, c := range o.Causes {
+		if c.Kind == model.CauseRefresh && c.To != "" { // restart or reload
+			return verb{c.To, c.To + "ed"}
+		}
+	}
 	action := shownAction(o)
 	return cmp.Or(verbsOf[o.Type][action], verbs[action])
 }

@@ -1,0 +1,72 @@
+package systemd
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/units"
+)
+
+// Directories returns the directories that hold unit files.
+func Directories() []string { return slices.Clone(directories) }
+
+// IsUnitFile reports whether systemd reads the entry at an absolute path when it loads units: a
+// unit file, a drop-in, a link in NAME.wants, a directory of these, or the target of systemctl link.
+func IsUnitFile(path string) bool {
+	for _, dir := range directories {
+		rest, found := strings.CutPrefix(path, dir)
+		if rest, inside := strings.CutPrefix(rest, "/"); found && inside {
+			first, name, isBelow := strings.Cut(rest, "/")
+			switch filepath.Ext(first) {
+			case ".d":
+				return !isBelow || isDropIn(name)
+			case ".wants", ".requires", ".upholds":
+				return true
+			}
+			return !isBelow && units.Suffix(first) != ""
+		}
+	}
+	name := filepath.Base(path)
+	return units.Suffix(name) != "" && linkedFile(filepath.Join(directories[0], name)) == path
+}
+
+// reloadTimeout is the time that systemd gives its generators.
+const reloadTimeout = 90 * time.Second
+
+// Reload has systemd load all unit files. It does nothing where systemd does not run.
+func (m Manager) Reload(ctx context.Context) error {
+	if _, err := m.Do(ctx, model.Stage{}, reloadTimeout, "daemon-reload", ""); err != nil {
+		return fmt.Errorf("systemd has not loaded the change: %w; run systemctl daemon-reload", err)
+	}
+	return nil
+}
+
+// witness is a unit without a file. From systemd 255 on, NeedDaemonReload is yes for every unit
+// once any unit was enabled or disabled without a reload, and so it is for this one.
+const witness = "init.scope"
+
+// lastLoad returns when systemd began to load all units, or now if it does not tell.
+func lastLoad() time.Time {
+	info, err := os.Stat("/run/systemd/systemd-units-load")
+	if err != nil {
+		return time.Now()
+	}
+	return info.ModTime()
+}
+
+// lastModified returns the latest change of the files of a unit. A generated file does not
+// count, because each reload writes it.
+func lastModified(paths []string) (latest time.Time) {
+	for _, path := range paths {
+		if info, err := os.Stat(path); err == nil && info.ModTime().After(latest) && !strings.HasPrefix(path, "/run/systemd/generator") {
+			latest = info.ModTime()
+		}
+	}
+	return latest
+}

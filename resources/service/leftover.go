@@ -1,0 +1,72 @@
+package service
+
+import (
+	"context"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/units"
+)
+
+// The parts of a unit that settle undoes when its resource leaves the manifest.
+const (
+	partEnabled = "enabled"
+	partStarted = "started"
+)
+
+// traces returns what the steps of a work do to a unit in state u. A unit that fails after the
+// machine has started it is not settle's, although settle starts it again.
+func (s *service) traces(w *work, u units.Unit, m Manager) (list []model.Trace) {
+	add := func(part string, how model.TraceKind) {
+		list = append(list, model.Trace{Object: model.UnitObject(s.unit), Part: part, How: how, Proof: m.Name})
+	}
+	for _, step := range w.steps {
+		switch {
+		case step.verb == "enable" && u.File != "enabled" && !step.maybe:
+			add(partEnabled, model.TraceCreated)
+		case step.verb == "start" && (u.Active == "inactive" || u.Active == "failed" && u.File != "enabled"):
+			add(partStarted, model.TraceCreated)
+		case step.verb == "disable":
+			add(partEnabled, model.TraceGone)
+		case step.verb == "stop":
+			add(partStarted, model.TraceGone)
+		}
+	}
+	return list
+}
+
+// leftover is the step that stops or disables a unit which no resource declares any more.
+type leftover struct{ *service }
+
+func (m *machine) remove(l model.Leftover) model.Spec {
+	d := declaration{unit: l.Name, ensure: "stopped"}
+	if l.Part == partEnabled {
+		d.ensure, d.enable = "any", new(false)
+	}
+	if len(l.Proofs) > 0 {
+		d.provider = l.Proofs[len(l.Proofs)-1]
+	}
+	return leftover{&service{declaration: d, machine: m}}
+}
+
+// Check keeps a unit that a resource declares under another of its names.
+func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	m, _, unmanaged := l.manager()
+	if unmanaged != nil {
+		return model.Decision{Reason: "its service manager does not run here"}, nil //nolint:nilerr // then the unit does not run either
+	}
+	d, err := l.service.Check(ctx, ask)
+	if d.Traces, d.LastState = nil, ""; err != nil || !d.Act {
+		return d, err
+	}
+	list, err := m.Show(ctx, showTimeout, append(l.machine.query.names(m), m.nameFor(l.unit))...)
+	if err != nil {
+		return d, err
+	}
+	last := len(list) - 1
+	if i := slices.IndexFunc(list[:last], func(u units.Unit) bool { return u.ID == list[last].ID }); i >= 0 {
+		return model.Decision{Keep: "the manifest declares it as " + list[i].Name}, nil
+	}
+	d.Action = model.ActionRemove
+	return d, nil
+}

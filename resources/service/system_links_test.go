@@ -1,0 +1,85 @@
+//go:build linux
+
+package service_test
+
+import "strings"
+
+// testForeignLinks has a unit that only systemctl add-wants starts at boot, and a hidden file among its drop-ins.
+func (h *host) testForeignLinks() {
+	h.sh(`cd /etc/systemd/system; printf '[Service]\nExecStart=/bin/sleep 1000\n' >wanted.service; systemctl -q add-wants multi-user.target wanted.service
+systemctl start wanted; mkdir wanted.service.d; printf '[Service]\nNice=1\n' | tee wanted.service.d/.old.conf >wanted.service.d/nice.conf`)
+	if out, code := h.settle("apply --detailed-exitcode", "wanted: {enable: true}"); code != 0 {
+		h.t.Errorf("exit %d:\n%s", code, out)
+	}
+	h.sh("test -L /etc/systemd/system/multi-user.target.wants/wanted.service")
+}
+
+// testAlso has a unit whose [Install] section only names its socket.
+func (h *host) testAlso() {
+	const link = " -L /etc/systemd/system/sockets.target.wants/also.socket"
+	h.converges("also: {ensure: any, enable: false}", "also.socket: {ensure: any, enable: true}")
+	h.sh("test" + link)
+	h.converges("also: {ensure: any, enable: false}")
+	h.sh("test !" + link)
+}
+
+// testUnlisted changes units that no service declares.
+func (h *host) testUnlisted() {
+	h.sh(`printf '[Service]\nExecStart=/bin/sleep 1000\n' >/usr/lib/systemd/system/unlisted.service; systemctl start unlisted
+mkdir -p /root/units/unlisted.service.d; printf '[Service]\nRestart=on-abort\n' >/root/units/unlisted.service.d/a.conf
+tar -cf /root/units.tar -C /root units
+cp /usr/lib/systemd/system/unlisted.service /opt/elsewhere.service; systemctl -q link /opt/elsewhere.service; systemctl start elsewhere`)
+	h.manifest("apply", `- file: [/opt/elsewhere.service: {content: "[Service]\nExecStart=/bin/true\nNice=3\n"}]`)
+	h.expect("elsewhere", "Nice", "3")
+	const dropIn = "- file: [/etc/systemd/system/unlisted.service.d/b.conf: "
+	for _, step := range [][2]string{
+		{dropIn + `{parents: true, content: "[Service]\nRestart=always\n"}]`, "always"},
+		{dropIn + "{ensure: absent}]", "no"},
+		{`- archive: [units: {url: "file:///root/units.tar", extract_parent: /etc/systemd/system, strip: 1}]`, "on-abort"},
+	} {
+		if out, code := h.manifest("apply", step[0]+"\n"); code != 0 {
+			h.t.Errorf("exit %d:\n%s", code, out)
+		}
+		h.expect("unlisted", "Restart", step[1])
+	}
+}
+
+// testGlobalNeedReload has a systemctl that says of every unit that it needs a reload, as systemd 255
+// does after any unit was enabled without one. A person has removed one of the unit's two links.
+func (h *host) testGlobalNeedReload() {
+	h.sh(`cd /etc/systemd/system; printf '[Service]\nExecStart=/bin/sleep 1000\n[Install]\nWantedBy=a.target b.target\n' >twice.service
+systemctl enable -q twice; rm a.target.wants/twice.service; systemctl daemon-reload
+mv /bin/systemctl /bin/systemctl.real
+printf '#!/bin/sh\n/bin/systemctl.real "$@" | sed s/NeedDaemonReload=no/NeedDaemonReload=yes/\n' >/bin/systemctl; chmod +x /bin/systemctl`)
+	defer func() { h.sh("mv /bin/systemctl.real /bin/systemctl") }()
+	for _, isTouched := range []bool{false, true} {
+		out, _ := h.settle("plan", "twice: {ensure: any, enable: true}")
+		if strings.Contains(out, "nothing to do") == isTouched {
+			h.t.Errorf("plan says:\n%s", out)
+		}
+		h.sh("touch /etc/systemd/system/twice.service")
+	}
+}
+
+// testSupervised has services under supervise-daemon, in the root of testOpenRC.
+func (h *host) testSupervised() {
+	h.sh(`cd /etc/init.d
+printf "#!/sbin/openrc-run\nsupervisor=supervise-daemon\ncommand=/bin/false\nrespawn_delay=20\n" >loop
+printf "#!/sbin/openrc-run\nsupervisor=supervise-daemon\ncommand=/bin/sleep\ncommand_args=1000\n" >kept
+chmod 755 loop kept`)
+	for range 2 {
+		h.fails("its program has ended, and supervise-daemon is about to restart it", "loop: {steady: 30s}")
+	}
+	h.converges("loop: {ensure: stopped}", "kept: {}")
+	child := h.sh("cat /run/openrc/options/kept/child_pid")
+	h.sh("kill -9 $(cat /run/supervise-kept.pid)")
+	h.fails("its program still runs as pid "+child, "kept: {}")
+	h.fails("its program still runs as pid "+child, "kept: {ensure: stopped}")
+	h.sh("kill -9 " + child)
+	h.converges("kept: {}")
+
+	// A script that fails has the status 1, which does not mean that its program has ended.
+	h.converges("able: {steady: 0}")
+	h.sh("echo exit 1 >>/etc/init.d/able")
+	h.fails("stop: ", "able: {ensure: stopped}")
+}
