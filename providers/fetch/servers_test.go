@@ -7,7 +7,6 @@ import (
 	"encoding/pem"
 	"errors"
 	"io"
-	"log"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -106,7 +105,6 @@ func TestRetryAfterDelaysTheNextAttempt(t *testing.T) {
 
 func TestAnAuthorityThatWasJustInstalledIsTrusted(t *testing.T) {
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
-	server.Config.ErrorLog = log.New(io.Discard, "", 0) // it complains of each refusal
 	certificate := newCertificate(t, "localhost", time.Now().Add(-time.Hour), time.Now().Add(time.Hour))
 	server.TLS = &tls.Config{Certificates: []tls.Certificate{certificate}}
 	server.StartTLS()

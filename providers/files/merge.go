@@ -18,6 +18,8 @@ type merging struct {
 	ctx   context.Context
 	purge bool
 	began bool
+	root  string  // the directory, without links
+	owner *uint32 // declared
 }
 
 // merge moves every entry of the tree into the directory, files by rename. It
@@ -38,8 +40,8 @@ func (s *Staging) merge(ctx context.Context, purge bool) (began bool, err error)
 		return false, fail("open", s.p.join(s.base), err)
 	}
 	defer to.Close()
-	m := &merging{ctx: ctx, purge: purge}
 	below := &parent{fd: int(to.Fd()), path: s.p.join(s.base)}
+	m := &merging{ctx: ctx, purge: purge, root: Real(below.path), owner: s.owner}
 	if !purge {
 		if err := m.check(from, below); err != nil {
 			return false, err
@@ -53,17 +55,18 @@ func (s *Staging) merge(ctx context.Context, purge bool) (began bool, err error)
 }
 
 // check looks for an entry that cannot take its place. A directory never takes
-// the place of a file without a word, nor the other way round.
+// the place of a file without a word, nor the other way round. No message advises purge:
+// the directory may be shared with other programs.
 func (m *merging) check(from *os.File, to *parent) error {
 	return m.each(from, to, func(e os.DirEntry, st *unix.Stat_t) (enter bool, err error) {
 		is := kind(st)
 		switch {
-		case e.IsDir() && is == disk.Directory:
+		case e.IsDir() && (is == disk.Directory || is == disk.Link):
 			return true, nil
 		case e.IsDir():
-			err = errors.New("it is " + is.String() + ", and a directory in the archive: remove it, or set purge: true")
+			err = errors.New("it is " + is.String() + ", and a directory in the archive: move it away, or unpack into another directory")
 		case is == disk.Directory:
-			err = errors.New("it is a directory, and a file in the archive: remove it, or set purge: true")
+			err = errors.New("it is a directory, and a file in the archive: move it away, or unpack into another directory")
 		case is == disk.Special:
 			err = errors.New("it is " + is.String() + ", which is never replaced")
 		}
@@ -83,9 +86,12 @@ func (m *merging) move(from *os.File, to *parent) error {
 			return err
 		}
 	}
+	if err := m.moveMissing(from, to); err != nil { // first: a link below may lead back here, and take a name
+		return err
+	}
 	err := m.each(from, to, func(e os.DirEntry, st *unix.Stat_t) (enter bool, err error) {
 		isDir := kind(st) == disk.Directory
-		if e.IsDir() && isDir {
+		if e.IsDir() && (isDir || kind(st) == disk.Link && !m.purge) {
 			return true, nil
 		}
 		if m.purge && (e.IsDir() || isDir) { // one of them cannot be renamed over the other
@@ -96,9 +102,6 @@ func (m *merging) move(from *os.File, to *parent) error {
 		}
 		return false, m.rename(from, e.Name(), to)
 	}, m.move)
-	if err == nil {
-		err = m.moveMissing(from, to)
-	}
 	if err != nil || !m.purge {
 		return err
 	}
@@ -160,7 +163,7 @@ func (m *merging) moveMissing(from *os.File, to *parent) error {
 	}
 	for _, e := range entries {
 		if _, err := to.stat(e.Name()); !errors.Is(err, unix.ENOENT) {
-			continue // it was merged
+			continue // it is merged
 		}
 		if err := m.rename(from, e.Name(), to); err != nil {
 			return err
@@ -204,15 +207,42 @@ func (m *merging) each(from *os.File, to *parent, fn func(os.DirEntry, *unix.Sta
 	return nil
 }
 
+// open opens a directory, or the one that a link leads to, as /usr/local/man does to share/man. The
+// link has to stay within the destination, and to be one that is followed on the way to a file.
+func (m *merging) open(to *parent, name string) (*os.File, error) {
+	path := to.join(name)
+	if st, err := to.stat(name); err != nil || kind(&st) != disk.Link || m.purge {
+		dir, err := openDirectoryAt(to.fd, name)
+		return dir, fail("open", path, err)
+	}
+	const advice = ", and a directory in the archive: move it away, or unpack into another directory"
+	w, err := followWay(path)
+	if errors.Is(err, unix.ENOENT) || errors.Is(err, unix.ENOTDIR) {
+		err = fail("replace", path, errors.New("it is a link that leads to no directory"+advice))
+	}
+	if err != nil {
+		return nil, err
+	}
+	defer w.close()
+	if !disk.IsWithin(w.path, m.root) {
+		return nil, fail("replace", path, errors.New("it is a link that leads out of "+m.root+advice))
+	}
+	if err := disk.CheckLinkOwner(path, w.linkOwner, m.owner); err != nil {
+		return nil, err
+	}
+	dir, err := openDirectoryAt(w.fd, ".")
+	return dir, fail("open", path, err)
+}
+
 func (m *merging) enter(from *os.File, to *parent, name string, down func(*os.File, *parent) error) error {
 	inner, err := openDirectoryAt(int(from.Fd()), name)
 	if err != nil {
 		return fail("open", filepath.Join(from.Name(), name), err)
 	}
 	defer inner.Close()
-	target, err := openDirectoryAt(to.fd, name)
+	target, err := m.open(to, name)
 	if err != nil {
-		return fail("open", to.join(name), err)
+		return err
 	}
 	defer target.Close()
 	return down(inner, &parent{fd: int(target.Fd()), path: to.join(name)})

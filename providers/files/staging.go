@@ -31,6 +31,8 @@ type Staging struct {
 	name string // whose temporary name the staging directory has
 	temp string
 	made *newEntry
+
+	owner *uint32 // that Place gives the tree: links of this user may be written through
 }
 
 // Placement says how a staged tree takes its place.
@@ -167,6 +169,7 @@ func (s *Staging) discard() error {
 // Place moves the tree to the path. Began reports whether the path was touched,
 // also when err is set. The tree is on the disk before it takes its place.
 func (s *Staging) Place(ctx context.Context, n Placement) (began bool, err error) {
+	s.owner = n.UID
 	if err := SyncFilesystem(s.made.hold); err != nil {
 		return false, fail("sync", s.p.path, err)
 	}

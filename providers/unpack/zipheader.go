@@ -82,7 +82,7 @@ func zipMode(h *zip.FileHeader, name string) fs.FileMode {
 	case (system == unix || system == macOS) && h.ExternalAttrs>>16 != 0:
 		return mode
 	case mode.IsDir():
-		return fs.ModeDir | dirMode
+		return fs.ModeDir | 0o755
 	case h.ExternalAttrs&readOnly != 0:
 		return 0o444
 	}

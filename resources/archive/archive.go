@@ -9,6 +9,7 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/settle-cm/settle/model"
@@ -52,6 +53,7 @@ type Placement struct {
 // Unpacking says how an archive is unpacked.
 type Unpacking struct {
 	Format   string
+	Name     string // of the archive, for one that is a single compressed file
 	Strip    int
 	UID, GID *uint32
 }
@@ -82,37 +84,34 @@ type types struct {
 	places sync.Map // by extract_parent: *place
 }
 
-// place is a directory into which one or more archives are unpacked. They take turns. The
-// first one that the manifest declares makes the directory and removes the remains of a
-// killed run, so that a report does not depend on how many resources run at once.
-type place struct {
-	first model.Ref
-	turn  sync.Mutex
-}
+// place is a directory into which one or more archives are unpacked. The first one that the
+// manifest declares makes the directory and removes the remains of a killed run.
+type place struct{ archives atomic.Int32 }
 
 // archive is one resource as declared. Paths are absolute and clean, so that they
 // can be compared as texts.
 type archive struct {
 	*types
-	base      model.Base
-	absent    bool
-	request   download.Request
-	path      string // absolute; "": the archive is not kept
-	format    string
-	extract   string // absolute; "": download only
-	place     *place // of extract
-	first     bool   // of those that are unpacked there
-	strip     int
-	purge     bool
-	creates   []string // absolute
-	cleanup   bool
-	owner     string
-	group     string
-	sensitive bool
-	timeout   time.Duration
+	base            model.Base
+	absent          bool
+	request         download.Request
+	path            string // absolute; "": the archive is not kept
+	format          string
+	extract         string // absolute; "": download only
+	part            string // of extract that it owns
+	first           bool   // of those that are unpacked there
+	strip           int
+	purge           bool
+	creates         []string // absolute
+	cleanup         bool
+	owner           string
+	group           string
+	sensitive       bool
+	timeout         time.Duration
+	checksOnRefresh bool // on_refresh: check
 
 	unfinished string // the run that left the tree incomplete, as Check was told
-	crowded    bool   // another archive is unpacked there now, and has its own staging beside the tree
+	byHand     bool   // --refresh asks for it, as Check was told
 }
 
 // keeps reports whether the archive itself stays at path.
@@ -131,7 +130,7 @@ func (a *archive) About() model.About {
 		about.Command = "unpack " + url + " into " + a.extract
 	}
 	if path, ok := strings.CutPrefix(url, "file://"); ok && a.request.Checksum.Hex == "" {
-		about.Inputs = []string{path}
+		about.Inputs, about.Sources = []string{path}, []string{path}
 	}
 	return about
 }

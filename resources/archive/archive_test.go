@@ -235,7 +235,7 @@ func TestUnpackedTreeIsNotCompared(t *testing.T) { // a1
 	s.expect(map[string]string{"app/a": "one", "app/b": "two"})
 }
 
-func TestChangedURLWithoutAnotherChecksumIsWarnedOf(t *testing.T) {
+func TestChangedURLWithoutAChecksumIsWarnedOf(t *testing.T) {
 	s := newSite(t)
 	one, _, _ := strings.Cut(s.release("1.tar.gz", map[string]string{"x": "one"}), ", checksum")
 	two, sum, _ := strings.Cut(s.release("2.tar.gz", map[string]string{"x": "two"}), ", checksum")
@@ -249,16 +249,6 @@ func TestChangedURLWithoutAnotherChecksumIsWarnedOf(t *testing.T) {
 			}
 		}
 		s.step(model.Changed, "checksum", 1, two+", checksum"+sum, place)
-
-		// with the old checksum it may be a mirror, so only the first apply warns
-		const forgotten = "the url changed and the checksum did not, so nothing is fetched: for another version, set its checksum too"
-		for i, want := range []string{forgotten, forgotten, ""} {
-			act := []engine.Act{engine.Preview, engine.Apply, engine.Apply}[i]
-			if o := s.walk(act, one+", checksum"+sum, place); o.Status != model.Stable || strings.Join(o.Warnings, "; ") != want {
-				t.Errorf("%s: %v, warnings %q, want %q", place, o.Status, o.Warnings, want)
-			}
-		}
-		s.step(model.Stable, "as declared", 0, one+", checksum"+sum, place)
 	}
 }
 

@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/download"
+	"github.com/settle-cm/settle/resources/internal/accounts"
 )
 
 // view is the state that was found, with the changes that are due.
@@ -21,6 +23,7 @@ type view struct {
 	into     string     // extract_parent, or the directory that a link there leads to
 	tree     disk.State // at into
 	reasons  []string
+	causes   []model.Cause
 	note     string // of a resource for which nothing is due
 	created  bool   // something was missing
 	remove   bool
@@ -28,12 +31,19 @@ type view struct {
 	unpack   bool
 	adjust   bool // owner or group of the archive at path
 	clean    bool // the archive at path was kept before cleanup was declared
+	compare  bool // the url is another one and the checksum is not, and nothing else downloads it
 	adopt    bool // creates exists, and the declared archive is taken for the one that made it
 	uid, gid *uint32
 	unknown  error // declared users or groups that do not exist
 }
 
 func (v *view) due() bool { return v.remove || v.fetch || v.unpack || v.adjust || v.clean }
+
+// add adds a reason to act, and the same as data about a path.
+func (v *view) add(reason string, kind model.CauseKind, path, property string) {
+	v.reasons = append(v.reasons, reason)
+	v.causes = append(v.causes, model.Cause{Kind: kind, Object: model.PathObject(path), Property: property})
+}
 
 // action returns the kind of change that is due.
 func (v *view) action() model.Action {
@@ -51,48 +61,53 @@ func (v *view) action() model.Action {
 func (a *archive) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	d := model.Decision{Read: []string{a.decidingProperty()}}
 	a.unfinished = ask.Unfinished // Run is not told, and a half merged tree can look complete
-	if a.place != nil {
-		if a.crowded = !a.place.turn.TryLock(); !a.crowded {
-			defer a.place.turn.Unlock()
-		}
-	}
+	a.byHand = !a.checksOnRefresh && slices.ContainsFunc(ask.Owed, func(o model.OwedRefresh) bool { return o.By == model.ByHand })
 	v, err := a.look(ctx, ask.LastState, ask.Unfinished)
 	if err != nil {
 		return d, err
 	}
-	if !v.due() {
+	d.Causes, d.Traces = v.causes, a.traces()
+	switch {
+	case v.due():
+		d.Act, d.Reason, d.Action, d.Missing = true, strings.Join(v.reasons, "; "), v.action(), v.unpack || v.fetch && a.extract != ""
+		d.Obstacles = a.obstacles(&v, ask.Ahead)
+		a.showPurge(&v, &d)
+	case v.compare:
+		d.Act, d.MayChange, d.Reason = true, true, download.NewSource
+		d.Causes = []model.Cause{{Kind: model.CauseManifestChanged, Property: "url"}}
+	default:
 		d.Reason = v.note
-		if v.adopt && ask.RemembersState {
-			d.LastState = lastState{place: a.placeTag(), unpacked: a.request.Checksum.String()}.String()
-			d.Warnings = append(d.Warnings, v.note+": if it is another version, remove it and apply again")
-		}
-		a.checkSource(&v, ask, &d)
-		return d, nil
+		a.noteStable(&v, ask, &d)
 	}
-	d.Act, d.Reason, d.Action, d.Missing = true, strings.Join(v.reasons, "; "), v.action(), v.unpack || v.fetch && a.extract != ""
-	d.Obstacles = a.obstacles(&v)
 	return d, disk.FindMountPoint(d.Obstacles)
 }
 
-// checkSource warns when the url has changed and nothing is due. Only a checksum tells that
-// another archive is declared, so an upgrade that changes the url alone would be skipped
-// silently. With a checksum it may be another mirror of the same archive: that is said once.
-func (a *archive) checkSource(v *view, ask model.Ask, d *model.Decision) {
-	source := fingerprint(a.request.Address())
-	if v.last == nil || v.last.source == "" || v.last.source == source || a.absent {
-		return
+// noteStable completes the decision about an archive for which nothing is due. It remembers
+// one that was there before settle, so that a later change of checksum or url is noticed.
+func (a *archive) noteStable(v *view, ask model.Ask, d *model.Decision) {
+	var now lastState
+	if v.last != nil {
+		now = *v.last
 	}
-	if a.request.Checksum.Hex == "" {
-		d.Warnings = append(d.Warnings, "the url changed, and without a checksum nothing is fetched again: set checksum")
-		return
-	}
-	d.Warnings = append(d.Warnings, "the url changed and the checksum did not, so nothing is fetched: for another version, set its checksum too")
-	if ask.RemembersState {
-		now := *v.last
-		now.source = source
-		d.LastState = now.String()
+	switch {
+	case a.absent:
+	case a.request.Checksum.Hex == "":
+		// a query does not count here: a wrong guess about a token would warn in every run
+		if before, _, _ := strings.Cut(now.source, "?"); download.IsOtherSource(before, a.source()) {
+			d.Warnings = append(d.Warnings, "the url changed, and without a checksum nothing is fetched again: set checksum")
+		}
+	case ask.RemembersState:
+		if v.adopt {
+			now.place, now.unpacked = a.placeTag(), a.request.Checksum.String()
+			d.Warnings = append(d.Warnings, v.note+": if it is another version, remove it and apply again")
+		}
+		if now.source = a.source(); now.String() != ask.LastState {
+			d.LastState = now.String()
+		}
 	}
 }
+
+func (a *archive) source() string { return a.request.Source(a.Redact) }
 
 // decidingProperty returns the name of the property that the decision rests on.
 func (a *archive) decidingProperty() string {
@@ -106,7 +121,7 @@ func (a *archive) decidingProperty() string {
 }
 
 // obstacles returns the reasons why acting would fail now.
-func (a *archive) obstacles(v *view) []error {
+func (a *archive) obstacles(v *view, ahead *model.Foresight) []error {
 	var list []error
 	for _, place := range []struct {
 		path string
@@ -124,10 +139,16 @@ func (a *archive) obstacles(v *view) []error {
 		}
 		list = append(list, err)
 	}
-	for _, err := range []error{v.unknown, a.mayGive(v)} {
-		if err != nil {
+	for _, account := range []model.Object{model.UserObject(a.owner), model.GroupObject(a.group)} {
+		if v.unknown == nil || account.Name == "" {
+			continue
+		}
+		if err := accounts.Foresee(ahead, account); err != nil {
 			list = append(list, err)
 		}
+	}
+	if err := a.mayGive(v); err != nil {
+		list = append(list, err)
 	}
 	return list
 }
@@ -171,13 +192,15 @@ func (a *archive) look(ctx context.Context, last, unfinished string) (view, erro
 			return v, err
 		}
 	}
-	if a.extract == "" {
-		return v, nil
+	var err error
+	if a.extract != "" {
+		err = a.lookTree(&v, unfinished)
 	}
-	err := a.lookTree(&v, unfinished)
+	downloads := v.fetch || v.unpack && v.kept.Kind == disk.Missing
+	v.compare = !downloads && a.request.Checksum.Hex != "" && v.last != nil && download.IsOtherSource(v.last.source, a.source())
 	if a.cleanup && v.kept.Kind != disk.Missing {
 		v.clean = true
-		v.reasons = append(v.reasons, "cleanup removes "+a.path)
+		v.add("cleanup removes "+a.path, model.CauseUnwanted, a.path, "")
 	}
 	return v, err
 }
@@ -189,7 +212,8 @@ func (a *archive) lookAbsent(v *view) error {
 	case disk.Directory:
 		return fmt.Errorf("%s is a directory, and no archive", a.path)
 	default:
-		v.remove, v.reasons = true, append(v.reasons, v.kept.Kind.String()+" is there")
+		v.remove = true
+		v.add(v.kept.Kind.String()+" is there", model.CauseUnwanted, a.path, "")
 	}
 	return nil
 }
@@ -198,7 +222,7 @@ func (a *archive) lookAbsent(v *view) error {
 func (a *archive) lookKept(ctx context.Context, v *view) error {
 	if v.kept.Kind == disk.Missing {
 		v.fetch, v.created = true, true
-		v.reasons = append(v.reasons, a.path+" is missing")
+		v.add(a.path+" is missing", model.CauseMissing, a.path, "")
 		return nil
 	}
 	declared := a.request.Checksum
@@ -209,13 +233,13 @@ func (a *archive) lookKept(ctx context.Context, v *view) error {
 		}
 		if !isSum(sum, declared) {
 			v.fetch = true
-			v.reasons = append(v.reasons, "checksum of "+a.path+" differs")
+			v.add("checksum of "+a.path+" differs", model.CauseDiffers, a.path, "checksum")
 			return nil
 		}
 	}
 	if !v.kept.IsOwnedBy(v.uid, v.gid) || v.unknown != nil {
 		v.adjust = true
-		v.reasons = append(v.reasons, "owner or group of "+a.path+" differs")
+		v.add("owner or group of "+a.path+" differs", model.CauseDiffers, a.path, "owner")
 	}
 	return nil
 }
@@ -253,95 +277,6 @@ func (a *archive) sum(ctx context.Context, path string, like download.Checksum) 
 			return download.Checksum{}, context.Cause(ctx)
 		}
 	}
-}
-
-// decideUnknownTree decides about a tree when no earlier unpacking is remembered. It returns
-// why the archive has to be unpacked, or "" when the paths of creates are enough.
-func (a *archive) decideUnknownTree(v *view) (reason string) {
-	switch {
-	case len(a.creates) == 0:
-		return "nothing is known of an earlier unpacking"
-	case v.due(): // Check adopts a tree only when nothing is due
-		return "it is not known which archive creates " + a.creates[0] + " is from"
-	}
-	v.adopt = a.request.Checksum.Hex != ""
-	v.note = "creates " + a.creates[0] + " exists; it is not known which archive it is from"
-	return ""
-}
-
-// lookTree looks whether the archive has to be unpacked. The tree itself is not
-// compared: it belongs to the programs that use it.
-func (a *archive) lookTree(v *view, unfinished string) error {
-	if err := a.findTree(v); err != nil {
-		return err
-	}
-	if err := a.Disk.CheckOutsideState(v.into, a.StateDir, a.purge); err != nil {
-		return err
-	}
-	if v.tree.Kind != disk.Missing && v.tree.Kind != disk.Directory {
-		return fmt.Errorf("%s is %s, and no directory to unpack into", a.extract, v.tree.Kind)
-	}
-	missing, err := a.missing()
-	if err != nil {
-		return err
-	}
-	reason := ""
-	switch {
-	case unfinished != "":
-		reason = "unpacking was not finished in run " + unfinished
-	case v.tree.Remains != "":
-		reason = "a killed run left " + v.tree.Remains
-	case v.tree.Kind == disk.Missing && a.first:
-		v.created, reason = true, a.extract+" is missing"
-	case missing != "":
-		v.created, reason = true, "creates "+missing+" is missing"
-	case v.last == nil || v.last.unpacked == "":
-		reason = a.decideUnknownTree(v)
-	case a.request.Checksum.Hex != "" && !isSum(v.last.unpacked, a.request.Checksum):
-		reason = "checksum changed"
-	case v.last.place != a.placeTag():
-		reason = "extract_parent, strip, purge, owner or group changed"
-	}
-	if v.unpack = reason != ""; v.unpack {
-		v.reasons = append(v.reasons, reason)
-	}
-	return nil
-}
-
-// findTree looks at the directory to unpack into. A link there is followed, as a link on
-// the way is.
-func (a *archive) findTree(v *view) error {
-	v.into = a.extract
-	var err error
-	if v.tree, err = a.Disk.Look(v.into); err == nil && v.tree.Kind == disk.Link {
-		var owner uint32
-		if v.into, owner, err = a.Disk.Follow(a.extract); err == nil {
-			v.tree, err = a.Disk.Look(v.into)
-			v.tree.LinkOwner = max(v.tree.LinkOwner, owner)
-		}
-	}
-	if a.crowded || !a.first {
-		v.tree.Remains = ""
-	}
-	if err != nil {
-		return err
-	}
-	return disk.CheckLinkOwner(a.extract, v.tree.LinkOwner, v.uid)
-}
-
-// missing returns the first path of creates that is missing. A dangling link counts as
-// there: the archive has made it, and its target may come later.
-func (a *archive) missing() (string, error) {
-	for _, path := range a.creates {
-		s, err := a.Disk.Look(path)
-		if err != nil {
-			return "", err
-		}
-		if s.Kind == disk.Missing {
-			return path, nil
-		}
-	}
-	return "", nil
 }
 
 // findOwners finds the ids of owner and group. They may be made by a resource that

@@ -3,6 +3,7 @@ package archive
 import (
 	"fmt"
 	"net/url"
+	"path"
 	"path/filepath"
 	"strings"
 
@@ -23,7 +24,7 @@ func (t *types) decode(b *model.Body) model.Spec {
 	a := &archive{
 		types: t, base: b.Base, absent: b.Text("ensure") == "absent", strip: b.Values["strip"].Int,
 		purge: b.Bool("purge"), cleanup: b.Bool("cleanup"), owner: b.Text("owner"), group: b.Text("group"),
-		sensitive: b.Bool("sensitive"), timeout: b.Duration("timeout"),
+		sensitive: b.Bool("sensitive"), timeout: b.Duration("timeout"), checksOnRefresh: b.Text("on_refresh") == "check",
 	}
 	b.RefuseGroupIn("owner")
 	a.decodePaths(b)
@@ -133,8 +134,26 @@ func (a *archive) decodeChecksum(b *model.Body) {
 	}
 }
 
+// otherFormat matches the names of archives that settle does not read, so that a download can be spared.
+var otherFormat = model.Pattern(`(?i)\.(7z|rar|deb|rpm|iso|dmg|cab|msi|tar\.(lz|lz4|lzma|lzo|br|z))$`)
+
+// fileName returns the name of the archive: that of path if it has a suffix, else that of the url.
+func (a *archive) fileName() string {
+	_, name, _ := strings.Cut(a.request.Address(), "://")
+	if _, name, _ = strings.Cut(name, "/"); name != "" {
+		name = path.Base(name)
+	}
+	if plain, err := url.PathUnescape(name); err == nil && name != "" {
+		name = path.Base(plain)
+	}
+	if a.path != "" && (name == "" || filepath.Ext(a.path) != "") {
+		return filepath.Base(a.path)
+	}
+	return name
+}
+
 // decodeFormat finds the format: that of path, else that of url. Many URLs end in a
-// word such as "download", and then the name of path says what it is.
+// word such as "download", and then the content says what it is.
 func (a *archive) decodeFormat(b *model.Body) {
 	ofURL, ofPath := a.Format(a.request.Address()), a.Format(a.path)
 	if a.format = ofPath; a.path == "" || ofPath == "" {
@@ -147,7 +166,7 @@ func (a *archive) decodeFormat(b *model.Body) {
 		b.Refuse("path", fmt.Sprintf("its name says %s, and that of the url %s", ofPath, ofURL), "give both the same ending")
 		return
 	}
-	if a.extract != "" && a.format == "" && b.Has("url") {
+	if a.extract != "" && a.format == "" && otherFormat().MatchString(a.fileName()) {
 		b.Refuse("extract_parent", "the format of the archive is not known by its name", "unpack it with an exec: "+formats)
 	}
 }
@@ -228,15 +247,23 @@ func (a *archive) claim(b *model.Body) {
 	if a.path != "" {
 		b.ClaimPath("path", a.path)
 	}
+	if a.keeps() && !a.absent {
+		b.Owns("path", model.PathObject(a.path), model.PartContent)
+	}
+	if !a.absent {
+		b.NeedsAccount("owner", "group")
+	}
 	if a.extract == "" || a.absent {
 		return
 	}
-	a.place = &place{first: b.Ref}
+	number := int32(1)
 	if !b.Off {
-		shared, _ := a.places.LoadOrStore(a.extract, a.place)
-		a.place = shared.(*place)
+		shared, _ := a.places.LoadOrStore(a.extract, &place{})
+		number = shared.(*place).archives.Add(1)
 	}
-	a.first = a.place.first == b.Ref
+	// As owners of parts of one directory they take turns. A number outlasts a new name and a new url.
+	a.first, a.part = number == 1, fmt.Sprint("archive ", number)
+	b.Owns("extract_parent", model.PathObject(a.extract), a.part)
 	if a.purge {
 		b.ClaimPath("extract_parent", a.extract)
 	}

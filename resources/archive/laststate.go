@@ -10,14 +10,15 @@ import (
 	"github.com/settle-cm/settle/model/download"
 )
 
-// lastState is what the journal keeps of the last run of an archive. It has checksums
-// and fingerprints only: the journal may be read by people who may not read the archive.
+// lastState is what the journal keeps of the last run of an archive. It has no URL, and no
+// name of a private archive: the journal may be read by people who may not read the archive.
 type lastState struct {
-	place    string // fingerprint of where and how the archive was unpacked
-	unpacked string // checksum of the archive that was unpacked, "" for none
-	kept     string // checksum of the archive at path, "" for none
-	version  string // of the file at path: it needs no reading while this is the same
-	source   string // fingerprint of the URL that the archive was fetched from, "" when it is not known
+	place    string   // fingerprint of where and how the archive was unpacked
+	unpacked string   // checksum of the archive that was unpacked, "" for none
+	kept     string   // checksum of the archive at path, "" for none
+	version  string   // of the file at path: it needs no reading while this is the same
+	source   string   // download.Request.Source of the archive, "" when it is not known
+	entries  []string // at the top of the tree, as keepPresent writes them
 }
 
 // nothing takes the place of an empty field.
@@ -30,22 +31,22 @@ func (l lastState) String() string {
 			fields[i] = nothing
 		}
 	}
-	return strings.Join(fields, " ")
+	return strings.Join(append(fields, l.entries...), " ")
 }
 
 // parseLastState reads the text of String, nil for any other text: one that a later
 // version of settle wrote is as good as none.
 func parseLastState(text string) *lastState {
 	fields := strings.Fields(text)
-	if len(fields) != 5 {
+	if len(fields) < 5 {
 		return nil
 	}
-	for i, f := range fields {
+	for i, f := range fields[:5] {
 		if f == nothing {
 			fields[i] = ""
 		}
 	}
-	return &lastState{place: fields[0], unpacked: fields[1], kept: fields[2], version: fields[3], source: fields[4]}
+	return &lastState{place: fields[0], unpacked: fields[1], kept: fields[2], version: fields[3], source: fields[4], entries: fields[5:]}
 }
 
 // placeTag returns the fingerprint of everything but the archive that decides how

@@ -2,7 +2,9 @@ package archive
 
 import "github.com/settle-cm/settle/model"
 
-const more = `To install another version, change url and checksum. To go back, restore the old ones. Both have to change: while the checksum is that of the unpacked version, nothing is downloaded. The command sha256sum prints the checksum of a file.
+const more = `To install another version, change url and checksum. To go back, restore the old ones. Both have to change: a new url with the old checksum is downloaded once, and fails unless it is a mirror. The command sha256sum prints the checksum of a file.
+
+Unpacked files are not compared. The archive is unpacked again when an entry at the top of its tree is gone, when a path of creates is missing, and with --refresh.
 
 Keep the version out of the name of the resource: settle remembers the unpacked version by that name. With purge, the files of the other version go, and the whole directory changes in one step. A service that runs from it restarts after a change if it has subscribe: archive#NAME.`
 
@@ -16,7 +18,7 @@ const example = `- app:
 var properties = []model.Property{
 	{
 		Name: "url", Kind: model.Line, Meaning: "URL of the archive: https, http or file; required unless ensure is absent",
-		More:    `At most 10 redirects are followed, never from https to http. The proxies of http_proxy, https_proxy and no_proxy are used. A transfer ends when no byte arrives for a minute. A user and a password in the URL are refused: set username and password.`,
+		More:    `At most 10 redirects are followed, never from https to http. The proxies of http_proxy, https_proxy and no_proxy are used. A transfer ends when no byte arrives for a minute. With tries, the next attempt waits as long as Retry-After asks, up to five minutes. A user and a password in the URL are refused: set username and password.`,
 		Example: "https://example.org/app-1.2.tar.gz",
 	},
 	{
@@ -32,7 +34,7 @@ Without a checksum, a new url has no effect on a machine that already has the ar
 	},
 	{
 		Name: "extract_parent", Kind: model.Line, Path: true, Meaning: "the directory to unpack into, created if it is missing; without this property the archive is only downloaded",
-		More: `The archive is unpacked into a directory beside it, and moved to its place when that is complete: file by file, or with purge as a whole. Formats: tar, tar.gz, tgz, tar.bz2, tar.xz, tar.zst and zip, by the end of the name.
+		More: `The archive is unpacked into a directory beside it, and moved to its place when that is complete: file by file, or with purge as a whole. Formats: zip, and tar with gzip, bzip2, xz, zstd or no compression; the content tells which. A compressed file that is not an archive becomes one file, named without the suffix. A link to a directory within extract_parent is written through, unless purge is set.
 
 An entry with an absolute name, a name with .., a name through a link of the archive, a link that leads out, a device or a pipe is an error, and nothing is changed. Owners of the archive are ignored; setuid, setgid and sticky are dropped with a warning; group and others cannot write. At most a million entries and 10 GiB are unpacked.`,
 		Example: "/opt/app",
@@ -40,10 +42,12 @@ An entry with an absolute name, a name with .., a name through a link of the arc
 	{Name: "strip", Kind: model.Int, Default: "0", Meaning: "how many leading directories to remove from each name in the archive", Example: "1"},
 	{
 		Name: "purge", Kind: model.Bool, Default: "false", Meaning: "remove everything from extract_parent that is not in the archive",
-		More:    `The old tree is exchanged for the new one in one step, so no reader finds half of it. Only a directory of a container's image changes file by file: it cannot be exchanged. The directory cannot be a mount point, and no other resource can declare anything below it.`,
+		More: `Use it only for a directory that belongs to the archive alone. A plan lists what is in it.
+
+The old tree is exchanged for the new one in one step, so no reader finds half of it. Only a directory of a container's image changes file by file: it cannot be exchanged. The directory cannot be a mount point, and no other resource can declare anything below it.`,
 		Example: "true",
 	},
-	{Name: "creates", Kind: model.Lines, Path: true, Meaning: "paths that unpacking creates; the archive is unpacked if one of them is missing", Example: "/opt/app/bin/app"},
+	{Name: "creates", Kind: model.Lines, Path: true, Meaning: "paths that unpacking creates; the archive is unpacked if one of them is missing", More: "With creates, other missing entries do not count.", Example: "/opt/app/bin/app"},
 	{Name: "cleanup", Kind: model.Bool, Default: "false", Meaning: "remove the archive after unpacking; needs extract_parent and creates", Example: "true"},
 	{Name: "owner", Kind: model.Line, Default: "the user who runs settle", Meaning: "user that owns the archive and everything that is unpacked, by name or number; an existing directory keeps its owner, unless purge is set", Example: "app"},
 	{Name: "group", Kind: model.Line, Default: "as the system sets it", Meaning: "group of the archive and everything that is unpacked, by name or number; an existing directory keeps its group, unless purge is set", Example: "app"},

@@ -23,17 +23,13 @@ type attempt struct {
 	effect  model.Effect
 	sum     download.Checksum // of the archive that was fetched or read
 	fetched bool
+	names   []string // at the top of the tree that was unpacked
 }
 
 // Run looks again and makes the changes that are due.
 func (a *archive) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
-	if a.place != nil {
-		a.place.turn.Lock()
-		defer a.place.turn.Unlock()
-		a.crowded = false
-	}
 	if a.timeout > 0 {
-		limited, cancel := context.WithTimeoutCause(ctx, a.timeout, fmt.Errorf("timed out after %s", a.timeout))
+		limited, cancel := context.WithTimeoutCause(ctx, a.timeout, fmt.Errorf("%w after %s", model.ErrTimedOut, a.timeout))
 		defer cancel()
 		ctx = limited
 	}
@@ -42,7 +38,10 @@ func (a *archive) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	switch {
 	case err != nil || a.absent:
 	case stage.RemembersState:
-		t.effect.LastState = t.remember()
+		last := t.remember()
+		if t.effect.LastState = last.String(); t.view.unpack && len(a.creates) == 0 {
+			t.effect.Finally = t.rememberEntries(last)
+		}
 	case t.view.unpack && len(a.creates) == 0:
 		t.effect.Warnings = append(t.effect.Warnings, "nothing is remembered of this run, so the next one unpacks again: set creates")
 	}
@@ -76,7 +75,11 @@ func (t *attempt) run(ctx context.Context) error {
 		t.effect.Began = done
 		return err
 	}
-	if t.extract != "" && !v.due() {
+	if v.compare {
+		if err := t.compareSource(ctx); err != nil {
+			return err
+		}
+	} else if t.extract != "" && !v.due() {
 		v.unpack = true // an attempt before this one failed after it had begun
 	}
 	if t.path != "" {
@@ -91,6 +94,17 @@ func (t *attempt) run(ctx context.Context) error {
 		t.effect.Unchanged = true
 	}
 	return t.verify()
+}
+
+// compareSource downloads a new url to see whether it has the declared checksum.
+func (t *attempt) compareSource(ctx context.Context) (err error) {
+	request := t.request
+	request.Progress = download.ShowProgress(t.stage.Output)
+	t.effect.Again, err = t.Download.Compare(ctx, request)
+	if t.fetched = err == nil; t.fetched && !t.view.due() {
+		t.effect.Reason = download.SameContent
+	}
+	return err
 }
 
 // sweep removes the remains of a killed run beside the archive and the tree.
@@ -231,9 +245,12 @@ func (t *attempt) unpackTo(ctx context.Context, open func(context.Context, *os.R
 		return err
 	}
 	defer tree.Close() // a handle only
-	done, err := t.Unpack(ctx, file, tree, Unpacking{Format: t.format, Strip: t.strip, UID: t.view.uid, GID: t.view.gid})
+	done, err := t.Unpack(ctx, file, tree, Unpacking{Format: t.format, Name: t.fileName(), Strip: t.strip, UID: t.view.uid, GID: t.view.gid})
 	if err == nil {
 		err = t.checkStaged(tree)
+	}
+	if err == nil {
+		t.names, err = listNames(tree.FS())
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", t.archiveName(), err)
@@ -283,22 +300,22 @@ func (t *attempt) verify() error {
 	return err
 }
 
-// remember returns the text for the next Check. It is written after a success only: the
+// remember returns the state for the next Check. It is written after a success only: the
 // engine drops the former text before an attempt.
-func (t *attempt) remember() string {
+func (t *attempt) remember() lastState {
 	l := lastState{}
 	if t.view.last != nil {
 		l = *t.view.last
 	}
 	if t.fetched {
-		l.source = fingerprint(t.request.Address())
+		l.source = t.source()
 	}
 	if t.view.unpack {
 		l.unpacked = t.sum.String()
-		l.place = t.placeTag()
+		l.place, l.entries = t.placeTag(), nil
 	}
 	if t.extract == "" {
-		l.place, l.unpacked = "", ""
+		l.place, l.unpacked, l.entries = "", "", nil
 	}
 	l.kept, l.version = "", ""
 	if t.keeps() {
@@ -311,7 +328,7 @@ func (t *attempt) remember() string {
 			}
 		}
 	}
-	return l.String()
+	return l
 }
 
 // describe returns an error without the address of a sensitive resource.

@@ -1,0 +1,31 @@
+//go:build unix
+
+package file_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+func TestNewURLWithTheOldChecksumIsDownloadedOnce(t *testing.T) {
+	s, r := newFileServer(t), newRemembered(t)
+	step := func(path string, act engine.Act, status model.Status, reason string, requests int32) {
+		t.Helper()
+		o := r.walk(strings.Replace(s.source("one"), "/x?", path+"?", 1), act)
+		if n := s.requests.Swap(0); o.Status != status || !strings.Contains(o.Reason, reason) || n != requests {
+			t.Errorf("%s: %v after %d requests: %s", path, o.Status, n, o.Reason)
+		}
+	}
+	step("/v1", engine.Apply, model.Changed, "missing", 1)
+	step("/mirror", engine.Preview, model.MayRun, "the url changed and the checksum did not", 0)
+	step("/mirror", engine.Apply, model.Stable, "the same content", 1)
+	step("/mirror", engine.Apply, model.Stable, "as declared", 0)
+	s.text.Store("two")
+	for range 2 {
+		step("/v2", engine.Apply, model.Failed, "for another version, set its checksum too", 1)
+	}
+	step("/mirror", engine.Apply, model.Stable, "as declared", 0)
+}
