@@ -2,6 +2,7 @@ package resources
 
 import (
 	"context"
+	"errors"
 	"os"
 	"sync"
 
@@ -9,25 +10,31 @@ import (
 	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/unpack"
 	"github.com/settle-cm/settle/resources/archive"
-	"github.com/settle-cm/settle/resources/file"
+	"github.com/settle-cm/settle/resources/internal/accounts"
 )
 
 // archives gives the archive type the functions that download and unpack.
-func archives(w World, purged *sync.Map) archive.Options {
-	uid, gid := file.Owners()
+func archives(w World, purged *sync.Map, units unitLoader) archive.Options {
 	return archive.Options{
 		Disk: files.Disk(), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Format: unpack.Format,
-		UID: uid, GID: gid, StateDir: w.StateDir, Purged: purged, Redact: w.Redact,
+		UID: accounts.UID, GID: accounts.GID, StateDir: w.StateDir, Purged: purged, Redact: w.Redact,
 		Stage: func(path string, purge bool) (archive.Staging, error) {
 			s, err := files.NewStaging(path, purge)
 			if err != nil {
 				return archive.Staging{}, err
 			}
-			place := func(ctx context.Context, p archive.Placement) (bool, error) { return s.Place(ctx, files.Placement(p)) }
+			place := func(ctx context.Context, p archive.Placement) (bool, error) {
+				bringsUnits := hasUnits(s.Root, archive.Tree, path)
+				began, err := s.Place(ctx, files.Placement(p))
+				if began && bringsUnits {
+					err = errors.Join(err, units.load(path))
+				}
+				return began, err
+			}
 			return archive.Staging{Root: s.Root, Place: place, Close: s.Close}, nil
 		},
 		Unpack: func(ctx context.Context, from *os.File, into *os.Root, how archive.Unpacking) (archive.Unpacked, error) {
-			done, err := unpack.Unpack(ctx, from, into, unpack.Options{Format: how.Format, Strip: how.Strip, UID: how.UID, GID: how.GID})
+			done, err := unpack.Unpack(ctx, from, into, unpack.Options{Format: how.Format, Name: how.Name, Strip: how.Strip, UID: how.UID, GID: how.GID})
 			return archive.Unpacked(done), err
 		},
 	}

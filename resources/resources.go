@@ -62,8 +62,9 @@ func Types(w World) []model.Type {
 	}
 	purged := &sync.Map{} // directories that are an archive's alone
 	child := func(argv []string) model.Command { return commands.Commands.New(model.Base{Dir: "/"}, argv) }
+	units := unitLoader{system.Commands(child)}
 	env := &kit.Env{
-		Disk: files.Disk(), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Run: proc.Run, System: system.Commands(child),
+		Disk: units.watch(files.Disk()), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Run: proc.Run, System: system.Commands(child),
 		Command: commands.Commands.New, SearchPath: commands.Commands.SearchPath, LookPath: proc.LookPath, Argv: posix.Argv, Join: posix.Join,
 		Key: journal.Key(w.StateDir), Redact: w.Redact, StateDir: w.StateDir, BackupDir: journal.BackupDir(w.StateDir, w.Run), Root: os.Geteuid() == 0,
 	}
@@ -76,7 +77,7 @@ func Types(w World) []model.Type {
 		}),
 		pkg.Type(packageManagers(system.Commands(child))),
 		service.Type(services(system.Commands(child))),
-		archive.Type(archives(w, purged)),
+		archive.Type(archives(w, purged, units)),
 		provision.Type(provisions(w, commands)),
 	}
 	for i := range types {

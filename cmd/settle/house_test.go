@@ -68,7 +68,7 @@ var edges = map[string][]string{
 	"providers/system":    {"model"},
 	"providers/systemd":   {"model", "model/units"},
 	"providers/shell":     {"model", "model/budget", "model/shelltext"},
-	"resources":           {"model", "model/budget", "model/packages", "resources/*", "providers/*", "resources/internal/*"},
+	"resources":           {"model", "model/budget", "model/disk", "model/packages", "resources/*", "providers/*", "resources/internal/*"},
 	"resources/*":         {"model", "model/disk", "model/download", "model/packages", "model/secret", "model/spelling", "model/units", "resources/internal/accounts", "resources/internal/kit"},
 	"resources/provision": {"model", "model/budget", "model/disk", "model/secret", "model/spelling", "resources/provision/contract"},
 
