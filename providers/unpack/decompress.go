@@ -3,6 +3,7 @@ package unpack
 import (
 	"bufio"
 	"compress/bzip2"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -36,7 +37,7 @@ func describeStart(start []byte, named string) error {
 }
 
 // decompress returns the content of a file, and a function that ends reading.
-func decompress(archive *os.File, format string) (io.Reader, func(), error) {
+func decompress(ctx context.Context, archive *os.File, format string) (io.Reader, func(), error) {
 	in := bufio.NewReaderSize(archive, blockSize)
 	switch format {
 	case "tar":
@@ -54,6 +55,9 @@ func decompress(archive *os.File, format string) (io.Reader, func(), error) {
 		return r, r.Close, nil
 	case "tar.xz":
 		r, err := newXZReader(in, archive)
+		if errors.Is(err, errXZFilter) {
+			return startXZ(ctx, archive, 2*maxWindow) // the window, and room for the rest
+		}
 		return r, func() {}, err
 	}
 	return nil, nil, fmt.Errorf("the format %q is not known", format)

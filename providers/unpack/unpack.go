@@ -87,7 +87,7 @@ func Unpack(ctx context.Context, archive *os.File, root *os.Root, o Options) (Re
 // decompressed bytes also covers what the archive has beside files: headers, padding, and zeros
 // behind its end.
 func (t *tree) addCompressed(archive *os.File, format string) error {
-	r, end, err := decompress(archive, format)
+	r, end, err := decompress(t.ctx, archive, format)
 	if err != nil {
 		return err
 	}

@@ -20,7 +20,7 @@ const (
 	xzMaxDictBits = 40
 )
 
-var errXZ = errors.New("its xz blocks are damaged, or made by a filter that settle does not read")
+var errXZ = errors.New("its xz blocks are damaged")
 
 // newXZReader returns the content of an xz file. The library allocates whatever
 // dictionary a block asks for, up to 4 GiB, so all blocks are looked at first.
@@ -134,7 +134,10 @@ func checkXZDictionary(header []byte) error {
 		rest = rest[n:]
 	}
 	const filterLength = 3 // its number, the length of its properties, and these
-	if flags&filters != 0 || len(rest) < filterLength || rest[0] != xzLZMA2 || rest[1] != 1 || rest[2] > xzMaxDictBits {
+	if flags&filters != 0 {
+		return errXZFilter
+	}
+	if len(rest) < filterLength || rest[0] != xzLZMA2 || rest[1] != 1 || rest[2] > xzMaxDictBits {
 		return errXZ
 	}
 	bits := rest[2]
