@@ -153,3 +153,20 @@ func TestSingleCompressedFileIsNamedAfterItsURL(t *testing.T) {
 	s.step(model.Changed, "missing", 1, properties)
 	s.expect(map[string]string{"bin/my tool": "program"})
 }
+
+// A machine without a network gets each new archive by other means.
+func TestArchiveThatWasPutInPlaceIsNotDownloaded(t *testing.T) {
+	for place, status := range map[string]model.Status{"path: DIR/kept.tar.gz": model.Stable, "path: DIR/kept.tar.gz, extract_parent: DIR/app": model.Changed} {
+		s := newSite(t)
+		var properties string
+		for _, name := range []string{"1.tar.gz", "2.tar.gz"} {
+			properties = s.release(name, map[string]string{"x": name})
+			s.write("kept.tar.gz", string(s.contents["/"+name]))
+			s.step(status, "", 0, properties, place)
+			s.step(model.Stable, "as declared", 0, properties, place)
+		}
+		if o := s.walk(engine.Apply, strings.Replace(properties, "2.tar", "1.tar", 1), place); o.Status != model.Failed {
+			t.Errorf("%s: a forgotten checksum is %v: %s", place, o.Status, o.Reason)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -101,10 +102,18 @@ func (a *archive) noteStable(v *view, ask model.Ask, d *model.Decision) {
 			now.place, now.unpacked = a.placeTag(), a.request.Checksum.String()
 			d.Warnings = append(d.Warnings, v.note+": if it is another version, remove it and apply again")
 		}
+		if a.keeps() {
+			now.kept, now.version = v.keptSum, fileVersion(a.path, v.kept)
+		}
 		if now.source = a.source(); now.String() != ask.LastState {
 			d.LastState = now.String()
 		}
 	}
+}
+
+// hasOnlyNewURL reports whether the url has changed since a last state, and the checksum has not.
+func (a *archive) hasOnlyNewURL(l *lastState) bool {
+	return l != nil && isSum(cmp.Or(l.unpacked, l.kept), a.request.Checksum) && download.IsOtherSource(l.source, a.source())
 }
 
 func (a *archive) source() string { return a.request.Source(a.Redact) }
@@ -197,7 +206,7 @@ func (a *archive) look(ctx context.Context, last, unfinished string) (view, erro
 		err = a.lookTree(&v, unfinished)
 	}
 	downloads := v.fetch || v.unpack && v.kept.Kind == disk.Missing
-	v.compare = !downloads && a.request.Checksum.Hex != "" && v.last != nil && download.IsOtherSource(v.last.source, a.source())
+	v.compare = !downloads && a.hasOnlyNewURL(v.last)
 	if a.cleanup && v.kept.Kind != disk.Missing {
 		v.clean = true
 		v.add("cleanup removes "+a.path, model.CauseUnwanted, a.path, "")

@@ -307,7 +307,7 @@ func (t *attempt) remember() lastState {
 	if t.view.last != nil {
 		l = *t.view.last
 	}
-	if t.fetched {
+	if t.fetched || t.request.Checksum.Hex != "" {
 		l.source = t.source()
 	}
 	if t.view.unpack {

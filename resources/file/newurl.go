@@ -17,7 +17,7 @@ type downloaded struct {
 	compares bool // Run has to compare the new URL, as Check has found
 }
 
-// urlMark begins the word before the last state of the file, which identifies its URL.
+// urlMark begins the word before the last state of the file, which identifies its checksum and its URL.
 const urlMark = "url="
 
 // spec returns the file, as a download where its checksum decides.
@@ -28,24 +28,32 @@ func (f *file) spec() model.Spec {
 	return &downloaded{file: f}
 }
 
-// splitState returns the source in a last state, "" without one, and the state of the file.
-func splitState(state string) (source, rest string) {
-	if marked, ok := strings.CutPrefix(state, urlMark); ok {
-		source, rest, _ = strings.Cut(marked, " ")
+// splitState returns the source in a last state, and the state of the file. The source is "" unless
+// the state is of the declared checksum.
+func (f *downloaded) splitState(state string) (source, rest string) {
+	if !strings.HasPrefix(state, urlMark) {
+		return "", state
+	}
+	word, rest, _ := strings.Cut(state, " ")
+	if source, ok := strings.CutPrefix(word, f.mark()); ok {
 		return source, rest
 	}
-	return "", state
+	return "", rest
 }
 
 func (f *downloaded) joinState(rest string) string {
-	return urlMark + f.download.Source(f.w.Redact) + " " + rest
+	return f.mark() + f.download.Source(f.w.Redact) + " " + rest
+}
+
+func (f *downloaded) mark() string {
+	return urlMark + f.w.env.Sum(f.download.Checksum.String()) + ":"
 }
 
 // Check is that of the file, and also finds a new URL.
 func (f *downloaded) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	whole := ask.LastState
 	var source string
-	source, ask.LastState = splitState(whole)
+	source, ask.LastState = f.splitState(whole)
 	d, err := f.file.Check(ctx, ask)
 	// With a diff, the content is downloaded in any case.
 	f.compares = d.Diff == "" && download.IsOtherSource(source, f.download.Source(f.w.Redact))
@@ -67,7 +75,7 @@ func (f *downloaded) Run(ctx context.Context, stage model.Stage) (model.Effect, 
 			return model.Effect{Again: again}, err
 		}
 	}
-	_, stage.LastState = splitState(stage.LastState)
+	_, stage.LastState = f.splitState(stage.LastState)
 	effect, err := f.file.Run(ctx, stage)
 	if err == nil && stage.RemembersState {
 		effect.LastState = f.joinState(effect.LastState)

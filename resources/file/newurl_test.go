@@ -3,6 +3,7 @@
 package file_test
 
 import (
+	"os"
 	"strings"
 	"testing"
 
@@ -28,4 +29,12 @@ func TestNewURLWithTheOldChecksumIsDownloadedOnce(t *testing.T) {
 		step("/v2", engine.Apply, model.Failed, "for another version, set its checksum too", 1)
 	}
 	step("/mirror", engine.Apply, model.Stable, "as declared", 0)
+
+	// With its own checksum, a new version that is in place already needs no download.
+	if err := os.WriteFile(r.path("path"), []byte("two"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if o := r.walk(s.source("two"), engine.Apply); o.Status != model.Stable || s.requests.Load() > 0 {
+		t.Errorf("%v after %d requests: %s", o.Status, s.requests.Load(), o.Reason)
+	}
 }
