@@ -173,6 +173,8 @@ var bars = []bar{
 	most("output", "peak RSS, MB", rss, 60),
 	against("helpers", settled, inC, 1.5),
 	most("packages", "1,000 of them, ms", func(s sample) float64 { return wall(s) * 1e3 }, 60),
+	most("users", "200 of them, ms", func(s sample) float64 { return wall(s) * 1e3 }, 100),
+	most("lines", "200 of one file, ms", func(s sample) float64 { return wall(s) * 1e3 }, 50),
 	against("unpack", settled, withTar, 1.3),
 	against("fetch", settled, withCurl, 1.25), // 0.8 of its speed
 	{"keep: the largest archive, times 1 MB", func(rs results) float64 {

@@ -28,7 +28,11 @@ import (
 	"github.com/settle-cm/settle/resources/archive"
 	"github.com/settle-cm/settle/resources/exec"
 	"github.com/settle-cm/settle/resources/file"
+	"github.com/settle-cm/settle/resources/internal/edit"
+	"github.com/settle-cm/settle/resources/internal/group"
 	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+	"github.com/settle-cm/settle/resources/internal/user"
 	pkg "github.com/settle-cm/settle/resources/package"
 	"github.com/settle-cm/settle/resources/provision"
 	"github.com/settle-cm/settle/resources/service"
@@ -68,6 +72,7 @@ func Types(w World) []model.Type {
 		Command: commands.Commands.New, SearchPath: commands.Commands.SearchPath, LookPath: proc.LookPath, Argv: posix.Argv, Join: posix.Join,
 		Key: journal.Key(w.StateDir), Redact: w.Redact, StateDir: w.StateDir, BackupDir: journal.BackupDir(w.StateDir, w.Run), Root: os.Geteuid() == 0,
 	}
+	accounts, editor := passwd.New(env), edit.New(env)
 	types := []model.Type{
 		exec.Type(commands),
 		file.Type(file.Options{
@@ -79,6 +84,10 @@ func Types(w World) []model.Type {
 		service.Type(services(system.Commands(child))),
 		archive.Type(archives(w, purged, units)),
 		provision.Type(provisions(w, commands)),
+		user.Type(env, accounts),
+		group.Type(accounts),
+		editor.LineType(),
+		editor.BlockType(),
 	}
 	for i := range types {
 		types[i] = exec.WithGuards(types[i], commands)

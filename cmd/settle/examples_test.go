@@ -24,6 +24,9 @@ func TestExamples(t *testing.T) {
 	for _, file := range files {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			t.Parallel()
+			if filepath.Base(file) == "server.yaml" {
+				t.Skip("it changes the machine: resources/internal/user applies it in a disposable one")
+			}
 			dir := t.TempDir()
 			copyInto(t, dir, file)
 			path := filepath.Join(dir, filepath.Base(file))

@@ -19,7 +19,7 @@ type object = map[string]any
 func Schema(types []model.Type) []byte {
 	defs := object{
 		"text":      object{"type": scalars},
-		"line":      object{"type": scalars, "pattern": oneLine},
+		"one-line":  object{"type": scalars, "pattern": oneLine},
 		"command":   object{"type": scalars, "pattern": `\S`},
 		"condition": object{"type": list("string", "boolean"), "pattern": `\S`},
 		"code":      orExpression(object{"type": "integer", "minimum": 0, "maximum": 255}),
@@ -148,14 +148,14 @@ func describeProperty(p *model.Property) object {
 
 // kindSchemas holds the schemas of the kinds that are the same for every property.
 var kindSchemas = map[model.Kind]func() object{
-	model.Line:     func() object { return allOf("line") },
+	model.Line:     func() object { return allOf("one-line") },
 	model.Text:     func() object { return allOf("text") },
-	model.Template: func() object { return allOf("line") },
+	model.Template: func() object { return allOf("one-line") },
 	model.Bool:     func() object { return orExpression(object{"type": "boolean"}) },
 	model.Int:      func() object { return orExpression(object{"type": "integer"}) },
 	model.Count:    func() object { return orExpression(object{"type": "integer", "minimum": 1}) },
-	model.Lines:    func() object { return oneOrList("line") },
-	model.PathList: func() object { return oneOrList("line") },
+	model.Lines:    func() object { return oneOrList("one-line") },
+	model.PathList: func() object { return oneOrList("one-line") },
 	model.Refs:     func() object { return oneOrList("ref") },
 	model.Duration: func() object {
 		return object{"anyOf": list(object{"const": 0}, object{"type": "string", "pattern": `^(0|([0-9]+(\.[0-9]+)? *(ns|us|µs|ms|s|m|h|d|w|([um]?sec|second|min|minute|hr|hour|day|week)s?) *)+)$`}, ref("value"))}
@@ -170,12 +170,12 @@ var kindSchemas = map[model.Kind]func() object{
 	},
 	model.Environment: func() object {
 		return object{"anyOf": list(
-			object{"type": "array", "items": object{"type": "string", "pattern": `^[^=]+=[\s\S]+$`}},
-			object{"type": "object", "propertyNames": object{"pattern": "^[^=]+$"}, "additionalProperties": object{"type": scalars, "minLength": 1}}, ref("value"))}
+			object{"type": "array", "items": object{"type": "string", "pattern": `^[^=]+=`}},
+			object{"type": "object", "propertyNames": object{"pattern": "^[^=]+$"}, "additionalProperties": object{"type": scalars}}, ref("value"))}
 	},
 	model.Entries: func() object { return allOf("entries") },
 	model.Includes: func() object {
-		file := object{"anyOf": list(ref("line"), closed(object{"file": ref("line"), "vars": describeVars()}, "required", list("file")))}
+		file := object{"anyOf": list(ref("one-line"), closed(object{"file": ref("one-line"), "vars": describeVars()}, "required", list("file")))}
 		return object{"anyOf": list(file, object{"type": "array", "items": file})}
 	},
 	model.Settings: func() object { return allOf("settings") },

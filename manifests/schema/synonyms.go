@@ -65,6 +65,8 @@ var typeSynonyms = newSynonyms(map[string]string{
 	"apt": "package", "dnf": "package", "yum": "package", "pkg": "package", "packages": "package", "apt_package": "package",
 	"systemd": "service", "systemd_service": "service", "systemd_unit": "service", "daemon": "service", "openrc": "service",
 	"unarchive": "archive", "extracted": "archive", "tarball": "archive", "tar": "archive", "download": "file", "get_url": "file", "uri": "file", "remote_file": "file",
+	"users": "user", "useradd": "user", "account": "user", "groups": "group", "groupadd": "group",
+	"lineinfile": "line", "file_line": "line", "lines": "line", "blockinfile": "block", "blockreplace": "block",
 })
 
 // IncludeSynonyms are for the keys of an entry under include.

@@ -75,7 +75,8 @@ func UnknownType(word string, types []string) Unknown {
 	if advice := adviseType(word); advice != "" {
 		return Unknown{Advice: model.Advice{Message: "unknown type " + quote(word), Suggestion: advice}}
 	}
-	if meant := Near(word, types, typeSynonyms); meant != "" {
+	module := word[strings.LastIndexByte(word, '.')+1:] // such as ansible.builtin.user
+	if meant := Near(module, types, typeSynonyms); meant != "" {
 		return Unknown{model.Advice{Message: "unknown type " + quote(word), Suggestion: entry.DidYouMean(meant)}, meant}
 	}
 	if u, ok := UnsupportedCCM(word, "resources of type "); ok {
@@ -92,7 +93,9 @@ var guards = []string{"creates", "onlyif", "unless", "refreshonly"}
 func (v *Vocabulary) UnknownProperty(word string) Unknown {
 	meant := Near(word, slices.Concat(v.Words, guards), propertySynonyms)
 	suggestion := entry.DidYouMean(meant)
-	switch {
+	switch advice := v.adviseProperty(word); {
+	case advice != "":
+		suggestion = advice
 	case word == "args" && meant == "command":
 		suggestion = "write what it holds directly below the resource: creates, cwd for chdir, and arguments in command"
 	case meant == "":

@@ -2,6 +2,6 @@
   become: true
   ansible.builtin.shell: sync
 - name: deploy
-  user: {name: deploy}
+  cron: {name: deploy}
 - name: firewall
   ansible.posix.firewalld: {port: 80}

@@ -3,6 +3,6 @@
 - scaffold: [{c: }]
 - frobnicate: [{d: }]
 - exec: [{e: {require: [exec#a, exec#b, scaffold#c, exec#d]}}]
-- ansible.builtin.user: [{f: }]
+- ansible.builtin.git: [{f: }]
 - cron: [{g: }]
 - ssh-authorized-key: [{h: }]

@@ -1,0 +1,244 @@
+// Package edit has the resource types line and block, which change a part of a file. They
+// differ only in their properties and in the edit that they declare.
+package edit
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path"
+	"regexp"
+	"regexp/syntax"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/textedit"
+)
+
+// Editor is shared by the lines and blocks of a run.
+type Editor struct {
+	env    *kit.Env
+	pieces map[string][]*piece // by path; it is complete when the manifest is loaded
+}
+
+// New returns the editor for one run.
+func New(env *kit.Env) *Editor { return &Editor{env: env, pieces: map[string][]*piece{}} }
+
+// piece is one line or block as declared.
+type piece struct {
+	editor    *Editor
+	ref       model.Ref
+	pos       model.Pos
+	path      string
+	part      string // of the file, as in Body.Owns
+	apply     func(text string) (textedit.Result, error)
+	line      *textedit.Line // nil for a block
+	section   string         // of a line
+	text      string         // that the file will hold
+	writer    kit.Writer
+	create    bool
+	sensitive bool
+}
+
+// sharedProperties returns the properties of both types that follow their own. noun names the type.
+func sharedProperties(noun string) []model.Property {
+	return []model.Property{
+		{
+			Name: "insert_before", Kind: model.Line, Example: "'^Match '",
+			Meaning: "a regular expression: a new " + noun + " goes before the first line that matches, or to the end without one",
+		},
+		{
+			Name: "insert_after", Kind: model.Line, Example: "'^#Port '",
+			Meaning: "a regular expression: a new " + noun + " goes after the last line that matches, or to the end without one",
+		},
+		{Name: "section", Kind: model.Line, Meaning: "the section of an INI file, without brackets; a missing one is added", Example: "mysqld"},
+		{Name: "create", Kind: model.Bool, Default: "false", Meaning: "create a missing file; otherwise it is a failure", Example: "true"},
+		{
+			Name: "validate", Kind: model.CommandLine, Example: "sshd -t -f %",
+			Meaning: "a command that must exit 0 before the edited file replaces the old one; % stands for the path of the new file, and %% for a percent sign",
+		},
+		{Name: "backup", Kind: model.Bool, Default: "false", Meaning: "keep the file as it was before the run in the state directory, as file does", Example: "true"},
+	}
+}
+
+var pathProperty = model.Property{
+	Name: "path", Kind: model.Line, Path: true, Default: "the name", Example: "/etc/hosts",
+	Meaning: "the file; a relative path starts at the manifest's directory. A name that serves as the path must be absolute",
+}
+
+// decode reads the shared properties.
+func (e *Editor) decode(b *model.Body) (*piece, textedit.Place) {
+	p := &piece{editor: e, ref: b.Ref, pos: b.Pos, writer: e.env.DecodeWriter(b), create: b.Bool("create"), sensitive: b.Bool("sensitive")}
+	switch {
+	case b.Has("path"):
+		p.path, _ = b.ResolvePath("path", b.Values["path"])
+		b.RefuseDirectoryName("path", b.Values["path"])
+	case path.IsAbs(b.Name):
+		p.path = path.Clean(b.Name)
+		b.RefuseDirectoryName("", model.Value{Pos: b.Pos, Text: b.Name})
+	default:
+		b.Refuse("path", "the file is not named", "set path")
+	}
+	if disk.IsWithin(p.path, e.env.StateDir) {
+		b.Refuse("path", p.path+" is in the state directory of settle", "choose another place")
+	}
+	place := textedit.Place{Section: b.Text("section"), Before: decodePattern(b, "insert_before"), After: decodePattern(b, "insert_after")}
+	if name, _ := textedit.SectionOf("[" + place.Section + "]"); name != place.Section || strings.Contains(name, "\r") {
+		b.Refuse("section", fmt.Sprintf("%q is not the name of a section", place.Section), "write what stands between the brackets")
+	} else if inner, ok := textedit.SectionOf(name); ok {
+		b.Refuse("section", "the name of a section has no brackets", "write "+inner)
+	}
+	switch before, after := b.Values["insert_before"], b.Values["insert_after"]; {
+	case place.Before == nil || place.After == nil:
+	case before.Default == after.Default:
+		b.Refuse("insert_after", "insert_after is given beside insert_before", "drop one of them")
+	case before.Default:
+		place.Before = nil
+	default:
+		place.After = nil
+	}
+	return p, place
+}
+
+func decodePattern(b *model.Body, property string) *regexp.Regexp {
+	text := b.Text(property)
+	if text == "" {
+		return nil
+	}
+	if advice, ok := map[string]string{"BOF": "write insert_before: '^'", "EOF": "leave it out: the end is the default"}[text]; ok && property != "match" {
+		b.Refuse(property, text+" has no special meaning here", advice)
+	}
+	re, err := regexp.Compile(text)
+	if wrong, ok := errors.AsType[*syntax.Error](err); ok {
+		suggestion := `put \ before a character that is meant literally, and the whole expression in single quotes`
+		if slices.ContainsFunc([]string{"(?=", "(?!", "(?<=", "(?<!"}, func(start string) bool { return strings.Contains(text, start) }) {
+			suggestion = "settle's expressions cannot look ahead or behind; a line that equals line is never replaced anyway"
+		}
+		b.Refuse(property, fmt.Sprintf("not a regular expression: %s: %s", wrong.Code, wrong.Expr), suggestion)
+	}
+	return re
+}
+
+// claim makes the resource the owner of the part of its file that has this key.
+func (p *piece) claim(b *model.Body, key string) model.Spec {
+	p.part = model.Piece(key)
+	if path.IsAbs(p.path) {
+		b.Owns("", model.PathObject(p.path), p.part)
+	}
+	if !b.Off {
+		p.editor.pieces[p.path] = append(p.editor.pieces[p.path], p)
+	}
+	return p
+}
+
+// About says that the resource reads and changes only its file.
+func (p *piece) About() model.About {
+	return model.About{Independent: true, Inputs: p.writer.Validator.Inputs()}
+}
+
+// edit applies the declaration to a file.
+func (p *piece) edit(f kit.File) (textedit.Result, error) {
+	r, err := p.apply(f.Text)
+	switch {
+	case !f.Exists && (err != nil || r.Changed() && !p.create):
+		return r, missingError{p.path}
+	case err != nil:
+		return r, fmt.Errorf("edit %s: %w", p.path, err)
+	}
+	return r, nil
+}
+
+// missingError reports a file that is not there to be edited.
+type missingError struct{ path string }
+
+func (e missingError) Error() string {
+	return e.path + " does not exist: require the resource that installs it, or set create: true"
+}
+
+// Check applies the edit to the content that the earlier resources will leave.
+func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
+	f, err := p.editor.env.ReadFile(ask.Ahead, p.path)
+	if err != nil {
+		return unread(err)
+	}
+	r, err := p.edit(f)
+	switch {
+	case errors.Is(err, missingError{p.path}) && (ask.Early || ask.Ahead.Doubt() != ""):
+		return model.Decision{}, fmt.Errorf("%s does not exist yet, so the edit cannot be shown", p.path)
+	case err != nil:
+		return model.Decision{}, err
+	case r.Kind == textedit.Skipped:
+		return model.Decision{Reason: "no line matches"}, nil
+	case !r.Changed():
+		return model.Decision{Reason: "as declared"}, nil
+	}
+	d := describe(p.ref.Type, f, r)
+	hidden := p.sensitive || strings.Contains(ask.LastState, hadSecret) && !p.holdsSecret()
+	d.Diff = p.editor.diff(f, r.Text, hidden, slices.ContainsFunc(p.editor.pieces[p.path], (*piece).holdsSecret))
+	d.Obstacles = p.writer.Obstacles(ask.Ahead, f)
+	d.Traces = []model.Trace{p.trace(r, p.listMarks(f, r, ask.LastState))}
+	return d, nil
+}
+
+// unread returns the answer of a check that could not read its file. Without the right to read
+// it, a plan has to say so, and an apply fails when it acts.
+func unread(err error) (model.Decision, error) {
+	if errors.Is(err, model.ErrNotPermitted) {
+		return model.Decision{Act: true, Reason: err.Error(), Unread: []string{fmt.Sprintf("the file (%s)", err)}}, nil
+	}
+	return model.Decision{}, err
+}
+
+// describe returns the decision for an edit that changes a file. noun is line or block.
+func describe(noun string, f kit.File, r textedit.Result) model.Decision {
+	d := model.Decision{Act: true, Leaves: []model.Outcome{f.Leave(r.Text)}}
+	cause := model.Cause{Object: model.PathObject(f.Path), Property: noun}
+	where := textedit.ListLines(r.Lines)
+	if noun != "line" {
+		where = "the " + noun + " at " + where
+	}
+	switch r.Kind {
+	case textedit.Added:
+		d.Action, cause.Kind, d.Reason = model.ActionCreate, model.CauseMissing, "new "+strings.TrimPrefix(where, "the ")
+	case textedit.Removed:
+		d.Action, cause.Kind, d.Reason = model.ActionRemove, model.CauseUnwanted, where
+	default:
+		d.Action, cause.Kind, d.Reason = model.ActionChange, model.CauseDiffers, where
+	}
+	d.Causes, d.Reason = []model.Cause{cause}, d.Reason+" of "+f.Path
+	return d
+}
+
+func (p *piece) holdsSecret() bool {
+	return p.sensitive || p.editor.env.Redact.Redact(p.text) != p.text
+}
+
+// diff returns the change of a file. bare leaves out the lines around it: they may hold the
+// former value of a secret, which nothing redacts any more.
+func (e *Editor) diff(f kit.File, after string, hidden, bare bool) string {
+	diff := e.env.Diff(f, after, hidden)
+	if !bare {
+		return diff
+	}
+	lines := slices.Collect(strings.Lines(diff))
+	return strings.Join(slices.DeleteFunc(lines, func(line string) bool { return line[0] == ' ' }), "")
+}
+
+// Run reads the file again, and replaces it by its edited content.
+func (p *piece) Run(ctx context.Context, stage model.Stage) (effect model.Effect, err error) {
+	var trace model.Trace
+	var marks string
+	err = p.writer.Edit(ctx, p.path, &effect, func(f kit.File) (string, error) {
+		r, err := p.edit(f)
+		marks = p.listMarks(f, r, stage.LastState)
+		trace = p.trace(r, marks)
+		return r.Text, err
+	})
+	if effect.Began {
+		effect.Traces, effect.LastState = []model.Trace{trace}, marks
+	}
+	return effect, err
+}

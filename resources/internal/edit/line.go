@@ -1,0 +1,125 @@
+package edit
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/textedit"
+)
+
+var lineProperties = []model.Property{
+	pathProperty,
+	{Name: "line", Kind: model.Line, Meaning: "the whole line as plain text, without its ending", Example: "PermitRootLogin no"},
+	{
+		Name: "match", Kind: model.Line, Example: "'^#?PermitRootLogin '",
+		Meaning: "a regular expression for the line to replace or remove; without it only lines that equal line count",
+		More:    "The syntax is that of Go. It is tried on each line without its ending, and matches anywhere in it unless it has ^ or $. A line that equals line always counts, also when it does not match.",
+	},
+	{
+		Name: "ensure", Kind: model.Choice, Choices: []string{"present", "absent"}, Default: "present", Example: "absent",
+		Meaning: "absent removes the line that matches or equals line",
+	},
+	{
+		Name: "multiple", Kind: model.Choice, Choices: []string{"fail", "first", "last", "all"}, Default: "fail", Example: "all",
+		Meaning: "which of several matches to replace or remove; fail reports their line numbers",
+	},
+	{
+		Name: "if_missing", Kind: model.Choice, Choices: []string{"append", "skip", "fail"}, Default: "append", Example: "skip",
+		Meaning: "what to do when no line matches; append adds the line",
+	},
+}
+
+// LineType returns the line type.
+func (e *Editor) LineType() model.Type {
+	return model.Type{
+		Name:       "line",
+		Meaning:    "one line of a file, whose other bytes stay as they are",
+		More:       "Any number of lines and blocks may edit one file. A file resource on the same path may set its owner and mode, but not its content. line does not see the lines of a block.",
+		Example:    `- root login: {path: /etc/ssh/sshd_config, line: PermitRootLogin no, match: '^#?PermitRootLogin ', validate: sshd -t -f %}`,
+		Properties: slices.Concat(lineProperties, sharedProperties("line")),
+		Decode:     e.decodeLine,
+		Remove:     func(left model.Leftover) model.Spec { return e.remove("line", left) },
+	}
+}
+
+func (e *Editor) decodeLine(b *model.Body) model.Spec {
+	p, place := e.decode(b)
+	l := &textedit.Line{
+		Place: place, Text: b.Text("line"), Match: decodePattern(b, "match"), Absent: b.Text("ensure") == "absent",
+		Multiple: textedit.Multiple(b.Text("multiple")), IfMissing: textedit.IfMissing(b.Text("if_missing")),
+	}
+	if l.Absent && b.Values["multiple"].Default && l.Multiple != textedit.All {
+		l.Multiple = "" // a default applies only where it fits
+	}
+	p.apply, p.line, p.text, p.section = l.Apply, l, l.Text, place.Section
+	refuseLine(b, l)
+	key := "line " + place.Section + "\n=" + l.Text
+	if b.Has("match") {
+		key = "line " + place.Section + "\n~" + b.Text("match")
+	}
+	if !b.Off && len(b.Problems) == 0 {
+		p.refuseRivals(b, model.Piece(key))
+	}
+	return p.claim(b, key)
+}
+
+// refuseLine refuses the first combination of properties that could not converge.
+func refuseLine(b *model.Body, l *textedit.Line) {
+	_, isHeader := textedit.SectionOf(l.Text)
+	for _, c := range []struct {
+		found                         bool
+		property, message, suggestion string
+	}{
+		{!l.Absent && !b.Has("line"), "line", "the line is not given", "set line to its whole text"},
+		{!b.Has("line") && !b.Has("match"), "line", "nothing says which line to remove", "set line or match"},
+		{strings.ContainsAny(l.Text, "\r\ufeff"), "line", "the line holds a carriage return or a byte order mark", "leave it out: settle keeps those of the file"},
+		{textedit.HasMarker(l.Text), "line", "the line looks like the marker of a block", "use the type block"},
+		{isHeader && l.Section != "", "line", "the line starts a section, so it cannot be in one", "drop section"},
+		{
+			l.Absent && (l.Multiple == textedit.First || l.Multiple == textedit.Last),
+			"multiple", "each run would remove one more line", "write multiple: all, or make match more specific",
+		},
+	} {
+		if c.found {
+			b.Refuse(c.property, c.message, c.suggestion)
+			return
+		}
+	}
+}
+
+// maxRivals bounds the comparisons for one line, so that loading stays linear.
+const maxRivals = 500
+
+// refuseRivals refuses a line that another resource would replace or remove, or the reverse. The
+// loader refuses two resources with the same part.
+func (p *piece) refuseRivals(b *model.Body, part string) {
+	earlier := p.editor.pieces[p.path]
+	for _, other := range earlier[max(len(earlier)-maxRivals, 0):] {
+		if other.line == nil || other.part == part || other.ref == p.ref {
+			continue
+		}
+		where := fmt.Sprintf("%s at %s:%d", other.ref, other.pos.File, other.pos.Line)
+		switch {
+		case undoes(p.line, other.line):
+			b.Refuse("match", "it would undo the line of "+where, "make match more specific, or declare the line in one place")
+		case undoes(other.line, p.line):
+			b.Refuse("line", "it would be undone by "+where, "make its match more specific, or declare the line in one place")
+		default:
+			continue
+		}
+		return
+	}
+}
+
+// undoes reports whether one declaration always replaces or removes the line of another.
+func undoes(l, other *textedit.Line) bool {
+	switch {
+	case other.Absent || other.IfMissing == textedit.Skip || l.Section != "" && l.Section != other.Section:
+		return false
+	case l.Text == other.Text:
+		return l.Absent
+	}
+	return l.Match != nil && l.Multiple != textedit.First && l.Multiple != textedit.Last && l.Match.MatchString(other.Text)
+}

@@ -1,0 +1,223 @@
+package passwd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
+)
+
+// Change is the work that makes one account as declared.
+type Change struct {
+	model.Decision
+	Account  model.Object
+	Programs []kit.Program
+	// Amend returns one more program to run, or nil, from the accounts as they are then. It may be nil.
+	Amend func(*Table) []string
+	// Finish runs after the programs, with the accounts as they are then. It may be nil.
+	Finish func(*Table, *model.Effect) error
+}
+
+// Run adds a program.
+func (c *Change) Run(argv ...string) { c.Programs = append(c.Programs, kit.Program{Argv: argv}) }
+
+// Create makes the change a creation.
+func (c *Change) Create() {
+	c.Action = model.ActionCreate
+	c.Causes = append(c.Causes, model.Cause{Kind: model.CauseMissing, Object: c.Account})
+}
+
+// Remove makes the change a removal. shown is the account as the diff shows it.
+func (c *Change) Remove(shown string) {
+	c.Action = model.ActionRemove
+	c.Causes = append(c.Causes, model.Cause{Kind: model.CauseUnwanted, Object: c.Account})
+	c.Leaves = append(c.Leaves, model.Outcome{Object: c.Account, Absent: true})
+	c.Show("-", shown)
+}
+
+// Differs notes a property that changes, or that a new account gets. The values of a secret are "".
+func (c *Change) Differs(property, from, to string) {
+	cause := model.Cause{Kind: model.CauseDiffers, Object: c.Account, Property: property, From: from, To: to}
+	if c.Action == model.ActionCreate {
+		cause.Kind, cause.From = model.CauseInitial, ""
+	} else {
+		c.Action = model.ActionChange
+	}
+	c.Causes = append(c.Causes, cause)
+	if cause.From != "" {
+		c.Show("-", property+" "+from)
+	}
+	switch {
+	case to != "":
+		c.Show("+", property+" "+to)
+	case from == "":
+		c.Show("+", property+" "+kit.Hidden)
+	}
+}
+
+// Show adds a line to the diff. A saved plan binds the diff, so it must name every change, and
+// nothing that the system chooses during the run.
+func (c *Change) Show(sign, line string) {
+	if c.Diff == "" {
+		c.Diff = fmt.Sprintf("--- %s\n+++ %s\n", c.Account, c.Account)
+	}
+	c.Diff += sign + line + "\n"
+}
+
+// Spec is a resource that changes one account.
+type Spec struct {
+	DB        *Database
+	Account   model.Object
+	Names     Names // all accounts that Decide looks up
+	Timeout   time.Duration
+	Sensitive bool
+	// Decide fills in the change. It leaves Action empty when the account is as declared.
+	// ahead is nil in an apply.
+	Decide func(t *Table, ahead *model.Foresight, c *Change) error
+}
+
+// About says that the resource foresees what it reads and changes.
+func (s *Spec) About() model.About { return model.About{Independent: true} }
+
+// Check compares the account with its declaration.
+func (s *Spec) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	c, err := s.decide(ctx, ask)
+	switch {
+	case errors.Is(err, errNotAsked), errors.Is(err, model.ErrNotPermitted):
+		unread := fmt.Sprintf("%s (%s)", s.Account.Kind, err)
+		return model.Decision{Act: true, Reason: err.Error(), Unread: []string{unread}}, nil
+	case err != nil:
+		return model.Decision{}, err
+	case c.Keep != "":
+	case !c.Act:
+		c.Reason = "as declared"
+	case s.Sensitive:
+		c.Diff = kit.Hidden
+		for i := range c.Causes {
+			c.Causes[i].From, c.Causes[i].To = "", ""
+		}
+	}
+	return c.Decision, nil
+}
+
+func (s *Spec) decide(ctx context.Context, ask model.Ask) (*Change, error) {
+	t, err := s.DB.Read(ctx, ask, s.Names)
+	if err != nil {
+		return nil, err
+	}
+	c := &Change{Account: s.Account}
+	if err := s.Decide(t, ask.Ahead, c); err != nil {
+		return nil, err
+	}
+	c.Act = c.Action != model.NoAction
+	if err := s.DB.env.NeedRoot("changing " + s.Account.Kind + "s"); c.Act && err != nil {
+		c.Obstacles = append([]error{err}, c.Obstacles...)
+	}
+	return c, nil
+}
+
+// Run decides again, and makes the change unless something is in its way.
+func (s *Spec) Run(ctx context.Context, stage model.Stage) (effect model.Effect, err error) {
+	s.DB.changing.Lock()
+	defer s.DB.changing.Unlock()
+	c, err := s.decide(ctx, model.Ask{})
+	switch {
+	case err != nil:
+		return effect, err
+	case !c.Act:
+		return model.Effect{Unchanged: true}, nil
+	case len(c.Obstacles) > 0:
+		return effect, c.Obstacles[0]
+	}
+	var t *Table
+	run := func(p kit.Program) {
+		p.Timeout = s.Timeout
+		err = s.DB.env.RunSystem(ctx, stage, &effect, p)
+		s.DB.forget()
+	}
+	for i := 0; err == nil && i < len(c.Programs); i++ {
+		run(c.Programs[i])
+	}
+	if err == nil {
+		t, err = s.DB.Read(ctx, model.Ask{}, Names{})
+	}
+	if err == nil && c.Amend != nil {
+		if argv := c.Amend(t); argv != nil {
+			run(kit.Program{Argv: argv})
+		}
+	}
+	if err == nil && c.Finish != nil {
+		err = c.Finish(t, &effect)
+	}
+	return effect, err
+}
+
+// RefuseRemote returns the error for a change of an account that a directory service has.
+func RefuseRemote(c *Change) error {
+	return fmt.Errorf("%s comes from a directory service, and settle changes only local accounts: change it there (%s)", c.Account, model.DescribeCauses(c.Causes))
+}
+
+// RefuseForCaller returns the error for a change that would lock out the user who runs settle.
+func RefuseForCaller(action string) error {
+	return fmt.Errorf("refusing to %s: %s runs settle through sudo, and would lose access; let another admin apply this", action, Caller())
+}
+
+var (
+	validName = model.Pattern(`^[A-Za-z0-9_][A-Za-z0-9_.@-]*\$?$`)
+	number    = model.Pattern(`^[0-9]+$`)
+)
+
+// DecodeName returns the name of the account: the property with the name of the type, or else the
+// name of the resource. property is the one to blame for it.
+func DecodeName(b *model.Body) (name, property string) {
+	const longest = 32
+	name, suggestion := b.Name, "name the resource after the account, or set "+b.Type
+	if b.Has(b.Type) {
+		name, property, suggestion = b.Text(b.Type), b.Type, "write letters, digits, _, . and -, starting with a letter"
+	}
+	switch {
+	case name == "": // the loader reports it
+	case !validName().MatchString(name) || number().MatchString(name):
+		b.Refuse(property, fmt.Sprintf("%q is not a valid %s name", name, b.Type), suggestion)
+	case len(name) > longest:
+		b.Refuse(property, fmt.Sprintf("the %s name is longer than %d characters", b.Type, longest), "choose a shorter one")
+	}
+	return name, property
+}
+
+// DecodeID returns the property uid or gid, nil when it is not given. No other resource may
+// declare the same id for a present account.
+func DecodeID(b *model.Body, property string) *uint32 {
+	const largest int64 = 1<<32 - 2
+	v, ok := b.Values[property]
+	if !ok {
+		return nil
+	}
+	if v.Int < 0 || int64(v.Int) > largest {
+		b.Refuse(property, fmt.Sprintf("%d is not a valid %s", v.Int, property), fmt.Sprintf("write a number from 0 to %d", largest))
+		return nil
+	}
+	if b.Text("ensure") != "absent" {
+		b.Owns(property, model.Object{Kind: property, Name: FormatID(uint32(v.Int))}, model.Whole)
+	}
+	return new(uint32(v.Int))
+}
+
+// Everyone is an object that every user provides. An absent group needs it, and so waits until
+// the users have left it.
+func Everyone() model.Object { return model.UserObject("") }
+
+// IsProof reports whether one of the proofs of a leftover is for this id. A proof is the id,
+// or empty when the run was killed before it knew the id; a comma and more may follow.
+func IsProof(proofs []string, id uint32) bool {
+	for _, proof := range proofs {
+		if text, _, _ := strings.Cut(proof, ","); text == FormatID(id) {
+			return true
+		}
+	}
+	return len(proofs) > 0 && (proofs[len(proofs)-1] == "" || proofs[len(proofs)-1][0] == ',')
+}

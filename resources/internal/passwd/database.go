@@ -1,0 +1,227 @@
+package passwd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
+)
+
+// queryLimit is how long a directory service may take to answer.
+const queryLimit = time.Minute
+
+var files = [...]string{"/etc/passwd", "/etc/group", "/etc/shadow"}
+
+// errNotAsked reports that only getent could answer, and no process may be started.
+var errNotAsked = errors.New("the directory service")
+
+// Names are the accounts that a resource is about.
+type Names struct{ Users, Groups []string }
+
+// Database answers for all accounts of a run. It reads the files again when one of them
+// has changed, and asks a directory service for all expected names at once.
+type Database struct {
+	// changing is held while accounts change. The system's programs lock the files
+	// too, but wait for each other in steps of a second, and then give up.
+	changing sync.Mutex
+
+	env      *kit.Env
+	mutex    sync.Mutex
+	expected Names
+	declared map[string]bool // whether the manifest wants a group present
+	table    *Table
+	versions [len(files)]fs.FileInfo
+	acted    int // Ask.Acted of the answers of the directory service
+}
+
+// New returns the database for one run.
+func New(env *kit.Env) *Database { return &Database{env: env, declared: map[string]bool{}} }
+
+// Expect notes names that Read will be asked for.
+func (db *Database) Expect(names Names) {
+	db.mutex.Lock()
+	defer db.mutex.Unlock()
+	db.expected.Users = append(db.expected.Users, names.Users...)
+	db.expected.Groups = append(db.expected.Groups, names.Groups...)
+}
+
+// DeclareGroup notes that the manifest declares a group, as present or as absent.
+func (db *Database) DeclareGroup(name string, present bool) {
+	db.mutex.Lock()
+	defer db.mutex.Unlock()
+	db.declared[name] = present
+}
+
+// DeclaredGroup reports whether the manifest declares a group, and whether as present.
+func (db *Database) DeclaredGroup(name string) (present, declared bool) {
+	db.mutex.Lock()
+	defer db.mutex.Unlock()
+	present, declared = db.declared[name]
+	return present, declared
+}
+
+// forget makes the next Read read the files, however soon they were changed.
+func (db *Database) forget() {
+	db.mutex.Lock()
+	defer db.mutex.Unlock()
+	clear(db.versions[:])
+}
+
+// Read returns a table that is current and knows whether the names exist anywhere.
+func (db *Database) Read(ctx context.Context, ask model.Ask, names Names) (*Table, error) {
+	db.mutex.Lock()
+	defer db.mutex.Unlock()
+	if err := db.readFiles(); err != nil {
+		return nil, err
+	}
+	t := *db.table
+	if ask.Acted > db.acted { // the machine may have joined a directory
+		db.acted, t.remoteUsers, t.remoteGroups = ask.Acted, nil, nil
+	}
+	isLocalUser := func(name string) bool { return t.users.byName[name] != nil }
+	isLocalGroup := func(name string) bool { return t.localGroup(name) != nil }
+	users := listUnknown(names.Users, db.expected.Users, isLocalUser, t.remoteUsers)
+	groups := listUnknown(names.Groups, db.expected.Groups, isLocalGroup, t.remoteGroups)
+	if ask.SkipGuards && len(users)+len(groups) > 0 {
+		return nil, errNotAsked
+	}
+	if err := db.askUsers(ctx, &t, users); err != nil {
+		return nil, err
+	}
+	if err := db.askGroups(ctx, &t, groups); err != nil {
+		return nil, err
+	}
+	db.table = &t
+	return db.table, nil
+}
+
+// listUnknown returns the names to ask a directory service for: none while all wanted
+// names are known, else also the unknown ones that later resources will want.
+func listUnknown[T User | Group](wanted, expected []string, isLocal func(string) bool, asked map[string]*T) []string {
+	isKnown := func(name string) bool {
+		_, ok := asked[name]
+		return ok || isLocal(name)
+	}
+	if !slices.ContainsFunc(wanted, func(name string) bool { return !isKnown(name) }) {
+		return nil
+	}
+	names := slices.DeleteFunc(slices.Concat(wanted, expected), isKnown)
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func (db *Database) readFiles() error {
+	var now [len(files)]fs.FileInfo
+	same := db.versions[0] != nil
+	for i, path := range files {
+		now[i], _ = os.Stat(path) // reading it reports the error
+		same = same && isSameVersion(now[i], db.versions[i])
+	}
+	if same {
+		return nil
+	}
+	passwd, passwdErr := os.ReadFile(files[0])
+	group, groupErr := os.ReadFile(files[1])
+	if err := errors.Join(passwdErr, groupErr); err != nil {
+		return fmt.Errorf("read the accounts: %w", err)
+	}
+	shadow, err := os.ReadFile(files[2])
+	t := Parse(string(passwd), string(group), string(shadow))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		t.ShadowErr = fmt.Errorf("read %s: %w", files[2], model.WithoutPath(err))
+	}
+	if errors.Is(err, fs.ErrPermission) {
+		t.ShadowErr = model.NotPermitted(t.ShadowErr)
+	}
+	if db.table != nil {
+		t.remoteUsers, t.remoteGroups = db.table.remoteUsers, db.table.remoteGroups
+	}
+	db.table, db.versions = t, now
+	return nil
+}
+
+func isSameVersion(a, b fs.FileInfo) bool {
+	if a == nil || b == nil {
+		return a == b
+	}
+	return os.SameFile(a, b) && a.Size() == b.Size() && a.ModTime().Equal(b.ModTime())
+}
+
+func (db *Database) askUsers(ctx context.Context, t *Table, names []string) (err error) {
+	t.remoteUsers, err = askFor(names, t.remoteUsers, func(names []string) ([]*User, error) {
+		reply, err := db.getent(ctx, "passwd", names)
+		users := parseUsers(reply)
+		for _, u := range users {
+			u.Remote = true
+		}
+		return users, err
+	}, func(u *User) [2]string { return [2]string{u.Name, FormatID(u.UID)} })
+	return err
+}
+
+func (db *Database) askGroups(ctx context.Context, t *Table, names []string) (err error) {
+	t.remoteGroups, err = askFor(names, t.remoteGroups, func(names []string) ([]*Group, error) {
+		reply, err := db.getent(ctx, "group", names)
+		groups := parseGroups(reply)
+		for _, g := range groups {
+			g.Remote = true
+		}
+		return groups, err
+	}, func(g *Group) [2]string { return [2]string{g.Name, FormatID(g.GID)} })
+	return err
+}
+
+// askFor returns the earlier answers together with those for the names. A directory may
+// answer with another spelling, such as Ana@EXAMPLE.ORG for ana. Only a query for one
+// name shows what such an answer belongs to, so then the open names are asked one by one.
+func askFor[T User | Group](names []string, earlier map[string]*T, query func([]string) ([]*T, error), keys func(*T) [2]string) (map[string]*T, error) {
+	if len(names) == 0 {
+		return earlier, nil
+	}
+	found, err := query(names)
+	answers, respelled := make(map[string]*T, len(earlier)+len(names)), false
+	maps.Copy(answers, earlier)
+	for _, name := range names {
+		answers[name] = nil
+	}
+	for _, entry := range found {
+		asked := false
+		for _, key := range keys(entry) {
+			if _, ok := slices.BinarySearch(names, key); ok {
+				answers[key], asked = entry, true
+			}
+		}
+		respelled = respelled || !asked
+	}
+	for _, name := range names {
+		if err == nil && respelled && answers[name] == nil {
+			if found, err = query([]string{name}); len(found) > 0 {
+				answers[name] = found[0]
+			}
+		}
+	}
+	return answers, err
+}
+
+// getent returns the entries that the name service has for the names.
+func (db *Database) getent(ctx context.Context, database string, names []string) (string, error) {
+	const someAreMissing = 2
+	c := db.env.System(append([]string{"getent", database}, names...))
+	c.Reply, c.Timeout = model.MaxReply, queryLimit
+	exit, err := db.env.Run(ctx, c)
+	switch {
+	case err != nil:
+		return "", fmt.Errorf("getent %s: %w", database, err)
+	case exit.Signal != "" || exit.Code != 0 && exit.Code != someAreMissing:
+		return "", fmt.Errorf("getent %s: %s", database, exit)
+	}
+	return string(exit.Reply), nil
+}

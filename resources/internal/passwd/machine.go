@@ -1,0 +1,75 @@
+package passwd
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Caller returns the user who started settle through sudo or doas, "" without one.
+func Caller() string { return cmp.Or(os.Getenv("SUDO_USER"), os.Getenv("DOAS_USER")) }
+
+// GrantsSudo reports whether distributions let the members of a group use sudo.
+func GrantsSudo(group string) bool { return group == "sudo" || group == "wheel" }
+
+// Processes returns the running processes of a user, such as "pid 812 (nginx)". As userdel
+// does, it leaves out those with another root directory: a container has its own users.
+func Processes(uid uint32) (list []string) {
+	entries, _ := os.ReadDir("/proc") // without it, userdel decides
+	root, _ := os.Stat("/")
+	for _, entry := range entries {
+		if _, ok := ParseID(entry.Name()); !ok {
+			continue
+		}
+		dir := "/proc/" + entry.Name()
+		status := readSettings(dir+"/status", ":")
+		if !slices.Contains(strings.Fields(status["Uid"]), FormatID(uid)) || strings.HasPrefix(status["State"], "Z") {
+			continue
+		}
+		if its, err := os.Stat(dir + "/root"); err != nil || os.SameFile(its, root) {
+			list = append(list, fmt.Sprintf("pid %s (%s)", entry.Name(), status["Name"]))
+		}
+	}
+	return list
+}
+
+// Defaults are what useradd chooses on this machine.
+type Defaults struct {
+	Homes    string // the directory of new homes
+	HomeMode uint32
+	Skeleton []string // the names that it copies into a new home
+}
+
+// ReadDefaults reads /etc/default/useradd and /etc/login.defs.
+func ReadDefaults() Defaults {
+	useradd, login := readSettings("/etc/default/useradd", "="), readSettings("/etc/login.defs", " \t")
+	d := Defaults{Homes: path.Clean(cmp.Or(useradd["HOME"], "/home")), HomeMode: 0o755}
+	if mode, err := strconv.ParseUint(login["HOME_MODE"], 0, 12); err == nil {
+		d.HomeMode = uint32(mode)
+	} else if umask, err := strconv.ParseUint(login["UMASK"], 0, 12); err == nil {
+		d.HomeMode = 0o777 &^ uint32(umask)
+	}
+	entries, _ := os.ReadDir(cmp.Or(useradd["SKEL"], "/etc/skel")) // useradd copies nothing then
+	for _, entry := range entries {
+		d.Skeleton = append(d.Skeleton, entry.Name())
+	}
+	return d
+}
+
+// readSettings reads lines of a key, one of the separators and a value. A file that cannot
+// be read has none.
+func readSettings(file, separators string) map[string]string {
+	text, _ := os.ReadFile(file)
+	settings := map[string]string{}
+	for line := range strings.Lines(string(text)) {
+		line = strings.TrimSpace(line)
+		if i := strings.IndexAny(line, separators); i > 0 {
+			settings[line[:i]] = strings.Trim(line[i+1:], " \t\"")
+		}
+	}
+	return settings
+}

@@ -1,0 +1,175 @@
+// Package passwd is the provider of the types user and group. It reads the local accounts from
+// /etc/passwd, /etc/group and /etc/shadow, asks getent for those of a directory service, and
+// runs the programs that change them.
+package passwd
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// User is one account.
+type User struct {
+	Name     string
+	UID, GID uint32
+	Comment  string
+	Home     string
+	Shell    string
+	Password string // the field of /etc/shadow: a hash, "*" or "", with "!" in front when it is locked
+	Expires  int    // the day since 1970 on which the account expires; Never without one
+	Remote   bool   // a directory service has it
+}
+
+// Never is User.Expires of an account that does not expire.
+const Never = -1
+
+// Group is one group.
+type Group struct {
+	Name    string
+	GID     uint32
+	Members []string
+	Remote  bool // a directory service has it
+}
+
+// Table holds the accounts at one moment. It is never changed, so resources share it.
+type Table struct {
+	// ShadowErr is why passwords and expiry dates are not known, nil when they are.
+	ShadowErr error
+
+	users        index[User]
+	groups       index[Group]
+	memberships  map[string][]string // the names of local groups, by member
+	remoteUsers  map[string]*User    // by the name that was asked for; nil for a missing one
+	remoteGroups map[string]*Group
+}
+
+// index holds entries in the order of their file. Of two equal names or ids the first counts.
+type index[T User | Group] struct {
+	all    []*T
+	byName map[string]*T
+	byID   map[uint32]*T
+}
+
+func (x *index[T]) add(name string, id uint32, entry *T) {
+	if x.byName == nil {
+		x.byName, x.byID = map[string]*T{}, map[uint32]*T{}
+	}
+	if x.byName[name] != nil {
+		return
+	}
+	x.all, x.byName[name] = append(x.all, entry), entry
+	if x.byID[id] == nil {
+		x.byID[id] = entry
+	}
+}
+
+// Parse returns the table for the contents of /etc/passwd, /etc/group and /etc/shadow.
+func Parse(passwd, group, shadow string) *Table {
+	t := &Table{memberships: map[string][]string{}}
+	for _, u := range parseUsers(passwd) {
+		t.users.add(u.Name, u.UID, u)
+	}
+	for _, g := range parseGroups(group) {
+		t.groups.add(g.Name, g.GID, g)
+		for _, member := range g.Members {
+			t.memberships[member] = append(t.memberships[member], g.Name)
+		}
+	}
+	for _, f := range slices.Backward(records(shadow, 8)) {
+		if u := t.users.byName[f[0]]; u != nil {
+			u.Password, u.Expires = f[1], Never
+			if day, err := strconv.Atoi(f[7]); err == nil {
+				u.Expires = day
+			}
+		}
+	}
+	return t
+}
+
+// records returns the fields of the lines that have enough of them. It leaves out
+// comments, and the lines with + and - that stand for entries of NIS.
+func records(text string, fields int) (list [][]string) {
+	for line := range strings.SplitSeq(text, "\n") {
+		if f := strings.Split(line, ":"); len(f) >= fields && !strings.ContainsAny(line[:1], "#+-") {
+			list = append(list, f)
+		}
+	}
+	return list
+}
+
+func parseUsers(text string) (users []*User) {
+	for _, f := range records(text, 7) {
+		uid, hasUID := ParseID(f[2])
+		gid, hasGID := ParseID(f[3])
+		if hasUID && hasGID {
+			users = append(users, &User{Name: f[0], Password: f[1], UID: uid, GID: gid, Comment: f[4], Home: f[5], Shell: f[6], Expires: Never})
+		}
+	}
+	return users
+}
+
+func parseGroups(text string) (groups []*Group) {
+	for _, f := range records(text, 4) {
+		if gid, ok := ParseID(f[2]); ok {
+			groups = append(groups, &Group{Name: f[0], GID: gid, Members: strings.FieldsFunc(f[3], func(r rune) bool { return r == ',' })})
+		}
+	}
+	return groups
+}
+
+// ParseID reads a uid or gid.
+func ParseID(text string) (uint32, bool) {
+	id, err := strconv.ParseUint(text, 10, 32)
+	return uint32(id), err == nil
+}
+
+// FormatID returns a uid or gid as text.
+func FormatID(id uint32) string { return strconv.FormatUint(uint64(id), 10) }
+
+// User returns the user of a name, or nil.
+func (t *Table) User(name string) *User {
+	if u := t.users.byName[name]; u != nil {
+		return u
+	}
+	return t.remoteUsers[name]
+}
+
+// Group returns the group of a name or a gid, or nil.
+func (t *Table) Group(name string) *Group {
+	if g := t.localGroup(name); g != nil {
+		return g
+	}
+	return t.remoteGroups[name]
+}
+
+func (t *Table) localGroup(name string) *Group {
+	if g := t.groups.byName[name]; g != nil {
+		return g
+	}
+	if gid, ok := ParseID(name); ok {
+		return t.groups.byID[gid]
+	}
+	return nil
+}
+
+// UserOf returns the local user with a uid, or nil.
+func (t *Table) UserOf(uid uint32) *User { return t.users.byID[uid] }
+
+// GroupOf returns the local group with a gid, or nil.
+func (t *Table) GroupOf(gid uint32) *Group { return t.groups.byID[gid] }
+
+// GroupName returns the name of a local group, or its gid as text.
+func (t *Table) GroupName(gid uint32) string {
+	if g := t.GroupOf(gid); g != nil {
+		return g.Name
+	}
+	return FormatID(gid)
+}
+
+// Users returns the local users. The caller must not change the list.
+func (t *Table) Users() []*User { return t.users.all }
+
+// Memberships returns the local groups that list a user as a member. The caller must not
+// change the list.
+func (t *Table) Memberships(user string) []string { return t.memberships[user] }

@@ -1,0 +1,107 @@
+// Package sshkeys reads and compares the lines of an authorized_keys file. It does no IO.
+package sshkeys
+
+import (
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/binary"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// fieldsOf is the number of strings in a public key of each type, with the name of the type.
+var fieldsOf = map[string]int{
+	"ssh-ed25519": 2, "ssh-rsa": 3, "ssh-dss": 5,
+	"ecdsa-sha2-nistp256": 3, "ecdsa-sha2-nistp384": 3, "ecdsa-sha2-nistp521": 3,
+	"sk-ssh-ed25519@openssh.com": 3, "sk-ecdsa-sha2-nistp256@openssh.com": 4,
+}
+
+// Describe returns a line with the key's fingerprint, as ssh-keygen -l prints it, in place
+// of the key. Its error says why sshd would not read the line as a key.
+func Describe(line string) (string, error) {
+	options, rest := cutOptions(strings.TrimSpace(line))
+	words := strings.Fields(rest)
+	if len(words) < 2 {
+		return "", adviseShape(line)
+	}
+	blob, err := base64.StdEncoding.DecodeString(words[1])
+	fields, whole := split(blob)
+	count, isKnown := fieldsOf[words[0]]
+	switch isNamed := len(fields) > 0 && fields[0] == words[0]; {
+	case !isKnown && !isNamed:
+		return "", adviseShape(line)
+	case strings.Contains(words[0], "-cert-"):
+		return "", model.NewAdvice("it is a certificate, not a public key", "write the key of its authority, with cert-authority in front")
+	case err != nil || !whole || !isNamed || isKnown && len(fields) != count:
+		return "", model.NewAdvice("the "+words[0]+" key is damaged or incomplete", "copy the whole line of the .pub file again")
+	}
+	sum := sha256.Sum256(blob)
+	words[1] = "SHA256:" + base64.RawStdEncoding.EncodeToString(sum[:])
+	return strings.TrimSpace(options + " " + strings.Join(words, " ")), nil
+}
+
+func adviseShape(line string) error {
+	if strings.HasSuffix(line, ".pub") || strings.Contains(line, "://") {
+		return model.NewAdvice("it names a file, and is not a public key", "write the line that the file contains")
+	}
+	return model.NewAdvice("it is not a public key", "write the line of the .pub file, such as ssh-ed25519 AAAA… ana@laptop")
+}
+
+// cutOptions splits a line before the type of its key. Options end at the first blank
+// outside of double quotes.
+func cutOptions(line string) (options, rest string) {
+	for _, prefix := range []string{"ssh-", "ecdsa-", "sk-"} {
+		if strings.HasPrefix(line, prefix) {
+			return "", line
+		}
+	}
+	quoted := false
+	for i := 0; i < len(line); i++ {
+		switch {
+		case strings.HasPrefix(line[i:], `\"`):
+			i++
+		case line[i] == '"':
+			quoted = !quoted
+		case !quoted && (line[i] == ' ' || line[i] == '\t'):
+			return line[:i], line[i:]
+		}
+	}
+	return line, ""
+}
+
+// split returns the strings of the wire format, and whether they fill the blob.
+func split(blob []byte) (fields []string, whole bool) {
+	for len(blob) >= 4 && uint64(binary.BigEndian.Uint32(blob)) <= uint64(len(blob)-4) {
+		end := 4 + int(binary.BigEndian.Uint32(blob))
+		fields, blob = append(fields, string(blob[4:end])), blob[end:]
+	}
+	return fields, len(blob) == 0
+}
+
+// Lines returns the lines of a file that are neither empty nor comments.
+func Lines(text string) (lines []string) {
+	for line := range strings.Lines(text) {
+		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
+
+// Without describes the lines that are not among the others. A line that is not a key is
+// never shown: the file belongs to a user, and may hold anything.
+func Without(lines, others []string) (described []string) {
+	for _, line := range lines {
+		if slices.Contains(others, line) {
+			continue
+		}
+		text, err := Describe(line)
+		if err != nil {
+			text = "(a line that is not a key)"
+		}
+		described = append(described, strings.ToValidUTF8(text, "\uFFFD"))
+	}
+	return described
+}

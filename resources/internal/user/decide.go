@@ -1,0 +1,186 @@
+package user
+
+import (
+	"cmp"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+)
+
+const (
+	noPassword = "*"      // unlike "!", sshd does not take it for a locked account
+	firstHuman = 1000     // the lowest uid and gid that distributions give to people
+	ownGroup   = ",group" // follows the uid in a proof, if useradd has made the user's group
+)
+
+// comparison is the work of comparing one user with the machine.
+type comparison struct {
+	*user
+	*passwd.Change
+	table *passwd.Table
+	ahead *model.Foresight
+	have  passwd.User // for a new user, what useradd would make without options
+	flags []string    // for useradd or usermod
+}
+
+func (u *user) decide(t *passwd.Table, ahead *model.Foresight, change *passwd.Change) error {
+	c := &comparison{user: u, Change: change, table: t, ahead: ahead}
+	have := t.User(u.name)
+	if have != nil {
+		c.have = *have
+	}
+	switch {
+	case u.absent:
+		c.Traces = []model.Trace{{Object: c.Account, How: model.TraceGone}}
+		if have == nil {
+			return nil
+		}
+		_, isDeclared := u.db.DeclaredGroup(u.name)
+		return c.delete(isDeclared)
+	case have == nil:
+		return c.create()
+	}
+	return c.modify()
+}
+
+func (c *comparison) create() error {
+	c.Create()
+	c.have = passwd.User{Password: noPassword, Expires: passwd.Never}
+	c.flags = []string{"--password", noPassword}
+	if c.system {
+		c.set("system", "", "true", "--system")
+	}
+	proof, err := c.chooseGroup()
+	if err != nil {
+		return err
+	}
+	c.compareFields()
+	if err := cmp.Or(c.compareUID(), c.compareGroups()); err != nil {
+		return err
+	}
+	home, err := c.planNewHome(passwd.ReadDefaults())
+	if err != nil {
+		return err
+	}
+	c.Run(slices.Concat([]string{"useradd"}, c.flags, []string{c.name})...)
+	if c.flags = nil; c.compareLogin() {
+		c.Programs = append(c.Programs, c.setPassword())
+	}
+	c.runUsermod()
+	c.leave(home)
+	c.Traces = []model.Trace{{Object: c.Account, How: model.TraceCreated, Proof: proof}}
+	c.Finish = func(t *passwd.Table, effect *model.Effect) error {
+		if made := t.User(c.name); made != nil {
+			effect.Traces = []model.Trace{{Object: c.Account, How: model.TraceCreated, Proof: passwd.FormatID(made.UID) + proof}}
+		}
+		return c.writeHome(t, effect)
+	}
+	return c.compareHome(home)
+}
+
+func (c *comparison) modify() error {
+	if c.table.ShadowErr != nil && (c.password != "" || c.locked != nil) {
+		return c.table.ShadowErr
+	}
+	c.compareFields()
+	if err := cmp.Or(c.compareUID(), c.comparePrimaryGroup(), c.compareGroups()); err != nil {
+		return err
+	}
+	newPassword := c.compareLogin()
+	if c.runUsermod(); newPassword {
+		c.Programs = append(c.Programs, c.setPassword())
+	}
+	home := cmp.Or(c.home, path.Clean(c.have.Home))
+	if err := c.compareHome(home); err != nil {
+		if !c.changes("locked") || !c.wantsLock() {
+			return err
+		}
+		// What a user puts into the home must not prevent the lock. writeHome fails after it.
+		c.Warnings = append(c.Warnings, err.Error())
+	}
+	c.Traces = []model.Trace{{Object: c.Account, How: model.TraceFound}}
+	switch {
+	case c.Action == model.NoAction:
+		return nil
+	case c.have.Remote:
+		return passwd.RefuseRemote(c.Change)
+	case c.changes("uid"):
+		c.Traces = append(c.Traces, model.Trace{Object: c.Account, How: model.TraceChanged, Proof: passwd.FormatID(*c.uid)})
+		c.Leaves = append(c.Leaves, model.Outcome{Object: model.PathObject(home), Unknown: true}) // usermod changes the owners
+	}
+	c.leave(home)
+	c.Finish = c.writeHome
+	if err := c.protectCaller(); err != nil || !c.changes("uid") && !c.changes("home") {
+		return err
+	}
+	return c.refuseBusy("change the uid or home of")
+}
+
+// set notes a difference, with the flags that make it.
+func (c *comparison) set(property, from, to string, flags ...string) {
+	c.Differs(property, from, to)
+	c.flags = append(c.flags, flags...)
+}
+
+func (c *comparison) changes(property string) bool {
+	return slices.ContainsFunc(c.Causes, func(cause model.Cause) bool { return cause.Object == c.Account && cause.Property == property })
+}
+
+func (c *comparison) runUsermod() {
+	if len(c.flags) > 0 {
+		c.Run(slices.Concat([]string{"usermod"}, c.flags, []string{c.name})...)
+	}
+}
+
+// leave tells later checks of a plan about the account.
+func (c *comparison) leave(home string) {
+	values := map[string]string{"home": home}
+	if c.uid != nil {
+		values["uid"] = passwd.FormatID(*c.uid)
+	}
+	if c.changes("group") {
+		values["group"] = cmp.Or(c.group, c.name)
+	}
+	c.Leaves = append(c.Leaves, model.Outcome{Object: c.Account, Values: values})
+}
+
+func (c *comparison) compareUID() error {
+	if c.uid == nil || c.Action != model.ActionCreate && *c.uid == c.have.UID {
+		return nil
+	}
+	uid := passwd.FormatID(*c.uid)
+	c.set("uid", passwd.FormatID(c.have.UID), uid, "--uid", uid)
+	if other := c.table.UserOf(*c.uid); other != nil {
+		if outcome, _ := c.ahead.Of(model.UserObject(other.Name)); !outcome.Absent && cmp.Or(outcome.Values["uid"], uid) == uid {
+			return fmt.Errorf("uid %s belongs to the user %s: choose another one", uid, other.Name)
+		}
+	}
+	return nil
+}
+
+// compareFields compares shell, home and comment.
+func (c *comparison) compareFields() {
+	if c.shell != "" && c.shell != c.have.Shell {
+		c.set("shell", c.have.Shell, c.shell, "--shell", c.shell)
+		c.needShell()
+	}
+	if c.home != "" && c.home != path.Clean(c.have.Home) {
+		c.set("home", c.have.Home, c.home, "-d", c.home)
+	}
+	if c.comment != nil && *c.comment != c.have.Comment {
+		c.set("comment", c.have.Comment, *c.comment, "--comment", *c.comment)
+	}
+}
+
+// needShell makes a missing shell an obstacle. useradd only warns, and sshd then refuses the user.
+func (c *comparison) needShell() {
+	outcome, foreseen := c.ahead.Of(model.PathObject(c.shell))
+	if _, err := os.Stat(c.shell); foreseen && outcome.Absent || !foreseen && os.IsNotExist(err) {
+		c.Obstacles = append(c.Obstacles, fmt.Errorf("shell %s: %w", c.shell, fs.ErrNotExist))
+	}
+}

@@ -1,0 +1,247 @@
+package user
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/accounts"
+	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+	"github.com/settle-cm/settle/resources/internal/sshkeys"
+)
+
+const (
+	keyDirectory = ".ssh"
+	keyFile      = "authorized_keys"
+
+	directoryMode uint32 = 0o700
+	fileMode      uint32 = 0o600
+)
+
+// planNewHome adds the flags for the home of a new user, and returns its path.
+func (c *comparison) planNewHome(defaults passwd.Defaults) (string, error) {
+	home := cmp.Or(c.home, path.Join(defaults.Homes, c.name))
+	if !c.makesHome() {
+		c.flags = append(c.flags, "--no-create-home")
+		return home, nil
+	}
+	found, err := c.lookAtHome(home)
+	if err != nil {
+		return "", err
+	}
+	if found.Kind == disk.Missing {
+		c.flags = append(c.flags, "--create-home")
+		c.leaveEntry(model.Outcome{Object: model.PathObject(home), Directory: true}, defaults.HomeMode)
+		for _, name := range defaults.Skeleton {
+			c.Leaves = append(c.Leaves, model.Outcome{Object: model.PathObject(path.Join(home, name)), Unknown: true})
+		}
+		return home, nil
+	}
+	// A home stays when its user is removed. The same uid gives the files back to a user who returns.
+	c.flags = append(c.flags, "--no-create-home")
+	switch owner := passwd.FormatID(found.UID); {
+	case found.UID == 0 || c.uid != nil && *c.uid == found.UID:
+	case c.uid == nil && found.UID >= firstHuman && c.table.UserOf(found.UID) == nil:
+		c.flags = append(c.flags, "--uid", owner)
+	default:
+		c.Warnings = append(c.Warnings, fmt.Sprintf("%s exists and belongs to uid %s: give it to %s with chown", home, owner, c.name))
+	}
+	return home, nil
+}
+
+// lookAtHome returns the entry of a home. The home itself may be a link that root has made.
+func (u *user) lookAtHome(home string) (disk.State, error) {
+	found, err := u.env.Disk.Look(home)
+	linkOwner := found.LinkOwner
+	if err == nil && linkOwner == 0 && found.Kind == disk.Link {
+		var target string
+		if target, linkOwner, err = u.env.Disk.Follow(home); err == nil {
+			found, err = u.env.Disk.Look(target)
+		}
+	}
+	if linkOwner != 0 {
+		err = fmt.Errorf("refusing to follow %s: a link on the way belongs to %s", home, accounts.UserName(linkOwner))
+	}
+	return found, err
+}
+
+// repairsHome reports whether a missing home of an existing user is created. Many accounts of
+// the system have none, so the default of create_home alone is not enough.
+func (u *user) repairsHome() bool {
+	return u.makesHome() && (u.createHome != nil || u.home != "" || len(u.keys) > 0)
+}
+
+// keyState is the state of a home and of its ssh keys.
+type keyState struct {
+	home, directory, file disk.State
+	lines                 []string
+}
+
+// readHome reads the home, and the keys if they are declared. It follows no link in the home.
+func (u *user) readHome(home string) (s keyState, err error) {
+	if s.home, err = u.lookAtHome(home); err != nil || !u.hasKeys || s.home.Kind != disk.Directory {
+		return s, err
+	}
+	directory := path.Join(home, keyDirectory)
+	if s.directory, err = u.lookFor(directory, disk.Directory); err != nil || s.directory.Kind == disk.Missing {
+		return s, err
+	}
+	file := path.Join(directory, keyFile)
+	if s.file, err = u.lookFor(file, disk.Regular); err != nil || s.file.Kind == disk.Missing {
+		return s, err
+	}
+	r, err := u.env.Disk.Open(file)
+	if err != nil {
+		return s, err
+	}
+	defer r.Close()
+	text, err := kit.ReadText(r, file, s.file.Size)
+	s.lines = sshkeys.Lines(text)
+	return s, err
+}
+
+// lookFor returns an entry that is missing or of a kind.
+func (u *user) lookFor(at string, kind disk.Kind) (disk.State, error) {
+	found, err := u.env.Disk.Look(at)
+	switch {
+	case err != nil:
+	case found.Kind == disk.Link || found.LinkOwner != 0:
+		err = fmt.Errorf("refusing to follow %s: it is a link, and the user may have made it; remove the link", at)
+	case found.Kind != disk.Missing && found.Kind != kind:
+		err = fmt.Errorf("%s is %s, not %s: remove it", at, found.Kind, kind)
+	}
+	return found, err
+}
+
+// compareHome compares the home and the keys in it.
+func (c *comparison) compareHome(home string) error {
+	if !c.hasKeys && !c.repairsHome() {
+		return nil
+	}
+	s, err := c.readHome(home)
+	switch {
+	case err != nil:
+		return err
+	case s.home.Kind == disk.Missing && c.repairsHome():
+		if c.Action != model.ActionCreate {
+			c.Action, c.Causes = model.ActionChange, append(c.Causes, model.Cause{Kind: model.CauseMissing, Object: c.Account, Property: "its home"})
+			c.Show("+", "directory "+home)
+			c.leaveEntry(model.Outcome{Object: model.PathObject(home), Directory: true}, directoryMode)
+		}
+	case s.home.Kind != disk.Directory && len(c.keys) > 0:
+		return fmt.Errorf("ssh_keys needs a home, and %s is %s: set home, or create_home: true", home, s.home.Kind)
+	}
+	if c.hasKeys && (len(c.keys) > 0 || s.file.Kind != disk.Missing) {
+		c.compareKeys(path.Join(home, keyDirectory), s)
+	}
+	return nil
+}
+
+func (c *comparison) compareKeys(directory string, s keyState) {
+	file, before := path.Join(directory, keyFile), len(c.Causes)
+	c.compareAttributes(directory, s.directory, directoryMode)
+	c.compareAttributes(file, s.file, fileMode)
+	gone, added := sshkeys.Without(s.lines, c.keys), sshkeys.Without(c.keys, s.lines)
+	if len(gone)+len(added) > 0 {
+		cause := model.Cause{Kind: model.CauseDiffers, Object: c.Account, Property: "ssh_keys"}
+		if c.Action == model.ActionCreate {
+			cause.Kind, cause.To = model.CauseInitial, fmt.Sprint(len(c.keys))
+		}
+		c.Causes = append(c.Causes, cause)
+	}
+	for _, key := range gone {
+		c.Show("-", "key "+key)
+	}
+	for _, key := range added {
+		c.Show("+", "key "+key)
+	}
+	if len(c.Causes) > before {
+		c.Action = cmp.Or(c.Action, model.ActionChange)
+		c.leaveEntry(model.Outcome{Object: model.PathObject(directory), Directory: true}, directoryMode)
+		c.leaveEntry(model.Outcome{Object: model.PathObject(file), Content: func() (string, error) { return c.keyText(), nil }}, fileMode)
+	}
+}
+
+// compareAttributes compares owner and mode of an entry. sshd ignores keys that others may change.
+func (c *comparison) compareAttributes(at string, found disk.State, mode uint32) {
+	differs := func(property, from, to string) { c.Differs(property+" of "+path.Base(at), from, to) }
+	if found.Kind == disk.Missing || c.Action == model.ActionCreate {
+		return
+	}
+	if found.UID != c.have.UID {
+		differs("owner", accounts.UserName(found.UID), c.name)
+	}
+	if found.Mode != mode {
+		differs("mode", fmt.Sprintf("%04o", found.Mode), fmt.Sprintf("%04o", mode))
+	}
+}
+
+// leaveEntry tells later checks of a plan about an entry that will belong to the user.
+func (c *comparison) leaveEntry(outcome model.Outcome, mode uint32) {
+	group := cmp.Or(c.group, c.name)
+	if c.group == "" && c.Action != model.ActionCreate {
+		group = c.table.GroupName(c.have.GID)
+	}
+	outcome.Values = map[string]string{"owner": c.name, "group": group, "mode": fmt.Sprintf("%04o", mode)}
+	c.Leaves = append(c.Leaves, outcome)
+}
+
+func (u *user) keyText() string { return strings.Join(slices.Concat(u.keys, []string{""}), "\n") }
+
+// writeHome makes the home and the keys as declared. It reads them again, because useradd and
+// usermod may have changed them.
+func (u *user) writeHome(t *passwd.Table, effect *model.Effect) error {
+	account := t.User(u.name)
+	if account == nil || !u.hasKeys && !u.repairsHome() {
+		return nil
+	}
+	home := path.Clean(account.Home)
+	s, err := u.readHome(home)
+	put := func(at string, n disk.NewFile) {
+		if err != nil {
+			return
+		}
+		var done bool
+		n.UID, n.GID = &account.UID, &account.GID
+		if n.Was.Remains != "" {
+			_ = u.env.Disk.Sweep(at) // Put reports remains that are still in its way
+		}
+		done, _, err = u.env.Disk.Put(at, n)
+		effect.Began = effect.Began || done
+	}
+	if s.home.Kind == disk.Missing && u.repairsHome() {
+		put(home, disk.NewFile{Kind: disk.Directory, Mode: new(directoryMode), Parents: true, Was: &s.home})
+	}
+	if !u.hasKeys || len(u.keys) == 0 && s.file.Kind == disk.Missing {
+		return err
+	}
+	directory := path.Join(home, keyDirectory)
+	if s.directory.Kind == disk.Missing {
+		put(directory, disk.NewFile{Kind: disk.Directory, Mode: new(directoryMode), Was: &s.directory})
+	} else if err == nil && !isPrivate(s.directory, account, directoryMode) {
+		effect.Began, err = true, u.env.Disk.Adjust(directory, new(directoryMode), &account.UID, &account.GID)
+	}
+	if !u.hasRightKeys(s, account) { // always a new file: the old one may be a hard link to someone else's
+		put(path.Join(directory, keyFile), disk.NewFile{Kind: disk.Regular, Mode: new(fileMode), Was: &s.file, Content: u.writeKeys})
+	}
+	return err
+}
+
+func (u *user) writeKeys(w io.Writer) error {
+	_, err := io.WriteString(w, u.keyText())
+	return err
+}
+
+func (u *user) hasRightKeys(s keyState, account *passwd.User) bool {
+	return isPrivate(s.file, account, fileMode) && len(sshkeys.Without(s.lines, u.keys))+len(sshkeys.Without(u.keys, s.lines)) == 0
+}
+
+func isPrivate(found disk.State, account *passwd.User, mode uint32) bool {
+	return found.UID == account.UID && found.Mode == mode
+}

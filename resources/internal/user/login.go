@@ -1,0 +1,101 @@
+package user
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+)
+
+// isExpired reports whether the account has expired, so that not even a key logs in.
+func (c *comparison) isExpired() bool {
+	const day = 24 * 60 * 60
+	return c.have.Expires >= 0 && int64(c.have.Expires) <= time.Now().Unix()/day
+}
+
+// wantsLock reports whether the password is to be locked. Without the property locked, a lock
+// stays if someone has set it. useradd also writes "!" for an account that never had a password.
+func (c *comparison) wantsLock() bool {
+	hash, hasLock := strings.TrimLeft(c.have.Password, "!"), strings.HasPrefix(c.have.Password, "!")
+	switch {
+	case c.locked != nil:
+		return *c.locked
+	case !hasLock || c.isExpired() || strings.HasPrefix(hash, "$"):
+		return hasLock
+	}
+	return c.password == "" && (len(c.keys) == 0 || hash != "")
+}
+
+// compareLogin compares password, lock and expiry. It reports whether the hash has to be set.
+func (c *comparison) compareLogin() bool {
+	hash, hasLock := strings.TrimLeft(c.have.Password, "!"), strings.HasPrefix(c.have.Password, "!")
+	lock, newHash := c.wantsLock(), c.password != "" && c.password != hash
+	if newHash {
+		c.Differs("password", "", "")
+	}
+	wrongExpiry := c.locked != nil && lock != c.isExpired()
+	if wrongExpiry || lock != hasLock && (c.locked != nil || !newHash) {
+		c.Differs("locked", strconv.FormatBool(!lock), strconv.FormatBool(lock))
+	}
+	if wrongExpiry {
+		c.flags = append(c.flags, "--expiredate", map[bool]string{true: "1"}[lock]) // day 1 is in 1970, and "" is never
+	}
+	switch {
+	case newHash || lock == hasLock: // chpasswd sets the lock too
+	case lock:
+		c.flags = append(c.flags, "--lock")
+	case hash == "" || hash == noPassword: // --unlock would leave an empty password
+		c.flags = append(c.flags, "--password", noPassword)
+	default:
+		c.flags = append(c.flags, "--unlock")
+	}
+	return newHash
+}
+
+// setPassword returns the program that sets the hash. Every user can read a command line.
+func (c *comparison) setPassword() kit.Program {
+	hash := c.password
+	if c.wantsLock() {
+		hash = "!" + hash
+	}
+	return kit.Program{Argv: []string{"chpasswd", "--encrypted"}, Stdin: []byte(c.name + ":" + hash + "\n")}
+}
+
+// protectCaller refuses the changes that would lock out the user who runs settle.
+func (c *comparison) protectCaller() error {
+	if c.name != passwd.Caller() {
+		return nil
+	}
+	switch shell := path.Base(c.shell); {
+	case c.changes("locked") && c.wantsLock():
+		return passwd.RefuseForCaller("lock " + c.name)
+	case c.changes("shell") && (shell == "nologin" || shell == "false"):
+		return passwd.RefuseForCaller("set the shell " + c.shell)
+	case c.changes("ssh_keys") && len(c.keys) == 0:
+		return passwd.RefuseForCaller("revoke the last key")
+	}
+	memberships, primary := c.table.Memberships(c.name), c.table.GroupName(c.have.GID)
+	for _, name := range append([]string{primary}, memberships...) {
+		g := c.table.Group(name)
+		isListed := slices.ContainsFunc(c.groups, func(listed string) bool { return c.table.Group(listed) == g })
+		stays := isListed || c.isPrimary(name, g) || !c.onlyGroups && slices.Contains(memberships, name)
+		if passwd.GrantsSudo(name) && !stays {
+			return passwd.RefuseForCaller("take " + c.name + " out of " + name)
+		}
+	}
+	return nil
+}
+
+// refuseBusy refuses an action while the user has processes, as userdel and usermod would.
+func (c *comparison) refuseBusy(action string) error {
+	if list := passwd.Processes(c.have.UID); len(list) > 0 {
+		return fmt.Errorf("refusing to %s %s: the user still runs %s; stop its processes first", action, c.name, model.ListPaths(list))
+	}
+	return nil
+}

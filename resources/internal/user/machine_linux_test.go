@@ -1,0 +1,95 @@
+package user_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/testdata/machine"
+)
+
+// TestMachine runs the tests that change accounts. They share one disposable machine.
+func TestMachine(t *testing.T) {
+	m := box{machine.StartWithSettle(t)}
+	m.Shell(t, `printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d # a package must not start sshd on port 22
+		chmod +x /usr/sbin/policy-rc.d`)
+	t.Run("accounts", func(t *testing.T) { m.walk(t, accountSteps) })
+	t.Run("refusals", func(t *testing.T) {
+		m.walk(t, refusalSteps)
+		// The last steps have left a link in the home. It must not save the user from a lock.
+		path := m.Write(t, "lock.yaml", `- user: [{boss: {locked: true, ssh_keys: []}}]`)
+		m.settle(t, "settle apply --no-state "+path, 1, "refusing to follow")
+		m.settle(t, "getent shadow boss", 0, "boss:!")
+	})
+	t.Run("directory service", func(t *testing.T) {
+		m.install(t, "libnss-extrausers")
+		m.walk(t, directorySteps)
+	})
+	t.Run("server", m.testServer)
+}
+
+type box struct{ *machine.Machine }
+
+func (m box) install(t *testing.T, names string) {
+	t.Helper()
+	m.RequirePackages(t, names)
+	m.Shell(t, "DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends "+names)
+}
+
+// settle runs a command line that has to end with an exit code and print some texts. A text
+// that starts with "!" must not be printed.
+func (m box) settle(t *testing.T, line string, code int, texts ...string) {
+	t.Helper()
+	out, got := m.Run(t, "sh", "-c", "PATH=/share:$PATH; "+line)
+	if got != code {
+		t.Fatalf("%s: exit %d, want %d:\n%s", line, got, code, out)
+	}
+	for _, text := range texts {
+		if text, unwanted := strings.CutPrefix(text, "!"); strings.Contains(out, text) == unwanted {
+			t.Errorf("%s: contains %q is %t:\n%s", line, text, unwanted, out)
+		}
+	}
+}
+
+// step is one manifest, applied to the machine that the steps before it have left.
+type step struct {
+	name     string
+	before   string // a script
+	prefix   string // of settle's command line
+	manifest string
+	code     int      // of plan and apply with --detailed-exitcode
+	shows    []string // in the plan, as for box.settle
+	after    string   // a script that has to succeed
+}
+
+// walk applies each step as a saved plan. A change has to be done after one apply, and a
+// failure must change nothing.
+func (m box) walk(t *testing.T, steps []step) {
+	t.Helper()
+	const accounts = "cat /etc/passwd /etc/group /etc/shadow /etc/gshadow; find /home -printf '%p %i %U %m %C@\n'"
+	for _, s := range steps {
+		t.Run(s.name, func(t *testing.T) {
+			if err := os.WriteFile(filepath.Join(m.Share, "step.yaml"), []byte(s.manifest), 0o644); err != nil {
+				t.Fatal(err)
+			}
+			was := m.Shell(t, "rm -rf /tmp/state; cd /\n"+s.before+"\n"+accounts)
+			settle := func(words string) string {
+				return s.prefix + " /share/settle " + words + " --detailed-exitcode --state-dir /tmp/state /share/step.yaml"
+			}
+			if s.code == 2 {
+				m.settle(t, settle("plan -v --strict --out /tmp/plan"), 2, append(s.shows, "!  may run")...)
+				m.settle(t, settle("apply --plan /tmp/plan"), 2)
+				m.settle(t, settle("apply"), 0)
+			} else {
+				m.settle(t, settle("apply -v"), s.code, s.shows...)
+				if now := m.Shell(t, accounts); now != was {
+					t.Errorf("the accounts have changed from\n%s\nto\n%s", was, now)
+				}
+			}
+			m.Shell(t, `is() { [ "$1" = "$2" ] || { echo "got $1, want $2"; exit 1; }; }
+				field() { getent "$1" "$2" | cut -d: -f"$3"; }
+				`+s.after)
+		})
+	}
+}

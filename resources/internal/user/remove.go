@@ -1,0 +1,114 @@
+package user
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/accounts"
+	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+)
+
+// delete removes the user, and the group of its name unless keepGroup is set or others use it.
+func (c *comparison) delete(keepGroup bool) error {
+	c.Remove("uid " + passwd.FormatID(c.have.UID))
+	switch {
+	case c.have.UID == 0:
+		return errors.New("refusing to remove " + c.name + ": it is the superuser (uid 0)")
+	case c.have.Remote:
+		return passwd.RefuseRemote(c.Change)
+	case c.name == passwd.Caller():
+		return passwd.RefuseForCaller("remove " + c.name)
+	}
+	if err := c.refuseBusy("remove"); err != nil {
+		return err
+	}
+	if !c.removeHome {
+		c.Run("userdel", c.name)
+	} else if err := c.deleteHome(path.Clean(c.have.Home)); err != nil {
+		return err
+	}
+	g := c.table.GroupOf(c.have.GID)
+	if g == nil || g.Name != c.name {
+		return nil
+	}
+	goes := !keepGroup && !c.isShared(g)
+	if goes {
+		c.Show("-", "group "+g.Name)
+		c.Leaves = append(c.Leaves, model.Outcome{Object: model.GroupObject(g.Name), Absent: true})
+	}
+	// Whether userdel removes the group depends on login.defs, and it has no flag for that.
+	c.Amend = func(t *passwd.Table) []string {
+		switch exists := t.GroupOf(g.GID) != nil; {
+		case exists && goes:
+			return []string{"groupdel", g.Name}
+		case !exists && !goes:
+			return []string{"groupadd", "--gid", passwd.FormatID(g.GID), g.Name}
+		}
+		return nil
+	}
+	return nil
+}
+
+// isShared reports whether another user will be in a group.
+func (c *comparison) isShared(g *passwd.Group) bool {
+	stays := func(name string) bool {
+		if name == c.name {
+			return false
+		}
+		outcome, _ := c.ahead.Of(model.UserObject(name))
+		return !outcome.Absent
+	}
+	return slices.ContainsFunc(g.Members, stays) ||
+		slices.ContainsFunc(c.table.Users(), func(u *passwd.User) bool { return u.GID == g.GID && stays(u.Name) })
+}
+
+// deleteHome removes the user with its home. userdel refuses the same homes, but only after it
+// has removed the account.
+func (c *comparison) deleteHome(home string) error {
+	found, err := c.lookAtHome(home)
+	if err != nil {
+		return err
+	}
+	c.Run("userdel", "--remove", c.name)
+	if found.Kind == disk.Missing {
+		return nil
+	}
+	if found.UID != c.have.UID {
+		return fmt.Errorf("refusing to remove %s: it belongs to %s; drop remove_home", home, accounts.UserName(found.UID))
+	}
+	for _, other := range c.table.Users() {
+		if other.Name != c.name && disk.IsWithin(path.Clean(other.Home), home) {
+			return fmt.Errorf("refusing to remove %s: it holds the home of %s; drop remove_home", home, other.Name)
+		}
+	}
+	c.Causes = append(c.Causes, model.Cause{Kind: model.CauseUnwanted, Object: c.Account, Property: "its home " + home})
+	c.Show("-", "home "+home+", with all its files")
+	c.Leaves = append(c.Leaves, model.Outcome{Object: model.PathObject(home), Absent: true})
+	return c.env.Disk.CheckOutsideState(home, c.env.StateDir, true)
+}
+
+// remove returns the step for a user that settle has created, and that has left the manifest.
+// The home stays, and so does a group that useradd has not made.
+func remove(env *kit.Env, db *passwd.Database, left model.Leftover) model.Spec {
+	u := &user{env: env, db: db, name: left.Name}
+	decide := func(t *passwd.Table, ahead *model.Foresight, change *passwd.Change) error {
+		switch have := t.User(u.name); {
+		case have == nil || have.Remote:
+		case !passwd.IsProof(left.Proofs, have.UID):
+			change.Keep = "its uid is not the one that settle gave it"
+		default:
+			_, isDeclared := db.DeclaredGroup(u.name)
+			madeGroup := slices.ContainsFunc(left.Proofs, func(proof string) bool { return strings.HasSuffix(proof, ownGroup) })
+			c := &comparison{user: u, Change: change, table: t, ahead: ahead, have: *have}
+			return c.delete(isDeclared || !madeGroup)
+		}
+		return nil
+	}
+	return &passwd.Spec{DB: db, Account: left.Object, Decide: decide}
+}

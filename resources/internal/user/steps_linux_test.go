@@ -1,0 +1,123 @@
+package user_test
+
+const (
+	keyA         = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIG9/zld9jOt2a414PVXl1tLKMFPu0Br22tcx6VytiRBX a@test"
+	keyB         = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIL1xcy6SudnbA2gSLttyqoKDMk+s112+iK+QrJWIHAsU b@test"
+	fingerprintA = "SHA256:GGngvyD47A77mP6iKiWONHTh8hk1snN7c5YlnlQsdng"
+	hashOne      = "$6$salt$EEXGAjibyFMeVKZQ.hqu21bZxtPAcDsUycKljM8jLB3WNLnS6rQvoVxQYYXX132xHBSnvrJvxwgAJs3leXs5p/"
+	hashTwo      = "$5$salt$bccTgAy9IaUk9cnUjKn/k3FMxTZEa49LftxmpJqeW/C"
+)
+
+var accountSteps = []step{
+	{
+		name: "a new user goes before what names it", code: 2,
+		manifest: `
+- file:
+    - /home/una/notes: {content: "hello\n", replace: false, owner: una, group: una, mode: "0640"}
+    - /srv/svc: {ensure: directory, owner: svc, group: crew}
+- line: [{note: {path: /home/una/notes, line: more}}]
+- user:
+    - una: {uid: 4001, shell: /bin/bash, comment: "Una, Room 1", groups: [crew, adm], password: "` + hashOne + `", ssh_keys: ["` + keyA + `"]}
+    - svc: {system: true, group: crew}
+- group: [{crew: {gid: 4100}}]`,
+		shows: []string{"+hello", "+more", "+key ssh-ed25519 " + fingerprintA + " a@test", "+password ***", "!" + hashOne},
+		after: `is "$(field passwd una 3,5-)" "4001:Una, Room 1:/home/una:/bin/bash"; is "$(id -Gn una)" "una adm crew"
+			is "$(field shadow una 2)" '` + hashOne + `'; is "$(field shadow svc 2)" '*'; is "$(id -g svc)" 4100
+			[ "$(id -u svc)" -lt 1000 ]; [ ! -e /home/svc ]; [ -e /home/una/.profile ]
+			cd /home/una; is "$(stat -c %U:%a .ssh .ssh/authorized_keys notes | xargs)" "una:700 una:600 una:640"`,
+	},
+	{name: "what is not given stays", manifest: `- user: [{una: {groups: [adm, una]}}, {nobody: {}}]`},
+	{
+		name: "drift", code: 2,
+		before:   `usermod -s /bin/sh -G adm,mail una; cd /home/una/.ssh; chmod 777 .; chown root authorized_keys; echo 'private words' >>authorized_keys`,
+		manifest: `- user: [{una: {shell: /bin/bash, comment: "", groups: [crew], ssh_keys: ["` + keyB + `"]}}]`,
+		shows:    []string{"shell /bin/sh → /bin/bash", "mode of .ssh 0777 → 0700", "-key ssh-ed25519 " + fingerprintA, "!private words"},
+		after: `is "$(id -Gn una)" "una adm mail crew"; is "$(field passwd una 5)" ""; cd /home/una/.ssh
+			is "$(cat authorized_keys)" '` + keyB + `'; is "$(stat -c %U:%a . authorized_keys | xargs)" "una:700 una:600"`,
+	},
+	{
+		name: "only these groups", code: 2, manifest: `- user: [{una: {groups: [adm], only_groups: true}}]`,
+		after: `is "$(id -Gn una)" "una adm"`,
+	},
+	{name: "lock", code: 2, manifest: `- user: [{una: {locked: true}}]`, after: `is "$(field shadow una 2,8)" '!` + hashOne + `:1'`},
+	{
+		name: "a new password keeps the lock", code: 2, manifest: `- user: [{una: {password: "` + hashTwo + `"}}]`,
+		after: `is "$(field shadow una 2,8)" '!` + hashTwo + `:1'`,
+	},
+	{name: "unlock", code: 2, manifest: `- user: [{una: {locked: false}}]`, after: `is "$(field shadow una 2,8)" '` + hashTwo + `:'`},
+	{
+		name: "keys open an account that never had a password", code: 2, before: "useradd plain",
+		manifest: `- user: [{plain: {ssh_keys: ["` + keyA + `"]}}, {shut: {locked: true}}]`,
+		after:    `is "$(field shadow plain 2)" '*'; is "$(stat -c %U /home/plain)" plain; is "$(field shadow shut 2,8)" '!*:1'`,
+	},
+	{
+		name: "new ids", code: 2, manifest: "- group: [{crew: {gid: 4101}}]\n- user: [{una: {uid: 4200, group: crew, ssh_keys: []}}]",
+		after: `is "$(id -u una):$(id -g una):$(id -g svc)" 4200:4101:4101; is "$(stat -c %u:%s /home/una/.ssh/authorized_keys)" 4200:0`,
+	},
+	{
+		name: "a group goes after its users", code: 2,
+		manifest: `
+- group: [{crew: {ensure: absent}}, {shut: {ensure: absent}}, {plain: {}}]
+- user: [{una: {group: una}}, {svc: {ensure: absent}}, {shut: {ensure: absent, remove_home: true}}, {plain: {ensure: absent}}]`,
+		shows: []string{"-home /home/shut"},
+		after: `is "$(getent passwd svc shut plain)$(getent group crew shut)" ""; getent group plain; [ ! -e /home/shut ]; [ -e /home/plain ]`,
+	},
+	{
+		name: "a user who returns gets the home back", code: 2, before: "useradd -u 4500 later", manifest: `- user: [{plain: {}}]`,
+		after: `is "$(stat -c %U:%G /home/plain)" plain:plain`,
+	},
+}
+
+const asBoss = "SUDO_USER=boss"
+
+var refusalSteps = []step{
+	{name: "boss", code: 2, manifest: `- user: [{boss: {groups: [sudo], ssh_keys: ["` + keyA + `"]}}]`},
+	{name: "root", code: 1, manifest: `- user: [{root: {ensure: absent}}]`, shows: []string{"superuser"}},
+	{name: "remove the caller", code: 1, prefix: asBoss, manifest: `- user: [{boss: {ensure: absent}}]`, shows: []string{"refusing to remove boss"}},
+	{name: "lock the caller", code: 1, prefix: asBoss, manifest: `- user: [{boss: {locked: true, comment: x}}]`, shows: []string{"refusing to lock"}},
+	{name: "no shell", code: 1, prefix: asBoss, manifest: `- user: [{boss: {shell: /bin/false}}]`, shows: []string{"would lose access"}},
+	{name: "no key", code: 1, prefix: asBoss, manifest: `- user: [{boss: {ssh_keys: []}}]`, shows: []string{"last key"}},
+	{name: "no sudo", code: 1, prefix: asBoss, manifest: `- user: [{boss: {groups: [adm], only_groups: true}}]`, shows: []string{"out of sudo"}},
+	{name: "no group sudo", code: 1, prefix: asBoss, manifest: `- group: [{sudo: {ensure: absent}}]`, shows: []string{"would lose access"}},
+	{name: "the caller changes its key", code: 2, prefix: asBoss, manifest: `- user: [{boss: {groups: [sudo], only_groups: true, ssh_keys: ["` + keyB + `"]}}]`},
+	{
+		name: "running processes", code: 1, before: "systemd-run -q --unit busy --service-type exec --uid boss sleep infinity",
+		manifest: `- user: [{boss: {ensure: absent}}]`, shows: []string{"still runs pid", "(sleep)"}, after: "systemctl stop busy",
+	},
+	{name: "primary group", code: 1, manifest: `- group: [{boss: {ensure: absent}}]`, shows: []string{"primary group of boss"}},
+	{name: "a uid in use", code: 1, manifest: `- user: [{other: {uid: 1}}]`, shows: []string{"uid 1 belongs to the user daemon"}},
+	{name: "a gid in use", code: 1, manifest: `- group: [{other: {gid: 4}}]`, shows: []string{"gid 4 belongs to the group adm"}},
+	{name: "no such group", code: 1, manifest: `- user: [{other: {groups: [amd]}}]`, shows: []string{`group "amd" does not exist`}},
+	{name: "no such shell", code: 1, manifest: `- user: [{other: {shell: /bin/bahs}}]`, shows: []string{"/bin/bahs"}},
+	{name: "the name of a system group", code: 1, manifest: `- user: [{adm: {}}]`, shows: []string{"a system group named adm"}},
+	{
+		name: "a home of someone else", code: 1, before: "useradd -d /home/boss guest",
+		manifest: `- user: [{guest: {ensure: absent, remove_home: true}}]`, shows: []string{"it belongs to boss"},
+	},
+	{
+		name: "a link for the keys", code: 1, before: "echo mine >/tmp/other; runuser -u boss -- ln -sf /tmp/other /home/boss/.ssh/authorized_keys",
+		manifest: `- user: [{boss: {ssh_keys: ["` + keyA + `"]}}]`, shows: []string{"refusing to follow"}, after: `is "$(cat /tmp/other)" mine`,
+	},
+	{
+		name: "a link for the directory", code: 1, before: "cd /home/boss; rm -r .ssh; runuser -u boss -- sh -c 'mkdir dot; ln -s dot .ssh'",
+		manifest: `- user: [{boss: {ssh_keys: ["` + keyA + `"]}}]`, shows: []string{"refusing to follow"},
+	},
+	{
+		name: "without root", code: 77, prefix: "runuser -u nobody --",
+		manifest: "- user: [{other: {}}, {boss: {locked: true}}]\n- group: [{more: {}}]",
+		shows:    []string{"changing users needs root", "changing groups needs root", "/etc/shadow"},
+	},
+}
+
+var directorySteps = []step{
+	{
+		name: "as declared",
+		before: `echo 'far:x:5001:5001::/home/far:/bin/sh' >/var/lib/extrausers/passwd; echo 'far:x:5001:' >/var/lib/extrausers/group
+			sed -i -E 's/^(passwd|group):.*/& extrausers/' /etc/nsswitch.conf`,
+		manifest: "- user: [{far: {uid: 5001, group: far}}]\n- group: [{far: {}}]",
+	},
+	{name: "change", code: 1, manifest: `- user: [{far: {shell: /bin/bash}}]`, shows: []string{"directory service"}},
+	{name: "remove", code: 1, manifest: "- user: [{far: {ensure: absent}}]", shows: []string{"directory service"}},
+	{name: "renumber", code: 1, manifest: "- group: [{far: {gid: 5002}}]", shows: []string{"directory service"}},
+	{name: "as a primary group", code: 2, manifest: `- user: [{near: {group: far}}]`, after: `is "$(id -g near)" 5001`},
+}

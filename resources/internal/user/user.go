@@ -1,0 +1,180 @@
+// Package user is the resource type for local users and their ssh keys.
+package user
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+	"github.com/settle-cm/settle/resources/internal/sshkeys"
+)
+
+// Type returns the user type.
+func Type(env *kit.Env, db *passwd.Database) model.Type {
+	return model.Type{
+		Name:    "user",
+		Meaning: "a local account, with its groups, password and ssh keys",
+		More: `A property that is not given is not changed. Files and commands that name the user wait for it without require. An account of a directory service is never changed, and no local account of its name is created.
+
+settle refuses to lock out the user who runs it through sudo: to remove or lock the account, to revoke its last key, or to take it out of sudo or wheel.`,
+		Example:    "- deploy: {shell: /bin/bash, groups: [adm]}\n- shop: {system: true, shell: /usr/sbin/nologin}",
+		Properties: properties,
+		Decode:     func(b *model.Body) model.Spec { return decode(env, db, b) },
+		Remove:     func(left model.Leftover) model.Spec { return remove(env, db, left) },
+	}
+}
+
+// user is one resource as declared. A nil or empty field is not declared.
+type user struct {
+	env *kit.Env
+	db  *passwd.Database
+
+	name, group, shell, home, password     string
+	uid                                    *uint32
+	comment                                *string
+	locked, createHome                     *bool
+	groups, keys                           []string
+	absent, system, onlyGroups, removeHome bool
+	hasKeys                                bool // ssh_keys is given, perhaps as an empty list
+}
+
+func decode(env *kit.Env, db *passwd.Database, b *model.Body) model.Spec {
+	name, property := passwd.DecodeName(b)
+	u := &user{
+		env: env, db: db, name: name, uid: passwd.DecodeID(b, "uid"), group: b.Text("group"), groups: b.Texts("groups"),
+		shell: decodePath(b, "shell", "/bin/bash"), home: decodePath(b, "home", "/home/"+name), password: decodePassword(b),
+		keys: decodeKeys(b), hasKeys: b.Has("ssh_keys"), locked: b.OptionalBool("locked"), createHome: b.OptionalBool("create_home"),
+		absent: b.Text("ensure") == "absent", system: b.Bool("system"), removeHome: b.Bool("remove_home"),
+		onlyGroups: b.Bool("only_groups") && b.Has("groups"),
+	}
+	if b.Has("comment") {
+		u.comment = new(strings.TrimSuffix(b.Text("comment"), "\n"))
+		refuseSeparators(b, "comment", *u.comment)
+	}
+	refuseGroups(b)
+	if name == "root" && b.Bool("locked") {
+		b.Warn("locked", "a locked root runs no cron jobs", `to end its logins, set password: "*" and ssh_keys: []`)
+	}
+	spec := &passwd.Spec{
+		DB: db, Account: model.UserObject(name), Names: passwd.Names{Users: []string{name}},
+		Timeout: b.Duration("timeout"), Sensitive: b.Bool("sensitive"), Decide: u.decide,
+	}
+	b.Provides(passwd.Everyone())
+	if u.absent {
+		b.Removes(property, spec.Account)
+	} else {
+		b.Owns(property, spec.Account, model.Whole)
+		spec.Names.Groups = u.claim(b)
+	}
+	if !b.Off {
+		db.Expect(spec.Names)
+	}
+	return spec
+}
+
+// claim declares the objects that a present user needs and makes. It returns the groups to look up.
+func (u *user) claim(b *model.Body) []string {
+	for _, group := range u.groups {
+		b.Needs(model.GroupObject(group))
+	}
+	if u.hasOwnGroup() {
+		b.Provides(model.GroupObject(u.name))
+	} else {
+		b.Needs(model.GroupObject(u.group))
+	}
+	if u.shell != "" {
+		b.Needs(model.PathObject(u.shell))
+	}
+	home := cmp.Or(u.home, "/home/"+u.name) // loading does not read the machine
+	if u.home == "" && u.name == "root" {
+		home = "/root"
+	}
+	if u.makesHome() || u.hasKeys {
+		b.Needs(model.PathObject(path.Dir(home)))
+		b.Provides(model.PathObject(home))
+	}
+	if u.hasKeys {
+		b.Owns("ssh_keys", model.PathObject(path.Join(home, keyDirectory, keyFile)), model.Whole)
+	}
+	return append([]string{cmp.Or(u.group, u.name)}, u.groups...)
+}
+
+// hasOwnGroup reports whether the primary group of a new user has the user's name.
+func (u *user) hasOwnGroup() bool { return u.group == "" || u.group == u.name }
+
+// makesHome returns the value of create_home.
+func (u *user) makesHome() bool {
+	if u.createHome != nil {
+		return *u.createHome
+	}
+	return !u.system || len(u.keys) > 0
+}
+
+func decodePath(b *model.Body, property, example string) string {
+	text := b.Text(property)
+	if text == "" {
+		return ""
+	}
+	if !path.IsAbs(text) {
+		b.Refuse(property, fmt.Sprintf("%q is not an absolute path", text), "write the whole path, such as "+example)
+	}
+	refuseSeparators(b, property, text)
+	return path.Clean(text)
+}
+
+func refuseSeparators(b *model.Body, property, text string) {
+	if strings.Contains(text, ":") || strings.ContainsFunc(text, unicode.IsControl) {
+		b.Refuse(property, "/etc/passwd cannot hold a colon or a control character", "leave it out of the value")
+	}
+}
+
+func refuseGroups(b *model.Body) {
+	for _, property := range []string{"group", "groups"} {
+		for _, v := range b.Each(property) {
+			switch {
+			case strings.Contains(v.Text, ","):
+				b.RefuseAt(v.Pos, property, fmt.Sprintf("%q is not one group", v.Text), "write a list: groups: ["+v.Text+"]")
+			case strings.HasPrefix(v.Text, "-") || strings.Contains(v.Text, ":") || strings.ContainsFunc(v.Text, unicode.IsControl):
+				b.RefuseAt(v.Pos, property, fmt.Sprintf("%q is not a valid group name", v.Text), "write the name or the gid of a group")
+			}
+		}
+	}
+	if b.Bool("only_groups") && !b.Values["only_groups"].Default && !b.Has("groups") {
+		b.Refuse("only_groups", "only_groups needs groups", "to take the user out of all groups, write groups: []")
+	}
+}
+
+// cryptHash matches the hashes of crypt(5) that name their method.
+var cryptHash = model.Pattern(`^\$(2[abxy]\$[0-9]{2}\$[./0-9A-Za-z]{53}|(1|5|6|7|y|gy|sha1|sm3|sm3y)\$[!-9;-~]*\$[./0-9A-Za-z]{22,})$`)
+
+func decodePassword(b *model.Body) string {
+	text := b.Text("password")
+	switch {
+	case text == "" || text == noPassword:
+		return text
+	case strings.HasPrefix(text, "!") && (strings.Trim(text, "!*") == "" || cryptHash().MatchString(text[1:])):
+		b.Refuse("password", "a hash does not start with an exclamation mark here", `write "*" for no password, or set locked: true`)
+	case !cryptHash().MatchString(text):
+		b.Refuse("password", "it is not a crypt hash, and settle takes no password in clear text", "write the output of: openssl passwd -6")
+	}
+	b.Secrets = append(b.Secrets, text)
+	return text
+}
+
+func decodeKeys(b *model.Body) (keys []string) {
+	for _, v := range b.Each("ssh_keys") {
+		line := strings.TrimSpace(strings.TrimPrefix(v.Text, "\ufeff"))
+		if _, err := sshkeys.Describe(line); err != nil {
+			b.RefuseAt(v.Pos, "ssh_keys", err.Error(), model.SuggestionOf(err))
+		} else if !slices.Contains(keys, line) {
+			keys = append(keys, line)
+		}
+	}
+	return keys
+}
