@@ -41,6 +41,10 @@ func (c *agentCommand) run(ctx context.Context, a *app) error {
 	if err != nil {
 		return err
 	}
+	started, err := newOrigin(agent.Config)
+	if err != nil {
+		return exitWith(exitUnreadable, err)
+	}
 	unlock, err := agent.State.Lock(false)
 	if errors.Is(err, machine.ErrLocked) {
 		if c.Once {
@@ -53,6 +57,7 @@ func (c *agentCommand) run(ctx context.Context, a *app) error {
 		return exitWith(exitUnwritten, err)
 	}
 	defer unlock()
+	agent.Replaced = started.replaced
 	if c.Once {
 		code := agent.Round(ctx)
 		if code == 0 && agent.Refused.Load() {
@@ -61,7 +66,10 @@ func (c *agentCommand) run(ctx context.Context, a *app) error {
 		return exitAfter(ctx, code)
 	}
 	agent.Quiet = true
-	return loop(ctx, agent)
+	if err := loop(ctx, agent); !errors.Is(err, errRestart) {
+		return err
+	}
+	return started.program.Restart() // the lock ends with this program
 }
 
 // waitForLock waits for the lock until the context ends.
@@ -117,6 +125,9 @@ func newAgent(ctx context.Context, a *app, path string, keep bool) (*agent.Agent
 	settle := &runner.Settle{Path: c.Settle, StateDir: c.SettleState, Out: a.out, Err: a.err}
 	if c.Settle == "settle" {
 		settle.Path = a.settleProgram
+	}
+	if c.Identity != "" {
+		settle.Env = []string{"SETTLE_IDENTITY=" + c.Identity}
 	}
 	built := &agent.Agent{
 		Config: c, State: state, Identity: identity, Settle: settle, Sources: map[string]source.Source{},
@@ -219,7 +230,7 @@ func (c *adoptCommand) run(ctx context.Context, a *app) error {
 		return exitWith(exitUnreadable, err)
 	}
 	if len(others) == 0 {
-		return a.printf("no other machine has told as %s\n", built.Config.Machine)
+		return a.printf("no other machine has reported under the name %s\n", built.Config.Machine)
 	}
 	built.Identity.Adopted = append(built.Identity.Adopted, others...)
 	if err := built.State.SaveIdentity(built.Identity); err != nil {
@@ -242,7 +253,7 @@ func (c *statusCommand) run(_ context.Context, a *app) error {
 	}
 	s, err := agent.LastStatus(&machine.State{Dir: cfg.State})
 	if errors.Is(err, os.ErrNotExist) {
-		return exitWith(exitUnreadable, fmt.Errorf("no round was done yet in %s: run settle-fleet agent --once", cfg.State))
+		return exitWith(exitUnreadable, fmt.Errorf("the agent has not run yet with the state directory %s: run settle-fleet agent --once", cfg.State))
 	}
 	if err != nil {
 		return exitWith(exitUnwritten, err)

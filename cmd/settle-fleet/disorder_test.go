@@ -92,7 +92,7 @@ func TestAClockThatIsAYearOff(t *testing.T) {
 	w.write("alpha/allowed_signers", signers)
 	round(-1, 0, "accepted release=web@1")
 	round(1, 0, "applied release=web@1 state=ok") // in force it stays, whatever the clock says
-	if got := w.ok("machines"); !strings.Contains(got, "alpha   web@1   ok   stale: it has expired") {
+	if got := w.ok("machines"); !strings.Contains(got, "alpha   web@1   ok   stale: the release has expired") {
 		t.Errorf("machines\n%s", got)
 	}
 	if told, journal := w.toldRuns("alpha"), w.journalRuns("alpha"); len(told) != 1 || !slices.Equal(told, journal) {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bus"
@@ -29,6 +28,8 @@ type driver struct {
 	said     string
 	lost     time.Time // since when the server does not answer
 	unsure   []byte    // the text of a write that the server has not answered
+	roll     rollCall
+	reruns   reruns
 }
 
 // pollEvery is how often a controller looks at the statuses.
@@ -39,12 +40,13 @@ func (d *driver) drive(ctx context.Context) error {
 	if err := d.conn.Control(d.rollout.Name); err != nil {
 		return exitWith(exitUnreadable, fmt.Errorf("drive rollout: %w", err))
 	}
+	d.reruns = reruns{}
 	for {
-		machines, err := d.machines(ctx)
+		machines, now, err := d.look(ctx)
 		var next *release.Rollout
 		var why string
 		if err == nil {
-			next, why = rollout.Advance(d.rollout, machines, d.opened, time.Now())
+			next, why = rollout.Advance(d.rollout, machines, d.opened, now)
 		} else {
 			err = fmt.Errorf("%w: %w", errNoAnswer, err)
 		}
@@ -73,10 +75,35 @@ func (d *driver) drive(ctx context.Context) error {
 				return err
 			}
 			if !sleep(ctx, pollEvery) {
-				return d.ended(130, "the controller was ended")
+				return d.ended(130, "the controller was interrupted")
 			}
 		}
 	}
+}
+
+// look returns the machines on which the next decision rests, and the time of that decision.
+// Nothing opens without a roll call just before it.
+func (d *driver) look(ctx context.Context) ([]rollout.Machine, time.Time, error) {
+	machines, err := d.machines(ctx)
+	if err != nil {
+		return nil, time.Time{}, err
+	}
+	marked, now := d.roll.mark(machines), time.Now()
+	wave := rollout.Look(d.rollout, marked, d.opened, now)
+	next, _ := rollout.Advance(d.rollout, marked, d.opened, now)
+	switch {
+	case next != nil && next.State == release.Halted:
+		return marked, now, nil
+	case next != nil, d.roll.last.IsZero(), len(wave.Tally[rollout.Stopped]) > 0 && now.Sub(d.roll.last) >= askAgain:
+		if err = d.roll.call(ctx, d.conn, d.rollout, machines); err == nil {
+			machines, err = d.machines(ctx) // a roll call may take seconds
+		}
+		marked, now = d.roll.mark(machines), time.Now()
+	}
+	if err == nil {
+		err = d.reruns.ask(d.conn, wave.Due)
+	}
+	return marked, now, err
 }
 
 // errNoAnswer is returned when the server does not answer.
@@ -87,12 +114,12 @@ var errNoAnswer = errors.New("the server does not answer")
 func (d *driver) outlast(ctx context.Context, err error) error {
 	if d.lost.IsZero() && ctx.Err() == nil {
 		d.lost = time.Now()
-		d.a.log.Warn("nothing more opens until the server answers", "release", d.name(), "err", err)
+		d.a.log.Warn("no further wave opens until the server answers", "release", d.name(), "err", err)
 	}
 	wait, _ := model.ParseDuration(d.rollout.Wait) // Check has seen it
 	switch {
 	case !sleep(ctx, pollEvery):
-		return d.ended(130, "the controller was ended")
+		return d.ended(130, "the controller was interrupted")
 	case time.Since(d.lost) >= wait:
 		return d.ended(exitUnreadable, err.Error())
 	}
@@ -101,7 +128,7 @@ func (d *driver) outlast(ctx context.Context, err error) error {
 
 // ended returns the error of a controller that ends before its rollout.
 func (d *driver) ended(code int, why string) error {
-	return exitWith(code, fmt.Errorf("%s: %s in wave %d; nothing more opens; go on with settle-fleet rollout resume %s", d.name(), why, d.rollout.Wave, d.rollout.Name))
+	return exitWith(code, fmt.Errorf("%s: %s in wave %d; no further wave opens; continue with settle-fleet rollout resume %s", d.name(), why, d.rollout.Wave, d.rollout.Name))
 }
 
 // name returns the release of the rollout, as users write it.
@@ -143,8 +170,8 @@ func (d *driver) write(ctx context.Context, next *release.Rollout) error {
 // written the rollout.
 func (d *driver) lookForOther(ctx context.Context) error {
 	_, revision, err := readRollout(ctx, d.conn, d.rollout.Name)
-	if err != nil || revision == d.revision || ctx.Err() != nil {
-		return nil // the network may be down for a while: nothing opens meanwhile
+	if err != nil || revision <= d.revision || ctx.Err() != nil {
+		return nil // a replica may lag, or the network be down for a while: nothing opens meanwhile
 	}
 	return d.other(ctx)
 }
@@ -156,7 +183,7 @@ func (d *driver) other(ctx context.Context) error {
 	if err != nil || current == nil {
 		return exitWith(exitLater, fmt.Errorf("%s: %w", d.name(), bus.ErrRevision))
 	}
-	return exitWith(exitLater, fmt.Errorf("%s: the rollout has changed meanwhile: it is %s, by %s", d.name(), current.State, current.By))
+	return exitWith(exitLater, fmt.Errorf("%s: another command has changed the rollout: it is %s, by %s", d.name(), current.State, current.By))
 }
 
 // machines reads where every machine stands. A controller keeps nothing of it between two
@@ -171,7 +198,7 @@ func rolloutMachines(all []machineStatus, name string) []rollout.Machine {
 	var machines []rollout.Machine
 	for _, m := range all {
 		if r, ok := m.Releases[name]; ok {
-			machines = append(machines, rollout.Machine{Name: m.Machine, Labels: m.Labels, Silent: m.Silent, Status: r, Seen: m.Seen, Told: m.Told})
+			machines = append(machines, rollout.Machine{Name: m.Machine, Labels: m.Labels, Listens: m.Listens, Silent: m.Silent, Status: r, Seen: m.Seen, Told: m.Told})
 		}
 	}
 	return machines
@@ -179,86 +206,17 @@ func rolloutMachines(all []machineStatus, name string) []rollout.Machine {
 
 // end prints how the rollout ended.
 func (d *driver) end(machines []rollout.Machine) error {
-	t := rollout.Count(d.rollout, machines, d.opened, time.Now())
-	if err := d.a.printf("%s: %s\n", d.name(), tallyText(d.rollout, t)); err != nil {
+	r := d.rollout
+	t := rollout.Count(r, machines, d.opened, time.Now())
+	if err := d.a.printf("%s: %s\n", d.name(), tallyText(r, t)); err != nil || r.State == release.Done {
 		return err
 	}
-	if d.rollout.State == release.Done {
-		return nil
+	if err := d.a.printf("%s", explainTally(r, t, machines)); err != nil {
+		return err
 	}
-	for _, group := range rollout.GroupFailures(failuresOf(d.rollout, machines)) {
-		if err := d.a.printf("%s: %s\n", machineCount(group.Machines), group.Reason); err != nil {
-			return err
-		}
+	text := fmt.Sprintf("%s: halted: %s; no more machines get this release", d.name(), r.Halted)
+	if r.Revert {
+		text += fmt.Sprintf("; updated machines go back to %s@%d and apply its manifest; other changes are not undone", r.Name, r.Before)
 	}
-	text := fmt.Sprintf("%s: halted: %s; no more machines get this release", d.name(), d.rollout.Halted)
-	if d.rollout.Revert {
-		text += fmt.Sprintf("; updated machines go back to %s@%d and apply its manifest; other changes are not undone", d.rollout.Name, d.rollout.Before)
-	} else if len(t[rollout.Failed]) > 0 {
-		text += "; a failure counts until the machine runs again: after a repair there, use settle-fleet run before the next rollout"
-	}
-	return exitWith(exitHalted, errors.New(text))
-}
-
-// machineCount names a machine that is alone in its group, and counts others: a line for
-// 10,000 machines has to stay a line.
-func machineCount(machines []string) string {
-	if len(machines) == 1 {
-		return machines[0]
-	}
-	return model.CountNoun(len(machines), "machine")
-}
-
-// tallyText says in one line how a rollout stands. Absent machines are counted apart: no
-// wave waits for them.
-func tallyText(r *release.Rollout, t rollout.Tally) string {
-	text := r.State
-	if len(r.Waves) > 0 { // a release that was opened has none
-		text += fmt.Sprintf(", wave %d of %d", r.Wave, len(r.Waves))
-	}
-	for _, answer := range []rollout.Answer{rollout.Done, rollout.Soaking, rollout.Failed, rollout.Waiting, rollout.Absent} {
-		if n := len(t[answer]); n > 0 {
-			text += fmt.Sprintf(", %d %s", n, answer)
-		}
-	}
-	if absent := t[rollout.Absent]; len(absent) > 0 {
-		named := absent[:min(len(absent), 5)]
-		text += " (" + strings.Join(named, ", ")
-		if more := len(absent) - len(named); more > 0 {
-			text += fmt.Sprintf(" and %d more: settle-fleet machines --silent lists them", more)
-		}
-		text += ")"
-	}
-	return text
-}
-
-// describeRollout says how a rollout stands, who drives it, why it halted, and how to continue one whose
-// controller has ended.
-func describeRollout(conn *bus.Conn, r *release.Rollout, t rollout.Tally) string {
-	text := fmt.Sprintf("%s@%d: %s, by %s", r.Name, r.Version, tallyText(r, t), r.By)
-	if r.State == release.Halted {
-		text += ": " + r.Halted
-	}
-	if r.State == release.Running && !conn.Controlled(r.Name) {
-		text += "; its controller has ended: continue with settle-fleet rollout resume " + r.Name
-	}
-	return text
-}
-
-// failuresOf returns why each machine of a rollout failed.
-func failuresOf(r *release.Rollout, machines []rollout.Machine) map[string][]string {
-	failures := map[string][]string{}
-	for _, m := range machines {
-		s := &m.Status
-		switch {
-		case !r.IsOpen(m.Name, m.Labels):
-		case rollout.Refuses(r, s):
-			failures[m.Name] = []string{"refused: " + s.Refused.Why}
-		case s.Version == r.Version && isFailed(s) && len(s.Failure) > 0:
-			failures[m.Name] = s.FailureLines()
-		case s.Version == r.Version && isFailed(s):
-			failures[m.Name] = []string{s.Why}
-		}
-	}
-	return failures
+	return exitWith(exitHalted, errors.New(text+"\n"+nextStep(r, t)))
 }

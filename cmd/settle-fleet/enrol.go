@@ -3,12 +3,10 @@ package main
 import (
 	"bufio"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -17,103 +15,6 @@ import (
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 	"github.com/settle-cm/settle/providers/replace"
 )
-
-// joinCommand enrols this machine. It needs no connection and no secret from outside, so
-// it can run over ssh, in an image build or in cloud-init before the server knows the
-// machine.
-type joinCommand struct {
-	Fleet    string   `required:"" env:"SETTLE_FLEET" help:"The fleet to join."`
-	Server   string   `required:"" placeholder:"URL" help:"The NATS server, such as nats://nats.example.com."`
-	Machine  string   `placeholder:"NAME" help:"The name of this machine. Default: its host name."`
-	Releases []string `required:"" placeholder:"NAME" help:"The releases to follow, in this order."`
-	Dir      string   `default:"/etc/settle" env:"SETTLE_FLEET_DIR" help:"Where to write fleet.yaml and the key. Default: /etc/settle."`
-	Signers  string   `placeholder:"FILE" help:"An allowed_signers file to install; - is standard input."`
-	CA       string   `name:"ca" placeholder:"FILE" help:"The certificate authority of the server."`
-}
-
-// run makes the key and the configuration, and prints the one line that permissions reads.
-func (c *joinCommand) run(_ context.Context, a *app) error {
-	if c.Machine == "" {
-		name, err := os.Hostname()
-		if err != nil {
-			return fmt.Errorf("find the host name: %w", err)
-		}
-		c.Machine = strings.ToLower(name)
-	}
-	if err := errors.Join(release.CheckName("--fleet", c.Fleet), release.CheckMachine(c.Machine)); err != nil {
-		return exitWith(exitUsage, err)
-	}
-	if err := os.MkdirAll(c.Dir, 0o755); err != nil {
-		return exitWith(exitUnwritten, fmt.Errorf("join: %w", err))
-	}
-	public, err := c.key()
-	if err == nil {
-		err = c.writeFiles(a.in)
-	}
-	if err != nil {
-		return exitWith(exitUnwritten, fmt.Errorf("join: %w", err))
-	}
-	return a.printf("%s %s\n", c.Machine, public)
-}
-
-// key returns the public key of this machine. A key that is there stays: to
-// join again must not lock a machine out.
-func (c *joinCommand) key() (string, error) {
-	path := filepath.Join(c.Dir, "machine.nk")
-	seed, err := os.ReadFile(path)
-	if err == nil {
-		return bus.PublicKey(seed)
-	}
-	if !errors.Is(err, os.ErrNotExist) {
-		return "", err
-	}
-	seed, public, err := bus.NewKey()
-	if err != nil {
-		return "", err
-	}
-	return public, replace.File(path, append(seed, '\n'), 0o600)
-}
-
-// writeFiles writes the context and, on the first time, the configuration. The context is
-// always written: a new address of the server is the usual reason to join again.
-func (c *joinCommand) writeFiles(stdin io.Reader) error {
-	contextFile, err := json.MarshalIndent(&bus.Context{
-		URL: c.Server, NKey: "machine.nk", CA: c.CA, InboxPrefix: bus.MachineInbox(c.Machine),
-		Description: c.Machine + " of fleet " + c.Fleet,
-	}, "", "  ")
-	if err != nil {
-		return err
-	}
-	if err := replace.File(filepath.Join(c.Dir, "nats.json"), append(contextFile, '\n'), 0o600); err != nil {
-		return err
-	}
-	if c.Signers != "" {
-		if err := installSigners(c.Signers, filepath.Join(c.Dir, "allowed_signers"), stdin); err != nil {
-			return err
-		}
-	}
-	path := filepath.Join(c.Dir, "fleet.yaml")
-	if _, err := os.Stat(path); err == nil {
-		return nil // it may hold labels and more
-	}
-	text := fmt.Sprintf("fleet: %s\nmachine: %s\nreleases: [%s]\nnats: nats.json\nallowed_signers: allowed_signers\n", c.Fleet, c.Machine, strings.Join(c.Releases, ", "))
-	return replace.File(path, []byte(text), 0o600)
-}
-
-// installSigners copies the keys that may sign releases. Over ssh they come on standard
-// input, because the file is on the operator's side.
-func installSigners(from, to string, stdin io.Reader) (err error) {
-	var text []byte
-	if from == "-" {
-		text, err = io.ReadAll(stdin)
-	} else {
-		text, err = os.ReadFile(from)
-	}
-	if err != nil {
-		return err
-	}
-	return replace.File(to, text, 0o644)
-}
 
 // permissionsCommand prints configuration and does not apply it: only the administrator of
 // the server may give rights, and a file can be reviewed.
@@ -207,7 +108,7 @@ type keyCommand struct {
 // run makes the key of an operator and prints its public part.
 func (c *keyCommand) run(_ context.Context, a *app) error {
 	if _, err := os.Stat(c.Output); err == nil {
-		return exitWith(exitUnwritten, fmt.Errorf("make key: %s is there already", c.Output))
+		return exitWith(exitUnwritten, fmt.Errorf("make key: %s exists already", c.Output))
 	}
 	seed, public, err := bus.NewKey()
 	if err == nil {

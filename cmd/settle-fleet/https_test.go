@@ -62,7 +62,7 @@ func TestReleaseOverHTTPS(t *testing.T) {
 		{"an error", "release.json: the server answers 503 Service Unavailable", func(out http.ResponseWriter, _ *http.Request) {
 			out.WriteHeader(http.StatusServiceUnavailable)
 		}},
-		{"a way out of https", "it leads away from https, or too far", func(out http.ResponseWriter, in *http.Request) {
+		{"a way out of https", "a redirect leaves https", func(out http.ResponseWriter, in *http.Request) {
 			http.Redirect(out, in, plain.URL+in.URL.Path, http.StatusFound)
 		}},
 		{"a text without end", "release.json: it is longer than 65536 bytes", func(out http.ResponseWriter, _ *http.Request) {
@@ -79,7 +79,7 @@ func TestReleaseOverHTTPS(t *testing.T) {
 			t.Fatal(err)
 		}
 		out, code := round(w.path("ca.pem"))
-		if code != 0 || !strings.Contains(out, row.want) || strings.Contains(out, "no news") != (row.want != "") {
+		if code != 0 || !strings.Contains(out, row.want) || strings.Contains(out, "cannot check for a new release") != (row.want != "") {
 			t.Errorf("%s: exits %d\n%s", row.name, code, out)
 		}
 		if got := w.read("page"); got != "one\n" {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -38,9 +39,19 @@ func (n *news) take() map[string]*release.Signed {
 	return latest
 }
 
+// errRestart ends the loop of an agent that has to start again.
+var errRestart = errors.New("the agent has to start again")
+
+const (
+	watchEvery  = 2 * time.Second // how often an idle agent looks whether it was replaced
+	closedPause = 3 * time.Second // before an agent starts again whose connection was closed for good
+)
+
 // loop does a round at once and then one in each interval, when an operator asks, or soon
-// after a rollout was written that means this machine. It ends when the context does.
+// after a rollout was written that means this machine. It ends when the context does, or
+// between two rounds with errRestart.
 func loop(ctx context.Context, a *agent.Agent) error {
+	a.Listens = true
 	heard := &news{latest: map[string]*release.Signed{}, rang: make(chan struct{}, 1)}
 	desk := agent.NewDesk(a)
 	desk.Began()
@@ -50,28 +61,64 @@ func loop(ctx context.Context, a *agent.Agent) error {
 			return exitWith(exitUnreadable, err)
 		}
 		if err := a.Conn.Wanted(heard.put); err != nil {
-			return exitWith(exitUnreadable, fmt.Errorf("listen for news: %w", err))
+			return exitWith(exitUnreadable, fmt.Errorf("listen for rollouts: %w", err))
 		}
 	}
 	for do := a.Round; do != nil; do = wait(ctx, a, desk, heard) {
 		desk.Began()
 		desk.Ended(do(ctx))
 	}
+	if ctx.Err() == nil {
+		return errRestart
+	}
+	a.Stop(ctx)
 	return nil
 }
 
-// wait returns what the machine does next, when it is time for it; nil when the context ends.
+// isReplaced reports whether a new agent can take the place of this one. It logs why it cannot,
+// unless that is the cause in said.
+func isReplaced(ctx context.Context, a *agent.Agent, said *string) bool {
+	if a.Replaced == nil {
+		return false
+	}
+	replaced, err := a.Replaced(ctx)
+	if err != nil && err.Error() != *said && ctx.Err() == nil {
+		*said = err.Error()
+		a.Log.Error(err)
+	}
+	if replaced {
+		a.Log.Info("the program or the configuration has changed: the agent starts again")
+	}
+	return replaced
+}
+
+// wait returns what the machine does next, when it is time for it; nil when it has to end or to
+// start again.
 func wait(ctx context.Context, a *agent.Agent, desk *agent.Desk, heard *news) func(context.Context) int {
+	said := ""
+	if ctx.Err() != nil || isReplaced(ctx, a, &said) {
+		return nil
+	}
+	watch := time.NewTicker(watchEvery)
+	defer watch.Stop()
 	next := agent.NextRound(time.Now(), a.Config.Machine, a.Config.Interval)
 	timer := time.NewTimer(time.Until(next))
 	defer timer.Stop()
-	var reconnected <-chan struct{}
+	var reconnected, closed <-chan struct{}
 	if a.Conn != nil {
-		reconnected = a.Conn.Reconnected
+		reconnected, closed = a.Conn.Reconnected, a.Conn.Closed
 	}
 	for {
 		select {
 		case <-ctx.Done():
+			return nil
+		case <-watch.C:
+			if isReplaced(ctx, a, &said) {
+				return nil
+			}
+		case <-closed: // the library gives up after an error of the server that it does not know
+			a.Log.Warn("the server has closed the connection: the agent starts again")
+			sleep(ctx, closedPause)
 			return nil
 		case <-timer.C:
 			return a.Round
@@ -81,6 +128,7 @@ func wait(ctx context.Context, a *agent.Agent, desk *agent.Desk, heard *news) fu
 			}
 			return func(ctx context.Context) int { return a.Do(ctx, r) }
 		case <-reconnected:
+			a.Resend(ctx)
 			a.CatchUp(ctx, heard.put)
 		case <-heard.rang:
 			for name, rollout := range heard.take() {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -10,14 +11,12 @@ import (
 	"sort"
 	"strings"
 	"sync"
-	"text/tabwriter"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bus"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/status"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/told"
-	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/spelling"
 )
 
@@ -26,6 +25,8 @@ type machineStatus struct {
 	status.Status
 	Told   time.Time `json:"told"` // the broker's time
 	Silent bool      `json:"silent"`
+
+	Behind map[string]int64 `json:"behind,omitempty"` // by release name: the newer version that is out
 }
 
 // machinesCommand reads the status of every machine by one request of the operator. No
@@ -35,7 +36,7 @@ type machinesCommand struct {
 	fleetFlags
 	Drift   bool   `help:"Only machines where a run changed something although the release was the same."`
 	Failed  bool   `help:"Only machines where a release failed, is blocked or was refused."`
-	Silent  bool   `help:"Only machines that have not reported for two intervals."`
+	Silent  bool   `help:"Only machines whose agent was stopped, or has not reported for two intervals."`
 	On      string `placeholder:"NAME@VERSION" help:"Only machines whose current release is this one."`
 	Reports uint   `default:"200" placeholder:"N" help:"With -o html: how many machines have their last report in the page, failing ones first. Default: 200."`
 	Output  string `short:"o" enum:"text,json,metrics,html" default:"text" placeholder:"FORMAT" help:"text, json, metrics or html (a self-contained page)."`
@@ -68,18 +69,52 @@ func (c *machinesCommand) runOver(ctx context.Context, a *app, conn *bus.Conn) e
 		return err
 	}
 	for _, name := range forged {
-		a.log.Warn("a status that is not the machine's own was dropped", "machine", name)
+		a.log.Warn("ignoring a status that is damaged or was not sent by its machine", "machine", name)
 	}
 	shown := slices.DeleteFunc(slices.Clone(all), func(m machineStatus) bool { return !selector.Matches(m.Machine, m.Labels) || !c.keeps(&m) })
+	rollouts, err := markBehind(ctx, conn, shown)
+	if err != nil {
+		return err
+	}
 	switch c.Output {
 	case "json":
 		return printJSON(a.out, map[string]any{"machines": append([]machineStatus{}, shown...), "failures": groupFailures(shown)})
 	case "metrics":
 		return writeMetrics(a.out, c.Fleet, shown)
 	case "html":
-		return c.writePage(ctx, a.out, conn, all, shown)
+		return c.writePage(ctx, a.out, conn, rollouts, all, shown)
 	}
-	return writeMachines(a.out, shown)
+	return writeMachines(a.out, shown, isTerminal(a.out), time.Now())
+}
+
+// markBehind notes the machines that lack a version which is meant for them, or whose rollout is
+// done. It returns the rollouts of the machines' release names.
+func markBehind(ctx context.Context, conn *bus.Conn, machines []machineStatus) ([]*release.Rollout, error) {
+	names := map[string]status.Release{}
+	for i := range machines {
+		maps.Copy(names, machines[i].Releases)
+	}
+	rollouts, err := readRollouts(ctx, conn, sortedKeys(names))
+	if e, ok := errors.AsType[*exit](err); ok && e.code == exitInvalid {
+		return nil, nil // a damaged rollout must not hide the machines, which report it
+	}
+	for _, r := range rollouts {
+		for i := range machines {
+			m := &machines[i]
+			has, follows := m.Releases[r.Name]
+			want := r.Version
+			if r.State != release.Done {
+				want = release.Pick(m.Machine, m.Labels, r, has.Version).Version
+			}
+			if follows && want > has.Version {
+				if m.Behind == nil {
+					m.Behind = map[string]int64{}
+				}
+				m.Behind[r.Name] = want
+			}
+		}
+	}
+	return rollouts, err
 }
 
 // needMatch returns an error when a selector chooses no known machine or names an unknown one, with
@@ -153,7 +188,7 @@ func readMachineStatuses(ctx context.Context, conn *bus.Conn) (all []machineStat
 			continue
 		}
 		m.Told = messages[i].Time
-		m.Silent = status.Silent(m.Interval, m.Told, now)
+		m.Silent = m.Status.Silent(m.Told, now)
 		all = append(all, m)
 	}
 	// slices.SortFunc would compile a sort for this type alone: 8 KB, and the program has a limit.
@@ -177,56 +212,6 @@ func decodeStatuses(messages []bus.Message) []machineStatus {
 	}
 	wait.Wait()
 	return decoded
-}
-
-// writeMachines prints a line for each release of each machine, then the sum, and the
-// causes of failures last: on a terminal the end is what stays in sight.
-func writeMachines(w io.Writer, machines []machineStatus) error {
-	table := tabwriter.NewWriter(w, 0, 0, 3, ' ', 0)
-	silent := 0
-	for _, m := range machines {
-		seen := ""
-		if m.Silent {
-			silent++
-			seen = "silent since " + m.Told.UTC().Format("2006-01-02 15:04:05")
-		}
-		for _, name := range sortedKeys(m.Releases) {
-			r := m.Releases[name]
-			fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", m.Machine, r.Name(name), r.State, strings.Join(notesOf(&m, name, seen), "; "))
-		}
-	}
-	fmt.Fprintf(table, "%s, %d silent\n", model.CountNoun(len(machines), "machine"), silent)
-	if err := table.Flush(); err != nil {
-		return exitWith(exitUnwritten, err)
-	}
-	for _, group := range groupFailures(machines) {
-		if _, err := fmt.Fprintf(w, "%s: %s\n", machineCount(group.Machines), group.Reason); err != nil {
-			return exitWith(exitUnwritten, err)
-		}
-	}
-	return nil
-}
-
-// notesOf returns the notes on a release of one machine, for the operator.
-func notesOf(m *machineStatus, name, seen string) []string {
-	var notes []string
-	if seen != "" {
-		notes = append(notes, seen)
-	}
-	if m.Other != "" {
-		notes = append(notes, "two machines tell under this name")
-	}
-	if m.Unsent > 0 {
-		notes = append(notes, model.CountNoun(m.Unsent, "report")+" not sent yet")
-	}
-	for _, note := range m.Notes {
-		if text, about := strings.CutPrefix(note, name+": "); about {
-			notes = append(notes, text)
-		}
-	}
-	r := m.Releases[name]
-	r.Signer = ""
-	return append(notes, explain(&r)...)
 }
 
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }

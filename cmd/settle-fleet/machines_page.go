@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"maps"
 	"strings"
 	"time"
 
@@ -12,29 +11,18 @@ import (
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/page"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/rollout"
-	"github.com/settle-cm/settle/cmd/settle-fleet/internal/status"
 )
 
 // writePage prints the machines that are shown as an HTML page. all are the
 // machines of the fleet: a rollout is counted over them, whatever the selector shows.
-func (c *machinesCommand) writePage(ctx context.Context, w io.Writer, conn *bus.Conn, all, shown []machineStatus) error {
+func (c *machinesCommand) writePage(ctx context.Context, w io.Writer, conn *bus.Conn, rollouts []*release.Rollout, all, shown []machineStatus) error {
 	now := time.Now()
 	f := newPage(c.Fleet, c.Selector, shown, now)
-	names := map[string]status.Release{}
-	for _, m := range shown {
-		maps.Copy(names, m.Releases)
-	}
-	for _, name := range sortedKeys(names) {
-		r, _, err := readRollout(ctx, conn, name)
-		if err != nil {
-			return err
-		}
-		if r != nil {
-			t := rollout.Count(r, rolloutMachines(all, name), time.Time{}, now)
-			f.Rollouts = append(f.Rollouts, describeRollout(conn, r, t))
-			if r.State == release.Paused || r.State == release.Halted {
-				f.Stopped = append(f.Stopped, fmt.Sprintf("%s@%d %s", name, r.Version, r.State))
-			}
+	for _, r := range rollouts {
+		t := rollout.Count(r, rolloutMachines(all, r.Name), time.Time{}, now)
+		f.Rollouts = append(f.Rollouts, describeRollout(conn, r, t))
+		if r.State == release.Paused || r.State == release.Halted {
+			f.Stopped = append(f.Stopped, fmt.Sprintf("%s@%d %s", r.Name, r.Version, r.State))
 		}
 	}
 	for i := range min(c.Reports, uint(len(f.Rows))) {
@@ -57,9 +45,7 @@ func newPage(fleet, selector string, shown []machineStatus, now time.Time) *page
 	var well []page.Row
 	for i := range shown {
 		m := &shown[i]
-		seen := ""
 		if m.Silent {
-			seen = "silent"
 			f.Silent = append(f.Silent, page.Silent{Machine: m.Machine, Since: m.Told})
 		}
 		if len(machineFailures(m)) > 0 {
@@ -67,8 +53,14 @@ func newPage(fleet, selector string, shown []machineStatus, now time.Time) *page
 		}
 		for _, name := range sortedKeys(m.Releases) {
 			r := m.Releases[name]
-			counts[r.Name(name)+" "+r.State]++
-			row := page.Row{Machine: m.Machine, Release: r.Name(name), State: r.State, Bad: m.Silent || isFailed(&r), Notes: strings.Join(notesOf(m, name, seen), "; ")}
+			row := page.Row{
+				Machine: m.Machine, Release: r.Name(name), State: r.State, Bad: m.Silent || isFailed(&r), Notes: strings.Join(notesOf(m, name, ""), "; "),
+				Behind: m.Behind[name] > 0, Contact: ago(now.Sub(m.Told)), Agent: m.Agent, Labels: ownLabels(m.Labels),
+			}
+			if m.Silent {
+				row.State = "silent" // its last state is no longer known to hold
+			}
+			counts[row.Release+" "+row.State]++
 			if r.Run != nil {
 				row.Run = r.Run.ID
 			}
@@ -88,4 +80,15 @@ func newPage(fleet, selector string, shown []machineStatus, now time.Time) *page
 		f.Failures = append(f.Failures, page.Failure{Reason: group.Reason, Machines: group.Machines})
 	}
 	return f
+}
+
+// ownLabels lists the labels of a machine's configuration, without its facts.
+func ownLabels(labels map[string]string) string {
+	var all []string
+	for _, key := range sortedKeys(labels) {
+		if !strings.HasPrefix(key, "host.") {
+			all = append(all, key+"="+labels[key])
+		}
+	}
+	return strings.Join(all, " ")
 }

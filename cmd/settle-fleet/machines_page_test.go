@@ -43,6 +43,9 @@ func TestFleetPageHoldsEveryMachineAndEscapesTheirTexts(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
 	for _, n := range []int{0, 3, 200, 10000} {
+		if n > 200 && testing.Short() {
+			break
+		}
 		f := newPage("prod", "", someMachines(n, now), now)
 		if n > 0 {
 			f.Rollouts = []string{"web@17: halted, wave 2 of 4, 190 done, 10 failed, by ci-42@build7 since 11:02"}

@@ -32,10 +32,10 @@ func TestReleaseOverNATS(t *testing.T) {
 			t.Errorf("%s says\n%s", m, out)
 		}
 	}
-	if got := w.ok("machines"); got != "alpha              web@1   ok   \nbeta.example.com   web@1   ok   \n2 machines, 0 silent\n" {
+	if got := w.ok("machines"); !looksLike("alpha              web@1   ok      …s ago   "+version+"\nbeta.example.com   web@1   ok      …\n2 machines, 0 silent", strings.TrimSpace(got)) {
 		t.Errorf("machines\n%s", got)
 	}
-	if got := w.ok("show", "beta.example.com"); !strings.Contains(got, "of web@1 on beta.example.com: exit 0\nfile#page   changed   was missing\n1 changed, 0 failed, 0 unchanged\n") {
+	if got := w.ok("show", "beta.example.com"); !strings.Contains(got, "of web@1 on beta.example.com: exit 0\nfile#page   changed   was missing\n    --- /dev/null\n") || !strings.HasSuffix(got, "    +one\n1 changed, 0 failed, 0 unchanged\n") {
 		t.Errorf("show\n%s", got)
 	}
 	// A published release changes nothing before it is opened.
@@ -50,13 +50,13 @@ func TestReleaseOverNATS(t *testing.T) {
 	if got := w.read("alpha/page"); got != "two\n" {
 		t.Errorf("the page is %q", got)
 	}
-	if got := w.ok("machines", "--on", "web@1"); !strings.HasPrefix(got, "beta.example.com   web@1   ok") {
+	if got := w.ok("machines", "--on", "web@1"); !strings.HasPrefix(got, "beta.example.com   web@1   ok") || !strings.Contains(got, version+"   behind\n") {
 		t.Errorf("on web@1\n%s", got)
 	}
 	// What was changed outside is drift.
 	w.sh("rm alpha/page")
 	w.round("alpha")
-	if got := w.ok("machines", "--drift"); !strings.Contains(got, "alpha   web@2   ok   drift: file#page\n1 machine") {
+	if got := w.ok("machines", "--drift"); !strings.Contains(got, "alpha   web@2   ok   drift: file#page   ") || !strings.Contains(got, version+"\n1 machine") {
 		t.Errorf("drift\n%s", got)
 	}
 	if got := strings.Count(w.ok("events", "site=lab,!alpha"), "\n"); got != 1 {
@@ -67,7 +67,7 @@ func TestReleaseOverNATS(t *testing.T) {
 			t.Errorf("%s of a machine that does not exist exits %d\n%s", command, code, out)
 		}
 	}
-	if out, code := w.try("run", "alpha"); code != exitLater || !strings.Contains(out, "alpha: silent: no answer\n") {
+	if out, code := w.try("run", "alpha"); code != exitLater || !strings.Contains(out, "alpha: no answer: ") {
 		t.Errorf("a run while no agent listens exits %d\n%s", code, out)
 	}
 	if got := w.ok("machines", "site=lab,!alpha", "-o", "metrics"); !strings.Contains(got, `settle_fleet_releases{fleet="demo",release="web",version="1",state="ok"} 1`) {
@@ -88,7 +88,7 @@ func TestReleaseOverNATS(t *testing.T) {
 		t.Errorf("%d events of alpha, want 4", got)
 	}
 	// An older version is not opened by mistake, and a machine refuses it.
-	if out, code := w.try("open", "web@1", "--sign", "key"); code != exitUsage || !strings.Contains(out, "web@1 is older than web@2, which was released to all machines: publish it again under a new version") {
+	if out, code := w.try("open", "web@1", "--sign", "key"); code != exitUsage || !strings.Contains(out, "web@1 is older than web@2, which was released to all machines: to go back, use settle-fleet publish --renew web@1") {
 		t.Errorf("an older version exits %d\n%s", code, out)
 	}
 	// Nor is one that machines would refuse, or a rollout that no machine is meant for.
@@ -111,7 +111,7 @@ func TestReleaseOverNATS(t *testing.T) {
 	}
 	w.writeRollout(release.OpenAll("demo", "web", 1, 0, numberAfter(0)))
 	out, code := w.try("agent", "--once", "--config", "alpha/fleet.yaml")
-	if code != exitInvalid || !strings.Contains(out, "web@1 is older than web@2, which this machine has had: publish it again under a new version") {
+	if code != exitInvalid || !strings.Contains(out, "web@1 is older than web@2, which this machine has had: to go back, use settle-fleet publish --renew web@1") {
 		t.Errorf("exits %d\n%s", code, out)
 	}
 	if got := w.ok("machines", "--failed"); !strings.Contains(got, "alpha   web@2   ok   drift: file#page; refused: web@1 is older") {
@@ -241,13 +241,13 @@ func TestTwoMachinesUnderOneNameAreNoticed(t *testing.T) {
 	var said, later output
 	clone := w.agent("clone", &said)
 	defer clone.Conn.Close()
-	if code := clone.Round(t.Context()); code != 0 || !strings.Contains(said.String(), "another machine tells under this name") {
+	if code := clone.Round(t.Context()); code != 0 || !strings.Contains(said.String(), "another machine reports under this name") {
 		t.Errorf("the second machine exits %d\n%s", code, &said)
 	}
-	if out := w.round("alpha"); !strings.Contains(out, "another machine tells under this name") {
+	if out := w.round("alpha"); !strings.Contains(out, "another machine reports under this name") {
 		t.Errorf("the first machine says\n%s", out)
 	}
-	if got := w.ok("machines"); !strings.Contains(got, "two machines tell under this name") {
+	if got := w.ok("machines"); !strings.Contains(got, "two machines report under this name") {
 		t.Errorf("machines\n%s", got)
 	}
 	before := w.toldRuns("alpha")
@@ -277,7 +277,7 @@ func TestRestoredStateContinues(t *testing.T) {
 	w.sh("rm alpha/page")
 	w.round("alpha")
 	w.sh("rm -rf alpha && mv backup alpha && rm alpha/page")
-	if out := w.round("alpha"); !strings.Contains(out, "was told by this instance and is not in the journal: the state was restored or cloned") {
+	if out := w.round("alpha"); !strings.Contains(out, "was reported by this instance but is not in the journal: the state was restored or cloned") {
 		t.Errorf("says\n%s", out)
 	}
 	if got := w.ok("machines"); !strings.Contains(got, "alpha   web@1   ok   run ") || !strings.Contains(got, "the state was restored or cloned") {
@@ -333,7 +333,7 @@ func TestReportsOutlastARenamedManifest(t *testing.T) {
 		a.Round(t.Context())
 	}
 	rename("other", "web@2")
-	if w.read("alpha/page") != "one\n" || !strings.Contains(said.String(), `no news name=web err="the release changes the name`) {
+	if w.read("alpha/page") != "one\n" || !strings.Contains(said.String(), `cannot check for a new release name=web err="the release changes the name`) {
 		t.Errorf("while reports wait it says\n%s", &said)
 	}
 	a.Conn, a.Teller = conn, teller
@@ -380,7 +380,7 @@ func TestAgentHearsOfARollout(t *testing.T) {
 	w.reload(known)
 	w.until(func() bool { return strings.Contains(w.ok("machines"), "web@2   ok") })
 	// a second agent of the same state directory
-	if out, code := w.try("agent", "--once", "--config", "alpha/fleet.yaml"); code != exitLater || !strings.Contains(out, "another agent works with this state directory") {
+	if out, code := w.try("agent", "--once", "--config", "alpha/fleet.yaml"); code != exitLater || !strings.Contains(out, "another agent is using this state directory") {
 		t.Errorf("a second agent exits %d\n%s", code, out)
 	}
 	w.sh("sed -i s/one/two/ site/settle.yaml")
@@ -445,7 +445,7 @@ func TestAMachineReachesOnlyItsOwn(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.round("beta") // behind its messages in the server
-	if got := w.ok("machines", "alpha"); !strings.HasPrefix(got, "alpha   web@1   ok   \n1 machine") {
+	if got := w.ok("machines", "alpha"); !strings.HasPrefix(got, "alpha   web@1   ok      ") {
 		t.Errorf("alpha is now\n%s", got)
 	}
 	if got := strings.Count(w.ok("events", "alpha"), "\n"); got != 1 {

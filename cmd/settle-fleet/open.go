@@ -42,6 +42,9 @@ func (c *openCommand) runOver(ctx context.Context, a *app, conn *bus.Conn) error
 	if err := putBehind(next, last); err != nil {
 		return err
 	}
+	if err := checkNotAhead(next, last, machines); err != nil {
+		return err
+	}
 	signed, err := c.sign(ctx, release.RolloutNamespace, next.Encode())
 	if err != nil {
 		return err
@@ -49,10 +52,24 @@ func (c *openCommand) runOver(ctx context.Context, a *app, conn *bus.Conn) error
 	if _, err := conn.PutRollout(ctx, name, signed, revision); err != nil {
 		return exitWith(exitLater, err)
 	}
-	if last != nil && last.Version > version && !last.Revert {
-		a.log.Warn("machines that have a newer version keep it: publish the release again under a new version", "newer", fmt.Sprintf("%s@%d", name, last.Version))
-	} else {
-		warnOfUsedVersion(a, published, machines)
-	}
+	warnOfUsedVersion(a, published, machines)
 	return a.printf("%s@%d is open to every machine of fleet %s\n", name, version, c.Fleet)
+}
+
+// checkNotAhead refuses to open an older version to machines that have taken the one of a stopped
+// rollout: they would refuse it.
+func checkNotAhead(next, last *release.Rollout, machines []machineStatus) error {
+	if last == nil || last.Version <= next.Version || last.Revert {
+		return nil
+	}
+	var ahead []string
+	for _, m := range machines {
+		if m.Releases[last.Name].Version == last.Version && last.IsOpen(m.Machine, m.Labels) {
+			ahead = append(ahead, m.Machine)
+		}
+	}
+	if len(ahead) == 0 {
+		return nil
+	}
+	return exitWith(exitUsage, fmt.Errorf("%s@%d is older than %[1]s@%[3]d on %s, and would be refused there: to go back, use settle-fleet publish --renew %[1]s@%[2]d", next.Name, next.Version, last.Version, rollout.Names(ahead)))
 }

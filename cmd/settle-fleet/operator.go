@@ -40,18 +40,27 @@ func (f *fleetFlags) connect() (*bus.Conn, error) {
 // it.
 type initCommand struct {
 	fleetFlags
-	Replicas int `default:"1" help:"How many servers of a NATS cluster keep a copy."`
+	Replicas int `placeholder:"N" help:"How many servers of a NATS cluster keep a copy. Default: as before; for a new fleet 3 on a cluster, else 1."`
 }
 
-// runOver may be repeated: settings of an older settle-fleet are brought up to date, and
-// stored messages stay.
+// runOver may be repeated: it creates missing streams, and changes only the settings of its flags.
 func (c *initCommand) runOver(ctx context.Context, a *app, conn *bus.Conn) error {
-	if err := conn.Init(ctx, c.Replicas); err != nil {
+	if c.Replicas < 0 || c.Replicas > 5 {
+		return exitWith(exitUsage, fmt.Errorf("--replicas %d: use 1 to 5", c.Replicas))
+	}
+	copies, err := conn.Init(ctx, c.Replicas)
+	if err != nil {
 		return exitWith(exitUnwritten, err)
 	}
+	kept := ""
+	if copies > 1 {
+		kept = fmt.Sprintf("%d servers keep a copy\n", copies)
+	} else if conn.Clustered() && c.Replicas == 0 {
+		kept = "one server keeps the only copy: on a cluster, use --replicas 3\n"
+	}
 	return a.printf(`fleet %s is ready
-with "jetstream { sync_interval: always }" a server from 2.10 on keeps every acknowledged report through a power loss
-`, c.Fleet)
+%swith "jetstream { sync_interval: always }" a server from 2.10 on keeps every acknowledged report through a power loss
+`, c.Fleet, kept)
 }
 
 // parseRelease reads NAME@VERSION.
@@ -87,6 +96,23 @@ func readRollout(ctx context.Context, conn *bus.Conn, name string) (*release.Rol
 	}
 	r, err := release.ParseRollout([]byte(signed.Text))
 	return r, revision, exitWith(exitInvalid, err)
+}
+
+// readRollouts returns the rollouts of those names that have one.
+func readRollouts(ctx context.Context, conn *bus.Conn, names []string) (all []*release.Rollout, err error) {
+	for _, name := range names {
+		if release.CheckName("name", name) != nil {
+			continue // it comes from a status
+		}
+		r, _, err := readRollout(ctx, conn, name)
+		if err != nil {
+			return nil, err
+		}
+		if r != nil {
+			all = append(all, r)
+		}
+	}
+	return all, nil
 }
 
 // readTrustedRollout is readRollout for a command that signs the rollout again. It also
@@ -140,7 +166,7 @@ func putBehind(next, last *release.Rollout) error {
 	case last.State == release.Running || last.State == release.Paused:
 		return exitWith(exitLater, fmt.Errorf("%s@%d is being rolled out by %s: resume or abort that first", last.Name, last.Version, last.By))
 	case next.Version < last.ReleasedToAll():
-		return exitWith(exitUsage, fmt.Errorf("%s@%d is older than %s@%d, which was released to all machines: publish it again under a new version", next.Name, next.Version, last.Name, last.ReleasedToAll()))
+		return exitWith(exitUsage, fmt.Errorf("%s@%d is older than %s@%d, which was released to all machines: to go back, use settle-fleet publish --renew %[1]s@%[2]d", next.Name, next.Version, last.Name, last.ReleasedToAll()))
 	}
 	next.N, next.Before = numberAfter(last.N), last.ReleasedToAll()
 	return nil

@@ -58,9 +58,15 @@ func looksLike(shown, got string) bool {
 }
 
 // The page is typed as it stands, in one shell: what it shows is what happens.
-// Only the port of the server is another one.
+// Only the ports of the servers are other ones.
 func TestPageFleet(t *testing.T) {
 	t.Parallel()
+	typePage(t, "fleet.md", 20)
+}
+
+// typePage runs the commands of a page, which has at least so many.
+func typePage(t *testing.T, name string, least int) {
+	t.Helper()
 	server, err := natsServer()
 	if err != nil {
 		if os.Getenv("SETTLE_FLEET_NEEDS_NATS") != "" {
@@ -68,12 +74,16 @@ func TestPageFleet(t *testing.T) {
 		}
 		t.Skip("no nats-server: ", err)
 	}
-	text, err := os.ReadFile(filepath.Join("docs", "fleet.md"))
+	text, err := os.ReadFile(filepath.Join("docs", name))
 	if err != nil {
 		t.Fatal(err)
 	}
-	commands := readPage(strings.ReplaceAll(string(text), "4222", fmt.Sprint(freePort(t))))
-	if len(commands) < 20 {
+	var ports []string
+	for _, port := range []string{"4222", "4223", "4224", "6222", "6223", "6224"} {
+		ports = append(ports, port, fmt.Sprint(freePort(t)))
+	}
+	commands := readPage(strings.NewReplacer(ports...).Replace(string(text)))
+	if len(commands) < least {
 		t.Fatalf("the page has only %d commands", len(commands))
 	}
 	examples := filepath.Join("..", "..", "manifests", "examples")

@@ -42,10 +42,20 @@ change: 3 resources on 3 machines
 may run: 3 resources on 3 machines
 3 machines: exec#count may run: unless not read
 3 machines: file#page change: content (the manifest changed)
+  on web1:
+    --- …/web1/page
+    +++ …/web1/page
+    @@ -1 +1 @@
+    -one
+    +two
+  on web2:
+…
 2 machines: file#motd create: missing
+…
+    +hello
 3 machines: 3 done, 0 failed, 0 silent or not done
 `
-	if got, code := w.try("rollout", "web@2", "--plan", "--detailed-exitcode", "--signers", "allowed_signers"); got != want || code != exitChanges {
+	if got, code := w.try("rollout", "web@2", "--plan", "--detailed-exitcode", "--signers", "allowed_signers"); !looksLike(want, strings.TrimSpace(got)) || code != exitChanges {
 		t.Errorf("exits %d\n%s", code, got)
 	}
 	for _, left := range []string{"web1/asked", "web1/ran", "web1/motd", "web1/agent/releases/web/preview"} {

@@ -2,15 +2,17 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/bundle"
+	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bus"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/packing"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
-	"github.com/settle-cm/settle/cmd/settle-fleet/internal/source"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/replace"
 )
@@ -25,95 +27,112 @@ type packFlags struct {
 type packCommand struct {
 	Dir    string `arg:"" help:"The directory, with settle.yaml at its top."`
 	Output string `short:"o" placeholder:"FILE" help:"Where to write the bundle. Default: nowhere, only the digest is printed."`
+	List   bool   `help:"Print the files of the bundle before its digest."`
 	packFlags
 }
 
 func (c *packCommand) run(ctx context.Context, a *app) error {
-	packed, info, err := pack(ctx, a, c.Dir, c.packFlags)
+	packed, err := c.pack(ctx, a, c.Dir, nil)
 	if err != nil {
 		return err
 	}
 	if c.Output != "" {
-		if err := replace.File(c.Output, packed, 0o644); err != nil {
+		if err := replace.File(c.Output, packed.bytes, 0o644); err != nil {
 			return exitWith(exitUnwritten, fmt.Errorf("write bundle: %w", err))
 		}
 	}
-	return a.printf("sha256:%s\n", info.Digest)
+	if c.List {
+		if err := a.printf("%s\n", strings.Join(packed.Files, "\n")); err != nil {
+			return err
+		}
+	}
+	return a.printf("sha256:%s\n", packed.Digest)
+}
+
+// packedDir is a directory that was checked and packed.
+type packedDir struct {
+	*packing.Checked
+	bundle.Info
+	bytes []byte
 }
 
 // pack checks a directory with the values of every host before it packs it. A mistake in
 // one host's file would else be found on that host, after the release was signed.
-func pack(ctx context.Context, a *app, dir string, flags packFlags) ([]byte, bundle.Info, error) {
-	if err := packing.Check(ctx, a.settle(), dir, flags.AllowRelative); err != nil {
-		return nil, bundle.Info{}, exitWith(exitInvalid, err)
+func (f *packFlags) pack(ctx context.Context, a *app, dir string, own []packing.OwnKey) (*packedDir, error) {
+	checked, err := packing.Check(ctx, dir, packing.Options{Settle: a.settle(), AllowRelative: f.AllowRelative, OwnKeys: own})
+	if err != nil {
+		return nil, exitWith(exitInvalid, err)
+	}
+	for _, warning := range checked.Warnings {
+		a.log.Warn(warning)
 	}
 	var packed bytes.Buffer
 	info, err := bundle.Pack(dir, &packed, bundle.DefaultLimits)
-	return packed.Bytes(), info, exitWith(exitInvalid, err)
+	return &packedDir{checked, info, packed.Bytes()}, exitWith(exitInvalid, err)
 }
 
 // publishCommand makes a release. It opens nothing: who may sign releases and who may open
 // them can be two parties.
 type publishCommand struct {
-	Dir         string `arg:"" optional:"" help:"The directory, with settle.yaml at its top."`
-	Name        string `required:"" help:"The name of the release."`
+	Dir         string `arg:"" optional:"" name:"source" help:"The directory, with settle.yaml at its top. With --renew: the release, as NAME@VERSION."`
+	Name        string `help:"The name of the release. Needed unless --renew has NAME@VERSION."`
 	To          string `placeholder:"DIR" help:"Publish into this directory, for a web server or a shared file system, instead of to NATS."`
 	Version     int64  `placeholder:"N" help:"The version, a number that only grows. Default: one more than the last."`
 	Expires     string `default:"90d" placeholder:"TIME" help:"How long machines accept the release. Default: 90d."`
 	MayRevertTo int64  `placeholder:"N" help:"Machines may go back to this version when a rollout is reverted."`
 	NeedsSettle string `placeholder:"VERSION" help:"The oldest settle that can apply it, such as >=0.3."`
 	Notes       string `placeholder:"TEXT" help:"A description of the release, such as a commit."`
-	Renew       bool   `help:"Publish the bundle of the last release again, with a new version and expiry."`
+	Renew       bool   `help:"Publish the bundle of an earlier release again, with a new version and expiry. Default: the last release."`
 	fleetFlags
 	signFlags
 	packFlags
+
+	renewed int64 // the version that --renew names; 0 for the last
 }
 
-// target is where releases are published.
-type target interface {
-	Last(ctx context.Context, name string) (*release.Signed, error)
-	PutRelease(ctx context.Context, r *release.Release, signed *release.Signed, packed []byte) error
-}
-
-// target returns the place that --to or --context names, and a function that closes it.
-func (c *publishCommand) target() (target, func(), error) {
-	if c.To != "" {
-		return source.Target(c.To), func() {}, nil
-	}
-	if c.Context == "" {
-		return nil, nil, exitWith(exitUsage, errors.New("publish: give --to DIR, or --context for NATS"))
-	}
-	conn, err := c.connect()
-	if err != nil {
-		return nil, nil, err
-	}
-	return conn, conn.Close, nil
-}
-
-// Validate refuses flags that contradict each other. kong calls it.
+// Validate refuses flags that contradict each other, and reads the release of --renew. kong calls it.
 func (c *publishCommand) Validate() error {
-	if c.Renew == (c.Dir != "") {
+	if c.Renew && c.Dir != "" {
+		name, version, err := parseRelease(c.Dir)
+		if err != nil {
+			return fmt.Errorf("give a directory, or --renew without one: %w", err)
+		}
+		if c.Name != "" && c.Name != name {
+			return fmt.Errorf("--renew %s keeps its name: leave out --name %s", c.Dir, c.Name)
+		}
+		c.Name, c.renewed = name, version
+	}
+	switch {
+	case !c.Renew && c.Dir == "":
 		return errors.New("give a directory, or --renew without one")
+	case c.Name == "":
+		return errors.New("missing flags: --name=STRING")
 	}
 	return errors.Join(c.fleetFlags.Validate(), release.CheckName("--name", c.Name), release.CheckMinimum(c.NeedsSettle))
 }
 
 // run signs before it uploads anything, so that a missing key leaves no bundle behind.
 func (c *publishCommand) run(ctx context.Context, a *app) error {
-	target, done, err := c.target()
+	target, done, err := c.openStore(c.To, "--to")
 	if err != nil {
 		return err
 	}
 	defer done()
 	stored, err := target.Last(ctx, c.Name)
+	var last *release.Release
+	if err == nil && stored != nil {
+		last, err = release.Parse([]byte(stored.Text))
+	}
 	if err != nil {
 		return exitWith(exitUnreadable, err)
 	}
-	last, err := c.parseLast(ctx, stored)
-	if err != nil {
-		return err
+	r, err := c.release(last)
+	var packed []byte
+	if err == nil && c.Renew {
+		err = c.renew(ctx, target, stored, r)
+	} else if err == nil {
+		packed, err = c.packInto(ctx, a, r)
 	}
-	r, packed, err := c.release(ctx, a, last)
 	if err != nil {
 		return err
 	}
@@ -130,27 +149,42 @@ func (c *publishCommand) run(ctx context.Context, a *app) error {
 	return a.printf("published %s of fleet %s, %s, until %s\n", r, r.Fleet, r.Digest, r.Expires.Format(time.RFC3339))
 }
 
-// parseLast returns the last release, nil for none. --renew signs its digest again, so it
-// has to be a verified release of this fleet and name.
-func (c *publishCommand) parseLast(ctx context.Context, stored *release.Signed) (*release.Release, error) {
+// renew gives a new release the bundle of an earlier one, by default of the last. The digest is
+// signed again, so that has to be a verified release of this fleet and name.
+func (c *publishCommand) renew(ctx context.Context, from store, stored *release.Signed, r *release.Release) (err error) {
 	if stored == nil {
-		return nil, nil
+		return exitWith(exitUnreadable, fmt.Errorf("--renew: nothing was published as %s yet", c.Name))
 	}
-	last, err := release.Parse([]byte(stored.Text))
-	if err != nil || !c.Renew {
-		return last, exitWith(exitUnreadable, err)
+	if c.renewed != 0 {
+		if stored, err = from.Release(ctx, c.Name, c.renewed); err == nil && stored == nil {
+			err = fmt.Errorf("--renew: there is no release %s: settle-fleet releases lists them", c.Dir)
+		}
+		if err != nil {
+			return exitWith(exitUnreadable, err)
+		}
 	}
-	if last.Fleet != c.Fleet || last.Name != c.Name {
-		return nil, exitWith(exitInvalid, fmt.Errorf("--renew: the last release is %s of fleet %s: publish the directory again", last, last.Fleet))
+	old, err := release.Parse([]byte(stored.Text))
+	if err != nil {
+		return exitWith(exitUnreadable, err)
 	}
-	return last, c.verifyStored(ctx, last.String(), release.Namespace, stored)
+	if old.Fleet != c.Fleet || old.Name != c.Name || c.renewed != 0 && old.Version != c.renewed {
+		return exitWith(exitInvalid, fmt.Errorf("--renew: the stored release is %s of fleet %s: publish the directory again", old, old.Fleet))
+	}
+	r.Digest, r.Size, r.Settle = old.Digest, old.Size, cmp.Or(r.Settle, old.Settle)
+	if r.Notes == "" {
+		r.Notes = old.Notes
+		if c.renewed != 0 {
+			r.Notes = strings.TrimSuffix("same as "+old.String()+": "+old.Notes, ": ")
+		}
+	}
+	return c.verifyStored(ctx, old.String(), release.Namespace, stored)
 }
 
-// release returns the new release and its bundle; no bundle with --renew.
-func (c *publishCommand) release(ctx context.Context, a *app, last *release.Release) (*release.Release, []byte, error) {
+// release returns the new release, still without its bundle.
+func (c *publishCommand) release(last *release.Release) (*release.Release, error) {
 	lifetime, err := model.ParseDuration(c.Expires)
 	if err != nil || lifetime <= 0 {
-		return nil, nil, exitWith(exitUsage, fmt.Errorf("--expires %q is not a time such as 90d", c.Expires))
+		return nil, exitWith(exitUsage, fmt.Errorf("--expires %q is not a time such as 90d", c.Expires))
 	}
 	now := time.Now().UTC().Truncate(time.Second)
 	r := &release.Release{
@@ -166,25 +200,36 @@ func (c *publishCommand) release(ctx context.Context, a *app, last *release.Rele
 	}
 	switch {
 	case r.Version < 1 || r.Version > release.MaxVersion:
-		return nil, nil, exitWith(exitUsage, fmt.Errorf("version %d: use 1 to %d", r.Version, release.MaxVersion))
+		return nil, exitWith(exitUsage, fmt.Errorf("version %d: use 1 to %d", r.Version, release.MaxVersion))
 	case r.Version <= lastVersion:
-		return nil, nil, exitWith(exitUsage, fmt.Errorf("--version %d: the last release is %s; versions only grow", r.Version, last))
+		return nil, exitWith(exitUsage, fmt.Errorf("--version %d: the last release is %s; versions only grow", r.Version, last))
 	case r.MayRevertTo < 0 || r.MayRevertTo >= r.Version:
-		return nil, nil, exitWith(exitUsage, fmt.Errorf("--may-revert-to %d is not older than %d", r.MayRevertTo, r.Version))
+		return nil, exitWith(exitUsage, fmt.Errorf("--may-revert-to %d is not older than %d", r.MayRevertTo, r.Version))
 	}
-	if c.Renew {
-		if last == nil {
-			return nil, nil, exitWith(exitUnreadable, fmt.Errorf("--renew: nothing was published as %s yet", c.Name))
+	return r, nil
+}
+
+// readsEncrypted is the oldest settle that opens encrypted values.
+const readsEncrypted = ">=0.2"
+
+// packInto returns the bundle of the directory, and names it in the release.
+func (c *publishCommand) packInto(ctx context.Context, a *app, r *release.Release) ([]byte, error) {
+	var own []packing.OwnKey
+	for _, key := range c.Sign { // it may name the public part, as for ssh-keygen
+		own = append(own, packing.OwnKey{Path: strings.TrimSuffix(key, ".pub"), Role: "the private signing key"})
+	}
+	if nats, err := bus.LoadContext(c.Context); err == nil { // --to needs none
+		for _, file := range nats.Credentials() {
+			own = append(own, packing.OwnKey{Path: file, Role: "the operator's NATS credential"})
 		}
-		r.Digest, r.Size = last.Digest, last.Size
-		return r, nil, nil
 	}
-	for _, key := range c.Sign {
-		if err := packing.CheckKey(c.Dir, key); err != nil {
-			return nil, nil, exitWith(exitInvalid, err)
-		}
+	packed, err := c.pack(ctx, a, c.Dir, own)
+	if err != nil {
+		return nil, err
 	}
-	packed, info, err := pack(ctx, a, c.Dir, c.packFlags)
-	r.Digest, r.Size = "sha256:"+info.Digest, info.Size
-	return r, packed, err
+	r.Digest, r.Size = "sha256:"+packed.Digest, packed.Size
+	if packed.Encrypted { // an older machine would pass over these files, and apply the defaults
+		r.Settle = cmp.Or(r.Settle, readsEncrypted)
+	}
+	return packed.bytes, nil
 }

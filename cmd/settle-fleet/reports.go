@@ -2,10 +2,11 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -63,34 +64,33 @@ type showCommand struct {
 	Output string `short:"o" enum:"text,json" default:"text" placeholder:"FORMAT" help:"text or json (settle's own report)."`
 }
 
-// runOver looks for the run from the newest backwards: the last run is the usual question.
+// runOver prints the newest report that fits.
 func (c *showCommand) runOver(ctx context.Context, a *app, conn *bus.Conn) error {
 	if err := release.CheckMachine(c.Machine); err != nil {
 		return exitWith(exitUsage, err)
 	}
-	name := c.Name
-	if name == "" {
-		name = "*"
-	}
-	messages, err := conn.Reports(ctx, name, c.Machine, time.Now().Add(-bus.MaxAge))
-	if err != nil {
+	var found *event
+	err := conn.Reports(ctx, cmp.Or(c.Name, "*"), c.Machine, time.Now().Add(-bus.MaxAge), func(m *bus.Message) error {
+		if c.Run == "last" || c.Run == spool.RunOf(m.Get("Nats-Msg-Id")) {
+			found = cmp.Or(readEvent(m), found)
+		}
+		return nil
+	})
+	switch {
+	case err != nil:
 		return exitWith(exitUnreadable, err)
+	case found == nil && c.Run == "last":
+		return exitWith(exitUsage, fmt.Errorf("%s has reported no run that changed something or failed: settle-fleet machines shows its status", c.Machine))
+	case found == nil:
+		return exitWith(exitUsage, fmt.Errorf("%s has reported no run %s: settle-fleet events %s lists its runs", c.Machine, c.Run, c.Machine))
+	case c.Output == "json":
+		return a.printf("%s", found.Report)
 	}
-	for _, m := range slices.Backward(messages) {
-		e := readEvent(&m)
-		if e == nil || c.Run != "last" && c.Run != e.Run {
-			continue
-		}
-		if c.Output == "json" {
-			return a.printf("%s", e.Report)
-		}
-		text, err := formatReport(e)
-		if err != nil {
-			return exitWith(exitInvalid, err)
-		}
-		return a.printf("%s", text)
+	text, err := formatReport(found)
+	if err != nil {
+		return exitWith(exitInvalid, err)
 	}
-	return exitWith(exitUsage, fmt.Errorf("%s has told no run %s: settle-fleet events %s lists them", c.Machine, c.Run, c.Machine))
+	return a.printf("%s", text)
 }
 
 // readLastReport returns the text of a machine's last report for a release name, "" without
@@ -111,7 +111,7 @@ func readLastReport(ctx context.Context, conn *bus.Conn, name, machine string) (
 	return text, nil
 }
 
-// formatReport lists the resources that were not stable, with command and output of a failed one. Of
+// formatReport lists the resources that were not stable, with diffs, and command and output of a failed one. Of
 // hundreds that are as declared, a reader learns nothing.
 func formatReport(e *event) (string, error) {
 	var details struct {
@@ -127,6 +127,7 @@ func formatReport(e *event) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	report.AddDiffs(e.Report)
 	var text strings.Builder
 	fmt.Fprintf(&text, "run %s of %s on %s: exit %d\n", e.Run, e.Release, e.Machine, e.ExitCode)
 	if report.Error != "" {
@@ -140,6 +141,9 @@ func formatReport(e *event) (string, error) {
 			outcome.Reason = model.PastReason(ref.Type, outcome.Reason)
 		}
 		fmt.Fprintf(&text, "%s   %s   %s\n", outcome.ID, outcome.Status, outcome.Reason)
+		for _, line := range outcome.DiffLines {
+			fmt.Fprintf(&text, "    %s\n", line)
+		}
 		if one := details.Resources[i]; outcome.Status == "failed" && one.Command != "" {
 			fmt.Fprintf(&text, "  command  %s\n", told.Line(one.Command))
 			for line := range strings.Lines(one.Output) {
@@ -197,19 +201,15 @@ func (c *eventsCommand) runOver(ctx context.Context, a *app, conn *bus.Conn) err
 		}
 		return nil
 	}
+	read := conn.Reports
 	if c.Follow {
-		return exitWith(exitUnreadable, conn.Follow(ctx, "*", machine, time.Now().Add(-back), write))
+		read = conn.Follow
 	}
-	messages, err := conn.Reports(ctx, "*", machine, time.Now().Add(-back))
-	if err != nil {
-		return exitWith(exitUnreadable, err)
+	err = read(ctx, "*", machine, time.Now().Add(-back), write)
+	if _, hasCode := errors.AsType[*exit](err); hasCode {
+		return err
 	}
-	for i := range messages {
-		if err := write(&messages[i]); err != nil {
-			return err
-		}
-	}
-	return nil
+	return exitWith(exitUnreadable, err)
 }
 
 // write prints one event. A forged report has no event. It is named on standard error and left out:
@@ -217,7 +217,7 @@ func (c *eventsCommand) runOver(ctx context.Context, a *app, conn *bus.Conn) err
 func (c *eventsCommand) write(a *app, m *bus.Message, e *event) error {
 	switch {
 	case e == nil:
-		a.log.Warn("a report that is not the machine's own was dropped", "subject", m.Subject)
+		a.log.Warn("ignoring a report that is damaged or was not sent by its machine", "subject", m.Subject)
 		return nil
 	case c.Output == "jsonl":
 		var compact bytes.Buffer

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -19,7 +20,8 @@ const answerLimit = 5 * time.Second
 type request struct {
 	status.Request
 	conn     *bus.Conn
-	expected []string // the known machines that are meant, in their order
+	expected []string          // the known machines that are meant, in their order
+	silent   map[string]string // why, for those of them that are silent
 	answers  map[string]status.Answer
 	ends     map[string]*machineStatus // of the machines that have done it
 }
@@ -28,8 +30,21 @@ type request struct {
 // the end of this request from that of an earlier one.
 func newRequest(conn *bus.Conn, r status.Request) *request {
 	r.ID = rand.Text()
-	return &request{Request: r, conn: conn, answers: map[string]status.Answer{}, ends: map[string]*machineStatus{}}
+	return &request{Request: r, conn: conn, silent: map[string]string{}, answers: map[string]status.Answer{}, ends: map[string]*machineStatus{}}
 }
+
+// expect adds a machine that the request is meant for.
+func (r *request) expect(m *machineStatus) {
+	r.expected = append(r.expected, m.Machine)
+	if m.Stopped {
+		r.silent[m.Machine] = stoppedText
+	} else if m.Silent {
+		r.silent[m.Machine] = silentText
+	}
+}
+
+// allDiffs bounds the bytes of the diffs of all machines. Their statuses are read several times a second.
+const allDiffs = 4 << 20
 
 // do asks the machines and waits for the ends of what they do; with no time to wait it
 // only asks.
@@ -45,6 +60,9 @@ func (r *request) do(ctx context.Context, limit time.Duration) error {
 
 // ask sends the request and collects answers until every known machine has answered.
 func (r *request) ask(ctx context.Context) error {
+	if r.Op == status.OpPlan {
+		r.DiffBytes = min(allDiffs/max(len(r.expected), 1), status.MaxDiffBytes, r.conn.MaxPayload()/4)
+	}
 	text, err := json.Marshal(r.Request)
 	if err != nil {
 		return err
@@ -93,7 +111,9 @@ func (r *request) wait(ctx context.Context, limit time.Duration) error {
 
 // Lines of machines that an operator has to look after one by one.
 const (
-	silentText  = "silent: no answer"
+	stoppedText = "silent: its agent was stopped"
+	silentText  = "silent: no report for two intervals"
+	unheardText = "no answer: the machine is down or cut off, or its agent runs with --once"
 	busyText    = "not done: busy"
 	tooLateText = "not done in time"
 )
@@ -101,7 +121,7 @@ const (
 // sum counts the ends of the machines. waited says that machines which have accepted
 // had time to end.
 func (r *request) sum(waited bool) *sum {
-	s := &sum{Machines: len(r.expected), Kinds: map[string]kindCount{}}
+	s := &sum{Machines: len(r.expected), Kinds: map[string]kindCount{}, diffs: map[string]*diffGroup{}}
 	groups := map[string][]string{} // by machine: its lines in the report
 	for _, name := range r.expected {
 		text, code := r.lineOf(name, waited)
@@ -116,6 +136,7 @@ func (r *request) sum(waited bool) *sum {
 		}
 		if end := r.ends[name]; end != nil {
 			s.addKinds(end.Asked)
+			s.addDiffs(name, end.Asked)
 		}
 	}
 	s.Groups = rollout.GroupFailures(groups)
@@ -128,7 +149,7 @@ func (r *request) lineOf(name string, waited bool) ([]string, int) {
 	end := r.ends[name]
 	switch {
 	case !heard:
-		return []string{silentText}, exitLater
+		return []string{cmp.Or(r.silent[name], unheardText)}, exitLater
 	case answer.State == status.Busy:
 		return []string{busyText}, exitLater
 	case answer.State == status.Recent:
@@ -139,10 +160,14 @@ func (r *request) lineOf(name string, waited bool) ([]string, int) {
 		return []string{tooLateText}, exitLater
 	case r.Op == status.OpPlan:
 		return planLines(end.Asked), end.Asked.Exit
+	case end.Stopped && end.Asked.Exit != 0:
+		return []string{stoppedText}, exitLater
 	case end.Asked.Exit == exitLater:
 		return deferredLines(end), exitLater
+	case end.Asked.Exit != 0 && len(machineFailures(end)) > 0:
+		return machineFailures(end), end.Asked.Exit
 	case end.Asked.Exit != 0:
-		return append(machineFailures(end), fmt.Sprintf("exit %d", end.Asked.Exit)), end.Asked.Exit
+		return []string{fmt.Sprintf("the agent's round ended with exit %d", end.Asked.Exit)}, end.Asked.Exit
 	}
 	return []string{"done"}, 0
 }

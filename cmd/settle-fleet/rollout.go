@@ -33,7 +33,7 @@ type rolloutStart struct {
 	MaxFailures string   `default:"0" placeholder:"N|P%" help:"How many machines may fail, as a number or as a share of those that answered. Default: 0."`
 	MinAnswers  int      `default:"1" help:"How many machines must answer before failures stop the rollout. Default: 1."`
 	Wait        string   `default:"15m" placeholder:"TIME" help:"How long a wave may take. Default: 15m."`
-	Soak        string   `default:"0s" placeholder:"TIME" help:"How long a machine must stay without a failure. Default: 0s."`
+	Soak        string   `default:"0s" placeholder:"TIME" help:"Wait this long after a machine has applied the release, then have it run again. Default: 0s."`
 	Revert      bool     `help:"When the rollout stops, machines go back to the previous release. The release must allow it (publish --may-revert-to)."`
 	sumFlags
 }
@@ -79,6 +79,7 @@ func (c *rolloutStart) runOver(ctx context.Context, a *app, conn *bus.Conn) erro
 	if err := c.checkSelectors(known); err != nil {
 		return err
 	}
+	next.Waves = rollout.DropEmptyWaves(next, rolloutMachines(known, name))
 	d := &driver{a: a, conn: conn, sign: sign, rollout: next, revision: revision}
 	return d.drive(ctx)
 }

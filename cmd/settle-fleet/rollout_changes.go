@@ -1,8 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bus"
@@ -12,36 +14,63 @@ import (
 
 // rolloutStatus counts the machines of a rollout anew. It needs no controller that runs.
 type rolloutStatus struct {
-	Name string `arg:"" help:"The release name."`
+	Name string `arg:"" optional:"" help:"The release name. Default: every name that has a rollout."`
 	fleetFlags
 	Output string `short:"o" enum:"text,json" default:"text" placeholder:"FORMAT" help:"text or json."`
 }
 
+// progress is the status of one rollout as JSON.
+type progress struct {
+	Failures []rollout.Group  `json:"failures"`
+	Machines rollout.Tally    `json:"machines"`
+	Rollout  *release.Rollout `json:"rollout"`
+	Delays   []rollout.Group  `json:"delays"`
+}
+
 // runOver prints the counts and the causes of failures, as the controller does at its end.
 func (c *rolloutStatus) runOver(ctx context.Context, a *app, conn *bus.Conn) error {
-	r, _, err := needRollout(ctx, conn, c.Name, readRollout)
+	rollouts, err := c.rollouts(ctx, conn)
 	if err != nil {
 		return err
 	}
-	d := &driver{a: a, conn: conn, rollout: r}
-	machines, err := d.machines(ctx)
+	statuses, _, err := readMachineStatuses(ctx, conn)
 	if err != nil {
 		return err
 	}
-	t := rollout.Count(r, machines, time.Time{}, time.Now())
-	groups := rollout.GroupFailures(failuresOf(r, machines))
-	if c.Output == "json" {
-		return printJSON(a.out, map[string]any{"rollout": r, "machines": t, "failures": groups})
-	}
-	if err := a.printf("%s\n", describeRollout(conn, r, t)); err != nil {
-		return err
-	}
-	for _, group := range groups {
-		if err := a.printf("%s: %s\n", machineCount(group.Machines), group.Reason); err != nil {
-			return err
+	var all []progress
+	text := ""
+	for _, r := range rollouts {
+		machines := rolloutMachines(statuses, r.Name)
+		t := rollout.Count(r, machines, time.Time{}, time.Now())
+		all = append(all, progress{failuresOf(r, machines), t, r, delaysOf(r, t, machines)})
+		text += describeRollout(conn, r, t) + "\n" + explainTally(r, t, machines)
+		if r.State == release.Halted {
+			text += nextStep(r, t) + "\n"
 		}
 	}
-	return nil
+	switch {
+	case c.Output != "json":
+		return a.printf("%s", text)
+	case c.Name != "":
+		return printJSON(a.out, all[0])
+	}
+	return printJSON(a.out, map[string][]progress{"rollouts": all})
+}
+
+// rollouts returns the rollout of the name, or those of all names. There is at least one.
+func (c *rolloutStatus) rollouts(ctx context.Context, conn *bus.Conn) (all []*release.Rollout, err error) {
+	if c.Name != "" {
+		r, _, err := needRollout(ctx, conn, c.Name, readRollout)
+		return []*release.Rollout{r}, err
+	}
+	names, err := conn.Names(ctx)
+	if err != nil {
+		return nil, exitWith(exitUnreadable, err)
+	}
+	if all, err = readRollouts(ctx, conn, names); err == nil && len(all) == 0 {
+		err = exitWith(exitUnreadable, fmt.Errorf("nothing was rolled out in fleet %s yet", conn.Fleet))
+	}
+	return all, err
 }
 
 // rolloutReader returns the rollout of a name and its revision, nil for none.
@@ -70,7 +99,7 @@ type changeFlags struct {
 func (c *changeFlags) change(ctx context.Context, a *app, conn *bus.Conn, change func(*release.Rollout)) (*driver, error) {
 	r, revision, err := needRollout(ctx, conn, c.Name, c.readTrustedRollout)
 	if err == nil && r.State != release.Running && r.State != release.Paused {
-		err = exitWith(exitUsage, fmt.Errorf("%s@%d is %s: there is no rollout to change", r.Name, r.Version, r.State))
+		err = exitWith(exitUsage, fmt.Errorf("%s@%d is %s: there is no rollout to change; %s", r.Name, r.Version, r.State, insteadOfChange(r)))
 	}
 	if err != nil {
 		return nil, err
@@ -80,6 +109,18 @@ func (c *changeFlags) change(ctx context.Context, a *app, conn *bus.Conn, change
 	change(&next)
 	d := &driver{a: a, conn: conn, sign: &c.signFlags, rollout: r, revision: revision}
 	return d, d.write(ctx, &next)
+}
+
+// insteadOfChange says what can be done about a rollout that has ended.
+func insteadOfChange(r *release.Rollout) string {
+	var ways []string
+	if r.State != release.Done {
+		ways = append(ways, fmt.Sprintf("to try again, use settle-fleet rollout %s@%d", r.Name, r.Version))
+	}
+	if r.Before > 0 && r.Before != r.Version {
+		ways = append(ways, fmt.Sprintf("to go back, use settle-fleet publish --renew %s@%d", r.Name, r.Before))
+	}
+	return cmp.Or(strings.Join(ways, "; "), "settle-fleet releases lists the releases")
 }
 
 // rolloutPause holds a rollout between two waves. Machines that have the release keep it.

@@ -49,14 +49,14 @@ func TestBadReleaseHaltsAtItsCanaryAndIsReverted(t *testing.T) {
 	w.ok("publish", "site", "--name", "web", "--sign", "key", "--may-revert-to", "1")
 	out, code := w.try("rollout", "web@2", "--sign", "key", "--first", "web2", "--revert")
 	if code != exitHalted || !strings.Contains(out, "web2: exec#migrate failed: exit 3") ||
-		!strings.Contains(out, "web@2: halted: 1 of 1 machines failed; no more machines get this release; updated machines go back to web@1") {
+		!strings.Contains(out, "web@2: halted: 1 of 1 machines failed: web2; no more machines get this release; updated machines go back to web@1") {
 		t.Fatalf("exits %d\n%s", code, out)
 	}
 	if got := w.ok("show", "web2", w.toldRuns("web2")[1]); !strings.Contains(got, "exec#migrate   failed   exit 3\n  command  echo no table; exit 3\n  | no table\n") {
 		t.Errorf("show\n%s", got)
 	}
 	w.until(func() bool { return strings.Count(w.ok("machines"), "web@1   ok") == 3 })
-	if got := w.ok("rollout", "status", "web"); !strings.HasPrefix(got, "web@2: halted, wave 1 of 5, by ") || !strings.HasSuffix(got, ": 1 of 1 machines failed\n") {
+	if got := w.ok("rollout", "status", "web"); !strings.HasPrefix(got, "web@2: halted, wave 1 of 3, by ") || !strings.Contains(got, ": 1 of 1 machines failed: web2\nNext: ") {
 		t.Errorf("status\n%s", got)
 	}
 	// repaired, and rolled out in waves
@@ -102,7 +102,7 @@ func TestBadReleaseHaltsAtItsCanaryAndIsReverted(t *testing.T) {
 			t.Errorf("no %q in the page\n%s", want, got)
 		}
 	}
-	if out, code := w.try("rollout", "web@5", "--sign", "key"); code != exitHalted || !strings.Contains(out, "use settle-fleet run before the next rollout") {
+	if out, code := w.try("rollout", "web@5", "--sign", "key"); code != exitHalted || !strings.Contains(out, "or repair the machine, use settle-fleet run web") {
 		t.Errorf("a rollout over old failures exits %d\n%s", code, out)
 	}
 }
@@ -132,7 +132,7 @@ func TestControllersOfOneRollout(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = first.Wait() // its code is looked at
-	if code := first.ProcessState.ExitCode(); code != exitLater || !strings.Contains(said[0].String(), "web@2: the rollout has changed meanwhile: it is running, by ") {
+	if code := first.ProcessState.ExitCode(); code != exitLater || !strings.Contains(said[0].String(), "web@2: another command has changed the rollout: it is running, by ") {
 		t.Errorf("the first controller exits %d\n%s", code, &said[0])
 	}
 	_ = second.Process.Signal(os.Kill) // it waits for web1 or web2
@@ -208,7 +208,7 @@ func TestAControllerOutlastsTheServer(t *testing.T) {
 	defer func() { _ = controller.Process.Kill() }() // it has ended, unless the test failed
 	w.until(func() bool { return strings.Contains(w.read("said"), "1 waiting") })
 	w.kill()
-	w.until(func() bool { return strings.Contains(w.read("said"), "nothing more opens until the server answers") })
+	w.until(func() bool { return strings.Contains(w.read("said"), "no further wave opens until the server answers") })
 	w.start()
 	w.round("web1")
 	if err := controller.Wait(); err != nil || !strings.Contains(w.read("said"), "web@2: done, wave 1 of 1, 1 done") {

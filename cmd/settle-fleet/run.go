@@ -74,7 +74,7 @@ func (c *runCommand) runOver(ctx context.Context, a *app, conn *bus.Conn) error 
 	}
 	for _, m := range known {
 		if selector.Matches(m.Machine, m.Labels) {
-			r.expected = append(r.expected, m.Machine)
+			r.expect(&m)
 		}
 	}
 	if err := r.do(ctx, wait); err != nil {
@@ -107,7 +107,7 @@ func (c *rolloutStart) preview(ctx context.Context, a *app, conn *bus.Conn, name
 	r := newRequest(conn, status.Request{Op: status.OpPlan, Selector: c.To, Name: name, Version: version, Guards: c.Guards})
 	for _, m := range known {
 		if _, follows := m.Releases[name]; follows && selector.Matches(m.Machine, m.Labels) {
-			r.expected = append(r.expected, m.Machine)
+			r.expect(&m)
 		}
 	}
 	r.Spread = rollout.SpreadOver(len(r.expected))

@@ -25,10 +25,10 @@ func TestRunNow(t *testing.T) {
 		out, code = w.try("run", "site=lab,web*", "--plan")
 		_, err := os.Stat(w.path("web1/page"))
 		return err != nil && code == exitLater && strings.Contains(out, "web1: file#page create: missing (changed outside)\n") &&
-			strings.Contains(out, "web2: web@1: nothing to do\n") && strings.Contains(out, "web3: silent: no answer\n") &&
+			strings.Contains(out, "web2: web@1: nothing to do\n") && strings.Contains(out, "web3: silent: no report for two intervals\n") &&
 			strings.Contains(out, "3 machines: 2 done, 0 failed, 1 silent or not done\n")
 	})
-	if got := w.ok("machines", "web1"); got != "web1   web@1   ok   \n1 machine, 0 silent\n" {
+	if got := w.ok("machines", "web1"); !strings.HasPrefix(got, "web1   web@1   ok      ") {
 		t.Errorf("a plan has changed the status\n%s", got)
 	}
 	// A run that has just ended is not repeated, so this may take a moment.
@@ -47,8 +47,12 @@ func TestRunNow(t *testing.T) {
 		out, code = w.try("run", "web*,!web1,!web3")
 		return code == exitFailed
 	})
-	if !strings.Contains(out, "web2: file#page failed: ") || !strings.Contains(out, "web2: exit 1\n") {
+	if !strings.Contains(out, "web2: file#page failed: ") || strings.Count(out, "web2: ") != 1 {
 		t.Errorf("a failing run says\n%s", out)
+	}
+	w.sh("rm -r web2/page")
+	if got := w.ok("run", "web2"); !strings.HasPrefix(got, "web2: done\n") {
+		t.Errorf("a run just after a repair says\n%s", got)
 	}
 	// whoever has paused a machine is named
 	pause := w.command("settle", "pause", "--all", "--reason", "moving the database", "--state-dir", w.path("db1/settle"))

@@ -12,6 +12,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
@@ -137,11 +138,12 @@ func TestSettleKnowsNothingOfTheFleet(t *testing.T) {
 // The Go runtime exits 2 after a fatal error, and to the callers of settle that means "changed".
 func TestAFatalErrorAborts(t *testing.T) {
 	t.Parallel()
-	if runtime.GOOS != "linux" {
-		t.Skip("needs ulimit -v of Linux")
-	}
-	out, _ := exec.Command("sh", "-c", `ulimit -c 0; ulimit -v 400000; "$0" version; echo "exit $?"`, filepath.Join(settleDir, "settle-fleet")).Output()
-	if string(out) != "exit 134\n" {
-		t.Errorf("without memory: %q", out)
+	w := &world{t: t, dir: t.TempDir()}
+	w.write("fleet.yaml", "{fleet: demo, machine: a, releases: [web], from: ., state: agent}")
+	agent := w.spawn("sh", "-c", "ulimit -c 0; exec settle-fleet agent --config fleet.yaml")
+	w.until(func() bool { return strings.Contains(agent.said.String(), "no release") })
+	agent.end(syscall.SIGQUIT) // the runtime treats it as a fatal error
+	if signal := agent.ProcessState.Sys().(syscall.WaitStatus).Signal(); signal != syscall.SIGABRT {
+		t.Errorf("it ends with %v", agent.ProcessState)
 	}
 }

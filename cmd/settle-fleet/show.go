@@ -18,7 +18,10 @@ import (
 func writeStatus(w io.Writer, s *status.Status, c *config.Config) error {
 	fmt.Fprintf(w, "%s of fleet %s, instance %s, last round %s\n", s.Machine, s.Fleet, s.Instance, s.Seen.Format(time.RFC3339))
 	if s.Other != "" {
-		fmt.Fprintf(w, "another machine tells as %s: instance %s; run settle-fleet adopt on the right one\n", s.Machine, s.Other)
+		fmt.Fprintf(w, "another machine reports under the name %s: instance %s; run settle-fleet adopt on the right one\n", s.Machine, s.Other)
+	}
+	if s.Stopped {
+		fmt.Fprintln(w, "the agent was stopped")
 	}
 	table := tabwriter.NewWriter(w, 0, 0, 3, ' ', 0)
 	for _, r := range c.Releases {
@@ -49,7 +52,7 @@ func explain(r *status.Release) []string {
 		add(true, "%s", failure)
 	}
 	add(r.Signer != "", "signed by %s", r.Signer)
-	add(r.Stale, "stale: it has expired")
+	add(r.Stale, "stale: the release has expired")
 	if r.Drift != nil {
 		add(true, "drift: %s", strings.Join(r.Drift.Resources, ", "))
 		more := r.Drift.Count - len(r.Drift.Resources)
@@ -58,7 +61,7 @@ func explain(r *status.Release) []string {
 	if r.Refused != nil {
 		add(true, "refused: %s", r.Refused.Why)
 	}
-	add(r.News != "", "no news: %s", r.News)
+	add(r.News != "", "cannot check for a new release: %s", r.News)
 	return all
 }
 
@@ -67,6 +70,9 @@ func planLine(name string, s *status.Status, c *config.Config) string {
 	line := "settle plan"
 	if c.SettleState != "" {
 		line += " --state-dir " + quote(c.SettleState)
+	}
+	if c.Identity != "" {
+		line += " --identity " + quote(c.Identity)
 	}
 	manifest, err := agent.ManifestOf(filepath.Join(c.State, "releases", name, "current"), s.Machine, s.Labels)
 	if err != nil {

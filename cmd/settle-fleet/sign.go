@@ -34,7 +34,10 @@ func (f *signFlags) sign(ctx context.Context, namespace string, text []byte) (*r
 		}
 		signed.Signatures = append(signed.Signatures, armour)
 	}
-	if f.Signers == "" {
+	if f.Signers == "" { // at least the kind of key can be checked
+		if _, err := signature.SignersOf(text, signed.Signatures, namespace).Verify(text, signed.Signatures, namespace, time.Now()); err != nil {
+			return nil, exitWith(exitInvalid, fmt.Errorf("every machine would refuse the signature: %w; create a key with ssh-keygen -t ed25519", err))
+		}
 		return signed, nil
 	}
 	signers, err := readSigners(f.Signers)

@@ -23,6 +23,62 @@ type sum struct {
 	Later    int                  `json:"silent_or_not_done"`
 	Kinds    map[string]kindCount `json:"kinds"` // of a plan: by kind of change
 	Groups   []rollout.Group      `json:"groups"`
+	Diffs    []*diffGroup         `json:"diffs,omitempty"` // of a plan
+
+	diffs map[string]*diffGroup // by change and diff
+}
+
+// diffGroup is machines on which a change has the same diff.
+type diffGroup struct {
+	Reason   string   `json:"reason"` // of the group that it belongs to
+	Diff     []string `json:"diff"`
+	Machines []string `json:"machines"`
+}
+
+// addDiffs adds the diffs of one machine.
+func (s *sum) addDiffs(machine string, asked *status.Asked) {
+	for _, name := range sortedKeys(asked.Plans) {
+		for _, change := range asked.Plans[name].Changes {
+			if len(change.Diff) == 0 {
+				continue
+			}
+			key := change.String() + "\n" + strings.Join(change.Diff, "\n")
+			if s.diffs[key] == nil {
+				s.diffs[key] = &diffGroup{Reason: change.String(), Diff: change.Diff}
+				s.Diffs = append(s.Diffs, s.diffs[key])
+			}
+			s.diffs[key].Machines = append(s.diffs[key].Machines, machine)
+		}
+	}
+}
+
+// maxDiffs is how many different diffs of one change the text has.
+const maxDiffs = 3
+
+// diffText returns the most frequent diffs of a group. A diff that not all of its machines have names them.
+func (s *sum) diffText(group rollout.Group) string {
+	diffs := slices.DeleteFunc(slices.Clone(s.Diffs), func(d *diffGroup) bool { return d.Reason != group.Reason })
+	slices.SortStableFunc(diffs, func(a, b *diffGroup) int { return len(b.Machines) - len(a.Machines) })
+	text := ""
+	for _, d := range diffs[:min(len(diffs), maxDiffs)] {
+		if len(d.Machines) < len(group.Machines) {
+			text += "  on " + rollout.Names(d.Machines) + ":\n"
+		}
+		text += "    " + strings.Join(d.Diff, "\n    ") + "\n"
+	}
+	if more := len(diffs) - maxDiffs; more > 0 {
+		text += "  " + model.CountNoun(more, "more diff") + ": -o json has all\n"
+	}
+	return text
+}
+
+// machineCount names a machine that is alone in its group, and counts others: a line for
+// 10,000 machines has to stay a line.
+func machineCount(machines []string) string {
+	if len(machines) == 1 {
+		return machines[0]
+	}
+	return model.CountNoun(len(machines), "machine")
 }
 
 // kindCount counts the changes of one kind.
@@ -83,10 +139,10 @@ func (s *sum) printText(a *app) error {
 	}
 	for _, group := range s.Groups {
 		who := machineCount(group.Machines)
-		if slices.Contains([]string{silentText, tooLateText}, group.Reason) || strings.HasPrefix(group.Reason, "not done") {
+		if slices.Contains([]string{stoppedText, silentText, unheardText, tooLateText}, group.Reason) || strings.HasPrefix(group.Reason, "not done") {
 			who = strings.Join(group.Machines, ", ") // these are looked after one by one
 		}
-		if err := a.printf("%s: %s\n", who, group.Reason); err != nil {
+		if err := a.printf("%s: %s\n%s", who, group.Reason, s.diffText(group)); err != nil {
 			return err
 		}
 	}

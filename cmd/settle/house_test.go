@@ -134,6 +134,7 @@ var libraries = map[string][]string{
 	"cmd/internal/complete": {"cmd/internal/escape", "github.com/alecthomas/kong"},
 
 	"cmd/settle-fleet":                  {"github.com/alecthomas/kong"},
+	"cmd/settle-fleet/internal/packing": {"gopkg.in/yaml.v3"},
 	"cmd/settle-fleet/internal/config":  {"gopkg.in/yaml.v3"},
 	"cmd/settle-fleet/internal/machine": {"cmd/settle-fleet/internal/*", "providers/files", "providers/replace"},
 	"cmd/settle-fleet/internal/bus":     {"github.com/nats-io/nats.go", "github.com/nats-io/nkeys"},

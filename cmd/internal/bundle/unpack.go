@@ -19,6 +19,9 @@ import (
 // hostDir holds one file of values per machine.
 const hostDir = "hosts"
 
+// Encrypted ends the name of a file of values that settle decrypts. It wins over the plain file.
+const Encrypted = ".age"
+
 // Unpack writes the files of a bundle below root, which is an empty directory. It syncs none of them.
 //
 // providers/unpack also unpacks tar archives into a root, and shares no code with
@@ -112,7 +115,7 @@ func (u *unpacker) add(h *tar.Header, content io.Reader) error {
 // isForeign reports whether an entry is another machine's file of values.
 func (u *unpacker) isForeign(name string) bool {
 	first, rest, below := strings.Cut(name, "/")
-	return u.machine != "" && below && first == hostDir && rest != u.machine+".yaml"
+	return u.machine != "" && below && first == hostDir && strings.TrimSuffix(rest, Encrypted) != u.machine+".yaml"
 }
 
 func (u *unpacker) writeFile(name string, mode os.FileMode, content io.Reader) error {
@@ -132,7 +135,11 @@ func ValueFiles(root *os.Root, machine string, labels map[string]string) []strin
 		candidates = append(candidates, "groups/"+label+"="+labels[label]+".yaml")
 	}
 	candidates = append(candidates, hostDir+"/"+machine+".yaml")
-	return slices.DeleteFunc(candidates, func(name string) bool {
+	var names []string
+	for _, name := range candidates {
+		names = append(names, name, name+Encrypted)
+	}
+	return slices.DeleteFunc(names, func(name string) bool {
 		info, err := root.Stat(name)
 		return err != nil || !info.Mode().IsRegular()
 	})

@@ -54,9 +54,17 @@ type Agent struct {
 	Conn     *bus.Conn   // nil without NATS
 	Refused  atomic.Bool // the NATS server has refused the key of this machine
 	Now      func() time.Time
+	Listens  bool // it keeps running between rounds
 
-	asked  *status.Asked // what the round that goes on was asked for
-	settle string        // version of settle in its last report, "" without one
+	// Replaced reports whether the program or the configuration of this agent has changed. The
+	// error says why an agent would not start with them. It may be nil.
+	Replaced func(ctx context.Context) (bool, error)
+
+	round  *status.Status // of the round that goes on
+	back   bool           // the operators last heard that this agent stopped
+	unsent bool           // the last status has not reached the server
+	asked  *status.Asked  // what the round that goes on was asked for
+	settle string         // version of settle in its last report, "" without one
 }
 
 // Settle is the program settle, as runner.Settle runs it. It is an interface, because the
@@ -74,6 +82,8 @@ type Settle interface {
 // only keeps its status in the state directory.
 type Teller interface {
 	Tell(ctx context.Context, a *Agent, s *status.Status)
+	// Announce sends a status before the end of its round.
+	Announce(ctx context.Context, a *Agent, s *status.Status)
 }
 
 // Round looks, picks, takes up, applies and tells, once for each release name.
@@ -84,6 +94,7 @@ func (a *Agent) Round(ctx context.Context) int {
 		a.Identity = identity
 	}
 	s := a.newStatus()
+	a.round = s
 	code := 0
 	for _, r := range a.Config.Releases {
 		if ctx.Err() != nil {
@@ -92,11 +103,12 @@ func (a *Agent) Round(ctx context.Context) int {
 		before := s.Releases[r.Name]
 		now, exit := a.roundOf(ctx, r, before)
 		s.Releases[r.Name] = now
-		if now.State != status.Later { // else the settle of a killed agent may still write its report
+		if now.State != status.Later && now.State != status.Applying { // else the settle of an ended agent may still write its report
 			a.State.RemoveLeftovers(r.Name)
 		}
 		code = worse(code, exit)
 	}
+	code = worse(code, a.noteReplacement(ctx, s))
 	if a.asked != nil {
 		a.asked.Exit = code
 		s.Asked, a.asked = a.asked, nil
@@ -111,6 +123,13 @@ func (a *Agent) Round(ctx context.Context) int {
 // finish completes a status, stores it and tells it. Without a report settle is asked for its version
 // here and not at the beginning: a run must not wait for what only the status needs.
 func (a *Agent) finish(ctx context.Context, s *status.Status) error {
+	stopping := ctx.Err() != nil
+	if stopping { // the operators have to learn how the run ended
+		var stop context.CancelFunc
+		ctx, stop = context.WithTimeout(context.WithoutCancel(ctx), stopLimit)
+		defer stop()
+	}
+	s.Stopped = stopping && a.Listens
 	s.Settle, s.Seen = a.settle, a.Now().UTC().Truncate(time.Second)
 	if s.Settle == "" {
 		version, err := a.Settle.Version(ctx)
@@ -123,7 +142,7 @@ func (a *Agent) finish(ctx context.Context, s *status.Status) error {
 	if err != nil {
 		s.Serial = 0 // the next round would repeat the number, as a clone does
 	}
-	if a.Teller != nil && ctx.Err() == nil {
+	if a.Teller != nil {
 		a.Teller.Tell(ctx, a, s)
 	}
 	return err
@@ -143,14 +162,15 @@ func LastStatus(state *machine.State) (*status.Status, error) {
 func (a *Agent) newStatus() *status.Status {
 	last, err := LastStatus(a.State)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		a.Log.Warn("the last status is lost", "err", err)
+		a.Log.Warn("cannot read the last status", "err", err)
 	}
 	s := &status.Status{
 		Schema: status.Schema, Fleet: a.Config.Fleet, Machine: a.Config.Machine, Instance: a.Identity.Instance,
 		Labels: a.Labels, Agent: a.Version, BootID: bootID(), Interval: int64(a.Config.Interval / time.Second),
-		Mode: a.Config.Mode, Releases: map[string]status.Release{}, Other: last.Other, Unsent: last.Unsent, Asked: last.Asked,
-		Serial: last.Serial + 1,
+		Mode: a.Config.Mode, Releases: map[string]status.Release{}, Other: last.Other, Unsent: last.Unsent, Asked: last.Asked.WithoutDiffs(),
+		Serial: last.Serial + 1, Listens: a.Listens, Settle: last.Settle,
 	}
+	a.back = last.Stopped
 	for _, r := range a.Config.Releases {
 		s.Releases[r.Name] = last.Releases[r.Name]
 	}
@@ -170,7 +190,7 @@ func bootID() string {
 func (a *Agent) roundOf(ctx context.Context, r config.Release, s status.Release) (status.Release, int) {
 	s.News, s.Refused = "", nil
 	exit := 0
-	if err := a.update(ctx, r, &s); err != nil {
+	if err := a.update(ctx, r, &s); err != nil && ctx.Err() == nil {
 		exit = a.explain(r.Name, &s, err)
 	}
 	inForce, err := a.State.InForce(r.Name)
@@ -180,12 +200,14 @@ func (a *Agent) roundOf(ctx context.Context, r config.Release, s status.Release)
 		return s, runner.ExitBlocked
 	}
 	if inForce == nil {
-		s = status.Release{State: status.Nothing, Why: "no release is in force", Refused: s.Refused, News: s.News, N: s.N}
+		s = status.Release{State: status.Nothing, Why: "no release was opened to this machine yet", Refused: s.Refused, News: s.News, N: s.N}
 		if s.News != "" {
 			exit = exitNoNews
 		}
 		if s.News == "" && s.Refused == nil {
-			a.Log.Info("no release is in force", "name", r.Name)
+			a.Log.Info(s.Why, "name", r.Name)
+		} else {
+			s.Why = "no release is installed"
 		}
 		return s, exit
 	}
@@ -204,7 +226,7 @@ func (a *Agent) explain(name string, s *status.Release, err error) int {
 		return runner.ExitInvalid
 	}
 	s.News = shorten(err.Error())
-	a.Log.Warn("no news", "name", name, "err", err)
+	a.Log.Warn("cannot check for a new release", "name", name, "err", err)
 	return 0
 }
 

@@ -2,12 +2,14 @@ package agent
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"strconv"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/machine"
+	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/runner"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/spool"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/status"
@@ -17,25 +19,51 @@ import (
 // the status. It returns settle's exit code.
 func (a *Agent) apply(ctx context.Context, in *machine.InForce, s *status.Release) int {
 	r := in.Release
-	if s.Version != r.Version || s.Digest != r.Digest {
-		*s = status.Release{Refused: s.Refused, News: s.News, N: s.N, Since: a.Now().UTC().Truncate(time.Second)}
+	isNew := s.Version != r.Version || s.Digest != r.Digest
+	if isNew {
+		*s = status.Release{State: status.Applying, Refused: s.Refused, News: s.News, N: s.N, Since: a.Now().UTC().Truncate(time.Second)}
 	}
 	s.Version, s.Digest, s.Signer, s.Stale = r.Version, r.Digest, in.Signer, r.Expired(a.Now())
 	m, err := a.manifest(in.Dir)
 	if err != nil {
 		return a.notStarted(s, err)
 	}
-	code, report, err := a.Settle.Walk(ctx, a.Config.Mode, m, a.reportFile(r.Name), a.flags(r.String())...)
-	if err != nil {
-		return a.notStarted(s, err)
+	if isNew || a.back {
+		a.announce(ctx, r.Name, *s)
 	}
-	a.note(s, code, report)
+	end := a.walk(ctx, r, m, a.Listens && s.Interrupted())
+	switch {
+	case errors.Is(end.err, errLeftRunning):
+		a.Log.Warn(end.err, "release", r.String())
+		s.State, s.Why, s.Failure, s.More = status.Applying, end.err.Error(), nil, 0
+		return runner.ExitLater
+	case end.err != nil && ctx.Err() != nil:
+		return runner.ExitLater // the run has not begun
+	case end.err != nil:
+		return a.notStarted(s, end.err)
+	case end.report == nil && ctx.Err() != nil && end.code > 128:
+		end.report = &runner.Report{Error: "the agent was stopped during the run"}
+	}
+	code := end.code
+	a.note(s, code, end.report)
 	if s.State != status.OK && s.State != status.Planned {
 		a.Log.Warn("applied", "release", r.String(), "state", s.State, "exit", code, "why", s.Why)
 	} else {
 		a.Log.Info("applied", "release", r.String(), "state", s.State, "exit", code)
 	}
 	return code
+}
+
+// walk runs settle. With toTheEnd, the run goes on when the agent has to end.
+func (a *Agent) walk(ctx context.Context, r *release.Release, m runner.Manifest, toTheEnd bool) walkEnd {
+	walk := func(ctx context.Context) (end walkEnd) {
+		end.code, end.report, end.err = a.Settle.Walk(ctx, a.Config.Mode, m, a.reportFile(r.Name), a.flags(r.String())...)
+		return end
+	}
+	if toTheEnd && ctx.Err() == nil {
+		return outlive(ctx, walk)
+	}
+	return walk(ctx)
 }
 
 // reportFile returns where settle writes the report of the last run of a release name.
@@ -46,10 +74,10 @@ func (a *Agent) reportFile(name string) string {
 // flags returns the flags of settle apply. The label is how a report finds its release
 // later: the journal may hold runs of several versions when the network comes back. --adopt is not
 // among them: refreshes that another manifest owes would be lost.
-func (a *Agent) flags(release string) []string {
+func (a *Agent) flags(label string) []string {
 	var flags []string
 	if a.Config.Mode == "apply" {
-		flags = append(flags, "--keep", strconv.Itoa(spool.Keep), "--label", "release="+release)
+		flags = append(flags, "--keep", strconv.Itoa(spool.Keep), "--label", "release="+label)
 	}
 	if a.Quiet {
 		flags = append(flags, "--quiet")
@@ -64,7 +92,7 @@ func (a *Agent) flags(release string) []string {
 // such as a missing program, and not of the release.
 func (a *Agent) notStarted(s *status.Release, err error) int {
 	a.Log.Error(err)
-	s.State, s.Why = status.Failed, shorten(err.Error())
+	s.State, s.Why, s.Run = status.Failed, shorten(err.Error()), nil
 	return 1
 }
 
@@ -91,7 +119,7 @@ func (a *Agent) note(s *status.Release, code int, report *runner.Report) {
 			s.Good = time.Time{}
 		}
 		if s.Why == "" {
-			s.Why = fmt.Sprintf("settle exits %d", code)
+			s.Why = fmt.Sprintf("settle exited with %d", code)
 		}
 		return
 	}
@@ -140,6 +168,9 @@ const maxListed = 5
 // failures lists what failed, as `id failed: reason`, so that machines can be
 // grouped by it.
 func failures(report *runner.Report) (all []string) {
+	for _, problem := range report.Problems { // such as an encrypted file that no key opens
+		all = append(all, shorten(filepath.Base(problem.File)+": "+problem.Message))
+	}
 	for _, outcome := range report.Resources {
 		if (outcome.Status == "failed" || outcome.Status == "interrupted") && !outcome.Ignored {
 			all = append(all, shorten(outcome.ID+" "+outcome.Status+": "+outcome.Reason))

@@ -26,7 +26,6 @@ type Desk struct {
 
 	mu           sync.Mutex
 	began, ended time.Time // began is zero between rounds
-	exit         int
 }
 
 // NewDesk returns the desk of an agent.
@@ -45,13 +44,13 @@ func (d *Desk) Began() {
 	d.began = time.Now()
 }
 
-// Ended notes that a round has ended with an exit code. ExitLater means that nothing was
-// applied, so the next request has to run.
+// Ended notes that a round has ended with an exit code. After any end but success the next
+// request has to run: the operator may just have repaired the machine.
 func (d *Desk) Ended(exit int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.began, d.ended, d.exit = time.Time{}, time.Now(), exit
-	if exit == runner.ExitLater {
+	d.began, d.ended = time.Time{}, time.Now()
+	if exit != runner.ExitOK {
 		d.ended = time.Time{}
 	}
 }
@@ -67,7 +66,7 @@ func (d *Desk) Outdate() {
 // cannot be understood.
 func (d *Desk) Answer(request []byte) []byte {
 	var r status.Request
-	if len(request) > status.MaxText || json.Unmarshal(request, &r) != nil || r.Op != status.OpRun && r.Op != status.OpPlan {
+	if len(request) > status.MaxText || json.Unmarshal(request, &r) != nil || !slices.Contains([]string{status.OpRun, status.OpPlan, status.OpPing}, r.Op) {
 		return nil
 	}
 	selector, err := release.ParseSelector(r.Selector)
@@ -88,10 +87,12 @@ func (d *Desk) take(r status.Request) status.Answer {
 	defer d.mu.Unlock()
 	a := status.Answer{Machine: d.Machine}
 	switch {
+	case r.Op == status.OpPing:
+		a.State = status.Accepted
 	case !d.began.IsZero() && r.Op == status.OpRun: // a plan waits for its turn
 		a.State, a.Since = status.Busy, d.began
-	case r.Op == status.OpRun && time.Since(d.ended) < recent:
-		a.State, a.Since, a.Exit = status.Recent, d.ended, d.exit
+	case r.Op == status.OpRun && !r.Again && time.Since(d.ended) < recent:
+		a.State, a.Since = status.Recent, d.ended
 	default:
 		a.State = status.Accepted
 		select {

@@ -34,7 +34,7 @@ func TestOnlyARunThatAppliedIsNotRepeated(t *testing.T) {
 		want string
 	}{
 		"a run":                       {func(d *Desk) { d.Ended(runner.ExitOK) }, status.Recent},
-		"a run that failed":           {func(d *Desk) { d.Ended(1) }, status.Recent},
+		"a run that failed":           {func(d *Desk) { d.Ended(1) }, status.Accepted},
 		"a run while paused":          {func(d *Desk) { d.Ended(runner.ExitLater) }, status.Accepted},
 		"a plan":                      {func(d *Desk) { d.Ended(a.Do(t.Context(), status.Request{Op: status.OpPlan})) }, status.Accepted},
 		"a run of the release before": {func(d *Desk) { d.Ended(runner.ExitOK); d.Outdate() }, status.Accepted},

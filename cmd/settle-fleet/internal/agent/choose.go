@@ -92,7 +92,7 @@ func (a *Agent) accept(name string, version int64, signed *release.Signed, inFor
 func (a *Agent) acceptKept(name string, version int64, revert bool) (*machine.Candidate, error) {
 	r, text, signer, err := a.State.Kept(name, version)
 	if err != nil || r == nil {
-		return nil, cmp.Or(err, fmt.Errorf("release %s@%d is not there", name, version))
+		return nil, cmp.Or(err, fmt.Errorf("release %s@%d is not on the server", name, version))
 	}
 	known, err := a.State.Known(name)
 	if err != nil {

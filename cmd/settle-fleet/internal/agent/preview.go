@@ -3,6 +3,7 @@ package agent
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/machine"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/runner"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/status"
+	"github.com/settle-cm/settle/model"
 )
 
 // planNow plans every release in force, or the one that the request names. It changes
@@ -29,6 +31,7 @@ func (a *Agent) planNow(ctx context.Context, r status.Request) {
 			plan = a.planRelease(ctx, followed, r)
 		}
 		if plan != nil {
+			fitDiffs(plan.Changes, min(r.DiffBytes, status.MaxDiffBytes)/len(a.Config.Releases))
 			asked.Plans[followed.Name] = *plan
 			asked.Exit = worse(asked.Exit, plan.Exit)
 		}
@@ -62,7 +65,7 @@ func (a *Agent) planRelease(ctx context.Context, followed config.Release, r stat
 	defer stop()
 	signed, err := src.Release(looking, r.Name, r.Version)
 	if err == nil && signed == nil {
-		err = fmt.Errorf("release %s@%d is not there", r.Name, r.Version)
+		err = fmt.Errorf("release %s@%d is not on the server", r.Name, r.Version)
 	}
 	if err != nil {
 		return notPlanned(r.Version, err)
@@ -111,9 +114,12 @@ func (a *Agent) plan(ctx context.Context, name string, version int64, dir string
 	case err != nil:
 		return notPlanned(version, err)
 	case report == nil:
-		return &status.Plan{Version: version, Exit: max(code, 1), Why: fmt.Sprintf("settle plan exits %d", code)}
+		return &status.Plan{Version: version, Exit: max(code, 1), Why: fmt.Sprintf("settle plan exited with %d", code)}
 	}
 	plan := &status.Plan{Version: version, Exit: code, Why: shorten(report.Error), Kinds: map[string]int{}}
+	if len(report.Problems) > 0 {
+		plan.Why = failures(report)[0]
+	}
 	// A status has 4 KiB, and the releases and labels need their part of it.
 	room := status.MaxText / 2 / len(a.Config.Releases)
 	for i := range report.Resources {
@@ -139,5 +145,32 @@ func changeOf(o *runner.Outcome) (status.Change, bool) {
 	if o.Status == "would_run" && slices.Contains([]string{"create", "change", "remove"}, o.Action) {
 		kind = o.Action
 	}
-	return status.Change{ID: o.ID, Kind: kind, Reason: cmp.Or(shorten(o.Reason), "no reason given")}, acts
+	return status.Change{ID: o.ID, Kind: kind, Diff: o.DiffLines, Reason: cmp.Or(shorten(o.Reason), "no reason given")}, acts
+}
+
+// fitDiffs cuts the diffs of changes to so many bytes in all. Short diffs leave their share to long ones.
+func fitDiffs(changes []status.Change, room int) {
+	size := func(lines ...string) int {
+		text, _ := json.Marshal(lines) // strings only
+		return len(text)
+	}
+	var diffs []*[]string
+	for i := range changes {
+		if room <= 0 {
+			changes[i].Diff = nil
+		} else if len(changes[i].Diff) > 0 {
+			diffs = append(diffs, &changes[i].Diff)
+		}
+	}
+	slices.SortStableFunc(diffs, func(a, b *[]string) int { return len(*a) - len(*b) })
+	for i, diff := range diffs {
+		share := room / (len(diffs) - i)
+		for n, line := range *diff {
+			if share -= size(line); share < 0 {
+				*diff = append((*diff)[:n], fmt.Sprintf("… %s more: plan fewer machines to see more", model.CountNoun(len(*diff)-n, "line")))
+				break
+			}
+		}
+		room -= size(*diff...)
+	}
 }

@@ -2,6 +2,7 @@ package agent
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -36,13 +37,13 @@ func (b *Bus) Tell(ctx context.Context, a *Agent, s *status.Status) {
 	s.Unsent, s.Notes = 0, nil
 	serial := s.Serial
 	if err := b.lookForOther(ctx, a, s); err != nil {
-		a.Log.Warn("not told", "err", err)
+		a.Log.Warn("cannot read the last status from the server", "err", err)
 	}
 	for _, r := range a.Config.Releases {
 		left, err := b.tellRuns(ctx, a, s, r.Name)
 		s.Unsent += left
 		if err != nil {
-			a.Log.Warn("reports wait", "name", r.Name, "runs", left, "err", err)
+			a.Log.Warn("cannot send reports; they are kept for the next round", "name", r.Name, "runs", left, "err", err)
 		}
 	}
 	if s.Serial != serial && len(s.Notes) == 0 { // else the reports have shown it
@@ -53,14 +54,30 @@ func (b *Bus) Tell(ctx context.Context, a *Agent, s *status.Status) {
 		}
 	}
 	if s.Other != "" {
-		a.Log.Error("another machine tells under this name", "machine", s.Machine, "instance", s.Other, "next", "stop it, or run settle-fleet adopt here")
+		a.Log.Error("another machine reports under this name", "machine", s.Machine, "instance", s.Other, "next", "stop it, or run settle-fleet adopt here")
 	}
-	if err := b.tellStatus(ctx, s); err != nil {
-		a.Log.Warn("status not told", "err", err)
+	err := b.tellStatus(ctx, s)
+	if a.unsent = err != nil; a.unsent {
+		a.Log.Warn("cannot send the status", "err", err)
 	}
 	if err := a.State.WriteJSON(statusFile, s); err != nil {
 		a.Log.Error(err)
 	}
+}
+
+// Announce sends a status that uses up no serial. It leaves the status of another instance or of a
+// clone in place, for Tell to find. Tell also reports a server that does not answer.
+func (b *Bus) Announce(ctx context.Context, _ *Agent, s *status.Status) {
+	ctx, stop := context.WithTimeout(ctx, lookLimit)
+	defer stop()
+	m, err := b.Conn.LastStatus(ctx, s.Machine)
+	var last status.Status
+	if err != nil || m != nil && json.Unmarshal(m.Data, &last) == nil && (last.Instance != s.Instance || last.Serial >= s.Serial) {
+		return
+	}
+	early := *s
+	early.Serial--
+	_ = b.tellStatus(ctx, &early) // the run must not depend on it
 }
 
 // lookForOther reads this machine's own last status: another instance in it
@@ -89,15 +106,16 @@ func (b *Bus) lookForOther(ctx context.Context, a *Agent, s *status.Status) erro
 // tellStatus puts the status in the place of the last one. It comes after the reports, so
 // that a status never names a run that the operators cannot see yet.
 func (b *Bus) tellStatus(ctx context.Context, s *status.Status) error {
-	text, err := json.Marshal(s)
-	if err != nil {
-		return err
-	}
+	plain := *s
+	plain.Asked = s.Asked.WithoutDiffs() // the request has bounded them
+	text, err := json.Marshal(plain)
 	if len(text) > status.MaxText { // long reasons, many labels: the short form still says where it stands
 		text, err = json.Marshal(s.Short())
-		if err != nil {
-			return err
-		}
+	} else if s.Asked != nil {
+		text, err = json.Marshal(s)
+	}
+	if err != nil {
+		return err
 	}
 	ctx, stop := context.WithTimeout(ctx, tellLimit)
 	defer stop()
@@ -249,7 +267,14 @@ func (t *teller) publish(ctx context.Context, run string, expected uint64, text 
 	if err != nil {
 		return 0, err
 	}
-	return t.Conn.Publish(ctx, t.Conn.RunSubject(t.name, t.a.Config.Machine), header, data)
+	subject := t.Conn.RunSubject(t.name, t.a.Config.Machine)
+	sequence, err := t.Conn.Publish(ctx, subject, header, data)
+	if errors.Is(err, bus.ErrDuplicate) {
+		// The first message may have been purged. If it is there, the expected sequence refuses this one.
+		header[headerID] = rand.Text() + "/" + header[headerID]
+		return t.Conn.Publish(ctx, subject, header, data)
+	}
+	return sequence, err
 }
 
 // labelOf returns the release that a report belongs to.

@@ -15,7 +15,7 @@ func (c *Conn) doSubject() string { return "settle." + c.Fleet + ".do" }
 func (c *Conn) Answer(answer func(request []byte) []byte) error {
 	_, err := c.nc.Subscribe(c.doSubject(), func(m *nats.Msg) {
 		if text := answer(m.Data); text != nil && m.Reply != "" {
-			_ = m.Respond(text) // a machine that cannot answer is listed as silent
+			_ = m.Respond(text) // a machine that cannot answer is listed without an answer
 		}
 	})
 	if err != nil {
@@ -38,7 +38,7 @@ func (c *Conn) Ask(ctx context.Context, request []byte, each func(answer []byte)
 		return fmt.Errorf("ask the machines: %w", err)
 	}
 	if err := c.nc.PublishRequest(c.doSubject(), inbox, request); err != nil {
-		return fmt.Errorf("ask the machines: %w", err)
+		return fmt.Errorf("ask the machines: %w", c.explain(err))
 	}
 	for {
 		m, err := answers.NextMsgWithContext(ctx)
@@ -51,4 +51,12 @@ func (c *Conn) Ask(ctx context.Context, request []byte, each func(answer []byte)
 			return nil
 		}
 	}
+}
+
+// Send sends a request to all machines and waits for no answer.
+func (c *Conn) Send(request []byte) error {
+	if err := c.nc.Publish(c.doSubject(), request); err != nil {
+		return fmt.Errorf("ask the machines: %w", c.explain(err))
+	}
+	return nil
 }

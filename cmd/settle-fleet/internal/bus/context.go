@@ -5,11 +5,13 @@ package bus
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -18,6 +20,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nkeys"
+
+	"github.com/settle-cm/settle/cmd/settle-fleet/internal/source"
 )
 
 // Context is a NATS context file (ADR-21), as the nats command keeps them.
@@ -37,7 +41,7 @@ type Context struct {
 	InboxPrefix string `json:"inbox_prefix,omitempty"`
 	Domain      string `json:"jetstream_domain,omitempty"`
 
-	dir string // relative paths are below it
+	file string // relative paths are below its directory
 }
 
 // ignored are keys of a context that do not change how settle-fleet connects.
@@ -47,19 +51,12 @@ var ignored = map[string]bool{"color_scheme": true, "description": true, "jetstr
 // LoadContext reads a context from a file, or by its name from the directory of
 // the nats command.
 func LoadContext(name string) (*Context, error) {
-	path := name
-	if !strings.ContainsAny(name, "/.") {
-		home, err := os.UserConfigDir()
-		if err != nil {
-			return nil, fmt.Errorf("read NATS context %s: %w", name, err)
-		}
-		path = filepath.Join(home, "nats", "context", name+".json")
-	}
+	path := findContext(name)
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("read NATS context: %w", err)
 	}
-	c := &Context{dir: filepath.Dir(path)}
+	c := &Context{file: path}
 	var keys map[string]any
 	if err := json.Unmarshal(text, &keys); err != nil {
 		return nil, fmt.Errorf("read NATS context %s: %w", path, err)
@@ -84,6 +81,21 @@ func LoadContext(name string) (*Context, error) {
 	return c, nil
 }
 
+// findContext returns the file of a context. A name with a dot is a file if that exists. The nats
+// command keeps its contexts below ~/.config on every system.
+func findContext(name string) string {
+	kept := filepath.Join(cmp.Or(os.Getenv("XDG_CONFIG_HOME"), filepath.Join(os.Getenv("HOME"), ".config")), "nats", "context", name+".json")
+	if strings.Contains(name, "/") || strings.Contains(name, ".") && (exists(name) || !exists(kept)) {
+		return name
+	}
+	return kept
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
+
 // MachineInbox returns the prefix under which a machine gets answers. It is a
 // hash, so that no machine's prefix covers another's.
 func MachineInbox(machine string) string {
@@ -91,14 +103,36 @@ func MachineInbox(machine string) string {
 	return "_INBOX_" + hex.EncodeToString(sum[:16])
 }
 
+// path returns the file that a key of the context names. Variables are expanded, as by the nats
+// command, unless a file has the name as it is written.
 func (c *Context) path(name string) string {
+	if literal := c.resolve(name); exists(literal) {
+		return literal
+	}
+	return c.resolve(os.ExpandEnv(name))
+}
+
+func (c *Context) resolve(name string) string {
 	if rest, ok := strings.CutPrefix(name, "~/"); ok {
 		return filepath.Join(os.Getenv("HOME"), rest)
 	}
 	if filepath.IsAbs(name) {
 		return name
 	}
-	return filepath.Join(c.dir, name)
+	return filepath.Join(filepath.Dir(c.file), name)
+}
+
+// Credentials returns the files with which the context proves who connects.
+func (c *Context) Credentials() (files []string) {
+	for _, name := range []string{c.Creds, c.NKey, c.Key} {
+		if name != "" {
+			files = append(files, c.path(name))
+		}
+	}
+	if c.Password != "" || c.Token != "" || source.Redact(c.URL) != c.URL {
+		files = append(files, c.file)
+	}
+	return files
 }
 
 // options returns the options of the library.
@@ -204,11 +238,13 @@ func Connect(c *Context, fleet string, o Options) (*Conn, error) {
 			}
 		}
 	}
+	closed := make(chan struct{})
 	switch {
 	case o.Keep:
 		options = append(options, nats.RetryOnFailedConnect(true), nats.MaxReconnects(-1), nats.IgnoreAuthErrorAbort(),
 			nats.ReconnectWait(2*time.Second), nats.ReconnectJitter(5*time.Second, 5*time.Second),
-			nats.ConnectHandler(ring), nats.ReconnectHandler(ring))
+			nats.ConnectHandler(ring), nats.ReconnectHandler(ring), nats.ReconnectErrHandler(warnOfNewCause(c.URL, o.Warn)),
+			nats.ClosedHandler(func(*nats.Conn) { close(closed) }))
 	case o.Once:
 		options = append(options, nats.NoReconnect())
 	default:
@@ -219,12 +255,32 @@ func Connect(c *Context, fleet string, o Options) (*Conn, error) {
 	if errors.Is(err, nats.ErrAuthorization) {
 		err = fmt.Errorf("%w: %w", err, ErrKey)
 	}
-	if err != nil {
-		return nil, fmt.Errorf("connect to NATS at %s: %w", c.URL, err)
+	if _, malformed := errors.AsType[*url.Error](err); malformed { // its text has the password
+		err = errors.New("the URL is not valid: write special characters of a password as %XX")
 	}
-	conn := &Conn{nc: nc, Fleet: fleet, api: "$JS.API", domain: c.Domain, Reconnected: reconnected}
+	if err != nil {
+		return nil, fmt.Errorf("connect to NATS at %s: %w", source.Redact(c.URL), err)
+	}
+	conn := &Conn{nc: nc, Fleet: fleet, api: "$JS.API", domain: c.Domain, Reconnected: reconnected, Closed: closed}
 	if c.Domain != "" {
 		conn.api = "$JS." + c.Domain + ".API"
 	}
 	return conn, nil
+}
+
+// warnOfNewCause returns a handler for failed attempts to connect. They come every few seconds, so
+// it warns once for each cause of an outage.
+func warnOfNewCause(address string, warn func(error)) nats.ConnErrHandler {
+	said := map[string]bool{} // the library calls its handlers one at a time
+	var outage uint64
+	return func(nc *nats.Conn, err error) {
+		if received := nc.Stats().InMsgs; received != outage {
+			outage = received
+			clear(said)
+		}
+		if warn != nil && !said[err.Error()] && !errors.Is(err, nats.ErrAuthorization) {
+			said[err.Error()] = true
+			warn(fmt.Errorf("connect to NATS at %s: %w", source.Redact(address), err))
+		}
+	}
 }

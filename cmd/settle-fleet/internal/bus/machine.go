@@ -28,6 +28,8 @@ type Conn struct {
 
 	// Reconnected rings when a kept connection is there after a time without it.
 	Reconnected <-chan struct{}
+	// Closed is closed when the connection has ended for good.
+	Closed <-chan struct{}
 }
 
 // Close ends the connection.
@@ -39,12 +41,12 @@ func (c *Conn) status() string  { return "settle_" + c.Fleet + "_status" }
 func (c *Conn) bundles() string { return "settle_" + c.Fleet + "_bundles" }
 func (c *Conn) runs() string    { return "settle_" + c.Fleet + "_runs" }
 
-// RunSubject returns where a machine tells its runs of a release name.
+// RunSubject returns where a machine reports its runs of a release name.
 func (c *Conn) RunSubject(name, machine string) string {
 	return "settle." + c.Fleet + ".runs." + name + "." + machine
 }
 
-// StatusSubject returns where a machine tells its status.
+// StatusSubject returns where a machine reports its status.
 func (c *Conn) StatusSubject(machine string) string { return "$KV." + c.status() + "." + machine }
 
 // Message is one stored message.
@@ -62,6 +64,14 @@ func (m *Message) Get(key string) string { return nats.Header(m.Header).Get(key)
 // ErrOffline is returned at once while there is no connection.
 var ErrOffline = errors.New("not connected to NATS")
 
+// offline returns ErrOffline with its cause. The library keeps that of a failed handshake to itself.
+func (c *Conn) offline() error {
+	if cause := c.nc.LastError(); cause != nil {
+		return fmt.Errorf("%w: %w", ErrOffline, cause)
+	}
+	return ErrOffline
+}
+
 // requestLimit bounds how long a request waits for its answer. Machines wait less: they
 // give contexts of their own, because a round must go on without the network.
 const requestLimit = 30 * time.Second
@@ -69,7 +79,7 @@ const requestLimit = 30 * time.Second
 // request sends a message and waits for its answer.
 func (c *Conn) request(ctx context.Context, msg *nats.Msg) (*nats.Msg, error) {
 	if !c.nc.IsConnected() {
-		return nil, ErrOffline
+		return nil, c.offline()
 	}
 	ctx, stop := context.WithTimeout(ctx, requestLimit)
 	defer stop()
@@ -175,7 +185,8 @@ func (c *Conn) Fetch(ctx context.Context, r *release.Release, w io.Writer) error
 		case err != nil:
 			return err
 		case chunk == nil:
-			return fmt.Errorf("read a part of bundle %s: %w", r.Digest, bundle.ErrMissing)
+			// Not ErrMissing: the next round may find the bundle uploaded anew, or on a replica that has caught up.
+			return fmt.Errorf("read bundle %s: the server lacks a part of it: if this lasts, publish the directory again", r.Digest)
 		}
 		if _, err := w.Write(chunk.Data); err != nil {
 			return err
@@ -197,7 +208,11 @@ func (c *Conn) LastStatus(ctx context.Context, machine string) (*Message, error)
 
 // ErrSequence is returned when the last message of a subject is another one
 // than expected.
-var ErrSequence = errors.New("the last message of the subject is another one")
+var ErrSequence = errors.New("the server has another last report than this machine expected")
+
+// ErrDuplicate is returned when the server has seen the identity of a message lately. It has
+// stored nothing, also when the first message was purged since.
+var ErrDuplicate = errors.New("the server has seen this message before")
 
 // Publish stores a message and returns its sequence.
 func (c *Conn) Publish(ctx context.Context, subject string, header map[string]string, data []byte) (uint64, error) {
@@ -211,14 +226,15 @@ func (c *Conn) Publish(ctx context.Context, subject string, header map[string]st
 		return 0, err
 	}
 	var ack struct {
-		Seq   uint64
-		Error *struct {
+		Seq       uint64
+		Duplicate bool
+		Error     *struct {
 			Code        int `json:"err_code"`
 			Description string
 		}
 	}
 	if err := json.Unmarshal(answer.Data, &ack); err != nil {
-		return 0, fmt.Errorf("publish %s: the answer is no acknowledgement", subject)
+		return 0, fmt.Errorf("publish %s: the answer is not an acknowledgement", subject)
 	}
 	// Both codes say it; which one depends on the version and on replication.
 	if ack.Error != nil && slices.Contains([]int{10071, 10164}, ack.Error.Code) {
@@ -226,6 +242,9 @@ func (c *Conn) Publish(ctx context.Context, subject string, header map[string]st
 	}
 	if ack.Error != nil {
 		return 0, fmt.Errorf("publish %s: %s", subject, ack.Error.Description)
+	}
+	if ack.Duplicate {
+		return 0, ErrDuplicate
 	}
 	return ack.Seq, nil
 }

@@ -1,11 +1,12 @@
 package bus
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -24,59 +25,37 @@ const (
 )
 
 func (c *Conn) jetStream() (jetstream.JetStream, error) {
+	if !c.nc.IsConnected() {
+		return nil, c.offline()
+	}
 	if c.domain != "" {
 		return jetstream.NewWithDomain(c.nc, c.domain)
 	}
 	return jetstream.New(c.nc)
 }
 
-// Init makes the buckets and the stream of the fleet. Those that are there
-// are brought to the same settings; what they hold stays.
-func (c *Conn) Init(ctx context.Context, replicas int) error {
-	js, err := c.jetStream()
-	if err != nil {
-		return err
+// explain replaces the library's words for a server that is down or was not prepared.
+func (c *Conn) explain(err error) error {
+	switch {
+	case errors.Is(err, nats.ErrReconnectBufExceeded), err != nil && !c.nc.IsConnected():
+		return c.offline()
+	case errors.Is(err, jetstream.ErrStreamNotFound), errors.Is(err, jetstream.ErrBucketNotFound):
+		return fmt.Errorf("the server has no fleet %s: check --fleet, or run settle-fleet init", c.Fleet)
+	case errors.Is(err, context.DeadlineExceeded):
+		return errors.New("the NATS server did not answer in time: check it; in a cluster, most of the servers that hold a copy must be up")
 	}
-	_, err = js.CreateOrUpdateKeyValue(ctx, jetstream.KeyValueConfig{
-		Bucket: c.want(), History: 1, Replicas: replicas, Description: "signed releases and rollouts",
-		RePublish: &jetstream.RePublish{Source: "$KV." + c.want() + ".>", Destination: "settle." + c.Fleet + ".want.>"},
-	})
-	if err != nil {
-		return fmt.Errorf("make bucket %s: %w", c.want(), err)
-	}
-	_, err = js.CreateOrUpdateKeyValue(ctx, jetstream.KeyValueConfig{Bucket: c.status(), History: 1, Replicas: replicas, Description: "where each machine stands"})
-	if err != nil {
-		return fmt.Errorf("make bucket %s: %w", c.status(), err)
-	}
-	_, err = js.CreateOrUpdateObjectStore(ctx, jetstream.ObjectStoreConfig{Bucket: c.bundles(), Replicas: replicas, Description: "bundles by digest"})
-	if err != nil {
-		return fmt.Errorf("make bucket %s: %w", c.bundles(), err)
-	}
-	_, err = js.CreateOrUpdateStream(ctx, jetstream.StreamConfig{
-		Name: c.runs(), Subjects: []string{"settle." + c.Fleet + ".runs.>"}, Description: "reports of machines",
-		MaxMsgsPerSubject: maxReports, MaxAge: MaxAge, Duplicates: duplicates, AllowDirect: true, Replicas: replicas,
-	})
-	if err != nil {
-		return fmt.Errorf("make stream %s: %w", c.runs(), err)
-	}
-	return nil
+	return err
 }
 
-// PutRelease uploads a bundle, unless it is nil, and creates its release. A
-// version that is there is never replaced.
+// PutRelease uploads a bundle and creates its release. The bundle may be nil when the server
+// has it. A version that is there is never replaced.
 func (c *Conn) PutRelease(ctx context.Context, r *release.Release, signed *release.Signed, packed []byte) error {
 	js, err := c.jetStream()
 	if err != nil {
 		return err
 	}
-	if packed != nil {
-		store, err := js.ObjectStore(ctx, c.bundles())
-		if err == nil {
-			_, err = store.Put(ctx, jetstream.ObjectMeta{Name: r.Hex(), Description: r.String()}, bytes.NewReader(packed))
-		}
-		if err != nil {
-			return fmt.Errorf("upload bundle: %w", err)
-		}
+	if err := c.putBundle(ctx, js, r, packed); err != nil {
+		return err
 	}
 	bucket, err := js.KeyValue(ctx, c.want())
 	if err == nil {
@@ -86,7 +65,7 @@ func (c *Conn) PutRelease(ctx context.Context, r *release.Release, signed *relea
 		return fmt.Errorf("publish %s: %w", r, source.ErrPublished)
 	}
 	if err != nil {
-		return fmt.Errorf("publish %s: %w", r, err)
+		return fmt.Errorf("publish %s: %w", r, c.explain(err))
 	}
 	return nil
 }
@@ -99,31 +78,60 @@ func encodeSigned(signed *release.Signed) []byte {
 	return text
 }
 
-// Last returns the newest release of a name, or nil without a release.
-func (c *Conn) Last(ctx context.Context, name string) (*release.Signed, error) {
+// keys returns the keys of the bucket of signed texts that match a pattern.
+func (c *Conn) keys(ctx context.Context, pattern string) ([]string, error) {
 	js, err := c.jetStream()
 	if err != nil {
 		return nil, err
 	}
-	bucket, err := js.KeyValue(ctx, c.want())
+	prefix := "$KV." + c.want() + "."
+	counts, err := subjects(ctx, js, "KV_"+c.want(), prefix+pattern)
 	if err != nil {
-		return nil, fmt.Errorf("open bucket %s: %w", c.want(), err)
+		return nil, fmt.Errorf("list releases: %w", c.explain(err))
 	}
-	keys, err := bucket.ListKeysFiltered(ctx, "release."+name+".*")
-	if err != nil {
-		return nil, fmt.Errorf("list releases: %w", err)
+	var keys []string
+	for subject := range counts {
+		keys = append(keys, strings.TrimPrefix(subject, prefix))
 	}
-	var highest int64
-	for key := range keys.Keys() {
-		var version int64
-		if _, err := fmt.Sscanf(key[strings.LastIndexByte(key, '.')+1:], "%d", &version); err == nil {
-			highest = max(highest, version)
+	slices.Sort(keys)
+	return keys, nil
+}
+
+// Names returns the names under which releases were published, sorted.
+func (c *Conn) Names(ctx context.Context) ([]string, error) {
+	keys, err := c.keys(ctx, "release.*.*")
+	for i, key := range keys {
+		keys[i] = strings.Split(key, ".")[1]
+	}
+	slices.Sort(keys)
+	return slices.Compact(keys), err
+}
+
+// Versions returns the published versions of a name, oldest first.
+func (c *Conn) Versions(ctx context.Context, name string) ([]int64, error) {
+	keys, err := c.keys(ctx, "release."+name+".*")
+	var versions []int64
+	for _, key := range keys {
+		if version, err := strconv.ParseInt(strings.TrimPrefix(key, "release."+name+"."), 10, 64); err == nil {
+			versions = append(versions, version)
 		}
 	}
-	if highest == 0 {
-		return nil, nil
+	slices.Sort(versions)
+	return versions, err
+}
+
+// Last returns the newest release of a name, or nil without a release.
+func (c *Conn) Last(ctx context.Context, name string) (*release.Signed, error) {
+	versions, err := c.Versions(ctx, name)
+	if err != nil {
+		return nil, err
 	}
-	return c.Release(ctx, name, highest)
+	for _, version := range slices.Backward(versions) {
+		if signed, err := c.Release(ctx, name, version); err != nil || signed != nil { // else its key was deleted
+			return signed, err
+		}
+	}
+	return nil, nil
 }
 
 // Rollout returns the rollout of a name and its revision; nil and 0 without
@@ -135,14 +143,14 @@ func (c *Conn) Rollout(ctx context.Context, name string) (*release.Signed, uint6
 	}
 	bucket, err := js.KeyValue(ctx, c.want())
 	if err != nil {
-		return nil, 0, fmt.Errorf("open bucket %s: %w", c.want(), err)
+		return nil, 0, fmt.Errorf("open bucket %s: %w", c.want(), c.explain(err))
 	}
 	entry, err := bucket.Get(ctx, "rollout."+name)
 	if errors.Is(err, jetstream.ErrKeyNotFound) {
 		return nil, 0, nil
 	}
 	if err != nil {
-		return nil, 0, fmt.Errorf("read rollout %s: %w", name, err)
+		return nil, 0, fmt.Errorf("read rollout %s: %w", name, c.explain(err))
 	}
 	var signed release.Signed
 	if err := json.Unmarshal(entry.Value(), &signed); err != nil {
@@ -152,7 +160,7 @@ func (c *Conn) Rollout(ctx context.Context, name string) (*release.Signed, uint6
 }
 
 // ErrRevision is returned when a rollout has changed since it was read.
-var ErrRevision = errors.New("the rollout has changed meanwhile: another controller drives it")
+var ErrRevision = errors.New("another command has changed the rollout: see settle-fleet rollout status")
 
 // PutRollout writes a rollout, if the last one has still the given revision. It
 // returns the new revision.
@@ -163,7 +171,7 @@ func (c *Conn) PutRollout(ctx context.Context, name string, signed *release.Sign
 	}
 	bucket, err := js.KeyValue(ctx, c.want())
 	if err != nil {
-		return 0, fmt.Errorf("open bucket %s: %w", c.want(), err)
+		return 0, fmt.Errorf("open bucket %s: %w", c.want(), c.explain(err))
 	}
 	next, err := bucket.Update(ctx, "rollout."+name, encodeSigned(signed), revision)
 	var api *jetstream.APIError
@@ -171,7 +179,7 @@ func (c *Conn) PutRollout(ctx context.Context, name string, signed *release.Sign
 		return 0, ErrRevision
 	}
 	if err != nil {
-		return 0, fmt.Errorf("write rollout %s: %w", name, err)
+		return 0, fmt.Errorf("write rollout %s: %w", name, c.explain(err))
 	}
 	return next, nil
 }
@@ -195,50 +203,20 @@ func (c *Conn) Controlled(name string) bool {
 	return !errors.Is(err, nats.ErrNoResponders)
 }
 
-// Statuses returns the last status of every machine.
-func (c *Conn) Statuses(ctx context.Context) ([]Message, error) {
-	return c.collect(ctx, "KV_"+c.status(), "$KV."+c.status()+".>", jetstream.DeliverLastPerSubjectPolicy, nil)
-}
-
-// Reports returns the reports of machines that match a subject pattern, oldest
-// first, from a time on.
-func (c *Conn) Reports(ctx context.Context, name, machine string, since time.Time) ([]Message, error) {
-	return c.collect(ctx, c.runs(), c.RunSubject(name, machine), jetstream.DeliverByStartTimePolicy, &since)
-}
-
-// collect reads the messages of a stream that are there now, by one ephemeral consumer.
-func (c *Conn) collect(ctx context.Context, stream, subject string, policy jetstream.DeliverPolicy, since *time.Time) ([]Message, error) {
+// Retire removes the status of a machine. Its reports stay until they expire.
+func (c *Conn) Retire(ctx context.Context, machine string) error {
 	js, err := c.jetStream()
 	if err != nil {
-		return nil, err
+		return err
 	}
-	// An ordered consumer would begin anew at each batch, and leave the last one in the server for five minutes.
-	consumer, err := js.CreateOrUpdateConsumer(ctx, stream, jetstream.ConsumerConfig{
-		FilterSubject: subject, DeliverPolicy: policy, OptStartTime: since, AckPolicy: jetstream.AckNonePolicy, MemoryStorage: true,
-	})
+	stream, err := js.Stream(ctx, "KV_"+c.status())
+	if err == nil {
+		err = stream.Purge(ctx, jetstream.WithPurgeSubject(c.StatusSubject(machine)))
+	}
 	if err != nil {
-		return nil, fmt.Errorf("read stream %s: %w", stream, err)
+		return fmt.Errorf("remove the status of %s: %w", machine, c.explain(err))
 	}
-	left := consumer.CachedInfo().NumPending
-	all := make([]Message, 0, left)
-	for left > 0 {
-		batch, err := consumer.Fetch(int(min(left, 1000)), jetstream.FetchMaxWait(5*time.Second))
-		if err != nil {
-			return nil, fmt.Errorf("read stream %s: %w", stream, err)
-		}
-		got := uint64(0)
-		for msg := range batch.Messages() {
-			got++
-			if m := stored(msg); m != nil {
-				all = append(all, *m)
-			}
-		}
-		if got == 0 {
-			return nil, fmt.Errorf("read stream %s: %d messages did not arrive", stream, left)
-		}
-		left -= min(got, left)
-	}
-	return all, nil
+	return nil
 }
 
 // stored returns a message of a consumer, nil for one that was deleted.
@@ -265,7 +243,7 @@ func (c *Conn) Follow(ctx context.Context, name, machine string, since time.Time
 	if err != nil {
 		return fmt.Errorf("follow stream %s: %w", c.runs(), err)
 	}
-	messages, err := consumer.Messages()
+	messages, err := consumer.Messages(c.pullLimit())
 	if err != nil {
 		return fmt.Errorf("follow stream %s: %w", c.runs(), err)
 	}

@@ -14,6 +14,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
+	"github.com/settle-cm/settle/cmd/settle-fleet/internal/source"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/spelling"
 )
@@ -33,6 +34,7 @@ type Config struct {
 	State       string // the agent's own state directory
 	SettleState string // settle's; "" leaves it to settle
 	Settle      string // program
+	Identity    string // private key for encrypted values; "" leaves it to settle
 }
 
 // Release is a name that the machine follows and where its releases come from.
@@ -60,6 +62,11 @@ func Load(path string) (*Config, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read configuration: %w", err)
 	}
+	return parse(path, text)
+}
+
+// parse reads the text of the configuration at a path.
+func parse(path string, text []byte) (*Config, error) {
 	absolute, err := filepath.Abs(path)
 	if err != nil {
 		return nil, fmt.Errorf("read configuration: %w", err)
@@ -128,6 +135,7 @@ var keys = map[string]func(*loader, *yaml.Node){
 	"mode":            (*loader).readMode,
 	"allowed_signers": func(l *loader, n *yaml.Node) { l.Signers = l.path(n) },
 	"state":           func(l *loader, n *yaml.Node) { l.State = l.path(n) },
+	"identity":        func(l *loader, n *yaml.Node) { l.Identity = l.path(n) },
 	"settle_state":    func(l *loader, n *yaml.Node) { l.SettleState = l.path(n) },
 	"settle":          func(l *loader, n *yaml.Node) { l.Settle = l.program(n) },
 }
@@ -212,7 +220,7 @@ func hostName() string {
 // its zero.
 func (l *loader) text(n *yaml.Node) string {
 	if n.Kind != yaml.ScalarNode || n.Tag == "!!null" || n.Value == "" {
-		l.problem(n, "write a text")
+		l.problem(n, "write a string")
 		return ""
 	}
 	return n.Value
@@ -267,7 +275,7 @@ func (l *loader) readFrom(n *yaml.Node) string {
 		l.problem(n, "use https:// instead of http://")
 		return ""
 	case strings.Contains(from, "://"):
-		l.problem(n, "a source is nats, an https URL or a directory, not %q", from)
+		l.problem(n, "a source is nats, an https URL or a directory, not %q", source.Redact(from))
 		return ""
 	}
 	return l.absolute(from)

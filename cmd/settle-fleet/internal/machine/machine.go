@@ -62,7 +62,7 @@ func (id *Identity) Replaces(instance string) bool { return slices.Contains(id.A
 func (s *State) SaveIdentity(id *Identity) error { return s.write("machine.json", id) }
 
 // ErrLocked is returned when another agent works with the same state directory.
-var ErrLocked = errors.New("another agent works with this state directory")
+var ErrLocked = errors.New("another agent is using this state directory")
 
 // Lock keeps other agents out until the returned function is called. With wait
 // it waits for the lock, else it returns ErrLocked.

@@ -218,7 +218,7 @@ func (s *State) putInForce(name, version string) error {
 	before, _ := os.Readlink(filepath.Join(dir, "current")) // "" for the first one
 	next := filepath.Join(dir, "next")
 	if err := os.Remove(next); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("put release in force: %w", err)
+		return fmt.Errorf("make the release current: %w", err)
 	}
 	err := os.Symlink(filepath.Join(version, "tree"), next)
 	if err == nil {
@@ -228,7 +228,7 @@ func (s *State) putInForce(name, version string) error {
 		err = replace.SyncDir(dir)
 	}
 	if err != nil {
-		return fmt.Errorf("put release in force: %w", err)
+		return fmt.Errorf("make the release current: %w", err)
 	}
 	return s.sweep(name, version, filepath.Dir(before))
 }
@@ -242,7 +242,7 @@ func (s *State) sweep(name string, keep ...string) error {
 	}
 	entries, err := os.ReadDir(s.nameDir(name))
 	if err != nil {
-		return fmt.Errorf("sweep releases: %w", err)
+		return fmt.Errorf("remove old releases: %w", err)
 	}
 	kept := map[int64]string{}
 	for version, digest := range known.Kept {
@@ -259,7 +259,7 @@ func (s *State) sweep(name string, keep ...string) error {
 	for _, entry := range entries {
 		if strings.HasPrefix(entry.Name(), "v") && entry.IsDir() && !slices.Contains(keep, entry.Name()) {
 			if err := os.RemoveAll(filepath.Join(s.nameDir(name), entry.Name())); err != nil {
-				return fmt.Errorf("sweep releases: %w", err)
+				return fmt.Errorf("remove old releases: %w", err)
 			}
 		}
 	}

@@ -1,103 +1,158 @@
-// Package packing checks a directory before it becomes a bundle: its manifest
-// with the values of every machine, and paths that would lose their meaning.
+// Package packing checks a directory before it becomes a bundle: its manifest with the values
+// of every machine, paths that would lose their meaning, and secrets that every machine could read.
 package packing
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/bundle"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/runner"
 )
 
-// Check validates the manifest of a directory with the values of each host in
-// hosts/, and refuses paths that are relative to the manifest unless
-// allowRelative is set: each version has a directory of its own, so such a path
-// would begin anew with every release.
-func Check(ctx context.Context, settle *runner.Settle, dir string, allowRelative bool) error {
+// Options say how a directory is checked.
+type Options struct {
+	Settle *runner.Settle
+	// AllowRelative accepts paths that are relative to the manifest. Each version has a directory
+	// of its own, so such a path begins anew with every release.
+	AllowRelative bool
+	OwnKeys       []OwnKey
+}
+
+// Checked is a directory that can be packed.
+type Checked struct {
+	Files     []string // from its top
+	Warnings  []string
+	Encrypted bool // machines get encrypted files of values
+}
+
+// checker checks one directory.
+type checker struct {
+	Options
+	Checked
+	dir       string
+	variables map[string]variable
+}
+
+// Check validates the manifest of a directory with the values of each host in hosts/. It needs no
+// key for encrypted files.
+func Check(ctx context.Context, dir string, o Options) (*Checked, error) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
-		return fmt.Errorf("pack: %w", err)
+		return nil, fmt.Errorf("pack: %w", err)
 	}
 	defer root.Close()
+	c := &checker{Options: o, dir: dir}
 	name, err := bundle.FindManifest(root)
+	if err == nil {
+		c.Files, err = bundle.Files(dir)
+	}
+	if err == nil {
+		err = c.checkKeys()
+	}
 	if err != nil {
-		return fmt.Errorf("pack %s: %w", dir, err)
+		return nil, fmt.Errorf("pack %s: %w", dir, err)
 	}
-	hosts, err := filepath.Glob(filepath.Join(dir, "hosts", "*.yaml"))
-	if err != nil {
-		return fmt.Errorf("pack: %w", err)
+	c.checkSecrets(name)
+	for _, values := range variants(dir) {
+		if err := c.checkVariant(ctx, runner.Manifest{Path: filepath.Join(dir, name), Values: values}); err != nil {
+			if len(values) > 0 {
+				err = fmt.Errorf("with %s:\n%w", strings.Join(values, ", "), err)
+			}
+			return nil, err
+		}
 	}
-	shared := sharedValues(dir)
-	variants := make([]runner.Manifest, 0, len(hosts)+1)
-	for _, host := range hosts {
-		variants = append(variants, runner.Manifest{Path: filepath.Join(dir, name), Values: append(shared[:len(shared):len(shared)], host)})
+	return &c.Checked, nil
+}
+
+func (c *checker) warn(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(c.Warnings, text) {
+		c.Warnings = append(c.Warnings, text)
 	}
-	if len(hosts) == 0 {
-		variants = append(variants, runner.Manifest{Path: filepath.Join(dir, name), Values: shared})
+}
+
+func isEncrypted(file string) bool { return strings.HasSuffix(file, ".yaml"+bundle.Encrypted) }
+
+// variants returns the files of values for each host, or those of all machines when there are no
+// hosts. Which groups a host belongs to is only known on the host, so all are taken.
+func variants(dir string) (all [][]string) {
+	shared := slices.Concat(slices.Concat(valueFiles(dir, ".", "common.yaml")...), slices.Concat(valueFiles(dir, "groups", "*.yaml")...))
+	for _, own := range valueFiles(dir, "hosts", "*.yaml") {
+		all = append(all, slices.Concat(shared, own))
 	}
-	for _, m := range variants {
-		if err := checkVariant(ctx, settle, m, allowRelative); err != nil {
+	if all == nil {
+		return [][]string{shared}
+	}
+	return all
+}
+
+// valueFiles returns the files below dir that match a pattern, each with its encrypted file.
+func valueFiles(dir, below, pattern string) (all [][]string) {
+	entries, _ := os.ReadDir(filepath.Join(dir, below)) // it may be missing, and packing reports other errors
+	at := map[string]int{}
+	for _, entry := range entries {
+		plain := strings.TrimSuffix(entry.Name(), bundle.Encrypted)
+		path := filepath.Join(dir, below, entry.Name())
+		matches, _ := filepath.Match(pattern, plain) // the pattern is fixed
+		if info, err := os.Stat(path); !matches || err != nil || !info.Mode().IsRegular() {
+			continue
+		}
+		if _, known := at[plain]; !known {
+			at[plain], all = len(all), append(all, nil)
+		}
+		all[at[plain]] = append(all[at[plain]], path)
+	}
+	return all
+}
+
+// checkVariant validates the manifest as one host will see it. settle renders only valid manifests
+// whose values it can read, and validate explains the problems of others.
+func (c *checker) checkVariant(ctx context.Context, m runner.Manifest) error {
+	plain := runner.Manifest{Path: m.Path, Values: slices.DeleteFunc(slices.Clone(m.Values), isEncrypted)}
+	encrypted := len(plain.Values) < len(m.Values)
+	c.Encrypted = c.Encrypted || encrypted
+	rendered, err := c.Settle.Render(ctx, plain)
+	if err != nil || encrypted {
+		if err := c.validate(ctx, m); err != nil {
 			return err
 		}
+	}
+	if c.AllowRelative {
+		return nil
+	}
+	if err != nil {
+		settle, _ := c.withStandIns(func(variable) bool { return true })
+		rendered, err = settle.Render(ctx, plain)
+	}
+	if err != nil {
+		c.warn("relative paths were not looked for: the manifest cannot be rendered without its secret values")
+		return ctx.Err()
+	}
+	if err := bundle.CheckRelative(rendered); err != nil {
+		return errors.Join(err, errors.New("each release has a directory of its own: write absolute paths, or give --allow-relative"))
 	}
 	return nil
 }
 
-// CheckKey refuses a directory that holds the file of a private signing key. key may name the
-// public part, as for ssh-keygen. Files are compared, because paths may lead through links.
-func CheckKey(dir, key string) error {
-	private, err := os.Stat(strings.TrimSuffix(key, ".pub"))
-	if err != nil {
-		return nil // an ssh-agent has it, or signing will fail
-	}
-	return fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || name == ".git" && entry.IsDir() {
-			return fs.SkipDir // bundle.Pack reports the one and leaves out the other
-		}
-		if info, err := entry.Info(); err == nil && os.SameFile(info, private) {
-			return fmt.Errorf("pack %s: %q is the private signing key, and every machine would get it: move it out of the directory", dir, name)
-		}
-		return nil
+// validate accepts a manifest that lacks only secrets: the machines may have them.
+func (c *checker) validate(ctx context.Context, m runner.Manifest) error {
+	err := c.Settle.Validate(ctx, m)
+	settle, names := c.withStandIns(func(v variable) bool {
+		return v.Secret && !slices.ContainsFunc(v.given, func(file string) bool { return slices.Contains(m.Values, file) })
 	})
-}
-
-// sharedValues returns the files of values that are not one host's. Which
-// groups a host belongs to is only known on the host, so all are taken.
-func sharedValues(dir string) []string {
-	var files []string
-	if common := filepath.Join(dir, "common.yaml"); fileExists(common) {
-		files = append(files, common)
+	if err == nil || len(names) == 0 {
+		return err
 	}
-	groups, _ := filepath.Glob(filepath.Join(dir, "groups", "*.yaml")) // the pattern is fixed
-	return append(files, groups...)
-}
-
-func fileExists(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.Mode().IsRegular()
-}
-
-// checkVariant validates the manifest as one host will see it. settle renders only valid manifests, and
-// validate explains the problems of others.
-func checkVariant(ctx context.Context, settle *runner.Settle, m runner.Manifest, allowRelative bool) error {
-	rendered, err := settle.Render(ctx, m)
-	switch {
-	case err != nil:
-		err = cmp.Or(settle.Validate(ctx, m), err)
-	case !allowRelative:
-		if err = bundle.CheckRelative(rendered); err != nil {
-			err = errors.Join(err, errors.New("each release has a directory of its own: write absolute paths, or give --allow-relative"))
-		}
+	if err := settle.Validate(ctx, m); err != nil {
+		return fmt.Errorf("%w\nthis was checked with a stand-in for the secret %s: set SETTLE_VAR_%s to check with another value", err, strings.Join(names, ", "), names[0])
 	}
-	if err != nil && len(m.Values) > 0 {
-		return fmt.Errorf("with %s:\n%w", strings.Join(m.Values, ", "), err)
+	for _, name := range names {
+		c.warn("the release has no value for the secret %s: a machine refuses it unless its agent has SETTLE_VAR_%[1]s in its environment", name)
 	}
-	return err
+	return nil
 }

@@ -47,7 +47,7 @@ type Failure struct {
 	Machines []string
 }
 
-// Silent is a machine that was not heard for two intervals.
+// Silent is a machine whose agent was stopped, or has not reported for two intervals.
 type Silent struct {
 	Machine string
 	Since   time.Time
@@ -56,7 +56,8 @@ type Silent struct {
 // Row is one release on one machine.
 type Row struct {
 	Machine, Release, State string
-	Bad                     bool
+	Bad, Behind             bool
+	Contact, Agent, Labels  string
 	Notes                   string
 	Report                  string // the text of the last report, "" when the page does not hold it
 	Run                     string // id of the last run, "" without one
@@ -112,7 +113,7 @@ func (w *writer) head(f *Fleet) {
 	w.put("<title>fleet %s: %s</title>\n<style>", f.Name, verdict)
 	w.WriteString(css + "</style>\n</head>\n<body>\n<main>\n")
 	w.put("<header class=\"top\"><div><p class=\"soft\">settle-fleet machines %s</p><h1>%s</h1></div><p class=\"verdict %s\">%s</p></header>\n", f.Selector, f.Name, tone, verdict)
-	w.put("<p class=\"soft\">%s, as the broker has it at %s UTC</p>\n", model.CountNoun(f.Machines, "machine"), f.At.UTC().Format(timeForm))
+	w.put("<p class=\"soft\">%s, as reported until %s UTC</p>\n", model.CountNoun(f.Machines, "machine"), f.At.UTC().Format(timeForm))
 }
 
 func (w *writer) counts(f *Fleet) {
@@ -179,7 +180,7 @@ const maxReport = 16 << 10
 // rows writes the table. A row links to its last report, or has the command that shows it.
 func (w *writer) rows(f *Fleet) {
 	w.WriteString("<section><div class=\"tools\"><h2>Machines</h2><input type=\"search\" id=\"find\" placeholder=\"Find: name, state, reason\" aria-label=\"Find machines\"><span id=\"shown\" class=\"soft\" role=\"status\"></span></div>\n")
-	w.WriteString("<table><thead><tr><th>machine</th><th>release</th><th>state</th><th>notes</th><th>last report</th></tr></thead><tbody>\n")
+	w.WriteString("<table><thead><tr><th>machine</th><th>release</th><th>state</th><th>notes</th><th>last report</th><th>last contact</th><th>agent</th><th>labels</th></tr></thead><tbody>\n")
 	last := ""
 	for i, r := range f.Rows {
 		w.WriteString("<tr")
@@ -190,13 +191,16 @@ func (w *writer) rows(f *Fleet) {
 		if r.Bad {
 			w.WriteString(" class=\"bad\"")
 		}
+		if r.Behind {
+			r.Release += ", behind"
+		}
 		w.put("><td>%s</td><td>%s</td><td>%s</td><td>%s</td><td>", r.Machine, r.Release, r.State, r.Notes)
 		if r.Report != "" {
 			w.put("<a href=\"#r-%d\">show</a>", i)
 		} else if r.Run != "" {
 			w.put("<code>settle-fleet show %s %s</code>", r.Machine, r.Run)
 		}
-		w.WriteString("</td></tr>\n")
+		w.put("</td><td>%s</td><td>%s</td><td>%s</td></tr>\n", r.Contact, r.Agent, r.Labels)
 	}
 	w.WriteString("</tbody></table></section>\n")
 	for i, r := range f.Rows {

@@ -27,9 +27,9 @@ func (k *Known) Accept(r *Release, fleet, name string, now time.Time, revert boo
 	digest, kept := k.Kept[r.Version]
 	switch {
 	case r.Version == k.Highest && r.Digest != k.Digest, kept && digest != r.Digest:
-		return fmt.Errorf("%s names another bundle than before: a version is never used twice", r)
+		return fmt.Errorf("%s names a different bundle than before: a version is never used twice", r)
 	case r.Version < k.Highest && !(revert && r.Version == k.MayRevert):
-		return fmt.Errorf("%s is older than %s@%d, which this machine has had: publish it again under a new version", r, name, k.Highest)
+		return fmt.Errorf("%s is older than %s@%d, which this machine has had: to go back, use settle-fleet publish --renew %[1]s", r, name, k.Highest)
 	case kept:
 		return nil // it was verified when it was taken up; its expiry no longer counts
 	case r.Expired(now):
@@ -54,7 +54,7 @@ func (k *Known) AcceptRollout(text []byte, r *Rollout, fleet, name string) error
 	case r.N < k.RolloutN:
 		return fmt.Errorf("the rollout has n %d, older than %d, which this machine has seen", r.N, k.RolloutN)
 	case r.N == k.RolloutN && sumText(text) != k.RolloutSum:
-		return fmt.Errorf("the rollout with n %d is another text than before", r.N)
+		return fmt.Errorf("the rollout with n %d differs from the one that this machine has seen", r.N)
 	}
 	return nil
 }

@@ -125,14 +125,14 @@ func TestAccept(t *testing.T) {
 		"the first":                 {now: now},
 		"a newer":                   {known: Known{Highest: 16}, now: now},
 		"the same again":            {known: Known{Highest: 17, Digest: digest}, now: now},
-		"another bundle":            {known: Known{Highest: 17, Digest: other}, now: now, want: "web@17 names another bundle than before: a version is never used twice"},
-		"an older":                  {known: Known{Highest: 18}, now: now, want: "web@17 is older than web@18, which this machine has had: publish it again under a new version"},
+		"another bundle":            {known: Known{Highest: 17, Digest: other}, now: now, want: "web@17 names a different bundle than before: a version is never used twice"},
+		"an older":                  {known: Known{Highest: 18}, now: now, want: "web@17 is older than web@18, which this machine has had: to go back, use settle-fleet publish --renew web@17"},
 		"an older that is reverted": {known: Known{Highest: 18, MayRevert: 17, Kept: map[int64]string{17: digest}}, now: now, revert: true},
-		"a revert not allowed":      {known: Known{Highest: 18, MayRevert: 16}, now: now, revert: true, want: "web@17 is older than web@18, which this machine has had: publish it again under a new version"},
-		"an older without a revert": {known: Known{Highest: 18, MayRevert: 17, Kept: map[int64]string{17: digest}}, now: now, want: "web@17 is older than web@18, which this machine has had: publish it again under a new version"},
+		"a revert not allowed":      {known: Known{Highest: 18, MayRevert: 16}, now: now, revert: true, want: "web@17 is older than web@18, which this machine has had: to go back, use settle-fleet publish --renew web@17"},
+		"an older without a revert": {known: Known{Highest: 18, MayRevert: 17, Kept: map[int64]string{17: digest}}, now: now, want: "web@17 is older than web@18, which this machine has had: to go back, use settle-fleet publish --renew web@17"},
 		"expired":                   {now: now.AddDate(1, 0, 0), want: "web@17 expired at 2027-02-01T00:00:00Z: publish it again"},
 		"expired and kept":          {known: Known{Highest: 18, MayRevert: 17, Kept: map[int64]string{17: digest}}, now: now.AddDate(1, 0, 0), revert: true},
-		"kept with another digest":  {known: Known{Highest: 18, MayRevert: 17, Kept: map[int64]string{17: other}}, now: now, revert: true, want: "web@17 names another bundle than before: a version is never used twice"},
+		"kept with another digest":  {known: Known{Highest: 18, MayRevert: 17, Kept: map[int64]string{17: other}}, now: now, revert: true, want: "web@17 names a different bundle than before: a version is never used twice"},
 		"a clock a year behind":     {now: now.AddDate(-1, 0, 0)},
 		"another fleet":             {now: now, change: func(r *Release) { r.Fleet = "test" }, want: "web@17 is for fleet test, not for web of fleet prod"},
 		"another name":              {now: now, change: func(r *Release) { r.Name = "base" }, want: "base@17 is for fleet prod, not for web of fleet prod"},
@@ -172,9 +172,9 @@ func TestAcceptRollout(t *testing.T) {
 	older, changed, foreign := *r, *r, *r
 	older.N, changed.Version, foreign.Fleet = 4, 18, "test"
 	for want, r := range map[string]*Rollout{
-		"the rollout has n 4, older than 5, which this machine has seen":  &older,
-		"the rollout with n 5 is another text than before":                &changed,
-		"the rollout is for web of fleet test, not for web of fleet prod": &foreign,
+		"the rollout has n 4, older than 5, which this machine has seen":       &older,
+		"the rollout with n 5 differs from the one that this machine has seen": &changed,
+		"the rollout is for web of fleet test, not for web of fleet prod":      &foreign,
 	} {
 		if err := k.AcceptRollout(r.Encode(), r, "prod", "web"); err == nil || err.Error() != want {
 			t.Errorf("says %v, want %s", err, want)

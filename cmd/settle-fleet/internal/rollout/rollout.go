@@ -32,10 +32,15 @@ const Pace = 5 * time.Millisecond
 type Machine struct {
 	Name   string
 	Labels map[string]string
-	Silent bool
 	Status status.Release
-	Seen   time.Time // the machine's clock
-	Told   time.Time // the broker's
+
+	Listens bool      // its agent answers a roll call
+	Silent  bool      // by its status, or because it has missed a roll call
+	Missed  time.Time // when it first missed a roll call; zero when it did not
+	Away    bool      // it has been silent since before the rollout began
+
+	Seen time.Time // the machine's clock
+	Told time.Time // the broker's
 }
 
 // Answer is how a machine of an open wave stands.
@@ -47,7 +52,8 @@ const (
 	Soaking Answer = "soaking"
 	Failed  Answer = "failed"
 	Waiting Answer = "waiting"
-	Absent  Answer = "absent" // silent: it is never waited for
+	Stopped Answer = "stopped" // after it took the release: it is waited for
+	Absent  Answer = "absent"  // silent without the release: it is never waited for
 )
 
 // Tally is the answers of the machines that a rollout is open to, by name.
@@ -154,130 +160,33 @@ func OpenWave(r *release.Rollout, machines []Machine) *release.Rollout {
 	return &next
 }
 
-// Count returns how the machines stand that a rollout is open to.
-func Count(r *release.Rollout, machines []Machine, opened, now time.Time) Tally {
-	soak, _ := model.ParseDuration(r.Soak) // Check has seen it
-	if r.State == release.Done {
-		soak = 0 // nothing waits for it any more
-	}
-	before := lastWave(r, machines)
-	t := Tally{}
-	for i := range machines {
-		m := &machines[i]
-		if !r.IsOpen(m.Name, m.Labels) {
-			continue
+// DropEmptyWaves returns the waves without those that would add no machine to the wave before.
+func DropEmptyWaves(r *release.Rollout, machines []Machine) (waves []string) {
+	total, open := 0, 0
+	for _, m := range machines {
+		if r.Selects(m.Name, m.Labels) && !r.IsFirst(m.Name, m.Labels) {
+			total++
 		}
-		since := opened
-		if before.IsOpen(m.Name, m.Labels) {
-			since = time.Time{} // it has soaked in its own wave
+	}
+	for i, wave := range r.Waves {
+		size, _ := waveSize(wave, total) // Check has seen it
+		if size > open || i == 0 || i == len(r.Waves)-1 || len(machines) == 0 {
+			waves, open = append(waves, wave), size
 		}
-		a := answer(r, m, soak, since, now)
-		if a == Waiting && (r.State == release.Halted || r.State == release.Aborted) {
-			continue // it does not take the version any more, or has gone back
-		}
-		t[a] = append(t[a], m.Name)
 	}
-	return t
+	return waves
 }
 
-// lastWave returns the rollout as it was in the wave before, worked out from the machines of now.
-func lastWave(r *release.Rollout, machines []Machine) *release.Rollout {
-	before := *r
-	before.State, before.Open, before.Wave = release.Running, 0, r.Wave-2
-	if before.Wave < 0 {
-		return &before
-	}
-	return OpenWave(&before, machines)
-}
+// maxNames is how many machines a message names.
+const maxNames = 5
 
-// Refuses reports whether a machine refuses a rollout or its release. The refusal of an earlier
-// rollout does not count, but the write that ends a rollout keeps those of its last wave.
-func Refuses(r *release.Rollout, s *status.Release) bool {
-	no := s.Refused
-	return no != nil && (no.Version == r.Version || no.N == r.N || no.N > 0 && no.N == r.N-1 && r.State != release.Running)
-}
-
-func answer(r *release.Rollout, m *Machine, soak time.Duration, opened, now time.Time) Answer {
-	s := &m.Status
-	refused := Refuses(r, s)
-	switch {
-	case m.Silent:
-		return Absent
-	case s.Version == r.Version && s.State == status.Failed, refused && s.Version != r.Version:
-		return Failed
-	case s.Version != r.Version || s.State != status.OK:
-		return Waiting
+// Names lists machines in a message. A line for 10,000 machines has to stay a line.
+func Names(machines []string) string {
+	text := strings.Join(machines[:min(len(machines), maxNames)], ", ")
+	if more := len(machines) - maxNames; more > 0 {
+		text += fmt.Sprintf(" and %d more", more)
 	}
-	// Only differences of one clock count: a machine's own, and the broker's.
-	good := min(m.Seen.Sub(s.Good)+now.Sub(m.Told), now.Sub(opened))
-	if good < soak {
-		return Soaking
-	}
-	return Done
-}
-
-// Advance returns the rollout as it should be next, and why; nil while it has
-// to wait. opened is when the rollout was written last, by the broker's clock.
-func Advance(r *release.Rollout, machines []Machine, opened, now time.Time) (*release.Rollout, string) {
-	if r.State != release.Running {
-		return nil, "it is " + r.State
-	}
-	if r.Wave == 0 {
-		return OpenWave(r, machines), "wave 1 opens"
-	}
-	t := Count(r, machines, opened, now)
-	wait, _ := model.ParseDuration(r.Wait) // Check has seen it
-	ok, failed := len(t[Done])+len(t[Soaking]), len(t[Failed])
-	present := ok + failed + len(t[Waiting])
-	if reason := tooManyFailures(r, ok, failed, present); reason != "" {
-		return halt(r, reason), reason
-	}
-	over := now.Sub(opened) >= wait
-	finished := len(t[Done])
-	if tooMany, _ := exceeds(r.MaxFailures, failed, ok+failed); !tooMany {
-		finished += failed
-	}
-	switch {
-	case over && present == 0:
-		reason := fmt.Sprintf("after %s no machine of wave %d has answered", r.Wait, r.Wave)
-		return halt(r, reason), reason
-	case finished == present && present > 0:
-	case over && finished*100 >= enough*present:
-	case over && len(t[Waiting]) > 0:
-		reason := fmt.Sprintf("after %s only %d of %d machines are done", r.Wait, len(t[Done]), present)
-		return halt(r, reason), reason
-	default:
-		return nil, fmt.Sprintf("wave %d: %d done, %d soaking, %d failed, %d waiting, %d absent", r.Wave, len(t[Done]), len(t[Soaking]), failed, len(t[Waiting]), len(t[Absent]))
-	}
-	if r.Wave == len(r.Waves) {
-		if ok == 0 {
-			const reason = "the release has succeeded on no machine"
-			return halt(r, reason), reason
-		}
-		next := *r
-		next.N, next.State, next.Open = r.N+1, release.Done, release.EverythingOpen
-		return &next, "all waves are done"
-	}
-	return OpenWave(r, machines), fmt.Sprintf("wave %d opens", r.Wave+1)
-}
-
-// tooManyFailures returns why a rollout has to halt, "" when it may go on.
-func tooManyFailures(r *release.Rollout, ok, failed, present int) string {
-	reason := fmt.Sprintf("%d of %d machines failed", failed, ok+failed)
-	if failed > 0 && r.Waves[r.Wave-1] == FirstWave {
-		return reason
-	}
-	tooMany, _ := exceeds(r.MaxFailures, failed, ok+failed) // Check has seen it
-	if tooMany && ok+failed >= min(r.MinAnswers, present) {
-		return reason
-	}
-	return ""
-}
-
-func halt(r *release.Rollout, reason string) *release.Rollout {
-	next := *r
-	next.N, next.State, next.Halted = r.N+1, release.Halted, reason
-	return &next
+	return text
 }
 
 // Group is machines that fail in the same way.

@@ -39,6 +39,22 @@ func take(r *release.Rollout, machines []Machine, state string, at time.Time) {
 	}
 }
 
+// rerun has machines run again, with the result that they have.
+func rerun(machines []Machine, at time.Time) {
+	for i := range machines {
+		machines[i].Status.Run, machines[i].Told, machines[i].Seen = &status.Run{Started: at}, at, at
+	}
+}
+
+func TestWavesThatAddNoMachineAreDropped(t *testing.T) {
+	t.Parallel()
+	for n, want := range map[int]string{0: "[1 10% 50% 100%]", 1: "[1 100%]", 3: "[1 50% 100%]", 30: "[1 10% 50% 100%]"} {
+		if got := fmt.Sprint(DropEmptyWaves(example("1", "10%", "50%", "100%"), fleet(n))); got != want {
+			t.Errorf("%d machines have the waves %s, want %s", n, got, want)
+		}
+	}
+}
+
 func TestWavesOpenToTheirShare(t *testing.T) {
 	t.Parallel()
 	r := example("1", "10%", "50%", "100%")
@@ -78,7 +94,7 @@ func TestAdvance(t *testing.T) {
 		state  string // "" when it has to wait
 		why    string
 	}{
-		"a failure":            {func(r *release.Rollout, m []Machine) { m[3].Status.State = status.Failed }, time.Minute, release.Halted, "1 of 10 machines failed"},
+		"a failure":            {func(r *release.Rollout, m []Machine) { m[3].Status.State = status.Failed }, time.Minute, release.Halted, "1 of 10 machines failed: web3"},
 		"an allowed failure":   {func(r *release.Rollout, m []Machine) { r.MaxFailures = "1"; m[3].Status.State = status.Failed }, time.Minute, release.Done, "all waves are done"},
 		"and the time is over": {func(r *release.Rollout, m []Machine) { r.MaxFailures = "10%"; m[3].Status.State = status.Failed }, time.Hour, release.Done, "all waves are done"},
 		"an allowed failure and a slow machine": {func(r *release.Rollout, m []Machine) {
@@ -86,7 +102,7 @@ func TestAdvance(t *testing.T) {
 		}, time.Hour, release.Done, "all waves are done"},
 		"nothing but allowed failures": {func(r *release.Rollout, m []Machine) {
 			r.MaxFailures, r.Selector, m[3].Status.State = "1", "web3", status.Failed
-		}, time.Minute, release.Halted, "the release has succeeded on no machine"},
+		}, time.Minute, release.Halted, "the release has succeeded on no machine: it failed on web3"},
 		"too few answers": {func(r *release.Rollout, m []Machine) {
 			r.MinAnswers = 5
 			for i := range m {
@@ -94,10 +110,10 @@ func TestAdvance(t *testing.T) {
 			}
 			m[0].Status = status.Release{Version: 17, State: status.Failed}
 		}, time.Minute, "", "wave 1: 0 done, 0 soaking, 1 failed, 9 waiting, 0 absent"},
-		"fewer machines than answers": {func(r *release.Rollout, m []Machine) { r.MinAnswers = 50; m[3].Status.State = status.Failed }, time.Minute, release.Halted, "1 of 10 machines failed"},
+		"fewer machines than answers": {func(r *release.Rollout, m []Machine) { r.MinAnswers = 50; m[3].Status.State = status.Failed }, time.Minute, release.Halted, "1 of 10 machines failed: web3"},
 		"refused": {func(r *release.Rollout, m []Machine) {
 			m[2].Status = status.Release{Version: 16, State: status.OK, Refused: &status.Refused{Version: 17}}
-		}, time.Minute, release.Halted, "1 of 10 machines failed"},
+		}, time.Minute, release.Halted, "1 of 10 machines failed: web2"},
 		"refused an earlier rollout": {func(r *release.Rollout, m []Machine) {
 			m[2].Status = status.Release{Version: 16, State: status.OK, Refused: &status.Refused{N: r.N - 1}}
 		}, time.Minute, "", "wave 1: 9 done, 0 soaking, 0 failed, 1 waiting, 0 absent"},
@@ -106,19 +122,40 @@ func TestAdvance(t *testing.T) {
 		"silent":  {func(r *release.Rollout, m []Machine) { m[2].Silent = true; m[2].Status.Version = 16 }, time.Minute, release.Done, "all waves are done"},
 		"all silent": {func(r *release.Rollout, m []Machine) {
 			for i := range m {
-				m[i].Silent = true
+				m[i].Silent, m[i].Away = true, true
 			}
 		}, time.Minute, "", "wave 1: 0 done, 0 soaking, 0 failed, 0 waiting, 10 absent"},
 		"a silent canary": {func(r *release.Rollout, m []Machine) {
-			r.Waves, r.First, r.Open, m[2].Silent = []string{FirstWave, "100%"}, []string{"web2"}, 0, true
-		}, time.Hour, release.Halted, "after 15m no machine of wave 1 has answered"},
-		"soaking": {func(r *release.Rollout, m []Machine) { r.Soak = "10m" }, time.Minute, "", "wave 1: 0 done, 10 soaking, 0 failed, 0 waiting, 0 absent"},
-		"soaked":  {func(r *release.Rollout, m []Machine) { r.Soak = "10m" }, 10 * time.Minute, release.Done, "all waves are done"},
+			r.Waves, r.First, r.Open, m[2].Silent, m[2].Status.Version = []string{FirstWave, "100%"}, []string{"web2"}, 0, true, 16
+		}, time.Hour, release.Halted, "after 15m no machine of wave 1 has answered: web2"},
+		"and it is not waited for": {func(r *release.Rollout, m []Machine) {
+			r.Waves, r.First, r.Open, m[2].Silent, m[2].Status.Version = []string{FirstWave, "100%"}, []string{"web2"}, 0, true, 16
+		}, time.Second, release.Halted, "the machines of --first are down, and nothing else would test the release: web2"},
+		"soaking":                     {func(r *release.Rollout, m []Machine) { r.Soak = "10m" }, time.Minute, "", "wave 1: 0 done, 10 soaking, 0 failed, 0 waiting, 0 absent"},
+		"soaked, and not run again":   {func(r *release.Rollout, m []Machine) { r.Soak = "10m" }, 20 * time.Minute, "", "wave 1: 0 done, 10 soaking, 0 failed, 0 waiting, 0 absent"},
+		"run again too early":         {func(r *release.Rollout, m []Machine) { r.Soak = "10m"; rerun(m, start.Add(9*time.Minute)) }, 11 * time.Minute, "", "wave 1: 0 done, 10 soaking, 0 failed, 0 waiting, 0 absent"},
+		"soaked":                      {func(r *release.Rollout, m []Machine) { r.Soak = "10m"; rerun(m, start.Add(10*time.Minute)) }, 10 * time.Minute, release.Done, "all waves are done"},
+		"one is never run again":      {func(r *release.Rollout, m []Machine) { r.Soak = "10m"; rerun(m[1:], start.Add(10*time.Minute)) }, time.Hour, release.Halted, "web0 did not run again within 15m after the soak"},
+		"a soak longer than the wait": {func(r *release.Rollout, m []Machine) { r.Soak, m[1].Status.Version = "1h", 16 }, 20 * time.Minute, "", "wave 1: 0 done, 9 soaking, 0 failed, 1 waiting, 0 absent"},
+		"failed and silent":           {func(r *release.Rollout, m []Machine) { m[2].Silent, m[2].Status.State = true, status.Failed }, time.Minute, release.Halted, "1 of 10 machines failed: web2"},
+		"stopped with the release":    {func(r *release.Rollout, m []Machine) { m[2].Silent = true }, time.Minute, "", "wave 1: 9 done, 0 soaking, 0 failed, 0 waiting, 0 absent, 1 stopped (web2)"},
+		"and it stays away":           {func(r *release.Rollout, m []Machine) { m[2].Silent = true }, time.Hour, release.Halted, "web2 stopped after taking the release, and did not return within 15m"},
+		"and that is allowed":         {func(r *release.Rollout, m []Machine) { r.MaxFailures, m[2].Silent = "1", true }, time.Hour, release.Done, "all waves are done"},
+		"it has only just missed a roll call": {func(r *release.Rollout, m []Machine) {
+			m[2].Silent, m[2].Missed = true, start.Add(59*time.Minute)
+		}, time.Hour, "", "wave 1: 9 done, 0 soaking, 0 failed, 0 waiting, 0 absent, 1 stopped (web2)"},
+		"interrupted": {func(r *release.Rollout, m []Machine) {
+			m[2].Status.State, m[2].Status.Run = status.Failed, &status.Run{Exit: 143}
+		}, time.Minute, "", "wave 1: 9 done, 0 soaking, 0 failed, 0 waiting, 0 absent, 1 stopped (web2)"},
+		"a new agent has not reported": {func(r *release.Rollout, m []Machine) { m[2].Status.State = status.Restarting }, time.Minute, "", "wave 1: 9 done, 0 soaking, 0 failed, 1 waiting, 0 absent"},
+		"too few answers when the time is over": {func(r *release.Rollout, m []Machine) {
+			r.MinAnswers, m[1].Status.Version, m[2].Status.State = 50, 16, status.Failed
+		}, time.Hour, release.Halted, "1 of 9 machines failed: web2"},
 		"a clock a year off": {func(r *release.Rollout, m []Machine) {
 			r.Soak = "10m"
 			m[1].Seen, m[1].Status.Good = m[1].Seen.AddDate(1, 0, 0), m[1].Status.Good.AddDate(1, 0, 0)
 		}, time.Minute, "", "wave 1: 0 done, 10 soaking, 0 failed, 0 waiting, 0 absent"},
-		"too slow":              {func(r *release.Rollout, m []Machine) { m[1].Status.Version, m[2].Status.Version = 16, 16 }, time.Hour, release.Halted, "after 15m only 8 of 10 machines are done"},
+		"too slow":              {func(r *release.Rollout, m []Machine) { m[1].Status.Version, m[2].Status.Version = 16, 16 }, time.Hour, release.Halted, "after 15m only 8 of 10 machines are done: waiting for web1, web2"},
 		"paused by an operator": {func(r *release.Rollout, m []Machine) { r.State = release.Paused }, time.Hour, "", "it is paused"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -148,6 +185,10 @@ func TestMachinesSoakOnce(t *testing.T) {
 	r = OpenWave(r, machines)
 	take(r, machines, status.OK, start)
 	now := start.Add(10 * time.Minute)
+	if due := Look(r, machines, start, now).Due; len(due) != 3 {
+		t.Errorf("at the end of the soak %v have to run", due)
+	}
+	rerun(machines, now)
 	r, _ = Advance(r, machines, start, now)
 	take(r, machines, status.OK, now)
 	if got := Count(r, machines, now, now.Add(time.Minute)); len(got[Done]) != 3 || len(got[Soaking]) != 2 {
@@ -179,10 +220,14 @@ func TestNamedCanariesHaltAtTheirFirstFailure(t *testing.T) {
 // controller that is killed at any step. The same seed gives the same run.
 func TestInvariantsOfRandomRollouts(t *testing.T) {
 	t.Parallel()
+	largest := uint64(3)
+	if testing.Short() {
+		largest = 2
+	}
 	for seed := range uint64(120) {
 		n := func() int { // small fleets have the odd sizes of waves, so they are more frequent
 			random := rand.New(rand.NewPCG(seed, 8))
-			return 1 + random.IntN([]int{5, 50, 500, 5000}[min(seed%10/3, 3)])
+			return 1 + random.IntN([]int{5, 50, 500, 5000}[min(seed%10/3, largest)])
 		}()
 		trace := simulate(t, seed, rand.New(rand.NewPCG(seed, 7)), fleet(n))
 		if seed%20 == 0 && simulate(t, seed, rand.New(rand.NewPCG(seed, 7)), fleet(n)) != trace {

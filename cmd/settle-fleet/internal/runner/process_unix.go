@@ -8,10 +8,10 @@ import (
 	"syscall"
 )
 
-// leaveGroup gives settle a process group of its own. Ctrl-C in a terminal
-// reaches a whole group, and a second signal would hurry settle: only the agent
-// passes signals on.
-func leaveGroup(cmd *exec.Cmd) { cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} }
+// leaveGroup gives settle a session of its own. Ctrl-C in a terminal reaches a whole group,
+// and a second signal would hurry settle: only the agent passes signals on. Without a
+// terminal, settle also cannot wait for a passphrase.
+func leaveGroup(cmd *exec.Cmd) { cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true} }
 
 // signalOf returns the signal that ended a process, 0 for none.
 func signalOf(state *os.ProcessState) int {

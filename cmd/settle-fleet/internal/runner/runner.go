@@ -17,6 +17,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/escape"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/told"
 	"github.com/settle-cm/settle/model"
 )
@@ -39,6 +40,7 @@ type Settle struct {
 	Path     string
 	StateDir string // "" leaves it to settle
 	Out, Err io.Writer
+	Env      []string // added to the environment, as NAME=VALUE
 }
 
 // Manifest is a manifest with its files of values, as settle takes them.
@@ -91,6 +93,8 @@ type Outcome struct {
 	Action  string `json:"action"` // create, change, remove or check; "" for other commands
 	Ignored bool   `json:"ignored"`
 	Reason  string `json:"reason"`
+
+	DiffLines []string `json:"-"` // see AddDiffs
 }
 
 // Run is one line of settle's history.
@@ -128,7 +132,7 @@ func (s *Settle) Validate(ctx context.Context, m Manifest) error {
 	}
 	var report Report
 	if json.Unmarshal(out, &report) != nil {
-		return fmt.Errorf("settle validate exits %d", code)
+		return fmt.Errorf("settle validate exited with %d", code)
 	}
 	var problems []error
 	for _, problem := range report.Problems {
@@ -174,7 +178,9 @@ func (s *Settle) Walk(ctx context.Context, mode string, m Manifest, reportFile s
 	if err != nil {
 		return code, nil, nil // settle was killed, or refused the manifest
 	}
-	report, err = ParseReport(text)
+	if report, err = ParseReport(text); err == nil && mode == "plan" {
+		report.AddDiffs(text)
+	}
 	return code, report, err
 }
 
@@ -185,6 +191,21 @@ func ParseReport(text []byte) (*Report, error) {
 		return nil, fmt.Errorf("read report of settle: %w", err)
 	}
 	return report, nil
+}
+
+// AddDiffs gives the resources their diffs from the text of the report. ParseReport cannot: it makes
+// one line of every string.
+func (r *Report) AddDiffs(text []byte) {
+	var raw struct{ Resources []struct{ Diff string } }
+	if json.Unmarshal(text, &raw) != nil || len(raw.Resources) != len(r.Resources) {
+		return
+	}
+	for i, one := range raw.Resources {
+		for line := range strings.Lines(one.Diff) {
+			// Tabs would be spelled out in a status.
+			r.Resources[i].DiffLines = append(r.Resources[i].DiffLines, escape.Text(strings.ReplaceAll(strings.TrimSuffix(line, "\n"), "\t", "    ")))
+		}
+	}
 }
 
 // History returns the runs of a manifest after the run since, oldest first;
@@ -239,6 +260,7 @@ func (s *Settle) command(ctx context.Context, args ...string) *exec.Cmd {
 		args = append([]string{args[0], "--state-dir", s.StateDir}, args[1:]...)
 	}
 	cmd := exec.CommandContext(ctx, s.Path, args...)
+	cmd.Env = append(os.Environ(), s.Env...)
 	leaveGroup(cmd)
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = grace

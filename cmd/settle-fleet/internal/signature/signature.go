@@ -101,7 +101,7 @@ func check(text, armour []byte, namespace string) (key []byte, err error) {
 		}
 	}
 	if len(rest) > 0 {
-		return nil, errors.New("the signature has bytes behind its end")
+		return nil, errors.New("the signature has bytes after its end")
 	}
 	if got := string(fields[1]); got != namespace {
 		return nil, fmt.Errorf("the signature is for namespace %q, not %q", got, namespace)
@@ -168,7 +168,7 @@ func typed(blob []byte, what string) ([]byte, error) {
 	}
 	value, rest, err := cutString(rest)
 	if err == nil && len(rest) > 0 {
-		err = fmt.Errorf("the %s has bytes behind its end", what)
+		err = fmt.Errorf("the %s has bytes after its end", what)
 	}
 	return value, err
 }

@@ -235,6 +235,8 @@ func TestParseSignersReportsEveryBrokenLine(t *testing.T) {
 		"h",
 		"!i " + key,
 		`j namespaces="a",, ` + key,
+		`k valid-before="20200101",valid-before="20990101" ` + key,
+		`"Jane Doe" ` + key + ` laptop 13"`,
 	}, "\n")
 	s, err := ParseSigners([]byte(text))
 	const want = `line 5: cert-authority is not supported: list the keys themselves
@@ -245,12 +247,13 @@ line 9: the key is not valid base64
 line 10: the key is not an ed25519 key
 line 11: a quote is not closed
 line 12: write PRINCIPALS [OPTIONS] KEYTYPE KEY
-line 13: a principal must not contain quotes or exclamation marks
-line 14: options are separated by one comma`
+line 13: a principal must not be empty, or contain quotes or exclamation marks
+line 14: options are separated by one comma
+line 15: option valid-before is given twice`
 	if err == nil || err.Error() != want {
 		t.Errorf("says\n%v", err)
 	}
-	if len(s.lines) != 1 {
+	if len(s.lines) != 2 || s.lines[1].principals != "Jane Doe" {
 		t.Errorf("%d lines are usable", len(s.lines))
 	}
 }

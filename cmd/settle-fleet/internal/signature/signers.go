@@ -43,6 +43,9 @@ func ParseSigners(text []byte) (*Signers, error) {
 	return s, errors.Join(problems...)
 }
 
+// IsEmpty reports whether no key may sign.
+func (s *Signers) IsEmpty() bool { return len(s.lines) == 0 }
+
 // parseSigner reads a line. A key of another type is no mistake: the file may serve git,
 // too. Such a line has no key here and so allows nothing.
 func parseSigner(line string) (signer, error) {
@@ -54,8 +57,11 @@ func parseSigner(line string) (signer, error) {
 		return signer{}, errors.New("write PRINCIPALS [OPTIONS] KEYTYPE KEY")
 	}
 	one := signer{principals: fields[0]}
-	if strings.ContainsAny(one.principals, "\"!") {
-		return signer{}, errors.New("a principal must not contain quotes or exclamation marks")
+	if inner, quoted := strings.CutPrefix(one.principals, `"`); quoted {
+		one.principals = strings.TrimSuffix(inner, `"`)
+	}
+	if one.principals == "" || strings.ContainsAny(one.principals, "\"!") {
+		return signer{}, errors.New("a principal must not be empty, or contain quotes or exclamation marks")
 	}
 	rest := fields[1:]
 	if !isKeyType(rest[0]) {
@@ -92,7 +98,8 @@ func isKeyType(field string) bool {
 	return false
 }
 
-// splitFields splits at blanks outside of double quotes and keeps the quotes.
+// splitFields splits at blanks outside of double quotes and keeps the quotes. It stops after the
+// key: the rest is a comment, in which quotes mean nothing.
 func splitFields(line string) ([]string, error) {
 	var fields []string
 	var field strings.Builder
@@ -105,6 +112,9 @@ func splitFields(line string) ([]string, error) {
 			if field.Len() > 0 {
 				fields = append(fields, field.String())
 				field.Reset()
+			}
+			if n := len(fields); n >= 3 && isKeyType(fields[n-2]) {
+				return fields, nil
 			}
 			continue
 		}
@@ -164,10 +174,15 @@ func (s *signer) setOption(name, value string) (err error) {
 				return fmt.Errorf("the namespace pattern %q is not supported: use letters, * and ?", pattern)
 			}
 		}
-	case "valid-after":
-		s.after, err = parseTime(value)
-	case "valid-before":
-		s.before, err = parseTime(value)
+	case "valid-after", "valid-before":
+		limit := &s.after
+		if name == "valid-before" {
+			limit = &s.before
+		}
+		if !limit.IsZero() {
+			return fmt.Errorf("option %s is given twice", name)
+		}
+		*limit, err = parseTime(value)
 	case "cert-authority":
 		return errors.New("cert-authority is not supported: list the keys themselves")
 	default:

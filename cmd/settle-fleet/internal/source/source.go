@@ -8,11 +8,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"os"
 	"path/filepath"
-	"strings"
-	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/bundle"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
@@ -66,73 +63,35 @@ func Directory(dir string) *Files {
 	}}
 }
 
-// Web returns the source of an https URL.
-func Web(url string, client *http.Client) *Files {
-	base := strings.TrimSuffix(url, "/")
-	return &Files{base, func(ctx context.Context, name string) (io.ReadCloser, error) {
-		request, err := http.NewRequestWithContext(ctx, http.MethodGet, base+"/"+name, nil)
-		if err != nil {
-			return nil, err
-		}
-		response, err := client.Do(request)
-		if err != nil {
-			return nil, err
-		}
-		switch response.StatusCode {
-		case http.StatusOK:
-			return response.Body, nil
-		case http.StatusNotFound:
-			err = bundle.ErrMissing
-		default:
-			err = fmt.Errorf("the server answers %s", response.Status)
-		}
-		_ = response.Body.Close()
-		return nil, err
-	}}
-}
-
-// NewClient returns a client that gives up on a silent server and does not
-// leave https.
-func NewClient() *http.Client {
-	return &http.Client{
-		Timeout: 5 * time.Minute,
-		Transport: &http.Transport{
-			Proxy:                 http.ProxyFromEnvironment,
-			TLSHandshakeTimeout:   5 * time.Second,
-			ResponseHeaderTimeout: 5 * time.Second,
-		},
-		CheckRedirect: func(request *http.Request, via []*http.Request) error {
-			if request.URL.Scheme != "https" || len(via) > 3 {
-				return errors.New("it leads away from https, or too far")
-			}
-			return nil
-		},
-	}
-}
-
 // Look returns the newest release. The release is read before its signatures:
 // publishing writes them in the other order, and keeps the signature of the
 // release before, so that the two always fit.
 func (f *Files) Look(ctx context.Context, name string) (News, error) {
-	text, err := f.read(ctx, name+"/"+ReleaseFile, release.MaxText)
+	signed, err := f.signed(ctx, name+"/"+ReleaseFile)
+	return News{Release: signed}, err
+}
+
+// signed reads a release and the signatures beside it. It returns nil without a release.
+func (f *Files) signed(ctx context.Context, file string) (*release.Signed, error) {
+	text, err := f.read(ctx, file, release.MaxText)
 	if errors.Is(err, bundle.ErrMissing) {
-		return News{}, nil
+		return nil, nil
 	}
 	if err != nil {
-		return News{}, err
+		return nil, err
 	}
-	armours, err := f.read(ctx, name+"/"+SignatureFile, release.MaxText)
+	armours, err := f.read(ctx, file+".sig", release.MaxText)
 	if err != nil && !errors.Is(err, bundle.ErrMissing) {
-		return News{}, err
+		return nil, err
 	}
 	signatures, err := signature.Split(armours)
 	if err != nil {
-		return News{}, fmt.Errorf("%s/%s/%s: %w", f.base, name, SignatureFile, err)
+		return nil, fmt.Errorf("%s/%s.sig: %w", f.base, file, err)
 	}
-	return News{Release: &release.Signed{Text: string(text), Signatures: signatures}}, nil
+	return &release.Signed{Text: string(text), Signatures: signatures}, nil
 }
 
-// Release returns nil: such a source has only its newest release.
+// Release returns nil: machines get only the newest release from such a source.
 func (f *Files) Release(context.Context, string, int64) (*release.Signed, error) { return nil, nil }
 
 // Fetch writes the bundle of a release.

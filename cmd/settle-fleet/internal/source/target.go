@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
@@ -13,7 +14,7 @@ import (
 )
 
 // Target is a directory that releases are published into. The directory of each
-// name holds its newest release, the signatures, and the bundles.
+// name holds its newest release, the earlier ones, their signatures, and the bundles.
 type Target string
 
 // ErrPublished is returned for a version that another command has published.
@@ -26,6 +27,64 @@ func (t Target) Last(ctx context.Context, name string) (*release.Signed, error) 
 	}
 	news, err := Directory(string(t)).Look(ctx, name)
 	return news.Release, err
+}
+
+// earlierFile is the name of a release after a newer one has taken its place.
+const earlierFile = "release-%d.json"
+
+// Names returns the names under which releases were published, sorted.
+func (t Target) Names(context.Context) ([]string, error) {
+	entries, err := os.ReadDir(string(t))
+	if err != nil {
+		return nil, fmt.Errorf("list releases: %w", err)
+	}
+	var names []string
+	for _, entry := range entries {
+		if _, err := os.Stat(filepath.Join(string(t), entry.Name(), ReleaseFile)); err == nil {
+			names = append(names, entry.Name())
+		}
+	}
+	return names, nil
+}
+
+// Versions returns the versions of a name that the directory has, oldest first.
+func (t Target) Versions(ctx context.Context, name string) ([]int64, error) {
+	_, newest, err := t.newest(ctx, name)
+	if err != nil || newest == 0 {
+		return nil, err
+	}
+	entries, err := os.ReadDir(filepath.Join(string(t), name))
+	versions := []int64{newest}
+	for _, entry := range entries {
+		var version int64
+		if _, err := fmt.Sscanf(entry.Name(), earlierFile, &version); err == nil {
+			versions = append(versions, version)
+		}
+	}
+	slices.Sort(versions)
+	return slices.Compact(versions), err
+}
+
+// Release returns one version of a name, nil when the directory does not have it.
+func (t Target) Release(ctx context.Context, name string, version int64) (*release.Signed, error) {
+	signed, newest, err := t.newest(ctx, name)
+	if err != nil || signed == nil || newest == version {
+		return signed, err
+	}
+	return Directory(string(t)).signed(ctx, name+"/"+fmt.Sprintf(earlierFile, version))
+}
+
+// newest returns the newest release of a name and its version, nil and 0 without one.
+func (t Target) newest(ctx context.Context, name string) (*release.Signed, int64, error) {
+	signed, err := t.Last(ctx, name)
+	if err != nil || signed == nil {
+		return nil, 0, err
+	}
+	r, err := release.Parse([]byte(signed.Text))
+	if err != nil {
+		return nil, 0, err
+	}
+	return signed, r.Version, nil
 }
 
 // PutRelease puts a release in the place of the last one, which has to be older. The bundle may
@@ -45,29 +104,28 @@ func (t Target) PutRelease(ctx context.Context, r *release.Release, signed *rele
 		return fmt.Errorf("publish %s: %w", r, err)
 	}
 	defer unlock()
-	armours := signed.Signatures
-	last, err := Directory(string(t)).Look(ctx, r.Name)
-	if err == nil && last.Release != nil {
-		var newest *release.Release
-		if newest, err = release.Parse([]byte(last.Release.Text)); err == nil && newest.Version >= r.Version {
-			err = ErrPublished
-		}
+	last, newest, err := t.newest(ctx, r.Name)
+	if err == nil && newest >= r.Version {
+		err = ErrPublished
+	}
+	if _, missing := os.Stat(filepath.Join(dir, BundleFile(r))); err == nil && packed == nil && missing != nil {
+		err = fmt.Errorf("%s no longer has the bundle %s: publish the directory again", t, r.Digest)
 	}
 	if err != nil {
 		return fmt.Errorf("publish %s: %w", r, err)
 	}
-	if last.Release != nil {
-		armours = append(armours[:len(armours):len(armours)], last.Release.Signatures...)
-		armours = armours[:min(len(armours), 2*len(signed.Signatures))]
-	}
-	files := []struct {
+	type file struct {
 		name    string
 		content []byte
-	}{
-		{BundleFile(r), packed},
-		{SignatureFile, []byte(strings.Join(armours, ""))},
-		{ReleaseFile, []byte(signed.Text)},
 	}
+	files, armours := []file{{BundleFile(r), packed}}, signed.Signatures
+	if last != nil {
+		earlier := fmt.Sprintf(earlierFile, newest)
+		files = append(files, file{earlier + ".sig", []byte(strings.Join(last.Signatures, ""))}, file{earlier, []byte(last.Text)})
+		armours = append(armours[:len(armours):len(armours)], last.Signatures...)
+		armours = armours[:min(len(armours), 2*len(signed.Signatures))]
+	}
+	files = append(files, file{SignatureFile, []byte(strings.Join(armours, ""))}, file{ReleaseFile, []byte(signed.Text)})
 	for _, file := range files {
 		if file.content == nil {
 			continue

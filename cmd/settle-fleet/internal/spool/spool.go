@@ -67,19 +67,19 @@ func Decide(told Told, last *Last, me Machine, journal []Run, oldest time.Time) 
 	case last.Instance != me.Instance:
 		return Decision{Told: Told{told.Run, last.Sequence}, Send: journal[remembered+1:]}
 	case last.Run == told.Run && remembered < 0 && len(journal) >= Keep:
-		return Decision{Told: next, Send: journal, Note: fmt.Sprintf("the journal is full: reports between run %s and run %s were too old to be told", told.Run, journal[0].ID)}
+		return Decision{Told: next, Send: journal, Note: fmt.Sprintf("the journal is full: reports between run %s and run %s were dropped before they could be sent", told.Run, journal[0].ID)}
 	case last.Run == told.Run:
 		return Decision{Told: next, Send: journal[remembered+1:]}
 	case at >= 0 && at < remembered:
-		return Decision{Told: next, Send: journal[at+1:], Lost: true, Note: fmt.Sprintf("the broker has lost reports after run %s: they are sent again", last.Run)}
+		return Decision{Told: next, Send: journal[at+1:], Lost: true, Note: fmt.Sprintf("the server has lost reports after run %s: they are sent again", last.Run)}
 	case at >= 0:
 		return Decision{Told: next, Send: journal[at+1:]} // the acknowledgement did not arrive
 	case last.Sequence < told.Sequence:
-		return Decision{Told: next, Send: journal, Lost: true, Note: "the broker has lost reports: all that the journal has are sent again"}
+		return Decision{Told: next, Send: journal, Lost: true, Note: "the server has lost reports: those in the journal are sent again"}
 	}
 	return Decision{
 		Told: Told{told.Run, last.Sequence}, Send: journal[remembered+1:],
-		Note: fmt.Sprintf("run %s was told by this instance and is not in the journal: %s", last.Run, Cloned),
+		Note: fmt.Sprintf("run %s was reported by this instance but is not in the journal: %s", last.Run, Cloned),
 	}
 }
 
@@ -93,11 +93,13 @@ func decideEmpty(told Told, journal []Run, oldest time.Time) Decision {
 		// whatever their time is: the clock may have been a year off.
 		if i > acknowledged || !run.Started.Before(oldest) {
 			d.Send = append(d.Send, run)
+			d.Lost = d.Lost || told.Run != "" && (i <= acknowledged || acknowledged < 0)
+		} else if len(d.Send) == 0 {
+			d.Told.Run = run.ID // else the next round would take it for a run that was never sent
 		}
 	}
-	if told.Run != "" {
-		d.Lost = true
-		d.Note = "the broker has no report of this machine any more: all that the journal has are sent again"
+	if d.Lost {
+		d.Note = "the server has no reports of this machine any more: those in the journal are sent again"
 	}
 	return d
 }

@@ -56,11 +56,15 @@ func TestDecide(t *testing.T) {
 	if d := Decide(Told{"b", 2}, nil, me, journal, time.Unix(2000, 0)); len(d.Send) != 2 || d.Send[0].ID != "c" {
 		t.Errorf("of acknowledged runs that are too old, and two that were never told, it sends %v", d.Send)
 	}
+	expired := Decide(Told{"d", 4}, nil, me, journal, time.Unix(2000, 0))
+	if again := Decide(expired.Told, nil, me, journal, time.Unix(2000, 0)); expired.Note != "" || len(expired.Send)+len(again.Send) > 0 {
+		t.Errorf("reports that the server has dropped for their age: %+v, then %+v", expired, again)
+	}
 	var full []Run
 	for n := range Keep {
 		full = append(full, Run{strconv.Itoa(n), time.Unix(0, 0)})
 	}
-	if d := Decide(Told{"x", 9}, &Last{9, "x", "me"}, me, full, time.Time{}); len(d.Send) != Keep || d.Note != "the journal is full: reports between run x and run 0 were too old to be told" {
+	if d := Decide(Told{"x", 9}, &Last{9, "x", "me"}, me, full, time.Time{}); len(d.Send) != Keep || d.Note != "the journal is full: reports between run x and run 0 were dropped before they could be sent" {
 		t.Errorf("a full journal: %d runs, %q", len(d.Send), d.Note)
 	}
 }

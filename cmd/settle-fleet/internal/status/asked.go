@@ -1,12 +1,16 @@
 package status
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // The operations that an operator may ask for. There is no operation that carries a
 // command, a path or a value: a machine applies its signed release, only sooner.
 const (
 	OpRun  = "run"
 	OpPlan = "plan"
+	OpPing = "ping" // only the answer
 )
 
 // Request asks machines to act now.
@@ -21,13 +25,16 @@ type Request struct {
 	Name    string `json:"name,omitempty"`
 	Version int64  `json:"version,omitempty"`
 	Guards  bool   `json:"guards,omitempty"` // also run the guards, which are commands of that release
+
+	Again     bool `json:"again,omitempty"`      // run although a run has just ended
+	DiffBytes int  `json:"diff_bytes,omitempty"` // room for the diffs of a plan in the status of one machine
 }
 
 // The states of an answer.
 const (
 	Accepted = "accepted"
 	Busy     = "busy"   // a round is going on
-	Recent   = "recent" // a run ended a moment ago; it is not repeated
+	Recent   = "recent" // a run succeeded a moment ago; it is not repeated
 )
 
 // Answer is the immediate reply of a machine to a request.
@@ -63,7 +70,29 @@ type Change struct {
 	ID     string `json:"id"`
 	Kind   string `json:"kind"` // create, change, remove, run, refresh, may run or failed
 	Reason string `json:"reason"`
+
+	Diff []string `json:"diff,omitempty"` // its lines; only in the status that ends the request
 }
 
 // String returns the change as a line of a sum.
 func (c Change) String() string { return c.ID + " " + c.Kind + ": " + c.Reason }
+
+// MaxDiffBytes bounds the room for diffs that a request can ask for.
+const MaxDiffBytes = 64 << 10
+
+// WithoutDiffs returns the end of a request without its diffs, nil for nil.
+func (a *Asked) WithoutDiffs() *Asked {
+	if a == nil {
+		return nil
+	}
+	short := *a
+	short.Plans = map[string]Plan{}
+	for name, plan := range a.Plans {
+		plan.Changes = slices.Clone(plan.Changes)
+		for i := range plan.Changes {
+			plan.Changes[i].Diff = nil
+		}
+		short.Plans[name] = plan
+	}
+	return &short
+}

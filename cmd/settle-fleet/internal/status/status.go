@@ -23,6 +23,9 @@ const (
 	Blocked = "blocked" // settle's state needs a person: settle exits 73
 	Nothing = "nothing" // no release is in force
 	Planned = "planned" // mode plan: nothing was done
+
+	Applying   = "applying"   // a run has begun, and its end is not known
+	Restarting = "restarting" // the run has replaced the agent, and the new one has not reported yet
 )
 
 // Status is one machine's own account.
@@ -32,7 +35,7 @@ type Status struct {
 	Machine  string             `json:"machine"`
 	Instance string             `json:"instance"`
 	Serial   int64              `json:"serial,omitempty"`         // grows with each status of this instance; 0: it could not be stored
-	Other    string             `json:"other_instance,omitempty"` // another machine tells under this name
+	Other    string             `json:"other_instance,omitempty"` // another machine reports under this name
 	Labels   map[string]string  `json:"labels"`
 	Settle   string             `json:"settle"`
 	Agent    string             `json:"settle_fleet"`
@@ -40,6 +43,8 @@ type Status struct {
 	Seen     time.Time          `json:"seen"` // the machine's clock; readers use the broker's
 	Interval int64              `json:"interval_s"`
 	Mode     string             `json:"mode"`
+	Listens  bool               `json:"listens,omitempty"` // the agent keeps running, and answers OpPing
+	Stopped  bool               `json:"stopped,omitempty"` // the agent has ended after this status
 	Releases map[string]Release `json:"releases"`
 	Asked    *Asked             `json:"asked,omitempty"` // the end of the last request of an operator
 	Unsent   int                `json:"unsent"`          // reports that wait
@@ -89,10 +94,10 @@ type Refused struct {
 	Why     string `json:"why"`
 }
 
-// Name returns NAME@VERSION, or "nothing".
+// Name returns NAME@VERSION, or the name alone without a release.
 func (r *Release) Name(name string) string {
 	if r.Version == 0 {
-		return "nothing"
+		return name
 	}
 	return fmt.Sprintf("%s@%d", name, r.Version)
 }
@@ -105,9 +110,13 @@ func (r *Release) FailureLines() []string {
 	return append(slices.Clone(r.Failure), fmt.Sprintf("… and %d more: settle-fleet show lists them", r.More))
 }
 
-// Silent reports whether a machine was last seen more than two intervals before now.
-func Silent(interval int64, seen, now time.Time) bool {
-	return now.Sub(seen) > 2*time.Duration(interval)*time.Second
+// Interrupted reports whether a signal has ended the last run.
+func (r *Release) Interrupted() bool { return r.Run != nil && r.Run.Exit > 128 }
+
+// Silent reports whether the agent has stopped, or has not reported for two intervals. received is
+// when the server got the status.
+func (s *Status) Silent(received, now time.Time) bool {
+	return s.Stopped || now.Sub(received) > 2*time.Duration(s.Interval)*time.Second
 }
 
 // Short returns the status without the texts that can be long.

@@ -1,0 +1,205 @@
+package rollout
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
+	"github.com/settle-cm/settle/cmd/settle-fleet/internal/status"
+	"github.com/settle-cm/settle/model"
+)
+
+// Wave is how the machines stand that a rollout is open to.
+type Wave struct {
+	Tally Tally
+	Due   []string // their soak is over, and they have to run again
+
+	rollout *release.Rollout
+	over    bool     // the time to wait is
+	overdue []string // due for as long as a wave may take
+	gone    []string // stopped for that long
+}
+
+// Count returns how the machines stand that a rollout is open to.
+func Count(r *release.Rollout, machines []Machine, opened, now time.Time) Tally {
+	return Look(r, machines, opened, now).Tally
+}
+
+// Look returns the open wave of a rollout, with the machines of the waves before it.
+func Look(r *release.Rollout, machines []Machine, opened, now time.Time) *Wave {
+	soak, _ := model.ParseDuration(r.Soak) // Check has seen both
+	wait, _ := model.ParseDuration(r.Wait)
+	before := lastWave(r, machines)
+	w := &Wave{Tally: Tally{}, rollout: r, over: now.Sub(opened) >= wait}
+	for i := range machines {
+		m := &machines[i]
+		if !r.IsOpen(m.Name, m.Labels) {
+			continue
+		}
+		since := opened
+		if before.IsOpen(m.Name, m.Labels) {
+			since = time.Time{} // it has soaked in its own wave
+		}
+		a := answer(r, m)
+		if a == Done && soak > 0 && r.State != release.Done {
+			a = w.soak(m, since, now, soak, wait)
+		}
+		if a == Stopped && min(now.Sub(m.Told), now.Sub(m.Missed)) >= wait {
+			w.gone = append(w.gone, m.Name)
+		}
+		if a != "" {
+			w.Tally[a] = append(w.Tally[a], m.Name)
+		}
+	}
+	return w
+}
+
+// soak returns Done for a good machine when a run that began after its soak has succeeded.
+func (w *Wave) soak(m *Machine, opened, now time.Time, soak, wait time.Duration) Answer {
+	// Only differences of one clock count: a machine's own, and the broker's.
+	age := func(t time.Time) time.Duration { return m.Seen.Sub(t) + now.Sub(m.Told) }
+	good := min(age(m.Status.Good), now.Sub(opened))
+	if run := m.Status.Run; run != nil && good-age(run.Started) >= soak {
+		return Done
+	}
+	if good >= soak {
+		w.Due = append(w.Due, m.Name)
+	}
+	if good-wait >= soak {
+		w.overdue = append(w.overdue, m.Name)
+	}
+	return Soaking
+}
+
+// lastWave returns the rollout as it was in the wave before, worked out from the machines of now.
+func lastWave(r *release.Rollout, machines []Machine) *release.Rollout {
+	before := *r
+	before.State, before.Open, before.Wave = release.Running, 0, r.Wave-2
+	if before.Wave < 0 {
+		return &before
+	}
+	return OpenWave(&before, machines)
+}
+
+// Refuses reports whether a machine refuses a rollout or its release. The refusal of an earlier
+// rollout does not count, but the write that ends a rollout keeps those of its last wave.
+func Refuses(r *release.Rollout, s *status.Release) bool {
+	no := s.Refused
+	return no != nil && (no.Version == r.Version || no.N == r.N || no.N > 0 && no.N == r.N-1 && r.State != release.Running)
+}
+
+// answer returns how a machine stands, apart from its soak. It returns "" for one that does not
+// take the release any more, or has gone back.
+func answer(r *release.Rollout, m *Machine) Answer {
+	s := &m.Status
+	switch {
+	case m.Silent && (m.Away || r.State == release.Done):
+		return Absent
+	case s.Version == r.Version:
+		return answerWithRelease(m)
+	case Refuses(r, s):
+		return Failed
+	case m.Silent:
+		return Absent
+	case r.State == release.Halted || r.State == release.Aborted:
+		return ""
+	}
+	return Waiting
+}
+
+// answerWithRelease is answer for a machine that has taken the release. Its silence hides no failure.
+func answerWithRelease(m *Machine) Answer {
+	switch s := &m.Status; {
+	case s.State == status.Failed && !s.Interrupted():
+		return Failed
+	case s.State == status.Failed, m.Silent:
+		return Stopped
+	case s.State != status.OK:
+		return Waiting
+	}
+	return Done
+}
+
+// Advance returns the rollout as it should be next, and why; nil while it has
+// to wait. opened is when the rollout was written last.
+func Advance(r *release.Rollout, machines []Machine, opened, now time.Time) (*release.Rollout, string) {
+	if r.State != release.Running {
+		return nil, "it is " + r.State
+	}
+	if r.Wave == 0 {
+		return OpenWave(r, machines), "wave 1 opens"
+	}
+	w := Look(r, machines, opened, now)
+	next := *r
+	next.N++
+	switch reason := w.whyHalt(); {
+	case reason != "":
+		next.State, next.Halted = release.Halted, reason
+		return &next, reason
+	case !w.isComplete():
+		return nil, w.progress()
+	case r.Wave < len(r.Waves):
+		return OpenWave(r, machines), fmt.Sprintf("wave %d opens", r.Wave+1)
+	case w.count(Done) == 0:
+		next.State, next.Halted = release.Halted, "the release has succeeded on no machine: it failed on "+Names(append(w.Tally[Failed], w.Tally[Stopped]...))
+		return &next, next.Halted
+	}
+	next.State, next.Open = release.Done, release.EverythingOpen
+	return &next, "all waves are done"
+}
+
+func (w *Wave) count(answers ...Answer) (n int) {
+	for _, a := range answers {
+		n += len(w.Tally[a])
+	}
+	return n
+}
+
+// present counts the machines that the wave waits for.
+func (w *Wave) present() int { return w.count(Done, Soaking, Failed, Stopped, Waiting) }
+
+func (w *Wave) isFirst() bool { return w.rollout.Waves[w.rollout.Wave-1] == FirstWave }
+
+// allows reports whether the rollout may go on with so many failures.
+func (w *Wave) allows(failures int) bool {
+	tooMany, _ := exceeds(w.rollout.MaxFailures, failures, w.count(Done, Soaking)+failures) // Check has seen it
+	return failures == 0 || !tooMany && !w.isFirst()
+}
+
+// whyHalt returns why the rollout has to halt, with the machines; "" when it may go on.
+func (w *Wave) whyHalt() string {
+	r, present, answers := w.rollout, w.present(), w.count(Done, Soaking, Failed)
+	switch {
+	case !w.allows(w.count(Failed)) && (w.over || w.isFirst() || answers >= min(r.MinAnswers, present)):
+		return fmt.Sprintf("%d of %d machines failed: %s", w.count(Failed), answers, Names(w.Tally[Failed]))
+	case !w.over && w.isFirst() && present == 0 && w.count(Absent) > 0:
+		return "the machines of --first are down, and nothing else would test the release: " + Names(w.Tally[Absent])
+	case !w.over:
+		return ""
+	case present == 0 && w.count(Absent) == 0:
+		return fmt.Sprintf("after %s no machine that follows %s has reported", r.Wait, r.Name)
+	case present == 0:
+		return fmt.Sprintf("after %s no machine of wave %d has answered: %s", r.Wait, r.Wave, Names(w.Tally[Absent]))
+	case len(w.gone) > 0 && !w.allows(w.count(Failed, Stopped)):
+		return fmt.Sprintf("%s stopped after taking the release, and did not return within %s", Names(w.gone), r.Wait)
+	case (present-w.count(Waiting))*100 < enough*present:
+		return fmt.Sprintf("after %s only %d of %d machines are done: waiting for %s", r.Wait, w.count(Done, Soaking), present, Names(w.Tally[Waiting]))
+	case len(w.overdue) > 0:
+		return fmt.Sprintf("%s did not run again within %s after the soak", Names(w.overdue), r.Wait)
+	}
+	return ""
+}
+
+// isComplete reports whether a wave without a reason to halt has nothing more to wait for.
+func (w *Wave) isComplete() bool {
+	return w.present() > 0 && w.count(Soaking) == 0 && w.allows(w.count(Failed, Stopped)) &&
+		(w.over || w.count(Waiting) == 0 && w.count(Stopped) == len(w.gone))
+}
+
+func (w *Wave) progress() string {
+	text := fmt.Sprintf("wave %d: %d done, %d soaking, %d failed, %d waiting, %d absent", w.rollout.Wave, w.count(Done), w.count(Soaking), w.count(Failed), w.count(Waiting), w.count(Absent))
+	if stopped := w.Tally[Stopped]; len(stopped) > 0 {
+		text += fmt.Sprintf(", %d stopped (%s)", len(stopped), Names(stopped))
+	}
+	return text
+}

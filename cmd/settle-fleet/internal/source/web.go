@@ -1,0 +1,103 @@
+package source
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/bundle"
+)
+
+// userPart matches the part before the host of a URL, also in a list of NATS addresses.
+var userPart = regexp.MustCompile(`^([a-z]+://)?.*@`)
+
+// Redact returns a URL, or a list of them, without user names, passwords and tokens.
+func Redact(address string) string { return userPart.ReplaceAllString(address, "${1}***@") }
+
+// stallLimit is how long a download may go without a byte. A slow one may take any time.
+const stallLimit = time.Minute
+
+// Web returns the source of an https URL.
+func Web(address string, client *http.Client) *Files {
+	base := strings.TrimSuffix(address, "/")
+	return &Files{Redact(base), func(ctx context.Context, name string) (io.ReadCloser, error) {
+		ctx, cancel := context.WithCancelCause(ctx)
+		body := &watchedBody{cancel: cancel}
+		body.stall = time.AfterFunc(stallLimit, func() { cancel(fmt.Errorf("the server has sent nothing for %v", stallLimit)) })
+		var err error
+		if body.from, err = get(ctx, client, base+"/"+name); err != nil {
+			body.stop()
+			return nil, err
+		}
+		return body, nil
+	}}
+}
+
+// get returns the body of a file. Its errors do not repeat the URL, which may hold a password.
+func get(ctx context.Context, client *http.Client, address string) (io.ReadCloser, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
+	if err != nil {
+		return nil, errors.New("the URL is not valid: write special characters of a password as %XX")
+	}
+	response, err := client.Do(request)
+	if failure, ok := errors.AsType[*url.Error](err); ok {
+		err = failure.Err
+	}
+	if err != nil {
+		return nil, err
+	}
+	if response.StatusCode == http.StatusOK {
+		return response.Body, nil
+	}
+	_ = response.Body.Close() // it was not read
+	if response.StatusCode == http.StatusNotFound {
+		return nil, bundle.ErrMissing
+	}
+	return nil, fmt.Errorf("the server answers %s", response.Status)
+}
+
+// watchedBody ends a download that stalls.
+type watchedBody struct {
+	from   io.ReadCloser
+	stall  *time.Timer
+	cancel context.CancelCauseFunc
+}
+
+func (b *watchedBody) Read(p []byte) (int, error) {
+	b.stall.Reset(stallLimit)
+	return b.from.Read(p)
+}
+
+func (b *watchedBody) Close() error {
+	defer b.stop()
+	return b.from.Close()
+}
+
+func (b *watchedBody) stop() {
+	b.stall.Stop()
+	b.cancel(nil)
+}
+
+// NewClient returns a client that gives up on a silent server and does not leave https.
+func NewClient() *http.Client {
+	return &http.Client{
+		Transport: &http.Transport{
+			Proxy:                 http.ProxyFromEnvironment,
+			TLSHandshakeTimeout:   5 * time.Second,
+			ResponseHeaderTimeout: 5 * time.Second,
+			DisableCompression:    true, // a server may label a bundle as gzip, and the digest is of the stored bytes
+		},
+		CheckRedirect: func(request *http.Request, via []*http.Request) error {
+			if request.URL.Scheme != "https" || len(via) > 3 {
+				return errors.New("a redirect leaves https, or there are more than three")
+			}
+			return nil
+		},
+	}
+}

@@ -1,0 +1,193 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"crypto/x509"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bus"
+	"github.com/settle-cm/settle/cmd/settle-fleet/internal/config"
+	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
+	"github.com/settle-cm/settle/cmd/settle-fleet/internal/signature"
+	"github.com/settle-cm/settle/cmd/settle-fleet/internal/source"
+	"github.com/settle-cm/settle/providers/replace"
+)
+
+// joinCommand enrols this machine. It needs no connection and no secret from outside, so
+// it can run over ssh, in an image build or in cloud-init before the server knows the
+// machine.
+type joinCommand struct {
+	Fleet    string            `required:"" env:"SETTLE_FLEET" help:"The fleet to join."`
+	Server   string            `placeholder:"URL" help:"The NATS server, such as nats://nats.example.com; for a cluster several, joined by commas."`
+	From     string            `placeholder:"SOURCE" help:"Take releases from this https URL or directory, instead of NATS."`
+	Machine  string            `placeholder:"NAME" help:"The name of this machine. Default: the one it has joined with, else its host name."`
+	Releases []string          `required:"" placeholder:"NAME" help:"The releases to follow, in this order."`
+	Labels   map[string]string `mapsep:"," placeholder:"KEY=VALUE" help:"The labels of this machine, joined by commas."`
+	Dir      string            `default:"/etc/settle" env:"SETTLE_FLEET_DIR" help:"Where to write fleet.yaml and the key. Default: /etc/settle."`
+	Signers  string            `placeholder:"FILE" help:"An allowed_signers file to install; - is standard input."`
+	CA       string            `name:"ca" placeholder:"FILE" help:"The certificate authority of the server. A file with a relative path is installed."`
+}
+
+// Validate refuses flags with which no agent could work. kong calls it.
+func (c *joinCommand) Validate() error {
+	switch {
+	case c.Server == "" && c.From == "":
+		return errors.New("give --server for NATS, or --from for a web server or a directory")
+	case c.Server == "" && c.CA != "":
+		return errors.New("--ca belongs to --server; for a web server, add the authority to the system's, or set SSL_CERT_FILE for the agent")
+	}
+	for address := range strings.SplitSeq(c.Server, ",") {
+		scheme, _, has := strings.Cut(strings.TrimSpace(address), "://")
+		if has && scheme != "nats" && scheme != "tls" && scheme != "ws" && scheme != "wss" {
+			return fmt.Errorf("--server %s: write nats://HOST or tls://HOST; for a web server, use --from", source.Redact(address))
+		}
+	}
+	return release.CheckName("--fleet", c.Fleet)
+}
+
+// joinFile is a file that join writes.
+type joinFile struct {
+	name string
+	text []byte
+	mode os.FileMode
+}
+
+// run checks everything before it writes the first file. With NATS it prints the one line that
+// permissions reads.
+func (c *joinCommand) run(_ context.Context, a *app) error {
+	signers, err := c.signersFile(a.in)
+	if err != nil {
+		return err
+	}
+	configuration, warnings, err := c.configFile()
+	if err != nil {
+		return err
+	}
+	files, public, err := c.natsFiles()
+	if err != nil {
+		return err
+	}
+	err = os.MkdirAll(c.Dir, 0o755)
+	for _, file := range append(files, signers, configuration) { // last the file that lets the unit start
+		if err == nil && file.text != nil {
+			err = replace.File(filepath.Join(c.Dir, file.name), file.text, file.mode)
+		}
+	}
+	if err != nil {
+		return exitWith(exitUnwritten, fmt.Errorf("join: %w", err))
+	}
+	for _, warning := range warnings {
+		a.log.Warn(warning)
+	}
+	if public == "" {
+		return nil
+	}
+	return a.printf("%s %s\n", c.Machine, public)
+}
+
+// signersFile reads the keys that may sign releases. Over ssh they come on standard input, because
+// the file is on the operator's side.
+func (c *joinCommand) signersFile(stdin io.Reader) (file joinFile, err error) {
+	file = joinFile{name: "allowed_signers", mode: 0o644}
+	switch c.Signers {
+	case "":
+		return file, nil
+	case "-":
+		file.text, err = io.ReadAll(stdin)
+	default:
+		file.text, err = os.ReadFile(c.Signers)
+	}
+	if err != nil {
+		return file, exitWith(exitUnwritten, fmt.Errorf("--signers: %w", err))
+	}
+	signers, err := signature.ParseSigners(file.text)
+	if err == nil && signers.IsEmpty() {
+		err = errors.New("it has no ssh-ed25519 key, so this machine would refuse every release")
+	}
+	if err != nil {
+		return file, exitWith(exitInvalid, fmt.Errorf("--signers %s: %w", c.Signers, err))
+	}
+	return file, nil
+}
+
+// configFile returns fleet.yaml with the values of the flags, and without a text when it has them already.
+func (c *joinCommand) configFile() (file joinFile, warnings []string, err error) {
+	path := filepath.Join(c.Dir, "fleet.yaml")
+	old, err := os.ReadFile(path)
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return file, nil, exitWith(exitUnwritten, fmt.Errorf("join: %w", err))
+	}
+	if c.From != "" && !strings.Contains(c.From, "://") {
+		if c.From, err = filepath.Abs(c.From); err != nil {
+			return file, nil, exitWith(exitUsage, fmt.Errorf("--from: %w", err))
+		}
+	}
+	joined, err := config.Join(path, old, config.Joining{
+		Fleet: c.Fleet, Machine: c.Machine, Releases: c.Releases, Labels: c.Labels, From: c.From, NATS: c.Server != "", Signers: c.Signers != "",
+	})
+	if err != nil {
+		return file, nil, exitWith(exitUsage, err)
+	}
+	c.Machine = joined.Machine
+	return joinFile{"fleet.yaml", joined.Text, 0o600}, joined.Warnings, nil
+}
+
+// natsFiles returns the files of the connection, and the public key of this machine. A key that is
+// there stays: to join again must not lock a machine out. So do the TLS settings of the context.
+func (c *joinCommand) natsFiles() (files []joinFile, public string, err error) {
+	if c.Server == "" {
+		return nil, "", nil
+	}
+	seed, err := os.ReadFile(filepath.Join(c.Dir, "machine.nk"))
+	if errors.Is(err, os.ErrNotExist) {
+		seed, public, err = bus.NewKey()
+		files = append(files, joinFile{"machine.nk", append(seed, '\n'), 0o600})
+	} else if err == nil {
+		public, err = bus.PublicKey(seed)
+	}
+	if err != nil {
+		return nil, "", exitWith(exitUnwritten, fmt.Errorf("join: read machine.nk: %w", err))
+	}
+	authority, err := c.authorityFile()
+	if err != nil {
+		return nil, "", err
+	}
+	old, err := bus.LoadContext(c.Dir + "/nats.json")
+	if err != nil {
+		old = &bus.Context{}
+	}
+	text, err := json.MarshalIndent(&bus.Context{
+		URL: c.Server, NKey: "machine.nk", InboxPrefix: bus.MachineInbox(c.Machine), Description: c.Machine + " of fleet " + c.Fleet,
+		CA: cmp.Or(authority.name, old.CA), Cert: old.Cert, Key: old.Key, TLSFirst: old.TLSFirst, Domain: old.Domain,
+	}, "", "  ")
+	return append(files, authority, joinFile{"nats.json", append(text, '\n'), 0o600}), public, err
+}
+
+// authorityFile checks the file of --ca. A file with an absolute path, or one in the directory, is
+// used where it is, so that its renewal counts. Any other is copied.
+func (c *joinCommand) authorityFile() (joinFile, error) {
+	if c.CA == "" {
+		return joinFile{}, nil
+	}
+	file := joinFile{name: c.CA}
+	text, err := os.ReadFile(c.CA)
+	if !filepath.IsAbs(c.CA) && err == nil {
+		file = joinFile{"nats-ca.pem", text, 0o644}
+	} else if beside, besideErr := os.ReadFile(filepath.Join(c.Dir, c.CA)); !filepath.IsAbs(c.CA) && besideErr == nil {
+		text, err = beside, nil
+	}
+	if err != nil {
+		return file, exitWith(exitUnreadable, fmt.Errorf("--ca: %w", err))
+	}
+	if !x509.NewCertPool().AppendCertsFromPEM(text) {
+		return file, exitWith(exitInvalid, fmt.Errorf("--ca %s: it has no certificate in PEM format", c.CA))
+	}
+	return file, nil
+}

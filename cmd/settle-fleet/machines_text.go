@@ -1,0 +1,124 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// isTerminal reports whether a person reads the output, and not a file or a pipe.
+func isTerminal(w io.Writer) bool {
+	file, ok := w.(*os.File)
+	if !ok {
+		return false
+	}
+	info, err := file.Stat()
+	return err == nil && info.Mode()&os.ModeCharDevice != 0
+}
+
+// writeMachines prints a line for each release of each machine, then the sum, and the
+// causes of failures last: on a terminal the end is what stays in sight.
+func writeMachines(w io.Writer, machines []machineStatus, header bool, now time.Time) error {
+	var rows [][]string
+	if header && len(machines) > 0 {
+		rows = append(rows, []string{"MACHINE", "RELEASE", "STATE", "NOTES", "LAST CONTACT", "AGENT", ""})
+	}
+	silent := 0
+	for i := range machines {
+		m, seen := &machines[i], ""
+		if m.Silent {
+			silent++
+			seen = "silent since " + m.Told.UTC().Format(time.DateTime)
+		}
+		for _, name := range sortedKeys(m.Releases) {
+			r := m.Releases[name]
+			notes := strings.Join(notesOf(m, name, seen), "; ")
+			rows = append(rows, []string{m.Machine, r.Name(name), r.State, notes, ago(now.Sub(m.Told)), cmp.Or(m.Agent, "-"), behindText(m, name)})
+		}
+	}
+	text := table(rows)
+	fmt.Fprintf(text, "%s, %d silent\n", model.CountNoun(len(machines), "machine"), silent)
+	for _, group := range groupFailures(machines) {
+		fmt.Fprintf(text, "%s: %s\n", machineCount(group.Machines), group.Reason)
+	}
+	_, err := io.WriteString(w, text.String())
+	return exitWith(exitUnwritten, err)
+}
+
+// widestColumn bounds the padding: one long note must not push the columns of every line off the screen.
+const widestColumn = 56
+
+// table aligns rows that have the same number of cells. Columns are three spaces apart.
+func table(rows [][]string) *strings.Builder {
+	widths := map[int]int{}
+	for _, row := range rows {
+		for i, cell := range row {
+			if n := utf8.RuneCountInString(cell); n <= widestColumn {
+				widths[i] = max(widths[i], n)
+			}
+		}
+	}
+	text := &strings.Builder{}
+	for _, row := range rows {
+		var line []byte
+		for i, cell := range row {
+			line = fmt.Appendf(line, "%-*s   ", widths[i], cell)
+		}
+		text.WriteString(strings.TrimRight(string(line), " ") + "\n")
+	}
+	return text
+}
+
+// ago returns an age in its largest unit.
+func ago(age time.Duration) string {
+	const day = 24 * time.Hour
+	switch {
+	case age >= 2*day:
+		return fmt.Sprintf("%dd ago", age/day)
+	case age >= 2*time.Hour:
+		return fmt.Sprintf("%dh ago", age/time.Hour)
+	case age >= 2*time.Minute:
+		return fmt.Sprintf("%dm ago", age/time.Minute)
+	}
+	return fmt.Sprintf("%ds ago", max(age, 0)/time.Second)
+}
+
+// behindText marks a release of which a newer version is out. It does not name that version: scripts
+// search these lines for NAME@VERSION to learn which machines have it.
+func behindText(m *machineStatus, name string) string {
+	if m.Behind[name] == 0 {
+		return ""
+	}
+	return "behind"
+}
+
+// notesOf returns the notes on a release of one machine, for the operator.
+func notesOf(m *machineStatus, name, seen string) []string {
+	var notes []string
+	if seen != "" {
+		notes = append(notes, seen)
+	}
+	if m.Stopped {
+		notes = append(notes, "agent stopped")
+	}
+	if m.Other != "" {
+		notes = append(notes, "two machines report under this name: run settle-fleet adopt on the right one")
+	}
+	if m.Unsent > 0 {
+		notes = append(notes, model.CountNoun(m.Unsent, "report")+" not sent yet")
+	}
+	for _, note := range m.Notes {
+		if text, about := strings.CutPrefix(note, name+": "); about {
+			notes = append(notes, text)
+		}
+	}
+	r := m.Releases[name]
+	r.Signer = ""
+	return append(notes, explain(&r)...)
+}
