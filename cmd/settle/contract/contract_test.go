@@ -1,0 +1,237 @@
+//go:build linux
+
+// Package contract_test holds every resource type, and pairs of types, to the promises that all
+// of them make. The cases are in testdata/contract.
+package contract_test
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/settletest"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources"
+)
+
+func TestMain(m *testing.M) { settletest.Main(m, "../../..") }
+
+// contractCase is one manifest with the facts that the runner cannot know. Scripts run with sh -e
+// in the directory of the manifest. @DIR@ stands for that directory.
+type contractCase struct {
+	Name      string
+	Machine   bool     // it needs the disposable machine
+	Setup     string   // script that prepares the machine
+	Resources string   // the list of resources, as YAML
+	Conflict  []string // ids of two resources: the manifest is refused, with the places of both
+	MayRun    []string `yaml:"may_run"` // the only ids of which the first plan may be uncertain
+	Shows     []string // texts in the first plan
+	Secret    string   // a text that no output and no file of the state has
+	Rights    string   // a text in the output when a user without rights applies it
+	Edit      string   // script that changes a source: the saved first plan is refused
+	Verify    string   // script that succeeds after an apply
+	Drift     string   // script that undoes something: a saved plan is refused, and an apply repairs it
+	Pruned    string   // script that succeeds after all resources have left the manifest, with --prune
+}
+
+// readCases returns the cases of all files, by the name of the file without its suffix.
+func readCases(t *testing.T) map[string][]contractCase {
+	t.Helper()
+	paths, err := filepath.Glob("../../../testdata/contract/*.yaml")
+	if err != nil || len(paths) == 0 {
+		t.Fatalf("no cases: %v", err)
+	}
+	all := map[string][]contractCase{}
+	for _, path := range paths {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var cases []contractCase
+		d := yaml.NewDecoder(bytes.NewReader(text))
+		d.KnownFields(true)
+		if err := d.Decode(&cases); err != nil {
+			t.Fatalf("%s: %v", path, err)
+		}
+		all[strings.TrimSuffix(filepath.Base(path), ".yaml")] = cases
+	}
+	return all
+}
+
+func TestEveryTypeHasCases(t *testing.T) {
+	cases := readCases(t)
+	for _, typ := range resources.Types(resources.World{}) {
+		if len(cases[typ.Name]) == 0 {
+			t.Errorf("testdata/contract/%s.yaml is missing", typ.Name)
+		}
+	}
+}
+
+func TestContract(t *testing.T) {
+	for file, cases := range readCases(t) {
+		for _, c := range cases {
+			t.Run(file+"/"+c.Name, func(t *testing.T) {
+				if !c.Machine {
+					t.Parallel()
+				}
+				p := newPlace(t, c)
+				if len(c.Conflict) > 0 {
+					p.checkConflict()
+					return
+				}
+				p.checkGuards()
+				p.checkRights()
+				p.checkSourcesAreBound()
+				p.checkApplyIsAsPlanned(c.MayRun, c.Shows)
+				p.checkDrift()
+				p.checkPrune()
+				p.checkSecret()
+			})
+		}
+	}
+}
+
+// checkConflict wants one problem, at one of the resources, that names the place of the other.
+func (p *place) checkConflict() {
+	problems := p.settle(exit.Invalid, "apply").Problems
+	if len(problems) != 1 {
+		p.t.Fatalf("want one problem, got: %v", problems)
+	}
+	at := slices.Index(p.Conflict, problems[0].ID)
+	if at < 0 || problems[0].Line == 0 || !strings.Contains(problems[0].Message, p.Conflict[1-at]+" at settle.yaml:") {
+		p.t.Errorf("want the places of %q, got: %v", p.Conflict, problems)
+	}
+}
+
+// checkGuards gives every resource a guard that says no.
+func (p *place) checkGuards() {
+	if strings.Contains(p.Resources, "onlyif:") || strings.Contains(p.Resources, "unless:") {
+		return
+	}
+	defaults := "defaults:\n"
+	for _, typ := range resources.Types(resources.World{}) {
+		defaults += fmt.Sprintf("  %s: {onlyif: \"false\"}\n", typ.Name)
+	}
+	p.write("guarded.yaml", defaults+"resources:\n"+p.Resources)
+	for _, r := range p.settle(exit.OK, "apply --no-state guarded.yaml").Resources {
+		if r.Status != model.Stable {
+			p.t.Errorf("%s is %s although its guard says no", r.ID, r.Status)
+		}
+	}
+}
+
+// checkRights applies the manifest as nobody, which needs a test that runs as root.
+func (p *place) checkRights() {
+	if p.Rights == "" || os.Geteuid() != 0 {
+		return
+	}
+	out, code := p.run("setpriv --reuid=65534 --regid=65534 --clear-groups " + p.program + " apply --no-state")
+	if code != exit.Denied || !strings.Contains(out, p.expand(p.Rights)) {
+		p.t.Errorf("without rights: want exit %d and %q, got exit %d:\n%s", exit.Denied, p.Rights, code, out)
+	}
+}
+
+func (p *place) checkSourcesAreBound() {
+	if p.Edit == "" {
+		return
+	}
+	p.settle(exit.OK, "plan --out saved")
+	p.script(p.Edit)
+	if report := p.settle(exit.Stale, "apply --plan saved"); len(report.Resources) > 0 {
+		p.t.Errorf("the run began although a source was edited: %s", report.Error)
+	}
+}
+
+// checkApplyIsAsPlanned saves a plan, applies it with several jobs, and applies again.
+func (p *place) checkApplyIsAsPlanned(mayRun, shows []string) {
+	text, _ := p.run(p.program + " plan -v")
+	for _, want := range shows {
+		if !strings.Contains(text, p.expand(want)) {
+			p.t.Errorf("the plan does not show %q:\n%s", want, text)
+		}
+	}
+	plan := p.settle(exit.Pending, "plan --detailed-exitcode --out saved")
+	applied := p.settle(exit.OK, "apply --parallel 4 --plan saved")
+	for i := range plan.Resources {
+		p.compare(&plan.Resources[i], &applied.Resources[i], mayRun)
+	}
+	p.script(p.Verify)
+	p.settle(exit.OK, "plan --detailed-exitcode")
+	p.settle(exit.OK, "apply --detailed-exitcode")
+}
+
+// compare compares the plan of a resource with its result.
+func (p *place) compare(planned, applied *model.ResourceReport, mayRun []string) {
+	switch planned.Status {
+	case model.MayRun:
+		if !slices.Contains(mayRun, planned.ID) && !slices.Contains(mayRun, anyID) {
+			p.t.Errorf("the plan is uncertain of %s: %s", planned.ID, planned.Reason)
+		}
+	case model.WouldRun, model.WouldRefresh:
+		if applied.Status != model.Changed || applied.Action != planned.Action || planned.Diff != "" && applied.Diff != planned.Diff {
+			p.t.Errorf("%s: planned to %s\n%s\nbut is %s (%s)\n%s", planned.ID, planned.Action, planned.Diff, applied.Status, applied.Action, applied.Diff)
+		}
+		if len(planned.Causes) == 0 && planned.Type != "exec" {
+			p.t.Errorf("%s has no causes beside its reason %q", planned.ID, planned.Reason)
+		}
+	default:
+		if applied.Status != planned.Status {
+			p.t.Errorf("%s: planned as %s, but is %s: %s", planned.ID, planned.Status, applied.Status, applied.Reason)
+		}
+	}
+	for _, warning := range planned.Warnings {
+		if !warning.Note {
+			p.t.Errorf("the plan of a right manifest warns: %s", warning)
+		}
+	}
+}
+
+// anyID allows a plan to be uncertain of every resource.
+const anyID = "*"
+
+func (p *place) checkDrift() {
+	if p.Drift == "" {
+		return
+	}
+	p.settle(exit.OK, "plan --out saved")
+	p.script(p.Drift)
+	p.settle(exit.Stale, "apply --plan saved")
+	p.checkApplyIsAsPlanned([]string{anyID}, nil)
+}
+
+// checkPrune empties the manifest. Nothing goes without --prune, and a second run finds no work.
+func (p *place) checkPrune() {
+	if p.Pruned == "" {
+		return
+	}
+	p.write("settle.yaml", "name: contract\nresources: []\n")
+	p.settle(exit.OK, "apply --detailed-exitcode")
+	p.script(p.Verify)
+	plan := p.settle(exit.Pending, "plan --prune --detailed-exitcode --out saved")
+	applied := p.settle(exit.OK, "apply --plan saved")
+	for i := range plan.Resources {
+		p.compare(&plan.Resources[i], &applied.Resources[i], []string{anyID})
+	}
+	p.script(p.Pruned)
+	p.settle(exit.OK, "apply --prune --detailed-exitcode")
+}
+
+func (p *place) checkSecret() {
+	if p.Secret == "" {
+		return
+	}
+	if at := strings.Index(p.output.String(), p.Secret); at >= 0 {
+		p.t.Errorf("the secret is shown: %s", p.output.String()[max(0, at-200):at+len(p.Secret)])
+	}
+	p.write("secret", p.Secret+"\n")
+	if out, code := p.run("grep -rlFf secret state saved"); code != 1 {
+		p.t.Errorf("the secret is stored in: %s", out)
+	}
+}

@@ -1,0 +1,94 @@
+//go:build linux
+
+package contract_test
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/testdata/machine"
+)
+
+// place is where a case runs: a temporary directory, here or in a disposable machine.
+type place struct {
+	contractCase
+	t       *testing.T
+	machine *machine.Machine // nil: here
+	dir     string           // as the case sees it
+	outside string           // the same directory, as the test sees it
+	program string
+	output  strings.Builder // of all commands
+}
+
+func newPlace(t *testing.T, c contractCase) *place {
+	t.Helper()
+	p := &place{contractCase: c, t: t, program: "settle"}
+	if c.Machine {
+		p.machine = machine.StartWithSettle(t)
+		p.dir, p.outside, p.program = "/share", p.machine.Share, "/share/settle"
+	} else {
+		p.dir = t.TempDir()
+		p.outside = p.dir
+		if err := errors.Join(os.Chmod(p.dir, 0o755), os.Chmod(filepath.Dir(p.dir), 0o755)); err != nil { // for nobody
+			t.Fatal(err)
+		}
+	}
+	p.write("settle.yaml", "name: contract\nresources:\n"+c.Resources)
+	p.script(c.Setup)
+	return p
+}
+
+func (p *place) expand(text string) string { return strings.ReplaceAll(text, "@DIR@", p.dir) }
+
+func (p *place) write(name, text string) {
+	if err := os.WriteFile(filepath.Join(p.outside, name), []byte(p.expand(text)), 0o644); err != nil {
+		p.t.Fatal(err)
+	}
+}
+
+// run runs a script, and returns both of its streams and its exit code.
+func (p *place) run(script string) (out string, code int) {
+	defer func() { p.output.WriteString(out) }()
+	argv := []string{"sh", "-ec", p.expand("cd '@DIR@'; export SETTLE_STATE_DIR='@DIR@/state'\n" + script)}
+	if p.machine != nil {
+		return p.machine.Run(p.t, argv...)
+	}
+	cmd := exec.CommandContext(p.t.Context(), argv[0], argv[1:]...)
+	text, err := cmd.CombinedOutput()
+	if cmd.ProcessState == nil {
+		p.t.Fatal(err)
+	}
+	return string(text), cmd.ProcessState.ExitCode()
+}
+
+// script runs a script of the case, which has to succeed.
+func (p *place) script(script string) {
+	p.t.Helper()
+	if script == "" {
+		return
+	}
+	if out, code := p.run(script); code != 0 {
+		p.t.Fatalf("exit %d of:\n%s\n%s", code, script, out)
+	}
+}
+
+// settle runs settle, wants an exit code, and returns the report.
+func (p *place) settle(want int, arguments string) (report model.Report) {
+	p.t.Helper()
+	out, code := p.run(p.program + " " + arguments + " -v --report json=report.json")
+	text, err := os.ReadFile(filepath.Join(p.outside, "report.json"))
+	if err == nil {
+		p.output.Write(text)
+		err = json.Unmarshal(text, &report)
+	}
+	if code != want || err != nil {
+		p.t.Fatalf("settle %s: want exit %d, got %d (%v):\n%s", arguments, want, code, err, out)
+	}
+	return report
+}

@@ -1,0 +1,52 @@
+# The keys of a case are described in cmd/settle/contract/contract_test.go.
+- name: a directory with a file and a link
+  resources: |
+    - file:
+        - enabled: {path: app/enabled, ensure: link, target: site, require: file#site}
+        - site: {path: app/site, content: "port=80\n", mode: "0640"}
+        - app: {path: app, ensure: directory}
+  shows: ["missing (mode 0640)", "+port=80"]
+  verify: grep -x port=80 app/enabled
+  drift: chmod 600 app/site
+  pruned: test ! -e app
+
+- name: a file that was there
+  setup: echo old >motd
+  resources: |
+    - file:
+        - motd: {path: motd, content: "new\n"}
+        - issue: {path: issue, content: "new\n"}
+  rights: permission denied
+  verify: grep -x new motd
+  drift: echo other >motd
+  pruned: grep -x new motd && test ! -e issue
+
+- name: a copy of a declared file
+  resources: |
+    - file:
+        - copy: {path: copy, source: original}
+        - original: {path: original, content: "text\n"}
+  verify: grep -x text copy
+
+- name: a tree
+  setup: mkdir -p source/sub && echo a >source/sub/a && ln -s sub/a source/link
+  resources: |
+    - file: [tree: {path: deep/er/tree, source: source, recurse: true, parents: true}]
+  edit: echo b >source/sub/b
+  verify: diff -r source deep/er/tree
+  drift: rm deep/er/tree/sub/a
+  pruned: test ! -e deep && test -e source/sub/a
+
+- name: a sensitive file
+  setup: echo password=former >credentials
+  resources: |
+    - file: [credentials: {path: credentials, content: "password=hunter2-of-the-file\n", sensitive: true}]
+  secret: hunter2-of-the-file
+  drift: echo more >>credentials
+
+- name: one path twice
+  resources: |
+    - file:
+        - a: {path: x, content: a}
+        - b: {path: x, mode: "0600"}
+  conflict: [file#a, file#b]

@@ -1,0 +1,27 @@
+- name: a unit of its own
+  machine: true
+  resources: |
+    - file:
+        - /etc/systemd/system/contract.service:
+            content: "[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n"
+    - service: [contract: {enable: true}]
+  may_run: [service#contract]
+  verify: systemctl is-active contract && systemctl is-enabled contract
+  drift: systemctl stop contract
+  pruned: '! systemctl is-active contract && test -z "$(find /etc/systemd -name contract.service)"'
+
+- name: a unit that was there
+  machine: true
+  setup: printf '[Service]\nExecStart=/bin/sleep infinity\n' >/etc/systemd/system/contract.service
+  resources: |
+    - service: [contract: {}]
+  rights: changing services needs root
+  verify: systemctl is-active contract
+  pruned: '! systemctl is-active contract && test -e /etc/systemd/system/contract.service'
+
+- name: one unit twice
+  resources: |
+    - service:
+        - ssh: {}
+        - ssh.service: {ensure: stopped}
+  conflict: [service#ssh, service#ssh.service]
