@@ -168,6 +168,7 @@ func (k keys) apply(m *model.Manifest) {
 	}
 	m.Description = k.values["description"].Text
 	m.Parallel = max(1, k.values["parallel"].Int)
+	m.Prune = k.values["prune"].Bool
 	m.FailFast = k.values["fail_fast"].Bool || k.values["fail_on_error"].Bool
 	m.CleanEnv = m.CleanEnv || k.values["clean_env"].Bool
 	m.OnMissingState = k.values["on_missing_state"].Text

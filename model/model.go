@@ -55,6 +55,7 @@ type Manifest struct {
 	Parallel       int // at least 1
 	FailFast       bool
 	CleanEnv       bool
+	Prune          bool   // remove the objects that have left the manifest
 	OnMissingState string // "", ignore, refresh or fail
 	Secrets        []string
 	SecretValues   []string // the values of these names in the environment of resources
@@ -103,6 +104,9 @@ type Resource struct {
 	TrySleep      time.Duration
 	Sensitive     bool
 	IgnoreFailure bool
+	Keep          bool     // settle never removes its objects
+	Backup        bool     // it has backup: true
+	Removal       bool     // it is not declared: it removes an object that has left the manifest
 	Upstream      []Edge   // in the order of the file: require, subscribe, then edges written at the other end
 	Subscribers   []string // ids of the resources that it refreshes and that are not off, selected or not
 	// HasUnselectedPublisher is set when it subscribes to a resource that is not
@@ -240,6 +244,9 @@ type Ask struct {
 	// Peers returns the resources of its type that could act together with it, itself included.
 	// It is nil without About.Joins, and without such resources.
 	Peers func() []*Resource
+	// Owner names a resource of the whole manifest, or another manifest of the state directory,
+	// that declares or copies an object or a path below it. It returns "" without one. May be nil.
+	Owner func(Object) string
 }
 
 // Certainty is how sure a walk is of something.

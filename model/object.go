@@ -72,6 +72,7 @@ const (
 	RoleRemoves
 	RoleProvides
 	RoleNeeds
+	RoleFills // it makes entries below a path; the loader derives it from OccupiedPath.Fills
 )
 
 // Claim is the relation of a resource to an object, or to a part of it.

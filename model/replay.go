@@ -53,6 +53,7 @@ type replayState struct {
 	lastStates map[string]string
 	lastRuns   map[string]string
 	manifest   string
+	creations  creations
 	open       map[string]Record // attempts that began and have not ended
 	boot       string            // id of this boot
 	reboots    map[string]Record // by id: attempts of this boot to reboot that did not succeed
@@ -143,6 +144,10 @@ func (f *replayState) addRecord(record Record) {
 	case RecordUnfinished:
 		f.unfinished[record.ID] = record.Run
 	case RecordLastState:
+		if record.Creation != nil {
+			f.creations.add(record.Creation)
+			break
+		}
 		f.dropLastState(record.ID, record.Alias)
 		if record.LastState != "" {
 			f.lastStates[record.ID], f.lastRuns[record.ID] = record.LastState, record.Run
@@ -306,6 +311,7 @@ func (f *replayState) clearUnfinished(ids ...string) {
 // killed run has left open: settle forget never runs beside another run.
 func (f *replayState) forget(record Record) {
 	f.closeOpen()
+	f.creations.forget(record.ID, record.Alias)
 	if record.ID == "" {
 		clear(f.owed)
 		clear(f.unfinished)
@@ -348,6 +354,7 @@ func (f *replayState) toMemory() Memory {
 	for _, refresh := range all {
 		m.Owed = append(m.Owed, refresh.OwedRefresh)
 	}
+	m.Creations = slices.DeleteFunc(f.creations.list, func(c *Creation) bool { return c == nil })
 	m.indexOwed()
 	return m
 }

@@ -30,6 +30,7 @@ type Report struct {
 	Summary    Summary           `json:"summary"`
 	Problems   Problems          `json:"problems"`
 	Warnings   Problems          `json:"warnings"`
+	LeftBehind []LeftBehind      `json:"left_behind,omitempty"`
 	Resources  []ResourceReport  `json:"resources"`
 
 	// Times is stored with the report, and is not part of its JSON document.

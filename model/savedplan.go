@@ -27,6 +27,7 @@ type SavedPlan struct {
 	Selection Selection    `json:"selection"`
 	Refresh   []string     `json:"refresh,omitempty"` // references of --refresh
 
+	Prune          bool   `json:"prune,omitempty"`            // --prune
 	OnMissingState string `json:"on_missing_state,omitempty"` // --on-missing-state
 
 	Sources PlannedFiles `json:"sources,omitempty"` // keyed sums of About.Sources, by path as in Files

@@ -30,3 +30,83 @@ type Leftover struct {
 	Proofs []string // the last one is the newest; there are several after a killed run
 	Backup bool     // the resource had backup: true
 }
+
+// The parts of traces for paths that a resource makes without owning them.
+const (
+	PartParent = "parent" // a missing directory above its path
+	PartCopy   = "copy"   // an entry of its tree
+)
+
+// ProofOfDirectory is the proof of a directory, which is removed only when it is empty.
+const ProofOfDirectory = "directory"
+
+// Creation is the journal's record of an object that settle has created.
+type Creation struct {
+	ID string `json:"id,omitempty"` // of the resource that owned it last; "" drops the record
+	Object
+	Part        string   `json:"part,omitempty"`   // as in Leftover
+	Proofs      []string `json:"proofs,omitempty"` // as in Leftover
+	Found       bool     `json:"found,omitempty"`  // see TraceFound
+	Backup      bool     `json:"backup,omitempty"`
+	Subscribers []string `json:"subscribers,omitempty"` // of the resource
+	After       []string `json:"after,omitempty"`       // ids of the resources that it depended on
+	Rival       string   `json:"rival,omitempty"`       // another manifest file of the same name that owns it
+}
+
+// CreationKey identifies the record of a creation.
+type CreationKey struct {
+	Object
+	Part string
+}
+
+// Key returns the key of the record. A path has one record, and one for each of its pieces.
+func (c *Creation) Key() CreationKey {
+	if c.Kind == ObjectPath && !IsPiece(c.Part) {
+		return CreationKey{c.Object, Whole}
+	}
+	return CreationKey{c.Object, c.Part}
+}
+
+// Record returns the creation as a line of the journal. It is the last state of no resource,
+// which earlier releases skip. They would refuse a journal with a new kind of record.
+func (c *Creation) Record() Record { return Record{Kind: RecordLastState, Creation: c} }
+
+// creations are the records of a replay, in the order of creation.
+type creations struct {
+	list []*Creation // nil for a dropped one
+	at   map[CreationKey]int
+}
+
+func (s *creations) add(c *Creation) {
+	key := c.Key()
+	at, known := s.at[key]
+	switch {
+	case c.ID == "" && known:
+		s.list[at] = nil
+		delete(s.at, key)
+	case c.ID == "":
+	case known:
+		s.list[at] = c
+	default:
+		if s.at == nil {
+			s.at = map[CreationKey]int{}
+		}
+		s.at[key], s.list = len(s.list), append(s.list, c)
+	}
+}
+
+// forget drops the records of a resource, or all of them for the id "".
+func (s *creations) forget(id, alias string) {
+	for _, c := range s.list {
+		if c != nil && (id == "" || c.ID == id || c.ID == alias) {
+			s.add(&Creation{Object: c.Object, Part: c.Part})
+		}
+	}
+}
+
+// LeftBehind is an object of a report that no resource owns any more, and that is still there.
+type LeftBehind struct {
+	ID     string `json:"id"` // of the resource that owned it
+	Object Object `json:"object"`
+	Kept   string `json:"kept,omitempty"` // why pruning does not remove it
+}

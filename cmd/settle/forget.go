@@ -21,7 +21,7 @@ type forgetCommand struct {
 
 // Help is shown by settle forget --help.
 func (*forgetCommand) Help() string {
-	return `Drops the owed refreshes of a resource. Accepts its existing creates paths as complete, even after a failed or killed attempt. Forgets the recorded state of a file.
+	return `Drops the owed refreshes of a resource. Accepts its existing creates paths as complete, even after a failed or killed attempt. Forgets the recorded state of a file. What the resource has created is no longer reported as left behind, and is never pruned.
 
 Examples:
 
@@ -58,6 +58,11 @@ func (c *forgetCommand) run(a *app) []exit.Ending {
 		memory := j.Memory()
 		a.warnOfNameConflict(o, &memory)
 		dropped := listForgotten(memory, record)
+		if c.All {
+			if err := j.SaveObjects(nil); err != nil {
+				return err
+			}
+		}
 		switch {
 		case len(dropped) > 0:
 			if err := j.Append([]model.Record{record}, true); err != nil {
@@ -112,6 +117,13 @@ func listForgotten(m model.Memory, record model.Record) (kinds []string) {
 	add(countIDs(m.Unfinished, meant), "unfinished resource")
 	add(countIDs(m.LastStates, meant), "file record")
 	add(countIDs(m.Strays, func(id string) bool { return meant(id) && hasRemains(m.Strays[id]) }), "process record")
+	creations := 0
+	for _, c := range m.Creations {
+		if meant(c.ID) {
+			creations++
+		}
+	}
+	add(creations, "creation record")
 	return kinds
 }
 

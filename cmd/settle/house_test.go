@@ -83,6 +83,7 @@ var edges = map[string][]string{
 	"cmd/internal/escape":     {},
 	"cmd/internal/encrypted":  {"model"},
 	"cmd/internal/exit":       {"model", "providers/proc"},
+	"cmd/internal/prune":      {"model", "model/engine", "model/graph"},
 	"cmd/internal/layout":     {},
 	"cmd/internal/render":     {"cmd/internal/escape", "cmd/internal/layout", "model", "model/secret"},
 	"cmd/internal/cmdline":    {"model"},

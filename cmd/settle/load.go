@@ -28,6 +28,7 @@ type loadedManifest struct {
 	manifest *model.Manifest // the selected resources; nil when the manifest was refused
 	whole    *model.Manifest
 	src      manifests.Source
+	types    []model.Type  // that have decoded it
 	files    *source.Files // reads the manifest and its includes
 	refused  *exit.Refusal
 	secrets  []string           // the values of the manifest's secrets
@@ -42,8 +43,9 @@ type loadOptions struct {
 	strict  bool
 	refresh []string // the resources of --refresh
 	world   resources.World
-	named   bool // load only its name: it may have problems, and missing includes
-	inputs       // the values for its expressions
+	types   []model.Type // set by read
+	named   bool         // load only its name: it may have problems, and missing includes
+	inputs               // the values for its expressions
 }
 
 // load reads and decodes one manifest. The result holds its problems.
@@ -72,6 +74,7 @@ func (a *app) load(ctx context.Context, path string, o loadOptions) *loadedManif
 	if err != nil {
 		return newAbandoned(ctx, o.mode, path, err)
 	}
+	l.types = o.types
 	m, problems, warnings := read.Manifest, read.Problems, read.Warnings
 	if m != nil {
 		warnings = dropRefreshed(warnings, m, o.refresh)
@@ -151,7 +154,8 @@ func (o *loadOptions) read(src manifests.Source) manifests.Result {
 	if os.Getenv("GOMEMLIMIT") == "" && os.Getenv(budget.LargeVariable) == "" {
 		defer debug.SetMemoryLimit(debug.SetMemoryLimit(loadMemory))
 	}
-	return manifests.Read(shareBudget(src, o.world))
+	src, o.types = shareBudget(src, o.world)
+	return manifests.Read(src, o.types)
 }
 
 // shareBudget returns a source and types that spend one new budget for loading.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,6 +36,7 @@ type job struct {
 	keepPlan   bool               // keep the plan in made
 	made       *model.SavedPlan   // the plan that this job has made
 	sources    model.PlannedFiles // of that plan
+	loaded     []*loadedManifest  // all manifests of this command
 	together   []string           // absolute paths of all manifests of this command
 	labels     map[string]string
 	out        string           // where the plan is saved, "" for nowhere
@@ -84,6 +86,7 @@ func (a *app) runManifests(ctx context.Context, j *job, all []*loadedManifest) [
 			}
 		}
 	}
+	j.loaded = all
 	addProcessor(j, all)
 	a.signals.Announce(func(by os.Signal) func() { return show.Interrupted(by, time.Duration(j.Grace)) })
 	defer a.signals.Announce(nil)
@@ -185,6 +188,9 @@ func (a *app) runManifest(ctx context.Context, j *job, l *loadedManifest, show *
 			e.Refused = known.takeState(l, j.together, j.adopt)
 		}
 		if e.Refused == nil {
+			e.Refused = refuseForState(known.preparePruning(j, l))
+		}
+		if e.Refused == nil {
 			e.Refused = refuseForState(known.oweRefreshes(l, j.Refresh))
 		}
 		if e.Refused != nil {
@@ -212,12 +218,15 @@ func (a *app) runResources(ctx context.Context, j *job, l *loadedManifest, known
 	}
 	a.printMessage(l.manifest.PreMessage)
 	results, err := engine.Run(ctx, &model.Plan{Manifest: l.manifest, Whole: l.whole, Memory: known.Memory, Run: l.report.Run}, engine.Options{
-		Act: j.act, Jobs: parallelism(j, l.manifest), FailFast: (j.FailFast || l.manifest.FailFast) && j.mode == "apply",
+		Act: known.pruning.Watch(j.act), Jobs: parallelism(j, l.manifest), FailFast: (j.FailFast || l.manifest.FailFast) && j.mode == "apply",
 		SkipGuards: j.skipGuards, Probe: j.askHelpers, Journal: known, RemembersState: known.locked != nil, Boot: proc.BootID(),
 		Watch: known.recordProgress(l.manifest, show.Watch()), FindStray: proc.FindStray, Now: time.Now,
 	})
 	a.printMessage(l.manifest.PostMessage)
 	l.report.Resources = show.ReportResources(results)
+	var unpruned error
+	l.report.LeftBehind, unpruned = known.pruning.Finish(ctx, results, j.skipGuards)
+	err = cmp.Or(err, unpruned)
 	l.report.Times = show.Times()
 	l.report.Summary = model.Summarize(j.mode == "plan", l.report.Resources, 0)
 	l.report.Summary.SetOwed(known.owed())

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/prune"
 	"github.com/settle-cm/settle/cmd/internal/publish"
 	"github.com/settle-cm/settle/cmd/internal/render"
 	"github.com/settle-cm/settle/model"
@@ -20,11 +21,12 @@ import (
 type memory struct {
 	engine.Journal
 	model.Memory
-	locked *journal.Journal // nil when nothing is written
-	place  string           // the position in the journal at the start of the run
-	keep   int
-	lost   bool // the journal is gone, and reports of its runs are there
-	asked  int  // refreshes that --refresh added to Owed
+	locked  *journal.Journal // nil when nothing is written
+	place   string           // the position in the journal at the start of the run
+	keep    int
+	pruning *prune.Run
+	lost    bool // the journal is gone, and reports of its runs are there
+	asked   int  // refreshes that --refresh added to Owed
 }
 
 // openState opens the state of a manifest: read-only for a plan, locked for an apply.

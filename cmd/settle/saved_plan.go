@@ -73,6 +73,10 @@ func (j *job) checkSavedPlan(l *loadedManifest, known *memory) *exit.Refusal {
 	if !slices.Equal(j.saved.Refresh, j.Refresh) {
 		return j.refuseStale("it was made for another --refresh")
 	}
+	if j.Prune && !j.saved.Prune && !l.manifest.Prune {
+		return j.refuseStale("it was made without --prune")
+	}
+	j.Prune = j.saved.Prune
 	sum := j.sum(false)
 	if what := j.saved.DescribeChanges(l.manifest, l.sumFiles(sum), known.place, j.selection(), sum); what != "" {
 		return j.refuseStale(what)
@@ -147,6 +151,7 @@ func (j *job) save(l *loadedManifest, known *memory, results []model.Result) err
 	}
 	saved := model.SavePlan(l.manifest, l.sumFiles(sum), known.place, j.selection(), results, sum)
 	saved.Dir, saved.Refresh, saved.OnMissingState = l.src.Dir, j.Refresh, j.OnMissingState
+	saved.Prune = j.Prune
 	saved.Version, saved.Created, saved.Sources = version, l.report.Started, j.sources
 	if j.made = &saved; j.out == "" {
 		return nil

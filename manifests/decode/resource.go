@@ -140,7 +140,7 @@ func (d *decoder) add(v *schema.Vocabulary, body *model.Body, id, off string, sp
 		Alias: body.Text("alias"), Description: body.Text("description"), Tags: body.Texts("tags"),
 		OnRefresh: onRefresh(body), Tries: max(1, body.Values["tries"].Int), TrySleep: trySleep(body),
 		Sensitive: body.Bool("sensitive"), IgnoreFailure: body.Bool("ignore_failure"), Off: off, Values: listUses(body, r.found.Uses), Spec: spec,
-		Objects: objects,
+		Objects: objects, Keep: body.Bool("keep"), Backup: body.Bool("backup"),
 	})
 	d.addSecrets(v, body)
 	if d.KeepBodies {

@@ -185,3 +185,12 @@ func indexEditors(in entry.Entries) map[string][]int {
 	}
 	return editors
 }
+
+// addFills adds the claims of resources that make entries which the manifest does not name.
+func addFills(in entry.Entries) {
+	for _, p := range in.Occupied {
+		if r := &in.Resources[p.Resource]; p.Fills {
+			r.Objects = append(r.Objects, model.Claim{Object: model.PathObject(p.Path), Role: model.RoleFills})
+		}
+	}
+}

@@ -33,6 +33,7 @@ func Resolve(in entry.Entries, opts Options, sink *entry.Sink) Result {
 	addSubscribers(in, sink)
 	addNeeds(in, sink)
 	addParents(in, sink)
+	addFills(in)
 	order, more := sortResources(in, names, sink)
 	return Result{order, append(cycles, more...)}
 }

@@ -14,6 +14,7 @@ var Keys = []model.Property{
 		More: `With a name you can move the file without losing its state. Two manifests with one name would share their state on a machine, so give each its own name.`, Example: "web"},
 	{Name: "description", Kind: model.Text, Meaning: "purpose of the manifest, in one line", Example: "the web servers"},
 	{Name: "parallel", Kind: model.Count, Default: "1", Meaning: "how many resources may run at the same time; --parallel overrides it", Example: "4"},
+	{Name: "prune", Kind: model.Bool, Default: "false", Meaning: "remove what settle has created for resources that have left the manifest", Example: "true"},
 	{Name: "fail_fast", Kind: model.Bool, Default: "false", Meaning: "start no further resource after the first failure", Example: "true"},
 	{Name: "clean_env", Kind: model.Bool, Default: "false", Meaning: "give commands only PATH, HOME, USER, LOGNAME, SHELL and LANG, instead of settle's environment", Example: "true"},
 	{Name: "secrets", Kind: model.Lines, Meaning: "names of environment variables whose values are redacted in all output",

@@ -88,6 +88,7 @@ type walk struct {
 	stopped  atomic.Bool    // nothing more starts
 	acted    int            // resources that have acted so far
 	actedOf  map[string]int // the same by type
+	removals bool           // the manifest has steps that remove
 	unsynced bool           // something was journaled since the last sync
 	records  []model.Record
 	outcomes model.Outcomes // of the resources that a preview expects to act
@@ -151,6 +152,7 @@ func newWalk(plan *model.Plan, opts Options) *walk {
 		}
 	}
 	w.takeTurns()
+	w.fenceRemovals()
 	for i := range w.nodes {
 		if w.nodes[i].waits == 0 {
 			w.ready = append(w.ready, i)

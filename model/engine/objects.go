@@ -23,6 +23,29 @@ func (w *walk) takeTurns() {
 	}
 }
 
+// fenceRemovals lets each removal run alone, at its place in the order: no edge says what a
+// resource of the manifest has in common with an object that has left it.
+func (w *walk) fenceRemovals() {
+	var since []int // the last removal, and the resources after it
+	for _, n := range w.m.Order {
+		isRemoval := w.m.Resources[n].Removal
+		before := since
+		if !isRemoval && w.removals {
+			before = since[:1]
+		} else if !isRemoval {
+			before = nil
+		}
+		for _, on := range before {
+			w.nodes[n].waits++
+			w.nodes[on].downstream = append(w.nodes[on].downstream, n)
+		}
+		if isRemoval {
+			w.nodes[n].turns, w.removals, since = before, true, nil
+		}
+		since = append(since, n)
+	}
+}
+
 // expect notes the outcomes of a resource in a preview, for the checks after it.
 func (w *walk) expect(r *model.Resource, o *model.Result) {
 	leaves := o.Leaves

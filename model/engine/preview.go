@@ -15,6 +15,9 @@ import (
 // that a resource which runs before may change the answers of this check.
 func Preview(ctx context.Context, t Task) (model.Result, Rest) {
 	o, d, err := check(ctx, &t)
+	if t.Resource.Removal && err == nil && d.Keep == "" { // it follows all others, and only a reason to keep may end by them
+		t.Upstream = ""
+	}
 	t.Upstream = cmp.Or(t.Upstream, t.Ask.Ahead.Doubt())
 	if len(d.Guards) > 0 { // a guard may read anything
 		t.Upstream = cmp.Or(t.Upstream, t.first)
@@ -64,7 +67,7 @@ func foresee(t *Task, d *model.Decision, o *model.Result, err error) {
 		dependOn(o, t.Upstream, fmt.Sprintf("before %s runs: %s", t.Upstream, err))
 	case len(d.Unread) > 0:
 		o.Reason = strings.Join(d.Unread, " and ") + " not read"
-	case t.Upstream != "" && (len(d.Read) > 0 || t.Resource.Spec.About().Independent):
+	case t.Upstream != "" && (len(d.Read) > 0 || d.Keep != "" || t.Resource.Spec.About().Independent):
 		dependOn(o, t.Upstream, describeDoubt(t, d, o.Reason))
 	case d.Act && d.MayChange:
 	case d.Act && t.Ask.Refresh == model.Yes:
@@ -88,6 +91,8 @@ func dependOn(o *model.Result, id, reason string) {
 func describeDoubt(t *Task, d *model.Decision, reason string) string {
 	about := t.Resource.Spec.About()
 	switch {
+	case d.Keep != "":
+		return fmt.Sprintf("will be kept (%s), unless %s changes that", d.Keep, t.Upstream)
 	case d.Hedged:
 		return reason
 	case len(d.Read) > 0 && (len(d.Guards) > 0 || about.Command != ""):

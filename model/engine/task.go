@@ -20,6 +20,8 @@ func (w *walk) task(n int) Task {
 	first := w.nodes[n].pending
 	if t.Follows = first >= 0; t.Follows {
 		t.first = w.results[first].ID
+	}
+	if t.Follows || w.removals {
 		t.Ask.Ahead = w.outcomes.Foresight()
 	}
 	if at := w.nodes[n].pendingAny; at >= 0 {
@@ -35,7 +37,9 @@ func (w *walk) task(n int) Task {
 		t.Ignored = w.results[first].ID
 	}
 	t.Ask.ID = t.ID
-	t.Ask.Owed = w.plan.Memory.OwedTo(r)
+	if !r.Removal {
+		t.Ask.Owed = w.plan.Memory.OwedTo(r)
+	}
 	t.Ask.Unfinished = w.plan.Memory.UnfinishedIn(r)
 	t.Ask.LastState = w.plan.Memory.LastStateOf(r)
 	t.Ask.SkipGuards, t.Ask.Probe = w.opts.SkipGuards, w.opts.Probe

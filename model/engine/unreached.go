@@ -2,6 +2,7 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/settle-cm/settle/model"
@@ -59,7 +60,7 @@ func describeEnd(s model.Status) string {
 func (w *walk) explainNotReached(ctx context.Context) {
 	reason := "the run stopped after a failure (fail_fast)"
 	switch {
-	case w.err != nil:
+	case w.err != nil, w.stop != nil && !errors.As(w.stop, new(*ErrDiffers)):
 		reason = "the run stopped: its state cannot be saved"
 	case w.stop != nil:
 		reason = "the run stopped: the plan no longer holds"

@@ -9,6 +9,7 @@
 //
 //	<state>/<identity, escaped>/journal
 //	<state>/<identity, escaped>/lock
+//	<state>/<identity, escaped>/objects
 //	<state>/<identity, escaped>/paused
 //	<state>/<identity, escaped>/runs/<run>.json
 //	<state>/.paused                             for every identity

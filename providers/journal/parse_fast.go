@@ -39,6 +39,10 @@ func (s *scanner) readField(key string, record *model.Record) (ok bool) {
 		record.Subscribers, ok = s.readStrings()
 	case "process":
 		record.Process, ok = s.readProcess()
+	case "creation":
+		if record.Creation == nil { // a JSON reader would add to the one that is there
+			record.Creation, ok = s.readCreation()
+		}
 	case "summary":
 		record.Summary, ok = s.readSummary()
 	case "labels":
@@ -189,6 +193,33 @@ func (s *scanner) readProcess() (*model.Process, bool) {
 		p.Boot, ok = s.readString()
 	}
 	return p, ok && s.skipByte('}')
+}
+
+// readCreation reads the usual record of a creation.
+func (s *scanner) readCreation() (*model.Creation, bool) {
+	c, ok := &model.Creation{}, true
+	text := func(key string, to *string) {
+		if ok && s.skipText(key) {
+			*to, ok = s.readString()
+		}
+	}
+	list := func(key string, to *[]string) {
+		if ok && s.skipText(key) {
+			*to, ok = s.readStrings()
+		}
+	}
+	if !strings.HasPrefix(s.rest, `{"id":`) {
+		return nil, false
+	}
+	text(`{"id":`, &c.ID)
+	text(`,"kind":`, &c.Kind)
+	text(`,"name":`, &c.Name)
+	text(`,"part":`, &c.Part)
+	list(`,"proofs":`, &c.Proofs)
+	c.Found, c.Backup = s.skipText(`,"found":true`), s.skipText(`,"backup":true`)
+	list(`,"subscribers":`, &c.Subscribers)
+	list(`,"after":`, &c.After)
+	return c, ok && s.skipByte('}')
 }
 
 // readSummary reads the counts of a run.

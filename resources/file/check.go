@@ -34,6 +34,9 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 		c, err := f.compare(ctx, p)
 		if err == nil && c.differs() {
 			err = f.summarize(&s, c)
+			if ask.RemembersState {
+				d.Traces = f.appendTraces(d.Traces, c)
+			}
 		}
 		return err
 	})
@@ -49,6 +52,12 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 		d.Reason = "as declared"
 		if ask.RemembersState && !heldSecret(ask.LastState) && f.declaresSecret() {
 			d.LastState = ask.LastState + secretMark // settle has not written it, or not as a secret
+			if f.kind == disk.Regular {
+				d.Traces = []model.Trace{{Object: model.PathObject(f.path), Proof: f.prove(&comparison{desired: f.desired(), sensitive: f.sensitive})}}
+			}
+		}
+		if ask.RemembersState && f.kind == disk.Missing {
+			d.Traces = []model.Trace{{Object: model.PathObject(f.path), How: model.TraceGone}}
 		}
 		return d, nil
 	}

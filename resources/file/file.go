@@ -53,6 +53,7 @@ func Type(opts Options) model.Type {
 - /etc/app: {ensure: directory, owner: app}`,
 		Properties: properties,
 		Decode:     w.decode,
+		Remove:     w.env.RemovePath,
 	}
 }
 

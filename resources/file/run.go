@@ -27,7 +27,10 @@ func (f *file) Run(ctx context.Context, stage model.Stage) (model.Effect, error)
 		effect.Unchanged = false
 		keepsContent := !c.showsContent || f.recurse // a tree keeps that of its other files
 		hasSecret = hasSecret && keepsContent || f.declaresSecret() || f.copiesSecret(c)
-		return f.change(ctx, c, stage, &effect)
+		if err = f.change(ctx, c, stage, &effect); err == nil && stage.RemembersState {
+			effect.Traces = append(effect.Traces, f.proveDownload(c)...)
+		}
+		return err
 	})
 	if err == nil && stage.RemembersState {
 		effect.LastState = f.lastStateText(ctx)

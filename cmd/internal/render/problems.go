@@ -51,20 +51,21 @@ func WarningText(p model.Problem, o Options) string {
 	return problemText("warning: ", p, o)
 }
 
-// allWarnings returns the warnings of the manifest, and then those of its resources.
+// allWarnings returns the warnings of the manifest, those of its resources, and the notes of
+// what is left behind.
 func allWarnings(r *model.Report) []model.Problem {
 	all := r.Warnings
 	for i := range r.Resources {
 		all = append(all[:len(all):len(all)], r.Resources[i].Warnings...)
 	}
-	return all
+	return append(all[:len(all):len(all)], leftBehindNotes(r)...)
 }
 
 // splitWarnings returns the warnings about the whole run, such as those about its state,
 // and all others.
 func splitWarnings(r *model.Report) (run, others []model.Problem) {
 	for _, w := range allWarnings(r) {
-		if w.Line == 0 && w.ID == "" && r.Mode != "validate" {
+		if w.Line == 0 && w.File != "" && w.ID == "" && r.Mode != "validate" {
 			run = append(run, w)
 		} else {
 			others = append(others, w)

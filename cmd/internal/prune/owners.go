@@ -1,0 +1,175 @@
+package prune
+
+import (
+	"path"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// holder is a claim with its resource, or with the name of another manifest.
+type holder struct {
+	*model.Claim
+	resource *model.Resource // nil for another manifest
+	manifest string
+}
+
+func (h holder) String() string {
+	if h.resource != nil {
+		return h.resource.ID()
+	}
+	return "the manifest " + h.manifest
+}
+
+// owners finds the claims of objects.
+type owners struct {
+	sum      model.KeyedSum
+	byObject map[model.Object][]holder
+	below    map[string]holder // by directory: a claim of a path below it; made on first use
+}
+
+func newOwners(m *model.Manifest, sum model.KeyedSum) *owners {
+	t := &owners{sum: sum, byObject: make(map[model.Object][]holder, len(m.Resources))}
+	for i := range m.Resources {
+		r := &m.Resources[i]
+		for j := range r.Objects {
+			t.add(holder{Claim: &r.Objects[j], resource: r})
+		}
+	}
+	return t
+}
+
+func (t *owners) add(h holder) {
+	if model.IsPiece(h.Part) && h.resource != nil {
+		stored := *h.Claim
+		stored.Part = storedPart(h.Part, t.sum)
+		h.Claim = &stored
+	}
+	list := t.byObject[h.Object]
+	if list == nil {
+		list = make([]holder, 0, 2) // a file has two claims
+	}
+	t.byObject[h.Object] = append(list, h)
+}
+
+// storedPart returns a part as the state has it. The key of a piece may be content.
+func storedPart(part string, sum model.KeyedSum) string {
+	const length = 24
+	if !model.IsPiece(part) {
+		return part
+	}
+	return model.Piece(sum(part)[:length])
+}
+
+// find returns the claim that keeps a creation in the manifest. It prefers that of its own
+// resource, and then that of another resource of the same type.
+func (t *owners) find(c *model.Creation) (best holder, found bool) {
+	ref, _ := model.ParseRef(c.ID)
+	part := c.Key().Part
+	for _, h := range t.byObject[c.Object] {
+		isOfType := h.resource != nil && h.resource.Type == ref.Type
+		switch {
+		case h.Role == model.RoleNeeds, !model.Overlap(h.Part, part):
+		case !h.IsExclusive() && (!isOfType || model.IsPiece(part)):
+		case isOfType && h.resource.Name == ref.Name:
+			return h, true
+		case !found || isOfType && best.resource.Type != ref.Type:
+			best, found = h, true
+		}
+	}
+	if !found && c.Part == model.PartCopy {
+		return t.findTree(c.Name, ref.Type)
+	}
+	return best, found
+}
+
+// findTree returns the nearest resource of a type that fills a directory above a path.
+func (t *owners) findTree(name, typ string) (holder, bool) {
+	for dir := path.Dir(name); len(dir) > 1; dir = path.Dir(dir) {
+		for _, h := range t.byObject[model.PathObject(dir)] {
+			if h.Role == model.RoleFills && (h.resource == nil || h.resource.Type == typ) {
+				return h, true
+			}
+		}
+	}
+	return holder{}, false
+}
+
+// findUser returns a claim of any role that overlaps with a part of an object, or that of a path
+// below it.
+func (t *owners) findUser(key model.CreationKey) (holder, bool) {
+	for _, h := range t.byObject[key.Object] {
+		if model.Overlap(h.Part, key.Part) && (h.IsExclusive() || !model.IsPiece(key.Part)) {
+			return h, true
+		}
+	}
+	if key.Kind != model.ObjectPath {
+		return holder{}, false
+	}
+	return t.findBelow(key.Name)
+}
+
+// findBelow returns a claim of a path below a directory: the first one by name.
+func (t *owners) findBelow(dir string) (holder, bool) {
+	if t.below == nil {
+		t.below = map[string]holder{}
+		for o, list := range t.byObject {
+			for up := path.Dir(o.Name); o.Kind == model.ObjectPath && len(up) > 1; up = path.Dir(up) {
+				if first, ok := t.below[up]; ok && first.Name < list[0].Name {
+					break
+				}
+				t.below[up] = list[0]
+			}
+		}
+	}
+	h, ok := t.below[dir]
+	return h, ok
+}
+
+// addRealPaths also files the claims of paths under their names without links.
+func (t *owners) addRealPaths(real func(path string) string) {
+	aliases := map[model.Object][]holder{}
+	for o, list := range t.byObject {
+		if o.Kind != model.ObjectPath {
+			continue
+		}
+		if name := real(o.Name); name != o.Name {
+			aliases[model.PathObject(name)] = list
+		}
+	}
+	for o, list := range aliases {
+		t.byObject[o] = append(t.byObject[o], list...)
+	}
+	t.below = nil
+}
+
+// listHeader begins the list of a manifest's claims. A zero byte ends each field after it: the
+// name of the manifest, and then the role with the kind, the part and the name of each claim.
+const listHeader = "settle objects 1\x00"
+
+// ListClaims returns the claims of a manifest as the state keeps them for other manifests. It
+// returns nil without claims.
+func ListClaims(m *model.Manifest, sum model.KeyedSum, redact func(string) string) (text []byte) {
+	for i := range m.Resources {
+		for _, c := range m.Resources[i].Objects {
+			if text == nil {
+				text = append(make([]byte, 0, 128*(len(m.Resources)-i)), listHeader+m.Identity+"\x00"...)
+			}
+			text = append(text, '0'+byte(c.Role))
+			for _, field := range [...]string{c.Kind, storedPart(c.Part, sum), redact(c.Name)} {
+				text = append(append(text, field...), 0)
+			}
+		}
+	}
+	return text
+}
+
+// addList adds the claims in a text of ListClaims.
+func (t *owners) addList(text []byte) {
+	list, ok := strings.CutPrefix(string(text), listHeader)
+	fields := strings.Split(list, "\x00")
+	for i := 1; ok && i+2 < len(fields) && fields[i] != ""; i += 3 {
+		claim := &model.Claim{Object: model.Object{Kind: fields[i][1:], Name: fields[i+2]}, Part: fields[i+1], Role: model.Role(fields[i][0] - '0')}
+		t.add(holder{Claim: claim, manifest: fields[0]})
+	}
+}

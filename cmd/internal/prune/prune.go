@@ -1,0 +1,263 @@
+// Package prune removes from a machine the objects that have left its manifest. It records
+// what resources create, finds the records that no resource owns any more, and adds their
+// removals to a run as steps. The types check and remove the objects themselves.
+package prune
+
+import (
+	"context"
+	"math"
+	"path"
+	"slices"
+	"sync"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// Options describe a run.
+type Options struct {
+	Whole     *model.Manifest // with the resources that are not selected
+	Selected  *model.Manifest
+	Types     []model.Type // those that have decoded the manifest
+	Creations []*model.Creation
+	Journal   engine.Journal // nil for a run that records nothing
+	Sum       model.KeyedSum
+	Redact    func(string) string
+	Real      func(path string) string // returns a path without links
+	Others    func() [][]byte          // returns the ListClaims of the other manifests of the state
+
+	Prune bool
+	Veto  string // why this run removes nothing; "" without a reason
+	Path  string // of the manifest file
+	Rival string // another manifest file of the same name, from which the state was last applied
+	Adopt bool   // the objects of rivals belong to this manifest from now on
+}
+
+// Run is the pruning of one run.
+type Run struct {
+	Options
+	// Manifest is Selected, with a step for each removal.
+	Manifest *model.Manifest
+
+	left []*leftover
+	own  func() *owners // the claims of Whole
+	mu   sync.Mutex     // over all, which fills caches when it is asked
+	all  *owners        // see listAll
+}
+
+// leftover is a record without an owner.
+type leftover struct {
+	*model.Creation
+	kept string     // why it stays whatever the machine says
+	spec model.Spec // of its type; nil when that removes nothing
+	step int        // index in Run.Manifest; -1 without a step
+}
+
+// New finds what is left behind, and updates the records of everything else.
+func New(opts Options) (*Run, error) {
+	p := &Run{Options: opts, Manifest: opts.Selected}
+	p.own = sync.OnceValue(func() *owners { return newOwners(p.Whole, p.Sum) })
+	var changed []*model.Creation
+	p.Creations = make([]*model.Creation, 0, len(opts.Creations))
+	off := sync.OnceValue(p.indexOff)
+	for _, c := range opts.Creations {
+		next := p.review(c, off)
+		if !isSame(next, c) {
+			changed = append(changed, next)
+		}
+		if next.ID != "" {
+			p.Creations = append(p.Creations, next)
+		}
+	}
+	for _, l := range p.left {
+		l.spec, l.kept = p.makeRemoval(l.Creation), p.findObjection(l.Creation, off()[l.ID])
+		if l.spec == nil && l.kept == "" {
+			l.kept = "its type removes nothing"
+		}
+	}
+	if p.Prune {
+		p.addSteps()
+	}
+	if p.Journal == nil {
+		return p, nil
+	}
+	return p, appendRecords(p.Journal, changed)
+}
+
+// review returns the current form of a record, and notes it when it has no owner.
+func (p *Run) review(c *model.Creation, off func() map[string]*model.Resource) *model.Creation {
+	ref, _ := model.ParseRef(c.ID)
+	h, owned := p.own().find(c)
+	switch {
+	case owned && (h.resource.Keep || h.resource.Type != ref.Type && model.IsPiece(c.Part)):
+		return dropped(c) // a piece ends with the content that replaces it
+	case owned && h.resource.Type == ref.Type:
+		return ownedBy(*c, h.resource, p.Whole)
+	case owned:
+		return c
+	case off()[c.ID] != nil && off()[c.ID].Keep:
+		return dropped(c)
+	}
+	if c.Part == model.PartParent {
+		if _, inUse := p.own().findBelow(c.Name); inUse {
+			return c
+		}
+	}
+	next := *c
+	if next.Rival == "" {
+		next.Rival = p.Rival
+	}
+	if p.Adopt || next.Rival == p.Path {
+		next.Rival = ""
+	}
+	p.left = append(p.left, &leftover{Creation: &next, step: -1})
+	return &next
+}
+
+// indexOff returns the resources whose when is false, by id and by alias.
+func (p *Run) indexOff() map[string]*model.Resource {
+	off := map[string]*model.Resource{}
+	for i := range p.Whole.Resources {
+		if r := &p.Whole.Resources[i]; r.Off != "" {
+			off[r.ID()], off[r.AliasID()] = r, r
+		}
+	}
+	return off
+}
+
+func (p *Run) makeRemoval(c *model.Creation) model.Spec {
+	ref, _ := model.ParseRef(c.ID)
+	at := slices.IndexFunc(p.Types, func(t model.Type) bool { return t.Name == ref.Type })
+	if at < 0 || p.Types[at].Remove == nil {
+		return nil
+	}
+	return p.Types[at].Remove(model.Leftover{ID: c.ID, Object: c.Object, Part: c.Part, Proofs: c.Proofs, Backup: c.Backup})
+}
+
+// readsEnv matches the name of the environment in a condition, also in that of CCM.
+var readsEnv = model.Pattern(`(?i)(^|[^.\w])env(iron)?\b`)
+
+// findObjection returns why an object stays although it has no owner, or "". off is its resource
+// when the manifest still has that.
+func (p *Run) findObjection(c *model.Creation, off *model.Resource) string {
+	switch {
+	case c.Found:
+		return "settle removes only what it has created whole"
+	case !p.Prune:
+		return ""
+	case p.Veto != "":
+		return p.Veto
+	case c.Rival != "":
+		return "the state was applied from " + c.Rival + ", which has the same name; --adopt takes it over"
+	case off != nil && readsEnv().MatchString(off.Off):
+		return "its when reads the environment, which may differ in the next run"
+	}
+	if h, ok := p.findUser(c.Key()); ok && h.IsExclusive() && h.resource == nil {
+		return "it belongs to " + h.String()
+	} else if ok {
+		return h.String() + " still needs it"
+	}
+	return ""
+}
+
+// findUser returns a claim that needs an object: of this manifest or another one, and under any
+// of the object's paths.
+func (p *Run) findUser(key model.CreationKey) (holder, bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.all == nil {
+		p.all = p.listAll()
+	}
+	h, ok := p.all.findUser(key)
+	if ok || key.Kind != model.ObjectPath {
+		return h, ok
+	}
+	key.Name = path.Join(p.Real(path.Dir(key.Name)), path.Base(key.Name))
+	return p.all.findUser(key)
+}
+
+// listAll returns the claims of all manifests, and the sources of this one.
+func (p *Run) listAll() *owners {
+	all := newOwners(p.Whole, p.Sum)
+	for i := range p.Whole.Resources {
+		r := &p.Whole.Resources[i]
+		for _, source := range r.Spec.About().Sources {
+			if r.Off == "" {
+				all.add(holder{Claim: &model.Claim{Object: model.PathObject(path.Clean(source)), Role: model.RoleNeeds}, resource: r})
+			}
+		}
+	}
+	for _, text := range p.Others() {
+		all.addList(text)
+	}
+	dirs := map[string]string{}
+	all.addRealPaths(func(name string) string {
+		dir := path.Dir(name)
+		if dirs[dir] == "" {
+			dirs[dir] = p.Real(dir)
+		}
+		return path.Join(dirs[dir], path.Base(name))
+	})
+	return all
+}
+
+// Watch returns an act that answers Ask.Owner, and records what resources create.
+func (p *Run) Watch(act engine.Act) engine.Act {
+	if p.Journal != nil {
+		act = (&ledger{journal: p.Journal, walked: p.Manifest, sum: p.Sum, redact: p.Redact, initial: p.Creations}).watch(act)
+	}
+	owner := func(o model.Object) string {
+		if h, ok := p.findUser(model.CreationKey{Object: o}); ok {
+			return h.String()
+		}
+		return ""
+	}
+	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+		t.Ask.Owner = owner
+		return act(ctx, t)
+	}
+}
+
+// Finish returns what is left behind after a walk with these results. It drops the records of
+// objects that are gone by other means. With skipGuards it starts no process to find that out.
+func (p *Run) Finish(ctx context.Context, results []model.Result, skipGuards bool) (list []model.LeftBehind, err error) {
+	var gone []*model.Creation
+	listed := map[model.LeftBehind]bool{}
+	for _, l := range p.left {
+		kept, remains := l.kept, true
+		if l.step >= 0 {
+			kept, remains = results[l.step].Keep, isLeft(&results[l.step])
+		} else if ctx.Err() == nil && l.isGone(ctx, skipGuards) {
+			gone, remains = append(gone, dropped(l.Creation)), false
+		}
+		item := model.LeftBehind{ID: l.ID, Object: model.Object{Kind: l.Kind, Name: p.Redact(l.Name)}, Kept: p.Redact(kept)}
+		if remains && !listed[item] {
+			list, listed[item] = append(list, item), true
+		}
+	}
+	if p.Journal != nil {
+		err = appendRecords(p.Journal, gone)
+	}
+	return list, err
+}
+
+// isLeft reports whether the object of a step is there after the run.
+func isLeft(o *model.Result) bool {
+	switch o.Status {
+	case model.Changed, model.WouldRun, model.MayRun:
+		return false
+	case model.Stable:
+		return !slices.ContainsFunc(o.Traces, func(t model.Trace) bool { return t.How == model.TraceGone })
+	}
+	return true
+}
+
+func (l *leftover) isGone(ctx context.Context, skipGuards bool) bool {
+	if l.spec == nil {
+		return false
+	}
+	d, err := l.spec.Check(ctx, model.Ask{ID: l.ID, SkipGuards: skipGuards, Acted: math.MaxInt}) // after everything that has acted
+	return err == nil && isGone(&d)
+}
+
+func isGone(d *model.Decision) bool { return !d.Act && d.Keep == "" && len(d.Unread) == 0 }

@@ -1,0 +1,40 @@
+package render
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// leftBehindNotes returns one note for the objects that a run has left behind, and one more for
+// each reason to keep some of them.
+func leftBehindNotes(r *model.Report) (notes []model.Problem) {
+	var reasons []string
+	byReason := map[string][]model.LeftBehind{}
+	for _, l := range r.LeftBehind {
+		if byReason[l.Kept] == nil {
+			reasons = append(reasons, l.Kept)
+		}
+		byReason[l.Kept] = append(byReason[l.Kept], l)
+	}
+	for _, reason := range reasons {
+		list := byReason[reason]
+		names := make([]string, len(list))
+		for i, l := range list {
+			if names[i] = l.ID; !strings.HasSuffix(l.ID, "#"+l.Object.Name) {
+				names[i] += " (" + l.Object.String() + ")"
+			}
+		}
+		ref := "REF"
+		if !slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.ID != list[0].ID }) && !strings.ContainsAny(list[0].ID, " '\"$") {
+			ref = list[0].ID
+		}
+		advice := model.Advice{Message: "left behind: " + model.ListPaths(names), Suggestion: "remove with --prune, or keep with settle forget " + ref}
+		if reason != "" {
+			advice = model.Advice{Message: "left behind and kept: " + model.ListPaths(names) + ": " + reason, Suggestion: "settle forget " + ref + " ends this note"}
+		}
+		notes = append(notes, model.Problem{Advice: advice, Note: true})
+	}
+	return notes
+}

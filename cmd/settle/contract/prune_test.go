@@ -1,0 +1,151 @@
+//go:build linux
+
+package contract_test
+
+import (
+	"bufio"
+	"flag"
+	"fmt"
+	"io/fs"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+var sequences = flag.Int("sequences", 200, "how many random sequences of manifests are applied")
+
+// foreignFiles makes the files that no manifest declares, and the source of the tree.
+const foreignFiles = `mkdir -p root/etc/empty source/sub; echo a >root/foreign; echo b >root/etc/foreign
+echo c >source/c; echo d >source/sub/d; : >loaded`
+
+// After any sequence of manifests, with runs that are killed or do not prune, one apply leaves
+// the machine as a fresh apply of the last manifest does.
+func TestPruningEndsAsAFreshApply(t *testing.T) {
+	n := *sequences
+	if testing.Short() {
+		n = min(n, 10)
+	}
+	for seed := range n {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
+			random := rand.New(rand.NewPCG(uint64(seed), 40))
+			used, fresh := newPlace(t, contractCase{Setup: foreignFiles}), newPlace(t, contractCase{Setup: foreignFiles})
+			var manifest string
+			for range 2 + random.IntN(2) {
+				manifest = randomManifest(random)
+				t.Log(manifest)
+				used.write("settle.yaml", manifest)
+				used.applyAndKill(random)
+			}
+			used.converge()
+			fresh.write("settle.yaml", manifest)
+			fresh.script("settle apply --no-state")
+			if diff := cmp.Diff(fresh.listRoot(), used.listRoot()); diff != "" {
+				t.Errorf("-fresh +after the sequence:\n%s\n%s", diff, &used.output)
+			}
+			used.script("test -e root/foreign -a -e root/etc/foreign -a -d root/etc/empty; settle apply --prune --detailed-exitcode")
+			used.checkLoaded()
+		})
+	}
+}
+
+// randomManifest declares some of a few paths under changing names. Each of them refreshes a
+// command that reads all files, as a server reads its configuration.
+func randomManifest(random *rand.Rand) string {
+	text := "name: random\nresources:\n- exec: [reload: {command: 'grep -r \"\" root >loaded', provider: shell, refreshonly: true}]\n- file:\n"
+	entries := [][2]string{
+		{"a", "ensure: directory"}, {"a/b", "ensure: directory"}, {"etc/c", "ensure: directory"},
+		{"one", ""}, {"etc/two", ""}, {"a/three", ""}, {"a/b/four", ""}, {"etc/c/five", ""}, {"d/e/six", ""},
+		{"etc/link", "ensure: link, target: TEXT"}, {"a/tree", "source: source, recurse: true"},
+	}
+	random.Shuffle(len(entries), func(i, j int) { entries[i], entries[j] = entries[j], entries[i] })
+	for i, e := range entries[:1+random.IntN(len(entries)-2)] {
+		if e[1] == "" {
+			e[1] = `content: "TEXT\n"`
+		}
+		name := []string{e[0], fmt.Sprint("number ", i)}[random.IntN(2)]
+		properties := strings.Replace(e[1], "TEXT", fmt.Sprint("text", random.IntN(2)), 1)
+		text += fmt.Sprintf("  - %s: {path: root/%s, %s, parents: true, notify: exec#reload}\n", name, e[0], properties)
+	}
+	return text
+}
+
+// applyAndKill applies the manifest, and mostly kills settle after one of its events.
+func (p *place) applyAndKill(random *rand.Rand) {
+	argv := []string{"apply", "--state-dir", "state", "-o", "jsonl", "--parallel", fmt.Sprint(1 + random.IntN(3))}
+	if random.IntN(4) > 0 {
+		argv = append(argv, "--prune")
+	}
+	cmd := exec.CommandContext(p.t.Context(), "settle", argv...)
+	cmd.Dir = p.dir
+	out, err := cmd.StdoutPipe()
+	if err == nil {
+		err = cmd.Start()
+	}
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	left := 3 + random.IntN(24)
+	for events := bufio.NewScanner(out); events.Scan(); {
+		if left--; left == 0 {
+			_ = cmd.Process.Kill() // it may have ended
+		}
+	}
+	fmt.Fprintln(&p.output, argv, cmd.Wait())
+}
+
+// converge applies the manifest once. It waits for a command that a killed run has left.
+func (p *place) converge() {
+	for end := time.Now().Add(time.Minute); ; {
+		out, code := p.run("settle apply --prune -v")
+		if code == 0 {
+			return
+		}
+		if !strings.Contains(out, "still runs") && !strings.Contains(out, "another apply") || time.Now().After(end) {
+			p.t.Fatalf("exit %d:\n%s", code, &p.output)
+		}
+	}
+}
+
+// listRoot returns the mode and the content of every entry.
+func (p *place) listRoot() map[string]string {
+	entries := map[string]string{}
+	err := filepath.WalkDir(filepath.Join(p.dir, "root"), func(path string, d fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		info, err := d.Info()
+		if err != nil {
+			return err
+		}
+		content, _ := os.ReadFile(path) // of files only
+		target, _ := os.Readlink(path)  // of links only
+		entries[strings.TrimPrefix(path, p.dir+"/")] = fmt.Sprint(info.Mode(), " ", target, string(content))
+		return nil
+	})
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	return entries
+}
+
+// checkLoaded fails when a file has changed after the last refresh.
+func (p *place) checkLoaded() {
+	var want []string
+	for path, entry := range p.listRoot() {
+		if mode, content, _ := strings.Cut(entry, " "); mode[0] == '-' {
+			want = append(want, path+":"+content)
+		}
+	}
+	loaded, err := os.ReadFile(filepath.Join(p.dir, "loaded"))
+	if diff := cmp.Diff(slices.Sorted(slices.Values(want)), slices.Sorted(strings.Lines(string(loaded)))); diff != "" || err != nil {
+		p.t.Errorf("a refresh was lost (-files +loaded): %v\n%s\n%s", err, diff, &p.output)
+	}
+}

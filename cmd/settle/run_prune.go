@@ -1,0 +1,73 @@
+package main
+
+import (
+	"os"
+	"slices"
+	"sync"
+
+	"github.com/settle-cm/settle/cmd/internal/prune"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/files"
+	"github.com/settle-cm/settle/providers/journal"
+)
+
+// preparePruning finds the objects that have left a manifest, and adds their removals to it
+// when the run prunes.
+func (m *memory) preparePruning(j *job, l *loadedManifest) (err error) {
+	whole := *l.whole // l.manifest may be the same one, and gets the steps
+	l.whole = &whole
+	lazySum := sync.OnceValue(func() model.KeyedSum { return j.sum(false) })
+	opts := prune.Options{
+		Whole: l.whole, Selected: l.manifest, Types: l.types, Creations: m.Creations,
+		Sum: func(text string) string { return lazySum()(text) }, Redact: l.redactor.Redact, Real: files.Real,
+		Prune: j.Prune || l.whole.Prune, Veto: j.findVeto(l), Path: manifestPath(l), Rival: findRival(m.Manifest, l), Adopt: j.adopt,
+	}
+	opts.Others = func() [][]byte { return j.listOtherClaims(l, opts.Sum) }
+	if m.locked != nil {
+		opts.Journal = m.locked
+		if slices.ContainsFunc(whole.Resources, func(r model.Resource) bool { return len(r.Objects) > 0 }) {
+			journal.Key(l.report.State.Dir)(true) // for the digests; without it, objects are kept
+		}
+		if err := m.locked.SaveObjects(prune.ListClaims(l.whole, opts.Sum, opts.Redact)); err != nil {
+			return err
+		}
+	}
+	if m.pruning, err = prune.New(opts); err != nil {
+		return err
+	}
+	*l.manifest = *m.pruning.Manifest
+	return nil
+}
+
+// findVeto returns why a run cannot tell what has left the manifest, or "".
+func (j *job) findVeto(l *loadedManifest) string {
+	switch {
+	case !j.selection().SelectsAll():
+		return "a run with --only, --tags or --skip-tags removes nothing"
+	case len(j.Fact)+len(j.FactsFile) > 0:
+		return "a run that replaces a fact removes nothing"
+	case len(l.whole.Resources) == 0 && !j.Prune:
+		return "the manifest has no resources; --prune confirms that"
+	}
+	return ""
+}
+
+// findRival returns the other manifest file from which the state was last applied, or "".
+func findRival(recorded string, l *loadedManifest) string {
+	if _, err := os.Stat(recorded); err == nil && l.whole.Path == "-" {
+		return recorded
+	}
+	return journal.FindRival(recorded, manifestPath(l))
+}
+
+// listOtherClaims returns the claims of the other manifests of the state directory, and of those
+// that this command is going to apply.
+func (j *job) listOtherClaims(l *loadedManifest, sum model.KeyedSum) [][]byte {
+	lists := journal.Store{Dir: l.report.State.Dir, Identity: l.whole.Identity}.ReadOtherObjects()
+	for _, other := range j.loaded {
+		if other != l && other.whole != nil {
+			lists = append(lists, prune.ListClaims(other.whole, sum, other.redactor.Redact))
+		}
+	}
+	return lists
+}

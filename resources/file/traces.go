@@ -1,0 +1,91 @@
+package file
+
+import (
+	"path/filepath"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
+)
+
+// appendTraces adds the traces that the change of a path will leave.
+func (f *file) appendTraces(traces []model.Trace, c *comparison) []model.Trace {
+	isOwn := c.path == f.path
+	if !c.showsContent || !isOwn && !(f.recurse && disk.IsWithin(c.path, f.path)) { // else a link leads there
+		return traces
+	}
+	trace := model.Trace{Object: model.PathObject(c.path)}
+	if !isOwn {
+		trace.Part = model.PartCopy
+	}
+	switch {
+	case c.remove:
+		trace.How = model.TraceGone
+	case c.have.Kind == disk.Missing:
+		trace.How = model.TraceCreated
+	}
+	if isOwn && f.parents && trace.How == model.TraceCreated {
+		traces = f.appendParents(traces)
+	}
+	trace.Proof = f.prove(c)
+	return append(traces, trace)
+}
+
+// appendParents adds the missing directories above the path.
+func (f *file) appendParents(traces []model.Trace) []model.Trace {
+	for dir := filepath.Dir(f.path); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if have, err := f.w.Disk.Look(dir); err != nil || have.Kind != disk.Missing {
+			break
+		}
+		traces = append(traces, model.Trace{Object: model.PathObject(dir), Part: model.PartParent, How: model.TraceCreated, Proof: model.ProofOfDirectory})
+	}
+	return traces
+}
+
+// prove returns the proof of the declared entry. Of a sensitive file the state has no digest.
+func (f *file) prove(c *comparison) string {
+	switch {
+	case c.kind == disk.Directory:
+		return model.ProofOfDirectory
+	case c.kind == disk.Link:
+		return f.w.env.ProveLink(c.path, c.target)
+	case c.kind != disk.Regular || c.sensitive:
+		return ""
+	case c.download != nil:
+		if digest, ok := strings.CutPrefix(c.download.Checksum.String(), "sha256:"); ok {
+			return f.w.env.ProveFile(c.path, digest, false)
+		}
+		return "" // see proveDownload
+	}
+	r, size, err := c.open(&f.w.Disk)
+	if err != nil {
+		return "" // Run reports it
+	}
+	defer r.Close()
+	if size > sumBytes {
+		return ""
+	}
+	digest, err := kit.Digest(r)
+	if err != nil {
+		return ""
+	}
+	return f.w.env.ProveFile(c.path, digest, f.declaresSecret() || f.copiesSecret(c))
+}
+
+// proveDownload returns the trace of a file that was just downloaded, and whose SHA-256 is not declared.
+func (f *file) proveDownload(c *comparison) []model.Trace {
+	if c.download == nil || !c.showsContent || c.sensitive || f.prove(c) != "" {
+		return nil
+	}
+	r, err := f.w.Disk.Open(c.path)
+	if err != nil {
+		return nil
+	}
+	defer r.Close()
+	digest, err := kit.Digest(r)
+	if err != nil {
+		return nil
+	}
+	return []model.Trace{{Object: model.PathObject(c.path), Proof: f.w.env.ProveFile(c.path, digest, false)}}
+}
