@@ -47,6 +47,7 @@ func cases(quick bool) []benchCase {
 	list := []benchCase{
 		{"converged", "commands whose creates is there: nothing to do", []int{100, 1000, 10_000}, converged},
 		{"inputs", "commands whose two inputs are unchanged: nothing to do", []int{100, 1000}, unchangedInputs},
+		{"files", "files that settle has created: nothing to do", size(1000, 10_000), convergedFiles},
 		{"run", "times /bin/true, its output captured", runs, runAll},
 		{"chain", "times /bin/true, each refreshed by the one before", chain, refreshed(chained)},
 		{"fan-out", "times /bin/true, all refreshed by one", size(300, 1000), refreshed(fanOut)},

@@ -157,6 +157,7 @@ var bars = []bar{
 	}, 12, false},
 	against("converged", settled, released, 1.05),
 	most("converged", "peak RSS at 10,000, MB", rss, 100),
+	against("files", settled, unrecorded, 1.1),
 	against("run", settled, inC, 1.3),
 	against("run", settledTwo, inC, 0.75),
 	against("chain", settled, inCSynced, 1.6),

@@ -38,7 +38,7 @@ func TestManifestFields(t *testing.T) {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 	first, third := m.Resources[0], m.Resources[2]
-	first.Spec, first.Objects, third.Spec = nil, nil, nil
+	first.Spec, first.Objects, third.Spec, third.Objects = nil, nil, nil, nil
 	if diff := cmp.Diff(model.Resource{
 		Ref: model.Ref{Type: "exec", Name: "first"}, Pos: model.Pos{File: "every-key.yaml", Line: 13, Column: 9},
 		Alias: "one", Description: "several\nlines\n", Tags: []string{"a", "b"},

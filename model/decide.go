@@ -7,7 +7,7 @@ import (
 )
 
 // Guards are the properties that decide whether a command has to run. They are
-// rows 2 to 6 of the decision table (cmd/settle/docs/deciding.md), for apply and
+// the table for commands (cmd/settle/docs/deciding.md), for apply and
 // plan and for every type that has these properties.
 type Guards struct {
 	OnRefresh   OnRefresh
@@ -33,7 +33,7 @@ type Guard struct {
 	Argv     []string
 }
 
-// Decide walks the table from row 2 and stops at the first row that matches.
+// Decide walks the table and stops at the first row that matches.
 func (c *Guards) Decide(ctx context.Context, ask Ask) (Decision, error) {
 	refreshed := ask.Refresh == Yes
 	d, missing, err := c.checkCreates()

@@ -228,10 +228,10 @@ type About struct {
 // Ask is the knowledge of a walk about a resource when it reaches the resource.
 type Ask struct {
 	ID          string        // of the resource, for messages that name it
-	Refresh     Certainty     // whether it is refreshed (row 2 of the decision table)
+	Refresh     Certainty     // whether it is refreshed
 	RefreshedBy []string      // ids of publishers that changed in this run, in the order of Upstream
 	Owed        []OwedRefresh // refreshes that earlier runs owe to it
-	Unfinished  string        // row 3: the run that left creates unfinished, "" without one
+	Unfinished  string        // the run that left creates unfinished, "" without one
 	LastState   string        // Effect.LastState of its last run, "" when it is unknown
 	SkipGuards  bool          // start no process: guards are not read
 	Acted       int           // resources of other types that have acted in this run; one query answers for all resources of a type until it grows

@@ -61,8 +61,7 @@ type ProcessEnd struct {
 // Warn adds a warning of this run.
 func (r *Result) Warn(message string) { r.Warnings = append(r.Warnings, message) }
 
-// Blocks reports whether the resources that depend on this one are skipped
-// (row 1 of the decision table).
+// Blocks reports whether the resources that depend on this one are skipped.
 func (r *Result) Blocks() bool {
 	switch r.Status {
 	case Failed:

@@ -112,19 +112,6 @@ func (s *SavedPlan) DescribeChanges(m *Manifest, files PlannedFiles, position st
 	return strings.Join(changes, "; ")
 }
 
-// DescribeSources returns which of the sources of the plan have changed since, "" when none has.
-// A source that the plan could not read is not compared.
-func (s *SavedPlan) DescribeSources(now PlannedFiles) string {
-	changed := slices.DeleteFunc(s.Sources.changed(now), func(path string) bool { return s.Sources[path] == "" })
-	switch len(changed) {
-	case 0:
-		return ""
-	case 1:
-		return "the source " + changed[0] + " changed"
-	}
-	return "the sources " + ListPaths(changed) + " changed"
-}
-
 // changed returns the files that are new, gone or different now.
 func (f PlannedFiles) changed(now PlannedFiles) (paths []string) {
 	for path, sum := range f {

@@ -213,7 +213,7 @@ func (a *app) runManifest(ctx context.Context, j *job, l *loadedManifest, show *
 func (a *app) runResources(ctx context.Context, j *job, l *loadedManifest, known *memory, show *publish.Publisher, e *exit.Ending) {
 	if j.savesPlan() {
 		if sum := j.sum(true); sum != nil { // the checks need the key to sum up inputs; save reports a failure
-			j.sources = l.sumSources(sum) // before the checks read them
+			j.sources = source.SumCopied(source.ListCopied(l.manifest, l.redactor.Redact), sum) // before the checks read them
 		}
 	}
 	a.printMessage(l.manifest.PreMessage)

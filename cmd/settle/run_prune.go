@@ -39,7 +39,7 @@ func (m *memory) preparePruning(j *job, l *loadedManifest) (err error) {
 	return nil
 }
 
-// findVeto returns why a run cannot tell what has left the manifest, or "".
+// findVeto returns why a run cannot tell which objects have left the manifest, or "".
 func (j *job) findVeto(l *loadedManifest) string {
 	switch {
 	case !j.selection().SelectsAll():

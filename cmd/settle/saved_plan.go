@@ -84,8 +84,12 @@ func (j *job) checkSavedPlan(l *loadedManifest, known *memory) *exit.Refusal {
 	if len(j.saved.Sources) == 0 {
 		return nil
 	}
-	if what := j.saved.DescribeSources(l.sumSources(sum)); what != "" {
-		return j.refuseStale(what)
+	copied := source.ListCopied(l.manifest, l.redactor.Redact)
+	now := source.SumCopied(copied, sum)
+	for _, c := range copied {
+		if was := j.saved.Sources[c.Name]; was != "" && was != now[c.Name] {
+			return j.refuseStale(c.ID + ": it would make another change than the plan showed: its source " + c.Name + " changed")
+		}
 	}
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -86,27 +87,35 @@ func dependOn(o *model.Result, id, reason string) {
 	o.Causes = append(o.Causes, model.Cause{Kind: model.CauseUpstream, Object: model.Object{Kind: model.ObjectResource, Name: id}})
 }
 
+// verbs holds the words for the creation and the removal of an object, by its kind.
+var verbs = map[model.Action]map[string][2]string{
+	model.ActionCreate: {"": {"created", "creates"}, model.ObjectUnit: {"started", "starts"}, model.ObjectPackage: {"installed", "installs"}},
+	model.ActionRemove: {"": {"removed", "removes"}, model.ObjectUnit: {"stopped", "stops"}},
+}
+
 // describeDoubt says what would happen to a resource, and how the one upstream may prevent
 // that. Of a command it can only say which answer may change.
 func describeDoubt(t *Task, d *model.Decision, reason string) string {
-	about := t.Resource.Spec.About()
+	kind := ""
+	if at := slices.IndexFunc(t.Resource.Objects, func(c model.Claim) bool { return c.Role != model.RoleNeeds }); at >= 0 {
+		kind = t.Resource.Objects[at].Kind
+	}
 	switch {
 	case d.Keep != "":
 		return fmt.Sprintf("will be kept (%s), unless %s changes that", d.Keep, t.Upstream)
 	case d.Hedged:
 		return reason
-	case len(d.Read) > 0 && (len(d.Guards) > 0 || about.Command != ""):
+	case len(d.Read) > 0 && (len(d.Guards) > 0 || kind == "" || d.Act && d.Action == model.NoAction):
 		return fmt.Sprintf("depends on %s after %s runs", d.Read[len(d.Read)-1], t.Upstream)
 	case !d.Act:
 		return "stays as it is, unless " + t.Upstream + " changes it"
-	case d.Action == model.ActionRemove:
-		return "will be removed, unless " + t.Upstream + " removes it"
-	case d.Action != model.ActionCreate:
+	case verbs[d.Action] == nil:
 		return fmt.Sprintf("will be changed (%s), unless %s makes the same change", reason, t.Upstream)
-	case strings.HasPrefix(t.Upstream, "package#") && t.Resource.Type == "file":
+	case d.Action == model.ActionCreate && kind == model.ObjectPath && strings.HasPrefix(t.Upstream, model.ObjectPackage+"#"):
 		return "will be created, unless " + t.Upstream + " installs the same file"
 	}
-	return "will be created, unless " + t.Upstream + " creates it"
+	verb := cmp.Or(verbs[d.Action][kind], verbs[d.Action][""])
+	return fmt.Sprintf("will be %s, unless %s %s it", verb[0], t.Upstream, verb[1])
 }
 
 // foreseeRefresh returns whether a resource that is going to act refreshes its

@@ -104,23 +104,6 @@ func (f *file) decodePath(b *model.Body) {
 	}
 }
 
-// occupiedPath tells the loader which path the resource declares. With replace:
-// false an existing entry of any kind is accepted, so it may be a directory.
-func (f *file) occupiedPath() model.OccupiedPath {
-	absent := f.kind == disk.Missing
-	target := ""
-	if f.kind == disk.Link && f.target != "" {
-		if target = f.target; !filepath.IsAbs(target) {
-			target = filepath.Join(filepath.Dir(f.path), target)
-		}
-		target = filepath.Clean(target)
-	}
-	return model.OccupiedPath{
-		Path: f.path, Target: target, Fills: f.recurse, Absent: absent, Leaf: absent || f.kind == disk.Regular && !f.onlyCreate,
-		Resets: !f.hasOnlyAttributes() && !f.onlyCreate,
-	}
-}
-
 func (f *file) decodeSource(b *model.Body) {
 	source := b.Text("source")
 	switch {

@@ -40,23 +40,6 @@ type Options struct {
 	Purged *sync.Map      // the resource (model.Ref) that removes everything else in a directory; may be nil
 }
 
-// Type returns the file type.
-func Type(opts Options) model.Type {
-	w := &world{Options: opts, env: &kit.Env{
-		Disk: opts.Disk, Run: opts.Run, Command: opts.Command, SearchPath: opts.SearchPath, LookPath: opts.LookPath, Argv: opts.Argv, Join: opts.Join,
-		Key: opts.Key, Redact: opts.Redact, StateDir: opts.StateDir, BackupDir: opts.BackupDir,
-	}}
-	return model.Type{
-		Name:    "file",
-		Meaning: "a file, directory or link, with its content, owner, group and mode",
-		Example: `- /etc/motd: {content: "Welcome to ${host.hostname}\n", mode: "0644"}
-- /etc/app: {ensure: directory, owner: app}`,
-		Properties: properties,
-		Decode:     w.decode,
-		Remove:     w.env.RemovePath,
-	}
-}
-
 // world is shared by all files of a run.
 type world struct {
 	Options
@@ -172,4 +155,21 @@ func (f *file) readsThroughDeclared() bool {
 		}
 	}
 	return false
+}
+
+// occupiedPath tells the loader which path the resource declares. With replace:
+// false an existing entry of any kind is accepted, so it may be a directory.
+func (f *file) occupiedPath() model.OccupiedPath {
+	absent := f.kind == disk.Missing
+	target := ""
+	if f.kind == disk.Link && f.target != "" {
+		if target = f.target; !filepath.IsAbs(target) {
+			target = filepath.Join(filepath.Dir(f.path), target)
+		}
+		target = filepath.Clean(target)
+	}
+	return model.OccupiedPath{
+		Path: f.path, Target: target, Fills: f.recurse, Absent: absent, Leaf: absent || f.kind == disk.Regular && !f.onlyCreate,
+		Resets: !f.hasOnlyAttributes() && !f.onlyCreate,
+	}
 }

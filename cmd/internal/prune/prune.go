@@ -53,7 +53,7 @@ type leftover struct {
 	step int        // index in Run.Manifest; -1 without a step
 }
 
-// New finds what is left behind, and updates the records of everything else.
+// New finds the objects that are left behind, and updates the records of everything else.
 func New(opts Options) (*Run, error) {
 	p := &Run{Options: opts, Manifest: opts.Selected}
 	p.own = sync.OnceValue(func() *owners { return newOwners(p.Whole, p.Sum) })
@@ -142,7 +142,7 @@ var readsEnv = model.Pattern(`(?i)(^|[^.\w])env(iron)?\b`)
 func (p *Run) findObjection(c *model.Creation, off *model.Resource) string {
 	switch {
 	case c.Found:
-		return "settle removes only what it has created whole"
+		return "settle did not create it, or not all of it"
 	case !p.Prune:
 		return ""
 	case p.Veto != "":
@@ -218,7 +218,7 @@ func (p *Run) Watch(act engine.Act) engine.Act {
 	}
 }
 
-// Finish returns what is left behind after a walk with these results. It drops the records of
+// Finish returns the objects that are left behind after a walk with these results. It drops the records of
 // objects that are gone by other means. With skipGuards it starts no process to find that out.
 func (p *Run) Finish(ctx context.Context, results []model.Result, skipGuards bool) (list []model.LeftBehind, err error) {
 	var gone []*model.Creation

@@ -97,10 +97,11 @@ func (p *Run) addSteps() {
 // nameStep returns the reference of the former resource, with more words where that is taken.
 func nameStep(l *leftover, taken map[string]bool) model.Ref {
 	ref, _ := model.ParseRef(l.ID)
-	name, detail := ref.Name, l.Name
-	if detail == name && l.Part != model.Whole && !model.IsPiece(l.Part) || l.Kind == model.ObjectUnit {
-		detail = cmp.Or(l.Part, detail)
-	} else if detail == name {
+	name, detail := ref.Name, path.Base(l.Name)
+	switch {
+	case l.Kind == model.ObjectUnit && l.Part != model.Whole:
+		detail = l.Part
+	case detail == path.Base(name) || model.IsPiece(l.Part):
 		detail = "former"
 	}
 	for n := 1; taken[ref.String()]; n++ {

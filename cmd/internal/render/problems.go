@@ -52,7 +52,7 @@ func WarningText(p model.Problem, o Options) string {
 }
 
 // allWarnings returns the warnings of the manifest, those of its resources, and the notes of
-// what is left behind.
+// objects that are left behind.
 func allWarnings(r *model.Report) []model.Problem {
 	all := r.Warnings
 	for i := range r.Resources {

@@ -1,4 +1,4 @@
-package main
+package source
 
 import (
 	"crypto/sha256"
@@ -14,26 +14,37 @@ import (
 	"github.com/settle-cm/settle/providers/files"
 )
 
-// sumSources returns the keyed sums of the files and trees that the resources copy, as they are
-// before anything runs. A source that cannot be read has no sum: the run may create it.
-func (l *loadedManifest) sumSources(sum model.KeyedSum) model.PlannedFiles {
-	sums := model.PlannedFiles{}
-	for i := range l.manifest.Resources {
-		r := &l.manifest.Resources[i]
-		if r.Off != "" {
-			continue
-		}
+// Copied is a file or a tree that a resource copies.
+type Copied struct {
+	ID   string // of the resource
+	Name string // for a saved plan, which may be applied in another checkout
+	path string // ends with a slash for a tree
+}
+
+// ListCopied returns the sources of the resources of a manifest.
+func ListCopied(m *model.Manifest, redact func(string) string) (list []Copied) {
+	for i := range m.Resources {
+		r := &m.Resources[i]
 		for _, path := range r.Spec.About().Sources {
 			name := filepath.Clean(path)
-			if short, err := filepath.Rel(l.src.Dir, path); err == nil && filepath.IsLocal(short) {
-				name = short // the plan may be applied in another checkout
+			if short, err := filepath.Rel(m.Dir, path); err == nil && filepath.IsLocal(short) {
+				name = short
 			}
-			if name = l.redactor.Redact(name); sums[name] != "" {
-				continue
+			if r.Off == "" {
+				list = append(list, Copied{r.ID(), redact(name), path})
 			}
-			if h := sha256.New(); hashSource(h, path) == nil {
-				sums[name] = sum(hex.EncodeToString(h.Sum(nil)))
-			}
+		}
+	}
+	return list
+}
+
+// SumCopied returns the keyed sums of sources by their names. One that cannot be read has no sum:
+// the run may create it.
+func SumCopied(list []Copied, sum model.KeyedSum) model.PlannedFiles {
+	sums := model.PlannedFiles{}
+	for _, c := range list {
+		if h := sha256.New(); sums[c.Name] == "" && hashSource(h, c.path) == nil {
+			sums[c.Name] = sum(hex.EncodeToString(h.Sum(nil)))
 		}
 	}
 	return sums

@@ -1,0 +1,33 @@
+//go:build unix
+
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+const unrecorded = "settle, keep: true"
+
+// convergedFiles is n files that settle has created, and that are as declared. With keep, the
+// journal has no record of their creation.
+func convergedFiles(l *lab, n int) (list []program, err error) {
+	for i, name := range []string{settled, unrecorded} {
+		dir := filepath.Join(l.dir, fmt.Sprintf("created-%d-%d", n, i))
+		var manifest strings.Builder
+		fmt.Fprintf(&manifest, "defaults: {file: {keep: %t}}\nresources:\n- file:\n", name == unrecorded)
+		for k := range n {
+			fmt.Fprintf(&manifest, "  - %s/f%d: {content: \"file %[2]d\\n\"}\n", dir, k)
+		}
+		file, err := l.write("settle", fmt.Sprint("files-", i), n, "settle.yaml", manifest.String())
+		if err := errors.Join(err, os.MkdirAll(dir, 0o755)); err != nil {
+			return nil, err
+		}
+		argv := []string{l.settle, "apply", "--state-dir", dir + "-state", file}
+		list = append(list, program{name: name, argv: argv, want: fmt.Sprintf("0 changed, %d unchanged", n), prepare: l.prime(argv)})
+	}
+	return list, nil
+}
