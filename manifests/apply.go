@@ -8,50 +8,9 @@ import (
 	"github.com/settle-cm/settle/manifests/decode"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
-	"github.com/settle-cm/settle/manifests/outline"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
-	"github.com/settle-cm/settle/model"
 )
-
-// applyTypes has the type of CCM whose resources are other CCM manifests. It is no type
-// of settle: the resources of those manifests take its place.
-var applyTypes = schema.NewTypes([]model.Type{{Name: "apply"}})
-
-// applied is a resource of type apply.
-type applied struct {
-	entry *yaml.Node // the entry of the list of resources that it stands in
-	outline.Item
-	*file // that it names
-}
-
-// openApplied opens the files that the resources of a CCM manifest apply.
-func (g *gatherer) openApplied(f *file) {
-	entries := parse.Lookup(parse.Lookup(f.Root, "ccm"), "resources")
-	if entries == nil || entries.Kind != yaml.SequenceNode {
-		return
-	}
-	r := newIncludeReader(f, g.sink)
-	r.Property = "apply"
-	for _, item := range entries.Content {
-		if all := parse.Flatten(parse.Target(item)); len(all) != 2 || parse.Target(all[0]).Value != "apply" {
-			continue
-		}
-		f.applied = append(f.applied, applied{entry: item}) // it is no entry for settle, whatever is in it
-		one := &yaml.Node{Kind: yaml.SequenceNode, Content: []*yaml.Node{item}}
-		outline.Walk(outline.Section{File: f.File, Entries: one}, applyTypes, g.sink, func(i outline.Item) {
-			switch i.Kind {
-			case outline.Defaults:
-				r.Refuse(f.Pos(i.Properties), "applied files have no defaults", "write them below each file")
-			case outline.Resource:
-				path, ok := r.readPath(i.Name)
-				if g.partial = g.partial || !ok; ok {
-					f.applied = append(f.applied, applied{item, i, g.include(r, f, inclusion{path: path, isApplied: true})})
-				}
-			}
-		})
-	}
-}
 
 // listSections reads the keys of a file. It returns its resources in sections: those of a
 // file that it applies take the place of the resource that does.

@@ -7,6 +7,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/eval"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/manifests/shape"
@@ -20,7 +21,18 @@ type inclusion struct {
 	path model.Value
 	vars *yaml.Node // values of variables, for this file only; nil for none
 
+	when, forEach *yaml.Node // nil for none
+	item          *eval.Item // of for_each, for one copy of the file
+	copyState
+
 	isApplied bool // not included, but applied by a resource of a CCM manifest
+}
+
+// copyState says which copy of a file an inclusion is, and whether it counts.
+type copyState struct {
+	key      string // the includes and the items that lead to it
+	off      string // why its resources are skipped, "" when they are not
+	isAbsent bool   // it only declares its variables, and has no resources
 }
 
 // includeReader reads the key include of one file.
@@ -67,7 +79,7 @@ func findKey(n *yaml.Node, name string) *yaml.Node {
 	return nil
 }
 
-// readEntry reads one entry: a path, or a map of file and vars.
+// readEntry reads one entry: a path, or a map with file.
 func (r includeReader) readEntry(n *yaml.Node) (inclusion, bool) {
 	if n.Kind != yaml.MappingNode || len(n.Content) == 0 {
 		path, ok := r.readPath(n)
@@ -81,6 +93,10 @@ func (r includeReader) readEntry(n *yaml.Node) (inclusion, bool) {
 			in.path, ok = r.readPath(under)
 		case "vars":
 			in.vars, ok = r.readVars(under)
+		case "when":
+			in.when = under
+		case "for_each":
+			in.forEach = under
 		default:
 			ok = false
 			r.Refuse(r.File.Pos(key), "unknown key "+parse.Quote(key.Value), r.suggestKey(n, key.Value))
@@ -99,10 +115,10 @@ func (r includeReader) suggestKey(n *yaml.Node, key string) string {
 	if len(n.Content) == 2 && strings.Contains(key, ".") { // the path stands where file should
 		return fmt.Sprintf("write {file: %s, vars: {NAME: VALUE}}", key)
 	}
-	if meant := schema.Near(key, []string{"file", "vars"}, schema.IncludeSynonyms); meant != "" {
+	if meant := schema.Near(key, []string{"file", "vars", "when", "for_each"}, schema.IncludeSynonyms); meant != "" {
 		return entry.DidYouMean(meant)
 	}
-	return "an entry has file and vars"
+	return "an entry has file, vars, when and for_each"
 }
 
 // readPath reads the path of a file. It must not have expressions: the files are
@@ -111,7 +127,7 @@ func (r includeReader) readPath(n *yaml.Node) (model.Value, bool) {
 	switch {
 	case n.Kind != yaml.ScalarNode || parse.IsNull(n):
 		return r.RefuseForm(n, "a path, or a map of file and vars", "")
-	case value.HasExpression(n.Value) || r.Property == "apply" && (strings.Contains(n.Value, "${") || strings.Contains(n.Value, "{{")):
+	case value.MayHaveExpression(n.Value) || r.Property == "apply" && (strings.Contains(n.Value, "${") || strings.Contains(n.Value, "{{")):
 		r.Refuse(r.File.Pos(n), fmt.Sprintf("%s cannot stand in "+r.Property+": the files of a manifest are always the same", parse.Quote(n.Value)),
 			r.Property+" them all, and choose by when")
 		return model.Value{}, false
@@ -152,4 +168,55 @@ func suggestPath(path string) string {
 		return "name each file: nothing expands patterns here"
 	}
 	return ""
+}
+
+// choice says how often the file of an include with when or for_each is included.
+type choice struct {
+	copies   []includeCopy
+	isFailed bool // when or for_each has no value, so resources may be missing
+}
+
+// includeCopy is one inclusion of a file.
+type includeCopy struct {
+	item *eval.Item // nil without for_each
+	off  string     // why its resources are skipped, "" when they are not
+}
+
+// choices are those of a manifest, by the key of the include.
+type choices map[string]choice
+
+// conditional is an include with when or for_each.
+type conditional struct {
+	inclusion
+	key string // differs for each copy of the file that includes
+	by  *file
+}
+
+// includeCopies includes a file as often as was chosen for its include. Without a copy the file is
+// still read: it declares its variables on every machine.
+func (g *gatherer) includeCopies(r includeReader, f *file, one inclusion) {
+	c := conditional{one, fmt.Sprintf("%s %s", f.key, one.path.Pos), f}
+	one.key, one.off, one.isAbsent = c.key, f.off, f.isAbsent
+	if one.when == nil && one.forEach == nil {
+		g.include(r, f, one)
+		return
+	}
+	var copies []includeCopy
+	if !f.isAbsent {
+		g.conditionals = append(g.conditionals, c)
+		copies = g.chosen[c.key].copies
+	}
+	if len(copies) == 0 {
+		one.isAbsent, copies = true, []includeCopy{{off: "absent"}}
+		if one.forEach != nil {
+			copies[0].item = &eval.Item{Unknown: true}
+		}
+	}
+	for i, made := range copies {
+		if !g.sink.Spend(one.path.Pos, budget.Includes, 1) {
+			return
+		}
+		one.key, one.item, one.off = fmt.Sprint(c.key, "#", i), made.item, made.off
+		g.include(r, f, one)
+	}
 }

@@ -46,7 +46,7 @@ type keyReader struct {
 // readKeys reads the keys of a file: those of a map, or none for a bare list of
 // entries. Problems go to the sink.
 func readKeys(f *file, mainPath string, env *eval.Env, types schema.Types, sink *entry.Sink) keys {
-	k := keys{values: map[string]model.Value{}, section: decode.Section{Section: outline.Section{File: f.File}, Dir: f.dir, Scope: f.scope}}
+	k := keys{values: map[string]model.Value{}, section: decode.Section{Section: outline.Section{File: f.File}, Dir: f.dir, Scope: f.scope, Off: f.off, IsAbsent: f.isAbsent}}
 	r := keyReader{f, mainPath, schema.Keys, env, types, sink}
 	switch n := f.Root; {
 	case n == nil:
@@ -131,7 +131,7 @@ func isReadFirst(p *model.Property) bool {
 
 // readValue reads the value of a key, with values in place of its expressions.
 func (r keyReader) readValue(p *model.Property, key, value *yaml.Node) (model.Value, bool) {
-	v, _, ok := r.env.Read(eval.Frame{File: r.file.File, Scope: r.file.scope, Subject: entry.Subject{Property: p.Name}}, p, key, value)
+	v, _, ok := r.env.Read(eval.Frame{File: r.file.File, Scope: r.file.scope, Item: r.file.scope.ItemIn(r.file.File), MayBeOff: r.file.off != "", Subject: entry.Subject{Property: p.Name}}, p, key, value)
 	return v, ok
 }
 

@@ -9,6 +9,8 @@ package manifests
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
 	"slices"
 	"strings"
 	"sync"
@@ -154,16 +156,21 @@ type loaded struct {
 	cycles   [][]int
 	manifest *model.Manifest // valid when the sink holds no problem
 	sink     *entry.Sink
+
+	isIncomplete bool // it is not known how often a file is included
 }
 
-// open gathers the files of a manifest and makes a manifest without content.
-func open(src Source) loaded {
+// openWith is open for given choices of includes.
+func openWith(src Source, chosen choices) loaded {
 	l := loaded{src: src, sink: entry.NewSink(src.Path)}
 	l.sink.Budget = cmp.Or(src.Budget, l.sink.Budget)
-	l.sources = gather(src, l.sink)
+	l.sources = gather(src, chosen, l.sink)
 	l.manifest = &model.Manifest{
 		Path: src.Path, Dir: src.Dir, Identity: src.Identity, Parallel: 1,
 		Hash: l.sources.hash,
+	}
+	if l.sources.main.Root != nil {
+		l.env = newEnv(src, l.sources, l.sink)
 	}
 	return l
 }
@@ -186,12 +193,11 @@ func load(src Source, types schema.Types, keepBodies bool) loaded {
 		l.warnAboutEmpty(nil)
 		return l
 	}
-	l.env = newEnv(src, l.sources, l.sink)
 	m := l.manifest
 	m.CleanEnv = l.env.IsCCM()
 	var sections []decode.Section
 	for _, f := range l.sources.all {
-		if !f.isApplied && !l.env.IsRepeated(eval.Source{File: f.File, Dir: f.dir, Scope: f.scope}) {
+		if !f.isApplied && !l.env.IsRepeated(f.source()) {
 			sections = append(sections, l.listSections(f, types)...)
 		}
 	}
@@ -205,7 +211,7 @@ func load(src Source, types schema.Types, keepBodies bool) loaded {
 		return l
 	}
 	l.redactCutValues()
-	result := resolve.Resolve(l.entries, resolve.Options{Types: types.Names, Partial: l.sources.partial}, l.sink)
+	result := resolve.Resolve(l.entries, resolve.Options{Types: types.Names, Partial: l.sources.partial || l.isIncomplete}, l.sink)
 	m.Resources, m.Order, l.cycles = l.entries.Resources, result.Order, result.Cycles
 	return l
 }
@@ -299,7 +305,6 @@ func (l *loaded) finish() (problems, warnings model.Problems) {
 func Identify(src Source) (*model.Manifest, model.Problems) {
 	l := open(src)
 	if root := l.sources.main.Root; root != nil {
-		l.env = newEnv(src, l.sources, l.sink)
 		if name, ok := l.readName(root); ok {
 			if name != "" {
 				l.manifest.Name, l.manifest.Identity = name, name
@@ -331,6 +336,20 @@ func (l *loaded) readName(root *yaml.Node) (string, bool) {
 // when the rest of the manifest is invalid.
 func Variables(src Source) []string {
 	src.Inputs = Inputs{Include: src.Include, Follow: src.Follow}
-	l := open(src)
-	return newEnv(src, l.sources, l.sink).VariableNames()
+	if l := openWith(src, nil); l.env != nil {
+		return l.env.VariableNames()
+	}
+	return nil
+}
+
+// gather opens the file of a manifest and those that it includes. Problems go to
+// the sink.
+func gather(src Source, chosen choices, sink *entry.Sink) sources {
+	main := &file{File: &parse.File{Path: src.Path}, abs: src.Identity, dir: src.Dir}
+	g := gatherer{chosen: chosen, read: src.Include, follow: src.Follow, sink: sink, opened: map[opening]bool{}, texts: map[string]text{}, sum: sha256.New()}
+	g.main = main
+	main.real = g.followLinks(main.abs)
+	g.open(main, src.Bytes)
+	g.hash = hex.EncodeToString(g.sum.Sum(nil))
+	return g.sources
 }

@@ -1,8 +1,6 @@
 package manifests
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 	"hash"
 	"path/filepath"
@@ -13,7 +11,9 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/outline"
 	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/value"
@@ -32,6 +32,7 @@ type file struct {
 	applied []applied   // its resources of type apply, in order
 
 	isApplied bool // by a resource of a CCM manifest: the file has data of its own
+	copyState
 }
 
 // sources are the files of a manifest.
@@ -41,6 +42,8 @@ type sources struct {
 	partial bool    // a file cannot be read, so its resources and variables are unknown
 	name    string  // of the manifest, where it is written without an expression
 	hash    string  // of the bytes of all files
+
+	conditionals []conditional // the includes with when or for_each
 }
 
 // parsed returns the files for stages that need no more than their text and tree,
@@ -61,26 +64,19 @@ func (s sources) parsed() []*parse.File {
 func (s sources) sections() []eval.Source {
 	list := make([]eval.Source, len(s.all))
 	for i, f := range s.all {
-		list[i] = eval.Source{File: f.File, Dir: f.dir, Scope: f.scope}
+		list[i] = f.source()
 	}
 	return list
 }
 
-// gather opens the file of a manifest and those that it includes. Problems go to
-// the sink.
-func gather(src Source, sink *entry.Sink) sources {
-	main := &file{File: &parse.File{Path: src.Path}, abs: src.Identity, dir: src.Dir}
-	g := gatherer{read: src.Include, follow: src.Follow, sink: sink, opened: map[opening]bool{}, texts: map[string]text{}, sum: sha256.New()}
-	g.main = main
-	main.real = g.followLinks(main.abs)
-	g.open(main, src.Bytes)
-	g.hash = hex.EncodeToString(g.sum.Sum(nil))
-	return g.sources
+func (f *file) source() eval.Source {
+	return eval.Source{File: f.File, Dir: f.dir, Scope: f.scope, IsOff: f.off != ""}
 }
 
 // gatherer opens files.
 type gatherer struct {
 	sources
+	chosen choices
 	read   func(path string) ([]byte, error) // nil where include is not possible
 	follow func(path string) string          // may be nil
 	sink   *entry.Sink
@@ -95,7 +91,11 @@ type gatherer struct {
 type opening struct {
 	real  string
 	scope *eval.Scope
+
+	isOff, isAbsent bool
 }
+
+func (f *file) opening() opening { return opening{f.real, f.scope, f.off != "", f.isAbsent} }
 
 // text is the content of a file, which is read and parsed once.
 type text struct {
@@ -124,7 +124,7 @@ func findName(root *yaml.Node) string {
 	}
 	for i := 0; i+1 < len(root.Content); i += 2 { // not parse.Pairs: the tree was not checked
 		key, name := root.Content[i], root.Content[i+1]
-		if key.Value == "name" && name.Kind == yaml.ScalarNode && !parse.IsNull(name) && !strings.ContainsAny(name.Value, "\r\n") && !value.HasExpression(name.Value) {
+		if key.Value == "name" && name.Kind == yaml.ScalarNode && !parse.IsNull(name) && !strings.ContainsAny(name.Value, "\r\n") && !value.MayHaveExpression(name.Value) {
 			return name.Value
 		}
 	}
@@ -134,7 +134,7 @@ func findName(root *yaml.Node) string {
 // add adds a parsed file, after those that it includes. A file that is included
 // again counts again: its resources are made once more.
 func (g *gatherer) add(f *file, size int) {
-	g.opened[opening{f.real, f.scope}] = true
+	g.opened[f.opening()] = true
 	g.size += size
 	if f.Root != nil {
 		var safe bool
@@ -161,7 +161,7 @@ func (g *gatherer) openIncludes(f *file) {
 	list, all := r.read(f.Root)
 	g.partial = g.partial || !all
 	for _, in := range list {
-		g.include(r, f, in)
+		g.includeCopies(r, f, in)
 	}
 }
 
@@ -193,7 +193,7 @@ func (g *gatherer) findReal(in *file, path string) bool {
 // include opens one file that f includes, and returns it.
 func (g *gatherer) include(r includeReader, f *file, one inclusion) *file {
 	path := one.path.Text
-	in := &file{File: &parse.File{Path: path}, abs: path, by: f, at: one.path.Pos, scope: f.scope, isApplied: one.isApplied}
+	in := &file{File: &parse.File{Path: path}, abs: path, by: f, at: one.path.Pos, scope: f.scope, isApplied: one.isApplied, copyState: one.copyState}
 	if !filepath.IsAbs(path) {
 		in.Path, in.abs = filepath.Join(filepath.Dir(f.Path), path), filepath.Join(f.dir, path)
 	}
@@ -203,15 +203,16 @@ func (g *gatherer) include(r includeReader, f *file, one inclusion) *file {
 		return in
 	}
 	in.dir = filepath.Dir(in.abs)
-	if one.vars != nil || one.isApplied {
+	if one.vars != nil || one.item != nil || one.isApplied {
 		in.scope = eval.NewScope(f.scope, f.File, one.vars, in.at)
+		in.scope.Item = one.item
 	}
 	refuse := r.Refuse
 	known, isKnown := g.texts[in.abs]
 	switch first := f.findAbove(in.real); {
 	case first != nil:
 		refuse(in.at, in.describeCycle(first), "")
-	case g.opened[opening{in.real, in.scope}]: // its resources are there already
+	case g.opened[in.opening()]: // its resources are there already
 	case in.depth() > entry.MaxIncludes:
 		refuse(in.at, fmt.Sprintf("files that include each other more than %d deep", entry.MaxIncludes), "")
 		g.partial = true
@@ -278,4 +279,43 @@ func (f *file) describeCycle(first *file) string {
 	}
 	slices.Reverse(steps)
 	return "these files include each other:" + strings.Join(steps, "")
+}
+
+// applyTypes has the type of CCM whose resources are other CCM manifests. It is no type
+// of settle: the resources of those manifests take its place.
+var applyTypes = schema.NewTypes([]model.Type{{Name: "apply"}})
+
+// applied is a resource of type apply.
+type applied struct {
+	entry *yaml.Node // the entry of the list of resources that it stands in
+	outline.Item
+	*file // that it names
+}
+
+// openApplied opens the files that the resources of a CCM manifest apply.
+func (g *gatherer) openApplied(f *file) {
+	entries := parse.Lookup(parse.Lookup(f.Root, "ccm"), "resources")
+	if entries == nil || entries.Kind != yaml.SequenceNode {
+		return
+	}
+	r := newIncludeReader(f, g.sink)
+	r.Property = "apply"
+	for _, item := range entries.Content {
+		if all := parse.Flatten(parse.Target(item)); len(all) != 2 || parse.Target(all[0]).Value != "apply" {
+			continue
+		}
+		f.applied = append(f.applied, applied{entry: item}) // it is no entry for settle, whatever is in it
+		one := &yaml.Node{Kind: yaml.SequenceNode, Content: []*yaml.Node{item}}
+		outline.Walk(outline.Section{File: f.File, Entries: one}, applyTypes, g.sink, func(i outline.Item) {
+			switch i.Kind {
+			case outline.Defaults:
+				r.Refuse(f.Pos(i.Properties), "applied files have no defaults", "write them below each file")
+			case outline.Resource:
+				path, ok := r.readPath(i.Name)
+				if g.partial = g.partial || !ok; ok {
+					f.applied = append(f.applied, applied{item, i, g.include(r, f, inclusion{path: path, isApplied: true})})
+				}
+			}
+		})
+	}
 }

@@ -326,7 +326,7 @@ func TestTooManyValues(t *testing.T) {
 		t.Errorf("%d problems", len(problems))
 	}
 	src.Vars = []manifests.Given{{Key: "l", Text: strings.Repeat("a,", 100_000)}}
-	if _, problems, _ := manifests.Load(src, []model.Type{fillingType}); !strings.Contains(problems.Error(), "for_each makes more than 100,000 resources (from ${var.l}); split the manifest") {
+	if _, problems, _ := manifests.Load(src, []model.Type{fillingType}); !strings.Contains(problems.Error(), "for_each makes more than 100,000 resources; split the manifest") {
 		t.Errorf("%d problems: %.500s", len(problems), problems.Error())
 	}
 }

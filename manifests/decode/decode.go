@@ -31,28 +31,37 @@ type Section struct {
 	// Applied are references to the resources of a CCM manifest that apply the file. Each
 	// stands for all resources of the section.
 	Applied []string
+
+	Off      string // why the include of the file is off, "" when it is not
+	IsAbsent bool   // the include makes no resources of the file
 }
 
 // Decode decodes the resources of all files, in order. Problems go to the sink.
 func Decode(sections []Section, env *eval.Env, opts Options, sink *entry.Sink) entry.Entries {
 	opts.Secrets = slices.Sorted(slices.Values(opts.Secrets))
 	d := &decoder{Options: opts, env: env, sink: sink, body: model.Body{Values: map[string]model.Value{}}}
+	d.taken = listTaken(sections, env, opts, sink)
 	for _, s := range sections {
-		f := file{
-			File: s.File, scope: s.Scope,
-			base: model.Base{Dir: s.Dir, CCM: env.IsCCM(), CleanEnv: opts.CleanEnv},
-		}
-		if s.Scope != nil || len(d.out.Sections) > 0 {
-			d.out.Sections = append(d.out.Sections, entry.Section{First: len(d.out.Resources), Include: s.Scope.At()})
-		}
-		f.defaults = d.readFileDefaults(f, s.Defaults)
-		first := len(d.out.IDs)
-		d.decodeFile(f, s.Section)
-		for _, ref := range s.Applied {
-			d.applied = entry.Put(d.applied, ref, append(d.applied[ref], d.out.IDs[first:]...))
-		}
+		d.decodeSection(s)
 	}
 	return d.out
+}
+
+// decodeSection decodes the resources of one section.
+func (d *decoder) decodeSection(s Section) {
+	f := file{
+		File: s.File, scope: s.Scope, off: s.Off, isAbsent: s.IsAbsent,
+		base: model.Base{Dir: s.Dir, CCM: d.env.IsCCM(), CleanEnv: d.CleanEnv},
+	}
+	if s.Scope != nil || len(d.out.Sections) > 0 {
+		d.out.Sections = append(d.out.Sections, entry.Section{First: len(d.out.Resources), Include: s.Scope.At()})
+	}
+	f.defaults = d.readFileDefaults(f, s.Defaults)
+	first := len(d.out.IDs)
+	d.decodeFile(f, s.Section)
+	for _, ref := range s.Applied {
+		d.applied = entry.Put(d.applied, ref, append(d.applied[ref], d.out.IDs[first:]...))
+	}
 }
 
 // decoder collects the entries of a manifest.
@@ -68,6 +77,9 @@ type decoder struct {
 	body model.Body
 
 	unknown map[[2]string]schema.Unknown // by type and property: for_each and aliases repeat a mistake
+
+	taken     map[model.Ref]bool // names and aliases that a resource which is off cannot have
+	namesOnly bool               // the decoder only fills taken
 }
 
 // file is one file while its resources are decoded.
@@ -76,6 +88,8 @@ type file struct {
 	base     model.Base
 	scope    *eval.Scope
 	defaults map[string]*defaults // by type
+	off      string
+	isAbsent bool
 }
 
 // decodeFile decodes the resources of one file. The defaults of a list hold up to
@@ -108,11 +122,18 @@ func (d *decoder) decodeAll(f file, item outline.Item, defs *defaults) {
 		return // no further problem would be kept
 	}
 	under := parse.Lookup(item.Properties, "for_each")
-	if under == nil || !item.Type.Known() {
-		d.decodeNamed(f, item, nil, defs)
+	switch {
+	case f.isAbsent:
+		d.addOmitted(item)
+		return
+	case under == nil || !item.Type.Known():
+		d.decodeNamed(f, item, f.scope.ItemIn(f.File), defs)
 		return
 	}
-	items, ok := d.listItems(f, item, under)
+	items, ok := d.listItems(f, item, under, defs)
+	if len(items) == 0 {
+		d.addOmitted(item)
+	}
 	if !ok {
 		d.out.Incomplete = entry.Put(d.out.Incomplete, item.Type.Name, true)
 		items = []eval.Item{{Unknown: true}}
@@ -127,19 +148,23 @@ func (d *decoder) decodeNamed(f file, item outline.Item, each *eval.Item, defs *
 	if !d.sink.Spend(f.Pos(item.Name), budget.Resources, 1) {
 		return
 	}
-	frame := eval.Frame{File: f.File, Scope: f.scope, Item: each, Subject: entry.Subject{Property: "name"}}
+	frame := eval.Frame{File: f.File, Scope: f.scope, Item: each, MayBeOff: f.off != "", Subject: entry.Subject{Property: "name"}}
 	name, found, ok := d.env.ReadName(frame, item.Name, item.Type.Has("command"))
 	if !ok && d.env.IsLocked() {
 		d.out.Incomplete = entry.Put(d.out.Incomplete, item.Type.Name, true)
 	}
 	switch {
+	case d.namesOnly:
+		d.take(frame, item, name.Text)
+	case f.off != "" && (!ok || d.givesWay(frame, item, name.Text)):
+		d.addOmitted(item)
 	case !ok && item.Properties != nil:
 		d.checkNameless(f, item, each, found.Uses)
 	case !ok:
 	case !item.Type.Known():
 		d.addUnread(model.Ref{Type: item.Type.Name, Name: name.Text})
 	default:
-		d.decodeResource(f, item, resource{name: name, each: each, found: found}, defs)
+		d.decodeResource(f, item, resource{name: name, each: each, found: found, off: f.off}, defs)
 	}
 }
 
@@ -149,4 +174,5 @@ type resource struct {
 	each  *eval.Item      // the item of for_each that it is made for; nil for none
 	found eval.Found      // values in its name and its properties
 	wrong map[string]bool // properties that could not be read, with "" for an unknown one
+	off   string          // why the include of its file is off
 }

@@ -10,19 +10,44 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
 	"github.com/settle-cm/settle/manifests/outline"
+	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
 )
 
-// listItems returns the items of a for_each. It returns false after reporting what
-// is wrong with it.
-func (d *decoder) listItems(f file, item outline.Item, n *yaml.Node) ([]eval.Item, bool) {
+// listItems returns the items of the for_each of a resource. It returns false after reporting its
+// mistakes.
+func (d *decoder) listItems(f file, item outline.Item, n *yaml.Node, defs *defaults) ([]eval.Item, bool) {
 	id := model.Ref{Type: item.Type.Name, Name: item.Name.Value}.String()
-	frame := eval.Frame{File: f.File, Scope: f.scope, Subject: entry.Subject{ID: id, Property: "for_each"}}
-	v, found, ok := d.env.Evaluate(frame, n)
-	if !ok {
+	frame := eval.Frame{File: f.File, Scope: f.scope, Item: f.scope.ItemIn(f.File), Subject: entry.Subject{ID: id, Property: "for_each"}}
+	items, ok := ListItems(d.env, frame, n, func() bool { return f.off != "" || d.isOffForAll(frame, item, defs) }, d.sink)
+	if d.unrolled += len(items); len(items) > 0 && d.unrolled > entry.MaxUnrolled {
+		d.refuse(frame.Subject, f.Pos(n), nil, "for_each makes more than 100,000 resources", "split the manifest")
 		return nil, false
 	}
+	return items, ok
+}
+
+// isOffForAll reports whether the when of a resource is false whatever the item is.
+func (d *decoder) isOffForAll(frame eval.Frame, item outline.Item, defs *defaults) bool {
+	n := parse.Lookup(item.Properties, "when")
+	if n == nil && defs != nil {
+		if v, ok := defs.values["when"]; ok {
+			n = &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Style: yaml.DoubleQuotedStyle, Value: v.Text, Line: v.Line, Column: v.Column}
+		}
+	}
+	if n == nil || eval.UsesItem(n) {
+		return false
+	}
+	off, _ := d.env.Decide(frame.In("when"), n)
+	return off != ""
+}
+
+// ListItems returns the items of a for_each. It returns false after reporting its mistakes.
+// A for_each needs no list where it is off: then there are no items, and nothing is reported.
+func ListItems(env *eval.Env, frame eval.Frame, n *yaml.Node, isOff func() bool, sink *entry.Sink) ([]eval.Item, bool) {
+	frame.MayBeOff = true
+	v, found, ok := env.Evaluate(frame, n)
 	var items []eval.Item
 	switch v := v.(type) {
 	case []any:
@@ -34,20 +59,46 @@ func (d *decoder) listItems(f file, item outline.Item, n *yaml.Node) ([]eval.Ite
 			items = append(items, eval.Item{Key: e.Key, Value: e.Value})
 		}
 	default:
-		suggestion := "write its items in brackets: [a, b]"
-		root, _, isPath := strings.Cut(n.Value, ".")
-		switch {
-		case value.HasExpression(n.Value):
-			suggestion = "declare a variable of type: list"
-		case isPath && slices.Contains(value.Roots, root):
-			suggestion = fmt.Sprintf("write \"${%s}\"", n.Value)
+		if ok {
+			ok = false
+			found.Missing = append(found.Missing, frame.Problem(frame.File.Pos(n), "want a list or a map, got "+value.Describe(v), suggestList(n.Value)))
 		}
-		d.refuse(frame.Subject, f.Pos(n), found.Uses, "want a list or a map, got "+value.Describe(v), suggestion)
-		return nil, false
 	}
-	if d.unrolled += len(items); d.unrolled > entry.MaxUnrolled {
-		d.refuse(frame.Subject, f.Pos(n), found.Uses, "for_each makes more than 100,000 resources", "split the manifest")
-		return nil, false
+	if ok {
+		return items, true
 	}
-	return items, true
+	if isOff() {
+		return nil, true
+	}
+	for _, p := range found.Missing {
+		sink.RefuseValue(p, found.Uses)
+	}
+	return nil, false
+}
+
+// suggestList returns the suggestion for a for_each that is no list.
+func suggestList(written string) string {
+	root, _, isPath := strings.Cut(written, ".")
+	switch path, _, hasDefault := strings.Cut(written, ":-"); {
+	case value.MayHaveExpression(written) && hasDefault:
+		return fmt.Sprintf("a default after :- is a string: write %s ?? []}", path)
+	case value.MayHaveExpression(written):
+		return "declare a variable of type: list"
+	case isPath && slices.Contains(value.Roots, root):
+		return fmt.Sprintf("write \"${%s}\"", written)
+	}
+	return "write its items in brackets: [a, b]"
+}
+
+// addOmitted notes a resource that the manifest has on other machines, with * for the values in its name.
+func (d *decoder) addOmitted(item outline.Item) {
+	var name strings.Builder
+	parts, _ := value.Syntax{}.Parse(item.Name.Value)
+	for _, p := range parts {
+		if p.Expr != nil {
+			p.Text = "*"
+		}
+		name.WriteString(p.Text)
+	}
+	d.out.Omitted = append(d.out.Omitted, model.Ref{Type: item.Type.Name, Name: name.String()})
 }

@@ -1,6 +1,7 @@
 package decode
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -34,6 +35,9 @@ func (d *decoder) decodeResource(f file, item outline.Item, r resource, defs *de
 	d.readProperties(frame, item, body, &r)
 	d.inherit(frame, v, defs, body, &r)
 	d.env.DropUnset(body.Values)
+	if r.off != "" {
+		d.turnOff(body)
+	}
 	if d.admit(v, body, r.found.Uses) {
 		spec, off := d.runType(frame, v, body, &r)
 		d.add(v, body, frame.ID, off, spec, r)
@@ -62,6 +66,7 @@ func (d *decoder) runType(frame eval.Frame, v *schema.Vocabulary, body *model.Bo
 	}
 	off, found := d.env.SkipReason(frame, body.Values, r.wrong)
 	r.found.Add(found)
+	off = cmp.Or(r.off, off)
 	body.Off = off != ""
 	if !body.Off {
 		d.refuseMissing(r.found)

@@ -24,6 +24,7 @@ type Entries struct {
 	Trees       []PathOf           // directories that resources read with everything below
 	Makes       []PathOf           // paths that resources make without a claim to them
 	Unread      map[model.Ref]bool // resources that could not be read: references to them are not reported
+	Omitted     []model.Ref        // resources that a loop or an include makes on other machines; * stands for the values in a name
 	Incomplete  map[string]bool    // types with resources of unknown names, because a for_each is wrong
 	Secrets     Secrets            // values that environments give to secrets
 	Bodies      []model.Body       // what the resources say, by index; kept for rendering only

@@ -90,6 +90,32 @@ func (e *Env) CheckCondition(f Frame, v model.Value) bool {
 // yes for a text that contains the word otherwise: then an answer is not cached.
 func usesItem(v model.Value) bool { return strings.Contains(v.Text, "each") }
 
+// itemWord matches the root each in a condition.
+var itemWord = model.Pattern(`(^|[^\w.])each\s*[.?\[]`)
+
+// UsesItem reports whether the condition at a node names the item of a for_each. It is true for nil:
+// without a condition every item counts.
+func UsesItem(when *yaml.Node) bool { return when == nil || itemWord().MatchString(when.Value) }
+
+// Decide evaluates the when at a node. It returns why that turns its subject off, "" when it does not,
+// and false after reporting a mistake.
+func (e *Env) Decide(f Frame, n *yaml.Node) (off string, ok bool) {
+	v, ok := e.readCondition(f, n)
+	if !ok || e.partial {
+		return "", false
+	}
+	holds, found, ok := e.evaluateCondition(f, v)
+	if e.finish(f, found); ok && !holds {
+		off = describeSkip(f.Property, v)
+	}
+	e.valueHash.addToHash("include", off)
+	return off, ok
+}
+
+func describeSkip(property string, v model.Value) string {
+	return fmt.Sprintf("skipped (%s): %s", property, strings.Join(strings.Fields(v.Text), " "))
+}
+
 // SkipReason evaluates the conditions among the properties of a resource. It
 // returns why the resource is not for this machine, "" when it is. wrong holds the
 // properties that could not be read.
@@ -103,7 +129,7 @@ func (e *Env) SkipReason(f Frame, values map[string]model.Value, wrong map[strin
 		holds, more, ok := e.evaluateCondition(f.In(property), v)
 		found.Add(more)
 		if (ok && holds != want || !ok && e.locked) && reason == "" {
-			reason = fmt.Sprintf("skipped (%s): %s", property, strings.Join(strings.Fields(v.Text), " "))
+			reason = describeSkip(property, v)
 		}
 	}
 	when, hasWhen := values["when"]
@@ -185,7 +211,7 @@ func (e *Env) itemNames(item *Item) map[string]any {
 func (e *Env) toNative(v any) any {
 	const steps = 5 // for each value in it
 	e.sink.Budget.Spend(budget.Steps, steps*value.Weigh(v))
-	return value.ToNative(v)
+	return value.ToNativeWords(v)
 }
 
 // answer evaluates a condition, for an item or for none. A condition is compiled

@@ -48,7 +48,7 @@ func (e *Env) declareAll(s Source, n *yaml.Node) {
 			}
 		}
 		switch {
-		case first != nil && first.pos == f.File.Pos(key): // the file is included several times
+		case first != nil && (s.IsOff || first.pos == f.File.Pos(key)): // the file is another machine's, or included several times
 		case !value.IsName(key.Value):
 			e.refuse(f, key, fmt.Sprintf("%q is no name of a variable", key.Value), "use letters, digits, _ and -")
 		case first != nil:
@@ -59,6 +59,7 @@ func (e *Env) declareAll(s Source, n *yaml.Node) {
 			v := &room[0]
 			room = room[1:]
 			e.declare(f, key, under, v)
+			v.required = v.required && !s.IsOff
 			e.vars.byName[v.name] = v
 			e.vars.list = append(e.vars.list, v)
 			e.vars.names = append(e.vars.names, v.name)

@@ -23,6 +23,10 @@ func (e *Env) followDefault(v *variable, chain []*variable) {
 	switch {
 	case v.followed == followed || v.given.value != nil:
 		return
+	case v.followed == following && chain[len(chain)-1] == v:
+		v.wrong = true
+		e.sink.Refuse(newFrame(v.file, "vars").Problem(v.pos, fmt.Sprintf("the variable %s uses itself", v.name), "a value cannot use itself, and a key of a map cannot use another key of that map: declare the part that is needed as a variable of its own"))
+		return
 	case v.followed == following:
 		names := ""
 		for _, waiting := range chain[slices.Index(chain, v):] {
@@ -51,7 +55,7 @@ func (e *Env) followDefault(v *variable, chain []*variable) {
 
 // followNode searches a node and its children for mistakes in expressions.
 func (e *Env) followNode(f Frame, n *yaml.Node, chain []*variable) {
-	if n = parse.Target(n); n.Kind == yaml.ScalarNode && value.HasExpression(n.Value) {
+	if n = parse.Target(n); n.Kind == yaml.ScalarNode && value.MayHaveExpression(n.Value) {
 		parts, _ := e.parseParts(f, n)
 		e.refuseRaw(f, n, parts)
 		for _, p := range parts {
@@ -68,6 +72,9 @@ func (e *Env) followNode(f Frame, n *yaml.Node, chain []*variable) {
 // followExpression reports an expression that can never lead anywhere, whatever the
 // values are.
 func (e *Env) followExpression(f Frame, n *yaml.Node, x *value.Expr, chain []*variable) {
+	for _, p := range x.Paths {
+		e.followExpression(f, n, p, chain)
+	}
 	for i := range x.Path {
 		if key := x.Keys[i]; key != nil {
 			e.followExpression(f, n, key, chain)
@@ -109,6 +116,9 @@ func (e *Env) evaluateVariable(v *variable) (any, Found, bool) {
 	if v.secret {
 		e.hide(result)
 	}
+	if v.secret && result == "" && v.given.value == nil && v.hasExpression() {
+		e.sink.Note(newFrame(v.file, "vars").Problem(v.pos, fmt.Sprintf("the secret %s is empty", v.name), "drop :- from its default, so that a run without the value fails"))
+	}
 	return result, found, true
 }
 
@@ -116,6 +126,9 @@ func (e *Env) evaluateVariable(v *variable) (any, Found, bool) {
 func (v *variable) frame(file *parse.File) Frame {
 	f := newFrame(file, "vars")
 	f.Scope = v.scope.around(file)
+	if f.Item = f.Scope.ItemIn(file); v.scope != nil && v.scope.by == file && v.scope.Item != nil { // under vars of the include
+		f.Item = v.scope.Item
+	}
 	return f
 }
 
@@ -170,6 +183,11 @@ func (e *Env) convert(f Frame, v *variable, raw any, pos model.Pos, fromText boo
 	if err == nil && typ != "" {
 		_, v.number = result.(int)
 		result, err = value.Convert(result, typ)
+	}
+	if text, ok := result.(string); ok && v.fallback != nil && v.fallback.Kind == yaml.ScalarNode {
+		if _, isWord := outside.Plain(v.fallback).(value.Word); isWord && (strings.EqualFold(text, "true") || strings.EqualFold(text, "false")) {
+			result = value.Word(text) // a switch stays one when it is given another value
+		}
 	}
 	if err != nil {
 		p := f.Problem(pos, v.name+": "+err.Error(), "")

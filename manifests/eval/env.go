@@ -16,6 +16,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/derived"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/shape"
@@ -29,38 +30,39 @@ import (
 // Env is everything that the expressions of one manifest can lead to. Variables
 // and facts are evaluated once, when an expression first needs them.
 type Env struct {
-	sink       *entry.Sink
-	vars       variables
-	environ    outside.Environ
-	facts      outside.Facts
-	valueHash  valueHash
-	conditions map[string]compiled   // by text and shape of the item
-	answers    map[string]answer     // of conditions without an item, by text
-	results    map[string]evaluation // of CCM's expressions, by text
-	searched   map[searched]bool
-	secrets    entry.Secrets
-	dataFiles  []*parse.File        // files of levels, and templates
-	templates  map[string]*template // by absolute path
-	listFiles  func(dir string) ([]string, error)
-	readFile   func(path string) ([]byte, error) // reads a file that the manifest names; may be nil
-	peek       func(path string) []byte          // reads the beginning of a file; may be nil
-	rooms      map[string][]model.Value          // memory for the references of a resource, by property
-	guesses    int                               // names compared for suggestions so far
-	hasLevels  bool                              // the manifest has a hierarchy
-	unread     bool                              // a file of values was refused: it may hold a missing value
-	partial    bool                              // a file could not be read: it may declare an unknown variable
-	world      ccm.World                         // of a CCM manifest
-	outside    map[string]any                    // data that a CCM manifest is given from outside
-	ccm        bool                              // the manifest is a CCM manifest
+	sink      *entry.Sink
+	vars      variables
+	environ   outside.Environ
+	facts     outside.Facts
+	valueHash valueHash
+	caches
+	secrets   entry.Secrets
+	hidden    knownSecrets
+	dataFiles []*parse.File        // files of levels, and templates
+	templates map[string]*template // by absolute path
+	listFiles func(dir string) ([]string, error)
+	readFile  func(path string) ([]byte, error) // reads a file that the manifest names; may be nil
+	peek      func(path string) []byte          // reads the beginning of a file; may be nil
+	rooms     map[string][]model.Value          // memory for the references of a resource, by property
+	guesses   int                               // names compared for suggestions so far
+	hasLevels bool                              // the manifest has a hierarchy
+	unread    bool                              // a file of values was refused: it may hold a missing value
+	partial   bool                              // a file could not be read: it may declare an unknown variable
+	world     ccm.World                         // of a CCM manifest
+	outside   map[string]any                    // data that a CCM manifest is given from outside
+	ccm       bool                              // the manifest is a CCM manifest
 
 	decrypt func(path string, data []byte) ([]byte, error) // may be nil
 	maySkip func(error) bool                               // may be nil
 	locked  bool                                           // an encrypted file was not opened
 }
 
-// hasExpression reports whether a text has an expression.
-func (e *Env) hasExpression(text string) bool {
-	return strings.Contains(text, "{") && (value.HasExpression(text) || e.ccm && ccm.Has(text))
+// caches hold the work that many resources share.
+type caches struct {
+	conditions map[string]compiled   // and the code of expressions, by text and shape of the item
+	answers    map[string]answer     // of conditions without an item, by text
+	results    map[string]evaluation // of CCM's expressions, by text
+	searched   map[searched]bool
 }
 
 // IsCCM reports whether the manifest is a CCM manifest.
@@ -96,6 +98,8 @@ type Frame struct {
 	Item  *Item      // the item of for_each that the resource is made for; nil without
 	Scope *Scope     // where the values given at an include hold; nil for none
 	entry.Subject
+
+	MayBeOff bool // the caller reports missing values, as for a resource
 }
 
 // Item is one item of a for_each: the value of ${each.key} and ${each.value}.
@@ -142,7 +146,7 @@ func join[L ~[]T, T any](list, more L) L {
 // finish completes the result of an evaluation in a frame. Outside of resources missing values
 // are reported at once.
 func (e *Env) finish(f Frame, found Found) Found {
-	if f.Ref == nil {
+	if f.Ref == nil && !f.MayBeOff {
 		for _, p := range found.Missing {
 			e.sink.Refuse(p)
 		}
@@ -254,7 +258,7 @@ const ccmRoot = "ccm"
 // values are everywhere.
 func (e *Env) hide(v any) {
 	value.EachScalar(v, func(scalar any) {
-		if _, ok := scalar.(bool); ok || scalar == nil {
+		if _, isWord := scalar.(value.Word); isWord || scalar == nil || value.TypeOf(scalar) == value.Bool {
 			return
 		}
 		text, _ := value.Text(scalar)
@@ -267,11 +271,11 @@ func (e *Env) hide(v any) {
 func (e *Env) hideDefault(v any) {
 	value.EachScalar(v, func(scalar any) {
 		text, isText := scalar.(string)
-		if !isText || !value.HasExpression(text) {
+		if !isText || !value.MayHaveExpression(text) {
 			e.hide(scalar)
 			return
 		}
-		parts, problems := value.Parse(text)
+		parts, problems := value.Syntax{}.Parse(text)
 		if len(problems) > 0 && !strings.HasPrefix(text, "${") { // a password with ${ in it
 			e.hide(text[problems[0].At:])
 		}
@@ -281,4 +285,17 @@ func (e *Env) hideDefault(v any) {
 			}
 		}
 	})
+}
+
+// knownSecrets are the secrets that code may read.
+type knownSecrets struct {
+	derived.Finder
+	all   []string // those of the environment, and then those of variables
+	taken int      // how many of the latter
+}
+
+// list returns all secrets, given those of the variables so far.
+func (k *knownSecrets) list(ofVariables []string) []string {
+	k.all, k.taken = append(k.all, ofVariables[k.taken:]...), len(ofVariables)
+	return k.all
 }

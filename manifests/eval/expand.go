@@ -79,7 +79,11 @@ func (e *Env) expandMap(f Frame, n *yaml.Node, kind model.Kind, g *expansion) (*
 	made := make([]*yaml.Node, 0, len(n.Content))
 	for key, child := range parse.Pairs(n) {
 		all = e.refuseKey(f, key) && all
-		expanded, ok := e.expand(f, child, kindOfItem(kind), g)
+		kind := kindOfItem(kind)
+		if kind == model.Environment || kind == model.TextMap {
+			kind = model.Text
+		}
+		expanded, ok := e.expand(f, child, kind, g)
 		all = all && ok
 		if expanded != nil {
 			made = append(made, key, expanded)
@@ -98,7 +102,7 @@ func (e *Env) refuseVariableName(f Frame, n *yaml.Node) bool {
 	if n.Kind != yaml.ScalarNode || !strings.Contains(n.Value, "${") {
 		return true
 	}
-	if key, _, _ := strings.Cut(n.Value, "="); e.hasExpression(key) {
+	if key, _, _ := strings.Cut(n.Value, "="); e.hasExpression(f, key) {
 		e.refuse(f, n, "an expression in the name of a variable", "write NAME= and the expression behind it")
 		return false
 	}
@@ -112,10 +116,11 @@ func (e *Env) expandText(f Frame, n *yaml.Node, kind model.Kind, g *expansion) (
 	}
 	at := func(int) *yaml.Node { return n }
 	e.warnDoubleBraces(f, n.Value, at)
+	e.noteCode(f, n.Value, at)
 	if !isCommand(kind) { // a shell may read it
 		e.warnShortForm(f, n.Value, at)
 	}
-	if isEscaped := isFileText(f) && strings.Contains(n.Value, "$${"); !isEscaped && !e.hasExpression(n.Value) {
+	if isEscaped := isFileText(f) && strings.Contains(n.Value, "$${"); !isEscaped && !e.hasExpression(f, n.Value) {
 		return n, true
 	}
 	parts, valid := e.parseParts(f, n)
@@ -130,6 +135,9 @@ func (e *Env) expandText(f Frame, n *yaml.Node, kind model.Kind, g *expansion) (
 		fill := &shape.Fill{From: []string{parts[0].Text}, Raw: parts[0].Expr.Raw}
 		text, isText := value.Text(values[0])
 		switch {
+		case value.TypeOf(values[0]) == value.List && (kind == model.Text || kind == model.Line):
+			e.refuseInText(f, n, parts[0].Expr, values[0])
+			return nil, false
 		case !isText || kind == model.AnyValue:
 			return g.addNodes(n, values[0], kind, fill), true
 		case !isCommand(kind) && !g.allowRaw: // one value is all of the text
@@ -302,10 +310,15 @@ func isTyped(kind model.Kind) bool {
 
 // addNodes returns a value as nodes at the place of another node.
 func (g *expansion) addNodes(n *yaml.Node, v any, kind model.Kind, fill *shape.Fill) *yaml.Node {
-	if text, ok := v.(string); ok && isTyped(kind) {
-		v = value.ParsePlain(text)
+	if text, ok := value.Text(v); ok && isTyped(kind) {
+		v = value.ParseWord(text)
+		if word, ok := v.(value.Word); ok {
+			v = word.Bool()
+		}
 	}
 	switch v := v.(type) {
+	case value.Word:
+		return g.addNodes(n, string(v), kind, fill)
 	case value.Map:
 		m := g.addNode(n, "", 0, "!!map", fill)
 		m.Kind = yaml.MappingNode

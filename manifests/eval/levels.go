@@ -102,7 +102,7 @@ func (e *Env) readOrder(f Frame, n *yaml.Node) (order *yaml.Node, merge string) 
 // machine: its expressions stand for any text.
 func levelPattern(written string) string {
 	var pattern strings.Builder
-	parts, _ := value.Parse(written)
+	parts, _ := value.Syntax{}.Parse(written)
 	for _, p := range parts {
 		if p.Expr != nil {
 			pattern.WriteString(".*")

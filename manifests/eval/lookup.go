@@ -22,6 +22,9 @@ func (e *Env) lookup(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, b
 	if x.Root == ccmRoot {
 		return e.lookupCCM(f, n, x, found)
 	}
+	if x.Code != "" {
+		return e.compute(f, n, x, found)
+	}
 	x, ok := e.resolveKeys(f, n, x, found)
 	if !ok {
 		return nil, false
@@ -128,6 +131,9 @@ func (e *Env) findVariable(f Frame, n *yaml.Node, x *value.Expr) *variable {
 	if meant := e.suggest(name, e.vars.namesIn(f.Scope)); meant != "" {
 		suggestion = fmt.Sprintf("did you mean \"%s\"?", withName(x, meant))
 	}
+	if first, rest, ok := strings.Cut(name, "-"); ok && e.vars.find(f.Scope, first) != nil && strings.Trim(rest, "0123456789") == "" {
+		suggestion = fmt.Sprintf("to subtract, write ${var.%s - %s}", first, rest)
+	}
 	e.refuse(f, n, fmt.Sprintf("%s: no variable %q is declared", x.Text, name), suggestion)
 	return nil
 }
@@ -167,6 +173,9 @@ func (e *Env) lookupSelf(f Frame, n *yaml.Node, x *value.Expr) (any, bool) {
 // lookupItem returns the key or the value of the item that a resource is made for.
 func (e *Env) lookupItem(f Frame, n *yaml.Node, x *value.Expr) (any, bool) {
 	switch {
+	case f.Item == nil && slices.Contains(entry.LinkProperties[:], f.Property):
+		e.refuse(f, n, x.Text+" stands outside of a resource with for_each", "write * in its place to name all resources of a loop")
+		return nil, false
 	case f.Item == nil:
 		e.refuse(f, n, x.Text+" stands outside of a resource with for_each", "give the resource for_each: with a list or a map")
 		return nil, false
@@ -183,6 +192,9 @@ func (e *Env) lookupItem(f Frame, n *yaml.Node, x *value.Expr) (any, bool) {
 // nothing: how far it led, and the names that exist there.
 func (e *Env) describeMissing(f Frame, x *value.Expr) (message, suggestion string) {
 	suggestion = fmt.Sprintf("write %s:-TEXT} for a default", strings.TrimSuffix(x.Text, "}"))
+	if f.Property == "for_each" {
+		suggestion = fmt.Sprintf("write %s ?? []} for no items", strings.TrimSuffix(x.Text, "}"))
+	}
 	var whole any
 	switch x.Root {
 	case "env":
@@ -252,7 +264,8 @@ func (e *Env) evaluateNode(f Frame, n *yaml.Node, found *Found) (any, bool) {
 			m, all = append(m, value.Entry{Key: key.Value, Value: v}), e.refuseKey(f, key) && all && ok
 		}
 		return m, all
-	case !e.hasExpression(n.Value):
+	}
+	if e.noteCode(f, n.Value, func(int) *yaml.Node { return n }); !e.hasExpression(f, n.Value) {
 		return outside.Plain(n), true
 	}
 	return e.evaluateText(f, n, found)

@@ -1,9 +1,12 @@
 package eval
 
 import (
+	"slices"
+
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model/value"
 )
 
 // New returns the environment of a manifest: its variables are those that the
@@ -18,20 +21,23 @@ func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env
 		e.readCCM(files[len(files)-1].File, in)
 		return e
 	}
+	e.hidden.all = listSecretsOfEnvironment(files, in.Environ)
 	e.openScopes(files)
 	unscoped := map[*parse.File]bool{} // files that see no value of an include
-	for _, f := range files {
+	on := slices.DeleteFunc(slices.Clone(files), func(f Source) bool { return f.IsOff })
+	off := slices.DeleteFunc(slices.Clone(files), func(f Source) bool { return !f.IsOff })
+	for _, f := range slices.Concat(on, off) {
 		if under := parse.Lookup(f.Root, "vars"); under != nil {
 			e.declareAll(f, under)
 		}
 		unscoped[f.File] = unscoped[f.File] || f.Scope == nil
 	}
 	e.keepSecrets()
-	unread := !e.giveVarsFrom(files, in)
+	unread := !e.giveVarsFrom(on, in)
 	unread = e.giveAll(in) || unread
 	e.unread = unread
 	if len(files) > 0 {
-		e.overrideAll(files)
+		e.overrideAll(on)
 	}
 	for _, f := range files {
 		if f.Scope != nil {
@@ -49,4 +55,20 @@ func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env
 		}
 	}
 	return e
+}
+
+// listSecretsOfEnvironment returns the values of the environment variables that the files name under secrets.
+func listSecretsOfEnvironment(files []Source, environ []string) (values []string) {
+	env := outside.Environ{List: environ}
+	for _, f := range files {
+		if names := parse.Lookup(f.Root, "secrets"); names != nil {
+			value.EachScalar(outside.Plain(names), func(scalar any) {
+				name, _ := value.Text(scalar)
+				if text, ok := env.Get(name); ok {
+					values = append(values, text)
+				}
+			})
+		}
+	}
+	return values
 }

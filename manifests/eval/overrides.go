@@ -192,7 +192,7 @@ func (o *overriding) addDir(s Source, n *yaml.Node) {
 	f := newFrame(s.File, "overrides_from")
 	switch v, ok := o.reader(f).ReadLine(n); {
 	case !ok:
-	case value.HasExpression(v.Text):
+	case value.MayHaveExpression(v.Text):
 		o.refuse(f, n, parse.Quote(v.Text)+" cannot stand in overrides_from", "put the expression into the hierarchy: its levels are the names of the files")
 	default:
 		d := dataDir{s.File, n, v.Text, v.Text, map[string]bool{}}

@@ -17,15 +17,15 @@ import (
 // HasExpression reports whether a node or one of its children contains ${…}.
 func HasExpression(n *yaml.Node) bool {
 	n = parse.Target(n)
-	return n.Kind == yaml.ScalarNode && value.HasExpression(n.Value) || slices.ContainsFunc(n.Content, HasExpression)
+	return n.Kind == yaml.ScalarNode && value.MayHaveExpression(n.Value) || slices.ContainsFunc(n.Content, HasExpression)
 }
 
 // VariesByResource reports whether a node contains an expression that leads to
 // another value for each resource: ${self.…} or ${each.…}.
 func VariesByResource(n *yaml.Node) bool {
 	n = parse.Target(n)
-	if n.Kind == yaml.ScalarNode && value.HasExpression(n.Value) {
-		parts, _ := value.Parse(n.Value)
+	if n.Kind == yaml.ScalarNode && value.MayHaveExpression(n.Value) {
+		parts, _ := value.Syntax{}.Parse(n.Value)
 		return slices.ContainsFunc(parts, func(p value.Part) bool {
 			return p.Expr != nil && variesByResource(p.Expr)
 		})
@@ -62,10 +62,11 @@ func (e *Env) split(f Frame, text string) ([]value.Part, []value.Problem) {
 	if e.ccm {
 		return splitCCM(text)
 	}
-	if isFileText(f) {
-		return value.ParseContent(text)
+	syntax := e.syntax(f)
+	if syntax.Content = isFileText(f); f.Property == "template" { // it is parsed once for all frames, so lookupParts decides
+		syntax.IsOurs = nil
 	}
-	return value.Parse(text)
+	return syntax.Parse(text)
 }
 
 // isFileText reports whether the value at a frame becomes the content of a file.
@@ -87,7 +88,7 @@ func (e *Env) refuseRaw(f Frame, n *yaml.Node, parts []value.Part) bool {
 // refuseKey refuses an expression in a key of a map. It returns true when the key
 // has no expression.
 func (e *Env) refuseKey(f Frame, key *yaml.Node) bool {
-	if !e.hasExpression(key.Value) {
+	if !e.hasExpression(f, key.Value) {
 		return true
 	}
 	e.refuse(f, key, fmt.Sprintf("an expression in the key %s", parse.Quote(key.Value)), "write the key out: only values can have expressions")
@@ -107,6 +108,10 @@ func (e *Env) lookupParts(f Frame, n *yaml.Node, parts []value.Part, found *Foun
 		if e.sink.Budget.IsExhausted() {
 			return values, false
 		}
+		if p.Expr.IsCall && !e.isOurCall(f, p.Expr) {
+			values[i] = p.Text
+			continue
+		}
 		v, ok := e.lookup(f, n, p.Expr, found)
 		if ok && (len(parts) > 1 || p.Expr.Root == ccmRoot && isFileText(f)) {
 			_, isText := value.Text(v)
@@ -114,7 +119,7 @@ func (e *Env) lookupParts(f Frame, n *yaml.Node, parts []value.Part, found *Foun
 				v, isText = fmt.Sprint(value.ToNative(v)), true
 			}
 			if !isText {
-				e.refuse(f, n, fmt.Sprintf("%s is %s, which cannot stand in a text", p.Text, value.Describe(v)), "write it as the whole value, or name one value in it")
+				e.refuseInText(f, n, p.Expr, v)
 				ok = false
 			}
 		}
@@ -123,6 +128,16 @@ func (e *Env) lookupParts(f Frame, n *yaml.Node, parts []value.Part, found *Foun
 		}
 	}
 	return values, all
+}
+
+// refuseInText refuses a list or a map where a string has to be.
+func (e *Env) refuseInText(f Frame, n *yaml.Node, x *value.Expr, v any) {
+	suggestion := "name one value in it"
+	if _, isList := v.([]any); isList {
+		code, _, _ := strings.Cut(strings.TrimSuffix(strings.TrimPrefix(x.Text, "${"), "}"), ":-")
+		suggestion = fmt.Sprintf(`join its items: ${join(%s, " ")}`, strings.TrimPrefix(code, "raw."))
+	}
+	e.refuse(f, n, fmt.Sprintf("%s is %s, which cannot stand in a text", x.Text, value.Describe(v)), suggestion)
 }
 
 func countExpressions(parts []value.Part) (n int) {
@@ -159,8 +174,8 @@ func expressions(n *yaml.Node) iter.Seq[*value.Expr] {
 
 func yieldExpressions(n *yaml.Node, yield func(*value.Expr) bool) bool {
 	n = parse.Target(n)
-	if n.Kind == yaml.ScalarNode && value.HasExpression(n.Value) {
-		parts, _ := value.Parse(n.Value)
+	if n.Kind == yaml.ScalarNode && value.MayHaveExpression(n.Value) {
+		parts, _ := value.Syntax{}.Parse(n.Value)
 		for _, p := range parts {
 			if p.Expr == nil {
 				continue

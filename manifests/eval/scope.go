@@ -91,6 +91,10 @@ func (e *Env) dependsOnScope(v *variable, s *Scope, known map[*variable]bool) bo
 	for _, source := range v.sources() {
 		inner := s.around(source.file)
 		for x := range expressions(source.node) {
+			if x.Root == "each" && inner.ItemIn(source.file) != nil {
+				known[v] = true
+				return true
+			}
 			if inner == nil || x.Root != "var" {
 				continue
 			}
@@ -113,7 +117,7 @@ func (e *Env) IsRepeated(s Source) bool {
 		return false
 	}
 	var key strings.Builder
-	fmt.Fprintf(&key, "%p", s.File)
+	fmt.Fprintf(&key, "%p %p %t", s.File, s.Scope.ItemIn(s.File), s.IsOff)
 	for _, name := range e.namedBy(s) {
 		v := e.vars.find(s.Scope, name)
 		if v == nil || v.scope == nil {
@@ -135,7 +139,7 @@ func (e *Env) namedBy(s Source) []string {
 	}
 	text := s.File.Text.All
 	for path := range templatesIn(s.File.Root) {
-		if value.HasExpression(path) { // it may be any file, with any name in it
+		if value.MayHaveExpression(path) { // it may be any file, with any name in it
 			text += " var." + strings.Join(slices.Collect(maps.Keys(e.vars.givenAt)), " var.")
 		} else {
 			text += e.openTemplate(Frame{File: s.File, Dir: s.Dir}, path).text
@@ -144,9 +148,12 @@ func (e *Env) namedBy(s Source) []string {
 	var names []string
 	seen := map[string]bool{}
 	for _, m := range variableName().FindAllStringSubmatch(text, -1) {
-		if !seen[m[1]] {
-			seen[m[1]] = true
-			names = append(names, m[1])
+		first, _, _ := strings.Cut(m[1], "-") // in code the dash may be a minus
+		for _, name := range []string{m[1], first} {
+			if !seen[name] {
+				seen[name] = true
+				names = append(names, name)
+			}
 		}
 	}
 	e.vars.named = entry.Put(e.vars.named, s.File, names)

@@ -61,6 +61,7 @@ func (e *Env) fillTemplate(f Frame, t *template, found *Found) (string, bool) {
 	}
 	e.warnShortForm(f, t.text, place.at)
 	e.warnDoubleBraces(f, t.text, place.at)
+	e.noteCode(f, t.text, place.at)
 	var b strings.Builder
 	for i, p := range t.parts {
 		if p.Expr == nil {
@@ -75,7 +76,7 @@ func (e *Env) fillTemplate(f Frame, t *template, found *Found) (string, bool) {
 		}
 		text, isText := value.Text(values[0])
 		if !isText {
-			e.refuse(f, n, fmt.Sprintf("%s is %s, which cannot stand in a text", p.Text, value.Describe(values[0])), "name one value in it")
+			e.refuseInText(f, n, p.Expr, values[0])
 			all = false
 		}
 		b.WriteString(text)

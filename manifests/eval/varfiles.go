@@ -59,7 +59,7 @@ func (e *Env) readVarsFrom(f Frame, dir string, path model.Value) (file outside.
 	}
 	var message, suggestion string
 	switch {
-	case value.HasExpression(path.Text):
+	case value.MayHaveExpression(path.Text):
 		message, suggestion = parse.Quote(path.Text)+" cannot stand in vars_from", "choose files by a value with hierarchy and overrides_from"
 	case e.readFile == nil:
 		message = "vars_from is not possible here"

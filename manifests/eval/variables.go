@@ -126,7 +126,7 @@ func isSingleExpression(n *yaml.Node) bool {
 	if !strings.HasPrefix(text, "${") {
 		return false
 	}
-	parts, _ := value.Parse(text)
+	parts, _ := value.Syntax{}.Parse(text)
 	return len(parts) == 1 && parts[0].Expr != nil
 }
 
@@ -139,6 +139,8 @@ func (v *variable) overridden(level string, n *yaml.Node) bool {
 // Scope is the part of a manifest in which the values given at an include hold: the
 // included file, and what that file includes. Nil is the manifest as a whole.
 type Scope struct {
+	Item *Item // of the for_each of the include; nil without one
+
 	outer *Scope
 	by    *parse.File // the file that includes
 	given *yaml.Node  // a map from variables to values
@@ -161,6 +163,15 @@ func (s *Scope) At() model.Pos {
 		return model.Pos{}
 	}
 	return s.at
+}
+
+// ItemIn returns the item that a file is included for, nil for none. The files that it includes in
+// turn have none.
+func (s *Scope) ItemIn(file *parse.File) *Item {
+	if s == nil || s.file != file {
+		return nil
+	}
+	return s.Item
 }
 
 // around returns the innermost scope around this one that has a file, nil for none.
@@ -242,4 +253,5 @@ type Source struct {
 	*parse.File
 	Dir   string // absolute
 	Scope *Scope // where the values given at an include hold; nil for none
+	IsOff bool   // its include is: the file declares variables, and gives no values
 }

@@ -22,7 +22,7 @@ type Facts struct {
 }
 
 // FactNames are the facts that every machine has.
-var FactNames = []string{"os", "family", "distribution", "version", "major", "codename", "arch", "hostname", "fqdn", "kernel", "cpus", "memory_mb", "virtualization", "ipv4", "ipv6", "interfaces"}
+var FactNames = value.Facts
 
 // numberFacts are the names of facts whose values are numbers.
 var numberFacts = []string{"major", "cpus", "memory_mb", "mtu"}

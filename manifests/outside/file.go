@@ -89,7 +89,7 @@ func Plain(n *yaml.Node) any {
 		}
 		return m
 	case n.Style == 0:
-		return value.ParsePlain(n.Value)
+		return value.ParseWord(n.Value)
 	}
 	return n.Value
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/patterns"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/graph"
 )
@@ -29,6 +30,7 @@ func Resolve(in entry.Entries, opts Options, sink *entry.Sink) Result {
 	refuseSecondOwners(in, sink)
 	refuseSecondPaths(in, sink)
 	names := indexNames(in, sink)
+	patterns.Expand(&in, names.has, sink)
 	cycles := addEdges(in, names, opts, sink)
 	addSubscribers(in, sink)
 	addNeeds(in, sink)

@@ -175,7 +175,7 @@ var kindSchemas = map[model.Kind]func() object{
 	},
 	model.Entries: func() object { return allOf("entries") },
 	model.Includes: func() object {
-		file := object{"anyOf": list(ref("one-line"), closed(object{"file": ref("one-line"), "vars": describeVars()}, "required", list("file")))}
+		file := object{"anyOf": list(ref("one-line"), closed(object{"file": ref("one-line"), "vars": describeVars(), "when": ref("condition"), "for_each": object{"type": list("array", "object", "string")}}, "required", list("file")))}
 		return object{"anyOf": list(file, object{"type": "array", "items": file})}
 	},
 	model.Settings: func() object { return allOf("settings") },

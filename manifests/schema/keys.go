@@ -22,15 +22,19 @@ var Keys = []model.Property{
 	{Name: "on_missing_state", Kind: model.Choice, Choices: []string{"ignore", "refresh", "fail"}, Default: "ignore", Meaning: "what a run without earlier state does. With refresh, settle refreshes every subscriber once. With fail, it exits 73",
 		More: `For machines that lose the state directory but keep what the manifest changed. The first run on a new machine has no state either.`, Example: "refresh"},
 	{Name: "include", Kind: model.Includes, Meaning: "files with further resources of this manifest; they come before its own",
-		More: fmt.Sprintf(`A path is relative to the file that includes. An included file is a list of entries, or a map with description, secrets, include, vars, defaults and resources. Its defaults apply only to its own resources, and relative paths in it start at its own directory. Names of resources are unique over all files, and references reach all of them.
+		More: fmt.Sprintf(`A path is relative to the file that includes. An included file is a list of entries, or a map with description, secrets, include, vars, vars_from, defaults and resources. Its defaults apply only to its own resources, and relative paths in it start at its own directory. Names of resources are unique over all files, and references reach all of them.
 
 A file that several files include is loaded once. {file: vhost.yaml, vars: {site: blue}} sets variables for that file and for the files that it includes, so you can include one file several times with different values. These values win over all others there, and other files do not see them. Put one of them into the names of the resources, because names must differ.
+
+With for_each, the file is included once for each item; vars and the file itself can use ${each.key} and ${each.value}. With a when that is false, its resources are skipped, and may have the names of others.
 
 Includes can be nested %d deep, and all files together can have %d MiB. A file that is included several times counts each time.`, entry.MaxIncludes, entry.MaxSize>>20), Example: "[common.yaml, {file: vhost.yaml, vars: {site: blue}}]"},
 	{Name: "vars", Kind: model.Vars, Meaning: "variables; ${var.NAME} inserts a value",
 		More: `Write the default value, or a map with type (string, int, bool, list or map), default, description, enum, secret and required. ${var.NAME:-TEXT} is TEXT if there is no value.
 
-SETTLE_VAR_NAME in the environment replaces the default, --var-file replaces both, and --var NAME=VALUE replaces all of them. ${env.NAME} is a variable of the environment, ${host.os} and others are facts of the machine, ${self.name} is the resource's name. $${var.NAME} is that text itself.`, Example: "{release: \"1.4\", stage: {enum: [test, live], required: true}}"},
+SETTLE_VAR_NAME in the environment replaces the default, --var-file replaces both, and --var NAME=VALUE replaces all of them. ${env.NAME} is a variable of the environment, ${host.os} and others are facts of the machine, ${self.name} is the resource's name. $${var.NAME} is that text itself.
+
+An expression can compute its value in the language of when: ${join(var.sites, " ")}, ${int(host.memory_mb / 4)}. settle explain when lists the functions.`, Example: "{release: \"1.4\", stage: {enum: [test, live], required: true}}"},
 	{Name: "vars_from", Kind: model.Lines, Path: true, Meaning: "files with values of variables; a file whose name ends in .age is encrypted",
 		More: `Each file is a map from declared variables to values, as for --var-file. Later files win. The values replace defaults and overrides; SETTLE_VAR_NAME, --var-file and --var replace them.
 

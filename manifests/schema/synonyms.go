@@ -72,6 +72,7 @@ var typeSynonyms = newSynonyms(map[string]string{
 // IncludeSynonyms are for the keys of an entry under include.
 var IncludeSynonyms = newSynonyms(map[string]string{
 	"path": "file", "name": "file", "src": "file", "taskfile": "file", "with": "vars", "values": "vars", "variables": "vars", "params": "vars",
+	"if": "when", "condition": "when", "loop": "for_each", "with_items": "for_each", "each": "for_each",
 })
 
 // ChoiceSynonyms are for the values of a property with choices.

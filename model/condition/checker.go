@@ -13,6 +13,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/spelling"
+	"github.com/settle-cm/settle/model/value"
 )
 
 // checker walks the syntax tree of a condition. It collects the values that the
@@ -29,6 +30,9 @@ type checker struct {
 	next     **Error // where to store the next one
 	warnings []Error
 	versions bool // it calls version
+	joins    bool // it calls join
+	forValue bool // it is the code of an expression
+	compared int  // how many comparisons surround the node
 	deferred deferred
 	optional int    // how many ?., ?? and comparisons with nil surround the node
 	unset    places // where an unset environment variable is nil, not ""
@@ -100,6 +104,10 @@ func (c *checker) visitAll(nodes ...ast.Node) {
 func (c *checker) visitBinary(n *ast.BinaryNode) {
 	defer c.warnOfFacts(n) // once the facts are known
 	c.deferred.orders = c.deferred.orders || isOrdering(n)
+	if slices.Contains([]string{"==", "!=", "in", "contains", "startsWith", "endsWith", "matches"}, n.Operator) {
+		c.compared++
+		defer func() { c.compared-- }()
+	}
 	if n.Operator == ".." {
 		c.refuse(n, `".." is allowed only after in`, "write VALUE in FROM..TO")
 	}
@@ -127,7 +135,7 @@ func (c *checker) visitOptional(n ast.Node, optional bool) {
 }
 
 func (c *checker) visitCall(n *ast.BuiltinNode) {
-	if !slices.Contains(functions, n.Name) {
+	if !slices.Contains(value.Functions, n.Name) {
 		c.refuse(n, fmt.Sprintf("unknown function %q in a condition", n.Name), "")
 	}
 	c.visitAll(n.Arguments...)
@@ -182,6 +190,7 @@ func (c *checker) visitMember(n *ast.MemberNode) {
 	}
 	first, ok := path[0].Property.(*ast.StringNode)
 	switch {
+	case root.Value == "self" && c.names.Self != nil:
 	case !slices.Contains(roots, root.Value):
 		c.refuseRoot(root, path)
 		return
@@ -198,6 +207,9 @@ func (c *checker) visitMember(n *ast.MemberNode) {
 		if _, ok := c.env[first.Value]; !ok {
 			c.env[first.Value] = text
 			c.used = append(c.used, Use{"env." + first.Value, text})
+		}
+		if !isSet && c.forValue && c.compared == 0 {
+			c.noteMissing(path[0], model.Advice{Message: "the environment has no " + first.Value, Suggestion: fmt.Sprintf(`write (env.%s ?? "TEXT") for a default`, first.Value)})
 		}
 		if !isSet && c.optional > 0 {
 			if c.unset == nil {
@@ -321,7 +333,7 @@ func (c *checker) noteMissing(step *ast.MemberNode, advice model.Advice) {
 		c.deferred.missing = map[int]*Error{}
 	}
 	line, column := placeOf(c.text, step.Property.Location().From)
-	c.deferred.missing[step.Location().From] = &Error{Line: line, Column: column, Advice: advice}
+	c.deferred.missing[step.Location().From] = &Error{Line: line, Column: column, Advice: advice, NoValue: true}
 }
 
 // refuseCall refuses a call of an unknown function.
@@ -332,20 +344,29 @@ func (c *checker) refuseCall(n *ast.CallNode) {
 		c.visitAll(n.Arguments...)
 		return
 	}
+	if ok && callee.Value == "join" {
+		if c.joins = true; len(n.Arguments) != 2 {
+			c.refuse(n, "join takes a list and a separator", `write join(LIST, " ")`)
+		}
+		c.visitAll(n.Arguments...)
+		return
+	}
 	if !ok {
 		c.refuse(n, "a value cannot be called", "")
 		return
 	}
 	suggestion := ""
-	switch meant := spelling.Suggest(callee.Value, functions); {
+	switch meant := spelling.Suggest(callee.Value, value.Functions); {
 	case slices.Contains([]string{"now", "date", "duration", "timezone"}, callee.Value):
 		suggestion = "a condition has no clock, because the time of the plan is not that of the apply"
+	case callee.Value == "default":
+		suggestion = "write VALUE ?? DEFAULT"
 	case callee.Value == "lookup":
 		suggestion = "write var.NAME for data, host.NAME for facts"
 		if key, ok := first(n.Arguments).(*ast.StringNode); ok {
 			suggestion = cmp.Or(suggestFromCCM(key.Value), suggestion)
 		}
-	case meant != "":
+	case meant != "" && meant != callee.Value:
 		suggestion = fmt.Sprintf("did you mean %q?", meant)
 	}
 	c.refuse(n, fmt.Sprintf("unknown function %q in a condition", callee.Value), suggestion)
@@ -360,10 +381,10 @@ func first(nodes []ast.Node) ast.Node {
 
 // listTypes returns the types of all values in use.
 func (c *checker) listTypes() types.Map {
-	return types.Map{"var": typeOf(c.vars), "host": typeOf(c.hosts), "env": types.TypeOf(c.env), "each": typeOf(c.names.Each)}
+	return types.Map{"var": typeOf(c.vars), "host": typeOf(c.hosts), "env": types.TypeOf(c.env), "each": typeOf(c.names.Each), "self": typeOf(c.names.Self)}
 }
 
 // listValues returns all values in use, by root.
 func (c *checker) listValues() map[string]any {
-	return map[string]any{"var": c.vars, "host": c.hosts, "env": c.env, "each": c.names.Each}
+	return map[string]any{"var": c.vars, "host": c.hosts, "env": c.env, "each": c.names.Each, "self": c.names.Self}
 }

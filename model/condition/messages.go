@@ -64,6 +64,9 @@ var rewordings = sync.OnceValue(func() []rewording {
 	}
 })
 
+// bareFilter matches a filter as Jinja has it.
+var bareFilter = model.Pattern(`[^|]\|\s*([A-Za-z]+)\s*(?:$|[|)])`)
+
 // rewording replaces one message of the library.
 type rewording struct {
 	pattern, message, suggestion string
@@ -76,6 +79,9 @@ func rewordError(text string, err error) *Error {
 	message, _, _ = strings.Cut(message, "\n")
 	if strings.Contains(text, "=~") { // the library stops at its first character
 		message = strings.Replace(message, `("=")`, `("=~")`, 1)
+	}
+	if m := bareFilter().FindStringSubmatch(text); m != nil && strings.HasPrefix(message, "unexpected token") {
+		return &Error{Line: line, Column: column, Advice: model.Advice{Message: "a function after | needs parentheses", Suggestion: "write | " + m[1] + "()"}}
 	}
 	for _, p := range rewordings() {
 		m := regexp.MustCompile(p.pattern).FindStringSubmatch(message)

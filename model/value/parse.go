@@ -26,7 +26,7 @@ type Part struct {
 	At   int    // offset of an expression in the text
 }
 
-// Expr is one expression, ${ROOT.path} or ${ROOT.path:-default}.
+// Expr is one expression: ${ROOT.path}, ${ROOT.path:-default}, or code. Code has no Root and no Path.
 type Expr struct {
 	Text       string        // as it is written
 	Root       string        // one of Roots
@@ -35,6 +35,10 @@ type Expr struct {
 	Default    string
 	HasDefault bool
 	Raw        bool // ${raw.ROOT.path}
+
+	Code   string  // in the language of conditions; "" for a path
+	Paths  []*Expr // in the code, as far as they have plain names
+	IsCall bool    // the code begins with a function, so Syntax.IsOurs had to accept it
 }
 
 // Problem is a mistake in an expression, with a suggestion that may be "".
@@ -45,10 +49,7 @@ type Problem struct {
 
 // HasExpression reports whether a text has an expression or an escaped one, so that
 // it needs Parse.
-func HasExpression(text string) bool {
-	start, _ := findExpression(text, 0)
-	return start >= 0
-}
+func HasExpression(text string) bool { return Syntax{IsOurs: needsNoManifest}.Has(text) }
 
 // Escape returns a text that Parse reads as the given one, without expressions.
 func Escape(text string) string { return escape(text, keep) }
@@ -65,7 +66,7 @@ func escape(text string, convert func(string) string) string {
 	var b strings.Builder
 	from := 0
 	for {
-		start, after := findExpression(text, from)
+		start, after, _ := Syntax{IsOurs: needsNoManifest}.find(text, from)
 		if start < 0 {
 			b.WriteString(convert(text[from:]))
 			return b.String()
@@ -76,17 +77,21 @@ func escape(text string, convert func(string) string) string {
 }
 
 // Parse splits a text into its parts. An expression begins with ${, a word and a
-// dot. One more dollar in front escapes it. Everything else is plain text.
-func Parse(text string) ([]Part, []Problem) { return parse(text, keep) }
+// dot, or is a call that names a fact. One more dollar in front escapes it. Everything else is plain text.
+func Parse(text string) ([]Part, []Problem) { return Syntax{IsOurs: needsNoManifest}.Parse(text) }
 
 // ParseContent is Parse for the content of a file, where every $${ stands for ${. Other
 // texts keep $${x}, because a shell reads $$ as its process id.
 func ParseContent(text string) ([]Part, []Problem) {
-	return parse(text, func(plain string) string { return strings.ReplaceAll(plain, "$${", "${") })
+	return Syntax{Content: true, IsOurs: needsNoManifest}.Parse(text)
 }
 
-// parse splits a text, and passes the text between its expressions through convert.
-func parse(text string, convert func(string) string) (parts []Part, problems []Problem) {
+// Parse splits a text into its parts.
+func (s Syntax) Parse(text string) (parts []Part, problems []Problem) {
+	convert := keep
+	if s.Content {
+		convert = func(plain string) string { return strings.ReplaceAll(plain, "$${", "${") }
+	}
 	var literal strings.Builder
 	flush := func() {
 		if literal.Len() > 0 {
@@ -99,7 +104,7 @@ func parse(text string, convert func(string) string) (parts []Part, problems []P
 		parts = make([]Part, 0, 2*n+1)
 	}
 	for {
-		start, after := findExpression(text, from)
+		start, after, expr := s.find(text, from)
 		if start < 0 {
 			break
 		}
@@ -109,7 +114,10 @@ func parse(text string, convert func(string) string) (parts []Part, problems []P
 			continue
 		}
 		literal.WriteString(convert(text[from:start]))
-		expr, problem := parseExpression(text[start:])
+		var problem *Problem
+		if expr == nil {
+			expr, problem = parseExpression(text[start:])
+		}
 		from = start + len(expr.Text)
 		if problem != nil {
 			problem.At = start
@@ -124,14 +132,14 @@ func parse(text string, convert func(string) string) (parts []Part, problems []P
 	return parts, problems
 }
 
-// findExpression returns the offsets of the next ${word. and of the byte after it,
-// -1 without one. It also finds the forms ${ var. and ${var[", which Parse refuses: they
-// would otherwise go into a file as text.
-func findExpression(text string, from int) (start, after int) {
+// find returns the offsets of the next ${word. and of the byte after it, -1 without one. It
+// also finds the forms ${ var. and ${var[", which Parse refuses: they would otherwise go into a
+// file as text. For a call it returns the expression too.
+func (s Syntax) find(text string, from int) (start, after int, call *Expr) {
 	for {
 		i := strings.Index(text[from:], "${")
 		if i < 0 {
-			return -1, -1
+			return -1, -1, nil
 		}
 		start = from + i
 		after = start + 2
@@ -139,10 +147,16 @@ func findExpression(text string, from int) (start, after int) {
 			after++
 		}
 		if after > start+2 && after < len(text) && text[after] == '.' {
-			return start, after + 1
+			return start, after + 1, nil
+		}
+		if strings.HasPrefix(text[after:], "(") && slices.Contains(Functions, text[start+2:after]) {
+			if call := ScanCode(text[start:]); call != nil && (s.IsOurs == nil || s.IsOurs(call)) {
+				call.IsCall = true
+				return start, after + 1, call
+			}
 		}
 		if form := otherForm().FindString(text[start:min(start+maxOtherForm, len(text))]); form != "" {
-			return start, start + len(form)
+			return start, start + len(form), nil
 		}
 		from = start + 2
 	}
@@ -183,6 +197,10 @@ func parseExpression(text string) (*Expr, *Problem) {
 	if first := strings.IndexAny(text, " \t.["); text[first] != '.' {
 		return e, explainForm(e.Text)
 	}
+	if call, ok := strings.CutPrefix(text, "${"+raw+"."); ok && slices.Contains(Functions, functionAt(call)) {
+		e.Raw = true
+		return e, e.parseCode(text)
+	}
 	path := scanPath(text, 2, 0)
 	if problem := e.setPath(path, text); problem != nil {
 		return e, problem
@@ -197,12 +215,16 @@ func parseExpression(text string) (*Expr, *Problem) {
 	switch {
 	case closed < 0:
 		return e, &Problem{Advice: model.Advice{Message: fmt.Sprintf("%q has no end", Short(text)), Suggestion: `end it with "}"`}}
+	case path.problem != nil && computedKey().MatchString(e.Text):
+		return e, e.parseCode(text)
 	case path.problem != nil:
 		return e, path.problem
 	case strings.HasPrefix(text[at:], ":-"):
 		if e.Default, e.HasDefault = text[at+2:closed], true; HasExpression(e.Default) {
 			return e, &Problem{Advice: model.Advice{Message: fmt.Sprintf("%q has an expression in its default", Short(e.Text)), Suggestion: "a default is plain text: declare a var whose default is the other expression"}}
 		}
+	case at != closed && operator().MatchString(text[at:closed]):
+		return e, e.parseCode(text)
 	case at != closed:
 		return e, e.explainRest(text[at:closed])
 	}
@@ -211,6 +233,13 @@ func parseExpression(text string) (*Expr, *Problem) {
 	}
 	return e, nil
 }
+
+var (
+	// operator matches the beginning of code after a path. The rest are forms of a shell, such as :=, # and ^^.
+	operator = model.Pattern(`^(\s+[^\s:]|[?+*/%<>=!|&])`)
+	// computedKey matches brackets with code in them, or with an index from the end.
+	computedKey = model.Pattern(`\[(-[0-9]|[^\]]*[(+*?]|[^\]]* - )`)
+)
 
 // brackets matches a key in brackets.
 var brackets = model.Pattern(`\[["']([A-Za-z0-9_-]+)["']\]`)

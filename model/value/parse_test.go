@@ -89,7 +89,7 @@ func TestFaults(t *testing.T) {
 		{"${var.x[var.a[]]}", `"${var.x[var.a[]" has a wrong key`, "write a value as in [host.family], a text as in ['a'], or a number as in [0]"},
 		{"${raw.var[var.x]}", `"${raw.var[var.x]}" lacks a name`, "write ${raw.var.NAME}"},
 		{"${var.x:=y}", `"${var.x:=y}" is not a path`, "write ${var.x:-y} for a default"},
-		{"${var.x | upper}", `"${var.x | upper}" is not a path`, "write names with dots between them, as in ${var.x}, or [host.NAME] for a key, and :-TEXT after them for a default"},
+		{"${var.x^^}", `"${var.x^^}" is not a path`, "write names with dots between them, as in ${var.x}, or [host.NAME] for a key, and :-TEXT after them for a default"},
 		{"${ var.x }", `"${ var.x }" is not an expression`, "write ${var.x}, or $${ var.x } for the text itself"},
 		{`${var["x"]}`, `"${var[\"x\"]}" is not an expression`, `write ${var.x}, or $${var["x"]} for the text itself`},
 		{"${raw.x}", `"${raw.x}" needs a root`, "write ${raw.var.NAME}"},

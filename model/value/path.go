@@ -125,12 +125,15 @@ func shift(keys map[int]*Expr) map[int]*Expr {
 	return shifted
 }
 
-// All yields the expression itself and every expression in its brackets.
+// All yields the expression itself and every expression in its brackets. Of code it yields the paths.
 func (e *Expr) All() iter.Seq[*Expr] {
 	return func(yield func(*Expr) bool) { e.yieldAll(yield) }
 }
 
 func (e *Expr) yieldAll(yield func(*Expr) bool) bool {
+	if e.Code != "" {
+		return !slices.ContainsFunc(e.Paths, func(p *Expr) bool { return !yield(p) })
+	}
 	if !yield(e) {
 		return false
 	}

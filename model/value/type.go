@@ -60,6 +60,8 @@ func Describe(v any) string {
 		return "a map"
 	case string:
 		return "the text " + strconv.Quote(Short(v))
+	case Word:
+		return Describe(string(v))
 	}
 	text, _ := Text(v) // an int or a bool
 	return text
@@ -68,7 +70,7 @@ func Describe(v any) string {
 // Convert returns a value as one of type t. A scalar converts to a text; every other
 // difference of types is an error.
 func Convert(v any, t Type) (any, error) {
-	if TypeOf(v) == t {
+	if _, isWord := v.(Word); TypeOf(v) == t || isWord && t == Bool {
 		return v, nil
 	}
 	if text, ok := Text(v); ok && t == String {

@@ -14,7 +14,7 @@ import (
 	"strings"
 )
 
-// A value is one of string, int, bool, []any (a list of values) and Map.
+// A value is one of string, int, bool, Word, []any (a list of values) and Map.
 
 // Map is a map in the order in which it was written. Each key occurs once.
 type Map []Entry
@@ -161,6 +161,8 @@ func Text(v any) (string, bool) {
 		return strconv.Itoa(v), true
 	case bool:
 		return strconv.FormatBool(v), true
+	case Word:
+		return string(v), true
 	}
 	return "", false
 }
@@ -216,6 +218,8 @@ func writeJSON(b *strings.Builder, v any, limit int) {
 		writeJSON(b, m, limit)
 	case string:
 		b.WriteString(quote(v))
+	case Word:
+		b.WriteString(quote(string(v)))
 	default:
 		text, _ := Text(v) // an int or a bool
 		b.WriteString(text)
@@ -276,18 +280,24 @@ func Weigh(v any) int {
 }
 
 // ToNative returns a value with Go's own maps and lists.
-func ToNative(v any) any {
+func ToNative(v any) any { return toNative(v, false) }
+
+func toNative(v any, keepWords bool) any {
 	switch v := v.(type) {
+	case Word:
+		if !keepWords {
+			return string(v)
+		}
 	case Map:
 		native := make(map[string]any, len(v))
 		for _, e := range v {
-			native[e.Key] = ToNative(e.Value)
+			native[e.Key] = toNative(e.Value, keepWords)
 		}
 		return native
 	case []any:
 		native := make([]any, len(v))
 		for i, item := range v {
-			native[i] = ToNative(item)
+			native[i] = toNative(item, keepWords)
 		}
 		return native
 	}
@@ -310,7 +320,7 @@ func FromNative(native any) any {
 			list[i] = FromNative(item)
 		}
 		return list
-	case string, int, bool:
+	case string, int, bool, Word, Map:
 		return n
 	case nil:
 		return ""

@@ -1,0 +1,107 @@
+package eval
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/derived"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/condition"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// compute returns the value of an expression that is code. It returns false after reporting its
+// mistakes. Those that depend on the values count as missing values: a resource that is off may
+// have its values on other machines only.
+func (e *Env) compute(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, bool) {
+	self, ok := e.selfNames(f, n, x)
+	if !ok || e.partial || f.Item != nil && f.Item.Unknown && usesRoot(x, "each") {
+		return nil, false
+	}
+	c, err := e.compileCode(f, n, x, self, found)
+	var result any
+	if err == nil {
+		result, err = e.runCode(c, x.Code)
+	}
+	wrong, _ := errors.AsType[*condition.Error](err)
+	for ; wrong != nil; wrong = wrong.Next {
+		switch p := f.Problem(f.File.Pos(n), value.Short(x.Text)+": "+asExpression.Replace(wrong.Message), asExpression.Replace(wrong.Suggestion)); {
+		case wrong.Message == "": // the value itself was reported
+		case !wrong.OfValues:
+			e.sink.Refuse(p)
+		case !e.locked:
+			found.Missing = append(found.Missing, p)
+		}
+	}
+	return result, err == nil
+}
+
+// asExpression adapts the messages about conditions.
+var asExpression = strings.NewReplacer("the condition", "the expression", "a condition", "an expression", "invalid condition", "invalid expression",
+	"; use onlyif for a command that decides", "")
+
+func usesRoot(x *value.Expr, root string) bool {
+	return slices.ContainsFunc(x.Paths, func(p *value.Expr) bool { return p.Root == root })
+}
+
+// selfNames returns the values under self that code uses. It returns false after reporting a wrong one.
+func (e *Env) selfNames(f Frame, n *yaml.Node, x *value.Expr) (self map[string]any, ok bool) {
+	for _, p := range x.Paths {
+		if p.Root != "self" {
+			continue
+		}
+		v, ok := e.lookupSelf(f, n, p)
+		if !ok {
+			return nil, false
+		}
+		self = entry.Put(self, p.Path[0], v)
+	}
+	return self, true
+}
+
+// compileCode compiles code once for all resources, and for all items of the same shape.
+func (e *Env) compileCode(f Frame, n *yaml.Node, x *value.Expr, self map[string]any, found *Found) (*condition.Condition, error) {
+	var each map[string]any
+	if usesRoot(x, "each") {
+		each = e.itemNames(f.Item)
+	}
+	key := f.Scope.key(x.Text) + "\x00" + condition.Shape(each)
+	if c := e.conditions[key].Condition; c != nil {
+		return c.WithEach(each).WithSelf(self), nil
+	}
+	names := e.conditionNames(f, f.File.Pos(n), found)
+	names.Each, names.Self = each, self
+	c, err := condition.CompileValue(x.Code, names)
+	if err != nil {
+		return nil, err
+	}
+	for _, w := range c.Warnings() {
+		e.sink.Warn(f.Problem(f.File.Pos(n), w.Message, w.Suggestion))
+	}
+	e.conditions = entry.Put(e.conditions, key, compiled{Condition: c})
+	return c, nil
+}
+
+// runCode evaluates code, and makes secrets of the results that come from one.
+func (e *Env) runCode(c *condition.Condition, code string) (any, error) {
+	result, err := c.ValueOf(c.Inputs())
+	masked, hasSecret := e.hidden.Mask(c.Inputs(), e.hidden.list(e.secrets.Values()))
+	if !hasSecret {
+		return result, err
+	}
+	if wrong, ok := errors.AsType[*condition.Error](err); ok && !wrong.NoValue { // its message may quote a part of the secret
+		return nil, &condition.Error{OfValues: true, Advice: model.Advice{Message: "it cannot be computed", Suggestion: "the cause is hidden, because it uses a secret"}}
+	}
+	if err != nil {
+		return nil, err
+	}
+	other, _ := c.ValueOf(masked) // without one, all of the result is secret
+	for _, text := range derived.Secrets(result, other, code, masked) {
+		e.secrets.Add(text)
+	}
+	return result, nil
+}

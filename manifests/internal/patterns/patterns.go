@@ -1,0 +1,97 @@
+// Package patterns turns references such as file#site-* into references to single resources.
+package patterns
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+)
+
+// Expand replaces each reference with a * by references to the resources that it matches,
+// such as those of a loop. A name that has a * itself comes first. A pattern that can match
+// on no machine stays, and is reported as any reference to nothing is.
+func Expand(in *entry.Entries, exists func(model.Ref) bool, sink *entry.Sink) {
+	p := patterns{in: in, exists: exists, sink: sink}
+	for kind := range in.Links {
+		for i := range in.Links[kind] {
+			links := &in.Links[kind][i]
+			if slices.ContainsFunc(links.Items, func(r entry.Reference) bool { return strings.Contains(r.Text, "*") }) {
+				links.Items = p.expand(links, model.EdgeKind(kind))
+			}
+		}
+	}
+}
+
+// patterns finds the resources that patterns match.
+type patterns struct {
+	in      *entry.Entries
+	exists  func(model.Ref) bool
+	sink    *entry.Sink
+	matches map[model.Ref][]int // indexes of resources, by pattern
+}
+
+func (p *patterns) expand(links *entry.References, by model.EdgeKind) []entry.Reference {
+	var items []entry.Reference
+	for i, item := range links.Items {
+		ref, ok := model.ParseRef(item.Text)
+		if !ok || !strings.Contains(ref.Name, "*") || p.exists(ref) {
+			items = append(items, item)
+			continue
+		}
+		found := p.match(ref, links.Link(i).Pos)
+		if len(found) == 0 && !slices.ContainsFunc(p.in.Omitted, func(o model.Ref) bool { return mayOverlap(ref, o) }) {
+			items = append(items, item)
+		} else if by == model.BySubscribe { // a loop without items is no reason for a warning
+			p.in.RefreshOnly = slices.DeleteFunc(p.in.RefreshOnly, func(l entry.Link) bool { return l.From == links.From })
+		}
+		if !p.sink.Spend(links.Link(i).Pos, budget.References, len(found)+len(p.in.Omitted)+len(p.in.RefreshOnly)) {
+			return nil
+		}
+		for _, n := range found {
+			if item.Text = p.in.IDs[n]; n != links.From {
+				items = append(items, item)
+			}
+		}
+	}
+	return items
+}
+
+// match returns the resources whose names match a pattern.
+func (p *patterns) match(pattern model.Ref, at model.Pos) []int {
+	found, known := p.matches[pattern]
+	if known || !p.sink.Spend(at, budget.Steps, len(p.in.Resources)) {
+		return found
+	}
+	pieces := strings.Split(pattern.Name, "*")
+	for n := range p.in.Resources {
+		if r := &p.in.Resources[n]; r.Type == pattern.Type && hasPieces(r.Name, pieces) {
+			found = append(found, n)
+		}
+	}
+	p.matches = entry.Put(p.matches, pattern, found)
+	return found
+}
+
+// hasPieces reports whether a name consists of the pieces of a pattern, with any text between them.
+func hasPieces(name string, pieces []string) bool {
+	name, ok := strings.CutPrefix(name, pieces[0])
+	for _, piece := range pieces[1 : len(pieces)-1] {
+		if ok {
+			_, name, ok = strings.Cut(name, piece)
+		}
+	}
+	return ok && strings.HasSuffix(name, pieces[len(pieces)-1])
+}
+
+// mayOverlap reports whether a pattern may match a name that has * for its unknown parts.
+func mayOverlap(pattern, omitted model.Ref) bool {
+	a, b := strings.Split(pattern.Name, "*"), strings.Split(omitted.Name, "*")
+	if pattern.Type != omitted.Type || len(b) == 1 {
+		return pattern.Type == omitted.Type && hasPieces(omitted.Name, a)
+	}
+	endA, endB := a[len(a)-1], b[len(b)-1]
+	return (strings.HasPrefix(a[0], b[0]) || strings.HasPrefix(b[0], a[0])) && (strings.HasSuffix(endA, endB) || strings.HasSuffix(endB, endA))
+}

@@ -1,0 +1,152 @@
+package condition
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/expr-lang/expr"
+	"github.com/expr-lang/expr/ast"
+	"github.com/expr-lang/expr/vm/runtime"
+
+	"github.com/settle-cm/settle/model/value"
+)
+
+// The functions that words adds. No name in a condition has a space.
+const (
+	wordAsBool = "word as bool"
+	wordAsText = "word as text"
+	wordEquals = "word equals"
+	wordIn     = "word in"
+)
+
+// words patches code whose values hold a value.Word, so that the word is a bool where one is
+// needed and a string everywhere else.
+type words struct{}
+
+func wordOptions() []expr.Option {
+	return []expr.Option{
+		expr.Patch(words{}),
+		expr.Function(wordAsBool, func(p ...any) (any, error) { return asBool(p[0]), nil }),
+		expr.Function(wordAsText, func(p ...any) (any, error) { return asText(p[0]), nil }),
+		expr.Function(wordEquals, func(p ...any) (any, error) { return isEqual(p[0], p[1]), nil }),
+		expr.Function(wordIn, func(p ...any) (any, error) {
+			if list, ok := p[1].([]any); ok {
+				return slices.ContainsFunc(list, func(item any) bool { return isEqual(p[0], item) }), nil
+			}
+			if _, ok := asText(p[1]).(string); ok {
+				return nil, fmt.Errorf("invalid operation: in (mismatched types %T and string)", asText(p[0]))
+			}
+			return runtime.In(asText(p[0]), p[1]), nil
+		}),
+	}
+}
+
+// Visit implements ast.Visitor.
+func (words) Visit(at *ast.Node) {
+	switch n := (*at).(type) {
+	case *ast.UnaryNode:
+		wrapWord(&n.Node, wordAsBool)
+	case *ast.ConditionalNode:
+		wrapWord(&n.Cond, wordAsBool)
+	case *ast.MemberNode:
+		wrapWord(&n.Property, wordAsText)
+	case *ast.CallNode:
+		for i := range n.Arguments {
+			wrapWord(&n.Arguments[i], wordAsText)
+		}
+	case *ast.BuiltinNode:
+		patchArguments(n)
+	case *ast.BinaryNode:
+		patchOperands(at, n)
+	}
+}
+
+// patchArguments gives strings to a function, but not to one that passes items on as they are.
+func patchArguments(n *ast.BuiltinNode) {
+	keepsItems := slices.Contains([]string{"all", "any", "concat", "count", "filter", "find", "first", "flatten", "get", "last", "map", "none", "one", "values"}, n.Name)
+	for i := range n.Arguments {
+		switch body, isBody := n.Arguments[i].(*ast.PredicateNode); {
+		case isBody && n.Name != "map":
+			wrapWord(&body.Node, wordAsBool)
+		case !isBody && (!keepsItems || n.Name == "get" && i > 0):
+			wrapWord(&n.Arguments[i], wordAsText)
+		}
+	}
+}
+
+func patchOperands(at *ast.Node, n *ast.BinaryNode) {
+	_, isRange := n.Right.(*ast.BinaryNode)
+	mayHaveWord := mayBeWord(n.Left) || mayBeWord(n.Right)
+	switch function := wordAsText; {
+	case n.Operator == "??" || isNil(n.Left) || isNil(n.Right) || !mayHaveWord:
+	case n.Operator == "==":
+		ast.Patch(at, newCall(wordEquals, n.Left, n.Right))
+	case n.Operator == "!=":
+		ast.Patch(at, &ast.UnaryNode{Operator: "not", Node: newCall(wordEquals, n.Left, n.Right)})
+	case n.Operator == "in" && (!isRange || n.Right.(*ast.BinaryNode).Operator != ".."):
+		ast.Patch(at, newCall(wordIn, n.Left, n.Right))
+	default:
+		if slices.Contains([]string{"and", "or", "&&", "||"}, n.Operator) {
+			function = wordAsBool
+		}
+		wrapWord(&n.Left, function)
+		wrapWord(&n.Right, function)
+	}
+}
+
+// mayBeWord reports whether the value of a node may be or hold a word.
+func mayBeWord(n ast.Node) bool {
+	switch n := n.(type) {
+	case *ast.StringNode, *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.NilNode, *ast.CallNode, *ast.UnaryNode:
+		return false
+	case *ast.BinaryNode:
+		return n.Operator == "??"
+	}
+	return true
+}
+
+func wrapWord(at *ast.Node, function string) {
+	if mayBeWord(*at) {
+		call := newCall(function, *at)
+		ast.Patch(at, call)
+	}
+}
+
+func asBool(v any) any {
+	if w, ok := v.(value.Word); ok {
+		return w.Bool()
+	}
+	return v
+}
+
+// asText returns a value with strings in place of its words.
+func asText(v any) any {
+	if !hasWord(v) {
+		return v
+	}
+	return value.ToNative(value.FromNative(v))
+}
+
+func hasWord(v any) bool {
+	switch v := v.(type) {
+	case []any:
+		return slices.ContainsFunc(v, hasWord)
+	case map[string]any:
+		for _, under := range v {
+			if hasWord(under) {
+				return true
+			}
+		}
+	}
+	return reflect.TypeOf(v) == reflect.TypeFor[value.Word]()
+}
+
+// isEqual compares a word with a bool by its truth, and with anything else as a string.
+func isEqual(a, b any) bool {
+	_, aIsBool := a.(bool)
+	if _, bIsBool := b.(bool); aIsBool || bIsBool {
+		return runtime.Equal(asBool(a), asBool(b))
+	}
+	return runtime.Equal(asText(a), asText(b))
+}
