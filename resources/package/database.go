@@ -2,6 +2,7 @@ package pkg
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -25,7 +26,9 @@ type database struct {
 	asked      map[string]bool // the names that offers answers for
 	simulated  string          // the request that led to changes, with the stamps of that moment
 	changes    []packages.Change
-	refreshed  bool // the index was read again in this run
+	marksStamp string // of marks
+	marks      packages.Table
+	updates    updates
 }
 
 // unknown stands for a number of resources that is not known.
@@ -53,30 +56,49 @@ func (d *database) read(ctx context.Context, acted int) (packages.Table, error) 
 }
 
 // offer returns the entries of the package index for the names. It also asks for the names in
-// others, because another resource is going to need them.
-func (d *database) offer(ctx context.Context, names, others []string) (map[string]packages.Offer, error) {
+// others, because another resource is going to need them. The map is nil without an index.
+func (d *database) offer(ctx context.Context, names []string, others func() []string) (map[string]packages.Offer, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if stamp := d.manager.IndexStamp(); stamp != d.indexStamp || d.offers == nil {
+	if stamp := d.manager.IndexStamp(); stamp != d.indexStamp || d.asked == nil {
 		d.indexStamp, d.offers, d.asked = stamp, map[string]packages.Offer{}, map[string]bool{}
 	}
 	isAsked := func(name string) bool { return d.asked[name] }
 	missing := slices.DeleteFunc(slices.Clone(names), isAsked)
 	if len(missing) == 0 {
-		return maps.Clone(d.offers), nil
+		return d.selectOffers(names), nil
 	}
-	missing = append(missing, slices.DeleteFunc(slices.Clone(others), isAsked)...)
+	if others != nil {
+		missing = append(missing, slices.DeleteFunc(others(), isAsked)...)
+	}
 	slices.Sort(missing)
 	missing = slices.Compact(missing)
 	offers, err := d.manager.Offers(ctx, missing)
 	if err != nil {
 		return nil, err
 	}
-	maps.Copy(d.offers, offers)
+	if offers == nil || d.offers == nil {
+		d.offers = nil
+	} else {
+		maps.Copy(d.offers, offers)
+	}
 	for _, name := range missing {
 		d.asked[name] = true
 	}
-	return maps.Clone(d.offers), nil
+	return d.selectOffers(names), nil
+}
+
+func (d *database) selectOffers(names []string) map[string]packages.Offer {
+	if d.offers == nil {
+		return nil
+	}
+	offers := make(map[string]packages.Offer, len(names))
+	for _, name := range names {
+		if o, ok := d.offers[name]; ok {
+			offers[name] = o
+		}
+	}
+	return offers
 }
 
 // simulate returns the changes that a request would lead to. Run asks again for
@@ -103,15 +125,70 @@ func (d *database) simulate(ctx context.Context, request packages.Request) ([]pa
 	return slices.Clone(changes), nil
 }
 
-// isRefreshed reports whether the index was read again in this run.
-func (d *database) isRefreshed() bool {
+// readMarks returns the packages that are marked as dependencies.
+func (d *database) readMarks(ctx context.Context) (packages.Table, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.refreshed
+	if d.marks != nil && d.manager.MarksStamp() == d.marksStamp {
+		return d.marks, nil
+	}
+	marks, err := d.manager.Automatic(ctx)
+	if err != nil {
+		return nil, err
+	}
+	d.marks, d.marksStamp = marks, d.manager.MarksStamp() // afterwards: dnf writes to its history when it reads it
+	return marks, nil
 }
 
-func (d *database) setRefreshed() {
+// getUpdates returns what this run has done to the index.
+func (d *database) getUpdates() updates {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.refreshed = true
+	return d.updates
+}
+
+// describeChangedSources returns a text that differs for each state of the sources that the
+// index lacks, "" when it lacks none.
+func (d *database) describeChangedSources() string {
+	if d.manager.ChangedSources == nil {
+		return ""
+	}
+	if changed := d.manager.ChangedSources(); len(changed) > 0 {
+		return fmt.Sprint(changed)
+	}
+	return ""
+}
+
+// hasNewSources reports whether the index lacks sources that this run has not tried to read.
+func (d *database) hasNewSources() bool {
+	changed := d.describeChangedSources()
+	return changed != "" && changed != d.getUpdates().sources
+}
+
+// noteUpdate notes an update of the index with its error.
+func (d *database) noteUpdate(err error) {
+	sources := d.describeChangedSources()
+	if !errors.Is(err, packages.ErrUnreadSource) {
+		err = nil
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.updates = updates{done: true, sources: sources, unread: err, retried: d.updates.retried}
+}
+
+// announce notes whether an update is due, and reports whether any check has found one.
+func (d *database) announce(isDue bool) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.updates.announced = d.updates.announced || isDue
+	return d.updates.announced
+}
+
+// claimRetry reports whether a failed download has not led to an update yet, once.
+func (d *database) claimRetry() bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	first := !d.updates.retried
+	d.updates.retried = true
+	return first
 }

@@ -1,8 +1,10 @@
 package pkg
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -13,6 +15,7 @@ import (
 type need struct {
 	target
 	installed string // version that is installed, "" for none
+	wanted    string // version that is going to be installed, "" while it is not chosen
 	install   bool   // in the wanted or the newest version
 	remove    bool
 	repair    bool
@@ -46,11 +49,14 @@ func foreign(m Manager, table packages.Table, arch string) string {
 }
 
 // needs compares the declared packages with the database. The error says why the
-// declared state must not be reached. With latest, offers holds the candidates.
+// declared state must not be reached. offers is nil before the index is asked.
 func (r *resource) needs(m Manager, table packages.Table, offers map[string]packages.Offer) ([]need, error) {
 	var all []need
 	for _, t := range r.targets {
-		n, err := r.need(m, t, find(m, table, t.name), offers[t.name])
+		if offers == nil {
+			t.suite = ""
+		}
+		n, err := r.need(m, t, find(m, table, t.name), offers[t.key()])
 		if err != nil {
 			return nil, err
 		}
@@ -77,7 +83,11 @@ func (r *resource) need(m Manager, t target, entries []packages.Package, offer p
 		return n, nil
 	}
 	isOther := t.version != "" && !m.Matches(current.Version, t.version)
-	isOutdated := r.ensure == "latest" && offer.Candidate != "" && m.Compare(offer.Candidate, current.Version) > 0
+	if t.isFile && !r.downgrade && m.Compare(current.Version, t.version) > 0 {
+		isOther = false
+	}
+	follows := r.ensure == "latest" && !offer.Deferred || t.awaitsSuite(m, current)
+	isOutdated := follows && offer.Candidate != "" && m.Compare(offer.Candidate, current.Version) > 0
 	switch {
 	case current.State == packages.Broken:
 		n.repair, n.reason = true, t.name+": "+current.Detail
@@ -85,10 +95,8 @@ func (r *resource) need(m Manager, t target, entries []packages.Package, offer p
 		n.install = isOther || isOutdated
 	case current.State != packages.Installed: // ConfigFiles too: only its configuration is left
 		n.install, n.reason = true, t.name+" is not installed"
-	case isOther:
+	case isOther, t.awaitsSuite(m, current) && offer.Candidate == "":
 		n.install, n.reason = true, fmt.Sprintf("%s is %s", t.name, current.Version)
-	case r.ensure == "latest" && offer.Candidate == "":
-		return n, fmt.Errorf("%s has no candidate for %s", m.Name, t.name)
 	case isOutdated:
 		n.install, n.reason = true, fmt.Sprintf("%s %s is available", t.name, offer.Candidate)
 	}
@@ -158,10 +166,22 @@ type virtualError struct{ name string }
 
 func (e *virtualError) Error() string { return e.name + " is a virtual package" }
 
-// choose returns the version to install for a need: the newest that fits.
+// choose returns the version to install for a need: the package manager's own choice where that
+// fits, else the newest that does. Only a version that is written out overrides a pin.
 func choose(m Manager, n need, offer packages.Offer) (string, error) {
-	if n.version == "" && offer.Candidate != "" {
+	if n.isFile {
+		return n.version, nil
+	}
+	if offer.Candidate != "" && (n.version == "" || m.Matches(offer.Candidate, n.version)) {
 		return offer.Candidate, nil
+	}
+	if packages.IsPattern(n.version) && len(offer.Barred) > 0 {
+		offer.Versions = slices.DeleteFunc(slices.Clone(offer.Versions), func(v string) bool {
+			return !m.Matches(v, n.version) || slices.Contains(offer.Barred, v)
+		})
+		if len(offer.Versions) == 0 {
+			return "", fmt.Errorf("%s has no version %s of %s that its pins allow", m.Name, n.version, n.name)
+		}
 	}
 	best := ""
 	for _, v := range offer.Versions {
@@ -175,7 +195,7 @@ func choose(m Manager, n need, offer packages.Offer) (string, error) {
 	case len(offer.Provides) > 0:
 		return "", fmt.Errorf("%w: name one of %s", &virtualError{n.name}, model.ListPaths(offer.Provides))
 	case len(offer.Versions) == 0:
-		return "", fmt.Errorf("%s knows no package %s", m.Name, n.name)
+		return "", fmt.Errorf("%s knows no package %s", m.Name, n.key())
 	case n.version == "":
 		return "", fmt.Errorf("%s has no candidate for %s", m.Name, n.name)
 	}
@@ -196,6 +216,11 @@ func choose(m Manager, n need, offer packages.Offer) (string, error) {
 // named, as far as the resource does not allow them. It judges the simulated transaction,
 // because apt-get's own --no-remove refuses every removal, also that of a named package.
 func (r *resource) judge(m Manager, changes []packages.Change, table packages.Table) error {
+	// dnf removes the oldest kernel when it installs another one: the package stays.
+	all := changes
+	changes = slices.DeleteFunc(slices.Clone(all), func(c packages.Change) bool {
+		return c.New == "" && slices.ContainsFunc(all, func(o packages.Change) bool { return o.Name == c.Name && o.New != "" })
+	})
 	if err := r.machine.contradicts(m, changes, table); err != nil {
 		return err
 	}
@@ -215,9 +240,43 @@ func (r *resource) judge(m Manager, changes []packages.Change, table packages.Ta
 		}
 	}
 	if len(removed) > 0 && !r.removals {
-		return fmt.Errorf("would remove %s: set removals: true", strings.Join(removed, ", "))
+		return &removalError{removed}
 	}
 	return nil
+}
+
+// removalError says that a transaction would remove packages that are not named.
+type removalError struct{ names []string }
+
+func (e *removalError) Error() string {
+	return fmt.Sprintf("would remove %s: set removals: true", strings.Join(e.names, ", "))
+}
+
+// transacts reports whether needs take a transaction, and not only a hold.
+func transacts(needs []need) bool {
+	return slices.ContainsFunc(needs, func(n need) bool { return n.install || n.remove || n.repair })
+}
+
+// listCauses returns needs as data.
+func listCauses(needs []need) []model.Cause {
+	causes := make([]model.Cause, len(needs))
+	for i, n := range needs {
+		c := model.Cause{Kind: model.CauseDiffers, Object: model.PackageObject(n.name)}
+		switch {
+		case n.remove:
+			c.Kind = model.CauseUnwanted
+		case n.repair:
+			c.Kind = model.CauseUnfinished
+		case n.install && n.installed == "":
+			c.Kind = model.CauseMissing
+		case n.install:
+			c.Property, c.From, c.To = "version", n.installed, cmp.Or(n.wanted, n.version)
+		default:
+			c.Property, c.From, c.To = "hold", strconv.FormatBool(n.held), strconv.FormatBool(!n.held)
+		}
+		causes[i] = c
+	}
+	return causes
 }
 
 func isHeld(p packages.Package) bool { return p.Held }

@@ -45,7 +45,8 @@ func TestNeedFollowsTheTable(t *testing.T) {
 		"latest: candidate is installed": {resource: resource{ensure: "latest"}, entries: one(entry(packages.Installed, "2.0-1")), offer: offer},
 		"latest: candidate is lower":     {resource: resource{ensure: "latest"}, entries: one(entry(packages.Installed, "3.0-1")), offer: offer},
 		"latest: unpacked, and old":      {resource: resource{ensure: "latest"}, entries: one(entry(packages.Broken, "1.0-1")), offer: offer, action: "install", reason: "x: unpacked, not configured"},
-		"latest: no candidate":           {resource: resource{ensure: "latest"}, entries: one(entry(packages.Installed, "1.0")), fails: "apt has no candidate for x"},
+		"latest: no candidate":           {resource: resource{ensure: "latest"}, entries: one(entry(packages.Installed, "1.0"))},
+		"latest: deferred by phasing":    {resource: resource{ensure: "latest"}, entries: one(entry(packages.Installed, "1.0-1")), offer: packages.Offer{Candidate: "2.0-1", Deferred: true}},
 		"version: equal":                 {resource: resource{ensure: "present"}, version: "1.0-1", entries: one(entry(packages.Installed, "1.0-1"))},
 		"version: equal with an epoch":   {resource: resource{ensure: "present"}, version: "0:1.0-1", entries: one(entry(packages.Installed, "1.0-1"))},
 		"version: pattern fits":          {resource: resource{ensure: "present"}, version: "1.0*", entries: one(entry(packages.Installed, "1.0-1"))},
@@ -67,7 +68,7 @@ func TestNeedFollowsTheTable(t *testing.T) {
 		"held and must change":           {resource: resource{ensure: "present", hold: new(true)}, version: "2.0", entries: one(held("1.0")), action: "install", reason: "x is 1.0"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			n, err := row.resource.need(manager, target{"x", row.version}, row.entries, row.offer)
+			n, err := row.resource.need(manager, target{name: "x", version: row.version}, row.entries, row.offer)
 			if row.fails != "" {
 				if err == nil || !strings.Contains(err.Error(), row.fails) {
 					t.Fatalf("error %v, want %q", err, row.fails)
@@ -114,22 +115,24 @@ func TestFindPrefersTheWrittenArchitecture(t *testing.T) {
 	}
 }
 
-func TestChooseTakesTheNewestThatFits(t *testing.T) {
-	offer := packages.Offer{Candidate: "1.9-1", Versions: []string{"1.9-1", "1.10-1", "2.0-1"}}
+func TestChooseTakesTheCandidateOrTheNewestThatFits(t *testing.T) {
+	offer := packages.Offer{Candidate: "1.9-1", Versions: []string{"1.9-1", "1.10-1", "2.0-1"}, Barred: []string{"2.0-1"}}
 	for _, row := range []struct{ wanted, want, fails string }{
 		{"", "1.9-1", ""},
-		{"1.*", "1.10-1", ""},
+		{"1.*", "1.9-1", ""},
+		{"1.1*", "1.10-1", ""},
+		{"2.*", "", "apt has no version 2.* of x that its pins allow"},
 		{"2.0-1", "2.0-1", ""},
 		{"1.10", "", "apt knows no version 1.10 of x: 1.9-1, 1.10-1, 2.0-1; write 1.10-* for any revision"},
 		{"1", "", "apt knows no version 1 of x: 1.9-1, 1.10-1, 2.0-1; write 1.* for the newest of them"},
 		{"3", "", "apt knows no version 3 of x: 1.9-1, 1.10-1, 2.0-1"},
 	} {
-		got, err := choose(manager, need{target: target{"x", row.wanted}}, offer)
+		got, err := choose(manager, need{target: target{name: "x", version: row.wanted}}, offer)
 		if got != row.want || (err == nil) != (row.fails == "") || err != nil && err.Error() != row.fails {
 			t.Errorf("%q: %q, %v; want %q, %q", row.wanted, got, err, row.want, row.fails)
 		}
 	}
-	if _, err := choose(manager, need{target: target{"x", ""}}, packages.Offer{}); err == nil || err.Error() != "apt knows no package x" {
+	if _, err := choose(manager, need{target: target{name: "x"}}, packages.Offer{}); err == nil || err.Error() != "apt knows no package x" {
 		t.Errorf("unknown package: %v", err)
 	}
 }

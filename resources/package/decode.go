@@ -14,7 +14,7 @@ import (
 const defaultLockTimeout = 5 * time.Minute
 
 // versionText matches what may stand for a version, patterns included.
-var versionText = model.Pattern(`^[A-Za-z0-9.+:~^*?-]+$`)
+var versionText = model.Pattern(`^[A-Za-z0-9._+:~^*?-]+$`)
 
 // anyName matches the names that one of the managers takes. Which of them the machine has is
 // not known when a manifest is loaded.
@@ -26,15 +26,21 @@ func (m *machine) decode(b *model.Body) model.Spec {
 	r := &resource{
 		machine: m, ref: b.Ref, ensure: b.Text("ensure"), removals: b.Bool("removals") || b.CCM && !b.Has("removals"),
 		recommends: b.OptionalBool("recommends"), hold: b.OptionalBool("hold"), newConfig: b.Text("conffiles") == "new",
-		update: "auto", lockTimeout: defaultLockTimeout, provider: b.Text("provider"), timeout: b.Duration("timeout"),
+		lockTimeout: defaultLockTimeout, provider: b.Text("provider"), timeout: b.Duration("timeout"),
 	}
 	if b.Has("lock_timeout") {
 		r.lockTimeout = b.Duration("lock_timeout")
 	}
+	for _, p := range b.Values["environment"].Pairs {
+		r.environment = append(r.environment, p.Key+"="+p.Value.Text)
+	}
+	r.source = decodeSource(b, m.Download.Check)
+	b.Needs(model.RepositoryObject(""))
 	r.decodeUpdate(b)
 	r.decodeTargets(b)
 	r.decodeEnsure(b)
 	r.refuseContradictions(b)
+	r.refuseOtherChoices(b)
 	r.declare(b)
 	return r
 }
@@ -43,22 +49,25 @@ func (m *machine) decode(b *model.Body) model.Spec {
 func (r *resource) decodeUpdate(b *model.Body) {
 	text := b.Text("update")
 	switch text {
-	case "":
-	case "auto", "never":
-		r.update = text
+	case "", "auto":
+	case "never":
+		r.update.never = true
 	default:
 		age, err := model.ParseDuration(text)
 		if err != nil {
 			b.Refuse("update", fmt.Sprintf("update %q is neither auto, never nor a duration", text), "write auto, never or a duration such as 1d")
 			return
 		}
-		r.update, r.maxAge = "", age
+		r.update.maxAge = age
 	}
 }
 
 // decodeTargets reads the names, and the versions that stand beside them.
 func (r *resource) decodeTargets(b *model.Body) {
 	values, property := b.Each("package"), "package"
+	if !b.Has("package") && r.source != nil {
+		return // the file says it
+	}
 	if !b.Has("package") {
 		values, property = []model.Value{{Text: b.Name, Pos: b.Pos}}, ""
 	}
@@ -68,7 +77,11 @@ func (r *resource) decodeTargets(b *model.Body) {
 	list := b.Values["package"].Shape == model.List
 	for _, v := range values {
 		name, version, versioned := strings.Cut(v.Text, "=")
+		name, suite := cutSuite(name)
 		switch {
+		case isPackageFile(v.Text) && strings.ContainsAny(v.Text, "/_"):
+			b.RefuseAt(v.Pos, property, fmt.Sprintf("%q is a file, not the name of a package in a repository", v.Text), "write it as source")
+			continue
 		case v.Text == "": // the loader reports a missing name
 			continue
 		case versioned && !list:
@@ -80,9 +93,20 @@ func (r *resource) decodeTargets(b *model.Body) {
 		case !r.checkName(b, v.Pos, property, name):
 			continue
 		}
-		r.targets = append(r.targets, target{name, version})
+		r.targets = append(r.targets, target{name: name, version: version, suite: suite})
 	}
 }
+
+// cutSuite splits NAME/SUITE. Any other text with a slash stays whole.
+func cutSuite(text string) (name, suite string) {
+	if name, suite, _ = strings.Cut(text, "/"); name != "" && suiteName().MatchString(suite) {
+		return name, suite
+	}
+	return text, ""
+}
+
+// suiteName does not match a hyphen or a plus at the end, which apt-get takes for a command.
+var suiteName = model.Pattern(`^[A-Za-z0-9]([A-Za-z0-9._/-]*[A-Za-z0-9])?$`)
 
 // checkName refuses texts that a package manager would read as more than a name: apt-get
 // installs every package that fits a pattern, and removes the package of a name with a hyphen
@@ -117,7 +141,7 @@ func (r *resource) decodeEnsure(b *model.Body) {
 	default:
 		r.decodeVersion(b)
 	}
-	r.downgrade = b.Bool("downgrade") || !b.Has("downgrade") && r.hasVersion()
+	r.downgrade = b.Bool("downgrade") || !b.Has("downgrade") && (r.hasVersion() || r.source != nil)
 }
 
 // synonyms are the words of people and of other tools for ensure.
@@ -166,8 +190,28 @@ func (r *resource) refuseContradictions(b *model.Body) {
 			b.Refuse("package", "a package is removed whatever its version is", "write names without versions")
 		}
 	}
-	if b.Has("downgrade") && r.ensure == "present" && !r.hasVersion() {
+	if b.Has("downgrade") && r.ensure == "present" && !r.hasVersion() && r.source == nil {
 		b.Refuse("downgrade", "present accepts every version, so nothing is downgraded", "leave it out, or write a version")
+	}
+}
+
+// refuseOtherChoices refuses what cannot hold beside a source or a suite: each of them decides
+// the version.
+func (r *resource) refuseOtherChoices(b *model.Body) {
+	hasSuite := slices.ContainsFunc(r.targets, func(t target) bool { return t.suite != "" })
+	switch {
+	case r.source != nil && r.removes():
+		b.Refuse("source", "a package is removed by its name", "leave source out, and set package")
+	case r.source != nil && b.Has("ensure") && b.Text("ensure") != "present":
+		b.Refuse("ensure", "the source decides the version", "leave it out")
+	case r.source != nil && (len(r.targets) > 1 || hasSuite || r.hasVersion()):
+		b.Refuse("package", "a source holds one package in one version", "write one name, or leave package out")
+	case hasSuite && r.provider == "dnf":
+		b.Refuse("package", "dnf has no suites", "write the name alone, and give the repository a priority")
+	case hasSuite && r.removes():
+		b.Refuse("package", "a package is removed whatever its suite is", "write the name alone")
+	case slices.ContainsFunc(r.targets, func(t target) bool { return t.suite != "" && t.version != "" }):
+		b.Refuse("package", "the suite decides the version", "write either the suite or the version")
 	}
 }
 
@@ -182,7 +226,8 @@ func (r *resource) declare(b *model.Body) {
 	for _, t := range r.targets {
 		mine := &declaration{b.Ref, b.Pos, cmp.Or(t.version, r.ensure), r.hold}
 		other, found := r.machine.declared.LoadOrStore(t.name, mine)
-		if !found {
+		if !found { // several resources may declare the same: the first one stands for all
+			b.Owns("package", model.PackageObject(t.name), model.Whole)
 			continue
 		}
 		o := other.(*declaration)

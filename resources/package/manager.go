@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/download"
 	"github.com/settle-cm/settle/model/packages"
 )
 
@@ -32,6 +33,19 @@ type Manager struct {
 	Hold        func(ctx context.Context, hold bool, names []string, stage model.Stage) (model.Exit, error)
 	LockHolder  func() (string, error)
 	IsLocked    func(error) bool // whether an error of Apply says that another manager runs
+
+	// The rest is optional.
+	Sources        []string                 // the files and directories that name repositories
+	ChangedSources func() []packages.Source // those that the index lacks
+	Suffix         string                   // of a file that holds a package
+	Inspect        func(ctx context.Context, path string) (packages.Package, error)
+	JoinName       func(base, arch string) string                // needed with Inspect and Multilib
+	Multilib       bool                                          // in a removal, a name without an architecture means every one
+	Suites         bool                                          // it takes NAME/SUITE
+	QueriesLock    bool                                          // its queries start the manager itself, which is slow and waits for locks
+	Automatic      func(context.Context) (packages.Table, error) // the packages that are marked as dependencies
+	MarksStamp     func() string                                 // changes whenever Automatic may answer otherwise
+	MarkManual     func(ctx context.Context, names []string, stage model.Stage) (model.Exit, error)
 }
 
 // Options are what the type needs from the program around it.
@@ -40,4 +54,5 @@ type Options struct {
 	Detect   func() string      // the manager of this machine, "" without one
 	Root     bool               // settle runs as root
 	Now      func() time.Time
+	Download download.Functions // for source
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/packages"
 )
 
@@ -15,7 +16,7 @@ import (
 // package changes.
 func (r *resource) listOverlapping(m Manager, table packages.Table, changes func(name string) bool) (list []*resource) {
 	for _, o := range r.machine.resources {
-		if o == r || !slices.ContainsFunc(o.targets, func(t target) bool { return changes(t.name) }) {
+		if o.ref == r.ref || !slices.ContainsFunc(o.targets, func(t target) bool { return changes(t.name) }) {
 			continue
 		}
 		// A package that gets another version was not the latest one.
@@ -30,8 +31,8 @@ func (r *resource) listOverlapping(m Manager, table packages.Table, changes func
 // transaction is unknown, it may install every package that is missing.
 func (r *resource) listServed(m Manager, v view, t transaction) (ids []string) {
 	changes := func(name string) bool {
-		if v.unknown != nil {
-			return len(find(m, v.table, name)) == 0
+		if (!v.isClear() || v.index.stale != current) && !r.removes() && best(m, find(m, v.table, name), "").State < packages.Broken {
+			return true
 		}
 		base, _ := m.SplitName(name)
 		return slices.ContainsFunc(t.changes, func(c packages.Change) bool { return c.Name == name || c.Name == base })
@@ -47,8 +48,37 @@ func (r *resource) listServed(m Manager, v view, t transaction) (ids []string) {
 func (r *resource) noteServed(m Manager, before, after packages.Table) {
 	changed := func(name string) bool { return !slices.Equal(find(m, before, name), find(m, after, name)) }
 	for _, o := range r.listOverlapping(m, before, changed) {
-		r.machine.doneBy.Store(o, r.ref)
+		done := served{by: r.ref}
+		done.needs, _ = o.needs(m, before, nil) // its own Check reports an error
+		for _, t := range o.targets {
+			was, is := best(m, find(m, before, t.name), ""), best(m, find(m, after, t.name), "")
+			if c := (packages.Change{Name: t.name, Old: presentVersion(was), New: presentVersion(is)}); c.Old != c.New {
+				done.steps = append(done.steps, c.String())
+			}
+		}
+		r.machine.doneBy.LoadOrStore(o.ref, done)
 	}
+}
+
+// served is the work of a resource that the transaction of another one has done.
+type served struct {
+	by    model.Ref
+	needs []need   // before that transaction
+	steps []string // of its own packages
+}
+
+func (m *machine) findServed(ref model.Ref) (served, bool) {
+	value, _ := m.doneBy.Load(ref)
+	done, ok := value.(served)
+	return done, ok
+}
+
+// presentVersion returns the version of a package, "" when at most its configuration is left.
+func presentVersion(p packages.Package) string {
+	if p.State < packages.Broken {
+		return ""
+	}
+	return p.Version
 }
 
 // pinDependencies returns a transaction that installs new dependencies in their declared
@@ -62,11 +92,11 @@ func (m *machine) pinDependencies(ctx context.Context, db *database, t transacti
 			continue
 		}
 		offers, err := db.offer(ctx, []string{c.Name}, nil)
-		version, unknown := choose(db.manager, need{target: target{c.Name, d.ensure}}, offers[c.Name])
+		version, unknown := choose(db.manager, need{target: target{name: c.Name, version: d.ensure}}, offers[c.Name])
 		if err != nil || unknown != nil {
 			return t
 		}
-		pinned.Install = append(pinned.Install, packages.Target{Name: c.Name, Version: version})
+		pinned.Install = append(pinned.Install, packages.Target{Name: c.Name, Version: version, Arch: offers[c.Name].Arch[version]})
 	}
 	if len(pinned.Install) == len(t.request.Install) || len(pinned.Remove) > 0 {
 		return t

@@ -12,6 +12,7 @@ import (
 // Type returns the package type.
 func Type(opts Options) model.Type {
 	m := &machine{Options: opts, turn: make(chan struct{}, 1), databases: map[string]*database{}}
+	m.batches.of, m.batches.alone = map[*resource]*batch{}, map[*resource]bool{}
 	for name, manager := range opts.Managers {
 		m.databases[name] = &database{manager: manager}
 	}
@@ -28,5 +29,6 @@ func Type(opts Options) model.Type {
 		Example:    example,
 		Properties: properties,
 		Decode:     m.decode,
+		Remove:     m.remove,
 	}
 }

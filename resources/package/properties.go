@@ -8,27 +8,45 @@ const example = `- nginx: {}
 - postgresql-15: {ensure: 15.*, hold: true}
 - telnet: {ensure: purged}`
 
-const more = `settle looks at the package database itself, in a plan too: no creates, onlyif or unless is needed. It runs dpkg-query (with dnf: rpm) once for all packages. Where something is due, it also runs apt-cache and apt-get -s (dnf repoquery and dnf --assumeno), which change nothing: so a plan lists every package that apply will install, upgrade or remove.
+const more = `settle looks at the package database itself, in a plan too: no guard is needed. It runs dpkg-query (with dnf: rpm) once for all packages. Where something is due, it also runs apt-cache and apt-get -s (dnf repoquery and dnf --assumeno), which change nothing: so a plan lists every package that apply will install, upgrade or remove.
 
 A package that is as declared is left alone. To upgrade it whenever there is a newer version, write ensure: latest. To keep it at a version, write that version, and hold: true, so that apt upgrade leaves it alone too. Packages that need each other in one version go in one list: package: [nginx=1.22.1-9, nginx-common=1.22.1-9].
+
+Resources that follow each other, have no edge between them and agree in their options are installed in one transaction; when that fails, they run one by one. Each has its own result and subscribers. Packages wait for the repositories of the manifest, except those that a repository requires. A declared package is marked as manually installed, which refreshes no subscriber.
 
 A transaction may install or remove a package that another resource declares. That resource then counts as changed, and refreshes its subscribers. A resource that was as declared before stays unchanged, also when its package is upgraded as a dependency.`
 
 var properties = []model.Property{
 	{
 		Name: "package", Kind: model.Lines, Default: "the name", Meaning: "the package or packages; a list is one transaction",
-		More:    `Write the names that the package manager uses, with apt also NAME:ARCH, with dnf NAME.ARCH. An item of a list can be NAME=VERSION. Patterns and groups are errors.`,
+		More:    `Write the names that the package manager uses, with apt also NAME:ARCH, with dnf NAME.ARCH. An item of a list can be NAME=VERSION. With apt, NAME/SUITE takes a package from a suite such as bookworm-backports, and upgrades a lower version to it. Patterns and groups are errors.`,
 		Example: "[git, curl, jq]",
 	},
 	{
 		Name: "ensure", Kind: model.Line, Default: "present", Meaning: "present, latest, absent, purged (also removes configuration files), or a version",
-		More: `present installs the newest version where the package is missing, and leaves any other version alone. latest upgrades to the version that the package manager would take; it never downgrades. absent removes; purged removes configuration files as well, which only apt can.
+		More: `present installs the version that the package manager chooses where the package is missing, and leaves any other version alone. latest upgrades to the version that an upgrade of the system would take, with its pins, priorities and phasing; it never downgrades. absent removes; purged removes configuration files as well, which only apt can.
 
-A version is the whole version as the package manager writes it (1.22.1-9), or a pattern: 1.22.* takes the newest version that fits, and is satisfied by any installed version that fits. With dnf the epoch and the release may be left out (1.22.1). It is for one package: in a list write NAME=VERSION. Packages that need each other in one version go up and down together: package: [nginx=1.22.1-9, nginx-common=1.22.1-9].`,
+A version is the whole version as the package manager writes it (1.22.1-9), or a pattern: 1.22.* takes the package manager's choice if that fits, else the newest version that does, and is satisfied by any installed version that fits. With dnf the epoch and the release may be left out (1.22.1). It is for one package: in a list write NAME=VERSION. Packages that need each other in one version go up and down together: package: [nginx=1.22.1-9, nginx-common=1.22.1-9].`,
 		Example: "1.22.1-9",
 	},
 	{
-		Name: "downgrade", Kind: model.Bool, Default: "true if ensure is a version", Meaning: "whether settle may install an older version than the installed one",
+		Name: "source", Kind: model.Line, Meaning: "a .deb or .rpm file to install: a path, or a URL with checksum",
+		More: `The file decides the name and the version; package, if it is set, must be that name. Dependencies come from the repositories. With downgrade: false, a newer version that is installed stays.
+
+A plan downloads nothing. settle remembers which package a URL held, so it downloads again only to install it.`,
+		Example: "files/agent_3.1_amd64.deb",
+	},
+	{
+		Name: "checksum", Kind: model.Line, Meaning: "of the file at the URL in source: sha256:HEX or sha512:HEX",
+		Example: "sha256:9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08",
+	},
+	{
+		Name: "environment", Kind: model.Environment, Meaning: "variables for the package manager and the scripts of the packages",
+		More:    `They get no other variable of settle's own environment than those for a proxy.`,
+		Example: `{ACCEPT_EULA: "Y"}`,
+	},
+	{
+		Name: "downgrade", Kind: model.Bool, Default: "true with a version or a source", Meaning: "whether settle may install an older version than the installed one",
 		Example: "false",
 	},
 	{
@@ -51,8 +69,8 @@ A version is the whole version as the package manager writes it (1.22.1-9), or a
 		Example: "new",
 	},
 	{
-		Name: "update", Kind: model.Line, Default: "auto", Meaning: "when settle updates the package index: auto (when a package or version is missing from it), never, or a duration (when the index is older than that)",
-		More:    `auto updates an index that does not have a package or version, at most once in a run. A duration such as 1d also updates an older index.`,
+		Name: "update", Kind: model.Line, Default: "auto", Meaning: "when settle updates the package index: auto (when it cannot be trusted for what is due), never, or a duration (also when it is older than that)",
+		More:    `auto updates the index when it lacks a package or version, when the sources have changed since the last successful update, when a download finds a package gone, and for latest when it is older than a day. Each cause leads to one update in a run. A duration such as 1h replaces that day, and counts for every package that is due. A package that is present causes no update.`,
 		Example: "1d",
 	},
 	{

@@ -1,7 +1,9 @@
 package pkg
 
 import (
+	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
@@ -15,11 +17,31 @@ var errNoManager = errors.New("no package manager is installed here that settle 
 type machine struct {
 	Options
 	detect    func() string
-	declared  sync.Map             // package name → *declaration, to find contradictions
-	resources []*resource          // those that are not off
-	doneBy    sync.Map             // *resource → model.Ref of the resource whose transaction has changed its packages
+	declared  sync.Map    // package name → *declaration, to find contradictions
+	resources []*resource // those that are not off
+	doneBy    sync.Map    // model.Ref → served
+	checked   sync.Map    // model.Ref → checked
+	leaving   sync.Map    // names of the leftovers that this run removes
+	batches   batches
 	turn      chan struct{}        // held by the resource that changes packages: they take turns
 	databases map[string]*database // by the name of the manager
+}
+
+// checked is what the Check of a resource leaves for its Run.
+type checked struct {
+	peers     func() []*model.Resource
+	announced *model.SharedWork
+}
+
+// takeTurn waits until no other package of the run uses a package manager, which does one thing
+// at a time.
+func (m *machine) takeTurn(ctx context.Context) (release func(), err error) {
+	select {
+	case m.turn <- struct{}{}:
+		return func() { <-m.turn }, nil
+	case <-ctx.Done():
+		return nil, context.Cause(ctx)
+	}
 }
 
 // declaration is the declared state of one package.
@@ -57,6 +79,24 @@ func (d *declaration) accepts(m Manager, version string) bool {
 type target struct {
 	name    string // as the manager takes it, with the architecture where it is written
 	version string // wanted, may be a pattern; "" for any
+	suite   string // of NAME/SUITE
+	taken   string // the version that has satisfied the suite before, "" when none is known
+	isFile  bool   // it comes from the source of its resource
+	file    string // that source on this machine, "" before its download
+}
+
+// key returns the name under which the index is asked.
+func (t target) key() string {
+	if t.suite == "" {
+		return t.name
+	}
+	return t.name + "/" + t.suite
+}
+
+// awaitsSuite reports whether the target names a suite from which an installed package is not
+// known to come.
+func (t target) awaitsSuite(m Manager, installed packages.Package) bool {
+	return t.suite != "" && (t.taken == "" || installed.State < packages.Broken || m.Compare(installed.Version, t.taken) < 0)
 }
 
 // resource is one package resource as declared.
@@ -70,8 +110,10 @@ type resource struct {
 	recommends  *bool
 	hold        *bool
 	newConfig   bool
-	update      string        // auto, never or "" for a maximal age
-	maxAge      time.Duration // of the index
+	update      updatePolicy
+	source      *source
+	environment []string // KEY=VALUE
+	isLeftover  bool
 	lockTimeout time.Duration
 	provider    string
 	timeout     time.Duration
@@ -80,7 +122,26 @@ type resource struct {
 // About says that Run waits for every package manager that runs, and that an interrupted one
 // finishes its package. The journal records it also without edges: see listOverlapping.
 func (r *resource) About() model.About {
-	return model.About{Waits: true, Journaled: true, MinGrace: packages.MinGrace}
+	about := model.About{Waits: true, Journaled: true, MinGrace: packages.MinGrace}
+	// A timeout is meant for the resource's own packages.
+	about.Joins = r.timeout == 0 && !r.needsBinding() && !r.isLeftover
+	if path := r.sourcePath(); path != "" {
+		about.Inputs, about.Sources = []string{path}, []string{path}
+	}
+	return about
+}
+
+// sourcePath returns the source when it is a file of this machine, else "".
+func (r *resource) sourcePath() string {
+	if r.source == nil {
+		return ""
+	}
+	return r.source.path
+}
+
+// awaitsDownload reports whether the bound resource cannot go on without its source.
+func (r *resource) awaitsDownload(needs []need) bool {
+	return r.source != nil && (len(r.targets) == 0 || r.targets[0].file == "" && installs(needs))
 }
 
 // database returns the database of the package manager that handles the resource.
@@ -97,6 +158,10 @@ func (r *resource) database() (*database, error) {
 		return nil, errors.New("rpm knows no purge: write ensure: absent")
 	case r.newConfig && !d.manager.Conffiles:
 		return nil, errors.New("rpm itself decides about changed configuration files: leave conffiles out")
+	case r.source != nil && d.manager.Inspect == nil:
+		return nil, fmt.Errorf("%s installs no files: leave source out", name)
+	case r.source == nil && r.needsBinding() && !d.manager.Suites:
+		return nil, fmt.Errorf("%s has no suites: write the name alone, and give the repository a priority", name)
 	}
 	return d, nil
 }
@@ -114,5 +179,6 @@ func (m *machine) findDeclaration(name string) *declaration {
 // isDeclaredRemoval reports whether a change removes a package that the manifest declares absent.
 func (m *machine) isDeclaredRemoval(c packages.Change) bool {
 	d := m.findDeclaration(c.Name)
-	return c.New == "" && d != nil && (d.ensure == "absent" || d.ensure == "purged")
+	_, isLeaving := m.leaving.Load(c.Name)
+	return c.New == "" && (isLeaving || d != nil && (d.ensure == "absent" || d.ensure == "purged"))
 }

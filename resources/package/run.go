@@ -1,29 +1,33 @@
 package pkg
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/packages"
 )
 
-const lockPace = 200 * time.Millisecond // between two looks at the locks
-
 // attempt is one Run of a resource.
 type attempt struct {
-	r        *resource
+	waiter
+	r        *resource // bound
 	db       *database
 	m        Manager // of db
-	stage    model.Stage
+	mem      memory
 	output   []string
 	warnings []string
-	acted    bool // a program that changes packages was started
+	batch    *batch // whose transaction it has started
+	joined   bool   // a transaction with other resources has begun, and may have done its work
+	acted    bool   // a program that changes packages was started
+	marked   bool   // it has marked packages as manually installed
 }
 
 // Run repairs half-configured packages, reads the index if it has to, carries out
@@ -36,62 +40,97 @@ func (r *resource) Run(ctx context.Context, stage model.Stage) (model.Effect, er
 	if err != nil {
 		return model.Effect{}, err
 	}
-	select { // packages of one run take turns: a package manager does one thing at a time
-	case r.machine.turn <- struct{}{}:
-		defer func() { <-r.machine.turn }()
-	case <-ctx.Done():
-		return model.Effect{}, context.Cause(ctx)
+	release, err := r.machine.takeTurn(ctx)
+	if err != nil {
+		return model.Effect{}, err
 	}
+	defer release()
 	if r.timeout > 0 {
-		limited, cancel := context.WithTimeoutCause(ctx, r.timeout, fmt.Errorf("timed out after %s", r.timeout))
+		limited, cancel := context.WithTimeoutCause(ctx, r.timeout, fmt.Errorf("%w after %s", model.ErrTimedOut, r.timeout))
 		defer cancel()
 		ctx = limited
 	}
-	a := &attempt{r: r, db: db, m: db.manager, stage: stage}
-	before, err := a.begin(ctx)
-	if err != nil {
-		return model.Effect{Again: true}, err
+	a := &attempt{r: r, db: db, m: db.manager, mem: parseMemory(stage.LastState)}
+	a.waiter = waiter{manager: a.m, stage: stage, now: r.machine.Now, limit: r.lockTimeout}
+	_, a.joined = r.machine.findServed(r.ref)
+	downloaded, err := a.bind(ctx)
+	if downloaded != "" {
+		defer os.RemoveAll(filepath.Dir(downloaded))
 	}
+	var before packages.Table
+	if err == nil {
+		before, err = a.begin(ctx)
+	}
+	if err != nil {
+		return model.Effect{Again: true}, cmp.Or(context.Cause(ctx), err)
+	}
+	wereManual := a.mem.Marks != "" && a.m.MarksStamp != nil && a.mem.Marks == sumMarks(a.m.MarksStamp(), a.r.targetNames())
 	exit, err := a.bring(ctx)
+	if err == nil {
+		err = a.markManual(ctx, before, wereManual)
+	}
 	if err != nil && ctx.Err() != nil {
 		err = context.Cause(ctx)
 	}
+	r.machine.batches.forget()
 	return a.end(ctx, before, exit, err)
+}
+
+// bind binds the resource. It returns the file of a source that it had to download.
+func (a *attempt) bind(ctx context.Context) (downloaded string, err error) {
+	declared := a.r
+	if a.r, err = declared.bind(ctx, a.db, &a.mem, declared.sourcePath()); err != nil || declared.source == nil {
+		return "", err
+	}
+	table, err := a.db.read(ctx, unknown)
+	if err != nil {
+		return "", err
+	}
+	if needs, err := a.r.needs(a.m, table, nil); err != nil || !a.r.awaitsDownload(needs) {
+		return "", err
+	}
+	if downloaded, err = declared.source.fetch(ctx, a.r.machine.Download, a.m.Suffix, a.stage); err != nil {
+		return "", err
+	}
+	a.r, err = declared.bind(ctx, a.db, &a.mem, downloaded)
+	return downloaded, err
 }
 
 // begin waits for the locks and reads the database. It reads after the wait: a package that
 // another package manager is upgrading looks half-configured until then.
 func (a *attempt) begin(ctx context.Context) (packages.Table, error) {
-	if err := a.awaitLock(ctx); err != nil {
+	if _, err := a.awaitLock(ctx); err != nil {
 		return nil, err
 	}
 	return a.db.read(ctx, unknown)
 }
 
-// awaitLock waits until no other package manager runs.
-func (a *attempt) awaitLock(ctx context.Context) error {
-	end := a.r.machine.Now().Add(a.r.lockTimeout)
-	for told := false; ; told = true {
-		holder, err := a.m.LockHolder()
-		if err != nil || holder == "" {
-			return err
+// bring brings the packages into their declared state. It tries again with a newer index when
+// a package has left its repository, and alone when a batch has failed.
+func (a *attempt) bring(ctx context.Context) (model.Exit, error) {
+	for {
+		exit, err := a.try(ctx)
+		isStale := errors.Is(err, packages.ErrStaleIndex)
+		switch {
+		case err == nil || ctx.Err() != nil:
+			return exit, err
+		case isStale && !a.r.update.never && a.db.claimRetry():
+			if updateErr := a.update(ctx); updateErr != nil {
+				a.warnings = append(a.warnings, "reading the index failed: "+updateErr.Error())
+			}
+		case a.batch != nil:
+			a.r.machine.batches.separate(a.batch)
+		case isStale && a.r.update.never:
+			return exit, fmt.Errorf("%w; the index may be stale, and update: never keeps it", err)
+		default:
+			return exit, err
 		}
-		if !told && a.stage.Output != nil { // a silent wait of minutes looks like a hang
-			a.stage.Output([]byte("waiting for another package manager: " + holder))
-		}
-		if !a.r.machine.Now().Before(end) {
-			return fmt.Errorf("another package manager runs: %s, waited %s", holder, a.r.lockTimeout)
-		}
-		select {
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		case <-time.After(lockPace):
-		}
+		a.batch = nil
 	}
 }
 
-// bring brings the packages into their declared state.
-func (a *attempt) bring(ctx context.Context) (model.Exit, error) {
+// try carries out one transaction.
+func (a *attempt) try(ctx context.Context) (model.Exit, error) {
 	v, err := a.repair(ctx)
 	if err != nil {
 		return model.Exit{}, err
@@ -99,14 +138,67 @@ func (a *attempt) bring(ctx context.Context) (model.Exit, error) {
 	if v, err = a.refreshIndex(ctx, v); err != nil || len(v.needs) == 0 {
 		return model.Exit{}, err
 	}
-	t, err := a.r.prepare(ctx, a.db, v)
-	if err == nil && a.stage.Approve != nil {
-		err = a.stage.Approve(listSteps(t.changes))
+	if b := a.findBatch(ctx, v); b != nil {
+		a.batch, a.joined = b, true
+		return a.carryOut(ctx, v, b.transaction)
+	}
+	t, err := a.prepare(ctx, &v)
+	if err == nil && (!v.isClear() || v.index.stale != current && a.r.source != nil) { // the dependencies of a file
+		if v, err = a.refreshIndex(ctx, v); err == nil {
+			t, err = a.prepare(ctx, &v)
+		}
+	}
+	if err == nil {
+		err = cmp.Or(v.unknown, a.approve(t.changes))
 	}
 	if err != nil {
 		return model.Exit{}, err
 	}
 	return a.carryOut(ctx, v, t)
+}
+
+// findBatch returns the batch that the attempt carries out, nil when it acts alone.
+func (a *attempt) findBatch(ctx context.Context, v view) *batch {
+	value, _ := a.r.machine.checked.Load(a.r.ref)
+	c, _ := value.(checked)
+	peers := listPeers(c.peers, cmp.Or(c.announced, &model.SharedWork{}))
+	if slices.ContainsFunc(peers, func(p peer) bool { return !p.mayJoin }) {
+		a.r.machine.batches.forget() // the check of another resource may have counted on that one
+	}
+	b := a.r.findBatch(ctx, a.db, v, peers)
+	if b == nil || a.approve(append(slices.Clone(b.changes), holdChanges(v.needs)...)) != nil {
+		return nil // a saved plan may have shown the resources one by one
+	}
+	return b
+}
+
+// approve returns an error when a saved plan has not shown one of the changes.
+func (a *attempt) approve(changes []packages.Change) error {
+	if a.stage.Approve == nil {
+		return nil
+	}
+	return a.stage.Approve(listSteps(changes))
+}
+
+// look is the resource's look, repeated when it meets a lock.
+func (a *attempt) look(ctx context.Context) (v view, err error) {
+	err = a.patiently(ctx, func() error {
+		v, err = a.r.look(ctx, a.db, acting)
+		return err
+	})
+	if v.index.stale == olderThanADay && a.stage.Approve != nil && v.unknown == nil {
+		v.index.stale = current // the saved plan was made with this index, and announced no update
+	}
+	return v, err
+}
+
+// prepare is the resource's prepareAlone, repeated when it meets a lock.
+func (a *attempt) prepare(ctx context.Context, v *view) (t transaction, err error) {
+	err = a.patiently(ctx, func() error {
+		t, err = a.r.prepareAlone(ctx, a.db, v, acting)
+		return err
+	})
+	return t, err
 }
 
 // carryOut carries out a transaction, and sets the holds.
@@ -131,21 +223,21 @@ func (a *attempt) carryOut(ctx context.Context, v view, t transaction) (exit mod
 
 // repair finishes an earlier, interrupted run of a package manager.
 func (a *attempt) repair(ctx context.Context) (view, error) {
-	v, err := a.r.look(ctx, a.db, unknown)
+	v, err := a.look(ctx)
 	if err != nil || !a.m.Interrupted() && len(a.r.repairs(a.m, v.table)) == 0 {
 		return v, err
 	}
-	if _, served := a.r.machine.doneBy.Load(a.r); served && len(v.needs) == 0 {
-		return v, nil // the resource that installed its packages has reported what else failed
+	if a.joined && !transacts(v.needs) {
+		return v, nil // what else has failed is for its own resource to report
 	}
-	request := packages.Request{NewConfigFiles: a.r.newConfig, LockTimeout: a.r.lockTimeout}
+	request := packages.Request{NewConfigFiles: a.r.newConfig, LockTimeout: a.r.lockTimeout, Environment: a.r.environment}
 	for _, n := range v.needs {
 		if n.repair {
 			request.Install = append(request.Install, packages.Target{Name: n.name})
 		}
 	}
 	_, failure := a.do(ctx, func() (model.Exit, error) { return a.m.Repair(ctx, request, a.stage) })
-	if v, err = a.r.look(ctx, a.db, unknown); failure == nil {
+	if v, err = a.look(ctx); failure == nil || err == nil && a.joined && !transacts(v.needs) {
 		return v, err
 	}
 	// A package whose script always fails is repaired only by another version.
@@ -169,44 +261,83 @@ func brokenNames(table packages.Table) []string {
 	return names
 }
 
-// refreshIndex reads the index anew where a package is unknown to it, or where it
-// is older than declared. A source that fails is only a warning when all that is wanted
-// is known then.
+// refreshIndex updates the index where it lacks a package, or is stale. A source that fails is
+// only a warning when all that is wanted is known then.
 func (a *attempt) refreshIndex(ctx context.Context, v view) (view, error) {
-	if v.unknown == nil && !v.stale {
-		return v, nil
+	if v.unknown == nil && v.index.stale == current {
+		return v, a.refuseGuess(v)
 	}
-	_, updateErr := a.do(ctx, func() (model.Exit, error) {
-		return a.m.Update(ctx, packages.Request{LockTimeout: a.r.lockTimeout}, a.stage)
-	})
+	updateErr := a.update(ctx)
 	if ctx.Err() != nil {
 		return v, updateErr
 	}
-	a.db.setRefreshed()
-	v, err := a.r.look(ctx, a.db, unknown)
+	v, err := a.look(ctx)
 	switch {
 	case updateErr == nil:
 	case err != nil:
 		err = fmt.Errorf("%w; reading the index failed: %w", err, updateErr)
 	default:
-		a.warnings = append(a.warnings, "reading the index failed: "+updateErr.Error())
+		if err = a.refuseGuess(v); err == nil {
+			a.warnings = append(a.warnings, "reading the index failed: "+updateErr.Error())
+		}
 	}
 	return v, err
 }
 
-// do runs a program of the package manager. It waits and runs it again when another package
-// manager took the lock in between.
-func (a *attempt) do(ctx context.Context, run func() (model.Exit, error)) (model.Exit, error) {
-	for {
-		exit, err := run()
-		a.note(exit)
-		if err == nil || ctx.Err() != nil || !a.m.IsLocked(err) {
-			return exit, err
-		}
-		if err := a.awaitLock(ctx); err != nil {
-			return exit, err
-		}
+// update updates the index.
+func (a *attempt) update(ctx context.Context) error {
+	_, err := a.do(ctx, func() (model.Exit, error) {
+		return a.m.Update(ctx, packages.Request{LockTimeout: a.r.lockTimeout}, a.stage)
+	})
+	a.db.noteUpdate(err)
+	return err
+}
+
+// refuseGuess returns an error for a package without a version while a new source is unread. It
+// would come from another repository, and present would accept that version ever after.
+func (a *attempt) refuseGuess(v view) error {
+	unread := a.db.getUpdates().unread
+	at := slices.IndexFunc(v.needs, func(n need) bool { return n.install && n.version == "" && n.suite == "" })
+	if unread == nil || at < 0 || a.r.ensure != "present" || a.r.update.never {
+		return nil
 	}
+	return fmt.Errorf("reading the index failed: %w; that source may have another version of %s: correct it, or set update: never", unread, v.needs[at].name)
+}
+
+// do runs a program of the package manager, again when it meets a lock.
+func (a *attempt) do(ctx context.Context, run func() (model.Exit, error)) (exit model.Exit, err error) {
+	err = a.patiently(ctx, func() error {
+		exit, err = run()
+		a.note(exit)
+		return err
+	})
+	return exit, err
+}
+
+// markManual marks the declared packages as manually installed, so that autoremove leaves them.
+// Those that the attempt has installed by their names have that mark.
+func (a *attempt) markManual(ctx context.Context, before packages.Table, wereManual bool) error {
+	wasThere := slices.ContainsFunc(a.r.targets, func(t target) bool { return presentVersion(best(a.m, find(a.m, before, t.name), "")) != "" })
+	if _, isServed := a.r.machine.findServed(a.r.ref); a.m.QueriesLock && (!wasThere || wereManual && !isServed) {
+		a.r.rememberMarks(a.m, &a.mem)
+		return nil
+	}
+	var names []string
+	a.mem.Marks = ""
+	table, err := a.db.read(ctx, unknown)
+	if err == nil {
+		err = a.patiently(ctx, func() error {
+			names, err = a.r.listAutomatic(ctx, a.db, table, &a.mem)
+			return err
+		})
+	}
+	if err != nil || len(names) == 0 {
+		return err
+	}
+	_, err = a.do(ctx, func() (model.Exit, error) { return a.m.MarkManual(ctx, names, a.stage) })
+	a.marked = err == nil
+	a.r.rememberMarks(a.m, &a.mem)
+	return err
 }
 
 // markHold sets or takes away the marks that the needs ask for, with one process for
@@ -243,8 +374,9 @@ func (a *attempt) end(ctx context.Context, before packages.Table, exit model.Exi
 	}
 	after, err := a.db.read(context.WithoutCancel(ctx), unknown)
 	// A download that failed has changed nothing: it refreshes no subscriber, and is tried again.
-	other, served := a.r.machine.doneBy.LoadAndDelete(a.r)
-	effect.Began = served || err != nil && a.acted || !equal(before, after)
+	done, isServed := a.r.machine.findServed(a.r.ref)
+	a.r.machine.doneBy.Delete(a.r.ref)
+	effect.Began = isServed || err != nil && a.acted || !equal(before, after)
 	if err == nil {
 		a.r.noteServed(a.m, before, after)
 	}
@@ -261,14 +393,19 @@ func (a *attempt) end(ctx context.Context, before packages.Table, exit model.Exi
 	case err != nil:
 		return effect, err
 	}
-	effect.Unchanged = !effect.Began
+	effect.Quiet, effect.Unchanged = !effect.Began && a.marked, !effect.Began && !a.marked
 	if err := a.verify(after); err != nil {
 		return effect, err
 	}
 	effect.Reason = a.r.stableReason(a.m, after)
-	if served {
-		effect.Reason += fmt.Sprintf(" (with %s)", other)
+	switch {
+	case isServed:
+		effect.Reason += fmt.Sprintf(" (with %s)", done.by)
+	case effect.Quiet:
+		effect.Reason += ", marked as manually installed"
 	}
+	a.r.rememberSuites(a.m, after, &a.mem)
+	effect.LastState = a.mem.String()
 	effect.Output, effect.Truncated = "", false // as an exec shows output: after a failure
 	return effect, nil
 }

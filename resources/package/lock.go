@@ -1,0 +1,67 @@
+package pkg
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+)
+
+const (
+	lockPace = 200 * time.Millisecond // between two looks at the locks
+	// lockRaces is how often a program may meet a lock whose holder is gone when settle looks.
+	// After that the lock itself is damaged, and waiting cannot help.
+	lockRaces = 3
+)
+
+// waiter waits for other package managers, for one lock_timeout in all.
+type waiter struct {
+	manager Manager
+	stage   model.Stage
+	now     func() time.Time
+	limit   time.Duration
+	waited  time.Duration
+}
+
+// awaitLock waits until no other package manager runs, and reports whether one did.
+func (w *waiter) awaitLock(ctx context.Context) (found bool, err error) {
+	start := w.now()
+	defer func() { w.waited += w.now().Sub(start) }()
+	for ; ; found = true {
+		holder, err := w.manager.LockHolder()
+		if err != nil || holder == "" {
+			return found, err
+		}
+		if !found && w.stage.Output != nil { // a silent wait of minutes looks like a hang
+			w.stage.Output([]byte("waiting for another package manager: " + holder))
+		}
+		if w.waited+w.now().Sub(start) >= w.limit {
+			return true, fmt.Errorf("another package manager runs: %s, waited %s", holder, w.limit)
+		}
+		select {
+		case <-ctx.Done():
+			return true, context.Cause(ctx)
+		case <-time.After(lockPace):
+		}
+	}
+}
+
+// patiently does a piece of work. It waits and does it again when another package manager took
+// the lock in between.
+func (w *waiter) patiently(ctx context.Context, work func() error) error {
+	for races := 1; ; {
+		err := work()
+		if err == nil || ctx.Err() != nil || !w.manager.IsLocked(err) {
+			return err
+		}
+		switch found, waitErr := w.awaitLock(ctx); {
+		case waitErr != nil:
+			return waitErr
+		case !found && races == lockRaces:
+			return err
+		case !found:
+			races++
+		}
+	}
+}

@@ -1,0 +1,200 @@
+package pkg
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/packages"
+)
+
+// diffLimit bounds the lines of a diff.
+const diffLimit = 200
+
+// transaction is a request with the changes that it leads to.
+type transaction struct {
+	request packages.Request
+	changes []packages.Change
+}
+
+// prepareAlone is prepare for the resource's own needs. A file needs the index only for
+// dependencies that are missing: when it does, the view gets the state of the index.
+func (r *resource) prepareAlone(ctx context.Context, db *database, v *view, at moment) (transaction, error) {
+	t, err := r.prepare(ctx, db, *v)
+	isOther := func(c packages.Change) bool { return c.New != "" && !r.names(db.manager, c.Name) }
+	if r.source == nil || !v.isClear() || err == nil && !slices.ContainsFunc(t.changes, isOther) {
+		return t, err
+	}
+	if v.index.stale = r.judgeIndex(db, v, at); err != nil && t.changes == nil && !db.manager.IsLocked(err) && r.mayUpdate(db, v) {
+		v.unknown = err
+	}
+	if !v.isClear() {
+		return transaction{}, nil
+	}
+	return t, err
+}
+
+// prepare turns needs into a request and simulates it. It returns no request
+// while the view is not clear, and an error when the request would
+// change more than the resource allows.
+func (r *resource) prepare(ctx context.Context, db *database, v view) (transaction, error) {
+	t := transaction{request: packages.Request{
+		Removals: r.removals, Recommends: r.recommends, NewConfigFiles: r.newConfig,
+		Purge: r.ensure == "purged", LockTimeout: r.lockTimeout, Environment: r.environment,
+	}}
+	if !v.isClear() {
+		return t, nil
+	}
+	for _, n := range v.needs {
+		if n.remove {
+			t.request.Remove = append(t.request.Remove, exactNames(db.manager, v.table, n.name)...)
+		}
+		if n.install {
+			if err := r.addInstall(db.manager, n, v, &t.request); err != nil {
+				return t, err
+			}
+		}
+	}
+	// Run repairs before anything else, also packages that the resource does not name.
+	repairs := r.repairs(db.manager, v.table)
+	changes, err := r.predict(ctx, db, t.request, v.table)
+	if err != nil {
+		return t, r.advise(db.manager, v.table, err)
+	}
+	t = r.machine.pinDependencies(ctx, db, transaction{t.request, changes})
+	changes = t.changes
+	t.request.Removals = r.removals || slices.ContainsFunc(changes, r.machine.isDeclaredRemoval) // judge refuses any other removal
+	repairs = slices.DeleteFunc(repairs, func(repaired packages.Change) bool {                   // the transaction says more
+		return slices.ContainsFunc(changes, func(c packages.Change) bool { return c.Name == repaired.Name })
+	})
+	t.changes = append(append(repairs, changes...), holdChanges(v.needs)...)
+	return t, r.judge(db.manager, changes, v.table)
+}
+
+// predict returns the changes that a request leads to. The package manager may
+// refuse to simulate anything without root, or while other packages wait for repair: then only
+// the named packages are known.
+func (r *resource) predict(ctx context.Context, db *database, request packages.Request, table packages.Table) ([]packages.Change, error) {
+	if len(request.Install)+len(request.Remove) == 0 {
+		return nil, nil
+	}
+	changes, err := db.simulate(ctx, request)
+	m, needsRoot := db.manager, errors.Is(err, model.ErrNotPermitted) && !r.machine.Root
+	if err == nil || m.IsLocked(err) || !needsRoot && len(r.repairs(m, table)) == 0 && !m.Interrupted() {
+		return changes, err
+	}
+	old := func(name, otherwise string) string {
+		if p := best(m, find(m, table, name), ""); needsRoot && p.State == packages.Installed {
+			return p.Version
+		}
+		return otherwise
+	}
+	for _, t := range request.Install {
+		changes = append(changes, packages.Change{Name: t.Name, Old: old(t.Name, ""), New: t.Version})
+	}
+	for _, name := range request.Remove {
+		changes = append(changes, packages.Change{Name: name, Old: old(name, "half-way")})
+	}
+	return changes, nil
+}
+
+// advise adds a suggestion to the error of an impossible transaction.
+func (r *resource) advise(m Manager, table packages.Table, err error) error {
+	words := strings.Fields(err.Error())
+	for _, word := range words {
+		for _, p := range find(m, table, word) {
+			if p.Held && !r.names(m, word) {
+				return fmt.Errorf("%w: %s is held (%s): run %s %s", err, word, m.HoldWith, m.UnholdWith, word)
+			}
+		}
+	}
+	// Packages of one source often need each other in the same version.
+	if len(words) > 3 && strings.HasSuffix(err.Error(), " is to be installed") && !(r.names(m, words[0]) && r.names(m, words[3])) {
+		return fmt.Errorf("%w: name both in one list, package: [%s=VERSION, %s=VERSION]", err, words[0], words[3])
+	}
+	return err
+}
+
+// repairs returns the changes that repair is going to finish: of every half-changed package of
+// the machine, except those that the resource removes anyway.
+func (r *resource) repairs(m Manager, table packages.Table) []packages.Change {
+	var changes []packages.Change
+	for _, name := range slices.Sorted(maps.Keys(table)) {
+		for _, p := range table[name] {
+			if p.State == packages.Broken && !(r.removes() && r.names(m, name)) {
+				changes = append(changes, packages.Change{Name: name, Old: "(" + p.Version + ", half-way)", New: p.Version})
+			}
+		}
+	}
+	return changes
+}
+
+// holdChanges returns the marks that are set or taken away, as lines of a diff.
+func holdChanges(needs []need) []packages.Change {
+	var changes []packages.Change
+	for _, n := range needs {
+		if n.hold != nil && *n.hold != n.held {
+			mark := map[bool]string{true: "+ hold ", false: "- hold "}[*n.hold]
+			changes = append(changes, packages.Change{Name: mark + n.name})
+		}
+	}
+	return changes
+}
+
+// addInstall adds one package to a request, in its exact version.
+func (r *resource) addInstall(m Manager, n need, v view, request *packages.Request) error {
+	version, err := choose(m, n, v.offers[n.key()])
+	if err != nil {
+		return err
+	}
+	if n.installed != "" && m.Compare(version, n.installed) < 0 {
+		if !r.downgrade {
+			return fmt.Errorf("%s %s is installed, %s is wanted: set downgrade: true", n.name, n.installed, version)
+		}
+		request.Downgrade = true
+	}
+	// apt-get's switches for held packages and downgrades count for the whole transaction, so they
+	// are set only when a named package needs them. judge refuses the change of any other one.
+	for _, p := range find(m, v.table, n.name) {
+		request.Held = request.Held || p.Held
+	}
+	request.Install = append(request.Install, packages.Target{
+		Name: n.name, Version: version, Arch: v.offers[n.key()].Arch[version], Suite: n.suite, File: n.file,
+	})
+	return nil
+}
+
+// exactNames returns the words that remove a package and none of another architecture.
+func exactNames(m Manager, table packages.Table, name string) (names []string) {
+	if !m.Multilib {
+		return []string{name}
+	}
+	for _, p := range find(m, table, name) {
+		names = append(names, m.JoinName(p.Name, p.Arch))
+	}
+	return slices.Compact(names)
+}
+
+// listSteps returns a line for each change.
+func listSteps(changes []packages.Change) []string {
+	steps := make([]string, len(changes))
+	for i, c := range changes {
+		steps[i] = c.String()
+		if c.Old == "" && c.New == "" { // of holdChanges
+			steps[i] = c.Name
+		}
+	}
+	return steps
+}
+
+// diff joins steps, a long list cut visibly.
+func diff(steps []string) string {
+	if len(steps) > diffLimit {
+		return fmt.Sprintf("%s\n… and %d more", strings.Join(steps[:diffLimit], "\n"), len(steps)-diffLimit)
+	}
+	return strings.Join(steps, "\n")
+}
