@@ -285,6 +285,9 @@ type Decision struct {
 	Quiet    bool // acting refreshes no subscriber
 	// Hedged is set when Reason already says how resources upstream may change the decision.
 	Hedged bool
+	// Foreseen is set when independent resources upstream cannot change the decision, as if the
+	// resource were independent itself.
+	Foreseen bool
 }
 
 // SharedWork describes a change that overlaps with those of other resources, as two

@@ -77,4 +77,5 @@ type Change struct {
 	DiffSum  string      // SHA-256 of Decision.Diff in hex, "" without a diff
 	InputSum string      // as in Decision
 	Shared   *SharedWork // as in Decision
+	Optional bool        // as in Decision
 }

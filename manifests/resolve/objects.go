@@ -119,7 +119,7 @@ func addNeeds(in entry.Entries, sink *entry.Sink) {
 	}
 	var edges [][2]int
 	for n, c := range claims(in) {
-		if c.Role == model.RoleNeeds {
+		if c.Role == model.RoleNeeds && c.Object != anyRepository {
 			edges = appendNeeds(edges, n, makers[c.Object])
 		}
 		if len(edges) > entry.MaxLinks {

@@ -66,7 +66,7 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 	if o.Causes, o.Traces, o.Keep = d.Causes, d.Traces, d.Keep; o.Reason == "" {
 		o.Reason = model.DescribeCauses(d.Causes)
 	}
-	o.Change = model.Change{InputSum: d.InputSum, Shared: d.Shared}
+	o.Change = model.Change{InputSum: d.InputSum, Shared: d.Shared, Optional: d.Optional && t.Stray == nil}
 	if d.Diff != "" {
 		o.Change.DiffSum = fmt.Sprintf("%x", sha256.Sum256([]byte(d.Diff)))
 	}
@@ -155,6 +155,8 @@ func successful(o model.Result, effect *model.Effect) model.Result {
 		o.Status, o.Reason, o.LastState = effect.Ended, effect.Reason, effect.LastState
 	case effect.Unchanged:
 		o.Status, o.LastState = model.Stable, effect.LastState
+	case effect.Quiet:
+		o.Status, o.LastState = model.Changed, effect.LastState
 	default:
 		o.Status, o.Refreshes, o.LastState = model.Changed, model.Yes, effect.LastState
 	}

@@ -114,6 +114,8 @@ type node struct {
 	reboots     bool  // as in model.About
 	watches     bool  // as in model.About; false where a failure has to stop the walk before anything else starts
 	watching    bool  // it only watches by now
+	joins       bool  // it may act together with its peers
+	peer        *peer // nil unless it joins
 }
 
 // message is sent by a worker: a result, a process that started, or a panic.
@@ -141,7 +143,7 @@ func newWalk(plan *model.Plan, opts Options) *walk {
 			downstream: w.nodes[i].downstream, root: -1, pending: -1, pendingAny: -1, ignored: -1, independent: about.Independent,
 			journaled: r.Journaled() || len(plan.Memory.OwedTo(r)) > 0 || plan.Memory.UnfinishedIn(r) != "",
 			hasState:  !about.KeepsState && plan.Memory.LastStateOf(r) != "", reboots: about.Reboots,
-			watches: about.Watches && !opts.FailFast,
+			watches: about.Watches && !opts.FailFast, joins: about.Joins && !about.Guarded && !r.Sensitive,
 		}
 		for _, e := range r.Upstream {
 			on := &w.nodes[e.On]
@@ -153,6 +155,7 @@ func newWalk(plan *model.Plan, opts Options) *walk {
 	}
 	w.takeTurns()
 	w.fenceRemovals()
+	w.groupPeers()
 	for i := range w.nodes {
 		if w.nodes[i].waits == 0 {
 			w.ready = append(w.ready, i)
@@ -367,6 +370,7 @@ func (w *walk) end(n int, o model.Result) {
 		w.expect(r, &o)
 	}
 	w.results[n] = o
+	w.dismiss(n)
 	if o.Acted {
 		w.acted++
 		w.actedOf[r.Type]++
@@ -393,6 +397,7 @@ func (w *walk) end(n int, o model.Result) {
 	for _, d := range w.nodes[n].downstream {
 		if w.nodes[d].waits--; w.nodes[d].waits == 0 {
 			heap.Push(&w.ready, d)
+			w.admit(d)
 		}
 	}
 }

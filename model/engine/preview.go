@@ -16,6 +16,9 @@ import (
 // that a resource which runs before may change the answers of this check.
 func Preview(ctx context.Context, t Task) (model.Result, Rest) {
 	o, d, err := check(ctx, &t)
+	if d.Foreseen {
+		t.Upstream = t.unseen
+	}
 	if t.Resource.Removal && err == nil && d.Keep == "" { // it follows all others, and only a reason to keep may end by them
 		t.Upstream = ""
 	}
@@ -40,6 +43,9 @@ func Preview(ctx context.Context, t Task) (model.Result, Rest) {
 		o.RefreshedBy = []string{t.MayBy}
 	}
 	about := t.Resource.Spec.About()
+	if d.Quiet && t.Upstream == "" { // it changes nothing that another resource reads
+		return o, nil
+	}
 	o.Pending, o.Leaves = !about.Check, d.Leaves
 	o.Refreshes = foreseeRefresh(about, o.Status)
 	return o, nil

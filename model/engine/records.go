@@ -11,9 +11,9 @@ func endRecords(run string, r *model.Resource, o *model.Result) []model.Record {
 		return []model.Record{record}
 	case !o.Acted:
 		return nil
-	case o.Status == model.Changed:
+	case o.Status == model.Changed && o.Refreshes != model.No:
 		record.End = model.EndChanged
-	case o.Status == model.Stable:
+	case o.Status == model.Stable, o.Status == model.Changed: // a quiet change owes nothing either
 		record.End = model.EndStable
 	case o.Status == model.Deferred:
 		record.End = model.EndDeferred

@@ -38,8 +38,12 @@ var words = map[model.Status]string{
 func Hold(planned map[string]model.SavedDecision, sum model.KeyedSum) Act {
 	approve := newApproval(planned, sum)
 	return func(ctx context.Context, t Task) (model.Result, Rest) {
+		t.Ask.Peers = holdPeers(t.Ask.Peers, planned[t.ID], planned)
 		o, rest := Apply(ctx, t)
 		was := planned[o.ID].Status
+		if was == model.Stable && rest != nil && o.Change.Optional {
+			return model.Result{ID: o.ID, Status: model.Stable, Reason: "left to the next run: " + o.Reason}, nil
+		}
 		notRefreshed := was == model.WouldRefresh && t.Ask.Refresh == model.No && t.Ignored != ""
 		var same bool
 		var now string

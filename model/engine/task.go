@@ -40,6 +40,9 @@ func (w *walk) task(n int) Task {
 	if !r.Removal {
 		t.Ask.Owed = w.plan.Memory.OwedTo(r)
 	}
+	if p := w.nodes[n].peer; p != nil {
+		t.Ask.Peers = p.list
+	}
 	t.Ask.Unfinished = w.plan.Memory.UnfinishedIn(r)
 	t.Ask.LastState = w.plan.Memory.LastStateOf(r)
 	t.Ask.SkipGuards, t.Ask.Probe = w.opts.SkipGuards, w.opts.Probe
