@@ -11,9 +11,6 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
-	"github.com/settle-cm/settle/model/packages"
-	"github.com/settle-cm/settle/providers/apt"
-	"github.com/settle-cm/settle/providers/dnf"
 	"github.com/settle-cm/settle/providers/facts"
 	"github.com/settle-cm/settle/providers/fetch"
 	"github.com/settle-cm/settle/providers/files"
@@ -80,7 +77,8 @@ func Types(w World) []model.Type {
 			Command: env.Command, SearchPath: env.SearchPath,
 			Key: env.Key, BackupDir: env.BackupDir, StateDir: w.StateDir, Redact: w.Redact, Purged: purged,
 		}),
-		pkg.Type(packageManagers(system.Commands(child))),
+		pkg.Type(packageManagers(env)),
+		repositories(env),
 		service.Type(services(system.Commands(child))),
 		archive.Type(archives(w, purged, units)),
 		provision.Type(provisions(w, commands)),
@@ -119,37 +117,5 @@ func provisions(w World, commands exec.Options) provision.Options {
 		UID:  uid, GID: gid, Diff: file.Unified, Redact: w.Redact, Facts: facts.Gather, Now: time.Now,
 		Tokens:   provision.Tokens{Verify: tokens.Verify, Sign: tokens.Sign, IsCurrent: tokens.IsCurrent},
 		StateDir: w.StateDir,
-	}
-}
-
-// packageManagers joins the package type to the package managers.
-func packageManagers(command func(argv []string, extra ...string) model.Command) pkg.Options {
-	a := apt.Manager{
-		Programs: packages.Programs{Run: proc.Run, Command: command, Explain: apt.FirstError},
-		Holder:   system.LockHolder, Files: system.Stamp,
-	}
-	d := dnf.Manager{
-		Programs: packages.Programs{Run: proc.Run, Command: command, Explain: dnf.FirstError},
-		Holder:   system.LockHolder, Process: system.DescribeProcess, Files: system.Stamp,
-	}
-	return pkg.Options{
-		Managers: map[string]pkg.Manager{
-			"apt": {
-				Name: "apt", Own: "dpkg", HoldWith: "apt-mark hold", UnholdWith: "apt-mark unhold", Conffiles: true,
-				SplitName: apt.SplitName, Compare: apt.Compare, Matches: apt.Matches, Warnings: apt.Warnings,
-				Stamp: a.Stamp, Table: a.Table, Offers: a.Offers, Simulate: a.Simulate, Apply: a.Apply,
-				Interrupted: a.Interrupted, Repair: a.Repair, Update: a.Update, IndexTime: a.IndexTime, IndexStamp: a.IndexStamp,
-				Hold: a.Hold, LockHolder: a.LockHolder, IsLocked: a.IsLocked,
-			},
-			"dnf": {
-				Name: "dnf", Own: "rpm", HoldWith: "dnf versionlock add", UnholdWith: "dnf versionlock delete",
-				SplitName: dnf.SplitName, Compare: dnf.Compare, Matches: dnf.Matches, Warnings: dnf.Warnings,
-				Stamp: d.Stamp, Table: d.Table, Offers: d.Offers, Simulate: d.Simulate, Apply: d.Apply,
-				Interrupted: d.Interrupted, Repair: d.Repair, Update: d.Update, IndexTime: d.IndexTime, IndexStamp: d.IndexStamp,
-				Hold: d.Hold, LockHolder: d.LockHolder, IsLocked: d.IsLocked,
-			},
-		},
-		Detect: func() string { return system.PackageManager(facts.Family(context.Background())) },
-		Root:   os.Geteuid() == 0, Now: time.Now,
 	}
 }

@@ -217,6 +217,9 @@ func SplitName(name string) (base, arch string) {
 	return base, arch
 }
 
+// JoinName is the reverse of SplitName.
+func JoinName(base, arch string) string { return strings.TrimSuffix(base+":"+arch, ":") }
+
 // keptFile matches dpkg's message about a configuration file that it left as it was.
 var keptFile = model.Pattern(`(?m)^Configuration file '([^']+)'(?:\n ==> .*)*?\n ==> (?:Using current old|Keeping old config) file`)
 

@@ -124,7 +124,7 @@ func simulateTogether(ctx context.Context, db *database, members []member) (*bat
 	v.needs, v.offers = nil, map[string]packages.Offer{}
 	for _, m := range members {
 		b.members, joint.targets = append(b.members, m.resource), append(joint.targets, m.targets...)
-		for _, n := range m.needs {
+		for _, n := range m.view.needs {
 			if _, isNamed := v.offers[n.key()]; !isNamed {
 				n.hold = nil // each member sets its own
 				v.needs, v.offers[n.key()] = append(v.needs, n), m.offers[n.key()]

@@ -207,7 +207,7 @@ func (r *resource) refuseOtherChoices(b *model.Body) {
 	case r.source != nil && (len(r.targets) > 1 || hasSuite || r.hasVersion()):
 		b.Refuse("package", "a source holds one package in one version", "write one name, or leave package out")
 	case hasSuite && r.provider == "dnf":
-		b.Refuse("package", "dnf has no suites", "write the name alone, and give the repository a priority")
+		b.Refuse("package", "dnf has no suites", "write the name alone")
 	case hasSuite && r.removes():
 		b.Refuse("package", "a package is removed whatever its suite is", "write the name alone")
 	case slices.ContainsFunc(r.targets, func(t target) bool { return t.suite != "" && t.version != "" }):

@@ -161,7 +161,7 @@ func (r *resource) database() (*database, error) {
 	case r.source != nil && d.manager.Inspect == nil:
 		return nil, fmt.Errorf("%s installs no files: leave source out", name)
 	case r.source == nil && r.needsBinding() && !d.manager.Suites:
-		return nil, fmt.Errorf("%s has no suites: write the name alone, and give the repository a priority", name)
+		return nil, fmt.Errorf("%s has no suites: write the name alone", name)
 	}
 	return d, nil
 }

@@ -1,0 +1,162 @@
+package repository
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"net/url"
+	"path"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/download"
+)
+
+var (
+	// validID matches the names that apt reads in sources.list.d; it ignores other files.
+	validID     = model.Pattern(`^[A-Za-z0-9][A-Za-z0-9_.-]*$`)
+	validURL    = model.Pattern(`^[a-z][a-z0-9+]*:/`)
+	credentials = model.Pattern(`^[a-z0-9+]+://[^/$@]*@`) // dnf may take them from its variables
+	fingerprint = model.Pattern(`^([0-9A-F]{40}|[0-9A-F]{64})$`)
+)
+
+// decode reads one resource, and records every mistake in the body.
+func (m *machine) decode(b *model.Body) model.Spec {
+	r := &repository{
+		machine: m, provider: b.Text("provider"), absent: b.Text("ensure") == "absent",
+		sensitive: b.Bool("sensitive"), timeout: b.Duration("timeout"),
+		entry: entry{
+			id: cmp.Or(b.Text("repository"), b.Name), url: b.Text("url"),
+			suites: decodeWords(b, "suites"), components: decodeWords(b, "components"), architectures: decodeWords(b, "architectures"),
+		},
+	}
+	if r.id != "" && !validID().MatchString(r.id) {
+		b.Refuse("repository", fmt.Sprintf("%q cannot name the file of a repository", r.id), "use letters, digits, dots, hyphens and underscores, and write the address as url")
+		return r
+	}
+	r.checkURL(b)
+	r.checkSuites(b)
+	if !r.absent {
+		r.key = m.decodeKey(b)
+	}
+	r.claim(b)
+	return r
+}
+
+// decodeWords reads a list whose items may also be separated by spaces, as they are in the file.
+func decodeWords(b *model.Body, property string) []string {
+	words := strings.Fields(strings.Join(b.Texts(property), " "))
+	switch {
+	case b.Has(property) && len(words) == 0:
+		b.Refuse(property, property+" is empty", "leave it out")
+	case slices.ContainsFunc(words, func(word string) bool { return strings.ContainsAny(word, ",#") }):
+		b.Refuse(property, "an item has a comma or a # in it", "write a list: [a, b]")
+	}
+	return words
+}
+
+func (r *repository) checkURL(b *model.Body) {
+	switch {
+	case r.url == "" && r.absent:
+	case r.url == "":
+		b.Refuse("url", "url is missing", "write the address of the repository")
+	case strings.HasPrefix(r.url, "deb "):
+		b.Refuse("url", "this is a line of sources.list", "write its parts as url, suites and components")
+	case strings.HasPrefix(r.url, "ppa:"):
+		b.Refuse("url", "a PPA needs its address and its key", "write https://ppa.launchpadcontent.net/"+r.url[len("ppa:"):]+"/ubuntu, with key and fingerprint")
+	case !validURL().MatchString(r.url):
+		b.Refuse("url", "this is not a URL", "write https://HOST/PATH or file:///PATH")
+	case strings.ContainsFunc(r.url, func(c rune) bool { return unicode.IsSpace(c) || unicode.IsControl(c) }):
+		b.Refuse("url", "the URL has a space in it", "write suites and components as properties, and a space as %20")
+	case credentials().MatchString(r.url):
+		b.Refuse("url", "every user could read the password in this URL", "put it into a file in /etc/apt/auth.conf.d or /etc/dnf/vars")
+	case strings.HasSuffix(r.url, ".repo"):
+		b.Refuse("url", "this is a file that describes a repository", "write its baseurl as url, and its gpgkey as key")
+	}
+}
+
+func (r *repository) checkSuites(b *model.Body) {
+	isFlat := slices.ContainsFunc(r.suites, isDirectory)
+	switch property := r.findAptProperty(); {
+	case r.provider == dnf && property != "":
+		b.Refuse(property, "dnf has no "+property, "leave it out")
+	case isFlat && len(r.components) > 0:
+		b.Refuse("components", "a flat repository has no components", "leave it out, or write suites without a slash at the end")
+	case isFlat && slices.ContainsFunc(r.suites, func(suite string) bool { return !isDirectory(suite) }):
+		b.Refuse("suites", "a directory cannot stand beside a suite", "declare two repositories")
+	}
+}
+
+// claim declares the objects. Which package manager the machine has is not known yet.
+func (r *repository) claim(b *model.Body) {
+	b.Owns("repository", model.RepositoryObject(r.id), model.Whole)
+	b.Provides(model.RepositoryObject(""))
+	for _, manager := range []string{apt, dnf} {
+		if r.provider != "" && r.provider != manager {
+			continue
+		}
+		at := placesOf(manager, r.id)
+		for _, file := range []string{at.source, at.keyring} {
+			b.Owns("repository", model.PathObject(file), model.Whole)
+			b.Needs(model.PathObject(path.Dir(file)))
+		}
+	}
+}
+
+// decodeKey reads key, fingerprint and checksum. It returns nil without a key.
+func (m *machine) decodeKey(b *model.Body) *key {
+	v, ok := b.Values["key"]
+	if !ok {
+		for _, property := range []string{"fingerprint", "checksum"} {
+			if b.Has(property) {
+				b.Refuse(property, "there is no key to compare with it", "set key to a file or an https URL")
+			}
+		}
+		return nil
+	}
+	k := &key{fingerprints: decodeFingerprints(b)}
+	if b.Has("checksum") {
+		var err error
+		if k.checksum, err = download.ParseChecksum(b.Text("checksum")); err != nil {
+			b.Refuse("checksum", err.Error(), model.SuggestionOf(err))
+		}
+	}
+	if !strings.Contains(v.Text, "://") {
+		k.path, _ = b.ResolvePath("key", v)
+		b.ReadPath(k.path)
+		return k
+	}
+	k.url = v.Text
+	switch err := m.Download.Check(k.url); {
+	case err != nil:
+		b.Refuse("key", err.Error(), "write https://HOST/PATH, or the path of a file")
+	case !strings.HasPrefix(k.url, "https://") && !isLoopback(k.url):
+		b.Refuse("key", "a key is downloaded over https only", "write https://HOST/PATH, or the path of a file")
+	case len(b.Each("fingerprint")) == 0 && !b.Has("checksum"):
+		b.Refuse("key", "a key from a URL needs fingerprint or checksum", "add the fingerprint that the vendor publishes")
+	}
+	return k
+}
+
+func decodeFingerprints(b *model.Body) (all []string) {
+	for _, v := range b.Each("fingerprint") {
+		text := strings.TrimPrefix(strings.ToUpper(strings.Join(strings.Fields(v.Text), "")), "0X")
+		if !fingerprint().MatchString(text) {
+			b.RefuseAt(v.Pos, "fingerprint", fmt.Sprintf("%q is not a whole fingerprint", v.Text), "write all 40 hexadecimal digits, as gpg --show-keys prints them")
+		}
+		all = append(all, text)
+	}
+	return all
+}
+
+// isLoopback reports whether a URL leads to a server on this machine.
+func isLoopback(text string) bool {
+	u, err := url.Parse(text)
+	if err != nil || u.Scheme != "http" {
+		return false
+	}
+	address, _ := netip.ParseAddr(u.Hostname()) // the zero address is not a loopback
+	return u.Hostname() == "localhost" || address.IsLoopback()
+}

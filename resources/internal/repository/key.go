@@ -1,0 +1,121 @@
+package repository
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model/download"
+)
+
+// maxKey is the size in bytes of the largest file of keys that is downloaded.
+const maxKey = 8 << 20
+
+// key is the declared signing key.
+type key struct {
+	path, url    string // one of them is ""
+	fingerprints []string
+	checksum     download.Checksum
+}
+
+// String names the key in messages.
+func (k *key) String() string {
+	if k.path != "" {
+		return k.path
+	}
+	return download.Request{URL: k.url}.Address()
+}
+
+// makeKeyring returns the keyring for the content of the key's file, or why that does not match.
+func (k *key) makeKeyring(content []byte) (string, error) {
+	sum := k.checksum.New()
+	sum.Write(content)
+	if err := k.checksum.Verify(k.checksum.Of(sum)); err != nil {
+		return "", err
+	}
+	keys, err := parseKeys(content)
+	if err != nil {
+		return "", err
+	}
+	if err := k.verify(keys); err != nil {
+		return "", err
+	}
+	return armor(keys, k.seal(keys)), nil
+}
+
+// verify returns an error for a key whose fingerprint is not declared: the package manager trusts
+// every key of a keyring.
+func (k *key) verify(keys []publicKey) error {
+	var others []string
+	for _, found := range keys {
+		if len(k.fingerprints) > 0 && !slices.Contains(k.fingerprints, found.fingerprint) {
+			others = append(others, found.fingerprint)
+		}
+	}
+	switch len(others) {
+	case 0:
+		return nil
+	case len(keys):
+		return fmt.Errorf("the fingerprint is %s, not %s: nothing was changed", strings.Join(others, " and "), strings.Join(k.fingerprints, " or "))
+	}
+	return fmt.Errorf("it also holds %s: add each key that you trust to fingerprint", strings.Join(others, " and "))
+}
+
+// seal returns the comment of a keyring. It ties the keys to the declaration that they were
+// downloaded for, so that a later run needs no network to see that both still agree.
+func (k *key) seal(keys []publicKey) string {
+	sum := sha256.New()
+	if k.url != "" {
+		sum.Write([]byte(k.String() + "\x00" + k.checksum.String() + "\x00"))
+	}
+	for _, found := range keys {
+		sum.Write(found.packets)
+	}
+	return fmt.Sprintf("written by settle, seal %x", sum.Sum(nil)[:16])
+}
+
+// isInstalled reports whether a keyring is the result of an earlier download of the key.
+func (k *key) isInstalled(keyring string) bool {
+	keys, err := parseKeys([]byte(keyring))
+	return err == nil && k.verify(keys) == nil && keyring == armor(keys, k.seal(keys))
+}
+
+// fetch downloads the key, and returns its keyring.
+func (k *key) fetch(ctx context.Context, get download.Functions, hidden bool) (string, error) {
+	var content boundedBuffer
+	request := download.Request{URL: k.url}
+	_, err := get.Get(ctx, request, &content)
+	keyring := ""
+	if err == nil {
+		if keyring, err = k.makeKeyring(content.data.Bytes()); err != nil {
+			err = fmt.Errorf("key %s: %w", k, err)
+		}
+	}
+	if hidden {
+		err = request.HideURL(err)
+	}
+	return keyring, err
+}
+
+// boundedBuffer takes at most maxKey bytes.
+type boundedBuffer struct{ data bytes.Buffer }
+
+func (b *boundedBuffer) Write(p []byte) (int, error) {
+	if b.data.Len()+len(p) > maxKey {
+		return 0, errors.New("it is too large for a key")
+	}
+	return b.data.Write(p)
+}
+
+// listFingerprints returns the fingerprints in a keyring, none for a damaged one.
+func listFingerprints(keyring string) (all []string) {
+	keys, _ := parseKeys([]byte(keyring))
+	for _, found := range keys {
+		all = append(all, found.fingerprint)
+	}
+	return all
+}

@@ -1,0 +1,43 @@
+package repository
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// leftover is the removal of a repository that settle has added, and that no resource declares
+// any more.
+type leftover struct {
+	*repository
+	proofs []string
+}
+
+func (m *machine) remove(l model.Leftover) model.Spec {
+	r := &repository{machine: m, entry: entry{id: l.Name}, absent: true, backsUp: m.BackupDir != ""}
+	if len(l.Proofs) > 0 {
+		r.provider, _, _ = strings.Cut(l.Proofs[len(l.Proofs)-1], " ")
+	}
+	return leftover{r, l.Proofs}
+}
+
+// Check keeps a repository whose file is not as settle wrote it.
+func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	s, err := l.compare(ask.Ahead)
+	if err != nil {
+		return model.Decision{}, err
+	}
+	if s.source.Exists && !slices.Contains(l.proofs, l.prove(s.manager, s.source.Text)) {
+		return model.Decision{Keep: s.source.Path + " was changed since settle wrote it"}, nil
+	}
+	d, err := l.repository.Check(ctx, ask)
+	if d.Act { // the URL may hold a secret that the manifest no longer names
+		d.Diff = "- " + s.source.Path + "\n"
+		if s.keyring.Exists {
+			d.Diff += "- " + s.keyring.Path + "\n"
+		}
+	}
+	return d, err
+}

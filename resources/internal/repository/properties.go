@@ -1,0 +1,61 @@
+package repository
+
+import "github.com/settle-cm/settle/model"
+
+const example = `- docker:
+    url: https://download.docker.com/linux/debian
+    components: stable
+    key: https://download.docker.com/linux/debian/gpg
+    fingerprint: 9DC8 5822 9FC7 DD38 854A E2D8 8D81 803C 0EBF CD88
+- backports: {url: http://deb.debian.org/debian, suites: bookworm-backports}`
+
+const more = `With apt it writes /etc/apt/sources.list.d/NAME.sources, and the key to /etc/apt/keyrings/settle-NAME.asc, where it serves this repository alone. With dnf it writes /etc/yum.repos.d/NAME.repo with gpgcheck, and /etc/pki/rpm-gpg/settle-NAME.asc. A key that does not match is a failure, and nothing is written.
+
+Packages wait for the repositories of the manifest, and update the index before they install. A package that a repository requires, such as ca-certificates, goes first.`
+
+var properties = []model.Property{
+	{
+		Name: "repository", Kind: model.Line, Default: "the name", Meaning: "the name of its files, and with dnf its id",
+		Example: "docker",
+	},
+	{
+		Name: "ensure", Kind: model.Choice, Choices: []string{"present", "absent"}, Default: "present", Meaning: "present, or absent: its two files are removed",
+		More:    `Packages from the repository stay installed, and so does a key that dnf has imported.`,
+		Example: "absent",
+	},
+	{
+		Name: "url", Kind: model.Line, Meaning: "where the repository is: with apt the directory above dists, with dnf the one above repodata",
+		More:    `dnf replaces $releasever and $basearch in it.`,
+		Example: "https://download.docker.com/linux/debian",
+	},
+	{
+		Name: "suites", Kind: model.Lines, Default: "the codename of the release", Meaning: "apt only: the suites, or a directory such as ./ for a flat repository",
+		Example: "stable",
+	},
+	{
+		Name: "components", Kind: model.Lines, Default: "main", Meaning: "apt only: the components",
+		Example: "[main, contrib]",
+	},
+	{
+		Name: "architectures", Kind: model.Lines, Default: "those of the machine", Meaning: "apt only: the architectures to read",
+		Example: "amd64",
+	},
+	{
+		Name: "key", Kind: model.Line, Default: "the keys that the system trusts", Meaning: "the OpenPGP key that signs it: a file, or an https URL",
+		More:    `The key may be binary or in ASCII armor. A URL needs fingerprint or checksum. settle downloads it only when the keyring is missing or was changed, or when the declaration has changed; a plan downloads nothing. To fetch a key whose validity was extended, remove the keyring.`,
+		Example: "https://download.docker.com/linux/debian/gpg",
+	},
+	{
+		Name: "fingerprint", Kind: model.Lines, Meaning: "the whole fingerprint of the key; a list when the file has several keys",
+		More:    `gpg --show-keys FILE prints it. Spaces do not count. Every key in the file must be named.`,
+		Example: "9DC858229FC7DD38854AE2D88D81803C0EBFCD88",
+	},
+	{
+		Name: "checksum", Kind: model.Line, Meaning: "of the file of the key: sha256:HEX or sha512:HEX",
+		Example: "sha256:1500c1f56fa9e26b9b8f42452a553675796ade0807cdce11975eb98170b3a570",
+	},
+	{
+		Name: "provider", Kind: model.Choice, Choices: []string{apt, dnf}, Default: "detected automatically", Meaning: "the package manager",
+		Example: "apt",
+	},
+}

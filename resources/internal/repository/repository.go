@@ -1,0 +1,98 @@
+// Package repository is the resource type for a package repository of apt or dnf: one file
+// that names it, and one keyring that serves it alone.
+package repository
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
+)
+
+// Options are what the type needs to know of the machine.
+type Options struct {
+	Detect   func() string // the package manager: apt, dnf, or "" without one
+	Codename func() string // of the release, "" without one
+	// CheckSource returns an error when apt could not read its sources with this text in the
+	// file at a path.
+	CheckSource func(ctx context.Context, path, text string) error
+}
+
+// machine is what all repositories of a run share.
+type machine struct {
+	*kit.Env
+	Options
+}
+
+// Type returns the repository type.
+func Type(env *kit.Env, opts Options) model.Type {
+	opts.Detect = sync.OnceValue(opts.Detect)
+	m := &machine{env, opts}
+	return model.Type{
+		Name:       "repository",
+		Meaning:    "a package repository of apt or dnf, with its signing key",
+		More:       more,
+		Example:    example,
+		Properties: properties,
+		Decode:     m.decode,
+		Remove:     m.remove,
+	}
+}
+
+// repository is one resource as declared.
+type repository struct {
+	*machine
+	entry
+	provider  string // "" is detected
+	absent    bool
+	sensitive bool
+	backsUp   bool // removed files go to the backup of the run
+	key       *key // nil: the keys that the system trusts
+	timeout   time.Duration
+}
+
+// About returns the facts that are known without reading the machine.
+func (r *repository) About() model.About {
+	about := model.About{Independent: true}
+	if r.key != nil && r.key.path != "" {
+		about.Inputs, about.Sources = []string{r.key.path}, []string{r.key.path}
+	}
+	return about
+}
+
+// manager returns the name of the package manager that the repository is for.
+func (r *repository) manager() (string, error) {
+	name := r.provider
+	if name == "" {
+		name = r.Detect()
+	}
+	switch property := r.findAptProperty(); {
+	case name == "":
+		return "", errors.New("neither apt nor dnf is installed")
+	case name == dnf && property != "":
+		return "", fmt.Errorf("dnf has no %s: leave it out", property)
+	}
+	return name, nil
+}
+
+// text returns the content of the file that names the repository.
+func (r *repository) text(manager string) (string, error) {
+	e, keyring := r.entry, ""
+	if r.key != nil {
+		keyring = placesOf(manager, r.id).keyring
+	}
+	if manager == dnf {
+		return e.formatRepo(keyring), nil
+	}
+	if len(e.suites) == 0 {
+		e.suites = []string{r.Codename()}
+	}
+	if e.suites[0] == "" {
+		return "", errors.New("/etc/os-release names no codename: set suites")
+	}
+	return e.formatDeb822(keyring), nil
+}

@@ -1,0 +1,67 @@
+package resources
+
+import (
+	"context"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/packages"
+	"github.com/settle-cm/settle/providers/apt"
+	"github.com/settle-cm/settle/providers/dnf"
+	"github.com/settle-cm/settle/providers/facts"
+	"github.com/settle-cm/settle/providers/system"
+	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/repository"
+	pkg "github.com/settle-cm/settle/resources/package"
+)
+
+// packageManagers joins the package type to the package managers.
+func packageManagers(env *kit.Env) pkg.Options {
+	a := newApt(env)
+	d := dnf.Manager{
+		Programs: packages.Programs{Run: env.Run, Command: env.System, Explain: dnf.FirstError},
+		Holder:   system.LockHolder, Process: system.DescribeProcess, Files: system.Stamp,
+	}
+	return pkg.Options{
+		Managers: map[string]pkg.Manager{
+			"apt": {
+				Name: "apt", Own: "dpkg", HoldWith: "apt-mark hold", UnholdWith: "apt-mark unhold", Conffiles: true,
+				SplitName: apt.SplitName, Compare: apt.Compare, Matches: apt.Matches, Warnings: apt.Warnings,
+				Stamp: a.Stamp, Table: a.Table, Offers: a.Offers, Simulate: a.Simulate, Apply: a.Apply,
+				Interrupted: a.Interrupted, Repair: a.Repair, Update: a.Update, IndexTime: a.IndexTime, IndexStamp: a.IndexStamp,
+				Hold: a.Hold, LockHolder: a.LockHolder, IsLocked: a.IsLocked,
+				Sources: []string{"/etc/apt/sources.list", "/etc/apt/sources.list.d"}, ChangedSources: a.ChangedSources,
+				Suffix: ".deb", Inspect: a.Inspect, JoinName: apt.JoinName, Suites: true,
+				Automatic: a.Automatic, MarksStamp: a.MarksStamp, MarkManual: a.MarkManual,
+			},
+			"dnf": {
+				Name: "dnf", Own: "rpm", HoldWith: "dnf versionlock add", UnholdWith: "dnf versionlock delete",
+				SplitName: dnf.SplitName, Compare: dnf.Compare, Matches: dnf.Matches, Warnings: dnf.Warnings,
+				Stamp: d.Stamp, Table: d.Table, Offers: d.Offers, Simulate: d.Simulate, Apply: d.Apply,
+				Interrupted: d.Interrupted, Repair: d.Repair, Update: d.Update, IndexTime: d.IndexTime, IndexStamp: d.IndexStamp,
+				Hold: d.Hold, LockHolder: d.LockHolder, IsLocked: d.IsLocked,
+				Sources: []string{"/etc/yum.repos.d"}, ChangedSources: d.ChangedSources,
+				Suffix: ".rpm", Inspect: d.Inspect, JoinName: dnf.JoinName, Multilib: true, QueriesLock: true,
+				Automatic: d.Automatic, MarksStamp: d.MarksStamp, MarkManual: d.MarkManual,
+			},
+		},
+		Detect: detectPackageManager,
+		Root:   env.Root, Download: env.Download, Now: time.Now,
+	}
+}
+
+// repositories returns the repository type.
+func repositories(env *kit.Env) model.Type {
+	return repository.Type(env, repository.Options{Detect: detectPackageManager, Codename: facts.Codename, CheckSource: newApt(env).CheckSource})
+}
+
+func newApt(env *kit.Env) apt.Manager {
+	return apt.Manager{
+		Programs: packages.Programs{Run: env.Run, Command: env.System, Explain: apt.FirstError},
+		Holder:   system.LockHolder, Files: system.Stamp,
+	}
+}
+
+func detectPackageManager() string {
+	return system.PackageManager(facts.Family(context.Background())) //nolint:forbidigo // it reads one file
+}
