@@ -8,6 +8,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
+// anyRepository is the object that every repository provides and every package needs.
+var anyRepository = model.RepositoryObject("")
+
 // claims returns the claims of all resources, each with the index of its resource.
 func claims(in entry.Entries) iter.Seq2[int, *model.Claim] {
 	return func(yield func(int, *model.Claim) bool) {

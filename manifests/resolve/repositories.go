@@ -5,9 +5,6 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// anyRepository is what every repository provides and every package needs.
-var anyRepository = model.RepositoryObject("")
-
 // addRepositories makes packages wait for all repositories. A package that one of them depends
 // on, over any edges, waits for none: it may be what makes the others readable, such as the
 // certificates. So these edges come last, and close no cycle.

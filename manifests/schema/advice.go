@@ -22,7 +22,7 @@ var typeAdvice = map[string]string{
 	"replace":        "use line with match for whole lines, or block for several",
 	"authorized_key": "use user with ssh_keys, the list of all its keys; to add one key beside others, use line",
 	"module":         "use exec, such as command: pip install NAME, unless: pip show NAME",
-	"repository":     "use file below /etc/apt/sources.list.d, and a package that requires it",
+	"apt_key":        "use repository with key and fingerprint: its key serves that repository alone",
 }
 
 // typesElsewhere are the names of types in other tools, by the key of typeAdvice.
@@ -33,7 +33,7 @@ var typesElsewhere = map[string]string{
 	"docker": "container", "docker_container": "container", "podman_container": "container", "docker_image": "container",
 	"ssh_authorized_key": "authorized_key", "authorized_keys": "authorized_key", "ssh_auth": "authorized_key", "ssh_key": "authorized_key", "ssh_keys": "authorized_key",
 	"pip": "module", "npm": "module", "gem": "module", "cpan": "module",
-	"apt_repository": "repository", "yum_repository": "repository", "yumrepo": "repository", "repo": "repository",
+	"rpm_key": "apt_key",
 }
 
 // adviseType returns what to write instead of a type of another tool, or "".
@@ -70,6 +70,18 @@ var propertyAdvice = []struct{ types, words, advice string }{
 	{"user", "move_home", "settle moves no files: use exec before the user"},
 	{"group", "id", "gid"},
 	{"group", "members users addusers", "name the group under groups of each user"},
+	{"package", "deb rpm file", "source"},
+	{"package", "default_release release suite", "write the package as NAME/SUITE"},
+	{"repository", "uris baseurl location", "url"},
+	{"repository", "repo", "write the parts of the line as url, suites and components"},
+	{"repository", "suite release distribution dist codename", "suites"},
+	{"repository", "repos comps", "components"},
+	{"repository", "arch architecture", "architectures"},
+	{"repository", "signed_by gpgkey gpg_key key_url keyring", "key"},
+	{"repository", "keyid key_id", "fingerprint"},
+	{"repository", "filename file", "repository"},
+	{"repository", "update_cache refresh", "leave it out: a package updates the index when the sources have changed"},
+	{"repository", "gpgcheck trusted", "settle always has signatures checked; declare an unsigned source with file"},
 	{"line", "regexp regex pattern search_string", "match"},
 	{"line", "content text value", "line"},
 	{"line", "option setting key", "write the whole setting as line, and a match for its key"},

@@ -66,6 +66,7 @@ var typeSynonyms = newSynonyms(map[string]string{
 	"systemd": "service", "systemd_service": "service", "systemd_unit": "service", "daemon": "service", "openrc": "service",
 	"unarchive": "archive", "extracted": "archive", "tarball": "archive", "tar": "archive", "download": "file", "get_url": "file", "uri": "file", "remote_file": "file",
 	"users": "user", "useradd": "user", "account": "user", "groups": "group", "groupadd": "group",
+	"apt_repository": "repository", "deb822_repository": "repository", "yum_repository": "repository", "yumrepo": "repository", "pkgrepo": "repository", "repo": "repository",
 	"lineinfile": "line", "file_line": "line", "lines": "line", "blockinfile": "block", "blockreplace": "block",
 })
 

@@ -66,8 +66,8 @@ func (Manager) ChangedSources() []packages.Source {
 	return record.Changed(sources.ChangeTime(listsDir))
 }
 
-// IndexTime returns when the package index was last read successfully, the zero time when
-// there is none.
+// IndexTime returns when the package index was last read successfully, the zero time
+// without an index.
 func (Manager) IndexTime() time.Time {
 	info, err := os.Stat(listsDir)
 	if err != nil || len(listFiles()) == 0 {

@@ -100,8 +100,8 @@ var (
 	disabled = model.Pattern(`(?i)^enabled\s*=\s*(0|no|false|off)$`)
 )
 
-// IndexTime returns when the package index was last read successfully, the zero time when
-// there is none.
+// IndexTime returns when the package index was last read successfully, the zero time
+// without an index.
 func (Manager) IndexTime() time.Time {
 	newest := checkTime("*")
 	switch last, failedSince := record.Time(); {

@@ -69,6 +69,9 @@ func (r *resource) findBatch(ctx context.Context, db *database, v view, peers []
 	if at < 0 || all.alone[r] || !transacts(v.needs) || !r.isPlain(m, v) || m.Interrupted() || len(brokenNames(v.table)) > 0 {
 		return nil
 	}
+	if all.of == nil {
+		all.of, all.alone = map[*resource]*batch{}, map[*resource]bool{}
+	}
 	stamp := m.Stamp() + m.IndexStamp()
 	if b := all.of[r]; b != nil && b.stamp == stamp {
 		return b

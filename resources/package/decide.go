@@ -3,6 +3,7 @@ package pkg
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -330,4 +331,21 @@ func reasons(needs []need) string {
 		texts = append(texts, n.reason)
 	}
 	return strings.Join(texts, "; ") // a text may have a comma itself
+}
+
+// brokenNames returns the names of the packages that are half-way.
+func brokenNames(table packages.Table) []string {
+	var names []string
+	for _, name := range slices.Sorted(maps.Keys(table)) {
+		if slices.ContainsFunc(table[name], func(p packages.Package) bool { return p.State == packages.Broken }) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// equal reports whether two states of the database are the same. A program that says
+// that it changed something is not believed: only a difference refreshes subscribers.
+func equal(a, b packages.Table) bool {
+	return maps.EqualFunc(a, b, func(x, y []packages.Package) bool { return slices.Equal(x, y) })
 }

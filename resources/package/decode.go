@@ -5,13 +5,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/spelling"
 )
-
-const defaultLockTimeout = 5 * time.Minute
 
 // versionText matches what may stand for a version, patterns included.
 var versionText = model.Pattern(`^[A-Za-z0-9._+:~^*?-]+$`)

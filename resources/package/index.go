@@ -18,7 +18,7 @@ const (
 	olderThanSet             // than the duration of update
 )
 
-// indexState is what is known of a package index.
+// indexState is the age of a package index, and whether that will do.
 type indexState struct {
 	time  time.Time // of the last successful update; zero without an index
 	stale staleness
@@ -52,7 +52,7 @@ type updatePolicy struct {
 	maxAge time.Duration // 0 for auto
 }
 
-// indexUse is what a resource wants of the index.
+// indexUse says how a resource depends on the index.
 type indexUse struct {
 	latest, installs, isDue bool
 }
@@ -73,7 +73,7 @@ func (p updatePolicy) judge(use indexUse, age time.Duration, changed, updated bo
 	return current
 }
 
-// updates is what a run has done to an index. Each cause leads to one update at most.
+// updates records the updates of an index in one run. Each cause leads to one update at most.
 type updates struct {
 	done      bool   // for any cause
 	sources   string // the changed sources that the last one has left unread

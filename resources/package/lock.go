@@ -17,11 +17,12 @@ const (
 
 // waiter waits for other package managers, for one lock_timeout in all.
 type waiter struct {
-	manager Manager
-	stage   model.Stage
-	now     func() time.Time
-	limit   time.Duration
-	waited  time.Duration
+	findHolder func() (string, error)
+	isLocked   func(error) bool
+	stage      model.Stage
+	now        func() time.Time
+	limit      time.Duration
+	waited     time.Duration
 }
 
 // awaitLock waits until no other package manager runs, and reports whether one did.
@@ -29,7 +30,7 @@ func (w *waiter) awaitLock(ctx context.Context) (found bool, err error) {
 	start := w.now()
 	defer func() { w.waited += w.now().Sub(start) }()
 	for ; ; found = true {
-		holder, err := w.manager.LockHolder()
+		holder, err := w.findHolder()
 		if err != nil || holder == "" {
 			return found, err
 		}
@@ -52,7 +53,7 @@ func (w *waiter) awaitLock(ctx context.Context) (found bool, err error) {
 func (w *waiter) patiently(ctx context.Context, work func() error) error {
 	for races := 1; ; {
 		err := work()
-		if err == nil || ctx.Err() != nil || !w.manager.IsLocked(err) {
+		if err == nil || ctx.Err() != nil || !w.isLocked(err) {
 			return err
 		}
 		switch found, waitErr := w.awaitLock(ctx); {

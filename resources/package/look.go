@@ -24,6 +24,9 @@ func (v *view) isClear() bool {
 	return v.unknown == nil && v.blind == "" && v.index.stale != sourcesChanged
 }
 
+// isFinal reports whether Run will find the same transaction.
+func (v *view) isFinal() bool { return v.isClear() && v.index.stale == current }
+
 // moment is what the walk knows when a resource looks.
 type moment struct {
 	acted         int  // as in model.Ask, or unknown
@@ -142,105 +145,5 @@ func (m *machine) listChoices(manager Manager, table packages.Table) []string {
 		}
 		return true
 	})
-	return names
-}
-
-// bind returns the resource with what only the machine or the memory can tell: the package in
-// its source, and which suites are satisfied. file is the source, "" while it is not downloaded.
-// The result has no target when the source is unknown.
-func (r *resource) bind(ctx context.Context, db *database, mem *memory, file string) (*resource, error) {
-	if !r.needsBinding() {
-		return r, nil
-	}
-	bound := *r
-	bound.targets = slices.Clone(r.targets)
-	for i, t := range bound.targets {
-		bound.targets[i].taken = mem.Suites[t.key()]
-	}
-	if r.source == nil {
-		return &bound, nil
-	}
-	m := db.manager
-	p, err := r.source.identify(ctx, m, file, mem.Source)
-	if bound.targets = nil; err != nil || p.Name == "" {
-		return &bound, err
-	}
-	if p.Checksum != "" {
-		mem.Source = p
-	}
-	table, err := db.read(ctx, unknown)
-	t := target{name: p.Name, version: p.Version, isFile: true, file: file}
-	if foreign(m, table, p.Arch) != "" && len(table[m.Own]) > 0 {
-		t.name = m.JoinName(p.Name, p.Arch)
-	}
-	bound.targets = []target{t}
-	switch d := r.machine.findDeclaration(t.name); {
-	case len(r.targets) > 0 && !r.names(m, p.Name):
-		err = fmt.Errorf("%s holds the package %s, not %s: correct package, or leave it out", r.source, p.Name, r.targets[0].name)
-	case d != nil && (d.ensure == "latest" || !d.accepts(m, p.Version)):
-		err = fmt.Errorf("%s holds %s %s, which %s at %s:%d declares %s: change one of the declarations", r.source, p.Name, p.Version, d.ref, d.pos.File, d.pos.Line, d.ensure)
-	}
-	return &bound, err
-}
-
-// needsBinding reports whether the resource has a source or names a suite.
-func (r *resource) needsBinding() bool {
-	return r.source != nil || slices.ContainsFunc(r.targets, func(t target) bool { return t.suite != "" })
-}
-
-// rememberSuites notes the versions that satisfy NAME/SUITE, so that present does not follow
-// every later version of the suite.
-func (r *resource) rememberSuites(m Manager, table packages.Table, mem *memory) {
-	mem.Suites = nil
-	for _, t := range r.targets {
-		if t.suite == "" {
-			continue
-		}
-		if mem.Suites == nil {
-			mem.Suites = map[string]string{}
-		}
-		mem.Suites[t.key()] = best(m, find(m, table, t.name), "").Version
-	}
-}
-
-// listAutomatic returns the declared packages that are installed, but marked as dependencies.
-// When there are none, the memory gets what spares the next run the question.
-func (r *resource) listAutomatic(ctx context.Context, db *database, table packages.Table, mem *memory) (names []string, err error) {
-	m := db.manager
-	if r.removes() || m.Automatic == nil || !r.machine.Root || m.QueriesLock && mem.Marks == sumMarks(m.MarksStamp(), r.targetNames()) {
-		return nil, nil
-	}
-	for _, t := range r.targets {
-		p := best(m, find(m, table, t.name), "")
-		if p.State < packages.Broken {
-			continue
-		}
-		automatic, err := db.readMarks(ctx)
-		if err != nil {
-			return nil, err
-		}
-		if slices.ContainsFunc(automatic[p.Name], func(a packages.Package) bool { return foreign(m, table, a.Arch) == foreign(m, table, p.Arch) }) {
-			names = append(names, t.name)
-		}
-	}
-	if len(names) == 0 {
-		r.rememberMarks(m, mem)
-	}
-	return names, nil
-}
-
-// rememberMarks notes that no declared package is marked as a dependency now.
-func (r *resource) rememberMarks(m Manager, mem *memory) {
-	if m.QueriesLock && m.MarksStamp != nil && !r.removes() {
-		mem.Marks = sumMarks(m.MarksStamp(), r.targetNames())
-	}
-}
-
-// targetNames returns the declared names, without versions.
-func (r *resource) targetNames() []string {
-	names := make([]string, len(r.targets))
-	for i, t := range r.targets {
-		names[i] = t.name
-	}
 	return names
 }

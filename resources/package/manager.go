@@ -33,19 +33,32 @@ type Manager struct {
 	Hold        func(ctx context.Context, hold bool, names []string, stage model.Stage) (model.Exit, error)
 	LockHolder  func() (string, error)
 	IsLocked    func(error) bool // whether an error of Apply says that another manager runs
+	Index
+	Files
+	Marks
+}
 
-	// The rest is optional.
+// Index holds the optional facts about the index of a package manager.
+type Index struct {
 	Sources        []string                 // the files and directories that name repositories
 	ChangedSources func() []packages.Source // those that the index lacks
-	Suffix         string                   // of a file that holds a package
-	Inspect        func(ctx context.Context, path string) (packages.Package, error)
-	JoinName       func(base, arch string) string                // needed with Inspect and Multilib
-	Multilib       bool                                          // in a removal, a name without an architecture means every one
-	Suites         bool                                          // it takes NAME/SUITE
-	QueriesLock    bool                                          // its queries start the manager itself, which is slow and waits for locks
-	Automatic      func(context.Context) (packages.Table, error) // the packages that are marked as dependencies
-	MarksStamp     func() string                                 // changes whenever Automatic may answer otherwise
-	MarkManual     func(ctx context.Context, names []string, stage model.Stage) (model.Exit, error)
+	Suites         bool                     // it takes NAME/SUITE
+	QueriesLock    bool                     // its queries start the manager itself, which is slow and waits for locks
+}
+
+// Files holds the optional functions for files of packages, and for their architectures.
+type Files struct {
+	Suffix   string // of a file that holds a package
+	Inspect  func(ctx context.Context, path string) (packages.Package, error)
+	JoinName func(base, arch string) string // needed with Inspect and Multilib
+	Multilib bool                           // in a removal, a name without an architecture means every one
+}
+
+// Marks holds the optional functions for packages that are marked as dependencies.
+type Marks struct {
+	Automatic  func(context.Context) (packages.Table, error)
+	MarksStamp func() string // changes whenever Automatic may answer otherwise
+	MarkManual func(ctx context.Context, names []string, stage model.Stage) (model.Exit, error)
 }
 
 // Options are what the type needs from the program around it.

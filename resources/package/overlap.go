@@ -31,7 +31,7 @@ func (r *resource) listOverlapping(m Manager, table packages.Table, changes func
 // transaction is unknown, it may install every package that is missing.
 func (r *resource) listServed(m Manager, v view, t transaction) (ids []string) {
 	changes := func(name string) bool {
-		if (!v.isClear() || v.index.stale != current) && !r.removes() && best(m, find(m, v.table, name), "").State < packages.Broken {
+		if !v.isFinal() && !r.removes() && best(m, find(m, v.table, name), "").State < packages.Broken {
 			return true
 		}
 		base, _ := m.SplitName(name)

@@ -12,7 +12,6 @@ import (
 // Type returns the package type.
 func Type(opts Options) model.Type {
 	m := &machine{Options: opts, turn: make(chan struct{}, 1), databases: map[string]*database{}}
-	m.batches.of, m.batches.alone = map[*resource]*batch{}, map[*resource]bool{}
 	for name, manager := range opts.Managers {
 		m.databases[name] = &database{manager: manager}
 	}

@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/packages"
 )
+
+const defaultLockTimeout = 5 * time.Minute
 
 var errNoManager = errors.New("no package manager is installed here that settle knows (apt, dnf)")
 
@@ -139,11 +142,6 @@ func (r *resource) sourcePath() string {
 	return r.source.path
 }
 
-// awaitsDownload reports whether the bound resource cannot go on without its source.
-func (r *resource) awaitsDownload(needs []need) bool {
-	return r.source != nil && (len(r.targets) == 0 || r.targets[0].file == "" && installs(needs))
-}
-
 // database returns the database of the package manager that handles the resource.
 func (r *resource) database() (*database, error) {
 	name := r.provider
@@ -181,4 +179,18 @@ func (m *machine) isDeclaredRemoval(c packages.Change) bool {
 	d := m.findDeclaration(c.Name)
 	_, isLeaving := m.leaving.Load(c.Name)
 	return c.New == "" && (isLeaving || d != nil && (d.ensure == "absent" || d.ensure == "purged"))
+}
+
+// needsBinding reports whether the resource has a source or names a suite.
+func (r *resource) needsBinding() bool {
+	return r.source != nil || slices.ContainsFunc(r.targets, func(t target) bool { return t.suite != "" })
+}
+
+// targetNames returns the declared names, without versions.
+func (r *resource) targetNames() []string {
+	names := make([]string, len(r.targets))
+	for i, t := range r.targets {
+		names[i] = t.name
+	}
+	return names
 }

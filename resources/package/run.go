@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -50,11 +49,11 @@ func (r *resource) Run(ctx context.Context, stage model.Stage) (model.Effect, er
 		defer cancel()
 		ctx = limited
 	}
-	a := &attempt{r: r, db: db, m: db.manager, mem: parseMemory(stage.LastState)}
-	a.waiter = waiter{manager: a.m, stage: stage, now: r.machine.Now, limit: r.lockTimeout}
+	a := &attempt{db: db, m: db.manager, mem: parseMemory(stage.LastState)}
+	a.waiter = waiter{findHolder: a.m.LockHolder, isLocked: a.m.IsLocked, stage: stage, now: r.machine.Now, limit: r.lockTimeout}
 	_, a.joined = r.machine.findServed(r.ref)
-	downloaded, err := a.bind(ctx)
-	if downloaded != "" {
+	var downloaded string
+	if a.r, downloaded, err = r.bindToAct(ctx, db, &a.mem, stage); downloaded != "" {
 		defer os.RemoveAll(filepath.Dir(downloaded))
 	}
 	var before packages.Table
@@ -64,7 +63,7 @@ func (r *resource) Run(ctx context.Context, stage model.Stage) (model.Effect, er
 	if err != nil {
 		return model.Effect{Again: true}, cmp.Or(context.Cause(ctx), err)
 	}
-	wereManual := a.mem.Marks != "" && a.m.MarksStamp != nil && a.mem.Marks == sumMarks(a.m.MarksStamp(), a.r.targetNames())
+	wereManual := a.r.knowsMarks(a.m, &a.mem)
 	exit, err := a.bring(ctx)
 	if err == nil {
 		err = a.markManual(ctx, before, wereManual)
@@ -74,26 +73,6 @@ func (r *resource) Run(ctx context.Context, stage model.Stage) (model.Effect, er
 	}
 	r.machine.batches.forget()
 	return a.end(ctx, before, exit, err)
-}
-
-// bind binds the resource. It returns the file of a source that it had to download.
-func (a *attempt) bind(ctx context.Context) (downloaded string, err error) {
-	declared := a.r
-	if a.r, err = declared.bind(ctx, a.db, &a.mem, declared.sourcePath()); err != nil || declared.source == nil {
-		return "", err
-	}
-	table, err := a.db.read(ctx, unknown)
-	if err != nil {
-		return "", err
-	}
-	if needs, err := a.r.needs(a.m, table, nil); err != nil || !a.r.awaitsDownload(needs) {
-		return "", err
-	}
-	if downloaded, err = declared.source.fetch(ctx, a.r.machine.Download, a.m.Suffix, a.stage); err != nil {
-		return "", err
-	}
-	a.r, err = declared.bind(ctx, a.db, &a.mem, downloaded)
-	return downloaded, err
 }
 
 // begin waits for the locks and reads the database. It reads after the wait: a package that
@@ -248,17 +227,6 @@ func (a *attempt) repair(ctx context.Context) (view, error) {
 		return v, fmt.Errorf("repair the interrupted package manager: %w", failure)
 	}
 	return v, nil
-}
-
-// brokenNames returns the names of the packages that are half-way.
-func brokenNames(table packages.Table) []string {
-	var names []string
-	for _, name := range slices.Sorted(maps.Keys(table)) {
-		if slices.ContainsFunc(table[name], func(p packages.Package) bool { return p.State == packages.Broken }) {
-			names = append(names, name)
-		}
-	}
-	return names
 }
 
 // refreshIndex updates the index where it lacks a package, or is stale. A source that fails is
@@ -425,10 +393,4 @@ func (a *attempt) verify(table packages.Table) error {
 		return errors.New("the package manager succeeded, but " + reasons(needs))
 	}
 	return nil
-}
-
-// equal reports whether two states of the database are the same. A program that says
-// that it changed something is not believed: only a difference refreshes subscribers.
-func equal(a, b packages.Table) bool {
-	return maps.EqualFunc(a, b, func(x, y []packages.Package) bool { return slices.Equal(x, y) })
 }

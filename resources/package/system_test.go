@@ -40,7 +40,7 @@ build addon 1.0 'Depends: tool\n' '' ''
 build bad 0.9 '' '' ''
 build friend 1.0 'Recommends: mta\n' '' ''
 (cd $repo && dpkg-scanpackages -m . >Packages 2>/dev/null)
-rm -rf /etc/apt/sources.list /etc/apt/sources.list.d/* /var/lib/apt/lists/*
+rm -rf /etc/apt/sources.list /etc/apt/sources.list.d/* /var/lib/apt/lists/* /var/lib/apt/extended_states
 echo "deb [trusted=yes] file:$repo ./" >/etc/apt/sources.list
 rm -f /etc/apt/apt.conf.d/*
 cp /var/lib/dpkg/status /root/status
@@ -144,10 +144,10 @@ func TestPackagesOfApt(t *testing.T) {
 }
 
 func (h *host) testUnknown() {
-	if out, _ := h.settle("plan", "app: {}"); !strings.Contains(out, "app is not installed; apt knows no package app (apply first updates the index of ") {
+	if out, _ := h.settle("plan", "app: {}"); !strings.Contains(out, "app is not installed; apt has no index yet: apply updates it first") {
 		h.t.Errorf("plan says:\n%s", out)
 	}
-	h.fails("apt knows no package app (index of", "app: {update: never}")
+	h.fails("apt knows no package app (there is no index yet)", "app: {update: never}")
 	h.converges("app: {}")
 	h.expect("lib", "1.0 ii")
 	h.fails("apt knows no package nosuch", "nosuch: {}")

@@ -12,9 +12,6 @@ import (
 	"github.com/settle-cm/settle/model/packages"
 )
 
-// diffLimit bounds the lines of a diff.
-const diffLimit = 200
-
 // transaction is a request with the changes that it leads to.
 type transaction struct {
 	request packages.Request
@@ -177,24 +174,4 @@ func exactNames(m Manager, table packages.Table, name string) (names []string) {
 		names = append(names, m.JoinName(p.Name, p.Arch))
 	}
 	return slices.Compact(names)
-}
-
-// listSteps returns a line for each change.
-func listSteps(changes []packages.Change) []string {
-	steps := make([]string, len(changes))
-	for i, c := range changes {
-		steps[i] = c.String()
-		if c.Old == "" && c.New == "" { // of holdChanges
-			steps[i] = c.Name
-		}
-	}
-	return steps
-}
-
-// diff joins steps, a long list cut visibly.
-func diff(steps []string) string {
-	if len(steps) > diffLimit {
-		return fmt.Sprintf("%s\n… and %d more", strings.Join(steps[:diffLimit], "\n"), len(steps)-diffLimit)
-	}
-	return strings.Join(steps, "\n")
 }

@@ -61,7 +61,7 @@ func (r Record) Time() (last time.Time, failedSince bool) {
 	return info.ModTime(), slices.Contains(lines, pending)
 }
 
-// Begin keeps what is known before an update, which destroys the evidence: when the index
+// Begin keeps the facts that an update destroys: when the index
 // was read, and which of the sources it lacks.
 func (r Record) Begin(last time.Time, all, lacking []packages.Source) error {
 	if last.IsZero() {
