@@ -97,7 +97,7 @@ func TestCanariesRunAgainAfterTheirSoak(t *testing.T) {
 	w := newWorld(t, "", "web1", "web2")
 	w.agents("web1", "web2")
 	w.publishWith(step("mkdir once"))
-	w.says("rollout web@2 --sign key --first web1 --soak 1s", exitHalted, "halted: 1 of 1 machines failed: web1", "web1: exec#step failed", "Next: settle-fleet show web1")
+	w.says("rollout web@2 --sign key --first web1 --soak 1s", exitHalted, "halted: 1 of 1 machines failed: web1", "web1: exec#step failed", "use settle-fleet run web1, and repeat settle-fleet rollout web@2")
 	w.says("machines web2", 0, "web@1   ok")
 	w.says("open web@1 --sign key", exitUsage, "web@1 is older than web@2 on web1", "publish --renew web@1")
 	w.says("rollout resume web --sign key", exitUsage, "to try again, use settle-fleet rollout web@2")

@@ -103,7 +103,7 @@ func nextStep(r *release.Rollout, t rollout.Tally) string {
 	again := fmt.Sprintf("settle-fleet rollout %s@%d", r.Name, r.Version)
 	text := "Next: settle-fleet machines shows where each machine stands; then repeat " + again
 	if failed := t[rollout.Failed]; len(failed) > 0 {
-		text = fmt.Sprintf("Next: settle-fleet show %s prints its last run; publish a fixed release, or repair the machine, use settle-fleet run %[1]s, and repeat %s", failed[0], again)
+		text = fmt.Sprintf("Next: publish a fixed release; or repair the machine, use settle-fleet run %s, and repeat %s", failed[0], again)
 	} else if late := slices.Concat(t[rollout.Stopped], t[rollout.Waiting], t[rollout.Soaking], t[rollout.Absent]); len(late) > 0 {
 		text = fmt.Sprintf("Next: check %s (journalctl -u settle-fleet there); then repeat %s", rollout.Names(late), again)
 	}
