@@ -2,6 +2,8 @@ package systemd
 
 import (
 	"context"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -62,6 +64,23 @@ func TestDisableWorksWhereRuntimeIsRefused(t *testing.T) {
 	for _, verb := range []string{"disable", "unmask"} {
 		if text, err := m.Do(t.Context(), model.Stage{}, 0, verb, "no-such.service"); err != nil || text != "Removed /etc/x.\n" {
 			t.Errorf("%s: %q, %v", verb, text, err)
+		}
+	}
+}
+
+// Version 239 names the target of a linked unit as its file, and later ones the link.
+func TestLinkedUnitIsFoundByEitherPath(t *testing.T) {
+	etc, target := t.TempDir(), filepath.Join(t.TempDir(), "x.service")
+	before := directories
+	t.Cleanup(func() { directories = before })
+	directories = append([]string{etc}, before[1:]...)
+	link := filepath.Join(etc, "x.service")
+	if err := os.Symlink(target, link); err != nil {
+		t.Skip(err)
+	}
+	for fragment, want := range map[string]string{link: target, target: target, "/run/systemd/generator/x.service": ""} {
+		if got := findLinked("x.service", fragment); got != want {
+			t.Errorf("%s: %q", fragment, got)
 		}
 	}
 }
