@@ -61,6 +61,36 @@ printf '#!/bin/sh\n/bin/systemctl.real "$@" | sed s/NeedDaemonReload=no/NeedDaem
 	}
 }
 
+// testPrune removes from a manifest a unit that settle made, and one that ran before. A third stays
+// under its alias.
+func (h *host) testPrune() {
+	h.sh(`cd /usr/lib/systemd/system
+for u in earlier renamed; do printf '[Service]\nExecStart=/bin/sleep 1000\n[Install]\nWantedBy=multi-user.target\n' >$u.service; done
+ln -s renamed.service new-name.service; systemctl daemon-reload; systemctl enable -q --now earlier`)
+	const head = "name: pruned\nprune: true\nresources:\n"
+	const first = head + `  - file:
+      - /etc/systemd/system/made.service: {content: "[Service]\nExecStart=/bin/sleep 1000\n[Install]\nWantedBy=multi-user.target\n"}
+  - service: [made: {enable: true, steady: 0}, earlier: {enable: true}, renamed: {steady: 0}]
+`
+	const second = head + "  - service: [new-name: {}]\n"
+	if out, code := h.manifest("apply", first); code != 0 {
+		h.t.Fatalf("exit %d:\n%s", code, out)
+	}
+	before := h.invocation("renamed")
+	out, code := h.manifest("apply", second)
+	h.t.Log(out)
+	if code != 0 || h.invocation("renamed") != before {
+		h.t.Errorf("exit %d, or a declared unit was stopped", code)
+	}
+	h.expect("made", "ActiveState", "inactive")
+	h.expect("made", "LoadState", "not-found")
+	h.expect("earlier", "ActiveState", "active")
+	h.sh("cd /etc/systemd/system/multi-user.target.wants; test ! -L made.service; test -L earlier.service")
+	if out, code := h.manifest("plan --detailed-exitcode", second); code != 0 {
+		h.t.Errorf("the next plan exits %d:\n%s", code, out)
+	}
+}
+
 // testSupervised has services under supervise-daemon, in the root of testOpenRC.
 func (h *host) testSupervised() {
 	h.sh(`cd /etc/init.d

@@ -212,6 +212,7 @@ func TestServices(t *testing.T) {
 		{"Also is undone, unless that unit is declared", (*host).testAlso},
 		{"unit files are loaded without a service", (*host).testUnlisted},
 		{"a need to reload that all units have is no change", (*host).testGlobalNeedReload},
+		{"prune undoes only what settle did", (*host).testPrune},
 		{"a reload of a unit that cannot reload stays owed", (*host).testReloadStaysOwed},
 		{"a refresh is restart, reload, or a start", (*host).testRefresh},
 		{"a plan knows what runs before", (*host).testPlan},
