@@ -3,6 +3,7 @@
 package files
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -41,7 +42,7 @@ func (s *Staging) merge(ctx context.Context, purge bool) (began bool, err error)
 	}
 	defer to.Close()
 	below := &parent{fd: int(to.Fd()), path: s.p.join(s.base)}
-	m := &merging{ctx: ctx, purge: purge, root: Real(below.path), owner: s.owner}
+	m := &merging{ctx: ctx, purge: purge, root: filepath.Join(cmp.Or(s.p.real, s.p.path), s.base), owner: s.owner}
 	if !purge {
 		if err := m.check(from, below); err != nil {
 			return false, err

@@ -20,6 +20,8 @@ type declaration struct {
 	steady    time.Duration
 	provider  string
 	timeout   time.Duration
+
+	isLeftover bool // no resource declares the unit any more
 }
 
 // defaultSteady is how long a unit is watched after a start.

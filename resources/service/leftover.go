@@ -2,7 +2,6 @@ package service
 
 import (
 	"context"
-	"slices"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/units"
@@ -39,13 +38,14 @@ func (s *service) traces(w *work, u units.Unit, m Manager) (list []model.Trace) 
 type leftover struct{ *service }
 
 func (m *machine) remove(l model.Leftover) model.Spec {
-	d := declaration{unit: l.Name, ensure: "stopped"}
+	d := declaration{unit: l.Name, ensure: "stopped", isLeftover: true}
 	if l.Part == partEnabled {
 		d.ensure, d.enable = "any", new(false)
 	}
 	if len(l.Proofs) > 0 {
 		d.provider = l.Proofs[len(l.Proofs)-1]
 	}
+	m.query.add(&d)
 	return leftover{&service{declaration: d, machine: m}}
 }
 
@@ -59,14 +59,13 @@ func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	if d.Traces, d.LastState = nil, ""; err != nil || !d.Act {
 		return d, err
 	}
-	list, err := m.Show(ctx, showTimeout, append(l.machine.query.names(m), m.nameFor(l.unit))...)
-	if err != nil {
-		return d, err
-	}
-	last := len(list) - 1
-	if i := slices.IndexFunc(list[:last], func(u units.Unit) bool { return u.ID == list[last].ID }); i >= 0 {
-		return model.Decision{Keep: "the manifest declares it as " + list[i].Name}, nil
-	}
 	d.Action = model.ActionRemove
-	return d, nil
+	u, err := l.machine.query.look(ctx, m, &l.declaration, ask.Acted)
+	for _, value := range l.machine.declared.Range {
+		other := value.(*service)
+		if known, err := l.machine.query.look(ctx, m, &other.declaration, ask.Acted); err == nil && known.ID == u.ID {
+			return model.Decision{Keep: other.ref.String() + " declares it as " + other.unit}, nil
+		}
+	}
+	return d, err
 }

@@ -34,7 +34,7 @@ type asked struct {
 }
 
 func (d *declaration) asked() asked {
-	return asked{d.unit, d.enable != nil || d.masked != nil}
+	return asked{d.unit, d.enable != nil || d.masked != nil || d.isLeftover}
 }
 
 // add declares a unit, so that the shared query asks about it.
@@ -42,16 +42,6 @@ func (q *query) add(d *declaration) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.declared = append(q.declared, d.asked())
-}
-
-// names returns the declared units, as a manager writes them.
-func (q *query) names(m Manager) (names []string) {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	for _, a := range q.declared {
-		names = append(names, m.nameFor(a.unit))
-	}
-	return names
 }
 
 // look returns the state of a declared unit. acted is Ask.Acted: when it has grown, all

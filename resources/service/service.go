@@ -95,7 +95,7 @@ var errNotRoot = model.NotPermitted(errors.New("changing services needs root"))
 // refuseSecondName returns an error when another resource declares the same unit, under its
 // main name or another one. Each would undo the work of the other.
 func (s *service) refuseSecondName(unit, id string) error {
-	if s.ref == (model.Ref{}) { // a leftover declares nothing
+	if s.isLeftover {
 		return nil
 	}
 	if other, found := s.machine.declared.LoadOrStore(id, s); found && other.(*service).ref != s.ref {

@@ -151,7 +151,7 @@ func (h *host) testOneQuery() {
 	defer h.logCalls()()
 	for _, content := range []string{"1", "1", "2"} {
 		h.sh("rm -f /root/calls")
-		if out, code := h.manifest("apply", withFile("/root/unrelated", content, services)); code != 0 {
+		if out, code := h.manifest("apply", strings.Replace(withFile("/root/unrelated", content, services), "name: ", "name: own-", 1)); code != 0 {
 			h.t.Errorf("exit %d:\n%s", code, out)
 		}
 		if queries := h.sh("cat /root/calls"); queries != "show" {

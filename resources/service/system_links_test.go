@@ -78,9 +78,8 @@ ln -s renamed.service new-name.service; systemctl daemon-reload; systemctl enabl
 	}
 	before := h.invocation("renamed")
 	out, code := h.manifest("apply", second)
-	h.t.Log(out)
-	if code != 0 || h.invocation("renamed") != before {
-		h.t.Errorf("exit %d, or a declared unit was stopped", code)
+	if code != 0 || !strings.Contains(out, " disabled ") || h.invocation("renamed") != before {
+		h.t.Errorf("exit %d, or a declared unit was stopped:\n%s", code, out)
 	}
 	h.expect("made", "ActiveState", "inactive")
 	h.expect("made", "LoadState", "not-found")

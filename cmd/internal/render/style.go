@@ -2,6 +2,7 @@ package render
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -123,11 +124,16 @@ var verbsOf = map[string]map[model.Action]verb{
 	"service": {model.ActionCreate: {"start", "started"}, model.ActionRemove: {"stop", "stopped"}},
 }
 
+func isOfEnsure(c model.Cause) bool { return c.Property == "ensure" }
+
 // verbOf returns the verb for the action of a resource, which is empty for a command.
 func verbOf(o *model.ResourceReport) verb {
 	for _, c := range o.Causes {
 		if c.Kind == model.CauseRefresh && c.To != "" { // restart or reload
 			return verb{c.To, c.To + "ed"}
+		}
+		if c.Property == "enable" && c.To == "disabled" && o.Action == model.ActionRemove && !slices.ContainsFunc(o.Causes, isOfEnsure) {
+			return verb{"disable", "disabled"} // by prune, which stops a unit in a step of its own
 		}
 	}
 	action := shownAction(o)
