@@ -217,7 +217,7 @@ func (m *merging) open(to *parent, name string) (*os.File, error) {
 		return dir, fail("open", path, err)
 	}
 	const advice = ", and a directory in the archive: move it away, or unpack into another directory"
-	w, err := followWay(path)
+	w, _, err := openParent(filepath.Join(path, stagedTree)) // any name below it
 	if errors.Is(err, unix.ENOENT) || errors.Is(err, unix.ENOTDIR) {
 		err = fail("replace", path, errors.New("it is a link that leads to no directory"+advice))
 	}
@@ -225,7 +225,7 @@ func (m *merging) open(to *parent, name string) (*os.File, error) {
 		return nil, err
 	}
 	defer w.close()
-	if !disk.IsWithin(w.path, m.root) {
+	if !disk.IsWithin(cmp.Or(w.real, w.path), m.root) {
 		return nil, fail("replace", path, errors.New("it is a link that leads out of "+m.root+advice))
 	}
 	if err := disk.CheckLinkOwner(path, w.linkOwner, m.owner); err != nil {
