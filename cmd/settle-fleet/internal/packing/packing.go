@@ -148,8 +148,11 @@ func (c *checker) validate(ctx context.Context, m runner.Manifest) error {
 	if err == nil || len(names) == 0 {
 		return err
 	}
-	if err := settle.Validate(ctx, m); err != nil {
-		return fmt.Errorf("%w\nthis was checked with a stand-in for the secret %s: set SETTLE_VAR_%s to check with another value", err, strings.Join(names, ", "), names[0])
+	switch again := settle.Validate(ctx, m); {
+	case again != nil && again.Error() == err.Error():
+		return err // the secrets have no part in it
+	case again != nil:
+		return fmt.Errorf("%w\nthis was checked with a stand-in for the secret %s: set SETTLE_VAR_%s to check with another value", again, strings.Join(names, ", "), names[0])
 	}
 	for _, name := range names {
 		c.warn("the release has no value for the secret %s: a machine refuses it unless its agent has SETTLE_VAR_%[1]s in its environment", name)

@@ -176,6 +176,13 @@ func (w *Wave) whyHalt() string {
 		return "the machines of --first are down, and nothing else would test the release: " + Names(w.Tally[Absent])
 	case !w.over:
 		return ""
+	}
+	return w.whyTooLate()
+}
+
+// whyTooLate is whyHalt when the time to wait is over.
+func (w *Wave) whyTooLate() string {
+	switch r, present := w.rollout, w.present(); {
 	case present == 0 && w.count(Absent) == 0:
 		return fmt.Sprintf("after %s no machine that follows %s has reported", r.Wait, r.Name)
 	case present == 0:
