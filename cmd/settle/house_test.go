@@ -84,7 +84,7 @@ var edges = map[string][]string{
 	"cmd/internal/watchdog":   {},
 	"cmd/internal/early":      {},
 	"cmd/internal/escape":     {},
-	"cmd/internal/encrypted":  {"model"},
+	"cmd/internal/encrypted":  {"model", "providers/replace"},
 	"cmd/internal/exit":       {"model", "providers/proc"},
 	"cmd/internal/prune":      {"model", "model/engine", "model/graph"},
 	"cmd/internal/layout":     {},

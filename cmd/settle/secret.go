@@ -6,20 +6,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
-	"github.com/settle-cm/settle/cmd/internal/escape"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/render"
-	"github.com/settle-cm/settle/cmd/internal/source"
 	manifestentry "github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/providers/replace"
 )
 
 // keyFlags are the flags of every command that may decrypt a file.
@@ -63,50 +58,43 @@ func (c *secretEditCommand) Validate() error {
 func (c *secretEditCommand) run(a *app) []exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
-	f := secretFile{path: c.File, keys: c.keys()}
-	refused := f.open(ctx, true)
-	if refused == nil {
-		refused = a.editSecret(ctx, &f)
+	keys := c.keys()
+	f, err := keys.Open(c.File, true)
+	if err != nil {
+		return []exit.Ending{a.refuseSecret(ctx, exit.Unreadable, c.File, err)}
 	}
-	return []exit.Ending{a.endSecret(ctx, refused)}
-}
-
-// editSecret runs the editor until the text is valid, or the user gives up.
-func (a *app) editSecret(ctx context.Context, f *secretFile) *exit.Refusal {
-	for before := f.text; ; {
-		var err error
-		if f.text, err = encrypted.Edit(ctx, f.path, f.text); err != nil {
-			return f.refuse(exit.Failed, err)
+	for before := f.Text; ; {
+		if f.Text, err = encrypted.Edit(ctx, f.Path, f.Text); err != nil {
+			return []exit.Ending{a.refuseSecret(ctx, exit.Failed, f.Path, err)}
 		}
-		problems := checkValues(f.path, f.text)
 		switch {
-		case bytes.Equal(f.text, before):
-			a.tellSecret("%s: unchanged", f.path)
+		case bytes.Equal(f.Text, before):
+			a.say(f.Path + ": unchanged")
 			return nil
-		case len(problems) == 0:
-			return a.saveSecret(f)
-		}
-		for _, p := range problems {
-			if !a.canAsk { // the message may quote a value, and a log would keep it
-				p.Advice = model.Advice{Message: "not a valid map of values", Suggestion: "write NAME: VALUE, with the value in single quotes"}
-			}
-			a.err.PrintText(render.ProblemLine(p))
-		}
-		if !a.askAgain(ctx) {
-			return f.refuse(exit.Invalid, errors.New("nothing was changed"))
+		case a.checkValues(f):
+			return []exit.Ending{a.saveSecret(ctx, keys, f)}
+		case !a.askAgain(ctx):
+			return []exit.Ending{a.refuseSecret(ctx, exit.Invalid, f.Path, errors.New("nothing was changed"))}
 		}
 	}
 }
 
-// checkValues returns the mistakes in the text of a file of values.
-func checkValues(path string, text []byte) model.Problems {
-	sink := manifestentry.NewSink(path)
-	if f, ok := outside.Parse(outside.File{Path: path, Bytes: text}, sink); ok {
-		for _, n := range f.Pairs() {
-			outside.ReadData(f.File, n, sink)
+
+// checkValues prints the mistakes in the text of a file of values, and reports whether it has none.
+func (a *app) checkValues(f *encrypted.File) bool {
+	sink := manifestentry.NewSink(f.Path)
+	if parsed, ok := outside.Parse(outside.File{Path: f.Path, Bytes: f.Text}, sink); ok {
+		for _, n := range parsed.Pairs() {
+			outside.ReadData(parsed.File, n, sink)
 		}
 	}
-	return sink.Problems()
+	for _, p := range sink.Problems() {
+		if !a.canAsk { // the message may quote a value, and a log would keep it
+			p.Advice = model.Advice{Message: "not a valid map of values", Suggestion: "write NAME: VALUE, with the value in single quotes"}
+		}
+		a.err.PrintText(render.ProblemLine(p))
+	}
+	return sink.Count() == 0
 }
 
 // askAgain reports whether the user wants to return to the editor.
@@ -153,17 +141,23 @@ func (c *secretRekeyCommand) run(a *app) []exit.Ending {
 	keys := c.keys()
 	var endings []exit.Ending
 	for _, path := range c.Paths {
-		files, err := a.listEncrypted(path)
+		files, others, err := []string{path}, []string(nil), error(nil)
+		if info, _ := os.Stat(path); info != nil && info.IsDir() {
+			files, others, err = encrypted.List(path)
+		}
+		for _, file := range others {
+			a.err.Warn(file + " is left as it is: it has no list of recipients")
+		}
 		if err != nil {
-			endings = append(endings, a.endSecret(ctx, (&secretFile{path: path}).refuse(exit.Unreadable, err)))
+			endings = append(endings, a.refuseSecret(ctx, exit.Unreadable, path, err))
 		}
 		for _, file := range files {
-			f := secretFile{path: file, keys: keys}
-			refused := f.open(ctx, false)
-			if refused == nil {
-				refused = a.saveSecret(&f)
+			if f, err := keys.Open(file, false); err != nil {
+				endings = append(endings, a.refuseSecret(ctx, exit.Unreadable, file, err))
+			} else {
+				endings = append(endings, a.saveSecret(ctx, keys, f))
 			}
-			if endings = append(endings, a.endSecret(ctx, refused)); ctx.Err() != nil {
+			if ctx.Err() != nil {
 				return endings
 			}
 		}
@@ -171,99 +165,22 @@ func (c *secretRekeyCommand) run(a *app) []exit.Ending {
 	return endings
 }
 
-// listEncrypted returns a file itself, or the encrypted files with recipients below a directory.
-func (a *app) listEncrypted(top string) ([]string, error) {
-	if info, err := os.Stat(top); err != nil || !info.IsDir() {
-		return []string{top}, nil //nolint:nilerr // opening the file reports it
-	}
-	var files []string
-	err := fs.WalkDir(os.DirFS(top), ".", func(name string, d fs.DirEntry, err error) error {
-		switch path := filepath.Join(top, name); {
-		case err != nil:
-			return err
-		case d.IsDir() && d.Name() == ".git":
-			return fs.SkipDir
-		case d.Type().IsRegular() && strings.HasSuffix(name, encrypted.Extension):
-			if _, err := encrypted.ReadRecipients(path); errors.Is(err, encrypted.ErrNoRecipients) {
-				a.err.PrintText(escape.Text("warning: " + path + " is left as it is: " + err.Error()))
-			} else {
-				files = append(files, path)
-			}
-		}
-		return nil
-	})
-	if err == nil && len(files) == 0 {
-		err = model.NewAdvice("no *.age file with recipients is below it", "create one with settle secret edit")
-	}
-	return files, err
-}
-
-// secretFile is an encrypted file while a command changes it.
-type secretFile struct {
-	path string
-	keys *encrypted.Keys
-	to   encrypted.Recipients
-	text []byte // in clear
-}
-
-// open decrypts the file and reads its recipients. It does both before the user types anything.
-func (f *secretFile) open(ctx context.Context, mayBeNew bool) *exit.Refusal {
-	data, err := source.ReadFile(ctx, f.path, strings.NewReader(""))
-	switch {
-	case err == nil:
-		f.text, err = f.keys.Decrypt(data)
-	case mayBeNew && errors.Is(err, fs.ErrNotExist):
-		err = nil
-	}
-	if err == nil {
-		f.to, err = encrypted.ReadRecipients(f.path)
-	}
-	if err == nil { // some kinds of keys cannot be mixed
-		_, err = encrypted.Encrypt(nil, f.to)
-	}
+// saveSecret saves a file, and says for which keys.
+func (a *app) saveSecret(ctx context.Context, keys *encrypted.Keys, f *encrypted.File) exit.Ending {
+	fits, err := keys.Save(f)
 	if err != nil {
-		return f.refuse(exit.Unreadable, err)
+		return a.refuseSecret(ctx, exit.Unwritten, f.Path, err)
 	}
-	return nil
+	a.say(fmt.Sprintf("%s: encrypted for %s in %s", f.Path, model.CountNoun(f.To.Count(), "key"), f.To.Path))
+	if !fits {
+		a.err.Warn("your key is not in " + f.To.Path + ", so you cannot open " + f.Path + " again")
+	}
+	return exit.Ending{Cause: context.Cause(ctx)}
 }
 
-func (f *secretFile) refuse(code int, err error) *exit.Refusal {
-	return exit.Refuse(code, "%s: %s", f.path, model.AdviceOf(err))
-}
-
-// saveSecret encrypts the text and replaces the file, with its mode and behind its links.
-func (a *app) saveSecret(f *secretFile) *exit.Refusal {
-	data, err := encrypted.Encrypt(f.text, f.to)
-	if err != nil {
-		return f.refuse(exit.Failed, err)
-	}
-	path, mode := f.path, fs.FileMode(0o644)
-	if target, err := filepath.EvalSymlinks(path); err == nil {
-		path = target
-	}
-	if info, err := os.Stat(path); err == nil {
-		mode = info.Mode().Perm()
-	}
-	if err := replace.File(path, data, mode); err != nil {
-		return f.refuse(exit.Unwritten, replace.ExplainError(err))
-	}
-	a.tellSecret("%s: encrypted for %s in %s", f.path, model.CountNoun(f.to.Count(), "key"), f.to.Path)
-	if !f.keys.Fit(data) {
-		a.err.PrintText(escape.Text("warning: your key is not in " + f.to.Path + ", so you cannot open " + f.path + " again"))
-	}
-	return nil
-}
-
-func (a *app) tellSecret(format string, args ...any) {
-	if !a.Quiet {
-		a.print([]byte(escape.Text(fmt.Sprintf(format, args...)) + "\n"))
-	}
-}
-
-// endSecret prints why a file was not changed, if there is a reason.
-func (a *app) endSecret(ctx context.Context, refused *exit.Refusal) exit.Ending {
-	if refused != nil {
-		a.err.PrintError(refused.Error())
-	}
+// refuseSecret prints why a file was not changed.
+func (a *app) refuseSecret(ctx context.Context, code int, path string, err error) exit.Ending {
+	refused := exit.Refuse(code, "%s: %s", path, model.AdviceOf(err))
+	a.err.PrintError(refused.Error())
 	return exit.Ending{Refused: refused, Cause: context.Cause(ctx)}
 }

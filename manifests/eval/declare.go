@@ -225,7 +225,11 @@ func (e *Env) checkVariable(v *variable, unread bool) {
 	switch {
 	case v.given.value == nil && len(v.overrides) == 0 && v.required:
 		if !unread && !e.locked {
-			e.sink.Refuse(newFrame(v.file, "vars").Problem(v.pos, fmt.Sprintf("the variable %s is required and not given", v.name), fmt.Sprintf("give it with --var %s=…", v.name)))
+			suggestion := fmt.Sprintf("give it with --var %s=…", v.name)
+			if v.secret { // other users can read a command line
+				suggestion = "give it in an encrypted file under vars_from, or with SETTLE_VAR_" + v.name
+			}
+			e.sink.Refuse(newFrame(v.file, "vars").Problem(v.pos, fmt.Sprintf("the variable %s is required and not given", v.name), suggestion))
 		}
 		v.wrong = true
 	case v.given.value != nil || !v.hasExpression():

@@ -267,7 +267,7 @@ func (e *Env) hide(v any) {
 }
 
 // hideDefault redacts the default of a secret before its expressions are
-// evaluated: every text in it, and the text behind ":-" in an expression.
+// evaluated: every text in it, and the text after ":-" or "??" in an expression.
 func (e *Env) hideDefault(v any) {
 	value.EachScalar(v, func(scalar any) {
 		text, isText := scalar.(string)
@@ -282,6 +282,9 @@ func (e *Env) hideDefault(v any) {
 		for _, p := range parts {
 			if p.Expr != nil && p.Expr.Default != "" {
 				e.hide(p.Expr.Default)
+			}
+			if p.Expr != nil {
+				e.hide(p.Expr.Fallbacks())
 			}
 		}
 	})

@@ -67,6 +67,20 @@ func (e *Expr) NamesOurs() bool {
 	})
 }
 
+// fallback matches a string after ??.
+var fallback = model.Pattern(`\?\?\s*(?:"([^"]+)"|'([^']+)')`)
+
+// Fallbacks returns the strings that the code gives as defaults, as a list.
+func (e *Expr) Fallbacks() (list []any) {
+	if e.Code == "" {
+		return nil
+	}
+	for _, m := range fallback().FindAllStringSubmatch(e.Code, -1) {
+		list = append(list, m[1]+m[2])
+	}
+	return list
+}
+
 // Function returns the name that the code begins with a call of, "" for other code.
 func (e *Expr) Function() string { return functionAt(e.Code) }
 

@@ -54,8 +54,7 @@ func (k *Keys) Decrypt(data []byte) ([]byte, error) {
 	}
 	r, err := age.Decrypt(bytes.NewReader(source), k.ring(k.options.Ask))
 	if _, ok := errors.AsType[*age.NoIdentityMatchError](err); ok {
-		return nil, fmt.Errorf("%w: %w", ErrNoKey, model.NewAdvice("tried "+k.keys.String(),
-			"name a key with --identity, or have yours added to the recipients with settle secret rekey"))
+		return nil, fmt.Errorf("%w: %w", ErrNoKey, model.NewAdvice("tried "+k.keys.String(), k.keys.suggest()))
 	}
 	if err != nil {
 		return nil, newDamage(err)
@@ -67,8 +66,8 @@ func (k *Keys) Decrypt(data []byte) ([]byte, error) {
 	return text, nil
 }
 
-// Fit reports whether a file is encrypted for one of the keys. It asks for no passphrase.
-func (k *Keys) Fit(data []byte) bool {
+// fit reports whether a file is encrypted for one of the keys. It asks for no passphrase.
+func (k *Keys) fit(data []byte) bool {
 	k.mutex.Lock()
 	defer k.mutex.Unlock()
 	source, _ := removeArmor(data) // nothing fits a damaged file

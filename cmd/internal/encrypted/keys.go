@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 
@@ -120,6 +121,16 @@ func (r ring) String() string {
 	return strings.Join(names, ", ")
 }
 
+// suggest returns the next step after no key has opened a file.
+func (r ring) suggest() string {
+	if slices.ContainsFunc(r, func(k *key) bool { return k.waits || errors.Is(k.err, errPassphrase) }) {
+		return "type the passphrase on a terminal, or name a key without one with --identity"
+	}
+	return "name a key with --identity, or have yours added to the recipients with settle secret rekey"
+}
+
+var errPassphrase = errors.New("wrong passphrase")
+
 func isPrivateKey(text string) bool {
 	return strings.Contains(text, "AGE-SECRET-KEY-") || strings.Contains(text, "PRIVATE KEY-----")
 }
@@ -183,7 +194,7 @@ func (k *key) ask(data []byte) (phrase []byte, err error) {
 		return nil, errors.New("no passphrase")
 	}
 	if _, err := ssh.ParseRawPrivateKeyWithPassphrase(data, phrase); err != nil {
-		k.err = errors.New("wrong passphrase")
+		k.err = errPassphrase
 	}
 	return phrase, k.err
 }
@@ -204,6 +215,9 @@ func readPassphrase(prompt string) ([]byte, error) {
 	phrase, err := term.NewTerminal(tty, "").ReadPassword(prompt)
 	if errors.Is(err, term.ErrPasteIndicator) {
 		err = nil
+	}
+	if err != nil {
+		_, _ = tty.WriteString("\r\n") // the next message begins a line
 	}
 	return []byte(phrase), err
 }

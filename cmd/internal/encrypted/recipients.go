@@ -49,7 +49,8 @@ func ReadRecipients(file string) (Recipients, error) {
 // parseRecipients reads one key from each line that is not empty or a comment.
 func parseRecipients(path, text string) (Recipients, error) {
 	r := Recipients{Path: path}
-	for i, line := range strings.Split(strings.TrimPrefix(text, byteOrderMark), "\n") {
+	text = strings.NewReplacer(byteOrderMark, "", "\r\n", "\n", "\r", "\n").Replace(text)
+	for i, line := range strings.Split(text, "\n") {
 		if line = strings.TrimSpace(line); line == "" || strings.HasPrefix(line, "#") {
 			continue
 		}
@@ -65,17 +66,20 @@ func parseRecipients(path, text string) (Recipients, error) {
 	return r, nil
 }
 
+// publicKey matches one key.
+var publicKey = model.Pattern(`age1[a-z0-9]{58,}|ssh-[a-z0-9]+ AAAA\S{60}`)
+
 // parseRecipient reads an age key, or an ssh key as in authorized_keys or from ssh-keyscan. Its
 // errors do not quote the line, which may be a secret.
 func parseRecipient(line string) (age.Recipient, error) {
 	if isPrivateKey(line) {
 		return nil, model.NewAdvice("this is a private key", "remove it, and list its public key")
 	}
+	if len(publicKey().FindAllString(line, 2)) > 1 { // the second would count as the comment of the first
+		return nil, model.NewAdvice("two keys are on one line", "give each a line of its own")
+	}
 	if list, err := age.ParseRecipients(strings.NewReader(strings.Fields(line)[0])); err == nil {
 		return list[0], nil
-	}
-	if strings.Count(line, " AAAA") > 1 { // the second would count as the comment of the first
-		return nil, model.NewAdvice("two keys are on one line", "give each a line of its own")
 	}
 	one, err := agessh.ParseRecipient(line)
 	if err != nil {
