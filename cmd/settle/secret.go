@@ -79,7 +79,6 @@ func (c *secretEditCommand) run(a *app) []exit.Ending {
 	}
 }
 
-
 // checkValues prints the mistakes in the text of a file of values, and reports whether it has none.
 func (a *app) checkValues(f *encrypted.File) bool {
 	sink := manifestentry.NewSink(f.Path)

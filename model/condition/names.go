@@ -79,8 +79,8 @@ func typeOf(of any) types.Type {
 
 // Shape describes the type of a value as text. A compiled condition can be used for
 // every value of the same Shape.
-func Shape(value any) string {
-	switch v := value.(type) {
+func Shape(of any) string {
+	switch v := of.(type) {
 	case map[string]any:
 		var b strings.Builder
 		for _, key := range slices.Sorted(maps.Keys(v)) {
@@ -93,7 +93,7 @@ func Shape(value any) string {
 		}
 		return "[" + sharedShape(v) + "]"
 	}
-	return fmt.Sprintf("%T", value)
+	return fmt.Sprintf("%T", of)
 }
 
 // sharedShape returns the shape of all items of a list, "" when they differ.
