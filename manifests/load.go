@@ -65,6 +65,9 @@ type Inputs struct {
 	// MaySkip reports that loading goes on after this error of Decrypt, with a note. The manifest
 	// then lacks what depends on the file, and must not be planned or applied.
 	MaySkip func(error) bool
+	// Foreign is for a manifest that another machine will run. What depends on facts or on ${env.…}
+	// is left out without a problem, and the manifest must not be planned or applied.
+	Foreign bool
 }
 
 // Given is a value given on the command line, K=V.
@@ -78,12 +81,13 @@ type Result struct {
 	Manifest           *model.Manifest // nil exactly when there is a problem
 	Name               string          // that the manifest gives itself, also when its rest is invalid; "" for none
 	Problems, Warnings model.Problems
+	Incomplete         bool // some values were not known: see MaySkip and Foreign
 }
 
 // Read reads a manifest of resources of the given types.
 func Read(src Source, types []model.Type) Result {
 	l := load(src, schema.NewTypes(types), false)
-	r := Result{Name: cmp.Or(l.manifest.Name, l.sources.name)}
+	r := Result{Name: cmp.Or(l.manifest.Name, l.sources.name), Incomplete: l.env != nil && l.env.IsLocked()}
 	if r.Problems, r.Warnings = l.finish(); len(r.Problems) == 0 {
 		r.Manifest = l.manifest
 	}
@@ -180,7 +184,7 @@ func newEnv(src Source, s sources, sink *entry.Sink) *eval.Env {
 	in := outside.Inputs{
 		Environ: src.Environ, Vars: src.Vars, VarFiles: src.VarFiles,
 		Facts: src.Facts, FactFiles: src.FactFiles, Host: src.Host, Elsewhere: src.Elsewhere, ReadFile: src.Include, List: src.List, Peek: src.Peek,
-		Decrypt: src.Decrypt, MaySkip: src.MaySkip,
+		Decrypt: src.Decrypt, MaySkip: src.MaySkip, Foreign: src.Foreign,
 	}
 	return eval.New(in, s.sections(), s.partial, sink)
 }
@@ -220,7 +224,7 @@ func load(src Source, types schema.Types, keepBodies bool) loaded {
 // it, commands would look at the state of another manifest.
 func (l *loaded) refuseLockedName() {
 	n := parse.Lookup(l.sources.main.Root, "name")
-	if l.env.IsLocked() && n != nil && l.manifest.Name == "" && l.sink.Count() == 0 {
+	if l.env.IsLocked() && !l.src.Foreign && n != nil && l.manifest.Name == "" && l.sink.Count() == 0 {
 		l.sources.main.Refuse(l.sink, n, "the name needs a value that may be in an encrypted file", "give the value with --var, or a key with --identity")
 	}
 }

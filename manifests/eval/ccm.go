@@ -42,6 +42,9 @@ func (e *Env) evaluateCCM(f Frame, n *yaml.Node, code string, lenient bool, refu
 	if world.Lenient = lenient; lenient { // in data, which cannot use itself
 		world.Data, world.Environ = nil, nil
 	}
+	if !lenient && strings.Contains(code, "nviron") && e.isUnknown() {
+		return nil, false
+	}
 	if !lenient {
 		world.Environ = e.ccmEnviron()
 	} else if namesEnviron().MatchString(code) {

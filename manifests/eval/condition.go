@@ -277,7 +277,7 @@ func (e *Env) conditionNames(f Frame, pos model.Pos, found *Found) condition.Nam
 			}
 			return e.toNative(v), nil
 		},
-		Env: e.environ.Get,
+		Env: e.environ.Get, NoEnv: e.noEnv(),
 	}
 }
 

@@ -55,6 +55,7 @@ type Env struct {
 	decrypt func(path string, data []byte) ([]byte, error) // may be nil
 	maySkip func(error) bool                               // may be nil
 	locked  bool                                           // an encrypted file was not opened
+	foreign bool                                           // the facts and the environment are those of another machine
 }
 
 // caches hold the work that many resources share.
@@ -242,6 +243,9 @@ type template struct {
 // gatherFacts gathers the facts of the machine. It reports a failure at the first
 // place that needs them.
 func (e *Env) gatherFacts(f Frame, n *yaml.Node) bool {
+	if e.isUnknown() {
+		return false
+	}
 	asked := e.facts.Asked
 	err := e.facts.Gather()
 	if err != nil && !asked {

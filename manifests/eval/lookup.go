@@ -96,6 +96,9 @@ func (e *Env) follow(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, b
 		found.Add(more)
 		return e.walk(result, x.Path[1:]), ok
 	case "env":
+		if e.isUnknown() {
+			return nil, false
+		}
 		text, ok := e.environ.Get(strings.Join(x.Path, "."))
 		if !ok {
 			return nil, true

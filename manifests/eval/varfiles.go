@@ -24,7 +24,7 @@ func (e *Env) IsLocked() bool { return e.locked }
 
 // mayBeLocked reports whether a variable probably has its value in a file that was not opened.
 func (e *Env) mayBeLocked(v *variable) bool {
-	return e.locked && v.given.value == nil && (len(v.sources()) == 0 || v.secret && len(v.overrides) == 0)
+	return e.locked && v.given.value == nil && (len(v.sources()) == 0 || e.foreign && e.hasLevels || v.secret && len(v.overrides) == 0)
 }
 
 // giveVarsFrom gives the values of the files that the files of a manifest name under vars_from.

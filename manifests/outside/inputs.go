@@ -17,6 +17,7 @@ type Inputs struct {
 
 	Decrypt func(path string, data []byte) ([]byte, error) // returns the clear text of an encrypted file of values; may be nil
 	MaySkip func(error) bool                               // reports that loading goes on after this error of Decrypt; may be nil
+	Foreign bool                                           // the facts and the environment are not known
 }
 
 // Value is a value from the command line, K=V.

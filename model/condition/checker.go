@@ -202,6 +202,8 @@ func (c *checker) visitMember(n *ast.MemberNode) {
 		return
 	case root.Value == "each":
 		c.checkKeys(c.names.Each, path)
+	case root.Value == "env" && c.names.NoEnv != nil:
+		c.lookUp(path[0], root.Value, map[string]any{}, []string{first.Value}, c.names.NoEnv)
 	case root.Value == "env":
 		text, isSet := c.names.Env(first.Value)
 		if _, ok := c.env[first.Value]; !ok {

@@ -28,8 +28,9 @@ type Names struct {
 	IsVar func(name string) bool          // reports whether Vars has a name; nil to search Vars
 	Host  func(name string) (any, *Error)
 	Env   func(name string) (text string, isSet bool)
-	Each  map[string]any // key and value of an item; nil without for_each
-	Self  map[string]any // name and type of the resource; nil where code cannot use them
+	NoEnv func(name string) (any, *Error) // replaces Env when the environment is not known, and returns the error; may be nil
+	Each  map[string]any                  // key and value of an item; nil without for_each
+	Self  map[string]any                  // name and type of the resource; nil where code cannot use them
 }
 
 // Use is a value that a condition uses.
