@@ -1,0 +1,112 @@
+// Package hosts reads the hosts of a run over ssh: a list of names, a file with one on each
+// line, settle's own YAML file, or a static inventory of Ansible. It selects among them,
+// and starts nothing.
+package hosts
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"strconv"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Host is one machine, with what its groups give it.
+type Host struct {
+	Name string // as it was written; reports show it
+	Login
+	Groups []string
+	Values []Values // later ones win
+}
+
+// Login is what ssh is told about a host. What is empty is left to ssh's configuration.
+type Login struct {
+	Address string
+	User    string
+	Port    string
+	KeyFile string
+}
+
+// over returns l, with the fields that it lacks taken from another login.
+func (l Login) over(below Login) Login {
+	return Login{cmp.Or(l.Address, below.Address), cmp.Or(l.User, below.User), cmp.Or(l.Port, below.Port), cmp.Or(l.KeyFile, below.KeyFile)}
+}
+
+// Values are values of variables for a host.
+type Values struct {
+	Path string
+	Text []byte // a YAML map, at the places that it has in Path; nil for all of the file Path
+}
+
+// NameError is a host's name, address, user or port that must not reach ssh.
+type NameError struct{ model.Problem }
+
+func (e *NameError) Error() string { return e.String() }
+
+func refuseName(pos model.Pos, message, suggestion string) error {
+	return &NameError{model.Problem{Pos: pos, Advice: model.Advice{Message: message, Suggestion: suggestion}}}
+}
+
+func refuse(pos model.Pos, message, suggestion string) error {
+	return model.Problems{{Pos: pos, Advice: model.Advice{Message: message, Suggestion: suggestion}}}
+}
+
+// parseName splits [USER@]HOST[:PORT]. An IPv6 address with a port stands in brackets.
+func parseName(pos model.Pos, name string) (Login, error) {
+	var l Login
+	rest := strings.TrimPrefix(name, "ssh://")
+	if at := strings.LastIndex(rest, "@"); at >= 0 {
+		if err := l.set(pos, "user", rest[:at]); err != nil {
+			return l, err
+		}
+		rest = rest[at+1:]
+	}
+	if at := strings.LastIndex(rest, ":"); at > 0 && (strings.Count(rest, ":") == 1 || rest[at-1] == ']') && rest[0] != '-' {
+		if err := l.set(pos, "port", rest[at+1:]); err != nil {
+			return l, err
+		}
+		rest = rest[:at]
+	}
+	if strings.HasPrefix(rest, "[") && strings.HasSuffix(rest, "]") {
+		rest = rest[1 : len(rest)-1]
+	}
+	return l, l.set(pos, "address", rest)
+}
+
+// set checks and sets a field. ssh puts the host and the user into the shell text of a
+// ProxyCommand, so they hold nothing that a shell reads.
+func (l *Login) set(pos model.Pos, field, text string) error {
+	switch field {
+	case "port":
+		if n, err := strconv.ParseUint(text, 10, 16); err != nil || n == 0 {
+			return refuseName(pos, fmt.Sprintf("%q is not a port", text), "write a number from 1 to 65535")
+		}
+		l.Port = text
+		return nil
+	case "user":
+		l.User = text
+		return checkWord(pos, "user", text, "._-@+")
+	}
+	l.Address = text
+	if ip, err := netip.ParseAddr(text); err == nil && ip.Is6() {
+		return checkWord(pos, "host", text, "._-:%")
+	}
+	return checkWord(pos, "host", text, "._-+")
+}
+
+func checkWord(pos model.Pos, what, text, signs string) error {
+	isOther := func(r rune) bool {
+		return (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') && (r < '0' || r > '9') && !strings.ContainsRune(signs, r)
+	}
+	switch {
+	case text == "":
+		return refuseName(pos, "the name of a "+what+" is empty", "write HOST, USER@HOST or HOST:PORT")
+	case text[0] == '-':
+		return refuseName(pos, fmt.Sprintf("the %s %q begins with -, and ssh would read it as an option", what, text), "put options into ~/.ssh/config or SETTLE_SSH")
+	case strings.ContainsFunc(text, isOther):
+		return refuseName(pos, fmt.Sprintf("%q is not the name of a %s", text, what), "use letters, digits and "+strings.Join(strings.Split(signs, ""), " "))
+	}
+	return nil
+}

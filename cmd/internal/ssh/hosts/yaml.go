@@ -1,0 +1,194 @@
+package hosts
+
+import (
+	"cmp"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model/spelling"
+)
+
+// The keys of settle's file.
+var (
+	topKeys   = []string{"hosts", "groups", "vars", "vars_from", "user", "port"}
+	groupKeys = []string{"hosts", "vars", "vars_from", "user", "port"}
+	hostKeys  = []string{"address", "vars", "vars_from", "user", "port"}
+)
+
+// yamlReader reads the two formats in YAML.
+type yamlReader struct {
+	*builder
+	file *parse.File
+}
+
+// readOwn reads settle's file. Its top is the group of all hosts.
+func (r yamlReader) readOwn(root *yaml.Node) error {
+	return r.readEntry(root, r.group(r.file.Pos(root), groupAll), topKeys)
+}
+
+// readEntry reads the map of a host or a group.
+func (r yamlReader) readEntry(n *yaml.Node, into *node, keys []string) error {
+	if err := r.checkKeys(n, keys); err != nil {
+		return err
+	}
+	for key, under := range parse.Pairs(n) {
+		var err error
+		switch key.Value {
+		case "hosts":
+			err = r.readHosts(under, into)
+		case "groups":
+			err = r.readGroups(under)
+		case "vars":
+			if err = r.wantMap(under, "write NAME: VALUE"); err == nil && len(under.Content) > 0 {
+				into.values = append(into.values, Values{r.file.Path, cutOut(under)})
+			}
+		case "vars_from":
+			err = r.readFiles(under, into)
+		default:
+			err = into.login.set(r.file.Pos(under), key.Value, under.Value)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// wantMap refuses a node that is neither a map nor empty.
+func (r yamlReader) wantMap(n *yaml.Node, suggestion string) error {
+	if n.Kind == yaml.MappingNode || parse.IsNull(n) {
+		return nil
+	}
+	got := "a string" // it may be NAME=SECRET
+	if n.Kind != yaml.ScalarNode {
+		got = parse.Describe(n)
+	}
+	return refuse(r.file.Pos(n), "want a map, got "+got, suggestion)
+}
+
+func (r yamlReader) checkKeys(n *yaml.Node, keys []string) error {
+	known := "the keys here are " + strings.Join(keys, ", ")
+	for key := range parse.Pairs(n) {
+		if !slices.Contains(keys, key.Value) {
+			meant := spelling.Suggest(strings.Replace(strings.TrimPrefix(key.Value, "ansible_"), "values", "vars", 1), keys)
+			return refuse(r.file.Pos(key), "unknown key "+parse.Quote(key.Value), cmp.Or(entry.DidYouMean(meant), "values go under vars; "+known))
+		}
+	}
+	return r.wantMap(n, known)
+}
+
+func (r yamlReader) readGroups(n *yaml.Node) error {
+	for key, under := range parse.Pairs(n) {
+		group := r.group(r.file.Pos(key), key.Value)
+		var err error
+		if under.Kind == yaml.MappingNode {
+			err = r.readEntry(under, group, groupKeys)
+		} else {
+			err = r.readHosts(under, group)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return r.wantMap(n, "write GROUP: [HOST, HOST]")
+}
+
+// readHosts reads one name, a map of names to their entries, or a list of either.
+func (r yamlReader) readHosts(n *yaml.Node, group *node) error {
+	switch n = parse.Target(n); {
+	case parse.IsNull(n):
+	case n.Kind == yaml.ScalarNode:
+		_, err := r.addHosts(r.file.Pos(n), n.Value, group)
+		return err
+	case n.Kind == yaml.SequenceNode:
+		for _, item := range n.Content {
+			if err := r.readHosts(item, group); err != nil {
+				return err
+			}
+		}
+	}
+	for key, under := range parse.Pairs(n) {
+		added, err := r.addHosts(r.file.Pos(key), key.Value, group)
+		for i := 0; err == nil && i < len(added); i++ {
+			if r.isAnsible {
+				err = r.readAnsibleVars(under, added[i])
+			} else {
+				err = r.readEntry(under, added[i], hostKeys)
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// readFiles reads vars_from: a path or a list of paths, relative to the file of hosts.
+func (r yamlReader) readFiles(n *yaml.Node, into *node) error {
+	items := []*yaml.Node{n}
+	if n.Kind == yaml.SequenceNode {
+		items = n.Content
+	}
+	for _, item := range items {
+		if item = parse.Target(item); item.Kind != yaml.ScalarNode || parse.IsNull(item) {
+			return refuse(r.file.Pos(item), "want the name of a file, got "+parse.Describe(item), "")
+		}
+		path := item.Value
+		if !filepath.IsAbs(path) {
+			path = filepath.Join(filepath.Dir(r.file.Path), path)
+		}
+		into.values = append(into.values, Values{Path: path})
+		if !slices.Contains(r.found.Files, path) {
+			r.found.Files = append(r.found.Files, path)
+		}
+	}
+	return nil
+}
+
+// readAnsibleGroups reads a map of groups: the top of an inventory, or the children of a group.
+func (r yamlReader) readAnsibleGroups(n *yaml.Node, parent *node) error {
+	for key, under := range parse.Pairs(n) {
+		if key.Value == "plugin" && parent == nil {
+			return refuseDynamic(r.file.Pos(key))
+		}
+		group := r.group(r.file.Pos(key), key.Value)
+		group.join(parent)
+		if err := r.readAnsibleGroup(under, group); err != nil {
+			return err
+		}
+	}
+	return r.wantMap(n, "write each group as a key")
+}
+
+func (r yamlReader) readAnsibleGroup(n *yaml.Node, group *node) error {
+	err := r.checkKeys(n, []string{"hosts", "children", "vars"})
+	for key, under := range parse.Pairs(n) {
+		switch {
+		case err != nil:
+		case key.Value == "hosts":
+			err = r.readHosts(under, group)
+		case key.Value == "children":
+			err = r.readAnsibleGroups(under, group)
+		default:
+			err = r.readAnsibleVars(under, group)
+		}
+	}
+	return err
+}
+
+func (r yamlReader) readAnsibleVars(n *yaml.Node, into *node) error {
+	for key, under := range parse.Pairs(n) {
+		if parse.IsNull(under) {
+			continue
+		}
+		if err := r.setAnsible(into, Variable{key.Value, r.file.Pos(key)}, under.Value); err != nil {
+			return err
+		}
+	}
+	return r.wantMap(n, "write NAME: VALUE")
+}
