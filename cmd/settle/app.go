@@ -7,6 +7,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/signals"
+	"github.com/settle-cm/settle/cmd/internal/ssh/server"
 	"github.com/settle-cm/settle/cmd/internal/terminal"
 )
 
@@ -31,6 +32,9 @@ type app struct {
 	signals  signals.Handler
 	host     func() (map[string]any, error) // the facts of this machine, found once
 	commands func() *kong.Node              // the whole grammar, for man and completion
+	args     []string                       // the command line
+
+	guest *server.Guest // set when the command runs here for an operator on another machine
 }
 
 // command is implemented by every command of the grammar.

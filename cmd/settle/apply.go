@@ -8,6 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cmdline"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/ssh/operator"
 	"github.com/settle-cm/settle/model/engine"
 )
 
@@ -22,11 +23,13 @@ type applyCommand struct {
 	Adopt   bool           `help:"Take over the state of another manifest with the same name, including its owed refreshes."`
 	Label   cmdline.Labels `sep:"none" placeholder:"KEY=VALUE" help:"Store a label with the run, such as a commit. The JSON report and history -o json show it. Repeatable."`
 	Keep    int            `default:"50" placeholder:"N" help:"Keep N runs with changes or failures in the history, and N other runs. Default: 50."`
+
+	Remote operator.Flags `embed:"" group:"ssh"`
 }
 
 // Validate refuses flags that exclude each other. kong calls it.
 func (c *applyCommand) Validate() error {
-	if err := errors.Join(c.manifestArgs.Validate(), c.runFlags.Validate(), c.selectFlags.Validate(), c.checkFiles(append(defaultToSettleYAML(c.Manifests), append(c.files(), c.Plan)...)), c.checkOutsideState(c.StateDir)); err != nil {
+	if err := errors.Join(c.manifestArgs.Validate(), c.runFlags.Validate(), c.selectFlags.Validate(), c.Remote.Check(c.Manifests, c.StateDir, c.Plan), c.checkFiles(append(defaultToSettleYAML(c.Manifests), append(c.files(), c.Plan, c.Remote.HostsFile())...)), c.checkOutsideState(c.StateDir)); err != nil {
 		return err
 	}
 	if err := c.Label.Check(); err != nil {
@@ -71,10 +74,13 @@ func (c *applyCommand) run(a *app) []exit.Ending {
 			j.Only, j.Tags, j.SkipTags = saved.Selection.Only, saved.Selection.Tags, saved.Selection.SkipTags
 		}
 	}
+	if c.Confirm && (!a.canAsk || a.Quiet) {
+		return a.printRefusal(exit.Refuse(exit.Usage, "--confirm shows a plan and asks, so it needs a terminal for standard input and standard error, and excludes --quiet"))
+	}
+	if c.Remote.IsRemote() {
+		return a.runRemote(j, &c.Remote, paths, c.Confirm)
+	}
 	if c.Confirm {
-		if !a.canAsk || a.Quiet {
-			return a.printRefusal(exit.Refuse(exit.Usage, "--confirm shows a plan and asks, so it needs a terminal for standard input and standard error, and excludes --quiet"))
-		}
 		if endings, confirmed := a.confirm(j, paths); !confirmed {
 			return endings
 		}
@@ -96,6 +102,7 @@ func (*applyCommand) Help() string {
     settle apply --refresh exec#deploy    run it again and refresh its subscribers
     settle apply --var env=test           set ${var.env}
     settle apply --plan plan.json         apply a saved plan
+    settle apply --ssh web1,web2 --sudo   on two other machines
     settle apply -o json site.yaml        a report for programs
     generate | settle apply -             a manifest from standard input
 

@@ -34,6 +34,7 @@ func completionSources(a *app) map[string]complete.Source {
 		"N":             offerKind(complete.KindWords), // only the user knows these
 		"TIME":          offerKind(complete.KindWords),
 		"TEXT":          offerKind(complete.KindWords),
+		"HOST":          offerKind(complete.KindWords),
 		"KEY=VALUE":     offerKind(complete.KindWords),
 		"NAME=VALUE":    offerKind(complete.KindWords),
 	}

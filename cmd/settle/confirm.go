@@ -1,12 +1,12 @@
 package main
 
 import (
-	"bufio"
+	"context"
 	"io"
-	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/terminal"
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 )
 
@@ -24,20 +24,21 @@ func (a *app) confirm(j *job, paths []string) ([]exit.Ending, bool) {
 	plan.mode, plan.act, plan.keepPlan, plan.DetailedExitcode, plan.Report = "plan", engine.Preview, true, false, nil
 	endings := a.walk(&plan, paths)
 	report := endings[0].Report
-	if plan.made != nil && report.ExitCode == exit.OK && report.Pending() > 0 {
-		a.out.Flush()
-		a.err.PrintMark("apply this plan? [y/N] ")
-		a.err.Flush()
-		answer, _ := bufio.NewReader(a.in).ReadString('\n') // the end of input is no
-		switch strings.ToLower(strings.TrimSpace(answer)) {
-		case "y", "yes":
-			j.saved, j.confirmed = plan.made, true
-			j.act = engine.Hold(j.saved.DecisionsByID(), j.sum(false))
-			j.Only, j.Refresh = plan.Only, plan.Refresh
-			return nil, true
-		}
-		a.err.PrintText("nothing applied")
+	if plan.made != nil && report.ExitCode == exit.OK && report.Pending() > 0 && a.askToApply(report) {
+		j.saved, j.confirmed = plan.made, true
+		j.act = engine.Hold(j.saved.DecisionsByID(), j.sum(false))
+		j.Only, j.Refresh = plan.Only, plan.Refresh
+		return nil, true
 	}
 	a.writeReports(j.Report, &endings[0])
 	return endings, false
+}
+
+// askToApply asks whether to apply a plan that was just shown.
+func (a *app) askToApply(plan *model.Report) bool {
+	a.out.Flush()
+	if a.guest != nil {
+		return a.guest.Confirm(plan)
+	}
+	return a.err.AskToApply(context.Background(), a.in, "apply this plan?")
 }

@@ -37,6 +37,7 @@ var helpGroups = []kong.Group{
 	{Key: "write", Title: "Write manifests:"},
 	{Key: "helpers", Title: "Helpers:"},
 	{Key: "program", Title: "This program:"},
+	{Key: "ssh", Title: "On other machines:"},
 	{Key: "general", Title: "Flags of every command:"},
 }
 

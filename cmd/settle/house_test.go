@@ -102,6 +102,15 @@ var edges = map[string][]string{
 	"cmd/internal/starter":  {"cmd/internal/source", "providers/replace", "model"},
 	"cmd/internal/terminal": {"cmd/internal/escape", "cmd/internal/render"},
 
+	"cmd/internal/ssh/wire":     {"cmd/internal/bundle", "cmd/internal/render", "manifests", "model"},
+	"cmd/internal/ssh/hosts":    {"manifests/entry", "manifests/parse", "model", "model/spelling"},
+	"cmd/internal/ssh/site":     {"cmd/internal/bundle", "cmd/internal/ssh/wire", "cmd/internal/watchdog", "manifests", "model"},
+	"cmd/internal/ssh/server":   {"cmd/internal/bundle", "cmd/internal/encrypted", "cmd/internal/exit", "cmd/internal/source", "cmd/internal/ssh/site", "cmd/internal/ssh/wire", "manifests", "model"},
+	"cmd/internal/ssh/client":   {"cmd/internal/render", "cmd/internal/ssh/hosts", "cmd/internal/ssh/site", "cmd/internal/ssh/wire", "model"},
+	"cmd/internal/ssh/cargo":    {"cmd/internal/bundle", "cmd/internal/encrypted", "cmd/internal/exit", "cmd/internal/source", "cmd/internal/ssh/client", "cmd/internal/ssh/hosts", "cmd/internal/ssh/site", "cmd/internal/ssh/wire", "manifests", "model"},
+	"cmd/internal/ssh/drive":    {"cmd/internal/exit", "cmd/internal/publish", "cmd/internal/render", "cmd/internal/ssh/client", "cmd/internal/ssh/hosts", "cmd/internal/ssh/wire", "model"},
+	"cmd/internal/ssh/operator": {"cmd/internal/cmdline", "cmd/internal/exit", "cmd/internal/publish", "cmd/internal/render", "cmd/internal/signals", "cmd/internal/source", "cmd/internal/ssh/*", "model", "providers/proc"},
+
 	"cmd/settle": {"*"},
 
 	// the second program knows settle from outside only
@@ -136,6 +145,10 @@ var libraries = map[string][]string{
 	"cmd/internal/cmdline":  {"github.com/alecthomas/kong"},
 	"cmd/internal/manpage":  {"github.com/alecthomas/kong"},
 	"cmd/internal/complete": {"cmd/internal/escape", "github.com/alecthomas/kong"},
+
+	"cmd/internal/ssh/hosts":    {"github.com/kballard/go-shellquote", "gopkg.in/yaml.v3"},
+	"cmd/internal/ssh/client":   {"github.com/kballard/go-shellquote"},
+	"cmd/internal/ssh/operator": {"github.com/alecthomas/kong"},
 
 	"cmd/settle-fleet":                  {"github.com/alecthomas/kong"},
 	"cmd/settle-fleet/internal/packing": {"gopkg.in/yaml.v3"},

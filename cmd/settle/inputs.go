@@ -75,6 +75,9 @@ func (a *app) inputs(ctx context.Context, f valueFlags, paths ...string) inputs 
 	for _, path := range f.FactsFile {
 		in.FactFiles = append(in.FactFiles, a.valueFile(ctx, &in, "--facts-file", path))
 	}
+	if a.guest != nil {
+		in.refused = a.guest.Supply(&in.Inputs)
+	}
 	return in
 }
 

@@ -25,6 +25,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/render"
 	"github.com/settle-cm/settle/cmd/internal/signals"
+	"github.com/settle-cm/settle/cmd/internal/ssh/wire"
 	"github.com/settle-cm/settle/cmd/internal/terminal"
 	"github.com/settle-cm/settle/cmd/internal/watchdog"
 	"github.com/settle-cm/settle/model"
@@ -53,7 +54,7 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	a := &app{
 		generalFlags: general, in: stdin, out: terminal.NewStream(stdout), err: terminal.NewConsole(stderr, terminal.Options{Color: general.Color, Quiet: general.Quiet, Verbose: general.Verbose}),
 		color: terminal.UseColor(general.Color, stdout, os.Getenv), columns: terminal.Columns(stdout), canAsk: canAsk(stdin, stderr),
-		signals: signals.Handler{StopWaiting: sync.OnceFunc(func() { close(endNow) })}, host: sync.OnceValues(func() (map[string]any, error) { return facts.Host(context.Background()) }), commands: commandModel,
+		signals: signals.Handler{StopWaiting: sync.OnceFunc(func() { close(endNow) })}, host: sync.OnceValues(func() (map[string]any, error) { return facts.Host(context.Background()) }), commands: commandModel, args: args,
 	}
 	if a.err.StatusArea != nil && a.columns > 0 {
 		a.out.ShowAbove(a.err.StatusArea)
@@ -88,6 +89,9 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 func parseCommand(args []string, help io.Writer) (generalFlags, command, error) {
 	if len(args) > 0 && args[0] == complete.Command {
 		return generalFlags{Color: "never", Quiet: true}, completeCommand(args[1:]), nil
+	}
+	if len(args) > 0 && args[0] == wire.Command {
+		return generalFlags{Color: "never"}, hostCommand(args[1:]), nil
 	}
 	if err := cmdline.CheckEncoding(args); err != nil {
 		return generalFlags{Color: "auto"}, nil, err

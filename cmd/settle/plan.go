@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/ssh/operator"
 	"github.com/settle-cm/settle/model/engine"
 )
 
@@ -16,11 +17,13 @@ type planCommand struct {
 	NoGuards   bool   `help:"Start no process at all, not even guards."`
 	AskHelpers bool   `help:"Run the helpers of provision resources too, and show what their answers would change."`
 	Out        string `placeholder:"FILE" help:"Save the plan for settle apply --plan."`
+
+	Remote operator.Flags `embed:"" group:"ssh"`
 }
 
 // Validate refuses flags that exclude each other. kong calls it.
 func (c *planCommand) Validate() error {
-	if err := errors.Join(c.manifestArgs.Validate(), c.runFlags.Validate(), c.selectFlags.Validate(), c.checkFiles(append(defaultToSettleYAML(c.Manifests), c.files()...), c.Out), c.checkOutsideState(c.StateDir, c.Out)); err != nil {
+	if err := errors.Join(c.manifestArgs.Validate(), c.runFlags.Validate(), c.selectFlags.Validate(), c.Remote.Check(c.Manifests, c.StateDir, c.Out), c.checkFiles(append(defaultToSettleYAML(c.Manifests), append(c.files(), c.Remote.HostsFile())...), c.Out), c.checkOutsideState(c.StateDir, c.Out)); err != nil {
 		return err
 	}
 	switch {
@@ -43,10 +46,14 @@ func (c *planCommand) Validate() error {
 // run walks the manifests as apply does. Only the act differs, so a plan and its apply
 // decide alike.
 func (c *planCommand) run(a *app) []exit.Ending {
-	return a.walk(&job{
+	j := &job{
 		reportFlags: c.reportFlags, runFlags: c.runFlags, selectFlags: c.selectFlags, valueFlags: c.valueFlags,
 		mode: "plan", act: engine.Preview, skipGuards: c.NoGuards, askHelpers: c.AskHelpers, out: c.Out,
-	}, c.Manifests)
+	}
+	if c.Remote.IsRemote() {
+		return a.runRemote(j, &c.Remote, c.Manifests, false)
+	}
+	return a.walk(j, c.Manifests)
 }
 
 // Help is shown by settle plan --help.
@@ -60,6 +67,7 @@ func (*planCommand) Help() string {
     settle plan --tags web site.yaml         tagged resources and their dependencies
     settle plan --var-file test.yaml         set ${var.…} from a file
     settle plan --out plan.json site.yaml    save it for settle apply --plan
+    settle plan --ssh web1,web2 --sudo       on two other machines
 
 Exits 0, or 1 when a guard cannot be evaluated. With --detailed-exitcode it exits 2 when there is something to do.`
 }

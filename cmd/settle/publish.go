@@ -15,10 +15,16 @@ import (
 // newPublisher returns the publisher for a command that makes reports. titled
 // says that it makes several.
 func (a *app) newPublisher(mode string, f reportFlags, titled bool) *publish.Publisher {
-	return publish.New(publish.Options{
+	o := a.publishOptions(mode, f)
+	o.Titled = titled
+	return publish.New(o)
+}
+
+func (a *app) publishOptions(mode string, f reportFlags) publish.Options {
+	return publish.Options{
 		Out: a.out, Err: a.err, Version: version, Mode: mode, Output: f.Output, CI: f.CI, Files: f.Report,
-		Quiet: a.Quiet, Verbose: a.Verbose, Color: a.color, Titled: titled, Columns: a.columns,
-	})
+		Quiet: a.Quiet, Verbose: a.Verbose, Color: a.color, Columns: a.columns,
+	}
 }
 
 // published returns the manifest as a publisher needs it.

@@ -25,7 +25,7 @@ var exitEntries = []entry{
 	{Name: "69", Meaning: "the saved plan is out of date"},
 	{Name: "70", Meaning: "a bug in settle; SETTLE_DEBUG=1 shows where"},
 	{Name: "73", Meaning: "state or a report cannot be written"},
-	{Name: "75", Meaning: "try again later: another apply of this manifest is running, the manifest is paused, or a helper deferred its answer"},
+	{Name: "75", Meaning: "try again later: another apply of this manifest is running, the manifest is paused, a helper deferred its answer, or a host is unreachable"},
 	{Name: "77", Meaning: "not permitted"},
 	{Name: "129, 130, 131, 143", Meaning: "ended by HUP, INT, QUIT, TERM"},
 }
@@ -48,6 +48,8 @@ var environmentEntries = []entry{
 	{Name: "CI", Meaning: "not empty: warn when a manifest with subscribers has no state, as with --ci github and gitlab"},
 	{Name: "GITHUB_ACTIONS", Meaning: "true: write output for GitHub Actions, unless --ci is given; settle then reads GITHUB_WORKSPACE, GITHUB_OUTPUT and GITHUB_STEP_SUMMARY"},
 	{Name: "GITLAB_CI", Meaning: "true: write output for GitLab, unless --ci is given"},
+	{Name: "SETTLE_SSH", Meaning: "shell text that replaces the command ssh for --ssh and --hosts"},
+	{Name: "SETTLE_DIST_DIR", Meaning: "a directory with the archives of this release, for hosts of another system or architecture"},
 	{Name: "SETTLE_LARGE_MANIFEST", Meaning: "not empty: a manifest may take ten times the usual time and memory to load"},
 	{Name: "SETTLE_DEBUG", Meaning: "not empty: a bug in settle (exit 70) prints its stack"},
 	{Name: "GOGC", Meaning: "target of the garbage collector, as in every Go program; default: 200"},

@@ -17,6 +17,7 @@ type Event struct {
 	Type     string                `json:"type"`
 	Seq      int                   `json:"seq"`
 	Time     time.Time             `json:"time"`
+	Host     string                `json:"host,omitempty"`    // over ssh: all events except version
 	Schema   string                `json:"schema,omitempty"`  // version
 	Version  string                `json:"version,omitempty"` // version
 	Run      string                `json:"run,omitempty"`     // all events except version

@@ -3,6 +3,7 @@ package render
 import (
 	"bytes"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -51,7 +52,11 @@ func Metrics(reports []model.Report, o Options) []byte {
 	seen := map[string]bool{}
 	for i := range reports {
 		r := &reports[i]
-		key := r.Mode + " " + r.Manifest
+		labels := Labels(r)
+		if o.ByHost {
+			labels = append(labels, Label{"host", r.Host})
+		}
+		key := sampleName("", labels)
 		if seen[key] { // the same manifest twice in one call: a sample must not occur twice
 			continue
 		}
@@ -59,11 +64,11 @@ func Metrics(reports []model.Report, o Options) []byte {
 		ended := float64(r.Started.Add(time.Duration(r.DurationMS)*time.Millisecond).UnixMilli()) / 1000
 		success := ended
 		if r.ExitCode != 0 && r.ExitCode != 2 {
-			success = previousValue(o.Previous, sampleName(lastSuccess, Labels(r)))
+			success = previousValue(o.Previous, sampleName(lastSuccess, labels))
 		}
-		families[0].Samples = append(families[0].Samples, statusSamples(r)...)
+		families[0].Samples = append(families[0].Samples, statusSamples(r, labels)...)
 		for n, value := range []float64{float64(r.Summary.Owed), float64(r.ExitCode), float64(r.DurationMS) / 1000, ended, success} {
-			families[n+1].Samples = append(families[n+1].Samples, Sample{Labels: Labels(r), Value: value})
+			families[n+1].Samples = append(families[n+1].Samples, Sample{Labels: labels, Value: value})
 		}
 	}
 	return exposeFamilies(append(families, o.Families...))
@@ -71,10 +76,10 @@ func Metrics(reports []model.Report, o Options) []byte {
 
 // statusSamples counts the resources of each status of the report's mode. Zero is
 // a sample too: a series that comes and goes cannot be watched.
-func statusSamples(r *model.Report) []Sample {
+func statusSamples(r *model.Report, labels []Label) []Sample {
 	var samples []Sample
 	add := func(status string, n int) {
-		samples = append(samples, Sample{Labels: append(Labels(r), Label{"status", status}), Value: float64(n)})
+		samples = append(samples, Sample{Labels: append(slices.Clip(labels), Label{"status", status}), Value: float64(n)})
 	}
 	checks := map[model.Status]int{} // an alert on would_run must mean that there is work
 	for i := range r.Resources {

@@ -11,6 +11,8 @@ type Options struct {
 	Columns  int  // the width of the reader's terminal, to wrap long lines; 0 without one
 	ASCII    bool // the reader's terminal does not show UTF-8: use symbols of ASCII
 
+	ByHost bool // the reports are those of several hosts: metrics get a label for them
+
 	Graphs   []Graph  // by report; may be missing
 	Families []Family // additional metrics, of resource types that count something
 	Previous []byte   // content of the file that the result replaces

@@ -47,6 +47,10 @@ func TestScripts(t *testing.T) {
 	// The caller may ignore HUP, as nohup does. With a handler here the scripts do
 	// not inherit that.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
+	standIn, err := filepath.Abs(filepath.Join(top, "testdata", "ssh", "standin"))
+	if err != nil {
+		t.Fatal(err)
+	}
 	testscript.Run(t, testscript.Params{
 		Dir:                 filepath.Join(top, "testdata", "script"),
 		RequireExplicitExec: true,
@@ -58,6 +62,7 @@ func TestScripts(t *testing.T) {
 			env.Setenv("SETTLE_STATE_DIR", filepath.Join(env.WorkDir, ".state"))
 			env.Setenv("TERM", "xterm-256color")
 			env.Setenv("GORACE", settletest.NoSleepAtExit)
+			env.Setenv("SETTLE_SSH", standIn)
 			if concurrent.MatchString(filepath.ToSlash(env.WorkDir)) {
 				env.Setenv("PATH", settletest.RaceDir()+string(os.PathListSeparator)+env.Getenv("PATH"))
 			}
@@ -82,7 +87,7 @@ func TestScripts(t *testing.T) {
 // concurrent matches the scripts in which settle does several things at once: they
 // run the program with the race detector.
 var concurrent = regexp.MustCompile(`/script-(signals|process|logging|output_(closed|while|words)|reports|report_interrupted|provision|helper|ci_gitlab|manifest_thousand|` +
-	`plan_cut|graph_failure|state_(lock|lost|still|stray|interrupted|pause_owed|full))`)
+	`ssh_signals|plan_cut|graph_failure|state_(lock|lost|still|stray|interrupted|pause_owed|full))`)
 
 // limit kills the processes of a script when it takes too long, and those that
 // are left at its end: each has the script's WORK in its environment.

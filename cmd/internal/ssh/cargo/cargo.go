@@ -1,0 +1,176 @@
+// Package cargo decides what each host of a run over ssh gets: files, values, private keys, and
+// the clear text of encrypted files. It finds that out by loading the manifest as the host will.
+package cargo
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/source"
+	"github.com/settle-cm/settle/cmd/internal/ssh/client"
+	"github.com/settle-cm/settle/cmd/internal/ssh/hosts"
+	"github.com/settle-cm/settle/cmd/internal/ssh/site"
+	"github.com/settle-cm/settle/cmd/internal/ssh/wire"
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
+)
+
+// Options come from the command line.
+type Options struct {
+	Path          string           // of the manifest
+	Args          []string         // the command and the flags for the hosts
+	Inputs        manifests.Inputs // the values and facts that it gives
+	Identities    []string
+	Private       []string // files that no host gets
+	Strict        bool
+	AllowRelative bool
+
+	Loader site.Loader
+	// CheckSelection refuses names of resources in flags that a manifest does not have.
+	CheckSelection func(*model.Manifest) *exit.Refusal
+}
+
+// Cargo is all that the hosts of a run may get. Each gets its own part.
+type Cargo struct {
+	// Terminal waits until the terminal is free for a question. Prepare needs it.
+	Terminal func() (release func())
+
+	Options
+	inspector *inspector
+	site      *site.Site
+	keys      *encrypted.Keys
+	names     map[string]string // of the manifest, by host
+}
+
+// Open reads the manifest and the values of some hosts, and packs the manifest's directory.
+func Open(ctx context.Context, o Options, selected []hosts.Host) (*Cargo, *exit.Refusal) {
+	i := &inspector{loader: o.Loader, given: o.Inputs, files: map[string][]byte{}, environ: slices.DeleteFunc(os.Environ(), func(pair string) bool { return !isValue(pair) })}
+	for n := range selected {
+		for _, v := range selected[n].Values {
+			if _, isRead := i.files[v.Path]; v.Text == nil && !isRead {
+				text, err := source.ReadFile(ctx, v.Path, strings.NewReader(""))
+				if i.files[v.Path] = text; err != nil {
+					return nil, exit.Refuse(exit.Unreadable, "vars_from of %s: %s: %w", selected[n].Name, v.Path, source.ExplainError(err, ": name a file, relative to the file of hosts"))
+				}
+			}
+		}
+	}
+	var err error
+	if i.src, _, err = source.ReadManifest(ctx, o.Path, nil); err != nil {
+		return nil, exit.Refuse(exit.Unreadable, "%s: %w", o.Path, err)
+	}
+	if i.site, err = site.Open(i.src.Dir, o.Private); err != nil {
+		return nil, exit.Refuse(exit.Invalid, "pack %s: %w; name what the hosts do not need in .settleignore there", i.src.Dir, err)
+	}
+	if _, fate := i.site.Find(i.src.Identity); fate != site.Sent {
+		return nil, exit.Refuse(exit.Invalid, "%s: %s", o.Path, describeFate(fate))
+	}
+	keys := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Ask: true})
+	return &Cargo{Options: o, inspector: i, site: i.site, keys: keys, names: map[string]string{}}, nil
+}
+
+// Check loads the manifest once for each set of values that hosts have, and returns the problems
+// that do not depend on a host's facts or environment.
+func (c *Cargo) Check(ctx context.Context, selected []hosts.Host) (model.Problems, *exit.Refusal) {
+	keys := encrypted.NewKeys(encrypted.Options{Files: c.Identities}) // no question: the hosts may have keys of their own
+	var problems model.Problems
+	names := map[string]string{}
+	for i := range selected {
+		values := fmt.Sprintf("%q", selected[i].Values)
+		if _, isChecked := names[values]; !isChecked {
+			found, err := c.inspector.inspect(ctx, &selected[i], nil, keys)
+			if err != nil {
+				return nil, exit.Refuse(exit.Invalid, "load %s: %w", c.Path, err)
+			}
+			names[values], problems = found.Name, append(problems, found.listProblems(c.Strict, c.AllowRelative)...)
+			if found.Manifest != nil && !found.Incomplete && !found.needsHost {
+				if refused := c.CheckSelection(found.Manifest); refused != nil {
+					return nil, refused
+				}
+			}
+		}
+		c.names[selected[i].Name] = names[values]
+	}
+	if problems = problems.Sort(); len(problems) > 0 {
+		return problems, exit.Refuse(exit.Invalid, "%s: %s", c.Path, model.CountNoun(len(problems), "problem"))
+	}
+	return nil, nil
+}
+
+// WarnUnread returns warnings about the variables of an Ansible inventory that would have mattered.
+func (c *Cargo) WarnUnread(unread []hosts.Variable) (warnings []model.Problem) {
+	if len(unread) == 0 {
+		return nil
+	}
+	declared := manifests.Variables(c.inspector.src)
+	for _, v := range unread {
+		advice := model.Advice{Message: "settle does not read " + v.Name + " from an Ansible inventory"}
+		switch {
+		case slices.Contains(declared, v.Name):
+			advice.Suggestion = "give it with --var, or in a file of hosts in settle's own format"
+		case strings.HasPrefix(v.Name, "ansible_ssh_") || v.Name == "ansible_connection":
+			advice.Suggestion = "it connects with ssh, as ~/.ssh/config says"
+		default:
+			continue
+		}
+		warnings = append(warnings, model.Problem{Pos: v.Pos, Advice: advice})
+	}
+	return warnings
+}
+
+// Prepare returns the request for a host. Which private keys it gets, and which files are opened
+// for it, follows from the manifest as it loads with the host's facts.
+func (c *Cargo) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error) {
+	request := &wire.Request{Args: c.Args, Environ: c.inspector.environ, VarFiles: c.inspector.varFiles(h), FactFiles: c.Inputs.FactFiles, AllowRelative: c.AllowRelative}
+	var machine wire.Machine
+	var err error
+	if c.site.HasKeys() || c.site.HasEncrypted() || slices.ContainsFunc(request.VarFiles, isEncrypted) {
+		machine, err = s.Describe()
+	}
+	inspect := sync.OnceValues(func() (*inspection, error) {
+		defer c.Terminal()() // a key may ask for its passphrase
+		return c.inspector.inspect(ctx, h, &machine, c.keys)
+	})
+	found := &inspection{}
+	if err == nil && c.site.HasKeys() {
+		found, err = inspect()
+	}
+	if err != nil {
+		return nil, client.Partner{}, err
+	}
+	pack, err := c.site.Pack(found.named)
+	if err != nil {
+		return nil, client.Partner{}, fmt.Errorf("pack %s: %w", c.site.Dir, err)
+	}
+	request.Site = wire.Site{Name: c.site.Name(c.names[h.Name]), Manifest: filepath.Base(c.Path), Digest: pack.Digest, Entries: pack.Entries}
+	return request, client.Partner{Site: pack.Data, Decrypt: func(digest string) ([]byte, error) {
+		found, err := inspect()
+		if err != nil {
+			return nil, err
+		}
+		if opened, ok := found.opened[digest]; ok {
+			return opened.text, opened.err
+		}
+		return nil, errors.New("the operator opens only files in the manifest's directory, and only those of this host")
+	}}, nil
+}
+
+func isEncrypted(file manifests.ValueFile) bool { return strings.HasSuffix(file.Path, ".age") }
+
+// Locate returns the path by which the operator knows a file of the manifest's directory.
+func (c *Cargo) Locate(file string) string {
+	dir := filepath.Dir(c.Path)
+	isGiven := func(f manifests.ValueFile) bool { return f.Path == file }
+	if dir == "." || !c.site.Has(file) || slices.ContainsFunc(c.Inputs.VarFiles, isGiven) {
+		return file
+	}
+	return filepath.Join(dir, file)
+}

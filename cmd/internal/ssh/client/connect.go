@@ -1,0 +1,145 @@
+package client
+
+import (
+	"context"
+	_ "embed" // start.sh
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/kballard/go-shellquote"
+
+	"github.com/settle-cm/settle/cmd/internal/ssh/hosts"
+	"github.com/settle-cm/settle/cmd/internal/ssh/wire"
+)
+
+//go:embed start.sh
+var startScript string
+
+// loginTime bounds a login without questions. The timeout of ssh ends when the server has greeted.
+const loginTime = 2 * time.Minute
+
+// Dialer connects to hosts.
+type Dialer struct {
+	Command  string // in place of ssh, as shell text; may be empty
+	Sudo     bool
+	Password *string // for sudo; nil when it must not ask
+	Programs *Programs
+
+	// Terminal waits until the terminal is free, so that ssh can ask there. It is
+	// nil when there is no person to ask.
+	Terminal func() (release func())
+	Alone    bool // there is one host
+}
+
+// Connect logs in to a host and starts settle there. The context ends only the connecting: a
+// session stays until it is closed. Every error is an *Error.
+func (d *Dialer) Connect(ctx context.Context, login hosts.Login) (*Session, error) {
+	c, failure := d.logIn(ctx, login)
+	if failure != nil {
+		return nil, failure
+	}
+	defer context.AfterFunc(ctx, c.kill)()
+	system, err := d.awaitSystem(c)
+	if err == nil {
+		err = d.Programs.start(c, system)
+	}
+	if err != nil {
+		failure = c.explain(err, "start settle", Unreachable)
+		if d.Sudo && d.Password == nil && strings.HasPrefix(lastLine(failure.Said), "sudo") && strings.Contains(failure.Message, "required") {
+			failure.Message += "; use --ask-sudo"
+		}
+		return nil, failure
+	}
+	return &Session{conn: c}, nil
+}
+
+// logIn lets ssh ask its questions for one host at a time. All hosts are first tried without
+// questions, and those that need one are tried again.
+func (d *Dialer) logIn(ctx context.Context, login hosts.Login) (*conn, *Error) {
+	if d.Terminal == nil || !d.Alone {
+		limited, cancel := context.WithTimeout(ctx, loginTime)
+		defer cancel()
+		c, failure := d.greet(limited, sshArgs(login, d.Terminal != nil))
+		if failure != nil && errors.Is(limited.Err(), context.DeadlineExceeded) {
+			failure.Stage, failure.Message = Unreachable, "the login did not end within two minutes"
+		}
+		if failure == nil || d.Terminal == nil || !needsPerson(failure) {
+			return c, failure
+		}
+	}
+	defer d.Terminal()()
+	return d.greet(ctx, sshArgs(login, false))
+}
+
+// needsPerson reports whether ssh may succeed when it can ask: for a password or a passphrase,
+// or about a host that it does not know. Its exit code is the same for all failures.
+func needsPerson(e *Error) bool {
+	return e.Stage == Unreachable && (strings.Contains(e.Said, "Permission denied") ||
+		strings.Contains(e.Said, "Host key verification failed") && !strings.Contains(e.Said, "HAS CHANGED"))
+}
+
+// greet starts ssh, and returns when a shell on the host has read the script.
+func (d *Dialer) greet(ctx context.Context, args []string) (*conn, *Error) {
+	if ctx.Err() != nil {
+		return nil, &Error{Stage: Unreachable, Message: context.Cause(ctx).Error()}
+	}
+	c, err := dial(context.WithoutCancel(ctx), d.Command, args)
+	if err != nil {
+		return nil, &Error{Stage: Unusable, Message: "start ssh: " + err.Error()}
+	}
+	defer context.AfterFunc(ctx, c.kill)()
+	c.send([]byte(d.script()))
+	for {
+		word, err := c.next()
+		if err != nil {
+			return nil, c.explain(err, "start a shell", Unreachable)
+		}
+		if string(word) == "connected" {
+			c.noise.take()  // what the login scripts print
+			c.stderr.take() // and the banner
+			return c, nil
+		}
+	}
+}
+
+// script returns what sh reads from its input. So the account's own shell, which may be csh
+// or fish, has only the word sh to read. It is one command, because sh reads ahead.
+func (d *Dialer) script() string {
+	var lines []string
+	for line := range strings.Lines(startScript) {
+		if line = strings.TrimLeft(line, " "); line[0] != '#' { // sudo writes its command to the log
+			lines = append(lines, line)
+		}
+	}
+	words := []string{"sh", "-c", strings.Join(lines, "")}
+	switch {
+	case d.Password != nil:
+		words = append([]string{"sudo", "-H", "-S", "-p", "\n" + wire.Mark + "password\n", "--"}, words...)
+	case d.Sudo:
+		words = append([]string{"sudo", "-H", "-n", "--"}, words...)
+	}
+	return `{ printf '\n` + wire.Mark + `connected\n'; exec ` + shellquote.Join(words...) + " 2>&1; }\n"
+}
+
+// awaitSystem answers sudo, and returns the words with which the script describes the host.
+// The password is sent only when sudo asks: else it would be read as an order.
+func (d *Dialer) awaitSystem(c *conn) ([]string, error) {
+	for isAnswered := false; ; isAnswered = true {
+		line, err := c.next()
+		words := strings.Fields(string(line))
+		switch {
+		case err != nil:
+			return nil, err
+		case len(words) == 4 && words[0] == "system":
+			c.noise.take()
+			return words[1:], nil
+		case string(line) != "password" || d.Password == nil:
+			return nil, fmt.Errorf("the host answers %.40q", line)
+		case isAnswered:
+			return nil, errors.New("sudo does not accept the password")
+		}
+		c.send([]byte(*d.Password + "\n"))
+	}
+}

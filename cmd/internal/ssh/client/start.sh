@@ -1,0 +1,49 @@
+# Finds or receives settle on a host, and starts it. It runs as the account that settle
+# runs as, and needs a POSIX shell and its utilities. The operator sends one line for each
+# answer that it has read, so no command reads what is meant for the next one.
+say() { printf '\n@settle %s\n' "$*"; }
+set -f
+uid=$(id -u)
+if [ -n "${SETTLE_STATE_DIR-}" ]; then
+  home=${SETTLE_STATE_DIR%/}-ssh
+elif [ "$uid" = 0 ]; then
+  home=/var/lib/settle-ssh
+else
+  home=${XDG_STATE_HOME:-$HOME/.local/state}/settle-ssh
+fi
+[ -d "$home/programs" ] || (umask 077 && mkdir -p "$home/programs") || exit
+cd "$home" || exit
+# shellcheck disable=SC2046 # the fields are wanted
+set -- $(ls -ldn .)
+case $3:$1 in
+"$uid":d????-??-?*) ;;
+*)
+  echo "another user may write $home, and settle runs what is in it: remove it"
+  exit 1
+  ;;
+esac
+part=programs/$$.part
+trap 'rm -f "$part"' EXIT
+trap 'exit 1' HUP PIPE TERM
+command -v gzip >/dev/null && filter=gzip || filter=cat
+say system "$(uname -sm)" "$filter"
+while read -r order id size; do
+  case $order in
+  kept)
+    # shellcheck disable=SC3013 # every shell has -nt
+    [ -x "programs/$id" ] && [ -f "programs/$id.ok" ] && [ ! "programs/$id" -nt "programs/$id.ok" ] && exec "programs/$id" __ssh serve
+    ;;
+  installed)
+    [ "$(settle __ssh identity 2>/dev/null </dev/null)" = "$id" ] && exec settle __ssh serve
+    ;;
+  take)
+    say waiting
+    if [ "$filter" = gzip ]; then head -c "$size" | gzip -dc; else head -c "$size"; fi >"$part" || exit
+    ;;
+  start)
+    chmod 700 "$part" && "$part" __ssh install "$part" "$id" </dev/null && exec "programs/$id" __ssh serve
+    rm -f "$part"
+    ;;
+  esac
+  say next
+done

@@ -1,0 +1,215 @@
+// Package drive takes the hosts of a run through their sessions: several at once, in batches
+// that a failure stops, and with the signals of the operator.
+package drive
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"syscall"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/publish"
+	"github.com/settle-cm/settle/cmd/internal/render"
+	"github.com/settle-cm/settle/cmd/internal/ssh/client"
+	"github.com/settle-cm/settle/cmd/internal/ssh/hosts"
+	"github.com/settle-cm/settle/cmd/internal/ssh/wire"
+	"github.com/settle-cm/settle/model"
+)
+
+// atOnce is how many hosts run at the same time without batches.
+const atOnce = 20
+
+// Batches say how many hosts run at a time, and after how many failures among them the run stops.
+type Batches struct{ Size, MaxFailures int }
+
+// Run is one command on many hosts.
+type Run struct {
+	Hosts  []hosts.Host
+	Dialer *client.Dialer
+	Show   *publish.Hosts
+
+	// Prepare returns the request for a host, and the functions that answer its questions.
+	Prepare func(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error)
+	// Blank returns a report of which nothing is known yet.
+	Blank func() model.Report
+	// Locate returns the path that the operator has for a file that a host names.
+	Locate func(file string) string
+
+	Outcomes []render.HostRun // by host
+
+	mu       sync.Mutex
+	sessions map[int]*session // those that are open
+}
+
+type session struct {
+	*client.Session
+	partner client.Partner
+}
+
+// Start connects to the hosts and runs the command there. A host that shows its plan stays
+// connected for Confirm.
+func (r *Run) Start(ctx context.Context, b Batches) {
+	r.mu.Lock() // a signal may come
+	r.Outcomes, r.sessions = make([]render.HostRun, len(r.Hosts)), map[int]*session{}
+	r.mu.Unlock()
+	all := make([]int, len(r.Hosts))
+	for n := range all {
+		all[n] = n
+	}
+	r.each(ctx, all, b, r.start)
+}
+
+// Waiting returns the hosts that wait for Confirm.
+func (r *Run) Waiting() []int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	var waiting []int
+	for n := range r.sessions {
+		waiting = append(waiting, n)
+	}
+	slices.Sort(waiting)
+	return waiting
+}
+
+// Confirm has the waiting hosts apply their plans.
+func (r *Run) Confirm(ctx context.Context, b Batches) {
+	r.each(ctx, r.Waiting(), b, func(_ context.Context, n int) (client.Result, error) {
+		s := r.session(n)
+		result, err := s.Confirm(s.partner)
+		result.Asks = false
+		return result, err
+	})
+}
+
+// step runs one host, and returns its report.
+type step func(ctx context.Context, n int) (client.Result, error)
+
+func (r *Run) each(ctx context.Context, some []int, b Batches, do step) {
+	r.Show.Begin(len(some))
+	defer r.Show.End()
+	if b.Size == 0 {
+		r.together(ctx, some, atOnce, do)
+		return
+	}
+	var stop error
+	for batch := range slices.Chunk(some, b.Size) {
+		if stop != nil {
+			for _, n := range batch {
+				r.finish(n, r.notStarted(n, stop), false)
+			}
+			continue
+		}
+		r.together(ctx, batch, b.Size, do)
+		failed := slices.DeleteFunc(slices.Clone(batch), func(n int) bool { return !hasFailed(&r.Outcomes[n]) })
+		if len(failed) > b.MaxFailures && ctx.Err() == nil {
+			stop = fmt.Errorf("%s of an earlier batch failed", model.CountNoun(len(failed), "host"))
+		}
+	}
+}
+
+// hasFailed reports whether a host counts against a batch. One that was away, locked or paused
+// says nothing about the manifest. One whose connection broke may have been cut off by it.
+func hasFailed(o *render.HostRun) bool {
+	return o.Connection == render.Broken || !slices.Contains([]int{exit.OK, exit.Pending, exit.Later}, o.ExitCode)
+}
+
+func (r *Run) together(ctx context.Context, some []int, most int, do step) {
+	var all sync.WaitGroup
+	slots := make(chan struct{}, min(most, len(some)))
+	for _, n := range some {
+		slots <- struct{}{}
+		all.Go(func() {
+			defer func() { <-slots }()
+			if ctx.Err() != nil {
+				r.finish(n, r.notStarted(n, context.Cause(ctx)), false)
+				return
+			}
+			r.Show.Started(n)
+			result, err := do(ctx, n)
+			r.finish(n, r.outcome(ctx, n, &result.Report, err), result.Asks)
+		})
+	}
+	all.Wait()
+}
+
+func (r *Run) finish(n int, o render.HostRun, waits bool) {
+	r.Outcomes[n] = o
+	r.Show.Report(n, o)
+	r.Show.Finished(n, hasFailed(&o) || o.Connection != "")
+	if !waits {
+		r.close(n)
+	}
+}
+
+func (r *Run) start(ctx context.Context, n int) (client.Result, error) {
+	opened, err := r.Dialer.Connect(ctx, r.Hosts[n].Login)
+	if err != nil {
+		return client.Result{}, err
+	}
+	s := &session{Session: opened}
+	r.mu.Lock()
+	r.sessions[n] = s
+	r.mu.Unlock()
+	if ctx.Err() != nil { // the signal came before the session was known
+		return client.Result{}, errNotBegun
+	}
+	request, partner, err := r.Prepare(ctx, &r.Hosts[n], opened)
+	if err != nil {
+		return client.Result{}, err
+	}
+	partner.Log = func(line string) { r.Show.Log(n, line) }
+	partner.Event = func(e render.Event) { r.Show.Event(n, r.adoptEvent(e)) }
+	s.partner = partner
+	if ctx.Err() != nil {
+		return client.Result{}, errNotBegun
+	}
+	return s.Run(request, partner)
+}
+
+var errNotBegun = errors.New("the run has not begun")
+
+func (r *Run) session(n int) *session {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.sessions[n]
+}
+
+func (r *Run) close(n int) {
+	if s := r.session(n); s != nil {
+		s.Close()
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	delete(r.sessions, n)
+}
+
+// Close ends the connections of the hosts that wait. They apply nothing.
+func (r *Run) Close() {
+	var all sync.WaitGroup
+	for _, n := range r.Waiting() {
+		all.Go(func() { r.close(n) })
+	}
+	all.Wait()
+}
+
+// Signal sends a signal to the runs on all hosts, and returns how many there are.
+func (r *Run) Signal(by syscall.Signal) int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, s := range r.sessions {
+		s.Signal(by)
+	}
+	return len(r.sessions)
+}
+
+// Abandon ends all connections. The runs on the hosts go on.
+func (r *Run) Abandon() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, s := range r.sessions {
+		s.Abandon()
+	}
+}

@@ -1,0 +1,137 @@
+package server
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/source"
+	"github.com/settle-cm/settle/cmd/internal/ssh/site"
+	"github.com/settle-cm/settle/cmd/internal/ssh/wire"
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
+)
+
+// Guest is a command that runs here for an operator on another machine.
+type Guest struct {
+	*wire.Request
+	Wait time.Duration // for other runs that use the site
+
+	link    *Link
+	signals context.Context // the first signal ends it
+	site    *Site
+	keys    *encrypted.Keys
+	opened  map[string]wire.Clear // by the digest of the encrypted file
+	refused *exit.Refusal         // why the site is not in place
+}
+
+// Accept waits for the request of the operator. The working directory is the one that settle has
+// on this host.
+func Accept(ctx context.Context, link *Link, facts func() (map[string]any, error)) (*Guest, error) {
+	order, err := link.Receive()
+	if err == nil && order.Describe {
+		found, _ := facts()            // the run reports the error, if it needs them
+		text, _ := json.Marshal(found) // they are strings, numbers, lists and maps
+		order, err = link.Ask(wire.Message{Machine: &wire.Machine{Facts: text, Environ: os.Environ()}})
+	}
+	if order.Request == nil {
+		return nil, errors.Join(errors.New("the operator has sent no request"), err)
+	}
+	g := &Guest{Request: order.Request, link: link, signals: ctx, keys: encrypted.NewKeys(encrypted.Options{}), opened: map[string]wire.Clear{}}
+	for _, pair := range g.Environ {
+		name, text, _ := strings.Cut(pair, "=")
+		_ = os.Setenv(name, text) // it was in an environment before
+	}
+	home, err := os.Getwd()
+	if err == nil {
+		g.site, err = OpenSite(home, g.Site, link)
+	}
+	return g, err
+}
+
+// Enter puts the manifest's directory in place, and refuses managed paths in it. The operator
+// has checked only those that are the same on every host. Other problems are left to the run.
+func (g *Guest) Enter(loader site.Loader, in manifests.Inputs) (model.Problems, *exit.Refusal) {
+	g.enter()
+	if refused := g.Supply(&in); refused != nil || g.AllowRelative {
+		return nil, refused
+	}
+	var problems model.Problems
+	src, _, err := source.ReadManifest(g.signals, g.Site.Manifest, nil)
+	if err == nil {
+		in.Include, in.Follow, in.List, in.Peek = src.Include, src.Follow, src.List, src.Peek
+		src.Inputs = in
+		problems, err = loader.FindRelative(g.signals, src, g.site.Dir)
+	}
+	switch {
+	case err != nil:
+		return nil, exit.Refuse(exit.Invalid, "load %s: %w", g.Site.Manifest, err)
+	case len(problems) > 0:
+		return problems, exit.Refuse(exit.Invalid, "%s: %s", g.Site.Manifest, model.CountNoun(len(problems), "problem"))
+	}
+	return nil, nil
+}
+
+func (g *Guest) enter() {
+	switch err := g.site.Enter(g.signals, g.Wait); {
+	case errors.Is(err, ErrBusy):
+		g.refused = exit.Refuse(exit.Later, "%w: try again later", err)
+	case err != nil:
+		g.refused = exit.Refuse(exit.Failed, "%w", err)
+	}
+}
+
+// Supply gives a load the operator's files of values, and a way to open encrypted files. It returns
+// why there must be no load, or nil. Call it while signals are watched, so that none is lost.
+func (g *Guest) Supply(in *manifests.Inputs) *exit.Refusal {
+	in.VarFiles, in.FactFiles, in.Decrypt = g.VarFiles, g.FactFiles, g.decrypt
+	if g.signals.Err() != nil {
+		return exit.Refuse(exit.Failed, "not started: %w", context.Cause(g.signals))
+	}
+	return g.refused
+}
+
+// decrypt opens a file with a key of this machine, and else has the operator open it.
+func (g *Guest) decrypt(_ string, data []byte) ([]byte, error) {
+	text, own := g.keys.Decrypt(data)
+	if !errors.Is(own, encrypted.ErrNoKey) {
+		return text, own
+	}
+	digest := wire.Digest(data)
+	opened, isAsked := g.opened[digest]
+	if !isAsked {
+		opened.Error = ErrClosed.Error()
+		if answer, _ := g.link.Ask(wire.Message{Decrypt: digest}); answer.Clear != nil {
+			opened = *answer.Clear
+		}
+		g.opened[digest] = opened
+	}
+	if opened.Error != "" {
+		return nil, fmt.Errorf("on the host: %w; on the operator's machine: %s", own, opened.Error)
+	}
+	return opened.Text, nil
+}
+
+// Confirm sends a plan, and reports whether the operator wants it applied. Other runs may use
+// the site while a person reads.
+func (g *Guest) Confirm(plan *model.Report) bool {
+	g.site.Leave()
+	g.link.SendReport(*plan, true)
+	answer, _ := g.link.Receive() // the end of the connection is no
+	if answer.Confirm {
+		g.enter()
+	}
+	return answer.Confirm
+}
+
+// Finish sends the report. It frees the site first, because the connection may hang.
+func (g *Guest) Finish(report *model.Report) {
+	g.site.Leave()
+	g.link.SendReport(*report, false)
+}

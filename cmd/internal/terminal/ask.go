@@ -1,0 +1,71 @@
+package terminal
+
+import (
+	"bufio"
+	"context"
+	"io"
+	"os"
+	"strings"
+
+	"golang.org/x/term"
+)
+
+// AskToApply asks a question, and reports whether the answer is yes. The end of the input or
+// of the context is no.
+func (c *Console) AskToApply(ctx context.Context, in io.Reader, question string) bool {
+	c.PrintMark(question + " [y/N] ")
+	c.Flush()
+	answer, _ := await(ctx, func() (string, error) { return readLine(in) })
+	if answer = strings.ToLower(strings.TrimSpace(answer)); answer == "y" || answer == "yes" {
+		return true
+	}
+	c.PrintText("nothing applied")
+	return false
+}
+
+// AskPassword asks on a terminal, without its echo. From another input it only reads a line.
+func (c *Console) AskPassword(ctx context.Context, in io.Reader, question string) (string, error) {
+	file, ok := in.(*os.File)
+	if !ok || !IsTerminal(file) {
+		return await(ctx, func() (string, error) { return readLine(in) })
+	}
+	fd := int(file.Fd())
+	before, err := term.GetState(fd)
+	if err != nil {
+		return "", err
+	}
+	defer c.PrintText("")
+	defer func() { _ = term.Restore(fd, before) }() // after Ctrl-C the read goes on, without its echo
+	c.PrintMark(question)
+	c.Flush()
+	return await(ctx, func() (string, error) {
+		password, err := term.ReadPassword(fd)
+		return string(password), err
+	})
+}
+
+func readLine(in io.Reader) (string, error) {
+	line, err := bufio.NewReader(in).ReadString('\n')
+	if line != "" {
+		err = nil
+	}
+	return strings.TrimRight(line, "\r\n"), err
+}
+
+func await(ctx context.Context, read func() (string, error)) (string, error) {
+	type answer struct {
+		text string
+		err  error
+	}
+	done := make(chan answer, 1)
+	go func() {
+		text, err := read()
+		done <- answer{text, err}
+	}()
+	select {
+	case a := <-done:
+		return a.text, a.err
+	case <-ctx.Done():
+		return "", context.Cause(ctx)
+	}
+}

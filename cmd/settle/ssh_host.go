@@ -1,0 +1,78 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/early"
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/ssh/server"
+	"github.com/settle-cm/settle/cmd/internal/ssh/wire"
+	"github.com/settle-cm/settle/cmd/internal/terminal"
+)
+
+// hostCommand is the hidden command that a run over ssh starts on a host, with its words.
+type hostCommand []string
+
+func (c hostCommand) run(a *app) []exit.Ending {
+	err := fmt.Errorf("%s is started by settle plan --ssh and settle apply --ssh", wire.Command)
+	switch {
+	case len(c) == 1 && c[0] == "identity":
+		a.print([]byte(wire.Identity(version) + "\n"))
+		return nil
+	case len(c) == 3 && c[0] == "install":
+		err = server.Install(c[1], c[2])
+	case len(c) == 1 && c[0] == "serve":
+		err = a.serve()
+	}
+	if err != nil {
+		return a.printRefusal(exit.Refuse(exit.Failed, "%w", err))
+	}
+	return nil
+}
+
+// serve runs the command line that the operator sends. Its output goes back as messages.
+func (a *app) serve() error {
+	ctx, stop := a.signals.Watch(context.Background(), time.Hour) // no signal ends settle before it has reported
+	defer stop()
+	link := server.Open(a.in, a.out, func(number int) { early.Signals <- syscall.Signal(number) })
+	defer link.Close()
+	g, err := server.Accept(ctx, link, a.host)
+	if err != nil {
+		return err
+	}
+	_, c, err := parseCommand(slices.Concat(g.Args, []string{"--", g.Site.Manifest}), io.Discard)
+	if err != nil {
+		return err
+	}
+	b := &app{
+		in: strings.NewReader(""), out: terminal.NewStream(link.Events()), err: terminal.NewConsole(io.Discard, terminal.Options{Color: "never"}),
+		canAsk: true, host: a.host, commands: a.commands, guest: g,
+	}
+	b.err.SetOutput(link.Log())
+	b.signals.StopWaiting = func() {} // the link blocks no run for long
+	var values valueFlags
+	switch c := c.(type) {
+	case *planCommand:
+		c.Output, c.CI, values = "jsonl", "none", c.valueFlags
+	case *applyCommand:
+		c.Output, c.CI, values, g.Wait = "jsonl", "none", c.valueFlags, time.Duration(c.LockTimeout)
+	}
+	report := newReport(g.Args[0], g.Site.Manifest)
+	var e exit.Ending
+	if report.Problems, e.Refused = g.Enter(newLoader(), b.inputs(ctx, values).Inputs); e.Refused == nil {
+		e = b.runCommand(nil, c)[0]
+	}
+	if e.Report == nil {
+		e.Report = &report
+		e.Finish()
+	}
+	b.out.Flush()
+	g.Finish(e.Report)
+	return nil
+}
