@@ -144,9 +144,14 @@ func most(name, what string, of func(sample) float64, limit float64) bar {
 	}, limit, false}
 }
 
+// sshLogins is the floor of a run over ssh.
+const sshLogins = "ssh HOST true"
+
 var bars = []bar{
 	against("server-first", settled, byScript, 1.5),
 	against("server-converged", settled, "puppet", 0.01),
+	against("ssh", settled, sshLogins, 2),
+	against("ssh", settled, "ansible", 0.05),
 	against("converged", settled, inGo, 2),
 	{"converged: 10,000, times 1,000", func(rs results) float64 {
 		large, small := rs.find("converged", 10_000, settled), rs.find("converged", 1000, settled)
