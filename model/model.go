@@ -245,7 +245,8 @@ type Ask struct {
 	// It is nil without About.Joins, and without such resources.
 	Peers func() []*Resource
 	// Owner names a resource of the whole manifest, or another manifest of the state directory,
-	// that declares or copies an object or a path below it. It returns "" without one. May be nil.
+	// that declares or copies an object or a path below it. For a path it also names one that
+	// fills a directory above it, unless that is of the same type. It returns "" without one. May be nil.
 	Owner func(Object) string
 }
 

@@ -49,6 +49,7 @@ const (
 	Whole          = ""
 	PartAttributes = "attributes" // of a path: that it exists, its owner and its mode
 	PartContent    = "content"    // of a path: all of its content
+	PartEntries    = "entries"    // of a directory: the entries that no resource declares
 )
 
 // Piece returns the part of a file's content that has this key, such as one line.

@@ -197,3 +197,20 @@ func addFills(in entry.Entries) {
 		}
 	}
 }
+
+// addCreates adds claims for the paths that commands make in a purged directory. Elsewhere they
+// would only cost time.
+func addCreates(in entry.Entries) {
+	purged, found := map[string]int{}, map[string]int{}
+	for n, c := range claims(in) {
+		if c.Part == model.PartEntries {
+			purged[c.Name] = n
+		}
+	}
+	for i := 0; len(purged) > 0 && i < len(in.Makes); i++ {
+		if m := in.Makes[i]; len(m.Path) <= entry.MaxPath && findNearest(m.Path, purged, found) >= 0 {
+			r := &in.Resources[m.Resource]
+			r.Objects = append(r.Objects, model.Claim{Object: model.PathObject(m.Path), Role: model.RoleNeeds})
+		}
+	}
+}

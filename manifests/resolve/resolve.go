@@ -37,6 +37,7 @@ func Resolve(in entry.Entries, opts Options, sink *entry.Sink) Result {
 	addParents(in, sink)
 	addFills(in)
 	addRepositories(in, sink)
+	addCreates(in)
 	order, more := sortResources(in, names, sink)
 	return Result{order, append(cycles, more...)}
 }

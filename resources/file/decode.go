@@ -51,7 +51,7 @@ func (w *world) decode(b *model.Body) model.Spec {
 	f.clearUnused()
 	b.Occupied = f.occupiedPath()
 	f.claim(b)
-	return f.spec()
+	return f.withPurge(b, f.spec())
 }
 
 // claim declares the parts of its path that the resource owns, and the accounts that it needs.

@@ -25,5 +25,7 @@ var properties = []model.Property{
 	{Name: "backup", Kind: model.Bool, Default: "false", Meaning: "keep the replaced or removed file in the state directory, under .backup and the id of the run, as long as the run is in the history", Example: "true"},
 	{Name: "validate", Kind: model.CommandLine, Meaning: "a command that must exit 0 before the new file replaces the old one; % stands for the path of the new file, and %% for a percent sign", Example: "visudo -cf %"},
 	{Name: "force", Kind: model.Bool, Default: "false", Meaning: "allow settle to replace or remove a directory with everything in it, or to replace a file by a directory", Example: "true"},
+	{Name: "purge", Kind: model.Bool, Default: "false", Meaning: "of a directory: move the entries that no resource declares to the backup of the run; subdirectories only with force",
+		More: "The plan names each entry. Entries of unselected resources, of other types and of other manifests of the state directory stay. No link is followed and no mount is entered. In /etc/sudoers.d, an undeclared file may hold your own grant.", Example: "true"},
 	{Name: "provider", Kind: model.Choice, Choices: []string{"posix"}, Default: "posix", Meaning: "accepted for CCM manifests, without effect", Example: "posix"},
 }

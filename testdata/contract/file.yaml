@@ -50,3 +50,14 @@
         - a: {path: x, content: a}
         - b: {path: x, mode: "0600"}
   conflict: [file#a, file#b]
+
+- name: a purged directory
+  setup: mkdir conf.d && echo hunter2-of-a-stray >conf.d/stray
+  resources: |
+    - file:
+        - conf.d: {path: conf.d, ensure: directory, purge: true}
+        - site: {path: conf.d/site, content: "port=80\n"}
+  shows: ["-stray"]
+  verify: test "$(ls -A conf.d)" = site
+  drift: touch conf.d/another
+  pruned: test -d conf.d && test ! -e conf.d/site

@@ -206,16 +206,34 @@ func (p *Run) Watch(act engine.Act) engine.Act {
 	if p.Journal != nil {
 		act = (&ledger{journal: p.Journal, walked: p.Manifest, sum: p.Sum, redact: p.Redact, initial: p.Creations}).watch(act)
 	}
-	owner := func(o model.Object) string {
-		if h, ok := p.findUser(model.CreationKey{Object: o}); ok {
-			return h.String()
-		}
-		return ""
+	owner := make(map[string]func(model.Object) string, len(p.Types))
+	for _, typ := range p.Types {
+		owner[typ.Name] = func(o model.Object) string { return p.nameOwner(o, typ.Name) }
 	}
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
-		t.Ask.Owner = owner
+		t.Ask.Owner = owner[t.Resource.Type]
 		return act(ctx, t)
 	}
+}
+
+// nameOwner is Ask.Owner for the resources of a type, which knows the entries of its own trees.
+func (p *Run) nameOwner(o model.Object, typ string) string {
+	if h, ok := p.findUser(model.CreationKey{Object: o}); ok {
+		return h.String()
+	}
+	if o.Kind != model.ObjectPath {
+		return ""
+	}
+	for _, dir := range []string{path.Dir(o.Name), p.Real(path.Dir(o.Name))} {
+		for ; len(dir) > 1; dir = path.Dir(dir) {
+			for _, h := range p.all.byObject[model.PathObject(dir)] {
+				if h.Role == model.RoleFills && (h.resource == nil || h.resource.Type != typ) {
+					return h.String()
+				}
+			}
+		}
+	}
+	return ""
 }
 
 // Finish returns the objects that are left behind after a walk with these results. It drops the records of

@@ -2,6 +2,7 @@ package edit
 
 import (
 	"cmp"
+	"path"
 	"slices"
 	"strings"
 
@@ -53,5 +54,9 @@ func (e *Editor) decodeBlock(b *model.Body) model.Spec {
 		b.Refuse("comment", "comment is only the start of a marker", `write the sign that starts a comment, such as "#"`)
 	}
 	p.apply, p.text = block.Apply, block.Text()
+	if block.Alias != "" && path.IsAbs(p.path) {
+		p.former = model.Piece("block " + block.Alias)
+		b.Owns("alias", model.PathObject(p.path), p.former)
+	}
 	return p.claim(b, "block "+block.Name)
 }

@@ -34,6 +34,7 @@ type piece struct {
 	pos       model.Pos
 	path      string
 	part      string // of the file, as in Body.Owns
+	former    string // the part of a block under its alias; "" without one
 	apply     func(text string) (textedit.Result, error)
 	line      *textedit.Line // nil for a block
 	section   string         // of a line
@@ -239,6 +240,9 @@ func (p *piece) Run(ctx context.Context, stage model.Stage) (effect model.Effect
 	})
 	if effect.Began {
 		effect.Traces, effect.LastState = []model.Trace{trace}, marks
+	}
+	if effect.Began && p.former != "" {
+		effect.Traces = append(effect.Traces, model.Trace{Object: trace.Object, Part: p.former, How: model.TraceGone})
 	}
 	return effect, err
 }

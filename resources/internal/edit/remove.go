@@ -57,6 +57,8 @@ type removal struct {
 	marks  string
 	undo   textedit.Undo
 	writer kit.Writer
+
+	isDeclared bool // a resource still declares the file; Check finds that out
 }
 
 func (e *Editor) remove(noun string, left model.Leftover) model.Spec {
@@ -89,7 +91,7 @@ func (r *removal) About() model.About { return model.About{Independent: true} }
 
 // takesFile reports whether the file goes too: the edit created it, and nothing else is in it.
 func (r *removal) takesFile(result textedit.Result) bool {
-	return result.Changed() && result.Text == "" && strings.Contains(r.marks, madeFile) && len(r.editor.pieces[r.path]) == 0
+	return result.Changed() && result.Text == "" && strings.Contains(r.marks, madeFile) && !r.isDeclared
 }
 
 // Check looks for the line or block.
@@ -105,6 +107,7 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 	if !result.Changed() {
 		return model.Decision{}, nil
 	}
+	r.isDeclared = ask.Owner == nil || ask.Owner(model.PathObject(r.path)) != ""
 	d, hidden := describe(r.noun, f, result), strings.Contains(r.marks, hadSecret)
 	d.Diff, d.Obstacles = r.editor.diff(f, result.Text, hidden, true), r.writer.Obstacles(ask.Ahead, f)
 	if r.takesFile(result) {
@@ -130,6 +133,7 @@ func (r *removal) Run(ctx context.Context, _ model.Stage) (effect model.Effect, 
 		return result.Text, nil
 	})
 	if errors.Is(err, errTakesFile) {
+		r.writer.Backup = r.writer.Backup || !strings.Contains(r.marks, hadSecret)
 		err = r.writer.Remove(file, &effect)
 	}
 	return effect, err

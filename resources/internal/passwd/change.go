@@ -1,6 +1,7 @@
 package passwd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,10 +16,11 @@ import (
 type Change struct {
 	model.Decision
 	Account  model.Object
+	Owner    func(model.Object) string // as in model.Ask
 	Programs []kit.Program
-	// Amend returns one more program to run, or nil, from the accounts as they are then. It may be nil.
-	Amend func(*Table) []string
-	// Finish runs after the programs, with the accounts as they are then. It may be nil.
+	// One of these may follow the programs, with the accounts as they are then. Amend returns
+	// one more program, or nil.
+	Amend  func(*Table) []string
 	Finish func(*Table, *model.Effect) error
 }
 
@@ -78,6 +80,8 @@ type Spec struct {
 	// Decide fills in the change. It leaves Action empty when the account is as declared.
 	// ahead is nil in an apply.
 	Decide func(t *Table, ahead *model.Foresight, c *Change) error
+
+	owner func(model.Object) string // of the check, for Run
 }
 
 // About says that the resource foresees what it reads and changes.
@@ -85,6 +89,7 @@ func (s *Spec) About() model.About { return model.About{Independent: true} }
 
 // Check compares the account with its declaration.
 func (s *Spec) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	s.owner = ask.Owner
 	c, err := s.decide(ctx, ask)
 	switch {
 	case errors.Is(err, errNotAsked), errors.Is(err, model.ErrNotPermitted):
@@ -109,7 +114,7 @@ func (s *Spec) decide(ctx context.Context, ask model.Ask) (*Change, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Change{Account: s.Account}
+	c := &Change{Account: s.Account, Owner: s.owner}
 	if err := s.Decide(t, ask.Ahead, c); err != nil {
 		return nil, err
 	}
@@ -133,27 +138,36 @@ func (s *Spec) Run(ctx context.Context, stage model.Stage) (effect model.Effect,
 	case len(c.Obstacles) > 0:
 		return effect, c.Obstacles[0]
 	}
-	var t *Table
-	run := func(p kit.Program) {
-		p.Timeout = s.Timeout
-		err = s.DB.env.RunSystem(ctx, stage, &effect, p)
-		s.DB.forget()
-	}
 	for i := 0; err == nil && i < len(c.Programs); i++ {
-		run(c.Programs[i])
+		err = s.runProgram(ctx, stage, &effect, c.Programs[i])
 	}
-	if err == nil {
-		t, err = s.DB.Read(ctx, model.Ask{}, Names{})
+	t, readErr := s.DB.Read(ctx, model.Ask{}, Names{})
+	if readErr == nil && c.Action == model.ActionCreate && !t.has(s.Account) {
+		// settle has not created it, and must not remove one that someone else creates later
+		effect.Traces = []model.Trace{{Object: s.Account, How: model.TraceGone}}
 	}
-	if err == nil && c.Amend != nil {
+	if err = cmp.Or(err, readErr); err != nil {
+		return effect, err
+	}
+	return effect, s.finish(ctx, stage, &effect, c, t)
+}
+
+func (s *Spec) runProgram(ctx context.Context, stage model.Stage, effect *model.Effect, p kit.Program) error {
+	defer s.DB.forget()
+	p.Timeout = s.Timeout
+	return s.DB.env.RunSystem(ctx, stage, effect, p)
+}
+
+func (s *Spec) finish(ctx context.Context, stage model.Stage, effect *model.Effect, c *Change, t *Table) error {
+	if c.Finish != nil {
+		return c.Finish(t, effect)
+	}
+	if c.Amend != nil {
 		if argv := c.Amend(t); argv != nil {
-			run(kit.Program{Argv: argv})
+			return s.runProgram(ctx, stage, effect, kit.Program{Argv: argv})
 		}
 	}
-	if err == nil && c.Finish != nil {
-		err = c.Finish(t, &effect)
-	}
-	return effect, err
+	return nil
 }
 
 // RefuseRemote returns the error for a change of an account that a directory service has.

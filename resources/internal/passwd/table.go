@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // User is one account.
@@ -151,6 +153,13 @@ func (t *Table) localGroup(name string) *Group {
 		return t.groups.byID[gid]
 	}
 	return nil
+}
+
+func (t *Table) has(account model.Object) bool {
+	if account.Kind == model.ObjectUser {
+		return t.User(account.Name) != nil
+	}
+	return t.Group(account.Name) != nil
 }
 
 // UserOf returns the local user with a uid, or nil.

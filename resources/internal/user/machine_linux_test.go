@@ -12,7 +12,7 @@ import (
 // TestMachine runs the tests that change accounts. They share one disposable machine.
 func TestMachine(t *testing.T) {
 	m := box{machine.StartWithSettle(t)}
-	m.Shell(t, `printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d # a package must not start sshd on port 22
+	m.Shell(t, `printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d # a package must not start its server on all addresses
 		chmod +x /usr/sbin/policy-rc.d`)
 	t.Run("accounts", func(t *testing.T) { m.walk(t, accountSteps) })
 	t.Run("refusals", func(t *testing.T) {
@@ -27,6 +27,7 @@ func TestMachine(t *testing.T) {
 		m.walk(t, directorySteps)
 	})
 	t.Run("server", m.testServer)
+	t.Run("sites", m.testSites)
 }
 
 type box struct{ *machine.Machine }

@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-// delete removes the user, and the group of its name unless keepGroup is set or others use it.
+// delete removes the user, and the group of its name unless keepGroup is set or others need it.
 func (c *comparison) delete(keepGroup bool) error {
 	c.Remove("uid " + passwd.FormatID(c.have.UID))
 	switch {
@@ -37,7 +37,7 @@ func (c *comparison) delete(keepGroup bool) error {
 	if g == nil || g.Name != c.name {
 		return nil
 	}
-	goes := !keepGroup && !c.isShared(g)
+	goes := !keepGroup && !c.isShared(g) && (c.Owner == nil || c.Owner(model.GroupObject(g.Name)) == "")
 	if goes {
 		c.Show("-", "group "+g.Name)
 		c.Leaves = append(c.Leaves, model.Outcome{Object: model.GroupObject(g.Name), Absent: true})
@@ -103,10 +103,9 @@ func remove(env *kit.Env, db *passwd.Database, left model.Leftover) model.Spec {
 		case !passwd.IsProof(left.Proofs, have.UID):
 			change.Keep = "its uid is not the one that settle gave it"
 		default:
-			_, isDeclared := db.DeclaredGroup(u.name)
 			madeGroup := slices.ContainsFunc(left.Proofs, func(proof string) bool { return strings.HasSuffix(proof, ownGroup) })
 			c := &comparison{user: u, Change: change, table: t, ahead: ahead, have: *have}
-			return c.delete(isDeclared || !madeGroup)
+			return c.delete(!madeGroup)
 		}
 		return nil
 	}

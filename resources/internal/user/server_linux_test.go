@@ -60,6 +60,12 @@ func (s server) login(t *testing.T, user, key string, works bool) {
 	}
 }
 
+// awaitLogout waits until sshd has ended the processes of a user's sessions.
+func (s server) awaitLogout(t *testing.T, user string) {
+	t.Helper()
+	s.Shell(t, "timeout 60 sh -c 'while pgrep -u "+user+" >/dev/null; do sleep 0.05; done'")
+}
+
 func (m box) testServer(t *testing.T) {
 	example, err := os.ReadFile("../../../manifests/examples/server.yaml")
 	if err != nil {
@@ -92,6 +98,16 @@ func (m box) testServer(t *testing.T) {
 	s.login(t, "ana", "old", false)
 	s.login(t, "ana", "new", true)
 
+	s.declare(t, map[string][]string{"ana": {"new"}})
+	s.run(t, "apply", 0, "user#ben")
+	s.login(t, "ben", "ben", true)
+	s.awaitLogout(t, "ben")
+	s.settle(t, "SUDO_USER=ben settle apply --prune --var-file /share/values.yaml /share/server.yaml", 1, "would lose access")
+	s.run(t, "apply --prune", 2, "1 changed")
+	s.login(t, "ben", "ben", false)
+	s.login(t, "ana", "new", true)
+	m.Shell(t, `[ -z "$(getent passwd ben; getent group ben)" ]; [ -d /home/ben ]`)
+
 	m.walk(t, []step{
 		{name: "lock", code: 2, manifest: `- user: [{ana: {locked: true}}]`},
 		{
@@ -101,4 +117,47 @@ func (m box) testServer(t *testing.T) {
 		},
 	})
 	s.login(t, "ana", "new", false)
+}
+
+const sites = `name: sites
+prune: true
+vars: {sites: {type: map, required: true}}
+resources:
+  - file:
+      - /etc/nginx/sites-enabled: {ensure: directory, purge: true, notify: service#nginx}
+      - /etc/nginx/conf.d/${each.key}.conf:
+          for_each: ${var.sites}
+          content: "server { listen 127.0.0.1:${each.value}; return 200 'site ${each.key}'; }"
+          notify: service#nginx
+  - service:
+      - nginx: {}
+`
+
+// A site that leaves the manifest is no longer served after one apply, and neither is one that
+// a purged directory held.
+func (m box) testSites(t *testing.T) {
+	m.install(t, "nginx-light curl")
+	ports := map[string]string{}
+	for taken := map[string]bool{}; len(ports) < 3; {
+		if port := freePort(t); !taken[port] {
+			taken[port], ports[[]string{"shop", "blog", "stray"}[len(ports)]] = true, port
+		}
+	}
+	const refused = 7 // curl's exit code
+	get := func(site string) string { return "curl -sS --noproxy '*' http://127.0.0.1:" + ports[site] }
+	apply := "settle apply --var-file /share/values.yaml " + m.Write(t, "sites.yaml", sites)
+	m.Shell(t, "rm /etc/nginx/sites-enabled/default") // it would listen on every address
+	m.Write(t, "values.yaml", fmt.Sprintf("sites: {shop: %s, blog: %s}", ports["shop"], ports["blog"]))
+	m.settle(t, apply, 0)
+	m.settle(t, get("blog"), 0, "site blog")
+
+	m.Write(t, "values.yaml", fmt.Sprintf("sites: {shop: %s}", ports["shop"]))
+	m.settle(t, apply, 0, "blog.conf", "service#nginx")
+	m.settle(t, get("blog"), refused)
+
+	m.Shell(t, "echo 'server { listen 127.0.0.1:"+ports["stray"]+"; return 200; }' >/etc/nginx/sites-enabled/stray; systemctl restart nginx")
+	m.settle(t, get("stray"), 0)
+	m.settle(t, apply, 0, "not declared: stray")
+	m.settle(t, get("stray"), refused)
+	m.settle(t, get("shop"), 0, "site shop")
 }

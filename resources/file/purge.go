@@ -1,0 +1,226 @@
+package file
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
+)
+
+// purger is a directory with purge: true. It adds the removal of undeclared entries to the
+// work of the directory itself.
+type purger struct {
+	model.Spec
+	dir *file
+	// entries are those that Check has named. Run removes no others, so a saved plan binds them.
+	entries []string
+	unread  error // why Check could not list them
+}
+
+// withPurge returns the spec of a resource together with its property purge.
+func (f *file) withPurge(b *model.Body, spec model.Spec) model.Spec {
+	switch {
+	case !b.Bool("purge") || f.path == "":
+	case f.kind != disk.Directory:
+		if isOwn(b, "purge") {
+			b.Refuse("purge", "purge is for directories", "set ensure: directory; to remove a directory, set ensure: absent and force: true")
+		}
+	case isNearRoot(f.path):
+		b.Refuse("purge", "refusing to purge "+f.path+": it is directly below /", "name the directory that holds only your files, such as /etc/app/conf.d")
+	case f.path == b.Dir:
+		b.Refuse("purge", "refusing to purge "+f.path+": the manifest is in it", "name another directory")
+	default:
+		b.Owns("purge", model.PathObject(f.path), model.PartEntries)
+		return &purger{Spec: spec, dir: f}
+	}
+	return spec
+}
+
+func isNearRoot(path string) bool {
+	parent := filepath.Dir(path)
+	return parent == filepath.Dir(parent)
+}
+
+// Check adds the undeclared entries to the decision of the directory.
+func (p *purger) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	d, err := p.Spec.Check(ctx, ask)
+	if err != nil || len(d.Unread) > 0 {
+		return d, err
+	}
+	s := &search{file: p.dir, ask: ask}
+	err = s.start()
+	d.Warnings, p.entries = append(d.Warnings, s.warnings...), s.entries
+	switch {
+	case errors.Is(err, fs.ErrPermission): // a plan says that it could not read it, and Run fails
+		p.unread = model.NotPermitted(err)
+		d.Act, d.Reason, d.Unread = true, err.Error(), []string{fmt.Sprintf("purge (%s)", err)}
+		return d, nil
+	case err != nil || len(s.entries) == 0:
+		return d, err
+	}
+	return s.describe(d), nil
+}
+
+// Run makes the directory as declared, and moves the undeclared entries to the backup.
+func (p *purger) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
+	env := p.dir.w.env
+	if p.unread != nil {
+		return model.Effect{}, p.unread
+	}
+	if len(p.entries) > 0 && env.BackupDir == "" {
+		return model.Effect{}, errPurgeWithoutState
+	}
+	effect, err := p.Spec.Run(ctx, stage)
+	for i := 0; err == nil && i < len(p.entries); i++ {
+		if ctx.Err() != nil {
+			return effect, context.Cause(ctx)
+		}
+		var done bool
+		if err = env.BackUp(p.entries[i], &effect); err == nil {
+			done, err = env.Disk.Remove(p.entries[i], p.dir.force)
+		} else if have, lookErr := env.Disk.Look(p.entries[i]); lookErr == nil && have.Kind == disk.Missing {
+			err = nil // an earlier attempt or another program has removed it
+		}
+		effect.Began, effect.Unchanged = effect.Began || done, effect.Unchanged && !done
+	}
+	return effect, err
+}
+
+var errPurgeWithoutState = fmt.Errorf("purge: %w", kit.ErrNoBackup)
+
+// search finds the entries of a directory that no resource declares.
+type search struct {
+	*file
+	ask       model.Ask
+	entries   []string
+	names     []string // of the entries, as they are shown
+	warnings  []string
+	obstacles []error
+}
+
+func (s *search) start() error {
+	have, err := s.w.Disk.Look(s.path)
+	switch resolved := s.w.Disk.Real(s.path); {
+	case err != nil || have.Kind != disk.Directory: // the directory is new, or a link
+		return err
+	case isNearRoot(resolved):
+		return fmt.Errorf("refusing to purge %s: it is %s, which is directly below /", s.path, resolved)
+	case resolved == s.w.Disk.Real(s.base.Dir):
+		return fmt.Errorf("refusing to purge %s: the manifest is in it", s.path)
+	case have.LinkOwner != 0:
+		return fmt.Errorf("refusing to purge %s: a link on the way belongs to user %d", s.path, have.LinkOwner)
+	case s.ask.Owner == nil:
+		return errors.New("purge: this run does not know the entries of other resources")
+	}
+	// Only a resource that may make any entry, such as an archive, owns a name that cannot be declared.
+	if owner := s.ask.Owner(model.PathObject(filepath.Join(s.path, "\x00"))); owner != "" {
+		s.warnings = []string{fmt.Sprintf("purge removes nothing: %s puts files into %s that it does not name", owner, s.path)}
+		return nil
+	}
+	return s.visitEntries(s.path)
+}
+
+func (s *search) visitEntries(dir string) error {
+	list, err := os.ReadDir(dir)
+	for i := 0; err == nil && i < len(list); i++ {
+		path, isDir := filepath.Join(dir, list[i].Name()), list[i].IsDir()
+		switch {
+		case s.recurse && isDir && s.copies(path) && s.w.declaredAt(path) == nil:
+			if !s.isMounted(path) {
+				err = s.visitEntries(path)
+			}
+		case !s.isDeclared(path):
+			s.add(path, isDir)
+		}
+	}
+	return err
+}
+
+// isMounted reports whether something is mounted at a path or below it, and warns of that.
+func (s *search) isMounted(path string) bool {
+	err := s.w.Disk.Obstacle(path)
+	if errors.Is(err, disk.ErrMountPoint) {
+		s.warnings = append(s.warnings, "purge leaves "+path+" alone: it is a mount point, or has one in it")
+		return true
+	}
+	if err != nil && len(s.obstacles) == 0 {
+		s.obstacles = []error{err}
+	}
+	return false
+}
+
+// isDeclared reports whether an entry belongs to a resource or to settle, or is removed by now.
+func (s *search) isDeclared(path string) bool {
+	if s.ask.Owner(model.PathObject(path)) != "" || s.isCopied(path) {
+		return true
+	}
+	if name := filepath.Base(path); strings.HasPrefix(name, ".") && strings.HasSuffix(name, ".settle-new") {
+		return true // another run may be writing it
+	}
+	resolved := filepath.Join(s.w.Disk.Real(filepath.Dir(path)), filepath.Base(path))
+	if disk.IsWithin(s.base.Dir, path) || disk.IsWithin(s.w.Disk.Real(s.base.Dir), resolved) || s.w.Disk.CheckOutsideState(path, s.w.StateDir, true) != nil {
+		return true
+	}
+	outcome, _ := s.ask.Ahead.Of(model.PathObject(path))
+	return outcome.Absent
+}
+
+// isCopied reports whether a tree of the manifest has an entry, or may have it once its source exists.
+func (s *search) isCopied(path string) bool {
+	for dir := filepath.Dir(path); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if tree := s.w.declaredAt(dir); tree != nil && tree.recurse {
+			if _, err := os.Stat(tree.source); err != nil || tree.copies(path) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (s *search) add(path string, isDir bool) {
+	name := strings.TrimPrefix(path, s.path+string(filepath.Separator))
+	if quoted := strconv.Quote(name); quoted[1:len(quoted)-1] != name {
+		name = quoted
+	}
+	switch {
+	case isDir && !s.force:
+		s.warnings = append(s.warnings, "purge leaves the directory "+path+" alone: declare it, or set force: true to remove it")
+		return
+	case s.isMounted(path):
+		return
+	case isDir:
+		_, total, _ := s.w.Disk.Contents(path, 0) // the backup reports the error
+		name += "/ with " + model.CountNoun(total, "entry")
+	}
+	s.entries, s.names = append(s.entries, path), append(s.names, name)
+}
+
+// describe adds the entries to a decision. The diff names each, and shows no content: an
+// undeclared file may hold a secret that settle does not know.
+func (s *search) describe(d model.Decision) model.Decision {
+	reason := "not declared: " + model.ListPaths(s.names)
+	if d.Act {
+		reason = d.Reason + "; " + reason
+	}
+	isForeseen := !d.Act || len(d.Leaves) > 0
+	d.Act, d.Action, d.Reason = true, model.ActionChange, reason
+	d.Diff += fmt.Sprintf("--- %s/\n+++ %s/\n-%s\n", s.path, s.path, strings.Join(s.names, "\n-"))
+	for _, path := range s.entries {
+		d.Causes = append(d.Causes, model.Cause{Kind: model.CauseUnwanted, Object: model.PathObject(path)})
+		if isForeseen {
+			d.Leaves = append(d.Leaves, model.Outcome{Object: model.PathObject(path), Absent: true})
+		}
+	}
+	if d.Obstacles = append(d.Obstacles, s.obstacles...); s.w.BackupDir == "" {
+		d.Obstacles = append(d.Obstacles, errPurgeWithoutState)
+	}
+	return d
+}

@@ -1,0 +1,25 @@
+- name: blocks and a line in one file
+  setup: printf 'first\nlast\n' >hosts
+  resources: |
+    - block:
+        - backends: {path: hosts, content: "a\nb\n", insert_before: ^last}
+        - caches: {path: hosts, content: c, comment: ";"}
+    - line: [a: {path: hosts, line: a, insert_after: ^first}]
+  shows: ["+# BEGIN settle: backends", "+; END settle: caches"]
+  rights: permission denied
+  verify: test "$(grep -v settle hosts | xargs)" = "first a a b last c"
+  drift: sed -i s/^b$/other/ hosts
+  pruned: printf 'first\nlast\n' | cmp - hosts
+
+- name: a sensitive block
+  resources: |
+    - block: [keys: {path: keys, create: true, content: hunter2-of-the-block, sensitive: true}]
+  secret: hunter2-of-the-block
+  verify: test "$(stat -c %a keys)" = 600
+  pruned: test ! -e keys
+
+- name: a block in an absent file
+  resources: |
+    - file: [x: {path: x, ensure: absent}]
+    - block: [a: {path: x, content: more}]
+  conflict: [file#x, block#a]

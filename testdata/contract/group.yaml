@@ -1,0 +1,25 @@
+- name: a group with a file
+  machine: true
+  resources: |
+    - file: [/srv/shared: {ensure: directory, group: crew}]
+    - group:
+        - crew: {gid: 4100}
+        - adm: {}
+  rights: changing groups needs root
+  verify: test "$(stat -c %G:%g /srv/shared)" = crew:4100
+  drift: groupmod --gid 4101 crew
+  pruned: test -z "$(getent group crew)" && getent group adm
+
+- name: one group twice
+  resources: |
+    - group:
+        - crew: {}
+        - former crew: {group: crew, ensure: absent}
+  conflict: [group#crew, group#former crew]
+
+- name: one gid twice
+  resources: |
+    - group:
+        - a: {gid: 4100}
+        - b: {gid: 4100}
+  conflict: [group#a, group#b]

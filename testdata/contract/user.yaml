@@ -1,0 +1,35 @@
+- name: a user with its group, home and files
+  machine: true
+  setup: useradd former && groupadd svc
+  resources: |
+    - file:
+        - /home/una: {ensure: directory, mode: "0711"}
+        - /home/una/app: {ensure: directory, owner: una, group: una}
+        - /home/una/app/notes: {content: "hello\n", owner: una, group: crew}
+    - user:
+        - una:
+            groups: [crew]
+            password: $6$salt$EEXGAjibyFMeVKZQ.hqu21bZxtPAcDsUycKljM8jLB3WNLnS6rQvoVxQYYXX132xHBSnvrJvxwgAJs3leXs5p/
+            ssh_keys: ["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIG9/zld9jOt2a414PVXl1tLKMFPu0Br22tcx6VytiRBX a@test"]
+        - former: {groups: [crew]}
+        - svc: {system: true}
+    - group: [crew: {}]
+  shows: ["+key ssh-ed25519 SHA256:", "+hello"]
+  rights: changing users needs root
+  secret: EEXGAjibyFMeVKZQ.hqu21bZxtPAcDsUycKljM8jLB3WNLnS6rQvoVxQYYXX132xHBSnvrJvxwgAJs3leXs5p/
+  verify: test "$(stat -c %U:%G /home/una/app/notes)" = una:crew && grep -q a@test /home/una/.ssh/authorized_keys
+  drift: gpasswd --delete una crew
+  pruned: test -z "$(getent passwd una svc; getent group una crew)" && id former && getent group svc && test -e /home/una/.profile
+
+- name: one user twice
+  resources: |
+    - user:
+        - una: {}
+        - former una: {user: una, ensure: absent}
+  conflict: [user#una, user#former una]
+
+- name: a line among the keys of a user
+  resources: |
+    - user: [una: {ssh_keys: []}]
+    - line: [key: {path: /home/una/.ssh/authorized_keys, line: text}]
+  conflict: [user#una, line#key]
