@@ -76,8 +76,9 @@ var edges = map[string][]string{
 	"providers/internal/sources":   {"model/packages"},
 	"resources/provision/contract": {"model", "model/spelling"},
 
-	"manifests/internal/derived":  {"model/value"},
-	"manifests/internal/patterns": {"manifests/entry", "model", "model/budget"},
+	"manifests/internal/derived":     {"model/value"},
+	"manifests/internal/expressions": {"manifests/entry", "manifests/parse", "model", "model/spelling", "model/value"},
+	"manifests/internal/patterns":    {"manifests/entry", "model", "model/budget"},
 
 	"cmd/internal/abort":      {},
 	"cmd/internal/bundle":     {"model"},
@@ -155,6 +156,8 @@ var libraries = map[string][]string{
 	"cmd/settle-fleet/internal/config":  {"gopkg.in/yaml.v3"},
 	"cmd/settle-fleet/internal/machine": {"cmd/settle-fleet/internal/*", "providers/files", "providers/replace"},
 	"cmd/settle-fleet/internal/bus":     {"github.com/nats-io/nats.go", "github.com/nats-io/nkeys"},
+
+	"manifests/internal/expressions": {"gopkg.in/yaml.v3"},
 
 	"manifests/parse":   {"gopkg.in/yaml.v3"},
 	"manifests/schema":  {"gopkg.in/yaml.v3"}, // examples in the JSON Schema

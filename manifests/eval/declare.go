@@ -239,8 +239,3 @@ func (e *Env) checkVariable(v *variable, unread bool) {
 		e.followDefault(v, nil)
 	}
 }
-
-// hasExpression reports whether the value of a variable depends on expressions.
-func (v *variable) hasExpression() bool {
-	return slices.ContainsFunc(v.sources(), func(s override) bool { return HasExpression(s.node) })
-}

@@ -9,6 +9,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/expressions"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
@@ -149,7 +150,7 @@ func (e *Env) readVariable(v *variable, found *Found) (result any, ok bool) {
 		if s.secret {
 			e.hide(raw)
 		}
-		one, ok := e.convert(newFrame(s.file, "vars"), v, raw, s.file.Pos(s.node), HasExpression(s.node), found.Uses)
+		one, ok := e.convert(newFrame(s.file, "vars"), v, raw, s.file.Pos(s.node), expressions.AreIn(s.node), found.Uses)
 		if !ok || i > 0 && !e.sink.Spend(s.file.Pos(s.node), budget.Steps, 15*value.Weigh(result)) {
 			return nil, false
 		}
@@ -164,7 +165,7 @@ func (e *Env) readVariable(v *variable, found *Found) (result any, ok bool) {
 
 // typeOfValues returns the type that every value of a variable must have, "" for any.
 func (v *variable) typeOfValues() value.Type {
-	if v.typ == "" && v.fallback != nil && !isSingleExpression(v.fallback) {
+	if v.typ == "" && v.fallback != nil && !expressions.IsSingle(v.fallback) {
 		v.typ = outside.TypeOf(v.fallback)
 	}
 	return v.typ

@@ -103,13 +103,6 @@ type Frame struct {
 	MayBeOff bool // the caller reports missing values, as for a resource
 }
 
-// Item is one item of a for_each: the value of ${each.key} and ${each.value}.
-type Item struct {
-	Key     any // an int in a list, a text in a map
-	Value   any
-	Unknown bool // the for_each could not be evaluated, so what needs its items is not reported
-}
-
 // newFrame returns the frame of a key of a file.
 func newFrame(f *parse.File, key string) Frame {
 	return Frame{File: f, Subject: entry.Subject{Property: key}}

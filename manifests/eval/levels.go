@@ -10,6 +10,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/expressions"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
@@ -199,7 +200,7 @@ func (e *Env) variablesOf(h *hierarchy) map[*variable]*yaml.Node {
 	all := map[*variable]*yaml.Node{}
 	var visit func(n, entry *yaml.Node)
 	visit = func(n, entry *yaml.Node) {
-		for x := range expressions(n) {
+		for x := range expressions.Paths(n) {
 			v := e.vars.byName[x.Path[0]]
 			if x.Root != "var" || v == nil || all[v] != nil {
 				continue

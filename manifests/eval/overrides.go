@@ -12,6 +12,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/expressions"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
@@ -168,7 +169,7 @@ func (o *overriding) checkOverride(f Frame, v *variable, n *yaml.Node) {
 	if v.secret {
 		o.hideDefault(outside.Plain(n))
 	}
-	if HasExpression(n) {
+	if expressions.AreIn(n) {
 		o.unchecked = append(o.unchecked, override{file: f.File, node: n, scope: f.Scope})
 		return
 	}

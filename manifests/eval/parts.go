@@ -2,46 +2,56 @@ package eval
 
 import (
 	"fmt"
-	"iter"
 	"slices"
 	"strings"
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/manifests/internal/expressions"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/ccm"
 	"github.com/settle-cm/settle/model/value"
 )
 
 // HasExpression reports whether a node or one of its children contains ${…}.
-func HasExpression(n *yaml.Node) bool {
-	n = parse.Target(n)
-	return n.Kind == yaml.ScalarNode && value.MayHaveExpression(n.Value) || slices.ContainsFunc(n.Content, HasExpression)
-}
+func HasExpression(n *yaml.Node) bool { return expressions.AreIn(n) }
 
 // VariesByResource reports whether a node contains an expression that leads to
 // another value for each resource: ${self.…} or ${each.…}.
 func VariesByResource(n *yaml.Node) bool {
-	n = parse.Target(n)
-	if n.Kind == yaml.ScalarNode && value.MayHaveExpression(n.Value) {
-		parts, _ := value.Syntax{}.Parse(n.Value)
-		return slices.ContainsFunc(parts, func(p value.Part) bool {
-			return p.Expr != nil && variesByResource(p.Expr)
-		})
-	}
-	return slices.ContainsFunc(n.Content, VariesByResource)
-}
-
-// variesByResource reports whether an expression, or one in its brackets, leads to
-// another value for each resource.
-func variesByResource(x *value.Expr) bool {
-	for x := range x.All() {
+	for x := range expressions.Paths(n) {
 		if x.Root == "self" || x.Root == "each" {
 			return true
 		}
 	}
 	return false
+}
+
+// names returns the names that exist at a frame.
+func (e *Env) names(f Frame) expressions.Names {
+	scope := f.Scope
+	return expressions.Names{
+		IsDeclared: func(name string) bool { return e.vars.find(scope, name) != nil },
+		Suggest:    func(name string) string { return e.suggest(name, e.vars.namesIn(scope)) },
+		HasItem:    f.Item != nil,
+	}
+}
+
+// hasExpression reports whether a text has an expression.
+func (e *Env) hasExpression(f Frame, text string) bool {
+	return strings.Contains(text, "{") && (value.Syntax{IsOurs: e.names(f).IsOurs}.Has(text) || e.ccm && ccm.Has(text))
+}
+
+// noteCode notes code in a text that stays as it is. at returns the node at an offset of the text.
+func (e *Env) noteCode(f Frame, text string, at func(offset int) *yaml.Node) {
+	if e.ccm || e.partial || !strings.Contains(text, "${") {
+		return
+	}
+	if start, advice := e.names(f).FindLookalike(text); start >= 0 {
+		e.sink.Note(f.Problem(f.File.Pos(at(start)), advice.Message, advice.Suggestion))
+	}
 }
 
 // parseParts cuts a scalar into parts. It returns false after reporting mistakes
@@ -62,7 +72,7 @@ func (e *Env) split(f Frame, text string) ([]value.Part, []value.Problem) {
 	if e.ccm {
 		return splitCCM(text)
 	}
-	syntax := e.syntax(f)
+	syntax := value.Syntax{IsOurs: e.names(f).IsOurs}
 	if syntax.Content = isFileText(f); f.Property == "template" { // it is parsed once for all frames, so lookupParts decides
 		syntax.IsOurs = nil
 	}
@@ -108,7 +118,7 @@ func (e *Env) lookupParts(f Frame, n *yaml.Node, parts []value.Part, found *Foun
 		if e.sink.Budget.IsExhausted() {
 			return values, false
 		}
-		if p.Expr.IsCall && !e.isOurCall(f, p.Expr) {
+		if p.Expr.IsCall && !e.names(f).IsOurs(p.Expr) {
 			values[i] = p.Text
 			continue
 		}
@@ -163,35 +173,6 @@ func (e *Env) put(f Frame, n *yaml.Node, p value.Part, v any, found *Found) bool
 	}
 	e.valueHash.addToHash(p.Text, text)
 	found.Uses = append(found.Uses, model.ValueUse{Expression: p.Text, Value: value.Show(v), From: e.originOf(f, p.Expr), Pos: f.File.Pos(n)})
-	return true
-}
-
-// expressions yields the expressions in a node and its children, and those in their
-// brackets.
-func expressions(n *yaml.Node) iter.Seq[*value.Expr] {
-	return func(yield func(*value.Expr) bool) { yieldExpressions(n, yield) }
-}
-
-func yieldExpressions(n *yaml.Node, yield func(*value.Expr) bool) bool {
-	n = parse.Target(n)
-	if n.Kind == yaml.ScalarNode && value.MayHaveExpression(n.Value) {
-		parts, _ := value.Syntax{}.Parse(n.Value)
-		for _, p := range parts {
-			if p.Expr == nil {
-				continue
-			}
-			for x := range p.Expr.All() {
-				if !yield(x) {
-					return false
-				}
-			}
-		}
-	}
-	for _, child := range n.Content {
-		if !yieldExpressions(child, yield) {
-			return false
-		}
-	}
 	return true
 }
 

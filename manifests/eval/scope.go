@@ -11,6 +11,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/expressions"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
@@ -90,7 +91,7 @@ func (e *Env) dependsOnScope(v *variable, s *Scope, known map[*variable]bool) bo
 	known[v] = false // for variables that wait for each other
 	for _, source := range v.sources() {
 		inner := s.around(source.file)
-		for x := range expressions(source.node) {
+		for x := range expressions.Paths(source.node) {
 			if x.Root == "each" && inner.ItemIn(source.file) != nil {
 				known[v] = true
 				return true

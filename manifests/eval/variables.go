@@ -9,6 +9,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/expressions"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
@@ -111,23 +112,12 @@ func (v *variable) levelNames(path ...string) string {
 		if n == nil {
 			continue
 		}
-		if n.Kind == yaml.ScalarNode && !isSingleExpression(n) {
+		if n.Kind == yaml.ScalarNode && !expressions.IsSingle(n) {
 			names = nil
 		}
 		names = append(names, o.level)
 	}
 	return strings.Join(names, ", ")
-}
-
-// isSingleExpression reports whether a node is one expression and no more, so that its
-// value may have any type.
-func isSingleExpression(n *yaml.Node) bool {
-	text := parse.Target(n).Value
-	if !strings.HasPrefix(text, "${") {
-		return false
-	}
-	parts, _ := value.Syntax{}.Parse(text)
-	return len(parts) == 1 && parts[0].Expr != nil
 }
 
 // overridden reports whether a level gave the variable a value already, by another
@@ -254,4 +244,16 @@ type Source struct {
 	Dir   string // absolute
 	Scope *Scope // where the values given at an include hold; nil for none
 	IsOff bool   // its include is: the file declares variables, and gives no values
+}
+
+// hasExpression reports whether the value of a variable depends on expressions.
+func (v *variable) hasExpression() bool {
+	return slices.ContainsFunc(v.sources(), func(s override) bool { return expressions.AreIn(s.node) })
+}
+
+// Item is one item of a for_each: the value of ${each.key} and ${each.value}.
+type Item struct {
+	Key     any // an int in a list, a text in a map
+	Value   any
+	Unknown bool // the for_each could not be evaluated, so what needs its items is not reported
 }

@@ -1,0 +1,76 @@
+package expressions
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/spelling"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// Names are the names that exist at a place of a manifest.
+type Names struct {
+	IsDeclared func(variable string) bool
+	Suggest    func(variable string) string // returns a declared variable with a similar name, or ""
+	HasItem    bool
+}
+
+// IsOurs reports whether a call is an expression, and not the text of another language.
+func (n Names) IsOurs(call *value.Expr) bool {
+	return call.NamesOurs() && call.FindForeign(n.IsDeclared, n.HasItem) == nil
+}
+
+// FindLookalike returns the offset of the first code in a text that stays as it is, although it may be
+// meant as an expression, and the reason. The offset is -1 without such code.
+func (n Names) FindLookalike(text string) (int, model.Advice) {
+	for start := 0; ; start += len("${") {
+		next := strings.Index(text[start:], "${")
+		if next < 0 {
+			return -1, model.Advice{}
+		}
+		if start += next; start > 0 && text[start-1] == '$' || !mayBeCode(text[start+len("${"):]) {
+			continue
+		}
+		x := value.ScanCode(text[start:])
+		if x == nil {
+			continue
+		}
+		if reason, suggestion := n.explain(x); reason != "" {
+			return start, model.Advice{Message: fmt.Sprintf("%s stays as it is, because %s", value.Short(x.Text), reason), Suggestion: suggestion}
+		}
+	}
+}
+
+// mayBeCode reports whether the text after a ${ begins as code does, and not with a path or the
+// name of a shell's variable.
+func mayBeCode(text string) bool {
+	end := strings.IndexAny(text, `(!"' *+.:}$[`)
+	return end >= 0 && !strings.ContainsAny(text[end:end+1], ".:}$[") && text[0] != ' '
+}
+
+// explain returns why code is no expression. It returns "" for an expression, and for code that
+// is clearly that of another language.
+func (n Names) explain(x *value.Expr) (reason, suggestion string) {
+	function, foreign := x.Function(), x.FindForeign(n.IsDeclared, n.HasItem)
+	isKnown := slices.Contains(value.Functions, function)
+	switch {
+	case !isKnown && !n.IsOurs(x):
+		return "", ""
+	case !isKnown && function != "":
+		return fmt.Sprintf("%q is not a function", function), cmp.Or(entry.DidYouMean(spelling.Suggest(function, value.Functions)), "settle explain when lists them")
+	case !isKnown:
+		return "it does not begin with a path or a function", "put string(…) or int(…) around the code"
+	case foreign != nil && foreign.Root == "each":
+		return "there is no for_each", ""
+	case foreign != nil:
+		name := foreign.Path[0]
+		return fmt.Sprintf("no variable %q is declared", name), cmp.Or(entry.DidYouMean(n.Suggest(name)), "declare it under vars if settle is to compute this")
+	case !x.NamesOurs():
+		return "it names no variable, fact or item", "begin with the path: ${env.NAME | upper()}"
+	}
+	return "", ""
+}

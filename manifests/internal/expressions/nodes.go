@@ -1,0 +1,58 @@
+// Package expressions finds the expressions in the nodes and texts of a manifest, without evaluating them.
+package expressions
+
+import (
+	"iter"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// AreIn reports whether a node or one of its children may contain an expression.
+func AreIn(n *yaml.Node) bool {
+	n = parse.Target(n)
+	return n.Kind == yaml.ScalarNode && value.MayHaveExpression(n.Value) || slices.ContainsFunc(n.Content, AreIn)
+}
+
+// Paths yields the paths in a node and its children, also those in brackets and in code.
+func Paths(n *yaml.Node) iter.Seq[*value.Expr] {
+	return func(yield func(*value.Expr) bool) { yieldPaths(n, yield) }
+}
+
+func yieldPaths(n *yaml.Node, yield func(*value.Expr) bool) bool {
+	n = parse.Target(n)
+	if n.Kind == yaml.ScalarNode && value.MayHaveExpression(n.Value) {
+		parts, _ := value.Syntax{}.Parse(n.Value)
+		for _, p := range parts {
+			if p.Expr == nil {
+				continue
+			}
+			for x := range p.Expr.All() {
+				if !yield(x) {
+					return false
+				}
+			}
+		}
+	}
+	for _, child := range n.Content {
+		if !yieldPaths(child, yield) {
+			return false
+		}
+	}
+	return true
+}
+
+// IsSingle reports whether a node is one expression and no more, so that its
+// value may have any type.
+func IsSingle(n *yaml.Node) bool {
+	text := parse.Target(n).Value
+	if !strings.HasPrefix(text, "${") {
+		return false
+	}
+	parts, _ := value.Syntax{}.Parse(text)
+	return len(parts) == 1 && parts[0].Expr != nil
+}
