@@ -1,0 +1,55 @@
+package formats
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+	"sync"
+
+	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+)
+
+// notString matches the words that are no strings to PyYAML, which reads YAML 1.1. The
+// groups are null, true, false, a usual number, and every other type.
+var notString = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^(?:(~|null|Null|NULL|)|(yes|Yes|YES|true|True|TRUE|on|On|ON)|(no|No|NO|false|False|FALSE|off|Off|OFF)` +
+		`|([-+]?(?:0|[1-9]\d*|\d+\.\d*(?:[eE][-+]\d+)?))` +
+		`|([-+]?(?:0b[01_]+|0[0-7_]+|[1-9][\d_]*|0x[[:xdigit:]_]+|[1-9][\d_]*(?::[0-5]?\d)+` +
+		`|\d[\d_]*\.[\d_]*(?:[eE][-+]\d+)?|\d[\d_]*(?::[0-5]?\d)+\.[\d_]*|\.(?:inf|Inf|INF))|\.\d[\d_]*(?:[eE][-+]\d+)?|\.(?:nan|NaN|NAN)` +
+		`|\d{4}-\d\d-\d\d|\d{4}-\d\d?-\d\d?(?:[Tt]|[ \t]+)\d\d?:\d\d:\d\d(?:\.\d*)?(?:[ \t]*(?:Z|[-+]\d\d?(?::\d\d)?))?|<<|=))$`)
+})
+
+// ReadWord returns the value that Ansible reads for a YAML scalar without quotes. It
+// returns nil for a date, and for a number in an unusual form or beyond 64 bits.
+func ReadWord(word string) py.Value {
+	switch m := notString().FindStringSubmatch(word); {
+	case m == nil:
+		return py.Str(word)
+	case m[2]+m[3] != "":
+		return py.Bool(m[2] != "")
+	case m[4] != "":
+		return parseNumber(word)
+	case m[5] != "":
+		return nil
+	}
+	return py.None{}
+}
+
+// parseNumber returns a decimal number, nil for one that is too large.
+func parseNumber(text string) py.Value {
+	if n, err := strconv.ParseInt(text, 10, 64); err == nil {
+		return py.Int(n)
+	}
+	if f, err := strconv.ParseFloat(text, 64); err == nil && strings.ContainsAny(text, ".eE") {
+		return py.Float(f)
+	}
+	return nil
+}
+
+// supported returns a value that was read from a word, and fails for nil.
+func supported(v py.Value, word string) py.Value {
+	if v == nil {
+		panic(py.Errorf("the value %s is not supported", word).Suggest("quote it"))
+	}
+	return v
+}

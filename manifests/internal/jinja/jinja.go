@@ -1,0 +1,181 @@
+// Package jinja renders Jinja templates as Ansible's template module does. The result is
+// either Ansible's, byte for byte, or an error: an unsupported feature is refused. The
+// package is pure. Values and other files come from the caller.
+package jinja
+
+import (
+	"fmt"
+	"strings"
+	"unicode/utf8"
+
+	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/manifests/internal/jinja/secrets"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/spelling"
+)
+
+// File is a template. It is parsed when it is first used.
+type File struct {
+	path, text string
+	lastBreaks int // newlines at the end of the file
+	units      map[unitKey]*unit
+}
+
+// unitKey says how a file is parsed: an included one has the settings of the first.
+type unitKey struct {
+	settings
+	isFirst bool
+}
+
+// NewFile returns the template with this text. The path is for messages.
+func NewFile(path, text string) *File {
+	f := &File{path: path, lastBreaks: countLastBreaks(text), units: map[unitKey]*unit{}}
+	f.text = strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n")
+	return f
+}
+
+func countLastBreaks(text string) int { return len(text) - len(strings.TrimRight(text, "\n")) }
+
+// Context gives a template its values and files.
+type Context struct {
+	Lookup  func(name string) py.Value       // returns the value of a name, nil for none
+	Open    func(name string) (*File, error) // returns a template to include or import
+	Secrets *secrets.Tracker
+}
+
+// Error is a mistake in a template.
+type Error struct {
+	model.Pos
+	model.Advice
+	IsSyntax  bool   // it does not depend on the values
+	Undefined string // the variable that is missing, if that is the mistake
+}
+
+// Render renders the template.
+func (f *File) Render(c Context) (text string, failure *Error) {
+	r := &run{Context: c, place: place{file: f}, out: &strings.Builder{}, values: map[string]py.Value{}, modules: map[*unit]py.Value{}}
+	var u *unit
+	defer func() {
+		switch p := recover().(type) {
+		case nil:
+		case *py.Error:
+			failure = &Error{Pos: r.file.position(r.at), Advice: advise(p), IsSyntax: u == nil}
+			if missing := p.Undefined; missing != nil && missing.Of == nil && !missing.Lenient {
+				failure.Undefined = py.Text(missing.Name)
+			}
+		default:
+			panic(p)
+		}
+	}()
+	r.settings = readHeader(f.text)
+	u = f.parse(r.settings, true, &r.place)
+	u.run(&scope{run: r, seesValues: true})
+	text = r.out.String()
+	return text + strings.Repeat(r.newline, max(0, f.lastBreaks-countLastBreaks(text))), nil
+}
+
+// parse returns the parsed file. After a mistake, at is its place.
+func (f *File) parse(s settings, isFirst bool, at *place) *unit {
+	if u := f.units[unitKey{s, isFirst}]; u != nil {
+		return u
+	}
+	before := *at
+	*at = place{file: f}
+	for i, r := range f.text {
+		if r == 0 || r == utf8.RuneError && !strings.HasPrefix(f.text[i:], "\uFFFD") {
+			at.at = i
+			panic(py.Errorf("the template is not UTF-8 text").Suggest("save it as UTF-8"))
+		}
+	}
+	l := lexer{settings: s, place: at, text: f.text}
+	if !s.keepLastBreak {
+		l.text = strings.TrimSuffix(l.text, "\n")
+	}
+	if isFirst && strings.HasPrefix(f.text, header) {
+		line, _, _ := strings.Cut(f.text, "\n")
+		at.at = min(len(line)+1, len(l.text))
+	}
+	u := &unit{blocks: map[string]statement{}}
+	p := parser{place: at, tokens: l.run(), names: map[string]bool{}, unit: u}
+	u.body, _ = p.body(0)
+	f.units[unitKey{s, isFirst}], *at = u, before
+	return u
+}
+
+func (f *File) position(offset int) model.Pos {
+	before := f.text[:offset]
+	line := before[strings.LastIndexByte(before, '\n')+1:]
+	return model.Pos{File: f.path, Line: 1 + strings.Count(before, "\n"), Column: 1 + utf8.RuneCountInString(line)}
+}
+
+const header = "#jinja2:"
+
+// readHeader returns the settings that the first line of a template asks for.
+func readHeader(text string) settings {
+	s := defaultSettings()
+	text, ok := strings.CutPrefix(text, header)
+	if !ok {
+		return s
+	}
+	flags := map[string]*bool{"trim_blocks": &s.trimBlocks, "lstrip_blocks": &s.lstripBlocks, "keep_trailing_newline": &s.keepLastBreak}
+	marks := map[string]*string{
+		"block_start_string": &s.block[0], "block_end_string": &s.block[1], "variable_start_string": &s.output[0], "variable_end_string": &s.output[1],
+		"comment_start_string": &s.comment[0], "comment_end_string": &s.comment[1], "newline_sequence": &s.newline,
+	}
+	line, _, _ := strings.Cut(text, "\n")
+	for pair := range strings.SplitSeq(line, ",") {
+		key, written, _ := strings.Cut(pair, ":")
+		key = strings.TrimSpace(key)
+		switch v := readSetting(strings.TrimSpace(written)); {
+		case flags[key] != nil && v != nil:
+			*flags[key] = py.Truth(v) // so "False" in quotes is true, as in Ansible
+		case marks[key] != nil && py.Is[py.Str](v) && py.Truth(v):
+			*marks[key] = py.String(v)
+		default:
+			panic(py.Errorf("the setting %q is not supported", strings.TrimSpace(pair)).Suggest("write settings such as " + header + " lstrip_blocks: True, trim_blocks: False"))
+		}
+	}
+	return s
+}
+
+// readSetting returns a boolean or a string in quotes, nil for anything else.
+func readSetting(text string) py.Value {
+	switch last := len(text) - 1; {
+	case text == "True" || text == "true" || text == "1":
+		return py.Bool(true)
+	case text == "False" || text == "false" || text == "0":
+		return py.Bool(false)
+	case last > 0 && (text[0] == '"' || text[0] == '\'') && text[last] == text[0]:
+		return py.Str(unescape(text[1:last]))
+	}
+	return nil
+}
+
+func advise(err *py.Error) model.Advice {
+	u := err.Undefined
+	switch {
+	case u == nil:
+		return model.Advice{Message: err.Message, Suggestion: err.Suggestion}
+	case u.Lenient:
+		return model.Advice{Message: "an if without else has no value here", Suggestion: "add else"}
+	case u.Of == nil:
+		return model.Advice{Message: fmt.Sprintf("%q is undefined", u.Name)}
+	}
+	advice := model.Advice{Message: fmt.Sprintf("%s has no item %s", u.Of.Describe(), showKey(u.Name)), Suggestion: "test it with is defined, or add | default(…)"}
+	if name, ok := u.Name.(py.Str); ok {
+		advice.Message = fmt.Sprintf("%s has no %q", u.Of.Describe(), name)
+		if d, ok := u.Of.(*py.Dict); ok {
+			if meant := spelling.Suggest(string(name), py.Scalars(py.NewList(d.Keys...))); meant != "" {
+				advice.Suggestion = fmt.Sprintf("did you mean %q?", meant)
+			}
+		}
+	}
+	return advice
+}
+
+func showKey(key py.Value) string {
+	if py.Is[py.Int](key) {
+		return py.Text(key)
+	}
+	return "for " + key.Describe()
+}

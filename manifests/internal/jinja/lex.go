@@ -1,0 +1,303 @@
+package jinja
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+	"sync"
+	"unicode"
+	"unicode/utf8"
+
+	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+)
+
+type tokenKind uint8
+
+const (
+	endOfFile tokenKind = iota
+	plainText
+	outputStart
+	blockStart
+	tagEnd
+	word
+	operator
+	literal
+)
+
+type token struct {
+	kind  tokenKind
+	text  string
+	value py.Value // of a literal
+	at    int      // offset in the file
+}
+
+// settings are what a #jinja2: header can change.
+type settings struct {
+	block, output, comment                  [2]string // the marks of start and end
+	newline                                 string
+	trimBlocks, lstripBlocks, keepLastBreak bool
+}
+
+func defaultSettings() settings {
+	return settings{block: [2]string{"{%", "%}"}, output: [2]string{"{{", "}}"}, comment: [2]string{"{#", "#}"}, newline: "\n", trimBlocks: true}
+}
+
+// lexer cuts a template into tokens, and removes the white space that its tags ask to.
+type lexer struct {
+	settings
+	*place // of the next byte
+	text   string
+	tokens []token
+}
+
+// place is an offset in a file.
+type place struct {
+	file *File
+	at   int
+}
+
+func (l *lexer) rest() string { return l.text[l.at:] }
+
+func (l *lexer) emit(kind tokenKind, size int, v py.Value) {
+	l.tokens = append(l.tokens, token{kind, l.rest()[:size], v, l.at})
+	l.at += size
+}
+
+func (l *lexer) run() []token {
+	for l.at < len(l.text) {
+		start, marks := l.findTag()
+		sign := l.signAt(start + len(marks[0]))
+		l.emitText(start, sign, marks[0] != "" && marks != l.output)
+		inner := start + len(marks[0]) + len(sign)
+		switch marks {
+		case l.comment:
+			l.skipComment(inner)
+		case l.output:
+			l.emit(outputStart, inner-start, nil)
+			l.readTag(marks)
+		case l.block:
+			if !l.readRaw(inner) {
+				l.emit(blockStart, inner-start, nil)
+				l.readTag(marks)
+			}
+		}
+	}
+	l.emit(endOfFile, 0, nil)
+	return l.tokens
+}
+
+// findTag returns the start and the marks of the next tag, or the end of the text and no marks.
+func (l *lexer) findTag() (start int, marks [2]string) {
+	for start = l.at; start < len(l.text); start++ {
+		for _, m := range [...]*[2]string{&l.output, &l.block, &l.comment} {
+			if len(m[0]) > len(marks[0]) && l.text[start] == m[0][0] && strings.HasPrefix(l.text[start:], m[0]) {
+				marks = *m
+			}
+		}
+		if marks[0] != "" {
+			break
+		}
+	}
+	return start, marks
+}
+
+// signAt returns the sign of white space control at an offset, "" for none.
+func (l *lexer) signAt(at int) string {
+	if at < len(l.text) && (l.text[at] == '-' || l.text[at] == '+') {
+		return l.text[at : at+1]
+	}
+	return ""
+}
+
+// emitText emits the text up to a tag that starts with a sign.
+func (l *lexer) emitText(end int, sign string, isBlock bool) {
+	text := l.text[l.at:end]
+	if sign == "-" {
+		text = strings.TrimRightFunc(text, py.IsSpace)
+	} else if sign == "" && isBlock && l.lstripBlocks {
+		if line := strings.LastIndexByte(l.text[:end], '\n') + 1; line >= l.at && strings.TrimFunc(l.text[line:end], py.IsSpace) == "" {
+			text = l.text[l.at:line]
+		}
+	}
+	if text != "" {
+		l.tokens = append(l.tokens, token{kind: plainText, text: strings.ReplaceAll(text, "\n", l.newline), at: l.at})
+	}
+	l.at = end
+}
+
+func (l *lexer) skipSpace(at int) int {
+	return len(l.text) - len(strings.TrimLeftFunc(l.text[at:], py.IsSpace))
+}
+
+// endAt returns the offset after the end of a tag and the white space that it takes
+// along, or -1 when no tag ends at the offset.
+func (l *lexer) endAt(at int, marks [2]string) int {
+	sign := l.signAt(at)
+	if sign == "" || !strings.HasPrefix(l.text[at+1:], marks[1]) || sign == "+" && marks == l.output {
+		if sign = ""; !strings.HasPrefix(l.text[at:], marks[1]) {
+			return -1
+		}
+	}
+	at += len(sign) + len(marks[1])
+	switch {
+	case sign == "-":
+		return l.skipSpace(at)
+	case sign == "" && marks != l.output && l.trimBlocks && strings.HasPrefix(l.text[at:], "\n"):
+		return at + 1
+	}
+	return at
+}
+
+func (l *lexer) skipComment(inner int) {
+	for at := inner; at < len(l.text); at++ {
+		if end := l.endAt(at, l.comment); end >= 0 {
+			l.at = end
+			return
+		}
+	}
+	panic(py.Errorf("the comment is not closed").Suggest("end it with " + l.comment[1] + ", or put text such as ${#list[@]} between {% raw %} and {% endraw %}"))
+}
+
+// endOfWord returns the end of a block tag that has only this word, or -1.
+func (l *lexer) endOfWord(inner int, name string) int {
+	if at := l.skipSpace(inner); strings.HasPrefix(l.text[at:], name) {
+		return l.endAt(l.skipSpace(at+len(name)), l.block)
+	}
+	return -1
+}
+
+// readRaw emits the text of a raw block. It returns false at any other tag.
+func (l *lexer) readRaw(inner int) bool {
+	untrimmed := *l
+	untrimmed.trimBlocks = false // Jinja keeps the newline after this one tag
+	start := untrimmed.endOfWord(inner, "raw")
+	if start < 0 {
+		return false
+	}
+	for at := start; at < len(l.text); at++ {
+		if !strings.HasPrefix(l.text[at:], l.block[0]) {
+			continue
+		}
+		sign := l.signAt(at + len(l.block[0]))
+		if end := l.endOfWord(at+len(l.block[0])+len(sign), "endraw"); end >= 0 {
+			l.at = start
+			l.emitText(at, sign, true)
+			l.at = end
+			return true
+		}
+	}
+	panic(py.Errorf("raw is not closed").Suggest("add {% endraw %}"))
+}
+
+// readTag emits the tokens of a tag up to its end.
+func (l *lexer) readTag(marks [2]string) {
+	start, depth := l.tokens[len(l.tokens)-1].at, 0
+	for l.at = l.skipSpace(l.at); l.at < len(l.text); l.at = l.skipSpace(l.at) {
+		if end := l.endAt(l.at, marks); end >= 0 && (depth == 0 || l.text[l.at] != '}' && marks[1] == "%}") {
+			l.tokens = append(l.tokens, token{kind: tagEnd, text: marks[1], at: l.at})
+			l.at = end
+			return
+		}
+		if c := l.text[l.at]; strings.IndexByte("([{", c) >= 0 {
+			depth++
+		} else if strings.IndexByte(")]}", c) >= 0 {
+			depth--
+		}
+		if depth < 0 || !l.readToken() {
+			r, _ := utf8.DecodeRuneInString(l.rest())
+			panic(py.Errorf("unexpected %q in the tag that starts in line %d", r, l.file.position(start).Line).Suggest("end the tag with " + marks[1]))
+		}
+	}
+	l.at = start
+	panic(py.Errorf("the tag is not closed").Suggest("close its brackets, and end it with " + marks[1]))
+}
+
+func (l *lexer) readToken() bool {
+	rest := l.rest()
+	r, _ := utf8.DecodeRuneInString(rest)
+	switch {
+	case r >= '0' && r <= '9':
+		l.readNumber()
+	case r == '"' || r == '\'':
+		l.readString()
+	case r == '_' || unicode.IsLetter(r):
+		after := strings.TrimLeftFunc(rest, func(r rune) bool { return r == '_' || unicode.IsLetter(r) || unicode.IsDigit(r) })
+		l.emit(word, len(rest)-len(after), nil)
+	case len(rest) > 1 && strings.Contains(" // ** == != >= <= ", " "+rest[:2]+" "):
+		l.emit(operator, 2, nil)
+	case strings.ContainsRune("+-/*%~[](){}><=.:|,", r):
+		l.emit(operator, 1, nil)
+	default:
+		return false
+	}
+	return true
+}
+
+var (
+	floatLiteral = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`^\d(_?\d)*((\.\d(_?\d)*)?[eE][-+]?\d+|\.\d(_?\d)*)`)
+	})
+	intLiteral = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(`^(?i:0b(_?[01])+|0o(_?[0-7])+|0x(_?[\da-f])+|[1-9](_?\d)*|0(_?0)*)`)
+	})
+)
+
+func (l *lexer) readNumber() {
+	if text := floatLiteral().FindString(l.rest()); text != "" && l.text[l.at-1] != '.' { // a.0.1 has two indexes
+		f, err := strconv.ParseFloat(strings.ReplaceAll(text, "_", ""), 64)
+		if err != nil {
+			panic(py.Errorf("the number %s is too large", text))
+		}
+		l.emit(literal, len(text), py.Float(f))
+		return
+	}
+	text := intLiteral().FindString(l.rest())
+	n, err := strconv.ParseInt(text, 0, 64)
+	if err != nil {
+		panic(py.Errorf("the number %s does not fit into 64 bits", text))
+	}
+	l.emit(literal, len(text), py.Int(n))
+}
+
+func (l *lexer) readString() {
+	rest := l.rest()
+	for i := 1; i < len(rest); i++ {
+		switch rest[i] {
+		case '\\':
+			i++
+		case rest[0]:
+			l.emit(literal, i+1, py.Str(unescape(strings.ReplaceAll(rest[1:i], "\n", l.newline))))
+			return
+		}
+	}
+	panic(py.Errorf("the string is not closed"))
+}
+
+var escapeSequence = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`(?s)\\([0-7]{1,3}|x[[:xdigit:]]{2}|u[[:xdigit:]]{4}|U[[:xdigit:]]{8}|.)`)
+})
+
+// unescape replaces the escape sequences of a Python string. Unknown ones stay, as \d does.
+func unescape(s string) string {
+	if !strings.Contains(s, `\`) {
+		return s
+	}
+	return escapeSequence().ReplaceAllStringFunc(s, func(escape string) string {
+		digits, base := escape[1:], 8
+		switch i := strings.IndexByte(`abfnrtv\'"`, escape[1]); {
+		case i >= 0:
+			return "\a\b\f\n\r\t\v\\'\""[i : i+1]
+		case escape[1] == '\n':
+			return ""
+		case strings.IndexByte("xuUN", escape[1]) >= 0 || escape[1] >= utf8.RuneSelf:
+			digits, base = escape[2:], 16
+		case escape[1] < '0' || escape[1] > '7':
+			return escape
+		}
+		n, err := strconv.ParseInt(digits, base, 32)
+		if err != nil || !utf8.ValidRune(rune(n)) {
+			panic(py.Errorf("the escape %s is not supported", escape).Suggest(`write \\ for a backslash`))
+		}
+		return string(rune(n))
+	})
+}

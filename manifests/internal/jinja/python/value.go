@@ -1,0 +1,273 @@
+// Package python holds the values of Jinja templates, with the meaning that Python gives
+// them: how they print, compare and compute, and which methods they have. An operation
+// either gives Python's result or fails. It fails by a panic with *Error, which the
+// interpreter recovers.
+package python
+
+import (
+	"fmt"
+	"math"
+)
+
+// Value is a value of a template.
+type Value interface {
+	// Describe names the type for a message, with its article.
+	Describe() string
+}
+
+// The scalar values.
+type (
+	// Str is a string.
+	Str string
+	// Markup is a string that is escaped for HTML. Jinja escapes every string added to one,
+	// so it supports no operator.
+	Markup string
+	// Int is an integer. A result that needs more than 64 bits is an error.
+	Int int64
+	// Float is a decimal number.
+	Float float64
+	// Bool is true or false.
+	Bool bool
+	// None is null.
+	None struct{}
+)
+
+// Kind distinguishes the sequences of Python.
+type Kind uint8
+
+// The kinds of sequences.
+const (
+	Plain Kind = iota // a list
+	Tuple
+	View  // the keys, values or items of a map
+	Range // the result of range()
+	Group // a tuple from groupby, with the attributes grouper and list
+)
+
+// List is a sequence of values.
+type List struct {
+	Items []Value
+	Kind  Kind
+}
+
+// Undefined stands for a name, key or item that does not exist. Only tests and a few
+// filters accept it.
+type Undefined struct {
+	Name    Value
+	Of      Value // that lacks the name; nil for a variable
+	Lenient bool  // the result of an if without else: it is false and prints as nothing
+}
+
+// Func is a function, a method or a macro.
+type Func struct {
+	Name string
+	Self Value // of a method
+	Call func(Args) Value
+}
+
+// Object is a value with attributes: a namespace, a loop or an imported template.
+type Object struct {
+	What string                  // for messages
+	Get  func(name string) Value // returns nil for an unknown name
+	Set  func(name string, v Value)
+	Call func(Args) Value
+}
+
+// Describe implements Value.
+func (Str) Describe() string { return "a string" }
+
+// Describe implements Value.
+func (Markup) Describe() string { return "an escaped string" }
+
+// Describe implements Value.
+func (Int) Describe() string { return "an integer" }
+
+// Describe implements Value.
+func (Float) Describe() string { return "a decimal number" }
+
+// Describe implements Value.
+func (Bool) Describe() string { return "a boolean" }
+
+// Describe implements Value.
+func (None) Describe() string { return "null" }
+
+// Describe implements Value.
+func (l *List) Describe() string {
+	return [...]string{Plain: "a list", Tuple: "a tuple", View: "a view of a map", Range: "a range", Group: "a tuple"}[l.Kind]
+}
+
+// Describe implements Value.
+func (*Dict) Describe() string { return "a map" }
+
+// Describe implements Value.
+func (*Undefined) Describe() string { return "an undefined value" }
+
+// Describe implements Value.
+func (f *Func) Describe() string { return "the function " + f.Name }
+
+// Describe implements Value.
+func (o *Object) Describe() string { return o.What }
+
+// NewList returns a list of the items.
+func NewList(items ...Value) *List { return &List{Items: items} }
+
+// NewTuple returns a tuple of the items.
+func NewTuple(items ...Value) *List { return &List{Items: items, Kind: Tuple} }
+
+// Strings returns a list of strings.
+func Strings(texts []string) *List {
+	items := make([]Value, len(texts))
+	for i, text := range texts {
+		items[i] = Str(text)
+	}
+	return NewList(items...)
+}
+
+// IsLazy reports whether Python computes the items on demand. Ansible turns such a
+// sequence into a list when it is printed or returned by a filter.
+func (l *List) IsLazy() bool { return l.Kind == View || l.Kind == Range }
+
+// Error is the reason why an operation has no result.
+type Error struct {
+	Message, Suggestion string
+	Undefined           *Undefined // that was used; the interpreter words the message
+}
+
+// Errorf returns an error to panic with.
+func Errorf(format string, args ...any) *Error { return &Error{Message: fmt.Sprintf(format, args...)} }
+
+// Suggest adds the next step to an error.
+func (e *Error) Suggest(suggestion string) *Error {
+	e.Suggestion = suggestion
+	return e
+}
+
+// Want returns the error about a value of the wrong type.
+func Want(what string, got Value) *Error {
+	if u, ok := got.(*Undefined); ok {
+		return &Error{Undefined: u}
+	}
+	return Errorf("want %s, got %s", what, got.Describe())
+}
+
+// Defined returns the value, and fails for an undefined one.
+func Defined(v Value) Value {
+	if u, ok := v.(*Undefined); ok && !u.Lenient {
+		panic(&Error{Undefined: u})
+	}
+	return v
+}
+
+// Is reports whether a value has the type T.
+func Is[T Value](v Value) bool {
+	_, ok := v.(T)
+	return ok
+}
+
+// As returns a value as a T, and fails for another type.
+func As[T Value](v Value) T {
+	t, ok := v.(T)
+	if !ok {
+		if Is[*List](t) {
+			panic(Want("a list", v))
+		}
+		panic(Want(t.Describe(), v))
+	}
+	return t
+}
+
+// Unmark returns an escaped string as an ordinary one, and any other value as it is.
+func Unmark(v Value) Value {
+	if m, ok := v.(Markup); ok {
+		return Str(m)
+	}
+	return v
+}
+
+// String returns the text of a string, and fails for another type.
+func String(v Value) string { return string(As[Str](Unmark(v))) }
+
+// Integer returns an integer or a boolean as a number, and fails for another type.
+func Integer(v Value) int { return int(As[Int](Numeric(v))) }
+
+// Numeric returns a boolean as 0 or 1, and any other value as it is.
+func Numeric(v Value) Value {
+	switch v {
+	case Bool(true):
+		return Int(1)
+	case Bool(false):
+		return Int(0)
+	}
+	return v
+}
+
+// Number returns the value of a number or a boolean.
+func Number(v Value) (float64, bool) {
+	switch v := Numeric(v).(type) {
+	case Int:
+		return float64(v), true
+	case Float:
+		return float64(v), true
+	}
+	return 0, false
+}
+
+// Truncate returns a number without its fraction.
+func Truncate(f float64) Int {
+	if !(math.Abs(f) < 1<<63) {
+		panic(tooLarge())
+	}
+	return Int(f)
+}
+
+func tooLarge() *Error { return Errorf("the number does not fit into 64 bits") }
+
+// Size returns the size of a result that is made in one piece. It fails for one that would
+// exhaust the memory before the watchdog of the load can see it.
+func Size(count, each int) int {
+	const most = 256 << 20
+	if count > 0 && each > most/count {
+		panic(Errorf("the result is larger than %d MB", most>>20))
+	}
+	return max(count, 0)
+}
+
+// Truth reports whether a value counts as true.
+func Truth(v Value) bool {
+	switch v := Unmark(Defined(v)).(type) {
+	case Bool:
+		return bool(v)
+	case Str:
+		return v != ""
+	case Int:
+		return v != 0
+	case Float:
+		return v != 0
+	case *List:
+		return len(v.Items) > 0
+	case *Dict:
+		return len(v.Keys) > 0
+	case None, *Undefined:
+		return false
+	}
+	return true
+}
+
+// Items returns the items of a loop over a value. The caller must not change the slice.
+func Items(v Value) []Value {
+	switch v := Unmark(Defined(v)).(type) {
+	case *List:
+		return v.Items
+	case *Dict:
+		return v.Keys
+	case *Undefined:
+		return nil
+	case Str:
+		items := make([]Value, 0, len(v))
+		for _, r := range v {
+			items = append(items, Str(r))
+		}
+		return items
+	}
+	panic(Want("a list, a map or a string", v))
+}

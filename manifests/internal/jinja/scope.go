@@ -1,0 +1,119 @@
+package jinja
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/manifests/internal/jinja/filters"
+	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+)
+
+// maxDepth bounds nesting and recursion, as Python does. An overflow of the stack would
+// end the program without a message about the template.
+const maxDepth = 500
+
+// run is one rendering of a template.
+type run struct {
+	Context
+	settings
+	place   // of the statement that runs
+	out     *strings.Builder
+	depth   int
+	values  map[string]py.Value // that Lookup has returned: the template may change them
+	modules map[*unit]py.Value
+}
+
+// scope holds the variables of a file, a macro, or one round of a loop.
+type scope struct {
+	*run
+	outer      *scope
+	family     *family
+	vars       []variable
+	seesValues bool // false in a template that is imported without context
+}
+
+type variable struct {
+	name  string
+	value py.Value
+}
+
+func (s *scope) inner() *scope {
+	return &scope{run: s.run, outer: s, family: s.family, seesValues: s.seesValues}
+}
+
+func (s *scope) own(name string) py.Value {
+	for _, v := range s.vars {
+		if v.name == name {
+			return v.value
+		}
+	}
+	return nil
+}
+
+func (s *scope) set(name string, v py.Value) {
+	if i := slices.IndexFunc(s.vars, func(v variable) bool { return v.name == name }); i >= 0 {
+		s.vars[i].value = v
+		return
+	}
+	s.vars = append(s.vars, variable{name, v})
+}
+
+func (s *scope) lookup(name string) py.Value {
+	for in := s; in != nil; in = in.outer {
+		if v := in.own(name); v != nil {
+			return v
+		}
+	}
+	if s.seesValues {
+		v, known := s.values[name]
+		if !known {
+			v = s.Lookup(name)
+			s.values[name] = v
+		}
+		if v != nil {
+			return v
+		}
+	}
+	if f := filters.Function(name); f != nil {
+		return f
+	}
+	return &py.Undefined{Name: py.Str(name)}
+}
+
+func (s *scope) evaluate(list []expression) []py.Value {
+	values := make([]py.Value, len(list))
+	for i, x := range list {
+		values[i] = x(s)
+	}
+	return values
+}
+
+func (r *run) write(text string) { r.out.WriteString(text) }
+
+// capture returns the output of a statement.
+func (s *scope) capture(body statement) py.Str {
+	if s.depth++; s.depth > maxDepth {
+		panic(py.Errorf("macros or templates call each other more than %d deep", maxDepth))
+	}
+	var b strings.Builder
+	out, at := s.out, s.place
+	s.out = &b
+	body(s)
+	s.out, s.place = out, at
+	s.depth--
+	return py.Str(b.String())
+}
+
+// derive returns the result of an operation, after the tracker of secrets has seen it.
+func (r *run) derive(result, input py.Value, a py.Args) py.Value {
+	r.Secrets.Follow(result, input, a)
+	return result
+}
+
+// iterable returns a value that is about to be taken apart into its items.
+func (r *run) iterable(v py.Value) py.Value {
+	if py.Is[py.Str](py.Unmark(v)) {
+		return r.derive(py.NewList(py.Items(v)...), v, py.Args{})
+	}
+	return v
+}
