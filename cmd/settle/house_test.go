@@ -45,7 +45,7 @@ var edges = map[string][]string{
 	"manifests/schema":    {"manifests/entry", "model", "model/spelling", "model/value"},
 	"manifests/shape":     {"manifests/entry", "manifests/parse", "manifests/schema", "model", "model/shelltext"},
 	"manifests/outside":   {"manifests/entry", "manifests/parse", "manifests/shape", "model", "model/spelling", "model/value"},
-	"manifests/eval":      {"manifests/entry", "manifests/outside", "manifests/parse", "manifests/schema", "manifests/shape", "model", "model/budget", "model/meter", "model/ccm", "model/condition", "model/spelling", "model/value", "manifests/internal/*"},
+	"manifests/eval":      {"manifests/entry", "manifests/outside", "manifests/parse", "manifests/schema", "manifests/shape", "model", "model/budget", "model/meter", "model/ccm", "model/condition", "model/spelling", "model/value", "manifests/internal/*", "manifests/internal/templates"},
 	"manifests/outline":   {"manifests/entry", "manifests/parse", "manifests/schema", "manifests/shape"},
 	"manifests/decode":    {"manifests/entry", "manifests/eval", "manifests/outline", "manifests/parse", "manifests/schema", "model", "model/budget", "model/value"},
 	"manifests/resolve":   {"manifests/entry", "model", "model/graph", "model/spelling", "manifests/internal/patterns"},
@@ -72,8 +72,17 @@ var edges = map[string][]string{
 	"resources/*":         {"model", "model/disk", "model/download", "model/packages", "model/secret", "model/spelling", "model/units", "resources/internal/accounts", "resources/internal/kit"},
 	"resources/provision": {"model", "model/budget", "model/disk", "model/secret", "model/spelling", "resources/provision/contract"},
 
-	"resources/internal/*":         {"model", "model/disk", "model/download", "model/packages", "model/spelling", "resources/internal/*"},
-	"providers/internal/sources":   {"model/packages"},
+	"resources/internal/*":             {"model", "model/disk", "model/download", "model/packages", "model/spelling", "resources/internal/*"},
+	"providers/internal/sources":       {"model/packages"},
+	"manifests/internal/templates":     {"manifests/entry", "manifests/internal/jinja", "manifests/internal/jinja/*", "manifests/parse", "model", "model/value"},
+	"manifests/internal/jinja":         {"manifests/internal/jinja/filters", "manifests/internal/jinja/python", "manifests/internal/jinja/secrets", "model", "model/spelling"},
+	"manifests/internal/jinja/facts":   {"model/value"},
+	"manifests/internal/jinja/filters": {"manifests/internal/jinja/formats", "manifests/internal/jinja/python", "manifests/internal/jinja/regex", "model/spelling"},
+	"manifests/internal/jinja/formats": {"manifests/internal/jinja/python"},
+	"manifests/internal/jinja/python":  {},
+	"manifests/internal/jinja/regex":   {"manifests/internal/jinja/python"},
+	"manifests/internal/jinja/secrets": {"manifests/internal/jinja/python", "model/secret"},
+
 	"resources/provision/contract": {"model", "model/spelling"},
 
 	"manifests/internal/derived":     {"model/value"},
@@ -168,6 +177,9 @@ var libraries = map[string][]string{
 	"manifests/decode":  {"gopkg.in/yaml.v3"},
 	"manifests/excerpt": {"gopkg.in/yaml.v3"},
 	"manifests/render":  {"gopkg.in/yaml.v3"},
+
+	"manifests/internal/templates":     {"gopkg.in/yaml.v3"},
+	"manifests/internal/jinja/formats": {"gopkg.in/yaml.v3"},
 }
 
 // imports returns what each package of ours imports outside of its tests.

@@ -6,6 +6,8 @@ package decode
 import (
 	"slices"
 
+	"gopkg.in/yaml.v3"
+
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
 	"github.com/settle-cm/settle/manifests/outline"
@@ -175,4 +177,5 @@ type resource struct {
 	found eval.Found      // values in its name and its properties
 	wrong map[string]bool // properties that could not be read, with "" for an unknown one
 	off   string          // why the include of its file is off
+	with  *yaml.Node      // the values for its Jinja template; nil for none
 }

@@ -1,6 +1,7 @@
 package decode
 
 import (
+	"maps"
 	"strconv"
 
 	"gopkg.in/yaml.v3"
@@ -38,6 +39,10 @@ func (d *decoder) readProperties(frame eval.Frame, item outline.Item, body *mode
 
 // readProperty reads one property into the body, and returns whether it is valid.
 func (d *decoder) readProperty(frame eval.Frame, p *model.Property, key, under *yaml.Node, body *model.Body, r *resource) bool {
+	if p.Name == "with" { // renderJinja reads it
+		r.with, body.Values[p.Name] = under, model.Value{Pos: frame.File.Pos(under)}
+		return true
+	}
 	v, found, ok := d.env.Read(frame, p, key, under)
 	r.found.Add(found)
 	if ok {
@@ -89,4 +94,33 @@ func (d *decoder) replaceApplied(v model.Value) model.Value {
 		}
 	}
 	return list
+}
+
+// renderJinja renders the Jinja template of a resource. That takes two properties, jinja
+// and with, so it comes after all are read. The output becomes the item of jinja.
+func (d *decoder) renderJinja(frame eval.Frame, body *model.Body, r *resource) {
+	path, ok := body.Values["jinja"]
+	if !ok {
+		return
+	}
+	isContent := func(name string) bool { return name == "content" || name == "template" || name == "source" }
+	for name, v := range body.Values {
+		hasOther := isContent(name) && !v.Default || name == "ensure" && v.Text != "present"
+		if hasOther && path.Default {
+			delete(body.Values, "jinja")
+			return
+		}
+	}
+	maps.DeleteFunc(body.Values, func(name string, v model.Value) bool { return isContent(name) && v.Default })
+	out, found, ok := d.env.RenderJinja(frame.In("jinja"), path, r.with, d.Secrets)
+	if r.found.Add(found); !ok {
+		delete(body.Values, "jinja")
+		r.wrong = entry.Put(entry.Put(r.wrong, "jinja", true), "with", true)
+		return
+	}
+	path.Items = []model.Value{out}
+	body.Values["jinja"] = path
+	if out.Bool {
+		body.Values["sensitive"] = model.Value{Pos: path.Pos, Text: "true", Bool: true}
+	}
 }

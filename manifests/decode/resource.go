@@ -35,6 +35,7 @@ func (d *decoder) decodeResource(f file, item outline.Item, r resource, defs *de
 	d.readProperties(frame, item, body, &r)
 	d.inherit(frame, v, defs, body, &r)
 	d.env.DropUnset(body.Values)
+	d.renderJinja(frame, body, &r)
 	if r.off != "" {
 		d.turnOff(body)
 	}

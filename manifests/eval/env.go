@@ -17,6 +17,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/derived"
+	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/shape"
@@ -40,6 +41,7 @@ type Env struct {
 	hidden    knownSecrets
 	dataFiles []*parse.File        // files of levels, and templates
 	templates map[string]*template // by absolute path
+	jinja     templates.Set
 	listFiles func(dir string) ([]string, error)
 	readFile  func(path string) ([]byte, error) // reads a file that the manifest names; may be nil
 	peek      func(path string) []byte          // reads the beginning of a file; may be nil

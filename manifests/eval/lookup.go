@@ -263,12 +263,14 @@ func (e *Env) evaluateNode(f Frame, n *yaml.Node, found *Found) (any, bool) {
 	case n.Kind == yaml.MappingNode:
 		m, all := value.Map{}, true
 		for key, under := range parse.Pairs(n) {
+			e.jinja.NoteScalar(f.File, key, true)
 			v, ok := e.evaluateNode(f, under, found)
 			m, all = append(m, value.Entry{Key: key.Value, Value: v}), e.refuseKey(f, key) && all && ok
 		}
 		return m, all
 	}
 	if e.noteCode(f, n.Value, func(int) *yaml.Node { return n }); !e.hasExpression(f, n.Value) {
+		e.jinja.NoteScalar(f.File, n, false)
 		return outside.Plain(n), true
 	}
 	return e.evaluateText(f, n, found)

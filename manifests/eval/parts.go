@@ -80,7 +80,9 @@ func (e *Env) split(f Frame, text string) ([]value.Part, []value.Problem) {
 }
 
 // isFileText reports whether the value at a frame becomes the content of a file.
-func isFileText(f Frame) bool { return f.Property == "content" || f.Property == "template" }
+func isFileText(f Frame) bool {
+	return f.Property == "content" || f.Property == "template" || f.Property == "with"
+}
 
 // refuseRaw refuses raw expressions, which only the text of a command may have. It
 // returns true when the parts contain no raw expression.

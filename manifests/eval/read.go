@@ -1,14 +1,10 @@
 package eval
 
 import (
-	"errors"
-	"fmt"
-	"io/fs"
-	"strings"
-
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
@@ -99,19 +95,12 @@ func (e *Env) readTemplate(f Frame, n *yaml.Node) (model.Value, Found, bool) {
 	r := e.reader(f)
 	r.Fills, r.Uses = g.nodes, g.found.Uses
 	path, ok := r.ReadLine(expanded)
-	if !ok {
-		return model.Value{}, found, false
+	if !ok || f.Property == "jinja" { // RenderJinja does the rest
+		return path, found, ok
 	}
 	t := e.openTemplate(f, path.Text)
 	if t.err != nil {
-		suggestion := ""
-		switch {
-		case strings.HasPrefix(path.Text, "~"):
-			suggestion = "write the whole path: nothing expands ~ here"
-		case errors.Is(t.err, fs.ErrNotExist): // a resource may be meant to bring it
-			suggestion = "a template is read before anything runs: keep it with the manifest"
-		}
-		found.Missing = append(found.Missing, f.Problem(path.Pos, fmt.Sprintf("read %s: %v", parse.Quote(path.Text), t.err), suggestion))
+		found.Missing = append(found.Missing, templates.Unread(f.Subject, path, t.err))
 		return model.Value{}, e.finish(f, found), false
 	}
 	if e.sink.Budget.Spend(budget.TextBytes, len(t.text)); !e.sink.Spend(path.Pos, budget.Expressions, countExpressions(t.parts)/3) { // they are parsed already

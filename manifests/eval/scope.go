@@ -139,8 +139,8 @@ func (e *Env) namedBy(s Source) []string {
 		return names
 	}
 	text := s.File.Text.All
-	for path := range templatesIn(s.File.Root) {
-		if value.MayHaveExpression(path) { // it may be any file, with any name in it
+	for property, path := range templatesIn(s.File.Root) {
+		if value.MayHaveExpression(path) || property == "jinja" { // it may be, or include, any file with any name in it
 			text += " var." + strings.Join(slices.Collect(maps.Keys(e.vars.givenAt)), " var.")
 		} else {
 			text += e.openTemplate(Frame{File: s.File, Dir: s.Dir}, path).text
@@ -161,14 +161,14 @@ func (e *Env) namedBy(s Source) []string {
 	return names
 }
 
-// templatesIn yields the paths of the templates that a file names.
-func templatesIn(n *yaml.Node) iter.Seq[string] {
-	return func(yield func(string) bool) {
+// templatesIn yields the properties and paths of the templates that a file names.
+func templatesIn(n *yaml.Node) iter.Seq2[string, string] {
+	return func(yield func(property, path string) bool) {
 		var visit func(n *yaml.Node) bool
 		visit = func(n *yaml.Node) bool {
 			n = parse.Target(n)
 			for i, child := range n.Content {
-				if n.Kind == yaml.MappingNode && i%2 == 1 && n.Content[i-1].Value == "template" && parse.Target(child).Kind == yaml.ScalarNode && !yield(parse.Target(child).Value) {
+				if n.Kind == yaml.MappingNode && i%2 == 1 && (n.Content[i-1].Value == "template" || n.Content[i-1].Value == "jinja") && parse.Target(child).Kind == yaml.ScalarNode && !yield(n.Content[i-1].Value, parse.Target(child).Value) {
 					return false
 				}
 				if !visit(child) {

@@ -8,18 +8,25 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
 )
 
+// noteJinja names the property jinja for a template that seems to be written for it.
+func (e *Env) noteJinja(f Frame, t *template) {
+	start := strings.Index(t.text, "{%")
+	if start >= 0 && strings.HasSuffix(t.file.Path, ".j2") && strings.Contains(t.text[start:], "%}") {
+		place := placer{text: t.text}
+		e.sink.Note(f.Problem(t.file.Pos(place.at(start)), "template does not evaluate {% … %}, so it goes into the file", "write jinja: in place of template: for a Jinja template"))
+	}
+}
+
 // openTemplate returns the template at a path. Its text becomes part of the hash of
 // the manifest.
 func (e *Env) openTemplate(f Frame, path string) *template {
-	abs, show := filepath.Clean(path), path
-	if !filepath.IsAbs(path) {
-		abs, show = filepath.Join(f.Dir, path), filepath.Join(filepath.Dir(f.File.Path), path)
-	}
+	abs, show := templates.Locate(f.File, f.Dir, path)
 	if t := e.templates[abs]; t != nil {
 		return t
 	}
@@ -59,6 +66,7 @@ func (e *Env) fillTemplate(f Frame, t *template, found *Found) (string, bool) {
 	for _, p := range t.problems {
 		e.refuse(f, place.at(p.At), p.Message, p.Suggestion)
 	}
+	e.noteJinja(f, t)
 	e.warnShortForm(f, t.text, place.at)
 	e.warnDoubleBraces(f, t.text, place.at)
 	e.noteCode(f, t.text, place.at)

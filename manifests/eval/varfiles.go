@@ -87,6 +87,7 @@ func (e *Env) giveFile(file outside.File, abs string, in outside.Inputs) bool {
 		}
 		v.secret = v.secret || isSecretFile(file)
 		if data, ok := outside.ReadData(f.File, n, e.sink); ok {
+			e.jinja.Note(f.File, n)
 			e.give(v, given{data, f.Path, f.Pos(n)})
 		} else {
 			v.wrong = true

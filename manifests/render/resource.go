@@ -71,8 +71,10 @@ func renderedProperty(v *schema.Vocabulary, body *model.Body, word, dir string) 
 // unrolled, control becomes when, and of content and template only one counts.
 func isLeftOut(p *model.Property, body *model.Body) bool {
 	switch p.Name {
-	case "name", "for_each", "control":
+	case "name", "for_each", "control", "with":
 		return true
+	case "jinja":
+		return false
 	case "content":
 		return usesTemplate(body)
 	}

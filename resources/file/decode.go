@@ -34,6 +34,9 @@ func (w *world) decode(b *model.Body) model.Spec {
 	if t, ok := b.Values["template"]; ok && len(t.Items) == 1 && (f.content == nil || !isOwn(b, "content")) {
 		f.content = &t.Items[0].Text
 	}
+	if t := b.Values["jinja"]; len(t.Items) == 1 {
+		f.content = &t.Items[0].Text
+	}
 	if b.CCM && f.kind == disk.Directory { // as CCM: what may be read may be entered, and missing parents are made
 		f.parents = f.parents || !b.Has("parents")
 		if f.mode != nil {
@@ -126,7 +129,7 @@ func (f *file) decodeSource(b *model.Body) {
 
 // propertiesOf lists the properties that have a meaning for each kind.
 var propertiesOf = map[disk.Kind][]string{
-	disk.Regular:   {"content", "template", "source", "checksum", "recurse", "owner", "group", "mode", "replace", "write", "parents", "backup", "validate", "force"},
+	disk.Regular:   {"content", "template", "jinja", "with", "source", "checksum", "recurse", "owner", "group", "mode", "replace", "write", "parents", "backup", "validate", "force"},
 	disk.Missing:   {"backup", "force"},
 	disk.Directory: {"source", "recurse", "owner", "group", "mode", "replace", "parents", "backup", "force"},
 	disk.Link:      {"target", "owner", "group", "replace", "parents", "backup", "force"},
@@ -155,7 +158,7 @@ func (f *file) refuseForeignProperties(b *model.Body) {
 // over a default.
 func (f *file) chooseContent(b *model.Body) {
 	var own []string
-	for _, property := range []string{"content", "template", "source"} {
+	for _, property := range []string{"content", "template", "jinja", "source"} {
 		if isOwn(b, property) {
 			own = append(own, property)
 		}
@@ -178,6 +181,7 @@ func (f *file) refuseConflicts(b *model.Body) {
 	}{
 		{f.kind == disk.Link && !b.Has("target"), "target", "a link needs a target", ""},
 		{f.kind != disk.Link && isOwn(b, "target"), "target", "target is for links", "set ensure: link"},
+		{isOwn(b, "with") && !b.Has("jinja") && f.kind == disk.Regular, "with", "with gives values to a Jinja template, and none is given", "set jinja"},
 		{f.recurse && f.download != nil, "source", "recurse copies a directory, and a URL is one file", "download an archive of it with the type archive"},
 		{f.inPlace && f.download != nil, "source", "write: in_place would write the file before the download is verified", "download it to another path, and copy it from there"},
 		{isOwn(b, "recurse") && f.recurse && f.source == "", "recurse", "recurse copies a directory, and none is given", "set source"},

@@ -1,0 +1,81 @@
+package eval
+
+import (
+	"slices"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/templates"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// RenderJinja renders the Jinja template at a path for the resource of a frame, with the
+// values of the node with, which may be nil. secrets are the names of the manifest's secrets.
+// The result's Bool says that it is sensitive. It returns false after reporting its mistakes.
+func (e *Env) RenderJinja(f Frame, path model.Value, with *yaml.Node, secrets []string) (model.Value, Found, bool) {
+	values := &jinjaValues{env: e, frame: f, at: &yaml.Node{Kind: yaml.ScalarNode, Line: path.Line, Column: path.Column}}
+	out := e.jinja.Render(templates.Resource{
+		Subject: f.Subject, File: f.File, Dir: f.Dir, Path: path, With: with,
+		Values: values, Secrets: func() []string { return e.SecretValues(secrets) }, ReadFile: e.readFile, Sink: e.sink,
+	})
+	for _, text := range out.Secrets {
+		e.secrets.Add(text)
+	}
+	values.found.Add(Found{Missing: out.Missing})
+	e.valueHash.addToHash("jinja", path.Text, out.Text)
+	ok := out.OK && e.sink.Spend(path.Pos, budget.TextBytes, len(out.Text))
+	return model.Value{Pos: path.Pos, Text: out.Text, Quoted: true, Bool: out.Sensitive}, values.found, ok
+}
+
+// jinjaValues implements templates.Values for one resource.
+type jinjaValues struct {
+	env   *Env
+	frame Frame
+	at    *yaml.Node // where the resource names its template
+	found Found
+}
+
+func (j *jinjaValues) Lookup(name string) (any, bool) {
+	switch ref, item := j.frame.Ref, j.frame.Item; {
+	case j.env.vars.find(j.frame.Scope, name) != nil:
+	case name == "self":
+		return value.Map{{Key: "name", Value: ref.Name}, {Key: "type", Value: ref.Type}}, true
+	case name == "each" && item != nil:
+		return value.Map{{Key: "key", Value: item.Key}, {Key: "value", Value: item.Value}}, !item.Unknown
+	}
+	return j.Variable(name)
+}
+
+func (j *jinjaValues) Variable(name string) (any, bool) {
+	v := j.env.vars.find(j.frame.Scope, name)
+	if v == nil || v.within != nil {
+		return nil, !j.env.partial // a file that could not be read may declare it
+	}
+	result, more, ok := j.env.evaluateVariable(v)
+	if j.found.Add(more); result == nil || !ok {
+		return nil, ok
+	}
+	part := value.Part{Text: "${var." + name + "}", Expr: &value.Expr{Root: "var", Path: []string{name}}}
+	return result, j.env.put(j.frame, j.at, part, result, &j.found)
+}
+
+func (j *jinjaValues) Facts() (value.Map, bool) {
+	ok := j.env.gatherFacts(j.frame, j.at)
+	return j.env.facts.All, ok
+}
+
+func (j *jinjaValues) Evaluate(n *yaml.Node) (any, bool) {
+	return j.env.evaluateText(j.frame.In("with"), n, &j.found)
+}
+
+func (j *jinjaValues) HasExpression(text string) bool { return j.env.hasExpression(j.frame, text) }
+
+func (j *jinjaValues) Suggest(name string, more []string) string {
+	if j.env.vars.find(j.frame.Scope, name) != nil {
+		return "give the variable a value, or test it with is defined"
+	}
+	return entry.DidYouMean(j.env.suggest(name, slices.Concat(more, j.env.vars.namesIn(j.frame.Scope))))
+}

@@ -1,0 +1,292 @@
+// Package templates renders the Jinja templates of a manifest. It gives them its values,
+// facts and files, and reports their mistakes as its problems.
+package templates
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/jinja"
+	"github.com/settle-cm/settle/manifests/internal/jinja/facts"
+	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/manifests/internal/jinja/secrets"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// Set holds what the templates of one manifest share. The zero value is ready for use.
+type Set struct {
+	Spellings
+	files map[string]*jinja.File // by absolute path
+}
+
+// Values gives a template the values of the manifest. A method that returns false has
+// reported why, or knows that the value is unknown.
+type Values interface {
+	Lookup(name string) (v any, ok bool) // a variable, or self or each; nil for none
+	Variable(name string) (v any, ok bool)
+	Facts() (value.Map, bool)
+	Evaluate(n *yaml.Node) (v any, ok bool) // a scalar with expressions
+	HasExpression(text string) bool
+	Suggest(name string, more []string) string // for a name that is undefined
+}
+
+// Resource is a resource with a template.
+type Resource struct {
+	entry.Subject
+	File *parse.File // that declares it
+	Dir  string      // of that file; absolute
+	Path model.Value // of the template
+	With *yaml.Node  // nil for none
+
+	Values   Values
+	Secrets  func() []string
+	ReadFile func(path string) ([]byte, error) // may be nil
+	Sink     *entry.Sink
+}
+
+// Output is the result of a template.
+type Output struct {
+	Text      string
+	OK        bool
+	Missing   model.Problems // mistakes that do not count in a resource that is off
+	Secrets   []string       // that the template has made of others
+	Sensitive bool           // it has made one that is too short to be redacted
+}
+
+// Render renders the template of a resource.
+func (s *Set) Render(res Resource) (out Output) {
+	r := &rendering{Resource: res, set: s, converter: converter{&s.Spellings, res.Sink}}
+	file, err := r.read(res.Path.Text)
+	if err != nil {
+		out.Missing = append(out.Missing, Unread(res.Subject, res.Path, err))
+	}
+	if r.readWith(); r.unknown || err != nil {
+		return out
+	}
+	tracker := &secrets.Tracker{Known: res.Secrets}
+	text, failure := file.Render(jinja.Context{Lookup: r.lookup, Open: r.open, Secrets: tracker})
+	out = Output{Text: text, OK: failure == nil && !r.unknown, Secrets: tracker.Derived, Sensitive: tracker.Short}
+	switch {
+	case failure == nil:
+	case failure.IsSyntax:
+		r.Sink.Refuse(r.describe(failure, false))
+	case !r.unknown:
+		out.Missing = append(out.Missing, r.describe(failure, tracker.Short))
+	}
+	return out
+}
+
+// rendering is one run of a template.
+type rendering struct {
+	Resource
+	converter
+	set     *Set
+	with    map[string]func() py.Value
+	unknown bool // a value could not be evaluated, so the output means nothing
+}
+
+var quotedText = model.Pattern(`"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'`)
+
+func (r *rendering) describe(failure *jinja.Error, mayShowSecret bool) model.Problem {
+	p := r.Problem(failure.Pos, failure.Message, failure.Suggestion)
+	if name := failure.Undefined; name != "" {
+		p.Suggestion = r.suggest(name)
+	} else if mayShowSecret {
+		p.Message = quotedText().ReplaceAllString(p.Message, value.Redacted)
+	}
+	return p
+}
+
+func (r *rendering) suggest(name string) string {
+	switch name {
+	case "item":
+		return `write each.value, or add with: {item: "${each.value}"}`
+	case "each":
+		return "give the resource for_each"
+	case "env":
+		return `give the value under with, such as {home: "${env.HOME}"}`
+	}
+	if suggestion := r.Values.Suggest(name, slices.Sorted(maps.Keys(r.with))); suggestion != "" {
+		return suggestion
+	}
+	return "declare it under vars, give it under with, or add | default(…)"
+}
+
+// Locate returns the absolute path of a file that a file of the manifest names, and its
+// path for messages. dir is the directory of that file.
+func Locate(by *parse.File, dir, path string) (abs, show string) {
+	if filepath.IsAbs(path) {
+		return filepath.Clean(path), path
+	}
+	return filepath.Join(dir, path), filepath.Join(filepath.Dir(by.Path), path)
+}
+
+// Unread returns the problem about a template that cannot be read.
+func Unread(s entry.Subject, path model.Value, err error) model.Problem {
+	suggestion := ""
+	switch {
+	case strings.HasPrefix(path.Text, "~"):
+		suggestion = "write the whole path: nothing expands ~ here"
+	case errors.Is(err, fs.ErrNotExist): // a resource may be meant to bring it
+		suggestion = "a template is read before anything runs: keep it with the manifest"
+	}
+	return s.Problem(path.Pos, fmt.Sprintf("read %s: %v", parse.Quote(path.Text), err), suggestion)
+}
+
+// read returns the template at a path. A file is read once.
+func (r *rendering) read(path string) (*jinja.File, error) {
+	abs, show := Locate(r.File, r.Dir, path)
+	if file := r.set.files[abs]; file != nil {
+		return file, nil
+	}
+	if r.ReadFile == nil {
+		return nil, errors.New("a template is not possible here")
+	}
+	data, err := r.ReadFile(abs)
+	if err != nil {
+		return nil, err
+	}
+	text := string(data)
+	if strings.HasPrefix(text, "\ufeff") {
+		r.Sink.Warn(r.Problem(model.Pos{File: show, Line: 1, Column: 1}, "the template begins with a byte order mark, which goes into the file", "save it as UTF-8 without BOM"))
+	}
+	r.set.files = entry.Put(r.set.files, abs, jinja.NewFile(show, text))
+	return r.set.files[abs], nil
+}
+
+// open returns a template that another one names. It searches where Ansible does.
+func (r *rendering) open(name string) (file *jinja.File, err error) {
+	if !filepath.IsLocal(name) {
+		return nil, errors.New("the path leaves the directory")
+	}
+	for _, dir := range []string{filepath.Dir(r.Path.Text), "templates", "."} {
+		if file, err = r.read(filepath.Join(dir, name)); !errors.Is(err, fs.ErrNotExist) {
+			break
+		}
+	}
+	return file, err
+}
+
+// lookup returns the value of a name in a template, nil for none.
+func (r *rendering) lookup(name string) py.Value {
+	if given := r.with[name]; given != nil {
+		return given()
+	}
+	if v := r.take(r.Values.Lookup(name)); v != nil {
+		return v
+	}
+	switch {
+	case name == "var":
+		return &py.Object{What: "var", Get: func(name string) py.Value { return r.take(r.Values.Variable(name)) }}
+	case name == "ansible_managed":
+		return py.Str("Managed by settle")
+	case facts.IsLacking(name):
+		r.Sink.Note(r.Problem(r.Path.Pos, fmt.Sprintf("%s reads %s, which only Ansible defines", parse.Quote(r.Path.Text), name), "give it under with"))
+	case name == "host" || facts.MayHave(name):
+		return r.fact(name)
+	}
+	return nil
+}
+
+// take converts a value that may be missing or unknown.
+func (r *rendering) take(v any, ok bool) py.Value {
+	if r.unknown = r.unknown || !ok; v == nil {
+		return nil
+	}
+	return r.convert(v)
+}
+
+func (r *rendering) fact(name string) py.Value {
+	host, ok := r.Values.Facts()
+	r.unknown = r.unknown || !ok
+	v := any(host)
+	if name != "host" {
+		if v, ok = facts.Of(host).At(name); !ok {
+			return nil
+		}
+	}
+	return converter{}.convert(v) // no fact was written in the manifest
+}
+
+// readWith evaluates the property with.
+func (r *rendering) readWith() {
+	if r.With == nil {
+		return
+	}
+	r.with = map[string]func() py.Value{}
+	n := parse.Target(r.With)
+	if n.Kind == yaml.MappingNode {
+		for key, under := range parse.Pairs(n) {
+			r.with[key.Value] = r.readGiven(under)
+		}
+		return
+	}
+	got := parse.Describe(n)
+	if r.Values.HasExpression(n.Value) {
+		v, ok := r.Values.Evaluate(n)
+		if m, isMap := v.(value.Map); isMap || !ok {
+			for _, e := range m {
+				r.with[e.Key] = func() py.Value { return r.convert(e.Value) }
+			}
+			r.unknown = !ok
+			return
+		}
+		got = value.Describe(v)
+	}
+	r.unknown = true
+	r.Sink.Refuse(entry.Subject{ID: r.ID, Property: "with"}.Problem(r.File.Pos(n), "want a map of values, got "+got, "write with: {NAME: VALUE}"))
+}
+
+// readGiven evaluates the expressions in a value under with. The function that it returns
+// makes the value, and warns of doubtful words in it, when the template reads it.
+func (r *rendering) readGiven(n *yaml.Node) func() py.Value {
+	n = parse.Target(n)
+	var keys, items []func() py.Value
+	switch {
+	case n.Kind == yaml.SequenceNode:
+		for _, child := range n.Content {
+			items = append(items, r.readGiven(child))
+		}
+		return func() py.Value { return py.NewList(makeAll(items)...) }
+	case n.Kind == yaml.MappingNode:
+		for key, under := range parse.Pairs(n) {
+			keys, items = append(keys, r.readGiven(key)), append(items, r.readGiven(under))
+		}
+		return func() py.Value { return makeDict(makeAll(keys), makeAll(items)) }
+	case r.Values.HasExpression(n.Value):
+		v, ok := r.Values.Evaluate(n)
+		r.unknown = r.unknown || !ok
+		return func() py.Value { return r.convert(v) }
+	}
+	text := strings.ReplaceAll(n.Value, "$${", "${")
+	if n.Style == 0 {
+		return func() py.Value { return r.readWord(text, r.File.Pos(n)) }
+	}
+	return func() py.Value { return py.Str(text) }
+}
+
+func makeAll(makers []func() py.Value) []py.Value {
+	values := make([]py.Value, len(makers))
+	for i, maker := range makers {
+		values[i] = maker()
+	}
+	return values
+}
+
+func makeDict(keys, values []py.Value) py.Value {
+	d := &py.Dict{}
+	for i, key := range keys {
+		d.Set(key, values[i])
+	}
+	return d
+}
