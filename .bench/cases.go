@@ -58,6 +58,7 @@ func cases(quick bool) []benchCase {
 		{"unpack", "MB in files of 10 kB, from an archive that is there", size(10, 100), unpacking},
 		{"fetch", "MB from a server on loopback, verified and synced", size(20, 200), fetching},
 		{"keep", "MB of an archive that is kept and as it should be", []int{1, size(100, 1000)[0]}, keeping},
+		{"jinja", "files from one Jinja template of 50 lines, loaded", []int{1000}, templated},
 		{"start", "program that says its version", []int{1}, starting},
 		{"single", "resource, nothing to do", []int{1}, converged},
 	}

@@ -1,0 +1,48 @@
+//go:build unix
+
+package main
+
+import (
+	"fmt"
+	"strings"
+)
+
+// siteTemplate returns a template of 50 lines, with the loops, conditions and filters of a usual one.
+func siteTemplate() string {
+	const location = `{% if site.tls | default(false) and workers > 1 %}
+  listen {{ port + 363 }} ssl; # {{ site.name | upper }}
+{% else %}
+  listen {{ port }};
+{% endif %}
+  server_name {{ ([site.name] + aliases) | join(' ') }};
+{% for backend in backends if backend.weight > 0 %}
+  server {{ backend.host | regex_replace('\\.lan$', '') }} weight={{ backend.weight }}{{ ';' if loop.last else ',' }}
+{% endfor %}
+  root /srv/{{ site.name | replace('.', '_') }};
+`
+	return strings.Repeat(location, 5)
+}
+
+// templated is the loading of n files from one Jinja template. The floor loads as many
+// files whose content is written out.
+func templated(l *lab, n int) ([]program, error) {
+	head := "vars:\n  port: 80\n  workers: 4\n  aliases: [a.example, b.example]\n" +
+		"  backends: [{host: one.lan, weight: 1}, {host: two.lan, weight: 2}, {host: old.lan, weight: 0}]\nresources:\n- file:\n"
+	var plain, jinja strings.Builder
+	for i := range n {
+		fmt.Fprintf(&plain, "  - /srv/site%d.conf: {content: site%[1]d.example}\n", i)
+		fmt.Fprintf(&jinja, "  - /srv/site%d.conf: {jinja: site.j2, with: {site: {name: site%[1]d.example, tls: %t}}}\n", i, i%2 == 0)
+	}
+	if _, err := l.write("settle", "jinja", n, "site.j2", siteTemplate()); err != nil {
+		return nil, err
+	}
+	var list []program
+	for i, p := range [][2]string{{"settle, plain content", plain.String()}, {settled, jinja.String()}} {
+		file, err := l.write("settle", "jinja", n, fmt.Sprintf("settle%d.yaml", i), head+p[1])
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, program{name: p[0], argv: []string{l.settle, "validate", "--strict", file}})
+	}
+	return list, nil
+}
