@@ -11,7 +11,7 @@ vars:
     PermitRootLogin: prohibit-password
 resources:
   - package:
-      - base: {package: [openssh-server, sudo, cron]}
+      - base: {package: [openssh-server, sudo, cron], recommends: false}
   - group:
       - admins: {}
   - user:
@@ -45,4 +45,4 @@ resources:
           require: [package#base, file#/run/sshd]
           notify: service#ssh
   - service:
-      - ssh: {enable: true, refresh: reload}
+      - ssh: {enable: true, refresh: reload, require: package#base}

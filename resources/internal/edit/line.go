@@ -100,12 +100,12 @@ func (p *piece) refuseRivals(b *model.Body, part string) {
 		if other.line == nil || other.part == part || other.ref == p.ref {
 			continue
 		}
-		where := fmt.Sprintf("%s at %s:%d", other.ref, other.pos.File, other.pos.Line)
+		where := func() string { return fmt.Sprintf("%s at %s:%d", other.ref, other.pos.File, other.pos.Line) }
 		switch {
 		case undoes(p.line, other.line):
-			b.Refuse("match", "it would undo the line of "+where, "make match more specific, or declare the line in one place")
+			b.Refuse("match", "it would undo the line of "+where(), "make match more specific, or declare the line in one place")
 		case undoes(other.line, p.line):
-			b.Refuse("line", "it would be undone by "+where, "make its match more specific, or declare the line in one place")
+			b.Refuse("line", "it would be undone by "+where(), "make its match more specific, or declare the line in one place")
 		default:
 			continue
 		}
@@ -121,5 +121,5 @@ func undoes(l, other *textedit.Line) bool {
 	case l.Text == other.Text:
 		return l.Absent
 	}
-	return l.Match != nil && l.Multiple != textedit.First && l.Multiple != textedit.Last && l.Match.MatchString(other.Text)
+	return l.Multiple != textedit.First && l.Multiple != textedit.Last && l.Matches(other.Text)
 }

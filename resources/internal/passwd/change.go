@@ -122,6 +122,12 @@ func (s *Spec) decide(ctx context.Context, ask model.Ask) (*Change, error) {
 	if err := s.DB.env.NeedRoot("changing " + s.Account.Kind + "s"); c.Act && err != nil {
 		c.Obstacles = append([]error{err}, c.Obstacles...)
 	}
+	if len(c.Programs) > 0 {
+		cmd := s.DB.env.System(c.Programs[0].Argv)
+		if _, err := s.DB.env.LookPath(cmd.Argv[0], cmd.Dir, cmd.Path); err != nil {
+			c.Obstacles = append(c.Obstacles, fmt.Errorf("%w: install the package passwd (Debian), shadow-utils (Fedora) or shadow", err))
+		}
+	}
 	return c, nil
 }
 

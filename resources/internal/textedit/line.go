@@ -4,7 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"regexp/syntax"
 	"slices"
+	"strings"
+	"unicode/utf8"
 )
 
 // Multiple says what happens when several lines match. The zero value fails.
@@ -34,6 +37,35 @@ type Line struct {
 	Absent    bool
 	Multiple  Multiple
 	IfMissing IfMissing
+
+	literal *string // a string that every match contains; see Matches
+}
+
+// Matches reports whether Match finds a line. Every declaration is tried on every line of its
+// file, so most lines are ruled out without the regular expression.
+func (l *Line) Matches(line string) bool {
+	if l.Match == nil {
+		return false
+	}
+	if l.literal == nil {
+		l.literal = new(findLiteral(l.Match))
+	}
+	return strings.Contains(line, *l.literal) && l.Match.MatchString(line)
+}
+
+// findLiteral returns the longest string that stands directly in an expression, or "".
+func findLiteral(re *regexp.Regexp) (longest string) {
+	tree, err := syntax.Parse(re.String(), syntax.Perl)
+	if err != nil || tree.Op != syntax.OpConcat {
+		return ""
+	}
+	for _, part := range tree.Sub {
+		isExact := part.Op == syntax.OpLiteral && part.Flags&syntax.FoldCase == 0 && !slices.Contains(part.Rune, utf8.RuneError)
+		if text := string(part.Rune); isExact && len(text) > len(longest) {
+			longest = text
+		}
+	}
+	return longest
 }
 
 // Apply returns the text with the line as declared.
@@ -66,12 +98,13 @@ func (l *Line) change(d *document) (Kind, []int, error) {
 func (l *Line) find(d *document) ([]int, error) {
 	var found, matches []int
 	differs := false
-	for i, r := range d.rows {
+	for i := range d.rows {
+		r := &d.rows[i]
 		if r.section != l.Section || r.header || r.inBlock {
 			continue
 		}
 		same := l.Text != "" && r.text == l.Text
-		if l.Match != nil && l.Match.MatchString(r.text) {
+		if l.Matches(r.text) {
 			matches, differs = append(matches, i), differs || !same
 		} else if !same {
 			continue

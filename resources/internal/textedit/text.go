@@ -86,6 +86,8 @@ func parse(text string, place Place) (*document, error) {
 		return nil, errors.New("it is encoded as UTF-16: convert it to UTF-8, or declare its whole content with file")
 	case strings.Contains(text, "\x00"):
 		return nil, errors.New("it is not a text file: it contains a zero byte")
+	case strings.Contains(text, "\r") && !strings.Contains(text, "\n"): // a match would replace all of it
+		return nil, errors.New("its lines end with a carriage return alone: convert them to LF or CRLF")
 	}
 	d := &document{rows: make([]row, 0, strings.Count(text, "\n")+1)}
 	if rest, ok := strings.CutPrefix(text, byteOrderMark); ok {

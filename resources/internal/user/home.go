@@ -137,7 +137,7 @@ func (c *comparison) compareHome(home string) error {
 	case s.home.Kind != disk.Directory && len(c.keys) > 0:
 		return fmt.Errorf("ssh_keys needs a home, and %s is %s: set home, or create_home: true", home, s.home.Kind)
 	}
-	if c.hasKeys && (len(c.keys) > 0 || s.file.Kind != disk.Missing) {
+	if c.managesKeys(s) {
 		c.compareKeys(path.Join(home, keyDirectory), s)
 	}
 	return nil
@@ -203,33 +203,40 @@ func (u *user) writeHome(t *passwd.Table, effect *model.Effect) error {
 	}
 	home := path.Clean(account.Home)
 	s, err := u.readHome(home)
-	put := func(at string, n disk.NewFile) {
-		if err != nil {
-			return
-		}
-		var done bool
-		n.UID, n.GID = &account.UID, &account.GID
-		if n.Was.Remains != "" {
-			_ = u.env.Disk.Sweep(at) // Put reports remains that are still in its way
-		}
-		done, _, err = u.env.Disk.Put(at, n)
-		effect.Began = effect.Began || done
+	if err == nil && s.home.Kind == disk.Missing && u.repairsHome() {
+		err = u.put(home, account, effect, disk.NewFile{Kind: disk.Directory, Mode: new(directoryMode), Parents: true, Was: &s.home})
 	}
-	if s.home.Kind == disk.Missing && u.repairsHome() {
-		put(home, disk.NewFile{Kind: disk.Directory, Mode: new(directoryMode), Parents: true, Was: &s.home})
-	}
-	if !u.hasKeys || len(u.keys) == 0 && s.file.Kind == disk.Missing {
+	if err != nil || !u.managesKeys(s) {
 		return err
 	}
 	directory := path.Join(home, keyDirectory)
 	if s.directory.Kind == disk.Missing {
-		put(directory, disk.NewFile{Kind: disk.Directory, Mode: new(directoryMode), Was: &s.directory})
-	} else if err == nil && !isPrivate(s.directory, account, directoryMode) {
+		err = u.put(directory, account, effect, disk.NewFile{Kind: disk.Directory, Mode: new(directoryMode), Was: &s.directory})
+	} else if !isPrivate(s.directory, account, directoryMode) {
 		effect.Began, err = true, u.env.Disk.Adjust(directory, new(directoryMode), &account.UID, &account.GID)
 	}
-	if !u.hasRightKeys(s, account) { // always a new file: the old one may be a hard link to someone else's
-		put(path.Join(directory, keyFile), disk.NewFile{Kind: disk.Regular, Mode: new(fileMode), Was: &s.file, Content: u.writeKeys})
+	if err != nil || u.hasRightKeys(s, account) {
+		return err
 	}
+	// Always a new file: the old one may be a hard link to someone else's.
+	return u.put(path.Join(directory, keyFile), account, effect, disk.NewFile{Kind: disk.Regular, Mode: new(fileMode), Was: &s.file, Content: u.writeKeys})
+}
+
+// managesKeys reports whether the file of keys has to exist. An empty list creates none.
+func (u *user) managesKeys(s keyState) bool {
+	return u.hasKeys && (len(u.keys) > 0 || s.file.Kind != disk.Missing)
+}
+
+// put creates an entry that belongs to an account.
+func (u *user) put(at string, account *passwd.User, effect *model.Effect, n disk.NewFile) error {
+	if n.Was.Remains != "" {
+		if err := u.env.Disk.Sweep(at); err != nil {
+			return err
+		}
+	}
+	n.UID, n.GID = &account.UID, &account.GID
+	done, _, err := u.env.Disk.Put(at, n)
+	effect.Began = effect.Began || done
 	return err
 }
 

@@ -33,10 +33,13 @@ func (c *comparison) delete(keepGroup bool) error {
 	} else if err := c.deleteHome(path.Clean(c.have.Home)); err != nil {
 		return err
 	}
-	g := c.table.GroupOf(c.have.GID)
-	if g == nil || g.Name != c.name {
-		return nil
+	if g := c.table.GroupOf(c.have.GID); g != nil && g.Name == c.name {
+		c.decideOwnGroup(g, keepGroup)
 	}
+	return nil
+}
+
+func (c *comparison) decideOwnGroup(g *passwd.Group, keepGroup bool) {
 	goes := !keepGroup && !c.isShared(g) && (c.Owner == nil || c.Owner(model.GroupObject(g.Name)) == "")
 	if goes {
 		c.Show("-", "group "+g.Name)
@@ -52,7 +55,6 @@ func (c *comparison) delete(keepGroup bool) error {
 		}
 		return nil
 	}
-	return nil
 }
 
 // isShared reports whether another user will be in a group.
