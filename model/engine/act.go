@@ -31,6 +31,7 @@ type Task struct {
 	Recorded bool                // a later run will know how this one ended
 	now      func() time.Time
 	first    string // a preview's: the resource that Follows is about
+	maker    string // a preview's: the resource upstream that most likely makes the files of this one
 	unseen   string // a preview's: the first of them whose changes cannot be foreseen
 }
 

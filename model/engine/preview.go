@@ -71,7 +71,8 @@ func foresee(t *Task, d *model.Decision, o *model.Result, err error) {
 	o.Status = model.MayRun
 	switch {
 	case err != nil:
-		dependOn(o, t.Upstream, fmt.Sprintf("before %s runs: %s", t.Upstream, err))
+		maker := cmp.Or(t.maker, t.Upstream)
+		dependOn(o, maker, fmt.Sprintf("before %s runs: %s", maker, err))
 	case len(d.Unread) > 0:
 		o.Reason = strings.Join(d.Unread, " and ") + " not read"
 	case t.Upstream != "" && (len(d.Read) > 0 || d.Keep != "" || t.Resource.Spec.About().Independent):

@@ -17,22 +17,7 @@ func (w *walk) task(n int) Task {
 		}
 	}
 	w.inherit(n)
-	first := w.nodes[n].pending
-	if t.Follows = first >= 0; t.Follows {
-		t.first = w.results[first].ID
-	}
-	if t.Follows || w.removals {
-		t.Ask.Ahead = w.outcomes.Foresight()
-	}
-	if at := w.nodes[n].pendingAny; at >= 0 {
-		t.unseen = w.results[at].ID
-	}
-	if w.nodes[n].independent {
-		first = w.nodes[n].pendingAny
-	}
-	if first >= 0 {
-		t.Upstream = w.results[first].ID
-	}
+	w.lookAhead(n, &t)
 	if first := w.nodes[n].ignored; first >= 0 {
 		t.Ignored = w.results[first].ID
 	}
@@ -56,6 +41,29 @@ func (w *walk) task(n int) Task {
 	}
 	t.Stray = w.findStray(r, t.Ask.Owed)
 	return t
+}
+
+// lookAhead tells a task of a preview which resources are going to act before it.
+func (w *walk) lookAhead(n int, t *Task) {
+	node := &w.nodes[n]
+	if t.Follows = node.pending >= 0; t.Follows || w.removals {
+		t.Ask.Ahead = w.outcomes.Foresight()
+	}
+	if !t.Follows {
+		return
+	}
+	t.first = w.results[node.pending].ID
+	if node.pendingAny >= 0 {
+		t.unseen = w.results[node.pendingAny].ID
+	}
+	if t.Upstream = t.first; node.independent {
+		t.Upstream = t.unseen
+	}
+	for _, e := range t.Resource.Upstream { // the implied edges come last
+		if w.results[e.On].Pending && (e.By == model.BySource || e.By == model.ByInputs || e.Refresh && t.maker == "") {
+			t.maker = w.results[e.On].ID
+		}
+	}
 }
 
 // findStray returns a live process of the resource, or of a publisher that owes

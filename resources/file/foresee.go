@@ -25,6 +25,13 @@ func (f *file) foreseeEntry(ahead *model.Foresight, d *model.Decision) bool {
 		ahead.Distrust(o)
 		return false
 	}
+	f.compareOutcome(outcome, d)
+	return true
+}
+
+// compareOutcome compares the attributes of a future directory.
+func (f *file) compareOutcome(outcome model.Outcome, d *model.Decision) {
+	o := outcome.Object
 	for _, want := range f.attributes(f.mode) {
 		if from := outcome.Values[want.Property]; from != want.To {
 			d.Causes = append(d.Causes, model.Cause{Kind: model.CauseDiffers, Object: o, Property: want.Property, From: cmp.Or(from, "unknown"), To: want.To})
@@ -36,7 +43,6 @@ func (f *file) foreseeEntry(ahead *model.Foresight, d *model.Decision) bool {
 	} else {
 		d.Reason = "as declared"
 	}
-	return true
 }
 
 func isNumber(name string) bool { return name[0] >= '0' && name[0] <= '9' }

@@ -12,7 +12,7 @@ import (
 // appendTraces adds the traces that the change of a path will leave.
 func (f *file) appendTraces(traces []model.Trace, c *comparison) []model.Trace {
 	isOwn := c.path == f.path
-	if !c.showsContent || !isOwn && !(f.recurse && disk.IsWithin(c.path, f.path)) { // else a link leads there
+	if !c.showsContent || !isOwn && (!f.recurse || !disk.IsWithin(c.path, f.path)) { // else a link leads there
 		return traces
 	}
 	trace := model.Trace{Object: model.PathObject(c.path)}

@@ -55,6 +55,7 @@ func (w *world) decode(b *model.Body) model.Spec {
 		b.Refuse("helper", "a provision needs a helper", "name the program that answers for this server")
 	}
 	b.RefuseGroupIn("owner")
+	b.NeedsAccount("owner", "group")
 	s.decodePaths(b)
 	s.decodeFeatures(b)
 	s.claim(b)

@@ -4,6 +4,7 @@
   resources: |
     - provision: [server: {helper: [sh, -c, "cat >/dev/null; cat reply.json"], directory: server, creates: server/server.conf}]
   may_run: [provision#server]
+  rights: permission denied
   secret: hunter2-of-the-reply
   verify: grep -q node1 server/server.conf
   drift: rm server/server.conf

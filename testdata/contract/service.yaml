@@ -15,7 +15,6 @@
   setup: printf '[Service]\nExecStart=/bin/sleep infinity\n' >/etc/systemd/system/contract.service
   resources: |
     - service: [contract: {}]
-  rights: changing services needs root
   verify: systemctl is-active contract
   pruned: '! systemctl is-active contract && test -e /etc/systemd/system/contract.service'
 

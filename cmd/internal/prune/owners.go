@@ -127,13 +127,13 @@ func (t *owners) findBelow(dir string) (holder, bool) {
 }
 
 // addRealPaths also files the claims of paths under their names without links.
-func (t *owners) addRealPaths(real func(path string) string) {
+func (t *owners) addRealPaths(resolve func(name string) string) {
 	aliases := map[model.Object][]holder{}
 	for o, list := range t.byObject {
 		if o.Kind != model.ObjectPath {
 			continue
 		}
-		if name := real(o.Name); name != o.Name {
+		if name := resolve(o.Name); name != o.Name {
 			aliases[model.PathObject(name)] = list
 		}
 	}

@@ -211,7 +211,7 @@ func (s step) Check(ctx context.Context, ask model.Ask) (model.Decision, error) 
 	case d.Act:
 		d.Reason = "no longer in the manifest"
 		if !strings.Contains(ask.ID, s.of.Name) {
-			d.Reason = s.of.Object.String() + ": " + d.Reason
+			d.Reason = s.of.String() + ": " + d.Reason
 		}
 		d.Causes = append(d.Causes, model.Cause{Kind: model.CauseRemoved, Object: s.of.Object})
 	}

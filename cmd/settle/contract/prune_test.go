@@ -61,9 +61,17 @@ func TestPruningEndsAsAFreshApply(t *testing.T) {
 func randomManifest(random *rand.Rand) string {
 	text := "name: random\nresources:\n- exec: [reload: {command: 'grep -r \"\" root >loaded', provider: shell, refreshonly: true}]\n- file:\n"
 	entries := [][2]string{
-		{"a", "ensure: directory"}, {"a/b", "ensure: directory"}, {"etc/c", "ensure: directory"},
-		{"one", ""}, {"etc/two", ""}, {"a/three", ""}, {"a/b/four", ""}, {"etc/c/five", ""}, {"d/e/six", ""},
-		{"etc/link", "ensure: link, target: TEXT"}, {"a/tree", "source: source, recurse: true"},
+		{"a", "ensure: directory"},
+		{"a/b", "ensure: directory"},
+		{"etc/c", "ensure: directory"},
+		{"one", ""},
+		{"etc/two", ""},
+		{"a/three", ""},
+		{"a/b/four", ""},
+		{"etc/c/five", ""},
+		{"d/e/six", ""},
+		{"etc/link", "ensure: link, target: TEXT"},
+		{"a/tree", "source: source, recurse: true"},
 	}
 	random.Shuffle(len(entries), func(i, j int) { entries[i], entries[j] = entries[j], entries[i] })
 	for i, e := range entries[:1+random.IntN(len(entries)-2)] {
