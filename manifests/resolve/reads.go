@@ -36,13 +36,6 @@ func addReads(in entry.Entries, links *declaredLinks, occupied map[string]int, s
 	}
 }
 
-// refuseReads refuses a manifest whose implied edges exceed the limits at resource n. Their
-// number is the product of readers and writers.
-func refuseReads(in entry.Entries, n int, sink *entry.Sink) {
-	sink.Refuse(entry.Subject{ID: in.IDs[n]}.Problem(in.Resources[n].Pos,
-		"too many resources read a directory in which many others write", "name smaller directories, or split it into several manifests"))
-}
-
 // makers finds the resources that make a path, or something that a pattern matches.
 type makers struct {
 	in    entry.Entries

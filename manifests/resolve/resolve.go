@@ -162,22 +162,6 @@ func growSubscribers(resources []model.Resource) {
 	}
 }
 
-// listUpstream returns the graph of the resources, with room for more edges.
-func listUpstream(resources []model.Resource) [][]int {
-	upstream := make([][]int, len(resources))
-	for n := range upstream {
-		edges := resources[n].Upstream
-		if len(edges) == 0 {
-			continue
-		}
-		upstream[n] = make([]int, len(edges))
-		for i := range edges {
-			upstream[n][i] = edges[i].On
-		}
-	}
-	return upstream
-}
-
 // sortResources returns the order of the resources. It reports each cycle.
 func sortResources(in entry.Entries, names *names, sink *entry.Sink) (order []int, cycles [][]int) {
 	upstream := listUpstream(in.Resources)

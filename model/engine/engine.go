@@ -138,7 +138,7 @@ func newWalk(plan *model.Plan, opts Options) *walk {
 	w.opts.Jobs = max(1, w.opts.Jobs)
 	for i := range m.Resources {
 		r, about := &m.Resources[i], m.Resources[i].Spec.About()
-		w.results[i].ID = r.ID()
+		w.results[i].ID, w.removals = r.ID(), w.removals || r.Removal
 		w.nodes[i] = node{
 			downstream: w.nodes[i].downstream, root: -1, pending: -1, pendingAny: -1, ignored: -1, independent: about.Independent,
 			journaled: r.Journaled() || len(plan.Memory.OwedTo(r)) > 0 || plan.Memory.UnfinishedIn(r) != "",
@@ -154,7 +154,6 @@ func newWalk(plan *model.Plan, opts Options) *walk {
 		}
 	}
 	w.takeTurns()
-	w.fenceRemovals()
 	w.groupPeers()
 	for i := range w.nodes {
 		if w.nodes[i].waits == 0 {
@@ -367,7 +366,7 @@ func (w *walk) end(n int, o model.Result) {
 	r := &w.m.Resources[n]
 	o.LastRun = w.plan.Memory.LastRunOf(r)
 	if o.Pending {
-		w.expect(r, &o)
+		expect(&w.outcomes, r, &o)
 	}
 	w.results[n] = o
 	w.dismiss(n)

@@ -1,53 +1,57 @@
 package engine
 
-import "github.com/settle-cm/settle/model"
+import (
+	"iter"
+	"slices"
 
-// takeTurns makes each owner of an object wait for the one before it in the order of the
-// manifest. That order is the same for every number of jobs, and so is each diff. Unlike an
-// edge, a turn passes on no failure and selects nothing.
-func (w *walk) takeTurns() {
-	last := map[model.Object]int{}
-	for _, n := range w.m.Order {
-		claims := w.m.Resources[n].Objects
-		for i := range claims {
-			if !claims[i].IsExclusive() {
-				continue
+	"github.com/settle-cm/settle/model"
+)
+
+// A turn makes one resource wait for another that precedes it in the order of the manifest. That
+// order is the same for every number of jobs, and so is each diff. Unlike an edge, a turn passes
+// on no failure and selects nothing.
+
+// turnsOfOwners yields each owner of an object with the owner before it.
+func turnsOfOwners(m *model.Manifest) iter.Seq2[int, int] {
+	return func(yield func(n, before int) bool) {
+		last := map[model.Object]int{}
+		for _, n := range m.Order {
+			for i := range m.Resources[n].Objects {
+				c := &m.Resources[n].Objects[i]
+				if !c.IsExclusive() {
+					continue
+				}
+				if before, ok := last[c.Object]; ok && before != n && !yield(n, before) {
+					return
+				}
+				last[c.Object] = n
 			}
-			if before, ok := last[claims[i].Object]; ok && before != n {
-				w.nodes[n].waits++
-				w.nodes[n].turns = append(w.nodes[n].turns, before)
-				w.nodes[before].downstream = append(w.nodes[before].downstream, n)
-			}
-			last[claims[i].Object] = n
 		}
 	}
 }
 
-// fenceRemovals lets each removal run alone, at its place in the order: no edge says what a
-// resource of the manifest has in common with an object that has left it.
-func (w *walk) fenceRemovals() {
-	var since []int // the last removal, and the resources after it
-	for _, n := range w.m.Order {
-		isRemoval := w.m.Resources[n].Removal
-		before := since
-		if !isRemoval && w.removals {
-			before = since[:1]
-		} else if !isRemoval {
-			before = nil
+// turnsOfRemovals yields the turns by which each removal runs alone: no edge says what a resource
+// of the manifest has in common with an object that has left it.
+func turnsOfRemovals(m *model.Manifest) iter.Seq2[int, int] {
+	return func(yield func(n, before int) bool) {
+		last := -1 // the place of the last removal in the order
+		for at, n := range m.Order {
+			var before []int
+			switch {
+			case m.Resources[n].Removal:
+				before, last = m.Order[max(last, 0):at], at
+			case last >= 0:
+				before = m.Order[last : last+1]
+			}
+			if slices.ContainsFunc(before, func(on int) bool { return !yield(n, on) }) {
+				return
+			}
 		}
-		for _, on := range before {
-			w.nodes[n].waits++
-			w.nodes[on].downstream = append(w.nodes[on].downstream, n)
-		}
-		if isRemoval {
-			w.nodes[n].turns, w.removals, since = before, true, nil
-		}
-		since = append(since, n)
 	}
 }
 
 // expect notes the outcomes of a resource in a preview, for the checks after it.
-func (w *walk) expect(r *model.Resource, o *model.Result) {
+func expect(outcomes *model.Outcomes, r *model.Resource, o *model.Result) {
 	leaves := o.Leaves
 	for i := 0; len(o.Leaves) == 0 && i < len(r.Objects); i++ {
 		if c := &r.Objects[i]; c.Role != model.RoleNeeds {
@@ -55,6 +59,6 @@ func (w *walk) expect(r *model.Resource, o *model.Result) {
 		}
 	}
 	if len(leaves) > 0 {
-		w.outcomes.Add(o.ID, o.Status != model.MayRun, leaves)
+		outcomes.Add(o.ID, o.Status != model.MayRun, leaves)
 	}
 }

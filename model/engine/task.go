@@ -59,11 +59,22 @@ func (w *walk) lookAhead(n int, t *Task) {
 	if t.Upstream = t.first; node.independent {
 		t.Upstream = t.unseen
 	}
-	for _, e := range t.Resource.Upstream { // the implied edges come last
-		if w.results[e.On].Pending && (e.By == model.BySource || e.By == model.ByInputs || e.Refresh && t.maker == "") {
-			t.maker = w.results[e.On].ID
+	t.maker = w.findMaker(t.Resource)
+}
+
+// findMaker returns the first resource that is going to write a file which r reads. Without one it
+// returns the first such publisher, whose subscription takes the place of that edge.
+func (w *walk) findMaker(r *model.Resource) (publisher string) {
+	for _, e := range r.Upstream {
+		switch o := &w.results[e.On]; {
+		case !o.Pending:
+		case e.By == model.BySource || e.By == model.ByInputs:
+			return o.ID
+		case e.Refresh && publisher == "":
+			publisher = o.ID
 		}
 	}
+	return publisher
 }
 
 // findStray returns a live process of the resource, or of a publisher that owes
@@ -115,5 +126,23 @@ func setFirst(first *int, on, further int, holds bool) {
 		*first = on
 	default:
 		*first = further
+	}
+}
+
+// takeTurns adds the waits of turns. A resource of the manifest does not become uncertain by a
+// removal that it merely follows.
+func (w *walk) takeTurns() {
+	wait := func(n, before int, inherits bool) {
+		w.nodes[n].waits++
+		w.nodes[before].downstream = append(w.nodes[before].downstream, n)
+		if inherits {
+			w.nodes[n].turns = append(w.nodes[n].turns, before)
+		}
+	}
+	for n, before := range turnsOfOwners(w.m) {
+		wait(n, before, true)
+	}
+	for n, before := range turnsOfRemovals(w.m) {
+		wait(n, before, w.m.Resources[n].Removal)
 	}
 }
