@@ -39,17 +39,25 @@ func (e *Env) names(f Frame) expressions.Names {
 	}
 }
 
+// syntax returns the syntax of a text at a frame.
+func (e *Env) syntax(f Frame, text string) value.Syntax {
+	if !strings.Contains(text, "(") { // most texts have no call, and need no names
+		return value.Syntax{}
+	}
+	return value.Syntax{IsOurs: e.names(f).IsOurs}
+}
+
 // hasExpression reports whether a text has an expression.
 func (e *Env) hasExpression(f Frame, text string) bool {
-	return strings.Contains(text, "{") && (value.Syntax{IsOurs: e.names(f).IsOurs}.Has(text) || e.ccm && ccm.Has(text))
+	return strings.Contains(text, "{") && (e.syntax(f, text).Has(text) || e.ccm && ccm.Has(text))
 }
 
 // noteCode notes code in a text that stays as it is. at returns the node at an offset of the text.
 func (e *Env) noteCode(f Frame, text string, at func(offset int) *yaml.Node) {
-	if e.ccm || e.partial || !strings.Contains(text, "${") {
+	if e.ccm || e.partial {
 		return
 	}
-	if start, advice := e.names(f).FindLookalike(text); start >= 0 {
+	if start, advice := expressions.FindLookalike(text, func() expressions.Names { return e.names(f) }); start >= 0 {
 		e.sink.Note(f.Problem(f.File.Pos(at(start)), advice.Message, advice.Suggestion))
 	}
 }
@@ -72,7 +80,7 @@ func (e *Env) split(f Frame, text string) ([]value.Part, []value.Problem) {
 	if e.ccm {
 		return splitCCM(text)
 	}
-	syntax := value.Syntax{IsOurs: e.names(f).IsOurs}
+	syntax := e.syntax(f, text)
 	if syntax.Content = isFileText(f); f.Property == "template" { // it is parsed once for all frames, so lookupParts decides
 		syntax.IsOurs = nil
 	}

@@ -26,7 +26,7 @@ func (n Names) IsOurs(call *value.Expr) bool {
 
 // FindLookalike returns the offset of the first code in a text that stays as it is, although it may be
 // meant as an expression, and the reason. The offset is -1 without such code.
-func (n Names) FindLookalike(text string) (int, model.Advice) {
+func FindLookalike(text string, names func() Names) (int, model.Advice) {
 	for start := 0; ; start += len("${") {
 		next := strings.Index(text[start:], "${")
 		if next < 0 {
@@ -39,7 +39,7 @@ func (n Names) FindLookalike(text string) (int, model.Advice) {
 		if x == nil {
 			continue
 		}
-		if reason, suggestion := n.explain(x); reason != "" {
+		if reason, suggestion := names().explain(x); reason != "" {
 			return start, model.Advice{Message: fmt.Sprintf("%s stays as it is, because %s", value.Short(x.Text), reason), Suggestion: suggestion}
 		}
 	}
