@@ -35,6 +35,8 @@ type loadedManifest struct {
 	tally    *tally.Tally       // of its helpers; nil before it is counted
 	redactor *secret.Redactor   // of the secrets; nil without secrets
 	read     *inputfiles.Memory // the input files of its commands
+
+	isIncomplete bool // it lacks the resources that depend on an encrypted file
 }
 
 // loadOptions say how to load a manifest.
@@ -75,6 +77,7 @@ func (a *app) load(ctx context.Context, path string, o loadOptions) *loadedManif
 		return newAbandoned(ctx, o.mode, path, err)
 	}
 	l.types = o.types
+	l.isIncomplete = read.Incomplete
 	m, problems, warnings := read.Manifest, read.Problems, read.Warnings
 	if m != nil {
 		warnings = dropRefreshed(warnings, m, o.refresh)

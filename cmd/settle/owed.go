@@ -27,7 +27,7 @@ Examples:
 
 func (c *owedCommand) run(a *app) []exit.Ending {
 	l := a.loadAlone(c.Manifest, loadOptions{mode: "owed"}, c.valueFlags)
-	whole := !a.identify(l)
+	whole := !a.identify(l) && !l.isIncomplete
 	o := a.open(l, c.Output, c.StateDir)
 	snap, memory, others := a.readState(o)
 	if snap == nil {

@@ -182,7 +182,7 @@ func (e *Env) reportAnswer(f Frame, v model.Value, a answer) (holds bool, found 
 		uses[i].Pos = v.Pos
 	}
 	for wrong := a.wrong; wrong != nil; wrong = wrong.Next {
-		if wrong.Message != "" { // without a message the value itself was reported
+		if wrong.Message != "" && !(wrong.OfValues && e.locked) { // else the value itself was reported, or is not known
 			p := f.Problem(placeInside(f.File, v, wrong.Line, wrong.Column), wrong.Message, wrong.Suggestion)
 			p.Values = entry.JoinValues(uses, v.Pos)
 			e.sink.Refuse(p)

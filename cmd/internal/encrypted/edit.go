@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -30,7 +31,8 @@ func Edit(ctx context.Context, file string, text []byte) ([]byte, error) {
 		return nil, err
 	}
 	editor := cmp.Or(os.Getenv("EDITOR"), os.Getenv("VISUAL"), "vi")
-	cmd := exec.CommandContext(ctx, "/bin/sh", "-c", "exec "+editor+` "$@"`, "sh", path) // it may have arguments, as for git
+	script := "exec " + editor + ` "$@"` // it may have arguments, as for git
+	cmd := exec.CommandContext(ctx, "/bin/sh", slices.Concat([]string{"-c", script, "sh"}, listPrivacyFlags(editor), []string{path})...)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
 	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(syscall.SIGTERM) }, editorGrace
 	switch err := cmd.Run(); {
@@ -40,6 +42,18 @@ func Edit(ctx context.Context, file string, text []byte) ([]byte, error) {
 		return nil, model.NewAdvice(fmt.Sprintf("the editor %q failed: %v", editor, err), "nothing was changed")
 	}
 	return os.ReadFile(path)
+}
+
+// listPrivacyFlags returns the flags that keep an editor from saving text in the user's home. Vim
+// remembers deleted lines there by default, also under the name vi.
+func listPrivacyFlags(editor string) []string {
+	name, _, _ := strings.Cut(strings.TrimSpace(editor), " ")
+	path, _ := exec.LookPath(name)        // the shell reports a missing editor
+	path, _ = filepath.EvalSymlinks(path) // the same
+	if program, _, _ := strings.Cut(filepath.Base(path), "."); program != "vim" && program != "nvim" {
+		return nil
+	}
+	return []string{"-n", "-i", "NONE", "-c", "set noundofile nobackup nowritebackup"}
 }
 
 // makePrivateDir makes a directory that only the user can enter, in a file system in memory
