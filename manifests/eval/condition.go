@@ -307,3 +307,14 @@ func placeInside(f *parse.File, v model.Value, line, column int) model.Pos {
 	}
 	return pos
 }
+
+// noEnv returns condition.Names.NoEnv.
+func (e *Env) noEnv() func(string) (any, *condition.Error) {
+	if !e.foreign {
+		return nil
+	}
+	return func(string) (any, *condition.Error) {
+		e.isUnknown()
+		return nil, &condition.Error{} // without a message it is not reported
+	}
+}

@@ -231,3 +231,12 @@ func (e *Env) checkEnum(f Frame, v *variable, result any, pos model.Pos, uses []
 	}
 	return true
 }
+
+// mayBeLocked reports whether a variable probably has its value in a file that was not opened.
+func (e *Env) mayBeLocked(v *variable) bool {
+	if !e.locked || v.given.value != nil {
+		return false
+	}
+	hasNoValue := v.fallback == nil || v.fallback.Kind == yaml.ScalarNode && v.fallback.Value == ""
+	return e.foreign && e.hasLevels || len(v.overrides) == 0 && (hasNoValue || v.secret)
+}

@@ -39,13 +39,11 @@ type Env struct {
 	caches
 	secrets   entry.Secrets
 	hidden    knownSecrets
-	dataFiles []*parse.File        // files of levels, and templates
-	templates map[string]*template // by absolute path
+	dataFiles []*parse.File // files of levels, and templates
 	jinja     templates.Set
 	listFiles func(dir string) ([]string, error)
 	readFile  func(path string) ([]byte, error) // reads a file that the manifest names; may be nil
 	peek      func(path string) []byte          // reads the beginning of a file; may be nil
-	rooms     map[string][]model.Value          // memory for the references of a resource, by property
 	guesses   int                               // names compared for suggestions so far
 	hasLevels bool                              // the manifest has a hierarchy
 	unread    bool                              // a file of values was refused: it may hold a missing value
@@ -66,6 +64,8 @@ type caches struct {
 	answers    map[string]answer     // of conditions without an item, by text
 	results    map[string]evaluation // of CCM's expressions, by text
 	searched   map[searched]bool
+	templates  map[string]*template     // by absolute path
+	rooms      map[string][]model.Value // memory for the references of a resource, by property
 }
 
 // IsCCM reports whether the manifest is a CCM manifest.
@@ -300,4 +300,11 @@ type knownSecrets struct {
 func (k *knownSecrets) list(ofVariables []string) []string {
 	k.all, k.taken = append(k.all, ofVariables[k.taken:]...), len(ofVariables)
 	return k.all
+}
+
+// isUnknown is asked before a fact or the environment is read. It reports whether they are those
+// of another machine. From then on, loading goes as it does without an encrypted file.
+func (e *Env) isUnknown() bool {
+	e.locked = e.locked || e.foreign
+	return e.foreign
 }

@@ -120,7 +120,7 @@ func (e *Env) refuseKey(f Frame, key *yaml.Node) bool {
 func (e *Env) lookupParts(f Frame, n *yaml.Node, parts []value.Part, found *Found) ([]any, bool) {
 	all := true
 	values := make([]any, len(parts))
-	found.Uses = slices.Grow(found.Uses, countExpressions(parts))
+	found.Uses = slices.Grow(found.Uses, expressions.Count(parts))
 	for i, p := range parts {
 		if p.Expr == nil {
 			continue
@@ -158,15 +158,6 @@ func (e *Env) refuseInText(f Frame, n *yaml.Node, x *value.Expr, v any) {
 		suggestion = fmt.Sprintf(`join its items: ${join(%s, " ")}`, strings.TrimPrefix(code, "raw."))
 	}
 	e.refuse(f, n, fmt.Sprintf("%s is %s, which cannot stand in a text", x.Text, value.Describe(v)), suggestion)
-}
-
-func countExpressions(parts []value.Part) (n int) {
-	for _, p := range parts {
-		if p.Expr != nil {
-			n++
-		}
-	}
-	return n
 }
 
 // put notes that a value goes into a node: for the hash, for reports, and against

@@ -4,6 +4,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/expressions"
 	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
@@ -103,7 +104,7 @@ func (e *Env) readTemplate(f Frame, n *yaml.Node) (model.Value, Found, bool) {
 		found.Missing = append(found.Missing, templates.Unread(f.Subject, path, t.err))
 		return model.Value{}, e.finish(f, found), false
 	}
-	if e.sink.Budget.Spend(budget.TextBytes, len(t.text)); !e.sink.Spend(path.Pos, budget.Expressions, countExpressions(t.parts)/3) { // they are parsed already
+	if e.sink.Budget.Spend(budget.TextBytes, len(t.text)); !e.sink.Spend(path.Pos, budget.Expressions, expressions.Count(t.parts)/3) { // they are parsed already
 		return model.Value{}, found, false
 	}
 	text, ok := e.fillTemplate(f, t, &found)

@@ -13,8 +13,6 @@ import (
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
-
-	"gopkg.in/yaml.v3"
 )
 
 // encryptedExtension ends the name of a file of values that is encrypted.
@@ -23,15 +21,6 @@ const encryptedExtension = ".age"
 // IsLocked reports whether an encrypted file was not opened. The values that it may hold are
 // unknown then, and what depends on them is left out without a problem.
 func (e *Env) IsLocked() bool { return e.locked }
-
-// mayBeLocked reports whether a variable probably has its value in a file that was not opened.
-func (e *Env) mayBeLocked(v *variable) bool {
-	if !e.locked || v.given.value != nil {
-		return false
-	}
-	hasNoValue := v.fallback == nil || v.fallback.Kind == yaml.ScalarNode && v.fallback.Value == ""
-	return e.foreign && e.hasLevels || len(v.overrides) == 0 && (hasNoValue || v.secret)
-}
 
 // giveVarsFrom gives the values of the files that the files of a manifest name under vars_from.
 // It returns false when one of them cannot be read.

@@ -56,3 +56,13 @@ func IsSingle(n *yaml.Node) bool {
 	parts, _ := value.Syntax{}.Parse(text)
 	return len(parts) == 1 && parts[0].Expr != nil
 }
+
+// Count returns how many of the parts are expressions.
+func Count(parts []value.Part) (n int) {
+	for _, p := range parts {
+		if p.Expr != nil {
+			n++
+		}
+	}
+	return n
+}
