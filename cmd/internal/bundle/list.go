@@ -105,7 +105,7 @@ func parsePattern(line string) pattern {
 	if !strings.Contains(line, "/") {
 		line = "**/" + line
 	}
-	if strings.HasSuffix(line, "/**") { // what is inside, and not the directory itself
+	if strings.HasSuffix(line, "/**") { // the entries, and not the directory itself
 		line += "/*"
 	}
 	p.glob = strings.TrimPrefix(strings.TrimPrefix(line, "./"), "/")

@@ -26,7 +26,7 @@ type Site struct {
 	Dir string // absolute
 
 	arriving string   // where a new version is unpacked
-	lock     *os.File // it holds the digest of what was unpacked
+	lock     *os.File // it holds the digest of the unpacked files
 	link     *Link
 }
 
