@@ -35,13 +35,17 @@ func HostsJSON(runs []HostRun) []byte {
 }
 
 // HostReports returns the reports of hosts for a format that knows only manifests. Their names
-// begin with the host, except in metrics, which have a label for it.
+// begin with the host, except in metrics, which have a label for it. The format "" is that
+// of a pipeline.
 func HostReports(runs []HostRun, format string) []model.Report {
 	reports := make([]model.Report, len(runs))
 	for i := range runs {
 		r := runs[i].Report
 		if format != "metrics" {
 			r.Name, r.Manifest = r.Host+": "+displayName(&r), r.Host+":"+r.Manifest
+		}
+		if format == "" && r.Error != "" { // an annotation shows the error alone
+			r.Error = r.Host + ": " + r.Error
 		}
 		r.State.Dir = "" // settle show finds nothing on this machine
 		reports[i] = r

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"sync"
-	"sync/atomic"
 	"syscall"
 
 	"github.com/settle-cm/settle/cmd/internal/render"
@@ -25,8 +24,10 @@ const (
 type Session struct {
 	conn     *conn
 	progress int // bytes so far
-	isBegun  atomic.Bool
-	sending  sync.Mutex // nothing comes between an order and its data
+
+	sending   sync.Mutex // nothing comes between an order and its data
+	isBegun   bool       // the request is sent
+	isDropped bool       // a signal came before the request, so that is never sent
 }
 
 // Partner is the operator's side of a run.
@@ -44,12 +45,17 @@ type Result struct {
 }
 
 func (s *Session) order(o wire.Order) {
+	s.sending.Lock()
+	defer s.sending.Unlock()
+	if s.isDropped = s.isDropped || o.Signal != 0 && !s.isBegun; s.isDropped {
+		s.Abandon()
+		return
+	}
+	s.isBegun = s.isBegun || o.Request != nil
 	line, err := json.Marshal(o)
 	if err != nil {
 		panic(err) // only a mistake in the declaration of our own types can fail
 	}
-	s.sending.Lock()
-	defer s.sending.Unlock()
 	s.conn.send(append(line, '\n'))
 	if o.SiteSize > 0 {
 		s.conn.send(o.Site)
@@ -107,7 +113,6 @@ func (s *Session) Describe() (wire.Machine, error) {
 // Run has the host plan or apply, and returns its report. Every error is an *Error.
 func (s *Session) Run(r *wire.Request, with Partner) (Result, error) {
 	s.order(wire.Order{Request: r})
-	s.isBegun.Store(true)
 	return s.follow(with)
 }
 
@@ -168,10 +173,6 @@ func (s *Session) answer(m *wire.Message, size int, with Partner) {
 
 // Signal sends a signal to the run on the host. Before the run has begun it ends the connection.
 func (s *Session) Signal(by syscall.Signal) {
-	if !s.isBegun.Load() {
-		s.Abandon()
-		return
-	}
 	go s.order(wire.Order{Signal: int(by)}) // the connection may hang
 }
 

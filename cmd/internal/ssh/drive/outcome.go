@@ -80,6 +80,9 @@ func (r *Run) adoptEvent(e render.Event) render.Event {
 func (r *Run) adoptResource(o *model.ResourceReport) {
 	o.File = r.Locate(o.File)
 	r.locateAll(o.Warnings)
+	for i := range o.Values {
+		o.Values[i].File = r.Locate(o.Values[i].File)
+	}
 }
 
 func (r *Run) locateAll(problems []model.Problem) {
