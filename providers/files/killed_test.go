@@ -161,6 +161,9 @@ func writeForEver(path string) {
 // Killed at any instant while a file takes the place of a directory, or a
 // directory that of a file, one of them stands there.
 func TestKillWhileADirectoryIsReplaced(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	t.Parallel()
 	dir := t.TempDir()
 	path := filepath.Join(dir, "path")
@@ -204,6 +207,9 @@ func swapForEver(path string) {
 // Killed at any instant, a writer leaves one whole version, and what it was
 // making is gone after the next one.
 func TestKillAtAnyInstantLeavesAWholeFile(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	t.Parallel()
 	dir := t.TempDir()
 	path := filepath.Join(dir, "file")

@@ -120,6 +120,9 @@ func TestExchangeKeepsEveryByte(t *testing.T) {
 // Many failures of each kind, a thousand with -long, leave neither a zombie nor a goroutine nor a
 // descriptor.
 func TestFailuresLeakNothing(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	const workers = 32
 	fail := func(name string, c model.Command, many int) {
 		var all sync.WaitGroup

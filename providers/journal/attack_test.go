@@ -32,7 +32,11 @@ func TestUntrustedStateDirectoriesAreRefused(t *testing.T) {
 			link(t, elsewhere, filepath.Join(s.Path(), "runs"))
 		}, "is a symbolic link"},
 		{"a state directory that others may write", func(t *testing.T, s Store, _ string) { open(t, s.Dir, 0o777) }, "others may write"},
-		{"one that a group may write", func(t *testing.T, s Store, _ string) { open(t, s.Dir, 0o770) }, "others may write"},
+		{"one that a shared group may write", func(t *testing.T, s Store, _ string) {
+			if open(t, s.Dir, 0o770); os.Chown(s.Dir, -1, 65534) != nil {
+				t.Skip("needs the right to give a directory to another group")
+			}
+		}, "others may write"},
 		{"an identity that others may write", func(t *testing.T, s Store, _ string) { open(t, s.Path(), 0o702) }, "others may write"},
 	}
 	for _, row := range rows {

@@ -13,6 +13,9 @@ import (
 
 // TestRunLeavesNoDescriptorsOrProcesses runs many short commands of all kinds.
 func TestRunLeavesNoDescriptorsOrProcesses(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	const workers, each = 8, 250
 	warm := sh("exit 0")
 	if _, err := Run(t.Context(), warm); err != nil {

@@ -142,6 +142,9 @@ func TestBackgroundOutputInTimeIsKept(t *testing.T) {
 
 // TestWarningIsRedacted: also in the names of processes.
 func TestWarningIsRedacted(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	t.Parallel()
 	dir := t.TempDir()
 	c := sh("cp $(command -v sleep) %s/s3cr3t; %[1]s/s3cr3t 60 & echo $! >%[1]s/pid", dir)

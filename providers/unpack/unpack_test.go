@@ -322,6 +322,9 @@ func TestCutArchivesAreErrors(t *testing.T) {
 // An uncompressed archive may end at the end of a file, as it does for GNU tar, and
 // nowhere else: not in the padding of a file either.
 func TestCutTarIsAnErrorUnlessAFileEndsThere(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	t.Parallel()
 	var packed bytes.Buffer
 	w := tar.NewWriter(&packed)

@@ -100,6 +100,9 @@ func TestHistoryPageSaysWhyARunHasOnlyItsSummary(t *testing.T) {
 }
 
 func TestKeysOfAHistoryActOnTheVisibleRun(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts a browser")
+	}
 	c := startChromium(t)
 	defer c.serve(t)()
 	c.open(HistoryPage("web", "site.yaml", []PastRun{{}, {RunRecord: model.RunRecord{Run: "older"}, Report: new(applyReport())}}), ".html")

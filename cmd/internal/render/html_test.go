@@ -14,6 +14,9 @@ func htmlOf(r model.Report, g Graph) []byte {
 
 // One browser serves all these tests, because starting it takes longer than they do.
 func TestPageInBrowser(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts a browser")
+	}
 	c := startChromium(t)
 	for name, test := range map[string]func(*testing.T, *chromium){
 		"use": useThePage, "contrast": measureContrast, "hostile": showHostileText, "graphs": readGraphs, "files": openGraphFiles,

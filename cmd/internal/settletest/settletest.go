@@ -41,6 +41,13 @@ func MainWithRaceDetector(m *testing.M, top string) { main(m, top, raceFolder) }
 // detector.
 func MainWithBoth(m *testing.M, top string) { main(m, top, "bin", raceFolder) }
 
+// MainUnlessShort is Main for a package whose tests are all too slow for go test -short.
+func MainUnlessShort(m *testing.M, top string) {
+	if flag.Parse(); !testing.Short() {
+		Main(m, top)
+	}
+}
+
 // MainWithFleet is Main with settle-fleet beside settle.
 func MainWithFleet(m *testing.M, top string) {
 	programs = append(programs, "./cmd/settle-fleet")

@@ -22,7 +22,7 @@ import (
 	"github.com/settle-cm/settle/testdata/executable"
 )
 
-func TestMain(m *testing.M) { settletest.Main(m, "../../..") }
+func TestMain(m *testing.M) { settletest.MainUnlessShort(m, "../../..") }
 
 // hostilePlaces puts a value wherever a value may stand. What it is there is
 // written to a file of out.
