@@ -2,26 +2,12 @@ package main
 
 import (
 	"fmt"
-	"path/filepath"
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
-
-// manifestPath returns the absolute path of a manifest as the user names it. It is ""
-// for standard input, and for a manifest without a name, whose path is its identity.
-func manifestPath(l *loadedManifest) string {
-	if l.manifest.Name == "" || l.manifest.Path == "-" {
-		return ""
-	}
-	path, err := filepath.Abs(l.manifest.Path)
-	if err != nil {
-		return ""
-	}
-	return path
-}
 
 // describeNameConflict returns the warning about another manifest with the same name, ""
 // when there is none, or when the command line names both. refused reports whether apply

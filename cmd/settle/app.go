@@ -5,6 +5,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/settle-cm/settle/cmd/internal/escape"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/signals"
 	"github.com/settle-cm/settle/cmd/internal/ssh/server"
@@ -47,4 +48,23 @@ type command interface {
 func (a *app) print(result []byte) {
 	a.err.Flush()
 	_, _ = a.out.Write(result) // a Stream never fails
+}
+
+// printRefusal ends a command without a report.
+func (a *app) printRefusal(r *exit.Refusal) []exit.Ending {
+	a.err.PrintError(r.Error())
+	return []exit.Ending{{Refused: r}}
+}
+
+// say prints one line of a result, unless --quiet is given.
+func (a *app) say(line string) {
+	if !a.Quiet {
+		a.print([]byte(escape.Text(line) + "\n"))
+	}
+}
+
+// canAsk reports whether a person can read a question and answer it.
+func canAsk(stdin io.Reader, stderr io.Writer) bool {
+	input, ok := stdin.(io.Writer)
+	return ok && terminal.IsTerminal(input) && terminal.IsTerminal(stderr)
 }

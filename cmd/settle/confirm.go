@@ -2,19 +2,11 @@ package main
 
 import (
 	"context"
-	"io"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/terminal"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 )
-
-// canAsk reports whether a person can read a question and answer it.
-func canAsk(stdin io.Reader, stderr io.Writer) bool {
-	input, ok := stdin.(io.Writer)
-	return ok && terminal.IsTerminal(input) && terminal.IsTerminal(stderr)
-}
 
 // confirm shows the plan of an apply and asks whether to apply it. When the answer is yes
 // it holds the job to that plan and returns true. Else it writes the plan to the files of

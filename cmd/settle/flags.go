@@ -7,7 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/publish"
+	"github.com/settle-cm/settle/cmd/internal/source"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
@@ -176,3 +178,22 @@ func (m *manifestArgs) Validate() error {
 func (f *selectFlags) selection() model.Selection {
 	return model.Selection{Only: f.Only, Tags: f.Tags, SkipTags: f.SkipTags}
 }
+
+func defaultToSettleYAML(paths []string) []string {
+	if len(paths) == 0 {
+		return []string{source.DefaultManifest}
+	}
+	return paths
+}
+
+// keyFlags are the flags of every command that may decrypt a file.
+type keyFlags struct {
+	Identity []string `sep:"none" placeholder:"FILE" help:"A private age or ssh key for encrypted values. Default: SETTLE_IDENTITY, else your ssh key, and for root the ssh host key. Repeatable."`
+}
+
+func (f keyFlags) keys() *encrypted.Keys {
+	return encrypted.NewKeys(encrypted.Options{Files: f.Identity, Ask: true})
+}
+
+// errSeveral refuses several manifests for one saved plan.
+var errSeveral = errors.New("a saved plan is of one manifest: name one")

@@ -21,14 +21,6 @@ var about = []string{
 	`Standard output holds only the result, in the format of --output. Progress, warnings and errors go to standard error.`,
 }
 
-// firstSteps is printed when settle is called without arguments.
-const firstSteps = `settle brings this machine into the state that a manifest declares. Next:
-  settle init      create a starter settle.yaml
-  settle explain   list the resource types and their properties
-  settle plan      show what apply would do, without changing anything
-  settle apply     do it
-  settle --help    all commands, flags and exit codes`
-
 // helpGroups are the groups of commands and flags in help.
 var helpGroups = []kong.Group{
 	{Key: "run", Title: "Run:"},

@@ -172,9 +172,3 @@ func (c *helperTestCommand) run(a *app) []exit.Ending {
 	a.writeReports(c.Report, &e)
 	return []exit.Ending{e}
 }
-
-// printRefusal ends a command without a report.
-func (a *app) printRefusal(r *exit.Refusal) []exit.Ending {
-	a.err.PrintError(r.Error())
-	return []exit.Ending{{Refused: r}}
-}

@@ -112,6 +112,8 @@ var edges = map[string][]string{
 	"cmd/internal/starter":  {"cmd/internal/source", "providers/replace", "model"},
 	"cmd/internal/terminal": {"cmd/internal/escape", "cmd/internal/render"},
 
+	"cmd/internal/secretfiles": {"cmd/internal/encrypted", "cmd/internal/exit", "cmd/internal/render", "cmd/internal/terminal", "manifests/entry", "manifests/outside", "model"},
+
 	"cmd/internal/ssh/wire":     {"cmd/internal/bundle", "cmd/internal/render", "manifests", "model"},
 	"cmd/internal/ssh/hosts":    {"manifests/entry", "manifests/parse", "model", "model/spelling"},
 	"cmd/internal/ssh/site":     {"cmd/internal/bundle", "cmd/internal/ssh/wire", "cmd/internal/watchdog", "manifests", "model"},

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"os"
+	"path/filepath"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -265,4 +266,27 @@ func (a *app) reportRefusal(l *loadedManifest, format string) exit.Ending {
 		a.print(render.JSON([]model.Report{l.report}, render.Options{}))
 	}
 	return e
+}
+
+// findRefused returns the first manifest that is refused, or nil.
+func findRefused(all []*loadedManifest) *loadedManifest {
+	for _, l := range all {
+		if l.refused != nil {
+			return l
+		}
+	}
+	return nil
+}
+
+// manifestPath returns the absolute path of a manifest as the user names it. It is ""
+// for standard input, and for a manifest without a name, whose path is its identity.
+func manifestPath(l *loadedManifest) string {
+	if l.manifest.Name == "" || l.manifest.Path == "-" {
+		return ""
+	}
+	path, err := filepath.Abs(l.manifest.Path)
+	if err != nil {
+		return ""
+	}
+	return path
 }

@@ -158,3 +158,11 @@ func (a *app) runCommand(args []string, c command) (endings []exit.Ending) {
 	}()
 	return c.run(a)
 }
+
+// firstSteps is printed when settle is called without arguments.
+const firstSteps = `settle brings this machine into the state that a manifest declares. Next:
+  settle init      create a starter settle.yaml
+  settle explain   list the resource types and their properties
+  settle plan      show what apply would do, without changing anything
+  settle apply     do it
+  settle --help    all commands, flags and exit codes`

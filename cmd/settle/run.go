@@ -3,6 +3,9 @@ package main
 import (
 	"cmp"
 	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"os"
@@ -112,23 +115,6 @@ func (a *app) runManifests(ctx context.Context, j *job, all []*loadedManifest) [
 		}
 	}
 	return endings
-}
-
-// findRefused returns the first manifest that is refused, or nil.
-func findRefused(all []*loadedManifest) *loadedManifest {
-	for _, l := range all {
-		if l.refused != nil {
-			return l
-		}
-	}
-	return nil
-}
-
-func defaultToSettleYAML(paths []string) []string {
-	if len(paths) == 0 {
-		return []string{source.DefaultManifest}
-	}
-	return paths
 }
 
 // newWorld returns the settings that resource types need: of this process and of the flags.
@@ -334,4 +320,25 @@ func failForWarnings(r *model.Resource, o model.Result) model.Result {
 		o.Reason = o.Warnings[0] + " (--strict)"
 	}
 	return o
+}
+
+// sum returns how a saved plan sums up texts that may hold secrets: with the key of
+// the state directory. With create it makes a missing key, and returns nil when it
+// cannot. Without create no sum of a missing key equals a saved one.
+func (j *job) sum(create bool) model.KeyedSum {
+	dir, err := journal.Dir(j.StateDir, os.Getenv, os.Geteuid())
+	if err != nil { // the run fails for it anyway
+		dir = ""
+	}
+	key := journal.Key(dir)(false)
+	if key == nil && create {
+		if key = journal.MakeKey(dir); key == nil {
+			return nil
+		}
+	}
+	return func(text string) string {
+		mac := hmac.New(sha256.New, key)
+		mac.Write([]byte(text))
+		return hex.EncodeToString(mac.Sum(nil))
+	}
 }

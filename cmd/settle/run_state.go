@@ -132,12 +132,6 @@ func reportOwed(store journal.Store, l *loadedManifest) {
 	}
 }
 
-// describeLostJournal returns the warning about a journal that is gone while reports of
-// its runs are there.
-func describeLostJournal(dir string) string {
-	return "the journal in " + dir + " is empty or gone, and reports of earlier runs are there: settle cannot tell which refreshes are owed"
-}
-
 // warnOfLoss adds a warning about lost state to the report. It is printed with --quiet
 // too: this run begins a new journal, so no later run can tell.
 func (a *app) warnOfLoss(l *loadedManifest, message, suggestion string) {

@@ -1,9 +1,6 @@
 package main
 
 import (
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -17,7 +14,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/source"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/files"
-	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/providers/replace"
 )
 
@@ -101,27 +97,6 @@ func (j *job) refuseStale(cause string) *exit.Refusal {
 		return exit.Refuse(exit.Stale, "the plan that was shown no longer holds: %s; run settle apply --confirm again to see a new one", cause)
 	}
 	return exit.Refuse(exit.Stale, "the plan %s no longer holds: %s; make a new one with settle plan --out", j.plan, cause)
-}
-
-// sum returns how a saved plan sums up texts that may hold secrets: with the key of
-// the state directory. With create it makes a missing key, and returns nil when it
-// cannot. Without create no sum of a missing key equals a saved one.
-func (j *job) sum(create bool) model.KeyedSum {
-	dir, err := journal.Dir(j.StateDir, os.Getenv, os.Geteuid())
-	if err != nil { // the run fails for it anyway
-		dir = ""
-	}
-	key := journal.Key(dir)(false)
-	if key == nil && create {
-		if key = journal.MakeKey(dir); key == nil {
-			return nil
-		}
-	}
-	return func(text string) string {
-		mac := hmac.New(sha256.New, key)
-		mac.Write([]byte(text))
-		return hex.EncodeToString(mac.Sum(nil))
-	}
 }
 
 // sumFiles returns the sums of the files that a manifest was read from.

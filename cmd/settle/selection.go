@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 
@@ -88,6 +87,3 @@ func suggestName(word string, known []string, otherwise string) string {
 	}
 	return ": " + otherwise
 }
-
-// errSeveral refuses several manifests for one saved plan.
-var errSeveral = errors.New("a saved plan is of one manifest: name one")

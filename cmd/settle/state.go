@@ -8,7 +8,6 @@ import (
 	"os/user"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/escape"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
@@ -89,13 +88,6 @@ func (a *app) warnOfNameConflict(o *manifestState, m *model.Memory) {
 	}
 }
 
-// say prints one line of a result, unless --quiet is given.
-func (a *app) say(line string) {
-	if !a.Quiet {
-		a.print([]byte(escape.Text(line) + "\n"))
-	}
-}
-
 // change calls do with the locked state of a manifest.
 func (a *app) change(o *manifestState, wait span, do func(*journal.Journal) error) []exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), 0)
@@ -152,4 +144,10 @@ func refuseForState(err error) *exit.Refusal {
 		return &exit.Refusal{Code: exit.Later, Err: err}
 	}
 	return &exit.Refusal{Code: exit.Unwritten, Err: err}
+}
+
+// describeLostJournal returns the warning about a journal that is gone while reports of
+// its runs are there.
+func describeLostJournal(dir string) string {
+	return "the journal in " + dir + " is empty or gone, and reports of earlier runs are there: settle cannot tell which refreshes are owed"
 }
