@@ -15,6 +15,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -28,6 +29,9 @@ const Variable = "SETTLE_SYSTEM_TESTS"
 
 // isOn is read at the start, because some tests clear the variables of settle.
 var isOn = os.Getenv(Variable) == "1"
+
+// environ too: with the HOME that a test has set, go would have no cache.
+var environ = slices.Clip(os.Environ())
 
 const (
 	bootLimit    = 60 * time.Second // for systemd to come up
@@ -100,7 +104,7 @@ var buildSettle = sync.OnceValues(func() ([]byte, error) {
 	defer os.RemoveAll(dir)
 	program := filepath.Join(dir, "settle")
 	build := exec.Command("go", "build", "-buildvcs=false", "-o", program, "github.com/settle-cm/settle/cmd/settle")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0") // as in a release
+	build.Env = append(environ, "CGO_ENABLED=0") // as in a release
 	if out, err := build.CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("build settle: %w\n%s", err, out)
 	}
