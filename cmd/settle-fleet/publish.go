@@ -95,7 +95,7 @@ func (c *publishCommand) Validate() error {
 	if c.Renew && c.Dir != "" {
 		name, version, err := parseRelease(c.Dir)
 		if err != nil {
-			return fmt.Errorf("give a directory, or --renew without one: %w", err)
+			return fmt.Errorf("give a directory, or --renew without one: %w; --renew --name NAME takes the last release", err)
 		}
 		if c.Name != "" && c.Name != name {
 			return fmt.Errorf("--renew %s keeps its name: leave out --name %s", c.Dir, c.Name)
@@ -105,6 +105,8 @@ func (c *publishCommand) Validate() error {
 	switch {
 	case !c.Renew && c.Dir == "":
 		return errors.New("give a directory, or --renew without one")
+	case c.Name == "" && c.Renew:
+		return errors.New("--renew needs a release: write --renew NAME@VERSION, or --renew --name NAME for the last one")
 	case c.Name == "":
 		return errors.New("missing flags: --name=STRING")
 	}
@@ -228,8 +230,8 @@ func (c *publishCommand) packInto(ctx context.Context, a *app, r *release.Releas
 		return nil, err
 	}
 	r.Digest, r.Size = "sha256:"+packed.Digest, packed.Size
-	if packed.Encrypted { // an older machine would pass over these files, and apply the defaults
-		r.Settle = cmp.Or(r.Settle, readsEncrypted)
+	if packed.Encrypted && !release.SatisfiesSettle(strings.TrimPrefix(r.Settle, ">="), readsEncrypted) {
+		r.Settle = readsEncrypted // an older machine would pass over these files, and apply the defaults
 	}
 	return packed.bytes, nil
 }
