@@ -50,7 +50,7 @@ func TestReportsOverABadNetwork(t *testing.T) {
 			return false, nil
 		})
 		w.sh("rm -f alpha/page")
-		if out, code := w.try("agent", "--once", "--config", "alpha/fleet.yaml"); code != 0 && !strings.Contains(out, "no news") {
+		if out, code := w.try("agent", "--once", "--config", "alpha/fleet.yaml"); code != 0 && !strings.Contains(out, "cannot check for a new release") {
 			t.Errorf("with fault %d at message %d it exits %d\n%s", fault, at, code, out)
 		}
 	}

@@ -84,6 +84,9 @@ func newWorld(t *testing.T, jetstream string, machines ...string) *world {
 // newEmptyWorld makes the keys of a fleet that has no server yet.
 func newEmptyWorld(t *testing.T) *world {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("it starts a NATS server")
+	}
 	if _, err := natsServer(); err != nil {
 		if os.Getenv("SETTLE_FLEET_NEEDS_NATS") != "" {
 			t.Fatal(err)

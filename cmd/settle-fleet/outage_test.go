@@ -84,16 +84,8 @@ func step(text string) string {
 	return fmt.Sprintf("  - exec: [step: {provider: shell, command: %q, cwd: \"${var.root}\"}]\n", text)
 }
 
-func skipWhenShort(t *testing.T) {
-	t.Helper()
-	if testing.Short() {
-		t.Skip("it waits for machines")
-	}
-	t.Parallel()
-}
-
 func TestCanariesRunAgainAfterTheirSoak(t *testing.T) {
-	skipWhenShort(t)
+	t.Parallel()
 	w := newWorld(t, "", "web1", "web2")
 	w.agents("web1", "web2")
 	w.publishWith(step("mkdir once"))
@@ -111,7 +103,7 @@ func TestCanariesRunAgainAfterTheirSoak(t *testing.T) {
 }
 
 func TestARolloutDoesNotWaitForMachinesThatWereDown(t *testing.T) {
-	skipWhenShort(t)
+	t.Parallel()
 	w := newWorld(t, "", "up", "stopped", "crashed")
 	w.listen("up", "web@1")
 	w.listen("stopped", "web@1").end(syscall.SIGTERM)
@@ -129,16 +121,31 @@ func TestARolloutDoesNotWaitForMachinesThatWereDown(t *testing.T) {
 	w.says("machines", 0, "2 machines, 0 silent")
 }
 
+func TestAFailureCountsAfterItsMachineWentDown(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, "", "web1", "web2")
+	canary := w.listen("web1", "web@1")
+	w.listen("web2", "web@1")
+	w.write("web1/sick", "")
+	w.publishWith(step("test ! -e sick"))
+	const command = "rollout web@2 --sign key --waves 100%"
+	w.says(command+" --first web1", exitHalted, "1 of 1 machines failed: web1")
+	canary.end(syscall.SIGTERM)
+	w.says(command, exitHalted, "machines failed: web1", "web1: is down, and its failure counts", "settle-fleet retire")
+	w.ok("retire", "web1")
+	w.says(command, 0, "web@2: done")
+}
+
 // The canary is killed during its run, so it can say nothing. The other machine of its wave succeeds.
 func TestAMachineThatStopsWithTheReleaseHaltsTheRollout(t *testing.T) {
-	skipWhenShort(t)
+	t.Parallel()
 	w := newWorld(t, "", "web1", "web2", "web3")
 	canary := w.listen("web1", "web@1")
 	w.listen("web2", "web@1")
 	w.listen("web3", "web@1")
 	w.write("web1/pid", fmt.Sprint(canary.Process.Pid))
 	w.publishWith(step("test ! -e pid || xargs kill -KILL <pid"))
-	w.says("rollout web@2 --sign key --first web1,web2 --wait 5s", exitHalted, "waiting for web1", "Next: check web1", "publish --renew web@1")
+	w.says("rollout web@2 --sign key --first web1,web2 --wait 10s", exitHalted, "waiting for web1", "Next: check web1", "publish --renew web@1")
 	w.says("rollout status web", 0, "web1: applying\n", "Next: check web1")
 	w.says("machines web3", 0, "web@1   ok")
 	// It was down before the next rollout began.
@@ -147,7 +154,7 @@ func TestAMachineThatStopsWithTheReleaseHaltsTheRollout(t *testing.T) {
 
 // The canary has reported success, and dies before the next wave opens.
 func TestARollCallComesBeforeEachWave(t *testing.T) {
-	skipWhenShort(t)
+	t.Parallel()
 	w := newWorld(t, "", "web1", "web2", "web3")
 	canary := w.listen("web1", "web@1")
 	w.listen("web3", "web@1")
@@ -162,6 +169,21 @@ func TestARollCallComesBeforeEachWave(t *testing.T) {
 	w.listen("web1", "web@2")
 	if err := controller.Wait(); err != nil {
 		t.Errorf("after the canary has returned: %v", err)
+	}
+}
+
+// No agent is connected at the first call, as after a restart of the server.
+func TestARollCallWaitsForAgentsThatConnectAgain(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, "", "web1")
+	w.listen("web1", "web@1").end(syscall.SIGKILL)
+	w.publishWith("")
+	controller := w.spawn("settle-fleet", "rollout", "web@2", "--sign", "key", "--first", "web1")
+	conn := w.operatorConn()
+	w.until(func() bool { return conn.Controlled("web") || controller.said.String() != "" })
+	w.listen("web1", "web@2")
+	if err := controller.Wait(); err != nil {
+		t.Error(err)
 	}
 }
 

@@ -67,6 +67,9 @@ func TestPageFleet(t *testing.T) {
 // typePage runs the commands of a page, which has at least so many.
 func typePage(t *testing.T, name string, least int) {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("it starts a NATS server")
+	}
 	server, err := natsServer()
 	if err != nil {
 		if os.Getenv("SETTLE_FLEET_NEEDS_NATS") != "" {

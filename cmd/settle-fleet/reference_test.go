@@ -53,7 +53,7 @@ func TestTheReferenceHasEveryCommandAndFlag(t *testing.T) {
 }
 
 func TestPageReference(t *testing.T) {
-	skipWhenShort(t)
+	t.Parallel()
 	if _, err := exec.LookPath("openssl"); err != nil {
 		t.Skip("openssl is not installed")
 	}

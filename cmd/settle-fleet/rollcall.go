@@ -85,6 +85,9 @@ func (c *rollCall) ping(ctx context.Context, conn *bus.Conn, r *release.Rollout,
 			}
 			return len(missing) > 0
 		})
+		if err == nil && 2*len(missing) > all {
+			<-asking.Done() // Ask returns at once when no agent at all is connected
+		}
 		stop()
 	}
 	if err == nil && (!conn.Connected() || ctx.Err() != nil) {

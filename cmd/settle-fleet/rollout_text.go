@@ -76,7 +76,7 @@ func failuresOf(r *release.Rollout, machines []rollout.Machine) []rollout.Group 
 // delaysOf groups the machines that a rollout waits for, by cause.
 func delaysOf(r *release.Rollout, t rollout.Tally, machines []rollout.Machine) []rollout.Group {
 	answers := map[string]rollout.Answer{}
-	for _, answer := range []rollout.Answer{rollout.Stopped, rollout.Waiting} {
+	for _, answer := range []rollout.Answer{rollout.Failed, rollout.Stopped, rollout.Waiting} {
 		for _, name := range t[answer] {
 			answers[name] = answer
 		}
@@ -84,7 +84,9 @@ func delaysOf(r *release.Rollout, t rollout.Tally, machines []rollout.Machine) [
 	delays := map[string][]string{}
 	for _, m := range machines {
 		switch s := &m.Status; {
-		case answers[m.Name] == "" || s.State == status.Blocked: // failuresOf has that one
+		case answers[m.Name] == rollout.Failed && m.Silent && r.State != release.Done:
+			delays[m.Name] = []string{"is down, and its failure counts until it runs again, or until settle-fleet retire"}
+		case answers[m.Name] == "" || answers[m.Name] == rollout.Failed || s.State == status.Blocked: // failuresOf has those
 		case answers[m.Name] == rollout.Stopped:
 			delays[m.Name] = []string{"stopped after it took the release"}
 		case s.Version != r.Version && s.News != "":

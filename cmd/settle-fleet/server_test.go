@@ -62,19 +62,20 @@ func (w *world) configure(setting string) {
 }
 
 func TestInitKeepsTheCopiesAndLimitsOfACluster(t *testing.T) {
-	skipWhenShort(t)
+	t.Parallel()
 	w := newEmptyWorld(t)
 	w.write("machines.conf", "users: []\n")
 	accounts := w.ok("permissions", "--accounts", "--operator", w.operator)
 	program, _ := natsServer() // newEmptyWorld has found it
 	routes := []int{freePort(t), freePort(t), freePort(t)}
+	var servers []*process
 	for i, port := range []int{w.port, -1, -1} {
 		w.write(fmt.Sprint(i, ".conf"), fmt.Sprintf(`server_name: n%d
 listen: "127.0.0.1:%d"
 jetstream {store_dir: "store%[1]d"}
 cluster {name: c, listen: "127.0.0.1:%[3]d", routes: ["nats://127.0.0.1:%d", "nats://127.0.0.1:%d", "nats://127.0.0.1:%d"]}
 %s`, i, port, routes[i], routes[0], routes[1], routes[2], accounts))
-		w.spawn(program, "-c", fmt.Sprint(i, ".conf"))
+		servers = append(servers, w.spawn(program, "-c", fmt.Sprint(i, ".conf")))
 	}
 	initSays := func(want string, flags ...string) {
 		w.until(func() bool { // a cluster needs a moment for its elections
@@ -102,6 +103,13 @@ cluster {name: c, listen: "127.0.0.1:%[3]d", routes: ["nats://127.0.0.1:%d", "na
 	if got := w.stream("settle_demo_runs").CachedInfo().Config; got.MaxAge != config.MaxAge || got.Replicas != 2 {
 		t.Errorf("reports are kept for %v on %d servers", got.MaxAge, got.Replicas)
 	}
+	w.says("init --replicas 5", exitUnwritten, "too few servers can hold a copy")
+	servers[1].end(syscall.SIGKILL)
+	servers[2].end(syscall.SIGKILL)
+	w.until(func() bool { // the last server needs a moment to notice
+		out, _ := w.try("init")
+		return strings.Contains(out, "most of the servers that hold a copy must be up")
+	})
 }
 
 // The statuses need several pulls, and are replaced between them.
@@ -184,7 +192,7 @@ func TestABundleIsUploadedOnceAndInPartsThatFit(t *testing.T) {
 
 // The link holds the first chunk for longer than the library waits by default.
 func TestPublishOverASlowLink(t *testing.T) {
-	skipWhenShort(t)
+	t.Parallel()
 	w := newWorld(t, "", "web1")
 	link := newProxy(t, w.port)
 	w.write("op.json", strings.Replace(w.read("op.json"), fmt.Sprint(w.port), fmt.Sprint(link.port), 1))
@@ -243,10 +251,11 @@ func TestOperatorsLearnWhatIsWrongWithTheServer(t *testing.T) {
 	if _, err := conn.Statuses(t.Context()); err == nil || !strings.Contains(err.Error(), "not connected to NATS") {
 		t.Errorf("without a server: %v", err)
 	}
+	w.says("machines", exitUnreadable, "no server answers: check that nats-server runs")
 }
 
 func TestAnAgentSaysWhyItCannotConnect(t *testing.T) {
-	skipWhenShort(t)
+	t.Parallel()
 	w := newWorld(t, "", "web1")
 	w.writeCertificate()
 	w.configure(`tls {cert_file: "server.pem", key_file: "server.key"}`)
@@ -275,7 +284,7 @@ func (w *world) writeCertificate() {
 
 // A reload lowers the limit without telling clients, and the library gives up after the server's error.
 func TestAnAgentOutlastsAClosedConnection(t *testing.T) {
-	skipWhenShort(t)
+	t.Parallel()
 	w := newWorld(t, "", "web1")
 	agent := w.listen("web1", "web@1")
 	w.publishWith(step("seq 3000; false"))

@@ -41,7 +41,7 @@ func (p *process) runs(mark string) bool {
 }
 
 func TestAnAgentStartsItsNewProgram(t *testing.T) {
-	skipWhenShort(t)
+	t.Parallel()
 	w := newWorld(t, "", "web1")
 	w.install("web1/program", build(t, "first"))
 	agent := w.spawn(w.path("web1/program"), "agent", "--config", "web1/fleet.yaml")
@@ -71,24 +71,22 @@ func TestAnAgentStartsItsNewProgram(t *testing.T) {
 
 // This program passes the try, and dies as an agent.
 func TestAnUpgradeIsNotDoneUntilTheNewAgentReports(t *testing.T) {
-	skipWhenShort(t)
+	t.Parallel()
 	w := newWorld(t, "", "web1")
 	w.install("web1/program", build(t, ""))
 	agent := w.spawn(w.path("web1/program"), "agent", "--config", "web1/fleet.yaml")
 	w.untilListed("web1", "web@1   ok")
 	w.install("web1/next", []byte("#!/bin/sh\necho settle-fleet 9\n"))
 	w.publishWith(step("mv next program"))
-	controller := w.spawn("settle-fleet", "rollout", "web@2", "--sign", "key", "--wait", "2s")
+	w.spawn("settle-fleet", "rollout", "web@2", "--sign", "key")
 	_ = agent.Wait() // it has become the script
-	if err := controller.Wait(); err == nil {
-		t.Error("the rollout is done")
-	}
+	w.says("rollout status", 0, "web@2: running, wave 1 of 2, 1 waiting", "web1: restarting")
 	w.says("machines", 0, "web@2   restarting")
 }
 
 // The step does what systemctl restart does: it ends the agent, and returns when the next one runs.
 func TestAReleaseThatRestartsTheAgentComesToAnEnd(t *testing.T) {
-	skipWhenShort(t)
+	t.Parallel()
 	w := newWorld(t, "", "web1")
 	w.write("web1/restart", `old=$(cat pid); kill -TERM $old; n=0; while [ "$(cat pid)" = $old ] && [ $((n += 1)) -lt 1200 ]; do sleep 0.05; done`)
 	w.publishWith("  - exec: [restart: {command: sh restart, cwd: \"${var.root}\", refreshonly: true, subscribe: file#page}]\n")

@@ -255,6 +255,9 @@ func Connect(c *Context, fleet string, o Options) (*Conn, error) {
 	if errors.Is(err, nats.ErrAuthorization) {
 		err = fmt.Errorf("%w: %w", err, ErrKey)
 	}
+	if errors.Is(err, nats.ErrNoServers) {
+		err = errors.New("no server answers: check that nats-server runs, and the url of the context")
+	}
 	if _, malformed := errors.AsType[*url.Error](err); malformed { // its text has the password
 		err = errors.New("the URL is not valid: write special characters of a password as %XX")
 	}

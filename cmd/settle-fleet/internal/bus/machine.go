@@ -86,7 +86,7 @@ func (c *Conn) request(ctx context.Context, msg *nats.Msg) (*nats.Msg, error) {
 	answer, err := c.nc.RequestMsgWithContext(ctx, msg)
 	switch {
 	case errors.Is(err, nats.ErrNoResponders):
-		return nil, fmt.Errorf("ask %s: there is no such stream: run settle-fleet init, and compare the permissions", msg.Subject)
+		return nil, fmt.Errorf("ask %s: no stream answers: check that its servers are up, run settle-fleet init, and compare the permissions", msg.Subject)
 	case errors.Is(err, context.DeadlineExceeded):
 		return nil, fmt.Errorf("ask %s: no answer in time", msg.Subject)
 	}

@@ -34,15 +34,32 @@ func (c *Conn) jetStream() (jetstream.JetStream, error) {
 	return jetstream.New(c.nc)
 }
 
+// Codes of a cluster that lacks servers.
+const (
+	errNoPeers     = 10005
+	errUnavailable = 10008
+)
+
+// checkServers is the advice for a stream that does not answer.
+const checkServers = "check it; in a cluster, most of the servers that hold a copy must be up"
+
 // explain replaces the library's words for a server that is down or was not prepared.
 func (c *Conn) explain(err error) error {
+	var code jetstream.ErrorCode
+	if api, ok := errors.AsType[*jetstream.APIError](err); ok {
+		code = api.ErrorCode
+	}
 	switch {
 	case errors.Is(err, nats.ErrReconnectBufExceeded), err != nil && !c.nc.IsConnected():
 		return c.offline()
 	case errors.Is(err, jetstream.ErrStreamNotFound), errors.Is(err, jetstream.ErrBucketNotFound):
 		return fmt.Errorf("the server has no fleet %s: check --fleet, or run settle-fleet init", c.Fleet)
 	case errors.Is(err, context.DeadlineExceeded):
-		return errors.New("the NATS server did not answer in time: check it; in a cluster, most of the servers that hold a copy must be up")
+		return errors.New("the NATS server did not answer in time: " + checkServers)
+	case code == errUnavailable, errors.Is(err, jetstream.ErrNoStreamResponse):
+		return errors.New("the store of the NATS server is not available: " + checkServers)
+	case code == errNoPeers:
+		return fmt.Errorf("too few servers can hold a copy: start all servers, or give init a smaller --replicas: %w", err)
 	}
 	return err
 }
@@ -241,7 +258,7 @@ func (c *Conn) Follow(ctx context.Context, name, machine string, since time.Time
 	}
 	consumer, err := js.OrderedConsumer(ctx, c.runs(), jetstream.OrderedConsumerConfig{FilterSubjects: []string{c.RunSubject(name, machine)}, DeliverPolicy: jetstream.DeliverByStartTimePolicy, OptStartTime: &since})
 	if err != nil {
-		return fmt.Errorf("follow stream %s: %w", c.runs(), err)
+		return fmt.Errorf("follow stream %s: %w", c.runs(), c.explain(err))
 	}
 	messages, err := consumer.Messages(c.pullLimit())
 	if err != nil {

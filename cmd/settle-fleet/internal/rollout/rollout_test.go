@@ -86,6 +86,26 @@ func TestWavesOpenToTheirShare(t *testing.T) {
 	}
 }
 
+func TestAWaveWithoutMachinesOpensToOneThatReturns(t *testing.T) {
+	t.Parallel()
+	machines := fleet(3)
+	for i := range machines {
+		machines[i].Silent = true
+	}
+	r := OpenWave(example("1", "100%"), machines)
+	if next, why := Advance(r, machines, start, start); next != nil {
+		t.Fatalf("without a machine: %s", why)
+	}
+	machines[1].Silent = false
+	next, why := Advance(r, machines, start, start)
+	if next == nil || next.Wave != 1 || next.N != r.N+1 || !next.IsOpen(machines[1].Name, nil) || next.Open == release.EverythingOpen {
+		t.Fatalf("%v, %s", next, why)
+	}
+	if next, why := Advance(next, machines, start, start); next != nil {
+		t.Errorf("it goes on without an answer: %s", why)
+	}
+}
+
 func TestAdvance(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -141,6 +161,9 @@ func TestAdvance(t *testing.T) {
 		"stopped with the release":    {func(r *release.Rollout, m []Machine) { m[2].Silent = true }, time.Minute, "", "wave 1: 9 done, 0 soaking, 0 failed, 0 waiting, 0 absent, 1 stopped (web2)"},
 		"and it stays away":           {func(r *release.Rollout, m []Machine) { m[2].Silent = true }, time.Hour, release.Halted, "web2 stopped after taking the release, and did not return within 15m"},
 		"and that is allowed":         {func(r *release.Rollout, m []Machine) { r.MaxFailures, m[2].Silent = "1", true }, time.Hour, release.Done, "all waves are done"},
+		"failed, and down before the rollout was repeated": {func(r *release.Rollout, m []Machine) {
+			m[2].Silent, m[2].Away, m[2].Status.State = true, true, status.Failed
+		}, time.Minute, release.Halted, "1 of 10 machines failed: web2"},
 		"it has only just missed a roll call": {func(r *release.Rollout, m []Machine) {
 			m[2].Silent, m[2].Missed = true, start.Add(59*time.Minute)
 		}, time.Hour, "", "wave 1: 9 done, 0 soaking, 0 failed, 0 waiting, 0 absent, 1 stopped (web2)"},

@@ -93,6 +93,8 @@ func Refuses(r *release.Rollout, s *status.Release) bool {
 func answer(r *release.Rollout, m *Machine) Answer {
 	s := &m.Status
 	switch {
+	case s.Version == r.Version && s.State == status.Failed && !s.Interrupted():
+		return Failed // also when it has gone down since: silence hides no failure
 	case m.Silent && (m.Away || r.State == release.Done):
 		return Absent
 	case s.Version == r.Version:
@@ -107,11 +109,9 @@ func answer(r *release.Rollout, m *Machine) Answer {
 	return Waiting
 }
 
-// answerWithRelease is answer for a machine that has taken the release. Its silence hides no failure.
+// answerWithRelease is answer for a machine that has taken the release, and has not failed by itself.
 func answerWithRelease(m *Machine) Answer {
 	switch s := &m.Status; {
-	case s.State == status.Failed && !s.Interrupted():
-		return Failed
 	case s.State == status.Failed, m.Silent:
 		return Stopped
 	case s.State != status.OK:
@@ -130,6 +130,11 @@ func Advance(r *release.Rollout, machines []Machine, opened, now time.Time) (*re
 		return OpenWave(r, machines), "wave 1 opens"
 	}
 	w := Look(r, machines, opened, now)
+	if len(w.Tally) == 0 { // all machines were down when it opened, so it has none yet
+		if again := openAgain(r, machines); again.Open > r.Open {
+			return again, fmt.Sprintf("wave %d opens to the machines that have returned", r.Wave)
+		}
+	}
 	next := *r
 	next.N++
 	switch reason := w.whyHalt(); {
@@ -146,6 +151,13 @@ func Advance(r *release.Rollout, machines []Machine, opened, now time.Time) (*re
 	}
 	next.State, next.Open = release.Done, release.EverythingOpen
 	return &next, "all waves are done"
+}
+
+// openAgain returns the rollout with its open wave chosen from the machines of now.
+func openAgain(r *release.Rollout, machines []Machine) *release.Rollout {
+	before := *r
+	before.Wave--
+	return OpenWave(&before, machines)
 }
 
 func (w *Wave) count(answers ...Answer) (n int) {

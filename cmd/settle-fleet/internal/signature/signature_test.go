@@ -103,6 +103,9 @@ func TestSignaturesOfSSHKeygenAreAccepted(t *testing.T) {
 	signers := "me " + k.publicKey(t, "key") + "\n"
 	random := rand.New(rand.NewPCG(1, 2))
 	texts := make([][]byte, 1000)
+	if testing.Short() {
+		texts = texts[:20]
+	}
 	for i := range texts {
 		texts[i] = make([]byte, random.IntN(2000))
 		for j := range texts[i] {
