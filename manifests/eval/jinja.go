@@ -40,7 +40,7 @@ type jinjaValues struct {
 
 func (j *jinjaValues) Lookup(name string) (any, bool) {
 	switch ref, item := j.frame.Ref, j.frame.Item; {
-	case j.env.vars.find(j.frame.Scope, name) != nil:
+	case j.Declares(name):
 	case name == "self":
 		return value.Map{{Key: "name", Value: ref.Name}, {Key: "type", Value: ref.Type}}, true
 	case name == "each" && item != nil:
@@ -73,8 +73,10 @@ func (j *jinjaValues) Evaluate(n *yaml.Node) (any, bool) {
 
 func (j *jinjaValues) HasExpression(text string) bool { return j.env.hasExpression(j.frame, text) }
 
+func (j *jinjaValues) Declares(name string) bool { return j.env.vars.find(j.frame.Scope, name) != nil }
+
 func (j *jinjaValues) Suggest(name string, more []string) string {
-	if j.env.vars.find(j.frame.Scope, name) != nil {
+	if j.Declares(name) {
 		return "give the variable a value, or test it with is defined"
 	}
 	return entry.DidYouMean(j.env.suggest(name, slices.Concat(more, j.env.vars.namesIn(j.frame.Scope))))

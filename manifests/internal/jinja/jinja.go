@@ -11,6 +11,7 @@ import (
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 	"github.com/settle-cm/settle/manifests/internal/jinja/secrets"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/spelling"
 )
 
@@ -41,6 +42,7 @@ type Context struct {
 	Lookup  func(name string) py.Value       // returns the value of a name, nil for none
 	Open    func(name string) (*File, error) // returns a template to include or import
 	Secrets *secrets.Tracker
+	Budget  *budget.Budget // of the manifest; may be nil
 }
 
 // Error is a mistake in a template.

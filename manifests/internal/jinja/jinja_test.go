@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/manifests/internal/jinja/formats"
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 )
 
 var moreCases = flag.String("cases", "", "another file like testdata/cases.txt, in which any template may be refused")
@@ -77,6 +78,7 @@ func TestAMistakeHasItsPlaceAndCause(t *testing.T) {
 		{"\n{% include 'part.j2' without context %}", "part.j2:1:6", `"n" is undefined`, false},
 		{"{{ n | dirname }}", "t.j2:1:1", "dirname: want a string, got an integer", false},
 		{"{{ 'a' * 10 ** 12 }}", "t.j2:1:1", "the result is larger than 256 MB", false},
+		{"{{ range(10 ** 5) | join('a' * 10 ** 6) }}", "t.j2:1:1", "join: the result is larger than 256 MB", false},
 		{"\n{% for p in ports %}\n{% if p %}\n{% endfor %}", "t.j2:4:4", `unexpected tag "endfor"`, true},
 		{"\n{% for p in ports %}\na\n", "t.j2:2:1", "the block is not closed", true},
 		{"{{ n }\nb", "t.j2:1:6", "unexpected '}' in the tag that starts in line 1", true},
@@ -87,6 +89,16 @@ func TestAMistakeHasItsPlaceAndCause(t *testing.T) {
 		if got == nil || got.Pos.String() != c.place || got.Message != c.message || got.IsSyntax != c.isSyntax {
 			t.Errorf("%.80q\n got %+v\nwant %s: %s", c.template, got, c.place, c.message)
 		}
+	}
+}
+
+func TestAnEndlessLoopEndsWithTheBudget(t *testing.T) {
+	almostSpent := new(budget.Budget)
+	almostSpent.Spend(budget.Steps, 49_000_000)
+	c := Context{Lookup: func(string) py.Value { return nil }, Budget: almostSpent}
+	_, err := NewFile("t.j2", "{% set l = [1] %}\n{% for x in l %}{{ l.append(x) }}{% endfor %}").Render(c)
+	if err == nil || err.Line != 2 || !almostSpent.IsExhausted() {
+		t.Errorf("got %+v", err)
 	}
 }
 

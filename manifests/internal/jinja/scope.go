@@ -6,6 +6,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/internal/jinja/filters"
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/model/budget"
 )
 
 // maxDepth bounds nesting and recursion, as Python does. An overflow of the stack would
@@ -37,7 +38,13 @@ type variable struct {
 	value py.Value
 }
 
+// inner returns a new scope in this one. Every round of a loop and every call makes one, so
+// an endless template ends here.
 func (s *scope) inner() *scope {
+	const steps = 10
+	if !s.Budget.Spend(budget.Steps, steps) {
+		panic(py.Errorf("the template takes too long"))
+	}
 	return &scope{run: s.run, outer: s, family: s.family, seesValues: s.seesValues}
 }
 

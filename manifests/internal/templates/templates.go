@@ -20,6 +20,7 @@ import (
 	"github.com/settle-cm/settle/manifests/internal/jinja/secrets"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/value"
 )
 
@@ -37,6 +38,7 @@ type Values interface {
 	Facts() (value.Map, bool)
 	Evaluate(n *yaml.Node) (v any, ok bool) // a scalar with expressions
 	HasExpression(text string) bool
+	Declares(name string) bool
 	Suggest(name string, more []string) string // for a name that is undefined
 }
 
@@ -74,10 +76,11 @@ func (s *Set) Render(res Resource) (out Output) {
 		return out
 	}
 	tracker := &secrets.Tracker{Known: res.Secrets}
-	text, failure := file.Render(jinja.Context{Lookup: r.lookup, Open: r.open, Secrets: tracker})
+	text, failure := file.Render(jinja.Context{Lookup: r.lookup, Open: r.open, Secrets: tracker, Budget: r.Sink.Budget})
 	out = Output{Text: text, OK: failure == nil && !r.unknown, Secrets: tracker.Derived, Sensitive: tracker.Short}
 	switch {
 	case failure == nil:
+	case !r.Sink.Spend(failure.Pos, budget.Steps, 0): // reports that the budget has run out there
 	case failure.IsSyntax:
 		r.Sink.Refuse(r.describe(failure, false))
 	case !r.unknown:
@@ -180,10 +183,10 @@ func (r *rendering) open(name string) (file *jinja.File, err error) {
 // lookup returns the value of a name in a template, nil for none.
 func (r *rendering) lookup(name string) py.Value {
 	if given := r.with[name]; given != nil {
-		return given()
+		return r.noteJinjaIn(name, given())
 	}
 	if v := r.take(r.Values.Lookup(name)); v != nil {
-		return v
+		return r.noteJinjaIn(name, v)
 	}
 	switch {
 	case name == "var":
@@ -196,6 +199,25 @@ func (r *rendering) lookup(name string) py.Value {
 		return r.fact(name)
 	}
 	return nil
+}
+
+var jinjaInValue = model.Pattern(`\{\{[-\s(]*([A-Za-z_]\w*)|\{%-?\s*(?:if|for|set)\s`)
+
+// noteJinjaIn returns the value of a name, after a note about Jinja in it, which Ansible would
+// evaluate. Braces with other names are left alone: many programs have templates of their own.
+func (r *rendering) noteJinjaIn(name string, v py.Value) py.Value {
+	for _, text := range py.Scalars(v) {
+		if !strings.Contains(text, "{") {
+			continue
+		}
+		for _, m := range jinjaInValue().FindAllStringSubmatch(text, -1) {
+			if inner := m[1]; inner == "" || inner == "lookup" || r.with[inner] != nil || r.Values.Declares(inner) || facts.MayHave(inner) {
+				r.Sink.Note(r.Problem(r.Path.Pos, "the value of "+name+" holds Jinja, which stays as it is", "write ${var.NAME} in values"))
+				return v
+			}
+		}
+	}
+	return v
 }
 
 // take converts a value that may be missing or unknown.

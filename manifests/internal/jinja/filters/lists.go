@@ -70,7 +70,7 @@ func join(v py.Value, p py.Params) py.Value {
 	for _, item := range py.Items(v) {
 		parts = append(parts, py.Text(follow(item, p[1], nil)))
 	}
-	return py.Str(strings.Join(parts, py.Text(p.Or(0, py.Str("")))))
+	return py.CallMethod(py.Str(py.Text(p.Or(0, py.Str("")))), "join", py.Strings(parts))
 }
 
 func reverse(v py.Value) py.Value {

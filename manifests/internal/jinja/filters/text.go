@@ -36,7 +36,7 @@ func textFilters() table {
 		"trim": asMethod("strip", "chars", py.None{}), "center": asMethod("center", "width", py.Int(80)),
 		"title": onText("", title),
 		"replace": onText("old new count", func(s string, p py.Params) string {
-			return strings.Replace(s, py.Text(p.At(0)), py.Text(p.At(1)), p.Int(2, -1))
+			return py.String(py.CallMethod(py.Str(s), "replace", py.Str(py.Text(p.At(0))), py.Str(py.Text(p.At(1))), p.Or(2, py.Int(-1))))
 		}),
 		"split":    func(v py.Value, a py.Args) py.Value { return py.Call(py.Attribute(py.Str(py.String(v)), "split"), a) },
 		"format":   format,

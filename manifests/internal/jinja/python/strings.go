@@ -24,10 +24,8 @@ var stringMethods = sync.OnceValue(func() map[string]Method {
 		"partition": withString(partition), "rpartition": withString(partitionRight),
 		"split": Define("sep maxsplit", split), "rsplit": Define("sep maxsplit", splitRight),
 		"splitlines": Define("keepends", func(s Value, p Params) Value { return Strings(Lines(String(s), p.Bool(0))) }),
-		"replace": Define("old new count", func(s Value, p Params) Value {
-			return Str(strings.Replace(String(s), String(p.At(0)), String(p.At(1)), p.Int(2, -1)))
-		}),
-		"join": Define("items", join), "format": formatBraces,
+		"replace":    Define("old new count", replace),
+		"join":       Define("items", join), "format": formatBraces,
 		"ljust": justify("<"), "rjust": justify(">"), "center": justify("^"), "zfill": Define("width", fillZeros),
 		"isdigit": isAll(isDigit), "isdecimal": isAll(unicode.IsDigit), "isnumeric": isAll(isDigit),
 		"isalpha": isAll(unicode.IsLetter), "isspace": isAll(IsSpace),
@@ -198,11 +196,18 @@ func Lines(s string, keepEnds bool) []string {
 	return lines
 }
 
+func replace(self Value, p Params) Value {
+	s, old, by := String(self), String(p.At(0)), String(p.At(1))
+	Size(strings.Count(s, old), len(by))
+	return Str(strings.Replace(s, old, by, p.Int(2, -1)))
+}
+
 func join(self Value, p Params) Value {
 	var parts []string
 	for _, item := range Items(p.At(0)) {
 		parts = append(parts, String(item))
 	}
+	Size(len(parts), len(String(self)))
 	return Str(strings.Join(parts, String(self)))
 }
 

@@ -38,7 +38,7 @@ func (t *Tracker) Follow(result, input py.Value, a py.Args) {
 	}
 	for _, text := range py.Scalars(result) {
 		isChanged := slices.ContainsFunc(used, func(line string) bool { return !strings.Contains(text, line) })
-		if isChanged && !slices.Contains(given, text) {
+		if isChanged && !slices.Contains(given, text) && text != "key" && text != "value" { // the keys that dict2items adds
 			t.add(text)
 		}
 	}
