@@ -195,6 +195,8 @@ func (p *parser) fromTag(int) statement {
 type unit struct {
 	body   statement
 	blocks map[string]statement
+
+	changesValues bool // it may call a method that changes a list or a map
 }
 
 // family is a template together with those that it extends.
@@ -207,12 +209,13 @@ type family struct {
 
 func (u *unit) run(top *scope) {
 	f := &family{top: top, parent: u, out: top.out}
-	top.family = f
+	top.family, top.isRoot = f, true
 	for depth := 0; f.parent != nil; depth++ {
 		if depth > maxDepth {
 			panic(py.Errorf("templates extend each other more than %d deep", maxDepth))
 		}
 		u, f.parent, top.out = f.parent, nil, f.out
+		top.fetched, top.copies = nil, top.copies || u.changesValues
 		for name, body := range u.blocks {
 			if f.blocks == nil {
 				f.blocks = map[string][]statement{}
@@ -259,6 +262,7 @@ func (p *parser) blockTag(opened int) statement {
 // runBlock returns the output of the first version of a block. The next one is its super().
 func (s *scope) runBlock(versions []statement) py.Str {
 	inner := s.inner()
+	inner.isRoot = true
 	if len(versions) > 1 {
 		inner.set("super", &py.Func{Name: "super", Call: func(py.Args) py.Value { return s.runBlock(versions[1:]) }})
 	}

@@ -17,6 +17,28 @@ type parser struct {
 	depth  int
 	names  map[string]bool // that the current macro reads
 	unit   *unit
+
+	frame    frame
+	inBranch bool // of an if tag within the frame
+}
+
+// mention notes that the current frame reads or sets a name.
+func (p *parser) mention(name string, sets bool) {
+	if _, known := p.frame[name]; !known {
+		p.frame[name] = sets && !p.inBranch
+	}
+}
+
+// enter starts a branch or a new frame, and returns the function that leaves it.
+func (p *parser) enter(isBranch bool) func() {
+	outer, inBranch, leave := p.frame, p.inBranch, p.descend()
+	if p.inBranch = isBranch; !isBranch {
+		p.frame = frame{}
+	}
+	return func() {
+		p.frame, p.inBranch = outer, inBranch
+		leave()
+	}
 }
 
 func (p *parser) peek() token {

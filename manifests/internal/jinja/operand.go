@@ -43,6 +43,7 @@ func (p *parser) variable(name string) expression {
 		return constant(py.None{})
 	}
 	p.names[name] = true
+	p.mention(name, false)
 	return func(s *scope) py.Value { return s.lookup(name) }
 }
 
@@ -82,6 +83,7 @@ func (p *parser) postfix(x expression) expression {
 				continue
 			}
 			name := py.Str(p.name())
+			p.unit.changesValues = p.unit.changesValues || py.Changes(name)
 			x = func(s *scope) py.Value { return py.Attribute(of(s), name) }
 		case p.skip("["):
 			x = p.subscript(of)

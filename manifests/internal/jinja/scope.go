@@ -20,7 +20,8 @@ type run struct {
 	place   // of the statement that runs
 	out     *strings.Builder
 	depth   int
-	values  map[string]py.Value // that Lookup has returned: the template may change them
+	values  map[string]py.Value // that Lookup has returned
+	copies  bool                // a template may change lists and maps, so scopes need their own
 	modules map[*unit]py.Value
 }
 
@@ -31,7 +32,17 @@ type scope struct {
 	family     *family
 	vars       []variable
 	seesValues bool // false in a template that is imported without context
+	isRoot     bool // of a file or a block
+	frame      frame
+	fetched    map[string]py.Value
 }
+
+// frame holds the names that the code of a scope mentions, without that of inner scopes.
+// The outermost scope that mentions a name owns it, and gets a new copy of its value each
+// time it is entered. So a change to a variable inside a loop can be gone in the next
+// round, as in Ansible. A name maps to true when it is set before it is read: it is then
+// undefined until that statement, whatever its value outside.
+type frame map[string]bool
 
 type variable struct {
 	name  string
@@ -66,25 +77,48 @@ func (s *scope) set(name string, v py.Value) {
 }
 
 func (s *scope) lookup(name string) py.Value {
+	owner, isNear := s, true
 	for in := s; in != nil; in = in.outer {
 		if v := in.own(name); v != nil {
 			return v
 		}
+		if _, ok := in.frame[name]; ok && isNear {
+			owner = in
+		}
+		isNear = isNear && !in.isRoot
 	}
-	if s.seesValues {
-		v, known := s.values[name]
-		if !known {
-			v = s.Lookup(name)
-			s.values[name] = v
-		}
-		if v != nil {
-			return v
-		}
+	if owner.frame[name] {
+		return &py.Undefined{Name: py.Str(name)}
+	}
+	if v := owner.fetch(name); v != nil {
+		return v
 	}
 	if f := filters.Function(name); f != nil {
 		return f
 	}
 	return &py.Undefined{Name: py.Str(name)}
+}
+
+// fetch returns this scope's copy of a value from outside, nil for none.
+func (s *scope) fetch(name string) py.Value {
+	if !s.seesValues {
+		return nil
+	}
+	v, known := s.values[name]
+	if !known {
+		v = s.Lookup(name)
+		s.values[name] = v
+	}
+	if v == nil || !s.copies {
+		return v
+	}
+	if s.fetched == nil {
+		s.fetched = map[string]py.Value{}
+	}
+	if s.fetched[name] == nil {
+		s.fetched[name] = py.Copy(v)
+	}
+	return s.fetched[name]
 }
 
 func (s *scope) evaluate(list []expression) []py.Value {

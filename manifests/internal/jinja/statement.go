@@ -13,10 +13,12 @@ type statement func(*scope)
 // body parses statements up to one of the tags that end the block, and returns that
 // tag's name. The rest of that tag is left to the caller. Without ends it parses the whole file.
 func (p *parser) body(opened int, ends ...string) (statement, string) {
-	defer p.descend()()
+	defer p.enter(slices.Contains(ends, "endif"))()
 	var list []statement
 	var places []place
+	mentioned := p.frame
 	run := func(s *scope) {
+		s.frame = mentioned
 		for i, do := range list {
 			s.place = places[i]
 			do(s)
@@ -169,7 +171,9 @@ func (p *parser) singleTarget() target {
 }
 
 func (p *parser) setTag(opened int) statement {
+	first := p.peek()
 	assign := p.target()
+	defer p.mention(first.text, !strings.Contains(p.file.text[first.at:p.tokens[0].at], ".")) // after the value
 	var x expression
 	if p.skip("=") {
 		x = p.tuple(p.expression)

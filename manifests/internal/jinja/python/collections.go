@@ -115,3 +115,27 @@ func Sorted(items []Value, key func(Value) Value, reverse bool) []Value {
 	}
 	return sorted
 }
+
+// Changes reports whether a method of this name changes a list or a map.
+func Changes(method Str) bool {
+	return slices.Contains([]Str{"append", "extend", "insert", "remove", "reverse", "clear", "sort", "pop", "update", "setdefault", "__setitem__"}, method)
+}
+
+// Copy returns a deep copy of a value.
+func Copy(v Value) Value {
+	switch v := v.(type) {
+	case *List:
+		l := &List{Items: make([]Value, len(v.Items)), Kind: v.Kind}
+		for i, item := range v.Items {
+			l.Items[i] = Copy(item)
+		}
+		return l
+	case *Dict:
+		d := &Dict{}
+		for i, key := range v.Keys {
+			d.Set(key, Copy(v.Values[i]))
+		}
+		return d
+	}
+	return v
+}
