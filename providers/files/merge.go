@@ -59,9 +59,9 @@ func (s *Staging) merge(ctx context.Context, purge bool) (began bool, err error)
 // the place of a file without a word, nor the other way round. No message advises purge:
 // the directory may be shared with other programs.
 func (m *merging) check(from *os.File, to *parent) error {
-	return m.each(from, to, func(e os.DirEntry, st *unix.Stat_t) (enter bool, err error) {
-		is := kind(st)
-		switch {
+	return m.each(from, to, func(e pair) (enter bool, err error) {
+		switch is := e.is; {
+		case is == disk.Missing:
 		case e.IsDir() && (is == disk.Directory || is == disk.Link):
 			return true, nil
 		case e.IsDir():
@@ -87,15 +87,12 @@ func (m *merging) move(from *os.File, to *parent) error {
 			return err
 		}
 	}
-	if err := m.moveMissing(from, to); err != nil { // first: a link below may lead back here, and take a name
-		return err
-	}
-	err := m.each(from, to, func(e os.DirEntry, st *unix.Stat_t) (enter bool, err error) {
-		isDir := kind(st) == disk.Directory
-		if e.IsDir() && (isDir || kind(st) == disk.Link && !m.purge) {
+	err := m.each(from, to, func(e pair) (enter bool, err error) {
+		isDir := e.is == disk.Directory
+		if e.IsDir() && (isDir || e.is == disk.Link && !m.purge) {
 			return true, nil
 		}
-		if m.purge && (e.IsDir() || isDir) { // one of them cannot be renamed over the other
+		if m.purge && e.is != disk.Missing && (e.IsDir() || isDir) { // one of them cannot be renamed over the other
 			m.began = true
 			if err := to.removeAll(e.Name()); err != nil {
 				return false, fail("remove", to.join(e.Name()), err)
@@ -152,56 +149,51 @@ func (m *merging) rename(from *os.File, name string, to *parent) error {
 	return nil
 }
 
-// moveMissing moves the entries that have no counterpart.
-func (m *merging) moveMissing(from *os.File, to *parent) error {
-	_, err := from.Seek(0, 0)
-	if err != nil {
-		return err
-	}
-	entries, err := from.ReadDir(-1)
-	if err != nil {
-		return err
-	}
-	for _, e := range entries {
-		if _, err := to.stat(e.Name()); !errors.Is(err, unix.ENOENT) {
-			continue // it is merged
-		}
-		if err := m.rename(from, e.Name(), to); err != nil {
-			return err
-		}
-	}
-	return nil
+// pair is an entry of the staged tree, with the kind of its counterpart in the destination.
+type pair struct {
+	os.DirEntry
+	is disk.Kind
 }
 
-// each calls fn for every entry of a directory that has a counterpart in another
-// one, and down for those that fn enters.
-func (m *merging) each(from *os.File, to *parent, fn func(os.DirEntry, *unix.Stat_t) (bool, error), down func(*os.File, *parent) error) error {
+// pairs returns the entries of a staged directory. Those without a counterpart come first: a
+// link among the others may lead back to this directory, and take a name.
+func (m *merging) pairs(from *os.File, to *parent) ([]pair, error) {
 	if m.ctx.Err() != nil {
-		return context.Cause(m.ctx)
+		return nil, context.Cause(m.ctx)
 	}
 	if _, err := from.Seek(0, 0); err != nil {
-		return err
+		return nil, err
 	}
 	entries, err := from.ReadDir(-1)
 	if err != nil {
+		return nil, err
+	}
+	var missing, found []pair
+	for _, e := range entries {
+		switch st, err := to.stat(e.Name()); {
+		case errors.Is(err, unix.ENOENT):
+			missing = append(missing, pair{e, disk.Missing})
+		case err != nil:
+			return nil, fail("look at", to.join(e.Name()), err)
+		default:
+			found = append(found, pair{e, kind(&st)})
+		}
+	}
+	return append(missing, found...), nil
+}
+
+// each calls fn for every entry of a staged directory, and down for those that fn enters.
+func (m *merging) each(from *os.File, to *parent, fn func(pair) (bool, error), down func(*os.File, *parent) error) error {
+	pairs, err := m.pairs(from, to)
+	if err != nil {
 		return err
 	}
-	for _, e := range entries {
-		st, err := to.stat(e.Name())
-		if errors.Is(err, unix.ENOENT) {
-			continue
+	for _, e := range pairs {
+		enter, err := fn(e)
+		if err == nil && enter {
+			err = m.enter(from, to, e, down)
 		}
 		if err != nil {
-			return fail("look at", to.join(e.Name()), err)
-		}
-		enter, err := fn(e, &st)
-		if err != nil {
-			return err
-		}
-		if !enter {
-			continue
-		}
-		if err := m.enter(from, to, e.Name(), down); err != nil {
 			return err
 		}
 	}
@@ -210,10 +202,10 @@ func (m *merging) each(from *os.File, to *parent, fn func(os.DirEntry, *unix.Sta
 
 // open opens a directory, or the one that a link leads to, as /usr/local/man does to share/man. The
 // link has to stay within the destination, and to be one that is followed on the way to a file.
-func (m *merging) open(to *parent, name string) (*os.File, error) {
-	path := to.join(name)
-	if st, err := to.stat(name); err != nil || kind(&st) != disk.Link || m.purge {
-		dir, err := openDirectoryAt(to.fd, name)
+func (m *merging) open(to *parent, e pair) (*os.File, error) {
+	path := to.join(e.Name())
+	if e.is != disk.Link {
+		dir, err := openDirectoryAt(to.fd, e.Name())
 		return dir, fail("open", path, err)
 	}
 	const advice = ", and a directory in the archive: move it away, or unpack into another directory"
@@ -235,13 +227,14 @@ func (m *merging) open(to *parent, name string) (*os.File, error) {
 	return dir, fail("open", path, err)
 }
 
-func (m *merging) enter(from *os.File, to *parent, name string, down func(*os.File, *parent) error) error {
+func (m *merging) enter(from *os.File, to *parent, e pair, down func(*os.File, *parent) error) error {
+	name := e.Name()
 	inner, err := openDirectoryAt(int(from.Fd()), name)
 	if err != nil {
 		return fail("open", filepath.Join(from.Name(), name), err)
 	}
 	defer inner.Close()
-	target, err := m.open(to, name)
+	target, err := m.open(to, e)
 	if err != nil {
 		return err
 	}

@@ -120,17 +120,22 @@ func (a *aheadReader) fill(r io.Reader) {
 	}
 }
 
-// Read implements io.Reader.
-func (a *aheadReader) Read(p []byte) (int, error) {
-	for len(a.rest) == 0 {
-		if a.now.err != nil {
-			return 0, a.now.err
-		}
+// peek returns the unread rest of a block. It is empty only at the end, or at an error.
+func (a *aheadReader) peek() []byte {
+	for len(a.rest) == 0 && a.now.err == nil {
 		if a.now.data != nil {
 			a.empty <- a.now.data[:cap(a.now.data)]
 		}
 		a.now = <-a.filled
 		a.rest = a.now.data
+	}
+	return a.rest
+}
+
+// Read implements io.Reader.
+func (a *aheadReader) Read(p []byte) (int, error) {
+	if len(a.peek()) == 0 {
+		return 0, a.now.err
 	}
 	n := copy(p, a.rest)
 	a.rest = a.rest[n:]

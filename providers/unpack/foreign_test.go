@@ -93,6 +93,7 @@ func TestArchivesAsProgramsWriteThem(t *testing.T) {
 		"padded gzip members":  {script: "tar -cf t a; (head -c 600 t | gzip; tail -c +601 t | gzip)" + pad, name: "x.tgz"},
 		"data after the zeros": {script: "tar -cz a" + pad + " a", name: "x.tgz", fails: "other data follows its end"},
 		"pzstd":                {script: "tar -c a | pzstd -qc", name: "x.tar.zst"},
+		"a long window":        {script: "tar -c a | zstd -q --long=30", name: "x.tar.zst", fails: "zstd --long"},
 		"xz with a filter":     {script: "tar -c a | xz --x86 --lzma2=preset=0", name: "x.tar.xz"},
 		"the same, and cut":    {script: "tar -c a | xz --x86 --lzma2=preset=0 >z; head -c -8 z", name: "x.tar.xz", fails: "Unexpected end of input"},
 		"a volume label":       {script: "tar -c --label=backup a", name: "x.tar"},

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+
+	"github.com/klauspost/compress/zstd"
 )
 
 // addTar unpacks a tar archive. It reads to the end of the file, so that a
@@ -51,6 +53,8 @@ func describeDamage(err error) error {
 		return nil
 	case errors.Is(err, io.ErrUnexpectedEOF):
 		return errors.New("the archive is cut short")
+	case errors.Is(err, zstd.ErrWindowSizeExceeded):
+		return errors.New("it was packed with zstd --long, and needs more memory than settle gives: unpack it with an exec")
 	case errors.Is(err, tar.ErrHeader):
 		return errors.New("not a tar archive, or a damaged one")
 	}

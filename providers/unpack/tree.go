@@ -11,6 +11,7 @@ import (
 	"path"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/settle-cm/settle/model"
@@ -268,7 +269,8 @@ func (t *tree) addFile(e entry, base string) error {
 	if err := t.count(max(e.size, 0)); err != nil {
 		return err
 	}
-	const flags = os.O_WRONLY | os.O_CREATE | os.O_EXCL
+	// O_NONBLOCK means nothing for a file. Without it, package os sets and clears it in four calls.
+	const flags = os.O_WRONLY | os.O_CREATE | os.O_EXCL | syscall.O_NONBLOCK
 	f, err := t.open.OpenFile(base, flags, 0o600)
 	if errors.Is(err, fs.ErrExist) {
 		if err = t.open.Remove(base); err == nil { // a hard link to it keeps its content

@@ -4,7 +4,6 @@
 package unpack
 
 import (
-	"bufio"
 	"context"
 	"fmt"
 	"io"
@@ -94,12 +93,10 @@ func (t *tree) addCompressed(archive *os.File, format string) error {
 	ahead := readAhead(&limitedReader{ctx: t.ctx, r: r, left: t.MaxBytes + int64(t.MaxEntries)*tarOverhead})
 	defer end()
 	defer ahead.stop()
-	content := bufio.NewReaderSize(ahead, tarBlock) // larger reads bypass it
-	start, _ := content.Peek(tarBlock)              // the next read has the error again
-	if t.Format == "" && !isTarHeader(start) {
-		return t.addSingle(content)
+	if t.Format == "" && !isTarHeader(ahead.peek()) {
+		return t.addSingle(ahead)
 	}
-	return t.addTar(content)
+	return t.addTar(ahead)
 }
 
 // tarOverhead is more than the header of an entry in a tar archive usually takes.
