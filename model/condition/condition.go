@@ -11,6 +11,7 @@ import (
 	"fmt"
 
 	"github.com/expr-lang/expr"
+	"github.com/expr-lang/expr/ast"
 	"github.com/expr-lang/expr/conf"
 
 	"github.com/settle-cm/settle/model"
@@ -67,6 +68,11 @@ func compile(text string, names Names, forValue bool) (c *Condition, err error) 
 	tree, err := meter.Parse(text, config, names.Budget)
 	if err != nil {
 		return nil, rewordError(text, err)
+	}
+	if typed := new(typedWords); !forValue {
+		if ast.Walk(&tree, typed); *typed {
+			options = append(options, expr.Patch(typed))
+		}
 	}
 	checker := newChecker(text, names)
 	checker.forValue = forValue

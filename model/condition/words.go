@@ -144,9 +144,27 @@ func hasWord(v any) bool {
 
 // isEqual compares a word with a bool by its truth, and with anything else as a string.
 func isEqual(a, b any) bool {
+	if left, ok := a.([]any); ok {
+		if right, ok := b.([]any); ok {
+			return slices.EqualFunc(left, right, isEqual)
+		}
+	}
 	_, aIsBool := a.(bool)
 	if _, bIsBool := b.(bool); aIsBool || bIsBool {
 		return runtime.Equal(asBool(a), asBool(b))
 	}
 	return runtime.Equal(asText(a), asText(b))
+}
+
+// typedWords patches True and False in a condition itself into bools. It is true once it has.
+type typedWords bool
+
+// Visit implements ast.Visitor.
+func (t *typedWords) Visit(at *ast.Node) {
+	if n, ok := (*at).(*ast.IdentifierNode); ok {
+		if w, ok := value.ParseWord(n.Value).(value.Word); ok {
+			ast.Patch(at, &ast.BoolNode{Value: w.Bool()})
+			*t = true
+		}
+	}
 }
