@@ -3,7 +3,7 @@ package model
 import "strings"
 
 var (
-	unexpandedStart = Pattern(`^(~[a-z_][a-z0-9_-]*|~|\$[A-Z_][A-Z0-9_]*|\$\{[A-Z_][A-Z0-9_]*\})(?:/|$)`)
+	unexpandedStart = Pattern(`^(?:(~[a-z_][a-z0-9_-]*|~|\$[A-Z_][A-Z0-9_]*|\$\{[A-Z_][A-Z0-9_]*\})(?:/|$)|(~[\w.-]+|\$[a-z_]\w*|\$\([^)]+\))/)`)
 	unexpandedPart  = Pattern(`/(\$(?:HOME|USER|HOSTNAME)|\$\{[A-Z_][A-Z0-9_]*\})(?:[/.]|$)`)
 )
 
@@ -14,7 +14,7 @@ func FindUnexpanded(path string) string {
 		return ""
 	}
 	if m := unexpandedStart().FindStringSubmatch(path); m != nil {
-		return m[1]
+		return m[1] + m[2]
 	}
 	return ""
 }
@@ -26,6 +26,9 @@ func (b *Body) CheckExpanded(property string, v Value) bool {
 	switch word := FindUnexpanded(v.Text); {
 	case strings.HasPrefix(word, "~"):
 		b.RefuseAt(v.Pos, property, word+" is not expanded here", "write the home directory out")
+		return false
+	case strings.HasPrefix(word, "$("):
+		b.RefuseAt(v.Pos, property, word+" is not expanded here", "write the path out")
 		return false
 	case word != "":
 		b.RefuseAt(v.Pos, property, word+" is not expanded here", suggest(word)+", or ./"+word+" for that very name")

@@ -22,12 +22,16 @@ var (
 // Values reads a file of values: as Parse does, or lines of NAME=VALUE, which give a map.
 func Values(path string, data []byte, sink *entry.Sink) *File {
 	text, problem := newText(data)
-	if problem != nil || !dotenvStart().MatchString(text.All) {
+	if problem != nil {
+		return Parse(path, data, sink)
+	}
+	lines := strings.ReplaceAll(text.All, "\r", "\n") // as in YAML, a CR alone ends a line
+	if !dotenvStart().MatchString(lines) {
 		return Parse(path, data, sink)
 	}
 	f := &File{Path: path} // without its text: no message may show a line, which is often a secret
 	if sink.Spend(model.Pos{File: path, Line: 1, Column: 1}, budget.FileBytes, len(data)) {
-		f.Root = f.readDotenv(text.All, sink)
+		f.Root = f.readDotenv(lines, sink)
 	}
 	return f
 }

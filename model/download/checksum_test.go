@@ -10,6 +10,8 @@ func TestAPastedChecksumIsRead(t *testing.T) {
 	short, long := strings.Repeat("ab", 32), strings.Repeat("cd", 64)
 	for text, want := range map[string]string{
 		short + "  app:1.tar.gz":             "sha256:" + short,
+		short + "\tapp.zip":                  "sha256:" + short,
+		"sha256=" + short:                    "sha256:" + short,
 		short + " *app.zip":                  "sha256:" + short,
 		"sha256:" + short + "  -":            "sha256:" + short,
 		"sha256: " + short:                   "sha256:" + short,

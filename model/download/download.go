@@ -118,7 +118,8 @@ var taggedLine = model.Pattern(`^SHA(?:2-)?(256|512) ?\(.*\) ?= (\S+)$`)
 // or sha512sum prints. Its error carries a suggestion.
 func ParseChecksum(text string) (Checksum, error) {
 	text = taggedLine().ReplaceAllString(strings.TrimSpace(text), "sha$1:$2")
-	text, _, _ = strings.Cut(strings.Replace(text, ": ", ":", 1), " ") // the name of the file follows
+	text = strings.NewReplacer(": ", ":", "=", ":", "\t", " ").Replace(text) // pip writes sha256=HEX
+	text, _, _ = strings.Cut(text, " ")                                      // the name of the file follows
 	algorithm, digits, ok := strings.Cut(text, ":")
 	switch weak := map[int]string{32: "MD5", 40: "SHA-1"}[len(text)]; {
 	case strings.Contains(text, "://"):

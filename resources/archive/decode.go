@@ -44,6 +44,7 @@ func (a *archive) decodePaths(b *model.Body) {
 		b.RefuseDirectoryName("path", b.Values["path"])
 	case filepath.IsAbs(b.Name):
 		a.path = filepath.Clean(b.Name)
+		b.RefuseDirectoryName("", model.Value{Pos: b.Pos, Text: b.Name})
 	}
 	if b.Has("extract_parent") {
 		a.extract = resolvePath(b, "extract_parent", b.Values["extract_parent"])
