@@ -48,11 +48,9 @@ func mendBlock(lines []string) (length int) {
 		parent = strings.LastIndexByte(lines[0][:parent], '-')
 	}
 	body := lines[1:]
-	depth, isGiven := 0, false
+	depth, isGiven := firstIndent(body), false
 	if n, err := strconv.Atoi(strings.Trim(indicators, "+-")); err == nil {
 		depth, isGiven = parent+n, true
-	} else {
-		depth = firstIndent(body)
 	}
 	if depth <= parent {
 		return 0
