@@ -83,7 +83,7 @@ func (e *Env) declare(f Frame, key, under *yaml.Node, v *variable) {
 		v.fallback = under
 	}
 	if v.fallback != nil && parse.IsNull(v.fallback) {
-		v.fallback = nil
+		v.fallback, v.isNull = nil, true
 	}
 	if v.secret && v.fallback != nil {
 		e.hideDefault(outside.Plain(v.fallback))

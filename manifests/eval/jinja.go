@@ -55,7 +55,10 @@ func (j *jinjaValues) Variable(name string) (any, bool) {
 		return nil, !j.env.partial // a file that could not be read may declare it
 	}
 	result, more, ok := j.env.evaluateVariable(v)
-	if j.found.Add(more); result == nil || !ok {
+	if j.found.Add(more); result == nil && v.isNull {
+		return templates.Null{}, ok
+	}
+	if result == nil || !ok {
 		return nil, ok
 	}
 	part := value.Part{Text: "${var." + name + "}", Expr: &value.Expr{Root: "var", Path: []string{name}}}

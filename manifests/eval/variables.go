@@ -56,6 +56,7 @@ type declaration struct {
 	enum     *yaml.Node
 	secret   bool
 	required bool
+	isNull   bool // its default is written as null
 }
 
 // given is the value of a variable from outside.

@@ -62,7 +62,7 @@ func (f *File) Render(c Context) (text string, failure *Error) {
 		case nil:
 		case *py.Error:
 			failure = &Error{Pos: r.file.position(r.at), Advice: advise(p), IsSyntax: u == nil}
-			if missing := p.Undefined; missing != nil && missing.Of == nil && !missing.Lenient {
+			if missing := p.Undefined; missing != nil && missing.Of == nil && !missing.Lenient && missing.Hint == "" {
 				failure.Undefined = py.Text(missing.Name)
 			}
 		default:
@@ -158,6 +158,8 @@ func advise(err *py.Error) model.Advice {
 	switch {
 	case u == nil:
 		return model.Advice{Message: err.Message, Suggestion: err.Suggestion}
+	case u.Hint != "":
+		return model.Advice{Message: u.Hint}
 	case u.Lenient:
 		return model.Advice{Message: "an if without else has no value here", Suggestion: "add else"}
 	case u.Of == nil:

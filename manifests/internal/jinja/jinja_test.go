@@ -76,6 +76,7 @@ func TestAMistakeHasItsPlaceAndCause(t *testing.T) {
 		{"{% for p in ports if 1 / (p - 80) %}\n{{ p }}\n{% endfor %}", "t.j2:1:1", "division by zero", false},
 		{"{% macro m() %}\n{{ n }}{% endmacro %}\n{{ m() ~ ports[5] }}", "t.j2:3:1", "a list has no item 5", false},
 		{"\n{% include 'part.j2' without context %}", "part.j2:1:6", `"n" is undefined`, false},
+		{"{{ zero or undef(hint='set zero') }}", "t.j2:1:1", "set zero", false},
 		{"{{ n | dirname }}", "t.j2:1:1", "dirname: want a string, got an integer", false},
 		{"{{ 'a' * 10 ** 12 }}", "t.j2:1:1", "the result is larger than 256 MB", false},
 		{"{{ range(10 ** 5) | join('a' * 10 ** 6) }}", "t.j2:1:1", "join: the result is larger than 256 MB", false},

@@ -190,7 +190,7 @@ func (r *rendering) lookup(name string) py.Value {
 	}
 	switch {
 	case name == "var":
-		return &py.Object{What: "var", Get: func(name string) py.Value { return r.take(r.Values.Variable(name)) }}
+		return &py.Object{What: "the set of variables", Get: func(name string) py.Value { return r.take(r.Values.Variable(name)) }}
 	case name == "ansible_managed":
 		return py.Str("Managed by settle")
 	case facts.IsLacking(name):

@@ -76,6 +76,9 @@ func (s *Spellings) Note(file *parse.File, n *yaml.Node) {
 	}
 }
 
+// Null is the value of a variable whose default is written as null.
+type Null struct{}
+
 // converter turns values of a manifest into those of a template.
 type converter struct {
 	spellings *Spellings // nil takes every string as it is
@@ -102,7 +105,7 @@ func (c converter) convert(v any) py.Value {
 		return py.Bool(v)
 	case value.Word:
 		return py.Bool(v.Bool())
-	case nil:
+	case nil, Null:
 		return py.None{}
 	}
 	text, _ := value.Text(v)

@@ -90,7 +90,9 @@ func Function(name string) py.Value {
 	case "joiner":
 		call = makeJoiner
 	case "undef":
-		call = func(py.Args) py.Value { return &py.Undefined{Name: py.Str("undef()")} }
+		call = func(a py.Args) py.Value {
+			return &py.Undefined{Name: py.Str("undef()"), Hint: a.Bind("hint").Str(0, "the value of undef() is used")}
+		}
 	case "lookup", "query", "q":
 		call = refuse(name, `give the value under with, such as {home: "${env.HOME}"}; read a file with {% include "FILE" %}, and secrets with vars_from`)
 	case "now", "lipsum":

@@ -54,8 +54,9 @@ type List struct {
 // filters accept it.
 type Undefined struct {
 	Name    Value
-	Of      Value // that lacks the name; nil for a variable
-	Lenient bool  // the result of an if without else: it is false and prints as nothing
+	Of      Value  // that lacks the name; nil for a variable
+	Hint    string // the message of undef()
+	Lenient bool   // the result of an if without else: it is false and prints as nothing
 }
 
 // Func is a function, a method or a macro.
