@@ -112,7 +112,7 @@ func describeDoubt(t *Task, d *model.Decision, reason string) string {
 		return fmt.Sprintf("will be kept (%s), unless %s changes that", d.Keep, t.Upstream)
 	case d.Hedged:
 		return reason
-	case len(d.Read) > 0 && (len(d.Guards) > 0 || kind == "" || d.Act && d.Action == model.NoAction):
+	case len(d.Read) > 0 && (len(d.Guards) > 0 || kind == "" || t.Resource.Spec.About().MayChange || d.Act && d.Action == model.NoAction):
 		return fmt.Sprintf("depends on %s after %s runs", d.Read[len(d.Read)-1], t.Upstream)
 	case !d.Act:
 		return "stays as it is, unless " + t.Upstream + " changes it"

@@ -203,6 +203,9 @@ func (p *Run) listAll() *owners {
 
 // Watch returns an act that answers Ask.Owner, and records what resources create.
 func (p *Run) Watch(act engine.Act) engine.Act {
+	if !slices.ContainsFunc(p.Manifest.Resources, func(r model.Resource) bool { return len(r.Objects) > 0 || r.Removal }) {
+		return act // commands alone: two more calls for each would cost 1 % of a converged run
+	}
 	if p.Journal != nil {
 		act = (&ledger{journal: p.Journal, walked: p.Manifest, sum: p.Sum, redact: p.Redact, initial: p.Creations}).watch(act)
 	}

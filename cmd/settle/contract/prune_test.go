@@ -21,7 +21,7 @@ import (
 
 var sequences = flag.Int("sequences", 200, "how many random sequences of manifests are applied")
 
-// foreignFiles makes the files that no manifest declares, and the source of the tree.
+// foreignFiles makes the files that no manifest creates, and the source of the tree.
 const foreignFiles = `mkdir -p root/etc/empty source/sub; echo a >root/foreign; echo b >root/etc/foreign
 echo c >source/c; echo d >source/sub/d; : >loaded`
 
@@ -81,6 +81,11 @@ func randomManifest(random *rand.Rand) string {
 		name := []string{e[0], fmt.Sprint("number ", i)}[random.IntN(2)]
 		properties := strings.Replace(e[1], "TEXT", fmt.Sprint("text", random.IntN(2)), 1)
 		text += fmt.Sprintf("  - %s: {path: root/%s, %s, parents: true, notify: exec#reload}\n", name, e[0], properties)
+	}
+	for _, edit := range []string{"line: [setting: {path: root/etc/foreign, line: TEXT", "block: [section: {path: root/foreign, content: TEXT"} {
+		if random.IntN(2) == 0 {
+			text += "- " + strings.Replace(edit, "TEXT", fmt.Sprint("text", random.IntN(2)), 1) + ", notify: exec#reload}]\n"
+		}
 	}
 	return text
 }
@@ -149,7 +154,9 @@ func (p *place) checkLoaded() {
 	var want []string
 	for path, entry := range p.listRoot() {
 		if mode, content, _ := strings.Cut(entry, " "); mode[0] == '-' {
-			want = append(want, path+":"+content)
+			for line := range strings.Lines(content) {
+				want = append(want, path+":"+line)
+			}
 		}
 	}
 	loaded, err := os.ReadFile(filepath.Join(p.dir, "loaded"))

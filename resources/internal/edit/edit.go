@@ -174,7 +174,7 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 	case r.Kind == textedit.Skipped:
 		return model.Decision{Reason: "no line matches"}, nil
 	case !r.Changed():
-		return model.Decision{Reason: "as declared"}, nil
+		return f.Unchanged("as declared"), nil
 	}
 	d := describe(p.ref.Type, f, r)
 	hidden := p.sensitive || strings.Contains(ask.LastState, hadSecret) && !p.holdsSecret()

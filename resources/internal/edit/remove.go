@@ -105,7 +105,7 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 		return model.Decision{Keep: err.Error()}, nil //nolint:nilerr // the text is not as settle left it
 	}
 	if !result.Changed() {
-		return model.Decision{}, nil
+		return f.Unchanged(""), nil
 	}
 	r.isDeclared = ask.Owner == nil || ask.Owner(model.PathObject(r.path)) != ""
 	d, hidden := describe(r.noun, f, result), strings.Contains(r.marks, hadSecret)

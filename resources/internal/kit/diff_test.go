@@ -112,7 +112,7 @@ func TestPatchAppliesADiff(t *testing.T) {
 	}
 }
 
-func Fuzzunified(f *testing.F) {
+func FuzzUnified(f *testing.F) {
 	f.Add("a\nb\n", "a\nc")
 	f.Add("\x00", "\xff\xfe")
 	f.Fuzz(func(t *testing.T, before, after string) {

@@ -38,6 +38,18 @@ func (f File) Leave(text string) model.Outcome {
 	return model.Outcome{Object: model.PathObject(f.Path), Content: func() (string, error) { return text, nil }}
 }
 
+// Unchanged returns the decision for a file whose content stays. It acts when a killed run has
+// left a temporary file, which Writer.Edit removes.
+func (f File) Unchanged(reason string) model.Decision {
+	if f.State.Remains == "" || !f.Exists {
+		return model.Decision{Reason: reason}
+	}
+	return model.Decision{
+		Act: true, Action: model.ActionChange, Reason: "a killed run left " + f.State.Remains, Leaves: []model.Outcome{f.Leave(f.Text)},
+		Causes: []model.Cause{{Kind: model.CauseUnfinished, Object: model.PathObject(f.Path)}},
+	}
+}
+
 // ReadFile returns the file at a path as the earlier resources of a plan will leave it. ahead is
 // nil for the file as it is. It follows links, except those of other users.
 func (e *Env) ReadFile(ahead *model.Foresight, path string) (File, error) {
@@ -52,7 +64,7 @@ func (e *Env) ReadFile(ahead *model.Foresight, path string) (File, error) {
 	case foreseen && outcome.Directory:
 		return f, fmt.Errorf("read %s: it will be a directory", path)
 	case foreseen && outcome.Content != nil:
-		f.Exists = true
+		f.Exists, f.State.Remains = true, ""
 		f.Text, err = outcome.Content()
 		return f, err
 	case err != nil:

@@ -61,6 +61,10 @@ func (w Writer) Edit(ctx context.Context, path string, effect *model.Effect, edi
 			return err
 		}
 		text, err := edit(f)
+		if err == nil && text == f.Text && f.State.Remains != "" {
+			err = w.Disk.Sweep(f.place())
+			effect.Began = effect.Began || err == nil
+		}
 		if err != nil || text == f.Text {
 			effect.Unchanged = err == nil && !effect.Began
 			return err
