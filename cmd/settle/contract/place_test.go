@@ -33,15 +33,29 @@ func newPlace(t *testing.T, c contractCase) *place {
 		p.machine = machine.StartWithSettle(t)
 		p.dir, p.outside, p.program = "/share", p.machine.Share, "/share/settle"
 	} else {
-		p.dir = t.TempDir()
+		p.dir = makeDir(t)
 		p.outside = p.dir
-		if err := errors.Join(os.Chmod(p.dir, 0o755), os.Chmod(filepath.Dir(p.dir), 0o755)); err != nil { // for nobody
-			t.Fatal(err)
-		}
 	}
 	p.write("settle.yaml", "name: contract\nresources:\n"+c.Resources)
 	p.script(c.Setup)
 	return p
+}
+
+// makeDir returns a directory that other users can read. It is in memory where that is possible:
+// syncs to a disk would take most of the time of a case.
+func makeDir(t *testing.T) string {
+	t.Helper()
+	dir, err := os.MkdirTemp("/dev/shm", "settle-contract") //nolint:usetesting // t.TempDir takes no place
+	if err == nil {
+		t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	} else {
+		dir = t.TempDir()
+		err = os.Chmod(filepath.Dir(dir), 0o755)
+	}
+	if err := errors.Join(err, os.Chmod(dir, 0o755)); err != nil {
+		t.Fatal(err)
+	}
+	return dir
 }
 
 func (p *place) expand(text string) string { return strings.ReplaceAll(text, "@DIR@", p.dir) }
