@@ -106,6 +106,9 @@ func TestWrongExpressions(t *testing.T) {
 		`${var.workers + "x"}`:        {`"+" does not go with an integer and a text`, true},
 		`${join(var.users, "")}`:      {"join cannot join a map", true},
 		`${int(upper(var.password))}`: {"the cause is hidden", true},
+		`${len(var.password) / 0}`:    {"the result is not a number", true},
+		`${var.my-name ? 1 : 2}`:      {"want true or false before ?, got a text", true},
+		`${count(var.users, .root)}`:  {"write ?? false after a key", true},
 	} {
 		if _, problems, _ := loadContent(text, ""); len(problems) != 1 || !strings.Contains(problems.Error(), c.want) {
 			t.Errorf("%s: got %v, want %q", text, problems, c.want)
@@ -133,6 +136,14 @@ func TestResultsOfSecretsAreSecret(t *testing.T) {
 		if !slices.Equal(got, want) {
 			t.Errorf("%s: the secrets are %q, want %q", text, got, want)
 		}
+	}
+}
+
+func TestWrongConditionShowsNoPartOfASecret(t *testing.T) {
+	t.Parallel()
+	_, problems, _ := loadContent("x", `when: int(split(var.password, "n")[1]) > 1`)
+	if got := problems.Error(); !strings.Contains(got, "the cause is hidden") || strings.Contains(got, "ter22") {
+		t.Errorf("got %s", got)
 	}
 }
 

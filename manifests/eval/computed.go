@@ -89,19 +89,35 @@ func (e *Env) compileCode(f Frame, n *yaml.Node, x *value.Expr, self map[string]
 // runCode evaluates code, and makes secrets of the results that come from one.
 func (e *Env) runCode(c *condition.Condition, code string) (any, error) {
 	result, err := c.ValueOf(c.Inputs())
-	masked, hasSecret := e.hidden.Mask(c.Inputs(), e.hidden.list(e.secrets.Values()))
-	if !hasSecret {
-		return result, err
-	}
-	if wrong, ok := errors.AsType[*condition.Error](err); ok && !wrong.NoValue { // its message may quote a part of the secret
-		return nil, &condition.Error{OfValues: true, Advice: model.Advice{Message: "it cannot be computed", Suggestion: "the cause is hidden, because it uses a secret"}}
-	}
 	if err != nil {
-		return nil, err
+		return nil, e.hideCause(c, err)
+	}
+	masked, hasSecret := e.maskSecrets(c)
+	if !hasSecret {
+		return result, nil
 	}
 	other, _ := c.ValueOf(masked) // without one, all of the result is secret
 	for _, text := range derived.Secrets(result, other, code, masked) {
 		e.secrets.Add(text)
 	}
 	return result, nil
+}
+
+// maskSecrets returns the inputs of code with other values in place of the secrets, and whether there are any.
+func (e *Env) maskSecrets(c *condition.Condition) (map[string]any, bool) {
+	return e.hidden.Mask(c.Inputs(), e.hidden.list(e.secrets.Values()))
+}
+
+// hideCause replaces an error of running code if its message depends on a secret: it may quote a part of one.
+func (e *Env) hideCause(c *condition.Condition, err error) error {
+	wrong, ok := errors.AsType[*condition.Error](err)
+	masked, hasSecret := e.maskSecrets(c)
+	if !ok || !hasSecret || wrong.NoValue || !wrong.OfValues {
+		return err
+	}
+	_, otherErr := c.ValueOf(masked)
+	if other, ok := errors.AsType[*condition.Error](otherErr); ok && other.Advice == wrong.Advice {
+		return err
+	}
+	return &condition.Error{Line: wrong.Line, Column: wrong.Column, OfValues: true, Advice: model.Advice{Message: "it cannot be computed", Suggestion: "the cause is hidden, because it uses a secret"}}
 }

@@ -235,7 +235,9 @@ func (e *Env) answer(f Frame, v model.Value, each map[string]any) (a answer) {
 	}
 	if err == nil {
 		a.used, a.warnings = c.used, c.Warnings()
-		a.holds, err = c.Holds()
+		if a.holds, err = c.Holds(); err != nil {
+			err = e.hideCause(c.Condition, err)
+		}
 	}
 	if err != nil {
 		_ = errors.As(err, &a.wrong) // it always is one
