@@ -204,7 +204,7 @@ func (l *loadedManifest) makeRedactor(m *model.Manifest, environ []string) []mod
 		warnings = append(warnings, l.newWarning("a secret is in the name of this manifest, which is shown as it stands", "give it a name without the secret"))
 	}
 	if len(short) > 0 {
-		warnings = append(warnings, l.newWarning(model.CountNoun(len(short), "value")+" of secrets too short to hide: fewer than four characters", ""))
+		warnings = append(warnings, l.newWarning(model.CountNoun(len(short), "value")+" of secrets too short to hide: fewer than four characters", "use a longer secret, and keep other values out of secrets and encrypted files"))
 	}
 	return warnings
 }

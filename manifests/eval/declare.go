@@ -156,7 +156,7 @@ func (e *Env) giveAll(in outside.Inputs) (unread bool) {
 		e.giveEnvironment(in.Environ)
 	}
 	for _, file := range in.VarFiles {
-		unread = !e.giveFile(file, file.Path, in) || unread
+		unread = !e.giveFile(file, file.Path, false, in) || unread
 	}
 	for _, g := range in.Vars {
 		pos := model.Pos{File: "--var"}

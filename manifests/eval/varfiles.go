@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"gopkg.in/yaml.v3"
+
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
@@ -40,7 +42,7 @@ func (e *Env) giveVarsFrom(files []Source, in outside.Inputs) bool {
 		}
 		for _, path := range paths.Each() {
 			file, abs, ok := e.readVarsFrom(f, s.Dir, path)
-			all = ok && e.giveFile(file, abs, in) && all
+			all = ok && e.giveFile(file, abs, true, in) && all
 		}
 	}
 	return all
@@ -72,8 +74,9 @@ func (e *Env) readVarsFrom(f Frame, dir string, path model.Value) (file outside.
 	return file, abs, false
 }
 
-// giveFile gives the values of a file to their variables. It returns false when the file cannot be read.
-func (e *Env) giveFile(file outside.File, abs string, in outside.Inputs) bool {
+// giveFile gives the values of a file to their variables. isNamed says that the manifest names it.
+// It returns false when the file cannot be read.
+func (e *Env) giveFile(file outside.File, abs string, isNamed bool, in outside.Inputs) bool {
 	f, ok := e.parseValues(file, abs)
 	for key, n := range f.Pairs() {
 		v := e.findDeclared(key.Value, f.Pos(key), in)
@@ -83,12 +86,33 @@ func (e *Env) giveFile(file outside.File, abs string, in outside.Inputs) bool {
 		v.secret = v.secret || isSecretFile(file)
 		if data, ok := outside.ReadData(f.File, n, e.sink); ok {
 			e.jinja.Note(f.File, n)
+			if isNamed && !isSecretFile(file) {
+				e.noteUnevaluated(f.File, n)
+			}
 			e.give(v, given{data, f.Path, f.Pos(n)})
 		} else {
 			v.wrong = true
 		}
 	}
 	return ok
+}
+
+// reference matches the beginning of an expression, ours or Jinja's, up to the name of a variable.
+var reference = model.Pattern(`(?:\$\{var\.|\{\{ *)([\w-]+)`)
+
+// noteUnevaluated notes the strings in a file of values that refer to a variable, as the defaults of
+// an Ansible role do.
+func (e *Env) noteUnevaluated(file *parse.File, n *yaml.Node) {
+	for _, child := range n.Content {
+		e.noteUnevaluated(file, child)
+	}
+	for _, m := range reference().FindAllStringSubmatch(n.Value, -1) {
+		if e.vars.byName[m[1]] != nil {
+			e.sink.Note(newFrame(file, "vars_from").Problem(file.Pos(n), "the value of "+m[1]+" is not inserted: a file of values has no expressions",
+				"write the value under vars or overrides, with ${var."+m[1]+"}"))
+			return
+		}
+	}
 }
 
 func isSecretFile(file outside.File) bool {
