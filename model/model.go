@@ -278,6 +278,7 @@ type Decision struct {
 	LastState string        // of a resource that need not act: as Effect.LastState; "" keeps the former one
 
 	Causes []Cause   // the reason as data; DescribeCauses words them when Reason is ""
+	Notes  []string  // like Warnings, about something that may be meant: --strict lets them pass
 	Leaves []Outcome // what acting will leave; with none, all that the resource owns counts as unknown
 	Traces []Trace   // what acting will create or change; they are recorded before Run
 	Keep   string    // of a step of Type.Remove: why the object has to stay

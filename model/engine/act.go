@@ -71,7 +71,7 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 	if d.Diff != "" {
 		o.Change.DiffSum = fmt.Sprintf("%x", sha256.Sum256([]byte(d.Diff)))
 	}
-	o.Guards = append(o.Guards, d.Guards...)
+	o.Guards, o.Notes = append(o.Guards, d.Guards...), d.Notes
 	for _, note := range d.Warnings {
 		o.Warn(note)
 	}

@@ -63,7 +63,7 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 	}
 	d.Act, d.Action, d.Reason = true, s.action, s.reason()
 	d.Warnings, d.Obstacles, d.Diff = s.warnings, s.obstacles, s.losses.diff()+s.diff.String()
-	d.Causes, d.Leaves = append(s.causes.found, s.initial...), s.leaves
+	d.Causes, d.Leaves, d.Notes = append(s.causes.found, s.initial...), s.leaves, s.notes
 	return d, disk.FindMountPoint(d.Obstacles)
 }
 
@@ -86,6 +86,7 @@ type summary struct {
 	action    model.Action // of all differing paths together
 	texts     []string
 	warnings  []string
+	notes     []string
 	obstacles []error
 	initial   []model.Cause // the attributes of a new entry
 	leaves    []model.Outcome
@@ -122,7 +123,7 @@ func (f *file) summarize(s *summary, c *comparison) error {
 		s.obstacles = f.obstacles(c)
 	}
 	if s.count == 1 && c.action() == model.ActionCreate {
-		s.initial = f.attributes(cmp.Or(c.mode, c.defaultMode))
+		s.initial, s.notes = f.attributes(cmp.Or(c.mode, c.defaultMode)), f.noteExposure(c)
 	}
 	if !f.recurse {
 		s.leaves = []model.Outcome{f.outcome(c)}

@@ -1,0 +1,36 @@
+package file
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"strings"
+	"sync"
+
+	"github.com/settle-cm/settle/model/disk"
+)
+
+// noteExposure returns a note when a new file has a secret and everyone may read it.
+func (f *file) noteExposure(c *comparison) []string {
+	const readByOthers = 0o004
+	if c.kind != disk.Regular || !f.declaresSecret() {
+		return nil
+	}
+	mode := cmp.Or(c.mode, c.defaultMode)
+	if mode == nil {
+		mode = new(0o666 &^ umask())
+	}
+	if *mode&readByOthers == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf(`its content has a secret, and mode %04o lets everyone read the new file; set mode: "0600"`, *mode)}
+}
+
+// umask returns that of this process. The system call cannot read it without changing it for all threads.
+var umask = sync.OnceValue(func() uint32 {
+	mask := uint32(0o022)
+	status, _ := os.ReadFile("/proc/self/status") // without it, the usual mask is assumed
+	_, rest, _ := strings.Cut(string(status), "\nUmask:")
+	_, _ = fmt.Sscanf(rest, "%o", &mask)
+	return mask
+})
