@@ -28,7 +28,7 @@ func TestRunNow(t *testing.T) {
 			strings.Contains(out, "web2: web@1: nothing to do\n") && strings.Contains(out, "web3: silent: no report for two intervals\n") &&
 			strings.Contains(out, "3 machines: 2 done, 0 failed, 1 silent or not done\n")
 	})
-	if got := w.ok("machines", "web1"); !strings.HasPrefix(got, "web1   web@1   ok      ") {
+	if got := w.ok("machines", "web1"); !strings.HasPrefix(got, "web1   web@1   ok   ") { // that round is noted as drift
 		t.Errorf("a plan has changed the status\n%s", got)
 	}
 	// A run that has just ended is not repeated, so this may take a moment.
