@@ -32,7 +32,7 @@ func packageManagers(env *kit.Env) pkg.Options {
 				Hold: a.Hold, LockHolder: a.LockHolder, IsLocked: a.IsLocked,
 				Index: pkg.Index{Sources: []string{"/etc/apt/sources.list", "/etc/apt/sources.list.d"}, ChangedSources: a.ChangedSources, Suites: true},
 				Files: pkg.Files{Suffix: ".deb", Inspect: a.Inspect, JoinName: apt.JoinName},
-				Marks: pkg.Marks{Automatic: a.Automatic, MarksStamp: a.MarksStamp, MarkManual: a.MarkManual},
+				Marks: pkg.Marks{HoldKeepsOut: true, Automatic: a.Automatic, MarksStamp: a.MarksStamp, MarkManual: a.MarkManual},
 			},
 			"dnf": {
 				Name: "dnf", Own: "rpm", HoldWith: "dnf versionlock add", UnholdWith: "dnf versionlock delete",

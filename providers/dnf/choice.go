@@ -26,7 +26,10 @@ func (m Manager) Offers(ctx context.Context, names []string) (map[string]package
 	if err != nil {
 		return nil, err
 	}
-	native, err := m.Query(ctx, "rpm", "--eval", "%{_target_cpu}")
+	native, err := m.Query(ctx, "rpm", "-q", "--qf", "%{ARCH}", "rpm")
+	if err != nil { // rpm itself came from another package manager
+		native, err = m.Query(ctx, "rpm", "--eval", "%{_target_cpu}")
+	}
 	if err != nil {
 		return nil, err
 	}

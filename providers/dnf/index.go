@@ -53,11 +53,14 @@ func (m Manager) Update(ctx context.Context, _ packages.Request, stage model.Sta
 	if err := record.Begin(m.IndexTime(), all, changed); err != nil {
 		return model.Exit{}, err
 	}
-	exit, err := m.change(ctx, stage, "dnf", "-q", "-y", "--setopt=exit_on_lock=True", "--refresh", "makecache")
+	exit, err := m.change(ctx, stage, "dnf", "-y", "--setopt=exit_on_lock=True", "--refresh", "makecache")
 	unread := slices.DeleteFunc(changed, isRead)
 	switch {
-	case err == nil: // also when it has skipped a repository with skip_if_unavailable
+	case err == nil && len(unread) > 0 && skipped().MatchString(exit.Output):
+		exit.Warnings = append(exit.Warnings, "dnf could not read a repository of "+unread[0].Path+", and goes on without it (skip_if_unavailable)")
 		return exit, record.Succeed(all, unread)
+	case err == nil: // a repository without an index is disabled in another file
+		return exit, record.Succeed(all, nil)
 	case ctx.Err() != nil || m.IsLocked(err):
 		return exit, err
 	}
@@ -96,6 +99,7 @@ func parseEnabled(text string) []string {
 }
 
 var (
+	skipped  = model.Pattern(`(?m)^(Ignoring repositories|>>> )`)
 	variable = model.Pattern(`\$\{?\w+\}?`)
 	disabled = model.Pattern(`(?i)^enabled\s*=\s*(0|no|false|off)$`)
 )

@@ -18,7 +18,7 @@ const (
 // architectures are those that may stand behind a name: glibc.i686. A name may
 // hold dots itself (python3.11).
 var architectures = []string{
-	"noarch", "x86_64", "i386", "i486", "i586", "i686", "aarch64", "armv7hl", "ppc64le", "s390x", "riscv64",
+	"noarch", "x86_64", "i386", "i486", "i586", "i686", "aarch64", "armv7hl", "ppc64le", "s390x", "riscv64", "x86_64_v2", "loongarch64",
 }
 
 // SplitName splits a name as dnf takes it into the package and its architecture,

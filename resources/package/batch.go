@@ -148,6 +148,18 @@ func (b *batch) partOf(r *resource, m Manager) []packages.Change {
 	})
 }
 
+// listParts returns the steps of each member. The batch may be nil.
+func (b *batch) listParts(m Manager) map[model.Ref][]string {
+	if b == nil {
+		return nil
+	}
+	parts := map[model.Ref][]string{}
+	for _, r := range b.members {
+		parts[r.ref] = listSteps(b.partOf(r, m))
+	}
+	return parts
+}
+
 // describe returns the addition to the reason of a member.
 func (b *batch) describe(r *resource) string {
 	if r != b.members[0] {

@@ -26,15 +26,29 @@ func (r *resource) bind(ctx context.Context, db *database, mem *memory, file str
 	if r.source == nil {
 		return &bound, nil
 	}
-	m := db.manager
+	return r.bindSource(ctx, db, mem, file)
+}
+
+// bindSource is bind for a resource with a source.
+func (r *resource) bindSource(ctx context.Context, db *database, mem *memory, file string) (*resource, error) {
+	bound, m := *r, db.manager
+	bound.targets = slices.Clone(r.targets)
 	p, err := r.source.identify(ctx, m, file, mem.Source)
-	if bound.targets = nil; err != nil || p.Name == "" {
+	if err != nil {
 		return &bound, err
 	}
+	table, err := db.read(ctx, unknown)
+	if p.Name == "" { // a declared package that is missing is due, whatever version the source has
+		bound.targets = slices.DeleteFunc(bound.targets, func(t target) bool { return best(m, find(m, table, t.name), "").State >= packages.Broken })
+		for i := range bound.targets {
+			bound.targets[i].isFile = true
+		}
+		return &bound, err
+	}
+	r.machine.inSources.Store(p.Name, r.ref)
 	if p.Checksum != "" {
 		mem.Source = p
 	}
-	table, err := db.read(ctx, unknown)
 	t := target{name: p.Name, version: p.Version, isFile: true, file: file}
 	if foreign(m, table, p.Arch) != "" && len(table[m.Own]) > 0 {
 		t.name = m.JoinName(p.Name, p.Arch)

@@ -2,16 +2,12 @@ package pkg
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/packages"
 )
-
-var errNotRoot = model.NotPermitted(errors.New("changing packages needs root"))
 
 // checking is one Check of a resource.
 type checking struct {
@@ -33,6 +29,12 @@ func (r *resource) Check(ctx context.Context, ask model.Ask) (model.Decision, er
 	if err != nil {
 		return model.Decision{}, err
 	}
+	// In the middle of another resource's transaction it would find locks and half-installed packages.
+	release, err := r.machine.takeTurn(ctx)
+	if err != nil {
+		return model.Decision{}, err
+	}
+	defer release()
 	c := &checking{db: db, m: db.manager, ask: ask, mem: parseMemory(ask.LastState), d: model.Decision{Read: []string{"package"}}}
 	if c.r, err = r.bind(ctx, db, &c.mem, r.sourcePath()); err == nil {
 		err = c.decide(ctx)
@@ -48,13 +50,6 @@ func (r *resource) Check(ctx context.Context, ask model.Ask) (model.Decision, er
 
 // decide fills the decision.
 func (c *checking) decide(ctx context.Context) error {
-	if c.m.QueriesLock { // so that the lock which it may find is not that of this run
-		release, err := c.r.machine.takeTurn(ctx)
-		if err != nil {
-			return err
-		}
-		defer release()
-	}
 	v, err := c.look(ctx)
 	if err != nil {
 		return err
@@ -65,9 +60,13 @@ func (c *checking) decide(ctx context.Context) error {
 	}
 	// A stale index alone may turn out to know nothing newer, so the plan cannot promise a change.
 	d := &c.d
-	d.Act, d.MayChange, d.Action = true, len(v.needs) == 0, c.r.action(v.needs)
-	d.Causes, d.Traces = listCauses(v.needs), c.r.listTraces(c.m, v.needs)
-	_, isServed := c.r.machine.doneBy.Load(c.r.ref)
+	done, isServed := c.r.machine.findServed(c.r.ref)
+	d.MayChange = len(v.needs) == 0
+	if len(done.needs) > 0 {
+		c.describe(done.needs)
+	} else {
+		c.describe(v.needs)
+	}
 	d.Optional = d.MayChange && v.index.stale != olderThanSet && !isServed
 	t, together, err := c.foresee(ctx, &v)
 	d.Reason = joinReasons(reasons(v.needs), together, v.blind)
@@ -77,12 +76,17 @@ func (c *checking) decide(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.Hedged, d.Diff = v.index.stale == sourcesChanged, diff(listSteps(t.changes))
+	d.Hedged, d.Diff = v.index.stale == sourcesChanged, diff(append(slices.Clone(done.steps), listSteps(t.changes)...))
 	// A saved plan is not bound to the answers of an index that settle updates of its own accord.
-	if !c.db.announce(v.index.stale == sourcesChanged || v.index.stale == olderThanADay) {
+	if c.r.removes() || !c.db.announce(v.index.stale == sourcesChanged || v.index.stale == olderThanADay) {
 		d.Shared.Steps = listSteps(t.changes)
 	}
 	return nil
+}
+
+// describe makes the resource act for these needs.
+func (c *checking) describe(needs []need) {
+	c.d.Act, c.d.Action, c.d.Causes, c.d.Traces = true, c.r.action(needs), listCauses(needs), c.r.listTraces(c.m, needs)
 }
 
 // look returns the view of the resource. While another package manager blocks the queries, it
@@ -142,8 +146,8 @@ func (c *checking) decideSatisfied(ctx context.Context, v view) {
 	d := &c.d
 	d.Reason, d.Foreseen = c.r.stableReason(c.m, v.table), c.r.source == nil && !c.r.followsIndex(c.m, v.table)
 	if done, ok := c.r.machine.findServed(c.r.ref); ok { // Run reports the change, so that subscribers are refreshed
-		d.Act, d.Shared, d.Action, d.Diff = true, &model.SharedWork{}, c.r.action(done.needs), diff(done.steps)
-		d.Causes, d.Traces = listCauses(done.needs), c.r.listTraces(c.m, done.needs)
+		d.Shared, d.Diff = &model.SharedWork{}, diff(done.steps)
+		c.describe(done.needs)
 		return
 	}
 	if c.describeBlocker(nil) != "" {
@@ -181,7 +185,7 @@ func (c *checking) foresee(ctx context.Context, v *view) (t transaction, togethe
 	if err != nil && c.m.IsLocked(err) {
 		t, v.blind, err = transaction{}, "another package manager runs", nil
 	}
-	if err != nil && v.index.stale != current && ctx.Err() == nil { // a newer index may have a solution
+	if err != nil && t.changes == nil && v.index.stale != current && ctx.Err() == nil { // a newer index may have a solution
 		t, v.unknown, err = transaction{}, err, nil
 	}
 	c.d.Shared.For = c.r.listServed(c.m, *v, t)
@@ -200,21 +204,6 @@ func (r *resource) action(needs []need) model.Action {
 	return model.ActionCreate
 }
 
-// listTraces returns the packages that a resource installs or removes. Their proof is the name
-// of the package manager.
-func (r *resource) listTraces(m Manager, needs []need) (traces []model.Trace) {
-	for _, n := range needs {
-		trace := model.Trace{Object: model.PackageObject(n.name), How: model.TraceCreated, Proof: m.Name}
-		if n.remove {
-			trace.How = model.TraceGone
-		}
-		if (n.remove || n.install && n.installed == "") && r.machine.findDeclaration(n.name) != nil {
-			traces = append(traces, trace)
-		}
-	}
-	return traces
-}
-
 // joinReasons joins the parts that are not empty.
 func joinReasons(parts ...string) string {
 	var all []string
@@ -224,22 +213,4 @@ func joinReasons(parts ...string) string {
 		}
 	}
 	return strings.Join(all, "; ")
-}
-
-// stableReason names the first package and its version.
-func (r *resource) stableReason(m Manager, table packages.Table) string {
-	if len(r.targets) == 0 {
-		return ""
-	}
-	first := r.targets[0].name
-	text := first + " is not installed"
-	for _, p := range find(m, table, first) {
-		if p.State == packages.Installed {
-			text = first + " " + p.Version
-		}
-	}
-	if n := len(r.targets) - 1; n > 0 {
-		text = fmt.Sprintf("%s, and %d more", text, n)
-	}
-	return text
 }

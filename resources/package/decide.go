@@ -151,6 +151,9 @@ func (r *resource) decideHold(m Manager, n *need, current packages.Package) erro
 	if r.hold == nil && current.Held && n.install && current.State >= packages.Broken {
 		return fmt.Errorf("%s is held at %s (%s): set hold, or run %s %s", n.name, current.Version, m.HoldWith, m.UnholdWith, n.name)
 	}
+	if r.hold == nil && isKeptOut(m, current) {
+		return fmt.Errorf("%s is held although it is not installed (%s): set hold, or run %s %s", n.name, m.HoldWith, m.UnholdWith, n.name)
+	}
 	if r.hold == nil || *r.hold == current.Held && !(current.Held && n.install) {
 		return nil
 	}
@@ -234,7 +237,7 @@ func (r *resource) judge(m Manager, changes []packages.Change, table packages.Ta
 		switch {
 		case c.New == "":
 			removed = append(removed, c.Name)
-		case len(entries) > 0 && entries[0].Held && entries[0].State >= packages.Broken:
+		case len(entries) > 0 && (entries[0].Held && entries[0].State >= packages.Broken || isKeptOut(m, entries[0])):
 			return fmt.Errorf("would change %s, which is held", c.Name)
 		case c.Old != "" && m.Compare(c.New, c.Old) < 0:
 			return fmt.Errorf("would downgrade %s from %s to %s: name it, with a version", c.Name, c.Old, c.New)
@@ -278,6 +281,11 @@ func listCauses(needs []need) []model.Cause {
 		causes[i] = c
 	}
 	return causes
+}
+
+// isKeptOut reports whether a hold forbids the installation of a package.
+func isKeptOut(m Manager, p packages.Package) bool {
+	return m.HoldKeepsOut && p.Held && p.State == packages.Missing
 }
 
 func isHeld(p packages.Package) bool { return p.Held }
@@ -348,4 +356,37 @@ func brokenNames(table packages.Table) []string {
 // that it changed something is not believed: only a difference refreshes subscribers.
 func equal(a, b packages.Table) bool {
 	return maps.EqualFunc(a, b, func(x, y []packages.Package) bool { return slices.Equal(x, y) })
+}
+
+// listTraces returns the packages that a resource installs or removes. Their proof is the name
+// of the package manager.
+func (r *resource) listTraces(m Manager, needs []need) (traces []model.Trace) {
+	for _, n := range needs {
+		trace := model.Trace{Object: model.PackageObject(n.name), How: model.TraceCreated, Proof: m.Name}
+		if n.remove {
+			trace.How = model.TraceGone
+		}
+		if (n.remove || n.install && n.installed == "") && (!n.isFile || n.name == r.claimed) {
+			traces = append(traces, trace)
+		}
+	}
+	return traces
+}
+
+// stableReason names the first package and its version.
+func (r *resource) stableReason(m Manager, table packages.Table) string {
+	if len(r.targets) == 0 {
+		return ""
+	}
+	first := r.targets[0].name
+	text := first + " is not installed"
+	for _, p := range find(m, table, first) {
+		if p.State == packages.Installed {
+			text = first + " " + p.Version
+		}
+	}
+	if n := len(r.targets) - 1; n > 0 {
+		text = fmt.Sprintf("%s, and %d more", text, n)
+	}
+	return text
 }

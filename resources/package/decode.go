@@ -220,11 +220,15 @@ func (r *resource) declare(b *model.Body) {
 		return
 	}
 	r.machine.resources = append(r.machine.resources, r)
+	if r.source != nil {
+		r.claimed = cmp.Or(b.Text("package"), b.Name)
+		b.Provides(model.PackageObject(r.claimed))
+	}
 	for _, t := range r.targets {
 		mine := &declaration{b.Ref, b.Pos, cmp.Or(t.version, r.ensure), r.hold}
 		other, found := r.machine.declared.LoadOrStore(t.name, mine)
-		if !found { // several resources may declare the same: the first one stands for all
-			b.Owns("package", model.PackageObject(t.name), model.Whole)
+		b.Provides(model.PackageObject(t.name)) // not Owns: several resources may declare the same
+		if !found {
 			continue
 		}
 		o := other.(*declaration)

@@ -10,11 +10,12 @@ import (
 // rpmRepository makes a repository of rpm packages like that of apt's tests, and
 // gives the machine the rpm database that Fedora has. Most of dnf's time goes into loading
 // itself, so it gets only the plugin that it needs, and rpm prepares what dnf is to change.
-const rpmRepository = `
+const rpmRepository = rpmTools + rpmPackages
+
+// rpmTools are shell functions that make packages in $rpms.
+const rpmTools = `
 unset HOME; export LC_ALL=C.UTF-8
-mkdir -p /etc/rpm /etc/yum.repos.d /srv/rpms /root/build; cd /root/build
-echo '%_dbpath /var/lib/rpm' >/etc/rpm/macros
-rm -rf /var/lib/rpm/* /var/cache/dnf/* /var/lib/dnf/* /etc/yum.repos.d/* /etc/dnf/plugins/local.conf
+rpms=/srv/rpms; mkdir -p /root/build; cd /root/build
 sub() { # name version headers postinstall: a package of the spec file
   printf '%%package -n %s\nSummary: t\nVersion: %s\nRelease: 1\n%b%%description -n %s\nt\n' $1 $2 "$3" $1
   if [ -n "$4" ]; then printf '%%post -n %s\n%s\n' $1 "$4"; fi
@@ -22,19 +23,29 @@ sub() { # name version headers postinstall: a package of the spec file
 }
 build() { # number: a spec file of what standard input declares; packages may have versions of their own
   { printf 'Name: all\nVersion: %s\nRelease: 1\nSummary: t\nLicense: MIT\nBuildArch: noarch\n%%description\nt\n%%install\nmkdir -p %%{buildroot}/etc\n' $1
-    echo "for n in sh tool slow bad lib app rival; do echo setting $1 >%{buildroot}/etc/\$n.conf; done"
-    cat; } >$1.spec
-  rpmbuild -bb --quiet --define '_rpmdir /srv/rpms' --define '_unpackaged_files_terminate_build 0' $1.spec
+    text=$(cat); for n in $(echo "$text" | sed -n 's/^%package -n //p'); do echo "echo setting $1 >%{buildroot}/etc/$n.conf"; done
+    printf '%s\n' "$text"; } >$1.spec
+  rpmbuild -bb --quiet --define "_rpmdir $rpms" --define '__os_install_post %nil' $1.spec
 }
+`
+
+const rpmPackages = `
+mkdir -p /etc/rpm /etc/yum.repos.d /etc/dnf/vars
+echo '%_dbpath /var/lib/rpm' >/etc/rpm/macros
+rm -rf /var/lib/rpm/* /var/cache/dnf/* /var/lib/dnf/* /etc/yum.repos.d/* /etc/dnf/plugins/local.conf
+if test -x /usr/bin/dnf5; then mkdir -p /etc/dnf/plugins; echo 9 >/etc/dnf/vars/releasever; printf '[main]\nplugins=0\n' >/etc/dnf/dnf.conf; fi
 { sub sh 1.0 'Provides: /bin/sh\n' ''; sub tool 1.0 '' ''; sub slow 1.0 '' ''; sub bad 1.0 '' 'echo I fail; exit 7'
   sub lib 1.0 '' ''; sub app 1.0 'Requires: lib\n' ''; sub rival 1.0 'Conflicts: app\n' ''; } | build 1
 { sub tool 1.1 '' ''; sub slow 1.1 '' 'test ! -p /run/slow || cat /run/slow || true'; } | build 2
 sub tool 0.5 'Epoch: 2\n' '' | build 3
 createrepo_c -q --no-database /srv/rpms
 printf '[test]\nname=test\nbaseurl=file:///srv/rpms\ngpgcheck=0\n' >/etc/yum.repos.d/test.repo
-find /usr/lib/python3*/*-packages/dnf-plugins -name '*.py' ! -name versionlock.py -delete
+test -x /usr/bin/dnf5 || find /usr/lib/python3*/*-packages/dnf-plugins -name '*.py' ! -name versionlock.py -delete
 rpm -i /srv/rpms/noarch/sh-1.0-1.noarch.rpm
 `
+
+// locks is the file of versionlock, as a word for a shell.
+const locks = "$(test -x /usr/bin/dnf5 && echo /etc/dnf/versionlock.toml || echo /etc/dnf/plugins/versionlock.list)"
 
 // rpms is a machine whose packages dnf manages.
 type rpms struct{ *host }
@@ -58,6 +69,12 @@ func (h rpms) converges(resources ...string) string {
 	return h.host.converges(on(resources)...)
 }
 
+// applies is converges without the second run, in which latest would start dnf again.
+func (h rpms) applies(resources ...string) {
+	h.t.Helper()
+	h.exits(0, "", "apply", on(resources)...)
+}
+
 func (h rpms) fails(want string, resources ...string) {
 	h.t.Helper()
 	h.host.fails(want, on(resources)...)
@@ -73,7 +90,11 @@ func (h rpms) expect(name, want string) {
 
 func TestPackagesOfDnf(t *testing.T) {
 	t.Parallel()
-	h := rpms{start(t, rpmRepository, "dnf", "rpm", "rpmbuild", "createrepo_c")}
+	testDnf(t, "")
+}
+
+func testDnf(t *testing.T, root string) {
+	h := rpms{start(t, root, rpmRepository, "dnf", "rpm", "rpmbuild", "createrepo_c")}
 	// The subtests share the machine and run in order.
 	for _, sub := range []struct {
 		name string
@@ -88,6 +109,9 @@ func TestPackagesOfDnf(t *testing.T) {
 		{"another dnf is waited for and named", rpms.testLock},
 		{"of several installed versions any counts", rpms.testSideBySide},
 		{"a plan lists what the database shows afterwards", rpms.testRandomChanges},
+		{"priorities, architectures and limits decide as they do for dnf", rpms.testChoice},
+		{"a signed repository is added and used in one apply", rpms.testRepository},
+		{"a file is installed, and a dependency is marked", rpms.testSourceAndMark},
 		{"what rpm cannot do is refused", rpms.testRefused},
 	} {
 		t.Run(sub.name, func(t *testing.T) {
@@ -126,17 +150,17 @@ func (h rpms) testVersions() {
 }
 
 func (h rpms) testHold() {
-	h.converges("tool: {ensure: \"1.0\", hold: true}")
+	h.applies("tool: {ensure: \"1.0\", hold: true}")
 	h.Shell(h.t, "unset HOME; dnf -q -y upgrade")
 	h.expect("tool", "1.0-1")
 	h.converges("tool: {ensure: \"1.1\", hold: true}")
 	h.expect("tool", "1.1-1")
-	h.Shell(h.t, "cp /etc/dnf/plugins/versionlock.list /root/lock")
+	h.Shell(h.t, "cp "+locks+" /root/lock")
 	h.fails("tool is held at 1.1-1 (dnf versionlock add): set hold, or run dnf versionlock delete tool", "tool: {ensure: latest}")
-	h.converges("tool: {ensure: latest, hold: false}")
+	h.applies("tool: {ensure: latest, hold: false}")
 	h.expect("tool", "2:0.5-1")
 	for _, properties := range []string{"{}", "{hold: true}", "{hold: false}"} {
-		h.Shell(h.t, "unset HOME; rpm -e tool; cp /root/lock /etc/dnf/plugins/versionlock.list") // a lock outlives its package
+		h.Shell(h.t, "unset HOME; rpm -e tool; cp /root/lock "+locks) // a lock outlives its package
 		h.converges("tool: " + properties)
 		h.expect("tool", "2:0.5-1")
 	}
@@ -172,7 +196,7 @@ func (h rpms) testRemovals() {
 
 func (h rpms) testInterrupted() {
 	h.Shell(h.t, "unset HOME; rpm -i /srv/rpms/noarch/slow-1.0-1.noarch.rpm")
-	h.during("unset HOME; setsid dnf -y upgrade slow", "/bin/kill -KILL -- -$pid")
+	h.during("unset HOME; setsid dnf -y upgrade slow", "kill -s KILL -- -$pid")
 	h.expect("slow", "1.0-1 1.1-1") // the database has both, and calls both installed
 	if out, _ := h.settle("plan", "slow: {}"); !strings.Contains(out, "dnf was interrupted while it changed the package") {
 		h.t.Errorf("plan says:\n%s", out)
@@ -211,9 +235,9 @@ var (
 	disturbancesOfDnf = []string{
 		"true",
 		"unset HOME; cd /srv/rpms/noarch; rpm -U --oldpackage --replacepkgs tool-1.0-1.noarch.rpm",
-		"unset HOME; cd /srv/rpms/noarch; rpm -U --oldpackage --replacepkgs tool-1.1-1.noarch.rpm; cp /root/lock /etc/dnf/plugins/versionlock.list",
+		"unset HOME; cd /srv/rpms/noarch; rpm -U --oldpackage --replacepkgs tool-1.1-1.noarch.rpm; cp /root/lock " + locks,
 		"unset HOME; rpm -e app tool; rpm -e tool",
-		"unset HOME; cd /srv/rpms/noarch; rpm -U --replacepkgs app-1.0-1.noarch.rpm lib-1.0-1.noarch.rpm; echo 'lib-0:1.0-1.*' >/etc/dnf/plugins/versionlock.list",
+		"unset HOME; cd /srv/rpms/noarch; rpm -U --replacepkgs app-1.0-1.noarch.rpm lib-1.0-1.noarch.rpm; dnf -q -C versionlock add lib",
 	}
 	resourcesOfDnf = []string{
 		"tool: {hold: false}", "tool: {ensure: latest, hold: true}", "tool: {ensure: \"1.0\"}", "tool: {ensure: \"1.*\", hold: true}",
@@ -224,18 +248,18 @@ var (
 
 func (h rpms) testRandomChanges() {
 	h.comparePlans(changes{disturbancesOfDnf, on(resourcesOfDnf), h.installed})
-	h.Shell(h.t, "rm -f /etc/dnf/plugins/versionlock.list")
+	h.Shell(h.t, "rm -f "+locks+"; : >/etc/dnf/plugins/versionlock.list")
 }
 
 // installed returns the packages of the test's repository, with the status that dpkg
 // would show for them. A lock outlives its package, as a configuration file does.
 func (h rpms) installed() map[string][2]string {
 	h.t.Helper()
-	locked := "\n" + h.Shell(h.t, "cat /etc/dnf/plugins/versionlock.list 2>/dev/null || true")
+	locked := "\n" + h.Shell(h.t, "cat "+locks+" 2>/dev/null || true")
 	all := map[string][2]string{}
 	for line := range strings.Lines(h.Shell(h.t, `unset HOME; rpm -q --qf '%{NAME} %|EPOCH?{%{EPOCH}:}|%{VERSION}-%{RELEASE}\n' tool lib app rival || true`)) {
 		name, version, _ := strings.Cut(strings.TrimSpace(strings.TrimPrefix(line, "package ")), " ")
-		isLocked := strings.Contains(locked, "\n"+name+"-")
+		isLocked := strings.Contains(locked, "\n"+name+"-") || strings.Contains(locked, `name = "`+name+`"`)
 		switch {
 		case version == "is not installed":
 			if isLocked {

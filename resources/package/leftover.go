@@ -3,6 +3,7 @@ package pkg
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -23,6 +24,9 @@ func (m *machine) remove(l model.Leftover) model.Spec {
 
 // Check keeps a package that is held, or whose removal would take others along.
 func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	if ref, ok := l.machine.inSources.Load(l.targets[0].name); ok {
+		return model.Decision{Keep: fmt.Sprintf("the source of %s holds it", ref)}, nil
+	}
 	d, err := l.resource.Check(ctx, ask)
 	switch {
 	case err == nil && d.Act:

@@ -54,11 +54,12 @@ type Files struct {
 	Multilib bool                           // in a removal, a name without an architecture means every one
 }
 
-// Marks holds the optional functions for packages that are marked as dependencies.
+// Marks holds the optional facts about holds, and about packages that are marked as dependencies.
 type Marks struct {
-	Automatic  func(context.Context) (packages.Table, error)
-	MarksStamp func() string // changes whenever Automatic may answer otherwise
-	MarkManual func(ctx context.Context, names []string, stage model.Stage) (model.Exit, error)
+	HoldKeepsOut bool // a hold on a missing package forbids its installation
+	Automatic    func(context.Context) (packages.Table, error)
+	MarksStamp   func() string // changes whenever Automatic may answer otherwise
+	MarkManual   func(ctx context.Context, names []string, stage model.Stage) (model.Exit, error)
 }
 
 // Options are what the type needs from the program around it.

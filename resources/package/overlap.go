@@ -44,8 +44,8 @@ func (r *resource) listServed(m Manager, v view, t transaction) (ids []string) {
 }
 
 // noteServed notes the resources whose packages have changed with those of this one. They
-// count as changed when their turn comes.
-func (r *resource) noteServed(m Manager, before, after packages.Table) {
+// count as changed when their turn comes. parts has the steps of the members of a batch.
+func (r *resource) noteServed(m Manager, before, after packages.Table, parts map[model.Ref][]string) {
 	changed := func(name string) bool { return !slices.Equal(find(m, before, name), find(m, after, name)) }
 	for _, o := range r.listOverlapping(m, before, changed) {
 		done := served{by: r.ref}
@@ -55,6 +55,9 @@ func (r *resource) noteServed(m Manager, before, after packages.Table) {
 			if c := (packages.Change{Name: t.name, Old: presentVersion(was), New: presentVersion(is)}); c.Old != c.New {
 				done.steps = append(done.steps, c.String())
 			}
+		}
+		if steps, ok := parts[o.ref]; ok {
+			done.steps = steps
 		}
 		r.machine.doneBy.LoadOrStore(o.ref, done)
 	}

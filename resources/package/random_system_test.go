@@ -190,6 +190,7 @@ func (h *host) testVirtual() {
 
 // testLostLock has another process take the lock just before apt-mark needs it.
 func (h *host) testLostLock() {
+	h.need("python3")
 	h.Shell(h.t, `apt-get -qy install lib; cd /usr/bin; mv apt-mark apt-mark.real
 cat >apt-mark <<'S'
 #!/bin/sh

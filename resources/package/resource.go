@@ -14,6 +14,8 @@ import (
 
 const defaultLockTimeout = 5 * time.Minute
 
+var errNotRoot = model.NotPermitted(errors.New("changing packages needs root"))
+
 var errNoManager = errors.New("no package manager is installed here that settle knows (apt, dnf)")
 
 // machine is what all packages of a run share.
@@ -25,6 +27,7 @@ type machine struct {
 	doneBy    sync.Map    // model.Ref → served
 	checked   sync.Map    // model.Ref → checked
 	leaving   sync.Map    // names of the leftovers that this run removes
+	inSources sync.Map    // name of a package → model.Ref of the resource whose source holds it
 	batches   batches
 	turn      chan struct{}        // held by the resource that changes packages: they take turns
 	databases map[string]*database // by the name of the manager
@@ -116,6 +119,7 @@ type resource struct {
 	update      updatePolicy
 	source      *source
 	environment []string // KEY=VALUE
+	claimed     string   // the name under which a source is declared
 	isLeftover  bool
 	lockTimeout time.Duration
 	provider    string

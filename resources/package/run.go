@@ -23,10 +23,11 @@ type attempt struct {
 	mem      memory
 	output   []string
 	warnings []string
-	batch    *batch // whose transaction it has started
-	joined   bool   // a transaction with other resources has begun, and may have done its work
-	acted    bool   // a program that changes packages was started
-	marked   bool   // it has marked packages as manually installed
+	batch    *batch                 // whose transaction it has started
+	parts    map[model.Ref][]string // the steps of each member of that batch
+	joined   bool                   // a transaction with other resources has begun, and may have done its work
+	acted    bool                   // a program that changes packages was started
+	marked   bool                   // it has marked packages as manually installed
 }
 
 // Run repairs half-configured packages, reads the index if it has to, carries out
@@ -72,6 +73,7 @@ func (r *resource) Run(ctx context.Context, stage model.Stage) (model.Effect, er
 		err = context.Cause(ctx)
 	}
 	r.machine.batches.forget()
+	a.parts = a.batch.listParts(a.m)
 	return a.end(ctx, before, exit, err)
 }
 
@@ -332,65 +334,4 @@ func (a *attempt) note(exit model.Exit) {
 	if text := strings.TrimSpace(exit.Output); text != "" {
 		a.output = append(a.output, text)
 	}
-}
-
-// end compares the database with the one before, and verifies the result.
-func (a *attempt) end(ctx context.Context, before packages.Table, exit model.Exit, failure error) (model.Effect, error) {
-	effect := model.Effect{Output: strings.Join(a.output, "\n"), Truncated: exit.Truncated, Warnings: a.warnings}
-	if exit.Began && exit.Signal == "" && failure == nil {
-		effect.Exit = &exit.Code
-	}
-	after, err := a.db.read(context.WithoutCancel(ctx), unknown)
-	// A download that failed has changed nothing: it refreshes no subscriber, and is tried again.
-	done, isServed := a.r.machine.findServed(a.r.ref)
-	a.r.machine.doneBy.Delete(a.r.ref)
-	effect.Began = isServed || err != nil && a.acted || !equal(before, after)
-	if err == nil {
-		a.r.noteServed(a.m, before, after)
-	}
-	effect.Again = !effect.Began
-	effect.Warnings = append(effect.Warnings, a.m.Warnings(effect.Output)...)
-	broken := brokenNames(after)
-	switch {
-	case failure != nil && len(broken) > 0:
-		return effect, fmt.Errorf("%w; half-way: %s; the next run tries to repair it, and ensure: absent removes it", failure, model.ListPaths(broken))
-	case failure != nil && a.m.Interrupted():
-		return effect, fmt.Errorf("%w; the package manager was interrupted: the next run repairs it", failure)
-	case failure != nil:
-		return effect, failure
-	case err != nil:
-		return effect, err
-	}
-	effect.Quiet, effect.Unchanged = !effect.Began && a.marked, !effect.Began && !a.marked
-	if err := a.verify(after); err != nil {
-		return effect, err
-	}
-	effect.Reason = a.r.stableReason(a.m, after)
-	switch {
-	case isServed:
-		effect.Reason += fmt.Sprintf(" (with %s)", done.by)
-	case effect.Quiet:
-		effect.Reason += ", marked as manually installed"
-	}
-	a.r.rememberSuites(a.m, after, &a.mem)
-	effect.LastState = a.mem.String()
-	effect.Output, effect.Truncated = "", false // as an exec shows output: after a failure
-	return effect, nil
-}
-
-// verify checks that the database holds the declared state. A package manager also succeeds
-// when it installs another package that provides the name.
-func (a *attempt) verify(table packages.Table) error {
-	asPresent := *a.r
-	if asPresent.ensure == "latest" {
-		asPresent.ensure = "present" // the version was that of the index
-	}
-	needs, err := asPresent.needs(a.m, table, nil)
-	switch {
-	case err != nil:
-		return err
-	case len(needs) > 0:
-		return errors.New("the package manager succeeded, but " + reasons(needs))
-	}
-	return nil
 }

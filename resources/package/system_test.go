@@ -14,17 +14,27 @@ import (
 // epoch, a configuration file, slow and failing scripts, a conflict. The script of slow
 // runs for as long as a test holds the pipe /run/slow. With a small database of installed
 // packages, and without the hooks of the host, apt-get takes a third of the time.
-const repository = `
+const repository = debTools + aptPackages
+
+// debTools are shell functions that make the repository in $repo.
+const debTools = `
 export DEBIAN_FRONTEND=noninteractive LC_ALL=C.UTF-8
-repo=/srv/repo; mkdir -p $repo
+repo=/srv/repo
+publish() { # lines of the Release file
+  (cd $repo; for f in *.deb; do dpkg-deb -f $f; echo "Filename: ./$f\nSize: $(wc -c <$f)\nSHA256: $(sha256sum <$f | cut -c-64)\n"; done >Packages
+  test -z "${1-}" || echo "$1\nDate: $(date -Ru)\nSHA256:\n $(sha256sum <Packages | cut -c-64) $(wc -c <Packages) Packages" >Release)
+}
 build() { # name version control postinst conffile
-  d=$(mktemp -d); mkdir -p $d/DEBIAN $d/usr/share/doc/$1 $d/etc
+  d=$(mktemp -d); mkdir -p $repo $d/DEBIAN $d/usr/share/doc/$1 $d/etc
   echo "$1 $2" >$d/usr/share/doc/$1/about
   printf 'Package: %s\nVersion: %s\nArchitecture: all\nMaintainer: t <t@example.org>\nDescription: t\n%b' $1 $2 "$3" >$d/DEBIAN/control
   if [ -n "$4" ]; then printf '#!/bin/sh\n%s\n' "$4" >$d/DEBIAN/postinst; chmod 755 $d/DEBIAN/postinst; fi
   if [ -n "$5" ]; then echo "$5" >$d/etc/$1.conf; echo /etc/$1.conf >$d/DEBIAN/conffiles; fi
-  dpkg-deb --root-owner-group --build $d $repo >/dev/null
+  dpkg-deb -Znone --root-owner-group --build $d $repo >/dev/null
 }
+`
+
+const aptPackages = `
 build tool 1.0-1 '' '' 'setting 1'
 build tool 1.1-1 '' '' 'setting 2'
 build tool 2:0.5-1 '' '' 'setting 3'
@@ -39,7 +49,7 @@ build plugin 1.0 'Depends: tool (>= 1.1)\n' '' ''
 build addon 1.0 'Depends: tool\n' '' ''
 build bad 0.9 '' '' ''
 build friend 1.0 'Recommends: mta\n' '' ''
-(cd $repo && dpkg-scanpackages -m . >Packages 2>/dev/null)
+publish
 rm -rf /etc/apt/sources.list /etc/apt/sources.list.d/* /var/lib/apt/lists/* /var/lib/apt/extended_states
 echo "deb [trusted=yes] file:$repo ./" >/etc/apt/sources.list
 rm -f /etc/apt/apt.conf.d/*
@@ -50,18 +60,20 @@ awk 'BEGIN { RS = ""; ORS = "\n\n" } /^Package: (dpkg|hostname)\n/' /root/status
 // host is a machine with settle and the repository in it.
 type host struct {
 	*machine.Machine
-	t *testing.T
+	t    *testing.T
+	root string // of a newer system in the machine, in which all commands run; "" for the machine itself
 }
 
 // start boots a machine and runs a script in it that makes a repository with the
 // named programs.
-func start(t *testing.T, repository string, programs ...string) *host {
-	m := machine.StartWithSettle(t)
+func start(t *testing.T, root, repository string, programs ...string) *host {
+	m := &host{machine.StartWithSettle(t), t, root}
+	m.enter()
 	if out, code := m.Run(t, append([]string{"which"}, programs...)...); code != 0 {
 		t.Skipf("makes a repository: needs %s, and has only\n%s", strings.Join(programs, ", "), out)
 	}
 	m.Shell(t, repository)
-	return &host{m, t}
+	return m
 }
 
 func (h *host) settle(command string, resources ...string) (output string, code int) {
@@ -102,7 +114,11 @@ func (h *host) expect(name, want string) {
 
 func TestPackagesOfApt(t *testing.T) {
 	t.Parallel() // one package manager waits while the other one computes
-	h := start(t, repository, "dpkg-scanpackages", "apt-get")
+	testApt(t, "")
+}
+
+func testApt(t *testing.T, root string) {
+	h := start(t, root, repository, "dpkg-deb", "apt-get")
 	// The subtests share the machine and run in order.
 	for _, sub := range []struct {
 		name string
@@ -133,6 +149,14 @@ func TestPackagesOfApt(t *testing.T) {
 		{"scripts of packages are told to ask nothing", (*host).testQuiet},
 		{"an old index is read again", (*host).testIndexAge},
 		{"a package whose files are incomplete is installed again", (*host).testReinstall},
+		{"packages that follow each other are one transaction", (*host).testBatch},
+		{"a transaction that fails is repeated one by one", (*host).testFailedBatch},
+		{"a killed transaction owes the refreshes of all its packages", (*host).testKilledBatch},
+		{"pins, phasing, suites and holds decide as they do for apt-get", (*host).testChoice},
+		{"a mark refreshes no subscriber", (*host).testMark},
+		{"a file is installed with its dependencies and its environment", (*host).testSource},
+		{"the index follows the sources, failed downloads and its age", (*host).testUpdates},
+		{"a signed repository is added and used in one apply", (*host).testRepository},
 		{"a converged run starts one process", (*host).testOneProcess},
 		{"a user without rights gets a clear answer", (*host).testWithoutRoot},
 	} {
@@ -257,7 +281,7 @@ cat /root/slow.log; echo exit $code`)
 }
 
 func (h *host) testInterrupted() {
-	h.during("setsid apt-get -q -y -o Dpkg::Use-Pty=0 install slow=1.0", "/bin/kill -KILL -- -$pid")
+	h.during("setsid apt-get -q -y -o Dpkg::Use-Pty=0 install slow=1.0", "kill -s KILL -- -$pid")
 	h.expect("slow", "1.0 iF")
 	h.converges("slow: {}", "lib: {}")
 	h.expect("slow", "1.0 ii")
@@ -301,6 +325,7 @@ wait $next || { cat /root/next.log; exit 1; }`)
 }
 
 func (h *host) testLock() {
+	h.need("python3")
 	h.awaitsLock(`cat >/root/lock.py <<'P'
 import fcntl, time
 f = open("/var/lib/dpkg/lock-frontend", "w")

@@ -1,0 +1,148 @@
+//go:build linux
+
+package pkg_test
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+)
+
+// server serves /share/www on loopback, and counts the requests for each path.
+type server struct {
+	*httptest.Server
+	mu       sync.Mutex
+	requests map[string]int
+}
+
+func (h *host) serve() *server {
+	s := &server{requests: map[string]int{}}
+	files := http.FileServer(http.Dir(h.Share + "/www"))
+	s.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		s.mu.Lock()
+		s.requests[r.URL.Path]++
+		s.mu.Unlock()
+		r.Header.Del("If-Modified-Since") // the tests publish more than once in a second
+		r.URL.Path = strings.ReplaceAll(r.URL.Path, "/./", "/")
+		files.ServeHTTP(w, r)
+	}))
+	h.t.Cleanup(s.Close)
+	return s
+}
+
+// count returns the requests since the last call whose paths have a suffix.
+func (s *server) count(suffix string) (n int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for path, requests := range s.requests {
+		if strings.HasSuffix(path, suffix) {
+			n += requests
+		}
+	}
+	clear(s.requests)
+	return n
+}
+
+func (h *host) testUpdates() {
+	web := h.serve()
+	updates := func(want int, after string) {
+		h.t.Helper()
+		if got := web.count("InRelease"); got != want {
+			h.t.Errorf("%d updates after %s, want %d", got, after, want)
+		}
+	}
+	publish := func(version string) {
+		h.Shell(h.t, debTools+`repo=/share/www/vendor; rm -rf $repo; for p in lib mta; do build $p `+version+` '' '' ''; done; publish`)
+	}
+	h.Shell(h.t, reset+"apt-get -q update")
+	publish("2")
+	source := fmt.Sprintf("\n  - file:\n      - /etc/apt/sources.list.d/vendor.list: {content: 'deb [trusted=yes] %s/vendor ./'}", web.URL)
+	resources := []string{"dpkg: {}" + source + "\n  - package:", "lib: {require: file#/etc/apt/sources.list.d/vendor.list}"}
+	h.exits(0, "apply updates the index first, and the result may differ", "plan --out /root/plan.json", resources...)
+	updates(0, "a plan")
+	h.exits(0, "2 changed", "apply --plan /root/plan.json", resources...)
+	h.expect("lib", "2 ii")
+	updates(1, "a new source")
+
+	publish("3")
+	h.fails("404", "mta: {update: never}")
+	h.converges("mta: {}")
+	h.expect("mta", "3 ii")
+	updates(1, "a failed download")
+
+	publish("4")
+	h.Shell(h.t, "find /var/lib/apt/lists -exec touch -h -d '25 hours ago' {} +; mv /share/www/vendor /share/www/away")
+	h.converges("lib: {}")
+	updates(0, "a converged run")
+	h.exits(0, "reading the index failed", "apply", "lib: {ensure: latest, hold: false}", "mta: {ensure: latest}")
+	updates(1, "a day")
+	h.Shell(h.t, "mv /share/www/away /share/www/vendor")
+	h.converges("lib: {ensure: latest}", "mta: {ensure: latest}")
+	h.expect("mta", "4 ii")
+	updates(1, "a failed update")
+
+	// The distribution's version would stay for good.
+	h.Shell(h.t, reset+"sed -i s/vendor/misspelled/ /etc/apt/sources.list.d/vendor.list")
+	for range 2 {
+		h.fails("that source may have another version of lib", "lib: {}")
+	}
+	h.Shell(h.t, "rm /etc/apt/sources.list.d/vendor.list")
+}
+
+// makeKey makes a signing key in the machine itself, which has gpg, and returns its fingerprint.
+// The script may use it.
+func (h *host) makeKey(script string) string {
+	h.t.Helper()
+	out := h.Machine.Shell(h.t, `export GNUPGHOME=$(mktemp -d); cd /share/www; exec 3>&1 >&2
+gpg -q --batch --pinentry-mode loopback --passphrase= --quick-gen-key vendor@example.org rsa2048 sign never
+gpg --export >vendor.gpg
+`+script+`
+gpg --with-colons --list-keys | awk -F: '/^fpr/ { print "\n" $10 }' >&3; gpgconf --kill all`)
+	return out[len(out)-41 : len(out)-1]
+}
+
+// addsRepository applies a repository after a package that it has in a newer version.
+func (h *host) addsRepository(web *server, provider, fingerprint string) {
+	h.t.Helper()
+	declare := func(fingerprint string) []string {
+		return []string{
+			fmt.Sprintf("lib: {provider: %s}\n  - repository:", provider),
+			fmt.Sprintf("vendor: {provider: %s, url: %s/signed, key: %[2]s/vendor.gpg, fingerprint: '%s'}", provider, web.URL, fingerprint),
+		}
+	}
+	const nothing = `test -z "$(find /etc -name 'settle-vendor*' -o -name vendor.sources -o -name vendor.repo)"`
+	h.fails("the fingerprint is "+fingerprint, declare(strings.Repeat("A", 40))...)
+	h.Shell(h.t, nothing)
+	h.exits(0, "+ key "+fingerprint, "plan --strict --out /root/plan.json", declare(fingerprint)...)
+	h.exits(0, "2 changed", "apply --plan /root/plan.json", declare(fingerprint)...)
+	web.count("")
+	h.exits(0, "2 unchanged", "apply", declare(fingerprint)...)
+	if n := web.count(""); n > 0 {
+		h.t.Errorf("a converged run made %d requests", n)
+	}
+	h.exits(0, "1 changed", "apply", "lib: {provider: "+provider+"}\n  - repository:", "vendor: {ensure: absent, provider: "+provider+"}")
+	h.Shell(h.t, nothing)
+}
+
+func (h *host) testRepository() {
+	h.Shell(h.t, reset+debTools+`repo=/share/www/signed; build lib 7 '' '' ''; publish; cd $repo
+. /etc/os-release; dir=main/binary-$(dpkg --print-architecture); mkdir -p dists/$VERSION_CODENAME/$dir; cd dists/$VERSION_CODENAME; mv $repo/Packages $dir
+echo "Codename: $VERSION_CODENAME\nComponents: main\nDate: $(date -Ru)\nSHA256:\n $(sha256sum <$dir/Packages | cut -c-64) $(wc -c <$dir/Packages) $dir/Packages" >Release`)
+	fingerprint, web := h.makeKey("cd signed/dists/*; gpg --clearsign -o InRelease Release"), h.serve()
+	h.addsRepository(web, "apt", fingerprint)
+	h.expect("lib", "7 ii")
+
+	// Two keyrings for one repository would make every command of apt fail.
+	h.Shell(h.t, "echo 'deb [signed-by=/old.gpg] "+web.URL+"/signed stable main' >/etc/apt/sources.list.d/old.list")
+	h.fails("remove the other source first", "dpkg: {}\n  - repository:", "vendor: {url: "+web.URL+"/signed, suites: stable, key: www/vendor.gpg}")
+	h.Shell(h.t, "cd /etc/apt/sources.list.d; rm old.list; test ! -e vendor.sources")
+}
+
+func (h rpms) testRepository() {
+	h.Shell(h.t, rpmTools+`for p in app lib; do rpm -e $p || true; done; rpms=/share/www/signed; mkdir -p $rpms; sub lib 7 '' '' | build 17`)
+	fingerprint := h.makeKey(`rpmsign --define '_gpg_name vendor@example.org' --define '__gpg /usr/bin/gpg' --addsign signed/noarch/*; createrepo_c -q --no-database signed`)
+	h.addsRepository(h.serve(), "dnf", fingerprint)
+	h.expect("lib", "7-1")
+}

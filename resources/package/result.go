@@ -1,0 +1,82 @@
+package pkg
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/packages"
+)
+
+// end compares the database with the one before, and verifies the result.
+func (a *attempt) end(ctx context.Context, before packages.Table, exit model.Exit, failure error) (model.Effect, error) {
+	effect := model.Effect{Output: strings.Join(a.output, "\n"), Truncated: exit.Truncated, Warnings: a.warnings}
+	if exit.Began && exit.Signal == "" && failure == nil {
+		effect.Exit = &exit.Code
+	}
+	after, err := a.db.read(context.WithoutCancel(ctx), unknown)
+	// A download that failed has changed nothing: it refreshes no subscriber, and is tried again.
+	done, isServed := a.r.machine.findServed(a.r.ref)
+	a.r.machine.doneBy.Delete(a.r.ref)
+	effect.Began = isServed || err != nil && a.acted || !equal(before, after)
+	if err == nil {
+		a.r.noteServed(a.m, before, after, a.parts)
+	}
+	if a.r.source != nil && effect.Began { // its check may not have known the package
+		needs, _ := a.r.needs(a.m, before, nil) // an error has ended the attempt before it began
+		effect.Traces = a.r.listTraces(a.m, needs)
+	}
+	effect.Again = !effect.Began
+	effect.Warnings = append(effect.Warnings, a.m.Warnings(effect.Output)...)
+	if failure != nil {
+		return effect, a.explain(failure, after)
+	}
+	if err != nil {
+		return effect, err
+	}
+	effect.Quiet, effect.Unchanged = !effect.Began && a.marked, !effect.Began && !a.marked
+	if err := a.verify(after); err != nil {
+		return effect, err
+	}
+	effect.Reason = a.r.stableReason(a.m, after)
+	switch {
+	case isServed:
+		effect.Reason += fmt.Sprintf(" (with %s)", done.by)
+	case effect.Quiet:
+		effect.Reason += ", marked as manually installed"
+	}
+	a.r.rememberSuites(a.m, after, &a.mem)
+	effect.LastState = a.mem.String()
+	effect.Output, effect.Truncated = "", false // as an exec shows output: after a failure
+	return effect, nil
+}
+
+// explain adds to a failure the state that it has left.
+func (a *attempt) explain(failure error, after packages.Table) error {
+	if broken := brokenNames(after); len(broken) > 0 {
+		return fmt.Errorf("%w; half-way: %s; the next run tries to repair it, and ensure: absent removes it", failure, model.ListPaths(broken))
+	}
+	if a.m.Interrupted() {
+		return fmt.Errorf("%w; the package manager was interrupted: the next run repairs it", failure)
+	}
+	return failure
+}
+
+// verify checks that the database holds the declared state. A package manager also succeeds
+// when it installs another package that provides the name.
+func (a *attempt) verify(table packages.Table) error {
+	asPresent := *a.r
+	if asPresent.ensure == "latest" {
+		asPresent.ensure = "present" // the version was that of the index
+	}
+	needs, err := asPresent.needs(a.m, table, nil)
+	switch {
+	case err != nil:
+		return err
+	case len(needs) > 0:
+		return errors.New("the package manager succeeded, but " + reasons(needs))
+	}
+	return nil
+}
