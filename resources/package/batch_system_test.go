@@ -61,7 +61,7 @@ func (h *host) testFailedBatch() {
 	}
 	h.expect("mta", "1.0 ii")
 
-	// The first package brings the repository of the second, with the time of its build.
+	// The first package brings the repository of the second, in a file that looks old.
 	h.Shell(h.t, reset+debTools+`repo=/srv/extra; build extra 1.0 '' '' ''; publish
 repo=/srv/repo; build release 1.0 '' "echo 'deb [trusted=yes] file:/srv/extra ./' >/etc/apt/sources.list.d/extra.list; touch -d 2020-01-01 /etc/apt/sources.list.d/*" ''; publish`)
 	h.converges("release: {}", "extra: {}")
@@ -70,7 +70,7 @@ repo=/srv/repo; build release 1.0 '' "echo 'deb [trusted=yes] file:/srv/extra ./
 }
 
 func (h *host) testKilledBatch() {
-	h.Shell(h.t, reset+"rm -f /root/app /root/mta")
+	h.Shell(h.t, reset+"rm -rf /root/state /root/app /root/mta")
 	resources := []string{"slow: {}", "app: {}", "mta: {}", "dpkg: {}" + subscribers}
 	h.settle("validate", resources...) // writes the manifest
 	h.during("/share/settle apply --state-dir /root/state /share/settle.yaml", "kill -KILL $pid")

@@ -76,7 +76,7 @@ func (h *host) testUpdates() {
 	h.Shell(h.t, "find /var/lib/apt/lists -exec touch -h -d '25 hours ago' {} +; mv /share/www/vendor /share/www/away")
 	h.converges("lib: {}")
 	updates(0, "a converged run")
-	h.exits(0, "reading the index failed", "apply", "lib: {ensure: latest, hold: false}", "mta: {ensure: latest}")
+	h.exits(0, "reading the index failed", "apply", "dpkg: {ensure: latest}", "mta: {ensure: latest}")
 	updates(1, "a day")
 	h.Shell(h.t, "mv /share/www/away /share/www/vendor")
 	h.converges("lib: {ensure: latest}", "mta: {ensure: latest}")

@@ -27,6 +27,9 @@ func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	if ref, ok := l.machine.inSources.Load(l.targets[0].name); ok {
 		return model.Decision{Keep: fmt.Sprintf("the source of %s holds it", ref)}, nil
 	}
+	if ask.Owner == nil && !ask.SkipGuards { // not a step of the run: a simulation would slow every run until it is pruned
+		return l.checkPresence(ctx)
+	}
 	d, err := l.resource.Check(ctx, ask)
 	switch {
 	case err == nil && d.Act:
@@ -38,4 +41,15 @@ func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		return model.Decision{Keep: err.Error()}, nil
 	}
 	return d, err
+}
+
+// checkPresence decides only whether the package is still installed.
+func (l leftover) checkPresence(ctx context.Context) (model.Decision, error) {
+	db, err := l.database()
+	if err != nil {
+		return model.Decision{}, err
+	}
+	table, err := db.read(ctx, unknown)
+	needs, held := l.needs(db.manager, table, nil)
+	return model.Decision{Act: len(needs) > 0 || held != nil}, err
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -12,7 +13,7 @@ import (
 
 // end compares the database with the one before, and verifies the result.
 func (a *attempt) end(ctx context.Context, before packages.Table, exit model.Exit, failure error) (model.Effect, error) {
-	effect := model.Effect{Output: strings.Join(a.output, "\n"), Truncated: exit.Truncated, Warnings: a.warnings}
+	effect := model.Effect{Output: strings.Join(a.output, "\n"), Truncated: exit.Truncated, Warnings: slices.Compact(a.warnings)}
 	if exit.Began && exit.Signal == "" && failure == nil {
 		effect.Exit = &exit.Code
 	}

@@ -1,0 +1,31 @@
+- name: packages in one transaction
+  machine: true
+  setup: |
+    mkdir -p repo d/DEBIAN
+    build() { # name, more fields
+      printf 'Package: %s\nVersion: 1\nArchitecture: all\nMaintainer: t <t@example.org>\nDescription: t\n%b' $1 "$2" >d/DEBIAN/control
+      dpkg-deb -Znone --root-owner-group --build d repo
+    }
+    build one 'Depends: shared\n'; build two ''; build shared ''; build agent 'Depends: two\n'
+    (cd repo; dpkg-scanpackages . >Packages)
+    rm -rf /etc/apt/sources.list.d/* /etc/apt/apt.conf.d/* /var/lib/apt/lists/*
+    echo 'deb [trusted=yes] file:@DIR@/repo ./' >/etc/apt/sources.list
+    dpkg-query -s dpkg | sed '/Depends: /d' >status; cp status /var/lib/dpkg/status
+    apt-get -q update
+  resources: |
+    - package:
+        - one: {}
+        - two: {}
+        - agent: {source: repo/agent_1_all.deb}
+  shows: [+ shared 1, one transaction with package#two]
+  rights: changing packages needs root
+  verify: test "$(dpkg-query -W -f='${db:Status-Abbrev}' one two agent)" = 'ii ii ii '
+  drift: dpkg --purge one
+  pruned: test "$(dpkg-query -W -f='${Package} ')" = 'dpkg shared '
+
+- name: two states of one package
+  resources: |
+    - package:
+        - nginx: {}
+        - web: {package: nginx, ensure: absent}
+  conflict: [package#nginx, package#web]

@@ -1,0 +1,32 @@
+- name: with a key in a file
+  machine: true
+  setup: |
+    umask 077; rm -rf /etc/apt/keyrings
+    cp /usr/share/keyrings/debian-archive-keyring.gpg vendor.gpg; chmod 644 vendor.gpg
+  resources: |
+    - repository:
+        - vendor: {url: "http://127.0.0.1:9/debian", suites: stable, key: vendor.gpg}
+        - other: {provider: dnf, url: "http://127.0.0.1:9/el/$releasever", key: vendor.gpg}
+    - package: [dpkg: {}]
+  shows: ["+Signed-By: /etc/apt/keyrings/settle-vendor.asc", +gpgcheck=1, "+ key "]
+  rights: changing repositories needs root
+  edit: cp /usr/share/keyrings/debian-archive-removed-keys.gpg vendor.gpg
+  verify: |
+    test "$(stat -c %a /etc/apt/keyrings /etc/apt/keyrings/settle-vendor.asc | xargs)" = '755 644'
+    grep -x 'Components: main' /etc/apt/sources.list.d/vendor.sources
+    grep -xF 'baseurl=http://127.0.0.1:9/el/$releasever' /etc/yum.repos.d/other.repo
+  drift: ': >/etc/apt/keyrings/settle-vendor.asc'
+  pruned: test -z "$(find /etc -name 'settle-*.asc' -o -name vendor.sources -o -name other.repo)"
+
+- name: one repository twice
+  resources: |
+    - repository:
+        - vendor: {url: "http://127.0.0.1:9/a"}
+        - again: {repository: vendor, url: "http://127.0.0.1:9/b"}
+  conflict: [repository#vendor, repository#again]
+
+- name: a file in its place
+  resources: |
+    - repository: [vendor: {url: "http://127.0.0.1:9/a"}]
+    - file: [/etc/apt/sources.list.d/vendor.sources: {content: ""}]
+  conflict: [repository#vendor, file#/etc/apt/sources.list.d/vendor.sources]
