@@ -70,7 +70,8 @@ func New(opts Options) (*Run, error) {
 		}
 	}
 	for _, l := range p.left {
-		l.spec, l.kept = p.makeRemoval(l.Creation), p.findObjection(l.Creation, off()[l.ID])
+		l.kept = p.findObjection(l.Creation, off()[l.ID])
+		l.spec = p.makeRemoval(l.Creation, p.Prune && l.kept == "")
 		if l.spec == nil && l.kept == "" {
 			l.kept = "its type removes nothing"
 		}
@@ -125,13 +126,13 @@ func (p *Run) indexOff() map[string]*model.Resource {
 	return off
 }
 
-func (p *Run) makeRemoval(c *model.Creation) model.Spec {
+func (p *Run) makeRemoval(c *model.Creation, isStep bool) model.Spec {
 	ref, _ := model.ParseRef(c.ID)
 	at := slices.IndexFunc(p.Types, func(t model.Type) bool { return t.Name == ref.Type })
 	if at < 0 || p.Types[at].Remove == nil {
 		return nil
 	}
-	return p.Types[at].Remove(model.Leftover{ID: c.ID, Object: c.Object, Part: c.Part, Proofs: c.Proofs, Backup: c.Backup})
+	return p.Types[at].Remove(model.Leftover{ID: c.ID, Object: c.Object, Part: c.Part, Proofs: c.Proofs, Backup: c.Backup, IsStep: isStep})
 }
 
 // readsEnv matches the name of the environment in a condition, also in that of CCM.
