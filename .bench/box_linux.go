@@ -18,6 +18,7 @@ func machineCases() []benchCase {
 	}
 	return slices.Concat(
 		serverCases(),
+		transactionCases(),
 		sshCases(),
 		partCases(),
 	)

@@ -12,6 +12,8 @@ import (
 const (
 	inQuery   = "dpkg-query -W"
 	inQueries = "a dpkg-query each"
+	withApt   = "one apt-get install"
+	asOneList = "settle, one list"
 )
 
 // installed is n package resources of which nothing is due. The floor is the one

@@ -178,6 +178,8 @@ var bars = []bar{
 	}, 200, true},
 	most("output", "peak RSS, MB", rss, 60),
 	against("helpers", settled, inC, 1.5),
+	against("install", settled, withApt, 1.5),
+	against("install-plan", settled, asOneList, 1.5),
 	most("packages", "1,000 of them, ms", func(s sample) float64 { return wall(s) * 1e3 }, 60),
 	most("users", "200 of them, ms", func(s sample) float64 { return wall(s) * 1e3 }, 100),
 	most("lines", "200 of one file, ms", func(s sample) float64 { return wall(s) * 1e3 }, 50),

@@ -45,7 +45,6 @@ func (r *resource) bindSource(ctx context.Context, db *database, mem *memory, fi
 		}
 		return &bound, err
 	}
-	r.machine.inSources.Store(p.Name, r.ref)
 	if p.Checksum != "" {
 		mem.Source = p
 	}

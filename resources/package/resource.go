@@ -27,7 +27,6 @@ type machine struct {
 	doneBy    sync.Map    // model.Ref → served
 	checked   sync.Map    // model.Ref → checked
 	leaving   sync.Map    // names of the leftovers that this run removes
-	inSources sync.Map    // name of a package → model.Ref of the resource whose source holds it
 	batches   batches
 	turn      chan struct{}        // held by the resource that changes packages: they take turns
 	databases map[string]*database // by the name of the manager
