@@ -19,13 +19,7 @@ func Preview(ctx context.Context, t Task) (model.Result, Rest) {
 	if d.Foreseen {
 		t.Upstream = t.unseen
 	}
-	if t.Resource.Removal && err == nil && d.Keep == "" { // it follows all others, and only a reason to keep may end by them
-		t.Upstream = ""
-	}
-	t.Upstream = cmp.Or(t.Upstream, t.Ask.Ahead.Doubt())
-	if len(d.Guards) > 0 { // a guard may read anything
-		t.Upstream = cmp.Or(t.Upstream, t.first)
-	}
+	t.Upstream = findDoubt(&t, &d, err)
 	for _, obstacle := range d.Obstacles {
 		reportObstacle(&t, &o, obstacle)
 	}
@@ -49,6 +43,17 @@ func Preview(ctx context.Context, t Task) (model.Result, Rest) {
 	o.Pending, o.Leaves = !about.Check, d.Leaves
 	o.Refreshes = foreseeRefresh(about, o.Status)
 	return o, nil
+}
+
+// findDoubt returns the id of a resource that may change the answer of a check, or "".
+func findDoubt(t *Task, d *model.Decision, err error) string {
+	switch {
+	case t.Resource.Removal && err == nil && d.Keep == "": // it follows all others, which can only end a reason to keep
+		return t.Ask.Ahead.Doubt()
+	case len(d.Guards) > 0: // a guard may read anything
+		return cmp.Or(t.Upstream, t.Ask.Ahead.Doubt(), t.first)
+	}
+	return cmp.Or(t.Upstream, t.Ask.Ahead.Doubt())
 }
 
 // reportObstacle reports why acting would fail now. A resource upstream may create the
