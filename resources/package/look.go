@@ -138,7 +138,7 @@ func installs(needs []need) bool {
 func (m *machine) listChoices(manager Manager, table packages.Table) []string {
 	var names []string
 	m.declared.Range(func(name, value any) bool {
-		text, d := name.(string), value.(*declaration) //nolint:errcheck // the map holds nothing else
+		text, d := name.(string), value.(*declaration)
 		isMissing := !d.accepts(manager, "") && best(manager, find(manager, table, text), "").State < packages.Broken
 		if d.ensure == "latest" || isMissing {
 			names = append(names, text)

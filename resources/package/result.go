@@ -13,10 +13,7 @@ import (
 
 // end compares the database with the one before, and verifies the result.
 func (a *attempt) end(ctx context.Context, before packages.Table, exit model.Exit, failure error) (model.Effect, error) {
-	effect := model.Effect{Output: strings.Join(a.output, "\n"), Truncated: exit.Truncated, Warnings: slices.Compact(a.warnings)}
-	if exit.Began && exit.Signal == "" && failure == nil {
-		effect.Exit = &exit.Code
-	}
+	effect := a.summarize(exit, failure)
 	after, err := a.db.read(context.WithoutCancel(ctx), unknown)
 	// A download that failed has changed nothing: it refreshes no subscriber, and is tried again.
 	done, isServed := a.r.machine.findServed(a.r.ref)
@@ -30,7 +27,6 @@ func (a *attempt) end(ctx context.Context, before packages.Table, exit model.Exi
 		effect.Traces = a.r.listTraces(a.m, needs)
 	}
 	effect.Again = !effect.Began
-	effect.Warnings = append(effect.Warnings, a.m.Warnings(effect.Output)...)
 	if failure != nil {
 		return effect, a.explain(failure, after)
 	}
@@ -42,16 +38,26 @@ func (a *attempt) end(ctx context.Context, before packages.Table, exit model.Exi
 		return effect, err
 	}
 	effect.Reason = a.r.stableReason(a.m, after)
-	switch {
-	case isServed:
+	if isServed {
 		effect.Reason += fmt.Sprintf(" (with %s)", done.by)
-	case effect.Quiet:
+	}
+	if effect.Quiet {
 		effect.Reason += ", marked as manually installed"
 	}
 	a.r.rememberSuites(a.m, after, &a.mem)
 	effect.LastState = a.mem.String()
 	effect.Output, effect.Truncated = "", false // as an exec shows output: after a failure
 	return effect, nil
+}
+
+// summarize returns the output and the warnings of the attempt's programs.
+func (a *attempt) summarize(exit model.Exit, failure error) model.Effect {
+	effect := model.Effect{Output: strings.Join(a.output, "\n"), Truncated: exit.Truncated}
+	effect.Warnings = append(slices.Compact(a.warnings), a.m.Warnings(effect.Output)...)
+	if exit.Began && exit.Signal == "" && failure == nil {
+		effect.Exit = &exit.Code
+	}
+	return effect
 }
 
 // explain adds to a failure the state that it has left.

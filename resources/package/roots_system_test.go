@@ -47,7 +47,8 @@ func makeRoot(t *testing.T, suite, packages string) string {
 // enter prepares the root of a newer system. The machine sees a copy of it.
 func (h *host) enter() {
 	if h.root != "" {
-		h.Machine.Shell(h.t, `cd `+h.root+`; mkdir -p share; mount --bind /share share; mount --rbind /dev dev; mount -t proc proc proc
+		h.Machine.Shell(h.t, `root=`+h.root+`; mount --bind $root $root # rpm 6 runs no script unless / is a mount point
+cd $root; mkdir -p share; mount --bind /share share; mount --rbind /dev dev; mount -t proc proc proc
 test ! -x usr/bin/dnf5 || ln -sf dnf5 usr/bin/dnf # as on Fedora`)
 	}
 }

@@ -110,7 +110,7 @@ func (r *resource) advise(m Manager, table packages.Table, err error) error {
 		}
 	}
 	// Packages of one source often need each other in the same version.
-	if len(words) > 3 && strings.HasSuffix(err.Error(), " is to be installed") && !(r.names(m, words[0]) && r.names(m, words[3])) {
+	if len(words) > 3 && strings.HasSuffix(err.Error(), " is to be installed") && (!r.names(m, words[0]) || !r.names(m, words[3])) {
 		return fmt.Errorf("%w: name both in one list, package: [%s=VERSION, %s=VERSION]", err, words[0], words[3])
 	}
 	return err
@@ -122,7 +122,7 @@ func (r *resource) repairs(m Manager, table packages.Table) []packages.Change {
 	var changes []packages.Change
 	for _, name := range slices.Sorted(maps.Keys(table)) {
 		for _, p := range table[name] {
-			if p.State == packages.Broken && !(r.removes() && r.names(m, name)) {
+			if p.State == packages.Broken && (!r.removes() || !r.names(m, name)) {
 				changes = append(changes, packages.Change{Name: name, Old: "(" + p.Version + ", half-way)", New: p.Version})
 			}
 		}

@@ -129,7 +129,8 @@ type packet struct {
 func cutPacket(data []byte) (packet, error) {
 	var head [6]byte
 	copy(head[:], data)
-	tag, start, length := head[0]&0x3f, 0, uint64(0)
+	var start int
+	tag, length := head[0]&0x3f, uint64(0)
 	switch isOld := head[0]&0x40 == 0; {
 	case head[0]&0x80 == 0, isOld && head[0]&3 == 3:
 		return packet{}, errDamaged
