@@ -19,7 +19,7 @@ type object = map[string]any
 func Schema(types []model.Type) []byte {
 	defs := object{
 		"text":      object{"type": scalars},
-		"one-line":  object{"type": scalars, "pattern": oneLine},
+		"line":      object{"type": scalars, "pattern": oneLine},
 		"command":   object{"type": scalars, "pattern": `\S`},
 		"condition": object{"type": list("string", "boolean"), "pattern": `\S`},
 		"code":      orExpression(object{"type": "integer", "minimum": 0, "maximum": 255}),
@@ -31,7 +31,7 @@ func Schema(types []model.Type) []byte {
 	for i := range types {
 		v := NewVocabulary(&types[i])
 		defineType(defs, v)
-		entry[v.Name] = ref(v.Name)
+		entry[v.Name] = ref(keyOf(v))
 		defaults[v.Name] = object{"anyOf": list(ref(v.Name+".defaults"), object{"type": "null"})}
 	}
 	defs["entry"] = closed(entry, "minProperties", 1, "maxProperties", 1)
@@ -98,6 +98,14 @@ func describeKeys(table []model.Property) object {
 	return schemas
 }
 
+// keyOf returns the key of a type's definition. "line" is taken: it is one line of text.
+func keyOf(v *Vocabulary) string {
+	if v.Name == "line" {
+		return "line.type"
+	}
+	return v.Name
+}
+
 // defineType adds the definitions for one type: a list of resources, each under
 // its name or with a name property, or a single resource with a name.
 func defineType(defs object, v *Vocabulary) {
@@ -125,7 +133,7 @@ func defineType(defs object, v *Vocabulary) {
 			"additionalProperties": ref(v.Name + ".properties"),
 		},
 	}
-	defs[v.Name] = object{
+	defs[keyOf(v)] = object{
 		"description": v.Meaning, "type": list("array", "object", "null"), "items": ref(v.Name + ".resource"),
 		"if": object{"type": "object"}, "then": ref(v.Name + ".named"),
 	}
@@ -148,14 +156,14 @@ func describeProperty(p *model.Property) object {
 
 // kindSchemas holds the schemas of the kinds that are the same for every property.
 var kindSchemas = map[model.Kind]func() object{
-	model.Line:     func() object { return allOf("one-line") },
+	model.Line:     func() object { return allOf("line") },
 	model.Text:     func() object { return allOf("text") },
-	model.Template: func() object { return allOf("one-line") },
+	model.Template: func() object { return allOf("line") },
 	model.Bool:     func() object { return orExpression(object{"type": "boolean"}) },
 	model.Int:      func() object { return orExpression(object{"type": "integer"}) },
 	model.Count:    func() object { return orExpression(object{"type": "integer", "minimum": 1}) },
-	model.Lines:    func() object { return oneOrList("one-line") },
-	model.PathList: func() object { return oneOrList("one-line") },
+	model.Lines:    func() object { return oneOrList("line") },
+	model.PathList: func() object { return oneOrList("line") },
 	model.Refs:     func() object { return oneOrList("ref") },
 	model.Duration: func() object {
 		return object{"anyOf": list(object{"const": 0}, object{"type": "string", "pattern": `^(0|([0-9]+(\.[0-9]+)? *(ns|us|µs|ms|s|m|h|d|w|([um]?sec|second|min|minute|hr|hour|day|week)s?) *)+)$`}, ref("value"))}
@@ -175,7 +183,7 @@ var kindSchemas = map[model.Kind]func() object{
 	},
 	model.Entries: func() object { return allOf("entries") },
 	model.Includes: func() object {
-		file := object{"anyOf": list(ref("one-line"), closed(object{"file": ref("one-line"), "vars": describeVars(), "when": ref("condition"), "for_each": object{"type": list("array", "object", "string")}}, "required", list("file")))}
+		file := object{"anyOf": list(ref("line"), closed(object{"file": ref("line"), "vars": describeVars(), "when": ref("condition"), "for_each": object{"type": list("array", "object", "string")}}, "required", list("file")))}
 		return object{"anyOf": list(file, object{"type": "array", "items": file})}
 	},
 	model.Settings: func() object { return allOf("settings") },
