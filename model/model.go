@@ -282,6 +282,7 @@ type Decision struct {
 	Leaves []Outcome // what acting will leave; with none, all that the resource owns counts as unknown
 	Traces []Trace   // what acting will create or change; they are recorded before Run
 	Keep   string    // of a step of Type.Remove: why the object has to stay
+	Binds  string    // the changes that Diff leaves out; a saved plan compares both
 
 	Optional bool // a saved plan that found it unchanged leaves this work to the next run
 	Quiet    bool // acting refreshes no subscriber

@@ -68,8 +68,8 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 		o.Reason = model.DescribeCauses(d.Causes)
 	}
 	o.Change = model.Change{InputSum: d.InputSum, Shared: d.Shared, Optional: d.Optional && t.Stray == nil}
-	if d.Diff != "" {
-		o.Change.DiffSum = fmt.Sprintf("%x", sha256.Sum256([]byte(d.Diff)))
+	if d.Diff != "" || d.Binds != "" {
+		o.Change.DiffSum = fmt.Sprintf("%x", sha256.Sum256([]byte(d.Diff+d.Binds)))
 	}
 	o.Guards, o.Notes = append(o.Guards, d.Guards...), d.Notes
 	for _, note := range d.Warnings {
