@@ -1,6 +1,12 @@
 package engine
 
-import "github.com/settle-cm/settle/model"
+import (
+	"cmp"
+	"path"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
 
 // task returns the task for a resource whose upstream has ended.
 func (w *walk) task(n int) Task {
@@ -59,7 +65,7 @@ func (w *walk) lookAhead(n int, t *Task) {
 	if t.Upstream = t.first; node.independent {
 		t.Upstream = t.unseen
 	}
-	t.maker = w.findMaker(t.Resource)
+	t.maker = cmp.Or(w.findMaker(t.Resource), t.unseen)
 }
 
 // findMaker returns the first resource that is going to write a file which r reads. Without one it
@@ -70,11 +76,18 @@ func (w *walk) findMaker(r *model.Resource) (publisher string) {
 		case !o.Pending:
 		case e.By == model.BySource || e.By == model.ByInputs:
 			return o.ID
-		case e.Refresh && publisher == "":
+		case e.Refresh && publisher == "" && mayMake(&w.m.Resources[e.On], r):
 			publisher = o.ID
 		}
 	}
 	return publisher
+}
+
+// mayMake reports whether a publisher may make a thing that a subscriber lacks. A unit comes from the file
+// of its name, and not from its configuration.
+func mayMake(publisher, r *model.Resource) bool {
+	at := slices.IndexFunc(r.Objects, func(c model.Claim) bool { return c.Kind == model.ObjectUnit })
+	return at < 0 || slices.ContainsFunc(publisher.Objects, func(c model.Claim) bool { return path.Base(c.Name) == r.Objects[at].Name })
 }
 
 // findStray returns a live process of the resource, or of a publisher that owes

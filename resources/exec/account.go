@@ -136,10 +136,20 @@ func (c *command) listMissingAccounts(ahead *model.Foresight, err error) (obstac
 	return obstacles
 }
 
-// adviseAccount adds the next step to the error about a missing account.
-func adviseAccount(err error, ask model.Ask) error {
-	if missing, ok := errors.AsType[model.MissingAccountError](err); ok && !ask.Early {
-		return fmt.Errorf("%w: declare it with the type %s, or require the resource that creates it", err, missing.Kind)
+// decideWithoutAccount answers for a command whose creates, inputs or guards cannot be read,
+// because the lookup of its account has failed.
+func (c *command) decideWithoutAccount(ask model.Ask, err error) (model.Decision, error) {
+	switch {
+	case !ask.Early:
+		return model.Decision{}, accounts.Advise(err)
+	case len(c.listMissingAccounts(ask.Ahead, err)) > 0:
+		return model.Decision{}, err
 	}
-	return err
+	decides := "inputs"
+	if len(c.guards.Creates) > 0 {
+		decides = "creates"
+	} else if len(c.guards.Commands) > 0 {
+		decides = c.guards.Commands[0].Property
+	}
+	return model.Decision{Act: true, Read: []string{decides}}, nil
 }

@@ -26,7 +26,7 @@ const guardTimeout = 5 * time.Minute
 func (c *command) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	who, accountErr := c.account()
 	if accountErr != nil && len(c.guards.Commands)+len(c.guards.Creates)+len(c.inputs.patterns) > 0 {
-		return model.Decision{}, adviseAccount(accountErr, ask)
+		return c.decideWithoutAccount(ask, accountErr)
 	}
 	guards := c.guards
 	dir := c.dir(who)

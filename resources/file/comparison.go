@@ -280,7 +280,11 @@ func (c *comparison) compareID(property string, declared model.Object, have uint
 	}
 	id, err := accounts.ForeseeID(c.ahead, declared)
 	if c.have.Kind == c.kind && (id == nil || *id != have) {
-		c.addChange(property, name(have), declared.Name)
+		from := name(have)
+		if from == declared.Name { // the account is going to get another id
+			from = strconv.FormatUint(uint64(have), 10)
+		}
+		c.addChange(property, from, declared.Name)
 	}
 	if id == nil && err == nil && c.have.Kind == c.kind && name(have) == strconv.FormatUint(uint64(have), 10) {
 		c.ahead.Distrust(declared) // the new account may get the id that the entry has

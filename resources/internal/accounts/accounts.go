@@ -3,6 +3,8 @@
 package accounts
 
 import (
+	"errors"
+	"fmt"
 	"os/user"
 	"strconv"
 	"sync"
@@ -87,6 +89,14 @@ func ForeseeID(ahead *model.Foresight, account model.Object) (*uint32, error) {
 // Foresee returns an error unless an account exists after the earlier resources of a plan.
 func Foresee(ahead *model.Foresight, account model.Object) error {
 	_, err := ForeseeID(ahead, account)
+	return err
+}
+
+// Advise adds the next step to the error about a missing account.
+func Advise(err error) error {
+	if missing, ok := errors.AsType[model.MissingAccountError](err); ok {
+		return fmt.Errorf("%w: declare it with the type %s, or require the resource that creates it", err, missing.Kind)
+	}
 	return err
 }
 
