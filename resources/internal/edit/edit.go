@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"path"
 	"regexp"
 	"regexp/syntax"
@@ -82,6 +83,9 @@ func (e *Editor) decode(b *model.Body) (*piece, textedit.Place) {
 		b.RefuseDirectoryName("", model.Value{Pos: b.Pos, Text: b.Name})
 	default:
 		b.Refuse("path", "the file is not named", "set path")
+	}
+	if slices.Contains(p.writer.Validator.Words, "%s") {
+		b.Refuse("validate", "%s would be the path of the new file with an s at its end", "write % alone")
 	}
 	if disk.IsWithin(p.path, e.env.StateDir) {
 		b.Refuse("path", p.path+" is in the state directory of settle", "choose another place")
@@ -168,7 +172,7 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 	r, err := p.edit(f)
 	switch {
 	case errors.Is(err, missingError{p.path}) && (ask.Early || ask.Ahead.Doubt() != ""):
-		return model.Decision{}, fmt.Errorf("%s does not exist yet, so the edit cannot be shown", p.path)
+		return model.Decision{}, fmt.Errorf("%s does not exist yet; it will get %s", p.path, p.describeText())
 	case err != nil:
 		return model.Decision{}, err
 	case r.Kind == textedit.Skipped:
@@ -180,8 +184,33 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 	hidden := p.sensitive || strings.Contains(ask.LastState, hadSecret) && !p.holdsSecret()
 	d.Diff = p.editor.diff(f, r.Text, hidden, slices.ContainsFunc(p.editor.pieces[p.path], (*piece).holdsSecret))
 	d.Obstacles = p.writer.Obstacles(ask.Ahead, f)
+	if !f.Exists && p.lacksDirectory(ask.Ahead) && !ask.Early && ask.Ahead.Doubt() == "" {
+		d.Obstacles = []error{p.adviseDirectory()}
+	}
 	d.Traces = []model.Trace{p.trace(r, p.listMarks(f, r, ask.LastState))}
 	return d, nil
+}
+
+// describeText names the text for a plan that cannot show its diff.
+func (p *piece) describeText() string {
+	if p.line == nil || p.holdsSecret() {
+		return "the " + p.ref.Type
+	}
+	return "the line " + p.text
+}
+
+// lacksDirectory reports whether the directory of the file is missing after the earlier resources.
+func (p *piece) lacksDirectory(ahead *model.Foresight) bool {
+	dir := path.Dir(p.path)
+	if outcome, foreseen := ahead.Of(model.PathObject(dir)); foreseen {
+		return outcome.Absent
+	}
+	found, err := p.editor.env.Disk.Look(dir)
+	return err == nil && found.Kind == disk.Missing && !ahead.ChangesBelow(dir)
+}
+
+func (p *piece) adviseDirectory() error {
+	return fmt.Errorf("the directory %s does not exist: declare it as a file resource", path.Dir(p.path))
 }
 
 // unread returns the answer of a check that could not read its file. Without the right to read
@@ -238,6 +267,9 @@ func (p *piece) Run(ctx context.Context, stage model.Stage) (effect model.Effect
 		trace = p.trace(r, marks)
 		return r.Text, err
 	})
+	if errors.Is(err, fs.ErrNotExist) && p.lacksDirectory(nil) {
+		err = p.adviseDirectory()
+	}
 	if effect.Began {
 		effect.Traces, effect.LastState = []model.Trace{trace}, marks
 	}
