@@ -37,6 +37,7 @@ func Type(db *passwd.Database) model.Type {
 
 // group is one resource as declared.
 type group struct {
+	db     *passwd.Database
 	name   string
 	gid    *uint32 // nil: not declared
 	system bool
@@ -45,7 +46,7 @@ type group struct {
 
 func decode(db *passwd.Database, b *model.Body) model.Spec {
 	name, property := passwd.DecodeName(b)
-	g := &group{name: name, gid: passwd.DecodeID(b, "gid"), system: b.Bool("system"), absent: b.Text("ensure") == "absent"}
+	g := &group{db: db, name: name, gid: db.DecodeID(b, "gid"), system: b.Bool("system"), absent: b.Text("ensure") == "absent"}
 	spec := &passwd.Spec{
 		DB: db, Account: model.GroupObject(name), Names: passwd.Names{Groups: []string{name}},
 		Timeout: b.Duration("timeout"), Decide: g.decide,
@@ -80,7 +81,7 @@ func (g *group) decide(t *passwd.Table, ahead *model.Foresight, c *passwd.Change
 		c.Traces = []model.Trace{{Object: c.Account, How: model.TraceGone}}
 		return g.delete(t, ahead, c)
 	case have == nil:
-		g.create(c)
+		g.create(t, c)
 	case g.gid == nil || *g.gid == have.GID:
 		return nil
 	default:
@@ -95,12 +96,14 @@ func (g *group) decide(t *passwd.Table, ahead *model.Foresight, c *passwd.Change
 	return g.foresee(t, ahead, c)
 }
 
-func (g *group) create(c *passwd.Change) {
+func (g *group) create(t *passwd.Table, c *passwd.Change) {
 	c.Create()
 	argv := []string{"groupadd"}
 	if g.gid != nil {
 		c.Differs("gid", "", passwd.FormatID(*g.gid))
 		argv = append(argv, "--gid", passwd.FormatID(*g.gid))
+	} else if !g.system {
+		argv = append(argv, g.db.SpareGID(t, nil)...)
 	}
 	if g.system {
 		c.Differs("system", "", "true")
@@ -138,7 +141,7 @@ func (g *group) delete(t *passwd.Table, ahead *model.Foresight, c *passwd.Change
 	if have == nil {
 		return nil
 	}
-	c.Remove("gid " + passwd.FormatID(have.GID))
+	c.Remove(have.GID)
 	switch users := listPrimary(t, ahead, have); {
 	case have.Remote:
 		return passwd.RefuseRemote(c)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/accounts"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
@@ -33,12 +34,12 @@ func (c *Change) Create() {
 	c.Causes = append(c.Causes, model.Cause{Kind: model.CauseMissing, Object: c.Account})
 }
 
-// Remove makes the change a removal. shown is the account as the diff shows it.
-func (c *Change) Remove(shown string) {
+// Remove makes the change the removal of the account with this id.
+func (c *Change) Remove(id uint32) {
 	c.Action = model.ActionRemove
 	c.Causes = append(c.Causes, model.Cause{Kind: model.CauseUnwanted, Object: c.Account})
 	c.Leaves = append(c.Leaves, model.Outcome{Object: c.Account, Absent: true})
-	c.Show("-", shown)
+	c.Binds = FormatID(id)
 }
 
 // Differs notes a property that changes, or that a new account gets. The values of a secret are "".
@@ -50,25 +51,11 @@ func (c *Change) Differs(property, from, to string) {
 		c.Action = model.ActionChange
 	}
 	c.Causes = append(c.Causes, cause)
-	if cause.From != "" {
-		c.Show("-", property+" "+from)
-	}
-	switch {
-	case to != "":
-		c.Show("+", property+" "+to)
-	case from == "":
-		c.Show("+", property+" "+kit.Hidden)
-	}
 }
 
-// Show adds a line to the diff. A saved plan binds the diff, so it must name every change, and
-// nothing that the system chooses during the run.
-func (c *Change) Show(sign, line string) {
-	if c.Diff == "" {
-		c.Diff = fmt.Sprintf("--- %s\n+++ %s\n", c.Account, c.Account)
-	}
-	c.Diff += sign + line + "\n"
-}
+// Show adds a line to the diff, for what the causes do not say. A saved plan binds both, so they
+// must name every change, and nothing that the system chooses during the run.
+func (c *Change) Show(sign, line string) { c.Diff += sign + line + "\n" }
 
 // Spec is a resource that changes one account.
 type Spec struct {
@@ -118,7 +105,9 @@ func (s *Spec) decide(ctx context.Context, ask model.Ask) (*Change, error) {
 	if err := s.Decide(t, ask.Ahead, c); err != nil {
 		return nil, err
 	}
-	c.Act = c.Action != model.NoAction
+	if c.Act = c.Action != model.NoAction; c.Act {
+		c.Binds += fmt.Sprintf("%q%s", c.Causes, c.Diff) // Check may hide both
+	}
 	if err := s.DB.env.NeedRoot("changing " + s.Account.Kind + "s"); c.Act && err != nil {
 		c.Obstacles = append([]error{err}, c.Obstacles...)
 	}
@@ -142,7 +131,7 @@ func (s *Spec) Run(ctx context.Context, stage model.Stage) (effect model.Effect,
 	case !c.Act:
 		return model.Effect{Unchanged: true}, nil
 	case len(c.Obstacles) > 0:
-		return effect, c.Obstacles[0]
+		return effect, accounts.Advise(c.Obstacles[0])
 	}
 	for i := 0; err == nil && i < len(c.Programs); i++ {
 		err = s.runProgram(ctx, stage, &effect, c.Programs[i])
@@ -211,7 +200,7 @@ func DecodeName(b *model.Body) (name, property string) {
 
 // DecodeID returns the property uid or gid, nil when it is not given. No other resource may
 // declare the same id for a present account.
-func DecodeID(b *model.Body, property string) *uint32 {
+func (db *Database) DecodeID(b *model.Body, property string) *uint32 {
 	const largest int64 = 1<<32 - 2
 	v, ok := b.Values[property]
 	if !ok {
@@ -222,7 +211,9 @@ func DecodeID(b *model.Body, property string) *uint32 {
 		return nil
 	}
 	if b.Text("ensure") != "absent" {
-		b.Owns(property, model.Object{Kind: property, Name: FormatID(uint32(v.Int))}, model.Whole)
+		id := model.Object{Kind: property, Name: FormatID(uint32(v.Int))}
+		b.Owns(property, id, model.Whole)
+		db.reserve(id, !b.Off)
 	}
 	return new(uint32(v.Int))
 }

@@ -36,14 +36,17 @@ type Database struct {
 	env      *kit.Env
 	mutex    sync.Mutex
 	expected Names
-	declared map[string]bool // whether the manifest wants a group present
+	declared map[string]bool       // whether the manifest wants a group present
+	reserved map[model.Object]bool // the uids and gids that the manifest declares
 	table    *Table
 	versions [len(files)]fs.FileInfo
 	acted    int // Ask.Acted of the answers of the directory service
 }
 
 // New returns the database for one run.
-func New(env *kit.Env) *Database { return &Database{env: env, declared: map[string]bool{}} }
+func New(env *kit.Env) *Database {
+	return &Database{env: env, declared: map[string]bool{}, reserved: map[model.Object]bool{}}
+}
 
 // Expect notes names that Read will be asked for.
 func (db *Database) Expect(names Names) {

@@ -41,7 +41,13 @@ func Processes(uid uint32) (list []string) {
 type Defaults struct {
 	Homes    string // the directory of new homes
 	HomeMode uint32
-	Skeleton []string // the names that it copies into a new home
+	Skeleton []Copied // what it copies into a new home
+}
+
+// Copied is an entry of the skeleton directory.
+type Copied struct {
+	Path   string
+	IsFile bool
 }
 
 // ReadDefaults reads /etc/default/useradd and /etc/login.defs.
@@ -53,9 +59,10 @@ func ReadDefaults() Defaults {
 	} else if umask, err := strconv.ParseUint(login["UMASK"], 0, 12); err == nil {
 		d.HomeMode = 0o777 &^ uint32(umask)
 	}
-	entries, _ := os.ReadDir(cmp.Or(useradd["SKEL"], "/etc/skel")) // useradd copies nothing then
+	skeleton := cmp.Or(useradd["SKEL"], "/etc/skel")
+	entries, _ := os.ReadDir(skeleton) // useradd copies nothing then
 	for _, entry := range entries {
-		d.Skeleton = append(d.Skeleton, entry.Name())
+		d.Skeleton = append(d.Skeleton, Copied{path.Join(skeleton, entry.Name()), entry.Type().IsRegular()})
 	}
 	return d
 }

@@ -67,7 +67,7 @@ func (c *comparison) create() error {
 	if err != nil {
 		return err
 	}
-	c.Run(slices.Concat([]string{"useradd"}, c.flags, []string{c.name})...)
+	c.Run(slices.Concat([]string{"useradd"}, c.flags, c.spareIDs(), []string{c.name})...)
 	if c.flags = nil; c.compareLogin() {
 		c.Programs = append(c.Programs, c.setPassword())
 	}
@@ -81,6 +81,19 @@ func (c *comparison) create() error {
 		return c.writeHome(t, effect)
 	}
 	return c.compareHome(home)
+}
+
+// spareIDs returns the flags that keep useradd from the ids which other resources declare.
+func (c *comparison) spareIDs() (flags []string) {
+	if c.system {
+		return nil
+	}
+	uid := c.uid
+	if uid == nil {
+		uid = new(uint32)
+		*uid, flags = c.db.SpareUID(c.table)
+	}
+	return append(flags, c.db.SpareGID(c.table, uid)...)
 }
 
 func (c *comparison) modify() error {
@@ -181,6 +194,6 @@ func (c *comparison) compareFields() {
 func (c *comparison) needShell() {
 	outcome, foreseen := c.ahead.Of(model.PathObject(c.shell))
 	if _, err := os.Stat(c.shell); foreseen && outcome.Absent || !foreseen && os.IsNotExist(err) {
-		c.Obstacles = append(c.Obstacles, fmt.Errorf("shell %s: %w", c.shell, fs.ErrNotExist))
+		c.Obstacles = append(c.Obstacles, fmt.Errorf("shell %s: %w; require the package that installs it", c.shell, fs.ErrNotExist))
 	}
 }

@@ -38,9 +38,7 @@ func (c *comparison) planNewHome(defaults passwd.Defaults) (string, error) {
 	if found.Kind == disk.Missing {
 		c.flags = append(c.flags, "--create-home")
 		c.leaveEntry(model.Outcome{Object: model.PathObject(home), Directory: true}, defaults.HomeMode)
-		for _, name := range defaults.Skeleton {
-			c.Leaves = append(c.Leaves, model.Outcome{Object: model.PathObject(path.Join(home, name)), Unknown: true})
-		}
+		c.leaveSkeleton(home, defaults.Skeleton)
 		return home, nil
 	}
 	// A home stays when its user is removed. The same uid gives the files back to a user who returns.
@@ -53,6 +51,20 @@ func (c *comparison) planNewHome(defaults passwd.Defaults) (string, error) {
 		c.Warnings = append(c.Warnings, fmt.Sprintf("%s exists and belongs to uid %s: give it to %s with chown", home, owner, c.name))
 	}
 	return home, nil
+}
+
+// leaveSkeleton tells later checks of a plan what useradd copies into a new home.
+func (c *comparison) leaveSkeleton(home string, skeleton []passwd.Copied) {
+	for _, entry := range skeleton {
+		outcome := model.Outcome{Object: model.PathObject(path.Join(home, path.Base(entry.Path))), Unknown: true}
+		if entry.IsFile && !c.ahead.ChangesBelow(path.Dir(entry.Path)) {
+			outcome.Unknown, outcome.Content = false, func() (string, error) {
+				f, err := c.env.ReadFile(nil, entry.Path)
+				return f.Text, err
+			}
+		}
+		c.Leaves = append(c.Leaves, outcome)
+	}
 }
 
 // lookAtHome returns the entry of a home. The home itself may be a link that root has made.
@@ -139,6 +151,17 @@ func (c *comparison) compareHome(home string) error {
 	}
 	if c.managesKeys(s) {
 		c.compareKeys(path.Join(home, keyDirectory), s)
+	}
+	return c.refuseEditor(path.Join(home, keyDirectory, keyFile))
+}
+
+// refuseEditor refuses a line or block among the keys, in a home that the loader could not know.
+func (c *comparison) refuseEditor(file string) error {
+	if !c.hasKeys || c.Owner == nil {
+		return nil
+	}
+	if other, _ := model.ParseRef(c.Owner(model.PathObject(file))); other.Type == "line" || other.Type == "block" {
+		return fmt.Errorf("ssh_keys is the whole content of %s, which %s edits: declare all keys in one place", file, other)
 	}
 	return nil
 }

@@ -15,6 +15,7 @@ func TestMachine(t *testing.T) {
 	m.Shell(t, `printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d # a package must not start its server on all addresses
 		chmod +x /usr/sbin/policy-rc.d`)
 	t.Run("accounts", func(t *testing.T) { m.walk(t, accountSteps) })
+	t.Run("plans", m.testPlans)
 	t.Run("refusals", func(t *testing.T) {
 		m.walk(t, refusalSteps)
 		// The last steps have left a link in the home. It must not save the user from a lock.
@@ -28,6 +29,21 @@ func TestMachine(t *testing.T) {
 	})
 	t.Run("server", m.testServer)
 	t.Run("sites", m.testSites)
+}
+
+func (m box) testPlans(t *testing.T) {
+	path := m.Write(t, "new.yaml", "- user: [{new: {}}]\n- exec: [{first: {command: touch done, user: new, creates: done}}]")
+	m.settle(t, "settle plan --strict --no-state "+path, 0, "depends on creates after user#new runs")
+
+	path = m.Write(t, "unit.yaml", `
+- exec: [{install: {command: "true"}}]
+- file: [{/etc/shop.conf: {content: "", require: exec#install}}]
+- service: [{shop: {subscribe: file#/etc/shop.conf}}]`)
+	m.settle(t, "settle plan --no-state "+path, 0, "before exec#install runs: there is no unit shop.service")
+
+	path = m.Write(t, "bound.yaml", `- user: [{daemon: {shell: /bin/sh, comment: daemon}}]`)
+	m.settle(t, "settle plan --out /tmp/bound "+path, 0, "→ /bin/sh", "!comment")
+	m.settle(t, "usermod -c other daemon; settle apply --plan /tmp/bound "+path, 69, "another change than the plan showed")
 }
 
 type box struct{ *machine.Machine }

@@ -16,7 +16,7 @@ import (
 
 // delete removes the user, and the group of its name unless keepGroup is set or others need it.
 func (c *comparison) delete(keepGroup bool) error {
-	c.Remove("uid " + passwd.FormatID(c.have.UID))
+	c.Remove(c.have.UID)
 	switch {
 	case c.have.UID == 0:
 		return errors.New("refusing to remove " + c.name + ": it is the superuser (uid 0)")

@@ -78,7 +78,7 @@ func (m box) testServer(t *testing.T) {
 		s.keys[name] = strings.TrimSpace(m.Shell(t, fmt.Sprintf("cd /root; ssh-keygen -q -t ed25519 -N '' -C %[1]s -f %[1]s; cat %[1]s.pub", name)))
 	}
 	s.declare(t, map[string][]string{"ana": {"old", "new"}, "ben": {"ben"}})
-	s.run(t, "plan --strict --out /root/plan", 2, "+groups admins", "+key ssh-ed25519 SHA256:")
+	s.run(t, "plan --strict --out /root/plan", 2, "groups admins", "+key ssh-ed25519 SHA256:")
 	s.run(t, "apply --plan /root/plan", 2)
 	s.run(t, "apply", 0)
 	s.login(t, "ana", "old", true)

@@ -20,7 +20,7 @@ var accountSteps = []step{
     - una: {uid: 4001, shell: /bin/bash, comment: "Una, Room 1", groups: [crew, adm], password: "` + hashOne + `", ssh_keys: ["` + keyA + `"]}
     - svc: {system: true, group: crew}
 - group: [{crew: {gid: 4100}}]`,
-		shows: []string{"+hello", "+more", "+key ssh-ed25519 " + fingerprintA + " a@test", "+password ***", "!" + hashOne},
+		shows: []string{"+hello", "+more", "+key ssh-ed25519 " + fingerprintA + " a@test", "password, ssh_keys 1", "!" + hashOne},
 		after: `is "$(field passwd una 3,5-)" "4001:Una, Room 1:/home/una:/bin/bash"; is "$(id -Gn una)" "una adm crew"
 			is "$(field shadow una 2)" '` + hashOne + `'; is "$(field shadow svc 2)" '*'; is "$(id -g svc)" 4100
 			[ "$(id -u svc)" -lt 1000 ]; [ ! -e /home/svc ]; [ -e /home/una/.profile ]
@@ -66,6 +66,23 @@ var accountSteps = []step{
 		name: "a user who returns gets the home back", code: 2, before: "useradd -u 4500 later", manifest: `- user: [{plain: {}}]`,
 		after: `is "$(stat -c %U:%G /home/plain)" plain:plain`,
 	},
+	{
+		name: "a free id is none that is declared", code: 2, before: "useradd -u 7000 highest",
+		manifest: `
+- group: [{any: {}}]
+- user: [{first: {}}, {second: {uid: 7001}}, {third: {uid: 7002}}]
+- group: [{fixed: {gid: 7001}}, {fixed-too: {gid: 7003}}]`,
+		after: `is "$(id -u first) $(id -u second) $(field group fixed 3) $(field group fixed-too 3)" "7003 7001 7001 7003"`,
+	},
+	{
+		name: "a line in a file of the skeleton", code: 2, before: "echo skeleton >/etc/skel/.rc",
+		manifest: "- user: [{fresh: {}}]\n- line: [{/home/fresh/.rc: {line: more}}]", shows: []string{" skeleton", "+more"},
+		after: `is "$(xargs </home/fresh/.rc)" "skeleton more"; is "$(stat -c %U /home/fresh/.rc)" fresh`,
+	},
+	{
+		name: "a file outside of the home follows a new uid", code: 2, before: "install -o second /dev/null /srv/outside",
+		manifest: "- user: [{second: {uid: 7100}}]\n- file: [{/srv/outside: {owner: second}}]", shows: []string{"owner 7001 → second"},
+	},
 }
 
 const asBoss = "SUDO_USER=boss"
@@ -87,12 +104,16 @@ var refusalSteps = []step{
 	{name: "primary group", code: 1, manifest: `- group: [{boss: {ensure: absent}}]`, shows: []string{"primary group of boss"}},
 	{name: "a uid in use", code: 1, manifest: `- user: [{other: {uid: 1}}]`, shows: []string{"uid 1 belongs to the user daemon"}},
 	{name: "a gid in use", code: 1, manifest: `- group: [{other: {gid: 4}}]`, shows: []string{"gid 4 belongs to the group adm"}},
-	{name: "no such group", code: 1, manifest: `- user: [{other: {groups: [amd]}}]`, shows: []string{`group "amd" does not exist`}},
+	{name: "no such group", code: 1, manifest: `- user: [{other: {groups: [amd]}}]`, shows: []string{`group "amd" does not exist: declare it`}},
 	{name: "no such shell", code: 1, manifest: `- user: [{other: {shell: /bin/bahs}}]`, shows: []string{"/bin/bahs"}},
 	{name: "the name of a system group", code: 1, manifest: `- user: [{adm: {}}]`, shows: []string{"a system group named adm"}},
 	{
 		name: "a home of someone else", code: 1, before: "useradd -d /home/boss guest",
 		manifest: `- user: [{guest: {ensure: absent, remove_home: true}}]`, shows: []string{"it belongs to boss"},
+	},
+	{
+		name: "a line among the keys in another home", code: 1, before: "useradd -m -d /srv/git git; mkdir /srv/git/.ssh; echo x >/srv/git/.ssh/authorized_keys",
+		manifest: "- user: [{git: {ssh_keys: []}}]\n- line: [{key: {path: /srv/git/.ssh/authorized_keys, line: x}}]", shows: []string{"which line#key edits"},
 	},
 	{
 		name: "a link for the keys", code: 1, before: "echo mine >/tmp/other; runuser -u boss -- ln -sf /tmp/other /home/boss/.ssh/authorized_keys",

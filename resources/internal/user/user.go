@@ -47,7 +47,7 @@ type user struct {
 func decode(env *kit.Env, db *passwd.Database, b *model.Body) model.Spec {
 	name, property := passwd.DecodeName(b)
 	u := &user{
-		env: env, db: db, name: name, uid: passwd.DecodeID(b, "uid"), group: b.Text("group"), groups: b.Texts("groups"),
+		env: env, db: db, name: name, uid: db.DecodeID(b, "uid"), group: b.Text("group"), groups: b.Texts("groups"),
 		shell: decodePath(b, "shell", "/bin/bash"), home: decodePath(b, "home", "/home/"+name), password: decodePassword(b),
 		keys: decodeKeys(b), hasKeys: b.Has("ssh_keys"), locked: b.OptionalBool("locked"), createHome: b.OptionalBool("create_home"),
 		absent: b.Text("ensure") == "absent", system: b.Bool("system"), removeHome: b.Bool("remove_home"),
