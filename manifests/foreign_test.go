@@ -49,17 +49,17 @@ func TestValidManifestsLoadWithoutFacts(t *testing.T) {
 func TestForeignFindsOnlyProblemsOfEveryMachine(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		`- file: [a: {path: "${env.DIR}/a", content: "${host.os}", mode: "${env.MODE}"}]`:                           "",
-		`- exec: [a: {command: "${env.X}", when: "int(env.N) > 1"}, b: {command: "x ${int(env.N) + host.cpus}"}]`:   "",
-		`- exec: ["${host.hostname}": {command: x}, b: {command: x, require: "exec#web1"}]`:                         "",
+		`- file: [a: {path: "${env.DIR}/a", content: "${host.os}", mode: "${env.MODE}"}]`:                            "",
+		`- exec: [a: {command: "${env.X}", when: "int(env.N) > 1"}, b: {command: "x ${int(env.N) + host.cpus}"}]`:    "",
+		`- exec: ["${host.hostname}": {command: x}, b: {command: x, require: "exec#web1"}]`:                          "",
 		`- exec: ["a${each.key}": {command: x, for_each: "${host.interfaces}"}, b: {command: x, require: exec#alo}]`: "",
-		`{name: "a-${host.hostname}", parallel: "${host.cpus}", resources: [exec: [a: {command: x}]]}`:              "",
-		`{vars: {a: {required: true}}, hierarchy: ["${host.family}"], overrides: {debian: {a: 1}}, resources: []}`:  "",
-		`{ccm: {resources: [exec: [a: {command: "{{ lookup('environ.X') }}"}]]}}`:                                   "",
-		`{vars: {a: {required: true}}, resources: [exec: [a: {command: "x ${host.os}"}]]}`:                          "is required",
-		`- exec: [a: {command: "x ${host.os} ${var.a}"}]`:                                                           `no variable "a"`,
-		`- exec: [a: {command: "x ${host.oss}"}]`:                                                                   `no fact is called "oss"`,
-		`- exec: [a: {command: x, when: "host.os == 'linux'", cwdd: /}]`:                                            `did you mean "cwd"`,
+		`{name: "a-${host.hostname}", parallel: "${host.cpus}", resources: [exec: [a: {command: x}]]}`:               "",
+		`{vars: {a: {required: true}}, hierarchy: ["${host.family}"], overrides: {debian: {a: 1}}, resources: []}`:   "",
+		`{ccm: {resources: [exec: [a: {command: "{{ lookup('environ.X') }}"}]]}}`:                                    "",
+		`{vars: {a: {required: true}}, resources: [exec: [a: {command: "x ${host.os}"}]]}`:                           "is required",
+		`- exec: [a: {command: "x ${host.os} ${var.a}"}]`:                                                            `no variable "a"`,
+		`- exec: [a: {command: "x ${host.oss}"}]`:                                                                    `no fact is called "oss"`,
+		`- exec: [a: {command: x, when: "host.os == 'linux'", cwdd: /}]`:                                             `did you mean "cwd"`,
 	} {
 		src := source(text)
 		src.Foreign = true
