@@ -53,7 +53,7 @@ func (m *machine) remove(l model.Leftover) model.Spec {
 func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	m, _, unmanaged := l.manager()
 	if unmanaged != nil {
-		return model.Decision{Reason: "its service manager does not run here"}, nil //nolint:nilerr // then the unit does not run either
+		return model.Decision{Reason: "its service manager does not run here"}, nil // then the unit does not run either
 	}
 	d, err := l.service.Check(ctx, ask)
 	if d.Traces, d.LastState = nil, ""; err != nil || !d.Act {
