@@ -207,6 +207,7 @@ func (h rpms) testInterrupted() {
 
 func (h rpms) testLock() {
 	h.awaitsLock(`sleep 600 & printf $! >/var/lib/dnf/rpmdb_lock.pid`, "sleep", "tool: {provider: dnf, ensure: absent%s}")
+	h.Shell(h.t, "rm -f /var/lib/dnf/rpmdb_lock.pid") // dnf5 leaves it
 }
 
 func (h rpms) testRefused() {

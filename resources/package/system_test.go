@@ -379,7 +379,7 @@ func (h *host) testTurns() {
 // countCalls counts how often a program is started, until the function that it returns is
 // called for the count.
 func (h *host) countCalls(program string) (count func() string) {
-	h.Shell(h.t, `cd /usr/bin; mv `+program+` `+program+`.real; rm -f /root/calls
+	h.Shell(h.t, `cd /usr/bin; mv `+program+` `+program+`.real; : >/root/calls
 printf '#!/bin/sh\necho >>/root/calls\nexec $0.real "$@"\n' >`+program+`; chmod +x `+program)
 	return func() string {
 		return strings.TrimSpace(h.Shell(h.t, "cd /usr/bin; mv "+program+".real "+program+"; wc -l </root/calls"))
