@@ -15,19 +15,20 @@ func OfHost(code int) int {
 }
 
 // OfHosts returns how a run over ssh has ended: as failed if a host has failed, else as one to
-// repeat if a host was not reached, else as the run of several manifests on one machine.
+// repeat if a host was not reached, else as the run of several manifests on one machine. Later
+// never hides an error that another try would not cure.
 func OfHosts(codes []int, unreached bool) Ending {
 	code := OK
-	errs := slices.DeleteFunc(slices.Clone(codes), func(c int) bool { return c == OK || c == Pending })
+	errs := slices.DeleteFunc(slices.Clone(codes), func(c int) bool { return c == OK || c == Pending || c == Later })
 	switch {
-	case slices.Contains(codes, Failed):
+	case slices.Contains(codes, Failed), unreached && len(errs) > 0:
 		code = Failed
-	case unreached:
-		code = Later
 	case slices.Contains(codes, Bug):
 		code = Bug
 	case len(errs) > 0:
 		code = slices.Min(errs)
+	case slices.Contains(codes, Later):
+		code = Later
 	case slices.Contains(codes, Pending):
 		code = Pending
 	}
