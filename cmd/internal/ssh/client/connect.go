@@ -5,6 +5,7 @@ import (
 	_ "embed" // start.sh
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"strings"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/ssh/hosts"
 	"github.com/settle-cm/settle/cmd/internal/ssh/wire"
+	"github.com/settle-cm/settle/model"
 )
 
 //go:embed start.sh
@@ -61,7 +63,7 @@ func (d *Dialer) logIn(ctx context.Context, login hosts.Login) (*conn, *Error) {
 	if d.Terminal == nil || !d.Alone {
 		limited, cancel := context.WithTimeout(ctx, loginTime)
 		defer cancel()
-		c, failure := d.greet(limited, sshArgs(login, d.Terminal != nil))
+		c, failure := d.greetPatiently(limited, sshArgs(login, d.Terminal != nil))
 		if failure != nil && errors.Is(limited.Err(), context.DeadlineExceeded) {
 			failure.Stage, failure.Message = Unreachable, "the login did not end within two minutes"
 		}
@@ -71,6 +73,26 @@ func (d *Dialer) logIn(ctx context.Context, login hosts.Login) (*conn, *Error) {
 	}
 	defer d.Terminal()()
 	return d.greet(ctx, sshArgs(login, false))
+}
+
+// dropped matches all that ssh says when a server closes a connection before it has greeted.
+var dropped = model.Pattern(`\A(((kex|ssh)_exchange_identification: .*|banner exchange: .*: Broken pipe|Connection (closed|reset) by \S+ port \d+)\n?)+\z`)
+
+// greetPatiently tries again when the connection is dropped. By default sshd drops some of
+// more than ten logins at once (MaxStartups), and a jump host sees those of all hosts.
+func (d *Dialer) greetPatiently(ctx context.Context, args []string) (*conn, *Error) {
+	const firstPause, lastPause = 250 * time.Millisecond, 4 * time.Second
+	for pause := firstPause; ; pause *= 2 {
+		c, failure := d.greet(ctx, args)
+		if failure == nil || d.Alone || pause > lastPause || failure.Stage != Unreachable || !dropped().MatchString(failure.Said) {
+			return c, failure
+		}
+		select {
+		case <-ctx.Done():
+			return nil, failure
+		case <-time.After(pause/2 + rand.N(pause)): //nolint:gosec // it only spreads the logins
+		}
+	}
 }
 
 // needsPerson reports whether ssh may succeed when it can ask: for a password or a passphrase,
