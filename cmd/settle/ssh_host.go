@@ -51,10 +51,11 @@ func (a *app) serve() error {
 		return err
 	}
 	b := &app{
-		in: strings.NewReader(""), out: terminal.NewStream(link.Events()), err: terminal.NewConsole(io.Discard, terminal.Options{Color: "never"}),
+		in: strings.NewReader(""), out: terminal.NewStream(link.Events()), err: terminal.NewConsole(io.Discard, terminal.Options{Color: "never", Quiet: true}),
 		canAsk: true, host: a.host, commands: a.commands, guest: g,
 	}
 	b.err.SetOutput(link.Log())
+	b.err.SetLevel(a.err.GetLevel())  // quiet only about progress, which the operator shows
 	b.signals.StopWaiting = func() {} // the link blocks no run for long
 	var values valueFlags
 	switch c := c.(type) {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"syscall"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
@@ -47,6 +48,7 @@ type Run struct {
 type session struct {
 	*client.Session
 	partner client.Partner
+	waits   atomic.Bool // for Confirm
 }
 
 // Start connects to the hosts and runs the command there. A host that shows its plan stays
@@ -78,6 +80,7 @@ func (r *Run) Waiting() []int {
 func (r *Run) Confirm(ctx context.Context, b Batches) {
 	r.each(ctx, r.Waiting(), b, func(_ context.Context, n int) (client.Result, error) {
 		s := r.session(n)
+		s.waits.Store(false)
 		result, err := s.Confirm(s.partner)
 		result.Asks = false
 		return result, err
@@ -139,7 +142,9 @@ func (r *Run) finish(n int, o render.HostRun, waits bool) {
 	r.Outcomes[n] = o
 	r.Show.Report(n, o)
 	r.Show.Finished(n, hasFailed(&o) || o.Connection != "")
-	if !waits {
+	if waits {
+		r.session(n).waits.Store(true)
+	} else {
 		r.close(n)
 	}
 }
@@ -195,14 +200,16 @@ func (r *Run) Close() {
 	all.Wait()
 }
 
-// Signal sends a signal to the runs on all hosts, and returns how many there are.
-func (r *Run) Signal(by syscall.Signal) int {
+// Signal sends a signal to the runs on all hosts, and returns how many of them are at work.
+func (r *Run) Signal(by syscall.Signal) (working int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, s := range r.sessions {
-		s.Signal(by)
+		if s.Signal(by); !s.waits.Load() {
+			working++
+		}
 	}
-	return len(r.sessions)
+	return working
 }
 
 // Abandon ends all connections. The runs on the hosts go on.
