@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -10,13 +11,13 @@ import (
 
 // sshCases measures a run over ssh on accounts of one machine, beside the logins alone.
 func sshCases() []benchCase {
-	return []benchCase{{"ssh", "hosts over ssh, each with 20 files, 5 lines and 2 commands: nothing to do", []int{10}, overSSH}}
+	return []benchCase{{"ssh", "hosts over ssh, each with 5 files, 2 lines and a command: nothing to do", []int{10}, overSSH}}
 }
 
 func overSSH(l *lab, n int) ([]program, error) {
 	b := l.newBox()
 	isReady := false
-	on := func(name, line, want string) program {
+	on := func(name, first, line, want string) program {
 		isPrimed := false
 		return program{name: name, argv: []string{"/bin/sh", "-c", "cd /share/ssh && " + line}, on: b, want: want, prepare: func() error {
 			if !isReady {
@@ -29,16 +30,18 @@ func overSSH(l *lab, n int) ([]program, error) {
 				return nil
 			}
 			isPrimed = true
-			return b.shell("cd /share/ssh && " + line)
+			return b.shell("cd /share/ssh && " + cmp.Or(first, line))
 		}}
 	}
 	list := []program{
-		on(sshLogins, "xargs -a hosts -P 0 -I HOST ssh -F config HOST true", ""),
-		on(settled, "SETTLE_SSH='ssh -F config' /share/settle apply --hosts hosts site/settle.yaml", "0 changed, 27 unchanged"),
+		on(sshLogins, "", "xargs -a hosts -P 0 -I HOST ssh -F config HOST true", ""),
+		on(settled, "", "SETTLE_SSH='ssh -F config' /share/settle apply --hosts hosts site/settle.yaml", "0 changed, 8 unchanged"),
 	}
 	if slices.ContainsFunc(l.peers, func(p peer) bool { return p.name == "ansible" }) {
-		// Ansible keeps its connections for a minute, as by default, so only its first run logs in.
-		list = append(list, on("ansible", fmt.Sprintf("ANSIBLE_PIPELINING=1 ansible-playbook -f %d --ssh-common-args='-F config' -i hosts play.yml", n), "changed=0"))
+		// Ansible keeps its connections for a minute, as by default, so it logs in before it is
+		// measured. The first run of settle has done the work.
+		flags := fmt.Sprintf(" -f %d --ssh-common-args='-F config' -i hosts ", n)
+		list = append(list, on("ansible", "ansible"+flags+"all -m raw -a true", "ANSIBLE_PIPELINING=1 ansible-playbook"+flags+"play.yml", "changed=0"))
 	}
 	return list, nil
 }
@@ -71,14 +74,14 @@ func startHosts(b *box, n int) error {
 }
 
 const sshManifest = `vars:
-  files: [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19]
+  files: [0, 1, 2, 3, 4]
 resources:
   - file:
       - ${env.HOME}/app${each.value}.conf: {for_each: "${var.files}", content: "port = ${each.value}\n", mode: "0644"}
   - line:
-      - setting ${each.value}: {for_each: [a, b, c, d, e], path: "${env.HOME}/.profile", line: "export ${each.value}=1"}
+      - setting ${each.value}: {for_each: [a, b], path: "${env.HOME}/.profile", line: "export ${each.value}=1"}
   - exec:
-      - make ${each.value}: {for_each: [a, b], command: "touch ${each.value}", creates: "${each.value}", cwd: "${env.HOME}"}
+      - make: {command: touch made, creates: made, cwd: "${env.HOME}"}
 `
 
 const sshPlay = `- hosts: all
@@ -86,9 +89,8 @@ const sshPlay = `- hosts: all
   vars: {ansible_python_interpreter: /usr/bin/python3}
   tasks:
     - copy: {dest: "~/app{{ item }}.conf", content: "port = {{ item }}\n", mode: "0644"}
-      loop: "{{ range(20) | list }}"
+      loop: "{{ range(5) | list }}"
     - lineinfile: {path: ~/.profile, line: "export {{ item }}=1"}
-      loop: [a, b, c, d, e]
-    - command: {cmd: "touch {{ item }}", creates: "{{ item }}", chdir: "~"}
       loop: [a, b]
+    - command: {cmd: touch made, creates: made, chdir: "~"}
 `
