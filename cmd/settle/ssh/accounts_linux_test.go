@@ -57,6 +57,7 @@ func (b box) testProgram(t *testing.T) {
 }
 
 func (b box) testSudo(t *testing.T) {
+	b.expect(t, `echo '- file: [/etc/denied: {content: a}]' >app/root.yaml; settle apply --ssh ann@h,bob@h --batch 1 app/root.yaml`, 77, `--sudo runs as root there`)
 	b.expect(t, "settle apply --ssh bob@h --sudo app/settle.yaml", 1, `sudo: a password is required; use --ask-sudo`)
 	b.expect(t, "echo wrong | settle apply --ssh bob@h --ask-sudo app/settle.yaml", 1, `sudo does not accept the password`)
 	b.expect(t, "echo 'open sesame' | settle apply --ssh bob@h,admin@h --ask-sudo --batch 1 app/settle.yaml", 0, `^bob@h +1 changed`, `^admin@h +0 changed`)

@@ -3,6 +3,7 @@
 package cargo
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,6 +30,7 @@ type Options struct {
 	Args          []string         // the command and the flags for the hosts
 	Inputs        manifests.Inputs // the values and facts that it gives
 	Identities    []string
+	HostsFile     string
 	Private       []string // files that no host gets
 	Strict        bool
 	AllowRelative bool
@@ -48,6 +50,7 @@ type Cargo struct {
 	site      *site.Site
 	keys      *encrypted.Keys
 	names     map[string]string // of the manifest, by host
+	ansible   []string          // the files in group_vars and host_vars
 }
 
 // Open reads the manifest and the values of some hosts, and packs the manifest's directory.
@@ -67,14 +70,15 @@ func Open(ctx context.Context, o Options, selected []hosts.Host) (*Cargo, *exit.
 	if i.src, _, err = source.ReadManifest(ctx, o.Path, nil); err != nil {
 		return nil, exit.Refuse(exit.Unreadable, "%s: %w", o.Path, err)
 	}
-	if i.site, err = site.Open(i.src.Dir, o.Private); err != nil {
+	ansible := findAnsibleValues(i.src.Bytes, filepath.Dir(o.Path), filepath.Dir(cmp.Or(o.HostsFile, o.Path)))
+	if i.site, err = site.Open(i.src.Dir, slices.Concat(o.Private, ansible, []string{o.HostsFile})); err != nil {
 		return nil, exit.Refuse(exit.Invalid, "pack %s: %w; name what the hosts do not need in .settleignore there", i.src.Dir, err)
 	}
 	if _, fate := i.site.Find(i.src.Identity); fate != site.Sent {
 		return nil, exit.Refuse(exit.Invalid, "%s: %s", o.Path, describeFate(fate))
 	}
 	keys := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Ask: true})
-	return &Cargo{Options: o, inspector: i, site: i.site, keys: keys, names: map[string]string{}}, nil
+	return &Cargo{Options: o, inspector: i, site: i.site, keys: keys, names: map[string]string{}, ansible: ansible}, nil
 }
 
 // Check loads the manifest once for each set of values that hosts have, and returns the problems
@@ -103,27 +107,6 @@ func (c *Cargo) Check(ctx context.Context, selected []hosts.Host) (model.Problem
 		return problems, exit.Refuse(exit.Invalid, "%s: %s", c.Path, model.CountNoun(len(problems), "problem"))
 	}
 	return nil, nil
-}
-
-// WarnUnread returns warnings about the variables of an Ansible inventory that would have mattered.
-func (c *Cargo) WarnUnread(unread []hosts.Variable) (warnings []model.Problem) {
-	if len(unread) == 0 {
-		return nil
-	}
-	declared := manifests.Variables(c.inspector.src)
-	for _, v := range unread {
-		advice := model.Advice{Message: "settle does not read " + v.Name + " from an Ansible inventory"}
-		switch {
-		case slices.Contains(declared, v.Name):
-			advice.Suggestion = "give it with --var, or in a file of hosts in settle's own format"
-		case strings.HasPrefix(v.Name, "ansible_ssh_") || v.Name == "ansible_connection":
-			advice.Suggestion = "it connects with ssh, as ~/.ssh/config says"
-		default:
-			continue
-		}
-		warnings = append(warnings, model.Problem{Pos: v.Pos, Advice: advice})
-	}
-	return warnings
 }
 
 // Prepare returns the request for a host. Which private keys it gets, and which files are opened

@@ -108,7 +108,7 @@ func describeFate(fate site.Fate) string {
 	case site.Outside:
 		return "the hosts get only the manifest's directory, and this is outside of it"
 	case site.Private:
-		return "the hosts do not get this file, because the command line or the file of hosts names it"
+		return "the hosts do not get this file, because the command line or the file of hosts names it, or it is in group_vars or host_vars"
 	case site.Key:
 		return "the hosts do not get this file, because it holds a private key"
 	}

@@ -129,6 +129,7 @@ func TestLimit(t *testing.T) {
 	for limit, want := range map[string]string{
 		"web": "web1 web2 web3", "db, web3": "web3 ana@db:23", "web,!web2": "web1 web3", "!web": "ana@db:23", "web,&eu": "web1",
 		"w*3": "web3", "web[2:3]": "web2 web3", "all,!eu": "web2 web3",
+		"web:!web[1:2]": "web3", "eu:&web": "web1", "web2:db": "web2 ana@db:23", "!ana@db:23": "web1 web2 web3",
 		"empty": "it selects no host", "web,!wbe2": `no host or group is called "wbe2"; did you mean "web2"?`,
 	} {
 		selected, err := inv.Limit(strings.Split(limit, ","))

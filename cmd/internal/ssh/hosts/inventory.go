@@ -15,6 +15,8 @@ type Inventory struct {
 	Groups []string   // also those without a host
 	Files  []string   // the files of values of all hosts and groups
 	Unread []Variable // variables of an Ansible inventory that settle does not read
+
+	IsAnsible bool // Ansible could read it, and with it group_vars and host_vars
 }
 
 // Variable is a variable in an inventory of Ansible.
@@ -105,6 +107,10 @@ func (b *builder) setAnsible(n *node, v Variable, text string) error {
 	case "ansible_private_key_file":
 		n.login.KeyFile = text
 		return nil
+	case "ansible_become":
+		if !slices.Contains([]string{"true", "yes", "on", "1"}, strings.ToLower(text)) {
+			return nil
+		}
 	}
 	if !slices.ContainsFunc(b.found.Unread, func(other Variable) bool { return other.Name == v.Name }) {
 		b.found.Unread = append(b.found.Unread, v)
@@ -122,7 +128,7 @@ func (b *builder) finish() (*Inventory, error) {
 		}
 		b.found.Groups = append(b.found.Groups, g.name)
 	}
-	all.depth = 0
+	all.depth, b.found.IsAnsible = 0, b.isAnsible
 	slices.SortStableFunc(b.groups, func(x, y *node) int {
 		if b.isAnsible && x.depth == y.depth {
 			return cmp.Compare(x.name, y.name)

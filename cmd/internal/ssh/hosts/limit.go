@@ -17,7 +17,7 @@ import (
 // have * and ranges. One with ! in front leaves hosts out, and one with & keeps only its own.
 func (inv *Inventory) Limit(patterns []string) ([]Host, error) {
 	var wanted, required, excluded [][]string
-	for _, pattern := range patterns {
+	for _, pattern := range inv.splitAtColons(patterns) {
 		list := &wanted
 		pattern = strings.TrimSpace(pattern)
 		if rest, ok := strings.CutPrefix(pattern, "!"); ok {
@@ -39,6 +39,22 @@ func (inv *Inventory) Limit(patterns []string) ([]Host, error) {
 		return nil, errors.New("it selects no host")
 	}
 	return selected, nil
+}
+
+// limitPart matches the text between two colons that are not those of a range.
+var limitPart = model.Pattern(`(\[[^\]]*\]|[^:])+`)
+
+// splitAtColons reads web:!db as Ansible does, unless that names a host, as db:2222 may.
+func (inv *Inventory) splitAtColons(patterns []string) []string {
+	var split []string
+	for _, pattern := range patterns {
+		parts := limitPart().FindAllString(pattern, -1)
+		if _, err := inv.expandKnown(strings.TrimLeft(pattern, " !&")); err == nil || len(parts) < 2 {
+			parts = []string{pattern}
+		}
+		split = append(split, parts...)
+	}
+	return split
 }
 
 // expandKnown expands the ranges of a pattern. It refuses one that names nothing: a mistyped

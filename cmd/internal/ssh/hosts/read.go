@@ -46,6 +46,19 @@ func Read(path string, data []byte) (*Inventory, error) {
 	return b.finish()
 }
 
+// ListVariables returns the variables in a file of Ansible's group_vars or host_vars, and
+// none for a file that is damaged or encrypted.
+func ListVariables(path string, data []byte) (found []Variable) {
+	f := parse.Parse(path, parse.FromJSON(data), entry.NewSink(path))
+	if f.Root == nil || f.Root.Kind != yaml.MappingNode {
+		return nil
+	}
+	for key := range slices.Chunk(f.Root.Content, 2) {
+		found = append(found, Variable{key[0].Value, f.Pos(key[0])})
+	}
+	return found
+}
+
 var yamlStart = model.Pattern(`^(---|\{|- |[\w.-]+:(\s|$))`)
 
 // isYAML goes by the name of a file, and else by its first line.

@@ -36,6 +36,8 @@ type Flags struct {
 // that a script did not set must not turn the run on this machine.
 func (f *Flags) IsRemote() bool { return f.SSH != nil || f.Hosts != nil }
 
+func (f *Flags) isSudo() bool { return f.Sudo || f.AskSudo }
+
 // HostsFile returns the file of --hosts, or "".
 func (f *Flags) HostsFile() string {
 	if f.Hosts == nil {

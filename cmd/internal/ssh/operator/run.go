@@ -77,7 +77,8 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 	if refused = cmp.Or(refused, c.Refused); refused != nil {
 		return nil, nil, refused
 	}
-	c.Cargo.AllowRelative, c.Cargo.Private = c.Flags.AllowRelative, slices.Concat(c.Cargo.Private, inv.Files, []string{c.Flags.HostsFile()})
+	c.Cargo.AllowRelative, c.Cargo.HostsFile = c.Flags.AllowRelative, c.Flags.HostsFile()
+	c.Cargo.Private = slices.Concat(c.Cargo.Private, inv.Files)
 	for _, file := range c.Publish.Files { // they tell of all hosts
 		c.Cargo.Private = append(c.Cargo.Private, file.Path)
 	}
@@ -86,7 +87,7 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 		report.Problems, refused = load.Check(ctx, selected)
 	}
 	if refused == nil && !c.Publish.Quiet {
-		for _, w := range load.WarnUnread(inv.Unread) {
+		for _, w := range load.WarnUnread(inv, c.Flags.isSudo()) {
 			c.Publish.Err.PrintText(render.WarningText(w, render.Options{Color: c.Publish.Err.Color}))
 		}
 	}
@@ -139,6 +140,9 @@ func (c *Command) drive(ctx context.Context, run *drive.Run) exit.Ending {
 		run.Show.PrintText(run.Outcomes)
 	}
 	run.Close()
+	if !c.Flags.isSudo() && slices.ContainsFunc(run.Outcomes, func(o render.HostRun) bool { return o.ExitCode == exit.Denied }) {
+		c.Publish.Err.PrintError("permission was denied on a host: --sudo runs as root there")
+	}
 	e := drive.Ending(run.Outcomes)
 	e.Cause = context.Cause(ctx)
 	return c.end(run.Show, run.Outcomes, e)
