@@ -1,7 +1,9 @@
 package apt
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -20,6 +22,10 @@ var record = sources.Record{
 	Patterns: []string{"/etc/apt/sources.list", "/etc/apt/sources.list.d/*.list", "/etc/apt/sources.list.d/*.sources"},
 }
 
+// verified names the files of repository resources in which findSkipped has found no fault. It
+// outlasts the update of another program, which would not have noticed one.
+var verified = sources.Record{Path: "/var/lib/apt/settle-verified", Patterns: []string{"/etc/apt/sources.list.d/*.sources"}}
+
 // Update reads the package index anew. A source that cannot be reached is an error: by default
 // apt-get goes on with the old lists, and says that it succeeded.
 func (m Manager) Update(ctx context.Context, r packages.Request, stage model.Stage) (model.Exit, error) {
@@ -30,28 +36,37 @@ func (m Manager) Update(ctx context.Context, r packages.Request, stage model.Sta
 	exit, err := m.change(ctx, r, stage, "apt-get", "-q", "-o", "APT::Update::Error-Mode=any", "update")
 	switch {
 	case err == nil:
-		return exit, record.Succeed(all, nil)
+		lacking, lack := m.findSkipped(ctx, changed)
+		if err := cmp.Or(record.Succeed(all, lacking), verified.Succeed(all, lacking)); err != nil {
+			return exit, err
+		}
+		return exit, sources.Unread(lacking, lack)
 	case ctx.Err() != nil || m.IsLocked(err):
 		return exit, err
 	}
-	return exit, sources.Unread(slices.DeleteFunc(changed, func(s packages.Source) bool { return m.hasLists(ctx, s.Path) }), err)
-}
-
-// hasLists reports whether the index has lists of every repository that a file names.
-func (m Manager) hasLists(ctx context.Context, path string) bool {
-	text, err := m.Query(ctx, "apt-get", "update", "--print-uris", "-o", "Dir::Etc::SourceList="+path, "-o", "Dir::Etc::SourceParts=/dev/null")
-	lists := listFiles()
-	for line := range strings.Lines(text) {
-		words := strings.Fields(line) // the URL, the name of its list, the size
-		if len(words) < 2 {
-			continue
-		}
-		prefix, ok := strings.CutSuffix(words[1], "InRelease")
-		if ok && !slices.ContainsFunc(lists, func(name string) bool { return strings.HasPrefix(filepath.Base(name), prefix) }) {
-			return false
+	unread := slices.DeleteFunc(changed, func(s packages.Source) bool { return m.hasLists(ctx, s.Path) })
+	if len(unread) == 0 {
+		if lacking, lack := m.findSkipped(ctx, m.ChangedSources()); lack != nil {
+			return exit, sources.Unread(lacking, lack)
 		}
 	}
-	return err == nil
+	return exit, sources.Unread(unread, explainSignature(err, exit.Output))
+}
+
+// untrusted matches the complaints of gpgv and of sqv about the key of a signature.
+var untrusted = model.Pattern(`(NO_PUBKEY|Missing key|EXPKEYSIG) ([0-9A-F]+)`)
+
+// explainSignature adds the key to the error of an update. apt calls a repository unsigned
+// whenever it does not accept the signature.
+func explainSignature(err error, output string) error {
+	m := untrusted().FindStringSubmatch(output)
+	switch {
+	case m == nil || strings.Contains(err.Error(), m[2]):
+		return err
+	case m[1] == "EXPKEYSIG":
+		return fmt.Errorf("%w: the key %s has expired", err, m[2])
+	}
+	return fmt.Errorf("%w: the signature needs the key %s", err, m[2])
 }
 
 // listFiles returns the lists of packages that apt has downloaded.
@@ -63,7 +78,13 @@ func listFiles() []string {
 
 // ChangedSources returns the files below /etc/apt whose repositories the index may lack.
 func (Manager) ChangedSources() []packages.Source {
-	return record.Changed(sources.ChangeTime(listsDir))
+	changed := record.Changed(sources.ChangeTime(listsDir))
+	for _, s := range verified.Changed(time.Time{}) {
+		if isDeclared(s.Path) && !slices.Contains(changed, s) {
+			changed = append(changed, s)
+		}
+	}
+	return changed
 }
 
 // IndexTime returns when the package index was last read successfully, the zero time

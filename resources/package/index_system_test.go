@@ -134,6 +134,21 @@ echo "Codename: $VERSION_CODENAME\nComponents: main\nDate: $(date -Ru)\nSHA256:\
 	h.addsRepository(web, "apt", fingerprint)
 	h.expect("lib", "7 ii")
 
+	// apt skips what a repository lacks, and succeeds. So does the update of another program.
+	declare := func(more string) []string {
+		return []string{"lib: {}\n  - repository:", "vendor: {url: " + web.URL + "/signed, " + more + "}"}
+	}
+	h.Shell(h.t, reset+"rm /var/lib/apt/lists/*_signed_*")
+	h.fails("the signature needs the key ", declare("components: main")...)
+	h.fails("has no main/binary-s390x", declare("key: www/vendor.gpg, architectures: s390x")...)
+	for range 2 {
+		h.fails("; its components: main", declare("key: www/vendor.gpg, components: stable")...)
+		h.Shell(h.t, "apt-get -q update")
+	}
+	h.converges(declare("key: www/vendor.gpg")...)
+	h.expect("lib", "7 ii")
+	h.Shell(h.t, "rm /etc/apt/sources.list.d/vendor.sources")
+
 	// Two keyrings for one repository would make every command of apt fail.
 	h.Shell(h.t, "echo 'deb [signed-by=/old.gpg] "+web.URL+"/signed stable main' >/etc/apt/sources.list.d/old.list")
 	h.fails("remove the other source first", "dpkg: {}\n  - repository:", "vendor: {url: "+web.URL+"/signed, suites: stable, key: www/vendor.gpg}")

@@ -87,6 +87,11 @@ func (r *repository) checkSuites(b *model.Body) {
 	case isFlat && slices.ContainsFunc(r.suites, func(suite string) bool { return !isDirectory(suite) }):
 		b.Refuse("suites", "a directory cannot stand beside a suite", "declare two repositories")
 	}
+	for _, name := range r.architectures {
+		if debian, ok := map[string]string{"x86_64": "amd64", "aarch64": "arm64"}[name]; ok {
+			b.Refuse("architectures", "apt has no architecture "+name, "write "+debian)
+		}
+	}
 }
 
 // claim declares the objects. Which package manager the machine has is not known yet.

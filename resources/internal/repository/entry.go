@@ -11,6 +11,7 @@ const (
 	dnf = "dnf"
 )
 
+// header also tells package apt which sources to verify.
 const header = "# Written by settle. Change the manifest, not this file.\n"
 
 // places are the two files of a repository.
