@@ -225,6 +225,11 @@ func TestFirstErrorNamesTheCause(t *testing.T) {
 		"No match for argument: nosuch\nError: Unable to find a match: nosuch\n":                                         "Unable to find a match: nosuch",
 		"error: %prein(tf-1-1.noarch) scriptlet failed, exit status 1\nFailed:\n  tf-1-1.noarch\n":                       "the %prein script of tf failed",
 		"However, you do not have any GPG public keys installed. You need\nusername: \n":                                 "dnf has no key to check signatures with: set gpgkey of the repository, or run rpm --import",
+
+		"Error in PREIN scriptlet in rpm package bad\nFailed:\n  bad-1-1.noarch\n":  "the %prein script of bad failed",
+		">>> Error in %pre scriptlet: a-b-0:1-1.noarch\nTransaction failed: Rpm\n":  "the %pre script of a-b failed",
+		"Package a.rpm is not signed\nError: GPG check FAILED\n":                    "a.rpm is not signed, and its repository has gpgcheck",
+		"Public key for a.rpm is not installed. Failing\nError: GPG check FAILED\n": "a.rpm is not signed with the key of its repository",
 		"": "dnf gave no reason",
 	} {
 		if got := FirstError(output); got != want {

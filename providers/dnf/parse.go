@@ -206,6 +206,10 @@ var (
 	keptFile        = model.Pattern(`(\S+) created as (\S+\.rpmnew)`)
 	missingNeed     = model.Pattern(`nothing provides (.+) needed by (\S+)`)
 	problem         = model.Pattern(`(?m)^\s+- ((?:installed )?package .+)$`)
+	// refusingScript matches a failed script in Lua, which has no exit status, for dnf 4 and dnf5.
+	refusingScript = model.Pattern(`(?m)^Error in (PRE\w+) scriptlet in rpm package (\S+)|^>>> Error in %(pre\w*) scriptlet: (\S+)-[^-\s]+-[^-\s]+$`)
+	// badSignature matches what dnf 4 says before "GPG check FAILED".
+	badSignature = model.Pattern(`(?m)^Package (\S+) is not signed|^Public key for (\S+) is not installed`)
 	// causes match the lines that say more than the last one, the most telling first.
 	causes = []func() *regexp.Regexp{
 		model.Pattern(`(?m)^ ?Problem(?: \d+)?: (.+)$`),
@@ -255,8 +259,16 @@ func FirstError(output string) string {
 	if m := failedScriptlet().FindStringSubmatch(output); m != nil && strings.HasPrefix(m[1], "pre") {
 		return "the %" + m[1] + " script of " + m[2] + " failed"
 	}
+	if m := refusingScript().FindStringSubmatch(output); m != nil {
+		return "the %" + strings.ToLower(m[1]+m[3]) + " script of " + m[2] + m[4] + " failed"
+	}
 	if strings.Contains(output, "do not have any GPG public keys") {
 		return "dnf has no key to check signatures with: set gpgkey of the repository, or run rpm --import"
+	}
+	if m := badSignature().FindStringSubmatch(output); m != nil && m[1] != "" {
+		return m[1] + " is not signed, and its repository has gpgcheck"
+	} else if m != nil {
+		return m[2] + " is not signed with the key of its repository"
 	}
 	if text := findError(output); text != "" {
 		return text
