@@ -2,6 +2,7 @@ package pkg
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 
@@ -14,7 +15,8 @@ import (
 type batch struct {
 	members []*resource // in the order of the run
 	transaction
-	stamp string // of the database and the index that it was simulated with
+	stamp   string // of the database and the index that it was simulated with
+	failure error  // of that simulation
 }
 
 // batches holds the batches of a run.
@@ -85,7 +87,7 @@ func (r *resource) findBatch(ctx context.Context, db *database, v view, peers []
 		return nil
 	}
 	b, err := simulateTogether(ctx, db, members)
-	b.stamp = stamp
+	b.stamp, b.failure = stamp, err
 	for _, member := range b.members {
 		all.of[member], all.alone[member] = b, err != nil
 	}
@@ -169,7 +171,28 @@ func (b *batch) describe(r *resource) string {
 	for _, o := range b.members[1:] {
 		ids = append(ids, o.ref.String())
 	}
+	if b.failure != nil {
+		return fmt.Sprintf("fails together with %s (%v), so they run one by one", model.ListPaths(ids), b.failure)
+	}
 	return "one transaction with " + model.ListPaths(ids)
+}
+
+// describeFailure is describe for a resource that acts alone. Each member may pass its own
+// simulation, and still conflict with an earlier one.
+func (all *batches) describeFailure(r *resource) string {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if b := all.of[r]; b != nil && b.failure != nil {
+		return b.describe(r)
+	}
+	return ""
+}
+
+// isSeparated reports whether a resource was a member of a batch that has failed.
+func (all *batches) isSeparated(r *resource) bool {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	return all.alone[r]
 }
 
 // separate lets the members of a batch run one by one.

@@ -55,8 +55,9 @@ func (h *host) testBatch() {
 
 func (h *host) testFailedBatch() {
 	h.Shell(h.t, reset)
+	h.exits(0, "fails together with package#rival (rival conflicts with app", "plan", "app: {}", "rival: {}")
 	out, code := h.settle("apply", "app: {}", "bad: {}", "mta: {}"+strings.ReplaceAll(subscribers, "package#dpkg", "package#bad"))
-	if code != 1 || !strings.Contains(out, "package#bad failed: ") || !strings.Contains(out, "4 changed, 1 failed, 1 skipped") {
+	if code != 1 || !strings.Contains(out, "package#bad failed: the post-installation script") || !strings.Contains(out, "4 changed, 1 failed, 1 skipped") {
 		h.t.Errorf("exit %d:\n%s", code, out)
 	}
 	h.expect("mta", "1.0 ii")

@@ -189,7 +189,10 @@ func (c *checking) foresee(ctx context.Context, v *view) (t transaction, togethe
 		t, v.unknown, err = transaction{}, err, nil
 	}
 	c.d.Shared.For = c.r.listServed(c.m, *v, t)
-	return t, "", err
+	if err == nil {
+		together = c.r.machine.batches.describeFailure(c.r)
+	}
+	return t, together, err
 }
 
 // action returns the kind of change: packages that are only installed are created.

@@ -226,9 +226,17 @@ func (a *attempt) repair(ctx context.Context) (view, error) {
 		v, err = a.refreshIndex(ctx, v)
 	}
 	if err != nil || !slices.ContainsFunc(v.needs, func(n need) bool { return n.repair && n.install }) {
-		return v, fmt.Errorf("repair the interrupted package manager: %w", failure)
+		return v, a.explainRepair(failure)
 	}
 	return v, nil
+}
+
+// explainRepair returns the error of a repair. After a failed batch, nothing was interrupted.
+func (a *attempt) explainRepair(failure error) error {
+	if a.r.machine.batches.isSeparated(a.r) {
+		return failure
+	}
+	return fmt.Errorf("repair the interrupted package manager: %w", failure)
 }
 
 // refreshIndex updates the index where it lacks a package, or is stale. A source that fails is
