@@ -27,6 +27,9 @@ func OpenSource(path string) (fs.File, error) {
 
 // Real returns an absolute path without links, as far as it exists.
 func Real(path string) string {
+	if isPlainDirectory(path) {
+		return filepath.Clean(path)
+	}
 	if real, err := filepath.EvalSymlinks(path); err == nil {
 		return real
 	}

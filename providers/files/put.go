@@ -26,7 +26,7 @@ func Put(path string, n disk.NewFile) (done bool, lost []string, err error) {
 	if err := p.replaceable(base, &n); err != nil {
 		return false, nil, err
 	}
-	if st, err := p.stat(base); n.InPlace && err == nil && kind(&st) == disk.Regular {
+	if n.InPlace && p.isRegular(base) {
 		done, err := p.writeInPlace(base, &n)
 		if err != nil {
 			err = p.describe("write", base, err)
@@ -53,6 +53,11 @@ func Put(path string, n disk.NewFile) (done bool, lost []string, err error) {
 		err = fail("remove", p.join(temp), p.removeAll(temp))
 	}
 	return true, lost, err
+}
+
+func (p *parent) isRegular(name string) bool {
+	st, err := p.stat(name)
+	return err == nil && kind(&st) == disk.Regular
 }
 
 // replaceable returns an error when n must not replace the entry that is there.

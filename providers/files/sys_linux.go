@@ -81,7 +81,10 @@ func (p *parent) lookUpMount(base string) (at string, known bool) {
 		if len(fields) <= pointField {
 			continue
 		}
-		at := unescape.Replace(fields[pointField])
+		at := fields[pointField]
+		if strings.Contains(at, `\`) { // the first Replace builds a large table
+			at = unescape.Replace(at)
+		}
 		if at == path || strings.HasPrefix(at, path+"/") {
 			return at, true
 		}

@@ -57,6 +57,9 @@ func (p *parent) removeAll(name string) error {
 // mountPoint returns the path of a mount at an entry or below it, or "". The table of
 // mounts saves a walk over the tree, but a chroot or a container may have none.
 func (p *parent) mountPoint(base string) string {
+	if _, err := p.stat(base); errors.Is(err, unix.ENOENT) {
+		return ""
+	}
 	if at, known := p.lookUpMount(base); known {
 		return at
 	}

@@ -93,3 +93,5 @@ func unsupported(verb, path string) error { return &Error{verb, path, errSystem}
 
 // FindExposed returns nothing: this system has no root.
 func FindExposed([]string) (path, entry string) { return "", "" }
+
+func isPlainDirectory(string) bool { return false }

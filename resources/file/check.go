@@ -284,10 +284,6 @@ func (f *file) copiesSecret(c *comparison) bool {
 
 // readBounded reads at most one byte more than a diff shows.
 func readBounded(r io.Reader) (string, error) {
-	var b strings.Builder
-	_, err := io.CopyN(&b, r, kit.DiffBytes+1)
-	if errors.Is(err, io.EOF) {
-		err = nil
-	}
-	return b.String(), err
+	text, err := io.ReadAll(io.LimitReader(r, kit.DiffBytes+1))
+	return string(text), err
 }

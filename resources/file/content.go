@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 	"sync"
 )
 
@@ -60,10 +61,19 @@ func sameBytes(ctx context.Context, a, b io.Reader) (bool, error) {
 	}
 }
 
+// textReader reads a content that stands in the manifest.
+type textReader struct{ *strings.Reader }
+
+func (textReader) Close() error { return nil }
+
 // copyFrom returns a function that copies a reader to a new file. CopyN lets the
 // kernel copy from file to file; the chunks give an interrupt its chance.
 func copyFrom(ctx context.Context, r io.Reader) func(io.Writer) error {
 	return func(w io.Writer) error {
+		if text, ok := r.(textReader); ok { // it needs no buffer
+			_, err := text.WriteTo(w)
+			return err
+		}
 		for {
 			if ctx.Err() != nil {
 				return context.Cause(ctx)

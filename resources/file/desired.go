@@ -188,7 +188,7 @@ func (p *desired) open(from *disk.Functions) (r io.ReadCloser, size int64, err e
 		if p.content != nil {
 			content = *p.content
 		}
-		return io.NopCloser(strings.NewReader(content)), int64(len(content)), nil
+		return textReader{strings.NewReader(content)}, int64(len(content)), nil
 	}
 	source, err := from.OpenSource(p.source)
 	if err != nil {

@@ -50,7 +50,9 @@ func (f *file) sumText(key []byte, of, text string) string {
 // sumReader returns the sum of a reader's bytes, or "" above sumBytes.
 func (f *file) sumReader(key []byte, of string, r io.Reader) (string, error) {
 	h := f.newHash(key, of)
-	n, err := io.Copy(h, io.LimitReader(r, sumBytes+1))
+	bufs := blockPairs.Get().(*[2][blockSize]byte)
+	defer blockPairs.Put(bufs)
+	n, err := io.CopyBuffer(h, io.LimitReader(r, sumBytes+1), bufs[0][:])
 	if err != nil || n > sumBytes {
 		return "", err
 	}
