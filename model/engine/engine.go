@@ -186,9 +186,17 @@ func (w *walk) start(ctx context.Context) {
 		if w.opts.Watch.Started != nil {
 			w.opts.Watch.Started(n)
 		}
-		itself := w.actsItself()
-		w.work(itself, func() message { return w.runTask(ctx, n, task, itself) })
+		if w.actsItself() {
+			w.own <- w.runTask(ctx, n, task, true) // which has room for it
+		} else {
+			w.handOver(ctx, n, task)
+		}
 	}
+}
+
+// handOver gives a task to a worker. It is apart from start, because it moves the task to the heap.
+func (w *walk) handOver(ctx context.Context, n int, task Task) {
+	w.work(false, func() message { return w.runTask(ctx, n, task, false) })
 }
 
 // runTask checks a resource and lets it act: a second message would wake two threads, and

@@ -38,8 +38,9 @@ func (c *command) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	guards.Exists = exists
 	var inputSum string
 	if len(c.inputs.patterns) > 0 {
+		ask, creates := ask, guards.Creates // copies, so that only a command with inputs has them on the heap
 		guards.ReadInputs = func(ctx context.Context) (string, []string, error) {
-			now, err := c.inputs.read(ctx, dir, guards.Creates, c.relevantTexts, false)
+			now, err := c.inputs.read(ctx, dir, creates, c.relevantTexts, false)
 			inputSum = now.files.Sum
 			return c.inputs.due(&now, ask), now.warnings(ask), err
 		}
