@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 const byteOrderMark = "\ufeff"
@@ -60,9 +61,14 @@ type document struct {
 	newSection bool // an edit has added a header
 }
 
+// documents keeps rows for the next edit: each line of a manifest parses its whole file.
+var documents = sync.Pool{New: func() any { return new(document) }}
+
 // edit applies a change to a text, and refuses one that a second run would repeat.
 func edit(text string, place Place, change func(*document) (Kind, []int, error)) (Result, error) {
-	d, err := parse(text, place)
+	d := documents.Get().(*document) //nolint:errcheck // the pool holds nothing else
+	defer documents.Put(d)
+	err := d.parse(text, place)
 	if err != nil {
 		return Result{}, err
 	}
@@ -71,7 +77,7 @@ func edit(text string, place Place, change func(*document) (Kind, []int, error))
 		return r, err
 	}
 	r.Text, r.NewSection = d.String(), d.newSection
-	if d, err = parse(r.Text, place); err != nil {
+	if err = d.parse(r.Text, place); err != nil {
 		return Result{}, err
 	}
 	if again, _, err := change(d); err != nil || (Result{Kind: again}).Changed() {
@@ -80,16 +86,17 @@ func edit(text string, place Place, change func(*document) (Kind, []int, error))
 	return r, nil
 }
 
-func parse(text string, place Place) (*document, error) {
+// parse replaces the document by a text.
+func (d *document) parse(text string, place Place) error {
 	switch {
 	case strings.HasPrefix(text, "\xff\xfe"), strings.HasPrefix(text, "\xfe\xff"):
-		return nil, errors.New("it is encoded as UTF-16: convert it to UTF-8, or declare its whole content with file")
+		return errors.New("it is encoded as UTF-16: convert it to UTF-8, or declare its whole content with file")
 	case strings.Contains(text, "\x00"):
-		return nil, errors.New("it is not a text file: it contains a zero byte")
+		return errors.New("it is not a text file: it contains a zero byte")
 	case strings.Contains(text, "\r") && !strings.Contains(text, "\n"): // a match would replace all of it
-		return nil, errors.New("its lines end with a carriage return alone: convert them to LF or CRLF")
+		return errors.New("its lines end with a carriage return alone: convert them to LF or CRLF")
 	}
-	d := &document{rows: make([]row, 0, strings.Count(text, "\n")+1)}
+	*d = document{rows: slices.Grow(d.rows[:0], strings.Count(text, "\n")+1)}
 	if rest, ok := strings.CutPrefix(text, byteOrderMark); ok {
 		d.mark, text = byteOrderMark, rest
 	}
@@ -106,7 +113,7 @@ func parse(text string, place Place) (*document, error) {
 	if strings.Contains(text, beginWord) {
 		d.markBlocks()
 	}
-	return d, nil
+	return nil
 }
 
 func (d *document) String() string {
