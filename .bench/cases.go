@@ -48,6 +48,7 @@ func cases(quick bool) []benchCase {
 		{"converged", "commands whose creates is there: nothing to do", []int{100, 1000, 10_000}, converged},
 		{"inputs", "commands whose two inputs are unchanged: nothing to do", []int{100, 1000}, unchangedInputs},
 		{"files", "files that settle has created: nothing to do", size(1000, 10_000), convergedFiles},
+		{"new-files", "files that are missing: each is written and synced", size(100, 1000), newFiles},
 		{"run", "times /bin/true, its output captured", runs, runAll},
 		{"chain", "times /bin/true, each refreshed by the one before", chain, refreshed(chained)},
 		{"fan-out", "times /bin/true, all refreshed by one", size(300, 1000), refreshed(fanOut)},
@@ -331,6 +332,10 @@ func starting(l *lab, _ int) ([]program, error) {
 	list := []program{
 		{name: inC, argv: []string{l.floor, "true"}},
 		{name: settled, argv: []string{l.settle, "version"}, want: "settle"},
+	}
+	list, err := l.andRelease(list)
+	if err != nil {
+		return nil, err
 	}
 	for _, p := range l.peers {
 		list = append(list, program{name: p.name, argv: append([]string{p.path}, p.version...)})

@@ -31,3 +31,28 @@ func convergedFiles(l *lab, n int) (list []program, err error) {
 	}
 	return list, nil
 }
+
+// newFiles is n files that are missing before each run, as is the state.
+func newFiles(l *lab, n int) ([]program, error) {
+	dir := filepath.Join(l.dir, fmt.Sprint("new-", n))
+	var manifest strings.Builder
+	manifest.WriteString("resources:\n- file:\n")
+	for k := range n {
+		fmt.Fprintf(&manifest, "  - %s/f%d: {content: \"file %[2]d\\n\"}\n", dir, k)
+	}
+	file, err := l.write("settle", "new-files", n, "settle.yaml", manifest.String())
+	if err != nil {
+		return nil, err
+	}
+	p := l.apply(settled, file, fmt.Sprintf("%d changed", n))
+	forget := p.prepare
+	runs := 0
+	p.prepare = func() error {
+		runs++ // the old files are moved aside: ext4 searches long for an inode among those that were just freed
+		return errors.Join(forget(), os.Rename(dir, fmt.Sprint(dir, "-", runs)), os.Mkdir(dir, 0o755))
+	}
+	if err := os.Mkdir(dir, 0o755); err != nil {
+		return nil, err
+	}
+	return l.andRelease([]program{p})
+}

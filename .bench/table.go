@@ -163,6 +163,7 @@ var bars = []bar{
 	against("converged", settled, released, 1.05),
 	most("converged", "peak RSS at 10,000, MB", rss, 100),
 	against("files", settled, unrecorded, 1.1),
+	against("new-files", settled, released, 1),
 	against("run", settled, inC, 1.3),
 	against("run", settledTwo, inC, 0.75),
 	against("chain", settled, inCSynced, 1.6),
@@ -193,6 +194,7 @@ var bars = []bar{
 		return large.median(cpu) / small.median(cpu)
 	}, 1.5, false}, // it is not read
 	most("jinja", "1,000 files, seconds", wall, 0.5),
+	against("start", settled, released, 1.15),
 	most("start", "settle version, ms", func(s sample) float64 { return wall(s) * 1e3 }, 15),
 }
 
