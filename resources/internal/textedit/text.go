@@ -66,7 +66,7 @@ var documents = sync.Pool{New: func() any { return new(document) }}
 
 // edit applies a change to a text, and refuses one that a second run would repeat.
 func edit(text string, place Place, change func(*document) (Kind, []int, error)) (Result, error) {
-	d := documents.Get().(*document) //nolint:errcheck // the pool holds nothing else
+	d := documents.Get().(*document)
 	defer documents.Put(d)
 	err := d.parse(text, place)
 	if err != nil {
