@@ -20,6 +20,7 @@ type peer struct {
 	text    func([]node) string
 	argv    func(file string, jobs int) []string
 	primed  bool // its first run is not one of a converged machine
+	slow    bool // it takes minutes for many commands, so of those cases it gets only the smallest
 	inputs  bool // it compares the files that a command reads
 }
 
@@ -40,14 +41,14 @@ var known = []peer{
 		argv: func(file string, jobs int) []string { return []string{"-t", file} },
 	},
 	{
-		name: "puppet", program: "puppet", version: []string{"--version"}, file: "site.pp", text: puppetfile,
+		name: "puppet", program: "puppet", version: []string{"--version"}, file: "site.pp", text: puppetfile, slow: true,
 		argv: func(file string, _ int) []string {
 			dir := filepath.Join(filepath.Dir(file), "puppet")
 			return []string{"apply", "--color=false", "--vardir=" + dir, "--confdir=" + dir, "--rundir=" + dir, "--logdir=" + dir, file}
 		},
 	},
 	{
-		name: "ansible", program: "ansible-playbook", version: []string{"--version"}, file: "play.yml", text: playbook,
+		name: "ansible", program: "ansible-playbook", version: []string{"--version"}, file: "play.yml", text: playbook, slow: true,
 		argv: func(file string, _ int) []string { return []string{"-i", "localhost,", "-c", "local", file} },
 	},
 	{
@@ -86,6 +87,9 @@ func (l *lab) andPeers(list []program, name string, n int, nodes []node) ([]prog
 		jobs = n
 	}
 	for _, p := range l.peers {
+		if p.slow && (name != "converged" || n != 100) {
+			continue
+		}
 		file, err := l.write(p.name, name, n, p.file, p.text(nodes))
 		if err != nil {
 			return nil, err

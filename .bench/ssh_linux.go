@@ -11,7 +11,7 @@ import (
 
 // sshCases measures a run over ssh on accounts of one machine, beside the logins alone.
 func sshCases() []benchCase {
-	return []benchCase{{"ssh", "hosts over ssh, each with 5 files, 2 lines and a command: nothing to do", []int{10}, overSSH}}
+	return []benchCase{{"ssh", "hosts over ssh, each with 20 files, 5 lines and 2 commands: nothing to do", []int{10}, overSSH}}
 }
 
 func overSSH(l *lab, n int) ([]program, error) {
@@ -35,7 +35,7 @@ func overSSH(l *lab, n int) ([]program, error) {
 	}
 	list := []program{
 		on(sshLogins, "", "xargs -a hosts -P 0 -I HOST ssh -F config HOST true", ""),
-		on(settled, "", "SETTLE_SSH='ssh -F config' /share/settle apply --hosts hosts site/settle.yaml", "0 changed, 8 unchanged"),
+		on(settled, "", "SETTLE_SSH='ssh -F config' /share/settle apply --hosts hosts site/settle.yaml", "0 changed, 27 unchanged"),
 	}
 	if slices.ContainsFunc(l.peers, func(p peer) bool { return p.name == "ansible" }) {
 		// Ansible keeps its connections for a minute, as by default, so it logs in before it is
@@ -74,14 +74,14 @@ func startHosts(b *box, n int) error {
 }
 
 const sshManifest = `vars:
-  files: [0, 1, 2, 3, 4]
+  files: [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19]
 resources:
   - file:
       - ${env.HOME}/app${each.value}.conf: {for_each: "${var.files}", content: "port = ${each.value}\n", mode: "0644"}
   - line:
-      - setting ${each.value}: {for_each: [a, b], path: "${env.HOME}/.profile", line: "export ${each.value}=1"}
+      - setting ${each.value}: {for_each: [a, b, c, d, e], path: "${env.HOME}/.profile", line: "export ${each.value}=1"}
   - exec:
-      - make: {command: touch made, creates: made, cwd: "${env.HOME}"}
+      - touch ${each.value}: {for_each: [one, two], creates: "${each.value}", cwd: "${env.HOME}"}
 `
 
 const sshPlay = `- hosts: all
@@ -89,8 +89,9 @@ const sshPlay = `- hosts: all
   vars: {ansible_python_interpreter: /usr/bin/python3}
   tasks:
     - copy: {dest: "~/app{{ item }}.conf", content: "port = {{ item }}\n", mode: "0644"}
-      loop: "{{ range(5) | list }}"
+      loop: "{{ range(20) | list }}"
     - lineinfile: {path: ~/.profile, line: "export {{ item }}=1"}
-      loop: [a, b]
-    - command: {cmd: touch made, creates: made, chdir: "~"}
+      loop: [a, b, c, d, e]
+    - command: {cmd: "touch {{ item }}", creates: "{{ item }}", chdir: "~"}
+      loop: [one, two]
 `
