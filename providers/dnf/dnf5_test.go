@@ -14,7 +14,12 @@ import (
 // dnf5 returns a recorded output. The system tests run the program itself only with -roots.
 func dnf5(t *testing.T, name string) string {
 	t.Helper()
-	archive, err := txtar.ParseFile("testdata/dnf5.txtar")
+	return recorded(t, "dnf5", name)
+}
+
+func recorded(t *testing.T, program, name string) string {
+	t.Helper()
+	archive, err := txtar.ParseFile("testdata/" + program + ".txtar")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -107,6 +107,8 @@ func testDnf(t *testing.T, root string) {
 		{"removals of other packages are refused in plan and apply", rpms.testRemovals},
 		{"an interrupted upgrade is repaired by the next run", rpms.testInterrupted},
 		{"another dnf is waited for and named", rpms.testLock},
+		{"the lock of the index is waited for, unless it is damaged", rpms.testIndexLock},
+		{"a plan without root names the package", rpms.testPlanWithoutRoot},
 		{"of several installed versions any counts", rpms.testSideBySide},
 		{"a plan lists what the database shows afterwards", rpms.testRandomChanges},
 		{"priorities, architectures and limits decide as they do for dnf", rpms.testChoice},
@@ -208,6 +210,31 @@ func (h rpms) testInterrupted() {
 func (h rpms) testLock() {
 	h.awaitsLock(`sleep 600 & printf $! >/var/lib/dnf/rpmdb_lock.pid`, "sleep", "tool: {provider: dnf, ensure: absent%s}")
 	h.Shell(h.t, "rm -f /var/lib/dnf/rpmdb_lock.pid") // dnf5 leaves it
+}
+
+// testIndexLock uses the lock that dnf makecache holds. Unlike that of rpm's database, it also
+// stops a simulation.
+func (h rpms) testIndexLock() {
+	if _, code := h.Run(h.t, "test", "-x", "/usr/bin/dnf5"); code == 0 {
+		h.t.Skip("dnf5 has no such lock")
+	}
+	const lock = "/var/cache/dnf/metadata_lock.pid"
+	h.Shell(h.t, "unset HOME; rpm -i /srv/rpms/noarch/tool-1.0-1.noarch.rpm; printf 1 >"+lock)
+	defer h.Shell(h.t, "unset HOME; rm -f "+lock+"; rpm -e tool")
+	h.fails("another package manager runs: pid 1 (", "tool: {ensure: absent, lock_timeout: 1ms}")
+	// dnf exits as it does for a held lock. The timeout ends a settle that starts it for ever.
+	h.Shell(h.t, "head -c 4 /dev/zero >"+lock)
+	h.fails("Malformed lock file found: "+lock, "tool: {ensure: absent, timeout: 1m}")
+}
+
+// testPlanWithoutRoot needs the index that earlier subtests have read. dnf 4 simulates only for root.
+func (h rpms) testPlanWithoutRoot() {
+	path := h.Write(h.t, "user.yaml", "- package:\n    - tool: {provider: dnf, ensure: \"1.0\"}\n")
+	h.Shell(h.t, "install -d -o 65534 /nonexistent; chmod a+rX /share /share/settle "+path) // dnf5 writes into the user's home
+	out, _ := h.Run(h.t, "setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "/share/settle", "plan", "--no-state", path)
+	if !strings.Contains(out, "+ tool 1.0-1") || !strings.Contains(out, "changing packages needs root") {
+		h.t.Errorf("plan says:\n%s", out)
+	}
 }
 
 func (h rpms) testRefused() {
