@@ -16,6 +16,12 @@ import (
 // file that it applies take the place of the resource that does.
 func (l *loaded) listSections(f *file, types schema.Types) []decode.Section {
 	k := readKeys(f, l.src.Path, l.env, types, l.sink)
+	for in := f; in.by != nil; in = in.by {
+		k.section.Settings = l.env.AddSettings(k.section.Settings, in.by.scope, in.forEach)
+		if in.when != nil {
+			k.section.Settings = l.env.AddCondition(k.section.Settings, in.by.scope, parse.Target(in.when).Value)
+		}
+	}
 	for _, v := range k.secrets() {
 		l.manifest.Secrets = append(l.manifest.Secrets, v.Text)
 	}

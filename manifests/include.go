@@ -21,8 +21,7 @@ type inclusion struct {
 	path model.Value
 	vars *yaml.Node // values of variables, for this file only; nil for none
 
-	when, forEach *yaml.Node // nil for none
-	item          *eval.Item // of for_each, for one copy of the file
+	item *eval.Item // of for_each, for one copy of the file
 	copyState
 
 	isApplied bool // not included, but applied by a resource of a CCM manifest
@@ -33,6 +32,8 @@ type copyState struct {
 	key      string // the includes and the items that lead to it
 	off      string // why its resources are skipped, "" when they are not
 	isAbsent bool   // it only declares its variables, and has no resources
+
+	when, forEach *yaml.Node // of the include; nil for none
 }
 
 // includeReader reads the key include of one file.

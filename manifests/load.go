@@ -210,6 +210,7 @@ func load(src Source, types schema.Types, keepBodies bool) loaded {
 	opts := decode.Options{Types: types, CleanEnv: m.CleanEnv, Secrets: m.Secrets, KeepBodies: keepBodies}
 	l.warnAboutEmpty(sections)
 	l.entries = decode.Decode(sections, l.env, opts, l.sink)
+	m.Settings = l.env.Settings()
 	l.addHashAndSecrets()
 	if !l.admitSecrets() {
 		return l

@@ -24,7 +24,7 @@ type essence struct {
 func essenceOf(m *model.Manifest) essence {
 	e := essence{Manifest: *m}
 	e.Manifest.Resources, e.Manifest.Hash, e.Manifest.Identity, e.Manifest.Path = nil, "", "", ""
-	e.Manifest.SecretValues, e.Manifest.Secrets = nil, nil
+	e.Manifest.SecretValues, e.Manifest.Secrets, e.Manifest.Settings = nil, nil, nil
 	if len(m.Order) == 0 {
 		e.Manifest.Order = nil
 	}
@@ -35,7 +35,7 @@ func essenceOf(m *model.Manifest) essence {
 		}
 		about.Inputs = nil // a validator that is written as ./check starts elsewhere, and a warning says so
 		e.About = append(e.About, about)
-		r.Spec, r.Pos, r.Values, r.Objects = nil, model.Pos{}, nil, nil
+		r.Spec, r.Pos, r.Values, r.Objects, r.OffObjects, r.Settings = nil, model.Pos{}, nil, nil, nil, nil
 		if r.Off != "" {
 			r.Off = "off"
 		}

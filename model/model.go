@@ -63,6 +63,10 @@ type Manifest struct {
 	PostMessage    string
 	Resources      []Resource // in the order of the file; an index into it is a resource's identity in a run
 	Order          []int      // indexes, upstream first; the file's order breaks ties
+
+	// Settings are the values from outside that decide which objects the manifest has, by name:
+	// env.NAME with its value, and var.NAME, which is "" unless the run gives it a value.
+	Settings map[string]string
 }
 
 // Edge is a dependency of a resource on another one that goes first.
@@ -115,6 +119,8 @@ type Resource struct {
 	Off                    string     // why it is not for this machine (its when is false), else ""
 	Values                 []ValueUse // the values that were inserted into its properties
 	Objects                []Claim    // what it owns, provides and needs; none when it is off
+	OffObjects             []Claim    // the same when it is off, as far as its type tells
+	Settings               []string   // those of Manifest.Settings that decide its objects; of variables, only given ones
 	Spec                   Spec
 }
 

@@ -51,8 +51,13 @@ type Creation struct {
 	Backup      bool     `json:"backup,omitempty"`
 	Subscribers []string `json:"subscribers,omitempty"` // of the resource
 	After       []string `json:"after,omitempty"`       // ids of the resources that it depended on
+	Settings    []string `json:"settings,omitempty"`    // NAME=DIGEST for each of Resource.Settings
 	Rival       string   `json:"rival,omitempty"`       // another manifest file of the same name that owns it
 }
+
+// IsBaseline reports whether the record only says that a unit ran, or was enabled, before settle
+// acted on it. A later start then repairs the unit, and creates nothing. It is never left behind.
+func (c *Creation) IsBaseline() bool { return c.Found && c.Kind == ObjectUnit }
 
 // CreationKey identifies the record of a creation.
 type CreationKey struct {

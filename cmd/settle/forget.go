@@ -119,7 +119,7 @@ func listForgotten(m model.Memory, record model.Record) (kinds []string) {
 	add(countIDs(m.Strays, func(id string) bool { return meant(id) && hasRemains(m.Strays[id]) }), "process record")
 	creations := 0
 	for _, c := range m.Creations {
-		if meant(c.ID) && m.LastStates[c.ID] == "" { // else it is a part of the file record
+		if meant(c.ID) && !c.IsBaseline() && m.LastStates[c.ID] == "" { // else it is a part of the file record
 			creations++
 		}
 	}

@@ -36,6 +36,8 @@ type Section struct {
 
 	Off      string // why the include of the file is off, "" when it is not
 	IsAbsent bool   // the include makes no resources of the file
+
+	Settings []string // that decide the includes which lead to the file
 }
 
 // Decode decodes the resources of all files, in order. Problems go to the sink.
@@ -52,7 +54,7 @@ func Decode(sections []Section, env *eval.Env, opts Options, sink *entry.Sink) e
 // decodeSection decodes the resources of one section.
 func (d *decoder) decodeSection(s Section) {
 	f := file{
-		File: s.File, scope: s.Scope, off: s.Off, isAbsent: s.IsAbsent,
+		File: s.File, scope: s.Scope, off: s.Off, isAbsent: s.IsAbsent, settings: s.Settings,
 		base: model.Base{Dir: s.Dir, CCM: d.env.IsCCM(), CleanEnv: d.CleanEnv},
 	}
 	if s.Scope != nil || len(d.out.Sections) > 0 {
@@ -92,6 +94,7 @@ type file struct {
 	defaults map[string]*defaults // by type
 	off      string
 	isAbsent bool
+	settings []string // as in model.Resource, of the includes and of the present entry
 }
 
 // decodeFile decodes the resources of one file. The defaults of a list hold up to
@@ -124,6 +127,7 @@ func (d *decoder) decodeAll(f file, item outline.Item, defs *defaults) {
 		return // no further problem would be kept
 	}
 	under := parse.Lookup(item.Properties, "for_each")
+	f.settings = d.env.AddSettings(f.settings, f.scope, item.Name, under)
 	switch {
 	case f.isAbsent:
 		d.addOmitted(item)
@@ -178,4 +182,6 @@ type resource struct {
 	wrong map[string]bool // properties that could not be read, with "" for an unknown one
 	off   string          // why the include of its file is off
 	with  *yaml.Node      // the values for its Jinja template; nil for none
+
+	settings []string // as in model.Resource
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
 	"github.com/settle-cm/settle/manifests/outline"
+	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
@@ -41,11 +42,23 @@ func (d *decoder) decodeResource(f file, item outline.Item, r resource, defs *de
 	}
 	if d.admit(v, body, r.found.Uses) {
 		spec, off := d.runType(frame, v, body, &r)
+		r.settings = d.listSettings(f, item, body)
 		d.add(v, body, frame.ID, off, spec, r)
 	}
 	if body.Bool("sensitive") || r.wrong["sensitive"] {
 		d.redactSince(v, since)
 	}
+}
+
+// listSettings returns the settings that decide whether a resource is there, and what its objects are.
+func (d *decoder) listSettings(f file, item outline.Item, body *model.Body) []string {
+	names := d.env.AddCondition(f.settings, f.scope, body.Text("when"))
+	for i := range body.Objects {
+		if c := &body.Objects[i]; c.Role != model.RoleNeeds {
+			names = d.env.AddSettings(names, f.scope, parse.Lookup(item.Properties, cmp.Or(c.Property, c.Kind)))
+		}
+	}
+	return names
 }
 
 // resetBody prepares the shared body for the next resource. The entries must not
@@ -119,9 +132,9 @@ func (d *decoder) checkNameless(f file, item outline.Item, each *eval.Item, uses
 func (d *decoder) add(v *schema.Vocabulary, body *model.Body, id, off string, spec model.Spec, r resource) {
 	n := len(d.out.Resources)
 	d.sink.Spend(body.Pos, budget.Paths, len(body.Claims)+len(body.Reads)+len(body.Makes)+len(body.Trees))
-	var objects []model.Claim
+	objects, offObjects := []model.Claim(nil), body.Objects
 	if off == "" { // on this machine another resource may write the same paths
-		objects = body.Objects
+		objects, offObjects = body.Objects, nil
 		for _, c := range body.Claims {
 			d.out.Claims = append(d.out.Claims, entry.PathClaim{Resource: n, PathClaim: c})
 		}
@@ -146,7 +159,7 @@ func (d *decoder) add(v *schema.Vocabulary, body *model.Body, id, off string, sp
 		Alias: body.Text("alias"), Description: body.Text("description"), Tags: body.Texts("tags"),
 		OnRefresh: onRefresh(body), Tries: max(1, body.Values["tries"].Int), TrySleep: trySleep(body),
 		Sensitive: body.Bool("sensitive"), IgnoreFailure: body.Bool("ignore_failure"), Off: off, Values: listUses(body, r.found.Uses), Spec: spec,
-		Objects: objects, Keep: body.Bool("keep"), Backup: body.Bool("backup"),
+		Objects: objects, OffObjects: offObjects, Settings: r.settings, Keep: body.Bool("keep"), Backup: body.Bool("backup"),
 	})
 	d.addSecrets(v, body)
 	if d.KeepBodies {

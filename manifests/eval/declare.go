@@ -162,6 +162,7 @@ func (e *Env) giveAll(in outside.Inputs) (unread bool) {
 		pos := model.Pos{File: "--var"}
 		if v := e.findDeclared(g.Key, pos, in); v != nil {
 			e.give(v, given{g.Text, "--var " + g.Key, pos})
+			v.isSetting = true
 		}
 	}
 	return unread
@@ -180,6 +181,7 @@ func (e *Env) giveEnvironment(environ []string) {
 		pos := model.Pos{File: key}
 		if v := e.vars.byName[name]; v != nil {
 			e.give(v, given{text, key, pos})
+			v.isSetting = true
 		} else if reason := e.vars.explainGiven(name); reason != "" {
 			e.sink.Warn(model.Problem{Pos: pos, Property: "vars", Advice: model.Advice{Message: reason, Suggestion: suggestGiven(name)}})
 		} else if meant, _ := spelling.Closest(name, e.vars.names, 2); meant != "" {

@@ -36,6 +36,7 @@ type Env struct {
 	environ   outside.Environ
 	facts     outside.Facts
 	valueHash valueHash
+	settings  settings
 	caches
 	secrets   entry.Secrets
 	hidden    knownSecrets

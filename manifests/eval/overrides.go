@@ -54,7 +54,7 @@ func (e *Env) overrideAll(sources []Source) {
 	main := sources[len(sources)-1].File
 	o := overriding{Env: e, hierarchy: e.readHierarchy(main), levels: map[string][]overridesBlock{}}
 	if o.hierarchy != nil {
-		e.hasLevels = true
+		e.hasLevels, e.settings.levels = true, o.hierarchy.order
 		o.fixed = e.variablesOf(o.hierarchy)
 	}
 	seen := map[*parse.File]bool{}

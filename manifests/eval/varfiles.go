@@ -90,6 +90,7 @@ func (e *Env) giveFile(file outside.File, abs string, isNamed bool, in outside.I
 				e.noteUnevaluated(f.File, n)
 			}
 			e.give(v, given{data, f.Path, f.Pos(n)})
+			v.isSetting = !isNamed
 		} else {
 			v.wrong = true
 		}

@@ -37,6 +37,7 @@ type variable struct {
 	named     bool       // a file in the scope may use it
 	overrides []override // that hold on this machine, in the order of the levels
 	deep      bool       // they are merged into the default
+	isSetting bool       // the run has given its value, and no file of the manifest
 	followed  followState
 	depth     int  // how many variables follow each other below this one
 	known     bool // value was evaluated

@@ -219,6 +219,7 @@ func (s *scanner) readCreation() (*model.Creation, bool) {
 	c.Found, c.Backup = s.skipText(`,"found":true`), s.skipText(`,"backup":true`)
 	list(`,"subscribers":`, &c.Subscribers)
 	list(`,"after":`, &c.After)
+	list(`,"settings":`, &c.Settings)
 	return c, ok && s.skipByte('}')
 }
 

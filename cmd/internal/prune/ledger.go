@@ -17,6 +17,7 @@ type ledger struct {
 	journal engine.Journal
 	walked  *model.Manifest // in which the edges of the resources lead
 	sum     model.KeyedSum
+	stamps  stamps
 	redact  func(string) string
 	initial []*model.Creation
 
@@ -141,14 +142,14 @@ func (l *ledger) follow(r *model.Resource, trace model.Trace) (next, last *model
 	switch {
 	case trace.How == model.TraceGone:
 		return dropped(&c), last
-	case trace.How == model.TraceChanged && last == nil, c.Found && last != nil && !last.Found:
+	case trace.How == model.TraceChanged && last == nil, c.Found && last != nil && !last.Found, last != nil && last.IsBaseline():
 		return nil, last
 	case l.redact(c.Name) != c.Name: // the state holds no secret
 		return nil, last
 	case trace.How == model.TraceChanged:
 		c.Found = last.Found
 	}
-	return ownedBy(c, r, l.walked), last
+	return ownedBy(c, r, l.walked, l.stamps), last
 }
 
 // put makes a record the current one, and adds it to a list unless that changes nothing.
@@ -171,8 +172,12 @@ func dropped(c *model.Creation) *model.Creation {
 }
 
 // ownedBy returns a record with the facts of its resource, which its removal needs later.
-func ownedBy(c model.Creation, r *model.Resource, m *model.Manifest) *model.Creation {
+func ownedBy(c model.Creation, r *model.Resource, m *model.Manifest, stamps stamps) *model.Creation {
 	c.ID, c.Backup, c.Subscribers, c.After, c.Rival = r.ID(), r.Backup, r.Subscribers, nil, ""
+	c.Settings = nil
+	for _, name := range r.Settings {
+		c.Settings = append(c.Settings, stamps()[name])
+	}
 	for _, e := range r.Upstream {
 		if on := &m.Resources[e.On]; len(on.Objects) > 0 {
 			c.After = append(c.After, on.ID())
@@ -183,5 +188,6 @@ func ownedBy(c model.Creation, r *model.Resource, m *model.Manifest) *model.Crea
 
 func isSame(a, b *model.Creation) bool {
 	return a.ID == b.ID && a.Part == b.Part && a.Found == b.Found && a.Backup == b.Backup && a.Rival == b.Rival &&
-		slices.Equal(a.Proofs, b.Proofs) && slices.Equal(a.Subscribers, b.Subscribers) && slices.Equal(a.After, b.After)
+		slices.Equal(a.Proofs, b.Proofs) && slices.Equal(a.Subscribers, b.Subscribers) && slices.Equal(a.After, b.After) &&
+		slices.Equal(a.Settings, b.Settings)
 }

@@ -54,12 +54,14 @@ func (t *owners) add(h holder) {
 
 // storedPart returns a part as the state has it. The key of a piece may be content.
 func storedPart(part string, sum model.KeyedSum) string {
-	const length = 24
 	if !model.IsPiece(part) {
 		return part
 	}
-	return model.Piece(sum(part)[:length])
+	return model.Piece(shorten(sum(part)))
 }
+
+// shorten returns as much of a digest as a record needs.
+func shorten(digest string) string { return digest[:24] }
 
 // find returns the claim that keeps a creation in the manifest. It prefers that of its own
 // resource, and then that of another resource of the same type.

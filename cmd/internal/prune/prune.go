@@ -5,7 +5,6 @@ package prune
 
 import (
 	"context"
-	"math"
 	"path"
 	"slices"
 	"sync"
@@ -43,20 +42,25 @@ type Run struct {
 	own  func() *owners // the claims of Whole
 	mu   sync.Mutex     // over all, which fills caches when it is asked
 	all  *owners        // see listAll
+
+	stamps stamps
+	spared func() map[string]string // see listSpared
 }
 
 // leftover is a record without an owner.
 type leftover struct {
 	*model.Creation
-	kept string     // why it stays whatever the machine says
-	spec model.Spec // of its type; nil when that removes nothing
-	step int        // index in Run.Manifest; -1 without a step
+	doubt string     // why this run cannot tell that it has left the manifest
+	kept  string     // why it stays whatever the machine says
+	spec  model.Spec // of its type; nil when that removes nothing
+	step  int        // index in Run.Manifest; -1 without a step
 }
 
 // New finds the objects that are left behind, and updates the records of everything else.
 func New(opts Options) (*Run, error) {
 	p := &Run{Options: opts, Manifest: opts.Selected}
 	p.own = sync.OnceValue(func() *owners { return newOwners(p.Whole, p.Sum) })
+	p.stamps, p.spared = newStamps(p.Whole, p.Sum), sync.OnceValue(p.listSpared)
 	var changed []*model.Creation
 	p.Creations = make([]*model.Creation, 0, len(opts.Creations))
 	off := sync.OnceValue(p.indexOff)
@@ -70,7 +74,8 @@ func New(opts Options) (*Run, error) {
 		}
 	}
 	for _, l := range p.left {
-		l.kept = p.findObjection(l.Creation, off()[l.ID])
+		l.doubt = p.findDoubt(l.Creation, off()[l.ID])
+		l.kept = p.findObjection(l)
 		l.spec = p.makeRemoval(l.Creation, p.Prune && l.kept == "")
 		if l.spec == nil && l.kept == "" {
 			l.kept = "its type removes nothing"
@@ -88,15 +93,15 @@ func New(opts Options) (*Run, error) {
 // review returns the current form of a record, and notes it when it has no owner.
 func (p *Run) review(c *model.Creation, off func() map[string]*model.Resource) *model.Creation {
 	ref, _ := model.ParseRef(c.ID)
-	h, owned := p.own().find(c)
+	h, owned := p.findOwner(c)
 	switch {
 	case owned && (h.resource.Keep || h.resource.Type != ref.Type && model.IsPiece(c.Part)):
 		return dropped(c) // a piece ends with the content that replaces it
 	case owned && h.resource.Type == ref.Type:
-		return ownedBy(*c, h.resource, p.Whole)
+		return ownedBy(*c, h.resource, p.Whole, p.stamps)
 	case owned:
 		return c
-	case off()[c.ID] != nil && off()[c.ID].Keep:
+	case c.IsBaseline(), off()[c.ID] != nil && off()[c.ID].Keep:
 		return dropped(c)
 	}
 	if c.Part == model.PartParent {
@@ -114,6 +119,19 @@ func (p *Run) review(c *model.Creation, off func() map[string]*model.Resource) *
 	p.left = append(p.left, &leftover{Creation: &next, step: -1})
 	return &next
 }
+
+// findOwner returns the claim that keeps a creation in the manifest, also by another path to it.
+func (p *Run) findOwner(c *model.Creation) (holder, bool) {
+	h, ok := p.own().find(c)
+	if ok || c.Kind != model.ObjectPath {
+		return h, ok
+	}
+	h, ok = p.findUser(c.Key())
+	return h, ok && h.resource != nil && h.IsExclusive() && p.resolve(h.Name) == p.resolve(c.Name)
+}
+
+// resolve returns a path without the links that lead to its directory.
+func (p *Run) resolve(name string) string { return path.Join(p.Real(path.Dir(name)), path.Base(name)) }
 
 // indexOff returns the resources whose when is false, by id and by alias.
 func (p *Run) indexOff() map[string]*model.Resource {
@@ -135,25 +153,17 @@ func (p *Run) makeRemoval(c *model.Creation, isStep bool) model.Spec {
 	return p.Types[at].Remove(model.Leftover{ID: c.ID, Object: c.Object, Part: c.Part, Proofs: c.Proofs, Backup: c.Backup, IsStep: isStep})
 }
 
-// readsEnv matches the name of the environment in a condition, also in that of CCM.
-var readsEnv = model.Pattern(`(?i)(^|[^.\w])env(iron)?\b`)
-
-// findObjection returns why an object stays although it has no owner, or "". off is its resource
-// when the manifest still has that.
-func (p *Run) findObjection(c *model.Creation, off *model.Resource) string {
+// findObjection returns why an object stays although it has no owner, or "".
+func (p *Run) findObjection(l *leftover) string {
 	switch {
-	case c.Found:
+	case l.Found:
 		return "settle did not create it, or not all of it"
 	case !p.Prune:
 		return ""
-	case p.Veto != "":
-		return p.Veto
-	case c.Rival != "":
-		return "the state was applied from " + c.Rival + ", which has the same name; --adopt takes it over"
-	case off != nil && readsEnv().MatchString(off.Off):
-		return "its when reads the environment, which may differ in the next run"
+	case l.doubt != "":
+		return l.doubt
 	}
-	if h, ok := p.findUser(c.Key()); ok && h.IsExclusive() && h.resource == nil {
+	if h, ok := p.findUser(l.Key()); ok && h.IsExclusive() && h.resource == nil {
 		return "it belongs to " + h.String()
 	} else if ok {
 		return h.String() + " still needs it"
@@ -173,7 +183,7 @@ func (p *Run) findUser(key model.CreationKey) (holder, bool) {
 	if ok || key.Kind != model.ObjectPath {
 		return h, ok
 	}
-	key.Name = path.Join(p.Real(path.Dir(key.Name)), path.Base(key.Name))
+	key.Name = p.resolve(key.Name)
 	return p.all.findUser(key)
 }
 
@@ -208,7 +218,7 @@ func (p *Run) Watch(act engine.Act) engine.Act {
 		return act // commands alone: two more calls for each would cost 1 % of a converged run
 	}
 	if p.Journal != nil {
-		act = (&ledger{journal: p.Journal, walked: p.Manifest, sum: p.Sum, redact: p.Redact, initial: p.Creations}).watch(act)
+		act = (&ledger{journal: p.Journal, walked: p.Manifest, sum: p.Sum, stamps: p.stamps, redact: p.Redact, initial: p.Creations}).watch(act)
 	}
 	owner := make(map[string]func(model.Object) string, len(p.Types))
 	for _, typ := range p.Types {
@@ -228,6 +238,9 @@ func (p *Run) nameOwner(o model.Object, typ string) string {
 	if o.Kind != model.ObjectPath {
 		return ""
 	}
+	if id := p.spared()[p.resolve(o.Name)]; id != "" {
+		return id
+	}
 	for _, dir := range []string{path.Dir(o.Name), p.Real(path.Dir(o.Name))} {
 		for ; len(dir) > 1; dir = path.Dir(dir) {
 			for _, h := range p.all.byObject[model.PathObject(dir)] {
@@ -239,47 +252,3 @@ func (p *Run) nameOwner(o model.Object, typ string) string {
 	}
 	return ""
 }
-
-// Finish returns the objects that are left behind after a walk with these results. It drops the records of
-// objects that are gone by other means. With skipGuards it starts no process to find that out.
-func (p *Run) Finish(ctx context.Context, results []model.Result, skipGuards bool) (list []model.LeftBehind, err error) {
-	var gone []*model.Creation
-	listed := map[model.LeftBehind]bool{}
-	for _, l := range p.left {
-		kept, remains := l.kept, true
-		if l.step >= 0 {
-			kept, remains = results[l.step].Keep, isLeft(&results[l.step])
-		} else if ctx.Err() == nil && l.isGone(ctx, skipGuards) {
-			gone, remains = append(gone, dropped(l.Creation)), false
-		}
-		item := model.LeftBehind{ID: l.ID, Object: model.Object{Kind: l.Kind, Name: p.Redact(l.Name)}, Kept: p.Redact(kept)}
-		if remains && !listed[item] {
-			list, listed[item] = append(list, item), true
-		}
-	}
-	if p.Journal != nil {
-		err = appendRecords(p.Journal, gone)
-	}
-	return list, err
-}
-
-// isLeft reports whether the object of a step is there after the run.
-func isLeft(o *model.Result) bool {
-	switch o.Status {
-	case model.Changed, model.WouldRun, model.MayRun:
-		return false
-	case model.Stable:
-		return !slices.ContainsFunc(o.Traces, func(t model.Trace) bool { return t.How == model.TraceGone })
-	}
-	return true
-}
-
-func (l *leftover) isGone(ctx context.Context, skipGuards bool) bool {
-	if l.spec == nil {
-		return false
-	}
-	d, err := l.spec.Check(ctx, model.Ask{ID: l.ID, SkipGuards: skipGuards, Acted: math.MaxInt}) // after everything that has acted
-	return err == nil && isGone(&d)
-}
-
-func isGone(d *model.Decision) bool { return !d.Act && d.Keep == "" && len(d.Unread) == 0 }

@@ -223,7 +223,7 @@ func (s step) Run(ctx context.Context, stage model.Stage) (model.Effect, error) 
 	effect, err := s.Spec.Run(ctx, stage)
 	effect.Traces, effect.LastState = nil, ""
 	if err == nil && !effect.Unchanged {
-		effect.Traces = s.gone()
+		effect.Traces, effect.Reason = s.gone(), ""
 	}
 	return effect, err
 }

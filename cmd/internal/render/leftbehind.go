@@ -20,12 +20,7 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 	}
 	for _, reason := range reasons {
 		list := byReason[reason]
-		names := make([]string, len(list))
-		for i, l := range list {
-			if names[i] = l.ID; !strings.HasSuffix(l.ID, "#"+l.Object.Name) {
-				names[i] += " (" + l.Object.String() + ")"
-			}
-		}
+		names := nameLeftBehind(list)
 		ref := "REF"
 		if !slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.ID != list[0].ID }) && !strings.ContainsAny(list[0].ID, " '\"$") {
 			ref = list[0].ID
@@ -37,4 +32,22 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 		notes = append(notes, model.Problem{Advice: advice, Note: true})
 	}
 	return notes
+}
+
+// nameLeftBehind names each resource once, with those of its objects that its name does not tell.
+func nameLeftBehind(list []model.LeftBehind) (names []string) {
+	objects := map[string][]string{}
+	for _, l := range list {
+		if objects[l.ID] == nil {
+			names = append(names, l.ID)
+		}
+		objects[l.ID] = append(objects[l.ID], l.Object.String())
+	}
+	for i, id := range names {
+		_, name, _ := strings.Cut(id, "#")
+		if own := objects[id]; len(own) > 1 || own[0] != name && !strings.HasSuffix(own[0], " "+name) {
+			names[i] += " (" + model.ListPaths(own) + ")"
+		}
+	}
+	return names
 }

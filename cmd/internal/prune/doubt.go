@@ -1,0 +1,87 @@
+package prune
+
+import (
+	"path"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// stamps returns the settings of a run by name, as a record has them: NAME=DIGEST.
+type stamps func() map[string]string
+
+func newStamps(m *model.Manifest, sum model.KeyedSum) stamps {
+	return sync.OnceValue(func() map[string]string {
+		all := make(map[string]string, len(m.Settings))
+		for name, value := range m.Settings {
+			stamp := name + "="
+			all[name] = stamp + shorten(sum(stamp+value))
+		}
+		return all
+	})
+}
+
+// readsEnv matches the name of the environment in a condition, also in that of CCM.
+var readsEnv = model.Pattern(`(?i)(^|[^.\w])env(iron)?\b`)
+
+// dependsOnEnv reports whether a resource may be off because of an environment variable. It passes
+// over those that have the value that they have in recorded.
+func (p *Run) dependsOnEnv(off *model.Resource, recorded []string) bool {
+	return readsEnv().MatchString(off.Off) || slices.ContainsFunc(off.Settings, func(name string) bool {
+		return strings.HasPrefix(name, "env.") && !slices.Contains(recorded, p.stamps()[name])
+	})
+}
+
+// findDoubt returns why an object may lack its owner only in this run, or "". off is its resource
+// when the manifest still has that.
+func (p *Run) findDoubt(c *model.Creation, off *model.Resource) string {
+	switch {
+	case p.Veto != "":
+		return p.Veto
+	case c.Rival != "":
+		return "the state was applied from " + c.Rival + ", which has the same name; --adopt takes it over"
+	case off != nil && p.dependsOnEnv(off, c.Settings):
+		return "its when reads the environment, which may differ in the next run"
+	}
+	for _, recorded := range c.Settings {
+		name, _, _ := strings.Cut(recorded, "=")
+		switch now, matters := p.stamps()[name]; {
+		case !matters || now == recorded:
+		case strings.HasPrefix(name, "env."):
+			return "it was applied with another value of " + name
+		default:
+			return "it was applied with a value for " + name + ", and this run gives none"
+		}
+	}
+	return ""
+}
+
+// listSpared returns the paths that a purge leaves although no resource owns them now, and the
+// directories above them, each with the id of its resource.
+func (p *Run) listSpared() map[string]string {
+	spared := map[string]string{}
+	spare := func(o model.Object, id string) {
+		if o.Kind != model.ObjectPath {
+			return
+		}
+		for name := p.resolve(o.Name); len(name) > 1 && spared[name] == ""; name = path.Dir(name) {
+			spared[name] = id
+		}
+	}
+	for _, l := range p.left {
+		if l.doubt != "" {
+			spare(l.Object, l.ID)
+		}
+	}
+	for i := range p.Whole.Resources {
+		r := &p.Whole.Resources[i]
+		for _, c := range r.OffObjects {
+			if r.Keep || p.dependsOnEnv(r, nil) {
+				spare(c.Object, r.ID())
+			}
+		}
+	}
+	return spared
+}
