@@ -13,11 +13,14 @@ const (
 	partStarted = "started"
 )
 
-// traces returns what the steps of a work do to a unit in state u. A unit that fails after the
-// machine has started it is not settle's, although settle starts it again.
+// traces returns what the steps of a work do to a unit in state u. A unit that the machine has
+// started is not settle's, although settle starts it again after it has failed or was stopped.
 func (s *service) traces(w *work, u units.Unit, m Manager) (list []model.Trace) {
 	add := func(part string, how model.TraceKind) {
 		list = append(list, model.Trace{Object: model.UnitObject(s.unit), Part: part, How: how, Proof: m.Name})
+	}
+	for _, part := range s.listFound(u) {
+		add(part, model.TraceFound)
 	}
 	for _, step := range w.steps {
 		switch {
@@ -32,6 +35,17 @@ func (s *service) traces(w *work, u units.Unit, m Manager) (list []model.Trace) 
 		}
 	}
 	return list
+}
+
+// listFound returns the parts that a unit has already, as declared.
+func (s *service) listFound(u units.Unit) (parts []string) {
+	if s.ensure == "running" && u.Active == "active" {
+		parts = append(parts, partStarted)
+	}
+	if s.enable != nil && *s.enable && u.File == "enabled" {
+		parts = append(parts, partEnabled)
+	}
+	return parts
 }
 
 // leftover is the step that stops or disables a unit which no resource declares any more.

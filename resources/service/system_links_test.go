@@ -73,8 +73,14 @@ ln -s renamed.service new-name.service; systemctl daemon-reload; systemctl enabl
   - service: [made: {enable: true, steady: 0}, earlier: {enable: true}, renamed: {steady: 0}]
 `
 	const second = head + "  - service: [new-name: {}]\n"
-	if out, code := h.manifest("apply", first); code != 0 {
-		h.t.Fatalf("exit %d:\n%s", code, out)
+	for _, drift := range []string{"true", "systemctl disable -q --now earlier"} { // a repair creates nothing
+		h.sh(drift)
+		if out, code := h.manifest("apply", first); code != 0 {
+			h.t.Fatalf("exit %d:\n%s", code, out)
+		}
+	}
+	if out, _ := h.manifest("plan", second); !strings.Contains(out, "1 to disable") {
+		h.t.Errorf("the plan does not count the unit that it disables:\n%s", out)
 	}
 	before := h.invocation("renamed")
 	out, code := h.manifest("apply", second)

@@ -216,7 +216,7 @@ func failureDetailsBlock(r *model.Report, o *model.ResourceReport) string {
 	}
 	separator, reason := trimStatus(statusText(o.Status), o.Reason)
 	fmt.Fprintf(&b, "<details><summary>%s %s %s%s</summary>\n\n%s\n\n", emblem,
-		htmlCode(o.ID), statusText(o.Status)+separator, htmlCode(reason), code(fmt.Sprintf("%s:%d", o.File, o.Line)))
+		htmlCode(o.ID), statusText(o.Status)+separator, htmlCode(reason), code(model.Pos{File: o.File, Line: o.Line}.String()))
 	var text []string
 	for _, field := range []struct{ label, text string }{{commandLabel(o), o.Command}, {"cwd", o.Cwd}} {
 		if t := escapeLines(field.text); t != "" {

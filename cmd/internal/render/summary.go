@@ -34,7 +34,7 @@ func planCounts(r *model.Report) string {
 	}
 	var parts []string
 	for _, kind := range []string{
-		"to create", "to install", "to start", "to change", "to remove", "to stop", "to run", "to refresh", "may run", "to check",
+		"to create", "to install", "to start", "to change", "to remove", "to stop", "to disable", "to run", "to refresh", "may run", "to check",
 	} {
 		if n[kind] > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n[kind], kind))

@@ -273,7 +273,7 @@ func (t *textReport) failureHead(o *model.ResourceReport) {
 		color = yellow
 		head += " (ignored)"
 	}
-	place := fmt.Sprintf("%s:%d", escape.Text(o.File), o.Line)
+	place := model.Pos{File: escape.Text(o.File), Line: o.Line}.String()
 	if gap := padding(head, placeColumn); t.Columns == 0 || Cells(head+gap+place) <= t.Columns {
 		t.line("%s%s%s", t.paint(color, head), gap, place)
 	} else {
