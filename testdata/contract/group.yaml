@@ -10,6 +10,13 @@
   drift: groupmod --gid 4101 crew
   pruned: test -z "$(getent group crew)" && getent group adm
 
+- name: a group that someone else has joined
+  machine: true
+  resources: |
+    - group: [joined: {gid: 4200}, alone: {}]
+  drift: groupmod --gid 4201 joined; usermod --append --groups joined daemon
+  pruned: test -z "$(getent group alone)" && getent group joined
+
 - name: one group twice
   resources: |
     - group:

@@ -167,6 +167,14 @@ func listPrimary(t *passwd.Table, ahead *model.Foresight, g *passwd.Group) (name
 	return names
 }
 
+// listStrangers returns the members of a group that will still exist, and that no resource declares.
+func listStrangers(c *passwd.Change, ahead *model.Foresight, g *passwd.Group) []string {
+	return slices.DeleteFunc(slices.Clone(g.Members), func(name string) bool {
+		outcome, _ := ahead.Of(model.UserObject(name))
+		return outcome.Absent || c.Owner != nil && c.Owner(model.UserObject(name)) != ""
+	})
+}
+
 // remove returns the step for a group that settle has created, and that has left the manifest.
 func remove(db *passwd.Database, left model.Leftover) model.Spec {
 	g := &group{name: left.Name, absent: true}
@@ -175,11 +183,13 @@ func remove(db *passwd.Database, left model.Leftover) model.Spec {
 		if have == nil || have.Remote {
 			return nil
 		}
-		switch users := listPrimary(t, ahead, have); {
+		switch users, strangers := listPrimary(t, ahead, have), listStrangers(c, ahead, have); {
 		case !passwd.IsProof(left.Proofs, have.GID):
 			c.Keep = "its gid is not the one that settle gave it"
 		case len(users) > 0:
 			c.Keep = "it is the primary group of " + model.ListPaths(users)
+		case len(strangers) > 0:
+			c.Keep = "it has members that no resource declares: " + model.ListPaths(strangers)
 		default:
 			return g.delete(t, ahead, c)
 		}

@@ -23,7 +23,7 @@ func (m *machine) remove(l model.Leftover) model.Spec {
 	return leftover{r, l.Proofs}
 }
 
-// Check keeps a repository whose file is not as settle wrote it.
+// Check keeps a repository whose file is not as settle wrote it, or is now that of another resource.
 func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	s, err := l.compare(ask.Ahead)
 	if err != nil {
@@ -31,6 +31,14 @@ func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	}
 	if s.source.Exists && !slices.Contains(l.proofs, l.prove(s.manager, s.source.Text)) {
 		return model.Decision{Keep: s.source.Path + " was changed since settle wrote it"}, nil
+	}
+	for _, path := range []string{s.source.Path, s.keyring.Path} {
+		if ask.Owner == nil || path == "" {
+			continue
+		}
+		if owner := ask.Owner(model.PathObject(path)); owner != "" && (s.source.Exists || s.keyring.Exists) {
+			return model.Decision{Keep: owner + " still needs " + path}, nil
+		}
 	}
 	d, err := l.repository.Check(ctx, ask)
 	if d.Act { // the URL may hold a secret that the manifest no longer names
