@@ -77,3 +77,12 @@ func Open(path string) (io.ReadCloser, error) {
 	}
 	return os.NewFile(uintptr(fd), path), nil
 }
+
+// isPlainDirectory reports whether a path is known to lead to a directory over no link.
+func isPlainDirectory(path string) bool {
+	fd, err := openWithoutLinks(path)
+	if err == nil {
+		_ = unix.Close(fd) // nothing was written
+	}
+	return err == nil
+}

@@ -38,15 +38,6 @@ func openParent(path string) (*parent, string, error) {
 	return p, base, nil
 }
 
-// isPlainDirectory reports whether a path is known to lead to a directory over no link.
-func isPlainDirectory(path string) bool {
-	fd, err := openWithoutLinks(path)
-	if err == nil {
-		_ = unix.Close(fd) // nothing was written
-	}
-	return err == nil
-}
-
 func (p *parent) close() { _ = unix.Close(p.fd) } // nothing was written through the descriptor
 
 func (p *parent) join(name string) string { return filepath.Join(p.path, name) }
