@@ -200,7 +200,7 @@ func TestDocsNameProperties(t *testing.T) {
 				if w == nil {
 					continue
 				}
-				if n++; !strings.Contains(reference, "| `"+w[1]+"` |") && !strings.Contains(reference, "### "+w[1]+"\n") {
+				if n++; !strings.Contains(reference, "| `"+w[1]+"` |") && !strings.Contains(reference, "## "+w[1]+"\n") {
 					t.Errorf("there is no property %q: %s", w[1], row)
 				}
 			}

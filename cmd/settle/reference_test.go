@@ -28,7 +28,7 @@ const (
 
 // The reference's tables of properties are those of the program.
 func TestReferenceHasTheTablesOfProperties(t *testing.T) {
-	name := filepath.Join(top, "cmd", "settle", "docs", "reference.md")
+	name := filepath.Join(top, "cmd", "settle", "docs", "properties.md")
 	text, err := os.ReadFile(name)
 	if err != nil {
 		t.Fatal(err)
@@ -36,7 +36,7 @@ func TestReferenceHasTheTablesOfProperties(t *testing.T) {
 	before, rest, ok := strings.Cut(string(text), referenceBegins)
 	got, after, closed := strings.Cut(rest, referenceEnds)
 	if !ok || !closed {
-		t.Fatal("reference.md has no place for the reference")
+		t.Fatal("properties.md has no place for the tables")
 	}
 	want := "\n" + strings.TrimSpace(propertyTables()) + "\n\n"
 	if *update && got != want {
@@ -46,7 +46,7 @@ func TestReferenceHasTheTablesOfProperties(t *testing.T) {
 		return
 	}
 	if diff := cmp.Diff(got, want); diff != "" {
-		t.Errorf("reference.md differs from the properties (go test ./cmd/settle -update): -page +program\n%s", diff)
+		t.Errorf("properties.md differs from the properties (go test ./cmd/settle -update): -page +program\n%s", diff)
 	}
 }
 
@@ -55,7 +55,7 @@ func propertyTables() string {
 	var b strings.Builder
 	cell := strings.NewReplacer("|", `\|`, "\n", " ").Replace
 	table := func(title, text string, properties []model.Property) {
-		fmt.Fprintf(&b, "### %s\n\n%s\n\n| name | value | default | meaning |\n|---|---|---|---|\n", title, text)
+		fmt.Fprintf(&b, "## %s\n\n%s\n\n| name | value | default | meaning |\n|---|---|---|---|\n", title, text)
 		for _, p := range properties {
 			value, fallback := p.Kind.String(), ""
 			if p.Kind == model.Choice {
@@ -80,23 +80,23 @@ func propertyTables() string {
 // Every type, property and key that the program explains stands in the
 // reference, under the type it belongs to.
 func TestReferenceHasEveryProperty(t *testing.T) {
-	text := referencePage(t)
+	text := readPage(t, "properties.md")
 	for _, p := range manifests.Explained(resources.Types(resources.World{})) {
 		typ, name, dotted := strings.Cut(p.Name, ".")
 		switch {
 		case dotted:
-			if row := "\n| `" + name + "` |"; !strings.Contains(section(text, "### "+typ), row) && !strings.Contains(section(text, "### Every type"), row) {
-				t.Errorf("reference.md lacks %s", p.Name)
+			if row := "\n| `" + name + "` |"; !strings.Contains(section(text, "## "+typ), row) && !strings.Contains(section(text, "## Every type"), row) {
+				t.Errorf("properties.md lacks %s", p.Name)
 			}
-		case !strings.Contains(text, "\n### "+typ+"\n") && !strings.Contains(text, "\n| `"+typ+"` |"):
-			t.Errorf("reference.md lacks %s", p.Name)
+		case !strings.Contains(text, "\n## "+typ+"\n") && !strings.Contains(text, "\n| `"+typ+"` |"):
+			t.Errorf("properties.md lacks %s", p.Name)
 		}
 	}
 }
 
-func referencePage(t *testing.T) string {
+func readPage(t *testing.T, name string) string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(top, "cmd", "settle", "docs", "reference.md"))
+	text, err := os.ReadFile(filepath.Join(top, "cmd", "settle", "docs", name))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -118,7 +118,7 @@ func TestEveryExitCodeIsInTheReference(t *testing.T) {
 		for _, code := range strings.Split(e.Name, ", ") {
 			known[code] = true
 		}
-		if !strings.Contains(section(referencePage(t), "## Exit codes"), "\n| "+e.Name+" | ") {
+		if !strings.Contains(section(readPage(t, "reference.md"), "## Exit codes"), "\n| "+e.Name+" | ") {
 			t.Errorf("reference.md lacks exit %s", e.Name)
 		}
 	}
@@ -155,7 +155,7 @@ func TestEveryEnvironmentVariableIsInTheReference(t *testing.T) {
 	var all strings.Builder
 	for _, e := range environmentEntries {
 		all.WriteString(e.Name + " " + e.Meaning + "\n")
-		if !strings.Contains(section(referencePage(t), "## Environment variables"), "`"+e.Name+"`") {
+		if !strings.Contains(section(readPage(t, "reference.md"), "## Environment variables"), "`"+e.Name+"`") {
 			t.Errorf("reference.md lacks the variable %s", e.Name)
 		}
 	}

@@ -172,7 +172,7 @@ func TestReleaseNotesAreTheSectionOfTheVersion(t *testing.T) {
 			t.Errorf("notes %s prints %q, %v; want %q", version, got, err, want)
 		}
 	}
-	if out, err := exec.Command(filepath.Join(top, ".packaging", "notes"), "Unreleased").CombinedOutput(); err != nil {
+	if out, err := exec.Command("sh", "-c", `"$0" "$(settle version | cut -d' ' -f2)"`, filepath.Join(top, ".packaging", "notes")).CombinedOutput(); err != nil {
 		t.Errorf("the changelog: %v\n%s", err, out)
 	}
 }
