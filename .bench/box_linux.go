@@ -18,6 +18,7 @@ func machineCases() []benchCase {
 	}
 	return slices.Concat(
 		serverCases(),
+		[]benchCase{{"packages", "packages that are installed: nothing to do", []int{1000}, installed}},
 		transactionCases(),
 		sshCases(),
 		partCases(),

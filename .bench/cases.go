@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -20,6 +19,8 @@ const (
 	inCSynced  = "C with a journal"
 	inGo       = "Go loop"
 	settled    = "settle"
+	withApt    = "one apt-get install"
+	asOneList  = "settle, one list"
 	byScript   = "a script"
 	settledTwo = "settle --parallel 2"
 )
@@ -62,9 +63,6 @@ func cases(quick bool) []benchCase {
 		{"jinja", "files from one Jinja template of 50 lines, loaded", []int{1000}, templated},
 		{"start", "program that says its version", []int{1}, starting},
 		{"single", "resource, nothing to do", []int{1}, converged},
-	}
-	if _, err := exec.LookPath("dpkg-query"); err == nil {
-		list = append(list, benchCase{"packages", "packages that are installed: nothing to do", size(100, 1000), installed})
 	}
 	if !quick {
 		list = append(list, machineCases()...)
