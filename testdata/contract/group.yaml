@@ -14,7 +14,7 @@
   machine: true
   resources: |
     - group: [joined: {gid: 4200}, alone: {}]
-  drift: groupmod --gid 4201 joined; usermod --append --groups joined daemon
+  drift: groupmod --gid 4290 joined; usermod --append --groups joined daemon
   pruned: test -z "$(getent group alone)" && getent group joined
 
 - name: one group twice
