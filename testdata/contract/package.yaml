@@ -6,7 +6,7 @@
       printf 'Package: %s\nVersion: 1\nArchitecture: all\nMaintainer: t <t@example.org>\nDescription: t\n%b' $1 "$2" >d/DEBIAN/control
       dpkg-deb -Znone --root-owner-group --build d repo
     }
-    build one 'Depends: shared\n'; build two ''; build shared ''; build agent 'Depends: two\n'
+    build one 'Depends: shared\n'; build two ''; build shared ''; build agent 'Depends: shared\n'
     (cd repo; dpkg-scanpackages . >Packages)
     rm -rf /etc/apt/sources.list.d/* /etc/apt/apt.conf.d/* /var/lib/apt/lists/*
     echo 'deb [trusted=yes] file:@DIR@/repo ./' >/etc/apt/sources.list
