@@ -57,6 +57,9 @@ func TestScripts(t *testing.T) {
 		RequireUniqueNames:  true,
 		UpdateScripts:       *settletest.Update,
 		Setup: func(env *testscript.Env) error {
+			if testing.Short() && !quick.MatchString(filepath.ToSlash(env.WorkDir)) {
+				env.T().Skip("not in the quick tier")
+			}
 			home := filepath.Join(env.WorkDir, ".home")
 			env.Setenv("HOME", home)
 			env.Setenv("SETTLE_STATE_DIR", filepath.Join(env.WorkDir, ".state"))
@@ -88,6 +91,9 @@ func TestScripts(t *testing.T) {
 // run the program with the race detector.
 var concurrent = regexp.MustCompile(`/script-(signals|process|logging|output_(closed|while|words)|reports|report_interrupted|provision|helper|ci_gitlab|manifest_thousand|` +
 	`ssh_signals|plan_cut|graph_failure|state_(lock|lost|still|stray|interrupted|pause_owed|full))`)
+
+// quick matches the scripts that go test -short runs.
+var quick = regexp.MustCompile(`/script-(cli|edit|file|include|jinja|plan|prune|typed|values)`)
 
 // limit kills the processes of a script when it takes too long, and those that
 // are left at its end: each has the script's WORK in its environment.
