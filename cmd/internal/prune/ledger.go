@@ -100,7 +100,7 @@ func (l *ledger) intend(r *model.Resource, traces []model.Trace) (intended, form
 		if next == nil || next.ID == "" {
 			continue
 		}
-		if last != nil && trace.How == model.TraceChanged {
+		if last != nil && last.Found == next.Found { // also for a creation: a block counts as created when it is replaced
 			kept := slices.DeleteFunc(slices.Clone(last.Proofs), func(proof string) bool { return proof == trace.Proof })
 			next.Proofs = append(kept[max(0, len(kept)-maxProofs):], next.Proofs...)
 		}
