@@ -60,6 +60,7 @@ type Agent struct {
 	// error says why an agent would not start with them. It may be nil.
 	Replaced func(ctx context.Context) (bool, error)
 
+	desk   *Desk          // nil when it takes no requests
 	round  *status.Status // of the round that goes on
 	back   bool           // the operators last heard that this agent stopped
 	unsent bool           // the last status has not reached the server
@@ -113,6 +114,7 @@ func (a *Agent) Round(ctx context.Context) int {
 		a.asked.Exit = code
 		s.Asked, a.asked = a.asked, nil
 	}
+	a.openDesk(s, code)
 	if err := a.finish(ctx, s); err != nil {
 		a.Log.Error(err)
 		code = worse(code, runner.ExitBlocked)

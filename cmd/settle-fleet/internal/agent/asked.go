@@ -34,7 +34,21 @@ func NewDesk(a *Agent) *Desk {
 	for _, r := range a.Config.Releases {
 		d.Names = append(d.Names, r.Name)
 	}
+	a.desk = d
 	return d
+}
+
+// openDesk takes requests again before the status of a round goes out: an operator who has seen
+// the end must not find the machine busy. An agent that is about to start again would drop them.
+func (a *Agent) openDesk(s *status.Status, exit int) {
+	for _, r := range s.Releases {
+		if r.State == status.Restarting {
+			return
+		}
+	}
+	if a.desk != nil {
+		a.desk.Ended(exit)
+	}
 }
 
 // Began notes that a round begins.

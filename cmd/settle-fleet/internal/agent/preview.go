@@ -37,6 +37,7 @@ func (a *Agent) planNow(ctx context.Context, r status.Request) {
 		}
 	}
 	s.Asked = asked
+	a.openDesk(s, runner.ExitLater)
 	if err := a.finish(ctx, s); err != nil {
 		a.Log.Error(err)
 	}

@@ -117,7 +117,11 @@ func (b *Bus) tellStatus(ctx context.Context, s *status.Status) error {
 	if err != nil {
 		return err
 	}
-	ctx, stop := context.WithTimeout(ctx, tellLimit)
+	limit := tellLimit
+	if s.Stopped { // the reports may have used up the time of an agent that ends
+		ctx, limit = context.WithoutCancel(ctx), stopLimit
+	}
+	ctx, stop := context.WithTimeout(ctx, limit)
 	defer stop()
 	_, err = b.Conn.Publish(ctx, b.Conn.StatusSubject(s.Machine), nil, text)
 	return err
