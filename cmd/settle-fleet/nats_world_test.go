@@ -23,6 +23,7 @@ import (
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/agent"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bus"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
+	"github.com/settle-cm/settle/testdata/loopback"
 )
 
 // natsServer returns the program nats-server: of NATS_SERVER, of PATH, or built
@@ -114,7 +115,7 @@ func (w *world) begin(jetstream, joined string) {
 		w.write("machines.conf", strings.Replace(w.read("machines.conf"), "[", "[{nkey: "+w.operator+"}", 1))
 		accounts = "accounts {FLEET {jetstream: enabled, include machines.conf}}\n"
 	}
-	w.write("nats.conf", fmt.Sprintf("listen: \"127.0.0.1:%d\"\njetstream {store_dir: %q, %s}\n%s", w.port, w.path("store"), jetstream, accounts))
+	w.write("nats.conf", fmt.Sprintf("listen: \"127.0.0.1:%d\"\nauthorization {timeout: 60}\njetstream {store_dir: %q, %s}\n%s", w.port, w.path("store"), jetstream, accounts))
 	w.start()
 	w.t.Cleanup(w.kill)
 	w.ok("init")
@@ -142,18 +143,14 @@ func syncEachMessage(t *testing.T) string {
 
 func freePort(t *testing.T) int {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
-	return listener.Addr().(*net.TCPAddr).Port
+	return loopback.Port(t)
 }
 
-// join makes a machine's directory and returns the line that join prints.
+// join makes a machine's directory and returns the line that join prints. The interval is so long
+// that no round of its own falls into a test.
 func (w *world) join(m string) string {
 	line := w.ok("join", "--server", fmt.Sprintf("nats://127.0.0.1:%d", w.port), "--machine", m, "--releases", "web", "--dir", m, "--signers", "allowed_signers")
-	w.sh("printf 'state: agent\\nsettle_state: settle\\nfetch_spread: 0\\nlabels: {site: lab}\\n' >>" + m + "/fleet.yaml")
+	w.sh("printf 'state: agent\\nsettle_state: settle\\nfetch_spread: 0\\ninterval: 100000h\\nlabels: {site: lab}\\n' >>" + m + "/fleet.yaml")
 	w.write("site/hosts/"+m+".yaml", "root: "+w.path(m)+"\n")
 	return line
 }

@@ -111,7 +111,7 @@ func TestARolloutDoesNotWaitForMachinesThatWereDown(t *testing.T) {
 	w.says("machines --silent", 0, "stopped   web@1   ok   silent since ", "agent stopped", "1 machine, 1 silent")
 	w.says("machines -o html", 0, `<span class="tile bad">web@1 silent <b>1</b>`, `<span class="tile good">web@1 ok <b>2</b>`, "<td>site=lab</td>")
 	w.publishWith("")
-	w.says("rollout web@2 --sign key --wait 1m", 0, "web@2: done", "1 done, 2 absent (crashed, stopped)")
+	w.says("rollout web@2 --sign key", 0, "web@2: done", "1 done, 2 absent (crashed, stopped)")
 	w.says("run --plan stopped", exitLater, "stopped: silent: its agent was stopped")
 	w.says("machines stopped", 0, "   behind\n")
 	w.listen("stopped", "web@2")
@@ -145,11 +145,22 @@ func TestAMachineThatStopsWithTheReleaseHaltsTheRollout(t *testing.T) {
 	w.listen("web3", "web@1")
 	w.write("web1/pid", fmt.Sprint(canary.Process.Pid))
 	w.publishWith(step("test ! -e pid || xargs kill -KILL <pid"))
-	w.says("rollout web@2 --sign key --first web1,web2 --wait 10s", exitHalted, "waiting for web1", "Next: check web1", "publish --renew web@1")
+	controller := w.spawn("settle-fleet", "rollout", "web@2", "--sign", "key", "--first", "web1,web2")
+	_ = canary.Wait() // the step kills it
+	w.untilListed("web2", "web@2   ok")
+	controller.end(syscall.SIGTERM)
+	// Only now the wait becomes short: no machine has to act within it.
+	r, _, err := readRollout(t.Context(), w.operatorConn(), "web")
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.N, r.Wait = r.N+1, "1s"
+	w.writeRollout(r)
+	w.says("rollout resume web --sign key", exitHalted, "web1 stopped after taking the release", "Next: check web1", "publish --renew web@1")
 	w.says("rollout status web", 0, "web1: applying\n", "Next: check web1")
 	w.says("machines web3", 0, "web@1   ok")
 	// It was down before the next rollout began.
-	w.says("rollout web@2 --sign key --wait 1m", 0, "2 done, 1 absent (web1)")
+	w.says("rollout web@2 --sign key", 0, "2 done, 1 absent (web1)")
 }
 
 // The canary has reported success, and dies before the next wave opens.
@@ -181,10 +192,17 @@ func TestARollCallWaitsForAgentsThatConnectAgain(t *testing.T) {
 	controller := w.spawn("settle-fleet", "rollout", "web@2", "--sign", "key", "--first", "web1")
 	conn := w.operatorConn()
 	w.until(func() bool { return conn.Controlled("web") || controller.said.String() != "" })
-	w.listen("web1", "web@2")
+	// While the controller is held, it uses up at most one of its calls, however long the agent takes.
+	_ = controller.Process.Signal(syscall.SIGSTOP) // Wait reports an early end
+	resume := func() { _ = controller.Process.Signal(syscall.SIGCONT) }
+	defer resume()
+	agent := w.spawn("settle-fleet", "agent", "--config", "web1/fleet.yaml")
+	w.until(func() bool { return strings.Contains(agent.said.String(), "applied") })
+	resume()
 	if err := controller.Wait(); err != nil {
 		t.Error(err)
 	}
+	w.says("machines", 0, "web@2   ok")
 }
 
 func TestAnEarlierReleaseIsPublishedAgain(t *testing.T) {

@@ -100,8 +100,13 @@ func typePage(t *testing.T, name string, least int) {
 	const end = "\x01end "
 	var script strings.Builder
 	script.WriteString("trap 'kill $(jobs -p) 2>/dev/null; wait' EXIT\n")
+	reloads := 0
 	for _, c := range commands {
 		fmt.Fprintf(&script, "%s\nprintf '%s%%d\\n' $?\n", c.command, end)
+		if strings.Contains(c.command, "--signal reload") { // nobody types faster than the server reloads
+			reloads++
+			fmt.Fprintf(&script, "until [ $(grep -c 'Reloaded server' server.log) -ge %d ]; do sleep 0.05; done\n", reloads)
+		}
 	}
 	home := t.TempDir()
 	// Hosts that are reached by ssh are directories here, with the files of /etc and /var/lib.

@@ -15,7 +15,7 @@ func TestRunNow(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, "", "web1", "web2", "web3", "db1")
 	w.agents("web1", "web2", "db1")
-	w.sh("echo 'interval: 1s' >>web3/fleet.yaml")
+	w.sh("sed -i 's/^interval: .*/interval: 1s/' web3/fleet.yaml")
 	w.round("web3") // and no agent of it listens
 	// An agent may still be in its second round, which makes the page again.
 	var out string
@@ -38,9 +38,7 @@ func TestRunNow(t *testing.T) {
 	if got := w.read("web1/page"); got != "one\n" {
 		t.Errorf("the page is %q", got)
 	}
-	if got := w.ok("run", "web1"); !strings.Contains(got, "web1: ran less than 10 s ago: exit 0\n") {
-		t.Errorf("a second run says\n%s", got)
-	}
+	w.until(func() bool { return strings.Contains(w.ok("run", "web1"), "web1: ran less than 10 s ago: exit 0\n") })
 	// a directory in the place of the file cannot be replaced
 	w.sh("rm web2/page && mkdir web2/page && touch web2/page/x")
 	w.until(func() bool {

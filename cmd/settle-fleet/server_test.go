@@ -32,7 +32,7 @@ func (w *world) admin() jetstream.JetStream {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	nc, err := nats.Connect(fmt.Sprintf("nats://127.0.0.1:%d", w.port), key)
+	nc, err := nats.Connect(fmt.Sprintf("nats://127.0.0.1:%d", w.port), key, nats.Timeout(time.Minute))
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -44,12 +44,13 @@ func (w *world) admin() jetstream.JetStream {
 	return js
 }
 
-func (w *world) stream(name string) jetstream.Stream {
+func (w *world) stream(name string) (stream jetstream.Stream) {
 	w.t.Helper()
-	stream, err := w.admin().Stream(w.t.Context(), name)
-	if err != nil {
-		w.t.Fatal(err)
-	}
+	admin := w.admin()
+	w.until(func() bool { // a cluster does not answer during an election
+		stream, _ = admin.Stream(w.t.Context(), name)
+		return stream != nil
+	})
 	return stream
 }
 
@@ -72,6 +73,7 @@ func TestInitKeepsTheCopiesAndLimitsOfACluster(t *testing.T) {
 	for i, port := range []int{w.port, -1, -1} {
 		w.write(fmt.Sprint(i, ".conf"), fmt.Sprintf(`server_name: n%d
 listen: "127.0.0.1:%d"
+authorization {timeout: 60}
 jetstream {store_dir: "store%[1]d"}
 cluster {name: c, listen: "127.0.0.1:%[3]d", routes: ["nats://127.0.0.1:%d", "nats://127.0.0.1:%d", "nats://127.0.0.1:%d"]}
 %s`, i, port, routes[i], routes[0], routes[1], routes[2], accounts))
@@ -89,9 +91,10 @@ cluster {name: c, listen: "127.0.0.1:%[3]d", routes: ["nats://127.0.0.1:%d", "na
 	initSays("3 servers keep a copy")
 	config := w.stream("settle_demo_runs").CachedInfo().Config
 	config.MaxAge = 24 * time.Hour
-	if _, err := w.admin().UpdateStream(t.Context(), config); err != nil {
-		t.Fatal(err)
-	}
+	w.until(func() bool {
+		_, err := w.admin().UpdateStream(t.Context(), config)
+		return err == nil
+	})
 	initSays("3 servers keep a copy")
 	for _, name := range []string{"KV_settle_demo_want", "KV_settle_demo_status", "OBJ_settle_demo_bundles", "settle_demo_runs"} {
 		if got := w.stream(name).CachedInfo().Config.Replicas; got != 3 {
@@ -103,12 +106,19 @@ cluster {name: c, listen: "127.0.0.1:%[3]d", routes: ["nats://127.0.0.1:%d", "na
 	if got := w.stream("settle_demo_runs").CachedInfo().Config; got.MaxAge != config.MaxAge || got.Replicas != 2 {
 		t.Errorf("reports are kept for %v on %d servers", got.MaxAge, got.Replicas)
 	}
-	w.says("init --replicas 5", exitUnwritten, "too few servers can hold a copy")
+	w.untilRefused("init --replicas 5", exitUnwritten, "too few servers can hold a copy")
 	servers[1].end(syscall.SIGKILL)
 	servers[2].end(syscall.SIGKILL)
-	w.until(func() bool { // the last server needs a moment to notice
-		out, _ := w.try("init")
-		return strings.Contains(out, "most of the servers that hold a copy must be up")
+	w.untilRefused("init", exitUnwritten, "most of the servers that hold a copy must be up")
+}
+
+// untilRefused repeats a command until it fails for a reason: the servers of a cluster learn of a change one by one.
+func (w *world) untilRefused(command string, exit int, reason string) {
+	w.t.Helper()
+	w.until(func() bool {
+		out, code := w.try(strings.Fields(command)...)
+		w.t.Log(out)
+		return code == exit && strings.Contains(out, reason)
 	})
 }
 
@@ -258,7 +268,7 @@ func TestAnAgentSaysWhyItCannotConnect(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, "", "web1")
 	w.writeCertificate()
-	w.configure(`tls {cert_file: "server.pem", key_file: "server.key"}`)
+	w.configure(`tls {cert_file: "server.pem", key_file: "server.key", timeout: 60}`)
 	w.write("op.json", strings.Replace(w.read("op.json"), "{", `{"ca": "server.pem", `, 1))
 	agent := w.spawn("settle-fleet", "agent", "--config", "web1/fleet.yaml")
 	w.until(func() bool { return strings.Contains(agent.said.String(), "certificate signed by unknown authority") })

@@ -8,9 +8,9 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-	"syscall"
 	"testing"
 
+	"github.com/settle-cm/settle/testdata/loopback"
 	"github.com/settle-cm/settle/testdata/machine"
 )
 
@@ -18,23 +18,6 @@ import (
 type box struct {
 	*machine.Machine
 	port int
-}
-
-// reservePort returns a port on loopback that refuses connections until release is called.
-func reservePort(t *testing.T) (port int, release func()) {
-	t.Helper()
-	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
-	if err == nil {
-		err = syscall.Bind(fd, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}})
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	address, err := syscall.Getsockname(fd)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return address.(*syscall.SockaddrInet4).Port, func() { _ = syscall.Close(fd) }
 }
 
 // startSSHD installs sshd and starts it, with an account admin that may use sudo. The machines
@@ -46,8 +29,7 @@ func startSSHD(t *testing.T, m *machine.Machine, publicKey string) box {
 		DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends openssh-server sudo cron
 		echo "127.0.1.1 $(hostname)" >>/etc/hosts
 		useradd -m -p '*' admin; echo 'admin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/test`)
-	port, release := reservePort(t)
-	release()
+	port := loopback.Port(t)
 	m.Shell(t, fmt.Sprintf(`echo '%s' >/etc/ssh/test_keys
 		printf 'ListenAddress 127.0.0.1:%d\nAuthorizedKeysFile /etc/ssh/test_keys\n' >/etc/ssh/sshd_config.d/test.conf
 		systemctl start systemd-user-sessions.service ssh.service`, publicKey, port))
@@ -89,8 +71,7 @@ func TestWithSSHD(t *testing.T) {
 	key := strings.TrimSpace(first.Shell(t, `command -v ssh >/dev/null || apt-get -qq install --no-install-recommends openssh-client >/dev/null 2>&1
 		useradd -m op; runuser -u op -- ssh-keygen -q -t ed25519 -N '' -f /home/op/key; cat /home/op/key.pub`))
 	web1, web2 := startSSHD(t, first, key), startSSHD(t, machine.Start(t), key)
-	closed, release := reservePort(t)
-	defer release()
+	closed := loopback.Port(t)
 	// Every name leads to loopback. Other hosts than these three are accounts of the first machine.
 	web1.expect(t, fmt.Sprintf(`mkdir .ssh; printf '%s%s' >.ssh/known_hosts; cat >.ssh/config <<E
 Host web2
@@ -139,6 +120,9 @@ func (b box) testPage(t *testing.T) {
 			}
 			pattern := regexp.MustCompile(`(?m)^…$`).ReplaceAllString(regexp.QuoteMeta(strings.TrimSpace(shown)), `(?s:.*)`)
 			b.expect(t, resume+command, code, `\A`+strings.ReplaceAll(pattern, "…", ".*")+`\n?\z`)
+			if strings.Contains(shown, ":\n") { // after a change sshd reloads, and does not listen for a moment
+				b.expect(t, waitFor+"waitfor 'ssh web1 true && ssh web2 true'", 0)
+			}
 		}
 	}
 	b.Shell(t, "id ana | grep admins; sshd -T | grep -x 'passwordauthentication no'")
