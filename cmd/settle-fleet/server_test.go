@@ -234,6 +234,27 @@ func TestReportsArriveAfterAPurge(t *testing.T) {
 	}
 }
 
+func TestExpiredReportsAreNotSentAgain(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, "", "web1")
+	w.round("web1")
+	old := w.toldRuns("web1")
+	if err := w.stream("settle_demo_runs").Purge(t.Context()); err != nil { // as their age would
+		t.Fatal(err)
+	}
+	var said output
+	later := w.agent("web1", &said)
+	defer later.Conn.Close()
+	later.Now = func() time.Time { return time.Now().Add(bus.MaxAge + time.Hour) }
+	later.Round(t.Context())
+	later.Round(t.Context())
+	w.sh("rm web1/page")
+	later.Round(t.Context())
+	if now := w.toldRuns("web1"); len(now) != 1 || now[0] == old[0] || strings.Contains(said.String(), "sent again") {
+		t.Errorf("after %v the server has %v\n%s", old, now, &said)
+	}
+}
+
 func TestAControllerIgnoresAReplicaThatLags(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, "", "web1")

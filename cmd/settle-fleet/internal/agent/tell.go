@@ -201,7 +201,11 @@ func (t *teller) round(ctx context.Context, s *status.Status) (left int, err err
 	if err != nil {
 		return len(journal), err
 	}
-	if last == nil && told.Run != "" || last != nil && last.Run != told.Run {
+	saved := told
+	if last == nil && told.Sequence != 0 && !whole && t.hasExpired(ctx, told.Run) {
+		told.Sequence = 0
+	}
+	if last == nil && told.Sequence != 0 || last != nil && last.Run != told.Run {
 		if journal, err = t.journal(ctx, ""); err != nil { // the whole, to go back in it
 			return 0, err
 		}
@@ -223,12 +227,22 @@ func (t *teller) round(ctx context.Context, s *status.Status) (left int, err err
 		s.Notes = append(s.Notes, t.name+": "+d.Note)
 		t.a.Log.Warn(d.Note, "name", t.name)
 	}
-	if d.Told != told {
+	if d.Told != saved {
 		if err := t.a.State.SaveTold(t.name, d.Told); err != nil {
 			return len(d.Send), err
 		}
 	}
 	return t.send(ctx, d)
+}
+
+// hasExpired reports whether the report of a run is older than the server keeps reports.
+func (t *teller) hasExpired(ctx context.Context, run string) bool {
+	if run == "" {
+		return false
+	}
+	text, _, _ := t.report(ctx, run) // without it, the journal decides
+	report, err := runner.ParseReport(text)
+	return err == nil && report.Started.Before(t.a.Now().Add(-bus.MaxAge))
 }
 
 // send publishes runs one by one. What was acknowledged is saved before the next one: an

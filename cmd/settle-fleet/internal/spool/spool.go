@@ -18,7 +18,7 @@ const Keep = 500
 const Cloned = "the state was restored or cloned; on a clone, remove the state directory of settle-fleet"
 
 // Told is the memory of a machine: the last run that was acknowledged, and its
-// sequence in the stream.
+// sequence in the stream: 0 when the stream has dropped it for its age.
 type Told struct {
 	Run      string `json:"run"`
 	Sequence uint64 `json:"sequence"`
@@ -55,6 +55,9 @@ type Decision struct {
 // Decide compares the memory of a machine, the broker's last message, and the
 // journal, oldest run first. Acknowledged runs older than oldest are not sent again.
 func Decide(told Told, last *Last, me Machine, journal []Run, oldest time.Time) Decision {
+	if last == nil && told.Sequence == 0 { // as remembered
+		return Decision{Told: told, Send: journal[index(journal, told.Run)+1:]}
+	}
 	if last == nil {
 		return decideEmpty(told, journal, oldest)
 	}
@@ -83,8 +86,7 @@ func Decide(told Told, last *Last, me Machine, journal []Run, oldest time.Time) 
 	}
 }
 
-// decideEmpty is for a subject without a message: the first run, messages that
-// are too old, or a stream that was lost.
+// decideEmpty is for a subject whose messages are gone: they were too old, or the stream was lost.
 func decideEmpty(told Told, journal []Run, oldest time.Time) Decision {
 	d := Decision{}
 	acknowledged := index(journal, told.Run)
