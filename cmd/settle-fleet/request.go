@@ -121,7 +121,7 @@ const (
 // sum counts the ends of the machines. waited says that machines which have accepted
 // had time to end.
 func (r *request) sum(waited bool) *sum {
-	s := &sum{Machines: len(r.expected), Kinds: map[string]kindCount{}, diffs: map[string]*diffGroup{}}
+	s := &sum{Machines: len(r.expected), Kinds: map[string]kindCount{}, diffs: map[string]*diffGroup{}, later: map[string]bool{}}
 	groups := map[string][]string{} // by machine: its lines in the report
 	for _, name := range r.expected {
 		text, code := r.lineOf(name, waited)
@@ -131,6 +131,9 @@ func (r *request) sum(waited bool) *sum {
 			s.Done++
 		case exitLater:
 			s.Later++
+			for _, line := range text {
+				s.later[line] = true
+			}
 		default:
 			s.Failed++
 		}

@@ -26,6 +26,7 @@ type sum struct {
 	Diffs    []*diffGroup         `json:"diffs,omitempty"` // of a plan
 
 	diffs map[string]*diffGroup // by change and diff
+	later map[string]bool       // the lines of machines that are silent or not done
 }
 
 // diffGroup is machines on which a change has the same diff.
@@ -139,7 +140,7 @@ func (s *sum) printText(a *app) error {
 	}
 	for _, group := range s.Groups {
 		who := machineCount(group.Machines)
-		if slices.Contains([]string{stoppedText, silentText, unheardText, tooLateText}, group.Reason) || strings.HasPrefix(group.Reason, "not done") {
+		if s.later[group.Reason] {
 			who = strings.Join(group.Machines, ", ") // these are looked after one by one
 		}
 		if err := a.printf("%s: %s\n%s", who, group.Reason, s.diffText(group)); err != nil {
