@@ -205,6 +205,22 @@ func TestARollCallWaitsForAgentsThatConnectAgain(t *testing.T) {
 	w.says("machines", 0, "web@2   ok")
 }
 
+func TestHUPEndsNeitherAnAgentNorAControllerUnderNohup(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, "", "web1", "web2")
+	agent := w.listen("web1", "web@1")
+	w.round("web2") // it holds the rollout
+	_ = agent.Process.Signal(syscall.SIGHUP)
+	w.publishWith("")
+	controller := w.spawn("nohup", "settle-fleet", "rollout", "web@2", "--sign", "key", "--waves", "100%")
+	w.untilListed("web1", "web@2   ok")
+	_ = controller.Process.Signal(syscall.SIGHUP)
+	w.round("web2")
+	if err := controller.Wait(); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestAnEarlierReleaseIsPublishedAgain(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, "", "web1")
