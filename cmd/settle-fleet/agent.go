@@ -140,7 +140,7 @@ func newAgent(ctx context.Context, a *app, path string, keep bool) (*agent.Agent
 	}
 	for _, r := range c.Releases {
 		if r.From != "nats" {
-			built.Sources[r.From] = fileSource(r.From)
+			built.Sources[r.From] = fileSource(r.From, c.CA)
 		}
 	}
 	return built, nil
@@ -186,9 +186,9 @@ func loadConfig(path string) (*config.Config, error) {
 
 // fileSource returns the source for a URL or a directory. The loader of the configuration
 // has refused http and other schemes.
-func fileSource(from string) source.Source {
+func fileSource(from, ca string) source.Source {
 	if strings.HasPrefix(from, "https://") {
-		return source.Web(from, source.NewClient())
+		return source.Web(from, source.NewClient(ca))
 	}
 	return source.Directory(from)
 }

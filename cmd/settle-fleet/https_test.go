@@ -52,9 +52,12 @@ func TestReleaseOverHTTPS(t *testing.T) {
 	if out, code := round(w.path("empty.pem")); code != exitUnreadable || !strings.Contains(out, "certificate signed by unknown authority") {
 		t.Errorf("with a server that it does not trust it exits %d\n%s", code, out)
 	}
-	if out, code := round(w.path("ca.pem")); code != 0 || !strings.Contains(out, "accepted release=web@1 signer=me@example.com") {
+	plainConfig := w.read("fleet.yaml")
+	w.ok("join", "--fleet", "demo", "--from="+server.URL, "--releases", "web", "--ca", w.path("ca.pem"), "--dir", ".")
+	if out, code := round(w.path("empty.pem")); code != 0 || !strings.Contains(out, "accepted release=web@1 signer=me@example.com") {
 		t.Fatalf("exits %d\n%s", code, out)
 	}
+	w.write("fleet.yaml", plainConfig) // from here on the system has the authority
 	for _, row := range []struct {
 		name, want string
 		answer     func(http.ResponseWriter, *http.Request)

@@ -10,6 +10,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bus"
@@ -32,16 +33,13 @@ type joinCommand struct {
 	Labels   map[string]string `mapsep:"," placeholder:"KEY=VALUE" help:"The labels of this machine, joined by commas."`
 	Dir      string            `default:"/etc/settle" env:"SETTLE_FLEET_DIR" help:"Where to write fleet.yaml and the key. Default: /etc/settle."`
 	Signers  string            `placeholder:"FILE" help:"An allowed_signers file to install; - is standard input."`
-	CA       string            `name:"ca" placeholder:"FILE" help:"The certificate authority of the server. A file with a relative path is installed."`
+	CA       string            `name:"ca" placeholder:"FILE" help:"The certificate authority of --server, or without that of --from. A file with a relative path is installed."`
 }
 
 // Validate refuses flags with which no agent could work. kong calls it.
 func (c *joinCommand) Validate() error {
-	switch {
-	case c.Server == "" && c.From == "":
+	if c.Server == "" && c.From == "" {
 		return errors.New("give --server for NATS, or --from for a web server or a directory")
-	case c.Server == "" && c.CA != "":
-		return errors.New("--ca belongs to --server; for a web server, add the authority to the system's, or set SSL_CERT_FILE for the agent")
 	}
 	for address := range strings.SplitSeq(c.Server, ",") {
 		scheme, _, has := strings.Cut(strings.TrimSpace(address), "://")
@@ -66,16 +64,20 @@ func (c *joinCommand) run(_ context.Context, a *app) error {
 	if err != nil {
 		return err
 	}
-	configuration, warnings, err := c.configFile()
+	authority, err := c.authorityFile()
 	if err != nil {
 		return err
 	}
-	files, public, err := c.natsFiles()
+	configuration, warnings, err := c.configFile(authority.name)
+	if err != nil {
+		return err
+	}
+	files, public, err := c.natsFiles(authority.name)
 	if err != nil {
 		return err
 	}
 	err = os.MkdirAll(c.Dir, 0o755)
-	for _, file := range append(files, signers, configuration) { // last the file that lets the unit start
+	for _, file := range slices.Concat([]joinFile{authority}, files, []joinFile{signers, configuration}) { // last the file that lets the unit start
 		if err == nil && file.text != nil {
 			err = replace.File(filepath.Join(c.Dir, file.name), file.text, file.mode)
 		}
@@ -118,7 +120,7 @@ func (c *joinCommand) signersFile(stdin io.Reader) (file joinFile, err error) {
 }
 
 // configFile returns fleet.yaml with the values of the flags, and without a text when it has them already.
-func (c *joinCommand) configFile() (file joinFile, warnings []string, err error) {
+func (c *joinCommand) configFile(ca string) (file joinFile, warnings []string, err error) {
 	path := filepath.Join(c.Dir, "fleet.yaml")
 	old, err := os.ReadFile(path)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -129,8 +131,11 @@ func (c *joinCommand) configFile() (file joinFile, warnings []string, err error)
 			return file, nil, exitWith(exitUsage, fmt.Errorf("--from: %w", err))
 		}
 	}
+	if c.Server != "" {
+		ca = "" // it belongs into the context
+	}
 	joined, err := config.Join(path, old, config.Joining{
-		Fleet: c.Fleet, Machine: c.Machine, Releases: c.Releases, Labels: c.Labels, From: c.From, NATS: c.Server != "", Signers: c.Signers != "",
+		Fleet: c.Fleet, Machine: c.Machine, Releases: c.Releases, Labels: c.Labels, From: c.From, CA: ca, NATS: c.Server != "", Signers: c.Signers != "",
 	})
 	if err != nil {
 		return file, nil, exitWith(exitUsage, err)
@@ -141,7 +146,7 @@ func (c *joinCommand) configFile() (file joinFile, warnings []string, err error)
 
 // natsFiles returns the files of the connection, and the public key of this machine. A key that is
 // there stays: to join again must not lock a machine out. So do the TLS settings of the context.
-func (c *joinCommand) natsFiles() (files []joinFile, public string, err error) {
+func (c *joinCommand) natsFiles(ca string) (files []joinFile, public string, err error) {
 	if c.Server == "" {
 		return nil, "", nil
 	}
@@ -155,19 +160,15 @@ func (c *joinCommand) natsFiles() (files []joinFile, public string, err error) {
 	if err != nil {
 		return nil, "", exitWith(exitUnwritten, fmt.Errorf("join: read machine.nk: %w", err))
 	}
-	authority, err := c.authorityFile()
-	if err != nil {
-		return nil, "", err
-	}
 	old, err := bus.LoadContext(c.Dir + "/nats.json")
 	if err != nil {
 		old = &bus.Context{}
 	}
 	text, err := json.MarshalIndent(&bus.Context{
 		URL: c.Server, NKey: "machine.nk", InboxPrefix: bus.MachineInbox(c.Machine), Description: c.Machine + " of fleet " + c.Fleet,
-		CA: cmp.Or(authority.name, old.CA), Cert: old.Cert, Key: old.Key, TLSFirst: old.TLSFirst, Domain: old.Domain,
+		CA: cmp.Or(ca, old.CA), Cert: old.Cert, Key: old.Key, TLSFirst: old.TLSFirst, Domain: old.Domain,
 	}, "", "  ")
-	return append(files, authority, joinFile{"nats.json", append(text, '\n'), 0o600}), public, err
+	return append(files, joinFile{"nats.json", append(text, '\n'), 0o600}), public, err
 }
 
 // authorityFile checks the file of --ca. A file with an absolute path, or one in the directory, is
@@ -180,6 +181,9 @@ func (c *joinCommand) authorityFile() (joinFile, error) {
 	text, err := os.ReadFile(c.CA)
 	if !filepath.IsAbs(c.CA) && err == nil {
 		file = joinFile{"nats-ca.pem", text, 0o644}
+		if c.Server == "" {
+			file.name = "ca.pem"
+		}
 	} else if beside, besideErr := os.ReadFile(filepath.Join(c.Dir, c.CA)); !filepath.IsAbs(c.CA) && besideErr == nil {
 		text, err = beside, nil
 	}

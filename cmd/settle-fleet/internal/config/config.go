@@ -26,6 +26,7 @@ type Config struct {
 	Machine     string
 	Releases    []Release
 	NATS        string // file of a NATS context; "" without NATS
+	CA          string // file of the authorities of https sources; "" for those of the system
 	Labels      map[string]string
 	Interval    time.Duration
 	FetchSpread time.Duration
@@ -129,6 +130,7 @@ var keys = map[string]func(*loader, *yaml.Node){
 	"releases":        (*loader).readReleases,
 	"from":            func(l *loader, n *yaml.Node) { l.from = l.readFrom(n) },
 	"nats":            func(l *loader, n *yaml.Node) { l.NATS = l.path(n) },
+	"ca":              func(l *loader, n *yaml.Node) { l.CA = l.path(n) },
 	"labels":          (*loader).readLabels,
 	"interval":        func(l *loader, n *yaml.Node) { l.Interval = l.duration(n, MinInterval) },
 	"fetch_spread":    func(l *loader, n *yaml.Node) { l.FetchSpread = l.duration(n, 0) },

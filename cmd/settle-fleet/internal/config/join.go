@@ -18,6 +18,7 @@ import (
 // Joining is what the flags of settle-fleet join say. Empty values leave a configuration as it is.
 type Joining struct {
 	Fleet, Machine, From string
+	CA                   string // of From
 	Releases             []string
 	Labels               map[string]string
 	NATS, Signers        bool // join writes nats.json, and allowed_signers
@@ -85,6 +86,9 @@ func (j *Joining) apply(root *yaml.Node) {
 	set(root, "releases", j.releases(find(root, "releases")))
 	if j.From != "" {
 		set(root, "from", scalar(j.From))
+	}
+	if j.CA != "" {
+		set(root, "ca", scalar(j.CA))
 	}
 	if j.NATS && find(root, "nats") == nil && (first || j.From != "" || find(root, "from") == nil) {
 		set(root, "nats", scalar("nats.json"))

@@ -2,11 +2,14 @@ package source
 
 import (
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
+	"os"
 	"regexp"
 	"strings"
 	"time"
@@ -49,6 +52,9 @@ func get(ctx context.Context, client *http.Client, address string) (io.ReadClose
 	if failure, ok := errors.AsType[*url.Error](err); ok {
 		err = failure.Err
 	}
+	if errors.As(err, new(x509.UnknownAuthorityError)) {
+		return nil, fmt.Errorf("%w: for a private authority, set ca in fleet.yaml", err)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -84,15 +90,49 @@ func (b *watchedBody) stop() {
 	b.cancel(nil)
 }
 
-// NewClient returns a client that gives up on a silent server and does not leave https.
-func NewClient() *http.Client {
+// transport trusts the authorities in the file that it names, too. It reads that for each
+// request, so a renewal counts, and a missing file does not keep the agent from applying.
+type transport string
+
+// RoundTrip uses a connection once: rounds are minutes apart.
+func (ca transport) RoundTrip(request *http.Request) (*http.Response, error) {
+	roots, err := ca.roots()
+	if err != nil {
+		return nil, err
+	}
+	return (&http.Transport{
+		Proxy:                 http.ProxyFromEnvironment,
+		TLSClientConfig:       &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12},
+		TLSHandshakeTimeout:   5 * time.Second,
+		ResponseHeaderTimeout: 5 * time.Second,
+		DisableKeepAlives:     true,
+		DisableCompression:    true, // a server may label a bundle as gzip, and the digest is of the stored bytes
+	}).RoundTrip(request)
+}
+
+// roots returns nil for the authorities of the system alone.
+func (ca transport) roots() (roots *x509.CertPool, err error) {
+	if ca == "" {
+		return roots, nil
+	}
+	text, err := os.ReadFile(string(ca))
+	if err != nil {
+		return nil, fmt.Errorf("read ca: %w", err)
+	}
+	if roots, err = x509.SystemCertPool(); err != nil {
+		roots = x509.NewCertPool()
+	}
+	if !roots.AppendCertsFromPEM(text) {
+		return nil, fmt.Errorf("read ca %s: it has no certificate in PEM format", ca)
+	}
+	return roots, nil
+}
+
+// NewClient returns a client that gives up on a silent server and does not leave https. ca is
+// a file with more authorities than those of the system, or "".
+func NewClient(ca string) *http.Client {
 	return &http.Client{
-		Transport: &http.Transport{
-			Proxy:                 http.ProxyFromEnvironment,
-			TLSHandshakeTimeout:   5 * time.Second,
-			ResponseHeaderTimeout: 5 * time.Second,
-			DisableCompression:    true, // a server may label a bundle as gzip, and the digest is of the stored bytes
-		},
+		Transport: transport(ca),
 		CheckRedirect: func(request *http.Request, via []*http.Request) error {
 			if request.URL.Scheme != "https" || len(via) > 3 {
 				return errors.New("a redirect leaves https, or there are more than three")

@@ -2,12 +2,18 @@ package source
 
 import (
 	"bytes"
-	"crypto/tls"
-	"crypto/x509"
+	"context"
+	"encoding/pem"
+	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 )
@@ -22,10 +28,11 @@ func TestABundleArrivesAsItIsStored(t *testing.T) {
 		_, _ = w.Write([]byte("stored")) // the client compares it
 	}))
 	defer server.Close()
-	client, roots := NewClient(), x509.NewCertPool()
-	roots.AddCert(server.Certificate())
-	client.Transport.(*http.Transport).TLSClientConfig = &tls.Config{RootCAs: roots}
-	web := Web(strings.Replace(server.URL, "//", "//me:hunter2@", 1), client)
+	ca := filepath.Join(t.TempDir(), "ca.pem")
+	if err := os.WriteFile(ca, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	web := Web(strings.Replace(server.URL, "//", "//me:hunter2@", 1), NewClient(ca))
 	var got bytes.Buffer
 	if err := web.Fetch(t.Context(), &release.Release{Name: "web"}, &got); err != nil || got.String() != "stored" {
 		t.Errorf("%q, %v", &got, err)
@@ -34,6 +41,29 @@ func TestABundleArrivesAsItIsStored(t *testing.T) {
 	if _, err := web.Look(t.Context(), "web"); err == nil || strings.Contains(err.Error(), "me:") {
 		t.Errorf("without a server: %v", err)
 	}
+}
+
+// The server sends for longer than the limit, and then nothing. The clock is that of synctest.
+func TestADownloadEndsOnlyWhenItStalls(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		near, far := net.Pipe()
+		defer far.Close()
+		go func() { // the client compares what arrives
+			_, _ = far.Read(make([]byte, 4096))
+			_, _ = io.WriteString(far, "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n")
+			for range 3 {
+				<-time.After(stallLimit - time.Second)
+				_, _ = io.WriteString(far, "x")
+			}
+		}()
+		client := &http.Client{Transport: &http.Transport{DialTLSContext: func(context.Context, string, string) (net.Conn, error) { return near, nil }}}
+		var got bytes.Buffer
+		err := Web("https://127.0.0.1", client).Fetch(t.Context(), &release.Release{Name: "web"}, &got)
+		if got.String() != "xxx" || err == nil || !strings.Contains(err.Error(), "has sent nothing for 1m") {
+			t.Errorf("%q, %v", &got, err)
+		}
+	})
 }
 
 func TestRedact(t *testing.T) {
