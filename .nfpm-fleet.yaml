@@ -27,8 +27,8 @@ contents:
 overrides:
   deb:
     recommends: [openssh-client]
-    scripts: {postinstall: ../packaging/postinstall, preremove: ../packaging/preremove-fleet}
+    scripts: {postinstall: ../packaging/postinstall-fleet, preremove: ../packaging/preremove-fleet}
   rpm:
-    scripts: {postinstall: ../packaging/postinstall, preremove: ../packaging/preremove-fleet}
+    scripts: {postinstall: ../packaging/postinstall-fleet, preremove: ../packaging/preremove-fleet}
 rpm:
   buildhost: localhost # not that of the build, which differs
