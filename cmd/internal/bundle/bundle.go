@@ -29,6 +29,7 @@ type Limits struct {
 	Packed   int64 // bytes of the tar.gz
 	Unpacked int64 // bytes of all files together
 	Entries  int   // files, directories and links together
+	Modes    bool  // entries keep their permissions; without it they have 0644 or 0755
 }
 
 // DefaultLimits are the limits of every bundle that settle-fleet accepts.
@@ -113,15 +114,15 @@ func (p *packer) add(name string) error {
 	header := &tar.Header{Name: name, Format: tar.FormatPAX}
 	switch mode := info.Mode(); {
 	case mode.IsDir():
-		header.Typeflag, header.Name, header.Mode = tar.TypeDir, name+"/", 0o755
+		header.Typeflag, header.Name, header.Mode = tar.TypeDir, name+"/", p.limits.mode(int64(mode.Perm()), true)
 	case mode.IsRegular():
-		header.Typeflag, header.Size, header.Mode = tar.TypeReg, info.Size(), fileMode(int64(mode.Perm()))
+		header.Typeflag, header.Size, header.Mode = tar.TypeReg, info.Size(), p.limits.mode(int64(mode.Perm()), false)
 	case mode&os.ModeSymlink != 0:
 		target, err := p.root.Readlink(name)
 		if err != nil {
 			return model.WithoutPath(err)
 		}
-		header.Typeflag, header.Linkname, header.Mode = tar.TypeSymlink, filepath.ToSlash(target), 0o777
+		header.Typeflag, header.Linkname, header.Mode = tar.TypeSymlink, plainTarget(filepath.ToSlash(target)), 0o777
 	default:
 		return errors.New("is neither a file, a directory nor a link: leave it out")
 	}
@@ -193,13 +194,26 @@ func FindManifest(root *os.Root) (string, error) {
 	return "", fmt.Errorf("there is no %s at the top", strings.Join(Manifests, " or "))
 }
 
-// fileMode keeps only whether a file can be executed. Other bits depend on the umask of
-// whoever made the checkout.
-func fileMode(mode int64) int64 {
-	if mode&0o111 != 0 {
+// mode returns the permissions of an entry. Without Modes it keeps only whether a file can be
+// executed: other bits depend on the umask of whoever made the checkout.
+func (l Limits) mode(mode int64, isDir bool) int64 {
+	switch {
+	case l.Modes && isDir:
+		return mode&0o777 | 0o700 // its owner fills and removes it
+	case l.Modes:
+		return mode&0o777 | 0o400
+	case isDir || mode&0o111 != 0:
 		return 0o755
 	}
 	return 0o644
+}
+
+// plainTarget returns the target of a link without the ./ and the / that a shell's completion adds.
+func plainTarget(target string) string {
+	if plain := strings.TrimPrefix(strings.TrimSuffix(target, "/"), "./"); plain != "" {
+		return plain
+	}
+	return target
 }
 
 // countingWriter counts bytes and fails beyond its limit.

@@ -103,13 +103,20 @@ func (u *unpacker) add(h *tar.Header, content io.Reader) error {
 	if u.isForeign(name) {
 		return nil
 	}
+	mode := os.FileMode(u.limits.mode(h.Mode, h.Typeflag == tar.TypeDir))
+	var err error
 	switch h.Typeflag {
 	case tar.TypeDir:
-		return model.WithoutPath(u.root.Mkdir(name, 0o755))
+		err = model.WithoutPath(u.root.Mkdir(name, mode))
 	case tar.TypeSymlink:
 		return model.WithoutPath(u.root.Symlink(h.Linkname, name))
+	default:
+		err = u.writeFile(name, mode, content)
 	}
-	return u.writeFile(name, os.FileMode(fileMode(h.Mode)), content)
+	if err == nil && u.limits.Modes { // whatever the umask is
+		err = model.WithoutPath(u.root.Chmod(name, mode))
+	}
+	return err
 }
 
 // isForeign reports whether an entry is another machine's file of values.

@@ -23,8 +23,9 @@ const Command = "__ssh"
 // Mark begins every line that a host addresses to the operator's settle.
 const Mark = "@settle "
 
-// Limits bound the directory that a host gets. Both ends hold it in memory.
-var Limits = bundle.Limits{Packed: 257 << 20, Unpacked: 256 << 20, Entries: 20_000}
+// Limits bound the directory that a host gets. Both ends hold it in memory. Modes stay,
+// because a new file takes that of its source.
+var Limits = bundle.Limits{Packed: 257 << 20, Unpacked: 256 << 20, Entries: 20_000, Modes: true}
 
 // Order is one line from the operator. One of its fields is set.
 type Order struct {
