@@ -46,12 +46,13 @@ func (c *Cargo) listUnread(inv *hosts.Inventory) []hosts.Variable {
 }
 
 // WarnUnread returns a warning for each variable of an Ansible inventory that would have mattered.
-func (c *Cargo) WarnUnread(inv *hosts.Inventory, isSudo bool) (warnings []model.Problem) {
+// Those about the connection are notes: they do not fail --strict.
+func (c *Cargo) WarnUnread(inv *hosts.Inventory, isSudo bool) (warnings model.Problems) {
 	unread := c.listUnread(inv)
 	if len(unread) == 0 {
 		return nil
 	}
-	declared, isSaid := manifests.Variables(c.inspector.src), map[string]bool{}
+	declared, isSaid := manifests.Variables(c.inspector.src), c.findGiven()
 	for _, v := range unread {
 		advice := model.Advice{Message: "settle does not read " + v.Name + " from an Ansible inventory"}
 		if v.Pos.File != c.HostsFile {
@@ -69,7 +70,25 @@ func (c *Cargo) WarnUnread(inv *hosts.Inventory, isSudo bool) (warnings []model.
 		default:
 			continue
 		}
-		isSaid[v.Name], warnings = true, append(warnings, model.Problem{Pos: v.Pos, Advice: advice})
+		isSaid[v.Name], warnings = true, append(warnings, model.Problem{Pos: v.Pos, Advice: advice, Note: !slices.Contains(declared, v.Name)})
 	}
 	return warnings
+}
+
+// findGiven returns the variables that have a value from the operator, which would win anyway.
+func (c *Cargo) findGiven() map[string]bool {
+	given := map[string]bool{}
+	for _, v := range c.Inputs.Vars {
+		given[v.Key] = true
+	}
+	for _, pair := range c.inspector.environ {
+		name, _, _ := strings.Cut(strings.TrimPrefix(pair, "SETTLE_VAR_"), "=")
+		given[name] = true
+	}
+	for _, file := range c.Inputs.VarFiles {
+		for _, v := range hosts.ListVariables(file.Path, file.Bytes) {
+			given[v.Name] = true
+		}
+	}
+	return given
 }

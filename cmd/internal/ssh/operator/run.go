@@ -86,12 +86,22 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 	if refused == nil {
 		report.Problems, refused = load.Check(ctx, selected)
 	}
-	if refused == nil && !c.Publish.Quiet {
-		for _, w := range load.WarnUnread(inv, c.Flags.isSudo()) {
-			c.Publish.Err.PrintText(render.WarningText(w, render.Options{Color: c.Publish.Err.Color}))
-		}
+	if refused == nil {
+		report.Problems, refused = c.warn(load.WarnUnread(inv, c.Flags.isSudo()))
 	}
 	return selected, load, refused
+}
+
+// warn prints the warnings about the file of hosts, or returns them as problems with --strict.
+func (c *Command) warn(warnings model.Problems) (model.Problems, *exit.Refusal) {
+	problems := slices.DeleteFunc(slices.Clone(warnings), func(w model.Problem) bool { return w.Note })
+	if c.Cargo.Strict && len(problems) > 0 {
+		return problems, exit.Refuse(exit.Invalid, "%s: %s", c.Flags.HostsFile(), model.CountNoun(len(problems), "problem"))
+	}
+	for i := 0; !c.Publish.Quiet && i < len(warnings); i++ {
+		c.Publish.Err.PrintText(render.WarningText(warnings[i], render.Options{Color: c.Publish.Err.Color}))
+	}
+	return nil, nil
 }
 
 // newShow returns a publisher for the hosts, with some files of --report.
