@@ -32,6 +32,7 @@ func TestFormats(t *testing.T) {
 			"web1=@web1: \nana@db:2222=ana@db:2222 \n::1=@::1: \n[fe80::1%eth0]:22=@fe80::1%eth0:22 \nn8a=@n8a: \nn10a=@n10a: \nn12a=@n12a: ",
 		},
 		"utf16":      {"\xff\xfea\x00\r\x00\n\x00b\x00", "a=@a: \nb=@b: "},
+		"ports.ini":  {"c\nc:23\n[web]\na:2222\nb:1\nb:2\n[eu]\na ansible_user=ana\n", "c=@c: \nc:23=@c:23 \na:2222=ana@a:2222 eu,web\nb:1=@b:1 web\nb:2=@b:2 web"},
 		"lines.yaml": {"a\nb\n", "a=@a: \nb=@b: "},
 		"list.yaml":  {"- a\n- b: {port: 23}\n", "a=@a: \nb=@b:23 "},
 		"hosts.json": {`{"hosts": ["a"], "user": "ana"}`, "a=ana@a: "},

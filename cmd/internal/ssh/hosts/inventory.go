@@ -135,10 +135,35 @@ func (b *builder) finish() (*Inventory, error) {
 		}
 		return cmp.Compare(x.depth, y.depth)
 	})
+	if b.isAnsible {
+		b.mergePorts()
+	}
 	for _, n := range b.hosts {
 		b.found.Hosts = append(b.found.Hosts, b.resolve(n))
 	}
 	return &b.found, nil
+}
+
+// mergePorts makes one host of web1 and web1:2222 in an inventory with groups: Ansible needs the
+// port only once. A name with several ports stays several hosts.
+func (b *builder) mergePorts() {
+	ported := map[string][]*node{}
+	for _, n := range b.hosts {
+		if bare, ok := strings.CutSuffix(n.name, ":"+n.named.Port); ok {
+			ported[bare] = append(ported[bare], n)
+		}
+	}
+	b.hosts = slices.DeleteFunc(b.hosts, func(n *node) bool {
+		same := ported[n.name]
+		if len(same) != 1 || len(n.parents)+len(same[0].parents) == 0 {
+			return false
+		}
+		same[0].login = same[0].login.over(n.login)
+		for _, group := range n.parents {
+			same[0].join(group)
+		}
+		return true
+	})
 }
 
 func (b *builder) resolve(n *node) Host {
