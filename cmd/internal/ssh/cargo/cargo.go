@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/settle-cm/settle/cmd/internal/bundle"
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/source"
@@ -70,6 +71,9 @@ func Open(ctx context.Context, o Options, selected []hosts.Host) (*Cargo, *exit.
 	if i.src, _, err = source.ReadManifest(ctx, o.Path, nil); err != nil {
 		return nil, exit.Refuse(exit.Unreadable, "%s: %w", o.Path, err)
 	}
+	if hasHome(i.src.Dir) {
+		return nil, exit.Refuse(exit.Usage, "%s: the hosts would get all of %s, with your home directory: move the manifest into a directory of its own, or write a %s there", o.Path, i.src.Dir, bundle.IgnoreFile)
+	}
 	ansible := findAnsibleValues(i.src.Bytes, filepath.Dir(o.Path), filepath.Dir(cmp.Or(o.HostsFile, o.Path)))
 	if i.site, err = site.Open(i.src.Dir, slices.Concat(o.Private, ansible, []string{o.HostsFile})); err != nil {
 		return nil, exit.Refuse(exit.Invalid, "pack %s: %w; name what the hosts do not need in .settleignore there", i.src.Dir, err)
@@ -79,6 +83,26 @@ func Open(ctx context.Context, o Options, selected []hosts.Host) (*Cargo, *exit.
 	}
 	keys := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Ask: true})
 	return &Cargo{Options: o, inspector: i, site: i.site, keys: keys, names: map[string]string{}, ansible: ansible}, nil
+}
+
+// hasHome reports whether a directory is or contains the operator's home directory, and nobody has
+// said what to leave out. One without .ssh does not count: CI systems make the checkout the home.
+func hasHome(dir string) bool {
+	exists := func(dir, name string) bool {
+		_, err := os.Stat(filepath.Join(dir, name))
+		return err == nil
+	}
+	home, noHome := os.UserHomeDir()
+	info, err := os.Stat(dir)
+	if noHome != nil || err != nil || !exists(home, ".ssh") || exists(dir, bundle.IgnoreFile) {
+		return false
+	}
+	for last := ""; home != last; last, home = home, filepath.Dir(home) {
+		if above, err := os.Stat(home); err == nil && os.SameFile(info, above) {
+			return true
+		}
+	}
+	return false
 }
 
 // Check loads the manifest once for each set of values that hosts have, and returns the problems

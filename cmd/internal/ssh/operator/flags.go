@@ -53,6 +53,8 @@ func (f *Flags) Check(paths []string, stateDir, saved string) error {
 		return errors.New("--limit, --sudo, --ask-sudo, --batch, --max-failures and --allow-relative are for other machines: name them with --ssh or --hosts")
 	case !f.IsRemote():
 		return nil
+	case len(paths) > 0 && f.SSH != nil && isHostName(paths[len(paths)-1]):
+		return fmt.Errorf("%s is not a file: separate the hosts of --ssh by commas", paths[len(paths)-1])
 	case len(paths) > 1 || slices.Contains(paths, "-"):
 		return errors.New("the hosts get the directory of one manifest: name one file, and include the others in it")
 	case saved != "":
@@ -95,6 +97,9 @@ func (f *Flags) readHosts(ctx context.Context, stdin io.Reader) (*hosts.Inventor
 	inv, err := hosts.FromNames("--ssh", f.SSH)
 	if path := f.HostsFile(); path != "" {
 		text, unread := source.ReadFile(ctx, path, stdin)
+		if info, err := os.Stat(path); err == nil && info.IsDir() {
+			return nil, nil, exit.Refuse(exit.Unreadable, "--hosts %s is a directory: name the file of hosts in it", path)
+		}
 		if unread != nil {
 			return nil, nil, exit.Refuse(exit.Unreadable, "--hosts %s: %w", path, source.ExplainError(unread, ": name a file, or list hosts with --ssh"))
 		}
@@ -113,6 +118,12 @@ func (f *Flags) readHosts(ctx context.Context, stdin io.Reader) (*hosts.Inventor
 		return nil, nil, exit.Refuse(exit.Usage, "--limit: %w", err)
 	}
 	return inv, selected, nil
+}
+
+// isHostName reports whether the name of a manifest was meant as that of a host.
+func isHostName(name string) bool {
+	_, err := os.Stat(name)
+	return err != nil && name != "-" && !strings.Contains(name, "/") && !slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(name))
 }
 
 // isHostsFile reports whether the name of a host was meant as that of a file.
