@@ -85,8 +85,8 @@ func Open(ctx context.Context, o Options, selected []hosts.Host) (*Cargo, *exit.
 	return &Cargo{Options: o, inspector: i, site: i.site, keys: keys, names: map[string]string{}, ansible: ansible}, nil
 }
 
-// hasHome reports whether a directory is or contains the operator's home directory, and nobody has
-// said what to leave out. One without .ssh does not count: CI systems make the checkout the home.
+// hasHome reports whether a directory is or contains the operator's home directory, and has no
+// .settleignore. One without .ssh does not count: CI systems make the checkout the home.
 func hasHome(dir string) bool {
 	exists := func(dir, name string) bool {
 		_, err := os.Stat(filepath.Join(dir, name))

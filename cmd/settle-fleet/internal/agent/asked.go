@@ -38,7 +38,7 @@ func NewDesk(a *Agent) *Desk {
 	return d
 }
 
-// openDesk takes requests again before the status of a round goes out: an operator who has seen
+// openDesk takes requests again before the status of a round goes out: an operator that sees
 // the end must not find the machine busy. An agent that is about to start again would drop them.
 func (a *Agent) openDesk(s *status.Status, exit int) {
 	for _, r := range s.Releases {
