@@ -88,8 +88,17 @@ func TestLastStateOfAnEarlierVersionUnpacksNothing(t *testing.T) {
 	s := newSite(t)
 	one := strings.Replace(s.release("1.tar.gz", map[string]string{"x": "one"}), ".gz", ".gz?version=1", 1)
 	s.step(model.Changed, "missing", 1, one, "extract_parent: DIR/app")
-	for i := range s.facts {
-		s.facts[i].LastState, _, _ = strings.Cut(s.facts[i].LastState, "?")
+	for i, fact := range s.facts {
+		if fact.LastState == "" {
+			continue
+		}
+		// After a downgrade, version 0.1 needs five fields, with only the address in the last.
+		fields := strings.Fields(fact.LastState)
+		if len(fields) != 5 || strings.Contains(fields[4], "?") {
+			t.Fatalf("version 0.1 cannot read %q", fact.LastState)
+		}
+		fields[3] = "-"
+		s.facts[i].LastState = strings.Join(fields, " ")
 	}
 	s.must(os.Remove(filepath.Join(s.dir, "app/x")))
 	s.step(model.Stable, "as declared", 0, one, "extract_parent: DIR/app")

@@ -24,29 +24,44 @@ type lastState struct {
 // nothing takes the place of an empty field.
 const nothing = "-"
 
+// String returns five fields. Version 0.1 reads no other number, and would unpack again after a
+// downgrade. So the query and the entries follow the file's version, where they cost it one checksum.
 func (l lastState) String() string {
-	fields := []string{l.place, l.unpacked, l.kept, l.version, l.source}
+	address, query, hasQuery := strings.Cut(l.source, "?")
+	version := l.version
+	if hasQuery || len(l.entries) > 0 {
+		version = strings.Join(append([]string{version, query}, l.entries...), "/")
+	}
+	fields := []string{l.place, l.unpacked, l.kept, version, address}
 	for i, f := range fields {
 		if f == "" {
 			fields[i] = nothing
 		}
 	}
-	return strings.Join(append(fields, l.entries...), " ")
+	return strings.Join(fields, " ")
 }
 
 // parseLastState reads the text of String, nil for any other text: one that a later
 // version of settle wrote is as good as none.
 func parseLastState(text string) *lastState {
 	fields := strings.Fields(text)
-	if len(fields) < 5 {
+	if len(fields) != 5 {
 		return nil
 	}
-	for i, f := range fields[:5] {
+	for i, f := range fields {
 		if f == nothing {
 			fields[i] = ""
 		}
 	}
-	return &lastState{place: fields[0], unpacked: fields[1], kept: fields[2], version: fields[3], source: fields[4], entries: fields[5:]}
+	parts := strings.Split(fields[3], "/")
+	l := &lastState{place: fields[0], unpacked: fields[1], kept: fields[2], version: parts[0], source: fields[4]}
+	if len(parts) > 1 {
+		l.entries = parts[2:]
+		if parts[1] != "" {
+			l.source += "?" + parts[1]
+		}
+	}
+	return l
 }
 
 // placeTag returns the fingerprint of everything but the archive that decides how
