@@ -35,7 +35,7 @@ var environ = slices.Clip(os.Environ())
 
 const (
 	bootLimit    = 60 * time.Second // for systemd to come up
-	commandLimit = 3 * time.Minute  // for one command in the machine
+	commandLimit = 10 * time.Minute // for one command in the machine; a busy one installs packages slowly
 	pollPace     = 50 * time.Millisecond
 )
 
@@ -197,7 +197,7 @@ func (m *Machine) command(ctx context.Context, argv ...string) *exec.Cmd {
 }
 
 // Run runs a command in the machine and returns its output (both streams) and
-// exit code. A command that does not end within three minutes fails the test.
+// exit code. A command that does not end within ten minutes fails the test.
 func (m *Machine) Run(t testing.TB, argv ...string) (output string, code int) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), commandLimit)

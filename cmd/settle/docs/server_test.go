@@ -3,6 +3,9 @@
 package docs
 
 import (
+	"fmt"
+	"net"
+	"os"
 	"os/exec"
 	"path"
 	"slices"
@@ -15,8 +18,9 @@ import (
 // Blocks with the mark "server" run as root in a disposable machine, one for each page.
 func TestPagesOnAServer(t *testing.T) {
 	t.Parallel()
+	machine.Require(t)
 	for name, text := range pages(t) {
-		blocks, err := parsePage(text)
+		blocks, err := parsePage(strings.ReplaceAll(text, "localhost:8080", freeAddress(t)))
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
@@ -38,6 +42,19 @@ func TestPagesOnAServer(t *testing.T) {
 	}
 }
 
+// freeAddress returns a free port on a loopback address of this process alone. The machine shares
+// the host's network, and on 127.0.0.1 another test could take the port while packages install.
+func freeAddress(t *testing.T) string {
+	t.Helper()
+	pid := os.Getpid()
+	l, err := net.Listen("tcp", fmt.Sprintf("127.%d.%d.%d:0", 1+pid>>16, byte(pid>>8), byte(pid)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	return l.Addr().String()
+}
+
 // tryOnServer saves a file, applies a manifest twice, or runs commands.
 func tryOnServer(t *testing.T, m *machine.Machine, b *docBlock) {
 	t.Helper()
@@ -55,7 +72,9 @@ func tryOnServer(t *testing.T, m *machine.Machine, b *docBlock) {
 	case isFile:
 		m.Shell(t, enter+"install -m 644 "+saved+" "+name)
 	case b.lang == "yaml":
-		m.Shell(t, enter+"install -m 644 "+saved+" settle.yaml; settle plan --strict; settle apply --strict; settle apply --detailed-exitcode")
+		m.Shell(t, enter+"install -m 644 "+saved+" settle.yaml; settle plan --strict")
+		m.Shell(t, enter+"settle apply --strict")
+		m.Shell(t, enter+"settle apply --detailed-exitcode")
 	case b.lang == "sh":
 		m.Shell(t, enter+b.text)
 	default:
