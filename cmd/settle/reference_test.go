@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -50,6 +51,13 @@ func TestReferenceHasTheTablesOfProperties(t *testing.T) {
 	}
 }
 
+// shortKinds are the words of the tables for common kinds. The page explains them once.
+var shortKinds = map[model.Kind]string{
+	model.Text: "text", model.Line: "string", model.Lines: "strings", model.Bool: "boolean", model.Int: "integer",
+	model.Count: "integer ≥ 1", model.Duration: "duration", model.CommandLine: "command", model.CommandLines: "commands",
+	model.Refs: "references", model.Template: "path", model.Condition: "condition",
+}
+
 // propertyTables returns the tables of all keys and properties, as the reference has them.
 func propertyTables() string {
 	var b strings.Builder
@@ -57,12 +65,16 @@ func propertyTables() string {
 	table := func(title, text string, properties []model.Property) {
 		fmt.Fprintf(&b, "## %s\n\n%s\n\n| name | value | default | meaning |\n|---|---|---|---|\n", title, text)
 		for _, p := range properties {
-			value, fallback := p.Kind.String(), ""
+			value := p.Kind.String()
+			if short, ok := shortKinds[p.Kind]; ok {
+				value = short
+			}
 			if p.Kind == model.Choice {
 				value = schema.Either(p.Choices)
 			}
-			if p.Default != "" {
-				fallback = "`" + cell(p.Default) + "`"
+			fallback := cell(p.Default)
+			if isWords := strings.Contains(fallback, " ") && !strings.ContainsAny(fallback, `[\`); fallback != "" && fallback != "unchanged" && !isWords {
+				fallback = "`" + fallback + "`"
 			}
 			fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", p.Name, cell(value), fallback, cell(p.Meaning))
 		}
@@ -70,9 +82,15 @@ func propertyTables() string {
 	}
 	table("The manifest", "Keys at the top. Other keys are errors, except those that begin with `x-`, which can hold YAML anchors.", schema.Keys)
 	table("A CCM manifest", "Keys under `ccm:`.", schema.CCMKeys)
-	table("Every type", "Properties of every resource.", model.Common)
-	for _, t := range resources.Types(resources.World{}) {
-		table(t.Name, strings.ToUpper(t.Meaning[:1])+t.Meaning[1:]+".", t.Properties)
+	types := resources.Types(resources.World{})
+	file := types[slices.IndexFunc(types, func(t model.Type) bool { return t.Name == "file" })]
+	guards := slices.DeleteFunc(slices.Clone(file.Properties), func(p model.Property) bool { return p.Name != "onlyif" && p.Name != "unless" })
+	table("Every type", "Properties of every resource.", slices.Concat(model.Common, guards))
+	isCommon := func(p model.Property) bool {
+		return slices.ContainsFunc(guards, func(guard model.Property) bool { return guard.Meaning == p.Meaning })
+	}
+	for _, t := range types {
+		table(t.Name, strings.ToUpper(t.Meaning[:1])+t.Meaning[1:]+".", slices.DeleteFunc(slices.Clone(t.Properties), isCommon))
 	}
 	return b.String()
 }
