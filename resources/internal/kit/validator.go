@@ -105,6 +105,9 @@ func (v Validator) Ready(ctx context.Context, effect *model.Effect) func(path st
 		if exit.Signal == "" {
 			effect.Exit = &exit.Code
 		}
+		if slices.Contains(v.Words, "%s") { // as in Ansible
+			return fmt.Errorf("validate with %s: %s; write %% in place of %%s for the new file", text, exit)
+		}
 		return fmt.Errorf("validate with %s: %s", text, exit)
 	}
 }
