@@ -32,9 +32,16 @@ type Leftover struct {
 	IsStep bool     // this run removes it, unless its Check keeps it; else Check only tells whether it is gone
 }
 
+// Keeper is a Spec whose claims do not tell all of its records.
+type Keeper interface {
+	// Keeps reports whether the resource declares what a record describes. It is asked about the
+	// copies below a directory that it fills, and about unclaimed pieces of a file that it edits.
+	Keeps(left Leftover) bool
+}
+
 // The parts of traces for paths that a resource makes without owning them.
 const (
-	PartParent = "parent" // a missing directory above its path
+	PartParent = "parent" // a missing directory above its path, or the missing file of its piece
 	PartCopy   = "copy"   // an entry of its tree
 )
 

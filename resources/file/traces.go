@@ -1,8 +1,12 @@
 package file
 
 import (
+	"errors"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
@@ -41,6 +45,22 @@ func (f *file) appendParents(traces []model.Trace) []model.Trace {
 		traces = append(traces, model.Trace{Object: model.PathObject(dir), Part: model.PartParent, How: model.TraceCreated, Proof: model.ProofOfDirectory})
 	}
 	return traces
+}
+
+// Keeps reports whether a copy is still in the source of the tree. A source that is missing or
+// empty keeps all copies: the run may fill it.
+func (f *file) Keeps(left model.Leftover) bool {
+	rel, _ := filepath.Rel(f.path, left.Name) // both are absolute
+	if _, err := os.Lstat(filepath.Join(f.source, rel)); !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR) {
+		return true
+	}
+	dir, err := os.Open(f.source + "/")
+	if err != nil {
+		return true
+	}
+	defer dir.Close()
+	_, err = dir.Readdirnames(1)
+	return err != nil
 }
 
 // prove returns the proof of the declared entry. Of a sensitive file the state has no digest.

@@ -79,17 +79,27 @@ func (t *owners) find(c *model.Creation) (best holder, found bool) {
 			best, found = h, true
 		}
 	}
-	if !found && c.Part == model.PartCopy {
-		return t.findTree(c.Name, ref.Type)
+	if !found {
+		return t.findKeeper(c, ref.Type)
 	}
-	return best, found
+	return best, true
 }
 
-// findTree returns the nearest resource of a type that fills a directory above a path.
-func (t *owners) findTree(name, typ string) (holder, bool) {
-	for dir := path.Dir(name); len(dir) > 1; dir = path.Dir(dir) {
+// findKeeper returns the resource of a type that declares a creation without a claim of it: the
+// nearest tree that has a copy, or a piece that has the same text under another key.
+func (t *owners) findKeeper(c *model.Creation, typ string) (holder, bool) {
+	keeps := func(h holder) bool {
+		keeper, ok := h.resource.Spec.(model.Keeper)
+		return ok && h.resource.Type == typ && keeper.Keeps(leftoverOf(c))
+	}
+	for _, h := range t.byObject[c.Object] {
+		if model.IsPiece(c.Part) && model.IsPiece(h.Part) && keeps(h) {
+			return h, true
+		}
+	}
+	for dir := path.Dir(c.Name); c.Part == model.PartCopy && len(dir) > 1; dir = path.Dir(dir) {
 		for _, h := range t.byObject[model.PathObject(dir)] {
-			if h.Role == model.RoleFills && (h.resource == nil || h.resource.Type == typ) {
+			if h.Role == model.RoleFills && keeps(h) {
 				return h, true
 			}
 		}

@@ -69,6 +69,9 @@ func New(opts Options) (*Run, error) {
 		if !isSame(next, c) {
 			changed = append(changed, next)
 		}
+		if next.Key() != c.Key() {
+			changed = append(changed, dropped(c))
+		}
 		if next.ID != "" {
 			p.Creations = append(p.Creations, next)
 		}
@@ -98,7 +101,11 @@ func (p *Run) review(c *model.Creation, off func() map[string]*model.Resource) *
 	case owned && (h.resource.Keep || h.resource.Type != ref.Type && model.IsPiece(c.Part)):
 		return dropped(c) // a piece ends with the content that replaces it
 	case owned && h.resource.Type == ref.Type:
-		return ownedBy(*c, h.resource, p.Whole, p.stamps)
+		next := ownedBy(*c, h.resource, p.Whole, p.stamps)
+		if model.IsPiece(c.Part) {
+			next.Part = h.Part // a line has another key after a change of its match
+		}
+		return next
 	case owned:
 		return c
 	case c.IsBaseline(), off()[c.ID] != nil && off()[c.ID].Keep:
@@ -150,7 +157,13 @@ func (p *Run) makeRemoval(c *model.Creation, isStep bool) model.Spec {
 	if at < 0 || p.Types[at].Remove == nil {
 		return nil
 	}
-	return p.Types[at].Remove(model.Leftover{ID: c.ID, Object: c.Object, Part: c.Part, Proofs: c.Proofs, Backup: c.Backup, IsStep: isStep})
+	left := leftoverOf(c)
+	left.IsStep = isStep
+	return p.Types[at].Remove(left)
+}
+
+func leftoverOf(c *model.Creation) model.Leftover {
+	return model.Leftover{ID: c.ID, Object: c.Object, Part: c.Part, Proofs: c.Proofs, Backup: c.Backup}
 }
 
 // findObjection returns why an object stays although it has no owner, or "".

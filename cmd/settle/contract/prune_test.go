@@ -21,9 +21,9 @@ import (
 
 var sequences = flag.Int("sequences", 200, "how many random sequences of manifests are applied")
 
-// foreignFiles makes the files that no manifest creates, and the source of the tree.
-const foreignFiles = `mkdir -p root/etc/empty source/sub; echo a >root/foreign; echo b >root/etc/foreign
-echo c >source/c; echo d >source/sub/d; : >loaded`
+// foreignFiles makes the files that no manifest creates, and two sources of the tree.
+const foreignFiles = `mkdir -p root/etc/empty text0/sub text1; echo a >root/foreign; echo b >root/etc/foreign
+echo c >text0/c; echo d >text0/sub/d; echo e >text1/c; echo f >text1/f; : >loaded`
 
 // After any sequence of manifests, with runs that are killed or do not prune, one apply leaves
 // the machine as a fresh apply of the last manifest does.
@@ -71,7 +71,7 @@ func randomManifest(random *rand.Rand) string {
 		{"etc/c/five", ""},
 		{"d/e/six", ""},
 		{"etc/link", "ensure: link, target: TEXT"},
-		{"a/tree", "source: source, recurse: true"},
+		{"a/tree", "source: TEXT, recurse: true"},
 	}
 	random.Shuffle(len(entries), func(i, j int) { entries[i], entries[j] = entries[j], entries[i] })
 	for i, e := range entries[:1+random.IntN(len(entries)-2)] {
@@ -82,7 +82,11 @@ func randomManifest(random *rand.Rand) string {
 		properties := strings.Replace(e[1], "TEXT", fmt.Sprint("text", random.IntN(2)), 1)
 		text += fmt.Sprintf("  - %s: {path: root/%s, %s, parents: true, notify: exec#reload}\n", name, e[0], properties)
 	}
-	for _, edit := range []string{"line: [setting: {path: root/etc/foreign, line: TEXT", "block: [section: {path: root/foreign, content: TEXT"} {
+	for _, edit := range []string{
+		"line: [setting: {path: root/etc/foreign, line: TEXT",
+		"block: [section: {path: root/foreign, content: TEXT",
+		"line: [first: {path: root/etc/new, line: TEXT, match: ^text, create: true",
+	} {
 		if random.IntN(2) == 0 {
 			text += "- " + strings.Replace(edit, "TEXT", fmt.Sprint("text", random.IntN(2)), 1) + ", notify: exec#reload}]\n"
 		}

@@ -187,7 +187,7 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 	if !f.Exists && p.lacksDirectory(ask.Ahead) && !ask.Early && ask.Ahead.Doubt() == "" {
 		d.Obstacles = []error{p.adviseDirectory()}
 	}
-	d.Traces = []model.Trace{p.trace(r, p.listMarks(f, r, ask.LastState))}
+	d.Traces = p.listTraces(f, r, p.listMarks(r, ask.LastState))
 	return d, nil
 }
 
@@ -259,22 +259,22 @@ func (e *Editor) diff(f kit.File, after string, hidden, bare bool) string {
 
 // Run reads the file again, and replaces it by its edited content.
 func (p *piece) Run(ctx context.Context, stage model.Stage) (effect model.Effect, err error) {
-	var trace model.Trace
+	var traces []model.Trace
 	var marks string
 	err = p.writer.Edit(ctx, p.path, &effect, func(f kit.File) (string, error) {
 		r, err := p.edit(f)
-		marks = p.listMarks(f, r, stage.LastState)
-		trace = p.trace(r, marks)
+		marks = p.listMarks(r, stage.LastState)
+		traces = p.listTraces(f, r, marks)
 		return r.Text, err
 	})
 	if errors.Is(err, fs.ErrNotExist) && p.lacksDirectory(nil) {
 		err = p.adviseDirectory()
 	}
 	if effect.Began {
-		effect.Traces, effect.LastState = []model.Trace{trace}, marks
+		effect.Traces, effect.LastState = traces, marks
 	}
 	if effect.Began && p.former != "" {
-		effect.Traces = append(effect.Traces, model.Trace{Object: trace.Object, Part: p.former, How: model.TraceGone})
+		effect.Traces = append(effect.Traces, model.Trace{Object: model.PathObject(p.path), Part: p.former, How: model.TraceGone})
 	}
 	return effect, err
 }

@@ -2,7 +2,7 @@ package edit
 
 import (
 	"context"
-	"errors"
+	"crypto/sha256"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,18 +14,14 @@ import (
 
 // The marks of a piece. They are its last state, and stand before the digest in its proof.
 const (
-	madeFile    = "f"
 	madeSection = "s"
 	hadSecret   = "h"
 )
 
 // listMarks returns the marks after an edit. last are those before it.
-func (p *piece) listMarks(f kit.File, r textedit.Result, last string) (marks string) {
+func (p *piece) listMarks(r textedit.Result, last string) (marks string) {
 	if r.Kind == textedit.Replaced {
 		marks = strings.ReplaceAll(last, hadSecret, "")
-	}
-	if !f.Exists {
-		marks += madeFile
 	}
 	if r.NewSection && !strings.Contains(marks, madeSection) {
 		marks += madeSection
@@ -36,9 +32,10 @@ func (p *piece) listMarks(f kit.File, r textedit.Result, last string) (marks str
 	return marks
 }
 
-// trace returns what the journal keeps of an edit. A line that replaced another one is never
-// removed. A block is always settle's own, also one that it has renamed.
-func (p *piece) trace(r textedit.Result, marks string) model.Trace {
+// listTraces returns what the journal keeps of an edit. A line that replaced another one is never
+// removed. A block is always settle's own, also one that it has renamed. A new file has a record
+// of its own, and goes when it is empty again.
+func (p *piece) listTraces(f kit.File, r textedit.Result, marks string) []model.Trace {
 	t := model.Trace{Object: model.PathObject(p.path), Part: p.part, How: model.TraceChanged, Proof: marks + ":" + p.editor.env.Sum(p.section, p.text)}
 	switch {
 	case r.Kind == textedit.Removed:
@@ -46,7 +43,18 @@ func (p *piece) trace(r textedit.Result, marks string) model.Trace {
 	case r.Kind == textedit.Added || p.line == nil:
 		t.How = model.TraceCreated
 	}
-	return t
+	if f.Exists {
+		return []model.Trace{t}
+	}
+	empty := p.editor.env.ProveFile(p.path, fmt.Sprintf("%x", sha256.Sum256(nil)), false)
+	return []model.Trace{{Object: t.Object, Part: model.PartParent, How: model.TraceCreated, Proof: empty}, t}
+}
+
+// Keeps reports whether a record is of this line, whose match has changed since it was added.
+func (p *piece) Keeps(left model.Leftover) bool {
+	sum := p.editor.env.Sum(p.section, p.text)
+	return p.line != nil && !p.line.Absent && sum != "" &&
+		slices.ContainsFunc(left.Proofs, func(proof string) bool { return strings.HasSuffix(proof, ":"+sum) })
 }
 
 // removal is the step for a line or block that settle has added, and that has left the manifest.
@@ -57,11 +65,12 @@ type removal struct {
 	marks  string
 	undo   textedit.Undo
 	writer kit.Writer
-
-	isDeclared bool // a resource still declares the file; Check finds that out
 }
 
 func (e *Editor) remove(noun string, left model.Leftover) model.Spec {
+	if !model.IsPiece(left.Part) {
+		return e.env.RemovePath(left)
+	}
 	r := &removal{editor: e, noun: noun, path: left.Name, writer: kit.Writer{Env: e.env, Backup: left.Backup}}
 	var sums []string
 	for _, proof := range left.Proofs {
@@ -70,8 +79,11 @@ func (e *Editor) remove(noun string, left model.Leftover) model.Spec {
 	}
 	r.undo.Section = strings.Contains(r.marks, madeSection)
 	r.undo.IsOurs = func(section, text string) bool {
-		sum := e.env.Sum(section, text)
-		return sum != "" && slices.Contains(sums, sum) && !e.declares(r.path, section, text)
+		isRecorded := func(section string) bool {
+			sum := e.env.Sum(section, text)
+			return sum != "" && slices.Contains(sums, sum)
+		}
+		return (isRecorded("") || section != "" && isRecorded(section)) && !e.declares(r.path, section, text)
 	}
 	if ref, _ := model.ParseRef(left.ID); noun == "block" {
 		r.undo.Block = strings.TrimSpace(ref.Name)
@@ -79,20 +91,15 @@ func (e *Editor) remove(noun string, left model.Leftover) model.Spec {
 	return r
 }
 
-// declares reports whether a resource wants a line. It may have taken it over with another match.
+// declares reports whether a resource wants a line where it stands.
 func (e *Editor) declares(path, section, text string) bool {
 	return slices.ContainsFunc(e.pieces[path], func(p *piece) bool {
-		return p.line != nil && !p.line.Absent && p.text == text && (p.section == section || p.section == "" || section == "")
+		return p.line != nil && !p.line.Absent && p.text == text && (p.section == section || p.section == "")
 	})
 }
 
 // About says that the step reads and changes only its file.
 func (r *removal) About() model.About { return model.About{Independent: true} }
-
-// takesFile reports whether the file goes too: the edit created it, and nothing else is in it.
-func (r *removal) takesFile(result textedit.Result) bool {
-	return result.Changed() && result.Text == "" && strings.Contains(r.marks, madeFile) && !r.isDeclared
-}
 
 // Check looks for the line or block.
 func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
@@ -107,34 +114,19 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 	if !result.Changed() {
 		return f.Unchanged(""), nil
 	}
-	r.isDeclared = ask.Owner == nil || ask.Owner(model.PathObject(r.path)) != ""
 	d, hidden := describe(r.noun, f, result), strings.Contains(r.marks, hadSecret)
 	d.Diff, d.Obstacles = r.editor.diff(f, result.Text, hidden, true), r.writer.Obstacles(ask.Ahead, f)
-	if r.takesFile(result) {
-		d.Diff, d.Leaves = r.editor.env.DiffRemoval(f, hidden), []model.Outcome{{Object: model.PathObject(r.path), Absent: true}}
-	}
 	return d, nil
 }
 
-// errTakesFile ends an edit whose result is no file.
-var errTakesFile = errors.New("the file goes")
-
 // Run removes the line or block.
 func (r *removal) Run(ctx context.Context, _ model.Stage) (effect model.Effect, err error) {
-	var file kit.File
 	err = r.writer.Edit(ctx, r.path, &effect, func(f kit.File) (string, error) {
 		result, err := r.undo.Apply(f.Text)
-		switch file = f; {
-		case err != nil:
+		if err != nil {
 			return "", fmt.Errorf("edit %s: %w", r.path, err)
-		case r.takesFile(result):
-			return "", errTakesFile
 		}
 		return result.Text, nil
 	})
-	if errors.Is(err, errTakesFile) {
-		r.writer.Backup = r.writer.Backup || !strings.Contains(r.marks, hadSecret)
-		err = r.writer.Remove(file, &effect)
-	}
 	return effect, err
 }

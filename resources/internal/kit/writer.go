@@ -99,16 +99,6 @@ func (w Writer) Write(ctx context.Context, f File, text string, effect *model.Ef
 	return err
 }
 
-// Remove removes a file, and not a link that leads to it.
-func (w Writer) Remove(f File, effect *model.Effect) error {
-	if err := w.prepare(f, effect); err != nil {
-		return err
-	}
-	done, err := w.Disk.Remove(f.place(), false)
-	effect.Began = effect.Began || done
-	return err
-}
-
 // prepare removes the remains of a killed run beside the file, and makes the backup.
 func (w Writer) prepare(f File, effect *model.Effect) error {
 	if err := w.Disk.CheckOutsideState(f.place(), w.StateDir, false); err != nil {

@@ -16,7 +16,7 @@ var (
 type Undo struct {
 	Block string // the name of the block; "" for a line
 	// IsOurs reports whether a line in a section, or a block with its markers, is what was
-	// added. It is also asked with the section "".
+	// added. The section of a block is "".
 	IsOurs func(section, text string) bool
 	// Section also removes the header of the section, if nothing else is in it.
 	Section bool
@@ -51,7 +51,7 @@ func (u *Undo) change(d *document) (Kind, []int, error) {
 func (u *Undo) findLine(d *document) (from, to int, err error) {
 	for i, r := range d.rows {
 		switch {
-		case r.inBlock || !u.IsOurs("", r.text) && (r.section == "" || !u.IsOurs(r.section, r.text)):
+		case r.inBlock || !u.IsOurs(r.section, r.text):
 		case from != to:
 			return 0, 0, ErrRepeated
 		default:
