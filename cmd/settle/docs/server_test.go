@@ -4,14 +4,13 @@ package docs
 
 import (
 	"fmt"
-	"net"
-	"os"
 	"os/exec"
 	"path"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/settle-cm/settle/testdata/loopback"
 	"github.com/settle-cm/settle/testdata/machine"
 )
 
@@ -20,7 +19,8 @@ func TestPagesOnAServer(t *testing.T) {
 	t.Parallel()
 	machine.Require(t)
 	for name, text := range pages(t) {
-		blocks, err := parsePage(strings.ReplaceAll(text, "localhost:8080", freeAddress(t)))
+		address := fmt.Sprintf("127.0.0.1:%d", loopback.Port(t)) // the machine shares the host's network
+		blocks, err := parsePage(strings.ReplaceAll(text, "localhost:8080", address))
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
@@ -40,19 +40,6 @@ func TestPagesOnAServer(t *testing.T) {
 			}
 		})
 	}
-}
-
-// freeAddress returns a free port on a loopback address of this process alone. The machine shares
-// the host's network, and on 127.0.0.1 another test could take the port while packages install.
-func freeAddress(t *testing.T) string {
-	t.Helper()
-	pid := os.Getpid()
-	l, err := net.Listen("tcp", fmt.Sprintf("127.%d.%d.%d:0", 1+pid>>16, byte(pid>>8), byte(pid)))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()
-	return l.Addr().String()
 }
 
 // tryOnServer saves a file, applies a manifest twice, or runs commands.
