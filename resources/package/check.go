@@ -76,7 +76,7 @@ func (c *checking) decide(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.Hedged, d.Diff = v.index.stale == sourcesChanged, diff(append(slices.Clone(done.steps), listSteps(t.changes)...))
+	d.Hedged, d.Diff = v.index.stale == sourcesChanged, diff(append(slices.Clone(done.steps), listSteps(c.r.selectShown(c.m, t.changes))...))
 	// A saved plan is not bound to the answers of an index that settle updates of its own accord.
 	if c.r.removes() || !c.db.announce(v.index.stale == sourcesChanged || v.index.stale == olderThanADay) {
 		d.Shared.Steps = listSteps(t.changes)

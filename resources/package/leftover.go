@@ -3,8 +3,10 @@ package pkg
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/packages"
 )
 
 // leftover is the removal of a package that settle has installed, and that no resource declares
@@ -27,6 +29,15 @@ func (m *machine) remove(l model.Leftover) model.Spec {
 		m.leaving.Store(l.Name, true)
 	}
 	return leftover{r, l.IsStep}
+}
+
+// selectShown returns the changes that the diff of a resource has. A leftover leaves out the other
+// leftovers that it takes along: their own steps show them, whichever of the steps runs first.
+func (r *resource) selectShown(m Manager, changes []packages.Change) []packages.Change {
+	return slices.DeleteFunc(slices.Clone(changes), func(c packages.Change) bool {
+		_, isLeaving := r.machine.leaving.Load(c.Name)
+		return r.isLeftover && isLeaving && c.New == "" && !r.names(m, c.Name)
+	})
 }
 
 // Check keeps a package that is held, or whose removal would take others along.

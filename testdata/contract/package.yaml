@@ -6,7 +6,7 @@
       printf 'Package: %s\nVersion: 1\nArchitecture: all\nMaintainer: t <t@example.org>\nDescription: t\n%b' $1 "$2" >d/DEBIAN/control
       dpkg-deb -Znone --root-owner-group --build d repo
     }
-    build one 'Depends: shared\n'; build two ''; build shared ''; build agent 'Depends: shared\n'
+    build one 'Depends: shared\n'; build two ''; build shared ''; build agent 'Depends: two\n'
     (cd repo; dpkg-scanpackages . >Packages)
     rm -rf /etc/apt/sources.list.d/* /etc/apt/apt.conf.d/* /var/lib/apt/lists/*
     echo 'deb [trusted=yes] file:@DIR@/repo ./' >/etc/apt/sources.list
@@ -16,7 +16,9 @@
     - package:
         - one: {}
         - two: {}
-        - agent: {source: repo/agent_1_all.deb}
+        # Without the edge, either transaction may install two when the run has several jobs.
+        - agent: {source: repo/agent_1_all.deb, require: package#two}
+  may_run: [package#agent]
   shows: [+ shared 1, one transaction with package#two]
   rights: changing packages needs root
   verify: test "$(dpkg-query -W -f='${db:Status-Abbrev}' one two agent)" = 'ii ii ii '
