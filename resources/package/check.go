@@ -158,6 +158,9 @@ func (c *checking) decideSatisfied(ctx context.Context, v view) {
 		d.Warnings = append(d.Warnings, "read the marks of packages: "+err.Error())
 	}
 	if len(names) == 0 {
+		names = c.r.listMarkedAhead()
+	}
+	if len(names) == 0 {
 		c.r.rememberSuites(c.m, v.table, &c.mem)
 		if state := c.mem.String(); state != c.ask.LastState {
 			d.LastState = state

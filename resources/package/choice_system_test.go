@@ -4,6 +4,7 @@ package pkg_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -35,6 +36,26 @@ func (h *host) testMark() {
 	h.exits(0, "2 unchanged", "plan --out /root/plan.json", resource) // and no refresh is owed
 	h.Shell(h.t, "apt-mark auto lib")                                 // as a plan of a release that knew no marks finds it
 	h.exits(0, "0 changed", "apply --plan /root/plan.json", resource)
+}
+
+func (h *host) testJointMark() {
+	const automatic = "apt-mark auto app lib mta tool"
+	h.Shell(h.t, reset+"apt-get -qy install app mta tool; "+automatic)
+	resources := []string{"app: {}", "dpkg: {}", "more: {package: [lib, tool]}", "mta: {ensure: latest, recommends: false}"}
+	path := "/share/settle.yaml"
+	h.exits(0, "3 to change, 1 unchanged", "plan --out /root/plan.json", resources...)
+	planned := h.outcomes("plan", path)
+	for _, command := range []string{"apply --plan /root/plan.json", "apply --parallel 4"} {
+		h.counts("1", "apt-mark", func() {
+			if got := h.outcomes(command, path); !slices.Equal(got, planned) {
+				h.t.Errorf("%s has %q, the plan %q", command, got, planned)
+			}
+		})
+		h.Shell(h.t, `test -z "$(apt-mark showauto)"; `+automatic)
+	}
+	// A resource that is not selected, or whose guard says no, keeps its mark.
+	h.exits(0, "2 changed", "apply --only app --only mta --only lib", "app: {}", "tool: {}", "mta: {}", "lib: {onlyif: 'false'}")
+	h.Shell(h.t, `test "$(apt-mark showauto | xargs)" = 'lib tool'`)
 }
 
 func (h *host) testSource() {

@@ -21,15 +21,16 @@ var errNoManager = errors.New("no package manager is installed here that settle 
 // machine is what all packages of a run share.
 type machine struct {
 	Options
-	detect    func() string
-	declared  sync.Map    // package name → *declaration, to find contradictions
-	resources []*resource // those that are not off
-	doneBy    sync.Map    // model.Ref → served
-	checked   sync.Map    // model.Ref → checked
-	leaving   sync.Map    // names of the leftovers that this run removes
-	batches   batches
-	turn      chan struct{}        // held by the resource that changes packages: they take turns
-	databases map[string]*database // by the name of the manager
+	detect      func() string
+	declared    sync.Map    // package name → *declaration, to find contradictions
+	resources   []*resource // those that are not off
+	doneBy      sync.Map    // model.Ref → served
+	checked     sync.Map    // model.Ref → checked
+	leaving     sync.Map    // names of the leftovers that this run removes
+	markedAhead sync.Map    // model.Ref → names of its packages that a peer has marked as manually installed
+	batches     batches
+	turn        chan struct{}        // held by the resource that changes packages: they take turns
+	databases   map[string]*database // by the name of the manager
 }
 
 // checked is what the Check of a resource leaves for its Run.

@@ -138,11 +138,16 @@ func (a *attempt) try(ctx context.Context) (model.Exit, error) {
 	return a.carryOut(ctx, v, t)
 }
 
-// findBatch returns the batch that the attempt carries out, nil when it acts alone.
-func (a *attempt) findBatch(ctx context.Context, v view) *batch {
+// listPeers returns the resources that could act together with this one now.
+func (a *attempt) listPeers() []peer {
 	value, _ := a.r.machine.checked.Load(a.r.ref)
 	c, _ := value.(checked)
-	peers := listPeers(c.peers, cmp.Or(c.announced, &model.SharedWork{}))
+	return listPeers(c.peers, cmp.Or(c.announced, &model.SharedWork{}))
+}
+
+// findBatch returns the batch that the attempt carries out, nil when it acts alone.
+func (a *attempt) findBatch(ctx context.Context, v view) *batch {
+	peers := a.listPeers()
 	if slices.ContainsFunc(peers, func(p peer) bool { return !p.mayJoin }) {
 		a.r.machine.batches.forget() // the check of another resource may have counted on that one
 	}
@@ -290,32 +295,6 @@ func (a *attempt) do(ctx context.Context, run func() (model.Exit, error)) (exit 
 		return err
 	})
 	return exit, err
-}
-
-// markManual marks the declared packages as manually installed, so that autoremove leaves them.
-// Those that the attempt has installed by their names have that mark.
-func (a *attempt) markManual(ctx context.Context, before packages.Table, wereManual bool) error {
-	wasThere := slices.ContainsFunc(a.r.targets, func(t target) bool { return presentVersion(best(a.m, find(a.m, before, t.name), "")) != "" })
-	if _, isServed := a.r.machine.findServed(a.r.ref); a.m.QueriesLock && (!wasThere || wereManual && !isServed) {
-		a.r.rememberMarks(a.m, &a.mem)
-		return nil
-	}
-	var names []string
-	a.mem.Marks = ""
-	table, err := a.db.read(ctx, unknown)
-	if err == nil {
-		err = a.patiently(ctx, func() error {
-			names, err = a.r.listAutomatic(ctx, a.db, table, &a.mem)
-			return err
-		})
-	}
-	if err != nil || len(names) == 0 {
-		return err
-	}
-	_, err = a.do(ctx, func() (model.Exit, error) { return a.m.MarkManual(ctx, names, a.stage) })
-	a.marked = err == nil
-	a.r.rememberMarks(a.m, &a.mem)
-	return err
 }
 
 // markHold sets or takes away the marks that the needs ask for, with one process for

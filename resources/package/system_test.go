@@ -154,6 +154,7 @@ func testApt(t *testing.T, root string) {
 		{"a killed transaction owes the refreshes of all its packages", (*host).testKilledBatch},
 		{"pins, phasing, suites and holds decide as they do for apt-get", (*host).testChoice},
 		{"a mark refreshes no subscriber", (*host).testMark},
+		{"packages that follow each other are marked together", (*host).testJointMark},
 		{"a library is pruned with its application, in either order", (*host).testPrune},
 		{"a file is installed with its dependencies and its environment", (*host).testSource},
 		{"the index follows the sources, failed downloads and its age", (*host).testUpdates},
