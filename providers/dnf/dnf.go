@@ -70,7 +70,7 @@ func (m Manager) Table(ctx context.Context) (packages.Table, error) {
 	if !m.wasInterrupted() {
 		return table, nil
 	}
-	history, err := m.Query(ctx, "dnf", "-C", "history", "info", "last")
+	history, err := m.query(ctx, "dnf", "-C", "history", "info", "last")
 	if err == nil { // without a history nothing is known to be interrupted
 		markInterrupted(table, ParseHistory(history))
 	}
@@ -125,7 +125,7 @@ func (m Manager) Simulate(ctx context.Context, r packages.Request) ([]packages.C
 		argv = append(argv, "--setopt=disable_excludes=*") // the only switch that lifts its locks
 	}
 	// dnf5 cuts its table at the width of the terminal.
-	exit, err := m.Ask(ctx, m.Command(append(argv, arguments(r)...), "FORCE_COLUMNS=1000"))
+	exit, err := m.ask(ctx, append(argv, arguments(r)...), "FORCE_COLUMNS=1000")
 	if err != nil {
 		return nil, err
 	}
@@ -247,9 +247,23 @@ func (m Manager) change(ctx context.Context, stage model.Stage, argv ...string) 
 	return exit, err
 }
 
+// ask runs a dnf that changes nothing. Without root, dnf5 logs into the user's home, and reads a
+// copy of the index there that it makes only once. So it gets a scratch directory and root's index.
+func (m Manager) ask(ctx context.Context, argv []string, environment ...string) (model.Exit, error) {
+	if os.Geteuid() != 0 {
+		dir, err := os.MkdirTemp("", "settle-dnf-")
+		if err != nil {
+			return model.Exit{}, fmt.Errorf("make a directory for the log of dnf: %w", err)
+		}
+		defer os.RemoveAll(dir)
+		environment = append(environment, "XDG_STATE_HOME="+dir, "XDG_CACHE_HOME=/var/cache")
+	}
+	return m.Ask(ctx, m.Command(argv, environment...))
+}
+
 // query runs a dnf that changes nothing, and returns its standard output.
 func (m Manager) query(ctx context.Context, argv ...string) (string, error) {
-	exit, err := m.Ask(ctx, m.Command(argv))
+	exit, err := m.ask(ctx, argv)
 	if err == nil && (exit.Code != 0 || exit.Signal != "") {
 		err = fmt.Errorf("dnf: %s: %w", exit, explain(exit))
 	}

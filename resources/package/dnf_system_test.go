@@ -230,7 +230,7 @@ func (h rpms) testIndexLock() {
 // testPlanWithoutRoot needs the index that earlier subtests have read. dnf 4 simulates only for root.
 func (h rpms) testPlanWithoutRoot() {
 	path := h.Write(h.t, "user.yaml", "- package:\n    - tool: {provider: dnf, ensure: \"1.0\"}\n")
-	h.Shell(h.t, "install -d -o 65534 /nonexistent; chmod a+rX /share /share/settle "+path) // dnf5 writes into the user's home
+	h.Shell(h.t, "chmod a+rX /share /share/settle "+path) // the user has no home
 	out, _ := h.Run(h.t, "setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "/share/settle", "plan", "--no-state", path)
 	if !strings.Contains(out, "+ tool 1.0-1") || !strings.Contains(out, "changing packages needs root") {
 		h.t.Errorf("plan says:\n%s", out)
