@@ -49,8 +49,19 @@ func (m Manager) Update(ctx context.Context, r packages.Request, stage model.Sta
 		if lacking, lack := m.findSkipped(ctx, m.ChangedSources()); lack != nil {
 			return exit, sources.Unread(lacking, lack)
 		}
+		return exit, suggestDownload(explainSignature(err, exit.Output), exit.Output)
 	}
 	return exit, sources.Unread(unread, explainSignature(err, exit.Output))
+}
+
+// suggestDownload adds advice to the error of a repository that was read before, and now signs
+// with another key. Nothing in the old keyring announces that.
+func suggestDownload(err error, output string) error {
+	const keyrings = "/etc/apt/keyrings/settle-*.asc"
+	if names, _ := filepath.Glob(keyrings); len(names) == 0 || !untrusted().MatchString(output) { // the pattern is well-formed
+		return err
+	}
+	return fmt.Errorf("%w; to download the key of a repository resource again, delete its %s", err, strings.Replace(keyrings, "*", "NAME", 1))
 }
 
 // untrusted matches the complaints of gpgv and of sqv about the key of a signature.

@@ -155,6 +155,33 @@ echo "Codename: $VERSION_CODENAME\nComponents: main\nDate: $(date -Ru)\nSHA256:\
 	h.Shell(h.t, "cd /etc/apt/sources.list.d; rm old.list; test ! -e vendor.sources")
 }
 
+// testExpiredKey has a vendor who lets the key expire, and extends it later.
+func (h *host) testExpiredKey() {
+	h.Shell(h.t, reset+debTools+`repo=/share/www/lapsed; build lib 8 '' '' ''; publish 'Suite: ./'`)
+	out := h.Machine.Shell(h.t, `export GNUPGHOME=$(mktemp -d); cd /share/www/lapsed; exec 3>&1 >&2
+g() { gpg -q --batch --pinentry-mode loopback --passphrase= "$@"; }
+g --faked-system-time '20200101T000000!' --quick-gen-key vendor@example.org ed25519 sign 1y; g --export >key
+fingerprint=$(g --with-colons --list-keys | awk -F: '/^fpr/ { print $10 }')
+g --quick-set-expire $fingerprint never; g --export >extended; g --clearsign -o InRelease Release
+gpgconf --kill all; echo "\n$fingerprint" >&3`)
+	web := h.serve()
+	resources := []string{
+		"lib: {}\n  - repository:",
+		fmt.Sprintf("lapsed: {url: %s/lapsed, suites: ./, key: %[1]s/lapsed/key, fingerprint: '%s'}", web.URL, out[len(out)-41:len(out)-1]),
+	}
+	h.fails("that source may have another version of lib", resources...)
+	h.exits(0, "its publisher has not extended it since 2020-12-31", "apply", "dpkg: {}\n  - repository:", resources[1])
+	h.Shell(h.t, "cd /share/www/lapsed; mv extended key")
+	h.exits(0, "the key has expired: apply downloads it again", "plan --out /root/plan.json", resources...)
+	h.exits(0, "2 changed", "apply --plan /root/plan.json", resources...)
+	h.expect("lib", "8 ii")
+	web.count("")
+	if h.exits(0, "2 unchanged", "apply", resources...); web.count("") > 0 {
+		h.t.Error("a converged run made requests")
+	}
+	h.Shell(h.t, "rm /etc/apt/sources.list.d/lapsed.sources")
+}
+
 func (h rpms) testRepository() {
 	h.Shell(h.t, rpmTools+`for p in app lib; do rpm -e $p || true; done; rpms=/share/www/signed; mkdir -p $rpms; sub lib 7 '' '' | build 17`)
 	fingerprint := h.makeKey(`rpmsign --define '_gpg_name vendor@example.org' --define '__gpg /usr/bin/gpg' --addsign signed/noarch/*; createrepo_c -q --no-database signed`)

@@ -159,6 +159,7 @@ func testApt(t *testing.T, root string) {
 		{"a file is installed with its dependencies and its environment", (*host).testSource},
 		{"the index follows the sources, failed downloads and its age", (*host).testUpdates},
 		{"a signed repository is added and used in one apply", (*host).testRepository},
+		{"a key that has expired is downloaded again", (*host).testExpiredKey},
 		{"a converged run starts one process", (*host).testOneProcess},
 		{"a user without rights gets a clear answer", (*host).testWithoutRoot},
 	} {

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"path"
 	"strings"
+	"time"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
@@ -33,6 +34,7 @@ type state struct {
 	manager         string
 	source, keyring managed
 	downloads       bool // the wanted keyring is known only after a download
+	renews          bool // the keyring is as declared, but a key in it has expired
 }
 
 func (s state) isDue() bool { return s.downloads || s.source.isDue() || s.keyring.isDue() }
@@ -60,8 +62,32 @@ func (r *repository) compare(ahead *model.Foresight) (s state, err error) {
 		s.keyring.wanted, err = r.readKey(ahead)
 	} else if s.downloads = !r.key.isInstalled(s.keyring.Text); !s.downloads {
 		s.keyring.wanted = s.keyring.Text
+		s.renews = r.key.canRenew() && (r.key.hasAged(s.keyring.Text) || r.checkExpiry(s.manager, s.keyring.Text) != nil)
 	}
 	return s, err
+}
+
+// checkExpiry returns an error for a keyring of which apt accepts no key. rpm mostly ignores expiry.
+func (r *repository) checkExpiry(manager, keyring string) error {
+	if end := findEnd(keyring, r.key.now); manager == apt && !end.IsZero() {
+		return fmt.Errorf("its publisher has not extended it since %s", end.Format(time.DateOnly))
+	}
+	return nil
+}
+
+// renew downloads a key again that has expired. When that fails the keyring stays, and the
+// resource only warns: the lapse of a vendor must not stop all packages of the machine.
+func (r *repository) renew(ctx context.Context, s *state, effect *model.Effect) {
+	keyring, err := r.key.fetch(ctx, r.Download, r.sensitive)
+	if err == nil {
+		err = r.checkExpiry(s.manager, keyring)
+	}
+	if err != nil {
+		effect.Reason = "its keyring stays"
+		effect.Warnings = append(effect.Warnings, "the key has expired, and was not renewed: "+err.Error())
+		return
+	}
+	s.keyring.wanted, effect.Reason = keyring, "the expired key was downloaded again"
 }
 
 // readKey returns the keyring for a key in a file.
@@ -84,7 +110,7 @@ func (r *repository) readKey(ahead *model.Foresight) (keyring string, err error)
 func (r *repository) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	d := model.Decision{Read: []string{"repository"}}
 	s, err := r.compare(ask.Ahead)
-	if err != nil || !s.isDue() {
+	if err != nil || !s.isDue() && !s.renews {
 		d.Reason = "as declared"
 		return d, err
 	}
@@ -98,6 +124,9 @@ func (r *repository) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 		d.Action, d.Causes, trace.How = model.ActionCreate, []model.Cause{{Kind: model.CauseMissing, Object: object}}, model.TraceCreated
 	default:
 		d.Causes = listDifferences(object, s)
+	}
+	if !s.isDue() { // the publisher may have nothing newer
+		d.MayChange, d.Optional, d.Reason = true, true, "the key has expired: apply downloads it again"
 	}
 	d.Traces, d.Leaves = []model.Trace{trace}, listOutcomes(s)
 	if err := r.NeedRoot("changing repositories"); err != nil {
@@ -119,7 +148,7 @@ func listDifferences(object model.Object, s state) (causes []model.Cause) {
 	if s.source.isDue() {
 		causes = append(causes, model.Cause{Kind: model.CauseDiffers, Object: object, Property: "source"})
 	}
-	if s.downloads || s.keyring.isDue() {
+	if s.downloads || s.renews || s.keyring.isDue() {
 		causes = append(causes, model.Cause{Kind: model.CauseDiffers, Object: object, Property: "key"})
 	}
 	return causes
@@ -128,7 +157,7 @@ func listDifferences(object model.Object, s state) (causes []model.Cause) {
 func listOutcomes(s state) (outcomes []model.Outcome) {
 	for _, f := range []managed{s.source, s.keyring} {
 		switch {
-		case f.Path == s.keyring.Path && s.downloads:
+		case f.Path == s.keyring.Path && (s.downloads || s.renews):
 			outcomes = append(outcomes, model.Outcome{Object: model.PathObject(f.Path), Unknown: true})
 		case !f.isDue():
 		case f.wanted == "":
@@ -189,8 +218,11 @@ func (r *repository) Run(ctx context.Context, _ model.Stage) (effect model.Effec
 		s.keyring.wanted, err = r.key.fetch(ctx, r.Download, r.sensitive)
 		effect.Again = err != nil
 	}
-	if err != nil {
-		return effect, cmp.Or(context.Cause(ctx), err)
+	if err == nil && s.renews {
+		r.renew(ctx, &s, &effect)
+	}
+	if err = cmp.Or(context.Cause(ctx), err); err != nil {
+		return effect, err
 	}
 	err = r.write(ctx, s, &effect)
 	effect.Unchanged = err == nil && !effect.Began

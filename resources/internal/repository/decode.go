@@ -8,6 +8,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 
 	"github.com/settle-cm/settle/model"
@@ -121,7 +122,7 @@ func (m *machine) decodeKey(b *model.Body) *key {
 		}
 		return nil
 	}
-	k := &key{fingerprints: decodeFingerprints(b)}
+	k := &key{fingerprints: decodeFingerprints(b), now: time.Now()}
 	if b.Has("checksum") {
 		var err error
 		if k.checksum, err = download.ParseChecksum(b.Text("checksum")); err != nil {

@@ -8,7 +8,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/download"
 )
 
@@ -20,6 +22,7 @@ type key struct {
 	path, url    string // one of them is ""
 	fingerprints []string
 	checksum     download.Checksum
+	now          time.Time // of the run
 }
 
 // String names the key in messages.
@@ -44,7 +47,28 @@ func (k *key) makeKeyring(content []byte) (string, error) {
 	if err := k.verify(keys); err != nil {
 		return "", err
 	}
-	return armor(keys, k.seal(keys)), nil
+	return k.format(keys), nil
+}
+
+// format returns the keyring for keys. It notes how many of them have expired, so that the next
+// expiry leads to one more download. With a checksum, that could bring nothing new.
+func (k *key) format(keys []publicKey) string {
+	comment := k.seal(keys)
+	if n := countExpired(keys, k.now); n > 0 && k.canRenew() {
+		comment += fmt.Sprintf(", %d expired", n)
+	}
+	return armor(keys, comment)
+}
+
+// expiredNote matches what format adds to the seal.
+var expiredNote = model.Pattern(`, \d+ expired\n`)
+
+func (k *key) canRenew() bool { return k.url != "" && k.checksum == download.Checksum{} }
+
+// hasAged reports whether a key or a subkey of an installed keyring has expired since its download.
+func (k *key) hasAged(keyring string) bool {
+	keys, err := parseKeys([]byte(keyring))
+	return err == nil && keyring != k.format(keys)
 }
 
 // verify returns an error for a key whose fingerprint is not declared: the package manager trusts
@@ -71,6 +95,7 @@ func (k *key) seal(keys []publicKey) string {
 	sum := sha256.New()
 	if k.url != "" {
 		sum.Write([]byte(k.String() + "\x00" + k.checksum.String() + "\x00"))
+		sum.Write([]byte(strings.Join(slices.Sorted(slices.Values(k.fingerprints)), " ") + "\x00"))
 	}
 	for _, found := range keys {
 		sum.Write(found.packets)
@@ -81,7 +106,7 @@ func (k *key) seal(keys []publicKey) string {
 // isInstalled reports whether a keyring is the result of an earlier download of the key.
 func (k *key) isInstalled(keyring string) bool {
 	keys, err := parseKeys([]byte(keyring))
-	return err == nil && k.verify(keys) == nil && keyring == armor(keys, k.seal(keys))
+	return err == nil && k.verify(keys) == nil && expiredNote().ReplaceAllString(keyring, "\n") == armor(keys, k.seal(keys))
 }
 
 // fetch downloads the key, and returns its keyring.

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/settle-cm/settle/model/download"
 )
@@ -84,6 +85,40 @@ func TestAKeyringBelongsToItsDeclaration(t *testing.T) {
 	}
 }
 
+func TestAnotherFingerprintLeadsToADownload(t *testing.T) {
+	k := &key{url: "https://example.org/key", fingerprints: []string{rsaPrint}}
+	keyring, err := k.makeKeyring([]byte(read(t, "rsa.asc")))
+	if k.fingerprints = append(k.fingerprints, edPrint); err != nil || k.isInstalled(keyring) {
+		t.Errorf("the announced successor of a key is not downloaded (%v)", err)
+	}
+}
+
+// expiring.asc was made on 2020-01-01 for one year, and then extended to 2030-01-01. Another key has
+// signed it after that. Its subkey expires on 2025-01-01.
+func TestEachExpiryLeadsToOneDownload(t *testing.T) {
+	at := func(year int) *key {
+		return &key{url: "https://example.org/key", now: time.Date(year, 6, 1, 0, 0, 0, 0, time.UTC)}
+	}
+	for _, row := range []struct {
+		downloaded, now int
+		hasAged         bool
+		end             string
+	}{
+		{2020, 2024, false, "0001-01-01"},
+		{2024, 2025, true, "0001-01-01"},
+		{2025, 2029, false, "0001-01-01"},
+		{2029, 2030, true, "2030-01-01"},
+		{2030, 2031, false, "2030-01-01"},
+	} {
+		keyring, err := at(row.downloaded).makeKeyring([]byte(read(t, "expiring.asc")))
+		k := at(row.now)
+		end := findEnd(keyring, k.now).Format(time.DateOnly)
+		if err != nil || !k.isInstalled(keyring) || k.hasAged(keyring) != row.hasAged || end != row.end {
+			t.Errorf("%+v: error %v, installed %t, aged %t, end %s", row, err, k.isInstalled(keyring), k.hasAged(keyring), end)
+		}
+	}
+}
+
 // gpg is the oracle for the keys of Debian, before and after settle has written them.
 func TestFingerprintsAgreeWithGpg(t *testing.T) {
 	content, err := os.ReadFile("/usr/share/keyrings/debian-archive-keyring.gpg")
@@ -113,7 +148,7 @@ func FuzzParseKeys(f *testing.F) {
 	f.Add([]byte("\x98\x01\x04\xb4\x01a"))
 	f.Add([]byte(armorBegin + "\n\nxgEE\n" + armorEnd))
 	f.Fuzz(func(t *testing.T, content []byte) {
-		k := &key{}
+		k := &key{url: "https://example.org/key", now: time.Unix(1<<31, 0)}
 		if keyring, err := k.makeKeyring(content); err == nil && !k.isInstalled(keyring) {
 			t.Errorf("the keyring is not read back:\n%s", keyring)
 		}

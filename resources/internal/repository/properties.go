@@ -42,7 +42,7 @@ var properties = []model.Property{
 	},
 	{
 		Name: "key", Kind: model.Line, Default: "the keys that the system trusts", Meaning: "the OpenPGP key that signs it: a file, or an https URL",
-		More:    `The key may be binary or in ASCII armor. A URL needs fingerprint or checksum. settle downloads it only when the keyring is missing or was changed, or when the declaration has changed; a plan downloads nothing. To fetch a key whose validity was extended, remove the keyring.`,
+		More:    `The key may be binary or in ASCII armor. A URL needs fingerprint or checksum. settle downloads it only when the keyring is missing or was changed, when the declaration has changed, and without checksum when the key or one of its subkeys has expired. A plan downloads nothing.`,
 		Example: "https://download.docker.com/linux/debian/gpg",
 	},
 	{
