@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/packages"
 )
 
@@ -72,6 +73,18 @@ func (m Manager) findSkipped(ctx context.Context, changed []packages.Source) (la
 		}
 	}
 	return lacking, first
+}
+
+// skippedComponent matches apt's warning about a component that a repository lacks.
+var skippedComponent = model.Pattern(`(?m)^W: Skipping acquire .* as repository '(.+?)(?: (?:In)?Release)?' doesn't have the component '(.+?)'`)
+
+// ListSkipped returns the components that an update with this output has left out.
+func ListSkipped(output string) (all []string) {
+	for _, m := range skippedComponent().FindAllStringSubmatch(output, -1) {
+		all = append(all, fmt.Sprintf("%s has no component %s", m[1], m[2]))
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
 }
 
 // checkComponents returns an error for a component of which the Release file has no wanted list.

@@ -147,7 +147,9 @@ echo "Codename: $VERSION_CODENAME\nComponents: main\nDate: $(date -Ru)\nSHA256:\
 	}
 	h.converges(declare("key: www/vendor.gpg")...)
 	h.expect("lib", "7 ii")
-	h.Shell(h.t, "rm /etc/apt/sources.list.d/vendor.sources")
+	h.Shell(h.t, reset+"cd /etc/apt/sources.list.d; sed '/^#/d; s/main/stable/' vendor.sources >own.sources; rm vendor.sources")
+	h.exits(0, "has no component stable", "apply --strict", "lib: {}") // a source of others is no error
+	h.Shell(h.t, "rm /etc/apt/sources.list.d/own.sources")
 
 	// Two keyrings for one repository would make every command of apt fail.
 	h.Shell(h.t, "echo 'deb [signed-by=/old.gpg] "+web.URL+"/signed stable main' >/etc/apt/sources.list.d/old.list")

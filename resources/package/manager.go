@@ -40,10 +40,11 @@ type Manager struct {
 
 // Index holds the optional facts about the index of a package manager.
 type Index struct {
-	Sources        []string                 // the files and directories that name repositories
-	ChangedSources func() []packages.Source // those that the index lacks
-	Suites         bool                     // it takes NAME/SUITE
-	QueriesLock    bool                     // its queries start the manager itself, which is slow and waits for locks
+	Sources        []string                     // the files and directories that name repositories
+	ChangedSources func() []packages.Source     // those that the index lacks
+	Skipped        func(output string) []string // what an update has left out, although it succeeded
+	Suites         bool                         // it takes NAME/SUITE
+	QueriesLock    bool                         // its queries start the manager itself, which is slow and waits for locks
 }
 
 // Files holds the optional functions for files of packages, and for their architectures.

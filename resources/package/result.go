@@ -44,6 +44,9 @@ func (a *attempt) end(ctx context.Context, before packages.Table, exit model.Exi
 	if effect.Quiet {
 		effect.Reason += ", marked as manually installed"
 	}
+	if a.m.Skipped != nil { // not a warning, which --strict would turn into the failure of a package from elsewhere
+		effect.Reason = joinReasons(effect.Reason, joinReasons(a.m.Skipped(effect.Output)...))
+	}
 	a.r.rememberSuites(a.m, after, &a.mem)
 	effect.LastState = a.mem.String()
 	effect.Output, effect.Truncated = "", false // as an exec shows output: after a failure
