@@ -225,8 +225,9 @@ func (r *resource) judge(m Manager, changes []packages.Change, table packages.Ta
 	changes = slices.DeleteFunc(slices.Clone(all), func(c packages.Change) bool {
 		return c.New == "" && slices.ContainsFunc(all, func(o packages.Change) bool { return o.Name == c.Name && o.New != "" })
 	})
-	if err := r.machine.contradicts(m, changes, table); err != nil {
-		return err
+	contradiction := r.machine.contradicts(m, changes, table)
+	if contradiction != nil && !r.isLeftover { // a leftover has no declaration to change
+		return contradiction
 	}
 	var removed []string
 	for _, c := range changes {
@@ -246,7 +247,7 @@ func (r *resource) judge(m Manager, changes []packages.Change, table packages.Ta
 	if len(removed) > 0 && !r.removals {
 		return &removalError{removed}
 	}
-	return nil
+	return contradiction
 }
 
 // removalError says that a transaction would remove packages that are not named.

@@ -26,17 +26,18 @@ func (m *machine) remove(l model.Leftover) model.Spec {
 	}
 	if l.IsStep {
 		m.resources = append(m.resources, r)
-		m.leaving.Store(l.Name, true)
+		m.leaving.Store(l.Name, false)
 	}
 	return leftover{r, l.IsStep}
 }
 
-// selectShown returns the changes that the diff of a resource has. A leftover leaves out the other
-// leftovers that it takes along: their own steps show them, whichever of the steps runs first.
+// selectShown returns the changes that the diff of a resource has. A leftover that it takes along
+// is shown by its own step, which may run first. When a leftover may go, so may those that it takes
+// along; for any other resource the step has to have said so.
 func (r *resource) selectShown(m Manager, changes []packages.Change) []packages.Change {
 	return slices.DeleteFunc(slices.Clone(changes), func(c packages.Change) bool {
-		_, isLeaving := r.machine.leaving.Load(c.Name)
-		return r.isLeftover && isLeaving && c.New == "" && !r.names(m, c.Name)
+		isDue, isLeaving := r.machine.leaving.Load(c.Name)
+		return isLeaving && (r.isLeftover || isDue == true) && c.New == "" && !r.names(m, c.Name)
 	})
 }
 
@@ -46,6 +47,9 @@ func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		return l.checkPresence(ctx)
 	}
 	d, err := l.resource.Check(ctx, ask)
+	if err == nil && d.Act && l.isStep {
+		l.machine.leaving.Store(l.targets[0].name, true)
+	}
 	if err == nil || ctx.Err() != nil {
 		return d, err
 	}

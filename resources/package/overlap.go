@@ -48,7 +48,10 @@ func (r *resource) listServed(m Manager, v view, t transaction) (ids []string) {
 func (r *resource) noteServed(m Manager, before, after packages.Table, parts map[model.Ref][]string) {
 	changed := func(name string) bool { return !slices.Equal(find(m, before, name), find(m, after, name)) }
 	for _, o := range r.listOverlapping(m, before, changed) {
-		done := served{by: r.ref}
+		done := served{by: r.ref.String()}
+		if r.isLeftover { // the id of its step is not known here
+			done.by = r.targets[0].name
+		}
 		done.needs, _ = o.needs(m, before, nil) // its own Check reports an error
 		for _, t := range o.targets {
 			was, is := best(m, find(m, before, t.name), ""), best(m, find(m, after, t.name), "")
@@ -65,7 +68,7 @@ func (r *resource) noteServed(m Manager, before, after packages.Table, parts map
 
 // served is the work of a resource that the transaction of another one has done.
 type served struct {
-	by    model.Ref
+	by    string
 	needs []need   // before that transaction
 	steps []string // of its own packages
 }

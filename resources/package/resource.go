@@ -26,7 +26,7 @@ type machine struct {
 	resources   []*resource // those that are not off
 	doneBy      sync.Map    // model.Ref → served
 	checked     sync.Map    // model.Ref → checked
-	leaving     sync.Map    // names of the leftovers that this run removes
+	leaving     sync.Map    // name of a leftover that has a step in this run → whether its Check has found it due
 	markedAhead sync.Map    // model.Ref → names of its packages that a peer has marked as manually installed
 	batches     batches
 	turn        chan struct{}        // held by the resource that changes packages: they take turns

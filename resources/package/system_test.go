@@ -391,7 +391,7 @@ printf '#!/bin/sh\necho >>/root/calls\nexec $0.real "$@"\n' >`+program+`; chmod 
 
 func (h *host) testOneProcess() {
 	h.Shell(h.t, "cp /root/status /var/lib/dpkg/status")
-	names := strings.Fields(h.Shell(h.t, "dpkg-query -W -f='${Package}\\n' | sort -u | head -1000"))
+	names := strings.Fields(h.Shell(h.t, `dpkg-query -W -f='${db:Status-Abbrev}${Package}\n' | sed -n 's/^ii //p' | sort -u | head -1000`))
 	for i := range names {
 		names[i] = "\"" + names[i] + "\": {}"
 	}
