@@ -28,6 +28,7 @@ type database struct {
 	changes    []packages.Change
 	marksStamp string // of marks
 	marks      packages.Table
+	marksSeen  bool // their files were looked at after those of table
 	updates    updates
 }
 
@@ -42,7 +43,7 @@ func (d *database) read(ctx context.Context, acted int) (packages.Table, error) 
 	if d.table != nil && acted != unknown && acted == d.acted {
 		return d.table, nil
 	}
-	d.acted = acted
+	d.acted, d.marksSeen = acted, false
 	stamp := d.manager.Stamp()
 	if d.table != nil && stamp != "" && stamp == d.stamp {
 		return d.table, nil
@@ -125,11 +126,13 @@ func (d *database) simulate(ctx context.Context, request packages.Request) ([]pa
 	return slices.Clone(changes), nil
 }
 
-// readMarks returns the packages that are marked as dependencies.
+// readMarks returns the packages that are marked as dependencies. It looks at their files only as
+// often as read looks at the database.
 func (d *database) readMarks(ctx context.Context) (packages.Table, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.marks != nil && d.manager.MarksStamp() == d.marksStamp {
+	if d.marks != nil && (d.marksSeen || d.manager.MarksStamp() == d.marksStamp) {
+		d.marksSeen = true
 		return d.marks, nil
 	}
 	marks, err := d.manager.Automatic(ctx)
