@@ -30,7 +30,10 @@ func packageManagers(env *kit.Env) pkg.Options {
 				Stamp: a.Stamp, Table: a.Table, Offers: a.Offers, Simulate: a.Simulate, Apply: a.Apply,
 				Interrupted: a.Interrupted, Repair: a.Repair, Update: a.Update, IndexTime: a.IndexTime, IndexStamp: a.IndexStamp,
 				Hold: a.Hold, LockHolder: a.LockHolder, IsLocked: a.IsLocked,
-				Index: pkg.Index{Sources: []string{"/etc/apt/sources.list", "/etc/apt/sources.list.d"}, ChangedSources: a.ChangedSources, Skipped: apt.ListSkipped, Suites: true},
+				Index: pkg.Index{
+					Sources: []string{"/etc/apt/sources.list", "/etc/apt/sources.list.d"}, Pins: []string{"/etc/apt/preferences", "/etc/apt/preferences.d"},
+					ChangedSources: a.ChangedSources, Skipped: apt.ListSkipped, Suites: true,
+				},
 				Files: pkg.Files{Suffix: ".deb", Inspect: a.Inspect, JoinName: apt.JoinName},
 				Marks: pkg.Marks{HoldKeepsOut: true, Automatic: a.Automatic, MarksStamp: a.MarksStamp, MarkManual: a.MarkManual},
 			},

@@ -9,6 +9,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
+const pinsChange = "the pins change first: apply chooses the version"
+
 // checking is one Check of a resource.
 type checking struct {
 	r   *resource // bound
@@ -76,7 +78,7 @@ func (c *checking) decide(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.Hedged, d.Diff = v.index.stale == sourcesChanged, diff(append(slices.Clone(done.steps), listSteps(c.r.selectShown(c.m, t.changes))...))
+	d.Hedged, d.Diff = v.index.stale == sourcesChanged || v.blind == pinsChange, diff(append(slices.Clone(done.steps), listSteps(c.r.selectShown(c.m, t.changes))...))
 	// A saved plan is not bound to the answers of an index that settle updates of its own accord.
 	if c.r.removes() || !c.db.announce(v.index.stale == sourcesChanged || v.index.stale == olderThanADay) {
 		d.Shared.Steps = listSteps(t.changes)
@@ -110,6 +112,10 @@ func (c *checking) look(ctx context.Context) (view, error) {
 	if v.blind = c.describeBlocker(nil); v.blind != "" {
 		return v, nil
 	}
+	if !c.r.removes() && slices.ContainsFunc(c.m.Pins, c.willChange) {
+		v.blind = pinsChange
+		return v, nil
+	}
 	whole, err := c.r.look(ctx, c.db, c.moment())
 	if v.blind = c.describeBlocker(err); err != nil && v.blind != "" {
 		return v, nil
@@ -119,11 +125,13 @@ func (c *checking) look(ctx context.Context) (view, error) {
 
 // moment returns what the walk knows.
 func (c *checking) moment() moment {
-	changes := func(place string) bool {
-		_, isFile := c.ask.Ahead.Of(model.PathObject(place))
-		return isFile || c.ask.Ahead.ChangesBelow(place)
-	}
-	return moment{c.ask.Acted, slices.ContainsFunc(c.m.Sources, changes)}
+	return moment{c.ask.Acted, slices.ContainsFunc(c.m.Sources, c.willChange)}
+}
+
+// willChange reports whether an earlier resource of a plan changes a file, or one in a directory.
+func (c *checking) willChange(place string) bool {
+	_, isFile := c.ask.Ahead.Of(model.PathObject(place))
+	return isFile || c.ask.Ahead.ChangesBelow(place)
 }
 
 // describeBlocker returns why queries cannot be answered now, "" when they can. err is that of

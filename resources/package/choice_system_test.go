@@ -27,6 +27,19 @@ apt-get -q update; apt-get -qy install phased=1.0 app; apt-mark hold mta`)
 	h.Shell(h.t, "dpkg --purge phased; cd /etc/apt; rm sources.list.d/backports.list preferences.d/pin apt.conf.d/phase")
 }
 
+// testNewPin plans before the pin exists, when apt would choose another version.
+func (h *host) testNewPin() {
+	h.Shell(h.t, reset)
+	resources := []string{
+		"tool: {require: file#pin}\n  - file:",
+		`pin: {path: /etc/apt/preferences.d/tool, content: "Package: tool\nPin: version 1.0-1\nPin-Priority: 900\n"}`,
+	}
+	h.exits(0, "the pins change first", "plan --out /root/plan.json", resources...)
+	h.exits(0, "2 changed", "apply --plan /root/plan.json", resources...)
+	h.expect("tool", "1.0-1 ii")
+	h.Shell(h.t, "rm /etc/apt/preferences.d/tool")
+}
+
 func (h *host) testMark() {
 	h.Shell(h.t, reset+"apt-get -qy install app")
 	resource := "lib: {}\n  - exec:\n      - restart: {command: 'true', refreshonly: true, subscribe: package#lib}"

@@ -41,6 +41,7 @@ type Manager struct {
 // Index holds the optional facts about the index of a package manager.
 type Index struct {
 	Sources        []string                     // the files and directories that name repositories
+	Pins           []string                     // those that decide among the versions
 	ChangedSources func() []packages.Source     // those that the index lacks
 	Skipped        func(output string) []string // what an update has left out, although it succeeded
 	Suites         bool                         // it takes NAME/SUITE

@@ -153,6 +153,7 @@ func testApt(t *testing.T, root string) {
 		{"a transaction that fails is repeated one by one", (*host).testFailedBatch},
 		{"a killed transaction owes the refreshes of all its packages", (*host).testKilledBatch},
 		{"pins, phasing, suites and holds decide as they do for apt-get", (*host).testChoice},
+		{"a plan promises no version before a pin is written", (*host).testNewPin},
 		{"a mark refreshes no subscriber", (*host).testMark},
 		{"packages that follow each other are marked together", (*host).testJointMark},
 		{"a library is pruned with its application, in either order", (*host).testPrune},
