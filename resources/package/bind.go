@@ -100,3 +100,41 @@ func (r *resource) rememberSuites(m Manager, table packages.Table, mem *memory) 
 		mem.Suites[t.key()] = best(m, find(m, table, t.name), "").Version
 	}
 }
+
+// listAutomatic returns the declared packages that are installed, but marked as dependencies.
+// Without any, it notes that in the memory, so that the next run need not ask.
+func (r *resource) listAutomatic(ctx context.Context, db *database, table packages.Table, mem *memory) (names []string, err error) {
+	m := db.manager
+	if r.removes() || m.Automatic == nil || !r.machine.Root || r.knowsMarks(m, mem) {
+		return nil, nil
+	}
+	for _, t := range r.targets {
+		p := best(m, find(m, table, t.name), "")
+		if p.State < packages.Broken {
+			continue
+		}
+		automatic, err := db.readMarks(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if slices.ContainsFunc(automatic[p.Name], func(a packages.Package) bool { return foreign(m, table, a.Arch) == foreign(m, table, p.Arch) }) {
+			names = append(names, t.name)
+		}
+	}
+	if len(names) == 0 {
+		r.rememberMarks(m, mem)
+	}
+	return names, nil
+}
+
+// rememberMarks notes that no declared package is marked as a dependency now.
+func (r *resource) rememberMarks(m Manager, mem *memory) {
+	if m.QueriesLock && m.MarksStamp != nil && !r.removes() {
+		mem.Marks = sumMarks(m.MarksStamp(), r.targetNames())
+	}
+}
+
+// knowsMarks reports whether the memory says that no declared package is marked as a dependency.
+func (r *resource) knowsMarks(m Manager, mem *memory) bool {
+	return mem.Marks != "" && m.MarksStamp != nil && mem.Marks == sumMarks(m.MarksStamp(), r.targetNames())
+}

@@ -3,10 +3,8 @@ package pkg
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/packages"
 )
 
 // leftover is the removal of a package that settle has installed, and that no resource declares
@@ -29,16 +27,6 @@ func (m *machine) remove(l model.Leftover) model.Spec {
 		m.leaving.Store(l.Name, false)
 	}
 	return leftover{r, l.IsStep}
-}
-
-// selectShown returns the changes that the diff of a resource has. A leftover that it takes along
-// is shown by its own step, which may run first. When a leftover may go, so may those that it takes
-// along; for any other resource the step has to have said so.
-func (r *resource) selectShown(m Manager, changes []packages.Change) []packages.Change {
-	return slices.DeleteFunc(slices.Clone(changes), func(c packages.Change) bool {
-		isDue, isLeaving := r.machine.leaving.Load(c.Name)
-		return isLeaving && (r.isLeftover || isDue == true) && c.New == "" && !r.names(m, c.Name)
-	})
 }
 
 // Check keeps a package that is held, or whose removal would take others along.

@@ -66,6 +66,16 @@ func (r *resource) noteServed(m Manager, before, after packages.Table, parts map
 	}
 }
 
+// selectShown returns the changes that the diff of a resource has. A leftover that it takes along
+// is shown by its own step, which may run first. When a leftover may go, so may those that it takes
+// along; for any other resource the step has to have said so.
+func (r *resource) selectShown(m Manager, changes []packages.Change) []packages.Change {
+	return slices.DeleteFunc(slices.Clone(changes), func(c packages.Change) bool {
+		isDue, isLeaving := r.machine.leaving.Load(c.Name)
+		return isLeaving && (r.isLeftover || isDue == true) && c.New == "" && !r.names(m, c.Name)
+	})
+}
+
 // served is the work of a resource that the transaction of another one has done.
 type served struct {
 	by    string
@@ -77,6 +87,13 @@ func (m *machine) findServed(ref model.Ref) (served, bool) {
 	value, _ := m.doneBy.Load(ref)
 	done, ok := value.(served)
 	return done, ok
+}
+
+// listMarkedAhead returns the packages of a resource that one of its peers has marked.
+func (r *resource) listMarkedAhead() []string {
+	value, _ := r.machine.markedAhead.Load(r.ref)
+	names, _ := value.([]string)
+	return slices.Clone(names)
 }
 
 // presentVersion returns the version of a package, "" when at most its configuration is left.

@@ -45,7 +45,7 @@ func (a *attempt) end(ctx context.Context, before packages.Table, exit model.Exi
 		effect.Reason += ", marked as manually installed"
 	}
 	if a.m.Skipped != nil { // not a warning, which --strict would turn into the failure of a package from elsewhere
-		effect.Reason = joinReasons(effect.Reason, joinReasons(a.m.Skipped(effect.Output)...))
+		effect.Reason = strings.Join(append([]string{effect.Reason}, a.m.Skipped(effect.Output)...), "; ")
 	}
 	a.r.rememberSuites(a.m, after, &a.mem)
 	effect.LastState = a.mem.String()

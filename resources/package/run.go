@@ -297,6 +297,65 @@ func (a *attempt) do(ctx context.Context, run func() (model.Exit, error)) (exit 
 	return exit, err
 }
 
+// markManual marks the declared packages as manually installed, so that autoremove leaves them.
+// Those that the attempt has installed by their names have that mark.
+func (a *attempt) markManual(ctx context.Context, before packages.Table, wereManual bool) error {
+	a.marked = len(a.r.listMarkedAhead()) > 0
+	wasThere := slices.ContainsFunc(a.r.targets, func(t target) bool { return presentVersion(best(a.m, find(a.m, before, t.name), "")) != "" })
+	if _, isServed := a.r.machine.findServed(a.r.ref); a.m.QueriesLock && (!wasThere || wereManual && !isServed) {
+		a.r.rememberMarks(a.m, &a.mem)
+		return nil
+	}
+	var names []string
+	a.mem.Marks = ""
+	table, err := a.db.read(ctx, unknown)
+	if err == nil {
+		err = a.patiently(ctx, func() error {
+			names, err = a.r.listAutomatic(ctx, a.db, table, &a.mem)
+			return err
+		})
+	}
+	if err != nil || len(names) == 0 {
+		return err
+	}
+	err = a.markWithPeers(ctx, table, names)
+	a.marked = err == nil
+	a.r.rememberMarks(a.m, &a.mem)
+	return err
+}
+
+// markWithPeers also marks the packages of the peers that need nothing else, because each start
+// of the package manager takes a second. They report the change when their turn comes.
+func (a *attempt) markWithPeers(ctx context.Context, table packages.Table, own []string) error {
+	mark := func(names []string) error {
+		_, err := a.do(ctx, func() (model.Exit, error) { return a.m.MarkManual(ctx, names, a.stage) })
+		return err
+	}
+	all, ahead := slices.Clone(own), map[model.Ref][]string{}
+	for _, p := range a.listPeers() {
+		if db, err := p.database(); err != nil || db != a.db || p.ref == a.r.ref {
+			continue
+		}
+		if needs, err := p.needs(a.m, table, nil); err != nil || len(needs) > 0 {
+			continue
+		}
+		if names, _ := p.listAutomatic(ctx, a.db, table, &memory{}); len(names) > 0 { // its own Check reports an error
+			all, ahead[p.ref] = append(all, names...), names
+		}
+	}
+	slices.Sort(all)
+	err := mark(slices.Compact(all))
+	switch {
+	case err == nil:
+		for ref, names := range ahead {
+			a.r.machine.markedAhead.Store(ref, names)
+		}
+	case len(ahead) > 0 && ctx.Err() == nil && a.waited < a.limit: // the fault may be that of a peer
+		return mark(own)
+	}
+	return err
+}
+
 // markHold sets or takes away the marks that the needs ask for, with one process for
 // all of them.
 func (a *attempt) markHold(ctx context.Context, hold bool, needs []need) error {
