@@ -96,7 +96,7 @@ func (c *rollCall) ping(ctx context.Context, conn *bus.Conn, r *release.Rollout,
 	return err
 }
 
-// reruns asks machines to run at the end of their soak. It holds when each may be asked again.
+// reruns asks machines to run that are due. It holds when each may be asked again.
 type reruns map[string]time.Time
 
 // ask waits for no answer: the result of the run comes with the status.

@@ -2,6 +2,7 @@ package rollout
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
@@ -12,7 +13,7 @@ import (
 // Wave is how the machines stand that a rollout is open to.
 type Wave struct {
 	Tally Tally
-	Due   []string // their soak is over, and they have to run again
+	Due   []string // they have to run again: their soak is over, or they are stuck
 
 	rollout *release.Rollout
 	over    bool     // the time to wait is
@@ -44,6 +45,9 @@ func Look(r *release.Rollout, machines []Machine, opened, now time.Time) *Wave {
 		if a == Done && soak > 0 && r.State != release.Done {
 			a = w.soak(m, since, now, soak, wait)
 		}
+		if a == Waiting && isStuck(r, m) && (m.Told.Before(opened) || now.Sub(m.Told) >= retryAfter) {
+			w.Due = append(w.Due, m.Name)
+		}
 		if a == Stopped && min(now.Sub(m.Told), now.Sub(m.Missed)) >= wait {
 			w.gone = append(w.gone, m.Name)
 		}
@@ -52,6 +56,17 @@ func Look(r *release.Rollout, machines []Machine, opened, now time.Time) *Wave {
 		}
 	}
 	return w
+}
+
+// retryAfter is how long a wave lets a stuck machine rest. Its own interval is mostly longer than a wave.
+const retryAfter = time.Minute
+
+// isStuck reports whether a machine has tried, and will not try again before its next interval.
+func isStuck(r *release.Rollout, m *Machine) bool {
+	if m.Status.Version != r.Version {
+		return m.Status.News != ""
+	}
+	return slices.Contains([]string{status.Paused, status.Later, status.Blocked}, m.Status.State)
 }
 
 // soak returns Done for a good machine when a run that began after its soak has succeeded.
