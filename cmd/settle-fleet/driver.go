@@ -198,7 +198,7 @@ func rolloutMachines(all []machineStatus, name string) []rollout.Machine {
 	var machines []rollout.Machine
 	for _, m := range all {
 		if r, ok := m.Releases[name]; ok {
-			machines = append(machines, rollout.Machine{Name: m.Machine, Labels: m.Labels, Listens: m.Listens, Silent: m.Silent, Status: r, Seen: m.Seen, Told: m.Told})
+			machines = append(machines, rollout.Machine{Name: m.Machine, Labels: m.Labels, Plans: m.Mode == "plan", Listens: m.Listens, Silent: m.Silent, Status: r, Seen: m.Seen, Told: m.Told})
 		}
 	}
 	return machines

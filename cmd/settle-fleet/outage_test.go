@@ -129,6 +129,7 @@ func TestAFailureCountsAfterItsMachineWentDown(t *testing.T) {
 	w.write("web1/sick", "")
 	w.publishWith(step("test ! -e sick"))
 	const command = "rollout web@2 --sign key --waves 100%"
+	w.says(command+" --first web1 --to web2", exitUsage, "no machine of --first would apply web@2")
 	w.says(command+" --first web1", exitHalted, "1 of 1 machines failed: web1")
 	canary.end(syscall.SIGTERM)
 	w.says(command, exitHalted, "machines failed: web1", "web1: is down, and its failure counts", "settle-fleet retire")

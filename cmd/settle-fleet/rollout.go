@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bus"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
@@ -76,7 +77,7 @@ func (c *rolloutStart) runOver(ctx context.Context, a *app, conn *bus.Conn) erro
 	if err := c.checkRelease(ctx, a, conn, next, known); err != nil {
 		return err
 	}
-	if err := c.checkSelectors(known); err != nil {
+	if err := c.checkSelectors(next, known); err != nil {
 		return err
 	}
 	next.Waves = rollout.DropEmptyWaves(next, rolloutMachines(known, name))
@@ -86,11 +87,18 @@ func (c *rolloutStart) runOver(ctx context.Context, a *app, conn *bus.Conn) erro
 
 // checkSelectors returns an error when --to or --first chooses no known machine: the rollout would
 // wait for nobody, or skip the wave that is to halt it.
-func (c *rolloutStart) checkSelectors(known []machineStatus) error {
+func (c *rolloutStart) checkSelectors(next *release.Rollout, known []machineStatus) error {
 	for _, selector := range append([]string{c.To}, c.First...) {
 		if err := needMatch(selector, known); err != nil {
 			return err
 		}
+	}
+	machines := rolloutMachines(known, next.Name)
+	isCanary := func(m rollout.Machine) bool {
+		return !m.Plans && next.Selects(m.Name, m.Labels) && next.IsFirst(m.Name, m.Labels)
+	}
+	if len(c.First) > 0 && len(machines) > 0 && !slices.ContainsFunc(machines, isCanary) {
+		return exitWith(exitUsage, fmt.Errorf("no machine of --first would apply %s: name one that follows %s, has mode: apply, and is among those of --to", c.Release, next.Name))
 	}
 	return nil
 }

@@ -34,6 +34,7 @@ type Machine struct {
 	Labels map[string]string
 	Status status.Release
 
+	Plans   bool      // it has mode: plan, so it neither tests a release nor holds it up
 	Listens bool      // its agent answers a roll call
 	Silent  bool      // by its status, or because it has missed a roll call
 	Missed  time.Time // when it first missed a roll call; zero when it did not
@@ -137,7 +138,7 @@ func OpenWave(r *release.Rollout, machines []Machine) *release.Rollout {
 	wave := r.Waves[r.Wave]
 	var places []release.Place
 	for _, m := range machines {
-		if !m.Silent && r.Selects(m.Name, m.Labels) && !r.IsFirst(m.Name, m.Labels) {
+		if !m.Silent && !m.Plans && r.Selects(m.Name, m.Labels) && !r.IsFirst(m.Name, m.Labels) {
 			places = append(places, release.PlaceOf(r.Salt, m.Name))
 		}
 	}
@@ -164,7 +165,7 @@ func OpenWave(r *release.Rollout, machines []Machine) *release.Rollout {
 func DropEmptyWaves(r *release.Rollout, machines []Machine) (waves []string) {
 	total, open := 0, 0
 	for _, m := range machines {
-		if r.Selects(m.Name, m.Labels) && !r.IsFirst(m.Name, m.Labels) {
+		if !m.Plans && r.Selects(m.Name, m.Labels) && !r.IsFirst(m.Name, m.Labels) {
 			total++
 		}
 	}

@@ -104,12 +104,14 @@ func Refuses(r *release.Rollout, s *status.Release) bool {
 }
 
 // answer returns how a machine stands, apart from its soak. It returns "" for one that does not
-// take the release any more, or has gone back.
+// apply the release, or has gone back.
 func answer(r *release.Rollout, m *Machine) Answer {
 	s := &m.Status
 	switch {
 	case s.Version == r.Version && s.State == status.Failed && !s.Interrupted():
 		return Failed // also when it has gone down since: silence hides no failure
+	case m.Plans && !Refuses(r, s):
+		return ""
 	case m.Silent && (m.Away || r.State == release.Done):
 		return Absent
 	case s.Version == r.Version:

@@ -30,3 +30,21 @@ func TestStuckMachinesAreAskedAgain(t *testing.T) {
 		}
 	}
 }
+
+func TestAMachineThatOnlyPlansIsNoCanaryAndIsNotAwaited(t *testing.T) {
+	t.Parallel()
+	for plans := range 2 {
+		r, machines := example("1", "100%"), fleet(2)
+		machines[plans].Plans = true
+		for range 3 {
+			if r, _ = Advance(r, machines, start, start); r == nil || !r.IsOpen(machines[1-plans].Name, nil) {
+				t.Fatalf("when web%d plans: %+v", plans, r)
+			}
+			take(r, machines[plans:plans+1], status.Planned, start)
+			take(r, machines, status.OK, start)
+		}
+		if r.State != "done" {
+			t.Errorf("when web%d plans: %+v", plans, r)
+		}
+	}
+}
