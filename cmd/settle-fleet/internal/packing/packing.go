@@ -3,10 +3,13 @@
 package packing
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -59,6 +62,7 @@ func Check(ctx context.Context, dir string, o Options) (*Checked, error) {
 		return nil, fmt.Errorf("pack %s: %w", dir, err)
 	}
 	c.checkSecrets(name)
+	c.checkNames(name)
 	for _, values := range variants(dir) {
 		if err := c.checkVariant(ctx, runner.Manifest{Path: filepath.Join(dir, name), Values: values}); err != nil {
 			if len(values) > 0 {
@@ -73,6 +77,27 @@ func Check(ctx context.Context, dir string, o Options) (*Checked, error) {
 func (c *checker) warn(format string, args ...any) {
 	if text := fmt.Sprintf(format, args...); !slices.Contains(c.Warnings, text) {
 		c.Warnings = append(c.Warnings, text)
+	}
+}
+
+// checkNames warns of files that look like values for machines, and that no agent reads. The
+// manifest may read them itself.
+func (c *checker) checkNames(manifest string) {
+	text, _ := os.ReadFile(filepath.Join(c.dir, manifest)) // settle reports what is wrong with it
+	for _, file := range c.Files {
+		plain := strings.TrimSuffix(file, bundle.Encrypted)
+		is := func(pattern string) bool {
+			matches, _ := path.Match(pattern, plain) // the patterns are fixed
+			return matches
+		}
+		dir, _ := path.Split(plain)
+		switch {
+		case dir != "hosts/" && bytes.Contains(text, []byte(cmp.Or(dir, plain))):
+		case is("common.yml"), is("hosts/*.yml"), is("groups/*=*.yml"):
+			c.warn("no machine reads %s: rename it to %s", file, strings.TrimSuffix(plain, ".yml")+".yaml"+file[len(plain):])
+		case is("groups/*.y*ml") && !is("groups/*=*"):
+			c.warn("no machine reads %s: name it after a label, as groups/LABEL=VALUE.yaml", file)
+		}
 	}
 }
 
