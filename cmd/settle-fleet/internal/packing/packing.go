@@ -83,7 +83,7 @@ func (c *checker) warn(format string, args ...any) {
 // checkNames warns of files that look like values for machines, and that no agent reads. The
 // manifest may read them itself.
 func (c *checker) checkNames(manifest string) {
-	text, _ := os.ReadFile(filepath.Join(c.dir, manifest)) // settle reports what is wrong with it
+	text, _ := os.ReadFile(filepath.Join(c.dir, manifest)) // settle reports its problems
 	for _, file := range c.Files {
 		plain := strings.TrimSuffix(file, bundle.Encrypted)
 		is := func(pattern string) bool {
