@@ -1,12 +1,17 @@
 package hosts
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/kballard/go-shellquote"
 
+	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/spelling"
 )
 
 var (
@@ -25,6 +30,7 @@ type section struct {
 func (b *builder) readINI(path, text string) error {
 	b.isAnsible = true
 	var in section
+	defined := map[string]bool{groupAll: true, groupUngrouped: true}
 	for i, line := range strings.Split(strings.ReplaceAll(text, "\r", "\n"), "\n") {
 		pos := model.Pos{File: path, Line: i + 1, Column: 1}
 		line = strings.TrimSpace(line)
@@ -37,11 +43,24 @@ func (b *builder) readINI(path, text string) error {
 			err = b.readLine(pos, commentPattern().ReplaceAllString(line, "$1"), in)
 		case header[2] == "" || header[2] == "children" || header[2] == "vars":
 			in = section{b.group(pos, header[1]), header[2]}
+			defined[header[1]] = defined[header[1]] || header[2] != "vars"
 		default:
 			err = refuse(pos, fmt.Sprintf("unknown kind of section %q", header[2]), "write [GROUP], [GROUP:children] or [GROUP:vars]")
 		}
 		if err != nil {
 			return err
+		}
+	}
+	return b.checkDefined(defined)
+}
+
+// checkDefined refuses a group that is only a child, or only has variables. As an empty group, a
+// mistyped name would let --limit '!NAME' reach the hosts that it was to spare.
+func (b *builder) checkDefined(defined map[string]bool) error {
+	known := slices.DeleteFunc(slices.Sorted(maps.Keys(defined)), func(name string) bool { return !defined[name] })
+	for _, g := range b.groups {
+		if !defined[g.name] {
+			return refuse(g.pos, fmt.Sprintf("the group %q has no section", g.name), cmp.Or(entry.DidYouMean(spelling.Suggest(g.name, known)), "add ["+g.name+"]"))
 		}
 	}
 	return nil

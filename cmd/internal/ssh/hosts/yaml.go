@@ -73,10 +73,14 @@ func (r yamlReader) wantMap(n *yaml.Node, suggestion string) error {
 
 func (r yamlReader) checkKeys(n *yaml.Node, keys []string) error {
 	known := "the keys here are " + strings.Join(keys, ", ")
+	belongs := "values go under vars; "
+	if slices.Contains(keys, "groups") {
+		belongs = "groups go under groups, and values under vars; "
+	}
 	for key := range parse.Pairs(n) {
 		if !slices.Contains(keys, key.Value) {
 			meant := spelling.Suggest(strings.Replace(strings.TrimPrefix(key.Value, "ansible_"), "values", "vars", 1), keys)
-			return refuse(r.file.Pos(key), "unknown key "+parse.Quote(key.Value), cmp.Or(entry.DidYouMean(meant), "values go under vars; "+known))
+			return refuse(r.file.Pos(key), "unknown key "+parse.Quote(key.Value), cmp.Or(entry.DidYouMean(meant), belongs+known))
 		}
 	}
 	return r.wantMap(n, known)
@@ -153,6 +157,9 @@ func (r yamlReader) readFiles(n *yaml.Node, into *node) error {
 // readAnsibleGroups reads a map of groups: the top of an inventory, or the children of a group.
 func (r yamlReader) readAnsibleGroups(n *yaml.Node, parent *node) error {
 	for key, under := range parse.Pairs(n) {
+		if key.Value == "_meta" && parent == nil {
+			return refuse(r.file.Pos(key), "this is the JSON of ansible-inventory --list", "add --yaml to that command")
+		}
 		if key.Value == "plugin" && parent == nil {
 			return refuseDynamic(r.file.Pos(key))
 		}
