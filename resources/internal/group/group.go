@@ -102,8 +102,8 @@ func (g *group) create(t *passwd.Table, c *passwd.Change) {
 	if g.gid != nil {
 		c.Differs("gid", "", passwd.FormatID(*g.gid))
 		argv = append(argv, "--gid", passwd.FormatID(*g.gid))
-	} else if !g.system {
-		argv = append(argv, g.db.SpareGID(t, nil)...)
+	} else {
+		argv = append(argv, g.db.SpareGID(t, g.system, nil)...)
 	}
 	if g.system {
 		c.Differs("system", "", "true")

@@ -12,51 +12,109 @@ func (db *Database) reserve(id model.Object, isDeclared bool) {
 	db.reserved[id] = db.reserved[id] || isDeclared
 }
 
-// SpareUID returns the uid that useradd will give to a new user without --system. The
-// flags keep it from taking one that the manifest declares for a later user.
-func (db *Database) SpareUID(t *Table) (uid uint32, flags []string) {
-	return db.spare("uid", findNext(&t.users, "UID"))
+// IsReserved reports whether the manifest declares an id. kind is uid or gid.
+func (db *Database) IsReserved(kind string, id uint32) bool {
+	db.mutex.Lock()
+	defer db.mutex.Unlock()
+	return db.reserved[model.Object{Kind: kind, Name: FormatID(id)}]
+}
+
+// SpareUID returns the uid that useradd will give to a new user. The flags keep it from
+// taking one that the manifest declares for a later user.
+func (db *Database) SpareUID(t *Table, system bool) (uid uint32, flags []string) {
+	return newPool(db, &t.users, "uid", system).choose(nil)
 }
 
 // SpareGID returns the same flags for a new group. useradd prefers the uid for the user's own
 // group; uid is nil for groupadd.
-func (db *Database) SpareGID(t *Table, uid *uint32) []string {
-	next := findNext(&t.groups, "GID")
-	if uid != nil && t.GroupOf(*uid) == nil {
-		next = *uid
-	}
-	_, flags := db.spare("gid", next)
+func (db *Database) SpareGID(t *Table, system bool, uid *uint32) []string {
+	_, flags := newPool(db, &t.groups, "gid", system).choose(uid)
 	return flags
 }
 
-// spare returns the first id from next on that is not reserved, and the flags that start there.
-func (db *Database) spare(kind string, next uint32) (id uint32, flags []string) {
-	db.mutex.Lock()
-	defer db.mutex.Unlock()
-	for id = next; db.reserved[model.Object{Kind: kind, Name: FormatID(id)}]; {
-		id++
-	}
-	if id != next {
-		flags = []string{"--key", strings.ToUpper(kind) + "_MIN=" + FormatID(id)}
-	}
-	return id, flags
+// pool is a range of login.defs from which useradd and groupadd take an id. They go upwards
+// from the highest one in use, and for system accounts downwards from the lowest.
+type pool struct {
+	key        string // of the range, without _MIN and _MAX
+	low, high  int64
+	system     bool
+	used, kept map[int64]bool // kept ids are free, and the manifest declares them
 }
 
-// findNext returns the id after the highest one in the range that login.defs has for UID or GID.
-func findNext[T User | Group](entries *index[T], kind string) uint32 {
+func newPool[T User | Group](db *Database, entries *index[T], kind string, system bool) *pool {
 	settings := readSettings("/etc/login.defs", " \t")
-	next, ok := ParseID(settings[kind+"_MIN"])
-	if !ok {
-		next = 1000
+	read := func(key string, otherwise int64) int64 {
+		if id, ok := ParseID(settings[key]); ok {
+			return int64(id)
+		}
+		return otherwise
 	}
-	last, ok := ParseID(settings[kind+"_MAX"])
-	if !ok {
-		last = 60000
+	p := &pool{key: strings.ToUpper(kind), system: system, used: map[int64]bool{}, kept: map[int64]bool{}}
+	p.low, p.high = read(p.key+"_MIN", 1000), read(p.key+"_MAX", 60000)
+	if system {
+		p.key = "SYS_" + p.key
+		p.low, p.high = read(p.key+"_MIN", 101), read(p.key+"_MAX", p.low-1)
 	}
 	for id := range entries.byID {
-		if id <= last {
-			next = max(next, id+1)
+		p.used[int64(id)] = true
+	}
+	db.mutex.Lock()
+	defer db.mutex.Unlock()
+	for object, isDeclared := range db.reserved {
+		if id, _ := ParseID(object.Name); isDeclared && object.Kind == kind && !p.used[int64(id)] {
+			p.kept[int64(id)] = true
 		}
 	}
-	return next
+	return p
+}
+
+// choose returns the id that the program will take. While ids are kept, the flags narrow its range
+// to a run of spare ones: it still has a choice, for it skips the ids of a directory service.
+func (p *pool) choose(preferred *uint32) (id uint32, flags []string) {
+	begin, step := p.low, int64(1)
+	if p.system {
+		begin, step = p.high, -1
+	}
+	next := begin
+	for id := range p.used {
+		if p.has(id) && (id-next)*step >= 0 {
+			next = id + step
+		}
+	}
+	if preferred != nil {
+		next = p.prefer(int64(*preferred), next)
+	}
+	first := p.skip(next, step, false)
+	if !p.has(first) { // the end is reached, so it looks for a gap
+		first = p.skip(begin, step, false)
+	}
+	if len(p.kept) == 0 || !p.has(first) { // the program reports a full range
+		return uint32(first), nil
+	}
+	last := p.skip(first, step, true) - step
+	return uint32(first), []string{
+		"--key", p.key + "_MIN=" + FormatID(uint32(min(first, last))), "--key", p.key + "_MAX=" + FormatID(uint32(max(first, last))),
+	}
+}
+
+// prefer returns the uid if useradd would take it as the gid, else next. For a system
+// account it also takes one below the range.
+func (p *pool) prefer(uid, next int64) int64 {
+	switch {
+	case p.used[uid] || uid > p.high || uid < p.low && !p.system:
+		return next
+	case uid < p.low:
+		p.low = 1
+	}
+	return uid
+}
+
+func (p *pool) has(id int64) bool { return id >= p.low && id <= p.high }
+
+// skip passes the ids that are spare, or those that are not. It may end outside of the pool.
+func (p *pool) skip(id, step int64, spare bool) int64 {
+	for p.has(id) && spare != (p.used[id] || p.kept[id]) {
+		id += step
+	}
+	return id
 }

@@ -26,6 +26,8 @@ type comparison struct {
 	ahead *model.Foresight
 	have  passwd.User // for a new user, what useradd would make without options
 	flags []string    // for useradd or usermod
+
+	formerUID *uint32 // of the home that a new user gets back
 }
 
 func (u *user) decide(t *passwd.Table, ahead *model.Foresight, change *passwd.Change) error {
@@ -85,15 +87,12 @@ func (c *comparison) create() error {
 
 // spareIDs returns the flags that keep useradd from the ids which other resources declare.
 func (c *comparison) spareIDs() (flags []string) {
-	if c.system {
-		return nil
-	}
-	uid := c.uid
+	uid := cmp.Or(c.uid, c.formerUID)
 	if uid == nil {
 		uid = new(uint32)
-		*uid, flags = c.db.SpareUID(c.table)
+		*uid, flags = c.db.SpareUID(c.table, c.system)
 	}
-	return append(flags, c.db.SpareGID(c.table, uid)...)
+	return append(flags, c.db.SpareGID(c.table, c.system, uid)...)
 }
 
 func (c *comparison) modify() error {

@@ -45,8 +45,8 @@ func (c *comparison) planNewHome(defaults passwd.Defaults) (string, error) {
 	c.flags = append(c.flags, "--no-create-home")
 	switch owner := passwd.FormatID(found.UID); {
 	case found.UID == 0 || c.uid != nil && *c.uid == found.UID:
-	case c.uid == nil && found.UID >= firstHuman && c.table.UserOf(found.UID) == nil:
-		c.flags = append(c.flags, "--uid", owner)
+	case c.uid == nil && found.UID >= firstHuman && c.table.UserOf(found.UID) == nil && !c.db.IsReserved("uid", found.UID):
+		c.flags, c.formerUID = append(c.flags, "--uid", owner), &found.UID
 	default:
 		c.Warnings = append(c.Warnings, fmt.Sprintf("%s exists and belongs to uid %s: give it to %s with chown", home, owner, c.name))
 	}

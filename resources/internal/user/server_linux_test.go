@@ -8,10 +8,14 @@ import (
 	"testing"
 )
 
+// loopback is an address of this process alone. The machine shares the network, and on 127.0.0.1
+// another test could take a port before the server starts, or after it has stopped.
+var loopback = net.IPv4(127, byte(128+os.Getpid()>>16), byte(os.Getpid()>>8), byte(os.Getpid())).String()
+
 // freePort returns a port on loopback that nothing listens on.
 func freePort(t *testing.T) string {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	listener, err := net.Listen("tcp", loopback+":0")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -30,7 +34,7 @@ type server struct {
 // declare writes the values for the example. Each admin has the keys with these names.
 func (s server) declare(t *testing.T, admins map[string][]string) {
 	t.Helper()
-	text := fmt.Sprintf("sshd: {ListenAddress: 127.0.0.1, Port: %s, PasswordAuthentication: 'no', UsePAM: 'no'}\nadmins:\n", s.port)
+	text := fmt.Sprintf("sshd: {ListenAddress: %s, Port: %s, PasswordAuthentication: 'no', UsePAM: 'no'}\nadmins:\n", loopback, s.port)
 	for _, admin := range []string{"ana", "ben"} {
 		var lines []string
 		for _, name := range admins[admin] {
@@ -51,8 +55,8 @@ func (s server) run(t *testing.T, words string, code int, texts ...string) {
 // login logs in with a key and uses sudo. It has to succeed, or sshd has to refuse the key.
 func (s server) login(t *testing.T, user, key string, works bool) {
 	t.Helper()
-	line := fmt.Sprintf("ssh -F none -i /root/%s -p %s -o IdentitiesOnly=yes -o BatchMode=yes -o StrictHostKeyChecking=no -o ConnectionAttempts=30 %s@127.0.0.1 sudo -n id",
-		key, s.port, user)
+	line := fmt.Sprintf("ssh -F none -i /root/%s -p %s -o IdentitiesOnly=yes -o BatchMode=yes -o StrictHostKeyChecking=no -o ConnectionAttempts=30 %s@%s sudo -n id",
+		key, s.port, user, loopback)
 	if works {
 		s.settle(t, line, 0, "uid=0(root)")
 	} else {
@@ -127,7 +131,7 @@ resources:
       - /etc/nginx/sites-enabled: {ensure: directory, purge: true, notify: service#nginx}
       - /etc/nginx/conf.d/${each.key}.conf:
           for_each: ${var.sites}
-          content: "server { listen 127.0.0.1:${each.value}; return 200 'site ${each.key}'; }"
+          content: "server { listen ${each.value}; return 200 'site ${each.key}'; }"
           notify: service#nginx
   - service:
       - nginx: {}
@@ -137,25 +141,25 @@ resources:
 // a purged directory held.
 func (m box) testSites(t *testing.T) {
 	m.install(t, "nginx-light curl")
-	ports := map[string]string{}
-	for taken := map[string]bool{}; len(ports) < 3; {
+	addresses := map[string]string{}
+	for taken := map[string]bool{}; len(addresses) < 3; {
 		if port := freePort(t); !taken[port] {
-			taken[port], ports[[]string{"shop", "blog", "stray"}[len(ports)]] = true, port
+			taken[port], addresses[[]string{"shop", "blog", "stray"}[len(addresses)]] = true, loopback+":"+port
 		}
 	}
 	const refused = 7 // curl's exit code
-	get := func(site string) string { return "curl -sS --noproxy '*' http://127.0.0.1:" + ports[site] }
+	get := func(site string) string { return "curl -sS --noproxy '*' http://" + addresses[site] }
 	apply := "settle apply --var-file /share/values.yaml " + m.Write(t, "sites.yaml", sites)
 	m.Shell(t, "rm /etc/nginx/sites-enabled/default") // it would listen on every address
-	m.Write(t, "values.yaml", fmt.Sprintf("sites: {shop: %s, blog: %s}", ports["shop"], ports["blog"]))
+	m.Write(t, "values.yaml", fmt.Sprintf("sites: {shop: %q, blog: %q}", addresses["shop"], addresses["blog"]))
 	m.settle(t, apply, 0)
 	m.settle(t, get("blog"), 0, "site blog")
 
-	m.Write(t, "values.yaml", fmt.Sprintf("sites: {shop: %s}", ports["shop"]))
+	m.Write(t, "values.yaml", fmt.Sprintf("sites: {shop: %q}", addresses["shop"]))
 	m.settle(t, apply, 0, "blog.conf", "service#nginx")
 	m.settle(t, get("blog"), refused)
 
-	m.Shell(t, "echo 'server { listen 127.0.0.1:"+ports["stray"]+"; return 200; }' >/etc/nginx/sites-enabled/stray; systemctl restart nginx")
+	m.Shell(t, "echo 'server { listen "+addresses["stray"]+"; return 200; }' >/etc/nginx/sites-enabled/stray; systemctl restart nginx")
 	m.settle(t, get("stray"), 0)
 	m.settle(t, apply, 0, "not declared: stray")
 	m.settle(t, get("stray"), refused)

@@ -75,6 +75,19 @@ var accountSteps = []step{
 		after: `is "$(id -u first) $(id -u second) $(field group fixed 3) $(field group fixed-too 3)" "7003 7001 7001 7003"`,
 	},
 	{
+		name: "nor is a free system id", code: 2,
+		before: `printf 'SYS_%sID_MIN 700\nSYS_%sID_MAX 799\n' U U G G >>/etc/login.defs`,
+		manifest: `
+- group: [{sys-any: {system: true}}]
+- user: [{sys-first: {system: true}}, {sys-second: {system: true, uid: 799}}]
+- group: [{sys-fixed: {gid: 799}}, {sys-fixed-too: {gid: 797}}]`,
+		after: `is "$(field group sys-any 3) $(field passwd sys-first 3,4) $(field passwd sys-second 3,4)" "798 798:796 799:795"`,
+	},
+	{
+		name: "nor is the uid of a home that stayed", code: 2, before: "install -d -o 7050 /home/back",
+		manifest: "- user: [{back: {}}, {heir: {uid: 7050}}]", shows: []string{"belongs to uid 7050"}, after: `is "$(id -u heir)" 7050`,
+	},
+	{
 		name: "a line in a file of the skeleton", code: 2, before: "echo skeleton >/etc/skel/.rc",
 		manifest: "- user: [{fresh: {}}]\n- line: [{/home/fresh/.rc: {line: more}}]", shows: []string{" skeleton", "+more"},
 		after: `is "$(xargs </home/fresh/.rc)" "skeleton more"; is "$(stat -c %U /home/fresh/.rc)" fresh`,
