@@ -41,6 +41,9 @@ const (
 	CauseSignal   CauseKind = "signal"   // its process was killed by the signal in To, and not by settle
 	CauseTimeout  CauseKind = "timeout"  // it reached its timeout
 	CauseRemoved  CauseKind = "removed"  // its resource has left the manifest
+
+	CauseInterrupted CauseKind = "interrupted" // settle got the signal in To
+	CauseNotFound    CauseKind = "not_found"   // the program in Object is in none of the directories in From
 )
 
 // The causes of a whole report.
@@ -51,6 +54,15 @@ const (
 
 // ObjectResource is the kind of object by which a cause names a resource.
 const ObjectResource = "resource"
+
+// ObjectProgram is the kind of object by which a cause names a program.
+const ObjectProgram = "program"
+
+// CausedError is an error that has its cause as data. The result of a resource that ends with it gets the cause.
+type CausedError interface {
+	error
+	Cause() Cause
+}
 
 // ErrTimedOut is wrapped by the error of a resource that reached its timeout.
 var ErrTimedOut = errors.New("timed out")
@@ -65,7 +77,7 @@ func HasCause(causes []Cause, kind CauseKind) bool {
 func DescribeCauses(causes []Cause) string {
 	var texts []string
 	for _, c := range causes {
-		text := c.describe()
+		text := c.describe(present)
 		if text == "" {
 			continue
 		}
@@ -77,22 +89,60 @@ func DescribeCauses(causes []Cause) string {
 	return strings.Join(texts, ", ")
 }
 
-func (c Cause) describe() string {
+// tense has the verbs of a reason, before or after the change.
+type tense struct{ missing, is, are, differs string }
+
+var (
+	present = tense{"missing", " is", " are", " differs"}
+	past    = tense{"was missing", " was", " were", " differed"}
+)
+
+func (c Cause) describe(t tense) string {
 	switch {
 	case c.Kind == CauseMissing && c.Property == "":
-		return "missing"
+		return t.missing
 	case c.Kind == CauseMissing:
-		return c.Property + " is missing"
-	case c.Kind == CauseUnwanted && c.Property == "":
-		return "the " + c.Object.Kind + " is there"
+		return c.Property + t.is + " missing"
+	case c.Kind == CauseUnwanted && c.From != "": // the kind of an entry
+		return "a " + c.From + t.is + " there"
 	case c.Kind == CauseUnwanted:
-		return c.Property + " is there"
+		return cmp.Or(c.Property, "the "+c.Object.Kind) + t.is + " there"
 	case c.Kind != CauseDiffers:
 		return ""
 	case c.From == "" && c.To == "":
-		return c.Property + " differs"
+		return c.Property + t.differs
 	}
 	return c.Property + " " + cmp.Or(c.From, "none") + " → " + cmp.Or(c.To, "none")
+}
+
+// DescribePath words a cause that is missing or differs for a resource that has several paths.
+func (c Cause) DescribePath() string { return c.describePath(present) }
+
+func (c Cause) describePath(t tense) string {
+	switch {
+	case c.Kind == CauseMissing && c.Property == "creates":
+		return describeCreates([]string{c.Object.Name}, t)
+	case c.Kind == CauseMissing && c.Property == "content":
+		return "an entry of " + c.Object.Name + t.is + " missing"
+	case c.Kind == CauseMissing:
+		return c.Object.Name + t.is + " missing"
+	case c.Kind != CauseDiffers:
+		return ""
+	case c.Property == "owner":
+		return "owner or group of " + c.Object.Name + t.differs
+	}
+	return c.Property + " of " + c.Object.Name + t.differs
+}
+
+// describeCreates says which paths of creates are missing, "" when none is.
+func describeCreates(paths []string, t tense) string {
+	switch len(paths) {
+	case 0:
+		return ""
+	case 1:
+		return "creates " + paths[0] + t.is + " missing"
+	}
+	return "creates " + ListPaths(paths) + t.are + " missing"
 }
 
 // DescribeInitial returns the properties of a new object, such as "owner app, mode 0640".

@@ -58,14 +58,14 @@ func (c *Guards) Decide(ctx context.Context, ask Ask) (Decision, error) {
 	case ask.Unfinished != "" && len(c.Creates) > 0:
 		d.Read = nil // it runs whether or not the paths exist
 		if missing == "" {
-			d.Reason = fmt.Sprintf("creates %s exists, but the command did not succeed in run %s: it runs again; `settle forget %s` keeps it as it is",
-				c.Creates[0], ask.Unfinished, ask.ID)
+			d.Reason = fmt.Sprintf("creates %s exists, but the command did not succeed in run %s%s `settle forget %s` keeps it as it is",
+				c.Creates[0], ask.Unfinished, wordsRunsAgain, ask.ID)
 		} else {
-			d.Action, d.Reason = ActionCreate, "creates "+missing
+			d.Action, d.Reason = ActionCreate, missing
 		}
 		d.Causes = append(d.Causes, Cause{Kind: CauseUnfinished, Property: "creates"})
 	case missing != "":
-		d.Action, d.Reason = ActionCreate, "creates "+missing
+		d.Action, d.Reason = ActionCreate, missing
 	case due != "":
 		d.Reason, d.Causes = due, []Cause{{Kind: CauseDiffers, Property: "inputs"}}
 	}
@@ -113,13 +113,7 @@ func (c *Guards) checkCreates() (d Decision, missing string, err error) {
 			d.Warnings = append(d.Warnings, warning)
 		}
 	}
-	switch len(absent) {
-	case 0:
-		return d, "", err
-	case 1:
-		return d, absent[0] + " is missing", err
-	}
-	return d, ListPaths(absent) + " are missing", err
+	return d, describeCreates(absent, present), err
 }
 
 // ListPaths joins up to three paths, and counts the others.
@@ -174,17 +168,24 @@ func (c *Guards) runGuards(ctx context.Context, ask Ask, d Decision) (Decision, 
 	return d, nil
 }
 
+// The words of a reason that Retell leaves out.
+const (
+	wordRefresh    = "refresh "
+	wordRefreshed  = "refreshed "
+	wordsRunsAgain = ": it runs again;"
+)
+
 // RefreshReason returns the reason of a refresh: the publishers of this run, then those
 // of earlier runs. Without the former it also names the run since which it is owed.
 func RefreshReason(ask Ask) string {
 	if len(ask.RefreshedBy) == 0 {
 		owed := DescribeOwed(ask.Owed)
 		if owed == "by "+ByHand {
-			return "refresh requested " + owed
+			return wordRefresh + "requested " + owed
 		}
-		return "refresh owed " + owed
+		return wordRefresh + "owed " + owed
 	}
-	reason := "refreshed by " + listSome(ask.RefreshedBy, maxPublishers)
+	reason := wordRefreshed + "by " + listSome(ask.RefreshedBy, maxPublishers)
 	if earlier := ListEarlierPublishers(ask); len(earlier) > 0 {
 		reason += ", and owed by " + listSome(earlier, maxPublishers)
 	}

@@ -244,6 +244,7 @@ type Ask struct {
 	Probe       bool          // also start programs that predict the changes
 
 	RemembersState bool // as in Stage
+	Preview        bool // the walk is a plan: a check may take time to show what Run would find out
 	Early          bool // resources upstream have yet to act, so what is read now may change
 
 	Ahead *Foresight // in a plan, what earlier resources will leave; may be nil

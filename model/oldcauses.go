@@ -1,14 +1,20 @@
 package model
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
-// oldCauses recognises causes in the reasons of reports that were stored before results had any.
+// Reports that were stored before results had causes are read by their words, here and in PastReason.
+
 var oldCauses = map[CauseKind]func(reason string) bool{
-	CauseOff:     func(reason string) bool { return strings.HasPrefix(reason, "skipped (") },
-	CauseRefresh: func(reason string) bool { return strings.HasPrefix(reason, "refresh ") },
-	CauseTimeout: func(reason string) bool { return strings.Contains(reason, "timed out after ") },
-	CauseExit:    func(reason string) bool { return strings.HasPrefix(reason, "exit ") },
-	CauseSignal:  func(reason string) bool { return strings.HasPrefix(reason, "killed by ") },
+	CauseMissing:     func(reason string) bool { return reason == "missing" },
+	CauseOff:         func(reason string) bool { return strings.HasPrefix(reason, "skipped (") },
+	CauseRefresh:     func(reason string) bool { return strings.HasPrefix(reason, wordRefresh) },
+	CauseTimeout:     func(reason string) bool { return strings.Contains(reason, "timed out after ") },
+	CauseExit:        func(reason string) bool { return strings.HasPrefix(reason, "exit ") },
+	CauseSignal:      func(reason string) bool { return strings.Contains(reason, "killed by ") },
+	CauseInterrupted: func(reason string) bool { return strings.HasPrefix(reason, "interrupted by ") },
 }
 
 // Has reports whether the resource has a cause of a kind.
@@ -17,4 +23,26 @@ func (r *ResourceReport) Has(kind CauseKind) bool {
 		return recognise(r.Reason)
 	}
 	return HasCause(r.Causes, kind)
+}
+
+// Searched returns the directories in which a program was not found, "" for other failures.
+func (r *ResourceReport) Searched() string {
+	if at := slices.IndexFunc(r.Causes, func(c Cause) bool { return c.Kind == CauseNotFound }); at >= 0 {
+		return r.Causes[at].From
+	}
+	if _, rest, ok := strings.Cut(r.Reason, " not found in /"); ok && len(r.Causes) == 0 {
+		return "/" + rest
+	}
+	return ""
+}
+
+func (r *ResourceReport) retellByWords() string {
+	reason := r.Reason
+	if r.Status == Changed {
+		reason = PastReason(r.Type, reason)
+	}
+	if rest, ok := strings.CutPrefix(reason, "creates /"); ok {
+		return "/" + rest
+	}
+	return reason
 }

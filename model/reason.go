@@ -11,16 +11,16 @@ var pastPhrases = map[string]string{
 
 var presentPhrase = Pattern(`(^missing|: missing| is missing| are missing| is there| differs)($|[,;] | \()`)
 
-// PastReason returns the reason of a changed resource for people. A check words its reason
-// before the change, and "missing" beside "created" would read as the present state.
+// PastReason returns the reason of a changed resource in the past tense, for a report without
+// causes. With them, see ResourceReport.Retell.
 func PastReason(resourceType, reason string) string {
 	switch {
 	case reason == "" || strings.HasPrefix(reason, "refresh"):
 		return reason
 	case resourceType == "service": // its reasons are states in the words of the service manager
-		return "before: " + strings.TrimPrefix(reason, "is ")
+		return describeFormerState(reason)
 	}
-	reason, _, _ = strings.Cut(reason, ": it runs again;") // the advice comes too late
+	reason, _, _ = strings.Cut(reason, wordsRunsAgain) // the advice comes too late
 	return presentPhrase().ReplaceAllStringFunc(reason, func(match string) string {
 		m := presentPhrase().FindStringSubmatch(match)
 		return pastPhrases[m[1]] + m[2]

@@ -29,6 +29,9 @@ var kindNames = [...]string{"missing", "a file", "a directory", "a link", "a spe
 // String returns the kind in words that fit behind "is".
 func (k Kind) String() string { return kindNames[k] }
 
+// Noun returns the name of the kind without an article.
+func (k Kind) Noun() string { return strings.TrimPrefix(k.String(), "a ") }
+
 // State is the entry that was found at a path.
 type State struct {
 	Kind   Kind

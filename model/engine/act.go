@@ -77,7 +77,7 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 	}
 	switch {
 	case ctx.Err() != nil:
-		o.Status, o.Reason = model.Interrupted, context.Cause(ctx).Error()
+		endWith(&o, model.Interrupted, context.Cause(ctx))
 	case err == nil && t.Stray != nil: // also when a guard says no by now: the process may still change something
 		left := &stillRuns{*t.Stray, t.Stray.ID != t.ID && t.Stray.ID != t.Resource.AliasID()}
 		if left.publisher || !t.Resource.Spec.About().Waits {
@@ -170,7 +170,7 @@ func successful(o model.Result, effect *model.Effect) model.Result {
 
 func unsuccessful(ctx context.Context, t *Task, o model.Result, effect *model.Effect, err error) model.Result {
 	if ctx.Err() != nil {
-		o.Status, o.Reason = model.Interrupted, context.Cause(ctx).Error()
+		endWith(&o, model.Interrupted, context.Cause(ctx))
 	} else {
 		o = failed(t.Resource, o, err)
 		o.Causes = appendProcessEnd(o.Causes, effect)
@@ -214,13 +214,21 @@ func (s *stillRuns) Error() string {
 // that still runs: it may still change something, and subscribers have to wait for it.
 func failed(r *model.Resource, o model.Result, err error) model.Result {
 	var left *stillRuns
-	o.Status, o.Reason = model.Failed, err.Error()
+	endWith(&o, model.Failed, err)
 	o.Ignored = r.IgnoreFailure && !errors.As(err, &left)
 	o.NotPermitted = errors.Is(err, model.ErrNotPermitted)
 	if errors.Is(err, model.ErrTimedOut) {
 		o.Causes = append(o.Causes, model.Cause{Kind: model.CauseTimeout})
 	}
 	return o
+}
+
+// endWith ends a result with an error as its reason.
+func endWith(o *model.Result, status model.Status, err error) {
+	o.Status, o.Reason = status, err.Error()
+	if caused, ok := errors.AsType[model.CausedError](err); ok {
+		o.Causes = append(o.Causes, caused.Cause())
+	}
 }
 
 // pause waits between attempts; false when ctx ended it.

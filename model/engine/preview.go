@@ -15,6 +15,7 @@ import (
 // Preview decides what Apply would do, and changes nothing. It takes into account
 // that a resource which runs before may change the answers of this check.
 func Preview(ctx context.Context, t Task) (model.Result, Rest) {
+	t.Ask.Preview = true
 	o, d, err := check(ctx, &t)
 	if d.Foreseen {
 		t.Upstream = t.unseen

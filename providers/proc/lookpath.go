@@ -10,6 +10,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // LookPath returns the file that a command with this first word would start, or
@@ -58,7 +60,19 @@ func LookPath(argv0, dir string, path []string) (string, error) {
 	case len(searched) == 0:
 		where = ""
 	}
-	return "", &StartError{quoteWord(argv0) + " not found" + where + skipped, syscall.ENOENT}
+	return "", &StartError{quoteWord(argv0) + " not found" + where + skipped, notFound{syscall.ENOENT, argv0, strings.Join(searched, ":")}}
+}
+
+// notFound is the error about a program that is in no directory of the search path.
+type notFound struct {
+	error
+	program, searched string
+}
+
+func (e notFound) Unwrap() error { return e.error }
+
+func (e notFound) Cause() model.Cause {
+	return model.Cause{Kind: model.CauseNotFound, Object: model.Object{Kind: model.ObjectProgram, Name: e.program}, From: e.searched}
 }
 
 // checkExecutable returns an error unless file is a regular file that we may execute.

@@ -28,6 +28,11 @@ type Signalled struct{ Signal syscall.Signal }
 // Error names the signal.
 func (s *Signalled) Error() string { return "interrupted by " + signalName(s.Signal) }
 
+// Cause names the signal as data.
+func (s *Signalled) Cause() model.Cause {
+	return model.Cause{Kind: model.CauseInterrupted, To: signalName(s.Signal)}
+}
+
 // TimedOut is the error of a command that took longer than its timeout,
 // whatever its exit code was in the end.
 type TimedOut struct{ After time.Duration }

@@ -46,6 +46,11 @@ func (v *view) add(reason string, kind model.CauseKind, path, property string) {
 	v.causes = append(v.causes, model.Cause{Kind: kind, Object: model.PathObject(path), Property: property})
 }
 
+// addCause adds a reason to act that has no words of its own.
+func (v *view) addCause(kind model.CauseKind, path, property string) {
+	v.add(model.Cause{Kind: kind, Object: model.PathObject(path), Property: property}.DescribePath(), kind, path, property)
+}
+
 // action returns the kind of change that is due.
 func (v *view) action() model.Action {
 	switch {
@@ -222,7 +227,8 @@ func (a *archive) lookAbsent(v *view) error {
 		return fmt.Errorf("%s is a directory, and no archive", a.path)
 	default:
 		v.remove = true
-		v.add(v.kept.Kind.String()+" is there", model.CauseUnwanted, a.path, "")
+		v.causes = []model.Cause{{Kind: model.CauseUnwanted, Object: model.PathObject(a.path), From: v.kept.Kind.Noun()}}
+		v.reasons = []string{model.DescribeCauses(v.causes)}
 	}
 	return nil
 }
@@ -231,7 +237,7 @@ func (a *archive) lookAbsent(v *view) error {
 func (a *archive) lookKept(ctx context.Context, v *view) error {
 	if v.kept.Kind == disk.Missing {
 		v.fetch, v.created = true, true
-		v.add(a.path+" is missing", model.CauseMissing, a.path, "")
+		v.addCause(model.CauseMissing, a.path, "")
 		return nil
 	}
 	declared := a.request.Checksum
@@ -242,13 +248,13 @@ func (a *archive) lookKept(ctx context.Context, v *view) error {
 		}
 		if !isSum(sum, declared) {
 			v.fetch = true
-			v.add("checksum of "+a.path+" differs", model.CauseDiffers, a.path, "checksum")
+			v.addCause(model.CauseDiffers, a.path, "checksum")
 			return nil
 		}
 	}
 	if !v.kept.IsOwnedBy(v.uid, v.gid) || v.unknown != nil {
 		v.adjust = true
-		v.add("owner or group of "+a.path+" differs", model.CauseDiffers, a.path, "owner")
+		v.addCause(model.CauseDiffers, a.path, "owner")
 	}
 	return nil
 }

@@ -41,17 +41,18 @@ func (a *archive) keepPresent(dir string, names []string) (words []string) {
 	return words
 }
 
-// findGone says which remembered entry is missing in the directory, "" when none is.
-func (a *archive) findGone(v *view) string {
+// findGone returns the path of a remembered entry that is missing, "" when none is. For one
+// whose name is hidden it returns the directory, and the property content.
+func (a *archive) findGone(v *view) (path, property string) {
 	if len(a.creates) > 0 || len(v.last.entries) == 0 {
-		return ""
+		return "", ""
 	}
 	if v.tree.Kind == disk.Missing {
-		return a.extract + " is missing"
+		return a.extract, ""
 	}
 	names, err := listNames(os.DirFS(v.into))
 	if err != nil {
-		return "" // without the right to list it, nothing is known
+		return "", "" // without the right to list it, nothing is known
 	}
 	present := map[string]bool{}
 	hidden := slices.ContainsFunc(v.last.entries, isHidden)
@@ -65,12 +66,12 @@ func (a *archive) findGone(v *view) string {
 		switch name, err := url.PathUnescape(word); {
 		case present[word]:
 		case err != nil || isHidden(word):
-			return "an entry of " + a.extract + " is missing"
+			return a.extract, "content"
 		default:
-			return filepath.Join(a.extract, name) + " is missing"
+			return filepath.Join(a.extract, name), ""
 		}
 	}
-	return ""
+	return "", ""
 }
 
 func isHidden(word string) bool { return strings.HasPrefix(word, hiddenMark) }

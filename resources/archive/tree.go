@@ -44,16 +44,16 @@ func (a *archive) lookTree(v *view, unfinished string) error {
 // decideTree takes the first reason to unpack that holds. missing is a path of creates, or "".
 func (a *archive) decideTree(v *view, unfinished, missing string) {
 	var reason, property string
-	kind := model.CauseMissing
+	kind, gone := model.CauseMissing, ""
 	switch {
 	case unfinished != "":
 		reason, kind = "unpacking was not finished in run "+unfinished, model.CauseUnfinished
 	case v.tree.Remains != "":
 		reason, kind = "a killed run left "+v.tree.Remains, model.CauseUnfinished
 	case v.tree.Kind == disk.Missing && a.first:
-		v.created, reason = true, a.extract+" is missing"
+		v.created, gone = true, a.extract
 	case missing != "":
-		v.created, reason, property = true, "creates "+missing+" is missing", "creates"
+		v.created, gone, property = true, missing, "creates"
 	case a.byHand:
 		reason, kind = "refresh requested by "+model.ByHand, model.CauseRefresh
 	case v.last == nil || v.last.unpacked == "":
@@ -63,9 +63,12 @@ func (a *archive) decideTree(v *view, unfinished, missing string) {
 	case v.last.place != a.placeTag():
 		reason, kind = "extract_parent, strip, purge, owner or group changed", model.CauseManifestChanged
 	default:
-		reason, property = a.findGone(v), "content"
+		gone, property = a.findGone(v)
 	}
-	if v.unpack = reason != ""; v.unpack {
+	switch v.unpack = reason+gone != ""; {
+	case gone != "":
+		v.addCause(kind, gone, property)
+	case v.unpack:
 		v.add(reason, kind, a.extract, property)
 	}
 }

@@ -183,10 +183,9 @@ func (s *causes) note(c *comparison, d *difference, origin cause) {
 	case c.have.Kind == disk.Missing:
 		s.found = append(s.found, model.Cause{Kind: model.CauseMissing, Object: o})
 	case c.remove:
-		s.found = append(s.found, model.Cause{Kind: model.CauseUnwanted, Object: o})
+		s.found = append(s.found, model.Cause{Kind: model.CauseUnwanted, Object: o, From: c.have.Kind.Noun()})
 	default:
-		name := func(kind disk.Kind) string { return strings.TrimPrefix(kind.String(), "a ") }
-		s.found = append(s.found, model.Cause{Kind: model.CauseDiffers, Object: o, Property: propKind, From: name(c.have.Kind), To: name(c.kind)})
+		s.found = append(s.found, model.Cause{Kind: model.CauseDiffers, Object: o, Property: propKind, From: c.have.Kind.Noun(), To: c.kind.Noun()})
 	}
 	if origin.outside {
 		add(model.CauseChangedOutside)

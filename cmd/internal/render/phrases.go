@@ -134,22 +134,9 @@ func countDropped(o *model.ResourceReport, lines []string) int {
 // reasonText returns the escaped reason of a resource, in the past tense after a change.
 // For an outside change it adds the run that last wrote the resource.
 func reasonText(o *model.ResourceReport) string {
-	reason := o.Reason
-	switch o.Status {
-	case model.Changed:
-		reason = model.PastReason(o.Type, reason)
-	case model.WouldRefresh: // the status has the verb, and nothing is refreshed yet
-		reason = strings.TrimPrefix(strings.TrimPrefix(reason, "refreshed "), "refresh ")
-	}
-	if !isUnresolved(o) && strings.HasPrefix(reason, "creates /") { // people read the property as a verb
-		reason = reason[len("creates "):]
-	}
+	reason := o.Retell()
 	if initial := model.DescribeInitial(o.Causes); initial != "" && isDue(o) {
 		reason += " (" + initial + ")"
-	}
-	if o.OutsideSince != "" {
-		const cause = "(" + model.ChangedOutside
-		reason = strings.ReplaceAll(reason, cause, cause+" since run "+o.OutsideSince)
 	}
 	return escape.Text(reason)
 }
@@ -180,7 +167,7 @@ func ResultLine(o *model.ResourceReport) string {
 // ignoredSignal reports whether settle had to kill a command that did not end at
 // the first signal.
 func ignoredSignal(o *model.ResourceReport) bool {
-	return o.Signal == "SIGKILL" && !strings.Contains(o.Reason, o.Signal)
+	return o.Signal == "SIGKILL" && !o.Has(model.CauseSignal)
 }
 
 // lastOutputLine returns the last line of a resource's output that is not blank,

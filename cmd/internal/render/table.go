@@ -212,7 +212,7 @@ func startsFile(lines []string) bool {
 func noteText(o *model.ResourceReport, verbose bool) string {
 	reason := reasonText(o)
 	if isUnresolved(o) {
-		reason, _ = cutSearched(reason)
+		reason = escape.Text(shortReason(o))
 	}
 	took := ""
 	if o.Attempts > 0 {
@@ -229,14 +229,18 @@ func noteText(o *model.ResourceReport, verbose bool) string {
 	return reason
 }
 
-// cutSearched splits the reason of a program that was not found from the directories in
-// which it was looked for: they take several lines. searched is empty for other reasons.
-func cutSearched(reason string) (short, searched string) {
-	const found = " not found"
-	if at := strings.Index(reason, found+" in /"); at >= 0 {
-		return reason[:at] + found, reason[at+len(found+" in "):]
+// shortReason returns the reason of a failure without the directories in which a program was
+// looked for: they take several lines.
+func shortReason(o *model.ResourceReport) string {
+	if searched := o.Searched(); searched != "" {
+		return strings.Replace(o.Reason, " in "+searched, "", 1)
 	}
-	return reason, ""
+	return o.Reason
+}
+
+// wasOnlyMissing reports whether the reason says no more than that the object was not there.
+func wasOnlyMissing(o *model.ResourceReport) bool {
+	return o.Has(model.CauseMissing) && o.Reason == model.DescribeCauses([]model.Cause{{Kind: model.CauseMissing}})
 }
 
 // successNote returns the reason, the duration, or both: whichever says more of a
@@ -245,7 +249,7 @@ func successNote(o *model.ResourceReport, reason, took string, verbose bool) str
 	switch {
 	case took == "":
 		return reason
-	case o.Command == "" && o.Action == model.ActionCreate && o.Reason == "missing":
+	case o.Command == "" && o.Action == model.ActionCreate && wasOnlyMissing(o):
 		return took // it was created: the reason says no more
 	case o.Command == "" && reason != "" && !verbose:
 		return reason // without a command the reason describes the change
@@ -261,7 +265,7 @@ func successNote(o *model.ResourceReport, reason, took string, verbose bool) str
 // how the command ended. Other reasons (a timeout) speak of a time already.
 func addDuration(o *model.ResourceReport, reason, took string) string {
 	ended := o.Type == "exec" && (o.Has(model.CauseExit) || o.Has(model.CauseSignal))
-	if took != "" && (ended || o.Status == model.Interrupted && strings.HasPrefix(reason, "interrupted by ")) {
+	if took != "" && (ended || o.Status == model.Interrupted && o.Has(model.CauseInterrupted)) {
 		return reason + " after " + took
 	}
 	return reason

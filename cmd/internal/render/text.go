@@ -258,8 +258,7 @@ const placeColumn = 49
 
 // failureHead writes the line that says what failed, why, and where it is declared.
 func (t *textReport) failureHead(o *model.ResourceReport) {
-	reason, _ := cutSearched(o.Reason)
-	head := escape.Text(o.ID + " " + joinReason(statusText(o.Status), reason))
+	head := escape.Text(o.ID + " " + joinReason(statusText(o.Status), shortReason(o)))
 	switch {
 	case o.Exit != nil && o.Expects != "" && o.Has(model.CauseExit):
 		head += " (" + o.Expects + ")"
@@ -287,8 +286,7 @@ func (t *textReport) failureHead(o *model.ResourceReport) {
 func (t *textReport) failureDetails(r *model.Report, o *model.ResourceReport) {
 	t.field(commandLabel(o), splitLines(o.Command))
 	t.field("cwd", splitLines(o.Cwd))
-	_, searched := cutSearched(o.Reason)
-	t.field("searched", splitLines(searched))
+	t.field("searched", splitLines(o.Searched()))
 	if o.Attempts == 0 {
 		for _, g := range o.Guards {
 			t.field(g.Property, splitLines(guardAnswer(g)))
