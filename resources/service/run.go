@@ -2,7 +2,6 @@ package service
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -78,7 +77,7 @@ func (r *run) remaining() (time.Duration, error) {
 	}
 	left := time.Until(r.deadline)
 	if left <= 0 {
-		return 0, errors.New("took longer than " + r.timeout.String())
+		return 0, fmt.Errorf("%w after %s", model.ErrTimedOut, r.timeout)
 	}
 	return left, nil
 }

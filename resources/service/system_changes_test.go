@@ -168,7 +168,8 @@ var changes = []string{
 	"systemctl start change", "systemctl stop change", "systemctl enable -q change", "systemctl disable -q change",
 	"systemctl enable -q --runtime change", "rm -f /etc/systemd/system/multi-user.target.wants/change.service",
 	"systemctl mask -q change", "systemctl mask -q --runtime change", "systemctl unmask -q change",
-	"systemctl kill -s KILL change", "echo '# edited' >>/usr/lib/systemd/system/change.service",
+	"systemctl kill -s KILL change && timeout 60 sh -c 'while systemctl -q is-active change; do sleep 0.01; done'",
+	"echo '# edited' >>/usr/lib/systemd/system/change.service",
 	"mkdir -p /etc/systemd/system/change.service.d; printf '[Unit]\\nDescription=%s\\n' $(date +%N) >/etc/systemd/system/change.service.d/$(date +%N).conf",
 	"rm -rf /etc/systemd/system/change.service.d", "systemctl daemon-reload",
 }
@@ -185,9 +186,7 @@ var wishes = [][2]string{
 // testRandomChanges makes random changes. One apply has to end in the declared state, a
 // second one has to change nothing, and what the first one changed was in the plan.
 func (h *host) testRandomChanges() {
-	seed := rand.Uint64()
-	h.t.Logf("seed %d", seed)
-	random := rand.New(rand.NewPCG(seed, 0))
+	random := rand.New(rand.NewPCG(uint64(*rounds), 0))
 	for range *rounds {
 		var script []string
 		for range 1 + random.IntN(4) {

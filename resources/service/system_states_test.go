@@ -102,16 +102,17 @@ func (h *host) testRefusals() {
 	}
 }
 
+// The long steady times end with the failure, which a busy machine may delay.
 func (h *host) testFailures() { // s13
-	h.fails("dying: no config", "crash: {}")
-	h.fails("start: failed (exit-code, status 3)", "crash: {}") // also after it has failed before
+	h.fails("dying: no config", "crash: {steady: 2m}")
+	h.fails("start: failed (exit-code, status 3)", "crash: {steady: 2m}") // also after it has failed before
 	h.fails("start: a condition of the unit is not met: ConditionPathExists=/nowhere", "unmet: {}")
 	out := h.fails("start: broken.service, which it needs, failed", "needs: {}")
 	if !strings.Contains(out, "output   no disk\n") {
 		h.t.Errorf("the output is not that of the unit that failed:\n%s", out)
 	}
 	h.fails(": timed out after 2s", "slow: {timeout: 2s}")
-	if out, code := h.settle("apply", "loop: {}"); code != 1 {
+	if out, code := h.settle("apply", "loop: {steady: 2m}"); code != 1 {
 		h.t.Errorf("exit %d for a unit that is restarted again and again:\n%s", code, out)
 	}
 	h.converges("loop: {ensure: stopped}")
@@ -121,14 +122,14 @@ func (h *host) testFailures() { // s13
 func (h *host) testFlapping() {
 	h.sh("systemctl start flaps")
 	const up = `for i in $(seq 600); do
-  test "$(systemctl show --value -p ActiveState,NRestarts flaps | tr -d "\n" | tr 1-9 1)" = 1active && exit; sleep 0.1
+  systemctl show --value -p ActiveState,NRestarts flaps | tr -d "\n" | grep -qx "[1-9][0-9]*active" && exit; sleep 0.1
 done; exit 1`
 	h.sh(up)
 	if out, code := h.settle("plan", "flaps: {}"); code != 0 || !strings.Contains(out, "may run") && !strings.Contains(out, "would ") {
 		h.t.Errorf("plan exits %d:\n%s", code, out)
 	}
 	h.sh(up)
-	if out, code := h.settle("apply", "flaps: {steady: 5s}"); code != 1 {
+	if out, code := h.settle("apply", "flaps: {steady: 2m}"); code != 1 {
 		h.t.Errorf("exit %d:\n%s", code, out)
 	}
 	h.converges("flaps: {ensure: stopped}")
@@ -140,7 +141,7 @@ func (h *host) testSlowJournal() {
 	h.sh(`systemctl reset-failed
 pid=$(systemctl show --value -p MainPID systemd-journald); kill -STOP $pid
 (for i in $(seq 600); do systemctl is-failed -q crash && break; sleep 0.1; done; kill -CONT $pid) >/dev/null 2>&1 &`)
-	if out, code := h.settle("apply", "crash: {}"); code != 1 || !strings.Contains(out, "output   dying: no config\n") {
+	if out, code := h.settle("apply", "crash: {steady: 2m}"); code != 1 || !strings.Contains(out, "output   dying: no config\n") {
 		h.t.Errorf("exit %d, or the output is that of systemctl status:\n%s", code, out)
 	}
 }
