@@ -68,10 +68,18 @@ func (m Manager) show(ctx context.Context, timeout time.Duration, properties str
 	switch {
 	case err != nil:
 		return "", fmt.Errorf("systemctl show: %w", err)
+	case exit.Code != 0 && lacksBus():
+		return "", model.NotPermitted(errors.New("without D-Bus, reading services needs root"))
 	case exit.Code != 0 || exit.Signal != "":
 		return "", fmt.Errorf("systemctl show: %s: %s", exit, firstLine(exit.Output))
 	}
 	return string(exit.Reply), nil
+}
+
+// lacksBus reports whether this user has no way to reach systemd. Root has a socket of its own.
+func lacksBus() bool {
+	_, err := os.Stat("/run/dbus/system_bus_socket")
+	return os.Geteuid() != 0 && err != nil
 }
 
 // FindFailedDependency returns the failed unit that another one needs, directly or through

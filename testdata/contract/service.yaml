@@ -15,8 +15,20 @@
   setup: printf '[Service]\nExecStart=/bin/sleep infinity\n' >/etc/systemd/system/contract.service
   resources: |
     - service: [contract: {}]
+  rights: services needs root
   verify: systemctl is-active contract
   pruned: '! systemctl is-active contract && test -e /etc/systemd/system/contract.service'
+
+- name: a unit where systemd does not run
+  machine: true
+  setup: |
+    printf '[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target\n' >/etc/systemd/system/contract.service
+    rmdir /run/systemd/system
+  resources: |
+    - service: [contract: {ensure: any, enable: true}]
+  rights: changing services needs root
+  verify: test -L /etc/systemd/system/multi-user.target.wants/contract.service
+  drift: rm /etc/systemd/system/multi-user.target.wants/contract.service
 
 - name: one unit twice
   resources: |
