@@ -34,7 +34,9 @@ func archives(w World, purged *sync.Map, units unitLoader) archive.Options {
 			return archive.Staging{Root: s.Root, Place: place, Close: s.Close}, nil
 		},
 		Unpack: func(ctx context.Context, from *os.File, into *os.Root, how archive.Unpacking) (archive.Unpacked, error) {
-			done, err := unpack.Unpack(ctx, from, into, unpack.Options{Format: how.Format, Name: how.Name, Strip: how.Strip, UID: how.UID, GID: how.GID})
+			done, err := unpack.Unpack(ctx, from, into, unpack.Options{
+				Format: how.Format, Name: how.Name, Strip: how.Strip, UID: how.UID, GID: how.GID, Destination: how.Destination,
+			})
 			return archive.Unpacked(done), err
 		},
 	}

@@ -16,7 +16,7 @@ type pendingLink struct{ name, dir, target string }
 // leaves real directories, so counting them is enough. A later ".." may leave
 // another link, which could lead out: such links are judged at the end.
 func (t *tree) addSymlink(e entry, name, base string) error {
-	if e.target == "" || path.IsAbs(e.target) || len(e.target) > maxName {
+	if e.target == "" || path.IsAbs(e.target) && !t.isInDestination(e.target) || len(e.target) > maxName {
 		return t.refuseLink(e.name, e.target)
 	}
 	dir := path.Dir(name)
@@ -43,6 +43,12 @@ func (t *tree) addSymlink(e entry, name, base string) error {
 		}
 	}
 	return plain(err)
+}
+
+// isInDestination reports whether an absolute target is one that a relative link could have too.
+func (t *tree) isInDestination(target string) bool {
+	below := strings.TrimSuffix(t.Destination, "/") + "/"
+	return t.Destination != "" && strings.HasPrefix(target+"/", below) && !strings.Contains(target+"/", "/../")
 }
 
 func (t *tree) refuseLink(name, target string) error {

@@ -46,7 +46,7 @@ const unknownSize = -1
 const (
 	maxName  = 4096 // bytes, as the system has it
 	maxDepth = 256
-	maxNames = 256 << 20 // bytes of the names of all directories, which are kept
+	maxNames = 256 << 20 // bytes of the names of all entries, which are kept
 )
 
 // tree writes entries below a root that was empty. So it knows every directory:
@@ -58,7 +58,8 @@ type tree struct {
 	ctx     context.Context
 	root    *os.Root
 	dirs    map[string]fs.FileMode // directories that were made, with their final modes
-	names   int                    // bytes of their names
+	names   int                    // bytes of their names, and of listed
+	listed  []string               // names of the entries
 	links   []pendingLink
 	dir     string   // the directory that is open
 	open    *os.Root // the same; root itself for "."
@@ -119,6 +120,12 @@ func (t *tree) add(e entry) error {
 	}
 	t.dropBits(&e, name)
 	t.entries++
+	if t.names += len(name); t.names > maxNames {
+		return errors.New("it has too long names: nothing was unpacked")
+	}
+	if t.listed = append(t.listed, name); t.root == nil {
+		return nil
+	}
 	if e.kind == directory {
 		return t.addDirectory(e, name)
 	}
@@ -147,9 +154,10 @@ func (t *tree) add(e entry) error {
 // name must stay within the archive. It is checked before anything is stripped or
 // cleaned, so that no ".." vanishes unseen.
 func (t *tree) strip(name string) (string, error) {
-	if strings.HasPrefix(name, "/") {
+	if strings.HasPrefix(name, "/") && t.Destination == "" {
 		return "", t.refuse(name, "its name is absolute")
 	}
+	name = strings.TrimLeft(name, "/")
 	clean := path.Clean(name)
 	for part := range strings.SplitSeq(name, "/") {
 		switch {
@@ -385,7 +393,7 @@ func (t *tree) finish() error {
 	case t.entries == 0:
 		return fmt.Errorf("none of its %d entries is left after strip: %d: nothing was unpacked", t.seen, t.Strip)
 	}
-	if err := t.checkLinks(); err != nil {
+	if err := t.checkLinks(); err != nil || t.root == nil {
 		return err
 	}
 	for dir, mode := range t.dirs {

@@ -18,6 +18,9 @@ type Options struct {
 	Strip  int     // leading elements of each name to drop
 	UID    *uint32 // owner of every entry; nil: the user of settle
 	GID    *uint32
+	// Destination is the absolute path that the directory is going to have. With it, absolute names
+	// lose their first slash, as with tar, and a link may have an absolute target below it.
+	Destination string
 	// The bounds of an archive; 0: a million entries, 10 GiB.
 	MaxEntries int
 	MaxBytes   int64
@@ -28,6 +31,7 @@ type Result struct {
 	Entries  int
 	Bytes    int64    // of files
 	Warnings []string // e.g. of bits that were dropped
+	Names    []string // of the entries, after strip; directories above them may be left out
 }
 
 // The default bounds are above every release that people install.
@@ -55,7 +59,8 @@ func Format(name string) string {
 }
 
 // Unpack unpacks an archive into a directory, which must be empty. After an error
-// the directory holds a part of the archive. Nothing was written elsewhere.
+// the directory holds a part of the archive. Nothing was written elsewhere. With a nil
+// root it only reads the names.
 func Unpack(ctx context.Context, archive *os.File, root *os.Root, o Options) (Result, error) {
 	if o.MaxEntries == 0 {
 		o.MaxEntries = defaultEntries
@@ -79,7 +84,7 @@ func Unpack(ctx context.Context, archive *os.File, root *os.Root, o Options) (Re
 	if err == nil {
 		err = t.finish()
 	}
-	return Result{Entries: t.entries, Bytes: t.bytes, Warnings: t.warnings()}, err
+	return Result{Entries: t.entries, Bytes: t.bytes, Warnings: t.warnings(), Names: t.listed}, err
 }
 
 // addCompressed unpacks a tar archive that may be compressed, or a single file. The limit on

@@ -25,7 +25,7 @@ type Options struct {
 	Format func(name string) string
 	// Stage makes a private directory beside a path, for a new tree of the path.
 	Stage func(path string, purge bool) (Staging, error)
-	// Unpack unpacks an archive into an empty directory.
+	// Unpack unpacks an archive into an empty directory. With a nil root it only reads the names.
 	Unpack   func(ctx context.Context, archive *os.File, into *os.Root, how Unpacking) (Unpacked, error)
 	UID, GID func(name string) (uint32, error)
 	StateDir string         // of settle, where nothing is unpacked; "": not known
@@ -56,6 +56,8 @@ type Unpacking struct {
 	Name     string // of the archive, for one that is a single compressed file
 	Strip    int
 	UID, GID *uint32
+
+	Destination string // extract_parent
 }
 
 // Unpacked describes the unpacked entries.
@@ -63,6 +65,7 @@ type Unpacked struct {
 	Entries  int
 	Bytes    int64
 	Warnings []string
+	Names    []string // of the entries; directories above them may be left out
 }
 
 // Type returns the archive type.

@@ -114,6 +114,25 @@ func TestPlanNamesWhatPurgeRemoves(t *testing.T) {
 	}
 }
 
+func TestPurgeIsExactOnceTheArchiveIsThere(t *testing.T) {
+	s := newSite(t)
+	const into = "extract_parent: DIR/app, path: DIR/app.tar.gz, purge: true"
+	s.step(model.Changed, "missing", 1, s.release("1.tar.gz", map[string]string{"bin/app": "one", "bin/old": ""}), into)
+	two := s.release("2.tar.gz", map[string]string{"bin/app": "two", "doc/a": ""})
+	if o := s.walk(engine.Apply, two, into); !strings.Contains(o.Reason, "purge removed bin/old from") {
+		t.Errorf("%s: %s", o.Status, o.Reason)
+	}
+
+	s.write("app/bin/cache/x", "")
+	s.must(os.RemoveAll(filepath.Join(s.dir, "app/doc")))
+	want := `removed: "` + s.dir + "/app/bin/cache\"\n" + `removed: "` + s.dir + "/app/bin/cache/x\"\n"
+	for _, act := range []engine.Act{engine.Preview, engine.Apply} {
+		if o := s.walk(act, two, into); o.Diff != want || !strings.HasSuffix(o.Reason, " bin/cache from "+s.dir+"/app") {
+			t.Errorf("%s: %s\n%s", o.Status, o.Reason, o.Diff)
+		}
+	}
+}
+
 func TestLinkWithinTheDestinationIsWrittenThrough(t *testing.T) {
 	s := newSite(t)
 	s.write("local/share/man/other.1", "other")

@@ -36,7 +36,7 @@ Without a checksum, a new url has no effect on a machine that already has the ar
 		Name: "extract_parent", Kind: model.Line, Path: true, Meaning: "the directory to unpack into, created if it is missing; without this property the archive is only downloaded",
 		More: `The archive is unpacked into a directory beside it, and moved to its place when that is complete: file by file, or with purge as a whole. Formats: zip, and tar with gzip, bzip2, xz, zstd or no compression; the content tells which. A compressed file that is not an archive becomes one file, named without the suffix. A link to a directory within extract_parent is written through, unless purge is set.
 
-An entry with an absolute name, a name with .., a name through a link of the archive, a link that leads out, a device or a pipe is an error, and nothing is changed. Owners of the archive are ignored; setuid, setgid and sticky are dropped with a warning; group and others cannot write. At most a million entries and 10 GiB are unpacked.`,
+An absolute name loses its first slash, as with tar. A name with .., a name through a link of the archive, a link that leads out of extract_parent, a device or a pipe is an error, and nothing is changed. Owners of the archive are ignored; setuid, setgid and sticky are dropped with a warning; group and others cannot write. At most a million entries and 10 GiB are unpacked.`,
 		Example: "/opt/app",
 	},
 	{Name: "strip", Kind: model.Int, Default: "0", Meaning: "how many leading directories to remove from each name in the archive", Example: "1"},

@@ -2,6 +2,7 @@ package archive
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"math"
 	"net/url"
@@ -19,14 +20,17 @@ const (
 	maxPurgeListed = 100 // in the diff
 )
 
-// showPurge adds to a decision what purge removes. A check downloads nothing, so it cannot tell
-// which of these paths the archive brings back.
-func (a *archive) showPurge(v *view, d *model.Decision) {
+// showPurge adds to the decision of a plan what purge removes. Run finds that out for itself.
+func (a *archive) showPurge(ctx context.Context, v *view, d *model.Decision, isPlan bool) {
 	unpacks := v.unpack || v.fetch && a.request.Checksum.Hex == "" // the new download may be another archive
 	if !a.purge || !unpacks || v.tree.Kind != disk.Directory {
 		return
 	}
-	paths, _, err := a.Disk.Contents(v.into, math.MaxInt)
+	// Without steps, a saved plan is not held to the list: a program that runs there may write a log.
+	if d.Shared = (&model.SharedWork{}); !isPlan {
+		return
+	}
+	paths, err := a.listTree(v)
 	if err != nil {
 		d.Reason += "; purge removes everything in " + a.extract + " that is not in the archive"
 		return
@@ -34,25 +38,103 @@ func (a *archive) showPurge(v *view, d *model.Decision) {
 	if len(paths) == 0 {
 		return
 	}
-	paths, top := sortByLoss(paths, v)
-	named := strings.Join(paths[:min(top, maxPurgeNamed)], ", ")
-	if top > maxPurgeNamed {
-		named += fmt.Sprintf(" and %d more", top-maxPurgeNamed)
+	label, caveat := "removed unless it is in the archive", ", except what is in the archive, which is not downloaded yet"
+	if names, ok := a.readNames(ctx, v); ok {
+		paths, label, caveat = subtract(paths, names), "removed", ""
 	}
-	d.Reason += "; purge removes " + named + " from " + a.extract + ", except what is in the archive"
-	for _, path := range paths[:min(len(paths), maxPurgeListed)] {
-		d.Diff += fmt.Sprintf("removed unless it is in the archive: %q\n", filepath.Join(a.extract, path))
+	if paths = sortByLoss(paths, v); len(paths) > 0 {
+		d.Reason += "; purge removes " + a.namePurged(paths) + caveat
+		d.Diff = a.listPurged(label, paths)
 	}
-	if more := len(paths) - maxPurgeListed; more > 0 {
-		d.Diff += fmt.Sprintf("… and %d more below %q\n", more, a.extract)
-	}
-	// Without steps, a saved plan is not held to the list: a program that runs there may write a log.
-	d.Shared = &model.SharedWork{}
 }
 
-// sortByLoss returns the paths relative to the tree, and how many are at its top. These come
-// first, and on each level those that the last archive did not bring.
-func sortByLoss(paths []string, v *view) (sorted []string, top int) {
+// readNames returns the names in the archive that Run will unpack, if it is on this machine.
+// A check downloads nothing.
+func (a *archive) readNames(ctx context.Context, v *view) ([]string, bool) {
+	var path string
+	switch u, err := url.Parse(a.request.URL); {
+	case a.keeps() && !v.fetch && a.request.Checksum.Hex != "":
+		path = a.path
+	case err == nil && u.Scheme == "file":
+		path = u.Path
+	default:
+		return nil, false
+	}
+	file, err := a.openFile(path)
+	if err != nil {
+		return nil, false // Run reports it, unless an earlier resource brings the file
+	}
+	defer file.Close() // it was read
+	read, err := a.Unpack(ctx, file, nil, a.unpacking(v))
+	return read.Names, err == nil
+}
+
+// findPurged returns the paths that go when a tree with these names takes the place of the old one.
+func (t *attempt) findPurged(names []string) []string {
+	if !t.purge || t.view.tree.Kind != disk.Directory {
+		return nil
+	}
+	paths, _ := t.listTree(&t.view) // only the report lacks them
+	return sortByLoss(subtract(paths, names), &t.view)
+}
+
+func (t *attempt) reportPurged(paths []string) {
+	if len(paths) > 0 {
+		t.effect.Reason = strings.Join(append(t.view.reasons, "purge removed "+t.namePurged(paths)), "; ")
+		t.effect.Diff = t.listPurged("removed", paths)
+	}
+}
+
+// listTree returns all paths in the tree, relative to it.
+func (a *archive) listTree(v *view) ([]string, error) {
+	paths, _, err := a.Disk.Contents(v.into, math.MaxInt)
+	for i, path := range paths {
+		paths[i] = strings.TrimPrefix(path, v.into+"/")
+	}
+	return paths, err
+}
+
+// subtract returns the paths that are none of the names, nor a directory above one.
+func subtract(paths, names []string) []string {
+	stays := map[string]bool{".": true}
+	for _, name := range names {
+		for ; !stays[name]; name = filepath.Dir(name) {
+			stays[name] = true
+		}
+	}
+	return slices.DeleteFunc(paths, func(path string) bool { return stays[path] })
+}
+
+// namePurged names the paths for a reason. A directory stands for all that is in it.
+func (a *archive) namePurged(paths []string) string {
+	var top []string
+	goes := map[string]bool{}
+	for _, path := range paths { // a directory comes before its entries
+		if goes[path] = true; !goes[filepath.Dir(path)] {
+			top = append(top, path)
+		}
+	}
+	named := strings.Join(top[:min(len(top), maxPurgeNamed)], ", ")
+	if len(top) > maxPurgeNamed {
+		named += fmt.Sprintf(" and %d more", len(top)-maxPurgeNamed)
+	}
+	return named + " from " + a.extract
+}
+
+// listPurged lists the paths for a diff.
+func (a *archive) listPurged(label string, paths []string) (diff string) {
+	for _, path := range paths[:min(len(paths), maxPurgeListed)] {
+		diff += fmt.Sprintf("%s: %q\n", label, filepath.Join(a.extract, path))
+	}
+	if more := len(paths) - maxPurgeListed; more > 0 {
+		diff += fmt.Sprintf("… and %d more below %q\n", more, a.extract)
+	}
+	return diff
+}
+
+// sortByLoss puts the paths at the top of the tree first, and on each level those that the last
+// archive did not bring.
+func sortByLoss(paths []string, v *view) []string {
 	unpacked := map[string]int{}
 	if v.last != nil {
 		for _, word := range v.last.entries {
@@ -60,17 +142,10 @@ func sortByLoss(paths []string, v *view) (sorted []string, top int) {
 			unpacked[name] = 1
 		}
 	}
-	for _, path := range paths {
-		path = strings.TrimPrefix(path, v.into+"/")
-		sorted = append(sorted, path)
-		if !strings.Contains(path, "/") {
-			top++
-		}
-	}
 	rank := func(path string) int {
 		first, _, _ := strings.Cut(path, "/")
 		return 2*strings.Count(path, "/") + unpacked[first]
 	}
-	slices.SortStableFunc(sorted, func(a, b string) int { return cmp.Compare(rank(a), rank(b)) })
-	return sorted, top
+	slices.SortStableFunc(paths, func(a, b string) int { return cmp.Compare(rank(a), rank(b)) })
+	return paths
 }

@@ -215,14 +215,18 @@ func (t *attempt) fetchInto(ctx context.Context, root *os.Root) (*os.File, error
 
 // openKept opens the archive at path.
 func (t *attempt) openKept(context.Context, *os.Root) (*os.File, error) {
-	r, err := t.Disk.Open(t.path)
+	return t.openFile(t.path)
+}
+
+func (a *archive) openFile(path string) (*os.File, error) {
+	r, err := a.Disk.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	f, ok := r.(*os.File)
 	if !ok {
 		_ = r.Close() // nothing was read
-		return nil, fmt.Errorf("open %s: it is no file", t.path)
+		return nil, fmt.Errorf("open %s: it is no file", path)
 	}
 	return f, nil
 }
@@ -245,7 +249,7 @@ func (t *attempt) unpackTo(ctx context.Context, open func(context.Context, *os.R
 		return err
 	}
 	defer tree.Close() // a handle only
-	done, err := t.Unpack(ctx, file, tree, Unpacking{Format: t.format, Name: t.fileName(), Strip: t.strip, UID: t.view.uid, GID: t.view.gid})
+	done, err := t.Unpack(ctx, file, tree, t.unpacking(&t.view))
 	if err == nil {
 		err = t.checkStaged(tree)
 	}
@@ -255,15 +259,21 @@ func (t *attempt) unpackTo(ctx context.Context, open func(context.Context, *os.R
 	if err != nil {
 		return fmt.Errorf("%s: %w", t.archiveName(), err)
 	}
+	purged := t.findPurged(done.Names)
 	began, err := staging.Place(ctx, Placement{Purge: t.purge, UID: t.view.uid, GID: t.view.gid})
 	t.effect.Began = t.effect.Began || began
 	if err != nil {
 		return err
 	}
 	t.effect.Began = true
+	t.reportPurged(purged)
 	t.effect.Warnings = append(t.effect.Warnings, done.Warnings...)
 	t.effect.Output += fmt.Sprintf("unpacked %d entries, %s, into %s\n", done.Entries, download.Size(done.Bytes), t.extract)
 	return nil
+}
+
+func (a *archive) unpacking(v *view) Unpacking {
+	return Unpacking{Format: a.format, Name: a.fileName(), Strip: a.strip, UID: v.uid, GID: v.gid, Destination: a.extract}
 }
 
 // checkStaged refuses an unpacked tree that would be merged into the state directory.
