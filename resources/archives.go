@@ -2,7 +2,6 @@ package resources
 
 import (
 	"context"
-	"errors"
 	"os"
 	"sync"
 
@@ -24,12 +23,7 @@ func archives(w World, purged *sync.Map, units unitLoader) archive.Options {
 				return archive.Staging{}, err
 			}
 			place := func(ctx context.Context, p archive.Placement) (bool, error) {
-				bringsUnits := hasUnits(s.Root, archive.Tree, path)
-				began, err := s.Place(ctx, files.Placement(p))
-				if began && bringsUnits {
-					err = errors.Join(err, units.load(path))
-				}
-				return began, err
+				return units.change(path, hasUnits(s.Root, archive.Tree, path), func() (bool, error) { return s.Place(ctx, files.Placement(p)) })
 			}
 			return archive.Staging{Root: s.Root, Place: place, Close: s.Close}, nil
 		},

@@ -53,17 +53,15 @@ func Types(w World) []model.Type {
 	texts := &shell.Texts{Budget: w.Budget}
 	commands := exec.Options{
 		Run: proc.Run, LookPath: proc.LookPath, Join: posix.Join,
-		Posix: exec.Provider{Argv: posix.Argv, Warnings: posix.Warnings},
-		Shell: exec.Provider{Argv: texts.Argv, Warnings: shell.Warnings},
-		Fill:  texts.Fill,
-		Commands: exec.NewCommands(exec.Inherited{
-			Environ: w.Environ, CleanEnv: w.CleanEnv, Grace: w.Grace, RunID: w.Run, Redact: w.Redact,
-		}),
-		Inputs: commandInputs(w),
+		Posix:    exec.Provider{Argv: posix.Argv, Warnings: posix.Warnings},
+		Shell:    exec.Provider{Argv: texts.Argv, Warnings: shell.Warnings},
+		Fill:     texts.Fill,
+		Commands: newCommands(w),
+		Inputs:   commandInputs(w),
 	}
 	purged := &sync.Map{} // directories that are an archive's alone
 	child := func(argv []string) model.Command { return commands.Commands.New(model.Base{Dir: "/"}, argv) }
-	units := unitLoader{system.Commands(child)}
+	units := newUnitLoader(commands.Commands)
 	env := &kit.Env{
 		Disk: units.watch(files.Disk()), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Run: proc.Run, System: system.Commands(child),
 		Command: commands.Commands.New, SearchPath: commands.Commands.SearchPath, LookPath: proc.LookPath, Argv: posix.Argv, Join: posix.Join,
@@ -91,6 +89,10 @@ func Types(w World) []model.Type {
 		types[i] = exec.WithGuards(types[i], commands)
 	}
 	return types
+}
+
+func newCommands(w World) *exec.Commands {
+	return exec.NewCommands(exec.Inherited{Environ: w.Environ, CleanEnv: w.CleanEnv, Grace: w.Grace, RunID: w.Run, Redact: w.Redact})
 }
 
 // commandInputs gives the exec type the functions that find and remember input files.

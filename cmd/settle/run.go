@@ -202,6 +202,7 @@ func (a *app) runResources(ctx context.Context, j *job, l *loadedManifest, known
 			j.sources = source.SumCopied(source.ListCopied(l.manifest, l.redactor.Redact), sum) // before the checks read them
 		}
 	}
+	l.report.Warnings = append(l.report.Warnings, resources.LoadOwedUnits(newWorld(j), j.mode == "plan")...)
 	a.printMessage(l.manifest.PreMessage)
 	results, err := engine.Run(ctx, &model.Plan{Manifest: l.manifest, Whole: l.whole, Memory: known.Memory, Run: l.report.Run}, engine.Options{
 		Act: known.pruning.Watch(j.act), Jobs: parallelism(j, l.manifest), FailFast: (j.FailFast || l.manifest.FailFast) && j.mode == "apply",

@@ -211,6 +211,7 @@ func TestServices(t *testing.T) {
 		{"links that people made stay", (*host).testForeignLinks},
 		{"Also is undone, unless that unit is declared", (*host).testAlso},
 		{"unit files are loaded without a service", (*host).testUnlisted},
+		{"the next run makes up for a reload that a kill prevented", (*host).testKilledBeforeReload},
 		{"a need to reload that all units have is no change", (*host).testGlobalNeedReload},
 		{"prune undoes only what settle did", (*host).testPrune},
 		{"a reload of a unit that cannot reload stays owed", (*host).testReloadStaysOwed},
