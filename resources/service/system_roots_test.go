@@ -5,10 +5,12 @@ package service_test
 import (
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/testdata/loopback"
 )
 
 // makeRoot makes a root with the files of the machine and an empty /run, which tells
@@ -141,7 +143,7 @@ func (h *host) testNginx() {
 	if err != nil {
 		h.t.Fatal(err)
 	}
-	port := freePort(h)
+	port := fmt.Sprint(loopback.Port(h.t.(*testing.T)))
 	broken := strings.Replace(string(example), "listen ", "lissten ", 1)
 	out, code := h.manifest("apply --var port="+port, broken)
 	if code != 1 || !strings.Contains(out, `unknown directive "lissten" in /etc/nginx/conf.d/hello.conf`) {
@@ -162,14 +164,4 @@ func (h *host) testNginx() {
 	if out, code = h.manifest("apply --detailed-exitcode --var port="+port, string(example)); code != 0 {
 		h.t.Errorf("the third apply exits %d:\n%s", code, out)
 	}
-}
-
-// freePort returns a port on which nothing listens: the machine shares the network.
-func freePort(h *host) string {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		h.t.Fatal(err)
-	}
-	defer l.Close()
-	return fmt.Sprint(l.Addr().(*net.TCPAddr).Port)
 }

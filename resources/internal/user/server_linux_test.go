@@ -2,27 +2,12 @@ package user_test
 
 import (
 	"fmt"
-	"net"
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/settle-cm/settle/testdata/loopback"
 )
-
-// loopback is an address of this process alone. The machine shares the network, and on 127.0.0.1
-// another test could take a port before the server starts, or after it has stopped.
-var loopback = net.IPv4(127, byte(128+os.Getpid()>>16), byte(os.Getpid()>>8), byte(os.Getpid())).String()
-
-// freePort returns a port on loopback that nothing listens on.
-func freePort(t *testing.T) string {
-	t.Helper()
-	listener, err := net.Listen("tcp", loopback+":0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
-	_, port, _ := net.SplitHostPort(listener.Addr().String())
-	return port
-}
 
 // server is the example server.yaml in a machine, with its sshd on loopback.
 type server struct {
@@ -34,7 +19,7 @@ type server struct {
 // declare writes the values for the example. Each admin has the keys with these names.
 func (s server) declare(t *testing.T, admins map[string][]string) {
 	t.Helper()
-	text := fmt.Sprintf("sshd: {ListenAddress: %s, Port: %s, PasswordAuthentication: 'no', UsePAM: 'no'}\nadmins:\n", loopback, s.port)
+	text := fmt.Sprintf("sshd: {ListenAddress: 127.0.0.1, Port: %s, PasswordAuthentication: 'no', UsePAM: 'no'}\nadmins:\n", s.port)
 	for _, admin := range []string{"ana", "ben"} {
 		var lines []string
 		for _, name := range admins[admin] {
@@ -55,8 +40,8 @@ func (s server) run(t *testing.T, words string, code int, texts ...string) {
 // login logs in with a key and uses sudo. It has to succeed, or sshd has to refuse the key.
 func (s server) login(t *testing.T, user, key string, works bool) {
 	t.Helper()
-	line := fmt.Sprintf("ssh -F none -i /root/%s -p %s -o IdentitiesOnly=yes -o BatchMode=yes -o StrictHostKeyChecking=no -o ConnectionAttempts=30 %s@%s sudo -n id",
-		key, s.port, user, loopback)
+	line := fmt.Sprintf("ssh -F none -i /root/%s -p %s -o IdentitiesOnly=yes -o BatchMode=yes -o StrictHostKeyChecking=no -o ConnectionAttempts=30 %s@127.0.0.1 sudo -n id",
+		key, s.port, user)
 	if works {
 		s.settle(t, line, 0, "uid=0(root)")
 	} else {
@@ -77,7 +62,7 @@ func (m box) testServer(t *testing.T) {
 	}
 	m.RequirePackages(t, "openssh-server sudo cron")
 	m.Write(t, "server.yaml", string(example))
-	s := server{box: m, port: freePort(t), keys: map[string]string{}}
+	s := server{box: m, port: fmt.Sprint(loopback.Port(t)), keys: map[string]string{}}
 	for _, name := range []string{"old", "new", "ben"} {
 		s.keys[name] = strings.TrimSpace(m.Shell(t, fmt.Sprintf("cd /root; ssh-keygen -q -t ed25519 -N '' -C %[1]s -f %[1]s; cat %[1]s.pub", name)))
 	}
@@ -131,7 +116,7 @@ resources:
       - /etc/nginx/sites-enabled: {ensure: directory, purge: true, notify: service#nginx}
       - /etc/nginx/conf.d/${each.key}.conf:
           for_each: ${var.sites}
-          content: "server { listen ${each.value}; return 200 'site ${each.key}'; }"
+          content: "server { listen 127.0.0.1:${each.value}; return 200 'site ${each.key}'; }"
           notify: service#nginx
   - service:
       - nginx: {}
@@ -141,25 +126,23 @@ resources:
 // a purged directory held.
 func (m box) testSites(t *testing.T) {
 	m.install(t, "nginx-light curl")
-	addresses := map[string]string{}
-	for taken := map[string]bool{}; len(addresses) < 3; {
-		if port := freePort(t); !taken[port] {
-			taken[port], addresses[[]string{"shop", "blog", "stray"}[len(addresses)]] = true, loopback+":"+port
-		}
+	ports := map[string]string{}
+	for _, site := range []string{"shop", "blog", "stray"} {
+		ports[site] = fmt.Sprint(loopback.Port(t))
 	}
 	const refused = 7 // curl's exit code
-	get := func(site string) string { return "curl -sS --noproxy '*' http://" + addresses[site] }
+	get := func(site string) string { return "curl -sS --noproxy '*' http://127.0.0.1:" + ports[site] }
 	apply := "settle apply --var-file /share/values.yaml " + m.Write(t, "sites.yaml", sites)
 	m.Shell(t, "rm /etc/nginx/sites-enabled/default") // it would listen on every address
-	m.Write(t, "values.yaml", fmt.Sprintf("sites: {shop: %q, blog: %q}", addresses["shop"], addresses["blog"]))
+	m.Write(t, "values.yaml", fmt.Sprintf("sites: {shop: %s, blog: %s}", ports["shop"], ports["blog"]))
 	m.settle(t, apply, 0)
 	m.settle(t, get("blog"), 0, "site blog")
 
-	m.Write(t, "values.yaml", fmt.Sprintf("sites: {shop: %q}", addresses["shop"]))
+	m.Write(t, "values.yaml", fmt.Sprintf("sites: {shop: %s}", ports["shop"]))
 	m.settle(t, apply, 0, "blog.conf", "service#nginx")
 	m.settle(t, get("blog"), refused)
 
-	m.Shell(t, "echo 'server { listen "+addresses["stray"]+"; return 200; }' >/etc/nginx/sites-enabled/stray; systemctl restart nginx")
+	m.Shell(t, "echo 'server { listen 127.0.0.1:"+ports["stray"]+"; return 200; }' >/etc/nginx/sites-enabled/stray; systemctl restart nginx")
 	m.settle(t, get("stray"), 0)
 	m.settle(t, apply, 0, "not declared: stray")
 	m.settle(t, get("stray"), refused)
