@@ -77,7 +77,7 @@ func (a *archive) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	case v.due():
 		d.Act, d.Reason, d.Action, d.Missing = true, strings.Join(v.reasons, "; "), v.action(), v.unpack || v.fetch && a.extract != ""
 		d.Obstacles = a.obstacles(&v, ask.Ahead)
-		a.showPurge(ctx, &v, &d, ask.Preview)
+		a.showPurge(ctx, &v, &d, ask)
 	case v.compare:
 		d.Act, d.MayChange, d.Reason = true, true, download.NewSource
 		d.Causes = []model.Cause{{Kind: model.CauseManifestChanged, Property: "url"}}

@@ -21,13 +21,13 @@ const (
 )
 
 // showPurge adds to the decision of a plan what purge removes. Run finds that out for itself.
-func (a *archive) showPurge(ctx context.Context, v *view, d *model.Decision, isPlan bool) {
+func (a *archive) showPurge(ctx context.Context, v *view, d *model.Decision, ask model.Ask) {
 	unpacks := v.unpack || v.fetch && a.request.Checksum.Hex == "" // the new download may be another archive
 	if !a.purge || !unpacks || v.tree.Kind != disk.Directory {
 		return
 	}
 	// Without steps, a saved plan is not held to the list: a program that runs there may write a log.
-	if d.Shared = (&model.SharedWork{}); !isPlan {
+	if d.Shared = (&model.SharedWork{}); !ask.Preview {
 		return
 	}
 	paths, err := a.listTree(v)
@@ -39,7 +39,7 @@ func (a *archive) showPurge(ctx context.Context, v *view, d *model.Decision, isP
 		return
 	}
 	label, caveat := "removed unless it is in the archive", ", except what is in the archive, which is not downloaded yet"
-	if names, ok := a.readNames(ctx, v); ok {
+	if names, ok := a.readNames(ctx, v, ask.Early); ok {
 		paths, label, caveat = subtract(paths, names), "removed", ""
 	}
 	if paths = sortByLoss(paths, v); len(paths) > 0 {
@@ -50,19 +50,19 @@ func (a *archive) showPurge(ctx context.Context, v *view, d *model.Decision, isP
 
 // readNames returns the names in the archive that Run will unpack, if it is on this machine.
 // A check downloads nothing.
-func (a *archive) readNames(ctx context.Context, v *view) ([]string, bool) {
+func (a *archive) readNames(ctx context.Context, v *view, isEarly bool) ([]string, bool) {
 	var path string
 	switch u, err := url.Parse(a.request.URL); {
 	case a.keeps() && !v.fetch && a.request.Checksum.Hex != "":
 		path = a.path
-	case err == nil && u.Scheme == "file":
+	case err == nil && u.Scheme == "file" && !isEarly: // an earlier resource may replace it
 		path = u.Path
 	default:
 		return nil, false
 	}
 	file, err := a.openFile(path)
 	if err != nil {
-		return nil, false // Run reports it, unless an earlier resource brings the file
+		return nil, false // Run reports it
 	}
 	defer file.Close() // it was read
 	read, err := a.Unpack(ctx, file, nil, a.unpacking(v))
@@ -94,7 +94,7 @@ func (a *archive) listTree(v *view) ([]string, error) {
 	return paths, err
 }
 
-// subtract returns the paths that are none of the names, nor a directory above one.
+// subtract returns the paths without the names, and without the directories above these.
 func subtract(paths, names []string) []string {
 	stays := map[string]bool{".": true}
 	for _, name := range names {
