@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -59,10 +60,10 @@ func isListed(o *model.ResourceReport, opts Options) bool {
 }
 
 // foldKey returns the key that rows share which may be folded: their status and
-// root cause. It is "" for a row that is never folded.
+// root cause, or reason. It is "" for a row that is never folded.
 func foldKey(o *model.ResourceReport) string {
 	if o.Status == model.Skipped || o.Status == model.NotReached {
-		return o.Status.String() + " " + o.RootCause
+		return o.Status.String() + " " + cmp.Or(o.RootCause, o.Reason)
 	}
 	return ""
 }
