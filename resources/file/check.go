@@ -26,7 +26,7 @@ const (
 func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	property := f.comparedProperty()
 	d := model.Decision{Read: []string{property}}
-	if f.foreseeEntry(ask.Ahead, &d) {
+	if f.foreseeEntry(ask, &d) {
 		return d, nil
 	}
 	s := summary{lastState: ask.LastState}

@@ -9,9 +9,10 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// foreseeEntry decides for a directory that an earlier resource of the plan creates, as a user
-// does with its home. It returns false when the disk decides.
-func (f *file) foreseeEntry(ahead *model.Foresight, d *model.Decision) bool {
+// foreseeEntry decides for a directory or file that an earlier resource of the plan creates, as a
+// user does with its home. It returns false when the disk decides.
+func (f *file) foreseeEntry(ask model.Ask, d *model.Decision) bool {
+	ahead := ask.Ahead
 	o := model.PathObject(f.path)
 	outcome, ok := ahead.Of(o)
 	if !ok {
@@ -21,15 +22,43 @@ func (f *file) foreseeEntry(ahead *model.Foresight, d *model.Decision) bool {
 	switch {
 	case err == nil && have.Kind == disk.Regular && outcome.Content != nil && f.hasOnlyAttributes():
 		return false // an edit keeps the attributes
-	case err != nil || have.Kind != disk.Missing || !outcome.Directory || f.recurse || f.kind != disk.Directory && !f.hasOnlyAttributes():
-		ahead.Distrust(o)
+	case err != nil || have.Kind != disk.Missing || f.recurse:
+	case outcome.Directory && (f.kind == disk.Directory || f.hasOnlyAttributes()), f.foreseeContent(ask, outcome, d):
+		f.compareOutcome(outcome, d)
+		return true
+	}
+	ahead.Distrust(o)
+	return false
+}
+
+// foreseeContent compares the content of a future file. It returns false when it cannot.
+func (f *file) foreseeContent(ask model.Ask, outcome model.Outcome, d *model.Decision) bool {
+	switch {
+	case outcome.Content == nil || outcome.Values == nil || f.kind != disk.Regular || f.download != nil:
+		return false
+	case f.hasOnlyAttributes() || f.onlyCreate:
+		return true
+	}
+	var after string
+	before, err := outcome.Content()
+	err = cmp.Or(err, f.visit(ask.Ahead, func(p desired) (err error) {
+		after, err = f.readLater(p)()
+		return err
+	}))
+	if err != nil || max(len(before), len(after)) > kit.DiffBytes {
 		return false
 	}
-	f.compareOutcome(outcome, d)
+	if before != after {
+		d.Causes = []model.Cause{{Kind: model.CauseDiffers, Object: outcome.Object, Property: propContent}}
+		d.Leaves = []model.Outcome{{Object: outcome.Object, Content: func() (string, error) { return after, nil }}}
+		if d.Diff = kit.Hidden; !f.sensitive {
+			d.Diff = kit.Differ{Redact: f.w.Redact, HeldSecret: heldSecret(ask.LastState)}.Unified(f.path, f.path, before, after)
+		}
+	}
 	return true
 }
 
-// compareOutcome compares the attributes of a future directory.
+// compareOutcome compares the attributes of a future entry, and completes the decision.
 func (f *file) compareOutcome(outcome model.Outcome, d *model.Decision) {
 	o := outcome.Object
 	for _, want := range f.attributes(f.mode) {
@@ -39,7 +68,8 @@ func (f *file) compareOutcome(outcome model.Outcome, d *model.Decision) {
 		}
 	}
 	if d.Act = len(d.Causes) > 0; d.Act {
-		d.Action, d.Leaves = model.ActionChange, []model.Outcome{{Object: o, Directory: true}}
+		d.MayChange = d.MayChange && d.Diff == ""
+		d.Action, d.Leaves = model.ActionChange, append(d.Leaves, model.Outcome{Object: o, Directory: outcome.Directory})
 	} else {
 		d.Reason = "as declared"
 	}

@@ -130,7 +130,7 @@ func (g *group) foresee(t *passwd.Table, ahead *model.Foresight, c *passwd.Chang
 	c.Leaves = []model.Outcome{{Object: c.Account, Values: values}, {Object: model.GroupObject(gid), Values: values}}
 	if other := t.GroupOf(*g.gid); other != nil {
 		if _, changes := ahead.Of(model.GroupObject(other.Name)); !changes {
-			return fmt.Errorf("gid %s belongs to the group %s: choose another one", gid, other.Name)
+			return c.RefuseID("gid "+gid, model.GroupObject(other.Name))
 		}
 	}
 	return nil

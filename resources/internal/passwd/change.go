@@ -170,6 +170,15 @@ func RefuseRemote(c *Change) error {
 	return fmt.Errorf("%s comes from a directory service, and settle changes only local accounts: change it there (%s)", c.Account, model.DescribeCauses(c.Causes))
 }
 
+// RefuseID returns the error for an id, such as "uid 1000", that another account has.
+func (c *Change) RefuseID(id string, holder model.Object) error {
+	advice := "choose another one"
+	if c.Owner != nil && c.Owner(holder) != "" {
+		advice += ", or require " + c.Owner(holder) + " if that frees it"
+	}
+	return fmt.Errorf("%s belongs to the %s %s: %s", id, holder.Kind, holder.Name, advice)
+}
+
 // RefuseForCaller returns the error for a change that would lock out the user who runs settle.
 func RefuseForCaller(action string) error {
 	return fmt.Errorf("refusing to %s: %s runs settle through sudo, and would lose access; let another admin apply this", action, Caller())

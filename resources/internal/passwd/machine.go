@@ -3,6 +3,7 @@ package passwd
 import (
 	"cmp"
 	"fmt"
+	"io/fs"
 	"os"
 	"path"
 	"slices"
@@ -46,8 +47,8 @@ type Defaults struct {
 
 // Copied is an entry of the skeleton directory.
 type Copied struct {
-	Path   string
-	IsFile bool
+	Path string
+	Mode fs.FileMode
 }
 
 // ReadDefaults reads /etc/default/useradd and /etc/login.defs.
@@ -62,7 +63,9 @@ func ReadDefaults() Defaults {
 	skeleton := cmp.Or(useradd["SKEL"], "/etc/skel")
 	entries, _ := os.ReadDir(skeleton) // useradd copies nothing then
 	for _, entry := range entries {
-		d.Skeleton = append(d.Skeleton, Copied{path.Join(skeleton, entry.Name()), entry.Type().IsRegular()})
+		if info, err := entry.Info(); err == nil {
+			d.Skeleton = append(d.Skeleton, Copied{path.Join(skeleton, entry.Name()), info.Mode()})
+		}
 	}
 	return d
 }

@@ -169,7 +169,7 @@ func (c *comparison) compareUID() error {
 	c.set("uid", passwd.FormatID(c.have.UID), uid, "--uid", uid)
 	if other := c.table.UserOf(*c.uid); other != nil {
 		if outcome, _ := c.ahead.Of(model.UserObject(other.Name)); !outcome.Absent && cmp.Or(outcome.Values["uid"], uid) == uid {
-			return fmt.Errorf("uid %s belongs to the user %s: choose another one", uid, other.Name)
+			return c.RefuseID("uid "+uid, model.UserObject(other.Name))
 		}
 	}
 	return nil

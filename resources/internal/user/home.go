@@ -57,13 +57,13 @@ func (c *comparison) planNewHome(defaults passwd.Defaults) (string, error) {
 func (c *comparison) leaveSkeleton(home string, skeleton []passwd.Copied) {
 	for _, entry := range skeleton {
 		outcome := model.Outcome{Object: model.PathObject(path.Join(home, path.Base(entry.Path))), Unknown: true}
-		if entry.IsFile && !c.ahead.ChangesBelow(path.Dir(entry.Path)) {
+		if entry.Mode.IsRegular() && !c.ahead.ChangesBelow(path.Dir(entry.Path)) {
 			outcome.Unknown, outcome.Content = false, func() (string, error) {
 				f, err := c.env.ReadFile(nil, entry.Path)
 				return f.Text, err
 			}
 		}
-		c.Leaves = append(c.Leaves, outcome)
+		c.leaveEntry(outcome, uint32(entry.Mode.Perm()))
 	}
 }
 
@@ -152,16 +152,20 @@ func (c *comparison) compareHome(home string) error {
 	if c.managesKeys(s) {
 		c.compareKeys(path.Join(home, keyDirectory), s)
 	}
-	return c.refuseEditor(path.Join(home, keyDirectory, keyFile))
+	return c.refuseEditor(home)
 }
 
-// refuseEditor refuses a line or block among the keys, in a home that the loader could not know.
-func (c *comparison) refuseEditor(file string) error {
+// refuseEditor refuses another writer of the keys, in a home that the loader could not know.
+func (c *comparison) refuseEditor(home string) error {
 	if !c.hasKeys || c.Owner == nil {
 		return nil
 	}
-	if other, _ := model.ParseRef(c.Owner(model.PathObject(file))); other.Type == "line" || other.Type == "block" {
+	file := path.Join(home, keyDirectory, keyFile)
+	switch other, _ := model.ParseRef(c.Owner(model.PathObject(file))); {
+	case other.Type == "line" || other.Type == "block":
 		return fmt.Errorf("ssh_keys is the whole content of %s, which %s edits: declare all keys in one place", file, other)
+	case other.Type == "file" && home != c.assumeHome():
+		return fmt.Errorf("ssh_keys is the whole content of %s, which %s declares too: drop one, or set home: %s if it has no content", file, other, home)
 	}
 	return nil
 }

@@ -93,6 +93,16 @@ var accountSteps = []step{
 		after: `is "$(xargs </home/fresh/.rc)" "skeleton more"; is "$(stat -c %U /home/fresh/.rc)" fresh`,
 	},
 	{
+		name: "a file in place of one of the skeleton", code: 2, before: "cd /etc/skel; echo same >.same; echo other >.mode; chmod 640 .mode",
+		manifest: `
+- user: [{newer: {}}]
+- file:
+    - /home/newer/.rc: {content: "own\n", owner: newer}
+    - /home/newer/.same: {content: "same\n", group: newer}
+    - /home/newer/.mode: {mode: "0600"}`,
+		shows: []string{"-skeleton", "+own", "mode 0640 → 0600", "1 unchanged"},
+	},
+	{
 		name: "a file outside of the home follows a new uid", code: 2, before: "install -o second /dev/null /srv/outside",
 		manifest: "- user: [{second: {uid: 7100}}]\n- file: [{/srv/outside: {owner: second}}]", shows: []string{"owner 7001 → second"},
 	},
@@ -127,6 +137,16 @@ var refusalSteps = []step{
 	{
 		name: "a line among the keys in another home", code: 1, before: "useradd -m -d /srv/git git; mkdir /srv/git/.ssh; echo x >/srv/git/.ssh/authorized_keys",
 		manifest: "- user: [{git: {ssh_keys: []}}]\n- line: [{key: {path: /srv/git/.ssh/authorized_keys, line: x}}]", shows: []string{"which line#key edits"},
+	},
+	{
+		name: "a file for the keys in another home", code: 1, shows: []string{"which file#keys declares too"},
+		manifest: `
+- user: [{git: {ssh_keys: []}}]
+- file: [{keys: {path: /srv/git/.ssh/authorized_keys, content: "x\n"}}]`,
+	},
+	{
+		name: "a uid that a later resource frees", code: 1, shows: []string{"or require user#daemon"},
+		manifest: `- user: [{other: {uid: 1}}, {daemon: {}}]`,
 	},
 	{
 		name: "a link for the keys", code: 1, before: "echo mine >/tmp/other; runuser -u boss -- ln -sf /tmp/other /home/boss/.ssh/authorized_keys",

@@ -91,10 +91,7 @@ func (u *user) claim(b *model.Body) []string {
 	if u.shell != "" {
 		b.Needs(model.PathObject(u.shell))
 	}
-	home := cmp.Or(u.home, "/home/"+u.name) // loading does not read the machine
-	if u.home == "" && u.name == "root" {
-		home = "/root"
-	}
+	home := u.assumeHome()
 	if u.makesHome() || u.hasKeys {
 		b.Needs(model.PathObject(path.Dir(home)))
 		b.Provides(model.PathObject(home))
@@ -103,6 +100,14 @@ func (u *user) claim(b *model.Body) []string {
 		b.Owns("ssh_keys", model.PathObject(path.Join(home, keyDirectory, keyFile)), model.Whole)
 	}
 	return append([]string{cmp.Or(u.group, u.name)}, u.groups...)
+}
+
+// assumeHome returns the home as far as the loader knows it, which does not read the machine.
+func (u *user) assumeHome() string {
+	if u.name == "root" {
+		return cmp.Or(u.home, "/root")
+	}
+	return cmp.Or(u.home, "/home/"+u.name)
 }
 
 // hasOwnGroup reports whether the primary group of a new user has the user's name.
