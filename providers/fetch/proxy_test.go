@@ -1,3 +1,5 @@
+//go:build unix
+
 package fetch
 
 import (
@@ -19,6 +21,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model/download"
+	"github.com/settle-cm/settle/testdata/loopback"
 )
 
 const throughProxy = "SETTLE_FETCH_TEST_USES_A_PROXY"
@@ -99,8 +102,7 @@ func TestProxiesOfTheEnvironment(t *testing.T) {
 	server.TLS = &tls.Config{Certificates: []tls.Certificate{certificate}}
 	server.StartTLS()
 	t.Cleanup(server.Close)
-	closed := httptest.NewServer(nil)
-	closed.Close()
+	closed := fmt.Sprint("127.0.0.1:", loopback.Port(t))
 	for name, tt := range map[string]struct {
 		url, environment string // ADDRESS stands for the address of the proxy
 		asked, want      string
@@ -114,7 +116,7 @@ func TestProxiesOfTheEnvironment(t *testing.T) {
 		"http needs a user":  {"http://members.test/x", "http_proxy=http://ADDRESS", "GET http://members.test/x", "put the proxy's user and password into http_proxy"},
 		"https needs a user": {"https://members.test/x", "https_proxy=http://ADDRESS", "CONNECT members.test:443", "put the proxy's user and password into https_proxy"},
 		"it has a user":      {"http://members.test/x", "http_proxy=http://u:hidden@ADDRESS", "GET http://members.test/x", `got "from the proxy", <nil>`},
-		"nothing listens":    {"https://releases.test/x", "https_proxy=" + closed.URL, "", "connect to the proxy of https_proxy: dial tcp " + closed.Listener.Addr().String()},
+		"nothing listens":    {"https://releases.test/x", "https_proxy=http://" + closed, "", "connect to the proxy of https_proxy: dial tcp " + closed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

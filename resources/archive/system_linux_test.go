@@ -49,6 +49,7 @@ func TestReleaseExampleUpgradesAndGoesBack(t *testing.T) {
 	for _, version := range []string{"1.0.0", "1.1.0", "1.0.0"} {
 		apply(version, 2)
 		apply(version, 0)
+		m.Shell(t, "timeout 60 sh -c 'until grep -qx "+version+" /run/app-version; do sleep 0.01; done'")
 		state := m.Shell(t, "cat /run/app-version; ls /opt/app; systemctl is-active app; systemctl is-enabled app")
 		if want := fmt.Sprintf("%s\nbin\nonly-in-%s\nactive\nenabled\n", version, version); state != want {
 			t.Errorf("version %s: %q, not %q", version, state, want)

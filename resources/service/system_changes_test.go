@@ -17,6 +17,7 @@ func (h *host) testDropIn() {
 	if out, code := h.manifest("apply", text); code != 0 {
 		h.t.Fatalf("exit %d:\n%s", code, out)
 	}
+	h.await("grep -qx sleep /proc/$(systemctl show --value -p MainPID sleeper)/comm") // until then it is a copy of systemd
 	environment := h.sh("tr '\\0' '\\n' </proc/$(systemctl show --value -p MainPID sleeper)/environ")
 	if !strings.Contains(environment, "COLOUR=green") {
 		h.t.Errorf("the process was started from the old definition:\n%s", environment)

@@ -127,10 +127,10 @@ chmod 755 loop kept`)
 	}
 	h.converges("loop: {ensure: stopped}", "kept: {}")
 	child := h.sh("cat /run/openrc/options/kept/child_pid")
-	h.sh("kill -9 $(cat /run/supervise-kept.pid)")
+	h.kill(h.sh("cat /run/supervise-kept.pid"))
 	h.fails("its program still runs as pid "+child, "kept: {}")
 	h.fails("its program still runs as pid "+child, "kept: {ensure: stopped}")
-	h.sh("kill -9 " + child)
+	h.kill(child)
 	h.converges("kept: {}")
 
 	// A script that fails has the status 1, which does not mean that its program has ended.

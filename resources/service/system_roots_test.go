@@ -94,7 +94,7 @@ func (h *host) testOpenRC() {
 
 	h.converges("plain: {enable: true, steady: 0}", "able: {enable: false}")
 	h.sh("rc-service -q plain status; rc-service -q able status; test -L /etc/runlevels/default/plain; test ! -e /etc/runlevels/default/able")
-	h.sh("kill -9 $(cat /run/plain.pid)")
+	h.kill(h.sh("cat /run/plain.pid"))
 	if out, _ := h.settle("plan", "plain: {}"); !strings.Contains(out, "crashed") {
 		h.t.Errorf("plan says:\n%s", out)
 	}

@@ -163,6 +163,19 @@ func (h *host) sh(script string) string {
 	return strings.TrimSpace(h.Shell(h.t, script))
 }
 
+// await waits until a command succeeds. It holds no quotes.
+func (h *host) await(command string) {
+	h.t.Helper()
+	h.Shell(h.t, "timeout 60 sh -c 'until "+command+"; do sleep 0.01; done'")
+}
+
+// kill kills a process, and waits until it is gone.
+func (h *host) kill(pid string) {
+	h.t.Helper()
+	h.sh("kill -9 " + pid)
+	h.await("test ! -e /proc/" + pid)
+}
+
 // expect compares properties of a unit, written as systemctl show prints them.
 func (h *host) expect(unit, property, want string) {
 	h.t.Helper()
