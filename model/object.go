@@ -8,14 +8,13 @@ type Object struct {
 	Name string `json:"name"`
 }
 
-// The kinds of objects.
+// The kinds of objects that the engine or several types know. A type may name kinds of its own.
 const (
-	ObjectPath       = "path"
-	ObjectUser       = "user"
-	ObjectGroup      = "group"
-	ObjectUnit       = "unit"
-	ObjectPackage    = "package"
-	ObjectRepository = "repository"
+	ObjectPath    = "path"
+	ObjectUser    = "user"
+	ObjectGroup   = "group"
+	ObjectUnit    = "unit"
+	ObjectPackage = "package"
 )
 
 // PathObject returns the object at an absolute, clean path.
@@ -33,8 +32,9 @@ func UnitObject(name string) Object { return Object{ObjectUnit, name} }
 // PackageObject returns the package of a name.
 func PackageObject(name string) Object { return Object{ObjectPackage, name} }
 
-// RepositoryObject returns the package repository of a name.
-func RepositoryObject(name string) Object { return Object{ObjectRepository, name} }
+// IsCollective reports whether the object has no name. It then stands for all objects of its kind:
+// a resource that needs it waits for all that provide it, unless one of them depends on that resource.
+func (o Object) IsCollective() bool { return o.Name == "" }
 
 // String returns the object as messages name it: "/etc/hosts", "user deploy".
 func (o Object) String() string {

@@ -8,9 +8,6 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// anyRepository is the object that every repository provides and every package needs.
-var anyRepository = model.RepositoryObject("")
-
 // claims returns the claims of all resources, each with the index of its resource.
 func claims(in entry.Entries) iter.Seq2[int, *model.Claim] {
 	return func(yield func(int, *model.Claim) bool) {
@@ -122,7 +119,7 @@ func addNeeds(in entry.Entries, sink *entry.Sink) {
 	}
 	var edges [][2]int
 	for n, c := range claims(in) {
-		if c.Role == model.RoleNeeds && c.Object != anyRepository {
+		if c.Role == model.RoleNeeds && !c.IsCollective() {
 			edges = appendNeeds(edges, n, makers[c.Object])
 		}
 		if len(edges) > entry.MaxLinks {

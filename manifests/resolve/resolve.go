@@ -36,7 +36,7 @@ func Resolve(in entry.Entries, opts Options, sink *entry.Sink) Result {
 	addNeeds(in, sink)
 	addParents(in, sink)
 	addFills(in)
-	addRepositories(in, sink)
+	addCollective(in, sink)
 	addCreates(in)
 	order, more := sortResources(in, names, sink)
 	return Result{order, append(cycles, more...)}

@@ -1,6 +1,13 @@
 package packages
 
-import "errors"
+import (
+	"errors"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Repository returns the object of a repository. Without a name it stands for all of them.
+func Repository(name string) model.Object { return model.Object{Kind: "repository", Name: name} }
 
 // Source is a file that names repositories, in one state of its content.
 type Source struct{ Path, Sum string }

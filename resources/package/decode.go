@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/packages"
 	"github.com/settle-cm/settle/model/spelling"
 )
 
@@ -32,7 +33,7 @@ func (m *machine) decode(b *model.Body) model.Spec {
 		r.environment = append(r.environment, p.Key+"="+p.Value.Text)
 	}
 	r.source = decodeSource(b, m.Download.Check)
-	b.Needs(model.RepositoryObject(""))
+	b.Needs(packages.Repository(""))
 	r.decodeUpdate(b)
 	r.decodeTargets(b)
 	r.decodeEnsure(b)

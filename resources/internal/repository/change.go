@@ -12,6 +12,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/model/packages"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
@@ -115,7 +116,7 @@ func (r *repository) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 		return d, err
 	}
 	d.Act, d.Action, d.Diff = true, model.ActionChange, r.diff(s)
-	object := model.RepositoryObject(r.id)
+	object := packages.Repository(r.id)
 	trace := model.Trace{Object: object, How: model.TraceChanged, Proof: r.prove(s.manager, s.source.wanted)}
 	switch {
 	case r.absent:

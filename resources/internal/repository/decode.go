@@ -13,6 +13,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/download"
+	"github.com/settle-cm/settle/model/packages"
 )
 
 var (
@@ -97,8 +98,8 @@ func (r *repository) checkSuites(b *model.Body) {
 
 // claim declares the objects. Which package manager the machine has is not known yet.
 func (r *repository) claim(b *model.Body) {
-	b.Owns("repository", model.RepositoryObject(r.id), model.Whole)
-	b.Provides(model.RepositoryObject(""))
+	b.Owns("repository", packages.Repository(r.id), model.Whole)
+	b.Provides(packages.Repository(""))
 	for _, manager := range []string{apt, dnf} {
 		if r.provider != "" && r.provider != manager {
 			continue

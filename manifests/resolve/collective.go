@@ -1,0 +1,52 @@
+package resolve
+
+import (
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/model"
+)
+
+// addCollective adds the edges for each object that stands for all of its kind.
+func addCollective(in entry.Entries, sink *entry.Sink) {
+	var objects []model.Object
+	providers := map[model.Object][]int{}
+	for n, c := range claims(in) {
+		if !c.IsCollective() || c.Role != model.RoleProvides {
+			continue
+		}
+		if providers[c.Object] == nil {
+			objects = append(objects, c.Object)
+		}
+		providers[c.Object] = append(providers[c.Object], n)
+	}
+	for _, o := range objects {
+		waitForAll(in, o, providers[o], sink)
+	}
+}
+
+// waitForAll makes the resources that need an object wait for all of its providers. One that a
+// provider depends on, over any edges, waits for none: the others may need it too, as all
+// repositories need the package with the certificates. So these edges come last, and close no cycle.
+func waitForAll(in entry.Entries, o model.Object, providers []int, sink *entry.Sink) {
+	goesFirst := make([]bool, len(in.Resources))
+	for open := append([]int(nil), providers...); len(open) > 0; open = open[1:] {
+		for _, e := range in.Resources[open[0]].Upstream {
+			if !goesFirst[e.On] {
+				goesFirst[e.On], open = true, append(open, e.On)
+			}
+		}
+	}
+	var edges [][2]int
+	for n, c := range claims(in) {
+		if c.Object != o || c.Role != model.RoleNeeds || goesFirst[n] {
+			continue
+		}
+		for _, provider := range providers {
+			edges = append(edges, [2]int{n, provider})
+		}
+		if len(edges) > entry.MaxLinks {
+			refuseReads(in, n, sink)
+			return
+		}
+	}
+	joinImplied(in.Resources, edges, model.ByObject)
+}
