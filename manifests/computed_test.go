@@ -53,6 +53,8 @@ func TestExpressionsCompute(t *testing.T) {
 		`$${join(var.sites, " ")} $${var.tls ? 1 : 2}`:          `${join(var.sites, " ")} ${var.tls ? 1 : 2}`,
 		`${HOME} ${foo(bar)} ${max(1, 2)} $${len(x)}`:           "${HOME} ${foo(bar)} ${max(1, 2)} $${len(x)}",
 		`${upper("${var.my-name}")} ${format(var.other)}`:       `${upper("shop")} ${format(var.other)}`,
+		`${string(host.memory_mb * 1048576 / 4) + "B"}`:         "134217728B",
+		`${string(var.loud)} ${var.my-name + "://"}`:            "True shop://",
 		`${var.loud} ${var.loud ? 1 : 2} ${upper(var.loud)}`:    "True 1 TRUE",
 	} {
 		m, problems, warnings := loadContent(text, "")
@@ -72,6 +74,8 @@ func TestCodeOfOtherLanguagesStaysWithANote(t *testing.T) {
 		`${upper(each.key)}`:           "there is no for_each",
 		`${upper(env.CI)}`:             "it names no variable, fact or item",
 		`${uppr(var.my-name)}`:         `"uppr" is not a function; did you mean "upper"?`,
+		`${-var.workers}`:              "it does not begin with a path or a function",
+		`${upper(host.hostnme)}`:       `no fact is called "hostnme"; did you mean "hostname"?`,
 		`${2 * host.cpus}`:             "it does not begin with a path or a function",
 	} {
 		m, problems, warnings := loadContent(text, "")
@@ -90,25 +94,30 @@ func TestWrongExpressions(t *testing.T) {
 		want     string
 		ofValues bool // no problem in a resource that is off
 	}{
-		`${var.tsl ? 1 : 2}`:          {"var.tsl is not defined; did you mean var.tls?", false},
-		`${var.workers-1}`:            {"to subtract, write ${var.workers - 1}", false},
-		`${var.tls ? 1}`:              {"the expression ends too early", false},
-		`${var.tls + "}`:              {"has no end", false},
-		`${var.workers + now()}`:      {"an expression has no clock", false},
-		`${join(var.sites)}`:          {"join takes a list and a separator", false},
-		`${var.unset | default(1)}`:   {"write VALUE ?? DEFAULT", false},
-		`x ${sort(var.sites)}`:        {`join its items: ${join(sort(var.sites), " ")}`, false},
-		`${var.unset + "x"}`:          {"the variable unset has no value", true},
-		`${var.db.port + 1}`:          {`has no key "port"`, true},
-		`${env.NO + "x"}`:             {"the environment has no NO", true},
-		`${var.workers / 0}`:          {"the result is not a number", true},
-		`${var.db?.port}`:             {"the result is nothing", true},
-		`${var.workers + "x"}`:        {`"+" does not go with an integer and a text`, true},
-		`${join(var.users, "")}`:      {"join cannot join a map", true},
-		`${int(upper(var.password))}`: {"the cause is hidden", true},
-		`${len(var.password) / 0}`:    {"the result is not a number", true},
-		`${var.my-name ? 1 : 2}`:      {"want true or false before ?, got a text", true},
-		`${count(var.users, .root)}`:  {"write ?? false after a key", true},
+		`${var.tsl ? 1 : 2}`:                {"var.tsl is not defined; did you mean var.tls?", false},
+		`${var.workers-1}`:                  {"to subtract, write ${var.workers - 1}", false},
+		`${var.tls ? 1}`:                    {"the expression ends too early", false},
+		`${var.tls + "}`:                    {"has no end", false},
+		`${var.workers + now()}`:            {"an expression has no clock", false},
+		`${join(var.sites)}`:                {"join takes a list and a separator", false},
+		`${var.unset | default(1)}`:         {"write VALUE ?? DEFAULT", false},
+		`x ${sort(var.sites)}`:              {`join its items: ${join(sort(var.sites), " ")}`, false},
+		`${var.workers // 2}`:               {"write int(A / B)", false},
+		`${string(var.sites)}`:              {"string cannot convert a list", true},
+		`${string(var.users[0].uid)}`:       {"string got null or a missing key", true},
+		`${join(map(var.users, .uid), "")}`: {"join cannot join null or a missing key", true},
+		`${var.workers % (var.twice - 8)}`:  {"do not divide by zero", true},
+		`${var.unset + "x"}`:                {"the variable unset has no value", true},
+		`${var.db.port + 1}`:                {`has no key "port"`, true},
+		`${env.NO + "x"}`:                   {"the environment has no NO", true},
+		`${var.workers / 0}`:                {"the result is not a number", true},
+		`${var.db?.port}`:                   {"the result is nothing", true},
+		`${var.workers + "x"}`:              {`"+" does not go with an integer and a text`, true},
+		`${join(var.users, "")}`:            {"join cannot join a map", true},
+		`${int(upper(var.password))}`:       {"the cause is hidden", true},
+		`${len(var.password) / 0}`:          {"the result is not a number", true},
+		`${var.my-name ? 1 : 2}`:            {"want true or false before ?, got a text", true},
+		`${count(var.users, .root)}`:        {"write ?? false after a key", true},
 	} {
 		if _, problems, _ := loadContent(text, ""); len(problems) != 1 || !strings.Contains(problems.Error(), c.want) {
 			t.Errorf("%s: got %v, want %q", text, problems, c.want)

@@ -143,16 +143,11 @@ func (r includeReader) readVars(n *yaml.Node) (*yaml.Node, bool) {
 		return nil, false
 	}
 	all := true
-	for key, under := range parse.Pairs(n) {
-		switch {
-		case !value.IsName(key.Value):
+	for key := range parse.Pairs(n) {
+		if !value.IsName(key.Value) {
 			r.Refuse(r.File.Pos(key), fmt.Sprintf("%q is no name of a variable", key.Value), "use letters, digits, _ and -")
-		case parse.IsNull(under):
-			r.RefuseNull(&model.Property{Kind: model.Text}, key, under)
-		default:
-			continue
+			all = false
 		}
-		all = false
 	}
 	if len(n.Content) == 0 {
 		return nil, all

@@ -152,7 +152,6 @@ func TestMistakesInValuesAtAnInclude(t *testing.T) {
 		{"the path as a key", folder{"m.yaml": "include: [{v.yaml: {site: blue}}]\n"}, nil, "m.yaml:1:12: include: unknown key \"v.yaml\"; write {file: v.yaml, vars: {NAME: VALUE}}"},
 		{"another word", folder{"m.yaml": "include: {path: v.yaml}\n"}, nil, "m.yaml:1:11: include: unknown key \"path\"; did you mean \"file\"?"},
 		{"no map", folder{"m.yaml": "include: {file: v.yaml, vars: [site]}\n"}, nil, "m.yaml:1:31: include: want a map of variables, got a list; write {NAME: VALUE}"},
-		{"null", folder{"m.yaml": "include: {file: v.yaml, vars: {site: null}}\n"}, nil, "m.yaml:1:38: include: null is not allowed here; leave it out, or write \"\" for an empty text"},
 		{"a file that includes itself with others", folder{"m.yaml": "include: {file: v.yaml, vars: {n: 1}}\n", "v.yaml": "include: {file: v.yaml, vars: {n: 2}}\n"}, nil, "v.yaml:1:17: include: v.yaml includes itself"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

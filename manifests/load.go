@@ -59,6 +59,10 @@ type Inputs struct {
 	Follow    func(path string) string                  // returns a path without the links on it; may be nil
 	Include   func(path string) (src []byte, err error) // reads a file that a manifest names, such as one that it includes, by its absolute path
 
+	// AnsibleFact returns a fact of this machine for a Jinja template, where Ansible's value does not follow
+	// from those of Host, and else nil. It may be nil.
+	AnsibleFact func(name string) any
+
 	// Decrypt returns the clear text of a file of values whose name ends in .age. path is absolute
 	// for a file that the manifest names.
 	Decrypt func(path string, data []byte) ([]byte, error)
@@ -184,7 +188,7 @@ func newEnv(src Source, s sources, sink *entry.Sink) *eval.Env {
 	in := outside.Inputs{
 		Environ: src.Environ, Vars: src.Vars, VarFiles: src.VarFiles,
 		Facts: src.Facts, FactFiles: src.FactFiles, Host: src.Host, Elsewhere: src.Elsewhere, ReadFile: src.Include, List: src.List, Peek: src.Peek,
-		Decrypt: src.Decrypt, MaySkip: src.MaySkip, Foreign: src.Foreign,
+		Decrypt: src.Decrypt, MaySkip: src.MaySkip, Foreign: src.Foreign, AnsibleFact: src.AnsibleFact,
 	}
 	return eval.New(in, s.sections(), s.partial, sink)
 }

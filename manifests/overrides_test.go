@@ -130,7 +130,6 @@ func TestWrongOverridesAreRefused(t *testing.T) {
 		{"a value of another type", first, "overrides: {a: {workers: many, packages: x, server: [1]}}", `m.yaml:9:26: overrides: workers: want an integer, got the text "many"
 m.yaml:9:42: overrides: packages: want a list, got the text "x"
 m.yaml:9:53: overrides: server: want a map, got a list`},
-		{"null", first, "overrides: {a: {workers: null}}", `m.yaml:9:26: overrides: null is not allowed here; leave it out, or write "" for an empty text`},
 		{"a variable that decides the level", first, "overrides: {a: {env: live}}", `m.yaml:9:17: overrides: env decides the level at m.yaml:8, so no level can override it; give it by --var, or use another variable in the hierarchy`},
 		{"a level of two lines", first, `overrides: {"a\nb": {workers: 1}}`, `m.yaml:9:13: overrides: the name of a level has a line break: "a\nb"; a level is one line of text`},
 		{"an entry of two lines", `["a\nb"]`, "overrides: {a: {workers: 1}}", `m.yaml:8:13: hierarchy: the name of a level has a line break: "a\nb"; a level is one line of text`},

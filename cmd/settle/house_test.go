@@ -76,7 +76,7 @@ var edges = map[string][]string{
 	"providers/internal/sources":       {"model/packages"},
 	"manifests/internal/templates":     {"manifests/entry", "manifests/internal/jinja", "manifests/internal/jinja/*", "manifests/parse", "model", "model/value", "model/budget"},
 	"manifests/internal/jinja":         {"manifests/internal/jinja/filters", "manifests/internal/jinja/python", "manifests/internal/jinja/secrets", "model", "model/spelling", "model/budget"},
-	"manifests/internal/jinja/facts":   {"model/value"},
+	"manifests/internal/jinja/facts":   {"manifests/internal/jinja/python", "model/value"},
 	"manifests/internal/jinja/filters": {"manifests/internal/jinja/formats", "manifests/internal/jinja/python", "manifests/internal/jinja/regex", "model/spelling"},
 	"manifests/internal/jinja/formats": {"manifests/internal/jinja/python"},
 	"manifests/internal/jinja/python":  {},

@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/source"
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/providers/facts"
 )
 
 // declaredByOthers returns a function that reports whether any of several manifests declares
@@ -57,6 +58,7 @@ func (in *inputs) allowMissingKey() {
 // inputs reads the values that the flags name, for these manifests.
 func (a *app) inputs(ctx context.Context, f valueFlags, paths ...string) inputs {
 	in := inputs{Inputs: manifests.Inputs{Vars: convertGiven(f.Var), Facts: convertGiven(f.Fact), Host: a.host, Elsewhere: a.declaredByOthers(ctx, paths)}}
+	in.AnsibleFact = func(name string) any { return facts.ForAnsible(ctx, name) }
 	keys := f.keys()
 	in.keys, in.Decrypt = keys, func(_ string, data []byte) ([]byte, error) { return keys.Decrypt(data) }
 	dashes := 0

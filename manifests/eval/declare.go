@@ -86,7 +86,7 @@ func (e *Env) declare(f Frame, key, under *yaml.Node, v *variable) {
 		v.fallback, v.isNull = nil, true
 	}
 	if v.secret && v.fallback != nil {
-		e.hideDefault(outside.Plain(v.fallback))
+		e.hideDefault(outside.PlainWithNull(v.fallback))
 	}
 }
 
@@ -108,7 +108,7 @@ func findDeclarationKeys(n *yaml.Node) (declares, other *yaml.Node) {
 func (e *Env) refuseMixed(f Frame, n, declares, other *yaml.Node) {
 	suggestion := cmp.Or(entry.DidYouMean(e.suggest(other.Value, declarationKeys)), "write the whole value under default:")
 	e.refuse(f, other, fmt.Sprintf("%q stands beside the key %s, which declares a variable", other.Value, declares.Value), suggestion)
-	e.hideDefault(outside.Plain(n))
+	e.hideDefault(outside.PlainWithNull(n))
 }
 
 // readDeclaration adds the keys of a node to a declaration. It returns false after
@@ -121,7 +121,7 @@ func readDeclaration(r shape.Reader, d declaration, n *yaml.Node) (declaration, 
 			types := model.Property{Name: "type", Choices: value.Types}
 			read, ok := r.ReadChoice(under, &types)
 			if all = all && ok; ok {
-				d.typ = value.Type(read.Text)
+				d.typ, d.isTyped = value.Type(read.Text), true
 			}
 		case "default":
 			d.fallback = under
@@ -161,7 +161,7 @@ func (e *Env) giveAll(in outside.Inputs) (unread bool) {
 	for _, g := range in.Vars {
 		pos := model.Pos{File: "--var"}
 		if v := e.findDeclared(g.Key, pos, in); v != nil {
-			e.give(v, given{g.Text, "--var " + g.Key, pos})
+			e.give(v, given{g.Text, "--var " + g.Key, pos, nil})
 			v.isSetting = true
 		}
 	}
@@ -180,7 +180,7 @@ func (e *Env) giveEnvironment(environ []string) {
 		}
 		pos := model.Pos{File: key}
 		if v := e.vars.byName[name]; v != nil {
-			e.give(v, given{text, key, pos})
+			e.give(v, given{text, key, pos, nil})
 			v.isSetting = true
 		} else if reason := e.vars.explainGiven(name); reason != "" {
 			e.sink.Warn(model.Problem{Pos: pos, Property: "vars", Advice: model.Advice{Message: reason, Suggestion: suggestGiven(name)}})

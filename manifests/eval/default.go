@@ -10,6 +10,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/expressions"
+	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
@@ -113,6 +114,9 @@ func (e *Env) evaluateVariable(v *variable) (any, Found, bool) {
 	if v.wrong = !ok; v.wrong {
 		return nil, found, false
 	}
+	if result == (value.Null{}) {
+		result, v.isNull = nil, true
+	}
 	v.value = result
 	if v.secret {
 		e.hide(result)
@@ -136,6 +140,11 @@ func (v *variable) frame(file *parse.File) Frame {
 // readVariable returns the given value of a variable, else that of its default and
 // its overrides, as a value of its declared type.
 func (e *Env) readVariable(v *variable, found *Found) (result any, ok bool) {
+	if text, ok := v.given.value.(string); ok && v.node == nil {
+		if v.node = templates.ReadSetting(text, v.typeOfValues() == value.List, v.fallback); v.node.Style != yaml.DoubleQuotedStyle {
+			e.jinja.Note(v.node, v.givenAt)
+		}
+	}
 	if v.given.value != nil {
 		return e.convert(newFrame(v.file, "vars"), v, v.given.value, v.at, true, nil)
 	}
@@ -175,6 +184,12 @@ func (v *variable) typeOfValues() value.Type {
 // stands for a value of any type, as it does on the command line. It returns false
 // after reporting a value of another type or outside of the enum.
 func (e *Env) convert(f Frame, v *variable, raw any, pos model.Pos, fromText bool, uses []model.ValueUse) (result any, ok bool) {
+	if raw == (value.Null{}) {
+		if v.required {
+			e.sink.Refuse(f.Problem(pos, fmt.Sprintf("the variable %s is required, and this value is null", v.name), `write its value, or "" for an empty string`))
+		}
+		return raw, !v.required
+	}
 	typ := v.typeOfValues()
 	var err error
 	result = raw

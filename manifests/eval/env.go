@@ -258,7 +258,7 @@ const ccmRoot = "ccm"
 // values are everywhere.
 func (e *Env) hide(v any) {
 	value.EachScalar(v, func(scalar any) {
-		if _, isWord := scalar.(value.Word); isWord || scalar == nil || value.TypeOf(scalar) == value.Bool {
+		if _, isWord := scalar.(value.Word); isWord || scalar == nil || scalar == (value.Null{}) || value.TypeOf(scalar) == value.Bool {
 			return
 		}
 		text, _ := value.Text(scalar)

@@ -319,6 +319,8 @@ func (g *expansion) addNodes(n *yaml.Node, v any, kind model.Kind, fill *shape.F
 	switch v := v.(type) {
 	case value.Word:
 		return g.addNodes(n, string(v), kind, fill)
+	case value.Null:
+		return g.addNode(n, "null", 0, "!!null", fill)
 	case value.Map:
 		m := g.addNode(n, "", 0, "!!map", fill)
 		m.Kind = yaml.MappingNode

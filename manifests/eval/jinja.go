@@ -56,22 +56,23 @@ func (j *jinjaValues) Variable(name string) (any, bool) {
 	}
 	result, more, ok := j.env.evaluateVariable(v)
 	if j.found.Add(more); result == nil && v.isNull {
-		return templates.Null{}, ok
+		return value.Null{}, ok
 	}
 	if result == nil || !ok {
 		return nil, ok
 	}
 	part := value.Part{Text: "${var." + name + "}", Expr: &value.Expr{Root: "var", Path: []string{name}}}
-	return result, j.env.put(j.frame, j.at, part, result, &j.found)
+	return j.env.spell(v), j.env.put(j.frame, j.at, part, result, &j.found)
 }
 
-func (j *jinjaValues) Facts() (value.Map, bool) {
-	ok := j.env.gatherFacts(j.frame, j.at)
-	return j.env.facts.All, ok
+func (j *jinjaValues) Facts() (all, given value.Map, ok bool) {
+	ok = j.env.gatherFacts(j.frame, j.at)
+	return j.env.facts.All, j.env.facts.Given, ok
 }
 
 func (j *jinjaValues) Evaluate(n *yaml.Node) (any, bool) {
-	return j.env.evaluateText(j.frame.In("with"), n, &j.found)
+	v, ok := j.env.evaluateText(j.frame.In("with"), n, &j.found)
+	return j.env.originIn(j.frame).Spell(n, v), ok
 }
 
 func (j *jinjaValues) HasExpression(text string) bool { return j.env.hasExpression(j.frame, text) }
@@ -83,4 +84,34 @@ func (j *jinjaValues) Suggest(name string, more []string) string {
 		return "give the variable a value, or test it with is defined"
 	}
 	return entry.DidYouMean(j.env.suggest(name, slices.Concat(more, j.env.vars.namesIn(j.frame.Scope))))
+}
+
+// spell returns the evaluated value of a variable with the way in which it is written.
+func (e *Env) spell(v *variable) any {
+	text, isString := v.value.(string)
+	switch sources := v.sources(); {
+	case isString && v.isTyped:
+		return templates.Quoted(text)
+	case v.node != nil:
+		return templates.Origin{Pos: v.givenAt}.Spell(v.node, v.value)
+	case len(sources) == 1 || isString:
+		last := sources[len(sources)-1]
+		return e.originIn(v.frame(last.file)).Spell(last.node, v.value)
+	}
+	return v.value // merged from several levels
+}
+
+func (e *Env) originIn(f Frame) templates.Origin {
+	return templates.Origin{Pos: f.File.Pos, Variable: func(name string) (any, any) {
+		v := e.vars.find(f.Scope, name)
+		return v.value, e.spell(v)
+	}}
+}
+
+// givenAt returns the place of a part of the value.
+func (g *given) givenAt(n *yaml.Node) model.Pos {
+	if g.at.Line == 0 {
+		return g.at
+	}
+	return model.Pos{File: g.at.File, Line: n.Line, Column: n.Column}
 }

@@ -223,6 +223,8 @@ func (e *Env) describeMissing(f Frame, x *value.Expr) (message, suggestion strin
 			return x.Text + ": this machine does not say", "give it with --fact " + x.Path[0] + "=…"
 		}
 		return fmt.Sprintf("%s: the variable %s has no value", x.Text, x.Path[0]), fmt.Sprintf("give it with --var %s=…, or %s", x.Path[0], suggestion)
+	case value.Null:
+		message = fmt.Sprintf("%s: %s is null", x.Text, written)
 	case value.Map:
 		message = fmt.Sprintf("%s: %s has no %q", x.Text, written, x.Path[1+steps])
 		suggestion = e.describeKeys(last, x.Path[1+steps]) + "; " + suggestion
@@ -241,6 +243,10 @@ func (e *Env) describeMissing(f Frame, x *value.Expr) (message, suggestion strin
 // reporting its mistakes.
 func (e *Env) Evaluate(f Frame, n *yaml.Node) (any, Found, bool) {
 	var found Found
+	if parse.IsNull(parse.Target(n)) {
+		e.refuse(f, n, shape.NullMessage, outside.NullSuggestion)
+		return nil, found, false
+	}
 	v, ok := e.evaluateNode(f, n, &found)
 	return v, e.finish(f, found), ok
 }
@@ -251,8 +257,7 @@ func (e *Env) evaluateNode(f Frame, n *yaml.Node, found *Found) (any, bool) {
 	case len(n.Content) > 0 && !e.sink.Spend(f.File.Pos(n), budget.Steps, 5*len(n.Content)):
 		return nil, false
 	case parse.IsNull(n):
-		e.refuse(f, n, shape.NullMessage, outside.NullSuggestion)
-		return nil, false
+		return value.Null{}, true
 	case n.Kind == yaml.SequenceNode:
 		list, all := make([]any, 0, len(n.Content)), true
 		for _, child := range n.Content {
@@ -299,7 +304,7 @@ func (e *Env) evaluateText(f Frame, n *yaml.Node, found *Found) (any, bool) {
 	return b.String(), true
 }
 
-// walk follows a path in a value. It returns nil when the path leads to nothing.
+// walk follows a path in a value. It returns nil when the path leads to nothing, or to null.
 func (e *Env) walk(v any, path []string) any {
 	const keysPerStep = 16 // a map is searched key by key
 	for i := range path {
@@ -311,6 +316,9 @@ func (e *Env) walk(v any, path []string) any {
 			return nil
 		}
 		v = next
+	}
+	if v == (value.Null{}) {
+		return nil
 	}
 	return v
 }

@@ -141,7 +141,7 @@ func (o *overriding) checkBlock(b overridesBlock) bool {
 	}
 	for key, under := range parse.Pairs(b.vars) {
 		if b.secret {
-			o.hideDefault(outside.Plain(under))
+			o.hideDefault(outside.PlainWithNull(under))
 		}
 		v := o.vars.byName[key.Value]
 		switch {
@@ -167,7 +167,7 @@ func (o *overriding) checkBlock(b overridesBlock) bool {
 // with expressions is checked when it is used.
 func (o *overriding) checkOverride(f Frame, v *variable, n *yaml.Node) {
 	if v.secret {
-		o.hideDefault(outside.Plain(n))
+		o.hideDefault(outside.PlainWithNull(n))
 	}
 	if expressions.AreIn(n) {
 		o.unchecked = append(o.unchecked, override{file: f.File, node: n, scope: f.Scope})

@@ -53,7 +53,7 @@ func (e *Env) keepSecrets() {
 				v.secret = v.secret || outer.vars[name] != nil && outer.vars[name].secret
 			}
 			if v.secret {
-				e.hideDefault(outside.Plain(v.overrides[0].node))
+				e.hideDefault(outside.PlainWithNull(v.overrides[0].node))
 			}
 		}
 	}

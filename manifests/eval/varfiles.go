@@ -84,16 +84,12 @@ func (e *Env) giveFile(file outside.File, abs string, isNamed bool, in outside.I
 			continue
 		}
 		v.secret = v.secret || isSecretFile(file)
-		if data, ok := outside.ReadData(f.File, n, e.sink); ok {
-			e.jinja.Note(f.File, n)
-			if isNamed && !isSecretFile(file) {
-				e.noteUnevaluated(f.File, n)
-			}
-			e.give(v, given{data, f.Path, f.Pos(n)})
-			v.isSetting = !isNamed
-		} else {
-			v.wrong = true
+		e.jinja.Note(n, f.Pos)
+		if isNamed && !isSecretFile(file) {
+			e.noteUnevaluated(f.File, n)
 		}
+		e.give(v, given{outside.PlainWithNull(n), f.Path, f.Pos(n), n})
+		v.isSetting = !isNamed
 	}
 	return ok
 }
@@ -135,7 +131,7 @@ func (e *Env) parseValues(file outside.File, abs string) (outside.Parsed, bool) 
 	own.Budget = e.sink.Budget
 	f, ok := outside.Parse(file, own)
 	if ok {
-		return f, true
+		return f, f.RefuseNullSecrets(e.sink)
 	}
 	for _, p := range own.Problems() {
 		e.sink.Refuse(model.Problem{Pos: p.Pos, Advice: model.Advice{Message: "the decrypted text is not a valid map of values", Suggestion: "correct it with settle secret edit " + file.Path}})

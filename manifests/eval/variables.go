@@ -57,7 +57,8 @@ type declaration struct {
 	enum     *yaml.Node
 	secret   bool
 	required bool
-	isNull   bool // its default is written as null
+	isNull   bool // its default, or the value in its place, is null
+	isTyped  bool // the declaration has a type
 }
 
 // given is the value of a variable from outside.
@@ -65,6 +66,7 @@ type given struct {
 	value any    // nil for none
 	by    string // the source, for messages
 	at    model.Pos
+	node  *yaml.Node // as it is written; made on first use for a string from the command line or the environment
 }
 
 // followState is how far a default has been searched for mistakes.

@@ -70,24 +70,43 @@ func ReadData(f *parse.File, n *yaml.Node, sink *entry.Sink) (any, bool) {
 	return Plain(n), all
 }
 
+// RefuseNullSecrets refuses the variables that are null in a file of secrets. YAML reads a password
+// that begins with # as a comment, and a template would print nothing for it.
+func (f Parsed) RefuseNullSecrets(sink *entry.Sink) bool {
+	before := sink.Count()
+	for key, n := range f.Pairs() {
+		if parse.IsNull(parse.Target(n)) {
+			f.Refuse(sink, key, "a secret cannot be null", `write its value in quotes, or "" for an empty string`)
+		}
+	}
+	return sink.Count() == before
+}
+
 // NullSuggestion says what to write in place of a null.
 const NullSuggestion = `leave it out, or write "" for an empty text`
 
-// Plain returns the value of a node in which expressions are just text.
-func Plain(n *yaml.Node) any {
+// Plain returns the value of a node in which expressions and null are just text.
+func Plain(n *yaml.Node) any { return plain(n, false) }
+
+// PlainWithNull is Plain with value.Null for null.
+func PlainWithNull(n *yaml.Node) any { return plain(n, true) }
+
+func plain(n *yaml.Node, withNull bool) any {
 	switch n = parse.Target(n); {
 	case n.Kind == yaml.SequenceNode:
 		list := make([]any, 0, len(n.Content))
 		for _, child := range n.Content {
-			list = append(list, Plain(child))
+			list = append(list, plain(child, withNull))
 		}
 		return list
 	case n.Kind == yaml.MappingNode:
 		m := value.Map{}
 		for key, under := range parse.Pairs(n) {
-			m = append(m, value.Entry{Key: key.Value, Value: Plain(under)})
+			m = append(m, value.Entry{Key: key.Value, Value: plain(under, withNull)})
 		}
 		return m
+	case withNull && parse.IsNull(n):
+		return value.Null{}
 	case n.Style == 0:
 		return value.ParseWord(n.Value)
 	}

@@ -4,16 +4,18 @@ package outside
 
 // Inputs are the values that a manifest is given from outside.
 type Inputs struct {
-	Environ   []string                           // of settle, KEY=VALUE; SETTLE_VAR_NAME gives a variable its value
-	VarFiles  []File                             // --var-file, over the environment; of two the later wins
-	Vars      []Value                            // --var, over VarFiles; of two with one name the later wins
-	Facts     []Value                            // --fact, over FactFiles
-	FactFiles []File                             // --facts-file, over Host
-	Host      func() (map[string]any, error)     // facts of this machine; called once, when first needed
-	Elsewhere func(variable string) bool         // reports that another manifest, given the same values, declares a variable
-	Peek      func(path string) []byte           // returns the beginning of a regular file, nil for anything else; may be nil
-	List      func(dir string) ([]string, error) // returns the files below a directory, by their paths in it; may be nil
-	ReadFile  func(path string) ([]byte, error)  // reads a file that the manifest names, by its absolute path; may be nil
+	Environ   []string                       // of settle, KEY=VALUE; SETTLE_VAR_NAME gives a variable its value
+	VarFiles  []File                         // --var-file, over the environment; of two the later wins
+	Vars      []Value                        // --var, over VarFiles; of two with one name the later wins
+	Facts     []Value                        // --fact, over FactFiles
+	FactFiles []File                         // --facts-file, over Host
+	Host      func() (map[string]any, error) // facts of this machine; called once, when first needed
+	Elsewhere func(variable string) bool     // reports that another manifest, given the same values, declares a variable
+	Peek      func(path string) []byte       // returns the beginning of a regular file, nil for anything else; may be nil
+
+	AnsibleFact func(name string) any              // returns a fact of Ansible that does not follow from Host, or nil; may be nil
+	List        func(dir string) ([]string, error) // returns the files below a directory, by their paths in it; may be nil
+	ReadFile    func(path string) ([]byte, error)  // reads a file that the manifest names, by its absolute path; may be nil
 
 	Decrypt func(path string, data []byte) ([]byte, error) // returns the clear text of an encrypted file of values; may be nil
 	MaySkip func(error) bool                               // reports that loading goes on after this error of Decrypt; may be nil

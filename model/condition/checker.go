@@ -314,7 +314,10 @@ func (c *checker) checkKeys(value any, path []*ast.MemberNode) {
 		if !isMap || !ok {
 			return
 		}
-		if value, ok = m[key.Value]; ok {
+		if value, ok = m[key.Value]; ok && value == nil {
+			c.noteMissing(step, model.Advice{Message: fmt.Sprintf("%s is null", step), Suggestion: "write ?? and a default after it, or compare it with nil"})
+		}
+		if ok {
 			continue
 		}
 		suggestion := "write ?. in front of a key that may be missing"

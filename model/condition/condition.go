@@ -9,6 +9,7 @@ package condition
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/expr-lang/expr"
 	"github.com/expr-lang/expr/ast"
@@ -91,6 +92,9 @@ func compileChecked(checker *checker, options []expr.Option) (*Condition, error)
 	}
 	if checker.joins {
 		options = append(options, joinOption())
+	}
+	if checker.forValue && strings.Contains(text, "string") {
+		options = append(options, stringOptions()...)
 	}
 	if checker.unset != nil {
 		options = append(options, expr.Patch(checker.unset))

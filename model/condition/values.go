@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"math"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/expr-lang/expr"
+	"github.com/expr-lang/expr/ast"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/meter"
@@ -18,7 +20,14 @@ import (
 // CompileValue is Compile for the code of an expression, whose result may have any type. An
 // environment variable that is not set is a mistake there, unless it is only compared: its
 // empty string would end up in a file.
-func CompileValue(text string, names Names) (*Condition, error) { return compile(text, names, true) }
+func CompileValue(text string, names Names) (*Condition, error) {
+	if strings.Contains(text, "//") && strings.Contains(quoted().ReplaceAllString(text, ""), "//") { // the library would drop the rest as a comment
+		return nil, &Error{Line: 1, Column: 1, Advice: model.Advice{Message: `"//" does not divide`, Suggestion: "write int(A / B)"}}
+	}
+	return compile(text, names, true)
+}
+
+var quoted = model.Pattern(`"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|` + "`[^`]*`")
 
 // WithSelf returns the condition for another resource.
 func (c *Condition) WithSelf(self map[string]any) *Condition {
@@ -66,7 +75,7 @@ func toValue(result any) (any, error) {
 	switch r := result.(type) {
 	case nil:
 		return nil, model.NewAdvice("the result is nothing", "write ?? and a default after it")
-	case string, int, bool, value.Word:
+	case string, int, bool, value.Word, value.Null:
 		return r, nil
 	case float64:
 		return toNumber(r)
@@ -75,7 +84,7 @@ func toValue(result any) (any, error) {
 	case map[string]any:
 		converted := make(map[string]any, len(r))
 		for key, under := range r {
-			v, err := toValue(under)
+			v, err := toValue(withNull(under))
 			if err != nil {
 				return nil, err
 			}
@@ -84,6 +93,23 @@ func toValue(result any) (any, error) {
 		return value.FromNative(converted), nil
 	}
 	return toList(result)
+}
+
+// withNull returns a value of a map with value.Null for nil. Outside of a map, nil comes from a
+// missing key in most cases, so it stays a mistake.
+func withNull(v any) any {
+	list, isList := v.([]any)
+	switch {
+	case v == nil:
+		return value.Null{}
+	case !isList:
+		return v
+	}
+	list = slices.Clone(list)
+	for i := range list {
+		list[i] = withNull(list[i])
+	}
+	return list
 }
 
 func toList(result any) ([]any, error) {
@@ -115,6 +141,9 @@ func toNumber(f float64) (any, error) {
 // joinOption defines join. That of the library refuses a list of numbers, such as ports.
 func joinOption() expr.Option {
 	return expr.Function("join", func(params ...any) (any, error) {
+		if items, _ := params[0].([]any); slices.Contains(items, nil) {
+			return nil, &Error{Line: 1, Column: 1, Advice: model.Advice{Message: "join cannot join null or a missing key", Suggestion: "drop such items: filter(LIST, # != nil)"}}
+		}
 		list, err := toList(params[0])
 		if err != nil {
 			return nil, fmt.Errorf("builtin join takes only array (got %T)", params[0])
@@ -131,4 +160,35 @@ func joinOption() expr.Option {
 		}
 		return strings.Join(texts, separator), nil
 	}, new(func(any, string) string))
+}
+
+// asInserted is the function that stringCalls adds. No name in an expression has a space.
+const asInserted = "as inserted"
+
+// stringCalls patches string(…) to give what ${…} would insert. The library prints as Go does:
+// <nil>, [a b] and 2.4e+07.
+type stringCalls struct{}
+
+// Visit implements ast.Visitor.
+func (stringCalls) Visit(at *ast.Node) {
+	if n, ok := (*at).(*ast.BuiltinNode); ok && n.Name == "string" && len(n.Arguments) == 1 {
+		ast.Patch(&n.Arguments[0], newCall(asInserted, n.Arguments[0]))
+	}
+}
+
+func stringOptions() []expr.Option {
+	return []expr.Option{expr.Patch(stringCalls{}), expr.Function(asInserted, func(params ...any) (any, error) {
+		v, err := toValue(params[0])
+		text, isText := value.Text(v)
+		switch {
+		case params[0] == nil:
+			err = model.NewAdvice("string got null or a missing key", "write ?? and a default after it")
+		case err == nil && !isText:
+			err = model.NewAdvice("string cannot convert "+value.Describe(v), `name one value in it, or write join(LIST, " ")`)
+		}
+		if err != nil {
+			return nil, &Error{Line: 1, Column: 1, Advice: model.AdviceOf(err)}
+		}
+		return text, nil
+	})}
 }

@@ -62,6 +62,8 @@ func Describe(v any) string {
 		return "the text " + strconv.Quote(Short(v))
 	case Word:
 		return Describe(string(v))
+	case Null:
+		return "null"
 	}
 	text, _ := Text(v) // an int or a bool
 	return text

@@ -14,7 +14,7 @@ import (
 	"strings"
 )
 
-// A value is one of string, int, bool, Word, []any (a list of values) and Map.
+// A value is one of string, int, bool, Word, Null, []any (a list of values) and Map.
 
 // Map is a map in the order in which it was written. Each key occurs once.
 type Map []Entry
@@ -152,7 +152,7 @@ func At(v any, path []string) (found any, steps int) {
 	return v, len(path)
 }
 
-// Text returns the text of a scalar, and false for a list or a map.
+// Text returns the text of a scalar, and false for null, a list or a map.
 func Text(v any) (string, bool) {
 	switch v := v.(type) {
 	case string:
@@ -220,6 +220,8 @@ func writeJSON(b *strings.Builder, v any, limit int) {
 		b.WriteString(quote(v))
 	case Word:
 		b.WriteString(quote(string(v)))
+	case Null:
+		b.WriteString("null")
 	default:
 		text, _ := Text(v) // an int or a bool
 		b.WriteString(text)
@@ -284,6 +286,8 @@ func ToNative(v any) any { return toNative(v, false) }
 
 func toNative(v any, keepWords bool) any {
 	switch v := v.(type) {
+	case Null:
+		return nil
 	case Word:
 		if !keepWords {
 			return string(v)
@@ -320,7 +324,7 @@ func FromNative(native any) any {
 			list[i] = FromNative(item)
 		}
 		return list
-	case string, int, bool, Word, Map:
+	case string, int, bool, Word, Null, Map:
 		return n
 	case nil:
 		return ""

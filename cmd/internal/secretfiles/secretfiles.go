@@ -84,9 +84,7 @@ func (e *Editor) Rekey(ctx context.Context, paths []string) []exit.Ending {
 func (e *Editor) checkValues(f *encrypted.File) bool {
 	sink := entry.NewSink(f.Path)
 	if parsed, ok := outside.Parse(outside.File{Path: f.Path, Bytes: f.Text}, sink); ok {
-		for _, n := range parsed.Pairs() {
-			outside.ReadData(parsed.File, n, sink)
-		}
+		parsed.RefuseNullSecrets(sink)
 	}
 	for _, p := range sink.Problems() {
 		if !e.CanAsk { // the message may quote a value, and a log would keep it

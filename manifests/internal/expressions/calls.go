@@ -49,7 +49,7 @@ func FindLookalike(text string, names func() Names) (int, model.Advice) {
 // name of a shell's variable.
 func mayBeCode(text string) bool {
 	end := strings.IndexAny(text, `(!"' *+.:}$[`)
-	return end >= 0 && !strings.ContainsAny(text[end:end+1], ".:}$[") && text[0] != ' '
+	return end >= 0 && (text[0] == '-' || !strings.ContainsAny(text[end:end+1], ".:}$[") && text[0] != ' ')
 }
 
 // explain returns why code is no expression. It returns "" for an expression, and for code that
@@ -69,8 +69,12 @@ func (n Names) explain(x *value.Expr) (reason, suggestion string) {
 	case foreign != nil:
 		name := foreign.Path[0]
 		return fmt.Sprintf("no variable %q is declared", name), cmp.Or(entry.DidYouMean(n.Suggest(name)), "declare it under vars if settle is to compute this")
+	case !x.NamesOurs() && x.Paths[0].Root == "host":
+		name := x.Paths[0].Path[0]
+		return fmt.Sprintf("no fact is called %q", name), entry.DidYouMean(spelling.Suggest(name, value.Facts))
 	case !x.NamesOurs():
-		return "it names no variable, fact or item", "begin with the path: ${env.NAME | upper()}"
+		path := strings.TrimSuffix(x.Paths[0].Text, "}")
+		return "it names no variable, fact or item", fmt.Sprintf("begin with the path: %s | %s()}", path, function)
 	}
 	return "", ""
 }

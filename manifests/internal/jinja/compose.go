@@ -72,7 +72,7 @@ func (m *macro) in(s *scope) py.Value {
 				inner.set(name, m.defaults[i](inner))
 			}
 		}
-		return inner.capture(m.body)
+		return inner.buffer(m.body)
 	}}
 }
 
@@ -264,7 +264,8 @@ func (s *scope) runBlock(versions []statement) py.Str {
 	inner := s.inner()
 	inner.isRoot = true
 	if len(versions) > 1 {
-		inner.set("super", &py.Func{Name: "super", Call: func(py.Args) py.Value { return s.runBlock(versions[1:]) }})
+		parent := func(*scope) { s.write(string(s.runBlock(versions[1:]))) }
+		inner.set("super", &py.Func{Name: "super", Call: func(py.Args) py.Value { return s.inner().buffer(parent) }})
 	}
 	return inner.capture(versions[0])
 }

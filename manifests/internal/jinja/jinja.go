@@ -158,6 +158,8 @@ func advise(err *py.Error) model.Advice {
 	switch {
 	case u == nil:
 		return model.Advice{Message: err.Message, Suggestion: err.Suggestion}
+	case u.Lacking:
+		return model.Advice{Message: u.Hint, Suggestion: "give it under with, or use a variable in its place"}
 	case u.Hint != "":
 		return model.Advice{Message: u.Hint}
 	case u.Lenient:

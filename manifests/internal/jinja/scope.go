@@ -23,6 +23,14 @@ type run struct {
 	values  map[string]py.Value // that Lookup has returned
 	copies  bool                // a template may change lists and maps, so scopes need their own
 	modules map[*unit]py.Value
+	printed []printed // within buffer; nil outside
+}
+
+// printed is a list or a map in the output.
+type printed struct {
+	place
+	value py.Value
+	text  string
 }
 
 // scope holds the variables of a file, a macro, or one round of a loop.
@@ -143,6 +151,22 @@ func (s *scope) capture(body statement) py.Str {
 	s.out, s.place = out, at
 	s.depth--
 	return py.Str(b.String())
+}
+
+// buffer is capture for the body of a macro, or of a tag that makes a value. Ansible prints a list
+// or a map there only at the end, with the changes made since. That is never meant, so it is refused.
+func (s *scope) buffer(body statement) py.Str {
+	outer := s.printed
+	s.printed = []printed{}
+	text := s.capture(body)
+	for _, p := range s.printed {
+		if py.Text(p.value) != p.text {
+			s.place = p.place
+			panic(py.Errorf("%s changes after it is printed here, and Ansible would print its later state", p.value.Describe()).Suggest("add | string"))
+		}
+	}
+	s.printed = outer
+	return text
 }
 
 // derive returns the result of an operation, after the tracker of secrets has seen it.

@@ -76,7 +76,10 @@ func output(x expression) statement {
 		case py.Str:
 			s.write(string(v))
 		default:
-			s.write(py.String(s.derive(py.Str(py.Text(v)), v, py.Args{})))
+			text := py.String(s.derive(py.Str(py.Text(v)), v, py.Args{}))
+			if s.write(text); s.printed != nil && (py.Is[*py.List](v) || py.Is[*py.Dict](v)) {
+				s.printed = append(s.printed, printed{s.place, v, text})
+			}
 		}
 	}
 }
@@ -180,7 +183,7 @@ func (p *parser) setTag(opened int) statement {
 		p.endTag()
 	} else {
 		var body statement
-		x = p.filters(func(s *scope) py.Value { return s.inner().capture(body) })
+		x = p.filters(func(s *scope) py.Value { return s.inner().buffer(body) })
 		body = p.enclosed(opened, "endset")
 	}
 	return func(s *scope) { assign(s, x(s)) }
@@ -188,7 +191,7 @@ func (p *parser) setTag(opened int) statement {
 
 func (p *parser) filterTag(opened int) statement {
 	var body statement
-	x := p.filters(p.filter(func(s *scope) py.Value { return s.inner().capture(body) }))
+	x := p.filters(p.filter(func(s *scope) py.Value { return s.inner().buffer(body) }))
 	body = p.enclosed(opened, "endfilter")
 	return func(s *scope) { s.write(py.Text(x(s))) }
 }
@@ -247,7 +250,7 @@ func (f *forLoop) run(s *scope, over py.Value, depth int) {
 	object := &py.Object{What: "the loop", Get: l.attribute}
 	if f.recursive {
 		object.Call = func(a py.Args) py.Value {
-			return s.inner().capture(func(s *scope) { f.run(s, a.Bind("items").At(0), depth+1) })
+			return s.inner().buffer(func(s *scope) { f.run(s, a.Bind("items").At(0), depth+1) })
 		}
 	}
 	for ; l.has(l.index); l.index++ {

@@ -27,7 +27,8 @@ import (
 // Set holds what the templates of one manifest share. The zero value is ready for use.
 type Set struct {
 	Spellings
-	files map[string]*jinja.File // by absolute path
+	Machine facts.Machine
+	files   map[string]*jinja.File // by absolute path
 }
 
 // Values gives a template the values of the manifest. A method that returns false has
@@ -35,7 +36,7 @@ type Set struct {
 type Values interface {
 	Lookup(name string) (v any, ok bool) // a variable, or self or each; nil for none
 	Variable(name string) (v any, ok bool)
-	Facts() (value.Map, bool)
+	Facts() (all, given value.Map, ok bool)
 	Evaluate(n *yaml.Node) (v any, ok bool) // a scalar with expressions
 	HasExpression(text string) bool
 	Declares(name string) bool
@@ -193,12 +194,10 @@ func (r *rendering) lookup(name string) py.Value {
 		return &py.Object{What: "the set of variables", Get: func(name string) py.Value { return r.take(r.Values.Variable(name)) }}
 	case name == "ansible_managed":
 		return py.Str("Managed by settle")
-	case facts.IsLacking(name):
-		r.Sink.Note(r.Problem(r.Path.Pos, fmt.Sprintf("%s reads %s, which only Ansible defines", parse.Quote(r.Path.Text), name), "give it under with"))
 	case name == "host" || facts.MayHave(name):
 		return r.fact(name)
 	}
-	return nil
+	return facts.OfRun(name)
 }
 
 var jinjaInValue = model.Pattern(`\{\{[-\s(]*([A-Za-z_]\w*)|\{%-?\s*(?:if|for|set)\s`)
@@ -229,15 +228,15 @@ func (r *rendering) take(v any, ok bool) py.Value {
 }
 
 func (r *rendering) fact(name string) py.Value {
-	host, ok := r.Values.Facts()
-	r.unknown = r.unknown || !ok
-	v := any(host)
-	if name != "host" {
-		if v, ok = facts.Of(host).At(name); !ok {
-			return nil
-		}
+	all, given, ok := r.Values.Facts()
+	if r.unknown = r.unknown || !ok; !ok {
+		return nil
 	}
-	return converter{}.convert(v) // no fact was written in the manifest
+	if name == "host" {
+		return converter{}.convert(all) // no fact was written in the manifest
+	}
+	r.set.Machine.Host, r.set.Machine.Given = all, given
+	return r.set.Machine.Lookup(name)
 }
 
 // readWith evaluates the property with.
@@ -262,6 +261,9 @@ func (r *rendering) readWith() {
 			}
 			r.unknown = !ok
 			return
+		}
+		if s, isSpelled := v.(spelled); isSpelled {
+			v = s.text
 		}
 		got = value.Describe(v)
 	}

@@ -1,7 +1,6 @@
 package templates
 
 import (
-	"fmt"
 	"strings"
 
 	"gopkg.in/yaml.v3"
@@ -15,7 +14,8 @@ import (
 )
 
 // Spellings knows which strings of a manifest are written without quotes. Words such as
-// 0.5 and no are strings to a manifest, but a number and a boolean to Ansible.
+// 0.5 and no are strings to a manifest, but a number and a boolean to Ansible. It serves
+// the values whose place is lost, such as the items of a loop; Origin serves the others.
 type Spellings struct {
 	words map[word]spelling
 }
@@ -32,6 +32,10 @@ type spelling struct {
 
 // NoteScalar records how a key or a scalar value is written.
 func (s *Spellings) NoteScalar(file *parse.File, n *yaml.Node, isKey bool) {
+	s.note(n, isKey, file.Pos)
+}
+
+func (s *Spellings) note(n *yaml.Node, isKey bool, pos func(*yaml.Node) model.Pos) {
 	if !mayBeTyped(n.Value) {
 		return
 	}
@@ -42,7 +46,7 @@ func (s *Spellings) NoteScalar(file *parse.File, n *yaml.Node, isKey bool) {
 	if n.Style != 0 {
 		how.quoted = true
 	} else if how.plain == (model.Pos{}) {
-		how.plain = file.Pos(n)
+		how.plain = pos(n)
 	}
 	s.words = entry.Put(s.words, word{n.Value, isKey}, how)
 }
@@ -59,25 +63,22 @@ func mayBeTyped(text string) bool {
 	return len(text) <= len("false") && strings.Contains(" yes no on off true false ", " "+strings.ToLower(text)+" ")
 }
 
-// Note records how the scalars in a node are written.
-func (s *Spellings) Note(file *parse.File, n *yaml.Node) {
+// Note records how the scalars in a node are written. pos returns the place of one.
+func (s *Spellings) Note(n *yaml.Node, pos func(*yaml.Node) model.Pos) {
 	switch n = parse.Target(n); n.Kind {
 	case yaml.MappingNode:
 		for key, under := range parse.Pairs(n) {
-			s.NoteScalar(file, key, true)
-			s.Note(file, under)
+			s.note(key, true, pos)
+			s.Note(under, pos)
 		}
 	case yaml.SequenceNode:
 		for _, child := range n.Content {
-			s.Note(file, child)
+			s.Note(child, pos)
 		}
 	default:
-		s.NoteScalar(file, n, false)
+		s.note(n, false, pos)
 	}
 }
-
-// Null is the value of a variable whose default is written as null.
-type Null struct{}
 
 // converter turns values of a manifest into those of a template.
 type converter struct {
@@ -105,7 +106,12 @@ func (c converter) convert(v any) py.Value {
 		return py.Bool(v)
 	case value.Word:
 		return py.Bool(v.Bool())
-	case nil, Null:
+	case spelled:
+		if v.isPlain && mayBeTyped(v.text) {
+			return c.readWord(v.text, v.pos)
+		}
+		return py.Str(v.text)
+	case nil, value.Null:
 		return py.None{}
 	}
 	text, _ := value.Text(v)
@@ -117,30 +123,29 @@ func (c converter) convertString(w word) py.Value {
 		return py.Str(w.text)
 	}
 	how := c.spellings.words[w]
-	v := c.readWord(w.text, how.plain)
-	if how.quoted && !py.Is[py.Str](v) {
-		c.warn(how.plain, w.text+" is written both with and without quotes, so it is a string in a Jinja template", "quote it here too, and convert it with | float or | int")
+	if v := formats.ReadWord(w.text); how.quoted && v != nil && !py.Is[py.Str](v) {
+		c.warn(how.plain, w.text+" is written both with and without quotes, so it is a string in a Jinja template", "quote it here too, and convert it with | float, | int or | bool")
 		return py.Str(w.text)
 	}
-	return v
+	return c.readWord(w.text, how.plain)
 }
 
-// readWord returns the value of a word without quotes. A word that Ansible would print in
-// another form, such as no, 0644 or 1.10, stays a string and gets a warning.
+// readWord returns the value of a word without quotes. A number that Ansible would print in
+// another form, such as 0644 or 1.10, stays a string and gets a warning.
 func (c converter) readWord(text string, pos model.Pos) py.Value {
 	v := formats.ReadWord(text)
-	meaning, suggestion := "a number", "quote it, or write the number in its usual form"
 	switch {
 	case v == nil && strings.Count(text, "-") > 1: // a date prints as it is written
 		return py.Str(text)
-	case v == nil:
-	case py.Is[py.None](v) || strings.EqualFold(py.Text(v), text):
+	case v != nil && (py.Is[py.None](v) || strings.EqualFold(py.Text(v), text)):
 		return v
-	default:
-		meaning = strings.ToLower(py.Text(v))
-		suggestion = "quote it, or write " + meaning
+	case py.Is[py.Bool](v): // as a string, no would count as true
+		meaning := strings.ToLower(py.Text(v))
+		c.sink.Note(entry.Subject{}.Problem(pos, text+" is "+meaning+" in a Jinja template, as in Ansible", "write "+meaning+", or quote it"))
+		return v
 	}
-	c.warn(pos, fmt.Sprintf("%s is a string in a Jinja template, but Ansible reads it as %s", text, meaning), suggestion)
+	// The number is not shown, because it is another form of what may be a secret.
+	c.warn(pos, text+" is a string in a Jinja template, but Ansible reads it as a number", "quote it, or write the number in its usual form")
 	return py.Str(text)
 }
 

@@ -4,30 +4,11 @@ package facts
 import (
 	"cmp"
 	"net"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/settle-cm/settle/model/value"
 )
-
-// MayHave reports whether Of may return a value for a name.
-func MayHave(name string) bool {
-	return strings.HasPrefix(name, "ansible_") || name == "inventory_hostname" || name == "inventory_hostname_short"
-}
-
-// IsLacking reports whether Ansible always defines a name, and settle does not. A
-// template that tests for it takes another branch here.
-func IsLacking(name string) bool {
-	if fact, ok := strings.CutPrefix(name, "ansible_"); ok {
-		return slices.Contains([]string{
-			"apparmor", "check_mode", "date_time", "devices", "dns", "env", "fips", "local", "machine_id", "memfree_mb", "memory_mb", "mounts", "play_hosts",
-			"processor", "processor_cores", "processor_count", "processor_threads_per_core", "python", "python_version", "selinux", "service_mgr",
-			"swaptotal_mb", "user_dir", "user_id", "version",
-		}, fact)
-	}
-	return slices.Contains([]string{"hostvars", "groups", "group_names", "vars", "omit", "role_path", "playbook_dir", "template_path", "template_host"}, name)
-}
 
 // table is a map that leaves out unknown facts.
 type table struct{ value.Map }
@@ -50,18 +31,12 @@ func at[T any](m value.Map, name string) T {
 	return t
 }
 
-// Of returns Ansible's variables for the facts of a machine.
-func Of(host value.Map) value.Map {
-	var facts, all table
+// derive returns those of Ansible's facts that follow from ours.
+func derive(host value.Map) value.Map {
+	var facts table
 	addSystem(&facts, host)
 	addNetwork(&facts, host)
-	for _, e := range facts.Map {
-		all.Map = append(all.Map, value.Entry{Key: "ansible_" + e.Key, Value: e.Value})
-	}
-	all.add("ansible_facts", facts.Map)
-	all.add("inventory_hostname", text(host, "hostname"))
-	all.add("inventory_hostname_short", text(facts.Map, "hostname"))
-	return all.Map
+	return facts.Map
 }
 
 // capitalized returns Ansible's name of a system, a distribution or a family.
@@ -93,36 +68,33 @@ func addSystem(t *table, host value.Map) {
 	}
 	t.add("pkg_mgr", map[string]string{"debian": "apt", "rhel": "dnf", "suse": "zypper", "alpine": "apk", "arch": "pacman"}[family])
 	t.add("architecture", cmp.Or(map[string]string{"amd64": "x86_64", "arm64": "aarch64", "386": "i386", "arm": "armv7l"}[arch], arch))
+	t.add("machine", map[string]string{"amd64": "x86_64", "arm64": "aarch64"}[arch])
 	t.add("kernel", text(host, "kernel"))
 	for _, names := range [][2]string{{"processor_vcpus", "cpus"}, {"processor_nproc", "cpus"}, {"memtotal_mb", "memory_mb"}} {
 		v, _ := host.At(names[1])
 		t.add(names[0], v)
 	}
-	if kind := text(host, "virtualization"); kind != "" {
-		t.add("virtualization_type", kind)
-		t.add("virtualization_role", "guest")
-	} else {
-		t.add("virtualization_type", "NA")
-		t.add("virtualization_role", "NA")
+	kind, role := text(host, "virtualization"), "guest"
+	if kind == "" {
+		role = "NA"
 	}
+	if name, differs := map[string]string{"": "NA", "vmware": "VMware", "vbox": "virtualbox", "hyperv": "VirtualPC", "systemd-nspawn": "container", "other": ""}[kind]; differs {
+		kind = name
+	}
+	t.add("virtualization_type", kind)
+	t.add("virtualization_role", role)
 }
 
 func addNetwork(t *table, host value.Map) {
 	short, _, _ := strings.Cut(text(host, "hostname"), ".")
 	t.add("hostname", short)
 	t.add("nodename", text(host, "hostname"))
-	if fqdn := cmp.Or(text(host, "fqdn"), text(host, "hostname")); fqdn != "" {
-		_, domain, _ := strings.Cut(fqdn, ".")
-		t.add("fqdn", fqdn)
-		t.Map = append(t.Map, value.Entry{Key: "domain", Value: domain})
-	}
+	t.add("fqdn", text(host, "fqdn"))
 	interfaces := at[value.Map](host, "interfaces")
-	names := []any{}
 	for _, name := range interfaces.Keys() {
-		names = append(names, name)
 		t.add(strings.NewReplacer("-", "_", ":", "_").Replace(name), describeInterface(name, at[value.Map](interfaces, name)))
 	}
-	t.add("interfaces", names)
+	t.add("interfaces", interfaces.Keys())
 	for _, family := range []string{"ipv4", "ipv6"} {
 		t.add("default_"+family, describeDefault(text(host, family), interfaces))
 		t.add("all_"+family+"_addresses", listAddresses(interfaces, family == "ipv4"))
@@ -172,8 +144,8 @@ func describeDefault(address string, interfaces value.Map) value.Map {
 	return t.Map
 }
 
-func listAddresses(interfaces value.Map, ipv4 bool) []any {
-	list := []any{}
+func listAddresses(interfaces value.Map, ipv4 bool) []string {
+	list := []string{}
 	for _, name := range interfaces.Keys() {
 		for _, item := range at[[]any](at[value.Map](interfaces, name), "addresses") {
 			written, _ := value.Text(item)

@@ -52,7 +52,7 @@ func (t table) call(noun, name string, v py.Value, a py.Args) py.Value {
 			panic(p)
 		}
 	}()
-	result := method(v, a)
+	result := method(py.Known(v), a)
 	if l, ok := result.(*py.List); ok && l.IsLazy() {
 		return py.NewList(slices.Clone(l.Items)...)
 	}

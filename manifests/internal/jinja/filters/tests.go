@@ -38,9 +38,11 @@ func tests() table {
 		"defined": is(func(v py.Value) bool { return !py.Is[*py.Undefined](v) }), "undefined": is(py.Is[*py.Undefined]),
 		"none": is(py.Is[py.None]), "boolean": is(py.Is[py.Bool]), "integer": is(py.Is[py.Int]), "float": is(py.Is[py.Float]),
 		"true": is(func(v py.Value) bool { return v == py.Bool(true) }), "false": is(func(v py.Value) bool { return v == py.Bool(false) }),
-		"string": is(isString), "mapping": is(py.Is[*py.Dict]), "escaped": is(py.Is[py.Markup]),
-		"number":   is(func(v py.Value) bool { _, ok := py.Number(v); return ok }),
-		"iterable": is(func(v py.Value) bool { return isString(py.Defined(v)) || isCollection(v) || py.Is[*py.Undefined](v) }),
+		"string": is(isString), "mapping": is(py.IsMap), "escaped": is(py.Is[py.Markup]),
+		"number": is(func(v py.Value) bool { _, ok := py.Number(v); return ok }),
+		"iterable": is(func(v py.Value) bool {
+			return isString(py.Defined(v)) || isCollection(v) || py.IsMap(v) || py.Is[*py.Undefined](v)
+		}),
 		"sequence": is(func(v py.Value) bool { return isString(v) || isSequence(v) }),
 		"lower":    asMethod("islower", ""), "upper": asMethod("isupper", ""),
 		"odd":         is(func(v py.Value) bool { return hasRest(v, py.Int(2), 1) }),
@@ -71,7 +73,7 @@ func isSequence(v py.Value) bool {
 	case *py.Undefined:
 		return v.Lenient
 	}
-	return py.Is[*py.Dict](v)
+	return py.IsMap(v)
 }
 
 // isSame is Python's "is", whose answer for equal strings and numbers depends on the interpreter.

@@ -1,6 +1,7 @@
 package python
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -68,7 +69,12 @@ func attribute(v Value, name string) Value {
 	var methods map[string]Method
 	switch v := v.(type) {
 	case *Object:
-		return v.Get(name)
+		if !v.IsMap || name != "get" {
+			return v.Get(name)
+		}
+		methods = map[string]Method{name: Define("key default", func(_ Value, p Params) Value {
+			return cmp.Or(Known(v.Get(String(p.At(0)))), p.Or(1, None{}))
+		})}
 	case Str, Markup:
 		methods = stringMethods()
 	case *Dict:

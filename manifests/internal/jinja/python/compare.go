@@ -80,6 +80,10 @@ func Contains(in, item Value) bool {
 		return strings.Contains(string(in), String(item))
 	case *Dict:
 		return in.Get(item) != nil
+	case *Object:
+		if in.IsMap {
+			return Known(in.Get(String(item))) != nil
+		}
 	}
 	return Index(Items(in), item) >= 0
 }

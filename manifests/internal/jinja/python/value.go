@@ -57,6 +57,7 @@ type Undefined struct {
 	Of      Value  // that lacks the name; nil for a variable
 	Hint    string // the message of undef()
 	Lenient bool   // the result of an if without else: it is false and prints as nothing
+	Lacking bool   // Ansible has a value here, so no test or filter accepts it
 }
 
 // Func is a function, a method or a macro.
@@ -66,12 +67,14 @@ type Func struct {
 	Call func(Args) Value
 }
 
-// Object is a value with attributes: a namespace, a loop or an imported template.
+// Object is a value with attributes: a namespace, a loop, an imported template or a fact.
 type Object struct {
 	What string                  // for messages
 	Get  func(name string) Value // returns nil for an unknown name
 	Set  func(name string, v Value)
 	Call func(Args) Value
+
+	IsMap bool // it is a map in Ansible, of which not all keys are known
 }
 
 // Describe implements Value.
@@ -157,6 +160,20 @@ func Defined(v Value) Value {
 		panic(&Error{Undefined: u})
 	}
 	return v
+}
+
+// Known returns the value, and fails for one that only Ansible has.
+func Known(v Value) Value {
+	if u, ok := v.(*Undefined); ok && u.Lacking {
+		panic(&Error{Undefined: u})
+	}
+	return v
+}
+
+// IsMap reports whether a value is a map.
+func IsMap(v Value) bool {
+	o, ok := v.(*Object)
+	return Is[*Dict](v) || ok && o.IsMap
 }
 
 // Is reports whether a value has the type T.

@@ -1,0 +1,149 @@
+package facts
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io/fs"
+	"net"
+	"os"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// ForAnsible returns a fact by its name in Ansible, as a string or an int, where Ansible's value
+// does not follow from those of Host. It returns nil for any other name, and when the machine does not say.
+func ForAnsible(ctx context.Context, name string) any {
+	root := os.DirFS("/")
+	if name != "fqdn" {
+		return readForAnsible(root, name)
+	}
+	host, err := os.Hostname()
+	if err != nil {
+		return nil
+	}
+	names := reverseInHosts(readText(root, "etc/hosts"), host)
+	if names == nil {
+		if names, err = reverseInDNS(ctx, host); err != nil {
+			return nil
+		}
+	}
+	return chooseFullName(names)
+}
+
+func readForAnsible(root fs.FS, name string) any {
+	var text string
+	switch name {
+	case "processor_count", "processor_cores", "processor_threads_per_core", "processor_vcpus":
+		if n := countProcessors(root)[name]; n > 0 {
+			return n
+		}
+	case "distribution_version":
+		text = pointRelease(root)
+	case "distribution_minor_version":
+		_, text, _ = strings.Cut(pointRelease(root), ".")
+	case "service_mgr":
+		if readText(root, "proc/1/comm") == "systemd" {
+			text = "systemd"
+		}
+	case "machine_id":
+		text = cmp.Or(readText(root, "var/lib/dbus/machine-id"), readText(root, "etc/machine-id"))
+	case "virtualization_type":
+		text, _ = virtualizationForAnsible(root)
+	case "virtualization_role":
+		_, text = virtualizationForAnsible(root)
+	}
+	if text == "" {
+		return nil
+	}
+	return text
+}
+
+// pointRelease returns Debian's version with its point release, which os-release lacks, and "" elsewhere.
+func pointRelease(root fs.FS) string {
+	id, _, version := release(cmp.Or(readText(root, "etc/os-release"), readText(root, "usr/lib/os-release")))
+	if full := readText(root, "etc/debian_version"); id == "debian" && strings.HasPrefix(full, version+".") {
+		return full
+	}
+	return ""
+}
+
+// virtualizationForAnsible returns the two cases that Host does not tell apart: a guest of
+// OpenStack, and bare metal that can run guests.
+func virtualizationForAnsible(root fs.FS) (kind, role string) {
+	switch ours := virtualization(root, "", ""); {
+	case ours == "kvm" && strings.HasPrefix(readText(root, "sys/class/dmi/id/product_name"), "OpenStack"):
+		return "openstack", "guest"
+	case ours == "" && strings.Contains("\n"+readText(root, "proc/modules"), "\nkvm "):
+		return "kvm", "host"
+	}
+	return "", ""
+}
+
+// countProcessors returns the numbers of sockets, of cores in one, of threads in one, and of all threads.
+func countProcessors(root fs.FS) map[string]int {
+	if _, err := fs.Stat(root, "proc/xen"); err == nil || runtime.GOARCH == "s390x" { // Ansible counts in other ways there
+		return nil
+	}
+	sockets, first, listed := map[string]bool{}, map[string]int{}, 0
+	for line := range strings.Lines(readText(root, "proc/cpuinfo")) {
+		key, value, _ := strings.Cut(line, ":")
+		switch key, value = strings.TrimSpace(key), strings.TrimSpace(value); key {
+		case "processor":
+			listed++
+		case "physical id":
+			sockets[value] = true
+		case "cpu cores", "siblings":
+			n, _ := strconv.Atoi(value) // 0 counts as missing
+			first[key] = cmp.Or(first[key], n)
+		}
+	}
+	count, cores := cmp.Or(len(sockets), listed), cmp.Or(first["cpu cores"], 1)
+	threads := cmp.Or(first["siblings"], 1) / cores
+	return map[string]int{"processor_count": count, "processor_cores": cores, "processor_threads_per_core": threads, "processor_vcpus": count * cores * threads}
+}
+
+// chooseFullName returns the first of the names of an address that has a dot, as Python's getfqdn does.
+func chooseFullName(names []string) string {
+	return names[max(0, slices.IndexFunc(names, func(name string) bool { return strings.Contains(name, ".") }))]
+}
+
+// reverseInHosts returns the names on the first line of a hosts file that has the address of a name,
+// nil when no line has the name.
+func reverseInHosts(hosts, name string) []string {
+	first := map[string][]string{}
+	for line := range strings.Lines(hosts) {
+		line, _, _ = strings.Cut(line, "#")
+		f := strings.Fields(line)
+		if len(f) < 2 {
+			continue
+		}
+		if first[f[0]] == nil {
+			first[f[0]] = f[1:]
+		}
+		if slices.ContainsFunc(f[1:], func(n string) bool { return strings.EqualFold(n, name) }) {
+			return first[f[0]]
+		}
+	}
+	return nil
+}
+
+// reverseInDNS returns the names of the address of a name, or the name itself when it has none.
+func reverseInDNS(ctx context.Context, name string) ([]string, error) {
+	ctx, stop := context.WithTimeout(ctx, nameLimit)
+	defer stop()
+	var names []string
+	addresses, err := net.DefaultResolver.LookupHost(ctx, name)
+	if len(addresses) > 0 {
+		names, err = net.DefaultResolver.LookupAddr(ctx, addresses[0])
+	}
+	if refused, ok := errors.AsType[*net.DNSError](err); ok && refused.IsNotFound || err == nil && len(names) == 0 {
+		return []string{name}, nil
+	}
+	for i := range names {
+		names[i] = strings.TrimSuffix(names[i], ".")
+	}
+	return names, err
+}
