@@ -44,6 +44,8 @@ func (e *Editor) Edit(ctx context.Context, path string) exit.Ending {
 		case bytes.Equal(f.Text, before):
 			e.Say(f.Path + ": unchanged")
 			return exit.Ending{}
+		case len(bytes.TrimSpace(f.Text)) == 0: // as git does with a message: it is the way to give up, or the disk was full
+			return e.refuse(ctx, exit.Invalid, f.Path, model.NewAdvice("the editor left no text, so nothing was changed", "write {} for a file without values"))
 		case e.checkValues(f):
 			return e.save(ctx, f)
 		case !e.askAgain(ctx):
