@@ -50,7 +50,7 @@ var edges = map[string][]string{
 	"manifests/decode":    {"manifests/entry", "manifests/eval", "manifests/outline", "manifests/parse", "manifests/schema", "model", "model/budget", "model/value"},
 	"manifests/resolve":   {"manifests/entry", "model", "model/graph", "model/spelling", "manifests/internal/patterns"},
 	"manifests/excerpt":   {"manifests/entry", "manifests/parse", "manifests/schema", "model", "model/secret"},
-	"manifests/render":    {"manifests/entry", "manifests/parse", "manifests/schema", "model", "model/secret", "model/value"},
+	"manifests/render":    {"manifests/entry", "manifests/internal/patterns", "manifests/parse", "manifests/schema", "model", "model/secret", "model/value"},
 	"providers/proc":      {"model"},
 	"providers/journal":   {"model", "providers/replace"},
 	"providers/replace":   {"model"},

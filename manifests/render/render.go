@@ -13,6 +13,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/patterns"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/secret"
@@ -85,13 +86,14 @@ func YAML(in Input, sink *entry.Sink) []byte {
 
 // renderEntries returns the list of entries: one for each run of resources of a type.
 func renderEntries(in Input, sink *entry.Sink) *yaml.Node {
-	list := &yaml.Node{Kind: yaml.SequenceNode}
+	list, isIdle := &yaml.Node{Kind: yaml.SequenceNode}, map[string]bool{}
 	for i := range in.Bodies {
 		body := &in.Bodies[i]
 		v := in.Types.ByName[body.Type]
 		if body.Dir != in.Dir && !keepDir(v, body) {
 			sink.Warn(model.Problem{Pos: body.Pos, Advice: model.Advice{Message: "its commands start in the directory of this file; what is rendered starts them in that of the manifest", Suggestion: "write whole paths in them"}})
 		}
+		dropIdlePatterns(body, in.Bodies, isIdle)
 		rendered := renderResource(v, body, in.Dir)
 		if last := len(list.Content) - 1; last >= 0 && list.Content[last].Content[0].Value == v.Name {
 			under := list.Content[last].Content[1]
@@ -103,6 +105,27 @@ func renderEntries(in Input, sink *entry.Sink) *yaml.Node {
 		}})
 	}
 	return flowIfEmpty(list)
+}
+
+// dropIdlePatterns drops the patterns that stand for a loop without items: the rendered manifest
+// has no trace of the loop, and would refuse them. isIdle keeps the answers.
+func dropIdlePatterns(body *model.Body, all []model.Body, isIdle map[string]bool) {
+	for _, property := range entry.LinkProperties {
+		refs := body.Values[property]
+		kept := slices.DeleteFunc(slices.Clone(refs.Each()), func(ref model.Value) bool {
+			if _, known := isIdle[ref.Text]; !known {
+				isIdle[ref.Text] = patterns.IsIdle(ref.Text, all)
+			}
+			return isIdle[ref.Text]
+		})
+		switch {
+		case !body.Has(property) || len(kept) == len(refs.Each()):
+		case len(kept) == 0:
+			delete(body.Values, property)
+		default:
+			body.Values[property] = model.Value{Shape: model.List, Items: kept, Default: refs.Default}
+		}
+	}
 }
 
 // renderOrigins returns a map from variables to the origins of their values. It stands

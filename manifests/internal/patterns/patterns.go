@@ -75,6 +75,21 @@ func (p *patterns) match(pattern model.Ref, at model.Pos) []int {
 	return found
 }
 
+// IsIdle reports whether a reference is a pattern that matches none of the resources.
+func IsIdle(reference string, resources []model.Body) bool {
+	ref, ok := model.ParseRef(reference)
+	pieces := strings.Split(ref.Name, "*")
+	if !ok || len(pieces) == 1 {
+		return false
+	}
+	for i := range resources {
+		if r := &resources[i]; r.Type == ref.Type && (hasPieces(r.Name, pieces) || r.Text("alias") == ref.Name) {
+			return false
+		}
+	}
+	return true
+}
+
 // hasPieces reports whether a name consists of the pieces of a pattern, with any text between them.
 func hasPieces(name string, pieces []string) bool {
 	name, ok := strings.CutPrefix(name, pieces[0])
