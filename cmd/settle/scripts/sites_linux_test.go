@@ -3,7 +3,6 @@ package scripts
 import (
 	"encoding/base64"
 	"fmt"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -12,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/settle-cm/settle/testdata/loopback"
 	"github.com/settle-cm/settle/testdata/machine"
 )
 
@@ -26,20 +26,6 @@ func startBackend(t *testing.T, name string) string {
 	return s.Listener.Addr().String()
 }
 
-// freeAddresses returns two unused addresses on loopback: the machine shares the host's network.
-func freeAddresses(t *testing.T) (addresses [2]string) {
-	t.Helper()
-	for i := range addresses {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close()
-		addresses[i] = l.Addr().String()
-	}
-	return addresses
-}
-
 func TestSitesExampleServesItsBackends(t *testing.T) {
 	t.Parallel()
 	m := machine.Start(t)
@@ -50,7 +36,7 @@ func TestSitesExampleServesItsBackends(t *testing.T) {
 	if err := os.CopyFS(filepath.Join(m.Share, "sites"), os.DirFS("../../../manifests/examples/sites")); err != nil {
 		t.Fatal(err)
 	}
-	listen := freeAddresses(t)
+	listen := [2]string{fmt.Sprint("127.0.0.1:", loopback.Port(t)), fmt.Sprint("127.0.0.1:", loopback.Port(t))}
 	values := m.Write(t, "values.yaml", fmt.Sprintf(`
 listen: {http: %q, https: %q}
 sites:
