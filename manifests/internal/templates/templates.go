@@ -196,6 +196,8 @@ func (r *rendering) lookup(name string) py.Value {
 		return py.Str("Managed by settle")
 	case name == "host" || facts.MayHave(name):
 		return r.fact(name)
+	case r.Values.Declares(name): // such as groups: the manifest's own, without a value
+		return nil
 	}
 	return facts.OfRun(name)
 }

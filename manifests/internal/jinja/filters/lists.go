@@ -50,7 +50,7 @@ func follow(v, path, fallback py.Value) py.Value {
 		if n, err := strconv.Atoi(name); err == nil && (name[0] >= '0' || py.Is[py.Int](path)) {
 			key = py.Int(n)
 		}
-		if v = py.Item(v, key); py.Is[*py.Undefined](v) && fallback != nil && !py.Is[py.None](fallback) {
+		if v = py.Item(v, key); py.Is[*py.Undefined](py.Known(v)) && fallback != nil && !py.Is[py.None](fallback) {
 			v = fallback
 		}
 	}
