@@ -68,6 +68,12 @@ func (g *guarded) About() model.About {
 	return about
 }
 
+// Keeps asks the resource, whatever its guards say.
+func (g *guarded) Keeps(left model.Leftover) bool {
+	keeper, ok := g.Spec.(model.Keeper)
+	return ok && keeper.Keeps(left)
+}
+
 // Check asks the resource when the guards let it act.
 func (g *guarded) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	allowed, err := g.guards.Check(ctx, ask)

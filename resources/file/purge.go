@@ -49,6 +49,9 @@ func isNearRoot(path string) bool {
 	return parent == filepath.Dir(parent)
 }
 
+// Keeps asks the directory, which may be a tree.
+func (p *purger) Keeps(left model.Leftover) bool { return p.dir.Keeps(left) }
+
 // Check adds the undeclared entries to the decision of the directory.
 func (p *purger) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	d, err := p.Spec.Check(ctx, ask)
