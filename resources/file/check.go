@@ -64,7 +64,20 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 	d.Act, d.Action, d.Reason = true, s.action, s.reason()
 	d.Warnings, d.Obstacles, d.Diff = s.warnings, s.obstacles, s.losses.diff()+s.diff.String()
 	d.Causes, d.Leaves, d.Notes = append(s.causes.found, s.initial...), s.leaves, s.notes
+	if ask.Preview && s.action == model.ActionCreate {
+		d.Obstacles = f.addMissingDirectory(ask, d.Obstacles)
+	}
 	return d, disk.FindMountPoint(d.Obstacles)
+}
+
+// addMissingDirectory adds the obstacle of a directory that no resource upstream can create. It
+// does not wrap fs.ErrNotExist: a plan leaves such an obstacle out after any other change.
+func (f *file) addMissingDirectory(ask model.Ask, obstacles []error) []error {
+	isNamed := ask.Ahead == nil && len(obstacles) > 0 && errors.Is(obstacles[0], fs.ErrNotExist)
+	if isNamed || f.parents || ask.Early || ask.Ahead.Doubt() != "" || !f.w.env.LacksDirectory(ask.Ahead, f.path) {
+		return obstacles
+	}
+	return append(obstacles, fmt.Errorf("the directory %s does not exist: set parents: true, or declare it as a file resource", filepath.Dir(f.path)))
 }
 
 // comparedProperty returns the name of the property that the decision rests on.

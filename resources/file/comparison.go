@@ -89,8 +89,8 @@ func (f *file) compare(ctx context.Context, p desired) (*comparison, error) {
 	if c.rival != nil && f.recurse && p.path != f.path {
 		return &comparison{desired: p, have: have}, nil // a declared resource wins over the copy
 	}
-	if !c.differs() {
-		return c, nil
+	if err := f.checkEdited(c); err != nil || !c.differs() {
+		return c, err
 	}
 	err = f.w.Disk.CheckOutsideState(c.path, f.w.StateDir, c.remove || c.replace && have.Kind != disk.Missing)
 	if err == nil {

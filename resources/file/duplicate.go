@@ -39,6 +39,18 @@ func (f *file) findRival(c *comparison) *file {
 	return nil
 }
 
+// checkEdited returns an error for the content of a file of which another resource owns a piece.
+// The loader cannot refuse that for a file in a tree, or behind a link that is not declared.
+func (f *file) checkEdited(c *comparison) error {
+	if f.w.EditedBy == nil || !c.hasContent() || c.keepsContent || !f.recurse && c.have.Path == "" {
+		return nil
+	}
+	if by := f.w.EditedBy(cmp.Or(c.have.Path, c.path)); by != "" {
+		return fmt.Errorf("write %s: %s edits it: declare either the whole content or parts of it", c.path, by)
+	}
+	return nil
+}
+
 // leaveAttributes shares an entry of a tree with a resource that has only attributes for
 // it, and reports whether there is one. The tree copies the content, and does not compare
 // the attributes that the other one declares.

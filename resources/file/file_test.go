@@ -264,7 +264,7 @@ func TestPlanDoesNotWarnOfWhatAnUpstreamResourceMayCreate(t *testing.T) {
 	dir := t.TempDir()
 	for upstream, want := range map[string]model.Status{
 		"exec: [{first: {command: install-nginx}}]":                                   model.MayRun,
-		"file: [{first: {path: DIR/a/b, ensure: directory, parents: true}}]":          model.WouldRun,
+		"file: [{first: {path: DIR/a/sub/b, ensure: directory, parents: true}}]":      model.WouldRun,
 		"archive: [{first: {url: 'https://example.com/x.tar', path: DIR/first.tar}}]": model.MayRun,
 	} {
 		yaml := strings.ReplaceAll("- "+upstream+`

@@ -55,3 +55,30 @@
     - file: [x: {path: x, content: text}]
     - line: [a: {path: x, line: more}]
   conflict: [file#x, line#a]
+
+- name: one file under three names
+  setup: mkdir etc && echo first >etc/conf && ln -s etc/conf link && ln -s etc dir
+  resources: |
+    - line:
+        - one: {path: link, line: one}
+        - two: {path: etc/conf, line: two}
+        - three: {path: dir/conf, line: three}
+        - four: {path: link, line: four}
+    - file: [copy: {path: copy, source: etc/conf}]
+  verify: test -L link && printf 'first\none\ntwo\nthree\nfour\n' | cmp - copy
+  pruned: test "$(cat link)" = first
+
+- name: a line behind a link, in a declared content
+  setup: touch x && ln -s x link
+  resources: |
+    - file: [x: {path: x, content: text}]
+    - line: [a: {path: link, line: more}]
+  conflict: [file#x, line#a]
+
+- name: a line that another one removes behind a link
+  setup: touch x && ln -s x link
+  resources: |
+    - line:
+        - a: {path: x, line: port=1}
+        - b: {path: link, match: ^port, ensure: absent}
+  conflict: [line#a, line#b]

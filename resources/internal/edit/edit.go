@@ -22,7 +22,7 @@ import (
 // Editor is shared by the lines and blocks of a run.
 type Editor struct {
 	env    *kit.Env
-	pieces map[string][]*piece // by path; it is complete when the manifest is loaded
+	pieces map[string][]*piece // by path, with and without links; it is complete when the manifest is loaded
 }
 
 // New returns the editor for one run.
@@ -34,6 +34,7 @@ type piece struct {
 	ref       model.Ref
 	pos       model.Pos
 	path      string
+	resolved  string // path without the links that exist when the manifest is loaded
 	part      string // of the file, as in Body.Owns
 	former    string // the part of a block under its alias; "" without one
 	apply     func(text string) (textedit.Result, error)
@@ -84,6 +85,7 @@ func (e *Editor) decode(b *model.Body) (*piece, textedit.Place) {
 	default:
 		b.Refuse("path", "the file is not named", "set path")
 	}
+	p.resolved = e.resolve(p.path)
 	if slices.Contains(p.writer.Validator.Words, "%s") {
 		b.Refuse("validate", "%s would be the path of the new file with an s at its end", "write % alone")
 	}
@@ -108,6 +110,24 @@ func (e *Editor) decode(b *model.Body) (*piece, textedit.Place) {
 	return p, place
 }
 
+// resolve returns a path without links. The disk is asked once for each file.
+func (e *Editor) resolve(path string) string {
+	if earlier := e.pieces[path]; len(earlier) > 0 {
+		return earlier[0].resolved
+	}
+	return e.env.Disk.Real(path)
+}
+
+// EditedBy names a resource that edits the file at a path, with its place. It returns "" without one.
+func (e *Editor) EditedBy(path string) string {
+	if pieces := e.pieces[path]; len(pieces) > 0 {
+		return pieces[0].locate()
+	}
+	return ""
+}
+
+func (p *piece) locate() string { return fmt.Sprintf("%s at %s:%d", p.ref, p.pos.File, p.pos.Line) }
+
 func decodePattern(b *model.Body, property string) *regexp.Regexp {
 	text := b.Text(property)
 	if text == "" {
@@ -127,14 +147,17 @@ func decodePattern(b *model.Body, property string) *regexp.Regexp {
 	return re
 }
 
-// claim makes the resource the owner of the part of its file that has this key.
+// claim makes the resource the owner of the part of its file that has this key. It owns the part
+// also behind a link, so that those who use another name for the file take turns with it.
 func (p *piece) claim(b *model.Body, key string) model.Spec {
 	p.part = model.Piece(key)
-	if path.IsAbs(p.path) {
-		b.Owns("", model.PathObject(p.path), p.part)
-	}
-	if !b.Off {
-		p.editor.pieces[p.path] = append(p.editor.pieces[p.path], p)
+	for _, name := range slices.Compact([]string{p.path, p.resolved}) {
+		if path.IsAbs(name) {
+			b.Owns("", model.PathObject(name), p.part)
+		}
+		if !b.Off {
+			p.editor.pieces[name] = append(p.editor.pieces[name], p)
+		}
 	}
 	return p
 }
@@ -182,9 +205,9 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 	}
 	d := describe(p.ref.Type, f, r)
 	hidden := p.sensitive || strings.Contains(ask.LastState, hadSecret) && !p.holdsSecret()
-	d.Diff = p.editor.diff(f, r.Text, hidden, slices.ContainsFunc(p.editor.pieces[p.path], (*piece).holdsSecret))
+	d.Diff = p.editor.diff(f, r.Text, hidden, slices.ContainsFunc(p.editor.pieces[p.resolved], (*piece).holdsSecret))
 	d.Obstacles = p.writer.Obstacles(ask.Ahead, f)
-	if !f.Exists && p.lacksDirectory(ask.Ahead) && !ask.Early && ask.Ahead.Doubt() == "" {
+	if !f.Exists && p.editor.env.LacksDirectory(ask.Ahead, p.path) && !ask.Early && ask.Ahead.Doubt() == "" {
 		d.Obstacles = []error{p.adviseDirectory()}
 	}
 	d.Traces = p.listTraces(f, r, p.listMarks(r, ask.LastState))
@@ -197,16 +220,6 @@ func (p *piece) describeText() string {
 		return "the " + p.ref.Type
 	}
 	return "the line " + p.text
-}
-
-// lacksDirectory reports whether the directory of the file is missing after the earlier resources.
-func (p *piece) lacksDirectory(ahead *model.Foresight) bool {
-	dir := path.Dir(p.path)
-	if outcome, foreseen := ahead.Of(model.PathObject(dir)); foreseen {
-		return outcome.Absent
-	}
-	found, err := p.editor.env.Disk.Look(dir)
-	return err == nil && found.Kind == disk.Missing && !ahead.ChangesBelow(dir)
 }
 
 func (p *piece) adviseDirectory() error {
@@ -224,7 +237,7 @@ func unread(err error) (model.Decision, error) {
 
 // describe returns the decision for an edit that changes a file. noun is line or block.
 func describe(noun string, f kit.File, r textedit.Result) model.Decision {
-	d := model.Decision{Act: true, Leaves: []model.Outcome{f.Leave(r.Text)}}
+	d := model.Decision{Act: true, Leaves: f.Leave(r.Text)}
 	cause := model.Cause{Object: model.PathObject(f.Path), Property: noun}
 	where := textedit.ListLines(r.Lines)
 	if noun != "line" {
@@ -267,7 +280,7 @@ func (p *piece) Run(ctx context.Context, stage model.Stage) (effect model.Effect
 		traces = p.listTraces(f, r, marks)
 		return r.Text, err
 	})
-	if errors.Is(err, fs.ErrNotExist) && p.lacksDirectory(nil) {
+	if errors.Is(err, fs.ErrNotExist) && p.editor.env.LacksDirectory(nil, p.path) {
 		err = p.adviseDirectory()
 	}
 	if effect.Began {

@@ -1,7 +1,6 @@
 package edit
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -95,17 +94,16 @@ const maxRivals = 500
 // refuseRivals refuses a line that another resource would replace or remove, or the reverse. The
 // loader refuses two resources with the same part.
 func (p *piece) refuseRivals(b *model.Body, part string) {
-	earlier := p.editor.pieces[p.path]
+	earlier := p.editor.pieces[p.resolved]
 	for _, other := range earlier[max(len(earlier)-maxRivals, 0):] {
 		if other.line == nil || other.part == part || other.ref == p.ref {
 			continue
 		}
-		where := func() string { return fmt.Sprintf("%s at %s:%d", other.ref, other.pos.File, other.pos.Line) }
 		switch {
 		case undoes(p.line, other.line):
-			b.Refuse("match", "it would undo the line of "+where(), "make match more specific, or declare the line in one place")
+			b.Refuse("match", "it would undo the line of "+other.locate(), "make match more specific, or declare the line in one place")
 		case undoes(other.line, p.line):
-			b.Refuse("line", "it would be undone by "+where(), "make its match more specific, or declare the line in one place")
+			b.Refuse("line", "it would be undone by "+other.locate(), "make its match more specific, or declare the line in one place")
 		default:
 			continue
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"path/filepath"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -33,9 +34,28 @@ func (f File) place() string {
 	return f.Path
 }
 
-// Leave returns the outcome of writing a text to the file.
-func (f File) Leave(text string) model.Outcome {
-	return model.Outcome{Object: model.PathObject(f.Path), Content: func() (string, error) { return text, nil }}
+// otherName returns the path without links, "" when Path has none.
+func (f File) otherName() string { return cmp.Or(f.State.Path, f.target) }
+
+// Leave returns the outcomes of writing a text to the file, one for each of its names.
+func (f File) Leave(text string) []model.Outcome {
+	content := func() (string, error) { return text, nil }
+	outcomes := []model.Outcome{{Object: model.PathObject(f.Path), Content: content}}
+	if other := f.otherName(); other != "" {
+		outcomes = append(outcomes, model.Outcome{Object: model.PathObject(other), Content: content})
+	}
+	return outcomes
+}
+
+// foresee returns what earlier resources will leave of the file, under either of its names.
+func (f File) foresee(ahead *model.Foresight) (model.Outcome, bool) {
+	outcome, foreseen := ahead.Of(model.PathObject(f.Path))
+	if other := f.otherName(); other != "" && !outcome.Absent && !outcome.Directory {
+		if behind, ok := ahead.Of(model.PathObject(other)); ok && (!foreseen || behind.Content != nil) {
+			return behind, true
+		}
+	}
+	return outcome, foreseen
 }
 
 // Unchanged returns the decision for a file whose content stays. It acts when a killed run has
@@ -45,7 +65,7 @@ func (f File) Unchanged(reason string) model.Decision {
 		return model.Decision{Reason: reason}
 	}
 	return model.Decision{
-		Act: true, Action: model.ActionChange, Reason: "a killed run left " + f.State.Remains, Leaves: []model.Outcome{f.Leave(f.Text)},
+		Act: true, Action: model.ActionChange, Reason: "a killed run left " + f.State.Remains, Leaves: f.Leave(f.Text),
 		Causes: []model.Cause{{Kind: model.CauseUnfinished, Object: model.PathObject(f.Path)}},
 	}
 }
@@ -53,12 +73,8 @@ func (f File) Unchanged(reason string) model.Decision {
 // ReadFile returns the file at a path as the earlier resources of a plan will leave it. ahead is
 // nil for the file as it is. It follows links, except those of other users.
 func (e *Env) ReadFile(ahead *model.Foresight, path string) (File, error) {
-	outcome, foreseen := ahead.Of(model.PathObject(path))
 	f, err := e.look(path)
-	if other := cmp.Or(f.State.Path, f.target); other != "" && !foreseen {
-		ahead.Distrust(model.PathObject(other)) // an earlier resource may know it by that path
-	}
-	switch {
+	switch outcome, foreseen := f.foresee(ahead); {
 	case foreseen && outcome.Absent:
 		return File{Path: path}, nil
 	case foreseen && outcome.Directory:
@@ -83,6 +99,16 @@ func (e *Env) ReadFile(ahead *model.Foresight, path string) (File, error) {
 	f.Exists = true
 	f.Text, err = ReadText(r, path, f.State.Size)
 	return f, err
+}
+
+// LacksDirectory reports whether the directory of a path is missing after the earlier resources.
+func (e *Env) LacksDirectory(ahead *model.Foresight, path string) bool {
+	dir := filepath.Dir(path)
+	if outcome, foreseen := ahead.Of(model.PathObject(dir)); foreseen {
+		return outcome.Absent
+	}
+	found, err := e.Disk.Look(dir)
+	return err == nil && found.Kind == disk.Missing && !ahead.ChangesBelow(dir)
 }
 
 // ReadText reads a file of about this size, up to MaxEdit.

@@ -164,7 +164,7 @@ func listOutcomes(s state) (outcomes []model.Outcome) {
 		case f.wanted == "":
 			outcomes = append(outcomes, model.Outcome{Object: model.PathObject(f.Path), Absent: true})
 		default:
-			outcomes = append(outcomes, f.Leave(f.wanted))
+			outcomes = append(outcomes, f.Leave(f.wanted)...)
 		}
 	}
 	return outcomes
