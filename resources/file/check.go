@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"path/filepath"
 	"strings"
+	"syscall"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
@@ -185,7 +186,12 @@ func (f *file) findPathObstacle(c *comparison) error {
 		return nil
 	}
 	err := f.w.Disk.Obstacle(c.path)
-	isCreated := errors.Is(err, fs.ErrNotExist) && (f.parents || f.w.declaresParent(c.path))
+	isMissing := errors.Is(err, fs.ErrNotExist)
+	if errors.Is(err, syscall.ENOTDIR) { // an earlier step may remove the file that is in the way
+		outcome, _ := c.ahead.Of(model.PathObject(c.path))
+		isMissing = outcome.Absent
+	}
+	isCreated := isMissing && (f.parents || f.w.declaresParent(c.path))
 	isKept := errors.Is(err, disk.ErrMountPoint) && !c.replace && !c.remove // only its owner or mode changes
 	if err == nil || isCreated || isKept {
 		uid, gid := c.uid, c.gid

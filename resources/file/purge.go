@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -58,9 +60,12 @@ func (p *purger) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 	if err != nil || len(d.Unread) > 0 {
 		return d, err
 	}
-	s := &search{file: p.dir, ask: ask}
+	s := &search{file: p.dir, ask: ask, leftTo: map[string][]string{}}
 	err = s.start()
 	d.Warnings, p.entries = append(d.Warnings, s.warnings...), s.entries
+	for _, manifest := range slices.Sorted(maps.Keys(s.leftTo)) { // it may be a former name of this one
+		d.Notes = append(d.Notes, fmt.Sprintf("purge leaves %s: declared in the last apply of %s", model.ListPaths(s.leftTo[manifest]), manifest))
+	}
 	switch {
 	case errors.Is(err, fs.ErrPermission): // a plan says that it could not read it, and Run fails
 		p.unread = model.NotPermitted(err)
@@ -107,6 +112,7 @@ type search struct {
 	names     []string // of the entries, as they are shown
 	warnings  []string
 	obstacles []error
+	leftTo    map[string][]string // the entries that only another manifest declares, by that manifest
 }
 
 func (s *search) start() error {
@@ -162,7 +168,13 @@ func (s *search) isMounted(path string) bool {
 
 // isDeclared reports whether an entry belongs to a resource or to settle, or is removed by now.
 func (s *search) isDeclared(path string) bool {
-	if s.ask.Owner(model.PathObject(path)) != "" || s.isCopied(path) {
+	if s.isCopied(path) {
+		return true
+	}
+	if owner := s.ask.Owner(model.PathObject(path)); owner != "" {
+		if _, isResource := model.ParseRef(owner); !isResource {
+			s.leftTo[owner] = append(s.leftTo[owner], path)
+		}
 		return true
 	}
 	if name := filepath.Base(path); strings.HasPrefix(name, ".") && strings.HasSuffix(name, ".settle-new") {

@@ -47,12 +47,15 @@ func (f *file) appendParents(traces []model.Trace) []model.Trace {
 	return traces
 }
 
-// Keeps reports whether a copy is still in the source of the tree. A source that is missing or
-// empty keeps all copies: the run may fill it.
+// Keeps reports whether an entry is in the source of the tree, also one that another resource has
+// made. A source that is missing or empty keeps all copies: the run may fill it.
 func (f *file) Keeps(left model.Leftover) bool {
 	rel, _ := filepath.Rel(f.path, left.Name) // both are absolute
 	if _, err := os.Lstat(filepath.Join(f.source, rel)); !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR) {
 		return true
+	}
+	if left.Part != model.PartCopy {
+		return false
 	}
 	dir, err := os.Open(f.source + "/")
 	if err != nil {

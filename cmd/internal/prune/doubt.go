@@ -85,3 +85,17 @@ func (p *Run) listSpared() map[string]string {
 	}
 	return spared
 }
+
+// listLasting returns the directories above the paths of the resources that have keep.
+func (p *Run) listLasting() map[string]bool {
+	lasting := map[string]bool{}
+	for i := range p.Whole.Resources {
+		r := &p.Whole.Resources[i]
+		for _, c := range r.Objects {
+			for dir := path.Dir(c.Name); r.Keep && c.Kind == model.ObjectPath && len(dir) > 1; dir = path.Dir(dir) {
+				lasting[dir] = true
+			}
+		}
+	}
+	return lasting
+}

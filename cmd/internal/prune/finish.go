@@ -18,10 +18,12 @@ func (p *Run) Finish(ctx context.Context, results []model.Result, skipGuards boo
 	var gone []*model.Creation
 	var remaining []*leftover
 	purged := p.listPurged(results)
+	hasChanged := slices.ContainsFunc(results, func(o model.Result) bool { return o.Status == model.Changed })
 	for _, l := range p.left {
+		mayBeGone := l.step < 0 || hasChanged && results[l.step].Keep != "" // a package goes when another replaces it
 		switch {
 		case l.step >= 0 && !isLeft(&results[l.step]):
-		case l.Kind == model.ObjectPath && isWithin(l.Name, purged), l.step < 0 && ctx.Err() == nil && l.isGone(ctx, skipGuards):
+		case l.Kind == model.ObjectPath && isWithin(l.Name, purged), mayBeGone && ctx.Err() == nil && l.isGone(ctx, skipGuards):
 			gone = append(gone, dropped(l.Creation))
 		case l.step >= 0:
 			l.kept = explainStep(&results[l.step])
@@ -90,8 +92,11 @@ func isLeft(o *model.Result) bool {
 
 // explainStep returns why a step has left its object.
 func explainStep(o *model.Result) string {
-	if o.Keep != "" || o.Status == model.Stable {
+	switch {
+	case o.Keep != "" || o.Status == model.Stable:
 		return o.Keep
+	case o.Status == model.NotReached:
+		return "the run stopped before its removal"
 	}
 	return "its removal did not succeed"
 }

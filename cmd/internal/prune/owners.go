@@ -21,6 +21,12 @@ func (h holder) String() string {
 	return "the manifest " + h.manifest
 }
 
+// editsOnly reports whether the claim is of a piece, and the record of a whole content. That
+// content has then left the manifest, although its file is still needed.
+func (h holder) editsOnly(c *model.Creation) bool {
+	return model.IsPiece(h.Part) && !model.IsPiece(c.Part) && c.Part != model.PartParent
+}
+
 // owners finds the claims of objects.
 type owners struct {
 	sum      model.KeyedSum
@@ -72,7 +78,7 @@ func (t *owners) find(c *model.Creation) (best holder, found bool) {
 		isOfType := h.resource != nil && h.resource.Type == ref.Type
 		switch {
 		case h.Role == model.RoleNeeds, !model.Overlap(h.Part, part):
-		case !h.IsExclusive() && (!isOfType || model.IsPiece(part)):
+		case !h.IsExclusive() && (!isOfType || model.IsPiece(part)), h.editsOnly(c):
 		case isOfType && h.resource.Name == ref.Name:
 			return h, true
 		case !found || isOfType && best.resource.Type != ref.Type:
@@ -86,7 +92,7 @@ func (t *owners) find(c *model.Creation) (best holder, found bool) {
 }
 
 // findKeeper returns the resource of a type that declares a creation without a claim of it: the
-// nearest tree that has a copy, or a piece that has the same text under another key.
+// nearest tree that has it as a copy, or a piece that has the same text under another key.
 func (t *owners) findKeeper(c *model.Creation, typ string) (holder, bool) {
 	keeps := func(h holder) bool {
 		keeper, ok := h.resource.Spec.(model.Keeper)
@@ -97,7 +103,7 @@ func (t *owners) findKeeper(c *model.Creation, typ string) (holder, bool) {
 			return h, true
 		}
 	}
-	for dir := path.Dir(c.Name); c.Part == model.PartCopy && len(dir) > 1; dir = path.Dir(dir) {
+	for dir := path.Dir(c.Name); c.Kind == model.ObjectPath && !model.IsPiece(c.Part) && len(dir) > 1; dir = path.Dir(dir) {
 		for _, h := range t.byObject[model.PathObject(dir)] {
 			if h.Role == model.RoleFills && keeps(h) {
 				return h, true

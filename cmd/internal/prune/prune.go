@@ -7,6 +7,7 @@ import (
 	"context"
 	"path"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/settle-cm/settle/model"
@@ -43,8 +44,9 @@ type Run struct {
 	mu   sync.Mutex     // over all, which fills caches when it is asked
 	all  *owners        // see listAll
 
-	stamps stamps
-	spared func() map[string]string // see listSpared
+	stamps  stamps
+	spared  func() map[string]string // see listSpared
+	lasting func() map[string]bool   // see listLasting
 }
 
 // leftover is a record without an owner.
@@ -61,6 +63,7 @@ func New(opts Options) (*Run, error) {
 	p := &Run{Options: opts, Manifest: opts.Selected}
 	p.own = sync.OnceValue(func() *owners { return newOwners(p.Whole, p.Sum) })
 	p.stamps, p.spared = newStamps(p.Whole, p.Sum), sync.OnceValue(p.listSpared)
+	p.lasting = sync.OnceValue(p.listLasting)
 	var changed []*model.Creation
 	p.Creations = make([]*model.Creation, 0, len(opts.Creations))
 	off := sync.OnceValue(p.indexOff)
@@ -104,6 +107,8 @@ func (p *Run) review(c *model.Creation, off func() map[string]*model.Resource) *
 		next := ownedBy(*c, h.resource, p.Whole, p.stamps)
 		if model.IsPiece(c.Part) {
 			next.Part = h.Part // a line has another key after a change of its match
+		} else if h.Role == model.RoleFills && h.Object != c.Object {
+			next.Part = model.PartCopy
 		}
 		return next
 	case owned:
@@ -111,7 +116,15 @@ func (p *Run) review(c *model.Creation, off func() map[string]*model.Resource) *
 	case c.IsBaseline(), off()[c.ID] != nil && off()[c.ID].Keep:
 		return dropped(c)
 	}
+	return p.reviewUnowned(c)
+}
+
+// reviewUnowned notes a record as left behind, unless it is of a parent that is still in use.
+func (p *Run) reviewUnowned(c *model.Creation) *model.Creation {
 	if c.Part == model.PartParent {
+		if p.lasting()[c.Name] {
+			return dropped(c)
+		}
 		if _, inUse := p.own().findBelow(c.Name); inUse {
 			return c
 		}
@@ -134,7 +147,7 @@ func (p *Run) findOwner(c *model.Creation) (holder, bool) {
 		return h, ok
 	}
 	h, ok = p.findUser(c.Key())
-	return h, ok && h.resource != nil && h.IsExclusive() && p.resolve(h.Name) == p.resolve(c.Name)
+	return h, ok && h.resource != nil && h.IsExclusive() && !h.editsOnly(c) && p.resolve(h.Name) == p.resolve(c.Name)
 }
 
 // resolve returns a path without the links that lead to its directory.
@@ -176,12 +189,24 @@ func (p *Run) findObjection(l *leftover) string {
 	case l.doubt != "":
 		return l.doubt
 	}
-	if h, ok := p.findUser(l.Key()); ok && h.IsExclusive() && h.resource == nil {
+	switch h, ok := p.findUser(l.Key()); {
+	case !ok || p.isInTheWay(l.Creation, h):
+		return ""
+	case h.IsExclusive() && h.resource == nil:
 		return "it belongs to " + h.String()
-	} else if ok {
+	default:
 		return h.String() + " still needs it"
 	}
-	return ""
+}
+
+// isInTheWay reports whether a claim is of a path below a former file. Only a directory or a link
+// is of use to such a path.
+func (p *Run) isInTheWay(c *model.Creation, h holder) bool {
+	if c.Kind != model.ObjectPath || slices.Contains(c.Proofs, model.ProofOfDirectory) {
+		return false
+	}
+	name := p.resolve(c.Name)
+	return p.Real(name) == name && strings.HasPrefix(p.resolve(h.Name), name+"/")
 }
 
 // findUser returns a claim that needs an object: of this manifest or another one, and under any

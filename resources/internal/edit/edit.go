@@ -12,6 +12,7 @@ import (
 	"regexp/syntax"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
@@ -23,7 +24,14 @@ import (
 type Editor struct {
 	env    *kit.Env
 	pieces map[string][]*piece // by path, with and without links; it is complete when the manifest is loaded
+	// headers has the header of each section that settle is known to have added. Any piece that is
+	// added below it may be the last to leave.
+	headers sync.Map
+	located sync.Map // by path, the result of textedit.Locate before the run
 }
+
+// header names a section of a file.
+type header struct{ path, section string }
 
 // New returns the editor for one run.
 func New(env *kit.Env) *Editor { return &Editor{env: env, pieces: map[string][]*piece{}} }
@@ -40,7 +48,8 @@ type piece struct {
 	apply     func(text string) (textedit.Result, error)
 	line      *textedit.Line // nil for a block
 	section   string         // of a line
-	text      string         // that the file will hold
+	header    header
+	text      string // that the file will hold
 	writer    kit.Writer
 	create    bool
 	sensitive bool
@@ -93,6 +102,7 @@ func (e *Editor) decode(b *model.Body) (*piece, textedit.Place) {
 		b.Refuse("path", p.path+" is in the state directory of settle", "choose another place")
 	}
 	place := textedit.Place{Section: b.Text("section"), Before: decodePattern(b, "insert_before"), After: decodePattern(b, "insert_after")}
+	p.header = header{p.path, place.Section}
 	if name, _ := textedit.SectionOf("[" + place.Section + "]"); name != place.Section || strings.Contains(name, "\r") {
 		b.Refuse("section", fmt.Sprintf("%q is not the name of a section", place.Section), "write what stands between the brackets")
 	} else if inner, ok := textedit.SectionOf(name); ok {
@@ -201,6 +211,7 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 	case r.Kind == textedit.Skipped:
 		return model.Decision{Reason: "no line matches"}, nil
 	case !r.Changed():
+		p.noteHeader(ask.LastState)
 		return f.Unchanged("as declared"), nil
 	}
 	d := describe(p.ref.Type, f, r)
@@ -285,6 +296,7 @@ func (p *piece) Run(ctx context.Context, stage model.Stage) (effect model.Effect
 	}
 	if effect.Began {
 		effect.Traces, effect.LastState = traces, marks
+		p.noteHeader(marks)
 	}
 	if effect.Began && p.former != "" {
 		effect.Traces = append(effect.Traces, model.Trace{Object: model.PathObject(p.path), Part: p.former, How: model.TraceGone})

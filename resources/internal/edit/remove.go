@@ -23,13 +23,21 @@ func (p *piece) listMarks(r textedit.Result, last string) (marks string) {
 	if r.Kind == textedit.Replaced {
 		marks = strings.ReplaceAll(last, hadSecret, "")
 	}
-	if r.NewSection && !strings.Contains(marks, madeSection) {
+	_, isOurs := p.editor.headers.Load(p.header)
+	if (r.NewSection || isOurs) && !strings.Contains(marks, madeSection) {
 		marks += madeSection
 	}
 	if p.holdsSecret() {
 		marks += hadSecret
 	}
 	return marks
+}
+
+// noteHeader tells the later pieces of the section when the marks say that settle has added it.
+func (p *piece) noteHeader(marks string) {
+	if p.header.section != "" && strings.Contains(marks, madeSection) {
+		p.editor.headers.Store(p.header, true)
+	}
 }
 
 // listTraces returns what the journal keeps of an edit. A line that replaced another one is never
@@ -50,11 +58,29 @@ func (p *piece) listTraces(f kit.File, r textedit.Result, marks string) []model.
 	return []model.Trace{{Object: t.Object, Part: model.PartParent, How: model.TraceCreated, Proof: empty}, t}
 }
 
-// Keeps reports whether a record is of this line, whose match has changed since it was added.
+// Keeps reports whether a record is of this line, whose match has changed since it was added, or
+// which has gained or lost its section and stays in its place.
 func (p *piece) Keeps(left model.Leftover) bool {
-	sum := p.editor.env.Sum(p.section, p.text)
-	return p.line != nil && !p.line.Absent && sum != "" &&
-		slices.ContainsFunc(left.Proofs, func(proof string) bool { return strings.HasSuffix(proof, ":"+sum) })
+	if p.line == nil || p.line.Absent {
+		return false
+	}
+	isRecorded := func(section string) bool {
+		sum := p.editor.env.Sum(section, p.text)
+		return sum != "" && slices.ContainsFunc(left.Proofs, func(proof string) bool { return strings.HasSuffix(proof, ":"+sum) })
+	}
+	return isRecorded(p.section) || slices.ContainsFunc(p.editor.locate(p.path)[p.text], func(section string) bool {
+		return p.section == "" && isRecorded(section) || p.section == section && isRecorded("")
+	})
+}
+
+// locate returns the sections of each line of a file, which it reads once.
+func (e *Editor) locate(path string) map[string][]string {
+	sections, ok := e.located.Load(path)
+	if !ok {
+		f, _ := e.env.ReadFile(nil, path) // the checks report the error
+		sections, _ = e.located.LoadOrStore(path, textedit.Locate(f.Text))
+	}
+	return sections.(map[string][]string)
 }
 
 // removal is the step for a line or block that settle has added, and that has left the manifest.

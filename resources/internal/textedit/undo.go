@@ -72,3 +72,20 @@ func (u *Undo) findBlock(d *document) (from, to int, err error) {
 	}
 	return from, to, nil
 }
+
+// Locate returns for each line outside of blocks the sections in which it stands. It returns nil
+// for a text that cannot be edited.
+func Locate(text string) map[string][]string {
+	var d document
+	if d.parse(text, Place{}) != nil {
+		return nil
+	}
+	d.markSections()
+	sections := map[string][]string{}
+	for _, r := range d.rows {
+		if !r.inBlock {
+			sections[r.text] = append(sections[r.text], r.section)
+		}
+	}
+	return sections
+}
