@@ -174,7 +174,7 @@ func (a *app) runManifest(ctx context.Context, j *job, l *loadedManifest, show *
 			e.Refused = known.takeState(l, j.together, j.adopt)
 		}
 		if e.Refused == nil {
-			e.Refused = refuseForState(known.preparePruning(j, l))
+			e.Refused = refuseForState(known.preparePruning(j, l, a.guest))
 		}
 		if e.Refused == nil {
 			e.Refused = refuseForState(known.oweRefreshes(l, j.Refresh))

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/prune"
+	"github.com/settle-cm/settle/cmd/internal/ssh/server"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/journal"
@@ -13,7 +14,7 @@ import (
 
 // preparePruning finds the objects that have left a manifest, and adds their removals to it
 // when the run prunes.
-func (m *memory) preparePruning(j *job, l *loadedManifest) (err error) {
+func (m *memory) preparePruning(j *job, l *loadedManifest, guest *server.Guest) (err error) {
 	whole := *l.whole // l.manifest may be the same one, and gets the steps
 	l.whole = &whole
 	lazySum := sync.OnceValue(func() model.KeyedSum { return j.sum(false) })
@@ -21,6 +22,9 @@ func (m *memory) preparePruning(j *job, l *loadedManifest) (err error) {
 		Whole: l.whole, Selected: l.manifest, Types: l.types, Creations: m.Creations,
 		Sum: func(text string) string { return lazySum()(text) }, Redact: l.redactor.Redact, Real: files.Real,
 		Prune: j.Prune || l.whole.Prune, Veto: j.findVeto(l), Path: manifestPath(l), Rival: findRival(m.Manifest, l), Adopt: j.adopt,
+	}
+	if guest != nil && whole.Name == "" {
+		opts.Origin = guest.Site.Origin
 	}
 	opts.Others = func() [][]byte { return j.listOtherClaims(l, opts.Sum) }
 	if m.locked != nil {

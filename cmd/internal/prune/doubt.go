@@ -12,12 +12,18 @@ import (
 // stamps returns the settings of a run by name, as a record has them: NAME=DIGEST.
 type stamps func() map[string]string
 
-func newStamps(m *model.Manifest, sum model.KeyedSum) stamps {
+// originSetting is the name of Options.Origin among the settings. Every record depends on it.
+const originSetting = "origin"
+
+func newStamps(m *model.Manifest, origin string, sum model.KeyedSum) stamps {
 	return sync.OnceValue(func() map[string]string {
 		all := make(map[string]string, len(m.Settings))
 		for name, value := range m.Settings {
 			stamp := name + "="
 			all[name] = stamp + shorten(sum(stamp+value))
+		}
+		if origin != "" {
+			all[originSetting] = originSetting + "=" + shorten(origin)
 		}
 		return all
 	})
@@ -49,6 +55,8 @@ func (p *Run) findDoubt(c *model.Creation, off *model.Resource) string {
 		name, _, _ := strings.Cut(recorded, "=")
 		switch now, matters := p.stamps()[name]; {
 		case !matters || now == recorded:
+		case name == originSetting:
+			return "it was applied from another directory of the same name, and the manifest has no name; --adopt takes it over"
 		case strings.HasPrefix(name, "env."):
 			return "it was applied with another value of " + name
 		default:

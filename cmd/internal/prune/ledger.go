@@ -178,6 +178,9 @@ func ownedBy(c model.Creation, r *model.Resource, m *model.Manifest, stamps stam
 	for _, name := range r.Settings {
 		c.Settings = append(c.Settings, stamps()[name])
 	}
+	if origin, ok := stamps()[originSetting]; ok {
+		c.Settings = append(c.Settings, origin)
+	}
 	for _, e := range r.Upstream {
 		if on := &m.Resources[e.On]; len(on.Objects) > 0 {
 			c.After = append(c.After, on.ID())

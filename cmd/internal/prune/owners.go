@@ -27,6 +27,17 @@ func (h holder) editsOnly(c *model.Creation) bool {
 	return model.IsPiece(h.Part) && !model.IsPiece(c.Part) && c.Part != model.PartParent
 }
 
+// choosePart returns the part of a record that the claim keeps.
+func (h holder) choosePart(c *model.Creation) string {
+	switch {
+	case model.IsPiece(c.Part):
+		return h.Part // a line has another key after a change of its match
+	case h.Role == model.RoleFills && h.Object != c.Object:
+		return model.PartCopy
+	}
+	return c.Part
+}
+
 // owners finds the claims of objects.
 type owners struct {
 	sum      model.KeyedSum

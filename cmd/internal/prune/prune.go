@@ -30,7 +30,10 @@ type Options struct {
 	Veto  string // why this run removes nothing; "" without a reason
 	Path  string // of the manifest file
 	Rival string // another manifest file of the same name, from which the state was last applied
-	Adopt bool   // the objects of rivals belong to this manifest from now on
+	// Origin tells apart the projects that share this state without having chosen so: over ssh,
+	// those without a name whose directories have the same one. It is a digest in hex, or "".
+	Origin string
+	Adopt  bool // the objects of rivals belong to this manifest from now on
 }
 
 // Run is the pruning of one run.
@@ -62,7 +65,7 @@ type leftover struct {
 func New(opts Options) (*Run, error) {
 	p := &Run{Options: opts, Manifest: opts.Selected}
 	p.own = sync.OnceValue(func() *owners { return newOwners(p.Whole, p.Sum) })
-	p.stamps, p.spared = newStamps(p.Whole, p.Sum), sync.OnceValue(p.listSpared)
+	p.stamps, p.spared = newStamps(p.Whole, p.Origin, p.Sum), sync.OnceValue(p.listSpared)
 	p.lasting = sync.OnceValue(p.listLasting)
 	var changed []*model.Creation
 	p.Creations = make([]*model.Creation, 0, len(opts.Creations))
@@ -105,11 +108,7 @@ func (p *Run) review(c *model.Creation, off func() map[string]*model.Resource) *
 		return dropped(c) // a piece ends with the content that replaces it
 	case owned && h.resource.Type == ref.Type:
 		next := ownedBy(*c, h.resource, p.Whole, p.stamps)
-		if model.IsPiece(c.Part) {
-			next.Part = h.Part // a line has another key after a change of its match
-		} else if h.Role == model.RoleFills && h.Object != c.Object {
-			next.Part = model.PartCopy
-		}
+		next.Part = h.choosePart(c)
 		return next
 	case owned:
 		return c
@@ -135,6 +134,9 @@ func (p *Run) reviewUnowned(c *model.Creation) *model.Creation {
 	}
 	if p.Adopt || next.Rival == p.Path {
 		next.Rival = ""
+	}
+	if p.Adopt {
+		next.Settings = slices.DeleteFunc(slices.Clone(next.Settings), func(s string) bool { return strings.HasPrefix(s, originSetting+"=") })
 	}
 	p.left = append(p.left, &leftover{Creation: &next, step: -1})
 	return &next

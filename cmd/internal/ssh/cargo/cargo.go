@@ -157,7 +157,9 @@ func (c *Cargo) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (
 	if err != nil {
 		return nil, client.Partner{}, fmt.Errorf("pack %s: %w", c.site.Dir, err)
 	}
-	request.Site = wire.Site{Name: c.site.Name(c.names[h.Name]), Manifest: filepath.Base(c.Path), Digest: pack.Digest, Entries: pack.Entries}
+	request.Site = wire.Site{
+		Name: c.site.Name(c.names[h.Name]), Manifest: filepath.Base(c.Path), Digest: pack.Digest, Origin: c.site.Origin(), Entries: pack.Entries,
+	}
 	return request, client.Partner{Site: pack.Data, Decrypt: func(digest string) ([]byte, error) {
 		found, err := inspect()
 		if err != nil {

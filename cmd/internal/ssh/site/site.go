@@ -202,5 +202,8 @@ func (s *Site) Name(manifest string) string {
 	return wire.Digest([]byte(name))[:16]
 }
 
+// Origin tells the directory from others that have the same Name.
+func (s *Site) Origin() string { return wire.Digest([]byte(s.real)) }
+
 // Has reports whether all hosts get an entry of this name.
 func (s *Site) Has(name string) bool { return s.fates[name] == Sent }

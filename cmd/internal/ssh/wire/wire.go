@@ -56,6 +56,7 @@ type Site struct {
 	Name     string         `json:"name"`     // of the directory on the host
 	Manifest string         `json:"manifest"` // its name in the directory
 	Digest   string         `json:"digest"`   // the SHA-256 of what bundle.WriteTar writes for Entries
+	Origin   string         `json:"origin"`   // the Digest of the operator's path of the directory
 	Entries  []bundle.Entry `json:"entries"`
 }
 
