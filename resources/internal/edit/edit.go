@@ -53,6 +53,8 @@ type piece struct {
 	writer    kit.Writer
 	create    bool
 	sensitive bool
+	isGuarded bool
+	rivals    []*piece // lines that may undo this one, or the reverse
 }
 
 // sharedProperties returns the properties of both types that follow their own. noun names the type.
@@ -94,7 +96,7 @@ func (e *Editor) decode(b *model.Body) (*piece, textedit.Place) {
 	default:
 		b.Refuse("path", "the file is not named", "set path")
 	}
-	p.resolved = e.resolve(p.path)
+	p.resolved, p.isGuarded = e.resolve(p.path), b.Has("onlyif") || b.Has("unless")
 	if slices.Contains(p.writer.Validator.Words, "%s") {
 		b.Refuse("validate", "%s would be the path of the new file with an s at its end", "write % alone")
 	}
@@ -121,16 +123,16 @@ func (e *Editor) decode(b *model.Body) (*piece, textedit.Place) {
 }
 
 // resolve returns a path without links. The disk is asked once for each file.
-func (e *Editor) resolve(path string) string {
-	if earlier := e.pieces[path]; len(earlier) > 0 {
+func (e *Editor) resolve(file string) string {
+	if earlier := e.pieces[file]; len(earlier) > 0 {
 		return earlier[0].resolved
 	}
-	return e.env.Disk.Real(path)
+	return e.env.Disk.Real(file)
 }
 
 // EditedBy names a resource that edits the file at a path, with its place. It returns "" without one.
-func (e *Editor) EditedBy(path string) string {
-	if pieces := e.pieces[path]; len(pieces) > 0 {
+func (e *Editor) EditedBy(file string) string {
+	if pieces := e.pieces[file]; len(pieces) > 0 {
 		return pieces[0].locate()
 	}
 	return ""
@@ -180,6 +182,9 @@ func (p *piece) About() model.About {
 // edit applies the declaration to a file.
 func (p *piece) edit(f kit.File) (textedit.Result, error) {
 	r, err := p.apply(f.Text)
+	if err == nil && r.Changed() {
+		err = p.checkRivals(r.Text)
+	}
 	switch {
 	case !f.Exists && (err != nil || r.Changed() && !p.create):
 		return r, missingError{p.path}

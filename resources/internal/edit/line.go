@@ -1,6 +1,7 @@
 package edit
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -92,7 +93,7 @@ func refuseLine(b *model.Body, l *textedit.Line) {
 const maxRivals = 500
 
 // refuseRivals refuses a line that another resource would replace or remove, or the reverse. The
-// loader refuses two resources with the same part.
+// loader refuses two resources with the same part. Where the file decides, it notes the rivals.
 func (p *piece) refuseRivals(b *model.Body, part string) {
 	earlier := p.editor.pieces[p.resolved]
 	for _, other := range earlier[max(len(earlier)-maxRivals, 0):] {
@@ -104,11 +105,46 @@ func (p *piece) refuseRivals(b *model.Body, part string) {
 			b.Refuse("match", "it would undo the line of "+other.locate(), "make match more specific, or declare the line in one place")
 		case undoes(other.line, p.line):
 			b.Refuse("line", "it would be undone by "+other.locate(), "make its match more specific, or declare the line in one place")
+		case p.mayMeet(other):
+			p.rivals, other.rivals = append(p.rivals, other), append(other.rivals, p)
+			continue
 		default:
 			continue
 		}
 		return
 	}
+}
+
+// mayMeet reports whether two resources that always run may be about the same line of a file.
+func (p *piece) mayMeet(other *piece) bool {
+	apart := p.section != "" && other.section != "" && p.section != other.section
+	if apart || p.isGuarded || other.isGuarded || p.line.Absent && other.line.Absent {
+		return false
+	}
+	return p.text == other.text || p.line.Matches(other.text) || other.line.Matches(p.text)
+}
+
+// checkRivals returns an error when this line and another one would undo each other in every run.
+// text is the file after this edit.
+func (p *piece) checkRivals(text string) error {
+	for _, other := range p.rivals {
+		if changeInTurn(text, other, p, other, p) {
+			return fmt.Errorf("%s would undo this edit in every run: give each its section, or make match more specific", other.locate())
+		}
+	}
+	return nil
+}
+
+// changeInTurn reports whether each edit changes the result of the one before it.
+func changeInTurn(text string, edits ...*piece) bool {
+	for _, p := range edits {
+		r, err := p.apply(text)
+		if err != nil || !r.Changed() {
+			return false
+		}
+		text = r.Text
+	}
+	return true
 }
 
 // undoes reports whether one declaration always replaces or removes the line of another.
