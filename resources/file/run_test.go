@@ -60,7 +60,8 @@ func TestValidatorDecidesAboutANewFile(t *testing.T) {
 		{`grep -q new %`, "", "", ""},
 		{`[/bin/sh, -c, 'echo fine; test "$(stat -c %%a "$0")" = 640', "%"]`, "", "", ""},
 		{`grep old %`, "", "replace DIR/path: validate with grep old %: exit 1", ""},
-		{`test -e %s`, "", "replace DIR/path: validate with test -e %s: exit 1; write % in place of %s", ""},
+		{`grep -q new %s`, "", "", ""},
+		{`[/bin/sh, -c, 'test "$(stat -c %%s "$0")" -gt 0', "%s"]`, "", "", ""},
 		{`[/bin/sh, -c, 'echo "$0 is bad"; exit 3', "%"]`, "", `replace DIR/path: validate with /bin/sh -c 'echo "$0 is bad"; exit 3' %: exit 3`, "DIR/.path.settle-new is bad\n"},
 		{`no-such-checker --file=%`, "validate: no-such-checker", "replace DIR/path: validate with no-such-checker --file=%: no-such-checker", ""},
 	} {

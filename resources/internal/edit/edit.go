@@ -72,7 +72,7 @@ func sharedProperties(noun string) []model.Property {
 		{Name: "create", Kind: model.Bool, Default: "false", Meaning: "create a missing file; otherwise it is a failure", Example: "true"},
 		{
 			Name: "validate", Kind: model.CommandLine, Example: "sshd -t -f %",
-			Meaning: "a command that must exit 0 before the edited file replaces the old one; % stands for the path of the new file, and %% for a percent sign",
+			Meaning: "a command that must exit 0 before the edited file replaces the old one; % or %s stands for the path of the new file, and %% for a percent sign",
 		},
 		{Name: "backup", Kind: model.Bool, Default: "false", Meaning: "keep the file as it was before the run in the state directory, as file does", Example: "true"},
 	}
@@ -97,9 +97,6 @@ func (e *Editor) decode(b *model.Body) (*piece, textedit.Place) {
 		b.Refuse("path", "the file is not named", "set path")
 	}
 	p.resolved, p.isGuarded = e.resolve(p.path), b.Has("onlyif") || b.Has("unless")
-	if slices.Contains(p.writer.Validator.Words, "%s") {
-		b.Refuse("validate", "%s would be the path of the new file with an s at its end", "write % alone")
-	}
 	if disk.IsWithin(p.path, e.env.StateDir) {
 		b.Refuse("path", p.path+" is in the state directory of settle", "choose another place")
 	}

@@ -11,11 +11,12 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// The markers in validate: pathMarker is replaced by the path of the new file,
+// The markers in validate: pathMarker and ansibleMarker are replaced by the path of the new file,
 // percent by one '%'.
 const (
-	pathMarker = "%"
-	percent    = "%%"
+	pathMarker    = "%"
+	ansibleMarker = "%s"
+	percent       = "%%"
 )
 
 // Validator is the command of the property validate. The zero value accepts every file.
@@ -105,9 +106,6 @@ func (v Validator) Ready(ctx context.Context, effect *model.Effect) func(path st
 		if exit.Signal == "" {
 			effect.Exit = &exit.Code
 		}
-		if slices.Contains(v.Words, "%s") { // as in Ansible
-			return fmt.Errorf("validate with %s: %s; write %% in place of %%s for the new file", text, exit)
-		}
 		return fmt.Errorf("validate with %s: %s", text, exit)
 	}
 }
@@ -115,7 +113,7 @@ func (v Validator) Ready(ctx context.Context, effect *model.Effect) func(path st
 // command returns the command that checks the new file at a path.
 func (v Validator) command(path string) model.Command {
 	argv := slices.Clone(v.Words)
-	replacer := strings.NewReplacer(percent, pathMarker, pathMarker, path)
+	replacer := strings.NewReplacer(percent, pathMarker, ansibleMarker, path, pathMarker, path)
 	for i, word := range argv {
 		argv[i] = replacer.Replace(word)
 	}
