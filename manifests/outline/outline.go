@@ -7,6 +7,8 @@ package outline
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 
 	"gopkg.in/yaml.v3"
 
@@ -115,6 +117,9 @@ func (w walker) walkType(key, value *yaml.Node) {
 	case value.Kind == yaml.SequenceNode:
 		start.Count = len(value.Content)
 		w.visit(start)
+		if w.refuseNames(value) {
+			return
+		}
 		for i, item := range value.Content {
 			w.walkItem(v, parse.Target(item), i)
 		}
@@ -125,6 +130,24 @@ func (w walker) walkType(key, value *yaml.Node) {
 		w.refuse(value, fmt.Sprintf("want resources under %q, got %s", key.Value, parse.Describe(value)),
 			fmt.Sprintf("write it as a list: \"- %s:\"", value.Value))
 	}
+}
+
+// refuseNames refuses a list in brackets that has only names, as in package: [git, curl].
+func (w walker) refuseNames(list *yaml.Node) bool {
+	const most = 2 // names in the advice
+	isOther := func(n *yaml.Node) bool { return n.Kind != yaml.ScalarNode || parse.IsNull(n) }
+	if list.Style&yaml.FlowStyle == 0 || len(list.Content) == 0 || slices.ContainsFunc(list.Content, isOther) {
+		return false
+	}
+	var items []string
+	for _, n := range list.Content[:min(len(list.Content), most)] {
+		items = append(items, parse.Describe(n)+": {}")
+	}
+	if len(list.Content) > most {
+		items = append(items, "…")
+	}
+	w.refuse(list, "want resources, got a list of names", "give each name its properties, or none: ["+strings.Join(items, ", ")+"]")
+	return true
 }
 
 // refuseType reports an unknown type. It returns the type that was probably meant,

@@ -1,0 +1,2 @@
+resources:
+  - exec: [date, id, sync]
