@@ -46,6 +46,7 @@ const (
 	Template                 // the path of a file whose text, with its values, is a content
 	Condition                // a text that is true or false of the machine
 	Control                  // a map of if and unless, a Condition each
+	Texts                    // a Text or a list of them
 )
 
 var kindWords = [...]string{
@@ -58,6 +59,7 @@ var kindWords = [...]string{
 	Entries: "a list of entries", Includes: "a file, or a list of files", Settings: "a map from types to properties", Vars: "a map of variables",
 	Hierarchy: "a list of levels, or a map of order and merge", Overrides: "a map from levels to maps of variables",
 	Template: "the path of a file", Condition: "a condition", Control: "a map with if, unless or both",
+	Texts: "a text or a list of texts",
 }
 
 // String describes a value of the kind in words.

@@ -55,7 +55,7 @@ func TestReferenceHasTheTablesOfProperties(t *testing.T) {
 var shortKinds = map[model.Kind]string{
 	model.Text: "text", model.Line: "string", model.Lines: "strings", model.Bool: "boolean", model.Int: "integer",
 	model.Count: "integer ≥ 1", model.Duration: "duration", model.CommandLine: "command", model.CommandLines: "commands",
-	model.Refs: "references", model.Template: "path", model.Condition: "condition",
+	model.Refs: "references", model.Template: "path", model.Texts: "strings", model.Condition: "condition",
 }
 
 // propertyTables returns the tables of all keys and properties, as the reference has them.

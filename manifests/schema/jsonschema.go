@@ -163,6 +163,7 @@ var kindSchemas = map[model.Kind]func() object{
 	model.Int:      func() object { return orExpression(object{"type": "integer"}) },
 	model.Count:    func() object { return orExpression(object{"type": "integer", "minimum": 1}) },
 	model.Lines:    func() object { return oneOrList("line") },
+	model.Texts:    func() object { return oneOrList("text") },
 	model.PathList: func() object { return oneOrList("line") },
 	model.Refs:     func() object { return oneOrList("ref") },
 	model.Duration: func() object {

@@ -18,6 +18,9 @@ func (r Reader) readTexts(n *yaml.Node, kind model.Kind) (model.Value, bool) {
 		if isCommand {
 			return r.readArgument(n, kind.String())
 		}
+		if kind == model.Texts {
+			return r.ReadText(n, kind.String())
+		}
 		return r.ReadLine(n)
 	}
 	if n.Kind == yaml.ScalarNode {

@@ -23,6 +23,7 @@ type Change struct {
 	// one more program, or nil.
 	Amend  func(*Table) []string
 	Finish func(*Table, *model.Effect) error
+	Early  bool // as in model.Ask
 }
 
 // Run adds a program.
@@ -101,7 +102,7 @@ func (s *Spec) decide(ctx context.Context, ask model.Ask) (*Change, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Change{Account: s.Account, Owner: s.owner}
+	c := &Change{Account: s.Account, Owner: s.owner, Early: ask.Early}
 	if err := s.Decide(t, ask.Ahead, c); err != nil {
 		return nil, err
 	}

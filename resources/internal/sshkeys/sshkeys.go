@@ -42,6 +42,22 @@ func Describe(line string) (string, error) {
 	return strings.TrimSpace(options + " " + strings.Join(words, " ")), nil
 }
 
+// Check returns why a declared line is not one key. sshd would take a second key for the comment
+// of the first.
+func Check(line string) error {
+	if _, err := Describe(line); err != nil {
+		return err
+	}
+	_, rest := cutOptions(line)
+	words := strings.Fields(rest)
+	for i := 2; i+1 < len(words); i++ {
+		if _, err := Describe(words[i] + " " + words[i+1]); err == nil {
+			return model.NewAdvice("two keys are on one line", "write a list, or begin a text of several lines with |")
+		}
+	}
+	return nil
+}
+
 func adviseShape(line string) error {
 	if strings.HasSuffix(line, ".pub") || strings.Contains(line, "://") {
 		return model.NewAdvice("it names a file, and is not a public key", "write the line that the file contains")

@@ -2,6 +2,7 @@ package user
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -190,9 +191,17 @@ func (c *comparison) compareFields() {
 }
 
 // needShell makes a missing shell an obstacle. useradd only warns, and sshd then refuses the user.
+// That is the purpose of nologin, which minimal systems lack.
 func (c *comparison) needShell() {
+	if path.Base(c.shell) == "nologin" {
+		return
+	}
 	outcome, foreseen := c.ahead.Of(model.PathObject(c.shell))
 	if _, err := os.Stat(c.shell); foreseen && outcome.Absent || !foreseen && os.IsNotExist(err) {
-		c.Obstacles = append(c.Obstacles, fmt.Errorf("shell %s: %w; require the package that installs it", c.shell, fs.ErrNotExist))
+		missing := fs.ErrNotExist // which a plan leaves out after any other change
+		if !c.Early && c.ahead.Doubt() == "" {
+			missing = errors.New("file does not exist")
+		}
+		c.Obstacles = append(c.Obstacles, fmt.Errorf("shell %s: %w; require the package that installs it", c.shell, missing))
 	}
 }

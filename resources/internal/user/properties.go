@@ -39,9 +39,9 @@ var properties = []model.Property{
 		More:    "true locks the password and lets the account expire, which also stops its cron jobs. Open sessions go on. false also drops an expiry date that has passed.",
 	},
 	{
-		Name: "ssh_keys", Kind: model.Lines, Default: "unchanged", Example: "[]",
+		Name: "ssh_keys", Kind: model.Texts, Default: "unchanged", Example: "[]",
 		Meaning: "exactly these lines are in .ssh/authorized_keys of the home; [] revokes all keys",
-		More:    "Each is the line of a .pub file, with options in front if you need them. The plan shows each key that comes or goes by its fingerprint. The directory gets mode 0700 and the file 0600, and both belong to the user. If one of them is a link, the resource fails.",
+		More:    "Each is the line of a .pub file, with options in front if you need them. A text of several lines is read as an authorized_keys file. The plan shows each key that comes or goes by its fingerprint. The directory gets mode 0700 and the file 0600, and both belong to the user. If one of them is a link, the resource fails.",
 	},
 	{Name: "remove_home", Kind: model.Bool, Default: "false", Meaning: "with ensure: absent, remove the home and the mail spool together with the account", Example: "true"},
 }

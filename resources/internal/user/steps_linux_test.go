@@ -36,6 +36,15 @@ var accountSteps = []step{
 			is "$(cat authorized_keys)" '` + keyB + `'; is "$(stat -c %U:%a . authorized_keys | xargs)" "una:700 una:600"`,
 	},
 	{
+		name: "a pasted file of keys", code: 2,
+		manifest: "- user:\n    - una:\n        ssh_keys: |\n          # laptop\n          " + keyA + "\n\n          " + keyB + "\n",
+		after:    `is "$(cat /home/una/.ssh/authorized_keys)" '` + keyA + "\n" + keyB + `'`,
+	},
+	{
+		name: "a system without nologin", code: 2, manifest: `- user: [{svc: {shell: /usr/local/sbin/nologin}}]`,
+		after: `is "$(field passwd svc 7)" /usr/local/sbin/nologin`,
+	},
+	{
 		name: "only these groups", code: 2, manifest: `- user: [{una: {groups: [adm], only_groups: true}}]`,
 		after: `is "$(id -Gn una)" "una adm"`,
 	},

@@ -174,11 +174,22 @@ func decodePassword(b *model.Body) string {
 
 func decodeKeys(b *model.Body) (keys []string) {
 	for _, v := range b.Each("ssh_keys") {
-		line := strings.TrimSpace(strings.TrimPrefix(v.Text, "\ufeff"))
-		if _, err := sshkeys.Describe(line); err != nil {
-			b.RefuseAt(v.Pos, "ssh_keys", err.Error(), model.SuggestionOf(err))
-		} else if !slices.Contains(keys, line) {
-			keys = append(keys, line)
+		lines := sshkeys.Lines(strings.TrimPrefix(v.Text, "\ufeff"))
+		if len(lines) == 0 { // it may be the value of a variable that was left empty
+			b.RefuseAt(v.Pos, "ssh_keys", "the text has no key", "to revoke all keys, write ssh_keys: []")
+		}
+		for i, line := range lines {
+			if err := sshkeys.Check(line); err != nil {
+				message := err.Error()
+				if len(lines) > 1 {
+					message = fmt.Sprintf("key %d: %s", i+1, message)
+				}
+				b.RefuseAt(v.Pos, "ssh_keys", message, model.SuggestionOf(err))
+				break // a private key would give a problem for each of its lines
+			}
+			if !slices.Contains(keys, line) {
+				keys = append(keys, line)
+			}
 		}
 	}
 	return keys
