@@ -33,6 +33,8 @@ type Task struct {
 	first    string // a preview's: the resource that Follows is about
 	maker    string // a preview's: the resource upstream that most likely makes the files of this one
 	unseen   string // a preview's: the first of them whose changes cannot be foreseen
+
+	failedTurn string // an earlier owner of the same object that failed or was skipped
 }
 
 // Apply checks the resource and, where it has to act, returns the work that acts.

@@ -108,6 +108,7 @@ type node struct {
 	pending     int   // first resource upstream that a preview expects to run before
 	pendingAny  int   // the same, without the independent resources
 	ignored     int   // first resource upstream whose failure was ignored
+	failedTurn  int   // first earlier owner of the same object that failed or was skipped
 	independent bool  // as in model.About
 	journaled   bool  // the journal records it: also when only earlier runs owe it something
 	hasState    bool  // the journal has a last state to drop before it acts
@@ -140,7 +141,7 @@ func newWalk(plan *model.Plan, opts Options) *walk {
 		r, about := &m.Resources[i], m.Resources[i].Spec.About()
 		w.results[i].ID, w.removals = r.ID(), w.removals || r.Removal
 		w.nodes[i] = node{
-			downstream: w.nodes[i].downstream, root: -1, pending: -1, pendingAny: -1, ignored: -1, independent: about.Independent,
+			downstream: w.nodes[i].downstream, root: -1, pending: -1, pendingAny: -1, ignored: -1, failedTurn: -1, independent: about.Independent,
 			journaled: r.Journaled() || len(plan.Memory.OwedTo(r)) > 0 || plan.Memory.UnfinishedIn(r) != "",
 			hasState:  !about.KeepsState && plan.Memory.LastStateOf(r) != "", reboots: about.Reboots,
 			watches: about.Watches && !opts.FailFast, joins: about.Joins && !about.Guarded && !r.Sensitive,

@@ -121,7 +121,7 @@ func describeDoubt(t *Task, d *model.Decision, reason string) string {
 	case len(d.Read) > 0 && (len(d.Guards) > 0 || kind == "" || t.Resource.Spec.About().MayChange || d.Act && d.Action == model.NoAction):
 		return fmt.Sprintf("depends on %s after %s runs", d.Read[len(d.Read)-1], t.Upstream)
 	case !d.Act:
-		return "stays as it is, unless " + t.Upstream + " changes it"
+		return describeStable(t, kind)
 	case verbs[d.Action] == nil:
 		return fmt.Sprintf("will be changed (%s), unless %s makes the same change", reason, t.Upstream)
 	case d.Action == model.ActionCreate && kind == model.ObjectPath && strings.HasPrefix(t.Upstream, model.ObjectPackage+"#"):
@@ -129,6 +129,14 @@ func describeDoubt(t *Task, d *model.Decision, reason string) string {
 	}
 	verb := cmp.Or(verbs[d.Action][kind], verbs[d.Action][""])
 	return fmt.Sprintf("will be %s, unless %s %s it", verb[0], t.Upstream, verb[1])
+}
+
+// describeStable says how a resource that is as declared may act all the same.
+func describeStable(t *Task, kind string) string {
+	if t.MayBy != "" && kind == model.ObjectUnit {
+		return "will be refreshed if " + t.MayBy + " changes"
+	}
+	return "stays as it is, unless " + t.Upstream + " changes it"
 }
 
 // foreseeRefresh returns whether a resource that is going to act refreshes its

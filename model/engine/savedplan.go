@@ -34,7 +34,8 @@ var words = map[model.Status]string{
 // Hold returns an Act that applies each resource as long as its decision matches the
 // saved plan. A resource that may run may also be stable. Failures of this run are
 // the only accepted difference, because a plan cannot foresee them: a failure skips
-// its dependents, and an ignored one does not refresh its subscribers.
+// its dependents, and an ignored one does not refresh its subscribers. A later edit of the same
+// file fails too, if its diff is no longer the planned one.
 func Hold(planned map[string]model.SavedDecision, sum model.KeyedSum) Act {
 	approve := newApproval(planned, sum)
 	return func(ctx context.Context, t Task) (model.Result, Rest) {
@@ -64,6 +65,9 @@ func Hold(planned map[string]model.SavedDecision, sum model.KeyedSum) Act {
 			}
 			if difference = compareChange(planned[o.ID], &o, sum, approve); difference == "" {
 				return o, holdSteps(planned[o.ID], rest, approve)
+			}
+			if planned[t.failedTurn].Status == model.WouldRun {
+				return failed(t.Resource, o, errors.New("the plan showed its change after that of "+t.failedTurn+", which was not made")), nil
 			}
 		}
 		o.Status, o.Settles = model.NotReached, false

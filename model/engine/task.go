@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -26,6 +27,9 @@ func (w *walk) task(n int) Task {
 	w.lookAhead(n, &t)
 	if first := w.nodes[n].ignored; first >= 0 {
 		t.Ignored = w.results[first].ID
+	}
+	if first := w.nodes[n].failedTurn; first >= 0 {
+		t.failedTurn = w.results[first].ID
 	}
 	t.Ask.ID = t.ID
 	if !r.Removal {
@@ -84,10 +88,14 @@ func (w *walk) findMaker(r *model.Resource) (publisher string) {
 }
 
 // mayMake reports whether a publisher may make a thing that a subscriber lacks. A unit comes from the file
-// of its name, and not from its configuration.
+// of its name or its template, and not from its configuration.
 func mayMake(publisher, r *model.Resource) bool {
 	at := slices.IndexFunc(r.Objects, func(c model.Claim) bool { return c.Kind == model.ObjectUnit })
-	return at < 0 || slices.ContainsFunc(publisher.Objects, func(c model.Claim) bool { return path.Base(c.Name) == r.Objects[at].Name })
+	return at < 0 || slices.ContainsFunc(publisher.Objects, func(c model.Claim) bool {
+		name, unit := path.Base(c.Name), r.Objects[at].Name
+		base, _, isTemplate := strings.Cut(name, "@.")
+		return name == unit || isTemplate && strings.HasPrefix(unit, base+"@")
+	})
 }
 
 // findStray returns a live process of the resource, or of a publisher that owes
@@ -127,6 +135,9 @@ func (w *walk) inherit(n int) {
 		on, o := &w.nodes[turn], &w.results[turn]
 		setFirst(&to.pending, turn, on.pending, o.Pending)
 		setFirst(&to.pendingAny, turn, on.pendingAny, o.Pending && !on.independent)
+		if !w.m.Resources[n].Removal { // which takes a turn after every resource
+			setFirst(&to.failedTurn, turn, on.failedTurn, o.Status == model.Failed || o.Status == model.Skipped)
+		}
 	}
 }
 

@@ -128,7 +128,10 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		Act: w.isDue(), Action: w.action(), Reason: w.reason(ask, refreshed), MayChange: !w.isCertain(),
 		Diff: strings.Join(w.diff, "\n"), Warnings: w.warnings, Causes: w.causes(model.UnitObject(s.unit), u), Traces: s.traces(&w, u, m),
 	}
+	_, isMissing := errors.AsType[*missingError](err)
 	switch {
+	case isMissing && ask.Early && s.ensure == "running":
+		return model.Decision{}, fmt.Errorf("%w yet; it will be started", err)
 	case err != nil && u.Stale: // what speaks against it may be gone once the files are loaded
 		decision = model.Decision{Act: true, MayChange: true, Reason: "its files changed since systemd loaded them; until then " + err.Error()}
 	case err != nil && ask.Early: // the unit may exist by then

@@ -41,6 +41,21 @@ func (m box) testPlans(t *testing.T) {
 - service: [{shop: {subscribe: file#/etc/shop.conf}}]`)
 	m.settle(t, "settle plan --no-state "+path, 0, "before exec#install runs: there is no unit shop.service")
 
+	path = m.Write(t, "template.yaml", `
+- exec: [{migrate: {command: "true", before: service#shop@a}}]
+- file: [{/etc/systemd/system/shop@.service: {content: "", notify: service#shop@a}}]
+- service: [{shop@a: {}}]`)
+	m.settle(t, "settle plan --no-state "+path, 0, "before file#/etc/systemd/system/shop@.service runs: there is no unit shop@a.service yet; it will be started")
+
+	path = m.Write(t, "refresh.yaml", `
+- exec: [{fetch: {command: "true"}}]
+- file: [{/etc/shop.conf: {content: "", require: exec#fetch}}]
+- service: [{systemd-journald: {subscribe: file#/etc/shop.conf}}]`)
+	m.settle(t, "settle plan --no-state "+path, 0, "will be refreshed if file#/etc/shop.conf changes")
+
+	path = m.Write(t, "shell.yaml", "- group: [{new: {}}]\n- user: [{new: {groups: [new], shell: /bin/bahs}}]")
+	m.settle(t, "settle plan --no-state "+path, 0, "shell /bin/bahs: file does not exist")
+
 	path = m.Write(t, "bound.yaml", `- user: [{daemon: {shell: /bin/sh, comment: daemon}}]`)
 	m.settle(t, "settle plan --out /tmp/bound "+path, 0, "→ /bin/sh", "!comment")
 	m.settle(t, "usermod -c other daemon; settle apply --plan /tmp/bound "+path, 69, "another change than the plan showed")
