@@ -66,7 +66,11 @@ func (a *attempt) summarize(exit model.Exit, failure error) model.Effect {
 // explain adds to a failure the state that it has left.
 func (a *attempt) explain(failure error, after packages.Table) error {
 	if broken := brokenNames(after); len(broken) > 0 {
-		return fmt.Errorf("%w; half-way: %s; the next run tries to repair it, and ensure: absent removes it", failure, model.ListPaths(broken))
+		advice := "the next run tries to repair it"
+		if a.installsAny(broken) { // others may only wait for a trigger, as libc-bin does
+			advice += ", and ensure: absent removes it"
+		}
+		return fmt.Errorf("%w; half-way: %s; %s", failure, model.ListPaths(broken), advice)
 	}
 	if a.m.Interrupted() {
 		return fmt.Errorf("%w; the package manager was interrupted: the next run repairs it", failure)

@@ -30,6 +30,11 @@ type attempt struct {
 	marked   bool                   // it has marked packages as manually installed
 }
 
+// installsAny reports whether the resource is to install one of the packages.
+func (a *attempt) installsAny(names []string) bool {
+	return !a.r.removes() && slices.ContainsFunc(a.r.targets, func(t target) bool { return slices.Contains(names, t.name) })
+}
+
 // Run repairs half-configured packages, reads the index if it has to, carries out
 // the transaction, and checks the result in the package database.
 func (r *resource) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
