@@ -121,5 +121,6 @@ func (s *creations) forget(id, alias string) {
 type LeftBehind struct {
 	ID     string `json:"id"` // of the resource that owned it
 	Object Object `json:"object"`
-	Kept   string `json:"kept,omitempty"` // why pruning does not remove it
+	Kept   string `json:"kept,omitempty"`  // why pruning does not remove it
+	Moved  bool   `json:"moved,omitempty"` // it is never removed, and its resource now has another place
 }

@@ -78,6 +78,7 @@ func Type(opts Options) model.Type {
 		Example:    example,
 		Properties: properties,
 		Decode:     t.decode,
+		Remove:     func(left model.Leftover) model.Spec { return leftover{t, left.Name} },
 	}
 }
 

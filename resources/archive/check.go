@@ -78,6 +78,7 @@ func (a *archive) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		d.Act, d.Reason, d.Action, d.Missing = true, strings.Join(v.reasons, "; "), v.action(), v.unpack || v.fetch && a.extract != ""
 		d.Obstacles = a.obstacles(&v, ask.Ahead)
 		a.showPurge(ctx, &v, &d, ask)
+		d.Foreseen = a.isCertain(&v, ask.Ahead)
 	case v.compare:
 		d.Act, d.MayChange, d.Reason = true, true, download.NewSource
 		d.Causes = []model.Cause{{Kind: model.CauseManifestChanged, Property: "url"}}
@@ -86,6 +87,19 @@ func (a *archive) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		a.noteStable(&v, ask, &d)
 	}
 	return d, disk.FindMountPoint(d.Obstacles)
+}
+
+// isCertain reports whether the archive is unpacked whatever the files and accounts before it do.
+func (a *archive) isCertain(v *view, ahead *model.Foresight) bool {
+	switch {
+	case ahead == nil || !v.unpack || a.purge || len(a.About().Sources) > 0:
+		return false
+	case len(a.creates) == 0:
+		return v.last == nil || a.request.Checksum.Hex != "" && !isSum(v.last.unpacked, a.request.Checksum)
+	}
+	missing, _ := a.missing() // look has reported the error
+	_, foreseen := ahead.Of(model.PathObject(missing))
+	return missing != "" && !foreseen && !ahead.ChangesBelow(missing)
 }
 
 // noteStable completes the decision about an archive for which nothing is due. It remembers

@@ -48,7 +48,7 @@ func (p *Run) describe(remaining []*leftover) (list []model.LeftBehind) {
 	}
 	listed := map[model.LeftBehind]bool{}
 	for _, l := range remaining {
-		item := model.LeftBehind{ID: l.ID, Object: model.Object{Kind: l.Kind, Name: p.Redact(l.Name)}, Kept: p.Redact(l.kept)}
+		item := model.LeftBehind{ID: l.ID, Object: model.Object{Kind: l.Kind, Name: p.Redact(l.Name)}, Kept: p.Redact(l.kept), Moved: l.moved}
 		if !listed[item] && (l.Part != model.PartParent || !implied[[2]string{l.ID, l.Name}]) {
 			list, listed[item] = append(list, item), true
 		}
@@ -98,7 +98,7 @@ func explainStep(o *model.Result) string {
 	case o.Status == model.NotReached:
 		return "the run stopped before its removal"
 	}
-	return "its removal did not succeed"
+	return "this run could not remove it, and the next pruning tries again"
 }
 
 func (l *leftover) isGone(ctx context.Context, skipGuards bool) bool {

@@ -47,6 +47,8 @@ type Run struct {
 	mu   sync.Mutex     // over all, which fills caches when it is asked
 	all  *owners        // see listAll
 
+	declared func() map[string]*model.Resource // those of Whole that are on
+
 	stamps  stamps
 	spared  func() map[string]string // see listSpared
 	lasting func() map[string]bool   // see listLasting
@@ -58,6 +60,7 @@ type leftover struct {
 	doubt string     // why this run cannot tell that it has left the manifest
 	kept  string     // why it stays whatever the machine says
 	spec  model.Spec // of its type; nil when that removes nothing
+	moved bool       // it was found, and its resource now has another place
 	step  int        // index in Run.Manifest; -1 without a step
 }
 
@@ -69,7 +72,8 @@ func New(opts Options) (*Run, error) {
 	p.lasting = sync.OnceValue(p.listLasting)
 	var changed []*model.Creation
 	p.Creations = make([]*model.Creation, 0, len(opts.Creations))
-	off := sync.OnceValue(p.indexOff)
+	off := sync.OnceValue(func() map[string]*model.Resource { return p.index(true) })
+	p.declared = sync.OnceValue(func() map[string]*model.Resource { return p.index(false) })
 	for _, c := range opts.Creations {
 		next := p.review(c, off)
 		if !isSame(next, c) {
@@ -128,6 +132,13 @@ func (p *Run) reviewUnowned(c *model.Creation) *model.Creation {
 			return c
 		}
 	}
+	var mover *model.Resource
+	if c.Found && c.Kind == model.ObjectPath {
+		mover = p.declared()[c.ID]
+	}
+	if mover != nil && mover.Keep {
+		return dropped(c)
+	}
 	next := *c
 	if next.Rival == "" {
 		next.Rival = p.Rival
@@ -138,7 +149,7 @@ func (p *Run) reviewUnowned(c *model.Creation) *model.Creation {
 	if p.Adopt {
 		next.Settings = slices.DeleteFunc(slices.Clone(next.Settings), func(s string) bool { return strings.HasPrefix(s, originSetting+"=") })
 	}
-	p.left = append(p.left, &leftover{Creation: &next, step: -1})
+	p.left = append(p.left, &leftover{Creation: &next, moved: mover != nil, step: -1})
 	return &next
 }
 
@@ -155,15 +166,15 @@ func (p *Run) findOwner(c *model.Creation) (holder, bool) {
 // resolve returns a path without the links that lead to its directory.
 func (p *Run) resolve(name string) string { return path.Join(p.Real(path.Dir(name)), path.Base(name)) }
 
-// indexOff returns the resources whose when is false, by id and by alias.
-func (p *Run) indexOff() map[string]*model.Resource {
-	off := map[string]*model.Resource{}
+// index returns the resources whose when is false, or all others, by id and by alias.
+func (p *Run) index(off bool) map[string]*model.Resource {
+	byID := map[string]*model.Resource{}
 	for i := range p.Whole.Resources {
-		if r := &p.Whole.Resources[i]; r.Off != "" {
-			off[r.ID()], off[r.AliasID()] = r, r
+		if r := &p.Whole.Resources[i]; (r.Off != "") == off {
+			byID[r.ID()], byID[r.AliasID()] = r, r
 		}
 	}
-	return off
+	return byID
 }
 
 func (p *Run) makeRemoval(c *model.Creation, isStep bool) model.Spec {

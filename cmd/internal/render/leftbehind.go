@@ -10,16 +10,17 @@ import (
 // leftBehindNotes returns one note for the objects that a run has left behind, and one more for
 // each reason to keep some of them.
 func leftBehindNotes(r *model.Report) (notes []model.Problem) {
-	var reasons []string
-	byReason := map[string][]model.LeftBehind{}
+	var reasons []model.LeftBehind // without id and object
+	byReason := map[model.LeftBehind][]model.LeftBehind{}
 	for _, l := range r.LeftBehind {
-		if byReason[l.Kept] == nil {
-			reasons = append(reasons, l.Kept)
+		key := model.LeftBehind{Kept: l.Kept, Moved: l.Moved}
+		if byReason[key] == nil {
+			reasons = append(reasons, key)
 		}
-		byReason[l.Kept] = append(byReason[l.Kept], l)
+		byReason[key] = append(byReason[key], l)
 	}
-	for _, reason := range reasons {
-		list := byReason[reason]
+	for _, key := range reasons {
+		list, reason := byReason[key], key.Kept
 		names := nameLeftBehind(list)
 		ref := "REF"
 		if !slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.ID != list[0].ID }) && !strings.ContainsAny(list[0].ID, " '\"$") {
@@ -28,6 +29,9 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 		advice := model.Advice{Message: "left behind: " + model.ListPaths(names), Suggestion: "remove with --prune, or keep with settle forget " + ref}
 		if reason != "" {
 			advice = model.Advice{Message: "left behind and kept: " + model.ListPaths(names) + ": " + reason, Suggestion: "settle forget " + ref + " ends this note"}
+		}
+		if key.Moved { // a resource that is in use and forgotten would act again
+			advice.Suggestion = "remove it when nothing uses it any more, or give its resource keep: true"
 		}
 		notes = append(notes, model.Problem{Advice: advice, Note: true})
 	}
