@@ -49,9 +49,9 @@ func TestBackgroundChildIsLeftRunning(t *testing.T) {
 	out, err := cmd.CombinedOutput()
 	quick(t, began, 2*time.Second)
 	pid := pidIn(t, dir+"/pid")
-	want := fmt.Sprintf("up\nexit 0 <nil> [\"left running in the background: sh (pid %d)", pid) // its sleep may be named too
-	if err != nil || !strings.HasPrefix(string(out), want) {
-		t.Fatalf("%v, got %s, want %s…", err, out, want)
+	want := fmt.Sprintf("sh (pid %d)", pid) // its sleep may be named too, and first when process ids have wrapped around
+	if err != nil || !strings.HasPrefix(string(out), "up\nexit 0 <nil> [\"left running in the background: ") || !strings.Contains(string(out), want) {
+		t.Fatalf("%v, got %s, want %s", err, out, want)
 	}
 	if !alive(pid) {
 		t.Fatal("the child is gone")
