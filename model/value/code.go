@@ -110,6 +110,15 @@ func ScanCode(text string) *Expr {
 	return e
 }
 
+// scanCutCode is ScanCode for a text without a closing brace. YAML cuts an unquoted value at " #".
+func scanCutCode(text string) *Expr {
+	e := &Expr{}
+	if len(text) > maxCode || strings.Contains(text, "}") || e.scanCode(text, len("${")) || len(e.Paths) == 0 {
+		return nil
+	}
+	return e
+}
+
 // parseCode makes code of an expression that is more than a path.
 func (e *Expr) parseCode(text string) *Problem {
 	at := len("${")

@@ -154,6 +154,9 @@ func (s Syntax) find(text string, from int) (start, after int, call *Expr) {
 				call.IsCall = true
 				return start, after + 1, call
 			}
+			if cut := scanCutCode(text[start:]); cut != nil && (s.IsOurs == nil || s.IsOurs(cut)) {
+				return start, after + 1, nil
+			}
 		}
 		if form := otherForm().FindString(text[start:min(start+maxOtherForm, len(text))]); form != "" {
 			return start, start + len(form), nil
@@ -193,6 +196,9 @@ func parseExpression(text string) (*Expr, *Problem) {
 	closed := strings.IndexByte(text, '}')
 	if closed >= 0 {
 		e.Text = text[:closed+1]
+	}
+	if functionAt(text[len("${"):]) != "" { // find has scanned the calls that have an end
+		return e, &Problem{Advice: model.Advice{Message: fmt.Sprintf("%q has no end", Short(text)), Suggestion: `end it with "}", and put the value in quotes if it has a #`}}
 	}
 	if first := strings.IndexAny(text, " \t.["); text[first] != '.' {
 		return e, explainForm(e.Text)
