@@ -64,13 +64,16 @@ func (p *piece) Keeps(left model.Leftover) bool {
 	if p.line == nil || p.line.Absent {
 		return false
 	}
-	isRecorded := func(section string) bool {
-		sum := p.editor.env.Sum(section, p.text)
-		return sum != "" && slices.ContainsFunc(left.Proofs, func(proof string) bool { return strings.HasSuffix(proof, ":"+sum) })
-	}
+	isRecorded := func(section string) bool { return p.editor.isRecorded(left, section, p.text) }
 	return isRecorded(p.section) || slices.ContainsFunc(p.editor.locate(p.path)[p.text], func(section string) bool {
 		return p.section == "" && isRecorded(section) || p.section == section && isRecorded("")
 	})
+}
+
+// isRecorded reports whether a record has the proof of a text that was declared for a section.
+func (e *Editor) isRecorded(left model.Leftover, section, text string) bool {
+	sum := e.env.Sum(section, text)
+	return sum != "" && slices.ContainsFunc(left.Proofs, func(proof string) bool { return strings.HasSuffix(proof, ":"+sum) })
 }
 
 // locate returns the sections of each line of a file, which it reads once.
@@ -98,18 +101,13 @@ func (e *Editor) remove(noun string, left model.Leftover) model.Spec {
 		return e.env.RemovePath(left)
 	}
 	r := &removal{editor: e, noun: noun, path: left.Name, writer: kit.Writer{Env: e.env, Backup: left.Backup}}
-	var sums []string
 	for _, proof := range left.Proofs {
-		marks, sum, _ := strings.Cut(proof, ":")
-		r.marks, sums = r.marks+marks, append(sums, sum)
+		marks, _, _ := strings.Cut(proof, ":")
+		r.marks += marks
 	}
 	r.undo.Section = strings.Contains(r.marks, madeSection)
 	r.undo.IsOurs = func(section, text string) bool {
-		isRecorded := func(section string) bool {
-			sum := e.env.Sum(section, text)
-			return sum != "" && slices.Contains(sums, sum)
-		}
-		return (isRecorded("") || section != "" && isRecorded(section)) && !e.declares(r.path, section, text)
+		return (e.isRecorded(left, "", text) || section != "" && e.isRecorded(left, section, text)) && !e.declares(r.path, section, text)
 	}
 	if ref, _ := model.ParseRef(left.ID); noun == "block" {
 		r.undo.Block = strings.TrimSpace(ref.Name)
