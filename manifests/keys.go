@@ -17,7 +17,7 @@ import (
 )
 
 // keysOfIncluded are the keys that an included file may have.
-var keysOfIncluded = []string{"description", "secrets", "include", "vars", "vars_from", "overrides", "overrides_from", "defaults", "resources"}
+var keysOfIncluded = []string{"edition", "description", "secrets", "include", "vars", "vars_from", "overrides", "overrides_from", "defaults", "resources"}
 
 // keys are the values of the keys of one file, and the nodes of its resources.
 type keys struct {
@@ -166,6 +166,7 @@ func (k keys) apply(m *model.Manifest) {
 	if name := k.values["name"].Text; name != "" {
 		m.Name, m.Identity = name, name
 	}
+	m.Edition = max(1, k.values["edition"].Int)
 	m.Description = k.values["description"].Text
 	m.Parallel = max(1, k.values["parallel"].Int)
 	m.Prune = k.values["prune"].Bool

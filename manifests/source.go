@@ -142,6 +142,7 @@ func (g *gatherer) add(f *file, size int) {
 			f.Root, g.partial = nil, true
 		}
 	}
+	g.readEdition(f)
 	g.openIncludes(f)
 	switch isCCM := parse.Lookup(f.Root, "ccm") != nil; {
 	case f.isApplied && !isCCM && f.Root != nil:

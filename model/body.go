@@ -68,6 +68,7 @@ type Base struct {
 	Dir      string // absolute; the base of relative paths
 	CCM      bool   // a CCM manifest
 	CleanEnv bool   // the manifest's clean_env
+	Edition  int    // of the file that declares the resource; 0 counts as 1
 }
 
 // FilesOf returns the files among the words of a command that decide what it does: its

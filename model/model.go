@@ -52,6 +52,7 @@ type Manifest struct {
 	Identity       string // of the journal: Name, else the absolute path, "" for a nameless "-"
 	Hash           string // of the files' bytes and of all inserted values, for saved plans
 	Description    string
+	Edition        int // 1 without the key
 	Parallel       int // at least 1
 	FailFast       bool
 	CleanEnv       bool

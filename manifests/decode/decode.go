@@ -55,7 +55,7 @@ func Decode(sections []Section, env *eval.Env, opts Options, sink *entry.Sink) e
 func (d *decoder) decodeSection(s Section) {
 	f := file{
 		File: s.File, scope: s.Scope, off: s.Off, isAbsent: s.IsAbsent, settings: s.Settings,
-		base: model.Base{Dir: s.Dir, CCM: d.env.IsCCM(), CleanEnv: d.CleanEnv},
+		base: model.Base{Dir: s.Dir, CCM: d.env.IsCCM(), CleanEnv: d.CleanEnv, Edition: s.File.Edition},
 	}
 	if s.Scope != nil || len(d.out.Sections) > 0 {
 		d.out.Sections = append(d.out.Sections, entry.Section{First: len(d.out.Resources), Include: s.Scope.At()})

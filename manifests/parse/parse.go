@@ -23,6 +23,8 @@ type File struct {
 	Text Text
 	Root *yaml.Node // nil when the file holds nothing, or no valid YAML
 
+	Edition int // whose rules hold in the file; the loader sets it, and 0 counts as 1
+
 	prepaid int // values for which Parse has spent the budget, so that Check need not
 }
 

@@ -1,0 +1,41 @@
+package manifests
+
+import (
+	"fmt"
+	"strconv"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/parse"
+)
+
+// newestEdition is the last edition that this release knows.
+const newestEdition = 2
+
+// readEdition sets the edition of a file before anything else is read: its own for a manifest, and
+// otherwise that of the file that includes it. A file of an unknown edition is not read any further,
+// because its other keys would only cause misleading problems.
+func (g *gatherer) readEdition(f *file) {
+	f.Edition = 1
+	if f.by != nil {
+		f.Edition = f.by.Edition
+	}
+	n := parse.Lookup(f.Root, "edition")
+	if n == nil || parse.Lookup(f.Root, "ccm") != nil {
+		return
+	}
+	edition, err := strconv.Atoi(n.Value)
+	switch {
+	case n.Kind != yaml.ScalarNode || err != nil || edition < 1:
+		f.Refuse(g.sink, n, "edition: want a number, got "+parse.Describe(n), fmt.Sprintf("write edition: %d", newestEdition))
+	case edition > newestEdition:
+		f.Refuse(g.sink, n, fmt.Sprintf("this settle knows no edition after %d, and the file has edition %d", newestEdition, edition), "upgrade settle")
+	case f.by != nil && edition != f.Edition:
+		f.Refuse(g.sink, n, fmt.Sprintf("this file has edition %d, but %s includes it with edition %d", edition, f.by.Path, f.Edition),
+			"give both the same edition; an included file needs none")
+	default:
+		f.Edition = edition
+		return
+	}
+	f.Root, g.partial = nil, true
+}
