@@ -1,0 +1,46 @@
+// Package program describes the resource types that have a program. The loader reads such a
+// description from a type's folder, and package resources runs the program. It does no IO.
+package program
+
+import (
+	"io/fs"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// Type is the part of a type's folder that all of its instances share.
+type Type struct {
+	Name       string
+	Files      fs.FS      // the folder
+	Dir        string     // the absolute path of the folder; "" for a type that settle ships
+	File       string     // the program, as a path in Files
+	Properties []Property // in the order of the folder, without name and ensure
+	// Identity lists the properties that name the object, usually just "name". Without any the
+	// type has one object, and its name is compared like a property.
+	Identity []string
+	Prune    bool // pruning removes the objects that settle has created
+	Refresh  bool // a refresh calls the program
+}
+
+// Property is one property of a Type.
+type Property struct {
+	Name       string
+	Type       value.Type
+	Secret     bool
+	Uncompared bool // compare: false
+}
+
+// Instance is one resource of a Type, with all expressions evaluated.
+type Instance struct {
+	Name   string
+	Absent bool
+	Values value.Map // the properties that have a value or a default, without name and ensure
+	RunAs  string    // "" for the user of settle
+	Owns   []string  // absolute paths
+}
+
+// Builder returns the resource type that runs the program of t. Its Decode calls instance, and
+// then claims the object, the paths and the user. Its Properties are only onlyif and unless, and
+// its Remove needs nothing but t.
+type Builder func(t *Type, instance func(*model.Body) Instance) model.Type
