@@ -8,6 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cmdline"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/planfile"
 	"github.com/settle-cm/settle/cmd/internal/ssh/operator"
 	"github.com/settle-cm/settle/model/engine"
 )
@@ -54,7 +55,7 @@ func (c *applyCommand) run(a *app) []exit.Ending {
 	j := &job{reportFlags: c.reportFlags, runFlags: c.runFlags, selectFlags: c.selectFlags, valueFlags: c.valueFlags, mode: "apply", act: engine.Apply, keep: c.Keep, adopt: c.Adopt, plan: c.Plan, labels: c.Label.ByKey()}
 	paths := c.Manifests
 	if c.Plan != "" {
-		saved, refused := readSavedPlan(c.Plan)
+		saved, refused := planfile.Read(c.Plan, version)
 		if refused != nil {
 			l := &loadedManifest{report: newReport(j.mode, c.Plan)}
 			l.refuse(refused)
@@ -62,7 +63,7 @@ func (c *applyCommand) run(a *app) []exit.Ending {
 		}
 		j.saved, j.act = saved, engine.Hold(saved.DecisionsByID(), j.sum(false))
 		if len(paths) == 0 {
-			paths = []string{findManifest(saved)}
+			paths = []string{planfile.FindManifest(saved)}
 		}
 		// Refreshes and a selection on this command line stay as they are: checkSavedPlan refuses
 		// those that differ from the plan.

@@ -1,12 +1,12 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/publish"
 	"github.com/settle-cm/settle/cmd/internal/render"
+	"github.com/settle-cm/settle/cmd/internal/stores"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
@@ -57,7 +57,7 @@ func (c *graphCommand) run(a *app) []exit.Ending {
 	if l.refused != nil {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}
 	}
-	a.print(render.Graphs[c.Output](part(all, l.manifest, results)))
+	a.print(render.Graphs[c.Output](publish.Graph(all, l.manifest, results)))
 	return []exit.Ending{e}
 }
 
@@ -71,7 +71,7 @@ func (a *app) readResults(l *loadedManifest, run, dir string) map[string]*model.
 	}
 	snap, err := store.Read()
 	if err != nil {
-		l.refuse(refuseForState(err))
+		l.refuse(stores.Refuse(err))
 		return nil
 	}
 	past, report, err := snap.Report(run)
@@ -94,25 +94,4 @@ func (a *app) readResults(l *loadedManifest, run, dir string) map[string]*model.
 		results[report.Resources[i].ID] = &report.Resources[i]
 	}
 	return results
-}
-
-// part returns the graph of the selected resources, with the edges between them.
-func part(all []render.Edge, m *model.Manifest, results map[string]*model.ResourceReport) render.Graph {
-	g := render.Graph{Name: cmp.Or(m.Name, m.Path), Nodes: []render.Node{}, Edges: []render.Edge{}}
-	kept := map[string]bool{}
-	for i := range m.Resources {
-		id := m.Resources[i].ID()
-		kept[id] = true
-		node := render.Node{ID: id, Result: results[id]}
-		if node.Result != nil {
-			node.Status = node.Result.Status.String()
-		}
-		g.Nodes = append(g.Nodes, node)
-	}
-	for _, e := range all {
-		if kept[e.From] && kept[e.To] {
-			g.Edges = append(g.Edges, e)
-		}
-	}
-	return g
 }

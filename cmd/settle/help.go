@@ -4,6 +4,8 @@ import (
 	"fmt"
 
 	"github.com/alecthomas/kong"
+
+	"github.com/settle-cm/settle/cmd/internal/manual"
 )
 
 // purpose describes settle in one line.
@@ -45,6 +47,6 @@ func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
 	if err := kong.DefaultHelpPrinter(options, ctx); err != nil || ctx.Selected() != nil {
 		return err
 	}
-	_, err := fmt.Fprintln(ctx.Stdout, "\nExit codes:"+formatColumns(exitEntries))
+	_, err := fmt.Fprintln(ctx.Stdout, "\nExit codes:"+manual.FormatColumns(manual.ExitCodes))
 	return err
 }

@@ -10,8 +10,10 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/publish"
 	"github.com/settle-cm/settle/cmd/internal/render"
 	"github.com/settle-cm/settle/cmd/internal/source"
+	"github.com/settle-cm/settle/cmd/internal/stores"
 	"github.com/settle-cm/settle/cmd/internal/terminal"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
@@ -58,9 +60,9 @@ func (c *historyCommand) run(a *app) []exit.Ending {
 	slices.Reverse(runs) // people look for the last one
 	switch {
 	case c.Output == "html":
-		past, err := pastRuns(snap, runs)
+		past, err := publish.PastRuns(snap, runs)
 		if err != nil {
-			return a.refuseState(o, refuseForState(err))
+			return a.refuseState(o, stores.Refuse(err))
 		}
 		a.print(render.HistoryPage(cmp.Or(o.report.Name, o.report.Manifest), o.report.Manifest, past))
 	case c.Output == "json":
@@ -69,23 +71,6 @@ func (c *historyCommand) run(a *app) []exit.Ending {
 		a.print(render.History(runs, a.columns))
 	}
 	return []exit.Ending{o.end}
-}
-
-// pastRuns returns runs with their reports, as far as these are kept.
-func pastRuns(snap *journal.Snapshot, runs []model.RunRecord) ([]render.PastRun, error) {
-	past := make([]render.PastRun, len(runs))
-	for i, r := range runs {
-		past[i].RunRecord = r
-		if r.ExitCode == nil || r.Converged() {
-			continue // neither leaves a report
-		}
-		_, report, err := snap.Report(r.Run)
-		if err != nil {
-			return nil, err
-		}
-		past[i].Report = report
-	}
-	return past, nil
 }
 
 type showCommand struct {
@@ -116,7 +101,7 @@ func (c *showCommand) run(a *app) []exit.Ending {
 	}
 	snap, err := o.store.Read()
 	if err != nil {
-		return a.refuseState(o, refuseForState(err))
+		return a.refuseState(o, stores.Refuse(err))
 	}
 	past, report, err := snap.Report(c.Run)
 	var missing *journal.UnknownRun
@@ -124,9 +109,9 @@ func (c *showCommand) run(a *app) []exit.Ending {
 	case errors.As(err, &missing):
 		return a.refuseState(o, exit.Refuse(exit.Usage, "%s: %w", o.report.Manifest, err))
 	case err != nil:
-		return a.refuseState(o, refuseForState(err))
+		return a.refuseState(o, stores.Refuse(err))
 	case report == nil:
-		report = reportFromRecord(&past, &o.report)
+		report = publish.ReportFromRecord(&past, &o.report)
 	}
 	if c.Output == "text" {
 		a.print(render.RunHeader(&past))
@@ -137,22 +122,4 @@ func (c *showCommand) run(a *app) []exit.Ending {
 	format, _ := render.FindFormat(c.Output) // Validate has checked it
 	a.print(format.Render([]model.Report{*report}, render.Options{Verbose: a.Verbose, Color: a.color, Columns: a.columns, ASCII: terminal.IsASCII(os.Getenv)}))
 	return []exit.Ending{o.end}
-}
-
-// reportFromRecord returns a report with the summary of a run, when its whole report is
-// not stored.
-func reportFromRecord(past *model.RunRecord, of *model.Report) *model.Report {
-	r := *of
-	r.Mode, r.Run, r.Started, r.DurationMS, r.Summary = past.Mode, past.Run, past.Started, past.DurationMS, past.Summary
-	r.Labels = past.Labels
-	r.State.Found = true
-	switch {
-	case past.ExitCode != nil:
-		r.ExitCode = *past.ExitCode
-	case past.Running:
-		r.Error, r.Causes = "the run goes on", []model.Cause{{Kind: model.CauseRunning}} // agents of earlier releases compare the text
-	default:
-		r.Error, r.ExitCode = "the run was killed and left no report", exit.Failed
-	}
-	return &r
 }

@@ -108,10 +108,19 @@ var edges = map[string][]string{
 	"cmd/internal/tally":      {"cmd/internal/escape", "cmd/internal/render", "model", "providers/replace", "resources/provision"},
 	"cmd/internal/trial":      {"cmd/internal/escape", "cmd/internal/render", "model", "providers/*", "resources/exec", "resources/provision", "resources/provision/contract"},
 
-	"cmd/internal/publish":  {"cmd/internal/escape", "cmd/internal/render", "cmd/internal/terminal", "model", "model/engine", "providers/files", "providers/journal", "providers/replace"},
+	"cmd/internal/publish":  {"cmd/internal/escape", "cmd/internal/exit", "cmd/internal/render", "cmd/internal/terminal", "model", "model/engine", "providers/files", "providers/journal", "providers/replace"},
 	"cmd/internal/source":   {"manifests", "model", "model/spelling", "providers/files"},
 	"cmd/internal/starter":  {"cmd/internal/source", "providers/replace", "model"},
 	"cmd/internal/terminal": {"cmd/internal/escape", "cmd/internal/render"},
+
+	"cmd/internal/exposed":   {"model", "providers/files", "providers/proc"},
+	"cmd/internal/forgotten": {"model", "providers/proc"},
+	"cmd/internal/manual":    {"cmd/internal/manpage", "cmd/internal/source", "cmd/internal/starter", "model"},
+	"cmd/internal/offers":    {"cmd/internal/complete", "cmd/internal/publish", "cmd/internal/render", "manifests", "model", "providers/journal", "resources"},
+	"cmd/internal/picked":    {"cmd/internal/exit", "model", "model/spelling"},
+	"cmd/internal/planfile":  {"cmd/internal/exit", "cmd/internal/source", "model", "providers/files", "providers/replace"},
+	"cmd/internal/stores":    {"cmd/internal/exit", "providers/journal", "providers/proc"},
+	"cmd/internal/release":   {"model"},
 
 	"cmd/internal/secretfiles": {"cmd/internal/encrypted", "cmd/internal/exit", "cmd/internal/render", "cmd/internal/terminal", "manifests/entry", "manifests/outside", "model"},
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/starter"
+	"github.com/settle-cm/settle/cmd/internal/stores"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/resources"
 )
@@ -34,7 +35,7 @@ func (c *initCommand) run(a *app) []exit.Ending {
 // hasState reports whether a manifest with this name was applied on this machine. A state
 // that cannot be read counts too: a new manifest with this name would share it.
 func (a *app) hasState(name string) bool {
-	store, err := locateStore("", name)
+	store, err := stores.Locate("", name)
 	if err != nil {
 		return false
 	}

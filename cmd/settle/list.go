@@ -1,22 +1,10 @@
 package main
 
 import (
-	"fmt"
-	"strings"
-
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/publish"
 	"github.com/settle-cm/settle/cmd/internal/render"
 )
-
-// listed is one resource of `settle list -o json`.
-type listed struct {
-	ID          string   `json:"id"`
-	Alias       string   `json:"alias"`
-	Description string   `json:"description"`
-	Tags        []string `json:"tags"`
-	File        string   `json:"file"`
-	Line        int      `json:"line"`
-}
 
 type listCommand struct {
 	manifestArg
@@ -40,34 +28,16 @@ func (c *listCommand) run(a *app) []exit.Ending {
 	if l.refused != nil {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}
 	}
-	rows := make([]listed, len(l.manifest.Resources))
+	rows := make([]publish.Listed, len(l.manifest.Resources))
 	for i := range l.manifest.Resources {
 		r := &l.manifest.Resources[i]
 		// a copy of no tags is [] in JSON, and not null
-		rows[i] = listed{r.ID(), r.Alias, l.redactor.Redact(r.Description), append([]string{}, r.Tags...), r.File, r.Line}
+		rows[i] = publish.Listed{ID: r.ID(), Alias: r.Alias, Description: l.redactor.Redact(r.Description), Tags: append([]string{}, r.Tags...), File: r.File, Line: r.Line}
 	}
 	if c.Output == "json" {
-		a.print(render.Document(map[string][]listed{"resources": rows}))
+		a.print(render.Document(map[string][]publish.Listed{"resources": rows}))
 	} else {
-		a.print(listText(rows))
+		a.print(publish.ListText(rows))
 	}
 	return []exit.Ending{{Report: &l.report}}
-}
-
-func listText(rows []listed) []byte {
-	if len(rows) == 0 {
-		return []byte("no resources\n")
-	}
-	var lines [][]string
-	for _, r := range rows {
-		about := r.Description
-		if r.Alias != "" {
-			about = strings.TrimSpace("(" + r.Alias + ") " + about)
-		}
-		if len(r.Tags) > 0 {
-			about = strings.TrimSpace(about + " [" + strings.Join(r.Tags, ", ") + "]")
-		}
-		lines = append(lines, []string{r.ID, fmt.Sprintf("%s:%d", r.File, r.Line), about})
-	}
-	return render.AlignColumns(lines)
 }

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/exposed"
+	"github.com/settle-cm/settle/cmd/internal/picked"
 	"github.com/settle-cm/settle/cmd/internal/publish"
 	"github.com/settle-cm/settle/cmd/internal/render"
 	"github.com/settle-cm/settle/cmd/internal/source"
@@ -81,11 +83,11 @@ func (a *app) load(ctx context.Context, path string, o loadOptions) *loadedManif
 	l.isIncomplete = read.Incomplete
 	m, problems, warnings := read.Manifest, read.Problems, read.Warnings
 	if m != nil {
-		warnings = dropRefreshed(warnings, m, o.refresh)
+		warnings = picked.DropRefreshed(warnings, m, o.refresh)
 		warnings = append(warnings, l.makeRedactor(m, src.Environ)...)
 	}
 	if os.Geteuid() == 0 && (o.mode == "plan" || o.mode == "apply") {
-		warnings = append(warnings, warnExposed(m, slices.Concat(files.Paths, o.files), l.redactor.RedactPaths)...)
+		warnings = append(warnings, exposed.Warn(m, slices.Concat(files.Paths, o.files), l.redactor.RedactPaths)...)
 	}
 	if o.strict {
 		problems, warnings = refuseWarnings(problems, warnings)

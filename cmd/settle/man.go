@@ -5,6 +5,8 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/manpage"
+	"github.com/settle-cm/settle/cmd/internal/manual"
+	"github.com/settle-cm/settle/cmd/internal/release"
 )
 
 // manCommand has no flags of its own.
@@ -18,16 +20,16 @@ func (*manCommand) Help() string {
 }
 
 func (c *manCommand) run(a *app) []exit.Ending {
-	a.print([]byte(manpage.Render(a.commands(), manTexts(buildInfo()))))
+	a.print([]byte(manpage.Render(a.commands(), manTexts(release.Read(version)))))
 	return nil
 }
 
 // manTexts returns the texts of the manual page that are not in the grammar.
-func manTexts(b build) manpage.Texts {
+func manTexts(b release.Build) manpage.Texts {
 	date, _, _ := strings.Cut(b.Date, "T")
 	return manpage.Texts{
 		Version: "settle " + b.Version, Date: date, Purpose: purpose, Description: about,
-		ExitStatus: exitEntries, Environment: environmentEntries, Files: fileEntries,
+		ExitStatus: manual.ExitCodes, Environment: manual.Environment, Files: manual.Files,
 		SeeAlso: "settle explain describes the manifest; settle schema prints the same for editors.",
 	}
 }

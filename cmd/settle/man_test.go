@@ -7,17 +7,19 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cmdline"
 	"github.com/settle-cm/settle/cmd/internal/manpage"
+	"github.com/settle-cm/settle/cmd/internal/manual"
+	"github.com/settle-cm/settle/cmd/internal/release"
 	"github.com/settle-cm/settle/model"
 )
 
-func manualOf(b build) string {
+func manualOf(b release.Build) string {
 	return manpage.Render(commandModel(), manTexts(b))
 }
 
 // The manual page is a reference: every command, flag, argument and exit code
 // stands in it, and what the help says of it.
 func TestEveryCommandFlagAndExitCodeIsInTheManual(t *testing.T) {
-	text := manualOf(build{})
+	text := manualOf(release.Build{})
 	has := func(want string) {
 		t.Helper()
 		if !strings.Contains(text, want) {
@@ -36,7 +38,7 @@ func TestEveryCommandFlagAndExitCodeIsInTheManual(t *testing.T) {
 			}
 		}
 	}
-	for _, list := range [][]entry{exitEntries, environmentEntries, fileEntries} {
+	for _, list := range [][]manual.Entry{manual.ExitCodes, manual.Environment, manual.Files} {
 		for _, e := range list {
 			has("\n.B " + manpage.Escape(e.Name) + "\n" + manpage.Escape(model.Wrap(e.Meaning, 40)[0]))
 		}
@@ -45,7 +47,7 @@ func TestEveryCommandFlagAndExitCodeIsInTheManual(t *testing.T) {
 
 // The page is that of the commit, whenever and wherever it is made.
 func TestTheManualIsReproducible(t *testing.T) {
-	b := build{Version: "1.2.3", Date: "2026-01-02T03:04:05Z", Go: "go1.26"}
+	b := release.Build{Version: "1.2.3", Date: "2026-01-02T03:04:05Z", Go: "go1.26"}
 	text := manualOf(b)
 	if want := `.TH SETTLE 1 "2026-01-02" "settle 1.2.3" "User Commands"` + "\n"; !strings.HasPrefix(text, want) {
 		t.Errorf("begins with %.80q", text)
@@ -57,7 +59,7 @@ func TestTheManualIsReproducible(t *testing.T) {
 
 // What formats manual pages has nothing to say of this one.
 func TestTheManualIsSound(t *testing.T) {
-	text := manualOf(build{Version: version, Date: "2026-01-02T03:04:05Z"})
+	text := manualOf(release.Build{Version: version, Date: "2026-01-02T03:04:05Z"})
 	for _, command := range []string{"mandoc -T lint", "groff -man -ww -T utf8", "man -l -"} {
 		t.Run(command, func(t *testing.T) {
 			words := strings.Fields(command)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/stores"
 	"github.com/settle-cm/settle/providers/journal"
 )
 
@@ -46,7 +47,7 @@ Examples:
 }
 
 func (c *pauseCommand) run(a *app) []exit.Ending {
-	me := describeProcess("", time.Now().UTC().Truncate(time.Second), nil)
+	me := stores.DescribeProcess("", time.Now().UTC().Truncate(time.Second), nil)
 	pause := journal.Pause{By: me.User, Reason: c.Reason, Since: me.Since, All: c.All}
 	if c.For != nil {
 		pause.Until = pause.Since.Add(time.Duration(*c.For))
@@ -127,12 +128,12 @@ func (a *app) printResumed(was bool, err error) error {
 
 // changeDirectory calls do with the whole state directory.
 func (a *app) changeDirectory(dir string, do func(journal.Store) error) []exit.Ending {
-	store, err := locateStore(dir, "")
+	store, err := stores.Locate(dir, "")
 	if err == nil {
 		err = do(store)
 	}
 	if err == nil {
 		return nil
 	}
-	return a.printRefusal(refuseForState(err))
+	return a.printRefusal(stores.Refuse(err))
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/settle-cm/settle/cmd/internal/manual"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
@@ -132,7 +133,7 @@ func section(text, heading string) string {
 // the reference.
 func TestEveryExitCodeIsInTheReference(t *testing.T) {
 	known := map[string]bool{}
-	for _, e := range exitEntries {
+	for _, e := range manual.ExitCodes {
 		for _, code := range strings.Split(e.Name, ", ") {
 			known[code] = true
 		}
@@ -171,7 +172,7 @@ func TestEveryExitCodeIsInTheReference(t *testing.T) {
 func TestEveryEnvironmentVariableIsInTheReference(t *testing.T) {
 	known := map[string]bool{}
 	var all strings.Builder
-	for _, e := range environmentEntries {
+	for _, e := range manual.Environment {
 		all.WriteString(e.Name + " " + e.Meaning + "\n")
 		if !strings.Contains(section(readPage(t, "reference.md"), "## Environment variables"), "`"+e.Name+"`") {
 			t.Errorf("reference.md lacks the variable %s", e.Name)

@@ -1,10 +1,7 @@
 package main
 
 import (
-	"cmp"
-	"slices"
-
-	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/picked"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -20,53 +17,14 @@ func resolveRefreshes(all []*loadedManifest, refs []string) []string {
 	for _, l := range all {
 		selected, whole, paths = append(selected, l.manifest), append(whole, l.whole), append(paths, l.report.Manifest)
 	}
-	s, ambiguous := model.Selection{Only: refs}.AddTypes(whole)
-	unknown, _ := s.FindUnknown(whole)
-	refused := refuseRefs("--refresh", ambiguous, unknown, whole, paths)
-	if unselected, _ := s.FindUnknown(selected); refused == nil && len(unselected) > 0 {
-		refused = exit.Refuse(exit.Usage, "--refresh: %s is not selected: name it with --only too", unselected[0])
-	}
-	if refused = cmp.Or(refused, refuseOff(selected, s.Only)); refused == nil {
-		return s.Only
+	typed, refused := picked.ResolveRefreshes(refs, selected, whole, paths)
+	if refused == nil {
+		return typed
 	}
 	for _, l := range all {
 		l.refuse(refused)
 	}
 	return refs
-}
-
-// refuseOff refuses to refresh a resource whose condition is false. The refresh would stay
-// owed, and run the resource in some later apply.
-func refuseOff(manifests []*model.Manifest, refs []string) *exit.Refusal {
-	for _, m := range manifests {
-		for i := range m.Resources {
-			if r := &m.Resources[i]; r.Off != "" && isNamed(r, refs) {
-				return exit.Refuse(exit.Usage, "--refresh: %s does not run on this machine: its condition is false", r.ID())
-			}
-		}
-	}
-	return nil
-}
-
-// isNamed reports whether one of the references, which have types, names a resource.
-func isNamed(r *model.Resource, refs []string) bool {
-	return slices.Contains(refs, r.ID()) || r.Alias != "" && slices.Contains(refs, r.AliasID())
-}
-
-// dropRefreshed drops the warnings that nothing refreshes a resource which --refresh
-// names. With --strict they would refuse the run that refreshes it.
-func dropRefreshed(warnings model.Problems, m *model.Manifest, refs []string) model.Problems {
-	if len(refs) == 0 {
-		return warnings
-	}
-	s, _ := model.Selection{Only: refs}.AddTypes([]*model.Manifest{m}) // resolveRefreshes refuses ambiguous names
-	refreshed := map[string]bool{}
-	for i := range m.Resources {
-		if r := &m.Resources[i]; isNamed(r, s.Only) {
-			refreshed[r.ID()] = true
-		}
-	}
-	return slices.DeleteFunc(warnings, func(w model.Problem) bool { return w.Property == "refreshonly" && refreshed[w.ID] })
 }
 
 // oweRefreshes owes a refresh to each resource of --refresh. An apply records that before
@@ -75,7 +33,7 @@ func (m *memory) oweRefreshes(l *loadedManifest, refs []string) error {
 	var records []model.Record
 	for i := range l.manifest.Resources {
 		r := &l.manifest.Resources[i]
-		if isNamed(r, refs) {
+		if picked.IsNamed(r, refs) {
 			records = append(records, model.Record{Kind: model.RecordOwed, ID: r.ID(), By: model.ByHand, Run: l.report.Run})
 		}
 	}

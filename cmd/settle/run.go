@@ -10,13 +10,13 @@ import (
 	"fmt"
 	"os"
 	"runtime"
-	"slices"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/escape"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/publish"
 	"github.com/settle-cm/settle/cmd/internal/source"
+	"github.com/settle-cm/settle/cmd/internal/stores"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 	"github.com/settle-cm/settle/providers/journal"
@@ -174,10 +174,10 @@ func (a *app) runManifest(ctx context.Context, j *job, l *loadedManifest, show *
 			e.Refused = known.takeState(l, j.together, j.adopt)
 		}
 		if e.Refused == nil {
-			e.Refused = refuseForState(known.preparePruning(j, l, a.guest))
+			e.Refused = stores.Refuse(known.preparePruning(j, l, a.guest))
 		}
 		if e.Refused == nil {
-			e.Refused = refuseForState(known.oweRefreshes(l, j.Refresh))
+			e.Refused = stores.Refuse(known.oweRefreshes(l, j.Refresh))
 		}
 		if e.Refused != nil {
 			e.Unwritten = known.abandon()
@@ -217,12 +217,12 @@ func (a *app) runResources(ctx context.Context, j *job, l *loadedManifest, known
 	l.report.Times = show.Times()
 	l.report.Summary = model.Summarize(j.mode == "plan", l.report.Resources, 0)
 	l.report.Summary.SetOwed(known.owed())
-	if ctx.Err() != nil && stoppedShort(results) {
+	if ctx.Err() != nil && exit.StoppedShort(results) {
 		e.Cause = context.Cause(ctx)
 	}
-	e.Denied = allDenied(results)
+	e.Denied = exit.AllDenied(results)
 	if j.mode == "plan" && e.Denied {
-		e.Refused = refuseForbiddenGuards(results, l.report.Resources)
+		e.Refused = exit.RefuseForbiddenGuards(results, l.report.Resources)
 	}
 	if differs, ok := errors.AsType[*engine.ErrDiffers](err); ok {
 		cause := differs.Error()
@@ -237,12 +237,6 @@ func (a *app) runResources(ctx context.Context, j *job, l *loadedManifest, known
 		err = errors.Join(err, l.count(results), known.saveInputs(l))
 	}
 	e.Unwritten = err
-}
-
-// stoppedShort reports whether a resource was not finished. A signal that arrives after
-// the last resource stops nothing.
-func stoppedShort(results []model.Result) bool {
-	return slices.ContainsFunc(results, func(r model.Result) bool { return r.Status == model.Interrupted || r.Status == model.NotReached })
 }
 
 func parallelism(j *job, m *model.Manifest) int {
@@ -266,32 +260,6 @@ func addProcessor(j *job, all []*loadedManifest) {
 	if n := runtime.GOMAXPROCS(0); most >= n && os.Getenv("GOMAXPROCS") == "" {
 		runtime.GOMAXPROCS(n + 1)
 	}
-}
-
-// allDenied reports whether a resource failed, and every failed one needs rights that
-// settle does not have. Ignored failures do not count.
-func allDenied(results []model.Result) bool {
-	denied := false
-	for i := range results {
-		switch r := &results[i]; {
-		case r.Status == model.Interrupted, r.Status == model.Failed && !r.Ignored && !r.NotPermitted:
-			return false
-		case r.Status == model.Failed && !r.Ignored:
-			denied = true
-		}
-	}
-	return denied
-}
-
-// refuseForbiddenGuards refuses a plan with guards that this user may not run. It
-// returns nil without such a guard.
-func refuseForbiddenGuards(results []model.Result, reports []model.ResourceReport) *exit.Refusal {
-	for i := range results {
-		if r := &reports[i]; results[i].NotPermitted {
-			return exit.Refuse(exit.Denied, "%s: %s: %s", r.Pos, r.ID, r.Reason)
-		}
-	}
-	return nil
 }
 
 // printMessage prints a message of a CCM manifest.

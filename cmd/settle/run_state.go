@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/prune"
 	"github.com/settle-cm/settle/cmd/internal/publish"
 	"github.com/settle-cm/settle/cmd/internal/render"
+	"github.com/settle-cm/settle/cmd/internal/stores"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 	"github.com/settle-cm/settle/providers/journal"
@@ -39,9 +40,9 @@ func (a *app) openState(ctx context.Context, j *job, l *loadedManifest) (*memory
 		a.err.Info("without state: " + reason)
 		return &memory{Journal: engine.NoJournal{}, Memory: model.Replay(nil)}, nil
 	}
-	store, err := locateStore(j.StateDir, l.manifest.Identity)
+	store, err := stores.Locate(j.StateDir, l.manifest.Identity)
 	if err != nil {
-		return nil, refuseForState(err)
+		return nil, stores.Refuse(err)
 	}
 	l.report.State.Dir = store.Dir
 	l.read.Load = store.ReadInputs
@@ -67,7 +68,7 @@ func (a *app) openState(ctx context.Context, j *job, l *loadedManifest) (*memory
 func (a *app) readPlanState(j *job, l *loadedManifest, store journal.Store) (*memory, *exit.Refusal) {
 	snap, err := store.Read()
 	if err != nil {
-		return nil, refuseForState(err)
+		return nil, stores.Refuse(err)
 	}
 	l.report.State.Found = snap.Found
 	m := &memory{Journal: engine.NoJournal{}, Memory: snap.Memory(), place: snap.Position(), lost: snap.Lost}
@@ -93,7 +94,7 @@ func (a *app) readPlanState(j *job, l *loadedManifest, store journal.Store) (*me
 
 // lockState locks the state for an apply, and reads it.
 func lockState(ctx context.Context, j *job, l *loadedManifest, store journal.Store) (*memory, *exit.Refusal) {
-	locked, err := store.Lock(ctx, time.Duration(j.LockTimeout), describeProcess(l.report.Run, l.report.Started, j.labels))
+	locked, err := store.Lock(ctx, time.Duration(j.LockTimeout), stores.DescribeProcess(l.report.Run, l.report.Started, j.labels))
 	switch {
 	case errors.As(err, new(*journal.Held)): // err names the other process, but not the manifest
 		reportOwed(store, l)
@@ -101,7 +102,7 @@ func lockState(ctx context.Context, j *job, l *loadedManifest, store journal.Sto
 	case ctx.Err() != nil && err != nil: // a signal or --run-timeout ended the wait
 		return nil, &exit.Refusal{Code: exit.Later, Err: err}
 	case err != nil:
-		return nil, refuseForState(err)
+		return nil, stores.Refuse(err)
 	}
 	if refused := checkPaused(store, l); refused != nil { // under the lock, so that no pause can begin in between
 		_ = locked.Close() // nothing was written
@@ -119,7 +120,7 @@ func checkPaused(store journal.Store, l *loadedManifest) *exit.Refusal {
 		l.report.Causes = []model.Cause{{Kind: model.CausePaused}}
 		return exit.Refuse(exit.Later, "%s: %w", l.report.Manifest, pause)
 	}
-	return refuseForState(err)
+	return stores.Refuse(err)
 }
 
 // reportOwed reads the owed refreshes into the report of an apply that has to wait.
@@ -146,7 +147,7 @@ func (a *app) warnOfLoss(l *loadedManifest, message, suggestion string) {
 func (a *app) handleMissingState(j *job, l *loadedManifest, m *memory) *exit.Refusal {
 	if m.locked != nil {
 		if err := m.Append(m.DropLastStates(l.whole), false); err != nil {
-			return refuseForState(err)
+			return stores.Refuse(err)
 		}
 	}
 	for _, debt := range m.OrphanedRefreshes(l.whole) {
@@ -156,7 +157,7 @@ func (a *app) handleMissingState(j *job, l *loadedManifest, m *memory) *exit.Ref
 		})
 	}
 	if m.lost {
-		a.warnOfLoss(l, describeLostJournal(l.report.State.Dir),
+		a.warnOfLoss(l, stores.DescribeLostJournal(l.report.State.Dir),
 			"bring it back, or refresh every subscriber once with --on-missing-state refresh")
 	}
 	if l.report.State.Found {
@@ -180,7 +181,7 @@ func (a *app) handleMissingState(j *job, l *loadedManifest, m *memory) *exit.Ref
 		return exit.Refuse(exit.Unwritten, "%s: no state of earlier runs in %s (on_missing_state: fail): bring it back, or apply once with --on-missing-state refresh", l.report.Manifest, l.report.State.Dir)
 	case "refresh":
 		m.Memory = model.Replay(owed)
-		return refuseForState(m.Append(owed, false))
+		return stores.Refuse(m.Append(owed, false))
 	case "", "ignore":
 	default:
 		return exit.Refuse(exit.Usage, "SETTLE_ON_MISSING_STATE is %q: set it to ignore, refresh or fail", action)
@@ -225,11 +226,11 @@ func (a *app) recordLateError(ctx context.Context, j *job, l *loadedManifest, e 
 	if j.NoState || l.manifest.Identity == "" {
 		return
 	}
-	store, err := locateStore(j.StateDir, l.manifest.Identity)
+	store, err := stores.Locate(j.StateDir, l.manifest.Identity)
 	if err != nil {
 		return
 	}
-	if locked, err := store.Lock(ctx, 0, describeProcess(l.report.Run, l.report.Started, j.labels)); err == nil {
+	if locked, err := store.Lock(ctx, 0, stores.DescribeProcess(l.report.Run, l.report.Started, j.labels)); err == nil {
 		m := &memory{locked: locked, keep: j.keep}
 		m.close(&e)
 	}

@@ -1,57 +1,16 @@
 package main
 
 import (
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/planfile"
 	"github.com/settle-cm/settle/cmd/internal/source"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/providers/files"
-	"github.com/settle-cm/settle/providers/replace"
 )
-
-// maxSavedPlan is the largest size in bytes of a saved plan. It is far above the plan of
-// the largest manifest. A file that never ends reaches it, or is no JSON at once.
-const maxSavedPlan = 1 << 30
-
-// readSavedPlan reads a plan that plan --out has saved.
-func readSavedPlan(path string) (*model.SavedPlan, *exit.Refusal) {
-	f, err := os.Open(path)
-	var saved model.SavedPlan
-	if err == nil {
-		defer f.Close()
-		d := json.NewDecoder(io.LimitReader(f, maxSavedPlan))
-		if err = d.Decode(&saved); err == nil && d.More() {
-			saved.Schema = "" // something follows: another program wrote it
-		}
-	}
-	if _, ok := errors.AsType[*fs.PathError](err); ok {
-		return nil, exit.Refuse(exit.Unreadable, "read plan %s: %w", path, source.ExplainError(err, ": make it with settle plan --out"))
-	}
-	if err != nil || saved.Schema != model.SavedSchema {
-		return nil, exit.Refuse(exit.Stale, "read plan %s: it is not a plan that this version of settle has saved: make a new one with settle plan --out", path)
-	}
-	if saved.Files == nil { // the first release wrote the same schema, with sums that have no key
-		return nil, exit.Refuse(exit.Stale, "read plan %s: an earlier release of settle saved it, and version %s cannot compare it with the manifest: make a new one with settle plan --out", path, version)
-	}
-	return &saved, nil
-}
-
-// findManifest returns the path of the manifest of a saved plan: as it was given, or, from
-// another directory, where the plan was made.
-func findManifest(saved *model.SavedPlan) string {
-	if _, err := os.Stat(saved.Manifest); errors.Is(err, fs.ErrNotExist) && saved.Manifest != "-" {
-		return filepath.Join(saved.Dir, filepath.Base(saved.Manifest))
-	}
-	return saved.Manifest
-}
 
 // checkSavable refuses to save a plan for a manifest without state, because applying
 // it later compares the state.
@@ -135,23 +94,5 @@ func (j *job) save(l *loadedManifest, known *memory, results []model.Result) err
 	if j.made = &saved; j.out == "" {
 		return nil
 	}
-	text, err := json.MarshalIndent(saved, "", "  ")
-	if err != nil {
-		return fmt.Errorf("save plan %s: %w", j.out, err)
-	}
-	if err := writePlan(j.out, append(text, '\n')); err != nil {
-		return fmt.Errorf("save plan %s: %w", j.out, replace.ExplainError(err))
-	}
-	return nil
-}
-
-// writePlan replaces the file or link at a path by a plan.
-func writePlan(path string, text []byte) error {
-	dir, name := filepath.Split(path)
-	dir, release, err := files.Pin(dir + ".")
-	if err != nil {
-		return err
-	}
-	defer release()
-	return replace.File(dir+"/"+name, text, 0o600)
+	return planfile.Write(j.out, &saved)
 }

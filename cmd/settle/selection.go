@@ -1,18 +1,12 @@
 package main
 
 import (
-	"fmt"
-	"strings"
-
-	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/picked"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/spelling"
 )
 
 // selectResources reduces each manifest to its selected resources, and returns the
-// selection with a type in front of every name. A name that is in no manifest, or that
-// several resources have, is a mistake in the command line: then all manifests are
-// refused.
+// selection with a type in front of every name. A mistake in it refuses all manifests.
 func selectResources(all []*loadedManifest, s model.Selection) model.Selection {
 	var manifests []*model.Manifest
 	var paths []string
@@ -22,13 +16,7 @@ func selectResources(all []*loadedManifest, s model.Selection) model.Selection {
 		}
 		manifests, paths = append(manifests, l.manifest), append(paths, l.report.Manifest)
 	}
-	s, ambiguous := s.AddTypes(manifests)
-	unknown, tags := s.FindUnknown(manifests)
-	refused := refuseRefs("--only", ambiguous, unknown, manifests, paths)
-	if refused == nil && len(tags) > 0 {
-		_, known := listNames(manifests)
-		refused = exit.Refuse(exit.Usage, "no resource in %s has the tag %q%s", strings.Join(paths, ", "), tags[0], suggestName(tags[0], known, "settle list shows tags"))
-	}
+	s, refused := picked.Resolve(s, manifests, paths)
 	for _, l := range all {
 		if refused != nil {
 			l.refuse(refused)
@@ -37,53 +25,4 @@ func selectResources(all []*loadedManifest, s model.Selection) model.Selection {
 		}
 	}
 	return s
-}
-
-// refuseRefs refuses references of a flag that several resources have, or none of the
-// manifests. It returns nil when there are no such references.
-func refuseRefs(flag string, ambiguous, unknown []string, manifests []*model.Manifest, paths []string) *exit.Refusal {
-	switch {
-	case len(ambiguous) > 0:
-		return exit.Refuse(exit.Usage, "%s: several resources have this name: %s: name one with its type", flag, strings.Join(ambiguous, ", "))
-	case len(unknown) > 0:
-		ids, _ := listNames(manifests)
-		return exit.Refuse(exit.Usage, "%s: no resource %s in %s%s", flag, unknown[0], strings.Join(paths, ", "), suggestName(unknown[0], inFormOf(unknown[0], ids), "settle list names them"))
-	}
-	return nil
-}
-
-// inFormOf returns ids without their types when ref has none, for a suggestion in the
-// form that was given.
-func inFormOf(ref string, ids []string) []string {
-	if strings.Contains(ref, "#") {
-		return ids
-	}
-	names := make([]string, len(ids))
-	for i, id := range ids {
-		_, names[i], _ = strings.Cut(id, "#")
-	}
-	return names
-}
-
-// listNames returns the names that resources can be selected by: ids and tags.
-func listNames(manifests []*model.Manifest) (ids, tags []string) {
-	for _, m := range manifests {
-		for i := range m.Resources {
-			r := &m.Resources[i]
-			ids, tags = append(ids, r.ID()), append(tags, r.Tags...)
-			if r.Alias != "" {
-				ids = append(ids, r.AliasID())
-			}
-		}
-	}
-	return ids, tags
-}
-
-// suggestName returns the end of a message about an unknown name: the closest known
-// name, or else where to find the names.
-func suggestName(word string, known []string, otherwise string) string {
-	if meant := spelling.Suggest(word, known); meant != "" {
-		return fmt.Sprintf("; did you mean %q?", meant)
-	}
-	return ": " + otherwise
 }

@@ -5,13 +5,12 @@ import (
 	"context"
 	"errors"
 	"os"
-	"os/user"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/stores"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
-	"github.com/settle-cm/settle/providers/proc"
 )
 
 // manifestState is a manifest with the place of its state, for a command that reads or
@@ -45,8 +44,8 @@ func findStore(l *loadedManifest, dir string) (journal.Store, *exit.Refusal) {
 	if l.manifest.Identity == "" {
 		return journal.Store{}, exit.Refuse(exit.Usage, "%s: a manifest from standard input needs a name to be remembered: begin it with name:", l.report.Manifest)
 	}
-	store, err := locateStore(dir, l.manifest.Identity)
-	return store, refuseForState(err)
+	store, err := stores.Locate(dir, l.manifest.Identity)
+	return store, stores.Refuse(err)
 }
 
 // readState reads the state for a command that lists it, and warns before the result when
@@ -58,11 +57,11 @@ func (a *app) readState(o *manifestState) (snap *journal.Snapshot, memory model.
 	}
 	snap, err := o.store.Read()
 	if err != nil {
-		a.refuseState(o, refuseForState(err))
+		a.refuseState(o, stores.Refuse(err))
 		return nil, memory, false
 	}
 	if snap.Lost {
-		a.err.Warn(describeLostJournal(o.report.State.Dir))
+		a.err.Warn(stores.DescribeLostJournal(o.report.State.Dir))
 	}
 	messages := o.store.OtherUsers(os.Getenv, os.Geteuid())
 	for _, message := range messages {
@@ -92,7 +91,7 @@ func (a *app) warnOfNameConflict(o *manifestState, m *model.Memory) {
 func (a *app) change(o *manifestState, wait span, do func(*journal.Journal) error) []exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
-	j, err := o.store.Lock(ctx, time.Duration(wait), describeProcess("", o.report.Started, nil))
+	j, err := o.store.Lock(ctx, time.Duration(wait), stores.DescribeProcess("", o.report.Started, nil))
 	if errors.As(err, new(*journal.Held)) {
 		return a.refuseState(o, exit.Refuse(exit.Later, "%w%s", err, suggestLockTimeout(wait)))
 	}
@@ -105,7 +104,7 @@ func (a *app) change(o *manifestState, wait span, do func(*journal.Journal) erro
 	}
 	refused, ok := errors.AsType[*exit.Refusal](err)
 	if !ok {
-		refused = refuseForState(err)
+		refused = stores.Refuse(err)
 	}
 	return a.refuseState(o, refused)
 }
@@ -117,37 +116,4 @@ func suggestLockTimeout(timeout span) string {
 		return ""
 	}
 	return "; --lock-timeout TIME waits for it"
-}
-
-// locateStore returns where the state of an identity is.
-func locateStore(dir, identity string) (journal.Store, error) {
-	dir, err := journal.Dir(dir, os.Getenv, os.Geteuid())
-	return journal.Store{Dir: dir, Identity: identity, Alive: proc.Alive, Boot: proc.BootID()}, err
-}
-
-// describeProcess returns this process as the holder of the lock.
-func describeProcess(run string, since time.Time, labels map[string]string) journal.Holder {
-	h := journal.Holder{Process: proc.Identify(os.Getpid()), Run: run, Since: since, Labels: labels}
-	if me, err := user.Current(); err == nil {
-		h.User = me.Username
-	}
-	return h
-}
-
-// refuseForState returns an error of the state as a refusal with its exit code, and nil
-// for nil.
-func refuseForState(err error) *exit.Refusal {
-	if err == nil {
-		return nil
-	}
-	if _, ok := errors.AsType[*journal.Held](err); ok {
-		return &exit.Refusal{Code: exit.Later, Err: err}
-	}
-	return &exit.Refusal{Code: exit.Unwritten, Err: err}
-}
-
-// describeLostJournal returns the warning about a journal that is gone while reports of
-// its runs are there.
-func describeLostJournal(dir string) string {
-	return "the journal in " + dir + " is empty or gone, and reports of earlier runs are there: settle cannot tell which refreshes are owed"
 }

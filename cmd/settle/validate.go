@@ -3,10 +3,7 @@ package main
 import (
 	"context"
 	"errors"
-	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
@@ -46,7 +43,7 @@ func (c *validateCommand) run(a *app) []exit.Ending {
 	paths := defaultToSettleYAML(c.Manifests)
 	found, wrong := make([][]string, len(paths)), make([]error, len(paths))
 	for i, path := range paths {
-		found[i], wrong[i] = listManifests(path)
+		found[i], wrong[i] = source.ListManifests(path)
 	}
 	o.Elsewhere = a.declaredByOthers(ctx, slices.Concat(found...))
 	var all []*loadedManifest
@@ -107,31 +104,4 @@ func (a *app) loadListed(ctx context.Context, files []string, o loadOptions) []*
 		all = append(all, a.load(ctx, file, o))
 	}
 	return dropIncluded(all)
-}
-
-// listManifests returns the manifests in a directory. For a file it returns that file.
-func listManifests(path string) ([]string, error) {
-	if info, err := os.Stat(path); err != nil || !info.IsDir() { // load reports the error
-		return []string{path}, nil
-	}
-	entries, err := os.ReadDir(path)
-	if err != nil {
-		return nil, model.WithoutPath(err)
-	}
-	var files []string
-	for _, entry := range entries {
-		name := entry.Name()
-		file := filepath.Join(path, name)
-		if strings.HasPrefix(name, ".") || !slices.Contains(source.Extensions, filepath.Ext(name)) {
-			continue
-		}
-		if info, err := os.Stat(file); err == nil && info.IsDir() { // or a link to one
-			continue
-		}
-		files = append(files, file)
-	}
-	if len(files) == 0 {
-		return nil, errors.New("no file in it is called *.yaml or *.yml: name the manifests")
-	}
-	return files, nil
 }

@@ -1,27 +1,13 @@
 package main
 
 import (
-	"fmt"
-	"runtime"
-	"runtime/debug"
-	"strings"
-	"time"
-
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/release"
 	"github.com/settle-cm/settle/cmd/internal/render"
-	"github.com/settle-cm/settle/model"
 )
 
 // version is the version of settle. A release sets it with -ldflags "-X main.version=…".
 var version = "0.2.0"
-
-// build is the document of `settle version --json`.
-type build struct {
-	Version string `json:"version"`
-	Commit  string `json:"commit"`
-	Date    string `json:"date"`
-	Go      string `json:"go"`
-}
 
 type versionCommand struct {
 	JSON bool `name:"json" help:"Print a JSON document with version, commit, date and Go version."`
@@ -35,80 +21,11 @@ func (*versionCommand) Help() string {
 }
 
 func (c *versionCommand) run(a *app) []exit.Ending {
-	b := buildInfo()
+	b := release.Read(version)
 	if c.JSON {
 		a.print(render.Document(b))
 		return nil
 	}
 	a.print([]byte(b.String() + "\n"))
 	return nil
-}
-
-// String returns the line that `settle version` prints.
-func (b build) String() string {
-	line := "settle " + b.Version
-	if b.Commit == "" {
-		return line + " (of no known commit)"
-	}
-	commit, modified := strings.CutSuffix(b.Commit, modifiedMark)
-	line += fmt.Sprintf(" (commit %.12s of %s", commit, b.Date)
-	if modified {
-		line += ", modified"
-	}
-	return line + ")"
-}
-
-// modifiedMark is behind the commit of a program that was built with changes that
-// are in no commit.
-const modifiedMark = "-modified"
-
-// buildInfo returns the version and the commit of this program, as the Go toolchain has
-// recorded them. A program that was built outside of a git checkout and not from a module
-// proxy has no commit.
-func buildInfo() build {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		info = &debug.BuildInfo{}
-	}
-	return readBuild(info)
-}
-
-func readBuild(info *debug.BuildInfo) build {
-	b := build{Version: version, Go: runtime.Version()}
-	modified := ""
-	for _, s := range info.Settings {
-		switch s.Key {
-		case "vcs.revision":
-			b.Commit = s.Value
-		case "vcs.time":
-			b.Date = s.Value
-		case "vcs.modified":
-			if s.Value == "true" {
-				modified = modifiedMark
-			}
-		}
-	}
-	if b.Commit == "" {
-		b.Commit, b.Date = parsePseudoVersion(info.Main.Version)
-	}
-	if b.Commit != "" {
-		b.Commit += modified
-	}
-	return b
-}
-
-var pseudo = model.Pattern(`[-.](\d{14})-([0-9a-f]{12})$`)
-
-// parsePseudoVersion returns the commit and the time that a version between two releases
-// is made of, e.g. v0.1.1-0.20260102030405-0123456789ab.
-func parsePseudoVersion(version string) (commit, date string) {
-	m := pseudo().FindStringSubmatch(version)
-	if m == nil {
-		return "", ""
-	}
-	t, err := time.Parse("20060102150405", m[1])
-	if err != nil {
-		return "", ""
-	}
-	return m[2], t.Format(time.RFC3339)
 }

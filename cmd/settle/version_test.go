@@ -5,58 +5,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime/debug"
 	"strings"
 	"testing"
+
+	"github.com/settle-cm/settle/cmd/internal/release"
 )
-
-func TestVersionLine(t *testing.T) {
-	const commit = "0123456789abcdef0123456789abcdef01234567"
-	for _, row := range []struct {
-		build build
-		want  string
-	}{
-		{build{Version: "1.2.3", Commit: commit, Date: "2026-01-02T03:04:05Z"}, "settle 1.2.3 (commit 0123456789ab of 2026-01-02T03:04:05Z)"},
-		{build{Version: "1.2.3", Commit: commit + modifiedMark, Date: "2026-01-02T03:04:05Z"}, "settle 1.2.3 (commit 0123456789ab of 2026-01-02T03:04:05Z, modified)"},
-		{build{Version: "1.2.3"}, "settle 1.2.3 (of no known commit)"},
-	} {
-		if got := row.build.String(); got != row.want {
-			t.Errorf("%q, want %q", got, row.want)
-		}
-	}
-}
-
-func TestVersionOfAModule(t *testing.T) {
-	for version, want := range map[string][2]string{
-		"(devel)": {}, "v1.2.3": {}, "": {}, "v1.2.3-rc.1": {}, "v0.0.0-20269902030405-0123456789ab": {},
-		"v0.0.0-20260102030405-0123456789ab":         {"0123456789ab", "2026-01-02T03:04:05Z"},
-		"v0.1.1-0.20260102030405-0123456789ab":       {"0123456789ab", "2026-01-02T03:04:05Z"},
-		"v0.1.1-rc.1.0.20260102030405-0123456789ab":  {"0123456789ab", "2026-01-02T03:04:05Z"},
-		"v0.1.1-0.20260102030405-0123456789ab+dirty": {},
-	} {
-		if commit, date := parsePseudoVersion(version); commit != want[0] || date != want[1] {
-			t.Errorf("%s: %s of %s", version, commit, date)
-		}
-	}
-}
-
-func TestBuildInfo(t *testing.T) {
-	setting := func(key, value string) debug.BuildSetting { return debug.BuildSetting{Key: key, Value: value} }
-	commit, at := setting("vcs.revision", "0123abc"), setting("vcs.time", "2026-01-02T03:04:05Z")
-	for _, row := range []struct {
-		info         debug.BuildInfo
-		commit, date string
-	}{
-		{debug.BuildInfo{Settings: []debug.BuildSetting{commit, at, setting("vcs.modified", "false")}}, "0123abc", "2026-01-02T03:04:05Z"},
-		{debug.BuildInfo{Settings: []debug.BuildSetting{commit, at, setting("vcs.modified", "true")}}, "0123abc-modified", "2026-01-02T03:04:05Z"},
-		{debug.BuildInfo{Main: debug.Module{Version: "v0.1.1-0.20260102030405-0123456789ab"}}, "0123456789ab", "2026-01-02T03:04:05Z"},
-		{debug.BuildInfo{Main: debug.Module{Version: "(devel)"}}, "", ""}, // a bare tree
-	} {
-		if b := readBuild(&row.info); b.Version != version || b.Commit != row.commit || b.Date != row.date {
-			t.Errorf("%+v is %+v", row.info, b)
-		}
-	}
-}
 
 // A build in a checkout says what commit it is of, without being told.
 func TestABuildSaysWhatItIsOf(t *testing.T) {
@@ -100,7 +53,7 @@ func TestABuildSaysWhatItIsOf(t *testing.T) {
 	commit := strings.TrimSpace(do("git", "rev-parse", "HEAD"))
 	program := filepath.Join(t.TempDir(), "settle")
 	do("go", "build", "-ldflags", "-X main.version=9.8.7", "-o", program, "./cmd/settle")
-	var b build
+	var b release.Build
 	if err := json.Unmarshal([]byte(do(program, "version", "--json")), &b); err != nil {
 		t.Fatal(err)
 	}

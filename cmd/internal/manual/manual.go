@@ -1,4 +1,6 @@
-package main
+// Package manual has the tables that help and the manual page share: exit codes,
+// environment variables and files.
+package manual
 
 import (
 	"fmt"
@@ -10,12 +12,12 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// entry is a word and its meaning. Help, the manual page and the README are written
+// Entry is a word and its meaning. Help, the manual page and the README are written
 // from these tables.
-type entry = manpage.Entry
+type Entry = manpage.Entry
 
-// exitEntries are all exit codes that settle has of its own (exit.go).
-var exitEntries = []entry{
+// ExitCodes are all exit codes that settle has of its own.
+var ExitCodes = []Entry{
 	{Name: "0", Meaning: "the machine is as declared, with or without changes"},
 	{Name: "1", Meaning: "a resource failed, and the failure was not ignored"},
 	{Name: "2", Meaning: "with --detailed-exitcode: apply changed something, or plan found something to do"},
@@ -30,9 +32,9 @@ var exitEntries = []entry{
 	{Name: "129, 130, 131, 143", Meaning: "ended by HUP, INT, QUIT, TERM"},
 }
 
-// environmentEntries are the environment variables that settle itself reads, and
+// Environment are the environment variables that settle itself reads, and
 // those that it sets for the processes that it starts.
-var environmentEntries = []entry{
+var Environment = []Entry{
 	{Name: "SETTLE_STATE_DIR", Meaning: "the state directory, unless --state-dir is given"},
 	{Name: "SETTLE_ON_MISSING_STATE", Meaning: "what a run without state does, unless --on-missing-state or the manifest says it"},
 	{Name: "XDG_STATE_HOME", Meaning: "the parent of the state directory settle of users other than root; default: ~/.local/state"},
@@ -57,16 +59,16 @@ var environmentEntries = []entry{
 	{Name: "SETTLE_UPGRADE_VERSION", Meaning: "set for on_upgrade of a provision: the version to upgrade to"},
 }
 
-// fileEntries are the files and directories that settle knows by name.
-var fileEntries = []entry{
+// Files are the files and directories that settle knows by name.
+var Files = []Entry{
 	{Name: source.DefaultManifest, Meaning: "the default manifest, in the working directory"},
 	{Name: starter.SchemaFile, Meaning: "the schema for editors, created by settle init"},
 	{Name: "/var/lib/settle", Meaning: "the state directory of root, with one directory per manifest"},
 	{Name: "~/.local/state/settle", Meaning: "the state directory of every other user"},
 }
 
-// formatColumns lays entries out in two columns of a terminal.
-func formatColumns(entries []entry) string {
+// FormatColumns lays entries out in two columns of a terminal.
+func FormatColumns(entries []Entry) string {
 	width := 0
 	for _, t := range entries {
 		width = max(width, len(t.Name))

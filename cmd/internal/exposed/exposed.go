@@ -1,4 +1,5 @@
-package main
+// Package exposed finds files that control a run of root, and that another user may change.
+package exposed
 
 import (
 	"cmp"
@@ -11,10 +12,10 @@ import (
 	"github.com/settle-cm/settle/providers/proc"
 )
 
-// warnExposed warns when another user may change a file that controls a run of root: the
+// Warn warns when another user may change a file that controls a run of root: the
 // manifest and its values, or a program or source of a resource. It names the first such file.
 // m is nil for a manifest with problems.
-func warnExposed(m *model.Manifest, read []string, redact func(string) string) []model.Problem {
+func Warn(m *model.Manifest, read []string, redact func(string) string) []model.Problem {
 	paths, shown := make([]string, 0, len(read)), map[string]string{}
 	for _, path := range read {
 		if absolute, err := filepath.Abs(path); err == nil {

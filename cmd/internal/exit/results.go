@@ -1,0 +1,39 @@
+package exit
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// StoppedShort reports whether a resource was not finished. A signal that arrives after
+// the last resource stops nothing.
+func StoppedShort(results []model.Result) bool {
+	return slices.ContainsFunc(results, func(r model.Result) bool { return r.Status == model.Interrupted || r.Status == model.NotReached })
+}
+
+// AllDenied reports whether a resource failed, and every failed one needs rights that
+// settle does not have. Ignored failures do not count.
+func AllDenied(results []model.Result) bool {
+	denied := false
+	for i := range results {
+		switch r := &results[i]; {
+		case r.Status == model.Interrupted, r.Status == model.Failed && !r.Ignored && !r.NotPermitted:
+			return false
+		case r.Status == model.Failed && !r.Ignored:
+			denied = true
+		}
+	}
+	return denied
+}
+
+// RefuseForbiddenGuards refuses a plan with guards that this user may not run. It
+// returns nil without such a guard.
+func RefuseForbiddenGuards(results []model.Result, reports []model.ResourceReport) *Refusal {
+	for i := range results {
+		if r := &reports[i]; results[i].NotPermitted {
+			return Refuse(Denied, "%s: %s: %s", r.Pos, r.ID, r.Reason)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,55 @@
+package picked
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/model"
+)
+
+// ResolveRefreshes returns the references of --refresh with types. It refuses a resource that no
+// manifest has, or that is not part of the run.
+func ResolveRefreshes(refs []string, selected, whole []*model.Manifest, paths []string) ([]string, *exit.Refusal) {
+	s, ambiguous := model.Selection{Only: refs}.AddTypes(whole)
+	unknown, _ := s.FindUnknown(whole)
+	refused := refuseRefs("--refresh", ambiguous, unknown, whole, paths)
+	if unselected, _ := s.FindUnknown(selected); refused == nil && len(unselected) > 0 {
+		refused = exit.Refuse(exit.Usage, "--refresh: %s is not selected: name it with --only too", unselected[0])
+	}
+	return s.Only, cmp.Or(refused, refuseOff(selected, s.Only))
+}
+
+// refuseOff refuses to refresh a resource whose condition is false. The refresh would stay
+// owed, and run the resource in some later apply.
+func refuseOff(manifests []*model.Manifest, refs []string) *exit.Refusal {
+	for _, m := range manifests {
+		for i := range m.Resources {
+			if r := &m.Resources[i]; r.Off != "" && IsNamed(r, refs) {
+				return exit.Refuse(exit.Usage, "--refresh: %s does not run on this machine: its condition is false", r.ID())
+			}
+		}
+	}
+	return nil
+}
+
+// IsNamed reports whether one of the references, which have types, names a resource.
+func IsNamed(r *model.Resource, refs []string) bool {
+	return slices.Contains(refs, r.ID()) || r.Alias != "" && slices.Contains(refs, r.AliasID())
+}
+
+// DropRefreshed drops the warnings that nothing refreshes a resource which --refresh
+// names. With --strict they would refuse the run that refreshes it.
+func DropRefreshed(warnings model.Problems, m *model.Manifest, refs []string) model.Problems {
+	if len(refs) == 0 {
+		return warnings
+	}
+	s, _ := model.Selection{Only: refs}.AddTypes([]*model.Manifest{m}) // resolveRefreshes refuses ambiguous names
+	refreshed := map[string]bool{}
+	for i := range m.Resources {
+		if r := &m.Resources[i]; IsNamed(r, s.Only) {
+			refreshed[r.ID()] = true
+		}
+	}
+	return slices.DeleteFunc(warnings, func(w model.Problem) bool { return w.Property == "refreshonly" && refreshed[w.ID] })
+}

@@ -1,0 +1,37 @@
+package publish
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/render"
+)
+
+// Listed is one resource of `settle list -o json`.
+type Listed struct {
+	ID          string   `json:"id"`
+	Alias       string   `json:"alias"`
+	Description string   `json:"description"`
+	Tags        []string `json:"tags"`
+	File        string   `json:"file"`
+	Line        int      `json:"line"`
+}
+
+// ListText returns the table of settle list.
+func ListText(rows []Listed) []byte {
+	if len(rows) == 0 {
+		return []byte("no resources\n")
+	}
+	var lines [][]string
+	for _, r := range rows {
+		about := r.Description
+		if r.Alias != "" {
+			about = strings.TrimSpace("(" + r.Alias + ") " + about)
+		}
+		if len(r.Tags) > 0 {
+			about = strings.TrimSpace(about + " [" + strings.Join(r.Tags, ", ") + "]")
+		}
+		lines = append(lines, []string{r.ID, fmt.Sprintf("%s:%d", r.File, r.Line), about})
+	}
+	return render.AlignColumns(lines)
+}
