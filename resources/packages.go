@@ -16,7 +16,7 @@ import (
 )
 
 // packageManagers joins the package type to the package managers.
-func packageManagers(env *kit.Env) pkg.Options {
+func packageManagers(env *kit.Env, sources *declaredSources) pkg.Options {
 	a := newApt(env)
 	d := dnf.Manager{
 		Programs: packages.Programs{Run: env.Run, Command: env.System, Explain: dnf.FirstError},
@@ -49,7 +49,7 @@ func packageManagers(env *kit.Env) pkg.Options {
 			},
 		},
 		Detect: detectPackageManager,
-		Root:   env.Root, Download: env.Download, Now: time.Now,
+		Root:   env.Root, Download: env.Download, Now: time.Now, Declares: sources.has,
 	}
 }
 

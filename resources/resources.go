@@ -68,6 +68,7 @@ func Types(w World) []model.Type {
 		Key: journal.Key(w.StateDir), Redact: w.Redact, StateDir: w.StateDir, BackupDir: journal.BackupDir(w.StateDir, w.Run), Root: os.Geteuid() == 0,
 	}
 	accounts, editor := passwd.New(env), edit.New(env)
+	sources := &declaredSources{}
 	types := []model.Type{
 		exec.Type(commands),
 		file.Type(file.Options{
@@ -75,7 +76,7 @@ func Types(w World) []model.Type {
 			Command: env.Command, SearchPath: env.SearchPath,
 			Key: env.Key, BackupDir: env.BackupDir, StateDir: w.StateDir, Redact: w.Redact, Purged: purged, EditedBy: editor.EditedBy,
 		}),
-		pkg.Type(packageManagers(env)),
+		pkg.Type(packageManagers(env, sources)),
 		repositories(env),
 		service.Type(services(system.Commands(child))),
 		archive.Type(archives(w, purged, units)),
@@ -86,7 +87,7 @@ func Types(w World) []model.Type {
 		editor.BlockType(),
 	}
 	for i := range types {
-		types[i] = exec.WithGuards(types[i], commands)
+		types[i] = sources.watch(exec.WithGuards(types[i], commands))
 	}
 	return types
 }

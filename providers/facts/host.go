@@ -151,7 +151,7 @@ func architecture(machine string) string {
 // without an answer.
 func fullName(ctx context.Context, name string) string {
 	if full := findInHosts(readText(os.DirFS("/"), "etc/hosts"), name); full != "" {
-		return full
+		return preferFull(full, name)
 	}
 	if strings.Contains(name, ".") || name == "" {
 		return name
@@ -168,6 +168,15 @@ func fullName(ctx context.Context, name string) string {
 		return name
 	}
 	return ""
+}
+
+// preferFull returns the name that /etc/hosts gives, unless it says less than the host name does.
+func preferFull(listed, name string) string {
+	first, _, hasDot := strings.Cut(listed, ".")
+	if strings.EqualFold(first, "localhost") && name != "localhost" || !hasDot && strings.Contains(name, ".") {
+		return name
+	}
+	return listed
 }
 
 // findInHosts returns the first name on the first line of a hosts file that has a name, "" for none.

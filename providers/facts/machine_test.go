@@ -93,6 +93,21 @@ func TestNameInHosts(t *testing.T) {
 	}
 }
 
+func TestAFullHostNameIsKept(t *testing.T) {
+	for _, row := range []struct{ listed, name, want string }{
+		{"localhost", "web1.example.org", "web1.example.org"},
+		{"localhost.localdomain", "web1.example.org", "web1.example.org"},
+		{"localhost", "web1", "web1"},
+		{"web1", "web1.example.org", "web1.example.org"},
+		{"web1.example.org", "web1", "web1.example.org"},
+		{"app.example.org", "web1.example.org", "app.example.org"},
+	} {
+		if got := preferFull(row.listed, row.name); got != row.want {
+			t.Errorf("%s listed as %s: got %q, want %q", row.name, row.listed, got, row.want)
+		}
+	}
+}
+
 func TestCodename(t *testing.T) {
 	for text, want := range map[string]string{
 		"ID=debian\nVERSION_CODENAME=bookworm\n":     "bookworm",

@@ -174,6 +174,12 @@ func message(err error, dir string) string {
 	return strings.ReplaceAll(err.Error(), dir, "DIR")
 }
 
+func TestTheRootIsADirectory(t *testing.T) {
+	if s, err := files.Look("/"); err != nil || s.Kind != disk.Directory {
+		t.Errorf("got %v, %v", s.Kind, err)
+	}
+}
+
 func TestLookDescribesAPath(t *testing.T) {
 	t.Parallel()
 	dir := lay(t)

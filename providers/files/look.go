@@ -3,6 +3,7 @@
 package files
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"os"
@@ -23,6 +24,7 @@ func Look(path string) (disk.State, error) {
 		return disk.State{}, err
 	}
 	defer p.close()
+	base = cmp.Or(base, ".") // / has no name in a directory
 	found := disk.State{LinkOwner: p.linkOwner}
 	if p.real != "" {
 		found.Path = filepath.Join(p.real, base)

@@ -84,10 +84,13 @@ func (h *host) testUpdates() {
 	updates(1, "a failed update")
 
 	// The distribution's version would stay for good.
-	h.Shell(h.t, reset+"sed -i s/vendor/misspelled/ /etc/apt/sources.list.d/vendor.list")
+	h.Shell(h.t, reset)
+	resources[0] = strings.Replace(resources[0], "/vendor ./", "/misspelled ./", 1)
 	for range 2 {
-		h.fails("that source may have another version of lib", "lib: {}")
+		h.fails("that source may have another version of lib", resources...)
 	}
+	// A manifest that does not declare the dead source has no use for it.
+	h.exits(0, "(from /etc/apt/sources.list.d/vendor.list)", "apply", "lib: {}")
 	h.Shell(h.t, "rm /etc/apt/sources.list.d/vendor.list")
 }
 

@@ -71,4 +71,7 @@ type Options struct {
 	Root     bool               // settle runs as root
 	Now      func() time.Time
 	Download download.Functions // for source
+
+	// Declares reports whether the manifest writes a file that names repositories. Without it, every file counts.
+	Declares func(path string) bool
 }

@@ -281,15 +281,21 @@ func (a *attempt) update(ctx context.Context) error {
 	return err
 }
 
-// refuseGuess returns an error for a package without a version while a new source is unread. It
+// refuseGuess returns an error for a package without a version while a declared source is unread. It
 // would come from another repository, and present would accept that version ever after.
 func (a *attempt) refuseGuess(v view) error {
 	unread := a.db.getUpdates().unread
 	at := slices.IndexFunc(v.needs, func(n need) bool { return n.install && n.version == "" && n.suite == "" })
-	if unread == nil || at < 0 || a.r.ensure != "present" || a.r.update.never {
+	if unread == nil || at < 0 || a.r.ensure != "present" || a.r.update.never || !a.r.machine.declaresUnread(unread) {
 		return nil
 	}
 	return fmt.Errorf("reading the index failed: %w; that source may have another version of %s: correct it, or set update: never", unread, v.needs[at].name)
+}
+
+// declaresUnread reports whether the manifest declares one of the sources that an update left unread.
+func (m *machine) declaresUnread(err error) bool {
+	var unread interface{ UnreadFiles() []string }
+	return m.Declares == nil || !errors.As(err, &unread) || slices.ContainsFunc(unread.UnreadFiles(), m.Declares)
 }
 
 // do runs a program of the package manager, again when it meets a lock.

@@ -110,5 +110,19 @@ func Unread(unread []packages.Source, err error) error {
 	if len(unread) == 0 {
 		return err
 	}
-	return packages.Because(packages.ErrUnreadSource, fmt.Errorf("%w (from %s)", err, unread[0].Path))
+	paths := make([]string, len(unread))
+	for i, s := range unread {
+		paths[i] = s.Path
+	}
+	return unreadError{packages.Because(packages.ErrUnreadSource, fmt.Errorf("%w (from %s)", err, strings.Join(paths, ", "))), paths}
 }
+
+type unreadError struct {
+	error
+	paths []string
+}
+
+func (e unreadError) Unwrap() error { return e.error }
+
+// UnreadFiles returns the files that name the unread sources.
+func (e unreadError) UnreadFiles() []string { return e.paths }
