@@ -1,145 +1,78 @@
 package eval
 
 import (
-	"fmt"
 	"maps"
-	"slices"
-	"strings"
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/ccmeval"
+	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/shape"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
-	"github.com/settle-cm/settle/model/ccm"
-	"github.com/settle-cm/settle/model/meter"
 	"github.com/settle-cm/settle/model/value"
 )
 
-// lookupCCM returns the value of an expression in CCM's language. It returns false
-// after noting why it leads to nothing.
-func (e *Env) lookupCCM(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, bool) {
-	result, ok := e.evaluateCCM(f, n, x.Path[0], false, func(p model.Advice) {
-		found.Missing = append(found.Missing, f.Problem(f.File.Pos(n), x.Text+": "+p.Message, p.Suggestion))
-	})
-	if !ok {
-		return nil, false
-	}
-	if number, ok := result.(float64); ok {
-		return fmt.Sprint(number), true
-	}
-	return value.FromNative(result), true
+// ccmLoader implements ccmeval.Loader.
+type ccmLoader struct{ *Env }
+
+func (l ccmLoader) AdmitText(pos model.Pos, text string) bool { return l.admitText(pos, text) }
+
+func (l ccmLoader) IsUnknown() bool { return l.isUnknown() }
+
+func (l ccmLoader) GatherFacts(p ccmeval.Place, n *yaml.Node) bool {
+	return l.gatherFacts(frameAt(p), n)
 }
 
-// evaluateCCM evaluates an expression and warns of what it is missing. lenient makes
-// missing values empty. It calls refuse with a mistake and returns false then.
-func (e *Env) evaluateCCM(f Frame, n *yaml.Node, code string, lenient bool, refuse func(model.Advice)) (any, bool) {
-	world := e.world
-	if f.Scope != nil {
-		world.Data, world.NoData = f.Scope.data, false
+func (l ccmLoader) Lookup(p ccmeval.Place, n *yaml.Node, x *value.Expr) (any, bool) {
+	var found Found
+	v, ok := l.lookup(frameAt(p), n, x, &found)
+	l.finish(Frame{}, found)
+	return v, ok
+}
+
+func (l ccmLoader) ReadHierarchy(file *parse.File) *ccmeval.Hierarchy {
+	h := l.readHierarchy(file)
+	if h == nil {
+		return nil
 	}
-	if world.Lenient = lenient; lenient { // in data, which cannot use itself
-		world.Data, world.Environ = nil, nil
-	}
-	if !lenient && strings.Contains(code, "nviron") && e.isUnknown() {
-		return nil, false
-	}
-	if !lenient {
-		world.Environ = e.ccmEnviron()
-	} else if namesEnviron().MatchString(code) {
-		e.sink.Warn(f.Problem(f.File.Pos(n), "the environment is empty here, as in CCM", "use it in a resource, or give the value by --var or --fact"))
-	}
-	if strings.Contains(code, "acts") { // Facts, or a path of facts
-		if !e.gatherFacts(f, n) {
-			return nil, false
+	return &ccmeval.Hierarchy{Order: h.order, IsDeep: h.merge == mergeDeep}
+}
+
+func (l ccmLoader) CheckLevelName(p ccmeval.Place, n *yaml.Node, name string) bool {
+	return l.checkLevelName(frameAt(p), n, name)
+}
+
+func frameAt(p ccmeval.Place) Frame { return Frame{File: p.File, Subject: p.Subject} }
+
+// Apply gives the file of a scope its data: its own, with what a resource of type apply
+// gives laid over it, else the data of the file that has the resource.
+func (e *Env) Apply(f Frame, given *yaml.Node, file *parse.File, to *Scope) {
+	over := e.ccmData.Inherit(f.ccmPlace().Scope)
+	if given != nil {
+		v, _, _ := e.Evaluate(f, given)
+		m, isMap := value.ToNative(v).(map[string]any)
+		if !isMap && v != nil {
+			e.refuse(f, given, "want a map, got "+value.Describe(v), "write NAME: VALUE")
 		}
-		world.Facts = e.ccmFacts()
+		over = e.ccmData.WithGiven(m)
 	}
-	key := f.Scope.key(code)
-	result, known := e.results[key]
-	if !known || lenient {
-		world.Budget = e.sink.Budget
-		result.Result, result.err = world.Evaluate(code)
+	if e.sink.Spend(to.at, budget.Steps, 10*len(over)) { // each file keeps a copy
+		e.ccmData.Apply(file, over, &to.data)
 	}
-	if !lenient { // many resources may have the same expression
-		e.results = entry.Put(e.results, key, result)
-	}
-	if !e.sink.Spend(f.File.Pos(n), budget.Steps, meter.Size(result.Value)) {
-		return nil, false
-	}
-	for _, w := range result.Warnings {
-		e.sink.Warn(f.Problem(f.File.Pos(n), w.Message, w.Suggestion))
-	}
-	if result.err != nil {
-		refuse(model.AdviceOf(result.err))
-		return nil, false
-	}
-	return ccm.Normalize(result.Value), true
 }
 
-// namesEnviron matches an expression that reads the environment.
-var namesEnviron = model.Pattern(`\bEnviron\b|["']environ\.`)
-
-// ccmEnviron returns the whole environment, because an expression may compute a name.
-func (e *Env) ccmEnviron() map[string]string {
-	if e.world.Environ == nil {
-		e.world.Environ = e.environ.All()
+// WarnQuoted warns of values in the commands of a CCM manifest that CCM would have
+// put in as raw text, with another meaning: several words, or shell syntax.
+func (e *Env) WarnQuoted(f Frame, v model.Value) {
+	if e.ccm {
+		e.ccmData.WarnQuoted(f.ccmPlace(), v)
 	}
-	return e.world.Environ
 }
 
-// ccmFacts returns the gathered facts under CCM's names.
-func (e *Env) ccmFacts() map[string]any {
-	if e.world.Facts == nil {
-		ours, _ := value.ToNative(e.facts.All).(map[string]any)
-		given, _ := value.ToNative(e.facts.Given).(map[string]any)
-		e.world.Facts = ccm.Facts(ours, given)
-	}
-	return e.world.Facts
-}
-
-// conditionCCM evaluates a condition in CCM's language. It returns false in ok after
-// reporting a mistake.
-func (e *Env) conditionCCM(f Frame, n *yaml.Node, text string) (holds, ok bool) {
-	v, ok := e.evaluateCCM(f, n, text, false, func(p model.Advice) { e.refuse(f, n, p.Message, p.Suggestion) })
-	if !ok {
-		return false, false
-	}
-	holds, isBool := v.(bool)
-	if !isBool {
-		e.refuse(f, n, "want true or false, got "+value.Describe(value.FromNative(v)), `compare it: Facts.host.info.os == "linux"`)
-	}
-	return holds, isBool
-}
-
-// isCCMCondition reports whether a condition in a CCM manifest is in CCM's language.
-// Without a name of either language, control is CCM's and when is settle's.
-func (e *Env) isCCMCondition(f Frame, text string) bool {
-	return e.ccm && (ccmNames().MatchString(text) || strings.HasPrefix(f.Property, "control") && !ownNames().MatchString(text))
-}
-
-var (
-	ccmNames = model.Pattern(`lookup|Facts|Data|Environ`)
-	ownNames = model.Pattern(`\b(var|env|host|each|version)\b`)
-)
-
-// optionalInCCM are the properties that CCM treats as not set when they are empty.
-var optionalInCCM = []string{"alias", "provider", "cwd", "creates", "onlyif", "unless", "timeout", "returns", "source", "checksum", "username", "password", "extract_parent"}
-
-// leavesUnset reports whether the expanded node of a property leaves it unset, as in
-// checksum: ${ lookup('data.sum', "") }.
+// leavesUnset reports whether the expanded node of a property leaves it unset.
 func (e *Env) leavesUnset(p *model.Property, n *yaml.Node, fill *shape.Fill) bool {
-	if !e.ccm || !slices.Contains(optionalInCCM, p.Name) {
-		return false
-	}
-	if e.world.NoData && fill != nil && strings.Contains(strings.ToLower(strings.Join(fill.From, "")), "data") {
-		return false // a forgotten data file must not remove a guard or a checksum
-	}
-	if n.Value == model.PlaceholderByte && fill != nil && fill.Placeholders != nil { // a command of one value
-		return fill.Placeholders.Items[0].Text == ""
-	}
-	return n.Value == "" && len(n.Content) == 0
+	return e.ccm && e.ccmData.LeavesUnset(p, n, fill)
 }
 
 // DropUnset removes the properties that Read returned as unset: they have no position.

@@ -11,6 +11,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/ccmeval"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
@@ -154,8 +155,8 @@ func (e *Env) evaluateCondition(f Frame, v model.Value) (holds bool, found Found
 	if !e.sink.Spend(v.Pos, budget.TextBytes, len(v.Text)) {
 		return false, found, false
 	}
-	if e.isCCMCondition(f, v.Text) {
-		holds, ok = e.conditionCCM(f, &yaml.Node{Line: v.Line, Column: v.Column}, v.Text)
+	if e.ccm && ccmeval.IsCondition(f.Property, v.Text) {
+		holds, ok = e.ccmData.Condition(f.ccmPlace(), &yaml.Node{Line: v.Line, Column: v.Column}, v.Text)
 		return holds, found, ok
 	}
 	key := f.Scope.key(v.Text)

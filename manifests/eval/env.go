@@ -16,13 +16,13 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/ccmeval"
 	"github.com/settle-cm/settle/manifests/internal/derived"
 	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/shape"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/ccm"
 	"github.com/settle-cm/settle/model/condition"
 	"github.com/settle-cm/settle/model/spelling"
 	"github.com/settle-cm/settle/model/value"
@@ -49,8 +49,7 @@ type Env struct {
 	hasLevels bool                              // the manifest has a hierarchy
 	unread    bool                              // a file of values was refused: it may hold a missing value
 	partial   bool                              // a file could not be read: it may declare an unknown variable
-	world     ccm.World                         // of a CCM manifest
-	outside   map[string]any                    // data that a CCM manifest is given from outside
+	ccmData   ccmeval.Evaluator                 // of a CCM manifest
 	ccm       bool                              // the manifest is a CCM manifest
 
 	decrypt func(path string, data []byte) ([]byte, error) // may be nil
@@ -61,9 +60,8 @@ type Env struct {
 
 // caches hold the work that many resources share.
 type caches struct {
-	conditions map[string]compiled   // and the code of expressions, by text and shape of the item
-	answers    map[string]answer     // of conditions without an item, by text
-	results    map[string]evaluation // of CCM's expressions, by text
+	conditions map[string]compiled // and the code of expressions, by text and shape of the item
+	answers    map[string]answer   // of conditions without an item, by text
 	searched   map[searched]bool
 	templates  map[string]*template     // by absolute path
 	rooms      map[string][]model.Value // memory for the references of a resource, by property
@@ -115,6 +113,15 @@ func newFrame(f *parse.File, key string) Frame {
 func (f Frame) In(property string) Frame {
 	f.Property = property
 	return f
+}
+
+// ccmPlace returns the frame for an expression of a CCM manifest.
+func (f Frame) ccmPlace() ccmeval.Place {
+	p := ccmeval.Place{File: f.File, Subject: f.Subject}
+	if f.Scope != nil {
+		p.Scope = &f.Scope.data
+	}
+	return p
 }
 
 // Found holds the values that an evaluation used and missed.
@@ -221,12 +228,6 @@ type answer struct {
 	found    Found // of the variables that it names
 }
 
-// evaluation is the result of an expression of CCM.
-type evaluation struct {
-	ccm.Result
-	err error
-}
-
 // template is a file with expressions. A file is read and parsed once.
 type template struct {
 	file     *parse.File // for the places of problems; it has no tree
@@ -249,10 +250,6 @@ func (e *Env) gatherFacts(f Frame, n *yaml.Node) bool {
 	}
 	return err == nil
 }
-
-// ccmRoot is the root of an expression in CCM's language. Its path is one step, the
-// code between the braces.
-const ccmRoot = "ccm"
 
 // hide redacts the texts and numbers of a value. A bool is not redacted: its two
 // values are everywhere.

@@ -8,6 +8,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/ccmeval"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/shape"
@@ -19,8 +20,8 @@ import (
 // lookup returns the value that an expression leads to, or its default. It returns
 // false after reporting why it leads to nothing.
 func (e *Env) lookup(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, bool) {
-	if x.Root == ccmRoot {
-		return e.lookupCCM(f, n, x, found)
+	if x.Root == ccmeval.Root {
+		return e.ccmData.Lookup(f.ccmPlace(), n, x, &found.Missing)
 	}
 	if x.Code != "" {
 		return e.compute(f, n, x, found)

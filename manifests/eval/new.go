@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/ccmeval"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model/value"
@@ -17,9 +18,10 @@ func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env
 	e.decrypt, e.maySkip, e.foreign = in.Decrypt, in.MaySkip, in.Foreign
 	e.jinja.Machine.Ask = in.AnsibleFact
 	e.ccm = len(files) > 0 && parse.Lookup(files[len(files)-1].Root, "ccm") != nil
+	e.ccmData = ccmeval.Evaluator{Loader: ccmLoader{e}, Sink: sink, Environ: &e.environ, Facts: &e.facts}
 	e.facts.Given = outside.ReadFacts(in, e.ccm, sink)
 	if e.ccm { // it has data in place of variables
-		e.readCCM(files[len(files)-1].File, in)
+		e.ccmData.ReadData(files[len(files)-1].File, in)
 		return e
 	}
 	e.hidden.all = listSecretsOfEnvironment(files, in.Environ)

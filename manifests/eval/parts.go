@@ -7,6 +7,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/manifests/internal/ccmeval"
 	"github.com/settle-cm/settle/manifests/internal/expressions"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
@@ -78,7 +79,7 @@ func (e *Env) parseParts(f Frame, n *yaml.Node) ([]value.Part, bool) {
 // split cuts a text into parts, in the language of the manifest.
 func (e *Env) split(f Frame, text string) ([]value.Part, []value.Problem) {
 	if e.ccm {
-		return splitCCM(text)
+		return ccmeval.Split(text)
 	}
 	syntax := e.syntax(f, text)
 	if syntax.Content = isFileText(f); f.Property == "template" { // it is parsed once for all frames, so lookupParts decides
@@ -133,9 +134,9 @@ func (e *Env) lookupParts(f Frame, n *yaml.Node, parts []value.Part, found *Foun
 			continue
 		}
 		v, ok := e.lookup(f, n, p.Expr, found)
-		if ok && (len(parts) > 1 || p.Expr.Root == ccmRoot && isFileText(f)) {
+		if ok && (len(parts) > 1 || p.Expr.Root == ccmeval.Root && isFileText(f)) {
 			_, isText := value.Text(v)
-			if !isText && p.Expr.Root == ccmRoot { // CCM writes a list or a map into the text
+			if !isText && p.Expr.Root == ccmeval.Root { // CCM writes a list or a map into the text
 				v, isText = fmt.Sprint(value.ToNative(v)), true
 			}
 			if !isText {

@@ -9,6 +9,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/ccmeval"
 	"github.com/settle-cm/settle/manifests/internal/expressions"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
@@ -143,7 +144,7 @@ type Scope struct {
 	names []string // of vars, in order
 	file  *parse.File
 	files map[*parse.File]bool // the included file, and those that it includes
-	data  map[string]any       // of a file that a CCM manifest applies
+	data  ccmeval.Scope        // of a file that a CCM manifest applies
 }
 
 // NewScope returns the scope of an include in a file, with the values given there.

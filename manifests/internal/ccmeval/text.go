@@ -1,4 +1,4 @@
-package eval
+package ccmeval
 
 import (
 	"fmt"
@@ -10,9 +10,9 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// splitCCM cuts a text of a CCM manifest into parts: CCM's expressions, and those of
+// Split cuts a text of a CCM manifest into parts: CCM's expressions, and those of
 // settle, which have a root and a dot right behind the brace.
-func splitCCM(text string) ([]value.Part, []value.Problem) {
+func Split(text string) ([]value.Part, []value.Problem) {
 	var parts []value.Part
 	var problems []value.Problem
 	from := 0
@@ -31,7 +31,7 @@ func splitCCM(text string) ([]value.Part, []value.Problem) {
 		}
 		if !isOurs(written) {
 			literal(m.Start)
-			parts = append(parts, value.Part{Text: written, At: m.Start, Expr: &value.Expr{Text: written, Root: ccmRoot, Path: []string{m.Code}}})
+			parts = append(parts, value.Part{Text: written, At: m.Start, Expr: &value.Expr{Text: written, Root: Root, Path: []string{m.Code}}})
 			from = m.End
 			continue
 		}
@@ -81,16 +81,13 @@ func isInQuotes(template string, n int) bool {
 
 // WarnQuoted warns of values in the commands of a CCM manifest that CCM would have
 // put in as raw text, with another meaning: several words, or shell syntax.
-func (e *Env) WarnQuoted(f Frame, v model.Value) {
-	if !e.ccm {
-		return
-	}
+func (e *Evaluator) WarnQuoted(f Place, v model.Value) {
 	for _, item := range v.Each() {
 		for i, p := range item.Placeholders.Each() {
 			if strings.Trim(p.Text, plainCharacters) == "" && p.Text != "" || p.Raw || isInQuotes(item.Placeholders.Template, i) && !strings.ContainsAny(p.Text, "'\"`$\\") {
 				continue
 			}
-			e.sink.Warn(f.Problem(item.Pos, fmt.Sprintf("the value of %s is one word here, and CCM puts it in as raw text", p.Expr), "write the words of the command out, with one expression for each"))
+			e.Sink.Warn(f.Problem(item.Pos, fmt.Sprintf("the value of %s is one word here, and CCM puts it in as raw text", p.Expr), "write the words of the command out, with one expression for each"))
 		}
 	}
 }
