@@ -46,7 +46,7 @@ var edges = map[string][]string{
 	"manifests/schema":    {"manifests/entry", "model", "model/spelling", "model/value"},
 	"manifests/shape":     {"manifests/entry", "manifests/parse", "manifests/schema", "model", "model/shelltext"},
 	"manifests/outside":   {"manifests/entry", "manifests/parse", "manifests/shape", "model", "model/spelling", "model/value"},
-	"manifests/eval":      {"manifests/entry", "manifests/outside", "manifests/parse", "manifests/schema", "manifests/shape", "model", "model/budget", "model/meter", "model/ccm", "model/condition", "model/spelling", "model/value", "manifests/internal/*", "manifests/internal/templates"},
+	"manifests/eval":      {"manifests/entry", "manifests/outside", "manifests/parse", "manifests/schema", "manifests/shape", "model", "model/budget", "model/ccm", "model/condition", "model/spelling", "model/value", "manifests/internal/*", "manifests/internal/templates"},
 	"manifests/outline":   {"manifests/entry", "manifests/parse", "manifests/schema", "manifests/shape"},
 	"manifests/decode":    {"manifests/entry", "manifests/eval", "manifests/outline", "manifests/parse", "manifests/schema", "model", "model/budget", "model/value"},
 	"manifests/resolve":   {"manifests/entry", "model", "model/graph", "model/spelling", "manifests/internal/patterns"},
@@ -86,6 +86,7 @@ var edges = map[string][]string{
 
 	"resources/provision/contract": {"model", "model/spelling"},
 
+	"manifests/internal/ccmeval":     {"manifests/entry", "manifests/outside", "manifests/parse", "manifests/shape", "model", "model/budget", "model/ccm", "model/meter", "model/spelling", "model/value"},
 	"manifests/internal/derived":     {"model/value"},
 	"manifests/internal/expressions": {"manifests/entry", "manifests/parse", "model", "model/spelling", "model/value"},
 	"manifests/internal/patterns":    {"manifests/entry", "model", "model/budget"},
@@ -178,6 +179,7 @@ var libraries = map[string][]string{
 	"cmd/settle-fleet/internal/machine": {"cmd/settle-fleet/internal/*", "providers/files", "providers/replace"},
 	"cmd/settle-fleet/internal/bus":     {"github.com/nats-io/nats.go", "github.com/nats-io/nkeys"},
 
+	"manifests/internal/ccmeval":     {"gopkg.in/yaml.v3"},
 	"manifests/internal/expressions": {"gopkg.in/yaml.v3"},
 
 	"manifests/parse":   {"gopkg.in/yaml.v3"},
