@@ -48,21 +48,11 @@ func (c *command) account() (account, error) {
 	}
 	who := account{name: "root", home: "/root", credential: &model.Credential{}}
 	if c.user != "" {
-		u, err := lookupUser(c.user)
+		login, err := accounts.FindLogin(c.user)
 		if err != nil {
 			return account{}, err
 		}
-		who.name, who.home = u.Username, u.HomeDir
-		uid, err := strconv.ParseUint(u.Uid, 10, 32)
-		if err != nil {
-			return account{}, fmt.Errorf("look up user %q: its uid %q is no number", c.user, u.Uid)
-		}
-		gid, err := strconv.ParseUint(u.Gid, 10, 32)
-		if err != nil {
-			return account{}, fmt.Errorf("look up user %q: its gid %q is no number", c.user, u.Gid)
-		}
-		who.credential.UID, who.credential.GID = uint32(uid), uint32(gid)
-		who.credential.Groups = groups(u)
+		who.name, who.home, who.credential = login.Name, login.Home, &login.Credential
 	}
 	who.shell = "/bin/sh"
 	if c.group == "" {
@@ -79,35 +69,6 @@ func (c *command) requireRoot() error {
 		return model.NotPermitted(fmt.Errorf("run as %s: only root may", other))
 	}
 	return nil
-}
-
-// lookupUser returns the account of a name or a uid. The uid may be one without an account.
-func lookupUser(name string) (*user.User, error) {
-	if u, err := user.Lookup(name); err == nil {
-		return u, nil
-	}
-	if _, err := strconv.ParseUint(name, 10, 32); err != nil {
-		return nil, model.MissingAccountError{Object: model.UserObject(name)}
-	}
-	if u, err := user.LookupId(name); err == nil {
-		return u, nil
-	}
-	return &user.User{Uid: name, Gid: name, Username: name, HomeDir: "/"}, nil // a uid needs no name
-}
-
-// groups returns the user's supplementary groups. A user without a name has none.
-func groups(u *user.User) []uint32 {
-	ids, err := u.GroupIds()
-	if err != nil {
-		return nil
-	}
-	var list []uint32
-	for _, id := range ids {
-		if gid, err := strconv.ParseUint(id, 10, 32); err == nil {
-			list = append(list, uint32(gid))
-		}
-	}
-	return list
 }
 
 // currentAccount returns the account that runs settle, by uid, because HOME and USER

@@ -64,7 +64,7 @@ func decode(db *passwd.Database, b *model.Body) model.Spec {
 		db.Expect(spec.Names)
 		db.DeclareGroup(name, !g.absent)
 	}
-	return spec
+	return spec.Drive()
 }
 
 // find returns the group as the earlier resources of a plan will leave it, or nil.
@@ -195,5 +195,5 @@ func remove(db *passwd.Database, left model.Leftover) model.Spec {
 		}
 		return nil
 	}
-	return &passwd.Spec{DB: db, Account: left.Object, Decide: decide}
+	return (&passwd.Spec{DB: db, Account: left.Object, Decide: decide}).Drive()
 }

@@ -1,5 +1,5 @@
-// Package kit does the chores that resource types share: it runs system programs, caches their
-// answers, and reads, compares and writes files.
+// Package kit does the chores that resource types share: it turns a comparison into a decision, runs
+// system programs, and reads, compares and writes files.
 package kit
 
 import (

@@ -9,13 +9,12 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources/internal/accounts"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // Change is the work that makes one account as declared.
 type Change struct {
-	model.Decision
+	kit.Change
 	Account  model.Object
 	Owner    func(model.Object) string // as in model.Ask
 	Programs []kit.Program
@@ -29,36 +28,13 @@ type Change struct {
 // Run adds a program.
 func (c *Change) Run(argv ...string) { c.Programs = append(c.Programs, kit.Program{Argv: argv}) }
 
-// Create makes the change a creation.
-func (c *Change) Create() {
-	c.Action = model.ActionCreate
-	c.Causes = append(c.Causes, model.Cause{Kind: model.CauseMissing, Object: c.Account})
-}
-
 // Remove makes the change the removal of the account with this id.
 func (c *Change) Remove(id uint32) {
-	c.Action = model.ActionRemove
-	c.Causes = append(c.Causes, model.Cause{Kind: model.CauseUnwanted, Object: c.Account})
-	c.Leaves = append(c.Leaves, model.Outcome{Object: c.Account, Absent: true})
+	c.Change.Remove()
 	c.Binds = FormatID(id)
 }
 
-// Differs notes a property that changes, or that a new account gets. The values of a secret are "".
-func (c *Change) Differs(property, from, to string) {
-	cause := model.Cause{Kind: model.CauseDiffers, Object: c.Account, Property: property, From: from, To: to}
-	if c.Action == model.ActionCreate {
-		cause.Kind, cause.From = model.CauseInitial, ""
-	} else {
-		c.Action = model.ActionChange
-	}
-	c.Causes = append(c.Causes, cause)
-}
-
-// Show adds a line to the diff, for what the causes do not say. A saved plan binds both, so they
-// must name every change, and nothing that the system chooses during the run.
-func (c *Change) Show(sign, line string) { c.Diff += sign + line + "\n" }
-
-// Spec is a resource that changes one account.
+// Spec describes a resource that changes one account.
 type Spec struct {
 	DB        *Database
 	Account   model.Object
@@ -68,48 +44,26 @@ type Spec struct {
 	// Decide fills in the change. It leaves Action empty when the account is as declared.
 	// ahead is nil in an apply.
 	Decide func(t *Table, ahead *model.Foresight, c *Change) error
-
-	owner func(model.Object) string // of the check, for Run
 }
 
-// About says that the resource foresees what it reads and changes.
-func (s *Spec) About() model.About { return model.About{Independent: true} }
+// Drive returns the resource. It foresees what it reads and changes.
+func (s *Spec) Drive() model.Spec {
+	return &kit.Driver{Facts: model.About{Independent: true}, Sensitive: s.Sensitive, Turn: &s.DB.changing, Compare: s.compare, Recompare: true}
+}
 
-// Check compares the account with its declaration.
-func (s *Spec) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
-	s.owner = ask.Owner
-	c, err := s.decide(ctx, ask)
+func (s *Spec) compare(ctx context.Context, ask model.Ask) (*kit.Change, error) {
+	c := &Change{Change: kit.Change{Object: s.Account}, Account: s.Account, Owner: ask.Owner, Early: ask.Early}
+	t, err := s.DB.Read(ctx, ask, s.Names)
+	if err == nil {
+		err = s.Decide(t, ask.Ahead, c)
+	}
 	switch {
 	case errors.Is(err, errNotAsked), errors.Is(err, model.ErrNotPermitted):
-		unread := fmt.Sprintf("%s (%s)", s.Account.Kind, err)
-		return model.Decision{Act: true, Reason: err.Error(), Unread: []string{unread}}, nil
+		return nil, &kit.UnreadError{What: fmt.Sprintf("%s (%s)", s.Account.Kind, err), Err: err}
 	case err != nil:
-		return model.Decision{}, err
-	case c.Keep != "":
-	case !c.Act:
-		c.Reason = "as declared"
-	case s.Sensitive:
-		c.Diff = kit.Hidden
-		for i := range c.Causes {
-			c.Causes[i].From, c.Causes[i].To = "", ""
-		}
-	}
-	return c.Decision, nil
-}
-
-func (s *Spec) decide(ctx context.Context, ask model.Ask) (*Change, error) {
-	t, err := s.DB.Read(ctx, ask, s.Names)
-	if err != nil {
 		return nil, err
 	}
-	c := &Change{Account: s.Account, Owner: s.owner, Early: ask.Early}
-	if err := s.Decide(t, ask.Ahead, c); err != nil {
-		return nil, err
-	}
-	if c.Act = c.Action != model.NoAction; c.Act {
-		c.Binds += fmt.Sprintf("%q%s", c.Causes, c.Diff) // Check may hide both
-	}
-	if err := s.DB.env.NeedRoot("changing " + s.Account.Kind + "s"); c.Act && err != nil {
+	if err := s.DB.env.NeedRoot("changing " + s.Account.Kind + "s"); c.Action != model.NoAction && err != nil {
 		c.Obstacles = append([]error{err}, c.Obstacles...)
 	}
 	if len(c.Programs) > 0 {
@@ -118,24 +72,15 @@ func (s *Spec) decide(ctx context.Context, ask model.Ask) (*Change, error) {
 			c.Obstacles = append(c.Obstacles, fmt.Errorf("%w: install the package passwd (Debian), shadow-utils (Fedora) or shadow", err))
 		}
 	}
-	return c, nil
+	c.Make = func(ctx context.Context, stage model.Stage, effect *model.Effect) error {
+		return s.change(ctx, stage, effect, c)
+	}
+	return &c.Change, nil
 }
 
-// Run decides again, and makes the change unless something is in its way.
-func (s *Spec) Run(ctx context.Context, stage model.Stage) (effect model.Effect, err error) {
-	s.DB.changing.Lock()
-	defer s.DB.changing.Unlock()
-	c, err := s.decide(ctx, model.Ask{})
-	switch {
-	case err != nil:
-		return effect, err
-	case !c.Act:
-		return model.Effect{Unchanged: true}, nil
-	case len(c.Obstacles) > 0:
-		return effect, accounts.Advise(c.Obstacles[0])
-	}
+func (s *Spec) change(ctx context.Context, stage model.Stage, effect *model.Effect, c *Change) (err error) {
 	for i := 0; err == nil && i < len(c.Programs); i++ {
-		err = s.runProgram(ctx, stage, &effect, c.Programs[i])
+		err = s.runProgram(ctx, stage, effect, c.Programs[i])
 	}
 	t, readErr := s.DB.Read(ctx, model.Ask{}, Names{})
 	if readErr == nil && c.Action == model.ActionCreate && !t.has(s.Account) {
@@ -143,9 +88,9 @@ func (s *Spec) Run(ctx context.Context, stage model.Stage) (effect model.Effect,
 		effect.Traces = []model.Trace{{Object: s.Account, How: model.TraceGone}}
 	}
 	if err = cmp.Or(err, readErr); err != nil {
-		return effect, err
+		return err
 	}
-	return effect, s.finish(ctx, stage, &effect, c, t)
+	return s.finish(ctx, stage, effect, c, t)
 }
 
 func (s *Spec) runProgram(ctx context.Context, stage model.Stage, effect *model.Effect, p kit.Program) error {

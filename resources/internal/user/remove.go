@@ -111,5 +111,5 @@ func remove(env *kit.Env, db *passwd.Database, left model.Leftover) model.Spec {
 		}
 		return nil
 	}
-	return &passwd.Spec{DB: db, Account: left.Object, Decide: decide}
+	return (&passwd.Spec{DB: db, Account: left.Object, Decide: decide}).Drive()
 }

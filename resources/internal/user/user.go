@@ -75,7 +75,7 @@ func decode(env *kit.Env, db *passwd.Database, b *model.Body) model.Spec {
 	if !b.Off {
 		db.Expect(spec.Names)
 	}
-	return spec
+	return spec.Drive()
 }
 
 // claim declares the objects that a present user needs and makes. It returns the groups to look up.

@@ -1,0 +1,60 @@
+package accounts
+
+import (
+	"fmt"
+	"os/user"
+	"strconv"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Login is what a process needs to run as a user.
+type Login struct {
+	Name, Home string
+	model.Credential
+}
+
+// FindLogin returns the login of a name or a uid. The uid may be one without an account.
+func FindLogin(name string) (*Login, error) {
+	u, err := lookUpUser(name)
+	if err != nil {
+		return nil, err
+	}
+	uid, err := strconv.ParseUint(u.Uid, 10, 32)
+	if err != nil {
+		return nil, fmt.Errorf("look up user %q: its uid %q is no number", name, u.Uid)
+	}
+	gid, err := strconv.ParseUint(u.Gid, 10, 32)
+	if err != nil {
+		return nil, fmt.Errorf("look up user %q: its gid %q is no number", name, u.Gid)
+	}
+	return &Login{u.Username, u.HomeDir, model.Credential{UID: uint32(uid), GID: uint32(gid), Groups: listGroups(u)}}, nil
+}
+
+func lookUpUser(name string) (*user.User, error) {
+	if u, err := user.Lookup(name); err == nil {
+		return u, nil
+	}
+	if _, err := strconv.ParseUint(name, 10, 32); err != nil {
+		return nil, model.MissingAccountError{Object: model.UserObject(name)}
+	}
+	if u, err := user.LookupId(name); err == nil {
+		return u, nil
+	}
+	return &user.User{Uid: name, Gid: name, Username: name, HomeDir: "/"}, nil // a uid needs no name
+}
+
+// listGroups returns the user's supplementary groups. A user without a name has none.
+func listGroups(u *user.User) []uint32 {
+	ids, err := u.GroupIds()
+	if err != nil {
+		return nil
+	}
+	var list []uint32
+	for _, id := range ids {
+		if gid, err := strconv.ParseUint(id, 10, 32); err == nil {
+			list = append(list, uint32(gid))
+		}
+	}
+	return list
+}
