@@ -11,6 +11,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/program"
 	"github.com/settle-cm/settle/providers/facts"
 	"github.com/settle-cm/settle/providers/fetch"
 	"github.com/settle-cm/settle/providers/files"
@@ -29,6 +30,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/group"
 	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
+	"github.com/settle-cm/settle/resources/internal/programs"
 	"github.com/settle-cm/settle/resources/internal/user"
 	pkg "github.com/settle-cm/settle/resources/package"
 	"github.com/settle-cm/settle/resources/provision"
@@ -48,8 +50,20 @@ type World struct {
 	Inputs   *inputs.Memory // the input files of commands in earlier runs; nil: none are known
 }
 
-// Types returns the table.
-func Types(w World) []model.Type {
+// Table has the types of one run.
+type Table struct {
+	Types   []model.Type    // those that are written in Go
+	Program program.Builder // makes those that have a program
+}
+
+// Types returns the types that are written in Go.
+func Types(w World) []model.Type { return NewTable(w).Types }
+
+// RemoveCopies removes the temporary copies from which the programs of types have run.
+func RemoveCopies() { programs.RemoveCopies() }
+
+// NewTable returns the table.
+func NewTable(w World) Table {
 	texts := &shell.Texts{Budget: w.Budget}
 	commands := exec.Options{
 		Run: proc.Run, LookPath: proc.LookPath, Join: posix.Join,
@@ -89,7 +103,10 @@ func Types(w World) []model.Type {
 	for i := range types {
 		types[i] = sources.watch(exec.WithGuards(types[i], commands))
 	}
-	return types
+	runner := programs.New(env, w.Environ)
+	return Table{Types: types, Program: func(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
+		return exec.WithGuards(runner.Build(t, instance), commands)
+	}}
 }
 
 func newCommands(w World) *exec.Commands {

@@ -31,6 +31,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/facts"
 	"github.com/settle-cm/settle/providers/proc"
+	"github.com/settle-cm/settle/resources"
 )
 
 func main() {
@@ -74,6 +75,7 @@ func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		a.reportWithoutCommand(args, endings)
 	default:
 		endings = a.runCommand(args, c)
+		resources.RemoveCopies()
 	}
 	a.err.Flush()
 	a.err.StatusArea.Show()

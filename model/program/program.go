@@ -40,6 +40,18 @@ type Instance struct {
 	Owns   []string  // absolute paths
 }
 
+// CauseDrift is the cause of a change that is no property's. To has the words of the program.
+const CauseDrift model.CauseKind = "drift"
+
+// KindOf returns the kind of the objects of a type: its name, unless settle has such a kind itself.
+func KindOf(typeName string) string {
+	switch typeName {
+	case model.ObjectPath, model.ObjectUnit, model.ObjectResource, model.ObjectProgram, "uid", "gid":
+		return typeName + " object"
+	}
+	return typeName
+}
+
 // Builder returns the resource type that runs the program of t. Its Decode calls instance, and
 // then claims the object, the paths and the user. Its Properties are only onlyif and unless, and
 // its Remove needs nothing but t.

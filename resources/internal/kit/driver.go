@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/settle-cm/settle/model"
@@ -45,6 +46,15 @@ func (c *Change) Differs(property, from, to string) {
 // Show adds a line to the diff, for what the causes do not say. A saved plan binds both, so they
 // must name every change, and nothing that the system chooses during the run.
 func (c *Change) Show(sign, line string) { c.Diff += sign + line + "\n" }
+
+// WithoutValues returns causes as a sensitive resource shows them.
+func WithoutValues(causes []model.Cause) []model.Cause {
+	causes = slices.Clone(causes)
+	for i := range causes {
+		causes[i].From, causes[i].To = "", ""
+	}
+	return causes
+}
 
 // UnreadError is the error of a comparison that may not read the machine, for lack of rights or
 // because of --no-guards. A plan then says "may run", and an apply fails.
@@ -96,10 +106,7 @@ func (d *Driver) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 	}
 	c.Binds += fmt.Sprintf("%q%s", c.Causes, c.Diff) // before both are hidden
 	if d.Sensitive {
-		c.Diff = Hidden
-		for i := range c.Causes {
-			c.Causes[i].From, c.Causes[i].To = "", ""
-		}
+		c.Diff, c.Causes = Hidden, WithoutValues(c.Causes)
 	}
 	if !d.Recompare {
 		d.checked = c

@@ -1,0 +1,211 @@
+package programs
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+	"github.com/settle-cm/settle/resources/internal/accounts"
+	"github.com/settle-cm/settle/resources/internal/kit"
+)
+
+// The verbs of a program.
+const (
+	verbGet     = "get"
+	verbSet     = "set"
+	verbRemove  = "remove"
+	verbRefresh = "refresh"
+)
+
+// The limits of get. Its time is that of a guard.
+const (
+	getTimeout = 5 * time.Minute
+	getBytes   = 1 << 20
+)
+
+var systemPath = []string{"/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"}
+
+// get asks the program for the state of the object.
+func (r *resource) get(ctx context.Context, ask model.Ask) (state, error) {
+	if ask.SkipGuards {
+		return nil, &kit.UnreadError{What: verbGet, Err: errors.New("get counts as a guard")}
+	}
+	cmd, err := r.command(verbGet, nil)
+	if errors.Is(err, model.ErrNotPermitted) {
+		return nil, &kit.UnreadError{What: fmt.Sprintf("%s (%s)", verbGet, err), Err: err}
+	}
+	if err != nil {
+		return nil, err
+	}
+	cmd.Reply, cmd.Timeout = getBytes, cmp.Or(r.timeout, getTimeout)
+	exit, err := r.env.Run(ctx, cmd)
+	if err = r.explainExit(verbGet, exit, err); err != nil {
+		return nil, err
+	}
+	have, err := parseState(exit.Reply, r.listProperties())
+	if err != nil {
+		return nil, r.fault(verbGet, err)
+	}
+	return have, nil
+}
+
+// act calls the program with a verb that changes the machine.
+func (r *resource) act(ctx context.Context, stage model.Stage, effect *model.Effect, verb string, changed []string) error {
+	defer accounts.Forget()
+	cmd, err := r.command(verb, changed)
+	if err != nil {
+		return err
+	}
+	cmd.Timeout, cmd.Output = r.timeout, stage.Output
+	exit, err := stage.Record(r.env.Run)(ctx, cmd)
+	effect.Began, effect.Truncated = effect.Began || exit.Began, effect.Truncated || exit.Truncated
+	effect.Output, effect.Signal = effect.Output+exit.Output, exit.Signal
+	if exit.Signal == "" && exit.Code != 0 {
+		effect.Exit = &exit.Code
+	}
+	return r.explainExit(verb, exit, err)
+}
+
+// explainExit returns the error of a call that failed, with the last line of its messages.
+func (r *resource) explainExit(verb string, exit model.Exit, err error) error {
+	output := strings.TrimSpace(exit.Output)
+	last := output[strings.LastIndexByte(output, '\n')+1:]
+	switch {
+	case err != nil:
+		return fmt.Errorf("%s: %w", verb, err)
+	case exit.Signal == "" && exit.Code == 0:
+		return nil
+	case last == "" || r.sensitive:
+		return fmt.Errorf("%s: %s", verb, exit)
+	}
+	return fmt.Errorf("%s: %s: %s", verb, exit, strings.ReplaceAll(last, copies.root(r.kind, r.RunAs)+"/", ""))
+}
+
+// command returns one call of the program.
+func (r *resource) command(verb string, changed []string) (model.Command, error) {
+	login, switches, err := r.findLogin()
+	if err != nil {
+		return model.Command{}, err
+	}
+	search := systemPath
+	if !switches {
+		own := slices.DeleteFunc(filepath.SplitList(r.getenv("PATH")), func(dir string) bool { return !filepath.IsAbs(dir) })
+		search = append(own, slices.DeleteFunc(slices.Clone(search), func(dir string) bool { return slices.Contains(own, dir) })...)
+	}
+	argv, err := copies.find(r.kind, r.RunAs, login)
+	if err != nil {
+		return model.Command{}, r.fault(verb, err)
+	}
+	properties := append(value.Map{{Key: propertyEnsure, Value: r.ensure()}}, r.Values...)
+	env := append(r.inherit(), "PATH="+strings.Join(search, ":"), "HOME="+login.Home, "USER="+login.Name, "LOGNAME="+login.Name,
+		"SETTLE_PROP_name="+r.Instance.Name, "SETTLE_CHANGED="+strings.Join(changed, "\n"))
+	names := []any{}
+	for _, name := range changed {
+		names = append(names, name)
+	}
+	for i, e := range properties {
+		if word, isWord := e.Value.(value.Word); isWord && findProperty(r.Properties, e.Key).Type == value.Bool {
+			properties[i].Value = word.Bool()
+		}
+		env = append(env, "SETTLE_PROP_"+e.Key+"="+toVariable(properties[i].Value))
+	}
+	cmd := r.env.System(slices.Concat(argv, []string{verb}), env...)
+	cmd.Stdin = []byte(value.JSON(value.Map{{Key: "name", Value: r.Instance.Name}, {Key: "properties", Value: properties}, {Key: "changed", Value: names}}) + "\n")
+	cmd.Path, cmd.Sensitive = search, r.sensitive
+	if switches {
+		cmd.User = &login.Credential
+	}
+	return cmd, nil
+}
+
+func (r *resource) ensure() string {
+	if r.Absent {
+		return "absent"
+	}
+	return "present"
+}
+
+// toVariable returns a value as the environment has it: a list has an item in each line.
+func toVariable(v any) string {
+	list, isList := v.([]any)
+	if !isList {
+		return toText(v)
+	}
+	lines := make([]string, len(list))
+	for i, item := range list {
+		lines[i] = toText(item)
+	}
+	return strings.Join(lines, "\n")
+}
+
+var findSelf = sync.OnceValues(func() (*accounts.Login, error) { return accounts.FindLogin(strconv.Itoa(os.Geteuid())) })
+
+// findLogin returns the user of the program, and whether that is another one than settle's.
+func (r *resource) findLogin() (login *accounts.Login, switches bool, err error) {
+	if otherUser(r.RunAs) == "" {
+		login, err = findSelf()
+		return login, false, err
+	}
+	if err := r.env.NeedRoot("running as " + r.RunAs); err != nil {
+		return nil, false, err
+	}
+	if login, err = accounts.FindLogin(r.RunAs); err != nil {
+		return nil, false, accounts.Advise(err)
+	}
+	return login, true, nil
+}
+
+// otherUser returns the user of run_as, or "" when that is the user of settle.
+func otherUser(runAs string) string {
+	if self, err := findSelf(); err == nil && (runAs == self.Name || runAs == strconv.Itoa(os.Geteuid())) {
+		return ""
+	}
+	return runAs
+}
+
+func (r *Runner) getenv(name string) string { return lookUp(r.environ, name) }
+
+func lookUp(environ []string, name string) string {
+	for _, pair := range environ {
+		if text, ok := strings.CutPrefix(pair, name+"="); ok {
+			return text
+		}
+	}
+	return ""
+}
+
+// inherit returns the variables that a program gets beside those of every system program.
+func (r *Runner) inherit() (env []string) {
+	if socket := r.getenv("SSH_AUTH_SOCK"); socket != "" {
+		env = append(env, "SSH_AUTH_SOCK="+socket)
+	}
+	if connection := cmp.Or(r.getenv("SSH_CONNECTION"), findConnection()); connection != "" {
+		env = append(env, "SSH_CONNECTION="+connection)
+	}
+	return env
+}
+
+// findConnection returns the SSH_CONNECTION of the nearest ancestor that has one, because sudo
+// drops the variable. It is "" on a system without /proc.
+var findConnection = sync.OnceValue(func() string {
+	for pid := strconv.Itoa(os.Getppid()); pid != "0" && pid != "1" && pid != ""; {
+		environ, _ := os.ReadFile("/proc/" + pid + "/environ")
+		if connection := lookUp(strings.Split(string(environ), "\x00"), "SSH_CONNECTION"); connection != "" {
+			return connection
+		}
+		status, _ := os.ReadFile("/proc/" + pid + "/status")
+		_, rest, _ := strings.Cut(string(status), "\nPPid:\t")
+		pid, _, _ = strings.Cut(rest, "\n")
+	}
+	return ""
+})

@@ -1,0 +1,215 @@
+package programs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/program"
+	"github.com/settle-cm/settle/model/value"
+	"github.com/settle-cm/settle/resources/internal/kit"
+)
+
+// shortValue is the length up to which a value stands in the reason. A longer one goes to the diff.
+const shortValue = 64
+
+// change is a kit.Change with what its program is told.
+type change struct {
+	kit.Change
+	changed []string // names of properties
+	drift   []string
+}
+
+// compare asks get, and returns the work that makes the object as declared.
+func (r *resource) compare(ctx context.Context, ask model.Ask) (*kit.Change, error) {
+	have, err := r.get(ctx, ask)
+	if err != nil {
+		return nil, err
+	}
+	c, err := r.findChange(have)
+	if err != nil {
+		return nil, err
+	}
+	if (ask.Unfinished != "" || r.failed) && !r.Absent && have.isPresent() {
+		c.Action, c.changed = model.ActionChange, r.listDeclared()
+		c.Causes = append(c.Causes, model.Cause{Kind: model.CauseUnfinished, Object: r.object})
+	}
+	c.Reason, c.Warnings, c.Traces = r.describe(c), have[saysWarning], r.trace(c.Action)
+	c.Missing = c.Action != model.NoAction && !r.Absent // the journal then knows a set that does not finish
+	sets := c.Action != model.NoAction
+	refreshes := r.Refresh && ask.Refresh == model.Yes && !r.Absent && c.Action != model.ActionCreate
+	switch {
+	case refreshes && !sets:
+		c.Action, c.Reason = model.ActionChange, model.RefreshReason(ask)
+	case !sets:
+		c.Read = []string{verbGet} // a resource upstream may change anything that the program reads
+	}
+	c.Make = func(ctx context.Context, stage model.Stage, effect *model.Effect) (err error) {
+		if sets {
+			err = r.converge(ctx, stage, effect, c)
+		}
+		if err == nil && refreshes {
+			err = r.act(ctx, stage, effect, verbRefresh, c.changed)
+		}
+		return err
+	}
+	return &c.Change, nil
+}
+
+// findChange compares the answer of get with the declaration.
+func (r *resource) findChange(have state) (*change, error) {
+	c := &change{Change: kit.Change{Object: r.object}}
+	switch {
+	case len(have[saysRefuse]) > 0:
+		return nil, errors.New(r.join(have[saysRefuse]))
+	case r.Absent && have.isPresent():
+		r.showRemoval(c, have)
+		return c, nil
+	case r.Absent:
+		return c, nil
+	case !have.isPresent():
+		c.Create()
+	}
+	for _, p := range r.listProperties() {
+		if err := r.compareProperty(c, p, have); err != nil {
+			return nil, r.fault(verbGet, err)
+		}
+	}
+	for _, text := range have[saysDrift] {
+		if c.Action == model.NoAction {
+			c.Action = model.ActionChange
+		}
+		c.drift = append(c.drift, text)
+		c.Causes = append(c.Causes, model.Cause{Kind: program.CauseDrift, Object: r.object, To: text})
+	}
+	return c, nil
+}
+
+func (r *resource) compareProperty(c *change, p program.Property, have state) error {
+	declared, isDeclared := r.valueOf(p.Name)
+	want := toItems(declared, p.Type)
+	current, isPrinted := have[p.Name]
+	switch {
+	case !isDeclared:
+		return nil
+	case c.Action == model.ActionCreate && r.isCompared(p):
+		current = nil
+	case c.Action == model.ActionCreate:
+		c.changed = append(c.changed, p.Name)
+		return nil
+	case slices.Contains(have[saysDiffers], p.Name):
+	case slices.Contains(have[saysSame], p.Name), !r.isCompared(p), isPrinted && slices.Equal(current, want):
+		return nil
+	case !isPrinted:
+		return fmt.Errorf("it did not print %[1]s: print %[1]s=VALUE, or give the property compare: false", p.Name)
+	}
+	c.changed = append(c.changed, p.Name)
+	c.Binds += fmt.Sprintf("%s%q%q", p.Name, current, want)
+	r.showDifference(c, p, current, want)
+	return nil
+}
+
+// showDifference adds the cause for a property, and lines of the diff where its values are long.
+func (r *resource) showDifference(c *change, p program.Property, current, want []string) {
+	from, to := strings.Join(current, ", "), strings.Join(want, ", ")
+	isShort := func(text string) bool { return len(text) <= shortValue && !strings.Contains(text, "\n") }
+	switch {
+	case c.Action == model.ActionCreate && (to == "" || to == "{}"):
+	case p.Secret, r.env.Redact.Redact(to) != to: // the former value may hold a former secret
+		c.Differs(p.Name, "", "")
+	case current == nil && c.Action != model.ActionCreate && p.Type != value.List: // the program has judged it
+		c.Differs(p.Name, "", "")
+	case isShort(from) && isShort(to):
+		c.Differs(p.Name, from, to)
+	default:
+		c.Differs(p.Name, "", "")
+		showItems(c, "-", p.Name, current, want)
+		showItems(c, "+", p.Name, want, current)
+	}
+}
+
+// showItems adds a line to the diff for each of the items that the other side lacks.
+func showItems(c *change, sign, property string, items, other []string) {
+	for _, item := range items {
+		if item == "" || slices.Contains(other, item) {
+			continue
+		}
+		for line := range strings.Lines(item) {
+			c.Show(sign, property+": "+strings.TrimSuffix(line, "\n"))
+		}
+	}
+}
+
+// showRemoval makes the change a removal. It shows no value of the object, which may hold a
+// secret that the manifest no longer has.
+func (r *resource) showRemoval(c *change, have state) {
+	c.Remove()
+	for _, name := range r.Owns {
+		c.Leaves = append(c.Leaves, model.Outcome{Object: model.PathObject(name), Unknown: true})
+	}
+	for _, p := range r.Properties {
+		c.Binds += fmt.Sprintf("%q", have[p.Name])
+	}
+}
+
+// describe returns the reason of a change.
+func (r *resource) describe(c *change) string {
+	causes := c.Causes
+	if r.sensitive {
+		causes = kit.WithoutValues(causes)
+	}
+	parts := []string{model.DescribeCauses(causes), r.join(c.drift)}
+	if model.HasCause(c.Causes, model.CauseUnfinished) {
+		parts = append(parts, "its last change did not finish")
+	}
+	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ", ")
+}
+
+// join returns texts of the program for a message.
+func (r *resource) join(texts []string) string {
+	if r.sensitive && len(texts) > 0 {
+		return kit.Hidden
+	}
+	return r.env.Redact.Redact(strings.Join(texts, "; "))
+}
+
+// listDeclared returns the names of the properties that have a value.
+func (r *resource) listDeclared() []string {
+	return append([]string{propertyName}, r.Values.Keys()...)
+}
+
+// converge calls set or remove, and then asks get whether that has worked.
+func (r *resource) converge(ctx context.Context, stage model.Stage, effect *model.Effect, c *change) error {
+	verb := verbSet
+	if r.Absent {
+		verb = verbRemove
+	}
+	err := r.act(ctx, stage, effect, verb, c.changed)
+	r.failed = err != nil && effect.Began
+	if err != nil && c.Action != model.ActionCreate {
+		return err
+	}
+	have, getErr := r.get(ctx, model.Ask{})
+	if getErr == nil && c.Action == model.ActionCreate && !have.isPresent() {
+		// settle has not created it, and must not remove one that someone else creates later
+		effect.Traces = []model.Trace{{Object: r.object, How: model.TraceGone}}
+	}
+	if err != nil {
+		return err
+	}
+	var left *change
+	if getErr == nil {
+		left, getErr = r.findChange(have)
+	}
+	switch {
+	case getErr != nil:
+		return fmt.Errorf("after %s: %w", verb, getErr)
+	case left.Action != model.NoAction:
+		return fmt.Errorf("%s succeeded, but get still finds a difference: %s", verb, r.describe(left))
+	}
+	effect.Warnings = slices.DeleteFunc(have[saysWarning], func(text string) bool { return slices.Contains(c.Warnings, text) })
+	return nil
+}

@@ -1,0 +1,164 @@
+// Package programs makes a resource type of a program in any language. The program reads one
+// object and changes it. This package compares, so that each such type has a plan, causes,
+// saved plans, hidden secrets and pruning.
+package programs
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/program"
+	"github.com/settle-cm/settle/model/value"
+	"github.com/settle-cm/settle/resources/internal/kit"
+)
+
+// The properties that every such type has.
+const (
+	propertyName   = "name"
+	propertyEnsure = "ensure"
+)
+
+// Runner runs the programs of all types for one run.
+type Runner struct {
+	env     *kit.Env
+	environ []string // settle's own
+}
+
+// New returns the runner of a run.
+func New(env *kit.Env, environ []string) *Runner { return &Runner{env, environ} }
+
+// kind is one type in a run.
+type kind struct {
+	*Runner
+	*program.Type
+	turn sync.Mutex // the system's programs often lock, and fail instead of waiting
+}
+
+// Build is a program.Builder, without the guards.
+func (r *Runner) Build(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
+	k := &kind{Runner: r, Type: t}
+	return model.Type{
+		Name:   t.Name,
+		Decode: func(b *model.Body) model.Spec { return k.decode(b, instance(b)) },
+		Remove: k.remove,
+	}
+}
+
+// resource is one object as declared.
+type resource struct {
+	*kind
+	program.Instance
+	object    model.Object
+	timeout   time.Duration
+	sensitive bool
+	failed    bool // an attempt of this run has begun to set it, and did not finish
+}
+
+func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
+	r := &resource{kind: k, Instance: in, timeout: b.Duration("timeout"), sensitive: b.Bool("sensitive")}
+	r.object = r.identify()
+	r.claim(b)
+	for _, p := range k.Properties {
+		if v, ok := in.Values.At(p.Name); ok && p.Secret {
+			value.EachScalar(v, func(scalar any) { b.Secrets = append(b.Secrets, toText(scalar)) })
+		}
+	}
+	return r.drive(r.compare)
+}
+
+func (r *resource) drive(compare func(context.Context, model.Ask) (*kit.Change, error)) model.Spec {
+	about := model.About{Journaled: true, User: otherUser(r.RunAs)}
+	if r.Dir != "" {
+		about.Inputs = []string{r.Dir + "/"}
+		about.Sources = about.Inputs
+	}
+	return &kit.Driver{Facts: about, Sensitive: r.sensitive, Turn: &r.turn, Compare: compare}
+}
+
+// claim declares the object, its paths and its user. Of a path it owns only the content, so that
+// a file resource may still declare the owner and the mode.
+func (r *resource) claim(b *model.Body) {
+	property := ""
+	if len(r.Identity) > 0 && r.Identity[0] != propertyName {
+		property = r.Identity[0]
+	}
+	if r.Absent {
+		b.Removes(property, r.object)
+	} else {
+		b.Owns(property, r.object, model.Whole)
+	}
+	for _, name := range r.Owns {
+		b.Owns(property, model.PathObject(name), model.PartContent)
+		if !r.Absent {
+			b.Needs(model.PathObject(path.Dir(name)))
+			b.Provides(model.PathObject(name))
+			b.Makes = append(b.Makes, name)
+		}
+	}
+	if r.RunAs != "" {
+		b.Needs(model.UserObject(r.RunAs))
+	}
+}
+
+// identify returns the object that the identity names, such as "mysql_user shop host=localhost".
+func (r *resource) identify() model.Object {
+	var words []string
+	for _, property := range r.Identity {
+		v, ok := r.valueOf(property)
+		word := toText(v)
+		if word == "" || len(r.Identity) > 1 && strings.ContainsAny(word, ` ="`) || strings.Contains(word, "\n") {
+			word = strconv.Quote(word)
+		}
+		switch {
+		case !ok:
+		case property == propertyName || len(r.Identity) == 1:
+			words = append(words, word)
+		default:
+			words = append(words, property+"="+word)
+		}
+	}
+	return model.Object{Kind: program.KindOf(r.Type.Name), Name: cmp.Or(strings.Join(words, " "), "of this machine")}
+}
+
+// valueOf returns the declared value of a property, or the name.
+func (r *resource) valueOf(property string) (any, bool) {
+	if property == propertyName {
+		return r.Instance.Name, true
+	}
+	return r.Values.At(property)
+}
+
+// listProperties returns the properties that get may print, the name included.
+func (k *kind) listProperties() []program.Property {
+	name := program.Property{Name: propertyName, Type: value.String, Uncompared: len(k.Identity) > 0}
+	return slices.Concat([]program.Property{name}, k.Properties)
+}
+
+// isCompared reports whether a declared value of the property has to be on the machine.
+func (k *kind) isCompared(p program.Property) bool {
+	return !p.Uncompared && !slices.Contains(k.Identity, p.Name)
+}
+
+// toText returns the text of a scalar, and JSON for other values.
+func toText(v any) string {
+	if v == nil {
+		return ""
+	}
+	if text, ok := value.Text(v); ok {
+		return text
+	}
+	return value.JSON(v)
+}
+
+// fault returns the error for a mistake of the program itself, with the file to correct.
+func (k *kind) fault(verb string, err error) error {
+	return fmt.Errorf("%s %s: %w", path.Join(cmp.Or(k.Dir, k.Type.Name), k.File), verb, err)
+}

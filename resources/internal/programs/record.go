@@ -1,0 +1,117 @@
+package programs
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/program"
+	"github.com/settle-cm/settle/model/value"
+	"github.com/settle-cm/settle/resources/internal/kit"
+)
+
+// record is the proof of a creation: what the program needs to remove the object later. Its
+// keys are stored in journals, so they stay as they are.
+type record struct {
+	Name       string          `json:"name"`
+	Properties json.RawMessage `json:"properties"`
+	RunAs      string          `json:"run_as,omitempty"`
+	Owns       []string        `json:"owns,omitempty"`
+	Sensitive  bool            `json:"sensitive,omitempty"`
+}
+
+// trace returns the record of the object after an action. It leaves out every secret, and of a
+// sensitive resource all but the identity.
+func (r *resource) trace(action model.Action) []model.Trace {
+	if r.Absent {
+		return []model.Trace{{Object: r.object, How: model.TraceGone}}
+	}
+	hasSecret := func(v any) (found bool) {
+		value.EachScalar(v, func(scalar any) { found = found || r.env.Redact.Redact(toText(scalar)) != toText(scalar) })
+		return found
+	}
+	values := slices.DeleteFunc(slices.Clone(r.Values), func(e value.Entry) bool {
+		return findProperty(r.Properties, e.Key).Secret || r.sensitive && !slices.Contains(r.Identity, e.Key) || hasSecret(e.Value)
+	})
+	proof, _ := json.Marshal(record{ // it has no value that JSON lacks
+		Name: r.env.Redact.Redact(r.Instance.Name), Properties: json.RawMessage(value.JSON(values)), RunAs: r.env.Redact.Redact(r.RunAs),
+		Owns: slices.DeleteFunc(slices.Clone(r.Owns), func(name string) bool { return hasSecret(name) }), Sensitive: r.sensitive,
+	})
+	trace := model.Trace{Object: r.object, How: model.TraceChanged, Proof: string(proof)}
+	if action == model.ActionCreate {
+		trace.How = model.TraceCreated
+	}
+	return []model.Trace{trace}
+}
+
+// remove returns the step for an object that settle has created, and that has left the manifest.
+func (k *kind) remove(left model.Leftover) model.Spec {
+	var stored record
+	var properties map[string]any
+	if len(left.Proofs) == 0 || json.Unmarshal([]byte(left.Proofs[len(left.Proofs)-1]), &stored) != nil {
+		return nil
+	}
+	d := json.NewDecoder(strings.NewReader(string(stored.Properties)))
+	if d.UseNumber(); d.Decode(&properties) != nil {
+		return nil
+	}
+	values, _ := value.FromNative(readNumbers(properties)).(value.Map)
+	r := &resource{
+		kind: k, object: left.Object, sensitive: stored.Sensitive,
+		Instance: program.Instance{Name: stored.Name, Absent: true, Values: values, RunAs: stored.RunAs, Owns: stored.Owns},
+	}
+	return r.drive(func(ctx context.Context, ask model.Ask) (*kit.Change, error) {
+		return r.compareLeftover(ctx, ask, left)
+	})
+}
+
+// readNumbers returns decoded JSON with the numbers of package value.
+func readNumbers(v any) any {
+	switch v := v.(type) {
+	case json.Number:
+		return value.ParsePlain(v.String())
+	case []any:
+		for i := range v {
+			v[i] = readNumbers(v[i])
+		}
+	case map[string]any:
+		for key := range v {
+			v[key] = readNumbers(v[key])
+		}
+	}
+	return v
+}
+
+func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left model.Leftover) (*kit.Change, error) {
+	c := &change{Change: kit.Change{Object: r.object}}
+	have, err := r.get(ctx, ask)
+	switch {
+	case err == nil && !have.isPresent() && len(have[saysRefuse]) == 0:
+	case !r.Prune:
+		c.Keep = "pruning never removes a " + r.Type.Name
+	case err != nil:
+		return nil, err
+	case len(have[saysRefuse]) > 0:
+		c.Keep = r.join(have[saysRefuse])
+	default:
+		if c.Keep = r.findUser(ask, left); c.Keep == "" {
+			r.showRemoval(c, have)
+		}
+	}
+	c.Make = func(ctx context.Context, stage model.Stage, effect *model.Effect) error {
+		return r.converge(ctx, stage, effect, c)
+	}
+	return &c.Change, nil
+}
+
+// findUser says which other resource declares one of the object's paths by now, "" when none does.
+func (r *resource) findUser(ask model.Ask, left model.Leftover) string {
+	for i := 0; ask.Owner != nil && i < len(r.Owns); i++ {
+		if owner := ask.Owner(model.PathObject(r.Owns[i])); owner != "" && owner != left.ID {
+			return owner + " still needs " + r.Owns[i]
+		}
+	}
+	return ""
+}

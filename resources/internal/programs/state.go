@@ -1,0 +1,204 @@
+package programs
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/settle-cm/settle/model/program"
+	"github.com/settle-cm/settle/model/spelling"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// The names by which get says more than values. Each may be given several times.
+const (
+	saysSame    = "@same"
+	saysDiffers = "@differs"
+	saysDrift   = "@drift"
+	saysRefuse  = "@refuse"
+	saysWarning = "@warning"
+)
+
+var sayings = []string{saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning}
+
+// state is the answer of get: by name, the items of a list or of a saying, or else one text.
+// The text of a map is JSON with sorted keys. No error of this file quotes a value, because the
+// machine's own secrets are unknown to the redactor.
+type state map[string][]string
+
+func (s state) isPresent() bool { return slices.Equal(s[propertyEnsure], []string{"present"}) }
+
+// parseState reads the output of get, as one JSON object or as NAME=VALUE lines.
+func parseState(output []byte, properties []program.Property) (s state, err error) {
+	output = bytes.TrimPrefix(output, []byte("\ufeff"))
+	switch trimmed := bytes.TrimSpace(output); {
+	case len(trimmed) == 0:
+		return nil, errors.New("it printed nothing: print ensure=present or ensure=absent")
+	case trimmed[0] == '{' || trimmed[0] == '[':
+		s, err = parseJSON(trimmed, properties)
+	default:
+		s, err = parseLines(string(output))
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range slices.Sorted(maps.Keys(s)) {
+		if s[name], err = readItems(name, s[name], properties); err != nil {
+			return nil, err
+		}
+	}
+	if len(s[saysRefuse]) == 0 && !s.isPresent() && !slices.Equal(s[propertyEnsure], []string{"absent"}) {
+		return nil, errors.New("it has to print either ensure=present or ensure=absent")
+	}
+	return s, nil
+}
+
+func parseLines(output string) (state, error) {
+	s := state{}
+	for i, line := range strings.Split(output, "\n") {
+		if line = strings.TrimSuffix(line, "\r"); strings.TrimSpace(line) == "" {
+			continue
+		}
+		name, text, ok := strings.Cut(line, "=")
+		if !ok || !value.IsName(strings.TrimPrefix(name, "@")) {
+			return nil, fmt.Errorf("line %d of its output is not NAME=VALUE: send other output to standard error", i+1)
+		}
+		s[name] = append(s[name], text)
+	}
+	return s, nil
+}
+
+func parseJSON(output []byte, properties []program.Property) (state, error) {
+	var object map[string]json.RawMessage
+	if err := json.Unmarshal(output, &object); err != nil {
+		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+			return nil, fmt.Errorf("its output is not valid JSON at byte %d", syntax.Offset)
+		}
+		return nil, errors.New("its output is not one JSON object")
+	}
+	s := state{}
+	for name, raw := range object {
+		var items []json.RawMessage
+		isList := strings.HasPrefix(name, "@") || findProperty(properties, name).Type == value.List
+		if !isList || json.Unmarshal(raw, &items) != nil {
+			items = []json.RawMessage{raw}
+		}
+		s[name] = []string{}
+		for _, item := range items {
+			var text string // also of null
+			if json.Unmarshal(item, &text) != nil {
+				text = sortJSON(string(item))
+			}
+			s[name] = append(s[name], text)
+		}
+	}
+	return s, nil
+}
+
+// sortJSON returns valid JSON in the one form in which it is compared, and "" for other texts.
+func sortJSON(text string) string {
+	var v any
+	d := json.NewDecoder(strings.NewReader(text))
+	d.UseNumber()
+	if !json.Valid([]byte(text)) || d.Decode(&v) != nil {
+		return ""
+	}
+	var b strings.Builder
+	e := json.NewEncoder(&b)
+	e.SetEscapeHTML(false)
+	_ = e.Encode(v) // it was decoded from JSON
+	return strings.TrimSuffix(b.String(), "\n")
+}
+
+// findProperty returns the property of a name, or the zero value.
+func findProperty(properties []program.Property, name string) program.Property {
+	if at := slices.IndexFunc(properties, func(p program.Property) bool { return p.Name == name }); at >= 0 {
+		return properties[at]
+	}
+	return program.Property{}
+}
+
+// readItems returns the texts that were printed for a name, in the form of its property.
+func readItems(name string, items []string, properties []program.Property) ([]string, error) {
+	p := findProperty(properties, name)
+	switch {
+	case name == saysSame || name == saysDiffers:
+		for _, item := range items {
+			if findProperty(properties, item).Name == "" {
+				return nil, fmt.Errorf("it printed %s without the name of a property", name)
+			}
+		}
+		return items, nil
+	case slices.Contains(sayings, name), name == propertyEnsure:
+		return items, nil
+	case p.Name == "":
+		return nil, refuseName(name, properties)
+	case p.Type == value.List:
+		return toSet(items), nil
+	case len(items) > 1:
+		return nil, fmt.Errorf("it printed %s %d times, which only a list allows: print JSON for a string of several lines", name, len(items))
+	}
+	text, ok := readScalar(items[0], p.Type)
+	if !ok {
+		return nil, fmt.Errorf("the value that it printed for %s is not %s", name, p.Type)
+	}
+	return []string{text}, nil
+}
+
+// readScalar returns a text as a value of the type is written. "" is no value, in every type.
+func readScalar(text string, t value.Type) (string, bool) {
+	switch {
+	case text == "":
+	case t == value.Int:
+		n, err := strconv.Atoi(strings.TrimSpace(text))
+		return strconv.Itoa(n), err == nil
+	case t == value.Bool:
+		text = strings.ToLower(strings.TrimSpace(text))
+		return text, text == "true" || text == "false"
+	case t == value.Table:
+		text = sortJSON(text)
+		return text, strings.HasPrefix(text, "{")
+	}
+	return text, true
+}
+
+func toSet(items []string) []string {
+	items = slices.DeleteFunc(items, func(item string) bool { return item == "" })
+	slices.Sort(items)
+	return slices.Compact(items)
+}
+
+// toItems returns a declared value in the form of a state.
+func toItems(v any, t value.Type) []string {
+	list, isList := v.([]any)
+	if !isList {
+		text, _ := readScalar(toText(v), t)
+		return []string{text}
+	}
+	items := make([]string, len(list))
+	for i, item := range list {
+		var isScalar bool
+		if items[i], isScalar = value.Text(item); !isScalar {
+			items[i] = sortJSON(value.JSON(item))
+		}
+	}
+	return toSet(items)
+}
+
+func refuseName(name string, properties []program.Property) error {
+	known := append([]string{propertyEnsure}, sayings...)
+	for _, p := range properties {
+		known = append(known, p.Name)
+	}
+	advice := "declare it under vars in type.yaml, or do not print it"
+	if strings.HasPrefix(name, "@") {
+		advice = "the names with @ are " + strings.Join(sayings, ", ")
+	}
+	return fmt.Errorf("it printed the unknown name %q: %s", value.Short(name), cmp.Or(spelling.Suggest(name, known), advice))
+}
