@@ -14,6 +14,7 @@ type Outcome struct {
 	Absent    bool // it will not exist
 	Unknown   bool // it changes in a way that cannot be foreseen; for a path, everything below it too
 	Directory bool // the path will be a directory
+	Private   bool // others may not read the file, so reports show only the changed lines of its diff
 	// Content returns the future content of a regular file. nil: it keeps its content, or
 	// is created empty.
 	Content func() (string, error)
@@ -44,6 +45,7 @@ func (t *Outcomes) Add(id string, certain bool, outcomes []Outcome) {
 		next := foreseen{o, id, certain}
 		if last, ok := t.byObject[o.Object]; ok && !o.Absent && o.Content == nil {
 			next.Content, next.Unknown = last.Content, o.Unknown || last.Unknown
+			next.Private = o.Private || last.Private
 		}
 		t.byObject[o.Object] = next
 	}
@@ -144,3 +146,14 @@ func (e MissingAccountError) Error() string {
 
 // Unwrap returns fs.ErrNotExist.
 func (MissingAccountError) Unwrap() error { return fs.ErrNotExist }
+
+// WithoutContext returns a unified diff without the unchanged lines around its changes.
+func WithoutContext(diff string) string {
+	var b strings.Builder
+	for line := range strings.Lines(diff) {
+		if line[0] != ' ' {
+			b.WriteString(line)
+		}
+	}
+	return b.String()
+}

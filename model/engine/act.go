@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -72,6 +73,9 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 	o.Change = model.Change{InputSum: d.InputSum, Shared: d.Shared, Optional: d.Optional && t.Stray == nil}
 	if d.Diff != "" || d.Binds != "" {
 		o.Change.DiffSum = fmt.Sprintf("%x", sha256.Sum256([]byte(d.Diff+d.Binds)))
+	}
+	if slices.ContainsFunc(d.Leaves, func(left model.Outcome) bool { return left.Private }) {
+		o.Diff = model.WithoutContext(d.Diff) // after the sum: a plan does not always foresee the mode
 	}
 	o.Guards, o.Notes = append(o.Guards, d.Guards...), d.Notes
 	for _, note := range d.Warnings {

@@ -61,4 +61,5 @@ func expect(outcomes *model.Outcomes, r *model.Resource, o *model.Result) {
 	if len(leaves) > 0 {
 		outcomes.Add(o.ID, o.Status != model.MayRun, leaves)
 	}
+	o.Leaves = nil // each edit of a file holds its whole content
 }

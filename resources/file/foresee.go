@@ -109,6 +109,10 @@ func (f *file) outcome(c *comparison) model.Outcome {
 		}
 		o.Unknown, o.Content = err != nil || size > kit.MaxEdit, f.readLater(c.desired)
 	}
+	if c.kind == disk.Regular {
+		mode := c.newFile(false).Mode
+		o.Private = c.sensitive || mode != nil && kit.IsPrivate(*mode) || c.have.Kind == disk.Regular && kit.IsPrivate(c.have.Mode)
+	}
 	return o
 }
 

@@ -28,6 +28,8 @@ type Editor struct {
 	// added below it may be the last to leave.
 	headers sync.Map
 	located sync.Map // by path, the result of textedit.Locate before the run
+	digests sync.Map // by path, *digests
+	secrecy sync.Map // by path without links, secrecy
 }
 
 // header names a section of a file.
@@ -43,6 +45,7 @@ type piece struct {
 	pos       model.Pos
 	path      string
 	resolved  string // path without the links that exist when the manifest is loaded
+	dir       string // of the manifest
 	part      string // of the file, as in Body.Owns
 	former    string // the part of a block under its alias; "" without one
 	apply     func(text string) (textedit.Result, error)
@@ -68,11 +71,15 @@ func sharedProperties(noun string) []model.Property {
 			Name: "insert_after", Kind: model.Line, Example: "'^#Port '",
 			Meaning: "a regular expression: a new " + noun + " goes after the last line that matches, or to the end without one",
 		},
-		{Name: "section", Kind: model.Line, Meaning: "the section of an INI file, without brackets; a missing one is added", Example: "mysqld"},
+		{Name: "section", Kind: model.Line, Meaning: "the section of an INI file, without brackets, or \"[[NAME]]\" for an array of tables in TOML; a missing one is added", Example: "mysqld"},
 		{Name: "create", Kind: model.Bool, Default: "false", Meaning: "create a missing file; otherwise it is a failure", Example: "true"},
 		{
 			Name: "validate", Kind: model.CommandLine, Example: "sshd -t -f %",
 			Meaning: "a command that must exit 0 before the edited file replaces the old one; % or %s stands for the path of the new file, and %% for a percent sign",
+		},
+		{
+			Name: "write", Kind: model.Choice, Choices: []string{"replace", "in_place"}, Default: "replace", Example: "in_place",
+			Meaning: "replace writes a new file and renames it over the old one; in_place writes into the existing file, such as the mounted /etc/hosts of a container. A crash during in_place can leave incomplete content",
 		},
 		{Name: "backup", Kind: model.Bool, Default: "false", Meaning: "keep the file as it was before the run in the state directory, as file does", Example: "true"},
 	}
@@ -85,7 +92,7 @@ var pathProperty = model.Property{
 
 // decode reads the shared properties.
 func (e *Editor) decode(b *model.Body) (*piece, textedit.Place) {
-	p := &piece{editor: e, ref: b.Ref, pos: b.Pos, writer: e.env.DecodeWriter(b), create: b.Bool("create"), sensitive: b.Bool("sensitive")}
+	p := &piece{editor: e, ref: b.Ref, pos: b.Pos, dir: b.Dir, writer: e.env.DecodeWriter(b), create: b.Bool("create"), sensitive: b.Bool("sensitive")}
 	switch {
 	case b.Has("path"):
 		p.path, _ = b.ResolvePath("path", b.Values["path"])
@@ -100,13 +107,12 @@ func (e *Editor) decode(b *model.Body) (*piece, textedit.Place) {
 	if disk.IsWithin(p.path, e.env.StateDir) {
 		b.Refuse("path", p.path+" is in the state directory of settle", "choose another place")
 	}
-	place := textedit.Place{Section: b.Text("section"), Before: decodePattern(b, "insert_before"), After: decodePattern(b, "insert_after")}
-	p.header = header{p.path, place.Section}
-	if name, _ := textedit.SectionOf("[" + place.Section + "]"); name != place.Section || strings.Contains(name, "\r") {
-		b.Refuse("section", fmt.Sprintf("%q is not the name of a section", place.Section), "write what stands between the brackets")
-	} else if inner, ok := textedit.SectionOf(name); ok {
-		b.Refuse("section", "the name of a section has no brackets", "write "+inner)
+	p.writer.InPlace, p.writer.MayBeInPlace = b.Text("write") == "in_place", !b.Has("validate")
+	if p.writer.InPlace && b.Has("validate") {
+		b.Refuse("validate", "validate checks a new file, and write: in_place makes none", "drop one of them")
 	}
+	place := textedit.Place{Section: decodeSection(b), Before: decodePattern(b, "insert_before"), After: decodePattern(b, "insert_after")}
+	p.header = header{p.path, place.Section}
 	switch before, after := b.Values["insert_before"], b.Values["insert_after"]; {
 	case place.Before == nil || place.After == nil:
 	case before.Default == after.Default:
@@ -117,6 +123,21 @@ func (e *Editor) decode(b *model.Body) (*piece, textedit.Place) {
 		place.After = nil
 	}
 	return p, place
+}
+
+// decodeSection returns the text between the outer brackets of the section's header.
+func decodeSection(b *model.Body) string {
+	section := b.Text("section")
+	inner, hasBrackets := textedit.SectionOf(section)
+	if _, isArray := textedit.SectionOf(inner); isArray && section == "["+inner+"]" {
+		return inner
+	}
+	if name, _ := textedit.SectionOf("[" + section + "]"); name != section || strings.Contains(name, "\r") {
+		b.Refuse("section", fmt.Sprintf("%q is not the name of a section", section), "write what stands between the brackets")
+	} else if hasBrackets {
+		b.Refuse("section", "the name of a section has no brackets", fmt.Sprintf(`write %s, or "[[%[1]s]]" for an array of tables in TOML`, inner))
+	}
+	return section
 }
 
 // resolve returns a path without links. The disk is asked once for each file.
@@ -183,7 +204,7 @@ func (p *piece) edit(f kit.File) (textedit.Result, error) {
 		err = p.checkRivals(r.Text)
 	}
 	switch {
-	case !f.Exists && (err != nil || r.Changed() && !p.create):
+	case !f.Exists && (err != nil || (r.Changed() || p.isReplacement() && p.line.IfMissing != textedit.Skip) && !p.create):
 		return r, missingError{p.path}
 	case err != nil:
 		return r, fmt.Errorf("edit %s: %w", p.path, err)
@@ -216,9 +237,11 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 		p.noteHeader(ask.LastState)
 		return f.Unchanged("as declared"), nil
 	}
+	secrecy := p.findSecrecy()
+	f.Private = f.Private || secrecy.isClosed
 	d := describe(p.ref.Type, f, r)
 	hidden := p.sensitive || strings.Contains(ask.LastState, hadSecret) && !p.holdsSecret()
-	d.Diff = p.editor.diff(f, r.Text, hidden, slices.ContainsFunc(p.editor.pieces[p.resolved], (*piece).holdsSecret))
+	d.Diff = p.editor.diff(f, r.Text, hidden, secrecy.hasSecret)
 	d.Obstacles = p.writer.Obstacles(ask.Ahead, f)
 	if !f.Exists && p.editor.env.LacksDirectory(ask.Ahead, p.path) && !ask.Early && ask.Ahead.Doubt() == "" {
 		d.Obstacles = []error{p.adviseDirectory()}
@@ -229,6 +252,9 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 
 // describeText names the text for a plan that cannot show its diff.
 func (p *piece) describeText() string {
+	if p.isReplacement() {
+		return "the replacement"
+	}
 	if p.line == nil || p.holdsSecret() {
 		return "the " + p.ref.Type
 	}
@@ -268,6 +294,8 @@ func describe(noun string, f kit.File, r textedit.Result) model.Decision {
 	return d
 }
 
+func (p *piece) isReplacement() bool { return p.line != nil && p.line.Replace != nil }
+
 func (p *piece) holdsSecret() bool {
 	return p.sensitive || p.editor.env.Redact.Redact(p.text) != p.text
 }
@@ -279,8 +307,7 @@ func (e *Editor) diff(f kit.File, after string, hidden, bare bool) string {
 	if !bare {
 		return diff
 	}
-	lines := slices.Collect(strings.Lines(diff))
-	return strings.Join(slices.DeleteFunc(lines, func(line string) bool { return line[0] == ' ' }), "")
+	return model.WithoutContext(diff)
 }
 
 // Run reads the file again, and replaces it by its edited content.

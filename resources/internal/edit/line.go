@@ -18,6 +18,11 @@ var lineProperties = []model.Property{
 		More:    "The syntax is that of Go. It is tried on each line without its ending, and matches anywhere in it unless it has ^ or $. A line that equals line always counts, also when it does not match.",
 	},
 	{
+		Name: "replace", Kind: model.Text, Example: "'$1=no'",
+		Meaning: "instead of line: the text for each match inside of the line. $1 to $9 stand for the groups of match, and $$ for a dollar sign",
+		More:    "The rest of the line stays, and without a match nothing changes. A replacement that a second run would change again is a failure that changes nothing. A dollar sign in an inserted value is text, unless the value is the whole of replace and match has groups. Pruning leaves the text.",
+	},
+	{
 		Name: "ensure", Kind: model.Choice, Choices: []string{"present", "absent"}, Default: "present", Example: "absent",
 		Meaning: "absent removes the line that matches or equals line",
 	},
@@ -31,13 +36,21 @@ var lineProperties = []model.Property{
 	},
 }
 
+const lineExample = `- root login:
+    path: /etc/ssh/sshd_config
+    line: PermitRootLogin no
+    match: '^#?PermitRootLogin '
+    insert_before: '^\s*Match '
+    validate: sshd -t -f %
+- no splash: {path: /etc/default/grub, match: '^(GRUB_CMDLINE_LINUX_DEFAULT=.*) splash', replace: $1}`
+
 // LineType returns the line type.
 func (e *Editor) LineType() model.Type {
 	return model.Type{
 		Name:       "line",
 		Meaning:    "one line of a file, whose other bytes stay as they are",
 		More:       "Any number of lines and blocks may edit one file. A file resource on the same path may set its owner and mode, but not its content. line does not see the lines of a block.",
-		Example:    `- root login: {path: /etc/ssh/sshd_config, line: PermitRootLogin no, match: '^#?PermitRootLogin ', validate: sshd -t -f %}`,
+		Example:    lineExample,
 		Properties: slices.Concat(lineProperties, sharedProperties("line")),
 		Decode:     e.decodeLine,
 		Remove:     func(left model.Leftover) model.Spec { return e.remove("line", left) },
@@ -54,7 +67,11 @@ func (e *Editor) decodeLine(b *model.Body) model.Spec {
 		l.Multiple = "" // a default applies only where it fits
 	}
 	p.apply, p.line, p.text, p.section = l.Apply, l, l.Text, place.Section
-	refuseLine(b, l)
+	if l.Replace = decodeReplace(b, l.Match); l.Replace != nil {
+		p.text = b.Text("replace")
+	} else {
+		refuseLine(b, l)
+	}
 	key := "line " + place.Section + "\n=" + l.Text
 	if b.Has("match") {
 		key = "line " + place.Section + "\n~" + b.Text("match")
@@ -121,7 +138,7 @@ func (p *piece) mayMeet(other *piece) bool {
 	if apart || p.isGuarded || other.isGuarded || p.line.Absent && other.line.Absent {
 		return false
 	}
-	return p.text == other.text || p.line.Matches(other.text) || other.line.Matches(p.text)
+	return p.text == other.text && !p.isReplacement() || p.line.Matches(other.text) || other.line.Matches(p.text)
 }
 
 // checkRivals returns an error when this line and another one would undo each other in every run.
@@ -150,10 +167,10 @@ func changeInTurn(text string, edits ...*piece) bool {
 // undoes reports whether one declaration always replaces or removes the line of another.
 func undoes(l, other *textedit.Line) bool {
 	switch {
-	case other.Absent || other.IfMissing == textedit.Skip || l.Section != "" && l.Section != other.Section:
+	case other.Absent || other.Replace != nil || other.IfMissing == textedit.Skip || l.Section != "" && l.Section != other.Section:
 		return false
 	case l.Text == other.Text:
 		return l.Absent
 	}
-	return l.Multiple != textedit.First && l.Multiple != textedit.Last && l.Matches(other.Text)
+	return l.Multiple != textedit.First && l.Multiple != textedit.Last && l.Matches(other.Text) && l.Rewrite(other.Text) != other.Text
 }

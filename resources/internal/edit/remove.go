@@ -16,12 +16,13 @@ import (
 const (
 	madeSection = "s"
 	hadSecret   = "h"
+	wasInPlace  = "w"
 )
 
 // listMarks returns the marks after an edit. last are those before it.
 func (p *piece) listMarks(r textedit.Result, last string) (marks string) {
 	if r.Kind == textedit.Replaced {
-		marks = strings.ReplaceAll(last, hadSecret, "")
+		marks = strings.NewReplacer(hadSecret, "", wasInPlace, "").Replace(last)
 	}
 	_, isOurs := p.editor.headers.Load(p.header)
 	if (r.NewSection || isOurs) && !strings.Contains(marks, madeSection) {
@@ -29,6 +30,9 @@ func (p *piece) listMarks(r textedit.Result, last string) (marks string) {
 	}
 	if p.holdsSecret() {
 		marks += hadSecret
+	}
+	if p.writer.InPlace {
+		marks += wasInPlace
 	}
 	return marks
 }
@@ -46,7 +50,7 @@ func (p *piece) noteHeader(marks string) {
 func (p *piece) listTraces(f kit.File, r textedit.Result, marks string) []model.Trace {
 	t := model.Trace{Object: model.PathObject(p.path), Part: p.part, How: model.TraceChanged, Proof: marks + ":" + p.editor.env.Sum(p.section, p.text)}
 	switch {
-	case r.Kind == textedit.Removed:
+	case r.Kind == textedit.Removed || p.isReplacement():
 		t.How, t.Proof = model.TraceGone, ""
 	case r.Kind == textedit.Added || p.line == nil:
 		t.How = model.TraceCreated
@@ -61,7 +65,7 @@ func (p *piece) listTraces(f kit.File, r textedit.Result, marks string) []model.
 // Keeps reports whether a record is of this line, whose match has changed since it was added, or
 // which has gained or lost its section and stays in its place.
 func (p *piece) Keeps(left model.Leftover) bool {
-	if p.line == nil || p.line.Absent {
+	if p.line == nil || p.line.Absent || p.isReplacement() {
 		return false
 	}
 	isRecorded := func(section string) bool { return p.editor.isRecorded(left, section, p.text) }
@@ -92,6 +96,7 @@ type removal struct {
 	noun   string
 	path   string
 	marks  string
+	proofs []string
 	undo   textedit.Undo
 	writer kit.Writer
 }
@@ -100,12 +105,12 @@ func (e *Editor) remove(noun string, left model.Leftover) model.Spec {
 	if !model.IsPiece(left.Part) {
 		return e.env.RemovePath(left)
 	}
-	r := &removal{editor: e, noun: noun, path: left.Name, writer: kit.Writer{Env: e.env, Backup: left.Backup}}
+	r := &removal{editor: e, noun: noun, path: left.Name, proofs: left.Proofs, writer: kit.Writer{Env: e.env, Backup: left.Backup}}
 	for _, proof := range left.Proofs {
 		marks, _, _ := strings.Cut(proof, ":")
 		r.marks += marks
 	}
-	r.undo.Section = strings.Contains(r.marks, madeSection)
+	r.undo.Section, r.writer.InPlace = strings.Contains(r.marks, madeSection), strings.Contains(r.marks, wasInPlace)
 	r.undo.IsOurs = func(section, text string) bool {
 		return (e.isRecorded(left, "", text) || section != "" && e.isRecorded(left, section, text)) && !e.declares(r.path, section, text)
 	}
@@ -118,8 +123,20 @@ func (e *Editor) remove(noun string, left model.Leftover) model.Spec {
 // declares reports whether a resource wants a line where it stands.
 func (e *Editor) declares(path, section, text string) bool {
 	return slices.ContainsFunc(e.pieces[path], func(p *piece) bool {
-		return p.line != nil && !p.line.Absent && p.text == text && (p.section == section || p.section == "")
+		return p.line != nil && !p.line.Absent && p.line.Text == text && (p.section == section || p.section == "")
 	})
+}
+
+// apply returns a text without the line or block.
+func (r *removal) apply(text string) (textedit.Result, error) {
+	undo := r.undo
+	if undo.Block == "" {
+		var found bool
+		if undo.Line, found = r.editor.findRecorded(r.path, text, r.proofs); !found {
+			undo.IsOurs = func(string, string) bool { return false }
+		}
+	}
+	return undo.Apply(text)
 }
 
 // About says that the step reads and changes only its file.
@@ -131,7 +148,7 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 	if err != nil {
 		return unread(err)
 	}
-	result, err := r.undo.Apply(f.Text)
+	result, err := r.apply(f.Text)
 	if err != nil {
 		return model.Decision{Keep: err.Error()}, nil //nolint:nilerr // the text is not as settle left it
 	}
@@ -146,7 +163,7 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 // Run removes the line or block.
 func (r *removal) Run(ctx context.Context, _ model.Stage) (effect model.Effect, err error) {
 	err = r.writer.Edit(ctx, r.path, &effect, func(f kit.File) (string, error) {
-		result, err := r.undo.Apply(f.Text)
+		result, err := r.apply(f.Text)
 		if err != nil {
 			return "", fmt.Errorf("edit %s: %w", r.path, err)
 		}

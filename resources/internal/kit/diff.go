@@ -24,6 +24,8 @@ const Hidden = "***"
 type Differ struct {
 	Redact     model.Redactor
 	HeldSecret bool // the former text has a secret that Redact may not know
+
+	skipped int // lines that were cut from the start of both texts
 }
 
 // Unified returns the difference of two texts in the unified format, without secrets. It
@@ -46,7 +48,7 @@ func (d Differ) Unified(from, to, before, after string) string {
 	for line := range strings.Lines(text) {
 		isHunk := strings.HasPrefix(line, "@@ ")
 		if isHunk {
-			line = strings.ReplaceAll(line, ",1 ", " ") // as GNU diff writes a count of one
+			line = strings.ReplaceAll(shiftHunk(line, d.skipped), ",1 ", " ") // as GNU diff writes a count of one
 		}
 		switch {
 		case isHunk && shown < diffLines:

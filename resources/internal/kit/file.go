@@ -24,7 +24,12 @@ type File struct {
 	Text   string
 	State  disk.State // of the entry on the disk now, after a link at Path
 	target string     // where a link at Path leads; "" without a link
+
+	Private bool // as in model.Outcome
 }
+
+// IsPrivate reports whether a mode keeps other users from reading a file.
+func IsPrivate(mode uint32) bool { return mode&0o004 == 0 }
 
 // place returns the path of the entry itself.
 func (f File) place() string {
@@ -40,9 +45,9 @@ func (f File) otherName() string { return cmp.Or(f.State.Path, f.target) }
 // Leave returns the outcomes of writing a text to the file, one for each of its names.
 func (f File) Leave(text string) []model.Outcome {
 	content := func() (string, error) { return text, nil }
-	outcomes := []model.Outcome{{Object: model.PathObject(f.Path), Content: content}}
+	outcomes := []model.Outcome{{Object: model.PathObject(f.Path), Content: content, Private: f.Private}}
 	if other := f.otherName(); other != "" {
-		outcomes = append(outcomes, model.Outcome{Object: model.PathObject(other), Content: content})
+		outcomes = append(outcomes, model.Outcome{Object: model.PathObject(other), Content: content, Private: f.Private})
 	}
 	return outcomes
 }
@@ -74,7 +79,9 @@ func (f File) Unchanged(reason string) model.Decision {
 // nil for the file as it is. It follows links, except those of other users.
 func (e *Env) ReadFile(ahead *model.Foresight, path string) (File, error) {
 	f, err := e.look(path)
-	switch outcome, foreseen := f.foresee(ahead); {
+	outcome, foreseen := f.foresee(ahead)
+	f.Private = outcome.Private || f.State.Kind == disk.Regular && IsPrivate(f.State.Mode)
+	switch {
 	case foreseen && outcome.Absent:
 		return File{Path: path}, nil
 	case foreseen && outcome.Directory:
@@ -114,7 +121,8 @@ func (e *Env) LacksDirectory(ahead *model.Foresight, path string) bool {
 // ReadText reads a file of about this size, up to MaxEdit.
 func ReadText(r io.Reader, path string, size int64) (string, error) {
 	var b strings.Builder
-	buffer := make([]byte, min(size+1, 64<<10))
+	b.Grow(int(min(size, MaxEdit)))
+	buffer := make([]byte, min(size+1, 16<<10))
 	if _, err := io.CopyBuffer(&b, io.LimitReader(r, MaxEdit+1), buffer); err != nil {
 		return "", fmt.Errorf("read %s: %w", path, model.WithoutPath(err))
 	}
@@ -166,5 +174,9 @@ func (e *Env) diff(from, to, before, after string, sensitive bool) string {
 	if before != after && max(len(before), len(after)) > maxCompared {
 		return fmt.Sprintf("--- %s\n+++ %s\ntoo large to be shown line by line\n", from, to)
 	}
-	return Differ{Redact: e.Redact}.Unified(from, to, before, after)
+	d := Differ{Redact: e.Redact}
+	if e.Redact.Redact(after) == after { // else each removed line is compared with all of the text
+		d.skipped, before, after = trimCommon(before, after)
+	}
+	return d.Unified(from, to, before, after)
 }

@@ -24,6 +24,8 @@ type Writer struct {
 	Backup         bool
 	Mode, UID, GID *uint32
 	Parents        bool // create missing directories
+	InPlace        bool // write into a file that exists, as disk.NewFile.InPlace does
+	MayBeInPlace   bool // the type has the property write, so an error may advise it
 }
 
 // DecodeWriter returns the writer for the properties validate, backup, sensitive and timeout.
@@ -37,10 +39,12 @@ func (w Writer) Obstacles(ahead *model.Foresight, f File) (list []error) {
 	if parent, _ := ahead.Of(model.PathObject(filepath.Dir(f.Path))); errors.Is(err, fs.ErrNotExist) && (w.Parents || parent.Directory) {
 		err = nil
 	}
-	if n := w.newFile(f); err == nil {
+	if n := w.newFile(f); n.InPlace && w.Disk.IsWritable(f.place()) {
+		err = nil
+	} else if err == nil {
 		err = w.Disk.MayGive(n.UID, n.GID)
 	}
-	for _, err := range []error{err, w.Disk.CheckOutsideState(f.place(), w.StateDir, false), w.Validator.Find()} {
+	for _, err := range []error{w.adviseInPlace(f, err), w.Disk.CheckOutsideState(f.place(), w.StateDir, false), w.Validator.Find()} {
 		if err != nil {
 			list = append(list, err)
 		}
@@ -93,10 +97,19 @@ func (w Writer) Write(ctx context.Context, f File, text string, effect *model.Ef
 	for _, attribute := range lost {
 		effect.Warnings = append(effect.Warnings, fmt.Sprintf("%s lost an attribute: %s", f.Path, attribute))
 	}
-	if done && f.State.Names > 1 {
+	if done && f.State.Names > 1 && !n.InPlace {
 		effect.Warnings = append(effect.Warnings, f.Path+" has other names (hard links): they keep what they have")
 	}
-	return err
+	return w.adviseInPlace(f, err)
+}
+
+// adviseInPlace adds to the error of a replacement that write: in_place would succeed.
+func (w Writer) adviseInPlace(f File, err error) error {
+	canHelp := errors.Is(err, model.ErrNotPermitted) || errors.Is(err, disk.ErrMountPoint)
+	if !canHelp || !w.MayBeInPlace || w.InPlace || f.State.Kind != disk.Regular || !w.Disk.IsWritable(f.place()) {
+		return err
+	}
+	return fmt.Errorf("%w; write: in_place changes the content of the file itself", err)
 }
 
 // prepare removes the remains of a killed run beside the file, and makes the backup.
@@ -130,6 +143,8 @@ func (e *Env) BackUp(path string, effect *model.Effect) error {
 func (w Writer) newFile(f File) disk.NewFile {
 	n := disk.NewFile{Kind: disk.Regular, Mode: w.Mode, UID: w.UID, GID: w.GID, Parents: w.Parents, Was: &f.State}
 	switch {
+	case f.State.Kind == disk.Regular && w.InPlace:
+		n.InPlace = true
 	case f.State.Kind == disk.Regular:
 		n.Mode, n.UID, n.GID = cmp.Or(w.Mode, &f.State.Mode), cmp.Or(w.UID, &f.State.UID), cmp.Or(w.GID, &f.State.GID)
 	case w.Validator.sensitive:

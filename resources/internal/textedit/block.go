@@ -10,6 +10,8 @@ import (
 const (
 	beginWord = " BEGIN settle: "
 	endWord   = " END settle: "
+
+	markerWord = " settle: " // is in both
 )
 
 // Block is the declaration of lines between two marker lines.
@@ -58,83 +60,78 @@ func HasMarker(text string) bool {
 	return strings.Contains(text, beginWord) || strings.Contains(text, endWord)
 }
 
-func (d *document) markBlocks() {
-	open := map[string]int{}
-	for i := range d.rows {
-		m, ok := markerOf(d.rows[i].text)
-		if !ok {
-			continue
-		}
-		if m.begins {
-			open[m.name] = i
-		} else if from, ok := open[m.name]; ok {
-			delete(open, m.name)
-			for k := from; k <= i; k++ {
-				d.rows[k].inBlock = true
-			}
-		}
-	}
-}
-
 // Apply returns the text with the block as declared.
-func (b *Block) Apply(text string) (Result, error) { return edit(text, b.Place, b.change) }
+func (b *Block) Apply(text string) (Result, error) { return edit(text, b.Section != "", b.change) }
 
 func (b *Block) change(d *document) (Kind, []int, error) {
-	from, to, err := b.find(d)
+	found, err := b.find(d)
 	switch {
 	case err != nil:
 		return Unchanged, nil, err
-	case from == to && b.Absent:
+	case found.from == found.to && b.Absent:
 		return Unchanged, nil, nil
-	case from == to:
-		return Added, []int{d.add(b.Place, b.lines())}, nil
+	case found.from == found.to:
+		return d.add(b.Place, b.lines())
 	}
-	lines, inPlace := b.lines(), d.rows[from].section == b.Section
-	if !b.Absent && inPlace && slices.EqualFunc(d.rows[from:to], lines, func(r row, line string) bool { return r.text == line }) {
-		return Unchanged, nil, nil
-	}
-	first, last := d.rows[from], d.rows[to-1]
-	d.rows = slices.Delete(d.rows, from, to)
+	section, _ := d.sectionAt(found.from)
+	number := []int{d.number(found.from)}
 	switch {
 	case b.Absent:
-		return Removed, []int{from + 1}, nil
-	case !inPlace:
-		d.add(b.Place, lines)
-		return Replaced, []int{from + 1}, nil
+		d.splice(found, "")
+		return Removed, number, nil
+	case section != b.Section:
+		return Replaced, number, b.move(d, found)
+	case slices.Equal(d.linesOf(found), b.lines()):
+		return Unchanged, nil, nil
 	}
-	rows := make([]row, len(lines))
-	for i, line := range lines {
-		rows[i] = row{text: line, end: first.end}
-	}
-	rows[len(rows)-1].end = last.end
-	d.rows = slices.Insert(d.rows, from, rows...)
-	return Replaced, []int{from + 1}, nil
+	d.splice(found, strings.Join(b.lines(), d.rowAt(found.from).end)+d.rowAt(found.to-1).end)
+	return Replaced, number, nil
 }
 
-// find returns the range of the block with its markers. The range is empty without a block.
-func (b *Block) find(d *document) (from, to int, err error) {
-	var begins, ends []int
-	for i, r := range d.rows {
+// move takes the block out of the text, and adds it to its section.
+func (b *Block) move(d *document, found span) error {
+	d.splice(found, "")
+	rest, err := parse(d.mark+d.text, true)
+	if err == nil {
+		*d = *rest
+		_, _, err = d.add(b.Place, b.lines())
+	}
+	return err
+}
+
+// linesOf returns the lines of a span without their endings.
+func (d *document) linesOf(in span) (lines []string) {
+	for r := range d.rowsWith("", in) {
+		lines = append(lines, r.text)
+	}
+	return lines
+}
+
+// find returns the block with its markers. The span is empty without a block.
+func (b *Block) find(d *document) (span, error) {
+	var begins, ends, all []row
+	for r := range d.rowsWith(markerWord, d.all()) {
 		switch m, ok := markerOf(r.text); {
 		case !ok || m.name != b.Name && (b.Alias == "" || m.name != b.Alias):
+			continue
 		case m.begins:
-			begins = append(begins, i)
+			begins = append(begins, r)
 		default:
-			ends = append(ends, i)
+			ends = append(ends, r)
 		}
+		all = append(all, r)
 	}
 	switch {
-	case len(begins)+len(ends) == 0:
-		return 0, 0, nil
+	case len(all) == 0:
+		return span{}, nil
 	case len(begins) > 1 || len(ends) > 1:
-		all := slices.Sorted(slices.Values(append(begins, ends...)))
-		return 0, 0, fmt.Errorf("%s are markers of this block: keep one BEGIN and one END", ListLines(numbers(all)))
+		return span{}, fmt.Errorf("%s are markers of this block: keep one BEGIN and one END", ListLines(d.numbers(all)))
 	case len(ends) == 0:
-		return 0, 0, fmt.Errorf("the BEGIN marker in line %d has no END marker: add it, or remove the block by hand", begins[0]+1)
-	case len(begins) == 0 || ends[0] < begins[0]:
-		return 0, 0, fmt.Errorf("the END marker in line %d has no BEGIN marker before it: add it, or remove the block by hand", ends[0]+1)
+		return span{}, fmt.Errorf("the BEGIN marker in line %d has no END marker: add it, or remove the block by hand", d.number(begins[0].from))
+	case len(begins) == 0 || ends[0].from < begins[0].from:
+		return span{}, fmt.Errorf("the END marker in line %d has no BEGIN marker before it: add it, or remove the block by hand", d.number(ends[0].from))
 	}
-	return begins[0], ends[0] + 1, nil
+	return span{begins[0].from, ends[0].to}, nil
 }
 
 // Text returns the block with its markers, as Undo.IsOurs receives it.

@@ -37,29 +37,47 @@ type Line struct {
 	Absent    bool
 	Multiple  Multiple
 	IfMissing IfMissing
+	// Replace takes the place of each match inside of a line, and Text is "". It is a template for
+	// regexp.Regexp.Expand. nil: the declaration is about whole lines.
+	Replace *string
 
 	literal *string // a string that every match contains; see Matches
 }
 
-// Matches reports whether Match finds a line. Every declaration is tried on every line of its
-// file, so most lines are ruled out without the regular expression.
+// Matches reports whether Match finds a line. Every declaration is tried on the lines of the
+// others, so most lines are ruled out without the regular expression.
 func (l *Line) Matches(line string) bool {
-	if l.Match == nil {
-		return false
-	}
+	return l.Match != nil && strings.Contains(line, l.findLiteral()) && l.Match.MatchString(line)
+}
+
+func (l *Line) findLiteral() string {
 	if l.literal == nil {
 		l.literal = new(findLiteral(l.Match))
 	}
-	return strings.Contains(line, *l.literal) && l.Match.MatchString(line)
+	return *l.literal
+}
+
+// Rewrite returns the text for a line that the declaration has found.
+func (l *Line) Rewrite(line string) string {
+	if l.Replace == nil {
+		return l.Text
+	}
+	return l.Match.ReplaceAllString(line, *l.Replace)
 }
 
 // findLiteral returns the longest string that stands directly in an expression, or "".
 func findLiteral(re *regexp.Regexp) (longest string) {
 	tree, err := syntax.Parse(re.String(), syntax.Perl)
-	if err != nil || tree.Op != syntax.OpConcat {
+	if err != nil {
 		return ""
 	}
+	if tree.Op != syntax.OpConcat {
+		tree = &syntax.Regexp{Sub: []*syntax.Regexp{tree}}
+	}
 	for _, part := range tree.Sub {
+		if part.Op == syntax.OpCapture {
+			part = part.Sub[0]
+		}
 		isExact := part.Op == syntax.OpLiteral && part.Flags&syntax.FoldCase == 0 && !slices.Contains(part.Rune, utf8.RuneError)
 		if text := string(part.Rune); isExact && len(text) > len(longest) {
 			longest = text
@@ -69,7 +87,16 @@ func findLiteral(re *regexp.Regexp) (longest string) {
 }
 
 // Apply returns the text with the line as declared.
-func (l *Line) Apply(text string) (Result, error) { return edit(text, l.Place, l.change) }
+func (l *Line) Apply(text string) (Result, error) {
+	r, err := edit(text, l.Section != "", l.change)
+	if l.Replace != nil && errors.Is(err, errRepeats) {
+		err = errors.New("the next run would replace again: write a match that does not find the new text, or that finds all of it")
+		if l.Multiple == First || l.Multiple == Last || l.IfMissing == Fail {
+			err = fmt.Errorf("%w; with multiple: first or last, and with if_missing: fail, it has to find the new text", err)
+		}
+	}
+	return r, err
+}
 
 func (l *Line) change(d *document) (Kind, []int, error) {
 	found, err := l.find(d)
@@ -77,45 +104,54 @@ func (l *Line) change(d *document) (Kind, []int, error) {
 	case err != nil:
 		return Unchanged, nil, err
 	case len(found) > 0 && l.Absent:
-		for _, i := range slices.Backward(found) {
-			d.rows = slices.Delete(d.rows, i, i+1)
-		}
-		return Removed, numbers(found), nil
+		lines := d.numbers(found)
+		d.rewrite(found, func(row) string { return "" })
+		return Removed, lines, nil
 	case len(found) > 0:
 		return l.replace(d, found)
 	case l.Absent:
 		return Unchanged, nil, nil
-	case l.IfMissing == Skip:
-		return Skipped, nil, nil
 	case l.IfMissing == Fail:
 		return Unchanged, nil, errors.New("no line matches, and if_missing is fail")
+	case l.IfMissing == Skip || l.Replace != nil:
+		return Skipped, nil, nil
 	}
-	return Added, []int{d.add(l.Place, []string{l.Text})}, nil
+	return d.add(l.Place, []string{l.Text})
 }
 
-// find returns the indexes of the lines that the declaration is about. The declared line
+// needle returns a string that is in every line which the declaration is about.
+func (l *Line) needle() string {
+	switch {
+	case l.Match == nil:
+		return l.Text
+	case l.Text == "" || strings.Contains(l.Text, l.findLiteral()):
+		return l.findLiteral()
+	}
+	return ""
+}
+
+// find returns the lines that the declaration is about. The declared line
 // counts also when it does not match: it may be the result of an earlier run.
-func (l *Line) find(d *document) ([]int, error) {
-	var found, matches []int
+func (l *Line) find(d *document) ([]row, error) {
+	var found, matches []row
 	differs := false
-	for i := range d.rows {
-		r := &d.rows[i]
-		if r.section != l.Section || r.header || r.inBlock {
-			continue
+	for _, in := range d.spansOf(l.Section) {
+		for r := range d.rowsWith(l.needle(), in) {
+			switch {
+			case l.Section != "" && r.from == in.from, d.inBlock(r.from):
+			case l.Matches(r.text):
+				found, matches = append(found, r), append(matches, r)
+				differs = differs || r.text != l.Rewrite(r.text) || l.Text == "" && l.Replace == nil
+			case l.Text != "" && r.text == l.Text:
+				found = append(found, r)
+			}
 		}
-		same := l.Text != "" && r.text == l.Text
-		if l.Matches(r.text) {
-			matches, differs = append(matches, i), differs || !same
-		} else if !same {
-			continue
-		}
-		found = append(found, i)
 	}
-	return l.choose(found, matches, differs)
+	return l.choose(d, found, matches, differs)
 }
 
-// choose applies Multiple. differs says that one of the matches is not the declared line.
-func (l *Line) choose(found, matches []int, differs bool) ([]int, error) {
+// choose applies Multiple. differs says that one of the matches is not as declared.
+func (l *Line) choose(d *document, found, matches []row, differs bool) ([]row, error) {
 	switch {
 	case len(found) < 2 || l.Multiple == All:
 		return found, nil
@@ -125,19 +161,18 @@ func (l *Line) choose(found, matches []int, differs bool) ([]int, error) {
 		return found[len(found)-1:], nil
 	case len(matches) < 2 || !differs:
 		return found, nil
-	case l.Absent:
-		return nil, fmt.Errorf("%s match: make match more specific, or set multiple: all", ListLines(numbers(matches)))
+	case l.Absent || l.Replace != nil:
+		return nil, fmt.Errorf("%s match: make match more specific, or set multiple: all", ListLines(d.numbers(matches)))
 	}
-	return nil, fmt.Errorf("%s match: make match more specific, or set multiple to first, last or all", ListLines(numbers(matches)))
+	return nil, fmt.Errorf("%s match: make match more specific, or set multiple to first, last or all", ListLines(d.numbers(matches)))
 }
 
-func (l *Line) replace(d *document, found []int) (Kind, []int, error) {
-	found = slices.DeleteFunc(found, func(i int) bool { return d.rows[i].text == l.Text })
+func (l *Line) replace(d *document, found []row) (Kind, []int, error) {
+	found = slices.DeleteFunc(found, func(r row) bool { return r.text == l.Rewrite(r.text) })
 	if len(found) == 0 {
 		return Unchanged, nil, nil
 	}
-	for _, i := range found {
-		d.rows[i].text = l.Text
-	}
-	return Replaced, numbers(found), nil
+	lines := d.numbers(found)
+	d.rewrite(found, func(r row) string { return l.Rewrite(r.text) + r.end })
+	return Replaced, lines, nil
 }

@@ -4,14 +4,12 @@ package textedit
 
 import (
 	"errors"
+	"fmt"
+	"iter"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
-	"sync"
 )
-
-const byteOrderMark = "\ufeff"
 
 // Kind is the kind of change that an edit made.
 type Kind int
@@ -44,31 +42,12 @@ type Place struct {
 	After   *regexp.Regexp // after the last line that matches
 }
 
-// row is one line of a text.
-type row struct {
-	text    string
-	end     string // "\n", "\r\n", or "" in a last line
-	section string // set only for an edit that names a section
-	header  bool   // it starts its section
-	inBlock bool   // it is a marker, or between a pair of them
-}
-
-// document is a text as rows.
-type document struct {
-	mark string // byte order mark
-	rows []row
-
-	newSection bool // an edit has added a header
-}
-
-// documents keeps rows for the next edit: each line of a manifest parses its whole file.
-var documents = sync.Pool{New: func() any { return new(document) }}
+// errRepeats is the error of an edit that a second run would make again.
+var errRepeats = errors.New("the next run would not find the edit where it belongs: choose another place for it")
 
 // edit applies a change to a text, and refuses one that a second run would repeat.
-func edit(text string, place Place, change func(*document) (Kind, []int, error)) (Result, error) {
-	d := documents.Get().(*document)
-	defer documents.Put(d)
-	err := d.parse(text, place)
+func edit(text string, withSections bool, change func(*document) (Kind, []int, error)) (Result, error) {
+	d, err := parse(text, withSections)
 	if err != nil {
 		return Result{}, err
 	}
@@ -76,57 +55,17 @@ func edit(text string, place Place, change func(*document) (Kind, []int, error))
 	if r.Kind, r.Lines, err = change(d); err != nil || !r.Changed() {
 		return r, err
 	}
-	r.Text, r.NewSection = d.String(), d.newSection
-	if err = d.parse(r.Text, place); err != nil {
+	r.Text, r.NewSection = d.mark+d.text, d.newSection
+	if d, err = parse(r.Text, withSections); err != nil {
 		return Result{}, err
 	}
 	if again, _, err := change(d); err != nil || (Result{Kind: again}).Changed() {
-		return Result{}, errors.New("the next run would not find the edit where it belongs: choose another place for it")
+		return Result{}, errRepeats
 	}
 	return r, nil
 }
 
-// parse replaces the document by a text.
-func (d *document) parse(text string, place Place) error {
-	switch {
-	case strings.HasPrefix(text, "\xff\xfe"), strings.HasPrefix(text, "\xfe\xff"):
-		return errors.New("it is encoded as UTF-16: convert it to UTF-8, or declare its whole content with file")
-	case strings.Contains(text, "\x00"):
-		return errors.New("it is not a text file: it contains a zero byte")
-	case strings.Contains(text, "\r") && !strings.Contains(text, "\n"): // a match would replace all of it
-		return errors.New("its lines end with a carriage return alone: convert them to LF or CRLF")
-	}
-	*d = document{rows: slices.Grow(d.rows[:0], strings.Count(text, "\n")+1)}
-	if rest, ok := strings.CutPrefix(text, byteOrderMark); ok {
-		d.mark, text = byteOrderMark, rest
-	}
-	for line := range strings.Lines(text) {
-		content, ended := strings.CutSuffix(line, "\n")
-		if ended {
-			content = strings.TrimSuffix(content, "\r")
-		}
-		d.rows = append(d.rows, row{text: content, end: line[len(content):]})
-	}
-	if place.Section != "" {
-		d.markSections()
-	}
-	if strings.Contains(text, beginWord) {
-		d.markBlocks()
-	}
-	return nil
-}
-
-func (d *document) String() string {
-	var b strings.Builder
-	b.WriteString(d.mark)
-	for _, r := range d.rows {
-		b.WriteString(r.text)
-		b.WriteString(r.end)
-	}
-	return b.String()
-}
-
-// SectionOf returns the name of the INI section that a line starts.
+// SectionOf returns the name of the INI section that a line starts. That of [[a]] in TOML is [a].
 func SectionOf(line string) (name string, ok bool) {
 	line, ok = strings.CutPrefix(strings.TrimSpace(line), "[")
 	for i := 0; ok && i < len(line); i++ {
@@ -142,97 +81,95 @@ func isBlankOrComment(line string) bool {
 	return line == "" || line[0] == '#' || line[0] == ';'
 }
 
-func (d *document) markSections() {
-	section := ""
-	for i := range d.rows {
-		r := &d.rows[i]
-		if name, ok := SectionOf(r.text); ok {
-			section, r.header = name, true
-		}
-		r.section = section
-	}
-}
-
-// lineEnd returns the ending for new lines at an index: that of the nearest line above.
-func (d *document) lineEnd(at int) string {
-	for i := min(max(at-1, 0), len(d.rows)-1); i >= 0; i-- {
-		if d.rows[i].end != "" {
-			return d.rows[i].end
-		}
-	}
-	return "\n"
-}
-
-// insert adds lines before the row at an index.
-func (d *document) insert(at int, lines []string) {
-	end := d.lineEnd(at)
-	if at > 0 && d.rows[at-1].end == "" {
-		d.rows[at-1].end = end
-	}
-	rows := make([]row, len(lines))
-	for i, line := range lines {
-		rows[i] = row{text: line, end: end}
-	}
-	d.rows = slices.Insert(d.rows, at, rows...)
-}
-
 // add puts lines at their place, and returns the number of the first. It adds a missing section.
-func (d *document) add(place Place, lines []string) int {
-	at, ok := d.findPlace(place)
-	if !ok {
-		header := []string{"[" + place.Section + "]"}
-		if n := len(d.rows); n > 0 && strings.TrimSpace(d.rows[n-1].text) != "" {
-			header = []string{"", header[0]}
-		}
-		d.insert(len(d.rows), header)
-		at, d.newSection = len(d.rows), true
+func (d *document) add(place Place, lines []string) (Kind, []int, error) {
+	if spans := d.spansOf(place.Section); len(spans) > 0 {
+		at := d.insert(d.findPlace(place, spans), lines)
+		return Added, []int{d.number(at)}, nil
 	}
-	d.insert(at, lines)
-	return at + 1
+	for _, h := range d.headers { // TOML does not allow both
+		if h.name == "["+place.Section+"]" {
+			return Unchanged, nil, fmt.Errorf("it has [%s] and no [%s]: write section: \"[%[1]s]\"", h.name, place.Section)
+		}
+		if place.Section == "["+h.name+"]" {
+			return Unchanged, nil, fmt.Errorf("it has [%s] and no [%s]: write section: %[1]s", h.name, place.Section)
+		}
+	}
+	heading := []string{"[" + place.Section + "]"}
+	if d.text != "" && strings.TrimSpace(d.rowAt(len(d.text)-1).text) != "" {
+		heading = []string{"", heading[0]}
+	}
+	at := d.insert(len(d.text), append(heading, lines...))
+	d.newSection = true
+	return Added, []int{d.number(at) + len(heading)}, nil
 }
 
-// findPlace returns the index for new lines, which is never inside of a block. It returns
-// false when the section is missing.
-func (d *document) findPlace(place Place) (at int, ok bool) {
-	after, last := -1, -1
-	for i, r := range d.rows {
-		switch {
-		case r.section != place.Section:
-			continue
-		case place.Before != nil && !r.header && place.Before.MatchString(r.text):
-			return d.leaveBlock(i, -1), true
-		case place.After != nil && place.After.MatchString(r.text):
-			after = i
+// findPlace returns the offset for new lines in the spans of a section. It is never inside of a block.
+func (d *document) findPlace(place Place, spans []span) int {
+	for _, in := range spans {
+		for r := range d.matches(place.Before, in) {
+			if block, ok := d.blockAt(r.from); ok && (block.from > in.from || place.Section == "") {
+				return block.from
+			}
+			if r.from > in.from || place.Section == "" {
+				return d.leaveBlock(r.from, in)
+			}
 		}
-		// Comments at the end of a section usually describe the next one.
-		if place.Section == "" || r.inBlock || !isBlankOrComment(r.text) {
-			last = i
+	}
+	after := -1
+	for _, in := range spans {
+		for r := range d.matches(place.After, in) {
+			after = d.leaveBlock(r.to, in)
 		}
 	}
 	if after >= 0 {
-		last = after
+		return after
 	}
-	return d.leaveBlock(last+1, 1), last >= 0 || place.Section == ""
+	return d.findEnd(place.Section, spans[len(spans)-1])
 }
 
-// leaveBlock moves an index up or down until it is not between the markers of a block.
-func (d *document) leaveBlock(at, step int) int {
-	for at > 0 && at < len(d.rows) && d.rows[at].inBlock {
-		if m, ok := markerOf(d.rows[at].text); ok && m.begins {
+// matches returns the lines of a span that match an expression, and none for nil.
+func (d *document) matches(re *regexp.Regexp, in span) iter.Seq[row] {
+	return func(yield func(row) bool) {
+		if re == nil {
+			return
+		}
+		for r := range d.rowsWith(findLiteral(re), in) {
+			if re.MatchString(r.text) && !yield(r) {
+				return
+			}
+		}
+	}
+}
+
+// findEnd returns the end of a section. The comments after its last setting usually describe the
+// next section, and so does a block in which the next section starts.
+func (d *document) findEnd(section string, in span) int {
+	at := in.to
+	if block, ok := d.blockAt(at); ok && block.from > in.from {
+		at = min(at, block.from)
+	}
+	for section != "" && !d.inBlock(at-1) {
+		r := d.rowAt(at - 1)
+		if !isBlankOrComment(r.text) {
 			break
 		}
-		at += step
+		at = r.from
 	}
-	return at
+	return d.leaveBlock(at, in)
 }
 
-// numbers returns indexes as line numbers.
-func numbers(indexes []int) []int {
-	list := make([]int, len(indexes))
-	for i, index := range indexes {
-		list[i] = index + 1
+// leaveBlock moves an offset that is between the markers of a block to its end. It moves the offset
+// to the start of a block that reaches into the next section.
+func (d *document) leaveBlock(at int, in span) int {
+	block, ok := d.blockAt(at)
+	switch {
+	case !ok || at == block.from:
+		return at
+	case block.to > in.to && block.from > in.from:
+		return block.from
 	}
-	return list
+	return block.to
 }
 
 // ListLines returns "line 3" or "lines 3, 7 and 9". It counts the lines after the tenth.

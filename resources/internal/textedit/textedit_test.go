@@ -16,6 +16,10 @@ func re(expr string) *regexp.Regexp { return regexp.MustCompile(expr) }
 
 const managed = "# BEGIN settle: a\nx=1\n# END settle: a\n"
 
+const share = "# BEGIN settle: a\n[t]\nx=1\n# END settle: a\n"
+
+var long = strings.Repeat("host 1 x\nghost 7 x y\n", 200)
+
 var cases = []struct {
 	name       string
 	edit       editor
@@ -59,6 +63,19 @@ var cases = []struct {
 	{"before a block", &Line{Text: "n", Place: Place{Before: re(`^x=`)}}, "z\n" + managed, "z\nn\n" + managed},
 	{"section ends with a block", &Line{Text: "n", Place: Place{Section: "s"}}, "[s]\n" + managed + "[t]\n", "[s]\n" + managed + "n\n[t]\n"},
 	{"no place in the section", &Line{Text: "n", Place: Place{Section: "s"}}, "# BEGIN settle: a\n[s]\n[t]\n# END settle: a\n", "error: another place"},
+	{"before a block that starts a section", &Line{Text: "n", Place: Place{Section: "s"}}, "[s]\nk\n\n" + share, "[s]\nk\nn\n\n" + share},
+	{"after a line of such a block", &Line{Text: "n", Place: Place{Section: "s", After: re(`BEGIN`)}}, "[s]\n" + share, "[s]\nn\n" + share},
+	{"in the section of a block", &Line{Text: "n", Place: Place{Section: "t", Before: re(`^x`)}}, "[s]\n" + share, "[s]\n" + share + "n\n"},
+	{"array of tables", &Line{Text: "n", Place: Place{Section: "[r]"}}, "[[r]]\n[r.d]\n", "[[r]]\nn\n[r.d]\n"},
+	{"no table beside an array", &Line{Text: "n", Place: Place{Section: "r"}}, "[[r]]\n", `error: write section: "[[r]]"`},
+	{"no array beside a table", &Line{Text: "n", Place: Place{Section: "[r]"}}, "[r]\n", "error: write section: r"},
+	{"inside a line", &Line{Match: re(`\b(a)=0`), Replace: new("${1}=1")}, "b\r\nx a=0 a=0 \xe4\r\n", "b\r\nx a=1 a=1 \xe4\r\n"},
+	{"replaced by nothing", &Line{Match: re(` quiet`), Replace: new("")}, "ro quiet x", "ro x"},
+	{"nothing to replace", &Line{Match: re(`a`), Replace: new("b")}, "c\n", "c\n"},
+	{"replace in several", &Line{Match: re(`a`), Replace: new("b")}, "a\nca\n", "error: set multiple: all"},
+	{"replace in all", &Line{Match: re(`a`), Replace: new("b"), Multiple: All}, "a\nca\n", "b\ncb\n"},
+	{"a replacement that grows", &Line{Match: re(`(quiet)`), Replace: new("${1} splash")}, "quiet\n", "error: would replace again"},
+	{"long text", &Line{Text: "host 7 x", Absent: true}, long + "a host 7 x\nhost 7 x\n" + long, long + "a host 7 x\n" + long},
 	{"new block", &Block{Name: "a", Comment: "#", Content: "x=1"}, "z", "z\n" + managed},
 	{"block in CRLF", &Block{Name: "a", Comment: "#", Content: "x=1\n"}, "z\r\n", strings.ReplaceAll("z\n"+managed, "\n", "\r\n")},
 	{"block stays in place", &Block{Name: "a", Comment: "#", Content: "x=1\r\n"}, "# BEGIN settle: a\nold\n# END settle: a\nz", managed + "z"},

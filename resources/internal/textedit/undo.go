@@ -2,7 +2,6 @@ package textedit
 
 import (
 	"errors"
-	"slices"
 	"strings"
 )
 
@@ -18,73 +17,86 @@ type Undo struct {
 	// IsOurs reports whether a line in a section, or a block with its markers, is what was
 	// added. The section of a block is "".
 	IsOurs func(section, text string) bool
+	// Line is the text of the line, if the caller has found it out. IsOurs is then asked about no other.
+	Line string
 	// Section also removes the header of the section, if nothing else is in it.
 	Section bool
 }
 
 // Apply returns the text without the line or block.
-func (u *Undo) Apply(text string) (Result, error) { return edit(text, Place{}, u.change) }
+func (u *Undo) Apply(text string) (Result, error) { return edit(text, true, u.change) }
 
 func (u *Undo) change(d *document) (Kind, []int, error) {
-	d.markSections()
 	find := u.findLine
 	if u.Block != "" {
 		find = u.findBlock
 	}
-	from, to, err := find(d)
-	if err != nil || from == to {
+	found, err := find(d)
+	if err != nil || found.from == found.to {
 		return Unchanged, nil, err
 	}
-	number := from + 1
-	rest := slices.IndexFunc(d.rows[to:], func(r row) bool { return strings.TrimSpace(r.text) != "" })
-	if u.Section && from > 0 && d.rows[from-1].header && (rest < 0 || d.rows[to+rest].header) {
-		if from--; from > 0 && d.rows[from-1].text == "" {
-			from-- // add put it before the header
-		} else if from == 0 && rest > 0 {
-			to += rest // add put it before the next header
-		}
+	number := d.number(found.from)
+	if u.Section && found.from > 0 {
+		found = d.addEmptySection(found)
 	}
-	d.rows = slices.Delete(d.rows, from, to)
+	d.splice(found, "")
 	return Removed, []int{number}, nil
 }
 
-func (u *Undo) findLine(d *document) (from, to int, err error) {
-	for i, r := range d.rows {
-		switch {
-		case r.inBlock || !u.IsOurs(r.section, r.text):
-		case from != to:
-			return 0, 0, ErrRepeated
-		default:
-			from, to = i, i+1
+// addEmptySection extends a span by its header, if nothing else is in the section.
+func (d *document) addEmptySection(s span) span {
+	above, next := d.rowAt(s.from-1), len(d.text)
+	for r := range d.rowsWith("", span{s.to, next}) {
+		if strings.TrimSpace(r.text) != "" {
+			next = r.from
+			break
 		}
 	}
-	return from, to, nil
+	_, startsSection := d.sectionAt(above.from)
+	_, endsSection := d.sectionAt(next)
+	switch {
+	case !startsSection || !endsSection && next < len(d.text):
+		return s
+	case above.from > 0 && d.rowAt(above.from-1).text == "":
+		return span{d.rowAt(above.from - 1).from, s.to} // add put the empty line before the header
+	case above.from == 0 && endsSection:
+		return span{0, next} // add put the empty line before the next header
+	}
+	return span{above.from, s.to}
 }
 
-func (u *Undo) findBlock(d *document) (from, to int, err error) {
-	from, to, err = (&Block{Name: u.Block}).find(d)
-	var lines []string
-	for _, r := range d.rows[from:to] {
-		lines = append(lines, r.text)
+func (u *Undo) findLine(d *document) (found span, err error) {
+	for r := range d.rowsWith(u.Line, d.all()) {
+		switch section, _ := d.sectionAt(r.from); {
+		case u.Line != "" && r.text != u.Line, d.inBlock(r.from), !u.IsOurs(section, r.text):
+		case found.from != found.to:
+			return span{}, ErrRepeated
+		default:
+			found = r.span
+		}
 	}
-	if err != nil || from != to && !u.IsOurs("", strings.Join(lines, "\n")) {
-		return 0, 0, ErrModified
+	return found, nil
+}
+
+func (u *Undo) findBlock(d *document) (span, error) {
+	found, err := (&Block{Name: u.Block}).find(d)
+	if err != nil || found.from != found.to && !u.IsOurs("", strings.Join(d.linesOf(found), "\n")) {
+		return span{}, ErrModified
 	}
-	return from, to, nil
+	return found, nil
 }
 
 // Locate returns for each line outside of blocks the sections in which it stands. It returns nil
 // for a text that cannot be edited.
 func Locate(text string) map[string][]string {
-	var d document
-	if d.parse(text, Place{}) != nil {
+	d, err := parse(text, true)
+	if err != nil {
 		return nil
 	}
-	d.markSections()
 	sections := map[string][]string{}
-	for _, r := range d.rows {
-		if !r.inBlock {
-			sections[r.text] = append(sections[r.text], r.section)
+	for r := range d.rowsWith("", d.all()) {
+		if section, _ := d.sectionAt(r.from); !d.inBlock(r.from) {
+			sections[r.text] = append(sections[r.text], section)
 		}
 	}
 	return sections
