@@ -133,7 +133,7 @@ func (c *publishCommand) run(ctx context.Context, a *app) error {
 	if err == nil && c.Renew {
 		err = c.renew(ctx, target, stored, r)
 	} else if err == nil {
-		packed, err = c.packInto(ctx, a, r)
+		packed, err = c.packInto(ctx, a, target, r)
 	}
 	if err != nil {
 		return err
@@ -215,7 +215,7 @@ func (c *publishCommand) release(last *release.Release) (*release.Release, error
 const readsEncrypted = ">=0.2"
 
 // packInto returns the bundle of the directory, and names it in the release.
-func (c *publishCommand) packInto(ctx context.Context, a *app, r *release.Release) ([]byte, error) {
+func (c *publishCommand) packInto(ctx context.Context, a *app, target store, r *release.Release) ([]byte, error) {
 	var own []packing.OwnKey
 	for _, key := range c.Sign { // it may name the public part, as for ssh-keygen
 		own = append(own, packing.OwnKey{Path: strings.TrimSuffix(key, ".pub"), Role: "the private signing key"})
@@ -230,8 +230,12 @@ func (c *publishCommand) packInto(ctx context.Context, a *app, r *release.Releas
 		return nil, err
 	}
 	r.Digest, r.Size = "sha256:"+packed.Digest, packed.Size
-	if packed.Encrypted && !release.SatisfiesSettle(strings.TrimPrefix(r.Settle, ">="), readsEncrypted) {
-		r.Settle = readsEncrypted // an older machine would pass over these files, and apply the defaults
+	if packed.Encrypted {
+		requireSettle(r, readsEncrypted) // an older machine would pass over these files, and apply the defaults
 	}
-	return packed.bytes, nil
+	if packed.Edition > 1 {
+		requireSettle(r, readsEdition2)
+		err = refuseOlderMachines(ctx, target, c.Name)
+	}
+	return packed.bytes, err
 }

@@ -32,6 +32,7 @@ type Checked struct {
 	Files     []string // from its top
 	Warnings  []string
 	Encrypted bool // machines get encrypted files of values
+	Edition   int  // of the manifest, 0 without the key
 }
 
 // checker checks one directory.

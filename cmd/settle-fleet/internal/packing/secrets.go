@@ -9,6 +9,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"gopkg.in/yaml.v3"
@@ -95,6 +96,9 @@ func (c *checker) checkSecrets(manifest string) {
 		var top map[string]yaml.Node
 		if !slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(name)) || yaml.Unmarshal(readSmall(filepath.Join(c.dir, name), maxYAML), &top) != nil {
 			continue
+		}
+		if name == manifest {
+			c.Edition, _ = strconv.Atoi(top["edition"].Value) // settle reports any other value
 		}
 		if name != manifest && top["resources"].Kind == 0 && top["vars"].Kind == 0 {
 			values[name] = append(values[name], top)
