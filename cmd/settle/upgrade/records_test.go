@@ -1,0 +1,56 @@
+//go:build linux
+
+package upgrade
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// eachPruningRelease is eachRelease for the releases that record what they create.
+func eachPruningRelease(t *testing.T, test func(s site)) {
+	t.Helper()
+	eachRelease(t, func(s site) {
+		if !s.has("created") {
+			s.Skip("this release does not prune")
+		}
+		test(s)
+	})
+}
+
+func TestASavedPlanWithARemovalIsAppliedOrRefusedFirst(t *testing.T) {
+	eachPruningRelease(t, func(s site) {
+		const show = "cd created; ls; cat private.conf ../created.log"
+		before := s.run(0, show)
+		switch out := s.run(0, "settle apply --plan created.json; echo exit $?"); {
+		case strings.HasSuffix(out, "exit 0\n"):
+			s.wantOutput(show, "current\nprivate.conf\nsettle.yaml\nthird\npassword=hidden\nkept=1\nadded=1\nreloaded\nreloaded\n")
+		case strings.HasSuffix(out, "exit 69\n"):
+			s.wantOutput(show, before)
+		default:
+			s.Errorf("the plan is neither applied nor refused:\n%s", out)
+		}
+	})
+}
+
+func TestWhatAReleaseCreatedIsPruned(t *testing.T) {
+	eachPruningRelease(t, func(s site) {
+		s.run(0, `cd created; echo '{name: created, prune: true, resources: [exec: [other: {command: "true"}]]}' >settle.yaml; settle apply`)
+		s.wantOutput("cd created; ls; cat private.conf", "private.conf\nsettle.yaml\npassword=hidden\n")
+	})
+}
+
+func TestAHostKeepsItsDirectory(t *testing.T) {
+	eachPruningRelease(t, func(s site) {
+		standin, err := filepath.Abs(filepath.Join(top, "testdata", "ssh"))
+		if err != nil {
+			s.Fatal(err)
+		}
+		s.run(0, "mkdir tools && cp -r '"+standin+"/bin' tools && cp '"+standin+"/standin' tools/ssh && echo new >hosted/README")
+		for _, command := range []string{"plan", "apply", "apply"} {
+			s.run(0, "WORK=/mnt PATH=/mnt/tools:$PATH settle "+command+" --detailed-exitcode --allow-relative --ssh web1 hosted/settle.yaml")
+		}
+		s.wantOutput("cat hosted.log hosts/web1/state-ssh/sites/hosted/key", "made\nkey\n")
+	})
+}
