@@ -30,6 +30,8 @@ type Body struct {
 	Secrets  []string // values of properties that are never shown
 	Problems Problems
 	Warnings Problems
+
+	Footprint Footprint
 }
 
 // PathClaim is an exclusive claim of a resource to write a path. The loader

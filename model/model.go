@@ -122,6 +122,7 @@ type Resource struct {
 	Objects                []Claim    // what it owns, provides and needs; none when it is off
 	OffObjects             []Claim    // the same when it is off, as far as its type tells
 	Settings               []string   // those of Manifest.Settings that decide its objects; of variables, only given ones
+	Footprint              Footprint
 	Spec                   Spec
 }
 
@@ -186,6 +187,7 @@ type Type struct {
 	// does not act when the object is gone already, and sets Decision.Keep when it has to stay.
 	// nil: the type removes nothing.
 	Remove func(Leftover) Spec
+	Usage  Usage
 }
 
 // Spec is the declaration of one resource. It is the only interface of a type.
@@ -290,10 +292,12 @@ type Decision struct {
 	Leaves []Outcome // what acting will leave; with none, all that the resource owns counts as unknown
 	Traces []Trace   // what acting will create or change; they are recorded before Run
 	Keep   string    // of a step of Type.Remove: why the object has to stay
+	Stops  []Object  // of such a step: the units that may end with the object
 	Binds  string    // the changes that Diff leaves out; a saved plan compares both
 
 	Optional bool // a saved plan that found it unchanged leaves this work to the next run
 	Quiet    bool // acting refreshes no subscriber
+	MayFail  bool // acting fails unless it finds more than the check did, as in a newer index
 	// Hedged is set when Reason already says how resources upstream may change the decision.
 	Hedged bool
 	// Foreseen is set when independent resources upstream cannot change the decision, as if the
@@ -402,4 +406,7 @@ type Effect struct {
 	// Finally is called once at the end of the walk, after a success. A result other than ""
 	// replaces LastState. May be nil.
 	Finally func() string
+	// Undo brings back the object that a step of Type.Remove has removed. It is called when the
+	// resource that needed the object gone has failed. May be nil.
+	Undo func(context.Context) error
 }

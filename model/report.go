@@ -31,6 +31,7 @@ type Report struct {
 	Problems   Problems          `json:"problems"`
 	Warnings   Problems          `json:"warnings"`
 	LeftBehind []LeftBehind      `json:"left_behind,omitempty"`
+	Backup     *Backup           `json:"backup,omitempty"`
 	Resources  []ResourceReport  `json:"resources"`
 
 	// Times is stored with the report, and is not part of its JSON document.

@@ -41,6 +41,7 @@ type Findings struct {
 	Leaves  []Outcome     // set by a preview, as in Decision
 	Traces  []Trace       // those of Decision, then those of Effect
 	Keep    string        // as in Decision
+	Fails   Certainty     // whether its check expects acting to fail
 	Finally func() string // as in Effect
 }
 

@@ -28,6 +28,7 @@ type SavedPlan struct {
 	Refresh   []string     `json:"refresh,omitempty"` // references of --refresh
 
 	Prune          bool   `json:"prune,omitempty"`            // --prune
+	Removal        string `json:"removal,omitempty"`          // late, or first with --prune-now; "" in plans of 0.2
 	OnMissingState string `json:"on_missing_state,omitempty"` // --on-missing-state
 
 	Sources PlannedFiles `json:"sources,omitempty"` // keyed sums of About.Sources, by path as in Files

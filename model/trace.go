@@ -60,6 +60,9 @@ type Creation struct {
 	After       []string `json:"after,omitempty"`       // ids of the resources that it depended on
 	Settings    []string `json:"settings,omitempty"`    // NAME=DIGEST for each of Resource.Settings
 	Rival       string   `json:"rival,omitempty"`       // another manifest file of the same name that owns it
+	Dependents  []string `json:"dependents,omitempty"`  // ids of the commands and services that required the resource
+	Left        int64    `json:"left,omitempty"`        // when an apply first found it without an owner, in Unix nanoseconds
+	Keep        bool     `json:"keep,omitempty"`        // the resource had keep: true, so a purge leaves the path
 }
 
 // IsBaseline reports whether the record only says that a unit ran, or was enabled, before settle
@@ -123,4 +126,6 @@ type LeftBehind struct {
 	Object Object `json:"object"`
 	Kept   string `json:"kept,omitempty"`  // why pruning does not remove it
 	Moved  bool   `json:"moved,omitempty"` // it is never removed, and its resource now has another place
+	// WaitsFor is the id of the resource whose failure has put off the removal.
+	WaitsFor string `json:"waits_for,omitempty"`
 }

@@ -154,12 +154,14 @@ func (d *decoder) add(v *schema.Vocabulary, body *model.Body, id, off string, sp
 	d.out.IDs = append(d.out.IDs, id)
 	d.out.Unrolled = append(d.out.Unrolled, r.each != nil)
 	d.addLinks(body, n)
+	body.Footprint.Reads = body.Reads
 	d.out.Resources = append(d.out.Resources, model.Resource{
 		Ref: body.Ref, Pos: body.Pos,
 		Alias: body.Text("alias"), Description: body.Text("description"), Tags: body.Texts("tags"),
 		OnRefresh: onRefresh(body), Tries: max(1, body.Values["tries"].Int), TrySleep: trySleep(body),
 		Sensitive: body.Bool("sensitive"), IgnoreFailure: body.Bool("ignore_failure"), Off: off, Values: listUses(body, r.found.Uses), Spec: spec,
 		Objects: objects, OffObjects: offObjects, Settings: r.settings, Keep: body.Bool("keep"), Backup: body.Bool("backup"),
+		Footprint: body.Footprint,
 	})
 	d.addSecrets(v, body)
 	if d.KeepBodies {

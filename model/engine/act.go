@@ -77,7 +77,7 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 	if slices.ContainsFunc(d.Leaves, func(left model.Outcome) bool { return left.Private }) {
 		o.Diff = model.WithoutContext(d.Diff) // after the sum: a plan does not always foresee the mode
 	}
-	o.Guards, o.Notes = append(o.Guards, d.Guards...), d.Notes
+	o.Guards, o.Notes, o.Fails = append(o.Guards, d.Guards...), d.Notes, foreseeFailure(t, &d)
 	for _, note := range d.Warnings {
 		o.Warn(note)
 	}

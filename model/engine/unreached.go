@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -28,8 +29,8 @@ func (w *walk) skip(n, cause int) {
 	w.nodes[n].root = root
 	o := w.results[n]
 	o.Status = model.Skipped
-	o.RootCause = w.results[root].ID
-	o.Reason = o.RootCause + " " + describeEnd(w.results[root].Status)
+	o.RootCause = cmp.Or(w.results[root].RootCause, w.results[root].ID) // a removal that waits has one
+	o.Reason = w.results[root].ID + " " + describeEnd(w.results[root].Status)
 	w.end(n, o)
 }
 
@@ -52,6 +53,8 @@ func describeEnd(s model.Status) string {
 		return "was shut down"
 	case model.Interrupted:
 		return "was interrupted"
+	case model.Skipped:
+		return "is not removed yet"
 	}
 	return "failed"
 }

@@ -220,6 +220,7 @@ func (s *scanner) readCreation() (*model.Creation, bool) {
 	list(`,"subscribers":`, &c.Subscribers)
 	list(`,"after":`, &c.After)
 	list(`,"settings":`, &c.Settings)
+	list(`,"dependents":`, &c.Dependents)
 	return c, ok && s.skipByte('}')
 }
 

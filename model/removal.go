@@ -1,0 +1,38 @@
+package model
+
+import "context"
+
+// Footprint is what pruning has to know about a resource beside its claims. It orders removals
+// and keeps objects, and has no effect on the order of the declared resources.
+type Footprint struct {
+	Reads []ReadPath // Body.Reads; the loader sets it
+	Uses  []string   // absolute paths that have to stay while the resource is declared
+
+	// These describe the entry at the path that the resource owns.
+	Directory bool // it has to be a directory
+	Leaf      bool // it must not be a directory
+	Replaces  bool // the resource itself replaces an entry of the other kind
+	Parents   bool // the resource creates missing directories above it
+
+	// Purge removes the undeclared entries that the resource has found in its directory. It runs
+	// as a removal of its own, and the report shows both as one resource.
+	Purge Spec
+}
+
+// Usage holds the optional functions by which a type tells pruning what the machine uses.
+type Usage struct {
+	// Needs returns the objects that the declared resources of the type need according to the
+	// machine, each with the id of such a resource. acted is Ask.Acted.
+	Needs func(ctx context.Context, acted int) (map[Object]string, error)
+	// Holders returns the objects of the type, such as packages, that contain the paths.
+	Holders func(ctx context.Context, paths []string) (map[string][]Object, error)
+	// Suspend stops a unit for its successor. resume is nil when the unit did not run. Without
+	// force, resume leaves the unit stopped when another process has taken over its ports.
+	Suspend func(ctx context.Context, unit Object) (resume func(ctx context.Context, force bool) error, err error)
+}
+
+// Backup is the place where a run has kept the files that it removed or replaced.
+type Backup struct {
+	Dir   string `json:"dir"`
+	Bytes int64  `json:"bytes"`
+}
