@@ -1,6 +1,7 @@
 #!/bin/sh
 # Boots systemd as PID 1 of a disposable machine: an overlay of / in a tmpfs.
 # Runs in new mount, pid, uts, ipc and cgroup namespaces. $1: an empty directory.
+# $2 is not empty when it also has a network namespace.
 set -eu
 work=$1
 mount --make-rprivate /
@@ -11,6 +12,13 @@ mount -t overlay none -o "lowerdir=/,upperdir=$work/fs/upper,workdir=$work/fs/wo
 root=$work/fs/root
 mount --rbind /dev "$root/dev"
 mount -t proc proc "$root/proc"
+# The settings of the kernel are the host's, except for those of a network of its own.
+mount --bind "$root/proc/sys" "$root/proc/sys"
+if [ -n "${2:-}" ]; then
+  mount --bind "$root/proc/sys/net" "$root/proc/sys/net"
+  ip link set lo up
+fi
+mount -o remount,bind,ro "$root/proc/sys"
 mount -t sysfs -o ro sysfs "$root/sys"
 mount -t tmpfs tmpfs "$root/run"
 mount -t tmpfs tmpfs "$root/tmp"

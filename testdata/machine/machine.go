@@ -51,6 +51,7 @@ type Machine struct {
 	pid    int // of systemd, seen from outside
 	group  []string
 	holder *exec.Cmd
+	net    string // the flag of unshare and nsenter for a network of its own, or ""
 }
 
 // Require skips the test unless system tests are turned on and can run here.
@@ -72,8 +73,13 @@ func Require(t testing.TB) {
 // Start boots a machine that ends with the test.
 func Start(t testing.TB) *Machine {
 	t.Helper()
+	return start(t, "")
+}
+
+func start(t testing.TB, net string) *Machine {
+	t.Helper()
 	Require(t)
-	m, err := boot()
+	m, err := boot(net)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,7 +90,18 @@ func Start(t testing.TB) *Machine {
 // StartWithSettle boots a machine that has this module's settle as /share/settle.
 func StartWithSettle(t testing.TB) *Machine {
 	t.Helper()
-	m := Start(t)
+	return Start(t).addSettle(t)
+}
+
+// StartOffline is StartWithSettle for a machine whose network is only a loopback device of its
+// own. Only such a machine may change a firewall, run containers, or listen on a fixed port.
+func StartOffline(t testing.TB) *Machine {
+	t.Helper()
+	return start(t, "--net").addSettle(t)
+}
+
+func (m *Machine) addSettle(t testing.TB) *Machine {
+	t.Helper()
 	program, err := buildSettle()
 	if err == nil {
 		err = os.WriteFile(filepath.Join(m.Share, "settle"), program, 0o755)
@@ -112,7 +129,17 @@ var buildSettle = sync.OnceValues(func() ([]byte, error) {
 })
 
 // Boot boots a machine for a program that is not a test. The caller has to call Stop.
-func Boot() (*Machine, error) { return boot() }
+func Boot() (*Machine, error) { return boot("") }
+
+// BootOffline is Boot for a machine with a network of its own.
+func BootOffline() (*Machine, error) { return boot("--net") }
+
+// Online returns the machine for commands that use the host's network. They must only download.
+func (m *Machine) Online() *Machine {
+	online := *m
+	online.net = ""
+	return &online
+}
 
 // Stop ends a machine of Boot.
 func (m *Machine) Stop() { m.stop() }
@@ -122,12 +149,12 @@ func (m *Machine) Command(ctx context.Context, argv ...string) *exec.Cmd {
 	return m.command(ctx, argv...)
 }
 
-func boot() (*Machine, error) {
+func boot(net string) (*Machine, error) {
 	dir, err := os.MkdirTemp("", "settle-machine-")
 	if err != nil {
 		return nil, fmt.Errorf("boot machine: %w", err)
 	}
-	m := &Machine{dir: dir, Share: filepath.Join(dir, "share")}
+	m := &Machine{dir: dir, Share: filepath.Join(dir, "share"), net: net}
 	script := filepath.Join(dir, "boot.sh")
 	if err := errors.Join(os.WriteFile(script, bootScript, 0o700), os.Mkdir(m.Share, 0o755)); err != nil {
 		m.stop()
@@ -136,7 +163,7 @@ func boot() (*Machine, error) {
 	var log bytes.Buffer
 	// The shell enters the machine's own control group before it makes the namespace.
 	m.holder = exec.Command("/bin/sh", "-c", `for g in $2; do echo $$ >"$g/cgroup.procs" || true; done
-exec unshare --mount --pid --fork --uts --ipc --cgroup --kill-child "$0" "$1"`, script, dir, strings.Join(m.makeGroups(), " "))
+exec unshare $3 --mount --pid --fork --uts --ipc --cgroup --kill-child "$0" "$1" "$3"`, script, dir, strings.Join(m.makeGroups(), " "), net)
 	m.holder.Stdout, m.holder.Stderr = &log, &log
 	m.holder.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL}
 	if err := m.holder.Start(); err != nil {
@@ -190,7 +217,7 @@ func (m *Machine) await() error {
 
 func (m *Machine) command(ctx context.Context, argv ...string) *exec.Cmd {
 	enter := []string{"-t", strconv.Itoa(m.pid), "-m", "-p", "-u", "-i", "-C", "-r", "-w", "--"}
-	c := exec.CommandContext(ctx, "nsenter", append(enter, argv...)...)
+	c := exec.CommandContext(ctx, "nsenter", slices.Concat(strings.Fields(m.net), enter, argv)...)
 	c.WaitDelay = time.Second
 	c.Env = []string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "LC_ALL=C.UTF-8"}
 	return c
@@ -232,6 +259,30 @@ func (m *Machine) RequirePackages(t testing.TB, names string) {
 	if out, code := m.Run(t, "sh", "-c", "apt-cache show "+names+" >/dev/null 2>&1 || apt-get -q -o Acquire::Retries=3 --error-on=any update"); code != 0 {
 		t.Skipf("installs packages: no Debian mirror can be reached:\n%s", out)
 	}
+}
+
+// Install installs the Debian packages, separated by blanks, that the machine lacks. It skips the
+// test when they cannot be downloaded.
+func (m *Machine) Install(t testing.TB, names string) {
+	t.Helper()
+	m.Download(t, names)
+	m.Shell(t, "DEBIAN_FRONTEND=noninteractive "+aptInstall+"--no-download "+names)
+}
+
+const aptInstall = "apt-get -qy -o Dpkg::Options::=--force-unsafe-io --no-install-recommends --no-upgrade install "
+
+// Download puts packages into apt's cache, so that a machine without a network can install them.
+func (m *Machine) Download(t testing.TB, names string) {
+	t.Helper()
+	const update = "apt-get -q -o Acquire::Retries=3 --error-on=any update"
+	download := aptInstall + "-o Acquire::Retries=3 --download-only " + names
+	if _, code := m.Online().Run(t, "sh", "-c", download); code == 0 {
+		return
+	}
+	if out, code := m.Online().Run(t, "sh", "-c", update); code != 0 {
+		t.Skipf("installs packages: no Debian mirror can be reached:\n%s", out)
+	}
+	m.Online().Shell(t, download)
 }
 
 // Write writes a file in the shared directory and returns its path in the machine.

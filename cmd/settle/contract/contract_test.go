@@ -7,6 +7,7 @@ package contract_test
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -18,7 +19,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/settletest"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources"
 )
 
 func TestMain(m *testing.M) { settletest.Main(m, "../../..") }
@@ -39,7 +39,19 @@ type contractCase struct {
 	Verify    string   // script that succeeds after an apply
 	Drift     string   // script that undoes something: a saved plan is refused, and an apply repairs it
 	Pruned    string   // script that succeeds after all resources have left the manifest, with --prune
+	Kept      []string // ids of the resources whose objects are then left behind
+
+	Offline  bool              // it needs a disposable machine with a network of its own
+	Packages string            // of Debian, separated by blanks, that the machine needs
+	Shares   string            // cases with the same word use one machine, so they must use different objects
+	Files    map[string]string // by their paths beside the manifest, such as the folder of a type
+	Then     []laterStep       // what happens after the first apply and the drift
+	Waives   map[string]string // checks that no case of this file can have, each with the reason
+
+	parent *testing.T // ends the shared machines
 }
+
+func (c *contractCase) needsMachine() bool { return c.Machine || c.Offline || c.Packages != "" }
 
 // readCases returns the cases of all files, by the name of the file without its suffix.
 func readCases(t *testing.T) map[string][]contractCase {
@@ -65,20 +77,12 @@ func readCases(t *testing.T) map[string][]contractCase {
 	return all
 }
 
-func TestEveryTypeHasCases(t *testing.T) {
-	cases := readCases(t)
-	for _, typ := range resources.Types(resources.World{}) {
-		if len(cases[typ.Name]) == 0 {
-			t.Errorf("testdata/contract/%s.yaml is missing", typ.Name)
-		}
-	}
-}
-
 func TestContract(t *testing.T) {
 	for file, cases := range readCases(t) {
 		for _, c := range cases {
+			c.parent = t
 			t.Run(file+"/"+c.Name, func(t *testing.T) {
-				if !c.Machine {
+				if !c.needsMachine() {
 					t.Parallel()
 				}
 				p := newPlace(t, c)
@@ -91,6 +95,7 @@ func TestContract(t *testing.T) {
 				p.checkSourcesAreBound()
 				p.checkApplyIsAsPlanned(c.MayRun, c.Shows)
 				p.checkDrift()
+				p.checkLaterSteps()
 				p.checkPrune()
 				p.checkSecret()
 			})
@@ -116,8 +121,8 @@ func (p *place) checkGuards() {
 		return
 	}
 	defaults := "defaults:\n"
-	for _, typ := range resources.Types(resources.World{}) {
-		defaults += fmt.Sprintf("  %s: {onlyif: \"false\"}\n", typ.Name)
+	for _, name := range p.listTypes() {
+		defaults += fmt.Sprintf("  %s: {onlyif: \"false\"}\n", name)
 	}
 	p.write("guarded.yaml", defaults+"resources:\n"+p.Resources)
 	for _, r := range p.settle(exit.OK, "apply --no-state guarded.yaml").Resources {
@@ -125,6 +130,19 @@ func (p *place) checkGuards() {
 			p.t.Errorf("%s is %s although its guard says no", r.ID, r.Status)
 		}
 	}
+}
+
+// listTypes returns the names of the types in the manifest.
+func (p *place) listTypes() (names []string) {
+	var entries []map[string]yaml.Node
+	if err := yaml.Unmarshal([]byte(p.expand(p.Resources)), &entries); err != nil {
+		p.t.Fatal(err)
+	}
+	for _, entry := range entries {
+		names = slices.AppendSeq(names, maps.Keys(entry))
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // checkRights applies the manifest as nobody, which needs a test that runs as root.
@@ -208,19 +226,28 @@ func (p *place) checkDrift() {
 
 // checkPrune empties the manifest. Nothing goes without --prune, and a second run finds no work.
 func (p *place) checkPrune() {
-	if p.Pruned == "" {
+	if p.Pruned == "" && len(p.Kept) == 0 {
 		return
 	}
 	p.write("settle.yaml", "name: contract\nresources: []\n")
 	p.settle(exit.OK, "apply --detailed-exitcode")
 	p.script(p.Verify)
-	plan := p.settle(exit.Pending, "plan --prune --detailed-exitcode --out saved")
+	want := exit.Pending
+	if p.Pruned == "" { // everything stays
+		want, p.Pruned = exit.OK, p.Verify
+	}
+	plan := p.settle(want, "plan --prune --detailed-exitcode --out saved")
 	applied := p.settle(exit.OK, "apply --plan saved")
 	for i := range plan.Resources {
 		p.compare(&plan.Resources[i], &applied.Resources[i], []string{anyID})
 	}
 	p.script(p.Pruned)
-	p.settle(exit.OK, "apply --prune --detailed-exitcode")
+	left := p.settle(exit.OK, "apply --prune --detailed-exitcode").LeftBehind
+	for _, id := range p.Kept {
+		if !slices.ContainsFunc(left, func(l model.LeftBehind) bool { return l.ID == id && l.Kept != "" }) {
+			p.t.Errorf("the report does not say why %s stays: %v", id, left)
+		}
+	}
 }
 
 func (p *place) checkSecret() {

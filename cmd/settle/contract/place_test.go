@@ -29,16 +29,59 @@ type place struct {
 func newPlace(t *testing.T, c contractCase) *place {
 	t.Helper()
 	p := &place{contractCase: c, t: t, program: "settle"}
-	if c.Machine {
-		p.machine = machine.StartWithSettle(t)
-		p.dir, p.outside, p.program = "/share", p.machine.Share, "/share/settle"
+	if c.needsMachine() {
+		p.enterMachine()
 	} else {
 		p.dir = makeDir(t)
 		p.outside = p.dir
 	}
+	for name, text := range c.Files {
+		p.write(name, text)
+	}
 	p.write("settle.yaml", "name: contract\nresources:\n"+c.Resources)
 	p.script(c.Setup)
 	return p
+}
+
+// shared has the machines that cases share, by the name in their key shares. Such cases run one
+// after the other.
+var shared = map[string]*machine.Machine{}
+
+// lasting is a test whose cleanups wait for the end of its parent.
+type lasting struct {
+	*testing.T
+	parent *testing.T
+}
+
+func (l lasting) Cleanup(f func()) { l.parent.Cleanup(f) }
+
+// enterMachine boots the machine of the case, or gives the case a directory in a shared one.
+func (p *place) enterMachine() {
+	var owner testing.TB = p.t
+	isShared := p.Shares != "" && p.parent != nil
+	if isShared {
+		owner, p.machine = lasting{p.t, p.parent}, shared[p.Shares]
+	}
+	switch {
+	case p.machine != nil:
+	case p.Offline:
+		p.machine = machine.StartOffline(owner)
+	default:
+		p.machine = machine.StartWithSettle(owner)
+	}
+	p.dir, p.outside, p.program = "/share", p.machine.Share, "/share/settle"
+	if isShared {
+		shared[p.Shares] = p.machine
+		owner.Cleanup(func() { delete(shared, p.Shares) })
+		dir, err := os.MkdirTemp(p.outside, "case") //nolint:usetesting // the machine has to see it
+		if err = errors.Join(err, os.Chmod(dir, 0o755)); err != nil {
+			p.t.Fatal(err)
+		}
+		p.dir, p.outside = "/share/"+filepath.Base(dir), dir
+	}
+	if p.Packages != "" {
+		p.machine.Install(p.t, p.Packages)
+	}
 }
 
 // makeDir returns a directory that other users can read. It is in memory where that is possible:
@@ -61,7 +104,8 @@ func makeDir(t *testing.T) string {
 func (p *place) expand(text string) string { return strings.ReplaceAll(text, "@DIR@", p.dir) }
 
 func (p *place) write(name, text string) {
-	if err := os.WriteFile(filepath.Join(p.outside, name), []byte(p.expand(text)), 0o644); err != nil {
+	path := filepath.Join(p.outside, name)
+	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(p.expand(text)), 0o644)); err != nil {
 		p.t.Fatal(err)
 	}
 }
