@@ -42,8 +42,9 @@ const (
 	CauseTimeout  CauseKind = "timeout"  // it reached its timeout
 	CauseRemoved  CauseKind = "removed"  // its resource has left the manifest
 
-	CauseInterrupted CauseKind = "interrupted" // settle got the signal in To
-	CauseNotFound    CauseKind = "not_found"   // the program in Object is in none of the directories in From
+	CauseSameOutcome CauseKind = "same_outcome" // beside upstream: the resource ends as declared, whatever that one does
+	CauseInterrupted CauseKind = "interrupted"  // settle got the signal in To
+	CauseNotFound    CauseKind = "not_found"    // the program in Object is in none of the directories in From
 )
 
 // The causes of a whole report.

@@ -1,12 +1,18 @@
 package model
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Retell returns the reason as people read it beside the status. A check words its reason before
 // the change, and "missing" beside "created" would read as the present state. The causes say which
 // phrases the reason has; one that a type words in its own way stays as it is.
 func (r *ResourceReport) Retell() string {
 	reason := r.Reason
+	if HasCause(r.Causes, CauseSameOutcome) {
+		reason = strings.TrimSuffix(reason, wordsFirst)
+	}
 	switch {
 	case r.Status == Failed || r.Status == Interrupted:
 	case r.Status == WouldRefresh: // the status has the verb, and nothing is refreshed yet
@@ -28,8 +34,13 @@ func (r *ResourceReport) Retell() string {
 	return reason
 }
 
+// joinPhrases joins the phrases of a reason that are not empty.
+func joinPhrases(phrases ...string) string {
+	return strings.Join(slices.DeleteFunc(phrases, func(p string) bool { return p == "" }), "; ")
+}
+
 func (r *ResourceReport) tellPast() string {
-	if r.Type == "service" {
+	if r.Causes[0].Object.Kind == ObjectUnit {
 		return r.tellFormerState()
 	}
 	reason := r.Reason

@@ -29,8 +29,8 @@ func TestRetellGoesByCauses(t *testing.T) {
 			[]Cause{of(CauseDiffers, "/a.tar", "checksum"), of(CauseMissing, "/a", "")},
 			"checksum of /a.tar differs; /a is missing", "checksum of /a.tar differed; /a was missing",
 		},
-		{Changed, "service", []Cause{{Kind: CauseDiffers, Property: "ensure"}}, "is active (running)", "before: active (running)"},
-		{Changed, "service", []Cause{{Kind: CauseRefresh, To: "reload"}}, "refreshed by file#a", "refreshed by file#a"},
+		{Changed, "service", []Cause{{Kind: CauseDiffers, Object: UnitObject("a.service"), Property: "ensure"}}, "is active (running)", "before: active (running)"},
+		{Changed, "service", []Cause{{Kind: CauseRefresh, Object: UnitObject("a.service"), To: "reload"}}, "refreshed by file#a", "refreshed by file#a"},
 		{Changed, "service", []Cause{{Kind: CauseRemoved}}, "no longer in the manifest", "no longer in the manifest"},
 		{Changed, "exec", nil, "creates /a is missing", "/a was missing"}, // as a release stored it
 	} {

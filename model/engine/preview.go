@@ -77,21 +77,39 @@ func foresee(t *Task, d *model.Decision, o *model.Result, err error) {
 	o.Status = model.MayRun
 	switch {
 	case err != nil:
-		maker := cmp.Or(t.maker, t.Upstream)
-		dependOn(o, maker, fmt.Sprintf("before %s runs: %s", maker, err))
+		await(cmp.Or(t.maker, t.Upstream), d, o, err)
 	case len(d.Unread) > 0:
 		o.Reason = strings.Join(d.Unread, " and ") + " not read"
 	case t.Upstream != "" && (len(d.Read) > 0 || d.Keep != "" || t.Resource.Spec.About().Independent):
-		dependOn(o, t.Upstream, describeDoubt(t, d, o.Reason))
+		if reason := describeDoubt(t, d, o.Reason); reason != "" {
+			dependOn(o, t.Upstream, reason)
+		} else {
+			follow(o, t.Upstream, model.DescribeFollower(o.Reason, t.Upstream))
+		}
 	case d.Act && d.MayChange:
 	case d.Act && t.Ask.Refresh == model.Yes:
 		o.Status = model.WouldRefresh
 	case d.Act:
 		o.Status = model.WouldRun
 	case t.MayBy != "":
-		dependOn(o, t.MayBy, t.MayBy+" may change or not")
+		dependOn(o, t.MayBy, "if "+t.MayBy+" changes")
 	default:
 		o.Status = model.Stable
+	}
+}
+
+// await sets the reason of a resource whose check fails until maker has run.
+func await(maker string, d *model.Decision, o *model.Result, err error) {
+	awaited, ok := errors.AsType[model.AwaitedError](err)
+	switch {
+	case !ok:
+		dependOn(o, maker, fmt.Sprintf("known after %s; now: %s", maker, err))
+	case len(d.Guards) > 0:
+		dependOn(o, maker, fmt.Sprintf("depends on %s after %s runs; %s", d.Guards[len(d.Guards)-1].Property, maker, err))
+	case len(d.Unread) > 0:
+		dependOn(o, maker, fmt.Sprintf("%s not read; %s", strings.Join(d.Unread, " and "), err))
+	default:
+		follow(o, maker, fmt.Sprintf("once %s has created %s", maker, awaited.Name))
 	}
 }
 
@@ -100,44 +118,34 @@ func dependOn(o *model.Result, id, reason string) {
 	o.Causes = append(o.Causes, model.Cause{Kind: model.CauseUpstream, Object: model.Object{Kind: model.ObjectResource, Name: id}})
 }
 
-// verbs holds the words for the creation and the removal of an object, by its kind.
-var verbs = map[model.Action]map[string][2]string{
-	model.ActionCreate: {"": {"created", "creates"}, model.ObjectUnit: {"started", "starts"}, model.ObjectPackage: {"installed", "installs"}},
-	model.ActionRemove: {"": {"removed", "removes"}, model.ObjectUnit: {"stopped", "stops"}},
+// follow is dependOn for a resource that ends as declared in any case.
+func follow(o *model.Result, id, reason string) {
+	dependOn(o, id, reason)
+	o.Causes = append(o.Causes, model.Cause{Kind: model.CauseSameOutcome})
 }
 
-// describeDoubt says what would happen to a resource, and how the one upstream may prevent
-// that. Of a command it can only say which answer may change.
+// describeDoubt says how the resource upstream may change the outcome. It returns "" when
+// that resource can only do the work first.
 func describeDoubt(t *Task, d *model.Decision, reason string) string {
-	kind := ""
-	if at := slices.IndexFunc(t.Resource.Objects, func(c model.Claim) bool { return c.Role != model.RoleNeeds }); at >= 0 {
-		kind = t.Resource.Objects[at].Kind
-	}
+	hasObject := slices.ContainsFunc(t.Resource.Objects, func(c model.Claim) bool { return c.Role != model.RoleNeeds })
 	switch {
 	case d.Keep != "":
 		return fmt.Sprintf("will be kept (%s), unless %s changes that", d.Keep, t.Upstream)
 	case d.Hedged:
 		return reason
-	case len(d.Read) > 0 && (len(d.Guards) > 0 || kind == "" || t.Resource.Spec.About().MayChange || d.Act && d.Action == model.NoAction):
+	case len(d.Read) > 0 && (len(d.Guards) > 0 || !hasObject || t.Resource.Spec.About().MayChange || d.Act && d.Action == model.NoAction):
 		return fmt.Sprintf("depends on %s after %s runs", d.Read[len(d.Read)-1], t.Upstream)
+	case !d.Act && t.MayBy != "" && slices.ContainsFunc(t.Resource.Objects, isUnit):
+		return "will be refreshed if " + t.MayBy + " changes"
 	case !d.Act:
-		return describeStable(t, kind)
-	case verbs[d.Action] == nil:
-		return fmt.Sprintf("will be changed (%s), unless %s makes the same change", reason, t.Upstream)
-	case d.Action == model.ActionCreate && kind == model.ObjectPath && strings.HasPrefix(t.Upstream, model.ObjectPackage+"#"):
-		return "will be created, unless " + t.Upstream + " installs the same file"
+		return "stays as it is, unless " + t.Upstream + " changes it"
+	case d.MayChange:
+		return reason + "; known after " + t.Upstream
 	}
-	verb := cmp.Or(verbs[d.Action][kind], verbs[d.Action][""])
-	return fmt.Sprintf("will be %s, unless %s %s it", verb[0], t.Upstream, verb[1])
+	return ""
 }
 
-// describeStable says how a resource that is as declared may act all the same.
-func describeStable(t *Task, kind string) string {
-	if t.MayBy != "" && kind == model.ObjectUnit {
-		return "will be refreshed if " + t.MayBy + " changes"
-	}
-	return "stays as it is, unless " + t.Upstream + " changes it"
-}
+func isUnit(c model.Claim) bool { return c.Kind == model.ObjectUnit }
 
 // foreseeRefresh returns whether a resource that is going to act refreshes its
 // subscribers.

@@ -370,7 +370,7 @@ func TestSourceOfAnEarlierExecMayRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	planned := walk(t, dir, yaml, engine.Preview)
-	if got, want := shown(&planned[1], dir), "may_run: before exec#make runs: source DIR/made does not exist"; got != want {
+	if got, want := shown(&planned[1], dir), "may_run: known after exec#make; now: source DIR/made does not exist"; got != want {
 		t.Errorf("plan: %s\nwant: %s", got, want)
 	}
 	applied := walk(t, dir, yaml, engine.Apply)

@@ -91,7 +91,7 @@ may_run: content (open DIR/unread: permission denied) not read false
 would_run: content differs (write in DIR: permission denied) false
 may_run: source (read source DIR/closed/other: permission denied) not read false
 would_run: missing (only root can give files to another user (uid 0)) false
-may_run: file#DIR/unread may change or not false
+may_run: if file#DIR/unread changes false
 failed: look at DIR/closed/file: permission denied false
 failed: open DIR/unread: permission denied false
 failed: write DIR/read: permission denied false

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -131,7 +132,7 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	_, isMissing := errors.AsType[*missingError](err)
 	switch {
 	case isMissing && ask.Early && s.ensure == "running":
-		return model.Decision{}, fmt.Errorf("%w yet; it will be started", err)
+		return s.await()
 	case err != nil && u.Stale: // what speaks against it may be gone once the files are loaded
 		decision = model.Decision{Act: true, MayChange: true, Reason: "its files changed since systemd loaded them; until then " + err.Error()}
 	case err != nil && ask.Early: // the unit may exist by then
@@ -151,6 +152,16 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		decision.Obstacles = append(decision.Obstacles, errNotRoot)
 	}
 	return decision, nil
+}
+
+// await returns the decision for a unit that an earlier resource has yet to install.
+func (s *service) await() (model.Decision, error) {
+	unit := model.UnitObject(s.unit)
+	d := model.Decision{Act: true, Action: model.ActionCreate}
+	if s.enable != nil {
+		d.Causes = []model.Cause{{Kind: model.CauseInitial, Object: unit, Property: "enable", To: strconv.FormatBool(*s.enable)}}
+	}
+	return d, model.AwaitedError{Object: unit}
 }
 
 // describe describes a unit that is as declared.

@@ -82,7 +82,7 @@ func (h *host) testRefresh() { // s9
 		h.t.Fatalf("exit %d:\n%s", code, out)
 	}
 	h.sh("test ! -e /root/reloads; systemctl is-active reloads") // it was started instead
-	if out, code := h.manifest("plan", withFile("/root/refresh", "2", service)); code != 0 || !strings.Contains(out, "would refresh") {
+	if out, code := h.manifest("plan", withFile("/root/refresh", "2", service)); code != 0 || !strings.Contains(out, "would reload") {
 		h.t.Errorf("plan exits %d:\n%s", code, out)
 	}
 	if out, code := h.manifest("apply", withFile("/root/refresh", "2", service)); code != 0 || !strings.Contains(out, "2 changed") || !strings.Contains(out, " reloaded ") {
@@ -112,7 +112,7 @@ resources:
             [Install]
             WantedBy=multi-user.target
 `
-	if out, code := h.manifest("plan", text); code != 0 || !strings.Contains(out, "before file#/etc/systemd/system/new.service runs: there is no unit new.service") {
+	if out, code := h.manifest("plan", text); code != 0 || !strings.Contains(out, "once file#/etc/systemd/system/new.service has created new.service") {
 		h.t.Errorf("plan exits %d:\n%s", code, out)
 	}
 	if out, code := h.manifest("apply", text); code != 0 || !strings.Contains(out, "2 changed") {

@@ -5,7 +5,7 @@
         - enabled: {path: app/enabled, ensure: link, target: site, require: file#site}
         - site: {path: app/site, content: "port=80\n", mode: "0640"}
         - app: {path: app, ensure: directory}
-  shows: ["missing (mode 0640)", "+port=80"]
+  shows: ["mode 0640", "+port=80"]
   verify: grep -x port=80 app/enabled
   drift: chmod 600 app/site
   pruned: test ! -e app

@@ -4,7 +4,7 @@
     - exec: [prepare: {command: touch prepared, creates: prepared}]
     - file: [copy: {path: copy, source: source, require: exec#prepare}]
   may_run: [file#copy]
-  shows: ["will be created, unless exec#prepare creates it"]
+  shows: ["after exec#prepare"]
   edit: echo second >source
   verify: grep -x second copy
 

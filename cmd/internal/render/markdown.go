@@ -176,7 +176,7 @@ var emblems = map[string]string{
 func markdownRow(r row) string {
 	note := code(r.note)
 	for _, line := range r.below {
-		note += "<br>" + code(line)
+		note = strings.TrimPrefix(note+"<br>"+code(line), "<br>")
 	}
 	return fmt.Sprintf("| %s | %s | %s | %s |\n", emblems[r.symbol], code(r.id), r.status, note)
 }
@@ -276,8 +276,11 @@ func diffBlock(r *model.Report, o *model.ResourceReport) string {
 	for _, text := range line.below {
 		below += code(text) + "\n\n"
 	}
-	return fmt.Sprintf("<details><summary>%s %s %s: %s</summary>\n\n%s%s</details>\n\n", emblems[line.symbol],
-		htmlCode(o.ID), line.status, htmlCode(line.note), below, fencedBlock("diff", cutDiff(escapeLines(o.Diff))))
+	if line.note != "" {
+		line.status += ": " + htmlCode(line.note)
+	}
+	return fmt.Sprintf("<details><summary>%s %s %s</summary>\n\n%s%s</details>\n\n", emblems[line.symbol],
+		htmlCode(o.ID), line.status, below, fencedBlock("diff", cutDiff(escapeLines(o.Diff))))
 }
 
 // fencedBlock returns a block of code whose fence is longer than any in the text.

@@ -85,7 +85,7 @@ func resultKey(o *model.ResourceReport) string {
 		return "ignored"
 	case isDueCheck(o):
 		return "check"
-	case o.Status == model.WouldRun && v.future != "":
+	case o.IsCertain() && v.future != "":
 		return "would_" + v.future
 	}
 	return o.Status.String()

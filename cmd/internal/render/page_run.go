@@ -200,11 +200,10 @@ func countTiles(r *model.Report) []tile {
 
 // tileStyle is the style of all resources with the result of this one.
 func tileStyle(o *model.ResourceReport) style {
-	s := model.ResourceReport{Status: o.Status, Ignored: o.Ignored}
-	if o.Status == model.WouldRun {
-		s.Type, s.Action = o.Type, shownAction(o)
+	if o.IsCertain() {
+		return styleOf(o)
 	}
-	return styleOf(&s)
+	return styleOf(&model.ResourceReport{Status: o.Status, Ignored: o.Ignored})
 }
 
 // symbolRank returns the position of a symbol in the legend.

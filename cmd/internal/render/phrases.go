@@ -131,16 +131,6 @@ func countDropped(o *model.ResourceReport, lines []string) int {
 	return 0
 }
 
-// reasonText returns the escaped reason of a resource, in the past tense after a change.
-// For an outside change it adds the run that last wrote the resource.
-func reasonText(o *model.ResourceReport) string {
-	reason := o.Retell()
-	if initial := model.DescribeInitial(o.Causes); initial != "" && isDue(o) {
-		reason += " (" + initial + ")"
-	}
-	return escape.Text(reason)
-}
-
 // trimStatus returns a reason for a place beside its status: "by SIGINT" for "interrupted
 // by SIGINT". separator joins the two in a sentence.
 func trimStatus(status, reason string) (separator, rest string) {
@@ -161,7 +151,7 @@ func joinReason(status, reason string) string {
 
 // ResultLine returns the id, status and reason of a resource as one escaped line of a log.
 func ResultLine(o *model.ResourceReport) string {
-	return escape.Text(o.ID) + " " + joinReason(statusText(o.Status), reasonText(o))
+	return escape.Text(o.ID) + " " + joinReason(statusText(o.Status), escape.Text(o.Retell()))
 }
 
 // ignoredSignal reports whether settle had to kill a command that did not end at

@@ -66,11 +66,19 @@ func TestPlanShowsEachDueCommand(t *testing.T) {
 	}
 }
 
-func TestCommandOfAPlanIsWrappedInItsColumn(t *testing.T) {
-	o := outcome("exec#a", 1, model.WouldRun, "")
-	o.Command = "echo one two three four five six seven"
+func TestDetailsAreWrappedAtTheFullWidth(t *testing.T) {
+	o := outcome("exec#a", 1, model.WouldRun, "a reason that is too long for its row")
+	o.Command = "echo one two three four five six seven eight nine ten"
+	o.Diff = "+key ssh-ed25519 SHA256:GGngvyD47A77mP6iKiWONHTh8hk ana@laptop\n"
 	text := string(Text([]model.Report{report("plan", 0, []model.ResourceReport{o})}, Options{Columns: 60}))
-	if !strings.Contains(text, "six\n"+strings.Repeat(" ", idWidth+2)+"seven\n") {
+	const want = `~ exec#a          would run
+    a reason that is too long for its row
+    command: echo one two three four five six seven eight
+      nine ten
+    +key ssh-ed25519 SHA256:GGngvyD47A77mP6iKiWONHTh8hk
+    ↳ ana@laptop
+`
+	if !strings.HasPrefix(text, want) {
 		t.Error(text)
 	}
 }

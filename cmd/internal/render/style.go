@@ -27,11 +27,13 @@ const (
 	failedSymbol  = "!"
 	skippedSymbol = "·"
 	stableSymbol  = "="
+
+	continuedSymbol = "↳" // of the rest of a wrapped line
 )
 
 // asciiSymbols replace the symbols that are not ASCII where a terminal cannot
 // show them.
-var asciiSymbols = map[string]string{refreshSymbol: "r", skippedSymbol: "."}
+var asciiSymbols = map[string]string{refreshSymbol: "r", skippedSymbol: ".", continuedSymbol: ">"}
 
 // asciiSigns does the same for the signs in reasons.
 var asciiSigns = strings.NewReplacer("→", "->", "…", "...")
@@ -76,7 +78,13 @@ func symbol(o *model.ResourceReport) string {
 	case model.WouldRefresh:
 		return refreshSymbol
 	case model.MayRun:
-		return maySymbol
+		switch {
+		case !o.IsCertain():
+			return maySymbol
+		case slices.ContainsFunc(o.Causes, namesRefresh):
+			return refreshSymbol
+		}
+		return actionSymbol(shownAction(o))
 	case model.Failed, model.Interrupted:
 		return failedSymbol
 	case model.Stable:
@@ -126,10 +134,15 @@ var verbsOf = map[string]map[model.Action]verb{
 
 func isOfEnsure(c model.Cause) bool { return c.Property == "ensure" }
 
+func isOfTarget(c model.Cause) bool { return c.Property == "target" }
+
+// namesRefresh reports whether a cause says how a resource is refreshed: by a restart or a reload.
+func namesRefresh(c model.Cause) bool { return c.Kind == model.CauseRefresh && c.To != "" }
+
 // verbOf returns the verb for the action of a resource, which is empty for a command.
 func verbOf(o *model.ResourceReport) verb {
 	for _, c := range o.Causes {
-		if c.Kind == model.CauseRefresh && c.To != "" { // restart or reload
+		if namesRefresh(c) {
 			return verb{c.To, c.To + "ed"}
 		}
 		if c.Property == "enable" && c.To == "disabled" && o.Action == model.ActionRemove && !slices.ContainsFunc(o.Causes, isOfEnsure) {
@@ -137,6 +150,9 @@ func verbOf(o *model.ResourceReport) verb {
 		}
 	}
 	action := shownAction(o)
+	if o.Status == model.MayRun && action == model.ActionCreate && pathOf(o) != "" && (o.Diff != "" || slices.ContainsFunc(o.Causes, isOfTarget)) {
+		return verb{"write", "written"} // an earlier resource may create the file, which is then replaced
+	}
 	return cmp.Or(verbsOf[o.Type][action], verbs[action])
 }
 
@@ -144,7 +160,9 @@ func verbOf(o *model.ResourceReport) verb {
 func resultText(o *model.ResourceReport) string {
 	switch v := verbOf(o); {
 	case v.past == "":
-	case o.Status == model.WouldRun:
+	case o.Status == model.WouldRefresh && slices.ContainsFunc(o.Causes, namesRefresh):
+		return "would " + v.future
+	case o.IsCertain():
 		return "would " + v.future
 	case o.Status == model.Changed:
 		return v.past

@@ -34,7 +34,7 @@ func planCounts(r *model.Report) string {
 	}
 	var parts []string
 	for _, kind := range []string{
-		"to create", "to install", "to start", "to change", "to remove", "to stop", "to disable", "to run", "to refresh", "may run", "to check",
+		"to create", "to write", "to install", "to start", "to change", "to remove", "to stop", "to disable", "to run", "to refresh", "may run", "to check",
 	} {
 		if n[kind] > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n[kind], kind))
@@ -54,9 +54,9 @@ func kindOf(o *model.ResourceReport) string {
 	switch {
 	case o.Action == model.ActionCheck:
 		return "to check"
-	case o.Status == model.WouldRefresh:
+	case o.Status == model.WouldRefresh, o.IsCertain() && symbol(o) == refreshSymbol:
 		return "to refresh"
-	case o.Status == model.MayRun:
+	case !o.IsCertain():
 		return "may run"
 	}
 	return "to " + cmp.Or(verbOf(o).future, "run")

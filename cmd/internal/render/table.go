@@ -21,8 +21,11 @@ type row struct {
 	symbol, id, status, note string
 	color                    string // of symbol and status
 	below                    []string
-	diff                     []string
+	diff                     []paintedLine
 }
+
+// paintedLine is a line with the colour that it gets once it is wrapped.
+type paintedLine struct{ color, text string }
 
 // tableRows returns the rows that the options ask for, in the order of the manifest.
 // It leaves out those that were listed before.
@@ -96,7 +99,7 @@ func foldedRow(o *model.ResourceReport, n int) row {
 }
 
 func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
-	line := row{symbol: symbol(o), id: escape.Text(o.ID), status: resultText(o), note: noteText(o, opts.Verbose)}
+	line := row{symbol: symbol(o), id: escape.Text(o.ID), status: resultText(o), note: noteText(o)}
 	_, line.note = trimStatus(line.status, line.note)
 	line.color = symbolColors[line.symbol]
 	if o.Ignored {
@@ -119,9 +122,20 @@ func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
 		for _, g := range o.Guards {
 			line.below = append(line.below, guardText(g))
 		}
-		line.diff = paintDiff(o, opts)
+		line.diff = paintDiff(o)
+	}
+	if path := escape.Text(pathOf(o)); isDue(o) && o.Command == "" && !line.mentions(path) {
+		line.below = append(line.below, "path: "+path)
+	}
+	if opts.Verbose && o.Attempts > 0 && !isUnresolved(o) {
+		line.below = append(line.below, "took "+Duration(o.DurationMS))
 	}
 	return line
+}
+
+// mentions reports whether the row shows a path in its id, its note or the header of its diff.
+func (r *row) mentions(path string) bool {
+	return strings.Contains(r.id+" "+r.note, path) || len(r.diff) > 0 && r.diff[0].color == faint
 }
 
 // Without -v a plan shows this many lines of a command, and cells of each line.
@@ -175,10 +189,10 @@ func cutDiffs(rows []row, opts Options) int {
 // paintDiff returns the lines of a resource's diff, escaped and coloured. The headers of a
 // single file are left out where its row says the same: that it is created or removed, or
 // its path.
-func paintDiff(o *model.ResourceReport, opts Options) []string {
+func paintDiff(o *model.ResourceReport) []paintedLine {
 	colors := map[byte]string{'-': red, '+': green, '@': cyan}
 	all := splitLines(o.Diff)
-	painted := make([]string, len(all))
+	painted := make([]paintedLine, len(all))
 	files, header := 0, 0 // header is how many lines of one are left
 	for i, line := range all {
 		if startsFile(all[i:]) {
@@ -187,9 +201,9 @@ func paintDiff(o *model.ResourceReport, opts Options) []string {
 		}
 		if color := colors[(line + " ")[0]]; header > 0 {
 			header--
-			painted[i] = opts.paint(faint, escape.Line(line))
+			painted[i] = paintedLine{faint, escape.Line(line)}
 		} else {
-			painted[i] = opts.paint(color, escape.Line(line))
+			painted[i] = paintedLine{color, escape.Line(line)}
 		}
 	}
 	switch {
@@ -208,26 +222,19 @@ func startsFile(lines []string) bool {
 	return len(lines) > 2 && strings.HasPrefix(lines[0], "--- ") && strings.HasPrefix(lines[1], "+++ ") && strings.HasPrefix(lines[2], "@@ ")
 }
 
-// noteText returns what the last column says of a resource: its reason, how long
-// it took, or both.
-func noteText(o *model.ResourceReport, verbose bool) string {
-	reason := reasonText(o)
-	if isUnresolved(o) {
-		reason = escape.Text(shortReason(o))
+// noteText returns what a row says after the verb: the reason.
+func noteText(o *model.ResourceReport) string {
+	if !isUnresolved(o) {
+		return reasonText(o)
 	}
-	took := ""
+	reason, took := escape.Text(shortReason(o)), ""
 	if o.Attempts > 0 {
 		took = Duration(o.DurationMS)
 	}
-	switch o.Status {
-	case model.Changed, model.Stable:
-		return successNote(o, reason, took, verbose)
-	case model.Failed:
+	if o.Status == model.Failed {
 		return failureNote(o, reason, took)
-	case model.Interrupted:
-		return addDuration(o, reason, took)
 	}
-	return reason
+	return addDuration(o, reason, took)
 }
 
 // shortReason returns the reason of a failure without the directories in which a program was
@@ -237,29 +244,6 @@ func shortReason(o *model.ResourceReport) string {
 		return strings.Replace(o.Reason, " in "+searched, "", 1)
 	}
 	return o.Reason
-}
-
-// wasOnlyMissing reports whether the reason says no more than that the object was not there.
-func wasOnlyMissing(o *model.ResourceReport) bool {
-	return o.Has(model.CauseMissing) && o.Reason == model.DescribeCauses([]model.Cause{{Kind: model.CauseMissing}})
-}
-
-// successNote returns the reason, the duration, or both: whichever says more of a
-// resource that is as declared now.
-func successNote(o *model.ResourceReport, reason, took string, verbose bool) string {
-	switch {
-	case took == "":
-		return reason
-	case o.Command == "" && o.Action == model.ActionCreate && wasOnlyMissing(o):
-		return took // it was created: the reason says no more
-	case o.Command == "" && reason != "" && !verbose:
-		return reason // without a command the reason describes the change
-	case reason == "" || !verbose && !isRefreshed(o):
-		return took
-	case verbose:
-		return took + ", " + reason
-	}
-	return reason
 }
 
 // addDuration appends to a reason how long the command ran, if the reason says

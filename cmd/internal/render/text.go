@@ -190,7 +190,7 @@ const (
 func (t *textReport) fitIDs(ids []string) int {
 	width, most := idWidth, idWidthMost
 	if t.Columns > 0 {
-		most = max(t.Columns*2/5, idWidth)
+		most = max(t.Columns/2, idWidth)
 	}
 	for _, id := range ids {
 		if n := Cells(id) + 3; n <= most {
@@ -209,38 +209,53 @@ func (t *textReport) rows(rows []row) {
 		}
 		width = t.fitIDs(ids)
 	}
-	for _, r := range rows {
-		head := t.paint(r.color, t.symbol(r.symbol)) + " " + r.id
-		if Cells(r.id)+2 > width { // the other columns stay aligned on a line of their own
-			t.line("%s", head)
-			head = strings.Repeat(" ", width+2)
-		} else {
-			head += padding(r.id, width)
-		}
-		if r.note == "" {
-			t.line("%s%s", head, t.paint(r.color, r.status))
-		} else {
-			t.line("%s%s%s", head, t.paint(r.color, r.status)+padding(r.status, statusWidth), t.wrapNote(r.note, width+2+statusWidth))
-		}
-		for _, line := range r.below {
-			t.line("%s%s", strings.Repeat(" ", width+2), t.wrapNote(line, width+2))
-		}
-		for _, line := range r.diff { // diff lines are long: less indentation
-			t.line("    %s", line)
-		}
+	for i := range rows {
+		t.row(&rows[i], width)
 	}
 }
 
-// wrapNote wraps the last column, or lets its further lines begin below the ids where
-// too little room is left.
-func (t *textReport) wrapNote(note string, column int) string {
+// detailIndent is the column of the lines below a row.
+const detailIndent = 4
+
+// row writes one line for a resource, and its details at the full width. A note that does not
+// fit the line is the first detail.
+func (t *textReport) row(r *row, width int) {
+	id, note, below := r.id+padding(r.id, width), r.note, r.below
 	if t.ASCII {
 		note = asciiSigns.Replace(note)
 	}
-	if t.Columns-column < minWrapped {
-		return wrap(note, column, 4, t.Columns)
+	head := t.paint(r.color, t.symbol(r.symbol)) + " " + id + t.paint(r.color, r.status)
+	switch gap := padding(r.status, statusWidth); {
+	case note == "":
+	case t.Columns == 0 || 2+Cells(id+r.status+gap+note) <= t.Columns:
+		head += gap + note
+	default:
+		below = append([]string{note}, below...)
 	}
-	return wrap(note, column, column, t.Columns)
+	if t.Columns > 0 && 2+Cells(id+r.status) > t.Columns { // the terminal would break the verb
+		head = strings.Replace(head, id, r.id+"\n"+strings.Repeat(" ", detailIndent), 1)
+	}
+	t.line("%s", head)
+	for _, line := range below {
+		if t.ASCII {
+			line = asciiSigns.Replace(line)
+		}
+		t.line("%*s%s", detailIndent, "", wrap(line, detailIndent, detailIndent+2, t.Columns))
+	}
+	for _, line := range r.diff {
+		t.diffLine(line)
+	}
+}
+
+// diffLine writes a line of a diff. A sign marks the rest of a wrapped line, which could
+// otherwise be read as a line of the file.
+func (t *textReport) diffLine(line paintedLine) {
+	for i, part := range strings.Split(wrap(line.text, detailIndent, detailIndent+2, t.Columns), "\n") {
+		if i > 0 {
+			part = t.symbol(continuedSymbol) + " " + strings.TrimLeft(part, " ")
+		}
+		t.line("%*s%s", detailIndent, "", t.paint(line.color, part))
+	}
 }
 
 // padding returns the spaces that fill a text up to a width, at least two, so that

@@ -228,7 +228,7 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 	r, err := p.edit(f)
 	switch {
 	case errors.Is(err, missingError{p.path}) && (ask.Early || ask.Ahead.Doubt() != ""):
-		return model.Decision{}, fmt.Errorf("%s does not exist yet; it will get %s", p.path, p.describeText())
+		return p.await()
 	case err != nil:
 		return model.Decision{}, err
 	case r.Kind == textedit.Skipped:
@@ -250,15 +250,19 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 	return d, nil
 }
 
-// describeText names the text for a plan that cannot show its diff.
-func (p *piece) describeText() string {
-	if p.isReplacement() {
-		return "the replacement"
+// await returns the decision for a file that an earlier resource has yet to create. The diff
+// has the declared text, whose place is not known.
+func (p *piece) await() (model.Decision, error) {
+	if p.isReplacement() { // it may match nothing
+		return model.Decision{}, fmt.Errorf("%s does not exist yet; it will get the replacement", p.path)
 	}
-	if p.line == nil || p.holdsSecret() {
-		return "the " + p.ref.Type
+	file := model.PathObject(p.path)
+	d := model.Decision{Act: true, Action: model.ActionCreate, Diff: kit.Hidden}
+	d.Causes = []model.Cause{{Kind: model.CauseMissing, Object: file, Property: p.ref.Type}}
+	if !p.holdsSecret() {
+		d.Diff = "+" + strings.ReplaceAll(strings.TrimSuffix(p.text, "\n"), "\n", "\n+") + "\n"
 	}
-	return "the line " + p.text
+	return d, model.AwaitedError{Object: file}
 }
 
 func (p *piece) adviseDirectory() error {

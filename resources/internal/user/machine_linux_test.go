@@ -39,13 +39,13 @@ func (m box) testPlans(t *testing.T) {
 - exec: [{install: {command: "true"}}]
 - file: [{/etc/shop.conf: {content: "", require: exec#install}}]
 - service: [{shop: {subscribe: file#/etc/shop.conf}}]`)
-	m.settle(t, "settle plan --no-state "+path, 0, "before exec#install runs: there is no unit shop.service")
+	m.settle(t, "settle plan --no-state "+path, 0, "once exec#install has created shop.service")
 
 	path = m.Write(t, "template.yaml", `
 - exec: [{migrate: {command: "true", before: service#shop@a}}]
 - file: [{/etc/systemd/system/shop@.service: {content: "", notify: service#shop@a}}]
 - service: [{shop@a: {}}]`)
-	m.settle(t, "settle plan --no-state "+path, 0, "before file#/etc/systemd/system/shop@.service runs: there is no unit shop@a.service yet; it will be started")
+	m.settle(t, "settle plan --no-state "+path, 0, "once file#/etc/systemd/system/shop@.service has created shop@a.service")
 
 	path = m.Write(t, "refresh.yaml", `
 - exec: [{fetch: {command: "true"}}]

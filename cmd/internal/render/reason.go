@@ -1,0 +1,81 @@
+package render
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/escape"
+	"github.com/settle-cm/settle/model"
+)
+
+// phraseEnd separates the phrases of a reason.
+const phraseEnd = "; "
+
+// reasonText returns the escaped reason of a resource for a place beside its verb. It leaves out
+// what the verb and the diff say already, and begins with the properties of a new object.
+func reasonText(o *model.ResourceReport) string {
+	phrases := strings.Split(o.Retell(), phraseEnd)
+	acts := o.IsCertain() || o.Status == model.Changed
+	switch action := shownAction(o); {
+	case acts && action == model.ActionCreate:
+		phrases = describeNew(o, phrases)
+	case o.Status == model.Changed && action == model.ActionRemove: // the reason is the state after the change
+		phrases, _ = cutPackages(o, phrases, model.CauseUnwanted)
+	case isDue(o):
+		if initial := model.DescribeInitial(o.Causes); initial != "" {
+			phrases = append(phrases, initial)
+		}
+	}
+	return escape.Text(strings.Join(slices.DeleteFunc(phrases, func(p string) bool { return p == "" }), phraseEnd))
+}
+
+// describeNew replaces the phrases that only call an object missing by its path and properties.
+func describeNew(o *model.ResourceReport, phrases []string) []string {
+	subject, initial := "", model.DescribeInitial(o.Causes)
+	switch phrases[0] {
+	case "missing":
+		subject, phrases = pathOf(o), phrases[1:]
+	case "was missing":
+		phrases = phrases[1:]
+	}
+	if o.Status != model.Changed && o.Diff != "" { // it has the versions
+		if rest, names := cutPackages(o, phrases, model.CauseMissing); len(names) > 0 {
+			subject, phrases = strings.Join(names, ", "), rest
+		}
+	}
+	switch {
+	case subject == "" || subject == o.Name:
+		subject = initial
+	case initial != "":
+		subject += " (" + initial + ")"
+	}
+	return append([]string{subject}, phrases...)
+}
+
+// cutPackages removes the phrases that call a package with this kind of cause not installed,
+// and returns the names of these packages.
+func cutPackages(o *model.ResourceReport, phrases []string, kind model.CauseKind) (rest, names []string) {
+	for _, phrase := range phrases {
+		name, _, _ := strings.Cut(phrase, " ")
+		if strings.HasSuffix(phrase, " is not installed") && slices.Contains(o.Causes, model.Cause{Kind: kind, Object: model.PackageObject(name)}) {
+			names = append(names, name)
+		} else {
+			rest = append(rest, phrase)
+		}
+	}
+	return rest, names
+}
+
+// pathOf returns the path that all causes of a resource are about, "" without exactly one.
+func pathOf(o *model.ResourceReport) (path string) {
+	for _, c := range o.Causes {
+		switch {
+		case c.Object.Kind != model.ObjectPath:
+		case path == "":
+			path = c.Object.Name
+		case path != c.Object.Name:
+			return ""
+		}
+	}
+	return path
+}
