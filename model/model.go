@@ -123,6 +123,8 @@ type Resource struct {
 	OffObjects             []Claim    // the same when it is off, as far as its type tells
 	Settings               []string   // those of Manifest.Settings that decide its objects; of variables, only given ones
 	Footprint              Footprint
+	Instances              []string // ids of the instances that it is part of, each before those within it
+	Verbs                  Verbs    // of its type
 	Spec                   Spec
 }
 
@@ -187,7 +189,14 @@ type Type struct {
 	// does not act when the object is gone already, and sets Decision.Keep when it has to stay.
 	// nil: the type removes nothing.
 	Remove func(Leftover) Spec
-	Usage  Usage
+
+	// Identity lists the properties that name its object. Declarations of one object in several files
+	// or instances become one resource. A type without any, such as a command, is never merged.
+	Identity  []string
+	Overlaps  bool // resources with different names may declare the same object
+	Refreshed bool // the refresh of an instance reaches its resources of this type
+	Verbs     Verbs
+	Usage     Usage
 }
 
 // Spec is the declaration of one resource. It is the only interface of a type.

@@ -90,10 +90,10 @@ func (c *Claim) IsExclusive() bool { return c.Role == RoleOwns || c.Role == Role
 
 // Owns declares that the resource decides a part of an object. The loader refuses a second
 // owner of an overlapping part, and the engine never runs two owners of one object at once.
-// The owner of a Piece waits for the resource that makes the file or its directory.
+// The owner of a whole path, or of a Piece, waits for the resource that makes the file or its directory.
 func (b *Body) Owns(property string, o Object, part string) {
 	b.claim(property, o, part, RoleOwns)
-	if o.Kind == ObjectPath && IsPiece(part) {
+	if o.Kind == ObjectPath && (part == Whole || IsPiece(part)) {
 		b.Reads = append(b.Reads, ReadPath{Path: o.Name, By: ByObject})
 	}
 }

@@ -8,11 +8,16 @@ type Property struct {
 	Kind    Kind
 	Choices []string // for Choice
 	Path    bool     // a relative path in it starts at the manifest's directory
-	Secret  bool     // its values are never shown
+	Secret  bool     // its values are never shown: the loader makes secrets of them
 	Default string   // as written in a manifest, "" without a default
 	Meaning string   // one sentence
 	More    string   // more paragraphs, for explain
 	Example string   // a YAML value, or several lines of it
+
+	Purpose  Purpose
+	Required bool   // the loader refuses a resource without it
+	Preset   bool   // Default is a value and no description: the loader gives it to a resource without the property
+	Suffix   string // for ForName: an ending that makes no other object of a name, such as .service
 }
 
 // Kind is the form of a property's value. The loader checks it before Decode.
@@ -47,6 +52,8 @@ const (
 	Condition                // a text that is true or false of the machine
 	Control                  // a map of if and unless, a Condition each
 	Texts                    // a Text or a list of them
+	AnyList                  // a list of any values
+	AnyMap                   // a map of any values
 )
 
 var kindWords = [...]string{
@@ -59,7 +66,7 @@ var kindWords = [...]string{
 	Entries: "a list of entries", Includes: "a file, or a list of files", Settings: "a map from types to properties", Vars: "a map of variables",
 	Hierarchy: "a list of levels, or a map of order and merge", Overrides: "a map from levels to maps of variables",
 	Template: "the path of a file", Condition: "a condition", Control: "a map with if, unless or both",
-	Texts: "a text or a list of texts",
+	Texts: "a text or a list of texts", AnyList: "a list", AnyMap: "a map",
 }
 
 // String describes a value of the kind in words.

@@ -45,6 +45,7 @@ type Declaration struct {
 	Alias       string   `json:"alias"`
 	Description string   `json:"description"`
 	Tags        []string `json:"tags"`
+	Instances   []string `json:"instances,omitempty"` // as in Resource
 	Pos
 }
 
@@ -63,7 +64,7 @@ func NewResourceReport(r *Resource, result *Result, redact func(string) string) 
 	about := r.Spec.About()
 	report := ResourceReport{
 		Declaration: Declaration{
-			ID: result.ID, Type: r.Type, Name: r.Name, Alias: r.Alias, Description: r.Description, Tags: r.Tags, Pos: r.Pos,
+			ID: result.ID, Type: r.Type, Name: r.Name, Alias: r.Alias, Description: r.Description, Tags: r.Tags, Instances: r.Instances, Pos: r.Pos,
 		},
 		Status: result.Status, Action: result.Action, Ignored: result.Ignored, Reason: result.Reason, RefreshedBy: result.RefreshedBy,
 		RootCause: result.RootCause, Command: about.Command, Cwd: about.Cwd, Guards: append([]GuardResult{}, result.Guards...),

@@ -38,7 +38,7 @@ func (s Selection) markSelected(m *Manifest) []bool {
 	for i := range m.Resources {
 		r := &m.Resources[i]
 		if len(s.Only)+len(s.Tags) == 0 || slices.Contains(s.Only, r.ID()) ||
-			r.Alias != "" && slices.Contains(s.Only, r.AliasID()) || haveCommon(r.Tags, s.Tags) {
+			r.Alias != "" && slices.Contains(s.Only, r.AliasID()) || haveCommon(r.Tags, s.Tags) || haveCommon(r.Instances, s.Only) {
 			selected[i] = true
 			todo = append(todo, i)
 		}
@@ -84,8 +84,14 @@ func findByName(manifests []*Manifest, name string) []string {
 	var ids []string
 	for _, m := range manifests {
 		for i := range m.Resources {
-			if r := &m.Resources[i]; r.Name == name || r.Alias == name {
+			r := &m.Resources[i]
+			if r.Name == name || r.Alias == name {
 				ids = append(ids, r.ID())
+			}
+			for _, id := range r.Instances {
+				if instance, _ := ParseRef(id); instance.Name == name {
+					ids = append(ids, id)
+				}
 			}
 		}
 	}
@@ -105,6 +111,9 @@ func (s Selection) FindUnknown(manifests []*Manifest) (refs, tags []string) {
 		for i := range m.Resources {
 			r := &m.Resources[i]
 			knownRefs[r.ID()], knownRefs[r.AliasID()] = true, true
+			for _, id := range r.Instances {
+				knownRefs[id] = true
+			}
 			for _, tag := range r.Tags {
 				knownTags[tag] = true
 			}

@@ -5,6 +5,7 @@ package resources
 import (
 	"cmp"
 	"context"
+	"io/fs"
 	"os"
 	"sync"
 	"time"
@@ -29,6 +30,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/edit"
 	"github.com/settle-cm/settle/resources/internal/group"
 	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/library"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 	"github.com/settle-cm/settle/resources/internal/programs"
 	"github.com/settle-cm/settle/resources/internal/user"
@@ -54,6 +56,9 @@ type World struct {
 type Table struct {
 	Types   []model.Type    // those that are written in Go
 	Program program.Builder // makes those that have a program
+	Library fs.FS           // the folders of the types that settle ships
+	// Guards decodes onlyif and unless of an instance.
+	Guards func(*model.Body) func(context.Context, model.Ask) (model.Decision, error)
 }
 
 // Types returns the types that are written in Go.
@@ -101,10 +106,10 @@ func NewTable(w World) Table {
 		editor.BlockType(),
 	}
 	for i := range types {
-		types[i] = sources.watch(exec.WithGuards(types[i], commands))
+		types[i] = sources.watch(exec.WithGuards(withTraits(types[i]), commands))
 	}
 	runner := programs.New(env, w.Environ)
-	return Table{Types: types, Program: func(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
+	return Table{Types: types, Library: library.Types(), Guards: exec.Guards(commands), Program: func(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
 		return exec.WithGuards(runner.Build(t, instance), commands)
 	}}
 }

@@ -5,7 +5,7 @@ import "github.com/settle-cm/settle/model"
 // properties lists the properties of an exec beside the common ones. The loader,
 // the schema, explain and the README are made from this list.
 var properties = []model.Property{
-	{Name: "command", Kind: model.CommandLine, Default: "the name", Meaning: "the command; a list gives its exact words (posix only)",
+	{Name: "command", Kind: model.CommandLine, Purpose: model.ForCommand, Default: "the name", Meaning: "the command; a list gives its exact words (posix only)",
 		More: `By default, the name of the resource is the command.
 
 The posix provider splits the line into words by the quoting rules of sh, and expands nothing: $USER, * and | are passed as they are. An operator such as && is an error when the manifest is loaded. The shell provider passes the whole text to /bin/sh.
