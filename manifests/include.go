@@ -29,9 +29,10 @@ type inclusion struct {
 
 // copyState says which copy of a file an inclusion is, and whether it counts.
 type copyState struct {
-	key      string // the includes and the items that lead to it
-	off      string // why its resources are skipped, "" when they are not
-	isAbsent bool   // it only declares its variables, and has no resources
+	key      string   // the includes and the items that lead to it
+	off      string   // why its resources are skipped, "" when they are not
+	isAbsent bool     // it only declares its variables, and has no resources
+	waits    []string // ids of the unread facts that decide whether it is included; it is off then
 
 	when, forEach *yaml.Node // of the include; nil for none
 }
@@ -176,6 +177,8 @@ type choice struct {
 type includeCopy struct {
 	item *eval.Item // nil without for_each
 	off  string     // why its resources are skipped, "" when they are not
+
+	waits []string // as in copyState
 }
 
 // choices are those of a manifest, by the key of the include.
@@ -192,7 +195,7 @@ type conditional struct {
 // still read: it declares its variables on every machine.
 func (g *gatherer) includeCopies(r includeReader, f *file, one inclusion) {
 	c := conditional{one, fmt.Sprintf("%s %s", f.key, one.path.Pos), f}
-	one.key, one.off, one.isAbsent = c.key, f.off, f.isAbsent
+	one.key, one.off, one.isAbsent, one.waits = c.key, f.off, f.isAbsent, f.waits
 	if one.when == nil && one.forEach == nil {
 		g.include(r, f, one)
 		return
@@ -213,6 +216,9 @@ func (g *gatherer) includeCopies(r includeReader, f *file, one inclusion) {
 			return
 		}
 		one.key, one.item, one.off = fmt.Sprint(c.key, "#", i), made.item, made.off
+		if made.waits != nil {
+			one.waits = made.waits
+		}
 		g.include(r, f, one)
 	}
 }

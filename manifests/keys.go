@@ -17,7 +17,7 @@ import (
 )
 
 // keysOfIncluded are the keys that an included file may have.
-var keysOfIncluded = []string{"edition", "description", "secrets", "include", "vars", "vars_from", "overrides", "overrides_from", "defaults", "resources"}
+var keysOfIncluded = []string{"edition", "description", "secrets", "include", "vars", "facts", "vars_from", "overrides", "overrides_from", "defaults", "resources"}
 
 // keys are the values of the keys of one file, and the nodes of its resources.
 type keys struct {
@@ -46,7 +46,7 @@ type keyReader struct {
 // readKeys reads the keys of a file: those of a map, or none for a bare list of
 // entries. Problems go to the sink.
 func readKeys(f *file, mainPath string, env *eval.Env, types schema.Types, sink *entry.Sink) keys {
-	k := keys{values: map[string]model.Value{}, section: decode.Section{Section: outline.Section{File: f.File}, Dir: f.dir, Scope: f.scope, Off: f.off, IsAbsent: f.isAbsent}}
+	k := keys{values: map[string]model.Value{}, section: decode.Section{Section: outline.Section{File: f.File}, Dir: f.dir, Scope: f.scope, Off: f.off, IsAbsent: f.isAbsent, Waits: f.waits}}
 	r := keyReader{f, mainPath, schema.Keys, env, types, sink}
 	switch n := f.Root; {
 	case n == nil:
@@ -126,12 +126,18 @@ func (r keyReader) readKey(k *keys, key, value *yaml.Node) {
 
 // isReadFirst reports whether a key is read before everything that may use it.
 func isReadFirst(p *model.Property) bool {
-	return p.Kind == model.Vars || p.Kind == model.Hierarchy || p.Kind == model.Overrides || p.Name == "include" || p.Name == "overrides_from" || p.Name == "vars_from"
+	return p.Kind == model.Vars || p.Kind == model.Hierarchy || p.Kind == model.Overrides || p.Name == "include" || p.Name == "facts" || p.Name == "overrides_from" || p.Name == "vars_from"
 }
 
 // readValue reads the value of a key, with values in place of its expressions.
 func (r keyReader) readValue(p *model.Property, key, value *yaml.Node) (model.Value, bool) {
-	v, _, ok := r.env.Read(eval.Frame{File: r.file.File, Scope: r.file.scope, Item: r.file.scope.ItemIn(r.file.File), MayBeOff: r.file.off != "", Subject: entry.Subject{Property: p.Name}}, p, key, value)
+	f := eval.Frame{File: r.file.File, Scope: r.file.scope, Item: r.file.scope.ItemIn(r.file.File), MayBeOff: r.file.off != "", Subject: entry.Subject{Property: p.Name}}
+	v, found, ok := r.env.Read(f, p, key, value)
+	if p.Name == "name" {
+		r.env.RefuseOwnFacts(f, value, found)
+	} else if !f.MayBeOff {
+		r.env.WantFacts(found.ListUnreadFacts())
+	}
 	return v, ok
 }
 

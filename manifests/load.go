@@ -42,6 +42,12 @@ type Source struct {
 	Bytes    []byte
 	Environ  []string       // settle's own environment: for ${env.…}, SETTLE_VAR_… and the values of secrets to redact
 	Budget   *budget.Budget // for one load, where the types spend it too; nil for one of the loader alone
+
+	// DecodeFact returns the model.FactReader of a fact that the manifest declares. Without it no such fact can be read.
+	DecodeFact func(*model.Body) model.Spec
+	// Readings are the answers for the Result.Facts of earlier loads, by id.
+	Readings map[string]model.Reading
+
 	Inputs
 }
 
@@ -86,6 +92,10 @@ type Result struct {
 	Name               string          // that the manifest gives itself, also when its rest is invalid; "" for none
 	Problems, Warnings model.Problems
 	Incomplete         bool // some values were not known: see MaySkip and Foreign
+
+	// Facts are the declared facts that the manifest needs and has no value for. The resources that use them have
+	// a model.Waiting as their Spec. The loader reads no fact: its caller does, and loads again with Source.Readings.
+	Facts []model.Fact
 }
 
 // Read reads a manifest of resources of the given types.
@@ -93,7 +103,8 @@ func Read(src Source, types []model.Type) Result {
 	l := load(src, schema.NewTypes(types), false)
 	r := Result{Name: cmp.Or(l.manifest.Name, l.sources.name), Incomplete: l.env != nil && l.env.IsLocked()}
 	if r.Problems, r.Warnings = l.finish(); len(r.Problems) == 0 {
-		r.Manifest = l.manifest
+		r.Manifest, r.Facts = l.manifest, l.facts
+		r.Incomplete = r.Incomplete || len(l.facts) > 0
 	}
 	return r
 }
@@ -164,6 +175,7 @@ type loaded struct {
 	cycles   [][]int
 	manifest *model.Manifest // valid when the sink holds no problem
 	sink     *entry.Sink
+	facts    []model.Fact // as in Result
 
 	isIncomplete bool // it is not known how often a file is included
 }
@@ -188,7 +200,7 @@ func newEnv(src Source, s sources, sink *entry.Sink) *eval.Env {
 	in := outside.Inputs{
 		Environ: src.Environ, Vars: src.Vars, VarFiles: src.VarFiles,
 		Facts: src.Facts, FactFiles: src.FactFiles, Host: src.Host, Elsewhere: src.Elsewhere, ReadFile: src.Include, List: src.List, Peek: src.Peek,
-		Decrypt: src.Decrypt, MaySkip: src.MaySkip, Foreign: src.Foreign, AnsibleFact: src.AnsibleFact,
+		Decrypt: src.Decrypt, MaySkip: src.MaySkip, Foreign: src.Foreign, AnsibleFact: src.AnsibleFact, Readings: src.Readings,
 	}
 	return eval.New(in, s.sections(), s.partial, sink)
 }
@@ -211,7 +223,7 @@ func load(src Source, types schema.Types, keepBodies bool) loaded {
 	}
 	l.env.WarnUnnamed()
 	l.refuseLockedName()
-	opts := decode.Options{Types: types, CleanEnv: m.CleanEnv, Secrets: m.Secrets, KeepBodies: keepBodies}
+	opts := decode.Options{Types: types, CleanEnv: m.CleanEnv, Secrets: m.Secrets, KeepBodies: keepBodies, DecodeFact: src.DecodeFact}
 	l.warnAboutEmpty(sections)
 	l.entries = decode.Decode(sections, l.env, opts, l.sink)
 	m.Settings = l.env.Settings()
@@ -222,6 +234,7 @@ func load(src Source, types schema.Types, keepBodies bool) loaded {
 	l.redactCutValues()
 	result := resolve.Resolve(l.entries, resolve.Options{Types: types.Names, Partial: l.sources.partial || l.isIncomplete}, l.sink)
 	m.Resources, m.Order, l.cycles = l.entries.Resources, result.Order, result.Cycles
+	l.takeOutFacts()
 	return l
 }
 

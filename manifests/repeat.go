@@ -27,34 +27,47 @@ func (l *loaded) choose() choices {
 
 func (l *loaded) chooseCopies(c conditional) choice {
 	frame := eval.Frame{File: c.by.File, Scope: c.by.scope, Item: c.by.scope.ItemIn(c.by.File)}
-	decide := func(item *eval.Item) (off string, ok bool) {
-		if c.when == nil || c.by.off != "" {
-			return c.by.off, true
+	decide := func(item *eval.Item) (one includeCopy, ok bool) {
+		one, ok = includeCopy{item: item, off: c.by.off}, true
+		if one.off == "" {
+			one.waits = item.ListUnreadFacts()
 		}
-		f := frame.In("when")
-		f.Item = item
-		return l.env.Decide(f, c.when)
+		if c.when != nil && one.off == "" && one.waits == nil {
+			f := frame.In("when")
+			f.Item = item
+			one.off, one.waits, ok = l.env.DecideOrWait(f, c.when)
+		}
+		if one.waits != nil {
+			one.off = "it waits for a fact"
+			l.env.WantFacts(one.waits)
+		}
+		return one, ok
 	}
 	if c.forEach == nil {
-		if off, ok := decide(frame.Item); ok {
-			return choice{copies: []includeCopy{{off: off}}}
+		one, ok := decide(frame.Item)
+		if one.item = nil; ok {
+			return choice{copies: []includeCopy{one}}
 		}
 		return choice{isFailed: true}
 	}
+	var forAll includeCopy
 	items, ok := decode.ListItems(l.env, frame.In("for_each"), c.forEach, func() bool {
 		if c.by.off == "" && eval.UsesItem(c.when) {
 			return false
 		}
-		off, _ := decide(nil)
-		return off != ""
+		forAll, _ = decide(nil)
+		return forAll.off != ""
 	}, l.sink)
+	if forAll.waits != nil {
+		items = []eval.Item{eval.NewWaitingItem(forAll.waits)}
+	}
 	made := choice{isFailed: !ok}
 	for i := range items {
-		off, ok := decide(&items[i])
+		one, ok := decide(&items[i])
 		if !ok {
 			return choice{isFailed: true}
 		}
-		made.copies = append(made.copies, includeCopy{&items[i], off})
+		made.copies = append(made.copies, one)
 	}
 	return made
 }

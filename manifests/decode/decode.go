@@ -23,6 +23,8 @@ type Options struct {
 	CleanEnv   bool
 	Secrets    []string // names of secrets
 	KeepBodies bool     // for rendering
+
+	DecodeFact func(*model.Body) model.Spec // may be nil
 }
 
 // Section is a file with the directory that relative paths in it are relative to.
@@ -38,6 +40,7 @@ type Section struct {
 	IsAbsent bool   // the include makes no resources of the file
 
 	Settings []string // that decide the includes which lead to the file
+	Waits    []string // ids of the unread facts that decide these includes; the section is off then
 }
 
 // Decode decodes the resources of all files, in order. Problems go to the sink.
@@ -54,13 +57,14 @@ func Decode(sections []Section, env *eval.Env, opts Options, sink *entry.Sink) e
 // decodeSection decodes the resources of one section.
 func (d *decoder) decodeSection(s Section) {
 	f := file{
-		File: s.File, scope: s.Scope, off: s.Off, isAbsent: s.IsAbsent, settings: s.Settings,
+		File: s.File, scope: s.Scope, off: s.Off, isAbsent: s.IsAbsent, settings: s.Settings, waits: s.Waits,
 		base: model.Base{Dir: s.Dir, CCM: d.env.IsCCM(), CleanEnv: d.CleanEnv, Edition: s.File.Edition},
 	}
 	if s.Scope != nil || len(d.out.Sections) > 0 {
 		d.out.Sections = append(d.out.Sections, entry.Section{First: len(d.out.Resources), Include: s.Scope.At()})
 	}
 	f.defaults = d.readFileDefaults(f, s.Defaults)
+	d.decodeFacts(f)
 	first := len(d.out.IDs)
 	d.decodeFile(f, s.Section)
 	for _, ref := range s.Applied {
@@ -95,6 +99,7 @@ type file struct {
 	off      string
 	isAbsent bool
 	settings []string // as in model.Resource, of the includes and of the present entry
+	waits    []string // as in Section
 }
 
 // decodeFile decodes the resources of one file. The defaults of a list hold up to
@@ -156,6 +161,10 @@ func (d *decoder) decodeNamed(f file, item outline.Item, each *eval.Item, defs *
 	}
 	frame := eval.Frame{File: f.File, Scope: f.scope, Item: each, MayBeOff: f.off != "", Subject: entry.Subject{Property: "name"}}
 	name, found, ok := d.env.ReadName(frame, item.Name, item.Type.Has("command"))
+	w := waiting{deciding: listDeciding(f, each)}
+	if !ok && !d.namesOnly && (len(w.deciding) > 0 || f.off == "" && found.ListUnreadFacts() != nil) {
+		name, ok, w.isUnnamed = d.nameAsFarAsKnown(frame, item.Name), true, true
+	}
 	if !ok && d.env.IsLocked() {
 		d.out.Incomplete = entry.Put(d.out.Incomplete, item.Type.Name, true)
 	}
@@ -170,7 +179,7 @@ func (d *decoder) decodeNamed(f file, item outline.Item, each *eval.Item, defs *
 	case !item.Type.Known():
 		d.addUnread(model.Ref{Type: item.Type.Name, Name: name.Text})
 	default:
-		d.decodeResource(f, item, resource{name: name, each: each, found: found, off: f.off}, defs)
+		d.decodeResource(f, item, resource{name: name, each: each, found: found, off: f.off, waiting: w}, defs)
 	}
 }
 
@@ -184,4 +193,5 @@ type resource struct {
 	with  *yaml.Node      // the values for its Jinja template; nil for none
 
 	settings []string // as in model.Resource
+	waiting
 }

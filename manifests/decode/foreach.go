@@ -20,7 +20,16 @@ import (
 func (d *decoder) listItems(f file, item outline.Item, n *yaml.Node, defs *defaults) ([]eval.Item, bool) {
 	id := model.Ref{Type: item.Type.Name, Name: item.Name.Value}.String()
 	frame := eval.Frame{File: f.File, Scope: f.scope, Item: f.scope.ItemIn(f.File), Subject: entry.Subject{ID: id, Property: "for_each"}}
-	items, ok := ListItems(d.env, frame, n, func() bool { return f.off != "" || d.isOffForAll(frame, item, defs) }, d.sink)
+	var unread []string // the facts that its when waits for
+	items, ok := ListItems(d.env, frame, n, func() (isOff bool) {
+		if f.off == "" {
+			isOff, unread = d.isOffForAll(frame, item, defs)
+		}
+		return f.off != "" || isOff || unread != nil
+	}, d.sink)
+	if unread = slices.Concat(f.waits, unread); len(unread) > 0 && len(items) == 0 {
+		return []eval.Item{eval.NewWaitingItem(unread)}, true
+	}
 	if d.unrolled += len(items); len(items) > 0 && d.unrolled > entry.MaxUnrolled {
 		d.refuse(frame.Subject, f.Pos(n), nil, "for_each makes more than 100,000 resources", "split the manifest")
 		return nil, false
@@ -28,19 +37,22 @@ func (d *decoder) listItems(f file, item outline.Item, n *yaml.Node, defs *defau
 	return items, ok
 }
 
-// isOffForAll reports whether the when of a resource is false whatever the item is.
-func (d *decoder) isOffForAll(frame eval.Frame, item outline.Item, defs *defaults) bool {
+// isOffForAll reports whether the when of a resource is false whatever the item is, or else the
+// unread facts that it waits for.
+func (d *decoder) isOffForAll(frame eval.Frame, item outline.Item, defs *defaults) (isOff bool, unread []string) {
 	n := parse.Lookup(item.Properties, "when")
 	if n == nil && defs != nil {
 		if v, ok := defs.values["when"]; ok {
 			n = &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Style: yaml.DoubleQuotedStyle, Value: v.Text, Line: v.Line, Column: v.Column}
+		} else if d.env.HasOwnFacts() {
+			n = defs.later["when"].under
 		}
 	}
 	if n == nil || eval.UsesItem(n) {
-		return false
+		return false, nil
 	}
-	off, _ := d.env.Decide(frame.In("when"), n)
-	return off != ""
+	off, unread, _ := d.env.DecideOrWait(frame.In("when"), n)
+	return off != "", unread
 }
 
 // ListItems returns the items of a for_each. It returns false after reporting its mistakes.
@@ -70,6 +82,9 @@ func ListItems(env *eval.Env, frame eval.Frame, n *yaml.Node, isOff func() bool,
 	if isOff() {
 		return nil, true
 	}
+	if unread := found.ListUnreadFacts(); unread != nil {
+		return []eval.Item{eval.NewWaitingItem(unread)}, true
+	}
 	for _, p := range found.Missing {
 		sink.RefuseValue(p, found.Uses)
 	}
@@ -92,13 +107,5 @@ func suggestList(written string) string {
 
 // addOmitted notes a resource that the manifest has on other machines, with * for the values in its name.
 func (d *decoder) addOmitted(item outline.Item) {
-	var name strings.Builder
-	parts, _ := value.Syntax{}.Parse(item.Name.Value)
-	for _, p := range parts {
-		if p.Expr != nil {
-			p.Text = "*"
-		}
-		name.WriteString(p.Text)
-	}
-	d.out.Omitted = append(d.out.Omitted, model.Ref{Type: item.Type.Name, Name: name.String()})
+	d.out.Omitted = append(d.out.Omitted, model.Ref{Type: item.Type.Name, Name: value.AsPattern(item.Name.Value)})
 }

@@ -59,6 +59,9 @@ func (d *decoder) readProperty(frame eval.Frame, p *model.Property, key, under *
 	} else {
 		r.wrong = entry.Put(r.wrong, p.Name, true)
 		spendOnNode(d.sink.Budget, under)
+		if p.Kind == model.Refs && len(v.Items) > 0 && found.ListUnreadFacts() != nil {
+			body.Values[p.Name] = v // the references that are known
+		}
 		if p.Secret {
 			d.addSecretTexts(under)
 		}

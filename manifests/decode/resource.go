@@ -43,7 +43,9 @@ func (d *decoder) decodeResource(f file, item outline.Item, r resource, defs *de
 	if d.admit(v, body, r.found.Uses) {
 		spec, off := d.runType(frame, v, body, &r)
 		r.settings = d.listSettings(f, item, body)
-		d.add(v, body, frame.ID, off, spec, r)
+		if spec, off = d.wait(body, &r, spec, off); !d.joinUnnamed(body, spec, &r) {
+			d.add(v, body, frame.ID, off, spec, r)
+		}
 	}
 	if body.Bool("sensitive") || r.wrong["sensitive"] {
 		d.redactSince(v, since)
@@ -81,9 +83,15 @@ func (d *decoder) runType(frame eval.Frame, v *schema.Vocabulary, body *model.Bo
 	off, found := d.env.SkipReason(frame, body.Values, r.wrong)
 	r.found.Add(found)
 	off = cmp.Or(r.off, off)
-	body.Off = off != ""
+	if off == "" && len(r.deciding) == 0 {
+		r.deciding = found.ListUnreadFacts()
+	}
+	body.Off = off != "" || len(r.deciding) > 0
 	if !body.Off {
 		d.refuseMissing(r.found)
+	}
+	if len(r.deciding) > 0 || r.found.ListUnreadFacts() != nil {
+		excuseUnknown(v, body, r)
 	}
 	spec = v.Decode(body)
 	refuseUnfilled(v, body, r.found.Uses)
@@ -164,7 +172,7 @@ func (d *decoder) add(v *schema.Vocabulary, body *model.Body, id, off string, sp
 		Footprint: body.Footprint,
 	})
 	d.addSecrets(v, body)
-	if d.KeepBodies {
+	if _, waits := spec.(*model.Waiting); d.KeepBodies && !waits && v.Name != model.FactType {
 		d.out.Bodies = append(d.out.Bodies, keepBody(body))
 	}
 }
@@ -219,7 +227,9 @@ func (d *decoder) refuse(s entry.Subject, pos model.Pos, uses []model.ValueUse, 
 // refuseMissing reports the expressions of a resource that lead to nothing.
 func (d *decoder) refuseMissing(found eval.Found) {
 	for _, p := range found.Missing {
-		d.sink.RefuseValue(p, found.Uses)
+		if !eval.IsUnreadFact(p) {
+			d.sink.RefuseValue(p, found.Uses)
+		}
 	}
 }
 
@@ -258,7 +268,7 @@ func (d *decoder) takeProblems(body *model.Body, r *resource) {
 // isIndependent reports whether a problem is more than the consequence of a
 // property that was refused already.
 func (r *resource) isIndependent(p model.Problem) bool {
-	return !r.wrong[p.Property] && (p.Property != "" || len(r.wrong) == 0)
+	return !r.wrong[p.Property] && !r.excused[p.Property] && (p.Property != "" || len(r.wrong) == 0)
 }
 
 // quotedText matches the parts of a message that the user wrote.

@@ -28,6 +28,9 @@ type Entries struct {
 	Incomplete  map[string]bool    // types with resources of unknown names, because a for_each is wrong
 	Secrets     Secrets            // values that environments give to secrets
 	Bodies      []model.Body       // what the resources say, by index; kept for rendering only
+
+	Unnamed        map[model.Ref]int // indexes of the resources whose names wait for a fact
+	HasHiddenEdges bool              // resources that wait for a fact may have further edges
 }
 
 // Section is where the resources of an included file begin.

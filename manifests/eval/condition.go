@@ -12,7 +12,6 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/ccmeval"
-	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
@@ -129,7 +128,7 @@ func (e *Env) SkipReason(f Frame, values map[string]model.Value, wrong map[strin
 	check := func(property string, v model.Value, want bool) {
 		holds, more, ok := e.evaluateCondition(f.In(property), v)
 		found.Add(more)
-		if (ok && holds != want || !ok && e.locked) && reason == "" {
+		if (ok && holds != want || !ok && e.locked && more.ListUnreadFacts() == nil) && reason == "" {
 			reason = describeSkip(property, v)
 		}
 	}
@@ -253,7 +252,7 @@ func (e *Env) conditionNames(f Frame, pos model.Pos, found *Found) condition.Nam
 		e.sink.Budget.Spend(budget.Steps, len(e.vars.names)) // namesIn copies them
 	}
 	return condition.Names{
-		Vars: e.vars.namesIn(f.Scope), Facts: outside.FactNames, Budget: e.sink.Budget,
+		Vars: e.vars.namesIn(f.Scope), Facts: e.listFactNames(f.Scope), Budget: e.sink.Budget,
 		IsVar: func(name string) bool { return e.vars.find(f.Scope, name) != nil },
 		Var: func(name string) (any, *condition.Error) {
 			variable := e.vars.find(f.Scope, name)
@@ -271,6 +270,12 @@ func (e *Env) conditionNames(f Frame, pos model.Pos, found *Found) condition.Nam
 			return e.toNative(v), nil
 		},
 		Host: func(name string) (any, *condition.Error) {
+			if fact := e.findFact(f.Scope, name); fact != nil {
+				if v, ok := e.evaluateFact(fact, found); ok {
+					return e.toNative(v), nil
+				}
+				return nil, &condition.Error{}
+			}
 			if !e.gatherFacts(f, at) {
 				return nil, &condition.Error{}
 			}

@@ -35,6 +35,7 @@ type Env struct {
 	vars      variables
 	environ   outside.Environ
 	facts     outside.Facts
+	own       ownFacts
 	valueHash valueHash
 	settings  settings
 	caches
@@ -70,8 +71,14 @@ type caches struct {
 // IsCCM reports whether the manifest is a CCM manifest.
 func (e *Env) IsCCM() bool { return e.ccm }
 
-// VariableNames returns the names of the declared variables, in order.
-func (e *Env) VariableNames() []string { return e.vars.names }
+// VariableNames returns the names of the declared variables, in order, and then host.NAME for each declared fact.
+func (e *Env) VariableNames() []string {
+	names := e.vars.names
+	for _, name := range e.own.declared {
+		names = append(names[:len(names):len(names)], "host."+name)
+	}
+	return names
+}
 
 // SecretValues returns the values of secret variables, and those that expressions
 // took from the environment under one of the given names of secrets.
@@ -151,10 +158,15 @@ func join[L ~[]T, T any](list, more L) L {
 // are reported at once.
 func (e *Env) finish(f Frame, found Found) Found {
 	if f.Ref == nil && !f.MayBeOff {
+		var unread model.Problems
 		for _, p := range found.Missing {
-			e.sink.Refuse(p)
+			if IsUnreadFact(p) {
+				unread = append(unread, p)
+			} else {
+				e.sink.Refuse(p)
+			}
 		}
-		found.Missing = nil
+		found.Missing = unread
 	}
 	return found
 }

@@ -70,6 +70,18 @@ func (j *jinjaValues) Facts() (all, given value.Map, ok bool) {
 	return j.env.facts.All, j.env.facts.Given, ok
 }
 
+func (j *jinjaValues) HasOwnFacts() bool { return j.env.HasOwnFacts() }
+
+func (j *jinjaValues) OwnFact(name string) (v any, isOwn, ok bool) {
+	fact := j.env.findFact(j.frame.Scope, name)
+	if fact == nil {
+		return nil, false, true
+	}
+	v, ok = j.env.evaluateFact(fact, &j.found)
+	part := value.Part{Text: "${host." + name + "}", Expr: &value.Expr{Root: "host", Path: []string{name}}}
+	return v, true, ok && j.env.put(j.frame, j.at, part, v, &j.found)
+}
+
 func (j *jinjaValues) Evaluate(n *yaml.Node) (any, bool) {
 	v, ok := j.env.evaluateText(j.frame.In("with"), n, &j.found)
 	return j.env.originIn(j.frame).Spell(n, v), ok

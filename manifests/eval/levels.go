@@ -170,7 +170,7 @@ func (e *Env) listLevels(h *hierarchy) []level {
 		}
 		var found Found
 		v, ok := e.evaluateNode(f, n, &found)
-		if !ok {
+		if e.RefuseOwnFacts(f, n, found); !ok {
 			continue
 		}
 		name, isText := value.Text(v)

@@ -106,6 +106,10 @@ func (e *Env) follow(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, b
 		}
 		return text, true
 	case "host":
+		if fact := e.findFact(f.Scope, x.Path[0]); fact != nil {
+			v, ok := e.evaluateFact(fact, found)
+			return e.walk(v, x.Path[1:]), ok
+		}
 		if !e.checkFactName(f, n, x) || !e.gatherFacts(f, n) {
 			return nil, false
 		}
@@ -144,11 +148,12 @@ func (e *Env) findVariable(f Frame, n *yaml.Node, x *value.Expr) *variable {
 
 // checkFactName refuses an expression that names a fact which does not exist.
 func (e *Env) checkFactName(f Frame, n *yaml.Node, x *value.Expr) bool {
-	if slices.Contains(outside.FactNames, x.Path[0]) {
+	names := e.listFactNames(f.Scope)
+	if slices.Contains(names, x.Path[0]) {
 		return true
 	}
-	suggestion := "settle knows " + strings.Join(outside.FactNames, ", ")
-	if meant := spelling.Suggest(x.Path[0], outside.FactNames); meant != "" {
+	suggestion := "settle knows " + strings.Join(names, ", ")
+	if meant := spelling.Suggest(x.Path[0], names); meant != "" {
 		suggestion = fmt.Sprintf("did you mean \"%s\"?", withName(x, meant))
 	}
 	e.refuse(f, n, fmt.Sprintf("%s: no fact is called %q", x.Text, x.Path[0]), suggestion)
@@ -211,6 +216,9 @@ func (e *Env) describeMissing(f Frame, x *value.Expr) (message, suggestion strin
 		}
 	case "host":
 		whole, _ = e.facts.All.At(x.Path[0])
+		if fact := e.findFact(f.Scope, x.Path[0]); fact != nil {
+			whole = fact.value
+		}
 	case "each":
 		whole = f.Item.Value
 	default:

@@ -19,7 +19,10 @@ func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env
 	e.jinja.Machine.Ask = in.AnsibleFact
 	e.ccm = len(files) > 0 && parse.Lookup(files[len(files)-1].Root, "ccm") != nil
 	e.ccmData = ccmeval.Evaluator{Loader: ccmLoader{e}, Sink: sink, Environ: &e.environ, Facts: &e.facts}
-	e.facts.Given = outside.ReadFacts(in, e.ccm, sink)
+	if !e.ccm {
+		e.declareFacts(files, in)
+	}
+	e.facts.Given, e.facts.Own = outside.ReadAllFacts(in, e.ccm, e.own.declared, sink)
 	if e.ccm { // it has data in place of variables
 		e.ccmData.ReadData(files[len(files)-1].File, in)
 		return e

@@ -28,8 +28,8 @@ type scopedText struct {
 	text  string
 }
 
-// settingName matches a variable or an environment variable in an expression or a condition.
-var settingName = model.Pattern(`(?:^|[^.\w]|\braw\.)(var|env)(?:\??\.|\[["'])([\w-]+)`)
+// settingName matches a variable, an environment variable or a fact in an expression or a condition.
+var settingName = model.Pattern(`(?:^|[^.\w]|\braw\.)(var|env|host)(?:\??\.|\[["'])([\w-]+)`)
 
 // Settings returns every setting that AddSettings and AddCondition have come across.
 func (e *Env) Settings() map[string]string { return e.settings.values }
@@ -67,6 +67,13 @@ func (e *Env) AddCondition(names []string, s *Scope, text string) []string {
 
 func (e *Env) followSetting(s *Scope, root, name string) []string {
 	first, _, _ := strings.Cut(name, "-") // in code the dash may be a minus
+	if root == "host" {
+		if e.findFact(s, first) == nil {
+			return nil
+		}
+		e.settings.values = entry.Put(e.settings.values, "host."+first, "")
+		return []string{"host." + first}
+	}
 	if root == "env" {
 		e.settings.environ.List = e.environ.List
 		text, _ := e.settings.environ.Get(first)

@@ -260,5 +260,6 @@ func (v *variable) hasExpression() bool {
 type Item struct {
 	Key     any // an int in a list, a text in a map
 	Value   any
-	Unknown bool // the for_each could not be evaluated, so what needs its items is not reported
+	Unknown bool   // the for_each could not be evaluated, so what needs its items is not reported
+	unread  string // of an Unknown item: the ids of the facts that the for_each waits for, one on each line
 }

@@ -16,6 +16,7 @@ import (
 type Facts struct {
 	Host  func() (map[string]any, error) // may be nil
 	Given value.Map                      // from outside, over those of the machine
+	Own   value.Map                      // from outside, for the facts that the manifest declares
 	Asked bool                           // Gather was called
 	All   value.Map                      // once gathered
 	err   error
@@ -56,12 +57,29 @@ func (f *Facts) Gather() error {
 // ReadFacts returns the facts that are given from outside. A CCM manifest may be given
 // facts of any name.
 func ReadFacts(in Inputs, ccm bool, sink *entry.Sink) value.Map {
-	given := value.Map{}
+	given, _ := ReadAllFacts(in, ccm, nil, sink)
+	return given
+}
+
+// GivenText is the text of --fact for a fact that the manifest declares. It replaces the output or the file.
+type GivenText string
+
+// ReadAllFacts is ReadFacts for a manifest that declares facts of these names. It returns their values apart.
+func ReadAllFacts(in Inputs, ccm bool, declared []string, sink *entry.Sink) (given, own value.Map) {
+	given = value.Map{}
+	isKnown := func(name string, pos model.Pos) bool {
+		isOfAnother := !slices.Contains(FactNames, name) && in.Elsewhere != nil && in.Elsewhere("host."+name)
+		return ccm || !isOfAnother && checkFact(name, declared, pos, sink)
+	}
 	for _, file := range in.FactFiles {
 		f, _ := Parse(file, sink)
 		var read value.Map
 		for key, n := range f.Pairs() {
-			if !ccm && !checkFact(key.Value, f.Pos(key), sink) {
+			if slices.Contains(declared, key.Value) {
+				own = own.With([]string{key.Value}, PlainWithNull(n))
+				continue
+			}
+			if !isKnown(key.Value, f.Pos(key)) {
 				continue
 			}
 			if v, ok := ReadData(f.File, n, sink); ok {
@@ -76,10 +94,17 @@ func ReadFacts(in Inputs, ccm bool, sink *entry.Sink) value.Map {
 	for _, g := range in.Facts {
 		path := strings.Split(g.Key, ".")
 		pos := model.Pos{File: "--fact"}
-		if !ccm && !checkFact(path[0], pos, sink) {
+		var v any = g.Text
+		if slices.Contains(declared, path[0]) {
+			if len(path) == 1 {
+				v = GivenText(g.Text)
+			}
+			own = own.With(path, v)
 			continue
 		}
-		var v any = g.Text
+		if !isKnown(path[0], pos) {
+			continue
+		}
 		if slices.Contains(numberFacts, path[len(path)-1]) {
 			number, err := strconv.Atoi(g.Text)
 			if err != nil {
@@ -90,16 +115,16 @@ func ReadFacts(in Inputs, ccm bool, sink *entry.Sink) value.Map {
 		}
 		given = given.With(path, v)
 	}
-	return given
+	return given, own
 }
 
 // checkFact refuses the name of a given fact that does not exist.
-func checkFact(name string, pos model.Pos, sink *entry.Sink) bool {
+func checkFact(name string, declared []string, pos model.Pos, sink *entry.Sink) bool {
 	if slices.Contains(FactNames, name) {
 		return true
 	}
 	suggestion := "what is no fact of the machine is a variable: --var"
-	if meant := spelling.Suggest(name, FactNames); meant != "" {
+	if meant := spelling.Suggest(name, slices.Concat(FactNames, declared)); meant != "" {
 		suggestion = entry.DidYouMean(meant)
 	}
 	sink.Refuse(model.Problem{Pos: pos, Advice: model.Advice{Message: fmt.Sprintf("no fact is called %q", name), Suggestion: suggestion}})

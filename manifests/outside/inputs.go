@@ -2,6 +2,8 @@
 // values, facts of the machine, and the environment. It evaluates no expression.
 package outside
 
+import "github.com/settle-cm/settle/model"
+
 // Inputs are the values that a manifest is given from outside.
 type Inputs struct {
 	Environ   []string                       // of settle, KEY=VALUE; SETTLE_VAR_NAME gives a variable its value
@@ -20,6 +22,8 @@ type Inputs struct {
 	Decrypt func(path string, data []byte) ([]byte, error) // returns the clear text of an encrypted file of values; may be nil
 	MaySkip func(error) bool                               // reports that loading goes on after this error of Decrypt; may be nil
 	Foreign bool                                           // the facts and the environment are not known
+
+	Readings map[string]model.Reading // of the facts that the manifest declares, by id
 }
 
 // Value is a value from the command line, K=V.

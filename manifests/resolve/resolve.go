@@ -30,6 +30,7 @@ func Resolve(in entry.Entries, opts Options, sink *entry.Sink) Result {
 	refuseSecondOwners(in, sink)
 	refuseSecondPaths(in, sink)
 	names := indexNames(in, sink)
+	patterns.AddUnnamed(&in, names.has, sink)
 	patterns.Expand(&in, names.has, sink)
 	cycles := addEdges(in, names, opts, sink)
 	addSubscribers(in, sink)
@@ -135,7 +136,7 @@ func addSubscribers(in entry.Entries, sink *entry.Sink) {
 		})
 	}
 	for _, r := range in.RefreshOnly {
-		if !resources[r.From].Subscribes() && sink.Count() == 0 {
+		if !resources[r.From].Subscribes() && sink.Count() == 0 && !in.HasHiddenEdges {
 			s := entry.Subject{ID: in.IDs[r.From], Property: "refreshonly"}
 			p := s.Problem(r.Pos, "nothing refreshes it: it runs only with --refresh "+in.IDs[r.From],
 				"add subscribe, or notify in what should refresh it")

@@ -37,6 +37,12 @@ Includes can be nested %d deep, and all files together can have %d MiB. A file t
 SETTLE_VAR_NAME in the environment replaces the default, --var-file replaces both, and --var NAME=VALUE replaces all of them. ${env.NAME} is a variable of the environment, ${host.os} and others are facts of the machine, ${self.name} is the resource's name. $${var.NAME} is that text itself.
 
 An expression can compute its value in the language of when: ${join(var.sites, " ")}, ${int(host.memory_mb / 4)}. settle explain when lists the functions.`, Example: "{release: \"1.4\", stage: {enum: [test, live], required: true}}"},
+	{Name: "facts", Kind: model.AnyValue, Meaning: "values that settle reads from the machine; ${host.NAME} inserts one",
+		More: `A map from names to facts. A fact has a command that only reads, or a file. format is text, lines, json or yaml. default is the value when the file or the program is missing. secret redacts the value. A command also takes user, timeout and provider.
+
+With require, settle reads the fact after those resources have run, and the same apply goes on with the value. generate: N creates a missing file once, with N random letters and digits, mode 0600, and owner and group if they are given.
+
+settle reads a fact at most once in a run, only if it is used, and never in validate. --fact NAME=VALUE replaces it.`, Example: "{id: {file: /etc/machine-id}}"},
 	{Name: "vars_from", Kind: model.Lines, Path: true, Meaning: "files with values of variables; a file whose name ends in .age is encrypted",
 		More: `Each file is a map from declared variables to values, as for --var-file. Later files win. The values replace defaults and overrides; SETTLE_VAR_NAME, --var-file and --var replace them.
 

@@ -37,7 +37,9 @@ type Values interface {
 	Lookup(name string) (v any, ok bool) // a variable, or self or each; nil for none
 	Variable(name string) (v any, ok bool)
 	Facts() (all, given value.Map, ok bool)
-	Evaluate(n *yaml.Node) (v any, ok bool) // a scalar with expressions
+	HasOwnFacts() bool
+	OwnFact(name string) (v any, isOwn, ok bool) // a fact that the manifest declares
+	Evaluate(n *yaml.Node) (v any, ok bool)      // a scalar with expressions
 	HasExpression(text string) bool
 	Declares(name string) bool
 	Suggest(name string, more []string) string // for a name that is undefined
@@ -194,6 +196,8 @@ func (r *rendering) lookup(name string) py.Value {
 		return &py.Object{What: "the set of variables", Get: func(name string) py.Value { return r.take(r.Values.Variable(name)) }}
 	case name == "ansible_managed":
 		return py.Str("Managed by settle")
+	case name == "host" && r.Values.HasOwnFacts(): // they are read only when they are used
+		return &py.Object{What: "the set of facts", IsMap: true, Get: r.factOfHost}
 	case name == "host" || facts.MayHave(name):
 		return r.fact(name)
 	case r.Values.Declares(name): // such as groups: the manifest's own, without a value
@@ -227,6 +231,20 @@ func (r *rendering) take(v any, ok bool) py.Value {
 		return nil
 	}
 	return r.convert(v)
+}
+
+// factOfHost returns host.NAME.
+func (r *rendering) factOfHost(name string) py.Value {
+	v, isOwn, ok := r.Values.OwnFact(name)
+	if !isOwn {
+		var all value.Map
+		all, _, ok = r.Values.Facts()
+		v, _ = all.At(name)
+	}
+	if r.unknown = r.unknown || !ok; !ok || v == nil {
+		return nil
+	}
+	return converter{}.convert(v)
 }
 
 func (r *rendering) fact(name string) py.Value {

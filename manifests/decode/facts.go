@@ -1,0 +1,65 @@
+package decode
+
+import (
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/outline"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/manifests/schema"
+	"github.com/settle-cm/settle/model"
+)
+
+// decodeFacts decodes the facts of a file as resources, so that their commands, references and
+// cycles are checked as those of resources are. The loader takes them out again.
+func (d *decoder) decodeFacts(f file) {
+	declared := parse.Lookup(f.Root, "facts")
+	if declared == nil {
+		return
+	}
+	v := schema.NewFactVocabulary(d.decodeFact)
+	f.waits = nil
+	for key, under := range parse.Pairs(declared) {
+		switch {
+		case !d.env.DeclaresFact(f.scope, key):
+		case f.isAbsent:
+			d.addUnread(model.Ref{Type: model.FactType, Name: key.Value})
+		case under.Kind != yaml.MappingNode:
+			d.refuse(entry.Subject{Property: "facts"}, f.Pos(under), nil, "want command or file under "+parse.Quote(key.Value)+", got "+parse.Describe(under),
+				"write "+key.Value+": {command: …} or "+key.Value+": {file: …}")
+		default:
+			d.decodeNamed(f, outline.Item{Kind: outline.Resource, Type: v, Name: key, Properties: under}, nil, nil)
+		}
+	}
+}
+
+// decodeFact refuses properties that do not go together, and lets the program decode the rest.
+func (d *decoder) decodeFact(b *model.Body) model.Spec {
+	switch {
+	case b.Has("command") && b.Has("file"):
+		b.Refuse("file", "a fact has command or file, not both", "drop one of them")
+	case !b.Has("command") && !b.Has("file"):
+		b.Refuse("", "a fact needs command or file", "")
+	}
+	for _, rule := range [][2]string{{"user timeout provider", "command"}, {"generate", "file"}, {"owner group", "generate"}} {
+		for _, property := range strings.Fields(rule[0]) {
+			if b.Has(property) && !b.Has(rule[1]) && (b.Has("command") || b.Has("file")) {
+				b.Refuse(property, property+" is for a fact with "+rule[1], "drop it")
+			}
+		}
+	}
+	if b.Has("generate") {
+		for _, property := range []string{"default", "format", "secret"} {
+			if b.Has(property) && b.Text(property) != "text" && !b.Bool(property) {
+				b.Refuse(property, "a generated value is a secret string that is never missing", "drop "+property)
+			}
+		}
+		b.Values["keep"] = model.Value{Pos: b.Pos, Text: "true", Bool: true}
+	}
+	if d.DecodeFact == nil {
+		return &model.Waiting{}
+	}
+	return d.DecodeFact(b)
+}

@@ -1,0 +1,119 @@
+package decode
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/schema"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// A resource that uses a fact which was not read is decoded as far as it is known. It gets a
+// model.Waiting as its Spec, and requires the fact.
+
+// waiting says how a resource depends on facts that were not read.
+type waiting struct {
+	deciding  []string        // ids of the facts that decide whether the resource exists
+	isUnnamed bool            // its name has an expression in the place of a value
+	excused   map[string]bool // properties whose problems may follow from an unknown value
+}
+
+// listDeciding returns the unread facts that decide whether the resources of an item exist.
+func listDeciding(f file, each *eval.Item) []string {
+	if len(f.waits) > 0 {
+		return f.waits
+	}
+	return each.ListUnreadFacts()
+}
+
+// nameAsFarAsKnown returns the name of a resource with the values that are known, and with the
+// other expressions as they are written.
+func (d *decoder) nameAsFarAsKnown(frame eval.Frame, n *yaml.Node) eval.Name {
+	var text strings.Builder
+	parts, _ := value.Syntax{}.Parse(n.Value)
+	for _, p := range parts {
+		if p.Expr != nil {
+			part := *n
+			part.Value = p.Text
+			frame.MayBeOff = true
+			if name, _, ok := d.env.ReadName(frame, &part, true); ok {
+				p.Text = name.Text
+			}
+		}
+		text.WriteString(p.Text)
+	}
+	name := strings.TrimSuffix(text.String(), "\n")
+	return eval.Name{Text: name, Value: model.Value{Pos: frame.File.Pos(n), Text: name, Quoted: true}}
+}
+
+// wait returns the Spec of a resource after its type has decoded it, and why the resource is off.
+// For a resource that waits it changes the body to what is certain.
+func (d *decoder) wait(body *model.Body, r *resource, spec model.Spec, off string) (model.Spec, string) {
+	facts := r.deciding
+	if len(facts) == 0 && off == "" {
+		facts = r.found.ListUnreadFacts()
+	}
+	if len(facts) == 0 {
+		return spec, off
+	}
+	w := &model.Waiting{Facts: slices.Clone(facts), Decides: len(r.deciding) > 0}
+	if spec != nil {
+		w.Inputs = spec.About().Inputs
+	}
+	decidesObject := func(c model.Claim) bool { return c.Role != model.RoleNeeds && r.wrong[cmp.Or(c.Property, c.Kind)] }
+	if w.Decides || r.isUnnamed || r.wrong["ensure"] || r.wrong["path"] || slices.ContainsFunc(body.Objects, decidesObject) {
+		*body = model.Body{Ref: body.Ref, Pos: body.Pos, Base: body.Base, Values: body.Values, Secrets: body.Secrets}
+	}
+	body.Problems, body.Warnings = nil, nil
+	require := model.Value{Pos: body.Pos, Shape: model.List}
+	if body.Has("require") {
+		require.Items, require.Default = slices.Clone(body.Each("require")), body.Values["require"].Default
+	}
+	for _, id := range facts {
+		require.Items = append(require.Items, model.Value{Pos: body.Pos, Text: id})
+	}
+	body.Values["require"] = require
+	d.out.HasHiddenEdges = d.out.HasHiddenEdges || w.Decides || r.wrong["notify"] || r.wrong["subscribe"]
+	if !r.isUnnamed {
+		return w, ""
+	}
+	d.out.Omitted = append(d.out.Omitted, model.Ref{Type: body.Type, Name: value.AsPattern(body.Name)})
+	return w, ""
+}
+
+// joinUnnamed gives the edges of a resource without a known name to an earlier one that is written
+// alike, and reports whether there is one. Their names differ only in the values that are not known.
+func (d *decoder) joinUnnamed(body *model.Body, spec model.Spec, r *resource) bool {
+	w, waits := spec.(*model.Waiting)
+	if !waits || !r.isUnnamed {
+		return false
+	}
+	n, known := d.out.Unnamed[body.Ref]
+	if !known {
+		d.out.Unnamed = entry.Put(d.out.Unnamed, body.Ref, len(d.out.Resources))
+		return false
+	}
+	first := &d.out.Resources[n]
+	if earlier, ok := first.Spec.(*model.Waiting); ok {
+		earlier.Facts, earlier.Inputs = append(earlier.Facts, w.Facts...), slices.Concat(earlier.Inputs, w.Inputs)
+	}
+	first.Tags = append(first.Tags, body.Texts("tags")...)
+	d.addLinks(body, n)
+	return true
+}
+
+// excuseUnknown marks the properties that a waiting resource lacks as wrong, so that problems
+// which follow from an unknown value are not reported.
+func excuseUnknown(v *schema.Vocabulary, body *model.Body, r *resource) {
+	r.wrong = entry.Put(r.wrong, "", true)
+	r.excused = map[string]bool{"name": r.isUnnamed}
+	for property := range v.ByName {
+		r.excused[property] = r.excused[property] || !body.Has(property)
+	}
+}

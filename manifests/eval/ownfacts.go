@@ -1,0 +1,215 @@
+package eval
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/manifests/schema"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// The loader reads no fact that a manifest declares. Its caller reads those that a load has
+// missed, and loads again. Until then such a fact is a missing value that is never reported: it
+// travels in Found.Missing, through variables and templates, to the resources that use it.
+
+// ownFacts are the facts that a manifest declares.
+type ownFacts struct {
+	byName   map[string]*ownFact
+	declared []string                 // their names
+	names    []string                 // the same, with those of settle
+	readings map[string]model.Reading // by id
+	failures map[string]error         // by id
+	wanted   []string                 // ids of the unread facts that are used outside of resources
+}
+
+type ownFact struct {
+	id    string
+	frame Frame
+	key   *yaml.Node
+	node  *yaml.Node // its properties
+	value any        // nil while it is not known
+	asked bool
+}
+
+// unreadAdvice marks a missing value as a fact that was not read. The ID of the problem is that of the fact.
+var unreadAdvice = model.Advice{Message: "the fact was not read"}
+
+// IsUnreadFact reports whether a problem of Found.Missing stands for a fact that was not read.
+func IsUnreadFact(p model.Problem) bool { return p.Advice == unreadAdvice }
+
+// ListUnreadFacts returns the ids of the facts that an evaluation waits for.
+func (f *Found) ListUnreadFacts() (ids []string) {
+	for i := range f.Missing {
+		if p := &f.Missing[i]; IsUnreadFact(*p) && !slices.Contains(ids, p.ID) {
+			ids = append(ids, p.ID)
+		}
+	}
+	return ids
+}
+
+// HasOwnFacts reports whether the manifest declares a fact.
+func (e *Env) HasOwnFacts() bool { return len(e.own.byName) > 0 }
+
+// WantFacts notes unread facts that something other than a resource waits for.
+func (e *Env) WantFacts(ids []string) { e.own.wanted = append(e.own.wanted, ids...) }
+
+// WantedFacts returns the ids that WantFacts has noted.
+func (e *Env) WantedFacts() []string { return e.own.wanted }
+
+// FactFailure returns why a fact that was read has no value, or nil.
+func (e *Env) FactFailure(id string) error { return e.own.failures[id] }
+
+// DeclaresFact reports whether a key under facts is the valid declaration of its name in a scope.
+func (e *Env) DeclaresFact(s *Scope, key *yaml.Node) bool {
+	fact := e.findFact(s, key.Value)
+	return fact != nil && fact.key == key && fact.frame.Scope == s
+}
+
+// RefuseOwnFacts refuses the unread facts in a value that is needed before any fact is read.
+func (e *Env) RefuseOwnFacts(f Frame, n *yaml.Node, found Found) {
+	for _, id := range found.ListUnreadFacts() {
+		_, name, _ := strings.Cut(id, "#")
+		e.refuse(f, n, fmt.Sprintf("host.%s is declared under facts, and is not known yet when the %s is read", name, f.Property),
+			"use a variable, or a fact that settle knows itself")
+	}
+}
+
+// DecideOrWait is Decide for a when that may use a fact which was not read. It returns the ids of such facts.
+func (e *Env) DecideOrWait(f Frame, n *yaml.Node) (off string, unread []string, ok bool) {
+	if e.HasOwnFacts() && !e.partial {
+		v, ok := e.readCondition(f, n)
+		if !ok {
+			return "", nil, false
+		}
+		if _, found, _ := e.evaluateCondition(f, v); len(found.ListUnreadFacts()) > 0 {
+			return "", found.ListUnreadFacts(), true
+		}
+	}
+	off, ok = e.Decide(f, n)
+	return off, nil, ok
+}
+
+var factName = model.Pattern(schema.FactName)
+
+// declareFacts declares the facts of all files.
+func (e *Env) declareFacts(files []Source, in outside.Inputs) {
+	e.own.readings = in.Readings
+	for _, isOff := range []bool{false, true} { // a file that is off gives way
+		for _, s := range files {
+			if n := parse.Lookup(s.Root, "facts"); n != nil && s.IsOff == isOff && !parse.IsNull(n) {
+				e.declareFactsOf(s, n)
+			}
+		}
+	}
+}
+
+func (e *Env) declareFactsOf(s Source, n *yaml.Node) {
+	f := newFrame(s.File, "facts")
+	f.Dir, f.Scope, f.MayBeOff = s.Dir, s.Scope, true
+	switch {
+	case n.Kind != yaml.MappingNode:
+		_, _ = e.reader(f).RefuseForm(n, "a map of facts", "write each on a line of its own: NAME: {command: …}")
+		return
+	case s.Scope != nil:
+		e.refuse(f, n, "a file that is included with vars or for_each cannot declare facts", "declare them in the manifest, or write a type")
+		return
+	}
+	for key, under := range parse.Pairs(n) {
+		switch other := e.findFact(s.Scope, key.Value); {
+		case !factName().MatchString(key.Value):
+			e.refuse(f, key, parse.Quote(key.Value)+" cannot be the name of a fact", "use letters, digits and _")
+		case other == nil:
+			id := model.Ref{Type: model.FactType, Name: key.Value}.String()
+			e.own.byName = entry.Put(e.own.byName, key.Value, &ownFact{id: id, frame: f, key: key, node: under})
+			e.own.declared, e.own.names = append(e.own.declared, key.Value), append(e.listFactNames(nil), key.Value)
+		case other.key != key && !s.IsOff:
+			e.refuse(f, key, fmt.Sprintf("the fact %s is already declared at %s", key.Value, entry.Line(other.frame.File.Pos(other.key))),
+				"give one of them another name")
+		}
+	}
+}
+
+// findFact returns the declared fact that a name stands for in a scope, nil for none.
+func (e *Env) findFact(_ *Scope, name string) *ownFact { return e.own.byName[name] }
+
+// listFactNames returns the names of all facts in a scope.
+func (e *Env) listFactNames(*Scope) []string {
+	if e.own.names == nil {
+		return slices.Clip(outside.FactNames)
+	}
+	return e.own.names
+}
+
+// evaluateFact returns the value of a declared fact. It returns false when the fact has none yet.
+func (e *Env) evaluateFact(fact *ownFact, found *Found) (any, bool) {
+	if !fact.asked {
+		fact.asked = true // first, because its default may lead back to it
+		fact.value = e.readFact(fact)
+		if secret := parse.Lookup(fact.node, "secret"); secret != nil && secret.Value != "false" || parse.Lookup(fact.node, "generate") != nil {
+			e.hide(fact.value)
+		}
+	}
+	if fact.value == nil {
+		found.Add(Found{Missing: model.Problems{{ID: fact.id, Advice: unreadAdvice}}})
+	}
+	return fact.value, fact.value != nil
+}
+
+// readFact returns the value that a fact is given or was read with, nil without one.
+func (e *Env) readFact(fact *ownFact) any {
+	reading, isRead := e.own.readings[fact.id]
+	if given, ok := e.facts.Own.At(fact.key.Value); ok {
+		text, isText := given.(outside.GivenText)
+		if !isText {
+			return given
+		}
+		reading, isRead = model.Reading{Text: string(text)}, true
+	}
+	if !isRead {
+		return nil
+	}
+	var v any
+	err, fallback := reading.Err, parse.Lookup(fact.node, "default")
+	switch {
+	case err == nil:
+		v, err = outside.ParseFact(reading.Text, e.readFormat(fact), e.sink.Budget)
+	case reading.IsMissing && fallback != nil:
+		if v, _, ok := e.Evaluate(fact.frame, fallback); ok {
+			return v
+		}
+	}
+	if err != nil {
+		e.own.failures = entry.Put(e.own.failures, fact.id, fmt.Errorf("read host.%s: %w", fact.key.Value, err))
+	}
+	return v
+}
+
+func (e *Env) readFormat(fact *ownFact) string {
+	n := parse.Lookup(fact.node, "format")
+	if n == nil {
+		return ""
+	}
+	v, _, _ := e.Evaluate(fact.frame, n)
+	format, _ := value.Text(v)
+	return format
+}
+
+// NewWaitingItem returns the item that stands for those of a for_each which waits for facts.
+func NewWaitingItem(facts []string) Item {
+	return Item{Unknown: true, unread: strings.Join(facts, "\n")}
+}
+
+// ListUnreadFacts returns the facts of NewWaitingItem, and nil for any other item and for nil.
+func (i *Item) ListUnreadFacts() []string {
+	if i == nil || i.unread == "" {
+		return nil
+	}
+	return strings.Split(i.unread, "\n")
+}

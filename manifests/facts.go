@@ -1,0 +1,102 @@
+package manifests
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// takeOutFacts removes the facts from the resources, and lists those that the manifest needs and has no
+// value for. A resource that waits for a fact then waits for the resources that the fact requires. A fact
+// that generates its file stays a resource while it is used.
+func (l *loaded) takeOutFacts() {
+	if !l.env.HasOwnFacts() || l.sink.Count() > 0 {
+		return
+	}
+	m := l.manifest
+	all, needed := m.Resources, l.markNeeded()
+	index := make([]int, len(all)) // -1 for a resource that is taken out
+	m.Resources = nil
+	for n := range all {
+		_, isRead := l.src.Readings[all[n].ID()]
+		if index[n] = len(m.Resources); all[n].Type != model.FactType || all[n].Keep && (needed[n] || isRead) {
+			m.Resources = append(m.Resources, all[n])
+		} else {
+			index[n] = -1
+		}
+	}
+	order := m.Order
+	m.Order = nil
+	for _, n := range order {
+		r := &all[n]
+		inheritFromFacts(all, index, r)
+		if needed[n] {
+			l.facts = append(l.facts, l.describeFact(all, r))
+		}
+		if at := index[n]; at >= 0 {
+			m.Order, m.Resources[at].Upstream = append(m.Order, at), slices.Clone(r.Upstream)
+			for i, e := range r.Upstream {
+				m.Resources[at].Upstream[i].On = index[e.On]
+			}
+		}
+	}
+}
+
+// markNeeded marks the facts that a resource or a key of the manifest waits for, by index.
+func (l *loaded) markNeeded() []bool {
+	all := l.manifest.Resources
+	needed := make([]bool, len(all))
+	for _, n := range slices.Backward(l.manifest.Order) {
+		r := &all[n]
+		needed[n] = r.Type == model.FactType && (needed[n] || slices.Contains(l.env.WantedFacts(), r.ID()))
+		if r.Type == model.FactType && !needed[n] || r.Off != "" {
+			continue
+		}
+		for _, e := range r.Upstream {
+			on := &all[e.On]
+			needed[e.On] = needed[e.On] || on.Type == model.FactType && (waitsFor(r, on) || on.Keep && e.By <= model.BySubscribe)
+		}
+	}
+	return needed
+}
+
+func waitsFor(r, fact *model.Resource) bool {
+	w, ok := r.Spec.(*model.Waiting)
+	return ok && slices.Contains(w.Facts, fact.ID())
+}
+
+// inheritFromFacts replaces the edges of a resource on facts that are taken out by the edges of those
+// facts. These come earlier in the order, so their own edges are replaced already.
+func inheritFromFacts(all []model.Resource, index []int, r *model.Resource) {
+	var edges []model.Edge
+	for _, e := range r.Upstream {
+		on := &all[e.On]
+		inner, innerWaits := on.Spec.(*model.Waiting)
+		if w, ok := r.Spec.(*model.Waiting); ok && innerWaits && waitsFor(r, on) {
+			w.Facts = append(w.Facts, inner.Facts...)
+		}
+		if index[e.On] >= 0 {
+			edges = append(edges, e)
+			continue
+		}
+		for _, further := range on.Upstream {
+			if !slices.ContainsFunc(slices.Concat(r.Upstream, edges), func(e model.Edge) bool { return e.On == further.On }) {
+				edges = append(edges, further)
+			}
+		}
+	}
+	r.Upstream = edges
+}
+
+func (l *loaded) describeFact(all []model.Resource, r *model.Resource) model.Fact {
+	fact := model.Fact{ID: r.ID(), Name: "host." + r.Name, Err: l.env.FactFailure(r.ID())}
+	fact.Spec, _ = r.Spec.(model.FactReader)
+	if r.Keep {
+		fact.After = []string{fact.ID}
+		return fact
+	}
+	for _, e := range r.Upstream {
+		fact.After = append(fact.After, all[e.On].ID())
+	}
+	return fact
+}

@@ -1,0 +1,49 @@
+package schema
+
+import "github.com/settle-cm/settle/model"
+
+// FactProperties are the keys of a fact under facts.
+var FactProperties = []model.Property{
+	{Name: "command", Kind: model.CommandLine, Meaning: "a command that prints the value, and changes nothing", Example: "uname -n"},
+	{Name: "file", Kind: model.Line, Path: true, Meaning: "a file of the machine that holds the value", Example: "/etc/machine-id"},
+	{
+		Name: "format", Kind: model.Choice, Choices: []string{"text", "lines", "json", "yaml"}, Default: "text", Example: "lines",
+		Meaning: "text is a string without the white space around it; lines is a list of the lines that are not empty",
+	},
+	{Name: "default", Kind: model.AnyValue, Meaning: "the value when the file or the program does not exist", Example: "none"},
+	{Name: "require", Kind: model.Refs, Meaning: "read the fact after these resources have run", Example: "package#php"},
+	{Name: "secret", Kind: model.Bool, Default: "false", Meaning: "redact the value in all output", Example: "true"},
+	{Name: "generate", Kind: model.Count, Meaning: "create a missing file with this many random letters and digits", Example: "32"},
+	{Name: "owner", Kind: model.Line, Meaning: "the owner of a generated file", Example: "app"},
+	{Name: "group", Kind: model.Line, Meaning: "the group of a generated file", Example: "app"},
+	{Name: "user", Kind: model.Line, Meaning: "run the command as this user", Example: "postgres"},
+	{Name: "timeout", Kind: model.Duration, Default: "5m", Meaning: "limit for the command", Example: "10s"},
+	{
+		Name: "provider", Kind: model.Choice, Choices: []string{"posix", "shell"}, Default: "posix", Example: "shell",
+		Meaning: "shell runs the command with /bin/sh",
+	},
+}
+
+// NewFactVocabulary returns the vocabulary of facts. A fact has no property of every type but
+// those of its table.
+func NewFactVocabulary(decode func(*model.Body) model.Spec) *Vocabulary {
+	v := &Vocabulary{
+		Type:   &model.Type{Name: model.FactType, Properties: FactProperties, Decode: decode},
+		ByName: make(map[string]*model.Property, len(FactProperties)),
+	}
+	for i := range FactProperties {
+		v.ByName[FactProperties[i].Name], v.Words = &FactProperties[i], append(v.Words, FactProperties[i].Name)
+	}
+	return v
+}
+
+// FactName is the pattern for the name of a fact.
+const FactName = `^[A-Za-z_][A-Za-z0-9_]*$`
+
+// describeFacts returns the schema of the key facts.
+func describeFacts() object {
+	return object{
+		"type": list("object", "null"), "propertyNames": object{"pattern": FactName},
+		"additionalProperties": closed(describeKeys(FactProperties)),
+	}
+}

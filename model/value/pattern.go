@@ -1,0 +1,31 @@
+package value
+
+import "strings"
+
+// AsPattern returns a text with * in the place of each expression.
+func AsPattern(text string) string {
+	var pattern strings.Builder
+	parts, _ := Syntax{}.Parse(text)
+	for _, p := range parts {
+		if p.Expr != nil {
+			p.Text = "*"
+		}
+		pattern.WriteString(p.Text)
+	}
+	return pattern.String()
+}
+
+// MayBecome reports whether a text with expressions can be a given one, once their values are in it.
+func MayBecome(written, text string) bool {
+	pieces := strings.Split(AsPattern(written), "*")
+	if len(pieces) == 1 {
+		return written == text
+	}
+	text, ok := strings.CutPrefix(text, pieces[0])
+	for _, piece := range pieces[1 : len(pieces)-1] {
+		if ok {
+			_, text, ok = strings.Cut(text, piece)
+		}
+	}
+	return ok && strings.HasSuffix(text, pieces[len(pieces)-1])
+}
