@@ -45,23 +45,37 @@ type Context struct {
 	Budget  *budget.Budget // of the manifest; may be nil
 }
 
-// Error is a mistake in a template.
+// Error is a mistake in a template. Context.Lookup may panic with one, which ends the rendering.
 type Error struct {
 	model.Pos
 	model.Advice
 	IsSyntax  bool   // it does not depend on the values
 	Undefined string // the variable that is missing, if that is the mistake
+	IsMissing bool   // a variable, a key or an item is undefined, also in Ansible
 }
 
 // Render renders the template.
 func (f *File) Render(c Context) (text string, failure *Error) {
+	failure = f.run(c, false, func(r *run) { text = r.out.String() + f.missingBreaks(r) })
+	return text, failure
+}
+
+// missingBreaks returns the newlines at the end of the template that its output lacks.
+func (f *File) missingBreaks(r *run) string {
+	return strings.Repeat(r.newline, max(0, f.lastBreaks-countLastBreaks(r.out.String())))
+}
+
+// run runs the template, and then finish unless the template has failed.
+func (f *File) run(c Context, isValue bool, finish func(*run)) (failure *Error) {
 	r := &run{Context: c, place: place{file: f}, out: &strings.Builder{}, values: map[string]py.Value{}, modules: map[*unit]py.Value{}}
 	var u *unit
 	defer func() {
 		switch p := recover().(type) {
 		case nil:
+		case *Error:
+			failure = p
 		case *py.Error:
-			failure = &Error{Pos: r.file.position(r.at), Advice: advise(p), IsSyntax: u == nil}
+			failure = &Error{Pos: r.file.position(r.at), Advice: advise(p), IsSyntax: u == nil, IsMissing: p.Undefined != nil && !p.Undefined.Lacking}
 			if missing := p.Undefined; missing != nil && missing.Of == nil && !missing.Lenient && missing.Hint == "" {
 				failure.Undefined = py.Text(missing.Name)
 			}
@@ -70,10 +84,11 @@ func (f *File) Render(c Context) (text string, failure *Error) {
 		}
 	}()
 	r.settings = readHeader(f.text)
+	r.isValue = isValue
 	u = f.parse(r.settings, true, &r.place)
 	u.run(&scope{run: r, seesValues: true})
-	text = r.out.String()
-	return text + strings.Repeat(r.newline, max(0, f.lastBreaks-countLastBreaks(text))), nil
+	finish(r)
+	return nil
 }
 
 // parse returns the parsed file. After a mistake, at is its place.

@@ -27,13 +27,22 @@ func read(tb testing.TB, path string) string {
 
 func render(template, values string) (string, *Error) {
 	all := py.As[*py.Dict](formats.ReadJSON(values))
-	return NewFile("t.j2", template).Render(Context{
+	c := Context{
 		Lookup: func(name string) py.Value { return all.Get(py.Str(name)) },
 		Open: func(name string) (*File, error) {
 			data, err := os.ReadFile(filepath.Join("testdata", name))
 			return NewFile(name, string(data)), err
 		},
-	})
+	}
+	text, isValue := strings.CutPrefix(template, "value: ")
+	if !isValue {
+		return NewFile("t.j2", template).Render(c)
+	}
+	v, failure := NewFile("t.j2", text).Evaluate(c)
+	if failure != nil {
+		return "", failure
+	}
+	return py.Repr(py.NewList(v)), nil
 }
 
 func TestTheOutputIsAnsibles(t *testing.T) {

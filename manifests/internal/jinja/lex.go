@@ -36,6 +36,7 @@ type settings struct {
 	block, output, comment                  [2]string // the marks of start and end
 	newline                                 string
 	trimBlocks, lstripBlocks, keepLastBreak bool
+	isValue                                 bool // the template is the value of a variable, and not a file
 }
 
 func defaultSettings() settings {
@@ -45,9 +46,10 @@ func defaultSettings() settings {
 // lexer cuts a template into tokens, and removes the white space that its tags ask to.
 type lexer struct {
 	settings
-	*place // of the next byte
-	text   string
-	tokens []token
+	*place           // of the next byte
+	text             string
+	tokens           []token
+	keepsBackslashes bool // in the strings of the present tag
 }
 
 // place is an offset in a file.
@@ -191,6 +193,7 @@ func (l *lexer) readRaw(inner int) bool {
 
 // readTag emits the tokens of a tag up to its end.
 func (l *lexer) readTag(marks [2]string) {
+	l.keepsBackslashes = l.isValue && marks == l.output
 	start, depth := l.tokens[len(l.tokens)-1].at, 0
 	for l.at = l.skipSpace(l.at); l.at < len(l.text); l.at = l.skipSpace(l.at) {
 		if end := l.endAt(l.at, marks); end >= 0 && (depth == 0 || l.text[l.at] != '}' && marks[1] == "%}") {
@@ -266,7 +269,11 @@ func (l *lexer) readString() {
 		case '\\':
 			i++
 		case rest[0]:
-			l.emit(literal, i+1, py.Str(unescape(strings.ReplaceAll(rest[1:i], "\n", l.newline))))
+			text := strings.ReplaceAll(rest[1:i], "\n", l.newline)
+			if !l.keepsBackslashes {
+				text = unescape(text)
+			}
+			l.emit(literal, i+1, py.Str(text))
 			return
 		}
 	}

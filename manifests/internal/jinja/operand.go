@@ -210,7 +210,7 @@ func (p *parser) filter(input expression) expression {
 	name, list := p.dottedName(), p.arguments()
 	return func(s *scope) py.Value {
 		v, a := input(s), list.evaluate(s)
-		return s.derive(filters.Apply(name, v, a), v, a)
+		return s.tagResult(name, s.derive(filters.Apply(name, v, a), v, a))
 	}
 }
 

@@ -24,6 +24,8 @@ type run struct {
 	copies  bool                // a template may change lists and maps, so scopes need their own
 	modules map[*unit]py.Value
 	printed []printed // within buffer; nil outside
+	writes  int       // pieces of the output
+	last    py.Value  // that was printed
 }
 
 // printed is a list or a map in the output.
@@ -137,7 +139,11 @@ func (s *scope) evaluate(list []expression) []py.Value {
 	return values
 }
 
-func (r *run) write(text string) { r.out.WriteString(text) }
+func (r *run) write(text string) {
+	if r.out.WriteString(text); r.depth == 0 {
+		r.writes++
+	}
+}
 
 // capture returns the output of a statement.
 func (s *scope) capture(body statement) py.Str {
@@ -164,6 +170,9 @@ func (s *scope) buffer(body statement) py.Str {
 			s.place = p.place
 			panic(py.Errorf("%s changes after it is printed here, and Ansible would print its later state", p.value.Describe()).Suggest("add | string"))
 		}
+	}
+	if s.isValue && readLiteral(string(text)) != nil {
+		panic(py.Errorf("in a variable, Ansible reads the text of this macro or block as a list, a map or a boolean").Suggest("write the value as an expression"))
 	}
 	s.printed = outer
 	return text

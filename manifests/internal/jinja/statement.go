@@ -71,8 +71,10 @@ func output(x expression) statement {
 		if l, ok := v.(*py.List); ok && l.IsLazy() {
 			v = py.NewList(l.Items...)
 		}
-		switch v := v.(type) {
+		s.last = v
+		switch v := py.Untag(v).(type) {
 		case py.None:
+			s.write("")
 		case py.Str:
 			s.write(string(v))
 		default:

@@ -18,7 +18,7 @@ type table map[string]py.Method
 // library is built on first use, so that it costs no start-up time.
 var library = sync.OnceValue(func() (all struct{ filters, tests table }) {
 	all.filters, all.tests = table{}, tests()
-	for _, part := range []table{scalarFilters(), textFilters(), encodingFilters(), listFilters(), mapFilters(), selectingFilters(all.filters, all.tests)} {
+	for _, part := range []table{scalarFilters(), textFilters(), encodingFilters(), listFilters(), mapFilters(), addressFilters(), selectingFilters(all.filters, all.tests)} {
 		maps.Copy(all.filters, part)
 	}
 	all.tests["filter"], all.tests["test"] = all.filters.has(), all.tests.has()
@@ -52,6 +52,9 @@ func (t table) call(noun, name string, v py.Value, a py.Args) py.Value {
 			panic(p)
 		}
 	}()
+	if py.Is[*py.Tagged](v) && !slices.Contains(readsTags, strings.TrimPrefix(name, "ansible.builtin.")) {
+		v = py.Untag(v)
+	}
 	result := method(py.Known(v), a)
 	if l, ok := result.(*py.List); ok && l.IsLazy() {
 		return py.NewList(slices.Clone(l.Items)...)
@@ -61,6 +64,9 @@ func (t table) call(noun, name string, v py.Value, a py.Args) py.Value {
 	}
 	return result
 }
+
+// readsTags lists the filters and tests that pass a tagged string on, or ask for its tag.
+var readsTags = []string{"default", "d", "mandatory", "ternary", "to_json", "to_nice_json", "to_yaml", "to_nice_yaml", "truthy", "falsy", "eq", "equalto", "==", "ne", "!="}
 
 const giveValue = "compute the value beforehand, and give it as a variable or under with"
 

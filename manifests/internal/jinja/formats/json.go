@@ -24,6 +24,9 @@ type JSON struct {
 func (j JSON) Write(v py.Value) string { return j.write(v, 0) }
 
 func (j JSON) write(v py.Value, depth int) string {
+	if py.HasTag(v, py.Date) {
+		return j.quote(strings.Replace(py.String(v), " ", "T", 1))
+	}
 	var parts []string
 	switch v := py.Unmark(v).(type) {
 	case py.Str:

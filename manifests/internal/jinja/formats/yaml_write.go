@@ -124,7 +124,7 @@ func (e *emitter) node(v py.Value, c context) {
 // isSortable reports whether keys can be compared. PyYAML leaves others in their order.
 func isSortable(keys []py.Value) bool {
 	return !slices.ContainsFunc(keys, func(key py.Value) bool {
-		return py.Is[py.None](key) || py.Is[py.Str](key) != py.Is[py.Str](keys[0])
+		return py.Is[py.None](key) || py.Is[py.Str](py.Untag(key)) != py.Is[py.Str](py.Untag(keys[0]))
 	})
 }
 
@@ -182,8 +182,20 @@ func (e *emitter) key(key py.Value, c context) {
 	e.put(":")
 }
 
+// date writes a date without quotes. Between brackets, the colons of a time need a tag and quotes.
+func (e *emitter) date(text string, c context) {
+	if c.inFlow && strings.Contains(text, ":") {
+		text = "! '" + text + "'"
+	}
+	e.word(text)
+}
+
 func (e *emitter) scalar(v py.Value, c context) {
-	str, isString := v.(py.Str)
+	if py.HasTag(v, py.Date) {
+		e.date(py.String(v), c)
+		return
+	}
+	str, isString := py.Untag(v).(py.Str)
 	if !isString {
 		text := scalarText(v)
 		if py.Is[py.Float](v) && !strings.Contains(text, ".") {

@@ -17,7 +17,7 @@ func Attribute(v Value, name Str) Value {
 // Item returns v[key]: the value of a key or an index, else a method.
 func Item(v, key Value) Value {
 	found := item(v, key)
-	if name, ok := key.(Str); ok && found == nil {
+	if name, ok := Untag(key).(Str); ok && found == nil {
 		found = attribute(v, string(name))
 	}
 	return orUndefined(found, v, key)
@@ -67,6 +67,7 @@ func item(v, key Value) Value {
 
 func attribute(v Value, name string) Value {
 	var methods map[string]Method
+	v = Untag(v)
 	switch v := v.(type) {
 	case *Object:
 		if !v.IsMap || name != "get" {
@@ -118,7 +119,7 @@ func Slice(v Value, bounds Params) Value {
 	switch {
 	case Is[*Undefined](v):
 		return orUndefined(nil, v, nil)
-	case !Is[Str](v) && (!isList || l.Kind == View):
+	case !Is[Str](Untag(v)) && (!isList || l.Kind == View):
 		panic(Want("a list or a string to slice", v))
 	}
 	items := Items(v)

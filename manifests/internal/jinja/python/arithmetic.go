@@ -16,7 +16,7 @@ func Arithmetic(operator string, a, b Value) Value {
 	x, isNumber := Number(a)
 	y, bothNumbers := Number(b)
 	if !isNumber || !bothNumbers {
-		return combine(operator, a, b)
+		return combine(operator, Untag(a), Untag(b))
 	}
 	if y == 0 && (operator[0] == '/' || operator == "%") {
 		panic(Errorf("division by zero"))

@@ -126,7 +126,7 @@ func formatBraces(self Value, a Args) Value {
 func formatBrace(v Value, m []string) string {
 	l := newLayout(m[7], m[8], m[9])
 	switch v.(type) {
-	case Str:
+	case Str, *Tagged:
 		l.align, l.verb = "<", cmp.Or(l.verb, "s")
 	case Int, Bool:
 		l.verb = cmp.Or(l.verb, "d")

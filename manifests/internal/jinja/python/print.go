@@ -21,7 +21,7 @@ func Text(v Value) string {
 
 // Repr returns a value as repr() does, which is how it prints inside of a list.
 func Repr(v Value) string {
-	switch v := v.(type) {
+	switch v := Untag(v).(type) {
 	case Str:
 		return quote(string(v))
 	case Int:
@@ -120,7 +120,7 @@ func Scalars(v Value) (texts []string) {
 		}
 	case *Dict:
 		return append(Scalars(NewList(v.Keys...)), Scalars(NewList(v.Values...))...)
-	case Str, Markup, Int, Float:
+	case Str, Markup, *Tagged, Int, Float:
 		return []string{Text(v)}
 	}
 	return texts

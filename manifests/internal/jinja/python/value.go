@@ -184,7 +184,7 @@ func Is[T Value](v Value) bool {
 
 // As returns a value as a T, and fails for another type.
 func As[T Value](v Value) T {
-	t, ok := v.(T)
+	t, ok := Untag(v).(T)
 	if !ok {
 		if Is[*List](t) {
 			panic(Want("a list", v))
@@ -194,12 +194,12 @@ func As[T Value](v Value) T {
 	return t
 }
 
-// Unmark returns an escaped string as an ordinary one, and any other value as it is.
+// Unmark returns an escaped or tagged string as an ordinary one, and any other value as it is.
 func Unmark(v Value) Value {
 	if m, ok := v.(Markup); ok {
 		return Str(m)
 	}
-	return v
+	return Untag(v)
 }
 
 // String returns the text of a string, and fails for another type.
@@ -252,6 +252,9 @@ func Size(count, each int) int {
 
 // Truth reports whether a value counts as true.
 func Truth(v Value) bool {
+	if testsOff(v) {
+		return false
+	}
 	switch v := Unmark(Defined(v)).(type) {
 	case Bool:
 		return bool(v)

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""answer.py FILE: writes Ansible's answer after each template of a file of cases (package ansible-core)."""
+"""answer.py FILE: writes Ansible's answer after each template of a file of cases (packages ansible and python3-netaddr)."""
 import json
 import os
 import sys
@@ -16,6 +16,9 @@ def answer(template):
     templar = Templar(DataLoader(), variables=json.loads(values))
     templar.environment.loader.searchpath = [here]
     try:
+        if template.startswith("value: "):
+            templar.available_variables["it"] = template.removeprefix("value: ").replace("↵", "\n")
+            template = "{{ [it] }}"
         text = templar.do_template(template.replace("↵", "\n"), preserve_trailing_newlines=True, escape_backslashes=False)
     except Exception:
         return "error"

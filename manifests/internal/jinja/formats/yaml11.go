@@ -1,0 +1,66 @@
+package formats
+
+import (
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"sync"
+
+	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+)
+
+// timestamp matches a date of YAML 1.1. The groups are the date, the time, its fraction, and the zone with its parts.
+var timestamp = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^(\d{4})-(\d\d?)-(\d\d?)(?:(?:[Tt]|[ \t]+)(\d\d?)(:\d\d:\d\d)(?:\.(\d*))?(?:[ \t]*(Z|([-+])(\d\d?)(?::(\d\d))?))?)?$`)
+})
+
+// ReadDate returns a word for which ReadWord returns nil as a date, or nil for a number.
+func ReadDate(word string) py.Value {
+	m := timestamp().FindStringSubmatch(word)
+	if m == nil {
+		return nil
+	}
+	text := fmt.Sprintf("%s-%02s-%02s", m[1], m[2], m[3])
+	if m[4] != "" {
+		text += fmt.Sprintf(" %02s%s", m[4], m[5])
+	}
+	if micro := (m[6] + "000000")[:6]; micro != "000000" {
+		text += "." + micro
+	}
+	if m[7] != "" {
+		sign := "+"
+		if m[8] == "-" && strings.Trim(m[9]+m[10], "0") != "" {
+			sign = "-"
+		}
+		text += fmt.Sprintf("%s%02s:%02s", sign, m[9], m[10])
+	}
+	return &py.Tagged{Str: py.Str(text), Tag: py.Date}
+}
+
+// ReadNumber returns the number that a word stands for in YAML 1.1, also in a form such as 0644,
+// 1_000 or 1:30. It returns nil for infinity, and beyond 64 bits.
+func ReadNumber(word string) py.Value {
+	word = strings.ReplaceAll(word, "_", "")
+	if first, rest, isSexagesimal := strings.Cut(word, ":"); isSexagesimal {
+		total, operator := parseNumber(first), "+"
+		if strings.HasPrefix(word, "-") {
+			operator = "-"
+		}
+		const longest = 24 // more digits may not fit into 64 bits
+		if total == nil || len(word) > longest {
+			return nil
+		}
+		for part := range strings.SplitSeq(rest, ":") {
+			total = py.Arithmetic(operator, py.Arithmetic("*", total, py.Int(60)), parseNumber(part))
+		}
+		return total
+	}
+	if n, err := strconv.ParseInt(word, 0, 64); err == nil {
+		return py.Int(n)
+	}
+	if !strings.Contains(word, ".") {
+		return nil
+	}
+	return parseNumber(word)
+}
