@@ -31,6 +31,7 @@ type checker struct {
 	warnings []Error
 	versions bool // it calls version
 	joins    bool // it calls join
+	later    bool // it calls one of value.LaterFunctions
 	forValue bool // it is the code of an expression
 	compared int  // how many comparisons surround the node
 	deferred deferred
@@ -99,8 +100,7 @@ func (c *checker) visitAll(nodes ...ast.Node) {
 	}
 }
 
-// visitBinary allows a range FROM..TO only behind in, where the library makes no
-// list of it.
+// visitBinary checks the operands of an operator.
 func (c *checker) visitBinary(n *ast.BinaryNode) {
 	defer c.warnOfFacts(n) // once the facts are known
 	c.deferred.orders = c.deferred.orders || isOrdering(n)
@@ -108,14 +108,7 @@ func (c *checker) visitBinary(n *ast.BinaryNode) {
 		c.compared++
 		defer func() { c.compared-- }()
 	}
-	if n.Operator == ".." {
-		c.refuse(n, `".." is allowed only after in`, "write VALUE in FROM..TO")
-	}
 	c.visitOptional(n.Left, n.Operator == "??" || isNil(n.Right))
-	if r, ok := n.Right.(*ast.BinaryNode); ok && r.Operator == ".." && n.Operator == "in" {
-		c.visitAll(r.Left, r.Right)
-		return
-	}
 	c.visitOptional(n.Right, isNil(n.Left))
 }
 
@@ -153,6 +146,10 @@ func (c *checker) refuseBare(n *ast.IdentifierNode) {
 		c.refuse(n, fmt.Sprintf("unknown name %q", name), fmt.Sprintf("did you mean var.%s?", name))
 	case slices.Contains(c.names.Facts, name):
 		c.refuse(n, fmt.Sprintf("unknown name %q", name), fmt.Sprintf("did you mean host.%s?", name))
+	case name == "omit":
+		c.refuse(n, `unknown name "omit"`, "write nil to leave a property out")
+	case strings.HasPrefix(name, "ansible_"):
+		c.refuse(n, fmt.Sprintf("unknown name %q", name), `facts are under host, as in host.family == "debian"`)
 	default:
 		c.refuse(n, fmt.Sprintf("unknown name %q", name), fmt.Sprintf("write %q in quotes if it is a text", name))
 	}
@@ -356,14 +353,21 @@ func (c *checker) refuseCall(n *ast.CallNode) {
 		c.visitAll(n.Arguments...)
 		return
 	}
+	if ok && slices.Contains(value.LaterFunctions, callee.Value) {
+		c.later = true
+		c.visitAll(n.Arguments...)
+		return
+	}
 	if !ok {
 		c.refuse(n, "a value cannot be called", "")
 		return
 	}
 	suggestion := ""
-	switch meant := spelling.Suggest(callee.Value, value.Functions); {
+	switch meant := spelling.Suggest(callee.Value, slices.Concat(value.Functions, value.LaterFunctions)); {
 	case slices.Contains([]string{"now", "date", "duration", "timezone"}, callee.Value):
 		suggestion = "a condition has no clock, because the time of the plan is not that of the apply"
+	case jinjaFilters[callee.Value] != "":
+		suggestion = "write " + jinjaFilters[callee.Value]
 	case callee.Value == "default":
 		suggestion = "write VALUE ?? DEFAULT"
 	case callee.Value == "lookup":

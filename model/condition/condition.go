@@ -81,6 +81,9 @@ func compile(text string, names Names, forValue bool) (c *Condition, err error) 
 	if checker.err != nil {
 		return nil, checker.err
 	}
+	if forValue {
+		options = append(options, findWrittenNils(tree, nilResults{}).options()...)
+	}
 	return compileChecked(checker, options)
 }
 
@@ -89,6 +92,9 @@ func compileChecked(checker *checker, options []expr.Option) (*Condition, error)
 	text := checker.text
 	if checker.versions {
 		options = append(options, versionOptions()...)
+	}
+	if checker.later {
+		options = append(options, functionOptions()...)
 	}
 	if checker.joins {
 		options = append(options, joinOption())

@@ -179,7 +179,6 @@ func TestMistakes(t *testing.T) {
 		{`var.name.foo()`, `1:10: a value cannot be called`},
 		{`let x = 1; x == 1`, `1:5: a condition can only compare values`},
 		{`true; true`, `1:1: a condition can only compare values`},
-		{`any(1..1000, # > 3)`, `1:6: ".." is allowed only after in; write VALUE in FROM..TO`},
 		{`any(var.name, # == "w")`, `1:9: any wants a list, not a text`},
 		{`any(var.sites, #)`, `1:16: want true or false for each item, got a text`},
 		{`var.sites[5] == "a"`, `1:10: the list has no item 5; items count from 0`},

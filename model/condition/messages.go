@@ -1,6 +1,7 @@
 package condition
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"strings"
@@ -69,7 +70,13 @@ var rewordings = sync.OnceValue(func() []rewording {
 })
 
 // bareFilter matches a filter as Jinja has it.
-var bareFilter = model.Pattern(`[^|]\|\s*([A-Za-z]+)\s*(?:$|[|)])`)
+var bareFilter = model.Pattern(`[^|]\|\s*([A-Za-z]\w*)\s*(?:$|[|)])`)
+
+// jinjaFilters maps filters of Jinja to the functions that do their work.
+var jinjaFilters = map[string]string{
+	"b64encode": "toBase64", "b64decode": "fromBase64", "to_json": "toJSON", "from_json": "fromJSON",
+	"regex_replace": "regexReplace", "regex_search": "regexFind", "hash": "sha256",
+}
 
 // rewording replaces one message of the library.
 type rewording struct {
@@ -85,7 +92,7 @@ func rewordError(text string, err error) *Error {
 		message = strings.Replace(message, `("=")`, `("=~")`, 1)
 	}
 	if m := bareFilter().FindStringSubmatch(text); m != nil && strings.HasPrefix(message, "unexpected token") {
-		return &Error{Line: line, Column: column, Advice: model.Advice{Message: "a function after | needs parentheses", Suggestion: "write | " + m[1] + "()"}}
+		return &Error{Line: line, Column: column, Advice: model.Advice{Message: "a function after | needs parentheses", Suggestion: "write | " + cmp.Or(jinjaFilters[m[1]], m[1]) + "()"}}
 	}
 	for _, p := range rewordings() {
 		m := regexp.MustCompile(p.pattern).FindStringSubmatch(message)

@@ -72,7 +72,7 @@ func typeOf(of any) types.Type {
 			return types.Array(types.Any)
 		}
 		return types.Array(typeOf(v[0]))
-	case nil, value.Word:
+	case nil, value.Word, value.Spelled:
 		return types.Any
 	}
 	return types.TypeOf(of)

@@ -40,7 +40,7 @@ func (c *Condition) WithSelf(self map[string]any) *Condition {
 func (c *Condition) Inputs() map[string]any { return c.checker.listValues() }
 
 // ValueOf evaluates the code over Inputs, or over other values of the same types. The result is
-// a value of package value. The error is an *Error.
+// a value of package value: value.Null for a nil that is written out. The error is an *Error.
 func (c *Condition) ValueOf(inputs map[string]any) (any, error) {
 	result, wrong := c.run(inputs)
 	if wrong != nil {
@@ -75,7 +75,7 @@ func toValue(result any) (any, error) {
 	switch r := result.(type) {
 	case nil:
 		return nil, model.NewAdvice("the result is nothing", "write ?? and a default after it")
-	case string, int, bool, value.Word, value.Null:
+	case string, int, bool, value.Word, value.Spelled, value.Null:
 		return r, nil
 	case float64:
 		return toNumber(r)

@@ -2,7 +2,6 @@ package condition
 
 import (
 	"fmt"
-	"reflect"
 	"slices"
 
 	"github.com/expr-lang/expr"
@@ -20,8 +19,8 @@ const (
 	wordIn     = "word in"
 )
 
-// words patches code whose values hold a value.Word, so that the word is a bool where one is
-// needed and a string everywhere else.
+// words patches code whose values hold a value.Word or a value.Spelled, so that the word is a bool where
+// one is needed and a string everywhere else.
 type words struct{}
 
 func wordOptions() []expr.Option {
@@ -51,7 +50,12 @@ func (words) Visit(at *ast.Node) {
 		wrapWord(&n.Cond, wordAsBool)
 	case *ast.MemberNode:
 		wrapWord(&n.Property, wordAsText)
+	case *ast.PairNode:
+		wrapWord(&n.Key, wordAsText)
 	case *ast.CallNode:
+		if callee, ok := n.Callee.(*ast.IdentifierNode); ok && callee.Value == "toJSON" { // it writes the type of a word
+			return
+		}
 		for i := range n.Arguments {
 			wrapWord(&n.Arguments[i], wordAsText)
 		}
@@ -114,10 +118,10 @@ func wrapWord(at *ast.Node, function string) {
 }
 
 func asBool(v any) any {
-	if w, ok := v.(value.Word); ok {
-		return w.Bool()
+	if truth, ok := value.Truth(v); ok {
+		return truth
 	}
-	return v
+	return value.Unspell(v)
 }
 
 // asText returns a value with strings in place of its words.
@@ -125,7 +129,12 @@ func asText(v any) any {
 	if !hasWord(v) {
 		return v
 	}
-	return value.ToNative(value.FromNative(v))
+	return convertScalars(v, func(scalar any) any {
+		if w, ok := scalar.(value.Word); ok {
+			return string(w)
+		}
+		return value.Unspell(scalar)
+	})
 }
 
 func hasWord(v any) bool {
@@ -138,8 +147,10 @@ func hasWord(v any) bool {
 				return true
 			}
 		}
+	case value.Word, value.Spelled:
+		return true
 	}
-	return reflect.TypeOf(v) == reflect.TypeFor[value.Word]()
+	return false
 }
 
 // isEqual compares a word with a bool by its truth, and with anything else as a string.

@@ -82,7 +82,9 @@ func estimateProduct(operation string, operands []any) int {
 		return multiply(length(a)/8, Size(a))
 	case "sort", "sortBy", "median", "groupBy", "toJSON", "fromJSON", "string", "version":
 		return multiply(8, Size(a))
-	case "matches", "isRegex", "is_regex":
+	case "regexReplace":
+		return estimateProduct("matches", operands) + multiply(length(a)/bytesPerStep+1, Size(c))
+	case "matches", "isRegex", "is_regex", "regexFind":
 		const compiling = 8 // steps for each byte of code
 		return multiply(compiling, budget.SizeOfPattern(pattern)) + estimateMatch(a, budget.CountStates(pattern))
 	case "date", "timezone":

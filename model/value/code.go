@@ -31,6 +31,9 @@ type Syntax struct {
 	// write calls the same way, and their text has to stay as it is. Nil means that every call
 	// with a path in it is one.
 	IsOurs func(call *Expr) bool
+	// AnyOperand makes an expression of every ${…} with a path among its operands, as edition 2 does.
+	// IsOurs is not asked then.
+	AnyOperand bool
 }
 
 // Has reports whether a text has an expression or an escaped one.
@@ -40,7 +43,7 @@ func (s Syntax) Has(text string) bool {
 }
 
 // MayHaveExpression is HasExpression for a text whose manifest is not known yet: every call counts.
-func MayHaveExpression(text string) bool { return Syntax{}.Has(text) }
+func MayHaveExpression(text string) bool { return Widest().Has(text) }
 
 // needsNoManifest reports whether a call is an expression in a manifest without variables and
 // loops, such as one that settle has rendered.
@@ -142,7 +145,7 @@ func (e *Expr) scanCode(text string, at int) bool {
 	var code strings.Builder
 	for depth := 0; at < len(text); {
 		token := tokenAt(text[at:])
-		if slices.Contains(Roots, token) && !strings.ContainsAny(text[at-1:at], "#.") || e.Raw && code.Len() == 0 && slices.Contains(Roots, token) {
+		if slices.Contains(Roots, token) && !followsName(text, at) || e.Raw && code.Len() == 0 && slices.Contains(Roots, token) {
 			at = e.scanPathInCode(text, at, &code)
 			continue
 		}

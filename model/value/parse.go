@@ -52,21 +52,28 @@ type Problem struct {
 func HasExpression(text string) bool { return Syntax{IsOurs: needsNoManifest}.Has(text) }
 
 // Escape returns a text that Parse reads as the given one, without expressions.
-func Escape(text string) string { return escape(text, keep) }
+func Escape(text string) string { return Syntax{IsOurs: needsNoManifest}.Escape(text) }
 
 // EscapeContent is Escape for a text that ParseContent reads.
 func EscapeContent(text string) string {
-	return escape(text, func(plain string) string { return strings.ReplaceAll(plain, "$${", "$$${") })
+	return Syntax{Content: true, IsOurs: needsNoManifest}.Escape(text)
 }
+
+// Rendered returns the syntax of a manifest without variables and loops, such as one that settle has rendered.
+func Rendered(edition int) Syntax { return Syntax{IsOurs: needsNoManifest, AnyOperand: edition > 1} }
 
 func keep(plain string) string { return plain }
 
-// escape escapes the expressions of a text, and passes the text between them through convert.
-func escape(text string, convert func(string) string) string {
+// Escape returns a text that Parse reads as the given one, without expressions.
+func (s Syntax) Escape(text string) string {
+	convert := keep
+	if s.Content {
+		convert = func(plain string) string { return strings.ReplaceAll(plain, "$${", "$$${") }
+	}
 	var b strings.Builder
 	from := 0
 	for {
-		start, after, _ := Syntax{IsOurs: needsNoManifest}.find(text, from)
+		start, after, _ := s.find(text, from)
 		if start < 0 {
 			b.WriteString(convert(text[from:]))
 			return b.String()
@@ -149,14 +156,8 @@ func (s Syntax) find(text string, from int) (start, after int, call *Expr) {
 		if after > start+2 && after < len(text) && text[after] == '.' {
 			return start, after + 1, nil
 		}
-		if strings.HasPrefix(text[after:], "(") && slices.Contains(Functions, text[start+2:after]) {
-			if call := ScanCode(text[start:]); call != nil && (s.IsOurs == nil || s.IsOurs(call)) {
-				call.IsCall = true
-				return start, after + 1, call
-			}
-			if cut := scanCutCode(text[start:]); cut != nil && (s.IsOurs == nil || s.IsOurs(cut)) {
-				return start, after + 1, nil
-			}
+		if code, isCut := s.findCode(text[start:]); code != nil || isCut {
+			return start, after, code
 		}
 		if form := otherForm().FindString(text[start:min(start+maxOtherForm, len(text))]); form != "" {
 			return start, start + len(form), nil
@@ -203,7 +204,7 @@ func parseExpression(text string) (*Expr, *Problem) {
 	if first := strings.IndexAny(text, " \t.["); text[first] != '.' {
 		return e, explainForm(e.Text)
 	}
-	if call, ok := strings.CutPrefix(text, "${"+raw+"."); ok && slices.Contains(Functions, functionAt(call)) {
+	if call, ok := strings.CutPrefix(text, "${"+raw+"."); ok && IsFunction(functionAt(call)) {
 		e.Raw = true
 		return e, e.parseCode(text)
 	}
@@ -221,7 +222,7 @@ func parseExpression(text string) (*Expr, *Problem) {
 	switch {
 	case closed < 0:
 		return e, &Problem{Advice: model.Advice{Message: fmt.Sprintf("%q has no end", Short(text)), Suggestion: `end it with "}"`}}
-	case path.problem != nil && computedKey().MatchString(e.Text):
+	case path.problem != nil && computedKey().MatchString(e.Text), strings.Contains(e.Text, "..") && pathRange().MatchString(e.Text):
 		return e, e.parseCode(text)
 	case path.problem != nil:
 		return e, path.problem
@@ -243,6 +244,8 @@ func parseExpression(text string) (*Expr, *Problem) {
 var (
 	// operator matches the beginning of code after a path. The rest are forms of a shell, such as :=, # and ^^.
 	operator = model.Pattern(`^(\s+[^\s:]|[?+*/%<>=!|&])`)
+	// pathRange matches a range that begins with a path.
+	pathRange = model.Pattern(`^\$\{[\w.-]*\w\.\.(\d|\(|(var|env|host|each)\.)`)
 	// computedKey matches brackets with code in them, or with an index from the end.
 	computedKey = model.Pattern(`\[(-[0-9]|[^\]]*[(+*?]|[^\]]* - )`)
 )

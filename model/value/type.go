@@ -62,6 +62,8 @@ func Describe(v any) string {
 		return "the text " + strconv.Quote(Short(v))
 	case Word:
 		return Describe(string(v))
+	case Spelled:
+		return Describe(v.Text)
 	case Null:
 		return "null"
 	}
@@ -72,7 +74,7 @@ func Describe(v any) string {
 // Convert returns a value as one of type t. A scalar converts to a text; every other
 // difference of types is an error.
 func Convert(v any, t Type) (any, error) {
-	if _, isWord := v.(Word); TypeOf(v) == t || isWord && t == Bool {
+	if _, isSwitch := Truth(v); TypeOf(v) == t || isSwitch && t == Bool {
 		return v, nil
 	}
 	if text, ok := Text(v); ok && t == String {
@@ -115,8 +117,8 @@ func ParseAs(text string, t Type) (any, error) {
 	case Table:
 		return nil, fmt.Errorf("want %s, got %s", t, Describe(text))
 	}
-	if t == Bool && (strings.EqualFold(text, "true") || strings.EqualFold(text, "false")) {
-		text = strings.ToLower(text)
+	if truth, ok := ParseSwitch(strings.ToLower(text)); ok && t == Bool {
+		return truth, nil
 	}
 	if v := ParsePlain(text); TypeOf(v) == t {
 		return v, nil

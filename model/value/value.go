@@ -14,7 +14,7 @@ import (
 	"strings"
 )
 
-// A value is one of string, int, bool, Word, Null, []any (a list of values) and Map.
+// A value is one of string, int, bool, Word, Spelled, Null, []any (a list of values) and Map.
 
 // Map is a map in the order in which it was written. Each key occurs once.
 type Map []Entry
@@ -23,6 +23,14 @@ type Map []Entry
 type Entry struct {
 	Key   string
 	Value any
+
+	Written *Key // nil for a key that a Jinja template sees as a string in this place
+}
+
+// Key says how the key of an Entry was written.
+type Key struct {
+	Word *Spelled // nil for a key that is a string to YAML 1.1 too
+	Rank int      // negative for a key that << merges in: Ansible has these first, in the order of their ranks
 }
 
 // At returns the value of a key.
@@ -163,6 +171,8 @@ func Text(v any) (string, bool) {
 		return strconv.FormatBool(v), true
 	case Word:
 		return string(v), true
+	case Spelled:
+		return v.Text, true
 	}
 	return "", false
 }
@@ -213,13 +223,15 @@ func writeJSON(b *strings.Builder, v any, limit int) {
 	case map[string]any: // as conditions get it
 		var m Map
 		for _, key := range slices.Sorted(maps.Keys(v)) {
-			m = append(m, Entry{key, v[key]})
+			m = append(m, Entry{Key: key, Value: v[key]})
 		}
 		writeJSON(b, m, limit)
 	case string:
 		b.WriteString(quote(v))
 	case Word:
 		b.WriteString(quote(string(v)))
+	case Spelled:
+		b.WriteString(quote(v.Text))
 	case Null:
 		b.WriteString("null")
 	default:
@@ -282,26 +294,27 @@ func Weigh(v any) int {
 }
 
 // ToNative returns a value with Go's own maps and lists.
-func ToNative(v any) any { return toNative(v, false) }
+func ToNative(v any) any { return toNative(v, func(any) bool { return false }) }
 
-func toNative(v any, keepWords bool) any {
+// toNative makes a string of each Word and Spelled for which keep is false.
+func toNative(v any, keep func(word any) bool) any {
 	switch v := v.(type) {
 	case Null:
 		return nil
-	case Word:
-		if !keepWords {
-			return string(v)
+	case Word, Spelled:
+		if text, _ := Text(v); !keep(v) {
+			return text
 		}
 	case Map:
 		native := make(map[string]any, len(v))
 		for _, e := range v {
-			native[e.Key] = toNative(e.Value, keepWords)
+			native[e.Key] = toNative(e.Value, keep)
 		}
 		return native
 	case []any:
 		native := make([]any, len(v))
 		for i, item := range v {
-			native[i] = toNative(item, keepWords)
+			native[i] = toNative(item, keep)
 		}
 		return native
 	}
@@ -315,7 +328,7 @@ func FromNative(native any) any {
 	case map[string]any:
 		m := make(Map, 0, len(n))
 		for _, key := range slices.Sorted(maps.Keys(n)) {
-			m = append(m, Entry{key, FromNative(n[key])})
+			m = append(m, Entry{Key: key, Value: FromNative(n[key])})
 		}
 		return m
 	case []any:
@@ -324,7 +337,7 @@ func FromNative(native any) any {
 			list[i] = FromNative(item)
 		}
 		return list
-	case string, int, bool, Word, Null, Map:
+	case string, int, bool, Word, Spelled, Null, Map:
 		return n
 	case nil:
 		return ""

@@ -59,7 +59,7 @@ func TestRead(t *testing.T) {
 		{"8", value.Int, "8"}, {"-8", value.Int, "-8"}, {"0", value.Int, "0"}, {"true", value.Bool, "true"}, {"false", value.Bool, "false"},
 		{"a, b,c", value.List, `["a","b","c"]`}, {"", value.List, "[]"}, {"8", value.String, "8"}, {"", value.String, ""},
 		{"08", value.Int, `want an integer, got "08"`}, {"1e3", value.Int, `want an integer, got "1e3"`}, {"99999999999999999999", value.Int, `want an integer, got "99999999999999999999"`},
-		{"yes", value.Bool, `want true or false, got "yes"`}, {"a", value.Table, `want a map, got the text "a"`},
+		{"yes", value.Bool, "true"}, {"Off", value.Bool, "false"}, {"y", value.Bool, `want true or false, got "y"`}, {"a", value.Table, `want a map, got the text "a"`},
 	} {
 		v, err := value.ParseAs(tt.text, tt.typ)
 		got := value.Show(v)

@@ -18,5 +18,7 @@ func ParseWord(text string) any {
 	return ParsePlain(text)
 }
 
-// ToNativeWords is ToNative that keeps each Word.
-func ToNativeWords(v any) any { return toNative(v, true) }
+// ToNativeWords is ToNative that keeps each Word, and each Spelled that stands for a boolean.
+func ToNativeWords(v any) any {
+	return toNative(v, func(word any) bool { _, ok := Truth(word); return ok })
+}

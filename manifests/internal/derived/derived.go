@@ -60,7 +60,7 @@ func replace(scalar any) any {
 	switch v := scalar.(type) {
 	case int:
 		return ^v
-	case string:
+	case string, value.Spelled:
 		return "\x01"
 	}
 	return scalar

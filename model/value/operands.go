@@ -1,0 +1,68 @@
+package value
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// LaterFunctions are further functions like Functions. In edition 1, a ${…} that begins with a call of one is text.
+var LaterFunctions = []string{"basename", "dirname", "fromBase64", "fromJSON", "regexFind", "regexReplace", "sha256", "toBase64", "toJSON"}
+
+// IsFunction reports whether conditions and expressions may call a function.
+func IsFunction(name string) bool {
+	return slices.Contains(Functions, name) || slices.Contains(LaterFunctions, name)
+}
+
+// Widest returns the syntax that finds the expressions of every manifest, and some text besides.
+func Widest() Syntax { return Syntax{AnyOperand: true} }
+
+var (
+	// otherLanguage matches the beginning of a parameter of a shell, such as ${F:-app.env.local} or
+	// ${#list[@]}, and of an expression of a CI system, ${{ env.X }}. A bare name is no operand of ours.
+	otherLanguage = model.Pattern(`^\$\{(?:[#@*$?:]|!?[A-Za-z_]\w*(?:$|[^\w( .])|\d+(?:[:#}=?^,@]|%[^\w (]|%%|/[^\w (])|\{\s*(?:[^\w\s"'}]|\w+\s*[^\w\s:]|\w+\s+\w|'[^']*'\s*[^\s:]))`)
+	// numberRange matches the beginning of a range, which needs no other operand.
+	numberRange = model.Pattern(`^\$\{ *\d+ *\.\.`)
+)
+
+// ScanOperands reads the start of a text, from its ${ to the matching brace, as an expression of
+// edition 2: code in which some operand is a path. It returns nil for anything else.
+func ScanOperands(text string) *Expr {
+	if name := wordAt(text[len("${"):]); name != "" && strings.HasPrefix(text[len("${")+len(name):], "}") { // the usual ${HOME}
+		return nil
+	}
+	head := text[:min(len(text), maxCode)]
+	if otherLanguage().MatchString(head) {
+		return nil
+	}
+	e := &Expr{}
+	if !e.scanCode(text, len("${")) || len(e.Paths) == 0 && !numberRange().MatchString(head) {
+		return nil
+	}
+	return e
+}
+
+// findCode returns the code at the start of a text, which begins with ${ and not with a path.
+// isCut reports code without an end.
+func (s Syntax) findCode(text string) (code *Expr, isCut bool) {
+	function := functionAt(text[len("${"):])
+	switch {
+	case s.AnyOperand && !otherForm().MatchString(text[:min(len(text), maxOtherForm)]):
+		code = ScanOperands(text)
+		return code, code == nil && IsFunction(function) && scanCutCode(text) != nil
+	case !slices.Contains(Functions, function):
+		return nil, false
+	}
+	if code = ScanCode(text); code != nil && (s.IsOurs == nil || s.IsOurs(code)) {
+		code.IsCall = true
+		return code, false
+	}
+	cut := scanCutCode(text)
+	return nil, cut != nil && (s.IsOurs == nil || s.IsOurs(cut))
+}
+
+// followsName reports whether the word at an offset is a key of something else, as in #.host or a.env.
+func followsName(text string, at int) bool {
+	return strings.ContainsAny(text[at-1:at], "#.") && !strings.HasSuffix(text[:at], "..")
+}
