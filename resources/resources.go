@@ -50,6 +50,7 @@ type World struct {
 	Redact   model.Redactor // takes secrets out of output; nil: there are no secrets
 	StateDir string         // of settle; "" without state
 	Inputs   *inputs.Memory // the input files of commands in earlier runs; nil: none are known
+	Site     exec.Site      // the manifest's directory in a run over ssh; else nil
 }
 
 // Table has the types of one run.
@@ -77,6 +78,7 @@ func NewTable(w World) Table {
 		Fill:     texts.Fill,
 		Commands: newCommands(w),
 		Inputs:   commandInputs(w),
+		Site:     w.Site,
 	}
 	purged := &sync.Map{} // directories that are an archive's alone
 	child := func(argv []string) model.Command { return commands.Commands.New(model.Base{Dir: "/"}, argv) }

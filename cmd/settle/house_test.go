@@ -127,8 +127,8 @@ var edges = map[string][]string{
 
 	"cmd/internal/ssh/wire":     {"cmd/internal/bundle", "cmd/internal/render", "manifests", "model"},
 	"cmd/internal/ssh/hosts":    {"manifests/entry", "manifests/parse", "model", "model/spelling"},
-	"cmd/internal/ssh/site":     {"cmd/internal/bundle", "cmd/internal/ssh/wire", "cmd/internal/watchdog", "manifests", "model"},
-	"cmd/internal/ssh/server":   {"cmd/internal/bundle", "cmd/internal/encrypted", "cmd/internal/exit", "cmd/internal/source", "cmd/internal/ssh/site", "cmd/internal/ssh/wire", "manifests", "model"},
+	"cmd/internal/ssh/site":     {"cmd/internal/bundle", "cmd/internal/ssh/wire", "cmd/internal/watchdog", "manifests", "manifests/entry", "manifests/parse", "model"},
+	"cmd/internal/ssh/server":   {"cmd/internal/bundle", "cmd/internal/encrypted", "cmd/internal/exit", "cmd/internal/source", "cmd/internal/ssh/site", "cmd/internal/ssh/wire", "manifests", "model", "providers/replace"},
 	"cmd/internal/ssh/client":   {"cmd/internal/render", "cmd/internal/ssh/hosts", "cmd/internal/ssh/site", "cmd/internal/ssh/wire", "model"},
 	"cmd/internal/ssh/cargo":    {"cmd/internal/bundle", "cmd/internal/encrypted", "cmd/internal/exit", "cmd/internal/source", "cmd/internal/ssh/client", "cmd/internal/ssh/hosts", "cmd/internal/ssh/site", "cmd/internal/ssh/wire", "manifests", "model"},
 	"cmd/internal/ssh/drive":    {"cmd/internal/exit", "cmd/internal/publish", "cmd/internal/render", "cmd/internal/ssh/client", "cmd/internal/ssh/hosts", "cmd/internal/ssh/wire", "model"},
@@ -170,6 +170,8 @@ var libraries = map[string][]string{
 	"cmd/internal/complete": {"cmd/internal/escape", "github.com/alecthomas/kong"},
 
 	"cmd/internal/ssh/hosts":    {"github.com/kballard/go-shellquote", "gopkg.in/yaml.v3"},
+	"cmd/internal/ssh/site":     {"github.com/bmatcuk/doublestar/v4"},
+	"cmd/internal/ssh/server":   {"github.com/bmatcuk/doublestar/v4"},
 	"cmd/internal/ssh/client":   {"github.com/kballard/go-shellquote"},
 	"cmd/internal/ssh/operator": {"github.com/alecthomas/kong"},
 

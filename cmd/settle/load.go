@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"os"
-	"path/filepath"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -63,7 +62,7 @@ func (a *app) load(ctx context.Context, path string, o loadOptions) *loadedManif
 		l.refuse(o.refused)
 		return l
 	}
-	src, files, err := source.ReadManifest(ctx, path, a.in)
+	src, files, err := a.readManifest(ctx, path, &o)
 	if err != nil {
 		return newUnreadable(o.mode, path, err)
 	}
@@ -106,6 +105,15 @@ func (a *app) load(ctx context.Context, path string, o loadOptions) *loadedManif
 		l.manifest, l.whole = m, m
 	}
 	return l
+}
+
+// readManifest reads a manifest of this machine, or the one that an operator has sent.
+func (a *app) readManifest(ctx context.Context, path string, o *loadOptions) (manifests.Source, *source.Files, error) {
+	if a.guest == nil {
+		return source.ReadManifest(ctx, path, a.in)
+	}
+	o.world.Site = a.guest
+	return a.guest.ReadManifest(ctx, path)
 }
 
 // refuseWarnings makes problems of all warnings but the notes, for --strict.
@@ -286,9 +294,5 @@ func manifestPath(l *loadedManifest) string {
 	if l.manifest.Name == "" || l.manifest.Path == "-" {
 		return ""
 	}
-	path, err := filepath.Abs(l.manifest.Path)
-	if err != nil {
-		return ""
-	}
-	return path
+	return l.src.Identity
 }

@@ -26,6 +26,9 @@ func (m *memory) preparePruning(j *job, l *loadedManifest, guest *server.Guest) 
 	if guest != nil && whole.Name == "" {
 		opts.Origin = guest.Site.Origin
 	}
+	if guest != nil {
+		opts.Real = func(path string) string { return guest.Settled(files.Real(path)) }
+	}
 	opts.Others = func() [][]byte { return j.listOtherClaims(l, opts.Sum) }
 	if m.locked != nil {
 		opts.Journal = m.locked

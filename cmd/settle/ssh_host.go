@@ -63,6 +63,7 @@ func (a *app) serve() error {
 		c.Output, c.CI, values = "jsonl", "none", c.valueFlags
 	case *applyCommand:
 		c.Output, c.CI, values, g.Wait = "jsonl", "none", c.valueFlags, time.Duration(c.LockTimeout)
+		g.Applies = !c.Confirm
 	}
 	report := newReport(g.Args[0], g.Site.Manifest)
 	var e exit.Ending

@@ -36,6 +36,7 @@ type Options struct {
 	Join     func(argv []string) string
 	Commands *Commands
 	Inputs   Inputs
+	Site     Site // may be nil
 }
 
 // world is shared by all execs of a run.

@@ -125,7 +125,7 @@ func (c *command) runGuard(ctx context.Context, who account, g model.Guard) (int
 	if cmd.Timeout == 0 {
 		cmd.Timeout = guardTimeout
 	}
-	exit, err := c.w.Run(ctx, cmd)
+	exit, err := c.start(ctx, cmd)
 	switch {
 	case err != nil:
 		return 0, err
@@ -178,7 +178,7 @@ func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	if c.log == "true" {
 		cmd.Output = stage.Output
 	}
-	exit, err := c.w.Run(ctx, cmd)
+	exit, err := c.start(ctx, cmd)
 	accounts.Forget()
 	effect := model.Effect{
 		Began: exit.Began, Signal: exit.Signal, Output: exit.Output,
@@ -215,7 +215,7 @@ func (c *command) relevantTexts(dir string) declared {
 	if c.umask != nil {
 		umask = strconv.Itoa(*c.umask)
 	}
-	texts := []string{strconv.FormatBool(c.shell), strconv.FormatBool(c.stdin != nil), string(c.stdin), dir, c.user, c.group, umask}
+	texts := []string{strconv.FormatBool(c.shell), strconv.FormatBool(c.stdin != nil), string(c.stdin), c.settled(dir), c.user, c.group, umask}
 	pairs := make([]string, len(c.env))
 	for i, p := range c.env {
 		pairs[i] = p.key + "=" + p.value

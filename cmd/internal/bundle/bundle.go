@@ -87,7 +87,7 @@ func pack(dir string, w io.Writer, limits Limits) error {
 func WriteTar(root *os.Root, entries []Entry, w io.Writer, limits Limits) error {
 	p := &packer{root: root, limits: limits, tar: tar.NewWriter(w)}
 	for _, entry := range entries {
-		if err := p.add(entry.Name); err != nil {
+		if err := p.add(entry); err != nil {
 			return fmt.Errorf("%s: %w", entry.Name, err)
 		}
 	}
@@ -106,12 +106,21 @@ type packer struct {
 
 // add writes one entry with fixed times and owners: the same files have to give the same
 // digest on every machine.
-func (p *packer) add(name string) error {
-	info, err := p.root.Lstat(name)
+func (p *packer) add(e Entry) error {
+	name := e.Name
+	header := &tar.Header{Name: name, Format: tar.FormatPAX}
+	if e.Link != "" {
+		header.Typeflag, header.Linkname, header.Mode = tar.TypeSymlink, e.Link, 0o777
+		return p.write(e, header)
+	}
+	stat, path := p.root.Lstat, name
+	if e.From != "" {
+		stat, path = os.Stat, e.From
+	}
+	info, err := stat(path)
 	if err != nil {
 		return model.WithoutPath(err)
 	}
-	header := &tar.Header{Name: name, Format: tar.FormatPAX}
 	switch mode := info.Mode(); {
 	case mode.IsDir():
 		header.Typeflag, header.Name, header.Mode = tar.TypeDir, name+"/", p.limits.mode(int64(mode.Perm()), true)
@@ -122,10 +131,14 @@ func (p *packer) add(name string) error {
 		if err != nil {
 			return model.WithoutPath(err)
 		}
-		header.Typeflag, header.Linkname, header.Mode = tar.TypeSymlink, plainTarget(filepath.ToSlash(target)), 0o777
+		header.Typeflag, header.Linkname, header.Mode = tar.TypeSymlink, PlainTarget(target), 0o777
 	default:
 		return errors.New("is neither a file, a directory nor a link: leave it out")
 	}
+	return p.write(e, header)
+}
+
+func (p *packer) write(e Entry, header *tar.Header) error {
 	p.entries++
 	p.bytes += header.Size
 	if err := checkEntry(header, p.entries, p.bytes, p.limits); err != nil {
@@ -137,11 +150,15 @@ func (p *packer) add(name string) error {
 	if header.Typeflag != tar.TypeReg {
 		return nil
 	}
-	return p.copyFile(name, header.Size)
+	return p.copyFile(e, header.Size)
 }
 
-func (p *packer) copyFile(name string, size int64) error {
-	file, err := p.root.Open(name)
+func (p *packer) copyFile(e Entry, size int64) error {
+	open, path := p.root.Open, e.Name
+	if e.From != "" {
+		open, path = os.Open, e.From
+	}
+	file, err := open(path)
 	if err != nil {
 		return model.WithoutPath(err)
 	}
@@ -168,16 +185,16 @@ func checkEntry(h *tar.Header, entries int, bytes int64, limits Limits) error {
 	case len(name) > 1000 || len(h.Linkname) > 1000:
 		return errors.New("the name is longer than 1,000 bytes")
 	case h.Typeflag == tar.TypeSymlink:
-		return checkLink(name, h.Linkname)
+		return CheckLink(name, h.Linkname)
 	case h.Typeflag != tar.TypeReg && h.Typeflag != tar.TypeDir:
 		return fmt.Errorf("entries of type %q are not allowed", h.Typeflag)
 	}
 	return nil
 }
 
-// checkLink makes sure that a link stays inside. ".." may only stand at the
+// CheckLink makes sure that a link stays inside. ".." may only stand at the
 // beginning of its target: behind the name of another link it could lead out.
-func checkLink(name, target string) error {
+func CheckLink(name, target string) error {
 	if target == "" || path.IsAbs(target) || path.Clean(target) != target || !filepath.IsLocal(path.Join(path.Dir(name), target)) {
 		return fmt.Errorf("the link to %q leads out of the bundle", target)
 	}
@@ -208,8 +225,9 @@ func (l Limits) mode(mode int64, isDir bool) int64 {
 	return 0o644
 }
 
-// plainTarget returns the target of a link without the ./ and the / that a shell's completion adds.
-func plainTarget(target string) string {
+// PlainTarget returns the target of a link without the ./ and the / that a shell's completion adds.
+func PlainTarget(target string) string {
+	target = filepath.ToSlash(target)
 	if plain := strings.TrimPrefix(strings.TrimSuffix(target, "/"), "./"); plain != "" {
 		return plain
 	}

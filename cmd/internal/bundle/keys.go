@@ -37,19 +37,27 @@ func FindKeys(dir string) ([]Key, error) {
 		return nil, err
 	}
 	var keys []Key
-	head := make([]byte, keyHead)
 	for _, name := range names {
-		file, err := os.Open(filepath.Join(dir, name))
+		kind, err := ReadKeyKind(filepath.Join(dir, name))
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", name, model.WithoutPath(err))
+			return nil, fmt.Errorf("%s: %w", name, err)
 		}
-		n, _ := io.ReadFull(file, head) // packing reports what cannot be read
-		_ = file.Close()                // only read
-		if kind := findKey(head[:n]); kind != "" {
+		if kind != "" {
 			keys = append(keys, Key{name, kind})
 		}
 	}
 	return keys, nil
+}
+
+// ReadKeyKind returns the kind of secret key in a file, or "".
+func ReadKeyKind(path string) (KeyKind, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return "", model.WithoutPath(err)
+	}
+	defer file.Close()
+	head, _ := io.ReadAll(io.LimitReader(file, keyHead)) // packing reports what cannot be read
+	return findKey(head), nil
 }
 
 // findKey returns the kind of key in a text, or "". Key files have it at the start of a line;

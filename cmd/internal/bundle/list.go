@@ -20,12 +20,15 @@ const IgnoreFile = ".settleignore"
 type Entry struct {
 	Name string      // from the top, with slashes
 	Type fs.FileMode // the type bits
+
+	From string `json:"-"` // where it is read, through links, if that is not its place in the directory
+	Link string `json:"-"` // the target of a link that exists only in the bundle
 }
 
 // List returns the entries that a bundle of a directory holds, in their order: all but .git
 // at the top and what the ignore file names.
 func List(root *os.Root, limits Limits) ([]Entry, error) {
-	patterns, err := readPatterns(root)
+	patterns, err := ReadPatterns(root, IgnoreFile)
 	if err != nil {
 		return nil, err
 	}
@@ -35,14 +38,14 @@ func List(root *os.Root, limits Limits) ([]Entry, error) {
 		case err != nil:
 			return fmt.Errorf("%s: %w", name, model.WithoutPath(err))
 		case name == ".":
-		case name == ".git" || isIgnored(patterns, name, d.IsDir()):
+		case name == ".git" || patterns.Ignore(name, d.IsDir()):
 			if d.IsDir() {
 				return fs.SkipDir
 			}
 		case len(entries) == limits.Entries:
 			return fmt.Errorf("%s: a bundle holds at most %d entries", name, limits.Entries)
 		default:
-			entries = append(entries, Entry{name, d.Type()})
+			entries = append(entries, Entry{Name: name, Type: d.Type()})
 		}
 		return nil
 	})
@@ -73,16 +76,20 @@ type pattern struct {
 	directories bool // it ended with /
 }
 
-func readPatterns(root *os.Root) ([]pattern, error) {
-	data, err := root.ReadFile(IgnoreFile)
+// Patterns are the lines of an ignore file.
+type Patterns []pattern
+
+// ReadPatterns reads an ignore file, which may be missing.
+func ReadPatterns(root *os.Root, file string) (Patterns, error) {
+	data, err := root.ReadFile(file)
 	text := strings.TrimPrefix(string(data), "\uFEFF")
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, nil
 	case err != nil:
-		return nil, fmt.Errorf("%s: %w", IgnoreFile, model.WithoutPath(err))
+		return nil, fmt.Errorf("%s: %w", file, model.WithoutPath(err))
 	case strings.Contains(text, "\x00"): // no pattern would match, and everything would be sent
-		return nil, fmt.Errorf("%s is not UTF-8 text: save it as UTF-8", IgnoreFile)
+		return nil, fmt.Errorf("%s is not UTF-8 text: save it as UTF-8", file)
 	}
 	var patterns []pattern
 	for i, line := range strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), "\n") {
@@ -91,7 +98,7 @@ func readPatterns(root *os.Root) ([]pattern, error) {
 		}
 		p := parsePattern(line)
 		if !doublestar.ValidatePattern(p.glob) {
-			return nil, fmt.Errorf("%s:%d: %q is not a valid pattern: write \\[ for a bracket", IgnoreFile, i+1, line)
+			return nil, fmt.Errorf("%s:%d: %q is not a valid pattern: write \\[ for a bracket", file, i+1, line)
 		}
 		patterns = append(patterns, p)
 	}
@@ -112,13 +119,23 @@ func parsePattern(line string) pattern {
 	return p
 }
 
-// isIgnored reports what the last pattern that matches says.
-func isIgnored(patterns []pattern, name string, isDir bool) bool {
-	ignored := false
-	for _, p := range patterns {
+// Ignore reports whether the last pattern that matches leaves an entry out.
+func (ps Patterns) Ignore(name string, isDir bool) bool {
+	p := ps.last(name, isDir)
+	return p != nil && !p.keeps
+}
+
+// Keep reports whether the last pattern that matches begins with !.
+func (ps Patterns) Keep(name string, isDir bool) bool {
+	p := ps.last(name, isDir)
+	return p != nil && p.keeps
+}
+
+func (ps Patterns) last(name string, isDir bool) (last *pattern) {
+	for i, p := range ps {
 		if (isDir || !p.directories) && doublestar.MatchUnvalidated(p.glob, name) {
-			ignored = !p.keeps
+			last = &ps[i]
 		}
 	}
-	return ignored
+	return last
 }

@@ -32,6 +32,7 @@ type Options struct {
 	Inputs        manifests.Inputs // the values and facts that it gives
 	Identities    []string
 	HostsFile     string
+	Sources       []string // the files and directories that list the hosts
 	Private       []string // files that no host gets
 	Strict        bool
 	AllowRelative bool
@@ -50,8 +51,8 @@ type Cargo struct {
 	inspector *inspector
 	site      *site.Site
 	keys      *encrypted.Keys
-	names     map[string]string // of the manifest, by host
-	ansible   []string          // the files in group_vars and host_vars
+	checked   map[string]*inspection // by host
+	ansible   []string               // the files in group_vars and host_vars
 }
 
 // Open reads the manifest and the values of some hosts, and packs the manifest's directory.
@@ -75,14 +76,15 @@ func Open(ctx context.Context, o Options, selected []hosts.Host) (*Cargo, *exit.
 		return nil, exit.Refuse(exit.Usage, "%s: the hosts would get all of %s, with your home directory: move the manifest into a directory of its own, or write a %s there", o.Path, i.src.Dir, bundle.IgnoreFile)
 	}
 	ansible := findAnsibleValues(i.src.Bytes, filepath.Dir(o.Path), filepath.Dir(cmp.Or(o.HostsFile, o.Path)))
-	if i.site, err = site.Open(i.src.Dir, slices.Concat(o.Private, ansible, []string{o.HostsFile})); err != nil {
+	kept := site.Options{Edition: site.ReadHead(i.src).Edition, Private: append(slices.Clip(o.Private), o.HostsFile), IsInventory: IsInventory(i.src.Dir)}
+	if i.site, err = site.Open(ctx, i.src.Dir, kept); err != nil {
 		return nil, exit.Refuse(exit.Invalid, "pack %s: %w; name what the hosts do not need in .settleignore there", i.src.Dir, err)
 	}
-	if _, fate := i.site.Find(i.src.Identity); fate != site.Sent {
-		return nil, exit.Refuse(exit.Invalid, "%s: %s", o.Path, describeFate(fate))
+	if _, fate := i.site.Find(i.src.Identity); fate.IsNeverSent() {
+		return nil, exit.Refuse(exit.Invalid, "%s: %s", o.Path, fate.Explain())
 	}
 	keys := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Ask: true})
-	return &Cargo{Options: o, inspector: i, site: i.site, keys: keys, names: map[string]string{}, ansible: ansible}, nil
+	return &Cargo{Options: o, inspector: i, site: i.site, keys: keys, checked: map[string]*inspection{}, ansible: ansible}, nil
 }
 
 // hasHome reports whether a directory is or contains the operator's home directory, and has no
@@ -110,22 +112,25 @@ func hasHome(dir string) bool {
 func (c *Cargo) Check(ctx context.Context, selected []hosts.Host) (model.Problems, *exit.Refusal) {
 	keys := encrypted.NewKeys(encrypted.Options{Files: c.Identities}) // no question: the hosts may have keys of their own
 	var problems model.Problems
-	names := map[string]string{}
+	checked := map[string]*inspection{}
 	for i := range selected {
 		values := fmt.Sprintf("%q", selected[i].Values)
-		if _, isChecked := names[values]; !isChecked {
+		if checked[values] == nil {
 			found, err := c.inspector.inspect(ctx, &selected[i], nil, keys)
 			if err != nil {
 				return nil, exit.Refuse(exit.Invalid, "load %s: %w", c.Path, err)
 			}
-			names[values], problems = found.Name, append(problems, found.listProblems(c.Strict, c.AllowRelative)...)
-			if found.Manifest != nil && !found.Incomplete && !found.needsHost {
+			if _, err := c.site.Pack(ctx, found.Needs, c.site.Name(found.Name)); err != nil {
+				return nil, exit.Refuse(exit.Invalid, "pack %s: %w", c.site.Dir, err)
+			}
+			checked[values], problems = found, append(problems, found.listProblems(c.Strict, c.AllowRelative)...)
+			if found.Manifest != nil && !found.Incomplete && !found.NeedsHost {
 				if refused := c.CheckSelection(found.Manifest); refused != nil {
 					return nil, refused
 				}
 			}
 		}
-		c.names[selected[i].Name] = names[values]
+		c.checked[selected[i].Name] = checked[values]
 	}
 	if problems = problems.Sort(); len(problems) > 0 {
 		return problems, exit.Refuse(exit.Invalid, "%s: %s", c.Path, model.CountNoun(len(problems), "problem"))
@@ -133,34 +138,34 @@ func (c *Cargo) Check(ctx context.Context, selected []hosts.Host) (model.Problem
 	return nil, nil
 }
 
-// Prepare returns the request for a host. Which private keys it gets, and which files are opened
-// for it, follows from the manifest as it loads with the host's facts.
+// Prepare returns the request for a host. Which further files it gets, and which are opened for
+// it, follows from the manifest as it loads with the host's facts.
 func (c *Cargo) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error) {
 	request := &wire.Request{Args: c.Args, Environ: c.inspector.environ, VarFiles: c.inspector.varFiles(h), FactFiles: c.Inputs.FactFiles, AllowRelative: c.AllowRelative}
+	found := c.checked[h.Name]
+	name, mayNeedMore := c.site.Name(found.Name), c.inspector.mayNeedMore(found)
+	pack, err := c.site.Pack(ctx, found.Needs, name)
 	var machine wire.Machine
-	var err error
-	if c.site.HasKeys() || c.site.HasEncrypted() || slices.ContainsFunc(request.VarFiles, isEncrypted) {
+	if err == nil && (mayNeedMore || pack.HasEncrypted() || slices.ContainsFunc(request.VarFiles, isEncrypted)) {
 		machine, err = s.Describe()
 	}
 	inspect := sync.OnceValues(func() (*inspection, error) {
 		defer c.Terminal()() // a key may ask for its passphrase
 		return c.inspector.inspect(ctx, h, &machine, c.keys)
 	})
-	found := &inspection{}
-	if err == nil && c.site.HasKeys() {
-		found, err = inspect()
+	if err == nil && mayNeedMore {
+		if found, err = inspect(); err == nil {
+			pack, err = c.site.Pack(ctx, found.Needs, name)
+		}
 	}
 	if err != nil {
 		return nil, client.Partner{}, err
 	}
-	pack, err := c.site.Pack(found.named)
-	if err != nil {
-		return nil, client.Partner{}, fmt.Errorf("pack %s: %w", c.site.Dir, err)
+	request.Site = wire.Site{Name: name, Manifest: filepath.Base(c.Path), Digest: pack.Digest, Origin: c.site.Origin(), Entries: pack.Entries, Held: map[string]string{}}
+	for name, fate := range pack.Held {
+		request.Site.Held[name] = fate.Explain()
 	}
-	request.Site = wire.Site{
-		Name: c.site.Name(c.names[h.Name]), Manifest: filepath.Base(c.Path), Digest: pack.Digest, Origin: c.site.Origin(), Entries: pack.Entries,
-	}
-	return request, client.Partner{Site: pack.Data, Decrypt: func(digest string) ([]byte, error) {
+	return request, client.Partner{Site: pack.Data, Notes: c.noteHeld(found, pack), Decrypt: func(digest string) ([]byte, error) {
 		found, err := inspect()
 		if err != nil {
 			return nil, err

@@ -1,15 +1,11 @@
 package cargo
 
 import (
-	"bytes"
 	"context"
 	"errors"
-	"io/fs"
-	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/bundle"
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/source"
 	"github.com/settle-cm/settle/cmd/internal/ssh/hosts"
@@ -31,12 +27,9 @@ type inspector struct {
 
 // inspection is what one such load has found.
 type inspection struct {
-	manifests.Result
-	relative  model.Problems        // managed paths in the directory
-	named     []string              // the files that the manifest and its resources read
-	opened    map[string]openedFile // the encrypted files that it reads, by digest
-	unsent    model.Problems        // resources that read what the host does not get
-	needsHost bool                  // it reads a file that only the host has
+	*site.Inspection
+	relative model.Problems        // managed paths in the directory
+	opened   map[string]openedFile // the encrypted files that it reads, by digest
 }
 
 type openedFile struct {
@@ -71,7 +64,7 @@ func (i *inspector) inspect(ctx context.Context, h *hosts.Host, machine *wire.Ma
 		in.FactFiles = append([]manifests.ValueFile{{Path: "facts", Bytes: machine.Facts}}, in.FactFiles...)
 		src.Environ = append(own, i.environ...)
 	}
-	in.Include, in.Follow, in.List, in.Peek = i.readSent(src.Include, found), src.Follow, i.listSent(src.List, found), src.Peek
+	in.Include, in.Follow, in.List, in.Peek = src.Include, src.Follow, src.List, src.Peek
 	in.MaySkip = func(err error) bool { return errors.Is(err, encrypted.ErrNoKey) }
 	in.Decrypt = func(_ string, data []byte) ([]byte, error) {
 		text, err := keys.Decrypt(data)
@@ -79,10 +72,9 @@ func (i *inspector) inspect(ctx context.Context, h *hosts.Host, machine *wire.Ma
 		return text, err
 	}
 	src.Inputs = in
-	if found.Result, err = i.loader.Read(ctx, src); err != nil || found.Manifest == nil {
+	if found.Inspection, src, err = i.site.Inspect(ctx, i.loader, src); err != nil || found.Manifest == nil {
 		return found, err
 	}
-	i.findInputs(found)
 	if machine == nil {
 		found.relative, err = i.loader.FindRelative(ctx, src, "")
 		found.relative = slices.DeleteFunc(found.relative, func(p model.Problem) bool {
@@ -95,84 +87,19 @@ func (i *inspector) inspect(ctx context.Context, h *hosts.Host, machine *wire.Ma
 // isValue reports whether a variable of the environment gives a value.
 func isValue(pair string) bool { return strings.HasPrefix(pair, "SETTLE_VAR_") }
 
-// isUnsent reports whether the manifest names a file of this machine that hosts do not get. A
-// path outside of the directory is one of the host, unless the manifest has it as a relative one.
-func (i *inspector) isUnsent(path string) (site.Fate, bool) {
-	_, fate := i.site.Find(path)
-	relative, _ := filepath.Rel(i.site.Dir, path) // both are absolute
-	return fate, fate == site.Private || fate == site.Ignored || fate == site.Outside && bytes.Contains(i.src.Bytes, []byte(relative))
-}
-
-func describeFate(fate site.Fate) string {
-	switch fate {
-	case site.Outside:
-		return "the hosts get only the manifest's directory, and this is outside of it"
-	case site.Private:
-		return "the hosts do not get this file, because the command line or the file of hosts names it, or it is in group_vars or host_vars"
-	case site.Key:
-		return "the hosts do not get this file, because it holds a private key"
-	}
-	return "the hosts do not get this file, because " + bundle.IgnoreFile + " names it"
-}
-
-// readSent limits the reading of files to those that the host has from this machine.
-func (i *inspector) readSent(read func(string) ([]byte, error), found *inspection) func(string) ([]byte, error) {
-	return func(path string) ([]byte, error) {
-		switch fate, isUnsent := i.isUnsent(path); {
-		case isUnsent:
-			return nil, errors.New(describeFate(fate))
-		case fate == site.Outside:
-			found.needsHost = true
-			return nil, fs.ErrNotExist
-		}
-		text, err := read(path)
-		if err == nil { // the loader tries directories too, and they would name every key in them
-			found.named = append(found.named, path)
-		}
-		return text, err
-	}
-}
-
-// listSent does the same for directories.
-func (i *inspector) listSent(list func(string) ([]string, error), found *inspection) func(string) ([]string, error) {
-	return func(dir string) ([]string, error) {
-		if fate, isUnsent := i.isUnsent(dir); fate == site.Outside && !isUnsent {
-			found.needsHost = true
-			return nil, nil
-		}
-		names, err := list(dir)
-		return slices.DeleteFunc(names, func(name string) bool {
-			_, isUnsent := i.isUnsent(filepath.Join(dir, name))
-			return isUnsent
-		}), err
-	}
-}
-
-func (i *inspector) findInputs(found *inspection) {
-	for n := range found.Manifest.Resources {
-		r := &found.Manifest.Resources[n]
-		if r.Off != "" {
-			continue
-		}
-		for _, path := range r.Spec.About().Inputs {
-			if !filepath.IsAbs(path) { // a program in PATH
-				continue
-			}
-			found.named = append(found.named, path)
-			if fate, isUnsent := i.isUnsent(path); isUnsent {
-				relative, _ := filepath.Rel(i.site.Dir, path)
-				found.unsent = append(found.unsent, model.Problem{Pos: r.Pos, ID: r.ID(), Advice: model.Advice{Message: relative + ": " + describeFate(fate)}})
-			}
-		}
-	}
+// mayNeedMore reports whether the manifest may name further files that stay behind, once the
+// facts of a host are known.
+func (i *inspector) mayNeedMore(found *inspection) bool {
+	return found.Incomplete && (len(i.site.Held(site.Key, site.Untracked, site.Linked)) > 0 ||
+		slices.ContainsFunc([]string{"../", "group_vars", "host_vars"}, found.Mentions))
 }
 
 // listProblems returns what every host with these values would refuse.
 func (f *inspection) listProblems(strict, allowRelative bool) model.Problems {
-	if f.needsHost {
+	if f.NeedsHost {
 		return nil
 	}
-	problems := slices.Concat(f.Problems, f.unsent)
+	problems := slices.Concat(f.Problems, f.Unsent)
 	if !allowRelative {
 		problems = append(problems, f.relative...)
 	}

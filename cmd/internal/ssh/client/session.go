@@ -36,6 +36,7 @@ type Partner struct {
 	Decrypt func(digest string) ([]byte, error) // returns the clear text of a file, if the host may have it
 	Event   func(render.Event)
 	Log     func(line string)
+	Notes   model.Problems // of the operator, for the report
 }
 
 // Result is the report of a host.
@@ -137,7 +138,7 @@ func (s *Session) follow(with Partner) (Result, error) {
 		case err != nil:
 			return Result{}, s.conn.explain(err, "run settle", Broken)
 		case m.Report != nil:
-			m.Report.Resources, m.Report.Times = resources, times
+			m.Report.Resources, m.Report.Times, m.Report.Warnings = resources, times, append(m.Report.Warnings, with.Notes...)
 			return Result{*m.Report, m.Asks}, nil
 		case m.Resource != nil:
 			m.Resource.Report.Presentation = m.Resource.Presentation

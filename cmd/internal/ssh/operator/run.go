@@ -78,6 +78,7 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 		return nil, nil, refused
 	}
 	c.Cargo.AllowRelative, c.Cargo.HostsFile = c.Flags.AllowRelative, c.Flags.HostsFile()
+	c.Cargo.Sources = []string{c.Flags.HostsFile()}
 	c.Cargo.Private = slices.Concat(c.Cargo.Private, inv.Files)
 	for _, file := range c.Publish.Files { // they tell of all hosts
 		c.Cargo.Private = append(c.Cargo.Private, file.Path)
@@ -87,7 +88,7 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 		report.Problems, refused = load.Check(ctx, selected)
 	}
 	if refused == nil {
-		report.Problems, refused = c.warn(load.WarnUnread(inv, c.Flags.isSudo()))
+		report.Problems, refused = c.warn(append(load.WarnUnread(inv, c.Flags.isSudo()), load.NoteEdition()...))
 	}
 	return selected, load, refused
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/source"
 	"github.com/settle-cm/settle/cmd/internal/ssh/site"
 	"github.com/settle-cm/settle/cmd/internal/ssh/wire"
 	"github.com/settle-cm/settle/manifests"
@@ -21,11 +20,14 @@ import (
 // Guest is a command that runs here for an operator on another machine.
 type Guest struct {
 	*wire.Request
-	Wait time.Duration // for other runs that use the site
+	Wait    time.Duration // for other runs that use the site
+	Applies bool          // the command is an apply, and has no plan to show first
 
 	link    *Link
 	signals context.Context // the first signal ends it
 	site    *Site
+	loader  site.Loader
+	inputs  manifests.Inputs
 	keys    *encrypted.Keys
 	opened  map[string]wire.Clear // by the digest of the encrypted file
 	refused *exit.Refusal         // why the site is not in place
@@ -58,16 +60,15 @@ func Accept(ctx context.Context, link *Link, facts func() (map[string]any, error
 // Enter puts the manifest's directory in place, and refuses managed paths in it. The operator
 // has checked only those that are the same on every host. Other problems are left to the run.
 func (g *Guest) Enter(loader site.Loader, in manifests.Inputs) (model.Problems, *exit.Refusal) {
+	g.loader, g.inputs, g.site.FindUses = loader, in, g.findUses
 	g.enter()
 	if refused := g.Supply(&in); refused != nil || g.AllowRelative {
 		return nil, refused
 	}
 	var problems model.Problems
-	src, _, err := source.ReadManifest(g.signals, g.Site.Manifest, nil)
+	src, _, err := g.ReadManifest(g.signals, g.Site.Manifest)
 	if err == nil {
-		in.Include, in.Follow, in.List, in.Peek = src.Include, src.Follow, src.List, src.Peek
-		src.Inputs = in
-		problems, err = loader.FindRelative(g.signals, src, g.site.Dir)
+		problems, err = loader.FindRelative(g.signals, g.withInputs(src), g.site.Root)
 	}
 	switch {
 	case err != nil:
@@ -78,8 +79,18 @@ func (g *Guest) Enter(loader site.Loader, in manifests.Inputs) (model.Problems, 
 	return nil, nil
 }
 
+// withInputs gives a source the values of the operator.
+func (g *Guest) withInputs(src manifests.Source) manifests.Source {
+	in := g.inputs
+	in.Include, in.Follow, in.List, in.Peek = src.Include, src.Follow, src.List, src.Peek
+	src.Inputs = in
+	return src
+}
+
 func (g *Guest) enter() {
-	switch err := g.site.Enter(g.signals, g.Wait); {
+	err := g.site.Enter(g.signals, g.Applies, g.Wait)
+	g.link.Rename(g.site.Root, g.site.Dir)
+	switch {
 	case errors.Is(err, ErrBusy):
 		g.refused = exit.Refuse(exit.Later, "%w: try again later", err)
 	case err != nil:
@@ -124,7 +135,7 @@ func (g *Guest) Confirm(plan *model.Report) bool {
 	g.site.Leave()
 	g.link.SendReport(*plan, true)
 	answer, _ := g.link.Receive() // the end of the connection is no
-	if answer.Confirm {
+	if g.Applies = answer.Confirm; answer.Confirm {
 		g.enter()
 	}
 	return answer.Confirm
@@ -133,5 +144,10 @@ func (g *Guest) Confirm(plan *model.Report) bool {
 // Finish sends the report. It frees the site first, because the connection may hang.
 func (g *Guest) Finish(report *model.Report) {
 	g.site.Leave()
+	if kept := g.site.Kept; len(kept) > 0 {
+		report.Warnings = append(report.Warnings, model.Problem{Pos: model.Pos{File: g.Site.Manifest}, Note: true, Advice: model.Advice{
+			Message: "files that the host had in the manifest's directory were in the way of the project, and are now " + model.ListPaths(kept),
+		}})
+	}
 	g.link.SendReport(*report, false)
 }

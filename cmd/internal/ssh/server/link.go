@@ -9,6 +9,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -31,6 +32,7 @@ type Link struct {
 	written chan struct{}
 	stalled atomic.Bool
 	asking  sync.Mutex // an answer belongs to the last question
+	renamed atomic.Pointer[strings.Replacer]
 }
 
 // Open begins to read orders and to write messages. A signal is passed on at once.
@@ -98,7 +100,22 @@ func (l *Link) Send(m wire.Message) {
 	if err != nil {
 		panic(err) // only a mistake in the declaration of our own types can fail
 	}
-	l.lines <- append(append([]byte(wire.Mark), text...), '\n')
+	l.lines <- l.frame(string(text))
+}
+
+// Rename has later messages name the files of one directory by those of another. So a plan that
+// runs in a copy of the site reports the paths of the apply.
+func (l *Link) Rename(dir, as string) {
+	if dir != "" && dir != as {
+		l.renamed.Store(strings.NewReplacer(dir, as))
+	}
+}
+
+func (l *Link) frame(message string) []byte {
+	if renamed := l.renamed.Load(); renamed != nil {
+		message = renamed.Replace(message)
+	}
+	return []byte(wire.Mark + message + "\n")
 }
 
 // Ask sends a message and waits for the answer.
@@ -124,7 +141,7 @@ func (l *Link) SendReport(r model.Report, asks bool) {
 
 // offer sends a line of progress, unless the connection hangs.
 func (l *Link) offer(key string, value []byte) {
-	line := []byte(wire.Mark + `{"` + key + `":` + string(value) + "}\n")
+	line := l.frame(`{"` + key + `":` + string(value) + "}")
 	select {
 	case l.lines <- line:
 		l.stalled.Store(false)

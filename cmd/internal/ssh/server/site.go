@@ -16,57 +16,72 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/ssh/wire"
 )
 
-// ErrBusy says that the directory cannot be replaced now.
+// ErrBusy says that the directory cannot be updated now.
 var ErrBusy = errors.New("another run uses an earlier version of the manifest's directory")
 
-// Site is the directory of a manifest on this host. Runs share its lock, and replacing it takes
-// the lock alone, so no run sees its files change.
+// Site is the directory of a manifest on this host. Runs share its lock, and updating it takes
+// the lock alone, so no run sees its files change. Only an apply updates a directory that an apply
+// has used: a plan with other files runs in a copy.
 type Site struct {
 	wire.Site
-	Dir string // absolute
+	Dir  string // absolute
+	Root string // of the files of this run: Dir, or the copy
 
-	arriving string   // where a new version is unpacked
-	lock     *os.File // it holds the digest of the unpacked files
-	link     *Link
+	// FindUses loads the manifest from a directory that has only the files of the operator.
+	FindUses func(root string) Uses
+	Kept     []string // what the run has moved out of the way, to where
+
+	home string
+	lock *os.File // it holds the digest of the unpacked files
+	copy *os.File // the lock of the directory into which this run has unpacked; nil for none
+	link *Link
+}
+
+// Uses are the names in the directory that resources use.
+type Uses struct {
+	Sources []string // whose content they copy
+	Others  []string // that they manage, or take as inputs
 }
 
 // OpenSite returns a site below the directory that settle has on this host.
 func OpenSite(home string, wanted wire.Site, link *Link) (*Site, error) {
-	s := &Site{Site: wanted, Dir: filepath.Join(home, "sites", wanted.Name), arriving: filepath.Join(home, "arriving", wanted.Name), link: link}
-	lock := filepath.Join(home, "locks", wanted.Name)
-	for _, path := range []string{s.Dir, s.arriving, lock} {
-		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+	s := &Site{Site: wanted, home: home, link: link}
+	s.Dir = s.place("sites")
+	for _, kind := range []string{"sites", "locks", "sent", "packs", "arriving"} {
+		if err := os.MkdirAll(filepath.Dir(s.place(kind)), 0o700); err != nil {
 			return nil, err
 		}
 	}
 	var err error
-	s.lock, err = os.OpenFile(lock, os.O_RDWR|os.O_CREATE, 0o600)
+	s.lock, err = os.OpenFile(s.place("locks"), os.O_RDWR|os.O_CREATE, 0o600)
 	return s, err
 }
 
-// Enter makes the site the working directory, with the files that the operator has. They stay
-// until Leave. It waits so long for runs that use other files.
-func (s *Site) Enter(ctx context.Context, wait time.Duration) error {
+// place returns the path of something that the host keeps for the site.
+func (s *Site) place(kind string) string { return filepath.Join(s.home, kind, s.Name) }
+
+// Enter makes the files of the operator the working directory. They stay until Leave. An apply
+// waits so long for runs that use other files.
+func (s *Site) Enter(ctx context.Context, applies bool, wait time.Duration) error {
 	const pace, leastWait = 50 * time.Millisecond, time.Second // a run that only compares has the lock too
-	var packed []byte
 	var end time.Time
 	for {
-		isCurrent, err := s.update(packed)
-		if isCurrent {
-			return errors.Join(os.Chdir(s.Dir), os.Setenv("PWD", s.Dir))
+		isReady, err := s.prepare(applies)
+		if isReady && err == nil {
+			dir := bundle.Entrance(s.Root)
+			return errors.Join(os.Chdir(dir), os.Setenv("PWD", dir))
 		}
-		s.Leave()
+		_ = setLock(s.lock, unlocked) // the end of the process does it too
 		switch {
 		case err != nil:
-			return err
+			return fmt.Errorf("store the manifest's directory as %s: %w", s.Dir, err)
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
-		case packed == nil:
-			answer, err := s.link.Ask(wire.Message{WantsSite: true})
-			if err != nil {
-				return err
+		case s.copy == nil:
+			if err := s.receive(); err != nil {
+				return fmt.Errorf("receive the manifest's directory: %w", err)
 			}
-			packed, end = answer.Site, time.Now().Add(max(wait, leastWait))
+			end = time.Now().Add(max(wait, leastWait))
 		case time.Now().After(end):
 			return ErrBusy
 		default:
@@ -75,34 +90,76 @@ func (s *Site) Enter(ctx context.Context, wait time.Duration) error {
 	}
 }
 
-// Leave lets other runs replace the files.
-func (s *Site) Leave() { _ = setLock(s.lock, unlocked) } // the end of the process does it too
+// Leave lets other runs update the files, and removes the copy.
+func (s *Site) Leave() {
+	_ = setLock(s.lock, unlocked) // the end of the process does it too
+	s.dropCopy()
+}
 
-// update takes the shared lock, and replaces the files if they differ and no run uses them.
-func (s *Site) update(packed []byte) (isCurrent bool, err error) {
+// prepare takes the shared lock, and reports whether Root has the files of the operator.
+func (s *Site) prepare(applies bool) (isReady bool, err error) {
 	if err := setLock(s.lock, shared); err != nil {
 		return false, fmt.Errorf("lock %s: %w", s.lock.Name(), err)
 	}
-	unpacked, _ := io.ReadAll(io.NewSectionReader(s.lock, 0, sha256.Size*2)) // without it the files are replaced
-	if string(unpacked) == s.Digest && s.verify(s.Dir) == nil {
-		return true, nil
+	s.Root = s.Dir
+	old := s.readRecord()
+	switch {
+	case old.Digest == s.Digest && s.verify(s.Dir) == nil:
+		if applies && (!old.Applied || old.isGuessed) {
+			err = s.writeRecord(record{Digest: s.Digest, Entries: s.Entries, Applied: true})
+		}
+		return true, err
+	case s.copy == nil:
+		return false, nil
+	case (applies || !old.Applied) && setLock(s.lock, exclusive) == nil:
+		if err := s.update(old, applies); err != nil {
+			return false, err
+		}
+		s.dropCopy()
+		return true, setLock(s.lock, shared)
+	case applies:
+		return false, nil
 	}
-	if packed == nil || setLock(s.lock, exclusive) != nil {
-		return false, nil //nolint:nilerr // the caller tries again
-	}
-	if err := s.replace(packed); err != nil {
-		_ = os.RemoveAll(s.arriving) // it may have filled the disk
-		return false, fmt.Errorf("store the manifest's directory as %s: %w", s.Dir, err)
-	}
-	return true, setLock(s.lock, shared)
+	s.Root = s.unpacked()
+	return true, errors.Join(s.showAdded(old), setLock(s.lock, unlocked))
 }
 
-// replace syncs nothing: each run verifies the files, and repairs them after a power failure.
-func (s *Site) replace(packed []byte) error {
-	if err := errors.Join(os.RemoveAll(s.arriving), os.Mkdir(s.arriving, 0o700)); err != nil {
+// unpacked returns the copy. It has the name of the site, because programs such as docker compose go by that.
+func (s *Site) unpacked() string { return filepath.Join(filepath.Dir(s.copy.Name()), "files", s.Name) }
+
+// receive unpacks the files of the operator into a directory of this run. Their archive stays
+// until an apply has used it, so that it is sent once for a plan and its apply.
+func (s *Site) receive() error {
+	if digest, packed, _ := bytes.Cut(readOrNil(s.place("packs")), []byte("\n")); string(digest) == s.Digest && s.unpack(packed) == nil {
+		return nil
+	}
+	answer, err := s.link.Ask(wire.Message{WantsSite: true})
+	if err != nil {
 		return err
 	}
-	root, err := os.OpenRoot(s.arriving)
+	if err := s.unpack(answer.Site); err != nil {
+		return err
+	}
+	_ = os.WriteFile(s.place("packs"), append([]byte(s.Digest+"\n"), answer.Site...), 0o600) // it is verified when it is used
+	return nil
+}
+
+func readOrNil(path string) []byte {
+	data, _ := os.ReadFile(path)
+	return data
+}
+
+// unpack syncs nothing: each run verifies the files, and repairs them after a power failure.
+func (s *Site) unpack(packed []byte) (err error) {
+	defer func() {
+		if err != nil {
+			s.dropCopy() // it may have filled the disk
+		}
+	}()
+	if err := s.makeCopy(); err != nil {
+		return err
+	}
+	root, err := os.OpenRoot(s.unpacked())
 	if err != nil {
 		return err
 	}
@@ -110,17 +167,37 @@ func (s *Site) replace(packed []byte) error {
 	if err := bundle.Extract(bytes.NewReader(packed), root, "", wire.Limits); err != nil {
 		return err
 	}
-	if err := s.verify(s.arriving); err != nil {
+	return s.verify(s.unpacked())
+}
+
+// makeCopy makes an empty directory for this run, and removes those of runs that were killed.
+func (s *Site) makeCopy() error {
+	const mark = "run."
+	others, _ := filepath.Glob(filepath.Join(s.home, "arriving", mark+"*", "lock")) // the pattern is valid, or nothing is swept
+	for _, other := range others {
+		if file, err := os.OpenFile(other, os.O_RDWR, 0); err == nil {
+			if setLock(file, exclusive) == nil {
+				_ = os.RemoveAll(filepath.Dir(other)) // the next run tries again
+			}
+			_ = file.Close()
+		}
+	}
+	dir, err := os.MkdirTemp(filepath.Join(s.home, "arriving"), mark)
+	if err != nil {
 		return err
 	}
-	if err := errors.Join(s.lock.Truncate(0), os.RemoveAll(s.Dir)); err != nil {
+	if s.copy, err = os.Create(filepath.Join(dir, "new")); err != nil {
 		return err
 	}
-	if err := os.Rename(s.arriving, s.Dir); err != nil {
-		return err
+	return errors.Join(setLock(s.copy, exclusive), os.Rename(s.copy.Name(), filepath.Join(dir, "lock")), os.MkdirAll(s.unpacked(), 0o700))
+}
+
+func (s *Site) dropCopy() {
+	if s.copy != nil {
+		_ = os.RemoveAll(filepath.Dir(s.copy.Name())) // a later run sweeps what is left
+		_ = s.copy.Close()
+		s.copy = nil
 	}
-	_, err = s.lock.WriteAt([]byte(s.Digest), 0)
-	return err
 }
 
 // verify compares the entries that the operator has. What commands have added does not count.
@@ -138,4 +215,10 @@ func (s *Site) verify(dir string) error {
 		return errors.New("the files that arrived are not those that were sent")
 	}
 	return nil
+}
+
+// lockedDigest returns the digest in the lock, which every release writes after it has unpacked.
+func (s *Site) lockedDigest() string {
+	digest, _ := io.ReadAll(io.NewSectionReader(s.lock, 0, sha256.Size*2)) // without it the files are updated
+	return string(digest)
 }

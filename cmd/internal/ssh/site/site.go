@@ -1,11 +1,13 @@
-// Package site decides which files of a manifest's directory a host gets, and packs them.
+// Package site decides which files a host gets, and packs them: the manifest's directory without
+// what is the operator's alone, and what the manifest names outside of it.
 package site
 
 import (
-	"bytes"
-	"compress/gzip"
+	"context"
 	"io/fs"
+	"maps"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,174 +20,140 @@ import (
 // Fate says whether hosts get a file.
 type Fate int
 
-// The fates of a path.
+// The fates of a path. From Outside on, a host gets the file if its manifest names it.
 const (
-	Outside Fate = iota // it is not in the directory
-	Missing             // it would be in the directory, and does not exist
-	Sent
-	Key     // a private key: it is sent to the hosts whose resources name it
-	Private // a file of the command line
-	Ignored // .settleignore names it, or it belongs to git
+	Sent    Fate = iota
+	Private      // a file of the command line, or of the file of hosts
+	Ignored      // .settleignore names it, or it belongs to git
+
+	Outside   // it is not in the directory
+	Linked    // a link that leads out of the directory
+	Key       // a private key
+	Values    // group_vars, host_vars or an inventory
+	Untracked // git ignores it, in edition 2
 )
+
+// IsNeverSent reports whether a file stays behind although the manifest names it.
+func (f Fate) IsNeverSent() bool { return f == Private || f == Ignored }
+
+// Explain returns why the hosts do not get a file.
+func (f Fate) Explain() string {
+	return "the hosts do not get this file, because " + map[Fate]string{
+		Private:   "the command line or the file of hosts names it",
+		Ignored:   bundle.IgnoreFile + " names it",
+		Outside:   "it is outside of the manifest's directory",
+		Linked:    "it is a link that leads out of the directory",
+		Key:       "it holds a private key",
+		Values:    "it belongs to an inventory",
+		Untracked: "git ignores it",
+	}[f]
+}
+
+// Options say what stays behind.
+type Options struct {
+	Edition int
+	Private []string // files that no host gets, under whatever name
+	// IsInventory reports whether a file lists hosts. Without the function, inventories and their values travel.
+	IsInventory func(path string) bool
+	SendsKeys   bool // private keys travel although nothing names them
+}
 
 // Site is the directory of a manifest on the operator's machine.
 type Site struct {
+	Options
 	Dir string // absolute
 
-	real    string // Dir without links
-	entries []bundle.Entry
-	fates   map[string]Fate // by name
-	keys    []string
-	archive []byte // of the entries that all hosts get: an edit during a run reaches none of them
-	common  *Pack
+	real     string // Dir without links
+	private  []fs.FileInfo
+	patterns bundle.Patterns
+	common   *listing               // what all hosts get
+	sent     map[string]bool        // the same, by name
+	archive  func() ([]byte, error) // of these: an edit during a run reaches no host
+
+	mu    sync.Mutex
+	packs map[string]*Pack // by what the manifest needs
 }
 
-// Pack is the files that a host gets.
-type Pack struct {
-	Digest  string
-	Entries []bundle.Entry
-	Data    func() []byte // the tar.gz
-}
-
-// Open packs a directory. The files of private are left out, under whatever name they are in it.
-func Open(dir string, private []string) (*Site, error) {
-	s := &Site{Dir: dir, fates: map[string]Fate{".": Sent}}
-	root, err := os.OpenRoot(dir)
-	if err != nil {
-		return nil, err
+// Open lists a directory.
+func Open(ctx context.Context, dir string, o Options) (s *Site, err error) {
+	s = &Site{Options: o, Dir: dir, sent: map[string]bool{".": true}, packs: map[string]*Pack{}}
+	for _, file := range o.Private {
+		if info, err := os.Stat(file); err == nil {
+			s.private = append(s.private, info)
+		}
 	}
-	defer root.Close()
 	if s.real, err = filepath.EvalSymlinks(dir); err != nil {
 		return nil, err
 	}
-	if s.entries, err = bundle.List(root, wire.Limits); err != nil {
+	if s.common, err = s.scan(ctx, ".", false); err != nil {
 		return nil, err
 	}
-	s.entries = slices.DeleteFunc(s.entries, func(e bundle.Entry) bool { return strings.Contains("/"+e.Name+"/", "/.git/") })
-	for _, entry := range s.entries {
-		s.fates[entry.Name] = Sent
+	for _, entry := range s.common.entries {
+		s.sent[entry.Name] = true
 	}
-	keys, err := bundle.FindKeys(dir)
-	if err != nil {
-		return nil, err
-	}
-	for _, key := range keys {
-		if s.fates[key.Name] == Sent {
-			s.fates[key.Name], s.keys = Key, append(s.keys, key.Name)
-		}
-	}
-	s.markPrivate(private)
-	sent := slices.DeleteFunc(slices.Clone(s.entries), func(e bundle.Entry) bool { return !s.Has(e.Name) })
-	s.archive, err = s.writeTar(sent)
-	s.common = newPack(sent, s.archive)
-	return s, err
+	s.archive = sync.OnceValues(func() ([]byte, error) { return s.writeTar(s.common.entries) })
+	return s, nil
 }
 
-func (s *Site) markPrivate(paths []string) {
-	var files []fs.FileInfo
-	for _, path := range paths {
-		if info, err := os.Stat(path); err == nil {
-			files = append(files, info)
-		}
+func (s *Site) path(name string) string { return filepath.Join(s.Dir, name) }
+
+func (s *Site) isPrivate(name string) bool {
+	if len(s.private) == 0 {
+		return false
 	}
-	for i := 0; len(files) > 0 && i < len(s.entries); i++ {
-		name := s.entries[i].Name
-		if info, err := os.Stat(filepath.Join(s.Dir, name)); err == nil && slices.ContainsFunc(files, func(f fs.FileInfo) bool { return os.SameFile(f, info) }) {
-			s.fates[name] = Private
-		}
-	}
-	s.keys = slices.DeleteFunc(s.keys, func(name string) bool { return s.fates[name] == Private })
+	info, err := os.Stat(s.path(name))
+	return err == nil && slices.ContainsFunc(s.private, func(f fs.FileInfo) bool { return os.SameFile(f, info) })
 }
 
-// Find returns the name that an absolute path has in the directory, and what becomes of it.
-func (s *Site) Find(path string) (name string, fate Fate) {
-	name, ok := within(s.Dir, path)
-	if !ok {
-		if name, ok = within(s.real, path); !ok {
-			return "", Outside
-		}
+// Find returns the name under which the file at an absolute path would travel, and its fate. A
+// path that would be in the directory and does not exist counts as sent.
+func (s *Site) Find(file string) (name string, fate Fate) {
+	name, isInside := within(s.Dir, file)
+	if fate = s.common.find(name); !isInside {
+		fate = Outside
 	}
-	target, err := filepath.EvalSymlinks(path)
-	if err != nil {
-		return name, Missing
+	if target, err := filepath.EvalSymlinks(file); fate == Sent && err == nil {
+		name, _ = within(s.real, target) // no link that travels leads out
+		fate = s.common.find(name)
 	}
-	if linked, ok := within(s.real, target); ok {
-		name = linked
+	switch {
+	case fate == Sent, fate.IsNeverSent():
+	case s.isPrivate(name):
+		fate = Private
+	case s.patterns.Ignore(name, false):
+		fate = Ignored
 	}
-	if fate, ok := s.fates[name]; ok {
-		return name, fate
-	}
-	return name, Ignored
+	return name, fate
 }
 
-func within(dir, path string) (name string, ok bool) {
-	name, err := filepath.Rel(dir, path)
+// find returns the fate of an entry, which may be that of a directory above it.
+func (l *listing) find(name string) Fate {
+	for ; name != "." && path.Base(name) != ".."; name = path.Dir(name) {
+		if fate, ok := l.held[name]; ok {
+			return fate
+		}
+	}
+	return Sent
+}
+
+func within(dir, file string) (name string, ok bool) {
+	name, err := filepath.Rel(dir, file)
 	return filepath.ToSlash(name), err == nil && filepath.IsLocal(name)
 }
 
-// HasKeys reports whether the files for a host depend on its resources.
-func (s *Site) HasKeys() bool { return len(s.keys) > 0 }
-
-// HasEncrypted reports whether the directory has a file that a host may want opened.
-func (s *Site) HasEncrypted() bool {
-	return slices.ContainsFunc(s.entries, func(e bundle.Entry) bool { return strings.HasSuffix(e.Name, ".age") })
+// IsBelow reports whether a name is that of a directory, or of an entry below it.
+func IsBelow(name, dir string) bool {
+	return name == dir || strings.HasPrefix(name, dir+"/") || dir == "." && filepath.IsLocal(name)
 }
 
-// Pack returns the files for a host whose manifest names these absolute paths. A key is among
-// them when it is named, or a directory above it is.
-func (s *Site) Pack(named []string) (*Pack, error) {
-	keys := s.findKeys(named)
-	if len(keys) == 0 {
-		return s.common, nil
-	}
-	entries := make([]bundle.Entry, len(keys))
-	for i, name := range keys {
-		entries[i].Name = name
-	}
-	archive, err := s.writeTar(entries)
-	const trailer = 1024 // the two blocks that end a tar archive
-	return newPack(slices.Concat(s.common.Entries, entries), s.archive[:len(s.archive)-trailer], archive), err
+// Held returns the entries of the directory that have one of some fates, sorted.
+func (s *Site) Held(fates ...Fate) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.common.held)), func(name string) bool { return !slices.Contains(fates, s.common.held[name]) })
 }
 
-func (s *Site) writeTar(entries []bundle.Entry) ([]byte, error) {
-	root, err := os.OpenRoot(s.Dir)
-	if err != nil {
-		return nil, err
-	}
-	defer root.Close()
-	var archive bytes.Buffer
-	err = bundle.WriteTar(root, entries, &archive, wire.Limits)
-	return archive.Bytes(), err
-}
-
-// newPack returns the pack of an archive in several parts.
-func newPack(entries []bundle.Entry, parts ...[]byte) *Pack {
-	return &Pack{wire.Digest(parts...), entries, sync.OnceValue(func() []byte { return Compress(parts...) })}
-}
-
-func (s *Site) findKeys(named []string) []string {
-	var keys []string
-	for i := 0; len(s.keys) > 0 && i < len(named); i++ {
-		name, fate := s.Find(named[i])
-		for _, key := range s.keys {
-			if fate != Outside && (key == name || name == "." || strings.HasPrefix(key, name+"/")) {
-				keys = append(keys, key)
-			}
-		}
-	}
-	slices.Sort(keys)
-	return slices.Compact(keys)
-}
-
-// Compress returns data in the format of gzip.
-func Compress(data ...[]byte) []byte {
-	var packed bytes.Buffer
-	w, _ := gzip.NewWriterLevel(&packed, gzip.BestSpeed) // the level is valid
-	for _, part := range data {
-		_, _ = w.Write(part) // a buffer takes every write
-	}
-	_ = w.Close()
-	return packed.Bytes()
+// SentUntracked returns the entries that git ignores, and that all hosts get.
+func (s *Site) SentUntracked() []string {
+	return slices.DeleteFunc(slices.Clone(s.common.untracked), func(name string) bool { return !s.sent[name] })
 }
 
 // Name returns the name that the directory has on a host: that of the manifest, and without one
@@ -205,5 +173,8 @@ func (s *Site) Name(manifest string) string {
 // Origin tells the directory from others that have the same Name.
 func (s *Site) Origin() string { return wire.Digest([]byte(s.real)) }
 
-// Has reports whether all hosts get an entry of this name.
-func (s *Site) Has(name string) bool { return s.fates[name] == Sent }
+// Has reports whether a name is that of an entry of the directory, or of one beside it.
+func (s *Site) Has(name string) bool {
+	_, err := os.Lstat(s.path(name))
+	return !filepath.IsAbs(name) && name != "" && err == nil
+}

@@ -58,6 +58,8 @@ type Site struct {
 	Digest   string         `json:"digest"`   // the SHA-256 of what bundle.WriteTar writes for Entries
 	Origin   string         `json:"origin"`   // the Digest of the operator's path of the directory
 	Entries  []bundle.Entry `json:"entries"`
+
+	Held map[string]string `json:"held"` // why the host does not get an entry, by name
 }
 
 // Clear is the text of an encrypted file, or why the host does not get it.

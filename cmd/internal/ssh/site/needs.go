@@ -1,0 +1,165 @@
+package site
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/bmatcuk/doublestar/v4"
+
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
+)
+
+// Needs are the absolute paths that a manifest names on this machine, each list sorted.
+type Needs struct {
+	Named  []string // files, and directories with all that is in them
+	Homes  []string // the directories of included files and of types
+	Listed []string // directories that have to exist
+}
+
+// Inspection is what loading a manifest as a host does has found.
+type Inspection struct {
+	manifests.Result
+	Needs
+	Unsent    model.Problems // resources that read what no host gets
+	NeedsHost bool           // it reads a file that only the host has
+	Texts     [][]byte       // of the files that it has read
+}
+
+// Mentions reports whether a text occurs in a file that the load has read.
+func (in *Inspection) Mentions(text string) bool {
+	return slices.ContainsFunc(in.Texts, func(file []byte) bool { return bytes.Contains(file, []byte(text)) })
+}
+
+// elsewhere precedes the manifest's directory during an inspection. So a path that the manifest
+// writes as a relative one differs from an absolute one, which is the host's.
+const elsewhere = "/.settle-operator"
+
+// Local returns the path on this machine for a path of an inspected manifest, and false for a
+// path of the host.
+func Local(path string) (string, bool) {
+	rest, ok := strings.CutPrefix(path, elsewhere+"/")
+	return filepath.Clean("/" + rest), ok
+}
+
+// inspector stands between the loader and the files.
+type inspector struct {
+	*Site
+	Inspection
+	files manifests.Inputs
+}
+
+// Inspect loads a manifest with only the files that a host can get, and notes which it needs.
+// It returns the source as it was loaded.
+func (s *Site) Inspect(ctx context.Context, loader Loader, src manifests.Source) (*Inspection, manifests.Source, error) {
+	i := &inspector{Site: s, files: src.Inputs, Inspection: Inspection{Texts: [][]byte{src.Bytes}, Needs: Needs{Named: []string{src.Identity}}}}
+	src.Dir, src.Identity = elsewhere+src.Dir, elsewhere+src.Identity
+	src.Include, src.List, src.Follow, src.Peek = i.read, i.list, i.follow, i.peek
+	result, bodies, err := loader.ReadPaths(ctx, src)
+	if err != nil {
+		return nil, src, err
+	}
+	i.Result = result
+	i.findInputs(bodies.Inputs)
+	for _, list := range []*[]string{&i.Named, &i.Homes, &i.Listed} {
+		slices.Sort(*list)
+		*list = slices.Compact(*list)
+	}
+	for _, problems := range []model.Problems{i.Problems, i.Warnings} {
+		for n := range problems {
+			p := &problems[n]
+			p.Message, p.Suggestion = strings.ReplaceAll(p.Message, elsewhere, ""), strings.ReplaceAll(p.Suggestion, elsewhere, "")
+		}
+	}
+	found := i.Inspection // a later load of the source adds nothing to it
+	found.Named, found.Homes, found.Listed = slices.Clip(found.Named), slices.Clip(found.Homes), slices.Clip(found.Listed)
+	return &found, src, nil
+}
+
+func (i *inspector) read(path string) ([]byte, error) {
+	path, isLocal := Local(path)
+	if !isLocal {
+		i.NeedsHost = true
+		return nil, fs.ErrNotExist
+	}
+	if _, fate := i.Find(path); fate.IsNeverSent() {
+		return nil, errors.New(fate.Explain())
+	}
+	text, err := i.files.Include(path)
+	if err != nil { // the loader tries directories too, and they would name all that is in them
+		i.Listed = append(i.Listed, path)
+		return nil, err
+	}
+	i.Named, i.Texts = append(i.Named, path), append(i.Texts, text)
+	if filepath.Base(path) == "type.yaml" {
+		i.Homes = append(i.Homes, filepath.Dir(path))
+	}
+	return text, nil
+}
+
+func (i *inspector) list(dir string) ([]string, error) {
+	dir, isLocal := Local(dir)
+	if !isLocal {
+		i.NeedsHost = true
+		return nil, nil
+	}
+	i.Listed = append(i.Listed, dir)
+	names, err := i.files.List(dir)
+	return slices.DeleteFunc(names, func(name string) bool {
+		_, fate := i.Find(filepath.Join(dir, name))
+		return fate.IsNeverSent()
+	}), err
+}
+
+// follow is called for each included file.
+func (i *inspector) follow(path string) string {
+	local, isLocal := Local(path)
+	if !isLocal {
+		return path
+	}
+	if _, err := os.Stat(local); err == nil {
+		i.Homes = append(i.Homes, filepath.Dir(local))
+	}
+	return elsewhere + i.files.Follow(local)
+}
+
+func (i *inspector) peek(path string) []byte {
+	if path, isLocal := Local(path); isLocal {
+		return i.files.Peek(path)
+	}
+	return nil
+}
+
+// findInputs adds what resources read, and the inputs of commands.
+func (i *inspector) findInputs(inputs []model.ReadPath) {
+	for _, read := range inputs {
+		if path, isLocal := Local(read.Path); isLocal && read.Pattern == "" {
+			i.Named = append(i.Named, path)
+		} else if pattern, isLocal := Local(read.Pattern); isLocal {
+			matches, _ := doublestar.FilepathGlob(pattern, doublestar.WithNoHidden(), doublestar.WithNoFollow(), doublestar.WithFilesOnly()) // the host reports a mistake
+			i.Named = append(i.Named, matches...)
+		}
+	}
+	for n := 0; i.Manifest != nil && n < len(i.Manifest.Resources); n++ {
+		r := &i.Manifest.Resources[n]
+		if r.Off != "" {
+			continue
+		}
+		for _, path := range r.Spec.About().Inputs {
+			path, isLocal := Local(path)
+			if !isLocal {
+				continue
+			}
+			i.Named = append(i.Named, path)
+			if name, fate := i.Find(path); fate.IsNeverSent() {
+				i.Unsent = append(i.Unsent, model.Problem{Pos: r.Pos, ID: r.ID(), Advice: model.Advice{Message: name + ": " + fate.Explain()}})
+			}
+		}
+	}
+}
