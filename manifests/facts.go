@@ -2,7 +2,9 @@ package manifests
 
 import (
 	"slices"
+	"strings"
 
+	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -99,4 +101,20 @@ func (l *loaded) describeFact(all []model.Resource, r *model.Resource) model.Fac
 		fact.After = append(fact.After, all[e.On].ID())
 	}
 	return fact
+}
+
+// noteUnrendered says which resources a rendered manifest lacks.
+func (l *loaded) noteUnrendered() {
+	for i := range l.manifest.Resources {
+		r := &l.manifest.Resources[i]
+		w, waits := r.Spec.(*model.Waiting)
+		if !waits {
+			continue
+		}
+		if at := slices.IndexFunc(l.facts, func(fact model.Fact) bool { return slices.Contains(w.Facts, fact.ID) }); at >= 0 {
+			name := l.facts[at].Name
+			l.sink.Note(entry.Subject{ID: r.ID()}.Problem(r.Pos, "it is left out, because only plan and apply read "+name,
+				"give the value with --fact "+strings.TrimPrefix(name, model.FactSetting)+"=…"))
+		}
+	}
 }

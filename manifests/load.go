@@ -135,6 +135,7 @@ func Render(src Source, types []model.Type) (text []byte, problems, warnings mod
 	vocabularies := schema.NewTypes(types)
 	l := load(src, vocabularies, true)
 	if l.sink.Count() == 0 {
+		l.noteUnrendered()
 		text = render.YAML(render.Input{
 			Path: src.Path, Dir: src.Dir, CCM: l.env != nil && l.env.IsCCM(), Keys: l.keys.values,
 			Secrets: l.manifest.Secrets, Redacted: l.secretValues(), Bodies: l.entries.Bodies, Types: vocabularies, Origins: l.origins(),

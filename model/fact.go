@@ -9,6 +9,9 @@ import (
 // generates its file is also a resource of the run.
 const FactType = "fact"
 
+// FactSetting begins the name of a declared fact among the settings of a resource.
+const FactSetting = "host."
+
 // Fact is a declared fact that a manifest needs, and has no value for yet.
 type Fact struct {
 	ID    string
@@ -37,6 +40,7 @@ type Reading struct {
 type Waiting struct {
 	Facts   []string // ids of the facts, also of those that their declarations wait for
 	Inputs  []string // as in About, as far as they are known
+	Sources []string // the same
 	Decides bool     // the facts decide whether the resource exists
 
 	After  []string // ids of the due resources that the facts wait for
@@ -45,7 +49,7 @@ type Waiting struct {
 }
 
 // About returns the inputs that are known.
-func (w *Waiting) About() About { return About{Inputs: w.Inputs} }
+func (w *Waiting) About() About { return About{Inputs: w.Inputs, Sources: w.Sources} }
 
 // Check fails with the fact, or says when the fact is known.
 func (w *Waiting) Check(context.Context, Ask) (Decision, error) {

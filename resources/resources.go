@@ -28,6 +28,7 @@ import (
 	"github.com/settle-cm/settle/resources/exec"
 	"github.com/settle-cm/settle/resources/file"
 	"github.com/settle-cm/settle/resources/internal/edit"
+	"github.com/settle-cm/settle/resources/internal/fact"
 	"github.com/settle-cm/settle/resources/internal/group"
 	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/library"
@@ -58,6 +59,8 @@ type Table struct {
 	Types   []model.Type    // those that are written in Go
 	Program program.Builder // makes those that have a program
 	Library fs.FS           // the folders of the types that settle ships
+	// Fact decodes a fact that a manifest declares.
+	Fact func(*model.Body) model.Spec
 	// Guards decodes onlyif and unless of an instance.
 	Guards func(*model.Body) func(context.Context, model.Ask) (model.Decision, error)
 }
@@ -111,7 +114,8 @@ func NewTable(w World) Table {
 		types[i] = sources.watch(exec.WithGuards(withTraits(types[i]), commands))
 	}
 	runner := programs.New(env, w.Environ)
-	return Table{Types: types, Library: library.Types(), Guards: exec.Guards(commands), Program: func(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
+	ownFacts := &fact.Options{Disk: env.Disk, StateDir: w.StateDir, Query: exec.Queries(commands)}
+	return Table{Types: types, Fact: ownFacts.Decode, Library: library.Types(), Guards: exec.Guards(commands), Program: func(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
 		return exec.WithGuards(runner.Build(t, instance), commands)
 	}}
 }

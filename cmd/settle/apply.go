@@ -61,7 +61,7 @@ func (c *applyCommand) run(a *app) []exit.Ending {
 			l.refuse(refused)
 			return a.runManifests(context.Background(), j, []*loadedManifest{l})
 		}
-		j.saved, j.act = saved, engine.Hold(saved.DecisionsByID(), j.sum(false))
+		j.holdTo(saved)
 		if len(paths) == 0 {
 			paths = []string{planfile.FindManifest(saved)}
 		}

@@ -17,8 +17,8 @@ func (a *app) confirm(j *job, paths []string) ([]exit.Ending, bool) {
 	endings := a.walk(&plan, paths)
 	report := endings[0].Report
 	if plan.made != nil && report.ExitCode == exit.OK && report.Pending() > 0 && a.askToApply(report) {
-		j.saved, j.confirmed = plan.made, true
-		j.act = engine.Hold(j.saved.DecisionsByID(), j.sum(false))
+		j.holdTo(plan.made)
+		j.confirmed, j.readings = true, plan.loaded[0].facts.Readings
 		j.Only, j.Refresh = plan.Only, plan.Refresh
 		return nil, true
 	}

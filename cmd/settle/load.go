@@ -10,6 +10,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/exposed"
+	"github.com/settle-cm/settle/cmd/internal/ownfacts"
 	"github.com/settle-cm/settle/cmd/internal/picked"
 	"github.com/settle-cm/settle/cmd/internal/publish"
 	"github.com/settle-cm/settle/cmd/internal/render"
@@ -38,18 +39,22 @@ type loadedManifest struct {
 	redactor *secret.Redactor   // of the secrets; nil without secrets
 	read     *inputfiles.Memory // the input files of its commands
 
-	isIncomplete bool // it lacks the resources that depend on an encrypted file
+	isIncomplete bool // it lacks the resources that depend on an encrypted file or on a fact
+
+	options loadOptions
+	facts   ownfacts.Facts
 }
 
 // loadOptions say how to load a manifest.
 type loadOptions struct {
-	mode    string
-	strict  bool
-	refresh []string // the resources of --refresh
-	world   resources.World
-	types   []model.Type // set by read
-	named   bool         // load only its name: it may have problems, and missing includes
-	inputs               // the values for its expressions
+	mode     string
+	strict   bool
+	refresh  []string // the resources of --refresh
+	world    resources.World
+	types    []model.Type             // set by read
+	named    bool                     // load only its name: it may have problems, and missing includes
+	readings map[string]model.Reading // of declared facts, from an earlier load
+	inputs                            // the values for its expressions
 }
 
 // load reads and decodes one manifest. The result holds its problems.
@@ -74,9 +79,19 @@ func (a *app) load(ctx context.Context, path string, o loadOptions) *loadedManif
 	l := &loadedManifest{report: newReport(o.mode, path), src: src, files: files, read: &inputfiles.Memory{}}
 	o.world.Run, o.world.Inputs = l.report.Run, l.read
 	o.world.Redact = func() func([]byte, bool) []byte { return l.redactor.Stream() } // the secrets are known once the manifest is
+	l.options, l.facts.Readings = o, o.readings
+	l.decode(ctx)
+	return l
+}
+
+// decode decodes a manifest that was read, with the facts that are known by now.
+func (l *loadedManifest) decode(ctx context.Context) {
+	l.manifest, l.whole, l.src.Readings = nil, nil, l.facts.Readings
+	o, src, files, path := l.options, l.src, l.files, l.report.Manifest
 	read, err := watchdog.Run(ctx, loadLimits(), func() manifests.Result { return o.read(src) })
 	if err != nil {
-		return newAbandoned(ctx, o.mode, path, err)
+		*l = *newAbandoned(ctx, o.mode, path, err)
+		return
 	}
 	l.types = o.types
 	l.isIncomplete = read.Incomplete
@@ -84,6 +99,9 @@ func (a *app) load(ctx context.Context, path string, o loadOptions) *loadedManif
 	if m != nil {
 		warnings = picked.DropRefreshed(warnings, m, o.refresh)
 		warnings = append(warnings, l.makeRedactor(m, src.Environ)...)
+		for _, err := range l.facts.Loaded(m, read.Facts) {
+			warnings = append(warnings, l.newWarning(l.redactor.Redact(err.Error()), ""))
+		}
 	}
 	if os.Geteuid() == 0 && (o.mode == "plan" || o.mode == "apply") {
 		warnings = append(warnings, exposed.Warn(m, slices.Concat(files.Paths, o.files), l.redactor.RedactPaths)...)
@@ -104,7 +122,6 @@ func (a *app) load(ctx context.Context, path string, o loadOptions) *loadedManif
 	default:
 		l.manifest, l.whole = m, m
 	}
-	return l
 }
 
 // readManifest reads a manifest of this machine, or the one that an operator has sent.
@@ -176,7 +193,9 @@ func (o *loadOptions) read(src manifests.Source) manifests.Result {
 func shareBudget(src manifests.Source, world resources.World) (manifests.Source, []model.Type) {
 	src.Budget = &budget.Budget{Large: os.Getenv(budget.LargeVariable) != ""}
 	world.Budget = src.Budget
-	return src, resources.Types(world)
+	table := resources.NewTable(world)
+	src.DecodeFact = table.Fact
+	return src, table.Types
 }
 
 // loadAlone loads a manifest for a command that only needs signals handled while

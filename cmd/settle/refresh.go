@@ -30,13 +30,7 @@ func resolveRefreshes(all []*loadedManifest, refs []string) []string {
 // oweRefreshes owes a refresh to each resource of --refresh. An apply records that before
 // anything runs, so that a refresh that fails stays owed.
 func (m *memory) oweRefreshes(l *loadedManifest, refs []string) error {
-	var records []model.Record
-	for i := range l.manifest.Resources {
-		r := &l.manifest.Resources[i]
-		if picked.IsNamed(r, refs) {
-			records = append(records, model.Record{Kind: model.RecordOwed, ID: r.ID(), By: model.ByHand, Run: l.report.Run})
-		}
-	}
+	records := picked.OweByHand(l.manifest, refs, l.report.Run)
 	if len(records) == 0 {
 		return nil
 	}

@@ -46,6 +46,9 @@ type job struct {
 	plan       string           // the file of the saved plan that apply is held to
 	confirmed  bool             // apply is held to the plan that --confirm has shown
 	saved      *model.SavedPlan // the plan that apply is held to
+
+	planned  map[string]model.SavedDecision // of saved, by id
+	readings map[string]model.Reading       // the facts that the plan of --confirm has read
 }
 
 // walk loads every manifest before it runs any, so that nothing runs when one of them
@@ -56,7 +59,12 @@ func (a *app) walk(j *job, paths []string) []exit.Ending {
 	in := a.inputs(ctx, j.valueFlags, paths...)
 	var all []*loadedManifest
 	for _, path := range defaultToSettleYAML(paths) {
-		all = append(all, a.load(ctx, path, loadOptions{mode: j.mode, strict: j.Strict, refresh: j.Refresh, world: newWorld(j), inputs: in}))
+		all = append(all, a.load(ctx, path, loadOptions{mode: j.mode, strict: j.Strict, refresh: j.Refresh, world: newWorld(j), inputs: in, readings: j.readings}))
+	}
+	for i, l := range all {
+		if l.facts.SkipCommands = j.skipGuards; i == 0 || j.mode == "plan" { // an earlier manifest may change the facts of a later one
+			a.readFacts(ctx, j, l)
+		}
 	}
 	j.Only = selectResources(all, j.selection()).Only // a saved plan names resources with their types
 	for _, l := range all {
@@ -69,6 +77,7 @@ func (a *app) walk(j *job, paths []string) []exit.Ending {
 		if l.refused == nil {
 			a.checkPermission(l, j)
 			j.checkSavable(l)
+			j.checkFactsSavable(l)
 		}
 	}
 	return a.runManifests(ctx, j, all)
@@ -204,10 +213,10 @@ func (a *app) runResources(ctx context.Context, j *job, l *loadedManifest, known
 	}
 	l.report.Warnings = append(l.report.Warnings, resources.LoadOwedUnits(newWorld(j), j.mode == "plan")...)
 	a.printMessage(l.manifest.PreMessage)
-	results, err := engine.Run(ctx, &model.Plan{Manifest: l.manifest, Whole: l.whole, Memory: known.Memory, Run: l.report.Run}, engine.Options{
-		Act: known.pruning.Watch(j.act), Jobs: parallelism(j, l.manifest), FailFast: (j.FailFast || l.manifest.FailFast) && j.mode == "apply",
+	results, err := a.runPasses(ctx, j, l, known, show, engine.Options{
+		Jobs: parallelism(j, l.manifest), FailFast: (j.FailFast || l.manifest.FailFast) && j.mode == "apply",
 		SkipGuards: j.skipGuards, Probe: j.askHelpers, Journal: known, RemembersState: known.locked != nil, Boot: proc.BootID(),
-		Watch: known.recordProgress(l.manifest, show.Watch()), FindStray: proc.FindStray, Now: time.Now,
+		FindStray: proc.FindStray, Now: time.Now,
 	})
 	a.printMessage(l.manifest.PostMessage)
 	l.report.Resources = show.ReportResources(results)

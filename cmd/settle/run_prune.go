@@ -18,11 +18,14 @@ func (m *memory) preparePruning(j *job, l *loadedManifest, guest *server.Guest) 
 	whole := *l.whole // l.manifest may be the same one, and gets the steps
 	l.whole = &whole
 	lazySum := sync.OnceValue(func() model.KeyedSum { return j.sum(false) })
+	creations, waiting := l.facts.SplitCreations(l.whole, m.Creations)
+	m.waiting = waiting
 	opts := prune.Options{
-		Whole: l.whole, Selected: l.manifest, Types: l.types, Creations: m.Creations,
+		Whole: l.whole, Selected: l.manifest, Types: l.types, Creations: creations,
 		Sum: func(text string) string { return lazySum()(text) }, Redact: l.redactor.Redact, Real: files.Real,
 		Prune: j.Prune || l.whole.Prune, Veto: j.findVeto(l), Path: manifestPath(l), Rival: findRival(m.Manifest, l), Adopt: j.adopt,
 	}
+	opts.Prune = opts.Prune && (j.mode == "plan" || !l.facts.NeedsPass(l.manifest)) // the last pass prunes
 	if guest != nil && whole.Name == "" {
 		opts.Origin = guest.Site.Origin
 	}
@@ -35,7 +38,10 @@ func (m *memory) preparePruning(j *job, l *loadedManifest, guest *server.Guest) 
 		if slices.ContainsFunc(whole.Resources, func(r model.Resource) bool { return len(r.Objects) > 0 }) {
 			journal.Key(l.report.State.Dir)(true) // for the digests; without it, objects are kept
 		}
-		if err := m.locked.SaveObjects(prune.ListClaims(l.whole, opts.Sum, opts.Redact)); err != nil {
+		if len(l.facts.Unread) == 0 { // else the list of the last run knows more
+			err = m.locked.SaveObjects(prune.ListClaims(l.whole, opts.Sum, opts.Redact))
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -53,6 +59,8 @@ func (j *job) findVeto(l *loadedManifest) string {
 		return "a run with --only, --tags or --skip-tags removes nothing"
 	case len(j.Fact)+len(j.FactsFile) > 0:
 		return "a run that replaces a fact removes nothing"
+	case l.facts.FindFailure() != nil:
+		return "a run that cannot read " + l.facts.FindFailure().Name + " removes nothing"
 	case len(l.whole.Resources) == 0 && !j.Prune:
 		return "the manifest has no resources; --prune confirms that"
 	}

@@ -26,8 +26,9 @@ type memory struct {
 	place   string           // the position in the journal at the start of the run
 	keep    int
 	pruning *prune.Run
-	lost    bool // the journal is gone, and reports of its runs are there
-	asked   int  // refreshes that --refresh added to Owed
+	waiting []*model.Creation // of the resources that wait for a fact
+	lost    bool              // the journal is gone, and reports of its runs are there
+	asked   int               // refreshes that --refresh added to Owed
 }
 
 // openState opens the state of a manifest: read-only for a plan, locked for an apply.
@@ -145,12 +146,13 @@ func (a *app) warnOfLoss(l *loadedManifest, message, suggestion string) {
 // handleMissingState applies on_missing_state when there is no state, and warns of
 // owed refreshes whose resource is gone.
 func (a *app) handleMissingState(j *job, l *loadedManifest, m *memory) *exit.Refusal {
-	if m.locked != nil {
-		if err := m.Append(m.DropLastStates(l.whole), false); err != nil {
-			return stores.Refuse(err)
-		}
+	if err := m.followFacts(l); err != nil {
+		return stores.Refuse(err)
 	}
 	for _, debt := range m.OrphanedRefreshes(l.whole) {
+		if len(l.facts.Unread) > 0 { // a resource that waits for a fact may get this name
+			break
+		}
 		l.report.Warnings = append(l.report.Warnings, model.Problem{
 			Pos: model.Pos{File: l.report.Manifest}, ID: debt.ID, Advice: model.Advice{Message: "the manifest no longer has this resource, but a refresh is owed to it",
 				Suggestion: "settle forget " + debt.ID + " drops it"},

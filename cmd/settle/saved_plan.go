@@ -10,7 +10,14 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/planfile"
 	"github.com/settle-cm/settle/cmd/internal/source"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
 )
+
+// holdTo makes an apply follow a saved plan.
+func (j *job) holdTo(saved *model.SavedPlan) {
+	j.saved, j.planned = saved, saved.DecisionsByID()
+	j.act = engine.Hold(j.planned, j.sum(false))
+}
 
 // checkSavable refuses to save a plan for a manifest without state, because applying
 // it later compares the state.

@@ -64,7 +64,7 @@ func (d *decoder) wait(body *model.Body, r *resource, spec model.Spec, off strin
 	}
 	w := &model.Waiting{Facts: slices.Clone(facts), Decides: len(r.deciding) > 0}
 	if spec != nil {
-		w.Inputs = spec.About().Inputs
+		w.Inputs, w.Sources = spec.About().Inputs, spec.About().Sources
 	}
 	decidesObject := func(c model.Claim) bool { return c.Role != model.RoleNeeds && r.wrong[cmp.Or(c.Property, c.Kind)] }
 	if w.Decides || r.isUnnamed || r.wrong["ensure"] || r.wrong["path"] || slices.ContainsFunc(body.Objects, decidesObject) {

@@ -53,3 +53,17 @@ func DropRefreshed(warnings model.Problems, m *model.Manifest, refs []string) mo
 	}
 	return slices.DeleteFunc(warnings, func(w model.Problem) bool { return w.Property == "refreshonly" && refreshed[w.ID] })
 }
+
+// OweByHand returns the records that owe a refresh to each resource of --refresh.
+func OweByHand(m *model.Manifest, refs []string, run string) (records []model.Record) {
+	if len(refs) == 0 {
+		return nil
+	}
+	s, _ := model.Selection{Only: refs}.AddTypes([]*model.Manifest{m}) // ResolveRefreshes refuses ambiguous names
+	for i := range m.Resources {
+		if r := &m.Resources[i]; IsNamed(r, s.Only) {
+			records = append(records, model.Record{Kind: model.RecordOwed, ID: r.ID(), By: model.ByHand, Run: run})
+		}
+	}
+	return records
+}

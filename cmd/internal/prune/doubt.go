@@ -50,6 +50,8 @@ func (p *Run) findDoubt(c *model.Creation, off *model.Resource) string {
 		return "the state was applied from " + c.Rival + ", which has the same name; --adopt takes it over"
 	case off != nil && p.dependsOnEnv(off, c.Settings):
 		return "its when reads the environment, which may differ in the next run"
+	case slices.ContainsFunc(c.Settings, isOwnFact), off != nil && slices.ContainsFunc(off.Settings, isOwnFact):
+		return "it depends on a fact that the manifest reads from the machine"
 	}
 	for _, recorded := range c.Settings {
 		name, _, _ := strings.Cut(recorded, "=")
@@ -65,6 +67,8 @@ func (p *Run) findDoubt(c *model.Creation, off *model.Resource) string {
 	}
 	return ""
 }
+
+func isOwnFact(setting string) bool { return strings.HasPrefix(setting, model.FactSetting) }
 
 // listSpared returns the paths that a purge leaves although no resource owns them now, and the
 // directories above them, each with the id of its resource.
@@ -86,7 +90,7 @@ func (p *Run) listSpared() map[string]string {
 	for i := range p.Whole.Resources {
 		r := &p.Whole.Resources[i]
 		for _, c := range r.OffObjects {
-			if r.Keep || p.dependsOnEnv(r, nil) {
+			if r.Keep || p.dependsOnEnv(r, nil) || slices.ContainsFunc(r.Settings, isOwnFact) {
 				spare(c.Object, r.ID())
 			}
 		}

@@ -131,6 +131,10 @@ func (p *Publisher) Watch() engine.Watch {
 		p.separateReports()
 		p.print(p.pipeline.EscapeText(p.text.Take()))
 	}
+	return p.watch(m)
+}
+
+func (p *Publisher) watch(m *model.Manifest) engine.Watch {
 	w := engine.Watch{Started: p.started, Finished: p.finished}
 	if p.wantsEvents() || !p.Quiet {
 		w.Output = p.outputWriter(m)

@@ -14,15 +14,23 @@ type RunningText struct {
 
 // NewRunningText begins the report of a run of these resources.
 func NewRunningText(r *model.Report, resources []model.Resource, o Options) *RunningText {
-	ids := make([]string, len(resources))
-	for i := range resources {
-		ids[i] = escape.Text(resources[i].ID())
-	}
-	t := &RunningText{textReport{Options: o, listed: make([]bool, len(ids))}, r}
-	t.text.idColumn = t.text.fitIDs(ids)
+	t := &RunningText{textReport{Options: o}, r}
+	t.Renumber(resources, nil)
 	t.text.title(r)
 	t.text.runWarnings(r)
 	return t
+}
+
+// Renumber goes on with other resources. moved has the new index of each one that was added.
+func (t *RunningText) Renumber(resources []model.Resource, moved map[int]int) {
+	ids, listed := make([]string, len(resources)), make([]bool, len(resources))
+	for i := range resources {
+		ids[i] = escape.Text(resources[i].ID())
+	}
+	for was, n := range moved {
+		listed[n] = t.text.listed[was]
+	}
+	t.text.listed, t.text.idColumn = listed, max(t.text.idColumn, t.text.fitIDs(ids))
 }
 
 // Add writes the row of resource n. Skipped resources wait for the end, where many with

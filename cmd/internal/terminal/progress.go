@@ -58,6 +58,13 @@ func (p *Progress) Begin(total int) {
 	go p.show()
 }
 
+// Resize is called while no resource runs, when the number of resources has changed.
+func (p *Progress) Resize(total int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.total, p.hadOutput = total, make([]atomic.Bool, total)
+}
+
 // End removes the status area. It may be called without Begin.
 func (p *Progress) End() {
 	p.announcing.Lock()

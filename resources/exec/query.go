@@ -1,0 +1,57 @@
+package exec
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Queries returns the decoder of command, provider, user and timeout for a command that prints a value.
+// The decoded function runs the command as a guard, and returns its standard output.
+func Queries(opts Options) func(b *model.Body) func(context.Context) model.Reading {
+	w := &world{Options: opts}
+	return func(b *model.Body) func(context.Context) model.Reading {
+		c := &command{
+			w: w, base: b.Base, timeout: cmp.Or(b.Duration("timeout"), guardTimeout),
+			user: b.Text("user"), shell: b.Text("provider") == "shell", sensitive: b.Bool("secret"),
+		}
+		c.decodeCommand(b)
+		c.decodeSurroundings(b)
+		c.warnOfCommands(b)
+		b.RefuseGroupIn("user")
+		b.NeedsAccount("user", "")
+		return c.query
+	}
+}
+
+// notFound is the exit code of a shell for a program that does not exist.
+const notFound = 127
+
+func (c *command) query(ctx context.Context) model.Reading {
+	who, err := c.account()
+	if err = cmp.Or(err, c.requireRoot()); err != nil {
+		return model.Reading{Err: err}
+	}
+	cmd := c.process(who, c.argv, c.w.Commands.nextTag())
+	if _, err := c.w.LookPath(c.argv[0], cmd.Dir, cmd.Path); err != nil {
+		return model.Reading{Err: err, IsMissing: errors.Is(err, fs.ErrNotExist)}
+	}
+	cmd.Reply = model.MaxReply
+	exit, err := c.w.Run(ctx, cmd)
+	switch {
+	case err != nil:
+		return model.Reading{Err: c.redactError(err)}
+	case exit.Signal == "" && exit.Code == 0:
+		return model.Reading{Text: string(exit.Reply)}
+	case c.sensitive || strings.TrimSpace(exit.Output) == "":
+		err = errors.New(exit.String())
+	default:
+		err = fmt.Errorf("%s: %s", exit, lastLine(exit.Output, ""))
+	}
+	return model.Reading{Err: err, IsMissing: c.shell && exit.Signal == "" && exit.Code == notFound}
+}

@@ -1,0 +1,83 @@
+// Package fact reads the facts that a manifest declares, and generates the files of those with generate.
+package fact
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"syscall"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+)
+
+// Options are the functions and settings that facts need from the program.
+type Options struct {
+	Disk     disk.Functions
+	StateDir string
+	Query    func(*model.Body) func(context.Context) model.Reading // decodes a command
+}
+
+// Decode returns the Spec of a fact. The loader has checked that its properties go together.
+func (o *Options) Decode(b *model.Body) model.Spec {
+	if b.Has("command") {
+		return &reader{read: o.Query(b), isCommand: true}
+	}
+	path, ok := b.ResolvePath("file", b.Values["file"])
+	if ok && b.Has("generate") {
+		return o.decodeGenerated(b, path)
+	}
+	if ok && b.Has("file") {
+		b.ReadPath(path)
+	}
+	return &reader{read: func(context.Context) model.Reading { return o.readFile(path) }}
+}
+
+// reader is a fact that changes nothing. No run checks it.
+type reader struct {
+	read      func(context.Context) model.Reading
+	isCommand bool
+}
+
+// About says with Guarded that reading starts a process.
+func (r *reader) About() model.About { return model.About{Guarded: r.isCommand} }
+
+func (r *reader) Read(ctx context.Context) model.Reading { return r.read(ctx) }
+
+func (*reader) Check(context.Context, model.Ask) (model.Decision, error) {
+	return model.Decision{}, nil
+}
+
+func (*reader) Run(context.Context, model.Stage) (model.Effect, error) { return model.Effect{}, nil }
+
+func (o *Options) readFile(path string) model.Reading {
+	text, err := o.readText(path)
+	if err != nil {
+		isMissing := errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
+		return model.Reading{Err: fmt.Errorf("%s: %w", path, model.WithoutPath(err)), IsMissing: isMissing}
+	}
+	return model.Reading{Text: text}
+}
+
+func (o *Options) readText(path string) (string, error) {
+	info, err := os.Stat(path)
+	if err != nil {
+		return "", err
+	}
+	if !info.Mode().IsRegular() { // a pipe would block the run
+		return "", errors.New("it is not a regular file")
+	}
+	f, err := o.Disk.OpenSource(path)
+	if err != nil {
+		return "", err
+	}
+	defer f.Close()
+	text, err := io.ReadAll(io.LimitReader(f, model.MaxReply+1))
+	if len(text) > model.MaxReply {
+		return "", fmt.Errorf("it is larger than %d MiB", model.MaxReply>>20)
+	}
+	return string(text), err
+}
