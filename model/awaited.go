@@ -8,6 +8,25 @@ type AwaitedError struct{ Object }
 // Error names the object.
 func (e AwaitedError) Error() string { return e.Name + " does not exist yet" }
 
+// UnreadyError wraps the error of a Check that an earlier package, service or command of the run
+// may end, also without an edge to it. While such a resource is due, a plan says may_run.
+type UnreadyError struct {
+	Err       error
+	NeedsEdge bool // the plan fails all the same, and suggests require
+}
+
+// Error returns the text of the wrapped error.
+func (e UnreadyError) Error() string { return e.Err.Error() }
+
+// Unwrap returns the wrapped error.
+func (e UnreadyError) Unwrap() error { return e.Err }
+
+// Guarded is the Spec of a resource that is no command, and has onlyif or unless.
+type Guarded interface {
+	// Unguarded returns the resource as it acts when its guards let it.
+	Unguarded() Spec
+}
+
 // wordsFirst ends the reason of a resource with CauseSameOutcome.
 const wordsFirst = ", which may do it first"
 

@@ -30,6 +30,7 @@ const (
 	CauseSourceChanged   CauseKind = "source_changed"   // the file that it is copied from has changed
 	CauseUnfinished      CauseKind = "unfinished"       // an earlier attempt did not succeed
 	CauseGuard           CauseKind = "guard"            // the guard in Property keeps it from acting
+	CauseOwed            CauseKind = "owed"             // it has not taken its refresh, which stays owed
 )
 
 // The causes that the engine adds.

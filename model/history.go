@@ -2,6 +2,7 @@ package model
 
 import (
 	"slices"
+	"strconv"
 	"time"
 )
 
@@ -90,6 +91,8 @@ func Compact(records []Record, boot string) []Record {
 	for _, run := range History(records, "") {
 		kept[run.Run] = true
 	}
+	last, _ := findLastChange(records)
+	kept[last] = true
 	ended := map[string]bool{}
 	for _, record := range slices.Backward(records) {
 		if !kept[record.Run] || record.Kind != RecordRun && record.Kind != RecordDone || ended[record.Run] {
@@ -101,4 +104,27 @@ func Compact(records []Record, boot string) []Record {
 	slices.Reverse(short)
 	memory := ReplayAt(records, Present{Boot: boot})
 	return append(short, memory.Records()...)
+}
+
+// LastChange identifies the last event of a journal that voids a saved plan: a forget, or a run
+// that has changed something, has not succeeded, or has applied a saved plan.
+func LastChange(records []Record) string {
+	run, forgets := findLastChange(records)
+	return run + "+" + strconv.Itoa(forgets)
+}
+
+func findLastChange(records []Record) (run string, forgets int) {
+	idle := map[string]bool{}
+	for _, r := range slices.Backward(records) {
+		switch {
+		case r.Kind == RecordForget:
+			forgets++
+		case r.Kind != RecordRun && r.Kind != RecordDone, idle[r.Run]:
+		case r.Summary != nil && !r.Planned && (&RunRecord{ExitCode: r.Exit, Summary: *r.Summary}).Converged():
+			idle[r.Run] = true
+		default:
+			return r.Run, forgets
+		}
+	}
+	return "", forgets
 }

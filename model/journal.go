@@ -73,9 +73,10 @@ type Record struct {
 	Took        int64             `json:"took_ms,omitempty"`
 	Exit        *int              `json:"exit,omitempty"`
 	Summary     *Summary          `json:"summary,omitempty"`
-	Labels      map[string]string `json:"labels,omitempty"` // of the run
-	Synced      int64             `json:"synced,omitempty"` // number of bytes of the journal that were synced before this record
-	Keep        int               `json:"keep,omitempty"`   // number of runs of each sort that the history keeps; 0 is DefaultKeep
+	Labels      map[string]string `json:"labels,omitempty"`  // of the run
+	Synced      int64             `json:"synced,omitempty"`  // number of bytes of the journal that were synced before this record
+	Keep        int               `json:"keep,omitempty"`    // number of runs of each sort that the history keeps; 0 is DefaultKeep
+	Planned     bool              `json:"planned,omitempty"` // the run has applied a saved plan
 }
 
 // ByHand takes the place of the publisher in a refresh that a user has asked for.

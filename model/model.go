@@ -114,6 +114,9 @@ type Resource struct {
 	Removal       bool     // it is not declared: it removes an object that has left the manifest
 	Upstream      []Edge   // in the order of the file: require, subscribe, then edges written at the other end
 	Subscribers   []string // ids of the resources that it refreshes and that are not off, selected or not
+	// Restarts says for each publisher, by id and by alias, whether restart_on names it. It is
+	// nil without that property.
+	Restarts map[string]bool
 	// HasUnselectedPublisher is set when it subscribes to a resource that is not
 	// selected. That resource may still owe it a refresh later.
 	HasUnselectedPublisher bool
@@ -247,6 +250,7 @@ type About struct {
 type Ask struct {
 	ID          string        // of the resource, for messages that name it
 	Refresh     Certainty     // whether it is refreshed
+	Restart     bool          // the refresh comes through restart_on
 	RefreshedBy []string      // ids of publishers that changed in this run, in the order of Upstream
 	Owed        []OwedRefresh // refreshes that earlier runs owe to it
 	Unfinished  string        // the run that left creates unfinished, "" without one
@@ -319,6 +323,8 @@ type Decision struct {
 type SharedWork struct {
 	Steps []string // the parts of the change; a saved plan allows every step that it showed for any resource
 	For   []string // ids of resources that are due, and whose work this one may do: their subscribers are owed a refresh
+	// Traces are the Decision.Traces of these resources, by id.
+	Traces map[string][]Trace
 }
 
 // Action is the kind of change that a resource makes or would make.
@@ -357,6 +363,7 @@ type Stage struct {
 	Output         func(line []byte)          // one line of output without its end; nil: output is not shown
 	Started        func(p Process) error      // reports a process of the resource that has started
 	Refreshed      bool                       // the resource is refreshed
+	Restart        bool                       // as in Ask
 	LastState      string                     // as in Ask
 	ProcessTag     string                     // for the process of this attempt; "" leaves the choice to the type
 	RemembersState bool                       // a later run will read the effect's LastState
@@ -412,6 +419,7 @@ type Effect struct {
 	LastState string   // of a success: a short text for its next Check; "" for none
 	Traces    []Trace  // corrections of Decision.Traces, and additions
 	Quiet     bool     // the change refreshes no subscriber
+	Served    []string // ids of the resources of SharedWork.For whose objects it has changed
 	// Finally is called once at the end of the walk, after a success. A result other than ""
 	// replaces LastState. May be nil.
 	Finally func() string

@@ -40,6 +40,7 @@ type Findings struct {
 	Notes   []string      // like warnings, about something that is likely to be right
 	Leaves  []Outcome     // set by a preview, as in Decision
 	Traces  []Trace       // those of Decision, then those of Effect
+	Served  []string      // as in Effect
 	Keep    string        // as in Decision
 	Fails   Certainty     // whether its check expects acting to fail
 	Finally func() string // as in Effect

@@ -23,7 +23,7 @@ type SavedPlan struct {
 	Hash      string       `json:"hash"`     // keyed sum of its bytes and values
 	Files     PlannedFiles `json:"files"`
 	Identity  string       `json:"identity"`
-	Position  string       `json:"position"` // of the journal: every apply moves it, so a plan serves once
+	Position  string       `json:"position"` // of the journal: every apply moves it
 	Selection Selection    `json:"selection"`
 	Refresh   []string     `json:"refresh,omitempty"` // references of --refresh
 
@@ -32,6 +32,12 @@ type SavedPlan struct {
 	OnMissingState string `json:"on_missing_state,omitempty"` // --on-missing-state
 
 	Sources PlannedFiles `json:"sources,omitempty"` // keyed sums of About.Sources, by path as in Files
+
+	Facts PlannedFiles `json:"facts,omitempty"` // keyed sums of the declared facts that were read, by name
+
+	LastChange string `json:"last_change,omitempty"` // see LastChange; where it is the same, Position may differ
+	StateDir   string `json:"state_dir,omitempty"`
+	Key        string `json:"key,omitempty"` // keyed sum of the schema, which tells the state directories apart
 
 	Decisions []SavedDecision `json:"decisions"`
 }
@@ -47,6 +53,8 @@ type SavedDecision struct {
 	Diff   string   `json:"diff,omitempty"`   // keyed sum of the diff that the plan showed
 	Inputs string   `json:"inputs,omitempty"` // Decision.InputSum
 	Steps  []string `json:"steps,omitempty"`  // keyed sums of SharedWork.Steps
+	Held   string   `json:"held,omitempty"`   // of a resource that may run: keyed sum of the files that it writes
+	Edited bool     `json:"-"`                // these files had another content when the apply began
 }
 
 // KeyedSum returns the sum of a text under the key of the state directory.

@@ -162,6 +162,9 @@ func (d *decoder) add(v *schema.Vocabulary, body *model.Body, id, off string, sp
 	d.out.IDs = append(d.out.IDs, id)
 	d.out.Unrolled = append(d.out.Unrolled, r.each != nil)
 	d.addLinks(body, n)
+	if body.Has(entry.RestartOn) && v.ByName[entry.RestartOn].Kind == model.Refs {
+		d.addReferences(body, n, model.BySubscribe, entry.RestartOn)
+	}
 	body.Footprint.Reads = body.Reads
 	d.out.Resources = append(d.out.Resources, model.Resource{
 		Ref: body.Ref, Pos: body.Pos,
@@ -180,15 +183,7 @@ func (d *decoder) add(v *schema.Vocabulary, body *model.Body, id, off string, sp
 // addLinks adds the references of a resource to others.
 func (d *decoder) addLinks(body *model.Body, n int) {
 	for i, property := range entry.LinkProperties {
-		refs := body.Each(property)
-		if len(refs) == 0 {
-			continue
-		}
-		links := entry.References{From: n, File: refs[0].File, ByDefault: body.Values[property].Default, Items: make([]entry.Reference, len(refs))}
-		for j := range refs {
-			links.Items[j] = entry.Reference{Text: refs[j].Text, Line: int32(refs[j].Line), Column: int32(refs[j].Column)}
-		}
-		d.out.Links[i] = append(d.out.Links[i], links)
+		d.addReferences(body, n, model.EdgeKind(i), property)
 	}
 	if v := body.Values["refreshonly"]; v.Bool {
 		d.out.RefreshOnly = append(d.out.RefreshOnly, entry.Link{From: n, Pos: v.Pos})
@@ -199,6 +194,22 @@ func (d *decoder) addLinks(body *model.Body, n int) {
 	if body.Has("alias") {
 		d.out.AliasPos = entry.Put(d.out.AliasPos, n, body.Values["alias"].Pos)
 	}
+}
+
+// addReferences adds the references of one property.
+func (d *decoder) addReferences(body *model.Body, n int, by model.EdgeKind, property string) {
+	refs := body.Each(property)
+	if len(refs) == 0 {
+		return
+	}
+	links := entry.References{
+		From: n, File: refs[0].File, ByDefault: body.Values[property].Default, Restart: property == entry.RestartOn,
+		Items: make([]entry.Reference, len(refs)),
+	}
+	for j := range refs {
+		links.Items[j] = entry.Reference{Text: refs[j].Text, Line: int32(refs[j].Line), Column: int32(refs[j].Column)}
+	}
+	d.out.Links[by] = append(d.out.Links[by], links)
 }
 
 // addSecrets notes the values that the environment of a resource gives to secrets,

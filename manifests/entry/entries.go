@@ -6,6 +6,9 @@ import "github.com/settle-cm/settle/model"
 // in which a resource lists its dependencies. Their indexes are the model.EdgeKind.
 var LinkProperties = [...]string{"require", "subscribe", "before", "notify"}
 
+// RestartOn is the property by which a service subscribes to resources that restart it.
+const RestartOn = "restart_on"
+
 // Entries are the decoded resources of a manifest, before the references between
 // them are resolved. Lists that most resources have no part in are kept beside
 // them: a manifest may have a hundred thousand resources.
@@ -58,6 +61,7 @@ type References struct {
 	From      int // index of the resource that refers
 	File      string
 	ByDefault bool // they come from defaults
+	Restart   bool // they are those of restart_on, and stand among those of subscribe
 	Items     []Reference
 }
 

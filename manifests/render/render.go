@@ -110,7 +110,7 @@ func renderEntries(in Input, sink *entry.Sink) *yaml.Node {
 // dropIdlePatterns drops the patterns that stand for a loop without items: the rendered manifest
 // has no trace of the loop, and would refuse them. isIdle keeps the answers.
 func dropIdlePatterns(body *model.Body, all []model.Body, isIdle map[string]bool) {
-	for _, property := range entry.LinkProperties {
+	for _, property := range append(entry.LinkProperties[:], entry.RestartOn) {
 		refs := body.Values[property]
 		kept := slices.DeleteFunc(slices.Clone(refs.Each()), func(ref model.Value) bool {
 			if _, known := isIdle[ref.Text]; !known {

@@ -2,6 +2,7 @@ package resolve
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/manifests/entry"
@@ -22,7 +23,11 @@ func newLinkIndex(in entry.Entries, names *names) linkIndex {
 	for i := range in.Links {
 		x.byFrom[i] = make(map[int]*entry.References, len(in.Links[i]))
 		for n := range in.Links[i] {
-			x.byFrom[i][in.Links[i][n].From] = &in.Links[i][n]
+			links := in.Links[i][n]
+			if other := x.byFrom[i][links.From]; other != nil { // subscribe and restart_on
+				links.Items = slices.Concat(other.Items, links.Items)
+			}
+			x.byFrom[i][links.From] = &links
 		}
 	}
 	return x

@@ -46,6 +46,7 @@ func Resolve(in entry.Entries, opts Options, sink *entry.Sink) Result {
 // verbs say how a resource stands to the one that a property names.
 var verbs = map[string]string{
 	"require": "requires", "subscribe": "subscribes to", "before": "goes before", "notify": "notifies",
+	entry.RestartOn: "subscribes to",
 }
 
 // isBackward reports whether a property belongs to the resource that goes first.
@@ -61,6 +62,11 @@ func addEdges(in entry.Entries, names *names, opts Options, sink *entry.Sink) (c
 			if r := &in.Resources[links.From]; !isBackward(by) {
 				r.Upstream = slices.Grow(r.Upstream, len(links.Items))
 			}
+			property := property
+			if links.Restart {
+				r := &in.Resources[links.From]
+				property, r.Restarts = entry.RestartOn, entry.Put(r.Restarts, "", true) // "" owes a refresh after a lost state
+			}
 			for item := range links.Items {
 				link := links.Link(item)
 				to, ok := names.find(link, property, opts, sink)
@@ -68,6 +74,9 @@ func addEdges(in entry.Entries, names *names, opts Options, sink *entry.Sink) (c
 				case !ok:
 				case to != link.From:
 					addEdge(in, link, to, by, sink)
+					if links.Restart {
+						notePublisher(&in.Resources[link.From], &in.Resources[to], true)
+					}
 				case !link.ByDefault: // a default may name one of the resources that it is for
 					refuseSelf(in, link, property, sink)
 					cycles = append(cycles, []int{to})
@@ -88,6 +97,15 @@ func addEdge(in entry.Entries, link entry.Link, to int, by model.EdgeKind, sink 
 	r.Upstream = append(r.Upstream, e)
 	if by == model.ByNotify && in.Guarded[to] {
 		warnGuarded(in, link, to, sink)
+	}
+}
+
+// notePublisher notes whether a publisher restarts a resource that has restart_on.
+func notePublisher(r, publisher *model.Resource, restarts bool) {
+	for _, id := range []string{publisher.ID(), publisher.AliasID()} {
+		if id != "" {
+			r.Restarts[id] = r.Restarts[id] || restarts
+		}
 	}
 }
 
@@ -128,6 +146,9 @@ func addSubscribers(in entry.Entries, sink *entry.Sink) {
 			}
 			twice := *last == n+1
 			*last = n + 1
+			if e.Refresh && resources[n].Restarts != nil {
+				notePublisher(&resources[n], &resources[e.On], false)
+			}
 			// A resource that is off is owed no refresh, like one that is added later.
 			if e.Refresh && !twice && resources[n].Off == "" {
 				resources[e.On].Subscribers = append(resources[e.On].Subscribers, in.IDs[n])

@@ -35,6 +35,10 @@ type Task struct {
 	maker    string // a preview's: the resource upstream that most likely makes the files of this one
 	unseen   string // a preview's: the first of them whose changes cannot be foreseen
 
+	earlier []*model.Resource // a preview's: all that go first, with or without an edge, and whose changes cannot be foreseen
+	follows bool              // another resource of the run has changed something, or still runs
+	failure string            // the first resource of the run that has failed
+
 	failedTurn string // an earlier owner of the same object that failed or was skipped
 }
 
@@ -48,7 +52,7 @@ func Apply(ctx context.Context, t Task) (model.Result, Rest) {
 		return failed(t.Resource, o, err), nil
 	case !d.Act:
 		o.Status, o.LastState = model.Stable, d.LastState
-		o.Settles = t.Ask.Refresh == model.Yes
+		o.Settles = t.Ask.Refresh == model.Yes && !model.HasCause(d.Causes, model.CauseOwed)
 		return o, nil
 	}
 	return o, actLater(t, o)
@@ -111,7 +115,7 @@ func act(ctx context.Context, t *Task, stage model.Stage, o model.Result) model.
 	var effect model.Effect
 	var err error
 	o.Acted = true
-	stage.Refreshed = t.Ask.Refresh == model.Yes
+	stage.Refreshed, stage.Restart = t.Ask.Refresh == model.Yes, t.Ask.Restart
 	tag, watching, earlier := stage.ProcessTag, stage.Watching, false
 	for {
 		o.Attempts++
@@ -123,6 +127,7 @@ func act(ctx context.Context, t *Task, stage model.Stage, o model.Result) model.
 		effect, err = r.Spec.Run(ctx, stage)
 		o.Began = o.Began || effect.Began
 		o.Measures.Add(effect.Measures)
+		o.Served = append(o.Served, effect.Served...)
 		if err == nil || !effect.Began && !effect.Again || o.Attempts >= r.Tries || !pause(ctx, r.TrySleep) {
 			break
 		}

@@ -90,6 +90,7 @@ type walk struct {
 	actedOf  map[string]int // the same by type
 	removals bool           // the manifest has steps that remove
 	unsynced bool           // something was journaled since the last sync
+	past     past
 	records  []model.Record
 	outcomes model.Outcomes // of the resources that a preview expects to act
 	inbox    chan message   // from workers
@@ -379,6 +380,7 @@ func (w *walk) end(n int, o model.Result) {
 	}
 	w.results[n] = o
 	w.dismiss(n)
+	w.past.add(r, &o, w.nodes[n].independent)
 	if o.Acted {
 		w.acted++
 		w.actedOf[r.Type]++

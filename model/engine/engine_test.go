@@ -624,13 +624,13 @@ func TestHold(t *testing.T) {
 	}{
 		{"nothing", func(*world, *model.Manifest, *model.Memory) {}, ""},
 		{"a created file", func(w *world, _ *model.Manifest, _ *model.Memory) { w.cells["made"] = 1 }, "exec#0"},
-		{"a guard's answer", func(w *world, _ *model.Manifest, _ *model.Memory) { w.cells["guard"] = 0 }, "exec#1"},
+		{"work that an earlier resource may have done", func(w *world, _ *model.Manifest, _ *model.Memory) { w.cells["guard"] = 0 }, ""},
 		{"a refresh is owed", func(_ *world, m *model.Manifest, memory *model.Memory) {
 			*memory = model.Replay([]model.Record{{Kind: model.RecordOwed, ID: "exec#2", By: "exec#gone", Run: "r0"}})
 		}, "exec#2"},
-		{"a guard that cannot be read", func(_ *world, m *model.Manifest, _ *model.Memory) {
+		{"a guard that cannot be read is a failure", func(_ *world, m *model.Manifest, _ *model.Memory) {
 			m.Resources[1].Spec.(*spec).guardErr = "never"
-		}, "exec#1"},
+		}, ""},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -59,7 +59,17 @@ func expect(outcomes *model.Outcomes, r *model.Resource, o *model.Result) {
 		}
 	}
 	if len(leaves) > 0 {
-		outcomes.Add(o.ID, o.Status != model.MayRun, leaves)
+		outcomes.Add(nameDoubt(o, leaves), o.Status != model.MayRun, leaves)
 	}
 	o.Leaves = nil // each edit of a file holds its whole content
+}
+
+// nameDoubt returns the resource that a later check has to name if it doubts these outcomes. Of a
+// resource whose change is known, that is the one which makes it uncertain.
+func nameDoubt(o *model.Result, leaves []model.Outcome) string {
+	at := slices.IndexFunc(o.Causes, func(c model.Cause) bool { return c.Kind == model.CauseUpstream })
+	if !model.HasCause(o.Causes, model.CauseSameOutcome) || slices.ContainsFunc(leaves, func(left model.Outcome) bool { return left.Unknown }) {
+		return o.ID
+	}
+	return o.Causes[at].Object.Name
 }

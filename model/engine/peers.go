@@ -81,8 +81,7 @@ func holdPeers(list func() []*model.Resource, own model.SavedDecision, planned m
 	return func() []*model.Resource {
 		return slices.DeleteFunc(list(), func(r *model.Resource) bool {
 			d := planned[r.ID()]
-			acts := d.Status == model.WouldRun || d.Status == model.WouldRefresh || d.Status == model.MayRun
-			return !acts || (len(d.Steps) > 0) != (len(own.Steps) > 0)
+			return !isDue(d.Status) || (len(d.Steps) > 0) != (len(own.Steps) > 0)
 		})
 	}
 }

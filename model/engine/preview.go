@@ -17,10 +17,15 @@ import (
 func Preview(ctx context.Context, t Task) (model.Result, Rest) {
 	t.Ask.Preview = true
 	o, d, err := check(ctx, &t)
+	if err == nil && len(d.Guards) > 0 && t.Follows {
+		lookBehindGuards(ctx, &t, &o, &d)
+	}
 	if d.Foreseen {
 		t.Upstream = t.unseen
 	}
-	t.Upstream = findDoubt(&t, &d, err)
+	if t.Upstream = findDoubt(&t, &d, err); t.Upstream == "" && err != nil {
+		err = findUnconnected(&t, err)
+	}
 	for _, obstacle := range d.Obstacles {
 		reportObstacle(&t, &o, obstacle)
 	}
@@ -44,6 +49,55 @@ func Preview(ctx context.Context, t Task) (model.Result, Rest) {
 	o.Pending, o.Leaves = !about.Check, d.Leaves
 	o.Refreshes = foreseeRefresh(about, o.Status)
 	return o, nil
+}
+
+// lookBehindGuards adds the change that a resource makes if a guard which stops it now passes later.
+// Where there is no such change, the guards are no cause of doubt.
+func lookBehindGuards(ctx context.Context, t *Task, o *model.Result, d *model.Decision) {
+	guarded, ok := t.Resource.Spec.(model.Guarded)
+	if !ok {
+		return
+	}
+	if !model.HasCause(d.Causes, model.CauseGuard) {
+		if !d.Act {
+			d.Guards, d.Read = nil, slices.DeleteFunc(d.Read, isGuard)
+		}
+		return
+	}
+	bare, r := *t, *t.Resource
+	r.Spec, bare.Resource = guarded.Unguarded(), &r
+	behind, inner, err := check(ctx, &bare)
+	switch {
+	case err != nil || len(inner.Unread) > 0: // the guard may be there to prevent just that
+	case inner.Act:
+		o.Action, o.Reason, o.Diff, o.Change, o.RefreshedBy = behind.Action, behind.Reason, behind.Diff, behind.Change, behind.RefreshedBy
+		o.Causes, d.Act = append(behind.Causes, o.Causes...), true
+	default:
+		d.Guards, d.Read, d.Foreseen = nil, inner.Read, inner.Foreseen
+	}
+}
+
+func isGuard(property string) bool { return property == "onlyif" || property == "unless" }
+
+// findUnconnected looks for an earlier resource that may end the error of a check, although no
+// edge says so. It makes that resource the cause of doubt, or returns the error with advice.
+func findUnconnected(t *Task, err error) error {
+	unready, ok := errors.AsType[model.UnreadyError](err)
+	if !ok {
+		return err
+	}
+	maker := chooseMaker(t.Resource, t.earlier)
+	if n := len(t.earlier); maker == "" && n > 0 && !slices.ContainsFunc(t.Resource.Objects, isUnit) {
+		maker = t.earlier[n-1].ID() // it may ask a service
+	}
+	switch {
+	case maker == "":
+	case unready.NeedsEdge:
+		return fmt.Errorf("%w; if %s creates it, add require: %[2]s", err, maker)
+	default:
+		t.Upstream, t.maker = maker, maker
+	}
+	return err
 }
 
 // findDoubt returns the id of a resource that may change the answer of a check, or "".
@@ -77,15 +131,11 @@ func foresee(t *Task, d *model.Decision, o *model.Result, err error) {
 	o.Status = model.MayRun
 	switch {
 	case err != nil:
-		await(cmp.Or(t.maker, t.Upstream), d, o, err)
+		await(cmp.Or(t.maker, t.unseen, t.Upstream), d, o, err)
 	case len(d.Unread) > 0:
 		o.Reason = strings.Join(d.Unread, " and ") + " not read"
 	case t.Upstream != "" && (len(d.Read) > 0 || d.Keep != "" || t.Resource.Spec.About().Independent):
-		if reason := describeDoubt(t, d, o.Reason); reason != "" {
-			dependOn(o, t.Upstream, reason)
-		} else {
-			follow(o, t.Upstream, model.DescribeFollower(o.Reason, t.Upstream))
-		}
+		doubt(t, d, o)
 	case d.Act && d.MayChange:
 	case d.Act && t.Ask.Refresh == model.Yes:
 		o.Status = model.WouldRefresh
@@ -95,6 +145,20 @@ func foresee(t *Task, d *model.Decision, o *model.Result, err error) {
 		dependOn(o, t.MayBy, "if "+t.MayBy+" changes")
 	default:
 		o.Status = model.Stable
+	}
+}
+
+// doubt sets the reason of a resource whose check may have another answer after t.Upstream.
+func doubt(t *Task, d *model.Decision, o *model.Result) {
+	switch reason := describeDoubt(t, d, o.Reason); {
+	case reason == "":
+		follow(o, t.Upstream, model.DescribeFollower(o.Reason, t.Upstream))
+	case d.Hedged && d.Action == model.ActionCreate && !d.MayChange && len(d.Guards) == 0: // only its details are open
+		follow(o, t.Upstream, reason)
+	case d.Act && len(d.Guards) > 0 && !d.Hedged && t.Resource.Spec.About().Guarded && o.Reason != "":
+		dependOn(o, t.Upstream, reason+"; "+o.Reason)
+	default:
+		dependOn(o, t.Upstream, reason)
 	}
 }
 
@@ -144,8 +208,6 @@ func describeDoubt(t *Task, d *model.Decision, reason string) string {
 	}
 	return ""
 }
-
-func isUnit(c model.Claim) bool { return c.Kind == model.ObjectUnit }
 
 // foreseeRefresh returns whether a resource that is going to act refreshes its
 // subscribers.

@@ -31,49 +31,64 @@ var words = map[model.Status]string{
 	model.NotReached: "nothing of it",
 }
 
-// Hold returns an Act that applies each resource as long as its decision matches the
-// saved plan. A resource that may run may also be stable. Failures of this run are
-// the only accepted difference, because a plan cannot foresee them: a failure skips
-// its dependents, and an ignored one does not refresh its subscribers. A later edit of the same
-// file fails too, if its diff is no longer the planned one.
+// Hold returns an Act that applies each resource as long as its decision matches the saved plan.
+// A resource that may run may also be stable, and so may one whose work an earlier resource has
+// done. A plan cannot foresee failures, so they are reported as without one. After a failure, a
+// resource that differs from the plan fails too, and the others go on.
 func Hold(planned map[string]model.SavedDecision, sum model.KeyedSum) Act {
 	approve := newApproval(planned, sum)
 	return func(ctx context.Context, t Task) (model.Result, Rest) {
-		t.Ask.Peers = holdPeers(t.Ask.Peers, planned[t.ID], planned)
+		was := planned[t.ID]
+		t.Ask.Peers = holdPeers(t.Ask.Peers, was, planned)
 		o, rest := Apply(ctx, t)
-		was := planned[o.ID].Status
-		if was == model.Stable && rest != nil && o.Change.Optional {
-			return model.Result{ID: o.ID, Status: model.Stable, Reason: "left to the next run: " + o.Reason}, nil
-		}
-		notRefreshed := was == model.WouldRefresh && t.Ask.Refresh == model.No && t.Ignored != ""
-		var same bool
-		var now string
+		var difference string
 		switch {
-		case o.Status == model.Interrupted:
+		case o.Status == model.Interrupted, o.Status == model.Failed:
 			return o, nil
-		case o.Status == model.Failed:
-			same, now = was == model.Failed || notRefreshed, "cannot be decided: "+o.Reason
+		case rest == nil && allowsNoChange(was.Status, &t, &o):
+			return o, nil
 		case rest == nil:
-			same, now = was == model.Stable || notRefreshed, "is unchanged: "+o.Reason
+			difference = "the plan said " + words[was.Status] + ", now it is unchanged: " + o.Reason
+		case was.Status == model.Stable && o.Change.Optional:
+			return model.Result{ID: o.ID, Status: model.Stable, Reason: "left to the next run: " + o.Reason}, nil
+		case !isDue(was.Status):
+			difference = "the plan said " + words[was.Status] + ", now it would run: " + o.Reason
 		default:
-			same, now = was == model.WouldRun || was == model.WouldRefresh, "would run: "+o.Reason
-		}
-		difference := "the plan said " + words[was] + ", now it " + now
-		if same || was == model.MayRun {
-			if rest == nil {
-				return o, nil
-			}
-			if difference = compareChange(planned[o.ID], &o, sum, approve); difference == "" {
-				return o, holdSteps(planned[o.ID], rest, approve)
-			}
-			if planned[t.failedTurn].Status == model.WouldRun {
-				return failed(t.Resource, o, errors.New("the plan showed its change after that of "+t.failedTurn+", which was not made")), nil
+			if difference = compareChange(was, &o, sum, approve); difference == "" {
+				return o, holdSteps(was, rest, approve)
 			}
 		}
-		o.Status, o.Settles = model.NotReached, false
-		o.Stop = &ErrDiffers{ID: o.ID, Difference: difference}
-		return o, nil
+		return refuse(&t, o, planned, difference), nil
 	}
+}
+
+func isDue(s model.Status) bool {
+	return s == model.WouldRun || s == model.WouldRefresh || s == model.MayRun
+}
+
+// allowsNoChange reports whether a plan holds for a resource that turns out to be stable. An onlyif
+// that says no, or an object that has to stay, does not tell that the work is done.
+func allowsNoChange(was model.Status, t *Task, o *model.Result) bool {
+	switch {
+	case was == model.Stable, was == model.MayRun:
+		return true
+	case was == model.WouldRefresh && t.Ask.Refresh == model.No && t.Ignored != "":
+		return true
+	}
+	return isDue(was) && t.follows && o.Keep == "" && !slices.Contains(o.Causes, model.Cause{Kind: model.CauseGuard, Property: "onlyif"})
+}
+
+// refuse returns the result of a resource that differs from the plan.
+func refuse(t *Task, o model.Result, planned map[string]model.SavedDecision, difference string) model.Result {
+	o.Settles = false
+	switch {
+	case planned[t.failedTurn].Status == model.WouldRun:
+		return failed(t.Resource, o, errors.New("the plan showed its change after that of "+t.failedTurn+", which was not made"))
+	case t.failure != "" && planned[t.failure].Status != model.Failed:
+		return failed(t.Resource, o, errors.New("left as it is after the failure of "+t.failure+": "+difference))
+	}
+	o.Status, o.Stop = model.NotReached, &ErrDiffers{ID: o.ID, Difference: difference}
+	return o
 }
 
 const anotherChange = "it would make another change than the plan showed: "
@@ -84,6 +99,8 @@ func compareChange(planned model.SavedDecision, o *model.Result, sum model.Keyed
 	switch {
 	case !planned.AllowsInputs(o.Change.InputSum):
 		return "its inputs changed since the plan was made: " + o.Reason
+	case planned.Edited && o.Change.DiffSum != "":
+		return "its file was changed after the plan was made: " + o.Reason
 	case o.Change.Shared != nil && len(planned.Steps) > 0:
 		if err := approve(o.Change.Shared.Steps); err != nil {
 			return err.Error()

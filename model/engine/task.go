@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -49,8 +48,27 @@ func (w *walk) task(n int) Task {
 	case t.MayBy != "":
 		t.Ask.Refresh = model.Maybe
 	}
+	t.Ask.Restart = w.restarts(r, t.Ask.Owed)
+	t.follows, t.failure = w.past.changed || w.running+w.watching > 0, w.past.failure
+	if w.opts.Jobs == 1 { // only then the order of the manifest is that of the apply
+		t.earlier = w.past.unseen
+	}
 	t.Stray = w.findStray(r, t.Ask.Owed)
 	return t
+}
+
+// restarts reports whether a refresh of a resource comes, or may come, through restart_on. An
+// owed one counts also when its publisher is not known any more: a restart covers a reload.
+func (w *walk) restarts(r *model.Resource, owed []model.OwedRefresh) bool {
+	if r.Restarts == nil {
+		return false
+	}
+	return slices.ContainsFunc(r.Upstream, func(e model.Edge) bool {
+		return w.results[e.On].Refreshes != model.No && r.Restarts[w.results[e.On].ID]
+	}) || slices.ContainsFunc(owed, func(o model.OwedRefresh) bool {
+		restarts, isKnown := r.Restarts[o.By]
+		return restarts || !isKnown && o.By != model.ByHand
+	})
 }
 
 // lookAhead tells a task of a preview which resources are going to act before it.
@@ -69,7 +87,18 @@ func (w *walk) lookAhead(n int, t *Task) {
 	if t.Upstream = t.first; node.independent {
 		t.Upstream = t.unseen
 	}
-	t.maker = cmp.Or(w.findMaker(t.Resource), t.unseen)
+	var direct []*model.Resource
+	for _, e := range t.Resource.Upstream {
+		if w.results[e.On].Pending && !w.nodes[e.On].independent {
+			direct = append(direct, &w.m.Resources[e.On])
+		}
+	}
+	if t.maker = w.findMaker(t.Resource); t.maker == "" {
+		t.maker = chooseMaker(t.Resource, direct)
+	}
+	if t.maker == "" && node.pendingAny >= 0 && rankMaker(t.Resource, &w.m.Resources[node.pendingAny]) == 0 {
+		t.maker = chooseMaker(t.Resource, w.past.unseen)
+	}
 }
 
 // findMaker returns the first resource that is going to write a file which r reads. Without one it

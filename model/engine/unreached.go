@@ -75,6 +75,24 @@ func (w *walk) explainNotReached(ctx context.Context) {
 			w.results[n].Reason = reason
 		}
 	}
+	for n := range w.results {
+		for _, id := range w.results[n].Served {
+			w.explainServed(ctx, id, w.results[n].ID)
+		}
+	}
+}
+
+// explainServed reports a resource that was not reached, but whose work another one has begun.
+func (w *walk) explainServed(ctx context.Context, id, by string) {
+	n := slices.IndexFunc(w.results, func(o model.Result) bool { return o.ID == id && o.Status == model.NotReached })
+	if n < 0 {
+		return
+	}
+	o := &w.results[n]
+	if ctx.Err() != nil {
+		endWith(o, model.Interrupted, context.Cause(ctx))
+	}
+	o.Reason += "; the transaction of " + by + " has changed its packages"
 }
 
 // recordFinalStates records the last states that resources can only tell when all have ended.

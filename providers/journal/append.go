@@ -20,6 +20,7 @@ type Journal struct {
 	nameScheduled bool           // self is going to be written into the lock file again
 	pending       []model.Record // written with the first record, so that a run without changes is a single line
 	file          *os.File       // nil before the first line
+	planned       bool           // the run applies a saved plan
 	dirty         bool           // written and not synced
 	cached        model.Memory   // the replay of the first cachedCount records
 	cachedCount   int
@@ -50,6 +51,13 @@ func (j *Journal) Precede(record model.Record) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.pending = append([]model.Record{record}, j.pending...) // the record of the run stays the last
+}
+
+// MarkPlanned notes that the run applies a saved plan, which it voids even when it changes nothing.
+func (j *Journal) MarkPlanned() {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	j.planned = true
 }
 
 func (j *Journal) append(records []model.Record, durable bool) error {

@@ -141,6 +141,14 @@ func (p *Snapshot) Memory() model.Memory {
 // forget changes it, and no two journals share one.
 func (p *Snapshot) Position() string { return p.position }
 
+// LastChange is model.LastChange of the journal. It is "" while a run goes on.
+func (p *Snapshot) LastChange() string {
+	if p.Active != nil {
+		return ""
+	}
+	return model.LastChange(p.records)
+}
+
 // Runs returns the history, oldest run first.
 func (p *Snapshot) Runs() []model.RunRecord { return model.History(p.records, p.activeRun()) }
 

@@ -36,7 +36,8 @@ func WithGuards(t model.Type, opts Options) model.Type {
 		c := &command{w: w, base: b.Base, cwd: b.Dir, timeout: b.Duration("timeout"), sensitive: b.Bool("sensitive"), ofOtherType: true}
 		c.decodeGuardCommands(b)
 		c.warnOfGuards(b)
-		return &guarded{Spec: spec, guards: c}
+		isService := slices.ContainsFunc(b.Objects, func(c model.Claim) bool { return c.Kind == model.ObjectUnit && c.IsExclusive() })
+		return &guarded{Spec: spec, guards: c, isService: isService}
 	}
 	return t
 }
@@ -50,16 +51,23 @@ func (c *command) warnOfGuards(b *model.Body) {
 			}
 		}
 	}
-	if b.Has("subscribe") && !b.Has("on_refresh") {
-		b.Warn("subscribe", "after a refresh the guards are not read", "write on_refresh: run if that is meant, on_refresh: check if they should decide")
+	for _, property := range []string{"subscribe", "restart_on"} {
+		if b.Has(property) && !b.Has("on_refresh") {
+			b.Warn(property, "after a refresh the guards are not read", "write on_refresh: run if that is meant, on_refresh: check if they should decide")
+			break
+		}
 	}
 }
 
 // guarded is a resource of another type with its guards.
 type guarded struct {
 	model.Spec
-	guards *command
+	guards    *command
+	isService bool
 }
+
+// Unguarded returns the resource without its guards.
+func (g *guarded) Unguarded() model.Spec { return g.Spec }
 
 // About returns the facts of the resource.
 func (g *guarded) About() model.About {
@@ -77,6 +85,9 @@ func (g *guarded) Keeps(left model.Leftover) bool {
 // Check asks the resource when the guards let it act.
 func (g *guarded) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	allowed, err := g.guards.Check(ctx, ask)
+	if err == nil && g.isService && ask.Refresh == model.Yes && !ask.Early {
+		g.holdRefresh(&allowed)
+	}
 	if err != nil || !allowed.Act {
 		return allowed, err
 	}
@@ -86,4 +97,17 @@ func (g *guarded) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		d.Unread = append(d.Unread, allowed.Unread...)
 	}
 	return d, err
+}
+
+// holdRefresh keeps the refresh of a service whose onlyif fails: the service still runs with its
+// former configuration.
+func (g *guarded) holdRefresh(d *model.Decision) {
+	switch {
+	case !slices.Contains(d.Causes, model.Cause{Kind: model.CauseGuard, Property: "onlyif"}):
+	case g.guards.base.Edition >= 2:
+		d.Causes = append(d.Causes, model.Cause{Kind: model.CauseOwed})
+		d.Warnings = append(d.Warnings, d.Reason+": the refresh stays owed until the guard passes")
+	default:
+		d.Notes = append(d.Notes, d.Reason+": the refresh is dropped; with edition: 2 it stays owed")
+	}
 }

@@ -79,6 +79,7 @@ func (c *checking) decide(ctx context.Context) error {
 		return err
 	}
 	d.Hedged, d.Diff = v.index.stale == sourcesChanged || v.blind == pinsChange, diff(append(slices.Clone(done.steps), listSteps(c.r.selectShown(c.m, t.changes))...))
+	d.Foreseen = !d.Hedged && !d.MayChange && c.r.source == nil && !c.willChange("/etc/apt") && !c.willChange("/etc/dnf")
 	// A saved plan is not bound to the answers of an index that settle updates of its own accord.
 	if c.r.removes() || !c.db.announce(v.index.stale == sourcesChanged || v.index.stale == olderThanADay) {
 		d.Shared.Steps = listSteps(t.changes)
@@ -189,7 +190,7 @@ func (c *checking) decideSatisfied(ctx context.Context, v view) {
 func (c *checking) foresee(ctx context.Context, v *view) (t transaction, together string, err error) {
 	c.d.Shared = &model.SharedWork{}
 	if b := c.r.findBatch(ctx, c.db, *v, listPeers(c.ask.Peers, nil)); b != nil {
-		c.d.Shared.For = c.r.listServed(c.m, *v, b.transaction)
+		c.r.announceServed(c.d.Shared, c.m, *v, b.transaction)
 		return transaction{changes: append(b.partOf(c.r, c.m), holdChanges(v.needs)...)}, b.describe(c.r), nil
 	}
 	t, err = c.r.prepareAlone(ctx, c.db, v, c.moment())
@@ -199,7 +200,7 @@ func (c *checking) foresee(ctx context.Context, v *view) (t transaction, togethe
 	if err != nil && t.changes == nil && v.index.stale != current && ctx.Err() == nil { // a newer index may have a solution
 		t, v.unknown, err = transaction{}, err, nil
 	}
-	c.d.Shared.For = c.r.listServed(c.m, *v, t)
+	c.r.announceServed(c.d.Shared, c.m, *v, t)
 	if err == nil {
 		together = c.r.machine.batches.describeFailure(c.r)
 	}

@@ -27,9 +27,9 @@ func (r *resource) listOverlapping(m Manager, table packages.Table, changes func
 	return list
 }
 
-// listServed returns the ids of the resources whose work a transaction may do. While the
+// announceServed names the resources whose work a transaction may do, with their traces. While the
 // transaction is unknown, it may install every package that is missing.
-func (r *resource) listServed(m Manager, v view, t transaction) (ids []string) {
+func (r *resource) announceServed(shared *model.SharedWork, m Manager, v view, t transaction) {
 	changes := func(name string) bool {
 		if !v.isFinal() && !r.removes() && best(m, find(m, v.table, name), "").State < packages.Broken {
 			return true
@@ -37,15 +37,17 @@ func (r *resource) listServed(m Manager, v view, t transaction) (ids []string) {
 		base, _ := m.SplitName(name)
 		return slices.ContainsFunc(t.changes, func(c packages.Change) bool { return c.Name == name || c.Name == base })
 	}
+	shared.Traces = map[string][]model.Trace{}
 	for _, o := range r.listOverlapping(m, v.table, changes) {
-		ids = append(ids, o.ref.String())
+		needs, _ := o.needs(m, v.table, nil) // its own Check reports an error
+		id := o.ref.String()
+		shared.For, shared.Traces[id] = append(shared.For, id), o.listTraces(m, needs)
 	}
-	return ids
 }
 
 // noteServed notes the resources whose packages have changed with those of this one. They
-// count as changed when their turn comes. parts has the steps of the members of a batch.
-func (r *resource) noteServed(m Manager, before, after packages.Table, parts map[model.Ref][]string) {
+// count as changed when their turn comes. parts has the steps of the members of a batch. It returns their ids.
+func (r *resource) noteServed(m Manager, before, after packages.Table, parts map[model.Ref][]string) (ids []string) {
 	changed := func(name string) bool { return !slices.Equal(find(m, before, name), find(m, after, name)) }
 	for _, o := range r.listOverlapping(m, before, changed) {
 		done := served{by: r.ref.String()}
@@ -63,7 +65,9 @@ func (r *resource) noteServed(m Manager, before, after packages.Table, parts map
 			done.steps = steps
 		}
 		r.machine.doneBy.LoadOrStore(o.ref, done)
+		ids = append(ids, o.ref.String())
 	}
+	return ids
 }
 
 // selectShown returns the changes that the diff of a resource has. A leftover that it takes along

@@ -20,7 +20,7 @@ func (a *attempt) end(ctx context.Context, before packages.Table, exit model.Exi
 	a.r.machine.doneBy.Delete(a.r.ref)
 	effect.Began = isServed || err != nil && a.acted || !equal(before, after)
 	if err == nil {
-		a.r.noteServed(a.m, before, after, a.parts)
+		effect.Served = a.r.noteServed(a.m, before, after, a.parts)
 	}
 	if a.r.source != nil && effect.Began { // its check may not have known the package
 		needs, _ := a.r.needs(a.m, before, nil) // an error has ended the attempt before it began

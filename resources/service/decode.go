@@ -20,6 +20,7 @@ type declaration struct {
 	steady    time.Duration
 	provider  string
 	timeout   time.Duration
+	needsEdge bool // a plan does not count on an earlier package that the service does not require
 
 	isLeftover bool // no resource declares the unit any more
 }
@@ -36,12 +37,12 @@ func decode(b *model.Body) declaration {
 	d := declaration{
 		unit: decodeUnit(b), ensure: b.Text("ensure"), refresh: b.Text("refresh"),
 		steady: defaultSteady, provider: b.Text("provider"), timeout: b.Duration("timeout"),
-		enable: b.OptionalBool("enable"), masked: b.OptionalBool("masked"),
+		enable: b.OptionalBool("enable"), masked: b.OptionalBool("masked"), needsEdge: b.Edition < 2,
 	}
 	if d.ensure == "" {
 		d.ensure = "running"
 	}
-	if b.Text("on_refresh") == "check" {
+	if b.Text("on_refresh") == "check" && !b.Has("onlyif") && !b.Has("unless") { // else the guards decide
 		d.onRefresh = model.RefreshChecks
 	}
 	if b.Has("steady") {
@@ -95,6 +96,9 @@ func (d *declaration) refuseContradictions(b *model.Body) {
 	}
 	if d.ensure == "stopped" && b.Has("refresh") {
 		b.Refuse("refresh", "a stopped unit is not refreshed", "drop refresh, or ensure: stopped")
+	}
+	if d.ensure == "stopped" && b.Has("restart_on") {
+		b.Refuse("restart_on", "a stopped unit is not restarted", "drop restart_on, or ensure: stopped")
 	}
 	if d.provider == "openrc" && b.Has("masked") {
 		b.Refuse("masked", "openrc cannot mask a service", "set enable: false and ensure: stopped")

@@ -50,10 +50,17 @@ With OpenRC a service is added to the runlevel default. One in boot or sysinit i
 	{
 		Name: "refresh", Kind: model.Choice, Choices: []string{"restart", "reload", "reload_or_restart"}, Default: "restart",
 		Meaning: "what a refresh does with a running service, after a resource that it subscribes to has changed",
-		More: `A unit that does not run is started instead, which makes it read its configuration as well. With ensure: stopped a refresh does nothing, and with ensure: any it starts nothing. With on_refresh: check a refresh does nothing beyond what the other properties ask for.
+		More: `A unit that does not run is started instead, which makes it read its configuration as well. With ensure: stopped a refresh does nothing, and with ensure: any it starts nothing.
+
+With on_refresh: check the guards decide: the service takes the refresh when they pass. When onlyif fails, the refresh stays owed in edition 2, and is dropped in edition 1. Without guards, on_refresh: check ignores every refresh.
 
 A refresh that fails stays owed: the next run tries it again.`,
 		Example: "reload",
+	},
+	{
+		Name: "restart_on", Kind: model.Refs, Meaning: "like subscribe, and a change of these resources restarts the service, whatever refresh says",
+		More:    `A restart covers a reload, so the service acts once. It is also restarted for a refresh that is owed by a resource to which it no longer subscribes.`,
+		Example: "file#/etc/systemd/system/app.service",
 	},
 	{
 		Name: "steady", Kind: model.Duration, Default: "1s", Meaning: "how long the service must keep running after a start, restart or reload; 0 turns this check off",

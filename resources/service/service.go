@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -122,6 +121,9 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	if err := s.refuseSecondName(d.unit, u.ID); err != nil {
 		return model.Decision{}, err
 	}
+	if ask.Restart {
+		d.refresh = "restart"
+	}
 	refreshed := ask.Refresh == model.Yes && s.onRefresh == model.RefreshRuns
 	in := situation{refreshed: refreshed, linkless: ask.LastState == noLink, links: s.readLinks(m, u, ask.LastState)}
 	w, err := d.decide(u, in)
@@ -131,8 +133,8 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	}
 	_, isMissing := errors.AsType[*missingError](err)
 	switch {
-	case isMissing && ask.Early && s.ensure == "running":
-		return s.await()
+	case isMissing && ask.Preview:
+		return s.await(ask, m, err)
 	case err != nil && u.Stale: // what speaks against it may be gone once the files are loaded
 		decision = model.Decision{Act: true, MayChange: true, Reason: "its files changed since systemd loaded them; until then " + err.Error()}
 	case err != nil && ask.Early: // the unit may exist by then
@@ -148,20 +150,11 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	if !refreshed || s.ensure != "running" { // a refreshed one acts in any state
 		decision.Read = []string{"service"}
 	}
+	decision.Foreseen = ask.Early && !changesUnits(ask.Ahead)
 	if decision.Act && !s.machine.Root {
 		decision.Obstacles = append(decision.Obstacles, errNotRoot)
 	}
 	return decision, nil
-}
-
-// await returns the decision for a unit that an earlier resource has yet to install.
-func (s *service) await() (model.Decision, error) {
-	unit := model.UnitObject(s.unit)
-	d := model.Decision{Act: true, Action: model.ActionCreate}
-	if s.enable != nil {
-		d.Causes = []model.Cause{{Kind: model.CauseInitial, Object: unit, Property: "enable", To: strconv.FormatBool(*s.enable)}}
-	}
-	return d, model.AwaitedError{Object: unit}
 }
 
 // describe describes a unit that is as declared.
@@ -184,6 +177,9 @@ func (s *service) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	m, d, err := s.manager()
 	if err != nil {
 		return model.Effect{}, err
+	}
+	if stage.Restart {
+		d.refresh = "restart"
 	}
 	r := newRun(m, d, s, stage)
 	if err := r.load(ctx, time.Time{}); err != nil {

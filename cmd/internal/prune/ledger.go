@@ -1,6 +1,7 @@
 package prune
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -44,9 +45,12 @@ func (l *ledger) watch(act engine.Act) engine.Act {
 func (l *ledger) around(r *model.Resource, checked model.Result, rest engine.Rest) engine.Rest {
 	return func(ctx context.Context, stage model.Stage) model.Result {
 		var former []*model.Creation
+		var others map[string][]*model.Creation
 		err := l.write(func() (intended []*model.Creation) {
+			joint, replaced := l.intendJoint(checked.Change.Shared)
 			intended, former = l.intend(r, checked.Traces)
-			return intended
+			others = replaced
+			return append(joint, intended...)
 		})
 		if err != nil {
 			return model.Result{ID: checked.ID, Stop: err}
@@ -61,9 +65,7 @@ func (l *ledger) around(r *model.Resource, checked model.Result, rest engine.Res
 			}
 			return l.restore(former)
 		})
-		if o.Stop == nil {
-			o.Stop = err
-		}
+		o.Stop = cmp.Or(o.Stop, err, l.write(func() []*model.Creation { return l.restoreUnserved(others, o.Served) }))
 		return o
 	}
 }

@@ -1,0 +1,54 @@
+package service
+
+import (
+	"errors"
+	"slices"
+	"strconv"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// managerDirectories hold the files that decide which units exist and are enabled.
+var managerDirectories = []string{
+	"/etc/systemd", "/run/systemd", "/usr/lib/systemd", "/usr/local/lib/systemd", "/lib/systemd", "/etc/init.d", "/etc/runlevels", "/etc/containers/systemd",
+}
+
+// changesUnits reports whether an earlier resource of a plan writes a file that the service
+// manager reads. No other file changes the state of a unit.
+func changesUnits(ahead *model.Foresight) bool {
+	_, changesMounts := ahead.Of(model.PathObject("/etc/fstab"))
+	return changesMounts || slices.ContainsFunc(managerDirectories, func(dir string) bool {
+		_, isMade := ahead.Of(model.PathObject(dir))
+		return isMade || ahead.ChangesBelow(dir)
+	})
+}
+
+// await returns the answer of a plan for a unit that does not exist. An earlier resource may install it.
+func (s *service) await(ask model.Ask, m Manager, missing error) (model.Decision, error) {
+	unit := model.UnitObject(s.unit)
+	d := model.Decision{Act: true, Action: model.ActionChange, Foreseen: !changesUnits(ask.Ahead)}
+	if s.ensure == "running" {
+		d.Action = model.ActionCreate
+	}
+	if s.enable != nil {
+		d.Causes = []model.Cause{{Kind: model.CauseInitial, Object: unit, Property: "enable", To: strconv.FormatBool(*s.enable)}}
+	}
+	switch suggested := suggestUnit(missing, m); {
+	case ask.Early && s.ensure == "running":
+		return d, awaited{model.UnreadyError{Err: suggested}, model.AwaitedError{Object: unit}}
+	case ask.Early:
+		return d, model.UnreadyError{Err: missing}
+	case errors.Unwrap(suggested) != nil: // a misspelling is more likely
+		return model.Decision{}, suggested
+	}
+	return d, model.UnreadyError{Err: missing, NeedsEdge: s.needsEdge}
+}
+
+// awaited is the error of a missing unit that a resource upstream may create, or else another earlier one.
+type awaited struct {
+	model.UnreadyError
+	unit model.AwaitedError
+}
+
+// Unwrap returns both errors.
+func (a awaited) Unwrap() []error { return []error{a.UnreadyError, a.unit} }
