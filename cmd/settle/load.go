@@ -14,6 +14,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/picked"
 	"github.com/settle-cm/settle/cmd/internal/publish"
 	"github.com/settle-cm/settle/cmd/internal/render"
+	"github.com/settle-cm/settle/cmd/internal/secretfiles"
 	"github.com/settle-cm/settle/cmd/internal/source"
 	"github.com/settle-cm/settle/cmd/internal/tally"
 	"github.com/settle-cm/settle/cmd/internal/watchdog"
@@ -105,6 +106,9 @@ func (l *loadedManifest) decode(ctx context.Context) {
 	}
 	if os.Geteuid() == 0 && (o.mode == "plan" || o.mode == "apply") {
 		warnings = append(warnings, exposed.Warn(m, slices.Concat(files.Paths, o.files), l.redactor.RedactPaths)...)
+	}
+	if o.mode == "validate" || o.mode == "plan" || o.mode == "apply" {
+		warnings = append(warnings, secretfiles.NoteStale(slices.Concat(files.Paths, o.files))...)
 	}
 	if o.strict {
 		problems, warnings = refuseWarnings(problems, warnings)

@@ -18,6 +18,7 @@ type secretCommands struct {
 
 type secretEditCommand struct {
 	File string `arg:"" help:"The file; its name ends in .age."`
+	Raw  bool   `help:"Save any text, for a file that is copied with decrypt: true. Default for a name such as tls.key.age."`
 	keyFlags
 }
 
@@ -28,7 +29,8 @@ func (*secretEditCommand) Help() string {
 Examples:
 
     cat ~/.ssh/id_ed25519.pub >>.recipients
-    settle secret edit secrets.yaml.age`
+    settle secret edit secrets.yaml.age
+    settle secret edit tls.key.age`
 }
 
 // Validate refuses a name under which settle would not decrypt the file. kong calls it.
@@ -42,7 +44,9 @@ func (c *secretEditCommand) Validate() error {
 func (c *secretEditCommand) run(a *app) []exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
-	return []exit.Ending{a.secretFiles(c.keyFlags).Edit(ctx, c.File)}
+	editor := a.secretFiles(c.keyFlags)
+	editor.IsRaw = c.Raw
+	return []exit.Ending{editor.Edit(ctx, c.File)}
 }
 
 type secretRekeyCommand struct {

@@ -32,7 +32,11 @@ const byteOrderMark = "\ufeff"
 func Encrypt(text []byte, to Recipients) ([]byte, error) {
 	var out bytes.Buffer
 	armored := armor.NewWriter(&out)
-	w, err := age.Encrypt(armored, to.list...)
+	list := slices.Clone(to.list)
+	if len(list) > 0 {
+		list[0] = marked{list[0], to.digest()}
+	}
+	w, err := age.Encrypt(armored, list...)
 	if err != nil {
 		return nil, fmt.Errorf("encrypt for the keys in %s: %w", to.Path, err)
 	}

@@ -16,13 +16,16 @@ type File struct {
 	Path string
 	To   Recipients
 	Text []byte // in clear
+
+	IsStale bool // it is encrypted for other keys than To
 }
 
 // Open decrypts a file and reads its recipients, so that the user types nothing that cannot be
 // saved. With mayBeNew a missing file is an empty one.
 func (k *Keys) Open(path string, mayBeNew bool) (*File, error) {
 	f := &File{Path: path}
-	switch data, err := os.ReadFile(path); {
+	data, err := os.ReadFile(path)
+	switch {
 	case mayBeNew && errors.Is(err, fs.ErrNotExist):
 	case err != nil:
 		return nil, model.WithoutPath(err)
@@ -31,10 +34,10 @@ func (k *Keys) Open(path string, mayBeNew bool) (*File, error) {
 			return nil, err
 		}
 	}
-	var err error
 	if f.To, err = ReadRecipients(path); err != nil {
 		return nil, err
 	}
+	f.IsStale = f.To.IsStale(data)
 	_, err = Encrypt(nil, f.To) // some kinds of keys cannot be mixed
 	return f, err
 }

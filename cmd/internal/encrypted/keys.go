@@ -14,6 +14,7 @@ import (
 
 	"filippo.io/age"
 	"filippo.io/age/agessh"
+	"filippo.io/age/armor"
 	"golang.org/x/crypto/ssh"
 	"golang.org/x/term"
 
@@ -167,6 +168,10 @@ func (k *key) parse() ([]age.Identity, error) {
 	}
 	data = bytes.TrimSpace(bytes.TrimPrefix(data, []byte(byteOrderMark)))
 	switch {
+	case bytes.Contains(data, []byte("AGE-PLUGIN-")) && !bytes.Contains(data, []byte("AGE-SECRET-KEY-")):
+		return nil, errors.New("the identity of an age plugin, and settle runs no plugins")
+	case bytes.HasPrefix(data, []byte(binaryHeader)), bytes.HasPrefix(data, []byte(armor.Header)):
+		return nil, errors.New("encrypted itself: decrypt it with age -d, or use an ssh key with a passphrase")
 	case !isPrivateKey(string(data)):
 		return nil, errors.New("not a private age or ssh key")
 	case !bytes.HasPrefix(data, []byte("-----BEGIN")):

@@ -17,6 +17,9 @@ import (
 // recipientsName is the name of a file of public keys, or the end of it.
 const recipientsName = ".recipients"
 
+// plainKeyLength is the length of an age key that needs no plugin.
+const plainKeyLength = 62
+
 // ErrNoRecipients is the error for a file without a list of public keys.
 var ErrNoRecipients = errors.New("no recipients")
 
@@ -24,6 +27,7 @@ var ErrNoRecipients = errors.New("no recipients")
 type Recipients struct {
 	Path string // of the file that lists them
 	list []age.Recipient
+	keys []string // the same as text, without options and comments
 }
 
 // Count returns the number of keys.
@@ -58,7 +62,7 @@ func parseRecipients(path, text string) (Recipients, error) {
 		if err != nil {
 			return Recipients{}, fmt.Errorf("%s:%d: %w", path, i+1, err)
 		}
-		r.list = append(r.list, one)
+		r.list, r.keys = append(r.list, one), append(r.keys, wholeKey().FindString(line))
 	}
 	if len(r.list) == 0 {
 		return Recipients{}, model.NewAdvice(path+" has no key", "list the public keys there, one a line")
@@ -68,6 +72,12 @@ func parseRecipients(path, text string) (Recipients, error) {
 
 // publicKey matches one key.
 var publicKey = model.Pattern(`age1[a-z0-9]{58,}|ssh-[a-z0-9]+ AAAA\S{60}`)
+
+// wholeKey matches all of a key, and nothing else of its line.
+var wholeKey = model.Pattern(`^age1\S+|\bAAAA\S{60,}`)
+
+// pluginKey matches the recipient of an age plugin. The rest of a plain key has no 1.
+var pluginKey = model.Pattern(`^age1([a-z0-9._+-]+)1[a-z0-9]+(\s|$)`)
 
 // parseRecipient reads an age key, or an ssh key as in authorized_keys or from ssh-keyscan. Its
 // errors do not quote the line, which may be a secret.
@@ -80,6 +90,10 @@ func parseRecipient(line string) (age.Recipient, error) {
 	}
 	if list, err := age.ParseRecipients(strings.NewReader(strings.Fields(line)[0])); err == nil {
 		return list[0], nil
+	}
+	if m := pluginKey().FindStringSubmatch(line); m != nil && m[1] != "pq" && len(strings.Fields(line)[0]) != plainKeyLength {
+		return nil, model.NewAdvice("this key needs age-plugin-"+m[1]+", and settle runs no age plugins",
+			"list a plain age key or an ssh key, or encrypt the file with age")
 	}
 	one, err := agessh.ParseRecipient(line)
 	if err != nil {

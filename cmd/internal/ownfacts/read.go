@@ -12,6 +12,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/settle-cm/settle/model"
@@ -108,11 +109,20 @@ func (f *Facts) Loaded(m *model.Manifest, unread []model.Fact) (unreported []err
 				delete(failed, fact.ID)
 			}
 		}
+		slices.SortStableFunc(w.After, func(a, b string) int { return cmp.Compare(rank(a), rank(b)) })
 	}
 	for _, id := range slices.Sorted(maps.Keys(failed)) {
 		unreported = append(unreported, failed[id])
 	}
 	return unreported
+}
+
+// rank puts the resources that a fact requires before the facts that generate their files.
+func rank(id string) int {
+	if strings.HasPrefix(id, model.FactType+"#") {
+		return 1
+	}
+	return 0
 }
 
 func (f *Facts) explain(w *model.Waiting, fact model.Fact) {

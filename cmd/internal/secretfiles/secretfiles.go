@@ -6,10 +6,11 @@ import (
 	"bufio"
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
@@ -28,6 +29,7 @@ type Editor struct {
 	Err    *terminal.Console
 	CanAsk bool              // a person can read a question and answer it
 	Say    func(line string) // prints a result
+	IsRaw  bool              // the file that is edited holds no values, whatever its name is
 }
 
 // Edit opens the values of a file in the editor of the user, until they are valid, and saves them.
@@ -41,15 +43,18 @@ func (e *Editor) Edit(ctx context.Context, path string) exit.Ending {
 			return e.refuse(ctx, exit.Failed, f.Path, err)
 		}
 		switch {
+		case bytes.Equal(f.Text, before) && f.IsStale:
+			e.Say(f.Path + ": unchanged, but encrypted for other keys than those in " + f.To.Path)
+			return e.save(ctx, f)
 		case bytes.Equal(f.Text, before):
 			e.Say(f.Path + ": unchanged")
 			return exit.Ending{}
 		case len(bytes.TrimSpace(f.Text)) == 0: // as git does with a message: it is the way to give up, or the disk was full
 			return e.refuse(ctx, exit.Invalid, f.Path, model.NewAdvice("the editor left no text, so nothing was changed", "write {} for a file without values"))
-		case e.checkValues(f):
+		case e.IsRaw || !holdsValues(f) || e.checkValues(f):
 			return e.save(ctx, f)
 		case !e.askAgain(ctx):
-			return e.refuse(ctx, exit.Invalid, f.Path, errors.New("nothing was changed"))
+			return e.refuse(ctx, exit.Invalid, f.Path, model.NewAdvice("nothing was changed", "--raw saves a file that holds no values"))
 		}
 	}
 }
@@ -80,6 +85,12 @@ func (e *Editor) Rekey(ctx context.Context, paths []string) []exit.Ending {
 		}
 	}
 	return endings
+}
+
+// holdsValues reports whether a file is meant to hold values: it is not named like tls.key.age, and is no PEM file.
+func holdsValues(f *encrypted.File) bool {
+	extension := filepath.Ext(strings.TrimSuffix(f.Path, encrypted.Extension))
+	return slices.Contains([]string{".yaml", ".yml", ".json", ".env"}, extension) || extension == "" && !bytes.HasPrefix(f.Text, []byte("-----BEGIN "))
 }
 
 // checkValues prints the mistakes in the text of a file of values, and reports whether it has none.

@@ -100,7 +100,7 @@ func Function(name string) py.Value {
 			return &py.Undefined{Name: py.Str("undef()"), Hint: a.Bind("hint").Str(0, "the value of undef() is used")}
 		}
 	case "lookup", "query", "q":
-		call = refuse(name, `give the value under with, such as {home: "${env.HOME}"}; read a file with {% include "FILE" %}, and secrets with vars_from`)
+		call = refuse(name, `give the value under with, such as {home: "${env.HOME}"}; read a file or a command of the machine with facts, and secrets with vars_from`)
 	case "now", "lipsum":
 		call = refuse(name, "a template reads neither clock nor chance: "+giveValue)
 	case "cycler":

@@ -37,7 +37,8 @@ func (t *Tracker) Follow(result, input py.Value, a py.Args) {
 		return
 	}
 	for _, text := range py.Scalars(result) {
-		isChanged := slices.ContainsFunc(used, func(line string) bool { return !strings.Contains(text, line) })
+		// One whole copy proves nothing about the others: a filter may have folded one of them.
+		isChanged := slices.ContainsFunc(used, func(line string) bool { return strings.Count(text, line) < strings.Count(all, line) })
 		if isChanged && !slices.Contains(given, text) && text != "key" && text != "value" { // the keys that dict2items adds
 			t.add(text)
 		}

@@ -1,0 +1,76 @@
+package encrypted
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/base64"
+	"slices"
+	"strings"
+
+	"filippo.io/age"
+)
+
+// listStanza is the type of a stanza with a digest of all recipients. The stanza of an age key does not
+// name the key, so without it a header cannot tell that one such key has replaced another. age skips it.
+const listStanza = "settle-recipients"
+
+// digest returns a digest of the keys, whatever their order and their comments are.
+func (r Recipients) digest() string {
+	sum := sha256.Sum256([]byte(strings.Join(slices.Compact(slices.Sorted(slices.Values(r.keys))), "\n")))
+	return base64.RawStdEncoding.EncodeToString(sum[:16])
+}
+
+// marked is a recipient that adds the listStanza to its own.
+type marked struct {
+	age.Recipient
+	digest string
+}
+
+// WrapWithLabels implements age.RecipientWithLabels.
+func (m marked) WrapWithLabels(fileKey []byte) (stanzas []*age.Stanza, labels []string, err error) {
+	if labelled, ok := m.Recipient.(age.RecipientWithLabels); ok {
+		stanzas, labels, err = labelled.WrapWithLabels(fileKey)
+	} else {
+		stanzas, err = m.Wrap(fileKey)
+	}
+	return append(stanzas, &age.Stanza{Type: listStanza, Args: []string{m.digest}}), labels, err
+}
+
+// header is an age.Identity that opens nothing, and keeps the stanzas that it is shown.
+type header struct {
+	digest string   // of the listStanza, "" without one
+	keys   []string // for each recipient its type, and for an ssh key its fingerprint; sorted
+}
+
+// Unwrap implements age.Identity.
+func (h *header) Unwrap(stanzas []*age.Stanza) ([]byte, error) {
+	for _, s := range stanzas {
+		switch {
+		case len(s.Args) == 0, strings.HasSuffix(s.Type, "-grease"): // rage adds random stanzas
+		case s.Type == listStanza:
+			h.digest = s.Args[0]
+		case !strings.HasPrefix(s.Type, "ssh-"):
+			h.keys = append(h.keys, s.Type)
+		case !slices.Contains(h.keys, s.Type+" "+s.Args[0]):
+			h.keys = append(h.keys, s.Type+" "+s.Args[0])
+		}
+	}
+	slices.Sort(h.keys)
+	return nil, age.ErrIncorrectIdentity
+}
+
+func readHeader(data []byte) (h header) {
+	source, _ := removeArmor(data)                  // a damaged file has no keys
+	_, _ = age.Decrypt(bytes.NewReader(source), &h) // it always fails
+	return h
+}
+
+// IsStale reports whether a file is encrypted for other keys than the recipients. It needs no private key.
+func (r Recipients) IsStale(data []byte) bool {
+	was := readHeader(data)
+	if len(was.keys) == 0 || was.digest != "" {
+		return was.digest != "" && was.digest != r.digest()
+	}
+	sample, err := Encrypt(nil, r)
+	return err == nil && !slices.Equal(was.keys, readHeader(sample).keys)
+}
