@@ -4,6 +4,7 @@
 package disk
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -150,6 +151,8 @@ type Functions struct {
 	Put func(path string, n NewFile) (done bool, lost []string, err error)
 	// Adjust sets mode, owner and group where they are not nil.
 	Adjust func(path string, mode, uid, gid *uint32) error
+	// FindStrays walks the tree below a directory.
+	FindStrays func(ctx context.Context, path string, s StraySearch) error
 	// MayGive returns an error when settle lacks the right to give a file to this user
 	// and group.
 	MayGive func(uid, gid *uint32) error

@@ -56,6 +56,11 @@ func Put(path string, _ disk.NewFile) (bool, []string, error) {
 // Adjust sets the owner, group and mode of a path.
 func Adjust(path string, _, _, _ *uint32) error { return unsupported("change", path) }
 
+// FindStrays is not supported on this system.
+func FindStrays(_ context.Context, path string, _ disk.StraySearch) error {
+	return unsupported("list", path)
+}
+
 // MayGive returns an error when settle lacks the right to give a file away.
 func MayGive(_, _ *uint32) error { return errSystem }
 

@@ -54,7 +54,10 @@ func (w *world) decode(b *model.Body) model.Spec {
 	f.clearUnused()
 	b.Occupied = f.occupiedPath()
 	f.claim(b)
-	return f.withPurge(b, f.spec())
+	if w.Declares != nil && !b.Off && (f.kind == disk.Directory || f.hasOnlyAttributes()) {
+		w.Declares(f.path, f.owner, f.group, f.mode)
+	}
+	return f.withTreeOwner(b, f.withPurge(b, f.spec()))
 }
 
 // claim declares the parts of its path that the resource owns, and the accounts that it needs.
@@ -184,7 +187,7 @@ func (f *file) refuseConflicts(b *model.Body) {
 		{isOwn(b, "with") && !b.Has("jinja") && f.kind == disk.Regular, "with", "with gives values to a Jinja template, and none is given", "set jinja"},
 		{f.recurse && f.download != nil, "source", "recurse copies a directory, and a URL is one file", "download an archive of it with the type archive"},
 		{f.inPlace && f.download != nil, "source", "write: in_place would write the file before the download is verified", "download it to another path, and copy it from there"},
-		{isOwn(b, "recurse") && f.recurse && f.source == "", "recurse", "recurse copies a directory, and none is given", "set source"},
+		{isOwn(b, "recurse") && f.recurse && f.source == "", "recurse", "recurse copies a directory, and none is given", "set source, or write recurse_owner for the owner of everything below it"},
 		{f.recurse && disk.IsWithin(f.path, f.source), "source", "the copy would be part of what it copies", ""},
 		{f.kind == disk.Directory && isOwn(b, "source") && !f.recurse, "source", "a directory is copied only as a whole", "set recurse: true"},
 		{f.inPlace && isOwn(b, "validate"), "validate", "validate checks a new file, and write: in_place makes none", "drop one of them"},

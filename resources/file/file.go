@@ -40,6 +40,8 @@ type Options struct {
 	Purged *sync.Map      // the resource (model.Ref) that removes everything else in a directory; may be nil
 	// EditedBy names a resource that owns a piece of a file, with its place, or returns "". It may be nil.
 	EditedBy func(path string) string
+	// Declares is told the declared attributes of each path that may be a directory. It may be nil.
+	Declares func(path, owner, group string, mode *uint32)
 }
 
 // world is shared by all files of a run.
@@ -107,6 +109,7 @@ type file struct {
 	force      bool
 	timeout    time.Duration
 	sensitive  bool
+	ownsTree   bool // recurse_owner
 }
 
 // hasOnlyAttributes reports whether a resource declares neither kind nor content.

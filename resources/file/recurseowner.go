@@ -1,0 +1,224 @@
+package file
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/accounts"
+)
+
+// systemTrees are the directories whose files belong to many accounts. A path such as
+// /var/${var.name} becomes one of them when the value is empty.
+var systemTrees = []string{
+	"/bin", "/boot", "/dev", "/etc", "/home", "/lib", "/lib64", "/proc", "/run", "/sbin", "/sys", "/tmp", "/usr",
+	"/usr/bin", "/usr/lib", "/usr/sbin", "/usr/share", "/var", "/var/cache", "/var/lib", "/var/log", "/var/spool", "/var/tmp",
+}
+
+// treeOwner is a directory with recurse_owner: true. It adds the owner of everything below the
+// directory to the work of the directory itself.
+type treeOwner struct {
+	model.Spec
+	dir   *file
+	owner func(model.Object) string // Ask.Owner of the check, for Run
+}
+
+// withTreeOwner returns the spec of a resource together with its property recurse_owner.
+func (f *file) withTreeOwner(b *model.Body, spec model.Spec) model.Spec {
+	const property = "recurse_owner"
+	fits := f.kind == disk.Directory && f.owner+f.group != ""
+	switch {
+	case !b.Bool(property) || f.path == "" || !fits && !isOwn(b, property):
+	case f.kind != disk.Directory:
+		b.Refuse(property, "recurse_owner is for directories", "set ensure: directory")
+	case !fits:
+		b.Refuse(property, "there is no owner to give", "set owner, group or both")
+	case slices.Contains(systemTrees, f.path):
+		b.Refuse(property, "refusing to give away all of "+f.path+": it holds files of the system", "name the directory of your application")
+	default:
+		f.ownsTree = true
+		return &treeOwner{Spec: spec, dir: f}
+	}
+	return spec
+}
+
+// Keeps asks the directory, which may be a tree.
+func (t *treeOwner) Keeps(left model.Leftover) bool { return t.dir.Keeps(left) }
+
+// strays are the undeclared entries that lack the owner or the group.
+type strays struct {
+	paths  []string        // sorted
+	shared []string        // files that also have a name outside of the tree
+	inside map[uint64]bool // inodes of the files with several names that are all in the tree
+}
+
+// Check adds the entries with another owner to the decision of the directory.
+func (t *treeOwner) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	t.owner = ask.Owner
+	d, err := t.Spec.Check(ctx, ask)
+	if err != nil || len(d.Unread) > 0 {
+		return d, err
+	}
+	search, ok, err := t.prepare(ask.Ahead)
+	if !ok {
+		return d, err
+	}
+	found, err := t.find(ctx, search)
+	if errors.Is(err, model.ErrNotPermitted) { // a plan says that it could not read it, and Run fails
+		d.Act, d.Reason, d.Unread = true, err.Error(), []string{fmt.Sprintf("recurse_owner (%s)", err)}
+		return d, nil
+	}
+	if len(found.shared) > 0 {
+		d.Warnings = append(d.Warnings, "recurse_owner leaves files that have other names (hard links) outside of the directory: "+model.ListPaths(found.shared))
+	}
+	if err != nil || len(found.paths) == 0 {
+		return d, err
+	}
+	if err := t.dir.w.Disk.MayGive(search.UID, search.GID); err != nil && len(d.Obstacles) == 0 {
+		d.Obstacles = []error{err}
+	}
+	d.MayChange = d.MayChange || ask.Ahead.ChangesBelow(t.dir.path)
+	return t.describe(d, found.paths), nil
+}
+
+// prepare returns the search for the tree. It returns false when there is no tree yet, or no such
+// account: the directory reports that.
+func (t *treeOwner) prepare(ahead *model.Foresight) (s disk.StraySearch, ok bool, err error) {
+	f := t.dir
+	if s.UID, ok = foreseeID(ahead, model.UserObject(f.owner)); !ok {
+		return s, false, nil
+	}
+	if s.GID, ok = foreseeID(ahead, model.GroupObject(f.group)); !ok {
+		return s, false, nil
+	}
+	have, err := f.w.Disk.Look(f.path)
+	if outcome, _ := ahead.Of(model.PathObject(f.path)); err != nil || have.Kind != disk.Directory || outcome.Absent {
+		return s, false, err
+	}
+	resolved, state := f.w.Disk.Real(f.path), f.w.Disk.Real(f.w.StateDir)
+	if slices.Contains(systemTrees, resolved) {
+		return s, false, fmt.Errorf("refusing to give away all of %s: it is %s, which holds files of the system", f.path, resolved)
+	}
+	s.Skips = func(dir string) bool {
+		other := f.w.declaredAt(dir)
+		return other != nil && (other.ownsTree || other.kind == disk.Missing) || resolved+strings.TrimPrefix(dir, f.path) == state
+	}
+	err = disk.CheckLinkOwner(f.path, have.LinkOwner, s.UID)
+	return s, err == nil, err
+}
+
+// foreseeID returns nil for an account without a name. A new account gets an id that no file has.
+func foreseeID(ahead *model.Foresight, account model.Object) (*uint32, bool) {
+	if account.Name == "" {
+		return nil, true
+	}
+	id, err := accounts.ForeseeID(ahead, account)
+	if id == nil {
+		id = new(^uint32(0))
+	}
+	return id, err == nil
+}
+
+// find lists the strays. A file with a name outside of the tree may be anyone's, so it stays.
+func (t *treeOwner) find(ctx context.Context, search disk.StraySearch) (strays, error) {
+	found := strays{inside: map[uint64]bool{}}
+	linked := map[uint64][]disk.Stray{}
+	search.Visit = func(s disk.Stray) error {
+		switch {
+		case t.isDeclared(s):
+		case s.Names > 1 && s.Kind != disk.Directory:
+			linked[s.Inode] = append(linked[s.Inode], s)
+		default:
+			found.paths = append(found.paths, s.Path)
+		}
+		return nil
+	}
+	err := t.dir.w.Disk.FindStrays(ctx, t.dir.path, search)
+	for inode, names := range linked {
+		list := &found.shared
+		if len(names) == names[0].Names {
+			list, found.inside[inode] = &found.paths, true
+		}
+		for _, s := range names {
+			*list = append(*list, s.Path)
+		}
+	}
+	slices.Sort(found.paths)
+	slices.Sort(found.shared)
+	return found, err
+}
+
+// isDeclared reports whether another resource decides the owner of an entry. Edits keep the owner,
+// and an archive sets it only while it unpacks.
+func (t *treeOwner) isDeclared(s disk.Stray) bool {
+	w := t.dir.w
+	if w.declaredAt(s.Path) != nil {
+		return true
+	}
+	for dir := filepath.Dir(s.Path); len(dir) > len(t.dir.path); dir = filepath.Dir(dir) {
+		if tree := w.declaredAt(dir); tree != nil && tree.recurse && tree.copies(s.Path) {
+			return true
+		}
+	}
+	if t.owner == nil || s.Kind == disk.Directory && filepath.Base(s.Path) != ".ssh" { // Owner also answers for the paths below
+		return false
+	}
+	owner := t.owner(model.PathObject(s.Path))
+	ref, _ := model.ParseRef(owner)
+	return owner != "" && ref.Type != "line" && ref.Type != "block" && owner != t.owner(model.PathObject(filepath.Join(filepath.Dir(s.Path), "\x00")))
+}
+
+// describe adds the entries to a decision: their number, and the first few.
+func (t *treeOwner) describe(d model.Decision, paths []string) model.Decision {
+	const listed = 5
+	f := t.dir
+	to := strings.TrimSuffix(f.owner+":"+f.group, ":")
+	reason := fmt.Sprintf("owner of %s below it → %s", model.CountNoun(len(paths), "entry"), to)
+	if d.Act {
+		reason = d.Reason + "; " + reason
+	} else {
+		d.Leaves = []model.Outcome{{Object: model.PathObject(f.path), Directory: true}}
+	}
+	d.Act, d.Action, d.Reason = true, model.ActionChange, reason
+	d.Causes = append(d.Causes, model.Cause{Kind: model.CauseDiffers, Object: model.PathObject(f.path), Property: "recurse_owner", To: to})
+	for _, path := range paths[:min(len(paths), listed)] {
+		d.Diff += "~ " + strings.Trim(strconv.Quote(path), `"`) + "\n"
+	}
+	if len(paths) > listed {
+		d.Diff += fmt.Sprintf("… and %d more\n", len(paths)-listed)
+	}
+	return d
+}
+
+// Run makes the directory as declared, and gives it the entries below it.
+func (t *treeOwner) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
+	effect, err := t.Spec.Run(ctx, stage)
+	if err != nil {
+		return effect, err
+	}
+	search, ok, err := t.prepare(nil)
+	if !ok {
+		return effect, err
+	}
+	found, err := t.find(ctx, search)
+	if err != nil || len(found.paths) == 0 {
+		return effect, err
+	}
+	search.Visit = func(s disk.Stray) error {
+		_, isListed := slices.BinarySearch(found.paths, s.Path)
+		if !isListed || s.Names > 1 && s.Kind != disk.Directory && !found.inside[s.Inode] {
+			return nil
+		}
+		err := s.Give()
+		effect.Began, effect.Unchanged = effect.Began || err == nil, effect.Unchanged && err != nil
+		return err
+	}
+	err = t.dir.w.Disk.FindStrays(ctx, t.dir.path, search)
+	return effect, err
+}
