@@ -25,12 +25,12 @@ func (c *command) otherUser() string {
 	}
 	euid, egid := strconv.Itoa(os.Geteuid()), strconv.Itoa(os.Getegid())
 	if c.user != "" && c.user != euid {
-		if u, err := user.Lookup(c.user); err != nil || u.Uid != euid {
+		if uid, err := accounts.UID(c.user); err != nil || int(uid) != os.Geteuid() {
 			return c.user
 		}
 	}
 	if c.group != "" && c.group != egid {
-		if g, err := user.LookupGroup(c.group); err != nil || g.Gid != egid {
+		if gid, err := accounts.GID(c.group); err != nil || int(gid) != os.Getegid() {
 			return "group " + c.group
 		}
 	}
@@ -76,6 +76,9 @@ func (c *command) requireRoot() error {
 func currentAccount() account {
 	if u, err := user.Current(); err == nil {
 		return account{name: u.Username, home: u.HomeDir}
+	}
+	if login, err := accounts.FindLogin(strconv.Itoa(os.Geteuid())); err == nil {
+		return account{name: login.Name, home: login.Home}
 	}
 	return account{name: strconv.Itoa(os.Geteuid()), home: "/"}
 }

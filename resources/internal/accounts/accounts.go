@@ -23,6 +23,7 @@ func Forget() {
 	mu.Lock()
 	defer mu.Unlock()
 	ids = nil
+	forgetAnswers()
 }
 
 // UID returns the id of a user that is given by name or number.
@@ -57,6 +58,16 @@ func lookUp(account model.Object) string {
 			return g.Gid
 		}
 	} else if u, err := user.Lookup(account.Name); err == nil {
+		return u.Uid
+	}
+	if _, err := strconv.ParseUint(account.Name, 10, 32); err == nil {
+		return account.Name
+	}
+	if account.Kind == model.ObjectGroup {
+		if g := askGroup(account.Name); g != nil {
+			return g.Gid
+		}
+	} else if u := askUser(account.Name); u != nil {
 		return u.Uid
 	}
 	return account.Name
@@ -106,6 +117,9 @@ func UserName(id uint32) string {
 	if u, err := user.LookupId(text); err == nil {
 		return u.Username
 	}
+	if u := askUser(text); u != nil {
+		return u.Username
+	}
 	return text
 }
 
@@ -113,6 +127,9 @@ func UserName(id uint32) string {
 func GroupName(id uint32) string {
 	text := strconv.FormatUint(uint64(id), 10)
 	if g, err := user.LookupGroupId(text); err == nil {
+		return g.Name
+	}
+	if g := askGroup(text); g != nil {
 		return g.Name
 	}
 	return text

@@ -3,6 +3,7 @@ package accounts
 import (
 	"fmt"
 	"os/user"
+	"slices"
 	"strconv"
 
 	"github.com/settle-cm/settle/model"
@@ -35,11 +36,14 @@ func lookUpUser(name string) (*user.User, error) {
 	if u, err := user.Lookup(name); err == nil {
 		return u, nil
 	}
-	if _, err := strconv.ParseUint(name, 10, 32); err != nil {
-		return nil, model.MissingAccountError{Object: model.UserObject(name)}
-	}
 	if u, err := user.LookupId(name); err == nil {
 		return u, nil
+	}
+	if u := askUser(name); u != nil {
+		return u, nil
+	}
+	if _, err := strconv.ParseUint(name, 10, 32); err != nil {
+		return nil, model.MissingAccountError{Object: model.UserObject(name)}
 	}
 	return &user.User{Uid: name, Gid: name, Username: name, HomeDir: "/"}, nil // a uid needs no name
 }
@@ -50,9 +54,12 @@ func listGroups(u *user.User) []uint32 {
 	if err != nil {
 		return nil
 	}
+	if _, err := user.Lookup(u.Username); err != nil {
+		ids = append(ids, askGroups(u.Username)...)
+	}
 	var list []uint32
 	for _, id := range ids {
-		if gid, err := strconv.ParseUint(id, 10, 32); err == nil {
+		if gid, err := strconv.ParseUint(id, 10, 32); err == nil && !slices.Contains(list, uint32(gid)) {
 			list = append(list, uint32(gid))
 		}
 	}

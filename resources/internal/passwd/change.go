@@ -23,7 +23,14 @@ type Change struct {
 	Amend  func(*Table) []string
 	Finish func(*Table, *model.Effect) error
 	Early  bool // as in model.Ask
+
+	db   *Database
+	ask  model.Ask
+	list func(user string) string // the output of sudo --list; "" after a failure
 }
+
+// IsBlind reports whether the check may not ask programs such as sudo.
+func (c *Change) IsBlind() bool { return !c.db.env.Root || c.ask.SkipGuards }
 
 // Run adds a program.
 func (c *Change) Run(argv ...string) { c.Programs = append(c.Programs, kit.Program{Argv: argv}) }
@@ -52,7 +59,13 @@ func (s *Spec) Drive() model.Spec {
 }
 
 func (s *Spec) compare(ctx context.Context, ask model.Ask) (*kit.Change, error) {
-	c := &Change{Change: kit.Change{Object: s.Account}, Account: s.Account, Owner: ask.Owner, Early: ask.Early}
+	c := &Change{Change: kit.Change{Object: s.Account}, Account: s.Account, Owner: ask.Owner, Early: ask.Early, db: s.DB, ask: ask}
+	c.list = func(user string) string {
+		cmd := s.DB.env.System([]string{"sudo", "--non-interactive", "--list", "--other-user", user})
+		cmd.Reply, cmd.Timeout = model.MaxReply, queryLimit
+		exit, _ := s.DB.env.Run(ctx, cmd) // sudo may be missing
+		return string(exit.Reply)
+	}
 	t, err := s.DB.Read(ctx, ask, s.Names)
 	if err == nil {
 		err = s.Decide(t, ask.Ahead, c)

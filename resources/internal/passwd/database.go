@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/accounts"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
@@ -41,11 +42,48 @@ type Database struct {
 	table    *Table
 	versions [len(files)]fs.FileInfo
 	acted    int // Ask.Acted of the answers of the directory service
+
+	directories map[string]Directory // that file resources declare, by path
+	sshd        *SSHD
+	sshdActed   int // Ask.Acted when sshd was read
 }
 
-// New returns the database for one run.
+// Directory has the attributes that the manifest declares for a directory. The others are empty.
+type Directory struct {
+	Owner, Group string
+	Mode         *uint32
+}
+
+// DeclareDirectory notes a declared directory, which may be a home. Its resource runs after the user.
+func (db *Database) DeclareDirectory(path, owner, group string, mode *uint32) {
+	db.mutex.Lock()
+	defer db.mutex.Unlock()
+	db.directories[path] = Directory{owner, group, mode}
+}
+
+// DeclaredDirectory returns what the manifest declares for a directory.
+func (db *Database) DeclaredDirectory(path string) (Directory, bool) {
+	db.mutex.Lock()
+	defer db.mutex.Unlock()
+	d, ok := db.directories[path]
+	return d, ok
+}
+
+// ExpectedUsers returns the names of the users that the manifest declares.
+func (db *Database) ExpectedUsers() []string {
+	db.mutex.Lock()
+	defer db.mutex.Unlock()
+	return slices.Clone(db.expected.Users)
+}
+
+// New returns the database for one run. It also lets package accounts ask the directory service.
 func New(env *kit.Env) *Database {
-	return &Database{env: env, declared: map[string]bool{}, reserved: map[model.Object]bool{}}
+	db := &Database{env: env, declared: map[string]bool{}, reserved: map[model.Object]bool{}, directories: map[string]Directory{}}
+	accounts.Use(func(database, key string) string {
+		reply, _ := db.getent(context.Background(), database, []string{key}) //nolint:forbidigo // a lookup has no context; queryLimit ends it
+		return reply
+	})
+	return db
 }
 
 // Expect notes names that Read will be asked for.

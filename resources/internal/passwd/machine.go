@@ -43,6 +43,7 @@ type Defaults struct {
 	Homes    string // the directory of new homes
 	HomeMode uint32
 	Skeleton []Copied // what it copies into a new home
+	Ages     bool     // a new password has to be changed after PASS_MAX_DAYS
 }
 
 // Copied is an entry of the skeleton directory.
@@ -59,6 +60,9 @@ func ReadDefaults() Defaults {
 		d.HomeMode = uint32(mode)
 	} else if umask, err := strconv.ParseUint(login["UMASK"], 0, 12); err == nil {
 		d.HomeMode = 0o777 &^ uint32(umask)
+	}
+	if days, err := strconv.Atoi(login["PASS_MAX_DAYS"]); err == nil {
+		d.Ages = days >= 0 && days < noAgeing
 	}
 	skeleton := cmp.Or(useradd["SKEL"], "/etc/skel")
 	entries, _ := os.ReadDir(skeleton) // useradd copies nothing then

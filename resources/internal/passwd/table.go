@@ -21,7 +21,12 @@ type User struct {
 	Password string // the field of /etc/shadow: a hash, "*" or "", with "!" in front when it is locked
 	Expires  int    // the day since 1970 on which the account expires; Never without one
 	Remote   bool   // a directory service has it
+
+	PasswordEnds int // the last day before the password has to be changed; 0 without one
 }
+
+// noAgeing is the smallest maximum age of a password that the system's programs take for none.
+const noAgeing = 10000
 
 // Never is User.Expires of an account that does not expire.
 const Never = -1
@@ -83,6 +88,10 @@ func Parse(passwd, group, shadow string) *Table {
 			u.Password, u.Expires = f[1], Never
 			if day, err := strconv.Atoi(f[7]); err == nil {
 				u.Expires = day
+			}
+			changed, _ := strconv.Atoi(f[2]) // 0 without a date
+			if age, err := strconv.Atoi(f[4]); err == nil && changed > 0 && age >= 0 && age < noAgeing {
+				u.PasswordEnds = changed + age
 			}
 		}
 	}

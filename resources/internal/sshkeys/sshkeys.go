@@ -48,7 +48,10 @@ func Check(line string) error {
 	if _, err := Describe(line); err != nil {
 		return err
 	}
-	_, rest := cutOptions(line)
+	options, rest := cutOptions(line)
+	if err := checkOptions(options); err != nil {
+		return err
+	}
 	words := strings.Fields(rest)
 	for i := 2; i+1 < len(words); i++ {
 		if _, err := Describe(words[i] + " " + words[i+1]); err == nil {

@@ -51,3 +51,28 @@ func TestOnlyKeysAreShown(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestOptionsThatSSHDRejects(t *testing.T) {
+	for options, want := range map[string]string{
+		`from="192.0.2.0/24,!*.test",No-PTY,command="echo \"a, b\"",restrict`:    "",
+		`environment="A=1",environment="B=",expiry-time="203012312359Z"`:         "",
+		`permitopen="[::1]:80",permitopen="db:*",permitlisten="8080",tunnel="0"`: "",
+		`cert-authority,principals="a,b"`:                                        "",
+		`from=192.0.2.1`:                                                         "double quotes",
+		`command='/bin/true'`:                                                    "double quotes",
+		`command`:                                                                "double quotes",
+		`no-port-forwading`:                                                      "unknown option",
+		`no-pty="yes"`:                                                           "has a value",
+		`from="a"no-pty`:                                                         "text after",
+		`from="a",from="b"`:                                                      "twice",
+		`from="192.0.2.1/24"`:                                                    "this value",
+		`expiry-time="2030-12-31"`:                                               "this value",
+		`permitopen="db"`:                                                        "this value",
+		`environment="A"`:                                                        "this value",
+		`principals="ana"`:                                                       "without cert-authority",
+	} {
+		if err := Check(options + " " + key); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %q", options, err, want)
+		}
+	}
+}

@@ -66,7 +66,11 @@ func (c *comparison) create() error {
 	if err := cmp.Or(c.compareUID(), c.compareGroups()); err != nil {
 		return err
 	}
-	home, err := c.planNewHome(passwd.ReadDefaults())
+	defaults := passwd.ReadDefaults()
+	if defaults.Ages && !isHash(c.password) { // sshd would demand a new password, and passwd the old one
+		c.flags = append(c.flags, "--key", "PASS_MAX_DAYS=-1")
+	}
+	home, err := c.planNewHome(defaults)
 	if err != nil {
 		return err
 	}
@@ -101,7 +105,7 @@ func (c *comparison) modify() error {
 		return c.table.ShadowErr
 	}
 	c.compareFields()
-	if err := cmp.Or(c.compareUID(), c.comparePrimaryGroup(), c.compareGroups()); err != nil {
+	if err := cmp.Or(c.refuseDynamic(), c.compareUID(), c.comparePrimaryGroup(), c.compareGroups()); err != nil {
 		return err
 	}
 	newPassword := c.compareLogin()
@@ -120,15 +124,13 @@ func (c *comparison) modify() error {
 	switch {
 	case c.Action == model.NoAction:
 		return nil
-	case c.have.Remote:
-		return passwd.RefuseRemote(c.Change)
 	case c.changes("uid"):
 		c.Traces = append(c.Traces, model.Trace{Object: c.Account, How: model.TraceChanged, Proof: passwd.FormatID(*c.uid)})
 		c.Leaves = append(c.Leaves, model.Outcome{Object: model.PathObject(home), Unknown: true}) // usermod changes the owners
 	}
 	c.leave(home)
 	c.Finish = c.writeHome
-	if err := c.protectCaller(); err != nil || !c.changes("uid") && !c.changes("home") {
+	if err := cmp.Or(c.refuseRemote(), c.protectCaller(), c.protectRoot()); err != nil || !c.changes("uid") && !c.changes("home") {
 		return err
 	}
 	return c.refuseBusy("change the uid or home of")
@@ -159,6 +161,7 @@ func (c *comparison) leave(home string) {
 	if c.changes("group") {
 		values["group"] = cmp.Or(c.group, c.name)
 	}
+	c.describeLogin(values)
 	c.Leaves = append(c.Leaves, model.Outcome{Object: c.Account, Values: values})
 }
 

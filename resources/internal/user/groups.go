@@ -59,6 +59,14 @@ func (c *comparison) comparePrimaryGroup() error {
 	return c.needGroup(c.group)
 }
 
+// primaryGroup returns the name that the user's primary group will have.
+func (c *comparison) primaryGroup() string {
+	if c.group == "" && c.Action != model.ActionCreate {
+		return c.table.GroupName(c.have.GID)
+	}
+	return cmp.Or(c.group, c.name)
+}
+
 // isPrimary reports whether a group will be the user's primary one.
 func (c *comparison) isPrimary(name string, g *passwd.Group) bool {
 	if c.group == "" && c.Action != model.ActionCreate {
@@ -69,7 +77,7 @@ func (c *comparison) isPrimary(name string, g *passwd.Group) bool {
 }
 
 func (c *comparison) compareGroups() error {
-	have := slices.Sorted(slices.Values(c.table.Memberships(c.name)))
+	have := slices.Sorted(slices.Values(c.table.Memberships(cmp.Or(c.have.Name, c.name))))
 	var want []string
 	for _, name := range c.groups {
 		switch g, _ := c.findGroup(name); {
@@ -79,6 +87,8 @@ func (c *comparison) compareGroups() error {
 			continue
 		case g != nil && g.Remote:
 			return fmt.Errorf("the group %s comes from a directory service: add %s to it there", name, c.name)
+		case g != nil && c.have.Remote: // gpasswd takes no gid
+			want = append(want, g.Name)
 		default:
 			want = append(want, name)
 		}
@@ -92,7 +102,11 @@ func (c *comparison) compareGroups() error {
 	slices.Sort(want)
 	if want, have = slices.Compact(want), slices.Compact(have); !slices.Equal(want, have) {
 		list := strings.Join(want, ",")
-		c.set("groups", strings.Join(have, ","), list, "--groups", list)
+		if c.Differs("groups", strings.Join(have, ","), list); c.have.Remote {
+			c.changeMemberships(have, want)
+		} else {
+			c.flags = append(c.flags, "--groups", list)
+		}
 	}
 	return nil
 }

@@ -27,7 +27,7 @@ const (
 // planNewHome adds the flags for the home of a new user, and returns its path.
 func (c *comparison) planNewHome(defaults passwd.Defaults) (string, error) {
 	home := cmp.Or(c.home, path.Join(defaults.Homes, c.name))
-	if !c.makesHome() {
+	if !c.makesHome() && len(c.keys) == 0 {
 		c.flags = append(c.flags, "--no-create-home")
 		return home, nil
 	}
@@ -35,7 +35,7 @@ func (c *comparison) planNewHome(defaults passwd.Defaults) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if found.Kind == disk.Missing {
+	if found.Kind == disk.Missing && c.makesHome() {
 		c.flags = append(c.flags, "--create-home")
 		c.leaveEntry(model.Outcome{Object: model.PathObject(home), Directory: true}, defaults.HomeMode)
 		c.leaveSkeleton(home, defaults.Skeleton)
@@ -43,11 +43,15 @@ func (c *comparison) planNewHome(defaults passwd.Defaults) (string, error) {
 	}
 	// A home stays when its user is removed. The same uid gives the files back to a user who returns.
 	c.flags = append(c.flags, "--no-create-home")
+	declared, isDeclared := c.db.DeclaredDirectory(home)
 	switch owner := passwd.FormatID(found.UID); {
-	case found.UID == 0 || c.uid != nil && *c.uid == found.UID:
+	case found.Kind == disk.Missing, c.uid != nil && *c.uid == found.UID, found.UID == 0 && isDeclared:
+	case found.UID == 0:
+		c.warn(fmt.Sprintf("%s exists and belongs to root, so %s cannot write to it: declare the directory with file, and set its owner", home, c.name))
+	case !c.makesHome():
 	case c.uid == nil && found.UID >= firstHuman && c.table.UserOf(found.UID) == nil && !c.db.IsReserved("uid", found.UID):
 		c.flags, c.formerUID = append(c.flags, "--uid", owner), &found.UID
-	default:
+	case declared.Owner != c.name:
 		c.Warnings = append(c.Warnings, fmt.Sprintf("%s exists and belongs to uid %s: give it to %s with chown", home, owner, c.name))
 	}
 	return home, nil
@@ -152,6 +156,9 @@ func (c *comparison) compareHome(home string) error {
 	if c.managesKeys(s) {
 		c.compareKeys(path.Join(home, keyDirectory), s)
 	}
+	if c.hasKeys {
+		c.warnOfAccess(home)
+	}
 	return c.refuseEditor(home)
 }
 
@@ -211,11 +218,7 @@ func (c *comparison) compareAttributes(at string, found disk.State, mode uint32)
 
 // leaveEntry tells later checks of a plan about an entry that will belong to the user.
 func (c *comparison) leaveEntry(outcome model.Outcome, mode uint32) {
-	group := cmp.Or(c.group, c.name)
-	if c.group == "" && c.Action != model.ActionCreate {
-		group = c.table.GroupName(c.have.GID)
-	}
-	outcome.Values = map[string]string{"owner": c.name, "group": group, "mode": fmt.Sprintf("%04o", mode)}
+	outcome.Values = map[string]string{"owner": c.name, "group": c.primaryGroup(), "mode": fmt.Sprintf("%04o", mode)}
 	c.Leaves = append(c.Leaves, outcome)
 }
 

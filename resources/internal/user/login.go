@@ -2,7 +2,6 @@ package user
 
 import (
 	"fmt"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,8 +14,13 @@ import (
 
 // isExpired reports whether the account has expired, so that not even a key logs in.
 func (c *comparison) isExpired() bool {
+	return c.have.Expires >= 0 && int64(c.have.Expires) <= today()
+}
+
+// today returns the date as /etc/shadow counts it.
+func today() int64 {
 	const day = 24 * 60 * 60
-	return c.have.Expires >= 0 && int64(c.have.Expires) <= time.Now().Unix()/day
+	return time.Now().Unix() / day
 }
 
 // wantsLock reports whether the password is to be locked. Without the property locked, a lock
@@ -54,6 +58,9 @@ func (c *comparison) compareLogin() bool {
 		c.flags = append(c.flags, "--password", noPassword)
 	default:
 		c.flags = append(c.flags, "--unlock")
+		for range len(c.have.Password) - len(hash) - 1 { // Red Hat's passwd -l writes two signs, and each call removes one
+			c.Run("usermod", "--unlock", c.name)
+		}
 	}
 	return newHash
 }
@@ -72,13 +79,8 @@ func (c *comparison) protectCaller() error {
 	if c.name != passwd.Caller() {
 		return nil
 	}
-	switch shell := path.Base(c.shell); {
-	case c.changes("locked") && c.wantsLock():
-		return passwd.RefuseForCaller("lock " + c.name)
-	case c.changes("shell") && (shell == "nologin" || shell == "false"):
-		return passwd.RefuseForCaller("set the shell " + c.shell)
-	case c.changes("ssh_keys") && len(c.keys) == 0:
-		return passwd.RefuseForCaller("revoke the last key")
+	if action := c.findLockOut(); action != "" {
+		return passwd.RefuseForCaller(action)
 	}
 	memberships, primary := c.table.Memberships(c.name), c.table.GroupName(c.have.GID)
 	for _, name := range append([]string{primary}, memberships...) {
@@ -89,7 +91,7 @@ func (c *comparison) protectCaller() error {
 			return passwd.RefuseForCaller("take " + c.name + " out of " + name)
 		}
 	}
-	return nil
+	return c.protectPassword()
 }
 
 // refuseBusy refuses an action while the user has processes, as userdel and usermod would.

@@ -28,6 +28,9 @@ func TestMachine(t *testing.T) {
 		m.walk(t, directorySteps)
 	})
 	t.Run("server", m.testServer)
+	t.Run("access", m.testAccess)
+	t.Run("guards", m.testGuards)
+	t.Run("recurse_owner", func(t *testing.T) { m.walk(t, treeSteps) })
 	t.Run("sites", m.testSites)
 }
 

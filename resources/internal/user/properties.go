@@ -31,7 +31,7 @@ var properties = []model.Property{
 	{
 		Name: "password", Kind: model.Line, Secret: true, Default: "unchanged; new users: none", Example: `"*"`,
 		Meaning: `the hash of the password, as openssl passwd -6 prints it, or "*" for no password. It is never shown`,
-		More:    "A user without a password can log in with a key. A new hash leaves a locked account locked.",
+		More:    "A user without a password can log in with a key, and a new one gets no maximum password age. A new hash leaves a locked account locked.",
 	},
 	{
 		Name: "locked", Kind: model.Bool, Default: "unchanged", Example: "true",
@@ -41,7 +41,7 @@ var properties = []model.Property{
 	{
 		Name: "ssh_keys", Kind: model.Texts, Default: "unchanged", Example: "[]",
 		Meaning: "exactly these lines are in .ssh/authorized_keys of the home; [] revokes all keys",
-		More:    "Each is the line of a .pub file, with options in front if you need them. A text of several lines is read as an authorized_keys file. The plan shows each key that comes or goes by its fingerprint. The directory gets mode 0700 and the file 0600, and both belong to the user. If one of them is a link, the resource fails.",
+		More:    "Each is the line of a .pub file, with options in front if you need them. A text of several lines is read as an authorized_keys file. The plan shows each key that comes or goes by its fingerprint. The directory gets mode 0700 and the file 0600, and both belong to the user. If one of them is a link, the resource fails. settle warns when sshd would ignore the keys, or accepts others from authorized_keys2.",
 	},
-	{Name: "remove_home", Kind: model.Bool, Default: "false", Meaning: "with ensure: absent, remove the home and the mail spool together with the account", Example: "true"},
+	{Name: "remove_home", Kind: model.Bool, Default: "false", Meaning: "with ensure: absent, remove the home and the mail spool together with the account. A home that is a link or has a mount in it is a failure that changes nothing", Example: "true"},
 }

@@ -84,6 +84,14 @@ func (c *comparison) deleteHome(home string) error {
 	if found.UID != c.have.UID {
 		return fmt.Errorf("refusing to remove %s: it belongs to %s; drop remove_home", home, accounts.UserName(found.UID))
 	}
+	if entry, _ := c.env.Disk.Look(home); entry.Kind == disk.Link { // lookAtHome has reported an error
+		return fmt.Errorf("refusing to remove %s: it is a link to %s; drop remove_home, and remove the directory with file", home, entry.Target)
+	}
+	if err := c.env.Disk.Obstacle(home); errors.Is(err, disk.ErrMountPoint) {
+		return fmt.Errorf("%w: unmount it, or drop remove_home", err)
+	} else if err != nil && c.env.Root {
+		c.Obstacles = append(c.Obstacles, err)
+	}
 	for _, other := range c.table.Users() {
 		if other.Name != c.name && disk.IsWithin(path.Clean(other.Home), home) {
 			return fmt.Errorf("refusing to remove %s: it holds the home of %s; drop remove_home", home, other.Name)

@@ -53,6 +53,10 @@ var accountSteps = []step{
 		name: "a new password keeps the lock", code: 2, manifest: `- user: [{una: {password: "` + hashTwo + `"}}]`,
 		after: `is "$(field shadow una 2,8)" '!` + hashTwo + `:1'`,
 	},
+	{
+		name: "unlock after Red Hat's passwd -l", code: 2, before: `useradd -p '!!` + hashOne + `' twice`,
+		manifest: `- user: [{twice: {locked: false}}]`, after: `is "$(field shadow twice 2)" '` + hashOne + `'`,
+	},
 	{name: "unlock", code: 2, manifest: `- user: [{una: {locked: false}}]`, after: `is "$(field shadow una 2,8)" '` + hashTwo + `:'`},
 	{
 		name: "keys open an account that never had a password", code: 2, before: "useradd plain",
@@ -133,6 +137,18 @@ var refusalSteps = []step{
 		name: "running processes", code: 1, before: "systemd-run -q --unit busy --service-type exec --uid boss sleep infinity",
 		manifest: `- user: [{boss: {ensure: absent}}]`, shows: []string{"still runs pid", "(sleep)"}, after: "systemctl stop busy",
 	},
+	{
+		name: "a mount in the home", code: 1, before: "useradd -m web; mkdir /srv/www /home/web/www; touch /srv/www/page; mount --bind /srv/www /home/web/www",
+		manifest: `- user: [{web: {ensure: absent, remove_home: true}}]`, shows: []string{"mounted at /home/web/www"}, after: "umount /home/web/www; [ -e /srv/www/page ]",
+	},
+	{
+		name: "a home that is a link", code: 1, before: "mv /home/web /srv/web; ln -s /srv/web /home/web",
+		manifest: `- user: [{web: {ensure: absent, remove_home: true}}]`, shows: []string{"it is a link to /srv/web"},
+	},
+	{
+		name: "a dynamic user", code: 1, before: "systemd-run -q --unit passing --service-type exec -p DynamicUser=yes sleep infinity",
+		manifest: `- user: [{passing: {}}]`, shows: []string{"DynamicUser"}, after: "systemctl stop passing",
+	},
 	{name: "primary group", code: 1, manifest: `- group: [{boss: {ensure: absent}}]`, shows: []string{"primary group of boss"}},
 	{name: "a uid in use", code: 1, manifest: `- user: [{other: {uid: 1}}]`, shows: []string{"uid 1 belongs to the user daemon"}},
 	{name: "a gid in use", code: 1, manifest: `- group: [{other: {gid: 4}}]`, shows: []string{"gid 4 belongs to the group adm"}},
@@ -182,5 +198,14 @@ var directorySteps = []step{
 	{name: "change", code: 1, manifest: `- user: [{far: {shell: /bin/bash}}]`, shows: []string{"directory service"}},
 	{name: "remove", code: 1, manifest: "- user: [{far: {ensure: absent}}]", shows: []string{"directory service"}},
 	{name: "renumber", code: 1, manifest: "- group: [{far: {gid: 5002}}]", shows: []string{"directory service"}},
+	{
+		name: "local groups, keys, files and commands", code: 2, before: "echo 'team:x:5100:far' >>/var/lib/extrausers/group; gpasswd -a far mail",
+		manifest: `
+- user: [{far: {groups: [adm], only_groups: true, ssh_keys: ["` + keyA + `"]}}]
+- file: [{/srv/far: {ensure: directory, owner: far, group: team}}]`,
+		after: `is "$(id -Gn far)" "far adm team"; is "$(stat -c %U:%G /srv/far /home/far/.ssh/authorized_keys | xargs)" "far:team far:far"
+			echo '- exec: [{id: {command: id -G >ids, provider: shell, user: far, cwd: /srv/far}}]' | /share/settle apply --no-state -
+			is "$(cat /srv/far/ids)" '5001 4 5100'`,
+	},
 	{name: "as a primary group", code: 2, manifest: `- user: [{near: {group: far}}]`, after: `is "$(id -g near)" 5001`},
 }

@@ -1,0 +1,167 @@
+package user
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/accounts"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+	"github.com/settle-cm/settle/resources/internal/sshkeys"
+)
+
+// warnOfAccess says why the declared keys do not open the account, or why others do.
+func (c *comparison) warnOfAccess(home string) {
+	sshd, own := c.SSHD(), path.Join(home, keyDirectory, keyFile)
+	files := sshd.KeyFilesOf(c.name, home, c.have.UID)
+	for _, file := range files {
+		if file != own {
+			c.warnOfOtherKeys(file, disk.IsWithin(file, home))
+		}
+	}
+	if len(c.keys) == 0 {
+		return
+	}
+	if !slices.Contains(files, own) && !sshd.Varies && !c.ahead.ChangesBelow("/etc/ssh") {
+		c.warn(fmt.Sprintf("sshd does not read %s: its AuthorizedKeysFile is %s; declare the keys there with file", own, strings.Join(sshd.KeyFiles, " ")))
+	}
+	if !c.warnOfClosedWay(home) && sshd.StrictModes {
+		c.warnOfDistrust(home)
+	}
+	c.warnOfExpiry()
+}
+
+func (c *comparison) warn(text string) { c.Warnings = append(c.Warnings, text) }
+
+// warnOfOtherKeys names the undeclared keys in another file that sshd reads. The file stays: it may
+// hold the key of a hosting provider. A file outside of the home is the admin's own, and gets a note.
+func (c *comparison) warnOfOtherKeys(file string, isInHome bool) {
+	found, err := c.env.Disk.Look(file)
+	if err != nil || found.Kind == disk.Missing || path.Base(found.Target) == keyFile || c.Owner != nil && c.Owner(model.PathObject(file)) != "" {
+		return
+	}
+	f, err := c.env.ReadFile(nil, file)
+	lines := slices.DeleteFunc(sshkeys.Lines(f.Text), func(line string) bool {
+		_, err := sshkeys.Describe(line)
+		return err != nil
+	})
+	others := model.ListPaths(sshkeys.Without(lines, c.keys))
+	if err != nil {
+		others = "keys that settle cannot read"
+	}
+	switch text := fmt.Sprintf("sshd also accepts the keys in %s (%s): add them to ssh_keys, or remove the file", file, others); {
+	case others == "":
+	case isInHome:
+		c.Warnings = append(c.Warnings, text)
+	default:
+		c.Notes = append(c.Notes, text)
+	}
+}
+
+// directory is a directory as this run will leave it. Owner and group are names, or else numbers.
+type directory struct {
+	owner, group string
+	mode         uint32
+}
+
+// foreseeDirectory returns a directory with the attributes that a file resource declares for it.
+func (c *comparison) foreseeDirectory(at string, isHome bool) (d directory, ok bool) {
+	found, err := c.lookAtHome(at)
+	switch {
+	case err == nil && found.Kind == disk.Directory:
+		d = directory{passwd.FormatID(found.UID), c.table.GroupName(found.GID), found.Mode}
+	case err == nil && isHome && c.Action == model.ActionCreate:
+		d = directory{c.name, c.primaryGroup(), passwd.ReadDefaults().HomeMode}
+	default:
+		return d, false
+	}
+	declared, _ := c.db.DeclaredDirectory(at)
+	d.owner, d.group = cmp.Or(declared.Owner, d.owner), cmp.Or(declared.Group, d.group)
+	if declared.Mode != nil {
+		d.mode = *declared.Mode
+	}
+	if uid, isNumber := passwd.ParseID(d.owner); isNumber && c.hasUID(uid) {
+		d.owner = c.name
+	}
+	return d, true
+}
+
+// hasUID reports whether files with this owner will belong to the user.
+func (c *comparison) hasUID(uid uint32) bool {
+	next := cmp.Or(c.uid, c.formerUID)
+	return next != nil && *next == uid || c.Action != model.ActionCreate && c.have.UID == uid
+}
+
+// warnOfClosedWay warns of a directory that the user may not enter: sshd reads the keys as the user.
+func (c *comparison) warnOfClosedWay(home string) bool {
+	for at := home; at != path.Dir(at) && !c.hasUID(0); at = path.Dir(at) {
+		if d, ok := c.foreseeDirectory(at, at == home); ok && !c.mayEnter(d) && !hasAccessList(at) {
+			c.warn(fmt.Sprintf("sshd cannot read the keys: %s may not enter %s (owner %s, mode %s); set its owner or mode with file", c.name, at, nameOwner(d), formatMode(d.mode)))
+			return true
+		}
+	}
+	return false
+}
+
+func (c *comparison) mayEnter(d directory) bool {
+	const owner, group, others = 0o100, 0o010, 0o001
+	switch {
+	case d.owner == c.name:
+		return d.mode&owner != 0
+	case d.mode&others != 0:
+		return true
+	}
+	isMember := d.group == c.primaryGroup() || slices.Contains(c.groups, d.group) || slices.Contains(c.table.Memberships(c.name), d.group)
+	return d.mode&group != 0 && (isMember || c.have.Remote) // the directory service knows the other groups
+}
+
+// warnOfDistrust warns of a home in which StrictModes makes sshd ignore the keys.
+func (c *comparison) warnOfDistrust(home string) {
+	const group, others = 0o020, 0o002
+	switch d, ok := c.foreseeDirectory(home, true); {
+	case !ok:
+	case d.owner != c.name && d.owner != "root" && d.owner != "0":
+		c.warn(fmt.Sprintf("sshd ignores the keys: %s belongs to %s; give it to %s or root with file", home, nameOwner(d), c.name))
+	case d.mode&others != 0, d.mode&group != 0 && !c.isTrustedGroup(d.group):
+		c.warn(fmt.Sprintf("sshd ignores the keys: others may write to %s (mode %s); set mode: \"%s\" with file", home, formatMode(d.mode), formatMode(d.mode&^(group|others))))
+	}
+}
+
+// isTrustedGroup reports whether sshd lets a group write to the home. Only that of Debian and its
+// descendants does, for a group with no other member.
+func (c *comparison) isTrustedGroup(name string) bool {
+	_, err := os.Stat("/etc/debian_version")
+	g := c.table.Group(name)
+	return err == nil && name == c.primaryGroup() && (g == nil || !c.isShared(g))
+}
+
+// warnOfExpiry warns of an account that sshd refuses because of its age.
+func (c *comparison) warnOfExpiry() {
+	if c.isExpired() && c.locked == nil {
+		c.Notes = append(c.Notes, "the account has expired, so no key opens it: set locked to true or false")
+	}
+	hasPassword := strings.Trim(cmp.Or(c.password, c.have.Password), "!*") != ""
+	if hasPassword || c.have.PasswordEnds == 0 || c.wantsLock() {
+		return
+	}
+	advice := "; end that with: chage --maxdays -1 " + c.name
+	if int64(c.have.PasswordEnds) < today() {
+		c.Warnings = append(c.Warnings, "the account has no password, and each login demands that it is changed"+advice)
+	} else {
+		c.Notes = append(c.Notes, "the account has no password, but is locked out when its password age runs out"+advice)
+	}
+}
+
+func nameOwner(d directory) string {
+	if uid, isNumber := passwd.ParseID(d.owner); isNumber {
+		return accounts.UserName(uid)
+	}
+	return d.owner
+}
+
+func formatMode(mode uint32) string { return fmt.Sprintf("%04o", mode) }

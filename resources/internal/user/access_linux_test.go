@@ -1,0 +1,91 @@
+package user_test
+
+import "testing"
+
+func withKey(name, more string) string {
+	return "- user: [{" + name + `: {ssh_keys: ["` + keyA + `"]` + more + "}}]\n"
+}
+
+// Keys that are reported as declared open the account, and no others do; otherwise settle warns.
+func (m box) testAccess(t *testing.T) {
+	const warns, silent = "warning", "!warning"
+	m.Shell(t, `sed -i 's/^PASS_MAX_DAYS.*/PASS_MAX_DAYS 90/' /etc/login.defs; useradd -m -K PASS_MAX_DAYS=-1 kim`)
+	for _, c := range []struct{ before, manifest, shows string }{
+		{"", withKey("kim", ""), silent},
+		{"cd /home/kim/.ssh; echo '" + keyB + "' >authorized_keys2", withKey("kim", ""), "also accepts the keys in /home/kim/.ssh/authorized_keys2"},
+		{"echo AuthorizedKeysFile .ssh/authorized_keys >/etc/ssh/sshd_config.d/keys.conf", withKey("kim", ""), silent},
+		{"echo AuthorizedKeysFile /etc/keys/%u >/etc/ssh/sshd_config.d/keys.conf", withKey("kim", ""), "sshd does not read"},
+		{"rm /etc/ssh/sshd_config.d/keys.conf /home/kim/.ssh/authorized_keys2; chmod 775 /home/kim", withKey("kim", ""), silent},
+		{"chgrp users /home/kim", withKey("kim", ""), `others may write to /home/kim (mode 0775); set mode: "0755"`},
+		{"", withKey("kim", "") + `- file: [{/home/kim: {ensure: directory, mode: "0755"}}]`, silent},
+		{"chown daemon /home/kim", withKey("kim", ""), "/home/kim belongs to daemon"},
+		{"chown root: /home/kim", withKey("kim", ""), silent},
+		{"chmod 750 /home/kim", withKey("kim", ""), "kim may not enter /home/kim"},
+		{"chown kim /home/kim; chage -M 90 -d 100 kim", withKey("kim", ""), "chage --maxdays -1 kim"},
+		{"chage --maxdays -1 kim", withKey("kim", ""), silent},
+		{"mkdir /home/volume", withKey("volume", ""), warns},
+		{"mkdir /home/sftp", withKey("sftp", "") + "- file: [{/home/sftp: {ensure: directory, owner: root}}]", silent},
+		{"", withKey("open", "") + `- file: [{/home/open: {ensure: directory, mode: "0777"}}]`, "others may write"},
+		{"", withKey("aged", `, password: "`+hashOne+`"`), silent},
+	} {
+		m.Shell(t, c.before)
+		m.settle(t, "settle apply --no-state "+m.Write(t, "access.yaml", c.manifest), 0, c.shows)
+	}
+	m.settle(t, "getent shadow sftp aged | cut -d: -f1,5 | xargs", 0, "sftp: aged:90")
+}
+
+func (m box) testGuards(t *testing.T) {
+	const (
+		asSam    = "SUDO_USER=sam"
+		overSSH  = "SSH_CONNECTION='192.0.2.1 50000 192.0.2.2 22'"
+		revoke   = "- user: [{root: {ssh_keys: []}}]"
+		password = `- user: [{sam: {password: "*"}}]`
+	)
+	m.walk(t, []step{
+		{
+			name: "a password that sudo needs", code: 1, prefix: asSam, before: "useradd -G sudo -p '" + hashOne + "' sam",
+			manifest: password, shows: []string{"the password that sudo asks for"},
+		},
+		{name: "one that it does not need", code: 2, prefix: asSam, before: "echo 'sam ALL=NOPASSWD: ALL' >/etc/sudoers.d/sam", manifest: password},
+		{
+			name: "root's last key", code: 1, prefix: overSSH, manifest: revoke, shows: []string{"no other admin can log in"},
+			before: "gpasswd -M sam sudo; gpasswd -M '' admins; mkdir -p /root/.ssh; echo '" + keyA + "' >/root/.ssh/authorized_keys",
+		},
+		{name: "after a new admin", code: 2, prefix: overSSH, manifest: withKey("eve", `, groups: [sudo], password: "`+hashOne+`"`) + revoke},
+		{name: "beside an admin", code: 2, prefix: overSSH, before: "echo '" + keyA + "' >/root/.ssh/authorized_keys", manifest: revoke},
+	})
+	m.Shell(t, "usermod -p '*' eve; echo '"+keyA+"' >/root/.ssh/authorized_keys")
+	m.settle(t, overSSH+" settle apply --no-state "+m.Write(t, "root.yaml", revoke), 0, "sudo asks eve for a password")
+}
+
+var treeSteps = []step{
+	{
+		name: "everything but declared entries, mounts and what links lead to", code: 2,
+		before: `mkdir -p /srv/tree/a/b /srv/tree/mount /srv/tree/own/c /srv/elsewhere; cd /srv/tree
+			touch a/b/file a/declared a/edited a/bound ../elsewhere/file; ln a/b/file a/again; ln -s /srv/elsewhere link
+			mount --bind /srv/elsewhere mount; mount --bind /srv/elsewhere/file a/bound`,
+		manifest: `
+- user: [{tree: {}}]
+- file:
+    - /srv/tree: {ensure: directory, owner: tree, group: tree, recurse_owner: true}
+    - /srv/tree/a/declared: {owner: root}
+    - /srv/tree/own: {ensure: directory, group: mail, recurse_owner: true}
+- line: [{/srv/tree/a/edited: {ensure: absent, line: x}}]`,
+		shows: []string{"owner of 6 entries below it → tree:tree", "~ /srv/tree/a/b/file", "… and 1 more"},
+		after: `is "$(find /srv/tree /srv/elsewhere -user tree -group tree -printf '%P\n' | sort | xargs)" "a a/again a/b a/b/file a/edited link"
+			is "$(stat -c %U:%G /srv/tree/own/c)" root:mail`,
+	},
+	{
+		name: "a hard link to a file outside", before: "cd /srv/tree; umount mount a/bound; chown -R tree .; touch /srv/secret; ln /srv/secret secret",
+		manifest: "- file: [{/srv/tree: {ensure: directory, owner: tree, recurse_owner: true}}]",
+		shows:    []string{"hard links) outside of the directory: /srv/tree/secret"}, after: `is "$(stat -c %U /srv/secret)" root`,
+	},
+	{
+		name: "mistakes", code: 65, shows: []string{"all of /var/lib", "is for directories", "no owner to give"},
+		manifest: `
+- file:
+    - /var/lib/: {ensure: directory, owner: tree, recurse_owner: true}
+    - /srv/a: {owner: tree, recurse_owner: true}
+    - /srv/b: {ensure: directory, recurse_owner: true}`,
+	},
+}

@@ -1,0 +1,5 @@
+//go:build !linux
+
+package user
+
+func hasAccessList(string) bool { return false }
