@@ -110,7 +110,7 @@ func (d *decoder) readDefault(frame eval.Frame, p *model.Property, key, under *y
 	}
 	v, found, ok := d.env.Read(frame, p, key, under)
 	isCondition := p.Kind == model.Condition || p.Kind == model.Control
-	if !ok || isCondition && !d.env.CheckCondition(frame, v) {
+	if !ok || v.Pos == (model.Pos{}) && !d.env.IsCCM() || isCondition && !d.env.CheckCondition(frame, v) {
 		return
 	}
 	v.Default = true

@@ -37,7 +37,7 @@ func (d *decoder) readProperties(frame eval.Frame, item outline.Item, body *mode
 	}
 }
 
-// readProperty reads one property into the body, and returns whether it is valid.
+// readProperty reads one property into the body, and returns whether it has a valid value.
 func (d *decoder) readProperty(frame eval.Frame, p *model.Property, key, under *yaml.Node, body *model.Body, r *resource) bool {
 	if p.Name == "with" { // renderJinja reads it
 		r.with, body.Values[p.Name] = under, model.Value{Pos: frame.File.Pos(under)}
@@ -45,6 +45,9 @@ func (d *decoder) readProperty(frame eval.Frame, p *model.Property, key, under *
 	}
 	v, found, ok := d.env.Read(frame, p, key, under)
 	r.found.Add(found)
+	if ok && v.Pos == (model.Pos{}) && !body.CCM { // nil leaves it out
+		return false
+	}
 	if ok {
 		if p.Kind == model.Refs && d.applied != nil {
 			v = d.replaceApplied(v)

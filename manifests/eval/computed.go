@@ -9,7 +9,9 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/derived"
+	"github.com/settle-cm/settle/manifests/internal/expressions"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/condition"
 	"github.com/settle-cm/settle/model/value"
 )
@@ -18,6 +20,7 @@ import (
 // mistakes. Those that depend on the values count as missing values: a resource that is off may
 // have its values on other machines only.
 func (e *Env) compute(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, bool) {
+	f.isCode = true
 	self, ok := e.selfNames(f, n, x)
 	if !ok || e.partial || f.Item != nil && f.Item.Unknown && usesRoot(x, "each") {
 		return nil, false
@@ -29,7 +32,11 @@ func (e *Env) compute(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, 
 	}
 	wrong, _ := errors.AsType[*condition.Error](err)
 	for ; wrong != nil; wrong = wrong.Next {
-		switch p := f.Problem(f.File.Pos(n), value.Short(x.Text)+": "+asExpression.Replace(wrong.Message), asExpression.Replace(wrong.Suggestion)); {
+		p := f.Problem(f.File.Pos(n), value.Short(x.Text)+": "+asExpression.Replace(wrong.Message), asExpression.Replace(wrong.Suggestion))
+		if !wrong.OfValues && !value.Rendered(1).Has(x.Text) && e.editionOf(f) > 1 { // it may be code of another language
+			p.Suggestion = strings.TrimPrefix(p.Suggestion+"; write $${ to keep the text", "; ")
+		}
+		switch {
 		case wrong.Message == "": // the value itself was reported
 		case !wrong.OfValues:
 			e.sink.Refuse(p)
@@ -38,6 +45,25 @@ func (e *Env) compute(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, 
 		}
 	}
 	return result, err == nil
+}
+
+// spellResult returns the value of an expression with its spelling.
+func (e *Env) spellResult(f Frame, n *yaml.Node, x *value.Expr, v any) any {
+	r := expressions.Result{Expr: x, Pos: f.File.Pos(n), MarksOff: e.editionOf(f) < 2, Inputs: func() (inputs []any) {
+		for _, p := range x.Paths {
+			var whole any
+			if variable := e.vars.find(f.Scope, p.Path[0]); p.Root == "var" && variable != nil {
+				whole = variable.value
+			} else if p.Root == "each" && f.Item != nil {
+				whole = f.Item.Value
+			}
+			input, _ := value.At(whole, p.Path[1:])
+			e.sink.Budget.Spend(budget.Steps, value.Weigh(input))
+			inputs = append(inputs, input)
+		}
+		return inputs
+	}}
+	return r.Spell(v)
 }
 
 // asExpression adapts the messages about conditions.
@@ -67,7 +93,7 @@ func (e *Env) selfNames(f Frame, n *yaml.Node, x *value.Expr) (self map[string]a
 func (e *Env) compileCode(f Frame, n *yaml.Node, x *value.Expr, self map[string]any, found *Found) (*condition.Condition, error) {
 	var each map[string]any
 	if usesRoot(x, "each") {
-		each = e.itemNames(f.Item)
+		each = e.itemNames(f)
 	}
 	key := f.Scope.key(x.Text) + "\x00" + condition.Shape(each)
 	if c := e.conditions[key].Condition; c != nil {

@@ -164,7 +164,7 @@ func (e *Env) evaluateCondition(f Frame, v model.Value) (holds bool, found Found
 	case usesItem(v) && f.Item != nil && f.Item.Unknown:
 		return false, Found{}, false
 	case usesItem(v):
-		a = e.answer(f, v, e.itemNames(f.Item))
+		a = e.answer(f, v, e.itemNames(f))
 	case known:
 		a.found.Uses = nil // the first resource has them
 	default:
@@ -200,17 +200,21 @@ func (e *Env) reportAnswer(f Frame, v model.Value, a answer) (holds bool, found 
 }
 
 // itemNames returns the names under each in a condition.
-func (e *Env) itemNames(item *Item) map[string]any {
+func (e *Env) itemNames(f Frame) map[string]any {
+	item := f.Item
 	if item == nil {
 		return nil
 	}
-	return map[string]any{"key": item.Key, "value": e.toNative(item.Value)}
+	return map[string]any{"key": item.Key, "value": e.toNative(f, item.Value)}
 }
 
 // toNative converts a value for a condition, and spends the budget for its copy and its type.
-func (e *Env) toNative(v any) any {
+func (e *Env) toNative(f Frame, v any) any {
 	const steps = 5 // for each value in it
 	e.sink.Budget.Spend(budget.Steps, steps*value.Weigh(v))
+	if f.isCode {
+		return value.ToNativeSpelled(v)
+	}
 	return value.ToNativeWords(v)
 }
 
@@ -262,17 +266,19 @@ func (e *Env) conditionNames(f Frame, pos model.Pos, found *Found) condition.Nam
 			v, more, ok := e.evaluateVariable(variable)
 			found.Add(more)
 			switch {
-			case !ok:
+			case !ok || v == nil && e.unread && !e.locked: // the file that was refused may have it
 				return nil, &condition.Error{}
+			case variable.undefined != "":
+				return nil, &condition.Error{Advice: model.Advice{Message: variable.undefined}, NoValue: true}
 			case v == nil:
 				return nil, &condition.Error{Advice: model.Advice{Message: fmt.Sprintf("the variable %s has no value", name), Suggestion: fmt.Sprintf("give it with --var %s=…, or a default", name)}, NoValue: true}
 			}
-			return e.toNative(v), nil
+			return e.toNative(f, v), nil
 		},
 		Host: func(name string) (any, *condition.Error) {
 			if fact := e.findFact(f.Scope, name); fact != nil {
 				if v, ok := e.evaluateFact(fact, found); ok {
-					return e.toNative(v), nil
+					return e.toNative(f, v), nil
 				}
 				return nil, &condition.Error{}
 			}
@@ -283,7 +289,7 @@ func (e *Env) conditionNames(f Frame, pos model.Pos, found *Found) condition.Nam
 			if !ok {
 				return nil, &condition.Error{Advice: model.Advice{Message: fmt.Sprintf("this machine does not say host.%s", name), Suggestion: fmt.Sprintf("give it with --fact %s=…", name)}, NoValue: true}
 			}
-			return e.toNative(v), nil
+			return e.toNative(f, v), nil
 		},
 		Env: e.environ.Get, NoEnv: e.noEnv(),
 	}

@@ -161,7 +161,7 @@ func (e *Env) giveAll(in outside.Inputs) (unread bool) {
 	for _, g := range in.Vars {
 		pos := model.Pos{File: "--var"}
 		if v := e.findDeclared(g.Key, pos, in); v != nil {
-			e.give(v, given{g.Text, "--var " + g.Key, pos, nil})
+			e.give(v, given{value: g.Text, by: "--var " + g.Key, at: pos})
 			v.isSetting = true
 		}
 	}
@@ -180,7 +180,7 @@ func (e *Env) giveEnvironment(environ []string) {
 		}
 		pos := model.Pos{File: key}
 		if v := e.vars.byName[name]; v != nil {
-			e.give(v, given{text, key, pos, nil})
+			e.give(v, given{value: text, by: key, at: pos})
 			v.isSetting = true
 		} else if reason := e.vars.explainGiven(name); reason != "" {
 			e.sink.Warn(model.Problem{Pos: pos, Property: "vars", Advice: model.Advice{Message: reason, Suggestion: suggestGiven(name)}})
@@ -234,6 +234,7 @@ func (e *Env) checkVariable(v *variable, unread bool) {
 			e.sink.Refuse(newFrame(v.file, "vars").Problem(v.pos, fmt.Sprintf("the variable %s is required and not given", v.name), suggestion))
 		}
 		v.wrong = true
+	case v.deferred() != nil && (v.given.value != nil || !v.hasExpression()): // it is rendered when it is used
 	case v.given.value != nil || !v.hasExpression():
 		_, found, _ := e.evaluateVariable(v)
 		e.finish(Frame{}, found)

@@ -10,7 +10,6 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/expressions"
-	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
@@ -41,7 +40,9 @@ func (e *Env) followDefault(v *variable, chain []*variable) {
 	v.followed = following
 	if len(chain) <= entry.MaxChain {
 		for _, s := range v.sources() {
-			e.followNode(v.frame(s.file), s.node, append(chain, v))
+			if !s.file.IsAnsible {
+				e.followNode(v.frame(s.file), s.node, append(chain, v))
+			}
 		}
 	}
 	v.followed = followed
@@ -104,12 +105,17 @@ func (e *Env) followExpression(f Frame, n *yaml.Node, x *value.Expr, chain []*va
 // after reporting why the value is wrong. The uses are those of a default that is
 // evaluated by this call.
 func (e *Env) evaluateVariable(v *variable) (any, Found, bool) {
+	if v.isBusy { // through Jinja, which followDefault does not follow
+		advice := e.jinja.DescribeCircle(v.name)
+		return nil, Found{Missing: model.Problems{newFrame(v.file, "vars").Problem(v.pos, advice.Message, advice.Suggestion)}}, false
+	}
 	if v.known || v.wrong {
 		return v.value, Found{Missing: v.missing}, !v.wrong
 	}
-	v.known = true
+	v.known, v.isBusy, e.jinja.Chain = true, true, append(e.jinja.Chain, v.name)
 	var found Found
 	result, ok := e.readVariable(v, &found)
+	v.isBusy, e.jinja.Chain = false, e.jinja.Chain[:len(e.jinja.Chain)-1]
 	v.missing = slices.Clip(found.Missing) // the caller may append to its own
 	if v.wrong = !ok; v.wrong {
 		return nil, found, false
@@ -140,26 +146,21 @@ func (v *variable) frame(file *parse.File) Frame {
 // readVariable returns the given value of a variable, else that of its default and
 // its overrides, as a value of its declared type.
 func (e *Env) readVariable(v *variable, found *Found) (result any, ok bool) {
-	if text, ok := v.given.value.(string); ok && v.node == nil {
-		if v.node = templates.ReadSetting(text, v.typeOfValues() == value.List, v.fallback); v.node.Style != yaml.DoubleQuotedStyle {
-			e.jinja.Note(v.node, v.givenAt)
-		}
-	}
 	if v.given.value != nil {
-		return e.convert(newFrame(v.file, "vars"), v, v.given.value, v.at, true, nil)
+		return e.readGiven(v, found)
 	}
 	if e.mayBeLocked(v) {
 		return nil, false
 	}
 	for i, s := range v.sources() {
-		raw, ok := e.evaluateNode(v.frame(s.file), s.node, found)
-		if !ok {
-			return nil, false
+		raw, ok := e.readSource(v, s, found)
+		if !ok || raw == nil {
+			return nil, ok
 		}
 		if s.secret {
 			e.hide(raw)
 		}
-		one, ok := e.convert(newFrame(s.file, "vars"), v, raw, s.file.Pos(s.node), expressions.AreIn(s.node), found.Uses)
+		one, ok := e.convert(newFrame(s.file, "vars"), v, raw, s.file.Pos(s.node), s.file.IsAnsible || expressions.AreIn(s.node), found.Uses)
 		if !ok || i > 0 && !e.sink.Spend(s.file.Pos(s.node), budget.Steps, 15*value.Weigh(result)) {
 			return nil, false
 		}
@@ -172,9 +173,37 @@ func (e *Env) readVariable(v *variable, found *Found) (result any, ok bool) {
 	return result, true
 }
 
+// readGiven returns the value that a variable is given from outside.
+func (e *Env) readGiven(v *variable, found *Found) (any, bool) {
+	f, raw := newFrame(v.file, "vars"), v.given.value
+	if text, ok := raw.(string); ok && v.node == nil {
+		var err error
+		if raw, err = v.readSetting(text); err != nil {
+			e.sink.Refuse(f.Problem(v.at, v.name+": "+err.Error(), ""))
+			return nil, false
+		}
+	} else if d := v.given.deferred; d != nil {
+		if raw, ok = e.readRoleValue(v, d, found); !ok || raw == nil {
+			return nil, ok
+		}
+	}
+	return e.convert(f, v, raw, v.at, true, nil)
+}
+
+// readSource returns the value of a default or an override, nil if its Jinja leaves it undefined.
+func (e *Env) readSource(v *variable, s override, found *Found) (any, bool) {
+	switch {
+	case !s.file.IsAnsible:
+		return e.evaluateNode(v.frame(s.file), s.node, found)
+	case v.role.deferred == nil:
+		return outside.Written(s.file, s.node), true
+	}
+	return e.readRoleValue(v, v.role.deferred, found)
+}
+
 // typeOfValues returns the type that every value of a variable must have, "" for any.
 func (v *variable) typeOfValues() value.Type {
-	if v.typ == "" && v.fallback != nil && !expressions.IsSingle(v.fallback) {
+	if v.typ == "" && v.fallback != nil && v.role == nil && !expressions.IsSingle(v.fallback) {
 		v.typ = outside.TypeOf(v.fallback)
 	}
 	return v.typ
@@ -193,14 +222,15 @@ func (e *Env) convert(f Frame, v *variable, raw any, pos model.Pos, fromText boo
 	typ := v.typeOfValues()
 	var err error
 	result = raw
-	if text, isText := raw.(string); isText && typ != "" && fromText {
+	_, isSwitch := value.Truth(raw)
+	if text, isText := value.Unspell(raw).(string); isText && typ != "" && typ != value.String && fromText && (typ != value.Bool || !isSwitch) {
 		result, err = outside.ReadTyped(text, typ)
 	}
 	if err == nil && typ != "" {
 		_, v.number = result.(int)
-		result, err = value.Convert(result, typ)
+		result, err = value.Convert(v.spell(result, pos), typ)
 	}
-	if text, ok := result.(string); ok && v.fallback != nil && v.fallback.Kind == yaml.ScalarNode {
+	if text, ok := value.Unspell(result).(string); ok && v.role == nil && v.fallback != nil && v.fallback.Kind == yaml.ScalarNode {
 		if _, isWord := outside.Plain(v.fallback).(value.Word); isWord && (strings.EqualFold(text, "true") || strings.EqualFold(text, "false")) {
 			result = value.Word(text) // a switch stays one when it is given another value
 		}
@@ -214,6 +244,20 @@ func (e *Env) convert(f Frame, v *variable, raw any, pos model.Pos, fromText boo
 		return result, e.checkEnum(f, v, result, pos, uses)
 	}
 	return result, true
+}
+
+// spell returns a value for a variable of strings. A declared type makes a plain string of it. A type that only
+// follows from the default leaves a template the type that was written, such as 1 in place of 0.5.
+func (v *variable) spell(raw any, pos model.Pos) any {
+	s, isSpelled := raw.(value.Spelled)
+	switch typ := value.TypeOf(raw); {
+	case v.typ != value.String:
+	case v.isTyped && isSpelled && s.How != value.Unsafe:
+		return s.Text
+	case !v.isTyped && (typ == value.Int || typ == value.Bool):
+		return value.Spelled{Text: value.Show(raw), Pos: pos}
+	}
+	return raw
 }
 
 // checkEnum refuses a value, or an item of a list, that the enum of a variable lacks.

@@ -7,6 +7,7 @@
 package eval
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
@@ -31,13 +32,15 @@ import (
 // Env is everything that the expressions of one manifest can lead to. Variables
 // and facts are evaluated once, when an expression first needs them.
 type Env struct {
-	sink      *entry.Sink
-	vars      variables
-	environ   outside.Environ
-	facts     outside.Facts
-	own       ownFacts
-	valueHash valueHash
-	settings  settings
+	sink       *entry.Sink
+	vars       variables
+	environ    outside.Environ
+	facts      outside.Facts
+	own        ownFacts
+	undeclared map[string]*variable // of an inventory
+	edition    int                  // of the manifest
+	valueHash  valueHash
+	settings   settings
 	caches
 	secrets   entry.Secrets
 	hidden    knownSecrets
@@ -91,6 +94,9 @@ func (e *Env) SecretValues(names []string) []string {
 	return e.secrets.Values()
 }
 
+// editionOf returns the edition whose rules hold at a frame. A file of values has that of the manifest.
+func (e *Env) editionOf(f Frame) int { return cmp.Or(f.File.Edition, e.edition) }
+
 // DataFiles returns the files of overrides that were read.
 func (e *Env) DataFiles() []*parse.File { return e.dataFiles }
 
@@ -109,6 +115,7 @@ type Frame struct {
 	entry.Subject
 
 	MayBeOff bool // the caller reports missing values, as for a resource
+	isCode   bool // the values go to the code of an expression, which passes their spelling on
 }
 
 // newFrame returns the frame of a key of a file.
@@ -284,7 +291,7 @@ func (e *Env) hideDefault(v any) {
 			e.hide(scalar)
 			return
 		}
-		parts, problems := value.Syntax{}.Parse(text)
+		parts, problems := value.Widest().Parse(text)
 		if len(problems) > 0 && !strings.HasPrefix(text, "${") { // a password with ${ in it
 			e.hide(text[problems[0].At:])
 		}

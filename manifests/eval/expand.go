@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"gopkg.in/yaml.v3"
@@ -30,6 +31,9 @@ func (e *Env) expand(f Frame, n *yaml.Node, kind model.Kind, g *expansion) (*yam
 	}
 	return e.expandList(f, n, kind, g)
 }
+
+// omittedTag marks the node for a nil that is written out. It leaves out a property, an item or a key.
+const omittedTag = "!omitted"
 
 // mayExpand reports whether a node may contain an expression, or one of another tool. It is fast: most
 // nodes of most manifests contain none.
@@ -65,7 +69,7 @@ func (e *Env) expandList(f Frame, n *yaml.Node, kind model.Kind, g *expansion) (
 		}
 		expanded, ok := e.expand(f, child, kindOfItem(kind), g)
 		all = all && ok
-		if expanded != nil {
+		if expanded != nil && expanded.Tag != omittedTag {
 			made = append(made, expanded)
 		}
 	}
@@ -85,7 +89,7 @@ func (e *Env) expandMap(f Frame, n *yaml.Node, kind model.Kind, g *expansion) (*
 		}
 		expanded, ok := e.expand(f, child, kind, g)
 		all = all && ok
-		if expanded != nil {
+		if expanded != nil && expanded.Tag != omittedTag {
 			made = append(made, key, expanded)
 		}
 	}
@@ -135,6 +139,8 @@ func (e *Env) expandText(f Frame, n *yaml.Node, kind model.Kind, g *expansion) (
 		fill := &shape.Fill{From: []string{parts[0].Text}, Raw: parts[0].Expr.Raw}
 		text, isText := value.Text(values[0])
 		switch {
+		case values[0] == (value.Null{}):
+			return g.addNode(n, "null", 0, omittedTag, fill), true
 		case value.TypeOf(values[0]) == value.List && (kind == model.Text || kind == model.Line):
 			e.refuseInText(f, n, parts[0].Expr, values[0])
 			return nil, false
@@ -142,10 +148,18 @@ func (e *Env) expandText(f Frame, n *yaml.Node, kind model.Kind, g *expansion) (
 			return g.addNodes(n, values[0], kind, fill), true
 		case !isCommand(kind) && !g.allowRaw: // one value is all of the text
 			fill.Number = e.isNumber(f, parts[0].Expr, values[0])
-			return g.addNodes(n, text, kind, fill), true
+			return g.addNodes(n, keepSwitch(values[0], text), kind, fill), true
 		}
 	}
 	return g.addText(n, parts, values, kind), true
+}
+
+// keepSwitch returns a word such as yes as it is, for a property that takes a boolean, and else the text of a scalar.
+func keepSwitch(v any, text string) any {
+	if _, isSpelled := v.(value.Spelled); isSpelled {
+		return v
+	}
+	return text
 }
 
 // doubleBraces matches an expression in the form of other tools.
@@ -311,12 +325,15 @@ func isTyped(kind model.Kind) bool {
 // addNodes returns a value as nodes at the place of another node.
 func (g *expansion) addNodes(n *yaml.Node, v any, kind model.Kind, fill *shape.Fill) *yaml.Node {
 	if text, ok := value.Text(v); ok && isTyped(kind) {
+		if truth, isSwitch := value.Truth(v); isSwitch && kind != model.Int && kind != model.Count {
+			text = strconv.FormatBool(truth)
+		}
 		v = value.ParseWord(text)
 		if word, ok := v.(value.Word); ok {
 			v = word.Bool()
 		}
 	}
-	switch v := v.(type) {
+	switch v := value.Unspell(v).(type) {
 	case value.Word:
 		return g.addNodes(n, string(v), kind, fill)
 	case value.Null:

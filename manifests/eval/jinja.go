@@ -1,6 +1,7 @@
 package eval
 
 import (
+	"cmp"
 	"slices"
 
 	"gopkg.in/yaml.v3"
@@ -17,14 +18,10 @@ import (
 // The result's Bool says that it is sensitive. It returns false after reporting its mistakes.
 func (e *Env) RenderJinja(f Frame, path model.Value, with *yaml.Node, secrets []string) (model.Value, Found, bool) {
 	values := &jinjaValues{env: e, frame: f, at: &yaml.Node{Kind: yaml.ScalarNode, Line: path.Line, Column: path.Column}}
-	out := e.jinja.Render(templates.Resource{
-		Subject: f.Subject, File: f.File, Dir: f.Dir, Path: path, With: with,
-		Values: values, Secrets: func() []string { return e.SecretValues(secrets) }, ReadFile: e.readFile, Sink: e.sink,
-	})
-	for _, text := range out.Secrets {
-		e.secrets.Add(text)
-	}
-	values.found.Add(Found{Missing: out.Missing})
+	res := values.resource(path, secrets)
+	res.With = with
+	out := e.jinja.Render(res)
+	values.take(out)
 	e.valueHash.addToHash("jinja", path.Text, out.Text)
 	ok := out.OK && e.sink.Spend(path.Pos, budget.TextBytes, len(out.Text))
 	return model.Value{Pos: path.Pos, Text: out.Text, Quoted: true, Bool: out.Sensitive}, values.found, ok
@@ -38,10 +35,26 @@ type jinjaValues struct {
 	found Found
 }
 
+func (j *jinjaValues) resource(path model.Value, secrets []string) templates.Resource {
+	e, f := j.env, j.frame
+	return templates.Resource{
+		Subject: f.Subject, File: f.File, Dir: f.Dir, Path: path, Edition: e.editionOf(f), Scope: f.Scope,
+		Values: j, Secrets: func() []string { return e.SecretValues(secrets) }, ReadFile: e.readFile, Sink: e.sink,
+	}
+}
+
+// take takes over the secrets and the mistakes of a rendering.
+func (j *jinjaValues) take(out templates.Output) {
+	for _, text := range out.Secrets {
+		j.env.secrets.Add(text)
+	}
+	j.found.Add(Found{Missing: out.Missing})
+}
+
 func (j *jinjaValues) Lookup(name string) (any, bool) {
 	switch ref, item := j.frame.Ref, j.frame.Item; {
-	case j.Declares(name):
-	case name == "self":
+	case name != "self" && name != "each" || j.Declares(name):
+	case name == "self" && ref != nil:
 		return value.Map{{Key: "name", Value: ref.Name}, {Key: "type", Value: ref.Type}}, true
 	case name == "each" && item != nil:
 		return value.Map{{Key: "key", Value: item.Key}, {Key: "value", Value: item.Value}}, !item.Unknown
@@ -54,15 +67,40 @@ func (j *jinjaValues) Variable(name string) (any, bool) {
 	if v == nil || v.within != nil {
 		return nil, !j.env.partial // a file that could not be read may declare it
 	}
+	return j.read(v)
+}
+
+func (j *jinjaValues) Undeclared(name string) (any, bool) {
+	if v := j.env.undeclared[name]; v != nil && !j.Declares(name) {
+		return j.read(v)
+	}
+	return nil, true
+}
+
+// read returns the value of a variable. The template renders a deferred one itself, so that it sees the values under with.
+func (j *jinjaValues) read(v *variable) (any, bool) {
+	if d := v.deferred(); d != nil && !v.isTyped && v.enum == nil && (!v.deep || v.given.value != nil) {
+		return d, true
+	}
 	result, more, ok := j.env.evaluateVariable(v)
 	if j.found.Add(more); result == nil && v.isNull {
 		return value.Null{}, ok
 	}
 	if result == nil || !ok {
-		return nil, ok
+		return nil, ok && !j.env.unread // the file that was refused may have it
 	}
-	part := value.Part{Text: "${var." + name + "}", Expr: &value.Expr{Root: "var", Path: []string{name}}}
-	return j.env.spell(v), j.env.put(j.frame, j.at, part, result, &j.found)
+	return result, j.put(v.name, result)
+}
+
+func (j *jinjaValues) Use(d *templates.Deferred, result any) bool {
+	if v := cmp.Or(j.env.vars.find(j.frame.Scope, d.Name), j.env.undeclared[d.Name]); v.secret {
+		j.env.hide(result)
+	}
+	return j.put(d.Name, result)
+}
+
+func (j *jinjaValues) put(name string, v any) bool {
+	return j.env.put(j.frame, j.at, value.Part{Text: "${var." + name + "}", Expr: &value.Expr{Root: "var", Path: []string{name}}}, v, &j.found)
 }
 
 func (j *jinjaValues) Facts() (all, given value.Map, ok bool) {
@@ -83,8 +121,7 @@ func (j *jinjaValues) OwnFact(name string) (v any, isOwn, ok bool) {
 }
 
 func (j *jinjaValues) Evaluate(n *yaml.Node) (any, bool) {
-	v, ok := j.env.evaluateText(j.frame.In("with"), n, &j.found)
-	return j.env.originIn(j.frame).Spell(n, v), ok
+	return j.env.evaluateText(j.frame.In("with"), n, &j.found)
 }
 
 func (j *jinjaValues) HasExpression(text string) bool { return j.env.hasExpression(j.frame, text) }
@@ -95,35 +132,8 @@ func (j *jinjaValues) Suggest(name string, more []string) string {
 	if j.Declares(name) {
 		return "give the variable a value, or test it with is defined"
 	}
+	if j.env.undeclared[name] != nil {
+		return "the inventory has it: declare it under vars"
+	}
 	return entry.DidYouMean(j.env.suggest(name, slices.Concat(more, j.env.vars.namesIn(j.frame.Scope))))
-}
-
-// spell returns the evaluated value of a variable with the way in which it is written.
-func (e *Env) spell(v *variable) any {
-	text, isString := v.value.(string)
-	switch sources := v.sources(); {
-	case isString && v.isTyped:
-		return templates.Quoted(text)
-	case v.node != nil:
-		return templates.Origin{Pos: v.givenAt}.Spell(v.node, v.value)
-	case len(sources) == 1 || isString:
-		last := sources[len(sources)-1]
-		return e.originIn(v.frame(last.file)).Spell(last.node, v.value)
-	}
-	return v.value // merged from several levels
-}
-
-func (e *Env) originIn(f Frame) templates.Origin {
-	return templates.Origin{Pos: f.File.Pos, Variable: func(name string) (any, any) {
-		v := e.vars.find(f.Scope, name)
-		return v.value, e.spell(v)
-	}}
-}
-
-// givenAt returns the place of a part of the value.
-func (g *given) givenAt(n *yaml.Node) model.Pos {
-	if g.at.Line == 0 {
-		return g.at
-	}
-	return model.Pos{File: g.at.File, Line: n.Line, Column: n.Column}
 }

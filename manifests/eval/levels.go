@@ -103,7 +103,7 @@ func (e *Env) readOrder(f Frame, n *yaml.Node) (order *yaml.Node, merge string) 
 // machine: its expressions stand for any text.
 func levelPattern(written string) string {
 	var pattern strings.Builder
-	parts, _ := value.Syntax{}.Parse(written)
+	parts, _ := value.Widest().Parse(written)
 	for _, p := range parts {
 		if p.Expr != nil {
 			pattern.WriteString(".*")
@@ -199,15 +199,24 @@ func (e *Env) checkLevelName(f Frame, n *yaml.Node, name string) bool {
 func (e *Env) variablesOf(h *hierarchy) map[*variable]*yaml.Node {
 	all := map[*variable]*yaml.Node{}
 	var visit func(n, entry *yaml.Node)
+	var fix func(v *variable, entry *yaml.Node)
+	fix = func(v *variable, entry *yaml.Node) {
+		if all[v] = entry; v.fallback != nil {
+			visit(v.fallback, entry)
+		}
+		for _, name := range v.deferred().Names() {
+			if other := e.vars.byName[name]; other != nil && all[other] == nil {
+				fix(other, entry)
+			}
+		}
+	}
 	visit = func(n, entry *yaml.Node) {
 		for x := range expressions.Paths(n) {
 			v := e.vars.byName[x.Path[0]]
 			if x.Root != "var" || v == nil || all[v] != nil {
 				continue
 			}
-			if all[v] = entry; v.fallback != nil {
-				visit(v.fallback, entry)
-			}
+			fix(v, entry)
 		}
 	}
 	for _, n := range h.order {

@@ -210,7 +210,9 @@ func (e *Env) describeMissing(f Frame, x *value.Expr) (message, suggestion strin
 		return fmt.Sprintf("%s: the environment has no %s", x.Text, strings.Join(x.Path, ".")), suggestion
 	case "var":
 		v := e.vars.find(f.Scope, x.Path[0])
-		whole = v.value
+		if whole = v.value; v.undefined != "" {
+			return x.Text + ": " + v.undefined, ""
+		}
 		if level := v.levelNames(); level != "" && !v.deep && v.fallback != nil && e.walk(outside.Plain(v.fallback), x.Path[1:]) != nil {
 			suggestion = fmt.Sprintf("the level %s replaces the whole map: write %s there too, or merge: deep in the hierarchy", level, x.Path[len(x.Path)-1])
 		}
@@ -275,17 +277,16 @@ func (e *Env) evaluateNode(f Frame, n *yaml.Node, found *Found) (any, bool) {
 		}
 		return list, all
 	case n.Kind == yaml.MappingNode:
-		m, all := value.Map{}, true
-		for key, under := range parse.Pairs(n) {
-			e.jinja.NoteScalar(f.File, key, true)
+		all := true
+		m := outside.WrittenMap(f.File, n, func(key, under *yaml.Node) any {
 			v, ok := e.evaluateNode(f, under, found)
-			m, all = append(m, value.Entry{Key: key.Value, Value: v}), e.refuseKey(f, key) && all && ok
-		}
+			all = e.refuseKey(f, key) && all && ok
+			return v
+		})
 		return m, all
 	}
 	if e.noteCode(f, n.Value, func(int) *yaml.Node { return n }); !e.hasExpression(f, n.Value) {
-		e.jinja.NoteScalar(f.File, n, false)
-		return outside.Plain(n), true
+		return outside.Written(f.File, n), true
 	}
 	return e.evaluateText(f, n, found)
 }
@@ -300,7 +301,7 @@ func (e *Env) evaluateText(f Frame, n *yaml.Node, found *Found) (any, bool) {
 		return nil, false
 	}
 	if len(parts) == 1 && parts[0].Expr != nil {
-		return values[0], true
+		return e.spellResult(f, n, parts[0].Expr, values[0]), true
 	}
 	var b strings.Builder
 	for i, p := range parts {

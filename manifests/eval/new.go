@@ -27,6 +27,11 @@ func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env
 		e.ccmData.ReadData(files[len(files)-1].File, in)
 		return e
 	}
+	var main *parse.File
+	if len(files) > 0 {
+		main = files[len(files)-1].File
+		e.edition = main.Edition
+	}
 	e.hidden.all = listSecretsOfEnvironment(files, in.Environ)
 	e.openScopes(files)
 	unscoped := map[*parse.File]bool{} // files that see no value of an include
@@ -38,6 +43,7 @@ func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env
 		}
 		unscoped[f.File] = unscoped[f.File] || f.Scope == nil
 	}
+	e.declareRoles(slices.Concat(on, off), main)
 	e.keepSecrets()
 	unread := !e.giveVarsFrom(on, in)
 	unread = e.giveAll(in) || unread

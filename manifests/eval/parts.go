@@ -42,6 +42,9 @@ func (e *Env) names(f Frame) expressions.Names {
 
 // syntax returns the syntax of a text at a frame.
 func (e *Env) syntax(f Frame, text string) value.Syntax {
+	if e.editionOf(f) > 1 {
+		return value.Syntax{AnyOperand: true}
+	}
 	if !strings.Contains(text, "(") { // most texts have no call, and need no names
 		return value.Syntax{}
 	}
@@ -55,7 +58,7 @@ func (e *Env) hasExpression(f Frame, text string) bool {
 
 // noteCode notes code in a text that stays as it is. at returns the node at an offset of the text.
 func (e *Env) noteCode(f Frame, text string, at func(offset int) *yaml.Node) {
-	if e.ccm || e.partial {
+	if e.ccm || e.partial || e.editionOf(f) > 1 {
 		return
 	}
 	if start, advice := expressions.FindLookalike(text, func() expressions.Names { return e.names(f) }); start >= 0 {
@@ -153,6 +156,10 @@ func (e *Env) lookupParts(f Frame, n *yaml.Node, parts []value.Part, found *Foun
 
 // refuseInText refuses a list or a map where a string has to be.
 func (e *Env) refuseInText(f Frame, n *yaml.Node, x *value.Expr, v any) {
+	if v == (value.Null{}) {
+		e.refuse(f, n, value.Short(x.Text)+" is nil, which cannot stand in a text", `nil leaves out a whole property: write "" here`)
+		return
+	}
 	suggestion := "name one value in it"
 	if _, isList := v.([]any); isList {
 		code, _, _ := strings.Cut(strings.TrimSuffix(strings.TrimPrefix(x.Text, "${"), "}"), ":-")

@@ -12,7 +12,8 @@ import (
 )
 
 // Read reads the value of a property at a node, with values in place of its
-// expressions. It returns false after reporting its mistakes. The references of a
+// expressions. The value has no position where nil leaves the property out. It returns false
+// after reporting its mistakes. The references of a
 // resource are valid until those of the next one are read.
 func (e *Env) Read(f Frame, p *model.Property, key, n *yaml.Node) (model.Value, Found, bool) {
 	r := e.reader(f)
@@ -50,7 +51,7 @@ func (e *Env) Read(f Frame, p *model.Property, key, n *yaml.Node) (model.Value, 
 	if expanded == nil || !valid && len(expanded.Content) == 0 {
 		return model.Value{}, found, false
 	}
-	if e.leavesUnset(p, expanded, g.nodes.Of(expanded)) {
+	if expanded.Tag == omittedTag || e.leavesUnset(p, expanded, g.nodes.Of(expanded)) {
 		return model.Value{}, found, true
 	}
 	r.Fills, r.Uses = g.nodes, g.found.Uses
@@ -70,6 +71,10 @@ func (e *Env) ReadName(f Frame, n *yaml.Node, isCommand bool) (Name, Found, bool
 	g := expansion{allowRaw: isCommand}
 	expanded, ok := e.expandText(f, n, model.Line, &g)
 	found := e.finish(f, g.found)
+	if ok && expanded.Tag == omittedTag {
+		e.refuse(f, n, "the name is nil", "turn the resource off with when")
+		ok = false
+	}
 	if !ok {
 		return Name{}, found, false
 	}
@@ -90,8 +95,8 @@ func (e *Env) readTemplate(f Frame, n *yaml.Node) (model.Value, Found, bool) {
 	var g expansion
 	expanded, valid := e.expandText(f, n, model.Line, &g)
 	found := e.finish(f, g.found)
-	if !valid {
-		return model.Value{}, found, false
+	if !valid || expanded.Tag == omittedTag {
+		return model.Value{}, found, valid
 	}
 	r := e.reader(f)
 	r.Fills, r.Uses = g.nodes, g.found.Uses

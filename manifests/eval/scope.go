@@ -99,7 +99,7 @@ func (e *Env) dependsOnScope(v *variable, s *Scope, known map[*variable]bool) bo
 			if inner == nil || x.Root != "var" {
 				continue
 			}
-			if other := e.vars.find(inner, x.Path[0]); other != nil && (other.scope != nil || e.dependsOnScope(other, s, known)) {
+			if other := e.vars.find(inner, x.Path[0]); other != nil && (other.scope != nil || other.deferred() != nil || e.dependsOnScope(other, s, known)) {
 				known[v] = true
 				return true
 			}
@@ -139,12 +139,16 @@ func (e *Env) namedBy(s Source) []string {
 		return names
 	}
 	text := s.File.Text.All
+	everyName := func() string { return " var." + strings.Join(slices.Collect(maps.Keys(e.vars.givenAt)), " var.") }
 	for property, path := range templatesIn(s.File.Root) {
 		if value.MayHaveExpression(path) || property == "jinja" { // it may be, or include, any file with any name in it
-			text += " var." + strings.Join(slices.Collect(maps.Keys(e.vars.givenAt)), " var.")
+			text += everyName()
 		} else {
 			text += e.openTemplate(Frame{File: s.File, Dir: s.Dir}, path).text
 		}
+	}
+	if slices.ContainsFunc(variableName().FindAllStringSubmatch(text, -1), func(m []string) bool { return e.vars.byName[m[1]] != nil && e.vars.byName[m[1]].deferred() != nil }) {
+		text += everyName() // its Jinja may read any name
 	}
 	var names []string
 	seen := map[string]bool{}

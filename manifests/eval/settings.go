@@ -1,6 +1,7 @@
 package eval
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -99,6 +100,9 @@ func (e *Env) listSettingsOf(v *variable) []string {
 		e.settings.values, names = entry.Put(e.settings.values, name, "given"), []string{name}
 	} else if _, known := e.settings.values[name]; !known {
 		e.settings.values = entry.Put(e.settings.values, name, "")
+	}
+	for _, name := range v.deferred().Names() {
+		names = unite(names, e.followSetting(cmp.Or(v.seenIn, v.scope), "var", name))
 	}
 	if v.given.value == nil {
 		for _, source := range v.sources() {

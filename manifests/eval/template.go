@@ -16,12 +16,25 @@ import (
 
 // noteJinja names the property jinja for a template that seems to be written for it.
 func (e *Env) noteJinja(f Frame, t *template) {
-	start := strings.Index(t.text, "{%")
-	if start >= 0 && strings.HasSuffix(t.file.Path, ".j2") && strings.Contains(t.text[start:], "%}") {
-		place := placer{text: t.text}
-		e.sink.Note(f.Problem(t.file.Pos(place.at(start)), "template does not evaluate {% … %}, so it goes into the file", "write jinja: in place of template: for a Jinja template"))
+	if !strings.HasSuffix(t.file.Path, ".j2") {
+		return
 	}
+	m := jinjaTag().FindStringIndex(t.text)
+	if m == nil {
+		return
+	}
+	place, tag := placer{text: t.text}, map[byte]string{'%': "{% … %}", '{': "{{ … }}"}[t.text[m[0]+1]]
+	p := f.Problem(t.file.Pos(place.at(m[0])), "template does not evaluate "+tag+", so it goes into the file", "write jinja: in place of template: for a Jinja template")
+	if e.editionOf(f) < 2 {
+		e.sink.Note(p)
+		return
+	}
+	p.Suggestion += ", or keep the text with a name that does not end in .j2"
+	e.sink.Refuse(p)
 }
+
+// jinjaTag matches a tag of Jinja. Templates of Go begin with a dot or a dollar.
+var jinjaTag = model.Pattern(`(?s)\{%.*?%\}|\{\{[-+]?\s*[\w("'\[].*?\}\}`)
 
 // openTemplate returns the template at a path. Its text becomes part of the hash of
 // the manifest.
@@ -48,7 +61,7 @@ func (e *Env) openTemplate(f Frame, path string) *template {
 		t.err = errors.New("it is UTF-16 text, in which no expression is found: save it as UTF-8")
 		return t
 	}
-	t.file = &parse.File{Path: show} // without its text: problems show no line of it, which may belong to a sensitive resource
+	t.file = &parse.File{Path: show, Edition: f.File.Edition} // without its text: problems show no line of it, which may belong to a sensitive resource
 	if e.admitText(model.Pos{File: show, Line: 1, Column: 1}, t.text) {
 		t.parts, t.problems = e.split(f.In("template"), t.text)
 	}

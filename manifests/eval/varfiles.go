@@ -4,15 +4,16 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"iter"
 	"path/filepath"
 	"strings"
 
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
-	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
 )
@@ -28,24 +29,32 @@ func (e *Env) IsLocked() bool { return e.locked }
 // It returns false when one of them cannot be read.
 func (e *Env) giveVarsFrom(files []Source, in outside.Inputs) bool {
 	all := true
-	seen := map[*parse.File]bool{}
-	for _, s := range files {
-		n := parse.Lookup(s.Root, "vars_from")
-		if n == nil || seen[s.File] {
-			continue
-		}
-		seen[s.File] = true
-		f := newFrame(s.File, "vars_from")
-		paths, ok := e.reader(f).Read(schema.Find(schema.Keys, "vars_from"), n)
-		if all = all && ok; !ok {
-			continue
-		}
-		for _, path := range paths.Each() {
-			file, abs, ok := e.readVarsFrom(f, s.Dir, path)
-			all = ok && e.giveFile(file, abs, true, in) && all
+	for s, path := range e.listVarsFrom(files, false) {
+		file, abs, ok := e.readVarsFrom(newFrame(s.File, "vars_from"), s.Dir, path)
+		all = ok && e.giveFile(file, abs, true, in) && all
+	}
+	return all && !e.unread
+}
+
+// listVarsFrom yields the paths under vars_from that have ansible: true, or the others.
+func (e *Env) listVarsFrom(files []Source, ofAnsible bool) iter.Seq2[Source, model.Value] {
+	return func(yield func(Source, model.Value) bool) {
+		seen := map[*parse.File]bool{}
+		for _, s := range files {
+			n := parse.Lookup(s.Root, "vars_from")
+			if n == nil || seen[s.File] {
+				continue
+			}
+			seen[s.File] = true
+			named, ok := outside.ListNamedFiles(e.reader(newFrame(s.File, "vars_from")), n)
+			e.unread = e.unread || !ok
+			for _, file := range named {
+				if file.IsAnsible == ofAnsible && !yield(s, file.Path) {
+					return
+				}
+			}
 		}
 	}
-	return all
 }
 
 // readVarsFrom reads one file, and returns it with its absolute path.
@@ -79,16 +88,17 @@ func (e *Env) readVarsFrom(f Frame, dir string, path model.Value) (file outside.
 func (e *Env) giveFile(file outside.File, abs string, isNamed bool, in outside.Inputs) bool {
 	f, ok := e.parseValues(file, abs)
 	for key, n := range f.Pairs() {
-		v := e.findDeclared(key.Value, f.Pos(key), in)
-		if v == nil {
+		v := e.vars.byName[key.Value]
+		if v == nil && file.Ansible {
+			v = e.keepUndeclared(f.File, key)
+		} else if v = e.findDeclared(key.Value, f.Pos(key), in); v == nil {
 			continue
 		}
 		v.secret = v.secret || isSecretFile(file)
-		e.jinja.Note(n, f.Pos)
-		if isNamed && !isSecretFile(file) {
+		if !file.Ansible && !isSecretFile(file) {
 			e.noteUnevaluated(f.File, n)
 		}
-		e.give(v, given{outside.PlainWithNull(n), f.Path, f.Pos(n), n})
+		e.give(v, given{value: outside.Written(f.File, n), by: f.Path, at: f.Pos(n), node: n, deferred: templates.NewDeferred(v.name, f.File, n)})
 		v.isSetting = !isNamed
 	}
 	return ok
@@ -104,9 +114,12 @@ func (e *Env) noteUnevaluated(file *parse.File, n *yaml.Node) {
 		e.noteUnevaluated(file, child)
 	}
 	for _, m := range reference().FindAllStringSubmatch(n.Value, -1) {
-		if e.vars.byName[m[1]] != nil {
-			e.sink.Note(newFrame(file, "vars_from").Problem(file.Pos(n), "the value of "+m[1]+" is not inserted: a file of values has no expressions",
-				"write the value under vars or overrides, with ${var."+m[1]+"}"))
+		if e.vars.byName[m[1]] != nil && n.Tag != parse.UnsafeTag {
+			suggestion := "write the value under vars or overrides, with ${var." + m[1] + "}"
+			if m[0][0] == '{' {
+				suggestion += ", or read a role's defaults with vars_from: {file: FILE, ansible: true}"
+			}
+			e.sink.Note(newFrame(file, "vars_from").Problem(file.Pos(n), "the value of "+m[1]+" is not inserted: a file of values has no expressions", suggestion))
 			return
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/ccmeval"
 	"github.com/settle-cm/settle/manifests/internal/expressions"
+	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
@@ -46,6 +47,9 @@ type variable struct {
 	value     any  // nil for none
 	number    bool // value is a text that was given as a number
 	missing   model.Problems
+	isBusy    bool   // it is being evaluated
+	seenIn    *Scope // of a copy that seenFrom has made
+	undefined string // why the Jinja in its value gives none
 }
 
 // declaration holds the keys that declare a variable.
@@ -53,8 +57,9 @@ type declaration struct {
 	name     string
 	pos      model.Pos
 	file     *parse.File
-	typ      value.Type // "" is the type of the default
-	fallback *yaml.Node // the default, nil for none
+	typ      value.Type   // "" is the type of the default
+	fallback *yaml.Node   // the default, nil for none
+	role     *roleDefault // nil for a default under vars
 	enum     *yaml.Node
 	secret   bool
 	required bool
@@ -67,7 +72,9 @@ type given struct {
 	value any    // nil for none
 	by    string // the source, for messages
 	at    model.Pos
-	node  *yaml.Node // as it is written; made on first use for a string from the command line or the environment
+	node  *yaml.Node // as it is written; nil for a string from the command line or the environment
+
+	deferred *templates.Deferred // nil for a value without Jinja
 }
 
 // followState is how far a default has been searched for mistakes.
@@ -88,6 +95,9 @@ func (v *variable) sources() []override {
 		return v.overrides
 	case v.fallback == nil:
 		return v.overrides
+	}
+	if v.role != nil {
+		return append([]override{{file: v.role.file, node: v.fallback}}, v.overrides...)
 	}
 	return append([]override{{file: v.file, node: v.fallback}}, v.overrides...)
 }
@@ -136,15 +146,16 @@ func (v *variable) overridden(level string, n *yaml.Node) bool {
 type Scope struct {
 	Item *Item // of the for_each of the include; nil without one
 
-	outer *Scope
-	by    *parse.File // the file that includes
-	given *yaml.Node  // a map from variables to values
-	at    model.Pos   // of the include
-	vars  map[string]*variable
-	names []string // of vars, in order
-	file  *parse.File
-	files map[*parse.File]bool // the included file, and those that it includes
-	data  ccmeval.Scope        // of a file that a CCM manifest applies
+	outer  *Scope
+	by     *parse.File // the file that includes
+	given  *yaml.Node  // a map from variables to values
+	at     model.Pos   // of the include
+	vars   map[string]*variable
+	names  []string                // of vars, in order
+	copies map[*variable]*variable // that seenFrom has made
+	file   *parse.File
+	files  map[*parse.File]bool // the included file, and those that it includes
+	data   ccmeval.Scope        // of a file that a CCM manifest applies
 }
 
 // NewScope returns the scope of an include in a file, with the values given there.
@@ -192,7 +203,7 @@ func (s *Scope) add(v *variable) {
 
 // find returns the variable that a name stands for in a scope, nil for none.
 func (vs *variables) find(s *Scope, name string) *variable {
-	return cmp.Or(s.findGiven(name), vs.byName[name])
+	return cmp.Or(s.findGiven(name), vs.byName[name]).seenFrom(s)
 }
 
 // namesIn returns the names of the variables in a scope.
@@ -253,7 +264,7 @@ type Source struct {
 
 // hasExpression reports whether the value of a variable depends on expressions.
 func (v *variable) hasExpression() bool {
-	return slices.ContainsFunc(v.sources(), func(s override) bool { return expressions.AreIn(s.node) })
+	return slices.ContainsFunc(v.sources(), func(s override) bool { return !s.file.IsAnsible && expressions.AreIn(s.node) })
 }
 
 // Item is one item of a for_each: the value of ${each.key} and ${each.value}.

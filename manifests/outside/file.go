@@ -32,6 +32,9 @@ func Parse(in File, sink *entry.Sink) (Parsed, bool) {
 	own := entry.NewSink(in.Path)
 	own.Budget = sink.Budget
 	f := parse.Values(in.Path, parse.FromJSON(in.Bytes), own)
+	if f.IsAnsible = in.Ansible; f.IsAnsible && f.Root != nil && parse.IsNull(f.Root) { // only --- and comments
+		f.Root = nil
+	}
 	if f.Root != nil {
 		if _, safe := f.Check(parse.Counts{}, own); !safe {
 			f.Root = nil

@@ -35,4 +35,7 @@ type File struct {
 	Bytes []byte
 
 	Secret bool // Bytes were decrypted already: all values are secret
+	// Ansible says that the file holds variables of Ansible. Jinja in a value is rendered when the value
+	// is used, and a name that the manifest does not declare is no error: other values may read it.
+	Ansible bool
 }

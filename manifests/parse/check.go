@@ -74,6 +74,9 @@ func (c *checker) visit(n *yaml.Node, depth int, areLinks bool) size {
 	}
 	c.checkTag(n)
 	if n.Kind == yaml.MappingNode {
+		if c.file.IsAnsible {
+			dropRepeatedKeys(n)
+		}
 		c.checkKeys(n)
 	}
 	sum := size{values: 1, bytes: len(n.Value)}
@@ -135,8 +138,11 @@ func (c *checker) countLinks(n *yaml.Node, links int) {
 }
 
 // checkTag refuses tags, which YAML takes off a value: without the "!" the guard
-// "! grep x" would silently become its opposite. Only !!str is allowed.
+// "! grep x" would silently become its opposite. Only !!str and !unsafe are allowed.
 func (c *checker) checkTag(n *yaml.Node) {
+	if isKeptText(n) || c.file.IsAnsible && (n.Kind == yaml.ScalarNode && n.Style&yaml.TaggedStyle != 0 || n.Tag == UnsafeTag) {
+		return
+	}
 	if n.Style&yaml.TaggedStyle == 0 && !(c.file.Text.hasTags && n.Kind == yaml.ScalarNode) {
 		return
 	}

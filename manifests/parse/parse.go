@@ -25,6 +25,8 @@ type File struct {
 
 	Edition int // whose rules hold in the file; the loader sets it, and 0 counts as 1
 
+	IsAnsible bool // it holds variables of Ansible: Check accepts tags, and the last of repeated keys
+
 	prepaid int // values for which Parse has spent the budget, so that Check need not
 }
 

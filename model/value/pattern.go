@@ -5,7 +5,7 @@ import "strings"
 // AsPattern returns a text with * in the place of each expression.
 func AsPattern(text string) string {
 	var pattern strings.Builder
-	parts, _ := Syntax{}.Parse(text)
+	parts, _ := Widest().Parse(text)
 	for _, p := range parts {
 		if p.Expr != nil {
 			p.Text = "*"

@@ -32,11 +32,11 @@ func FindLookalike(text string, names func() Names) (int, model.Advice) {
 		if next < 0 {
 			return -1, model.Advice{}
 		}
-		if start += next; start > 0 && text[start-1] == '$' || !mayBeCode(text[start+len("${"):]) {
+		if start += next; start > 0 && text[start-1] == '$' || beginsWithPath(text[start+len("${"):]) {
 			continue
 		}
-		x := value.ScanCode(text[start:])
-		if x == nil {
+		x := value.ScanOperands(text[start:])
+		if x == nil || len(x.Paths) == 0 {
 			continue
 		}
 		if reason, suggestion := names().explain(x); reason != "" {
@@ -45,11 +45,10 @@ func FindLookalike(text string, names func() Names) (int, model.Advice) {
 	}
 }
 
-// mayBeCode reports whether the text after a ${ begins as code does, and not with a path or the
-// name of a shell's variable.
-func mayBeCode(text string) bool {
-	end := strings.IndexAny(text, `(!"' *+.:}$[`)
-	return end >= 0 && (text[0] == '-' || !strings.ContainsAny(text[end:end+1], ".:}$[") && text[0] != ' ')
+// beginsWithPath reports whether the text after a ${ begins with a word and a dot.
+func beginsWithPath(text string) bool {
+	rest := strings.TrimLeft(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_ ")
+	return strings.HasPrefix(rest, ".") && !strings.Contains(strings.TrimSpace(text[:len(text)-len(rest)]), " ")
 }
 
 // explain returns why code is no expression. It returns "" for an expression, and for code that
@@ -58,12 +57,15 @@ func (n Names) explain(x *value.Expr) (reason, suggestion string) {
 	function, foreign := x.Function(), x.FindForeign(n.IsDeclared, n.HasItem)
 	isKnown := slices.Contains(value.Functions, function)
 	switch {
+	case slices.Contains(value.LaterFunctions, function) && foreign == nil:
+		path := strings.TrimSuffix(x.Paths[0].Text, "}")
+		return "only edition 2 computes code that begins with " + function, fmt.Sprintf("write edition: 2, or begin with the path: %s | %s()}", path, function)
 	case !isKnown && !n.IsOurs(x):
 		return "", ""
 	case !isKnown && function != "":
-		return fmt.Sprintf("%q is not a function", function), cmp.Or(entry.DidYouMean(spelling.Suggest(function, value.Functions)), "settle explain when lists them")
+		return fmt.Sprintf("%q is not a function", function), cmp.Or(entry.DidYouMean(spelling.Suggest(function, slices.Concat(value.Functions, value.LaterFunctions))), "settle explain when lists them")
 	case !isKnown:
-		return "it does not begin with a path or a function", "put string(…) or int(…) around the code"
+		return "it does not begin with a path or a function", "write edition: 2, or put string(…) or int(…) around the code"
 	case foreign != nil && foreign.Root == "each":
 		return "there is no for_each", ""
 	case foreign != nil:

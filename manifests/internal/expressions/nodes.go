@@ -26,7 +26,7 @@ func Paths(n *yaml.Node) iter.Seq[*value.Expr] {
 func yieldPaths(n *yaml.Node, yield func(*value.Expr) bool) bool {
 	n = parse.Target(n)
 	if n.Kind == yaml.ScalarNode && value.MayHaveExpression(n.Value) {
-		parts, _ := value.Syntax{}.Parse(n.Value)
+		parts, _ := value.Widest().Parse(n.Value)
 		for _, p := range parts {
 			if p.Expr == nil {
 				continue
@@ -53,7 +53,7 @@ func IsSingle(n *yaml.Node) bool {
 	if !strings.HasPrefix(text, "${") {
 		return false
 	}
-	parts, _ := value.Syntax{}.Parse(text)
+	parts, _ := value.Widest().Parse(text)
 	return len(parts) == 1 && parts[0].Expr != nil
 }
 

@@ -30,6 +30,21 @@ func (f *File) Evaluate(c Context) (v py.Value, failure *Error) {
 	return v, failure
 }
 
+// Catch calls a function that renders values, and returns the *Error with which it panics.
+func Catch(render func()) (failure *Error) {
+	defer func() {
+		switch p := recover().(type) {
+		case nil:
+		case *Error:
+			failure = p
+		default:
+			panic(p)
+		}
+	}()
+	render()
+	return nil
+}
+
 // keepsString lists the filters whose result stays a string in the value of a variable.
 var keepsString = []string{"string", "to_json", "to_nice_json", "to_yaml", "to_nice_yaml"}
 

@@ -18,6 +18,7 @@ import (
 	"github.com/settle-cm/settle/manifests/internal/jinja/facts"
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 	"github.com/settle-cm/settle/manifests/internal/jinja/secrets"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
@@ -26,16 +27,21 @@ import (
 
 // Set holds what the templates of one manifest share. The zero value is ready for use.
 type Set struct {
-	Spellings
 	Machine facts.Machine
 	files   map[string]*jinja.File // by absolute path
+	found   map[search]string      // the paths of included templates
+	results map[usage]*result
+
+	Chain []string // the variables that are being evaluated, the outermost first
 }
 
 // Values gives a template the values of the manifest. A method that returns false has
 // reported why, or knows that the value is unknown.
 type Values interface {
-	Lookup(name string) (v any, ok bool) // a variable, or self or each; nil for none
+	Lookup(name string) (v any, ok bool) // a variable, or self or each; nil for none, and it may be a *Deferred
 	Variable(name string) (v any, ok bool)
+	Undeclared(name string) (v any, ok bool) // a variable that only an inventory has
+	Use(d *Deferred, v any) (ok bool)        // reports the result of a deferred value
 	Facts() (all, given value.Map, ok bool)
 	HasOwnFacts() bool
 	OwnFact(name string) (v any, isOwn, ok bool) // a fact that the manifest declares
@@ -52,6 +58,9 @@ type Resource struct {
 	Dir  string      // of that file; absolute
 	Path model.Value // of the template
 	With *yaml.Node  // nil for none
+
+	Edition int
+	Scope   any // comparable: variables have the same values for all resources with the same scope
 
 	Values   Values
 	Secrets  func() []string
@@ -70,7 +79,7 @@ type Output struct {
 
 // Render renders the template of a resource.
 func (s *Set) Render(res Resource) (out Output) {
-	r := &rendering{Resource: res, set: s, converter: converter{&s.Spellings, res.Sink}}
+	r := s.start(res)
 	file, err := r.read(res.Path.Text)
 	if err != nil {
 		out.Missing = append(out.Missing, Unread(res.Subject, res.Path, err))
@@ -78,16 +87,22 @@ func (s *Set) Render(res Resource) (out Output) {
 	if r.readWith(); r.unknown || err != nil {
 		return out
 	}
-	tracker := &secrets.Tracker{Known: res.Secrets}
-	text, failure := file.Render(jinja.Context{Lookup: r.lookup, Open: r.open, Secrets: tracker, Budget: r.Sink.Budget})
-	out = Output{Text: text, OK: failure == nil && !r.unknown, Secrets: tracker.Derived, Sensitive: tracker.Short}
+	text, failure := file.Render(jinja.Context{Lookup: r.lookup, Open: r.open, Secrets: r.tracker, Budget: r.Sink.Budget})
+	out = r.finish(failure)
+	out.Text = text
+	return out
+}
+
+// finish returns the output of a rendering without its text. failure may be nil.
+func (r *rendering) finish(failure *jinja.Error) Output {
+	out := Output{OK: failure == nil && !r.unknown && r.mistakes == nil, Missing: r.mistakes, Secrets: r.tracker.Derived, Sensitive: r.tracker.Short}
 	switch {
 	case failure == nil:
 	case !r.Sink.Spend(failure.Pos, budget.Steps, 0): // reports that the budget has run out there
 	case failure.IsSyntax:
 		r.Sink.Refuse(r.describe(failure, false))
 	case !r.unknown:
-		out.Missing = append(out.Missing, r.describe(failure, tracker.Short))
+		out.Missing = append(out.Missing, r.describe(failure, r.tracker.Short))
 	}
 	return out
 }
@@ -95,10 +110,15 @@ func (s *Set) Render(res Resource) (out Output) {
 // rendering is one run of a template.
 type rendering struct {
 	Resource
-	converter
-	set     *Set
-	with    map[string]func() py.Value
-	unknown bool // a value could not be evaluated, so the output means nothing
+	tracker  *secrets.Tracker
+	set      *Set
+	with     map[string]func() py.Value
+	unknown  bool // a value could not be evaluated, so the output means nothing
+	mistakes model.Problems
+
+	rendering   map[*Deferred]bool
+	reads       map[string]bool // of the deferred value that is being rendered; nil in the template itself
+	wasDeferred bool            // the last name that was looked up
 }
 
 var quotedText = model.Pattern(`"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'`)
@@ -166,34 +186,30 @@ func (r *rendering) read(path string) (*jinja.File, error) {
 	if strings.HasPrefix(text, "\ufeff") {
 		r.Sink.Warn(r.Problem(model.Pos{File: show, Line: 1, Column: 1}, "the template begins with a byte order mark, which goes into the file", "save it as UTF-8 without BOM"))
 	}
+	r.checkExpressions(show, text)
 	r.set.files = entry.Put(r.set.files, abs, jinja.NewFile(show, text))
 	return r.set.files[abs], nil
 }
 
-// open returns a template that another one names. It searches where Ansible does.
-func (r *rendering) open(name string) (file *jinja.File, err error) {
-	if !filepath.IsLocal(name) {
-		return nil, errors.New("the path leaves the directory")
-	}
-	for _, dir := range []string{filepath.Dir(r.Path.Text), "templates", "."} {
-		if file, err = r.read(filepath.Join(dir, name)); !errors.Is(err, fs.ErrNotExist) {
-			break
-		}
-	}
-	return file, err
-}
-
 // lookup returns the value of a name in a template, nil for none.
 func (r *rendering) lookup(name string) py.Value {
-	if given := r.with[name]; given != nil {
-		return r.noteJinjaIn(name, given())
+	if r.wasDeferred = false; r.reads != nil {
+		r.reads[name] = true
 	}
-	if v := r.take(r.Values.Lookup(name)); v != nil {
-		return r.noteJinjaIn(name, v)
+	if given := r.with[name]; given != nil {
+		return given()
+	}
+	if v := r.take(name, r.Values.Lookup); v != nil {
+		return v
+	}
+	if r.reads != nil { // only a value reads the undeclared variables of an inventory
+		if v := r.take(name, r.Values.Undeclared); v != nil {
+			return v
+		}
 	}
 	switch {
 	case name == "var":
-		return &py.Object{What: "the set of variables", Get: func(name string) py.Value { return r.take(r.Values.Variable(name)) }}
+		return &py.Object{What: "the set of variables", Get: func(name string) py.Value { return r.take(name, r.Values.Variable) }}
 	case name == "ansible_managed":
 		return py.Str("Managed by settle")
 	case name == "host" && r.Values.HasOwnFacts(): // they are read only when they are used
@@ -206,31 +222,27 @@ func (r *rendering) lookup(name string) py.Value {
 	return facts.OfRun(name)
 }
 
-var jinjaInValue = model.Pattern(`\{\{[-\s(]*([A-Za-z_]\w*)|\{%-?\s*(?:if|for|set)\s`)
-
-// noteJinjaIn returns the value of a name, after a note about Jinja in it, which Ansible would
-// evaluate. Braces with other names are left alone: many programs have templates of their own.
-func (r *rendering) noteJinjaIn(name string, v py.Value) py.Value {
-	for _, text := range py.Scalars(v) {
-		if !strings.Contains(text, "{") {
-			continue
-		}
-		for _, m := range jinjaInValue().FindAllStringSubmatch(text, -1) {
-			if inner := m[1]; inner == "" || inner == "lookup" || r.with[inner] != nil || r.Values.Declares(inner) || facts.MayHave(inner) {
-				r.Sink.Note(r.Problem(r.Path.Pos, "the value of "+name+" holds Jinja, which stays as it is", "write ${var.NAME} in values"))
-				return v
-			}
-		}
-	}
-	return v
-}
-
-// take converts a value that may be missing or unknown.
-func (r *rendering) take(v any, ok bool) py.Value {
+// take finds the value of a name, which may be missing, unknown or deferred, and converts it.
+func (r *rendering) take(name string, find func(string) (any, bool)) py.Value {
+	v, ok := find(name)
 	if r.unknown = r.unknown || !ok; v == nil {
 		return nil
 	}
-	return r.convert(v)
+	d, isDeferred := v.(*Deferred)
+	if !isDeferred {
+		return r.convert(name, v)
+	}
+	got := r.resolve(d)
+	if got.value != nil && !r.unknown {
+		r.unknown = !r.Values.Use(d, got.value)
+	}
+	r.wasDeferred = true
+	return py.Copy(got.forJinja) // a template may change a list
+}
+
+// convert converts the value of a name.
+func (r *rendering) convert(name string, v any) py.Value {
+	return converter{r.Sink, func(text string) { r.checkBraces(name, text) }}.convert(v)
 }
 
 // factOfHost returns host.NAME.
@@ -268,7 +280,8 @@ func (r *rendering) readWith() {
 	n := parse.Target(r.With)
 	if n.Kind == yaml.MappingNode {
 		for key, under := range parse.Pairs(n) {
-			r.with[key.Value] = r.readGiven(under)
+			v := r.readGiven(under)
+			r.with[key.Value] = func() py.Value { return r.convert(key.Value, v) }
 		}
 		return
 	}
@@ -277,13 +290,10 @@ func (r *rendering) readWith() {
 		v, ok := r.Values.Evaluate(n)
 		if m, isMap := v.(value.Map); isMap || !ok {
 			for _, e := range m {
-				r.with[e.Key] = func() py.Value { return r.convert(e.Value) }
+				r.with[e.Key] = func() py.Value { return r.convert(e.Key, e.Value) }
 			}
 			r.unknown = !ok
 			return
-		}
-		if s, isSpelled := v.(spelled); isSpelled {
-			v = s.text
 		}
 		got = value.Describe(v)
 	}
@@ -291,46 +301,14 @@ func (r *rendering) readWith() {
 	r.Sink.Refuse(entry.Subject{ID: r.ID, Property: "with"}.Problem(r.File.Pos(n), "want a map of values, got "+got, "write with: {NAME: VALUE}"))
 }
 
-// readGiven evaluates the expressions in a value under with. The function that it returns
-// makes the value, and warns of doubtful words in it, when the template reads it.
-func (r *rendering) readGiven(n *yaml.Node) func() py.Value {
-	n = parse.Target(n)
-	var keys, items []func() py.Value
-	switch {
-	case n.Kind == yaml.SequenceNode:
-		for _, child := range n.Content {
-			items = append(items, r.readGiven(child))
+// readGiven evaluates the expressions in a value under with.
+func (r *rendering) readGiven(n *yaml.Node) any {
+	return outside.WrittenWith(r.File, n, func(n *yaml.Node) (any, bool) {
+		if !r.Values.HasExpression(n.Value) {
+			return strings.ReplaceAll(n.Value, "$${", "${"), strings.Contains(n.Value, "$${")
 		}
-		return func() py.Value { return py.NewList(makeAll(items)...) }
-	case n.Kind == yaml.MappingNode:
-		for key, under := range parse.Pairs(n) {
-			keys, items = append(keys, r.readGiven(key)), append(items, r.readGiven(under))
-		}
-		return func() py.Value { return makeDict(makeAll(keys), makeAll(items)) }
-	case r.Values.HasExpression(n.Value):
 		v, ok := r.Values.Evaluate(n)
 		r.unknown = r.unknown || !ok
-		return func() py.Value { return r.convert(v) }
-	}
-	text := strings.ReplaceAll(n.Value, "$${", "${")
-	if n.Style == 0 {
-		return func() py.Value { return r.readWord(text, r.File.Pos(n)) }
-	}
-	return func() py.Value { return py.Str(text) }
-}
-
-func makeAll(makers []func() py.Value) []py.Value {
-	values := make([]py.Value, len(makers))
-	for i, maker := range makers {
-		values[i] = maker()
-	}
-	return values
-}
-
-func makeDict(keys, values []py.Value) py.Value {
-	d := &py.Dict{}
-	for i, key := range keys {
-		d.Set(key, values[i])
-	}
-	return d
+		return v, true
+	})
 }

@@ -1,99 +1,29 @@
 package templates
 
 import (
+	"slices"
 	"strings"
-
-	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/jinja/formats"
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
-	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Spellings knows which strings of a manifest are written without quotes. Words such as
-// 0.5 and no are strings to a manifest, but a number and a boolean to Ansible. It serves
-// the values whose place is lost, such as the items of a loop; Origin serves the others.
-type Spellings struct {
-	words map[word]spelling
-}
-
-type word struct {
-	text  string
-	isKey bool
-}
-
-type spelling struct {
-	plain  model.Pos // the first place without quotes
-	quoted bool
-}
-
-// NoteScalar records how a key or a scalar value is written.
-func (s *Spellings) NoteScalar(file *parse.File, n *yaml.Node, isKey bool) {
-	s.note(n, isKey, file.Pos)
-}
-
-func (s *Spellings) note(n *yaml.Node, isKey bool, pos func(*yaml.Node) model.Pos) {
-	if !mayBeTyped(n.Value) {
-		return
-	}
-	if _, isString := value.ParseWord(n.Value).(string); !isString && !isKey {
-		return // without quotes it is no string to the manifest either
-	}
-	how := s.words[word{n.Value, isKey}]
-	if n.Style != 0 {
-		how.quoted = true
-	} else if how.plain == (model.Pos{}) {
-		how.plain = pos(n)
-	}
-	s.words = entry.Put(s.words, word{n.Value, isKey}, how)
-}
-
-// mayBeTyped is a quick test, because manifests without a template pay for it too.
-func mayBeTyped(text string) bool {
-	const longest = 24
-	if text == "" || len(text) > longest {
-		return false
-	}
-	if text[0] <= '9' {
-		return strings.Contains("0123456789+-.", text[:1])
-	}
-	return len(text) <= len("false") && strings.Contains(" yes no on off true false ", " "+strings.ToLower(text)+" ")
-}
-
-// Note records how the scalars in a node are written. pos returns the place of one.
-func (s *Spellings) Note(n *yaml.Node, pos func(*yaml.Node) model.Pos) {
-	switch n = parse.Target(n); n.Kind {
-	case yaml.MappingNode:
-		for key, under := range parse.Pairs(n) {
-			s.note(key, true, pos)
-			s.Note(under, pos)
-		}
-	case yaml.SequenceNode:
-		for _, child := range n.Content {
-			s.Note(child, pos)
-		}
-	default:
-		s.note(n, false, pos)
-	}
-}
-
 // converter turns values of a manifest into those of a template.
 type converter struct {
-	spellings *Spellings // nil takes every string as it is
-	sink      *entry.Sink
+	sink     *entry.Sink       // may be nil
+	onBraces func(text string) // is called for a string that may hold Jinja by mistake; may be nil
 }
+
+// rendered is the result of Jinja in a value, which needs no conversion.
+type rendered struct{ py.Value }
 
 func (c converter) convert(v any) py.Value {
 	switch v := v.(type) {
 	case value.Map:
-		d := &py.Dict{}
-		for _, e := range v {
-			d.Set(c.convertString(word{e.Key, true}), c.convert(e.Value))
-		}
-		return d
+		return c.convertMap(v)
 	case []any:
 		items := make([]py.Value, len(v))
 		for i, item := range v {
@@ -106,49 +36,121 @@ func (c converter) convert(v any) py.Value {
 		return py.Bool(v)
 	case value.Word:
 		return py.Bool(v.Bool())
-	case spelled:
-		if v.isPlain && mayBeTyped(v.text) {
-			return c.readWord(v.text, v.pos)
-		}
-		return py.Str(v.text)
+	case value.Spelled:
+		return c.convertSpelled(v)
+	case rendered:
+		return v.Value
 	case nil, value.Null:
 		return py.None{}
 	}
 	text, _ := value.Text(v)
-	return c.convertString(word{text, false})
-}
-
-func (c converter) convertString(w word) py.Value {
-	if c.spellings == nil || c.spellings.words[w].plain == (model.Pos{}) {
-		return py.Str(w.text)
+	if c.onBraces != nil && strings.Contains(text, "{") {
+		c.onBraces(text)
 	}
-	how := c.spellings.words[w]
-	if v := formats.ReadWord(w.text); how.quoted && v != nil && !py.Is[py.Str](v) {
-		c.warn(how.plain, w.text+" is written both with and without quotes, so it is a string in a Jinja template", "quote it here too, and convert it with | float, | int or | bool")
-		return py.Str(w.text)
-	}
-	return c.readWord(w.text, how.plain)
-}
-
-// readWord returns the value of a word without quotes. A number that Ansible would print in
-// another form, such as 0644 or 1.10, stays a string and gets a warning.
-func (c converter) readWord(text string, pos model.Pos) py.Value {
-	v := formats.ReadWord(text)
-	switch {
-	case v == nil && strings.Count(text, "-") > 1: // a date prints as it is written
-		return py.Str(text)
-	case v != nil && (py.Is[py.None](v) || strings.EqualFold(py.Text(v), text)):
-		return v
-	case py.Is[py.Bool](v): // as a string, no would count as true
-		meaning := strings.ToLower(py.Text(v))
-		c.sink.Note(entry.Subject{}.Problem(pos, text+" is "+meaning+" in a Jinja template, as in Ansible", "write "+meaning+", or quote it"))
-		return v
-	}
-	// The number is not shown, because it is another form of what may be a secret.
-	c.warn(pos, text+" is a string in a Jinja template, but Ansible reads it as a number", "quote it, or write the number in its usual form")
 	return py.Str(text)
 }
 
-func (c converter) warn(pos model.Pos, message, suggestion string) {
-	c.sink.Warn(entry.Subject{}.Problem(pos, message, suggestion))
+func (c converter) convertMap(m value.Map) py.Value {
+	if slices.ContainsFunc(m, func(e value.Entry) bool { return rankOf(e) != 0 }) {
+		m = slices.SortedStableFunc(slices.Values(m), func(a, b value.Entry) int { return rankOf(a) - rankOf(b) })
+	}
+	d := &py.Dict{}
+	for _, e := range m {
+		var key py.Value = py.Str(e.Key)
+		if e.Written != nil && e.Written.Word != nil {
+			key = c.convertSpelled(*e.Written.Word)
+		}
+		d.Set(key, c.convert(e.Value))
+	}
+	return d
+}
+
+func rankOf(e value.Entry) int {
+	if e.Written == nil {
+		return 0
+	}
+	return e.Written.Rank
+}
+
+func (c converter) convertSpelled(s value.Spelled) py.Value {
+	switch s.How {
+	case value.Unsafe:
+		return py.Str(s.Text)
+	case value.Computed:
+		return &py.Tagged{Str: py.Str(s.Text), Tag: py.Off, OnTest: func() {
+			c.report(s.Pos, true, "a template tests the string "+s.Text+" that is computed here: it is false in edition 1, and true in edition 2", "compute true or false, or test it with | bool")
+		}}
+	}
+	return c.readWord(s)
+}
+
+// readWord returns the value of a word without quotes. Outside of a file of Ansible, a number that
+// Ansible would print in another form, such as 0644 or 1.10, stays a string and gets a warning.
+func (c converter) readWord(s value.Spelled) py.Value {
+	v, isOurs := formats.ReadWord(s.Text), s.How == value.Unquoted
+	if v == nil {
+		v = formats.ReadDate(s.Text)
+	}
+	if v == nil && !isOurs {
+		v = formats.ReadNumber(s.Text)
+	}
+	switch {
+	case v != nil && (!isOurs || py.Is[py.None](v) || strings.EqualFold(py.Text(v), s.Text)):
+		return v
+	case py.Is[py.Bool](v): // as a string, no would count as true
+		meaning := strings.ToLower(py.Text(v))
+		c.report(s.Pos, true, s.Text+" is "+meaning+" in a Jinja template, as in Ansible", "write "+meaning+", or quote it")
+		return v
+	case py.HasTag(v, py.Date):
+		c.report(s.Pos, true, s.Text+" is a time in a Jinja template, and prints in another form, as in Ansible", "quote it to keep its form")
+		return v
+	}
+	// The number is not shown, because it is another form of what may be a secret.
+	c.report(s.Pos, false, s.Text+" is a string in a Jinja template, but Ansible reads it as a number", "quote it, or write the number in its usual form")
+	return py.Str(s.Text)
+}
+
+// IsTypedWord reports whether Ansible reads a word without quotes as anything but a string.
+func IsTypedWord(text string) bool { return !py.Is[py.Str](formats.ReadWord(text)) }
+
+func (c converter) report(pos model.Pos, isNote bool, message, suggestion string) {
+	if p := (entry.Subject{}).Problem(pos, message, suggestion); c.sink != nil {
+		p.Note = isNote
+		c.sink.Warn(p)
+	}
+}
+
+// toValue converts a value of a template into one of a manifest. Converted back, it is the same
+// value, except that a tuple becomes a list.
+func toValue(v py.Value) any {
+	switch v := v.(type) {
+	case *py.List:
+		list := make([]any, len(v.Items))
+		for i, item := range v.Items {
+			list[i] = toValue(item)
+		}
+		return list
+	case *py.Dict:
+		m := make(value.Map, len(v.Keys))
+		for i, key := range v.Keys {
+			if m[i] = (value.Entry{Key: py.Text(key), Value: toValue(v.Values[i])}); !py.Is[py.Str](py.Unmark(key)) {
+				m[i].Written = &value.Key{Word: &value.Spelled{Text: m[i].Key, How: value.Ansible}}
+			}
+		}
+		return m
+	case py.Int:
+		return int(v)
+	case py.Bool:
+		return bool(v)
+	case py.None:
+		return value.Null{}
+	}
+	switch text := py.Text(v); {
+	case py.Is[py.Float](v) || py.HasTag(v, py.Date):
+		return value.Spelled{Text: text, How: value.Ansible}
+	case strings.Contains(text, "{"):
+		return value.Spelled{Text: text, How: value.Unsafe}
+	default:
+		return text
+	}
 }

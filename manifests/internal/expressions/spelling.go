@@ -1,0 +1,108 @@
+package expressions
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// Result gives the value of an expression the spelling that evaluating it has lost. Code passes a
+// spelled string on, but its maps have plain keys, and sort and uniq work on plain strings.
+type Result struct {
+	Expr     *value.Expr
+	Pos      model.Pos
+	Inputs   func() []any // returns the values that the code names
+	MarksOff bool         // a no or an off that the expression makes becomes value.Computed
+
+	keys    map[string]*value.Spelled // of the inputs; nil for a key that is a string somewhere
+	scalars map[string]any            // of the inputs, by text; a string wins
+}
+
+// Spell returns the value of the expression with its spelling.
+func (r *Result) Spell(v any) any {
+	x := r.Expr
+	if x.Code != "" {
+		return r.spell(v)
+	}
+	if text, ok := v.(string); ok && r.isOff(text) && (x.Root == "env" || x.HasDefault && text == x.Default) {
+		return value.Spelled{Text: text, How: value.Computed, Pos: r.Pos}
+	}
+	return v
+}
+
+func (r *Result) isOff(text string) bool {
+	truth, ok := value.ParseSwitch(text)
+	return r.MarksOff && ok && !truth && len(text) <= len("off")
+}
+
+func (r *Result) spell(v any) any {
+	switch v := v.(type) {
+	case []any:
+		list := slices.Clone(v)
+		for i := range list {
+			list[i] = r.spell(list[i])
+		}
+		return list
+	case value.Map:
+		m := slices.Clone(v)
+		for i, e := range m {
+			if m[i].Value = r.spell(e.Value); value.MayBeTyped(e.Key) && r.read().keys[e.Key] != nil {
+				m[i].Written = &value.Key{Word: r.keys[e.Key]}
+			}
+		}
+		return m
+	case string:
+		return r.spellString(v)
+	}
+	return v
+}
+
+func (r *Result) spellString(text string) any {
+	reorders := value.MayBeTyped(text) && (strings.Contains(r.Expr.Code, "sort(") || strings.Contains(r.Expr.Code, "uniq("))
+	if !reorders && !r.isOff(text) {
+		return text
+	}
+	input := r.read().scalars[text]
+	if s, ok := input.(value.Spelled); ok && reorders {
+		return s
+	}
+	if r.isOff(text) && input != text {
+		return value.Spelled{Text: text, How: value.Computed, Pos: r.Pos}
+	}
+	return text
+}
+
+// read reads the inputs. Few results need that.
+func (r *Result) read() *Result {
+	if r.keys == nil {
+		r.keys, r.scalars = map[string]*value.Spelled{}, map[string]any{}
+		r.add(r.Inputs())
+	}
+	return r
+}
+
+func (r *Result) add(v any) {
+	switch v := v.(type) {
+	case []any:
+		for _, item := range v {
+			r.add(item)
+		}
+	case value.Map:
+		for _, e := range v {
+			if e.Written == nil || e.Written.Word == nil {
+				r.keys[e.Key] = nil
+			} else if _, known := r.keys[e.Key]; !known {
+				r.keys[e.Key] = e.Written.Word
+			}
+			r.add(e.Value)
+		}
+	case string:
+		r.scalars[v] = v
+	case value.Spelled:
+		if r.scalars[v.Text] == nil {
+			r.scalars[v.Text] = v
+		}
+	}
+}

@@ -1,0 +1,238 @@
+package templates
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/jinja"
+	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/manifests/internal/jinja/secrets"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// Deferred is a value in a file of Ansible that is rendered when it is used.
+type Deferred struct {
+	Name string
+	File *parse.File
+	Node *yaml.Node
+
+	parsed map[*yaml.Node]*jinja.File
+}
+
+// NewDeferred returns nil for a value without Jinja, which is data. A value with a tag that
+// settle cannot read is deferred too, so that only its use is an error.
+func NewDeferred(name string, file *parse.File, n *yaml.Node) *Deferred {
+	if !file.IsAnsible || !needsRendering(n) {
+		return nil
+	}
+	return &Deferred{Name: name, File: file, Node: n}
+}
+
+func needsRendering(n *yaml.Node) bool {
+	n = parse.Target(n)
+	return n.Tag != parse.UnsafeTag && (jinja.IsTemplate(n.Value) || hasForeignTag(n) || slices.ContainsFunc(n.Content, needsRendering))
+}
+
+func hasForeignTag(n *yaml.Node) bool {
+	return n.Kind == yaml.ScalarNode && n.Style&yaml.TaggedStyle != 0 && n.Tag != "!!str" && n.Tag != "!!null"
+}
+
+var (
+	identifier = model.Pattern(`[A-Za-z_]\w*`)
+	// singleName matches a value that only names a variable. Ansible passes a number or null on then.
+	singleName = model.Pattern(`^\{\{\s*(\w+)\s*\}\}\n?$`)
+)
+
+// Names returns the words of the value that may be the names of variables. d may be nil.
+func (d *Deferred) Names() (names []string) {
+	if d != nil {
+		outside.WrittenWith(d.File, d.Node, func(n *yaml.Node) (any, bool) {
+			if jinja.IsTemplate(n.Value) {
+				names = append(names, identifier().FindAllString(n.Value, -1)...)
+			}
+			return nil, true
+		})
+	}
+	return names
+}
+
+// result is what a deferred value has rendered to.
+type result struct {
+	forJinja py.Value
+	value    any             // for expressions; nil when the value is undefined
+	reads    map[string]bool // the names that it depends on, also through other values
+	isShort  bool            // it has made a secret that is too short to be redacted
+}
+
+// usage is a deferred value in a part of a manifest in which names have the same values.
+type usage struct {
+	*Deferred
+	scope any
+}
+
+// Evaluate returns a deferred value for an expression. The value is nil when it is
+// undefined, and undefined says why. Path and With of the resource are not used.
+func (s *Set) Evaluate(res Resource, d *Deferred) (v any, undefined string, out Output) {
+	r := s.start(res)
+	var got *result
+	failure := jinja.Catch(func() { got = r.resolve(d) })
+	if out = r.finish(failure); !out.OK {
+		return nil, "", out
+	}
+	if u, ok := got.forJinja.(*py.Undefined); ok {
+		undefined = u.Hint
+	}
+	return got.value, undefined, out
+}
+
+// resolve renders a deferred value. Many resources share the result, unless it depends on the resource.
+func (r *rendering) resolve(d *Deferred) *result {
+	key := usage{d, r.Scope}
+	got := r.set.results[key]
+	if got == nil || r.variesByResource(got) {
+		if got = r.render(d); !r.unknown && !r.variesByResource(got) {
+			r.set.results = entry.Put(r.set.results, key, got)
+		}
+	}
+	if r.tracker.Short = r.tracker.Short || got.isShort; r.reads != nil {
+		maps.Copy(r.reads, got.reads)
+	}
+	return got
+}
+
+func (r *rendering) variesByResource(got *result) bool {
+	for name := range r.with {
+		if got.reads[name] {
+			return true
+		}
+	}
+	return got.reads["each"] || got.reads["self"]
+}
+
+// render renders each string of a deferred value. It panics with a *jinja.Error at any mistake but an undefined name.
+func (r *rendering) render(d *Deferred) *result {
+	fail := func(n *yaml.Node, advice model.Advice) { panic(&jinja.Error{Pos: d.File.Pos(n), Advice: advice}) }
+	if r.rendering[d] {
+		fail(d.Node, r.set.DescribeCircle(d.Name))
+	}
+	if len(r.set.Chain) > entry.MaxChain {
+		fail(d.Node, model.Advice{Message: "more than 1,000 variables depend on each other in a row"})
+	}
+	got := &result{reads: map[string]bool{}}
+	defer r.enter(d, got)()
+	parts := outside.WrittenWith(d.File, d.Node, func(n *yaml.Node) (any, bool) {
+		if hasForeignTag(n) {
+			fail(n, explainTag(d.Name, n.Tag))
+		}
+		if got.forJinja != nil || !jinja.IsTemplate(n.Value) {
+			return nil, false
+		}
+		v, failure := r.renderString(d, n)
+		if failure != nil {
+			got.forJinja = r.undefinedBy(d, n, failure)
+		}
+		return rendered{v}, true
+	})
+	if got.forJinja == nil {
+		got.forJinja, got.value = converter{sink: r.Sink}.convert(parts), unwrap(parts)
+	}
+	return got
+}
+
+// enter notes that a value is being rendered, and returns the function that notes the end.
+func (r *rendering) enter(d *Deferred, got *result) (leave func()) {
+	reads, wasShort := r.reads, r.tracker.Short
+	r.reads, r.tracker.Short = got.reads, false
+	r.rendering, r.set.Chain = entry.Put(r.rendering, d, true), append(r.set.Chain, d.Name)
+	return func() {
+		got.isShort = r.tracker.Short
+		r.reads, r.tracker.Short = reads, wasShort || got.isShort
+		r.rendering[d], r.set.Chain = false, r.set.Chain[:len(r.set.Chain)-1]
+	}
+}
+
+func (r *rendering) renderString(d *Deferred, n *yaml.Node) (py.Value, *jinja.Error) {
+	if m := singleName().FindStringSubmatch(n.Value); m != nil {
+		v := r.lookup(m[1])
+		if _, isNumber := py.Number(v); (isNumber || py.Is[py.None](v)) && !r.wasDeferred {
+			return v, nil
+		}
+	}
+	if d.parsed[n] == nil {
+		d.parsed = entry.Put(d.parsed, n, jinja.NewFile("", n.Value))
+	}
+	noFile := func(string) (*jinja.File, error) { return nil, errors.New("a value cannot read a file") }
+	return d.parsed[n].Evaluate(jinja.Context{Lookup: r.lookup, Open: noFile, Secrets: r.tracker, Budget: r.Sink.Budget})
+}
+
+// undefinedBy returns the value of a variable whose Jinja uses something undefined: as in Ansible, the
+// variable is undefined itself. It panics with any other failure.
+func (r *rendering) undefinedBy(d *Deferred, n *yaml.Node, failure *jinja.Error) py.Value {
+	if failure.File != "" { // of another value
+		panic(failure)
+	}
+	if !failure.IsMissing {
+		failure.Message = d.Name + ": " + failure.Message
+		panic(&jinja.Error{Pos: d.File.Pos(n), Advice: failure.Advice})
+	}
+	hint := fmt.Sprintf("%s (%s) has no value: %s", d.Name, d.File.Pos(n), failure.Message)
+	if failure.Undefined != "" {
+		failure.Suggestion = r.suggest(failure.Undefined)
+	}
+	if failure.Suggestion != "" {
+		hint += "; " + failure.Suggestion
+	}
+	return &py.Undefined{Name: py.Str(d.Name), Hint: hint}
+}
+
+// unwrap returns a value with its rendered parts converted for expressions. The other parts keep their text.
+func unwrap(v any) any {
+	switch v := v.(type) {
+	case rendered:
+		return toValue(v.Value)
+	case []any:
+		for i := range v {
+			v[i] = unwrap(v[i])
+		}
+	case value.Map:
+		for i := range v {
+			v[i].Value = unwrap(v[i].Value)
+		}
+	}
+	return v
+}
+
+func explainTag(name, tag string) model.Advice {
+	if strings.HasPrefix(tag, "!vault") {
+		return model.Advice{
+			Message:    name + " is encrypted with ansible-vault, which settle does not read",
+			Suggestion: "show it with ansible HOST -m debug -a var=" + name + " --ask-vault-pass, and store it with settle secret edit secrets.yaml.age",
+		}
+	}
+	return model.Advice{Message: name + ": the tag " + tag + " is not supported", Suggestion: "write the value without it"}
+}
+
+// DescribeCircle describes the variables from one of Chain to its end, where that one is needed again.
+func (s *Set) DescribeCircle(name string) model.Advice {
+	from := len(s.Chain) - 1
+	for from > 0 && s.Chain[from] != name {
+		from--
+	}
+	if from == len(s.Chain)-1 {
+		return model.Advice{Message: "the variable " + name + " uses itself", Suggestion: "give it a value of its own"}
+	}
+	return model.Advice{Message: "these variables wait for each other: " + strings.Join(s.Chain[from:], ", ") + ", " + name, Suggestion: "give one of them a value of its own"}
+}
+
+func (s *Set) start(res Resource) *rendering {
+	return &rendering{Resource: res, set: s, tracker: &secrets.Tracker{Known: res.Secrets}}
+}

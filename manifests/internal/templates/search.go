@@ -1,0 +1,66 @@
+package templates
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/jinja"
+)
+
+// search is a name that a template includes.
+type search struct {
+	dir, template, name string
+	edition             int
+}
+
+// open returns a template that another one names. Edition 2 searches in Ansible's order.
+func (r *rendering) open(name string) (*jinja.File, error) {
+	if !filepath.IsLocal(name) {
+		return nil, errors.New("the path leaves the directory")
+	}
+	key := search{r.Dir, r.Path.Text, name, r.Edition}
+	if r.set.found[key] == "" {
+		r.set.found = entry.Put(r.set.found, key, r.choose(name))
+	}
+	return r.read(r.set.found[key])
+}
+
+// choose returns the path of an included template, or a path that does not exist.
+func (r *rendering) choose(name string) string {
+	own := filepath.Dir(r.Path.Text)
+	ofAnsible, _ := r.find(name, append(listRoleDirs(own), "templates", ".", filepath.Join(own, "templates"), own))
+	if r.Edition > 1 {
+		return ofAnsible
+	}
+	path, exists := r.find(name, []string{own, "templates", "."})
+	abs, show := Locate(r.File, r.Dir, path)
+	if otherAbs, other := Locate(r.File, r.Dir, ofAnsible); exists && abs != otherAbs {
+		r.Sink.Note(r.Problem(r.Path.Pos, fmt.Sprintf("the template includes %s, but Ansible and edition 2 take %s", show, other), "rename one of them"))
+	}
+	return path
+}
+
+// listRoleDirs returns the directory templates that a directory lies in, and its parent, which is the role.
+func listRoleDirs(dir string) []string {
+	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if filepath.Base(dir) == "templates" {
+			return []string{dir, filepath.Dir(dir)}
+		}
+	}
+	return nil
+}
+
+// find returns the path of a name in the first directory that has it, else in the last one.
+func (r *rendering) find(name string, dirs []string) (path string, exists bool) {
+	for _, dir := range dirs {
+		path = filepath.Join(dir, name)
+		abs, _ := Locate(r.File, r.Dir, path)
+		if _, err := r.ReadFile(abs); !errors.Is(err, fs.ErrNotExist) {
+			return path, true
+		}
+	}
+	return path, false
+}

@@ -1,0 +1,63 @@
+package outside
+
+import (
+	"cmp"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/manifests/shape"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/spelling"
+)
+
+// NamedFile is an entry of vars_from.
+type NamedFile struct {
+	Path      model.Value
+	IsAnsible bool
+}
+
+// ListNamedFiles reads vars_from: a path, a map with file and ansible, or a list of these.
+// It returns false after reporting a mistake.
+func ListNamedFiles(r shape.Reader, n *yaml.Node) (files []NamedFile, all bool) {
+	items := []*yaml.Node{n}
+	if n.Kind == yaml.SequenceNode {
+		items = n.Content
+	}
+	all = true
+	for _, item := range items {
+		file, ok := readNamedFile(r, parse.Target(item))
+		if all = all && ok; ok {
+			files = append(files, file)
+		}
+	}
+	return files, all
+}
+
+func readNamedFile(r shape.Reader, n *yaml.Node) (file NamedFile, ok bool) {
+	if n.Kind != yaml.MappingNode {
+		file.Path, ok = r.ReadLine(n)
+		return file, ok
+	}
+	ok = true
+	for key, under := range parse.Pairs(n) {
+		valid := false
+		switch key.Value {
+		case "file":
+			file.Path, valid = r.ReadLine(under)
+		case "ansible":
+			var read model.Value
+			read, valid = r.ReadBool(under)
+			file.IsAnsible = read.Bool
+		default:
+			r.Refuse(r.File.Pos(key), "unknown key "+parse.Quote(key.Value), cmp.Or(entry.DidYouMean(spelling.Suggest(key.Value, []string{"file", "ansible"})), "an entry has file and ansible"))
+		}
+		ok = ok && valid
+	}
+	if ok && file.Path.Text == "" {
+		r.Refuse(r.File.Pos(n), "an entry without file", "write {file: defaults/main.yml, ansible: true}")
+		ok = false
+	}
+	return file, ok
+}
