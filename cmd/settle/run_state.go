@@ -29,6 +29,8 @@ type memory struct {
 	waiting []*model.Creation // of the resources that wait for a fact
 	lost    bool              // the journal is gone, and reports of its runs are there
 	asked   int               // refreshes that --refresh added to Owed
+
+	lastChange string // as in model.SavedPlan
 }
 
 // openState opens the state of a manifest: read-only for a plan, locked for an apply.
@@ -72,7 +74,7 @@ func (a *app) readPlanState(j *job, l *loadedManifest, store journal.Store) (*me
 		return nil, stores.Refuse(err)
 	}
 	l.report.State.Found = snap.Found
-	m := &memory{Journal: engine.NoJournal{}, Memory: snap.Memory(), place: snap.Position(), lost: snap.Lost}
+	m := &memory{Journal: engine.NoJournal{}, Memory: snap.Memory(), place: snap.Position(), lastChange: snap.LastChange(), lost: snap.Lost}
 	if err := store.FindUntrusted(); err != nil {
 		l.warn("apply will refuse: "+err.Error(), "")
 	}
@@ -111,7 +113,7 @@ func lockState(ctx context.Context, j *job, l *loadedManifest, store journal.Sto
 		return nil, refused
 	}
 	l.report.State.Found = locked.Found
-	return &memory{Journal: locked, Memory: locked.Memory(), locked: locked, keep: j.keep, place: locked.Position(), lost: locked.Lost}, nil
+	return &memory{Journal: locked, Memory: locked.Memory(), locked: locked, keep: j.keep, place: locked.Position(), lastChange: locked.LastChange(), lost: locked.Lost}, nil
 }
 
 // checkPaused refuses an apply of a paused manifest.

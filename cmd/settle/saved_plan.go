@@ -40,9 +40,20 @@ func (j *job) checkSavedPlan(l *loadedManifest, known *memory) *exit.Refusal {
 	}
 	j.Prune = j.saved.Prune
 	sum := j.sum(false)
-	if what := j.saved.DescribeChanges(l.manifest, l.sumFiles(sum), known.place, j.selection(), sum); what != "" {
+	if j.saved.Key != "" && j.saved.Key != sum(model.SavedSchema) {
+		return planfile.RefuseOtherState(j.plan, j.saved.StateDir, l.report.State.Dir)
+	}
+	place := known.place
+	if j.saved.LastChange != "" && j.saved.LastChange == known.lastChange { // the runs since then had nothing to do
+		place = j.saved.Position
+	}
+	if what := j.saved.DescribeChanges(l.manifest, l.sumFiles(sum), place, j.selection(), sum); what != "" {
 		return j.refuseStale(what)
 	}
+	if known.locked != nil {
+		known.locked.MarkPlanned()
+	}
+	source.MarkEdited(j.planned, l.manifest, sum)
 	if len(j.saved.Sources) == 0 {
 		return nil
 	}
@@ -96,7 +107,9 @@ func (j *job) save(l *loadedManifest, known *memory, results []model.Result) err
 	}
 	saved := model.SavePlan(l.manifest, l.sumFiles(sum), known.place, j.selection(), results, sum)
 	saved.Dir, saved.Refresh, saved.OnMissingState = l.src.Dir, j.Refresh, j.OnMissingState
-	saved.Prune = j.Prune
+	saved.Prune, saved.LastChange = j.Prune, known.lastChange
+	saved.StateDir, saved.Key = l.report.State.Dir, sum(model.SavedSchema)
+	source.SumHeld(saved.Decisions, l.manifest, sum)
 	saved.Version, saved.Created, saved.Sources = version, l.report.Started, j.sources
 	if j.made = &saved; j.out == "" {
 		return nil

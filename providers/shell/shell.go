@@ -31,10 +31,13 @@ func (t *Texts) Argv(text string, placeholders []model.Placeholder) ([]string, e
 
 var stopsOnError = model.Pattern(`\bset\b[^\n;&|]*\s(-[a-zA-Z]*e|errexit)|\bpipefail\b`)
 
+// quietGrep matches a pipe into grep -q. grep ends at its first match, so with pipefail the pipe
+// fails whenever the command before it has more to write.
+var quietGrep = model.Pattern(`[^|]\|\s*(\S*/)?[ef]?grep\s([^|;&\n]*\s)?(-[a-zA-Z]*q|--quiet|--silent)`)
+
 // Warnings lists the parts of a text that may hide a failure. The
 // values of its placeholders do not matter.
 func Warnings(text string, _ []model.Placeholder) []model.Advice {
-	const way = "begin with set -e, or set shell: [/bin/bash, -euo, pipefail, -c]"
 	if len(text) > model.MaxCommand {
 		return nil
 	}
@@ -47,10 +50,14 @@ func Warnings(text string, _ []model.Placeholder) []model.Advice {
 	if stops {
 		return warnings
 	}
+	way, endsEarly := "begin with set -e", quietGrep().MatchString(text)
+	if !endsEarly {
+		way += ", or set shell: [/bin/bash, -euo, pipefail, -c]"
+	}
 	if countCommands(text) > 1 {
 		warnings = append(warnings, model.Advice{Message: "only the last line decides whether it failed", Suggestion: way})
 	}
-	if hasPipe(text) {
+	if hasPipe(text) && !endsEarly {
 		warnings = append(warnings, model.Advice{Message: "only the last command of a pipe decides whether it failed", Suggestion: "set shell: [/bin/bash, -euo, pipefail, -c]"})
 	}
 	return warnings

@@ -48,8 +48,9 @@ func (c *command) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	guards.RunGuard = func(ctx context.Context, g model.Guard) (int, error) { return c.runGuard(ctx, who, g) }
 	d, err := guards.Decide(ctx, ask)
 	if err != nil {
-		return d, c.redactError(err)
+		return d, c.redactError(adviseShell(d.Guards, err))
 	}
+	d.Notes = append(d.Notes, noteBrokenPipes(d.Guards)...)
 	if d.Act && !ask.Early {
 		d.InputSum = inputSum
 	}

@@ -82,7 +82,7 @@ func (c *checking) decide(ctx context.Context) error {
 	d.Foreseen = !d.Hedged && !d.MayChange && c.r.source == nil && !c.willChange("/etc/apt") && !c.willChange("/etc/dnf")
 	// A saved plan is not bound to the answers of an index that settle updates of its own accord.
 	if c.r.removes() || !c.db.announce(v.index.stale == sourcesChanged || v.index.stale == olderThanADay) {
-		d.Shared.Steps = listSteps(t.changes)
+		d.Shared.Steps = c.r.listBound(t.changes)
 	}
 	return nil
 }

@@ -2,6 +2,7 @@ package pkg
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model/packages"
@@ -21,6 +22,18 @@ func listSteps(changes []packages.Change) []string {
 	}
 	return steps
 }
+
+// listBound returns the steps that a saved plan has to have shown. After a failed batch it leaves
+// out the packages that are half-way: the plan has shown their installation, which is tried again.
+func (r *resource) listBound(changes []packages.Change) []string {
+	if r.machine.batches.isSeparated(r) {
+		changes = slices.DeleteFunc(slices.Clone(changes), func(c packages.Change) bool { return c.Old == halfWay(c.New) })
+	}
+	return listSteps(changes)
+}
+
+// halfWay returns the former version of a change that finishes an installation.
+func halfWay(version string) string { return "(" + version + ", half-way)" }
 
 // diff joins steps, a long list cut visibly.
 func diff(steps []string) string {

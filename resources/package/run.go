@@ -168,7 +168,7 @@ func (a *attempt) approve(changes []packages.Change) error {
 	if a.stage.Approve == nil {
 		return nil
 	}
-	return a.stage.Approve(listSteps(changes))
+	return a.stage.Approve(a.r.listBound(changes))
 }
 
 // look is the resource's look, repeated when it meets a lock.

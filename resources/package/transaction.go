@@ -123,7 +123,7 @@ func (r *resource) repairs(m Manager, table packages.Table) []packages.Change {
 	for _, name := range slices.Sorted(maps.Keys(table)) {
 		for _, p := range table[name] {
 			if p.State == packages.Broken && (!r.removes() || !r.names(m, name)) {
-				changes = append(changes, packages.Change{Name: name, Old: "(" + p.Version + ", half-way)", New: p.Version})
+				changes = append(changes, packages.Change{Name: name, Old: halfWay(p.Version), New: p.Version})
 			}
 		}
 	}

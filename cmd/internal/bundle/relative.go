@@ -57,7 +57,7 @@ func CheckRelative(rendered []byte) error {
 		case p.kind != "exec" && p.Path != "" && !filepath.IsAbs(p.Path):
 			problems = append(problems, fmt.Errorf("%s#%s: path %s is relative", p.kind, p.name, p.Path))
 		case p.kind == "exec" && p.Cwd == "" && p.User == "":
-			problems = append(problems, fmt.Errorf("exec#%s: it has no cwd", p.name))
+			problems = append(problems, fmt.Errorf("exec#%s: it has no cwd: add cwd: /", p.name))
 		case p.kind == "exec" && p.Cwd != "" && !filepath.IsAbs(p.Cwd):
 			problems = append(problems, fmt.Errorf("exec#%s: cwd %s is relative", p.name, p.Cwd))
 		}

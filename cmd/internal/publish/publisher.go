@@ -305,7 +305,7 @@ func PrintProblems(c *terminal.Console, r *model.Report, quiet bool) {
 		}
 	}
 	if r.Error != "" && (r.Mode != "validate" || len(r.Problems) == 0) {
-		c.PrintError(r.Error)
+		c.PrintError(render.WrapMessage(r.Error, len("settle: "), c.Columns))
 	}
 }
 

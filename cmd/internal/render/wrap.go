@@ -44,3 +44,12 @@ func wrapLines(text []byte, columns int) (wrapped []byte) {
 	}
 	return wrapped
 }
+
+// WrapMessage wraps each line of a message that is printed after a prefix of so many columns.
+func WrapMessage(message string, prefix, columns int) string {
+	lines := splitLines(message)
+	for i, line := range lines {
+		lines[i] = wrap(line, 0, 2, max(columns-prefix, 0))
+	}
+	return strings.Join(lines, "\n")
+}

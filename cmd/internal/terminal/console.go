@@ -72,6 +72,7 @@ type Console struct {
 	*Stream
 	Color      bool        // write colours
 	Terminal   bool        // it is a terminal
+	Columns    int         // its width; 0 when it is no terminal
 	Progress   bool        // write a line for each resource that changed or failed
 	StatusArea *StatusArea // nil when the stream has none
 	quiet      bool
@@ -80,7 +81,7 @@ type Console struct {
 // NewConsole returns a console that writes to w. The logger gets a fixed palette
 // and a writer that is not a file, so that it never asks the terminal anything.
 func NewConsole(w io.Writer, o Options) *Console {
-	c := &Console{Stream: NewStream(w), Color: UseColor(o.Color, w, os.Getenv), Terminal: IsTerminal(w), quiet: o.Quiet}
+	c := &Console{Stream: NewStream(w), Color: UseColor(o.Color, w, os.Getenv), Terminal: IsTerminal(w), Columns: Columns(w), quiet: o.Quiet}
 	if c.Color { // without colours a user expects no other control sequences either
 		c.StatusArea = newStatusArea(w)
 	}
