@@ -71,6 +71,8 @@ type Base struct {
 	CCM      bool   // a CCM manifest
 	CleanEnv bool   // the manifest's clean_env
 	Edition  int    // of the file that declares the resource; 0 counts as 1
+
+	UsesFacts bool // a fact of the machine may be among the values of the resource
 }
 
 // FilesOf returns the files among the words of a command that decide what it does: its

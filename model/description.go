@@ -13,6 +13,7 @@ const (
 	ForJinja                   // the same, as the path of a Jinja template
 	ForValues                  // more values for the template in the property that is ForJinja
 	ForVariable                // a variable of a type that is a folder
+	ForDecrypt                 // true asks for the clear text of the file in source, which becomes the item of this property
 )
 
 // Verb is a word for what a resource does.

@@ -80,6 +80,7 @@ func (d *decoder) runType(frame eval.Frame, v *schema.Vocabulary, body *model.Bo
 	if v.Has("command") && !body.Has("command") {
 		d.env.WarnQuoted(frame, body.Named)
 	}
+	body.UsesFacts = d.env.MayUseFacts(frame.Scope, r.found.Uses, body.Has("jinja"))
 	off, found := d.env.SkipReason(frame, body.Values, r.wrong)
 	r.found.Add(found)
 	off = cmp.Or(r.off, off)
@@ -93,6 +94,7 @@ func (d *decoder) runType(frame eval.Frame, v *schema.Vocabulary, body *model.Bo
 	if len(r.deciding) > 0 || r.found.ListUnreadFacts() != nil {
 		excuseUnknown(v, body, r)
 	}
+	d.decryptSource(frame, v, body, r)
 	spec = v.Decode(body)
 	refuseUnfilled(v, body, r.found.Uses)
 	d.takeProblems(body, r)

@@ -148,7 +148,7 @@ func (s *causes) describe(c *comparison) string {
 	for _, cause := range []struct {
 		text       string
 		properties []string
-	}{{model.ChangedOutside, outside}, {"the source changed", source}, {"the manifest changed", manifest}} {
+	}{{model.ChangedOutside, outside}, {"the source changed", source}, {s.describeDeclaration(), manifest}} {
 		switch len(cause.properties) {
 		case 0:
 		case len(changes):
@@ -162,6 +162,14 @@ func (s *causes) describe(c *comparison) string {
 		text += " (" + strings.Join(known, "; ") + ")"
 	}
 	return text
+}
+
+// describeDeclaration says what may have changed the declaration.
+func (s *causes) describeDeclaration() string {
+	if s.base.UsesFacts {
+		return "the manifest or a fact changed"
+	}
+	return "the manifest changed"
 }
 
 // isOfSource reports whether a change of the declaration is one of the source.

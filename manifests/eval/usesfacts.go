@@ -1,0 +1,36 @@
+package eval
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/manifests/internal/expressions"
+	"github.com/settle-cm/settle/model"
+)
+
+// MayUseFacts reports whether a fact may be among the values of a resource. A Jinja template may use any fact.
+func (e *Env) MayUseFacts(s *Scope, uses []model.ValueUse, hasJinja bool) bool {
+	if !e.facts.Asked && !e.HasOwnFacts() {
+		return false
+	}
+	return hasJinja || slices.ContainsFunc(uses, func(u model.ValueUse) bool {
+		if rest, ok := strings.CutPrefix(u.Expression, "${var."); ok && !strings.Contains(rest, "host.") {
+			return isMadeOfFacts(e.vars.find(s, nameAt(rest)))
+		}
+		return strings.Contains(u.Expression, "host.")
+	})
+}
+
+func isMadeOfFacts(v *variable) bool {
+	if v == nil || v.given.value != nil {
+		return false
+	}
+	for _, source := range v.sources() {
+		for x := range expressions.Paths(source.node) {
+			if x.Root == "host" {
+				return true
+			}
+		}
+	}
+	return false
+}
