@@ -40,6 +40,7 @@ func (r *resource) Check(ctx context.Context, ask model.Ask) (model.Decision, er
 	c := &checking{db: db, m: db.manager, ask: ask, mem: parseMemory(ask.LastState), d: model.Decision{Read: []string{"package"}}}
 	if c.r, err = r.bind(ctx, db, &c.mem, r.sourcePath()); err == nil {
 		err = c.decide(ctx)
+		c.noteRepository(ctx)
 	}
 	if c.d.Act && !r.machine.Root {
 		c.d.Obstacles = append(c.d.Obstacles, errNotRoot)
@@ -126,7 +127,7 @@ func (c *checking) look(ctx context.Context) (view, error) {
 
 // moment returns what the walk knows.
 func (c *checking) moment() moment {
-	return moment{c.ask.Acted, slices.ContainsFunc(c.m.Sources, c.willChange)}
+	return moment{c.ask.Acted, c.db.expectsSources.Load() || slices.ContainsFunc(c.m.Sources, c.willChange)}
 }
 
 // willChange reports whether an earlier resource of a plan changes a file, or one in a directory.

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/settle-cm/settle/model/packages"
 )
@@ -16,6 +17,8 @@ import (
 // it was made from are the same.
 type database struct {
 	manager Manager
+	// expectsSources is set in a plan after a package that adds a repository.
+	expectsSources atomic.Bool
 
 	mu         sync.Mutex
 	stamp      string // of table
