@@ -47,6 +47,9 @@ func (j *job) checkSavedPlan(l *loadedManifest, known *memory) *exit.Refusal {
 	if j.saved.LastChange != "" && j.saved.LastChange == known.lastChange { // the runs since then had nothing to do
 		place = j.saved.Position
 	}
+	if what := l.facts.DescribeChanges(j.saved, sum); what != "" && j.saved.Position == place {
+		return j.refuseStale(what)
+	}
 	if what := j.saved.DescribeChanges(l.manifest, l.sumFiles(sum), place, j.selection(), sum); what != "" {
 		return j.refuseStale(what)
 	}
@@ -109,6 +112,7 @@ func (j *job) save(l *loadedManifest, known *memory, results []model.Result) err
 	saved.Dir, saved.Refresh, saved.OnMissingState = l.src.Dir, j.Refresh, j.OnMissingState
 	saved.Prune, saved.LastChange = j.Prune, known.lastChange
 	saved.StateDir, saved.Key = l.report.State.Dir, sum(model.SavedSchema)
+	saved.Facts = l.facts.Sum(sum)
 	source.SumHeld(saved.Decisions, l.manifest, sum)
 	saved.Version, saved.Created, saved.Sources = version, l.report.Started, j.sources
 	if j.made = &saved; j.out == "" {

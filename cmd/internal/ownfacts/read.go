@@ -38,7 +38,7 @@ func (f *Facts) ReadSettled(ctx context.Context, m *model.Manifest, memory model
 	var open []model.Fact
 	var required []string
 	for _, fact := range f.Unread {
-		if f.isReadable(fact) {
+		if f.isReadable(fact) && (saved == nil || saved.Facts[fact.Name] != "") {
 			open, required = append(open, fact), append(required, fact.After...)
 		}
 	}

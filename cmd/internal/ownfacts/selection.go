@@ -3,6 +3,7 @@ package ownfacts
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -49,4 +50,30 @@ func (f *Facts) CheckSavable(m *model.Manifest) error {
 		}
 	}
 	return nil
+}
+
+// Sum returns the keyed sums of the facts that were read, by name.
+func (f *Facts) Sum(sum model.KeyedSum) model.PlannedFiles {
+	sums := model.PlannedFiles{}
+	for id, reading := range f.Readings {
+		if _, name, _ := strings.Cut(id, "#"); reading.Err == nil || reading.IsMissing {
+			sums[model.FactSetting+name] = sum(fmt.Sprint(reading.IsMissing, " ", reading.Text))
+		}
+	}
+	return sums
+}
+
+// DescribeChanges says which facts are not as a saved plan has read them, "" when all are.
+func (f *Facts) DescribeChanges(saved *model.SavedPlan, sum model.KeyedSum) string {
+	var changed []string
+	now := f.Sum(sum)
+	for name, was := range saved.Facts {
+		if now[name] != was {
+			changed = append(changed, name)
+		}
+	}
+	if slices.Sort(changed); len(changed) == 0 {
+		return ""
+	}
+	return model.ListPaths(changed) + " may no longer be as planned"
 }
