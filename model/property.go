@@ -92,7 +92,7 @@ After a rename, give the old name as alias. Refreshes owed to the old name, and 
 
 var.NAME is a variable, env.NAME an environment variable ("" when unset) and host.NAME a fact of the machine. With for_each there are also each.key and each.value. Operators: == != < <= > >=, in, contains, startsWith, endsWith and matches (a regular expression), joined by and, or and not. version("1.10") > version("1.9") compares versions, and < between two texts is an error. A ? B : C chooses a value, and A ?? B is B when A is missing. An unknown name is an error.
 
-Functions, here and in ${…}: len, string, int, float and version; for numbers abs, ceil, floor, round, min and max; for strings lower, upper, replace, split, trim, trimPrefix, trimSuffix, hasPrefix and hasSuffix; for lists join, concat, flatten, sort, uniq, first, last, all, any, none, one, count, filter, find and map; for maps get, keys and values.`,
+Functions, here and in ${…}: len, string, int, float and version; for numbers abs, ceil, floor, round, min and max; for strings lower, upper, replace, split, trim, trimPrefix, trimSuffix, hasPrefix, hasSuffix, regexReplace and regexFind; for paths dirname and basename; for encodings toJSON, fromJSON, toBase64, fromBase64 and sha256; for lists join, concat, flatten, sort, uniq, first, last, all, any, none, one, count, filter, find and map; for maps get, keys and values.`,
 		Example: `host.family == "debian" and var.env != "test"`},
 	{Name: "control", Kind: Control, Meaning: "the CCM equivalent of the property when, with conditions under the keys if and unless",
 		More:    `if and unless are conditions like that of when. The resource is for the machine when the condition of if is true and that of unless is false.`,

@@ -73,6 +73,8 @@ func YAML(in Input, sink *entry.Sink) []byte {
 	}
 	if in.CCM {
 		escapeForCCM(top)
+	} else if edition := in.Keys["edition"].Int; edition > 1 {
+		escapeForEdition(top, edition, false)
 	}
 	var b bytes.Buffer
 	e := yaml.NewEncoder(&b)

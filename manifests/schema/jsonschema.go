@@ -214,6 +214,10 @@ func describeKind(p *model.Property) object {
 	if p.Kind == model.Choice {
 		return orExpression(object{"enum": choices(p.Choices)})
 	}
+	if p.Name == "vars_from" && p.Kind == model.Lines {
+		file := object{"anyOf": list(ref("line"), closed(object{"file": ref("line"), "ansible": object{"type": "boolean"}}, "required", list("file")))}
+		return object{"anyOf": list(file, object{"type": "array", "items": file})}
+	}
 	if schema := kindSchemas[p.Kind]; schema != nil {
 		return schema()
 	}

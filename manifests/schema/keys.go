@@ -46,6 +46,8 @@ settle reads a fact at most once in a run, only if it is used, and never in vali
 	{Name: "vars_from", Kind: model.Lines, Path: true, Meaning: "files with values of variables; a file whose name ends in .age is encrypted",
 		More: `Each file is a map from declared variables to values, as for --var-file. Later files win. The values replace defaults and overrides; SETTLE_VAR_NAME, --var-file and --var replace them.
 
+{file: defaults/main.yml, ansible: true} reads the defaults of an Ansible role: the file declares its variables, unless vars gives them a default. A {{ … }} in a value is rendered when the value is used, after all overrides.
+
 settle decrypts a .age file in memory, and all its values are secret. settle secret edit creates and changes it.`, Example: "secrets.yaml.age"},
 	{Name: "hierarchy", Kind: model.Hierarchy, Meaning: "levels of overrides for this machine, in order",
 		More: `Each entry is the name of a level under overrides, usually with an expression: "family:${host.family}". settle skips levels that have no overrides, and entries whose expression has no value on this machine.
