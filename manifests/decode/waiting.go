@@ -36,7 +36,7 @@ func listDeciding(f file, each *eval.Item) []string {
 // other expressions as they are written.
 func (d *decoder) nameAsFarAsKnown(frame eval.Frame, n *yaml.Node) eval.Name {
 	var text strings.Builder
-	parts, _ := value.Syntax{}.Parse(n.Value)
+	parts, _ := value.Widest().Parse(n.Value)
 	for _, p := range parts {
 		if p.Expr != nil {
 			part := *n

@@ -37,6 +37,7 @@ func (e *Env) names(f Frame) expressions.Names {
 		IsDeclared: func(name string) bool { return e.vars.find(scope, name) != nil },
 		Suggest:    func(name string) string { return e.suggest(name, e.vars.namesIn(scope)) },
 		HasItem:    f.Item != nil,
+		Facts:      e.listFactNames(scope),
 	}
 }
 

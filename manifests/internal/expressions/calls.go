@@ -17,11 +17,16 @@ type Names struct {
 	IsDeclared func(variable string) bool
 	Suggest    func(variable string) string // returns a declared variable with a similar name, or ""
 	HasItem    bool
+	Facts      []string // with those that the manifest declares
+}
+
+func (n Names) namesOurs(x *value.Expr) bool {
+	return x.NamesOurs() || slices.ContainsFunc(x.Paths, func(p *value.Expr) bool { return p.Root == "host" && slices.Contains(n.Facts, p.Path[0]) })
 }
 
 // IsOurs reports whether a call is an expression, and not the text of another language.
 func (n Names) IsOurs(call *value.Expr) bool {
-	return call.NamesOurs() && call.FindForeign(n.IsDeclared, n.HasItem) == nil
+	return n.namesOurs(call) && call.FindForeign(n.IsDeclared, n.HasItem) == nil
 }
 
 // FindLookalike returns the offset of the first code in a text that stays as it is, although it may be
@@ -71,10 +76,10 @@ func (n Names) explain(x *value.Expr) (reason, suggestion string) {
 	case foreign != nil:
 		name := foreign.Path[0]
 		return fmt.Sprintf("no variable %q is declared", name), cmp.Or(entry.DidYouMean(n.Suggest(name)), "declare it under vars if settle is to compute this")
-	case !x.NamesOurs() && x.Paths[0].Root == "host":
+	case !n.namesOurs(x) && x.Paths[0].Root == "host":
 		name := x.Paths[0].Path[0]
-		return fmt.Sprintf("no fact is called %q", name), entry.DidYouMean(spelling.Suggest(name, value.Facts))
-	case !x.NamesOurs():
+		return fmt.Sprintf("no fact is called %q", name), entry.DidYouMean(spelling.Suggest(name, n.Facts))
+	case !n.namesOurs(x):
 		path := strings.TrimSuffix(x.Paths[0].Text, "}")
 		return "it names no variable, fact or item", fmt.Sprintf("begin with the path: %s | %s()}", path, function)
 	}
