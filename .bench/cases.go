@@ -61,6 +61,7 @@ func cases(quick bool) []benchCase {
 		{"fetch", "MB from a server on loopback, verified and synced", size(20, 200), fetching},
 		{"keep", "MB of an archive that is kept and as it should be", []int{1, size(100, 1000)[0]}, keeping},
 		{"jinja", "files from one Jinja template of 50 lines, loaded", []int{1000}, templated},
+		{"defaults", "files from one template that prints 200 defaults of a role, loaded", []int{1000}, withRoleDefaults},
 		{"start", "program that says its version", []int{1}, starting},
 		{"single", "resource, nothing to do", []int{1}, converged},
 	}

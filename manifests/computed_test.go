@@ -56,6 +56,15 @@ func TestExpressionsCompute(t *testing.T) {
 		`${string(host.memory_mb * 1048576 / 4) + "B"}`:         "134217728B",
 		`${string(var.loud)} ${var.my-name + "://"}`:            "True shop://",
 		`${var.loud} ${var.loud ? 1 : 2} ${upper(var.loud)}`:    "True 1 TRUE",
+
+		`${var.db.host + "/a/b/" | dirname()} ${var.my-name + "/c/" | basename()}`:                  "db.example.org/a c",
+		`${var.db.host | regexReplace("^(\\w+)\\.", '$1x\\1$$')}`:                                   "dbxdb$example.org",
+		`${var.db.host | regexFind("\\.(\\w+)")} ${string(regexFind(var.db.host, "^x") ?? "none")}`: "example none",
+		`${var.my-name | toBase64()} ${var.my-name | toBase64() | fromBase64()}`:                    "c2hvcA== shop",
+		`${var.my-name | sha256() | regexFind(".{8}")}`:                                             "8d9001d3",
+		`${string(toJSON([var.loud, var.ports, "<", nil]))}`:                                        `[true,[80,443],"<",null]`,
+		`${int(fromJSON(toJSON(var.ports))[1] + 1)}`:                                                "444",
+		`${join(map(2..var.workers, # * 2), " ")}`:                                                  "4 6 8",
 	} {
 		m, problems, warnings := loadContent(text, "")
 		if m == nil || len(warnings) > 0 {
