@@ -36,6 +36,8 @@ func packageManagers(env *kit.Env, sources *declaredSources) pkg.Options {
 				},
 				Files: pkg.Files{Suffix: ".deb", Inspect: a.Inspect, JoinName: apt.JoinName},
 				Marks: pkg.Marks{HoldKeepsOut: true, Automatic: a.Automatic, MarksStamp: a.MarksStamp, MarkManual: a.MarkManual},
+
+				Contents: pkg.Contents{FindHolders: a.FindHolders, ListFiles: a.ListFiles, ListOrphans: a.ListOrphans, CanInstall: a.CanInstall},
 			},
 			"dnf": {
 				Name: "dnf", Own: "rpm", HoldWith: "dnf versionlock add", UnholdWith: "dnf versionlock delete",
@@ -46,6 +48,8 @@ func packageManagers(env *kit.Env, sources *declaredSources) pkg.Options {
 				Index: pkg.Index{Sources: []string{"/etc/yum.repos.d"}, ChangedSources: d.ChangedSources, QueriesLock: true},
 				Files: pkg.Files{Suffix: ".rpm", Inspect: d.Inspect, JoinName: dnf.JoinName, Multilib: true},
 				Marks: pkg.Marks{Automatic: d.Automatic, MarksStamp: d.MarksStamp, MarkManual: d.MarkManual},
+
+				Contents: pkg.Contents{FindHolders: d.FindHolders, ListFiles: d.ListFiles},
 			},
 		},
 		Detect: detectPackageManager,

@@ -20,13 +20,13 @@ func services(command func(argv []string, extra ...string) model.Command) servic
 			{
 				Name: "systemd", IsInstalled: func() bool { return system.IsInstalled("systemctl") }, IsBooted: systemd.IsBooted,
 				Show: sd.Show, ReadFileStates: sd.ReadFileStates, Do: sd.Do, Log: sd.Log, FindFailedDependency: sd.FindFailedDependency,
-				Names: systemd.Names, AskedLinks: systemd.AskedLinks, HasLink: systemd.HasLink, ShowsMany: true,
+				Names: systemd.Names, AskedLinks: systemd.AskedLinks, HasLink: systemd.HasLink, ListNeeds: sd.ListNeeds, ShowsMany: true,
 			},
 			{
 				Name: "openrc", IsInstalled: func() bool { return system.IsInstalled("rc-service") }, IsBooted: openrc.IsBooted,
 				Show: rc.Show, Do: rc.Do, Names: openrc.Names, CannotMask: true,
 			},
 		},
-		Root: os.Geteuid() == 0,
+		Root: os.Geteuid() == 0, Ports: system.ListPorts,
 	}
 }

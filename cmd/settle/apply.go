@@ -23,7 +23,7 @@ type applyCommand struct {
 	Confirm bool           `help:"Show the plan, and ask before it is applied."`
 	Adopt   bool           `help:"Take over the state of another manifest with the same name, including its owed refreshes."`
 	Label   cmdline.Labels `sep:"none" placeholder:"KEY=VALUE" help:"Store a label with the run, such as a commit. The JSON report and history -o json show it. Repeatable."`
-	Keep    int            `default:"50" placeholder:"N" help:"Keep N runs with changes or failures in the history, and N other runs. Default: 50."`
+	Keep    *int           `placeholder:"N" help:"Keep N runs with changes or failures in the history, and N other runs. Backups go with their runs. Default: 50, and backups stay for at least 30 days."`
 
 	Remote operator.Flags `embed:"" group:"ssh"`
 }
@@ -37,7 +37,7 @@ func (c *applyCommand) Validate() error {
 		return err
 	}
 	switch {
-	case c.Keep < 1:
+	case c.Keep != nil && *c.Keep < 1:
 		return errors.New("--keep must be at least 1")
 	case c.Plan != "" && len(c.Manifests) > 1:
 		return errSeveral
@@ -52,7 +52,10 @@ func (c *applyCommand) Validate() error {
 }
 
 func (c *applyCommand) run(a *app) []exit.Ending {
-	j := &job{reportFlags: c.reportFlags, runFlags: c.runFlags, selectFlags: c.selectFlags, valueFlags: c.valueFlags, mode: "apply", act: engine.Apply, keep: c.Keep, adopt: c.Adopt, plan: c.Plan, labels: c.Label.ByKey()}
+	j := &job{reportFlags: c.reportFlags, runFlags: c.runFlags, selectFlags: c.selectFlags, valueFlags: c.valueFlags, mode: "apply", act: engine.Apply, adopt: c.Adopt, plan: c.Plan, labels: c.Label.ByKey()}
+	if c.Keep != nil {
+		j.keep = *c.Keep
+	}
 	paths := c.Manifests
 	if c.Plan != "" {
 		saved, refused := planfile.Read(c.Plan, version)

@@ -48,7 +48,8 @@ type runFlags struct {
 
 	Refresh []string `sep:"none" placeholder:"REF" help:"Force a refresh of this resource (type#name, or only the name if it is unique). If it changes, settle refreshes its subscribers. Repeatable."`
 
-	Prune bool `help:"Remove what settle has created for resources that have left the manifest."`
+	Prune    bool `help:"Remove what settle has created for resources that have left the manifest."`
+	PruneNow bool `help:"Like --prune, but remove and purge first, whether or not the declared resources succeed."`
 
 	DetailedExitcode bool `help:"Exit 2 when apply changed something or plan found something to do."`
 }
@@ -70,7 +71,7 @@ func (f *runFlags) Validate() error {
 		return errors.New("--parallel must be at least 1")
 	case f.NoState && f.StateDir != "":
 		return errors.New("--no-state and --state-dir exclude each other: give one of them")
-	case f.NoState && f.Prune:
+	case f.NoState && (f.Prune || f.PruneNow):
 		return errors.New("--no-state and --prune exclude each other: only the state knows what settle has created")
 	case f.NoState && f.OnMissingState != "":
 		return errors.New("--no-state and --on-missing-state exclude each other: without state there is no state that can be missing")

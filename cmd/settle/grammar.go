@@ -13,10 +13,11 @@ type grammar struct {
 	History historyCommand `cmd:"" group:"look" help:"List the runs of a manifest."`
 	Show    showCommand    `cmd:"" group:"look" help:"Print the report of an earlier run."`
 
-	Owed   owedCommand   `cmd:"" group:"state" help:"List owed refreshes and unfinished resources."`
-	Forget forgetCommand `cmd:"" group:"state" help:"Drop owed refreshes and other state of a resource."`
-	Pause  pauseCommand  `cmd:"" group:"state" help:"Keep apply from running until settle resume."`
-	Resume resumeCommand `cmd:"" group:"state" help:"Resume a paused manifest."`
+	Owed    owedCommand    `cmd:"" group:"state" help:"List owed refreshes and unfinished resources."`
+	Forget  forgetCommand  `cmd:"" group:"state" help:"Drop owed refreshes and other state of a resource."`
+	Restore restoreCommand `cmd:"" group:"state" help:"Put back the files that a run has removed."`
+	Pause   pauseCommand   `cmd:"" group:"state" help:"Keep apply from running until settle resume."`
+	Resume  resumeCommand  `cmd:"" group:"state" help:"Resume a paused manifest."`
 
 	Init     initCommand     `cmd:"" group:"write" help:"Create a starter settle.yaml and its schema for editors."`
 	Validate validateCommand `cmd:"" group:"write" help:"Report every problem in a manifest. Runs nothing."`

@@ -36,6 +36,7 @@ type job struct {
 	askHelpers bool
 	keep       int
 	adopt      bool
+	began      time.Time          // of the current manifest's run
 	keepPlan   bool               // keep the plan in made
 	made       *model.SavedPlan   // the plan that this job has made
 	sources    model.PlannedFiles // of that plan
@@ -172,6 +173,7 @@ func (a *app) runManifest(ctx context.Context, j *job, l *loadedManifest, show *
 	ctx, stop := a.signals.Limit(ctx, time.Duration(j.RunTimeout), time.Duration(j.Grace))
 	defer stop()
 	known, refused := a.openState(ctx, j, l)
+	j.began, j.Prune = time.Now(), j.Prune || j.PruneNow
 	switch {
 	case refused != nil:
 		e.Refused = refused
@@ -220,9 +222,7 @@ func (a *app) runResources(ctx context.Context, j *job, l *loadedManifest, known
 	})
 	a.printMessage(l.manifest.PostMessage)
 	l.report.Resources = show.ReportResources(results)
-	var unpruned error
-	l.report.LeftBehind, unpruned = known.pruning.Finish(ctx, results, j.skipGuards)
-	err = cmp.Or(err, unpruned)
+	err = cmp.Or(err, known.finishPruning(ctx, j, l, results))
 	l.report.Times = show.Times()
 	l.report.Summary = model.Summarize(j.mode == "plan", l.report.Resources, 0)
 	l.report.Summary.SetOwed(known.owed())

@@ -43,9 +43,9 @@ func (a *app) runPasses(ctx context.Context, j *job, l *loadedManifest, known *m
 	watch := show.Watch()
 	for {
 		pass := l.facts.NextPass(l.manifest, j.mode == "apply")
-		o.Act = pass.Act(known.pruning.Watch(l.facts.Spare(j.act, &known.Memory, known.waiting)))
+		o.Act = pass.Act(l.facts.Spare(j.act, &known.Memory, known.waiting))
 		o.Watch = pass.Watch(known.recordProgress(l.manifest, watch))
-		results, err := engine.Run(ctx, &model.Plan{Manifest: pass.Manifest, Whole: l.whole, Memory: known.Memory, Run: l.report.Run}, o)
+		results, err := known.pruning.Walk(ctx, model.Plan{Manifest: pass.Manifest, Whole: l.whole, Memory: known.Memory, Run: l.report.Run}, pass.Idle(), o)
 		if goesOn := pass.Finish(results, o.FailFast); !goesOn || err != nil || ctx.Err() != nil {
 			return results, err
 		}

@@ -1,11 +1,13 @@
 package main
 
 import (
+	"context"
 	"os"
 	"slices"
 	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/prune"
+	"github.com/settle-cm/settle/cmd/internal/restore"
 	"github.com/settle-cm/settle/cmd/internal/ssh/server"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/files"
@@ -23,13 +25,15 @@ func (m *memory) preparePruning(j *job, l *loadedManifest, guest *server.Guest) 
 	opts := prune.Options{
 		Whole: l.whole, Selected: l.manifest, Types: l.types, Creations: creations,
 		Sum: func(text string) string { return lazySum()(text) }, Redact: l.redactor.Redact, Real: files.Real,
-		Prune: j.Prune || l.whole.Prune, Veto: j.findVeto(l), Path: manifestPath(l), Rival: findRival(m.Manifest, l), Adopt: j.adopt,
+		Exists: files.Exists, Now: j.began.UnixNano(), Warnings: l.report.Warnings, Files: l.files.Read, Levels: l.files.Listed,
+		Confirmed: j.Prune, First: j.PruneNow, Prune: j.Prune || l.whole.Prune, Veto: j.findVeto(l), Path: manifestPath(l), Rival: findRival(m.Manifest, l), Adopt: j.adopt,
 	}
 	opts.Prune = opts.Prune && (j.mode == "plan" || !l.facts.NeedsPass(l.manifest)) // the last pass prunes
-	if guest != nil && whole.Name == "" {
-		opts.Origin = guest.Site.Origin
+	if l.report.State.Dir != "" {
+		opts.Last = journal.Store{Dir: l.report.State.Dir, Identity: whole.Identity}.ReadStanding()
 	}
 	if guest != nil {
+		opts.Origin = guest.Site.Origin
 		opts.Real = func(path string) string { return guest.Settled(files.Real(path)) }
 	}
 	opts.Others = func() [][]byte { return j.listOtherClaims(l, opts.Sum) }
@@ -50,6 +54,21 @@ func (m *memory) preparePruning(j *job, l *loadedManifest, guest *server.Guest) 
 	}
 	*l.manifest = *m.pruning.Manifest
 	return nil
+}
+
+// finishPruning reports what a run has left behind and where its backup is, and saves what the
+// next pruning has to know.
+func (m *memory) finishPruning(ctx context.Context, j *job, l *loadedManifest, results []model.Result) (err error) {
+	l.report.LeftBehind, err = m.pruning.Finish(ctx, results, j.skipGuards)
+	l.report.Warnings = append(l.report.Warnings, m.pruning.Notes...)
+	if m.locked == nil {
+		return err
+	}
+	l.report.Backup, _ = restore.Measure(journal.BackupDir(l.report.State.Dir, l.report.Run))
+	if text := m.pruning.Standing(results); text != nil && err == nil {
+		err = m.locked.SaveStanding(text)
+	}
+	return err
 }
 
 // findVeto returns why a run cannot tell which objects have left the manifest, or "".

@@ -88,7 +88,7 @@ type walk struct {
 	stopped  atomic.Bool    // nothing more starts
 	acted    int            // resources that have acted so far
 	actedOf  map[string]int // the same by type
-	removals bool           // the manifest has steps that remove
+	removals bool           // a preview expects a removal, which all later resources follow
 	unsynced bool           // something was journaled since the last sync
 	past     past
 	records  []model.Record
@@ -140,7 +140,7 @@ func newWalk(plan *model.Plan, opts Options) *walk {
 	w.opts.Jobs = max(1, w.opts.Jobs)
 	for i := range m.Resources {
 		r, about := &m.Resources[i], m.Resources[i].Spec.About()
-		w.results[i].ID, w.removals = r.ID(), w.removals || r.Removal
+		w.results[i].ID = r.ID()
 		w.nodes[i] = node{
 			downstream: w.nodes[i].downstream, root: -1, pending: -1, pendingAny: -1, ignored: -1, failedTurn: -1, independent: about.Independent,
 			journaled: r.Journaled() || len(plan.Memory.OwedTo(r)) > 0 || plan.Memory.UnfinishedIn(r) != "",
@@ -377,6 +377,7 @@ func (w *walk) end(n int, o model.Result) {
 	o.LastRun = w.plan.Memory.LastRunOf(r)
 	if o.Pending {
 		expect(&w.outcomes, r, &o)
+		w.removals = w.removals || r.Removal
 	}
 	w.results[n] = o
 	w.dismiss(n)

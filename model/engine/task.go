@@ -156,6 +156,9 @@ func (w *walk) inherit(n int) {
 	to := &w.nodes[n]
 	for _, e := range w.m.Resources[n].Upstream {
 		on, o := &w.nodes[e.On], &w.results[e.On]
+		if w.m.Resources[e.On].Removal && !w.m.Resources[n].Removal { // it follows every resource, and passes on only its own change
+			on = &node{pending: -1, pendingAny: -1, ignored: -1, independent: on.independent}
+		}
 		setFirst(&to.pending, e.On, on.pending, o.Pending)
 		setFirst(&to.pendingAny, e.On, on.pendingAny, o.Pending && !on.independent)
 		setFirst(&to.ignored, e.On, on.ignored, o.Ignored)

@@ -23,6 +23,9 @@ const (
 	updatesDir = "/var/lib/dpkg/updates"
 )
 
+// noPurge overrides apt.conf, where a setting may turn every removal into a purge.
+const noPurge = "APT::Get::Purge=false"
+
 // quiet keeps every program that apt-get starts from asking a question.
 var quiet = []string{
 	"DEBIAN_FRONTEND=noninteractive", "DEBIAN_PRIORITY=critical", "APT_LISTCHANGES_FRONTEND=none",
@@ -91,6 +94,9 @@ func arguments(r packages.Request) []string {
 		if when {
 			args = append(args, arg)
 		}
+	}
+	if !r.Purge {
+		args = append(args, "-o", noPurge)
 	}
 	add(r.Fix, "--fix-broken")
 	add(r.Reinstall, "--reinstall")

@@ -16,7 +16,7 @@ import (
 
 // Backup copies the entry at an absolute path to the same path below dir, a
 // private directory of settle: files, links and the contents of directories. It
-// keeps a copy that exists, because that one is older.
+// keeps a copy that exists, because that one is older. The index gets their attributes.
 func Backup(path, dir string) error {
 	p, base, err := openParent(path)
 	if err != nil {
@@ -24,10 +24,11 @@ func Backup(path, dir string) error {
 	}
 	defer p.close()
 	to := filepath.Join(dir, path)
+	index := describeAbove(path, dir)
 	if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
 		return fmt.Errorf("back up %s: %w", path, err)
 	}
-	if err := p.backUp(base, to); err != nil {
+	if err := errors.Join(p.backUp(base, dir, path, &index), appendIndex(dir, index)); err != nil {
 		return fmt.Errorf("back up %s: %w", path, err)
 	}
 	for at := filepath.Dir(to); len(at) >= len(filepath.Dir(dir)); at = filepath.Dir(at) {
@@ -36,6 +37,24 @@ func Backup(path, dir string) error {
 		}
 	}
 	return nil
+}
+
+// describeAbove returns the lines of the index for the directories above a path that the backup lacks.
+func describeAbove(path, dir string) (lines []byte) {
+	for at := filepath.Dir(path); at != filepath.Dir(at); at = filepath.Dir(at) {
+		var st unix.Stat_t
+		if _, err := os.Lstat(filepath.Join(dir, at)); err == nil {
+			break
+		}
+		if unix.Stat(at, &st) == nil {
+			lines = appendLine(lines, roleAbove, at, &st)
+		}
+	}
+	return lines
+}
+
+func appendLine(lines []byte, role, path string, st *unix.Stat_t) []byte {
+	return fmt.Appendf(lines, indexFormat, role, st.Mode&0o7777, st.Uid, st.Gid, st.Mtim.Nano(), path)
 }
 
 func syncDirectory(path string) error {
@@ -47,16 +66,18 @@ func syncDirectory(path string) error {
 	return dir.Sync()
 }
 
-func (p *parent) backUp(base, to string) error {
+func (p *parent) backUp(base, dir, path string, index *[]byte) error {
 	st, err := p.stat(base)
 	if err != nil {
 		return err
 	}
+	to := filepath.Join(dir, path)
+	*index = appendLine(*index, roleCopy, path, &st)
 	switch kind(&st) {
 	case disk.Regular:
 		err = p.backUpFile(base, to)
 	case disk.Directory:
-		err = p.backUpDirectory(base, to)
+		err = p.backUpDirectory(base, dir, path, index)
 	case disk.Link:
 		var target string
 		if target, err = readlink(p.fd, base); err == nil {
@@ -93,15 +114,18 @@ func (p *parent) backUpFile(base, to string) error {
 	return err
 }
 
-func (p *parent) backUpDirectory(base, to string) error {
+func (p *parent) backUpDirectory(base, top, path string, index *[]byte) error {
+	to := filepath.Join(top, path)
 	fd, err := openRetry(p.fd, base, unix.O_RDONLY|unix.O_DIRECTORY|unix.O_NOFOLLOW, 0)
 	if err != nil {
 		return err
 	}
 	dir := os.NewFile(uintptr(fd), p.join(base))
 	defer dir.Close()
-	if err := os.Mkdir(to, 0o700); err != nil {
-		return err
+	if info, err := os.Lstat(to); err != nil || !info.IsDir() { // an entry of it may have a copy already
+		if err := os.Mkdir(to, 0o700); err != nil {
+			return err
+		}
 	}
 	names, err := dir.Readdirnames(-1)
 	if err != nil {
@@ -109,7 +133,7 @@ func (p *parent) backUpDirectory(base, to string) error {
 	}
 	below := &parent{fd: fd, path: dir.Name()}
 	for _, name := range names {
-		if err := below.backUp(name, filepath.Join(to, name)); err != nil {
+		if err := below.backUp(name, top, filepath.Join(path, name), index); err != nil {
 			return err
 		}
 	}

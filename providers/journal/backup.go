@@ -5,6 +5,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // BackupDir returns the directory in which a run keeps replaced files, "" when dir
@@ -16,28 +20,56 @@ func BackupDir(dir, run string) string {
 	return filepath.Join(dir, ".backup", run)
 }
 
-// pruneBackups removes backups of runs that the history has dropped. Runs that this
-// journal does not know may belong to another identity and are left alone.
+// backupLife is how long a backup stays at least, unless --keep is given.
+const backupLife = 30 * 24 * time.Hour
+
+// orphanMark is the file in a backup whose run is in no history. It holds the identity.
+const orphanMark = ".settle-orphan"
+
+// MarkOrphan lets a backup whose run is in no history go when its time is over.
+func MarkOrphan(backup, identity string) error {
+	return os.WriteFile(filepath.Join(backup, orphanMark), []byte(identity), 0o600)
+}
+
+// pruneBackups removes backups of runs that the history has dropped, once they are old enough. Runs
+// that this journal does not know may belong to another identity and are left alone.
 func (j *Journal) pruneBackups() error {
 	dir := BackupDir(j.store.Dir, "")
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, fs.ErrNotExist) || len(entries) == 0 && err == nil {
 		return nil
 	}
-	dropped := map[string]bool{}
+	dropped, isLimited := map[string]bool{}, false
 	for i := range j.records {
 		dropped[j.records[i].Run] = true
+		if j.records[i].Kind == model.RecordDone {
+			isLimited = j.records[i].Keep > 0
+		}
 	}
 	for _, past := range j.Runs() {
 		delete(dropped, past.Run)
 	}
-	for _, entry := range entries {
-		if err == nil && dropped[entry.Name()] {
-			err = os.RemoveAll(filepath.Join(dir, entry.Name()))
+	for i := 0; err == nil && i < len(entries); i++ {
+		run := entries[i].Name()
+		backup := filepath.Join(dir, run)
+		identity, unmarked := readFile(filepath.Join(backup, orphanMark))
+		isOwn := dropped[run] || unmarked == nil && string(identity) == j.store.Identity
+		switch {
+		case isOwn && isLimited, (isOwn || unmarked == nil) && isExpired(run):
+			err = os.RemoveAll(backup)
+		case isOwn && unmarked != nil:
+			err = MarkOrphan(backup, j.store.Identity)
 		}
 	}
 	if err != nil {
 		return j.store.explain("prune backups", dir, err)
 	}
 	return nil
+}
+
+// isExpired reports whether the time at the start of a run's id is longer ago than backupLife.
+func isExpired(run string) bool {
+	stamp, _, _ := strings.Cut(run, "-")
+	began, err := time.Parse("20060102T150405Z", stamp)
+	return err != nil || time.Since(began) > backupLife
 }

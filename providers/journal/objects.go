@@ -8,8 +8,19 @@ import (
 
 // SaveObjects saves the list of the objects that the manifest declares, so that other manifests
 // leave them alone. An empty list removes the file.
-func (j *Journal) SaveObjects(text []byte) error {
-	path := j.store.file("objects")
+func (j *Journal) SaveObjects(text []byte) error { return j.saveChanged("objects", text) }
+
+// SaveStanding saves what the next pruning has to know about this run.
+func (j *Journal) SaveStanding(text []byte) error { return j.saveChanged("standing", text) }
+
+// ReadStanding returns the text of SaveStanding, or nil.
+func (s Store) ReadStanding() []byte {
+	text, _ := readFile(s.file("standing")) // without it, every failure counts as new
+	return text
+}
+
+func (j *Journal) saveChanged(name string, text []byte) error {
+	path := j.store.file(name)
 	former, _ := readFile(path) // one that cannot be read is replaced
 	var err error
 	switch {

@@ -267,6 +267,7 @@ func (t *attempt) unpackTo(ctx context.Context, open func(context.Context, *os.R
 	}
 	t.effect.Began = true
 	t.reportPurged(purged)
+	t.effect.Traces = t.takeOver(done.Names)
 	t.effect.Warnings = append(t.effect.Warnings, done.Warnings...)
 	t.effect.Output += fmt.Sprintf("unpacked %d entries, %s, into %s\n", done.Entries, download.Size(done.Bytes), t.extract)
 	return nil

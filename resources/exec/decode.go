@@ -60,6 +60,7 @@ func (w *world) decode(b *model.Body) model.Spec {
 	c.decodeGuards(b)
 	c.inputs = inputs{Inputs: w.Inputs, ref: b.Ref, cwd: c.cwd}
 	c.inputs.decode(b, c.guards.Creates)
+	b.Footprint.Uses = c.listUses(b)
 	c.warnOfMistakes(b)
 	return c
 }

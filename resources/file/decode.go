@@ -74,6 +74,11 @@ func (f *file) claim(b *model.Body) {
 	if b.Occupied.Resets {
 		b.Owns(property, model.PathObject(f.path), model.PartContent)
 	}
+	p := &b.Footprint
+	p.Directory, p.Replaces, p.Parents = f.kind == disk.Directory || f.recurse, f.force || f.onlyCreate, f.parents
+	if p.Leaf = !p.Directory && !f.hasOnlyAttributes(); b.Occupied.Target != "" {
+		p.Uses = []string{b.Occupied.Target}
+	}
 	if f.kind != disk.Missing {
 		b.NeedsAccount("owner", "group")
 	}

@@ -17,14 +17,20 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// purger is a directory with purge: true. It adds the removal of undeclared entries to the
-// work of the directory itself.
+// purger is a directory with purge: true. Its check finds the undeclared entries, and a purge
+// removes them later in the run.
 type purger struct {
 	model.Spec
-	dir *file
+	dir    *file
+	found  []string // the undeclared entries at the turn of the directory
+	unread error    // why Check could not list them
+}
+
+// purge removes the entries that its directory has found, as far as they are still undeclared.
+type purge struct {
+	of *purger
 	// entries are those that Check has named. Run removes no others, so a saved plan binds them.
 	entries []string
-	unread  error // why Check could not list them
 }
 
 // withPurge returns the spec of a resource together with its property purge.
@@ -41,7 +47,9 @@ func (f *file) withPurge(b *model.Body, spec model.Spec) model.Spec {
 		b.Refuse("purge", "refusing to purge "+f.path+": the manifest is in it", "name another directory")
 	default:
 		b.Owns("purge", model.PathObject(f.path), model.PartEntries)
-		return &purger{Spec: spec, dir: f}
+		p := &purger{Spec: spec, dir: f}
+		b.Footprint.Purge = &purge{of: p}
+		return p
 	}
 	return spec
 }
@@ -54,46 +62,68 @@ func isNearRoot(path string) bool {
 // Keeps asks the directory, which may be a tree.
 func (p *purger) Keeps(left model.Leftover) bool { return p.dir.Keeps(left) }
 
-// Check adds the undeclared entries to the decision of the directory.
+// Check also finds the undeclared entries.
 func (p *purger) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	d, err := p.Spec.Check(ctx, ask)
-	if err != nil || len(d.Unread) > 0 {
+	if p.found = nil; err != nil || len(d.Unread) > 0 {
 		return d, err
 	}
 	s := &search{file: p.dir, ask: ask, leftTo: map[string][]string{}}
 	err = s.start()
-	d.Warnings, p.entries = append(d.Warnings, s.warnings...), s.entries
+	d.Warnings, p.found = append(d.Warnings, s.warnings...), s.entries
 	for _, manifest := range slices.Sorted(maps.Keys(s.leftTo)) { // it may be a former name of this one
 		d.Notes = append(d.Notes, fmt.Sprintf("purge leaves %s: declared in the last apply of %s", model.ListPaths(s.leftTo[manifest]), manifest))
 	}
-	switch {
-	case errors.Is(err, fs.ErrPermission): // a plan says that it could not read it, and Run fails
+	if s.hasEmptySource {
+		d.Notes = append(d.Notes, "purge leaves the copies, because "+p.dir.source+" is empty; --prune confirms their removal")
+	}
+	if errors.Is(err, fs.ErrPermission) { // a plan says that it could not read it, and Run fails
 		p.unread = model.NotPermitted(err)
 		d.Act, d.Reason, d.Unread = true, err.Error(), []string{fmt.Sprintf("purge (%s)", err)}
 		return d, nil
-	case err != nil || len(s.entries) == 0:
-		return d, err
 	}
-	return s.describe(d), nil
+	return d, err
 }
 
-// Run makes the directory as declared, and moves the undeclared entries to the backup.
+// Run makes the directory as declared.
 func (p *purger) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
-	env := p.dir.w.env
 	if p.unread != nil {
 		return model.Effect{}, p.unread
 	}
-	if len(p.entries) > 0 && env.BackupDir == "" {
-		return model.Effect{}, errPurgeWithoutState
+	return p.Spec.Run(ctx, stage)
+}
+
+// About says that the purge reads and changes only its entries.
+func (*purge) About() model.About { return model.About{Independent: true} }
+
+// Check names the entries that go.
+func (p *purge) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
+	s := &search{file: p.of.dir, ask: ask, leftTo: map[string][]string{}}
+	for _, path := range p.of.found {
+		if info, err := os.Lstat(path); err == nil && !s.isDeclared(path) {
+			s.add(path, info.IsDir())
+		}
 	}
-	effect, err := p.Spec.Run(ctx, stage)
+	if p.entries = s.entries; len(s.entries) == 0 {
+		return model.Decision{Warnings: s.warnings}, nil
+	}
+	return s.describe(), nil
+}
+
+// Run moves the entries to the backup.
+func (p *purge) Run(ctx context.Context, _ model.Stage) (effect model.Effect, err error) {
+	env := p.of.dir.w.env
+	if env.BackupDir == "" {
+		return effect, errPurgeWithoutState
+	}
+	effect.Unchanged = true
 	for i := 0; err == nil && i < len(p.entries); i++ {
 		if ctx.Err() != nil {
 			return effect, context.Cause(ctx)
 		}
 		var done bool
 		if err = env.BackUp(p.entries[i], &effect); err == nil {
-			done, err = env.Disk.Remove(p.entries[i], p.dir.force)
+			done, err = env.Disk.Remove(p.entries[i], p.of.dir.force)
 		} else if have, lookErr := env.Disk.Look(p.entries[i]); lookErr == nil && have.Kind == disk.Missing {
 			err = nil // an earlier attempt or another program has removed it
 		}
@@ -113,6 +143,8 @@ type search struct {
 	warnings  []string
 	obstacles []error
 	leftTo    map[string][]string // the entries that only another manifest declares, by that manifest
+
+	hasEmptySource bool // it has left copies of its own tree for that reason
 }
 
 func (s *search) start() error {
@@ -147,7 +179,7 @@ func (s *search) visitEntries(dir string) error {
 				err = s.visitEntries(path)
 			}
 		case !s.isDeclared(path):
-			s.add(path, isDir)
+			s.entries = append(s.entries, path)
 		}
 	}
 	return err
@@ -172,6 +204,7 @@ func (s *search) isDeclared(path string) bool {
 		return true
 	}
 	if owner := s.ask.Owner(model.PathObject(path)); owner != "" {
+		s.hasEmptySource = s.hasEmptySource || s.recurse && owner == s.ref.String()
 		if _, isResource := model.ParseRef(owner); !isResource {
 			s.leftTo[owner] = append(s.leftTo[owner], path)
 		}
@@ -218,21 +251,14 @@ func (s *search) add(path string, isDir bool) {
 	s.entries, s.names = append(s.entries, path), append(s.names, name)
 }
 
-// describe adds the entries to a decision. The diff names each, and shows no content: an
+// describe returns the decision to remove the entries. The diff names each, and shows no content: an
 // undeclared file may hold a secret that settle does not know.
-func (s *search) describe(d model.Decision) model.Decision {
-	reason := "not declared: " + model.ListPaths(s.names)
-	if d.Act {
-		reason = d.Reason + "; " + reason
-	}
-	isForeseen := !d.Act || len(d.Leaves) > 0
-	d.Act, d.Action, d.Reason = true, model.ActionChange, reason
-	d.Diff += fmt.Sprintf("--- %s/\n+++ %s/\n-%s\n", s.path, s.path, strings.Join(s.names, "\n-"))
+func (s *search) describe() model.Decision {
+	d := model.Decision{Act: true, Action: model.ActionChange, Reason: "not declared: " + model.ListPaths(s.names), Warnings: s.warnings}
+	d.Diff = fmt.Sprintf("--- %s/\n+++ %s/\n-%s\n", s.path, s.path, strings.Join(s.names, "\n-"))
 	for _, path := range s.entries {
 		d.Causes = append(d.Causes, model.Cause{Kind: model.CauseUnwanted, Object: model.PathObject(path)})
-		if isForeseen {
-			d.Leaves = append(d.Leaves, model.Outcome{Object: model.PathObject(path), Absent: true})
-		}
+		d.Leaves = append(d.Leaves, model.Outcome{Object: model.PathObject(path), Absent: true})
 	}
 	if d.Obstacles = append(d.Obstacles, s.obstacles...); s.w.BackupDir == "" {
 		d.Obstacles = append(d.Obstacles, errPurgeWithoutState)

@@ -37,6 +37,10 @@ func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	d, err := l.resource.Check(ctx, ask)
 	if err == nil && d.Act && l.isStep {
 		l.machine.leaving.Store(l.targets[0].name, true)
+		db, _ := l.database() // Check has found it
+		if l.describeRest(ctx, db.manager, &d); ask.Preview {
+			l.foreseeDependents(ctx, db.manager, &d)
+		}
 	}
 	if err == nil || ctx.Err() != nil {
 		return d, err

@@ -36,6 +36,7 @@ type Manager struct {
 	Index
 	Files
 	Marks
+	Contents
 }
 
 // Index holds the optional facts about the index of a package manager.

@@ -29,5 +29,6 @@ func Type(opts Options) model.Type {
 		Properties: properties,
 		Decode:     m.decode,
 		Remove:     m.remove,
+		Usage:      model.Usage{Holders: m.findHolders},
 	}
 }

@@ -73,7 +73,9 @@ func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	if d.Traces, d.LastState = nil, ""; err != nil || !d.Act {
 		return d, err
 	}
-	d.Action = model.ActionRemove
+	if d.Action = model.ActionRemove; l.ensure == "stopped" {
+		d.Stops = []model.Object{model.UnitObject(l.unit)}
+	}
 	u, err := l.machine.query.look(ctx, m, &l.declaration, ask.Acted)
 	for _, value := range l.machine.declared.Range {
 		other := value.(*service)

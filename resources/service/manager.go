@@ -32,6 +32,9 @@ type Manager struct {
 	// exists. Both are nil where a unit does not choose its links.
 	AskedLinks func(unit string) []string
 	HasLink    func(link string) bool
+	// ListNeeds returns the files and units without which each unit cannot run. It is nil where a
+	// unit is only its script.
+	ListNeeds func(ctx context.Context, timeout time.Duration, names []string) (map[string][]model.Object, error)
 	// Names returns the names of the units that have a file, with their suffix.
 	Names func() []string
 

@@ -20,6 +20,8 @@ import (
 type Options struct {
 	Managers []Manager // the one that is booted is taken, else the first that is installed
 	Root     bool      // settle runs as root
+	// Ports returns the ports on which processes listen.
+	Ports func() map[string]bool
 }
 
 // Type returns the service type.
@@ -37,6 +39,7 @@ func Type(opts Options) model.Type {
 			return s
 		},
 		Remove: shared.remove,
+		Usage:  model.Usage{Needs: shared.listNeeds, Suspend: shared.suspend},
 	}
 }
 

@@ -87,8 +87,11 @@ func markLater(m *model.Manifest, first int) []bool {
 }
 
 func purges(r *model.Resource) bool {
-	return slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Part == model.PartEntries })
+	return r.Footprint.Purge != nil && r.Off == ""
 }
+
+// Idle says by index which resources are not part of the pass. It is nil when all are.
+func (p *Pass) Idle() []bool { return p.idle }
 
 // Act returns an act that leaves out the resources of other passes.
 func (p *Pass) Act(act engine.Act) engine.Act {

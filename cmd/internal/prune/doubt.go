@@ -57,6 +57,8 @@ func (p *Run) findDoubt(c *model.Creation, off *model.Resource) string {
 		name, _, _ := strings.Cut(recorded, "=")
 		switch now, matters := p.stamps()[name]; {
 		case !matters || now == recorded:
+		case name == originSetting && p.Whole.Name != "":
+			return "it was applied from another project of the same name; give each its own name, or --adopt takes it over"
 		case name == originSetting:
 			return "it was applied from another directory of the same name, and the manifest has no name; --adopt takes it over"
 		case strings.HasPrefix(name, "env."):
@@ -65,7 +67,7 @@ func (p *Run) findDoubt(c *model.Creation, off *model.Resource) string {
 			return "it was applied with a value for " + name + ", and this run gives none"
 		}
 	}
-	return ""
+	return p.findAccident(c)
 }
 
 func isOwnFact(setting string) bool { return strings.HasPrefix(setting, model.FactSetting) }
@@ -78,13 +80,18 @@ func (p *Run) listSpared() map[string]string {
 		if o.Kind != model.ObjectPath {
 			return
 		}
-		for name := p.resolve(o.Name); len(name) > 1 && spared[name] == ""; name = path.Dir(name) {
+		for name := p.locate(o.Name); len(name) > 1 && spared[name] == ""; name = path.Dir(name) {
 			spared[name] = id
 		}
 	}
 	for _, l := range p.left {
 		if l.doubt != "" {
 			spare(l.Object, l.ID)
+		}
+	}
+	for _, c := range p.Creations {
+		if c.Keep || c.Part == model.PartCopy && c.Left == 0 && !p.Confirmed { // the source of such a copy has it, or is empty
+			spare(c.Object, c.ID)
 		}
 	}
 	for i := range p.Whole.Resources {
@@ -110,4 +117,35 @@ func (p *Run) listLasting() map[string]bool {
 		}
 	}
 	return lasting
+}
+
+// recordLasting returns the missing records of the paths that resources with keep own. A purge
+// leaves such a path also after the resource has left.
+func (p *Run) recordLasting() (added []*model.Creation) {
+	var known map[model.Object]bool
+	for i := range p.Whole.Resources {
+		r := &p.Whole.Resources[i]
+		for j := 0; r.Keep && j < len(r.Objects); j++ {
+			if known == nil {
+				known = map[model.Object]bool{}
+				for _, c := range p.Creations {
+					known[c.Object] = known[c.Object] || c.Keep
+				}
+			}
+			if c := &r.Objects[j]; c.Kind == model.ObjectPath && c.IsExclusive() && !model.IsPiece(c.Part) && !known[c.Object] && p.Redact(c.Name) == c.Name {
+				known[c.Object], added = true, append(added, &model.Creation{ID: r.ID(), Object: c.Object, Found: true, Keep: true})
+			}
+		}
+	}
+	p.Creations = append(p.Creations, added...)
+	return added
+}
+
+// reviewLasting drops such a record when its resource has lost keep or has moved, or when the path
+// is gone.
+func (p *Run) reviewLasting(c *model.Creation, h holder, owned bool) *model.Creation {
+	if owned && h.resource.Keep && h.resource.ID() == c.ID || !owned && p.declared()[c.ID] == nil && p.Exists(c.Name) {
+		return c
+	}
+	return dropped(c)
 }

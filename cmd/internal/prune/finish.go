@@ -1,10 +1,12 @@
 package prune
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -12,8 +14,9 @@ import (
 // Finish returns the objects that are left behind after a walk with these results. It drops the records of
 // objects that are gone by other means. With skipGuards it starts no process to find that out.
 func (p *Run) Finish(ctx context.Context, results []model.Result, skipGuards bool) (list []model.LeftBehind, err error) {
-	if len(p.left) == 0 {
-		return nil, nil
+	p.noteCommands()
+	if list = p.listWaitingPurges(); len(p.left) == 0 {
+		return list, nil
 	}
 	var gone []*model.Creation
 	var remaining []*leftover
@@ -22,6 +25,8 @@ func (p *Run) Finish(ctx context.Context, results []model.Result, skipGuards boo
 	for _, l := range p.left {
 		mayBeGone := l.step < 0 || hasChanged && results[l.step].Keep != "" // a package goes when another replaces it
 		switch {
+		case l.step >= 0 && p.stepAt(l.step).waits != "":
+			remaining = append(remaining, l)
 		case l.step >= 0 && !isLeft(&results[l.step]):
 		case l.Kind == model.ObjectPath && isWithin(l.Name, purged), mayBeGone && ctx.Err() == nil && l.isGone(ctx, skipGuards):
 			gone = append(gone, dropped(l.Creation))
@@ -35,7 +40,7 @@ func (p *Run) Finish(ctx context.Context, results []model.Result, skipGuards boo
 	if p.Journal != nil {
 		err = appendRecords(p.Journal, gone)
 	}
-	return p.describe(remaining), err
+	return append(p.describe(remaining), list...), err
 }
 
 // describe returns leftovers for a report. A path stands for the parents that were made for it.
@@ -49,11 +54,73 @@ func (p *Run) describe(remaining []*leftover) (list []model.LeftBehind) {
 	listed := map[model.LeftBehind]bool{}
 	for _, l := range remaining {
 		item := model.LeftBehind{ID: l.ID, Object: model.Object{Kind: l.Kind, Name: p.Redact(l.Name)}, Kept: p.Redact(l.kept), Moved: l.moved}
+		if l.step >= 0 {
+			item.WaitsFor = p.Redact(p.findAwaited(l.step))
+		}
+		if item.WaitsFor != "" {
+			item.Kept = ""
+		}
 		if !listed[item] && (l.Part != model.PartParent || !implied[[2]string{l.ID, l.Name}]) {
 			list, listed[item] = append(list, item), true
 		}
 	}
 	return list
+}
+
+// findAwaited returns the id of the failure for which a step waits, also through other steps, or "".
+func (p *Run) findAwaited(n int) string {
+	s := p.stepAt(n)
+	if o := p.resultOf(n); s.waits == "" && o != nil && o.Status == model.Skipped && slices.ContainsFunc(s.before, func(on *step) bool { return p.findAwaited(on.index) != "" }) {
+		s.waits = o.RootCause
+	}
+	return s.waits
+}
+
+// listWaitingPurges returns the directories whose purge waits, and notes since when.
+func (p *Run) listWaitingPurges() (list []model.LeftBehind) {
+	waiting := map[string]int64{}
+	for _, s := range p.steps {
+		if s.of != nil {
+			continue
+		}
+		dir := &p.walked.Resources[s.dir]
+		id, o := p.Redact(dir.ID()), p.resultOf(s.index)
+		if since := p.standing.Waiting[id]; s.waits != "" || since != 0 && (o == nil || o.Blocks()) {
+			waiting[id] = cmp.Or(since, p.Now)
+		}
+		if s.waits != "" {
+			list = append(list, model.LeftBehind{ID: id, Object: model.Object{Kind: model.PartEntries, Name: p.Redact(findOwnPath(dir))}, WaitsFor: p.Redact(s.waits)})
+		}
+	}
+	if len(p.Selected.Resources) == len(p.Whole.Resources) {
+		p.standing.Waiting = waiting
+	}
+	return list
+}
+
+// noteCommands says which commands have left the manifest. Pruning cannot undo them.
+func (p *Run) noteCommands() {
+	if !p.Prune || p.Veto != "" {
+		return
+	}
+	var ids []string
+	for _, id := range p.standing.listCommands() {
+		if p.declared()[id] == nil && !strings.Contains(id, "***") {
+			ids = append(ids, id)
+		}
+	}
+	if len(ids) > 0 {
+		advice := model.Advice{Message: "no longer in the manifest: " + model.ListPaths(ids), Suggestion: "settle does not undo a command, so its effect stays"}
+		p.Notes = append(p.Notes, model.Problem{Advice: advice, Note: true})
+	}
+}
+
+// Standing returns the text for Options.Last of the next run, or nil when this manifest needs none.
+func (p *Run) Standing(results []model.Result) []byte {
+	if !p.Prune && p.ledger == nil && len(p.Last) == 0 {
+		return nil
+	}
+	return p.standing.encode(p.Whole, results[:len(p.Selected.Resources)], p.Now, p.Redact)
 }
 
 // listPurged returns the paths that a purge has removed, or would remove.
@@ -106,6 +173,9 @@ func (l *leftover) isGone(ctx context.Context, skipGuards bool) bool {
 		return false
 	}
 	d, err := l.spec.Check(ctx, model.Ask{ID: l.ID, SkipGuards: skipGuards, Acted: math.MaxInt}) // after everything that has acted
+	if err == nil && l.kept == "" && l.Kind != model.ObjectPath && rank(l.Creation) == rankOther {
+		l.kept = d.Keep // --prune would not help
+	}
 	return err == nil && isGone(&d)
 }
 

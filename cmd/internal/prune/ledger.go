@@ -18,7 +18,7 @@ type ledger struct {
 	journal engine.Journal
 	walked  *model.Manifest // in which the edges of the resources lead
 	sum     model.KeyedSum
-	stamps  stamps
+	facts   facts
 	redact  func(string) string
 	initial []*model.Creation
 
@@ -32,7 +32,7 @@ func (l *ledger) watch(act engine.Act) engine.Act {
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		o, rest := act(ctx, t)
 		switch r := t.Resource; {
-		case r.Keep || len(r.Objects) == 0 && !r.Removal:
+		case len(r.Objects) == 0 && !r.Removal:
 		case rest != nil:
 			return o, l.around(r, o, rest)
 		case o.Status == model.Stable && len(o.Traces) > 0:
@@ -81,6 +81,16 @@ func (l *ledger) write(change func() []*model.Creation) error {
 		}
 	}
 	return appendRecords(l.journal, change())
+}
+
+// isDropped reports whether a resource of this run has dropped a record.
+func (l *ledger) isDropped(key model.CreationKey) bool {
+	if l == nil {
+		return false
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.records != nil && l.records[key] == nil
 }
 
 func appendRecords(j engine.Journal, creations []*model.Creation) error {
@@ -142,6 +152,8 @@ func (l *ledger) follow(r *model.Resource, trace model.Trace) (next, last *model
 	}
 	last = l.records[c.Key()]
 	switch {
+	case last != nil && last.Keep, r.Keep && trace.How != model.TraceGone:
+		return nil, last
 	case trace.How == model.TraceGone:
 		return dropped(&c), last
 	case trace.How == model.TraceChanged && last == nil, c.Found && last != nil && !last.Found, last != nil && last.IsBaseline():
@@ -151,7 +163,7 @@ func (l *ledger) follow(r *model.Resource, trace model.Trace) (next, last *model
 	case trace.How == model.TraceChanged:
 		c.Found = last.Found
 	}
-	return ownedBy(c, r, l.walked, l.stamps), last
+	return ownedBy(c, r, l.walked, l.facts), last
 }
 
 // put makes a record the current one, and adds it to a list unless that changes nothing.
@@ -173,14 +185,21 @@ func dropped(c *model.Creation) *model.Creation {
 	return &model.Creation{Object: c.Object, Part: c.Part}
 }
 
+// facts are what the records take from the whole manifest.
+type facts struct {
+	stamps     stamps
+	dependents func() map[string][]string // see listDependents
+	restarts   func() map[string][]string // see listRestarts
+}
+
 // ownedBy returns a record with the facts of its resource, which its removal needs later.
-func ownedBy(c model.Creation, r *model.Resource, m *model.Manifest, stamps stamps) *model.Creation {
+func ownedBy(c model.Creation, r *model.Resource, m *model.Manifest, f facts) *model.Creation {
 	c.ID, c.Backup, c.Subscribers, c.After, c.Rival = r.ID(), r.Backup, r.Subscribers, nil, ""
-	c.Settings = nil
+	c.Settings, c.Dependents, c.Restarts, c.Left = nil, f.dependents()[c.ID], f.restarts()[c.ID], 0
 	for _, name := range r.Settings {
-		c.Settings = append(c.Settings, stamps()[name])
+		c.Settings = append(c.Settings, f.stamps()[name])
 	}
-	if origin, ok := stamps()[originSetting]; ok {
+	if origin, ok := f.stamps()[originSetting]; ok {
 		c.Settings = append(c.Settings, origin)
 	}
 	for _, e := range r.Upstream {
@@ -194,5 +213,6 @@ func ownedBy(c model.Creation, r *model.Resource, m *model.Manifest, stamps stam
 func isSame(a, b *model.Creation) bool {
 	return a.ID == b.ID && a.Part == b.Part && a.Found == b.Found && a.Backup == b.Backup && a.Rival == b.Rival &&
 		slices.Equal(a.Proofs, b.Proofs) && slices.Equal(a.Subscribers, b.Subscribers) && slices.Equal(a.After, b.After) &&
-		slices.Equal(a.Settings, b.Settings)
+		slices.Equal(a.Settings, b.Settings) && slices.Equal(a.Dependents, b.Dependents) &&
+		slices.Equal(a.Restarts, b.Restarts) && a.Left == b.Left && a.Name == b.Name
 }

@@ -27,6 +27,16 @@ func (h holder) editsOnly(c *model.Creation) bool {
 	return model.IsPiece(h.Part) && !model.IsPiece(c.Part) && c.Part != model.PartParent
 }
 
+// needsOtherKind reports whether the claim is of a directory and the record of a file or a link, or
+// the other way round.
+func (h holder) needsOtherKind(c *model.Creation) bool {
+	f := &h.resource.Footprint
+	if !f.Directory && !f.Leaf || f.Replaces || c.Found || len(c.Proofs) == 0 || model.IsPiece(c.Part) || h.Role == model.RoleFills {
+		return false
+	}
+	return f.Directory != (c.Proofs[len(c.Proofs)-1] == model.ProofOfDirectory)
+}
+
 // choosePart returns the part of a record that the claim keeps.
 func (h holder) choosePart(c *model.Creation) string {
 	switch {
@@ -42,6 +52,7 @@ func (h holder) choosePart(c *model.Creation) string {
 type owners struct {
 	sum      model.KeyedSum
 	byObject map[model.Object][]holder
+	trees    []string          // the directories that resources fill
 	below    map[string]holder // by directory: a claim of a path below it; made on first use
 }
 
@@ -61,6 +72,9 @@ func (t *owners) add(h holder) {
 		stored := *h.Claim
 		stored.Part = storedPart(h.Part, t.sum)
 		h.Claim = &stored
+	}
+	if h.Role == model.RoleFills {
+		t.trees = append(t.trees, h.Name)
 	}
 	list := t.byObject[h.Object]
 	if list == nil {

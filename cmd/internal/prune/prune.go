@@ -1,10 +1,11 @@
 // Package prune removes from a machine the objects that have left its manifest. It records
 // what resources create, finds the records that no resource owns any more, and adds their
-// removals to a run as steps. The types check and remove the objects themselves.
+// removals to a run as steps. A step runs as late as it can (place.go), only after success
+// (hold.go), and only for an object that nothing uses (use.go). The types check and remove the objects themselves.
 package prune
 
 import (
-	"context"
+	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -26,12 +27,22 @@ type Options struct {
 	Real      func(path string) string // returns a path without links
 	Others    func() [][]byte          // returns the ListClaims of the other manifests of the state
 
-	Prune bool
-	Veto  string // why this run removes nothing; "" without a reason
-	Path  string // of the manifest file
-	Rival string // another manifest file of the same name, from which the state was last applied
-	// Origin tells apart the projects that share this state without having chosen so: over ssh,
-	// those without a name whose directories have the same one. It is a digest in hex, or "".
+	Exists func(path string) bool
+	Last   []byte // the result of Run.Standing after the last apply
+	Now    int64  // the start of the run, in Unix nanoseconds
+
+	Warnings model.Problems    // of loading the manifest
+	Files    map[string][]byte // that the manifest has read, by absolute path
+	Levels   []string          // the absolute paths of its directories of overrides
+
+	Prune     bool
+	Confirmed bool   // by --prune, which overrides a warning and an empty file
+	First     bool   // --prune-now: the removals go first, and wait for nothing
+	Veto      string // why this run removes nothing; "" without a reason
+	Path      string // of the manifest file
+	Rival     string // another manifest file of the same name, from which the state was last applied
+	// Origin tells apart the directories from which this state is applied over ssh. It is a digest
+	// in hex, or "".
 	Origin string
 	Adopt  bool // the objects of rivals belong to this manifest from now on
 }
@@ -41,6 +52,21 @@ type Run struct {
 	Options
 	// Manifest is Selected, with a step for each removal.
 	Manifest *model.Manifest
+	// Notes are for the report, once the run has finished.
+	Notes model.Problems
+
+	placed *model.Manifest // Manifest, with a step for each purge
+	walked *model.Manifest // the same, as the current pass has it
+	steps  []*step
+	ledger *ledger // nil for a run that records nothing
+	*progress
+	room
+	useCache
+
+	standing *standing
+	dirs     map[string]string      // see locate
+	kin      func() map[string]bool // see listKin
+	ids      func() map[string]bool // of Whole
 
 	left []*leftover
 	own  func() *owners // the claims of Whole
@@ -49,7 +75,7 @@ type Run struct {
 
 	declared func() map[string]*model.Resource // those of Whole that are on
 
-	stamps  stamps
+	facts
 	spared  func() map[string]string // see listSpared
 	lasting func() map[string]bool   // see listLasting
 }
@@ -62,14 +88,22 @@ type leftover struct {
 	spec  model.Spec // of its type; nil when that removes nothing
 	moved bool       // it was found, and its resource now has another place
 	step  int        // index in Run.Manifest; -1 without a step
+	notes []string   // for its removal
+
+	inTheWay bool // a declared resource needs its path for an entry of another kind
 }
 
 // New finds the objects that are left behind, and updates the records of everything else.
 func New(opts Options) (*Run, error) {
-	p := &Run{Options: opts, Manifest: opts.Selected}
+	opts.Selected = new(*opts.Selected) // the caller replaces it by Manifest
+	p := &Run{Options: opts, Manifest: opts.Selected, placed: opts.Selected, walked: opts.Selected, dirs: map[string]string{}}
+	p.standing, p.asked = readStanding(opts.Last, opts.Creations), map[*step]bool{}
 	p.own = sync.OnceValue(func() *owners { return newOwners(p.Whole, p.Sum) })
 	p.stamps, p.spared = newStamps(p.Whole, p.Origin, p.Sum), sync.OnceValue(p.listSpared)
-	p.lasting = sync.OnceValue(p.listLasting)
+	p.lasting, p.kin = sync.OnceValue(p.listLasting), sync.OnceValue(func() map[string]bool { return p.listKin(opts.Creations) })
+	p.dependents = sync.OnceValue(func() map[string][]string { return listDependents(p.Whole) })
+	p.restarts = sync.OnceValue(func() map[string][]string { return listRestarts(p.Whole) })
+	p.ids = sync.OnceValue(p.Whole.ListIDs)
 	var changed []*model.Creation
 	p.Creations = make([]*model.Creation, 0, len(opts.Creations))
 	off := sync.OnceValue(func() map[string]*model.Resource { return p.index(true) })
@@ -86,17 +120,18 @@ func New(opts Options) (*Run, error) {
 			p.Creations = append(p.Creations, next)
 		}
 	}
+	changed = append(changed, p.recordLasting()...)
+	p.compareFiles()
 	for _, l := range p.left {
 		l.doubt = p.findDoubt(l.Creation, off()[l.ID])
 		l.kept = p.findObjection(l)
 		l.spec = p.makeRemoval(l.Creation, p.Prune && l.kept == "")
 		if l.spec == nil && l.kept == "" {
-			l.kept = "its type removes nothing"
+			l.kept = p.explainNoRemoval(l)
 		}
 	}
-	if p.Prune {
-		p.addSteps()
-	}
+	p.addSteps()
+	p.progress = p.begin(model.Memory{})
 	if p.Journal == nil {
 		return p, nil
 	}
@@ -106,14 +141,23 @@ func New(opts Options) (*Run, error) {
 // review returns the current form of a record, and notes it when it has no owner.
 func (p *Run) review(c *model.Creation, off func() map[string]*model.Resource) *model.Creation {
 	ref, _ := model.ParseRef(c.ID)
-	h, owned := p.findOwner(c)
+	h, name, owned := p.findOwner(c)
 	switch {
+	case c.Keep:
+		return p.reviewLasting(c, h, owned)
+	case owned && p.Prune && h.needsOtherKind(c):
+		return p.leave(c, &leftover{inTheWay: true})
 	case owned && (h.resource.Keep || h.resource.Type != ref.Type && model.IsPiece(c.Part)):
 		return dropped(c) // a piece ends with the content that replaces it
 	case owned && h.resource.Type == ref.Type:
-		next := ownedBy(*c, h.resource, p.Whole, p.stamps)
-		next.Part = h.choosePart(c)
+		next := ownedBy(*c, h.resource, p.Whole, p.facts)
+		next.Name = name
+		next.Part = h.choosePart(next)
 		return next
+	case owned && c.Left != 0:
+		next := *c
+		next.Left = 0
+		return &next
 	case owned:
 		return c
 	case c.IsBaseline(), off()[c.ID] != nil && off()[c.ID].Keep:
@@ -139,32 +183,67 @@ func (p *Run) reviewUnowned(c *model.Creation) *model.Creation {
 	if mover != nil && mover.Keep {
 		return dropped(c)
 	}
+	return p.leave(c, &leftover{moved: mover != nil})
+}
+
+// leave notes a record as left behind, and returns its current form.
+func (p *Run) leave(c *model.Creation, l *leftover) *model.Creation {
 	next := *c
+	next.Left = cmp.Or(c.Left, p.Now)
 	if next.Rival == "" {
 		next.Rival = p.Rival
 	}
 	if p.Adopt || next.Rival == p.Path {
 		next.Rival = ""
 	}
-	if p.Adopt {
-		next.Settings = slices.DeleteFunc(slices.Clone(next.Settings), func(s string) bool { return strings.HasPrefix(s, originSetting+"=") })
+	if origin := findOrigin(c); origin != "" && origin != p.stamps()[originSetting] && (p.Adopt || p.kin()[origin]) {
+		next.Settings = slices.DeleteFunc(slices.Clone(next.Settings), func(s string) bool { return s == origin })
 	}
-	p.left = append(p.left, &leftover{Creation: &next, moved: mover != nil, step: -1})
+	l.Creation, l.step = &next, -1
+	p.left = append(p.left, l)
 	return &next
 }
 
 // findOwner returns the claim that keeps a creation in the manifest, also by another path to it.
-func (p *Run) findOwner(c *model.Creation) (holder, bool) {
-	h, ok := p.own().find(c)
-	if ok || c.Kind != model.ObjectPath {
-		return h, ok
+// name is the name of the object as that claim spells it.
+func (p *Run) findOwner(c *model.Creation) (h holder, name string, ok bool) {
+	if h, ok = p.own().find(c); ok || c.Kind != model.ObjectPath {
+		return h, c.Name, ok
 	}
+	resolved := p.resolve(c.Name)
 	h, ok = p.findUser(c.Key())
-	return h, ok && h.resource != nil && h.IsExclusive() && !h.editsOnly(c) && p.resolve(h.Name) == p.resolve(c.Name)
+	if ok && h.resource != nil && h.IsExclusive() && !h.editsOnly(c) && p.resolve(h.Name) == resolved {
+		if model.IsPiece(c.Part) { // its resource may own it under both names
+			return h, c.Name, true
+		}
+		return h, h.Name, true
+	}
+	for _, tree := range p.own().trees {
+		if rest, below := strings.CutPrefix(resolved, p.Real(tree)+"/"); below && !isAtOrBelow(c.Name, tree) {
+			respelled := *c
+			respelled.Name = path.Join(tree, rest)
+			if h, ok = p.own().find(&respelled); ok {
+				return h, respelled.Name, true
+			}
+		}
+	}
+	return holder{}, c.Name, false
 }
 
 // resolve returns a path without the links that lead to its directory.
 func (p *Run) resolve(name string) string { return path.Join(p.Real(path.Dir(name)), path.Base(name)) }
+
+// locate is resolve with a cache, for one goroutine.
+func (p *Run) locate(name string) string {
+	dir := path.Dir(name)
+	if p.dirs[dir] == "" {
+		p.dirs[dir] = p.Real(dir)
+	}
+	if p.dirs[dir] == dir {
+		return name
+	}
+	return path.Join(p.dirs[dir], path.Base(name))
+}
 
 // index returns the resources whose when is false, or all others, by id and by alias.
 func (p *Run) index(off bool) map[string]*model.Resource {
@@ -188,6 +267,14 @@ func (p *Run) makeRemoval(c *model.Creation, isStep bool) model.Spec {
 	return p.Types[at].Remove(left)
 }
 
+func (p *Run) explainNoRemoval(l *leftover) string {
+	ref, _ := model.ParseRef(l.ID)
+	if !slices.ContainsFunc(p.Types, func(t model.Type) bool { return t.Name == ref.Type }) {
+		return "the folder of its type, types/" + ref.Type + ", is gone"
+	}
+	return "its type removes nothing"
+}
+
 func leftoverOf(c *model.Creation) model.Leftover {
 	return model.Leftover{ID: c.ID, Object: c.Object, Part: c.Part, Proofs: c.Proofs, Backup: c.Backup}
 }
@@ -195,6 +282,8 @@ func leftoverOf(c *model.Creation) model.Leftover {
 // findObjection returns why an object stays although it has no owner, or "".
 func (p *Run) findObjection(l *leftover) string {
 	switch {
+	case l.Found && l.Kind == model.ObjectPath:
+		return "programs may keep their data among unpacked files"
 	case l.Found:
 		return "settle did not create it, or not all of it"
 	case !p.Prune:
@@ -203,7 +292,10 @@ func (p *Run) findObjection(l *leftover) string {
 		return l.doubt
 	}
 	switch h, ok := p.findUser(l.Key()); {
-	case !ok || p.isInTheWay(l.Creation, h):
+	case !ok, l.inTheWay && h.resource != nil:
+		return ""
+	case p.isInTheWay(l.Creation, h):
+		l.inTheWay = true
 		return ""
 	case h.IsExclusive() && h.resource == nil:
 		return "it belongs to " + h.String()
@@ -212,14 +304,17 @@ func (p *Run) findObjection(l *leftover) string {
 	}
 }
 
-// isInTheWay reports whether a claim is of a path below a former file. Only a directory or a link
-// is of use to such a path.
+// isInTheWay reports whether a claim is of a path below a former file. A former link is of use to
+// such a path, unless the resource would create the directory.
 func (p *Run) isInTheWay(c *model.Creation, h holder) bool {
 	if c.Kind != model.ObjectPath || slices.Contains(c.Proofs, model.ProofOfDirectory) {
 		return false
 	}
 	name := p.resolve(c.Name)
-	return p.Real(name) == name && strings.HasPrefix(p.resolve(h.Name), name+"/")
+	if p.Real(name) != name {
+		return h.resource != nil && h.resource.Footprint.Parents && h.IsExclusive() && strings.HasPrefix(h.Name, c.Name+"/")
+	}
+	return strings.HasPrefix(p.resolve(h.Name), name+"/")
 }
 
 // findUser returns a claim that needs an object: of this manifest or another one, and under any
@@ -261,24 +356,6 @@ func (p *Run) listAll() *owners {
 		return path.Join(dirs[dir], path.Base(name))
 	})
 	return all
-}
-
-// Watch returns an act that answers Ask.Owner, and records what resources create.
-func (p *Run) Watch(act engine.Act) engine.Act {
-	if !slices.ContainsFunc(p.Manifest.Resources, func(r model.Resource) bool { return len(r.Objects) > 0 || r.Removal }) {
-		return act // commands alone: two more calls for each would cost 1 % of a converged run
-	}
-	if p.Journal != nil {
-		act = (&ledger{journal: p.Journal, walked: p.Manifest, sum: p.Sum, stamps: p.stamps, redact: p.Redact, initial: p.Creations}).watch(act)
-	}
-	owner := make(map[string]func(model.Object) string, len(p.Types))
-	for _, typ := range p.Types {
-		owner[typ.Name] = func(o model.Object) string { return p.nameOwner(o, typ.Name) }
-	}
-	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
-		t.Ask.Owner = owner[t.Resource.Type]
-		return act(ctx, t)
-	}
 }
 
 // nameOwner is Ask.Owner for the resources of a type, which knows the entries of its own trees.

@@ -2,7 +2,6 @@ package prune
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"path"
 	"slices"
@@ -10,29 +9,34 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/graph"
+	"github.com/settle-cm/settle/model/packages"
 )
 
-// The order of removals that do not depend on each other. Those from rankUser on follow the
-// resources of the manifest, which may first have to stop using the account. All others
-// precede them, and so make room for their successors.
+// The order of removals that do not depend on each other. The objects of other kinds go first: the
+// program that removes one may need a service or a package.
 const (
-	rankUnit = iota
+	rankOther = iota
+	rankUnit
 	rankPiece
 	rankFile
 	rankPackage
-	rankOther
+	rankRepository
 	rankDirectory
 	rankUser
 	rankGroup
 )
 
+var repositoryKind = packages.Repository("").Kind
+
+var ranks = map[string]int{
+	model.ObjectUnit: rankUnit, model.ObjectPackage: rankPackage, repositoryKind: rankRepository,
+	model.ObjectUser: rankUser, model.ObjectGroup: rankGroup,
+}
+
 func rank(c *model.Creation) int {
-	ranks := map[string]int{model.ObjectUnit: rankUnit, model.ObjectPackage: rankPackage, model.ObjectUser: rankUser, model.ObjectGroup: rankGroup}
-	switch known, ok := ranks[c.Kind]; {
-	case ok:
-		return known
+	switch {
 	case c.Kind != model.ObjectPath:
-		return rankOther
+		return ranks[c.Kind]
 	case model.IsPiece(c.Part):
 		return rankPiece
 	case slices.Contains(c.Proofs, model.ProofOfDirectory):
@@ -45,7 +49,7 @@ func rank(c *model.Creation) int {
 func (p *Run) listRemovable() []*leftover {
 	var byRank [rankGroup + 1][]*leftover
 	for _, l := range slices.Backward(p.left) {
-		if l.kept == "" {
+		if p.Prune && l.kept == "" {
 			at := rank(l.Creation)
 			byRank[at] = append(byRank[at], l)
 		}
@@ -56,54 +60,80 @@ func (p *Run) listRemovable() []*leftover {
 	return slices.Concat(byRank[:]...)
 }
 
-// addSteps puts the removals into the manifest of the run.
+// addSteps appends the removals to the resources of the run: first those of leftovers, and then
+// the purges, which only the walk sees.
 func (p *Run) addSteps() {
-	steps := p.listRemovable()
-	if len(steps) == 0 {
+	list := p.listRemovable()
+	var dirs []int
+	for i := range p.Selected.Resources {
+		if r := &p.Selected.Resources[i]; r.Footprint.Purge != nil && r.Off == "" {
+			dirs = append(dirs, i)
+		}
+	}
+	if len(list)+len(dirs) == 0 {
 		return
 	}
-	early := len(steps)
-	if at := slices.IndexFunc(steps, func(l *leftover) bool { return rank(l.Creation) >= rankUser }); at >= 0 {
-		early = at
+	m, taken := *p.Selected, p.Selected.ListIDs()
+	m.Resources = slices.Grow(slices.Clip(m.Resources), len(list)+len(dirs))
+	add := func(s *step, ref model.Ref) {
+		s.run, s.index, p.steps = p, len(m.Resources), append(p.steps, s)
+		m.Resources = append(m.Resources, model.Resource{Ref: ref, Pos: model.Pos{File: m.Path}, Tries: 1, Removal: true, Spec: s})
 	}
-	m := *p.Selected
-	m.Resources = make([]model.Resource, len(p.Selected.Resources)+len(steps))
-	living := map[string]int{}
-	for i, r := range p.Selected.Resources {
-		r.Upstream = slices.Clone(r.Upstream)
-		for j := range r.Upstream {
-			r.Upstream[j].On += early
-		}
-		m.Resources[early+i] = r
-		living[r.ID()], living[r.AliasID()] = early+i, early+i
+	for _, l := range list {
+		l.step = len(m.Resources)
+		add(&step{Spec: l.spec, of: l}, nameStep(l.ID, describeDetail(l), taken))
 	}
-	taken := p.Selected.ListIDs()
-	for i, l := range steps {
-		if l.step = i; i >= early {
-			l.step += len(p.Selected.Resources)
-		}
-		m.Resources[l.step] = model.Resource{Ref: nameStep(l, taken), Pos: model.Pos{File: m.Path}, Tries: 1, Removal: true, Spec: step{l.spec, l.Creation}}
-		subscribe(&m, l, living)
+	for _, n := range dirs {
+		dir := m.Resources[n]
+		add(&step{Spec: dir.Footprint.Purge, dir: n}, nameStep(dir.ID(), "purge", taken))
+		r := &m.Resources[len(m.Resources)-1]
+		r.Upstream, r.Tries, r.TrySleep = []model.Edge{{On: n, By: model.ByObject}}, dir.Tries, dir.TrySleep
+		r.Footprint.Purge = dir.Footprint.Purge
+		r.IgnoreFailure, r.Sensitive, r.Subscribers = dir.IgnoreFailure, dir.Sensitive, slices.Clone(dir.Subscribers)
 	}
-	for i, before := range orderSteps(steps) {
-		r := &m.Resources[steps[i].step]
+	for i, before := range orderSteps(list) {
 		for _, on := range before {
-			r.Upstream = append(r.Upstream, model.Edge{On: steps[on].step, By: model.ByObject})
+			p.steps[i].before = append(p.steps[i].before, p.steps[on])
 		}
 	}
-	m.Order, p.Manifest = sortResources(m.Resources), &m
+	p.placed, p.walked = &m, &m
+	p.place(&m)
+	p.Manifest = cutResources(&m, len(m.Resources)-len(dirs))
 }
 
-// nameStep returns the reference of the former resource, with more words where that is taken.
-func nameStep(l *leftover, taken map[string]bool) model.Ref {
+// cutResources returns a manifest with only the first n resources.
+func cutResources(m *model.Manifest, n int) *model.Manifest {
+	if n == len(m.Resources) {
+		return m
+	}
+	short := *m
+	short.Resources = slices.Clone(m.Resources[:n])
+	short.Order = slices.DeleteFunc(slices.Clone(m.Order), func(at int) bool { return at >= n })
+	isCut := func(e model.Edge) bool { return e.On >= n }
+	for i := range short.Resources {
+		if r := &short.Resources[i]; slices.ContainsFunc(r.Upstream, isCut) {
+			r.Upstream = slices.DeleteFunc(slices.Clone(r.Upstream), isCut)
+		}
+	}
+	return &short
+}
+
+// describeDetail returns the word that tells the step of a leftover from its former resource.
+func describeDetail(l *leftover) string {
 	ref, _ := model.ParseRef(l.ID)
-	name, detail := ref.Name, path.Base(l.Name)
 	switch {
 	case l.Kind == model.ObjectUnit && l.Part != model.Whole:
-		detail = l.Part
-	case detail == path.Base(name) || model.IsPiece(l.Part):
-		detail = "former"
+		return l.Part
+	case path.Base(l.Name) == path.Base(ref.Name) || model.IsPiece(l.Part):
+		return "former"
 	}
+	return path.Base(l.Name)
+}
+
+// nameStep returns the reference of a resource, with a detail where that is taken.
+func nameStep(id, detail string, taken map[string]bool) model.Ref {
+	ref, _ := model.ParseRef(id)
+	name := ref.Name
 	for n := 1; taken[ref.String()]; n++ {
 		if ref.Name = fmt.Sprintf("%s (%s)", name, detail); n > 1 {
 			ref.Name = fmt.Sprintf("%s (%s, %d)", name, detail, n)
@@ -111,17 +141,6 @@ func nameStep(l *leftover, taken map[string]bool) model.Ref {
 	}
 	taken[ref.String()] = true
 	return ref
-}
-
-// subscribe makes a step refresh those former subscribers that the manifest still has.
-func subscribe(m *model.Manifest, l *leftover, living map[string]int) {
-	for _, id := range l.Subscribers {
-		if n, ok := living[id]; ok && m.Resources[n].Off == "" && l.Part != model.PartParent {
-			r := &m.Resources[n]
-			r.Upstream = append(r.Upstream, model.Edge{On: l.step, Refresh: true, By: model.BySubscribe})
-			m.Resources[l.step].Subscribers = append(m.Resources[l.step].Subscribers, r.ID())
-		}
-	}
 }
 
 // orderSteps returns for each step those that go before it: the steps of resources that depended
@@ -175,55 +194,4 @@ func findEnclosing(l *leftover, paths map[string]int) int {
 		}
 	}
 	return -1
-}
-
-func sortResources(resources []model.Resource) []int {
-	upstream := make([][]int, len(resources))
-	for n := range resources {
-		for _, e := range resources[n].Upstream {
-			upstream[n] = append(upstream[n], e.On)
-		}
-	}
-	order, _ := graph.Order(upstream) // no edge leads from a resource of the manifest to a step
-	return order
-}
-
-// step is the removal of a type, which also drops the record.
-type step struct {
-	model.Spec
-	of *model.Creation
-}
-
-func (s step) gone() []model.Trace {
-	return []model.Trace{{Object: s.of.Object, Part: s.of.Part, How: model.TraceGone}}
-}
-
-// Check asks the type whether the object is there, and whether it may go.
-func (s step) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
-	d, err := s.Spec.Check(ctx, ask)
-	d.Traces, d.LastState = nil, ""
-	switch {
-	case err != nil:
-	case d.Keep != "":
-		d.Act, d.Reason, d.Diff = false, "kept: "+d.Keep, ""
-	case isGone(&d):
-		d.Reason, d.Traces = "is gone already", s.gone()
-	case d.Act:
-		d.Reason = "no longer in the manifest"
-		if !strings.Contains(ask.ID, s.of.Name) {
-			d.Reason = s.of.String() + ": " + d.Reason
-		}
-		d.Causes = append(d.Causes, model.Cause{Kind: model.CauseRemoved, Object: s.of.Object})
-	}
-	return d, err
-}
-
-// Run removes the object.
-func (s step) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
-	effect, err := s.Spec.Run(ctx, stage)
-	effect.Traces, effect.LastState = nil, ""
-	if err == nil && !effect.Unchanged {
-		effect.Traces, effect.Reason = s.gone(), ""
-	}
-	return effect, err
 }

@@ -5,15 +5,16 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/download"
 )
 
 // leftBehindNotes returns one note for the objects that a run has left behind, and one more for
-// each reason to keep some of them.
+// each reason to keep some of them. The last note names the backup.
 func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 	var reasons []model.LeftBehind // without id and object
 	byReason := map[model.LeftBehind][]model.LeftBehind{}
 	for _, l := range r.LeftBehind {
-		key := model.LeftBehind{Kept: l.Kept, Moved: l.Moved}
+		key := model.LeftBehind{Kept: l.Kept, Moved: l.Moved, WaitsFor: l.WaitsFor}
 		if byReason[key] == nil {
 			reasons = append(reasons, key)
 		}
@@ -33,6 +34,13 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 		if key.Moved { // a resource that is in use and forgotten would act again
 			advice.Suggestion = "remove it when nothing uses it any more, or give its resource keep: true"
 		}
+		if key.WaitsFor != "" {
+			advice = model.Advice{Message: "not removed until " + key.WaitsFor + " succeeds: " + model.ListPaths(names), Suggestion: "--prune-now removes without waiting"}
+		}
+		notes = append(notes, model.Problem{Advice: advice, Note: true})
+	}
+	if b := r.Backup; b != nil {
+		advice := model.Advice{Message: "backup in " + b.Dir + " (" + download.Size(b.Bytes) + ")", Suggestion: "settle restore " + r.Run + " puts it back"}
 		notes = append(notes, model.Problem{Advice: advice, Note: true})
 	}
 	return notes
@@ -45,7 +53,7 @@ func nameLeftBehind(list []model.LeftBehind) (names []string) {
 		if objects[l.ID] == nil {
 			names = append(names, l.ID)
 		}
-		objects[l.ID] = append(objects[l.ID], l.Object.String())
+		objects[l.ID] = append(objects[l.ID], strings.Replace(l.Object.String(), model.PartEntries+" /", "the undeclared entries of /", 1))
 	}
 	for i, id := range names {
 		_, name, _ := strings.Cut(id, "#")

@@ -31,8 +31,9 @@ var Extensions = []string{".yaml", ".yml"}
 
 // Files are the files of one manifest: they are read as the loader asks for them.
 type Files struct {
-	Paths []string          // the manifest and the files that it includes, as the user named them; a directory ends with a slash
-	Read  map[string][]byte // the included files, templates and overrides, by absolute path
+	Paths  []string          // the manifest and the files that it includes, as the user named them; a directory ends with a slash
+	Listed []string          // the directories of overrides
+	Read   map[string][]byte // the included files, templates and overrides, by absolute path
 
 	from string // the manifest, as the user named it
 	left int    // bytes of maxSize that are left
@@ -143,6 +144,7 @@ func (r *Files) followLinks(path string) string {
 // may become a level of overrides, so the directory is among the paths.
 func (r *Files) listFiles(dir string) (files []string, err error) {
 	r.Paths = append(r.Paths, r.displayPath(dir)+"/")
+	r.Listed = append(r.Listed, dir)
 	err = fs.WalkDir(os.DirFS(dir), ".", func(path string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() {
 			files = append(files, path)

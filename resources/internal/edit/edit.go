@@ -235,7 +235,9 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 		return model.Decision{Reason: "no line matches"}, nil
 	case !r.Changed():
 		p.noteHeader(ask.LastState)
-		return f.Unchanged("as declared"), nil
+		d := f.Unchanged("as declared")
+		p.renew(&d, ask)
+		return d, nil
 	}
 	secrecy := p.findSecrecy()
 	f.Private = f.Private || secrecy.isClosed

@@ -62,6 +62,20 @@ func (p *piece) listTraces(f kit.File, r textedit.Result, marks string) []model.
 	return []model.Trace{{Object: t.Object, Part: model.PartParent, How: model.TraceCreated, Proof: empty}, t}
 }
 
+// renew makes the records fit a piece that is as declared, although settle may not have written it
+// so: it was edited by hand, or has become a secret. It creates no record.
+func (p *piece) renew(d *model.Decision, ask model.Ask) {
+	if !ask.RemembersState || p.line != nil && (p.line.Absent || p.isReplacement()) {
+		return
+	}
+	marks := ask.LastState
+	if p.holdsSecret() && !strings.Contains(marks, hadSecret) {
+		marks += hadSecret
+		d.LastState = marks
+	}
+	d.Traces = []model.Trace{{Object: model.PathObject(p.path), Part: p.part, Proof: marks + ":" + p.editor.env.Sum(p.section, p.text)}}
+}
+
 // Keeps reports whether a record is of this line, whose match has changed since it was added, or
 // which has gained or lost its section and stays in its place.
 func (p *piece) Keeps(left model.Leftover) bool {
@@ -162,12 +176,22 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 
 // Run removes the line or block.
 func (r *removal) Run(ctx context.Context, _ model.Stage) (effect model.Effect, err error) {
+	var before, after string
+	effect.Undo = func(ctx context.Context) error {
+		return r.writer.Edit(ctx, r.path, &model.Effect{}, func(f kit.File) (string, error) {
+			if f.Text != after {
+				return "", fmt.Errorf("%s has changed since", r.path)
+			}
+			return before, nil
+		})
+	}
 	err = r.writer.Edit(ctx, r.path, &effect, func(f kit.File) (string, error) {
 		result, err := r.apply(f.Text)
 		if err != nil {
 			return "", fmt.Errorf("edit %s: %w", r.path, err)
 		}
-		return result.Text, nil
+		before, after = f.Text, result.Text
+		return after, nil
 	})
 	return effect, err
 }

@@ -86,7 +86,7 @@ func (r *removal) Run(context.Context, model.Stage) (effect model.Effect, err er
 	if v.Remains != "" {
 		err = r.env.Disk.Sweep(r.Name)
 	}
-	if err == nil && (v.Kind == disk.Link || v.Kind == disk.Regular && (r.Backup || !v.hasSecret)) {
+	if err == nil && (v.Kind == disk.Link || v.Kind == disk.Directory || v.Kind == disk.Regular && (r.Backup || !v.hasSecret)) {
 		err = r.env.BackUp(r.Name, &effect)
 	}
 	if now, _ := r.env.Disk.Look(r.Name); err == nil && (now.Inode != v.Inode || now.Changed != v.Changed) {
@@ -103,7 +103,38 @@ func (r *removal) Run(context.Context, model.Stage) (effect model.Effect, err er
 	default:
 		effect.Began, err = r.env.Disk.Remove(r.Name, false)
 	}
+	effect.Undo = func(context.Context) error { return r.putBack(&v) }
 	return effect, err
+}
+
+// putBack creates the removed entry again. A large file comes from the backup.
+func (r *removal) putBack(v *verdict) error {
+	now, err := r.env.Disk.Look(r.Name)
+	switch {
+	case err != nil || v.Kind == disk.Missing:
+		return err
+	case now.Kind != disk.Missing:
+		return errors.New("something else has its path")
+	}
+	n := disk.NewFile{Kind: v.Kind, Target: v.Target, UID: &v.UID, GID: &v.GID, Was: &now}
+	if v.Kind != disk.Link {
+		n.Mode = &v.Mode
+	}
+	n.Content = func(w io.Writer) error {
+		if int64(len(v.text)) == v.Size {
+			_, err := io.WriteString(w, v.text)
+			return err
+		}
+		saved, err := r.env.Disk.Open(filepath.Join(r.env.BackupDir, r.Name))
+		if err != nil {
+			return err
+		}
+		defer saved.Close()
+		_, err = io.Copy(w, saved)
+		return err
+	}
+	_, _, err = r.env.Disk.Put(r.Name, n)
+	return err
 }
 
 func (r *removal) judge(ahead *model.Foresight) (v verdict, err error) {

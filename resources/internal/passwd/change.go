@@ -18,6 +18,7 @@ type Change struct {
 	Account  model.Object
 	Owner    func(model.Object) string // as in model.Ask
 	Programs []kit.Program
+	Prepare  func() error // goes before the programs; may be nil
 	// One of these may follow the programs, with the accounts as they are then. Amend returns
 	// one more program, or nil.
 	Amend  func(*Table) []string
@@ -86,12 +87,18 @@ func (s *Spec) compare(ctx context.Context, ask model.Ask) (*kit.Change, error) 
 		}
 	}
 	c.Make = func(ctx context.Context, stage model.Stage, effect *model.Effect) error {
+		if c.Action == model.ActionRemove {
+			effect.Undo = s.undoRemoval(t)
+		}
 		return s.change(ctx, stage, effect, c)
 	}
 	return &c.Change, nil
 }
 
 func (s *Spec) change(ctx context.Context, stage model.Stage, effect *model.Effect, c *Change) (err error) {
+	if c.Prepare != nil {
+		err = c.Prepare()
+	}
 	for i := 0; err == nil && i < len(c.Programs); i++ {
 		err = s.runProgram(ctx, stage, effect, c.Programs[i])
 	}

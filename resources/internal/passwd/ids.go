@@ -38,7 +38,7 @@ type pool struct {
 	key        string // of the range, without _MIN and _MAX
 	low, high  int64
 	system     bool
-	used, kept map[int64]bool // kept ids are free, and the manifest declares them
+	used, kept map[int64]bool // kept ids are free, and the manifest declares them or a home has them
 }
 
 func newPool[T User | Group](db *Database, entries *index[T], kind string, system bool) *pool {
@@ -57,6 +57,11 @@ func newPool[T User | Group](db *Database, entries *index[T], kind string, syste
 	}
 	for id := range entries.byID {
 		p.used[int64(id)] = true
+	}
+	for _, id := range db.listKeptIDs(kind) {
+		if p.has(int64(id)) && !p.used[int64(id)] {
+			p.kept[int64(id)] = true
+		}
 	}
 	db.mutex.Lock()
 	defer db.mutex.Unlock()

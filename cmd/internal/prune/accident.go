@@ -1,0 +1,124 @@
+package prune
+
+import (
+	"bytes"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// An object may lose its owner by an accident that settle can see: a value that it warns of, a file
+// that has lost its content, or another project that has the same name.
+
+// findAccident returns why an object may have left by accident, or "".
+func (p *Run) findAccident(c *model.Creation) string {
+	if p.Confirmed {
+		return ""
+	}
+	for _, name := range slices.Sorted(maps.Keys(p.standing.Emptied)) {
+		if p.standing.Emptied[name] == c.Left {
+			return name + " is now empty or missing; --prune confirms that"
+		}
+	}
+	for _, w := range p.Warnings {
+		if !w.Note && p.mayDecide(&w, c) {
+			return "the warning at " + w.Pos.String() + " may be why it has left; --prune confirms the removal"
+		}
+	}
+	return ""
+}
+
+// mayDecide reports whether a warning is about something that decides whether the manifest has an object.
+func (p *Run) mayDecide(w *model.Problem, c *model.Creation) bool {
+	switch w.Property {
+	case "vars", "vars_from", "hierarchy", "overrides", "overrides_from", "include", "for_each":
+		return true
+	case "when", "name", "path":
+		return w.ID == c.ID || w.Property == "when" && !p.ids()[w.ID] // that of an include
+	}
+	return false
+}
+
+// compareFiles notes which files have values or resources, and which of the last apply have lost them.
+func (p *Run) compareFiles() {
+	var files []string
+	for name, text := range p.Files {
+		if short, err := filepath.Rel(p.Whole.Dir, name); err == nil && isYAML(name) && hasContent(text) {
+			files = append(files, p.Redact(short))
+		}
+	}
+	slices.Sort(files)
+	emptied := maps.Clone(p.standing.Emptied)
+	if emptied == nil {
+		emptied = map[string]int64{}
+	}
+	for _, name := range p.standing.Files {
+		emptied[name] = p.Now
+	}
+	maps.DeleteFunc(emptied, func(name string, since int64) bool {
+		return p.Confirmed && p.Veto == "" || !p.isEmptied(filepath.Join(p.Whole.Dir, name)) ||
+			!slices.ContainsFunc(p.left, func(l *leftover) bool { return l.Left == since })
+	})
+	p.standing.Files, p.standing.Emptied = files, emptied
+}
+
+// isEmptied reports whether the manifest has read a file and found nothing, or would read it as a
+// level if it were there.
+func (p *Run) isEmptied(name string) bool {
+	if text, ok := p.Files[name]; ok {
+		return !hasContent(text)
+	}
+	return !p.Exists(name) && slices.ContainsFunc(p.Levels, func(dir string) bool { return isAtOrBelow(name, dir) })
+}
+
+func isYAML(name string) bool {
+	return strings.Contains(name, ".yaml") || strings.Contains(name, ".yml") || strings.HasSuffix(name, ".json")
+}
+
+// hasContent reports whether YAML has more than comments and the marks of a document.
+func hasContent(text []byte) bool {
+	for line := range bytes.Lines(bytes.TrimPrefix(text, []byte("\ufeff"))) {
+		line = bytes.TrimSpace(line)
+		if len(line) > 0 && line[0] != '#' && string(line) != "---" && string(line) != "..." {
+			return true
+		}
+	}
+	return false
+}
+
+// findOrigin returns the setting of a record that names its origin, or "".
+func findOrigin(c *model.Creation) string {
+	for _, setting := range c.Settings {
+		if strings.HasPrefix(setting, originSetting+"=") {
+			return setting
+		}
+	}
+	return ""
+}
+
+// listKin returns the origins that are other checkouts of this named project. The manifest still has
+// most objects of such an origin, or has some of them and no new resource.
+func (p *Run) listKin(creations []*model.Creation) map[string]bool {
+	owned, all := map[string]int{}, map[string]int{}
+	for _, c := range creations {
+		if c.Part != model.PartParent && !c.Keep && p.Whole.Name != "" {
+			if all[findOrigin(c)]++; p.isOwned(c) {
+				owned[findOrigin(c)]++
+			}
+		}
+	}
+	hasNew := slices.ContainsFunc(p.Whole.Resources, func(r model.Resource) bool { return r.Off == "" && !p.hasSucceeded(&r) })
+	kin := map[string]bool{}
+	for origin, n := range owned {
+		kin[origin] = 2*n > all[origin] || !hasNew
+	}
+	return kin
+}
+
+func (p *Run) isOwned(c *model.Creation) bool {
+	_, _, ok := p.findOwner(c)
+	return ok
+}

@@ -1,0 +1,277 @@
+package prune
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// commandType is the type of resources that run a command.
+const commandType = "exec"
+
+// isReader reports whether a resource is a command or a service. Such a resource may read whatever
+// lies beside the files on which it depends.
+func isReader(r *model.Resource) bool {
+	return r.Off == "" && (r.Type == commandType || ownsKind(r, model.ObjectUnit))
+}
+
+func ownsKind(r *model.Resource, kind string) bool {
+	return slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Kind == kind && c.Role != model.RoleNeeds })
+}
+
+// listDependents returns the ids of the readers that require each resource.
+func listDependents(m *model.Manifest) map[string][]string {
+	dependents := map[string][]string{}
+	for i := range m.Resources {
+		r := &m.Resources[i]
+		if len(r.Upstream) == 0 || !isReader(r) {
+			continue
+		}
+		id := r.ID()
+		for _, e := range r.Upstream {
+			if on := &m.Resources[e.On]; !e.Refresh && len(on.Objects) > 0 {
+				dependents[on.ID()] = append(dependents[on.ID()], id)
+			}
+		}
+	}
+	return dependents
+}
+
+// listRestarts returns the ids of the subscribers that name each resource in restart_on.
+func listRestarts(m *model.Manifest) map[string][]string {
+	restarts := map[string][]string{}
+	for i := range m.Resources {
+		for id, isNamed := range m.Resources[i].Restarts {
+			if isNamed {
+				restarts[id] = append(restarts[id], m.Resources[i].ID())
+			}
+		}
+	}
+	return restarts
+}
+
+// neighbours finds the declared resources that have to do with a removal. All numbers are indexes
+// of resources.
+type neighbours struct {
+	*Run
+	byID      map[string]int
+	byClaim   map[model.Object][]int  // the owners and providers; paths also without links
+	byUse     map[string][]int        // by a path of Footprint.Uses
+	readers   map[int][]model.Edge    // the edges from a resource to readers, reversed
+	readersOf map[string][]model.Edge // the same by the directory of that resource, or by the directory that it is
+	inputs    []int                   // the resources that have inputs
+}
+
+func (p *Run) findNeighbours() *neighbours {
+	t := &neighbours{
+		Run: p, byID: map[string]int{}, byClaim: map[model.Object][]int{}, byUse: map[string][]int{},
+		readers: map[int][]model.Edge{}, readersOf: map[string][]model.Edge{},
+	}
+	for n := range p.Selected.Resources {
+		r := &p.Selected.Resources[n]
+		if r.Off != "" {
+			continue
+		}
+		t.byID[r.ID()], t.byID[r.AliasID()] = n, n
+		t.addClaims(n, r)
+		if isReader(r) {
+			t.addReader(n, r)
+		}
+	}
+	return t
+}
+
+func (t *neighbours) addClaims(n int, r *model.Resource) {
+	for _, c := range r.Objects {
+		o := c.Object
+		switch o.Kind {
+		case model.ObjectPath:
+			o.Name = t.locate(o.Name)
+		case model.ObjectPackage, repositoryKind:
+			o.Name = "" // any of them may replace any other
+		}
+		if list := t.byClaim[o]; c.Role != model.RoleNeeds && (len(list) == 0 || list[len(list)-1] != n) {
+			t.byClaim[o] = append(list, n)
+		}
+	}
+	for _, name := range r.Footprint.Uses {
+		t.byUse[t.locate(name)] = append(t.byUse[t.locate(name)], n)
+	}
+}
+
+func (t *neighbours) addReader(n int, r *model.Resource) {
+	if slices.ContainsFunc(r.Footprint.Reads, func(read model.ReadPath) bool { return read.By == model.ByInputs }) {
+		t.inputs = append(t.inputs, n)
+	}
+	for _, e := range r.Upstream {
+		on, back := &t.Selected.Resources[e.On], model.Edge{On: n, Refresh: e.Refresh}
+		t.readers[e.On] = append(t.readers[e.On], back)
+		name := findOwnPath(on)
+		if name == "" {
+			continue
+		}
+		dir := path.Dir(t.locate(name))
+		if on.Footprint.Directory {
+			dir = t.Real(name)
+		}
+		if list := t.readersOf[dir]; len(list) == 0 || list[len(list)-1] != back {
+			t.readersOf[dir] = append(list, back)
+		}
+	}
+}
+
+// findOwnPath returns the first path that a resource owns, or "".
+func findOwnPath(r *model.Resource) string {
+	for i := range r.Objects {
+		if c := &r.Objects[i]; c.Kind == model.ObjectPath && c.IsExclusive() {
+			return c.Name
+		}
+	}
+	return ""
+}
+
+// listBelow returns the resources that own or use a path below a directory.
+func (t *neighbours) listBelow(dir string) (list []int) {
+	for o, owners := range t.byClaim {
+		if o.Kind == model.ObjectPath && strings.HasPrefix(o.Name, dir+"/") {
+			list = append(list, owners...)
+		}
+	}
+	for name, users := range t.byUse {
+		if strings.HasPrefix(name, dir+"/") {
+			list = append(list, users...)
+		}
+	}
+	slices.Sort(list)
+	return slices.Compact(list)
+}
+
+// listSubscribers returns the former subscribers of a leftover. One that the manifest no longer has
+// may have been renamed: the subscribers of its type to the same directory take its place.
+func (t *neighbours) listSubscribers(l *leftover) (list []int) {
+	if l.Part == model.PartParent {
+		return nil
+	}
+	l.notes = nil
+	for _, id := range l.Subscribers {
+		if n, ok := t.byID[id]; ok {
+			list = append(list, n)
+			continue
+		}
+		ref, _ := model.ParseRef(id)
+		known := len(list)
+		for _, e := range t.listReadersBeside(l) {
+			if r := &t.Selected.Resources[e.On]; e.Refresh && r.Type == ref.Type && !slices.Contains(l.Subscribers, r.ID()) {
+				list = append(list, e.On)
+			}
+		}
+		if len(list) == known && ref.Type == commandType {
+			l.notes = append(l.notes, "its removal does not refresh "+id+", which has left the manifest too")
+		}
+	}
+	return list
+}
+
+// listReadersBeside returns the readers that depend on the directory of a leftover or on a file there.
+func (t *neighbours) listReadersBeside(l *leftover) []model.Edge {
+	if l.Kind != model.ObjectPath {
+		return nil
+	}
+	return t.readersOf[path.Dir(t.locate(l.Name))]
+}
+
+// listReaders returns the commands and services that must not find a leftover beside its successor.
+func (t *neighbours) listReaders(l *leftover) (list []int) {
+	if l.Part == model.PartParent {
+		return nil
+	}
+	for _, id := range l.Dependents {
+		if n, ok := t.byID[id]; ok {
+			list = append(list, n)
+		}
+	}
+	edges := t.listReadersBeside(l)
+	if n, ok := t.byID[l.ID]; ok {
+		edges = slices.Concat(edges, t.readers[n])
+	}
+	for _, e := range edges {
+		list = append(list, e.On)
+	}
+	if l.Kind == model.ObjectPath {
+		list = append(list, t.listConsumers(l.Name, false)...)
+	}
+	return list
+}
+
+// listConsumers returns the resources whose inputs match a path, or with below something in it.
+func (t *neighbours) listConsumers(name string, below bool) []int {
+	matches := func(read model.ReadPath) bool {
+		if read.Match != nil {
+			return read.Match(name, below)
+		}
+		return read.By == model.ByInputs && (isAtOrBelow(name, read.Path) || below && isAtOrBelow(read.Path, name))
+	}
+	return slices.DeleteFunc(slices.Clone(t.inputs), func(n int) bool {
+		return !slices.ContainsFunc(t.Selected.Resources[n].Footprint.Reads, matches)
+	})
+}
+
+func isAtOrBelow(name, dir string) bool { return name == dir || strings.HasPrefix(name, dir+"/") }
+
+// listHeirs returns the resources that cannot succeed while a leftover has its path or its id.
+func (t *neighbours) listHeirs(l *leftover) (list []int) {
+	if l.Kind != model.ObjectPath {
+		for _, id := range listIDs(l) {
+			list = append(list, t.byClaim[id]...)
+		}
+		return list
+	}
+	name := t.locate(l.Name)
+	if l.inTheWay {
+		list = append(t.listBelow(t.Real(l.Name)), t.byClaim[model.PathObject(name)]...)
+	}
+	for dir := path.Dir(name); len(dir) > 1; dir = path.Dir(dir) {
+		for _, n := range t.byClaim[model.PathObject(dir)] {
+			if t.Selected.Resources[n].Footprint.Leaf {
+				list = append(list, n)
+			}
+		}
+	}
+	return list
+}
+
+// listIDs returns the ids that an account holds. Its proof begins with the id, and a comma follows
+// when a user has a group of its own.
+func listIDs(l *leftover) (ids []model.Object) {
+	for _, proof := range l.Proofs {
+		id, _, hasGroup := strings.Cut(proof, ",")
+		if l.Kind == model.ObjectUser {
+			ids = append(ids, model.Object{Kind: "uid", Name: id})
+		}
+		if l.Kind == model.ObjectGroup || l.Kind == model.ObjectUser && hasGroup {
+			ids = append(ids, model.Object{Kind: "gid", Name: id})
+		}
+	}
+	return ids
+}
+
+// listEditors returns the new or changed resources that edit the file of a departing piece.
+func (t *neighbours) listEditors(l *leftover) []int {
+	return slices.DeleteFunc(slices.Clone(t.byClaim[model.PathObject(t.locate(l.Name))]), func(n int) bool {
+		r := &t.Selected.Resources[n]
+		return r.ID() != l.ID && t.hasSucceeded(r)
+	})
+}
+
+// listSuccessors returns the resources that may take the place of a leftover.
+func (t *neighbours) listSuccessors(l *leftover) (list []int) {
+	if n, ok := t.byID[l.ID]; ok {
+		list = append(list, n)
+	}
+	if l.Kind == model.ObjectPath {
+		return list
+	}
+	return append(list, t.byClaim[model.Object{Kind: l.Kind}]...)
+}

@@ -1,0 +1,62 @@
+package main
+
+import (
+	"errors"
+	"os"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/restore"
+	"github.com/settle-cm/settle/providers/journal"
+)
+
+type restoreCommand struct {
+	Run   string   `arg:"" optional:"" name:"run" help:"The run whose backup is restored, or last. Without it, the backups are listed."`
+	Paths []string `arg:"" optional:"" name:"path" help:"Restore only these paths, with all that is below them."`
+	List  bool     `help:"List the files of the backup, and restore nothing."`
+	Force bool     `help:"Replace a file or link that exists. It goes to a backup of its own."`
+	stateFlags
+}
+
+// Help is shown by settle restore --help.
+func (*restoreCommand) Help() string {
+	return `Puts back the files, links and directories that a run has pruned or purged, or replaced with backup: true. Each gets its former owner, group and mode. The next purge removes a file again unless the manifest declares it.
+
+Examples:
+
+    settle restore                                    list the backups
+    settle restore last --list                        list the files of the newest one
+    settle restore 20260102T030405Z-k3pd7q
+    settle restore last /etc/sudoers.d/alice --force
+
+Exits 1 when an entry is not restored.`
+}
+
+// Validate refuses flags that exclude each other. kong calls it.
+func (c *restoreCommand) Validate() error {
+	if c.List && c.Force {
+		return errors.New("--list and --force exclude each other: give one of them")
+	}
+	return nil
+}
+
+func (c *restoreCommand) run(a *app) []exit.Ending {
+	dir, err := journal.Dir(c.StateDir, os.Getenv, os.Geteuid())
+	if err == nil {
+		err = journal.Store{Dir: dir}.FindUntrusted()
+	}
+	var text string
+	refused := &exit.Refusal{Code: exit.Unwritten, Err: err}
+	if err == nil {
+		text, refused = restore.Do(restore.Request{
+			Backups: journal.BackupDir(dir, ""), Run: c.Run, Paths: c.Paths, List: c.List, Force: c.Force, Own: newRun(time.Now().UTC()),
+		})
+	}
+	if !a.Quiet || refused != nil {
+		a.print([]byte(text))
+	}
+	if refused != nil {
+		return a.printRefusal(refused)
+	}
+	return []exit.Ending{{}}
+}

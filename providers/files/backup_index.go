@@ -1,0 +1,111 @@
+package files
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model/disk"
+)
+
+// BackupIndex is the file in a backup that has a line with the attributes of each entry. The
+// copies themselves are private.
+const BackupIndex = ownPrefix + "index"
+
+const (
+	indexFormat = "%s %o %d %d %d %q\n" // role, mode, uid, gid, time of modification, path
+	ownPrefix   = ".settle-"            // of the files at the top of a backup that are no copies
+
+	roleCopy  = "copy"
+	roleAbove = "above" // a directory that only leads to copies
+)
+
+// Saved is an entry of a backup.
+type Saved struct {
+	Path    string // where it was
+	Kind    disk.Kind
+	Size    int64
+	IsAbove bool // a directory that only leads to other entries
+	// Attributes is nil in a backup of settle 0.2.
+	Attributes *Attributes
+}
+
+// Attributes are what a copy in a backup does not have itself.
+type Attributes struct {
+	Mode, UID, GID uint32
+	Modified       time.Time
+}
+
+// ReadBackup returns the entries of the backup in dir. A directory comes before its entries.
+func ReadBackup(dir string) (list []Saved, err error) {
+	index, err := readIndex(dir)
+	if err != nil {
+		return nil, err
+	}
+	err = filepath.WalkDir(dir, func(at string, entry fs.DirEntry, err error) error {
+		path := strings.TrimPrefix(at, dir)
+		if err != nil || path == "" || strings.HasPrefix(path, "/"+ownPrefix) {
+			return err
+		}
+		info, err := entry.Info()
+		if err != nil {
+			return err
+		}
+		saved, ok := index[path]
+		if !ok && len(list) > 0 && list[len(list)-1].Attributes == nil && list[len(list)-1].Path == filepath.Dir(path) {
+			list[len(list)-1].IsAbove = true
+		}
+		switch saved.Path = path; {
+		case entry.IsDir():
+			saved.Kind = disk.Directory
+		case info.Mode().IsRegular():
+			saved.Kind, saved.Size = disk.Regular, info.Size()
+		default:
+			saved.Kind = disk.Link
+		}
+		list = append(list, saved)
+		return nil
+	})
+	return list, err
+}
+
+// readIndex returns the entries of an index by path. The first copy of a path counts, and a line
+// that a crash has cut is passed over.
+func readIndex(dir string) (map[string]Saved, error) {
+	file, err := os.Open(filepath.Join(dir, BackupIndex))
+	if errors.Is(err, fs.ErrNotExist) {
+		return map[string]Saved{}, nil
+	} else if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	index, lines := map[string]Saved{}, bufio.NewScanner(file)
+	for lines.Scan() {
+		var role, path string
+		var modified int64
+		a := &Attributes{}
+		if _, err := fmt.Sscanf(lines.Text()+"\n", indexFormat, &role, &a.Mode, &a.UID, &a.GID, &modified, &path); err != nil {
+			continue
+		}
+		a.Modified = time.Unix(0, modified)
+		if first, ok := index[path]; !ok || first.IsAbove {
+			index[path] = Saved{IsAbove: role == roleAbove, Attributes: a}
+		}
+	}
+	return index, lines.Err()
+}
+
+// appendIndex adds lines to the index of a backup.
+func appendIndex(dir string, lines []byte) error {
+	file, err := os.OpenFile(filepath.Join(dir, BackupIndex), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(lines)
+	return errors.Join(err, file.Sync(), file.Close())
+}
