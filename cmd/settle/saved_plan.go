@@ -8,6 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/planfile"
+	"github.com/settle-cm/settle/cmd/internal/prune"
 	"github.com/settle-cm/settle/cmd/internal/source"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
@@ -38,7 +39,10 @@ func (j *job) checkSavedPlan(l *loadedManifest, known *memory) *exit.Refusal {
 	if j.Prune && !j.saved.Prune && !l.manifest.Prune {
 		return j.refuseStale("it was made without --prune")
 	}
-	j.Prune = j.saved.Prune
+	if what := prune.CheckSaved(j.saved, l.manifest, j.PruneNow); what != "" {
+		return j.refuseStale(what)
+	}
+	j.Prune, j.PruneNow = j.saved.Prune, j.saved.Removal == prune.NameOrder(true)
 	sum := j.sum(false)
 	if j.saved.Key != "" && j.saved.Key != sum(model.SavedSchema) {
 		return planfile.RefuseOtherState(j.plan, j.saved.StateDir, l.report.State.Dir)
@@ -114,6 +118,7 @@ func (j *job) save(l *loadedManifest, known *memory, results []model.Result) err
 	saved.StateDir, saved.Key = l.report.State.Dir, sum(model.SavedSchema)
 	saved.Facts = l.facts.Sum(sum)
 	source.SumHeld(saved.Decisions, l.manifest, sum)
+	saved.Removal = prune.NameOrder(j.PruneNow)
 	saved.Version, saved.Created, saved.Sources = version, l.report.Started, j.sources
 	if j.made = &saved; j.out == "" {
 		return nil
