@@ -34,7 +34,7 @@ func (e *Env) compute(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, 
 	for ; wrong != nil; wrong = wrong.Next {
 		p := f.Problem(f.File.Pos(n), value.Short(x.Text)+": "+asExpression.Replace(wrong.Message), asExpression.Replace(wrong.Suggestion))
 		if !wrong.OfValues && !value.Rendered(1).Has(x.Text) && e.editionOf(f) > 1 { // it may be code of another language
-			p.Suggestion = strings.TrimPrefix(p.Suggestion+"; write $${ to keep the text", "; ")
+			p.Suggestion = strings.Replace(strings.TrimPrefix(p.Suggestion+"; write $${ to keep the text", "; "), "?; w", "? W", 1)
 		}
 		switch {
 		case wrong.Message == "": // the value itself was reported
