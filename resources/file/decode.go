@@ -51,6 +51,7 @@ func (w *world) decode(b *model.Body) model.Spec {
 	f.refuseForeignProperties(b)
 	f.chooseContent(b)
 	f.refuseConflicts(b)
+	f.decodeDecrypt(b)
 	f.clearUnused()
 	b.Occupied = f.occupiedPath()
 	f.claim(b)
@@ -137,7 +138,7 @@ func (f *file) decodeSource(b *model.Body) {
 
 // propertiesOf lists the properties that have a meaning for each kind.
 var propertiesOf = map[disk.Kind][]string{
-	disk.Regular:   {"content", "template", "jinja", "with", "source", "checksum", "recurse", "owner", "group", "mode", "replace", "write", "parents", "backup", "validate", "force"},
+	disk.Regular:   {"content", "template", "jinja", "with", "source", "decrypt", "checksum", "recurse", "owner", "group", "mode", "replace", "write", "parents", "backup", "validate", "force"},
 	disk.Missing:   {"backup", "force"},
 	disk.Directory: {"source", "recurse", "owner", "group", "mode", "replace", "parents", "backup", "force"},
 	disk.Link:      {"target", "owner", "group", "replace", "parents", "backup", "force"},
