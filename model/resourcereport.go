@@ -14,6 +14,7 @@ type ResourceReport struct {
 	Declaration
 	Status      Status        `json:"status"`
 	Action      Action        `json:"action,omitempty"`
+	Verb        Verb          `json:"verb,omitzero"` // for Action, where the type has verbs of its own
 	Ignored     bool          `json:"ignored"`
 	Reason      string        `json:"reason"` // never holds a duration or a time of this run
 	RefreshedBy []string      `json:"refreshed_by"`
@@ -76,6 +77,7 @@ func NewResourceReport(r *Resource, result *Result, redact func(string) string) 
 	if HasCause(result.Causes, CauseChangedOutside) {
 		report.OutsideSince = result.LastRun
 	}
+	report.Verb = r.Verbs.choose(result.Action)
 	if about.Check {
 		report.Action = ActionCheck
 	}

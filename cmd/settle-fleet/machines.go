@@ -25,12 +25,13 @@ type machineStatus struct {
 	status.Status
 	Told   time.Time `json:"told"` // the broker's time
 	Silent bool      `json:"silent"`
+	Absent bool      `json:"absent,omitempty"` // it is silent because it has missed a roll call
 
 	Behind map[string]int64 `json:"behind,omitempty"` // by release name: the newer version that is out
 }
 
-// machinesCommand reads the status of every machine by one request of the operator. No
-// machine is asked, so it also shows those that are off.
+// machinesCommand reads the status of every machine by one request of the operator, so it
+// also shows those that are off. It asks only machines that lag behind a rollout.
 type machinesCommand struct {
 	Selector string `arg:"" optional:"" help:"${selector}"`
 	fleetFlags
@@ -71,11 +72,13 @@ func (c *machinesCommand) runOver(ctx context.Context, a *app, conn *bus.Conn) e
 	for _, name := range forged {
 		a.log.Warn("ignoring a status that is damaged or was not sent by its machine", "machine", name)
 	}
-	shown := slices.DeleteFunc(slices.Clone(all), func(m machineStatus) bool { return !selector.Matches(m.Machine, m.Labels) || !c.keeps(&m) })
+	shown := slices.DeleteFunc(slices.Clone(all), func(m machineStatus) bool { return !selector.Matches(m.Machine, m.Labels) })
 	rollouts, err := markBehind(ctx, conn, shown)
 	if err != nil {
 		return err
 	}
+	markAbsent(ctx, conn, c.Selector, shown)
+	shown = slices.DeleteFunc(shown, func(m machineStatus) bool { return !c.keeps(&m) })
 	switch c.Output {
 	case "json":
 		return printJSON(a.out, map[string]any{"machines": append([]machineStatus{}, shown...), "failures": groupFailures(shown)})

@@ -38,6 +38,9 @@ func writeMachines(w io.Writer, machines []machineStatus, header bool, now time.
 		}
 		for _, name := range sortedKeys(m.Releases) {
 			r := m.Releases[name]
+			if m.Absent && !isFailed(&r) {
+				r.State = "absent"
+			}
 			notes := strings.Join(notesOf(m, name, seen), "; ")
 			rows = append(rows, []string{m.Machine, r.Name(name), r.State, notes, ago(now.Sub(m.Told)), cmp.Or(m.Agent, "-"), behindText(m, name)})
 		}

@@ -114,6 +114,7 @@ func TestARolloutDoesNotWaitForMachinesThatWereDown(t *testing.T) {
 	w.says("rollout web@2 --sign key", 0, "web@2: done", "1 done, 2 absent (crashed, stopped)")
 	w.says("run --plan stopped", exitLater, "stopped: silent: its agent was stopped")
 	w.says("machines stopped", 0, "   behind\n")
+	w.says("machines --silent", 0, "crashed   web@1   absent   silent since ", "2 machines, 2 silent")
 	w.listen("stopped", "web@2")
 	w.says("rollout status", 0, "web@2: done", "2 done, 1 still to apply it", "crashed: has not taken the release yet")
 	w.says("retire crashd", exitUsage, "did you mean crashed?")

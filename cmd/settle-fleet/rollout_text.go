@@ -109,7 +109,8 @@ func nextStep(r *release.Rollout, t rollout.Tally) string {
 	} else if late := slices.Concat(t[rollout.Stopped], t[rollout.Waiting], t[rollout.Soaking], t[rollout.Absent]); len(late) > 0 {
 		text = fmt.Sprintf("Next: check %s (journalctl -u settle-fleet there); then repeat %s", rollout.Names(late), again)
 	}
-	if r.Before > 0 && !r.Revert {
+	reached := len(t[rollout.Done]) + len(t[rollout.Soaking]) + len(t[rollout.Failed]) + len(t[rollout.Stopped]) + len(t[rollout.Waiting])
+	if r.Before > 0 && !r.Revert && reached > 0 {
 		text += fmt.Sprintf("\nTo go back: settle-fleet publish --renew %s@%d, and roll that out", r.Name, r.Before)
 	}
 	return text

@@ -2,6 +2,7 @@ package render
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/escape"
@@ -26,7 +27,7 @@ type pageResource struct {
 	Alias, Description          string
 	Tags                        []string
 	Command                     fact
-	Cwd, Ended                  string
+	Action, Path, Cwd, Ended    string
 	Guards, Values              []string
 	pageLinks
 	Output     string
@@ -46,6 +47,7 @@ type pageGroup int
 
 const (
 	failedGroup pageGroup = iota
+	owedGroup
 	ignoredGroup
 	pendingGroup // of a plan: to do
 	changedGroup
@@ -55,7 +57,7 @@ const (
 )
 
 var groupTitles = map[pageGroup]string{
-	failedGroup: "Failed", ignoredGroup: "Failed and ignored", pendingGroup: "To do", changedGroup: "Changed",
+	failedGroup: "Failed", owedGroup: "Refresh owed", ignoredGroup: "Failed and ignored", pendingGroup: "To do", changedGroup: "Changed",
 	checkGroup: "To check", skippedGroup: "Skipped", stableGroup: "Unchanged",
 }
 
@@ -65,6 +67,8 @@ func groupOf(o *model.ResourceReport) pageGroup {
 		return failedGroup
 	case isUnresolved(o):
 		return ignoredGroup
+	case o.Has(model.CauseOwed):
+		return owedGroup
 	case isDueCheck(o):
 		return checkGroup
 	case isDue(o):
@@ -85,8 +89,8 @@ func resultKey(o *model.ResourceReport) string {
 		return "ignored"
 	case isDueCheck(o):
 		return "check"
-	case o.IsCertain() && v.future != "":
-		return "would_" + v.future
+	case o.IsCertain() && v.Future != "":
+		return "would_" + v.Future
 	}
 	return o.Status.String()
 }
@@ -111,7 +115,13 @@ func newPageResource(o *model.ResourceReport) pageResource {
 	for _, g := range o.Guards {
 		x.Guards = append(x.Guards, guardText(g))
 	}
-	x.Values = valueLines(o)
+	x.Values, x.Action = valueLines(o), escape.Text(possibleAction(o))
+	if o.Diff != "" { // it shows what the item of a loop has become
+		x.Values = slices.DeleteFunc(x.Values, func(line string) bool { return strings.HasPrefix(line, "${each.") })
+	}
+	if path := escape.Text(pathOf(o)); o.Command == "" && !strings.Contains(x.ID+" "+x.Reason, path) {
+		x.Path = path
+	}
 	for _, w := range o.Warnings {
 		x.Warnings = append(x.Warnings, escape.Text(w.Message))
 	}
@@ -138,9 +148,12 @@ func endText(o *model.ResourceReport) string {
 
 func diffLines(diff string) []diffLine {
 	var all []diffLine
-	for _, line := range splitLines(escapeLines(diff)) {
+	lines := splitLines(escapeLines(diff))
+	for i, line := range lines {
 		class := ""
 		switch {
+		case startsFile(lines[i:]), i > 0 && startsFile(lines[i-1:]):
+			class = "at"
 		case strings.HasPrefix(line, "+"):
 			class = "add"
 		case strings.HasPrefix(line, "-"):

@@ -57,6 +57,7 @@ type tile struct {
 type pageFailure struct {
 	Anchors                []pageLink
 	Reason, LastLine, Cost string
+	Owed                   []pageLink // the resources whose refresh waits for it
 }
 
 // newPageRun returns report n of a page. edges are those between its resources; a stored
@@ -148,7 +149,7 @@ func verdict(r *model.Report) (words, tone string) {
 	case r.Mode == "plan" && r.Pending() > 0:
 		return fmt.Sprintf("%d to do", r.Pending()), "run"
 	case n[model.Changed] > 0:
-		return fmt.Sprintf("%d changed", n[model.Changed]), "run"
+		return fmt.Sprintf("%d changed", n[model.Changed]), "change"
 	case r.Summary.Total == 0:
 		return "no resources", "still"
 	}
@@ -234,6 +235,12 @@ func (p *pageRun) addResources(r *model.Report, edges []Edge) {
 		before[e.To] = append(before[e.To], linked(e.From))
 		after[e.From] = append(after[e.From], linked(e.To))
 	}
+	owed := map[string][]pageLink{} // by root cause
+	for i := range r.Resources {
+		if o := &r.Resources[i]; o.Has(model.CauseOwed) {
+			owed[o.RootCause] = append(owed[o.RootCause], linked(o.ID))
+		}
+	}
 	for i := range r.Resources {
 		o := &r.Resources[i]
 		x := newPageResource(o)
@@ -247,7 +254,7 @@ func (p *pageRun) addResources(r *model.Report, edges []Edge) {
 			x.RootCause = &a
 		}
 		if x.Open {
-			p.Failures = append(p.Failures, pageFailure{[]pageLink{anchors[o.ID]}, x.Reason, lastOutputLine(o), failureCost(r, o)})
+			p.Failures = append(p.Failures, pageFailure{[]pageLink{anchors[o.ID]}, x.Reason, lastOutputLine(o), failureCost(r, o), owed[o.ID]})
 		}
 		_, x.Reason = trimStatus(x.Word, x.Reason) // only the row has the status beside it
 		p.Resources = append(p.Resources, x)
@@ -264,7 +271,7 @@ func (p *pageRun) addResources(r *model.Report, edges []Edge) {
 func (p *pageRun) openPlanned(r *model.Report) {
 	var due []int
 	for i := range r.Resources {
-		if o := &r.Resources[i]; isDue(o) && (o.Diff != "" || o.Type == "exec") {
+		if o := &r.Resources[i]; isDue(o) && (o.Diff != "" || o.Type == "exec" || possibleAction(o) != "") {
 			due = append(due, i)
 		}
 	}

@@ -39,7 +39,7 @@ func statusText(s model.Status) string {
 // shownAction returns the action that people are told: a command is run, whatever it
 // creates. Words, symbols and counts follow from it, so that they agree.
 func shownAction(o *model.ResourceReport) model.Action {
-	if o.Command != "" && o.Action != model.ActionCheck && verbsOf[o.Type] == nil {
+	if o.ShownVerb().Past == "" {
 		return model.NoAction
 	}
 	return o.Action

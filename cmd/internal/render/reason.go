@@ -1,6 +1,7 @@
 package render
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -26,6 +27,10 @@ func reasonText(o *model.ResourceReport) string {
 			phrases = append(phrases, initial)
 		}
 	}
+	if o.Status != model.Stable && o.Has(model.CauseOwed) {
+		phrases = append(phrases, "refresh owed")
+	}
+	phrases = append(phrases, describeInstances(o))
 	return escape.Text(strings.Join(slices.DeleteFunc(phrases, func(p string) bool { return p == "" }), phraseEnd))
 }
 
@@ -78,4 +83,26 @@ func pathOf(o *model.ResourceReport) (path string) {
 		}
 	}
 	return path
+}
+
+// describeInstances names the outermost instances that a resource belongs to, unless its id does.
+func describeInstances(o *model.ResourceReport) string {
+	outer := slices.DeleteFunc(slices.Clone(o.Instances), func(id string) bool {
+		return strings.Contains(o.ID, id+"/") || slices.ContainsFunc(o.Instances, func(other string) bool { return strings.Contains(id, other+"/") })
+	})
+	switch len(outer) {
+	case 0:
+		return ""
+	case 1:
+		return "in " + outer[0]
+	}
+	return fmt.Sprintf("in %s and %d more", outer[0], len(outer)-1)
+}
+
+// possibleAction returns the verb of a resource whose status only says that it may run, "" for none.
+func possibleAction(o *model.ResourceReport) string {
+	if o.Status != model.MayRun || o.IsCertain() || o.Action == model.ActionCheck {
+		return ""
+	}
+	return verbOf(o).Future
 }

@@ -1,10 +1,10 @@
 package render
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/escape"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -118,20 +118,6 @@ func isExcluded(o *model.ResourceReport) bool {
 	return o.Status == model.Stable && o.Has(model.CauseOff)
 }
 
-// verb is what a resource does, and what it did.
-type verb struct{ future, past string }
-
-var verbs = map[model.Action]verb{
-	model.ActionCreate: {"create", "created"}, model.ActionChange: {"change", "changed"}, model.ActionRemove: {"remove", "removed"},
-	model.ActionCheck: {"check", "changed"},
-}
-
-// verbsOf holds the verbs of types that have words of their own for an action.
-var verbsOf = map[string]map[model.Action]verb{
-	"package": {model.ActionCreate: {"install", "installed"}},
-	"service": {model.ActionCreate: {"start", "started"}, model.ActionRemove: {"stop", "stopped"}},
-}
-
 func isOfEnsure(c model.Cause) bool { return c.Property == "ensure" }
 
 func isOfTarget(c model.Cause) bool { return c.Property == "target" }
@@ -140,32 +126,29 @@ func isOfTarget(c model.Cause) bool { return c.Property == "target" }
 func namesRefresh(c model.Cause) bool { return c.Kind == model.CauseRefresh && c.To != "" }
 
 // verbOf returns the verb for the action of a resource, which is empty for a command.
-func verbOf(o *model.ResourceReport) verb {
+func verbOf(o *model.ResourceReport) model.Verb {
 	for _, c := range o.Causes {
 		if namesRefresh(c) {
-			return verb{c.To, c.To + "ed"}
+			return model.Verb{Future: c.To, Past: c.To + "ed"}
 		}
 		if c.Property == "enable" && c.To == "disabled" && o.Action == model.ActionRemove && !slices.ContainsFunc(o.Causes, isOfEnsure) {
-			return verb{"disable", "disabled"} // by prune, which stops a unit in a step of its own
+			return model.Verb{Future: "disable", Past: "disabled"} // by prune, which stops a unit in a step of its own
 		}
 	}
-	action := shownAction(o)
-	if o.Status == model.MayRun && action == model.ActionCreate && pathOf(o) != "" && (o.Diff != "" || slices.ContainsFunc(o.Causes, isOfTarget)) {
-		return verb{"write", "written"} // an earlier resource may create the file, which is then replaced
+	if o.Status == model.MayRun && shownAction(o) == model.ActionCreate && pathOf(o) != "" && (o.Diff != "" || slices.ContainsFunc(o.Causes, isOfTarget)) {
+		return model.Verb{Future: "write", Past: "written"} // an earlier resource may create the file, which is then replaced
 	}
-	return cmp.Or(verbsOf[o.Type][action], verbs[action])
+	return o.ShownVerb()
 }
 
 // resultText returns the status of a resource as people read it, with the verb of its action.
 func resultText(o *model.ResourceReport) string {
 	switch v := verbOf(o); {
-	case v.past == "":
-	case o.Status == model.WouldRefresh && slices.ContainsFunc(o.Causes, namesRefresh):
-		return "would " + v.future
-	case o.IsCertain():
-		return "would " + v.future
+	case v.Past == "":
+	case o.Status == model.WouldRefresh && slices.ContainsFunc(o.Causes, namesRefresh), o.IsCertain():
+		return "would " + escape.Text(v.Future)
 	case o.Status == model.Changed:
-		return v.past
+		return escape.Text(v.Past)
 	}
 	return statusText(o.Status)
 }

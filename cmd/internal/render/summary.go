@@ -3,6 +3,8 @@ package render
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/escape"
@@ -33,12 +35,8 @@ func planCounts(r *model.Report) string {
 		}
 	}
 	var parts []string
-	for _, kind := range []string{
-		"to create", "to write", "to install", "to start", "to change", "to remove", "to stop", "to disable", "to run", "to refresh", "may run", "to check",
-	} {
-		if n[kind] > 0 {
-			parts = append(parts, fmt.Sprintf("%d %s", n[kind], kind))
-		}
+	for _, kind := range slices.SortedFunc(maps.Keys(n), compareKinds) {
+		parts = append(parts, fmt.Sprintf("%d %s", n[kind], kind))
 	}
 	undecided := statusCounts(r, model.Failed, model.Skipped, model.Interrupted, model.NotReached)
 	if r.Pending() == 0 && len(undecided) == 0 {
@@ -47,6 +45,15 @@ func planCounts(r *model.Report) string {
 	parts = append(parts, undecided...)
 	parts = append(parts, statusCounts(r, model.Stable)...)
 	return strings.Join(parts, ", ")
+}
+
+// kinds is the order in which a plan counts changes. Those with other verbs come first.
+var kinds = []string{
+	"to create", "to write", "to install", "to start", "to change", "to remove", "to stop", "to disable", "to run", "to refresh", "may run", "to check",
+}
+
+func compareKinds(a, b string) int {
+	return cmp.Or(cmp.Compare(slices.Index(kinds, a), slices.Index(kinds, b)), cmp.Compare(a, b))
 }
 
 // kindOf returns the kind of change by which a plan counts a resource that would or may run.
@@ -59,7 +66,7 @@ func kindOf(o *model.ResourceReport) string {
 	case !o.IsCertain():
 		return "may run"
 	}
-	return "to " + cmp.Or(verbOf(o).future, "run")
+	return "to " + cmp.Or(escape.Text(verbOf(o).Future), "run")
 }
 
 // outcomeColor returns the colour that sums a report up: red for a failure,

@@ -124,6 +124,9 @@ func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
 		}
 		line.diff = paintDiff(o)
 	}
+	if verb := possibleAction(o); verb != "" {
+		line.below = append(line.below, "action: "+escape.Text(verb))
+	}
 	if path := escape.Text(pathOf(o)); isDue(o) && o.Command == "" && !line.mentions(path) {
 		line.below = append(line.below, "path: "+path)
 	}
