@@ -226,6 +226,7 @@ func (a *app) runResources(ctx context.Context, j *job, l *loadedManifest, known
 	l.report.Times = show.Times()
 	l.report.Summary = model.Summarize(j.mode == "plan", l.report.Resources, 0)
 	l.report.Summary.SetOwed(known.owed())
+	l.report.MarkOwed(known.owed())
 	if ctx.Err() != nil && exit.StoppedShort(results) {
 		e.Cause = context.Cause(ctx)
 	}
