@@ -1,4 +1,5 @@
 # A small manifest: it writes a file, and prints the file when it has changed.
+edition: 2
 name: example-hello
 resources:
   - file:

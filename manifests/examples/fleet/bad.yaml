@@ -1,4 +1,5 @@
 # A release that fails: its migration ends with exit code 3.
+edition: 2
 name: web
 vars:
   machine: {type: string, required: true}
