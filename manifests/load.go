@@ -21,6 +21,7 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
 	"github.com/settle-cm/settle/manifests/excerpt"
+	"github.com/settle-cm/settle/manifests/internal/lower"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/render"
@@ -48,6 +49,7 @@ type Source struct {
 	// Readings are the answers for the Result.Facts of earlier loads, by id.
 	Readings map[string]model.Reading
 
+	Folders Folders
 	Inputs
 }
 
@@ -91,7 +93,8 @@ type Result struct {
 	Manifest           *model.Manifest // nil exactly when there is a problem
 	Name               string          // that the manifest gives itself, also when its rest is invalid; "" for none
 	Problems, Warnings model.Problems
-	Incomplete         bool // some values were not known: see MaySkip and Foreign
+	Types              []model.Type // those that were given, and the folders that the manifest uses
+	Incomplete         bool         // some values were not known: see MaySkip and Foreign
 
 	// Facts are the declared facts that the manifest needs and has no value for. The resources that use them have
 	// a model.Waiting as their Spec. The loader reads no fact: its caller does, and loads again with Source.Readings.
@@ -102,6 +105,7 @@ type Result struct {
 func Read(src Source, types []model.Type) Result {
 	l := load(src, schema.NewTypes(types), false)
 	r := Result{Name: cmp.Or(l.manifest.Name, l.sources.name), Incomplete: l.env != nil && l.env.IsLocked()}
+	r.Types = slices.Concat(types, l.folders)
 	if r.Problems, r.Warnings = l.finish(); len(r.Problems) == 0 {
 		r.Manifest, r.Facts = l.manifest, l.facts
 		r.Incomplete = r.Incomplete || len(l.facts) > 0
@@ -132,13 +136,12 @@ func LoadGraph(src Source, types []model.Type) (*model.Manifest, [][]int) {
 // properties after defaults. Secrets are redacted, and so are commands,
 // input and environment of sensitive resources. The text is nil exactly when there is a problem.
 func Render(src Source, types []model.Type) (text []byte, problems, warnings model.Problems) {
-	vocabularies := schema.NewTypes(types)
-	l := load(src, vocabularies, true)
+	l := load(src, schema.NewTypes(types), true)
 	if l.sink.Count() == 0 {
 		l.noteUnrendered()
 		text = render.YAML(render.Input{
 			Path: src.Path, Dir: src.Dir, CCM: l.env != nil && l.env.IsCCM(), Keys: l.keys.values,
-			Secrets: l.manifest.Secrets, Redacted: l.secretValues(), Bodies: l.entries.Bodies, Types: vocabularies, Origins: l.origins(),
+			Secrets: l.manifest.Secrets, Redacted: l.secretValues(), Bodies: lower.Flatten(&l.entries), Types: l.types, Origins: l.origins(),
 		}, l.sink)
 	}
 	problems, warnings = l.finish()
@@ -178,6 +181,10 @@ type loaded struct {
 	sink     *entry.Sink
 	facts    []model.Fact // as in Result
 
+	types     schema.Types  // with the folders that were read
+	folders   []model.Type  // these alone
+	typeFiles []*parse.File // their files
+
 	isIncomplete bool // it is not known how often a file is included
 }
 
@@ -200,7 +207,7 @@ func openWith(src Source, chosen choices) loaded {
 func newEnv(src Source, s sources, sink *entry.Sink) *eval.Env {
 	in := outside.Inputs{
 		Environ: src.Environ, Vars: src.Vars, VarFiles: src.VarFiles,
-		Facts: src.Facts, FactFiles: src.FactFiles, Host: src.Host, Elsewhere: src.Elsewhere, ReadFile: src.Include, List: src.List, Peek: src.Peek,
+		Facts: src.Facts, FactFiles: src.FactFiles, Host: src.Host, Elsewhere: src.Elsewhere, ReadFile: src.readFile(), List: src.List, Peek: src.Peek,
 		Decrypt: src.Decrypt, MaySkip: src.MaySkip, Foreign: src.Foreign, AnsibleFact: src.AnsibleFact, Readings: src.Readings,
 	}
 	return eval.New(in, s.sections(), s.partial, sink)
@@ -214,6 +221,7 @@ func load(src Source, types schema.Types, keepBodies bool) loaded {
 		l.warnAboutEmpty(nil)
 		return l
 	}
+	l.types = types
 	m := l.manifest
 	m.CleanEnv = l.env.IsCCM()
 	var sections []decode.Section
@@ -226,14 +234,14 @@ func load(src Source, types schema.Types, keepBodies bool) loaded {
 	l.refuseLockedName()
 	opts := decode.Options{Types: types, CleanEnv: m.CleanEnv, Secrets: m.Secrets, KeepBodies: keepBodies, DecodeFact: src.DecodeFact}
 	l.warnAboutEmpty(sections)
-	l.entries = decode.Decode(sections, l.env, opts, l.sink)
-	m.Settings = l.env.Settings()
+	l.entries = l.decodeAll(sections, opts)
+	m.Settings, m.Refreshed = l.env.Settings(), l.entries.Refreshed
 	l.addHashAndSecrets()
 	if !l.admitSecrets() {
 		return l
 	}
 	l.redactCutValues()
-	result := resolve.Resolve(l.entries, resolve.Options{Types: types.Names, Partial: l.sources.partial || l.isIncomplete}, l.sink)
+	result := resolve.Resolve(l.entries, resolve.Options{Types: l.types.Names, Partial: l.sources.partial || l.isIncomplete}, l.sink)
 	m.Resources, m.Order, l.cycles = l.entries.Resources, result.Order, result.Cycles
 	l.takeOutFacts()
 	return l
@@ -310,7 +318,7 @@ func (l *loaded) finish() (problems, warnings model.Problems) {
 	if l.sink.Count()+len(l.sink.Warnings()) == 0 {
 		return nil, nil
 	}
-	files := l.sources.parsed()
+	files := append(l.sources.parsed(), l.typeFiles...)
 	if l.env != nil {
 		files = append(files, l.env.DataFiles()...)
 	}

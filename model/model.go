@@ -68,6 +68,8 @@ type Manifest struct {
 	// Settings are the values from outside that decide which objects the manifest has, by name:
 	// env.NAME with its value, and var.NAME, which is "" unless the run gives it a value.
 	Settings map[string]string
+	// Refreshed has the ids of the resources that the refresh of an instance reaches, by the id of the instance.
+	Refreshed map[string][]string
 }
 
 // Edge is a dependency of a resource on another one that goes first.

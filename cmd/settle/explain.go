@@ -1,12 +1,22 @@
 package main
 
 import (
+	"context"
+	"slices"
+	"strings"
+
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/known"
 	"github.com/settle-cm/settle/manifests"
-	"github.com/settle-cm/settle/resources"
+	"github.com/settle-cm/settle/model"
 )
 
-type schemaCommand struct{}
+// projectFlag names the manifest whose own types a command knows.
+type projectFlag struct {
+	Manifest string `placeholder:"FILE" help:"Know the types of this manifest. Default: settle.yaml."`
+}
+
+type schemaCommand struct{ projectFlag }
 
 // Help is shown by settle schema --help.
 func (*schemaCommand) Help() string {
@@ -18,11 +28,24 @@ Editors complete and check a manifest whose first line is "# yaml-language-serve
 }
 
 func (c *schemaCommand) run(a *app) []exit.Ending {
-	a.print(manifests.Schema(resources.Types(resources.World{})))
+	types, problems, err := known.Types(context.Background(), c.Manifest)
+	if err != nil {
+		return a.printRefusal(exit.Refuse(exit.Unreadable, "%s: %w", c.Manifest, err))
+	}
+	if len(problems) > 0 {
+		return a.refuseTypes(problems)
+	}
+	a.print(manifests.Schema(types))
 	return nil
 }
 
+// refuseTypes prints the problems of the types of a project.
+func (a *app) refuseTypes(problems model.Problems) []exit.Ending {
+	return a.printRefusal(exit.Refuse(exit.Invalid, "a type is invalid:\n%w", problems))
+}
+
 type explainCommand struct {
+	projectFlag
 	What string `arg:"" optional:"" name:"type.property" help:"A resource type, a property or a key of the manifest. Default: list the types and keys."`
 }
 
@@ -37,7 +60,16 @@ func (*explainCommand) Help() string {
 }
 
 func (c *explainCommand) run(a *app) []exit.Ending {
-	text, err := manifests.Explain(resources.Types(resources.World{}), c.What)
+	types, problems, err := known.Types(context.Background(), c.Manifest)
+	if err != nil {
+		return a.printRefusal(exit.Refuse(exit.Unreadable, "%s: %w", c.Manifest, err))
+	}
+	name, _, _ := strings.Cut(c.What, ".")
+	problems = slices.DeleteFunc(problems, func(p model.Problem) bool { return !strings.HasSuffix(p.File, "/"+name+"/type.yaml") })
+	if len(problems) > 0 {
+		return a.refuseTypes(problems)
+	}
+	text, err := manifests.Explain(types, c.What)
 	if err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
 	}

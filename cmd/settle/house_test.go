@@ -40,7 +40,7 @@ var edges = map[string][]string{
 	"model/packages":      {"model"},
 	"model/units":         {},
 	"model/program":       {"model", "model/value"},
-	"manifests":           {"manifests/*", "model", "model/budget", "model/secret", "model/value"},
+	"manifests":           {"manifests/*", "manifests/internal/folders", "manifests/internal/lower", "model", "model/program", "model/budget", "model/secret", "model/value"},
 	"manifests/entry":     {"model", "model/budget"},
 	"manifests/parse":     {"manifests/entry", "model", "model/budget", "model/value"},
 	"manifests/schema":    {"manifests/entry", "model", "model/spelling", "model/value"},
@@ -86,7 +86,11 @@ var edges = map[string][]string{
 
 	"resources/provision/contract": {"model", "model/spelling"},
 
-	"manifests/internal/ccmeval":     {"manifests/entry", "manifests/outside", "manifests/parse", "manifests/shape", "model", "model/budget", "model/ccm", "model/meter", "model/spelling", "model/value"},
+	"manifests/internal/ccmeval": {"manifests/entry", "manifests/outside", "manifests/parse", "manifests/shape", "model", "model/budget", "model/ccm", "model/meter", "model/spelling", "model/value"},
+	"manifests/internal/folders": {"manifests/entry", "manifests/eval", "manifests/outline", "manifests/parse", "manifests/schema", "manifests/shape", "model", "model/budget", "model/program", "model/value"},
+	"manifests/internal/lower":   {"manifests/decode", "manifests/entry", "manifests/eval", "manifests/internal/folders", "manifests/internal/patterns", "manifests/parse", "model", "model/budget", "model/program", "model/value"},
+	"cmd/internal/known":         {"cmd/internal/source", "manifests", "model", "resources"},
+
 	"manifests/internal/derived":     {"model/value"},
 	"manifests/internal/expressions": {"manifests/entry", "manifests/parse", "model", "model/spelling", "model/value"},
 	"manifests/internal/patterns":    {"manifests/entry", "model", "model/budget", "model/value"},
@@ -118,7 +122,7 @@ var edges = map[string][]string{
 	"cmd/internal/exposed":   {"model", "providers/files", "providers/proc"},
 	"cmd/internal/forgotten": {"model", "providers/proc"},
 	"cmd/internal/manual":    {"cmd/internal/manpage", "cmd/internal/source", "cmd/internal/starter", "model"},
-	"cmd/internal/offers":    {"cmd/internal/complete", "cmd/internal/publish", "cmd/internal/render", "manifests", "model", "providers/journal", "resources"},
+	"cmd/internal/offers":    {"cmd/internal/known", "cmd/internal/complete", "cmd/internal/publish", "cmd/internal/render", "manifests", "model", "providers/journal", "resources"},
 	"cmd/internal/ownfacts":  {"model", "model/disk", "model/engine", "model/value", "providers/files"},
 	"cmd/internal/picked":    {"cmd/internal/exit", "model", "model/spelling"},
 	"cmd/internal/planfile":  {"cmd/internal/exit", "cmd/internal/source", "model", "providers/files", "providers/replace"},
@@ -196,6 +200,8 @@ var libraries = map[string][]string{
 	"manifests/excerpt": {"gopkg.in/yaml.v3"},
 	"manifests/render":  {"gopkg.in/yaml.v3"},
 
+	"manifests/internal/folders":       {"gopkg.in/yaml.v3"},
+	"manifests/internal/lower":         {"gopkg.in/yaml.v3"},
 	"manifests/internal/templates":     {"gopkg.in/yaml.v3"},
 	"manifests/internal/jinja/formats": {"gopkg.in/yaml.v3"},
 }

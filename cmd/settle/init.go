@@ -4,10 +4,10 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/known"
 	"github.com/settle-cm/settle/cmd/internal/starter"
 	"github.com/settle-cm/settle/cmd/internal/stores"
 	"github.com/settle-cm/settle/manifests"
-	"github.com/settle-cm/settle/resources"
 )
 
 type initCommand struct{}
@@ -22,7 +22,7 @@ Example:
 }
 
 func (c *initCommand) run(a *app) []exit.Ending {
-	made, err := starter.Make(manifests.Schema(resources.Types(resources.World{})), a.hasState)
+	made, err := starter.Make(manifests.Schema(known.Shipped()), a.hasState)
 	if err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Unwritten, Err: err})
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/exposed"
+	"github.com/settle-cm/settle/cmd/internal/known"
 	"github.com/settle-cm/settle/cmd/internal/ownfacts"
 	"github.com/settle-cm/settle/cmd/internal/picked"
 	"github.com/settle-cm/settle/cmd/internal/publish"
@@ -53,6 +54,7 @@ type loadOptions struct {
 	refresh  []string // the resources of --refresh
 	world    resources.World
 	types    []model.Type             // set by read
+	folders  manifests.Folders        // the same
 	named    bool                     // load only its name: it may have problems, and missing includes
 	readings map[string]model.Reading // of declared facts, from an earlier load
 	inputs                            // the values for its expressions
@@ -94,7 +96,7 @@ func (l *loadedManifest) decode(ctx context.Context) {
 		*l = *newAbandoned(ctx, o.mode, path, err)
 		return
 	}
-	l.types = o.types
+	l.types, l.src.Folders = o.types, o.folders
 	l.isIncomplete = read.Incomplete
 	m, problems, warnings := read.Manifest, read.Problems, read.Warnings
 	if m != nil {
@@ -189,8 +191,10 @@ func (o *loadOptions) read(src manifests.Source) manifests.Result {
 	if os.Getenv("GOMEMLIMIT") == "" && os.Getenv(budget.LargeVariable) == "" {
 		defer debug.SetMemoryLimit(debug.SetMemoryLimit(loadMemory))
 	}
-	src, o.types = shareBudget(src, o.world)
-	return manifests.Read(src, o.types)
+	src, types := shareBudget(src, o.world)
+	read := manifests.Read(src, types)
+	o.types, o.folders = read.Types, src.Folders
+	return read
 }
 
 // shareBudget returns a source and types that spend one new budget for loading.
@@ -199,6 +203,7 @@ func shareBudget(src manifests.Source, world resources.World) (manifests.Source,
 	world.Budget = src.Budget
 	table := resources.NewTable(world)
 	src.DecodeFact = table.Fact
+	src.Folders = known.Folders(table)
 	return src, table.Types
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/settle-cm/settle/cmd/internal/known"
 	"github.com/settle-cm/settle/cmd/internal/prune"
 	"github.com/settle-cm/settle/cmd/internal/restore"
 	"github.com/settle-cm/settle/cmd/internal/ssh/server"
@@ -23,7 +24,7 @@ func (m *memory) preparePruning(j *job, l *loadedManifest, guest *server.Guest) 
 	creations, waiting := l.facts.SplitCreations(l.whole, m.Creations)
 	m.waiting = waiting
 	opts := prune.Options{
-		Whole: l.whole, Selected: l.manifest, Types: l.types, Creations: creations,
+		Whole: l.whole, Selected: l.manifest, Types: known.AddRecorded(l.src, l.types, creations), Creations: creations,
 		Sum: func(text string) string { return lazySum()(text) }, Redact: l.redactor.Redact, Real: files.Real,
 		Exists: files.Exists, Now: j.began.UnixNano(), Warnings: l.report.Warnings, Files: l.files.Read, Levels: l.files.Listed,
 		Confirmed: j.Prune, First: j.PruneNow, Prune: j.Prune || l.whole.Prune, Veto: j.findVeto(l), Path: manifestPath(l), Rival: findRival(m.Manifest, l), Adopt: j.adopt,

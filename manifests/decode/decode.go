@@ -45,13 +45,18 @@ type Section struct {
 
 // Decode decodes the resources of all files, in order. Problems go to the sink.
 func Decode(sections []Section, env *eval.Env, opts Options, sink *entry.Sink) entry.Entries {
-	opts.Secrets = slices.Sorted(slices.Values(opts.Secrets))
-	d := &decoder{Options: opts, env: env, sink: sink, body: model.Body{Values: map[string]model.Value{}}}
-	d.taken = listTaken(sections, env, opts, sink)
+	d := newDecoder(sections, env, opts, sink)
 	for _, s := range sections {
 		d.decodeSection(s)
 	}
 	return d.out
+}
+
+func newDecoder(sections []Section, env *eval.Env, opts Options, sink *entry.Sink) *decoder {
+	opts.Secrets = slices.Sorted(slices.Values(opts.Secrets))
+	d := &decoder{Options: opts, env: env, sink: sink, body: model.Body{Values: map[string]model.Value{}}}
+	d.taken = listTaken(sections, env, opts, sink)
+	return d
 }
 
 // decodeSection decodes the resources of one section.
@@ -59,9 +64,6 @@ func (d *decoder) decodeSection(s Section) {
 	f := file{
 		File: s.File, scope: s.Scope, off: s.Off, isAbsent: s.IsAbsent, settings: s.Settings, waits: s.Waits,
 		base: model.Base{Dir: s.Dir, CCM: d.env.IsCCM(), CleanEnv: d.CleanEnv, Edition: s.File.Edition},
-	}
-	if s.Scope != nil || len(d.out.Sections) > 0 {
-		d.out.Sections = append(d.out.Sections, entry.Section{First: len(d.out.Resources), Include: s.Scope.At()})
 	}
 	f.defaults = d.readFileDefaults(f, s.Defaults)
 	d.decodeFacts(f)
@@ -88,6 +90,9 @@ type decoder struct {
 
 	taken     map[model.Ref]bool // names and aliases that a resource which is off cannot have
 	namesOnly bool               // the decoder only fills taken
+
+	// hold takes the resource in body when its properties are read. Without it, its type decodes it at once.
+	hold func(eval.Frame, outline.Item, resource)
 }
 
 // file is one file while its resources are decoded.
@@ -160,7 +165,7 @@ func (d *decoder) decodeNamed(f file, item outline.Item, each *eval.Item, defs *
 		return
 	}
 	frame := eval.Frame{File: f.File, Scope: f.scope, Item: each, MayBeOff: f.off != "", Subject: entry.Subject{Property: "name"}}
-	name, found, ok := d.env.ReadName(frame, item.Name, item.Type.Has("command"))
+	name, found, ok := d.env.ReadName(frame, item.Name, item.Type.IsCommand())
 	w := waiting{deciding: listDeciding(f, each)}
 	if !ok && !d.namesOnly && (len(w.deciding) > 0 || f.off == "" && found.ListUnreadFacts() != nil) {
 		name, ok, w.isUnnamed = d.nameAsFarAsKnown(frame, item.Name), true, true
@@ -189,9 +194,10 @@ type resource struct {
 	each  *eval.Item      // the item of for_each that it is made for; nil for none
 	found eval.Found      // values in its name and its properties
 	wrong map[string]bool // properties that could not be read, with "" for an unknown one
-	off   string          // why the include of its file is off
+	off   string          // why the include of its file is off, and once its conditions are evaluated why it is
 	with  *yaml.Node      // the values for its Jinja template; nil for none
 
-	settings []string // as in model.Resource
+	variables []Variable // of an instance
+	settings  []string   // as in model.Resource
 	waiting
 }

@@ -10,6 +10,8 @@ import (
 	"github.com/settle-cm/settle/manifests/eval"
 	"github.com/settle-cm/settle/manifests/outline"
 	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/manifests/schema"
+	"github.com/settle-cm/settle/manifests/shape"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -39,7 +41,16 @@ func (d *decoder) readProperties(frame eval.Frame, item outline.Item, body *mode
 
 // readProperty reads one property into the body, and returns whether it has a valid value.
 func (d *decoder) readProperty(frame eval.Frame, p *model.Property, key, under *yaml.Node, body *model.Body, r *resource) bool {
-	if p.Name == "with" { // renderJinja reads it
+	if p.Purpose == model.ForVariable { // the instance evaluates it
+		if parse.IsNull(under) {
+			shape.Reader{File: frame.File, Subject: frame.Subject, Sink: d.sink}.RefuseNull(p, key, under)
+			r.wrong = entry.Put(r.wrong, p.Name, true)
+			return false
+		}
+		r.variables, body.Values[p.Name] = append(r.variables, Variable{p.Name, under}), model.Value{Pos: frame.File.Pos(under)}
+		return true
+	}
+	if p.Purpose == model.ForValues { // renderJinja reads it
 		r.with, body.Values[p.Name] = under, model.Value{Pos: frame.File.Pos(under)}
 		return true
 	}
@@ -56,7 +67,7 @@ func (d *decoder) readProperty(frame eval.Frame, p *model.Property, key, under *
 		if p.Kind == model.CommandLine && v.Shape != model.List || p.Kind == model.CommandLines {
 			d.env.WarnQuoted(frame, v)
 		}
-		if p.Name == "source" && p.Kind == model.Line {
+		if p.Purpose == model.ForContent && p.Kind == model.Line {
 			d.env.WarnSource(frame, v)
 		}
 	} else {
@@ -104,14 +115,14 @@ func (d *decoder) replaceApplied(v model.Value) model.Value {
 
 // renderJinja renders the Jinja template of a resource. That takes two properties, jinja
 // and with, so it comes after all are read. The output becomes the item of jinja.
-func (d *decoder) renderJinja(frame eval.Frame, body *model.Body, r *resource) {
-	path, ok := body.Values["jinja"]
-	if !ok {
+func (d *decoder) renderJinja(frame eval.Frame, v *schema.Vocabulary, body *model.Body, r *resource) {
+	if v.For(model.ForJinja) == nil || !body.Has("jinja") {
 		return
 	}
-	isContent := func(name string) bool { return name == "content" || name == "template" || name == "source" }
-	for name, v := range body.Values {
-		hasOther := isContent(name) && !v.Default || name == "ensure" && v.Text != "present"
+	path := body.Values["jinja"]
+	isContent := func(name string) bool { return v.ByName[name].Purpose == model.ForContent }
+	for name, given := range body.Values {
+		hasOther := isContent(name) && !given.Default || name == "ensure" && given.Text != "present"
 		if hasOther && path.Default {
 			delete(body.Values, "jinja")
 			return

@@ -36,15 +36,16 @@ func (d *decoder) decodeResource(f file, item outline.Item, r resource, defs *de
 	d.readProperties(frame, item, body, &r)
 	d.inherit(frame, v, defs, body, &r)
 	d.env.DropUnset(body.Values)
-	d.renderJinja(frame, body, &r)
+	d.renderJinja(frame, v, body, &r)
 	if r.off != "" {
 		d.turnOff(body)
 	}
 	if d.admit(v, body, r.found.Uses) {
-		spec, off := d.runType(frame, v, body, &r)
-		r.settings = d.listSettings(f, item, body)
-		if spec, off = d.wait(body, &r, spec, off); !d.joinUnnamed(body, spec, &r) {
-			d.add(v, body, frame.ID, off, spec, r)
+		d.decide(frame, body, &r)
+		if r.settings = d.env.AddCondition(f.settings, f.scope, body.Text("when")); d.hold != nil {
+			d.hold(frame, item, r)
+		} else {
+			d.finish(frame, v, item.Properties, &r)
 		}
 	}
 	if body.Bool("sensitive") || r.wrong["sensitive"] {
@@ -52,15 +53,30 @@ func (d *decoder) decodeResource(f file, item outline.Item, r resource, defs *de
 	}
 }
 
-// listSettings returns the settings that decide whether a resource is there, and what its objects are.
-func (d *decoder) listSettings(f file, item outline.Item, body *model.Body) []string {
-	names := d.env.AddCondition(f.settings, f.scope, body.Text("when"))
-	for i := range body.Objects {
+// decide evaluates the conditions of a resource.
+func (d *decoder) decide(frame eval.Frame, body *model.Body, r *resource) {
+	off, found := d.env.SkipReason(frame, body.Values, r.wrong)
+	r.found.Add(found)
+	if r.off = cmp.Or(r.off, off); r.off == "" && len(r.deciding) == 0 {
+		r.deciding = found.ListUnreadFacts()
+	}
+}
+
+// finish has its type decode the resource in the body, and adds it. properties is the node that declares it.
+func (d *decoder) finish(frame eval.Frame, v *schema.Vocabulary, properties *yaml.Node, r *resource) {
+	body := &d.body
+	spec := d.runType(frame, v, body, r)
+	for i := range body.Objects { // the settings that decide what its objects are
 		if c := &body.Objects[i]; c.Role != model.RoleNeeds {
-			names = d.env.AddSettings(names, f.scope, parse.Lookup(item.Properties, cmp.Or(c.Property, c.Kind)))
+			r.settings = d.env.AddSettings(r.settings, frame.Scope, parse.Lookup(properties, cmp.Or(c.Property, c.Kind)))
 		}
 	}
-	return names
+	if at := frame.Scope.At(); at != d.out.IncludeOfLast() {
+		d.out.Sections = append(d.out.Sections, entry.Section{First: len(d.out.Resources), Include: at})
+	}
+	if spec, off := d.wait(body, r, spec, r.off); !d.joinUnnamed(body, spec, r) {
+		d.add(v, body, frame.ID, off, spec, *r)
+	}
 }
 
 // resetBody prepares the shared body for the next resource. The entries must not
@@ -71,23 +87,16 @@ func (d *decoder) resetBody(ref model.Ref, pos model.Pos, base model.Base) *mode
 	return &d.body
 }
 
-// runType evaluates the conditions of a resource and lets its type decode it. It
-// returns the result, and why the resource is off, "" when it is not.
-func (d *decoder) runType(frame eval.Frame, v *schema.Vocabulary, body *model.Body, r *resource) (spec model.Spec, off string) {
-	if v.Has("command") && body.Bool("sensitive") && !body.Has("command") && !r.wrong["command"] {
-		body.Refuse("sensitive", "sensitive needs command: the name is shown", "move the command from the name to command:")
-	}
-	if v.Has("command") && !body.Has("command") {
+// runType lets its type decode a resource.
+func (d *decoder) runType(frame eval.Frame, v *schema.Vocabulary, body *model.Body, r *resource) (spec model.Spec) {
+	if p := v.For(model.ForCommand); p != nil && !body.Has(p.Name) {
+		if body.Bool("sensitive") && !r.wrong[p.Name] {
+			body.Refuse("sensitive", "sensitive needs command: the name is shown", "move the command from the name to command:")
+		}
 		d.env.WarnQuoted(frame, body.Named)
 	}
-	body.UsesFacts = d.env.MayUseFacts(frame.Scope, r.found.Uses, body.Has("jinja"))
-	off, found := d.env.SkipReason(frame, body.Values, r.wrong)
-	r.found.Add(found)
-	off = cmp.Or(r.off, off)
-	if off == "" && len(r.deciding) == 0 {
-		r.deciding = found.ListUnreadFacts()
-	}
-	body.Off = off != "" || len(r.deciding) > 0
+	d.enforce(frame, v, body, r)
+	body.Off = r.off != "" || len(r.deciding) > 0
 	if !body.Off {
 		d.refuseMissing(r.found)
 	}
@@ -98,7 +107,7 @@ func (d *decoder) runType(frame eval.Frame, v *schema.Vocabulary, body *model.Bo
 	spec = v.Decode(body)
 	refuseUnfilled(v, body, r.found.Uses)
 	d.takeProblems(body, r)
-	return spec, off
+	return spec
 }
 
 // checkNameless reads the properties of a resource without a valid name, to report
@@ -174,7 +183,7 @@ func (d *decoder) add(v *schema.Vocabulary, body *model.Body, id, off string, sp
 		OnRefresh: onRefresh(body), Tries: max(1, body.Values["tries"].Int), TrySleep: trySleep(body),
 		Sensitive: body.Bool("sensitive"), IgnoreFailure: body.Bool("ignore_failure"), Off: off, Values: listUses(body, r.found.Uses), Spec: spec,
 		Objects: objects, OffObjects: offObjects, Settings: r.settings, Keep: body.Bool("keep"), Backup: body.Bool("backup"),
-		Footprint: body.Footprint,
+		Footprint: body.Footprint, Verbs: v.Verbs,
 	})
 	d.addSecrets(v, body)
 	if _, waits := spec.(*model.Waiting); d.KeepBodies && !waits && v.Name != model.FactType {
@@ -200,18 +209,20 @@ func (d *decoder) addLinks(body *model.Body, n int) {
 
 // addReferences adds the references of one property.
 func (d *decoder) addReferences(body *model.Body, n int, by model.EdgeKind, property string) {
-	refs := body.Each(property)
-	if len(refs) == 0 {
-		return
+	for refs := body.Each(property); len(refs) > 0; {
+		end := 1 // merged declarations have references in several files
+		for end < len(refs) && refs[end].File == refs[0].File {
+			end++
+		}
+		links := entry.References{
+			From: n, File: refs[0].File, ByDefault: body.Values[property].Default, Restart: property == entry.RestartOn,
+			Items: make([]entry.Reference, end),
+		}
+		for j := range end {
+			links.Items[j] = entry.Reference{Text: refs[j].Text, Line: int32(refs[j].Line), Column: int32(refs[j].Column)}
+		}
+		d.out.Links[by], refs = append(d.out.Links[by], links), refs[end:]
 	}
-	links := entry.References{
-		From: n, File: refs[0].File, ByDefault: body.Values[property].Default, Restart: property == entry.RestartOn,
-		Items: make([]entry.Reference, len(refs)),
-	}
-	for j := range refs {
-		links.Items[j] = entry.Reference{Text: refs[j].Text, Line: int32(refs[j].Line), Column: int32(refs[j].Column)}
-	}
-	d.out.Links[by] = append(d.out.Links[by], links)
 }
 
 // addSecrets notes the values that the environment of a resource gives to secrets,
@@ -312,7 +323,7 @@ func refuseUnfilled(v *schema.Vocabulary, body *model.Body, uses []model.ValueUs
 			check(word, value)
 		}
 	}
-	if v.Has("command") && !body.Has("command") {
+	if p := v.For(model.ForCommand); p != nil && !body.Has(p.Name) {
 		check("", body.Named)
 	}
 }

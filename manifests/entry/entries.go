@@ -34,6 +34,11 @@ type Entries struct {
 
 	Unnamed        map[model.Ref]int // indexes of the resources whose names wait for a fact
 	HasHiddenEdges bool              // resources that wait for a fact may have further edges
+
+	Refreshed map[string][]string // as in model.Manifest
+	IsLowered bool                // instances or merged declarations have changed the references
+	Wishes    []Wish
+	Subjects  map[model.Pos]Subject // the instances that references belong to, by their places
 }
 
 // Section is where the resources of an included file begin.
@@ -53,6 +58,20 @@ func (e *Entries) IncludeOf(n int) model.Pos {
 		at = s.Include
 	}
 	return at
+}
+
+// IncludeOfLast is IncludeOf for the last resource.
+func (e *Entries) IncludeOfLast() model.Pos {
+	if len(e.Sections) == 0 {
+		return model.Pos{}
+	}
+	return e.Sections[len(e.Sections)-1].Include
+}
+
+// Wish is an edge that holds unless it closes a cycle.
+type Wish struct {
+	From int // index of the resource that waits
+	model.Edge
 }
 
 // References are the references of one property of a resource. They are small: a

@@ -271,7 +271,7 @@ func (e *Env) conditionNames(f Frame, pos model.Pos, found *Found) condition.Nam
 			case variable.undefined != "":
 				return nil, &condition.Error{Advice: model.Advice{Message: variable.undefined}, NoValue: true}
 			case v == nil:
-				return nil, &condition.Error{Advice: model.Advice{Message: fmt.Sprintf("the variable %s has no value", name), Suggestion: fmt.Sprintf("give it with --var %s=…, or a default", name)}, NoValue: true}
+				return nil, &condition.Error{Advice: model.Advice{Message: fmt.Sprintf("the variable %s has no value", name), Suggestion: f.Scope.suggestValue(name) + ", or a default"}, NoValue: true}
 			}
 			return e.toNative(f, v), nil
 		},
@@ -291,7 +291,7 @@ func (e *Env) conditionNames(f Frame, pos model.Pos, found *Found) condition.Nam
 			}
 			return e.toNative(f, v), nil
 		},
-		Env: e.environ.Get, NoEnv: e.noEnv(),
+		Env: e.environ.Get, NoEnv: e.noEnv(f.Scope),
 	}
 }
 
@@ -323,7 +323,10 @@ func placeInside(f *parse.File, v model.Value, line, column int) model.Pos {
 }
 
 // noEnv returns condition.Names.NoEnv.
-func (e *Env) noEnv() func(string) (any, *condition.Error) {
+func (e *Env) noEnv(s *Scope) func(string) (any, *condition.Error) {
+	if s.IsClosed() {
+		return func(string) (any, *condition.Error) { return nil, &condition.Error{Advice: noEnvInType} }
+	}
 	if !e.foreign {
 		return nil
 	}

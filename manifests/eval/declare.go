@@ -52,7 +52,8 @@ func (e *Env) declareAll(s Source, n *yaml.Node) {
 		case !value.IsName(key.Value):
 			e.refuse(f, key, fmt.Sprintf("%q is no name of a variable", key.Value), "use letters, digits, _ and -")
 		case first != nil:
-			e.refuse(f, key, fmt.Sprintf("the variable %s is already declared at %s", key.Value, entry.Line(first.pos)), "give one of them another name")
+			e.refuse(f, key, fmt.Sprintf("the variable %s is already declared at %s", key.Value, entry.Line(first.pos)),
+				"to set its value, write it under vars of the include or in a file under vars_from; else give one of them another name")
 		case given != nil:
 			e.declare(f, key, under, given)
 		default:

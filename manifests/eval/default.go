@@ -135,6 +135,9 @@ func (e *Env) evaluateVariable(v *variable) (any, Found, bool) {
 
 // frame returns the frame of a value of the variable in a file.
 func (v *variable) frame(file *parse.File) Frame {
+	if v.caller != nil {
+		return v.caller.In("vars")
+	}
 	f := newFrame(file, "vars")
 	f.Scope = v.scope.around(file)
 	if f.Item = f.Scope.ItemIn(file); v.scope != nil && v.scope.by == file && v.scope.Item != nil { // under vars of the include
@@ -293,7 +296,7 @@ func (e *Env) checkEnum(f Frame, v *variable, result any, pos model.Pos, uses []
 
 // mayBeLocked reports whether a variable probably has its value in a file that was not opened.
 func (e *Env) mayBeLocked(v *variable) bool {
-	if !e.locked || v.given.value != nil {
+	if !e.locked || v.given.value != nil || v.scope.IsClosed() {
 		return false
 	}
 	hasNoValue := v.fallback == nil || v.fallback.Kind == yaml.ScalarNode && v.fallback.Value == ""

@@ -67,6 +67,7 @@ type caches struct {
 	conditions map[string]compiled // and the code of expressions, by text and shape of the item
 	answers    map[string]answer   // of conditions without an item, by text
 	searched   map[searched]bool
+	located    map[string]string        // where the templates that types name are
 	templates  map[string]*template     // by absolute path
 	rooms      map[string][]model.Value // memory for the references of a resource, by property
 }

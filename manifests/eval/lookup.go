@@ -97,6 +97,10 @@ func (e *Env) follow(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, b
 		found.Add(more)
 		return e.walk(result, x.Path[1:]), ok
 	case "env":
+		if f.Scope.IsClosed() {
+			e.refuse(f, n, x.Text+": "+noEnvInType.Message, noEnvInType.Suggestion)
+			return nil, false
+		}
 		if e.isUnknown() {
 			return nil, false
 		}
@@ -136,7 +140,9 @@ func (e *Env) findVariable(f Frame, n *yaml.Node, x *value.Expr) *variable {
 	if e.ccm {
 		suggestion = "a CCM manifest has none: take ccm: away, and declare it under vars"
 	}
-	if meant := e.suggest(name, e.vars.namesIn(f.Scope)); meant != "" {
+	if f.Scope.IsClosed() && e.vars.byName[name] != nil {
+		suggestion = "a type does not see the variables of the manifest: " + suggestProperty
+	} else if meant := e.suggest(name, e.vars.namesIn(f.Scope)); meant != "" {
 		suggestion = fmt.Sprintf("did you mean \"%s\"?", withName(x, meant))
 	}
 	if first, rest, ok := strings.Cut(name, "-"); ok && e.vars.find(f.Scope, first) != nil && strings.Trim(rest, "0123456789") == "" {
@@ -233,7 +239,7 @@ func (e *Env) describeMissing(f Frame, x *value.Expr) (message, suggestion strin
 		if x.Root == "host" {
 			return x.Text + ": this machine does not say", "give it with --fact " + x.Path[0] + "=…"
 		}
-		return fmt.Sprintf("%s: the variable %s has no value", x.Text, x.Path[0]), fmt.Sprintf("give it with --var %s=…, or %s", x.Path[0], suggestion)
+		return fmt.Sprintf("%s: the variable %s has no value", x.Text, x.Path[0]), f.Scope.suggestValue(x.Path[0]) + ", or " + suggestion
 	case value.Null:
 		message = fmt.Sprintf("%s: %s is null", x.Text, written)
 	case value.Map:

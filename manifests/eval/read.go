@@ -101,6 +101,7 @@ func (e *Env) readTemplate(f Frame, n *yaml.Node) (model.Value, Found, bool) {
 	r := e.reader(f)
 	r.Fills, r.Uses = g.nodes, g.found.Uses
 	path, ok := r.ReadLine(expanded)
+	path.Text = e.locateTemplate(f, path.Text)
 	if !ok || f.Property == "jinja" { // RenderJinja does the rest
 		return path, found, ok
 	}

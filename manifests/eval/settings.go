@@ -106,7 +106,7 @@ func (e *Env) listSettingsOf(v *variable) []string {
 	}
 	if v.given.value == nil {
 		for _, source := range v.sources() {
-			names = e.AddSettings(names, v.scope.around(source.file), source.node)
+			names = e.AddSettings(names, v.frame(source.file).Scope, source.node)
 		}
 		names = e.AddSettings(names, nil, e.settings.levels...)
 	}

@@ -47,6 +47,7 @@ type variable struct {
 	value     any  // nil for none
 	number    bool // value is a text that was given as a number
 	missing   model.Problems
+	caller    *Frame // in which the declaration of an instance gives its value; nil for none
 	isBusy    bool   // it is being evaluated
 	seenIn    *Scope // of a copy that seenFrom has made
 	undefined string // why the Jinja in its value gives none
@@ -146,6 +147,9 @@ func (v *variable) overridden(level string, n *yaml.Node) bool {
 type Scope struct {
 	Item *Item // of the for_each of the include; nil without one
 
+	isClosed bool   // it is that of a type, or of an instance: see IsClosed
+	instance string // the id of that instance
+
 	outer  *Scope
 	by     *parse.File // the file that includes
 	given  *yaml.Node  // a map from variables to values
@@ -203,12 +207,18 @@ func (s *Scope) add(v *variable) {
 
 // find returns the variable that a name stands for in a scope, nil for none.
 func (vs *variables) find(s *Scope, name string) *variable {
+	if s.IsClosed() {
+		return s.findGiven(name).seenFrom(s)
+	}
 	return cmp.Or(s.findGiven(name), vs.byName[name]).seenFrom(s)
 }
 
 // namesIn returns the names of the variables in a scope.
 func (vs *variables) namesIn(s *Scope) []string {
 	names := vs.names
+	if s.IsClosed() {
+		names = nil
+	}
 	for ; s != nil; s = s.outer {
 		names = append(names[:len(names):len(names)], s.names...)
 	}

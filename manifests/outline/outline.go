@@ -252,7 +252,7 @@ func (w walker) walkNamed(v *schema.Vocabulary, key, value *yaml.Node) {
 		w.refuse(key, "a resource without a name", `add "name:", or write "- NAME:" and indent the properties below it`)
 	default:
 		suggestion := "write each as PROPERTY: VALUE on a line of its own"
-		if v.Has("command") {
+		if v.IsCommand() {
 			suggestion = `write "command:" before it, on a line of its own`
 		}
 		w.refuse(value, fmt.Sprintf("want properties under %q, got %s", key.Value, parse.Describe(value)), suggestion)

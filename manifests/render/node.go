@@ -19,7 +19,7 @@ func renderValue(kind model.Kind, v model.Value) *yaml.Node {
 			m.Content = append(m.Content, textNode(p.Key, true), textNode(escape(p.Value.Text), true))
 		}
 		return flowIfEmpty(m)
-	case model.AnyValue:
+	case model.AnyValue, model.AnyList, model.AnyMap:
 		return renderAny(v)
 	case model.Bool, model.Int, model.Count, model.Codes, model.CodesOrTrue:
 		if v.Shape != model.List {

@@ -29,7 +29,7 @@ func renderResource(v *schema.Vocabulary, body *model.Body, dir string) *yaml.No
 				}
 			}
 			rendered := renderValue(kind, read)
-			if word == "content" && !body.CCM && strings.Contains(read.Text, "$${") {
+			if word == "content" && v.ByName[word].Purpose != model.ForVariable && !body.CCM && strings.Contains(read.Text, "$${") {
 				rendered = textNode(value.EscapeContent(read.Text), true)
 			}
 			properties.Content = append(properties.Content, textNode(word, true), rendered)
@@ -53,7 +53,7 @@ func renderedProperty(v *schema.Vocabulary, body *model.Body, word, dir string) 
 		return read, false
 	case word == "when": // the condition itself may depend on the machine
 		read, ok = model.Value{Text: strconv.FormatBool(!body.Off), Quoted: true}, body.Has("when") || body.Has("control")
-	case word == "command" && !ok && filled.Each() != nil:
+	case p.Purpose == model.ForCommand && !ok && filled.Each() != nil:
 		read, ok = model.Value{Text: filled.Filled, Quoted: true}, filled.Filled != ""
 	case p.Kind == model.Refs && read.Default:
 		read, ok = dropSelf(body, read)
@@ -70,12 +70,12 @@ func renderedProperty(v *schema.Vocabulary, body *model.Body, word, dir string) 
 // isLeftOut reports whether the rendered manifest lacks a property. for_each is
 // unrolled, control becomes when, and of content and template only one counts.
 func isLeftOut(p *model.Property, body *model.Body) bool {
-	switch p.Name {
-	case "name", "for_each", "control", "with":
+	switch {
+	case p.Name == "name", p.Name == "for_each", p.Name == "control", p.Purpose == model.ForValues:
 		return true
-	case "jinja":
+	case p.Purpose == model.ForJinja:
 		return false
-	case "content":
+	case p.Purpose == model.ForContent && p.Kind == model.Text:
 		return usesTemplate(body)
 	}
 	return p.Kind == model.Template && !usesTemplate(body)
@@ -92,7 +92,7 @@ func usesTemplate(body *model.Body) bool {
 // keepDir makes a resource of a file in another directory start its commands there
 // still. It returns false where the type has no property to say so.
 func keepDir(v *schema.Vocabulary, body *model.Body) bool {
-	if v.Has("cwd") {
+	if v.IsCommand() && v.Has("cwd") {
 		if !body.Has("cwd") && !body.Has("user") && !body.CCM { // those of CCM start in /
 			body.Values["cwd"] = model.Value{Text: body.Dir, Quoted: true}
 		}

@@ -2,7 +2,6 @@ package resolve
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/manifests/entry"
@@ -14,20 +13,17 @@ import (
 type linkIndex struct {
 	in     entry.Entries
 	names  *names
-	byFrom [len(entry.LinkProperties)]map[int]*entry.References // by property and by the resource that refers
+	byFrom [len(entry.LinkProperties)]map[int][]*entry.References // by property and by the resource that refers
 }
 
 // newLinkIndex is called for a manifest with cycles only: others need no index.
 func newLinkIndex(in entry.Entries, names *names) linkIndex {
 	x := linkIndex{in: in, names: names}
 	for i := range in.Links {
-		x.byFrom[i] = make(map[int]*entry.References, len(in.Links[i]))
+		x.byFrom[i] = make(map[int][]*entry.References, len(in.Links[i]))
 		for n := range in.Links[i] {
-			links := in.Links[i][n]
-			if other := x.byFrom[i][links.From]; other != nil { // subscribe and restart_on
-				links.Items = slices.Concat(other.Items, links.Items)
-			}
-			x.byFrom[i][links.From] = &links
+			links := &in.Links[i][n]
+			x.byFrom[i][links.From] = append(x.byFrom[i][links.From], links)
 		}
 	}
 	return x
@@ -43,10 +39,11 @@ func (x *linkIndex) find(n, on int) (entry.Link, model.EdgeKind) {
 		if isBackward(e.By) {
 			from, to = on, n
 		}
-		links := x.byFrom[e.By][from]
-		for i := range links.Items {
-			if ref, ok := model.ParseRef(links.Items[i].Text); ok && x.names.indexes[ref] == to {
-				return links.Link(i), e.By
+		for _, links := range x.byFrom[e.By][from] {
+			for i := range links.Items {
+				if ref, ok := model.ParseRef(links.Items[i].Text); ok && x.names.indexes[ref] == to {
+					return links.Link(i), e.By
+				}
 			}
 		}
 	}

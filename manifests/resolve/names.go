@@ -58,6 +58,10 @@ func (x *names) addName(n int, r *model.Resource, sink *entry.Sink) {
 // explainTwoIncludes describes a name that one place in an included file gives to two
 // resources.
 func (x *names) explainTwoIncludes(first, second int) (message, suggestion string) {
+	if a, b := x.in.IncludeOf(first), x.in.IncludeOf(second); a.File == "" || b.File == "" {
+		return fmt.Sprintf("the include at %s makes it, and so does an include of this file without values", cmp.Or(a, b)),
+			"put a value into the name, such as ${var.NAME}; or make a type with identity: [] of the file, which has one instance"
+	}
 	return fmt.Sprintf("the includes at %s and %s both make it", x.in.IncludeOf(first), x.in.IncludeOf(second)),
 		"put a value that they give into the name, such as ${var.NAME}"
 }
@@ -90,7 +94,7 @@ func (x *names) has(ref model.Ref) bool {
 func (x *names) find(link entry.Link, property string, opts Options, sink *entry.Sink) (int, bool) {
 	from := &x.in.Resources[link.From]
 	refuse := func(message, suggestion string) {
-		p := entry.Subject{ID: x.in.IDs[link.From], Property: property}.Problem(link.Pos, message, suggestion)
+		p := cmp.Or(x.in.Subjects[link.Pos], entry.Subject{ID: x.in.IDs[link.From], Property: property}).Problem(link.Pos, message, suggestion)
 		sink.RefuseValue(p, from.Values)
 	}
 	ref, ok := model.ParseRef(link.Text)
@@ -140,6 +144,7 @@ func (x *names) suggestName(text, name string) string {
 			if alias := x.in.Resources[n].AliasID(); alias != "" {
 				x.all = append(x.all, alias)
 			}
+			x.all = append(x.all, x.in.Resources[n].Instances...)
 		}
 	}
 	if x.guesses += len(x.all); x.guesses > entry.MaxGuesses {

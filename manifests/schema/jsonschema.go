@@ -99,12 +99,26 @@ func describeKeys(table []model.Property) object {
 	return schemas
 }
 
-// keyOf returns the key of a type's definition. "line" is taken: it is one line of text.
+// keyOf returns the key of a type's definition. The shared definitions keep their names.
 func keyOf(v *Vocabulary) string {
-	if v.Name == "line" {
-		return "line.type"
+	if sharedDefinitions[v.Name] {
+		return v.Name + ".type"
 	}
 	return v.Name
+}
+
+var sharedDefinitions = map[string]bool{
+	"text": true, "line": true, "command": true, "condition": true, "code": true, "ref": true, "value": true,
+	"entries": true, "entry": true, "ccm": true, "settings": true,
+}
+
+// keyOfProperty returns the key of a property's definition, apart from those of the parts of its type.
+func keyOfProperty(v *Vocabulary, word string) string {
+	switch word {
+	case "type", "named", "properties", "defaults", "resource":
+		return v.Name + ".property." + word
+	}
+	return v.Name + "." + word
 }
 
 // defineType adds the definitions for one type: a list of resources, each under
@@ -112,8 +126,8 @@ func keyOf(v *Vocabulary) string {
 func defineType(defs object, v *Vocabulary) {
 	named, keyed, shared := object{}, object{}, object{}
 	for _, word := range v.Words {
-		defs[v.Name+"."+word] = describeProperty(v.ByName[word])
-		one := ref(v.Name + "." + word)
+		defs[keyOfProperty(v, word)] = describeProperty(v.ByName[word])
+		one := ref(keyOfProperty(v, word))
 		named[word] = one
 		if word != "name" {
 			keyed[word] = one
@@ -201,6 +215,8 @@ var kindSchemas = map[model.Kind]func() object{
 	model.Control: func() object {
 		return closed(object{"if": ref("condition"), "unless": ref("condition")}, "minProperties", 1)
 	},
+	model.AnyList: func() object { return orExpression(object{"type": "array"}) },
+	model.AnyMap:  func() object { return orExpression(object{"type": "object"}) },
 	model.TextMap: func() object { return orExpression(object{"type": "object", "additionalProperties": ref("text")}) },
 }
 

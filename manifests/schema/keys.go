@@ -31,6 +31,8 @@ A file that several files include is loaded once. {file: vhost.yaml, vars: {site
 With for_each, the file is included once for each item; vars and the file itself can use ${each.key} and ${each.value}. With a when that is false, its resources are skipped, and may have the names of others.
 
 Includes can be nested %d deep, and all files together can have %d MiB. A file that is included several times counts each time.`, entry.MaxIncludes, entry.MaxSize>>20), Example: "[common.yaml, {file: vhost.yaml, vars: {site: blue}}]"},
+	{Name: "types_from", Kind: model.Lines, Meaning: "further directories with types of your own, each a folder with a type.yaml",
+		More: `settle looks for a type in the directory types beside the manifest, then in these directories in order, and then among the types that it ships. It reads a folder only when the manifest uses its name.`, Example: "[../shared-types]"},
 	{Name: "vars", Kind: model.Vars, Meaning: "variables; ${var.NAME} inserts a value",
 		More: `Write the default value, or a map with type (string, int, bool, list or map), default, description, enum, secret and required. ${var.NAME:-TEXT} is TEXT if there is no value.
 

@@ -18,16 +18,26 @@ type Vocabulary struct {
 	ByName       map[string]*model.Property // nil for a type that is unknown
 	Words        []string                   // names of the properties, those of the type first
 	Environments []string                   // names of the properties that hold environment variables
+
+	byPurpose [model.ForVariable + 1]*model.Property
+	enforced  []*model.Property
 }
 
 // NewVocabulary returns the vocabulary of a type.
 func NewVocabulary(t *model.Type) *Vocabulary {
+	t = withPurposes(t)
 	v := &Vocabulary{Type: t, ByName: map[string]*model.Property{}}
 	for _, list := range [][]model.Property{t.Properties, model.Common} {
 		for i, p := range list {
 			if v.ByName[p.Name] == nil { // a type may give a common property a default of its own
 				v.ByName[p.Name] = &list[i]
 				v.Words = append(v.Words, p.Name)
+				if v.byPurpose[p.Purpose] == nil {
+					v.byPurpose[p.Purpose] = &list[i]
+				}
+				if p.Purpose != model.ForVariable && (p.Required || p.Preset || p.Secret) {
+					v.enforced = append(v.enforced, &list[i])
+				}
 				if p.Kind == model.Environment {
 					v.Environments = append(v.Environments, p.Name)
 				}

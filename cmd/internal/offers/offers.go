@@ -2,6 +2,7 @@
 package offers
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,12 +10,12 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/complete"
+	"github.com/settle-cm/settle/cmd/internal/known"
 	"github.com/settle-cm/settle/cmd/internal/publish"
 	"github.com/settle-cm/settle/cmd/internal/render"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
-	"github.com/settle-cm/settle/resources"
 )
 
 // Resources offers the resources of a manifest, with their descriptions.
@@ -22,6 +23,11 @@ func Resources(m *model.Manifest, redact func(string) string) []complete.Offer {
 	list := make([]complete.Offer, len(m.Resources))
 	for i := range m.Resources {
 		list[i] = complete.Offer{Value: m.Resources[i].ID(), About: redact(m.Resources[i].Description)}
+	}
+	for _, id := range slices.Sorted(maps.Keys(m.Refreshed)) {
+		if !slices.ContainsFunc(list[:len(m.Resources)], func(o complete.Offer) bool { return o.Value == id }) {
+			list = append(list, complete.Offer{Value: id})
+		}
 	}
 	return list
 }
@@ -100,7 +106,8 @@ func ReportFiles(_ *complete.CommandLine, text string) complete.Answer {
 func Properties(_ *complete.CommandLine, text string) complete.Answer {
 	typ, _, _ := strings.Cut(text, ".")
 	ans := complete.Answer{Kind: complete.KindWords}
-	for _, p := range manifests.Explained(resources.Types(resources.World{})) {
+	types, _, _ := known.Types(context.TODO(), "") // an error would appear in the middle of the command line
+	for _, p := range manifests.Explained(types) {
 		of, _, dotted := strings.Cut(p.Name, ".")
 		if !dotted || of == typ {
 			ans.Offers = append(ans.Offers, complete.Offer{Value: p.Name, About: p.Meaning})

@@ -55,7 +55,7 @@ func listNames(manifests []*model.Manifest) (ids, tags []string) {
 	for _, m := range manifests {
 		for i := range m.Resources {
 			r := &m.Resources[i]
-			ids, tags = append(ids, r.ID()), append(tags, r.Tags...)
+			ids, tags = append(append(ids, r.ID()), r.Instances...), append(tags, r.Tags...)
 			if r.Alias != "" {
 				ids = append(ids, r.AliasID())
 			}

@@ -12,12 +12,39 @@ import (
 // manifest has, or that is not part of the run.
 func ResolveRefreshes(refs []string, selected, whole []*model.Manifest, paths []string) ([]string, *exit.Refusal) {
 	s, ambiguous := model.Selection{Only: refs}.AddTypes(whole)
+	s.Only = replaceInstances(s.Only, whole)
 	unknown, _ := s.FindUnknown(whole)
 	refused := refuseRefs("--refresh", ambiguous, unknown, whole, paths)
 	if unselected, _ := s.FindUnknown(selected); refused == nil && len(unselected) > 0 {
 		refused = exit.Refuse(exit.Usage, "--refresh: %s is not selected: name it with --only too", unselected[0])
 	}
-	return s.Only, cmp.Or(refused, refuseOff(selected, s.Only))
+	return s.Only, cmp.Or(refused, refuseOff(selected, s.Only), refuseInstances(whole, s.Only))
+}
+
+// replaceInstances returns references with the resources that the refresh of an instance reaches in its place.
+func replaceInstances(refs []string, manifests []*model.Manifest) (replaced []string) {
+	for _, ref := range refs {
+		before := len(replaced)
+		for _, m := range manifests {
+			replaced = append(replaced, m.Refreshed[ref]...)
+		}
+		if len(replaced) == before {
+			replaced = append(replaced, ref)
+		}
+	}
+	return replaced
+}
+
+// refuseInstances refuses an instance that has nothing to refresh.
+func refuseInstances(manifests []*model.Manifest, refs []string) *exit.Refusal {
+	for _, m := range manifests {
+		for _, ref := range refs {
+			if ids, isInstance := m.Refreshed[ref]; isInstance && len(ids) == 0 {
+				return exit.Refuse(exit.Usage, "--refresh: %s has no service and no refreshonly command: name one of its resources", ref)
+			}
+		}
+	}
+	return nil
 }
 
 // refuseOff refuses to refresh a resource whose condition is false. The refresh would stay

@@ -75,6 +75,11 @@ func (p *patterns) match(pattern model.Ref, at model.Pos) []int {
 	return found
 }
 
+// Matches reports whether a pattern, which has a *, matches a reference.
+func Matches(pattern, ref model.Ref) bool {
+	return pattern.Type == ref.Type && strings.Contains(pattern.Name, "*") && hasPieces(ref.Name, strings.Split(pattern.Name, "*"))
+}
+
 // IsIdle reports whether a reference is a pattern that matches none of the resources.
 func IsIdle(reference string, resources []model.Body) bool {
 	ref, ok := model.ParseRef(reference)

@@ -1,0 +1,167 @@
+package decode
+
+import (
+	"maps"
+	"slices"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/outline"
+	"github.com/settle-cm/settle/manifests/schema"
+	"github.com/settle-cm/settle/model"
+)
+
+// Stages is Decode in two steps. Between them the caller may replace instances by their
+// resources, and merge declarations.
+type Stages struct{ d *decoder }
+
+// NewStages returns the stages for a manifest with these sections.
+func NewStages(sections []Section, env *eval.Env, opts Options, sink *entry.Sink) Stages {
+	return Stages{newDecoder(sections, env, opts, sink)}
+}
+
+// Declaration is a resource whose properties are read, and which its type has yet to decode.
+type Declaration struct {
+	model.Ref
+	model.Pos
+	Vocabulary *schema.Vocabulary
+	Base       model.Base
+	Frame      eval.Frame // in which it stands, with the name as it is written
+	Values     []Property
+	Variables  []Variable // of an instance
+	Found      eval.Found
+	Off        string   // why it is not for this machine, else ""
+	Settings   []string // as in model.Resource, without those of its objects
+
+	named      model.Value
+	wrong      map[string]bool
+	properties *yaml.Node
+	waiting    waiting
+}
+
+// Property is a property of a Declaration.
+type Property struct {
+	Name string
+	model.Value
+}
+
+// Variable is a property of an instance, as it is written.
+type Variable struct {
+	Name string
+	Node *yaml.Node
+}
+
+// Get returns the value of a property, nil when it is absent.
+func (c *Declaration) Get(name string) *model.Value {
+	for i := range c.Values {
+		if c.Values[i].Name == name {
+			return &c.Values[i].Value
+		}
+	}
+	return nil
+}
+
+// Set gives a property a value.
+func (c *Declaration) Set(name string, v model.Value) {
+	if old := c.Get(name); old != nil {
+		*old = v
+		return
+	}
+	c.Values = append(c.Values, Property{name, v})
+}
+
+// IsWrong reports whether a property could not be read. "" stands for one that the type lacks.
+func (c *Declaration) IsWrong(name string) bool { return c.wrong[name] }
+
+// SetWrong notes a property whose value is wrong or not known.
+func (c *Declaration) SetWrong(name string) { c.wrong = entry.Put(c.wrong, name, true) }
+
+// Deciding returns the ids of the unread facts that decide whether the resource exists.
+func (c *Declaration) Deciding() []string { return c.waiting.deciding }
+
+// Absorb takes over what a further declaration of the same resource lacks and depends on.
+func (c *Declaration) Absorb(other *Declaration) {
+	c.Found.Add(eval.Found{Missing: other.Found.Missing})
+	for name := range other.wrong {
+		c.SetWrong(name)
+	}
+	for _, name := range other.Settings {
+		if at, has := slices.BinarySearch(c.Settings, name); !has {
+			c.Settings = slices.Insert(slices.Clip(c.Settings), at, name)
+		}
+	}
+	if len(other.waiting.deciding) == 0 { // it exists whatever the facts are
+		c.waiting.deciding = nil
+	}
+}
+
+// AsResource returns a resource of a type with the name, the alias and the condition of an instance.
+func (c *Declaration) AsResource(v *schema.Vocabulary) *Declaration {
+	r := *c
+	r.Vocabulary, r.Variables, r.wrong = v, nil, maps.Clone(c.wrong)
+	r.Values = slices.DeleteFunc(slices.Clone(c.Values), func(p Property) bool {
+		return p.Name != "alias" && p.Name != "description" && p.Name != "when"
+	})
+	return &r
+}
+
+// Read reads the resources of a section, and calls visit for each.
+func (s Stages) Read(section Section, visit func(*Declaration)) {
+	d := s.d
+	d.hold = func(frame eval.Frame, item outline.Item, r resource) {
+		body := &d.body
+		c := &Declaration{
+			Ref: body.Ref, Pos: body.Pos, Vocabulary: item.Type, Base: body.Base, Frame: frame,
+			Values: make([]Property, 0, len(body.Values)), Variables: r.variables, Found: r.found, Off: r.off, Settings: r.settings,
+			named: body.Named, wrong: r.wrong, properties: item.Properties, waiting: r.waiting,
+		}
+		c.Frame.Ref = new(body.Ref)
+		for name, v := range body.Values {
+			if item.Type.ByName[name].Kind == model.Refs { // the next resource uses the memory again
+				v.Items = slices.Clone(v.Items)
+			}
+			c.Values = append(c.Values, Property{name, v})
+		}
+		visit(c)
+	}
+	if taken := d.taken; section.Scope.IsClosed() && section.Off != "" { // the names of an instance are its own
+		d.taken = map[model.Ref]bool{}
+		defer func() { d.taken = taken }()
+	}
+	d.decodeSection(section)
+}
+
+// Add has the type of a declaration decode it, and adds the resource to the entries.
+func (s Stages) Add(c *Declaration) {
+	d := s.d
+	body := d.resetBody(c.Ref, c.Pos, c.Base)
+	body.Named = c.named
+	for i := range c.Values {
+		body.Values[c.Values[i].Name] = c.Values[i].Value
+	}
+	frame := c.Frame
+	if *frame.Ref != c.Ref {
+		frame.ID = c.Ref.String()
+		if p := c.Vocabulary.For(model.ForCommand); d.KeepBodies && p != nil && !body.Has(p.Name) {
+			body.Values[p.Name] = c.named
+		}
+	}
+	since := d.sink.Mark()
+	r := resource{each: frame.Item, found: c.Found, wrong: c.wrong, off: c.Off, settings: c.Settings, waiting: c.waiting}
+	d.finish(frame, c.Vocabulary, c.properties, &r)
+	if body.Bool("sensitive") || r.wrong["sensitive"] {
+		d.redactSince(c.Vocabulary, since)
+	}
+}
+
+// RefuseMissing reports the expressions of an instance that lead to nothing, as Add does for a resource.
+func (s Stages) RefuseMissing(c *Declaration) {
+	if c.Off == "" && len(c.waiting.deciding) == 0 {
+		s.d.refuseMissing(c.Found)
+	}
+}
+
+// Entries returns the resources that were added.
+func (s Stages) Entries() *entry.Entries { return &s.d.out }

@@ -1,0 +1,161 @@
+package eval
+
+import (
+	"errors"
+	"io/fs"
+	"path/filepath"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// Declared holds the variables of a type that is a folder.
+type Declared struct {
+	scope   *Scope      // has the defaults that all instances share
+	varying []*variable // the defaults with expressions, which each instance evaluates
+}
+
+// Variable describes a variable of a type.
+type Variable struct {
+	Name             string
+	Type             value.Type // "" for any
+	Default, Enum    *yaml.Node // nil for none
+	Secret, Required bool
+}
+
+// Declare declares the variables of a type: those of the node vars, with the values of the
+// file's vars_from. The manifest's variables and theirs do not see each other.
+func (e *Env) Declare(s Source, vars *yaml.Node) *Declared {
+	ofManifest := e.vars
+	e.vars = variables{}
+	e.declareAll(s, vars)
+	e.declareRoles([]Source{s}, s.File)
+	e.giveVarsFrom([]Source{s}, outside.Inputs{})
+	own := e.vars.list
+	e.vars = ofManifest
+	d := &Declared{scope: &Scope{isClosed: true, files: map[*parse.File]bool{s.File: true}}}
+	for _, v := range own {
+		d.scope.add(v)
+		v.typeOfValues()
+	}
+	for _, v := range own {
+		switch {
+		case v.deferred() != nil: // each scope gets a copy when it reads the variable
+		case v.given.value == nil && v.hasExpression():
+			e.followDefault(v, nil)
+			d.varying = append(d.varying, v)
+		default:
+			e.evaluateVariable(v)
+		}
+	}
+	return d
+}
+
+// Variables describes the variables, in the order of the file.
+func (d *Declared) Variables() []Variable {
+	list := make([]Variable, len(d.scope.names))
+	for i, name := range d.scope.names {
+		v := d.scope.vars[name]
+		list[i] = Variable{Name: name, Type: v.typ, Default: v.fallback, Enum: v.enum, Secret: v.secret, Required: v.required && v.given.value == nil}
+	}
+	return list
+}
+
+// Instantiate returns the scope of an instance that is declared at a place.
+func (e *Env) Instantiate(d *Declared, id string, at model.Pos) *Scope {
+	e.sink.Spend(at, budget.Variables, 1+len(d.varying)/10)
+	s := &Scope{isClosed: true, outer: d.scope, files: d.scope.files, at: at, instance: id, vars: map[string]*variable{}}
+	for _, v := range d.varying {
+		own := *v
+		own.scope, s.vars[v.name] = s, &own
+	}
+	return s
+}
+
+// GiveName sets the variable name of an instance.
+func (s *Scope) GiveName(name string) {
+	s.vars["name"] = &variable{declaration: s.outer.vars["name"].declaration, scope: s, known: true, value: name}
+}
+
+// Give sets a variable of an instance to the value of a node in the frame of the caller. Mistakes are
+// reported there. It returns false when the value is null, which leaves the default in place.
+func (e *Env) Give(s *Scope, caller *Frame, name string, n *yaml.Node) (Found, bool) {
+	v := &variable{declaration: s.outer.vars[name].declaration, scope: s, caller: caller}
+	v.isNull, v.overrides = false, []override{{level: s.instance, file: caller.File, node: n}}
+	if v.secret {
+		e.hideDefault(outside.PlainWithNull(n))
+	}
+	since := e.sink.Mark()
+	_, found, _ := e.evaluateVariable(v)
+	blame := func(p *model.Problem) {
+		if p.Property == "vars" && p.File == caller.File.Path && p.Line >= n.Line {
+			p.ID, p.Property, p.Message = caller.ID, name, strings.TrimPrefix(p.Message, name+": ")
+		}
+	}
+	e.sink.EditSince(since, blame)
+	for i := range v.missing {
+		blame(&v.missing[i])
+	}
+	if !v.isNull {
+		s.vars[name] = v
+	}
+	return found, !v.isNull
+}
+
+// Take gives an instance the value that another declaration of it has given to a variable.
+func (s *Scope) Take(other *Scope, name string) { s.vars[name] = other.vars[name] }
+
+// Spoil marks a variable of an instance whose mistake was reported, so that its uses are not reported too.
+func (s *Scope) Spoil(name string) {
+	s.vars[name] = &variable{declaration: s.outer.vars[name].declaration, scope: s, wrong: true}
+}
+
+// Value returns the value of a variable of an instance, nil for none. It returns false when
+// the value is wrong or not known.
+func (e *Env) Value(s *Scope, name string) (any, Found, bool) {
+	return e.evaluateVariable(e.vars.find(s, name))
+}
+
+// Bind adds texts to the hash of the manifest, so that a saved plan is bound to them.
+func (e *Env) Bind(texts ...string) { e.valueHash.addToHash(texts...) }
+
+// IsClosed reports whether the scope is that of a type, which sees nothing of the manifest.
+func (s *Scope) IsClosed() bool { return s != nil && s.isClosed }
+
+// suggestValue returns how a variable in the scope gets a value.
+func (s *Scope) suggestValue(name string) string {
+	if s.IsClosed() {
+		return "give the instance the property " + name
+	}
+	return "give it with --var " + name + "=…"
+}
+
+// suggestProperty is the suggestion for a value that a type cannot see.
+const suggestProperty = "declare a property under vars, and give the value to the instance"
+
+// noEnvInType is the mistake of a type that reads the environment.
+var noEnvInType = model.Advice{Message: "a type does not see the environment", Suggestion: suggestProperty}
+
+// locateTemplate returns the path of a template that a type names: in its folder, else in templates there.
+func (e *Env) locateTemplate(f Frame, path string) string {
+	if !f.Scope.IsClosed() || !filepath.IsLocal(path) || e.readFile == nil {
+		return path
+	}
+	abs := filepath.Join(f.Dir, path)
+	found, known := e.located[abs]
+	if !known {
+		found = path
+		if _, err := e.readFile(abs); errors.Is(err, fs.ErrNotExist) {
+			found = filepath.Join("templates", path)
+		}
+		e.located = entry.Put(e.located, abs, found)
+	}
+	return found
+}

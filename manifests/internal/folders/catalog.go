@@ -1,0 +1,207 @@
+// Package folders finds and reads the types that are folders: those of the project, and
+// those that settle ships. A folder is read when its name is first asked for.
+package folders
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/manifests/schema"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/program"
+)
+
+// definition is the file that makes a folder a type.
+const definition = "type.yaml"
+
+// shipped is the directory that stands for the library in paths. No machine has it.
+const shipped = "/(settle)/types"
+
+// IsName reports whether a type or one of its properties may have a name.
+func IsName(name string) bool { return nameForm().MatchString(name) }
+
+var nameForm = model.Pattern(`^[a-z][a-z0-9_]*$`)
+
+// Place is a directory with folders of types.
+type Place struct {
+	Dir  string    // absolute
+	Show string    // for messages
+	At   model.Pos // where types_from names it; the zero value for the default
+}
+
+// Files reads the files of a project and of the library. Each field may be nil.
+type Files struct {
+	ReadProject func(path string) ([]byte, error)
+	ListProject func(dir string) ([]string, error)
+	Library     fs.FS
+}
+
+// Read reads a file by its absolute path.
+func (f Files) Read(name string) ([]byte, error) {
+	if inside, ok := strings.CutPrefix(name, shipped+"/"); ok && f.Library != nil {
+		data, err := fs.ReadFile(f.Library, inside)
+		return data, model.WithoutPath(err)
+	}
+	if f.ReadProject == nil {
+		return nil, fs.ErrNotExist
+	}
+	return f.ReadProject(name)
+}
+
+// list returns the files below a directory of the project.
+func (f Files) list(dir string) ([]string, error) {
+	if f.ListProject == nil {
+		return nil, nil
+	}
+	return f.ListProject(dir)
+}
+
+// Catalog has the types that a manifest can use.
+type Catalog struct {
+	Files
+	Places  []Place // of the project, in the order of the search; the library follows them
+	Types   *schema.Types
+	Program program.Builder // may be nil
+	Env     *eval.Env
+	Sink    *entry.Sink
+	// ReadEdition sets the edition of a type's file. It returns false after reporting a wrong one.
+	ReadEdition func(*parse.File) bool
+
+	Used    []*Folder     // that were read, each after the types that it uses
+	Parsed  []*parse.File // their files, also the invalid ones
+	Partial bool          // a type could not be read, so its resources are unknown
+
+	byName  map[string]*Folder // nil for a name without a valid folder
+	reading []string           // the types that are being read, each of which uses the next
+	hasAll  bool               // Types.Names has the names of all folders
+}
+
+// OpenAll reads the types that a file names under its keys resources and defaults. Each node may be nil.
+func (c *Catalog) OpenAll(f *parse.File, entries, defaults *yaml.Node) {
+	maps := []*yaml.Node{defaults}
+	if entries != nil && entries.Kind == yaml.SequenceNode {
+		maps = append(maps, entries.Content...)
+	}
+	for _, n := range maps {
+		if n == nil {
+			continue
+		}
+		for key := range parse.Pairs(parse.Target(n)) {
+			switch at := slices.Index(c.reading, key.Value); {
+			case c.Types.ByName[key.Value] != nil:
+			case at >= 0:
+				f.Refuse(c.Sink, key, "these types use each other: "+strings.Join(c.reading[at:], ", ")+", "+key.Value, "move what they share into a third type")
+				c.addUnread(key.Value)
+			case c.Open(key.Value) == nil && c.Types.ByName[key.Value] == nil:
+				c.addNames()
+			}
+		}
+	}
+}
+
+// Open returns the type of a name, nil when there is none or after reporting its mistakes.
+func (c *Catalog) Open(name string) *Folder {
+	if folder, known := c.byName[name]; known || c.Types.ByName[name] != nil || !IsName(name) || !c.Sink.Budget.Spend(budget.Includes, len(c.Places)) {
+		return folder
+	}
+	c.byName = entry.Put(c.byName, name, nil)
+	for _, place := range c.places() {
+		folder := &Folder{Name: name, Dir: filepath.Join(place.Dir, name), IsShipped: place.Dir == shipped}
+		show := filepath.Join(place.Show, name, definition)
+		data, err := c.Read(filepath.Join(folder.Dir, definition))
+		switch {
+		case err != nil && !c.exists(folder, err):
+			continue
+		case err != nil:
+			c.Sink.Refuse(model.Problem{Pos: model.Pos{File: show}, Advice: model.Advice{Message: fmt.Sprintf("read the type %s: %v", name, err)}})
+		case c.read(folder, show, data):
+			c.byName[name], c.Used = folder, append(c.Used, folder)
+			c.Types.Add(folder.Vocabulary)
+			return folder
+		}
+		c.addUnread(name)
+		break
+	}
+	return nil
+}
+
+// exists reports whether a folder is there although its definition could not be read.
+func (c *Catalog) exists(folder *Folder, err error) bool {
+	if errors.Is(err, fs.ErrNotExist) {
+		return false
+	}
+	files, _ := c.list(folder.Dir)
+	return errors.Is(err, fs.ErrPermission) || len(files) > 0
+}
+
+func (c *Catalog) places() (all []Place) {
+	if c.ReadProject != nil {
+		all = slices.Clip(c.Places)
+	}
+	if c.Library != nil {
+		all = append(all, Place{Dir: shipped, Show: shipped[1:]})
+	}
+	return all
+}
+
+// addUnread adds a type whose mistake was reported, so that its instances are not reported too.
+func (c *Catalog) addUnread(name string) {
+	c.Partial = true
+	c.Types.Add(schema.UnknownVocabulary(name))
+}
+
+// addNames adds the names of all folders to the types, for suggestions.
+func (c *Catalog) addNames() {
+	if c.hasAll {
+		return
+	}
+	c.hasAll = true
+	for _, name := range c.Names() {
+		if !slices.Contains(c.Types.Names, name) {
+			c.Types.Names = append(c.Types.Names, name)
+		}
+	}
+}
+
+// Names returns the names of all folders, sorted. It parses none of them.
+func (c *Catalog) Names() []string {
+	var names []string
+	for _, place := range c.Places {
+		files, err := c.list(place.Dir)
+		if err != nil && place.At.File != "" { // most projects have no directory types
+			message := fmt.Sprintf("read %q: %v", place.Show, model.WithoutPath(err))
+			c.Sink.Warn(entry.Subject{Property: "types_from"}.Problem(place.At, message, "name a directory with a folder for each type"))
+		}
+		for _, file := range files {
+			name, rest, isBelow := strings.Cut(filepath.ToSlash(file), "/")
+			if IsName(name) && (rest == definition || !isBelow && c.isLinked(place, name)) {
+				names = append(names, name)
+			}
+		}
+	}
+	if c.Library != nil {
+		files, _ := fs.Glob(c.Library, "*/"+definition) // the pattern is valid
+		for _, file := range files {
+			names = append(names, path.Dir(file))
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// isLinked reports whether a file is a link to the folder of a type.
+func (c *Catalog) isLinked(place Place, name string) bool {
+	_, err := c.Read(filepath.Join(place.Dir, name, definition))
+	return err == nil
+}

@@ -1,0 +1,202 @@
+package folders
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/outline"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/manifests/schema"
+	"github.com/settle-cm/settle/manifests/shape"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/program"
+)
+
+// Folder is a type that is a folder.
+type Folder struct {
+	Name      string
+	Dir       string // absolute
+	IsShipped bool   // it is part of settle, so Dir exists for Files.Read alone
+	outline.Section
+
+	Vocabulary *schema.Vocabulary // of its instances
+	Declared   *eval.Declared
+	Variables  []Variable // with name and ensure
+	Checks     []Check
+
+	After, Before, Owns []*yaml.Node // strings with expressions
+	RunAs               *yaml.Node   // nil for none
+
+	// Identity lists the properties that name the object of an instance. It counts only with
+	// IsObject: without a program and without the key, an instance is only a set of resources.
+	Identity []string
+	IsObject bool
+
+	Runner   *schema.Vocabulary // of the resource that runs the program; nil without one
+	Decoding program.Instance   // the instance that Runner decodes next
+}
+
+// Check is a condition that every instance has to meet.
+type Check struct{ That, Message *yaml.Node }
+
+// reader reads the keys of one type.
+type reader struct {
+	*Catalog
+	folder *Folder
+	values map[string]model.Value // of the keys without expressions
+}
+
+// read reads the definition of a type, and the types that it uses. It returns false after reporting its mistakes.
+func (c *Catalog) read(folder *Folder, show string, data []byte) bool {
+	before := c.Sink.Count()
+	f := parse.Parse(show, data, c.Sink)
+	folder.File, c.Parsed = f, append(c.Parsed, f)
+	c.Env.Bind("type", folder.Name, string(data))
+	if !c.admit(f) {
+		if c.Sink.Count() == before {
+			f.Refuse(c.Sink, &yaml.Node{Line: 1, Column: 1}, "the type is empty", "give it resources or a program")
+		}
+		return false
+	}
+	r := reader{c, folder, map[string]model.Value{}}
+	for key, under := range parse.Pairs(f.Root) {
+		r.readKey(key, under)
+	}
+	r.declare()
+	r.readIdentity()
+	r.describe()
+	r.readProgram()
+	isValid := c.Sink.Count() == before
+	c.reading = append(c.reading, folder.Name)
+	c.OpenAll(f, folder.Entries, folder.Defaults)
+	c.reading = c.reading[:len(c.reading)-1]
+	return isValid && c.Types.ByName[folder.Name] == nil // it is there already if it uses itself
+}
+
+// admit reports whether the tree of a definition can be read.
+func (c *Catalog) admit(f *parse.File) bool {
+	if f.Root == nil {
+		return false
+	}
+	if _, safe := f.Check(parse.Counts{}, c.Sink); !safe {
+		f.Root = nil
+		return false
+	}
+	if f.Root.Kind != yaml.MappingNode {
+		f.Refuse(c.Sink, f.Root, "a type is a map, not "+parse.Describe(f.Root), `begin with "resources:"`)
+		return false
+	}
+	return c.ReadEdition(f)
+}
+
+func (r reader) shape(key string) shape.Reader {
+	return shape.Reader{File: r.folder.File, Subject: entry.Subject{Property: key}, Sink: r.Sink}
+}
+
+func (r reader) refuse(key string, n *yaml.Node, message, suggestion string) {
+	r.shape(key).Refuse(r.folder.File.Pos(n), message, suggestion)
+}
+
+func (r reader) readKey(key, under *yaml.Node) {
+	p, f := schema.Find(schema.TypeKeys, key.Value), r.folder
+	switch {
+	case strings.HasPrefix(key.Value, "x-"):
+	case p == nil:
+		u := schema.UnknownTypeKey(key.Value)
+		f.File.Refuse(r.Sink, key, u.Message, u.Suggestion)
+	case parse.IsNull(under), slices.Contains([]string{"edition", "vars", "vars_from", "facts"}, p.Name): // they have readers of their own
+	case p.Name == "resources":
+		f.Entries = under
+	case p.Name == "defaults":
+		f.Defaults = under
+	case p.Name == "check":
+		r.readChecks(under)
+	case p.Name == "example" && under.Kind != yaml.ScalarNode:
+		r.values[p.Name] = model.Value{Text: format(under, 0)}
+	case p.Name == "identity" && under.Kind == yaml.SequenceNode && len(under.Content) == 0:
+		r.values[p.Name] = model.Value{Shape: model.List}
+	default:
+		if v, ok := r.shape(p.Name).Read(p, under); ok {
+			r.values[p.Name] = v
+			r.keepNodes(p.Name, under)
+		}
+	}
+}
+
+// keepNodes keeps the value of a key that each instance evaluates.
+func (r reader) keepNodes(key string, n *yaml.Node) {
+	items := []*yaml.Node{n}
+	if n.Kind == yaml.SequenceNode {
+		items = n.Content
+	}
+	switch key {
+	case "after":
+		r.folder.After = items
+	case "before":
+		r.folder.Before = items
+	case "owns":
+		r.folder.Owns = items
+	case "run_as":
+		r.folder.RunAs = n
+	}
+}
+
+func (r reader) readChecks(n *yaml.Node) {
+	const form = "write [{that: CONDITION, message: TEXT}]"
+	if n.Kind != yaml.SequenceNode {
+		_, _ = r.shape("check").RefuseForm(n, "a list", form)
+		return
+	}
+	for _, item := range n.Content {
+		item = parse.Target(item)
+		c := Check{parse.Lookup(item, "that"), parse.Lookup(item, "message")}
+		if len(parse.Flatten(item)) != 4 || c.That == nil || c.Message == nil || c.That.Kind != yaml.ScalarNode || c.Message.Kind != yaml.ScalarNode {
+			r.refuse("check", item, "a check has the keys that and message", form)
+			continue
+		}
+		r.folder.Checks = append(r.folder.Checks, c)
+	}
+}
+
+func (r reader) readIdentity() {
+	f := r.folder
+	given, ok := r.values["identity"]
+	_, hasProgram := r.values["program"]
+	if f.IsObject, f.Identity = ok || hasProgram, []string{"name"}; !ok {
+		return
+	}
+	var names []string
+	for _, v := range f.Variables {
+		names = append(names, v.Name)
+	}
+	f.Identity = []string{}
+	for _, v := range given.Each() {
+		switch at := slices.Index(names, v.Text); {
+		case at < 0:
+			suggestion := cmp.Or(entry.DidYouMean(schema.Near(v.Text, names, schema.ChoiceSynonyms)), "declare it under vars")
+			r.shape("identity").Refuse(v.Pos, fmt.Sprintf("the type has no property %q", v.Text), suggestion)
+		case f.Variables[at].Secret:
+			r.shape("identity").Refuse(v.Pos, v.Text+" is a secret, and the identity is shown and recorded", "take it out")
+		default:
+			f.Identity = append(f.Identity, v.Text)
+		}
+	}
+}
+
+// format returns a node as YAML in a style, without the last newline.
+func format(n *yaml.Node, style yaml.Style) string {
+	own := *parse.Target(n)
+	own.Style |= style
+	own.HeadComment, own.LineComment, own.FootComment = "", "", ""
+	var b strings.Builder
+	e := yaml.NewEncoder(&b)
+	e.SetIndent(2)
+	_ = e.Encode(&own) // a node that was parsed can be written
+	return strings.TrimSuffix(b.String(), "\n")
+}

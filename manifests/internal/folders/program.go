@@ -1,0 +1,91 @@
+package folders
+
+import (
+	"fmt"
+	"io/fs"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing/fstest"
+
+	"github.com/settle-cm/settle/manifests/schema"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/program"
+)
+
+// readProgram makes the type of the resource that runs the program.
+func (r reader) readProgram() {
+	f := r.folder
+	name, ok := r.values["program"]
+	if !ok {
+		for _, key := range []string{"run_as", "owns", "prune", "refresh"} {
+			if v, ok := r.values[key]; ok {
+				r.shape(key).Refuse(v.Pos, "it is about the program, and the type has none", "add program, or leave "+key+" out")
+			}
+		}
+		return
+	}
+	t := &program.Type{Name: f.Name, File: path.Clean(name.Text), Identity: f.Identity, Prune: r.values["prune"].Bool, Refresh: r.values["refresh"].Bool}
+	if !f.IsShipped {
+		t.Dir = f.Dir
+	}
+	if err := r.readFiles(t); err != nil {
+		r.shape("program").Refuse(name.Pos, err.Error(), "name a file in the folder of the type")
+		return
+	}
+	for _, v := range f.Variables {
+		if v.Name != "name" && v.Name != "ensure" {
+			t.Properties = append(t.Properties, program.Property{Name: v.Name, Type: v.Type, Secret: v.Secret, Uncompared: v.Uncompared})
+		}
+	}
+	built := r.Program(t, func(*model.Body) program.Instance { return f.Decoding })
+	f.Vocabulary.Remove, f.Vocabulary.Verbs, f.Vocabulary.Usage, f.Vocabulary.Refreshed = built.Remove, built.Verbs, built.Usage, t.Refresh
+	runner := *f.Vocabulary.Type
+	runner.Decode = built.Decode
+	f.Runner = schema.NewVocabulary(&runner)
+}
+
+// readFiles gives a program the files of its folder, and binds saved plans to them.
+func (r reader) readFiles(t *program.Type) error {
+	if r.Program == nil {
+		return fmt.Errorf("%s cannot run here", t.File)
+	}
+	if !fs.ValidPath(t.File) {
+		return fmt.Errorf("%q leaves the folder", t.File)
+	}
+	names, err := r.listFolder()
+	if err != nil {
+		return fmt.Errorf("list the folder: %w", model.WithoutPath(err))
+	}
+	files := fstest.MapFS{}
+	for _, name := range append([]string{t.File}, names...) {
+		isHidden := strings.HasPrefix(name, ".") || strings.Contains(name, "/.") || strings.Contains(name, "__pycache__")
+		if files[name] != nil || isHidden && name != t.File {
+			continue
+		}
+		data, err := r.Read(filepath.Join(r.folder.Dir, name))
+		if err != nil {
+			return fmt.Errorf("read %q: %w", name, err)
+		}
+		files[name] = &fstest.MapFile{Data: data, Mode: 0o755}
+		r.Env.Bind(name, string(data))
+	}
+	t.Files = files
+	return nil
+}
+
+// listFolder returns the files of the type, sorted.
+func (r reader) listFolder() (names []string, err error) {
+	if !r.folder.IsShipped {
+		names, err = r.list(r.folder.Dir)
+		return slices.Sorted(slices.Values(names)), err
+	}
+	err = fs.WalkDir(r.Library, r.folder.Name, func(name string, d fs.DirEntry, err error) error {
+		if err == nil && !d.IsDir() {
+			names = append(names, strings.TrimPrefix(name, r.folder.Name+"/"))
+		}
+		return err
+	})
+	return names, err
+}

@@ -1,0 +1,201 @@
+package folders
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/manifests/schema"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// Variable is a property of a type.
+type Variable struct {
+	eval.Variable
+	Description string
+	Pattern     *regexp.Regexp // nil for none
+	Uncompared  bool
+}
+
+// reserved are the properties of every type when the format was released. One that a later
+// release adds yields to the property of a folder.
+var reserved = strings.Fields(`alias for_each description tags when control require subscribe before notify on_refresh
+	timeout tries try_sleep sensitive keep ignore_failure onlyif unless`)
+
+// declare declares the variables of the type, together with name and ensure.
+func (r reader) declare() {
+	f := r.folder
+	vars, own := &yaml.Node{Kind: yaml.MappingNode}, map[string]Variable{}
+	written := parse.Lookup(f.File.Root, "vars")
+	if written != nil && written.Kind != yaml.MappingNode && !parse.IsNull(written) {
+		_, _ = r.shape("vars").RefuseForm(written, model.Vars.String(), "write each on a line of its own: NAME: DEFAULT")
+	}
+	for key, under := range parse.Pairs(written) {
+		switch {
+		case !IsName(key.Value):
+			r.refuse("vars", key, fmt.Sprintf("%q is no name of a property", key.Value), "use lower-case letters, digits and _")
+		case slices.Contains(reserved, key.Value):
+			r.refuse("vars", key, key.Value+" is a property of every type", "give it another name")
+		default:
+			own[key.Value], under = r.readOwnKeys(under)
+			vars.Content = append(vars.Content, key, r.complete(key.Value, under))
+		}
+	}
+	for _, name := range []string{"name", "ensure"} {
+		if _, ok := own[name]; !ok {
+			vars.Content = append(vars.Content, word(name), r.complete(name, &yaml.Node{Kind: yaml.MappingNode}))
+		}
+	}
+	f.Declared = r.Env.Declare(eval.Source{File: f.File, Dir: f.Dir}, vars)
+	for _, declared := range f.Declared.Variables() {
+		v := own[declared.Name]
+		v.Variable = declared
+		f.Variables = append(f.Variables, v)
+	}
+}
+
+func word(text string) *yaml.Node {
+	return &yaml.Node{Kind: yaml.ScalarNode, Value: text, Line: 1, Column: 1}
+}
+
+// readOwnKeys reads the keys of a declaration that a manifest's variable lacks, and returns the
+// declaration without them.
+func (r reader) readOwnKeys(n *yaml.Node) (v Variable, rest *yaml.Node) {
+	if n.Kind != yaml.MappingNode {
+		return v, n
+	}
+	rest = &yaml.Node{Kind: yaml.MappingNode, Line: n.Line, Column: n.Column}
+	for key, under := range parse.Pairs(n) {
+		switch key.Value {
+		case "pattern":
+			v.Pattern = r.readPattern(under)
+		case "compare":
+			read, ok := r.shape("vars").ReadBool(under)
+			v.Uncompared = ok && !read.Bool
+		default:
+			if rest.Content = append(rest.Content, key, under); key.Value == "description" {
+				v.Description = strings.TrimSpace(under.Value)
+			}
+		}
+	}
+	if len(rest.Content) < len(parse.Flatten(n)) && parse.Lookup(rest, "description") == nil { // it stays a declaration
+		rest.Content = append(rest.Content, word("description"), word("-"))
+	}
+	return v, rest
+}
+
+func (r reader) readPattern(n *yaml.Node) *regexp.Regexp {
+	text, ok := r.shape("vars").ReadText(n, "a regular expression")
+	if !ok {
+		return nil
+	}
+	pattern, err := regexp.Compile(text.Text)
+	if err != nil {
+		r.refuse("vars", n, "pattern: "+err.Error(), "")
+	}
+	return pattern
+}
+
+// complete returns the declaration of name or ensure with the keys that it leaves out.
+func (r reader) complete(name string, n *yaml.Node) *yaml.Node {
+	add := func(key string, under *yaml.Node) {
+		if parse.Lookup(n, key) == nil {
+			n.Content = append(n.Content, word(key), under)
+		}
+	}
+	if name == "ensure" && n.Kind == yaml.ScalarNode {
+		n = &yaml.Node{Kind: yaml.MappingNode, Content: []*yaml.Node{word("default"), n}}
+	}
+	switch {
+	case name == "name" && n.Kind != yaml.MappingNode:
+		r.refuse("vars", n, "name is the name of the instance, and has no default", "declare only its pattern and description, or leave it out")
+	case name == "name":
+		add("type", word("string"))
+	case name == "ensure" && n.Kind == yaml.MappingNode:
+		states := &yaml.Node{Kind: yaml.SequenceNode, Content: []*yaml.Node{word("present"), word("absent")}}
+		if _, ok := r.values["program"]; !ok && len(n.Content) == 0 && !strings.Contains(r.folder.File.Text.All, "var.ensure") {
+			states.Content = states.Content[:1] // its resources would ignore absent
+		}
+		add("default", word("present"))
+		add("enum", states)
+		for _, state := range parse.Lookup(n, "enum").Content {
+			if state.Value != "present" && state.Value != "absent" {
+				r.refuse("vars", state, "ensure is present or absent", "declare another property for "+parse.Describe(state))
+			}
+		}
+	}
+	return n
+}
+
+var kinds = map[value.Type]model.Kind{
+	"": model.AnyValue, value.String: model.Text, value.Int: model.Int, value.Bool: model.Bool, value.List: model.AnyList, value.Table: model.AnyMap,
+}
+
+// guards are the properties that an instance has beside its variables and those of every type.
+var guards = []model.Property{
+	{
+		Name: "onlyif", Kind: model.CommandLines, Meaning: "check and change the instance only if every one of these commands exits 0",
+		More:    "A guard runs once for all resources of the instance, without a shell. settle plan runs guards too, so they must not change anything.",
+		Example: "test -e /etc/app.conf",
+	},
+	{
+		Name: "unless", Kind: model.CommandLines, Meaning: "check and change the instance only if none of these commands exits 0",
+		More: "See onlyif for how guards run.", Example: "test -e /etc/app.frozen",
+	},
+}
+
+// describe makes the vocabulary of the instances.
+func (r reader) describe() {
+	f := r.folder
+	t := &model.Type{Name: f.Name, Decode: func(*model.Body) model.Spec { return nil }, Example: strings.TrimSpace(r.values["example"].Text)}
+	t.Meaning, t.More = splitDescription(cmp.Or(r.values["description"].Text, "the type in "+f.File.Path))
+	var required []string
+	for _, v := range f.Variables {
+		if v.Name == "name" {
+			continue
+		}
+		p := describeVariable(v)
+		if t.Properties = append(t.Properties, p); p.Required {
+			required = append(required, p.Name+": "+p.Example)
+		}
+	}
+	t.Properties = append(t.Properties, guards...)
+	t.Example = cmp.Or(t.Example, "- NAME: {"+strings.Join(required, ", ")+"}")
+	f.Vocabulary = schema.NewVocabulary(t)
+}
+
+// splitDescription returns the first paragraph of a description as one line, and the rest.
+func splitDescription(text string) (meaning, more string) {
+	meaning, more, _ = strings.Cut(strings.TrimSpace(text), "\n\n")
+	return strings.TrimSuffix(strings.Join(strings.Fields(meaning), " "), "."), more
+}
+
+func describeVariable(v Variable) model.Property {
+	p := model.Property{Name: v.Name, Kind: kinds[v.Type], Purpose: model.ForVariable, Secret: v.Secret, Required: v.Required}
+	if v.Default != nil && !v.Secret {
+		p.Default = format(v.Default, yaml.FlowStyle)
+	}
+	if v.Enum != nil && !v.Secret {
+		for _, choice := range v.Enum.Content {
+			p.Choices = append(p.Choices, parse.Target(choice).Value)
+		}
+		if v.Type == "" || v.Type == value.String {
+			p.Kind = model.Choice
+		}
+	}
+	if p.Meaning, p.More = splitDescription(v.Description); p.Meaning == "" && v.Name == "ensure" {
+		p.Meaning = "whether it must exist"
+	}
+	p.Meaning, p.Example = cmp.Or(p.Meaning, p.Kind.String()), cmp.Or(p.Default, "…")
+	if v.Pattern != nil {
+		p.More = strings.TrimSpace(p.More + "\n\nThe value must match " + v.Pattern.String())
+	}
+	return p
+}

@@ -1,0 +1,50 @@
+package lower
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/model"
+)
+
+// Flatten returns the bodies of resolved entries as those of a manifest that loads again. Their
+// references are the edges that instances have led to. An instance with a program stays an
+// instance, which makes its private resources again.
+func Flatten(in *entry.Entries) []model.Body {
+	if !in.IsLowered {
+		return in.Bodies
+	}
+	index, wished := map[string]int{}, map[entry.Wish]bool{}
+	for n, id := range in.IDs {
+		index[id] = n
+	}
+	for _, w := range in.Wishes {
+		wished[w] = true
+	}
+	var bodies []model.Body
+	for _, body := range in.Bodies {
+		n := index[body.Ref.String()]
+		r := &in.Resources[n]
+		if slices.ContainsFunc(r.Instances, func(id string) bool { _, runs := index[id]; return runs && strings.HasPrefix(r.Name, id+"/") }) {
+			continue
+		}
+		for _, property := range append(entry.LinkProperties[:], entry.RestartOn) {
+			delete(body.Values, property)
+		}
+		for _, e := range r.Upstream {
+			property := "require"
+			switch id := in.IDs[e.On]; {
+			case e.By > model.ByNotify && !wished[entry.Wish{From: n, Edge: e}]:
+				continue
+			case e.Refresh && r.Restarts[id]:
+				property = entry.RestartOn
+			case e.Refresh:
+				property = "subscribe"
+			}
+			body.Values[property] = model.Value{Shape: model.List, Items: append(body.Values[property].Items, model.Value{Text: in.IDs[e.On]})}
+		}
+		bodies = append(bodies, body)
+	}
+	return bodies
+}

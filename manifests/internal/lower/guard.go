@@ -1,0 +1,132 @@
+package lower
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// guard is onlyif and unless of an instance. It is asked once in a plan, and once in a run.
+type guard struct {
+	check func(context.Context, model.Ask) (model.Decision, error)
+
+	mu      sync.Mutex
+	answers map[bool]*answer // by Ask.Preview
+}
+
+type answer struct {
+	model.Decision
+	err       error
+	isCertain bool // no earlier resource of the plan can change it
+}
+
+// decodeGuard returns the guard of a declaration, nil for none.
+func (l *lowering) decodeGuard(u *use) *guard {
+	if l.Guards == nil || u.Get("onlyif") == nil && u.Get("unless") == nil {
+		return nil
+	}
+	b := &model.Body{Ref: u.Ref, Pos: u.Pos, Base: u.Base, Values: map[string]model.Value{}}
+	for _, name := range []string{"onlyif", "unless", "timeout", "sensitive"} {
+		if v := u.Get(name); v != nil {
+			b.Values[name] = *v
+		}
+	}
+	g := &guard{check: l.Guards(b), answers: map[bool]*answer{}}
+	for _, p := range b.Problems {
+		l.sink.RefuseValue(p, u.Found.Uses)
+	}
+	for _, p := range b.Warnings {
+		l.sink.WarnValue(p, u.Found.Uses)
+	}
+	return g
+}
+
+// ask returns the answer of the guard. Once it has let the instance act for certain, later
+// resources get a bare yes: what the instance itself changes cannot change that answer.
+func (g *guard) ask(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	a := g.answers[ask.Preview]
+	if a == nil {
+		d, err := g.check(ctx, model.Ask{ID: ask.ID, SkipGuards: ask.SkipGuards, Preview: ask.Preview})
+		a = &answer{d, err, !ask.Early && ask.Ahead == nil && len(d.Unread) == 0}
+		g.answers[ask.Preview] = a
+	} else if a.err == nil && a.Act && a.isCertain {
+		return model.Decision{Act: true}, nil
+	}
+	d := a.Decision
+	d.Read, d.Unread, d.Guards, d.Causes = slices.Clone(d.Read), slices.Clone(d.Unread), slices.Clone(d.Guards), slices.Clone(d.Causes)
+	return d, a.err
+}
+
+// guarded is a resource with the guards of its instances. It acts when all guards on one of its ways allow that.
+type guarded struct {
+	model.Spec
+	ways      [][]*use
+	onRefresh model.OnRefresh
+}
+
+// guardAll returns the Spec of a resource with the guards of its instances.
+func guardAll(r *model.Resource, ways [][]*use) model.Spec {
+	isOpen := func(way []*use) bool { return !slices.ContainsFunc(way, func(u *use) bool { return u.guard != nil }) }
+	if _, waits := r.Spec.(*model.Waiting); waits || r.Spec == nil || r.Type == model.FactType || slices.ContainsFunc(ways, isOpen) {
+		return r.Spec
+	}
+	return &guarded{r.Spec, ways, r.OnRefresh}
+}
+
+// About returns the facts of the resource.
+func (g *guarded) About() model.About {
+	about := g.Spec.About()
+	about.Guarded, about.Joins = true, false
+	return about
+}
+
+// Keeps asks the resource, whatever the guards say.
+func (g *guarded) Keeps(left model.Leftover) bool {
+	keeper, ok := g.Spec.(model.Keeper)
+	return ok && keeper.Keeps(left)
+}
+
+// Check asks the resource when the guards let it act. As with its own guards, a refresh overrules them.
+func (g *guarded) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	allowed, err := g.allow(ctx, ask)
+	isRefreshed := ask.Refresh == model.Yes && g.onRefresh == model.RefreshRuns
+	if isRefreshed && err == nil {
+		return g.Spec.Check(ctx, ask)
+	}
+	if err != nil || !allowed.Act {
+		return allowed, err
+	}
+	d, err := g.Spec.Check(ctx, ask)
+	d.Guards, d.Read = append(allowed.Guards, d.Guards...), append(d.Read, allowed.Read...)
+	if d.Act {
+		d.Unread = append(d.Unread, allowed.Unread...)
+	}
+	return d, err
+}
+
+// allow returns the answer of the first way whose guards all allow acting, else that of the last.
+// It asks the guards of every way: each instance gets its answer before any of its resources acts.
+func (g *guarded) allow(ctx context.Context, ask model.Ask) (result model.Decision, err error) {
+	for _, way := range g.ways {
+		all := model.Decision{Act: true}
+		for _, u := range way {
+			if u.guard == nil || !all.Act {
+				continue
+			}
+			d, err := u.guard.ask(ctx, ask)
+			if err != nil {
+				return d, err
+			}
+			d.Guards, d.Read, d.Unread = append(all.Guards, d.Guards...), append(all.Read, d.Read...), append(all.Unread, d.Unread...)
+			all = d
+		}
+		if !result.Act {
+			result = all
+		}
+	}
+	return result, nil
+}

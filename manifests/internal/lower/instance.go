@@ -1,0 +1,271 @@
+package lower
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/internal/folders"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/program"
+	"github.com/settle-cm/settle/model/value"
+)
+
+func (l *lowering) refuse(pos model.Pos, id, property, message, suggestion string) {
+	l.sink.Refuse(entry.Subject{ID: id, Property: property}.Problem(pos, message, suggestion))
+}
+
+// instantiate returns the instances that the declarations of one type make. Those that are off
+// come last, and give way to another one of their name.
+func (l *lowering) instantiate(uses []*use) (made []*instance) {
+	byObject := map[string]*instance{}
+	for _, isOff := range []bool{false, true} {
+		for _, u := range uses {
+			if (u.Off != "") != isOff {
+				continue
+			}
+			l.give(u)
+			object, named := l.identify(u), l.instances[u.id]
+			switch same := byObject[object]; {
+			case named != nil && haveOneOrigin(named.uses[len(named.uses)-1].Declaration, u.Declaration), !isOff && named != nil && named != same:
+				l.refuseTwice(u, named)
+				continue
+			case isOff && named != nil:
+				continue
+			case !isOff && same != nil:
+				l.unite(same, u)
+			default:
+				u.instance = &instance{use: u, uses: []*use{u}}
+				made, byObject[object] = append(made, u.instance), u.instance
+			}
+			l.instances[u.id] = u.instance
+			if alias := u.Get("alias"); alias != nil {
+				l.instances[u.Type+"#"+alias.Text] = u.instance
+			}
+		}
+	}
+	l.all = append(l.all, made...)
+	return made
+}
+
+func (l *lowering) refuseTwice(u *use, first *instance) {
+	if first.Pos == u.Pos && first.in == u.in && u.Frame.Item != nil {
+		l.refuse(u.Pos, u.id, "", "for_each makes this name more than once", "put ${each.key} into the name")
+		return
+	}
+	l.refuse(u.Pos, u.id, "", "already defined at "+describePlace(first.Pos, first.Declaration, first.in), "give one of them another name")
+}
+
+// give evaluates the properties of a declaration.
+func (l *lowering) give(u *use) {
+	since := l.sink.Mark()
+	u.scope = l.env.Instantiate(u.folder.Declared, u.id, u.Pos)
+	u.scope.GiveName(u.Frame.Ref.Name)
+	l.stages.RefuseMissing(u.Declaration)
+	for _, v := range u.Variables {
+		found, isGiven := l.env.Give(u.scope, &u.Frame, v.Name, v.Node)
+		if u.Found.Uses = append(u.Found.Uses, found.Uses...); isGiven {
+			u.given = entry.Put(u.given, v.Name, given{u, v})
+		}
+	}
+	u.guard = l.decodeGuard(u)
+	l.blame(since, u.in)
+}
+
+// identify returns a text that is the same for the declarations of one instance.
+func (l *lowering) identify(u *use) string {
+	if !u.folder.IsObject {
+		return u.id
+	}
+	var b strings.Builder
+	for _, name := range u.folder.Identity {
+		v, _, ok := l.env.Value(u.scope, name)
+		if !ok {
+			return u.id
+		}
+		b.WriteString("\x00" + show(v))
+	}
+	return b.String()
+}
+
+// show returns a value as a text that is equal for equal values.
+func show(v any) string {
+	if text, ok := value.Text(v); ok || v == nil {
+		return text
+	}
+	return value.JSON(v)
+}
+
+// unite gives an instance the properties of a further declaration.
+func (l *lowering) unite(in *instance, u *use) {
+	first := describePlace(in.Pos, in.Declaration, in.in)
+	switch {
+	case len(u.folder.Identity) == 0 && u.Name != in.Name:
+		l.refuse(u.Pos, u.id, "", fmt.Sprintf("the type has one instance, which is %s at %s", in.id, first), "give both the same name, or drop one of them")
+	case haveOneOrigin(in.uses[len(in.uses)-1].Declaration, u.Declaration):
+		l.refuse(u.Pos, u.id, "", fmt.Sprintf("its object is already declared by %s at %s", in.id, first), "declare it in one place")
+	}
+	for _, name := range slices.Concat(slices.Sorted(maps.Keys(u.given)), []string{"ensure"}) {
+		ours, _, isKnown := l.env.Value(in.scope, name)
+		theirs, _, isKnownToo := l.env.Value(u.scope, name)
+		other, isGiven := in.given[name]
+		g, isGivenToo := u.given[name]
+		switch {
+		case name != "ensure" && !isGiven, isKnown && !isKnownToo:
+			in.scope.Take(u.scope, name)
+			in.given = entry.Put(in.given, name, g)
+		case !isKnown || show(ours) == show(theirs):
+		case isGiven && isGivenToo:
+			l.refuse(g.pos(), u.id, name, "it is set differently at "+describePlace(other.pos(), other.by.Declaration, other.by.in), suggestAgreement)
+		default:
+			l.refuse(u.Pos, u.id, name, "it is declared both present and absent, here and at "+first, suggestAgreement)
+		}
+	}
+	in.Found.Add(u.Found)
+	u.instance, in.uses = in, append(in.uses, u)
+}
+
+const suggestAgreement = "give it the same value in both places, or set it in one of them"
+
+// check refuses an instance whose properties the type does not accept.
+func (l *lowering) check(in *instance) {
+	for _, v := range in.folder.Variables {
+		if _, isGiven := in.given[v.Name]; v.Required && !isGiven && v.Name != "name" {
+			if in.scope.Spoil(v.Name); !in.IsWrong("") && !in.IsWrong(v.Name) {
+				l.refuse(in.Pos, in.id, "", "the property "+v.Name+" is required", "add "+v.Name+": "+in.Vocabulary.ByName[v.Name].Meaning)
+			}
+		}
+		if v.Pattern != nil && in.Off == "" {
+			l.checkPattern(in, v)
+		}
+	}
+	ensure, _, _ := l.env.Value(in.scope, "ensure")
+	in.isAbsent = show(ensure) == "absent"
+	for _, c := range in.folder.Checks {
+		if in.Off != "" || in.IsWrong("") {
+			return
+		}
+		frame := in.frame("check")
+		if failed, _, _ := l.env.DecideOrWait(frame, c.That); failed == "" {
+			continue
+		}
+		message, _, ok := l.env.Evaluate(frame, c.Message)
+		if !ok {
+			message = c.Message.Value
+		}
+		pos, property := in.Pos, ""
+		if g, ok := in.findGiven(c.That.Value); ok {
+			pos, property = g.pos(), g.Name
+		}
+		l.refuse(pos, in.id, property, strings.TrimSpace(show(message)), "")
+	}
+}
+
+// frame returns the frame of a key of the type, for the instance.
+func (in *instance) frame(key string) eval.Frame {
+	return eval.Frame{File: in.folder.File, Dir: in.folder.Dir, Scope: in.scope, MayBeOff: true, Subject: entry.Subject{ID: in.id, Property: key}}
+}
+
+func (l *lowering) checkPattern(in *instance, v folders.Variable) {
+	result, _, _ := l.env.Value(in.scope, v.Name)
+	items, isList := result.([]any)
+	if !isList && result != nil {
+		items = []any{result}
+	}
+	for _, item := range items {
+		if v.Pattern.MatchString(show(item)) {
+			continue
+		}
+		pos, shown := in.Pos, parse.Quote(show(item))
+		if g, ok := in.given[v.Name]; ok {
+			pos = g.pos()
+		}
+		if v.Secret {
+			shown = "the value"
+		}
+		l.refuse(pos, in.id, v.Name, shown+" does not match "+v.Pattern.String(), cmp.Or(firstParagraph(v.Description), "settle explain "+in.Type+" describes the properties"))
+		in.scope.Spoil(v.Name)
+		return
+	}
+}
+
+func firstParagraph(text string) string {
+	first, _, _ := strings.Cut(text, "\n\n")
+	return strings.Join(strings.Fields(first), " ")
+}
+
+// evaluateAll returns the strings of a key of the type. It leaves out those that need a property
+// without a value, and adds the facts that they wait for to found, which may be nil.
+func (l *lowering) evaluateAll(in *instance, key string, nodes []*yaml.Node, found *eval.Found) (texts []string) {
+	for _, n := range nodes {
+		v, more, ok := l.env.Evaluate(in.frame(key), n)
+		if found != nil && more.ListUnreadFacts() != nil {
+			found.Add(more)
+		}
+		if ok {
+			value.EachScalar(v, func(scalar any) { texts = append(texts, show(scalar)) })
+		}
+	}
+	return slices.DeleteFunc(texts, func(text string) bool { return text == "" })
+}
+
+// prepareProgram gives the resource that runs the program of an instance its values.
+func (l *lowering) prepareProgram(in *instance) {
+	f, c := in.folder, in.program.Declaration
+	made := program.Instance{Name: in.Frame.Ref.Name, Absent: in.isAbsent}
+	for _, v := range f.Variables {
+		result, found, ok := l.env.Value(in.scope, v.Name)
+		if c.Found.Add(found); !ok {
+			c.SetWrong(v.Name)
+		}
+		if result == nil || v.Name == "name" {
+			continue
+		}
+		l.env.Bind(v.Name, value.JSON(result))
+		if g, ok := in.given[v.Name]; ok {
+			c.Set(v.Name, toValue(g.pos(), result))
+		}
+		if v.Name != "ensure" {
+			made.Values = append(made.Values, value.Entry{Key: v.Name, Value: result})
+		}
+	}
+	if f.RunAs != nil {
+		made.RunAs = strings.Join(l.evaluateAll(in, "run_as", []*yaml.Node{f.RunAs}, &c.Found), " ")
+	}
+	for _, name := range l.evaluateAll(in, "owns", f.Owns, &c.Found) {
+		if !path.IsAbs(name) && in.Off == "" {
+			l.refuse(in.Pos, in.id, "", fmt.Sprintf("the path %q is relative", name), "write an absolute path")
+		}
+		made.Owns = append(made.Owns, path.Join("/", name))
+	}
+	f.Decoding = made
+}
+
+// toValue returns the value of a variable as that of a property, for its place and for rendering.
+func toValue(pos model.Pos, v any) model.Value {
+	made := model.Value{Pos: pos}
+	switch v := v.(type) {
+	case []any:
+		made.Shape = model.List
+		for _, item := range v {
+			made.Items = append(made.Items, toValue(pos, item))
+		}
+	case value.Map:
+		made.Shape = model.Map
+		for _, e := range v {
+			made.Pairs = append(made.Pairs, model.Pair{Pos: pos, Key: e.Key, Value: toValue(pos, e.Value)})
+		}
+	default:
+		_, made.Quoted = v.(string)
+		made.Text = show(v)
+	}
+	return made
+}

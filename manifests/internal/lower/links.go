@@ -1,0 +1,241 @@
+package lower
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/patterns"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+)
+
+// side is one end of a reference: an instance, or a single resource.
+type side struct {
+	members  []*resource
+	instance *instance // nil for a single resource
+}
+
+func (in *instance) side() side { return side{in.members, in} }
+
+func (s side) has(r *resource) bool {
+	return s.instance != nil && slices.Contains(r.instances, s.instance)
+}
+
+// linker turns the references from and to instances into edges between resources.
+type linker struct {
+	*lowering
+	out     *entry.Entries
+	byID    map[string]*resource // and by alias
+	byIndex []*resource
+	made    [len(entry.LinkProperties)][]entry.References
+	sides   map[string][]side // by reference
+}
+
+// link replaces the references to instances and to merged declarations, and adds the edges of instances.
+func (l *lowering) link() {
+	if len(l.all)+len(l.renamed) == 0 {
+		return
+	}
+	k := &linker{lowering: l, out: l.stages.Entries(), byID: map[string]*resource{}, sides: map[string][]side{}}
+	k.out.IsLowered = true
+	for _, r := range l.resources {
+		if r.index < 0 {
+			continue
+		}
+		k.byIndex, k.byID[k.out.IDs[r.index]] = append(k.byIndex, r), r
+		if alias := k.out.Resources[r.index].AliasID(); alias != "" {
+			k.byID[alias] = r
+		}
+	}
+	for by := range k.out.Links {
+		for i := range k.out.Links[by] {
+			k.replace(&k.out.Links[by][i], model.EdgeKind(by))
+		}
+	}
+	for _, in := range l.all {
+		k.placeProgram(in)
+		k.listRefreshed(in)
+		for _, u := range in.uses {
+			k.linkUse(u)
+		}
+	}
+	k.order()
+	for by := range k.made {
+		k.out.Links[by] = append(k.out.Links[by], k.made[by]...)
+	}
+}
+
+// rename returns the id of the resource that a declaration has become.
+func (k *linker) rename(id string) string {
+	for range 2 { // merged, and then named after its type
+		if other, ok := k.renamed[id]; ok {
+			id = other
+		}
+	}
+	return id
+}
+
+// replace takes the references to instances out of those of a resource, and adds their edges.
+func (k *linker) replace(links *entry.References, by model.EdgeKind) {
+	from := k.byIndex[links.From]
+	kept := make([]entry.Reference, 0, len(links.Items))
+	for i, item := range links.Items {
+		item.Text = k.rename(item.Text)
+		typ, _, _ := strings.Cut(item.Text, "#")
+		if k.byName[typ] == nil || len(k.find(item.Text)) == 0 {
+			kept = append(kept, item)
+			continue
+		}
+		for _, to := range k.find(item.Text) {
+			if from.in == to.instance && from.in.program != nil { // inside, the instance stands for its program
+				to = side{members: []*resource{from.in.program}}
+			}
+			if !links.Restart {
+				k.connect(side{members: []*resource{from}}, to, by, links.Link(i).Pos)
+				continue
+			}
+			for _, r := range to.members {
+				if item.Text = r.Ref.String(); r != from {
+					kept = append(kept, item)
+				}
+			}
+		}
+	}
+	links.Items = kept
+}
+
+// find returns what a reference or a pattern stands for.
+func (k *linker) find(text string) []side {
+	found, known := k.sides[text]
+	if known {
+		return found
+	}
+	ref, _ := model.ParseRef(text)
+	switch in, r := k.instances[text], k.byID[k.rename(text)]; {
+	case in != nil:
+		found = []side{in.side()}
+	case r != nil:
+		found = []side{{members: []*resource{r}}}
+	case strings.Contains(ref.Name, "*") && k.sink.Budget.Spend(budget.Steps, len(k.byIndex)):
+		for _, u := range k.uses[ref.Type] {
+			if u.instance != nil && patterns.Matches(ref, u.Ref) {
+				found = append(found, u.instance.side())
+			}
+		}
+		for _, r := range k.byIndex {
+			if k.byName[ref.Type] == nil && patterns.Matches(ref, r.Ref) {
+				found = append(found, side{members: []*resource{r}})
+			}
+		}
+	}
+	k.sides[text] = found
+	return found
+}
+
+// linkUse adds the edges that the declaration of an instance has.
+func (k *linker) linkUse(u *use) {
+	for by, property := range entry.LinkProperties {
+		refs := u.Get(property)
+		if refs == nil {
+			continue
+		}
+		for _, ref := range refs.Each() {
+			found := k.find(ref.Text)
+			if k.instances[ref.Text] == u.instance && !refs.Default {
+				k.refuse(ref.Pos, u.id, property, u.id+" refers to itself", "take it out")
+			}
+			for _, to := range found {
+				if to.instance != u.instance {
+					k.connect(u.instance.side(), to, model.EdgeKind(by), ref.Pos)
+				}
+			}
+			if len(found) == 0 {
+				k.linkUnknown(u, model.EdgeKind(by), ref)
+			}
+		}
+	}
+}
+
+// linkUnknown gives the resources of an instance a reference that names nothing so far. It may
+// name what a fact decides, and is reported otherwise.
+func (k *linker) linkUnknown(u *use, by model.EdgeKind, ref model.Value) {
+	for _, r := range u.instance.members {
+		if by == model.BySubscribe && !isRefreshed(r) {
+			k.addLink(r, model.ByRequire, ref.Text, ref.Pos)
+		} else {
+			k.addLink(r, by, ref.Text, ref.Pos)
+		}
+	}
+	k.out.Subjects = entry.Put(k.out.Subjects, ref.Pos, entry.Subject{ID: u.id, Property: by.String()})
+}
+
+func (k *linker) addLink(r *resource, by model.EdgeKind, text string, at model.Pos) {
+	item := entry.Reference{Text: text, Line: int32(at.Line), Column: int32(at.Column)}
+	k.made[by] = append(k.made[by], entry.References{From: r.index, File: at.File, Items: []entry.Reference{item}})
+}
+
+// isRefreshed reports whether the refresh of an instance reaches a resource.
+func isRefreshed(r *resource) bool {
+	only := r.Get("refreshonly")
+	return r.Vocabulary.Refreshed || only != nil && only.Bool && r.Vocabulary.ByName["refreshonly"].Purpose != model.ForVariable
+}
+
+// connect adds the edges of one reference. An edge is only a wish where an instance shares the
+// resource: the other declarations may need the opposite order.
+func (k *linker) connect(waiting, first side, by model.EdgeKind, at model.Pos) {
+	if by == model.ByBefore || by == model.ByNotify {
+		waiting, first = first, waiting
+	}
+	if !k.sink.Spend(at, budget.References, len(waiting.members)*len(first.members)) {
+		return
+	}
+	for _, w := range waiting.members {
+		kind := model.ByRequire
+		if (by == model.BySubscribe || by == model.ByNotify) && (waiting.instance == nil || isRefreshed(w)) {
+			kind = model.BySubscribe
+		}
+		for _, f := range first.members {
+			isInBoth := first.has(w) || waiting.has(f)
+			isShared := waiting.instance != nil && w.isShared() || first.instance != nil && f.isShared()
+			switch {
+			case w == f || w.index < 0 || f.index < 0:
+			case isInBoth && kind == model.ByRequire && waiting.instance != nil && first.instance != nil: // each type orders it
+			case isInBoth || isShared && kind == model.ByRequire:
+				k.wish(w, f, kind)
+			default:
+				k.addLink(w, kind, k.out.IDs[f.index], at)
+			}
+		}
+	}
+}
+
+func (k *linker) wish(waiting, first *resource, by model.EdgeKind) {
+	if waiting != first && waiting.index >= 0 && first.index >= 0 {
+		k.out.Wishes = append(k.out.Wishes, entry.Wish{From: waiting.index, Edge: model.Edge{On: first.index, By: by, Refresh: by == model.BySubscribe}})
+	}
+}
+
+// placeProgram makes the program of an instance wait for its resources, and for a removal the reverse.
+func (k *linker) placeProgram(in *instance) {
+	for _, r := range in.members {
+		switch {
+		case in.program == nil:
+		case in.isAbsent && !r.isShared():
+			k.wish(r, in.program, model.ByRequire)
+		case !in.isAbsent:
+			k.wish(in.program, r, model.ByRequire)
+		}
+	}
+}
+
+// listRefreshed notes the resources that the refresh of an instance reaches.
+func (k *linker) listRefreshed(in *instance) {
+	var ids []string
+	for _, r := range in.members {
+		if isRefreshed(r) {
+			ids = append(ids, k.out.IDs[r.index])
+		}
+	}
+	k.out.Refreshed = entry.Put(k.out.Refreshed, in.id, ids)
+}

@@ -1,0 +1,217 @@
+package lower
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/manifests/decode"
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/model"
+)
+
+// object identifies the declarations that become one resource.
+type object struct {
+	typ, identity string
+	name          string // for a type whose resources may overlap
+}
+
+// merge makes one resource of the declarations of each object. What it leaves apart, such as two
+// commands of one name, is refused later as it is in a single file.
+func (l *lowering) merge() {
+	byObject := make(map[object]*resource, len(l.resources))
+	hasOff := false
+	for _, r := range l.resources {
+		key, ok := r.identify()
+		if hasOff = hasOff || r.Off != ""; !ok {
+			continue
+		}
+		switch first := byObject[key]; {
+		case first == nil:
+			byObject[key], r.last = r, r
+		case !haveOneOrigin(first.last.Declaration, r.Declaration):
+			l.mergeInto(first, r)
+		}
+	}
+	if hasOff {
+		l.dropOff()
+	}
+	l.resources = slices.DeleteFunc(l.resources, func(r *resource) bool { return r.into != nil || r.isDropped })
+	l.renameShared()
+}
+
+// identify returns the object of a declaration. It returns false for one that is never merged.
+func (r *resource) identify() (object, bool) {
+	v := r.Vocabulary
+	if len(v.Identity) == 0 || r.Off != "" || slices.ContainsFunc(v.Identity, r.IsWrong) {
+		return object{}, false
+	}
+	key := object{typ: r.Type}
+	for _, name := range v.Identity {
+		p := v.ByName[name]
+		switch given := r.Get(name); {
+		case given != nil:
+			key.identity += spell(r.Declaration, p, given)
+		case name == "name":
+			key.identity += r.Name
+		case p.Purpose == model.ForName && (len(v.Identity) == 1 || path.IsAbs(r.Name)):
+			key.identity += normalize(r.Declaration, p, r.Name)
+		}
+		key.identity += "\x00"
+	}
+	if v.Overlaps && !r.isPrivate {
+		key.name = r.Name
+	}
+	return key, true
+}
+
+// spell returns a value as a text that is equal for values that mean the same.
+func spell(c *decode.Declaration, p *model.Property, v *model.Value) string {
+	var parts []string
+	for i := range v.Items {
+		parts = append(parts, spell(c, p, &v.Items[i]))
+	}
+	for i := range v.Pairs {
+		parts = append(parts, v.Pairs[i].Key+"="+spell(c, p, &v.Pairs[i].Value))
+	}
+	switch text := model.Fill(v.Text, v.Placeholders.Each(), func(p model.Placeholder) string { return p.Text }); {
+	case len(v.Pairs) > 0:
+		slices.Sort(parts)
+	case p.Kind == model.Template && len(v.Items) > 0:
+		return v.Items[0].Text
+	case v.Shape != model.Scalar:
+	case p.Kind == model.Bool:
+		return fmt.Sprint(v.Bool)
+	case p.Kind == model.Duration:
+		return v.Duration.String()
+	case p.Kind != model.Text && text != "" && strings.Trim(text, "01234567") == "": // a mode
+		return "0" + strings.TrimLeft(text, "0")
+	default:
+		return normalize(c, p, text)
+	}
+	return strings.Join(parts, "\x00")
+}
+
+// mergeInto gives a resource the properties and edges of a further declaration of its object.
+func (l *lowering) mergeInto(first, r *resource) {
+	if isAbsent(first) != isAbsent(r) && (first.Get("ensure") == nil || r.Get("ensure") == nil) { // without ensure it is present
+		place := describePlace(first.Pos, first.Declaration, first.in)
+		l.refuseIn(r, r.Pos, "ensure", "it is declared both present and absent, here and at "+place)
+	}
+	for i := range r.Values {
+		l.mergeProperty(first, r, r.Vocabulary.ByName[r.Values[i].Name], r.Values[i].Value)
+	}
+	if r.Ref != first.Ref {
+		l.renamed[r.Ref.String()] = first.Ref.String()
+		if first.Get("alias") == nil && !r.isPrivate { // for --only, and for the refreshes that are owed to that name
+			first.Set("alias", model.Value{Pos: r.Pos, Text: r.Name, Quoted: true})
+		}
+	}
+	first.Absorb(r.Declaration)
+	first.ways = append(first.ways, r.ways...)
+	first.last, r.into = r, first
+}
+
+func isAbsent(r *resource) bool {
+	v := r.Get("ensure")
+	return v != nil && (v.Text == "absent" || v.Text == "purged")
+}
+
+func (l *lowering) mergeProperty(first, r *resource, p *model.Property, v model.Value) {
+	ours, other := first.Get(p.Name), p
+	for i := range first.Values { // a content is one property, however it is given
+		if q := first.Vocabulary.ByName[first.Values[i].Name]; ours == nil && isContent(p) && isContent(q) {
+			ours, other = &first.Values[i].Value, q
+		}
+	}
+	switch {
+	case p.Name == "when" || p.Name == "control" || p.Purpose == model.ForValues || slices.Contains(r.Vocabulary.Identity, p.Name):
+	case p.Name == "tags":
+		first.addTags(&v)
+	case ours == nil:
+		if p.Path && p.Kind != model.Template && r.Base.Dir != first.Base.Dir {
+			v = makeAbsolute(r.Declaration, p, v)
+		}
+		first.Set(p.Name, v)
+		first.Found.Uses = append(first.Found.Uses, slices.DeleteFunc(slices.Clone(r.Found.Uses), func(u model.ValueUse) bool { return u.Pos != v.Pos })...)
+	case p.Kind == model.Refs:
+		*ours = model.Value{Pos: ours.Pos, Shape: model.List, Items: append(ours.Each(), v.Each()...), Default: ours.Default || v.Default}
+	case p.Name == "description":
+	case p.Name == "alias":
+		l.renamed[r.Type+"#"+v.Text] = first.Ref.String()
+	case spell(first.Declaration, other, ours) != spell(r.Declaration, p, &v):
+		l.refuseIn(r, v.Pos, p.Name, "it is set differently at "+describePlace(ours.Pos, first.Declaration, first.in))
+	}
+}
+
+func isContent(p *model.Property) bool {
+	return p.Purpose == model.ForContent || p.Purpose == model.ForJinja
+}
+
+func makeAbsolute(c *decode.Declaration, p *model.Property, v model.Value) model.Value {
+	if v.Items = slices.Clone(v.Items); v.Shape == model.Scalar && !path.IsAbs(v.Text) {
+		v.Text = normalize(c, p, v.Text)
+	}
+	for i := range v.Items {
+		v.Items[i] = makeAbsolute(c, p, v.Items[i])
+	}
+	return v
+}
+
+// refuseIn refuses a property of a declaration that contradicts an earlier one. The problem stands at the
+// instance or the include that has made the declaration, where there is one.
+func (l *lowering) refuseIn(r *resource, pos model.Pos, property, message string) {
+	id := r.Ref.String()
+	if at := r.Frame.Scope.At(); at != (model.Pos{}) {
+		pos, message = at, strings.Replace(strings.Replace(message, "differently at", "differently here and at", 1), "here", "at "+entry.Line(pos), 1)
+	}
+	l.refuse(pos, id, property, message, suggestAgreement)
+}
+
+// addTags adds the tags that a resource lacks. tags may be nil.
+func (r *resource) addTags(tags *model.Value) {
+	if tags == nil {
+		return
+	}
+	var items []model.Value
+	if ours := r.Get("tags"); ours != nil {
+		items = slices.Clip(ours.Each())
+	}
+	for _, tag := range tags.Each() {
+		if !slices.ContainsFunc(items, func(v model.Value) bool { return v.Text == tag.Text }) {
+			items = append(items, tag)
+		}
+	}
+	r.Set("tags", model.Value{Pos: tags.Pos, Shape: model.List, Items: items})
+}
+
+// dropOff drops each resource that is off where another file or instance declares one of its name.
+func (l *lowering) dropOff() {
+	byRef := map[model.Ref]*resource{}
+	for _, isOff := range []bool{false, true} {
+		for _, r := range l.resources {
+			if (r.Off != "") != isOff {
+				continue
+			}
+			if first := byRef[r.Ref]; first == nil {
+				byRef[r.Ref] = r
+			} else {
+				r.isDropped = isOff && len(r.Vocabulary.Identity) > 0 && !haveOneOrigin(first.Declaration, r.Declaration)
+			}
+		}
+	}
+}
+
+// renameShared names a resource with a private name after its type when several instances declare it.
+func (l *lowering) renameShared() {
+	taken := map[model.Ref]bool{}
+	for _, r := range l.resources {
+		if !r.isPrivate || r.last == nil || r.last == r {
+			continue
+		}
+		if ref := (model.Ref{Type: r.Type, Name: r.in.Type + "/" + r.Frame.Ref.Name}); !taken[ref] {
+			l.renamed[r.Ref.String()], r.Ref, taken[ref] = ref.String(), ref, true
+		}
+	}
+}

@@ -1,0 +1,111 @@
+package lower
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+)
+
+// orderer adds the edges of the keys after and before of the types.
+type orderer struct {
+	*linker
+	byObject map[model.Object][]*resource // those that own or provide it
+	paths    []string                     // of these objects, sorted
+}
+
+// order adds the edges of after and before. They hold where the other side is declared.
+func (k *linker) order() {
+	if !slices.ContainsFunc(k.all, func(in *instance) bool { return len(in.after)+len(in.before) > 0 }) {
+		return
+	}
+	o := orderer{linker: k, byObject: map[model.Object][]*resource{}}
+	for _, r := range k.byIndex {
+		for _, c := range k.out.Resources[r.index].Objects {
+			if c.Role != model.RoleNeeds {
+				o.addOwner(c.Object, r)
+			}
+		}
+	}
+	for _, made := range k.out.Makes {
+		o.addOwner(model.PathObject(made.Path), k.byIndex[made.Resource])
+	}
+	slices.Sort(o.paths)
+	for _, in := range k.all {
+		for _, text := range in.after {
+			for _, other := range o.findAll(in, text, true) {
+				o.orderPair(in.side(), other)
+			}
+		}
+		for _, text := range in.before {
+			for _, other := range o.findAll(in, text, false) {
+				o.orderPair(other, in.side())
+			}
+		}
+	}
+}
+
+func (o *orderer) addOwner(object model.Object, r *resource) {
+	owners := o.byObject[object]
+	if object.Kind == model.ObjectPath && owners == nil {
+		o.paths = append(o.paths, object.Name)
+	}
+	if len(owners) == 0 || owners[len(owners)-1] != r {
+		o.byObject[object] = append(owners, r)
+	}
+}
+
+// findAll returns what an entry of after or before stands for: all resources of a type, those of a
+// reference or of its object, or those at and below a path. withParent adds the directory above a path.
+func (o *orderer) findAll(in *instance, text string, withParent bool) (found []side) {
+	if path.IsAbs(text) {
+		return o.findPath(path.Clean(text), withParent)
+	}
+	ref, isRef := model.ParseRef(text)
+	if !isRef {
+		return o.find(text + "#*")
+	}
+	for _, id := range in.find(text) {
+		found = append(found, o.find(id)...)
+	}
+	return o.appendOwners(found, model.Object{Kind: ref.Type, Name: ref.Name})
+}
+
+func (o *orderer) findPath(name string, withParent bool) []side {
+	found := o.appendOwners(nil, model.PathObject(name))
+	for dir := name; withParent && len(found) == 0 && dir != "/"; {
+		dir = path.Dir(dir)
+		found = o.appendOwners(found, model.PathObject(dir))
+	}
+	prefix := strings.TrimSuffix(name, "/") + "/"
+	for at, _ := slices.BinarySearch(o.paths, prefix); at < len(o.paths) && strings.HasPrefix(o.paths[at], prefix); at++ {
+		found = o.appendOwners(found, model.PathObject(o.paths[at]))
+	}
+	return found
+}
+
+func (o *orderer) appendOwners(found []side, object model.Object) []side {
+	for _, r := range o.byObject[object] {
+		found = append(found, side{members: []*resource{r}})
+	}
+	return found
+}
+
+// orderPair lets one side wait for the other. A side that is removed goes last.
+func (o *orderer) orderPair(waiting, first side) {
+	if waiting.instance == first.instance || !o.sink.Spend(model.Pos{}, budget.References, len(waiting.members)*len(first.members)) {
+		return
+	}
+	if first.instance != nil && first.instance.isAbsent || first.instance == nil && isAbsent(first.members[0]) {
+		waiting, first = first, waiting
+	}
+	for _, w := range waiting.members {
+		for _, f := range first.members {
+			if !first.has(w) && !waiting.has(f) && w.Off == "" && f.Off == "" {
+				o.wish(w, f, model.ByObject)
+			}
+		}
+	}
+}

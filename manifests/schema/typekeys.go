@@ -1,0 +1,86 @@
+package schema
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/model"
+)
+
+// TypeKeys are the keys of a type.yaml.
+var TypeKeys = []model.Property{
+	{Name: "description", Kind: model.Text},
+	{Name: "example", Kind: model.Text},
+	{Name: "edition", Kind: model.Count},
+	{Name: "vars", Kind: model.Vars},
+	{Name: "vars_from", Kind: model.Lines},
+	{Name: "check", Kind: model.AnyList},
+	{Name: "defaults", Kind: model.Settings},
+	{Name: "resources", Kind: model.Entries},
+	{Name: "after", Kind: model.Lines},
+	{Name: "before", Kind: model.Lines},
+	{Name: "identity", Kind: model.Lines},
+	{Name: "program", Kind: model.Line},
+	{Name: "run_as", Kind: model.Line},
+	{Name: "owns", Kind: model.Lines},
+	{Name: "prune", Kind: model.Bool},
+	{Name: "refresh", Kind: model.Bool},
+}
+
+// UnknownTypeKey describes an unknown key of a type.yaml.
+func UnknownTypeKey(word string) model.Advice {
+	var words []string
+	for _, p := range TypeKeys {
+		words = append(words, p.Name)
+	}
+	suggestion := cmp.Or(entry.DidYouMean(Near(word, words, keySynonyms)), "a type has "+strings.Join(words, ", "))
+	switch word {
+	case "include":
+		suggestion = "make a type of that file, and use it under resources"
+	case "properties", "parameters":
+		suggestion = "declare the properties under vars"
+	}
+	return model.Advice{Message: "unknown key " + quote(word), Suggestion: suggestion}
+}
+
+// Add adds a type that is a folder.
+func (t *Types) Add(v *Vocabulary) {
+	t.ByName[v.Name] = v
+	if !slices.Contains(t.Names, v.Name) {
+		t.Names = append(t.Names, v.Name)
+	}
+}
+
+// For returns the first property of the type that has a purpose, nil for none.
+func (v *Vocabulary) For(purpose model.Purpose) *model.Property { return v.byPurpose[purpose] }
+
+// IsCommand reports whether the name of a resource can be its command.
+func (v *Vocabulary) IsCommand() bool { return v.For(model.ForCommand) != nil }
+
+// Enforced returns the properties that are required, preset or secret. A folder enforces its variables itself.
+func (v *Vocabulary) Enforced() []*model.Property { return v.enforced }
+
+// formerPurposes are those that the names of properties had before a type could state them.
+var formerPurposes = map[string]model.Purpose{
+	"command": model.ForCommand, "content": model.ForContent, "template": model.ForContent, "source": model.ForContent,
+	"jinja": model.ForJinja, "with": model.ForValues,
+}
+
+// withPurposes returns a type that states no purpose at all with the purposes of release 0.2, for
+// programs that bring types of their own.
+func withPurposes(t *model.Type) *model.Type {
+	if slices.ContainsFunc(t.Properties, func(p model.Property) bool { return p.Purpose != model.ForType }) {
+		return t
+	}
+	own := *t
+	own.Properties = slices.Clone(t.Properties)
+	for i, p := range own.Properties {
+		hasJinja := Find(t.Properties, "jinja") != nil
+		if (p.Name != "command" || p.Kind == model.CommandLine) && (p.Name != "with" || hasJinja) {
+			own.Properties[i].Purpose = formerPurposes[p.Name]
+		}
+	}
+	return &own
+}
