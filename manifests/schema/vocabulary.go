@@ -19,7 +19,7 @@ type Vocabulary struct {
 	Words        []string                   // names of the properties, those of the type first
 	Environments []string                   // names of the properties that hold environment variables
 
-	byPurpose [model.ForVariable + 1]*model.Property
+	byPurpose [16]*model.Property // the first property of each purpose
 	enforced  []*model.Property
 }
 
