@@ -20,6 +20,9 @@ import (
 func (m *memory) preparePruning(j *job, l *loadedManifest, guest *server.Guest) (err error) {
 	whole := *l.whole // l.manifest may be the same one, and gets the steps
 	l.whole = &whole
+	if j.mode == "apply" {
+		l.facts.PostponePurges(l.manifest)
+	}
 	lazySum := sync.OnceValue(func() model.KeyedSum { return j.sum(false) })
 	creations, waiting := l.facts.SplitCreations(l.whole, m.Creations)
 	m.waiting = waiting

@@ -17,6 +17,7 @@ type Pass struct {
 
 	facts *Facts
 	idle  []bool // by index; nil when the run has one pass
+	held  []bool // by index: a directory whose purge is left to the last pass, and its result with it
 }
 
 // idle is the Spec of a resource that is not part of a pass.
@@ -48,11 +49,13 @@ func (f *Facts) NextPass(m *model.Manifest, isApply bool) *Pass {
 	if !p.IsLast {
 		p.idle = markLater(m, f.findFirstWaiting(m))
 	}
+	p.held = make([]bool, len(m.Resources))
 	walked := *m
 	walked.Resources, p.Manifest = slices.Clone(m.Resources), &walked
 	for n := range walked.Resources {
 		r := &walked.Resources[n]
 		o, isDone := f.done[r.ID()]
+		p.held[n] = purges(r) && r.Off == ""
 		if p.idle[n] = p.idle[n] || isDone; !p.idle[n] {
 			continue
 		}
@@ -93,6 +96,18 @@ func purges(r *model.Resource) bool {
 // Idle says by index which resources are not part of the pass. It is nil when all are.
 func (p *Pass) Idle() []bool { return p.idle }
 
+// PostponePurges turns the purges of a manifest off unless its next pass is the last one. A purge
+// has to know all paths, and the directory itself may be needed earlier.
+func (f *Facts) PostponePurges(m *model.Manifest) {
+	if !f.NeedsPass(m) {
+		return
+	}
+	m.Resources = slices.Clone(m.Resources)
+	for n := range m.Resources {
+		m.Resources[n].Footprint.Purge = nil
+	}
+}
+
 // Act returns an act that leaves out the resources of other passes.
 func (p *Pass) Act(act engine.Act) engine.Act {
 	if p.idle == nil {
@@ -102,8 +117,9 @@ func (p *Pass) Act(act engine.Act) engine.Act {
 		if _, isIdle := t.Resource.Spec.(idle); !isIdle {
 			return act(ctx, t)
 		}
-		o := p.facts.done[t.ID] // of a later one, that it was not reached
-		return model.Result{ID: t.ID, Status: o.Status, Ignored: o.Ignored, Refreshes: o.Refreshes}, nil
+		o := p.facts.done[t.ID]                                                                    // of a later one, that it was not reached
+		o.ID, o.Acted, o.Settles, o.LastState, o.Traces, o.Stop = t.ID, false, false, "", nil, nil // the journal has all that
+		return o, nil
 	}
 }
 
@@ -119,7 +135,7 @@ func (p *Pass) Watch(w engine.Watch) engine.Watch {
 		}
 	}
 	w.Finished = func(n int, o *model.Result) {
-		if !p.idle[n] {
+		if p.held[n] && p.IsLast || !p.held[n] && !p.idle[n] {
 			finished(n, o)
 		}
 	}
@@ -137,7 +153,7 @@ func (p *Pass) Finish(results []model.Result, failFast bool) (goesOn bool) {
 	goesOn = !p.IsLast
 	for n := range results {
 		o := &results[n]
-		if earlier, ok := p.facts.done[o.ID]; ok {
+		if earlier, ok := p.facts.done[o.ID]; ok && !(p.held[n] && p.IsLast && o.Status != model.NotReached) {
 			*o = earlier
 		} else if !p.idle[n] {
 			p.facts.done[o.ID] = *o
