@@ -73,16 +73,17 @@ var edges = map[string][]string{
 	"resources/*":         {"model", "model/disk", "model/download", "model/packages", "model/secret", "model/spelling", "model/units", "resources/internal/accounts", "resources/internal/kit"},
 	"resources/provision": {"model", "model/budget", "model/disk", "model/secret", "model/spelling", "resources/provision/contract"},
 
-	"resources/internal/*":             {"model", "model/disk", "model/download", "model/packages", "model/program", "model/spelling", "model/value", "resources/internal/*"},
-	"providers/internal/sources":       {"model/packages"},
-	"manifests/internal/templates":     {"manifests/entry", "manifests/internal/jinja", "manifests/internal/jinja/*", "manifests/parse", "model", "model/value", "model/budget"},
-	"manifests/internal/jinja":         {"manifests/internal/jinja/filters", "manifests/internal/jinja/python", "manifests/internal/jinja/secrets", "model", "model/spelling", "model/budget"},
-	"manifests/internal/jinja/facts":   {"manifests/internal/jinja/python", "model/value"},
-	"manifests/internal/jinja/filters": {"manifests/internal/jinja/formats", "manifests/internal/jinja/python", "manifests/internal/jinja/regex", "model/spelling"},
-	"manifests/internal/jinja/formats": {"manifests/internal/jinja/python"},
-	"manifests/internal/jinja/python":  {},
-	"manifests/internal/jinja/regex":   {"manifests/internal/jinja/python"},
-	"manifests/internal/jinja/secrets": {"manifests/internal/jinja/python", "model/secret"},
+	"resources/internal/*":               {"model", "model/disk", "model/download", "model/packages", "model/program", "model/spelling", "model/value", "resources/internal/*"},
+	"providers/internal/sources":         {"model/packages"},
+	"manifests/internal/templates":       {"manifests/entry", "manifests/outside", "manifests/internal/jinja", "manifests/internal/jinja/*", "manifests/parse", "model", "model/value", "model/budget"},
+	"manifests/internal/jinja":           {"manifests/internal/jinja/filters", "manifests/internal/jinja/formats", "manifests/internal/jinja/python", "manifests/internal/jinja/secrets", "model", "model/spelling", "model/budget"},
+	"manifests/internal/jinja/facts":     {"manifests/internal/jinja/python", "model/value"},
+	"manifests/internal/jinja/addresses": {"manifests/internal/jinja/python"},
+	"manifests/internal/jinja/filters":   {"manifests/internal/jinja/addresses", "manifests/internal/jinja/formats", "manifests/internal/jinja/python", "manifests/internal/jinja/regex", "model/spelling"},
+	"manifests/internal/jinja/formats":   {"manifests/internal/jinja/python"},
+	"manifests/internal/jinja/python":    {},
+	"manifests/internal/jinja/regex":     {"manifests/internal/jinja/python"},
+	"manifests/internal/jinja/secrets":   {"manifests/internal/jinja/python", "model/secret"},
 
 	"resources/provision/contract": {"model", "model/spelling"},
 
@@ -92,7 +93,9 @@ var edges = map[string][]string{
 	"cmd/internal/known":         {"cmd/internal/source", "manifests", "model", "resources"},
 
 	"manifests/internal/derived":     {"model/value"},
-	"manifests/internal/expressions": {"manifests/entry", "manifests/parse", "model", "model/spelling", "model/value"},
+	"manifests/internal/inserted":    {"manifests/shape", "model", "model/value"},
+	"manifests/internal/levels":      {"manifests/entry", "manifests/outside", "manifests/parse", "manifests/schema", "manifests/shape", "model", "model/budget", "model/spelling", "model/value"},
+	"manifests/internal/expressions": {"manifests/entry", "model/budget", "manifests/parse", "model", "model/spelling", "model/value"},
 	"manifests/internal/patterns":    {"manifests/entry", "model", "model/budget", "model/value"},
 
 	"cmd/internal/abort":      {},
@@ -188,6 +191,8 @@ var libraries = map[string][]string{
 	"cmd/settle-fleet/internal/bus":     {"github.com/nats-io/nats.go", "github.com/nats-io/nkeys"},
 
 	"manifests/internal/ccmeval":     {"gopkg.in/yaml.v3"},
+	"manifests/internal/inserted":    {"gopkg.in/yaml.v3"},
+	"manifests/internal/levels":      {"gopkg.in/yaml.v3"},
 	"manifests/internal/expressions": {"gopkg.in/yaml.v3"},
 
 	"manifests/parse":   {"gopkg.in/yaml.v3"},

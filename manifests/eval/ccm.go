@@ -6,6 +6,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/internal/ccmeval"
+	"github.com/settle-cm/settle/manifests/internal/levels"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/shape"
 	"github.com/settle-cm/settle/model"
@@ -32,11 +33,11 @@ func (l ccmLoader) Lookup(p ccmeval.Place, n *yaml.Node, x *value.Expr) (any, bo
 }
 
 func (l ccmLoader) ReadHierarchy(file *parse.File) *ccmeval.Hierarchy {
-	h := l.readHierarchy(file)
+	h := levels.Read(file, true, l.sink)
 	if h == nil {
 		return nil
 	}
-	return &ccmeval.Hierarchy{Order: h.order, IsDeep: h.merge == mergeDeep}
+	return &ccmeval.Hierarchy{Order: h.Order, IsDeep: h.Merge == levels.Deep}
 }
 
 func (l ccmLoader) CheckLevelName(p ccmeval.Place, n *yaml.Node, name string) bool {

@@ -1,15 +1,13 @@
 package eval
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/inserted"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/shape"
 	"github.com/settle-cm/settle/model"
@@ -121,14 +119,14 @@ func (e *Env) expandText(f Frame, n *yaml.Node, kind model.Kind, g *expansion) (
 	at := func(int) *yaml.Node { return n }
 	e.warnDoubleBraces(f, n.Value, at)
 	e.noteCode(f, n.Value, at)
-	if !isCommand(kind) { // a shell may read it
+	if !inserted.IsCommand(kind) { // a shell may read it
 		e.warnShortForm(f, n.Value, at)
 	}
 	if isEscaped := isFileText(f) && strings.Contains(n.Value, "$${"); !isEscaped && !e.hasExpression(f, n.Value) {
 		return n, true
 	}
 	parts, valid := e.parseParts(f, n)
-	if !isCommand(kind) && !g.allowRaw {
+	if !inserted.IsCommand(kind) && !g.allowRaw {
 		valid = e.refuseRaw(f, n, parts) && valid
 	}
 	values, ok := e.lookupParts(f, n, parts, &g.found) // also with a mistake in the text: there may be more
@@ -140,18 +138,18 @@ func (e *Env) expandText(f Frame, n *yaml.Node, kind model.Kind, g *expansion) (
 		text, isText := value.Text(values[0])
 		switch {
 		case values[0] == (value.Null{}):
-			return g.addNode(n, "null", 0, omittedTag, fill), true
+			return g.maker().AddScalar(n, "null", 0, omittedTag, fill), true
 		case value.TypeOf(values[0]) == value.List && (kind == model.Text || kind == model.Line):
 			e.refuseInText(f, n, parts[0].Expr, values[0])
 			return nil, false
 		case !isText || kind == model.AnyValue:
-			return g.addNodes(n, values[0], kind, fill), true
-		case !isCommand(kind) && !g.allowRaw: // one value is all of the text
+			return g.maker().Add(n, values[0], kind, fill), true
+		case !inserted.IsCommand(kind) && !g.allowRaw: // one value is all of the text
 			fill.Number = e.isNumber(f, parts[0].Expr, values[0])
-			return g.addNodes(n, keepSwitch(values[0], text), kind, fill), true
+			return g.maker().Add(n, keepSwitch(values[0], text), kind, fill), true
 		}
 	}
-	return g.addText(n, parts, values, kind), true
+	return g.maker().AddText(n, parts, values, kind), true
 }
 
 // keepSwitch returns a word such as yes as it is, for a property that takes a boolean, and else the text of a scalar.
@@ -162,40 +160,13 @@ func keepSwitch(v any, text string) any {
 	return text
 }
 
-// doubleBraces matches an expression in the form of other tools.
-var doubleBraces = model.Pattern(`\$*\{\{-? *(?:([A-Za-z]+)\.)?([A-Za-z0-9_][A-Za-z0-9_.-]*)[^{}\n]*\}\}`)
-
-// pipelineRoots maps the first names in expressions of CI systems to ours.
-var pipelineRoots = map[string]string{"vars": "var", "inputs": "var", "matrix": "var", "parameters": "var", "variables": "var", "secrets": "env"}
-
-// warnDoubleBraces warns of ${{ var.x }}, and of {{ x }} where var.x is declared, which stay
-// text. A text that is itself a pipeline keeps the expressions of its CI system without a
-// warning, and one that has ${var.x} too is a template of another tool. at returns the node at
-// an offset of the text.
+// warnDoubleBraces warns of the expressions of other tools. at returns the node at an offset of the text.
 func (e *Env) warnDoubleBraces(f Frame, text string, at func(offset int) *yaml.Node) {
 	if e.ccm || !strings.Contains(text, "{{") || !e.admitSearch(f, at(0), text) {
 		return
 	}
-	isPipeline := strings.Contains(text, "steps:") || strings.Contains(text, "jobs:")
-	for _, m := range doubleBraces().FindAllStringSubmatchIndex(text, -1) {
-		written, root, name := text[m[0]:m[1]], text[max(0, m[2]):max(0, m[3])], text[m[4]:m[5]]
-		ours := cmp.Or(pipelineRoots[root], root)
-		suggestion := fmt.Sprintf("write ${%s.%s}, or $%s for the text itself", ours, name, written)
-		isForeign := ours != root || root == "env" || !slices.Contains(value.Roots, root)
-		switch {
-		case !strings.HasPrefix(written, "$"):
-			meant := e.expressionOf(f, strings.TrimPrefix(ours+"."+name, "."))
-			if meant == "" || e.hasText(text, meant) {
-				continue
-			}
-			suggestion = "write " + meant
-		case root == "" || strings.HasPrefix(written, "$$") || isForeign && isPipeline:
-			continue
-		case !slices.Contains(value.Roots, ours):
-			suggestion = fmt.Sprintf("put the value into an environment variable and write ${env.NAME}, or $%s for the text itself", written)
-		}
-		e.sink.Warn(f.Problem(f.File.Pos(at(m[0])), fmt.Sprintf("%q is not an expression and stays as it is", written), suggestion))
-		return
+	if start, advice := e.names(f).FindDoubleBraces(text); start >= 0 {
+		e.sink.Warn(f.Problem(f.File.Pos(at(start)), advice.Message, advice.Suggestion))
 	}
 }
 
@@ -211,52 +182,13 @@ func (e *Env) admitSearch(f Frame, n *yaml.Node, text string) bool {
 	return e.sink.Spend(key.Pos, budget.TextBytes, readings*len(text))
 }
 
-// hasText reports whether a text contains another one. It is true without a search when the
-// budget is exhausted: a long text may be searched once for each of its expressions.
-func (e *Env) hasText(text, part string) bool {
-	return !e.sink.Budget.Spend(budget.TextBytes, len(text)) || strings.Contains(text, part)
-}
-
-// expressionOf returns the expression for a path as Jinja has it: a declared variable, or the
-// item of a loop. It returns "" for another path.
-func (e *Env) expressionOf(f Frame, path string) string {
-	path = strings.TrimPrefix(path, "var.")
-	name, _, _ := strings.Cut(path, ".")
-	switch {
-	case e.vars.find(f.Scope, name) != nil:
-		return "${var." + path + "}"
-	case name == "item" && f.Item != nil:
-		return "${each.value" + strings.TrimPrefix(path, name) + "}"
-	}
-	return ""
-}
-
-// warnShortForm warns of ${port} where var.port is declared, and of ${item} in a loop, because it stays as it is.
-// at returns the node at an offset of the text. A text that also has ${var.port} is a
-// script with a variable of the same name.
+// warnShortForm warns of ${port} where var.port is declared. at returns the node at an offset of the text.
 func (e *Env) warnShortForm(f Frame, text string, at func(offset int) *yaml.Node) {
 	if e.ccm || !strings.Contains(text, "${") {
 		return
 	}
-	var meant []string
-	first, next := 0, -len("${")
-	for piece := range strings.SplitSeq(text, "${") {
-		start := next // the offset of ${ before the piece
-		next += len("${") + len(piece)
-		name, _, isClosed := strings.Cut(piece, "}")
-		if start < 0 || !isClosed || strings.ContainsAny(name, "-.") || isFileText(f) && strings.HasSuffix(text[:start], "$") {
-			continue
-		}
-		expression := e.expressionOf(f, name)
-		if expression == "" || slices.Contains(meant, expression) || e.hasText(text, expression) {
-			continue
-		}
-		if meant = append(meant, expression); len(meant) == 1 {
-			first = start
-		}
-	}
-	if len(meant) > 0 { // in the words of exec, which may find the same mistake
-		e.sink.Warn(f.Problem(f.File.Pos(at(first)), "$ is not expanded here", "write "+strings.Join(meant, ", ")))
+	if start, meant := e.names(f).FindShortForms(text, isFileText(f)); len(meant) > 0 { // in the words of exec, which may find the same mistake
+		e.sink.Warn(f.Problem(f.File.Pos(at(start)), "$ is not expanded here", "write "+strings.Join(meant, ", ")))
 	}
 }
 
@@ -273,10 +205,6 @@ func (e *Env) isNumber(f Frame, x *value.Expr, v any) bool {
 	return variable != nil && variable.number
 }
 
-func isCommand(kind model.Kind) bool {
-	return kind == model.CommandLine || kind == model.CommandLines
-}
-
 // expansion holds the nodes that one expansion makes of values, and what it found.
 type expansion struct {
 	found    Found
@@ -284,102 +212,4 @@ type expansion struct {
 	allowRaw bool // raw expressions are allowed: the text may become a command
 }
 
-// addText makes one text of parts and their values. The text of a command gets a
-// placeholder byte for each value: how it is quoted is up to the provider.
-func (g *expansion) addText(n *yaml.Node, parts []value.Part, values []any, kind model.Kind) *yaml.Node {
-	var template, text strings.Builder
-	fill, placeholders := &shape.Fill{}, &model.Placeholders{}
-	for i, p := range parts {
-		if p.Expr == nil {
-			template.WriteString(p.Text)
-			text.WriteString(p.Text)
-			continue
-		}
-		put, _ := value.Text(values[i])
-		text.WriteString(put)
-		template.WriteString(model.PlaceholderByte)
-		fill.From = append(fill.From, p.Text)
-		placeholders.Items = append(placeholders.Items, model.Placeholder{Text: put, Expr: p.Text, Raw: p.Expr.Raw})
-	}
-	made := text.String()
-	if len(placeholders.Items) > 0 && !strings.Contains(made, model.PlaceholderByte) {
-		fill.Template, fill.Placeholders = template.String(), placeholders
-		placeholders.Template = fill.Template
-	}
-	if isCommand(kind) && fill.Placeholders != nil {
-		made = fill.Template
-	}
-	return g.addNodes(n, made, kind, fill)
-}
-
-// isTyped reports whether values of a kind are not texts. For such a kind a text
-// from the environment counts as the number or bool that it looks like.
-func isTyped(kind model.Kind) bool {
-	switch kind {
-	case model.Bool, model.Int, model.Count, model.Codes, model.CodesOrTrue:
-		return true
-	}
-	return false
-}
-
-// addNodes returns a value as nodes at the place of another node.
-func (g *expansion) addNodes(n *yaml.Node, v any, kind model.Kind, fill *shape.Fill) *yaml.Node {
-	if text, ok := value.Text(v); ok && isTyped(kind) {
-		if truth, isSwitch := value.Truth(v); isSwitch && kind != model.Int && kind != model.Count {
-			text = strconv.FormatBool(truth)
-		}
-		v = value.ParseWord(text)
-		if word, ok := v.(value.Word); ok {
-			v = word.Bool()
-		}
-	}
-	switch v := value.Unspell(v).(type) {
-	case value.Word:
-		return g.addNodes(n, string(v), kind, fill)
-	case value.Null:
-		return g.addNode(n, "null", 0, "!!null", fill)
-	case value.Map:
-		m := g.addNode(n, "", 0, "!!map", fill)
-		m.Kind = yaml.MappingNode
-		for _, e := range v {
-			m.Content = append(m.Content, g.addNode(n, e.Key, yaml.DoubleQuotedStyle, "!!str", fill), g.addNodes(n, e.Value, kind, fill))
-		}
-		return m
-	case []any:
-		list := g.addNode(n, "", 0, "!!seq", fill)
-		list.Kind = yaml.SequenceNode
-		for _, item := range v {
-			list.Content = append(list.Content, g.addItem(n, item, kind, fill))
-		}
-		return list
-	case string:
-		return g.addNode(n, v, yaml.DoubleQuotedStyle, "!!str", fill)
-	}
-	text, _ := value.Text(v) // an int or a bool
-	tag := "!!int"
-	if value.TypeOf(v) == value.Bool {
-		tag = "!!bool"
-	}
-	return g.addNode(n, text, 0, tag, fill)
-}
-
-// addItem is addNodes for an item of a list. In a list of commands the item is a
-// command that consists of the value alone.
-func (g *expansion) addItem(n *yaml.Node, item any, kind model.Kind, fill *shape.Fill) *yaml.Node {
-	text, isText := value.Text(item)
-	if kind != model.CommandLines || !isText || strings.Contains(text, model.PlaceholderByte) {
-		return g.addNodes(n, item, kind, fill)
-	}
-	placeholders := &model.Placeholders{
-		Template: model.PlaceholderByte,
-		Items:    []model.Placeholder{{Text: text, Expr: fill.From[0], Raw: fill.Raw}},
-	}
-	return g.addNodes(n, model.PlaceholderByte, kind, &shape.Fill{From: fill.From, Template: model.PlaceholderByte, Placeholders: placeholders})
-}
-
-// addNode makes a scalar at the place of another node.
-func (g *expansion) addNode(n *yaml.Node, text string, style yaml.Style, tag string, fill *shape.Fill) *yaml.Node {
-	made := &yaml.Node{Kind: yaml.ScalarNode, Value: text, Style: style, Tag: tag, Line: n.Line, Column: n.Column}
-	g.nodes.Add(made, fill)
-	return made
-}
+func (g *expansion) maker() inserted.Nodes { return inserted.Nodes{Fills: &g.nodes} }

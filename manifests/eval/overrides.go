@@ -2,30 +2,26 @@ package eval
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"io/fs"
-	"path/filepath"
 	"slices"
-	"strings"
 
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/expressions"
+	"github.com/settle-cm/settle/manifests/internal/levels"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/value"
 )
 
 // overriding finds the overrides that hold on this machine.
 type overriding struct {
 	*Env
-	hierarchy *hierarchy                  // nil for none
+	hierarchy *levels.Hierarchy           // nil for none
 	fixed     map[*variable]*yaml.Node    // variables that the hierarchy depends on
 	levels    map[string][]overridesBlock // under overrides, by level
-	dirs      []dataDir
+	dirs      []*levels.Dir
 	unchecked []override // with expressions, which can be checked once all overrides are known
 }
 
@@ -39,22 +35,13 @@ type overridesBlock struct {
 	secret bool // the file is encrypted
 }
 
-// dataDir is a directory that overrides_from names.
-type dataDir struct {
-	file *parse.File
-	node *yaml.Node
-	path string          // absolute
-	show string          // as messages show it
-	read map[string]bool // the files that were read
-}
-
 // overrideAll gives the variables the overrides of the levels that hold on this
 // machine. It checks the overrides of all levels under the key overrides.
 func (e *Env) overrideAll(sources []Source) {
 	main := sources[len(sources)-1].File
-	o := overriding{Env: e, hierarchy: e.readHierarchy(main), levels: map[string][]overridesBlock{}}
+	o := overriding{Env: e, hierarchy: levels.Read(main, false, e.sink), levels: map[string][]overridesBlock{}}
 	if o.hierarchy != nil {
-		e.hasLevels, e.settings.levels = true, o.hierarchy.order
+		e.hasLevels, e.settings.levels = true, o.hierarchy.Order
 		o.fixed = e.variablesOf(o.hierarchy)
 	}
 	seen := map[*parse.File]bool{}
@@ -72,12 +59,12 @@ func (e *Env) overrideAll(sources []Source) {
 		for _, b := range blocks {
 			o.override(l.name, b)
 		}
-		if len(blocks) > 0 && o.hierarchy.merge == mergeFirst {
+		if len(blocks) > 0 && o.hierarchy.Merge == levels.First {
 			break
 		}
 	}
 	for _, d := range o.dirs {
-		o.checkDir(d)
+		d.Check(func(file outside.File, abs, level string) { o.parseLevel(file, abs, level) })
 	}
 	for _, u := range o.unchecked {
 		f := newFrame(u.file, "overrides")
@@ -90,11 +77,11 @@ func (e *Env) overrideAll(sources []Source) {
 func (o *overriding) override(level string, b overridesBlock) {
 	for key, under := range parse.Pairs(b.vars) {
 		v := o.vars.byName[key.Value]
-		if v == nil || o.fixed[v] != nil || v.overridden(level, under) || o.hierarchy.merge == mergeVariable && len(v.overrides) > 0 {
+		if v == nil || o.fixed[v] != nil || v.overridden(level, under) || o.hierarchy.Merge == levels.Variable && len(v.overrides) > 0 {
 			continue
 		}
 		v.overrides = append(v.overrides, override{level: level, file: b.file, node: under, secret: b.secret})
-		v.deep = o.hierarchy.merge == mergeDeep
+		v.deep = o.hierarchy.Merge == levels.Deep
 	}
 }
 
@@ -118,7 +105,7 @@ func (o *overriding) collect(s Source) {
 			b := overridesBlock{file: s.File, key: key, vars: vars, scope: s.Scope}
 			if o.checkLevelName(f, key, key.Value) && o.checkBlock(b) {
 				o.levels[key.Value] = append(o.levels[key.Value], b)
-				o.warnOfLevel(f, o.hierarchy, key)
+				o.hierarchy.WarnOfLevel(o.reader(f), key)
 			}
 		}
 	}
@@ -149,7 +136,7 @@ func (o *overriding) checkBlock(b overridesBlock) bool {
 			o.refuseUndeclared(f, key)
 		case v == nil:
 		case o.fixed[v] != nil:
-			o.refuse(f, key, fmt.Sprintf("%s decides the level at %s, so no level can override it", key.Value, entry.Line(o.hierarchy.file.Pos(o.fixed[v]))),
+			o.refuse(f, key, fmt.Sprintf("%s decides the level at %s, so no level can override it", key.Value, entry.Line(o.hierarchy.File.Pos(o.fixed[v]))),
 				"give it by --var, or use another variable in the hierarchy")
 		default:
 			o.checkOverride(f, v, under)
@@ -190,16 +177,8 @@ func (o *overriding) refuseUndeclared(f Frame, key *yaml.Node) {
 
 // addDir adds the directory that overrides_from names.
 func (o *overriding) addDir(s Source, n *yaml.Node) {
-	f := newFrame(s.File, "overrides_from")
-	switch v, ok := o.reader(f).ReadLine(n); {
-	case !ok:
-	case value.MayHaveExpression(v.Text):
-		o.refuse(f, n, parse.Quote(v.Text)+" cannot stand in overrides_from", "put the expression into the hierarchy: its levels are the names of the files")
-	default:
-		d := dataDir{s.File, n, v.Text, v.Text, map[string]bool{}}
-		if !filepath.IsAbs(v.Text) {
-			d.path, d.show = filepath.Join(s.Dir, v.Text), filepath.Join(filepath.Dir(s.File.Path), v.Text)
-		}
+	d := &levels.Dir{Reader: o.reader(newFrame(s.File, "overrides_from")), Hierarchy: o.hierarchy, ReadFile: o.readFile, List: o.listFiles}
+	if d.Open(n, s.Dir) {
 		o.dirs = append(o.dirs, d)
 	}
 }
@@ -207,46 +186,17 @@ func (o *overriding) addDir(s Source, n *yaml.Node) {
 // readLevel reads the file of a level in each directory of overrides_from.
 func (o *overriding) readLevel(l level) []overridesBlock {
 	var blocks []overridesBlock
-	for i := range o.dirs {
-		d := &o.dirs[i]
-		f := newFrame(d.file, "overrides_from")
-		if o.readFile == nil {
-			o.refuse(f, d.node, "overrides_from is not possible here", "")
-			continue
+	for _, d := range o.dirs {
+		known := o.levels[l.name]
+		for file, abs := range d.ReadLevel(l.name, l.node) {
+			if b, ok := o.parseLevel(file, abs, l.name); ok {
+				blocks = append(blocks, b)
+				o.levels[l.name] = append(o.levels[l.name], b) // the encrypted file must not repeat the variables of the plain one
+			}
 		}
-		name := filepath.FromSlash(l.name) + ".yaml"
-		if !filepath.IsLocal(name) || strings.Contains(l.name, "..") {
-			o.refuse(newFrame(o.hierarchy.file, "hierarchy"), l.node, fmt.Sprintf("the level %s names no file below %s", parse.Quote(l.name), d.show), "a level is the name of a file in that directory")
-			continue
-		}
-		plain, ok := o.readLevelFile(d, name, l.name)
-		if ok {
-			blocks = append(blocks, plain)
-			o.levels[l.name] = append(o.levels[l.name], plain) // the encrypted file must not repeat its variables
-		}
-		if b, ok := o.readLevelFile(d, name+encryptedExtension, l.name); ok {
-			blocks = append(blocks, b)
-		}
-		if ok {
-			o.levels[l.name] = o.levels[l.name][:len(o.levels[l.name])-1]
-		}
+		o.levels[l.name] = known
 	}
 	return blocks
-}
-
-// readLevelFile reads and checks one file of a directory. It returns false without a file,
-// and after reporting that it cannot be used.
-func (o *overriding) readLevelFile(d *dataDir, name, level string) (overridesBlock, bool) {
-	data, err := o.readFile(filepath.Join(d.path, name))
-	d.read[name] = !errors.Is(err, fs.ErrNotExist)
-	switch {
-	case !d.read[name]:
-		return overridesBlock{}, false
-	case err != nil:
-		o.refuse(newFrame(d.file, "overrides_from"), d.node, fmt.Sprintf("read %q: %v", filepath.Join(d.show, name), err), "")
-		return overridesBlock{}, false
-	}
-	return o.parseLevel(outside.File{Path: filepath.Join(d.show, name), Bytes: data}, filepath.Join(d.path, name), level)
 }
 
 // parseLevel parses the file of a level. It returns false after reporting that the
@@ -265,60 +215,6 @@ func (o *overriding) parseLevel(in outside.File, abs, level string) (overridesBl
 		b.vars = &yaml.Node{Kind: yaml.MappingNode}
 	}
 	return b, o.checkBlock(b)
-}
-
-// checkDir checks the files of all other levels, so that a mistake shows before a machine
-// needs the file. It refuses a directory that does not exist: a misspelled one would be a
-// directory without levels.
-func (o *overriding) checkDir(d dataDir) {
-	f := newFrame(d.file, "overrides_from")
-	if o.readFile == nil {
-		return
-	}
-	if _, err := o.readFile(d.path); errors.Is(err, fs.ErrNotExist) {
-		o.refuse(f, d.node, "there is no directory "+parse.Quote(d.show), "name a directory with a file for each level")
-		return
-	}
-	if o.listFiles == nil {
-		return
-	}
-	names, err := o.listFiles(d.path)
-	if err != nil {
-		o.refuse(f, d.node, fmt.Sprintf("read %q: %v", d.show, model.WithoutPath(err)), "name a directory with a file for each level")
-	}
-	for _, name := range names {
-		if !d.read[name] && !strings.HasPrefix(filepath.Base(name), ".") { // editors keep their locks in hidden links
-			o.checkFile(&d, name)
-		}
-	}
-}
-
-// checkFile checks a file of a directory that is no level of this machine.
-func (o *overriding) checkFile(d *dataDir, name string) {
-	f, shown := newFrame(d.file, "overrides_from"), parse.Quote(filepath.Join(d.show, name))
-	plain, isEncrypted := strings.CutSuffix(name, encryptedExtension)
-	ext, exists := filepath.Ext(plain), true
-	if isEncrypted && ext != ".yaml" && ext != ".yml" { // .yaml was left out
-		ext = ""
-	}
-	switch level := strings.TrimSuffix(plain, ext); {
-	case o.hierarchy.hasDirectory(name), isEncrypted && ext == ".yaml" && o.hierarchy.mayHold(level): // a link in the place of a directory; the secrets of other machines
-		_, err := o.readFile(filepath.Join(d.path, name))
-		exists = !errors.Is(err, fs.ErrNotExist)
-	case ext == ".yaml" && o.hierarchy.mayHold(level):
-		o.readLevelFile(d, name, level)
-		exists = d.read[name]
-	case ext == ".yaml" || ext == ".yml" || isEncrypted:
-		if !o.hierarchy.mayHold(level) {
-			level = o.hierarchy.suggestLevel(level)
-		}
-		if level != "" {
-			o.sink.Warn(f.Problem(f.File.Pos(d.node), shown+" is not read", "name it "+level+".yaml"+name[len(plain):]))
-		}
-	}
-	if !exists {
-		o.refuse(f, d.node, shown+" is a link to nothing", "repair or remove it")
-	}
 }
 
 // origin returns where the value of a variable comes from, for people.

@@ -36,6 +36,7 @@ func (e *Env) names(f Frame) expressions.Names {
 	return expressions.Names{
 		IsDeclared: func(name string) bool { return e.vars.find(scope, name) != nil },
 		Suggest:    func(name string) string { return e.suggest(name, e.vars.namesIn(scope)) },
+		Budget:     e.sink.Budget,
 		HasItem:    f.Item != nil,
 		Facts:      e.listFactNames(scope),
 	}

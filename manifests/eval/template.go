@@ -6,8 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"gopkg.in/yaml.v3"
-
+	"github.com/settle-cm/settle/manifests/internal/expressions"
 	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
@@ -23,8 +22,8 @@ func (e *Env) noteJinja(f Frame, t *template) {
 	if m == nil {
 		return
 	}
-	place, tag := placer{text: t.text}, map[byte]string{'%': "{% … %}", '{': "{{ … }}"}[t.text[m[0]+1]]
-	p := f.Problem(t.file.Pos(place.at(m[0])), "template does not evaluate "+tag+", so it goes into the file", "write jinja: in place of template: for a Jinja template")
+	place, tag := expressions.Placer{Text: t.text}, map[byte]string{'%': "{% … %}", '{': "{{ … }}"}[t.text[m[0]+1]]
+	p := f.Problem(t.file.Pos(place.At(m[0])), "template does not evaluate "+tag+", so it goes into the file", "write jinja: in place of template: for a Jinja template")
 	if e.editionOf(f) < 2 {
 		e.sink.Note(p)
 		return
@@ -75,21 +74,21 @@ func (e *Env) openTemplate(f Frame, path string) *template {
 func (e *Env) fillTemplate(f Frame, t *template, found *Found) (string, bool) {
 	f.File = t.file
 	all := len(t.problems) == 0
-	place := placer{text: t.text}
+	place := expressions.Placer{Text: t.text}
 	for _, p := range t.problems {
-		e.refuse(f, place.at(p.At), p.Message, p.Suggestion)
+		e.refuse(f, place.At(p.At), p.Message, p.Suggestion)
 	}
 	e.noteJinja(f, t)
-	e.warnShortForm(f, t.text, place.at)
-	e.warnDoubleBraces(f, t.text, place.at)
-	e.noteCode(f, t.text, place.at)
+	e.warnShortForm(f, t.text, place.At)
+	e.warnDoubleBraces(f, t.text, place.At)
+	e.noteCode(f, t.text, place.At)
 	var b strings.Builder
 	for i, p := range t.parts {
 		if p.Expr == nil {
 			b.WriteString(p.Text)
 			continue
 		}
-		n := place.at(p.At)
+		n := place.At(p.At)
 		values, ok := e.lookupParts(f, n, t.parts[i:i+1], found)
 		ok = e.refuseRaw(f, n, t.parts[i:i+1]) && ok
 		if all = all && ok; !ok {
@@ -127,26 +126,6 @@ func (e *Env) WarnSource(f Frame, v model.Value) {
 		}
 		text = rest
 	}
-}
-
-// placer finds the places of offsets in a text, in ascending order.
-type placer struct {
-	text                 string
-	offset, line, column int // of the last call
-}
-
-// at returns a node at the place of an offset.
-func (p *placer) at(offset int) *yaml.Node {
-	if p.line == 0 || offset < p.offset { // the first call, or the next pass over the text
-		*p = placer{text: p.text, line: 1, column: 1}
-	}
-	for _, r := range p.text[p.offset:offset] {
-		if p.column++; r == '\n' {
-			p.line, p.column = p.line+1, 1
-		}
-	}
-	p.offset = offset
-	return &yaml.Node{Kind: yaml.ScalarNode, Line: p.line, Column: p.column}
 }
 
 // nameAt returns the name at the start of a text, up to the end of an expression or

@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
+	"fmt"
 	"path"
 	"regexp"
 	"strings"
@@ -42,11 +43,7 @@ func onStrings(name string, signature any, call func([]string) (any, error)) exp
 		for i, p := range params {
 			var ok bool
 			if texts[i], ok = p.(string); !ok {
-				v, err := toValue(p)
-				if err != nil {
-					return nil, newCallError(name+" got null or a missing key", "write ?? and a default after it")
-				}
-				return nil, newCallError(name+" wants a text, not "+value.Describe(v), "")
+				return nil, newCallError(name+" wants a text, not "+describeType(fmt.Sprintf("%T", p)), "")
 			}
 		}
 		return call(texts)
@@ -167,23 +164,4 @@ func toJSON(params ...any) (any, error) {
 		return nil, newCallError("toJSON: "+strings.TrimPrefix(err.Error(), "json: "), "")
 	}
 	return strings.TrimSuffix(b.String(), "\n"), nil
-}
-
-// convertScalars returns a copy of a value of the library with its scalars converted.
-func convertScalars(v any, convert func(any) any) any {
-	switch v := v.(type) {
-	case []any:
-		list := make([]any, len(v))
-		for i, item := range v {
-			list[i] = convertScalars(item, convert)
-		}
-		return list
-	case map[string]any:
-		m := make(map[string]any, len(v))
-		for key, under := range v {
-			m[key] = convertScalars(under, convert)
-		}
-		return m
-	}
-	return convert(v)
 }

@@ -179,3 +179,22 @@ func (t *typedWords) Visit(at *ast.Node) {
 		}
 	}
 }
+
+// convertScalars returns a copy of a value of the library with its scalars converted.
+func convertScalars(v any, convert func(any) any) any {
+	switch v := v.(type) {
+	case []any:
+		list := make([]any, len(v))
+		for i, item := range v {
+			list[i] = convertScalars(item, convert)
+		}
+		return list
+	case map[string]any:
+		m := make(map[string]any, len(v))
+		for key, under := range v {
+			m[key] = convertScalars(under, convert)
+		}
+		return m
+	}
+	return convert(v)
+}

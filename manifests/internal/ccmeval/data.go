@@ -85,7 +85,7 @@ func (e *Evaluator) nativeText(f Place, n *yaml.Node) (v any, matched bool) {
 }
 
 // ReadData reads the data of a CCM manifest: its base, the overrides of the levels
-// that hold on this machine, and what is given from outside.
+// that hold on this machine, and the values from outside.
 func (e *Evaluator) ReadData(file *parse.File, in outside.Inputs) {
 	n := parse.Lookup(file.Root, "data")
 	e.world.NoData = n == nil || parse.IsNull(n)

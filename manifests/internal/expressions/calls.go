@@ -8,6 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/spelling"
 	"github.com/settle-cm/settle/model/value"
 )
@@ -16,6 +17,7 @@ import (
 type Names struct {
 	IsDeclared func(variable string) bool
 	Suggest    func(variable string) string // returns a declared variable with a similar name, or ""
+	Budget     *budget.Budget               // may be nil
 	HasItem    bool
 	Facts      []string // with those that the manifest declares
 }

@@ -8,6 +8,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/settle-cm/settle/manifests/internal/jinja/formats"
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 )
 
@@ -271,40 +272,11 @@ func (l *lexer) readString() {
 		case rest[0]:
 			text := strings.ReplaceAll(rest[1:i], "\n", l.newline)
 			if !l.keepsBackslashes {
-				text = unescape(text)
+				text = formats.Unescape(text)
 			}
 			l.emit(literal, i+1, py.Str(text))
 			return
 		}
 	}
 	panic(py.Errorf("the string is not closed"))
-}
-
-var escapeSequence = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(?s)\\([0-7]{1,3}|x[[:xdigit:]]{2}|u[[:xdigit:]]{4}|U[[:xdigit:]]{8}|.)`)
-})
-
-// unescape replaces the escape sequences of a Python string. Unknown ones stay, as \d does.
-func unescape(s string) string {
-	if !strings.Contains(s, `\`) {
-		return s
-	}
-	return escapeSequence().ReplaceAllStringFunc(s, func(escape string) string {
-		digits, base := escape[1:], 8
-		switch i := strings.IndexByte(`abfnrtv\'"`, escape[1]); {
-		case i >= 0:
-			return "\a\b\f\n\r\t\v\\'\""[i : i+1]
-		case escape[1] == '\n':
-			return ""
-		case strings.IndexByte("xuUN", escape[1]) >= 0 || escape[1] >= utf8.RuneSelf:
-			digits, base = escape[2:], 16
-		case escape[1] < '0' || escape[1] > '7':
-			return escape
-		}
-		n, err := strconv.ParseInt(digits, base, 32)
-		if err != nil || !utf8.ValidRune(rune(n)) {
-			panic(py.Errorf("the escape %s is not supported", escape).Suggest(`write \\ for a backslash`))
-		}
-		return string(rune(n))
-	})
 }

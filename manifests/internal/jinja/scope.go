@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/manifests/internal/jinja/filters"
+	"github.com/settle-cm/settle/manifests/internal/jinja/formats"
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 	"github.com/settle-cm/settle/model/budget"
 )
@@ -171,7 +172,7 @@ func (s *scope) buffer(body statement) py.Str {
 			panic(py.Errorf("%s changes after it is printed here, and Ansible would print its later state", p.value.Describe()).Suggest("add | string"))
 		}
 	}
-	if s.isValue && readLiteral(string(text)) != nil {
+	if s.isValue && formats.ReadLiteral(string(text)) != nil {
 		panic(py.Errorf("in a variable, Ansible reads the text of this macro or block as a list, a map or a boolean").Suggest("write the value as an expression"))
 	}
 	s.printed = outer

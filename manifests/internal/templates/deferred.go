@@ -65,7 +65,7 @@ func (d *Deferred) Names() (names []string) {
 	return names
 }
 
-// result is what a deferred value has rendered to.
+// result is a deferred value after rendering.
 type result struct {
 	forJinja py.Value
 	value    any             // for expressions; nil when the value is undefined

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/settle-cm/settle/manifests/internal/jinja/addresses"
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 	"github.com/settle-cm/settle/model/spelling"
 )
@@ -18,7 +19,7 @@ type table map[string]py.Method
 // library is built on first use, so that it costs no start-up time.
 var library = sync.OnceValue(func() (all struct{ filters, tests table }) {
 	all.filters, all.tests = table{}, tests()
-	for _, part := range []table{scalarFilters(), textFilters(), encodingFilters(), listFilters(), mapFilters(), addressFilters(), selectingFilters(all.filters, all.tests)} {
+	for _, part := range []table{scalarFilters(), textFilters(), encodingFilters(), listFilters(), mapFilters(), addresses.Filters(), selectingFilters(all.filters, all.tests)} {
 		maps.Copy(all.filters, part)
 	}
 	all.tests["filter"], all.tests["test"] = all.filters.has(), all.tests.has()

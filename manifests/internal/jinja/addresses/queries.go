@@ -1,4 +1,4 @@
-package filters
+package addresses
 
 import (
 	"fmt"

@@ -1,4 +1,6 @@
-package filters
+// Package addresses holds the filters for IP addresses. They give the results of the collection
+// ansible.utils with netaddr 0.8.
+package addresses
 
 import (
 	"math/big"
@@ -12,9 +14,8 @@ import (
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
 )
 
-// addressFilters returns the filters for IP addresses, under all their names. They give the
-// results of the collection ansible.utils with netaddr 0.8.
-func addressFilters() table {
+// Filters returns the filters under all their names.
+func Filters() map[string]py.Method {
 	ofVersion := func(version int) py.Method {
 		return py.Define("query", func(v py.Value, p py.Params) py.Value {
 			if !py.Is[py.Str](v) && !py.Is[*py.List](v) && !py.Is[py.Int](py.Numeric(v)) {
@@ -23,8 +24,9 @@ func addressFilters() table {
 			return queryAddress(v, py.Text(p.Or(0, py.Str(""))), version)
 		})
 	}
-	all := table{}
-	for name, method := range (table{"ipaddr": ofVersion(0), "ipv4": ofVersion(4), "ipv6": ofVersion(6), "ipwrap": plain(wrapAddresses)}) {
+	wrap := py.Define("", func(v py.Value, _ py.Params) py.Value { return wrapAddresses(v) })
+	all := map[string]py.Method{}
+	for name, method := range map[string]py.Method{"ipaddr": ofVersion(0), "ipv4": ofVersion(4), "ipv6": ofVersion(6), "ipwrap": wrap} {
 		all[name], all["ansible.utils."+name], all["ansible.netcommon."+name] = method, method, method
 	}
 	return all

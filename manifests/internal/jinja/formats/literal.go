@@ -1,16 +1,18 @@
-package jinja
+package formats
 
 import (
+	"regexp"
 	"strconv"
 	"strings"
+	"sync"
+	"unicode/utf8"
 
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
-	"github.com/settle-cm/settle/model"
 )
 
-// readLiteral returns the list, the map or the boolean that a text is as a literal of Python, in
+// ReadLiteral returns the list, the map or the boolean that a text is as a literal of Python, in
 // which true, false and null count too. It returns nil for any other text.
-func readLiteral(text string) py.Value {
+func ReadLiteral(text string) py.Value {
 	if text == "True" || text == "False" {
 		return py.Bool(text == "True")
 	}
@@ -45,9 +47,9 @@ type literalReader struct {
 }
 
 var (
-	literalSpace  = model.Pattern(`^(?:\s|#[^\n]*|\\\n)*`)
-	literalString = model.Pattern(`^[uU]?(?:'''((?s:[^\\]|\\.)*?)'''|"""((?s:[^\\]|\\.)*?)"""|'((?s:[^'\\\n]|\\.)*)'|"((?s:[^"\\\n]|\\.)*)")`)
-	literalNumber = model.Pattern(`^[-+]? *(?:\d[\d_]*\.[\d_]*(?:[eE][-+]?\d+)?|\.\d[\d_]*(?:[eE][-+]?\d+)?|\d[\d_]*[eE][-+]?\d+|(0[xXoObB][[:xdigit:]_]+|[1-9][\d_]*|0+))`)
+	literalSpace  = pattern(`^(?:\s|#[^\n]*|\\\n)*`)
+	literalString = pattern(`^[uU]?(?:'''((?s:[^\\]|\\.)*?)'''|"""((?s:[^\\]|\\.)*?)"""|'((?s:[^'\\\n]|\\.)*)'|"((?s:[^"\\\n]|\\.)*)")`)
+	literalNumber = pattern(`^[-+]? *(?:\d[\d_]*\.[\d_]*(?:[eE][-+]?\d+)?|\.\d[\d_]*(?:[eE][-+]?\d+)?|\d[\d_]*[eE][-+]?\d+|(0[xXoObB][[:xdigit:]_]+|[1-9][\d_]*|0+))`)
 	literalWords  = map[string]py.Value{
 		"True": py.Bool(true), "true": py.Bool(true), "False": py.Bool(false), "false": py.Bool(false), "None": py.None{}, "null": py.None{},
 	}
@@ -62,6 +64,7 @@ func (r *literalReader) skip(mark string) (found bool) {
 }
 
 func (r *literalReader) value() py.Value {
+	const maxDepth = 500
 	if r.depth++; r.depth > maxDepth {
 		return nil
 	}
@@ -148,7 +151,7 @@ func (r *literalReader) dict() py.Value {
 func (r *literalReader) text() (v py.Value) {
 	var b strings.Builder
 	for m := literalString().FindStringSubmatch(r.rest); m != nil; m = literalString().FindStringSubmatch(r.rest) {
-		b.WriteString(unescape(strings.Join(m[1:], "")))
+		b.WriteString(Unescape(strings.Join(m[1:], "")))
 		r.rest, v = r.rest[len(m[0]):], py.Str(b.String())
 		r.skipSpace()
 	}
@@ -170,4 +173,38 @@ func (r *literalReader) number() py.Value {
 		panic(py.Errorf("the number %s does not fit into 64 bits", digits))
 	}
 	return py.Float(f)
+}
+
+// pattern compiles a regular expression on first use.
+func pattern(text string) func() *regexp.Regexp {
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(text) })
+}
+
+var escapeSequence = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`(?s)\\([0-7]{1,3}|x[[:xdigit:]]{2}|u[[:xdigit:]]{4}|U[[:xdigit:]]{8}|.)`)
+})
+
+// Unescape replaces the escape sequences of a Python string. Unknown ones stay, as \d does.
+func Unescape(s string) string {
+	if !strings.Contains(s, `\`) {
+		return s
+	}
+	return escapeSequence().ReplaceAllStringFunc(s, func(escape string) string {
+		digits, base := escape[1:], 8
+		switch i := strings.IndexByte(`abfnrtv\'"`, escape[1]); {
+		case i >= 0:
+			return "\a\b\f\n\r\t\v\\'\""[i : i+1]
+		case escape[1] == '\n':
+			return ""
+		case strings.IndexByte("xuUN", escape[1]) >= 0 || escape[1] >= utf8.RuneSelf:
+			digits, base = escape[2:], 16
+		case escape[1] < '0' || escape[1] > '7':
+			return escape
+		}
+		n, err := strconv.ParseInt(digits, base, 32)
+		if err != nil || !utf8.ValidRune(rune(n)) {
+			panic(py.Errorf("the escape %s is not supported", escape).Suggest(`write \\ for a backslash`))
+		}
+		return string(rune(n))
+	})
 }

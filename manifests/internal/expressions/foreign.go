@@ -1,0 +1,87 @@
+package expressions
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// doubleBraces matches an expression in the form of other tools.
+var doubleBraces = model.Pattern(`\$*\{\{-? *(?:([A-Za-z]+)\.)?([A-Za-z0-9_][A-Za-z0-9_.-]*)[^{}\n]*\}\}`)
+
+// pipelineRoots maps the first names in expressions of CI systems to ours.
+var pipelineRoots = map[string]string{"vars": "var", "inputs": "var", "matrix": "var", "parameters": "var", "variables": "var", "secrets": "env"}
+
+// FindDoubleBraces returns the offset of the first ${{ var.x }}, or {{ x }} where var.x is declared, and -1 without one.
+// A text that is itself a pipeline keeps the expressions of its CI system, and one that has ${var.x} too
+// is a template of another tool.
+func (n Names) FindDoubleBraces(text string) (int, model.Advice) {
+	isPipeline := strings.Contains(text, "steps:") || strings.Contains(text, "jobs:")
+	for _, m := range doubleBraces().FindAllStringSubmatchIndex(text, -1) {
+		written, root, name := text[m[0]:m[1]], text[max(0, m[2]):max(0, m[3])], text[m[4]:m[5]]
+		ours := cmp.Or(pipelineRoots[root], root)
+		suggestion := fmt.Sprintf("write ${%s.%s}, or $%s for the text itself", ours, name, written)
+		isForeign := ours != root || root == "env" || !slices.Contains(value.Roots, root)
+		switch {
+		case !strings.HasPrefix(written, "$"):
+			meant := n.expressionOf(strings.TrimPrefix(ours+"."+name, "."))
+			if meant == "" || n.hasText(text, meant) {
+				continue
+			}
+			suggestion = "write " + meant
+		case root == "" || strings.HasPrefix(written, "$$") || isForeign && isPipeline:
+			continue
+		case !slices.Contains(value.Roots, ours):
+			suggestion = fmt.Sprintf("put the value into an environment variable and write ${env.NAME}, or $%s for the text itself", written)
+		}
+		return m[0], model.Advice{Message: fmt.Sprintf("%q is not an expression and stays as it is", written), Suggestion: suggestion}
+	}
+	return -1, model.Advice{}
+}
+
+// FindShortForms returns the expressions that each ${port} may mean where var.port is declared, and ${item} in
+// a loop, with the offset of the first. A text that also has ${var.port} is a script with a variable of the same name.
+func (n Names) FindShortForms(text string, isFileText bool) (first int, meant []string) {
+	next := -len("${")
+	for piece := range strings.SplitSeq(text, "${") {
+		start := next // the offset of ${ before the piece
+		next += len("${") + len(piece)
+		name, _, isClosed := strings.Cut(piece, "}")
+		if start < 0 || !isClosed || strings.ContainsAny(name, "-.") || isFileText && strings.HasSuffix(text[:start], "$") {
+			continue
+		}
+		expression := n.expressionOf(name)
+		if expression == "" || slices.Contains(meant, expression) || n.hasText(text, expression) {
+			continue
+		}
+		if meant = append(meant, expression); len(meant) == 1 {
+			first = start
+		}
+	}
+	return first, meant
+}
+
+// hasText reports whether a text contains another one. It is true without a search when the
+// budget is exhausted: a long text may be searched once for each of its expressions.
+func (n Names) hasText(text, part string) bool {
+	return !n.Budget.Spend(budget.TextBytes, len(text)) || strings.Contains(text, part)
+}
+
+// expressionOf returns the expression for a path as Jinja has it: a declared variable, or the
+// item of a loop. It returns "" for another path.
+func (n Names) expressionOf(path string) string {
+	path = strings.TrimPrefix(path, "var.")
+	name, _, _ := strings.Cut(path, ".")
+	switch {
+	case n.IsDeclared(name):
+		return "${var." + path + "}"
+	case name == "item" && n.HasItem:
+		return "${each.value" + strings.TrimPrefix(path, name) + "}"
+	}
+	return ""
+}

@@ -1,0 +1,139 @@
+package levels
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"iter"
+	"path/filepath"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/manifests/shape"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// encryptedExtension ends the name of a file of a level that is encrypted.
+const encryptedExtension = ".age"
+
+// Dir is a directory that overrides_from names.
+type Dir struct {
+	shape.Reader // of the key overrides_from
+	Hierarchy    *Hierarchy
+	ReadFile     func(path string) ([]byte, error)  // may be nil
+	List         func(dir string) ([]string, error) // may be nil
+
+	at   model.Pos
+	path string          // absolute
+	show string          // as messages show it
+	read map[string]bool // the files that were read
+}
+
+// Open reads the path of the directory, which is relative to base. It returns false after reporting a mistake.
+func (d *Dir) Open(n *yaml.Node, base string) bool {
+	v, ok := d.ReadLine(n)
+	if d.at = d.File.Pos(n); ok && value.MayHaveExpression(v.Text) {
+		d.Refuse(d.at, parse.Quote(v.Text)+" cannot stand in overrides_from", "put the expression into the hierarchy: its levels are the names of the files")
+		return false
+	}
+	d.path, d.show, d.read = v.Text, v.Text, map[string]bool{}
+	if !filepath.IsAbs(v.Text) {
+		d.path, d.show = filepath.Join(base, v.Text), filepath.Join(filepath.Dir(d.File.Path), v.Text)
+	}
+	return ok
+}
+
+// ReadLevel yields the plain and the encrypted file of a level, with their absolute paths. n is its entry in the hierarchy.
+func (d *Dir) ReadLevel(level string, n *yaml.Node) iter.Seq2[outside.File, string] {
+	return func(yield func(outside.File, string) bool) {
+		plain := filepath.FromSlash(level) + ".yaml"
+		switch {
+		case d.ReadFile == nil:
+			d.Refuse(d.at, "overrides_from is not possible here", "")
+			return
+		case !filepath.IsLocal(plain) || strings.Contains(level, ".."):
+			message := fmt.Sprintf("the level %s names no file below %s", parse.Quote(level), d.show)
+			d.Sink.Refuse(entry.Subject{Property: "hierarchy"}.Problem(d.Hierarchy.File.Pos(n), message, "a level is the name of a file in that directory"))
+			return
+		}
+		for _, name := range []string{plain, plain + encryptedExtension} {
+			if file, ok := d.readFile(name); ok && !yield(file, filepath.Join(d.path, name)) {
+				return
+			}
+		}
+	}
+}
+
+// readFile returns false without a file, and after reporting that it cannot be read.
+func (d *Dir) readFile(name string) (outside.File, bool) {
+	data, err := d.ReadFile(filepath.Join(d.path, name))
+	if d.read[name] = !errors.Is(err, fs.ErrNotExist); d.read[name] && err != nil {
+		d.Refuse(d.at, fmt.Sprintf("read %q: %v", filepath.Join(d.show, name), err), "")
+	}
+	return outside.File{Path: filepath.Join(d.show, name), Bytes: data}, err == nil
+}
+
+// Check passes the files of all other levels to check, so that a mistake shows before a machine
+// needs the file. It refuses a directory that does not exist: a misspelled one would be a
+// directory without levels.
+func (d *Dir) Check(check func(file outside.File, abs, level string)) {
+	if d.ReadFile == nil {
+		return
+	}
+	if _, err := d.ReadFile(d.path); errors.Is(err, fs.ErrNotExist) {
+		d.Refuse(d.at, "there is no directory "+parse.Quote(d.show), "name a directory with a file for each level")
+		return
+	}
+	if d.List == nil {
+		return
+	}
+	names, err := d.List(d.path)
+	if err != nil {
+		d.Refuse(d.at, fmt.Sprintf("read %q: %v", d.show, model.WithoutPath(err)), "name a directory with a file for each level")
+	}
+	for _, name := range names {
+		if !d.read[name] && !strings.HasPrefix(filepath.Base(name), ".") { // editors keep their locks in hidden links
+			d.checkFile(name, check)
+		}
+	}
+}
+
+// checkFile checks a file of a directory that is no level of this machine.
+func (d *Dir) checkFile(name string, check func(file outside.File, abs, level string)) {
+	shown := parse.Quote(filepath.Join(d.show, name))
+	plain, isEncrypted := strings.CutSuffix(name, encryptedExtension)
+	ext, exists := filepath.Ext(plain), true
+	if isEncrypted && ext != ".yaml" && ext != ".yml" { // .yaml was left out
+		ext = ""
+	}
+	switch level := strings.TrimSuffix(plain, ext); {
+	case d.Hierarchy.hasDirectory(name), isEncrypted && ext == ".yaml" && d.Hierarchy.mayHold(level): // a link in the place of a directory; the secrets of other machines
+		_, err := d.ReadFile(filepath.Join(d.path, name))
+		exists = !errors.Is(err, fs.ErrNotExist)
+	case ext == ".yaml" && d.Hierarchy.mayHold(level):
+		if file, ok := d.readFile(name); ok {
+			check(file, filepath.Join(d.path, name), level)
+		}
+		exists = d.read[name]
+	case ext == ".yaml" || ext == ".yml" || isEncrypted:
+		d.warnOfName(shown, level, name[len(plain):])
+	}
+	if !exists {
+		d.Refuse(d.at, shown+" is a link to nothing", "repair or remove it")
+	}
+}
+
+// warnOfName warns of a file that is not read, if its name is close to that of a level.
+func (d *Dir) warnOfName(shown, level, suffix string) {
+	if !d.Hierarchy.mayHold(level) {
+		level = d.Hierarchy.suggestLevel(level)
+	}
+	if level != "" {
+		d.Sink.Warn(d.Problem(d.at, shown+" is not read", "name it "+level+".yaml"+suffix))
+	}
+}

@@ -1,0 +1,156 @@
+// Package levels reads the hierarchy of a manifest, and the directories that hold a file for each of its levels.
+package levels
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/manifests/schema"
+	"github.com/settle-cm/settle/manifests/shape"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/spelling"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// Hierarchy is the order in which levels override variables.
+type Hierarchy struct {
+	File  *parse.File
+	Order []*yaml.Node     // texts, mostly with expressions
+	Merge string           // how the levels combine
+	forms []*regexp.Regexp // match the names of all levels that may hold on some machine
+}
+
+// The ways to combine levels.
+const (
+	First    = "first"    // only the first level that exists counts
+	Variable = "variable" // each variable comes from the first level that has it
+	Deep     = "deep"     // all levels are merged into the default
+)
+
+// Read reads the key hierarchy of a file. It returns nil when the file has
+// none or after reporting why it cannot be used.
+func Read(file *parse.File, isCCM bool, sink *entry.Sink) *Hierarchy {
+	order := parse.Lookup(file.Root, "hierarchy")
+	if order == nil {
+		return nil
+	}
+	h := &Hierarchy{File: file, Merge: First}
+	r := shape.Reader{File: file, Subject: entry.Subject{Property: "hierarchy"}, Sink: sink}
+	if order.Kind == yaml.MappingNode {
+		if order, h.Merge = readOrder(r, order, isCCM); order == nil {
+			return nil
+		}
+	}
+	switch {
+	case order.Kind != yaml.SequenceNode:
+		_, _ = r.RefuseForm(order, "a list of levels", `write them in brackets: ["family:${host.family}"]`)
+		return nil
+	case len(order.Content) > entry.MaxLevels:
+		r.Refuse(r.File.Pos(order), fmt.Sprintf("a hierarchy of more than %d levels", entry.MaxLevels), `write one entry for many, such as "host:${host.hostname}"`)
+		return nil
+	case len(order.Content) == 0 && !isCCM:
+		r.Refuse(r.File.Pos(order), "a hierarchy without levels", "name a level, or drop the hierarchy")
+		return nil
+	}
+	for _, item := range order.Content {
+		if item = parse.Target(item); item.Kind != yaml.ScalarNode || parse.IsNull(item) {
+			_, _ = r.RefuseForm(item, "the name of a level", "")
+			continue
+		}
+		h.Order = append(h.Order, item)
+		if p, err := regexp.Compile(levelPattern(item.Value)); err == nil { // a name that is not UTF-8 is no level
+			h.forms = append(h.forms, p)
+		}
+	}
+	return h
+}
+
+// readOrder reads a hierarchy that is a map: its list of levels, and how they combine.
+// The list is nil after it has reported that there is none.
+func readOrder(r shape.Reader, n *yaml.Node, isCCM bool) (order *yaml.Node, merge string) {
+	merge = First
+	for key, under := range parse.Pairs(n) {
+		switch key.Value {
+		case "order":
+			order = under
+		case "merge":
+			choices := []string{First, Deep, Variable}
+			if isCCM {
+				choices = choices[:2]
+			}
+			inner := r
+			inner.Property = "hierarchy.merge"
+			if choice, ok := inner.ReadChoice(under, &model.Property{Name: "merge", Choices: choices}); ok {
+				merge = choice.Text
+			}
+		default:
+			meant := schema.Near(key.Value, []string{"order", "merge"}, schema.ChoiceSynonyms)
+			r.Refuse(r.File.Pos(key), "unknown key "+parse.Quote(key.Value), cmp.Or(entry.DidYouMean(meant), "a hierarchy has order and merge"))
+		}
+	}
+	if order == nil {
+		r.Refuse(r.File.Pos(n), "a hierarchy without order", "write order: with a list of levels")
+	}
+	return order, merge
+}
+
+// levelPattern returns a pattern for the names that an entry of the hierarchy can have on any
+// machine: its expressions stand for any text.
+func levelPattern(written string) string {
+	var pattern strings.Builder
+	parts, _ := value.Widest().Parse(written)
+	for _, p := range parts {
+		if p.Expr != nil {
+			pattern.WriteString(".*")
+		} else {
+			pattern.WriteString(regexp.QuoteMeta(p.Text))
+		}
+	}
+	return "^" + pattern.String() + "$"
+}
+
+// mayHold reports whether a level has the form of an entry.
+func (h *Hierarchy) mayHold(level string) bool {
+	return slices.ContainsFunc(h.forms, func(p *regexp.Regexp) bool { return p.MatchString(level) })
+}
+
+// suggestLevel returns the level that a misspelled name stands for, such as common for comon, or
+// family:debian for famly:debian and family/debian. It returns "" for other names.
+func (h *Hierarchy) suggestLevel(name string) string {
+	end := strings.IndexAny(name, ":/-_.")
+	for _, n := range h.Order {
+		prefix, _, hasValue := strings.Cut(n.Value, "${")
+		switch {
+		case !hasValue && spelling.Suggest(name, []string{prefix}) != "":
+			return prefix
+		case hasValue && end > 0 && len(prefix) > 1 && spelling.Suggest(name[:end], []string{prefix[:len(prefix)-1]}) != "" && h.mayHold(prefix+name[end+1:]):
+			return prefix + name[end+1:]
+		}
+	}
+	return ""
+}
+
+// hasDirectory reports whether the files of some levels are below a directory of this name.
+func (h *Hierarchy) hasDirectory(name string) bool {
+	return slices.ContainsFunc(h.Order, func(n *yaml.Node) bool { return strings.HasPrefix(n.Value, name+"/") })
+}
+
+// WarnOfLevel warns of a level under overrides that no entry of the hierarchy can name. h may be nil.
+func (h *Hierarchy) WarnOfLevel(r shape.Reader, level *yaml.Node) {
+	if h == nil || len(h.Order) == 0 || !r.Sink.Spend(r.File.Pos(level), budget.Steps, len(h.forms)*len(level.Value)) || h.mayHold(level.Value) {
+		return
+	}
+	var written []string
+	for _, n := range h.Order {
+		written = append(written, n.Value)
+	}
+	r.Sink.Warn(r.Problem(r.File.Pos(level), fmt.Sprintf("the level %s never holds: no entry of the hierarchy has this form", parse.Quote(level.Value)), "the hierarchy has "+strings.Join(written, ", ")))
+}
