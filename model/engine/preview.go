@@ -201,6 +201,10 @@ func describeDoubt(t *Task, d *model.Decision, reason string) string {
 		return fmt.Sprintf("depends on %s after %s runs", d.Read[len(d.Read)-1], t.Upstream)
 	case !d.Act && t.MayBy != "" && slices.ContainsFunc(t.Resource.Objects, isUnit):
 		return "will be refreshed if " + t.MayBy + " changes"
+	case !d.Act && d.Action == model.ActionRemove && t.Resource.Objects[0].Name != t.Resource.Name:
+		return "if " + t.Upstream + " creates " + t.Resource.Objects[0].Name
+	case !d.Act && d.Action == model.ActionRemove:
+		return "if " + t.Upstream + " creates it"
 	case !d.Act:
 		return "stays as it is, unless " + t.Upstream + " changes it"
 	case d.MayChange:

@@ -51,6 +51,9 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 		return d, err
 	case s.count == 0:
 		d.Reason = "as declared"
+		if ask.Early && f.kind == disk.Missing { // what a resource upstream creates there is removed
+			d.Action = model.ActionRemove
+		}
 		if ask.RemembersState && !heldSecret(ask.LastState) && f.declaresSecret() {
 			d.LastState = ask.LastState + secretMark // settle has not written it, or not as a secret
 			if f.kind == disk.Regular {

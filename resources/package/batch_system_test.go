@@ -51,6 +51,9 @@ func (h *host) testBatch() {
 	h.exits(0, "1 changed", "apply --only app", "app: {}", "mta: {}")
 	h.expect("mta", "")
 	h.counts("2", "apt-get", func() { h.converges("app: {ensure: absent}", "lib: {ensure: absent}") })
+
+	// A plain file installs no package.
+	h.exits(0, `"may_run": 0`, "plan -o json", "mta: {require: file#/root/plain}\n  - file:\n      - /root/plain: {content: x}")
 }
 
 func (h *host) testFailedBatch() {
@@ -60,6 +63,12 @@ func (h *host) testFailedBatch() {
 	if code != 1 || !strings.Contains(out, "package#bad failed: the post-installation script") || !strings.Contains(out, "4 changed, 1 failed, 1 skipped") {
 		h.t.Errorf("exit %d:\n%s", code, out)
 	}
+	h.expect("mta", "1.0 ii")
+
+	// Under a saved plan the failure is the same.
+	h.Shell(h.t, reset)
+	h.exits(0, "3 to install", "plan --out /root/plan.json", "app: {}", "bad: {}", "mta: {}")
+	h.exits(1, "I fail", "apply --plan /root/plan.json", "app: {}", "bad: {}", "mta: {}")
 	h.expect("mta", "1.0 ii")
 
 	// The first package brings the repository of the second, in a file that looks old.
@@ -77,4 +86,16 @@ func (h *host) testKilledBatch() {
 	h.during("/share/settle apply --state-dir /root/state /share/settle.yaml", "kill -KILL $pid")
 	h.converges(resources...)
 	h.Shell(h.t, "test -e /root/app; test -e /root/mta; test ! -e /root/dpkg")
+	h.exits(0, "3 to remove", "plan --prune", "dpkg: {}")
+
+	// After Ctrl-C each package is reported, and recorded too.
+	h.Shell(h.t, reset+"rm -rf /root/state")
+	h.settle("validate", "slow: {}", "app: {}", "mta: {}")
+	out := h.during("/share/settle apply --state-dir /root/state /share/settle.yaml", `kill -INT $pid
+until grep -q 'interrupted: waiting' /root/slow.log; do test -d /proc/$pid; sleep 0.05; done`)
+	if !strings.Contains(out, "the transaction of package#slow has changed its packages") || strings.Contains(out, "not reached") {
+		h.t.Errorf("the interrupted run says:\n%s", out)
+	}
+	h.converges("slow: {}", "app: {}", "mta: {}")
+	h.exits(0, "3 to remove", "plan --prune", "dpkg: {}")
 }

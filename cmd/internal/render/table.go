@@ -138,7 +138,7 @@ func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
 
 // mentions reports whether the row shows a path in its id, its note or the header of its diff.
 func (r *row) mentions(path string) bool {
-	return strings.Contains(r.id+" "+r.note, path) || len(r.diff) > 0 && r.diff[0].color == faint
+	return strings.Contains(r.id+" "+r.note, path) || len(r.diff) > 0 && strings.HasPrefix(r.diff[0].text, "--- /")
 }
 
 // Without -v a plan shows this many lines of a command, and cells of each line.

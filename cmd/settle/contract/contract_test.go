@@ -95,6 +95,7 @@ func TestContract(t *testing.T) {
 				p.checkSourcesAreBound()
 				p.checkApplyIsAsPlanned(c.MayRun, c.Shows)
 				p.checkDrift()
+				p.checkGuardedRefresh()
 				p.checkLaterSteps()
 				p.checkPrune()
 				p.checkSecret()

@@ -1,0 +1,93 @@
+//go:build linux
+
+package service_test
+
+import (
+	"fmt"
+	"strings"
+)
+
+// says runs settle with a manifest, and wants an exit code and texts in the output.
+func (h *host) says(command, manifest string, code int, texts ...string) {
+	h.t.Helper()
+	out, got := h.manifest(command, manifest)
+	for _, text := range texts {
+		if got != code || !strings.Contains(out, text) {
+			h.t.Errorf("%s: want exit %d and %q, got exit %d:\n%s", command, code, text, got, out)
+		}
+	}
+}
+
+// addReloader starts a unit that can be reloaded.
+func (h *host) addReloader(name string) {
+	h.sh(fmt.Sprintf(`printf '[Service]\nExecStart=/bin/sleep 1000\nExecReload=/bin/true\n' >/etc/systemd/system/%s.service
+systemctl daemon-reload; systemctl start %[1]s`, name))
+}
+
+func (h *host) testGuardedRefresh() {
+	h.addReloader("guarded")
+	manifest := func(edition int, content string) string {
+		return fmt.Sprintf(`edition: %d
+name: guarded
+resources:
+  - file: [/root/guarded: {content: %s}]
+  - service: [guarded: {refresh: reload, steady: 0, subscribe: file#/root/guarded, onlyif: grep -q good /root/guarded, on_refresh: check}]
+`, edition, content)
+	}
+	h.says("plan", manifest(1, "bad"), 0, "may run", "action: reload")
+	h.says("apply --strict", manifest(1, "bad"), 0, "the refresh is dropped", "1 changed, 1 unchanged in")
+	h.says("owed", manifest(1, "bad"), 0, "nothing is owed")
+	h.says("apply", manifest(1, "good"), 0, " reloaded ")
+
+	h.says("apply", manifest(2, "worse"), 0, "onlyif exit 1: the refresh stays owed", "1 refresh owed")
+	h.says("apply", manifest(2, "worse"), 0, "0 changed", "1 refresh owed")
+	h.sh("printf good >/root/guarded") // no publisher changes any more
+	h.says("apply", manifest(2, "good"), 0, " reloaded ", "refresh owed by file#/root/guarded", "1 changed")
+	h.says("owed", manifest(2, "good"), 0, "nothing is owed")
+}
+
+func (h *host) testRestartOn() {
+	h.addReloader("twofold")
+	manifest := func(conf, env int) string {
+		return fmt.Sprintf(`name: twofold
+resources:
+  - file:
+      - conf: {path: /root/twofold.conf, content: "%d"}
+      - env-1: {path: /root/twofold.env, content: "%d"}
+  - service: [twofold: {refresh: reload, steady: 0, subscribe: file#conf, restart_on: [file#env-*], tags: late}]
+`, conf, env)
+	}
+	h.says("apply", manifest(1, 1), 0, " restarted ", "3 changed")
+	before := h.invocation("twofold")
+	h.says("plan", manifest(2, 1), 0, "would reload")
+	h.says("apply", manifest(2, 1), 0, " reloaded ")
+	h.says("apply --skip-tags late", manifest(3, 1), 0, "1 refresh owed")
+	h.says("apply", manifest(3, 1), 0, " reloaded ")
+	if h.invocation("twofold") != before {
+		h.t.Error("a reload has restarted the unit")
+	}
+	h.says("apply --skip-tags late", manifest(3, 2), 0, "1 refresh owed")
+	h.says("plan", manifest(4, 2), 0, "would restart")
+	h.says("apply", manifest(4, 2), 0, " restarted ")
+	if h.invocation("twofold") == before {
+		h.t.Error("the owed restart has not restarted the unit")
+	}
+}
+
+func (h *host) testCauses() {
+	manifest := func(edition int, service string) string {
+		return fmt.Sprintf(`edition: %d
+name: causes
+resources:
+  - exec: [install: {command: "true"}]
+  - file: [conf: {path: /root/causes.conf, content: x}]
+  - service: [%s]
+`, edition, service)
+	}
+	h.says("plan", manifest(1, "brandnew: {}"), 1, "there is no unit brandnew.service; if exec#install creates it, add require: exec#install")
+	h.says("plan", manifest(2, "brandnew: {}"), 0, "may run", "known after exec#install")
+	h.says("plan", manifest(2, "slepeer: {}"), 1, "did you mean sleeper.service?")
+	h.says("plan", manifest(1, "brandnew: {subscribe: file#conf}"), 0, "once exec#install has created brandnew.service")
+	h.sh("systemctl start second; systemctl stop sleeper")
+	h.says("plan -o json", manifest(1, "second: {require: file#conf}, sleeper: {require: file#conf}"), 0, `"may_run": 0`, `"stable": 1`)
+}
