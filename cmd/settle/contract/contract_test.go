@@ -43,6 +43,7 @@ type contractCase struct {
 
 	Offline  bool              // it needs a disposable machine with a network of its own
 	Packages string            // of Debian, separated by blanks, that the machine needs
+	Program  string            // of this machine, which the disposable one gets; without it the case is skipped
 	Shares   string            // cases with the same word use one machine, so they must use different objects
 	Files    map[string]string // by their paths beside the manifest, such as the folder of a type
 	Then     []laterStep       // what happens after the first apply and the drift

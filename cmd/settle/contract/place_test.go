@@ -3,6 +3,7 @@
 package contract_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"os"
@@ -57,6 +58,10 @@ func (l lasting) Cleanup(f func()) { l.parent.Cleanup(f) }
 
 // enterMachine boots the machine of the case, or gives the case a directory in a shared one.
 func (p *place) enterMachine() {
+	tool, err := exec.LookPath(cmp.Or(p.Program, "sh"))
+	if err != nil {
+		p.t.Skipf("needs %s on PATH", p.Program)
+	}
 	var owner testing.TB = p.t
 	isShared := p.Shares != "" && p.parent != nil
 	if isShared {
@@ -81,6 +86,9 @@ func (p *place) enterMachine() {
 	}
 	if p.Packages != "" {
 		p.machine.Install(p.t, p.Packages)
+	}
+	if p.Program != "" {
+		p.machine.Shell(p.t, "cp '"+tool+"' /usr/local/sbin/")
 	}
 }
 
