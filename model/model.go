@@ -307,17 +307,17 @@ type Decision struct {
 	Leaves []Outcome // what acting will leave; with none, all that the resource owns counts as unknown
 	Traces []Trace   // what acting will create or change; they are recorded before Run
 	Keep   string    // of a step of Type.Remove: why the object has to stay
-	Stops  []Object  // of such a step: the units that may end with the object
 	Binds  string    // the changes that Diff leaves out; a saved plan compares both
 
 	Optional bool // a saved plan that found it unchanged leaves this work to the next run
 	Quiet    bool // acting refreshes no subscriber
-	MayFail  bool // acting fails unless it finds more than the check did, as in a newer index
 	// Hedged is set when Reason already says how resources upstream may change the decision.
 	Hedged bool
 	// Foreseen is set when independent resources upstream cannot change the decision, as if the
 	// resource were independent itself.
 	Foreseen bool
+
+	Prospects
 }
 
 // SharedWork describes a change that overlaps with those of other resources, as two

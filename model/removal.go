@@ -2,11 +2,12 @@ package model
 
 import "context"
 
-// Footprint is what pruning has to know about a resource beside its claims. It orders removals
+// Footprint holds the facts that pruning needs about a resource beside its claims. It orders removals
 // and keeps objects, and has no effect on the order of the declared resources.
 type Footprint struct {
 	Reads []ReadPath // Body.Reads; the loader sets it
 	Uses  []string   // absolute paths that have to stay while the resource is declared
+	After []string   // directories whose departing files go before the resource, such as those of package sources
 
 	// These describe the entry at the path that the resource owns.
 	Directory bool // it has to be a directory
@@ -18,6 +19,19 @@ type Footprint struct {
 	// as a removal of its own, and the report shows both as one resource.
 	Purge Spec
 }
+
+// Prospects are the parts of a Decision that only pruning reads.
+type Prospects struct {
+	Stops   []Object // of a step of Type.Remove: the units that may end with the object
+	MayFail bool     // acting fails unless it finds more than the check did, as in a newer index
+}
+
+// TextObject returns a text in a file, for a claim that tells other manifests that the text is in
+// use. The state has only a digest of its name.
+func TextObject(path, text string) Object { return Object{ObjectText, path + "\x00" + text} }
+
+// ObjectText is the kind of TextObject.
+const ObjectText = "text"
 
 // Usage holds the optional functions by which a type tells pruning what the machine uses.
 type Usage struct {

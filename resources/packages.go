@@ -34,10 +34,11 @@ func packageManagers(env *kit.Env, sources *declaredSources) pkg.Options {
 					Sources: []string{"/etc/apt/sources.list", "/etc/apt/sources.list.d"}, Pins: []string{"/etc/apt/preferences", "/etc/apt/preferences.d"},
 					ChangedSources: a.ChangedSources, Skipped: apt.ListSkipped, Suites: true,
 				},
-				Files: pkg.Files{Suffix: ".deb", Inspect: a.Inspect, JoinName: apt.JoinName},
+				Files: pkg.Files{
+					Suffix: ".deb", Inspect: a.Inspect, JoinName: apt.JoinName,
+					Contents: pkg.Contents{FindHolders: a.FindHolders, ListFiles: a.ListFiles, ListOrphans: a.ListOrphans, CanInstall: a.CanInstall},
+				},
 				Marks: pkg.Marks{HoldKeepsOut: true, Automatic: a.Automatic, MarksStamp: a.MarksStamp, MarkManual: a.MarkManual},
-
-				Contents: pkg.Contents{FindHolders: a.FindHolders, ListFiles: a.ListFiles, ListOrphans: a.ListOrphans, CanInstall: a.CanInstall},
 			},
 			"dnf": {
 				Name: "dnf", Own: "rpm", HoldWith: "dnf versionlock add", UnholdWith: "dnf versionlock delete",
@@ -46,10 +47,11 @@ func packageManagers(env *kit.Env, sources *declaredSources) pkg.Options {
 				Interrupted: d.Interrupted, Repair: d.Repair, Update: d.Update, IndexTime: d.IndexTime, IndexStamp: d.IndexStamp,
 				Hold: d.Hold, LockHolder: d.LockHolder, IsLocked: d.IsLocked,
 				Index: pkg.Index{Sources: []string{"/etc/yum.repos.d"}, ChangedSources: d.ChangedSources, QueriesLock: true},
-				Files: pkg.Files{Suffix: ".rpm", Inspect: d.Inspect, JoinName: dnf.JoinName, Multilib: true},
+				Files: pkg.Files{
+					Suffix: ".rpm", Inspect: d.Inspect, JoinName: dnf.JoinName, Multilib: true,
+					Contents: pkg.Contents{FindHolders: d.FindHolders, ListFiles: d.ListFiles},
+				},
 				Marks: pkg.Marks{Automatic: d.Automatic, MarksStamp: d.MarksStamp, MarkManual: d.MarkManual},
-
-				Contents: pkg.Contents{FindHolders: d.FindHolders, ListFiles: d.ListFiles},
 			},
 		},
 		Detect: detectPackageManager,

@@ -16,6 +16,7 @@ func completionSources(a *app) map[string]complete.Source {
 	return map[string]complete.Source{
 		"MANIFEST":      offers.Kind(complete.KindManifests),
 		"FILE":          offers.Kind(complete.KindFiles),
+		"PATH":          offers.Kind(complete.KindFiles),
 		"DIR":           offers.Kind(complete.KindDirectories),
 		"CMD":           offers.Kind(complete.KindFiles),
 		"REF":           a.offerResources,

@@ -241,7 +241,7 @@ func (a *app) runResources(ctx context.Context, j *job, l *loadedManifest, known
 		}
 		e.Refused, err = j.refuseStale(cause), nil
 	} else if err == nil && e.Cause == nil && e.Refused == nil { // only a complete plan is saved
-		err = j.save(l, known, results)
+		err = j.save(l, known, known.pruning.ListDecisions(results))
 	}
 	if j.mode == "apply" {
 		err = errors.Join(err, l.count(results), known.saveInputs(l))

@@ -32,6 +32,7 @@ func (m *memory) preparePruning(j *job, l *loadedManifest, guest *server.Guest) 
 		Exists: files.Exists, Now: j.began.UnixNano(), Warnings: l.report.Warnings, Files: l.files.Read, Levels: l.files.Listed,
 		Confirmed: j.Prune, First: j.PruneNow, Prune: j.Prune || l.whole.Prune, Veto: j.findVeto(l), Path: manifestPath(l), Rival: findRival(m.Manifest, l), Adopt: j.adopt,
 	}
+	opts.FailFast = j.FailFast || whole.FailFast
 	opts.Prune = opts.Prune && (j.mode == "plan" || !l.facts.NeedsPass(l.manifest)) // the last pass prunes
 	if l.report.State.Dir != "" {
 		opts.Last = journal.Store{Dir: l.report.State.Dir, Identity: whole.Identity}.ReadStanding()

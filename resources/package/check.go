@@ -73,7 +73,7 @@ func (c *checking) decide(ctx context.Context) error {
 	d.Optional = d.MayChange && v.index.stale != olderThanSet && !isServed
 	t, together, err := c.foresee(ctx, &v)
 	d.Reason = joinReasons(reasons(v.needs), together, v.blind)
-	if v.unknown != nil || v.index.stale != current {
+	if d.MayFail = v.unknown != nil; d.MayFail || v.index.stale != current {
 		d.Reason = joinReasons(d.Reason, v.index.announce(c.m.Name, v.unknown))
 	}
 	if err != nil {

@@ -34,6 +34,7 @@ func (m *machine) decode(b *model.Body) model.Spec {
 	}
 	r.source = decodeSource(b, m.Download.Check)
 	b.Needs(packages.Repository(""))
+	b.Footprint.After = indexDirectories
 	r.decodeUpdate(b)
 	r.decodeTargets(b)
 	r.decodeEnsure(b)
@@ -241,3 +242,6 @@ func (r *resource) declare(b *model.Body) {
 		}
 	}
 }
+
+// indexDirectories hold the sources, keys and pins that decide what a package manager installs.
+var indexDirectories = []string{"/etc/apt", "/etc/yum.repos.d"}

@@ -36,7 +36,6 @@ type Manager struct {
 	Index
 	Files
 	Marks
-	Contents
 }
 
 // Index holds the optional facts about the index of a package manager.
@@ -55,6 +54,7 @@ type Files struct {
 	Inspect  func(ctx context.Context, path string) (packages.Package, error)
 	JoinName func(base, arch string) string // needed with Inspect and Multilib
 	Multilib bool                           // in a removal, a name without an architecture means every one
+	Contents
 }
 
 // Marks holds the optional facts about holds, and about packages that are marked as dependencies.

@@ -14,12 +14,12 @@ import (
 // that has lost its content, or another project that has the same name.
 
 // findAccident returns why an object may have left by accident, or "".
-func (p *Run) findAccident(c *model.Creation) string {
+func (p *survey) findAccident(c *model.Creation) string {
 	if p.Confirmed {
 		return ""
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.standing.Emptied)) {
-		if p.standing.Emptied[name] == c.Left {
+		if c.Left <= p.standing.Emptied[name] {
 			return name + " is now empty or missing; --prune confirms that"
 		}
 	}
@@ -32,7 +32,7 @@ func (p *Run) findAccident(c *model.Creation) string {
 }
 
 // mayDecide reports whether a warning is about something that decides whether the manifest has an object.
-func (p *Run) mayDecide(w *model.Problem, c *model.Creation) bool {
+func (p *survey) mayDecide(w *model.Problem, c *model.Creation) bool {
 	switch w.Property {
 	case "vars", "vars_from", "hierarchy", "overrides", "overrides_from", "include", "for_each":
 		return true
@@ -43,7 +43,7 @@ func (p *Run) mayDecide(w *model.Problem, c *model.Creation) bool {
 }
 
 // compareFiles notes which files have values or resources, and which of the last apply have lost them.
-func (p *Run) compareFiles() {
+func (p *survey) compareFiles() {
 	var files []string
 	for name, text := range p.Files {
 		if short, err := filepath.Rel(p.Whole.Dir, name); err == nil && isYAML(name) && hasContent(text) {
@@ -60,14 +60,14 @@ func (p *Run) compareFiles() {
 	}
 	maps.DeleteFunc(emptied, func(name string, since int64) bool {
 		return p.Confirmed && p.Veto == "" || !p.isEmptied(filepath.Join(p.Whole.Dir, name)) ||
-			!slices.ContainsFunc(p.left, func(l *leftover) bool { return l.Left == since })
+			!slices.ContainsFunc(p.left, func(l *leftover) bool { return l.Left <= since })
 	})
 	p.standing.Files, p.standing.Emptied = files, emptied
 }
 
 // isEmptied reports whether the manifest has read a file and found nothing, or would read it as a
 // level if it were there.
-func (p *Run) isEmptied(name string) bool {
+func (p *survey) isEmptied(name string) bool {
 	if text, ok := p.Files[name]; ok {
 		return !hasContent(text)
 	}
@@ -101,7 +101,7 @@ func findOrigin(c *model.Creation) string {
 
 // listKin returns the origins that are other checkouts of this named project. The manifest still has
 // most objects of such an origin, or has some of them and no new resource.
-func (p *Run) listKin(creations []*model.Creation) map[string]bool {
+func (p *survey) listKin(creations []*model.Creation) map[string]bool {
 	owned, all := map[string]int{}, map[string]int{}
 	for _, c := range creations {
 		if c.Part != model.PartParent && !c.Keep && p.Whole.Name != "" {
@@ -118,7 +118,9 @@ func (p *Run) listKin(creations []*model.Creation) map[string]bool {
 	return kin
 }
 
-func (p *Run) isOwned(c *model.Creation) bool {
+func (p *survey) isOwned(c *model.Creation) bool {
 	_, _, ok := p.findOwner(c)
 	return ok
 }
+
+func (p *survey) hasSucceeded(r *model.Resource) bool { return p.standing.findMark(r, p.Redact) != 0 }

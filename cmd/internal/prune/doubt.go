@@ -34,7 +34,7 @@ var readsEnv = model.Pattern(`(?i)(^|[^.\w])env(iron)?\b`)
 
 // dependsOnEnv reports whether a resource may be off because of an environment variable. It passes
 // over those that have the value that they have in recorded.
-func (p *Run) dependsOnEnv(off *model.Resource, recorded []string) bool {
+func (p *survey) dependsOnEnv(off *model.Resource, recorded []string) bool {
 	return readsEnv().MatchString(off.Off) || slices.ContainsFunc(off.Settings, func(name string) bool {
 		return strings.HasPrefix(name, "env.") && !slices.Contains(recorded, p.stamps()[name])
 	})
@@ -42,7 +42,7 @@ func (p *Run) dependsOnEnv(off *model.Resource, recorded []string) bool {
 
 // findDoubt returns why an object may lack its owner only in this run, or "". off is its resource
 // when the manifest still has that.
-func (p *Run) findDoubt(c *model.Creation, off *model.Resource) string {
+func (p *survey) findDoubt(c *model.Creation, off *model.Resource) string {
 	switch {
 	case p.Veto != "":
 		return p.Veto
@@ -74,7 +74,7 @@ func isOwnFact(setting string) bool { return strings.HasPrefix(setting, model.Fa
 
 // listSpared returns the paths that a purge leaves although no resource owns them now, and the
 // directories above them, each with the id of its resource.
-func (p *Run) listSpared() map[string]string {
+func (p *survey) listSpared() map[string]string {
 	spared := map[string]string{}
 	spare := func(o model.Object, id string) {
 		if o.Kind != model.ObjectPath {
@@ -106,7 +106,7 @@ func (p *Run) listSpared() map[string]string {
 }
 
 // listLasting returns the directories above the paths of the resources that have keep.
-func (p *Run) listLasting() map[string]bool {
+func (p *survey) listLasting() map[string]bool {
 	lasting := map[string]bool{}
 	for i := range p.Whole.Resources {
 		r := &p.Whole.Resources[i]
@@ -120,12 +120,16 @@ func (p *Run) listLasting() map[string]bool {
 }
 
 // recordLasting returns the missing records of the paths that resources with keep own. A purge
-// leaves such a path also after the resource has left.
-func (p *Run) recordLasting() (added []*model.Creation) {
+// leaves such a path also after the resource has left. A manifest without a purge needs none, but a
+// directory of data gets one for a later purge.
+func (p *survey) recordLasting() (added []*model.Creation) {
 	var known map[model.Object]bool
+	purges := sync.OnceValue(func() bool {
+		return slices.ContainsFunc(p.Whole.Resources, func(r model.Resource) bool { return r.Footprint.Purge != nil })
+	})
 	for i := range p.Whole.Resources {
 		r := &p.Whole.Resources[i]
-		for j := 0; r.Keep && j < len(r.Objects); j++ {
+		for j := 0; r.Keep && (r.Footprint.Directory || purges()) && j < len(r.Objects); j++ {
 			if known == nil {
 				known = map[model.Object]bool{}
 				for _, c := range p.Creations {
@@ -143,7 +147,7 @@ func (p *Run) recordLasting() (added []*model.Creation) {
 
 // reviewLasting drops such a record when its resource has lost keep or has moved, or when the path
 // is gone.
-func (p *Run) reviewLasting(c *model.Creation, h holder, owned bool) *model.Creation {
+func (p *survey) reviewLasting(c *model.Creation, h holder, owned bool) *model.Creation {
 	if owned && h.resource.Keep && h.resource.ID() == c.ID || !owned && p.declared()[c.ID] == nil && p.Exists(c.Name) {
 		return c
 	}

@@ -70,7 +70,13 @@ func (p *Run) describe(remaining []*leftover) (list []model.LeftBehind) {
 // findAwaited returns the id of the failure for which a step waits, also through other steps, or "".
 func (p *Run) findAwaited(n int) string {
 	s := p.stepAt(n)
-	if o := p.resultOf(n); s.waits == "" && o != nil && o.Status == model.Skipped && slices.ContainsFunc(s.before, func(on *step) bool { return p.findAwaited(on.index) != "" }) {
+	switch o := p.resultOf(n); {
+	case s.waits != "":
+	case o == nil: // fail_fast
+		if failure := p.findFailure(s, p.listTroubled(), hasFailed); failure != nil {
+			s.waits = cmp.Or(failure.RootCause, failure.ID)
+		}
+	case o.Status == model.Skipped && slices.ContainsFunc(s.before, func(on *step) bool { return p.findAwaited(on.index) != "" }):
 		s.waits = o.RootCause
 	}
 	return s.waits

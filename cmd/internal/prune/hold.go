@@ -96,8 +96,6 @@ func (p *Run) isOlder(r *model.Resource, s *step) bool {
 	})
 }
 
-func (p *Run) hasSucceeded(r *model.Resource) bool { return p.standing.findMark(r, p.Redact) != 0 }
-
 // isReplaced reports whether the transaction of a declared package has taken the package of a step
 // along. The step then only reports that.
 func (p *Run) isReplaced(s *step) bool {
@@ -115,15 +113,13 @@ func (p *Run) isReplaced(s *step) bool {
 // that asks makes a plan of them.
 func (p *Run) lookAhead(ctx context.Context, ask model.Ask) []trouble {
 	if p.foreseen == nil {
-		m := *p.walked
-		m.Resources = slices.Clone(m.Resources)
-		for n := range m.Resources {
-			if o := p.resultOf(n); o != nil && !o.Pending {
-				m.Resources[n].Off = "it has ended"
-			}
+		m, acted := p.listRemaining()
+		preview := func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+			t.Ask.Acted = acted[""] - acted[t.Resource.Type] // as in the walk, so that no type trusts an old answer
+			return engine.Preview(ctx, t)
 		}
-		opts := engine.Options{Act: p.answerOwner(engine.Preview), SkipGuards: ask.SkipGuards, Journal: engine.NoJournal{}, Now: time.Now}
-		p.foreseen, _ = engine.Run(ctx, &model.Plan{Manifest: &m, Whole: p.Whole, Memory: p.memory}, opts) // it has no journal and no saved plan
+		opts := engine.Options{Act: p.answerOwner(preview), SkipGuards: ask.SkipGuards, Journal: engine.NoJournal{}, Now: time.Now}
+		p.foreseen, _ = engine.Run(ctx, &model.Plan{Manifest: m, Whole: p.Whole, Memory: p.memory}, opts) // it has no journal and no saved plan
 		for n := range p.foreseen {
 			if o := &p.foreseen[n]; o.Status != model.Skipped && isTroubled(&m.Resources[n], o) {
 				p.ahead = append(p.ahead, trouble{n, o})
@@ -131,6 +127,26 @@ func (p *Run) lookAhead(ctx context.Context, ask model.Ask) []trouble {
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(p.ahead), func(t trouble) bool { return p.resultOf(t.index) != nil })
+}
+
+// listRemaining returns the manifest of the walk, in which the resources that have ended or will be
+// skipped are off. acted counts those that have acted by type, and under "" all of them.
+func (p *Run) listRemaining() (m *model.Manifest, acted map[string]int) {
+	m, acted = new(*p.walked), map[string]int{}
+	m.Resources = slices.Clone(m.Resources)
+	blocks := make([]bool, len(m.Resources))
+	for _, n := range m.Order {
+		r, o := &m.Resources[n], p.resultOf(n)
+		blocks[n] = o != nil && o.Blocks() || slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return blocks[e.On] })
+		if blocks[n] || o != nil && !o.Pending {
+			r.Off = "it has ended"
+		}
+		if o != nil && o.Acted {
+			acted[""]++
+			acted[r.Type]++
+		}
+	}
+	return m, acted
 }
 
 // revealFailure turns the result of a resource into its foreseen failure, if that failure has made

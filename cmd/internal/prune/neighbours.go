@@ -8,65 +8,22 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// commandType is the type of resources that run a command.
-const commandType = "exec"
-
-// isReader reports whether a resource is a command or a service. Such a resource may read whatever
-// lies beside the files on which it depends.
-func isReader(r *model.Resource) bool {
-	return r.Off == "" && (r.Type == commandType || ownsKind(r, model.ObjectUnit))
-}
-
-func ownsKind(r *model.Resource, kind string) bool {
-	return slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Kind == kind && c.Role != model.RoleNeeds })
-}
-
-// listDependents returns the ids of the readers that require each resource.
-func listDependents(m *model.Manifest) map[string][]string {
-	dependents := map[string][]string{}
-	for i := range m.Resources {
-		r := &m.Resources[i]
-		if len(r.Upstream) == 0 || !isReader(r) {
-			continue
-		}
-		id := r.ID()
-		for _, e := range r.Upstream {
-			if on := &m.Resources[e.On]; !e.Refresh && len(on.Objects) > 0 {
-				dependents[on.ID()] = append(dependents[on.ID()], id)
-			}
-		}
-	}
-	return dependents
-}
-
-// listRestarts returns the ids of the subscribers that name each resource in restart_on.
-func listRestarts(m *model.Manifest) map[string][]string {
-	restarts := map[string][]string{}
-	for i := range m.Resources {
-		for id, isNamed := range m.Resources[i].Restarts {
-			if isNamed {
-				restarts[id] = append(restarts[id], m.Resources[i].ID())
-			}
-		}
-	}
-	return restarts
-}
-
 // neighbours finds the declared resources that have to do with a removal. All numbers are indexes
 // of resources.
 type neighbours struct {
-	*Run
+	*survey
 	byID      map[string]int
 	byClaim   map[model.Object][]int  // the owners and providers; paths also without links
 	byUse     map[string][]int        // by a path of Footprint.Uses
 	readers   map[int][]model.Edge    // the edges from a resource to readers, reversed
 	readersOf map[string][]model.Edge // the same by the directory of that resource, or by the directory that it is
+	byAfter   map[string][]int        // by a directory of Footprint.After
 	inputs    []int                   // the resources that have inputs
 }
 
-func (p *Run) findNeighbours() *neighbours {
+func (p *survey) findNeighbours() *neighbours {
 	t := &neighbours{
-		Run: p, byID: map[string]int{}, byClaim: map[model.Object][]int{}, byUse: map[string][]int{},
+		survey: p, byID: map[string]int{}, byClaim: map[model.Object][]int{}, byUse: map[string][]int{}, byAfter: map[string][]int{},
 		readers: map[int][]model.Edge{}, readersOf: map[string][]model.Edge{},
 	}
 	for n := range p.Selected.Resources {
@@ -96,6 +53,9 @@ func (t *neighbours) addClaims(n int, r *model.Resource) {
 			t.byClaim[o] = append(list, n)
 		}
 	}
+	for _, dir := range r.Footprint.After {
+		t.byAfter[dir] = append(t.byAfter[dir], n)
+	}
 	for _, name := range r.Footprint.Uses {
 		t.byUse[t.locate(name)] = append(t.byUse[t.locate(name)], n)
 	}
@@ -120,16 +80,6 @@ func (t *neighbours) addReader(n int, r *model.Resource) {
 			t.readersOf[dir] = append(list, back)
 		}
 	}
-}
-
-// findOwnPath returns the first path that a resource owns, or "".
-func findOwnPath(r *model.Resource) string {
-	for i := range r.Objects {
-		if c := &r.Objects[i]; c.Kind == model.ObjectPath && c.IsExclusive() {
-			return c.Name
-		}
-	}
-	return ""
 }
 
 // listBelow returns the resources that own or use a path below a directory.
@@ -218,8 +168,6 @@ func (t *neighbours) listConsumers(name string, below bool) []int {
 	})
 }
 
-func isAtOrBelow(name, dir string) bool { return name == dir || strings.HasPrefix(name, dir+"/") }
-
 // listHeirs returns the resources that cannot succeed while a leftover has its path or its id.
 func (t *neighbours) listHeirs(l *leftover) (list []int) {
 	if l.Kind != model.ObjectPath {
@@ -263,6 +211,18 @@ func (t *neighbours) listEditors(l *leftover) []int {
 		r := &t.Selected.Resources[n]
 		return r.ID() != l.ID && t.hasSucceeded(r)
 	})
+}
+
+// listFollowers returns the resources that a leftover would disturb, and that run also when its
+// removal waits: packages after their sources.
+func (t *neighbours) listFollowers(l *leftover) (list []int) {
+	if l.Kind == repositoryKind {
+		return t.byClaim[model.Object{Kind: model.ObjectPackage}]
+	}
+	for dir := l.Name; l.Kind == model.ObjectPath && len(dir) > 1; dir = path.Dir(dir) {
+		list = append(list, t.byAfter[dir]...)
+	}
+	return list
 }
 
 // listSuccessors returns the resources that may take the place of a leftover.

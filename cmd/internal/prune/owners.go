@@ -73,6 +73,9 @@ func (t *owners) add(h holder) {
 		stored.Part = storedPart(h.Part, t.sum)
 		h.Claim = &stored
 	}
+	if h.Kind == model.ObjectText && h.resource != nil {
+		return // only other manifests ask for it
+	}
 	if h.Role == model.RoleFills {
 		t.trees = append(t.trees, h.Name)
 	}
@@ -89,6 +92,14 @@ func storedPart(part string, sum model.KeyedSum) string {
 		return part
 	}
 	return model.Piece(shorten(sum(part)))
+}
+
+// storedName returns the name of an object as the list of claims has it.
+func storedName(o model.Object, sum model.KeyedSum) string {
+	if o.Kind != model.ObjectText {
+		return o.Name
+	}
+	return shorten(sum(o.Name))
 }
 
 // shorten returns as much of a digest as a record needs.
@@ -199,7 +210,7 @@ func ListClaims(m *model.Manifest, sum model.KeyedSum, redact func(string) strin
 				text = append(make([]byte, 0, 128*(len(m.Resources)-i)), listHeader+m.Identity+"\x00"...)
 			}
 			text = append(text, '0'+byte(c.Role))
-			for _, field := range [...]string{c.Kind, storedPart(c.Part, sum), redact(c.Name)} {
+			for _, field := range [...]string{c.Kind, storedPart(c.Part, sum), redact(storedName(c.Object, sum))} {
 				text = append(append(text, field...), 0)
 			}
 		}

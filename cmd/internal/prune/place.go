@@ -13,9 +13,10 @@ import (
 // resources, or just before the first one that needs its object gone. The engine runs it alone.
 type placing struct {
 	*neighbours
+	run      *Run
 	m        *model.Manifest
 	position []int           // of each resource in the declared order; of a step: that of the first resource that follows it
-	after    [][]int         // what should go before a resource, without passing on a failure
+	after    [][]int         // the resources that should go before each one, without passing on a failure
 	edged    map[[2]int]bool // a resource with a step that it waits for
 }
 
@@ -23,7 +24,7 @@ type placing struct {
 func (p *Run) place(m *model.Manifest) {
 	p.restarts() // before the steps are among them
 	t := &placing{
-		neighbours: p.findNeighbours(), m: m, edged: map[[2]int]bool{},
+		neighbours: p.findNeighbours(), run: p, m: m, edged: map[[2]int]bool{},
 		position: make([]int, len(m.Resources)), after: make([][]int, len(m.Resources)),
 	}
 	for at, n := range m.Order {
@@ -36,6 +37,7 @@ func (p *Run) place(m *model.Manifest) {
 		} else {
 			t.placePurge(s)
 		}
+		t.precedeOldFailures(s)
 	}
 	for _, s := range p.steps {
 		t.followPrerequisites(s)
@@ -52,13 +54,10 @@ func (t *placing) placeLeftover(s *step) {
 	for _, n := range slices.Concat(s.heirs, t.listReaders(l)) {
 		t.connect(s, n, false)
 	}
-	var followers []int // they run also when the step waits
-	switch rank(l.Creation) {
-	case rankPiece:
-		followers = t.listEditors(l)
-		s.heirs = append(s.heirs, followers...)
-	case rankRepository:
-		followers = t.byClaim[model.Object{Kind: model.ObjectPackage}]
+	followers := t.listFollowers(l)
+	if s.isSource = len(followers) > 0; rank(l.Creation) == rankPiece {
+		s.heirs = append(s.heirs, t.listEditors(l)...)
+		followers = slices.Concat(followers, s.heirs)
 	}
 	for _, n := range followers {
 		t.after[n] = append(t.after[n], s.index)
@@ -133,7 +132,17 @@ func (t *placing) connect(s *step, n int, refreshes bool) {
 	t.advance(s, t.position[n])
 }
 
-// restarts reports whether a subscriber had restart_on for what a step removes.
+// precedeOldFailures moves a step before the resources that failed before its object left, where a
+// failure ends the run. Such a failure would else hold the step back for good.
+func (t *placing) precedeOldFailures(s *step) {
+	for id := range t.standing.Failing {
+		if n, ok := t.byID[id]; ok && t.FailFast && t.run.isOlder(&t.m.Resources[n], s) && !t.run.isNeeded(s, n) {
+			t.advance(s, t.position[n])
+		}
+	}
+}
+
+// restarts reports whether a subscriber had restart_on for the object of a step.
 func (t *placing) restarts(s *step, r *model.Resource) bool {
 	had := func(l *leftover) bool { return slices.Contains(l.Restarts, r.ID()) }
 	if s.of != nil {
@@ -148,9 +157,9 @@ func (t *placing) advance(s *step, position int) {
 }
 
 // followPrerequisites makes a step wait for the steps that go before it, and takes them along. A
-// repository takes no package along, because that package would go before its successor.
+// source of packages takes no package along, because that package would go before its successor.
 func (t *placing) followPrerequisites(s *step) {
-	if s.of != nil && rank(s.of.Creation) == rankRepository {
+	if s.isSource {
 		s.before = slices.DeleteFunc(s.before, func(on *step) bool { return t.position[on.index] > t.position[s.index] })
 	}
 	for _, on := range s.before {
@@ -159,7 +168,7 @@ func (t *placing) followPrerequisites(s *step) {
 	for _, l := range s.covers {
 		if l.step >= 0 {
 			t.after[s.index] = append(t.after[s.index], l.step)
-			t.pull(t.stepAt(l.step), t.position[s.index], nil)
+			t.pull(t.run.stepAt(l.step), t.position[s.index], nil)
 		}
 	}
 	for _, on := range s.before {
@@ -181,7 +190,7 @@ func (t *placing) pull(s *step, position int, heirs []int) {
 }
 
 // sort sets the order. A purge may have got a follower that precedes its directory: that edge is
-// dropped, and a refresh stays owed. Of after, it ignores what would close a loop.
+// dropped, and a refresh stays owed. Of after, it ignores the entries that would close a loop.
 func (t *placing) sort() {
 	upstream := t.listUpstream()
 	component, _ := graph.Components(upstream)
@@ -202,7 +211,7 @@ func (t *placing) sort() {
 	t.m.Order = t.orderByPosition(upstream)
 	isFollowed := false
 	for _, n := range slices.Backward(t.m.Order) {
-		if s := t.stepAt(n); s != nil {
+		if s := t.run.stepAt(n); s != nil {
 			s.isEarly = isFollowed
 		} else {
 			isFollowed = true
@@ -223,7 +232,7 @@ func (t *placing) listUpstream() [][]int {
 // orderByPosition returns an order in which the lowest position goes first among those that could.
 func (t *placing) orderByPosition(upstream [][]int) []int {
 	sorted := make([]int, 0, len(upstream))
-	for _, s := range t.steps { // before the resource of the same position
+	for _, s := range t.run.steps { // before the resource of the same position
 		sorted = append(sorted, s.index)
 	}
 	sorted = append(sorted, t.m.Order...)

@@ -38,6 +38,7 @@ type Options struct {
 	Prune     bool
 	Confirmed bool   // by --prune, which overrides a warning and an empty file
 	First     bool   // --prune-now: the removals go first, and wait for nothing
+	FailFast  bool   // the first failure ends the run
 	Veto      string // why this run removes nothing; "" without a reason
 	Path      string // of the manifest file
 	Rival     string // another manifest file of the same name, from which the state was last applied
@@ -47,22 +48,9 @@ type Options struct {
 	Adopt  bool // the objects of rivals belong to this manifest from now on
 }
 
-// Run is the pruning of one run.
-type Run struct {
+// survey compares the records with the manifest before a run.
+type survey struct {
 	Options
-	// Manifest is Selected, with a step for each removal.
-	Manifest *model.Manifest
-	// Notes are for the report, once the run has finished.
-	Notes model.Problems
-
-	placed *model.Manifest // Manifest, with a step for each purge
-	walked *model.Manifest // the same, as the current pass has it
-	steps  []*step
-	ledger *ledger // nil for a run that records nothing
-	*progress
-	room
-	useCache
-
 	standing *standing
 	dirs     map[string]string      // see locate
 	kin      func() map[string]bool // see listKin
@@ -93,11 +81,9 @@ type leftover struct {
 	inTheWay bool // a declared resource needs its path for an entry of another kind
 }
 
-// New finds the objects that are left behind, and updates the records of everything else.
-func New(opts Options) (*Run, error) {
-	opts.Selected = new(*opts.Selected) // the caller replaces it by Manifest
-	p := &Run{Options: opts, Manifest: opts.Selected, placed: opts.Selected, walked: opts.Selected, dirs: map[string]string{}}
-	p.standing, p.asked = readStanding(opts.Last, opts.Creations), map[*step]bool{}
+// newSurvey finds the objects that are left behind, and updates the records of everything else.
+func newSurvey(opts Options) (*survey, error) {
+	p := &survey{Options: opts, dirs: map[string]string{}, standing: readStanding(opts.Last, opts.Creations)}
 	p.own = sync.OnceValue(func() *owners { return newOwners(p.Whole, p.Sum) })
 	p.stamps, p.spared = newStamps(p.Whole, p.Origin, p.Sum), sync.OnceValue(p.listSpared)
 	p.lasting, p.kin = sync.OnceValue(p.listLasting), sync.OnceValue(func() map[string]bool { return p.listKin(opts.Creations) })
@@ -130,8 +116,6 @@ func New(opts Options) (*Run, error) {
 			l.kept = p.explainNoRemoval(l)
 		}
 	}
-	p.addSteps()
-	p.progress = p.begin(model.Memory{})
 	if p.Journal == nil {
 		return p, nil
 	}
@@ -139,7 +123,7 @@ func New(opts Options) (*Run, error) {
 }
 
 // review returns the current form of a record, and notes it when it has no owner.
-func (p *Run) review(c *model.Creation, off func() map[string]*model.Resource) *model.Creation {
+func (p *survey) review(c *model.Creation, off func() map[string]*model.Resource) *model.Creation {
 	ref, _ := model.ParseRef(c.ID)
 	h, name, owned := p.findOwner(c)
 	switch {
@@ -167,7 +151,7 @@ func (p *Run) review(c *model.Creation, off func() map[string]*model.Resource) *
 }
 
 // reviewUnowned notes a record as left behind, unless it is of a parent that is still in use.
-func (p *Run) reviewUnowned(c *model.Creation) *model.Creation {
+func (p *survey) reviewUnowned(c *model.Creation) *model.Creation {
 	if c.Part == model.PartParent {
 		if p.lasting()[c.Name] {
 			return dropped(c)
@@ -187,7 +171,7 @@ func (p *Run) reviewUnowned(c *model.Creation) *model.Creation {
 }
 
 // leave notes a record as left behind, and returns its current form.
-func (p *Run) leave(c *model.Creation, l *leftover) *model.Creation {
+func (p *survey) leave(c *model.Creation, l *leftover) *model.Creation {
 	next := *c
 	next.Left = cmp.Or(c.Left, p.Now)
 	if next.Rival == "" {
@@ -206,7 +190,7 @@ func (p *Run) leave(c *model.Creation, l *leftover) *model.Creation {
 
 // findOwner returns the claim that keeps a creation in the manifest, also by another path to it.
 // name is the name of the object as that claim spells it.
-func (p *Run) findOwner(c *model.Creation) (h holder, name string, ok bool) {
+func (p *survey) findOwner(c *model.Creation) (h holder, name string, ok bool) {
 	if h, ok = p.own().find(c); ok || c.Kind != model.ObjectPath {
 		return h, c.Name, ok
 	}
@@ -231,10 +215,12 @@ func (p *Run) findOwner(c *model.Creation) (h holder, name string, ok bool) {
 }
 
 // resolve returns a path without the links that lead to its directory.
-func (p *Run) resolve(name string) string { return path.Join(p.Real(path.Dir(name)), path.Base(name)) }
+func (p *survey) resolve(name string) string {
+	return path.Join(p.Real(path.Dir(name)), path.Base(name))
+}
 
 // locate is resolve with a cache, for one goroutine.
-func (p *Run) locate(name string) string {
+func (p *survey) locate(name string) string {
 	dir := path.Dir(name)
 	if p.dirs[dir] == "" {
 		p.dirs[dir] = p.Real(dir)
@@ -246,7 +232,7 @@ func (p *Run) locate(name string) string {
 }
 
 // index returns the resources whose when is false, or all others, by id and by alias.
-func (p *Run) index(off bool) map[string]*model.Resource {
+func (p *survey) index(off bool) map[string]*model.Resource {
 	byID := map[string]*model.Resource{}
 	for i := range p.Whole.Resources {
 		if r := &p.Whole.Resources[i]; (r.Off != "") == off {
@@ -256,7 +242,7 @@ func (p *Run) index(off bool) map[string]*model.Resource {
 	return byID
 }
 
-func (p *Run) makeRemoval(c *model.Creation, isStep bool) model.Spec {
+func (p *survey) makeRemoval(c *model.Creation, isStep bool) model.Spec {
 	ref, _ := model.ParseRef(c.ID)
 	at := slices.IndexFunc(p.Types, func(t model.Type) bool { return t.Name == ref.Type })
 	if at < 0 || p.Types[at].Remove == nil {
@@ -267,7 +253,7 @@ func (p *Run) makeRemoval(c *model.Creation, isStep bool) model.Spec {
 	return p.Types[at].Remove(left)
 }
 
-func (p *Run) explainNoRemoval(l *leftover) string {
+func (p *survey) explainNoRemoval(l *leftover) string {
 	ref, _ := model.ParseRef(l.ID)
 	if !slices.ContainsFunc(p.Types, func(t model.Type) bool { return t.Name == ref.Type }) {
 		return "the folder of its type, types/" + ref.Type + ", is gone"
@@ -280,7 +266,7 @@ func leftoverOf(c *model.Creation) model.Leftover {
 }
 
 // findObjection returns why an object stays although it has no owner, or "".
-func (p *Run) findObjection(l *leftover) string {
+func (p *survey) findObjection(l *leftover) string {
 	switch {
 	case l.Found && l.Kind == model.ObjectPath:
 		return "programs may keep their data among unpacked files"
@@ -306,7 +292,7 @@ func (p *Run) findObjection(l *leftover) string {
 
 // isInTheWay reports whether a claim is of a path below a former file. A former link is of use to
 // such a path, unless the resource would create the directory.
-func (p *Run) isInTheWay(c *model.Creation, h holder) bool {
+func (p *survey) isInTheWay(c *model.Creation, h holder) bool {
 	if c.Kind != model.ObjectPath || slices.Contains(c.Proofs, model.ProofOfDirectory) {
 		return false
 	}
@@ -319,7 +305,7 @@ func (p *Run) isInTheWay(c *model.Creation, h holder) bool {
 
 // findUser returns a claim that needs an object: of this manifest or another one, and under any
 // of the object's paths.
-func (p *Run) findUser(key model.CreationKey) (holder, bool) {
+func (p *survey) findUser(key model.CreationKey) (holder, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.all == nil {
@@ -334,7 +320,7 @@ func (p *Run) findUser(key model.CreationKey) (holder, bool) {
 }
 
 // listAll returns the claims of all manifests, and the sources of this one.
-func (p *Run) listAll() *owners {
+func (p *survey) listAll() *owners {
 	all := newOwners(p.Whole, p.Sum)
 	for i := range p.Whole.Resources {
 		r := &p.Whole.Resources[i]
@@ -359,7 +345,8 @@ func (p *Run) listAll() *owners {
 }
 
 // nameOwner is Ask.Owner for the resources of a type, which knows the entries of its own trees.
-func (p *Run) nameOwner(o model.Object, typ string) string {
+func (p *survey) nameOwner(o model.Object, typ string) string {
+	o.Name = storedName(o, p.Sum)
 	if h, ok := p.findUser(model.CreationKey{Object: o}); ok {
 		return h.String()
 	}

@@ -43,7 +43,6 @@ func (p *Run) makeRoom(ctx context.Context, t engine.Task, o *model.Result, rest
 	}
 	return func(ctx context.Context, stage model.Stage) model.Result {
 		if isRetry {
-			stage.Watching = nil
 			if first := rest(ctx, stage); first.Status != model.Failed || !first.Began || len(p.suspend(ctx, t.Ask)) == 0 {
 				return first
 			}
@@ -89,7 +88,8 @@ func (p *Run) findRival(ctx context.Context, ask model.Ask, s *step) *model.Deci
 		return nil
 	}
 	p.asked[s] = true
-	d, err := s.Check(ctx, model.Ask{ID: p.walked.Resources[s.index].ID(), SkipGuards: ask.SkipGuards, Acted: ask.Acted, Owner: ask.Owner})
+	// Acted counts by type, and -1 leaves the caches of the step's type as they are.
+	d, err := s.Check(ctx, model.Ask{ID: p.walked.Resources[s.index].ID(), SkipGuards: ask.SkipGuards, Acted: -1, Owner: ask.Owner})
 	if err != nil || !d.Act || len(d.Stops) == 0 { // the step reports the error
 		return nil
 	}
@@ -161,7 +161,7 @@ func (p *Run) undoOnFailure(r *model.Resource, rest engine.Rest) engine.Rest {
 	}
 }
 
-// undoRemovals brings back what was removed for a resource that has failed, unless another heir has
+// undoRemovals brings back the objects that were removed for a resource that has failed, unless another heir has
 // the place by now.
 func (p *Run) undoRemovals(ctx context.Context, r *model.Resource, o *model.Result) {
 	p.stopping.Lock()
@@ -184,6 +184,6 @@ func (p *Run) undoRemovals(ctx context.Context, r *model.Resource, o *model.Resu
 		}
 	}
 	if len(back) > 0 {
-		o.Notes = append(o.Notes, "put back what was removed to make room: "+model.ListPaths(back))
+		o.Notes = append(o.Notes, model.ListPaths(back)+" had to make room, and settle has put it back")
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// standing is what the applies of a manifest have left for the next pruning. The reports cannot
+// standing holds the facts that the applies of a manifest have left for the next pruning. The reports cannot
 // tell it, because a converged run has none. Its text is one line of JSON, and then the id of each
 // resource that has ever succeeded, after a mark and before a zero byte.
 type standing struct {

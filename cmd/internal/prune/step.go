@@ -21,9 +21,10 @@ type step struct {
 	before     []*step     // go first
 	successors []int       // resources that may take the place of the object
 	heirs      []int       // resources that need its path or its id, or edit its file
+	isSource   bool        // the object is a source of packages, and goes before them
 	isEarly    bool        // a declared resource follows it
 
-	inUse   string                      // who needs the object, as its check has found
+	inUse   string                      // why the object is still in use, as its check has found
 	waits   string                      // the id of the failure that has put it off
 	stopped *model.Decision             // its decision before its unit was stopped for a successor
 	undo    func(context.Context) error // as in model.Effect

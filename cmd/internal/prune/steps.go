@@ -9,7 +9,6 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/graph"
-	"github.com/settle-cm/settle/model/packages"
 )
 
 // The order of removals that do not depend on each other. The objects of other kinds go first: the
@@ -25,8 +24,6 @@ const (
 	rankUser
 	rankGroup
 )
-
-var repositoryKind = packages.Repository("").Kind
 
 var ranks = map[string]int{
 	model.ObjectUnit: rankUnit, model.ObjectPackage: rankPackage, repositoryKind: rankRepository,

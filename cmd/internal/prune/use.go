@@ -74,7 +74,7 @@ func (p *Run) spareUsed(ctx context.Context, ask model.Ask) func(model.Object) s
 	}
 }
 
-// listUses returns what the declared resources use now. A link also uses its former target until
+// listUses returns the objects that the declared resources use now. A link also uses its former target until
 // its resource has succeeded.
 func (p *Run) listUses(ctx context.Context, ask model.Ask) (u *uses, err error) {
 	if ended := p.countEnded(); p.known == nil || p.knownAt != ended {

@@ -10,7 +10,36 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// progress is what a walk with steps has found so far.
+// Run is the pruning of one run.
+type Run struct {
+	*survey
+	// Manifest is Selected, with a step for each removal.
+	Manifest *model.Manifest
+	// Notes are for the report, once the run has finished.
+	Notes model.Problems
+
+	placed    *model.Manifest // Manifest, with a step for each purge
+	walked    *model.Manifest // the same, as the current pass has it
+	steps     []*step
+	ledger    *ledger        // nil for a run that records nothing
+	decisions []model.Result // see ListDecisions
+	*progress
+	room
+	useCache
+}
+
+// New finds the objects that are left behind, updates the records of everything else, and adds the
+// removals to the run.
+func New(opts Options) (*Run, error) {
+	opts.Selected = new(*opts.Selected) // the caller replaces it by Manifest
+	found, err := newSurvey(opts)
+	p := &Run{survey: found, Manifest: opts.Selected, placed: opts.Selected, walked: opts.Selected}
+	p.addSteps()
+	p.progress, p.asked = p.begin(model.Memory{}), map[*step]bool{}
+	return p, err
+}
+
+// progress holds the results of a walk with steps so far.
 type progress struct {
 	ended    sync.Mutex // over the next three
 	results  []*model.Result
@@ -44,18 +73,35 @@ func (p *Run) Walk(ctx context.Context, plan model.Plan, idle []bool, opts engin
 		p.ledger = &ledger{journal: p.Journal, walked: p.walked, sum: p.Sum, facts: p.facts, redact: p.Redact, initial: p.Creations}
 		opts.Act = p.ledger.watch(opts.Act)
 	}
+	finished := opts.Watch.Finished
 	if len(p.steps) > 0 {
 		opts.Act, opts.Watch = p.supervise(opts.Act), p.follow(opts.Watch)
 	}
 	opts.Act = p.answerOwner(opts.Act)
 	results, err := engine.Run(ctx, &plan, opts)
 	p.resumeRemaining(ctx)
+	if len(results) == len(p.Manifest.Resources) {
+		return results, err
+	}
+	p.decisions, results = results, slices.Clone(results[:len(p.Manifest.Resources)])
 	for _, s := range p.steps {
-		if s.of == nil {
-			results[s.dir] = mergePurge(results[s.dir], &results[s.index])
+		if s.of != nil {
+			continue
+		}
+		results[s.dir] = mergePurge(results[s.dir], &p.decisions[s.index])
+		if finished != nil && p.resultOf(s.dir) != nil && p.resultOf(s.index) == nil { // the walk has stopped between them
+			finished(s.dir, &results[s.dir])
 		}
 	}
-	return results[:len(p.Manifest.Resources)], err
+	return results, err
+}
+
+// ListDecisions returns the results of Walk as a saved plan binds them: a purge apart from its directory.
+func (p *Run) ListDecisions(results []model.Result) []model.Result {
+	if p.decisions != nil {
+		return p.decisions
+	}
+	return results
 }
 
 func (p *Run) begin(memory model.Memory) *progress {

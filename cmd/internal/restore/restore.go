@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/providers/files"
 )
 
-// Status says what has become of an entry.
+// Status is the result for one entry.
 type Status string
 
 // The statuses of an entry.

@@ -79,6 +79,9 @@ func (e *Editor) decodeLine(b *model.Body) model.Spec {
 	if !b.Off && len(b.Problems) == 0 {
 		p.refuseRivals(b, model.Piece(key))
 	}
+	if !l.Absent && l.Replace == nil {
+		b.Needs(model.TextObject(p.resolved, l.Text))
+	}
 	return p.claim(b, key)
 }
 

@@ -169,9 +169,27 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 	if !result.Changed() {
 		return f.Unchanged(""), nil
 	}
+	if owner := r.findOwner(ask, f.Text, result.Lines); owner != "" {
+		return model.Decision{Keep: "it belongs to " + owner}, nil
+	}
 	d, hidden := describe(r.noun, f, result), strings.Contains(r.marks, hadSecret)
 	d.Diff, d.Obstacles = r.editor.diff(f, result.Text, hidden, true), r.writer.Obstacles(ask.Ahead, f)
 	return d, nil
+}
+
+// findOwner returns another manifest that declares one of the numbered lines, whatever its match is.
+func (r *removal) findOwner(ask model.Ask, text string, numbers []int) string {
+	if ask.Owner == nil || r.undo.Block != "" {
+		return ""
+	}
+	lines, name := strings.Split(text, "\n"), r.editor.env.Disk.Real(r.path)
+	for _, n := range numbers {
+		owner := ask.Owner(model.TextObject(name, strings.TrimSuffix(lines[min(n, len(lines))-1], "\r")))
+		if _, isResource := model.ParseRef(owner); owner != "" && !isResource {
+			return owner
+		}
+	}
+	return ""
 }
 
 // Run removes the line or block.

@@ -1,0 +1,67 @@
+package prune
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/packages"
+)
+
+var repositoryKind = packages.Repository("").Kind
+
+// commandType is the type of resources that run a command.
+const commandType = "exec"
+
+// isReader reports whether a resource is a command or a service. Such a resource may read whatever
+// lies beside the files on which it depends.
+func isReader(r *model.Resource) bool {
+	return r.Off == "" && (r.Type == commandType || ownsKind(r, model.ObjectUnit))
+}
+
+func ownsKind(r *model.Resource, kind string) bool {
+	return slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Kind == kind && c.Role != model.RoleNeeds })
+}
+
+// listDependents returns the ids of the readers that require each resource.
+func listDependents(m *model.Manifest) map[string][]string {
+	dependents := map[string][]string{}
+	for i := range m.Resources {
+		r := &m.Resources[i]
+		if len(r.Upstream) == 0 || !isReader(r) {
+			continue
+		}
+		id := r.ID()
+		for _, e := range r.Upstream {
+			if on := &m.Resources[e.On]; !e.Refresh && len(on.Objects) > 0 {
+				dependents[on.ID()] = append(dependents[on.ID()], id)
+			}
+		}
+	}
+	return dependents
+}
+
+// listRestarts returns the ids of the subscribers that name each resource in restart_on.
+func listRestarts(m *model.Manifest) map[string][]string {
+	restarts := map[string][]string{}
+	for i := range m.Resources {
+		for id, isNamed := range m.Resources[i].Restarts {
+			if isNamed {
+				restarts[id] = append(restarts[id], m.Resources[i].ID())
+			}
+		}
+	}
+	return restarts
+}
+
+// findOwnPath returns the first path that a resource owns, or "".
+func findOwnPath(r *model.Resource) string {
+	for i := range r.Objects {
+		if c := &r.Objects[i]; c.Kind == model.ObjectPath && c.IsExclusive() {
+			return c.Name
+		}
+	}
+	return ""
+}
+
+func isAtOrBelow(name, dir string) bool { return name == dir || strings.HasPrefix(name, dir+"/") }
