@@ -12,7 +12,7 @@ import (
 // value for. A resource that waits for a fact then waits for the resources that the fact requires. A fact
 // that generates its file stays a resource while it is used.
 func (l *loaded) takeOutFacts() {
-	if !l.env.HasOwnFacts() || l.sink.Count() > 0 {
+	if l.env.RefuseUnknownGiven(l.entries.IDs); !l.env.HasOwnFacts() || l.sink.Count() > 0 {
 		return
 	}
 	m := l.manifest
@@ -56,7 +56,7 @@ func (l *loaded) markNeeded() []bool {
 		}
 		for _, e := range r.Upstream {
 			on := &all[e.On]
-			needed[e.On] = needed[e.On] || on.Type == model.FactType && (waitsFor(r, on) || on.Keep && e.By <= model.BySubscribe)
+			needed[e.On] = needed[e.On] || on.Type == model.FactType && (waitsFor(r, on) || on.Keep && e.By <= model.BySubscribe && on.Instances == nil)
 		}
 	}
 	return needed

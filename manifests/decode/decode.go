@@ -88,8 +88,9 @@ type decoder struct {
 
 	unknown map[[2]string]schema.Unknown // by type and property: for_each and aliases repeat a mistake
 
-	taken     map[model.Ref]bool // names and aliases that a resource which is off cannot have
-	namesOnly bool               // the decoder only fills taken
+	taken     map[model.Ref]bool  // names and aliases that a resource which is off cannot have
+	facts     map[*yaml.Node]bool // the keys of the facts that are decoded: a file may be included both on and off
+	namesOnly bool                // the decoder only fills taken
 
 	// hold takes the resource in body when its properties are read. Without it, its type decodes it at once.
 	hold func(eval.Frame, outline.Item, resource)

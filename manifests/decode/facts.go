@@ -16,20 +16,21 @@ import (
 // cycles are checked as those of resources are. The loader takes them out again.
 func (d *decoder) decodeFacts(f file) {
 	declared := parse.Lookup(f.Root, "facts")
-	if declared == nil {
+	if declared == nil || d.namesOnly || f.scope.IsClosed() && f.off != "" {
 		return
 	}
 	v := schema.NewFactVocabulary(d.decodeFact)
-	f.waits = nil
+	f.off, f.waits = "", nil // other files may use the facts of an include that is off
 	for key, under := range parse.Pairs(declared) {
 		switch {
-		case !d.env.DeclaresFact(f.scope, key):
+		case !d.env.DeclaresFact(f.scope, key), f.scope == nil && d.facts[key]:
 		case f.isAbsent:
 			d.addUnread(model.Ref{Type: model.FactType, Name: key.Value})
 		case under.Kind != yaml.MappingNode:
 			d.refuse(entry.Subject{Property: "facts"}, f.Pos(under), nil, "want command or file under "+parse.Quote(key.Value)+", got "+parse.Describe(under),
 				"write "+key.Value+": {command: …} or "+key.Value+": {file: …}")
 		default:
+			d.facts = entry.Put(d.facts, key, true)
 			d.decodeNamed(f, outline.Item{Kind: outline.Resource, Type: v, Name: key, Properties: under}, nil, nil)
 		}
 	}

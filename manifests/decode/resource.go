@@ -16,6 +16,7 @@ import (
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/value"
 )
 
 // decodeResource decodes one resource: its own properties, with defaults for those
@@ -65,6 +66,7 @@ func (d *decoder) decide(frame eval.Frame, body *model.Body, r *resource) {
 // finish has its type decode the resource in the body, and adds it. properties is the node that declares it.
 func (d *decoder) finish(frame eval.Frame, v *schema.Vocabulary, properties *yaml.Node, r *resource) {
 	body := &d.body
+	r.isUnnamed = r.isUnnamed || len(r.deciding) > 0 && value.MayHaveExpression(body.Name) // in an instance whose name waits
 	spec := d.runType(frame, v, body, r)
 	for i := range body.Objects { // the settings that decide what its objects are
 		if c := &body.Objects[i]; c.Role != model.RoleNeeds {
@@ -103,6 +105,7 @@ func (d *decoder) runType(frame eval.Frame, v *schema.Vocabulary, body *model.Bo
 	if len(r.deciding) > 0 || r.found.ListUnreadFacts() != nil {
 		excuseUnknown(v, body, r)
 	}
+	body.UsesFacts = d.env.MayUseFacts(frame.Scope, r.found.Uses, body.Has("jinja"))
 	d.decryptSource(frame, v, body, r)
 	spec = v.Decode(body)
 	refuseUnfilled(v, body, r.found.Uses)

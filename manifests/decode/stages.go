@@ -39,6 +39,7 @@ type Declaration struct {
 	wrong      map[string]bool
 	properties *yaml.Node
 	waiting    waiting
+	object     string // see WaitingObject
 }
 
 // Property is a property of a Declaration.
@@ -78,8 +79,24 @@ func (c *Declaration) IsWrong(name string) bool { return c.wrong[name] }
 // SetWrong notes a property whose value is wrong or not known.
 func (c *Declaration) SetWrong(name string) { c.wrong = entry.Put(c.wrong, name, true) }
 
-// Deciding returns the ids of the unread facts that decide whether the resource exists.
-func (c *Declaration) Deciding() []string { return c.waiting.deciding }
+// IsUnnamed reports whether the name of the resource has an expression that waits for a fact.
+func (c *Declaration) IsUnnamed() bool { return c.waiting.isUnnamed }
+
+// WaitingObject returns the value of the property that names the object, as far as it is known, and makes the
+// resource one whose name waits. It returns "" unless that value waits for a fact.
+func (c *Declaration) WaitingObject() string {
+	c.waiting.isUnnamed = c.waiting.isUnnamed || c.object != ""
+	return c.object
+}
+
+// ListWaits returns the ids of the unread facts that all resources of an instance wait for: those in its
+// condition, its name, its edges and its guards.
+func (c *Declaration) ListWaits() []string {
+	if len(c.waiting.deciding) > 0 || c.Off != "" {
+		return c.waiting.deciding
+	}
+	return c.Found.ListUnreadFacts()
+}
 
 // Absorb takes over what a further declaration of the same resource lacks and depends on.
 func (c *Declaration) Absorb(other *Declaration) {
@@ -117,7 +134,7 @@ func (s Stages) Read(section Section, visit func(*Declaration)) {
 			Values: make([]Property, 0, len(body.Values)), Variables: r.variables, Found: r.found, Off: r.off, Settings: r.settings,
 			named: body.Named, wrong: r.wrong, properties: item.Properties, waiting: r.waiting,
 		}
-		c.Frame.Ref = new(body.Ref)
+		c.Frame.Ref, c.object = new(body.Ref), d.nameWaitingObject(frame, item, &r)
 		for name, v := range body.Values {
 			if item.Type.ByName[name].Kind == model.Refs { // the next resource uses the memory again
 				v.Items = slices.Clone(v.Items)

@@ -9,6 +9,8 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/outline"
+	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
@@ -50,6 +52,18 @@ func (d *decoder) nameAsFarAsKnown(frame eval.Frame, n *yaml.Node) eval.Name {
 	}
 	name := strings.TrimSuffix(text.String(), "\n")
 	return eval.Name{Text: name, Value: model.Value{Pos: frame.File.Pos(n), Text: name, Quoted: true}}
+}
+
+// nameWaitingObject returns Declaration.WaitingObject.
+func (d *decoder) nameWaitingObject(frame eval.Frame, item outline.Item, r *resource) string {
+	p := item.Type.For(model.ForName)
+	if p == nil || !r.wrong[p.Name] || len(r.deciding) == 0 && r.found.ListUnreadFacts() == nil {
+		return ""
+	}
+	if n := parse.Lookup(item.Properties, p.Name); n != nil && n.Kind == yaml.ScalarNode && value.MayHaveExpression(n.Value) {
+		return d.nameAsFarAsKnown(frame.In(p.Name), n).Text
+	}
+	return ""
 }
 
 // wait returns the Spec of a resource after its type has decoded it, and why the resource is off.

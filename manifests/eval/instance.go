@@ -41,6 +41,10 @@ func (e *Env) Declare(s Source, vars *yaml.Node) *Declared {
 	own := e.vars.list
 	e.vars = ofManifest
 	d := &Declared{scope: &Scope{isClosed: true, files: map[*parse.File]bool{s.File: true}}}
+	if n := parse.Lookup(s.Root, "facts"); n != nil && !parse.IsNull(n) {
+		s.Scope = d.scope
+		e.declareFactsOf(s, n)
+	}
 	for _, v := range own {
 		d.scope.add(v)
 		v.typeOfValues()

@@ -1,7 +1,9 @@
 package eval
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -26,6 +28,7 @@ type ownFacts struct {
 	names    []string                 // the same, with those of settle
 	readings map[string]model.Reading // by id
 	failures map[string]error         // by id
+	inTypes  bool                     // a type declares facts
 	wanted   []string                 // ids of the unread facts that are used outside of resources
 }
 
@@ -54,8 +57,8 @@ func (f *Found) ListUnreadFacts() (ids []string) {
 	return ids
 }
 
-// HasOwnFacts reports whether the manifest declares a fact.
-func (e *Env) HasOwnFacts() bool { return len(e.own.byName) > 0 }
+// HasOwnFacts reports whether the manifest or one of its types declares a fact.
+func (e *Env) HasOwnFacts() bool { return len(e.own.byName) > 0 || e.own.inTypes }
 
 // WantFacts notes unread facts that something other than a resource waits for.
 func (e *Env) WantFacts(ids []string) { e.own.wanted = append(e.own.wanted, ids...) }
@@ -117,7 +120,7 @@ func (e *Env) declareFactsOf(s Source, n *yaml.Node) {
 	case n.Kind != yaml.MappingNode:
 		_, _ = e.reader(f).RefuseForm(n, "a map of facts", "write each on a line of its own: NAME: {command: …}")
 		return
-	case s.Scope != nil:
+	case s.Scope != nil && !s.Scope.isClosed:
 		e.refuse(f, n, "a file that is included with vars or for_each cannot declare facts", "declare them in the manifest, or write a type")
 		return
 	}
@@ -125,6 +128,8 @@ func (e *Env) declareFactsOf(s Source, n *yaml.Node) {
 		switch other := e.findFact(s.Scope, key.Value); {
 		case !factName().MatchString(key.Value):
 			e.refuse(f, key, parse.Quote(key.Value)+" cannot be the name of a fact", "use letters, digits and _")
+		case s.Scope != nil:
+			s.Scope.facts, e.own.inTypes = entry.Put(s.Scope.facts, key.Value, &ownFact{frame: f, key: key, node: under}), true
 		case other == nil:
 			id := model.Ref{Type: model.FactType, Name: key.Value}.String()
 			e.own.byName = entry.Put(e.own.byName, key.Value, &ownFact{id: id, frame: f, key: key, node: under})
@@ -137,14 +142,42 @@ func (e *Env) declareFactsOf(s Source, n *yaml.Node) {
 }
 
 // findFact returns the declared fact that a name stands for in a scope, nil for none.
-func (e *Env) findFact(_ *Scope, name string) *ownFact { return e.own.byName[name] }
+func (e *Env) findFact(s *Scope, name string) *ownFact {
+	if !s.IsClosed() {
+		return e.own.byName[name]
+	}
+	if s.facts[name] == nil && s.outer != nil && s.outer.facts[name] != nil {
+		own := *s.outer.facts[name]
+		own.id, own.frame.Scope = model.Ref{Type: model.FactType, Name: s.instance + "/" + name}.String(), s
+		s.facts = entry.Put(s.facts, name, &own)
+	}
+	return cmp.Or(s.facts[name], e.own.byName[name])
+}
+
+// seesOwnFacts reports whether a scope has any declared fact.
+func (e *Env) seesOwnFacts(s *Scope) bool { return len(e.listFactNames(s)) > len(outside.FactNames) }
 
 // listFactNames returns the names of all facts in a scope.
-func (e *Env) listFactNames(*Scope) []string {
-	if e.own.names == nil {
-		return slices.Clip(outside.FactNames)
+func (e *Env) listFactNames(s *Scope) []string {
+	names := e.own.names
+	if names == nil {
+		names = outside.FactNames
 	}
-	return e.own.names
+	if names = slices.Clip(names); e.own.inTypes && s.IsClosed() {
+		names = append(names, slices.Sorted(maps.Keys(cmp.Or(s.outer, s).facts))...)
+	}
+	return names
+}
+
+// RefuseUnknownGiven refuses a value from outside for the fact of an instance that the manifest does not have.
+func (e *Env) RefuseUnknownGiven(ids []string) {
+	for _, name := range e.facts.Own.Keys() {
+		if strings.Contains(name, "#") && !slices.Contains(ids, model.FactType+"#"+name) && !e.locked {
+			e.sink.Refuse(model.Problem{Pos: model.Pos{File: "--fact"}, Advice: model.Advice{
+				Message: "no fact is called " + parse.Quote(name), Suggestion: "name the fact of an instance as TYPE#NAME/FACT",
+			}})
+		}
+	}
 }
 
 // evaluateFact returns the value of a declared fact. It returns false when the fact has none yet.
@@ -165,7 +198,7 @@ func (e *Env) evaluateFact(fact *ownFact, found *Found) (any, bool) {
 // readFact returns the value that a fact is given or was read with, nil without one.
 func (e *Env) readFact(fact *ownFact) any {
 	reading, isRead := e.own.readings[fact.id]
-	if given, ok := e.facts.Own.At(fact.key.Value); ok {
+	if given, ok := e.facts.Own.At(strings.TrimPrefix(fact.id, model.FactType+"#")); ok {
 		text, isText := given.(outside.GivenText)
 		if !isText {
 			return given

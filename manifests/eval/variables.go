@@ -147,8 +147,9 @@ func (v *variable) overridden(level string, n *yaml.Node) bool {
 type Scope struct {
 	Item *Item // of the for_each of the include; nil without one
 
-	isClosed bool   // it is that of a type, or of an instance: see IsClosed
-	instance string // the id of that instance
+	isClosed bool                // it is that of a type, or of an instance: see IsClosed
+	instance string              // the id of that instance
+	facts    map[string]*ownFact // that the type declares; an instance has its own copies of those that it has used
 
 	outer  *Scope
 	by     *parse.File // the file that includes

@@ -75,7 +75,7 @@ func ReadAllFacts(in Inputs, ccm bool, declared []string, sink *entry.Sink) (giv
 		f, _ := Parse(file, sink)
 		var read value.Map
 		for key, n := range f.Pairs() {
-			if slices.Contains(declared, key.Value) {
+			if slices.Contains(declared, key.Value) || !ccm && strings.Contains(key.Value, "#") {
 				own = own.With([]string{key.Value}, PlainWithNull(n))
 				continue
 			}
@@ -95,7 +95,11 @@ func ReadAllFacts(in Inputs, ccm bool, declared []string, sink *entry.Sink) (giv
 		path := strings.Split(g.Key, ".")
 		pos := model.Pos{File: "--fact"}
 		var v any = g.Text
-		if slices.Contains(declared, path[0]) {
+		isOfInstance := !ccm && strings.Contains(g.Key, "#") // its name may have dots
+		if isOfInstance {
+			path = []string{g.Key}
+		}
+		if isOfInstance || slices.Contains(declared, path[0]) {
 			if len(path) == 1 {
 				v = GivenText(g.Text)
 			}

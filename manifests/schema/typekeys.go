@@ -16,6 +16,7 @@ var TypeKeys = []model.Property{
 	{Name: "edition", Kind: model.Count},
 	{Name: "vars", Kind: model.Vars},
 	{Name: "vars_from", Kind: model.Lines},
+	{Name: "facts", Kind: model.AnyValue},
 	{Name: "check", Kind: model.AnyList},
 	{Name: "defaults", Kind: model.Settings},
 	{Name: "resources", Kind: model.Entries},

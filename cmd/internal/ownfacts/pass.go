@@ -47,7 +47,7 @@ func (f *Facts) NextPass(m *model.Manifest, isApply bool) *Pass {
 	}
 	p.idle = make([]bool, len(m.Resources))
 	if !p.IsLast {
-		p.idle = markLater(m, f.findFirstWaiting(m))
+		p.idle = f.markLater(m, f.findFirstWaiting(m))
 	}
 	p.held = make([]bool, len(m.Resources))
 	walked := *m
@@ -55,7 +55,7 @@ func (f *Facts) NextPass(m *model.Manifest, isApply bool) *Pass {
 	for n := range walked.Resources {
 		r := &walked.Resources[n]
 		o, isDone := f.done[r.ID()]
-		p.held[n] = purges(r) && r.Off == ""
+		p.held[n] = f.postponed[r.ID()]
 		if p.idle[n] = p.idle[n] || isDone; !p.idle[n] {
 			continue
 		}
@@ -70,9 +70,9 @@ func (f *Facts) NextPass(m *model.Manifest, isApply bool) *Pass {
 // markLater marks the resources that are left to a later pass: those from the first waiting one on, so that the
 // order of the file holds. A purge ends the pass too, because it has to know all paths of the manifest. The
 // resources that the waiting one depends on are never left.
-func markLater(m *model.Manifest, first int) []bool {
+func (f *Facts) markLater(m *model.Manifest, first int) []bool {
 	end := first
-	if purge := slices.IndexFunc(m.Order[:first], func(n int) bool { return purges(&m.Resources[n]) }); purge >= 0 {
+	if purge := slices.IndexFunc(m.Order[:first], func(n int) bool { return f.postponed[m.Resources[n].ID()] }); purge >= 0 {
 		end = purge
 	}
 	later := make([]bool, len(m.Resources))
@@ -103,8 +103,13 @@ func (f *Facts) PostponePurges(m *model.Manifest) {
 		return
 	}
 	m.Resources = slices.Clone(m.Resources)
+	if f.postponed == nil {
+		f.postponed = map[string]bool{}
+	}
 	for n := range m.Resources {
-		m.Resources[n].Footprint.Purge = nil
+		if r := &m.Resources[n]; purges(r) {
+			f.postponed[r.ID()], r.Footprint.Purge = true, nil
+		}
 	}
 }
 
@@ -117,7 +122,10 @@ func (p *Pass) Act(act engine.Act) engine.Act {
 		if _, isIdle := t.Resource.Spec.(idle); !isIdle {
 			return act(ctx, t)
 		}
-		o := p.facts.done[t.ID]                                                                    // of a later one, that it was not reached
+		o := p.facts.done[t.ID] // of a later one, that it was not reached
+		if p.IsLast && p.facts.postponed[t.ID] && !o.Blocks() {
+			_, _ = t.Resource.Spec.Check(ctx, t.Ask) // it lists the entries for its purge, which has none after an error
+		}
 		o.ID, o.Acted, o.Settles, o.LastState, o.Traces, o.Stop = t.ID, false, false, "", nil, nil // the journal has all that
 		return o, nil
 	}

@@ -26,9 +26,10 @@ type Facts struct {
 
 	SkipCommands bool // start no process
 
-	due    map[string]bool         // ids of the resources that a preview has found due
-	done   map[string]model.Result // of earlier passes, by id
-	waited map[string]bool         // ids of the resources that have waited for a fact in an earlier load
+	due       map[string]bool         // ids of the resources that a preview has found due
+	done      map[string]model.Result // of earlier passes, by id
+	waited    map[string]bool         // ids of the resources that have waited for a fact in an earlier load
+	postponed map[string]bool         // ids of the directories whose purges have waited for the last pass
 }
 
 // ReadSettled reads the facts for which nothing is due. With a saved plan it reads only those that the plan has

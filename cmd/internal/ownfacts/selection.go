@@ -30,6 +30,11 @@ func (f *Facts) Succeed(before, whole *model.Manifest, s model.Selection, planne
 			}
 		}
 	}
+	for i := range whole.Resources { // a template may come to a generated value only when it knows another fact
+		if r := &whole.Resources[i]; r.Type == model.FactType && planned != nil && !ids[r.ID()] {
+			planned[r.ID()] = model.SavedDecision{ID: r.ID(), Status: model.MayRun}
+		}
+	}
 	if len(s.Only)+len(s.Tags) > 0 { // the edges to the resources that a fact requires are gone once it is known
 		for i := range before.Resources {
 			only = append(only, before.Resources[i].ID())

@@ -68,7 +68,9 @@ func (l *lowering) refuseTwice(u *use, first *instance) {
 func (l *lowering) give(u *use) {
 	since := l.sink.Mark()
 	u.scope = l.env.Instantiate(u.folder.Declared, u.id, u.Pos)
-	u.scope.GiveName(u.Frame.Ref.Name)
+	if u.scope.GiveName(u.Frame.Ref.Name); u.IsUnnamed() {
+		u.scope.Spoil("name")
+	}
 	l.stages.RefuseMissing(u.Declaration)
 	for _, v := range u.Variables {
 		found, isGiven := l.env.Give(u.scope, &u.Frame, v.Name, v.Node)

@@ -151,7 +151,7 @@ func (l *lowering) open(in *instance) {
 	l.check(in)
 	f := in.folder
 	in.local = map[model.Ref]string{*in.Frame.Ref: in.id}
-	section := decode.Section{Section: f.Section, Dir: f.Dir, Scope: in.scope, Off: in.Off, Settings: in.Settings, Waits: in.Deciding()}
+	section := decode.Section{Section: f.Section, Dir: f.Dir, Scope: in.scope, Off: in.Off, Settings: in.Settings, Waits: in.ListWaits()}
 	l.stages.Read(section, func(c *decode.Declaration) { in.parts = append(in.parts, l.declare(c, in)) })
 	for _, p := range in.parts {
 		in.localize(p.declaration())
@@ -238,7 +238,7 @@ func (r *resource) join() {
 
 // inherit gives a resource the properties of its instances.
 func (r *resource) inherit() {
-	if len(r.instances) == 0 {
+	if len(r.instances) == 0 || r.Type == model.FactType {
 		return
 	}
 	for _, way := range r.ways {

@@ -44,7 +44,7 @@ func (l *lowering) merge() {
 // identify returns the object of a declaration. It returns false for one that is never merged.
 func (r *resource) identify() (object, bool) {
 	v := r.Vocabulary
-	if len(v.Identity) == 0 || r.Off != "" || slices.ContainsFunc(v.Identity, r.IsWrong) {
+	if len(v.Identity) == 0 || r.Off != "" || r.IsUnnamed() || slices.ContainsFunc(v.Identity, r.IsWrong) {
 		return object{}, false
 	}
 	key := object{typ: r.Type}

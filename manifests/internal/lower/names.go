@@ -44,8 +44,15 @@ func keepNamed(c *decode.Declaration, name string) {
 // nameObject returns the name of the object of a resource, "" unless a single value names it.
 func nameObject(c *decode.Declaration) string {
 	p := c.Vocabulary.For(model.ForName)
-	if len(c.Vocabulary.Identity) != 1 || p == nil || c.IsWrong(p.Name) {
+	if len(c.Vocabulary.Identity) != 1 || p == nil {
 		return ""
+	}
+	if c.IsWrong(p.Name) {
+		name := c.WaitingObject()
+		if name == "" || strings.HasPrefix(name, "${") { // the value may be an absolute path
+			return name
+		}
+		return normalize(c, p, name)
 	}
 	switch v := c.Get(p.Name); {
 	case v == nil:
@@ -72,7 +79,7 @@ func normalize(c *decode.Declaration, p *model.Property, text string) string {
 func (in *instance) localize(c *decode.Declaration) {
 	for i := range c.Values {
 		refs := &c.Values[i]
-		if c.Vocabulary.ByName[refs.Name].Kind != model.Refs {
+		if p := c.Vocabulary.ByName[refs.Name]; p == nil || p.Kind != model.Refs { // a fact has no property alias
 			continue
 		}
 		var items []model.Value

@@ -27,7 +27,7 @@ func (o *Options) Decode(b *model.Body) model.Spec {
 		return &reader{read: o.Query(b), isCommand: true}
 	}
 	path, ok := b.ResolvePath("file", b.Values["file"])
-	if ok && b.Has("generate") {
+	if ok && b.Has("file") && b.Has("generate") {
 		return o.decodeGenerated(b, path)
 	}
 	if ok && b.Has("file") {
