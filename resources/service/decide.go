@@ -215,6 +215,7 @@ func (d *declaration) decideDisable(u units.Unit, l links, w *work) {
 		if u.Linked != "" { // disable has removed this link too, and with it the unit
 			w.steps = append(w.steps, step{verb: "link", unit: u.Linked})
 		}
+		l.keepOthers(w)
 	case "alias":
 		w.addMaybe("disable", u.ID, "alias: only systemctl disable can tell whether there is a link")
 	}

@@ -16,6 +16,8 @@ type links struct {
 	made     []string // asked for, and there
 	missing  []string // newly asked for
 	obsolete []string // no longer asked for, and still there
+	kept     []string // units of its Also= that are enabled, and declared so
+	own      []string // the links that are there and start the unit itself
 }
 
 // linksMark begins a last state that lists links.
@@ -27,8 +29,15 @@ func (s *service) readLinks(m Manager, u units.Unit, last string) links {
 		return links{}
 	}
 	l := compareLinks(u, m.AskedLinks(u.ID), last, m.HasLink)
-	if slices.ContainsFunc(l.made, s.machine.isEnabledByOther) {
-		l.made = nil // to disable this unit would disable the other one, in every run
+	for _, link := range l.made {
+		if !isTrue(s.enable) && s.machine.isEnabledByOther(link) {
+			l.kept = append(l.kept, path.Base(link))
+		} else if path.Base(link) == u.ID {
+			l.own = append(l.own, link)
+		}
+	}
+	if len(l.kept) > 0 {
+		l.made = nil // to disable an indirect unit would disable only the other one, in every run
 	}
 	return l
 }
@@ -73,5 +82,16 @@ func (l *links) follow(u units.Unit, w *work) {
 	if len(l.missing)+len(l.obsolete) > 0 {
 		w.reasons = append(w.reasons, "linked by an older [Install] section")
 		w.diff = append(w.diff, "- enabled by the old unit file", "+ enabled by the new unit file")
+	}
+}
+
+// keepOthers adds the steps that follow a disable: systemctl has disabled the units of Also= too.
+// Their own Also= may enable this unit again.
+func (l *links) keepOthers(w *work) {
+	for _, unit := range l.kept {
+		w.steps = append(w.steps, step{verb: "enable", unit: unit, maybe: true})
+	}
+	for i := 0; len(l.kept) > 0 && i < len(l.own); i++ {
+		w.steps = append(w.steps, step{verb: "unlink", unit: l.own[i]})
 	}
 }

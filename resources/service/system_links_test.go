@@ -21,6 +21,12 @@ func (h *host) testAlso() {
 	h.sh("test" + link)
 	h.converges("also: {ensure: any, enable: false}")
 	h.sh("test !" + link)
+
+	// A unit that is enabled itself, as cups is. Here the socket also names the service.
+	h.sh(`cd /usr/lib/systemd/system; echo WantedBy=multi-user.target >>also.service; echo Also=also.service >>also.socket
+		systemctl daemon-reload; systemctl -q enable also`)
+	h.converges("also.socket: {ensure: any, enable: true}", "also: {ensure: any, enable: false}")
+	h.sh("test" + link + " -a ! -L /etc/systemd/system/multi-user.target.wants/also.service; systemctl -q disable also")
 }
 
 // testUnlisted changes units that no service declares.
