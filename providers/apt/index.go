@@ -65,7 +65,7 @@ func suggestDownload(err error, output string) error {
 }
 
 // untrusted matches the complaints of gpgv and of sqv about the key of a signature.
-var untrusted = model.Pattern(`(NO_PUBKEY|Missing key|EXPKEYSIG) ([0-9A-F]+)`)
+var untrusted = model.Pattern(`(NO_PUBKEY|Missing key|EXPKEYSIG|Signing key on) ([0-9A-F]+)`)
 
 // explainSignature adds the key to the error of an update. apt calls a repository unsigned
 // whenever it does not accept the signature.
@@ -76,6 +76,8 @@ func explainSignature(err error, output string) error {
 		return err
 	case m[1] == "EXPKEYSIG":
 		return fmt.Errorf("%w: the key %s has expired", err, m[2])
+	case m[1] == "Signing key on": // "is not bound": it has expired, or its own signature is too weak
+		return fmt.Errorf("%w: apt does not accept the key %s as it is stored", err, m[2])
 	}
 	return fmt.Errorf("%w: the signature needs the key %s", err, m[2])
 }

@@ -33,7 +33,7 @@ func (m Manager) CheckSource(ctx context.Context, path, text string) error {
 	cause := strings.ReplaceAll(FirstError(exit.Output), dir, filepath.Dir(path))
 	switch {
 	case strings.HasPrefix(cause, "Conflicting values"):
-		return fmt.Errorf("apt has this repository already, with other options (%s): remove the other source first", cause)
+		return fmt.Errorf("apt has this repository already, with other options (%s): give both the same key and options, or remove the other source first if it is obsolete", cause)
 	case strings.Contains(cause, path):
 		return fmt.Errorf("apt refuses the source: %s", cause)
 	}

@@ -192,4 +192,5 @@ func (h rpms) testRepository() {
 	fingerprint := h.makeKey(`rpmsign --define '_gpg_name vendor@example.org' --define '__gpg /usr/bin/gpg' --addsign signed/noarch/*; createrepo_c -q --no-database signed`)
 	h.addsRepository(h.serve(), "dnf", fingerprint)
 	h.expect("lib", "7-1")
+	h.testNamesake()
 }

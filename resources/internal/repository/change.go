@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"path"
 	"strings"
 	"time"
@@ -16,7 +15,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
-// managed is one of the two files, as it is and as it shall be.
+// managed is one of the files of a repository, as it is and as it shall be.
 type managed struct {
 	kit.File
 	wanted string // "" for a file that shall not exist
@@ -32,16 +31,25 @@ func (f managed) isDue() bool {
 
 // state is the comparison of a repository with the machine.
 type state struct {
-	manager         string
-	source, keyring managed
-	downloads       bool // the wanted keyring is known only after a download
-	renews          bool // the keyring is as declared, but a key in it has expired
+	manager              string
+	entry                entry // with its defaults
+	key                  *key  // with its local content; nil without one
+	source, keyring, pin managed
+	downloads            bool // the wanted keyring is known only after a download
+	renews               bool // the keyring is as declared, but a key in it has expired
+
+	signedBy   string      // that the source will have
+	twins      []aptSource // apt's other sources of the same repository
+	namesakes  []string    // dnf's other files with the same id
+	alsoPinned []string    // see formatPin
 }
 
-func (s state) isDue() bool { return s.downloads || s.source.isDue() || s.keyring.isDue() }
+func (s state) isDue() bool {
+	return s.downloads || s.source.isDue() || s.keyring.isDue() || s.pin.isDue()
+}
 
-// compare reads the two files, and makes what they shall hold as far as that needs no network.
-func (r *repository) compare(ahead *model.Foresight) (s state, err error) {
+// compare reads the files, and makes what they shall hold as far as that needs no network.
+func (r *repository) compare(ctx context.Context, ask model.Ask) (s state, err error) {
 	if s.manager, err = r.manager(); err != nil {
 		return s, err
 	}
@@ -50,22 +58,57 @@ func (r *repository) compare(ahead *model.Foresight) (s state, err error) {
 	if r.sensitive {
 		s.source.mode = 0o600
 	}
-	if s.source.File, err = r.ReadFile(ahead, at.source); err != nil {
+	if s.source.File, err = r.ReadFile(ask.Ahead, at.source); err != nil {
 		return s, err
 	}
-	if s.keyring.File, err = r.ReadFile(ahead, at.keyring); err != nil || r.absent {
+	if s.keyring.File, err = r.ReadFile(ask.Ahead, at.keyring); err != nil {
 		return s, err
 	}
-	if s.source.wanted, err = r.text(s.manager); err != nil || r.key == nil {
+	if err := r.compareKey(ask.Ahead, &s); err != nil {
 		return s, err
 	}
-	if r.key.url == "" {
-		s.keyring.wanted, err = r.readKey(ahead)
-	} else if s.downloads = !r.key.isInstalled(s.keyring.Text); !s.downloads {
-		s.keyring.wanted = s.keyring.Text
-		s.renews = r.key.canRenew() && (r.key.hasAged(s.keyring.Text) || r.checkExpiry(s.manager, s.keyring.Text) != nil)
+	if s.manager == apt {
+		err = r.compareForApt(ctx, ask, &s)
+	} else if !r.absent {
+		s.source.wanted, s.namesakes = r.formatRepo(s.signedBy), r.listNamesakes(ask.Ahead)
 	}
 	return s, err
+}
+
+func (r *repository) compareKey(ahead *model.Foresight, s *state) (err error) {
+	if r.key == nil {
+		s.keyring.Exists = s.keyring.Exists && !r.isNamedByOther(ahead, s.keyring.Path) // else it stays
+		return nil
+	}
+	s.signedBy = s.keyring.Path
+	if s.key, err = r.readKey(ahead); err != nil {
+		return err
+	}
+	if !s.key.isRemote() {
+		s.keyring.wanted, err = s.key.check(s.key.local)
+	} else if s.downloads = !s.key.isInstalled(s.keyring.Text); !s.downloads {
+		s.keyring.wanted = s.keyring.Text
+		s.renews = s.key.canRenew() && (s.key.hasAged(s.keyring.Text) || r.checkExpiry(s.manager, s.keyring.Text) != nil)
+	}
+	return err
+}
+
+func (r *repository) compareForApt(ctx context.Context, ask model.Ask, s *state) (err error) {
+	if r.absent {
+		return r.comparePin(ask.Ahead, s, nil)
+	}
+	if s.entry, err = r.resolve(); err != nil {
+		return err
+	}
+	others := r.readOtherSources(ask.Ahead)
+	for _, other := range others {
+		if other.overlaps(s.entry) {
+			s.twins = append(s.twins, other)
+		}
+	}
+	s.source.wanted, s.signedBy = s.entry.formatDeb822(s.signedBy), cmp.Or(s.signedBy, r.option("Signed-By"))
+	r.shareKey(ctx, ask, s)
+	return r.comparePin(ask.Ahead, s, others)
 }
 
 // checkExpiry returns an error for a keyring of which apt accepts no key. rpm mostly ignores expiry.
@@ -79,7 +122,7 @@ func (r *repository) checkExpiry(manager, keyring string) error {
 // renew downloads a key again that has expired. When that fails the keyring stays, and the
 // resource only warns: the lapse of a vendor must not stop all packages of the machine.
 func (r *repository) renew(ctx context.Context, s *state, effect *model.Effect) {
-	keyring, err := r.key.fetch(ctx, r.Download, r.sensitive)
+	keyring, err := s.key.fetch(ctx, r.Download, r.sensitive)
 	if err == nil {
 		err = r.checkExpiry(s.manager, keyring)
 	}
@@ -91,30 +134,22 @@ func (r *repository) renew(ctx context.Context, s *state, effect *model.Effect) 
 	s.keyring.wanted, effect.Reason = keyring, "the expired key was downloaded again"
 }
 
-// readKey returns the keyring for a key in a file.
-func (r *repository) readKey(ahead *model.Foresight) (keyring string, err error) {
-	f, err := r.ReadFile(ahead, r.key.path)
-	if err != nil {
-		return "", err
-	}
-	err = fs.ErrNotExist
-	if f.Exists {
-		keyring, err = r.key.makeKeyring([]byte(f.Text))
-	}
-	if err != nil {
-		return "", fmt.Errorf("key %s: %w", r.key, err)
-	}
-	return keyring, nil
-}
-
-// Check compares the two files. It downloads nothing.
+// Check compares the files. It downloads nothing.
 func (r *repository) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
-	d := model.Decision{Read: []string{"repository"}}
-	s, err := r.compare(ask.Ahead)
-	if err != nil || !s.isDue() && !s.renews {
-		d.Reason = "as declared"
+	d := model.Decision{Read: []string{"repository"}, Reason: "as declared"}
+	s, err := r.compare(ctx, ask)
+	if err != nil {
 		return d, err
 	}
+	d.Warnings, d.Notes = s.listDoubts()
+	conflict := r.checkSource(ctx, ask, s)
+	if conflict != nil && !s.source.isDue() { // a package or an admin has added the other source since
+		d.Warnings, conflict = append(d.Warnings, conflict.Error()), nil
+	}
+	if !s.isDue() && !s.renews {
+		return d, nil
+	}
+	d.Reason = ""
 	d.Act, d.Action, d.Diff = true, model.ActionChange, r.diff(s)
 	object := packages.Repository(r.id)
 	trace := model.Trace{Object: object, How: model.TraceChanged, Proof: r.prove(s.manager, s.source.wanted)}
@@ -133,13 +168,22 @@ func (r *repository) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 	if err := r.NeedRoot("changing repositories"); err != nil {
 		d.Obstacles = append(d.Obstacles, err)
 	}
-	// An earlier resource may remove the source that this one would contradict.
-	if !ask.SkipGuards && !ask.Ahead.ChangesBelow("/etc/apt") {
-		if err := r.checkSource(ctx, s); err != nil {
-			d.Obstacles = append(d.Obstacles, err)
-		}
+	if conflict != nil {
+		d.Obstacles = append(d.Obstacles, conflict)
 	}
 	return d, nil
+}
+
+// listDoubts returns what the package manager may do otherwise than declared.
+func (s state) listDoubts() (warnings, notes []string) {
+	warnings = s.entry.warnOfOptions()
+	if len(s.alsoPinned) > 0 {
+		warnings = append(warnings, "priority also applies to the sources in "+model.ListPaths(s.alsoPinned)+": apt pins by host or by suite; for a narrower pin, declare a file in /etc/apt/preferences.d")
+	}
+	if len(s.namesakes) > 0 && s.namesakes[0] > s.source.Path {
+		notes = append(notes, "dnf ignores the repository of the same id in "+model.ListPaths(s.namesakes))
+	}
+	return warnings, notes
 }
 
 // prove returns the proof of a trace.
@@ -152,11 +196,14 @@ func listDifferences(object model.Object, s state) (causes []model.Cause) {
 	if s.downloads || s.renews || s.keyring.isDue() {
 		causes = append(causes, model.Cause{Kind: model.CauseDiffers, Object: object, Property: "key"})
 	}
+	if s.pin.isDue() {
+		causes = append(causes, model.Cause{Kind: model.CauseDiffers, Object: object, Property: "priority"})
+	}
 	return causes
 }
 
 func listOutcomes(s state) (outcomes []model.Outcome) {
-	for _, f := range []managed{s.source, s.keyring} {
+	for _, f := range []managed{s.source, s.keyring, s.pin} {
 		switch {
 		case f.Path == s.keyring.Path && (s.downloads || s.renews):
 			outcomes = append(outcomes, model.Outcome{Object: model.PathObject(f.Path), Unknown: true})
@@ -179,7 +226,12 @@ func (r *repository) diff(s state) string {
 	if s.source.wanted == "" {
 		text = r.DiffRemoval(s.source.File, false)
 	}
-	if s.downloads || s.keyring.Text != s.keyring.wanted {
+	if s.pin.wanted != "" {
+		text += r.Diff(s.pin.File, s.pin.wanted, false)
+	} else if s.pin.Exists {
+		text += r.DiffRemoval(s.pin.File, false)
+	}
+	if s.downloads || s.keyring.isDue() && s.keyring.Text != s.keyring.wanted {
 		for _, old := range listFingerprints(s.keyring.Text) {
 			text += "- key " + old + "\n"
 		}
@@ -193,14 +245,6 @@ func (r *repository) diff(s state) string {
 	return text
 }
 
-// checkSource refuses a source that would make every command of apt fail.
-func (r *repository) checkSource(ctx context.Context, s state) error {
-	if s.manager != apt || s.source.wanted == "" || s.source.Text == s.source.wanted {
-		return nil
-	}
-	return r.CheckSource(ctx, s.source.Path, s.source.wanted)
-}
-
 // Run checks the key and the source before it writes anything.
 func (r *repository) Run(ctx context.Context, _ model.Stage) (effect model.Effect, err error) {
 	if err := r.NeedRoot("changing repositories"); err != nil {
@@ -211,12 +255,12 @@ func (r *repository) Run(ctx context.Context, _ model.Stage) (effect model.Effec
 		ctx, cancel = context.WithTimeoutCause(ctx, r.timeout, fmt.Errorf("%w after %s", model.ErrTimedOut, r.timeout))
 		defer cancel()
 	}
-	s, err := r.compare(nil)
-	if err == nil {
-		err = r.checkSource(ctx, s)
+	s, err := r.compare(ctx, model.Ask{})
+	if err == nil && s.source.isDue() {
+		err = r.checkSource(ctx, model.Ask{}, s)
 	}
 	if err == nil && s.downloads {
-		s.keyring.wanted, err = r.key.fetch(ctx, r.Download, r.sensitive)
+		s.keyring.wanted, err = s.key.fetch(ctx, r.Download, r.sensitive)
 		effect.Again = err != nil
 	}
 	if err == nil && s.renews {
@@ -230,8 +274,21 @@ func (r *repository) Run(ctx context.Context, _ model.Stage) (effect model.Effec
 	return effect, err
 }
 
-// write brings both files to their state, in an order that never leaves a source without its key.
+// write brings the files to their state, in an order that never leaves a source without its pin.
 func (r *repository) write(ctx context.Context, s state, effect *model.Effect) error {
+	if s.pin.wanted != "" {
+		if err := r.put(ctx, s.pin, effect); err != nil {
+			return err
+		}
+	}
+	if err := r.writeSource(ctx, s, effect); err != nil || s.pin.wanted != "" {
+		return err
+	}
+	return r.put(ctx, s.pin, effect)
+}
+
+// writeSource never leaves a source without its key.
+func (r *repository) writeSource(ctx context.Context, s state, effect *model.Effect) error {
 	if s.keyring.wanted == "" {
 		if err := r.put(ctx, s.source, effect); err != nil {
 			return err

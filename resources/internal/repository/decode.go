@@ -30,7 +30,7 @@ func (m *machine) decode(b *model.Body) model.Spec {
 		machine: m, provider: b.Text("provider"), absent: b.Text("ensure") == "absent",
 		sensitive: b.Bool("sensitive"), timeout: b.Duration("timeout"),
 		entry: entry{
-			id: cmp.Or(b.Text("repository"), b.Name), url: b.Text("url"),
+			id: cmp.Or(b.Text("repository"), b.Name), url: b.Text("url"), priority: decodePriority(b), options: decodeOptions(b),
 			suites: decodeWords(b, "suites"), components: decodeWords(b, "components"), architectures: decodeWords(b, "architectures"),
 		},
 	}
@@ -61,7 +61,7 @@ func decodeWords(b *model.Body, property string) []string {
 
 func (r *repository) checkURL(b *model.Body) {
 	switch {
-	case r.url == "" && r.absent:
+	case r.url == "" && (r.absent || r.hasOption("metalink") || r.hasOption("mirrorlist")):
 	case r.url == "":
 		b.Refuse("url", "url is missing", "write the address of the repository")
 	case strings.HasPrefix(r.url, "deb "):
@@ -100,6 +100,18 @@ func (r *repository) checkSuites(b *model.Body) {
 func (r *repository) claim(b *model.Body) {
 	b.Owns("repository", packages.Repository(r.id), model.Whole)
 	b.Provides(packages.Repository(""))
+	for _, other := range r.declared {
+		if r.url != "" && placeOf(other.url) == placeOf(r.url) && other.id != r.id && !other.absent { // they have to agree in their key
+			b.Needs(packages.Repository(other.id))
+		}
+	}
+	if !b.Off {
+		r.declared = append(r.declared, r)
+	}
+	if r.priority != nil && r.provider != dnf {
+		b.Owns("priority", model.PathObject(pinPath(r.id)), model.Whole)
+		b.Needs(model.PathObject(path.Dir(pinPath(r.id))))
+	}
 	for _, manager := range []string{apt, dnf} {
 		if r.provider != "" && r.provider != manager {
 			continue
@@ -130,19 +142,19 @@ func (m *machine) decodeKey(b *model.Body) *key {
 			b.Refuse("checksum", err.Error(), model.SuggestionOf(err))
 		}
 	}
-	if !strings.Contains(v.Text, "://") {
-		k.path, _ = b.ResolvePath("key", v)
-		b.ReadPath(k.path)
+	items := v.Each()
+	switch {
+	case len(items) == 1:
+		m.decodePart(b, items[0], k)
 		return k
+	case len(items) == 0:
+		b.Refuse("key", "key is empty", "leave it out")
+	case b.Has("checksum"):
+		b.Refuse("checksum", "a checksum is for one key", "list the fingerprints of all keys in fingerprint")
 	}
-	k.url = v.Text
-	switch err := m.Download.Check(k.url); {
-	case err != nil:
-		b.Refuse("key", err.Error(), "write https://HOST/PATH, or the path of a file")
-	case !strings.HasPrefix(k.url, "https://") && !isLoopback(k.url):
-		b.Refuse("key", "a key is downloaded over https only", "write https://HOST/PATH, or the path of a file")
-	case len(b.Each("fingerprint")) == 0 && !b.Has("checksum"):
-		b.Refuse("key", "a key from a URL needs fingerprint or checksum", "add the fingerprint that the vendor publishes")
+	for _, item := range items {
+		k.parts = append(k.parts, &key{})
+		m.decodePart(b, item, k.parts[len(k.parts)-1])
 	}
 	return k
 }

@@ -2,6 +2,7 @@ package repository
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -30,6 +31,8 @@ func placesOf(manager, id string) places {
 type entry struct {
 	id, url                           string
 	suites, components, architectures []string
+	priority                          *int
+	options                           []field
 }
 
 // findAptProperty returns the first property that is set and that only apt has, "" without one.
@@ -53,27 +56,21 @@ func (e entry) formatDeb822(keyring string) string {
 	if len(e.components) == 0 && !slices.ContainsFunc(e.suites, isDirectory) {
 		e.components = []string{"main"}
 	}
-	var b strings.Builder
-	field := func(name string, values ...string) {
-		if text := strings.Join(values, " "); text != "" {
-			b.WriteString(name + ": " + text + "\n")
-		}
-	}
-	field("Types", "deb")
-	field("URIs", e.url)
-	field("Suites", e.suites...)
-	field("Components", e.components...)
-	field("Architectures", e.architectures...)
-	field("Signed-By", keyring)
-	return header + b.String()
+	words := func(name string, values []string) field { return field{name, strings.Join(values, " ")} }
+	return header + e.formatFields(": ", field{"Types", "deb"}, field{"URIs", e.url}, words("Suites", e.suites),
+		words("Components", e.components), words("Architectures", e.architectures), field{"Signed-By", keyring})
 }
 
 // formatRepo returns the entry as dnf.conf(5) describes it. keyring may be "". Fedora skips a
 // repository that does not answer, and would install its own version in silence.
 func (e entry) formatRepo(keyring string) string {
-	text := header + "[" + e.id + "]\nname=" + e.id + "\nbaseurl=" + e.url + "\nenabled=1\nskip_if_unavailable=False\ngpgcheck=1\n"
-	if keyring != "" {
-		text += "gpgkey=file://" + keyring + "\n"
+	priority := ""
+	if e.priority != nil {
+		priority = strconv.Itoa(*e.priority)
 	}
-	return text
+	if keyring != "" {
+		keyring = "file://" + keyring
+	}
+	return header + "[" + e.id + "]\n" + e.formatFields("=", field{"name", e.id}, field{"baseurl", e.url}, field{"enabled", "1"},
+		field{"skip_if_unavailable", "False"}, field{"gpgcheck", "1"}, field{"gpgkey", keyring}, field{"priority", priority})
 }

@@ -2,7 +2,6 @@ package repository
 
 import (
 	"bytes"
-	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -19,18 +18,28 @@ const maxKey = 8 << 20
 
 // key is the declared signing key.
 type key struct {
-	path, url    string // one of them is ""
-	fingerprints []string
-	checksum     download.Checksum
-	now          time.Time // of the run
+	path, url, text string // at most one of them is set
+	parts           []*key // of a list
+	local           []byte // the content of the files and texts; set by readKey
+	fingerprints    []string
+	checksum        download.Checksum
+	now             time.Time // of the run
 }
 
 // String names the key in messages.
 func (k *key) String() string {
-	if k.path != "" {
-		return k.path
+	var names []string
+	for _, part := range k.each() {
+		switch {
+		case part.path != "":
+			names = append(names, part.path)
+		case part.url != "":
+			names = append(names, download.Request{URL: part.url}.Address())
+		default:
+			names = append(names, "in the manifest")
+		}
 	}
-	return download.Request{URL: k.url}.Address()
+	return strings.Join(names, ", ")
 }
 
 // makeKeyring returns the keyring for the content of the key's file, or why that does not match.
@@ -63,7 +72,7 @@ func (k *key) format(keys []publicKey) string {
 // expiredNote matches what format adds to the seal.
 var expiredNote = model.Pattern(`, \d+ expired\n`)
 
-func (k *key) canRenew() bool { return k.url != "" && k.checksum == download.Checksum{} }
+func (k *key) canRenew() bool { return k.isRemote() && k.checksum == download.Checksum{} }
 
 // hasAged reports whether a key or a subkey of an installed keyring has expired since its download.
 func (k *key) hasAged(keyring string) bool {
@@ -93,7 +102,8 @@ func (k *key) verify(keys []publicKey) error {
 // downloaded for, so that a later run needs no network to see that both still agree.
 func (k *key) seal(keys []publicKey) string {
 	sum := sha256.New()
-	if k.url != "" {
+	if k.isRemote() {
+		sum.Write(k.local)
 		sum.Write([]byte(k.String() + "\x00" + k.checksum.String() + "\x00"))
 		sum.Write([]byte(strings.Join(slices.Sorted(slices.Values(k.fingerprints)), " ") + "\x00"))
 	}
@@ -107,23 +117,6 @@ func (k *key) seal(keys []publicKey) string {
 func (k *key) isInstalled(keyring string) bool {
 	keys, err := parseKeys([]byte(keyring))
 	return err == nil && k.verify(keys) == nil && expiredNote().ReplaceAllString(keyring, "\n") == armor(keys, k.seal(keys))
-}
-
-// fetch downloads the key, and returns its keyring.
-func (k *key) fetch(ctx context.Context, get download.Functions, hidden bool) (string, error) {
-	var content boundedBuffer
-	request := download.Request{URL: k.url}
-	_, err := get.Get(ctx, request, &content)
-	keyring := ""
-	if err == nil {
-		if keyring, err = k.makeKeyring(content.data.Bytes()); err != nil {
-			err = fmt.Errorf("key %s: %w", k, err)
-		}
-	}
-	if hidden {
-		err = request.HideURL(err)
-	}
-	return keyring, err
 }
 
 // boundedBuffer takes at most maxKey bytes.

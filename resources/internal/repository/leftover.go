@@ -25,7 +25,7 @@ func (m *machine) remove(l model.Leftover) model.Spec {
 
 // Check keeps a repository whose file is not as settle wrote it, or is now that of another resource.
 func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
-	s, err := l.compare(ask.Ahead)
+	s, err := l.compare(ctx, ask)
 	if err != nil {
 		return model.Decision{}, err
 	}
@@ -43,8 +43,10 @@ func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	d, err := l.repository.Check(ctx, ask)
 	if d.Act { // the URL may hold a secret that the manifest no longer names
 		d.Diff = "- " + s.source.Path + "\n"
-		if s.keyring.Exists {
-			d.Diff += "- " + s.keyring.Path + "\n"
+		for _, f := range []managed{s.keyring, s.pin} {
+			if f.Exists {
+				d.Diff += "- " + f.Path + "\n"
+			}
 		}
 	}
 	return d, err

@@ -19,7 +19,7 @@ var properties = []model.Property{
 		Example: "docker",
 	},
 	{
-		Name: "ensure", Kind: model.Choice, Choices: []string{"present", "absent"}, Default: "present", Meaning: "present, or absent: its two files are removed",
+		Name: "ensure", Kind: model.Choice, Choices: []string{"present", "absent"}, Default: "present", Meaning: "present, or absent: its files are removed",
 		More:    `Packages from the repository stay installed, and so does a key that dnf has imported.`,
 		Example: "absent",
 	},
@@ -41,8 +41,8 @@ var properties = []model.Property{
 		Example: "amd64",
 	},
 	{
-		Name: "key", Kind: model.Line, Default: "the keys that the system trusts", Meaning: "the OpenPGP key that signs it: a file, or an https URL",
-		More:    `The key may be binary or in ASCII armor. A URL needs fingerprint or checksum. settle downloads it only when the keyring is missing or was changed, when the declaration has changed, and without checksum when the key or one of its subkeys has expired. A plan downloads nothing.`,
+		Name: "key", Kind: model.Texts, Default: "the keys that the system trusts", Meaning: "the OpenPGP key that signs it: a file, an https URL, its text in ASCII armor, or a list of them",
+		More:    `The key may be binary or in ASCII armor. A URL needs fingerprint or checksum. settle downloads it only when the keyring is missing or was changed, when the declaration has changed, and without checksum when the key or one of its subkeys has expired. A plan downloads nothing. When another source of apt has the same url and suite, apt demands the same keyring for both. settle then names the keyring of that source, if key is not given or holds all its keys.`,
 		Example: "https://download.docker.com/linux/debian/gpg",
 	},
 	{
@@ -53,6 +53,16 @@ var properties = []model.Property{
 	{
 		Name: "checksum", Kind: model.Line, Meaning: "of the file of the key: sha256:HEX or sha512:HEX",
 		Example: "sha256:1500c1f56fa9e26b9b8f42452a553675796ade0807cdce11975eb98170b3a570",
+	},
+	{
+		Name: "priority", Kind: model.Int, Default: "apt: 500, dnf: 99", Meaning: "how much its packages are preferred: with apt the higher number wins, with dnf the lower one",
+		More:    `With apt it writes a pin to /etc/apt/preferences.d/settle-NAME.pref. The pin names the host of url. When another source has the same host it names the suites, and settle warns when these are not its own either.`,
+		Example: "900",
+	},
+	{
+		Name: "options", Kind: model.TextMap, Meaning: "other fields of the source, with the names of sources.list(5) or dnf.conf(5)",
+		More:    `They replace the fields that settle writes by default, such as Types or skip_if_unavailable. With metalink or mirrorlist, dnf needs no url. A field that decides which signatures count cannot stand beside key.`,
+		Example: "{Types: deb deb-src}",
 	},
 	{
 		Name: "provider", Kind: model.Choice, Choices: []string{apt, dnf}, Default: "detected automatically", Meaning: "the package manager",

@@ -26,12 +26,13 @@ type Options struct {
 type machine struct {
 	*kit.Env
 	Options
+	declared []*repository // complete when the manifest is loaded
 }
 
 // Type returns the repository type.
 func Type(env *kit.Env, opts Options) model.Type {
 	opts.Detect = sync.OnceValue(opts.Detect)
-	m := &machine{env, opts}
+	m := &machine{Env: env, Options: opts}
 	return model.Type{
 		Name:       "repository",
 		Meaning:    "a package repository of apt or dnf, with its signing key",
@@ -58,8 +59,8 @@ type repository struct {
 // About returns the facts that are known without reading the machine.
 func (r *repository) About() model.About {
 	about := model.About{Independent: true}
-	if r.key != nil && r.key.path != "" {
-		about.Inputs, about.Sources = []string{r.key.path}, []string{r.key.path}
+	if r.key != nil {
+		about.Inputs, about.Sources = r.key.listPaths(), r.key.listPaths()
 	}
 	return about
 }
@@ -75,24 +76,20 @@ func (r *repository) manager() (string, error) {
 		return "", errors.New("neither apt nor dnf is installed")
 	case name == dnf && property != "":
 		return "", fmt.Errorf("dnf has no %s: leave it out", property)
+	case name == apt && r.url == "" && !r.absent:
+		return "", errors.New("apt has no metalink and no mirrorlist: set url")
 	}
 	return name, nil
 }
 
-// text returns the content of the file that names the repository.
-func (r *repository) text(manager string) (string, error) {
-	e, keyring := r.entry, ""
-	if r.key != nil {
-		keyring = placesOf(manager, r.id).keyring
-	}
-	if manager == dnf {
-		return e.formatRepo(keyring), nil
-	}
+// resolve returns the entry for apt, with the suite of this machine as the default.
+func (r *repository) resolve() (entry, error) {
+	e := r.entry
 	if len(e.suites) == 0 {
 		e.suites = []string{r.Codename()}
 	}
 	if e.suites[0] == "" {
-		return "", errors.New("/etc/os-release names no codename: set suites")
+		return e, errors.New("/etc/os-release names no codename: set suites")
 	}
-	return e.formatDeb822(keyring), nil
+	return e, nil
 }
