@@ -105,20 +105,15 @@ func listManifest(text string) []string {
 	return lines
 }
 
-// listTerminal returns the lines of a transcript. A typed comment becomes a caption, and a
-// long line goes on below its last column.
+// listTerminal returns the lines of a transcript. A typed comment becomes a caption, and the
+// last column of a long row goes below it, as on a terminal.
 func listTerminal(text string) (lines []string) {
 	for line := range strings.SplitSeq(strings.TrimRight(text, "\n"), "\n") {
 		if caption, ok := strings.CutPrefix(line, "$ # "); ok {
 			line, lines = paint("1;35", caption), append(lines, "")
 		}
-		for countColumns(line) > terminalColumns {
-			end := len(line)
-			for countColumns(line[:end]) > terminalColumns {
-				end = strings.LastIndexByte(line[:end], ' ')
-			}
-			indent := countColumns(line[:strings.LastIndex(line[:end], "  ")+1])
-			line, lines = strings.Repeat(" ", indent)+line[end:], append(lines, line[:end])
+		if end := strings.LastIndex(line, "  "); countColumns(line) > terminalColumns && end > 0 {
+			line, lines = "  "+line[end:], append(lines, strings.TrimRight(line[:end], " "))
 		}
 		lines = append(lines, line)
 	}
