@@ -80,6 +80,9 @@ type Inputs struct {
 	// Foreign is for a manifest that another machine will run. What depends on facts or on ${env.…}
 	// is left out without a problem, and the manifest must not be planned or applied.
 	Foreign bool
+
+	// Inventory returns the hosts among which the manifest runs, or nil for a machine on its own. It may be nil.
+	Inventory func() *Inventory
 }
 
 // Given is a value given on the command line, K=V.
@@ -95,6 +98,7 @@ type Result struct {
 	Problems, Warnings model.Problems
 	Types              []model.Type // those that were given, and the folders that the manifest uses
 	Incomplete         bool         // some values were not known: see MaySkip and Foreign
+	SecretNames        []string     // of its secret variables, also when the manifest is invalid
 
 	// Facts are the declared facts that the manifest needs and has no value for. The resources that use them have
 	// a model.Waiting as their Spec. The loader reads no fact: its caller does, and loads again with Source.Readings.
@@ -105,7 +109,9 @@ type Result struct {
 func Read(src Source, types []model.Type) Result {
 	l := load(src, schema.NewTypes(types), false)
 	r := Result{Name: cmp.Or(l.manifest.Name, l.sources.name), Incomplete: l.env != nil && l.env.IsLocked()}
-	r.Types = slices.Concat(types, l.folders)
+	if r.Types = slices.Concat(types, l.folders); l.env != nil {
+		r.SecretNames = l.env.SecretNames()
+	}
 	if r.Problems, r.Warnings = l.finish(); len(r.Problems) == 0 {
 		r.Manifest, r.Facts = l.manifest, l.facts
 		r.Incomplete = r.Incomplete || len(l.facts) > 0
@@ -208,7 +214,7 @@ func newEnv(src Source, s sources, sink *entry.Sink) *eval.Env {
 	in := outside.Inputs{
 		Environ: src.Environ, Vars: src.Vars, VarFiles: src.VarFiles,
 		Facts: src.Facts, FactFiles: src.FactFiles, Host: src.Host, Elsewhere: src.Elsewhere, ReadFile: src.readFile(), List: src.List, Peek: src.Peek,
-		Decrypt: src.Decrypt, MaySkip: src.MaySkip, Foreign: src.Foreign, AnsibleFact: src.AnsibleFact, Readings: src.Readings,
+		Decrypt: src.Decrypt, MaySkip: src.MaySkip, Foreign: src.Foreign, AnsibleFact: src.AnsibleFact, Readings: src.Readings, Inventory: src.Inventory,
 	}
 	return eval.New(in, s.sections(), s.partial, sink)
 }

@@ -30,7 +30,7 @@ type applyCommand struct {
 
 // Validate refuses flags that exclude each other. kong calls it.
 func (c *applyCommand) Validate() error {
-	if err := errors.Join(c.manifestArgs.Validate(), c.runFlags.Validate(), c.selectFlags.Validate(), c.Remote.Check(c.Manifests, c.StateDir, c.Plan), c.checkFiles(append(defaultToSettleYAML(c.Manifests), append(c.files(), c.Plan, c.Remote.HostsFile())...)), c.checkOutsideState(c.StateDir)); err != nil {
+	if err := errors.Join(c.manifestArgs.Validate(), c.runFlags.Validate(), c.selectFlags.Validate(), c.Remote.Check(c.Manifests, c.StateDir, c.Plan), c.checkFiles(append(defaultToSettleYAML(c.Manifests), slices.Concat(c.files(), []string{c.Plan}, c.Remote.Hosts)...)), c.checkOutsideState(c.StateDir)); err != nil {
 		return err
 	}
 	if err := c.Label.Check(); err != nil {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
@@ -16,6 +17,7 @@ type forgetCommand struct {
 	All      bool   `help:"Drop the state of all resources of the manifest."`
 	valueFlags
 	lockFlags
+	hostFlags
 }
 
 // Help is shown by settle forget --help.
@@ -44,6 +46,9 @@ func (c *forgetCommand) run(a *app) []exit.Ending {
 	path, ref := c.Manifest, c.What
 	if c.All {
 		path, ref = c.What, ""
+	}
+	if endings := a.relay(c.hostFlags, relayed{mode: "forget", manifest: path, values: c.valueFlags, words: slices.DeleteFunc([]string{ref}, func(word string) bool { return word == "" })}); endings != nil {
+		return endings
 	}
 	o := a.open(a.loadAlone(path, loadOptions{mode: "forget"}, c.valueFlags), "text", c.StateDir)
 	if o.end.Refused != nil {

@@ -33,6 +33,7 @@ type historyCommand struct {
 	stateFlags
 	Since  string `placeholder:"RUN" help:"List only the runs after this one."`
 	Output string `short:"o" enum:"text,json,html" default:"text" placeholder:"FORMAT" help:"Output format: text, json or html."`
+	hostFlags
 }
 
 // Help is shown by settle history --help.
@@ -48,6 +49,9 @@ Examples:
 }
 
 func (c *historyCommand) run(a *app) []exit.Ending {
+	if endings := a.relay(c.hostFlags, relayed{mode: "history", manifest: c.Manifest, values: c.valueFlags, format: c.Output}); endings != nil {
+		return endings
+	}
 	o := a.open(a.loadAlone(c.Manifest, loadOptions{mode: "history", named: true}, c.valueFlags), c.Output, c.StateDir)
 	snap, _, _ := a.readState(o)
 	if snap == nil {
@@ -79,6 +83,7 @@ type showCommand struct {
 	valueFlags
 	stateFlags
 	Output string `short:"o" default:"text" placeholder:"FORMAT" help:"Output format: text, json, jsonl, html, junit, markdown or metrics."`
+	hostFlags
 }
 
 // Help is shown by settle show --help.
@@ -94,6 +99,9 @@ func (*showCommand) Help() string {
 func (c *showCommand) run(a *app) []exit.Ending {
 	if c.Manifest == "" && slices.Contains(source.Extensions, filepath.Ext(c.Run)) { // the only argument is a manifest
 		c.Run, c.Manifest = "last", c.Run
+	}
+	if endings := a.relay(c.hostFlags, relayed{mode: "show", manifest: c.Manifest, values: c.valueFlags, format: c.Output, words: []string{c.Run}}); endings != nil {
+		return endings
 	}
 	o := a.open(a.loadAlone(c.Manifest, loadOptions{mode: "show", named: true}, c.valueFlags), c.Output, c.StateDir)
 	if o.end.Refused != nil {

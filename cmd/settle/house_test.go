@@ -40,7 +40,7 @@ var edges = map[string][]string{
 	"model/packages":      {"model"},
 	"model/units":         {},
 	"model/program":       {"model", "model/value"},
-	"manifests":           {"manifests/*", "manifests/internal/folders", "manifests/internal/lower", "model", "model/program", "model/budget", "model/secret", "model/value"},
+	"manifests":           {"manifests/*", "manifests/internal/folders", "manifests/internal/lower", "model", "model/program", "model/budget", "model/secret", "model/value", "manifests/internal/inventory"},
 	"manifests/entry":     {"model", "model/budget"},
 	"manifests/parse":     {"manifests/entry", "model", "model/budget", "model/value"},
 	"manifests/schema":    {"manifests/entry", "model", "model/spelling", "model/value"},
@@ -75,7 +75,8 @@ var edges = map[string][]string{
 
 	"resources/internal/*":               {"model", "model/disk", "model/download", "model/packages", "model/program", "model/spelling", "model/value", "resources/internal/*"},
 	"providers/internal/sources":         {"model/packages"},
-	"manifests/internal/templates":       {"manifests/entry", "manifests/outside", "manifests/internal/jinja", "manifests/internal/jinja/*", "manifests/parse", "model", "model/value", "model/budget"},
+	"manifests/internal/templates":       {"manifests/entry", "manifests/outside", "manifests/internal/jinja", "manifests/internal/jinja/*", "manifests/parse", "model", "model/value", "model/budget", "manifests/internal/inventory"},
+	"manifests/internal/inventory":       {"manifests/entry", "manifests/internal/jinja", "manifests/internal/jinja/*", "manifests/outside", "manifests/parse", "model", "model/budget", "model/spelling", "model/value"},
 	"manifests/internal/jinja":           {"manifests/internal/jinja/filters", "manifests/internal/jinja/formats", "manifests/internal/jinja/python", "manifests/internal/jinja/secrets", "model", "model/spelling", "model/budget"},
 	"manifests/internal/jinja/facts":     {"manifests/internal/jinja/python", "model/value"},
 	"manifests/internal/jinja/addresses": {"manifests/internal/jinja/python"},
@@ -135,13 +136,13 @@ var edges = map[string][]string{
 	"cmd/internal/secretfiles": {"cmd/internal/encrypted", "cmd/internal/exit", "cmd/internal/render", "cmd/internal/terminal", "manifests/entry", "manifests/outside", "model"},
 
 	"cmd/internal/ssh/wire":     {"cmd/internal/bundle", "cmd/internal/render", "manifests", "model"},
-	"cmd/internal/ssh/hosts":    {"manifests/entry", "manifests/parse", "model", "model/spelling"},
+	"cmd/internal/ssh/hosts":    {"manifests", "manifests/entry", "manifests/parse", "model", "model/spelling"},
 	"cmd/internal/ssh/site":     {"cmd/internal/bundle", "cmd/internal/ssh/wire", "cmd/internal/watchdog", "manifests", "manifests/entry", "manifests/parse", "model"},
 	"cmd/internal/ssh/server":   {"cmd/internal/bundle", "cmd/internal/encrypted", "cmd/internal/exit", "cmd/internal/source", "cmd/internal/ssh/site", "cmd/internal/ssh/wire", "manifests", "model", "providers/replace"},
 	"cmd/internal/ssh/client":   {"cmd/internal/render", "cmd/internal/ssh/hosts", "cmd/internal/ssh/site", "cmd/internal/ssh/wire", "model"},
-	"cmd/internal/ssh/cargo":    {"cmd/internal/bundle", "cmd/internal/encrypted", "cmd/internal/exit", "cmd/internal/source", "cmd/internal/ssh/client", "cmd/internal/ssh/hosts", "cmd/internal/ssh/site", "cmd/internal/ssh/wire", "manifests", "model"},
+	"cmd/internal/ssh/cargo":    {"cmd/internal/bundle", "cmd/internal/encrypted", "cmd/internal/exit", "cmd/internal/source", "cmd/internal/ssh/client", "cmd/internal/ssh/hosts", "cmd/internal/ssh/site", "cmd/internal/ssh/wire", "manifests", "model", "manifests/entry", "model/spelling"},
 	"cmd/internal/ssh/drive":    {"cmd/internal/exit", "cmd/internal/publish", "cmd/internal/render", "cmd/internal/ssh/client", "cmd/internal/ssh/hosts", "cmd/internal/ssh/wire", "model"},
-	"cmd/internal/ssh/operator": {"cmd/internal/cmdline", "cmd/internal/exit", "cmd/internal/publish", "cmd/internal/render", "cmd/internal/signals", "cmd/internal/source", "cmd/internal/ssh/*", "model", "providers/proc"},
+	"cmd/internal/ssh/operator": {"cmd/internal/cmdline", "cmd/internal/exit", "cmd/internal/publish", "cmd/internal/render", "cmd/internal/signals", "cmd/internal/source", "cmd/internal/ssh/*", "model", "providers/proc", "cmd/internal/escape", "manifests"},
 
 	"cmd/settle": {"*"},
 
@@ -178,11 +179,12 @@ var libraries = map[string][]string{
 	"cmd/internal/manpage":  {"github.com/alecthomas/kong"},
 	"cmd/internal/complete": {"cmd/internal/escape", "github.com/alecthomas/kong"},
 
-	"cmd/internal/ssh/hosts":    {"github.com/kballard/go-shellquote", "gopkg.in/yaml.v3"},
-	"cmd/internal/ssh/site":     {"github.com/bmatcuk/doublestar/v4"},
-	"cmd/internal/ssh/server":   {"github.com/bmatcuk/doublestar/v4"},
-	"cmd/internal/ssh/client":   {"github.com/kballard/go-shellquote"},
-	"cmd/internal/ssh/operator": {"github.com/alecthomas/kong"},
+	"manifests/internal/inventory": {"gopkg.in/yaml.v3"},
+	"cmd/internal/ssh/hosts":       {"github.com/kballard/go-shellquote", "gopkg.in/yaml.v3"},
+	"cmd/internal/ssh/site":        {"github.com/bmatcuk/doublestar/v4", "gopkg.in/yaml.v3"},
+	"cmd/internal/ssh/server":      {"github.com/bmatcuk/doublestar/v4"},
+	"cmd/internal/ssh/client":      {"github.com/kballard/go-shellquote"},
+	"cmd/internal/ssh/operator":    {"github.com/alecthomas/kong"},
 
 	"cmd/settle-fleet":                  {"github.com/alecthomas/kong"},
 	"cmd/settle-fleet/internal/packing": {"gopkg.in/yaml.v3"},

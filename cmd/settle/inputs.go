@@ -10,6 +10,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/source"
+	"github.com/settle-cm/settle/cmd/internal/ssh/operator"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/providers/facts"
 )
@@ -59,6 +60,7 @@ func (in *inputs) allowMissingKey() {
 func (a *app) inputs(ctx context.Context, f valueFlags, paths ...string) inputs {
 	in := inputs{Inputs: manifests.Inputs{Vars: convertGiven(f.Var), Facts: convertGiven(f.Fact), Host: a.host, Elsewhere: a.declaredByOthers(ctx, paths)}}
 	in.AnsibleFact = func(name string) any { return facts.ForAnsible(ctx, name) }
+	in.Inventory = sync.OnceValue(operator.FleetInventory)
 	keys := f.keys()
 	in.keys, in.Decrypt = keys, func(_ string, data []byte) ([]byte, error) { return keys.Decrypt(data) }
 	dashes := 0

@@ -17,6 +17,9 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/render"
 	"github.com/settle-cm/settle/cmd/internal/secretfiles"
 	"github.com/settle-cm/settle/cmd/internal/source"
+	"github.com/settle-cm/settle/cmd/internal/ssh/cargo"
+	"github.com/settle-cm/settle/cmd/internal/ssh/operator"
+	"github.com/settle-cm/settle/cmd/internal/ssh/site"
 	"github.com/settle-cm/settle/cmd/internal/tally"
 	"github.com/settle-cm/settle/cmd/internal/watchdog"
 	"github.com/settle-cm/settle/manifests"
@@ -74,6 +77,12 @@ func (a *app) load(ctx context.Context, path string, o loadOptions) *loadedManif
 	if err != nil {
 		return newUnreadable(o.mode, path, err)
 	}
+	preview, refused := a.supplyHosts(ctx, src, &o)
+	if refused != nil {
+		l := &loadedManifest{report: newReport(o.mode, path)}
+		l.refuse(refused)
+		return l
+	}
 	o.Include, o.Follow, o.List, o.Peek = src.Include, src.Follow, src.List, src.Peek
 	if o.named || slices.Contains([]string{"validate", "list", "graph", "owed", "forget"}, o.mode) {
 		o.allowMissingKey()
@@ -84,7 +93,49 @@ func (a *app) load(ctx context.Context, path string, o loadOptions) *loadedManif
 	o.world.Redact = func() func([]byte, bool) []byte { return l.redactor.Stream() } // the secrets are known once the manifest is
 	l.options, l.facts.Readings = o, o.readings
 	l.decode(ctx)
+	if preview.Cargo != nil && o.mode == "validate" {
+		l.addPreview(preview, o.strict)
+	}
 	return l
+}
+
+// supplyHosts gives a manifest with hosts the values of its first host, for the commands that connect to none.
+// It refuses to run such a manifest here, when it has come through a pipe that the flags could not look into.
+func (a *app) supplyHosts(ctx context.Context, src manifests.Source, o *loadOptions) (p operator.Preview, refused *exit.Refusal) {
+	info, err := os.Stat(src.Identity)
+	isFile, isRun := err == nil && info.Mode().IsRegular(), o.mode == "plan" || o.mode == "apply"
+	if a.guest != nil || slices.Contains(a.args, "--local") || isFile == isRun || isFile && !slices.Contains([]string{"validate", "list", "graph"}, o.mode) {
+		return p, nil
+	}
+	switch head, hasHosts := operator.ReadHosts(src); {
+	case !hasHosts:
+	case isRun:
+		return p, exit.Refuse(exit.Usage, "%s: the manifest names hosts, which get the directory of a file: name the file, or give --local", src.Path)
+	default:
+		p, refused = operator.OpenPreview(ctx, head, cargo.Options{Path: src.Path, Inputs: o.Inputs, Strict: o.strict, Loader: newLoader()})
+	}
+	if p.Cargo != nil && refused == nil {
+		p.Supply(&o.Inputs)
+	}
+	return p, refused
+}
+
+// addPreview adds what is wrong for the other hosts.
+func (l *loadedManifest) addPreview(p operator.Preview, strict bool) {
+	problems, warnings := slices.Concat(l.report.Problems, p.Problems).Sort(), p.Warnings
+	if strict {
+		problems, warnings = refuseWarnings(problems, warnings)
+	}
+	if l.report.Problems, l.report.Warnings = problems, append(l.report.Warnings, warnings...); len(problems) > 0 {
+		l.manifest, l.whole = nil, nil
+		l.refuse(exit.Refuse(exit.Invalid, "%s: %s", l.report.Manifest, model.CountNoun(len(problems), "problem")))
+	}
+}
+
+func newLoader() site.Loader {
+	return site.Loader{Limits: loadLimits(), Types: func(src manifests.Source) (manifests.Source, []model.Type) {
+		return shareBudget(src, resources.World{})
+	}}
 }
 
 // decode decodes a manifest that was read, with the facts that are known by now.

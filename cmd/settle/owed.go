@@ -13,6 +13,7 @@ type owedCommand struct {
 	valueFlags
 	stateFlags
 	Output string `short:"o" enum:"text,json" default:"text" placeholder:"FORMAT" help:"Output format: text or json."`
+	hostFlags
 }
 
 // Help is shown by settle owed --help.
@@ -26,6 +27,9 @@ Examples:
 }
 
 func (c *owedCommand) run(a *app) []exit.Ending {
+	if endings := a.relay(c.hostFlags, relayed{mode: "owed", manifest: c.Manifest, values: c.valueFlags, format: c.Output}); endings != nil {
+		return endings
+	}
 	l := a.loadAlone(c.Manifest, loadOptions{mode: "owed"}, c.valueFlags)
 	whole := !a.identify(l) && !l.isIncomplete
 	o := a.open(l, c.Output, c.StateDir)

@@ -34,6 +34,7 @@ type pauseCommand struct {
 	For    *span  `placeholder:"TIME" help:"How long to pause, such as 2h or 1d. Default: until settle resume."`
 	valueFlags
 	lockFlags
+	hostFlags
 }
 
 // Help is shown by settle pause --help.
@@ -47,6 +48,9 @@ Examples:
 }
 
 func (c *pauseCommand) run(a *app) []exit.Ending {
+	if endings := a.relay(c.hostFlags, relayed{mode: "pause", manifest: c.Manifest, values: c.valueFlags, noManifest: c.All}); endings != nil {
+		return endings
+	}
 	me := stores.DescribeProcess("", time.Now().UTC().Truncate(time.Second), nil)
 	pause := journal.Pause{By: me.User, Reason: c.Reason, Since: me.Since, All: c.All}
 	if c.For != nil {
@@ -79,6 +83,7 @@ type resumeCommand struct {
 	All bool `help:"End the pause that settle pause --all started."`
 	valueFlags
 	lockFlags
+	hostFlags
 }
 
 // Help is shown by settle resume --help.
@@ -90,6 +95,9 @@ func (*resumeCommand) Help() string {
 }
 
 func (c *resumeCommand) run(a *app) []exit.Ending {
+	if endings := a.relay(c.hostFlags, relayed{mode: "resume", manifest: c.Manifest, values: c.valueFlags, noManifest: c.All}); endings != nil {
+		return endings
+	}
 	if c.All {
 		return a.changeDirectory(c.StateDir, func(s journal.Store) error {
 			was, err := s.ResumeAll()

@@ -23,7 +23,7 @@ type planCommand struct {
 
 // Validate refuses flags that exclude each other. kong calls it.
 func (c *planCommand) Validate() error {
-	if err := errors.Join(c.manifestArgs.Validate(), c.runFlags.Validate(), c.selectFlags.Validate(), c.Remote.Check(c.Manifests, c.StateDir, c.Out), c.checkFiles(append(defaultToSettleYAML(c.Manifests), append(c.files(), c.Remote.HostsFile())...), c.Out), c.checkOutsideState(c.StateDir, c.Out)); err != nil {
+	if err := errors.Join(c.manifestArgs.Validate(), c.runFlags.Validate(), c.selectFlags.Validate(), c.Remote.Check(c.Manifests, c.StateDir, c.Out), c.checkFiles(append(defaultToSettleYAML(c.Manifests), append(c.files(), c.Remote.Hosts...)...), c.Out), c.checkOutsideState(c.StateDir, c.Out)); err != nil {
 		return err
 	}
 	switch {

@@ -16,6 +16,7 @@ type renderCommand struct {
 	valueFlags
 	Output string `short:"o" enum:"yaml,json" default:"yaml" placeholder:"FORMAT" help:"Output format: yaml or json."`
 	Strict bool   `help:"Treat warnings of the manifest as problems (exit 65)."`
+	hostFlags
 }
 
 // Help is shown by settle render --help.
@@ -32,6 +33,9 @@ Exits 0 when there is no problem, 65 when there are problems, 66 when a file can
 }
 
 func (c *renderCommand) run(a *app) []exit.Ending {
+	if endings := a.relay(c.hostFlags, relayed{mode: "render", manifest: c.Manifest, values: c.valueFlags, format: c.Output}); endings != nil {
+		return endings
+	}
 	l := a.loadAlone(c.Manifest, loadOptions{mode: "render", strict: c.Strict}, c.valueFlags)
 	if l.refused != nil {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}

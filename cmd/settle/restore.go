@@ -16,6 +16,7 @@ type restoreCommand struct {
 	List  bool     `help:"List the files of the backup, and restore nothing."`
 	Force bool     `help:"Replace a file or link that exists. It goes to a backup of its own."`
 	stateFlags
+	hostFlags
 }
 
 // Help is shown by settle restore --help.
@@ -41,6 +42,9 @@ func (c *restoreCommand) Validate() error {
 }
 
 func (c *restoreCommand) run(a *app) []exit.Ending {
+	if endings := a.relay(c.hostFlags, relayed{mode: "restore", noManifest: true, words: append([]string{c.Run}, c.Paths...)}); endings != nil {
+		return endings
+	}
 	dir, err := journal.Dir(c.StateDir, os.Getenv, os.Geteuid())
 	if err == nil {
 		err = journal.Store{Dir: dir}.FindUntrusted()

@@ -14,6 +14,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/ssh/server"
 	"github.com/settle-cm/settle/cmd/internal/ssh/wire"
 	"github.com/settle-cm/settle/cmd/internal/terminal"
+	"github.com/settle-cm/settle/providers/proc"
 )
 
 // hostCommand is the hidden command that a run over ssh starts on a host, with its words.
@@ -42,11 +43,15 @@ func (a *app) serve() error {
 	defer stop()
 	link := server.Open(a.in, a.out, func(number int) { early.Signals <- syscall.Signal(number) })
 	defer link.Close()
-	g, err := server.Accept(ctx, link, a.host)
+	g, err := server.Accept(ctx, link, a.host, proc.BootID())
 	if err != nil {
 		return err
 	}
-	_, c, err := parseCommand(slices.Concat(g.Args, []string{"--", g.Site.Manifest}), io.Discard)
+	args := slices.Concat(g.Args, []string{"--local", "--"}, g.Words)
+	if g.Site.Manifest != "" {
+		args = append(args, g.Site.Manifest)
+	}
+	general, c, err := parseCommand(args, io.Discard)
 	if err != nil {
 		return err
 	}
@@ -64,6 +69,9 @@ func (a *app) serve() error {
 	case *applyCommand:
 		c.Output, c.CI, values, g.Wait = "jsonl", "none", c.valueFlags, time.Duration(c.LockTimeout)
 		g.Applies = !c.Confirm
+	default:
+		b.serveRelayed(ctx, general, c)
+		return nil
 	}
 	report := newReport(g.Args[0], g.Site.Manifest)
 	var e exit.Ending
@@ -77,4 +85,22 @@ func (a *app) serve() error {
 	b.out.Flush()
 	g.Finish(e.Report)
 	return nil
+}
+
+// serveRelayed runs a command that is no plan and no apply, and sends what it prints.
+func (a *app) serveRelayed(ctx context.Context, general generalFlags, c command) {
+	var out, said strings.Builder
+	a.generalFlags, a.out = general, terminal.NewStream(&out)
+	a.err = terminal.NewConsole(&said, terminal.Options{Color: "never", Quiet: general.Quiet, Verbose: general.Verbose})
+	report := newReport(a.guest.Args[0], a.guest.Site.Manifest)
+	e := exit.Ending{Report: &report}
+	if _, e.Refused = a.guest.Enter(newLoader(), a.inputs(ctx, valueFlags{}).Inputs); e.Refused == nil {
+		e = append(a.runCommand(nil, c), e)[0]
+	}
+	e.Report = &report
+	e.Finish()
+	a.out.Flush()
+	a.err.Flush()
+	a.guest.Print(out.String(), said.String())
+	a.guest.Finish(&report)
 }

@@ -291,6 +291,10 @@ func (e *Env) conditionNames(f Frame, pos model.Pos, found *Found) condition.Nam
 			}
 			return e.toNative(f, v), nil
 		},
+		Inventory: func(path []string) (any, *model.Advice) {
+			selected, mistake := e.selectInventory(f, at, path)
+			return e.toNative(f, selected), mistake
+		},
 		Env: e.environ.Get, NoEnv: e.noEnv(f.Scope),
 	}
 }

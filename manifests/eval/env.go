@@ -64,6 +64,7 @@ type Env struct {
 
 // caches hold the work that many resources share.
 type caches struct {
+	hosts      hosts
 	conditions map[string]compiled // and the code of expressions, by text and shape of the item
 	answers    map[string]answer   // of conditions without an item, by text
 	searched   map[searched]bool

@@ -118,6 +118,8 @@ func (e *Env) follow(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, b
 			return nil, false
 		}
 		return e.walk(e.facts.All, x.Path), true
+	case "inventory":
+		return e.followInventory(f, n, x, found)
 	case "self":
 		return e.lookupSelf(f, n, x)
 	}
@@ -227,6 +229,8 @@ func (e *Env) describeMissing(f Frame, x *value.Expr) (message, suggestion strin
 		if fact := e.findFact(f.Scope, x.Path[0]); fact != nil {
 			whole = fact.value
 		}
+	case "inventory":
+		whole, _ = e.hosts.selected.At(x.Path[0])
 	case "each":
 		whole = f.Item.Value
 	default:

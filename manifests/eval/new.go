@@ -16,7 +16,7 @@ import (
 func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env {
 	e := &Env{sink: sink, partial: partial, readFile: in.ReadFile, listFiles: in.List, peek: in.Peek, environ: outside.Environ{List: in.Environ}, facts: outside.Facts{Host: in.Host}}
 	e.decrypt, e.maySkip, e.foreign = in.Decrypt, in.MaySkip, in.Foreign
-	e.jinja.Machine.Ask = in.AnsibleFact
+	e.jinja.Machine.Ask, e.hosts.given = in.AnsibleFact, in.Inventory
 	e.ccm = len(files) > 0 && parse.Lookup(files[len(files)-1].Root, "ccm") != nil
 	e.ccmData = ccmeval.Evaluator{Loader: ccmLoader{e}, Sink: sink, Environ: &e.environ, Facts: &e.facts}
 	if !e.ccm {

@@ -30,7 +30,7 @@ type scopedText struct {
 }
 
 // settingName matches a variable, an environment variable or a fact in an expression or a condition.
-var settingName = model.Pattern(`(?:^|[^.\w]|\braw\.)(var|env|host)(?:\??\.|\[["'])([\w-]+)`)
+var settingName = model.Pattern(`(?:^|[^.\w]|\braw\.)(var|env|host|inventory)(?:\??\.|\[["'])([\w-]+)`)
 
 // Settings returns every setting that AddSettings and AddCondition have come across.
 func (e *Env) Settings() map[string]string { return e.settings.values }
@@ -75,6 +75,14 @@ func (e *Env) followSetting(s *Scope, root, name string) []string {
 		e.settings.values = entry.Put(e.settings.values, "host."+first, "")
 		return []string{"host." + first}
 	}
+	if root == "inventory" { // a run with --ssh or --local knows no groups
+		if inv := e.givenInventory(); inv == nil || !inv.IsListed {
+			e.settings.values = entry.Put(e.settings.values, root, "")
+			return nil
+		}
+		e.settings.values = entry.Put(e.settings.values, root, "given")
+		return []string{root}
+	}
 	if root == "env" {
 		e.settings.environ.List = e.environ.List
 		text, _ := e.settings.environ.Get(first)
@@ -103,6 +111,9 @@ func (e *Env) listSettingsOf(v *variable) []string {
 	}
 	for _, name := range v.deferred().Names() {
 		names = unite(names, e.followSetting(cmp.Or(v.seenIn, v.scope), "var", name))
+		if name == "group_names" || name == "groups" || name == "hostvars" {
+			names = unite(names, e.followSetting(nil, "inventory", name))
+		}
 	}
 	if v.given.value == nil {
 		for _, source := range v.sources() {

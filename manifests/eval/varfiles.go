@@ -89,7 +89,7 @@ func (e *Env) giveFile(file outside.File, abs string, isNamed bool, in outside.I
 	f, ok := e.parseValues(file, abs)
 	for key, n := range f.Pairs() {
 		v := e.vars.byName[key.Value]
-		if v == nil && file.Ansible {
+		if v == nil && (file.Ansible || file.Shared && e.vars.explainGiven(key.Value) == "") {
 			v = e.keepUndeclared(f.File, key)
 		} else if v = e.findDeclared(key.Value, f.Pos(key), in); v == nil {
 			continue

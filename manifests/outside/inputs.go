@@ -24,6 +24,8 @@ type Inputs struct {
 	Foreign bool                                           // the facts and the environment are not known
 
 	Readings map[string]model.Reading // of the facts that the manifest declares, by id
+
+	Inventory func() *Inventory // may be nil, and may return nil for a machine on its own
 }
 
 // Value is a value from the command line, K=V.
@@ -38,4 +40,5 @@ type File struct {
 	// Ansible says that the file holds variables of Ansible. Jinja in a value is rendered when the value
 	// is used, and a name that the manifest does not declare is no error: other values may read it.
 	Ansible bool
+	Shared  bool // it serves several manifests, so a name that this one does not declare is no error
 }

@@ -15,6 +15,10 @@ var Keys = []model.Property{
 	{Name: "name", Kind: model.Line, Default: "the file's absolute path", Meaning: "name of the manifest; its state is stored under this name",
 		More: `With a name you can move the file without losing its state. Two manifests with one name would share their state on a machine, so give each its own name.`, Example: "web"},
 	{Name: "description", Kind: model.Text, Meaning: "purpose of the manifest, in one line", Example: "the web servers"},
+	{Name: "hosts", Kind: model.Lines, Path: true, Meaning: "files or directories that list the hosts; plan and apply then run there, over ssh",
+		More: `A path is relative to the manifest, and has the formats of --hosts. history, show, owed, render, pause, resume, forget and restore go to these hosts too, and validate checks the manifest with the values of each.
+
+--local runs on this machine all the same, and --ssh and --hosts name other hosts. A host and a machine of a fleet ignore the key.`, Example: "hosts.yaml"},
 	{Name: "parallel", Kind: model.Count, Default: "1", Meaning: "how many resources may run at the same time; --parallel overrides it", Example: "4"},
 	{Name: "prune", Kind: model.Bool, Default: "false", Meaning: "remove what settle has created for resources that have left the manifest", Example: "true"},
 	{Name: "fail_fast", Kind: model.Bool, Default: "false", Meaning: "start no further resource after the first failure", Example: "true"},

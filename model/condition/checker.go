@@ -20,23 +20,24 @@ import (
 // condition uses, and finds mistakes that the library does not find or does not
 // explain well: unknown names and constructs that are not allowed.
 type checker struct {
-	text     string
-	names    Names
-	vars     map[string]any // values in use, by name
-	hosts    map[string]any
-	env      map[string]string
-	used     []Use
-	err      *Error  // the first mistake
-	next     **Error // where to store the next one
-	warnings []Error
-	versions bool // it calls version
-	joins    bool // it calls join
-	later    bool // it calls one of value.LaterFunctions
-	forValue bool // it is the code of an expression
-	compared int  // how many comparisons surround the node
-	deferred deferred
-	optional int    // how many ?., ?? and comparisons with nil surround the node
-	unset    places // where an unset environment variable is nil, not ""
+	text      string
+	names     Names
+	vars      map[string]any // values in use, by name
+	hosts     map[string]any
+	inventory map[string]any // nil while it is not in use
+	env       map[string]string
+	used      []Use
+	err       *Error  // the first mistake
+	next      **Error // where to store the next one
+	warnings  []Error
+	versions  bool // it calls version
+	joins     bool // it calls join
+	later     bool // it calls one of value.LaterFunctions
+	forValue  bool // it is the code of an expression
+	compared  int  // how many comparisons surround the node
+	deferred  deferred
+	optional  int    // how many ?., ?? and comparisons with nil surround the node
+	unset     places // where an unset environment variable is nil, not ""
 }
 
 // places are the places of nodes in the text that the library replaces by nil.
@@ -135,7 +136,7 @@ func (c *checker) visitCall(n *ast.BuiltinNode) {
 }
 
 // roots are the first names of all paths.
-var roots = []string{"var", "env", "host", "each"}
+var roots = []string{"var", "env", "host", "each", "inventory"}
 
 // refuseBare refuses a name that is not part of a path.
 func (c *checker) refuseBare(n *ast.IdentifierNode) {
@@ -216,6 +217,8 @@ func (c *checker) visitMember(n *ast.MemberNode) {
 			}
 			c.unset[n.Location().From] = true
 		}
+	case root.Value == "inventory":
+		c.visitInventory(path)
 	case root.Value == "host":
 		c.lookUp(path[0], root.Value, c.hosts, c.names.Facts, c.names.Host)
 		c.checkKeys(c.hosts[first.Value], path[1:])
@@ -390,10 +393,10 @@ func first(nodes []ast.Node) ast.Node {
 
 // listTypes returns the types of all values in use.
 func (c *checker) listTypes() types.Map {
-	return types.Map{"var": typeOf(c.vars), "host": typeOf(c.hosts), "env": types.TypeOf(c.env), "each": typeOf(c.names.Each), "self": typeOf(c.names.Self)}
+	return types.Map{"inventory": types.Any, "var": typeOf(c.vars), "host": typeOf(c.hosts), "env": types.TypeOf(c.env), "each": typeOf(c.names.Each), "self": typeOf(c.names.Self)}
 }
 
 // listValues returns all values in use, by root.
 func (c *checker) listValues() map[string]any {
-	return map[string]any{"var": c.vars, "host": c.hosts, "env": c.env, "each": c.names.Each, "self": c.names.Self}
+	return map[string]any{"inventory": c.inventory, "var": c.vars, "host": c.hosts, "env": c.env, "each": c.names.Each, "self": c.names.Self}
 }

@@ -29,8 +29,11 @@ type Names struct {
 	Host  func(name string) (any, *Error)
 	Env   func(name string) (text string, isSet bool)
 	NoEnv func(name string) (any, *Error) // replaces Env when the environment is not known, and returns the error; may be nil
-	Each  map[string]any                  // key and value of an item; nil without for_each
-	Self  map[string]any                  // name and type of the resource; nil where code cannot use them
+	// Inventory returns a map with the part of the inventory that a path may lead to. A computed step is "". It may be nil.
+	Inventory func(path []string) (any, *model.Advice)
+
+	Each map[string]any // key and value of an item; nil without for_each
+	Self map[string]any // name and type of the resource; nil where code cannot use them
 }
 
 // Use is a value that a condition uses.

@@ -11,7 +11,7 @@ import (
 )
 
 // Roots are the first names of all paths. raw may precede one of them.
-var Roots = []string{"var", "env", "host", "self", "each"}
+var Roots = []string{"var", "env", "host", "self", "each", "inventory"}
 
 const raw = "raw"
 

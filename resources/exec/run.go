@@ -24,6 +24,9 @@ const guardTimeout = 5 * time.Minute
 
 // Check decides by creates and guards, after the table in docs/deciding.md.
 func (c *command) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	if c.hasRun(ask) {
+		return model.Decision{Reason: "it has run before the reboot"}, nil
+	}
 	who, accountErr := c.account()
 	if accountErr != nil && len(c.guards.Commands)+len(c.guards.Creates)+len(c.inputs.patterns) > 0 {
 		return c.decideWithoutAccount(ask, accountErr)
@@ -179,7 +182,7 @@ func (c *command) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	if c.log == "true" {
 		cmd.Output = stage.Output
 	}
-	exit, err := c.start(ctx, cmd)
+	exit, err := c.startOwn(ctx, cmd)
 	accounts.Forget()
 	effect := model.Effect{
 		Began: exit.Began, Signal: exit.Signal, Output: exit.Output,

@@ -1,7 +1,9 @@
 package exec
 
 import (
+	"cmp"
 	"context"
+	"slices"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -13,6 +15,10 @@ type Site interface {
 	Settled(dir string) string
 	// Lend returns a command that its user can run, and a function to call after it.
 	Lend(cmd model.Command, inputs []string) (lent model.Command, done func(), err error)
+	// HasRun reports whether a command has run in this apply, before a reboot.
+	HasRun(id string) bool
+	// WatchReboot is called before a command that reboots, and the function that it returns after the command.
+	WatchReboot(id string, edition int) (ended func(ctx context.Context, isComing bool) error)
 }
 
 func (c *command) settled(dir string) string {
@@ -33,4 +39,21 @@ func (c *command) start(ctx context.Context, cmd model.Command) (model.Exit, err
 		cmd = lent
 	}
 	return c.w.Run(ctx, cmd)
+}
+
+// hasRun reports whether the command is done, because the apply goes on after a reboot.
+func (c *command) hasRun(ask model.Ask) bool {
+	return c.w.Site != nil && (c.reboots || ask.Refresh == model.No) && c.w.Site.HasRun(ask.ID)
+}
+
+// startOwn runs the command itself.
+func (c *command) startOwn(ctx context.Context, cmd model.Command) (model.Exit, error) {
+	if c.w.Site == nil || !c.reboots {
+		return c.start(ctx, cmd)
+	}
+	ended := c.w.Site.WatchReboot(c.inputs.ref.String(), c.base.Edition)
+	exit, err := c.start(ctx, cmd)
+	isEnded := exit.Began && (exit.Signal != "" || ctx.Err() != nil) // as by the reboot
+	isComing := isEnded || c.verdict(exit, err) == nil && !slices.Contains(c.unchanged, exit.Code)
+	return exit, cmp.Or(err, ended(ctx, isComing))
 }

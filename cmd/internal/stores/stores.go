@@ -24,6 +24,9 @@ func DescribeProcess(run string, since time.Time, labels map[string]string) jour
 	if me, err := user.Current(); err == nil {
 		h.User = me.Username
 	}
+	if admin := os.Getenv("SUDO_USER"); admin != "" && admin != h.User {
+		h.User = admin + " as " + h.User
+	}
 	return h
 }
 

@@ -14,6 +14,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/inventory"
 	"github.com/settle-cm/settle/manifests/internal/jinja"
 	"github.com/settle-cm/settle/manifests/internal/jinja/facts"
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
@@ -43,6 +44,7 @@ type Values interface {
 	Undeclared(name string) (v any, ok bool) // a variable that only an inventory has
 	Use(d *Deferred, v any) (ok bool)        // reports the result of a deferred value
 	Facts() (all, given value.Map, ok bool)
+	Inventory(isNeeded bool) *inventory.Inventory // nil for none; one that is needed has at least this machine
 	HasOwnFacts() bool
 	OwnFact(name string) (v any, isOwn, ok bool) // a fact that the manifest declares
 	Evaluate(n *yaml.Node) (v any, ok bool)      // a scalar with expressions
@@ -210,11 +212,17 @@ func (r *rendering) lookup(name string) py.Value {
 	switch {
 	case name == "var":
 		return &py.Object{What: "the set of variables", Get: func(name string) py.Value { return r.take(name, r.Values.Variable) }}
-	case name == "ansible_managed":
-		return py.Str("Managed by settle")
 	case name == "host" && r.Values.HasOwnFacts(): // they are read only when they are used
 		return &py.Object{What: "the set of facts", IsMap: true, Get: r.factOfHost}
-	case name == "host" || facts.MayHave(name):
+	case name == "host":
+		return r.fact(name)
+	}
+	switch v, isDecided := r.lookupInventory(name); {
+	case isDecided:
+		return v
+	case name == "ansible_managed":
+		return py.Str("Managed by settle")
+	case facts.MayHave(name):
 		return r.fact(name)
 	case r.Values.Declares(name): // such as groups: the manifest's own, without a value
 		return nil

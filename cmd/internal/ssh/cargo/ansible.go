@@ -1,78 +1,101 @@
 package cargo
 
 import (
-	"io/fs"
-	"os"
-	"path/filepath"
-	"regexp"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/ssh/hosts"
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/spelling"
 )
 
-// findAnsibleValues returns the files in group_vars and host_vars of some directories. They hold
-// the values of other hosts. A manifest that names such a directory has taken it over.
-func findAnsibleValues(manifest []byte, dirs ...string) (files []string) {
-	for _, name := range []string{"group_vars", "host_vars"} {
-		if regexp.MustCompile(`(?m)^[^#\n]*` + name).Match(manifest) {
-			continue
-		}
-		for _, dir := range slices.Compact(slices.Clone(dirs)) {
-			_ = filepath.WalkDir(filepath.Join(dir, name), func(path string, entry fs.DirEntry, err error) error {
-				if err == nil && entry.Type().IsRegular() { // packing reports what cannot be read
-					files = append(files, path)
-				}
-				return nil
-			})
+// listAnsibleLayers returns the layers of Ansible that the selected hosts have, each once.
+func (c *Cargo) listAnsibleLayers() (layers []*hosts.Layer) {
+	seen := map[*hosts.Layer]bool{}
+	for i := range c.selected {
+		for _, l := range c.selected[i].Layers {
+			isGiven := slices.ContainsFunc(c.Inputs.VarFiles, func(f manifests.ValueFile) bool { return strings.TrimPrefix(f.Path, "./") == l.Path })
+			if l.IsAnsible && !seen[l] && !isGiven && (c.site.Edition >= 2 || !c.isNamedFile(l.Path)) {
+				seen[l], layers = true, append(layers, l)
+			}
 		}
 	}
-	return files
+	return layers
 }
 
-// listUnread returns the variables that Ansible would read with an inventory, and settle does not.
-func (c *Cargo) listUnread(inv *hosts.Inventory) []hosts.Variable {
-	unread := slices.Clone(inv.Unread)
-	for _, path := range c.ansible {
-		isGiven := slices.ContainsFunc(c.Inputs.VarFiles, func(f manifests.ValueFile) bool { return filepath.Clean(f.Path) == path })
-		if inv.IsAnsible && !isGiven {
-			text, _ := os.ReadFile(path) // the run does not need it
-			unread = append(unread, hosts.ListVariables(path, text)...)
-		}
-	}
-	return unread
-}
-
-// WarnUnread returns a warning for each variable of an Ansible inventory that would have mattered.
-// Those about the connection are notes: they do not fail --strict.
-func (c *Cargo) WarnUnread(inv *hosts.Inventory, isSudo bool) (warnings model.Problems) {
-	unread := c.listUnread(inv)
-	if len(unread) == 0 {
-		return nil
+// WarnOfInventory returns a warning for each variable of an Ansible inventory that would have
+// mattered, and that settle does not read. Most of them are notes, which do not fail --strict.
+func (c *Cargo) WarnOfInventory(isSudo bool) model.Problems {
+	warnings, layers := slices.Clone(c.inventory.Notes), c.listAnsibleLayers()
+	if len(layers) == 0 {
+		return warnings
 	}
 	declared, isSaid := manifests.Variables(c.inspector.src), c.findGiven()
-	for _, v := range unread {
-		advice := model.Advice{Message: "settle does not read " + v.Name + " from an Ansible inventory"}
-		if v.Pos.File != c.HostsFile {
-			advice.Message = "settle does not read " + v.Name + " from group_vars and host_vars"
+	for _, l := range layers {
+		if l.IsUnreadVault() {
+			warnings = append(warnings, model.Problem{Pos: model.Pos{File: l.Path}, Note: c.site.Edition < 2, Advice: model.Advice{
+				Message:    "the file is encrypted with ansible-vault, so settle does not read its values",
+				Suggestion: fmt.Sprintf("print them with ansible-vault view %s, and store them with settle secret edit %[1]s.age", l.Path),
+			}})
 		}
-		switch {
-		case isSaid[v.Name]:
-			continue
-		case slices.Contains(declared, v.Name):
-			advice.Suggestion = "give it with --var, or in a file of hosts in settle's own format"
-		case v.Name == "ansible_become" && !isSudo:
-			advice.Suggestion = "give --sudo"
-		case strings.HasPrefix(v.Name, "ansible_ssh_") || slices.Contains([]string{"ansible_connection", "ansible_host", "ansible_user", "ansible_port"}, v.Name):
-			advice.Suggestion = "it connects with ssh, as ~/.ssh/config says"
-		default:
-			continue
+		for _, v := range l.Variables() {
+			if isSaid[v.Name] {
+				continue
+			}
+			if p := c.warnOfVariable(l, v, declared, isSudo); p.Message != "" {
+				isSaid[v.Name], warnings = true, append(warnings, p)
+			}
 		}
-		isSaid[v.Name], warnings = true, append(warnings, model.Problem{Pos: v.Pos, Advice: advice, Note: !slices.Contains(declared, v.Name)})
 	}
 	return warnings
+}
+
+var (
+	loginName    = model.Pattern(`^ansible_(ssh_)?(host|user|port|private_key_file)$`)
+	passwordName = model.Pattern(`^ansible_\w*pass`)
+)
+
+// warnOfVariable returns the zero value for a variable that settle reads, or that does not matter.
+func (c *Cargo) warnOfVariable(l *hosts.Layer, v hosts.Variable, declared []string, isSudo bool) model.Problem {
+	p := model.Problem{Pos: v.Pos, Note: true, Advice: model.Advice{Message: "settle does not read " + v.Name + " from an Ansible inventory"}}
+	if l.IsFile {
+		p.Message = "settle does not read " + v.Name + " from group_vars and host_vars"
+	}
+	switch isDeclared := slices.Contains(declared, v.Name); {
+	case loginName().MatchString(v.Name) && !isDeclared:
+		return model.Problem{}
+	case v.Name == "ansible_password" || v.Name == "ansible_ssh_pass" || v.Name == "ansible_ssh_password":
+		p.Suggestion = "ssh asks on a terminal, or use a key"
+	case c.site.Edition >= 2:
+		return c.noteNearMiss(v, declared)
+	case isDeclared:
+		p.Note, p.Suggestion = false, "write edition: 2, or give it with --var"
+	case v.Name == "ansible_become" && v.IsTrue() && !isSudo:
+		p.Suggestion = "give --sudo, or write edition: 2"
+	case strings.HasPrefix(v.Name, "ansible_ssh_") || v.Name == "ansible_connection":
+		p.Suggestion = "it connects with ssh, as ~/.ssh/config says"
+	default:
+		return c.noteNearMiss(v, declared)
+	}
+	return p
+}
+
+// noteNearMiss notes a variable that stays behind, and is one letter away from one that no host has.
+func (c *Cargo) noteNearMiss(v hosts.Variable, declared []string) model.Problem {
+	const shortest = 5
+	if len(v.Name) < shortest || c.inspector.isUsed(v.Name) || slices.Contains(declared, v.Name) {
+		return model.Problem{}
+	}
+	meant, _ := spelling.Closest(v.Name, declared, 1)
+	if meant == "" || slices.ContainsFunc(c.selected, func(h hosts.Host) bool {
+		return slices.Contains(h.Names(), meant) && slices.Contains(h.Names(), v.Name)
+	}) {
+		return model.Problem{}
+	}
+	return model.Problem{Pos: v.Pos, Note: true, Advice: model.Advice{Message: "no variable is called " + v.Name, Suggestion: entry.DidYouMean(meant)}}
 }
 
 // findGiven returns the variables that have a value from the operator, which would win anyway.
@@ -86,7 +109,8 @@ func (c *Cargo) findGiven() map[string]bool {
 		given[name] = true
 	}
 	for _, file := range c.Inputs.VarFiles {
-		for _, v := range hosts.ListVariables(file.Path, file.Bytes) {
+		variables, _ := hosts.ListVariables(file.Path, file.Bytes) // loading reports a mistake
+		for _, v := range variables {
 			given[v.Name] = true
 		}
 	}

@@ -3,7 +3,6 @@
 package cargo
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,11 +30,12 @@ type Options struct {
 	Args          []string         // the command and the flags for the hosts
 	Inputs        manifests.Inputs // the values and facts that it gives
 	Identities    []string
-	HostsFile     string
 	Sources       []string // the files and directories that list the hosts
 	Private       []string // files that no host gets
 	Strict        bool
 	AllowRelative bool
+	Words         []string // the arguments of the command before the manifest
+	IsLenient     bool     // the command works for a manifest with problems, or reports them itself
 
 	Loader site.Loader
 	// CheckSelection refuses names of resources in flags that a manifest does not have.
@@ -52,18 +52,24 @@ type Cargo struct {
 	site      *site.Site
 	keys      *encrypted.Keys
 	checked   map[string]*inspection // by host
-	ansible   []string               // the files in group_vars and host_vars
+	inventory *hosts.Inventory
+	selected  []hosts.Host
 }
 
-// Open reads the manifest and the values of some hosts, and packs the manifest's directory.
-func Open(ctx context.Context, o Options, selected []hosts.Host) (*Cargo, *exit.Refusal) {
-	i := &inspector{loader: o.Loader, given: o.Inputs, files: map[string][]byte{}, environ: slices.DeleteFunc(os.Environ(), func(pair string) bool { return !isValue(pair) })}
+// Open reads the manifest and the values of some hosts, and lists the manifest's directory.
+func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts.Host) (*Cargo, *exit.Refusal) {
+	i := &inspector{
+		loader: o.Loader, given: o.Inputs, files: map[string][]byte{}, words: map[string]bool{},
+		environ: slices.DeleteFunc(os.Environ(), func(pair string) bool { return !isValue(pair) }),
+	}
+	quiet := encrypted.NewKeys(encrypted.Options{Files: o.Identities}) // no question: the hosts may have keys of their own
+	i.peers = &peers{inventory: inv, files: i.readValues, keys: quiet, isListed: o.Sources != nil, secrets: map[string]bool{}, encrypted: map[string][]string{}}
 	for n := range selected {
-		for _, v := range selected[n].Values {
-			if _, isRead := i.files[v.Path]; v.Text == nil && !isRead {
-				text, err := source.ReadFile(ctx, v.Path, strings.NewReader(""))
-				if i.files[v.Path] = text; err != nil {
-					return nil, exit.Refuse(exit.Unreadable, "vars_from of %s: %s: %w", selected[n].Name, v.Path, source.ExplainError(err, ": name a file, relative to the file of hosts"))
+		for _, l := range selected[n].Layers {
+			if _, isRead := i.files[l.Path]; l.IsFile && !l.IsAnsible && !isRead {
+				text, err := source.ReadFile(ctx, l.Path, strings.NewReader(""))
+				if i.files[l.Path] = text; err != nil {
+					return nil, exit.Refuse(exit.Unreadable, "vars_from of %s: %s: %w", selected[n].Name, l.Path, source.ExplainError(err, ": name a file, relative to the file of hosts"))
 				}
 			}
 		}
@@ -75,8 +81,8 @@ func Open(ctx context.Context, o Options, selected []hosts.Host) (*Cargo, *exit.
 	if hasHome(i.src.Dir) {
 		return nil, exit.Refuse(exit.Usage, "%s: the hosts would get all of %s, with your home directory: move the manifest into a directory of its own, or write a %s there", o.Path, i.src.Dir, bundle.IgnoreFile)
 	}
-	ansible := findAnsibleValues(i.src.Bytes, filepath.Dir(o.Path), filepath.Dir(cmp.Or(o.HostsFile, o.Path)))
-	kept := site.Options{Edition: site.ReadHead(i.src).Edition, Private: append(slices.Clip(o.Private), o.HostsFile), IsInventory: IsInventory(i.src.Dir)}
+	head := site.ReadHead(i.src)
+	kept := site.Options{Head: head, Private: slices.Concat(o.Private, head.Hosts), IsInventory: IsInventory(i.src.Dir)}
 	if i.site, err = site.Open(ctx, i.src.Dir, kept); err != nil {
 		return nil, exit.Refuse(exit.Invalid, "pack %s: %w; name what the hosts do not need in .settleignore there", i.src.Dir, err)
 	}
@@ -84,7 +90,7 @@ func Open(ctx context.Context, o Options, selected []hosts.Host) (*Cargo, *exit.
 		return nil, exit.Refuse(exit.Invalid, "%s: %s", o.Path, fate.Explain())
 	}
 	keys := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Ask: true})
-	return &Cargo{Options: o, inspector: i, site: i.site, keys: keys, checked: map[string]*inspection{}, ansible: ansible}, nil
+	return &Cargo{Options: o, inspector: i, site: i.site, keys: keys, checked: map[string]*inspection{}, inventory: inv, selected: selected}, nil
 }
 
 // hasHome reports whether a directory is or contains the operator's home directory, and has no
@@ -109,28 +115,28 @@ func hasHome(dir string) bool {
 
 // Check loads the manifest once for each set of values that hosts have, and returns the problems
 // that do not depend on a host's facts or environment.
-func (c *Cargo) Check(ctx context.Context, selected []hosts.Host) (model.Problems, *exit.Refusal) {
-	keys := encrypted.NewKeys(encrypted.Options{Files: c.Identities}) // no question: the hosts may have keys of their own
+func (c *Cargo) Check(ctx context.Context) (model.Problems, *exit.Refusal) {
 	var problems model.Problems
-	checked := map[string]*inspection{}
-	for i := range selected {
-		values := fmt.Sprintf("%q", selected[i].Values)
-		if checked[values] == nil {
-			found, err := c.inspector.inspect(ctx, &selected[i], nil, keys)
-			if err != nil {
-				return nil, exit.Refuse(exit.Invalid, "load %s: %w", c.Path, err)
-			}
-			if _, err := c.site.Pack(ctx, found.Needs, c.site.Name(found.Name)); err != nil {
-				return nil, exit.Refuse(exit.Invalid, "pack %s: %w", c.site.Dir, err)
-			}
-			checked[values], problems = found, append(problems, found.listProblems(c.Strict, c.AllowRelative)...)
-			if found.Manifest != nil && !found.Incomplete && !found.NeedsHost {
-				if refused := c.CheckSelection(found.Manifest); refused != nil {
-					return nil, refused
-				}
-			}
+	shared := map[string]*inspection{}
+	for i := range c.selected {
+		h := &c.selected[i]
+		if h.Stopped != nil {
+			continue
 		}
-		c.checked[selected[i].Name] = checked[values]
+		key := func() string { return fmt.Sprint(c.inspector.varFiles(h)) }
+		if c.checked[h.Name] = shared[key()]; c.checked[h.Name] != nil {
+			continue
+		}
+		found, refused := c.check(ctx, h)
+		if refused != nil {
+			return nil, refused
+		}
+		if c.checked[h.Name] = found; !found.isOwn {
+			shared[key()] = found
+		}
+		if !c.IsLenient {
+			problems = append(problems, found.listProblems(c.Strict, c.AllowRelative)...)
+		}
 	}
 	if problems = problems.Sort(); len(problems) > 0 {
 		return problems, exit.Refuse(exit.Invalid, "%s: %s", c.Path, model.CountNoun(len(problems), "problem"))
@@ -138,10 +144,33 @@ func (c *Cargo) Check(ctx context.Context, selected []hosts.Host) (model.Problem
 	return nil, nil
 }
 
+func (c *Cargo) check(ctx context.Context, h *hosts.Host) (*inspection, *exit.Refusal) {
+	found, err := c.inspector.inspect(ctx, h, nil, c.inspector.peers.keys)
+	if err != nil {
+		return nil, exit.Refuse(exit.Invalid, "load %s: %w", c.Path, err)
+	}
+	if _, err := c.site.Pack(ctx, found.Needs, c.site.Name(found.Name)); err != nil {
+		return nil, exit.Refuse(exit.Invalid, "pack %s: %w", c.site.Dir, err)
+	}
+	if found.Manifest != nil && !found.Incomplete && !found.NeedsHost && !c.IsLenient {
+		return found, c.CheckSelection(found.Manifest)
+	}
+	return found, nil
+}
+
+// Supply gives a load on this machine the values and the inventory of the first host that has a login.
+func (c *Cargo) Supply(in *manifests.Inputs) {
+	h := &c.selected[max(0, slices.IndexFunc(c.selected, func(h hosts.Host) bool { return h.Stopped == nil }))]
+	in.VarFiles, in.Inventory = c.inspector.varFiles(h), c.inspector.inventory(h, &inspection{})
+}
+
 // Prepare returns the request for a host. Which further files it gets, and which are opened for
 // it, follows from the manifest as it loads with the host's facts.
 func (c *Cargo) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error) {
-	request := &wire.Request{Args: c.Args, Environ: c.inspector.environ, VarFiles: c.inspector.varFiles(h), FactFiles: c.Inputs.FactFiles, AllowRelative: c.AllowRelative}
+	request := &wire.Request{
+		Args: c.Args, Words: c.Words, Environ: c.inspector.environ, VarFiles: c.inspector.varFiles(h), FactFiles: c.Inputs.FactFiles,
+		Inventory: c.inspector.peers.describe(h), AllowRelative: c.AllowRelative || c.IsLenient,
+	}
 	found := c.checked[h.Name]
 	name, mayNeedMore := c.site.Name(found.Name), c.inspector.mayNeedMore(found)
 	pack, err := c.site.Pack(ctx, found.Needs, name)
@@ -162,10 +191,14 @@ func (c *Cargo) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (
 		return nil, client.Partner{}, err
 	}
 	request.Site = wire.Site{Name: name, Manifest: filepath.Base(c.Path), Digest: pack.Digest, Origin: c.site.Origin(), Entries: pack.Entries, Held: map[string]string{}}
+	request.VarFiles, request.Inventory.Answers = c.inspector.varFiles(h), found.answers
 	for name, fate := range pack.Held {
 		request.Site.Held[name] = fate.Explain()
 	}
-	return request, client.Partner{Site: pack.Data, Notes: c.noteHeld(found, pack), Decrypt: func(digest string) ([]byte, error) {
+	answer := func(q wire.Question) wire.Answer {
+		return c.inspector.peers.answerHost(q, request, pack, found.NeedsHost)
+	}
+	return request, client.Partner{Site: pack.Data, Notes: c.noteHeld(found, pack), Answer: answer, Decrypt: func(digest string) ([]byte, error) {
 		found, err := inspect()
 		if err != nil {
 			return nil, err

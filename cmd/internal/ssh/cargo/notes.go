@@ -22,7 +22,7 @@ func (c *Cargo) NoteEdition() (notes model.Problems) {
 	if names := c.site.SentUntracked(); len(names) > 0 {
 		note("the hosts get files that git ignores: "+listNames(names), "name them in "+bundle.IgnoreFile+", or write edition: 2")
 	}
-	names := slices.DeleteFunc(c.site.Held(site.Values), func(name string) bool { return c.isOwnValues(name) || c.isNamed(name) })
+	names := slices.DeleteFunc(c.site.Held(site.Values), func(name string) bool { return c.isOwnValues(name) || c.isNamedFile(filepath.Join(c.site.Dir, name)) })
 	if len(names) > 0 && c.site.Edition < 2 {
 		note("the hosts do not get other inventories and their values: "+listNames(names), "name them in "+bundle.IgnoreFile+", with ! in front if the hosts need them")
 	}
@@ -38,9 +38,11 @@ func (c *Cargo) isOwnValues(name string) bool {
 	}))
 }
 
-func (c *Cargo) isNamed(name string) bool {
+// isNamedFile reports whether the manifest reads a file, or one below a directory.
+func (c *Cargo) isNamedFile(file string) bool {
+	file, _ = filepath.Abs(file) // the manifest was found from the working directory
 	for _, found := range c.checked {
-		if slices.Contains(found.Named, filepath.Join(c.site.Dir, name)) {
+		if slices.ContainsFunc(found.Named, func(named string) bool { return site.IsBelow(named, file) }) {
 			return true
 		}
 	}
@@ -136,11 +138,11 @@ func IsInventory(dir string) func(file string) bool {
 			return false
 		}
 		text, _ := os.ReadFile(file) // packing reports what cannot be read
-		inv, err := hosts.Read(file, text)
+		inv, err := hosts.Read(hosts.Options{}, hosts.File{Path: file, Data: text})
 		if err != nil {
 			return false
 		}
 		stem, _, _ := strings.Cut(filepath.Base(file), ".")
-		return stem == "hosts" || stem == "inventory" || inv.IsAnsible && (slices.ContainsFunc(inv.Groups, func(group string) bool { return group != "all" && group != "ungrouped" }) || filepath.Dir(file) != dir)
+		return stem == "hosts" || stem == "inventory" || inv.IsAnsible && (len(inv.Groups) > 2 || filepath.Dir(file) != dir)
 	}
 }

@@ -11,7 +11,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -32,6 +34,9 @@ const endTime = 2 * time.Second
 // sshFailed is the exit code of ssh for its own errors.
 const sshFailed = 255
 
+// batchMode is the option of an ssh that asks no questions.
+const batchMode = "-oBatchMode=yes"
+
 // conn is one process of ssh.
 type conn struct {
 	cmd    *exec.Cmd
@@ -42,6 +47,7 @@ type conn struct {
 	stderr tail        // of ssh
 	noise  tail        // of the host, between the lines of settle
 	noisy  int         // bytes of it so far
+	master *conn       // the connection through which this one was made; may be nil
 }
 
 // sshArgs returns the arguments of ssh. Of two values of an option ssh takes the first, so
@@ -49,8 +55,9 @@ type conn struct {
 func sshArgs(l hosts.Login, isBatch bool) []string {
 	args := []string{"-T", "-oRemoteCommand=none", "-oClearAllForwardings=yes", "-oConnectTimeout=30", "-oServerAliveInterval=20"}
 	if isBatch {
-		args = append(args, "-oBatchMode=yes")
+		args = append(args, batchMode)
 	}
+	args = append(args, l.Options...)
 	if l.Port != "" {
 		args = append(args, "-p", l.Port)
 	}
@@ -80,6 +87,9 @@ func dial(ctx context.Context, command string, args []string) (*conn, error) {
 	c.cmd = exec.CommandContext(ctx, "sh", append([]string{"-c", shellText(command), "SETTLE_SSH"}, args...)...)
 	in, noInput := c.cmd.StdinPipe()
 	out, noOutput := c.cmd.StdoutPipe()
+	if slices.Contains(args, batchMode) { // the option does not reach the ssh of a jump host, and that of a ControlMaster catches INT
+		c.cmd.SysProcAttr, c.cmd.Env = withoutTerminal(), append(os.Environ(), "SSH_ASKPASS_REQUIRE=never")
+	}
 	c.cmd.Stderr, c.cmd.WaitDelay = &c.stderr, endTime // a master of ControlPersist may keep standard error
 	c.cmd.Cancel = func() error { return c.cmd.Process.Signal(syscall.SIGTERM) }
 	if err := cmp.Or(noInput, noOutput, c.cmd.Start()); err != nil {
@@ -140,7 +150,9 @@ func (c *conn) close() int {
 		c.send(nil)
 		_ = c.cmd.Wait() // the state has the exit code
 		late.Stop()
-		c.kill()
+		if c.kill(); c.master != nil {
+			c.master.close()
+		}
 	}
 	return c.cmd.ProcessState.ExitCode()
 }

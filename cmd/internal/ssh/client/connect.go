@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"strings"
 	"time"
 
@@ -24,8 +25,8 @@ const loginTime = 2 * time.Minute
 
 // Dialer connects to hosts.
 type Dialer struct {
-	Command  string // in place of ssh, as shell text; may be empty
-	Sudo     bool
+	Command  string  // in place of ssh, as shell text; may be empty
+	Sudo     bool    // on every host
 	Password *string // for sudo; nil when it must not ask
 	Programs *Programs
 
@@ -49,12 +50,21 @@ func (d *Dialer) Connect(ctx context.Context, login hosts.Login) (*Session, erro
 	}
 	if err != nil {
 		failure = c.explain(err, "start settle", Unreachable)
-		if d.Sudo && d.Password == nil && strings.HasPrefix(lastLine(failure.Said), "sudo") && strings.Contains(failure.Message, "required") {
+		switch {
+		case !d.UsesSudo(login):
+		case strings.Contains(failure.Said, "is not allowed to execute"):
+			failure.Message, failure.Said = "start settle: sudoers does not allow this user to run sh as root", ""
+		case d.Password == nil && strings.HasPrefix(lastLine(failure.Said), "sudo") && strings.Contains(failure.Message, "required"):
 			failure.Message += "; use --ask-sudo"
 		}
 		return nil, failure
 	}
 	return &Session{conn: c}, nil
+}
+
+// UsesSudo reports whether settle runs behind sudo for a login that is not root.
+func (d *Dialer) UsesSudo(login hosts.Login) bool {
+	return d.Sudo || d.Password != nil || login.Sudo == "true"
 }
 
 // logIn lets ssh ask its questions for one host at a time. All hosts are first tried without
@@ -63,16 +73,39 @@ func (d *Dialer) logIn(ctx context.Context, login hosts.Login) (*conn, *Error) {
 	if d.Terminal == nil || !d.Alone {
 		limited, cancel := context.WithTimeout(ctx, loginTime)
 		defer cancel()
-		c, failure := d.greetPatiently(limited, sshArgs(login, d.Terminal != nil))
+		c, failure := d.greetPatiently(limited, login)
 		if failure != nil && errors.Is(limited.Err(), context.DeadlineExceeded) {
 			failure.Stage, failure.Message = Unreachable, "the login did not end within two minutes"
 		}
-		if failure == nil || d.Terminal == nil || !needsPerson(failure) {
+		if d.Terminal == nil {
+			return d.leaveTerminal(ctx, c, login), failure
+		}
+		if failure == nil || !needsPerson(failure) {
 			return c, failure
 		}
 	}
 	defer d.Terminal()()
-	return d.greet(ctx, sshArgs(login, false))
+	c, failure := d.greet(ctx, login, sshArgs(login, false))
+	return d.leaveTerminal(ctx, c, login), failure
+}
+
+// leaveTerminal exchanges a connection for one without a terminal, if a ControlMaster gives that
+// without a login. The client of such a master ends at Ctrl-C, and could not carry the interrupt.
+func (d *Dialer) leaveTerminal(ctx context.Context, c *conn, login hosts.Login) *conn {
+	terminal, err := os.Open("/dev/tty")
+	if err != nil {
+		return c
+	}
+	if _ = terminal.Close(); c == nil {
+		return nil
+	}
+	other, failure := d.greet(ctx, login, append([]string{"-oProxyCommand=false", "-oControlMaster=no"}, sshArgs(login, true)...))
+	if failure != nil {
+		return c
+	}
+	c.send(nil) // without ControlPersist it is the master, and ends after the other
+	other.master = c
+	return other
 }
 
 // dropped matches all that ssh says when a server closes a connection before it has greeted.
@@ -80,10 +113,10 @@ var dropped = model.Pattern(`\A(((kex|ssh)_exchange_identification: .*|banner ex
 
 // greetPatiently tries again when the connection is dropped. By default sshd drops some of
 // more than ten logins at once (MaxStartups), and a jump host sees those of all hosts.
-func (d *Dialer) greetPatiently(ctx context.Context, args []string) (*conn, *Error) {
+func (d *Dialer) greetPatiently(ctx context.Context, login hosts.Login) (*conn, *Error) {
 	const firstPause, lastPause = 250 * time.Millisecond, 4 * time.Second
 	for pause := firstPause; ; pause *= 2 {
-		c, failure := d.greet(ctx, args)
+		c, failure := d.greet(ctx, login, sshArgs(login, d.Terminal != nil))
 		if failure == nil || d.Alone || pause > lastPause || failure.Stage != Unreachable || !dropped().MatchString(failure.Said) {
 			return c, failure
 		}
@@ -103,7 +136,7 @@ func needsPerson(e *Error) bool {
 }
 
 // greet starts ssh, and returns when a shell on the host has read the script.
-func (d *Dialer) greet(ctx context.Context, args []string) (*conn, *Error) {
+func (d *Dialer) greet(ctx context.Context, login hosts.Login, args []string) (*conn, *Error) {
 	if ctx.Err() != nil {
 		return nil, &Error{Stage: Unreachable, Message: context.Cause(ctx).Error()}
 	}
@@ -112,7 +145,7 @@ func (d *Dialer) greet(ctx context.Context, args []string) (*conn, *Error) {
 		return nil, &Error{Stage: Unusable, Message: "start ssh: " + err.Error()}
 	}
 	defer context.AfterFunc(ctx, c.kill)()
-	c.send([]byte(d.script()))
+	c.send([]byte(d.script(login)))
 	for {
 		word, err := c.next()
 		if err != nil {
@@ -128,21 +161,24 @@ func (d *Dialer) greet(ctx context.Context, args []string) (*conn, *Error) {
 
 // script returns what sh reads from its input. So the account's own shell, which may be csh
 // or fish, has only the word sh to read. It is one command, because sh reads ahead.
-func (d *Dialer) script() string {
+func (d *Dialer) script(login hosts.Login) string {
 	var lines []string
 	for line := range strings.Lines(startScript) {
 		if line = strings.TrimLeft(line, " "); line[0] != '#' { // sudo writes its command to the log
 			lines = append(lines, line)
 		}
 	}
-	words := []string{"sh", "-c", strings.Join(lines, "")}
+	var sudo string
 	switch {
 	case d.Password != nil:
-		words = append([]string{"sudo", "-H", "-S", "-p", "\n" + wire.Mark + "password\n", "--"}, words...)
-	case d.Sudo:
-		words = append([]string{"sudo", "-H", "-n", "--"}, words...)
+		sudo = shellquote.Join("sudo", "-H", "-S", "-p", "\n"+wire.Mark+"password\n", "--")
+	case d.UsesSudo(login):
+		sudo = "sudo -H -n --"
 	}
-	return `{ printf '\n` + wire.Mark + `connected\n'; exec ` + shellquote.Join(words...) + " 2>&1; }\n"
+	if sudo != "" {
+		sudo = `[ "$(id -u)" = 0 ] || set -- ` + sudo + ` "$@"; `
+	}
+	return `{ printf '\n` + wire.Mark + `connected\n'; set -- sh -c ` + shellquote.Join(strings.Join(lines, "")) + "; " + sudo + `exec "$@" 2>&1; }` + "\n"
 }
 
 // awaitSystem answers sudo, and returns the words with which the script describes the host.

@@ -14,6 +14,7 @@ const (
 	Unreachable Stage = iota + 1 // ssh has no connection, or lost it before the run began
 	Unusable                     // the host answers, and settle cannot work there
 	Broken                       // the connection ended while settle ran there
+	Stopped                      // the inventory gives no login that settle can use
 )
 
 // Error is why a host has no report.

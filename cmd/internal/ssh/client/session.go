@@ -34,6 +34,9 @@ type Session struct {
 type Partner struct {
 	Site    func() []byte                       // returns the tar.gz of the manifest's directory
 	Decrypt func(digest string) ([]byte, error) // returns the clear text of a file, if the host may have it
+	Answer  func(wire.Question) wire.Answer
+	Reboot  func(wire.Reboot)
+	Output  func(wire.Output)
 	Event   func(render.Event)
 	Log     func(line string)
 	Notes   model.Problems // of the operator, for the report
@@ -151,16 +154,22 @@ func (s *Session) follow(with Partner) (Result, error) {
 
 func (s *Session) answer(m *wire.Message, size int, with Partner) {
 	switch {
-	case m.WantsSite:
+	case m.WantsSite && with.Site != nil:
 		data := with.Site()
 		s.order(wire.Order{SiteSize: len(data), Site: data})
-	case m.Decrypt != "":
+	case m.Decrypt != "" && with.Decrypt != nil:
 		var answer wire.Clear
 		var err error
 		if answer.Text, err = with.Decrypt(m.Decrypt); err != nil {
 			answer = wire.Clear{Error: err.Error()}
 		}
 		s.order(wire.Order{Clear: &answer})
+	case m.Question != nil && with.Answer != nil:
+		s.order(wire.Order{Answer: new(with.Answer(*m.Question))})
+	case m.Reboot != nil:
+		with.Reboot(*m.Reboot)
+	case m.Output != nil:
+		with.Output(*m.Output)
 	case s.progress > maxProgress:
 	case s.progress+size > maxProgress:
 		with.Log(fmt.Sprintf("more than %d MiB of progress: the rest is not shown", maxProgress>>20))

@@ -1,7 +1,8 @@
 # Finds or receives settle on a host, and starts it. It runs as the account that settle
 # runs as, and needs a POSIX shell and its utilities. The operator sends one line for each
 # answer that it has read, so no command reads what is meant for the next one.
-say() { printf '\n@settle %s\n' "$*"; }
+# sudo quotes this script when it refuses, so the mark is written in two parts.
+say() { printf '\n@%s %s\n' settle "$*"; }
 set -f
 uid=$(id -u)
 if [ -n "${SETTLE_STATE_DIR-}" ]; then

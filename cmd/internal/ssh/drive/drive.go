@@ -7,9 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"syscall"
+	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/publish"
@@ -39,7 +41,10 @@ type Run struct {
 	// Locate returns the path that the operator has for a file that a host names.
 	Locate func(file string) string
 
+	RebootTimeout time.Duration // 0: no host is waited for
+
 	Outcomes []render.HostRun // by host
+	Outputs  []wire.Output    // by host, of a command that is no plan and no apply
 
 	mu       sync.Mutex
 	sessions map[int]*session // those that are open
@@ -49,6 +54,10 @@ type session struct {
 	*client.Session
 	partner client.Partner
 	waits   atomic.Bool // for Confirm
+
+	reboot   wire.Reboot            // that the host has announced
+	finished []model.ResourceReport // the changes that it has sent as events
+	planned  []string               // the resources of the plan that it has shown
 }
 
 // Start connects to the hosts and runs the command there. A host that shows its plan stays
@@ -56,6 +65,7 @@ type session struct {
 func (r *Run) Start(ctx context.Context, b Batches) {
 	r.mu.Lock() // a signal may come
 	r.Outcomes, r.sessions = make([]render.HostRun, len(r.Hosts)), map[int]*session{}
+	r.Outputs = make([]wire.Output, len(r.Hosts))
 	r.mu.Unlock()
 	all := make([]int, len(r.Hosts))
 	for n := range all {
@@ -78,10 +88,11 @@ func (r *Run) Waiting() []int {
 
 // Confirm has the waiting hosts apply their plans.
 func (r *Run) Confirm(ctx context.Context, b Batches) {
-	r.each(ctx, r.Waiting(), b, func(_ context.Context, n int) (client.Result, error) {
+	r.each(ctx, r.Waiting(), b, func(ctx context.Context, n int) (client.Result, error) {
 		s := r.session(n)
 		s.waits.Store(false)
 		result, err := s.Confirm(s.partner)
+		result, err = r.outlast(ctx, n, result, err)
 		result.Asks = false
 		return result, err
 	})
@@ -150,10 +161,22 @@ func (r *Run) finish(n int, o render.HostRun, waits bool) {
 }
 
 func (r *Run) start(ctx context.Context, n int) (client.Result, error) {
+	if err := r.Hosts[n].Stopped; err != nil {
+		return client.Result{}, &client.Error{Stage: client.Stopped, Message: "no login: " + err.Error()}
+	}
 	opened, err := r.Dialer.Connect(ctx, r.Hosts[n].Login)
 	if err != nil {
 		return client.Result{}, err
 	}
+	result, err := r.run(ctx, n, opened, nil)
+	if result.Asks {
+		r.session(n).planned = listPending(&result.Report)
+	}
+	return r.outlast(ctx, n, result, err)
+}
+
+// run sends the request. done are the resources that the apply has changed before a reboot.
+func (r *Run) run(ctx context.Context, n int, opened *client.Session, done []string) (client.Result, error) {
 	s := &session{Session: opened}
 	r.mu.Lock()
 	r.sessions[n] = s
@@ -166,7 +189,19 @@ func (r *Run) start(ctx context.Context, n int) (client.Result, error) {
 		return client.Result{}, err
 	}
 	partner.Log = func(line string) { r.Show.Log(n, line) }
-	partner.Event = func(e render.Event) { r.Show.Event(n, r.adoptEvent(e)) }
+	partner.Event = func(e render.Event) {
+		if e.Resource != nil && e.Resource.Status == model.Changed {
+			s.finished = append(s.finished, *e.Resource)
+		}
+		r.Show.Event(n, r.adoptEvent(e))
+	}
+	partner.Reboot = func(announced wire.Reboot) { s.reboot = announced }
+	partner.Output = func(o wire.Output) {
+		r.Outputs[n] = wire.Output{Out: r.Outputs[n].Out + o.Out, Err: r.Outputs[n].Err + o.Err}
+	}
+	if request.RebootTimeout, request.Done = r.RebootTimeout, done; done != nil { // the journal has these refreshes now
+		request.Args = slices.DeleteFunc(slices.Clone(request.Args), func(arg string) bool { return strings.HasPrefix(arg, "--refresh=") })
+	}
 	s.partner = partner
 	if ctx.Err() != nil {
 		return client.Result{}, errNotBegun

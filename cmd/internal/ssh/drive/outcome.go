@@ -30,6 +30,8 @@ func (r *Run) outcome(ctx context.Context, n int, report *model.Report, err erro
 	switch failure.Stage {
 	case client.Unreachable:
 		o.Connection, o.Error, o.ExitCode = render.Unreachable, "unreachable: "+failure.Message, exit.Later
+	case client.Stopped:
+		o.ExitCode = exit.Invalid
 	case client.Broken:
 		o.Connection, o.Error, o.ExitCode = render.Broken, "the connection broke, and a run that has begun goes on without it: "+failure.Message, exit.Later
 	}

@@ -1,6 +1,8 @@
 package hosts
 
 import (
+	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -18,19 +20,30 @@ func cutOut(n *yaml.Node) []byte {
 	return []byte(c.text.String() + "\n")
 }
 
+// inline returns a value as YAML on one line.
+func inline(n *yaml.Node) string {
+	c := cutter{line: math.MaxInt}
+	c.write(n)
+	return c.text.String()
+}
+
 type cutter struct {
 	text         strings.Builder
 	line, column int // of the next character
 }
 
 func (c *cutter) write(n *yaml.Node) {
-	switch n = parse.Target(n); n.Kind {
+	if n = parse.Target(n); n.Style&yaml.TaggedStyle != 0 && n.Tag != "!!str" { // Ansible has !unsafe and !vault
+		c.moveTo(n)
+		c.put(n.Tag + " ")
+	}
+	switch n.Kind {
 	case yaml.MappingNode:
 		c.put("{")
-		for key, under := range parse.Pairs(n) {
-			c.write(key)
+		for pair := range slices.Chunk(n.Content, 2) { // with <<, because the order of merged keys is the reader's business
+			c.write(pair[0])
 			c.put(": ")
-			c.write(under)
+			c.write(pair[1])
 			c.put(",")
 		}
 		c.put("}")
@@ -66,11 +79,12 @@ func (c *cutter) put(text string) {
 // quote returns a scalar as it can stand between braces. Numbers and other plain words stay
 // plain, because quotes would make them strings.
 func quote(n *yaml.Node) string {
-	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.+-"
+	const plain = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.+-:"
+	isWord := strings.Trim(n.Value, plain) == "" && strings.Trim(n.Value, "-.") != "" && strings.Trim(n.Value, ":") == n.Value
 	switch {
 	case parse.IsNull(n):
 		return "null"
-	case n.Style == 0 && strings.Trim(n.Value, plain) == "" && strings.Trim(n.Value, "-.") != "":
+	case n.Tag == "!!merge", n.Style == 0 && isWord:
 		return n.Value
 	}
 	return strconv.QuoteToASCII(n.Value)

@@ -16,9 +16,14 @@ import (
 // Host is one machine, with what its groups give it.
 type Host struct {
 	Name string // as it was written; reports show it
+	ID   string // its name in the inventory: without user and port, unless only these tell it from another host
+	Pos  model.Pos
 	Login
-	Groups []string
-	Values []Values // later ones win
+	Groups  []string // the first is all
+	Layers  []*Layer // later ones win
+	Stopped error    // why it is not to be reached
+
+	bare string // Name without user and port
 }
 
 // Login is what ssh is told about a host. What is empty is left to ssh's configuration.
@@ -27,17 +32,13 @@ type Login struct {
 	User    string
 	Port    string
 	KeyFile string
+	Sudo    string   // true, false or ""
+	Options []string // for ssh
 }
 
 // over returns l, with the fields that it lacks taken from another login.
 func (l Login) over(below Login) Login {
-	return Login{cmp.Or(l.Address, below.Address), cmp.Or(l.User, below.User), cmp.Or(l.Port, below.Port), cmp.Or(l.KeyFile, below.KeyFile)}
-}
-
-// Values are values of variables for a host.
-type Values struct {
-	Path string
-	Text []byte // a YAML map, at the places that it has in Path; nil for all of the file Path
+	return Login{Address: cmp.Or(l.Address, below.Address), User: cmp.Or(l.User, below.User), Port: cmp.Or(l.Port, below.Port), Sudo: cmp.Or(l.Sudo, below.Sudo)}
 }
 
 // NameError is a host's name, address, user or port that must not reach ssh.
@@ -84,6 +85,11 @@ func (l *Login) set(pos model.Pos, field, text string) error {
 			return refuseName(pos, fmt.Sprintf("%q is not a port", text), "write a number from 1 to 65535")
 		}
 		l.Port = text
+		return nil
+	case "sudo":
+		if l.Sudo = text; text != "true" && text != "false" {
+			return refuse(pos, fmt.Sprintf("sudo: want true or false, got %q", text), "")
+		}
 		return nil
 	case "user":
 		l.User = text

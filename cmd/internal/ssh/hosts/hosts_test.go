@@ -14,7 +14,7 @@ import (
 func describe(list []Host) string {
 	var lines []string
 	for _, h := range list {
-		lines = append(lines, fmt.Sprintf("%s=%s@%s:%s %s", h.Name, h.User, h.Address, h.Port, strings.Join(h.Groups[1:], ",")))
+		lines = append(lines, fmt.Sprintf("%s=%s@%s:%s %s", h.Name, h.User, h.Address, h.Port, strings.TrimPrefix(strings.Join(h.Groups[1:], ","), "ungrouped")))
 	}
 	return strings.Join(lines, "\n")
 }
@@ -72,10 +72,13 @@ groups:
     - db: {address: 10.0.0.5, user: root, port: 22}
 `, site},
 	} {
-		inv, err := Read(name, []byte(c.text))
+		inv, err := Read(Options{}, File{name, []byte(c.text)})
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
-		} else if diff := cmp.Diff(c.want, describe(inv.Hosts)); diff != "" {
+			continue
+		}
+		inv.FindLogins(inv.Hosts)
+		if diff := cmp.Diff(c.want, describe(inv.Hosts)); diff != "" {
 			t.Errorf("%s: %s", name, diff)
 		}
 	}
@@ -105,7 +108,7 @@ func TestMistakes(t *testing.T) {
 		"hosts: [a\n":                         "h:1:",
 		"web:\n  hosts: {a: }\n  var: {}":     `h:3:3: unknown key "var"; did you mean "vars"?`,
 	} {
-		if _, err := Read("h", []byte(text)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Read(Options{}, File{"h", []byte(text)}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %s", text, err, want)
 		}
 	}
@@ -118,8 +121,8 @@ func TestNamesThatMustNotReachSSH(t *testing.T) {
 			t.Errorf("%q: %v", name, err)
 		}
 	}
-	for _, text := range []string{"-v\n", "a ansible_host=-v\n", "a ansible_user='{{ me }}'\n", "hosts: {a: {address: -v}}", "hosts: [a]\nport: x"} {
-		if _, err := Read("h", []byte(text)); !errors.As(err, new(*NameError)) {
+	for _, text := range []string{"-v\n", "hosts: {a: {address: -v}}", "hosts: [a]\nport: x"} {
+		if _, err := Read(Options{}, File{"h", []byte(text)}); !errors.As(err, new(*NameError)) {
 			t.Errorf("%q: %v", text, err)
 		}
 	}
@@ -127,14 +130,16 @@ func TestNamesThatMustNotReachSSH(t *testing.T) {
 
 func TestLimit(t *testing.T) {
 	t.Parallel()
-	inv, err := Read("h", []byte("[web]\nweb[1:3]\n[eu]\nweb1\nana@db:23\n[empty]\n"))
+	inv, err := Read(Options{}, File{"h", []byte("[web]\nweb[1:3]\n[eu]\nweb1\nana@db:23\n[empty]\n")})
 	if err != nil {
 		t.Fatal(err)
 	}
 	for limit, want := range map[string]string{
 		"web": "web1 web2 web3", "db, web3": "web3 ana@db:23", "web,!web2": "web1 web3", "!web": "ana@db:23", "web,&eu": "web1",
-		"w*3": "web3", "web[2:3]": "web2 web3", "all,!eu": "web2 web3",
-		"web:!web[1:2]": "web3", "eu:&web": "web1", "web2:db": "web2 ana@db:23", "!ana@db:23": "web1 web2 web3",
+		"w*3": "web3", "web[1:2]": "web2 web3", "all,!eu": "web2 web3",
+		"web:!web[1:2]": "web1", "eu:&web": "web1", "web2:db": "web2 ana@db:23", "!ana@db:23": "web1 web2 web3",
+		"web[0]": "web1", "web[-1]": "web3", "web[1:]": "web2 web3", "w*b[1]": "web2", "we*[2:9]": "web1 web2 web3", "web[!2]": "web1 web3", "~w.b(1|3)": "web1 web3",
+		"web[3]": "web[3]: web has 3 hosts, and positions count from 0", "ungrouped": "it selects no host", "web1 web3": "web1 web3",
 		"empty": "it selects no host", "web,!wbe2": `no host or group is called "wbe2"; did you mean "web2"?`,
 	} {
 		selected, err := inv.Limit(strings.Split(limit, ","))
@@ -163,13 +168,13 @@ func TestAHostGetsOnlyItsValues(t *testing.T) {
         é "two"
         lines
 `
-	inv, err := Read("site/h.yaml", []byte("vars: &common {env: test}\ngroups:\n  db: {hosts: b, vars: {other: 1}}\n  web: {hosts: a, vars_from: web.age}\nhosts:\n  a:\n    vars:"+own))
+	inv, err := Read(Options{}, File{"site/h.yaml", []byte("vars: &common {env: test}\ngroups:\n  db: {hosts: b, vars: {other: 1}}\n  web: {hosts: a, vars_from: web.age}\nhosts:\n  a:\n    vars:" + own)})
 	if err != nil {
 		t.Fatal(err)
 	}
-	values := inv.Hosts[1].Values
+	values := inv.Hosts[1].ListValues(nil)
 	if len(values) != 3 || values[1].Path != "site/web.age" || values[1].Text != nil || strings.Contains(string(values[0].Text)+string(values[2].Text), "other") {
-		t.Fatalf("values: %q", values)
+		t.Fatalf("values: %v", values)
 	}
 	var got, want map[string]any
 	var tree yaml.Node

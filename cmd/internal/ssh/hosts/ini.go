@@ -3,7 +3,6 @@ package hosts
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -15,9 +14,10 @@ import (
 )
 
 var (
+	loginName      = model.Pattern(`^ansible_(ssh_)?(host|user|port|private_key_file)$`)
 	sectionPattern = model.Pattern(`^\[\s*([^:\]\s]+)(?::(\w+))?\s*\]\s*([#;].*)?$`)
-	// The first group ends before a comment. A # between quotes or inside a word begins none.
-	commentPattern = model.Pattern(`^((?:"[^"]*"|'[^']*'|[^"'])*?)\s+[#;].*$`)
+	// The first group ends before a comment. Outside of quotes a # begins one, and so does a ; after a space.
+	commentPattern = model.Pattern(`^((?:\\.|"(?:\\.|[^"\\])*"|'[^']*'|[^"'\\])*?)(?:\s*#|\s+;).*$`)
 )
 
 // section is the part of an INI file that a line is in.
@@ -30,7 +30,6 @@ type section struct {
 func (b *builder) readINI(path, text string) error {
 	b.isAnsible = true
 	var in section
-	defined := map[string]bool{groupAll: true, groupUngrouped: true}
 	for i, line := range strings.Split(strings.ReplaceAll(text, "\r", "\n"), "\n") {
 		pos := model.Pos{File: path, Line: i + 1, Column: 1}
 		line = strings.TrimSpace(line)
@@ -40,10 +39,11 @@ func (b *builder) readINI(path, text string) error {
 			err = refuseDynamic(pos)
 		case line == "" || line[0] == '#' || line[0] == ';':
 		case header == nil:
-			err = b.readLine(pos, commentPattern().ReplaceAllString(line, "$1"), in)
-		case header[2] == "" || header[2] == "children" || header[2] == "vars":
+			err = b.readLine(pos, line, in)
+		case header[2] == "" || header[2] == "children":
+			in = section{b.define(pos, header[1]), header[2]}
+		case header[2] == "vars":
 			in = section{b.group(pos, header[1]), header[2]}
-			defined[header[1]] = defined[header[1]] || header[2] != "vars"
 		default:
 			err = refuse(pos, fmt.Sprintf("unknown kind of section %q", header[2]), "write [GROUP], [GROUP:children] or [GROUP:vars]")
 		}
@@ -51,19 +51,31 @@ func (b *builder) readINI(path, text string) error {
 			return err
 		}
 	}
-	return b.checkDefined(defined)
+	return b.checkDefined("has no section", "add [%s]")
 }
 
 // checkDefined refuses a group that is only a child, or only has variables. As an empty group, a
 // mistyped name would let --limit '!NAME' reach the hosts that it was to spare.
-func (b *builder) checkDefined(defined map[string]bool) error {
-	known := slices.DeleteFunc(slices.Sorted(maps.Keys(defined)), func(name string) bool { return !defined[name] })
+func (b *builder) checkDefined(message, suggestion string) error {
+	at := slices.IndexFunc(b.groups, func(g *node) bool { return !g.isDefined })
+	if at < 0 {
+		return nil
+	}
+	var known []string
 	for _, g := range b.groups {
-		if !defined[g.name] {
-			return refuse(g.pos, fmt.Sprintf("the group %q has no section", g.name), cmp.Or(entry.DidYouMean(spelling.Suggest(g.name, known)), "add ["+g.name+"]"))
+		if g.isDefined {
+			known = append(known, g.name)
 		}
 	}
-	return nil
+	g := b.groups[at]
+	return refuse(g.pos, fmt.Sprintf("the group %q %s", g.name, message), cmp.Or(entry.DidYouMean(spelling.Suggest(g.name, known)), strings.Replace(suggestion, "%s", g.name, 1)))
+}
+
+func cutComment(line string) string {
+	if !strings.ContainsAny(line, "#;") {
+		return line
+	}
+	return commentPattern().ReplaceAllString(line, "$1")
 }
 
 func refuseDynamic(pos model.Pos) error {
@@ -73,18 +85,25 @@ func refuseDynamic(pos model.Pos) error {
 func (b *builder) readLine(pos model.Pos, line string, in section) error {
 	switch {
 	case in.kind == "children":
-		b.group(pos, line).join(in.group)
+		if child := b.group(pos, cutComment(line)); child.isDefined {
+			child.join(in.group)
+		} else {
+			child.waiting = append(child.waiting, in.group)
+		}
 		return nil
 	case in.kind == "vars":
 		name, text, ok := strings.Cut(line, "=")
 		if !ok {
 			return refuse(pos, "a line under ["+in.group.name+":vars] has no =", "write NAME=VALUE")
 		}
-		return b.setAnsible(in.group, Variable{strings.TrimSpace(name), pos}, strings.Trim(text, " \t\"'"))
+		if name = strings.TrimSpace(name); loginName().MatchString(name) { // Ansible keeps the comment, and cannot log in
+			text = cutComment(text)
+		}
+		return in.group.set(newVariable(pos, name, readLiteral(strings.TrimSpace(text))))
 	case line[0] == '[' && !strings.Contains(line, ":"):
 		return refuse(pos, fmt.Sprintf("%q is not the header of a group", line), "write [GROUP], without spaces")
 	}
-	return b.readHostLine(pos, line, in.group)
+	return b.readHostLine(pos, cutComment(line), in.group)
 }
 
 func (b *builder) readHostLine(pos model.Pos, line string, group *node) error {
@@ -103,7 +122,7 @@ func (b *builder) readHostLine(pos model.Pos, line string, group *node) error {
 			return refuse(pos, "a word after "+first+" is not NAME=VALUE", "write one host on each line")
 		}
 		for _, host := range added {
-			if err := b.setAnsible(host, Variable{name, pos}, text); err != nil {
+			if err := host.set(newVariable(pos, name, readLiteral(text))); err != nil {
 				return err
 			}
 		}

@@ -4,25 +4,22 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
+	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
 
-// Inventory is the hosts of a list or a file, in the order in which it first names them.
+// Inventory is the hosts of a list or of files, in the order in which they are first named.
 type Inventory struct {
 	Hosts  []Host
-	Groups []string   // also those without a host
-	Files  []string   // the files of values of all hosts and groups
-	Unread []Variable // variables of an Ansible inventory that settle does not read
+	Groups []manifests.InventoryGroup // also those without a host; the first is all
+	Files  []string                   // the files of values of all hosts and groups
+	Notes  model.Problems
 
 	IsAnsible bool // Ansible could read it, and with it group_vars and host_vars
-}
 
-// Variable is a variable in an inventory of Ansible.
-type Variable struct {
-	Name string
-	Pos  model.Pos
+	options Options
+	byID    map[string]*Host
 }
 
 // The groups that need no definition.
@@ -31,35 +28,64 @@ const (
 	groupUngrouped = "ungrouped"
 )
 
-// node is a host or a group while a file is read.
+// node is a host or a group while files are read.
 type node struct {
-	name    string
-	pos     model.Pos
-	named   Login // what the name of a host says
-	login   Login
-	values  []Values
-	parents []*node
-	depth   int // of a group, below all; 0 before it is known, -1 while it is counted
+	name     string
+	id       string // of a host: see Host.ID
+	pos      model.Pos
+	named    Login    // what the name of a host says
+	login    Login    // from settle's own file
+	values   []*Layer // from settle's own file
+	vars     *Layer   // from an inventory of Ansible; nil for none
+	parents  []*node
+	members  []*node // of a group: its own hosts
+	children []*node // and its groups
+	isGroup  bool
+	depth    int // of a group, below all; 0 before it is known, -1 while it is counted
+	priority int // ansible_group_priority
+	rank     int // of a group: a later one wins
+
+	isDefined bool    // a file has a section or an entry for the group
+	waiting   []*node // the groups that have named it as a child before that
 }
 
 // builder collects what the readers of all formats find.
 type builder struct {
 	hosts, groups []*node
 	byName        map[[2]string]*node // by kind and name
-	isAnsible     bool
-	found         Inventory
+	isAnsible     bool                // of the file that is being read
+	found         *Inventory
 }
 
-func newBuilder() *builder { return &builder{byName: map[[2]string]*node{}} }
+func newBuilder(o Options) *builder {
+	b := &builder{byName: map[[2]string]*node{}, found: &Inventory{options: o}}
+	b.group(model.Pos{}, groupAll).isDefined = true
+	b.group(model.Pos{}, groupUngrouped).isDefined = true
+	return b
+}
 
 // group returns the group of a name, and adds it when it is new.
 func (b *builder) group(pos model.Pos, name string) *node {
 	key := [2]string{"group", name}
 	if b.byName[key] == nil {
-		b.byName[key] = &node{name: name, pos: pos}
+		b.byName[key] = &node{name: name, pos: pos, isGroup: true, priority: 1}
 		b.groups = append(b.groups, b.byName[key])
 	}
 	return b.byName[key]
+}
+
+// define returns a group that a file defines. Its definition gives it its place in the order of
+// the groups, although another group may have named it as a child before.
+func (b *builder) define(pos model.Pos, name string) *node {
+	g := b.group(pos, name)
+	if !g.isDefined && b.groups[len(b.groups)-1] != g {
+		b.groups = append(slices.DeleteFunc(b.groups, func(other *node) bool { return other == g }), g)
+	}
+	for _, parent := range g.waiting {
+		g.join(parent)
+	}
+	g.isDefined, g.waiting = true, nil
+	return g
 }
 
 // addHosts returns the hosts that a name with ranges stands for, and adds those that are new.
@@ -90,104 +116,175 @@ func (b *builder) addHosts(pos model.Pos, pattern string, group *node) ([]*node,
 }
 
 func (n *node) join(group *node) {
-	if group != nil && group.name != groupAll && !slices.Contains(n.parents, group) {
-		n.parents = append(n.parents, group)
+	switch {
+	case group == nil || slices.Contains(n.parents, group):
+		return
+	case n.isGroup:
+		group.children = append(group.children, n)
+	default:
+		group.members = append(group.members, n)
 	}
+	n.parents = append(n.parents, group)
 }
 
-// setAnsible takes a variable of an Ansible inventory: those that say how to log in.
-func (b *builder) setAnsible(n *node, v Variable, text string) error {
-	switch strings.Replace(v.Name, "ansible_ssh_", "ansible_", 1) {
-	case "ansible_host":
-		return n.login.set(v.Pos, "address", text)
-	case "ansible_user":
-		return n.login.set(v.Pos, "user", text)
-	case "ansible_port":
-		return n.login.set(v.Pos, "port", text)
-	case "ansible_private_key_file":
-		n.login.KeyFile = text
-		return nil
-	case "ansible_become":
-		if !slices.Contains([]string{"true", "yes", "on", "1"}, strings.ToLower(text)) {
-			return nil
-		}
-	}
-	if !slices.ContainsFunc(b.found.Unread, func(other Variable) bool { return other.Name == v.Name }) {
-		b.found.Unread = append(b.found.Unread, v)
-	}
-	return nil
+// isGrouped reports whether a host is in a group that somebody has defined.
+func (n *node) isGrouped() bool {
+	return slices.ContainsFunc(n.parents, func(g *node) bool { return g.name != groupAll && g.name != groupUngrouped })
 }
 
 // finish gives each host what its groups have. A group wins over those that contain it, and
-// among others the later one wins: in the file, and for Ansible in the alphabet.
+// among others the later one wins: in the file, and for Ansible by priority and in the alphabet.
 func (b *builder) finish() (*Inventory, error) {
-	all := b.group(model.Pos{}, groupAll)
+	b.mergeSpellings()
+	b.joinAll()
 	for _, g := range b.groups {
 		if err := g.countDepth(); err != nil {
 			return nil, err
 		}
-		b.found.Groups = append(b.found.Groups, g.name)
+		b.found.Groups = append(b.found.Groups, manifests.InventoryGroup{Name: g.name, Hosts: g.listHosts()})
 	}
-	all.depth, b.found.IsAnsible = 0, b.isAnsible
 	slices.SortStableFunc(b.groups, func(x, y *node) int {
-		if b.isAnsible && x.depth == y.depth {
-			return cmp.Compare(x.name, y.name)
+		if b.found.IsAnsible {
+			return cmp.Or(cmp.Compare(x.depth, y.depth), cmp.Compare(x.priority, y.priority), cmp.Compare(x.name, y.name))
 		}
 		return cmp.Compare(x.depth, y.depth)
 	})
-	if b.isAnsible {
-		b.mergePorts()
+	for rank, g := range b.groups {
+		g.rank = rank
 	}
-	for _, n := range b.hosts {
-		b.found.Hosts = append(b.found.Hosts, b.resolve(n))
+	dirs := b.openVarsDirs()
+	b.found.Hosts, b.found.byID = make([]Host, len(b.hosts)), make(map[string]*Host, len(b.hosts))
+	for i, n := range b.hosts {
+		b.found.Hosts[i] = b.resolve(n, dirs)
+		b.found.byID[n.id] = &b.found.Hosts[i]
 	}
-	return &b.found, nil
+	return b.found, nil
 }
 
-// mergePorts makes one host of web1 and web1:2222 in an inventory with groups: Ansible needs the
-// port only once. A name with several ports stays several hosts.
-func (b *builder) mergePorts() {
-	ported := map[string][]*node{}
+// joinAll puts every group and host below all, and names the hosts.
+func (b *builder) joinAll() {
+	all, ungrouped := b.groups[0], b.groups[1]
+	all.children = slices.Insert(slices.DeleteFunc(all.children, func(g *node) bool { return g == ungrouped }), 0, ungrouped)
+	ungrouped.parents = []*node{all}
+	for _, g := range b.groups[2:] {
+		if len(g.parents) == 0 {
+			g.join(all)
+		}
+	}
+	ungrouped.members = slices.DeleteFunc(ungrouped.members, (*node).isGrouped)
+	count := map[string]int{}
 	for _, n := range b.hosts {
-		if bare, ok := strings.CutSuffix(n.name, ":"+n.named.Port); ok {
-			ported[bare] = append(ported[bare], n)
+		if count[n.named.Address]++; n.isGrouped() {
+			n.parents = slices.DeleteFunc(n.parents, func(g *node) bool { return g == ungrouped })
+		} else {
+			n.join(ungrouped)
+		}
+	}
+	for _, n := range b.hosts {
+		if n.id = n.name; count[n.named.Address] == 1 {
+			n.id = n.named.Address
+		}
+	}
+}
+
+// mergeSpellings makes one host of web1 and ana@web1:2222 in a file with groups, which needs the login
+// only once. A name with several logins stays several hosts. Edition 1 merges only Ansible's ports.
+func (b *builder) mergeSpellings() {
+	spelled := map[string][]*node{}
+	for _, n := range b.hosts {
+		if n.name != n.named.Address {
+			spelled[n.named.Address] = append(spelled[n.named.Address], n)
 		}
 	}
 	b.hosts = slices.DeleteFunc(b.hosts, func(n *node) bool {
-		same := ported[n.name]
-		if len(same) != 1 || len(n.parents)+len(same[0].parents) == 0 {
+		if len(spelled[n.name]) != 1 || !n.isGrouped() && !spelled[n.name][0].isGrouped() {
 			return false
 		}
-		same[0].login = same[0].login.over(n.login)
-		for _, group := range n.parents {
-			same[0].join(group)
+		same := spelled[n.name][0]
+		if b.found.options.Edition < 2 && (!b.found.IsAnsible || same.named.User != "") {
+			b.found.Notes = append(b.found.Notes, model.Problem{Pos: same.pos, Note: true, Advice: model.Advice{
+				Message: fmt.Sprintf("%s and %s are two hosts, each with its own groups and values", same.name, n.name), Suggestion: "write the name in one way, or write edition: 2",
+			}})
+			return false
 		}
+		same.absorb(n)
 		return true
 	})
 }
 
-func (b *builder) resolve(n *node) Host {
-	h := Host{Name: n.name}
-	above := map[*node]bool{}
-	n.markParents(above)
-	for _, g := range b.groups {
-		if above[g] || g.name == groupAll || g.name == groupUngrouped && len(above) == 0 {
-			h.Groups, h.Login, h.Values = append(h.Groups, g.name), g.login.over(h.Login), append(h.Values, g.values...)
+func (n *node) absorb(other *node) {
+	n.login, n.values = n.login.over(other.login), slices.Concat(other.values, n.values)
+	if n.vars == nil {
+		n.vars = other.vars
+	} else if other.vars != nil {
+		n.vars.variables = slices.Concat(other.vars.variables, n.vars.variables)
+	}
+	for _, group := range other.parents {
+		group.members[slices.Index(group.members, other)] = n
+		if !slices.Contains(n.parents, group) {
+			n.parents = append(n.parents, group)
+		}
+	}
+}
+
+// listHosts returns the hosts of a group in Ansible's order: its own, and then those of each generation of children.
+func (n *node) listHosts() []string {
+	hosts := []string{}
+	seen := map[*node]bool{n: true}
+	for queue := []*node{n}; len(queue) > 0; queue = queue[1:] {
+		for _, next := range slices.Concat(queue[0].members, queue[0].children) {
+			switch {
+			case seen[next]:
+			case next.isGroup:
+				queue = append(queue, next)
+			default:
+				hosts = append(hosts, next.id)
+			}
+			seen[next] = true
+		}
+	}
+	return hosts
+}
+
+// resolve returns a host with its layers of values, in the order of Ansible's precedence.
+func (b *builder) resolve(n *node, dirs []varsDir) Host {
+	h := Host{Name: n.name, ID: n.id, Pos: n.pos, bare: n.named.Address}
+	groups := n.listAbove(nil)
+	slices.SortFunc(groups, func(x, y *node) int { return cmp.Compare(x.rank, y.rank) })
+	for _, g := range groups {
+		h.Groups, h.Login, h.Layers = append(h.Groups, g.name), g.login.over(h.Login), g.appendLayers(h.Layers)
+	}
+	for _, some := range [][]*node{groups[:1], groups[1:]} { // every file for all comes before those for other groups
+		for _, dir := range dirs {
+			for _, g := range some {
+				h.Layers = append(h.Layers, dir.groups.find(g.name)...)
+			}
 		}
 	}
 	named := n.named
 	named.Address = cmp.Or(h.Address, named.Address)
-	h.Login, h.Values = n.login.over(named).over(h.Login), append(h.Values, n.values...)
+	h.Login, h.Layers = n.login.over(named).over(h.Login), n.appendLayers(append(h.Layers, n.namedLayer(b.found.IsAnsible)...))
+	for _, dir := range dirs {
+		h.Layers = append(h.Layers, dir.hosts.find(n.named.Address)...)
+	}
 	return h
 }
 
-func (n *node) markParents(marked map[*node]bool) {
+func (n *node) appendLayers(layers []*Layer) []*Layer {
+	if n.vars != nil {
+		layers = append(layers, n.vars)
+	}
+	return append(layers, n.values...)
+}
+
+// listAbove adds the groups that contain a node to a list.
+func (n *node) listAbove(groups []*node) []*node {
 	for _, parent := range n.parents {
-		if !marked[parent] {
-			marked[parent] = true
-			parent.markParents(marked)
+		if !slices.Contains(groups, parent) {
+			groups = parent.listAbove(append(groups, parent))
 		}
 	}
+	return groups
 }
 
 func (n *node) countDepth() error {

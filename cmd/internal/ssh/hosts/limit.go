@@ -4,8 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os"
 	"path"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/settle-cm/settle/manifests/entry"
@@ -16,40 +19,71 @@ import (
 // Limit returns the hosts that some patterns select. A pattern names hosts and groups, and may
 // have * and ranges. One with ! in front leaves hosts out, and one with & keeps only its own.
 func (inv *Inventory) Limit(patterns []string) ([]Host, error) {
-	var wanted, required, excluded [][]string
+	patterns, err := readPatternFiles(patterns)
+	if err != nil {
+		return nil, err
+	}
+	wanted, refused := map[string]bool{}, map[string]bool{}
+	wantsAll := true
 	for _, pattern := range inv.splitAtColons(patterns) {
-		list := &wanted
 		pattern = strings.TrimSpace(pattern)
-		if rest, ok := strings.CutPrefix(pattern, "!"); ok {
-			pattern, list = rest, &excluded
-		} else if rest, ok := strings.CutPrefix(pattern, "&"); ok {
-			pattern, list = rest, &required
-		}
-		globs, err := inv.expandKnown(pattern)
+		ids, err := inv.match(pattern)
 		if err != nil {
 			return nil, err
 		}
-		*list = append(*list, globs)
+		matches := map[string]bool{}
+		for _, id := range ids {
+			matches[id] = true
+		}
+		for id := range inv.byID {
+			switch pattern[0] {
+			case '!':
+				refused[id] = refused[id] || matches[id]
+			case '&':
+				refused[id] = refused[id] || !matches[id]
+			default:
+				wanted[id], wantsAll = wanted[id] || matches[id], false
+			}
+		}
 	}
-	selected := slices.DeleteFunc(slices.Clone(inv.Hosts), func(h Host) bool {
-		misses := func(globs []string) bool { return !h.matches(globs) }
-		return len(wanted) > 0 && !slices.ContainsFunc(wanted, h.matches) || slices.ContainsFunc(required, misses) || slices.ContainsFunc(excluded, h.matches)
-	})
+	selected := slices.DeleteFunc(slices.Clone(inv.Hosts), func(h Host) bool { return refused[h.ID] || !wantsAll && !wanted[h.ID] })
 	if len(selected) == 0 {
 		return nil, errors.New("it selects no host")
 	}
 	return selected, nil
 }
 
-// limitPart matches the text between two colons that are not those of a range.
-var limitPart = model.Pattern(`(\[[^\]]*\]|[^:])+`)
+// readPatternFiles replaces each @FILE by the lines of that file.
+func readPatternFiles(patterns []string) (all []string, err error) {
+	for _, pattern := range patterns {
+		file, isFile := strings.CutPrefix(pattern, "@")
+		if !isFile {
+			all = append(all, pattern)
+			continue
+		}
+		text, err := os.ReadFile(file)
+		if err != nil {
+			return nil, err
+		}
+		lines := strings.Fields(strings.TrimPrefix(string(text), "\uFEFF"))
+		if all = append(all, lines...); len(lines) == 0 {
+			return nil, fmt.Errorf("%s names no host", file)
+		}
+	}
+	return all, nil
+}
+
+// limitPart matches the text between two colons or spaces that are not those of a range.
+var limitPart = model.Pattern(`(\[[^\]]*\]|[^:\s])+`)
 
 // splitAtColons reads web:!db as Ansible does, unless that names a host, as db:2222 may.
 func (inv *Inventory) splitAtColons(patterns []string) []string {
 	var split []string
 	for _, pattern := range patterns {
 		parts := limitPart().FindAllString(pattern, -1)
-		if _, err := inv.expandKnown(strings.TrimLeft(pattern, " !&")); err == nil || len(parts) < 2 {
+		if len(parts) < 2 {
+			parts = []string{pattern}
+		} else if _, err := inv.match(strings.TrimSpace(pattern)); err == nil && !strings.Contains(pattern, "~") {
 			parts = []string{pattern}
 		}
 		split = append(split, parts...)
@@ -57,17 +91,31 @@ func (inv *Inventory) splitAtColons(patterns []string) []string {
 	return split
 }
 
-// expandKnown expands the ranges of a pattern. It refuses one that names nothing: a mistyped
-// exclusion would let the run reach the host that it was to spare.
-func (inv *Inventory) expandKnown(pattern string) ([]string, error) {
-	globs, err := expand(model.Pos{}, pattern)
-	if err != nil {
-		return nil, err
+var subscript = model.Pattern(`^([^~].*)\[(?:(-?\d{1,9})|(\d{1,9})[:-](\d{0,9}))\]$`)
+
+// match returns the ids of the hosts that a pattern names. It refuses one that names nothing: a
+// mistyped exclusion would let the run reach the host that it was to spare.
+func (inv *Inventory) match(pattern string) ([]string, error) {
+	if inv.IsAnsible && inv.byID[pattern] != nil { // also if a group has that name
+		return []string{pattern}, nil
 	}
-	if slices.ContainsFunc(inv.Hosts, func(h Host) bool { return h.matches(globs) }) || slices.Contains(inv.Groups, pattern) {
-		return globs, nil
+	if pattern != "" && strings.Contains("!&", pattern[:1]) {
+		pattern = pattern[1:]
 	}
-	known := slices.Clone(inv.Groups)
+	if m := subscript().FindStringSubmatch(pattern); m != nil && inv.IsAnsible {
+		if ids, isKnown, err := inv.enumerate(m[1]); isKnown || err != nil {
+			err = cmp.Or(err, cutAtPositions(&ids, m))
+			return ids, err
+		}
+	}
+	ids, isKnown, err := inv.enumerate(pattern)
+	if isKnown || err != nil {
+		return ids, err
+	}
+	var known []string
+	for _, g := range inv.Groups {
+		known = append(known, g.Name)
+	}
 	for _, h := range inv.Hosts {
 		known = append(known, h.Name)
 	}
@@ -75,15 +123,62 @@ func (inv *Inventory) expandKnown(pattern string) ([]string, error) {
 	return nil, fmt.Errorf("no host or group is called %q; %s", pattern, suggestion)
 }
 
-// matches reports whether a glob names the host, with or without its user and port, or one of its groups.
-func (h *Host) matches(globs []string) bool {
-	named, _ := parseName(model.Pos{}, h.Name) // it was checked
-	for _, name := range append([]string{h.Name, named.Address}, h.Groups...) {
-		for _, glob := range globs {
-			if ok, _ := path.Match(glob, name); ok || glob == name { // a malformed pattern matches nothing
-				return true
-			}
+// cutAtPositions keeps the hosts at the positions of a subscript, which count from 0 and include the last.
+func cutAtPositions(ids *[]string, m []string) error {
+	count := len(*ids)
+	first, _ := strconv.Atoi(m[2] + m[3]) // the pattern has checked the numbers
+	last, _ := strconv.Atoi(m[4])
+	switch {
+	case m[3] != "" && m[4] == "":
+		last = count
+	case last == 0: // also for [2:0], as in Ansible
+		if first < 0 {
+			first += count
+		}
+		if last = first; first < 0 || first >= count {
+			return fmt.Errorf("%s: %s has %s, and positions count from 0", m[0], m[1], model.CountNoun(count, "host"))
 		}
 	}
-	return false
+	*ids = (*ids)[min(first, count):max(min(last+1, count), min(first, count))]
+	return nil
+}
+
+// enumerate returns the hosts of the groups that a pattern names, and then the hosts that it names.
+func (inv *Inventory) enumerate(pattern string) (ids []string, isKnown bool, err error) {
+	matches, err := compile(pattern)
+	if err != nil {
+		return nil, false, err
+	}
+	for _, g := range inv.Groups {
+		if matches(g.Name) {
+			ids, isKnown = append(ids, g.Hosts...), true
+		}
+	}
+	if isKnown && inv.IsAnsible && !strings.ContainsAny(pattern, "~.?*[") {
+		return ids, true, nil
+	}
+	for _, h := range inv.Hosts {
+		if matches(h.Name) || h.bare != h.Name && matches(h.bare) {
+			ids, isKnown = append(ids, h.ID), true
+		}
+	}
+	return ids, isKnown, nil
+}
+
+// compile returns the test for a regular expression after ~, or for a glob with ranges.
+func compile(pattern string) (func(name string) bool, error) {
+	if text, ok := strings.CutPrefix(pattern, "~"); ok {
+		expression, err := regexp.Compile(`^(?:` + text + `)`)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", pattern, err)
+		}
+		return expression.MatchString, nil
+	}
+	globs, err := expand(model.Pos{}, strings.ReplaceAll(pattern, "[!", "[^"))
+	return func(name string) bool {
+		return slices.ContainsFunc(globs, func(glob string) bool {
+			ok, _ := path.Match(glob, name) // a malformed pattern matches nothing
+			return ok || glob == name
+		})
+	}, err
 }

@@ -12,9 +12,21 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
+// Options say how files of hosts are read.
+type Options struct {
+	Edition  int      // of the manifest
+	VarsDirs []string // in which Ansible would find group_vars and host_vars; later ones win
+}
+
+// File is a file of hosts.
+type File struct {
+	Path string
+	Data []byte
+}
+
 // FromNames returns the hosts that a flag lists. Every error is a *NameError or model.Problems.
 func FromNames(flag string, names []string) (*Inventory, error) {
-	b := newBuilder()
+	b := newBuilder(Options{})
 	for _, name := range names {
 		if _, err := b.addHosts(model.Pos{File: flag}, strings.TrimSpace(name), nil); err != nil {
 			return nil, err
@@ -23,40 +35,35 @@ func FromNames(flag string, names []string) (*Inventory, error) {
 	return b.finish()
 }
 
-// Read returns the hosts in a file of any format. Every error is a *NameError or model.Problems.
-func Read(path string, data []byte) (*Inventory, error) {
-	b := newBuilder()
-	sink := entry.NewSink(path)
-	f := parse.Parse(path, parse.FromJSON(data), sink) // it decodes the text of the other formats too
-	var err error
-	switch {
-	case f.Text.All != "" && !isYAML(f):
-		err = b.readINI(path, f.Text.All)
-	case sink.Count() > 0:
-		err = sink.Problems()
-	case f.Root != nil:
-		err = b.readYAML(f, sink)
+// Read returns the hosts in files of any format. Every error is a *NameError or model.Problems.
+func Read(o Options, files ...File) (*Inventory, error) {
+	b := newBuilder(o)
+	for _, file := range files {
+		if err := b.read(file); err != nil {
+			return nil, err
+		}
+		b.found.IsAnsible = b.found.IsAnsible || b.isAnsible
 	}
-	if err == nil && len(b.hosts) == 0 {
-		err = refuse(model.Pos{File: path}, "the file names no host", "write one on each line")
-	}
-	if err != nil {
-		return nil, err
+	if len(b.hosts) == 0 {
+		return nil, refuse(model.Pos{File: files[0].Path}, "the file names no host", "write one on each line")
 	}
 	return b.finish()
 }
 
-// ListVariables returns the variables in a file of Ansible's group_vars or host_vars, and
-// none for a file that is damaged or encrypted.
-func ListVariables(path string, data []byte) (found []Variable) {
-	f := parse.Parse(path, parse.FromJSON(data), entry.NewSink(path))
-	if f.Root == nil || f.Root.Kind != yaml.MappingNode {
-		return nil
+func (b *builder) read(file File) error {
+	sink := entry.NewSink(file.Path)
+	f := parse.Parse(file.Path, parse.FromJSON(file.Data), sink) // it decodes the text of the other formats too
+	switch {
+	case strings.HasPrefix(f.Text.All, "$ANSIBLE_VAULT;"):
+		return refuse(model.Pos{File: file.Path}, "the inventory is encrypted with ansible-vault", "give it as --hosts <(ansible-vault view "+file.Path+")")
+	case f.Text.All != "" && !isYAML(f):
+		return b.readINI(file.Path, f.Text.All)
+	case sink.Count() > 0:
+		return sink.Problems()
+	case f.Root != nil:
+		return b.readYAML(f, sink)
 	}
-	for key := range slices.Chunk(f.Root.Content, 2) {
-		found = append(found, Variable{key[0].Value, f.Pos(key[0])})
-	}
-	return found
+	return nil
 }
 
 var yamlStart = model.Pattern(`^(---|\{|- |[\w.-]+:(\s|$))`)
@@ -95,7 +102,7 @@ func isAnsible(root *yaml.Node) bool {
 		return false
 	}
 	for key, group := range parse.Pairs(root) {
-		if key.Value == "plugin" || parse.Lookup(group, "hosts") != nil || parse.Lookup(group, "children") != nil {
+		if key.Value == "plugin" || parse.Lookup(group, "hosts") != nil || parse.Lookup(group, "children") != nil || key.Value != "vars" && parse.Lookup(group, "vars") != nil {
 			return true
 		}
 	}

@@ -15,9 +15,9 @@ import (
 
 // The keys of settle's file.
 var (
-	topKeys   = []string{"hosts", "groups", "vars", "vars_from", "user", "port"}
-	groupKeys = []string{"hosts", "vars", "vars_from", "user", "port"}
-	hostKeys  = []string{"address", "vars", "vars_from", "user", "port"}
+	topKeys   = []string{"hosts", "groups", "vars", "vars_from", "user", "port", "sudo"}
+	groupKeys = []string{"hosts", "children", "vars", "vars_from", "user", "port", "sudo"}
+	hostKeys  = []string{"address", "vars", "vars_from", "user", "port", "sudo"}
 )
 
 // yamlReader reads the two formats in YAML.
@@ -28,7 +28,10 @@ type yamlReader struct {
 
 // readOwn reads settle's file. Its top is the group of all hosts.
 func (r yamlReader) readOwn(root *yaml.Node) error {
-	return r.readEntry(root, r.group(r.file.Pos(root), groupAll), topKeys)
+	if err := r.readEntry(root, r.group(r.file.Pos(root), groupAll), topKeys); err != nil {
+		return err
+	}
+	return r.checkDefined("is not defined", "add it under groups")
 }
 
 // readEntry reads the map of a host or a group.
@@ -43,9 +46,11 @@ func (r yamlReader) readEntry(n *yaml.Node, into *node, keys []string) error {
 			err = r.readHosts(under, into)
 		case "groups":
 			err = r.readGroups(under)
+		case "children":
+			err = r.readChildren(under, into)
 		case "vars":
 			if err = r.wantMap(under, "write NAME: VALUE"); err == nil && len(under.Content) > 0 {
-				into.values = append(into.values, Values{r.file.Path, cutOut(under)})
+				into.values = append(into.values, &Layer{Path: r.file.Path, variables: listPairs(r.file, under)})
 			}
 		case "vars_from":
 			err = r.readFiles(under, into)
@@ -88,7 +93,7 @@ func (r yamlReader) checkKeys(n *yaml.Node, keys []string) error {
 
 func (r yamlReader) readGroups(n *yaml.Node) error {
 	for key, under := range parse.Pairs(n) {
-		group := r.group(r.file.Pos(key), key.Value)
+		group := r.define(r.file.Pos(key), key.Value)
 		var err error
 		if under.Kind == yaml.MappingNode {
 			err = r.readEntry(under, group, groupKeys)
@@ -100,6 +105,21 @@ func (r yamlReader) readGroups(n *yaml.Node) error {
 		}
 	}
 	return r.wantMap(n, "write GROUP: [HOST, HOST]")
+}
+
+// readChildren reads the name of a group, or a list of such names.
+func (r yamlReader) readChildren(n *yaml.Node, parent *node) error {
+	items := []*yaml.Node{n}
+	if n.Kind == yaml.SequenceNode {
+		items = n.Content
+	}
+	for _, item := range items {
+		if item = parse.Target(item); item.Kind != yaml.ScalarNode || parse.IsNull(item) {
+			return refuse(r.file.Pos(item), "want the name of a group, got "+parse.Describe(item), "write children: [GROUP, GROUP]")
+		}
+		r.group(r.file.Pos(item), item.Value).join(parent)
+	}
+	return nil
 }
 
 // readHosts reads one name, a map of names to their entries, or a list of either.
@@ -146,7 +166,7 @@ func (r yamlReader) readFiles(n *yaml.Node, into *node) error {
 		if !filepath.IsAbs(path) {
 			path = filepath.Join(filepath.Dir(r.file.Path), path)
 		}
-		into.values = append(into.values, Values{Path: path})
+		into.values = append(into.values, &Layer{Path: path, IsFile: true})
 		if !slices.Contains(r.found.Files, path) {
 			r.found.Files = append(r.found.Files, path)
 		}
@@ -163,7 +183,7 @@ func (r yamlReader) readAnsibleGroups(n *yaml.Node, parent *node) error {
 		if key.Value == "plugin" && parent == nil {
 			return refuseDynamic(r.file.Pos(key))
 		}
-		group := r.group(r.file.Pos(key), key.Value)
+		group := r.define(r.file.Pos(key), key.Value)
 		group.join(parent)
 		if err := r.readAnsibleGroup(under, group); err != nil {
 			return err
@@ -189,11 +209,8 @@ func (r yamlReader) readAnsibleGroup(n *yaml.Node, group *node) error {
 }
 
 func (r yamlReader) readAnsibleVars(n *yaml.Node, into *node) error {
-	for key, under := range parse.Pairs(n) {
-		if parse.IsNull(under) {
-			continue
-		}
-		if err := r.setAnsible(into, Variable{key.Value, r.file.Pos(key)}, under.Value); err != nil {
+	for _, v := range listPairs(r.file, n) {
+		if err := into.set(v); err != nil {
 			return err
 		}
 	}

@@ -1,81 +1,71 @@
 package operator
 
 import (
-	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/alecthomas/kong"
 
 	"github.com/settle-cm/settle/cmd/internal/cmdline"
-	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/source"
 	"github.com/settle-cm/settle/cmd/internal/ssh/drive"
-	"github.com/settle-cm/settle/cmd/internal/ssh/hosts"
+	"github.com/settle-cm/settle/model"
 )
 
 // Flags send a plan or an apply to other machines.
 type Flags struct {
-	SSH           []string `name:"ssh" placeholder:"HOST" help:"Run on these hosts over ssh, and not here. A host is [USER@]NAME[:PORT]. SETTLE_SSH replaces the command ssh."`
-	Hosts         *string  `placeholder:"FILE" help:"Run on the hosts in this file: one on each line, YAML with groups and values, or an Ansible inventory."`
-	Limit         []string `placeholder:"HOST" help:"Select these hosts and groups. * matches any text, and !NAME leaves out."`
-	Sudo          bool     `help:"Run as root on the hosts, with sudo -n."`
-	AskSudo       bool     `help:"Like --sudo, and ask once for the password."`
-	Batch         *int     `placeholder:"N" help:"Go N hosts at a time, and stop after a batch with failures. Default: 20 at once, without a stop."`
-	MaxFailures   *int     `placeholder:"N" help:"Go on after a batch in which at most N hosts failed. Default: 0."`
-	AllowRelative bool     `help:"Accept managed paths that are relative to the manifest."`
+	Targets
+	Batch         *int    `placeholder:"N" help:"Go N hosts at a time, and stop after a batch with failures. Default: 20 at once, without a stop."`
+	MaxFailures   *int    `placeholder:"N" help:"Go on after a batch in which at most N hosts failed. Default: 0."`
+	RebootTimeout *string `placeholder:"TIME" help:"How long to wait for a host after a command with reboots: true; 0 does not wait. Default: 10m."`
+	AllowRelative bool    `help:"Accept managed paths that are relative to the manifest."`
 }
 
-// IsRemote reports whether the command is for other machines. An empty --ssh is, too: a variable
-// that a script did not set must not turn the run on this machine.
-func (f *Flags) IsRemote() bool { return f.SSH != nil || f.Hosts != nil }
-
-func (f *Flags) isSudo() bool { return f.Sudo || f.AskSudo }
-
-// HostsFile returns the file of --hosts, or "".
-func (f *Flags) HostsFile() string {
-	if f.Hosts == nil {
-		return ""
-	}
-	return *f.Hosts
-}
-
-// Check refuses flags that make no sense together. saved is the file of --plan or --out.
+// Check finds out where the command runs, and refuses flags that make no sense together. saved is the file of --plan or --out.
 func (f *Flags) Check(paths []string, stateDir, saved string) error {
+	if err := f.Resolve(paths...); err != nil {
+		return err
+	}
 	switch {
-	case !f.IsRemote() && !reflect.ValueOf(*f).IsZero():
-		return errors.New("--limit, --sudo, --ask-sudo, --batch, --max-failures and --allow-relative are for other machines: name them with --ssh or --hosts")
+	case !f.IsRemote() && (f.Batch != nil || f.MaxFailures != nil || f.RebootTimeout != nil || f.AllowRelative):
+		return errors.New("--batch, --max-failures, --reboot-timeout and --allow-relative are for other machines: name them with --ssh or --hosts")
 	case !f.IsRemote():
 		return nil
 	case len(paths) > 0 && f.SSH != nil && isHostName(paths[len(paths)-1]):
 		return fmt.Errorf("%s is not a file: separate the hosts of --ssh by commas", paths[len(paths)-1])
-	case len(paths) > 1 || slices.Contains(paths, "-"):
-		return errors.New("the hosts get the directory of one manifest: name one file, and include the others in it")
-	case saved != "":
-		return errors.New("a saved plan is of one machine: over ssh, use settle apply --confirm")
 	}
-	return f.checkValues(stateDir)
+	return f.checkValues(paths, stateDir, saved)
 }
 
-func (f *Flags) checkValues(stateDir string) error {
+func (f *Flags) checkValues(paths []string, stateDir, saved string) error {
 	switch {
-	case f.SSH != nil && f.Hosts != nil:
-		return errors.New("--ssh and --hosts exclude each other: select hosts of the file with --limit")
-	case len(f.SSH) == 0 && f.HostsFile() == "":
-		return errors.New("--ssh or --hosts is empty: name hosts, or leave the flag out for this machine")
-	case f.Limit != nil && (len(f.Limit) == 0 || slices.Contains(f.Limit, "")):
-		return errors.New("--limit names no host: leave it out for all hosts")
+	case len(paths) > 1 || slices.Contains(paths, "-"):
+		return errors.New("the hosts get the directory of one manifest: name one file, and include the others in it")
+	case saved != "" && f.isOfManifest:
+		return errors.New("a saved plan is of one machine, and the manifest names hosts: use settle apply --confirm, or give --local")
+	case saved != "":
+		return errors.New("a saved plan is of one machine: over ssh, use settle apply --confirm")
 	case stateDir != "" && !filepath.IsAbs(stateDir):
 		return errors.New("--state-dir is a directory on the hosts: write an absolute path")
 	}
-	_, err := f.batches()
-	return err
+	_, noBatches := f.batches()
+	_, noTimeout := f.rebootTimeout()
+	return errors.Join(noBatches, noTimeout)
+}
+
+func (f *Flags) rebootTimeout() (time.Duration, error) {
+	if f.RebootTimeout == nil {
+		return 10 * time.Minute, nil
+	}
+	timeout, err := model.ParseDuration(*f.RebootTimeout)
+	if err != nil {
+		return 0, fmt.Errorf("--reboot-timeout: %w", err)
+	}
+	return timeout, nil
 }
 
 func (f *Flags) batches() (b drive.Batches, err error) {
@@ -92,44 +82,10 @@ func (f *Flags) batches() (b drive.Batches, err error) {
 	return b, nil
 }
 
-// readHosts returns the hosts that the flags name, and those of them that they select.
-func (f *Flags) readHosts(ctx context.Context, stdin io.Reader) (*hosts.Inventory, []hosts.Host, *exit.Refusal) {
-	inv, err := hosts.FromNames("--ssh", f.SSH)
-	if path := f.HostsFile(); path != "" {
-		text, unread := source.ReadFile(ctx, path, stdin)
-		if info, err := os.Stat(path); err == nil && info.IsDir() {
-			return nil, nil, exit.Refuse(exit.Unreadable, "--hosts %s is a directory: name the file of hosts in it", path)
-		}
-		if unread != nil {
-			return nil, nil, exit.Refuse(exit.Unreadable, "--hosts %s: %w", path, source.ExplainError(unread, ": name a file, or list hosts with --ssh"))
-		}
-		if inv, err = hosts.Read(path, text); err != nil && !errors.As(err, new(*hosts.NameError)) {
-			return nil, nil, exit.Refuse(exit.Invalid, "%w", err)
-		}
-	}
-	if err == nil && len(f.SSH) == 1 && isHostsFile(f.SSH[0]) {
-		err = fmt.Errorf("--ssh: %s is a file: write --hosts %[1]s, or name the hosts", f.SSH[0])
-	}
-	if err != nil {
-		return nil, nil, exit.Refuse(exit.Usage, "%w", err)
-	}
-	selected, err := inv.Limit(f.Limit)
-	if err != nil {
-		return nil, nil, exit.Refuse(exit.Usage, "--limit: %w", err)
-	}
-	return inv, selected, nil
-}
-
 // isHostName reports whether the name of a manifest was meant as that of a host.
 func isHostName(name string) bool {
 	_, err := os.Stat(name)
 	return err != nil && name != "-" && !strings.Contains(name, "/") && !slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(name))
-}
-
-// isHostsFile reports whether the name of a host was meant as that of a file.
-func isHostsFile(name string) bool {
-	_, err := os.Stat(name)
-	return err == nil && slices.Contains([]string{".yaml", ".yml", ".ini", ".txt"}, filepath.Ext(name))
 }
 
 // ownFlags stay on this machine, with those of the groups ssh and general. The contents

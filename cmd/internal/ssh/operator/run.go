@@ -1,5 +1,5 @@
-// Package operator is settle plan and settle apply with --ssh or --hosts: it checks the manifest
-// here, has the hosts run it, and publishes their reports.
+// Package operator is a command with --ssh or --hosts: it checks the manifest
+// here, has the hosts run the command, and publishes their reports.
 package operator
 
 import (
@@ -22,16 +22,19 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/ssh/client"
 	"github.com/settle-cm/settle/cmd/internal/ssh/drive"
 	"github.com/settle-cm/settle/cmd/internal/ssh/hosts"
+	"github.com/settle-cm/settle/cmd/internal/ssh/wire"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/proc"
 )
 
-// Command is a plan or an apply for other machines.
+// Command is a command for other machines.
 type Command struct {
-	Flags   *Flags
-	Confirm bool
-	Cargo   cargo.Options
-	Refused *exit.Refusal // why the files of the command line cannot be read; may be nil
+	Flags      *Flags
+	Confirm    bool
+	Format     string // of the output of a command that is no plan and no apply; "" for those two
+	NoManifest bool   // the command is about all manifests of a host
+	Cargo      cargo.Options
+	Refused    *exit.Refusal // why the files of the command line cannot be read; may be nil
 
 	In      io.Reader
 	CanAsk  bool // a person can read a question and answer it
@@ -44,6 +47,9 @@ type Command struct {
 
 // Run runs the command. The first signal ends the context.
 func (c *Command) Run(ctx context.Context) exit.Ending {
+	if c.Flags.ListHosts {
+		return c.listHosts(ctx)
+	}
 	report := c.Blank()
 	selected, load, refused := c.prepare(ctx, &report)
 	dialer := &client.Dialer{Command: os.Getenv("SETTLE_SSH"), Sudo: c.Flags.Sudo, Alone: len(selected) == 1}
@@ -57,12 +63,24 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 		return c.refuseAll(exit.Ending{Refused: refused, Report: &report})
 	}
 	dialer.Programs = client.NewPrograms(c.Publish.Version, os.Getenv(client.DistVariable))
-	run := &drive.Run{Hosts: selected, Dialer: dialer, Prepare: load.Prepare, Blank: c.Blank, Locate: load.Locate}
-	load.Terminal = func() func() { return run.Show.Hide() }
+	run := &drive.Run{Hosts: selected, Dialer: dialer, Prepare: c.prepareBare, Blank: c.Blank, Locate: func(file string) string { return file }}
+	run.RebootTimeout, _ = c.Flags.rebootTimeout() // Check has seen it
+	terminal := func() func() { return run.Show.Hide() }
+	if load != nil {
+		run.Prepare, run.Locate, load.Terminal = load.Prepare, load.Locate, terminal
+	}
 	if c.CanAsk {
-		dialer.Terminal = load.Terminal
+		dialer.Terminal = terminal
+	}
+	if c.Format != "" {
+		return c.relay(ctx, run)
 	}
 	return c.drive(ctx, run)
+}
+
+// prepareBare returns the request of a command that takes no manifest.
+func (c *Command) prepareBare(context.Context, *hosts.Host, *client.Session) (*wire.Request, client.Partner, error) {
+	return &wire.Request{Args: c.Cargo.Args, Words: c.Cargo.Words}, client.Partner{}, nil
 }
 
 // prepare does all that needs no connection. The problems of the manifest go into the report.
@@ -70,34 +88,36 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 	if runtime.GOOS == "windows" {
 		return nil, nil, exit.Refuse(exit.Usage, "settle %s does not work on Windows, also not over ssh: use WSL", c.Publish.Mode)
 	}
-	inv, selected, refused := c.Flags.readHosts(ctx, c.In)
-	for i := range selected {
-		c.names = append(c.names, selected[i].Name)
+	if c.Flags.AskSudo && !c.CanAsk && slices.Contains(slices.Concat(c.Cargo.Private, c.Flags.Hosts), "-") {
+		return nil, nil, exit.Refuse(exit.Usage, "--ask-sudo reads the password from standard input, so no file can be -: name the file")
 	}
-	if refused = cmp.Or(refused, c.Refused); refused != nil {
-		return nil, nil, refused
+	inv, refused := c.Flags.readHosts(ctx, c.Cargo.Path, c.In)
+	for i := range inv.selected {
+		c.names = append(c.names, inv.selected[i].Name)
 	}
-	c.Cargo.AllowRelative, c.Cargo.HostsFile = c.Flags.AllowRelative, c.Flags.HostsFile()
-	c.Cargo.Sources = []string{c.Flags.HostsFile()}
-	c.Cargo.Private = slices.Concat(c.Cargo.Private, inv.Files)
+	if refused = cmp.Or(refused, c.Refused, c.checkRelayed(len(c.names))); refused != nil || c.NoManifest {
+		return inv.selected, nil, refused
+	}
+	c.Cargo.AllowRelative, c.Cargo.Sources, c.Cargo.IsLenient = c.Flags.AllowRelative, c.Flags.Hosts, c.Format != ""
+	c.Cargo.Private = slices.Concat(c.Cargo.Private, inv.files, inv.Files)
 	for _, file := range c.Publish.Files { // they tell of all hosts
 		c.Cargo.Private = append(c.Cargo.Private, file.Path)
 	}
-	load, refused := cargo.Open(ctx, c.Cargo, selected)
+	load, refused := cargo.Open(ctx, c.Cargo, inv.Inventory, inv.selected)
 	if refused == nil {
-		report.Problems, refused = load.Check(ctx, selected)
+		report.Problems, refused = load.Check(ctx)
 	}
-	if refused == nil {
-		report.Problems, refused = c.warn(append(load.WarnUnread(inv, c.Flags.isSudo()), load.NoteEdition()...))
+	if refused == nil && (c.Format == "" || c.Publish.Mode == "render") {
+		report.Problems, refused = c.warn(append(load.WarnOfInventory(c.Flags.isSudo()), load.NoteEdition()...))
 	}
-	return selected, load, refused
+	return inv.selected, load, refused
 }
 
 // warn prints the warnings about the file of hosts, or returns them as problems with --strict.
 func (c *Command) warn(warnings model.Problems) (model.Problems, *exit.Refusal) {
 	problems := slices.DeleteFunc(slices.Clone(warnings), func(w model.Problem) bool { return w.Note })
 	if c.Cargo.Strict && len(problems) > 0 {
-		return problems, exit.Refuse(exit.Invalid, "%s: %s", c.Flags.HostsFile(), model.CountNoun(len(problems), "problem"))
+		return problems, exit.Refuse(exit.Invalid, "%s: %s", cmp.Or(c.Flags.Hosts...), model.CountNoun(len(problems), "problem"))
 	}
 	for i := 0; !c.Publish.Quiet && i < len(warnings); i++ {
 		c.Publish.Err.PrintText(render.WarningText(warnings[i], render.Options{Color: c.Publish.Err.Color}))
@@ -151,8 +171,11 @@ func (c *Command) drive(ctx context.Context, run *drive.Run) exit.Ending {
 		run.Show.PrintText(run.Outcomes)
 	}
 	run.Close()
-	if !c.Flags.isSudo() && slices.ContainsFunc(run.Outcomes, func(o render.HostRun) bool { return o.ExitCode == exit.Denied }) {
-		c.Publish.Err.PrintError("permission was denied on a host: --sudo runs as root there")
+	for n := range run.Outcomes {
+		if run.Outcomes[n].ExitCode == exit.Denied && !run.Dialer.UsesSudo(run.Hosts[n].Login) {
+			c.Publish.Err.PrintError("permission was denied on a host: --sudo runs as root there")
+			break
+		}
 	}
 	e := drive.Ending(run.Outcomes)
 	e.Cause = context.Cause(ctx)

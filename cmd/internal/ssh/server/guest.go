@@ -23,35 +23,38 @@ type Guest struct {
 	Wait    time.Duration // for other runs that use the site
 	Applies bool          // the command is an apply, and has no plan to show first
 
-	link    *Link
-	signals context.Context // the first signal ends it
-	site    *Site
-	loader  site.Loader
-	inputs  manifests.Inputs
-	keys    *encrypted.Keys
-	opened  map[string]wire.Clear // by the digest of the encrypted file
-	refused *exit.Refusal         // why the site is not in place
+	link      *Link
+	signals   context.Context // the first signal ends it
+	site      *Site
+	boot      string // the id of this boot
+	inventory *manifests.Inventory
+	loader    site.Loader
+	inputs    manifests.Inputs
+	keys      *encrypted.Keys
+	opened    map[string]wire.Clear // by the digest of the encrypted file
+	refused   *exit.Refusal         // why the site is not in place
 }
 
 // Accept waits for the request of the operator. The working directory is the one that settle has
 // on this host.
-func Accept(ctx context.Context, link *Link, facts func() (map[string]any, error)) (*Guest, error) {
+func Accept(ctx context.Context, link *Link, facts func() (map[string]any, error), boot string) (*Guest, error) {
 	order, err := link.Receive()
-	if err == nil && order.Describe {
+	for err == nil && order.Describe {
 		found, _ := facts()            // the run reports the error, if it needs them
 		text, _ := json.Marshal(found) // they are strings, numbers, lists and maps
-		order, err = link.Ask(wire.Message{Machine: &wire.Machine{Facts: text, Environ: os.Environ()}})
+		order, err = link.Ask(wire.Message{Machine: &wire.Machine{Facts: text, Environ: os.Environ(), Boot: boot}})
 	}
 	if order.Request == nil {
 		return nil, errors.Join(errors.New("the operator has sent no request"), err)
 	}
-	g := &Guest{Request: order.Request, link: link, signals: ctx, keys: encrypted.NewKeys(encrypted.Options{}), opened: map[string]wire.Clear{}}
+	g := &Guest{Request: order.Request, link: link, boot: boot, signals: ctx, keys: encrypted.NewKeys(encrypted.Options{}), opened: map[string]wire.Clear{}}
 	for _, pair := range g.Environ {
 		name, text, _ := strings.Cut(pair, "=")
 		_ = os.Setenv(name, text) // it was in an environment before
 	}
+	g.inventory = g.Inventory.Open(g.ask)
 	home, err := os.Getwd()
-	if err == nil {
+	if err == nil && g.Site.Name != "" {
 		g.site, err = OpenSite(home, g.Site, link)
 	}
 	return g, err
@@ -60,6 +63,9 @@ func Accept(ctx context.Context, link *Link, facts func() (map[string]any, error
 // Enter puts the manifest's directory in place, and refuses managed paths in it. The operator
 // has checked only those that are the same on every host. Other problems are left to the run.
 func (g *Guest) Enter(loader site.Loader, in manifests.Inputs) (model.Problems, *exit.Refusal) {
+	if g.site == nil {
+		return nil, nil
+	}
 	g.loader, g.inputs, g.site.FindUses = loader, in, g.findUses
 	g.enter()
 	if refused := g.Supply(&in); refused != nil || g.AllowRelative {
@@ -102,10 +108,32 @@ func (g *Guest) enter() {
 // why there must be no load, or nil. Call it while signals are watched, so that none is lost.
 func (g *Guest) Supply(in *manifests.Inputs) *exit.Refusal {
 	in.VarFiles, in.FactFiles, in.Decrypt = g.VarFiles, g.FactFiles, g.decrypt
+	in.Inventory = func() *manifests.Inventory { return g.inventory }
 	if g.signals.Err() != nil {
 		return exit.Refuse(exit.Failed, "not started: %w", context.Cause(g.signals))
 	}
 	return g.refused
+}
+
+// ask asks the operator about the inventory. Without an answer the load fails, and does not go on with empty groups.
+func (g *Guest) ask(q wire.Question) wire.Answer {
+	if order, _ := g.link.Ask(wire.Message{Question: &q}); order.Answer != nil {
+		return *order.Answer
+	}
+	return wire.Answer{}
+}
+
+// Print sends what a command has printed that is no plan and no apply.
+func (g *Guest) Print(out, err string) {
+	g.link.Send(wire.Message{Output: &wire.Output{Err: err}})
+	var part strings.Builder
+	for line := range strings.Lines(out) {
+		if part.WriteString(line); part.Len() > 1<<20 { // the operator accepts no long lines
+			g.link.Send(wire.Message{Output: &wire.Output{Out: part.String()}})
+			part.Reset()
+		}
+	}
+	g.link.Send(wire.Message{Output: &wire.Output{Out: part.String()}})
 }
 
 // decrypt opens a file with a key of this machine, and else has the operator open it.
@@ -143,8 +171,12 @@ func (g *Guest) Confirm(plan *model.Report) bool {
 
 // Finish sends the report. It frees the site first, because the connection may hang.
 func (g *Guest) Finish(report *model.Report) {
-	g.site.Leave()
-	if kept := g.site.Kept; len(kept) > 0 {
+	var kept []string
+	if g.site != nil {
+		g.site.Leave()
+		kept = g.site.Kept
+	}
+	if len(kept) > 0 {
 		report.Warnings = append(report.Warnings, model.Problem{Pos: model.Pos{File: g.Site.Manifest}, Note: true, Advice: model.Advice{
 			Message: "files that the host had in the manifest's directory were in the way of the project, and are now " + model.ListPaths(kept),
 		}})

@@ -2,7 +2,10 @@ package site
 
 import (
 	"path/filepath"
+	"slices"
 	"strconv"
+
+	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/entry"
@@ -14,6 +17,7 @@ type Head struct {
 	Edition  int
 	HasHosts bool     // also when the key is wrong: the manifest is not meant for this machine
 	Hosts    []string // the paths under the key, from the working directory
+	Types    []string // the directories of types, from the manifest's directory
 }
 
 // ReadHead reads the head of a manifest.
@@ -31,17 +35,25 @@ func ReadHead(src manifests.Source) Head {
 		head.Edition, _ = strconv.Atoi(n.Value)
 	}
 	n := parse.Lookup(f.Root, "hosts")
-	if head.HasHosts = n != nil; n == nil {
-		return head
-	}
-	for _, item := range append(n.Content[:len(n.Content):len(n.Content)], n) {
-		switch path := parse.Target(item).Value; {
-		case path == "":
-		case filepath.IsAbs(path):
-			head.Hosts = append(head.Hosts, path)
-		default:
-			head.Hosts = append(head.Hosts, filepath.Join(filepath.Dir(src.Path), path))
+	head.HasHosts, head.Types = n != nil, append(listPaths(parse.Lookup(f.Root, "types_from")), "types")
+	for _, path := range listPaths(n) {
+		if !filepath.IsAbs(path) {
+			path = filepath.Join(filepath.Dir(src.Path), path)
 		}
+		head.Hosts = append(head.Hosts, path)
 	}
 	return head
+}
+
+// listPaths returns one path, or those of a list. n may be nil.
+func listPaths(n *yaml.Node) (paths []string) {
+	if n == nil {
+		return nil
+	}
+	for _, item := range append(slices.Clip(n.Content), n) {
+		if item = parse.Target(item); item.Value != "" && !parse.IsNull(item) && n.Kind != yaml.MappingNode {
+			paths = append(paths, item.Value)
+		}
+	}
+	return paths
 }

@@ -67,6 +67,7 @@ func (s *Site) Inspect(ctx context.Context, loader Loader, src manifests.Source)
 	}
 	i.Result = result
 	i.findInputs(bodies.Inputs)
+	i.Homes = append(i.Homes, s.pruningTypes()...)
 	for _, list := range []*[]string{&i.Named, &i.Homes, &i.Listed} {
 		slices.Sort(*list)
 		*list = slices.Compact(*list)
@@ -162,4 +163,19 @@ func (i *inspector) findInputs(inputs []model.ReadPath) {
 			}
 		}
 	}
+}
+
+// listPruningTypes returns the folders of the types that prune. A host needs such a type after its
+// last instance has left the manifest.
+func (s *Site) listPruningTypes() (folders []string) {
+	for _, dir := range slices.DeleteFunc(slices.Clone(s.Types), filepath.IsAbs) {
+		entries, _ := os.ReadDir(s.path(dir)) // loading reports a directory that is missing
+		for _, entry := range entries {
+			folder := filepath.Join(s.path(dir), entry.Name())
+			if text, _ := os.ReadFile(filepath.Join(folder, "type.yaml")); bytes.Contains(text, []byte("prune")) {
+				folders = append(folders, folder)
+			}
+		}
+	}
+	return folders
 }

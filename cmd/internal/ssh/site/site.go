@@ -51,7 +51,7 @@ func (f Fate) Explain() string {
 
 // Options say what stays behind.
 type Options struct {
-	Edition int
+	Head
 	Private []string // files that no host gets, under whatever name
 	// IsInventory reports whether a file lists hosts. Without the function, inventories and their values travel.
 	IsInventory func(path string) bool
@@ -63,12 +63,13 @@ type Site struct {
 	Options
 	Dir string // absolute
 
-	real     string // Dir without links
-	private  []fs.FileInfo
-	patterns bundle.Patterns
-	common   *listing               // what all hosts get
-	sent     map[string]bool        // the same, by name
-	archive  func() ([]byte, error) // of these: an edit during a run reaches no host
+	real         string // Dir without links
+	private      []fs.FileInfo
+	patterns     bundle.Patterns
+	common       *listing               // what all hosts get
+	sent         map[string]bool        // the same, by name
+	archive      func() ([]byte, error) // of these: an edit during a run reaches no host
+	pruningTypes func() []string
 
 	mu    sync.Mutex
 	packs map[string]*Pack // by what the manifest needs
@@ -92,6 +93,7 @@ func Open(ctx context.Context, dir string, o Options) (s *Site, err error) {
 		s.sent[entry.Name] = true
 	}
 	s.archive = sync.OnceValues(func() ([]byte, error) { return s.writeTar(s.common.entries) })
+	s.pruningTypes = sync.OnceValue(s.listPruningTypes)
 	return s, nil
 }
 

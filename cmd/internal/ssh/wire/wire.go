@@ -10,6 +10,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/bundle"
 	"github.com/settle-cm/settle/cmd/internal/render"
@@ -32,6 +33,7 @@ type Order struct {
 	Describe bool     `json:"describe,omitempty"` // answered by Message.Machine
 	Request  *Request `json:"request,omitempty"`
 	Clear    *Clear   `json:"clear,omitempty"`   // answers Message.Decrypt
+	Answer   *Answer  `json:"answer,omitempty"`  // answers Message.Question
 	Confirm  bool     `json:"confirm,omitempty"` // answers Message.Asks; the end of the input is no
 	Signal   int      `json:"signal,omitempty"`
 
@@ -40,13 +42,18 @@ type Order struct {
 	Site     []byte `json:"-"`
 }
 
-// Request is one plan or apply.
+// Request is one command.
 type Request struct {
 	Args      []string              `json:"args"`    // a command line that never becomes that of a process
 	Environ   []string              `json:"environ"` // SETTLE_VAR_NAME=VALUE
 	VarFiles  []manifests.ValueFile `json:"var_files"`
 	FactFiles []manifests.ValueFile `json:"fact_files"`
-	Site      Site                  `json:"site"`
+	Site      Site                  `json:"site"` // without a name for a command that takes no manifest
+	Inventory Inventory             `json:"inventory"`
+	Words     []string              `json:"words"` // the arguments before the manifest
+
+	RebootTimeout time.Duration `json:"reboot_timeout"`
+	Done          []string      `json:"done"` // the resources that this apply has changed before a reboot
 
 	AllowRelative bool `json:"allow_relative"`
 }
@@ -73,6 +80,9 @@ type Message struct {
 	Machine   *Machine      `json:"machine,omitempty"`
 	WantsSite bool          `json:"wants_site,omitempty"`
 	Decrypt   string        `json:"decrypt,omitempty"` // the Digest of an encrypted file
+	Question  *Question     `json:"question,omitempty"`
+	Reboot    *Reboot       `json:"reboot,omitempty"`
+	Output    *Output       `json:"output,omitempty"`
 	Event     *render.Event `json:"event,omitempty"`
 	Log       string        `json:"log,omitempty"`
 	Resource  *Resource     `json:"resource,omitempty"` // the next of the report that follows
@@ -84,6 +94,20 @@ type Message struct {
 type Machine struct {
 	Facts   json.RawMessage `json:"facts"`
 	Environ []string        `json:"environ"`
+	Boot    string          `json:"boot"` // the id of its boot
+}
+
+// Reboot announces the reboot of a host. The zero value takes that back.
+type Reboot struct {
+	ID     string `json:"id"`   // of the resource
+	Boot   string `json:"boot"` // the id of the boot that is going to end
+	IsHeld bool   `json:"held"` // the run waits for it
+}
+
+// Output is a part of what a command prints that is no plan and no apply.
+type Output struct {
+	Out string `json:"out"`
+	Err string `json:"err"`
 }
 
 // Resource is a resource of a report, with the parts that its JSON object lacks.

@@ -1,0 +1,135 @@
+package hosts
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/kballard/go-shellquote"
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+)
+
+// FindLogins completes the logins of some hosts from the variables of Ansible. It sets Stopped for a
+// host whose login cannot be worked out.
+func (inv *Inventory) FindLogins(selected []Host) {
+	r := inv.NewReader()
+	for i := 0; inv.IsAnsible && i < len(selected); i++ {
+		l := loginReader{Reader: r, host: &selected[i]}
+		l.readAll()
+		selected[i].Stopped = l.err
+	}
+}
+
+// loginReader reads the login of one host. It keeps the first mistake.
+type loginReader struct {
+	*Reader
+	host *Host
+	err  error
+}
+
+// text returns the first of some variables that the host has, "" for none.
+func (l *loginReader) text(names ...string) (text string, pos model.Pos) {
+	for _, name := range names {
+		v, _ := l.host.find(name)
+		if l.err = cmp.Or(l.err, l.inv.findDamage(l.host, name)); v == nil || l.err != nil {
+			continue
+		}
+		var document yaml.Node
+		switch value := l.read(l.inv.byID[l.host.ID], name); {
+		case value.Problem != "":
+			l.err = errors.New(value.Problem)
+		case yaml.Unmarshal([]byte(value.YAML), &document) != nil || document.Content[0].Kind != yaml.ScalarNode:
+			l.err = refuse(v.Pos, name+" is not a string", "")
+		case !parse.IsNull(document.Content[0]):
+			return document.Content[0].Value, v.Pos
+		}
+	}
+	return "", pos
+}
+
+// readAll reads the variables as Ansible's ssh does: the older names with ssh_ win.
+func (l *loginReader) readAll() {
+	for _, field := range [][2]string{{"address", "host"}, {"user", "user"}, {"port", "port"}} {
+		if text, pos := l.text("ansible_ssh_"+field[1], "ansible_"+field[1]); pos.File != "" {
+			l.err = cmp.Or(l.err, l.host.set(pos, field[0], text))
+		}
+	}
+	l.host.KeyFile, _ = l.text("ansible_ssh_private_key_file", "ansible_private_key_file")
+	if l.inv.options.Edition < 2 {
+		return
+	}
+	l.checkConnection()
+	l.readBecome()
+	for _, name := range []string{"ansible_ssh_args", "ansible_ssh_common_args", "ansible_ssh_extra_args"} {
+		text, pos := l.text(name)
+		words, err := shellquote.Split(text)
+		if l.host.Options = append(l.host.Options, words...); err != nil {
+			l.fail(pos, "a quote in "+name+" is not closed", "close it")
+		}
+	}
+}
+
+func (l *loginReader) fail(pos model.Pos, message, suggestion string) {
+	l.err = cmp.Or(l.err, refuse(pos, message, suggestion))
+}
+
+// checkConnection stops a host that ssh may not be the way to, because another machine could have its name.
+func (l *loginReader) checkConnection() {
+	switch kind, pos := l.text("ansible_connection"); strings.TrimPrefix(kind, "ansible.builtin.") {
+	case "", "ssh", "smart", "paramiko", "paramiko_ssh":
+	case "local":
+		l.fail(pos, "ansible_connection is local, and settle reaches hosts with ssh", "use --local for this machine, and leave the host out with --limit")
+	default:
+		l.fail(pos, fmt.Sprintf("ansible_connection is %s, and settle reaches hosts with ssh", kind), "leave the host out with --limit")
+	}
+	if _, pos := l.text("ansible_ssh_host", "ansible_host"); pos.File != "" {
+		return
+	}
+	for _, layer := range l.host.Layers {
+		if strings.Contains(layer.Path, "host_vars") && layer.IsUnreadVault() {
+			l.fail(model.Pos{File: layer.Path}, "the file is encrypted with ansible-vault, and may hold the address of the host", "set ansible_host in clear text")
+		}
+	}
+}
+
+// IsUnreadVault reports whether the layer is a file of ansible-vault that has no .age file beside it.
+func (l *Layer) IsUnreadVault() bool {
+	if !l.IsVault() {
+		return false
+	}
+	_, err := os.Stat(l.Path + ".age")
+	return err != nil
+}
+
+func (l *loginReader) readBecome() {
+	switch text, pos := l.text("ansible_become"); {
+	case pos.File == "":
+		return
+	case isTrue(text):
+		l.host.Sudo = "true"
+	case slices.Contains([]string{"false", "no", "off", "0", "n", "f"}, strings.ToLower(text)):
+		l.host.Sudo = "false"
+		return
+	default:
+		l.fail(pos, "ansible_become is neither true nor false", "")
+	}
+	if user, pos := l.text("ansible_become_user"); user != "" && user != "root" {
+		l.fail(pos, "settle becomes only root, and ansible_become_user is "+user, "log in as that user, or give the commands a user")
+	}
+	if method, pos := l.text("ansible_become_method"); method != "" && !strings.HasSuffix(method, "sudo") {
+		l.fail(pos, "settle becomes root only with sudo, and ansible_become_method is "+method, "log in as root")
+	}
+}
+
+func isTrue(text string) bool {
+	return slices.Contains([]string{"true", "yes", "on", "1", "y", "t"}, strings.ToLower(text))
+}
+
+// IsTrue reports whether a variable is written as true.
+func (v Variable) IsTrue() bool { return isTrue(parse.Target(v.node).Value) }

@@ -1,0 +1,193 @@
+package hosts
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
+)
+
+// find returns the variable of a name that wins for a host, with its layer.
+func (h *Host) find(name string) (*Variable, *Layer) {
+	for _, l := range slices.Backward(h.Layers) {
+		if v := l.find(name); v != nil {
+			return v, l
+		}
+	}
+	return nil, nil
+}
+
+// Names returns the names of the variables of a host, sorted.
+func (h *Host) Names() (names []string) {
+	for _, l := range h.Layers {
+		for _, v := range l.Variables() {
+			names = append(names, v.Name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// Values are values of variables for a host.
+type Values struct {
+	Path      string
+	Text      []byte // a YAML map, at the places that it has in Path; nil for all of the file Path
+	IsAnsible bool
+}
+
+var identifier = model.Pattern(`[A-Za-z_]\w*`)
+
+// ListValues returns the values that a host gets; later ones win. Of Ansible's variables these are
+// the ones that the manifest uses, and those that their {{ … }} name. A nil isUsed leaves all of them out.
+func (h *Host) ListValues(isUsed func(name string) bool) (list []Values) {
+	used := h.findUsed(isUsed)
+	for _, l := range h.Layers {
+		switch {
+		case l.IsAnsible && isUsed == nil:
+		case l.IsEncrypted(), l.IsFile && !l.IsAnsible:
+			list = append(list, Values{Path: l.Path, IsAnsible: l.IsAnsible})
+		default:
+			variables := l.Variables()
+			for i := 0; i < len(variables); { // a host may stand in several inventories
+				path, m := variables[i].Pos.File, &yaml.Node{Kind: yaml.MappingNode}
+				for ; i < len(variables) && variables[i].Pos.File == path; i++ {
+					if v := &variables[i]; !l.IsAnsible || used[v] {
+						m.Content = append(m.Content, v.key, v.node)
+					}
+				}
+				if len(m.Content) > 0 {
+					list = append(list, Values{path, cutOut(m), l.IsAnsible})
+				}
+			}
+		}
+	}
+	return list
+}
+
+func (h *Host) findUsed(isUsed func(name string) bool) map[*Variable]bool {
+	used := map[*Variable]bool{}
+	if isUsed == nil {
+		return used
+	}
+	for queue := slices.DeleteFunc(h.Names(), func(name string) bool { return !isUsed(name) }); len(queue) > 0; queue = queue[1:] {
+		if v, _ := h.find(queue[0]); v != nil && !used[v] {
+			used[v] = true
+			hasNode(v.node, func(n *yaml.Node) bool {
+				if isTemplate(n) {
+					queue = append(queue, identifier().FindAllString(n.Value, -1)...)
+				}
+				return false
+			})
+		}
+	}
+	return used
+}
+
+func isTemplate(n *yaml.Node) bool {
+	return strings.Contains(n.Value, "{{") || strings.Contains(n.Value, "{%") || strings.Contains(n.Value, "{#")
+}
+
+// Reader finds the values of hosts. It is for one goroutine at a time.
+type Reader struct {
+	// Withhold returns why a variable of a host is not to be read, or "". It may be nil.
+	Withhold func(h *Host, name string) string
+
+	inv   *Inventory
+	known map[[2]string]manifests.InventoryValue // by host and name
+}
+
+// NewReader returns a reader of the values of all hosts.
+func (inv *Inventory) NewReader() *Reader {
+	return &Reader{inv: inv, known: map[[2]string]manifests.InventoryValue{}}
+}
+
+// Values returns a variable of each of some hosts, by their ids.
+func (r *Reader) Values(name string, hosts []string) []manifests.InventoryValue {
+	values := make([]manifests.InventoryValue, len(hosts))
+	for i, id := range hosts {
+		if h := r.inv.byID[id]; h != nil {
+			values[i] = r.read(h, name)
+		}
+	}
+	return values
+}
+
+func (r *Reader) read(h *Host, name string) manifests.InventoryValue {
+	key := [2]string{h.ID, name}
+	if _, ok := r.known[key]; !ok {
+		r.known[key] = manifests.InventoryValue{Problem: name + " depends on itself"}
+		r.known[key] = r.compute(h, name)
+	}
+	return r.known[key]
+}
+
+func valueOf[T string | []string](v T) manifests.InventoryValue {
+	text, _ := json.Marshal(v) // every string has a JSON form
+	return manifests.InventoryValue{YAML: string(text)}
+}
+
+func (r *Reader) compute(h *Host, name string) manifests.InventoryValue {
+	switch short, _, _ := strings.Cut(h.ID, "."); name {
+	case "inventory_hostname":
+		return valueOf(h.ID)
+	case "inventory_hostname_short":
+		return valueOf(short)
+	case "group_names":
+		return valueOf(slices.Sorted(slices.Values(h.Groups[1:])))
+	case "inventory_dir":
+		dir, _ := filepath.Abs(filepath.Dir(h.Pos.File)) // without a working directory no file was read
+		return valueOf(dir)
+	case manifests.InventoryAddress:
+		return cmp.Or(r.read(h, "ansible_ssh_host"), r.read(h, "ansible_host"), valueOf(h.Address))
+	}
+	if r.Withhold != nil {
+		if reason := r.Withhold(h, name); reason != "" {
+			return manifests.InventoryValue{Problem: fmt.Sprintf("%s of %s %s", name, h.ID, reason)}
+		}
+	}
+	if err := r.inv.findDamage(h, name); err != nil {
+		return manifests.InventoryValue{Problem: err.Error()}
+	}
+	v, layer := h.find(name)
+	switch {
+	case v == nil:
+		return r.readLogin(h, name)
+	case !layer.IsAnsible || !hasNode(v.node, func(n *yaml.Node) bool { return isTemplate(n) || n.Style&yaml.TaggedStyle != 0 }):
+		return manifests.InventoryValue{YAML: inline(v.node)}
+	}
+	text, err := manifests.RenderInventoryValue(v.node, &manifests.Inventory{Name: h.ID, Values: r.Values, Groups: func() []manifests.InventoryGroup { return r.inv.Groups }})
+	if err != nil {
+		return manifests.InventoryValue{Problem: fmt.Sprintf("%s of %s (%s:%d): %v", name, h.ID, v.Pos.File, v.Pos.Line, err)}
+	}
+	return manifests.InventoryValue{YAML: text}
+}
+
+// readLogin returns a part of the login in settle's own file, by Ansible's name for it.
+func (r *Reader) readLogin(h *Host, name string) manifests.InventoryValue {
+	switch {
+	case name == "ansible_host" && (!r.inv.IsAnsible || h.Address != h.ID):
+		return valueOf(h.Address)
+	case name == "ansible_user" && h.User != "":
+		return valueOf(h.User)
+	case name == "ansible_port":
+		return manifests.InventoryValue{YAML: h.Port}
+	}
+	return manifests.InventoryValue{}
+}
+
+// findDamage returns why a file of a host cannot be read, if it may set a variable.
+func (inv *Inventory) findDamage(h *Host, name string) error {
+	for _, l := range h.Layers {
+		if l.load().err != nil && l.IsAnsible && (inv.options.Edition >= 2 || strings.Contains(string(l.text), name)) {
+			return l.err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,71 @@
+package wire
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/manifests"
+)
+
+// Inventory is what a host knows of the inventory before it asks.
+type Inventory struct {
+	Name     string   `json:"name"`
+	Names    []string `json:"names"`   // of its variables
+	IsListed bool     `json:"listed"`  // a file lists the hosts, and not --ssh
+	Answers  []Answer `json:"answers"` // to the questions that the operator has foreseen
+}
+
+// Question asks for a variable of some hosts, or without a name for the groups.
+type Question struct {
+	Name  string   `json:"name"`
+	Hosts []string `json:"hosts"`
+}
+
+// Answer is the answer to a Question.
+type Answer struct {
+	Question
+	Groups []manifests.InventoryGroup `json:"groups,omitempty"`
+	Values []manifests.InventoryValue `json:"values,omitempty"`
+}
+
+// Open returns the inventory for the loads of one goroutine at a time. It asks each question once.
+func (inv Inventory) Open(ask func(Question) Answer) *manifests.Inventory {
+	var groups []manifests.InventoryGroup
+	known := map[[2]string]manifests.InventoryValue{}
+	learn := func(a Answer) {
+		if a.Groups != nil {
+			groups = a.Groups
+		}
+		for i, v := range a.Values[:min(len(a.Values), len(a.Hosts))] {
+			known[[2]string{a.Name, a.Hosts[i]}] = v
+		}
+	}
+	for _, a := range inv.Answers {
+		learn(a)
+	}
+	return &manifests.Inventory{
+		Name: inv.Name, Names: inv.Names, IsListed: inv.IsListed,
+		Groups: func() []manifests.InventoryGroup {
+			if groups == nil {
+				learn(ask(Question{}))
+			}
+			return groups
+		},
+		Values: func(name string, hosts []string) (values []manifests.InventoryValue) {
+			missing := slices.DeleteFunc(slices.Clone(hosts), func(host string) bool {
+				_, ok := known[[2]string{name, host}]
+				return ok
+			})
+			if len(missing) > 0 {
+				learn(ask(Question{name, missing}))
+			}
+			for _, host := range hosts {
+				v, ok := known[[2]string{name, host}]
+				if !ok {
+					v.Problem = "the operator has not sent " + name + " of " + host
+				}
+				values = append(values, v)
+			}
+			return values
+		},
+	}
+}

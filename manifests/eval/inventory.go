@@ -1,0 +1,78 @@
+package eval
+
+import (
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/internal/inventory"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// hosts holds the inventory of a run.
+type hosts struct {
+	given       func() *inventory.Inventory // may be nil, and may return nil
+	single      *inventory.Inventory        // of a machine that was given none
+	selected    value.Map                   // by the last path that an expression has followed
+	secretNames []string                    // of the variables of types
+}
+
+func (e *Env) givenInventory() *inventory.Inventory {
+	if e.hosts.given == nil {
+		return nil
+	}
+	return e.hosts.given()
+}
+
+// openInventory returns the inventory, nil after reporting that the name of this machine is not known.
+func (e *Env) openInventory(f Frame, n *yaml.Node) *inventory.Inventory {
+	if inv := e.givenInventory(); inv != nil {
+		return inv
+	}
+	if e.hosts.single == nil && e.gatherFacts(f, n) {
+		e.hosts.single = inventory.Single(e.jinja.NameMachine(e.facts.All, e.facts.Given), nil)
+	}
+	return e.hosts.single
+}
+
+// selectInventory returns the part of the inventory that a path may lead to. A mistake without a message was reported.
+func (e *Env) selectInventory(f Frame, n *yaml.Node, path []string) (value.Map, *model.Advice) {
+	if e.editionOf(f) < 2 {
+		return nil, &model.Advice{Message: "the inventory is known from edition 2 on", Suggestion: "write edition: 2; $${inventory. is the text itself"}
+	}
+	inv := e.openInventory(f, n)
+	if inv == nil {
+		return nil, &model.Advice{}
+	}
+	return inventory.Select(inv, path, f.File.Text.All)
+}
+
+// followInventory is follow for the root inventory. Its mistakes depend on the hosts, so a resource that is off may have them.
+func (e *Env) followInventory(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, bool) {
+	selected, mistake := e.selectInventory(f, n, x.Path)
+	if mistake != nil && mistake.Message != "" {
+		found.Missing = append(found.Missing, f.Problem(f.File.Pos(n), x.Text+": "+mistake.Message, mistake.Suggestion))
+	}
+	e.hosts.selected = selected
+	return e.walk(selected, x.Path), mistake == nil
+}
+
+// SecretNames returns the names of the secret variables of the manifest and of its types.
+func (e *Env) SecretNames() []string {
+	return append(listSecretNames(e.vars.list), e.hosts.secretNames...)
+}
+
+func listSecretNames(variables []*variable) (names []string) {
+	for _, v := range variables {
+		if v.secret {
+			names = append(names, v.name)
+		}
+	}
+	return names
+}
+
+func (j *jinjaValues) Inventory(isNeeded bool) *inventory.Inventory {
+	if isNeeded {
+		return j.env.openInventory(j.frame, j.at)
+	}
+	return j.env.givenInventory()
+}

@@ -1,0 +1,185 @@
+package inventory
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/internal/jinja"
+	"github.com/settle-cm/settle/manifests/internal/jinja/facts"
+	"github.com/settle-cm/settle/manifests/internal/jinja/formats"
+	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/manifests/internal/jinja/secrets"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model/budget"
+)
+
+var (
+	loginNames = []string{"ansible_host", "ansible_port", "ansible_user", "ansible_ssh_host", "ansible_ssh_port", "ansible_ssh_user"}
+	hostNames  = []string{"inventory_hostname", "inventory_hostname_short", "group_names", "groups", "hostvars"}
+)
+
+// Defines reports whether a name of Jinja is one for the inventory.
+func Defines(name string) bool {
+	return slices.Contains(hostNames, name) || slices.Contains(loginNames, name)
+}
+
+// IsUserOrPort reports whether a name is one of Ansible's for the user or the port of a login.
+func IsUserOrPort(name string) bool {
+	return slices.Contains(loginNames, name) && !strings.HasSuffix(name, "_host")
+}
+
+// isFact reports whether a variable that the inventory does not set would be a fact to Ansible.
+func isFact(name string) bool { return facts.MayHave(name) && !Defines(name) }
+
+// Jinja gives templates the names for which Defines is true.
+type Jinja struct {
+	*Inventory
+	Fact func(name string) py.Value // of this host; nil where facts are not known
+}
+
+// Lookup returns the value of a name, nil for none. It panics as operations of Jinja do.
+func (j Jinja) Lookup(name string) py.Value {
+	if (name == "groups" || name == "hostvars") && len(j.Groups()) == 0 {
+		panic(py.Errorf(noGroups))
+	}
+	switch name {
+	case "groups":
+		groups := &py.Dict{}
+		for _, group := range j.Groups() {
+			groups.Set(py.Str(group.Name), py.Strings(group.Hosts))
+		}
+		return groups
+	case "hostvars":
+		hosts := &py.Dict{}
+		for _, host := range j.Groups()[0].Hosts {
+			hosts.Set(py.Str(host), &py.Object{What: "the set of variables of " + host, IsMap: true, Get: func(name string) py.Value { return j.lookupFor(host, name) }})
+		}
+		return hosts
+	case "ansible_host", "ansible_ssh_host":
+		return j.lookupFor(j.Name, Address)
+	case "ansible_ssh_port", "ansible_ssh_user":
+		return cmp.Or(j.lookupFor(j.Name, name), j.lookupFor(j.Name, strings.Replace(name, "ssh_", "", 1)))
+	}
+	return j.lookupFor(j.Name, name)
+}
+
+func (j Jinja) lookupFor(host, name string) py.Value {
+	if name == "groups" {
+		return j.Lookup(name)
+	}
+	n, err := read(j.Inventory, host, name)
+	switch {
+	case err != nil:
+		panic(py.Errorf("%v", err))
+	case n != nil:
+		return convert(n, func(n *yaml.Node) py.Value { return py.Str(n.Value) })
+	case Defines(name):
+		return nil
+	case !facts.MayHave(name):
+		return facts.OfRun(name)
+	case host == j.Name && j.Fact != nil:
+		return j.Fact(name)
+	}
+	panic(py.Errorf("%s", describeFact(name, host)).Suggest(suggestValue))
+}
+
+// convert returns the value that Ansible reads for a node. text makes that of a string.
+func convert(n *yaml.Node, text func(*yaml.Node) py.Value) py.Value {
+	switch n = parse.Target(n); {
+	case n.Tag == "!vault":
+		panic(py.Errorf("the value is encrypted with ansible-vault"))
+	case n.Tag == "!unsafe":
+		text = func(n *yaml.Node) py.Value { return py.Str(n.Value) }
+	}
+	switch n.Kind {
+	case yaml.SequenceNode:
+		list := py.NewList()
+		for _, item := range n.Content {
+			list.Items = append(list.Items, convert(item, text))
+		}
+		return list
+	case yaml.MappingNode:
+		dict := &py.Dict{}
+		for key, under := range parse.Pairs(n) {
+			dict.Set(convert(key, func(n *yaml.Node) py.Value { return py.Str(n.Value) }), convert(under, text))
+		}
+		return dict
+	}
+	if n.Style != 0 {
+		return text(n)
+	}
+	switch v := formats.ReadWord(n.Value); {
+	case v == nil && strings.Count(n.Value, "-") < 2: // a date prints as it is written
+		panic(py.Errorf("Ansible reads %s as a number", n.Value).Suggest("quote it"))
+	case v == nil || py.Is[py.Str](v):
+		return text(n)
+	default:
+		return v
+	}
+}
+
+// Render returns a variable of an Ansible inventory with its {{ … }} rendered. The names in them are
+// variables of the same host.
+func Render(n *yaml.Node, inv *Inventory) (rendered string, err error) {
+	defer func() {
+		p := recover()
+		if failure, ok := p.(*py.Error); ok {
+			err = describe(failure.Message, failure.Suggestion)
+		} else if p != nil {
+			panic(p)
+		}
+	}()
+	j := Jinja{Inventory: inv}
+	context := jinja.Context{
+		Open: func(string) (*jinja.File, error) { return nil, fs.ErrNotExist }, Budget: &budget.Budget{},
+		Secrets: &secrets.Tracker{Known: func() []string { return nil }},
+		Lookup: func(name string) py.Value {
+			if Defines(name) {
+				return j.Lookup(name)
+			}
+			return j.lookupFor(inv.Name, name)
+		},
+	}
+	v := convert(n, func(n *yaml.Node) py.Value {
+		if !jinja.IsTemplate(n.Value) {
+			return py.Str(n.Value)
+		}
+		v, failure := jinja.NewFile("", n.Value).Evaluate(context)
+		if failure != nil {
+			panic(&py.Error{Message: failure.Message, Suggestion: failure.Suggestion})
+		}
+		return v
+	})
+	return write(v), nil
+}
+
+func describe(message, suggestion string) error {
+	if suggestion == "" {
+		return errors.New(message)
+	}
+	return fmt.Errorf("%s; %s", message, suggestion)
+}
+
+// write returns a value as YAML on one line. Unlike JSON it keeps keys that are numbers.
+func write(v py.Value) string {
+	var parts []string
+	switch v := v.(type) {
+	case *py.Dict:
+		for i, key := range v.Keys {
+			parts = append(parts, write(key)+": "+write(v.Values[i]))
+		}
+		return "{" + strings.Join(parts, ", ") + "}"
+	case *py.List:
+		for _, item := range py.Items(v) {
+			parts = append(parts, write(item))
+		}
+		return "[" + strings.Join(parts, ", ") + "]"
+	}
+	return formats.JSON{}.Write(v)
+}

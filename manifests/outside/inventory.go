@@ -1,0 +1,25 @@
+package outside
+
+// Inventory is the hosts of a run, as one of them sees them.
+type Inventory struct {
+	Name     string   // of this host
+	Names    []string // the variables that the inventory sets for it
+	IsListed bool     // a file of hosts or a fleet has placed the host, and not its name alone
+
+	// Groups returns the groups, of which the first is all. It returns nil when they are not known.
+	Groups func() []Group
+	// Values returns a variable of each of some hosts. Ansible's names for a host and its login are among the variables.
+	Values func(name string, hosts []string) []HostValue
+}
+
+// Group is a group with the hosts in it and in its children.
+type Group struct {
+	Name  string   `json:"name"`
+	Hosts []string `json:"hosts"`
+}
+
+// HostValue is a variable of one host. Both fields are empty when the host does not have it.
+type HostValue struct {
+	YAML    string `json:"yaml"`    // in which nothing is left to render
+	Problem string `json:"problem"` // why it is not known
+}
