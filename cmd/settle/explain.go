@@ -7,6 +7,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/known"
+	"github.com/settle-cm/settle/cmd/internal/render"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
@@ -32,16 +33,11 @@ func (c *schemaCommand) run(a *app) []exit.Ending {
 	if err != nil {
 		return a.printRefusal(exit.Refuse(exit.Unreadable, "%s: %w", c.Manifest, err))
 	}
-	if len(problems) > 0 {
-		return a.refuseTypes(problems)
+	for _, p := range problems { // its type is left out
+		a.err.PrintText(render.WarningText(p, render.Options{Color: a.err.Color}))
 	}
 	a.print(manifests.Schema(types))
 	return nil
-}
-
-// refuseTypes prints the problems of the types of a project.
-func (a *app) refuseTypes(problems model.Problems) []exit.Ending {
-	return a.printRefusal(exit.Refuse(exit.Invalid, "a type is invalid:\n%w", problems))
 }
 
 type explainCommand struct {
@@ -67,7 +63,7 @@ func (c *explainCommand) run(a *app) []exit.Ending {
 	name, _, _ := strings.Cut(c.What, ".")
 	problems = slices.DeleteFunc(problems, func(p model.Problem) bool { return !strings.HasSuffix(p.File, "/"+name+"/type.yaml") })
 	if len(problems) > 0 {
-		return a.refuseTypes(problems)
+		return a.printRefusal(exit.Refuse(exit.Invalid, "the type %s is invalid:\n%w", name, problems))
 	}
 	text, err := manifests.Explain(types, c.What)
 	if err != nil {

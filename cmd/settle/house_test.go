@@ -48,8 +48,8 @@ var edges = map[string][]string{
 	"manifests/outside":   {"manifests/entry", "manifests/parse", "manifests/shape", "model", "model/budget", "model/spelling", "model/value"},
 	"manifests/eval":      {"manifests/entry", "manifests/outside", "manifests/parse", "manifests/schema", "manifests/shape", "model", "model/budget", "model/ccm", "model/condition", "model/spelling", "model/value", "manifests/internal/*", "manifests/internal/templates"},
 	"manifests/outline":   {"manifests/entry", "manifests/parse", "manifests/schema", "manifests/shape"},
-	"manifests/decode":    {"manifests/entry", "manifests/eval", "manifests/outline", "manifests/parse", "manifests/schema", "model", "model/budget", "model/value"},
-	"manifests/resolve":   {"manifests/entry", "model", "model/graph", "model/spelling", "manifests/internal/patterns"},
+	"manifests/decode":    {"manifests/entry", "manifests/eval", "manifests/outline", "manifests/parse", "manifests/schema", "model", "model/budget", "model/value", "manifests/shape"},
+	"manifests/resolve":   {"manifests/entry", "model", "model/graph", "model/spelling", "manifests/internal/patterns", "model/budget"},
 	"manifests/excerpt":   {"manifests/entry", "manifests/parse", "manifests/schema", "model", "model/secret"},
 	"manifests/render":    {"manifests/entry", "manifests/internal/patterns", "manifests/parse", "manifests/schema", "model", "model/secret", "model/value"},
 	"providers/proc":      {"model"},
@@ -90,7 +90,7 @@ var edges = map[string][]string{
 
 	"manifests/internal/ccmeval": {"manifests/entry", "manifests/outside", "manifests/parse", "manifests/shape", "model", "model/budget", "model/ccm", "model/meter", "model/spelling", "model/value"},
 	"manifests/internal/folders": {"manifests/entry", "manifests/eval", "manifests/outline", "manifests/parse", "manifests/schema", "manifests/shape", "model", "model/budget", "model/program", "model/value"},
-	"manifests/internal/lower":   {"manifests/decode", "manifests/entry", "manifests/eval", "manifests/internal/folders", "manifests/internal/patterns", "manifests/parse", "model", "model/budget", "model/program", "model/value"},
+	"manifests/internal/lower":   {"manifests/decode", "manifests/entry", "manifests/eval", "manifests/internal/folders", "manifests/internal/patterns", "manifests/parse", "model", "model/budget", "model/program", "model/value", "manifests/outline"},
 	"cmd/internal/known":         {"cmd/internal/source", "manifests", "model", "resources"},
 
 	"manifests/internal/derived":     {"model/value"},

@@ -94,6 +94,7 @@ type decoder struct {
 
 	// hold takes the resource in body when its properties are read. Without it, its type decodes it at once.
 	hold func(eval.Frame, outline.Item, resource)
+	skip func(outline.Item) bool // may be nil
 }
 
 // file is one file while its resources are decoded.
@@ -120,7 +121,9 @@ func (d *decoder) decodeFile(f file, s outline.Section) {
 		case outline.Defaults:
 			current = d.readDefaults(f, v, item.Properties).over(f.defaults[v.Name])
 		case outline.Resource:
-			d.decodeAll(f, item, current)
+			if d.skip == nil || !d.skip(item) {
+				d.decodeAll(f, item, current)
+			}
 		case outline.Nameless:
 			d.checkNameless(f, item, nil, nil)
 		case outline.Unread:

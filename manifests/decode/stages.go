@@ -98,19 +98,24 @@ func (c *Declaration) ListWaits() []string {
 	return c.Found.ListUnreadFacts()
 }
 
-// Absorb takes over what a further declaration of the same resource lacks and depends on.
+// Absorb takes over the missing values and the settings of a further declaration of the same resource.
 func (c *Declaration) Absorb(other *Declaration) {
 	c.Found.Add(eval.Found{Missing: other.Found.Missing})
 	for name := range other.wrong {
 		c.SetWrong(name)
 	}
-	for _, name := range other.Settings {
+	c.AddSettings(other.Settings)
+	if len(other.waiting.deciding) == 0 { // it exists whatever the facts are
+		c.waiting.deciding = nil
+	}
+}
+
+// AddSettings adds settings that decide whether the resource is there.
+func (c *Declaration) AddSettings(names []string) {
+	for _, name := range names {
 		if at, has := slices.BinarySearch(c.Settings, name); !has {
 			c.Settings = slices.Insert(slices.Clip(c.Settings), at, name)
 		}
-	}
-	if len(other.waiting.deciding) == 0 { // it exists whatever the facts are
-		c.waiting.deciding = nil
 	}
 }
 
@@ -124,9 +129,11 @@ func (c *Declaration) AsResource(v *schema.Vocabulary) *Declaration {
 	return &r
 }
 
-// Read reads the resources of a section, and calls visit for each.
-func (s Stages) Read(section Section, visit func(*Declaration)) {
+// Read reads the resources of a section, and calls visit for each. It leaves out the items for which skip,
+// which may be nil, returns true.
+func (s Stages) Read(section Section, skip func(outline.Item) bool, visit func(*Declaration)) {
 	d := s.d
+	d.skip = skip
 	d.hold = func(frame eval.Frame, item outline.Item, r resource) {
 		body := &d.body
 		c := &Declaration{

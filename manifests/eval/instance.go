@@ -147,19 +147,41 @@ const suggestProperty = "declare a property under vars, and give the value to th
 // noEnvInType is the mistake of a type that reads the environment.
 var noEnvInType = model.Advice{Message: "a type does not see the environment", Suggestion: suggestProperty}
 
-// locateTemplate returns the path of a template that a type names: in its folder, else in templates there.
+// locateTemplate returns the path of a template that a type names: in its folder, else in templates there,
+// else beside the caller that has given the path.
 func (e *Env) locateTemplate(f Frame, path string) string {
-	if !f.Scope.IsClosed() || !filepath.IsLocal(path) || e.readFile == nil {
+	if !f.Scope.IsClosed() || filepath.IsAbs(path) || e.readFile == nil {
 		return path
 	}
-	abs := filepath.Join(f.Dir, path)
-	found, known := e.located[abs]
-	if !known {
-		found = path
-		if _, err := e.readFile(abs); errors.Is(err, fs.ErrNotExist) {
-			found = filepath.Join("templates", path)
-		}
-		e.located = entry.Put(e.located, abs, found)
+	if found := e.findInFolder(f.Dir, path); found != "" {
+		return found
 	}
+	for _, name := range f.Scope.outer.names {
+		v := f.Scope.vars[name]
+		if v == nil || v.caller == nil {
+			continue
+		}
+		if text, _ := value.Text(v.value); text == path {
+			if path = e.locateTemplate(*v.caller, path); !filepath.IsAbs(path) {
+				path = filepath.Join(v.caller.Dir, path)
+			}
+			break
+		}
+	}
+	return path
+}
+
+// findInFolder returns the path of a template in the folder of a type, "" when it is not there.
+func (e *Env) findInFolder(dir, path string) string {
+	found, known := e.located[dir+"\x00"+path]
+	for _, inside := range []string{path, filepath.Join("templates", path)} {
+		if known || found != "" {
+			break
+		}
+		if _, err := e.readFile(filepath.Join(dir, inside)); !errors.Is(err, fs.ErrNotExist) {
+			found = inside
+		}
+	}
+	e.located = entry.Put(e.located, dir+"\x00"+path, found)
 	return found
 }

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -178,6 +180,9 @@ func writeList(b *strings.Builder, properties []model.Property) {
 		if len(p.Choices) > 1 {
 			values = append(values, Either(p.Choices))
 		}
+		if p.Required {
+			values = append(values, "required")
+		}
 		if p.Default != "" {
 			values = append(values, "default: "+p.Default)
 		}
@@ -202,6 +207,9 @@ func explainProperty(title string, p *model.Property, of string) string {
 	}
 	writeParagraphs(&b, p.More, "  ")
 	b.WriteString("\n  value    " + indentedBelow(valueOf(p), "           ") + "\n")
+	if p.Required {
+		b.WriteString("  default  none: it is required\n")
+	}
 	if p.Default != "" {
 		b.WriteString("  default  " + indentedBelow(p.Default, "           ") + "\n")
 	}
@@ -238,7 +246,8 @@ func valueOf(p *model.Property) string {
 
 // sentence returns a meaning as a sentence: with a capital and a full stop.
 func sentence(text string) string {
-	return strings.ToUpper(text[:1]) + text[1:] + "."
+	first, size := utf8.DecodeRuneInString(text)
+	return string(unicode.ToUpper(first)) + text[size:] + "."
 }
 
 // indentedBelow wraps a text to 80 columns. All lines but the first begin with indent.

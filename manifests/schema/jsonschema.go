@@ -159,6 +159,9 @@ func defineType(defs object, v *Vocabulary) {
 func describeProperty(p *model.Property) object {
 	schema := describeKind(p)
 	schema["description"] = p.Meaning
+	if p.Required { // defaults may give it, so the schema cannot demand it
+		schema["description"] = p.Meaning + " (required)"
+	}
 	if p.Default != "" {
 		schema["description"] = fmt.Sprintf("%s (default: %s)", p.Meaning, p.Default)
 	}

@@ -4,8 +4,6 @@ package known
 
 import (
 	"context"
-	"errors"
-	"io/fs"
 	"os"
 	"slices"
 	"strings"
@@ -32,10 +30,12 @@ func Shipped() []model.Type {
 // it leaves out. For "" it takes the default manifest, and without that the working directory.
 func Types(ctx context.Context, path string) ([]model.Type, model.Problems, error) {
 	if path == "" {
-		path = source.DefaultManifest
-		if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
-			path = "-"
+		if info, err := os.Stat(source.DefaultManifest); err == nil && info.Mode().IsRegular() {
+			if types, problems, err := Types(ctx, source.DefaultManifest); err == nil {
+				return types, problems, nil
+			}
 		}
+		path = "-"
 	}
 	src, _, err := source.ReadManifest(ctx, path, strings.NewReader(""))
 	if err != nil {

@@ -110,7 +110,7 @@ func (c *Catalog) OpenAll(f *parse.File, entries, defaults *yaml.Node) {
 	}
 }
 
-// Open returns the type of a name, nil when there is none or after reporting its mistakes.
+// Open returns the type of a name, nil for an unknown name or after reporting its mistakes.
 func (c *Catalog) Open(name string) *Folder {
 	if folder, known := c.byName[name]; known || c.Types.ByName[name] != nil || !IsName(name) || !c.Sink.Budget.Spend(budget.Includes, len(c.Places)) {
 		return folder

@@ -19,10 +19,6 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-func (l *lowering) refuse(pos model.Pos, id, property, message, suggestion string) {
-	l.sink.Refuse(entry.Subject{ID: id, Property: property}.Problem(pos, message, suggestion))
-}
-
 // instantiate returns the instances that the declarations of one type make. Those that are off
 // come last, and give way to another one of their name.
 func (l *lowering) instantiate(uses []*use) (made []*instance) {
@@ -126,7 +122,7 @@ func (l *lowering) unite(in *instance, u *use) {
 			in.given = entry.Put(in.given, name, g)
 		case !isKnown || show(ours) == show(theirs):
 		case isGiven && isGivenToo:
-			l.refuse(g.pos(), u.id, name, "it is set differently at "+describePlace(other.pos(), other.by.Declaration, other.by.in), suggestAgreement)
+			l.refuse(g.pos(), u.id, name, "it is set differently than at "+describePlace(other.pos(), other.by.Declaration, other.by.in), suggestAgreement)
 		default:
 			l.refuse(u.Pos, u.id, name, "it is declared both present and absent, here and at "+first, suggestAgreement)
 		}
@@ -134,8 +130,6 @@ func (l *lowering) unite(in *instance, u *use) {
 	in.Found.Add(u.Found)
 	u.instance, in.uses = in, append(in.uses, u)
 }
-
-const suggestAgreement = "give it the same value in both places, or set it in one of them"
 
 // check refuses an instance whose properties the type does not accept.
 func (l *lowering) check(in *instance) {

@@ -19,7 +19,10 @@ type side struct {
 func (in *instance) side() side { return side{in.members, in} }
 
 func (s side) has(r *resource) bool {
-	return s.instance != nil && slices.Contains(r.instances, s.instance)
+	if len(s.members) < len(r.instances) { // a thousand instances may share a resource
+		return s.instance != nil && slices.Contains(s.members, r)
+	}
+	return slices.Contains(r.instances, s.instance)
 }
 
 // linker turns the references from and to instances into edges between resources.
@@ -29,7 +32,9 @@ type linker struct {
 	byID    map[string]*resource // and by alias
 	byIndex []*resource
 	made    [len(entry.LinkProperties)][]entry.References
-	sides   map[string][]side // by reference
+	sides   map[string][]side         // by reference
+	loose   map[*instance][]*instance // those that an instance waits for although they share a resource
+	awaited map[*instance]bool        // the instances in these lists
 }
 
 // link replaces the references to instances and to merged declarations, and adds the edges of instances.
@@ -105,7 +110,7 @@ func (k *linker) replace(links *entry.References, by model.EdgeKind) {
 	links.Items = kept
 }
 
-// find returns what a reference or a pattern stands for.
+// find returns the instances and resources that a reference or a pattern names.
 func (k *linker) find(text string) []side {
 	found, known := k.sides[text]
 	if known {
@@ -158,7 +163,7 @@ func (k *linker) linkUse(u *use) {
 }
 
 // linkUnknown gives the resources of an instance a reference that names nothing so far. It may
-// name what a fact decides, and is reported otherwise.
+// name a resource that waits for a fact, and is reported otherwise.
 func (k *linker) linkUnknown(u *use, by model.EdgeKind, ref model.Value) {
 	for _, r := range u.instance.members {
 		if by == model.BySubscribe && !isRefreshed(r) {
@@ -190,6 +195,7 @@ func (k *linker) connect(waiting, first side, by model.EdgeKind, at model.Pos) {
 	if !k.sink.Spend(at, budget.References, len(waiting.members)*len(first.members)) {
 		return
 	}
+	isLoose := k.admitLoose(waiting, first, at)
 	for _, w := range waiting.members {
 		kind := model.ByRequire
 		if (by == model.BySubscribe || by == model.ByNotify) && (waiting.instance == nil || isRefreshed(w)) {
@@ -201,13 +207,36 @@ func (k *linker) connect(waiting, first side, by model.EdgeKind, at model.Pos) {
 			switch {
 			case w == f || w.index < 0 || f.index < 0:
 			case isInBoth && kind == model.ByRequire && waiting.instance != nil && first.instance != nil: // each type orders it
-			case isInBoth || isShared && kind == model.ByRequire:
+			case isInBoth || (isShared || isLoose) && kind == model.ByRequire:
 				k.wish(w, f, kind)
 			default:
 				k.addLink(w, kind, k.out.IDs[f.index], at)
 			}
 		}
 	}
+}
+
+// admitLoose reports whether all edges between two instances are wishes. If they share a resource, such as a
+// service, any resource of the first may wait for it. It refuses such instances that wait for each other.
+func (k *linker) admitLoose(waiting, first side, at model.Pos) bool {
+	if waiting.instance == nil || !slices.ContainsFunc(waiting.members, first.has) {
+		return false
+	}
+	seen := map[*instance]bool{}
+	for open := []*instance{first.instance}; k.awaited[waiting.instance] && len(open) > 0; open = open[1:] {
+		if open[0] == waiting.instance {
+			k.refuse(at, waiting.instance.id, "", waiting.instance.id+" and "+first.instance.id+" wait for each other", "take one of the references out")
+			return true
+		}
+		for _, next := range k.loose[open[0]] {
+			if !seen[next] {
+				seen[next], open = true, append(open, next)
+			}
+		}
+	}
+	k.loose = entry.Put(k.loose, waiting.instance, append(k.loose[waiting.instance], first.instance))
+	k.awaited = entry.Put(k.awaited, first.instance, true)
+	return true
 }
 
 func (k *linker) wish(waiting, first *resource, by model.EdgeKind) {

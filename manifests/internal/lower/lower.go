@@ -4,95 +4,20 @@
 package lower
 
 import (
-	"context"
 	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/decode"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
 	"github.com/settle-cm/settle/manifests/internal/folders"
+	"github.com/settle-cm/settle/manifests/outline"
+	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
 )
-
-// Options are what Lower needs beside the options of the stages.
-type Options struct {
-	decode.Options
-	Folders []*folders.Folder // each after those that it uses
-	// Guards decodes onlyif and unless of an instance. It may be nil.
-	Guards func(*model.Body) func(context.Context, model.Ask) (model.Decision, error)
-}
-
-// use is one declaration of an instance.
-type use struct {
-	*decode.Declaration
-	id       string
-	folder   *folders.Folder
-	in       *instance // that declares it; nil for the manifest
-	instance *instance // that it declares; nil when it gives way to another declaration
-	scope    *eval.Scope
-	given    map[string]given
-	guard    *guard // nil without onlyif and unless
-}
-
-// given is a variable as the declaration of an instance gives it.
-type given struct {
-	by *use
-	decode.Variable
-}
-
-func (g given) pos() model.Pos { return g.by.Frame.File.Pos(g.Node) }
-
-// instance is an instance of a type. Its first declaration has the values of all.
-type instance struct {
-	*use
-	uses    []*use
-	parts   []part
-	local   map[model.Ref]string // the ids of its parts, by their names and aliases inside
-	members []*resource          // also those of the instances within it
-	program *resource            // nil without one
-
-	isAbsent      bool
-	after, before []string
-}
-
-// part is an entry of a manifest or of an instance: either a resource or an instance.
-type part struct {
-	resource *resource
-	use      *use
-}
-
-// resource is the declaration of an ordinary resource.
-type resource struct {
-	*decode.Declaration
-	in        *instance // nil for the manifest
-	isPrivate bool      // its name begins with the id of that instance
-
-	into      *resource   // that it was merged into; nil for none
-	last      *resource   // the last one that was merged into it; nil for none
-	isDropped bool        // it is off, and gives way to another one of its name
-	ways      [][]*use    // for each time that it is declared, the instances that lead there
-	instances []*instance // of all ways
-	index     int         // in the entries; -1 before it is added
-}
-
-// isShared reports whether the resource is declared in several places.
-func (r *resource) isShared() bool { return len(r.ways) > 1 }
-
-// lowering is the state of one manifest.
-type lowering struct {
-	Options
-	env    *eval.Env
-	sink   *entry.Sink
-	stages decode.Stages
-
-	byName    map[string]*folders.Folder
-	uses      map[string][]*use    // by type
-	instances map[string]*instance // by the ids and aliases of their declarations
-	all       []*instance
-	resources []*resource       // in the order of the manifest
-	renamed   map[string]string // the ids of merged declarations, with that of their resource
-}
 
 // Lower is decode.Decode for a manifest that has instances, or resources in several files.
 func Lower(sections []decode.Section, env *eval.Env, opts Options, sink *entry.Sink) entry.Entries {
@@ -105,7 +30,7 @@ func Lower(sections []decode.Section, env *eval.Env, opts Options, sink *entry.S
 	}
 	var parts []part
 	for _, s := range sections {
-		l.stages.Read(s, func(c *decode.Declaration) { parts = append(parts, l.declare(c, nil)) })
+		l.stages.Read(s, nil, func(c *decode.Declaration) { parts = append(parts, l.declare(c, nil)) })
 	}
 	for _, f := range slices.Backward(opts.Folders) { // all declarations of a type are known before its first instance is opened
 		for _, in := range l.instantiate(l.uses[f.Name]) {
@@ -128,6 +53,7 @@ func (l *lowering) declare(c *decode.Declaration, in *instance) part {
 	if folder == nil {
 		r := &resource{Declaration: c, in: in, index: -1}
 		if in != nil {
+			l.noteRelative(c)
 			r.isPrivate = in.name(c, nameObject(c))
 		}
 		return part{resource: r}
@@ -145,6 +71,20 @@ func (l *lowering) declare(c *decode.Declaration, in *instance) part {
 	return part{use: u}
 }
 
+// noteRelative notes a managed path that would be in the folder of the type.
+func (l *lowering) noteRelative(c *decode.Declaration) {
+	p := c.Vocabulary.For(model.ForName)
+	if p == nil || !p.Path {
+		return
+	}
+	if v := c.Get(p.Name); v != nil && !strings.HasPrefix(v.Text, "/") {
+		message := parse.Quote(v.Text) + " is relative to the folder of the type"
+		problem := c.Frame.In(p.Name).Problem(v.Pos, message, "write an absolute path")
+		problem.Note = true
+		l.sink.WarnValue(problem, c.Found.Uses)
+	}
+}
+
 // open reads the resources of an instance.
 func (l *lowering) open(in *instance) {
 	since := l.sink.Mark()
@@ -152,7 +92,7 @@ func (l *lowering) open(in *instance) {
 	f := in.folder
 	in.local = map[model.Ref]string{*in.Frame.Ref: in.id}
 	section := decode.Section{Section: f.Section, Dir: f.Dir, Scope: in.scope, Off: in.Off, Settings: in.Settings, Waits: in.ListWaits()}
-	l.stages.Read(section, func(c *decode.Declaration) { in.parts = append(in.parts, l.declare(c, in)) })
+	l.readParts(in, section)
 	for _, p := range in.parts {
 		in.localize(p.declaration())
 	}
@@ -168,11 +108,43 @@ func (l *lowering) open(in *instance) {
 	l.blame(since, in)
 }
 
-func (p part) declaration() *decode.Declaration {
-	if p.use != nil {
-		return p.use.Declaration
+// readParts reads the resources of an instance. One that is the same in all instances, such as the
+// package of a site, is read for the first of them and shared by the others.
+func (l *lowering) readParts(in *instance, section decode.Section) {
+	mayShare := section.Off == "" && len(section.Waits) == 0 && !strings.Contains(in.folder.File.Text.All, "defaults")
+	var current outline.Item
+	skip := func(item outline.Item) bool {
+		current = item
+		r := l.constant[item.Name]
+		if r == nil || !mayShare {
+			return false
+		}
+		r.AddSettings(in.Settings)
+		in.local[*r.Frame.Ref], in.parts = r.Ref.String(), append(in.parts, part{resource: r})
+		return true
 	}
-	return p.resource.Declaration
+	l.stages.Read(section, skip, func(c *decode.Declaration) {
+		p := l.declare(c, in)
+		in.parts = append(in.parts, p)
+		if r := p.resource; mayShare && r != nil && r.isConstant(current) {
+			l.constant = entry.Put(l.constant, current.Name, r)
+		}
+	})
+}
+
+// isConstant reports whether every instance makes the same resource of an item.
+func (r *resource) isConstant(item outline.Item) bool {
+	varies := func(p decode.Property) bool {
+		kind := r.Vocabulary.ByName[p.Name].Kind
+		return kind == model.Refs || kind == model.Template || kind == model.Condition || kind == model.Control || p.Name == "alias"
+	}
+	return !r.isPrivate && item.Type == r.Vocabulary && !hasBrace(item.Name) && !hasBrace(item.Properties) &&
+		parse.Lookup(item.Properties, "for_each") == nil && parse.Lookup(item.Properties, "jinja") == nil && !slices.ContainsFunc(r.Values, varies)
+}
+
+// hasBrace reports whether a node, which may be nil, may have an expression.
+func hasBrace(n *yaml.Node) bool {
+	return n != nil && (strings.Contains(parse.Target(n).Value, "{") || slices.ContainsFunc(parse.Target(n).Content, hasBrace))
 }
 
 // collect lists the resources among parts in order. way has the instances that lead to the parts.
@@ -219,75 +191,4 @@ func (l *lowering) add() {
 		}
 		added.Spec = guardAll(added, r.ways)
 	}
-}
-
-// join lists the instances that a resource is part of.
-func (r *resource) join() {
-	var known map[*instance]bool
-	for _, way := range r.ways {
-		for _, u := range way {
-			if !known[u.instance] {
-				r.instances = append(r.instances, u.instance)
-			}
-			if r.isShared() {
-				known = entry.Put(known, u.instance, true)
-			}
-		}
-	}
-}
-
-// inherit gives a resource the properties of its instances.
-func (r *resource) inherit() {
-	if len(r.instances) == 0 || r.Type == model.FactType {
-		return
-	}
-	for _, way := range r.ways {
-		for _, u := range way {
-			r.addTags(u.Get("tags"))
-			if keep := u.Get("keep"); keep != nil && keep.Bool {
-				r.Set("keep", *keep)
-			}
-			if v := u.Get("sensitive"); v != nil && v.Bool && (!r.Vocabulary.IsCommand() || r.Get(r.Vocabulary.For(model.ForCommand).Name) != nil) {
-				r.Set("sensitive", *v)
-			}
-		}
-	}
-	for _, name := range []string{"timeout", "tries", "try_sleep", "ignore_failure", "on_refresh"} {
-		lacks := func(way []*use) bool { return findIn(way, name) == nil }
-		if r.Get(name) == nil && !slices.ContainsFunc(r.ways, lacks) {
-			v := *findIn(r.ways[0], name)
-			v.Default = true
-			r.Set(name, v)
-		}
-	}
-}
-
-// copyGuards gives a resource the guards of its instances, because a rendered manifest has none of them.
-func (r *resource) copyGuards() {
-	if r.isShared() || !r.Vocabulary.Has("onlyif") {
-		return
-	}
-	for _, u := range r.ways[0] {
-		for _, name := range []string{"onlyif", "unless"} {
-			all := model.Value{Pos: r.Pos, Shape: model.List}
-			for _, v := range []*model.Value{u.Get(name), r.Get(name)} {
-				if v != nil {
-					all.Items = append(all.Items, v.Each()...)
-				}
-			}
-			if u.Get(name) != nil {
-				r.Set(name, all)
-			}
-		}
-	}
-}
-
-// findIn returns a property of the innermost instance that has it, nil for none.
-func findIn(way []*use, name string) *model.Value {
-	for _, u := range slices.Backward(way) {
-		if v := u.Get(name); v != nil {
-			return v
-		}
-	}
-	return nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/decode"
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -17,7 +18,7 @@ type object struct {
 	name          string // for a type whose resources may overlap
 }
 
-// merge makes one resource of the declarations of each object. What it leaves apart, such as two
+// merge makes one resource of the declarations of each object. Any other duplicate, such as two
 // commands of one name, is refused later as it is in a single file.
 func (l *lowering) merge() {
 	byObject := make(map[object]*resource, len(l.resources))
@@ -85,7 +86,7 @@ func spell(c *decode.Declaration, p *model.Property, v *model.Value) string {
 		return fmt.Sprint(v.Bool)
 	case p.Kind == model.Duration:
 		return v.Duration.String()
-	case p.Kind != model.Text && text != "" && strings.Trim(text, "01234567") == "": // a mode
+	case p.Name == "mode" && text != "" && strings.Trim(text, "01234567") == "": // 755 and 0755
 		return "0" + strings.TrimLeft(text, "0")
 	default:
 		return normalize(c, p, text)
@@ -95,9 +96,8 @@ func spell(c *decode.Declaration, p *model.Property, v *model.Value) string {
 
 // mergeInto gives a resource the properties and edges of a further declaration of its object.
 func (l *lowering) mergeInto(first, r *resource) {
-	if isAbsent(first) != isAbsent(r) && (first.Get("ensure") == nil || r.Get("ensure") == nil) { // without ensure it is present
-		place := describePlace(first.Pos, first.Declaration, first.in)
-		l.refuseIn(r, r.Pos, "ensure", "it is declared both present and absent, here and at "+place)
+	if isAbsent(first) != isAbsent(r) && (first.Get("ensure") == nil || r.Get("ensure") == nil) {
+		l.refuseConflict(first, r, "ensure", first.ensure(), r.ensure())
 	}
 	for i := range r.Values {
 		l.mergeProperty(first, r, r.Vocabulary.ByName[r.Values[i].Name], r.Values[i].Value)
@@ -113,10 +113,15 @@ func (l *lowering) mergeInto(first, r *resource) {
 	first.last, r.into = r, first
 }
 
-func isAbsent(r *resource) bool {
-	v := r.Get("ensure")
-	return v != nil && (v.Text == "absent" || v.Text == "purged")
+// ensure returns the property ensure. Without it a resource is present.
+func (r *resource) ensure() model.Value {
+	if v := r.Get("ensure"); v != nil {
+		return *v
+	}
+	return model.Value{Pos: r.Pos, Text: "present"}
 }
+
+func isAbsent(r *resource) bool { return r.ensure().Text == "absent" || r.ensure().Text == "purged" }
 
 func (l *lowering) mergeProperty(first, r *resource, p *model.Property, v model.Value) {
 	ours, other := first.Get(p.Name), p
@@ -141,7 +146,7 @@ func (l *lowering) mergeProperty(first, r *resource, p *model.Property, v model.
 	case p.Name == "alias":
 		l.renamed[r.Type+"#"+v.Text] = first.Ref.String()
 	case spell(first.Declaration, other, ours) != spell(r.Declaration, p, &v):
-		l.refuseIn(r, v.Pos, p.Name, "it is set differently at "+describePlace(ours.Pos, first.Declaration, first.in))
+		l.refuseConflict(first, r, p.Name, *ours, v)
 	}
 }
 
@@ -159,31 +164,18 @@ func makeAbsolute(c *decode.Declaration, p *model.Property, v model.Value) model
 	return v
 }
 
-// refuseIn refuses a property of a declaration that contradicts an earlier one. The problem stands at the
-// instance or the include that has made the declaration, where there is one.
-func (l *lowering) refuseIn(r *resource, pos model.Pos, property, message string) {
-	id := r.Ref.String()
+// refuseConflict refuses a property that two declarations set differently, at the places ours and theirs. The problem
+// stands at the instance or the include that has made the later declaration, where there is one.
+func (l *lowering) refuseConflict(first, r *resource, property string, ours, theirs model.Value) {
+	pos, subject := theirs.Pos, "it is"
 	if at := r.Frame.Scope.At(); at != (model.Pos{}) {
-		pos, message = at, strings.Replace(strings.Replace(message, "differently at", "differently here and at", 1), "here", "at "+entry.Line(pos), 1)
+		pos, subject = at, "at "+entry.Line(theirs.Pos)+" it is"
 	}
-	l.refuse(pos, id, property, message, suggestAgreement)
-}
-
-// addTags adds the tags that a resource lacks. tags may be nil.
-func (r *resource) addTags(tags *model.Value) {
-	if tags == nil {
-		return
+	message := fmt.Sprintf("%s set differently than at %s", subject, describePlace(ours.Pos, first.Declaration, first.in))
+	if p := r.Vocabulary.ByName[property]; ours.Shape == model.Scalar && theirs.Shape == model.Scalar && !p.Secret && !isContent(p) && !r.Vocabulary.IsSensitive(property) {
+		message = fmt.Sprintf("%s %s, but %s at %s", subject, parse.Quote(theirs.Text), parse.Quote(ours.Text), describePlace(ours.Pos, first.Declaration, first.in))
 	}
-	var items []model.Value
-	if ours := r.Get("tags"); ours != nil {
-		items = slices.Clip(ours.Each())
-	}
-	for _, tag := range tags.Each() {
-		if !slices.ContainsFunc(items, func(v model.Value) bool { return v.Text == tag.Text }) {
-			items = append(items, tag)
-		}
-	}
-	r.Set("tags", model.Value{Pos: tags.Pos, Shape: model.List, Items: items})
+	l.refuse(pos, r.Ref.String(), property, message, suggestAgreement)
 }
 
 // dropOff drops each resource that is off where another file or instance declares one of its name.

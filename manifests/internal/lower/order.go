@@ -57,7 +57,7 @@ func (o *orderer) addOwner(object model.Object, r *resource) {
 	}
 }
 
-// findAll returns what an entry of after or before stands for: all resources of a type, those of a
+// findAll returns the sides that an entry of after or before names: all resources of a type, those of a
 // reference or of its object, or those at and below a path. withParent adds the directory above a path.
 func (o *orderer) findAll(in *instance, text string, withParent bool) (found []side) {
 	if path.IsAbs(text) {

@@ -1,0 +1,96 @@
+package lower
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/model"
+)
+
+// join lists the instances that a resource is part of.
+func (r *resource) join() {
+	var known map[*instance]bool
+	for _, way := range r.ways {
+		for _, u := range way {
+			if !known[u.instance] {
+				r.instances = append(r.instances, u.instance)
+			}
+			if r.isShared() {
+				known = entry.Put(known, u.instance, true)
+			}
+		}
+	}
+}
+
+// inherit gives a resource the properties of its instances.
+func (r *resource) inherit() {
+	if len(r.instances) == 0 || r.Type == model.FactType {
+		return
+	}
+	for _, way := range r.ways {
+		for _, u := range way {
+			r.addTags(u.Get("tags"))
+			if keep := u.Get("keep"); keep != nil && keep.Bool {
+				r.Set("keep", *keep)
+			}
+			if v := u.Get("sensitive"); v != nil && v.Bool && (!r.Vocabulary.IsCommand() || r.Get(r.Vocabulary.For(model.ForCommand).Name) != nil) {
+				r.Set("sensitive", *v)
+			}
+		}
+	}
+	for _, name := range []string{"timeout", "tries", "try_sleep", "ignore_failure", "on_refresh"} {
+		lacks := func(way []*use) bool { return findIn(way, name) == nil }
+		if r.Get(name) == nil && !slices.ContainsFunc(r.ways, lacks) {
+			v := *findIn(r.ways[0], name)
+			v.Default = true
+			r.Set(name, v)
+		}
+	}
+}
+
+// copyGuards gives a resource the guards of its instances, because a rendered manifest has none of them.
+func (r *resource) copyGuards() {
+	if r.isShared() || !r.Vocabulary.Has("onlyif") {
+		return
+	}
+	for _, u := range r.ways[0] {
+		for _, name := range []string{"onlyif", "unless"} {
+			all := model.Value{Pos: r.Pos, Shape: model.List}
+			for _, v := range []*model.Value{u.Get(name), r.Get(name)} {
+				if v != nil {
+					all.Items = append(all.Items, v.Each()...)
+				}
+			}
+			if u.Get(name) != nil {
+				r.Set(name, all)
+			}
+		}
+	}
+}
+
+// findIn returns a property of the innermost instance that has it, nil for none.
+func findIn(way []*use, name string) *model.Value {
+	for _, u := range slices.Backward(way) {
+		if v := u.Get(name); v != nil {
+			return v
+		}
+	}
+	return nil
+}
+
+// addTags adds the tags that a resource lacks. tags may be nil.
+func (r *resource) addTags(tags *model.Value) {
+	if tags == nil {
+		return
+	}
+	var items []model.Value
+	if ours := r.Get("tags"); ours != nil {
+		items = slices.Clip(ours.Each())
+	}
+	for _, tag := range tags.Each() {
+		if !slices.ContainsFunc(items, func(v model.Value) bool { return v.Text == tag.Text }) {
+			items = append(items, tag)
+		}
+	}
+	r.Set("tags", model.Value{Pos: tags.Pos, Shape: model.List, Items: items})
+}

@@ -1,0 +1,106 @@
+package lower
+
+import (
+	"context"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/decode"
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/internal/folders"
+	"github.com/settle-cm/settle/model"
+)
+
+// Options are the options of the stages, and the types that are folders.
+type Options struct {
+	decode.Options
+	Folders []*folders.Folder // each after those that it uses
+	// Guards decodes onlyif and unless of an instance. It may be nil.
+	Guards func(*model.Body) func(context.Context, model.Ask) (model.Decision, error)
+}
+
+// use is one declaration of an instance.
+type use struct {
+	*decode.Declaration
+	id       string
+	folder   *folders.Folder
+	in       *instance // that declares it; nil for the manifest
+	instance *instance // that it declares; nil when it gives way to another declaration
+	scope    *eval.Scope
+	given    map[string]given
+	guard    *guard // nil without onlyif and unless
+}
+
+// given is a variable as the declaration of an instance gives it.
+type given struct {
+	by *use
+	decode.Variable
+}
+
+func (g given) pos() model.Pos { return g.by.Frame.File.Pos(g.Node) }
+
+// instance is an instance of a type. Its first declaration has the values of all.
+type instance struct {
+	*use
+	uses    []*use
+	parts   []part
+	local   map[model.Ref]string // the ids of its parts, by their names and aliases inside
+	members []*resource          // also those of the instances within it
+	program *resource            // nil without one
+
+	isAbsent      bool
+	after, before []string
+}
+
+// part is an entry of a manifest or of an instance: either a resource or an instance.
+type part struct {
+	resource *resource
+	use      *use
+}
+
+// resource is the declaration of an ordinary resource.
+type resource struct {
+	*decode.Declaration
+	in        *instance // nil for the manifest
+	isPrivate bool      // its name begins with the id of that instance
+
+	into      *resource   // that it was merged into; nil for none
+	last      *resource   // the last one that was merged into it; nil for none
+	isDropped bool        // it is off, and gives way to another one of its name
+	ways      [][]*use    // for each time that it is declared, the instances that lead there
+	instances []*instance // of all ways
+	index     int         // in the entries; -1 before it is added
+}
+
+// isShared reports whether the resource is declared in several places.
+func (r *resource) isShared() bool { return len(r.ways) > 1 }
+
+// lowering is the state of one manifest.
+type lowering struct {
+	Options
+	env    *eval.Env
+	sink   *entry.Sink
+	stages decode.Stages
+
+	byName    map[string]*folders.Folder
+	uses      map[string][]*use    // by type
+	instances map[string]*instance // by the ids and aliases of their declarations
+	all       []*instance
+	resources []*resource              // in the order of the manifest
+	renamed   map[string]string        // the ids of merged declarations, with that of their resource
+	constant  map[*yaml.Node]*resource // the resources that are the same in all instances of their type, by their names
+}
+
+func (p part) declaration() *decode.Declaration {
+	if p.use != nil {
+		return p.use.Declaration
+	}
+	return p.resource.Declaration
+}
+
+func (l *lowering) refuse(pos model.Pos, id, property, message, suggestion string) {
+	l.sink.Refuse(entry.Subject{ID: id, Property: property}.Problem(pos, message, suggestion))
+}
+
+const suggestAgreement = "give it the same value in both places, or set it in one of them"
