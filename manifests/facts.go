@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/render"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -117,4 +118,12 @@ func (l *loaded) noteUnrendered() {
 				"give the value with --fact "+strings.TrimPrefix(name, model.FactSetting)+"=…"))
 		}
 	}
+}
+
+// listWaiting returns the managed paths that the resources of a rendered manifest lack.
+func (l *loaded) listWaiting() (list []render.Waiting) {
+	for _, p := range l.entries.Unrendered {
+		list = append(list, render.Waiting{Ref: l.entries.Resources[p.Resource].Ref, Path: p.Path})
+	}
+	return list
 }

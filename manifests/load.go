@@ -148,6 +148,7 @@ func Render(src Source, types []model.Type) (text []byte, problems, warnings mod
 		text = render.YAML(render.Input{
 			Path: src.Path, Dir: src.Dir, CCM: l.env != nil && l.env.IsCCM(), Keys: l.keys.values,
 			Secrets: l.manifest.Secrets, Redacted: l.secretValues(), Bodies: lower.Flatten(&l.entries), Types: l.types, Origins: l.origins(),
+			Waiting: l.listWaiting(),
 		}, l.sink)
 	}
 	problems, warnings = l.finish()

@@ -77,6 +77,9 @@ func (d *decoder) finish(frame eval.Frame, v *schema.Vocabulary, properties *yam
 		d.out.Sections = append(d.out.Sections, entry.Section{First: len(d.out.Resources), Include: at})
 	}
 	if spec, off := d.wait(body, r, spec, r.off); !d.joinUnnamed(body, spec, r) {
+		if d.KeepBodies {
+			d.noteUnrendered(frame, v, properties, spec)
+		}
 		d.add(v, body, frame.ID, off, spec, *r)
 	}
 }

@@ -131,3 +131,19 @@ func excuseUnknown(v *schema.Vocabulary, body *model.Body, r *resource) {
 		r.excused[property] = r.excused[property] || !body.Has(property)
 	}
 }
+
+// noteUnrendered notes the path of the resource in the body if it waits, or is a fact that generates its file.
+func (d *decoder) noteUnrendered(frame eval.Frame, v *schema.Vocabulary, properties *yaml.Node, spec model.Spec) {
+	property := "file"
+	_, waits := spec.(*model.Waiting)
+	if p := v.For(model.ForName); waits && p != nil && p.Path {
+		property = p.Name
+	} else if v.Name != model.FactType || !d.body.Has("generate") {
+		return
+	}
+	if n := parse.Lookup(properties, property); n != nil && n.Kind == yaml.ScalarNode {
+		if path := d.nameAsFarAsKnown(frame.In(property), n).Text; !strings.HasPrefix(path, "${") {
+			d.out.Unrendered = append(d.out.Unrendered, entry.PathOf{Resource: len(d.out.Resources), Path: path})
+		}
+	}
+}

@@ -33,6 +33,7 @@ type Entries struct {
 	Bodies      []model.Body       // what the resources say, by index; kept for rendering only
 
 	Unnamed        map[model.Ref]int // indexes of the resources whose names wait for a fact
+	Unrendered     []PathOf          // the managed paths, as they are written, of the resources that have no Body because of a fact
 	HasHiddenEdges bool              // resources that wait for a fact may have further edges
 
 	Refreshed map[string][]string // as in model.Manifest

@@ -108,7 +108,7 @@ func (j *jinjaValues) Facts() (all, given value.Map, ok bool) {
 	return j.env.facts.All, j.env.facts.Given, ok
 }
 
-func (j *jinjaValues) HasOwnFacts() bool { return j.env.HasOwnFacts() }
+func (j *jinjaValues) HasOwnFacts() bool { return j.env.seesOwnFacts(j.frame.Scope) }
 
 func (j *jinjaValues) OwnFact(name string) (v any, isOwn, ok bool) {
 	fact := j.env.findFact(j.frame.Scope, name)

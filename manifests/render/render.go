@@ -31,6 +31,13 @@ type Input struct {
 	Bodies   []model.Body           // of the resources
 	Types    schema.Types
 	Origins  []Origin // of the variables; nil where all have their defaults or given values
+	Waiting  []Waiting
+}
+
+// Waiting is the managed path of a resource that is left out because of a fact.
+type Waiting struct {
+	model.Ref
+	Path string
 }
 
 // Origin says where the value of a variable came from.
@@ -62,6 +69,9 @@ func YAML(in Input, sink *entry.Sink) []byte {
 	}
 	if len(in.Origins) > 0 {
 		top.Content = append(top.Content, textNode("x-variables", true), renderOrigins(in.Origins))
+	}
+	if len(in.Waiting) > 0 {
+		top.Content = append(top.Content, textNode("x-waiting", true), renderWaiting(in.Waiting))
 	}
 	redacted := slices.Clone(in.Redacted)
 	for _, text := range in.Redacted {
@@ -138,6 +148,19 @@ func renderOrigins(origins []Origin) *yaml.Node {
 		m.Content = append(m.Content, textNode(o.Variable, true), textNode(o.From, true))
 	}
 	return m
+}
+
+// renderWaiting returns entries with the path alone. The checks for relative paths need them.
+func renderWaiting(all []Waiting) *yaml.Node {
+	pair := func(key string, n *yaml.Node) *yaml.Node {
+		return &yaml.Node{Kind: yaml.MappingNode, Content: []*yaml.Node{textNode(key, true), n}}
+	}
+	entries := &yaml.Node{Kind: yaml.SequenceNode}
+	for _, w := range all {
+		one := pair(w.Name, pair("path", textNode(w.Path, true)))
+		entries.Content = append(entries.Content, pair(w.Type, &yaml.Node{Kind: yaml.SequenceNode, Content: []*yaml.Node{one}}))
+	}
+	return entries
 }
 
 // listOnce returns texts as a list, each once.

@@ -27,12 +27,13 @@ type placed struct {
 func listPlaced(rendered []byte) ([]placed, error) {
 	var manifest struct {
 		Resources []map[string][]map[string]json.RawMessage `json:"resources"`
+		Waiting   []map[string][]map[string]json.RawMessage `json:"x-waiting"` // the paths of those that use a fact
 	}
 	if err := json.Unmarshal(rendered, &manifest); err != nil {
 		return nil, fmt.Errorf("read rendered manifest: %w", err)
 	}
 	var all []placed
-	for _, entry := range manifest.Resources {
+	for _, entry := range append(manifest.Resources, manifest.Waiting...) {
 		for kind, resources := range entry {
 			for _, resource := range resources {
 				for name, text := range resource {

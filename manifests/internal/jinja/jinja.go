@@ -45,6 +45,10 @@ type Context struct {
 	Open    func(name string) (*File, error) // returns a template to include or import
 	Secrets *secrets.Tracker
 	Budget  *budget.Budget // of the manifest; may be nil
+
+	// IsUnknown reports that Lookup has lacked a value which is known later. The output means nothing then, and
+	// rendering goes on after a failed {{ … }}, so that Lookup is asked for the other values too. It may be nil.
+	IsUnknown func() bool
 }
 
 // Error is a mistake in a template. Context.Lookup may panic with one, which ends the rendering.

@@ -67,6 +67,9 @@ func (p *parser) endTag() {
 // output prints a value as Ansible does: null as nothing, and a view or range as a list.
 func output(x expression) statement {
 	return func(s *scope) {
+		if s.IsUnknown != nil {
+			defer s.excuseUnknown()
+		}
 		v := x(s)
 		if l, ok := v.(*py.List); ok && l.IsLazy() {
 			v = py.NewList(l.Items...)
@@ -82,6 +85,18 @@ func output(x expression) statement {
 			if s.write(text); s.printed != nil && (py.Is[*py.List](v) || py.Is[*py.Dict](v)) {
 				s.printed = append(s.printed, printed{s.place, v, text})
 			}
+		}
+	}
+}
+
+// excuseUnknown is deferred. It ends the panic of a mistake that may follow from a value which is not known yet.
+func (s *scope) excuseUnknown() {
+	if !s.IsUnknown() {
+		return
+	}
+	if p := recover(); p != nil {
+		if _, isMistake := p.(*py.Error); !isMistake {
+			panic(p)
 		}
 	}
 }

@@ -89,7 +89,11 @@ func (s *Set) Render(res Resource) (out Output) {
 	if r.readWith(); r.unknown || err != nil {
 		return out
 	}
-	text, failure := file.Render(jinja.Context{Lookup: r.lookup, Open: r.open, Secrets: r.tracker, Budget: r.Sink.Budget})
+	context := jinja.Context{Lookup: r.lookup, Open: r.open, Secrets: r.tracker, Budget: r.Sink.Budget}
+	if r.Values.HasOwnFacts() { // a plan names all facts that the template waits for
+		context.IsUnknown = func() bool { return r.unknown }
+	}
+	text, failure := file.Render(context)
 	out = r.finish(failure)
 	out.Text = text
 	return out
