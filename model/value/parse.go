@@ -287,7 +287,7 @@ func (e *Expr) setPath(path path, text string) *Problem {
 		if meant == "" {
 			meant = spelling.Suggest(e.Root, Roots)
 		}
-		suggestion := fmt.Sprintf("values begin with %s; write $%s. for the text itself", strings.Join(Roots, ", "), written)
+		suggestion := fmt.Sprintf("values begin with %s; write $%s. for the text itself", strings.Join(Roots[:len(Roots)-1], ", "), written) // edition 1 has no inventory
 		if meant != "" && e.Root != meant {
 			suggestion = fmt.Sprintf("did you mean \"${%s.…}\"? Write $%s. for the text itself", meant, written)
 		}
