@@ -35,7 +35,7 @@ func packageManagers(env *kit.Env, sources *declaredSources) pkg.Options {
 					ChangedSources: a.ChangedSources, Skipped: apt.ListSkipped, Suites: true,
 				},
 				Files: pkg.Files{
-					Suffix: ".deb", Inspect: a.Inspect, JoinName: apt.JoinName,
+					Suffix: ".deb", Inspect: a.Inspect, AddsSource: a.AddsSource, JoinName: apt.JoinName,
 					Contents: pkg.Contents{FindHolders: a.FindHolders, ListFiles: a.ListFiles, ListOrphans: a.ListOrphans, CanInstall: a.CanInstall},
 				},
 				Marks: pkg.Marks{HoldKeepsOut: true, Automatic: a.Automatic, MarksStamp: a.MarksStamp, MarkManual: a.MarkManual},
@@ -48,7 +48,7 @@ func packageManagers(env *kit.Env, sources *declaredSources) pkg.Options {
 				Hold: d.Hold, LockHolder: d.LockHolder, IsLocked: d.IsLocked,
 				Index: pkg.Index{Sources: []string{"/etc/yum.repos.d"}, ChangedSources: d.ChangedSources, QueriesLock: true},
 				Files: pkg.Files{
-					Suffix: ".rpm", Inspect: d.Inspect, JoinName: dnf.JoinName, Multilib: true,
+					Suffix: ".rpm", Inspect: d.Inspect, AddsSource: d.AddsSource, JoinName: dnf.JoinName, Multilib: true,
 					Contents: pkg.Contents{FindHolders: d.FindHolders, ListFiles: d.ListFiles},
 				},
 				Marks: pkg.Marks{Automatic: d.Automatic, MarksStamp: d.MarksStamp, MarkManual: d.MarkManual},

@@ -117,6 +117,13 @@ func (m Manager) Inspect(ctx context.Context, path string) (packages.Package, er
 	return p, err
 }
 
+// AddsSource reports whether a .deb file has a file of sources, or a script that names them.
+func (m Manager) AddsSource(ctx context.Context, path string) bool {
+	files, err := m.Query(ctx, "dpkg-deb", "--contents", "--", path)
+	script, _ := m.Query(ctx, "dpkg-deb", "--info", "--", path, "postinst") // it may have none
+	return err != nil || strings.Contains(files+script, "sources.list") || strings.Contains(script, "add-apt-repository") || strings.Contains(script, "sourceparts")
+}
+
 // parseControl reads the first stanza of a control file.
 func parseControl(text string) packages.Package {
 	var p packages.Package

@@ -89,6 +89,9 @@ func ListSkipped(output string) (all []string) {
 
 // checkComponents returns an error for a component of which the Release file has no wanted list.
 func (s suite) checkComponents() error {
+	if len(s.wanted) == 0 { // a flat repository has none, and a trusted one needs no Release file
+		return nil
+	}
 	text, err := os.ReadFile(filepath.Join(listsDir, s.prefix+"InRelease"))
 	if err != nil {
 		if text, err = os.ReadFile(filepath.Join(listsDir, s.prefix+"Release")); err != nil {

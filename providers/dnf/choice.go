@@ -202,3 +202,9 @@ func (m Manager) Inspect(ctx context.Context, path string) (packages.Package, er
 	}
 	return packages.Package{}, fmt.Errorf("%s holds no package", path)
 }
+
+// AddsSource reports whether an .rpm file has a .repo file, or a script that names their directory.
+func (m Manager) AddsSource(ctx context.Context, path string) bool {
+	text, err := m.Query(ctx, "rpm", "-qp", "--nosignature", "--nomanifest", "--list", "--scripts", path)
+	return err != nil || strings.Contains(text, "yum.repos.d")
+}

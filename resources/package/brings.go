@@ -22,6 +22,10 @@ func (c *checking) noteRepository(ctx context.Context) {
 	}
 }
 
-func (c *checking) bringsRepository(_ context.Context, t target) bool {
-	return t.isFile || t.name != "lsb-release" && releaseName().MatchString(t.name)
+// bringsRepository reads a package that is a file of this machine. Other packages are not downloaded yet.
+func (c *checking) bringsRepository(ctx context.Context, t target) bool {
+	if t.isFile {
+		return t.file == "" || c.m.AddsSource != nil && c.m.AddsSource(ctx, t.file)
+	}
+	return t.name != "lsb-release" && releaseName().MatchString(t.name)
 }

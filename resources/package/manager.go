@@ -54,6 +54,8 @@ type Files struct {
 	Inspect  func(ctx context.Context, path string) (packages.Package, error)
 	JoinName func(base, arch string) string // needed with Inspect and Multilib
 	Multilib bool                           // in a removal, a name without an architecture means every one
+	// AddsSource reports whether the files or the scripts of a package file may add a repository.
+	AddsSource func(ctx context.Context, path string) bool
 	Contents
 }
 

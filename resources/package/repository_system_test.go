@@ -41,13 +41,15 @@ func (h *host) testOtherSources() {
 
 func (h *host) testPriority() {
 	h.Shell(h.t, reset+debTools+`repo=/share/www/low; build lib 0.5 '' '' ''; publish`)
+	defer h.Shell(h.t, "rm -f /etc/apt/sources.list.d/low.sources") // its server ends with this test
+	web := h.serve()
 	declare := func(more string) []string {
-		return withRepositories("lib", "low: {url: "+h.serve().URL+"/low, suites: ./, options: {Trusted: 'yes'}"+more+"}")
+		return withRepositories("lib", "low: {url: "+web.URL+"/low, suites: ./, options: {Trusted: 'yes'}"+more+"}")
 	}
 	h.converges(declare(", priority: 900")...)
 	h.expect("lib", "0.5 ii")
 	h.converges(declare("")...)
-	h.Shell(h.t, "test ! -e /etc/apt/preferences.d/settle-low.pref; rm /etc/apt/sources.list.d/low.sources")
+	h.Shell(h.t, "test ! -e /etc/apt/preferences.d/settle-low.pref")
 }
 
 func (h *host) testReleasePackage() {
