@@ -15,7 +15,7 @@ const unrecorded = "settle, keep: true"
 // convergedFiles is n files that settle has created, and that are as declared. With keep, the
 // journal has no record of their creation.
 func convergedFiles(l *lab, n int) (list []program, err error) {
-	for i, name := range []string{settled, unrecorded} {
+	for i, name := range []string{settled, unrecorded, released} {
 		dir := filepath.Join(l.dir, fmt.Sprintf("created-%d-%d", n, i))
 		var manifest strings.Builder
 		fmt.Fprintf(&manifest, "defaults: {file: {keep: %t}}\nresources:\n- file:\n", name == unrecorded)
@@ -27,6 +27,13 @@ func convergedFiles(l *lab, n int) (list []program, err error) {
 			return nil, err
 		}
 		argv := []string{l.settle, "apply", "--state-dir", dir + "-state", file}
+		if name == released { // with files and a state of its own
+			both, err := l.andRelease([]program{{name: settled, argv: argv}})
+			if len(both) < 2 {
+				return list, err
+			}
+			argv = both[1].argv
+		}
 		list = append(list, program{name: name, argv: argv, want: fmt.Sprintf("0 changed, %d unchanged", n), prepare: l.prime(argv)})
 	}
 	return list, nil

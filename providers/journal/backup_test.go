@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -63,6 +64,26 @@ func TestABackupLivesAsLongAsItsRun(t *testing.T) {
 	finished(t, s, "r4", 1, 2)
 	if got, want := kept(t, s), []string{"killed", "nobody's", "o0", "o1", "o2", "o3"}; !slices.Equal(got, want) {
 		t.Errorf("after a kill backups of %v, want %v", got, want)
+	}
+}
+
+func TestABackupOutlivesItsRunUnlessKeepIsGiven(t *testing.T) {
+	t.Parallel()
+	s := newStore(t)
+	young, old := time.Now().UTC().Add(-backupLife+time.Hour).Format("20060102T150405Z-a"), "20200102T030405Z-a"
+	for _, run := range []string{old, young} {
+		keep(t, s, run)
+		finished(t, s, run, 1, 0)
+	}
+	for n := range model.DefaultKeep {
+		finished(t, s, fmt.Sprint("r", n), 1, 0)
+	}
+	if got := kept(t, s); !slices.Equal(got, []string{young}) {
+		t.Errorf("backups of %v, want that of %s", got, young)
+	}
+	finished(t, s, "limited", 1, 2)
+	if got := kept(t, s); len(got) > 0 {
+		t.Errorf("with keep, backups of %v", got)
 	}
 }
 

@@ -119,7 +119,7 @@ func (p *survey) listKin(creations []*model.Creation) map[string]bool {
 }
 
 func (p *survey) isOwned(c *model.Creation) bool {
-	_, _, ok := p.findOwner(c)
+	_, ok := p.findOwner(c)
 	return ok
 }
 

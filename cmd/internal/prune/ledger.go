@@ -50,7 +50,7 @@ func (l *ledger) around(r *model.Resource, checked model.Result, rest engine.Res
 			joint, replaced := l.intendJoint(checked.Change.Shared)
 			intended, former = l.intend(r, checked.Traces)
 			others = replaced
-			return append(joint, intended...)
+			return append(intended, joint...)
 		})
 		if err != nil {
 			return model.Result{ID: checked.ID, Stop: err}
@@ -127,8 +127,13 @@ func (l *ledger) intend(r *model.Resource, traces []model.Trace) (intended, form
 // confirm returns the records for traces that are on the machine.
 func (l *ledger) confirm(r *model.Resource, traces []model.Trace) (changed []*model.Creation) {
 	for _, trace := range traces {
-		if next, _ := l.follow(r, trace); next != nil {
-			changed = l.put(changed, next)
+		next, _ := l.follow(r, trace)
+		if next == nil {
+			continue
+		}
+		changed = l.put(changed, next)
+		if former, ok := l.facts.respelled[next.Key()]; ok && former != next.Key() {
+			changed = l.put(changed, &model.Creation{Object: former.Object, Part: former.Part})
 		}
 	}
 	return changed
@@ -151,6 +156,9 @@ func (l *ledger) follow(r *model.Resource, trace model.Trace) (next, last *model
 		c.Proofs = []string{trace.Proof}
 	}
 	last = l.records[c.Key()]
+	if former := l.records[l.facts.respelled[c.Key()]]; last == nil && former != nil && !former.Found && trace.How == model.TraceChanged {
+		trace.How = model.TraceCreated
+	}
 	switch {
 	case last != nil && last.Keep, r.Keep && trace.How != model.TraceGone:
 		return nil, last
@@ -190,6 +198,9 @@ type facts struct {
 	stamps     stamps
 	dependents func() map[string][]string // see listDependents
 	restarts   func() map[string][]string // see listRestarts
+	// respelled has the key of each record that its resource reaches by another path, under the key
+	// of that path. A proof holds for one path, so the next change moves the record.
+	respelled map[model.CreationKey]model.CreationKey
 }
 
 // ownedBy returns a record with the facts of its resource, which its removal needs later.
@@ -214,5 +225,5 @@ func isSame(a, b *model.Creation) bool {
 	return a.ID == b.ID && a.Part == b.Part && a.Found == b.Found && a.Backup == b.Backup && a.Rival == b.Rival &&
 		slices.Equal(a.Proofs, b.Proofs) && slices.Equal(a.Subscribers, b.Subscribers) && slices.Equal(a.After, b.After) &&
 		slices.Equal(a.Settings, b.Settings) && slices.Equal(a.Dependents, b.Dependents) &&
-		slices.Equal(a.Restarts, b.Restarts) && a.Left == b.Left && a.Name == b.Name
+		slices.Equal(a.Restarts, b.Restarts) && a.Left == b.Left
 }

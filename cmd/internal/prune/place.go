@@ -136,10 +136,17 @@ func (t *placing) connect(s *step, n int, refreshes bool) {
 // failure ends the run. Such a failure would else hold the step back for good.
 func (t *placing) precedeOldFailures(s *step) {
 	for id := range t.standing.Failing {
-		if n, ok := t.byID[id]; ok && t.FailFast && t.run.isOlder(&t.m.Resources[n], s) && !t.run.isNeeded(s, n) {
+		if n, ok := t.byID[id]; ok && t.FailFast && t.mayPrecede(s, n) {
 			t.advance(s, t.position[n])
 		}
 	}
+}
+
+// mayPrecede reports whether the failure of a resource holds back neither a step nor its prerequisites.
+func (t *placing) mayPrecede(s *step, n int) bool {
+	isHeld := func(on *step) bool { return !t.mayPrecede(on, n) }
+	return t.run.isOlder(&t.m.Resources[n], s) && !t.run.isNeeded(s, n) && !slices.ContainsFunc(s.before, isHeld) &&
+		!slices.ContainsFunc(s.covers, func(l *leftover) bool { return l.step >= 0 && isHeld(t.run.stepAt(l.step)) })
 }
 
 // restarts reports whether a subscriber had restart_on for the object of a step.

@@ -53,6 +53,7 @@ type survey struct {
 	Options
 	standing *standing
 	dirs     map[string]string      // see locate
+	linked   map[string]string      // those of dirs that have a link on their way
 	kin      func() map[string]bool // see listKin
 	ids      func() map[string]bool // of Whole
 
@@ -83,7 +84,8 @@ type leftover struct {
 
 // newSurvey finds the objects that are left behind, and updates the records of everything else.
 func newSurvey(opts Options) (*survey, error) {
-	p := &survey{Options: opts, dirs: map[string]string{}, standing: readStanding(opts.Last, opts.Creations)}
+	p := &survey{Options: opts, dirs: map[string]string{}, linked: map[string]string{}, standing: readStanding(opts.Last, opts.Creations)}
+	p.respelled = map[model.CreationKey]model.CreationKey{}
 	p.own = sync.OnceValue(func() *owners { return newOwners(p.Whole, p.Sum) })
 	p.stamps, p.spared = newStamps(p.Whole, p.Origin, p.Sum), sync.OnceValue(p.listSpared)
 	p.lasting, p.kin = sync.OnceValue(p.listLasting), sync.OnceValue(func() map[string]bool { return p.listKin(opts.Creations) })
@@ -125,7 +127,7 @@ func newSurvey(opts Options) (*survey, error) {
 // review returns the current form of a record, and notes it when it has no owner.
 func (p *survey) review(c *model.Creation, off func() map[string]*model.Resource) *model.Creation {
 	ref, _ := model.ParseRef(c.ID)
-	h, name, owned := p.findOwner(c)
+	h, owned := p.findOwner(c)
 	switch {
 	case c.Keep:
 		return p.reviewLasting(c, h, owned)
@@ -135,8 +137,7 @@ func (p *survey) review(c *model.Creation, off func() map[string]*model.Resource
 		return dropped(c) // a piece ends with the content that replaces it
 	case owned && h.resource.Type == ref.Type:
 		next := ownedBy(*c, h.resource, p.Whole, p.facts)
-		next.Name = name
-		next.Part = h.choosePart(next)
+		next.Part = h.choosePart(c)
 		return next
 	case owned && c.Left != 0:
 		next := *c
@@ -189,29 +190,27 @@ func (p *survey) leave(c *model.Creation, l *leftover) *model.Creation {
 }
 
 // findOwner returns the claim that keeps a creation in the manifest, also by another path to it.
-// name is the name of the object as that claim spells it.
-func (p *survey) findOwner(c *model.Creation) (h holder, name string, ok bool) {
-	if h, ok = p.own().find(c); ok || c.Kind != model.ObjectPath {
-		return h, c.Name, ok
+func (p *survey) findOwner(c *model.Creation) (holder, bool) {
+	h, ok := p.own().find(c)
+	if ok || c.Kind != model.ObjectPath {
+		return h, ok
 	}
 	resolved := p.resolve(c.Name)
-	h, ok = p.findUser(c.Key())
-	if ok && h.resource != nil && h.IsExclusive() && !h.editsOnly(c) && p.resolve(h.Name) == resolved {
-		if model.IsPiece(c.Part) { // its resource may own it under both names
-			return h, c.Name, true
-		}
-		return h, h.Name, true
+	if h, ok = p.findUser(c.Key()); ok && h.resource != nil && h.IsExclusive() && !h.editsOnly(c) && p.resolve(h.Name) == resolved {
+		p.respelled[model.CreationKey{Object: h.Object, Part: c.Key().Part}] = c.Key()
+		return h, true
 	}
 	for _, tree := range p.own().trees {
 		if rest, below := strings.CutPrefix(resolved, p.Real(tree)+"/"); below && !isAtOrBelow(c.Name, tree) {
 			respelled := *c
 			respelled.Name = path.Join(tree, rest)
 			if h, ok = p.own().find(&respelled); ok {
-				return h, respelled.Name, true
+				p.respelled[respelled.Key()] = c.Key()
+				return h, true
 			}
 		}
 	}
-	return holder{}, c.Name, false
+	return holder{}, false
 }
 
 // resolve returns a path without the links that lead to its directory.
@@ -223,12 +222,25 @@ func (p *survey) resolve(name string) string {
 func (p *survey) locate(name string) string {
 	dir := path.Dir(name)
 	if p.dirs[dir] == "" {
-		p.dirs[dir] = p.Real(dir)
+		if p.dirs[dir] = p.Real(dir); p.dirs[dir] != dir {
+			p.linked[dir] = p.dirs[dir]
+		}
 	}
 	if p.dirs[dir] == dir {
 		return name
 	}
 	return path.Join(p.dirs[dir], path.Base(name))
+}
+
+// listSpellings returns the other names that the manifest and the records have for a path.
+func (p *survey) listSpellings(name string) (names []string) {
+	resolved := p.locate(name)
+	for dir, target := range p.linked {
+		if rest, below := strings.CutPrefix(resolved, target+"/"); below {
+			names = append(names, path.Join(dir, rest))
+		}
+	}
+	return slices.DeleteFunc(append(names, resolved), func(other string) bool { return other == name })
 }
 
 // index returns the resources whose when is false, or all others, by id and by alias.

@@ -24,10 +24,11 @@ type step struct {
 	isSource   bool        // the object is a source of packages, and goes before them
 	isEarly    bool        // a declared resource follows it
 
-	inUse   string                      // why the object is still in use, as its check has found
-	waits   string                      // the id of the failure that has put it off
-	stopped *model.Decision             // its decision before its unit was stopped for a successor
-	undo    func(context.Context) error // as in model.Effect
+	spellings []string                    // the other names of its path, under which a plan foresees the removal too
+	inUse     string                      // why the object is still in use, as its check has found
+	waits     string                      // the id of the failure that has put it off
+	stopped   *model.Decision             // its decision before its unit was stopped for a successor
+	undo      func(context.Context) error // as in model.Effect
 }
 
 func (s *step) gone() []model.Trace {
@@ -63,6 +64,11 @@ func (s *step) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 		}
 		d.Causes = append(d.Causes, model.Cause{Kind: model.CauseRemoved, Object: s.of.Object})
 		d.Notes = slices.Concat(d.Notes, s.of.notes)
+		for i := 0; len(d.Leaves) > 0 && i < len(s.spellings); i++ {
+			left := d.Leaves[0]
+			left.Name = s.spellings[i]
+			d.Leaves = append(d.Leaves, left)
+		}
 	}
 	return d, err
 }

@@ -52,7 +52,7 @@ func (p *Run) listRemovable() []*leftover {
 		}
 	}
 	slices.SortStableFunc(byRank[rankDirectory], func(a, b *leftover) int {
-		return cmp.Compare(strings.Count(b.Name, "/"), strings.Count(a.Name, "/"))
+		return cmp.Compare(strings.Count(p.locate(b.Name), "/"), strings.Count(p.locate(a.Name), "/"))
 	})
 	return slices.Concat(byRank[:]...)
 }
@@ -88,14 +88,31 @@ func (p *Run) addSteps() {
 		r.Footprint.Purge = dir.Footprint.Purge
 		r.IgnoreFailure, r.Sensitive, r.Subscribers = dir.IgnoreFailure, dir.Sensitive, slices.Clone(dir.Subscribers)
 	}
-	for i, before := range orderSteps(list) {
+	for i, before := range orderSteps(p.locateAll(list)) {
 		for _, on := range before {
 			p.steps[i].before = append(p.steps[i].before, p.steps[on])
 		}
 	}
 	p.placed, p.walked = &m, &m
 	p.place(&m)
+	for i, l := range list {
+		if l.Kind == model.ObjectPath {
+			p.steps[i].spellings = p.listSpellings(l.Name)
+		}
+	}
 	p.Manifest = cutResources(&m, len(m.Resources)-len(dirs))
+}
+
+// locateAll returns the leftovers with their paths without links.
+func (p *Run) locateAll(list []*leftover) []*leftover {
+	located := slices.Clone(list)
+	for i, l := range list {
+		if l.Kind == model.ObjectPath {
+			located[i] = &leftover{Creation: new(*l.Creation)}
+			located[i].Name = p.locate(l.Name)
+		}
+	}
+	return located
 }
 
 // cutResources returns a manifest with only the first n resources.

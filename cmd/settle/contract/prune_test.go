@@ -17,16 +17,20 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/model"
 )
 
-var sequences = flag.Int("sequences", 200, "how many random sequences of manifests are applied")
+var sequences = flag.Int("sequences", 150, "how many random sequences of manifests are applied")
 
 // foreignFiles makes the files that no manifest creates, and two sources of the tree.
-const foreignFiles = `mkdir -p root/etc/empty text0/sub text1; echo a >root/foreign; echo b >root/etc/foreign
+const foreignFiles = `mkdir -p root/etc/empty text0/sub text1; ln -s root alias; echo a >root/foreign; echo b >root/etc/foreign
 echo c >text0/c; echo d >text0/sub/d; echo e >text1/c; echo f >text1/f; : >loaded`
 
-// After any sequence of manifests, with runs that are killed or do not prune, one apply leaves
-// the machine as a fresh apply of the last manifest does.
+// After any sequence of manifests, with runs that are killed, fail or do not prune, one apply leaves
+// the machine as a fresh apply of the last manifest does. A run that fails removes nothing, and each
+// run that is not killed does what its plan said.
 func TestPruningEndsAsAFreshApply(t *testing.T) {
 	n := *sequences
 	if testing.Short() {
@@ -41,8 +45,14 @@ func TestPruningEndsAsAFreshApply(t *testing.T) {
 			for range 2 + random.IntN(2) {
 				manifest = randomManifest(random)
 				t.Log(manifest)
-				used.write("settle.yaml", manifest)
-				used.applyAndKill(random)
+				switch used.write("settle.yaml", manifest); random.IntN(4) {
+				case 0:
+					used.applyAndFail(manifest, random)
+				case 1:
+					used.converge()
+				default:
+					used.applyAndKill(random)
+				}
 			}
 			used.converge()
 			fresh.write("settle.yaml", manifest)
@@ -57,7 +67,8 @@ func TestPruningEndsAsAFreshApply(t *testing.T) {
 }
 
 // randomManifest declares some of a few paths under changing names. Each of them refreshes a
-// command that reads all files, as a server reads its configuration.
+// command that reads all files, as a server reads its configuration. Some paths lead through a link,
+// and some have changing kinds.
 func randomManifest(random *rand.Rand) string {
 	text := "name: random\nresources:\n- exec: [reload: {command: 'grep -r \"\" root >loaded', provider: shell, refreshonly: true}]\n- file:\n"
 	entries := [][2]string{
@@ -72,7 +83,10 @@ func randomManifest(random *rand.Rand) string {
 		{"d/e/six", ""},
 		{"etc/link", "ensure: link, target: TEXT"},
 		{"a/tree", "source: TEXT, recurse: true"},
+		[][2]string{{"kind", ""}, {"kind", "ensure: directory"}, {"kind/below", ""}, {"kind", "ensure: link, target: TEXT"}}[random.IntN(4)],
+		[][2]string{{"purged", "ensure: directory, purge: true"}, {"purged/one", ""}, {"purged/two", ""}}[random.IntN(3)],
 	}
+	root := []string{"root", "root", "alias"}[random.IntN(3)]
 	random.Shuffle(len(entries), func(i, j int) { entries[i], entries[j] = entries[j], entries[i] })
 	for i, e := range entries[:1+random.IntN(len(entries)-2)] {
 		if e[1] == "" {
@@ -80,7 +94,7 @@ func randomManifest(random *rand.Rand) string {
 		}
 		name := []string{e[0], fmt.Sprint("number ", i)}[random.IntN(2)]
 		properties := strings.Replace(e[1], "TEXT", fmt.Sprint("text", random.IntN(2)), 1)
-		text += fmt.Sprintf("  - %s: {path: root/%s, %s, parents: true, notify: exec#reload}\n", name, e[0], properties)
+		text += fmt.Sprintf("  - %s: {path: %s/%s, %s, parents: true, notify: exec#reload}\n", name, root, e[0], properties)
 	}
 	for _, edit := range []string{
 		"line: [setting: {path: root/etc/foreign, line: TEXT",
@@ -118,17 +132,57 @@ func (p *place) applyAndKill(random *rand.Rand) {
 	fmt.Fprintln(&p.output, argv, cmd.Wait())
 }
 
-// converge applies the manifest once. It waits for a command that a killed run has left.
+// converge applies the manifest once, and compares that with its plan. It waits for a command that a
+// killed run has left.
 func (p *place) converge() {
+	p.awaitKilled()
+	plan := p.settle(exit.OK, "plan --prune --out plan.json")
+	p.comparePlan(&plan, new(p.settle(exit.OK, "apply --plan plan.json")))
+}
+
+func (p *place) awaitKilled() {
 	for end := time.Now().Add(time.Minute); ; {
-		out, code := p.run("settle apply --prune -v")
-		if code == 0 {
+		if out, _ := p.run("settle plan"); !strings.Contains(out, "still runs") && !strings.Contains(out, "an apply is running") {
 			return
 		}
-		if !strings.Contains(out, "still runs") && !strings.Contains(out, "another apply") || time.Now().After(end) {
-			p.t.Fatalf("exit %d:\n%s", code, &p.output)
+		if time.Now().After(end) {
+			p.t.Fatalf("a killed run has not ended:\n%s", &p.output)
 		}
 	}
+}
+
+// comparePlan fails when a resource has ended otherwise than its plan said.
+func (p *place) comparePlan(plan, applied *model.Report) {
+	allowed := map[model.Status]model.Status{model.Stable: model.Stable, model.WouldRun: model.Changed, model.WouldRefresh: model.Changed}
+	if len(plan.Resources) != len(applied.Resources) {
+		p.t.Fatalf("the plan has other resources than its apply:\n%s", &p.output)
+	}
+	for i, planned := range plan.Resources {
+		if got := applied.Resources[i]; got.ID != planned.ID || planned.Status != model.MayRun && got.Status != allowed[planned.Status] {
+			p.t.Errorf("%s is planned as %s, and %s ends as %s:\n%s", planned.ID, planned.Status, got.ID, got.Status, &p.output)
+		}
+	}
+}
+
+// applyAndFail applies the manifest with one more resource that fails: a command at the start, a
+// publisher that its validator refuses, or a file at the end whose source is missing.
+func (p *place) applyAndFail(manifest string, random *rand.Rand) {
+	name := fmt.Sprint("failure ", random.Uint32())
+	p.write("settle.yaml", []string{
+		strings.Replace(manifest, "resources:\n", "resources:\n- exec: ["+name+": {command: 'false'}]\n", 1),
+		strings.Replace(manifest, "resources:\n", "resources:\n- file: ["+name+": {path: refused, content: x, validate: false %s, notify: exec#reload}]\n", 1),
+		manifest + "- file: [" + name + ": {path: uncopied, source: missing}]\n",
+	}[random.IntN(3)])
+	p.awaitKilled()
+	before := p.listRoot()
+	p.settle(exit.Failed, "apply --prune")
+	after := p.listRoot()
+	for path := range before {
+		if _, stays := after[path]; !stays && !strings.HasSuffix(path, ".settle-new") {
+			p.t.Errorf("a run that failed has removed %s:\n%s", path, &p.output)
+		}
+	}
+	p.write("settle.yaml", manifest)
 }
 
 // listRoot returns the mode and the content of every entry.

@@ -207,3 +207,21 @@ func IsProof(proofs []string, id uint32) bool {
 	}
 	return len(proofs) > 0 && (proofs[len(proofs)-1] == "" || proofs[len(proofs)-1][0] == ',')
 }
+
+// undoRemoval returns model.Effect.Undo for an account that a table still has.
+func (s *Spec) undoRemoval(before *Table) func(context.Context) error {
+	return func(ctx context.Context) error {
+		s.DB.changing.Lock()
+		defer s.DB.changing.Unlock()
+		now, err := s.DB.Read(ctx, model.Ask{}, Names{})
+		if err != nil {
+			return err
+		}
+		for _, p := range listRecreation(s.Account, before, now) {
+			if err := s.runProgram(ctx, model.Stage{}, &model.Effect{}, p); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}

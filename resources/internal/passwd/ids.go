@@ -58,7 +58,7 @@ func newPool[T User | Group](db *Database, entries *index[T], kind string, syste
 	for id := range entries.byID {
 		p.used[int64(id)] = true
 	}
-	for _, id := range db.listKeptIDs(kind) {
+	for _, id := range listKeptIDs(db.env, kind) {
 		if p.has(int64(id)) && !p.used[int64(id)] {
 			p.kept[int64(id)] = true
 		}

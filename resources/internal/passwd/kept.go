@@ -4,17 +4,19 @@ import (
 	"os"
 	"path"
 	"strings"
+
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // keptHomes is the file in the state directory that lists the homes of pruned users, one a line.
 const keptHomes = ".kept-homes"
 
 // NoteKeptHome remembers the home of a user that is about to be pruned.
-func (db *Database) NoteKeptHome(home string) error {
-	if db.env.StateDir == "" || path.Dir(home) == ReadDefaults().Homes { // see listKeptIDs
+func NoteKeptHome(env *kit.Env, home string) error {
+	if env.StateDir == "" || path.Dir(home) == ReadDefaults().Homes { // see listKeptIDs
 		return nil
 	}
-	file, err := os.OpenFile(path.Join(db.env.StateDir, keptHomes), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	file, err := os.OpenFile(path.Join(env.StateDir, keptHomes), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return err
 	}
@@ -25,10 +27,10 @@ func (db *Database) NoteKeptHome(home string) error {
 
 // listKeptIDs returns the owners or the groups of the homes that may have outlived their users. A
 // new account with such an id could read that home. kind is uid or gid.
-func (db *Database) listKeptIDs(kind string) (ids []uint32) {
+func listKeptIDs(env *kit.Env, kind string) (ids []uint32) {
 	dir := ReadDefaults().Homes
 	entries, _ := os.ReadDir(dir) // a machine may have none
-	text, _ := os.ReadFile(path.Join(db.env.StateDir, keptHomes))
+	text, _ := os.ReadFile(path.Join(env.StateDir, keptHomes))
 	homes := strings.Split(string(text), "\n")
 	for _, entry := range entries {
 		homes = append(homes, path.Join(dir, entry.Name()))
@@ -37,7 +39,7 @@ func (db *Database) listKeptIDs(kind string) (ids []uint32) {
 		if !path.IsAbs(home) {
 			continue
 		}
-		found, _ := db.env.Disk.Look(home) // a missing one has the ids of root
+		found, _ := env.Disk.Look(home) // a missing one has the ids of root
 		if kind == "uid" {
 			ids = append(ids, found.UID)
 		} else {

@@ -1,31 +1,12 @@
 package passwd
 
 import (
-	"context"
 	"strconv"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
-
-// undoRemoval returns model.Effect.Undo for an account that a table still has.
-func (s *Spec) undoRemoval(before *Table) func(context.Context) error {
-	return func(ctx context.Context) error {
-		s.DB.changing.Lock()
-		defer s.DB.changing.Unlock()
-		now, err := s.DB.Read(ctx, model.Ask{}, Names{})
-		if err != nil {
-			return err
-		}
-		for _, p := range listRecreation(s.Account, before, now) {
-			if err := s.runProgram(ctx, model.Stage{}, &model.Effect{}, p); err != nil {
-				return err
-			}
-		}
-		return nil
-	}
-}
 
 // listRecreation returns the programs that bring back a removed account. They fail when its
 // successor has taken the id after all.

@@ -115,7 +115,7 @@ func remove(env *kit.Env, db *passwd.Database, left model.Leftover) model.Spec {
 		default:
 			madeGroup := slices.ContainsFunc(left.Proofs, func(proof string) bool { return strings.HasSuffix(proof, ownGroup) })
 			c := &comparison{user: u, Change: change, table: t, ahead: ahead, have: *have}
-			change.Prepare = func() error { return db.NoteKeptHome(path.Clean(have.Home)) }
+			change.Prepare = func() error { return passwd.NoteKeptHome(env, path.Clean(have.Home)) }
 			return c.delete(!madeGroup)
 		}
 		return nil
