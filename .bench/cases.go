@@ -62,6 +62,7 @@ func cases(quick bool) []benchCase {
 		{"keep", "MB of an archive that is kept and as it should be", []int{1, size(100, 1000)[0]}, keeping},
 		{"jinja", "files from one Jinja template of 50 lines, loaded", []int{1000}, templated},
 		{"defaults", "files from one template that prints 200 defaults of a role, loaded", []int{1000}, withRoleDefaults},
+		{"programs", "resources of a type with a program: nothing to do", []int{200}, convergedPrograms},
 		{"start", "program that says its version", []int{1}, starting},
 		{"single", "resource, nothing to do", []int{1}, converged},
 	}

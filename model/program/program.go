@@ -21,6 +21,8 @@ type Type struct {
 	Identity []string
 	Prune    bool // pruning removes the objects that settle has created
 	Refresh  bool // a refresh calls the program
+	// Packages are those that the type comes after. One of them may create the user of the program.
+	Packages []string
 }
 
 // Property is one property of a Type.

@@ -32,11 +32,11 @@ ln -sf /dev/null "$root/etc/systemd/system/tmp.mount"
 for unit in sysctl binfmt modules-load random-seed timesyncd tmpfiles-setup-dev udevd; do
   ln -sf /dev/null "$root/etc/systemd/system/systemd-$unit.service"
 done
-# Every daemon-reload runs all generators. Two of them make units that tests need.
+# Every daemon-reload runs all generators. Three of them make units that tests need.
 mkdir -p "$root/etc/systemd/system-generators"
 for generator in "$root"/lib/systemd/system-generators/*; do
   case $generator in
-  *fstab* | *sysv*) ;;
+  *fstab* | *sysv* | *postgresql*) ;;
   *) ln -sf /dev/null "$root/etc/systemd/system-generators/${generator##*/}" ;;
   esac
 done

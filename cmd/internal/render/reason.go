@@ -88,7 +88,7 @@ func pathOf(o *model.ResourceReport) (path string) {
 // describeInstances names the outermost instances that a resource belongs to, unless its id does.
 func describeInstances(o *model.ResourceReport) string {
 	outer := slices.DeleteFunc(slices.Clone(o.Instances), func(id string) bool {
-		return strings.Contains(o.ID, id+"/") || slices.ContainsFunc(o.Instances, func(other string) bool { return strings.Contains(id, other+"/") })
+		return o.ID == id || strings.Contains(o.ID, id+"/") || slices.ContainsFunc(o.Instances, func(other string) bool { return strings.Contains(id, other+"/") })
 	})
 	switch len(outer) {
 	case 0:

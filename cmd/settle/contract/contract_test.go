@@ -10,6 +10,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -111,8 +112,9 @@ func (p *place) checkConflict() {
 	if len(problems) != 1 {
 		p.t.Fatalf("want one problem, got: %v", problems)
 	}
+	p.Conflict = []string{p.expand(p.Conflict[0]), p.expand(p.Conflict[1])}
 	at := slices.Index(p.Conflict, problems[0].ID)
-	if at < 0 || problems[0].Line == 0 || !strings.Contains(problems[0].Message, p.Conflict[1-at]+" at settle.yaml:") {
+	if at < 0 || problems[0].Line == 0 || !regexp.MustCompile(regexp.QuoteMeta(p.Conflict[1-at])+` at \S+\.yaml:`).MatchString(problems[0].Message) {
 		p.t.Errorf("want the places of %q, got: %v", p.Conflict, problems)
 	}
 }

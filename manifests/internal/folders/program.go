@@ -39,6 +39,11 @@ func (r reader) readProgram() {
 			t.Properties = append(t.Properties, program.Property{Name: v.Name, Type: v.Type, Secret: v.Secret, Uncompared: v.Uncompared})
 		}
 	}
+	for _, n := range f.After {
+		if name, ok := strings.CutPrefix(n.Value, "package#"); ok && !strings.Contains(name, "${") {
+			t.Packages = append(t.Packages, name)
+		}
+	}
 	built := r.Program(t, func(*model.Body) program.Instance { return f.Decoding })
 	f.Vocabulary.Remove, f.Vocabulary.Verbs, f.Vocabulary.Usage, f.Vocabulary.Refreshed = built.Remove, built.Verbs, built.Usage, t.Refresh
 	runner := *f.Vocabulary.Type

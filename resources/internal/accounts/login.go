@@ -9,7 +9,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Login is what a process needs to run as a user.
+// Login has the ids and the home with which a process runs as a user.
 type Login struct {
 	Name, Home string
 	model.Credential

@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/resources/internal/accounts"
 )
 
-// Change is the work that makes one object as declared. Without an Action there is none.
+// Change is the work that makes one object as declared. An empty Action means no work.
 type Change struct {
 	model.Decision
 	Object model.Object

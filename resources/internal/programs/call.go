@@ -50,7 +50,7 @@ func (r *resource) get(ctx context.Context, ask model.Ask) (state, error) {
 	cmd.Reply, cmd.Timeout = getBytes, cmp.Or(r.timeout, getTimeout)
 	exit, err := r.env.Run(ctx, cmd)
 	if err = r.explainExit(verbGet, exit, err); err != nil {
-		return nil, err
+		return nil, model.UnreadyError{Err: err}
 	}
 	have, err := parseState(exit.Reply, r.listProperties())
 	if err != nil {
@@ -97,8 +97,9 @@ func (r *resource) command(verb string, changed []string) (model.Command, error)
 	if err != nil {
 		return model.Command{}, err
 	}
-	search := systemPath
+	search, home := systemPath, login.Home
 	if !switches {
+		home = cmp.Or(r.getenv("HOME"), home)
 		own := slices.DeleteFunc(filepath.SplitList(r.getenv("PATH")), func(dir string) bool { return !filepath.IsAbs(dir) })
 		search = append(own, slices.DeleteFunc(slices.Clone(search), func(dir string) bool { return slices.Contains(own, dir) })...)
 	}
@@ -107,15 +108,15 @@ func (r *resource) command(verb string, changed []string) (model.Command, error)
 		return model.Command{}, r.fault(verb, err)
 	}
 	properties := append(value.Map{{Key: propertyEnsure, Value: r.ensure()}}, r.Values...)
-	env := append(r.inherit(), "PATH="+strings.Join(search, ":"), "HOME="+login.Home, "USER="+login.Name, "LOGNAME="+login.Name,
+	env := append(r.inherit(), "PATH="+strings.Join(search, ":"), "HOME="+home, "USER="+login.Name, "LOGNAME="+login.Name,
 		"SETTLE_PROP_name="+r.Instance.Name, "SETTLE_CHANGED="+strings.Join(changed, "\n"))
 	names := []any{}
 	for _, name := range changed {
 		names = append(names, name)
 	}
 	for i, e := range properties {
-		if word, isWord := e.Value.(value.Word); isWord && findProperty(r.Properties, e.Key).Type == value.Bool {
-			properties[i].Value = word.Bool()
+		if truth, ok := value.Truth(e.Value); ok && findProperty(r.Properties, e.Key).Type == value.Bool {
+			properties[i].Value = truth
 		}
 		env = append(env, "SETTLE_PROP_"+e.Key+"="+toVariable(properties[i].Value))
 	}
@@ -160,9 +161,17 @@ func (r *resource) findLogin() (login *accounts.Login, switches bool, err error)
 		return nil, false, err
 	}
 	if login, err = accounts.FindLogin(r.RunAs); err != nil {
-		return nil, false, accounts.Advise(err)
+		return nil, false, model.UnreadyError{Err: r.adviseUser(err)}
 	}
 	return login, true, nil
+}
+
+// adviseUser adds the next step to the error about a missing run_as.
+func (k *kind) adviseUser(err error) error {
+	if len(k.Packages) == 0 {
+		return accounts.Advise(err)
+	}
+	return fmt.Errorf("%w: install the package %s, or declare the user", err, strings.Join(k.Packages, " or "))
 }
 
 // otherUser returns the user of run_as, or "" when that is the user of settle.

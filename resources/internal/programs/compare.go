@@ -29,10 +29,12 @@ func (r *resource) compare(ctx context.Context, ask model.Ask) (*kit.Change, err
 	if err != nil {
 		return nil, err
 	}
+	r.heldSecrets = strings.Fields(ask.LastState)
 	c, err := r.findChange(have)
 	if err != nil {
 		return nil, err
 	}
+	c.LastState = r.listSecrets()
 	if (ask.Unfinished != "" || r.failed) && !r.Absent && have.isPresent() {
 		c.Action, c.changed = model.ActionChange, r.listDeclared()
 		c.Causes = append(c.Causes, model.Cause{Kind: model.CauseUnfinished, Object: r.object})
@@ -48,7 +50,7 @@ func (r *resource) compare(ctx context.Context, ask model.Ask) (*kit.Change, err
 		c.Read = []string{verbGet} // a resource upstream may change anything that the program reads
 	}
 	c.Make = func(ctx context.Context, stage model.Stage, effect *model.Effect) (err error) {
-		if sets {
+		if effect.LastState = c.LastState; sets {
 			err = r.converge(ctx, stage, effect, c)
 		}
 		if err == nil && refreshes {
@@ -114,11 +116,12 @@ func (r *resource) compareProperty(c *change, p program.Property, have state) er
 
 // showDifference adds the cause for a property, and lines of the diff where its values are long.
 func (r *resource) showDifference(c *change, p program.Property, current, want []string) {
+	declared, _ := r.valueOf(p.Name)
 	from, to := strings.Join(current, ", "), strings.Join(want, ", ")
 	isShort := func(text string) bool { return len(text) <= shortValue && !strings.Contains(text, "\n") }
 	switch {
 	case c.Action == model.ActionCreate && (to == "" || to == "{}"):
-	case p.Secret, r.env.Redact.Redact(to) != to: // the former value may hold a former secret
+	case p.Secret, r.hasSecret(declared), slices.Contains(r.heldSecrets, p.Name): // the former value may hold a former secret
 		c.Differs(p.Name, "", "")
 	case current == nil && c.Action != model.ActionCreate && p.Type != value.List: // the program has judged it
 		c.Differs(p.Name, "", "")
@@ -174,6 +177,23 @@ func (r *resource) join(texts []string) string {
 		return kit.Hidden
 	}
 	return r.env.Redact.Redact(strings.Join(texts, "; "))
+}
+
+// listSecrets returns the last state: the names of the properties that are not secret themselves,
+// but have a secret in their value. Once the manifest has dropped that secret, no redactor knows it.
+func (r *resource) listSecrets() string {
+	var names []string
+	for _, e := range r.Values {
+		if !findProperty(r.Properties, e.Key).Secret && r.hasSecret(e.Value) {
+			names = append(names, e.Key)
+		}
+	}
+	return strings.Join(names, " ")
+}
+
+func (r *resource) hasSecret(v any) (found bool) {
+	value.EachScalar(v, func(scalar any) { found = found || r.env.Redact.Redact(toText(scalar)) != toText(scalar) })
+	return found
 }
 
 // listDeclared returns the names of the properties that have a value.

@@ -2,6 +2,7 @@ package programs
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -14,7 +15,7 @@ import (
 )
 
 // A program runs from a copy of its folder. The folder may be inside of settle, or closed to the
-// program's user, and what a program writes beside itself must not change what a plan has bound.
+// program's user, and files that a program writes beside itself must not void a saved plan.
 
 // copies are those of this process: one for each type and user.
 var copies = copyTable{made: map[copyKey]folderCopy{}}
@@ -84,7 +85,7 @@ func copyFolder(k *kind, login *accounts.Login) (dir string, err error) {
 	if dir, err = os.MkdirTemp(dir, "settle-"+k.Type.Name+"-"); err != nil {
 		return "", err
 	}
-	if err = copyTree(k.Files, ".", dir); err == nil && switches {
+	if err = copyTree(k.Files, dir); err == nil && switches {
 		err = os.Chown(dir, int(login.UID), int(login.GID))
 	}
 	if err != nil {
@@ -93,36 +94,24 @@ func copyFolder(k *kind, login *accounts.Login) (dir string, err error) {
 	return dir, nil
 }
 
-// copyTree copies a directory without its hidden entries, and follows links. Every file becomes
-// executable, because embedded files have no mode.
-func copyTree(files fs.FS, from, to string) error {
+// copyTree copies the files of a type, and makes each of them executable.
+func copyTree(files fs.FS, dir string) error {
 	const mode = 0o755
-	entries, err := fs.ReadDir(files, from)
-	for i := 0; err == nil && i < len(entries); i++ {
-		source, target := filepath.ToSlash(filepath.Join(from, entries[i].Name())), filepath.Join(to, entries[i].Name())
-		var info fs.FileInfo
-		switch info, err = fs.Stat(files, source); {
-		case strings.HasPrefix(entries[i].Name(), "."):
-			err = nil
-			continue
-		case err != nil:
-		case info.IsDir():
-			if err = os.Mkdir(target, mode); err == nil {
-				err = copyTree(files, source, target)
-			}
-		case info.Mode().IsRegular():
-			var content []byte
-			if content, err = fs.ReadFile(files, source); err == nil {
+	return fs.WalkDir(files, ".", func(name string, d fs.DirEntry, err error) error {
+		target := filepath.Join(dir, name)
+		var content []byte
+		switch {
+		case err != nil || name == ".":
+			return err
+		case d.IsDir():
+			err = os.Mkdir(target, mode)
+		default:
+			if content, err = fs.ReadFile(files, name); err == nil {
 				err = os.WriteFile(target, content, mode)
 			}
-		default:
-			continue
 		}
-		if err == nil {
-			err = os.Chmod(target, mode) // whatever the umask is
-		}
-	}
-	return err
+		return cmp.Or(err, os.Chmod(target, mode)) // whatever the umask is
+	})
 }
 
 // findInterpreter returns the words before the path of a program. settle reads the #! line

@@ -59,7 +59,9 @@ type resource struct {
 	object    model.Object
 	timeout   time.Duration
 	sensitive bool
-	failed    bool // an attempt of this run has begun to set it, and did not finish
+
+	failed      bool     // an attempt of this run has begun to set it, and did not finish
+	heldSecrets []string // properties whose value had a secret after the last run
 }
 
 func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
@@ -78,7 +80,6 @@ func (r *resource) drive(compare func(context.Context, model.Ask) (*kit.Change, 
 	about := model.About{Journaled: true, User: otherUser(r.RunAs)}
 	if r.Dir != "" {
 		about.Inputs = []string{r.Dir + "/"}
-		about.Sources = about.Inputs
 	}
 	return &kit.Driver{Facts: about, Sensitive: r.sensitive, Turn: &r.turn, Compare: compare}
 }
@@ -119,7 +120,7 @@ func (r *resource) identify() model.Object {
 		}
 		switch {
 		case !ok:
-		case property == propertyName || len(r.Identity) == 1:
+		case property == r.Identity[0]:
 			words = append(words, word)
 		default:
 			words = append(words, property+"="+word)

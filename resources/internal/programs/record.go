@@ -28,16 +28,12 @@ func (r *resource) trace(action model.Action) []model.Trace {
 	if r.Absent {
 		return []model.Trace{{Object: r.object, How: model.TraceGone}}
 	}
-	hasSecret := func(v any) (found bool) {
-		value.EachScalar(v, func(scalar any) { found = found || r.env.Redact.Redact(toText(scalar)) != toText(scalar) })
-		return found
-	}
 	values := slices.DeleteFunc(slices.Clone(r.Values), func(e value.Entry) bool {
-		return findProperty(r.Properties, e.Key).Secret || r.sensitive && !slices.Contains(r.Identity, e.Key) || hasSecret(e.Value)
+		return findProperty(r.Properties, e.Key).Secret || r.sensitive && !slices.Contains(r.Identity, e.Key) || r.hasSecret(e.Value)
 	})
 	proof, _ := json.Marshal(record{ // it has no value that JSON lacks
 		Name: r.env.Redact.Redact(r.Instance.Name), Properties: json.RawMessage(value.JSON(values)), RunAs: r.env.Redact.Redact(r.RunAs),
-		Owns: slices.DeleteFunc(slices.Clone(r.Owns), func(name string) bool { return hasSecret(name) }), Sensitive: r.sensitive,
+		Owns: slices.DeleteFunc(slices.Clone(r.Owns), func(name string) bool { return r.hasSecret(name) }), Sensitive: r.sensitive,
 	})
 	trace := model.Trace{Object: r.object, How: model.TraceChanged, Proof: string(proof)}
 	if action == model.ActionCreate {

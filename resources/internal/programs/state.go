@@ -2,7 +2,6 @@ package programs
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -200,5 +199,8 @@ func refuseName(name string, properties []program.Property) error {
 	if strings.HasPrefix(name, "@") {
 		advice = "the names with @ are " + strings.Join(sayings, ", ")
 	}
-	return fmt.Errorf("it printed the unknown name %q: %s", value.Short(name), cmp.Or(spelling.Suggest(name, known), advice))
+	if near := spelling.Suggest(name, known); near != "" {
+		advice = fmt.Sprintf("did you mean %q?", near)
+	}
+	return fmt.Errorf("it printed the unknown name %q: %s", value.Short(name), advice)
 }
