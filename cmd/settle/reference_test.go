@@ -16,11 +16,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/settle-cm/settle/cmd/internal/known"
 	"github.com/settle-cm/settle/cmd/internal/manual"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/resources"
 )
 
 const (
@@ -83,15 +83,20 @@ func propertyTables() string {
 	}
 	table("The manifest", "Keys at the top. Other keys are errors, except those that begin with `x-`, which can hold YAML anchors.", schema.Keys)
 	table("A CCM manifest", "Keys under `ccm:`.", schema.CCMKeys)
-	types := resources.Types(resources.World{})
+	types := known.Shipped()
 	file := types[slices.IndexFunc(types, func(t model.Type) bool { return t.Name == "file" })]
 	guards := slices.DeleteFunc(slices.Clone(file.Properties), func(p model.Property) bool { return p.Name != "onlyif" && p.Name != "unless" })
 	table("Every type", "Properties of every resource.", slices.Concat(model.Common, guards))
 	isCommon := func(p model.Property) bool {
-		return slices.ContainsFunc(guards, func(guard model.Property) bool { return guard.Meaning == p.Meaning })
+		isOfInstance := strings.Contains(p.Meaning, "the instance only if")
+		return isOfInstance || slices.ContainsFunc(guards, func(guard model.Property) bool { return guard.Meaning == p.Meaning })
 	}
 	for _, t := range types {
-		table(t.Name, strings.ToUpper(t.Meaning[:1])+t.Meaning[1:]+".", slices.DeleteFunc(slices.Clone(t.Properties), isCommon))
+		text := strings.ToUpper(t.Meaning[:1]) + t.Meaning[1:] + "."
+		if slices.ContainsFunc(t.Properties, func(p model.Property) bool { return p.Purpose == model.ForVariable }) { // it has no page of its own
+			text = strings.TrimSpace(text+"\n\n"+t.More) + "\n\n" + fmt.Sprintf("```yaml\n- %s:\n    %s\n```", t.Name, strings.ReplaceAll(t.Example, "\n", "\n    "))
+		}
+		table(t.Name, text, slices.DeleteFunc(slices.Clone(t.Properties), isCommon))
 	}
 	return b.String()
 }
@@ -100,7 +105,7 @@ func propertyTables() string {
 // reference, under the type it belongs to.
 func TestReferenceHasEveryProperty(t *testing.T) {
 	text := readPage(t, "properties.md")
-	for _, p := range manifests.Explained(resources.Types(resources.World{})) {
+	for _, p := range manifests.Explained(known.Shipped()) {
 		typ, name, dotted := strings.Cut(p.Name, ".")
 		switch {
 		case dotted:
@@ -132,10 +137,10 @@ func section(text, heading string) string {
 // Every exit code that exit.go has is one of the entries, and each of them is in
 // the reference.
 func TestEveryExitCodeIsInTheReference(t *testing.T) {
-	known := map[string]bool{}
+	listed := map[string]bool{}
 	for _, e := range manual.ExitCodes {
 		for _, code := range strings.Split(e.Name, ", ") {
-			known[code] = true
+			listed[code] = true
 		}
 		if !strings.Contains(section(readPage(t, "reference.md"), "## Exit codes"), "\n| "+e.Name+" | ") {
 			t.Errorf("reference.md lacks exit %s", e.Name)
@@ -152,7 +157,7 @@ func TestEveryExitCodeIsInTheReference(t *testing.T) {
 			return true
 		}
 		codes++
-		if code := spec.Values[0].(*ast.BasicLit).Value; !known[code] {
+		if code := spec.Values[0].(*ast.BasicLit).Value; !listed[code] {
 			t.Errorf("%s (%s) is no entry", spec.Names[0].Name, code)
 		}
 		return false
@@ -161,7 +166,7 @@ func TestEveryExitCodeIsInTheReference(t *testing.T) {
 		t.Errorf("only %d codes are in exit.go", codes)
 	}
 	for _, s := range []syscall.Signal{syscall.SIGHUP, syscall.SIGINT, syscall.SIGTERM} {
-		if !known[fmt.Sprint(128+int(s))] {
+		if !listed[fmt.Sprint(128+int(s))] {
 			t.Errorf("%v is no entry", s)
 		}
 	}
@@ -170,7 +175,7 @@ func TestEveryExitCodeIsInTheReference(t *testing.T) {
 // What the program reads from its environment is one of the entries, and each of
 // them is in the reference.
 func TestEveryEnvironmentVariableIsInTheReference(t *testing.T) {
-	known := map[string]bool{}
+	listed := map[string]bool{}
 	var all strings.Builder
 	for _, e := range manual.Environment {
 		all.WriteString(e.Name + " " + e.Meaning + "\n")
@@ -179,7 +184,7 @@ func TestEveryEnvironmentVariableIsInTheReference(t *testing.T) {
 		}
 	}
 	for _, word := range regexp.MustCompile(`[A-Z_]+`).FindAllString(all.String(), -1) {
-		known[word], known[strings.TrimSuffix(word, "NAME")] = true, true // of those that end with any name the program knows the beginning
+		listed[word], listed[strings.TrimSuffix(word, "NAME")] = true, true // of those that end with any name the program knows the beginning
 	}
 	read := 0
 	for _, dir := range []string{"cmd/settle", "cmd/internal", "model", "manifests", "resources", "providers"} {
@@ -194,7 +199,7 @@ func TestEveryEnvironmentVariableIsInTheReference(t *testing.T) {
 					return true
 				}
 				read++
-				if !known[text] {
+				if !listed[text] {
 					t.Errorf("%s: %s is no entry", name, text)
 				}
 				return true

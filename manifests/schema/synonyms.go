@@ -68,6 +68,14 @@ var typeSynonyms = newSynonyms(map[string]string{
 	"users": "user", "useradd": "user", "account": "user", "groups": "group", "groupadd": "group",
 	"apt_repository": "repository", "deb822_repository": "repository", "yum_repository": "repository", "yumrepo": "repository", "pkgrepo": "repository", "repo": "repository",
 	"lineinfile": "line", "file_line": "line", "lines": "line", "blockinfile": "block", "blockreplace": "block",
+	"crontab": "cron", "cronjob": "cron", "cron_job": "cron", "vcsrepo": "git", "virtualenv": "pip", "venv": "pip",
+	"postgresql_user": "postgres_role", "postgresql_role": "postgres_role", "postgres_user": "postgres_role", "postgresql_membership": "postgres_role",
+	"postgresql_db": "postgres_database", "postgresql_database": "postgres_database", "postgres_db": "postgres_database",
+	"postgresql_ext": "postgres_database", "postgresql_privs": "postgres_database",
+	"mysql_db": "mysql_database", "mariadb_database": "mysql_database", "mysql_grant": "mysql_user", "mysql_grants": "mysql_user", "mariadb_user": "mysql_user",
+	"docker_compose": "compose", "docker_compose_v2": "compose", "docker_service": "compose", "mounts": "mount", "fstab": "mount",
+	"kernel_param": "sysctl", "locale_gen": "locale", "alternatives": "alternative", "firewall": "ufw_rule",
+	"x509_certificate": "certificate", "openssl_certificate": "certificate",
 })
 
 // IncludeSynonyms are for the keys of an entry under include.

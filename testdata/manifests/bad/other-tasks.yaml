@@ -2,6 +2,6 @@
   become: true
   ansible.builtin.shell: sync
 - name: deploy
-  cron: {name: deploy}
+  docker_container: {name: deploy}
 - name: firewall
   ansible.posix.firewalld: {port: 80}

@@ -3,6 +3,6 @@
 - scaffold: [{c: }]
 - frobnicate: [{d: }]
 - exec: [{e: {require: [exec#a, exec#b, scaffold#c, exec#d]}}]
-- ansible.builtin.git: [{f: }]
-- cron: [{g: }]
+- community.general.npm: [{f: }]
+- timer: [{g: }]
 - ssh-authorized-key: [{h: }]

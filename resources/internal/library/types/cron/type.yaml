@@ -1,0 +1,57 @@
+description: |
+  a job of cron, in a file of its own in /etc/cron.d
+
+  The file is /etc/cron.d/settle-NAME, with `_` for each dot and space. Only root can read it. Crontabs are left alone.
+example: |
+  - backup: {schedule: "30 2 * * *", command: "/usr/local/bin/backup >/var/log/backup-$(date +%F).log"}
+vars:
+  command:
+    type: string
+    pattern: '^\s*\S.*\n?$'
+    description: one line for /bin/sh, written as in a shell. settle escapes % for cron
+  schedule:
+    type: string
+    description: minute, hour, day, month and day of the week, or @hourly, @daily, @weekly, @monthly, @yearly or @reboot
+  user:
+    default: root
+    pattern: '^[^\s:]+$'
+    description: the user who runs the command
+  environment:
+    default: {}
+    description: variables of the job, such as MAILTO and PATH
+check:
+  - that: var.name matches '^[A-Za-z0-9_][A-Za-z0-9_. -]*$'
+    message: the name of a job becomes that of a file, so use only letters, digits, spaces, ".", "_" and "-"
+  - that: var.ensure == "absent" or (var.command ?? "") != "" and (var.schedule ?? "") != ""
+    message: a job needs command and schedule
+  - that: (var.schedule ?? "@daily") matches '^(@(reboot|hourly|daily|midnight|weekly|monthly|yearly|annually)|[^@ ]+( +[^ ]+){4})$'
+    message: schedule is five fields such as "30 2 * * mon-fri", or a word such as @daily
+  - that: >-
+      (var.schedule ?? "@") startsWith "@" or all(split(filter(split(var.schedule + " * * * * *", " "), {# != ""})[0], ","),
+      {lower(#) matches '^([*]|[0-5]?[0-9](-[0-5]?[0-9])?)(/[1-9][0-9]?)?$'})
+    message: the minute in schedule is 0 to 59, a range or *
+  - that: >-
+      (var.schedule ?? "@") startsWith "@" or all(split(filter(split(var.schedule + " * * * * *", " "), {# != ""})[1], ","),
+      {lower(#) matches '^([*]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]?)?$'})
+    message: the hour in schedule is 0 to 23, a range or *
+  - that: >-
+      (var.schedule ?? "@") startsWith "@" or all(split(filter(split(var.schedule + " * * * * *", " "), {# != ""})[2], ","),
+      {lower(#) matches '^([*]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]?)?$'})
+    message: the day in schedule is 1 to 31, a range or *
+  - that: >-
+      (var.schedule ?? "@") startsWith "@" or all(split(filter(split(var.schedule + " * * * * *", " "), {# != ""})[3], ","),
+      {lower(#) matches '^([*]|(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(-(0?[1-9]|1[0-2]|jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))?)(/[1-9][0-9]?)?$'})
+    message: the month in schedule is 1 to 12, jan to dec, a range or *
+  - that: >-
+      (var.schedule ?? "@") startsWith "@" or all(split(filter(split(var.schedule + " * * * * *", " "), {# != ""})[4], ","),
+      {lower(#) matches '^([*]|([0-7]|sun|mon|tue|wed|thu|fri|sat)(-([0-7]|sun|mon|tue|wed|thu|fri|sat))?)(/[1-9][0-9]?)?$'})
+    message: the day of the week in schedule is 0 to 7, sun to sat, a range or *
+  - that: all(keys(var.environment), {# matches '^[A-Za-z_][A-Za-z0-9_]*$'})
+    message: the names in environment are letters, digits and "_"
+  - that: all(values(var.environment), {string(#) matches '^[^\\x00-\\x1f\\x{2028}\\x{2029}]*$' and not (string(#) endsWith " ")})
+    message: cron cannot keep a value of environment that has a tab or a line break, or that ends with a space
+after: [package#cron, package#cronie, "user#${var.user}"]
+program: cron.sh
+run_as: root
+owns: ['/etc/cron.d/settle-${replace(replace(var.name, ".", "_"), " ", "_")}']
+prune: true

@@ -1,0 +1,18 @@
+description: |
+  a database of the local MariaDB or MySQL server
+
+  settle logs in as root through the socket, or as /root/.my.cnf says. `ensure: absent` drops the database with its data.
+example: |
+  - shop: {encoding: utf8mb4}
+vars:
+  encoding:
+    type: string
+    pattern: '^\w+$'
+    description: the character set, such as utf8mb4. That of an existing database is not changed, because its tables would keep theirs
+  collation:
+    type: string
+    pattern: '^\w+$'
+    description: such as utf8mb4_unicode_ci. That of an existing database is not changed either
+after: [package#mariadb-server, package#default-mysql-server, package#mysql-server, service#mariadb, service#mysql, service#mysqld]
+program: database.sh
+run_as: root

@@ -1,0 +1,31 @@
+description: |
+  a role of the local PostgreSQL server
+
+  settle logs in as postgres through the socket. A role that owns objects cannot be removed.
+example: |
+  - shop: {password: correct-horse, member_of: [pg_monitor]}
+vars:
+  password:
+    type: string
+    secret: true
+    description: the password or its SCRAM verifier; "" removes the password. The server gets only the verifier
+  login: {default: true, description: whether the role may log in}
+  superuser: {type: bool, description: whether the role may do everything}
+  createdb: {type: bool, description: whether the role may create databases}
+  createrole: {type: bool, description: whether the role may create roles}
+  replication: {type: bool, description: whether the role may start replication}
+  inherit: {type: bool, description: whether the role has the rights of those that it is a member of}
+  bypassrls: {type: bool, description: whether the role bypasses row security}
+  connection_limit: {type: int, description: how many connections the role may have; -1 is no limit}
+  member_of:
+    type: list
+    pattern: '^.+$'
+    description: roles that it is a member of. Other memberships stay
+  port: {type: int, description: the port of the server on a machine that has several}
+check:
+  - that: len(var.name) <= 63
+    message: PostgreSQL would cut a name that is longer than 63 bytes
+after: [package#postgresql, package#postgresql-server, service#postgresql, '${map(var.member_of ?? [], {"postgres_role#" + #})}']
+program: role.sh
+run_as: postgres
+identity: [name, port]

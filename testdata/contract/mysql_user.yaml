@@ -1,0 +1,48 @@
+- name: an account with an odd name and password
+  offline: true
+  packages: mariadb-server
+  shares: mariadb
+  files:
+    password: hunter2-of-my '"$x %s \ ä
+    as: |
+      MYSQL_PWD=$(cat password)$2 mariadb -N -u "it's \`5%\` \$a \\b" -e "$1"
+  setup: |
+    systemctl start mariadb
+    mariadb -e "CREATE DATABASE \`sh'o p\`; CREATE DATABASE stats; CREATE TABLE stats.visits (n int); SET GLOBAL general_log_file = 'general.log', general_log = 1"
+  resources: |
+    - mysql_user:
+        - shop:
+            user: it's `5%` $a \b
+            password: hunter2-of-my '"$x %s \ ä
+            grants: ["all on sh'o p.*", "SELECT, insert ON stats.visits"]
+        - remote: {user: shop, host: 10.%, password: hunter2-of-my-other}
+  rights: only root may
+  secret: hunter2-of-my
+  waives: {edit: it reads no file of the project}
+  verify: |
+    sh as "INSERT INTO stats.visits VALUES (1); CREATE OR REPLACE TABLE \`sh'o p\`.t (n int)"
+    test -z "$(grep -E 'hunter2-of-my|IDENTIFIED' /var/lib/mysql/general.log)"
+  drift: mariadb -e "ALTER USER shop@'10.%' IDENTIFIED BY 'by hand'; SET GLOBAL general_log = 0"; rm /var/lib/mysql/general.log; mariadb -e 'SET GLOBAL general_log = 1'
+  then:
+    - do: sed -i 's/ä$/ä2/; s/all on/select, grant option on/' settle.yaml
+      shows: [password differs, "all on sh'o p.*"]
+      verify: sh as "SELECT * FROM \`sh'o p\`.t" 2 && ! sh as "DROP TABLE \`sh'o p\`.t" 2 && ! sh as 'SELECT 1'
+    - resources: |
+        - mysql_user: [open: {}]
+      refused: a new account needs a password
+    - resources: |
+        - mysql_user: [root: {ensure: absent}]
+      refused: would lose its access
+    - resources: |
+        - mysql_user:
+            - root: {password: hunter2-of-my-root}
+            - shop: {host: 10.%, ensure: absent}
+      verify: test -z "$(mariadb -Ne "SELECT 1 FROM mysql.user WHERE User = 'shop'")" && mariadb -e 'SELECT 1'
+  kept: [mysql_user#shop]
+
+- name: one account twice
+  resources: |
+    - mysql_user:
+        - shop: {}
+        - again: {user: shop}
+  conflict: [mysql_user#shop, mysql_user#again]

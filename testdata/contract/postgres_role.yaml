@@ -1,0 +1,41 @@
+- name: roles with odd names and passwords
+  offline: true
+  packages: postgresql
+  shares: postgresql
+  files:
+    password: hunter2-of-pg '"$x %s \ ä ﬁ
+    login: |
+      PGPASSWORD=$(cat password)$1 psql -XAt -h 127.0.0.1 -U "it's \"5%\" \$a \\b" -c 'SELECT 1' postgres
+  setup: |
+    systemctl start postgresql
+    su postgres -c "psql -Xq -c 'ALTER SYSTEM SET log_statement = \"all\"' -c 'SELECT pg_reload_conf()' -c 'CREATE ROLE found IN ROLE pg_monitor'"
+  resources: |
+    - postgres_role:
+        - it's "5%" $a \b:
+            password: hunter2-of-pg '"$x %s \ ä ﬁ
+            member_of: [read ers]
+            createdb: true
+        - read ers: {login: false}
+        - found: {connection_limit: 5, member_of: [pg_signal_backend]}
+  shows: [connection_limit -1 → 5, login false → true]
+  rights: only root may
+  secret: hunter2-of-pg
+  waives:
+    edit: it reads no file of the project
+    conflict: a role is named by its resource, and the loader refuses a name twice
+  verify: |
+    sh login
+    su postgres -c "psql -XAt -c \"SELECT pg_has_role('found', 'pg_monitor', 'member')\"" | grep -x t
+    test -z "$(grep -rE 'hunter2-of-pg|SCRAM-SHA' /var/log/postgresql state)"
+  drift: su postgres -c "psql -X -c 'ALTER ROLE \"read ers\" LOGIN'"
+  then:
+    - do: sed -i 's/ﬁ$/ﬁ2/' settle.yaml
+      shows: [password differs]
+      verify: sh login 2 && ! sh login
+    - resources: |
+        - postgres_role: [postgres: {login: false}]
+      refused: has to stay a superuser
+    - resources: |
+        - postgres_role: [found: {ensure: absent}]
+      verify: test -z "$(su postgres -c 'psql -XAt -c "\du found"')"
+  kept: [postgres_role#read ers]
