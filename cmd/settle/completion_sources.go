@@ -25,9 +25,11 @@ func completionSources(a *app) map[string]complete.Source {
 		"FORMAT":        offers.Formats,
 		"FORMAT=FILE":   offers.ReportFiles,
 		"TYPE.PROPERTY": offers.Properties,
+		"TYPE":          offerShipped,
 		"N":             offers.Kind(complete.KindWords), // only the user knows these
 		"TIME":          offers.Kind(complete.KindWords),
 		"TEXT":          offers.Kind(complete.KindWords),
+		"NAME":          offers.Kind(complete.KindWords),
 		"HOST":          offers.Kind(complete.KindWords),
 		"KEY=VALUE":     offers.Kind(complete.KindWords),
 		"NAME=VALUE":    offers.Kind(complete.KindWords),

@@ -1,0 +1,76 @@
+package starter
+
+import (
+	"embed"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/replace"
+)
+
+//go:embed type
+var firstType embed.FS
+
+var typeName = model.Pattern(`^[a-z][a-z0-9_]*$`)
+
+// ChooseType returns the files of a new type: those of the shipped type from, or else an example.
+// builtIn are the types that no folder can replace.
+func ChooseType(name, from string, library fs.FS, builtIn []model.Type) (fs.FS, error) {
+	switch {
+	case !typeName().MatchString(name):
+		return nil, fmt.Errorf("%q is no name of a type: use lower-case letters, digits and _, starting with a letter", name)
+	case slices.ContainsFunc(builtIn, func(t model.Type) bool { return t.Name == name }):
+		return nil, fmt.Errorf("%s is built into settle: choose another name", name)
+	case from == "":
+		return fs.Sub(firstType, "type")
+	}
+	names := ListShipped(library)
+	if slices.Contains(names, from) {
+		return fs.Sub(library, from)
+	}
+	return nil, fmt.Errorf("settle ships no folder %q: it has %s", from, strings.Join(names, ", "))
+}
+
+// ListShipped returns the names of the folders in the library.
+func ListShipped(library fs.FS) []string {
+	names, _ := fs.Glob(library, "*/type.yaml") // the pattern is valid
+	for i := range names {
+		names[i] = path.Dir(names[i])
+	}
+	return names
+}
+
+// MakeType writes the folder types/NAME in the working directory, whole or not at all. It returns
+// the paths of its files.
+func MakeType(name string, files fs.FS) (made []string, err error) {
+	dir := filepath.Join("types", name)
+	if err = os.MkdirAll("types", 0o755); err == nil {
+		err = os.Mkdir(dir, 0o755)
+	}
+	if errors.Is(err, fs.ErrExist) {
+		return nil, refuseExisting(dir, "exists already")
+	}
+	if err != nil {
+		return nil, fmt.Errorf("make %s: %w", dir, replace.ExplainError(err))
+	}
+	err = fs.WalkDir(files, ".", func(file string, d fs.DirEntry, err error) error {
+		target := filepath.Join(dir, file)
+		if err != nil || d.IsDir() {
+			return errors.Join(err, os.MkdirAll(target, 0o755))
+		}
+		text, _ := fs.ReadFile(files, file) // it is embedded
+		made = append(made, target)
+		return createFile(target, text)
+	})
+	if err != nil {
+		return nil, errors.Join(err, os.RemoveAll(dir))
+	}
+	return made, nil
+}
