@@ -116,7 +116,7 @@ func NewTable(w World) Table {
 	}
 	runner := programs.New(env, w.Environ)
 	ownFacts := &fact.Options{Disk: env.Disk, StateDir: w.StateDir, Query: exec.Queries(commands)}
-	return Table{Types: types, Fact: ownFacts.Decode, Library: library.Types(), Guards: exec.Guards(commands), Program: func(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
+	return Table{Types: types, Fact: ownFacts.Decode, Library: library.Types(), Guards: exec.InstanceGuards(commands), Program: func(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
 		return exec.WithGuards(runner.Build(t, instance), commands)
 	}}
 }

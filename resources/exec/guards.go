@@ -20,3 +20,14 @@ func Guards(opts Options) func(b *model.Body) func(context.Context, model.Ask) (
 		return c.Check
 	}
 }
+
+// InstanceGuards is Guards for onlyif and unless of an instance, which are those of WithGuards.
+func InstanceGuards(opts Options) func(b *model.Body) func(context.Context, model.Ask) (model.Decision, error) {
+	w := &world{Options: opts}
+	return func(b *model.Body) func(context.Context, model.Ask) (model.Decision, error) {
+		c := &command{w: w, base: b.Base, cwd: b.Dir, timeout: b.Duration("timeout"), sensitive: b.Bool("sensitive"), ofOtherType: true}
+		c.decodeGuardCommands(b)
+		c.warnOfGuards(b)
+		return c.Check
+	}
+}

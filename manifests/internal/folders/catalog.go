@@ -85,6 +85,8 @@ type Catalog struct {
 	byName  map[string]*Folder // nil for a name without a valid folder
 	reading []string           // the types that are being read, each of which uses the next
 	hasAll  bool               // Types.Names has the names of all folders
+
+	unfinished map[string]string // the folders that have other files than a definition, by name
 }
 
 // OpenAll reads the types that a file names under its keys resources and defaults. Each node may be nil.
@@ -105,6 +107,10 @@ func (c *Catalog) OpenAll(f *parse.File, entries, defaults *yaml.Node) {
 				c.addUnread(key.Value)
 			case c.Open(key.Value) == nil && c.Types.ByName[key.Value] == nil:
 				c.addNames()
+				if dir := c.unfinished[key.Value]; dir != "" {
+					f.Refuse(c.Sink, key, "the folder "+dir+" has no "+definition, "give the file that describes the type this name")
+					c.addUnread(key.Value)
+				}
 			}
 		}
 	}
@@ -187,6 +193,8 @@ func (c *Catalog) Names() []string {
 			name, rest, isBelow := strings.Cut(filepath.ToSlash(file), "/")
 			if IsName(name) && (rest == definition || !isBelow && c.isLinked(place, name)) {
 				names = append(names, name)
+			} else if isBelow {
+				c.unfinished = entry.Put(c.unfinished, name, filepath.Join(place.Show, name))
 			}
 		}
 	}

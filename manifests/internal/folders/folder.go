@@ -88,8 +88,11 @@ func (c *Catalog) admit(f *parse.File) bool {
 		f.Root = nil
 		return false
 	}
+	if f.Root.Kind == yaml.SequenceNode { // as in an included file
+		f.Root = &yaml.Node{Kind: yaml.MappingNode, Content: []*yaml.Node{word("resources"), f.Root}}
+	}
 	if f.Root.Kind != yaml.MappingNode {
-		f.Refuse(c.Sink, f.Root, "a type is a map, not "+parse.Describe(f.Root), `begin with "resources:"`)
+		f.Refuse(c.Sink, f.Root, "a type is a map or a list of entries, not "+parse.Describe(f.Root), `begin with "resources:"`)
 		return false
 	}
 	return c.ReadEdition(f)

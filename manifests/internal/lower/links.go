@@ -195,10 +195,15 @@ func (k *linker) connect(waiting, first side, by model.EdgeKind, at model.Pos) {
 	if !k.sink.Spend(at, budget.References, len(waiting.members)*len(first.members)) {
 		return
 	}
+	isRefresh := by == model.BySubscribe || by == model.ByNotify
+	if in := waiting.instance; isRefresh && in != nil && len(in.members) > 0 && !slices.ContainsFunc(in.members, isRefreshed) {
+		message := "a refresh does nothing in " + in.id + ": it has no service, no refreshonly command and no program with refresh"
+		k.sink.Note(entry.Subject{Property: by.String()}.Problem(at, message, "write require or before"))
+	}
 	isLoose := k.admitLoose(waiting, first, at)
 	for _, w := range waiting.members {
 		kind := model.ByRequire
-		if (by == model.BySubscribe || by == model.ByNotify) && (waiting.instance == nil || isRefreshed(w)) {
+		if isRefresh && (waiting.instance == nil || isRefreshed(w)) {
 			kind = model.BySubscribe
 		}
 		for _, f := range first.members {
