@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/ccmeval"
+	"github.com/settle-cm/settle/manifests/internal/expressions"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
@@ -108,7 +108,7 @@ func (e *Env) Decide(f Frame, n *yaml.Node) (off string, ok bool) {
 	if e.finish(f, found); ok && !holds {
 		off = describeSkip(f.Property, v)
 	}
-	e.valueHash.addToHash("include", off)
+	e.valueHash.Add("include", off)
 	return off, ok
 }
 
@@ -143,7 +143,7 @@ func (e *Env) SkipReason(f Frame, values map[string]model.Value, wrong map[strin
 		}
 	}
 	if hasWhen || hasControl {
-		e.valueHash.addToHash("when", reason)
+		e.valueHash.Add("when", reason)
 	}
 	return reason, found
 }
@@ -183,13 +183,13 @@ func (e *Env) reportAnswer(f Frame, v model.Value, a answer) (holds bool, found 
 	}
 	for wrong := a.wrong; wrong != nil; wrong = wrong.Next {
 		if wrong.Message != "" && !(wrong.OfValues && e.locked) { // else the value itself was reported, or is not known
-			p := f.Problem(placeInside(f.File, v, wrong.Line, wrong.Column), wrong.Message, wrong.Suggestion)
+			p := f.Problem(expressions.PlaceInside(f.File, v, wrong.Line, wrong.Column), wrong.Message, wrong.Suggestion)
 			p.Values = entry.JoinValues(uses, v.Pos)
 			e.sink.Refuse(p)
 		}
 	}
 	for _, w := range a.warnings {
-		e.sink.Warn(f.Problem(placeInside(f.File, v, w.Line, w.Column), w.Message, w.Suggestion))
+		e.sink.Warn(f.Problem(expressions.PlaceInside(f.File, v, w.Line, w.Column), w.Message, w.Suggestion))
 	}
 	found.Add(a.found)
 	if !e.sink.Spend(v.Pos, budget.Properties, len(a.used)) || a.wrong != nil {
@@ -297,33 +297,6 @@ func (e *Env) conditionNames(f Frame, pos model.Pos, found *Found) condition.Nam
 		},
 		Env: e.environ.Get, NoEnv: e.noEnv(f.Scope),
 	}
-}
-
-// placeInside returns the place of a character of a scalar, where the way in which
-// the scalar is written shows it, else the place of the scalar.
-func placeInside(f *parse.File, v model.Value, line, column int) model.Pos {
-	pos := v.Pos
-	lines := strings.Split(v.Text, "\n")
-	written := strings.TrimRight(lines[min(line, len(lines))-1], " ")
-	source := f.Text.Line(pos.Line)
-	if len(source) > entry.MaxLine {
-		return pos
-	}
-	source = parse.From(source, pos.Column)
-	if strings.HasPrefix(source, "|") || strings.HasPrefix(source, ">") {
-		below := strings.TrimRight(f.Text.Line(pos.Line+line), " ")
-		if margin, ok := strings.CutSuffix(below, written); ok && strings.TrimSpace(margin) == "" {
-			pos.Line, pos.Column = pos.Line+line, len(margin)+column
-		}
-		return pos
-	}
-	for quotes := range 2 {
-		if line == 1 && len(source) > quotes && strings.HasPrefix(source[quotes:], written) {
-			pos.Column += quotes + min(column-1, utf8.RuneCountInString(written))
-			return pos
-		}
-	}
-	return pos
 }
 
 // noEnv returns condition.Names.NoEnv.

@@ -153,9 +153,7 @@ func readDeclaration(r shape.Reader, d declaration, n *yaml.Node) (declaration, 
 // of an earlier one. It returns whether a file of values could not be read: it may
 // hold more.
 func (e *Env) giveAll(in outside.Inputs) (unread bool) {
-	if len(e.vars.list) > 0 {
-		e.giveEnvironment(in.Environ)
-	}
+	e.giveEnvironment(in.Environ)
 	for _, file := range in.VarFiles {
 		unread = !e.giveFile(file, file.Path, false, in) || unread
 	}
@@ -180,10 +178,10 @@ func (e *Env) giveEnvironment(environ []string) {
 			continue
 		}
 		pos := model.Pos{File: key}
-		if v := e.vars.byName[name]; v != nil {
+		if v := e.findSettable(name); v != nil {
 			e.give(v, given{value: text, by: key, at: pos})
 			v.isSetting = true
-		} else if reason := e.vars.explainGiven(name); reason != "" {
+		} else if reason := e.vars.explainGiven(name); reason != "" && len(e.vars.list) > 0 {
 			e.sink.Warn(model.Problem{Pos: pos, Property: "vars", Advice: model.Advice{Message: reason, Suggestion: suggestGiven(name)}})
 		} else if meant, _ := spelling.Closest(name, e.vars.names, 2); meant != "" {
 			e.sink.Warn(model.Problem{Pos: pos, Property: "vars", Advice: model.Advice{Message: "no variable is called " + name, Suggestion: entry.DidYouMean(prefix + meant)}})
@@ -203,7 +201,7 @@ func (e *Env) give(v *variable, g given) {
 // findDeclared returns the variable of a name that is given, nil after reporting
 // an unknown name. It reports nothing where another file may declare it.
 func (e *Env) findDeclared(name string, pos model.Pos, in outside.Inputs) *variable {
-	if v := e.vars.byName[name]; v != nil {
+	if v := e.findSettable(name); v != nil {
 		return v
 	}
 	if e.partial || in.Elsewhere != nil && in.Elsewhere(name) {

@@ -189,6 +189,14 @@ func (e *Env) readGiven(v *variable, found *Found) (any, bool) {
 		if raw, ok = e.readRoleValue(v, d, found); !ok || raw == nil {
 			return nil, ok
 		}
+	} else if v.from != nil {
+		inherited, more, ok := e.evaluateVariable(v.from)
+		if found.Add(more); !ok {
+			return nil, false
+		}
+		if inherited != nil {
+			raw = inherited
+		}
 	}
 	return e.convert(f, v, raw, v.at, true, nil)
 }

@@ -8,17 +8,13 @@ package eval
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"encoding/binary"
-	"encoding/hex"
-	"hash"
-	"strings"
 
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/ccmeval"
 	"github.com/settle-cm/settle/manifests/internal/derived"
+	"github.com/settle-cm/settle/manifests/internal/inserted"
 	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
@@ -32,34 +28,39 @@ import (
 // Env is everything that the expressions of one manifest can lead to. Variables
 // and facts are evaluated once, when an expression first needs them.
 type Env struct {
-	sink       *entry.Sink
-	vars       variables
-	environ    outside.Environ
-	facts      outside.Facts
-	own        ownFacts
-	undeclared map[string]*variable // of an inventory
-	edition    int                  // of the manifest
-	valueHash  valueHash
-	settings   settings
+	sink    *entry.Sink
+	vars    variables
+	environ outside.Environ
+	facts   outside.Facts
+	own     ownFacts
+	roles
+	edition   int // of the manifest
+	valueHash inserted.Hash
+	settings  settings
 	caches
 	secrets   entry.Secrets
 	hidden    knownSecrets
 	dataFiles []*parse.File // files of levels, and templates
 	jinja     templates.Set
-	listFiles func(dir string) ([]string, error)
-	readFile  func(path string) ([]byte, error) // reads a file that the manifest names; may be nil
-	peek      func(path string) []byte          // reads the beginning of a file; may be nil
-	guesses   int                               // names compared for suggestions so far
-	hasLevels bool                              // the manifest has a hierarchy
-	unread    bool                              // a file of values was refused: it may hold a missing value
-	partial   bool                              // a file could not be read: it may declare an unknown variable
-	ccmData   ccmeval.Evaluator                 // of a CCM manifest
-	ccm       bool                              // the manifest is a CCM manifest
+	fileAccess
+	guesses   int               // names compared for suggestions so far
+	hasLevels bool              // the manifest has a hierarchy
+	unread    bool              // a file of values was refused: it may hold a missing value
+	partial   bool              // a file could not be read: it may declare an unknown variable
+	ccmData   ccmeval.Evaluator // of a CCM manifest
+	ccm       bool              // the manifest is a CCM manifest
 
-	decrypt func(path string, data []byte) ([]byte, error) // may be nil
-	maySkip func(error) bool                               // may be nil
-	locked  bool                                           // an encrypted file was not opened
-	foreign bool                                           // the facts and the environment are those of another machine
+	locked  bool // an encrypted file was not opened
+	foreign bool // the facts and the environment are those of another machine
+}
+
+// fileAccess holds the functions that read the files which a manifest names.
+type fileAccess struct {
+	listFiles func(dir string) ([]string, error)
+	readFile  func(path string) ([]byte, error)              // reads a file that the manifest names; may be nil
+	peek      func(path string) []byte                       // reads the beginning of a file; may be nil
+	decrypt   func(path string, data []byte) ([]byte, error) // may be nil
+	maySkip   func(error) bool                               // may be nil
 }
 
 // caches hold the work that many resources share.
@@ -104,7 +105,7 @@ func (e *Env) DataFiles() []*parse.File { return e.dataFiles }
 
 // Hash returns the hash of a manifest with the values that were put into it. It
 // returns hash, that of the files, when nothing was put in.
-func (e *Env) Hash(hash string) string { return e.valueHash.hash(hash) }
+func (e *Env) Hash(hash string) string { return e.valueHash.Sum(hash) }
 
 // Frame is where in a manifest a value stands. It is passed by value: nothing has
 // to be saved and restored when an expression leads to another file.
@@ -199,34 +200,6 @@ func (e *Env) reader(f Frame) shape.Reader {
 	return shape.Reader{File: f.File, Subject: f.Subject, Sink: e.sink}
 }
 
-// valueHash hashes the values that are put into a manifest.
-type valueHash struct {
-	sum    hash.Hash // nil before the first value
-	buffer []byte    // of addToHash
-}
-
-// addToHash adds texts to the hash.
-func (t *valueHash) addToHash(texts ...string) {
-	if t.sum == nil {
-		t.sum = sha256.New()
-	}
-	t.buffer = t.buffer[:0]
-	for _, text := range texts {
-		t.buffer = append(binary.BigEndian.AppendUint64(t.buffer, uint64(len(text))), text...)
-	}
-	_, _ = t.sum.Write(t.buffer) // a hash accepts every write
-}
-
-// hash returns the hash of the files and of all values, that of the files alone
-// when there were no values.
-func (t *valueHash) hash(files string) string {
-	if t.sum == nil {
-		return files
-	}
-	_, _ = t.sum.Write([]byte(files)) // a hash accepts every write
-	return hex.EncodeToString(t.sum.Sum(nil))
-}
-
 // compiled is a condition with the values that it uses.
 type compiled struct {
 	*condition.Condition
@@ -272,41 +245,11 @@ func (e *Env) gatherFacts(f Frame, n *yaml.Node) bool {
 	return err == nil
 }
 
-// hide redacts the texts and numbers of a value. A bool is not redacted: its two
-// values are everywhere.
-func (e *Env) hide(v any) {
-	value.EachScalar(v, func(scalar any) {
-		if _, isWord := scalar.(value.Word); isWord || scalar == nil || scalar == (value.Null{}) || value.TypeOf(scalar) == value.Bool {
-			return
-		}
-		text, _ := value.Text(scalar)
-		e.secrets.Add(text)
-	})
-}
+// hide redacts the texts and numbers of a value.
+func (e *Env) hide(v any) { derived.Hide(v, e.secrets.Add) }
 
-// hideDefault redacts the default of a secret before its expressions are
-// evaluated: every text in it, and the text after ":-" or "??" in an expression.
-func (e *Env) hideDefault(v any) {
-	value.EachScalar(v, func(scalar any) {
-		text, isText := scalar.(string)
-		if !isText || !value.MayHaveExpression(text) {
-			e.hide(scalar)
-			return
-		}
-		parts, problems := value.Widest().Parse(text)
-		if len(problems) > 0 && !strings.HasPrefix(text, "${") { // a password with ${ in it
-			e.hide(text[problems[0].At:])
-		}
-		for _, p := range parts {
-			if p.Expr != nil && p.Expr.Default != "" {
-				e.hide(p.Expr.Default)
-			}
-			if p.Expr != nil {
-				e.hide(p.Expr.Fallbacks())
-			}
-		}
-	})
-}
+// hideDefault redacts the default of a secret before its expressions are evaluated.
+func (e *Env) hideDefault(v any) { derived.HideDefault(v, e.secrets.Add) }
 
 // knownSecrets are the secrets that code may read.
 type knownSecrets struct {

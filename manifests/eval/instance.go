@@ -28,6 +28,7 @@ type Variable struct {
 	Type             value.Type // "" for any
 	Default, Enum    *yaml.Node // nil for none
 	Secret, Required bool
+	IsOfRole         bool // a role's defaults have it
 }
 
 // Declare declares the variables of a type: those of the node vars, with the values of the
@@ -49,6 +50,7 @@ func (e *Env) Declare(s Source, vars *yaml.Node) *Declared {
 		d.scope.add(v)
 		v.typeOfValues()
 	}
+	e.inherit(d.scope)
 	for _, v := range own {
 		switch {
 		case v.deferred() != nil: // each scope gets a copy when it reads the variable
@@ -67,7 +69,7 @@ func (d *Declared) Variables() []Variable {
 	list := make([]Variable, len(d.scope.names))
 	for i, name := range d.scope.names {
 		v := d.scope.vars[name]
-		list[i] = Variable{Name: name, Type: v.typ, Default: v.fallback, Enum: v.enum, Secret: v.secret, Required: v.required && v.given.value == nil}
+		list[i] = Variable{Name: name, IsOfRole: v.isOfRole, Type: v.typ, Default: v.fallback, Enum: v.enum, Secret: v.secret, Required: v.required && v.given.value == nil}
 	}
 	return list
 }
@@ -128,7 +130,7 @@ func (e *Env) Value(s *Scope, name string) (any, Found, bool) {
 }
 
 // Bind adds texts to the hash of the manifest, so that a saved plan is bound to them.
-func (e *Env) Bind(texts ...string) { e.valueHash.addToHash(texts...) }
+func (e *Env) Bind(texts ...string) { e.valueHash.Add(texts...) }
 
 // IsClosed reports whether the scope is that of a type, which sees nothing of the manifest.
 func (s *Scope) IsClosed() bool { return s != nil && s.isClosed }

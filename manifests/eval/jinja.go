@@ -22,7 +22,7 @@ func (e *Env) RenderJinja(f Frame, path model.Value, with *yaml.Node, secrets []
 	res.With = with
 	out := e.jinja.Render(res)
 	values.take(out)
-	e.valueHash.addToHash("jinja", path.Text, out.Text)
+	e.valueHash.Add("jinja", path.Text, out.Text)
 	ok := out.OK && e.sink.Spend(path.Pos, budget.TextBytes, len(out.Text))
 	return model.Value{Pos: path.Pos, Text: out.Text, Quoted: true, Bool: out.Sensitive}, values.found, ok
 }
@@ -70,8 +70,13 @@ func (j *jinjaValues) Variable(name string) (any, bool) {
 	return j.read(v)
 }
 
-func (j *jinjaValues) Undeclared(name string) (any, bool) {
-	if v := j.env.undeclared[name]; v != nil && !j.Declares(name) {
+func (j *jinjaValues) Undeclared(name string, isInValue bool) (any, bool) {
+	s := j.frame.Scope
+	isInRole := s.IsClosed() && cmp.Or(s.outer, s).isRole
+	if !isInValue && !isInRole || j.Declares(name) {
+		return nil, true
+	}
+	if v := j.env.findForRole(name); v != nil {
 		return j.read(v)
 	}
 	return nil, true
@@ -93,7 +98,7 @@ func (j *jinjaValues) read(v *variable) (any, bool) {
 }
 
 func (j *jinjaValues) Use(d *templates.Deferred, result any) bool {
-	if v := cmp.Or(j.env.vars.find(j.frame.Scope, d.Name), j.env.undeclared[d.Name]); v.secret {
+	if v := cmp.Or(j.env.vars.find(j.frame.Scope, d.Name), j.env.findForRole(d.Name)); v.secret {
 		j.env.hide(result)
 	}
 	return j.put(d.Name, result)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/ccmeval"
+	"github.com/settle-cm/settle/manifests/internal/expressions"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/shape"
@@ -236,28 +237,7 @@ func (e *Env) describeMissing(f Frame, x *value.Expr) (message, suggestion strin
 	default:
 		return x.Text + ": there is no such value", suggestion
 	}
-	last, steps := value.At(whole, x.Path[1:])
-	written := "${" + strings.Join(append([]string{x.Root}, x.Path[:1+steps]...), ".") + "}"
-	switch last := last.(type) {
-	case nil:
-		if x.Root == "host" {
-			return x.Text + ": this machine does not say", "give it with --fact " + x.Path[0] + "=…"
-		}
-		return fmt.Sprintf("%s: the variable %s has no value", x.Text, x.Path[0]), f.Scope.suggestValue(x.Path[0]) + ", or " + suggestion
-	case value.Null:
-		message = fmt.Sprintf("%s: %s is null", x.Text, written)
-	case value.Map:
-		message = fmt.Sprintf("%s: %s has no %q", x.Text, written, x.Path[1+steps])
-		suggestion = e.describeKeys(last, x.Path[1+steps]) + "; " + suggestion
-	case []any:
-		message = fmt.Sprintf("%s: %s has no item %q", x.Text, written, x.Path[1+steps])
-		if len(last) > 0 {
-			suggestion = fmt.Sprintf("its items are 0 to %d; %s", len(last)-1, suggestion)
-		}
-	default:
-		message = fmt.Sprintf("%s: %s is %s, which has no parts", x.Text, written, value.Describe(last))
-	}
-	return message, suggestion
+	return expressions.DescribeMissing(x, whole, f.Scope.suggestValue(x.Path[0]), suggestion, e.suggest)
 }
 
 // Evaluate returns the value of a node, such as a for_each. It returns false after
@@ -346,22 +326,4 @@ func (e *Env) walk(v any, path []string) any {
 // withName writes an expression with another first name in its path.
 func withName(x *value.Expr, name string) string {
 	return "${" + strings.Join(append([]string{x.Root, name}, x.Path[1:]...), ".") + "}"
-}
-
-// describeKeys says which keys a map has in place of a missing one: the first twenty of many.
-func (e *Env) describeKeys(m value.Map, missing string) string {
-	const most = 20
-	if len(m) == 0 {
-		return "it is empty"
-	}
-	keys := strings.Join(m[:min(most, len(m))].Keys(), ", ")
-	if len(m) > most {
-		keys += fmt.Sprintf(" and %d more", len(m)-most)
-	}
-	if e.guesses < entry.MaxGuesses {
-		if meant := e.suggest(missing, m.Keys()); meant != "" {
-			return fmt.Sprintf("did you mean %q? It has %s", meant, keys)
-		}
-	}
-	return "it has " + keys
 }

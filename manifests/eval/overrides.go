@@ -76,7 +76,7 @@ func (e *Env) overrideAll(sources []Source) {
 // override gives the variables the values of one block of a level that holds.
 func (o *overriding) override(level string, b overridesBlock) {
 	for key, under := range parse.Pairs(b.vars) {
-		v := o.vars.byName[key.Value]
+		v := o.findSettable(key.Value)
 		if v == nil || o.fixed[v] != nil || v.overridden(level, under) || o.hierarchy.Merge == levels.Variable && len(v.overrides) > 0 {
 			continue
 		}
@@ -130,7 +130,7 @@ func (o *overriding) checkBlock(b overridesBlock) bool {
 		if b.secret {
 			o.hideDefault(outside.PlainWithNull(under))
 		}
-		v := o.vars.byName[key.Value]
+		v := o.findSettable(key.Value)
 		switch {
 		case v == nil && !o.partial:
 			o.refuseUndeclared(f, key)
@@ -203,7 +203,7 @@ func (o *overriding) readLevel(l level) []overridesBlock {
 // file cannot be read.
 func (o *overriding) parseLevel(in outside.File, abs, level string) (overridesBlock, bool) {
 	file, ok := o.parseValues(in, abs)
-	secret := isSecretFile(in)
+	secret := in.IsSecret()
 	if !secret { // problems show the lines of these files
 		o.dataFiles = append(o.dataFiles, file.File)
 	}

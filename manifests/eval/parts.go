@@ -182,7 +182,7 @@ func (e *Env) put(f Frame, n *yaml.Node, p value.Part, v any, found *Found) bool
 	if !e.sink.Spend(f.File.Pos(n), budget.TextBytes, copies*len(text)) {
 		return false
 	}
-	e.valueHash.addToHash(p.Text, text)
+	e.valueHash.Add(p.Text, text)
 	found.Uses = append(found.Uses, model.ValueUse{Expression: p.Text, Value: value.Show(v), From: e.originOf(f, p.Expr), Pos: f.File.Pos(n)})
 	return true
 }

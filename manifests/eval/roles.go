@@ -16,6 +16,13 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
+// roles holds the values that a manifest passes on to the roles among its types.
+type roles struct {
+	undeclared map[string]*variable   // of an inventory, or for a role
+	isOfRole   func(name string) bool // may be nil
+	roleNames  []string
+}
+
 // roleDefault is the origin of a default that stands in a file of Ansible.
 type roleDefault struct {
 	file     *parse.File
@@ -35,7 +42,7 @@ func (e *Env) declareRoles(files []Source, main *parse.File) {
 			continue
 		}
 		for key, n := range parsed.Pairs() {
-			if v := e.declareByRole(s, main, parsed.File, key, n); v != nil && isSecretFile(file) {
+			if v := e.declareByRole(s, main, parsed.File, key, n); v != nil && file.IsSecret() {
 				v.secret = true
 				e.hide(outside.Written(parsed.File, n))
 			}
@@ -50,7 +57,10 @@ func (e *Env) declareByRole(s Source, main, file *parse.File, key, n *yaml.Node)
 	case v == nil:
 		v = &variable{declaration: declaration{name: key.Value, pos: file.Pos(key), file: file}}
 		e.vars.byName, e.vars.list, e.vars.names = entry.Put(e.vars.byName, v.name, v), append(e.vars.list, v), append(e.vars.names, v.name)
-	case s.IsOff || v.role == nil && (v.fallback != nil || v.required || v.isNull):
+	case s.IsOff:
+		return nil
+	case v.role == nil && (v.fallback != nil || v.required || v.isNull):
+		v.isOfRole = true
 		return nil
 	case v.role != nil && v.role.by != s.File && s.File != main:
 		if v.fallback != nil && value.JSON(outside.Written(file, n)) != value.JSON(outside.Written(v.role.file, v.fallback)) {
@@ -59,6 +69,7 @@ func (e *Env) declareByRole(s Source, main, file *parse.File, key, n *yaml.Node)
 		}
 		return nil
 	}
+	v.isOfRole = true
 	v.role = &roleDefault{file: file, by: s.File, deferred: templates.NewDeferred(v.name, file, n)}
 	if v.fallback, v.isNull = n, parse.IsNull(n); v.isNull {
 		v.fallback = nil
@@ -68,12 +79,58 @@ func (e *Env) declareByRole(s Source, main, file *parse.File, key, n *yaml.Node)
 
 // keepUndeclared keeps a value of an inventory that no variable takes, because the Jinja in other values may read it.
 func (e *Env) keepUndeclared(f *parse.File, key *yaml.Node) *variable {
-	if meant, _ := spelling.Closest(key.Value, e.vars.names, 1); meant != "" && len(key.Value) > 4 && parse.Lookup(f.Root, meant) == nil {
+	if meant, _ := spelling.Closest(key.Value, e.vars.names, 1); meant != "" && len(key.Value) > 4 && parse.Lookup(f.Root, meant) == nil && e.findSettable(key.Value) == nil {
 		e.sink.Note(newFrame(f, "vars").Problem(f.Pos(key), "no variable is called "+key.Value, entry.DidYouMean(meant)))
 	}
-	v := &variable{declaration: declaration{name: key.Value, pos: f.Pos(key), file: f}}
-	e.undeclared = entry.Put(e.undeclared, v.name, v)
+	return e.addUndeclared(key.Value, f)
+}
+
+// addUndeclared returns the variable of a name that has a value, and no declaration in the manifest.
+func (e *Env) addUndeclared(name string, f *parse.File) *variable {
+	if e.undeclared[name] == nil {
+		e.undeclared = entry.Put(e.undeclared, name, &variable{declaration: declaration{name: name, file: f}})
+	}
+	return e.undeclared[name]
+}
+
+// findSettable returns the variable that a value from a file or from outside is for: one of the
+// manifest, else one for the types that have the name among a role's defaults. It returns nil for neither.
+func (e *Env) findSettable(name string) *variable {
+	if v := e.vars.byName[name]; v != nil || e.isOfRole == nil || !e.isOfRole(name) {
+		return v
+	}
+	return e.addUndeclared(name, &parse.File{})
+}
+
+// findForRole returns the variable whose value a role sees under a name, nil for none. A default under vars does not count.
+func (e *Env) findForRole(name string) *variable {
+	v := cmp.Or(e.vars.byName[name], e.undeclared[name])
+	if v == nil || v.given.value == nil && len(v.overrides) == 0 && v.role == nil {
+		return nil
+	}
 	return v
+}
+
+// RoleNames returns the names among the defaults of roles in the types that were declared.
+func (e *Env) RoleNames() []string { return e.roleNames }
+
+// inherit gives the variables of a type that are a role's defaults the manifest's values of their names.
+func (e *Env) inherit(s *Scope) {
+	for _, name := range s.names {
+		v, from := s.vars[name], e.findForRole(name)
+		if v.isOfRole {
+			s.isRole, e.roleNames = true, append(e.roleNames, name)
+		}
+		if !v.isOfRole || from == nil || name == "name" || name == "ensure" {
+			continue
+		}
+		g := from.given
+		if g.value == nil {
+			g = given{value: value.Null{}, by: from.origin(), at: from.pos, node: &yaml.Node{}, deferred: from.deferred(), from: from}
+		}
+		v.secret, v.isSetting = v.secret || from.secret, from.isSetting
+		e.give(v, g)
+	}
 }
 
 // deferred returns the Jinja that the value of a variable is made of, nil for none.

@@ -3,15 +3,13 @@ package eval
 import (
 	"cmp"
 	"fmt"
-	"iter"
 	"maps"
 	"slices"
 	"strings"
 
-	"gopkg.in/yaml.v3"
-
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/expressions"
+	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
@@ -140,7 +138,7 @@ func (e *Env) namedBy(s Source) []string {
 	}
 	text := s.File.Text.All
 	everyName := func() string { return " var." + strings.Join(slices.Collect(maps.Keys(e.vars.givenAt)), " var.") }
-	for property, path := range templatesIn(s.File.Root) {
+	for property, path := range templates.NamedIn(s.File.Root) {
 		if value.MayHaveExpression(path) || property == "jinja" { // it may be, or include, any file with any name in it
 			text += everyName()
 		} else {
@@ -163,26 +161,6 @@ func (e *Env) namedBy(s Source) []string {
 	}
 	e.vars.named = entry.Put(e.vars.named, s.File, names)
 	return names
-}
-
-// templatesIn yields the properties and paths of the templates that a file names.
-func templatesIn(n *yaml.Node) iter.Seq2[string, string] {
-	return func(yield func(property, path string) bool) {
-		var visit func(n *yaml.Node) bool
-		visit = func(n *yaml.Node) bool {
-			n = parse.Target(n)
-			for i, child := range n.Content {
-				if n.Kind == yaml.MappingNode && i%2 == 1 && (n.Content[i-1].Value == "template" || n.Content[i-1].Value == "jinja") && parse.Target(child).Kind == yaml.ScalarNode && !yield(n.Content[i-1].Value, parse.Target(child).Value) {
-					return false
-				}
-				if !visit(child) {
-					return false
-				}
-			}
-			return true
-		}
-		visit(n)
-	}
 }
 
 // WarnUnnamed warns of values given at an include that no file there names or

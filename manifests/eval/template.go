@@ -64,7 +64,7 @@ func (e *Env) openTemplate(f Frame, path string) *template {
 	if e.admitText(model.Pos{File: show, Line: 1, Column: 1}, t.text) {
 		t.parts, t.problems = e.split(f.In("template"), t.text)
 	}
-	e.valueHash.addToHash("template", path, t.text)
+	e.valueHash.Add("template", path, t.text)
 	return t
 }
 
@@ -114,26 +114,7 @@ func (e *Env) WarnSource(f Frame, v model.Value) {
 	if !filepath.IsAbs(path) {
 		path = filepath.Join(f.Dir, path)
 	}
-	text := string(e.peek(path))
-	for {
-		_, rest, ok := strings.Cut(text, "${var.")
-		if !ok {
-			return
-		}
-		if name := nameAt(rest); e.vars.find(f.Scope, name) != nil {
-			e.sink.Warn(f.Problem(v.Pos, fmt.Sprintf("%s has ${var.%s}, which a copy keeps as it stands", v.Text, name), "write template: in place of source: to put values in"))
-			return
-		}
-		text = rest
+	if name := e.names(f).FindVariable(string(e.peek(path))); name != "" {
+		e.sink.Warn(f.Problem(v.Pos, fmt.Sprintf("%s has ${var.%s}, which a copy keeps as it stands", v.Text, name), "write template: in place of source: to put values in"))
 	}
-}
-
-// nameAt returns the name at the start of a text, up to the end of an expression or
-// the next step of its path.
-func nameAt(text string) string {
-	end := strings.IndexAny(text, ".}[:\n")
-	if end < 0 {
-		return ""
-	}
-	return text[:end]
 }

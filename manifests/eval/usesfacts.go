@@ -34,3 +34,6 @@ func isMadeOfFacts(v *variable) bool {
 	}
 	return false
 }
+
+// nameAt returns the name at the start of a text, up to the end of an expression or the next step of its path.
+func nameAt(text string) string { return text[:max(0, strings.IndexAny(text, ".}[:\n"))] }

@@ -10,16 +10,12 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
 )
-
-// encryptedExtension ends the name of a file of values that is encrypted.
-const encryptedExtension = ".age"
 
 // IsLocked reports whether an encrypted file was not opened. The values that it may hold are
 // unknown then, and what depends on them is left out without a problem.
@@ -75,7 +71,7 @@ func (e *Env) readVarsFrom(f Frame, dir string, path model.Value) (file outside.
 			return file, abs, true
 		}
 		message = fmt.Sprintf("read %q: %v", file.Path, err)
-		if errors.Is(err, fs.ErrNotExist) && strings.HasSuffix(abs, encryptedExtension) {
+		if errors.Is(err, fs.ErrNotExist) && strings.HasSuffix(abs, outside.EncryptedExtension) {
 			suggestion = "create it with settle secret edit " + file.Path
 		}
 	}
@@ -94,8 +90,8 @@ func (e *Env) giveFile(file outside.File, abs string, isNamed bool, in outside.I
 		} else if v = e.findDeclared(key.Value, f.Pos(key), in); v == nil {
 			continue
 		}
-		v.secret = v.secret || isSecretFile(file)
-		if !file.Ansible && !isSecretFile(file) {
+		v.secret = v.secret || file.IsSecret()
+		if !file.Ansible && !file.IsSecret() {
 			e.noteUnevaluated(f.File, n)
 		}
 		e.give(v, given{value: outside.Written(f.File, n), by: f.Path, at: f.Pos(n), node: n, deferred: templates.NewDeferred(v.name, f.File, n)})
@@ -125,45 +121,11 @@ func (e *Env) noteUnevaluated(file *parse.File, n *yaml.Node) {
 	}
 }
 
-func isSecretFile(file outside.File) bool {
-	return file.Secret || strings.HasSuffix(file.Path, encryptedExtension)
-}
-
-// parseValues parses a file of values, and decrypts it first if it is encrypted. It returns false
-// after reporting why the file cannot be read. No problem quotes the text of a secret file.
+// parseValues parses a file of values, which may be encrypted. It returns false after reporting why it cannot.
 func (e *Env) parseValues(file outside.File, abs string) (outside.Parsed, bool) {
-	if !isSecretFile(file) {
-		return outside.Parse(file, e.sink)
-	}
-	none := outside.Parsed{File: &parse.File{Path: file.Path}}
-	if !file.Secret && !e.decryptFile(&file, abs) {
+	if file.IsSecret() && !file.Secret && !file.Decrypt(abs, e.decrypt, e.maySkip, e.sink) {
 		e.locked = true
-		return none, false
+		return outside.Parsed{File: &parse.File{Path: file.Path}}, false
 	}
-	own := entry.NewSink(file.Path)
-	own.Budget = e.sink.Budget
-	f, ok := outside.Parse(file, own)
-	if ok {
-		return f, f.RefuseNullSecrets(e.sink)
-	}
-	for _, p := range own.Problems() {
-		e.sink.Refuse(model.Problem{Pos: p.Pos, Advice: model.Advice{Message: "the decrypted text is not a valid map of values", Suggestion: "correct it with settle secret edit " + file.Path}})
-	}
-	return none, false
-}
-
-// decryptFile replaces the bytes of a file by its clear text. It returns false after reporting why it cannot.
-func (e *Env) decryptFile(file *outside.File, abs string) bool {
-	err := errors.New("decrypting is not possible here")
-	if e.decrypt != nil {
-		file.Bytes, err = e.decrypt(abs, file.Bytes)
-	}
-	switch pos := (model.Pos{File: file.Path}); {
-	case err == nil:
-	case e.maySkip != nil && e.maySkip(err):
-		e.sink.Note(model.Problem{Pos: pos, Advice: model.Advice{Message: "its values are not checked, because " + err.Error()}})
-	default:
-		e.sink.Refuse(model.Problem{Pos: pos, Advice: model.AdviceOf(err)})
-	}
-	return err == nil
+	return outside.ParseHidden(file, e.sink)
 }

@@ -65,6 +65,7 @@ type declaration struct {
 	secret   bool
 	required bool
 	isNull   bool // its default, or the value in its place, is null
+	isOfRole bool // a file under vars_from with ansible: true has its name
 	isTyped  bool // the declaration has a type
 }
 
@@ -76,6 +77,7 @@ type given struct {
 	node  *yaml.Node // as it is written; nil for a string from the command line or the environment
 
 	deferred *templates.Deferred // nil for a value without Jinja
+	from     *variable           // of the manifest, whose value a type takes in place of value; nil for none
 }
 
 // followState is how far a default has been searched for mistakes.
@@ -147,6 +149,7 @@ func (v *variable) overridden(level string, n *yaml.Node) bool {
 type Scope struct {
 	Item *Item // of the for_each of the include; nil without one
 
+	isRole   bool                // it is that of a type with a role's defaults
 	isClosed bool                // it is that of a type, or of an instance: see IsClosed
 	instance string              // the id of that instance
 	facts    map[string]*ownFact // that the type declares; an instance has its own copies of those that it has used

@@ -23,6 +23,8 @@ type Inputs struct {
 	MaySkip func(error) bool                               // reports that loading goes on after this error of Decrypt; may be nil
 	Foreign bool                                           // the facts and the environment are not known
 
+	IsOfRole func(variable string) bool // reports that a type of the project has a name among a role's defaults; may be nil
+
 	Readings map[string]model.Reading // of the facts that the manifest declares, by id
 
 	Inventory func() *Inventory // may be nil, and may return nil for a machine on its own

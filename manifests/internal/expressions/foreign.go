@@ -85,3 +85,18 @@ func (n Names) expressionOf(path string) string {
 	}
 	return ""
 }
+
+// FindVariable returns the first declared variable that a text names as ${var.NAME}, "" for none.
+func (n Names) FindVariable(text string) string {
+	for {
+		_, rest, ok := strings.Cut(text, "${var.")
+		end := strings.IndexAny(rest, ".}[:\n")
+		if !ok || end < 0 {
+			return ""
+		}
+		if n.IsDeclared(rest[:end]) {
+			return rest[:end]
+		}
+		text = rest
+	}
+}

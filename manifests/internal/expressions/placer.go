@@ -1,6 +1,15 @@
 package expressions
 
-import "gopkg.in/yaml.v3"
+import (
+	"strings"
+	"unicode/utf8"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+)
 
 // Placer finds the places of offsets in a text, in ascending order.
 type Placer struct {
@@ -20,4 +29,31 @@ func (p *Placer) At(offset int) *yaml.Node {
 	}
 	p.offset = offset
 	return &yaml.Node{Kind: yaml.ScalarNode, Line: p.line, Column: p.column}
+}
+
+// PlaceInside returns the place of a character of a scalar, where the way in which
+// the scalar is written shows it, else the place of the scalar.
+func PlaceInside(f *parse.File, v model.Value, line, column int) model.Pos {
+	pos := v.Pos
+	lines := strings.Split(v.Text, "\n")
+	written := strings.TrimRight(lines[min(line, len(lines))-1], " ")
+	source := f.Text.Line(pos.Line)
+	if len(source) > entry.MaxLine {
+		return pos
+	}
+	source = parse.From(source, pos.Column)
+	if strings.HasPrefix(source, "|") || strings.HasPrefix(source, ">") {
+		below := strings.TrimRight(f.Text.Line(pos.Line+line), " ")
+		if margin, ok := strings.CutSuffix(below, written); ok && strings.TrimSpace(margin) == "" {
+			pos.Line, pos.Column = pos.Line+line, len(margin)+column
+		}
+		return pos
+	}
+	for quotes := range 2 {
+		if line == 1 && len(source) > quotes && strings.HasPrefix(source[quotes:], written) {
+			pos.Column += quotes + min(column-1, utf8.RuneCountInString(written))
+			return pos
+		}
+	}
+	return pos
 }

@@ -55,6 +55,9 @@ func (r reader) declare() {
 	}
 	f.Declared = r.Env.Declare(eval.Source{File: f.File, Dir: f.Dir}, vars)
 	for _, declared := range f.Declared.Variables() {
+		if declared.IsOfRole && slices.Contains(reserved, declared.Name) { // its templates read it, but an instance cannot give it
+			continue
+		}
 		v := own[declared.Name]
 		v.Variable = declared
 		f.Variables = append(f.Variables, v)

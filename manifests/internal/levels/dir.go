@@ -18,9 +18,6 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// encryptedExtension ends the name of a file of a level that is encrypted.
-const encryptedExtension = ".age"
-
 // Dir is a directory that overrides_from names.
 type Dir struct {
 	shape.Reader // of the key overrides_from
@@ -61,7 +58,7 @@ func (d *Dir) ReadLevel(level string, n *yaml.Node) iter.Seq2[outside.File, stri
 			d.Sink.Refuse(entry.Subject{Property: "hierarchy"}.Problem(d.Hierarchy.File.Pos(n), message, "a level is the name of a file in that directory"))
 			return
 		}
-		for _, name := range []string{plain, plain + encryptedExtension} {
+		for _, name := range []string{plain, plain + outside.EncryptedExtension} {
 			if file, ok := d.readFile(name); ok && !yield(file, filepath.Join(d.path, name)) {
 				return
 			}
@@ -106,7 +103,7 @@ func (d *Dir) Check(check func(file outside.File, abs, level string)) {
 // checkFile checks a file of a directory that is no level of this machine.
 func (d *Dir) checkFile(name string, check func(file outside.File, abs, level string)) {
 	shown := parse.Quote(filepath.Join(d.show, name))
-	plain, isEncrypted := strings.CutSuffix(name, encryptedExtension)
+	plain, isEncrypted := strings.CutSuffix(name, outside.EncryptedExtension)
 	ext, exists := filepath.Ext(plain), true
 	if isEncrypted && ext != ".yaml" && ext != ".yml" { // .yaml was left out
 		ext = ""

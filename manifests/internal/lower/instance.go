@@ -261,6 +261,9 @@ func toValue(pos model.Pos, v any) model.Value {
 		}
 	default:
 		_, made.Quoted = v.(string)
+		if s, isSpelled := v.(value.Spelled); isSpelled {
+			made.Quoted = s.How == value.Computed || s.How == value.Unsafe
+		}
 		made.Text = show(v)
 	}
 	return made

@@ -4,10 +4,14 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"iter"
 	"path/filepath"
+
+	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/jinja"
+	"github.com/settle-cm/settle/manifests/parse"
 )
 
 // search is a name that a template includes.
@@ -63,4 +67,24 @@ func (r *rendering) find(name string, dirs []string) (path string, exists bool) 
 		}
 	}
 	return path, false
+}
+
+// NamedIn yields the properties and paths of the templates that a file names.
+func NamedIn(n *yaml.Node) iter.Seq2[string, string] {
+	return func(yield func(property, path string) bool) {
+		var visit func(n *yaml.Node) bool
+		visit = func(n *yaml.Node) bool {
+			n = parse.Target(n)
+			for i, child := range n.Content {
+				if n.Kind == yaml.MappingNode && i%2 == 1 && (n.Content[i-1].Value == "template" || n.Content[i-1].Value == "jinja") && parse.Target(child).Kind == yaml.ScalarNode && !yield(n.Content[i-1].Value, parse.Target(child).Value) {
+					return false
+				}
+				if !visit(child) {
+					return false
+				}
+			}
+			return true
+		}
+		visit(n)
+	}
 }

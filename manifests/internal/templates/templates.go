@@ -41,8 +41,8 @@ type Set struct {
 type Values interface {
 	Lookup(name string) (v any, ok bool) // a variable, or self or each; nil for none, and it may be a *Deferred
 	Variable(name string) (v any, ok bool)
-	Undeclared(name string) (v any, ok bool) // a variable that only an inventory has
-	Use(d *Deferred, v any) (ok bool)        // reports the result of a deferred value
+	Undeclared(name string, isInValue bool) (v any, ok bool) // a value that only a role, or Jinja in a value, may read
+	Use(d *Deferred, v any) (ok bool)                        // reports the result of a deferred value
 	Facts() (all, given value.Map, ok bool)
 	Inventory(isNeeded bool) *inventory.Inventory // nil for none; one that is needed has at least this machine
 	HasOwnFacts() bool
@@ -208,10 +208,8 @@ func (r *rendering) lookup(name string) py.Value {
 	if v := r.take(name, r.Values.Lookup); v != nil {
 		return v
 	}
-	if r.reads != nil { // only a value reads the undeclared variables of an inventory
-		if v := r.take(name, r.Values.Undeclared); v != nil {
-			return v
-		}
+	if v := r.take(name, func(name string) (any, bool) { return r.Values.Undeclared(name, r.reads != nil) }); v != nil {
+		return v
 	}
 	switch {
 	case name == "var":

@@ -1,0 +1,53 @@
+package expressions
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/settle-cm/settle/model/value"
+)
+
+// DescribeMissing returns the message and the suggestion for a path that leads to nothing: how far it led in
+// whole, which is the value of its first name, and the names that exist there. give says how a
+// variable gets a value, and usual suggests a default.
+func DescribeMissing(x *value.Expr, whole any, give, usual string, suggest func(word string, known []string) string) (message, suggestion string) {
+	suggestion = usual
+	last, steps := value.At(whole, x.Path[1:])
+	written := "${" + strings.Join(append([]string{x.Root}, x.Path[:1+steps]...), ".") + "}"
+	switch last := last.(type) {
+	case nil:
+		if x.Root == "host" {
+			return x.Text + ": this machine does not say", "give it with --fact " + x.Path[0] + "=…"
+		}
+		return fmt.Sprintf("%s: the variable %s has no value", x.Text, x.Path[0]), give + ", or " + suggestion
+	case value.Null:
+		message = fmt.Sprintf("%s: %s is null", x.Text, written)
+	case value.Map:
+		message = fmt.Sprintf("%s: %s has no %q", x.Text, written, x.Path[1+steps])
+		suggestion = describeKeys(last, x.Path[1+steps], suggest) + "; " + suggestion
+	case []any:
+		message = fmt.Sprintf("%s: %s has no item %q", x.Text, written, x.Path[1+steps])
+		if len(last) > 0 {
+			suggestion = fmt.Sprintf("its items are 0 to %d; %s", len(last)-1, suggestion)
+		}
+	default:
+		message = fmt.Sprintf("%s: %s is %s, which has no parts", x.Text, written, value.Describe(last))
+	}
+	return message, suggestion
+}
+
+// describeKeys says which keys a map has in place of a missing one: the first twenty of many.
+func describeKeys(m value.Map, missing string, suggest func(string, []string) string) string {
+	const most = 20
+	if len(m) == 0 {
+		return "it is empty"
+	}
+	keys := strings.Join(m[:min(most, len(m))].Keys(), ", ")
+	if len(m) > most {
+		keys += fmt.Sprintf(" and %d more", len(m)-most)
+	}
+	if meant := suggest(missing, m.Keys()); meant != "" {
+		return fmt.Sprintf("did you mean %q? It has %s", meant, keys)
+	}
+	return "it has " + keys
+}

@@ -1,0 +1,36 @@
+package inserted
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/hex"
+	"hash"
+)
+
+// Hash hashes the values that are put into a manifest.
+type Hash struct {
+	sum    hash.Hash // nil before the first value
+	buffer []byte    // of Add
+}
+
+// Add adds texts to the hash.
+func (t *Hash) Add(texts ...string) {
+	if t.sum == nil {
+		t.sum = sha256.New()
+	}
+	t.buffer = t.buffer[:0]
+	for _, text := range texts {
+		t.buffer = append(binary.BigEndian.AppendUint64(t.buffer, uint64(len(text))), text...)
+	}
+	_, _ = t.sum.Write(t.buffer) // a hash accepts every write
+}
+
+// Sum returns the hash of the files and of all values, that of the files alone
+// when there were no values.
+func (t *Hash) Sum(files string) string {
+	if t.sum == nil {
+		return files
+	}
+	_, _ = t.sum.Write([]byte(files)) // a hash accepts every write
+	return hex.EncodeToString(t.sum.Sum(nil))
+}

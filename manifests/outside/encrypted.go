@@ -1,0 +1,50 @@
+package outside
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+)
+
+// EncryptedExtension ends the name of a file of values that is encrypted.
+const EncryptedExtension = ".age"
+
+// IsSecret reports whether all values of the file are secret.
+func (f *File) IsSecret() bool { return f.Secret || strings.HasSuffix(f.Path, EncryptedExtension) }
+
+// Decrypt replaces the bytes of the file by its clear text. It returns false after reporting why it cannot.
+// The functions are those of Inputs.
+func (f *File) Decrypt(abs string, decrypt func(string, []byte) ([]byte, error), maySkip func(error) bool, sink *entry.Sink) bool {
+	err := errors.New("decrypting is not possible here")
+	if decrypt != nil {
+		f.Bytes, err = decrypt(abs, f.Bytes)
+	}
+	switch pos := (model.Pos{File: f.Path}); {
+	case err == nil:
+	case maySkip != nil && maySkip(err):
+		sink.Note(model.Problem{Pos: pos, Advice: model.Advice{Message: "its values are not checked, because " + err.Error()}})
+	default:
+		sink.Refuse(model.Problem{Pos: pos, Advice: model.AdviceOf(err)})
+	}
+	return err == nil
+}
+
+// ParseHidden is Parse in which no problem quotes the text of a secret file.
+func ParseHidden(file File, sink *entry.Sink) (Parsed, bool) {
+	if !file.IsSecret() {
+		return Parse(file, sink)
+	}
+	own := entry.NewSink(file.Path)
+	own.Budget = sink.Budget
+	f, ok := Parse(file, own)
+	if ok {
+		return f, f.RefuseNullSecrets(sink)
+	}
+	for _, p := range own.Problems() {
+		sink.Refuse(model.Problem{Pos: p.Pos, Advice: model.Advice{Message: "the decrypted text is not a valid map of values", Suggestion: "correct it with settle secret edit " + file.Path}})
+	}
+	return Parsed{File: &parse.File{Path: file.Path}}, false
+}
