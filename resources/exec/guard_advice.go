@@ -25,7 +25,7 @@ func adviseShell(guards []model.GuardResult, err error) error {
 // brokenPipe is the exit code by which a shell reports SIGPIPE.
 const brokenPipe = 128 + 13
 
-// noteBrokenPipes returns a note for each guard whose answer is probably the reverse of what is meant.
+// noteBrokenPipes returns a note for each guard whose answer SIGPIPE has probably reversed.
 func noteBrokenPipes(guards []model.GuardResult) (notes []string) {
 	for _, g := range guards {
 		if g.Exit != nil && *g.Exit == brokenPipe {

@@ -210,3 +210,12 @@ func (all *batches) forget() {
 	defer all.mu.Unlock()
 	clear(all.of)
 }
+
+// listBound returns the steps that a saved plan has to have shown. After a failed batch it leaves
+// out the packages that are half-way: the plan has shown their installation, which is tried again.
+func (r *resource) listBound(changes []packages.Change) []string {
+	if r.machine.batches.isSeparated(r) {
+		changes = slices.DeleteFunc(slices.Clone(changes), func(c packages.Change) bool { return c.Old == halfWay(c.New) })
+	}
+	return listSteps(changes)
+}

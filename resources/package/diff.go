@@ -2,7 +2,6 @@ package pkg
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model/packages"
@@ -21,15 +20,6 @@ func listSteps(changes []packages.Change) []string {
 		}
 	}
 	return steps
-}
-
-// listBound returns the steps that a saved plan has to have shown. After a failed batch it leaves
-// out the packages that are half-way: the plan has shown their installation, which is tried again.
-func (r *resource) listBound(changes []packages.Change) []string {
-	if r.machine.batches.isSeparated(r) {
-		changes = slices.DeleteFunc(slices.Clone(changes), func(c packages.Change) bool { return c.Old == halfWay(c.New) })
-	}
-	return listSteps(changes)
 }
 
 // halfWay returns the former version of a change that finishes an installation.

@@ -24,24 +24,24 @@ func changesUnits(ahead *model.Foresight) bool {
 }
 
 // await returns the answer of a plan for a unit that does not exist. An earlier resource may install it.
-func (s *service) await(ask model.Ask, m Manager, missing error) (model.Decision, error) {
-	unit := model.UnitObject(s.unit)
-	d := model.Decision{Act: true, Action: model.ActionChange, Foreseen: !changesUnits(ask.Ahead)}
-	if s.ensure == "running" {
-		d.Action = model.ActionCreate
+func (d *declaration) await(ask model.Ask, m Manager, missing error) (model.Decision, error) {
+	unit := model.UnitObject(d.unit)
+	planned := model.Decision{Act: true, Action: model.ActionChange, Foreseen: !changesUnits(ask.Ahead)}
+	if d.ensure == "running" {
+		planned.Action = model.ActionCreate
 	}
-	if s.enable != nil {
-		d.Causes = []model.Cause{{Kind: model.CauseInitial, Object: unit, Property: "enable", To: strconv.FormatBool(*s.enable)}}
+	if d.enable != nil {
+		planned.Causes = []model.Cause{{Kind: model.CauseInitial, Object: unit, Property: "enable", To: strconv.FormatBool(*d.enable)}}
 	}
 	switch suggested := suggestUnit(missing, m); {
-	case ask.Early && s.ensure == "running":
-		return d, awaited{model.UnreadyError{Err: suggested}, model.AwaitedError{Object: unit}}
+	case ask.Early && d.ensure == "running":
+		return planned, awaited{model.UnreadyError{Err: suggested}, model.AwaitedError{Object: unit}}
 	case ask.Early:
-		return d, model.UnreadyError{Err: missing}
+		return planned, model.UnreadyError{Err: missing}
 	case errors.Unwrap(suggested) != nil: // a misspelling is more likely
 		return model.Decision{}, suggested
 	}
-	return d, model.UnreadyError{Err: missing, NeedsEdge: s.needsEdge}
+	return planned, model.UnreadyError{Err: missing, NeedsEdge: d.needsEdge}
 }
 
 // awaited is the error of a missing unit that a resource upstream may create, or else another earlier one.

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/columns"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -39,8 +40,8 @@ func TestShortenCutsByCells(t *testing.T) {
 	}{
 		{"exec#a", 6, "exec#a"}, {"exec#ab", 6, "exec#…"}, {"日本語", 6, "日本語"}, {"日本語", 5, "日本…"}, {"", 3, ""},
 	} {
-		if got := Shorten(row.in, row.most); got != row.want || Cells(got) > row.most {
-			t.Errorf("Shorten(%q, %d) = %q of %d cells, want %q", row.in, row.most, got, Cells(got), row.want)
+		if got := columns.Shorten(row.in, row.most); got != row.want || columns.Cells(got) > row.most {
+			t.Errorf("columns.Shorten(%q, %d) = %q of %d cells, want %q", row.in, row.most, got, columns.Cells(got), row.want)
 		}
 	}
 }
@@ -54,8 +55,8 @@ func TestShortenIDKeepsBothEnds(t *testing.T) {
 		{"exec#a", 6, "exec#a"}, {"exec#ab", 6, "exe…ab"}, {"exec#ab", 1, "…"}, {"日本語", 5, "日…語"}, {"日本語", 4, "日…"},
 		{"file#/srv/www/example/current/a.conf", 30, "file#/srv/www/e…current/a.conf"},
 	} {
-		if got := ShortenID(row.in, row.most); got != row.want || Cells(got) > row.most {
-			t.Errorf("ShortenID(%q, %d) = %q of %d cells, want %q", row.in, row.most, got, Cells(got), row.want)
+		if got := columns.ShortenID(row.in, row.most); got != row.want || columns.Cells(got) > row.most {
+			t.Errorf("columns.ShortenID(%q, %d) = %q of %d cells, want %q", row.in, row.most, got, columns.Cells(got), row.want)
 		}
 	}
 }

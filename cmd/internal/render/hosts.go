@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/columns"
 	"github.com/settle-cm/settle/cmd/internal/escape"
 	"github.com/settle-cm/settle/model"
 )
@@ -117,7 +118,7 @@ func (t *hostsText) heading(hosts []string) {
 	if len(hosts) == t.hosts && t.hosts > listed {
 		text = fmt.Sprintf("all %d hosts", t.hosts)
 	}
-	t.line("%s", t.paint("1", wrap(text+":", 0, 2, t.Columns)))
+	t.line("%s", t.paint("1", columns.Wrap(text+":", 0, 2, t.Columns)))
 }
 
 func (t *hostsText) changes() {
@@ -195,7 +196,7 @@ func (t *hostsText) listFailures(r *HostRun) []string {
 func (t *hostsText) summaries() {
 	width := 0
 	for i := range t.runs {
-		width = max(width, Cells(escape.Text(t.runs[i].Host))+3)
+		width = max(width, columns.Cells(escape.Text(t.runs[i].Host))+3)
 	}
 	for i := range t.runs {
 		r := &t.runs[i].Report
@@ -204,6 +205,6 @@ func (t *hostsText) summaries() {
 			text = strings.TrimSuffix(summaryLine(r)+"; "+text, "; ")
 		}
 		host := escape.Text(r.Host)
-		t.line("%s%s%s", host, padding(host, width), t.paint(bold+outcomeColor(r), wrap(text, width, width, t.Columns)))
+		t.line("%s%s%s", host, padding(host, width), t.paint(bold+outcomeColor(r), columns.Wrap(text, width, width, t.Columns)))
 	}
 }

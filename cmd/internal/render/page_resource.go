@@ -27,7 +27,8 @@ type pageResource struct {
 	Alias, Description          string
 	Tags                        []string
 	Command                     fact
-	Action, Path, Cwd, Ended    string
+	Ended                       string
+	Facts                       []fact // of what it does: action, path and cwd
 	Guards, Values              []string
 	pageLinks
 	Output     string
@@ -100,7 +101,7 @@ func newPageResource(o *model.ResourceReport) pageResource {
 	x := pageResource{
 		style: styleOf(o), ID: escape.Text(o.ID), Type: escape.Text(o.Type), Name: escape.Text(o.Name), Status: resultKey(o), group: groupOf(o), Reason: reasonText(o),
 		Place: escape.Text(o.String()), Alias: escape.Text(o.Alias), Description: escape.Text(o.Description),
-		Command: fact{commandLabel(o), escapeLines(o.Command)}, Cwd: escape.Text(o.Cwd), Output: escapeLines(strings.Join(outputLines(o), "\n")), Truncated: o.Truncated,
+		Command: fact{commandLabel(o), escapeLines(o.Command)}, Output: escapeLines(strings.Join(outputLines(o), "\n")), Truncated: o.Truncated,
 		Ended: endText(o), Diff: diffLines(o.Diff), Open: isFailure(o),
 	}
 	if x.Reason != "" && strings.HasPrefix(x.Ended+",", x.Reason+",") { // "exit 3" is both: say it once
@@ -115,13 +116,14 @@ func newPageResource(o *model.ResourceReport) pageResource {
 	for _, g := range o.Guards {
 		x.Guards = append(x.Guards, guardText(g))
 	}
-	x.Values, x.Action = valueLines(o), escape.Text(possibleAction(o))
+	x.Values, x.Facts = valueLines(o), []fact{{"action", escape.Text(possibleAction(o))}, {"cwd", escape.Text(o.Cwd)}}
 	if o.Diff != "" { // it shows what the item of a loop has become
 		x.Values = slices.DeleteFunc(x.Values, func(line string) bool { return strings.HasPrefix(line, "${each.") })
 	}
 	if path := escape.Text(pathOf(o)); o.Command == "" && !strings.Contains(x.ID+" "+x.Reason, path) {
-		x.Path = path
+		x.Facts = append(x.Facts, fact{"path", path})
 	}
+	x.Facts = slices.DeleteFunc(x.Facts, func(f fact) bool { return f.Text == "" })
 	for _, w := range o.Warnings {
 		x.Warnings = append(x.Warnings, escape.Text(w.Message))
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/settle-cm/settle/cmd/internal/columns"
 	"github.com/settle-cm/settle/cmd/internal/escape"
 	"github.com/settle-cm/settle/model"
 )
@@ -30,7 +31,7 @@ func ProblemText(p model.Problem, o Options) string {
 func problemText(label string, p model.Problem, o Options) string {
 	lines := strings.Split(ProblemLine(p), "\n")
 	for i, line := range lines {
-		lines[i] = wrap(line, Cells(label), 4, o.Columns)
+		lines[i] = columns.Wrap(line, columns.Cells(label), 4, o.Columns)
 	}
 	text := o.paint(yellow, label) + strings.Join(lines, "\n")
 	if !o.Excerpts || p.Excerpt == (model.Excerpt{}) {

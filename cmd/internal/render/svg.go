@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/columns"
 	"github.com/settle-cm/settle/cmd/internal/escape"
 	"github.com/settle-cm/settle/cmd/internal/layout"
 	"github.com/settle-cm/settle/model"
@@ -97,8 +98,8 @@ func (f *figure) svg(head string) string {
 	labels := make([]string, len(f.Nodes))
 	for i, n := range f.Nodes {
 		number[n.ID] = i
-		labels[i] = ShortenID(escape.Text(n.ID), maxLabel)
-		widths[i] = int(float64(Cells(labels[i])+f.markerCells())*cellWidth) + 2*labelPad
+		labels[i] = columns.ShortenID(escape.Text(n.ID), maxLabel)
+		widths[i] = int(float64(columns.Cells(labels[i])+f.markerCells())*cellWidth) + 2*labelPad
 	}
 	var links []layout.Link
 	var classes []string

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/columns"
 	"github.com/settle-cm/settle/cmd/internal/escape"
 	"github.com/settle-cm/settle/model"
 )
@@ -159,8 +160,8 @@ func commandLines(o *model.ResourceReport, opts Options) []string {
 	for i, line := range splitLines(o.Command) {
 		line = escape.Line(line)
 		if !opts.Verbose {
-			isCut = isCut || i == maxCommandLines || Cells(line) > maxCommandCells
-			if line = Shorten(line, maxCommandCells); i == maxCommandLines {
+			isCut = isCut || i == maxCommandLines || columns.Cells(line) > maxCommandCells
+			if line = columns.Shorten(line, maxCommandCells); i == maxCommandLines {
 				break
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/columns"
 	"github.com/settle-cm/settle/cmd/internal/escape"
 	"github.com/settle-cm/settle/model"
 )
@@ -81,7 +82,7 @@ func (t *textReport) results(r *model.Report) {
 		t.legend()
 		summary += stateText(r)
 	}
-	t.line("%s", t.paint(bold+outcomeColor(r), wrap(summary, 0, 2, t.Columns)))
+	t.line("%s", t.paint(bold+outcomeColor(r), columns.Wrap(summary, 0, 2, t.Columns)))
 }
 
 // maxBlocks is how many failures are shown with their details without -v. Further ones get
@@ -193,7 +194,7 @@ func (t *textReport) fitIDs(ids []string) int {
 		most = max(t.Columns/2, idWidth)
 	}
 	for _, id := range ids {
-		if n := Cells(id) + 3; n <= most {
+		if n := columns.Cells(id) + 3; n <= most {
 			width = max(width, n)
 		}
 	}
@@ -227,12 +228,12 @@ func (t *textReport) row(r *row, width int) {
 	head := t.paint(r.color, t.symbol(r.symbol)) + " " + id + t.paint(r.color, r.status)
 	switch gap := padding(r.status, statusWidth); {
 	case note == "":
-	case t.Columns == 0 || 2+Cells(id+r.status+gap+note) <= t.Columns:
+	case t.Columns == 0 || 2+columns.Cells(id+r.status+gap+note) <= t.Columns:
 		head += gap + note
 	default:
 		below = append([]string{note}, below...)
 	}
-	if t.Columns > 0 && 2+Cells(id+r.status) > t.Columns { // the terminal would break the verb
+	if t.Columns > 0 && 2+columns.Cells(id+r.status) > t.Columns { // the terminal would break the verb
 		head = strings.Replace(head, id, r.id+"\n"+strings.Repeat(" ", detailIndent), 1)
 	}
 	t.line("%s", head)
@@ -240,7 +241,7 @@ func (t *textReport) row(r *row, width int) {
 		if t.ASCII {
 			line = asciiSigns.Replace(line)
 		}
-		t.line("%*s%s", detailIndent, "", wrap(line, detailIndent, detailIndent+2, t.Columns))
+		t.line("%*s%s", detailIndent, "", columns.Wrap(line, detailIndent, detailIndent+2, t.Columns))
 	}
 	for _, line := range r.diff {
 		t.diffLine(line)
@@ -250,7 +251,7 @@ func (t *textReport) row(r *row, width int) {
 // diffLine writes a line of a diff. A sign marks the rest of a wrapped line, which could
 // otherwise be read as a line of the file.
 func (t *textReport) diffLine(line paintedLine) {
-	for i, part := range strings.Split(wrap(line.text, detailIndent, detailIndent+2, t.Columns), "\n") {
+	for i, part := range strings.Split(columns.Wrap(line.text, detailIndent, detailIndent+2, t.Columns), "\n") {
 		if i > 0 {
 			part = t.symbol(continuedSymbol) + " " + strings.TrimLeft(part, " ")
 		}
@@ -261,7 +262,7 @@ func (t *textReport) diffLine(line paintedLine) {
 // padding returns the spaces that fill a text up to a width, at least two, so that
 // it never touches the next column.
 func padding(s string, width int) string {
-	return strings.Repeat(" ", max(width-Cells(s), 2))
+	return strings.Repeat(" ", max(width-columns.Cells(s), 2))
 }
 
 // maxTail is how many of the last lines of a failed command's output are shown
@@ -288,10 +289,10 @@ func (t *textReport) failureHead(o *model.ResourceReport) {
 		head += " (ignored)"
 	}
 	place := model.Pos{File: escape.Text(o.File), Line: o.Line}.String()
-	if gap := padding(head, placeColumn); t.Columns == 0 || Cells(head+gap+place) <= t.Columns {
+	if gap := padding(head, placeColumn); t.Columns == 0 || columns.Cells(head+gap+place) <= t.Columns {
 		t.line("%s%s%s", t.paint(color, head), gap, place)
 	} else {
-		head = strings.TrimSuffix(wrap(head+" "+place, 0, 2, t.Columns), place)
+		head = strings.TrimSuffix(columns.Wrap(head+" "+place, 0, 2, t.Columns), place)
 		t.line("%s%s", t.paint(color, head), place)
 	}
 }
@@ -317,7 +318,7 @@ func (t *textReport) failureDetails(r *model.Report, o *model.ResourceReport) {
 func (t *textReport) field(label string, lines []string) {
 	const column = 11
 	for _, line := range lines {
-		t.line("%s", strings.TrimRight(fmt.Sprintf("  %-*s%s", column-2, label, wrap(escape.Line(line), column, column, t.Columns)), " "))
+		t.line("%s", strings.TrimRight(fmt.Sprintf("  %-*s%s", column-2, label, columns.Wrap(escape.Line(line), column, column, t.Columns)), " "))
 		label = ""
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/columns"
 	"github.com/settle-cm/settle/cmd/internal/escape"
 	"github.com/settle-cm/settle/model"
 )
@@ -96,7 +97,7 @@ func drawTimeline(r *model.Report, target func(n int) string) string {
 		l, id := styleOf(o), escape.Text(o.ID)
 		title := fmt.Sprintf("%s %s, from %s to %s", id, l.Word, exactTime(bar.from), exactTime(bar.to))
 		fmt.Fprintf(&b, `<a href="%s" class="lane bar %s" title="%s"><span>%s %s</span>%s</a>`+"\n",
-			html.EscapeString(target(bar.n)), l.Tone, html.EscapeString(title), l.Marker, html.EscapeString(ShortenID(id, maxBarLabel)), drawSpan(o, bar.span, end, grid))
+			html.EscapeString(target(bar.n)), l.Tone, html.EscapeString(title), l.Marker, html.EscapeString(columns.ShortenID(id, maxBarLabel)), drawSpan(o, bar.span, end, grid))
 	}
 	b.WriteString("</div>\n" + `<p class="note">A line is the check of a resource, with its guards and the time to save state. A bar is its run.`)
 	switch {

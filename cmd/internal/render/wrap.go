@@ -1,55 +1,24 @@
 package render
 
-import "strings"
+import (
+	"strings"
 
-// minWrapped is how many columns a text needs at least to be wrapped at spaces.
-const minWrapped = 20
-
-// leastIndent is the indentation of a line whose first word is too long for a deeper one.
-const leastIndent = 4
-
-// wrap breaks a text at spaces where a terminal of so many columns would break it inside
-// a word. The text begins at column start, its further lines are indented. With 0
-// columns the text stays as it is.
-func wrap(text string, start, indent, columns int) string {
-	if columns-indent < minWrapped || start+Cells(text) <= columns {
-		return text
-	}
-	var b strings.Builder
-	column := start
-	for i, word := range strings.Split(text, " ") {
-		n := Cells(word)
-		switch {
-		case i == 0:
-		case column+1+n > columns:
-			column = indent
-			if indent+n > columns {
-				column = min(indent, leastIndent)
-			}
-			b.WriteString("\n" + strings.Repeat(" ", column))
-		default:
-			b.WriteByte(' ')
-			column++
-		}
-		b.WriteString(word)
-		column += n
-	}
-	return b.String()
-}
+	"github.com/settle-cm/settle/cmd/internal/columns"
+)
 
 // wrapLines wraps each line of a text.
-func wrapLines(text []byte, columns int) (wrapped []byte) {
+func wrapLines(text []byte, width int) (wrapped []byte) {
 	for _, line := range splitLines(string(text)) {
-		wrapped = append(wrapped, wrap(line, 0, leastIndent, columns)+"\n"...)
+		wrapped = append(wrapped, columns.Wrap(line, 0, detailIndent, width)+"\n"...)
 	}
 	return wrapped
 }
 
 // WrapMessage wraps each line of a message that is printed after a prefix of so many columns.
-func WrapMessage(message string, prefix, columns int) string {
+func WrapMessage(message string, prefix, width int) string {
 	lines := splitLines(message)
 	for i, line := range lines {
-		lines[i] = wrap(line, 0, 2, max(columns-prefix, 0))
+		lines[i] = columns.Wrap(line, 0, 2, max(width-prefix, 0))
 	}
 	return strings.Join(lines, "\n")
 }

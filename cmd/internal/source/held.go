@@ -78,7 +78,7 @@ func (s heldSums) addCopies(all *strings.Builder, tree, dir string) {
 func (s heldSums) ofFile(path string) string {
 	if s[path] == "" {
 		h := sha256.New()
-		_ = hashFile(h, path) // what is missing, or no file, has the sum of nothing
+		_ = hashFile(h, path) // a path without a regular file has the sum of no bytes
 		s[path] = hex.EncodeToString(h.Sum(nil))
 	}
 	return s[path]

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/columns"
 	"github.com/settle-cm/settle/cmd/internal/escape"
 	"github.com/settle-cm/settle/cmd/internal/render"
 )
@@ -92,8 +93,8 @@ func (p *Progress) show() {
 			return
 		case now := <-ticker.C:
 			if s := p.console.StatusArea; s != nil {
-				columns, rows := s.size()
-				s.Show(p.statusLines(now, columns, rows)...)
+				width, rows := s.size()
+				s.Show(p.statusLines(now, width, rows)...)
 				continue
 			}
 			for _, line := range p.silentLines(now) {
@@ -195,10 +196,10 @@ const maxRows = 10
 // statusLines says how many resources are done, and lists the running ones with
 // their times, in fewer than so many columns and in a third of the rows. One running
 // resource stands on the same line as the count. Resources that do not fit are counted.
-func (p *Progress) statusLines(now time.Time, columns, rows int) []string {
+func (p *Progress) statusLines(now time.Time, width, rows int) []string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	width := max(columns-1, 1) // a full last column makes some terminals wrap
+	width = max(width-1, 1) // a full last column makes some terminals wrap
 	count := fmt.Sprintf("%d/%d", p.done, p.total)
 	if p.failed > 0 {
 		count += fmt.Sprintf(", %d failed", p.failed)
@@ -212,13 +213,13 @@ func (p *Progress) statusLines(now time.Time, columns, rows int) []string {
 		}
 		return []string{p.running[0].line(count+" ", now, width)}
 	}
-	lines := []string{render.Shorten(count, width)}
+	lines := []string{columns.Shorten(count, width)}
 	shown := min(len(p.running), max(min(rows/3, maxRows)-2, 1))
 	for i := range p.running[:shown] {
 		lines = append(lines, p.running[i].line("  ", now, width))
 	}
 	if more := len(p.running) - shown; more > 0 {
-		lines = append(lines, render.Shorten(fmt.Sprintf("  and %d more", more), width))
+		lines = append(lines, columns.Shorten(fmt.Sprintf("  and %d more", more), width))
 	}
 	return lines
 }
@@ -227,10 +228,10 @@ func (p *Progress) statusLines(now time.Time, columns, rows int) []string {
 // would be wider than so many columns, and leaves it out when nothing of it fits.
 func (r *runningResource) line(before string, now time.Time, width int) string {
 	elapsed := " " + formatElapsed(now.Sub(r.since))
-	if id := width - render.Cells(before+elapsed); id >= 4 {
-		return before + render.ShortenID(escape.Text(r.id), id) + elapsed
+	if id := width - columns.Cells(before+elapsed); id >= 4 {
+		return before + columns.ShortenID(escape.Text(r.id), id) + elapsed
 	}
-	return render.Shorten(strings.TrimRight(before, " ")+elapsed, width)
+	return columns.Shorten(strings.TrimRight(before, " ")+elapsed, width)
 }
 
 // formatElapsed returns a time in seconds, minutes or hours: 7s, 1m05s, 2h03m.

@@ -8,22 +8,22 @@ import (
 	"testing"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/render"
+	"github.com/settle-cm/settle/cmd/internal/columns"
 )
 
 func TestStatusAreaFitsTheTerminal(t *testing.T) {
 	start := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	p := &Progress{total: 120, done: 7}
 	now := start.Add(12 * time.Second)
-	check := func(columns, rows int, want ...string) {
+	check := func(width, rows int, want ...string) {
 		t.Helper()
-		got := p.statusLines(now, columns, rows)
+		got := p.statusLines(now, width, rows)
 		if !slices.Equal(got, want) {
-			t.Errorf("%d columns, %d rows: %q, want %q", columns, rows, got, want)
+			t.Errorf("%d columns, %d rows: %q, want %q", width, rows, got, want)
 		}
 		for _, line := range got {
-			if columns > 1 && render.Cells(line) >= columns {
-				t.Errorf("%d columns: %q is too wide", columns, line)
+			if width > 1 && columns.Cells(line) >= width {
+				t.Errorf("%d columns: %q is too wide", width, line)
 			}
 		}
 	}

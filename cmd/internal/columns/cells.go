@@ -1,4 +1,5 @@
-package render
+// Package columns measures, shortens and wraps texts for a monospaced font.
+package columns
 
 import (
 	"slices"
