@@ -74,7 +74,7 @@ func Read(file *parse.File, isCCM bool, sink *entry.Sink) *Hierarchy {
 }
 
 // readOrder reads a hierarchy that is a map: its list of levels, and how they combine.
-// The list is nil after it has reported that there is none.
+// The list is nil after reporting that it is missing.
 func readOrder(r shape.Reader, n *yaml.Node, isCCM bool) (order *yaml.Node, merge string) {
 	merge = First
 	for key, under := range parse.Pairs(n) {
