@@ -63,6 +63,7 @@ func cases(quick bool) []benchCase {
 		{"jinja", "files from one Jinja template of 50 lines, loaded", []int{1000}, templated},
 		{"defaults", "files from one template that prints 200 defaults of a role, loaded", []int{1000}, withRoleDefaults},
 		{"programs", "resources of a type with a program: nothing to do", []int{200}, convergedPrograms},
+		{"instances", "instances of a type with a package, a template and a service, loaded", []int{1000}, instances},
 		{"start", "program that says its version", []int{1}, starting},
 		{"single", "resource, nothing to do", []int{1}, converged},
 	}

@@ -195,6 +195,7 @@ var bars = []bar{
 	}, 1.5, false}, // it is not read
 	most("jinja", "1,000 files, seconds", wall, 0.5),
 	most("defaults", "1,000 files, seconds", wall, 0.5),
+	against("instances", settled, writtenOut, 1.5),
 	against("start", settled, released, 1.15),
 	most("start", "settle version, ms", func(s sample) float64 { return wall(s) * 1e3 }, 15),
 }
