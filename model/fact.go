@@ -43,6 +43,9 @@ type Waiting struct {
 	Sources []string // the same
 	Decides bool     // the facts decide whether the resource exists
 
+	// Guard asks onlyif and unless of its instances. A fact does not matter to an instance that they stop. It may be nil.
+	Guard func(context.Context, Ask) (Decision, error)
+
 	After  []string // ids of the due resources that the facts wait for
 	Unread []string // names of the facts that this run may not read
 	Err    error    // of a fact that has failed
@@ -52,7 +55,12 @@ type Waiting struct {
 func (w *Waiting) About() About { return About{Inputs: w.Inputs, Sources: w.Sources} }
 
 // Check fails with the fact, or says when the fact is known.
-func (w *Waiting) Check(context.Context, Ask) (Decision, error) {
+func (w *Waiting) Check(ctx context.Context, ask Ask) (Decision, error) {
+	if w.Guard != nil && ask.Refresh != Yes {
+		if allowed, err := w.Guard(ctx, ask); err != nil || !allowed.Act {
+			return allowed, err
+		}
+	}
 	if w.Err != nil {
 		return Decision{}, w.Err
 	}

@@ -60,6 +60,7 @@ type loadOptions struct {
 	folders  manifests.Folders        // the same
 	named    bool                     // load only its name: it may have problems, and missing includes
 	readings map[string]model.Reading // of declared facts, from an earlier load
+	guards   *ownfacts.Guards         // set by load
 	inputs                            // the values for its expressions
 }
 
@@ -91,6 +92,7 @@ func (a *app) load(ctx context.Context, path string, o loadOptions) *loadedManif
 	l := &loadedManifest{report: newReport(o.mode, path), src: src, files: files, read: &inputfiles.Memory{}}
 	o.world.Run, o.world.Inputs = l.report.Run, l.read
 	o.world.Redact = func() func([]byte, bool) []byte { return l.redactor.Stream() } // the secrets are known once the manifest is
+	o.guards = &ownfacts.Guards{}
 	l.options, l.facts.Readings = o, o.readings
 	l.decode(ctx)
 	if preview.Cargo != nil && o.mode == "validate" {
@@ -243,6 +245,7 @@ func (o *loadOptions) read(src manifests.Source) manifests.Result {
 		defer debug.SetMemoryLimit(debug.SetMemoryLimit(loadMemory))
 	}
 	src, types := shareBudget(src, o.world)
+	src.Folders.Guards = o.guards.Remember(src.Folders.Guards)
 	read := manifests.Read(src, types)
 	o.types, o.folders = read.Types, src.Folders
 	return read

@@ -10,7 +10,6 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model/budget"
-	"github.com/settle-cm/settle/model/value"
 )
 
 // ParseFact returns the value of the output or the file of a fact. No error quotes the text,
@@ -23,7 +22,7 @@ func ParseFact(text, format string, spend *budget.Budget) (any, error) {
 	switch format {
 	case "lines":
 		lines := []any{}
-		for line := range strings.Lines(text) {
+		for line := range strings.Lines(strings.ReplaceAll(text, "\r", "\n")) {
 			if line = strings.TrimSpace(line); line != "" {
 				lines = append(lines, line)
 			}
@@ -58,8 +57,8 @@ func parseTree(data []byte, format string, spend *budget.Budget) (any, error) {
 	switch {
 	case sink.Count() > 0:
 		return nil, fmt.Errorf("it is not valid %s (line %d)", format, sink.Problems()[0].Line)
-	case f.Root == nil:
-		return value.Null{}, nil
+	case f.Root == nil || parse.IsNull(f.Root):
+		return nil, errors.New("it is empty or null")
 	}
 	return PlainWithNull(f.Root), nil
 }

@@ -71,10 +71,15 @@ type guarded struct {
 // guardAll returns the Spec of a resource with the guards of its instances.
 func guardAll(r *model.Resource, ways [][]*use) model.Spec {
 	isOpen := func(way []*use) bool { return !slices.ContainsFunc(way, func(u *use) bool { return u.guard != nil }) }
-	if _, waits := r.Spec.(*model.Waiting); waits || r.Spec == nil || r.Type == model.FactType || slices.ContainsFunc(ways, isOpen) {
+	if r.Spec == nil || r.Type == model.FactType || slices.ContainsFunc(ways, isOpen) {
 		return r.Spec
 	}
-	return &guarded{r.Spec, ways, r.OnRefresh}
+	g := &guarded{r.Spec, ways, r.OnRefresh}
+	if w, waits := r.Spec.(*model.Waiting); waits { // a run knows it by its type
+		w.Guard = g.allow
+		return w
+	}
+	return g
 }
 
 // About returns the facts of the resource.
