@@ -3,6 +3,7 @@ package resolve
 import (
 	"fmt"
 	"iter"
+	"slices"
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
@@ -73,7 +74,7 @@ func refuseSecondOwners(in entry.Entries, sink *entry.Sink) {
 			o.Name = links.follow(o.Name)
 		}
 		other, taken := table.add(o, owner{n, c})
-		if !taken {
+		if !taken || shareDirectory(in, owner{n, c}, other) || shareDirectory(in, other, owner{n, c}) {
 			continue
 		}
 		refused = n
@@ -82,6 +83,14 @@ func refuseSecondOwners(in entry.Entries, sink *entry.Sink) {
 			refuseOwner(in, owner{n, c}, other, sink)
 		}
 	}
+}
+
+// shareDirectory reports whether one resource only declares the directory that the other one provides
+// and fills, such as the owner of a mount point or of a checkout.
+func shareDirectory(in entry.Entries, directory, filler owner) bool {
+	provides := func(c model.Claim) bool { return c.Role == model.RoleProvides && c.Object == filler.Object }
+	return in.Resources[directory.resource].Footprint.Directory && directory.Part == model.PartContent && filler.Part == model.PartContent &&
+		slices.ContainsFunc(in.Resources[filler.resource].Objects, provides)
 }
 
 func refuseOwner(in entry.Entries, second, first owner, sink *entry.Sink) {
