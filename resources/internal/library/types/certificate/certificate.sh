@@ -1,0 +1,111 @@
+#!/bin/sh
+# shellcheck disable=SC2154 # settle sets SETTLE_PROP_*
+set -euf
+exec </dev/null
+path=$SETTLE_PROP_path key=$SETTLE_PROP_key
+mark='settle self-signed' # the organization of the certificates that may be replaced
+command -v openssl >/dev/null || { echo "openssl is missing: install the package openssl" >&2 && exit 1; }
+
+refuse() { printf '@refuse=%s\n' "$1" && exit; }
+field() { printf '%s\n' "$text" | sed -n "$1"; }
+is_address() { case $1 in *:*) true ;; *[!0-9.]*) false ;; *) true ;; esac }
+
+# openssl prints an IPv6 address in its own spelling, so the declared ones are tried against the certificate.
+list_names() {
+  all=$(field '/^ *\(DNS\|IP Address\):/ { s/^ *//; s/, /\n/g; p; }' | sed 's/^DNS://; s/^IP Address://')
+  matching=$(for name in $(echo "$SETTLE_PROP_names" | grep :); do
+    openssl x509 -in "$path" -noout -checkip "$name" | grep -q NOT || echo "$name"
+  done)
+  [ "$(echo "$matching" | grep -c :)" != "$(echo "$all" | grep -c :)" ] || all=$(echo "$all" | sed /:/d && echo "$matching")
+  echo "$all"
+}
+
+describe_key() {
+  public=$(openssl pkey -in "$key" -passin pass: -pubout 2>&1) || refuse "$key holds no private key that settle can read without a passphrase"
+  case $public in *MFkwEwYHKoZIzj0CAQYIKoZIzj0DAQ*) kind=ec ;; *) kind=rsa ;; esac # the header of a key on P-256
+  [ "${SETTLE_PROP_key_type-$kind}" = $kind ] || refuse "$key is no $SETTLE_PROP_key_type key, and a key is never replaced: remove it first"
+  stat -Lc '%U %u %G %g %A' "$key" | {
+    read -r owner uid group gid mode
+    [ "${SETTLE_PROP_owner-}" != "$uid" ] || owner=$uid
+    [ "${SETTLE_PROP_group-}" != "$gid" ] || group=$gid
+    printf 'key_type=%s\nowner=%s\ngroup=%s\n' $kind "$owner" "$group"
+    case $mode:${SETTLE_PROP_group-} in
+    ???????r*) echo "@drift=every user can read the key" ;;
+    ????-?????:?*) echo "@drift=its group cannot read the key" ;;
+    esac
+  }
+}
+
+# judge: sets "stale" to the reason for a new certificate, or to nothing.
+judge() {
+  text=$(openssl x509 -in "$path" -noout -subject -dates -ext subjectAltName -pubkey 2>&1) || refuse "$path holds no certificate: move it away"
+  end=$(date -ud "$(field 's/^notAfter=//p')" +%s) names=$(list_names) stale=
+  days=$(((end - $(date -ud "$(field 's/^notBefore=//p')" +%s) + 43200) / 86400))
+  if [ ! -e "$key" ] || [ "$(field '/^-----BEGIN PUBLIC/,/^-----END PUBLIC/p')" != "$public" ]; then
+    stale="it does not belong to the key $key"
+  elif [ $((end - $(date +%s))) -lt $((SETTLE_PROP_renew_days * 86400)) ]; then
+    stale="it ends on $(date -ud "@$end" +%F)"
+  fi
+}
+
+get() {
+  public=
+  if [ -e "$key" ]; then describe_key; else printf '@same=%s\n' key_type owner group; fi
+  [ -e "$path" ] || [ -L "$path" ] || { echo ensure=absent && return; }
+  echo ensure=present
+  judge
+  if is_ours; then
+    printf 'days=%s\nnames=\n' $days
+    for name in $names; do echo "names=$name"; done
+    [ -z "$stale" ] || printf '@drift=%s\n' "$stale"
+    return
+  fi
+  for name in $SETTLE_PROP_names; do
+    echo "$names" | grep -qixF -e "$name" -e "*.${name#*.}" || stale="it is not for $name"
+  done
+  [ -z "$stale" ] || refuse "settle did not make $path, and $stale: renew it, or move it away"
+  printf '@same=%s\n' names days
+}
+
+is_ours() { field '/^subject=/p' | grep -qF "$mark"; }
+
+make_key() {
+  mkdir -p "${key%/*}"
+  case ${SETTLE_PROP_key_type-rsa} in
+  ec) set -- EC -pkeyopt ec_paramgen_curve:P-256 ;;
+  rsa) set -- RSA -pkeyopt rsa_keygen_bits:2048 ;;
+  esac
+  (umask 077 && openssl genpkey -algorithm "$@" -out "$key.settle-new" 2>/dev/null)
+  mv "$key.settle-new" "$key"
+}
+
+make_certificate() {
+  alternatives=
+  for name in $SETTLE_PROP_names; do
+    if is_address "$name"; then alternatives=$alternatives,IP:$name; else alternatives=$alternatives,DNS:$name; fi
+  done
+  mkdir -p "${path%/*}"
+  # The system's configuration would make it an authority, which browsers refuse for a server.
+  printf '[req]\ndistinguished_name = req\n' | openssl req -x509 -new -config /dev/stdin -key "$key" -days "$SETTLE_PROP_days" \
+    -subj "/O=$mark/CN=$(echo "$SETTLE_PROP_names" | head -n 1 | cut -c 1-64)" -addext "subjectAltName=${alternatives#,}" \
+    -addext basicConstraints=critical,CA:FALSE -addext subjectKeyIdentifier=hash -out "$path.settle-new"
+  chmod 644 "$path.settle-new"
+  mv "$path.settle-new" "$path"
+}
+
+case $1 in
+get) get ;;
+set)
+  [ -e "$key" ] || make_key
+  chmod o= "$key"
+  [ -z "${SETTLE_PROP_owner-}" ] || chown -- "$SETTLE_PROP_owner" "$key"
+  [ -z "${SETTLE_PROP_group-}" ] || { chgrp -- "$SETTLE_PROP_group" "$key" && chmod g+r "$key"; }
+  if [ -e "$path" ]; then
+    describe_key >/dev/null
+    judge
+    is_ours || exit 0
+    [ -n "$stale" ] || echo "$SETTLE_CHANGED" | grep -qx -e names -e days || exit 0
+  fi
+  make_certificate
+  ;;
+esac

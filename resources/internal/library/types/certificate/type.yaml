@@ -1,0 +1,21 @@
+description: a private key and a self-signed certificate. A key or a certificate from elsewhere is never replaced
+example: |
+  - shop: {names: [shop.example.org, www.shop.example.org]}
+vars:
+  names: {type: list, required: true, pattern: '^(\*\.)?[A-Za-z0-9_:][A-Za-z0-9_.:-]*$', description: the host names and addresses that it is for}
+  path: {type: string, default: '/etc/ssl/certs/${var.name}.crt', pattern: '^/', description: the certificate}
+  key: {type: string, default: '/etc/ssl/private/${var.name}.key', pattern: '^/', compare: false, description: "the private key. It is made once, and serves each new certificate"}
+  key_type: {enum: [rsa, ec], description: "RSA with 2048 bits, or the curve P-256; rsa for a new key"}
+  days: {type: int, default: 365, description: how long a certificate is valid}
+  renew_days: {type: int, default: 30, compare: false, description: how many days before its end it is made anew}
+  owner: {type: string, description: the owner of the key}
+  group: {type: string, description: a group that may read the key}
+  ensure: {enum: [present]}
+check:
+  - {that: 'len(var.names) > 0', message: "names is empty"}
+  - {that: 'var.renew_days >= 0 && var.days > var.renew_days', message: "days has to be more than renew_days, or every run would make a new certificate"}
+  - {that: 'var.path != var.key', message: "the certificate and the key need two files"}
+program: certificate.sh
+identity: [path]
+owns: ["${var.path}", "${var.key}"]
+after: [package#openssl, "user#${var.owner}", "group#${var.group}"]

@@ -1,0 +1,20 @@
+description: a file system or swap space, now and in /etc/fstab; the name is the mount point, or for swap the device or file
+example: |
+  - /srv/data: {source: LABEL=data, fstype: ext4, options: "defaults,noatime"}
+  - /var/www: {source: /srv/data/www, options: bind}
+  - /swapfile: {fstype: swap}
+vars:
+  source: {type: string, pattern: '^[^\n-][^\n]*$', description: "a device, UUID=…, LABEL=…, a share, an image, or with bind a directory"}
+  fstype: {type: string, default: auto, pattern: '^[\w.,-]+$', description: "the type of the file system, or swap"}
+  options: {type: string, default: defaults, pattern: '^[^\n]+$', description: "the options of mount, separated by commas"}
+  pass: {type: int, default: 0, description: "the order in which fsck checks it at boot; 0 for never"}
+  mounted: {type: bool, default: true, compare: false, description: "with false, only /etc/fstab is managed"}
+check:
+  - {that: 'var.fstype == "swap" || var.name matches "^(/|(/[^/\\n]+)+)$"', message: "the name is the mount point: an absolute path without a slash at its end"}
+  - {that: 'var.fstype == "swap" || var.ensure == "absent" || var.source != nil', message: "source is missing"}
+  - {that: 'var.fstype != "swap" || var.source == nil', message: "the name of swap space is its device or file: leave source out"}
+program: mount.sh
+run_as: root
+prune: true
+owns: ['${var.fstype == "swap" ? "" : var.name}']
+after: ['${(var.source ?? var.name) startsWith "/" ? var.source ?? var.name : ""}']

@@ -1,0 +1,22 @@
+- name: a choice, and a program that is added
+  machine: true
+  shares: settings
+  setup: |
+    update-alternatives --install /usr/local/bin/say say /bin/true 90
+    update-alternatives --install /usr/local/bin/say say /bin/echo 10
+    cp /bin/echo '/opt/it'\''s 100% $own'
+  resources: |
+    - alternative:
+        - say: {path: /bin/echo}
+        - own: {path: "/opt/it's 100% $own", link: /usr/local/bin/own, priority: 7}
+  shows: [the automatic choice is /bin/true]
+  rights: root
+  waives: {conflict: its name is its identity, edit: it reads no file of the project, secret: a path is no secret}
+  verify: test "$(/usr/local/bin/say a)$(/usr/local/bin/own b)" = ab
+  drift: update-alternatives --set say /bin/true
+  then:
+    - {do: ln -sf /bin/true /usr/local/bin/say, shows: [does not lead to /etc/alternatives/say]}
+    - {do: "sed -i 's/priority: 7/priority: 8/' settle.yaml", shows: [priority 7 → 8]}
+    - {do: "sed -i s,/bin/echo,/bin/cat, settle.yaml", refused: /bin/cat is no choice for say}
+    - {do: "sed -i s,/bin/cat,/bin/echo, settle.yaml", stable: true}
+  pruned: test "$(readlink /etc/alternatives/say)" = /bin/true

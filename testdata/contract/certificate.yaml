@@ -1,0 +1,30 @@
+- name: a certificate through its life
+  resources: |
+    - certificate:
+        - shop: {names: [shop.example.test, "*.shop.example.test", 192.0.2.1, "2001:db8::1"], path: "@DIR@/tls/shop.crt", key: "@DIR@/tls/it's $key", key_type: ec}
+  secret: PRIVATE KEY
+  waives: {edit: it reads no file of the project, rights: it needs no root}
+  verify: |
+    openssl verify -CAfile tls/shop.crt -verify_hostname a.shop.example.test -verify_ip 2001:db8::1 -purpose sslserver tls/shop.crt
+    test "$(stat -c %a tls/it*) $(openssl pkey -in tls/it* -pubout)" = "600 $(openssl x509 -in tls/shop.crt -noout -pubkey)"
+  drift: chmod 604 tls/it*
+  then:
+    - {do: rm tls/it*, shows: [does not belong to the key]}
+    - {do: "sed -i 's/key_type: ec/key_type: rsa/' settle.yaml", refused: a key is never replaced}
+    - do: "sed -i 's/key_type: rsa/days: 90/; s/names: .*\\]/names: [new.example.test]/' settle.yaml"
+      shows: [days 365 → 90, new.example.test]
+      verify: openssl verify -CAfile tls/shop.crt -verify_hostname new.example.test tls/shop.crt
+    - do: openssl x509 -in tls/shop.crt -key tls/it* -days 20 -out tls/shop.crt
+      shows: [it ends on]
+    - do: openssl req -x509 -key tls/it* -subj /CN=bought -addext 'subjectAltName=DNS:*.example.test' -days 80 -out tls/shop.crt
+      stable: true
+      verify: openssl x509 -in tls/shop.crt -noout -subject | grep bought
+    - {do: sed -i s/new.example.test/new.example.org/ settle.yaml, refused: settle did not make}
+    - {do: sed -i s/new.example.org/new.example.test/ settle.yaml, stable: true}
+  kept: [certificate#shop]
+
+- name: two certificates in one file
+  resources: |
+    - certificate: [a: {names: [a]}]
+    - file: [/etc/ssl/certs/a.crt: {content: x}]
+  conflict: [certificate#a, file#/etc/ssl/certs/a.crt]

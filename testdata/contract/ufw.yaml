@@ -1,0 +1,36 @@
+- name: a firewall that keeps ssh open
+  offline: true
+  shares: offline
+  packages: ufw iptables openssh-server
+  setup: ufw --force reset; systemctl start ssh
+  resources: |
+    - ufw: [firewall: {incoming: deny, logging: "off"}]
+    - ufw_rule: [ssh: {port: 22, protocol: tcp, action: limit}]
+  may_run: [ufw#firewall]
+  rights: root
+  waives: {edit: it reads no file of the project, secret: a policy is no secret, pruned: the last step shows that it stays}
+  verify: iptables -S | grep -e '-P INPUT DROP' && iptables -C INPUT -j ufw-before-input
+  drift: ufw disable
+  then:
+    - {do: iptables -F INPUT, shows: [the kernel does not have its rules]}
+    - {do: ufw default allow incoming, shows: [incoming allow → deny]}
+    - {do: "sed -i 's/action: limit/ensure: absent/' settle.yaml", refused: this would close port 22 of sshd}
+    - {do: "sed -i 's/ensure: absent/action: deny/' settle.yaml", refused: this would close port 22 of sshd}
+    - resources: "- ufw: [firewall: {enabled: false}]"
+      do: |
+        sed -i 's/enabled: false//' settle.yaml; /share/settle apply --prune | tr -s ' \n' ' ' | grep 'would close port 22'; ufw status | grep 22/tcp
+        sed -i 's/{}/{enabled: false}/' settle.yaml
+      verify: ufw status | grep inactive
+    - resources: "- ufw: [firewall: {}]"
+      do: ufw delete limit 22/tcp
+      refused: this would close port 22 of sshd
+    - do: |
+        ufw allow from 10.0.0.0/8 to any port 22
+        SSH_CONNECTION='192.0.2.1 5000 192.0.2.2 22' /share/settle apply | tr -s ' \n' ' ' | grep 'of sshd for 192.0.2.1'
+      verify: ufw status | grep -w active
+    - {resources: "  []", do: /share/settle apply --prune, stable: true}
+
+- name: two firewalls
+  resources: |
+    - ufw: [a: {}, b: {enabled: false}]
+  conflict: [ufw#a, ufw#b]

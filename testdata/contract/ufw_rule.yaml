@@ -1,0 +1,31 @@
+- name: rules that take effect
+  offline: true
+  shares: offline
+  packages: ufw iptables
+  setup: ufw --force reset; ufw allow 22; ufw --force enable
+  resources: |
+    - ufw_rule:
+        - web: {port: "443,80", protocol: tcp, comment: '"100%" $web \ é'}
+        - office: {port: 80, protocol: tcp, from: 10.1.1.1/32}
+        - others: {action: deny, from: 10.9.9.9/8, port: "80:500", protocol: tcp}
+        - six: {from: "2001:DB8:0::/48", interface: eth0}
+  rights: root
+  waives: {edit: it reads no file of the project, secret: a rule is no secret}
+  verify: |
+    iptables -S ufw-user-input | grep -v -e ' 22 ' -e '^-N' | grep -o -e 10.1.1.1 -e DROP -e 80,443 | xargs | grep -x '10.1.1.1 DROP 80,443'
+    ufw status | grep -F '"100%" $web \ é'
+    ufw status | grep 2001:db8::/48
+  drift: ufw delete allow 80,443/tcp
+  then:
+    - do: ufw delete deny proto tcp from 10.0.0.0/8 to any port 80:500; ufw deny proto tcp from 10.0.0.0/8 to any port 80:500
+      shows: [an earlier rule takes its effect away]
+    - {do: "sed -i 's/six: {/&action: reject, port: 99, /' settle.yaml", verify: "ufw status | grep REJECT"}
+    - {do: "sed -i 's/action: reject/action: deny/' settle.yaml", shows: [action reject → deny], verify: "! ufw status | grep REJECT"}
+    - {do: "sed -i 's/port: 99/port: 99999/' settle.yaml", refused: is not within 1 to 65535}
+    - {do: "sed -i 's/port: 99999/port: 99/' settle.yaml", stable: true}
+  pruned: test "$(ufw status | grep -c -e ALLOW -e DENY)" = "$(ufw status | grep -c ^22)"
+
+- name: one rule with two actions
+  resources: |
+    - ufw_rule: [a: {port: 80}, b: {port: 80, action: deny}]
+  conflict: [ufw_rule#a, ufw_rule#b]
