@@ -67,7 +67,7 @@ func (f *packFlags) pack(ctx context.Context, a *app, dir string, own []packing.
 		a.log.Warn(warning)
 	}
 	var packed bytes.Buffer
-	info, err := bundle.Pack(dir, &packed, bundle.DefaultLimits)
+	info, err := bundle.PackEntries(dir, checked.Entries, &packed, bundle.DefaultLimits)
 	return &packedDir{checked, info, packed.Bytes()}, exitWith(exitInvalid, err)
 }
 

@@ -1,8 +1,10 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -77,6 +79,12 @@ func planLine(name string, s *status.Status, c *config.Config) string {
 	manifest, err := agent.ManifestOf(filepath.Join(c.State, "releases", name, "current"), s.Machine, s.Labels)
 	if err != nil {
 		return err.Error()
+	}
+	if text, _ := os.ReadFile(manifest.Path); bytes.Contains(text, []byte("edition")) || bytes.Contains(text, []byte("hosts:")) { // it may read the inventory
+		for _, pair := range slices.Backward(manifest.Environ()) {
+			name, value, _ := strings.Cut(pair, "=")
+			line = name + "=" + quote(value) + " " + line
+		}
 	}
 	line += " " + quote(manifest.Path)
 	for _, file := range manifest.Values {

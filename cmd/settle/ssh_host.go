@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/early"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/ssh/cargo"
 	"github.com/settle-cm/settle/cmd/internal/ssh/server"
 	"github.com/settle-cm/settle/cmd/internal/ssh/wire"
 	"github.com/settle-cm/settle/cmd/internal/terminal"
@@ -28,6 +30,8 @@ func (c hostCommand) run(a *app) []exit.Ending {
 		return nil
 	case len(c) == 3 && c[0] == "install":
 		err = server.Install(c[1], c[2])
+	case len(c) > 2 && c[0] == "files":
+		err = a.listRelease(c[1], c[2:])
 	case len(c) == 1 && c[0] == "serve":
 		err = a.serve()
 	}
@@ -35,6 +39,23 @@ func (c hostCommand) run(a *app) []exit.Ending {
 		return a.printRefusal(exit.Refuse(exit.Failed, "%w", err))
 	}
 	return nil
+}
+
+// listRelease tells settle-fleet which files a release needs. Each variant is a list of files of values, one on each line.
+func (a *app) listRelease(path string, lists []string) error {
+	ctx, stop := a.signals.Watch(context.Background(), 0)
+	defer stop()
+	variants := make([][]string, len(lists))
+	for i, list := range lists {
+		variants[i] = strings.FieldsFunc(list, func(r rune) bool { return r == '\n' })
+	}
+	in := a.inputs(ctx, valueFlags{})
+	in.allowMissingKey()
+	listing, err := cargo.ListRelease(ctx, cargo.Options{Path: path, Inputs: in.Inputs, Loader: newLoader()}, variants)
+	if err != nil {
+		listing.Error = err.Error()
+	}
+	return json.NewEncoder(a.out).Encode(listing)
 }
 
 // serve runs the command line that the operator sends. Its output goes back as messages.

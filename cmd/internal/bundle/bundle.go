@@ -48,15 +48,20 @@ type Info struct {
 // Pack writes the entries that List finds below dir to w as a tar.gz. The same files give
 // the same bytes: names are sorted, times and owners are zero, modes are 0644 or 0755.
 func Pack(dir string, w io.Writer, limits Limits) (Info, error) {
+	return PackEntries(dir, nil, w, limits)
+}
+
+// PackEntries is Pack for given entries. nil stands for those of List.
+func PackEntries(dir string, entries []Entry, w io.Writer, limits Limits) (Info, error) {
 	hash := sha256.New()
 	out := &countingWriter{w: io.MultiWriter(w, hash), limit: limits.Packed}
-	if err := pack(dir, out, limits); err != nil {
+	if err := pack(dir, entries, out, limits); err != nil {
 		return Info{}, fmt.Errorf("pack %s: %w", dir, err)
 	}
 	return Info{hex.EncodeToString(hash.Sum(nil)), out.n}, nil
 }
 
-func pack(dir string, w io.Writer, limits Limits) error {
+func pack(dir string, entries []Entry, w io.Writer, limits Limits) error {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		return model.WithoutPath(err)
@@ -66,7 +71,9 @@ func pack(dir string, w io.Writer, limits Limits) error {
 	if err != nil {
 		return err
 	}
-	entries, err := List(root, limits)
+	if entries == nil {
+		entries, err = List(root, limits)
+	}
 	if err != nil {
 		return err
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -30,20 +29,19 @@ type Key struct {
 // keyHead is how many bytes of a file are searched. A key may follow a chain of certificates.
 const keyHead = 64 << 10
 
-// FindKeys returns the files with a secret key that a bundle of dir holds.
-func FindKeys(dir string) ([]Key, error) {
-	names, err := Files(dir)
-	if err != nil {
-		return nil, err
-	}
+// FindKeys returns the files with a secret key among the entries of a directory's bundle.
+func FindKeys(dir string, entries []Entry) ([]Key, error) {
 	var keys []Key
-	for _, name := range names {
-		kind, err := ReadKeyKind(filepath.Join(dir, name))
+	for _, e := range entries {
+		if !e.Type.IsRegular() {
+			continue
+		}
+		kind, err := ReadKeyKind(e.Path(dir))
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", name, err)
+			return nil, fmt.Errorf("%s: %w", e.Name, err)
 		}
 		if kind != "" {
-			keys = append(keys, Key{name, kind})
+			keys = append(keys, Key{e.Name, kind})
 		}
 	}
 	return keys, nil

@@ -52,23 +52,6 @@ func List(root *os.Root, limits Limits) ([]Entry, error) {
 	return entries, err
 }
 
-// Files returns the names of the regular files that a bundle of dir holds.
-func Files(dir string) ([]string, error) {
-	root, err := os.OpenRoot(dir)
-	if err != nil {
-		return nil, err
-	}
-	defer root.Close()
-	entries, err := List(root, DefaultLimits)
-	var names []string
-	for _, entry := range entries {
-		if entry.Type.IsRegular() {
-			names = append(names, entry.Name)
-		}
-	}
-	return names, err
-}
-
 // pattern is one line of the ignore file.
 type pattern struct {
 	glob        string

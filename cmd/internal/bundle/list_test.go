@@ -2,6 +2,7 @@ package bundle
 
 import (
 	"io"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -17,7 +18,7 @@ func TestIgnoreFile(t *testing.T) {
 		"docs/**\n!docs/build\n./x\n":  "a.log docs/build keep.log settle.yaml",
 		"docs\n!docs/build\n**/o\na.*": "keep.log settle.yaml",
 	} {
-		names, err := Files(makeFiles(t, map[string]string{
+		names, err := listFiles(makeFiles(t, map[string]string{
 			IgnoreFile: ignore, ".git/config": "", "settle.yaml": "", "a.log": "", "keep.log": "", "docs/a.log": "", "docs/build": "", "x/build/o": "",
 		}))
 		if got := strings.Join(names, " "); err != nil || got != IgnoreFile+" "+want {
@@ -40,17 +41,38 @@ func TestBadIgnoreFile(t *testing.T) {
 	}
 }
 
+func list(dir string) ([]Entry, error) {
+	root, err := os.OpenRoot(dir)
+	if err != nil {
+		return nil, err
+	}
+	defer root.Close()
+	return List(root, DefaultLimits)
+}
+
+func listFiles(dir string) (names []string, err error) {
+	entries, err := list(dir)
+	for _, e := range entries {
+		if e.Type.IsRegular() {
+			names = append(names, e.Name)
+		}
+	}
+	return names, err
+}
+
 func TestFindKeys(t *testing.T) {
 	t.Parallel()
 	const private = "-----BEGIN OPENSSH " + "PRIVATE KEY-----\r\nAAAA\r\n"
-	got, err := FindKeys(makeFiles(t, map[string]string{
+	dir := makeFiles(t, map[string]string{
 		IgnoreFile: "old", "old": private, "id": private, "id.pub": "ssh-ed25519 AAAA\n",
 		"chain.pem":   "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n" + private,
 		"settle.yaml": "content: |\n  " + private,
 		"age.txt":     "# created today\nAGE-SECRET-KEY-1AAAA\n",
 		"user.creds":  "-----BEGIN USER NKEY SEED-----\n",
 		"user.nk":     "SU" + strings.Repeat("A", 56) + "\n",
-	}))
+	})
+	entries, _ := list(dir) // without them no key is found
+	got, err := FindKeys(dir, entries)
 	want := []Key{{"age.txt", AgeKey}, {"chain.pem", PrivateKey}, {"id", PrivateKey}, {"user.creds", NATSKey}, {"user.nk", NATSKey}}
 	if err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %v, %v; want %v", got, err, want)

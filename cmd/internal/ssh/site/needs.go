@@ -23,7 +23,13 @@ type Needs struct {
 	Listed []string // directories that have to exist
 }
 
-// Inspection is what loading a manifest as a host does has found.
+// Join returns the needs of two loads, in lists of their own.
+func (n Needs) Join(other Needs) Needs {
+	join := func(a, b []string) []string { return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b)))) }
+	return Needs{join(n.Named, other.Named), join(n.Homes, other.Homes), join(n.Listed, other.Listed)}
+}
+
+// Inspection is the result of loading a manifest as a host does.
 type Inspection struct {
 	manifests.Result
 	Needs
@@ -68,10 +74,6 @@ func (s *Site) Inspect(ctx context.Context, loader Loader, src manifests.Source)
 	i.Result = result
 	i.findInputs(bodies.Inputs)
 	i.Homes = append(i.Homes, s.pruningTypes()...)
-	for _, list := range []*[]string{&i.Named, &i.Homes, &i.Listed} {
-		slices.Sort(*list)
-		*list = slices.Compact(*list)
-	}
 	for _, problems := range []model.Problems{i.Problems, i.Warnings} {
 		for n := range problems {
 			p := &problems[n]
@@ -79,7 +81,7 @@ func (s *Site) Inspect(ctx context.Context, loader Loader, src manifests.Source)
 		}
 	}
 	found := i.Inspection // a later load of the source adds nothing to it
-	found.Named, found.Homes, found.Listed = slices.Clip(found.Named), slices.Clip(found.Homes), slices.Clip(found.Listed)
+	found.Needs = found.Join(Needs{})
 	return &found, src, nil
 }
 

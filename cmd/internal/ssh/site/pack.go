@@ -69,10 +69,10 @@ func (s *Site) Pack(ctx context.Context, needs Needs, name string) (*Pack, error
 	return p, nil
 }
 
-// List returns the entries that Pack would pack.
-func (s *Site) List(ctx context.Context, needs Needs) ([]bundle.Entry, error) {
-	extra, _, err := s.choose(ctx, needs, "")
-	return slices.Concat(s.common.entries, extra), err
+// List returns the entries that Pack would pack, and those that stay behind.
+func (s *Site) List(ctx context.Context, needs Needs) ([]bundle.Entry, map[string]Fate, error) {
+	extra, held, err := s.choose(ctx, needs, "")
+	return slices.Concat(s.common.entries, extra), held, err
 }
 
 // choice collects the entries that one host gets beyond those of all hosts.

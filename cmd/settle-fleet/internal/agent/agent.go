@@ -11,6 +11,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -310,7 +311,11 @@ func ManifestOf(dir, machine string, labels map[string]string) (runner.Manifest,
 	if err != nil {
 		return runner.Manifest{}, fmt.Errorf("open bundle: %w", err)
 	}
-	m := runner.Manifest{Path: filepath.Join(dir, name)}
+	m := runner.Manifest{Path: filepath.Join(bundle.Entrance(dir), name), Machine: machine}
+	for label, value := range labels {
+		m.Groups = append(m.Groups, label+"="+value)
+	}
+	slices.Sort(m.Groups)
 	for _, file := range bundle.ValueFiles(root, machine, labels) {
 		m.Values = append(m.Values, filepath.Join(dir, file))
 	}

@@ -29,7 +29,8 @@ type Options struct {
 
 // Checked is a directory that can be packed.
 type Checked struct {
-	Files     []string // from its top
+	Entries   []bundle.Entry
+	Files     []string // the regular ones, from the top of the bundle
 	Warnings  []string
 	Encrypted bool // machines get encrypted files of values
 	Edition   int  // of the manifest, 0 without the key
@@ -40,6 +41,7 @@ type checker struct {
 	Options
 	Checked
 	dir       string
+	paths     map[string]string // of Files
 	variables map[string]variable
 }
 
@@ -54,7 +56,7 @@ func Check(ctx context.Context, dir string, o Options) (*Checked, error) {
 	c := &checker{Options: o, dir: dir}
 	name, err := bundle.FindManifest(root)
 	if err == nil {
-		c.Files, err = bundle.Files(dir)
+		err = c.listFiles(ctx, root, name)
 	}
 	if err == nil {
 		err = c.checkKeys()
@@ -65,7 +67,7 @@ func Check(ctx context.Context, dir string, o Options) (*Checked, error) {
 	c.checkSecrets(name)
 	c.checkNames(name)
 	for _, values := range variants(dir) {
-		if err := c.checkVariant(ctx, runner.Manifest{Path: filepath.Join(dir, name), Values: values}); err != nil {
+		if err := c.checkVariant(ctx, describeMachine(filepath.Join(dir, name), values)); err != nil {
 			if len(values) > 0 {
 				err = fmt.Errorf("with %s:\n%w", strings.Join(values, ", "), err)
 			}
@@ -139,7 +141,8 @@ func valueFiles(dir, below, pattern string) (all [][]string) {
 // checkVariant validates the manifest as one host will see it. settle renders only valid manifests
 // whose values it can read, and validate explains the problems of others.
 func (c *checker) checkVariant(ctx context.Context, m runner.Manifest) error {
-	plain := runner.Manifest{Path: m.Path, Values: slices.DeleteFunc(slices.Clone(m.Values), isEncrypted)}
+	plain := m
+	plain.Values = slices.DeleteFunc(slices.Clone(m.Values), isEncrypted)
 	encrypted := len(plain.Values) < len(m.Values)
 	c.Encrypted = c.Encrypted || encrypted
 	rendered, err := c.Settle.Render(ctx, plain)

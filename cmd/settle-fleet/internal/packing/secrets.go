@@ -29,7 +29,7 @@ func (c *checker) checkKeys() error {
 			return fmt.Errorf("%q is %s, and every machine would get it: move it out of the directory, or name it in %s", name, key.Role, bundle.IgnoreFile)
 		}
 	}
-	keys, err := bundle.FindKeys(c.dir)
+	keys, err := bundle.FindKeys(c.dir, c.Entries)
 	for _, key := range keys {
 		c.warn("every machine can read the %s in %s: put it into encrypted values, or name the file in %s", key.Kind, key.Name, bundle.IgnoreFile)
 	}
@@ -45,7 +45,7 @@ func (c *checker) checkKeys() error {
 func (c *checker) findCopy(key string) string {
 	want := readWords(key, maxKey)
 	for _, name := range c.Files {
-		if len(want) > 0 && bytes.Equal(readWords(filepath.Join(c.dir, name), maxKey), want) {
+		if len(want) > 0 && bytes.Equal(readWords(c.paths[name], maxKey), want) {
 			return name
 		}
 	}
@@ -94,7 +94,7 @@ func (c *checker) checkSecrets(manifest string) {
 	values := map[string][]map[string]yaml.Node{} // by file
 	for _, name := range c.Files {
 		var top map[string]yaml.Node
-		if !slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(name)) || yaml.Unmarshal(readSmall(filepath.Join(c.dir, name), maxYAML), &top) != nil {
+		if !slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(name)) || yaml.Unmarshal(readSmall(c.paths[name], maxYAML), &top) != nil {
 			continue
 		}
 		if name == manifest {

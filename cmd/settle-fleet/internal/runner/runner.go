@@ -47,6 +47,9 @@ type Settle struct {
 type Manifest struct {
 	Path   string
 	Values []string
+
+	Machine string   // its name; "" while a release is checked for all machines
+	Groups  []string // LABEL=VALUE
 }
 
 func (m Manifest) args() []string {
@@ -126,7 +129,7 @@ func (s *Settle) Version(ctx context.Context) (string, error) {
 
 // Validate returns nil when settle accepts a manifest with its values.
 func (s *Settle) Validate(ctx context.Context, m Manifest) error {
-	out, code, err := s.capture(ctx, append([]string{"validate", "-o", "json", "--ci", "none"}, m.args()...)...)
+	out, code, err := s.on(m).capture(ctx, append([]string{"validate", "-o", "json", "--ci", "none"}, m.args()...)...)
 	if err != nil || code == ExitOK {
 		return err
 	}
@@ -147,7 +150,7 @@ func (s *Settle) Validate(ctx context.Context, m Manifest) error {
 // JournalName tells the journals of manifests in one directory apart. It is the name in
 // the manifest, or else that of its file.
 func (s *Settle) JournalName(ctx context.Context, m Manifest) string {
-	out, _, _ := s.capture(ctx, append([]string{"validate", "-o", "json", "--ci", "none"}, m.args()...)...)
+	out, _, _ := s.on(m).capture(ctx, append([]string{"validate", "-o", "json", "--ci", "none"}, m.args()...)...)
 	var report struct{ Name string }
 	_ = json.Unmarshal(out, &report) // Validate reports errors
 	return cmp.Or(report.Name, filepath.Base(m.Path))
@@ -155,7 +158,7 @@ func (s *Settle) JournalName(ctx context.Context, m Manifest) string {
 
 // Render returns a manifest with every value put in, as JSON.
 func (s *Settle) Render(ctx context.Context, m Manifest) ([]byte, error) {
-	out, code, err := s.capture(ctx, append([]string{"render", "-o", "json"}, m.args()...)...)
+	out, code, err := s.on(m).capture(ctx, append([]string{"render", "-o", "json"}, m.args()...)...)
 	if err == nil && code != ExitOK {
 		err = fmt.Errorf("run settle render: exit %d", code)
 	}
@@ -169,7 +172,7 @@ func (s *Settle) Walk(ctx context.Context, mode string, m Manifest, reportFile s
 		return 0, nil, err
 	}
 	args := append([]string{mode, "--ci", "none", "--report", "json=" + reportFile}, flags...)
-	cmd := s.command(ctx, append(args, m.args()...)...)
+	cmd := s.on(m).command(ctx, append(args, m.args()...)...)
 	cmd.Stdout, cmd.Stderr = s.Out, s.Err
 	if code, err = exitCode(cmd.Run(), cmd); err != nil {
 		return 0, nil, err
@@ -216,7 +219,7 @@ func (s *Settle) History(ctx context.Context, m Manifest, since string) ([]Run, 
 	if since != "" {
 		args = append(args, "--since", since)
 	}
-	out, code, err := s.capture(ctx, args...)
+	out, code, err := s.on(m).capture(ctx, args...)
 	if err != nil {
 		return nil, err
 	}
@@ -239,7 +242,7 @@ var ErrNoRun = errors.New("settle does not remember the run")
 
 // Show returns the report of a past run.
 func (s *Settle) Show(ctx context.Context, m Manifest, run string) ([]byte, error) {
-	out, code, err := s.capture(ctx, append([]string{"show", run, "-o", "json"}, m.args()...)...)
+	out, code, err := s.on(m).capture(ctx, append([]string{"show", run, "-o", "json"}, m.args()...)...)
 	if err == nil && code != ExitOK {
 		err = fmt.Errorf("run settle show %s: exit %d", run, code)
 	}
@@ -256,7 +259,7 @@ func (s *Settle) capture(ctx context.Context, args ...string) ([]byte, int, erro
 }
 
 func (s *Settle) command(ctx context.Context, args ...string) *exec.Cmd {
-	if s.StateDir != "" && len(args) > 0 && args[0] != "version" && args[0] != "validate" && args[0] != "render" {
+	if s.StateDir != "" && len(args) > 0 && args[0] != "version" && args[0] != "validate" && args[0] != "render" && args[0] != filesCommand {
 		args = append([]string{args[0], "--state-dir", s.StateDir}, args[1:]...)
 	}
 	cmd := exec.CommandContext(ctx, s.Path, args...)

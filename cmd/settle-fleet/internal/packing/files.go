@@ -1,0 +1,50 @@
+package packing
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/bundle"
+	"github.com/settle-cm/settle/cmd/settle-fleet/internal/runner"
+)
+
+// listFiles finds the entries of the bundle: those of the directory, and those that the manifest names outside of it.
+func (c *checker) listFiles(ctx context.Context, root *os.Root, manifest string) (err error) {
+	all := variants(c.dir)
+	listing, ok := c.Settle.ListFiles(ctx, describeMachine(filepath.Join(c.dir, manifest), all[0]), all)
+	switch {
+	case !ok:
+		c.Entries, err = bundle.List(root, bundle.DefaultLimits)
+	case listing.Error != "":
+		return errors.New(listing.Error)
+	}
+	for _, e := range listing.Entries {
+		c.Entries = append(c.Entries, bundle.Entry(e))
+	}
+	c.Warnings, c.paths = append(c.Warnings, listing.Warnings...), map[string]string{}
+	for _, e := range c.Entries {
+		if e.Type.IsRegular() {
+			c.Files, c.paths[e.Name] = append(c.Files, e.Name), e.Path(c.dir)
+		}
+	}
+	return err
+}
+
+// describeMachine returns a manifest as the machine sees it that gets some files of values.
+func describeMachine(manifest string, values []string) runner.Manifest {
+	m := runner.Manifest{Path: manifest, Values: values}
+	for _, file := range values {
+		name := strings.TrimSuffix(strings.TrimSuffix(filepath.Base(file), bundle.Encrypted), ".yaml")
+		switch filepath.Dir(file) {
+		case filepath.Join(filepath.Dir(manifest), "hosts"):
+			m.Machine = name
+		case filepath.Join(filepath.Dir(manifest), "groups"):
+			m.Groups = slices.Compact(append(m.Groups, name))
+		}
+	}
+	return m
+}
