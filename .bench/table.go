@@ -163,6 +163,7 @@ var bars = []bar{
 	against("converged", settled, released, 1.05),
 	most("converged", "peak RSS at 10,000, MB", rss, 100),
 	against("files", settled, unrecorded, 1.1),
+	against("files", settled, released, 1.05),
 	against("new-files", settled, released, 1),
 	against("run", settled, inC, 1.3),
 	against("run", settledTwo, inC, 0.75),

@@ -88,9 +88,8 @@ func (p *Run) findRival(ctx context.Context, ask model.Ask, s *step) *model.Deci
 		return nil
 	}
 	p.asked[s] = true
-	// Acted counts by type, and -1 leaves the caches of the step's type as they are.
-	d, err := s.Check(ctx, model.Ask{ID: p.walked.Resources[s.index].ID(), SkipGuards: ask.SkipGuards, Acted: -1, Owner: ask.Owner})
-	if err != nil || !d.Act || len(d.Stops) == 0 { // the step reports the error
+	d := s.predict(ctx, ask)
+	if !d.Act || len(d.Stops) == 0 {
 		return nil
 	}
 	return &d

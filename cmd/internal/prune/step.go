@@ -28,6 +28,7 @@ type step struct {
 	inUse     string                      // why the object is still in use, as its check has found
 	waits     string                      // the id of the failure that has put it off
 	stopped   *model.Decision             // its decision before its unit was stopped for a successor
+	predicted *model.Decision             // see isLeaving
 	undo      func(context.Context) error // as in model.Effect
 }
 
@@ -71,6 +72,15 @@ func (s *step) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 		}
 	}
 	return d, err
+}
+
+// predict returns the decision of a step before its turn, for another resource with this ask.
+func (s *step) predict(ctx context.Context, ask model.Ask) model.Decision {
+	// Acted counts by type, and -1 leaves the caches of the step's type as they are.
+	own := model.Ask{ID: s.run.walked.Resources[s.index].ID(), SkipGuards: ask.SkipGuards, Acted: -1, Owner: ask.Owner, Preview: true}
+	d, err := s.Check(ctx, own)
+	d.Act = d.Act && err == nil // the step reports the error
+	return d
 }
 
 // Run removes the object.

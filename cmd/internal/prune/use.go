@@ -38,13 +38,43 @@ func (s *step) findUse(ctx context.Context, ask model.Ask) (string, error) {
 	if model.IsPiece(l.Part) || l.inTheWay {
 		return "", nil
 	}
+	id, holders, err := p.findUsers(ctx, ask, l)
+	if id != "" {
+		return id + " still needs it", nil
+	}
+	for _, o := range holders {
+		if !p.isLeaving(ctx, ask, o) {
+			return "it belongs to the " + o.String() + " now", nil
+		}
+	}
+	return "", err
+}
+
+// isLeaving reports whether a step of this run removes an object.
+func (p *Run) isLeaving(ctx context.Context, ask model.Ask, o model.Object) bool {
+	at := slices.IndexFunc(p.steps, func(s *step) bool { return s.of != nil && s.of.Object == o })
+	if at < 0 {
+		return false
+	}
+	s := p.steps[at]
+	if result := p.resultOf(s.index); result != nil {
+		return result.Keep == ""
+	}
+	if s.predicted == nil {
+		s.predicted = new(s.predict(ctx, ask))
+	}
+	return s.predicted.Keep == ""
+}
+
+// findUsers returns a resource that needs a leftover, or else the packages that have its path.
+func (p *Run) findUsers(ctx context.Context, ask model.Ask, l *leftover) (id string, holders []model.Object, err error) {
 	p.using.Lock()
 	defer p.using.Unlock()
 	u, err := p.listUses(ctx, ask)
 	if err != nil {
-		return "", err
+		return "", nil, err
 	}
-	id := u.objects[l.Object]
+	id = u.objects[l.Object]
 	switch {
 	case id != "" || ask.SkipGuards:
 	case l.Kind == model.ObjectPackage:
@@ -52,13 +82,10 @@ func (s *step) findUse(ctx context.Context, ask model.Ask) (string, error) {
 		id = u.holders[l.Object]
 	case l.Kind == model.ObjectPath:
 		if id = u.objects[model.PathObject(p.resolve(l.Name))]; id == "" {
-			return p.findPackage(ctx, l)
+			holders, err = p.findPackages(ctx, l)
 		}
 	}
-	if id == "" {
-		return "", err
-	}
-	return id + " still needs it", nil
+	return id, holders, err
 }
 
 // spareUsed returns the Ask.Owner of a purge, which also names the resources that use a path.
@@ -142,8 +169,8 @@ func (p *Run) findHolders(ctx context.Context, u *uses) error {
 	return nil
 }
 
-// findPackage says which package has the path of a leftover by now, unless that package leaves too.
-func (p *Run) findPackage(ctx context.Context, l *leftover) (reason string, err error) {
+// findPackages returns the packages that have the path of a leftover. It asks for all leftovers at once.
+func (p *Run) findPackages(ctx context.Context, l *leftover) (list []model.Object, err error) {
 	if p.owning == nil {
 		var paths []string
 		for _, s := range p.steps {
@@ -151,16 +178,9 @@ func (p *Run) findPackage(ctx context.Context, l *leftover) (reason string, err 
 				paths = append(paths, s.of.Name)
 			}
 		}
-		if p.owning, err = p.askHolders(ctx, paths); err != nil {
-			return "", err
-		}
+		p.owning, err = p.askHolders(ctx, paths)
 	}
-	for _, o := range p.owning[l.Name] {
-		if !slices.ContainsFunc(p.steps, func(s *step) bool { return s.of != nil && s.of.Object == o }) {
-			return "it belongs to the " + o.String() + " now", nil
-		}
-	}
-	return "", nil
+	return p.owning[l.Name], err
 }
 
 func (p *Run) askHolders(ctx context.Context, paths []string) (map[string][]model.Object, error) {
