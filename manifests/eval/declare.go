@@ -189,15 +189,6 @@ func (e *Env) giveEnvironment(environ []string) {
 	}
 }
 
-// give gives a variable a value. That of a secret is redacted at once, before a
-// message can show it.
-func (e *Env) give(v *variable, g given) {
-	if v.secret {
-		e.hide(g.value)
-	}
-	v.given = g
-}
-
 // findDeclared returns the variable of a name that is given, nil after reporting
 // an unknown name. It reports nothing where another file may declare it.
 func (e *Env) findDeclared(name string, pos model.Pos, in outside.Inputs) *variable {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/expressions"
+	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
@@ -131,19 +132,6 @@ func (e *Env) evaluateVariable(v *variable) (any, Found, bool) {
 		e.sink.Note(newFrame(v.file, "vars").Problem(v.pos, fmt.Sprintf("the secret %s is empty", v.name), "drop :- from its default, so that a run without the value fails"))
 	}
 	return result, found, true
-}
-
-// frame returns the frame of a value of the variable in a file.
-func (v *variable) frame(file *parse.File) Frame {
-	if v.caller != nil {
-		return v.caller.In("vars")
-	}
-	f := newFrame(file, "vars")
-	f.Scope = v.scope.around(file)
-	if f.Item = f.Scope.ItemIn(file); v.scope != nil && v.scope.by == file && v.scope.Item != nil { // under vars of the include
-		f.Item = v.scope.Item
-	}
-	return f
 }
 
 // readVariable returns the given value of a variable, else that of its default and
@@ -309,4 +297,31 @@ func (e *Env) mayBeLocked(v *variable) bool {
 	}
 	hasNoValue := v.fallback == nil || v.fallback.Kind == yaml.ScalarNode && v.fallback.Value == ""
 	return e.foreign && e.hasLevels || len(v.overrides) == 0 && (hasNoValue || v.secret)
+}
+
+// readSetting returns a string from the command line or the environment as a value of a variable.
+// The default says whether it is a list, or a word that may be a number or a boolean.
+func (v *variable) readSetting(text string) (any, error) {
+	typ, isWord := v.typeOfValues(), false
+	if v.fallback != nil {
+		switch like := outside.Written(v.file, v.fallback).(type) {
+		case value.Word:
+			isWord = true
+		case value.Spelled:
+			isWord = like.How != value.Unsafe && templates.IsTypedWord(like.Text)
+		}
+	}
+	if typ == "" && v.role != nil { // its values have no type, but a string from outside needs one
+		if v.fallback == nil || v.role.deferred != nil && v.fallback.Kind == yaml.ScalarNode {
+			return value.ParseWord(text), nil
+		}
+		typ = outside.TypeOf(v.fallback)
+	}
+	read := outside.ReadSetting(text, v.at, typ == value.List, isWord)
+	if text, ok := read.(string); ok && v.typeOfValues() == "" && typ != "" {
+		if typed, err := outside.ReadTyped(text, typ); err == nil || typ != value.Int { // as in workers: auto
+			return typed, err
+		}
+	}
+	return read, nil
 }

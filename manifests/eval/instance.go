@@ -132,23 +132,6 @@ func (e *Env) Value(s *Scope, name string) (any, Found, bool) {
 // Bind adds texts to the hash of the manifest, so that a saved plan is bound to them.
 func (e *Env) Bind(texts ...string) { e.valueHash.Add(texts...) }
 
-// IsClosed reports whether the scope is that of a type, which sees nothing of the manifest.
-func (s *Scope) IsClosed() bool { return s != nil && s.isClosed }
-
-// suggestValue returns how a variable in the scope gets a value.
-func (s *Scope) suggestValue(name string) string {
-	if s.IsClosed() {
-		return "give the instance the property " + name
-	}
-	return "give it with --var " + name + "=…"
-}
-
-// suggestProperty is the suggestion for a value that a type cannot see.
-const suggestProperty = "declare a property under vars, and give the value to the instance"
-
-// noEnvInType is the mistake of a type that reads the environment.
-var noEnvInType = model.Advice{Message: "a type does not see the environment", Suggestion: suggestProperty}
-
 // locateTemplate returns the path of a template that a type names: in its folder, else in templates there,
 // else beside the caller that has given the path.
 func (e *Env) locateTemplate(f Frame, path string) string {

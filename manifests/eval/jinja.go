@@ -142,3 +142,20 @@ func (j *jinjaValues) Suggest(name string, more []string) string {
 	}
 	return entry.DidYouMean(j.env.suggest(name, slices.Concat(more, j.env.vars.namesIn(j.frame.Scope))))
 }
+
+// readRoleValue returns a value of a file of Ansible, nil if it is undefined.
+func (e *Env) readRoleValue(v *variable, d *templates.Deferred, found *Found) (any, bool) {
+	for _, text := range e.hidden.all { // a filter may change a secret of the environment
+		e.secrets.Add(text)
+	}
+	f := newFrame(d.File, "vars")
+	f.Scope = cmp.Or(v.seenIn, v.scope)
+	values := &jinjaValues{env: e, frame: f, at: d.Node}
+	e.jinja.Chain = e.jinja.Chain[:len(e.jinja.Chain)-1] // the rendering adds the name again
+	result, undefined, out := e.jinja.Evaluate(values.resource(model.Value{Pos: d.File.Pos(d.Node)}, nil), d)
+	e.jinja.Chain = append(e.jinja.Chain, v.name)
+	values.take(out)
+	found.Add(values.found)
+	v.undefined = undefined
+	return result, out.OK
+}

@@ -217,19 +217,6 @@ func (o *overriding) parseLevel(in outside.File, abs, level string) (overridesBl
 	return b, o.checkBlock(b)
 }
 
-// origin returns where the value of a variable comes from, for people.
-func (v *variable) origin() string {
-	switch {
-	case v.given.value != nil:
-		return v.given.by
-	case len(v.overrides) > 0:
-		return v.levelNames()
-	case v.fallback == nil:
-		return "nothing"
-	}
-	return "default"
-}
-
 // Origin says where the value of a variable comes from.
 type Origin struct {
 	Name string

@@ -1,7 +1,6 @@
 package eval
 
 import (
-	"cmp"
 	"fmt"
 
 	"gopkg.in/yaml.v3"
@@ -10,25 +9,10 @@ import (
 	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
-	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/spelling"
 	"github.com/settle-cm/settle/model/value"
 )
-
-// roles holds the values that a manifest passes on to the roles among its types.
-type roles struct {
-	undeclared map[string]*variable   // of an inventory, or for a role
-	isOfRole   func(name string) bool // may be nil
-	roleNames  []string
-}
-
-// roleDefault is the origin of a default that stands in a file of Ansible.
-type roleDefault struct {
-	file     *parse.File
-	by       *parse.File         // names the file under vars_from
-	deferred *templates.Deferred // nil for a default without Jinja
-}
 
 // declareRoles declares the variables of the files that the files of a manifest name with ansible: true.
 func (e *Env) declareRoles(files []Source, main *parse.File) {
@@ -102,15 +86,6 @@ func (e *Env) findSettable(name string) *variable {
 	return e.addUndeclared(name, &parse.File{})
 }
 
-// findForRole returns the variable whose value a role sees under a name, nil for none. A default under vars does not count.
-func (e *Env) findForRole(name string) *variable {
-	v := cmp.Or(e.vars.byName[name], e.undeclared[name])
-	if v == nil || v.given.value == nil && len(v.overrides) == 0 && v.role == nil {
-		return nil
-	}
-	return v
-}
-
 // RoleNames returns the names among the defaults of roles in the types that were declared.
 func (e *Env) RoleNames() []string { return e.roleNames }
 
@@ -131,71 +106,4 @@ func (e *Env) inherit(s *Scope) {
 		v.secret, v.isSetting = v.secret || from.secret, from.isSetting
 		e.give(v, g)
 	}
-}
-
-// deferred returns the Jinja that the value of a variable is made of, nil for none.
-func (v *variable) deferred() *templates.Deferred {
-	switch {
-	case v.given.value != nil:
-		return v.given.deferred
-	case v.role == nil || len(v.overrides) > 0 && !v.deep:
-		return nil
-	}
-	return v.role.deferred
-}
-
-// seenFrom returns a variable as a scope sees it. Jinja in its value reads the values of that scope, so each
-// scope evaluates a copy.
-func (v *variable) seenFrom(s *Scope) *variable {
-	if v == nil || s == nil || v.scope == s || v.deferred() == nil {
-		return v
-	}
-	if s.copies[v] == nil {
-		s.copies = entry.Put(s.copies, v, &variable{declaration: v.declaration, given: v.given, overrides: v.overrides, deep: v.deep, isSetting: v.isSetting, scope: v.scope, seenIn: s})
-	}
-	return s.copies[v]
-}
-
-// readRoleValue returns a value of a file of Ansible, nil if it is undefined.
-func (e *Env) readRoleValue(v *variable, d *templates.Deferred, found *Found) (any, bool) {
-	for _, text := range e.hidden.all { // a filter may change a secret of the environment
-		e.secrets.Add(text)
-	}
-	f := newFrame(d.File, "vars")
-	f.Scope = cmp.Or(v.seenIn, v.scope)
-	values := &jinjaValues{env: e, frame: f, at: d.Node}
-	e.jinja.Chain = e.jinja.Chain[:len(e.jinja.Chain)-1] // the rendering adds the name again
-	result, undefined, out := e.jinja.Evaluate(values.resource(model.Value{Pos: d.File.Pos(d.Node)}, nil), d)
-	e.jinja.Chain = append(e.jinja.Chain, v.name)
-	values.take(out)
-	found.Add(values.found)
-	v.undefined = undefined
-	return result, out.OK
-}
-
-// readSetting returns a string from the command line or the environment as a value of a variable.
-// The default says whether it is a list, or a word that may be a number or a boolean.
-func (v *variable) readSetting(text string) (any, error) {
-	typ, isWord := v.typeOfValues(), false
-	if v.fallback != nil {
-		switch like := outside.Written(v.file, v.fallback).(type) {
-		case value.Word:
-			isWord = true
-		case value.Spelled:
-			isWord = like.How != value.Unsafe && templates.IsTypedWord(like.Text)
-		}
-	}
-	if typ == "" && v.role != nil { // its values have no type, but a string from outside needs one
-		if v.fallback == nil || v.role.deferred != nil && v.fallback.Kind == yaml.ScalarNode {
-			return value.ParseWord(text), nil
-		}
-		typ = outside.TypeOf(v.fallback)
-	}
-	read := outside.ReadSetting(text, v.at, typ == value.List, isWord)
-	if text, ok := read.(string); ok && v.typeOfValues() == "" && typ != "" {
-		if typed, err := outside.ReadTyped(text, typ); err == nil || typ != value.Int { // as in workers: auto
-			return typed, err
-		}
-	}
-	return read, nil
 }

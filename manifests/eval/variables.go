@@ -288,3 +288,76 @@ type Item struct {
 	Unknown bool   // the for_each could not be evaluated, so what needs its items is not reported
 	unread  string // of an Unknown item: the ids of the facts that the for_each waits for, one on each line
 }
+
+// roleDefault is the origin of a default that stands in a file of Ansible.
+type roleDefault struct {
+	file     *parse.File
+	by       *parse.File         // names the file under vars_from
+	deferred *templates.Deferred // nil for a default without Jinja
+}
+
+// deferred returns the Jinja that the value of a variable is made of, nil for none.
+func (v *variable) deferred() *templates.Deferred {
+	switch {
+	case v.given.value != nil:
+		return v.given.deferred
+	case v.role == nil || len(v.overrides) > 0 && !v.deep:
+		return nil
+	}
+	return v.role.deferred
+}
+
+// seenFrom returns a variable as a scope sees it. Jinja in its value reads the values of that scope, so each
+// scope evaluates a copy.
+func (v *variable) seenFrom(s *Scope) *variable {
+	if v == nil || s == nil || v.scope == s || v.deferred() == nil {
+		return v
+	}
+	if s.copies[v] == nil {
+		s.copies = entry.Put(s.copies, v, &variable{declaration: v.declaration, given: v.given, overrides: v.overrides, deep: v.deep, isSetting: v.isSetting, scope: v.scope, seenIn: s})
+	}
+	return s.copies[v]
+}
+
+// IsClosed reports whether the scope is that of a type, which sees nothing of the manifest.
+func (s *Scope) IsClosed() bool { return s != nil && s.isClosed }
+
+// suggestValue returns how a variable in the scope gets a value.
+func (s *Scope) suggestValue(name string) string {
+	if s.IsClosed() {
+		return "give the instance the property " + name
+	}
+	return "give it with --var " + name + "=…"
+}
+
+// suggestProperty is the suggestion for a value that a type cannot see.
+const suggestProperty = "declare a property under vars, and give the value to the instance"
+
+// noEnvInType is the mistake of a type that reads the environment.
+var noEnvInType = model.Advice{Message: "a type does not see the environment", Suggestion: suggestProperty}
+
+// origin returns where the value of a variable comes from, for people.
+func (v *variable) origin() string {
+	switch {
+	case v.given.value != nil:
+		return v.given.by
+	case len(v.overrides) > 0:
+		return v.levelNames()
+	case v.fallback == nil:
+		return "nothing"
+	}
+	return "default"
+}
+
+// frame returns the frame of a value of the variable in a file.
+func (v *variable) frame(file *parse.File) Frame {
+	if v.caller != nil {
+		return v.caller.In("vars")
+	}
+	f := newFrame(file, "vars")
+	f.Scope = v.scope.around(file)
+	if f.Item = f.Scope.ItemIn(file); v.scope != nil && v.scope.by == file && v.scope.Item != nil { // under vars of the include
+		f.Item = v.scope.Item
+	}
+	return f
+}
