@@ -6,6 +6,11 @@
   edit: echo b >content/a && tar -cf app.tar -C content a
   verify: grep -x b tree/a
   drift: rm tree/a
+  then:
+    - do: |
+        echo c >content/a && tar -cf next.tar -C content a && sed -i "s/app.tar/next.tar/; s/creates: tree.a/checksum: 'sha256:$(sha256sum <next.tar | cut -c-64)'/" settle.yaml
+      verify: grep -x c tree/a
+  kept: [archive#app]
 
 - name: with purge and absolute names
   setup: |
@@ -23,3 +28,15 @@
         - a: {url: "file://@DIR@/a.tar", path: x.tar}
         - b: {url: "file://@DIR@/b.tar", path: x.tar}
   conflict: [archive#a, archive#b]
+
+- name: behind a password
+  offline: true
+  setup: |
+    mkdir content && echo a >content/a && tar -cf app.tar -C content a
+    systemd-run -q --working-directory=@DIR@ /usr/bin/python3 -m http.server --bind 127.0.0.1 8000
+    timeout 60 sh -c 'until ss -ltn | grep -q :8000; do sleep 0.05; done'
+  resources: |
+    - archive:
+        - app: {url: "http://127.0.0.1:8000/app.tar", extract_parent: tree, creates: tree/a, username: ci, password: hunter2-of-the-archive}
+  secret: hunter2-of-the-archive
+  verify: grep -x a tree/a

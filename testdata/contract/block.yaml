@@ -10,6 +10,9 @@
   verify: test "$(grep -v settle hosts | xargs)" = "first a a b last c"
   drift: sed -i s/^b$/other/ hosts
   pruned: printf 'first\nlast\n' | cmp - hosts
+  then:
+    - {do: "sed -i 's/content: c,/content: d,/' settle.yaml", shows: [-c, +d], verify: grep -x d hosts}
+  waives: {edit: it reads no file of the project}
 
 - name: a sensitive block
   resources: |

@@ -5,6 +5,12 @@
         - count: {command: "echo x >>count", provider: shell, refreshonly: true, subscribe: exec#make}
   verify: test -e made && test -s count
   drift: rm made
+  then:
+    - {do: sed -i s/made/other/g settle.yaml, verify: test -e other}
+  waives:
+    conflict: it declares no object
+    pruned: settle does not know what a command creates
+    edit: a changed input stops a saved plan at the command, and not before the run
 
 - name: a sensitive command
   resources: |

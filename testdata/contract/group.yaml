@@ -9,6 +9,9 @@
   verify: test "$(stat -c %G:%g /srv/shared)" = crew:4100
   drift: groupmod --gid 4101 crew
   pruned: test -z "$(getent group crew)" && getent group adm
+  then:
+    - {do: sed -i s/4100/4102/ settle.yaml, shows: [4100 → 4102], verify: getent group crew | grep 4102}
+  waives: {edit: it reads no file of the project, secret: it has no secret property}
 
 - name: a group that someone else has joined
   machine: true

@@ -12,6 +12,9 @@
   verify: printf '[a]\r\nport=2\r\nname=x\r\n\r\n[log]\r\nlevel=3\r\nkeep=7\r\n' | cmp - app.ini
   drift: sed -i s/port=2/port=9/ app.ini
   pruned: printf '[a]\r\nport=2\r\n' | cmp - app.ini
+  then:
+    - {do: sed -i s/level=3/level=4/ settle.yaml, shows: [+level=4], verify: grep level=4 app.ini}
+  waives: {edit: it reads no file of the project}
 
 - name: lines of a new file in a new directory
   resources: |

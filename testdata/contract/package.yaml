@@ -24,6 +24,12 @@
   verify: test "$(dpkg-query -W -f='${db:Status-Abbrev}' one two agent)" = 'ii ii ii '
   drift: dpkg --purge one
   pruned: test "$(dpkg-query -W -f='${Package} ')" = 'dpkg shared '
+  then:
+    - {do: "sed -i 's/one: {}/one: {hold: true}/' settle.yaml", verify: apt-mark showhold | grep -x one}
+    - {do: "sed -i 's/hold: true/hold: false/' settle.yaml", verify: test -z "$(apt-mark showhold)"}
+  waives:
+    edit: a saved plan binds the name and the version in a package file, not the file
+    secret: it has no secret property
 
 - name: two states of one package
   resources: |

@@ -8,3 +8,15 @@
   secret: hunter2-of-the-reply
   verify: grep -q node1 server/server.conf
   drift: rm server/server.conf
+  then:
+    - {do: "sed -i 's/directory: server, creates: server/directory: moved, creates: moved/' settle.yaml", verify: grep -q node1 moved/server.conf}
+  waives:
+    edit: a saved plan cannot bind the answer of a helper
+    pruned: it keeps no records for pruning
+
+- name: one directory twice
+  resources: |
+    - provision:
+        - a: {helper: "true", directory: server}
+        - b: {helper: "true", directory: server}
+  conflict: [provision#a, provision#b]

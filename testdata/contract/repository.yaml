@@ -17,6 +17,11 @@
     grep -xF 'baseurl=http://127.0.0.1:9/el/$releasever' /etc/yum.repos.d/other.repo
   drift: ': >/etc/apt/keyrings/settle-vendor.asc'
   pruned: test -z "$(find /etc -name 'settle-*.asc' -o -name vendor.sources -o -name other.repo)"
+  waives: {secret: it refuses a password in its URL}
+  then:
+    - do: sed -i s/stable/testing/ settle.yaml
+      shows: ["+Suites: testing"]
+      verify: grep testing /etc/apt/sources.list.d/vendor.sources
 
 - name: one repository twice
   resources: |

@@ -9,6 +9,9 @@
   verify: systemctl is-active contract && systemctl is-enabled contract
   drift: systemctl stop contract
   pruned: '! systemctl is-active contract && test -z "$(find /etc/systemd -name contract.service)"'
+  then:
+    - {do: "sed -i 's/enable: true/enable: false/' settle.yaml", verify: "! systemctl is-enabled contract"}
+  waives: {edit: it reads no file of the project, secret: it has no secret property}
 
 - name: a unit that was there
   machine: true

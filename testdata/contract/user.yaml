@@ -20,6 +20,9 @@
   verify: test "$(stat -c %U:%G /home/una/app/notes)" = una:crew && grep -q a@test /home/una/.ssh/authorized_keys
   drift: gpasswd --delete una crew
   pruned: test -z "$(getent passwd una svc; getent group una crew)" && id former && getent group svc && test -e /home/una/.profile
+  then:
+    - {do: "sed -i 's/system: true/system: true, comment: worker/' settle.yaml", shows: [worker], verify: getent passwd svc | grep worker}
+  waives: {edit: it reads no file of the project}
 
 - name: one user twice
   resources: |

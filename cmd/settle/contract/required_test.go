@@ -1,0 +1,51 @@
+//go:build linux
+
+package contract_test
+
+import (
+	"os"
+	"slices"
+	"testing"
+
+	"github.com/settle-cm/settle/resources"
+)
+
+// listChecks returns for each check whether the case has it.
+func (c *contractCase) listChecks() map[string]bool {
+	return map[string]bool{
+		"verify": c.Verify != "", "drift": c.Drift != "", "then": len(c.Then) > 0, "pruned": c.Pruned != "" || len(c.Kept) > 0,
+		"rights": c.Rights != "", "secret": c.Secret != "", "edit": c.Edit != "", "conflict": len(c.Conflict) > 0,
+	}
+}
+
+// Each check is in a case of each type, or a case waives it with a reason. The files "program"
+// and "composed" stand for the two kinds of a project's own types.
+func TestEveryTypeHasEveryCheck(t *testing.T) {
+	names := []string{"program", "composed"}
+	for _, typ := range resources.Types(resources.World{}) {
+		names = append(names, typ.Name)
+	}
+	shipped, err := os.ReadDir("../../../resources/internal/library/types")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, folder := range shipped {
+		if folder.IsDir() {
+			names = append(names, folder.Name())
+		}
+	}
+	all := readCases(t)
+	for _, name := range names {
+		cases := all[name]
+		for check := range new(contractCase).listChecks() {
+			has := slices.ContainsFunc(cases, func(c contractCase) bool { return c.listChecks()[check] })
+			waives := slices.ContainsFunc(cases, func(c contractCase) bool { return c.Waives[check] != "" })
+			switch {
+			case has && waives:
+				t.Errorf("testdata/contract/%s.yaml waives %s, and has it", name, check)
+			case !has && !waives:
+				t.Errorf("testdata/contract/%s.yaml has no case with %s: add one, or give the reason under waives", name, check)
+			}
+		}
+	}
+}
