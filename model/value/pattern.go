@@ -16,16 +16,21 @@ func AsPattern(text string) string {
 }
 
 // MayBecome reports whether a text with expressions can be a given one, once their values are in it.
-func MayBecome(written, text string) bool {
+func MayBecome(written, text string) bool { return NewMatcher(written)(text) }
+
+// NewMatcher returns MayBecome for one text with expressions, which it parses once.
+func NewMatcher(written string) func(text string) bool {
 	pieces := strings.Split(AsPattern(written), "*")
-	if len(pieces) == 1 {
-		return written == text
-	}
-	text, ok := strings.CutPrefix(text, pieces[0])
-	for _, piece := range pieces[1 : len(pieces)-1] {
-		if ok {
-			_, text, ok = strings.Cut(text, piece)
+	return func(text string) bool {
+		if len(pieces) == 1 {
+			return written == text
 		}
+		text, ok := strings.CutPrefix(text, pieces[0])
+		for _, piece := range pieces[1 : len(pieces)-1] {
+			if ok {
+				_, text, ok = strings.Cut(text, piece)
+			}
+		}
+		return ok && strings.HasSuffix(text, pieces[len(pieces)-1])
 	}
-	return ok && strings.HasSuffix(text, pieces[len(pieces)-1])
 }

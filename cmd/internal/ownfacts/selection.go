@@ -19,8 +19,8 @@ func (f *Facts) Succeed(before, whole *model.Manifest, s model.Selection, planne
 	for n := range listWaiting(before) {
 		waiting := before.Resources[n].ID()
 		f.waited[waiting] = true
-		for i := range whole.Resources {
-			if id := whole.Resources[i].ID(); !ids[id] && mayBecome(waiting, id) {
+		for _, r := range listSuccessors(whole, waiting) {
+			if id := r.ID(); !ids[id] {
 				if slices.Contains(s.Only, waiting) {
 					only = append(only, id)
 				}

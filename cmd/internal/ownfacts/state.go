@@ -12,9 +12,19 @@ import (
 	"github.com/settle-cm/settle/providers/files"
 )
 
-// mayBecome reports whether the id of a resource whose name waits for a fact may stand for another id.
-func mayBecome(waiting, id string) bool {
-	return value.MayHaveExpression(waiting) && value.MayBecome(waiting, id)
+// listSuccessors returns the resources that may stand in the place of one whose name has waited for a fact.
+func listSuccessors(m *model.Manifest, waiting string) (list []*model.Resource) {
+	ref, _ := model.ParseRef(waiting)
+	if !value.MayHaveExpression(ref.Name) {
+		return nil
+	}
+	matches := value.NewMatcher(ref.Name)
+	for i := range m.Resources {
+		if r := &m.Resources[i]; r.Type == ref.Type && matches(r.Name) {
+			list = append(list, r)
+		}
+	}
+	return list
 }
 
 // MoveRefreshes hands the refreshes that are owed to a name with an expression over to the resources that it
@@ -55,13 +65,12 @@ func (f *Facts) MoveRefreshes(m *model.Manifest, owed []model.OwedRefresh, memor
 
 // listHeirs returns the records that owe a refresh to the resources which its subscriber has become.
 func listHeirs(m *model.Manifest, byID map[string]*model.Resource, o model.OwedRefresh) (records []model.Record) {
-	if byID[o.ID] != nil || !value.MayHaveExpression(o.ID) {
+	if byID[o.ID] != nil {
 		return nil
 	}
 	publisher := byID[o.By]
-	for i := range m.Resources {
-		r := &m.Resources[i]
-		if r.Off != "" || !mayBecome(o.ID, r.ID()) {
+	for _, r := range listSuccessors(m, o.ID) {
+		if r.Off != "" {
 			continue
 		}
 		if o.By == model.ByHand || publisher == nil && r.Subscribes() || publisher != nil && slices.Contains(publisher.Subscribers, r.ID()) {
