@@ -69,7 +69,7 @@ var scalars = list("string", "number", "boolean")
 const oneLine = `^[^\n]+\n?$|` + expression
 
 // expression matches an expression, whose value may have any form.
-const expression = `\$\{[A-Za-z_][A-Za-z0-9_]*\.|\{\{|\$\{.*(lookup|Data|Facts|Environ)`
+const expression = `\$\{[A-Za-z_][A-Za-z0-9_]*\.|\{\{|\$\{.*(lookup|Data|Facts|Environ|(var|env|host|self|each|inventory)\.|[0-9] *\.\.)`
 
 // orExpression returns a schema that also accepts a text with an expression in it.
 func orExpression(schema object) object { return object{"anyOf": list(schema, ref("value"))} }
