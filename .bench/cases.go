@@ -64,6 +64,10 @@ func cases(quick bool) []benchCase {
 		{"defaults", "files from one template that prints 200 defaults of a role, loaded", []int{1000}, withRoleDefaults},
 		{"programs", "resources of a type with a program: nothing to do", []int{200}, convergedPrograms},
 		{"instances", "instances of a type with a package, a template and a service, loaded", []int{1000}, instances},
+		{"owner", "files below a directory with recurse_owner: nothing to do", size(2000, 100_000), ownedTree},
+		{"lines-plan", "new lines of one file, planned", []int{size(50, 500)[0], size(100, 5000)[0]}, manyLines("plan")},
+		{"lines-apply", "new lines of one file, each written and synced", []int{size(50, 500)[0], size(100, 5000)[0]}, manyLines("apply")},
+		{"lines-prune", "lines of one file that have left the manifest", []int{size(50, 500)[0], size(100, 5000)[0]}, manyLines("prune")},
 		{"start", "program that says its version", []int{1}, starting},
 		{"single", "resource, nothing to do", []int{1}, converged},
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"hash/maphash"
 	"slices"
 	"strings"
 
@@ -71,6 +72,10 @@ func (p *piece) renew(d *model.Decision, ask model.Ask) {
 	marks := ask.LastState
 	if p.holdsSecret() && !strings.Contains(marks, hadSecret) {
 		marks += hadSecret
+		d.LastState = marks
+	}
+	if p.writer.InPlace && !strings.Contains(marks, wasInPlace) {
+		marks += wasInPlace
 		d.LastState = marks
 	}
 	d.Traces = []model.Trace{{Object: model.PathObject(p.path), Part: p.part, Proof: marks + ":" + p.editor.env.Sum(p.section, p.text)}}
@@ -169,7 +174,7 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 	if !result.Changed() {
 		return f.Unchanged(""), nil
 	}
-	if owner := r.findOwner(ask, f.Text, result.Lines); owner != "" {
+	if owner := r.findOwner(ask, result.Cut.Line); owner != "" {
 		return model.Decision{Keep: "it belongs to " + owner}, nil
 	}
 	d, hidden := describe(r.noun, f, result), strings.Contains(r.marks, hadSecret)
@@ -177,30 +182,29 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 	return d, nil
 }
 
-// findOwner returns another manifest that declares one of the numbered lines, whatever its match is.
-func (r *removal) findOwner(ask model.Ask, text string, numbers []int) string {
+// findOwner returns another manifest that declares a line, whatever its match is.
+func (r *removal) findOwner(ask model.Ask, line string) string {
 	if ask.Owner == nil || r.undo.Block != "" {
 		return ""
 	}
-	lines, name := strings.Split(text, "\n"), r.editor.env.Disk.Real(r.path)
-	for _, n := range numbers {
-		owner := ask.Owner(model.TextObject(name, strings.TrimSuffix(lines[min(n, len(lines))-1], "\r")))
-		if _, isResource := model.ParseRef(owner); owner != "" && !isResource {
-			return owner
-		}
+	owner := ask.Owner(model.TextObject(r.editor.env.Disk.Real(r.path), line))
+	if _, isResource := model.ParseRef(owner); isResource {
+		return ""
 	}
-	return ""
+	return owner
 }
 
 // Run removes the line or block.
 func (r *removal) Run(ctx context.Context, _ model.Stage) (effect model.Effect, err error) {
-	var before, after string
+	var cut textedit.Cut
+	var after uint64 // a hash: the run keeps Undo, and a file may have thousands of removals
+	seed := maphash.MakeSeed()
 	effect.Undo = func(ctx context.Context) error {
 		return r.writer.Edit(ctx, r.path, &model.Effect{}, func(f kit.File) (string, error) {
-			if f.Text != after {
+			if maphash.String(seed, f.Text) != after {
 				return "", fmt.Errorf("%s has changed since", r.path)
 			}
-			return before, nil
+			return f.Text[:cut.At] + cut.Text + f.Text[cut.At:], nil
 		})
 	}
 	err = r.writer.Edit(ctx, r.path, &effect, func(f kit.File) (string, error) {
@@ -208,8 +212,8 @@ func (r *removal) Run(ctx context.Context, _ model.Stage) (effect model.Effect, 
 		if err != nil {
 			return "", fmt.Errorf("edit %s: %w", r.path, err)
 		}
-		before, after = f.Text, result.Text
-		return after, nil
+		cut, after = result.Cut, maphash.String(seed, result.Text)
+		return result.Text, nil
 	})
 	return effect, err
 }

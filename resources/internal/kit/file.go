@@ -1,11 +1,13 @@
 package kit
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"io"
 	"path/filepath"
-	"strings"
+	"sync"
+	"sync/atomic"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
@@ -118,18 +120,30 @@ func (e *Env) LacksDirectory(ahead *model.Foresight, path string) bool {
 	return err == nil && found.Kind == disk.Missing && !ahead.ChangesBelow(dir)
 }
 
+// Each edit of a file reads all of it. An unchanged text is not copied again.
+var (
+	readBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
+	lastText    atomic.Pointer[string] // that was read or written
+)
+
 // ReadText reads a file of about this size, up to MaxEdit.
 func ReadText(r io.Reader, path string, size int64) (string, error) {
-	var b strings.Builder
-	b.Grow(int(min(size, MaxEdit)))
-	buffer := make([]byte, min(size+1, 16<<10))
-	if _, err := io.CopyBuffer(&b, io.LimitReader(r, MaxEdit+1), buffer); err != nil {
+	b := readBuffers.Get().(*bytes.Buffer)
+	defer readBuffers.Put(b)
+	b.Reset()
+	b.Grow(int(min(size, MaxEdit)) + bytes.MinRead)
+	if _, err := b.ReadFrom(io.LimitReader(r, MaxEdit+1)); err != nil {
 		return "", fmt.Errorf("read %s: %w", path, model.WithoutPath(err))
 	}
 	if b.Len() > MaxEdit {
 		return "", fmt.Errorf("read %s: it is larger than %d MiB", path, MaxEdit>>20)
 	}
-	return b.String(), nil
+	if last := lastText.Load(); last != nil && *last == string(b.Bytes()) {
+		return *last, nil
+	}
+	text := b.String()
+	lastText.Store(&text)
+	return text, nil
 }
 
 // look returns a file without its content.

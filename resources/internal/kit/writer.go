@@ -91,6 +91,7 @@ func (w Writer) Write(ctx context.Context, f File, text string, effect *model.Ef
 		_, err := io.WriteString(to, text)
 		return err
 	}
+	lastText.Store(&text)
 	n.Ready = w.Validator.Ready(ctx, effect)
 	done, lost, err := w.Disk.Put(f.place(), n)
 	effect.Began = effect.Began || done

@@ -18,6 +18,7 @@ type document struct {
 	blocks  []span // each from its BEGIN line to its END line
 
 	newSection bool // an edit has added a header
+	added      int  // the offset of the lines that an edit has added
 }
 
 // span is a range of whole lines, as offsets into the text.
@@ -225,5 +226,6 @@ func (d *document) insert(at int, lines []string) int {
 		closing = end
 	}
 	d.splice(span{at, at}, closing+strings.Join(lines, end)+end)
-	return at + len(closing)
+	d.added = at + len(closing)
+	return d.added
 }

@@ -136,7 +136,7 @@ func (l *Line) find(d *document) ([]row, error) {
 	var found, matches []row
 	differs := false
 	for _, in := range d.spansOf(l.Section) {
-		for r := range d.rowsWith(l.needle(), in) {
+		for r := range d.rowsWith(l.needle(), span{max(in.from, d.added), in.to}) { // the first search found none above
 			switch {
 			case l.Section != "" && r.from == in.from, d.inBlock(r.from):
 			case l.Matches(r.text):

@@ -30,6 +30,7 @@ type Result struct {
 	Lines []int // numbers of the lines that were replaced or removed, or of the first new line
 	// NewSection is set when the header of the section was added too.
 	NewSection bool
+	Cut        Cut // of Undo
 }
 
 // Changed reports whether the edit changed the text.
@@ -56,9 +57,11 @@ func edit(text string, withSections bool, change func(*document) (Kind, []int, e
 		return r, err
 	}
 	r.Text, r.NewSection = d.mark+d.text, d.newSection
+	added := d.added
 	if d, err = parse(r.Text, withSections); err != nil {
 		return Result{}, err
 	}
+	d.added = added
 	if again, _, err := change(d); err != nil || (Result{Kind: again}).Changed() {
 		return Result{}, errRepeats
 	}

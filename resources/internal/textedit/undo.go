@@ -24,9 +24,21 @@ type Undo struct {
 }
 
 // Apply returns the text without the line or block.
-func (u *Undo) Apply(text string) (Result, error) { return edit(text, true, u.change) }
+func (u *Undo) Apply(text string) (Result, error) {
+	var cut Cut
+	r, err := edit(text, true, func(d *document) (Kind, []int, error) { return u.change(d, &cut) })
+	r.Cut = cut
+	return r, err
+}
 
-func (u *Undo) change(d *document) (Kind, []int, error) {
+// Cut is the text that Undo has removed. It shares no memory with the file.
+type Cut struct {
+	At   int // offset in the result
+	Text string
+	Line string // the first line of the line or block, without its ending
+}
+
+func (u *Undo) change(d *document, cut *Cut) (Kind, []int, error) {
 	find := u.findLine
 	if u.Block != "" {
 		find = u.findBlock
@@ -35,10 +47,11 @@ func (u *Undo) change(d *document) (Kind, []int, error) {
 	if err != nil || found.from == found.to {
 		return Unchanged, nil, err
 	}
-	number := d.number(found.from)
+	number, line := d.number(found.from), d.rowAt(found.from).text
 	if u.Section && found.from > 0 {
 		found = d.addEmptySection(found)
 	}
+	*cut = Cut{len(d.mark) + found.from, strings.Clone(d.text[found.from:found.to]), strings.Clone(line)}
 	d.splice(found, "")
 	return Removed, []int{number}, nil
 }
