@@ -3,6 +3,7 @@ package manifests_test
 import (
 	"fmt"
 	"io/fs"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -123,6 +124,42 @@ func TestInstancesBecomeResources(t *testing.T) {
 	_, problems, _ := manifests.Load(project("- site: [a: {require: site#b}, b: {require: site#a}]", files, nil))
 	if len(problems) != 1 || !strings.Contains(problems[0].Message, "wait for each other") {
 		t.Errorf("two instances that require each other: %v", problems)
+	}
+}
+
+func TestOneItemOfAListNeedsNoBrackets(t *testing.T) {
+	t.Parallel()
+	files := map[string]string{"types/dirs/type.yaml": "vars: {paths: []}\nresources: [file: ['${each.value}': {for_each: '${var.paths}'}]]"}
+	m, problems, _ := manifests.Load(project("- dirs: [a: {paths: '/a,b'}]", files, nil))
+	if m == nil || describeEdges(m) != "file#/a,b" {
+		t.Errorf("%+v %v", m, problems)
+	}
+}
+
+// Instances that share resources may require each other in any order without a circle. Each then
+// waits for the files of the other, and the service stays after all files.
+func TestRequirementsBetweenInstancesHold(t *testing.T) {
+	t.Parallel()
+	files := map[string]string{"types/site/type.yaml": siteType + "  - exec: [test: {command: 'true', require: service#web}]\n"}
+	for seed := range uint64(100) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		text, required := "- site:\n", map[int]int{}
+		for _, i := range random.Perm(6) {
+			required[i] = random.IntN(i+1) - 1
+			text += fmt.Sprintf("  - s%d: {require: [%s]}\n", i, strings.TrimPrefix(fmt.Sprint("site#s", required[i]), "site#s-1"))
+		}
+		m, problems, _ := manifests.Load(project(text, files, nil))
+		if m == nil {
+			t.Fatalf("%s%v", text, problems)
+		}
+		place := func(id string) int {
+			return slices.IndexFunc(m.Order, func(n int) bool { return m.Resources[n].ID() == id })
+		}
+		for i, on := range required {
+			if at := place(fmt.Sprint("file#/c/s", i)); at < place(fmt.Sprint("file#/c/s", on)) || at < place("package#nginx") || at > place("service#nginx") {
+				t.Fatalf("%s%s", text, describeEdges(m))
+			}
+		}
 	}
 }
 

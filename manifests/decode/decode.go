@@ -6,26 +6,13 @@ package decode
 import (
 	"slices"
 
-	"gopkg.in/yaml.v3"
-
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
 	"github.com/settle-cm/settle/manifests/outline"
 	"github.com/settle-cm/settle/manifests/parse"
-	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
 )
-
-// Options are what Decode knows of the manifest around the resources.
-type Options struct {
-	Types      schema.Types
-	CleanEnv   bool
-	Secrets    []string // names of secrets
-	KeepBodies bool     // for rendering
-
-	DecodeFact func(*model.Body) model.Spec // may be nil
-}
 
 // Section is a file with the directory that relative paths in it are relative to.
 type Section struct {
@@ -74,41 +61,6 @@ func (d *decoder) decodeSection(s Section) {
 	}
 }
 
-// decoder collects the entries of a manifest.
-type decoder struct {
-	Options
-	env      *eval.Env
-	sink     *entry.Sink
-	out      entry.Entries
-	applied  map[string][]string // the resources that a reference to an applied file stands for
-	unrolled int                 // resources made by for_each
-	// body serves one resource after the other. A new one for each, with its map,
-	// would take a third of the time of loading.
-	body model.Body
-
-	unknown map[[2]string]schema.Unknown // by type and property: for_each and aliases repeat a mistake
-
-	taken     map[model.Ref]bool  // names and aliases that a resource which is off cannot have
-	facts     map[*yaml.Node]bool // the keys of the facts that are decoded: a file may be included both on and off
-	namesOnly bool                // the decoder only fills taken
-
-	// hold takes the resource in body when its properties are read. Without it, its type decodes it at once.
-	hold func(eval.Frame, outline.Item, resource)
-	skip func(outline.Item) bool // may be nil
-}
-
-// file is one file while its resources are decoded.
-type file struct {
-	*parse.File
-	base     model.Base
-	scope    *eval.Scope
-	defaults map[string]*defaults // by type
-	off      string
-	isAbsent bool
-	settings []string // as in model.Resource, of the includes and of the present entry
-	waits    []string // as in Section
-}
-
 // decodeFile decodes the resources of one file. The defaults of a list hold up to
 // the next list.
 func (d *decoder) decodeFile(f file, s outline.Section) {
@@ -131,9 +83,6 @@ func (d *decoder) decodeFile(f file, s outline.Section) {
 		}
 	})
 }
-
-// addUnread notes a resource that exists but cannot be read.
-func (d *decoder) addUnread(ref model.Ref) { d.out.Unread = entry.Put(d.out.Unread, ref, true) }
 
 // decodeAll decodes one resource, or as many as its for_each has items.
 func (d *decoder) decodeAll(f file, item outline.Item, defs *defaults) {
@@ -190,18 +139,4 @@ func (d *decoder) decodeNamed(f file, item outline.Item, each *eval.Item, defs *
 	default:
 		d.decodeResource(f, item, resource{name: name, each: each, found: found, off: f.off, waiting: w}, defs)
 	}
-}
-
-// resource is one resource while it is decoded.
-type resource struct {
-	name  eval.Name
-	each  *eval.Item      // the item of for_each that it is made for; nil for none
-	found eval.Found      // values in its name and its properties
-	wrong map[string]bool // properties that could not be read, with "" for an unknown one
-	off   string          // why the include of its file is off, and once its conditions are evaluated why it is
-	with  *yaml.Node      // the values for its Jinja template; nil for none
-
-	variables []Variable // of an instance
-	settings  []string   // as in model.Resource
-	waiting
 }

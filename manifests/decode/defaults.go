@@ -14,20 +14,6 @@ import (
 	"github.com/settle-cm/settle/model/budget"
 )
 
-// defaults are values for the properties of many resources. Nil means no defaults.
-type defaults struct {
-	values map[string]model.Value
-	uses   map[string][]model.ValueUse // values that were put into them, by property
-	later  map[string]later            // defaults whose value differs from resource to resource
-}
-
-// later is a default with ${self.…} or ${each.…} in it, or a template, which may
-// have them. It is read again for every resource.
-type later struct {
-	p          *model.Property
-	key, under *yaml.Node
-}
-
 // over returns the defaults laid over others.
 func (d *defaults) over(others *defaults) *defaults {
 	if others == nil {

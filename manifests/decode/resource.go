@@ -249,33 +249,6 @@ func (d *decoder) addSecrets(v *schema.Vocabulary, body *model.Body) {
 	}
 }
 
-// refuse records a problem. uses are named in its message where they caused it.
-func (d *decoder) refuse(s entry.Subject, pos model.Pos, uses []model.ValueUse, message, suggestion string) {
-	d.sink.RefuseValue(s.Problem(pos, message, suggestion), uses)
-}
-
-// refuseMissing reports the expressions of a resource that lead to nothing.
-func (d *decoder) refuseMissing(found eval.Found) {
-	for _, p := range found.Missing {
-		if !eval.IsUnreadFact(p) {
-			d.sink.RefuseValue(p, found.Uses)
-		}
-	}
-}
-
-// refuseProperty reports a property that the type lacks.
-func (d *decoder) refuseProperty(frame eval.Frame, v *schema.Vocabulary, key *yaml.Node) {
-	if d.sink.SkipProblem(frame.File.Pos(key)) {
-		return
-	}
-	u, ok := d.unknown[[2]string{v.Name, key.Value}]
-	if !ok {
-		u = v.UnknownProperty(key.Value)
-		d.unknown = entry.Put(d.unknown, [2]string{v.Name, key.Value}, u)
-	}
-	d.refuse(frame.In(key.Value).Subject, frame.File.Pos(key), nil, u.Message, u.Suggestion)
-}
-
 // takeProblems reports the problems and warnings of the type. It leaves out those
 // that only follow from a property that could not be read.
 func (d *decoder) takeProblems(body *model.Body, r *resource) {

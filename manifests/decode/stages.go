@@ -48,12 +48,6 @@ type Property struct {
 	model.Value
 }
 
-// Variable is a property of an instance, as it is written.
-type Variable struct {
-	Name string
-	Node *yaml.Node
-}
-
 // Get returns the value of a property, nil when it is absent.
 func (c *Declaration) Get(name string) *model.Value {
 	for i := range c.Values {

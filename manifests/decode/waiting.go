@@ -19,13 +19,6 @@ import (
 // A resource that uses a fact which was not read is decoded as far as it is known. It gets a
 // model.Waiting as its Spec, and requires the fact.
 
-// waiting says how a resource depends on facts that were not read.
-type waiting struct {
-	deciding  []string        // ids of the facts that decide whether the resource exists
-	isUnnamed bool            // its name has an expression in the place of a value
-	excused   map[string]bool // properties whose problems may follow from an unknown value
-}
-
 // listDeciding returns the unread facts that decide whether the resources of an item exist.
 func listDeciding(f file, each *eval.Item) []string {
 	if len(f.waits) > 0 {

@@ -94,6 +94,9 @@ func (s *Scope) GiveName(name string) {
 // reported there. It returns false when the value is null, which leaves the default in place.
 func (e *Env) Give(s *Scope, caller *Frame, name string, n *yaml.Node) (Found, bool) {
 	v := &variable{declaration: s.outer.vars[name].declaration, scope: s, caller: caller}
+	if v.typ == value.List && n.Kind == yaml.ScalarNode && !HasExpression(n) { // as for a resource, one item needs no brackets
+		n = &yaml.Node{Kind: yaml.SequenceNode, Line: n.Line, Column: n.Column, Content: []*yaml.Node{n}}
+	}
 	v.isNull, v.overrides = false, []override{{level: s.instance, file: caller.File, node: n}}
 	if v.secret {
 		e.hideDefault(outside.PlainWithNull(n))

@@ -13,6 +13,7 @@ type Listed struct {
 	Alias       string   `json:"alias"`
 	Description string   `json:"description"`
 	Tags        []string `json:"tags"`
+	Instances   []string `json:"instances,omitempty"`
 	File        string   `json:"file"`
 	Line        int      `json:"line"`
 }
@@ -24,7 +25,7 @@ func ListText(rows []Listed) []byte {
 	}
 	var lines [][]string
 	for _, r := range rows {
-		about := r.Description
+		about := strings.TrimSpace(r.Description + " " + render.DescribeInstances(r.ID, r.Instances))
 		if r.Alias != "" {
 			about = strings.TrimSpace("(" + r.Alias + ") " + about)
 		}

@@ -30,7 +30,7 @@ func reasonText(o *model.ResourceReport) string {
 	if o.Status != model.Stable && o.Has(model.CauseOwed) {
 		phrases = append(phrases, "refresh owed")
 	}
-	phrases = append(phrases, describeInstances(o))
+	phrases = append(phrases, DescribeInstances(o.ID, o.Instances))
 	return escape.Text(strings.Join(slices.DeleteFunc(phrases, func(p string) bool { return p == "" }), phraseEnd))
 }
 
@@ -85,10 +85,11 @@ func pathOf(o *model.ResourceReport) (path string) {
 	return path
 }
 
-// describeInstances names the outermost instances that a resource belongs to, unless its id does.
-func describeInstances(o *model.ResourceReport) string {
-	outer := slices.DeleteFunc(slices.Clone(o.Instances), func(id string) bool {
-		return o.ID == id || strings.Contains(o.ID, id+"/") || slices.ContainsFunc(o.Instances, func(other string) bool { return strings.Contains(id, other+"/") })
+// DescribeInstances names the outermost instances that the resource with an id belongs to, unless the id does.
+func DescribeInstances(of string, instances []string) string {
+	outer := slices.DeleteFunc(slices.Clone(instances), func(id string) bool {
+		isInner := strings.Contains(id, "/") && slices.ContainsFunc(instances, func(other string) bool { return strings.Contains(id, other+"/") })
+		return of == id || strings.Contains(of, id+"/") || isInner
 	})
 	switch len(outer) {
 	case 0:

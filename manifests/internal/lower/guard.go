@@ -66,6 +66,7 @@ type guarded struct {
 	model.Spec
 	ways      [][]*use
 	onRefresh model.OnRefresh
+	isService bool
 }
 
 // guardAll returns the Spec of a resource with the guards of its instances.
@@ -74,7 +75,8 @@ func guardAll(r *model.Resource, ways [][]*use) model.Spec {
 	if r.Spec == nil || r.Type == model.FactType || slices.ContainsFunc(ways, isOpen) {
 		return r.Spec
 	}
-	g := &guarded{r.Spec, ways, r.OnRefresh}
+	isService := slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Kind == model.ObjectUnit && c.IsExclusive() })
+	g := &guarded{r.Spec, ways, r.OnRefresh, isService}
 	if w, waits := r.Spec.(*model.Waiting); waits { // a run knows it by its type
 		w.Guard = g.allow
 		return w
@@ -89,6 +91,9 @@ func (g *guarded) About() model.About {
 	return about
 }
 
+// Unguarded returns the resource without the guards of its instances.
+func (g *guarded) Unguarded() model.Spec { return g.Spec }
+
 // Keeps asks the resource, whatever the guards say.
 func (g *guarded) Keeps(left model.Leftover) bool {
 	keeper, ok := g.Spec.(model.Keeper)
@@ -101,6 +106,10 @@ func (g *guarded) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	isRefreshed := ask.Refresh == model.Yes && g.onRefresh == model.RefreshRuns
 	if isRefreshed && err == nil {
 		return g.Spec.Check(ctx, ask)
+	}
+	if g.isService && ask.Refresh == model.Yes && !ask.Early && slices.Contains(allowed.Causes, model.Cause{Kind: model.CauseGuard, Property: "onlyif"}) {
+		allowed.Causes = append(allowed.Causes, model.Cause{Kind: model.CauseOwed}) // it still runs with its former configuration
+		allowed.Warnings = []string{allowed.Reason + ": the refresh stays owed until the guard passes"}
 	}
 	if err != nil || !allowed.Act {
 		return allowed, err

@@ -37,6 +37,7 @@ func (l *lowering) instantiate(uses []*use) (made []*instance) {
 			case isOff && named != nil:
 				continue
 			case !isOff && same != nil:
+				u.instance, same.uses = same, append(same.uses, u)
 				l.unite(same, u)
 			default:
 				u.instance = &instance{use: u, uses: []*use{u}}
@@ -102,14 +103,16 @@ func show(v any) string {
 	return value.JSON(v)
 }
 
-// unite gives an instance the properties of a further declaration.
+// unite gives an instance the properties of its last declaration.
 func (l *lowering) unite(in *instance, u *use) {
 	first := describePlace(in.Pos, in.Declaration, in.in)
 	switch {
 	case len(u.folder.Identity) == 0 && u.Name != in.Name:
 		l.refuse(u.Pos, u.id, "", fmt.Sprintf("the type has one instance, which is %s at %s", in.id, first), "give both the same name, or drop one of them")
-	case haveOneOrigin(in.uses[len(in.uses)-1].Declaration, u.Declaration):
+		return
+	case haveOneOrigin(in.uses[len(in.uses)-2].Declaration, u.Declaration):
 		l.refuse(u.Pos, u.id, "", fmt.Sprintf("its object is already declared by %s at %s", in.id, first), "declare it in one place")
+		return
 	}
 	for _, name := range slices.Concat(slices.Sorted(maps.Keys(u.given)), []string{"ensure"}) {
 		ours, _, isKnown := l.env.Value(in.scope, name)
@@ -128,7 +131,6 @@ func (l *lowering) unite(in *instance, u *use) {
 		}
 	}
 	in.Found.Add(u.Found)
-	u.instance, in.uses = in, append(in.uses, u)
 }
 
 // check refuses an instance whose properties the type does not accept.
