@@ -18,6 +18,7 @@ func machineCases() []benchCase {
 	}
 	return slices.Concat(
 		serverCases(),
+		appCases(),
 		[]benchCase{{"packages", "packages that are installed: nothing to do", []int{1000}, installed}},
 		transactionCases(),
 		sshCases(),
@@ -29,6 +30,7 @@ func machineCases() []benchCase {
 type box struct {
 	lab     *lab
 	machine *machine.Machine // nil until it is booted
+	offline bool             // it has a network of its own
 }
 
 // newBox returns a machine that is not booted yet. It is stopped when the benchmark ends.
@@ -41,7 +43,11 @@ func (l *lab) newBox() *box {
 // boot replaces the machine with a fresh one.
 func (b *box) boot() (err error) {
 	b.stop()
-	if b.machine, err = machine.Boot(); err != nil {
+	start := machine.Boot
+	if b.offline {
+		start = machine.BootOffline
+	}
+	if b.machine, err = start(); err != nil {
 		return err
 	}
 	for name, from := range map[string]string{"settle": b.lab.settle, "floor": b.lab.floor} {

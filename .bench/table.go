@@ -147,7 +147,14 @@ func most(name, what string, of func(sample) float64, limit float64) bar {
 // sshLogins is the floor of a run over ssh.
 const sshLogins = "ssh HOST true"
 
+// withMitogen is Ansible with the plugin that keeps one Python running.
+const withMitogen = "ansible with Mitogen"
+
 var bars = []bar{
+	against("app-first", settled, byScript, 1.5),
+	against("app-converged", settled, withMitogen, 0.1),
+	most("app-converged", "seconds", wall, 1),
+	against("programs", settled, inGo, 1.3),
 	against("server-first", settled, byScript, 1.5),
 	against("server-converged", settled, "puppet", 0.01),
 	against("ssh", settled, sshLogins, 2),

@@ -1,0 +1,81 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// appTools set up the server of manifests/examples/app. A script serves only for its first run.
+var appTools = []serverTool{
+	{name: byScript, apply: "sh /share/script.sh"},
+	{name: settled, apply: "/share/settle apply --var repository=/var/lib/origin/shop.git /share/settle.yaml"},
+	{name: "ansible", peer: true, apply: "ansible-playbook -c local -i localhost, /share/play.yml"},
+	{name: withMitogen, peer: true, apply: "ANSIBLE_STRATEGY=mitogen_linear " +
+		"ANSIBLE_STRATEGY_PLUGINS=/usr/lib/python3/dist-packages/ansible_mitogen/plugins/strategy ansible-playbook -c local -i localhost, /share/play.yml"},
+}
+
+const appPassword = "SETTLE_VAR_database_password=correct-horse "
+
+func appCases() []benchCase {
+	servers := map[string]*server{}
+	step := func(name, what string, tools []serverTool, prepare func(*server) error) benchCase {
+		return benchCase{name, what, []int{1}, func(l *lab, _ int) (list []program, _ error) {
+			for _, tool := range tools {
+				if tool.peer && !slices.ContainsFunc(l.peers, func(p peer) bool { return p.name == "ansible" }) {
+					continue
+				}
+				if servers[tool.name] == nil {
+					servers[tool.name] = &server{l.newBox(), tool}
+					servers[tool.name].offline = true
+				}
+				s := servers[tool.name]
+				argv := strings.Fields("/usr/bin/env " + appPassword + tool.apply)
+				list = append(list, program{name: tool.name, argv: argv, on: s.box, prepare: func() error { return prepare(s) }})
+			}
+			return list, nil
+		}}
+	}
+	return []benchCase{
+		step("app-first", "application server with git, pip, PostgreSQL, nginx, cron and ufw: the first run", appTools, (*server).resetApp),
+		step("app-converged", "such server: nothing to do", appTools[1:], (*server).convergeApp),
+	}
+}
+
+// resetApp boots a fresh machine that has downloaded the packages, and has those that its tool needs.
+func (s *server) resetApp() error {
+	err := s.boot()
+	for _, pattern := range []string{".bench/app/*", "manifests/examples/app/*", "testdata/app/*"} {
+		paths, _ := filepath.Glob(filepath.Join(s.lab.root, pattern)) // the patterns are valid
+		for i := 0; err == nil && i < len(paths); i++ {
+			text, readErr := os.ReadFile(paths[i])
+			err = errors.Join(readErr, s.write(filepath.Base(paths[i]), string(text)))
+		}
+	}
+	if err != nil {
+		return err
+	}
+	const install = "apt-get -qq --no-install-recommends --no-upgrade install "
+	needs := "curl"
+	if s.tool.peer {
+		needs += " ansible ansible-mitogen sudo acl python3-psycopg2 python3-cryptography python3-setuptools"
+	}
+	download := "apt-get -qq update && " + install + "--download-only git python3-venv openssl cron ufw postgresql nginx " + needs
+	if err := build(s.machine.Online().Command(context.Background(), "sh", "-euc", download), ""); err != nil {
+		return err
+	}
+	return s.shell("DEBIAN_FRONTEND=noninteractive " + install + needs + " && sh /share/prepare.sh")
+}
+
+// convergeApp makes sure that the tool has set up its server, and has done all of the work.
+func (s *server) convergeApp() error {
+	if s.machine == nil {
+		if err := s.resetApp(); err != nil {
+			return err
+		}
+	}
+	return s.shell("sh /share/check.sh || { env " + appPassword + s.tool.apply + " && sh /share/check.sh; }")
+}

@@ -1,0 +1,71 @@
+//go:build linux
+
+package contract_test
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/model"
+)
+
+// The example of an application serves its page, and then lives through the changes of a year.
+// Each takes one apply, whose plan is true, and leaves nothing for the next one.
+func TestTheApplicationExample(t *testing.T) {
+	files := map[string]string{}
+	for name, path := range map[string]string{
+		"example.yaml": "manifests/examples/app/settle.yaml", "settings.json.j2": "manifests/examples/app/settings.json.j2",
+		"prepare.sh": "testdata/app/prepare.sh",
+	} {
+		text, err := os.ReadFile("../../../" + path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		files[name] = string(text)
+	}
+	if guard := regexp.MustCompile(`\b(exec|onlyif|unless|creates):`).FindString(files["example.yaml"]); guard != "" {
+		t.Errorf("the example has %s", guard)
+	}
+	files["page"] = `timeout 60 sh -c "until curl -sf --cacert /etc/ssl/certs/shop.crt --resolve $1:443:127.0.0.1 https://$1/; do sleep 0.1; done"`
+	p := newPlace(t, contractCase{Offline: true, Files: files, Secret: "hunter2", Setup: `sh prepare.sh; echo "hunter2's \"first\"" >password
+		sed 's,https://git.example.org,/var/lib/origin,' example.yaml >settle.yaml`})
+	p.machine.Download(t, "git python3-venv openssl cron ufw postgresql nginx curl")
+	p.program = `SETTLE_VAR_database_password="$(cat password)" ` + p.program
+	p.Verify = `sh page shop.example.org | grep -x 'shop 1, theme 1, key of 48, role shop'; ufw status | grep ^80/tcp`
+	p.checkApplyIsAsPlanned([]string{anyID}, nil)
+
+	for _, step := range []struct{ do, shows, changes, verify string }{
+		{
+			"sed -i 's/tag: v1/tag: v2/' settle.yaml", "(v2)", "git#/srv/shop pip#/srv/shop-venv service#shop",
+			"sh page shop.example.org | grep 'shop 2, theme 2'",
+		},
+		{"echo 'hunter2 $second%' >password", "password differs", "postgres_role#shop file#settings service#shop", "sh page shop.example.org"},
+		{
+			"sed -i s/shop.example.org/store.example.org/ settle.yaml", "shop.example.org → store.example.org",
+			"certificate#shop file#site service#nginx", "sh page store.example.org",
+		},
+		{"sed -i 's/22, 80,/22,/' settle.yaml", "ufw_rule#port-80", "ufw_rule#port-80", "ufw status | grep ^443/tcp && ! ufw status | grep ^80"},
+		{"sed -i '/- cron:/,+1d' settle.yaml", "cron#cleanup", "cron#cleanup", "! grep -r app.py /etc/cron.d"},
+	} {
+		p.script(step.do)
+		if text, _ := p.run(p.program + " plan"); !strings.Contains(text, step.shows) {
+			t.Errorf("after %s the plan does not show %q:\n%s", step.do, step.shows, text)
+		}
+		plan := p.settle(exit.Pending, "plan --detailed-exitcode --out saved")
+		var changed []string
+		for i, r := range p.settle(exit.OK, "apply --plan saved").Resources {
+			if p.compare(&plan.Resources[i], &r, []string{anyID}); r.Status == model.Changed {
+				changed = append(changed, r.ID)
+			}
+		}
+		if got := strings.Join(changed, " "); got != step.changes {
+			t.Errorf("after %s: want changes of %s, got %s", step.do, step.changes, got)
+		}
+		p.script(step.verify)
+		p.settle(exit.OK, "apply --detailed-exitcode")
+	}
+	p.checkSecret()
+}
