@@ -51,6 +51,7 @@ func (e *Env) Declare(s Source, vars *yaml.Node) *Declared {
 		v.typeOfValues()
 	}
 	e.inherit(d.scope)
+	e.hosts.secretNames = append(e.hosts.secretNames, listSecretNames(own)...)
 	for _, v := range own {
 		switch {
 		case v.deferred() != nil: // each scope gets a copy when it reads the variable

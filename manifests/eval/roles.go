@@ -63,7 +63,7 @@ func (e *Env) declareByRole(s Source, main, file *parse.File, key, n *yaml.Node)
 
 // keepUndeclared keeps a value of an inventory that no variable takes, because the Jinja in other values may read it.
 func (e *Env) keepUndeclared(f *parse.File, key *yaml.Node) *variable {
-	if meant, _ := spelling.Closest(key.Value, e.vars.names, 1); meant != "" && len(key.Value) > 4 && parse.Lookup(f.Root, meant) == nil && e.findSettable(key.Value) == nil {
+	if meant, _ := spelling.Closest(key.Value, e.vars.names, 2); meant != "" && len(key.Value) > 4 && parse.Lookup(f.Root, meant) == nil && e.findSettable(key.Value) == nil {
 		e.sink.Note(newFrame(f, "vars").Problem(f.Pos(key), "no variable is called "+key.Value, entry.DidYouMean(meant)))
 	}
 	return e.addUndeclared(key.Value, f)
