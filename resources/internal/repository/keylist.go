@@ -35,7 +35,7 @@ func (k *key) listPaths() (paths []string) {
 	return paths
 }
 
-// add adds the content of an item to what has been read of a key. The items of a list are joined
+// add adds the content of an item to the content of a key. The items of a list are joined
 // without their armor.
 func (k *key) add(content []byte, part *key, more []byte) ([]byte, error) {
 	if part == k {

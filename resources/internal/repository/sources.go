@@ -76,7 +76,7 @@ func placeOf(address string) string {
 	return strings.Trim(rest, "/")
 }
 
-// hostOf returns what a pin by origin compares: "" for a repository on this machine.
+// hostOf returns the host that a pin by origin compares: "" for a repository on this machine.
 func hostOf(address string) string {
 	if u, err := url.Parse(address); err == nil {
 		return u.Hostname()

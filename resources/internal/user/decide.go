@@ -13,24 +13,6 @@ import (
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
-const (
-	noPassword = "*"      // unlike "!", sshd does not take it for a locked account
-	firstHuman = 1000     // the lowest uid and gid that distributions give to people
-	ownGroup   = ",group" // follows the uid in a proof, if useradd has made the user's group
-)
-
-// comparison is the work of comparing one user with the machine.
-type comparison struct {
-	*user
-	*passwd.Change
-	table *passwd.Table
-	ahead *model.Foresight
-	have  passwd.User // for a new user, what useradd would make without options
-	flags []string    // for useradd or usermod
-
-	formerUID *uint32 // of the home that a new user gets back
-}
-
 func (u *user) decide(t *passwd.Table, ahead *model.Foresight, change *passwd.Change) error {
 	c := &comparison{user: u, Change: change, table: t, ahead: ahead}
 	have := t.User(u.name)
@@ -134,16 +116,6 @@ func (c *comparison) modify() error {
 		return err
 	}
 	return c.refuseBusy("change the uid or home of")
-}
-
-// set notes a difference, with the flags that make it.
-func (c *comparison) set(property, from, to string, flags ...string) {
-	c.Differs(property, from, to)
-	c.flags = append(c.flags, flags...)
-}
-
-func (c *comparison) changes(property string) bool {
-	return slices.ContainsFunc(c.Causes, func(cause model.Cause) bool { return cause.Object == c.Account && cause.Property == property })
 }
 
 func (c *comparison) runUsermod() {

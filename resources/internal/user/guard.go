@@ -98,13 +98,20 @@ func (c *comparison) listOtherUsers() []string {
 func (c *comparison) judgeAdmin(name string) (grant passwd.Grant, hasPassword bool) {
 	outcome, foreseen := c.ahead.Of(model.UserObject(name))
 	have := c.table.User(name)
-	if outcome.Absent || outcome.Values["login"] == "false" || have == nil && !foreseen && !c.isRemoteAdmin(name) {
+	switch login := outcome.Values["login"]; {
+	case outcome.Absent || login == "false":
 		return passwd.GrantNone, false
+	case have != nil:
+		if login != "true" && !c.canLogIn(have) {
+			return passwd.GrantNone, false
+		}
+		hasPassword = have.Remote || isHash(have.Password)
+	case !foreseen:
+		if hasPassword = c.isRemoteAdmin(name); !hasPassword {
+			return passwd.GrantNone, false
+		}
 	}
-	if outcome.Values["login"] != "true" && have != nil && !c.canLogIn(have) {
-		return passwd.GrantNone, false
-	}
-	hasPassword = outcome.Values["password"] == "true" || have == nil && !foreseen || have != nil && (have.Remote || isHash(have.Password))
+	hasPassword = hasPassword || outcome.Values["password"] == "true"
 	groups := slices.Concat(c.table.Memberships(name), strings.Fields(outcome.Values["groups"]))
 	if have != nil {
 		groups = append(groups, c.table.GroupName(have.GID))

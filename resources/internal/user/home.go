@@ -16,14 +16,6 @@ import (
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
 
-const (
-	keyDirectory = ".ssh"
-	keyFile      = "authorized_keys"
-
-	directoryMode uint32 = 0o700
-	fileMode      uint32 = 0o600
-)
-
 // planNewHome adds the flags for the home of a new user, and returns its path.
 func (c *comparison) planNewHome(defaults passwd.Defaults) (string, error) {
 	home := cmp.Or(c.home, path.Join(defaults.Homes, c.name))

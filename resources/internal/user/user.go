@@ -30,20 +30,6 @@ settle refuses to lock out the user who runs it through sudo: to remove or lock 
 	}
 }
 
-// user is one resource as declared. A nil or empty field is not declared.
-type user struct {
-	env *kit.Env
-	db  *passwd.Database
-
-	name, group, shell, home, password     string
-	uid                                    *uint32
-	comment                                *string
-	locked, createHome                     *bool
-	groups, keys                           []string
-	absent, system, onlyGroups, removeHome bool
-	hasKeys                                bool // ssh_keys is given, perhaps as an empty list
-}
-
 func decode(env *kit.Env, db *passwd.Database, b *model.Body) model.Spec {
 	name, property := passwd.DecodeName(b)
 	u := &user{
@@ -104,25 +90,6 @@ func (u *user) claim(b *model.Body) []string {
 		b.Owns("ssh_keys", model.PathObject(path.Join(home, keyDirectory, keyFile)), model.Whole)
 	}
 	return append([]string{cmp.Or(u.group, u.name)}, u.groups...)
-}
-
-// assumeHome returns the home as far as the loader knows it, which does not read the machine.
-func (u *user) assumeHome() string {
-	if u.name == "root" {
-		return cmp.Or(u.home, "/root")
-	}
-	return cmp.Or(u.home, "/home/"+u.name)
-}
-
-// hasOwnGroup reports whether the primary group of a new user has the user's name.
-func (u *user) hasOwnGroup() bool { return u.group == "" || u.group == u.name }
-
-// makesHome returns the value of create_home.
-func (u *user) makesHome() bool {
-	if u.createHome != nil {
-		return *u.createHome
-	}
-	return !u.system || len(u.keys) > 0
 }
 
 func decodePath(b *model.Body, property, example string) string {
