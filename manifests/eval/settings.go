@@ -22,6 +22,7 @@ type settings struct {
 	levels     []*yaml.Node    // of the hierarchy
 	byText     map[scopedText][]string
 	byVariable map[*variable][]string
+	matches    map[string][][]string // of settingName, by the texts of types
 }
 
 type scopedText struct {
@@ -53,6 +54,19 @@ func (e *Env) AddSettings(names []string, s *Scope, nodes ...*yaml.Node) []strin
 // AddCondition is AddSettings for the text of a condition.
 func (e *Env) AddCondition(names []string, s *Scope, text string) []string {
 	if text == "" || e.sink.Count() > 0 {
+		return names
+	}
+	if s.IsClosed() { // each instance has the same texts, and meets them once
+		matches, known := e.settings.matches[text]
+		if !known {
+			matches = settingName().FindAllStringSubmatch(text, -1)
+			e.settings.matches = entry.Put(e.settings.matches, text, matches)
+		}
+		for _, m := range matches {
+			if m[1] != "var" || m[2] != "name" { // the instance has the settings of its name
+				names = unite(names, e.followSetting(s, m[1], m[2]))
+			}
+		}
 		return names
 	}
 	key := scopedText{s, text}

@@ -24,7 +24,8 @@ func (r *resource) join() {
 
 // inherit gives a resource the properties of its instances.
 func (r *resource) inherit() {
-	if len(r.instances) == 0 || r.Type == model.FactType {
+	hasMore := func(u *use) bool { return len(u.Values) > len(u.Variables) }
+	if r.Type == model.FactType || !slices.ContainsFunc(r.ways, func(way []*use) bool { return slices.ContainsFunc(way, hasMore) }) {
 		return
 	}
 	for _, way := range r.ways {
