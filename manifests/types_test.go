@@ -121,6 +121,10 @@ func TestInstancesBecomeResources(t *testing.T) {
 			t.Errorf("%s:\n got %s\nwant %s", tt.name, got, tt.want)
 		}
 	}
+	_, _, notes := manifests.Load(project("- exec: [x: {command: 'true', notify: own#a}]\n- own: [a: {}]", files, nil))
+	if len(notes) != 1 || !notes[0].Note || !strings.Contains(notes[0].Message, "a refresh does nothing in own#a") {
+		t.Errorf("a refresh that reaches nothing: %v", notes)
+	}
 	_, problems, _ := manifests.Load(project("- site: [a: {require: site#b}, b: {require: site#a}]", files, nil))
 	if len(problems) != 1 || !strings.Contains(problems[0].Message, "wait for each other") {
 		t.Errorf("two instances that require each other: %v", problems)

@@ -196,28 +196,48 @@ func (k *linker) connect(waiting, first side, by model.EdgeKind, at model.Pos) {
 		return
 	}
 	isRefresh := by == model.BySubscribe || by == model.ByNotify
-	if in := waiting.instance; isRefresh && in != nil && len(in.members) > 0 && !slices.ContainsFunc(in.members, isRefreshed) {
-		message := "a refresh does nothing in " + in.id + ": it has no service, no refreshonly command and no program with refresh"
-		k.sink.Note(entry.Subject{Property: by.String()}.Problem(at, message, "write require or before"))
+	if isRefresh {
+		k.noteIdleRefresh(waiting.instance, by, at)
 	}
-	isLoose := k.admitLoose(waiting, first, at)
+	c := connection{waiting, first, at, k.admitLoose(waiting, first, at)}
 	for _, w := range waiting.members {
 		kind := model.ByRequire
 		if isRefresh && (waiting.instance == nil || isRefreshed(w)) {
 			kind = model.BySubscribe
 		}
 		for _, f := range first.members {
-			isInBoth := first.has(w) || waiting.has(f)
-			isShared := waiting.instance != nil && w.isShared() || first.instance != nil && f.isShared()
-			switch {
-			case w == f || w.index < 0 || f.index < 0:
-			case isInBoth && kind == model.ByRequire && waiting.instance != nil && first.instance != nil: // each type orders it
-			case isInBoth || (isShared || isLoose) && kind == model.ByRequire:
-				k.wish(w, f, kind)
-			default:
-				k.addLink(w, kind, k.out.IDs[f.index], at)
+			if w != f && w.index >= 0 && f.index >= 0 {
+				k.addEdge(c, w, f, kind)
 			}
 		}
+	}
+}
+
+// connection is a reference with both of its sides.
+type connection struct {
+	waiting, first side
+	at             model.Pos
+	isLoose        bool // see admitLoose
+}
+
+// addEdge lets a resource of one side wait for a resource of the other.
+func (k *linker) addEdge(c connection, w, f *resource, kind model.EdgeKind) {
+	isInBoth := c.first.has(w) || c.waiting.has(f)
+	isShared := c.waiting.instance != nil && w.isShared() || c.first.instance != nil && f.isShared()
+	switch isOrder := kind == model.ByRequire; {
+	case isInBoth && isOrder && c.waiting.instance != nil && c.first.instance != nil: // each type orders it
+	case isInBoth || (isShared || c.isLoose) && isOrder:
+		k.wish(w, f, kind)
+	default:
+		k.addLink(w, kind, k.out.IDs[f.index], c.at)
+	}
+}
+
+// noteIdleRefresh notes the refresh of an instance that reaches none of its resources. in may be nil.
+func (k *linker) noteIdleRefresh(in *instance, by model.EdgeKind, at model.Pos) {
+	if in != nil && len(in.members) > 0 && !slices.ContainsFunc(in.members, isRefreshed) {
+		message := "a refresh does nothing in " + in.id + ": it has no service, no refreshonly command and no program with refresh"
+		k.sink.Note(entry.Subject{Property: by.String()}.Problem(at, message, "write require or before"))
 	}
 }
 

@@ -124,14 +124,9 @@ func (r *resource) ensure() model.Value {
 func isAbsent(r *resource) bool { return r.ensure().Text == "absent" || r.ensure().Text == "purged" }
 
 func (l *lowering) mergeProperty(first, r *resource, p *model.Property, v model.Value) {
-	ours, other := first.Get(p.Name), p
-	for i := range first.Values { // a content is one property, however it is given
-		if q := first.Vocabulary.ByName[first.Values[i].Name]; ours == nil && isContent(p) && isContent(q) {
-			ours, other = &first.Values[i].Value, q
-		}
-	}
+	ours, other := first.findRival(p)
 	switch {
-	case p.Name == "when" || p.Name == "control" || p.Purpose == model.ForValues || slices.Contains(r.Vocabulary.Identity, p.Name):
+	case p.Name == "when", p.Name == "control", p.Purpose == model.ForValues, slices.Contains(r.Vocabulary.Identity, p.Name):
 	case p.Name == "tags":
 		first.addTags(&v)
 	case ours == nil:
@@ -148,6 +143,20 @@ func (l *lowering) mergeProperty(first, r *resource, p *model.Property, v model.
 	case spell(first.Declaration, other, ours) != spell(r.Declaration, p, &v):
 		l.refuseConflict(first, r, p.Name, *ours, v)
 	}
+}
+
+// findRival returns the value and the property of a resource that set the same as p, nil for none. A
+// content is one property, however it is given.
+func (r *resource) findRival(p *model.Property) (*model.Value, *model.Property) {
+	if v := r.Get(p.Name); v != nil || !isContent(p) {
+		return v, p
+	}
+	for i := range r.Values {
+		if other := r.Vocabulary.ByName[r.Values[i].Name]; isContent(other) {
+			return &r.Values[i].Value, other
+		}
+	}
+	return nil, p
 }
 
 func isContent(p *model.Property) bool {
