@@ -63,6 +63,8 @@ func cases(quick bool) []benchCase {
 		{"jinja", "files from one Jinja template of 50 lines, loaded", []int{1000}, templated},
 		{"defaults", "files from one template that prints 200 defaults of a role, loaded", []int{1000}, withRoleDefaults},
 		{"programs", "resources of a type with a program: nothing to do", []int{200}, convergedPrograms},
+		{"inventory", "hosts of an Ansible inventory, listed with their logins", []int{5000}, readInventory},
+		{"inventory-share", "hosts in the inventory, of which one renders a template that lists its group", []int{500, 5000}, shareOfHost},
 		{"instances", "instances of a type with a package, a template and a service, loaded", []int{1000}, instances},
 		{"owner", "files below a directory with recurse_owner: nothing to do", size(2000, 100_000), ownedTree},
 		{"lines-plan", "new lines of one file, planned", []int{size(50, 500)[0], size(100, 5000)[0]}, manyLines("plan")},

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"os"
 	"slices"
 	"strings"
 )
@@ -42,6 +43,10 @@ func overSSH(l *lab, n int) ([]program, error) {
 		// measured. The first run of settle has done the work.
 		flags := fmt.Sprintf(" -f %d --ssh-common-args='-F config' -i hosts ", n)
 		list = append(list, on("ansible", "ansible"+flags+"all -m raw -a true", "ANSIBLE_PIPELINING=1 ansible-playbook"+flags+"play.yml", "changed=0"))
+		const plugins = "/usr/lib/python3/dist-packages/ansible_mitogen/plugins/strategy" // of Debian's ansible-mitogen
+		if _, err := os.Stat(plugins); err == nil {
+			list = append(list, on("ansible with Mitogen", "", "ANSIBLE_STRATEGY_PLUGINS="+plugins+" ANSIBLE_STRATEGY=mitogen_linear ansible-playbook"+flags+"play.yml", "changed=0"))
+		}
 	}
 	return list, nil
 }

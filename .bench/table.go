@@ -157,7 +157,15 @@ var bars = []bar{
 	against("programs", settled, inGo, 1.3),
 	against("server-first", settled, byScript, 1.5),
 	against("server-converged", settled, "puppet", 0.01),
-	against("ssh", settled, sshLogins, 2),
+	against("ssh", settled, sshLogins, 1.3),
+	most("inventory", "5,000 hosts, seconds", wall, 1),
+	{"inventory-share: 5,000, times 500", func(rs results) float64 {
+		large, small := rs.find("inventory-share", 5000, settled), rs.find("inventory-share", 500, settled)
+		if large == nil || small == nil {
+			return math.NaN()
+		}
+		return large.median(wall) / small.median(wall)
+	}, 10, false},
 	against("ssh", settled, "ansible", 0.05),
 	against("converged", settled, inGo, 2),
 	{"converged: 10,000, times 1,000", func(rs results) float64 {

@@ -122,7 +122,7 @@ func (a *app) supplyHosts(ctx context.Context, src manifests.Source, o *loadOpti
 	return p, refused
 }
 
-// addPreview adds what is wrong for the other hosts.
+// addPreview adds the problems of the other hosts.
 func (l *loadedManifest) addPreview(p operator.Preview, strict bool) {
 	problems, warnings := slices.Concat(l.report.Problems, p.Problems).Sort(), p.Warnings
 	if strict {

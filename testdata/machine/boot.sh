@@ -6,7 +6,9 @@ set -eu
 work=$1
 mount --make-rprivate /
 mkdir -p "$work/fs"
-mount -t tmpfs none "$work/fs"
+# The caller has mounted it for a machine that outlasts a reboot.
+lasts=
+if mountpoint -q "$work/fs"; then lasts=yes; else mount -t tmpfs none "$work/fs"; fi
 mkdir -p "$work/fs/upper" "$work/fs/work" "$work/fs/root"
 mount -t overlay none -o "lowerdir=/,upperdir=$work/fs/upper,workdir=$work/fs/work" "$work/fs/root"
 root=$work/fs/root
@@ -19,6 +21,10 @@ if [ -n "${2:-}" ]; then
   ip link set lo up
 fi
 mount -o remount,bind,ro "$root/proc/sys"
+if [ -n "$lasts" ]; then
+  cat /proc/sys/kernel/random/uuid >"$work/boot_id"
+  mount --bind "$work/boot_id" "$root/proc/sys/kernel/random/boot_id"
+fi
 mount -t sysfs -o ro sysfs "$root/sys"
 mount -t tmpfs tmpfs "$root/run"
 mount -t tmpfs tmpfs "$root/tmp"

@@ -154,27 +154,37 @@ func boot(net string) (*Machine, error) {
 	if err != nil {
 		return nil, fmt.Errorf("boot machine: %w", err)
 	}
+	return bootIn(dir, net)
+}
+
+func bootIn(dir, net string) (*Machine, error) {
 	m := &Machine{dir: dir, Share: filepath.Join(dir, "share"), net: net}
 	script := filepath.Join(dir, "boot.sh")
 	if err := errors.Join(os.WriteFile(script, bootScript, 0o700), os.Mkdir(m.Share, 0o755)); err != nil {
 		m.stop()
 		return nil, fmt.Errorf("boot machine: %w", err)
 	}
+	if err := m.launch(); err != nil {
+		m.stop()
+		return nil, err
+	}
+	return m, nil
+}
+
+func (m *Machine) launch() error {
 	var log bytes.Buffer
 	// The shell enters the machine's own control group before it makes the namespace.
 	m.holder = exec.Command("/bin/sh", "-c", `for g in $2; do echo $$ >"$g/cgroup.procs" || true; done
-exec unshare $3 --mount --pid --fork --uts --ipc --cgroup --kill-child "$0" "$1" "$3"`, script, dir, strings.Join(m.makeGroups(), " "), net)
+exec unshare $3 --mount --pid --fork --uts --ipc --cgroup --kill-child "$0" "$1" "$3"`, filepath.Join(m.dir, "boot.sh"), m.dir, strings.Join(m.makeGroups(), " "), m.net)
 	m.holder.Stdout, m.holder.Stderr = &log, &log
 	m.holder.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL}
 	if err := m.holder.Start(); err != nil {
-		m.stop()
-		return nil, fmt.Errorf("boot machine: %w", err)
+		return fmt.Errorf("boot machine: %w", err)
 	}
 	if err := m.await(); err != nil {
-		m.stop()
-		return nil, fmt.Errorf("boot machine: %w: %s", err, log.String())
+		return fmt.Errorf("boot machine: %w: %s", err, log.String())
 	}
-	return m, nil
+	return nil
 }
 
 // makeGroups makes a control group for the machine in every hierarchy that
@@ -301,12 +311,18 @@ func (m *Machine) stop() {
 	if m.holder != nil && m.holder.Process != nil {
 		_ = m.holder.Wait() // it was killed, or could not boot
 	}
+	m.removeGroups()
+	_ = syscall.Unmount(filepath.Join(m.dir, "fs"), syscall.MNT_DETACH) // only a machine that can reboot has it mounted
+	_ = os.RemoveAll(m.dir)
+}
+
+func (m *Machine) removeGroups() {
 	for _, group := range m.group {
 		for end := time.Now().Add(5 * time.Second); !removeGroup(group) && time.Now().Before(end); {
 			time.Sleep(pollPace) // until its processes are reaped
 		}
 	}
-	_ = os.RemoveAll(m.dir)
+	m.group = nil
 }
 
 // removeGroup removes a control group with all groups below it, and reports

@@ -70,7 +70,7 @@ func TestWithSSHD(t *testing.T) {
 	first.RequirePackages(t, "openssh-client")
 	key := strings.TrimSpace(first.Shell(t, `command -v ssh >/dev/null || apt-get -qq install --no-install-recommends openssh-client >/dev/null 2>&1
 		useradd -m op; runuser -u op -- ssh-keygen -q -t ed25519 -N '' -f /home/op/key; cat /home/op/key.pub`))
-	web1, web2 := startSSHD(t, first, key), startSSHD(t, machine.Start(t), key)
+	web1, web2 := startSSHD(t, first, key), startSSHD(t, machine.StartRebootable(t), key)
 	closed := loopback.Port(t)
 	// Every name leads to loopback. Other hosts than these three are accounts of the first machine.
 	web1.expect(t, fmt.Sprintf(`mkdir .ssh; printf '%s%s' >.ssh/known_hosts; cat >.ssh/config <<E
@@ -87,13 +87,19 @@ Host *
 E`, web1.knownHost(t), web2.knownHost(t), web2.port, closed, web1.port), 0)
 	t.Run("page", web1.testPage)
 	t.Run("accounts", web1.testAccounts)
+	t.Run("cluster", web1.testCluster)
+	t.Run("other user", web1.testOtherUser)
+	t.Run("sudoers", web1.testSudoers)
+	t.Run("jump host", web1.testJumpHost)
+	t.Run("ControlMaster", web1.testControlMaster)
+	t.Run("reboot", func(t *testing.T) { web1.testReboot(t, web2) })
 }
 
 var pageExit = regexp.MustCompile(`# exit (\d+)$`)
 
 // testPage types the commands of the page, and writes the files that it shows.
 func (b box) testPage(t *testing.T) {
-	page, err := os.ReadFile("../../settle-fleet/docs/many-machines.md")
+	page, err := os.ReadFile("../docs/ssh.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -106,8 +112,11 @@ func (b box) testPage(t *testing.T) {
 	if len(blocks) < 4 {
 		t.Fatalf("the page has %d blocks", len(blocks))
 	}
-	const resume = "cd site 2>/dev/null\n" // as the first command leaves the shell
+	resume := "mkdir -p site; cd site\n"
 	for _, block := range blocks {
+		if block[1] == "hosts.yaml" { // the page asks for an empty directory
+			resume = "mkdir -p shop; cd shop\n"
+		}
 		if block[1] != "" {
 			b.expect(t, resume+"cat >"+block[1]+" <<'END'\n"+block[2]+"END", 0)
 			continue

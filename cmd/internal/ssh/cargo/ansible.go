@@ -89,7 +89,7 @@ func (c *Cargo) noteNearMiss(v hosts.Variable, declared []string) model.Problem 
 	if len(v.Name) < shortest || c.inspector.isUsed(v.Name) || slices.Contains(declared, v.Name) {
 		return model.Problem{}
 	}
-	meant, _ := spelling.Closest(v.Name, declared, 1)
+	meant, _ := spelling.Closest(v.Name, declared, 2)
 	if meant == "" || slices.ContainsFunc(c.selected, func(h hosts.Host) bool {
 		return slices.Contains(h.Names(), meant) && slices.Contains(h.Names(), v.Name)
 	}) {

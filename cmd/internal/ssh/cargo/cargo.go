@@ -74,6 +74,7 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 			}
 		}
 	}
+	i.peers.stopHidden(selected)
 	var err error
 	if i.src, _, err = source.ReadManifest(ctx, o.Path, nil); err != nil {
 		return nil, exit.Refuse(exit.Unreadable, "%s: %w", o.Path, err)

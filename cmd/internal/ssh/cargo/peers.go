@@ -2,6 +2,7 @@ package cargo
 
 import (
 	"bytes"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -83,7 +84,7 @@ func (p *peers) listEncrypted(path string) []string {
 	return names
 }
 
-// describe returns what a host knows of the inventory before it asks.
+// describe returns the part of the inventory that a host gets without a question.
 func (p *peers) describe(h *hosts.Host) wire.Inventory {
 	inv := wire.Inventory{Name: h.ID, Names: h.Names(), IsListed: p.isListed}
 	if p.isListed && h.Port != "" {
@@ -115,4 +116,18 @@ func (p *peers) answerHost(q wire.Question, r *wire.Request, pack *site.Pack, ne
 	}
 	refusal := manifests.InventoryValue{Problem: "no file of the manifest names " + q.Name + ", so the hosts do not get it"}
 	return wire.Answer{Question: q, Values: slices.Repeat([]manifests.InventoryValue{refusal}, len(q.Hosts))}
+}
+
+// stopHidden stops the hosts whose login an encrypted file of Ansible's variables would change.
+func (p *peers) stopHidden(selected []hosts.Host) {
+	for n := range selected {
+		for _, l := range selected[n].Layers {
+			if !l.IsAnsible || !l.IsEncrypted() {
+				continue
+			}
+			if names := p.listEncrypted(l.Path); slices.ContainsFunc(names, loginName().MatchString) {
+				selected[n].Stopped = fmt.Errorf("%s sets a part of the login, which settle reads only in clear text: move it to a file beside it", l.Path)
+			}
+		}
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kballard/go-shellquote"
@@ -127,5 +128,21 @@ func (b *builder) readHostLine(pos model.Pos, line string, group *node) error {
 			}
 		}
 	}
+	return nil
+}
+
+// set takes a variable of an Ansible inventory.
+func (n *node) set(v Variable) error {
+	if n.isGroup && v.Name == "ansible_group_priority" {
+		var err error
+		if n.priority, err = strconv.Atoi(v.node.Value); err != nil {
+			return refuse(v.Pos, "ansible_group_priority is not a number", "write one such as 10")
+		}
+		return nil
+	}
+	if n.vars == nil {
+		n.vars = &Layer{Path: v.Pos.File, IsAnsible: true}
+	}
+	n.vars.variables = append(n.vars.variables, v)
 	return nil
 }

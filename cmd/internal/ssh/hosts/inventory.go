@@ -127,7 +127,7 @@ func (n *node) join(group *node) {
 	n.parents = append(n.parents, group)
 }
 
-// isGrouped reports whether a host is in a group that somebody has defined.
+// isGrouped reports whether a host is in a group other than all and ungrouped.
 func (n *node) isGrouped() bool {
 	return slices.ContainsFunc(n.parents, func(g *node) bool { return g.name != groupAll && g.name != groupUngrouped })
 }
@@ -152,7 +152,10 @@ func (b *builder) finish() (*Inventory, error) {
 	for rank, g := range b.groups {
 		g.rank = rank
 	}
-	dirs := b.openVarsDirs()
+	var dirs []varsDir
+	if b.found.IsAnsible {
+		dirs = openVarsDirs(b.found.options.VarsDirs)
+	}
 	b.found.Hosts, b.found.byID = make([]Host, len(b.hosts)), make(map[string]*Host, len(b.hosts))
 	for i, n := range b.hosts {
 		b.found.Hosts[i] = b.resolve(n, dirs)
@@ -304,4 +307,20 @@ func (n *node) countDepth() error {
 	}
 	n.depth = depth
 	return nil
+}
+
+// namedLayer returns the user and the port in the name of a host as variables of that host, which
+// they are for Ansible.
+func (n *node) namedLayer(isAnsible bool) []*Layer {
+	if !isAnsible || n.named.User+n.named.Port == "" {
+		return nil
+	}
+	l := &Layer{Path: n.pos.File, IsAnsible: true}
+	if n.named.User != "" {
+		l.variables = append(l.variables, newVariable(n.pos, "ansible_user", quoted(n.named.User)))
+	}
+	if n.named.Port != "" {
+		l.variables = append(l.variables, newVariable(n.pos, "ansible_port", word(n.named.Port)))
+	}
+	return []*Layer{l}
 }

@@ -144,9 +144,18 @@ func (r *Reader) compute(h *Host, name string) manifests.InventoryValue {
 	case "inventory_dir":
 		dir, _ := filepath.Abs(filepath.Dir(h.Pos.File)) // without a working directory no file was read
 		return valueOf(dir)
+	case "playbook_dir":
+		if dirs := r.inv.options.VarsDirs; len(dirs) > 0 {
+			dir, _ := filepath.Abs(dirs[len(dirs)-1]) // as above
+			return valueOf(dir)
+		}
 	case manifests.InventoryAddress:
 		return cmp.Or(r.read(h, "ansible_ssh_host"), r.read(h, "ansible_host"), valueOf(h.Address))
 	}
+	return r.readVariable(h, name)
+}
+
+func (r *Reader) readVariable(h *Host, name string) manifests.InventoryValue {
 	if r.Withhold != nil {
 		if reason := r.Withhold(h, name); reason != "" {
 			return manifests.InventoryValue{Problem: fmt.Sprintf("%s of %s %s", name, h.ID, reason)}

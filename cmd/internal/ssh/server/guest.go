@@ -123,7 +123,7 @@ func (g *Guest) ask(q wire.Question) wire.Answer {
 	return wire.Answer{}
 }
 
-// Print sends what a command has printed that is no plan and no apply.
+// Print sends the output of a command other than plan and apply.
 func (g *Guest) Print(out, err string) {
 	g.link.Send(wire.Message{Output: &wire.Output{Err: err}})
 	var part strings.Builder

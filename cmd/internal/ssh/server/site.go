@@ -194,7 +194,7 @@ func (s *Site) makeCopy() error {
 
 func (s *Site) dropCopy() {
 	if s.copy != nil {
-		_ = os.RemoveAll(filepath.Dir(s.copy.Name())) // a later run sweeps what is left
+		_ = os.RemoveAll(filepath.Dir(s.copy.Name())) // a later run sweeps the rest
 		_ = s.copy.Close()
 		s.copy = nil
 	}

@@ -85,7 +85,7 @@ type choice struct {
 
 func (s *Site) choose(ctx context.Context, needs Needs, alias string) (extra []bundle.Entry, held map[string]Fate, err error) {
 	c := &choice{Site: s, extra: map[string]bundle.Entry{}, held: maps.Clone(s.common.held)}
-	for _, file := range needs.Named { // sorted, so a directory comes before what is in it
+	for _, file := range needs.Named { // sorted, so a directory comes before its entries
 		if name, fate := s.Find(file); !fate.IsNeverSent() {
 			err = cmp.Or(err, c.addNamed(ctx, name, fate))
 		}

@@ -115,7 +115,7 @@ func (c *scanner) judge(below string, d fs.DirEntry) (Fate, error) {
 	return Sent, nil
 }
 
-// judgeUnnamed finds what is for the operator alone.
+// judgeUnnamed finds inventories, and the files that git ignores.
 func (c *scanner) judgeUnnamed(below string, d fs.DirEntry) Fate {
 	name := path.Join(c.top, below)
 	switch {

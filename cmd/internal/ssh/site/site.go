@@ -1,5 +1,5 @@
 // Package site decides which files a host gets, and packs them: the manifest's directory without
-// what is the operator's alone, and what the manifest names outside of it.
+// the operator's own files, and the files that the manifest names outside of it.
 package site
 
 import (

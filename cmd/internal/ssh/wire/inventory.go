@@ -6,7 +6,7 @@ import (
 	"github.com/settle-cm/settle/manifests"
 )
 
-// Inventory is what a host knows of the inventory before it asks.
+// Inventory is the part of the inventory that a host gets without a question.
 type Inventory struct {
 	Name     string   `json:"name"`
 	Names    []string `json:"names"`   // of its variables

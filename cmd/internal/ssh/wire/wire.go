@@ -104,7 +104,7 @@ type Reboot struct {
 	IsHeld bool   `json:"held"` // the run waits for it
 }
 
-// Output is a part of what a command prints that is no plan and no apply.
+// Output is a part of the output of a command other than plan and apply.
 type Output struct {
 	Out string `json:"out"`
 	Err string `json:"err"`

@@ -1,0 +1,44 @@
+//go:build unix
+
+package main
+
+import (
+	"fmt"
+	"strings"
+)
+
+// inventoryOf returns an inventory with n hosts in 50 groups, each with an address and a value.
+func inventoryOf(n int) string {
+	const groups = 50
+	var text strings.Builder
+	for g := range groups {
+		fmt.Fprintf(&text, "[group%d]\n", g)
+		for i := g; i < n; i += groups {
+			fmt.Fprintf(&text, "host%d ansible_host=10.0.%d.%d port=%d\n", i, i/250, i%250, 8000+i)
+		}
+	}
+	return text.String() + "[all:vars]\nansible_user=\"{{ admin }}\"\nadmin=deploy\n"
+}
+
+// readInventory is the reading of an inventory, with the login of each host.
+func readInventory(l *lab, n int) ([]program, error) {
+	file, err := l.write("settle", "inventory", n, "hosts.ini", inventoryOf(n))
+	return []program{{name: settled, argv: []string{l.settle, "plan", "--hosts", file, "--list-hosts"}, want: "deploy@10.0.0.0"}}, err
+}
+
+// shareOfHost is the work for one host whose template lists its group. It connects to no host: a shell stands in for ssh.
+func shareOfHost(l *lab, n int) ([]program, error) {
+	var file string
+	for _, input := range [][2]string{
+		{"hosts.ini", inventoryOf(n)},
+		{"peers.j2", "{% for name in groups.group0 %}\n{{ hostvars[name].ansible_host }}:{{ hostvars[name].port }}\n{% endfor %}\n"},
+		{"settle.yaml", "edition: 2\nhosts: hosts.ini\nresources: [file: [/nonexistent/peers: {jinja: peers.j2}]]\n"},
+	} {
+		var err error
+		if file, err = l.write("settle", "inventory-share", n, input[0], input[1]); err != nil {
+			return nil, err
+		}
+	}
+	argv := []string{"env", "SETTLE_SSH=sh -c sh", "SETTLE_STATE_DIR=" + l.dir + "/inventory-state", l.settle, "render", "--limit", "host0", file}
+	return []program{{name: settled, argv: argv, want: "10.0.0.0:8000"}}, nil
+}

@@ -1,0 +1,85 @@
+package hosts
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// varsDir is the group_vars and the host_vars of one directory.
+type varsDir struct{ groups, hosts *varsFiles }
+
+// varsFiles is one of these directories.
+type varsFiles struct {
+	dir    string
+	names  map[string]bool     // of its entries
+	layers map[string][]*Layer // by the name of a host or a group
+}
+
+// openVarsDirs returns the directories of values in the order of their precedence: those of the
+// inventories, and then that of the manifest, as of a playbook.
+func openVarsDirs(parents []string) (dirs []varsDir) {
+	for _, dir := range parents {
+		dirs = append(dirs, varsDir{openVarsFiles(filepath.Join(dir, "group_vars")), openVarsFiles(filepath.Join(dir, "host_vars"))})
+	}
+	return dirs
+}
+
+func openVarsFiles(dir string) *varsFiles {
+	v := &varsFiles{dir: dir, names: map[string]bool{}, layers: map[string][]*Layer{}}
+	entries, err := os.ReadDir(dir)
+	if os.IsPermission(err) {
+		v.layers[""] = []*Layer{unreadable(dir, err)}
+	}
+	for _, e := range entries {
+		v.names[e.Name()] = true
+	}
+	return v
+}
+
+func unreadable(dir string, err error) *Layer {
+	return &Layer{Path: dir, IsAnsible: true, IsFile: true, err: refuse(model.Pos{File: dir}, model.WithoutPath(err).Error(), "")}
+}
+
+var varsExtensions = []string{"", ".yml", ".yaml", ".json"}
+
+// find returns the files of a host or a group: the first that Ansible finds, and one that settle decrypts.
+func (v *varsFiles) find(name string) []*Layer {
+	if len(v.names) == 0 {
+		return v.layers[""]
+	}
+	if known, ok := v.layers[name]; ok {
+		return known
+	}
+	var found []*Layer
+	for _, suffix := range []string{"", ".age"} {
+		if at := slices.IndexFunc(varsExtensions, func(ext string) bool { return v.names[name+ext+suffix] }); at >= 0 {
+			found = append(found, listLayers(filepath.Join(v.dir, name+varsExtensions[at]+suffix))...)
+		}
+	}
+	v.layers[name] = found
+	return found
+}
+
+// listLayers returns a file, or the files below a directory that Ansible reads.
+func listLayers(path string) (found []*Layer) {
+	if info, err := os.Stat(path); err != nil || !info.IsDir() {
+		return []*Layer{{Path: path, IsAnsible: true, IsFile: true}}
+	}
+	entries, err := os.ReadDir(path)
+	if err != nil {
+		return []*Layer{unreadable(path, err)}
+	}
+	for _, e := range entries {
+		name := e.Name()
+		info, err := os.Stat(filepath.Join(path, name))
+		ext := filepath.Ext(strings.TrimSuffix(name, ".age"))
+		if err == nil && name[0] != '.' && !strings.HasSuffix(name, "~") && (ext == "" || !info.IsDir() && slices.Contains(varsExtensions, ext)) {
+			found = append(found, listLayers(filepath.Join(path, name))...)
+		}
+	}
+	return found
+}

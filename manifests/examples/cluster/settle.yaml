@@ -1,0 +1,27 @@
+# A load balancer and two web servers. Put your own hosts into hosts.yaml, and run settle plan.
+# The files go below the home directory of the login; root: /etc and sudo: true put them in place.
+edition: 2
+name: cluster
+hosts: hosts.yaml
+
+vars:
+  root: ${env.HOME}/cluster
+  port: {type: int, default: 8080, description: on which a web server listens}
+
+resources:
+  # The role of all hosts is the folder types/base.
+  - base:
+      - all: {root: "${var.root}"}
+  - file:
+      - ${var.root}/haproxy/haproxy.cfg:
+          jinja: haproxy.cfg.j2
+          parents: true
+          when: '"balancers" in inventory.group_names'
+      - ${var.root}/nginx/conf.d/shop.conf:
+          parents: true
+          content: |
+            server {
+              listen ${var.port};
+              server_name ${inventory.name};
+            }
+          when: '"web" in inventory.group_names'
