@@ -20,7 +20,8 @@
       notify: shop
     - openssl_privatekey: {path: /etc/ssl/private/shop.key, size: 2048}
     - openssl_csr: {path: /etc/ssl/shop.csr, privatekey_path: /etc/ssl/private/shop.key, common_name: shop.example.org}
-    - x509_certificate: {path: /etc/ssl/certs/shop.crt, csr_path: /etc/ssl/shop.csr, privatekey_path: /etc/ssl/private/shop.key, provider: selfsigned}
+    - community.crypto.x509_certificate:
+        {path: /etc/ssl/certs/shop.crt, csr_path: /etc/ssl/shop.csr, privatekey_path: /etc/ssl/private/shop.key, provider: selfsigned}
       notify: nginx
     - file: {path: /etc/shop, state: directory, mode: "0755"}
     - copy:
