@@ -188,6 +188,8 @@ func unsuccessful(ctx context.Context, t *Task, o model.Result, effect *model.Ef
 	}
 	if !o.Began { // nothing has changed since the last state
 		o.LastState = t.Ask.LastState
+	} else if t.Resource.Spec.About().KeepsState {
+		o.LastState = effect.LastState
 	}
 	if effect.Appeared != "" && t.Recorded {
 		o.Warn(fmt.Sprintf("%s appeared although the command failed: it runs again; `settle forget %s` keeps it as it is", effect.Appeared, o.ID))

@@ -114,11 +114,8 @@ func (r *resource) command(verb string, changed []string) (model.Command, error)
 	for _, name := range changed {
 		names = append(names, name)
 	}
-	for i, e := range properties {
-		if truth, ok := value.Truth(e.Value); ok && findProperty(r.Properties, e.Key).Type == value.Bool {
-			properties[i].Value = truth
-		}
-		env = append(env, "SETTLE_PROP_"+e.Key+"="+toVariable(properties[i].Value))
+	for _, e := range properties {
+		env = append(env, "SETTLE_PROP_"+e.Key+"="+toVariable(e.Value))
 	}
 	cmd := r.env.System(slices.Concat(argv, []string{verb}), env...)
 	cmd.Stdin = []byte(value.JSON(value.Map{{Key: "name", Value: r.Instance.Name}, {Key: "properties", Value: properties}, {Key: "changed", Value: names}}) + "\n")

@@ -50,10 +50,12 @@ func (r *resource) compare(ctx context.Context, ask model.Ask) (*kit.Change, err
 		c.Read = []string{verbGet} // a resource upstream may change anything that the program reads
 	}
 	c.Make = func(ctx context.Context, stage model.Stage, effect *model.Effect) (err error) {
-		if effect.LastState = c.LastState; sets {
+		if sets {
 			err = r.converge(ctx, stage, effect, c)
 		}
-		if err == nil && refreshes {
+		if effect.LastState = c.LastState; err != nil { // the former secrets may still be there
+			effect.LastState = strings.Join(toSet(append(strings.Fields(c.LastState), r.heldSecrets...)), " ")
+		} else if refreshes {
 			err = r.act(ctx, stage, effect, verbRefresh, c.changed)
 		}
 		return err
@@ -81,10 +83,11 @@ func (r *resource) findChange(have state) (*change, error) {
 		}
 	}
 	for _, text := range have[saysDrift] {
-		if c.Action == model.NoAction {
-			c.Action = model.ActionChange
+		if c.Action == model.ActionCreate {
+			c.Causes = append(c.Causes, model.Cause{Kind: model.CauseInitial, Object: r.object, To: text})
+			continue
 		}
-		c.drift = append(c.drift, text)
+		c.Action, c.drift = model.ActionChange, append(c.drift, text)
 		c.Causes = append(c.Causes, model.Cause{Kind: program.CauseDrift, Object: r.object, To: text})
 	}
 	return c, nil

@@ -66,18 +66,23 @@ type resource struct {
 
 func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 	r := &resource{kind: k, Instance: in, timeout: b.Duration("timeout"), sensitive: b.Bool("sensitive")}
-	r.object = r.identify()
-	r.claim(b)
-	for _, p := range k.Properties {
-		if v, ok := in.Values.At(p.Name); ok && p.Secret {
-			value.EachScalar(v, func(scalar any) { b.Secrets = append(b.Secrets, toText(scalar)) })
+	r.Values = slices.Clone(in.Values)
+	for i, e := range r.Values {
+		p := findProperty(k.Properties, e.Key)
+		if truth, ok := value.Truth(e.Value); ok && p.Type == value.Bool { // it may be written yes or True
+			r.Values[i].Value = truth
+		}
+		if p.Secret {
+			value.EachScalar(e.Value, func(scalar any) { b.Secrets = append(b.Secrets, toText(scalar)) })
 		}
 	}
+	r.object = r.identify()
+	r.claim(b)
 	return r.drive(r.compare)
 }
 
 func (r *resource) drive(compare func(context.Context, model.Ask) (*kit.Change, error)) model.Spec {
-	about := model.About{Journaled: true, User: otherUser(r.RunAs)}
+	about := model.About{Journaled: true, KeepsState: true, User: otherUser(r.RunAs)}
 	if r.Dir != "" {
 		about.Inputs = []string{r.Dir + "/"}
 	}

@@ -86,7 +86,7 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 	switch {
 	case err == nil && !have.isPresent() && len(have[saysRefuse]) == 0:
 	case !r.Prune:
-		c.Keep = "pruning never removes a " + r.Type.Name
+		c.Keep = "its type is never pruned"
 	case err != nil:
 		return nil, err
 	case len(have[saysRefuse]) > 0:
