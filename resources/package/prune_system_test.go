@@ -43,6 +43,6 @@ func (h *host) testPrune() {
 
 	h.converges("lib: {}", "app: {}")
 	h.exits(0, "package#lib: its removal would also remove app", "apply --prune", "app: {}")
-	h.exits(0, "would install\n    + rival 1.0\n", "plan --prune --out /root/plan.json", "rival: {}") // without app
+	h.exits(0, "    - app 1.0\n    + rival 1.0\n", "plan --prune --out /root/plan.json", "rival: {}") // in one transaction
 	h.exits(0, "3 changed", "apply --plan /root/plan.json", "rival: {}")
 }
