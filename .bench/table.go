@@ -212,6 +212,10 @@ var bars = []bar{
 	most("jinja", "1,000 files, seconds", wall, 0.5),
 	most("defaults", "1,000 files, seconds", wall, 0.5),
 	against("instances", settled, writtenOut, 1.5),
+	against("owner", settled, byFind, 2),
+	against("users", settled, released, 1.05),
+	against("lines", settled, released, 1.05),
+	tenfold("lines-plan"), tenfold("lines-apply"), tenfold("lines-prune"),
 	against("start", settled, released, 1.15),
 	most("start", "settle version, ms", func(s sample) float64 { return wall(s) * 1e3 }, 15),
 }
