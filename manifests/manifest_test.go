@@ -29,7 +29,7 @@ func TestManifestFields(t *testing.T) {
 	sum := sha256.Sum256([]byte(text))
 	want := model.Manifest{
 		Path: "every-key.yaml", Dir: "/srv", Name: "all", Identity: "all", Hash: hex.EncodeToString(sum[:]),
-		Description: "every key and every common property", Parallel: 2, FailFast: true, CleanEnv: true,
+		Description: "every key and every common property", Edition: 1, Parallel: 2, FailFast: true, CleanEnv: true,
 		OnMissingState: "refresh", Secrets: []string{"TOKEN", "OTHER"}, SecretValues: []string{"hunter22"}, Order: []int{0, 1, 2},
 	}
 	got := *m
@@ -43,13 +43,14 @@ func TestManifestFields(t *testing.T) {
 		Ref: model.Ref{Type: "exec", Name: "first"}, Pos: model.Pos{File: "every-key.yaml", Line: 13, Column: 9},
 		Alias: "one", Description: "several\nlines\n", Tags: []string{"a", "b"},
 		Tries: 3, TrySleep: 90 * time.Second, Sensitive: true, IgnoreFailure: true, Subscribers: []string{"exec#third"},
+		Footprint: model.Footprint{Uses: []string{"/tmp", "/bin/echo"}},
 	}, first); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 	if diff := cmp.Diff(model.Resource{
 		Ref: model.Ref{Type: "exec", Name: "third"}, Pos: model.Pos{File: "every-key.yaml", Line: 38, Column: 9},
 		Tags: []string{"all"}, OnRefresh: model.RefreshChecks, Tries: 1, TrySleep: time.Second,
-		Upstream: []model.Edge{{On: 0, Refresh: true, By: model.BySubscribe}},
+		Upstream: []model.Edge{{On: 0, Refresh: true, By: model.BySubscribe}}, Footprint: model.Footprint{Uses: []string{"/tmp", "/a", "/b"}},
 	}, third); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}

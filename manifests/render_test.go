@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -36,6 +37,12 @@ func essenceOf(m *model.Manifest) essence {
 		about.Inputs = nil // a validator that is written as ./check starts elsewhere, and a warning says so
 		e.About = append(e.About, about)
 		r.Spec, r.Pos, r.Values, r.Objects, r.OffObjects, r.Settings = nil, model.Pos{}, nil, nil, nil, nil
+		// The directory of an included file is rendered as a cwd, which counts as used.
+		r.Footprint.Uses = slices.DeleteFunc(slices.Clone(r.Footprint.Uses), func(path string) bool { return path == about.Cwd })
+		r.Footprint.Reads = slices.Clone(r.Footprint.Reads)
+		for i := range r.Footprint.Reads {
+			r.Footprint.Reads[i].Match = nil // functions are never equal; Pattern says the same
+		}
 		if r.Off != "" {
 			r.Off = "off"
 		}

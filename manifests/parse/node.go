@@ -86,9 +86,9 @@ func Flatten(n *yaml.Node) []*yaml.Node {
 // Lookup returns the value of a key in a map, nil when the map lacks the key or
 // when n is nil.
 func Lookup(n *yaml.Node, name string) *yaml.Node {
-	for key, under := range Pairs(n) {
-		if key.Value == name {
-			return under
+	for list := Flatten(n); len(list) > 0; list = list[2:] { // not Pairs, which allocates unless it is inlined
+		if Target(list[0]).Value == name {
+			return Target(list[1])
 		}
 	}
 	return nil
