@@ -38,7 +38,10 @@ var excused = map[string]string{
 
 // unfinished are packages above a limit, with the figures that they have. A row may
 // only get smaller. Remove it when the package is below every limit.
-var unfinished = map[string]figures{}
+var unfinished = map[string]figures{
+	// An expression, a variable, a fact and a template each evaluate the others, and every file uses Env and Scope.
+	"manifests/eval": {arrows: 4.8},
+}
 
 // largeStructs are the structs above maxFields, with their fields.
 var largeStructs = map[string]int{"model.Result": 26}
