@@ -64,7 +64,7 @@ func TestExpressionsCompute(t *testing.T) {
 		`${var.my-name | sha256() | regexFind(".{8}")}`:                                             "8d9001d3",
 		`${string(toJSON([var.loud, var.ports, "<", nil]))}`:                                        `[true,[80,443],"<",null]`,
 		`${int(fromJSON(toJSON(var.ports))[1] + 1)}`:                                                "444",
-		`${join(map(2..var.workers, # * 2), " ")}`:                                                  "4 6 8",
+		`${join(map(2..int(var.workers), # * 2), " ")}`:                                             "4 6 8",
 	} {
 		m, problems, warnings := loadContent(text, "")
 		if m == nil || len(warnings) > 0 {

@@ -131,7 +131,7 @@ func (e *Env) runCode(c *condition.Condition, code string) (any, error) {
 
 // maskSecrets returns the inputs of code with other values in place of the secrets, and whether there are any.
 func (e *Env) maskSecrets(c *condition.Condition) (map[string]any, bool) {
-	return e.hidden.Mask(c.Inputs(), e.hidden.list(e.secrets.Values()))
+	return e.hidden.Mask(c.Inputs(), e.hidden.List(e.secrets.Values()))
 }
 
 // hideCause replaces an error of running code if its message depends on a secret: it may quote a part of one.

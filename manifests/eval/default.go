@@ -173,6 +173,9 @@ func (e *Env) readGiven(v *variable, found *Found) (any, bool) {
 			e.sink.Refuse(f.Problem(v.at, v.name+": "+err.Error(), ""))
 			return nil, false
 		}
+		if _, isString := raw.(string); !isString { // such a string has no quotes either
+			e.jinja.Off.Add(raw)
+		}
 	} else if d := v.given.deferred; d != nil {
 		if raw, ok = e.readRoleValue(v, d, found); !ok || raw == nil {
 			return nil, ok

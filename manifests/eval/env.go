@@ -39,7 +39,7 @@ type Env struct {
 	settings  settings
 	caches
 	secrets   entry.Secrets
-	hidden    knownSecrets
+	hidden    derived.Known
 	dataFiles []*parse.File // files of levels, and templates
 	jinja     templates.Set
 	fileAccess
@@ -250,19 +250,6 @@ func (e *Env) hide(v any) { derived.Hide(v, e.secrets.Add) }
 
 // hideDefault redacts the default of a secret before its expressions are evaluated.
 func (e *Env) hideDefault(v any) { derived.HideDefault(v, e.secrets.Add) }
-
-// knownSecrets are the secrets that code may read.
-type knownSecrets struct {
-	derived.Finder
-	all   []string // those of the environment, and then those of variables
-	taken int      // how many of the latter
-}
-
-// list returns all secrets, given those of the variables so far.
-func (k *knownSecrets) list(ofVariables []string) []string {
-	k.all, k.taken = append(k.all, ofVariables[k.taken:]...), len(ofVariables)
-	return k.all
-}
 
 // isUnknown is asked before a fact or the environment is read. It reports whether they are those
 // of another machine. From then on, loading goes as it does without an encrypted file.

@@ -145,7 +145,7 @@ func (j *jinjaValues) Suggest(name string, more []string) string {
 
 // readRoleValue returns a value of a file of Ansible, nil if it is undefined.
 func (e *Env) readRoleValue(v *variable, d *templates.Deferred, found *Found) (any, bool) {
-	for _, text := range e.hidden.all { // a filter may change a secret of the environment
+	for _, text := range e.hidden.All { // a filter may change a secret of the environment
 		e.secrets.Add(text)
 	}
 	f := newFrame(d.File, "vars")

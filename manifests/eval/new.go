@@ -33,7 +33,7 @@ func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env
 		main = files[len(files)-1].File
 		e.edition = main.Edition
 	}
-	e.hidden.all = listSecretsOfEnvironment(files, in.Environ)
+	e.hidden.All = listSecretsOfEnvironment(files, in.Environ)
 	e.openScopes(files)
 	unscoped := map[*parse.File]bool{} // files that see no value of an include
 	on := slices.DeleteFunc(slices.Clone(files), func(f Source) bool { return f.IsOff })

@@ -101,3 +101,16 @@ func Secrets(result, other any, code string, masked map[string]any) []string {
 	})
 	return secrets
 }
+
+// Known are the secrets that code may read.
+type Known struct {
+	Finder
+	All   []string // those of the environment, and then those of variables
+	taken int      // how many of the latter
+}
+
+// List returns all secrets, given those of the variables so far.
+func (k *Known) List(ofVariables []string) []string {
+	k.All, k.taken = append(k.All, ofVariables[k.taken:]...), len(ofVariables)
+	return k.All
+}

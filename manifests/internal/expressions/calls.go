@@ -28,7 +28,16 @@ func (n Names) namesOurs(x *value.Expr) bool {
 
 // IsOurs reports whether a call is an expression, and not the text of another language.
 func (n Names) IsOurs(call *value.Expr) bool {
-	return n.namesOurs(call) && call.FindForeign(n.IsDeclared, n.HasItem) == nil
+	return n.namesOurs(call) && call.FindForeign(n.IsDeclared, n.HasItem) == nil && !n.needsRange(call)
+}
+
+// needsRange reports whether code names our values only at the end of a range. Edition 1 does not see a path there.
+func (n Names) needsRange(x *value.Expr) bool {
+	if !strings.Contains(x.Text, "..") || !n.namesOurs(x) {
+		return false
+	}
+	rest := value.ScanCode(strings.ReplaceAll(x.Text, "..", "."))
+	return rest == nil || !n.namesOurs(rest)
 }
 
 // FindLookalike returns the offset of the first code in a text that stays as it is, although it may be
@@ -67,6 +76,8 @@ func (n Names) explain(x *value.Expr) (reason, suggestion string) {
 	case slices.Contains(value.LaterFunctions, function) && foreign == nil:
 		path := strings.TrimSuffix(x.Paths[0].Text, "}")
 		return "only edition 2 computes code that begins with " + function, fmt.Sprintf("write edition: 2, or begin with the path: %s | %s()}", path, function)
+	case foreign == nil && n.needsRange(x):
+		return "only edition 2 computes code whose only value ends a range", "write edition: 2"
 	case !isKnown && !n.IsOurs(x):
 		return "", ""
 	case !isKnown && function != "":

@@ -60,15 +60,12 @@ func (r *Result) spell(v any) any {
 }
 
 func (r *Result) spellString(text string) any {
-	reorders := value.MayBeTyped(text) && (strings.Contains(r.Expr.Code, "sort(") || strings.Contains(r.Expr.Code, "uniq("))
-	if !reorders && !r.isOff(text) {
-		return text
+	if value.MayBeTyped(text) && (strings.Contains(r.Expr.Code, "sort(") || strings.Contains(r.Expr.Code, "uniq(")) {
+		if s, ok := r.read().scalars[text].(value.Spelled); ok {
+			return s
+		}
 	}
-	input := r.read().scalars[text]
-	if s, ok := input.(value.Spelled); ok && reorders {
-		return s
-	}
-	if r.isOff(text) && input != text {
+	if r.isOff(text) {
 		return value.Spelled{Text: text, How: value.Computed, Pos: r.Pos}
 	}
 	return text

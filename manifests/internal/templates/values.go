@@ -13,6 +13,7 @@ import (
 
 // converter turns values of a manifest into those of a template.
 type converter struct {
+	off      OffWords
 	sink     *entry.Sink       // may be nil
 	onBraces func(text string) // is called for a string that may hold Jinja by mistake; may be nil
 }
@@ -77,9 +78,7 @@ func (c converter) convertSpelled(s value.Spelled) py.Value {
 	case value.Unsafe:
 		return py.Str(s.Text)
 	case value.Computed:
-		return &py.Tagged{Str: py.Str(s.Text), Tag: py.Off, OnTest: func() {
-			c.report(s.Pos, true, "a template tests the string "+s.Text+" that is computed here: it is false in edition 1, and true in edition 2", "compute true or false, or test it with | bool")
-		}}
+		return c.convertComputed(s)
 	}
 	return c.readWord(s)
 }
