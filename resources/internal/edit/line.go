@@ -117,7 +117,7 @@ const maxRivals = 500
 func (p *piece) refuseRivals(b *model.Body, part string) {
 	earlier := p.editor.pieces[p.resolved]
 	for _, other := range earlier[max(len(earlier)-maxRivals, 0):] {
-		if other.line == nil || other.part == part || other.ref == p.ref {
+		if other.line == nil || !p.isNear(other) || other.part == part || other.ref == p.ref {
 			continue
 		}
 		switch {
@@ -133,6 +133,11 @@ func (p *piece) refuseRivals(b *model.Body, part string) {
 		}
 		return
 	}
+}
+
+// isNear rules out most pairs of lines quickly: neither has the text of the other, or may find it.
+func (p *piece) isNear(other *piece) bool {
+	return p.text == other.text || p.line.Matches(other.text) || other.line.Matches(p.text)
 }
 
 // mayMeet reports whether two resources that always run may be about the same line of a file.
