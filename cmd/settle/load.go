@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"os"
+	"path/filepath"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -124,6 +125,11 @@ func (a *app) supplyHosts(ctx context.Context, src manifests.Source, o *loadOpti
 
 // addPreview adds the problems of the other hosts.
 func (l *loadedManifest) addPreview(p operator.Preview, strict bool) {
+	for _, file := range p.Private {
+		if abs, err := filepath.Abs(file); err == nil && l.files != nil {
+			l.files.Read[abs] = nil // so in a directory it is not taken for a manifest
+		}
+	}
 	problems, warnings := slices.Concat(l.report.Problems, p.Problems).Sort(), p.Warnings
 	if strict {
 		problems, warnings = refuseWarnings(problems, warnings)

@@ -60,7 +60,7 @@ func YAML(in Input, sink *entry.Sink) []byte {
 			add(p.Name, renderEntries(in, sink))
 		case p.Name == "secrets" && len(in.Secrets) > 0:
 			add(p.Name, renderValue(model.Lines, listOnce(in.Secrets)))
-		case ok && p.Name != "secrets" && p.Name != "include":
+		case ok && p.Name != "secrets" && p.Name != "include" && p.Name != "hosts": // the result has the values of one host
 			add(p.Name, renderValue(p.Kind, v))
 		}
 	}

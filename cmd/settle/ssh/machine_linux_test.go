@@ -31,7 +31,7 @@ func startSSHD(t *testing.T, m *machine.Machine, publicKey string) box {
 		useradd -m -p '*' admin; echo 'admin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/test`)
 	port := loopback.Port(t)
 	m.Shell(t, fmt.Sprintf(`echo '%s' >/etc/ssh/test_keys
-		printf 'ListenAddress 127.0.0.1:%d\nAuthorizedKeysFile /etc/ssh/test_keys\n' >/etc/ssh/sshd_config.d/test.conf
+		printf 'ListenAddress 127.0.0.1:%d\nMatch User *,!ana,!ben\nAuthorizedKeysFile /etc/ssh/test_keys\n' >/etc/ssh/sshd_config.d/test.conf
 		systemctl start systemd-user-sessions.service ssh.service`, publicKey, port))
 	return box{m, port}
 }

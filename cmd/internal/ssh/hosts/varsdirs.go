@@ -22,10 +22,19 @@ type varsFiles struct {
 // openVarsDirs returns the directories of values in the order of their precedence: those of the
 // inventories, and then that of the manifest, as of a playbook.
 func openVarsDirs(parents []string) (dirs []varsDir) {
-	for _, dir := range parents {
+	for i, dir := range parents {
+		if slices.ContainsFunc(parents[i+1:], func(later string) bool { return isSameDir(dir, later) }) {
+			continue
+		}
 		dirs = append(dirs, varsDir{openVarsFiles(filepath.Join(dir, "group_vars")), openVarsFiles(filepath.Join(dir, "host_vars"))})
 	}
 	return dirs
+}
+
+func isSameDir(a, b string) bool {
+	x, noX := os.Stat(a)
+	y, noY := os.Stat(b)
+	return noX == nil && noY == nil && os.SameFile(x, y)
 }
 
 func openVarsFiles(dir string) *varsFiles {
