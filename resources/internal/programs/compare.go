@@ -41,6 +41,12 @@ func (r *resource) compare(ctx context.Context, ask model.Ask) (*kit.Change, err
 	}
 	c.Reason, c.Warnings, c.Traces = r.describe(c), have[saysWarning], r.trace(c.Action)
 	c.Missing = c.Action != model.NoAction && !r.Absent // the journal then knows a set that does not finish
+	r.prepare(c, ask)
+	return &c.Change, nil
+}
+
+// prepare adds a refresh to a change, and gives it the calls that make it.
+func (r *resource) prepare(c *change, ask model.Ask) {
 	sets := c.Action != model.NoAction
 	refreshes := r.Refresh && ask.Refresh == model.Yes && !r.Absent && c.Action != model.ActionCreate
 	switch {
@@ -60,7 +66,6 @@ func (r *resource) compare(ctx context.Context, ask model.Ask) (*kit.Change, err
 		}
 		return err
 	}
-	return &c.Change, nil
 }
 
 // findChange compares the answer of get with the declaration.
