@@ -67,7 +67,8 @@ func (s *server) resetApp() error {
 	if err := build(s.machine.Online().Command(context.Background(), "sh", "-euc", download), ""); err != nil {
 		return err
 	}
-	return s.shell("DEBIAN_FRONTEND=noninteractive " + install + needs + " && sh /share/prepare.sh")
+	// The first service would start sysinit.target, which empties /tmp under a running Mitogen.
+	return s.shell("systemctl start sysinit.target && DEBIAN_FRONTEND=noninteractive " + install + needs + " && sh /share/prepare.sh")
 }
 
 // convergeApp makes sure that the tool has set up its server, and has done all of the work.
