@@ -8,7 +8,7 @@
   tasks:
     - apt: {name: [git, python3-venv, openssl, cron, ufw, postgresql, nginx], install_recommends: false}
     - user: {name: shop, system: true, shell: /usr/sbin/nologin}
-    - service: {name: postgresql, state: started}
+    - systemd: {name: postgresql, state: started}
     - {postgresql_user: {name: shop, password: "{{ database_password }}"}, become: true, become_user: postgres}
     - {postgresql_db: {name: shop, owner: shop, encoding: UTF8, template: template0}, become: true, become_user: postgres}
     - file: {path: "{{ item }}", state: directory, owner: shop, group: shop}
@@ -32,7 +32,7 @@
       notify: shop
     - {copy: {src: shop.service, dest: /etc/systemd/system/shop.service, mode: "0644"}, notify: shop}
     - {copy: {src: shop.conf, dest: /etc/nginx/conf.d/shop.conf, mode: "0644"}, notify: nginx}
-    - service: {name: "{{ item }}", state: started, enabled: true}
+    - systemd: {name: "{{ item }}", state: started, enabled: true}
       loop: [shop, nginx]
     - cron: {name: cleanup, cron_file: cleanup, minute: "30", hour: "2", user: shop, job: /srv/shop-venv/bin/python -B /srv/shop/app.py cleanup}
     - ufw: {rule: allow, port: "{{ item }}", proto: tcp}
@@ -40,4 +40,4 @@
     - ufw: {state: enabled, default: deny}
   handlers:
     - {name: shop, systemd: {name: shop, state: restarted, daemon_reload: true}}
-    - {name: nginx, service: {name: nginx, state: reloaded}}
+    - {name: nginx, systemd: {name: nginx, state: reloaded}}
