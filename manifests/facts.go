@@ -57,7 +57,12 @@ func (l *loaded) markNeeded() []bool {
 		}
 		for _, e := range r.Upstream {
 			on := &all[e.On]
-			needed[e.On] = needed[e.On] || on.Type == model.FactType && (waitsFor(r, on) || on.Keep && e.By <= model.BySubscribe && on.Instances == nil)
+			if on.Type != model.FactType {
+				continue
+			}
+			_, isRead := l.src.Readings[on.ID()]
+			isRequired := on.Keep && e.By <= model.BySubscribe && on.Instances == nil // its file, whatever the value is
+			needed[e.On] = needed[e.On] || waitsFor(r, on) || isRequired && !isRead
 		}
 	}
 	return needed
