@@ -40,6 +40,8 @@ func (p *survey) dependsOnEnv(off *model.Resource, recorded []string) bool {
 	})
 }
 
+const doubtOfFact = "it depends on a fact that the manifest reads from the machine"
+
 // findDoubt returns why an object may lack its owner only in this run, or "". off is its resource
 // when the manifest still has that.
 func (p *survey) findDoubt(c *model.Creation, off *model.Resource) string {
@@ -51,7 +53,7 @@ func (p *survey) findDoubt(c *model.Creation, off *model.Resource) string {
 	case off != nil && p.dependsOnEnv(off, c.Settings):
 		return "its when reads the environment, which may differ in the next run"
 	case slices.ContainsFunc(c.Settings, isOwnFact), off != nil && slices.ContainsFunc(off.Settings, isOwnFact):
-		return "it depends on a fact that the manifest reads from the machine"
+		return doubtOfFact
 	}
 	for _, recorded := range c.Settings {
 		name, _, _ := strings.Cut(recorded, "=")
