@@ -21,7 +21,7 @@ func Widest() Syntax { return Syntax{AnyOperand: true} }
 var (
 	// otherLanguage matches the beginning of a parameter of a shell, such as ${F:-app.env.local} or
 	// ${#list[@]}, and of an expression of a CI system, ${{ env.X }}. A bare name is no operand of ours.
-	otherLanguage = model.Pattern(`^\$\{(?:[#@*$?:]|!?[A-Za-z_]\w*(?:$|[^\w( .])|\d+(?:[:#}=?^,@]|%[^\w (]|%%|/[^\w (])|\{\s*(?:[^\w\s"'}]|\w+\s*[^\w\s:]|\w+\s+\w|'[^']*'\s*[^\s:]))`)
+	otherLanguage = model.Pattern(`^\$\{(?:[#@*$?:]|!?[A-Za-z_]\w*(?:$|[^\w( .])|\d+(?:[:#}?^,@]|=[^=]|%[^\w (]|%%|/[^\w (])|\{\s*(?:[^\w\s"'}]|\w+\s*[^\w\s:]|\w+\s+\w|'[^']*'\s*[^\s:]))`)
 	// numberRange matches the beginning of a range, which needs no other operand.
 	numberRange = model.Pattern(`^\$\{ *\d+ *\.\.`)
 )
@@ -50,7 +50,7 @@ func (s Syntax) findCode(text string) (code *Expr, isCut bool) {
 	switch {
 	case s.AnyOperand && !otherForm().MatchString(text[:min(len(text), maxOtherForm)]):
 		code = ScanOperands(text)
-		return code, code == nil && IsFunction(function) && scanCutCode(text) != nil
+		return code, code == nil && IsFunction(function) && (scanCutCode(text) != nil || isNested(text))
 	case !slices.Contains(Functions, function):
 		return nil, false
 	}
@@ -60,6 +60,15 @@ func (s Syntax) findCode(text string) (code *Expr, isCut bool) {
 	}
 	cut := scanCutCode(text)
 	return nil, cut != nil && (s.IsOurs == nil || s.IsOurs(cut))
+}
+
+// isNested reports whether a text begins with code that names a value and has another ${ in it, as
+// ${upper(${var.x})} does.
+func isNested(text string) bool {
+	_, inner, found := strings.Cut(text[len("${"):min(len(text), maxCode)], "${")
+	root, _, _ := strings.Cut(inner, ".")
+	e := &Expr{}
+	return found && !e.scanCode(text, len("${")) && (len(e.Paths) > 0 || slices.Contains(Roots, root))
 }
 
 // followsName reports whether the word at an offset is a key of something else, as in #.host or a.env.

@@ -199,6 +199,9 @@ func parseExpression(text string) (*Expr, *Problem) {
 		e.Text = text[:closed+1]
 	}
 	if functionAt(text[len("${"):]) != "" { // find has scanned the calls that have an end
+		if closed >= 0 {
+			return e, &Problem{Advice: model.Advice{Message: fmt.Sprintf(`%q has another "${" in it`, Short(e.Text)), Suggestion: "name a value in it as var.NAME, and a group of a pattern as $1"}}
+		}
 		return e, &Problem{Advice: model.Advice{Message: fmt.Sprintf("%q has no end", Short(text)), Suggestion: `end it with "}", and put the value in quotes if it has a #`}}
 	}
 	if first := strings.IndexAny(text, " \t.["); text[first] != '.' {
