@@ -185,7 +185,7 @@ const (
 // an entry into a Spec.
 type Type struct {
 	Name       string
-	Meaning    string     // one sentence, for explain, the schema and the README
+	Meaning    string     // one sentence, for explain, the schema and the reference
 	More       string     // more paragraphs, for explain
 	Example    string     // resources as a list in YAML, for explain
 	Properties []Property // its own; those of every type are in Common
@@ -204,7 +204,7 @@ type Type struct {
 	Usage     Usage
 }
 
-// Spec is the declaration of one resource. It is the only interface of a type.
+// Spec is the declaration of one resource. Every type implements it; Keeper is optional.
 type Spec interface {
 	// About returns the facts that are known without reading the machine.
 	About() About

@@ -1,7 +1,7 @@
 package model
 
 // Property is one property of a resource type, or one key of the manifest. The
-// decoder, the schema, explain, the tables of the README and completion are all
+// decoder, the schema, explain, the tables of properties.md and completion are all
 // made from it.
 type Property struct {
 	Name    string
@@ -116,10 +116,10 @@ A refresh is owed, and recorded in the journal, from the moment when the publish
 	{Name: "on_refresh", Kind: Choice, Choices: []string{"run", "check"}, Default: "run", Meaning: "run: a refresh runs the resource regardless of creates and guards; check: creates and guards decide after a refresh too",
 		More:    `It has an effect only on a resource that subscribes to another one or is notified. With check, a creates or guard that decides against running also settles the refresh: it is no longer owed.`,
 		Example: "check"},
-	{Name: "timeout", Kind: Duration, Default: "0", Meaning: "limit for each attempt, from the start of its process; 0 is no limit",
+	{Name: "timeout", Kind: Duration, Default: "0", Meaning: "limit for each attempt, from the start of its process; with 0 the command of an exec has no limit",
 		More: `A number with a unit (ms, s, m, h, d for 24 hours, or w), or several of them, such as 1h30m. At the limit the whole process group gets TERM and, ten seconds later, KILL. The resource has then failed, regardless of its exit code.
 
-Guards have the same limit, or five minutes without one.`,
+Guards, validate and system programs such as useradd have the same limit, or five minutes with 0.`,
 		Example: "5m"},
 	{Name: "tries", Kind: Count, Default: "1", Meaning: "number of attempts before the resource counts as failed",
 		More:    `Every failure is tried again, except when the process could not start. creates and guards are not read again between attempts.`,

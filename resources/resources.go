@@ -1,5 +1,6 @@
 // Package resources is the table of resource types: each with what it runs on.
-// A new type is a folder beside this file and a line in Types.
+// A new type is a folder in internal/library/types. One that needs Go is a package
+// in internal and a line in Types.
 package resources
 
 import (

@@ -92,10 +92,12 @@ func propertyTables() string {
 		return isOfInstance || slices.ContainsFunc(guards, func(guard model.Property) bool { return guard.Meaning == p.Meaning })
 	}
 	for _, t := range types {
-		text := strings.ToUpper(t.Meaning[:1]) + t.Meaning[1:] + "."
-		if slices.ContainsFunc(t.Properties, func(p model.Property) bool { return p.Purpose == model.ForVariable }) { // it has no page of its own
-			text = strings.TrimSpace(text+"\n\n"+t.More) + "\n\n" + fmt.Sprintf("```yaml\n- %s:\n    %s\n```", t.Name, strings.ReplaceAll(t.Example, "\n", "\n    "))
+		text := strings.TrimSpace(strings.ToUpper(t.Meaning[:1]) + t.Meaning[1:] + ".\n\n" + t.More)
+		text += "\n\n"
+		if strings.Contains(t.Example, "subscribe: file#") {
+			text += "<!-- syntax only: it refers to another resource -->\n"
 		}
+		text += fmt.Sprintf("```yaml\n- %s:\n    %s\n```", t.Name, strings.ReplaceAll(t.Example, "\n", "\n    "))
 		table(t.Name, text, slices.DeleteFunc(slices.Clone(t.Properties), isCommon))
 	}
 	return b.String()

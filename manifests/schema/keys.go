@@ -8,7 +8,7 @@ import (
 )
 
 // Keys are the keys of a manifest, in the order of the reference. The loader, the
-// JSON Schema, `settle explain` and the README all follow from this table.
+// JSON Schema, `settle explain` and the reference all follow from this table.
 var Keys = []model.Property{
 	{Name: "edition", Kind: model.Count, Default: "1", Meaning: "the rules that the manifest is written for: 1 or 2. Write 2 in a new manifest",
 		More: `A rule that would change a working manifest applies only from a later edition on. The reference lists the differences under "Editions". Included files have the edition of their manifest.`, Example: "2"},
@@ -28,7 +28,7 @@ var Keys = []model.Property{
 	{Name: "on_missing_state", Kind: model.Choice, Choices: []string{"ignore", "refresh", "fail"}, Default: "ignore", Meaning: "what a run without earlier state does. With refresh, settle refreshes every subscriber once. With fail, it exits 73",
 		More: `For machines that lose the state directory but keep what the manifest changed. The first run on a new machine has no state either.`, Example: "refresh"},
 	{Name: "include", Kind: model.Includes, Meaning: "files with further resources of this manifest; they come before its own",
-		More: fmt.Sprintf(`A path is relative to the file that includes. An included file is a list of entries, or a map with description, secrets, include, vars, vars_from, defaults and resources. Its defaults apply only to its own resources, and relative paths in it start at its own directory. Names of resources are unique over all files, and references reach all of them.
+		More: fmt.Sprintf(`A path is relative to the file that includes. An included file is a list of entries, or a map with description, secrets, include, vars, vars_from, facts, overrides, overrides_from, defaults and resources. Its defaults apply only to its own resources, and relative paths in it start at its own directory. Names of resources are unique over all files, and references reach all of them.
 
 A file that several files include is loaded once. {file: vhost.yaml, vars: {site: blue}} sets variables for that file and for the files that it includes, so you can include one file several times with different values. These values win over all others there, and other files do not see them. Put one of them into the names of the resources, because names must differ.
 

@@ -46,7 +46,7 @@ var Environment = []Entry{
 	{Name: "NO_COLOR", Meaning: "not empty: no colour"},
 	{Name: "CLICOLOR_FORCE", Meaning: "neither empty nor 0: colour also without a terminal"},
 	{Name: "TERM", Meaning: "dumb: no colour, and no live status area"},
-	{Name: "HTTPS_PROXY", Meaning: "passed to the system's own programs such as apt-get, together with HTTP_PROXY and NO_PROXY, in upper or lower case"},
+	{Name: "HTTPS_PROXY", Meaning: "the proxy for settle's downloads, and for the system's own programs such as apt-get; likewise HTTP_PROXY and NO_PROXY, in upper or lower case"},
 	{Name: "CI", Meaning: "not empty: warn when a manifest with subscribers has no state, as with --ci github and gitlab"},
 	{Name: "GITHUB_ACTIONS", Meaning: "true: write output for GitHub Actions, unless --ci is given; settle then reads GITHUB_WORKSPACE, GITHUB_OUTPUT and GITHUB_STEP_SUMMARY"},
 	{Name: "GITLAB_CI", Meaning: "true: write output for GitLab, unless --ci is given"},
