@@ -72,7 +72,7 @@ func TestPages(t *testing.T) {
 			for _, err := range wrong {
 				t.Errorf("%s: %v", name, err)
 			}
-			if tried == 0 && name != "CONTRIBUTING.md" {
+			if tried == 0 && name != "CONTRIBUTING.md" && name != index {
 				t.Errorf("%s: nothing in it was tried", name)
 			}
 		})

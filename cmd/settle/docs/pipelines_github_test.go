@@ -169,7 +169,7 @@ func TestGitHubPipelineOnTemporaryRunners(t *testing.T) {
 func testGitHubPipeline(t *testing.T, p *pipelineRun, stateKey string) {
 	t.Helper()
 	var flow githubFlow
-	decode(t, block(t, "# .github/workflows/settle.yml"), &flow)
+	decode(t, block(t, "pipelines.md", "# .github/workflows/settle.yml"), &flow)
 	for _, job := range []string{"plan", "apply"} {
 		for _, s := range flow.Jobs[job].Steps {
 			if strings.HasPrefix(s.Uses, "settle-cm/settle@") {

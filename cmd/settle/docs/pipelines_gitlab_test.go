@@ -62,7 +62,7 @@ func (p *pipelineRun) gitlab(jobs map[string]yaml.Node, vars map[string]string) 
 
 func TestGitLabPipeline(t *testing.T) {
 	var jobs map[string]yaml.Node
-	decode(t, block(t, "# .gitlab-ci.yml"), &jobs)
+	decode(t, block(t, "pipelines.md", "# .gitlab-ci.yml"), &jobs)
 	p := newPipelineRun(t)
 	request := map[string]string{"CI_MERGE_REQUEST_IID": "7", "CI_MERGE_REQUEST_SOURCE_PROJECT_ID": "1"}
 	fork := map[string]string{"CI_MERGE_REQUEST_IID": "7", "CI_MERGE_REQUEST_SOURCE_PROJECT_ID": "2"}

@@ -144,17 +144,17 @@ func (p *pipelineRun) restore(key, prefixes, path string) string {
 	return ""
 }
 
-// block returns the code block of docs/pipelines.md that begins with a line.
-func block(t *testing.T, first string) []byte {
+// block returns the code block of a page that begins with a line.
+func block(t *testing.T, page, first string) []byte {
 	t.Helper()
-	text, err := os.ReadFile("pipelines.md")
+	text, err := os.ReadFile(page)
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, rest, found := strings.Cut(string(text), "```yaml\n"+first+"\n")
 	body, _, closed := strings.Cut(rest, "```\n")
 	if !found || !closed {
-		t.Fatalf("docs/pipelines.md has no block %q", first)
+		t.Fatalf("%s has no block %q", page, first)
 	}
 	return []byte(body)
 }
@@ -254,7 +254,7 @@ func TestAlertsLookAtWhatIsThere(t *testing.T) {
 			Rules []struct{ Alert, Expr string }
 		}
 	}
-	decode(t, block(t, "# rules for Prometheus"), &rules)
+	decode(t, block(t, "unattended.md", "# rules for Prometheus"), &rules)
 	file := string(render.Metrics([]model.Report{{Mode: "plan", Manifest: "/etc/settle/site.yaml"}}, render.Options{}))
 	metric := regexp.MustCompile(`settle_[a-z_]+`)
 	n := 0

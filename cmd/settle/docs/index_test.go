@@ -1,0 +1,173 @@
+//go:build unix
+
+package docs
+
+import (
+	"io/fs"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"unicode"
+)
+
+const (
+	index = "cmd/settle/docs/README.md"
+	// moved only leads to the new place of its page.
+	moved = "cmd/settle-fleet/docs/many-machines.md"
+)
+
+var (
+	link      = regexp.MustCompile(`\]\(([^)\s]+)\)`)
+	fenced    = regexp.MustCompile("(?ms)^```.*?^```$")
+	heading   = regexp.MustCompile(`(?m)^#+ (.+)$`)
+	notInSlug = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
+	invisible = regexp.MustCompile("(?s:<!--.*?-->)|(?m:^```.*)|" + link.String())
+)
+
+func readFile(t *testing.T, dir, name string) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(dir, filepath.FromSlash(name)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// target is the file and the heading that a link leads to.
+type target struct{ file, anchor string }
+
+// listLinks returns the targets of the relative links in text, which is a part of the page name.
+func listLinks(name, text string) (targets []target) {
+	for _, found := range link.FindAllStringSubmatch(fenced.ReplaceAllString(text, ""), -1) {
+		file, anchor, _ := strings.Cut(found[1], "#")
+		switch {
+		case file == "":
+			targets = append(targets, target{name, anchor})
+		case !strings.Contains(file, "://"):
+			targets = append(targets, target{path.Join(path.Dir(name), file), anchor})
+		}
+	}
+	return targets
+}
+
+// listPart returns the pages that the index lists under a heading.
+func listPart(t *testing.T, part string) (names []string) {
+	t.Helper()
+	_, text, _ := strings.Cut(readFile(t, top, index), "\n## "+part+"\n")
+	text, _, _ = strings.Cut(text, "\n## ")
+	for _, to := range listLinks(index, text) {
+		names = append(names, to.file)
+	}
+	if len(names) == 0 {
+		t.Fatalf("the index has no pages under %s", part)
+	}
+	return names
+}
+
+// countWords counts the words that a reader sees, also those of the examples.
+func countWords(text string) (n int) {
+	for word := range strings.FieldsSeq(invisible.ReplaceAllString(text, "")) {
+		if strings.ContainsFunc(word, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }) {
+			n++
+		}
+	}
+	return n
+}
+
+func TestIndexListsEveryPageOnce(t *testing.T) {
+	listed := map[string]int{}
+	for _, name := range slices.Concat(listPart(t, "Start"), listPart(t, "Guides"), listPart(t, "Reference")) {
+		listed[name]++
+	}
+	names, err := fs.Glob(os.DirFS(top), "cmd/*/docs/*.md")
+	if err != nil || len(names) == 0 {
+		t.Fatalf("%d pages, %v", len(names), err)
+	}
+	for _, name := range names {
+		if name != index && name != moved && listed[name] != 1 {
+			t.Errorf("the index lists %s %d times", name, listed[name])
+		}
+	}
+}
+
+func TestReadmeLeadsToTheIndexAndFewPages(t *testing.T) {
+	linked := map[string]bool{}
+	for _, to := range listLinks("README.md", readFile(t, top, "README.md")) {
+		if path.Ext(to.file) == ".md" && to.file != "README.md" {
+			linked[to.file] = true
+		}
+	}
+	if !linked[index] || len(linked) > 1+8 {
+		t.Errorf("want links to the index and to at most eight pages, got %v", linked)
+	}
+}
+
+func TestGuidesAreShort(t *testing.T) {
+	const example = "# One [two](a.md)\n<!-- scene: a\nb -->\n```yaml\n- three: 4\n```\n| five |\n|---|\n"
+	if n := countWords(example); n != 5 {
+		t.Fatalf("%d words in %q", n, example)
+	}
+	for _, name := range listPart(t, "Guides") {
+		if n := countWords(readFile(t, top, name)); n > 1200 {
+			t.Errorf("%s has %d words, and a guide at most 1,200: move its exceptions to the reference", name, n)
+		}
+	}
+	start := 0
+	for _, name := range listPart(t, "Start") {
+		start += countWords(readFile(t, top, name))
+	}
+	if start > 3000 {
+		t.Errorf("the pages under Start have %d words, and may have 3,000", start)
+	}
+}
+
+// A reader copies the examples, so each whole manifest has the current edition.
+func TestManifestsOfThePagesHaveTheEdition(t *testing.T) {
+	for name, text := range pages(t) {
+		blocks, err := parsePage(text)
+		if err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		for _, b := range blocks {
+			file, _ := b.mark("file")
+			lines := "\n" + b.text
+			isManifest := b.lang == "yaml" && strings.Contains(lines, "\nresources:") && path.Base(file) != "type.yaml"
+			isIncluded := file != "" && strings.Contains(text, "- file: "+file+"\n")
+			if isManifest && !isIncluded && !strings.Contains(lines, "\nedition: 2") {
+				t.Errorf("%s:%d: the manifest lacks edition: 2", name, b.line)
+			}
+		}
+	}
+}
+
+// The packages have another layout than the repository, so their links are checked there.
+func TestInstalledPagesHaveNoDeadLink(t *testing.T) {
+	dir := t.TempDir()
+	if out, err := exec.CommandContext(t.Context(), filepath.Join(top, ".packaging", "docs"), dir).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	names, err := fs.Glob(os.DirFS(dir), "docs/*.md")
+	if err != nil || len(names) == 0 {
+		t.Fatalf("%d pages, %v", len(names), err)
+	}
+	for _, name := range append(names, "README.md", "CHANGELOG.md") {
+		for _, to := range listLinks(name, readFile(t, dir, name)) {
+			if _, err := fs.Stat(os.DirFS(dir), to.file); err != nil {
+				t.Errorf("%s: a link leads nowhere: %v", name, err)
+			} else if to.anchor != "" && !hasHeading(readFile(t, dir, to.file), to.anchor) {
+				t.Errorf("%s: %s has no heading #%s", name, to.file, to.anchor)
+			}
+		}
+	}
+}
+
+func hasHeading(text, anchor string) bool {
+	return slices.ContainsFunc(heading.FindAllStringSubmatch(fenced.ReplaceAllString(text, ""), -1), func(found []string) bool {
+		return strings.ReplaceAll(notInSlug.ReplaceAllString(strings.ToLower(found[1]), ""), " ", "-") == anchor
+	})
+}
