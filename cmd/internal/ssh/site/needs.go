@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -73,6 +74,7 @@ func (s *Site) Inspect(ctx context.Context, loader Loader, src manifests.Source)
 	}
 	i.Result = result
 	i.findInputs(bodies.Inputs)
+	i.findMentioned(src.Bytes)
 	i.Homes = append(i.Homes, s.pruningTypes()...)
 	for _, problems := range []model.Problems{i.Problems, i.Warnings} {
 		for n := range problems {
@@ -163,6 +165,19 @@ func (i *inspector) findInputs(inputs []model.ReadPath) {
 			if name, fate := i.Find(path); fate.IsNeverSent() {
 				i.Unsent = append(i.Unsent, model.Problem{Pos: r.Pos, ID: r.ID(), Advice: model.Advice{Message: name + ": " + fate.Explain()}})
 			}
+		}
+	}
+}
+
+// findMentioned adds the group_vars and host_vars that the manifest writes and the loader has not read, as a command does.
+func (i *inspector) findMentioned(manifest []byte) {
+	for _, name := range i.Held(Values) {
+		dir := i.path(name)
+		if !isValues(filepath.Base(name)) || !bytes.Contains(manifest, []byte(name)) || slices.ContainsFunc(i.Named, func(file string) bool { return IsBelow(file, dir) }) {
+			continue
+		}
+		if regexp.MustCompile(`(?m)^([^#\n]*[^#\n\w/.-])?(\./)?` + regexp.QuoteMeta(name)).Match(manifest) {
+			i.Named = append(i.Named, dir)
 		}
 	}
 }

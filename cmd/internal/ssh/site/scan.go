@@ -49,7 +49,7 @@ func (s *Site) scan(ctx context.Context, top string, isNamed bool) (*listing, er
 	if c.patterns, err = bundle.ReadPatterns(root, bundle.IgnoreFile); err != nil {
 		return nil, err
 	}
-	if top == "." {
+	if s.common == nil { // the first listing is that of the manifest's directory
 		s.patterns = c.patterns
 	}
 	if !isNamed {
