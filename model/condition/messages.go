@@ -53,7 +53,7 @@ var rewordings = sync.OnceValue(func() []rewording {
 		{`^invalid operation: (\S+) \(mismatched types (.*) and (.*)\)$`, `"$1" does not go with $2 and $3`, "int(…) turns a text into a number, string(…) a number into a text", true},
 		{`^invalid operation: int\((\d+\.[\d.]+)\)$`, `"$1" is not an integer`, "write version(…) or float(…)", false},
 		{`^invalid operation: (int|float)\((.*)\)$`, `"$2" is not a number`, "", false},
-		{`^invalid operation: (\S+) (<|>|<=|>=|\+|-|\*|/|%|==|!=) (\S+)$`, `"$2" does not go with $1 and $3`, "", true},
+		{`^invalid operation: (\S+) (<|>|<=|>=|\+|-|\*|/|%|==|!=) (\S+)$`, `"$2" does not go with $1 and $3`, "int(…) or float(…) turns a text into a number, string(…) a number into a text", true},
 		{`^type (.*) has no field (.*)$`, `$1 has no key "$2"`, "", true},
 		{`^builtin (\w+) takes only array \(got (.*)\)$`, `$1 wants a list, not $2`, "", true},
 		{`^cannot use (.*) as argument \(type (.*)\) to call (\w+) $`, `$3 wants $2, not $1`, "", true},

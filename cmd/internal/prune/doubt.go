@@ -46,14 +46,14 @@ const doubtOfFact = "it depends on a fact that the manifest reads from the machi
 // when the manifest still has that.
 func (p *survey) findDoubt(c *model.Creation, off *model.Resource) string {
 	switch {
+	case slices.ContainsFunc(c.Settings, isOwnFact), off != nil && slices.ContainsFunc(off.Settings, isOwnFact):
+		return doubtOfFact
 	case p.Veto != "":
 		return p.Veto
 	case c.Rival != "":
 		return "the state was applied from " + c.Rival + ", which has the same name; --adopt takes it over"
 	case off != nil && p.dependsOnEnv(off, c.Settings):
 		return "its when reads the environment, which may differ in the next run"
-	case slices.ContainsFunc(c.Settings, isOwnFact), off != nil && slices.ContainsFunc(off.Settings, isOwnFact):
-		return doubtOfFact
 	}
 	for _, recorded := range c.Settings {
 		name, _, _ := strings.Cut(recorded, "=")
