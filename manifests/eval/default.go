@@ -174,7 +174,7 @@ func (e *Env) readGiven(v *variable, found *Found) (any, bool) {
 			return nil, false
 		}
 		if _, isString := raw.(string); !isString { // such a string has no quotes either
-			e.jinja.Off.Add(raw)
+			e.jinja.Words.Add(raw)
 		}
 	} else if d := v.given.deferred; d != nil {
 		if raw, ok = e.readRoleValue(v, d, found); !ok || raw == nil {

@@ -276,7 +276,7 @@ func (e *Env) evaluateNode(f Frame, n *yaml.Node, found *Found) (any, bool) {
 		return m, all
 	}
 	if e.noteCode(f, n.Value, func(int) *yaml.Node { return n }); !e.hasExpression(f, n.Value) {
-		return e.jinja.Off.Add(outside.Written(f.File, n)), true
+		return e.jinja.Words.Add(outside.Written(f.File, n)), true
 	}
 	return e.evaluateText(f, n, found)
 }

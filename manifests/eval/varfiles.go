@@ -94,7 +94,7 @@ func (e *Env) giveFile(file outside.File, abs string, isNamed bool, in outside.I
 		if !file.Ansible && !file.IsSecret() {
 			e.noteUnevaluated(f.File, n)
 		}
-		e.give(v, given{value: e.jinja.Off.Add(outside.Written(f.File, n)), by: f.Path, at: f.Pos(n), node: n, deferred: templates.NewDeferred(v.name, f.File, n)})
+		e.give(v, given{value: e.jinja.Words.Add(outside.Written(f.File, n)), by: f.Path, at: f.Pos(n), node: n, deferred: templates.NewDeferred(v.name, f.File, n)})
 		v.isSetting = !isNamed
 	}
 	return ok

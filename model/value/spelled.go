@@ -21,7 +21,7 @@ type Spelling uint8
 const (
 	Unquoted Spelling = iota // without quotes, so YAML 1.1 may read a boolean, a number or a date
 	Ansible                  // the same in a file of Ansible, where 0644 is meant as Ansible reads it
-	Computed                 // a no or an off that an expression has made, in edition 1
+	Computed                 // a no, an off or a 0.5 that an expression has made, in edition 1
 	Unsafe                   // with the tag !unsafe: its braces are meant as text
 )
 

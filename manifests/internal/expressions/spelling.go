@@ -11,10 +11,10 @@ import (
 // Result gives the value of an expression the spelling that evaluating it has lost. Code passes a
 // spelled string on, but its maps have plain keys, and sort and uniq work on plain strings.
 type Result struct {
-	Expr     *value.Expr
-	Pos      model.Pos
-	Inputs   func() []any // returns the values that the code names
-	MarksOff bool         // a no or an off that the expression makes becomes value.Computed
+	Expr       *value.Expr
+	Pos        model.Pos
+	Inputs     func() []any // returns the values that the code names
+	MarksWords bool         // a no, an off or a decimal number that the expression makes becomes value.Computed
 
 	keys    map[string]*value.Spelled // of the inputs; nil for a key that is a string somewhere
 	scalars map[string]any            // of the inputs, by text; a string wins
@@ -26,16 +26,24 @@ func (r *Result) Spell(v any) any {
 	if x.Code != "" {
 		return r.spell(v)
 	}
-	if text, ok := v.(string); ok && r.isOff(text) && (x.Root == "env" || x.HasDefault && text == x.Default) {
+	if text, ok := v.(string); ok && r.isMarked(text) && (x.Root == "env" || x.HasDefault && text == x.Default) {
 		return value.Spelled{Text: text, How: value.Computed, Pos: r.Pos}
 	}
 	return v
 }
 
-func (r *Result) isOff(text string) bool {
-	truth, ok := value.ParseSwitch(text)
-	return r.MarksOff && ok && !truth && len(text) <= len("off")
+func (r *Result) isMarked(text string) bool {
+	if !r.MarksWords || !value.MayBeTyped(text) {
+		return false
+	}
+	if truth, isSwitch := value.ParseSwitch(text); isSwitch {
+		return !truth && len(text) <= len("off")
+	}
+	return decimal().MatchString(text)
 }
+
+// decimal matches a number with a fraction in the form in which Jinja prints it.
+var decimal = model.Pattern(`^-?(0|[1-9]\d*)\.(0|\d*[1-9])$`)
 
 func (r *Result) spell(v any) any {
 	switch v := v.(type) {
@@ -65,7 +73,7 @@ func (r *Result) spellString(text string) any {
 			return s
 		}
 	}
-	if r.isOff(text) {
+	if r.isMarked(text) {
 		return value.Spelled{Text: text, How: value.Computed, Pos: r.Pos}
 	}
 	return text

@@ -143,7 +143,7 @@ func (r *rendering) render(d *Deferred) *result {
 		return rendered{v}, true
 	})
 	if got.forJinja == nil {
-		got.forJinja, got.value = converter{off: r.set.Off, sink: r.Sink}.convert(parts), unwrap(parts)
+		got.forJinja, got.value = converter{words: r.set.Words, sink: r.Sink}.convert(parts), unwrap(parts)
 	}
 	return got
 }

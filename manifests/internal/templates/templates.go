@@ -29,7 +29,7 @@ import (
 // Set holds what the templates of one manifest share. The zero value is ready for use.
 type Set struct {
 	Machine facts.Machine
-	Off     OffWords
+	Words   Words
 	files   map[string]*jinja.File // by absolute path
 	found   map[search]string      // the paths of included templates
 	results map[usage]*result
@@ -253,7 +253,7 @@ func (r *rendering) take(name string, find func(string) (any, bool)) py.Value {
 
 // convert converts the value of a name.
 func (r *rendering) convert(name string, v any) py.Value {
-	return converter{r.set.Off, r.Sink, func(text string) { r.checkBraces(name, text) }}.convert(v)
+	return converter{r.set.Words, r.Sink, func(text string) { r.checkBraces(name, text) }}.convert(v)
 }
 
 // factOfHost returns host.NAME.

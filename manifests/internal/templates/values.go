@@ -13,7 +13,7 @@ import (
 
 // converter turns values of a manifest into those of a template.
 type converter struct {
-	off      OffWords
+	words    Words
 	sink     *entry.Sink       // may be nil
 	onBraces func(text string) // is called for a string that may hold Jinja by mistake; may be nil
 }

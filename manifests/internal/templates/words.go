@@ -7,47 +7,45 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// OffWords keeps the truth that a computed no or off has in a template of edition 1. The word is false
-// if the manifest's values have it without quotes and never in quotes, and else true like any string.
+// Words keeps the meaning that a computed no, off or 0.5 has in a template of edition 1. It is false, or a
+// number, if the manifest's values have that word without quotes and never in quotes, and else a string.
 // Manifests rely on both results: {% if tls %} on the first, {% if x %}Login {{ x }}{% endif %} on the second.
-type OffWords struct {
+type Words struct {
 	unquoted map[string]model.Pos // the first place of each word
 	quoted   map[string]bool
 }
 
 // Add records the words in a value as it was written, and returns the value.
-func (o *OffWords) Add(v any) any {
+func (w *Words) Add(v any) any {
 	switch v := v.(type) {
 	case []any:
 		for _, item := range v {
-			o.Add(item)
+			w.Add(item)
 		}
 	case value.Map:
 		for _, e := range v {
-			o.Add(e.Value)
+			w.Add(e.Value)
 		}
 	case string:
-		if isOff(v) {
-			o.quoted = entry.Put(o.quoted, v, true)
+		if value.MayBeTyped(v) {
+			w.quoted = entry.Put(w.quoted, v, true)
 		}
 	case value.Spelled:
-		if _, known := o.unquoted[v.Text]; !known && v.How == value.Unquoted && isOff(v.Text) {
-			o.unquoted = entry.Put(o.unquoted, v.Text, v.Pos)
+		if _, known := w.unquoted[v.Text]; !known && v.How == value.Unquoted {
+			w.unquoted = entry.Put(w.unquoted, v.Text, v.Pos)
 		}
 	}
 	return v
 }
 
-func isOff(text string) bool {
-	truth, ok := value.ParseSwitch(text)
-	return ok && !truth
-}
-
-// convertComputed returns the value of a no or an off that an expression has made.
+// convertComputed returns the value of a no, an off or a decimal number that an expression has made.
 func (c converter) convertComputed(s value.Spelled) py.Value {
-	at, isUnquoted := c.off.unquoted[s.Text]
-	if !isUnquoted || c.off.quoted[s.Text] {
+	at, isUnquoted := c.words.unquoted[s.Text]
+	if !isUnquoted || c.words.quoted[s.Text] {
 		return py.Str(s.Text)
+	}
+	if _, isSwitch := value.ParseSwitch(s.Text); !isSwitch {
+		return c.readWord(value.Spelled{Text: s.Text, Pos: at})
 	}
 	return &py.Tagged{Str: py.Str(s.Text), Tag: py.Off, OnTest: func() {
 		c.report(s.Pos, true, "a template tests the string "+s.Text+" that is computed here: it is true in edition 2, but false in edition 1, because the word has no quotes at "+at.String(),
