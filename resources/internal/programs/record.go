@@ -17,6 +17,7 @@ import (
 type record struct {
 	Name       string          `json:"name"`
 	Properties json.RawMessage `json:"properties"`
+	Identity   []string        `json:"identity"` // of the type at that time
 	RunAs      string          `json:"run_as,omitempty"`
 	Owns       []string        `json:"owns,omitempty"`
 	Sensitive  bool            `json:"sensitive,omitempty"`
@@ -34,6 +35,7 @@ func (r *resource) trace(action model.Action) []model.Trace {
 	proof, _ := json.Marshal(record{ // it has no value that JSON lacks
 		Name: r.env.Redact.Redact(r.Instance.Name), Properties: json.RawMessage(value.JSON(values)), RunAs: r.env.Redact.Redact(r.RunAs),
 		Owns: slices.DeleteFunc(slices.Clone(r.Owns), func(name string) bool { return r.hasSecret(name) }), Sensitive: r.sensitive,
+		Identity: r.Identity,
 	})
 	trace := model.Trace{Object: r.object, How: model.TraceChanged, Proof: string(proof)}
 	if action == model.ActionCreate {
@@ -59,7 +61,7 @@ func (k *kind) remove(left model.Leftover) model.Spec {
 		Instance: program.Instance{Name: stored.Name, Absent: true, Values: values, RunAs: stored.RunAs, Owns: stored.Owns},
 	}
 	return r.drive(func(ctx context.Context, ask model.Ask) (*kit.Change, error) {
-		return r.compareLeftover(ctx, ask, left)
+		return r.compareLeftover(ctx, ask, left, stored.Identity)
 	})
 }
 
@@ -80,8 +82,13 @@ func readNumbers(v any) any {
 	return v
 }
 
-func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left model.Leftover) (*kit.Change, error) {
+// compareLeftover returns the removal of an object that was recorded under an identity.
+func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left model.Leftover, identity []string) (*kit.Change, error) {
 	c := &change{Change: kit.Change{Object: r.object}}
+	if !slices.Equal(identity, r.Identity) { // the same object may still be declared, under its new identity
+		c.Keep = "the identity of its type has changed"
+		return &c.Change, nil
+	}
 	have, err := r.get(ctx, ask)
 	switch {
 	case err == nil && !have.isPresent() && len(have[saysRefuse]) == 0:

@@ -159,7 +159,11 @@ func readScalar(text string, t value.Type) (string, bool) {
 		return strconv.Itoa(n), err == nil
 	case t == value.Bool:
 		text = strings.ToLower(strings.TrimSpace(text))
-		return text, text == "true" || text == "false"
+		if truth, ok := value.ParseSwitch(text); ok {
+			return strconv.FormatBool(truth), true
+		}
+		truth, err := strconv.ParseBool(text) // databases and the kernel print 1 or t
+		return strconv.FormatBool(truth), err == nil
 	case t == value.Table:
 		text = sortJSON(text)
 		return text, strings.HasPrefix(text, "{")
