@@ -21,6 +21,7 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
 	"github.com/settle-cm/settle/manifests/excerpt"
+	"github.com/settle-cm/settle/manifests/internal/folders"
 	"github.com/settle-cm/settle/manifests/internal/lower"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
@@ -115,6 +116,8 @@ func Read(src Source, types []model.Type) Result {
 	if r.Problems, r.Warnings = l.finish(); len(r.Problems) == 0 {
 		r.Manifest, r.Facts = l.manifest, l.facts
 		r.Incomplete = r.Incomplete || len(l.facts) > 0
+	} else if name := folders.NameOf(src.Identity); name != "" && r.Name == "" {
+		r.Problems, r.Warnings = refuseDefinition(src.Path, name), nil
 	}
 	return r
 }

@@ -93,6 +93,14 @@ func (l *loaded) decodeAll(sections []decode.Section, opts decode.Options) entry
 	return lower.Lower(sections, l.env, lower.Options{Options: opts, Folders: c.Used, Guards: l.src.Folders.Guards}, l.sink)
 }
 
+// refuseDefinition returns the problem of a type's file that was read as a manifest.
+func refuseDefinition(path, name string) model.Problems {
+	return model.Problems{{Pos: model.Pos{File: path, Line: 1, Column: 1}, Advice: model.Advice{
+		Message:    "this file describes the type " + name + ", and is no manifest",
+		Suggestion: "name a manifest that uses the type: a type is checked with the values of its instances",
+	}}}
+}
+
 // ReadTypes returns the given types, followed by the folders of the manifest's project and of the
 // library: those with the given names, and without names all. It leaves out a folder with problems,
 // and works when the manifest is invalid or empty. Only Remove of such a type can be called.

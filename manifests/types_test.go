@@ -219,6 +219,22 @@ func TestTheLoaderEnforcesTheTableOfProperties(t *testing.T) {
 	}
 }
 
+func TestTheOwnerOfAPathWaitsForItsDirectory(t *testing.T) {
+	t.Parallel()
+	src, types := project("- key: [a: {}]\n- file: [/keys: {ensure: directory}]", nil, nil)
+	key := model.Type{Name: "key", Decode: func(b *model.Body) model.Spec {
+		b.Owns("", model.PathObject("/keys/a"), model.Whole)
+		return nil
+	}}
+	m, problems, _ := manifests.Load(src, append(types, key))
+	if m == nil {
+		t.Fatal(problems)
+	}
+	if got := describeEdges(m); got != "key#a file#/keys; file#/keys" {
+		t.Error(got)
+	}
+}
+
 func BenchmarkInstances(b *testing.B) {
 	files := map[string]string{
 		"types/site/type.yaml": "vars: {root: {required: true, pattern: '^/'}, port: 80}\n" + strings.Replace(siteType, "content: x", "jinja: t.j2", 1),

@@ -82,7 +82,7 @@ func UnknownType(word string, types []string) Unknown {
 	if u, ok := UnsupportedCCM(word, "resources of type "); ok {
 		return u
 	}
-	return Unknown{Advice: model.Advice{Message: "unknown type " + quote(word), Suggestion: "the types are " + strings.Join(types, ", ") + "; for anything else use exec with creates, onlyif or unless"}}
+	return Unknown{Advice: model.Advice{Message: "unknown type " + quote(word), Suggestion: "the types are " + strings.Join(types, ", ") + "; for anything else use exec with creates, onlyif or unless, or settle type new"}}
 }
 
 // guards are the properties by which an exec finds out whether something is due. Other

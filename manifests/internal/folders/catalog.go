@@ -86,7 +86,7 @@ type Catalog struct {
 	reading []string           // the types that are being read, each of which uses the next
 	hasAll  bool               // Types.Names has the names of all folders
 
-	unfinished map[string]string // the folders that have other files than a definition, by name
+	unfinished map[string]string // the folders that lack a definition or a valid name, by name
 }
 
 // OpenAll reads the types that a file names under its keys resources and defaults. Each node may be nil.
@@ -106,14 +106,33 @@ func (c *Catalog) OpenAll(f *parse.File, entries, defaults *yaml.Node) {
 				f.Refuse(c.Sink, key, "these types use each other: "+strings.Join(c.reading[at:], ", ")+", "+key.Value, "move what they share into a third type")
 				c.addUnread(key.Value)
 			case c.Open(key.Value) == nil && c.Types.ByName[key.Value] == nil:
-				c.addNames()
-				if dir := c.unfinished[key.Value]; dir != "" {
-					f.Refuse(c.Sink, key, "the folder "+dir+" has no "+definition, "give the file that describes the type this name")
-					c.addUnread(key.Value)
-				}
+				c.refuseFolder(f, key)
 			}
 		}
 	}
+}
+
+// refuseFolder says why the folder that a key names is no type. It does nothing without such a folder.
+func (c *Catalog) refuseFolder(f *parse.File, key *yaml.Node) {
+	c.addNames()
+	switch dir := c.unfinished[key.Value]; {
+	case dir == "":
+		return
+	case IsName(key.Value):
+		f.Refuse(c.Sink, key, "the folder "+dir+" has no "+definition, "give the file that describes the type this name")
+	default:
+		f.Refuse(c.Sink, key, parse.Quote(key.Value)+" is no name of a type", "rename the folder "+dir+": use lower-case letters, digits and _")
+	}
+	c.addUnread(key.Value)
+}
+
+// NameOf returns the name of the type that the file at an absolute path seems to describe, else "".
+func NameOf(file string) string {
+	dir := filepath.Dir(file)
+	if filepath.Base(file) != definition || !strings.Contains(filepath.Base(filepath.Dir(dir)), "types") {
+		return ""
+	}
+	return filepath.Base(dir)
 }
 
 // Open returns the type of a name, nil for an unknown name or after reporting its mistakes.

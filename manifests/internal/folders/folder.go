@@ -59,9 +59,7 @@ func (c *Catalog) read(folder *Folder, show string, data []byte) bool {
 	folder.File, c.Parsed = f, append(c.Parsed, f)
 	c.Env.Bind("type", folder.Name, string(data))
 	if !c.admit(f) {
-		if c.Sink.Count() == before {
-			f.Refuse(c.Sink, &yaml.Node{Line: 1, Column: 1}, "the type is empty", "give it resources or a program")
-		}
+		c.refuseEmpty(f, before)
 		return false
 	}
 	r := reader{c, folder, map[string]model.Value{}}
@@ -72,11 +70,21 @@ func (c *Catalog) read(folder *Folder, show string, data []byte) bool {
 	r.readIdentity()
 	r.describe()
 	r.readProgram()
+	if folder.Entries == nil && folder.Runner == nil { // a file that was cut short must not prune its instances
+		c.refuseEmpty(f, before)
+	}
 	isValid := c.Sink.Count() == before
 	c.reading = append(c.reading, folder.Name)
 	c.OpenAll(f, folder.Entries, folder.Defaults)
 	c.reading = c.reading[:len(c.reading)-1]
 	return isValid && c.Types.ByName[folder.Name] == nil // it is there already if it uses itself
+}
+
+// refuseEmpty refuses a type that declares nothing, unless a problem after the first ones explains that.
+func (c *Catalog) refuseEmpty(f *parse.File, problems int) {
+	if c.Sink.Count() == problems {
+		f.Refuse(c.Sink, word(""), "the type has neither resources nor a program", "add one of them, or write resources: [] for none")
+	}
 }
 
 // admit reports whether the tree of a definition can be read.

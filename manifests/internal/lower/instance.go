@@ -70,6 +70,10 @@ func (l *lowering) give(u *use) {
 	}
 	l.stages.RefuseMissing(u.Declaration)
 	for _, v := range u.Variables {
+		if v.Name == "ensure" && v.Node.Value == "absent" && !slices.Contains(u.Vocabulary.ByName[v.Name].Choices, "absent") {
+			l.refuse(given{u, v}.pos(), u.id, v.Name, "this type cannot be absent", "take the instance out of the manifest: settle plan --prune then shows what is removed")
+			continue
+		}
 		found, isGiven := l.env.Give(u.scope, &u.Frame, v.Name, v.Node)
 		if u.Found.Uses = append(u.Found.Uses, found.Uses...); isGiven {
 			u.given = entry.Put(u.given, v.Name, given{u, v})
