@@ -61,6 +61,7 @@ type Creation struct {
 	Settings    []string `json:"settings,omitempty"`    // NAME=DIGEST for each of Resource.Settings
 	Rival       string   `json:"rival,omitempty"`       // another manifest file of the same name that owns it
 	Dependents  []string `json:"dependents,omitempty"`  // ids of the commands and services that required the resource
+	Instances   []string `json:"instances,omitempty"`   // of the resource
 	Restarts    []string `json:"restarts,omitempty"`    // those of Subscribers that named the resource in restart_on
 	Left        int64    `json:"left,omitempty"`        // when an apply first found it without an owner, in Unix nanoseconds
 	Keep        bool     `json:"keep,omitempty"`        // the resource had keep: true, so a purge leaves the path

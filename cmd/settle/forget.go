@@ -24,6 +24,8 @@ type forgetCommand struct {
 func (*forgetCommand) Help() string {
 	return `Drops the owed refreshes of a resource. Accepts its existing creates paths as complete, even after a failed or killed attempt. Forgets the recorded state of a file. What the resource has created is no longer reported as left behind, and is never pruned.
 
+An instance stands for its resources, except those that another instance of the manifest shares.
+
 Examples:
 
     settle forget exec#reload             in settle.yaml
@@ -54,14 +56,14 @@ func (c *forgetCommand) run(a *app) []exit.Ending {
 	if o.end.Refused != nil {
 		return []exit.Ending{o.end}
 	}
-	record, known, err := forgotten.MakeRecord(ref, o.manifest)
-	if err != nil {
-		return a.refuseState(o, exit.Refuse(exit.Usage, "%s: %w", o.report.Manifest, err))
+	if _, ok := model.ParseRef(ref); !ok && !c.All {
+		return a.refuseState(o, exit.Refuse(exit.Usage, "%s: %q is not a reference; write type#name", o.report.Manifest, ref))
 	}
 	return a.change(o, c.LockTimeout, func(j *journal.Journal) error {
 		memory := j.Memory()
 		a.warnOfNameConflict(o, &memory)
-		dropped := forgotten.List(memory, record)
+		records, known := forgotten.MakeRecords(ref, o.manifest, memory)
+		dropped := forgotten.List(memory, records)
 		if c.All {
 			if err := j.SaveObjects(nil); err != nil {
 				return err
@@ -69,7 +71,7 @@ func (c *forgetCommand) run(a *app) []exit.Ending {
 		}
 		switch {
 		case len(dropped) > 0:
-			if err := j.Append([]model.Record{record}, true); err != nil {
+			if err := j.Append(records, true); err != nil {
 				return err
 			}
 			a.say("dropped " + strings.Join(dropped, ", "))

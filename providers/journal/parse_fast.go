@@ -221,6 +221,7 @@ func (s *scanner) readCreation() (*model.Creation, bool) {
 	list(`,"after":`, &c.After)
 	list(`,"settings":`, &c.Settings)
 	list(`,"dependents":`, &c.Dependents)
+	list(`,"instances":`, &c.Instances)
 	return c, ok && s.skipByte('}')
 }
 

@@ -1,37 +1,64 @@
-// Package forgotten makes the record of settle forget, and says which state the record drops.
+// Package forgotten makes the records of settle forget, and says which state they drop.
 package forgotten
 
 import (
-	"fmt"
+	"slices"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/proc"
 )
 
-// MakeRecord returns the record that drops the state of a resource. ref is any
-// of its names. known is false when the manifest does not have the resource, whose
+// MakeRecords returns the records that drop the state of a resource or of an instance. ref is any
+// of its names, and "" for all resources. known is false when the manifest does not have it, whose
 // state may still exist.
-func MakeRecord(ref string, m *model.Manifest) (record model.Record, known bool, err error) {
-	record.Kind = model.RecordForget
-	if ref == "" {
-		return record, true, nil
+func MakeRecords(ref string, m *model.Manifest, memory model.Memory) (records []model.Record, known bool) {
+	declared, add := map[string]bool{}, func(id, alias string) {
+		records = append(records, model.Record{Kind: model.RecordForget, ID: id, Alias: alias})
 	}
-	if _, ok := model.ParseRef(ref); !ok {
-		return record, false, fmt.Errorf("%q is not a reference; write type#name", ref)
-	}
-	record.ID = ref
+	isOwn := findOwn(ref, m)
 	for i := range m.Resources {
-		if r := &m.Resources[i]; ref == r.ID() || ref == r.AliasID() {
-			record.ID, record.Alias = r.ID(), r.AliasID()
-			return record, true, nil
+		r := &m.Resources[i]
+		declared[r.ID()], declared[r.AliasID()] = true, true
+		if ref != "" && (ref == r.ID() || ref == r.AliasID()) || isOwn(r) {
+			add(r.ID(), r.AliasID())
+		}
+		known = known || slices.Contains(r.Instances, ref)
+	}
+	if known = known || len(records) > 0 || ref == ""; len(records) == 0 {
+		add(ref, "")
+	}
+	for _, c := range memory.Creations {
+		if !declared[c.ID] && slices.Contains(c.Instances, ref) {
+			declared[c.ID] = true
+			add(c.ID, "")
 		}
 	}
-	return record, false, nil
+	return records, known
 }
 
-// List counts the entries that a record drops, with one text for each kind.
-func List(m model.Memory, record model.Record) (kinds []string) {
-	meant := func(id string) bool { return record.ID == "" || id == record.ID || id == record.Alias }
+// findOwn returns the test for the resources of an instance. It leaves out those that another instance
+// shares, because that one may have caused their refreshes.
+func findOwn(instance string, m *model.Manifest) func(*model.Resource) bool {
+	all, common := map[string]int{}, map[string]int{} // by instance: its resources, and those that are in the given one too
+	for i := range m.Resources {
+		isInside := slices.Contains(m.Resources[i].Instances, instance)
+		for _, id := range m.Resources[i].Instances {
+			if all[id]++; isInside {
+				common[id]++
+			}
+		}
+	}
+	isBeside := func(id string) bool { return common[id] < all[id] && common[id] < all[instance] } // neither within it nor around it
+	return func(r *model.Resource) bool {
+		return slices.Contains(r.Instances, instance) && !slices.ContainsFunc(r.Instances, isBeside)
+	}
+}
+
+// List counts the entries that records drop, with one text for each kind.
+func List(m model.Memory, records []model.Record) (kinds []string) {
+	meant := func(id string) bool {
+		return slices.ContainsFunc(records, func(r model.Record) bool { return r.ID == "" || id == r.ID || id == r.Alias })
+	}
 	add := func(n int, noun string) {
 		if n > 0 {
 			kinds = append(kinds, model.CountNoun(n, noun))

@@ -205,7 +205,7 @@ type facts struct {
 
 // ownedBy returns a record with the facts of its resource, which its removal needs later.
 func ownedBy(c model.Creation, r *model.Resource, m *model.Manifest, f facts) *model.Creation {
-	c.ID, c.Backup, c.Subscribers, c.After, c.Rival = r.ID(), r.Backup, r.Subscribers, nil, ""
+	c.ID, c.Backup, c.Subscribers, c.Instances, c.After, c.Rival = r.ID(), r.Backup, r.Subscribers, r.Instances, nil, ""
 	c.Settings, c.Dependents, c.Restarts, c.Left = nil, f.dependents()[c.ID], f.restarts()[c.ID], 0
 	for _, name := range r.Settings {
 		c.Settings = append(c.Settings, f.stamps()[name])
@@ -225,5 +225,5 @@ func isSame(a, b *model.Creation) bool {
 	return a.ID == b.ID && a.Part == b.Part && a.Found == b.Found && a.Backup == b.Backup && a.Rival == b.Rival &&
 		slices.Equal(a.Proofs, b.Proofs) && slices.Equal(a.Subscribers, b.Subscribers) && slices.Equal(a.After, b.After) &&
 		slices.Equal(a.Settings, b.Settings) && slices.Equal(a.Dependents, b.Dependents) &&
-		slices.Equal(a.Restarts, b.Restarts) && a.Left == b.Left
+		slices.Equal(a.Restarts, b.Restarts) && slices.Equal(a.Instances, b.Instances) && a.Left == b.Left
 }
