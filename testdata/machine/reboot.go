@@ -10,35 +10,35 @@ import (
 )
 
 // StartRebootable is Start for a machine whose files outlast a reboot, and that has a boot id of its own.
-func StartRebootable(t testing.TB) *Machine {
-	t.Helper()
-	Require(t)
-	dir, err := os.MkdirTemp("", "settle-machine-")
+func StartRebootable(tb testing.TB) *Machine {
+	tb.Helper()
+	Require(tb)
+	dir, err := os.MkdirTemp("", "settle-machine-") //nolint:usetesting // stop removes it, after it has unmounted the files
 	if err != nil {
-		t.Fatal(err)
+		tb.Fatal(err)
 	}
 	files := filepath.Join(dir, "fs") // boot.sh takes it as it is when it is mounted
 	if err := os.Mkdir(files, 0o755); err != nil {
-		t.Fatal(err)
+		tb.Fatal(err)
 	}
 	if err := syscall.Mount("none", files, "tmpfs", 0, ""); err != nil {
-		t.Fatal(err)
+		tb.Fatal(err)
 	}
 	m, err := bootIn(dir, "")
 	if err != nil {
-		t.Fatal(err)
+		tb.Fatal(err)
 	}
-	t.Cleanup(m.stop)
+	tb.Cleanup(m.stop)
 	return m
 }
 
 // BootAgain waits until a machine of StartRebootable has shut down, and boots it.
-func (m *Machine) BootAgain(t testing.TB) {
-	t.Helper()
+func (m *Machine) BootAgain(tb testing.TB) {
+	tb.Helper()
 	_ = m.holder.Wait() // a reboot ends the first process of a namespace with a signal
 	m.pid = 0
 	m.removeGroups()
 	if err := m.launch(); err != nil {
-		t.Fatal(err)
+		tb.Fatal(err)
 	}
 }

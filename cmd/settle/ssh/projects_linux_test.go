@@ -67,6 +67,7 @@ resources:
 
 // testReboot restarts the machine web2 in the first of two batches.
 func (b box) testReboot(t *testing.T, web2 box) {
+	t.Helper()
 	web2.Shell(t, "systemctl add-wants test.target ssh.service systemd-user-sessions.service")
 	b.expect(t, "mkdir boot; cat >boot/settle.yaml <<'E'\n"+rebooting+"E", 0)
 	booted := make(chan struct{})

@@ -14,12 +14,14 @@ import (
 	"github.com/settle-cm/settle/manifests/outside"
 )
 
-// The types that the caller of the loader fills.
-type (
-	Inventory = outside.Inventory // the hosts of a run
-	Group     = outside.Group     // one of its groups
-	Value     = outside.HostValue // a variable of one of its hosts
-)
+// Inventory is the hosts of a run.
+type Inventory = outside.Inventory
+
+// Group is a group of an Inventory.
+type Group = outside.Group
+
+// Value is a variable of one host of an Inventory.
+type Value = outside.HostValue
 
 // Address is the variable for the name by which ssh reaches a host. Unlike ansible_host, every host has it.
 const Address = "@address"

@@ -91,10 +91,10 @@ func (j Jinja) lookupFor(host, name string) py.Value {
 
 // convert returns the value that Ansible reads for a node. text makes that of a string.
 func convert(n *yaml.Node, text func(*yaml.Node) py.Value) py.Value {
-	switch n = parse.Target(n); {
-	case n.Tag == "!vault":
+	switch n = parse.Target(n); n.Tag {
+	case "!vault":
 		panic(py.Errorf("the value is encrypted with ansible-vault"))
-	case n.Tag == "!unsafe":
+	case "!unsafe":
 		text = func(n *yaml.Node) py.Value { return py.Str(n.Value) }
 	}
 	switch n.Kind {
