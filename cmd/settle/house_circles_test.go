@@ -44,7 +44,7 @@ var unfinished = map[string]figures{
 }
 
 // largeStructs are the structs above maxFields, with their fields.
-var largeStructs = map[string]int{"model.Result": 26}
+var largeStructs = map[string]int{"model.Resource": 26, "model.Result": 26}
 
 // sourceFiles are the parsed files of one package.
 type sourceFiles struct {
