@@ -31,6 +31,7 @@ const (
 	CauseUnfinished      CauseKind = "unfinished"       // an earlier attempt did not succeed
 	CauseGuard           CauseKind = "guard"            // the guard in Property keeps it from acting
 	CauseOwed            CauseKind = "owed"             // it has not taken its refresh, which stays owed
+	CauseUnknown         CauseKind = "unknown"          // the path in Object is compared once a fact is known
 )
 
 // The causes that the engine adds.

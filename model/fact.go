@@ -41,6 +41,7 @@ type Waiting struct {
 	Facts   []string // ids of the facts, also of those that their declarations wait for
 	Inputs  []string // as in About, as far as they are known
 	Sources []string // the same
+	Path    string   // the one that it owns, "" when that is not known
 	Decides bool     // the facts decide whether the resource exists
 
 	// Guard asks onlyif and unless of its instances. A fact does not matter to an instance that they stop. It may be nil.
@@ -65,6 +66,9 @@ func (w *Waiting) Check(ctx context.Context, ask Ask) (Decision, error) {
 		return Decision{}, w.Err
 	}
 	d := Decision{Act: true, MayChange: true, Hedged: true, Unread: w.Unread, Reason: "known after " + ListPaths(w.After)}
+	if w.Path != "" {
+		d.Causes = []Cause{{Kind: CauseUnknown, Object: PathObject(w.Path)}}
+	}
 	for _, id := range w.After {
 		d.Causes = append(d.Causes, Cause{Kind: CauseUpstream, Object: Object{Kind: ObjectResource, Name: id}})
 	}

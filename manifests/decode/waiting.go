@@ -77,6 +77,9 @@ func (d *decoder) wait(body *model.Body, r *resource, spec model.Spec, off strin
 	if w.Decides || r.isUnnamed || r.wrong["ensure"] || r.wrong["path"] || slices.ContainsFunc(body.Objects, decidesObject) {
 		*body = model.Body{Ref: body.Ref, Pos: body.Pos, Base: body.Base, Values: body.Values, Secrets: body.Secrets}
 	}
+	if at := slices.IndexFunc(body.Objects, func(c model.Claim) bool { return c.Kind == model.ObjectPath && c.IsExclusive() }); at >= 0 {
+		w.Path = body.Objects[at].Name
+	}
 	body.Problems, body.Warnings = nil, nil
 	require := model.Value{Pos: body.Pos, Shape: model.List}
 	if body.Has("require") {

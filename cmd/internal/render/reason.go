@@ -12,6 +12,9 @@ import (
 // phraseEnd separates the phrases of a reason.
 const phraseEnd = "; "
 
+// wordRemoves begins the phrase that names a directory with the number of its entries.
+const wordRemoves = "removes "
+
 // reasonText returns the escaped reason of a resource for a place beside its verb. It leaves out
 // what the verb and the diff say already, and begins with the properties of a new object.
 func reasonText(o *model.ResourceReport) string {
@@ -22,10 +25,14 @@ func reasonText(o *model.ResourceReport) string {
 		phrases = describeNew(o, phrases)
 	case o.Status == model.Changed && action == model.ActionRemove: // the reason is the state after the change
 		phrases, _ = cutPackages(o, phrases, model.CauseUnwanted)
+	case isDue(o) && action == model.NoAction: // the properties are all that is known
+		phrases = append([]string{model.DescribeInitial(o.Causes)}, phrases...)
 	case isDue(o):
-		if initial := model.DescribeInitial(o.Causes); initial != "" {
-			phrases = append(phrases, initial)
-		}
+		phrases = append(phrases, model.DescribeInitial(o.Causes))
+	}
+	if at := slices.IndexFunc(phrases, func(p string) bool { return strings.HasPrefix(p, wordRemoves) }); at >= 0 && o.Action == model.ActionRemove {
+		phrases[at] = strings.TrimPrefix(phrases[at], wordRemoves)
+		phrases = slices.DeleteFunc(phrases, func(p string) bool { return p == "a directory is there" || p == "a directory was there" })
 	}
 	if o.Status != model.Stable && o.Has(model.CauseOwed) {
 		phrases = append(phrases, "refresh owed")

@@ -45,13 +45,19 @@ type heldSums map[string]string
 // of returns the keyed sum of the files whose content a resource decides, "" without such files.
 func (s heldSums) of(r *model.Resource, sum model.KeyedSum) string {
 	var all strings.Builder
+	_, waits := r.Spec.(*model.Waiting) // it claims no content before that is known
+	summed := ""
 	for i := range r.Objects {
 		c := &r.Objects[i]
 		if c.Kind != model.ObjectPath || !c.IsExclusive() || r.Removal {
 			continue
 		}
-		if model.Overlap(c.Part, model.PartContent) {
+		if (waits || model.Overlap(c.Part, model.PartContent)) && c.Name != summed {
+			summed = c.Name
 			all.WriteString(s.ofFile(c.Name))
+			if r.Footprint.Leaf && r.Footprint.Replaces {
+				addEntries(&all, c.Name)
+			}
 		}
 		for _, tree := range r.Spec.About().Sources {
 			if strings.HasSuffix(tree, "/") {
@@ -72,6 +78,16 @@ func (s heldSums) addCopies(all *strings.Builder, tree, dir string) {
 			all.WriteString(s.ofFile(filepath.Join(dir, strings.TrimPrefix(path, tree))))
 		}
 		return err
+	})
+}
+
+// addEntries adds the names below a directory that a resource would remove with all of them.
+func addEntries(all *strings.Builder, dir string) {
+	_ = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
+		if err == nil && path != dir {
+			all.WriteString(path + "\x00")
+		}
+		return nil // what cannot be read has no name to add
 	})
 }
 
