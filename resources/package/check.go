@@ -154,7 +154,7 @@ func (c *checking) describeBlocker(err error) string {
 // decideSatisfied decides for a resource whose packages are as declared.
 func (c *checking) decideSatisfied(ctx context.Context, v view) {
 	d := &c.d
-	d.Reason, d.Foreseen = c.r.stableReason(c.m, v.table), c.r.source == nil && !c.r.followsIndex(c.m, v.table)
+	d.Reason, d.Foreseen = stableReason(c.m, v.table, c.r.targets...), c.r.source == nil && !c.r.followsIndex(c.m, v.table)
 	if done, ok := c.r.machine.findServed(c.r.ref); ok { // Run reports the change, so that subscribers are refreshed
 		d.Shared, d.Diff = &model.SharedWork{}, diff(done.steps)
 		c.describe(done.needs)

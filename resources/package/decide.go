@@ -375,18 +375,18 @@ func (r *resource) listTraces(m Manager, needs []need) (traces []model.Trace) {
 }
 
 // stableReason names the first package and its version.
-func (r *resource) stableReason(m Manager, table packages.Table) string {
-	if len(r.targets) == 0 {
+func stableReason(m Manager, table packages.Table, targets ...target) string {
+	if len(targets) == 0 {
 		return ""
 	}
-	first := r.targets[0].name
+	first := targets[0].name
 	text := first + " is not installed"
 	for _, p := range find(m, table, first) {
 		if p.State == packages.Installed {
 			text = first + " " + p.Version
 		}
 	}
-	if n := len(r.targets) - 1; n > 0 {
+	if n := len(targets) - 1; n > 0 {
 		text = fmt.Sprintf("%s, and %d more", text, n)
 	}
 	return text

@@ -37,7 +37,13 @@ func (a *attempt) end(ctx context.Context, before packages.Table, exit model.Exi
 	if err := a.verify(after); err != nil {
 		return effect, err
 	}
-	effect.Reason = a.r.stableReason(a.m, after)
+	changed := slices.DeleteFunc(slices.Clone(a.r.targets), func(t target) bool {
+		return stableReason(a.m, before, t) == stableReason(a.m, after, t) && !slices.ContainsFunc(done.needs, func(n need) bool { return n.name == t.name })
+	})
+	if len(changed) == 0 { // only a mark or a hold has changed
+		changed = a.r.targets
+	}
+	effect.Reason = stableReason(a.m, after, changed...)
 	if isServed {
 		effect.Reason += fmt.Sprintf(" (with %s)", done.by)
 	}
