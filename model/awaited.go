@@ -12,7 +12,9 @@ func (e AwaitedError) Error() string { return e.Name + " does not exist yet" }
 // may end, also without an edge to it. While such a resource is due, a plan says may_run.
 type UnreadyError struct {
 	Err       error
-	NeedsEdge bool // the plan fails all the same, and suggests require
+	Words     string // what a plan that says may_run shows of Err; "" for all of it
+	NeedsEdge bool   // the plan fails all the same, and suggests require
+	AnyEdge   bool   // each due resource upstream may end it, also one whose change can be foreseen
 }
 
 // Error returns the text of the wrapped error.

@@ -35,6 +35,7 @@ type Task struct {
 	maker    string // a preview's: the resource upstream that most likely makes the files of this one
 	unseen   string // a preview's: the first of them whose changes cannot be foreseen
 
+	awaited []string          // a preview's: the due resources that it has an edge to
 	earlier []*model.Resource // a preview's: all that go first, with or without an edge, and whose changes cannot be foreseen
 	follows bool              // another resource of the run has changed something, or still runs
 	failure string            // the first resource of the run that has failed

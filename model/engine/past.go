@@ -36,6 +36,9 @@ func chooseMaker(r *model.Resource, candidates []*model.Resource) (id string) {
 	return id
 }
 
+// rankNamesake is the rank of a package whose name resembles that of the resource.
+const rankNamesake = 3
+
 func rankMaker(r, candidate *model.Resource) int {
 	if slices.ContainsFunc(candidate.Objects, isUnit) {
 		return 0
@@ -46,7 +49,7 @@ func rankMaker(r, candidate *model.Resource) int {
 			continue
 		}
 		if strings.Contains(c.Name, r.Name) || strings.Contains(r.Name, c.Name) {
-			return 3
+			return rankNamesake
 		}
 		rank = 2
 	}

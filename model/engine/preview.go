@@ -17,7 +17,7 @@ import (
 func Preview(ctx context.Context, t Task) (model.Result, Rest) {
 	t.Ask.Preview = true
 	o, d, err := check(ctx, &t)
-	if err == nil && len(d.Guards) > 0 && t.Follows {
+	if err == nil && t.Follows {
 		lookBehindGuards(ctx, &t, &o, &d)
 	}
 	if d.Foreseen {
@@ -36,26 +36,30 @@ func Preview(ctx context.Context, t Task) (model.Result, Rest) {
 		return failed(t.Resource, o, err), nil
 	}
 	foresee(&t, &d, &o, err)
-	if o.Status == model.Stable {
-		return o, nil
+	if o.Status != model.Stable {
+		announce(&t, &d, &o)
 	}
+	return o, nil
+}
+
+// announce notes what a resource that is due means for the later ones.
+func announce(t *Task, d *model.Decision, o *model.Result) {
 	if len(o.RefreshedBy) == 0 && t.MayBy != "" && o.Status == model.MayRun {
 		o.RefreshedBy = []string{t.MayBy}
 	}
 	about := t.Resource.Spec.About()
 	if d.Quiet && t.Upstream == "" { // it changes nothing that another resource reads
-		return o, nil
+		return
 	}
 	o.Pending, o.Leaves = !about.Check, d.Leaves
 	o.Refreshes = foreseeRefresh(about, o.Status)
-	return o, nil
 }
 
 // lookBehindGuards adds the change that a resource makes if a guard which stops it now passes later.
 // Where there is no such change, the guards are no cause of doubt.
 func lookBehindGuards(ctx context.Context, t *Task, o *model.Result, d *model.Decision) {
 	guarded, ok := t.Resource.Spec.(model.Guarded)
-	if !ok {
+	if !ok || len(d.Guards) == 0 {
 		return
 	}
 	if !model.HasCause(d.Causes, model.CauseGuard) {
@@ -91,6 +95,9 @@ func findUnconnected(t *Task, err error) error {
 		maker = t.earlier[n-1].ID() // it may ask a service
 	}
 	switch {
+	case maker == "" && unready.AnyEdge && t.Follows:
+		t.Upstream = t.first
+		return unready // its outcome is open
 	case maker == "":
 	case unready.NeedsEdge:
 		return fmt.Errorf("%w; if %s creates it, add require: %[2]s", err, maker)
@@ -131,7 +138,7 @@ func foresee(t *Task, d *model.Decision, o *model.Result, err error) {
 	o.Status = model.MayRun
 	switch {
 	case err != nil:
-		await(cmp.Or(t.maker, t.unseen, t.Upstream), d, o, err)
+		await(t, d, o, err)
 	case len(d.Unread) > 0:
 		o.Reason = strings.Join(d.Unread, " and ") + " not read"
 	case t.Upstream != "" && (len(d.Read) > 0 || d.Keep != "" || t.Resource.Spec.About().Independent):
@@ -162,12 +169,20 @@ func doubt(t *Task, d *model.Decision, o *model.Result) {
 	}
 }
 
-// await sets the reason of a resource whose check fails until maker has run.
-func await(maker string, d *model.Decision, o *model.Result, err error) {
+// await sets the reason of a resource whose check fails until an earlier resource has run.
+func await(t *Task, d *model.Decision, o *model.Result, err error) {
+	maker := cmp.Or(t.maker, t.unseen, t.Upstream)
 	awaited, ok := errors.AsType[model.AwaitedError](err)
 	switch {
 	case !ok:
-		dependOn(o, maker, fmt.Sprintf("known after %s; now: %s", maker, err))
+		makers := []string{maker}
+		unready, isUnready := errors.AsType[model.UnreadyError](err)
+		if isUnready && len(t.awaited) > 0 && !slices.ContainsFunc(t.Resource.Objects, isUnit) { // it may lack an account or a service too
+			makers = t.awaited
+		}
+		for _, id := range makers {
+			dependOn(o, id, fmt.Sprintf("known after %s; now: %s", model.ListPaths(makers), cmp.Or(unready.Words, err.Error())))
+		}
 	case len(d.Guards) > 0:
 		dependOn(o, maker, fmt.Sprintf("depends on %s after %s runs; %s", d.Guards[len(d.Guards)-1].Property, maker, err))
 	case len(d.Unread) > 0:
@@ -199,18 +214,25 @@ func describeDoubt(t *Task, d *model.Decision, reason string) string {
 		return reason
 	case len(d.Read) > 0 && (len(d.Guards) > 0 || !hasObject || t.Resource.Spec.About().MayChange || d.Act && d.Action == model.NoAction):
 		return fmt.Sprintf("depends on %s after %s runs", d.Read[len(d.Read)-1], t.Upstream)
-	case !d.Act && t.MayBy != "" && slices.ContainsFunc(t.Resource.Objects, isUnit):
-		return "will be refreshed if " + t.MayBy + " changes"
-	case !d.Act && d.Action == model.ActionRemove && t.Resource.Objects[0].Name != t.Resource.Name:
-		return "if " + t.Upstream + " creates " + t.Resource.Objects[0].Name
-	case !d.Act && d.Action == model.ActionRemove:
-		return "if " + t.Upstream + " creates it"
 	case !d.Act:
-		return "stays as it is, unless " + t.Upstream + " changes it"
+		return describeCondition(t, d)
 	case d.MayChange:
 		return reason + "; known after " + t.Upstream
 	}
 	return ""
+}
+
+// describeCondition says what would make a resource act that is as declared now.
+func describeCondition(t *Task, d *model.Decision) string {
+	switch {
+	case t.MayBy != "" && slices.ContainsFunc(t.Resource.Objects, isUnit):
+		return "will be refreshed if " + t.MayBy + " changes"
+	case d.Action != model.ActionRemove:
+		return "stays as it is, unless " + t.Upstream + " changes it"
+	case t.Resource.Objects[0].Name != t.Resource.Name:
+		return "if " + t.Upstream + " creates " + t.Resource.Objects[0].Name
+	}
+	return "if " + t.Upstream + " creates it"
 }
 
 // foreseeRefresh returns whether a resource that is going to act refreshes its

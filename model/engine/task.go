@@ -89,8 +89,18 @@ func (w *walk) lookAhead(n int, t *Task) {
 	}
 	var direct []*model.Resource
 	for _, e := range t.Resource.Upstream {
-		if w.results[e.On].Pending && !w.nodes[e.On].independent {
+		if !w.results[e.On].Pending {
+			continue
+		}
+		if t.awaited = append(t.awaited, w.results[e.On].ID); !w.nodes[e.On].independent {
 			direct = append(direct, &w.m.Resources[e.On])
+		}
+	}
+	if node.pendingAny >= 0 && slices.ContainsFunc(t.Resource.Objects, isUnit) { // its package is often upstream of its files only
+		for _, earlier := range w.past.unseen {
+			if rankMaker(t.Resource, earlier) == rankNamesake {
+				direct = append(direct, earlier)
+			}
 		}
 	}
 	if t.maker = w.findMaker(t.Resource); t.maker == "" {

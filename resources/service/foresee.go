@@ -33,11 +33,13 @@ func (d *declaration) await(ask model.Ask, m Manager, missing error) (model.Deci
 	if d.enable != nil {
 		planned.Causes = []model.Cause{{Kind: model.CauseInitial, Object: unit, Property: "enable", To: strconv.FormatBool(*d.enable)}}
 	}
+	// A unit that is listed, but missing, is a link to a file that may lie anywhere.
+	anyEdge := d.needsEdge || slices.Contains(m.Names(), m.nameFor(d.unit))
 	switch suggested := suggestUnit(missing, m); {
 	case ask.Early && d.ensure == "running":
-		return planned, awaited{model.UnreadyError{Err: suggested}, model.AwaitedError{Object: unit}}
+		return planned, awaited{model.UnreadyError{Err: suggested, AnyEdge: anyEdge}, model.AwaitedError{Object: unit}}
 	case ask.Early:
-		return planned, model.UnreadyError{Err: missing}
+		return planned, model.UnreadyError{Err: missing, AnyEdge: anyEdge}
 	case errors.Unwrap(suggested) != nil: // a misspelling is more likely
 		return model.Decision{}, suggested
 	}

@@ -84,7 +84,7 @@ func suggestUnit(err error, m Manager) error {
 	suffix := units.Suffix(missing.unit)
 	var names []string
 	for _, name := range m.Names() {
-		if base, ok := strings.CutSuffix(name, suffix); ok {
+		if base, ok := strings.CutSuffix(name, suffix); ok && name != missing.unit { // a link without a target is listed
 			names = append(names, base)
 		}
 	}

@@ -88,6 +88,14 @@ resources:
 	h.says("plan", manifest(2, "brandnew: {}"), 0, "may run", "known after exec#install")
 	h.says("plan", manifest(2, "slepeer: {}"), 1, "did you mean sleeper.service?")
 	h.says("plan", manifest(1, "brandnew: {subscribe: file#conf}"), 0, "once exec#install has created brandnew.service")
-	h.sh("systemctl start second; systemctl stop sleeper")
+	h.says("plan", manifest(1, "brandnew: {require: exec#install}"), 0, "once exec#install has created")
+	afterFile := func(edition int, service string) string {
+		return strings.Replace(manifest(edition, service+": {require: file#conf}"), "  - exec: [install: {command: \"true\"}]\n", "", 1)
+	}
+	h.says("plan", afterFile(1, "brandnew"), 0, "may run", "known after file#conf")
+	h.says("plan", afterFile(2, "brandnew"), 1, "there is no unit brandnew.service")
+	h.sh("ln -s /root/causes.conf /etc/systemd/system/dangling.service")
+	h.says("plan", afterFile(2, "dangling"), 0, "may run", "now: there is no unit dangling.service\n")
+	h.sh("rm /etc/systemd/system/dangling.service; systemctl start second; systemctl stop sleeper")
 	h.says("plan -o json", manifest(1, "second: {require: file#conf}, sleeper: {require: file#conf}"), 0, `"may_run": 0`, `"stable": 1`)
 }

@@ -75,7 +75,7 @@ type Driver struct {
 	Sensitive bool
 	// Turn is held while the resource acts. The resources that must not act at once share it.
 	Turn *sync.Mutex
-	// Compare reads the machine and changes nothing.
+	// Compare reads the machine and changes nothing. Beside an error it may return what it would declare.
 	Compare func(ctx context.Context, ask model.Ask) (*Change, error)
 	// Recompare is set when a change depends on what others do before its turn, as a free uid
 	// does. Otherwise the first attempt makes the change that Check has found.
@@ -95,10 +95,10 @@ func (d *Driver) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 	if unread, ok := errors.AsType[*UnreadError](err); ok {
 		return model.Decision{Act: true, Reason: err.Error(), Unread: []string{unread.What}}, nil
 	}
-	if err != nil {
+	if c == nil {
 		return model.Decision{}, err
 	}
-	if c.Act = c.Action != model.NoAction; !c.Act {
+	if c.Act = c.Action != model.NoAction; !c.Act && err == nil {
 		if c.Keep == "" {
 			c.Reason = "as declared"
 		}
@@ -111,7 +111,7 @@ func (d *Driver) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 	if !d.Recompare {
 		d.checked = c
 	}
-	return c.Decision, nil
+	return c.Decision, err
 }
 
 // Run makes the change, unless something is in its way.

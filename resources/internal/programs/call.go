@@ -50,7 +50,7 @@ func (r *resource) get(ctx context.Context, ask model.Ask) (state, error) {
 	cmd.Reply, cmd.Timeout = getBytes, cmp.Or(r.timeout, getTimeout)
 	exit, err := r.env.Run(ctx, cmd)
 	if err = r.explainExit(verbGet, exit, err); err != nil {
-		return nil, model.UnreadyError{Err: err}
+		return nil, model.UnreadyError{Err: err, Words: strings.TrimPrefix(err.Error(), fmt.Sprintf("%s: %s: ", verbGet, exit))}
 	}
 	have, err := parseState(exit.Reply, r.listProperties())
 	if err != nil {

@@ -26,10 +26,13 @@ type change struct {
 // compare asks get, and returns the work that makes the object as declared.
 func (r *resource) compare(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 	have, err := r.get(ctx, ask)
+	r.heldSecrets = strings.Fields(ask.LastState)
+	if _, isUnready := errors.AsType[model.UnreadyError](err); isUnready && ask.Preview && !r.Absent {
+		return r.showDeclared(), err
+	}
 	if err != nil {
 		return nil, err
 	}
-	r.heldSecrets = strings.Fields(ask.LastState)
 	c, err := r.findChange(have)
 	if err != nil {
 		return nil, err
@@ -66,6 +69,12 @@ func (r *resource) prepare(c *change, ask model.Ask) {
 		}
 		return err
 	}
+}
+
+// showDeclared returns the declared properties, for the plan of an object that cannot be read yet.
+func (r *resource) showDeclared() *kit.Change {
+	c, _ := r.findChange(state{}) // only an answer of get can be wrong
+	return &kit.Change{Decision: model.Decision{Causes: c.Causes[1:], Diff: c.Diff}}
 }
 
 // findChange compares the answer of get with the declaration.
@@ -105,7 +114,7 @@ func (r *resource) compareProperty(c *change, p program.Property, have state) er
 	switch {
 	case !isDeclared:
 		return nil
-	case c.Action == model.ActionCreate && r.isCompared(p):
+	case c.Action == model.ActionCreate && r.isShown(p, declared):
 		current = nil
 	case c.Action == model.ActionCreate:
 		c.changed = append(c.changed, p.Name)
@@ -120,6 +129,11 @@ func (r *resource) compareProperty(c *change, p program.Property, have state) er
 	c.Binds += fmt.Sprintf("%s%q%q", p.Name, current, want)
 	r.showDifference(c, p, current, want)
 	return nil
+}
+
+// isShown reports whether the plan of a new object names a property. The id has the name already.
+func (r *resource) isShown(p program.Property, declared any) bool {
+	return r.isCompared(p) || slices.Contains(r.Identity, p.Name) && toText(declared) != r.Instance.Name
 }
 
 // showDifference adds the cause for a property, and lines of the diff where its values are long.
