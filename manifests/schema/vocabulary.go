@@ -60,7 +60,7 @@ func (v *Vocabulary) Known() bool { return v.ByName != nil }
 func (v *Vocabulary) Has(property string) bool { return v.ByName[property] != nil }
 
 // IsSensitive reports whether a property holds text that `sensitive` keeps out of
-// messages: commands, input, content and environment.
+// messages: commands, input, content and environment, and the values that a program gets.
 func (v *Vocabulary) IsSensitive(property string) bool {
 	p := v.ByName[property]
 	if p == nil {
@@ -70,7 +70,7 @@ func (v *Vocabulary) IsSensitive(property string) bool {
 	case model.Text, model.CommandLine, model.CommandLines, model.Environment, model.TextMap:
 		return true
 	}
-	return false
+	return p.Purpose == model.ForVariable && p.Name != "ensure"
 }
 
 // Types are the vocabularies of all types.
