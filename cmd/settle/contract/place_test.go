@@ -78,7 +78,7 @@ func (p *place) enterMachine() {
 	if isShared {
 		shared[p.Shares] = p.machine
 		owner.Cleanup(func() { delete(shared, p.Shares) })
-		dir, err := os.MkdirTemp(p.outside, "case") //nolint:usetesting // the machine has to see it
+		dir, err := os.MkdirTemp(p.outside, "case")
 		if err = errors.Join(err, os.Chmod(dir, 0o755)); err != nil {
 			p.t.Fatal(err)
 		}

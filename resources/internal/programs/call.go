@@ -109,7 +109,7 @@ func (r *resource) command(verb string, changed []string) (model.Command, error)
 	}
 	properties := append(value.Map{{Key: propertyEnsure, Value: r.ensure()}}, r.Values...)
 	env := append(r.inherit(), "PATH="+strings.Join(search, ":"), "HOME="+home, "USER="+login.Name, "LOGNAME="+login.Name,
-		"SETTLE_PROP_name="+r.Instance.Name, "SETTLE_CHANGED="+strings.Join(changed, "\n"))
+		"SETTLE_PROP_name="+r.Name, "SETTLE_CHANGED="+strings.Join(changed, "\n"))
 	names := []any{}
 	for _, name := range changed {
 		names = append(names, name)
@@ -118,7 +118,7 @@ func (r *resource) command(verb string, changed []string) (model.Command, error)
 		env = append(env, "SETTLE_PROP_"+e.Key+"="+toVariable(e.Value))
 	}
 	cmd := r.env.System(slices.Concat(argv, []string{verb}), env...)
-	cmd.Stdin = []byte(value.JSON(value.Map{{Key: "name", Value: r.Instance.Name}, {Key: "properties", Value: properties}, {Key: "changed", Value: names}}) + "\n")
+	cmd.Stdin = []byte(value.JSON(value.Map{{Key: "name", Value: r.Name}, {Key: "properties", Value: properties}, {Key: "changed", Value: names}}) + "\n")
 	cmd.Path, cmd.Sensitive = search, r.sensitive
 	if switches {
 		cmd.User = &login.Credential

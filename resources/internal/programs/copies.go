@@ -82,7 +82,7 @@ func copyFolder(k *kind, login *accounts.Login) (dir string, err error) {
 	if switches {
 		dir = "/tmp" // TMPDIR may be root's own
 	}
-	if dir, err = os.MkdirTemp(dir, "settle-"+k.Type.Name+"-"); err != nil {
+	if dir, err = os.MkdirTemp(dir, "settle-"+k.Name+"-"); err != nil {
 		return "", err
 	}
 	if err = copyTree(k.Files, dir); err == nil && switches {

@@ -137,7 +137,7 @@ func (r *resource) identify() model.Object {
 // valueOf returns the declared value of a property, or the name.
 func (r *resource) valueOf(property string) (any, bool) {
 	if property == propertyName {
-		return r.Instance.Name, true
+		return r.Name, true
 	}
 	return r.Values.At(property)
 }
@@ -166,5 +166,5 @@ func toText(v any) string {
 
 // fault returns the error for a mistake of the program itself, with the file to correct.
 func (k *kind) fault(verb string, err error) error {
-	return fmt.Errorf("%s %s: %w", path.Join(cmp.Or(k.Dir, k.Type.Name), k.File), verb, err)
+	return fmt.Errorf("%s %s: %w", path.Join(cmp.Or(k.Dir, k.Name), k.File), verb, err)
 }

@@ -33,7 +33,7 @@ func (r *resource) trace(action model.Action) []model.Trace {
 		return findProperty(r.Properties, e.Key).Secret || r.sensitive && !slices.Contains(r.Identity, e.Key) || r.hasSecret(e.Value)
 	})
 	proof, _ := json.Marshal(record{ // it has no value that JSON lacks
-		Name: r.env.Redact.Redact(r.Instance.Name), Properties: json.RawMessage(value.JSON(values)), RunAs: r.env.Redact.Redact(r.RunAs),
+		Name: r.env.Redact.Redact(r.Name), Properties: json.RawMessage(value.JSON(values)), RunAs: r.env.Redact.Redact(r.RunAs),
 		Owns: slices.DeleteFunc(slices.Clone(r.Owns), func(name string) bool { return r.hasSecret(name) }), Sensitive: r.sensitive,
 		Identity: r.Identity,
 	})
