@@ -74,6 +74,9 @@ func (p *survey) findDoubt(c *model.Creation, off *model.Resource) string {
 
 func isOwnFact(setting string) bool { return strings.HasPrefix(setting, model.FactSetting) }
 
+// isOwnedCopy reports whether a record is of an entry of a tree whose source has it, or is empty.
+func isOwnedCopy(c *model.Creation) bool { return c.Part == model.PartCopy && c.Left == 0 }
+
 // listSpared returns the paths that a purge leaves although no resource owns them now, and the
 // directories above them, each with the id of its resource.
 func (p *survey) listSpared() map[string]string {
@@ -92,7 +95,7 @@ func (p *survey) listSpared() map[string]string {
 		}
 	}
 	for _, c := range p.Creations {
-		if c.Keep || c.Part == model.PartCopy && c.Left == 0 && !p.Confirmed { // the source of such a copy has it, or is empty
+		if c.Keep || isOwnedCopy(c) && !p.Confirmed {
 			spare(c.Object, c.ID)
 		}
 	}

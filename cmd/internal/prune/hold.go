@@ -14,12 +14,7 @@ import (
 // hold lets a step act only while no declared resource has failed, or is known to fail later.
 func (p *Run) hold(ctx context.Context, act engine.Act, t engine.Task, s *step) (model.Result, engine.Rest) {
 	o, rest := act(ctx, t)
-	if o.Stop != nil && s.inUse != "" { // a saved plan allows that less is removed
-		o.Status, o.Stop = model.Stable, nil
-	}
-	if s.of == nil && p.resultOf(s.dir).Status == model.MayRun && o.Status != model.Failed { // so may its entries
-		o.Status, o.Refreshes = model.MayRun, model.Maybe
-	}
+	p.soften(s, &o)
 	if p.First || rest == nil && !o.Pending && o.Stop == nil || p.isReplaced(s) {
 		return o, rest
 	}
@@ -36,6 +31,17 @@ func (p *Run) hold(ctx context.Context, act engine.Act, t engine.Task, s *step) 
 		o.Causes = append(o.Causes, model.Cause{Kind: model.CauseUpstream, Object: model.Object{Kind: model.ObjectResource, Name: doubt.ID}})
 	}
 	return o, rest
+}
+
+// soften lets a saved plan accept that an object in use stays, and makes a purge as uncertain as
+// its directory.
+func (p *Run) soften(s *step, o *model.Result) {
+	if o.Stop != nil && s.inUse != "" {
+		o.Status, o.Stop = model.Stable, nil
+	}
+	if s.of == nil && p.resultOf(s.dir).Status == model.MayRun && o.Status != model.Failed {
+		o.Status, o.Refreshes = model.MayRun, model.Maybe
+	}
 }
 
 func hasFailed(o *model.Result) bool { return o.Status == model.Failed }

@@ -156,7 +156,7 @@ func (l *ledger) follow(r *model.Resource, trace model.Trace) (next, last *model
 		c.Proofs = []string{trace.Proof}
 	}
 	last = l.records[c.Key()]
-	if former := l.records[l.facts.respelled[c.Key()]]; last == nil && former != nil && !former.Found && trace.How == model.TraceChanged {
+	if trace.How == model.TraceChanged && l.isRespelled(c.Key()) {
 		trace.How = model.TraceCreated
 	}
 	switch {
@@ -164,7 +164,7 @@ func (l *ledger) follow(r *model.Resource, trace model.Trace) (next, last *model
 		return nil, last
 	case trace.How == model.TraceGone:
 		return dropped(&c), last
-	case trace.How == model.TraceChanged && last == nil, c.Found && last != nil && !last.Found, last != nil && last.IsBaseline():
+	case trace.How == model.TraceChanged && last == nil, last != nil && (c.Found && !last.Found || last.IsBaseline()):
 		return nil, last
 	case l.redact(c.Name) != c.Name: // the state holds no secret
 		return nil, last
@@ -172,6 +172,12 @@ func (l *ledger) follow(r *model.Resource, trace model.Trace) (next, last *model
 		c.Found = last.Found
 	}
 	return ownedBy(c, r, l.walked, l.facts), last
+}
+
+// isRespelled reports whether settle has created an object that has a record only under another path.
+func (l *ledger) isRespelled(key model.CreationKey) bool {
+	former := l.records[l.facts.respelled[key]]
+	return l.records[key] == nil && former != nil && !former.Found
 }
 
 // put makes a record the current one, and adds it to a list unless that changes nothing.

@@ -126,29 +126,32 @@ func newSurvey(opts Options) (*survey, error) {
 
 // review returns the current form of a record, and notes it when it has no owner.
 func (p *survey) review(c *model.Creation, off func() map[string]*model.Resource) *model.Creation {
-	ref, _ := model.ParseRef(c.ID)
-	h, owned := p.findOwner(c)
-	switch {
+	switch h, owned := p.findOwner(c); {
 	case c.Keep:
 		return p.reviewLasting(c, h, owned)
-	case owned && p.Prune && h.needsOtherKind(c):
-		return p.leave(c, &leftover{inTheWay: true})
-	case owned && (h.resource.Keep || h.resource.Type != ref.Type && model.IsPiece(c.Part)):
-		return dropped(c) // a piece ends with the content that replaces it
-	case owned && h.resource.Type == ref.Type:
-		next := ownedBy(*c, h.resource, p.Whole, p.facts)
-		next.Part = h.choosePart(c)
-		return next
-	case owned && c.Left != 0:
-		next := *c
-		next.Left = 0
-		return &next
 	case owned:
-		return c
+		return p.reviewOwned(c, h)
 	case c.IsBaseline(), off()[c.ID] != nil && off()[c.ID].Keep:
 		return dropped(c)
 	}
 	return p.reviewUnowned(c)
+}
+
+// reviewOwned gives a record the facts of the resource that claims its object.
+func (p *survey) reviewOwned(c *model.Creation, h holder) *model.Creation {
+	switch ref, _ := model.ParseRef(c.ID); {
+	case p.Prune && h.needsOtherKind(c):
+		return p.leave(c, &leftover{inTheWay: true})
+	case h.resource.Keep || h.resource.Type != ref.Type && model.IsPiece(c.Part):
+		return dropped(c) // a piece ends with the content that replaces it
+	case h.resource.Type == ref.Type:
+		next := ownedBy(*c, h.resource, p.Whole, p.facts)
+		next.Part = h.choosePart(c)
+		return next
+	}
+	next := *c
+	next.Left = 0
+	return &next
 }
 
 // reviewUnowned notes a record as left behind, unless it is of a parent that is still in use.

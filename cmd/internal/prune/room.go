@@ -32,12 +32,8 @@ func (p *Run) makeRoom(ctx context.Context, t engine.Task, o *model.Result, rest
 	}
 	isRetry := !isService && p.isFollowedByService(t.Resource)
 	if rest == nil {
-		p.stopping.Lock()
-		defer p.stopping.Unlock()
-		for i := 0; !isRetry && i < len(p.steps); i++ {
-			if p.findRival(ctx, t.Ask, p.steps[i]) != nil {
-				o.Notes = append(o.Notes, "stops "+p.steps[i].of.String()+" first, and starts it again if this fails")
-			}
+		if !isRetry {
+			o.Notes = append(o.Notes, p.announceStops(ctx, t.Ask)...)
 		}
 		return nil
 	}
@@ -56,6 +52,18 @@ func (p *Run) makeRoom(ctx context.Context, t engine.Task, o *model.Result, rest
 		}
 		return result
 	}
+}
+
+// announceStops returns the notes of a plan about the units that suspend would stop.
+func (p *Run) announceStops(ctx context.Context, ask model.Ask) (notes []string) {
+	p.stopping.Lock()
+	defer p.stopping.Unlock()
+	for _, s := range p.steps {
+		if p.findRival(ctx, ask, s) != nil {
+			notes = append(notes, "stops "+s.of.String()+" first, and starts it again if this fails")
+		}
+	}
+	return notes
 }
 
 // mayStartDaemon reports whether a resource installs a package, or starts or refreshes a service.

@@ -104,11 +104,11 @@ func (p *Run) spareUsed(ctx context.Context, ask model.Ask) func(model.Object) s
 // listUses returns the objects that the declared resources use now. A link also uses its former target until
 // its resource has succeeded.
 func (p *Run) listUses(ctx context.Context, ask model.Ask) (u *uses, err error) {
-	if ended := p.countEnded(); p.known == nil || p.knownAt != ended {
-		p.known, p.knownAt, p.owning = nil, ended, nil
-	} else {
+	ended := p.countEnded()
+	if p.known != nil && p.knownAt == ended {
 		return p.known, nil
 	}
+	p.known, p.knownAt, p.owning = nil, ended, nil
 	u = &uses{objects: map[model.Object]string{}}
 	done := p.listSucceeded()
 	for i := range p.Whole.Resources {

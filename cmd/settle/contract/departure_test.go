@@ -71,7 +71,7 @@ var departures = map[string][]departure{
 	},
 	"the dependencies of a package are named": {
 		{resources: "package: [light: {}]"},
-		{"", exit.OK, "its dependencies stay installed, and their services keep running: new", "systemctl is-active new; dpkg --purge new"},
+		{"", exit.OK, "its dependencies stay installed, with any services that they run: new", "systemctl is-active new; dpkg --purge new"},
 	},
 	"a required unit stays": {
 		{resources: `file: [/etc/systemd/system/made.service: {content: "[Service]\nExecStart=/bin/sleep 1000\n"}], ` +

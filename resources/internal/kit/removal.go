@@ -86,7 +86,7 @@ func (r *removal) Run(context.Context, model.Stage) (effect model.Effect, err er
 	if v.Remains != "" {
 		err = r.env.Disk.Sweep(r.Name)
 	}
-	if err == nil && (v.Kind == disk.Link || v.Kind == disk.Directory || v.Kind == disk.Regular && (r.Backup || !v.hasSecret)) {
+	if err == nil && v.Kind != disk.Missing && (r.Backup || !v.hasSecret) {
 		err = r.env.BackUp(r.Name, &effect)
 	}
 	if now, _ := r.env.Disk.Look(r.Name); err == nil && (now.Inode != v.Inode || now.Changed != v.Changed) {
