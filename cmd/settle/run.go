@@ -20,7 +20,6 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 	"github.com/settle-cm/settle/providers/journal"
-	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources"
 )
 
@@ -215,11 +214,7 @@ func (a *app) runResources(ctx context.Context, j *job, l *loadedManifest, known
 	}
 	l.report.Warnings = append(l.report.Warnings, resources.LoadOwedUnits(newWorld(j), j.mode == "plan")...)
 	a.printMessage(l.manifest.PreMessage)
-	results, err := a.runPasses(ctx, j, l, known, show, engine.Options{
-		Jobs: parallelism(j, l.manifest), FailFast: (j.FailFast || l.manifest.FailFast) && j.mode == "apply",
-		SkipGuards: j.skipGuards, Probe: j.askHelpers, Journal: known, RemembersState: known.locked != nil, Boot: proc.BootID(),
-		FindStray: proc.FindStray, Now: time.Now,
-	})
+	results, err := a.runPasses(ctx, j, l, known, show)
 	a.printMessage(l.manifest.PostMessage)
 	l.report.Resources = show.ReportResources(results)
 	err = cmp.Or(err, known.finishPruning(ctx, j, l, results))

@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/stores"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
+	"github.com/settle-cm/settle/providers/proc"
 )
 
 // readFacts reads the declared facts for which nothing is due, and loads the manifest with them. It
@@ -29,17 +30,26 @@ func (a *app) readFacts(ctx context.Context, j *job, l *loadedManifest) {
 		}
 		memory, l.read.Load = snap.Memory(), store.ReadInputs
 	}
-	for reload, progress := true, true; progress && l.refused == nil; {
+	for l.refused == nil {
 		l.facts.MoveRefreshes(l.whole, memory.Owed, &memory, "")
 		memory.Owe(picked.OweByHand(l.whole, j.Refresh, l.report.Run))
-		if reload, progress = l.facts.ReadSettled(ctx, l.whole, memory, j.saved); reload {
+		reload, progress := l.facts.ReadSettled(ctx, l.whole, memory, j.saved)
+		if reload {
 			l.decode(ctx)
+		}
+		if !progress {
+			return
 		}
 	}
 }
 
 // runPasses walks the resources: once, or again after each fact that had to wait for some of them.
-func (a *app) runPasses(ctx context.Context, j *job, l *loadedManifest, known *memory, show *publish.Publisher, o engine.Options) ([]model.Result, error) {
+func (a *app) runPasses(ctx context.Context, j *job, l *loadedManifest, known *memory, show *publish.Publisher) ([]model.Result, error) {
+	o := engine.Options{
+		Jobs: parallelism(j, l.manifest), FailFast: (j.FailFast || l.manifest.FailFast) && j.mode == "apply",
+		SkipGuards: j.skipGuards, Probe: j.askHelpers, Journal: known, RemembersState: known.locked != nil, Boot: proc.BootID(),
+		FindStray: proc.FindStray, Now: time.Now,
+	}
 	watch := show.Watch()
 	for {
 		pass := l.facts.NextPass(l.manifest, j.mode == "apply")

@@ -36,8 +36,8 @@ func (d *decoder) decodeFacts(f file) {
 	}
 }
 
-// decodeFact refuses properties that do not go together, and lets the program decode the rest.
-func (d *decoder) decodeFact(b *model.Body) model.Spec {
+// checkSourceOfFact refuses a fact without one source, and the properties of another source.
+func checkSourceOfFact(b *model.Body) {
 	switch {
 	case b.Has("command") && b.Has("file"):
 		b.Refuse("file", "a fact has command or file, not both", "drop one of them")
@@ -51,6 +51,11 @@ func (d *decoder) decodeFact(b *model.Body) model.Spec {
 			}
 		}
 	}
+}
+
+// decodeFact refuses properties that do not go together, and lets the program decode the rest.
+func (d *decoder) decodeFact(b *model.Body) model.Spec {
+	checkSourceOfFact(b)
 	if b.Has("generate") {
 		for _, property := range []string{"default", "format", "secret"} {
 			if b.Has(property) && b.Text(property) != "text" && !b.Bool(property) {

@@ -73,6 +73,19 @@ func (d *decoder) wait(body *model.Body, r *resource, spec model.Spec, off strin
 	if spec != nil {
 		w.Inputs, w.Sources = spec.About().Inputs, spec.About().Sources
 	}
+	keepCertainObjects(body, r, w)
+	body.Problems, body.Warnings = nil, nil
+	requireFacts(body, facts)
+	d.out.HasHiddenEdges = d.out.HasHiddenEdges || w.Decides || r.wrong["notify"] || r.wrong["subscribe"]
+	if !r.isUnnamed {
+		return w, ""
+	}
+	d.out.Omitted = append(d.out.Omitted, model.Ref{Type: body.Type, Name: value.AsPattern(body.Name)})
+	return w, ""
+}
+
+// keepCertainObjects drops the objects of a waiting resource if a fact may decide them, and else notes its path.
+func keepCertainObjects(body *model.Body, r *resource, w *model.Waiting) {
 	decidesObject := func(c model.Claim) bool { return c.Role != model.RoleNeeds && r.wrong[cmp.Or(c.Property, c.Kind)] }
 	if w.Decides || r.isUnnamed || r.wrong["ensure"] || r.wrong["path"] || slices.ContainsFunc(body.Objects, decidesObject) {
 		*body = model.Body{Ref: body.Ref, Pos: body.Pos, Base: body.Base, Values: body.Values, Secrets: body.Secrets}
@@ -80,7 +93,9 @@ func (d *decoder) wait(body *model.Body, r *resource, spec model.Spec, off strin
 	if at := slices.IndexFunc(body.Objects, func(c model.Claim) bool { return c.Kind == model.ObjectPath && c.IsExclusive() }); at >= 0 {
 		w.Path = body.Objects[at].Name
 	}
-	body.Problems, body.Warnings = nil, nil
+}
+
+func requireFacts(body *model.Body, facts []string) {
 	require := model.Value{Pos: body.Pos, Shape: model.List}
 	if body.Has("require") {
 		require.Items, require.Default = slices.Clone(body.Each("require")), body.Values["require"].Default
@@ -89,12 +104,6 @@ func (d *decoder) wait(body *model.Body, r *resource, spec model.Spec, off strin
 		require.Items = append(require.Items, model.Value{Pos: body.Pos, Text: id})
 	}
 	body.Values["require"] = require
-	d.out.HasHiddenEdges = d.out.HasHiddenEdges || w.Decides || r.wrong["notify"] || r.wrong["subscribe"]
-	if !r.isUnnamed {
-		return w, ""
-	}
-	d.out.Omitted = append(d.out.Omitted, model.Ref{Type: body.Type, Name: value.AsPattern(body.Name)})
-	return w, ""
 }
 
 // joinUnnamed gives the edges of a resource without a known name to an earlier one that is written

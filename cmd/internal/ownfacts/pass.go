@@ -161,7 +161,8 @@ func (p *Pass) Finish(results []model.Result, failFast bool) (goesOn bool) {
 	goesOn = !p.IsLast
 	for n := range results {
 		o := &results[n]
-		if earlier, ok := p.facts.done[o.ID]; ok && !(p.held[n] && p.IsLast && o.Status != model.NotReached) {
+		hasPurged := p.held[n] && p.IsLast && o.Status != model.NotReached
+		if earlier, ok := p.facts.done[o.ID]; ok && !hasPurged {
 			*o = earlier
 		} else if !p.idle[n] {
 			p.facts.done[o.ID] = *o
