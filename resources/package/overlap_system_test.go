@@ -31,6 +31,8 @@ func (h *host) testOverlappingPlan() {
 	h.exits(0, "5 changed", "apply --plan /root/plan.json", resources...)
 	h.expect("tool", "1.1-1 ii")
 	h.expect("app", "")
+	h.Shell(h.t, purgeOverlapping+"; apt-get -qy install lib")
+	h.exits(0, "installed       tool ", "apply", "both: {package: [lib, tool]}")
 	h.Shell(h.t, purgeOverlapping)
 	h.fails("declares 1.0-1: change one of the declarations", "plugin: {}", "tool: {ensure: 1.0-1}")
 }

@@ -89,6 +89,13 @@ resources:
 	h.says("plan", manifest(2, "slepeer: {}"), 1, "did you mean sleeper.service?")
 	h.says("plan", manifest(1, "brandnew: {subscribe: file#conf}"), 0, "once exec#install has created brandnew.service")
 	h.says("plan", manifest(1, "brandnew: {require: exec#install}"), 0, "once exec#install has created")
+	h.says("plan", `name: causes
+resources:
+  - package: [brandnew: {}]
+  - exec: [certify: {command: "true"}]
+  - file: [conf: {path: /root/causes.conf, content: x, require: package#brandnew}]
+  - service: [brandnew: {subscribe: [file#conf, exec#certify]}]
+`, 0, "once package#brandnew has created")
 	afterFile := func(edition int, service string) string {
 		return strings.Replace(manifest(edition, service+": {require: file#conf}"), "  - exec: [install: {command: \"true\"}]\n", "", 1)
 	}

@@ -123,7 +123,9 @@ func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
 		for _, g := range o.Guards {
 			line.below = append(line.below, guardText(g))
 		}
-		line.diff = paintDiff(o)
+		if opts.Verbose || !onlyStartsOrStops(o) {
+			line.diff = paintDiff(o)
+		}
 	}
 	if verb := possibleAction(o); verb != "" {
 		line.below = append(line.below, "action: "+escape.Text(verb))
@@ -135,6 +137,23 @@ func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
 		line.below = append(line.below, "took "+Duration(o.DurationMS))
 	}
 	return line
+}
+
+// onlyStartsOrStops reports whether the diff of a service has only the step that its verb names.
+func onlyStartsOrStops(o *model.ResourceReport) bool {
+	return o.Type == "service" && (o.Action == model.ActionCreate || o.Action == model.ActionRemove) && len(splitLines(o.Diff)) == 2
+}
+
+// packPhrases breaks a reason between its phrases, so that each line has as many as fit a width.
+func packPhrases(reason string, width int) (lines []string) {
+	for phrase := range strings.SplitAfterSeq(reason, phraseEnd) {
+		if last := len(lines) - 1; last >= 0 && columns.Cells(strings.TrimSpace(lines[last]+" "+phrase)) <= width {
+			lines[last] += " " + strings.TrimSuffix(phrase, " ")
+		} else {
+			lines = append(lines, strings.TrimSuffix(phrase, " "))
+		}
+	}
+	return lines
 }
 
 // mentions reports whether the row shows a path in its id, its note or the header of its diff.

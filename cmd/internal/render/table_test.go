@@ -1,6 +1,7 @@
 package render
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/settle-cm/settle/model"
@@ -16,5 +17,15 @@ func TestAFoldedRowHasTheReasonOfAllItsResources(t *testing.T) {
 	rows := tableRows(&r, Options{}, nil)
 	if last := rows[len(rows)-1]; last.id != "6 more" || last.note != "the run stopped" {
 		t.Errorf("the rows are %+v", rows)
+	}
+}
+
+func TestARowBreaksBetweenPhrasesAndSaysAStartOnce(t *testing.T) {
+	rule := outcome("rule#ssh", 1, model.MayRun, "action allow, port 22, protocol tcp, from any, to any; known after package#tools; now: no ufw")
+	web := outcome("service#web", 2, model.WouldRun, "inactive")
+	web.Action, web.Diff = model.ActionCreate, "- inactive (dead)\n+ running"
+	text := string(Text([]model.Report{report("plan", 0, []model.ResourceReport{rule, web})}, Options{Columns: 80}))
+	if !strings.Contains(text, "to any;\n    known after package#tools; now: no ufw\n") || strings.Count(text, "inactive") != 1 {
+		t.Errorf("the plan is:\n%s", text)
 	}
 }

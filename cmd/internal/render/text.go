@@ -231,7 +231,7 @@ func (t *textReport) row(r *row, width int) {
 	case t.Columns == 0 || 2+columns.Cells(id+r.status+gap+note) <= t.Columns:
 		head += gap + note
 	default:
-		below = append([]string{note}, below...)
+		below = append(packPhrases(note, t.Columns-detailIndent), below...)
 	}
 	if t.Columns > 0 && 2+columns.Cells(id+r.status) > t.Columns { // the terminal would break the verb
 		head = strings.Replace(head, id, r.id+"\n"+strings.Repeat(" ", detailIndent), 1)

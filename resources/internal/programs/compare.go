@@ -133,7 +133,10 @@ func (r *resource) compareProperty(c *change, p program.Property, have state) er
 
 // isShown reports whether the plan of a new object names a property. The id has the name already.
 func (r *resource) isShown(p program.Property, declared any) bool {
-	return r.isCompared(p) || slices.Contains(r.Identity, p.Name) && toText(declared) != r.Instance.Name
+	if p.Name == propertyName || slices.Contains(r.Identity, p.Name) {
+		return toText(declared) != r.Instance.Name
+	}
+	return r.isCompared(p)
 }
 
 // showDifference adds the cause for a property, and lines of the diff where its values are long.
