@@ -5,7 +5,6 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 )
 
@@ -14,8 +13,7 @@ var appTools = []serverTool{
 	{name: byScript, apply: "sh /share/script.sh"},
 	{name: settled, apply: "/share/settle apply --var repository=/var/lib/origin/shop.git /share/settle.yaml"},
 	{name: "ansible", peer: true, apply: "ansible-playbook -c local -i localhost, /share/play.yml"},
-	{name: withMitogen, peer: true, apply: "ANSIBLE_STRATEGY=mitogen_linear " +
-		"ANSIBLE_STRATEGY_PLUGINS=/usr/lib/python3/dist-packages/ansible_mitogen/plugins/strategy ansible-playbook -c local -i localhost, /share/play.yml"},
+	{name: withMitogen, peer: true, apply: mitogenEnv + "ansible-playbook -c local -i localhost, /share/play.yml"},
 }
 
 const appPassword = "SETTLE_VAR_database_password=correct-horse "
@@ -25,7 +23,7 @@ func appCases() []benchCase {
 	step := func(name, what string, tools []serverTool, prepare func(*server) error) benchCase {
 		return benchCase{name, what, []int{1}, func(l *lab, _ int) (list []program, _ error) {
 			for _, tool := range tools {
-				if tool.peer && !slices.ContainsFunc(l.peers, func(p peer) bool { return p.name == "ansible" }) {
+				if tool.peer && !l.hasPeer(tool.name) {
 					continue
 				}
 				if servers[tool.name] == nil {

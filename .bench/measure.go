@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -61,6 +62,9 @@ func (l *lab) measureCase(ctx context.Context, c *benchCase) (results, error) {
 	return all, nil
 }
 
+// headline lists the cases whose figures the README repeats. Every program gets all rounds of them.
+var headline = []string{"server-converged", "app-converged"}
+
 // measureSize runs all programs in turn, as often as there is time for: at
 // least once.
 func (l *lab) measureSize(ctx context.Context, name string, n int, programs []program) (results, error) {
@@ -76,7 +80,7 @@ func (l *lab) measureSize(ctx context.Context, name string, n int, programs []pr
 	for turn := 0; turn < l.runs && (turn == 0 || time.Now().Before(end)); turn++ {
 		for i := range programs {
 			r := found[i]
-			if r.failed != "" || r.spent > l.budget {
+			if r.failed != "" || r.spent > l.budget && !slices.Contains(headline, name) {
 				continue
 			}
 			l.tell("%s %d: %s, run %d of %d", name, n, r.program, turn+1, l.runs)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
-	"slices"
 	"strings"
 )
 
@@ -27,6 +26,7 @@ var serverTools = []serverTool{
 	{settled, false, "/share/settle apply /share/settle.yaml", "/share/settle plan /share/settle.yaml"},
 	{"puppet", true, "puppet apply /share/site.pp", "puppet apply --noop /share/site.pp"},
 	{"ansible", true, "ansible-playbook -c local -i localhost, /share/play.yml", "ansible-playbook --check --diff -c local -i localhost, /share/play.yml"},
+	{withMitogen, true, mitogenEnv + "ansible-playbook -c local -i localhost, /share/play.yml", mitogenEnv + "ansible-playbook --check --diff -c local -i localhost, /share/play.yml"},
 }
 
 // server is the machine of one tool. It lasts from one case to the next.
@@ -41,7 +41,7 @@ func serverCases() []benchCase {
 		return benchCase{name, what, []int{1}, func(l *lab, _ int) (list []program, _ error) {
 			for _, tool := range serverTools {
 				line := map[bool]string{false: tool.apply, true: tool.plan}[plans]
-				if line == "" || tool.peer && !slices.ContainsFunc(l.peers, func(p peer) bool { return p.name == tool.name }) {
+				if line == "" || tool.peer && !l.hasPeer(tool.name) {
 					continue
 				}
 				if servers[tool.name] == nil {
@@ -76,6 +76,7 @@ func (s *server) reset() error {
 	}
 	return errors.Join(err, s.shell(`packages="at cowsay figlet htop logrotate ncdu pv sl tree whois"
 		touch /etc/environment
+		systemctl start sysinit.target # it empties /tmp, which a running Mitogen needs
 		apt-get -qq update
 		apt-get -qq purge $packages
 		apt-get -qq --download-only install $packages`))

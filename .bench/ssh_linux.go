@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
-	"slices"
 	"strings"
 )
 
@@ -38,15 +36,14 @@ func overSSH(l *lab, n int) ([]program, error) {
 		on(sshLogins, "", "xargs -a hosts -P 0 -I HOST ssh -F config HOST true", ""),
 		on(settled, "", "SETTLE_SSH='ssh -F config' /share/settle apply --hosts hosts site/settle.yaml", "0 changed, 27 unchanged"),
 	}
-	if slices.ContainsFunc(l.peers, func(p peer) bool { return p.name == "ansible" }) {
+	flags := fmt.Sprintf(" -f %d --ssh-common-args='-F config' -i hosts ", n)
+	if l.hasPeer("ansible") {
 		// Ansible keeps its connections for a minute, as by default, so it logs in before it is
 		// measured. The first run of settle has done the work.
-		flags := fmt.Sprintf(" -f %d --ssh-common-args='-F config' -i hosts ", n)
 		list = append(list, on("ansible", "ansible"+flags+"all -m raw -a true", "ANSIBLE_PIPELINING=1 ansible-playbook"+flags+"play.yml", "changed=0"))
-		const plugins = "/usr/lib/python3/dist-packages/ansible_mitogen/plugins/strategy" // of Debian's ansible-mitogen
-		if _, err := os.Stat(plugins); err == nil {
-			list = append(list, on("ansible with Mitogen", "", "ANSIBLE_STRATEGY_PLUGINS="+plugins+" ANSIBLE_STRATEGY=mitogen_linear ansible-playbook"+flags+"play.yml", "changed=0"))
-		}
+	}
+	if l.hasPeer(withMitogen) {
+		list = append(list, on(withMitogen, "", mitogenEnv+"ansible-playbook"+flags+"play.yml", "changed=0"))
 	}
 	return list, nil
 }

@@ -147,9 +147,6 @@ func most(name, what string, of func(sample) float64, limit float64) bar {
 // sshLogins is the floor of a run over ssh.
 const sshLogins = "ssh HOST true"
 
-// withMitogen is Ansible with the plugin that keeps one Python running.
-const withMitogen = "ansible with Mitogen"
-
 var bars = []bar{
 	against("app-first", settled, byScript, 1.5),
 	against("app-converged", settled, withMitogen, 0.1),

@@ -1,0 +1,24 @@
+//go:build unix
+
+package main
+
+import (
+	"os"
+	"slices"
+)
+
+// Ansible with the plugin that keeps one Python running is the fastest Ansible. --peers calls it mitogen.
+const (
+	withMitogen    = "ansible with Mitogen"
+	mitogenPlugins = "/usr/lib/python3/dist-packages/ansible_mitogen/plugins/strategy" // of Debian's ansible-mitogen
+	mitogenEnv     = "ANSIBLE_STRATEGY=mitogen_linear ANSIBLE_STRATEGY_PLUGINS=" + mitogenPlugins + " "
+)
+
+// hasPeer reports whether a peer is installed and chosen.
+func (l *lab) hasPeer(name string) bool {
+	if name == withMitogen {
+		_, err := os.Stat(mitogenPlugins)
+		return err == nil && chosen(l.chosenPeers, "mitogen")
+	}
+	return slices.ContainsFunc(l.peers, func(p peer) bool { return p.name == name })
+}
