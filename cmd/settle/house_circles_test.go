@@ -41,6 +41,8 @@ var excused = map[string]string{
 var unfinished = map[string]figures{
 	// An expression, a variable, a fact and a template each evaluate the others, and every file uses Env and Scope.
 	"manifests/eval": {arrows: 4.8},
+	// Each command is a file that uses the same few files of flags, loading and state. They form no circle.
+	"cmd/settle": {arrows: 4.4},
 }
 
 // largeStructs are the structs above maxFields, with their fields.
