@@ -89,14 +89,14 @@ func (s *Summary) SetOwed(owed []OwedRefresh) {
 	s.Owed, s.OwedTo = len(owed), len(to)
 }
 
-// MarkOwed adds CauseOwed to the resources of an apply that did not get to take a refresh.
+// MarkOwed adds CauseOwed to the resources of an apply that have not taken their refresh.
 func (r *Report) MarkOwed(owed []OwedRefresh) {
 	to := map[string]bool{}
 	for _, o := range owed {
 		to[o.ID] = true
 	}
 	for i := 0; r.Mode == "apply" && len(to) > 0 && i < len(r.Resources); i++ {
-		if o := &r.Resources[i]; to[o.ID] && (o.Status == Skipped || o.Status == NotReached) {
+		if o := &r.Resources[i]; to[o.ID] && (o.Status == Skipped || o.Status == NotReached || o.Status == Failed) {
 			o.Causes = append(o.Causes, Cause{Kind: CauseOwed})
 		}
 	}

@@ -42,7 +42,7 @@ func Preview(ctx context.Context, t Task) (model.Result, Rest) {
 	return o, nil
 }
 
-// announce notes what a resource that is due means for the later ones.
+// announce notes the effects of a due resource on the later ones.
 func announce(t *Task, d *model.Decision, o *model.Result) {
 	if len(o.RefreshedBy) == 0 && t.MayBy != "" && o.Status == model.MayRun {
 		o.RefreshedBy = []string{t.MayBy}
