@@ -19,12 +19,18 @@ type neighbours struct {
 	readersOf map[string][]model.Edge // the same by the directory of that resource, or by the directory that it is
 	byAfter   map[string][]int        // by a directory of Footprint.After
 	inputs    []int                   // the resources that have inputs
+	departing map[string]bool         // the ids of the services whose units are left behind
 }
 
 func (p *survey) findNeighbours() *neighbours {
 	t := &neighbours{
 		survey: p, byID: map[string]int{}, byClaim: map[model.Object][]int{}, byUse: map[string][]int{}, byAfter: map[string][]int{},
-		readers: map[int][]model.Edge{}, readersOf: map[string][]model.Edge{},
+		readers: map[int][]model.Edge{}, readersOf: map[string][]model.Edge{}, departing: map[string]bool{},
+	}
+	for _, l := range p.left {
+		if l.Kind == model.ObjectUnit {
+			t.departing[l.ID] = true
+		}
 	}
 	for n := range p.Selected.Resources {
 		r := &p.Selected.Resources[n]
@@ -99,7 +105,7 @@ func (t *neighbours) listBelow(dir string) (list []int) {
 }
 
 // listSubscribers returns the former subscribers of a leftover. One that the manifest no longer has
-// may have been renamed: the subscribers of its type to the same directory take its place.
+// may have been renamed: a subscriber to the same directory may take its place.
 func (t *neighbours) listSubscribers(l *leftover) (list []int) {
 	if l.Part == model.PartParent {
 		return nil
@@ -113,7 +119,7 @@ func (t *neighbours) listSubscribers(l *leftover) (list []int) {
 		ref, _ := model.ParseRef(id)
 		known := len(list)
 		for _, e := range t.listReadersBeside(l) {
-			if r := &t.Selected.Resources[e.On]; e.Refresh && r.Type == ref.Type && !slices.Contains(l.Subscribers, r.ID()) {
+			if r := &t.Selected.Resources[e.On]; e.Refresh && t.mayReplace(r, ref) && !slices.Contains(l.Subscribers, r.ID()) {
 				list = append(list, e.On)
 			}
 		}
@@ -122,6 +128,13 @@ func (t *neighbours) listSubscribers(l *leftover) (list []int) {
 		}
 	}
 	return list
+}
+
+// mayReplace reports whether a resource may do the work of a subscriber that has left: it is new, or
+// it has the same name in another instance. A service whose unit leaves has not been renamed.
+func (t *neighbours) mayReplace(r *model.Resource, former model.Ref) bool {
+	isSibling := strings.Contains(former.Name, "#") && path.Base(former.Name) == path.Base(r.Name)
+	return r.Type == former.Type && !t.departing[former.String()] && (isSibling || !t.hasSucceeded(r))
 }
 
 // listReadersBeside returns the readers that depend on the directory of a leftover or on a file there.
@@ -133,7 +146,9 @@ func (t *neighbours) listReadersBeside(l *leftover) []model.Edge {
 }
 
 // listReaders returns the commands and services that must not find a leftover beside its successor.
-func (t *neighbours) listReaders(l *leftover) (list []int) {
+// A file of a departing service has no readers by its directory: the file would take the service
+// along, before the successor has started.
+func (t *neighbours) listReaders(l *leftover, isOfService bool) (list []int) {
 	if l.Part == model.PartParent {
 		return nil
 	}
@@ -142,7 +157,10 @@ func (t *neighbours) listReaders(l *leftover) (list []int) {
 			list = append(list, n)
 		}
 	}
-	edges := t.listReadersBeside(l)
+	var edges []model.Edge
+	if !isOfService {
+		edges = t.listReadersBeside(l)
+	}
 	if n, ok := t.byID[l.ID]; ok {
 		edges = slices.Concat(edges, t.readers[n])
 	}

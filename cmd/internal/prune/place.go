@@ -18,13 +18,14 @@ type placing struct {
 	position []int           // of each resource in the declared order; of a step: that of the first resource that follows it
 	after    [][]int         // the resources that should go before each one, without passing on a failure
 	edged    map[[2]int]bool // a resource with a step that it waits for
+	ofUnit   map[*step]bool  // the answers of followsUnit
 }
 
 // place adds the edges of the steps to m, and sets its order.
 func (p *Run) place(m *model.Manifest) {
 	p.restarts() // before the steps are among them
 	t := &placing{
-		neighbours: p.findNeighbours(), run: p, m: m, edged: map[[2]int]bool{},
+		neighbours: p.findNeighbours(), run: p, m: m, edged: map[[2]int]bool{}, ofUnit: map[*step]bool{},
 		position: make([]int, len(m.Resources)), after: make([][]int, len(m.Resources)),
 	}
 	for at, n := range m.Order {
@@ -51,7 +52,7 @@ func (t *placing) placeLeftover(s *step) {
 		t.connect(s, n, true)
 	}
 	s.heirs = t.listHeirs(l)
-	for _, n := range slices.Concat(s.heirs, t.listReaders(l)) {
+	for _, n := range slices.Concat(s.heirs, t.listReaders(l, t.followsUnit(s))) {
 		t.connect(s, n, false)
 	}
 	followers := t.listFollowers(l)
@@ -70,6 +71,14 @@ func (t *placing) placeLeftover(s *step) {
 	case rank(l.Creation) < rankUser: // the resources may first have to stop using an account
 		t.advance(s, -1)
 	}
+}
+
+// followsUnit reports whether a step has to wait for the removal of a unit.
+func (t *placing) followsUnit(s *step) bool {
+	if _, ok := t.ofUnit[s]; !ok {
+		t.ofUnit[s] = slices.ContainsFunc(s.before, func(on *step) bool { return on.of.Kind == model.ObjectUnit || t.followsUnit(on) })
+	}
+	return t.ofUnit[s]
 }
 
 func (t *placing) placePurge(s *step) {

@@ -3,6 +3,7 @@ package prune
 import (
 	"bytes"
 	"encoding/json"
+	"slices"
 	"strings"
 	"sync"
 
@@ -29,7 +30,7 @@ const (
 )
 
 // readStanding reads the text of an earlier apply. Without one, the resources that have created
-// something count as having succeeded.
+// something, and their subscribers, count as having succeeded.
 func readStanding(text []byte, creations []*model.Creation) *standing {
 	s := &standing{}
 	head, ids, _ := bytes.Cut(text, []byte{'\n'})
@@ -40,7 +41,9 @@ func readStanding(text []byte, creations []*model.Creation) *standing {
 	s.marks = sync.OnceValue(func() map[string]byte {
 		marks := map[string]byte{}
 		for i := 0; len(text) == 0 && i < len(creations); i++ {
-			marks[creations[i].ID] = markSucceeded
+			for _, id := range slices.Concat(creations[i].Subscribers, []string{creations[i].ID}) {
+				marks[id] = markSucceeded
+			}
 		}
 		for entry := range strings.SplitSeq(string(ids), "\x00") {
 			if entry != "" {
