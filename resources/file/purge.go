@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
@@ -22,11 +23,18 @@ import (
 type purger struct {
 	model.Spec
 	dir    *file
-	found  []string // the undeclared entries at the turn of the directory
-	unread error    // why Check could not list them
+	found  []entry // the undeclared entries at the turn of the directory
+	unread error   // why Check could not list them
 }
 
-// purge removes the entries that its directory has found, as far as they are still undeclared.
+// entry is a path with the time of its last change.
+type entry struct {
+	path     string
+	modified time.Time
+}
+
+// purge removes the entries that its directory has found, as far as they are still undeclared. A file
+// that a later resource has written again stays, as a new one does.
 type purge struct {
 	of *purger
 	// entries are those that Check has named. Run removes no others, so a saved plan binds them.
@@ -70,7 +78,12 @@ func (p *purger) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 	}
 	s := &search{file: p.dir, ask: ask, leftTo: map[string][]string{}}
 	err = s.start()
-	d.Warnings, p.found = append(d.Warnings, s.warnings...), s.entries
+	d.Warnings = append(d.Warnings, s.warnings...)
+	for _, path := range s.entries {
+		if info, lookErr := os.Lstat(path); lookErr == nil {
+			p.found = append(p.found, entry{path, info.ModTime()})
+		}
+	}
 	for _, manifest := range slices.Sorted(maps.Keys(s.leftTo)) { // it may be a former name of this one
 		d.Notes = append(d.Notes, fmt.Sprintf("purge leaves %s: declared in the last apply of %s", model.ListPaths(s.leftTo[manifest]), manifest))
 	}
@@ -99,9 +112,9 @@ func (*purge) About() model.About { return model.About{Independent: true} }
 // Check names the entries that go.
 func (p *purge) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
 	s := &search{file: p.of.dir, ask: ask, leftTo: map[string][]string{}}
-	for _, path := range p.of.found {
-		if info, err := os.Lstat(path); err == nil && !s.isDeclared(path) {
-			s.add(path, info.IsDir())
+	for _, e := range p.of.found {
+		if info, err := os.Lstat(e.path); err == nil && (info.IsDir() || info.ModTime().Equal(e.modified)) && !s.isDeclared(e.path) {
+			s.add(e.path, info.IsDir())
 		}
 	}
 	if p.entries = s.entries; len(s.entries) == 0 {
