@@ -287,7 +287,7 @@ func (p *survey) findObjection(l *leftover) string {
 		return "programs may keep their data among unpacked files"
 	case l.Found:
 		return "settle did not create it, or not all of it"
-	case !p.Prune && l.doubt != doubtOfFact: // no later run with --prune is without that doubt
+	case !p.Prune && l.doubt != doubtOfFact && l.Rival == "": // --prune does not end these doubts
 		return ""
 	case l.doubt != "":
 		return l.doubt
