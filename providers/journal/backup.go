@@ -20,7 +20,8 @@ func BackupDir(dir, run string) string {
 	return filepath.Join(dir, ".backup", run)
 }
 
-// backupLife is how long a backup stays at least, unless --keep is given.
+// backupLife is how long a backup stays at least, unless --keep limits the history. A longer
+// history than the default, as the agent of a fleet asks for, does not shorten it.
 const backupLife = 30 * 24 * time.Hour
 
 // orphanMark is the file in a backup whose run is in no history. It holds the identity.
@@ -43,7 +44,7 @@ func (j *Journal) pruneBackups() error {
 	for i := range j.records {
 		dropped[j.records[i].Run] = true
 		if j.records[i].Kind == model.RecordDone {
-			isLimited = j.records[i].Keep > 0
+			isLimited = j.records[i].Keep > 0 && j.records[i].Keep <= model.DefaultKeep
 		}
 	}
 	for _, past := range j.Runs() {

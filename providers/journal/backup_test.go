@@ -75,9 +75,10 @@ func TestABackupOutlivesItsRunUnlessKeepIsGiven(t *testing.T) {
 		keep(t, s, run)
 		finished(t, s, run, 1, 0)
 	}
-	for n := range model.DefaultKeep {
+	for n := range model.DefaultKeep + 1 {
 		finished(t, s, fmt.Sprint("r", n), 1, 0)
 	}
+	finished(t, s, "longer", 1, model.DefaultKeep+1)
 	if got := kept(t, s); !slices.Equal(got, []string{young}) {
 		t.Errorf("backups of %v, want that of %s", got, young)
 	}
