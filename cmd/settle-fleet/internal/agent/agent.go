@@ -313,7 +313,9 @@ func ManifestOf(dir, machine string, labels map[string]string) (runner.Manifest,
 	}
 	m := runner.Manifest{Path: filepath.Join(bundle.Entrance(dir), name), Machine: machine}
 	for label, value := range labels {
-		m.Groups = append(m.Groups, label+"="+value)
+		if !strings.HasPrefix(label, "host.") { // a manifest reads the facts by itself
+			m.Groups = append(m.Groups, label+"="+value)
+		}
 	}
 	slices.Sort(m.Groups)
 	for _, file := range bundle.ValueFiles(root, machine, labels) {
