@@ -130,7 +130,7 @@ func TestNamesThatMustNotReachSSH(t *testing.T) {
 
 func TestLimit(t *testing.T) {
 	t.Parallel()
-	inv, err := Read(Options{}, File{"h", []byte("[web]\nweb[1:3]\n[eu]\nweb1\nana@db:23\n[empty]\n")})
+	inv, err := Read(Options{Edition: 2}, File{"h", []byte("[web]\nweb[1:3]\n[eu]\nweb1\nana@db:23\n[empty]\n")})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -152,6 +152,22 @@ func TestLimit(t *testing.T) {
 		}
 		if strings.Join(got, " ") != want {
 			t.Errorf("%s: %q, want %s", limit, got, want)
+		}
+	}
+}
+
+func TestEdition1RefusesPositionsThatAreNamesToo(t *testing.T) {
+	t.Parallel()
+	inv, err := Read(Options{}, File{"h", []byte("[web]\nweb[1:3]\n[db]\ndb[0:2]\n[eu]\nweb1\n")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for limit, isRefused := range map[string]bool{
+		"web[1:2]": true, "web[1]": true, "!web[1]": true,
+		"web[0]": false, "web[1:]": false, "web[-1]": false, "db[1:2]": false, "eu[0]": false,
+	} {
+		if _, err := inv.Limit([]string{limit}); (err != nil) != isRefused {
+			t.Errorf("%s: %v", limit, err)
 		}
 	}
 }

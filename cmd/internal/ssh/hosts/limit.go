@@ -105,7 +105,7 @@ func (inv *Inventory) match(pattern string) ([]string, error) {
 	if m := subscript().FindStringSubmatch(pattern); m != nil && inv.IsAnsible {
 		if ids, isKnown, err := inv.enumerate(m[1]); isKnown || err != nil {
 			err = cmp.Or(err, cutAtPositions(&ids, m))
-			return ids, err
+			return ids, cmp.Or(err, inv.checkOneReading(ids, m))
 		}
 	}
 	ids, isKnown, err := inv.enumerate(pattern)
@@ -121,6 +121,19 @@ func (inv *Inventory) match(pattern string) ([]string, error) {
 	}
 	suggestion := cmp.Or(entry.DidYouMean(spelling.Suggest(pattern, known)), "separate names by commas")
 	return nil, fmt.Errorf("no host or group is called %q; %s", pattern, suggestion)
+}
+
+// checkOneReading refuses, in edition 1, positions that settle 0.2 read as the names of other hosts.
+func (inv *Inventory) checkOneReading(ids, m []string) error {
+	if inv.options.Edition >= 2 || strings.HasPrefix(m[2], "-") || m[2]+m[4] == "" {
+		return nil
+	}
+	named, _, _ := inv.enumerate(m[0]) // a malformed range has named nothing
+	if len(named) == 0 || slices.Equal(slices.Sorted(slices.Values(named)), slices.Sorted(slices.Values(ids))) {
+		return nil
+	}
+	return fmt.Errorf("%s means %s by name, and %s by position, as in Ansible; list the hosts, or write edition: 2 for positions",
+		m[0], strings.Join(named, ","), cmp.Or(strings.Join(ids, ","), "no host"))
 }
 
 // cutAtPositions keeps the hosts at the positions of a subscript, which count from 0 and include the last.
