@@ -83,7 +83,7 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 		return nil, exit.Refuse(exit.Usage, "%s: the hosts would get all of %s, with your home directory: move the manifest into a directory of its own, or write a %s there", o.Path, i.src.Dir, bundle.IgnoreFile)
 	}
 	head := site.ReadHead(i.src)
-	kept := site.Options{Head: head, Private: slices.Concat(o.Private, head.Hosts), IsInventory: IsInventory(i.src.Dir)}
+	kept := site.Options{Head: head, Private: slices.Concat(o.Private, head.Hosts), ReadInventory: readInventory(i.src.Dir)}
 	if i.site, err = site.Open(ctx, i.src.Dir, kept); err != nil {
 		return nil, exit.Refuse(exit.Invalid, "pack %s: %w; name what the hosts do not need in .settleignore there", i.src.Dir, err)
 	}

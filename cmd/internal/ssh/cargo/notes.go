@@ -128,21 +128,28 @@ func (c *Cargo) hasKeyBeside(name string, pack *site.Pack) bool {
 	})
 }
 
-// IsInventory returns a function that reports whether a file lists hosts. Beside the manifest in
-// dir, a list of plain words may be anything, so it counts only under a usual name.
-func IsInventory(dir string) func(file string) bool {
-	return func(file string) bool {
+// readInventory returns the function for site.Options. Beside the manifest in dir, a list of plain
+// words may be anything, so it counts only under a usual name.
+func readInventory(dir string) func(file string, isLikely bool) ([]string, bool) {
+	return func(file string, isLikely bool) ([]string, bool) {
 		const largest = 4 << 20
 		info, err := os.Stat(file)
 		if err != nil || info.Size() > largest {
-			return false
+			return nil, false
 		}
 		text, _ := os.ReadFile(file) // packing reports what cannot be read
 		inv, err := hosts.Read(hosts.Options{}, hosts.File{Path: file, Data: text})
 		if err != nil {
-			return false
+			return nil, false
 		}
 		stem, _, _ := strings.Cut(filepath.Base(file), ".")
-		return stem == "hosts" || stem == "inventory" || inv.IsAnsible && (len(inv.Groups) > 2 || filepath.Dir(file) != dir)
+		hasGroups := len(inv.Groups) > 2
+		isUsual := isLikely && (stem == "hosts" || stem == "inventory" || inv.IsAnsible && (hasGroups || filepath.Dir(file) != dir))
+		// The line "export A=b" of a script would be a host with a value, but in no group.
+		mayBeScript := inv.IsAnsible && !hasGroups && filepath.Ext(file) == ""
+		if isUsual || !mayBeScript && slices.ContainsFunc(inv.Hosts, func(h hosts.Host) bool { return len(h.Layers) > 0 }) {
+			return inv.Files, true
+		}
+		return nil, false
 	}
 }

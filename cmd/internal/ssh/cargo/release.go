@@ -23,7 +23,7 @@ func ListRelease(ctx context.Context, o Options, variants [][]string) (listing b
 	}
 	kept := site.Options{Head: site.ReadHead(src), SendsKeys: true}
 	if kept.Private = kept.Hosts; kept.Edition >= 2 {
-		kept.IsInventory = IsInventory(src.Dir)
+		kept.ReadInventory = readInventory(src.Dir)
 	}
 	s, err := site.Open(ctx, src.Dir, kept)
 	if err != nil {

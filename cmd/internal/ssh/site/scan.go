@@ -33,6 +33,7 @@ type scanner struct {
 	isNamed  bool   // the manifest names it, and so all that is in it
 	patterns bundle.Patterns
 	isInGit  func(name string, isDir bool) bool // reports that git does not ignore an entry
+	values   []string                           // the files of values of the inventories that stay behind
 }
 
 // scan lists a directory.
@@ -55,7 +56,21 @@ func (s *Site) scan(ctx context.Context, top string, isNamed bool) (*listing, er
 	if !isNamed {
 		c.isInGit = askGit(ctx, root)
 	}
-	return &c.listing, fs.WalkDir(root.FS(), ".", c.visit)
+	err = fs.WalkDir(root.FS(), ".", c.visit)
+	c.holdValues()
+	return &c.listing, err
+}
+
+// holdValues keeps the files of values with their inventory, which the walk may have met after them.
+func (c *scanner) holdValues() {
+	c.entries = slices.DeleteFunc(c.entries, func(e bundle.Entry) bool {
+		below, _ := within(c.top, e.Name)
+		if !e.Type.IsRegular() || !slices.Contains(c.values, c.path(e.Name)) || c.patterns.Keep(below, false) {
+			return false
+		}
+		c.held[e.Name] = Values
+		return true
+	})
 }
 
 func (c *scanner) visit(below string, d fs.DirEntry, err error) error {
@@ -119,7 +134,7 @@ func (c *scanner) judge(below string, d fs.DirEntry) (Fate, error) {
 func (c *scanner) judgeUnnamed(below string, d fs.DirEntry) Fate {
 	name := path.Join(c.top, below)
 	switch {
-	case c.IsInventory != nil && (isValues(d.Name()) || d.Type().IsRegular() && c.mayBeInventory(name) && c.IsInventory(c.path(name))):
+	case c.ReadInventory != nil && (isValues(d.Name()) || d.Type().IsRegular() && c.isInventory(name)):
 		return Values
 	case c.isInGit(below, d.IsDir()):
 	case c.Edition >= 2:
@@ -134,15 +149,25 @@ func isValues(name string) bool { return name == "group_vars" || name == "host_v
 
 var inventoryName = model.Pattern(`^(hosts|inventory)(\.\w+)?$|(^|/)inventor(y|ies)/`)
 
-// mayBeInventory reports whether a file has the place and the name of an inventory.
-func (c *scanner) mayBeInventory(name string) bool {
-	if !slices.Contains([]string{"", ".ini", ".yml", ".yaml", ".json"}, path.Ext(name)) {
+var backupEnding = model.Pattern(`(~|\.(bak|old|orig))$`)
+
+// isInventory reports whether a file lists hosts, and notes its files of values. Under any name,
+// an inventory may lie beside the manifest or beside the file of hosts, as production does beside staging.
+func (c *scanner) isInventory(name string) bool {
+	original, dir := backupEnding().ReplaceAllString(name, ""), c.path(path.Dir(name))
+	if !slices.Contains([]string{"", ".ini", ".yml", ".yaml", ".json"}, path.Ext(original)) {
 		return false
 	}
-	return inventoryName().MatchString(name) || slices.ContainsFunc([]string{"group_vars", "host_vars"}, func(values string) bool {
-		_, err := os.Lstat(c.path(path.Join(path.Dir(name), values)))
+	isLikely := inventoryName().MatchString(original) || slices.ContainsFunc([]string{"group_vars", "host_vars"}, func(values string) bool {
+		_, err := os.Lstat(filepath.Join(dir, values))
 		return err == nil
 	})
+	if !isLikely && dir != c.Dir && !slices.Contains(c.privateDirs, dir) {
+		return false
+	}
+	values, ok := c.ReadInventory(c.path(name), isLikely)
+	c.values = append(c.values, values...)
+	return ok
 }
 
 // leadsOut reports whether a link would lead elsewhere on a host.

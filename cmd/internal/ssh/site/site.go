@@ -53,9 +53,10 @@ func (f Fate) Explain() string {
 type Options struct {
 	Head
 	Private []string // files that no host gets, under whatever name
-	// IsInventory reports whether a file lists hosts. Without the function, inventories and their values travel.
-	IsInventory func(path string) bool
-	SendsKeys   bool // private keys travel although nothing names them
+	// ReadInventory reports whether a file lists hosts, and returns its files of values. isLikely says that the
+	// name or the place of the file suggests so. Without the function, inventories and their values travel.
+	ReadInventory func(path string, isLikely bool) (values []string, ok bool)
+	SendsKeys     bool // private keys travel although nothing names them
 }
 
 // Site is the directory of a manifest on the operator's machine.
@@ -65,6 +66,7 @@ type Site struct {
 
 	real         string // Dir without links
 	private      []fs.FileInfo
+	privateDirs  []string // in which these are
 	patterns     bundle.Patterns
 	common       *listing               // what all hosts get
 	sent         map[string]bool        // the same, by name
@@ -81,6 +83,9 @@ func Open(ctx context.Context, dir string, o Options) (s *Site, err error) {
 	for _, file := range o.Private {
 		if info, err := os.Stat(file); err == nil {
 			s.private = append(s.private, info)
+		}
+		if parent, err := filepath.Abs(filepath.Dir(file)); err == nil && !slices.Contains(s.privateDirs, parent) {
+			s.privateDirs = append(s.privateDirs, parent)
 		}
 	}
 	if s.real, err = filepath.EvalSymlinks(dir); err != nil {
