@@ -311,7 +311,6 @@ type Decision struct {
 
 	Optional bool // a saved plan that found it unchanged leaves this work to the next run
 	Quiet    bool // acting refreshes no subscriber
-	Private  bool // as Outcome.Private, for a file of Diff that is not in Leaves
 	// Hedged is set when Reason already says how resources upstream may change the decision.
 	Hedged bool
 	// Foreseen is set when independent resources upstream cannot change the decision, as if the

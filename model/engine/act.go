@@ -79,7 +79,7 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 	if d.Diff != "" || d.Binds != "" {
 		o.Change.DiffSum = fmt.Sprintf("%x", sha256.Sum256([]byte(d.Diff+d.Binds)))
 	}
-	if d.Private || slices.ContainsFunc(d.Leaves, func(left model.Outcome) bool { return left.Private }) {
+	if slices.ContainsFunc(d.Leaves, func(left model.Outcome) bool { return left.Private }) {
 		o.Diff = model.WithoutContext(d.Diff) // after the sum: a plan does not always foresee the mode
 	}
 	o.Guards, o.Notes, o.Fails = append(o.Guards, d.Guards...), d.Notes, foreseeFailure(t, &d)

@@ -161,6 +161,9 @@ func (f *file) summarize(s *summary, c *comparison) error {
 	}
 	diff, err := f.diff(c, heldSecret(s.lastState))
 	s.diff.WriteString(diff)
+	if f.recurse && c.isPrivate() { // a tree has no outcome for each file
+		s.leaves = []model.Outcome{{Object: model.PathObject(f.path), Unknown: true, Private: true}}
+	}
 	return err
 }
 

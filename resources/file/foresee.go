@@ -109,11 +109,17 @@ func (f *file) outcome(c *comparison) model.Outcome {
 		}
 		o.Unknown, o.Content = err != nil || size > kit.MaxEdit, f.readLater(c.desired)
 	}
-	if c.kind == disk.Regular {
-		mode := c.newFile(false).Mode
-		o.Private = c.sensitive || mode != nil && kit.IsPrivate(*mode) || c.have.Kind == disk.Regular && kit.IsPrivate(c.have.Mode)
-	}
+	o.Private = c.isPrivate()
 	return o
+}
+
+// isPrivate reports whether other users may not read a file, before or after its change.
+func (c *comparison) isPrivate() bool {
+	if c.kind != disk.Regular {
+		return false
+	}
+	mode := c.newFile(false).Mode
+	return c.sensitive || mode != nil && kit.IsPrivate(*mode) || c.have.Kind == disk.Regular && kit.IsPrivate(c.have.Mode)
 }
 
 // readLater returns a function that reads the declared content. Most are never asked for.
