@@ -44,18 +44,18 @@ func (m Manager) Update(ctx context.Context, r packages.Request, stage model.Sta
 	case ctx.Err() != nil || m.IsLocked(err):
 		return exit, err
 	}
+	err = suggestDownload(explainSignature(err, exit.Output), exit.Output)
 	unread := slices.DeleteFunc(changed, func(s packages.Source) bool { return m.hasLists(ctx, s.Path) })
 	if len(unread) == 0 {
 		if lacking, lack := m.findSkipped(ctx, m.ChangedSources()); lack != nil {
 			return exit, sources.Unread(lacking, lack)
 		}
-		return exit, suggestDownload(explainSignature(err, exit.Output), exit.Output)
 	}
-	return exit, sources.Unread(unread, explainSignature(err, exit.Output))
+	return exit, sources.Unread(unread, err)
 }
 
-// suggestDownload adds advice to the error of a repository that was read before, and now signs
-// with another key. Nothing in the old keyring announces that.
+// suggestDownload adds advice to the error of a repository whose vendor has changed the key since
+// the download. Nothing in the old keyring announces that.
 func suggestDownload(err error, output string) error {
 	const keyrings = "/etc/apt/keyrings/settle-*.asc"
 	if names, _ := filepath.Glob(keyrings); len(names) == 0 || !untrusted().MatchString(output) { // the pattern is well-formed
