@@ -10,13 +10,14 @@ import (
 	"github.com/settle-cm/settle/providers/unpack"
 	"github.com/settle-cm/settle/resources/archive"
 	"github.com/settle-cm/settle/resources/internal/accounts"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // archives gives the archive type the functions that download and unpack.
-func archives(w World, purged *sync.Map, units unitLoader) archive.Options {
+func archives(w World, purged *sync.Map, treeOwners *kit.TreeOwners, units unitLoader) archive.Options {
 	return archive.Options{
 		Disk: files.Disk(), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Format: unpack.Format,
-		UID: accounts.UID, GID: accounts.GID, StateDir: w.StateDir, Purged: purged, Redact: w.Redact,
+		UID: accounts.UID, GID: accounts.GID, StateDir: w.StateDir, Purged: purged, TreeOwners: treeOwners, Redact: w.Redact,
 		Stage: func(path string, purge bool) (archive.Staging, error) {
 			s, err := files.NewStaging(path, purge)
 			if err != nil {

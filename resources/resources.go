@@ -85,6 +85,7 @@ func NewTable(w World) Table {
 		Site:     w.Site,
 	}
 	purged := &sync.Map{} // directories that are an archive's alone
+	treeOwners := &kit.TreeOwners{}
 	child := func(argv []string) model.Command { return commands.Commands.New(model.Base{Dir: "/"}, argv) }
 	units := newUnitLoader(commands.Commands)
 	env := &kit.Env{
@@ -100,12 +101,12 @@ func NewTable(w World) Table {
 			Disk: env.Disk, Download: env.Download, Run: env.Run, LookPath: env.LookPath, Argv: env.Argv, Join: env.Join,
 			Command: env.Command, SearchPath: env.SearchPath,
 			Key: env.Key, BackupDir: env.BackupDir, StateDir: w.StateDir, Redact: w.Redact, Purged: purged, EditedBy: editor.EditedBy,
-			Declares: accounts.DeclareDirectory,
+			Declares: accounts.DeclareDirectory, TreeOwners: treeOwners,
 		}),
 		pkg.Type(packageManagers(env, sources)),
 		repositories(env),
 		service.Type(services(system.Commands(child))),
-		archive.Type(archives(w, purged, units)),
+		archive.Type(archives(w, purged, treeOwners, units)),
 		provision.Type(provisions(w, commands)),
 		user.Type(env, accounts),
 		group.Type(accounts),

@@ -260,7 +260,8 @@ func (t *attempt) unpackTo(ctx context.Context, open func(context.Context, *os.R
 		return fmt.Errorf("%s: %w", t.archiveName(), err)
 	}
 	purged := t.findPurged(done.Names)
-	began, err := staging.Place(ctx, Placement{Purge: t.purge, UID: t.view.uid, GID: t.view.gid})
+	uid, gid := t.findTreeOwner(&t.view)
+	began, err := staging.Place(ctx, Placement{Purge: t.purge, UID: uid, GID: gid})
 	t.effect.Began = t.effect.Began || began
 	if err != nil {
 		return err
@@ -274,7 +275,23 @@ func (t *attempt) unpackTo(ctx context.Context, open func(context.Context, *os.R
 }
 
 func (a *archive) unpacking(v *view) Unpacking {
-	return Unpacking{Format: a.format, Name: a.fileName(), Strip: a.strip, UID: v.uid, GID: v.gid, Destination: a.extract}
+	uid, gid := a.findTreeOwner(v)
+	return Unpacking{Format: a.format, Name: a.fileName(), Strip: a.strip, UID: uid, GID: gid, Destination: a.extract}
+}
+
+// findTreeOwner returns the ids for the unpacked entries: those of owner and group, or else those of
+// recurse_owner above. The directory reports an account that is missing.
+func (a *archive) findTreeOwner(v *view) (uid, gid *uint32) {
+	find := func(own *uint32, name string, look func(string) (uint32, error)) *uint32 {
+		if own == nil && name != "" {
+			if id, err := look(name); err == nil {
+				return &id
+			}
+		}
+		return own
+	}
+	above := a.TreeOwners.Find(a.extract)
+	return find(v.uid, above.Owner, a.UID), find(v.gid, above.Group, a.GID)
 }
 
 // checkStaged refuses an unpacked tree that would be merged into the state directory.

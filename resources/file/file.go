@@ -38,6 +38,8 @@ type Options struct {
 	Key    func(create bool) []byte
 	Redact model.Redactor // removes the secrets of the manifest; nil: there are none
 	Purged *sync.Map      // the resource (model.Ref) that removes everything else in a directory; may be nil
+	// TreeOwners gets the directories with recurse_owner. It may be nil.
+	TreeOwners *kit.TreeOwners
 	// EditedBy names a resource that owns a piece of a file, with its place, or returns "". It may be nil.
 	EditedBy func(path string) string
 	// Declares is told the declared attributes of each path that may be a directory. It may be nil.

@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/resources/internal/accounts"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // systemTrees are the directories whose files belong to many accounts. A path such as
@@ -42,7 +43,9 @@ func (f *file) withTreeOwner(b *model.Body, spec model.Spec) model.Spec {
 	case slices.Contains(systemTrees, f.path):
 		b.Refuse(property, "refusing to give away all of "+f.path+": it holds files of the system", "name the directory of your application")
 	default:
-		f.ownsTree = true
+		if f.ownsTree = true; !b.Off {
+			f.w.TreeOwners.Declare(f.path, kit.TreeOwner{Owner: f.owner, Group: f.group})
+		}
 		return &treeOwner{Spec: spec, dir: f}
 	}
 	return spec
@@ -56,6 +59,8 @@ type strays struct {
 	paths  []string        // sorted
 	shared []string        // files that also have a name outside of the tree
 	inside map[uint64]bool // inodes of the files with several names that are all in the tree
+
+	checkouts []string // declared ones of another user
 }
 
 // Check adds the entries with another owner to the decision of the directory.
@@ -76,6 +81,9 @@ func (t *treeOwner) Check(ctx context.Context, ask model.Ask) (model.Decision, e
 	}
 	if len(found.shared) > 0 {
 		d.Warnings = append(d.Warnings, "recurse_owner leaves files that have other names (hard links) outside of the directory: "+model.ListPaths(found.shared))
+	}
+	if len(found.checkouts) > 0 {
+		d.Notes = append(d.Notes, "recurse_owner leaves a declared checkout to its resource; set user there: "+model.ListPaths(found.checkouts))
 	}
 	if err != nil || len(found.paths) == 0 {
 		return d, err
@@ -131,7 +139,9 @@ func (t *treeOwner) find(ctx context.Context, search disk.StraySearch) (strays, 
 	linked := map[uint64][]disk.Stray{}
 	search.Visit = func(s disk.Stray) error {
 		switch {
-		case t.isDeclared(s):
+		case t.isDeclared(s), slices.ContainsFunc(found.checkouts, func(dir string) bool { return disk.IsWithin(s.Path, dir) }):
+		case t.isCheckout(s, search.UID):
+			found.checkouts = append(found.checkouts, s.Path)
 		case s.Names > 1 && s.Kind != disk.Directory:
 			linked[s.Inode] = append(linked[s.Inode], s)
 		default:
@@ -151,6 +161,7 @@ func (t *treeOwner) find(ctx context.Context, search disk.StraySearch) (strays, 
 	}
 	slices.Sort(found.paths)
 	slices.Sort(found.shared)
+	slices.Sort(found.checkouts)
 	return found, err
 }
 
@@ -172,6 +183,20 @@ func (t *treeOwner) isDeclared(s disk.Stray) bool {
 	owner := t.owner(model.PathObject(s.Path))
 	ref, _ := model.ParseRef(owner)
 	return owner != "" && ref.Type != "line" && ref.Type != "block" && owner != t.owner(model.PathObject(filepath.Join(filepath.Dir(s.Path), "\x00")))
+}
+
+// isCheckout reports whether an entry is a declared checkout of another user. git refuses to work in
+// a directory that its user does not own.
+func (t *treeOwner) isCheckout(s disk.Stray, uid *uint32) bool {
+	if s.Kind != disk.Directory || t.owner == nil {
+		return false
+	}
+	found, err := t.dir.w.Disk.Look(filepath.Join(s.Path, ".git"))
+	if err != nil || found.Kind == disk.Missing || found.IsOwnedBy(uid, nil) {
+		return false
+	}
+	ref, _ := model.ParseRef(t.owner(model.PathObject(s.Path)))
+	return ref.Type == "git"
 }
 
 // describe adds the entries to a decision: their number, and the first few.

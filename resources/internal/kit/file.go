@@ -138,7 +138,7 @@ func ReadText(r io.Reader, path string, size int64) (string, error) {
 	if b.Len() > MaxEdit {
 		return "", fmt.Errorf("read %s: it is larger than %d MiB", path, MaxEdit>>20)
 	}
-	if last := lastText.Load(); last != nil && *last == string(b.Bytes()) {
+	if last := lastText.Load(); last != nil && *last == string(b.Bytes()) { //nolint:staticcheck // b.String would copy the text
 		return *last, nil
 	}
 	text := b.String()
