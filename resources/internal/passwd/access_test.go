@@ -1,6 +1,7 @@
 package passwd
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"slices"
@@ -29,14 +30,40 @@ func TestTheFirstSettingOfSSHDCounts(t *testing.T) {
 	dir := t.TempDir()
 	for name, text := range map[string]string{
 		"config": "Include *.conf\r\n#StrictModes yes\r\nstrictmodes=no\r\nAuthorizedKeysFile none\r\n",
-		"a.conf": "AuthorizedKeysFile\t.ssh/keys \"/etc/keys/%u\" # two\nMatch User ben\n  AuthorizedKeysFile none\n",
+		"a.conf": "AuthorizedKeysFile\t.ssh/keys \"/etc/keys/%u\" # two\nMatch Address 192.0.2.1\n  AuthorizedKeysFile none\n",
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	s := readSSHD(filepath.Join(dir, "config"))
+	s := judgeSSHD(readSSHD(filepath.Join(dir, "config"), dir, nil, 0), "ana", nil)
 	if got := s.KeyFilesOf("ana", "/home/ana", 1); s.StrictModes || !s.Varies || !slices.Equal(got, []string{"/home/ana/.ssh/keys", "/etc/keys/ana"}) {
 		t.Errorf("got %+v, %q", s, got)
+	}
+}
+
+func TestTheSettingsOfSSHDDependOnTheUser(t *testing.T) {
+	const usual = ".ssh/authorized_keys"
+	for text, want := range map[string]string{
+		"AllowUsers root": "AllowUsers",
+		"AllowUsers root\nAllowUsers a?a@192.0.2.*":                usual,
+		"AllowUsers root\nMatch Address 192.0.2.1\nAllowUsers ana": usual,
+		"DenyUsers ana@192.0.2.1":                                  usual,
+		"DenyUsers a*":                                             "DenyUsers",
+		"AllowGroups admins":                                       "AllowGroups",
+		"AllowGroups admins sftp":                                  usual,
+		"DenyGroups sftp":                                          "DenyGroups",
+		"AuthorizedKeysFile a\nMatch Group web,sftp\nAuthorizedKeysFile b":    "b",
+		"AuthorizedKeysFile a\nMatch User *,!ana\nAuthorizedKeysFile b":       "a",
+		"Match User ben Group sftp\nDenyUsers *\nMatch all\nAllowGroups sftp": usual,
+	} {
+		file := filepath.Join(t.TempDir(), "config")
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		s := judgeSSHD(readSSHD(file, "", nil, 0), "ana", []string{"ana", "sftp"})
+		if got := cmp.Or(s.Excludes, s.KeyFiles[0]); got != want {
+			t.Errorf("%q: got %s, want %s", text, got, want)
+		}
 	}
 }

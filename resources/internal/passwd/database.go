@@ -44,7 +44,7 @@ type Database struct {
 	acted    int // Ask.Acted of the answers of the directory service
 
 	directories map[string]Directory // that file resources declare, by path
-	sshd        *SSHD
+	sshd        *[]sshdSetting
 	sshdActed   int // Ask.Acted when sshd was read
 }
 

@@ -1,9 +1,11 @@
 package passwd
 
 import (
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -14,39 +16,112 @@ type SSHD struct {
 	Passwords   bool // PasswordAuthentication
 	// Varies is set when a Match block or AuthorizedKeysCommand may bring keys from other files.
 	Varies bool
+	// Excludes names the setting that keeps the user out, such as AllowUsers. It is "" without one.
+	Excludes string
 }
 
-// SSHD returns the settings of the ssh server, and its defaults on a machine without one.
-func (c *Change) SSHD() SSHD {
+// sshdSetting is a line of the configuration, with the criteria of the Match block that holds it.
+type sshdSetting struct {
+	key          string // in lower case
+	words, match []string
+}
+
+// SSHD returns the settings of the ssh server for a user, and its defaults on a machine without one.
+// groups is nil when the user's groups are not known.
+func (c *Change) SSHD(user string, groups []string) SSHD {
 	c.db.mutex.Lock()
 	defer c.db.mutex.Unlock()
 	if c.db.sshd == nil || c.ask.Acted > c.db.sshdActed {
-		c.db.sshd, c.db.sshdActed = new(readSSHD("/etc/ssh/sshd_config")), c.ask.Acted
+		c.db.sshd, c.db.sshdActed = new(readSSHD("/etc/ssh/sshd_config", "/etc/ssh", nil, 0)), c.ask.Acted
 	}
-	return *c.db.sshd
+	return judgeSSHD(*c.db.sshd, user, groups)
 }
 
-func readSSHD(file string) SSHD {
-	r := sshdReader{dir: path.Dir(file), values: map[string][]string{}}
-	r.read(file, false, 0)
-	isOn := func(key string) bool { return !strings.EqualFold(strings.Join(r.values[key], ""), "no") }
-	s := SSHD{KeyFiles: r.values["authorizedkeysfile"], StrictModes: isOn("strictmodes"), Passwords: isOn("passwordauthentication")}
+// judgeSSHD takes the first value of each keyword, and prefers those of Match blocks, as sshd does.
+func judgeSSHD(settings []sshdSetting, user string, groups []string) (s SSHD) {
+	values, matched, unknown := map[string][]string{}, map[string][]string{}, map[string]bool{}
+	for _, setting := range settings {
+		into, key := values, setting.key
+		if setting.match != nil {
+			into = matched
+		}
+		switch applies, isKnown := matchesUser(setting.match, user, groups); {
+		case !isKnown:
+			unknown[key] = true
+		case applies && (into[key] == nil || strings.HasPrefix(key, "allow") || strings.HasPrefix(key, "deny")):
+			into[key] = append(into[key], setting.words...)
+		}
+	}
+	maps.Copy(values, matched)
+	isOn := func(key string) bool { return !strings.EqualFold(strings.Join(values[key], ""), "no") }
+	s = SSHD{KeyFiles: values["authorizedkeysfile"], StrictModes: isOn("strictmodes"), Passwords: isOn("passwordauthentication")}
 	if s.KeyFiles == nil {
 		s.KeyFiles = []string{".ssh/authorized_keys", ".ssh/authorized_keys2"}
 	}
-	command := strings.Join(r.values["authorizedkeyscommand"], "")
-	s.Varies = r.varies || command != "" && command != "none"
+	command := strings.Join(values["authorizedkeyscommand"], "")
+	s.Varies = unknown["authorizedkeysfile"] || unknown["authorizedkeyscommand"] || command != "" && command != "none"
+	if !unknown["allowusers"] && !unknown["allowgroups"] {
+		s.Excludes = findExclusion(values, user, groups)
+	}
 	return s
 }
 
-// sshdReader collects the first value of each keyword outside of Match blocks, as sshd does.
-type sshdReader struct {
-	dir    string
-	values map[string][]string
-	varies bool
+// findExclusion returns the list that keeps a user out from every address.
+func findExclusion(values map[string][]string, user string, groups []string) string {
+	allowed := slices.Clone(values["allowusers"])
+	for i, pattern := range allowed {
+		if at := strings.LastIndexByte(pattern, '@'); at >= 0 {
+			allowed[i] = pattern[:at]
+		}
+	}
+	switch {
+	case matchesAny(values["denyusers"], user):
+		return "DenyUsers"
+	case allowed != nil && !matchesAny(allowed, user):
+		return "AllowUsers"
+	case matchesAny(values["denygroups"], groups...):
+		return "DenyGroups"
+	case values["allowgroups"] != nil && groups != nil && !matchesAny(values["allowgroups"], groups...):
+		return "AllowGroups"
+	}
+	return ""
 }
 
-func (r *sshdReader) read(file string, inMatch bool, depth int) {
+// matchesUser evaluates the criteria of a Match block. Only User and Group are known before a login.
+func matchesUser(criteria []string, user string, groups []string) (applies, isKnown bool) {
+	isKnown = len(criteria)%2 == 0
+	for ; len(criteria) > 1; criteria = criteria[2:] {
+		names := groups
+		if strings.EqualFold(criteria[0], "user") {
+			names = []string{user}
+		} else if !strings.EqualFold(criteria[0], "group") || groups == nil {
+			isKnown = false
+			continue
+		}
+		if !matchesAny(strings.Split(criteria[1], ","), names...) {
+			return false, true
+		}
+	}
+	return isKnown, isKnown
+}
+
+// matchesAny reports whether a name matches a pattern, and none matches a pattern that begins with "!".
+func matchesAny(patterns []string, names ...string) (found bool) {
+	for _, pattern := range patterns {
+		pattern, isNegated := strings.CutPrefix(pattern, "!")
+		for _, name := range names {
+			ok, _ := path.Match(pattern, name) // a malformed pattern matches nothing
+			if ok && isNegated {
+				return false
+			}
+			found = found || ok
+		}
+	}
+	return found
+}
+
+// readSSHD returns the settings of a file and of those that it includes from dir.
+func readSSHD(file, dir string, match []string, depth int) (settings []sshdSetting) {
 	const deepest = 16
 	text, _ := os.ReadFile(file) // the defaults hold then
 	for line := range strings.Lines(string(text)) {
@@ -56,28 +131,30 @@ func (r *sshdReader) read(file string, inMatch bool, depth int) {
 			continue
 		}
 		switch key := strings.ToLower(words[0]); {
+		case key == "match" && strings.EqualFold(words[1], "all"):
+			match = nil
 		case key == "match":
-			inMatch = !strings.EqualFold(words[1], "all")
+			match = words[1:]
 		case key == "include" && depth < deepest:
-			r.include(words[1:], inMatch, depth+1)
-		case inMatch:
-			r.varies = r.varies || strings.HasPrefix(key, "authorizedkeys")
-		case r.values[key] == nil:
-			r.values[key] = words[1:]
+			for _, included := range listIncluded(words[1:], dir) {
+				settings = append(settings, readSSHD(included, dir, match, depth+1)...)
+			}
+		default:
+			settings = append(settings, sshdSetting{key, words[1:], match})
 		}
 	}
+	return settings
 }
 
-func (r *sshdReader) include(patterns []string, inMatch bool, depth int) {
+func listIncluded(patterns []string, dir string) (files []string) {
 	for _, pattern := range patterns {
 		if !path.IsAbs(pattern) {
-			pattern = path.Join(r.dir, pattern)
+			pattern = path.Join(dir, pattern)
 		}
-		files, _ := filepath.Glob(pattern) // a malformed pattern finds none
-		for _, file := range files {
-			r.read(file, inMatch, depth)
-		}
+		found, _ := filepath.Glob(pattern) // a malformed pattern finds none
+		files = append(files, found...)
 	}
+	return files
 }
 
 // KeyFilesOf returns the absolute paths of the files with the keys of an account.

@@ -2,6 +2,7 @@ package passwd
 
 import (
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -17,6 +18,14 @@ const (
 	GrantWithPassword // the user's own
 	GrantWithoutPassword
 )
+
+// HasSudo reports whether the machine has sudo or doas.
+func HasSudo() bool {
+	return slices.ContainsFunc([]string{"/usr/bin/sudo", "/usr/bin/doas", "/usr/local/bin/sudo", "/run/wrappers/bin/sudo"}, func(program string) bool {
+		_, err := os.Stat(program)
+		return err == nil
+	})
+}
 
 // FindGrant asks sudo about a user, because only sudo knows all sources of its rules.
 func (c *Change) FindGrant(user string) Grant {

@@ -90,6 +90,8 @@ func checkOption(name string, hasValue bool, value string) error {
 		return model.NewAdvice(fmt.Sprintf("sshd ignores a key with the unknown option %q", name), advice)
 	case len(value) < 2 || value[0] != '"' || value[len(value)-1] != '"':
 		return model.NewAdvice("sshd ignores a key whose option "+name+" has no value in double quotes", example)
+	case strings.HasPrefix(name, "permit") && (value == `"none"` || value == `"any"`): // only sshd_config knows these
+		return model.NewAdvice("sshd ignores a key with "+name+"="+value, "write no-port-forwarding to allow none, or drop "+name+" to allow any")
 	case want.form != nil && !want.form(value[1:len(value)-1]):
 		return model.NewAdvice("sshd ignores a key with this value of "+name, example)
 	}

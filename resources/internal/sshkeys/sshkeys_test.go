@@ -68,6 +68,7 @@ func TestOptionsThatSSHDRejects(t *testing.T) {
 		`from="192.0.2.1/24"`:                                                    "this value",
 		`expiry-time="2030-12-31"`:                                               "this value",
 		`permitopen="db"`:                                                        "this value",
+		`permitlisten="none"`:                                                    "permitlisten=",
 		`environment="A"`:                                                        "this value",
 		`principals="ana"`:                                                       "without cert-authority",
 	} {

@@ -17,7 +17,10 @@ import (
 
 // warnOfAccess says why the declared keys do not open the account, or why others do.
 func (c *comparison) warnOfAccess(home string) {
-	sshd, own := c.SSHD(), path.Join(home, keyDirectory, keyFile)
+	if c.locked != nil && *c.locked { // no key is meant to open it
+		return
+	}
+	sshd, own := c.readSSHD(), path.Join(home, keyDirectory, keyFile)
 	files := sshd.KeyFilesOf(c.name, home, c.have.UID)
 	for _, file := range files {
 		if file != own {
@@ -27,13 +30,54 @@ func (c *comparison) warnOfAccess(home string) {
 	if len(c.keys) == 0 {
 		return
 	}
-	if !slices.Contains(files, own) && !sshd.Varies && !c.ahead.ChangesBelow("/etc/ssh") {
+	if sshd.Excludes != "" { // a later resource may add the user
+		c.Notes = append(c.Notes, fmt.Sprintf("no key opens the account while %s in sshd_config keeps %s out", sshd.Excludes, c.name))
+	}
+	if slices.Contains(files, own) {
+		if fault := c.findFaultOfHome(home, sshd); fault != "" {
+			c.warn(fault)
+		}
+	} else if !sshd.Varies && !slices.ContainsFunc(files, c.holdsKeys) {
 		c.warn(fmt.Sprintf("sshd does not read %s: its AuthorizedKeysFile is %s; declare the keys there with file", own, strings.Join(sshd.KeyFiles, " ")))
 	}
-	if !c.warnOfClosedWay(home) && sshd.StrictModes {
-		c.warnOfDistrust(home)
-	}
 	c.warnOfExpiry()
+}
+
+// readSSHD returns the settings of sshd for the user. A plan does not know them after a change of its files.
+func (c *comparison) readSSHD() passwd.SSHD {
+	var groups []string
+	if !c.have.Remote { // the directory service knows the other groups
+		groups = c.listGroups()
+	}
+	sshd := c.SSHD(c.name, groups)
+	if c.ahead.ChangesBelow("/etc/ssh") {
+		sshd.Varies, sshd.Excludes = true, ""
+	}
+	return sshd
+}
+
+// listGroups returns the groups that the user has or gets.
+func (c *comparison) listGroups() []string {
+	return slices.Concat([]string{c.primaryGroup()}, c.groups, c.table.Memberships(c.name))
+}
+
+// holdsKeys reports whether a file has all declared keys, or a resource that may put them there.
+func (c *comparison) holdsKeys(file string) bool {
+	f, _ := c.env.ReadFile(nil, file) // sshd may not read it either
+	return c.isDeclaredFile(file) || len(sshkeys.Without(c.keys, sshkeys.Lines(f.Text))) == 0
+}
+
+func (c *comparison) isDeclaredFile(file string) bool {
+	return c.Owner != nil && c.Owner(model.PathObject(file)) != ""
+}
+
+// findFaultOfHome returns why sshd takes no key from the home, or "".
+func (c *comparison) findFaultOfHome(home string, sshd passwd.SSHD) string {
+	fault := c.findClosedWay(home)
+	if fault == "" && sshd.StrictModes {
+		return c.findDistrust(home)
+	}
+	return fault
 }
 
 func (c *comparison) warn(text string) { c.Warnings = append(c.Warnings, text) }
@@ -42,7 +86,7 @@ func (c *comparison) warn(text string) { c.Warnings = append(c.Warnings, text) }
 // hold the key of a hosting provider. A file outside of the home is the admin's own, and gets a note.
 func (c *comparison) warnOfOtherKeys(file string, isInHome bool) {
 	found, err := c.env.Disk.Look(file)
-	if err != nil || found.Kind == disk.Missing || path.Base(found.Target) == keyFile || c.Owner != nil && c.Owner(model.PathObject(file)) != "" {
+	if err != nil || found.Kind == disk.Missing || path.Base(found.Target) == keyFile || c.isDeclaredFile(file) {
 		return
 	}
 	f, err := c.env.ReadFile(nil, file)
@@ -97,15 +141,14 @@ func (c *comparison) hasUID(uid uint32) bool {
 	return next != nil && *next == uid || c.Action != model.ActionCreate && c.have.UID == uid
 }
 
-// warnOfClosedWay warns of a directory that the user may not enter: sshd reads the keys as the user.
-func (c *comparison) warnOfClosedWay(home string) bool {
+// findClosedWay describes a directory that the user may not enter: sshd reads the keys as the user.
+func (c *comparison) findClosedWay(home string) string {
 	for at := home; at != path.Dir(at) && !c.hasUID(0); at = path.Dir(at) {
 		if d, ok := c.foreseeDirectory(at, at == home); ok && !c.mayEnter(d) && !hasAccessList(at) {
-			c.warn(fmt.Sprintf("sshd cannot read the keys: %s may not enter %s (owner %s, mode %s); set its owner or mode with file", c.name, at, nameOwner(d), formatMode(d.mode)))
-			return true
+			return fmt.Sprintf("sshd cannot read the keys: %s may not enter %s (owner %s, mode %s); set its owner or mode with file", c.name, at, nameOwner(d), formatMode(d.mode))
 		}
 	}
-	return false
+	return ""
 }
 
 func (c *comparison) mayEnter(d directory) bool {
@@ -116,20 +159,20 @@ func (c *comparison) mayEnter(d directory) bool {
 	case d.mode&others != 0:
 		return true
 	}
-	isMember := d.group == c.primaryGroup() || slices.Contains(c.groups, d.group) || slices.Contains(c.table.Memberships(c.name), d.group)
-	return d.mode&group != 0 && (isMember || c.have.Remote) // the directory service knows the other groups
+	return d.mode&group != 0 && (slices.Contains(c.listGroups(), d.group) || c.have.Remote) // the directory service knows the other groups
 }
 
-// warnOfDistrust warns of a home in which StrictModes makes sshd ignore the keys.
-func (c *comparison) warnOfDistrust(home string) {
+// findDistrust describes a home in which StrictModes makes sshd ignore the keys.
+func (c *comparison) findDistrust(home string) string {
 	const group, others = 0o020, 0o002
 	switch d, ok := c.foreseeDirectory(home, true); {
 	case !ok:
 	case d.owner != c.name && d.owner != "root" && d.owner != "0":
-		c.warn(fmt.Sprintf("sshd ignores the keys: %s belongs to %s; give it to %s or root with file", home, nameOwner(d), c.name))
+		return fmt.Sprintf("sshd ignores the keys: %s belongs to %s; give it to %s or root with file", home, nameOwner(d), c.name)
 	case d.mode&others != 0, d.mode&group != 0 && !c.isTrustedGroup(d.group):
-		c.warn(fmt.Sprintf("sshd ignores the keys: others may write to %s (mode %s); set mode: \"%s\" with file", home, formatMode(d.mode), formatMode(d.mode&^(group|others))))
+		return fmt.Sprintf("sshd ignores the keys: others may write to %s (mode %s); set mode: \"%s\" with file", home, formatMode(d.mode), formatMode(d.mode&^(group|others)))
 	}
+	return ""
 }
 
 // isTrustedGroup reports whether sshd lets a group write to the home. Only that of Debian and its

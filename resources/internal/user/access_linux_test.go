@@ -15,6 +15,9 @@ func (m box) testAccess(t *testing.T) {
 		{"cd /home/kim/.ssh; echo '" + keyB + "' >authorized_keys2", withKey("kim", ""), "also accepts the keys in /home/kim/.ssh/authorized_keys2"},
 		{"echo AuthorizedKeysFile .ssh/authorized_keys >/etc/ssh/sshd_config.d/keys.conf", withKey("kim", ""), silent},
 		{"echo AuthorizedKeysFile /etc/keys/%u >/etc/ssh/sshd_config.d/keys.conf", withKey("kim", ""), "sshd does not read"},
+		{"", withKey("kim", "") + "- file: [{/etc/keys/kim: {content: '" + keyA + "', parents: true}}]", silent},
+		{"rm /etc/keys/kim; sed -i '1i Match Group kim' /etc/ssh/sshd_config.d/keys.conf", withKey("kim", ""), "sshd does not read"},
+		{"echo AllowUsers root >/etc/ssh/sshd_config.d/keys.conf", withKey("kim", ""), "AllowUsers in sshd_config keeps kim out"},
 		{"rm /etc/ssh/sshd_config.d/keys.conf /home/kim/.ssh/authorized_keys2; chmod 775 /home/kim", withKey("kim", ""), silent},
 		{"chgrp users /home/kim", withKey("kim", ""), `others may write to /home/kim (mode 0775); set mode: "0755"`},
 		{"", withKey("kim", "") + `- file: [{/home/kim: {ensure: directory, mode: "0755"}}]`, silent},
@@ -26,6 +29,7 @@ func (m box) testAccess(t *testing.T) {
 		{"mkdir /home/volume", withKey("volume", ""), warns},
 		{"mkdir /home/sftp", withKey("sftp", "") + "- file: [{/home/sftp: {ensure: directory, owner: root}}]", silent},
 		{"", withKey("open", "") + `- file: [{/home/open: {ensure: directory, mode: "0777"}}]`, "others may write"},
+		{"", withKey("open", ", locked: true"), silent},
 		{"", withKey("aged", `, password: "`+hashOne+`"`), silent},
 	} {
 		m.Shell(t, c.before)
@@ -53,9 +57,31 @@ func (m box) testGuards(t *testing.T) {
 		},
 		{name: "after a new admin", code: 2, prefix: overSSH, manifest: withKey("eve", `, groups: [sudo], password: "`+hashOne+`"`) + revoke},
 		{name: "beside an admin", code: 2, prefix: overSSH, before: "echo '" + keyA + "' >/root/.ssh/authorized_keys", manifest: revoke},
+		{
+			name: "beside an admin whom sudo asks in vain", code: 1, prefix: overSSH, manifest: revoke, shows: []string{"sudo asks eve for a password"},
+			before: "usermod -p '*' eve; usermod -p '*' root; echo '" + keyA + "' >/root/.ssh/authorized_keys",
+		},
+		{
+			name: "before the rule that mends it", code: 2, prefix: overSSH,
+			manifest: revoke + "\n" + `- file: [{/etc/sudoers.d/eve: {content: "eve ALL=NOPASSWD: ALL\n", mode: "0440"}}]`,
+		},
+		{
+			name: "beside an admin whose home sshd distrusts", code: 1, prefix: overSSH, manifest: revoke, shows: []string{"no other admin"},
+			before: "chmod 777 /home/eve; echo '" + keyA + "' >/root/.ssh/authorized_keys",
+		},
+		{
+			name: "beside an admin whom sshd keeps out", code: 1, prefix: overSSH, manifest: revoke, shows: []string{"no other admin"},
+			before: "chmod 755 /home/eve; echo DenyUsers eve >/etc/ssh/sshd_config.d/deny.conf",
+		},
+		{
+			name: "without sudo", code: 1, prefix: overSSH, manifest: revoke, shows: []string{"sudo is not installed"},
+			before: "rm /etc/ssh/sshd_config.d/deny.conf; mv /usr/bin/sudo /usr/bin/sudo.away",
+		},
+		{
+			name: "with a password for su", code: 2, prefix: overSSH, before: "usermod -p '" + hashOne + "' root", manifest: revoke,
+			shows: []string{"su then needs root's password"}, after: "mv /usr/bin/sudo.away /usr/bin/sudo",
+		},
 	})
-	m.Shell(t, "usermod -p '*' eve; echo '"+keyA+"' >/root/.ssh/authorized_keys")
-	m.settle(t, overSSH+" settle apply --no-state "+m.Write(t, "root.yaml", revoke), 0, "sudo asks eve for a password")
 }
 
 var treeSteps = []step{
@@ -79,6 +105,16 @@ var treeSteps = []step{
 		name: "a hard link to a file outside", before: "cd /srv/tree; umount mount a/bound; chown -R tree .; touch /srv/secret; ln /srv/secret secret",
 		manifest: "- file: [{/srv/tree: {ensure: directory, owner: tree, recurse_owner: true}}]",
 		shows:    []string{"hard links) outside of the directory: /srv/tree/secret"}, after: `is "$(stat -c %U /srv/secret)" root`,
+	},
+	{
+		name: "an archive and a checkout in the directory", code: 2,
+		before: `install -d -o tree -g tree /srv/filled; mkdir -p /srv/from/a; cd /srv/from; touch a/file; tar cf ../from.tar a
+			git init -q; git add a; git -c user.name=a -c user.email=a@example.test commit -qm first`,
+		manifest: `
+- file: [{/srv/filled: {ensure: directory, owner: tree, group: tree, recurse_owner: true}}]
+- archive: [{app: {url: "file:///srv/from.tar", extract_parent: /srv/filled/app}}]
+- git: [{/srv/filled/checkout: {url: /srv/from}}]`,
+		after: `is "$(cd /srv/filled; stat -c %U:%G app app/a/file checkout/a | xargs)" "tree:tree tree:tree root:root"`,
 	},
 	{
 		name: "mistakes", code: 65, shows: []string{"all of /var/lib", "is for directories", "no owner to give"},

@@ -1,6 +1,7 @@
 package user
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/resources/internal/accounts"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 	"github.com/settle-cm/settle/resources/internal/sshkeys"
@@ -55,27 +57,60 @@ func (c *comparison) protectPassword() error {
 	return fmt.Errorf("%w, or require a resource that grants NOPASSWD", passwd.RefuseForCaller("remove the password that sudo asks for"))
 }
 
-// protectRoot refuses to lock out root over ssh, unless another admin can log in.
+// waitForAdmins makes a root who loses the login wait for what may give another admin access.
+func waitForAdmins(b *model.Body) {
+	b.Needs(passwd.Everyone())
+	b.Needs(model.PackageObject("sudo"))
+	b.Reads = append(b.Reads, model.ReadPath{
+		Path: "/etc", By: model.ByObject, Pattern: "/etc/{sudoers,ssh/sshd_config}*",
+		Match: func(file string, _ bool) bool {
+			return strings.HasPrefix(file, "/etc/sudoers") || strings.HasPrefix(file, "/etc/ssh/sshd_config")
+		},
+	})
+}
+
+// protectRoot refuses to lock out root over ssh, unless another user can log in and become root.
 func (c *comparison) protectRoot() error {
 	action := c.findLockOut()
 	if action == "" || c.have.UID != 0 || !passwd.IsRootOverSSH() {
 		return nil
 	}
-	var lackPassword []string
+	var others, lackPassword, mayLack []string
 	for _, name := range c.listOtherUsers() {
-		switch grant, hasPassword := c.judgeAdmin(name); {
+		other, ok := c.foreseeLogin(name)
+		if !ok {
+			continue
+		}
+		switch grant := c.foreseeGrant(name, slices.ContainsFunc(other.groups, passwd.GrantsSudo), other.isChanged); {
 		case grant == passwd.GrantNone:
-		case grant == passwd.GrantWithPassword && !hasPassword:
-			lackPassword = append(lackPassword, name)
+			others = append(others, name)
+		case grant == passwd.GrantWithPassword && !other.hasPassword:
+			others, lackPassword = append(others, name), append(lackPassword, name)
+		case grant == passwd.GrantUnknown && !other.hasPassword && c.ahead != nil:
+			mayLack = append(mayLack, name)
 		default:
 			return nil
 		}
 	}
-	if len(lackPassword) == 0 {
-		return fmt.Errorf("refusing to %s: root runs settle over ssh, and no other admin can log in; declare a user with ssh_keys in the group sudo or wheel, or require the resource that grants sudo", action)
+	const refusal = "refusing to %s: root runs settle over ssh, and "
+	switch {
+	case len(others) > 0 && c.allowsSu():
+		c.Notes = append(c.Notes, "root loses its keys; "+model.ListPaths(others)+" can log in, and su then needs root's password")
+		return nil
+	case len(mayLack) > 0:
+		c.Notes = append(c.Notes, "this fails if sudo then asks "+model.ListPaths(mayLack)+" for a password, which is not set")
+		return nil
+	case !passwd.HasSudo():
+		return fmt.Errorf(refusal+"no other admin can log in, because sudo is not installed: declare the package sudo, and a user with ssh_keys and a password in the group sudo or wheel", action)
+	case len(lackPassword) > 0:
+		return fmt.Errorf(refusal+"sudo asks %s for a password that is not set: set password, or grant NOPASSWD", action, model.ListPaths(lackPassword))
 	}
-	c.warn(fmt.Sprintf("root loses its login, and sudo asks %s for a password that is not set: set password, or grant NOPASSWD", model.ListPaths(lackPassword)))
-	return nil
+	return fmt.Errorf(refusal+"no other admin can log in; declare a user with ssh_keys and a password in the group sudo or wheel, or require the resource that grants sudo", action)
+}
+
+// allowsSu reports whether the account keeps a password and a shell.
+func (c *comparison) allowsSu() bool {
+	return isHash(cmp.Or(c.password, c.have.Password)) && !c.wantsLock() && !refusesLogin(cmp.Or(c.shell, c.have.Shell))
 }
 
 // listOtherUsers returns the local and the declared users, and the members of sudo and wheel.
@@ -93,30 +128,28 @@ func (c *comparison) listOtherUsers() []string {
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == c.name })
 }
 
-// judgeAdmin returns how a user becomes root after the earlier resources. It returns GrantNone for
-// a user who cannot log in.
-func (c *comparison) judgeAdmin(name string) (grant passwd.Grant, hasPassword bool) {
+// login is another user as the earlier resources leave it.
+type login struct {
+	groups                 []string
+	hasPassword, isChanged bool
+}
+
+// foreseeLogin returns false for a user who cannot log in.
+func (c *comparison) foreseeLogin(name string) (l login, ok bool) {
 	outcome, foreseen := c.ahead.Of(model.UserObject(name))
-	have := c.table.User(name)
-	switch login := outcome.Values["login"]; {
-	case outcome.Absent || login == "false":
-		return passwd.GrantNone, false
+	l = login{slices.Concat(c.table.Memberships(name), strings.Fields(outcome.Values["groups"])), outcome.Values["password"] == "true", foreseen}
+	switch have, says := c.table.User(name), outcome.Values["login"]; {
+	case outcome.Absent || says == "false":
+		return l, false
 	case have != nil:
-		if login != "true" && !c.canLogIn(have) {
-			return passwd.GrantNone, false
-		}
-		hasPassword = have.Remote || isHash(have.Password)
-	case !foreseen:
-		if hasPassword = c.isRemoteAdmin(name); !hasPassword {
-			return passwd.GrantNone, false
-		}
+		l.groups, l.hasPassword = append(l.groups, c.table.GroupName(have.GID)), l.hasPassword || have.Remote || isHash(have.Password)
+		other := comparison{user: &user{env: c.env, db: c.db, name: name, groups: l.groups}, Change: c.Change, table: c.table, ahead: c.ahead, have: *have}
+		return l, other.canLogIn(says == "true")
+	case foreseen:
+		return l, c.ahead.ChangesBelow("/etc/ssh") || c.SSHD(name, append(l.groups, name)).Excludes == ""
 	}
-	hasPassword = hasPassword || outcome.Values["password"] == "true"
-	groups := slices.Concat(c.table.Memberships(name), strings.Fields(outcome.Values["groups"]))
-	if have != nil {
-		groups = append(groups, c.table.GroupName(have.GID))
-	}
-	return c.foreseeGrant(name, slices.ContainsFunc(groups, passwd.GrantsSudo), foreseen), hasPassword
+	l.hasPassword = true
+	return l, c.isRemoteAdmin(name)
 }
 
 // isRemoteAdmin reports whether only a directory service has a member of sudo or wheel.
@@ -127,13 +160,17 @@ func (c *comparison) isRemoteAdmin(name string) bool {
 
 // foreseeGrant asks sudo, and goes by the user's groups where its answer may not hold.
 func (c *comparison) foreseeGrant(name string, isMember, isChanged bool) passwd.Grant {
+	_, installsSudo := c.ahead.Of(model.PackageObject("sudo"))
 	if c.changesSudo() {
 		return passwd.GrantUnknown
+	}
+	if !passwd.HasSudo() && !installsSudo && c.ahead.Doubt() == "" {
+		return passwd.GrantNone
 	}
 	grant := c.FindGrant(name)
 	switch {
 	case isMember && grant == passwd.GrantNone && isChanged:
-		return passwd.GrantWithPassword
+		return passwd.GrantUnknown
 	case !isMember && grant == passwd.GrantUnknown && !c.IsBlind():
 		return passwd.GrantNone
 	}
@@ -141,18 +178,23 @@ func (c *comparison) foreseeGrant(name string, isMember, isChanged bool) passwd.
 }
 
 // canLogIn reports whether an account has a shell, and a key or a password that sshd takes.
-func (c *comparison) canLogIn(u *passwd.User) bool {
-	if refusesLogin(u.Shell) || u.Expires >= 0 && int64(u.Expires) <= today() {
+// getsLogin says that an earlier resource of a plan declares one.
+func (c *comparison) canLogIn(getsLogin bool) bool {
+	sshd, u := c.readSSHD(), c.have
+	switch {
+	case sshd.Excludes != "" || !getsLogin && (refusesLogin(u.Shell) || c.isExpired()):
 		return false
+	case u.Remote || sshd.Passwords && isHash(u.Password):
+		return true
 	}
-	sshd := c.SSHD()
-	return u.Remote || sshd.Passwords && isHash(u.Password) || slices.ContainsFunc(sshd.KeyFilesOf(u.Name, u.Home, u.UID), func(file string) bool {
+	return slices.ContainsFunc(sshd.KeyFilesOf(u.Name, u.Home, u.UID), func(file string) bool {
 		f, _ := c.env.ReadFile(c.ahead, file) // sshd may not read it either
-		return slices.ContainsFunc(sshkeys.Lines(f.Text), func(line string) bool { return sshkeys.Check(line) == nil })
+		hasKey := getsLogin || slices.ContainsFunc(sshkeys.Lines(f.Text), func(line string) bool { return sshkeys.Check(line) == nil })
+		return hasKey && (!disk.IsWithin(file, u.Home) || c.findFaultOfHome(u.Home, sshd) == "")
 	})
 }
 
-// describeLogin adds to the values of an outcome what judgeAdmin needs.
+// describeLogin adds to the values of an outcome what foreseeLogin needs.
 func (c *comparison) describeLogin(values map[string]string) {
 	switch {
 	case c.findLockOut() != "" || refusesLogin(c.shell) || c.Action == model.ActionCreate && len(c.keys) == 0 && !isHash(c.password):

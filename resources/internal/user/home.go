@@ -33,8 +33,14 @@ func (c *comparison) planNewHome(defaults passwd.Defaults) (string, error) {
 		c.leaveSkeleton(home, defaults.Skeleton)
 		return home, nil
 	}
-	// A home stays when its user is removed. The same uid gives the files back to a user who returns.
 	c.flags = append(c.flags, "--no-create-home")
+	c.adoptHome(home, found)
+	return home, nil
+}
+
+// adoptHome compares the owner of a home that was there before its user. A home stays when its
+// user is removed, and the same uid gives the files back to a user who returns.
+func (c *comparison) adoptHome(home string, found disk.State) {
 	declared, isDeclared := c.db.DeclaredDirectory(home)
 	switch owner := passwd.FormatID(found.UID); {
 	case found.Kind == disk.Missing, c.uid != nil && *c.uid == found.UID, found.UID == 0 && isDeclared:
@@ -46,7 +52,6 @@ func (c *comparison) planNewHome(defaults passwd.Defaults) (string, error) {
 	case declared.Owner != c.name:
 		c.Warnings = append(c.Warnings, fmt.Sprintf("%s exists and belongs to uid %s: give it to %s with chown", home, owner, c.name))
 	}
-	return home, nil
 }
 
 // leaveSkeleton tells later checks of a plan what useradd copies into a new home.

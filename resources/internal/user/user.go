@@ -53,7 +53,7 @@ func decode(env *kit.Env, db *passwd.Database, b *model.Body) model.Spec {
 	}
 	b.Provides(passwd.Everyone())
 	if name == "root" && passwd.IsRootOverSSH() && (u.hasKeys && len(u.keys) == 0 || b.Bool("locked") || refusesLogin(u.shell)) {
-		b.Needs(passwd.Everyone()) // one of the others may be the next admin
+		waitForAdmins(b)
 	}
 	if u.absent {
 		b.Removes(property, spec.Account)
