@@ -33,7 +33,8 @@ func (m *memory) preparePruning(j *job, l *loadedManifest, guest *server.Guest) 
 		Confirmed: j.Prune, First: j.PruneNow, Prune: j.Prune || l.whole.Prune, Veto: j.findVeto(l), Path: manifestPath(l), Rival: findRival(m.Manifest, l), Adopt: j.adopt,
 	}
 	opts.FailFast = j.FailFast || whole.FailFast
-	opts.Prune = opts.Prune && (j.mode == "plan" || !l.facts.NeedsPass(l.manifest)) // the last pass prunes
+	prunes := opts.Prune
+	opts.Prune = prunes && (j.mode == "plan" || !l.facts.NeedsPass(l.manifest)) // the last pass prunes
 	if l.report.State.Dir != "" {
 		opts.Last = journal.Store{Dir: l.report.State.Dir, Identity: whole.Identity}.ReadStanding()
 	}
@@ -56,6 +57,9 @@ func (m *memory) preparePruning(j *job, l *loadedManifest, guest *server.Guest) 
 	}
 	if m.pruning, err = prune.New(opts); err != nil {
 		return err
+	}
+	if prunes && !opts.Prune {
+		l.facts.AfterPruning = m.pruning.ListFormerSubscribers()
 	}
 	*l.manifest = *m.pruning.Manifest
 	return nil
@@ -83,7 +87,9 @@ func (j *job) findVeto(l *loadedManifest) string {
 		return "a run with --only, --tags or --skip-tags removes nothing"
 	case len(j.Fact)+len(j.FactsFile) > 0:
 		return "a run that replaces a fact removes nothing"
-	case l.facts.FindFailure() != nil:
+	case l.facts.IsOnlyBlocked() && !j.PruneNow: // the failed resource may need what a leftover holds, such as a port
+		return "a failed resource keeps " + l.facts.FindFailure().Name + " from being read; --prune-now removes without waiting"
+	case l.facts.FindFailure() != nil && !l.facts.IsOnlyBlocked():
 		return "a run that cannot read " + l.facts.FindFailure().Name + " removes nothing"
 	case len(l.whole.Resources) == 0 && !j.Prune:
 		return "the manifest has no resources; --prune confirms that"

@@ -3,6 +3,7 @@ package ownfacts
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/settle-cm/settle/model"
@@ -69,17 +70,18 @@ func (f *Facts) NextPass(m *model.Manifest, isApply bool) *Pass {
 
 // markLater marks the resources that are left to a later pass: those from the first waiting one on, so that the
 // order of the file holds. A purge ends the pass too, because it has to know all paths of the manifest. The
-// resources that the waiting one depends on are never left.
+// subscribers of a removal are left too, with their dependents. The resources that the waiting one depends on are never left.
 func (f *Facts) markLater(m *model.Manifest, first int) []bool {
 	end := first
 	if purge := slices.IndexFunc(m.Order[:first], func(n int) bool { return f.postponed[m.Resources[n].ID()] }); purge >= 0 {
 		end = purge
 	}
 	later := make([]bool, len(m.Resources))
-	for _, n := range m.Order[end:] {
-		later[n] = true
+	for at, n := range m.Order {
+		r := &m.Resources[n]
+		later[n] = at >= end || f.AfterPruning[r.ID()] || slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return later[e.On] })
 	}
-	for at := first; at >= end; at-- {
+	for at := first; at >= 0; at-- {
 		if n := m.Order[at]; at == first || !later[n] {
 			for _, e := range m.Resources[n].Upstream {
 				later[e.On] = false
@@ -192,7 +194,7 @@ func (f *Facts) ReadAfterPass(ctx context.Context, selected *model.Manifest) {
 			continue
 		}
 		if at := slices.IndexFunc(fact.After, func(id string) bool { o, ok := f.done[id]; return ok && o.Blocks() }); at >= 0 {
-			f.note(fact, model.Reading{Err: errors.New(fact.After[at] + " did not succeed")})
+			f.note(fact, model.Reading{Err: fmt.Errorf("%s %w", fact.After[at], errBlocked)})
 		} else {
 			f.note(fact, fact.Spec.Read(ctx))
 		}

@@ -24,6 +24,8 @@ type Facts struct {
 	Readings map[string]model.Reading // by id
 	Unread   []model.Fact             // of the last load
 
+	AfterPruning map[string]bool // ids of the resources that wait for the last pass, which prunes
+
 	SkipCommands bool // start no process
 
 	due       map[string]bool         // ids of the resources that a preview has found due
@@ -151,6 +153,16 @@ func (f *Facts) FindFailure() *model.Fact {
 		return &f.Unread[at]
 	}
 	return nil
+}
+
+// errBlocked ends the error of a fact that was not read, because of a resource that it requires.
+var errBlocked = errors.New("did not succeed")
+
+// IsOnlyBlocked reports whether facts have failed, and each only because a resource that it requires did not succeed.
+func (f *Facts) IsOnlyBlocked() bool {
+	return f.FindFailure() != nil && !slices.ContainsFunc(f.Unread, func(fact model.Fact) bool {
+		return fact.Err != nil && !errors.Is(f.Readings[fact.ID].Err, errBlocked)
+	})
 }
 
 // listWaiting returns the Specs of the resources that wait for a fact, by index.
