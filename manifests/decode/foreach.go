@@ -108,4 +108,5 @@ func suggestList(written string) string {
 // addOmitted notes a resource that the manifest has on other machines, with * for the values in its name.
 func (d *decoder) addOmitted(item outline.Item) {
 	d.out.Omitted = append(d.out.Omitted, model.Ref{Type: item.Type.Name, Name: value.AsPattern(item.Name.Value)})
+	d.out.HasHiddenEdges = d.out.HasHiddenEdges || parse.Lookup(item.Properties, "notify") != nil
 }

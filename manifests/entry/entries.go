@@ -34,7 +34,7 @@ type Entries struct {
 
 	Unnamed        map[model.Ref]int // indexes of the resources whose names wait for a fact
 	Unrendered     []PathOf          // the managed paths, as they are written, of the resources that have no Body because of a fact
-	HasHiddenEdges bool              // resources that wait for a fact may have further edges
+	HasHiddenEdges bool              // resources that are omitted, or wait for a fact, may have further edges
 
 	Refreshed map[string][]string // as in model.Manifest
 	IsLowered bool                // instances or merged declarations have changed the references
