@@ -26,7 +26,7 @@ func (c *comparison) delete(keepGroup bool) error {
 		return passwd.RefuseForCaller("remove " + c.name)
 	}
 	if err := c.refuseBusy("remove"); err != nil {
-		return err
+		return fmt.Errorf("%w; the account stays open until then, unless you declare it with locked: true", err)
 	}
 	if !c.removeHome {
 		c.Run("userdel", c.name)

@@ -135,7 +135,7 @@ var refusalSteps = []step{
 	{name: "the caller changes its key", code: 2, prefix: asBoss, manifest: `- user: [{boss: {groups: [sudo], only_groups: true, ssh_keys: ["` + keyB + `"]}}]`},
 	{
 		name: "running processes", code: 1, before: "systemd-run -q --unit busy --service-type exec --uid boss sleep infinity",
-		manifest: `- user: [{boss: {ensure: absent}}]`, shows: []string{"still runs pid", "(sleep)"}, after: "systemctl stop busy",
+		manifest: `- user: [{boss: {ensure: absent}}]`, shows: []string{"still runs pid", "(sleep)", "stays open"}, after: "systemctl stop busy",
 	},
 	{
 		name: "a mount in the home", code: 1, before: "useradd -m web; mkdir /srv/www /home/web/www; touch /srv/www/page; mount --bind /srv/www /home/web/www",
