@@ -7,7 +7,7 @@
     printf '# ours\nnet.ipv4.tcp_fin_timeout=20\n' >/etc/sysctl.d/50-own.conf
   resources: |
     - sysctl:
-        - net.ipv4.tcp_syncookies: {value: 0}
+        - net.ipv4.tcp_syncookies: {value: false}
         - net.ipv4.ip_local_port_range: {value: 20000 60000}
         - net/ipv4/tcp_fin_timeout: {value: 25, file: /etc/sysctl.d/50-own.conf}
         - net.module.missing: {value: 1, optional: true}

@@ -25,6 +25,17 @@
     - {do: "sed -i 's/port: 99999/port: 99/' settle.yaml", stable: true}
   pruned: test "$(ufw status | grep -c -e ALLOW -e DENY)" = "$(ufw status | grep -c ^22)"
 
+- name: a rule in another spelling
+  offline: true
+  shares: offline
+  packages: ufw iptables
+  resources: |
+    - ufw_rule: [mail: {port: "25,587", protocol: tcp, from: 10.2.2.2}]
+  verify: ufw show added | grep 25,587
+  then:
+    - {do: "sed -i 's/25,587/587,25/; s,10.2.2.2,&/32,' settle.yaml; /share/settle apply --prune --detailed-exitcode", stable: true}
+  pruned: "! ufw show added | grep 25,587"
+
 - name: one rule with two actions
   resources: |
     - ufw_rule: [a: {port: 80}, b: {port: 80, action: deny}]

@@ -33,6 +33,11 @@ func (r *resource) compare(ctx context.Context, ask model.Ask) (*kit.Change, err
 	if err != nil {
 		return nil, err
 	}
+	if !r.Absent {
+		for _, object := range have[saysObject] {
+			r.declared.Store(object, r.Name)
+		}
+	}
 	c, err := r.findChange(have)
 	if err != nil {
 		return nil, err

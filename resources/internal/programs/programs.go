@@ -40,6 +40,8 @@ type kind struct {
 	*Runner
 	*program.Type
 	turn sync.Mutex // the system's programs often lock, and fail instead of waiting
+
+	declared sync.Map // by each @object of a present resource: its name
 }
 
 // Build is a program.Builder, without the guards.

@@ -3,6 +3,7 @@ package programs
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -99,7 +100,7 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 	case len(have[saysRefuse]) > 0:
 		c.Keep = r.join(have[saysRefuse])
 	default:
-		if c.Keep = r.findUser(ask, left); c.Keep == "" {
+		if c.Keep = r.findUser(ask, left, have); c.Keep == "" {
 			r.showRemoval(c, have)
 		}
 	}
@@ -109,8 +110,14 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 	return &c.Change, nil
 }
 
-// findUser says which other resource declares one of the object's paths by now, "" when none does.
-func (r *resource) findUser(ask model.Ask, left model.Leftover) string {
+// findUser says which other resource declares the object in another spelling by now, or one of
+// its paths. It returns "" when none does.
+func (r *resource) findUser(ask model.Ask, left model.Leftover, have state) string {
+	for _, object := range have[saysObject] {
+		if name, ok := r.declared.Load(object); ok {
+			return r.env.Redact.Redact(fmt.Sprintf("%s#%s declares it in another spelling", r.Type.Name, name))
+		}
+	}
 	for i := 0; ask.Owner != nil && i < len(r.Owns); i++ {
 		if owner := ask.Owner(model.PathObject(r.Owns[i])); owner != "" && owner != left.ID {
 			return owner + " still needs " + r.Owns[i]

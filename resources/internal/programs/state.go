@@ -22,9 +22,10 @@ const (
 	saysDrift   = "@drift"
 	saysRefuse  = "@refuse"
 	saysWarning = "@warning"
+	saysObject  = "@object"
 )
 
-var sayings = []string{saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning}
+var sayings = []string{saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysObject}
 
 // state is the answer of get: by name, the items of a list or of a saying, or else one text.
 // The text of a map is JSON with sorted keys. No error of this file quotes a value, because the

@@ -3,6 +3,11 @@
 # shellcheck disable=SC2154 # settle sets SETTLE_PROP_*
 set -euf
 name=$SETTLE_PROP_name file=$SETTLE_PROP_file
+# The kernel takes only numbers for a switch.
+case ${SETTLE_PROP_value-} in
+[Tt]rue | [Yy]es) SETTLE_PROP_value=1 ;;
+[Ff]alse | [Nn]o) SETTLE_PROP_value=0 ;;
+esac
 
 # As in sysctl.d(5): after a first dot, a slash stands for a dot in the name of an interface.
 case ${name%%/*} in
@@ -50,6 +55,7 @@ get() {
   stored=
   [ ! -e "$file" ] || stored=$(scan 'is { found = "value=" value } END { print found }' "$file")
   if [ -n "$stored" ]; then echo ensure=present; else echo ensure=absent; fi
+  printf '@object=%s %s\n' "$setting" "$(readlink -m "$file")"
   [ "$SETTLE_PROP_ensure" = present ] || return 0
   want=$(words "$SETTLE_PROP_value") && now=$want
   if [ -f "$setting" ]; then

@@ -75,6 +75,8 @@ def get():
     if any(not 0 < low <= high <= 65535 for rule in declared.values() for low, high in rule.ports if port != "any"):
         refuse(f"port: {port} is not within 1 to 65535, in rising order")
     print("ensure=" + ("present" if found else "absent"))
+    for rule in declared.values():
+        print("@object=" + " ".join(rule.match))
     if found:
         differing = [rule for rule in found.values() if rule.action != prop("action") or prop("comment") not in (None, rule.comment)]
         shown = (differing or list(found.values()))[0]
