@@ -25,7 +25,7 @@
       do: ufw delete limit 22/tcp
       refused: this would close port 22 of sshd
     - do: |
-        ufw allow from 10.0.0.0/8 to any port 22
+        ufw allow from 10.0.0.0/8 to any port 22; ufw allow in on wg0; ufw allow to 192.0.2.3
         SSH_CONNECTION='192.0.2.1 5000 192.0.2.2 22' /share/settle apply | tr -s ' \n' ' ' | grep 'of sshd for 192.0.2.1'
       verify: ufw status | grep -w active
     - {resources: "  []", do: /share/settle apply --prune, stable: true}

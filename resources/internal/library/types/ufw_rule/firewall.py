@@ -94,13 +94,27 @@ def find_sshd():
     return found
 
 
+class Client:
+    """The connection over which the run came."""
+
+    def __init__(self, words):
+        self.address, self.server = (ip_address(word.partition("%")[0]) for word in words[::2])
+        self.port = int(words[3])
+        route = run("ip", "route", "get", str(self.address))[1].split()
+        self.interface = words[0].partition("%")[2] or (route[route.index("dev") + 1] if "dev" in route else "")
+
+    def meets(self, rule):
+        is_on_interface = self.interface.startswith(rule.interface[:-1]) if rule.interface.endswith("+") else rule.interface in ("", self.interface)
+        return self.address in rule.source and self.server in rule.to and is_on_interface
+
+
 def is_open(rules, policy, port, client):
     """Returns whether the client can connect. Without one, it is enough that somebody can."""
     for rule in rules:
         if rule.direction != "in" or rule.interface == "lo" or rule.protocol not in ("any", "tcp") or rule.source_port != "any":
             continue
         if any(low <= port <= high for low, high in rule.ports):
-            if client in rule.source if client else rule.allows or rule.source.prefixlen == 0 and not rule.interface:
+            if client.meets(rule) if client else rule.allows or rule.source.prefixlen == 0 and not rule.interface:
                 return rule.allows
     return policy == "allow"
 
@@ -112,12 +126,12 @@ def refuse_lockout(before, after):
     listening, client = find_sshd(), None
     connection = os.environ.get("SSH_CONNECTION", "").split()
     if len(connection) == 4:
-        client = ip_address(connection[0].partition("%")[0])
-        listening = listening or {(client.version, int(connection[3]))}  # another server, such as dropbear
+        client = Client(connection)
+        listening = listening or {(client.address.version, client.port)}  # another server, such as dropbear
     for port in sorted({port for _, port in listening}):
         versions = [version for version, other in listening if other == port and version in after[0]]
-        trials = [[(version, None) for version in versions], [(version, client) for version in versions if client and client.version == version]]
-        for trial, whom in zip(trials, ("", f" for {client}")):
+        trials = [[(version, None) for version in versions], [(version, client) for version in versions if client and client.address.version == version]]
+        for trial, whom in zip(trials, ("", f" for {client and client.address}")):
             was, stays = (any(is_open(rules[version], policy, port, who) for version, who in trial) for rules, policy in (before, after))
             if was and not stays:
                 print(f"@refuse=this would close port {port} of sshd{whom}: declare a ufw_rule that allows it, or set force: true")
