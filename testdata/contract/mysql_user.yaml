@@ -28,6 +28,13 @@
       shows: [password differs, "all on sh'o p.*"]
       verify: sh as "SELECT * FROM \`sh'o p\`.t" 2 && ! sh as "DROP TABLE \`sh'o p\`.t" 2 && ! sh as 'SELECT 1'
     - resources: |
+        - mysql_user: [app: {password: hunter2-of-my-app, grants: ['all on a_5%\b.*', "all on log_*.*"]}]
+      do: mariadb -e "CREATE USER app@localhost; GRANT ALL ON a_5.* TO app@localhost"
+      shows: ["all on a?5.*"]
+      verify: |
+        create() { MYSQL_PWD=hunter2-of-my-app mariadb -u app -e "CREATE DATABASE IF NOT EXISTS \`$1\`"; }
+        create 'a_5%\b' && create log_1 && ! create 'ax5%\b' && ! create 'a_50\b' && ! create logs && ! create ax5
+    - resources: |
         - mysql_user: [open: {}]
       refused: a new account needs a password
     - resources: |

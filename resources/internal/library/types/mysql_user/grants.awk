@@ -12,6 +12,19 @@ function unquote(name) {
   return name
 }
 
+# The server reads the database of DATABASE.* as a pattern of LIKE, unless MySQL has partial_revokes.
+function is_pattern(database, table) { return table == "*" && database != "*" && !is_literal }
+
+function to_like(name, done, i, c) {
+  for (i = 1; (c = substr(name, i, 1)) != ""; i++) done = done (c == "*" ? "%" : c == "?" ? "_" : index("_%\\", c) ? "\\" c : c)
+  return done
+}
+
+function from_like(name, done, i, c) {
+  for (i = 1; (c = substr(name, i, 1)) != ""; i++) done = done (c == "%" ? "*" : c == "_" ? "?" : c == "\\" ? substr(name, ++i, 1) : c)
+  return done
+}
+
 # add notes each of the privileges on an object, as the key "PRIVILEGE ON `database`.`table`".
 function add(set, privileges, database, table, n, names) {
   for (n = split(toupper(privileges), names, / *, */); n > 0; n--) {
@@ -29,6 +42,7 @@ match($0, /^GRANT [A-Z_, ]+ ON (\*|`([^`]|``)*`)\.(\*|`([^`]|``)*`) TO /) {
   table = unquote(substr(object, RLENGTH + 1))
   add(have, privileges, database, table)
   sub(/^ALL PRIVILEGES/, "ALL", privileges)
+  if (is_pattern(database, table)) database = from_like(database)
   if (privileges != "USAGE") shown = shown "grants=" tolower(privileges) " on " database "." table "\n"
 }
 
@@ -37,7 +51,9 @@ END {
     at = index(tolower(items[i]), " on ")
     object = substr(items[i], at + 4)
     match(object, /\.[^.]*$/)
-    add(want, substr(items[i], 1, at - 1), substr(object, 1, RSTART - 1), substr(object, RSTART + 1))
+    database = substr(object, 1, RSTART - 1)
+    table = substr(object, RSTART + 1)
+    add(want, substr(items[i], 1, at - 1), is_pattern(database, table) ? to_like(database) : database, table)
   }
   for (key in have) if (!(key in want)) revoke = revoke "REVOKE " key " FROM " ENVIRON["ACCOUNT"] ";\n"
   for (key in want) {

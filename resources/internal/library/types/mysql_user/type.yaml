@@ -25,7 +25,7 @@ vars:
     pattern: '^[A-Za-z_]+([ ,]+[A-Za-z_]+)* (on|ON) .+\.[^.]+$'
     description: >-
       all its rights on databases and tables, such as "select, grant option on shop.*"; others are revoked.
-      As in SQL, _ and % in the database of DATABASE.* are wildcards
+      In the database of DATABASE.*, * stands for any characters and ? for one; _ and % stand for themselves
 after:
   [package#mariadb-server, package#default-mysql-server, package#mysql-server, service#mariadb, service#mysql, service#mysqld, mysql_database]
 program: user.sh

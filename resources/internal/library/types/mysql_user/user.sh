@@ -20,14 +20,15 @@ quote() {
 
 account=$(quote '`' "$SETTLE_PROP_user")@$(quote '`' "$SETTLE_PROP_host")
 
-# look sets what the server knows: its version, whether settle logs in as this account, and the account's login.
+# look sets what the server knows: its version, whether its grants lack wildcards, whether settle logs in as this
+# account, and the account's login.
 look() {
   found=$(sql <<SQL
-SELECT VERSION() LIKE '%MariaDB%', COUNT(User), IFNULL(MAX(CONCAT(User, '@', Host) = CURRENT_USER()), 0), MAX(HEX(authentication_string))
+SELECT VERSION() LIKE '%MariaDB%', /*!80016 @@partial_revokes + */ 0, COUNT(User), IFNULL(MAX(CONCAT(User, '@', Host) = CURRENT_USER()), 0), MAX(HEX(authentication_string))
 FROM mysql.user WHERE User = $(quote "'" "$SETTLE_PROP_user") AND Host = LOWER($(quote "'" "$SETTLE_PROP_host"));
 SQL
   )
-  read -r is_mariadb exists is_self stored <<EOF
+  read -r is_mariadb is_literal exists is_self stored <<EOF
 $found
 EOF
   shown=''
@@ -38,7 +39,7 @@ password() {
   perl "${0%/*}/password.pl" "$1" || fail 'compute the hash: install the package perl (Debian) or perl-Digest-SHA (Fedora)'
 }
 
-grants() { printf '%s\n' "$shown" | ACCOUNT=$account awk -v verb="$1" -f "${0%/*}/grants.awk"; }
+grants() { printf '%s\n' "$shown" | ACCOUNT=$account awk -v verb="$1" -v is_literal="$is_literal" -f "${0%/*}/grants.awk"; }
 
 get() {
   if [ "$exists" = 0 ]; then
