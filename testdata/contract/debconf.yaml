@@ -42,5 +42,6 @@
     - {do: sed -i s/of-debconf/of-debconf-2/ settle.yaml, stable: true}
     - {do: "sed -i 's/value: true/value: maybe/' settle.yaml", refused: the value of a boolean is true or false}
     - {do: "sed -i 's/value: maybe/value: false/' settle.yaml", shows: [value true → false], verify: debconf-show other | grep false}
+    - {resources: "- debconf: [asker/password: {value: open}]", refused: give password instead of value}
     - {resources: "- debconf: [other/wanted: {value: false, kind: boolean}]", do: /share/settle apply --prune, stable: true}
   kept: [debconf#other/wanted]

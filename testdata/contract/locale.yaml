@@ -17,6 +17,7 @@
   then:
     - {do: sed -i s/=C.UTF-8/=POSIX/ /etc/default/locale, shows: [LANG is POSIX]}
     - {do: sed -i s/de_CH/de_XX/ settle.yaml, refused: there is no locale de_XX}
+    - {do: sed -i s/de_XX/de_ch/ settle.yaml, refused: there is no locale de_ch}
     - resources: |
         - locale: [de_CH: {ensure: absent}]
       verify: "! locale -a | grep -x de_CH && ! grep ^de_CH /etc/locale.gen"

@@ -21,6 +21,7 @@
   drift: umount /mnt/it*
   then:
     - {do: "mount -o remount,exec /mnt/fast", shows: [it is mounted without noexec]}
+    - {do: "mount -o remount,ro /mnt/fast", shows: [it is mounted without rw]}
     - {do: "sed -i 's,/srv/one 50%,/srv/tow,' settle.yaml; /share/settle apply && exit 1; test -e /mnt/it*/name; sed -i 's,/srv/tow,/srv/one 50%,' settle.yaml; /share/settle apply", stable: true}
     - do: sed -i 's,/srv/one 50%,/srv/two,; s/size=1m,noexec/size=2m/' settle.yaml
       shows: [source /srv/one 50% → /srv/two]

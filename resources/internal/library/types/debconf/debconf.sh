@@ -30,6 +30,7 @@ get:secret) get_password ;;
 get:)
   answer=$(read_answer $database/config.dat)
   if [ -n "$answer" ]; then printf 'ensure=present\n%s\n' "$answer"; else echo ensure=absent; fi
+  ! grep -qsxF "Name: $SETTLE_PROP_name" $database/passwords.dat || echo '@refuse=the question asks for a password: give password instead of value'
   ;;
 set:secret) printf '%s %s password %s\n' "$SETTLE_PROP_package" "$SETTLE_PROP_name" "$SETTLE_PROP_password" | debconf-set-selections ;;
 set:) printf '%s %s %s %s\n' "$SETTLE_PROP_package" "$SETTLE_PROP_name" "$SETTLE_PROP_kind" "$SETTLE_PROP_value" | debconf-set-selections ;;

@@ -6,7 +6,7 @@ name=$SETTLE_PROP_name list=/etc/locale.gen settings=/etc/locale.conf
 [ ! -e /etc/debian_version ] || settings=/etc/default/locale
 
 # The C library calls en_US.UTF-8 and en_US.utf8 the same. find_entry FILE… prints the lines of the locale.
-same='function key(n) { n = tolower(n); gsub(/-/, "", n); return n } BEGIN { want = key(ENVIRON["SETTLE_PROP_name"]) }'
+same='function key(n, at, set) { at = index(n ".", "."); set = tolower(substr(n, at)); gsub(/-/, "", set); return substr(n, 1, at - 1) set } BEGIN { want = key(ENVIRON["SETTLE_PROP_name"]) }'
 find_entry() { cat "$@" 2>/dev/null | awk "$same"' key($1) == want { print; exit }'; }
 find_supported() { find_entry /usr/local/share/i18n/SUPPORTED /usr/share/i18n/SUPPORTED; }
 is_built_in() { case $name in C | C.* | POSIX) true ;; *) false ;; esac }

@@ -43,11 +43,19 @@ has_source() {
   esac
 }
 
+# is_writable: whether the mount is to be writable, which is the default where the source allows it.
+is_writable() {
+  ! has "$options" ro || return
+  ! is_bind || [ -w "$source" ] || return
+  case $(live FSTYPE) in iso9660 | udf | squashfs | erofs | cramfs) false ;; esac
+}
+
 # The kernel rewrites most options, so only these are compared with it.
 list_missing_flags() {
   is_swap && return
   now=$(live OPTIONS)
-  for flag in ro rw nosuid nodev noexec noatime; do
+  has "$now" rw || ! is_writable || printf 'rw '
+  for flag in ro nosuid nodev noexec noatime; do
     ! has "$options" $flag || has "$now" $flag || printf '%s ' $flag
   done
 }
