@@ -87,7 +87,7 @@ func (j *job) findVeto(l *loadedManifest) string {
 		return "a run with --only, --tags or --skip-tags removes nothing"
 	case len(j.Fact)+len(j.FactsFile) > 0:
 		return "a run that replaces a fact removes nothing"
-	case l.facts.IsOnlyBlocked() && !j.PruneNow: // the failed resource may need what a leftover holds, such as a port
+	case l.facts.IsOnlyBlocked() && !j.PruneNow: // a leftover may hold the port of the failed resource
 		return "a failed resource keeps " + l.facts.FindFailure().Name + " from being read; --prune-now removes without waiting"
 	case l.facts.FindFailure() != nil && !l.facts.IsOnlyBlocked():
 		return "a run that cannot read " + l.facts.FindFailure().Name + " removes nothing"
