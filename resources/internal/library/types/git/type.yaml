@@ -51,8 +51,8 @@ vars:
 check:
   - that: var.ensure == "absent" or (var.url ?? "") != ""
     message: a checkout needs url
-  - that: not ((var.url ?? "") matches '^https?://[^/]*:[^/]*@')
-    message: git would show and store the password in url, so move it to username and password
+  - that: not ((var.url ?? "") matches '^https?://[^/]*@')
+    message: git would show and store a token or password in url, so move what stands before @ to username and password
 after: [package#git, 'user#${var.user ?? "root"}', "${var.url ?? var.path}"]
 program: git.sh
 run_as: '${(var.user ?? "") == "" ? "" : "root"}'
