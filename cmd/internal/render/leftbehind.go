@@ -29,7 +29,7 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 		}
 		advice := model.Advice{Message: "left behind: " + model.ListPaths(names), Suggestion: "remove with --prune, or keep with settle forget " + ref}
 		if reason != "" {
-			advice = model.Advice{Message: "left behind and kept: " + model.ListPaths(names) + ": " + reason, Suggestion: "settle forget " + ref + " ends this note"}
+			advice = model.Advice{Message: "left behind and kept: " + model.ListPaths(names) + ": " + reason, Suggestion: "settle forget " + ref + " keeps it for good, and ends this note"}
 		}
 		if key.Moved { // a resource that is in use and forgotten would act again
 			advice.Suggestion = "remove it when nothing uses it any more, or give its resource keep: true"
