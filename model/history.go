@@ -16,11 +16,20 @@ type RunRecord struct {
 	Started    time.Time         `json:"started"`
 	DurationMS int64             `json:"duration_ms"`
 	User       string            `json:"user"`
+	Admin      string            `json:"admin,omitempty"` // who has called sudo
 	Mode       string            `json:"mode"`
 	ExitCode   *int              `json:"exit_code"` // nil without an end in the journal
 	Summary    Summary           `json:"summary"`
 	Labels     map[string]string `json:"labels,omitempty"` // given with --label
 	Running    bool              `json:"-"`                // it has not ended yet; if false and without an exit code, it was killed
+}
+
+// DescribeUser names a user, and the admin who has become that user with sudo: "ana as root".
+func DescribeUser(user, admin string) string {
+	if admin == "" {
+		return user
+	}
+	return admin + " as " + user
 }
 
 // Converged reports whether the run found every resource stable.
@@ -39,7 +48,7 @@ func History(records []Record, running string) []RunRecord {
 		if record.Kind != RecordRun && record.Kind != RecordDone {
 			continue
 		}
-		run := RunRecord{Run: record.Run, Started: record.Time, DurationMS: record.Took, User: record.User, Mode: "apply", ExitCode: record.Exit, Labels: record.Labels}
+		run := RunRecord{Run: record.Run, Started: record.Time, DurationMS: record.Took, User: record.User, Admin: record.Admin, Mode: "apply", ExitCode: record.Exit, Labels: record.Labels}
 		if record.Summary != nil {
 			run.Summary = *record.Summary
 		}

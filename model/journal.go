@@ -14,7 +14,7 @@ type RecordKind string
 // The kinds of records. The text of a kind is never reused for another meaning. A
 // new kind needs a new version of the journal.
 const (
-	RecordRun        RecordKind = "run"      // a run began: Run, Time, User, PID
+	RecordRun        RecordKind = "run"      // a run began: Run, Time, User, Admin, PID
 	RecordDone       RecordKind = "done"     // that run ended: the same, and Took, Exit, Summary, Keep
 	RecordBegan      RecordKind = "begin"    // a resource is about to act: Run, ID, Alias, Subscribers, Missing, Tag, Boot
 	RecordProcess    RecordKind = "pid"      // it started this process: Run, ID, Process; compacted also Tag
@@ -69,6 +69,7 @@ type Record struct {
 	Process     *Process          `json:"process,omitempty"`
 	Time        time.Time         `json:"time,omitzero"` // when the run began
 	User        string            `json:"user,omitempty"`
+	Admin       string            `json:"admin,omitempty"` // who has called sudo
 	PID         int               `json:"pid,omitempty"`
 	Took        int64             `json:"took_ms,omitempty"`
 	Exit        *int              `json:"exit,omitempty"`

@@ -52,7 +52,7 @@ func (c *pauseCommand) run(a *app) []exit.Ending {
 		return endings
 	}
 	me := stores.DescribeProcess("", time.Now().UTC().Truncate(time.Second), nil)
-	pause := journal.Pause{By: me.User, Reason: c.Reason, Since: me.Since, All: c.All}
+	pause := journal.Pause{By: me.User, Admin: me.Admin, Reason: c.Reason, Since: me.Since, All: c.All}
 	if c.For != nil {
 		pause.Until = pause.Since.Add(time.Duration(*c.For))
 	}

@@ -28,7 +28,7 @@ func (j *Journal) SaveReport(report *model.Report) error {
 // historyRecord returns the run as the history shows it.
 func (j *Journal) historyRecord(report *model.Report) model.RunRecord {
 	return model.RunRecord{
-		Run: j.self.Run, Started: j.self.Since, DurationMS: report.DurationMS, User: j.self.User,
+		Run: j.self.Run, Started: j.self.Since, DurationMS: report.DurationMS, User: j.self.User, Admin: j.self.Admin,
 		ExitCode: &report.ExitCode, Summary: report.Summary,
 	}
 }

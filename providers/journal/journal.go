@@ -46,6 +46,7 @@ type Holder struct {
 	Run     string            `json:"run,omitempty"` // "" when it is not an apply
 	Since   time.Time         `json:"since"`
 	User    string            `json:"user,omitempty"`
+	Admin   string            `json:"admin,omitempty"`   // who has called sudo
 	Running []string          `json:"running,omitempty"` // ids of the resources that run
 	Labels  map[string]string `json:"labels,omitempty"`  // of the run
 }
@@ -129,7 +130,7 @@ func (p *Snapshot) missingRecords(h *Holder) []model.Record {
 }
 
 func (h *Holder) runRecord() model.Record {
-	return model.Record{Kind: model.RecordRun, Run: h.Run, Time: h.Since, User: h.User, PID: h.PID, Labels: h.Labels}
+	return model.Record{Kind: model.RecordRun, Run: h.Run, Time: h.Since, User: h.User, Admin: h.Admin, PID: h.PID, Labels: h.Labels}
 }
 
 // Memory returns the replayed state of the journal.

@@ -82,6 +82,8 @@ func textField(key string, record *model.Record) *string {
 		return &record.Tag
 	case "user":
 		return &record.User
+	case "admin":
+		return &record.Admin
 	case "path":
 		return &record.Path
 	case "boot":

@@ -10,12 +10,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/replace"
 )
 
 // Pause stops applies until it ends or `settle resume` removes it.
 type Pause struct {
 	By     string    `json:"by"`
+	Admin  string    `json:"admin,omitempty"` // who has called sudo
 	Reason string    `json:"reason,omitempty"`
 	Since  time.Time `json:"since"`
 	Until  time.Time `json:"until,omitzero"` // zero: until `settle resume`
@@ -25,7 +27,7 @@ type Pause struct {
 // Error returns the message.
 func (p *Pause) Error() string {
 	var b strings.Builder
-	b.WriteString("paused by " + p.By)
+	b.WriteString("paused by " + model.DescribeUser(p.By, p.Admin))
 	if p.Reason != "" {
 		b.WriteString(": " + p.Reason)
 	}

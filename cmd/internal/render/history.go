@@ -20,7 +20,7 @@ func History(runs []model.RunRecord, columns int) []byte {
 	var rows [][]string
 	for i := range runs {
 		p := &runs[i]
-		row := []string{p.Run, p.Started.UTC().Format(time.DateTime), p.User, endOfRun(p)}
+		row := []string{p.Run, p.Started.UTC().Format(time.DateTime), model.DescribeUser(p.User, p.Admin), endOfRun(p)}
 		if p.ExitCode != nil {
 			row = append(row, applySummary(&model.Report{Summary: p.Summary, DurationMS: p.DurationMS}))
 		}
@@ -44,7 +44,7 @@ func endOfRun(p *model.RunRecord) string {
 func RunHeader(p *model.RunRecord) []byte {
 	line := "run " + p.Run + " of " + p.Started.UTC().Format(time.DateTime)
 	if p.User != "" {
-		line += " by " + p.User
+		line += " by " + model.DescribeUser(p.User, p.Admin)
 	}
 	return []byte(escape.Text(line+": "+endOfRun(p)) + "\n")
 }

@@ -66,7 +66,7 @@ func HistoryPage(name, manifest string, runs []PastRun) []byte {
 // it lists no resources.
 func newSummaryRun(name string, r *PastRun, n int) pageRun {
 	p := newPageRun(&model.Report{Mode: "apply", Name: name, Summary: r.Summary, DurationMS: r.DurationMS}, nil, n)
-	p.Facts = []fact{{"run", escape.Text(r.Run)}, {"started", r.Started.UTC().Format(time.RFC3339)}, {"user", escape.Text(r.User)}, {"result", endOfRun(&r.RunRecord)}}
+	p.Facts = []fact{{"run", escape.Text(r.Run)}, {"started", r.Started.UTC().Format(time.RFC3339)}, {"user", escape.Text(model.DescribeUser(r.User, r.Admin))}, {"result", endOfRun(&r.RunRecord)}}
 	switch {
 	case r.Running:
 		p.Verdict, p.Tone, p.Line = "running", "still", "The run has not ended yet."
@@ -96,7 +96,7 @@ func newIndexRow(r *model.RunRecord) indexRow {
 	}
 	return indexRow{
 		style: statusStyle(status), Run: r.Run, Started: r.Started.UTC().Format(time.DateTime), Took: Duration(r.DurationMS),
-		User: escape.Text(r.User), End: endOfRun(r), Changed: n[model.Changed], Failed: n[model.Failed], Total: r.Summary.Total,
+		User: escape.Text(model.DescribeUser(r.User, r.Admin)), End: endOfRun(r), Changed: n[model.Changed], Failed: n[model.Failed], Total: r.Summary.Total,
 	}
 }
 

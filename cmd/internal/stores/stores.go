@@ -25,7 +25,7 @@ func DescribeProcess(run string, since time.Time, labels map[string]string) jour
 		h.User = me.Username
 	}
 	if admin := os.Getenv("SUDO_USER"); admin != "" && admin != h.User {
-		h.User = admin + " as " + h.User
+		h.Admin = admin
 	}
 	return h
 }
