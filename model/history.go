@@ -16,7 +16,7 @@ type RunRecord struct {
 	Started    time.Time         `json:"started"`
 	DurationMS int64             `json:"duration_ms"`
 	User       string            `json:"user"`
-	Admin      string            `json:"admin,omitempty"` // who has called sudo
+	Admin      string            `json:"admin,omitempty"` // the user behind sudo
 	Mode       string            `json:"mode"`
 	ExitCode   *int              `json:"exit_code"` // nil without an end in the journal
 	Summary    Summary           `json:"summary"`

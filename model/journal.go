@@ -69,7 +69,7 @@ type Record struct {
 	Process     *Process          `json:"process,omitempty"`
 	Time        time.Time         `json:"time,omitzero"` // when the run began
 	User        string            `json:"user,omitempty"`
-	Admin       string            `json:"admin,omitempty"` // who has called sudo
+	Admin       string            `json:"admin,omitempty"` // the user behind sudo
 	PID         int               `json:"pid,omitempty"`
 	Took        int64             `json:"took_ms,omitempty"`
 	Exit        *int              `json:"exit,omitempty"`

@@ -46,7 +46,7 @@ type Holder struct {
 	Run     string            `json:"run,omitempty"` // "" when it is not an apply
 	Since   time.Time         `json:"since"`
 	User    string            `json:"user,omitempty"`
-	Admin   string            `json:"admin,omitempty"`   // who has called sudo
+	Admin   string            `json:"admin,omitempty"`   // the user behind sudo
 	Running []string          `json:"running,omitempty"` // ids of the resources that run
 	Labels  map[string]string `json:"labels,omitempty"`  // of the run
 }

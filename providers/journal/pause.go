@@ -17,7 +17,7 @@ import (
 // Pause stops applies until it ends or `settle resume` removes it.
 type Pause struct {
 	By     string    `json:"by"`
-	Admin  string    `json:"admin,omitempty"` // who has called sudo
+	Admin  string    `json:"admin,omitempty"` // the user behind sudo
 	Reason string    `json:"reason,omitempty"`
 	Since  time.Time `json:"since"`
 	Until  time.Time `json:"until,omitzero"` // zero: until `settle resume`
