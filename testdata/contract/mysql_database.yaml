@@ -19,5 +19,5 @@
     - resources: |
         - mysql_database:
             - it's `5%` $a \b: {ensure: absent}
-      verify: mariadb -Ne 'SHOW DATABASES' >list; grep -x plain list && ! grep 5% list
+      verify: mariadb -Ne 'SHOW DATABASES' >list; grep -x plain list && ! grep '^it.s' list
   kept: [mysql_database#plain]

@@ -80,8 +80,9 @@ func readCases(t *testing.T) map[string][]contractCase {
 }
 
 func TestContract(t *testing.T) {
-	for file, cases := range readCases(t) {
-		for _, c := range cases {
+	all := readCases(t)
+	for _, file := range slices.Sorted(maps.Keys(all)) { // cases that share a machine meet in the same order each time
+		for _, c := range all[file] {
 			c.parent = t
 			t.Run(file+"/"+c.Name, func(t *testing.T) {
 				if !c.needsMachine() {
