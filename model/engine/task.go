@@ -96,7 +96,13 @@ func (w *walk) lookAhead(n int, t *Task) {
 			direct = append(direct, &w.m.Resources[e.On])
 		}
 	}
-	if node.pendingAny >= 0 && slices.ContainsFunc(t.Resource.Objects, isUnit) { // its package is often upstream of its files only
+	w.nameMaker(t, node.pendingAny, direct)
+}
+
+// nameMaker tells a task which due resource is likeliest to make what it lacks. direct are the due resources that it
+// waits for, and pendingAny is as in node.
+func (w *walk) nameMaker(t *Task, pendingAny int, direct []*model.Resource) {
+	if pendingAny >= 0 && slices.ContainsFunc(t.Resource.Objects, isUnit) { // its package is often upstream of its files only
 		for _, earlier := range w.past.unseen {
 			if rankMaker(t.Resource, earlier) == rankNamesake {
 				direct = append(direct, earlier)
@@ -106,7 +112,7 @@ func (w *walk) lookAhead(n int, t *Task) {
 	if t.maker = w.findMaker(t.Resource); t.maker == "" {
 		t.maker = chooseMaker(t.Resource, direct)
 	}
-	if t.maker == "" && node.pendingAny >= 0 && rankMaker(t.Resource, &w.m.Resources[node.pendingAny]) == 0 {
+	if t.maker == "" && pendingAny >= 0 && rankMaker(t.Resource, &w.m.Resources[pendingAny]) == 0 {
 		t.maker = chooseMaker(t.Resource, w.past.unseen)
 	}
 }

@@ -11,6 +11,18 @@ import (
 	"github.com/settle-cm/settle/model/packages"
 )
 
+// listChanged returns the targets that the attempt has changed, or another one that served it. It returns
+// all targets when only a mark or a hold has changed.
+func (a *attempt) listChanged(before, after packages.Table, served []need) []target {
+	changed := slices.DeleteFunc(slices.Clone(a.r.targets), func(t target) bool {
+		return stableReason(a.m, before, t) == stableReason(a.m, after, t) && !slices.ContainsFunc(served, func(n need) bool { return n.name == t.name })
+	})
+	if len(changed) == 0 {
+		return a.r.targets
+	}
+	return changed
+}
+
 // end compares the database with the one before, and verifies the result.
 func (a *attempt) end(ctx context.Context, before packages.Table, exit model.Exit, failure error) (model.Effect, error) {
 	effect := a.summarize(exit, failure)
@@ -37,13 +49,7 @@ func (a *attempt) end(ctx context.Context, before packages.Table, exit model.Exi
 	if err := a.verify(after); err != nil {
 		return effect, err
 	}
-	changed := slices.DeleteFunc(slices.Clone(a.r.targets), func(t target) bool {
-		return stableReason(a.m, before, t) == stableReason(a.m, after, t) && !slices.ContainsFunc(done.needs, func(n need) bool { return n.name == t.name })
-	})
-	if len(changed) == 0 { // only a mark or a hold has changed
-		changed = a.r.targets
-	}
-	effect.Reason = stableReason(a.m, after, changed...)
+	effect.Reason = stableReason(a.m, after, a.listChanged(before, after, done.needs)...)
 	if isServed {
 		effect.Reason += fmt.Sprintf(" (with %s)", done.by)
 	}

@@ -146,8 +146,8 @@ func (l *ledger) restore(former []*model.Creation) (changed []*model.Creation) {
 	return changed
 }
 
-// follow returns the record after a trace, nil when it changes none, and the record before it.
-func (l *ledger) follow(r *model.Resource, trace model.Trace) (next, last *model.Creation) {
+// describe returns the object of a trace as a record has it.
+func (l *ledger) describe(r *model.Resource, trace model.Trace) model.Creation {
 	c := model.Creation{Object: trace.Object, Part: trace.Part, Found: trace.How == model.TraceFound}
 	if !r.Removal { // whose part is a stored one
 		c.Part = storedPart(c.Part, l.sum)
@@ -155,6 +155,12 @@ func (l *ledger) follow(r *model.Resource, trace model.Trace) (next, last *model
 	if trace.Proof != "" {
 		c.Proofs = []string{trace.Proof}
 	}
+	return c
+}
+
+// follow returns the record after a trace, nil when it changes none, and the record before it.
+func (l *ledger) follow(r *model.Resource, trace model.Trace) (next, last *model.Creation) {
+	c := l.describe(r, trace)
 	last = l.records[c.Key()]
 	if trace.How == model.TraceChanged && l.isRespelled(c.Key()) {
 		trace.How = model.TraceCreated

@@ -12,8 +12,8 @@ import (
 
 // ListManifests returns the manifests in a directory. For a file it returns that file.
 func ListManifests(path string) ([]string, error) {
-	if info, err := os.Stat(path); err != nil || !info.IsDir() { // load reports the error
-		return []string{path}, nil
+	if info, err := os.Stat(path); err != nil || !info.IsDir() {
+		return []string{path}, nil //nolint:nilerr // load reports the error
 	}
 	entries, err := os.ReadDir(path)
 	if err != nil {

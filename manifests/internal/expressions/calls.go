@@ -67,6 +67,14 @@ func beginsWithPath(text string) bool {
 	return strings.HasPrefix(rest, ".") && !strings.Contains(strings.TrimSpace(text[:len(text)-len(rest)]), " ")
 }
 
+// explainUndeclared returns why a path leads to no item or variable.
+func (n Names) explainUndeclared(root string, path []string) (reason, suggestion string) {
+	if root == "each" {
+		return "there is no for_each", ""
+	}
+	return fmt.Sprintf("no variable %q is declared", path[0]), cmp.Or(entry.DidYouMean(n.Suggest(path[0])), "declare it under vars if settle is to compute this")
+}
+
 // explain returns why code is no expression. It returns "" for an expression, and for code that
 // is clearly that of another language.
 func (n Names) explain(x *value.Expr) (reason, suggestion string) {
@@ -84,11 +92,8 @@ func (n Names) explain(x *value.Expr) (reason, suggestion string) {
 		return fmt.Sprintf("%q is not a function", function), cmp.Or(entry.DidYouMean(spelling.Suggest(function, slices.Concat(value.Functions, value.LaterFunctions))), "settle explain when lists them")
 	case !isKnown:
 		return "it does not begin with a path or a function", "write edition: 2, or put string(…) or int(…) around the code"
-	case foreign != nil && foreign.Root == "each":
-		return "there is no for_each", ""
 	case foreign != nil:
-		name := foreign.Path[0]
-		return fmt.Sprintf("no variable %q is declared", name), cmp.Or(entry.DidYouMean(n.Suggest(name)), "declare it under vars if settle is to compute this")
+		return n.explainUndeclared(foreign.Root, foreign.Path)
 	case !n.namesOurs(x) && x.Paths[0].Root == "host":
 		name := x.Paths[0].Path[0]
 		return fmt.Sprintf("no fact is called %q", name), entry.DidYouMean(spelling.Suggest(name, n.Facts))

@@ -92,6 +92,12 @@ func (c *comparison) protectRoot() error {
 			return nil
 		}
 	}
+	return c.judgeWithoutSudo(action, others, lackPassword, mayLack)
+}
+
+// judgeWithoutSudo decides about root's lock-out when no user is known to have sudo. others can log in,
+// sudo would ask lackPassword for a password, and it may ask mayLack.
+func (c *comparison) judgeWithoutSudo(action string, others, lackPassword, mayLack []string) error {
 	const refusal = "refusing to %s: root runs settle over ssh, and "
 	switch {
 	case len(others) > 0 && c.allowsSu():
