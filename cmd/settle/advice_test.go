@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/settle-cm/settle/cmd/internal/cmdline"
+	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
 )
 
 func TestWrongCommandLinesSayWhatToWrite(t *testing.T) {

@@ -5,11 +5,11 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/settle-cm/settle/cmd/internal/escape"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/server"
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/report/terminal"
 	"github.com/settle-cm/settle/cmd/internal/signals"
-	"github.com/settle-cm/settle/cmd/internal/ssh/server"
-	"github.com/settle-cm/settle/cmd/internal/terminal"
 )
 
 // generalFlags are the flags of every command.

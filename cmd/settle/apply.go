@@ -6,10 +6,10 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/settle-cm/settle/cmd/internal/cmdline"
+	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/planfile"
-	"github.com/settle-cm/settle/cmd/internal/ssh/operator"
+	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/run/planfile"
 	"github.com/settle-cm/settle/model/engine"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/settle-cm/settle/cmd/internal/cmdline"
-	"github.com/settle-cm/settle/cmd/internal/render"
-	"github.com/settle-cm/settle/cmd/internal/source"
+	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
 )
 
 // errHelpRequested ends parsing when the command line asks for help.

@@ -3,9 +3,9 @@ package main
 import (
 	"embed"
 
-	"github.com/settle-cm/settle/cmd/internal/complete"
+	"github.com/settle-cm/settle/cmd/internal/cli/complete"
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/source"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
 )
 
 // scripts are the completion scripts. They ask this program for the values at the

@@ -4,8 +4,8 @@ import (
 	"context"
 	"os"
 
-	"github.com/settle-cm/settle/cmd/internal/complete"
-	"github.com/settle-cm/settle/cmd/internal/offers"
+	"github.com/settle-cm/settle/cmd/internal/cli/complete"
+	"github.com/settle-cm/settle/cmd/internal/cli/offers"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )

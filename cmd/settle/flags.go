@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
-	"github.com/settle-cm/settle/cmd/internal/publish"
-	"github.com/settle-cm/settle/cmd/internal/source"
+	"github.com/settle-cm/settle/cmd/internal/report/publish"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/settle-cm/settle/cmd/internal/cmdline"
-	"github.com/settle-cm/settle/cmd/internal/source"
+	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
 )
 
 // A part of the grammar has to mean what the whole means, or nothing.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"github.com/settle-cm/settle/cmd/internal/manual"
+	"github.com/settle-cm/settle/cmd/internal/cli/manual"
 )
 
 // purpose describes settle in one line.

@@ -10,11 +10,11 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/publish"
-	"github.com/settle-cm/settle/cmd/internal/render"
-	"github.com/settle-cm/settle/cmd/internal/source"
-	"github.com/settle-cm/settle/cmd/internal/stores"
-	"github.com/settle-cm/settle/cmd/internal/terminal"
+	"github.com/settle-cm/settle/cmd/internal/report/publish"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/report/terminal"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/stores"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )

@@ -3,10 +3,10 @@ package main
 import (
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/cli/starter"
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/known"
-	"github.com/settle-cm/settle/cmd/internal/starter"
-	"github.com/settle-cm/settle/cmd/internal/stores"
+	"github.com/settle-cm/settle/cmd/internal/run/known"
+	"github.com/settle-cm/settle/cmd/internal/run/stores"
 	"github.com/settle-cm/settle/manifests"
 )
 

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/terminal"
+	"github.com/settle-cm/settle/cmd/internal/report/terminal"
 	"github.com/settle-cm/settle/providers/proc"
 )
 

@@ -3,10 +3,10 @@ package main
 import (
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/cli/manpage"
+	"github.com/settle-cm/settle/cmd/internal/cli/manual"
+	"github.com/settle-cm/settle/cmd/internal/cli/release"
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/manpage"
-	"github.com/settle-cm/settle/cmd/internal/manual"
-	"github.com/settle-cm/settle/cmd/internal/release"
 )
 
 // manCommand has no flags of its own.

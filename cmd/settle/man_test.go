@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/settle-cm/settle/cmd/internal/cmdline"
-	"github.com/settle-cm/settle/cmd/internal/manpage"
-	"github.com/settle-cm/settle/cmd/internal/manual"
-	"github.com/settle-cm/settle/cmd/internal/release"
+	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
+	"github.com/settle-cm/settle/cmd/internal/cli/manpage"
+	"github.com/settle-cm/settle/cmd/internal/cli/manual"
+	"github.com/settle-cm/settle/cmd/internal/cli/release"
 	"github.com/settle-cm/settle/model"
 )
 

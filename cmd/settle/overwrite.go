@@ -3,7 +3,7 @@ package main
 import (
 	"os"
 
-	"github.com/settle-cm/settle/cmd/internal/publish"
+	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/providers/journal"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/render"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/manifests"
 )
 

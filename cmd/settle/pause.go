@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/stores"
+	"github.com/settle-cm/settle/cmd/internal/run/stores"
 	"github.com/settle-cm/settle/providers/journal"
 )
 

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/ssh/operator"
+	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/model/engine"
 )
 

@@ -5,9 +5,9 @@ import (
 	"path/filepath"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/publish"
-	"github.com/settle-cm/settle/cmd/internal/render"
-	"github.com/settle-cm/settle/cmd/internal/tally"
+	"github.com/settle-cm/settle/cmd/internal/report/publish"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run/tally"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )

@@ -16,8 +16,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/settle-cm/settle/cmd/internal/known"
-	"github.com/settle-cm/settle/cmd/internal/manual"
+	"github.com/settle-cm/settle/cmd/internal/cli/manual"
+	"github.com/settle-cm/settle/cmd/internal/run/known"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"

@@ -1,7 +1,7 @@
 package main
 
 import (
-	"github.com/settle-cm/settle/cmd/internal/picked"
+	"github.com/settle-cm/settle/cmd/internal/run/picked"
 	"github.com/settle-cm/settle/model"
 )
 

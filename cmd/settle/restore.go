@@ -5,8 +5,8 @@ import (
 	"os"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/cli/restore"
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/restore"
 	"github.com/settle-cm/settle/providers/journal"
 )
 

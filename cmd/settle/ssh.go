@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/source"
-	"github.com/settle-cm/settle/cmd/internal/ssh/cargo"
-	"github.com/settle-cm/settle/cmd/internal/ssh/operator"
+	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
+	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
 	"github.com/settle-cm/settle/model"
 )
 

@@ -10,12 +10,12 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/early"
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/ssh/cargo"
-	"github.com/settle-cm/settle/cmd/internal/ssh/server"
-	"github.com/settle-cm/settle/cmd/internal/ssh/wire"
-	"github.com/settle-cm/settle/cmd/internal/terminal"
+	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
+	"github.com/settle-cm/settle/cmd/internal/remote/server"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/report/terminal"
+	"github.com/settle-cm/settle/cmd/internal/signals/early"
 	"github.com/settle-cm/settle/providers/proc"
 )
 

@@ -3,9 +3,9 @@ package main
 import (
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/complete"
+	"github.com/settle-cm/settle/cmd/internal/cli/complete"
+	"github.com/settle-cm/settle/cmd/internal/cli/starter"
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/starter"
 	"github.com/settle-cm/settle/resources"
 )
 

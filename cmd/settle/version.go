@@ -1,9 +1,9 @@
 package main
 
 import (
+	"github.com/settle-cm/settle/cmd/internal/cli/release"
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/release"
-	"github.com/settle-cm/settle/cmd/internal/render"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
 )
 
 // version is the version of settle. A release sets it with -ldflags "-X main.version=…".

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/settle-cm/settle/cmd/internal/release"
+	"github.com/settle-cm/settle/cmd/internal/cli/release"
 )
 
 // A build in a checkout says what commit it is of, without being told.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/bundle"
+	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 )
 
 // filesCommand is the hidden command of settle that lists the files of a release.

@@ -17,7 +17,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/escape"
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/told"
 	"github.com/settle-cm/settle/model"
 )

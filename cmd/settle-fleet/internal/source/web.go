@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/bundle"
+	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 )
 
 // userPart matches the part before the host of a URL, also in a list of NATS addresses.

@@ -7,7 +7,7 @@ import (
 	"encoding/json"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/escape"
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
 )
 
 // Unmarshal is json.Unmarshal for a document of a machine. Every text in it becomes one line

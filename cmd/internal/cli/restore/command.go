@@ -1,0 +1,83 @@
+package restore
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/journal"
+)
+
+// Request is the command line of settle restore.
+type Request struct {
+	Backups string // the directory that has a backup for each run
+	Run     string // "" lists them
+	Paths   []string
+	List    bool
+	Force   bool
+	Own     string // an id of a run, for the backup of what Force replaces
+}
+
+// Do carries out a request, and returns its output.
+func Do(r Request) (string, *exit.Refusal) {
+	runs, err := listRuns(r.Backups)
+	switch {
+	case err != nil:
+		return "", refuseUnread(err)
+	case len(runs) == 0 && r.Run == "":
+		return "no backups in " + escape.Text(r.Backups) + "\n", nil
+	case r.Run == "":
+		return describeRuns(r.Backups, runs), nil
+	case len(runs) == 0:
+		return "", exit.Refuse(exit.Usage, "no backups in %s: run settle as the user who has applied, or give --state-dir", r.Backups)
+	case r.Run == "last":
+		r.Run = runs[0]
+	case !slices.Contains(runs, r.Run):
+		return "", exit.Refuse(exit.Usage, "run %q has no backup; these have one: %s", r.Run, model.ListPaths(runs))
+	}
+	opts := options{Dir: filepath.Join(r.Backups, r.Run), Force: r.Force, Aside: filepath.Join(r.Backups, r.Own)}
+	for _, path := range r.Paths {
+		if path, err = filepath.Abs(path); err != nil {
+			return "", refuseUnread(err)
+		}
+		opts.Paths = append(opts.Paths, path)
+	}
+	return r.restore(opts)
+}
+
+func (r Request) restore(opts options) (string, *exit.Refusal) {
+	items, err := selectItems(opts)
+	if errors.As(err, new(*notSavedError)) {
+		return "", exit.Refuse(exit.Usage, "%w; settle restore %s --list names its files", err, r.Run)
+	} else if err != nil {
+		return "", refuseUnread(err)
+	}
+	if !r.List {
+		putAll(items, opts)
+	}
+	var text strings.Builder
+	text.WriteString(describeItems(items))
+	if lacksAttributes(items) {
+		text.WriteString("note: a backup of settle 0.2 lacks owners, groups, modes and times: its files come back as yours, with mode 0600\n")
+	}
+	if _, err := os.Stat(opts.Aside); err == nil && journal.MarkOrphan(opts.Aside, "") == nil {
+		text.WriteString("note: the replaced files are in the backup " + r.Own + "\n")
+	}
+	if n := countLeft(items); n > 0 {
+		return text.String(), exit.Refuse(exit.Failed, "%s not restored", model.CountNoun(n, "entry"))
+	}
+	return text.String(), nil
+}
+
+func refuseUnread(err error) *exit.Refusal {
+	if errors.Is(err, fs.ErrPermission) {
+		return exit.Refuse(exit.Denied, "read the backup: %w; run settle as the user who has applied", err)
+	}
+	return exit.Refuse(exit.Unreadable, "read the backup: %w", err)
+}

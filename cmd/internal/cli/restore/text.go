@@ -1,0 +1,114 @@
+package restore
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/model/download"
+	"github.com/settle-cm/settle/providers/files"
+)
+
+// describeItems returns a line for each item. It leaves out the directories that were only passed.
+func describeItems(items []Item) string {
+	var b strings.Builder
+	for _, item := range items {
+		if item.IsAbove && (item.Status == Listed || item.Status == Unchanged) {
+			continue
+		}
+		if item.Status != Listed {
+			fmt.Fprintf(&b, "%-10s", item.Status)
+		}
+		b.WriteString(escape.Text(strings.ReplaceAll(item.Path, "\n", `\n`)))
+		if item.Kind == disk.Directory {
+			b.WriteString("/")
+		}
+		b.WriteString(describeItem(&item) + "\n")
+	}
+	return b.String()
+}
+
+func describeItem(item *Item) string {
+	switch a := item.Attributes; {
+	case item.Err != nil:
+		return ": " + escape.Text(item.Err.Error())
+	case item.Status == Exists:
+		return ": --force replaces it"
+	case item.Status == Unchanged:
+		return ""
+	case item.Kind == disk.Link:
+		return " (a link)"
+	case a == nil:
+		return ""
+	default:
+		return fmt.Sprintf(" (mode %04o, owner %d:%d)", a.Mode, a.UID, a.GID)
+	}
+}
+
+// lacksAttributes reports whether the items are of a backup that settle 0.2 has made.
+func lacksAttributes(items []Item) bool {
+	return slices.ContainsFunc(items, func(item Item) bool { return item.Attributes == nil && !item.IsAbove })
+}
+
+// countLeft returns how many items are not back.
+func countLeft(items []Item) (n int) {
+	for _, item := range items {
+		if item.Status == Exists || item.Status == Failed {
+			n++
+		}
+	}
+	return n
+}
+
+// Measure returns the backup in a directory, or nil when it has no entry.
+func Measure(dir string) (backup *model.Backup, entries int) {
+	saved, _ := files.ReadBackup(dir) // most runs have none
+	if len(saved) == 0 {
+		return nil, 0
+	}
+	backup = &model.Backup{Dir: dir}
+	for _, s := range saved {
+		if backup.Bytes += s.Size; !s.IsAbove {
+			entries++
+		}
+	}
+	return backup, entries
+}
+
+// listRuns returns the runs that have a backup below parent, the newest first.
+func listRuns(parent string) (runs []string, err error) {
+	entries, err := os.ReadDir(parent)
+	if os.IsNotExist(err) {
+		return nil, nil
+	}
+	changed := map[string]int64{} // ids tell only the second
+	for _, entry := range entries {
+		if info, err := os.Stat(filepath.Join(parent, entry.Name(), files.BackupIndex)); err == nil {
+			changed[entry.Name()] = info.ModTime().UnixNano()
+		}
+		runs = append(runs, entry.Name())
+	}
+	slices.SortFunc(runs, func(a, b string) int {
+		secondA, _, _ := strings.Cut(a, "-")
+		secondB, _, _ := strings.Cut(b, "-")
+		return cmp.Or(cmp.Compare(secondB, secondA), cmp.Compare(changed[b], changed[a]))
+	})
+	return runs, err
+}
+
+// describeRuns returns a line for the backup of each run.
+func describeRuns(parent string, runs []string) string {
+	var b strings.Builder
+	for _, run := range runs {
+		if backup, entries := Measure(filepath.Join(parent, run)); backup != nil {
+			fmt.Fprintf(&b, "%s  %s, %s\n", escape.Text(run), model.CountNoun(entries, "entry"), download.Size(backup.Bytes))
+		}
+	}
+	return b.String()
+}

@@ -1,0 +1,149 @@
+// Package secretfiles is the work of settle secret: it edits files of encrypted values with a
+// person, and encrypts them again.
+package secretfiles
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/report/terminal"
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/model"
+)
+
+// Editor changes encrypted files, and prints the results and the errors.
+type Editor struct {
+	Keys   *encrypted.Keys
+	In     io.Reader
+	Err    *terminal.Console
+	CanAsk bool              // a person can read a question and answer it
+	Say    func(line string) // prints a result
+	IsRaw  bool              // the file that is edited holds no values, whatever its name is
+}
+
+// Edit opens the values of a file in the editor of the user, until they are valid, and saves them.
+func (e *Editor) Edit(ctx context.Context, path string) exit.Ending {
+	f, err := e.Keys.Open(path, true)
+	if err != nil {
+		return e.refuse(ctx, exit.Unreadable, path, err)
+	}
+	for before := f.Text; ; {
+		if f.Text, err = encrypted.Edit(ctx, f.Path, f.Text); err != nil {
+			return e.refuse(ctx, exit.Failed, f.Path, err)
+		}
+		switch {
+		case bytes.Equal(f.Text, before) && f.IsStale:
+			e.Say(f.Path + ": unchanged, but encrypted for other keys than those in " + f.To.Path)
+			return e.save(ctx, f)
+		case bytes.Equal(f.Text, before):
+			e.Say(f.Path + ": unchanged")
+			return exit.Ending{}
+		case len(bytes.TrimSpace(f.Text)) == 0: // as git does with a message: it is the way to give up, or the disk was full
+			return e.refuse(ctx, exit.Invalid, f.Path, model.NewAdvice("the editor left no text, so nothing was changed", "write {} for a file without values"))
+		case e.IsRaw || !holdsValues(f) || e.checkValues(f):
+			return e.save(ctx, f)
+		case !e.askAgain(ctx):
+			return e.refuse(ctx, exit.Invalid, f.Path, model.NewAdvice("nothing was changed", "--raw saves a file that holds no values"))
+		}
+	}
+}
+
+// Rekey encrypts files, and those below directories, for their current recipients.
+func (e *Editor) Rekey(ctx context.Context, paths []string) []exit.Ending {
+	var endings []exit.Ending
+	for _, path := range paths {
+		files, others, err := []string{path}, []string(nil), error(nil)
+		if info, _ := os.Stat(path); info != nil && info.IsDir() {
+			files, others, err = encrypted.List(path)
+		}
+		for _, file := range others {
+			e.Err.Warn(file + " is left as it is: it has no list of recipients")
+		}
+		if err != nil {
+			endings = append(endings, e.refuse(ctx, exit.Unreadable, path, err))
+		}
+		for _, file := range files {
+			if f, err := e.Keys.Open(file, false); err != nil {
+				endings = append(endings, e.refuse(ctx, exit.Unreadable, file, err))
+			} else {
+				endings = append(endings, e.save(ctx, f))
+			}
+			if ctx.Err() != nil {
+				return endings
+			}
+		}
+	}
+	return endings
+}
+
+// holdsValues reports whether a file is meant to hold values: it is not named like tls.key.age, and is no PEM file.
+func holdsValues(f *encrypted.File) bool {
+	extension := filepath.Ext(strings.TrimSuffix(f.Path, encrypted.Extension))
+	return slices.Contains([]string{".yaml", ".yml", ".json", ".env"}, extension) || extension == "" && !bytes.HasPrefix(f.Text, []byte("-----BEGIN "))
+}
+
+// checkValues prints the mistakes in the text of a file of values, and reports whether it has none.
+func (e *Editor) checkValues(f *encrypted.File) bool {
+	sink := entry.NewSink(f.Path)
+	if parsed, ok := outside.Parse(outside.File{Path: f.Path, Bytes: f.Text}, sink); ok {
+		parsed.RefuseNullSecrets(sink)
+	}
+	for _, p := range sink.Problems() {
+		if !e.CanAsk { // the message may quote a value, and a log would keep it
+			p.Advice = model.Advice{Message: "not a valid map of values", Suggestion: "write NAME: VALUE, with the value in single quotes"}
+		}
+		e.Err.PrintText(render.ProblemLine(p))
+	}
+	return sink.Count() == 0
+}
+
+// askAgain reports whether the user wants to return to the editor.
+func (e *Editor) askAgain(ctx context.Context) bool {
+	if !e.CanAsk {
+		return false
+	}
+	e.Err.PrintMark("edit again? [Y/n] ")
+	e.Err.Flush()
+	again := make(chan bool, 1)
+	go func() {
+		answer, err := bufio.NewReader(e.In).ReadString('\n')
+		again <- err == nil && !strings.HasPrefix(strings.ToLower(strings.TrimSpace(answer)), "n")
+	}()
+	select {
+	case yes := <-again:
+		return yes
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// save saves a file, and says for which keys.
+func (e *Editor) save(ctx context.Context, f *encrypted.File) exit.Ending {
+	fits, err := e.Keys.Save(f)
+	if err != nil {
+		return e.refuse(ctx, exit.Unwritten, f.Path, err)
+	}
+	e.Say(fmt.Sprintf("%s: encrypted for %s in %s", f.Path, model.CountNoun(f.To.Count(), "key"), f.To.Path))
+	if !fits {
+		e.Err.Warn("your key is not in " + f.To.Path + ", so you cannot open " + f.Path + " again")
+	}
+	return exit.Ending{Cause: context.Cause(ctx)}
+}
+
+// refuse prints why a file was not changed.
+func (e *Editor) refuse(ctx context.Context, code int, path string, err error) exit.Ending {
+	refused := exit.Refuse(code, "%s: %s", path, model.AdviceOf(err))
+	e.Err.PrintError(refused.Error())
+	return exit.Ending{Refused: refused, Cause: context.Cause(ctx)}
+}

@@ -1,0 +1,224 @@
+// Package cargo decides what each host of a run over ssh gets: files, values, private keys, and
+// the clear text of encrypted files. It finds that out by loading the manifest as the host will.
+package cargo
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
+	"github.com/settle-cm/settle/cmd/internal/remote/client"
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/site"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
+)
+
+// Options come from the command line.
+type Options struct {
+	Path          string           // of the manifest
+	Args          []string         // the command and the flags for the hosts
+	Inputs        manifests.Inputs // the values and facts that it gives
+	Identities    []string
+	Sources       []string // the files and directories that list the hosts
+	Private       []string // files that no host gets
+	Strict        bool
+	AllowRelative bool
+	Words         []string // the arguments of the command before the manifest
+	IsLenient     bool     // the command works for a manifest with problems, or reports them itself
+
+	Loader site.Loader
+	// CheckSelection refuses names of resources in flags that a manifest does not have.
+	CheckSelection func(*model.Manifest) *exit.Refusal
+}
+
+// Cargo is all that the hosts of a run may get. Each gets its own part.
+type Cargo struct {
+	// Terminal waits until the terminal is free for a question. Prepare needs it.
+	Terminal func() (release func())
+
+	Options
+	inspector *inspector
+	site      *site.Site
+	keys      *encrypted.Keys
+	checked   map[string]*inspection // by host
+	inventory *hosts.Inventory
+	selected  []hosts.Host
+}
+
+// Open reads the manifest and the values of some hosts, and lists the manifest's directory.
+func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts.Host) (*Cargo, *exit.Refusal) {
+	i := &inspector{
+		loader: o.Loader, given: o.Inputs, files: map[string][]byte{}, words: map[string]bool{},
+		environ: slices.DeleteFunc(os.Environ(), func(pair string) bool { return !isValue(pair) }),
+	}
+	quiet := encrypted.NewKeys(encrypted.Options{Files: o.Identities}) // no question: the hosts may have keys of their own
+	i.peers = &peers{inventory: inv, files: i.readValues, keys: quiet, isListed: o.Sources != nil, secrets: map[string]bool{}, encrypted: map[string][]string{}}
+	for n := range selected {
+		for _, l := range selected[n].Layers {
+			if _, isRead := i.files[l.Path]; l.IsFile && !l.IsAnsible && !isRead {
+				text, err := source.ReadFile(ctx, l.Path, strings.NewReader(""))
+				if i.files[l.Path] = text; err != nil {
+					return nil, exit.Refuse(exit.Unreadable, "vars_from of %s: %s: %w", selected[n].Name, l.Path, source.ExplainError(err, ": name a file, relative to the file of hosts"))
+				}
+			}
+		}
+	}
+	i.peers.stopHidden(selected)
+	var err error
+	if i.src, _, err = source.ReadManifest(ctx, o.Path, nil); err != nil {
+		return nil, exit.Refuse(exit.Unreadable, "%s: %w", o.Path, err)
+	}
+	if hasHome(i.src.Dir) {
+		return nil, exit.Refuse(exit.Usage, "%s: the hosts would get all of %s, with your home directory: move the manifest into a directory of its own, or write a %s there", o.Path, i.src.Dir, bundle.IgnoreFile)
+	}
+	head := site.ReadHead(i.src)
+	kept := site.Options{Head: head, Private: slices.Concat(o.Private, head.Hosts), ReadInventory: readInventory(i.src.Dir)}
+	if i.site, err = site.Open(ctx, i.src.Dir, kept); err != nil {
+		return nil, exit.Refuse(exit.Invalid, "pack %s: %w; name what the hosts do not need in .settleignore there", i.src.Dir, err)
+	}
+	if _, fate := i.site.Find(i.src.Identity); fate.IsNeverSent() {
+		return nil, exit.Refuse(exit.Invalid, "%s: %s", o.Path, fate.Explain())
+	}
+	keys := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Ask: true})
+	return &Cargo{Options: o, inspector: i, site: i.site, keys: keys, checked: map[string]*inspection{}, inventory: inv, selected: selected}, nil
+}
+
+// hasHome reports whether a directory is or contains the operator's home directory, and has no
+// .settleignore. One without .ssh does not count: CI systems make the checkout the home.
+func hasHome(dir string) bool {
+	exists := func(dir, name string) bool {
+		_, err := os.Stat(filepath.Join(dir, name))
+		return err == nil
+	}
+	home, noHome := os.UserHomeDir()
+	info, err := os.Stat(dir)
+	if noHome != nil || err != nil || !exists(home, ".ssh") || exists(dir, bundle.IgnoreFile) {
+		return false
+	}
+	for last := ""; home != last; last, home = home, filepath.Dir(home) {
+		if above, err := os.Stat(home); err == nil && os.SameFile(info, above) {
+			return true
+		}
+	}
+	return false
+}
+
+// Check loads the manifest once for each set of values that hosts have, and returns the problems
+// that do not depend on a host's facts or environment.
+func (c *Cargo) Check(ctx context.Context) (model.Problems, *exit.Refusal) {
+	var problems model.Problems
+	shared := map[string]*inspection{}
+	for i := range c.selected {
+		h := &c.selected[i]
+		if h.Stopped != nil {
+			continue
+		}
+		key := func() string { return fmt.Sprint(c.inspector.varFiles(h)) }
+		if c.checked[h.Name] = shared[key()]; c.checked[h.Name] != nil {
+			continue
+		}
+		found, refused := c.check(ctx, h)
+		if refused != nil {
+			return nil, refused
+		}
+		if c.checked[h.Name] = found; !found.isOwn {
+			shared[key()] = found
+		}
+		if !c.IsLenient {
+			problems = append(problems, found.listProblems(c.Strict, c.AllowRelative)...)
+		}
+	}
+	if problems = problems.Sort(); len(problems) > 0 {
+		return problems, exit.Refuse(exit.Invalid, "%s: %s", c.Path, model.CountNoun(len(problems), "problem"))
+	}
+	return nil, nil
+}
+
+func (c *Cargo) check(ctx context.Context, h *hosts.Host) (*inspection, *exit.Refusal) {
+	found, err := c.inspector.inspect(ctx, h, nil, c.inspector.peers.keys)
+	if err != nil {
+		return nil, exit.Refuse(exit.Invalid, "load %s: %w", c.Path, err)
+	}
+	if _, err := c.site.Pack(ctx, found.Needs, c.site.Name(found.Name)); err != nil {
+		return nil, exit.Refuse(exit.Invalid, "pack %s: %w", c.site.Dir, err)
+	}
+	if found.Manifest != nil && !found.Incomplete && !found.NeedsHost && !c.IsLenient {
+		return found, c.CheckSelection(found.Manifest)
+	}
+	return found, nil
+}
+
+// Supply gives a load on this machine the values and the inventory of the first host that has a login.
+func (c *Cargo) Supply(in *manifests.Inputs) {
+	h := &c.selected[max(0, slices.IndexFunc(c.selected, func(h hosts.Host) bool { return h.Stopped == nil }))]
+	in.VarFiles, in.Inventory = c.inspector.varFiles(h), c.inspector.inventory(h, &inspection{})
+}
+
+// Prepare returns the request for a host. Which further files it gets, and which are opened for
+// it, follows from the manifest as it loads with the host's facts.
+func (c *Cargo) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error) {
+	request := &wire.Request{
+		Args: c.Args, Words: c.Words, Environ: c.inspector.environ, VarFiles: c.inspector.varFiles(h), FactFiles: c.Inputs.FactFiles,
+		Inventory: c.inspector.peers.describe(h), AllowRelative: c.AllowRelative || c.IsLenient,
+	}
+	found := c.checked[h.Name]
+	name, mayNeedMore := c.site.Name(found.Name), c.inspector.mayNeedMore(found)
+	pack, err := c.site.Pack(ctx, found.Needs, name)
+	var machine wire.Machine
+	if err == nil && (mayNeedMore || pack.HasEncrypted() || slices.ContainsFunc(request.VarFiles, isEncrypted)) {
+		machine, err = s.Describe()
+	}
+	inspect := sync.OnceValues(func() (*inspection, error) {
+		defer c.Terminal()() // a key may ask for its passphrase
+		return c.inspector.inspect(ctx, h, &machine, c.keys)
+	})
+	if err == nil && mayNeedMore {
+		if found, err = inspect(); err == nil {
+			pack, err = c.site.Pack(ctx, found.Needs, name)
+		}
+	}
+	if err != nil {
+		return nil, client.Partner{}, err
+	}
+	request.Site = wire.Site{Name: name, Manifest: filepath.Base(c.Path), Digest: pack.Digest, Origin: c.site.Origin(), Entries: pack.Entries, Held: map[string]string{}}
+	request.VarFiles, request.Inventory.Answers = c.inspector.varFiles(h), found.answers
+	for name, fate := range pack.Held {
+		request.Site.Held[name] = fate.Explain()
+	}
+	answer := func(q wire.Question) wire.Answer {
+		return c.inspector.peers.answerHost(q, request, pack, found.NeedsHost)
+	}
+	return request, client.Partner{Site: pack.Data, Notes: c.noteHeld(found, pack), Answer: answer, Decrypt: func(digest string) ([]byte, error) {
+		found, err := inspect()
+		if err != nil {
+			return nil, err
+		}
+		if opened, ok := found.opened[digest]; ok {
+			return opened.text, opened.err
+		}
+		return nil, errors.New("the operator opens only files in the manifest's directory, and only those of this host")
+	}}, nil
+}
+
+func isEncrypted(file manifests.ValueFile) bool { return strings.HasSuffix(file.Path, ".age") }
+
+// Locate returns the path by which the operator knows a file of the manifest's directory.
+func (c *Cargo) Locate(file string) string {
+	dir := filepath.Dir(c.Path)
+	isGiven := func(f manifests.ValueFile) bool { return f.Path == file }
+	if dir == "." || !c.site.Has(file) || slices.ContainsFunc(c.Inputs.VarFiles, isGiven) {
+		return file
+	}
+	return filepath.Join(dir, file)
+}

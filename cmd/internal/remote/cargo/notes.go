@@ -1,0 +1,155 @@
+package cargo
+
+import (
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/site"
+	"github.com/settle-cm/settle/model"
+)
+
+// NoteEdition returns the notes on what edition 1 sends, and on the inventories that it does not send.
+func (c *Cargo) NoteEdition() (notes model.Problems) {
+	note := func(message, suggestion string) {
+		notes = append(notes, model.Problem{Pos: model.Pos{File: c.Path}, Note: true, Advice: model.Advice{Message: message, Suggestion: suggestion}})
+	}
+	if names := c.site.SentUntracked(); len(names) > 0 {
+		note("the hosts get files that git ignores: "+listNames(names), "name them in "+bundle.IgnoreFile+", or write edition: 2")
+	}
+	names := slices.DeleteFunc(c.site.Held(site.Values), func(name string) bool { return c.isOwnValues(name) || c.isNamedFile(filepath.Join(c.site.Dir, name)) })
+	if len(names) > 0 && c.site.Edition < 2 {
+		note("the hosts do not get other inventories and their values: "+listNames(names), "name them in "+bundle.IgnoreFile+", with ! in front if the hosts need them")
+	}
+	return notes
+}
+
+// isOwnValues reports whether an entry is a directory of values that has never been sent.
+func (c *Cargo) isOwnValues(name string) bool {
+	dir := filepath.Join(c.site.Dir, path.Dir(name))
+	return strings.HasSuffix(name, "_vars") && (dir == c.site.Dir || slices.ContainsFunc(c.Sources, func(source string) bool {
+		abs, _ := filepath.Abs(source) // without a working directory the note says too much
+		return dir == abs || dir == filepath.Dir(abs)
+	}))
+}
+
+// isNamedFile reports whether the manifest reads a file, or one below a directory.
+func (c *Cargo) isNamedFile(file string) bool {
+	file, _ = filepath.Abs(file) // the manifest was found from the working directory
+	for _, found := range c.checked {
+		if slices.ContainsFunc(found.Named, func(named string) bool { return site.IsBelow(named, file) }) {
+			return true
+		}
+	}
+	return false
+}
+
+func listNames(names []string) string {
+	const most = 10
+	if len(names) > most {
+		return strings.Join(names[:most], ", ") + " and " + model.CountNoun(len(names)-most, "other")
+	}
+	return strings.Join(names, ", ")
+}
+
+// noteHeld returns a note for each kind of file that a host does not get, and that a command or a
+// copied directory would have on this machine.
+func (c *Cargo) noteHeld(found *inspection, pack *site.Pack) (notes model.Problems) {
+	missed := map[site.Fate][]string{}
+	by := map[site.Fate]*model.Resource{}
+	readers := c.listReaders(found.Manifest)
+	for _, name := range slices.Sorted(maps.Keys(pack.Held)) {
+		fate := pack.Held[name]
+		at := slices.IndexFunc(readers, func(r reader) bool { return r.misses(name, fate) })
+		if at >= 0 && (fate != site.Key || !c.hasKeyBeside(name, pack)) {
+			missed[fate], by[fate] = append(missed[fate], name), readers[at].Resource
+		}
+	}
+	for _, fate := range slices.Sorted(maps.Keys(missed)) {
+		advice := model.Advice{Message: listNames(missed[fate]) + ": " + fate.Explain(), Suggestion: "name it under inputs if the command needs it, or else in " + bundle.IgnoreFile}
+		if fate == site.Private {
+			advice.Suggestion = "move it out of the directory that is copied"
+		}
+		notes = append(notes, model.Problem{Pos: by[fate].Pos, ID: by[fate].ID(), Note: true, Advice: advice})
+	}
+	return notes
+}
+
+// reader is a resource that may read any file below a directory.
+type reader struct {
+	*model.Resource
+	dir      string // from the manifest's directory
+	isCopied bool   // else a command runs there
+}
+
+func (r reader) misses(name string, fate site.Fate) bool {
+	if !site.IsBelow(name, r.dir) {
+		return false
+	}
+	if r.isCopied {
+		return fate == site.Private
+	}
+	return fate == site.Key || fate == site.Untracked || fate == site.Linked
+}
+
+// listReaders returns one reader for each directory.
+func (c *Cargo) listReaders(m *model.Manifest) (readers []reader) {
+	add := func(r *model.Resource, dir string, isCopied bool) {
+		dir, isLocal := site.Local(dir)
+		name, _ := filepath.Rel(c.site.Dir, dir) // both are absolute
+		if isLocal && !slices.ContainsFunc(readers, func(other reader) bool { return other.dir == name && other.isCopied == isCopied }) {
+			readers = append(readers, reader{r, name, isCopied})
+		}
+	}
+	for n := 0; m != nil && n < len(m.Resources); n++ {
+		if r := &m.Resources[n]; r.Off == "" {
+			about := r.Spec.About()
+			add(r, about.Cwd, false)
+			for _, source := range about.Sources {
+				if strings.HasSuffix(source, "/") {
+					add(r, source, true)
+				}
+			}
+		}
+	}
+	return readers
+}
+
+// hasKeyBeside reports whether the host gets another key of the same directory. Then each host has its own.
+func (c *Cargo) hasKeyBeside(name string, pack *site.Pack) bool {
+	return slices.ContainsFunc(c.site.Held(site.Key), func(key string) bool {
+		_, isHeld := pack.Held[key]
+		return !isHeld && path.Dir(key) == path.Dir(name)
+	})
+}
+
+// readInventory returns the function for site.Options. Beside the manifest in dir, a list of plain
+// words may be anything, so it counts only under a usual name.
+func readInventory(dir string) func(file string, isLikely bool) ([]string, bool) {
+	return func(file string, isLikely bool) ([]string, bool) {
+		const largest = 4 << 20
+		info, err := os.Stat(file)
+		if err != nil || info.Size() > largest {
+			return nil, false
+		}
+		text, _ := os.ReadFile(file) // packing reports what cannot be read
+		inv, err := hosts.Read(hosts.Options{}, hosts.File{Path: file, Data: text})
+		if err != nil {
+			return nil, false
+		}
+		stem, _, _ := strings.Cut(filepath.Base(file), ".")
+		hasGroups := len(inv.Groups) > 2
+		isUsual := isLikely && (stem == "hosts" || stem == "inventory" || inv.IsAnsible && (hasGroups || filepath.Dir(file) != dir))
+		// The line "export A=b" of a script would be a host with a value, but in no group.
+		mayBeScript := inv.IsAnsible && !hasGroups && filepath.Ext(file) == ""
+		if isUsual || !mayBeScript && slices.ContainsFunc(inv.Hosts, func(h hosts.Host) bool { return len(h.Layers) > 0 }) {
+			return inv.Files, true
+		}
+		return nil, false
+	}
+}

@@ -1,0 +1,133 @@
+package cargo
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/site"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/manifests"
+)
+
+// peers tells each host of the others. No secret and no encrypted value is among the answers.
+type peers struct {
+	inventory *hosts.Inventory
+	files     func(path string) []byte // returns a file of values
+	keys      *encrypted.Keys
+	isListed  bool // a file lists the hosts, and not --ssh
+
+	mu        sync.Mutex
+	reader    *hosts.Reader
+	secrets   map[string]bool     // the variables that the manifest declares as secret
+	encrypted map[string][]string // the names in an encrypted file, by its path; nil if no key opens it
+}
+
+// setSecrets adds variables that are never to be read.
+func (p *peers) setSecrets(names []string) (isNew bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, name := range names {
+		if !p.secrets[name] {
+			p.secrets[name], p.reader, isNew = true, nil, true
+		}
+	}
+	return isNew
+}
+
+func (p *peers) values(name string, ids []string) []manifests.InventoryValue {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.reader == nil {
+		p.reader = p.inventory.NewReader()
+		p.reader.Withhold = p.withhold
+	}
+	return p.reader.Values(name, ids)
+}
+
+func (p *peers) withhold(h *hosts.Host, name string) string {
+	const advice = ", and the inventory shows no secrets"
+	if p.secrets[name] || passwordName().MatchString(name) {
+		return "is secret" + advice
+	}
+	for _, l := range slices.Backward(h.Layers) {
+		switch {
+		case l.Has(name):
+			return ""
+		case !l.IsEncrypted():
+		case slices.Contains(p.listEncrypted(l.Path), name):
+			return "is in " + l.Path + advice
+		case p.listEncrypted(l.Path) == nil && !strings.HasPrefix(name, "ansible_") && !slices.Contains(h.Names(), name):
+			return "may be in " + l.Path + advice
+		}
+	}
+	return ""
+}
+
+func (p *peers) listEncrypted(path string) []string {
+	names, isKnown := p.encrypted[path]
+	if isKnown {
+		return names
+	}
+	if text, err := p.keys.Decrypt(p.files(path)); err == nil {
+		variables, _ := hosts.ListVariables(path, text) // the host that reads the file reports a mistake
+		names = []string{}
+		for _, v := range variables {
+			names = append(names, v.Name)
+		}
+	}
+	p.encrypted[path] = names
+	return names
+}
+
+// describe returns the part of the inventory that a host gets without a question.
+func (p *peers) describe(h *hosts.Host) wire.Inventory {
+	inv := wire.Inventory{Name: h.ID, Names: h.Names(), IsListed: p.isListed}
+	if p.isListed && h.Port != "" {
+		inv.Names = append(inv.Names, "ansible_port", "ansible_ssh_port")
+	}
+	if p.isListed && h.User != "" {
+		inv.Names = append(inv.Names, "ansible_user", "ansible_ssh_user")
+	}
+	return inv
+}
+
+// answer returns the answer to a question of a load.
+func (p *peers) answer(q wire.Question) wire.Answer {
+	if q.Name == "" {
+		return wire.Answer{Question: q, Groups: p.inventory.Groups}
+	}
+	return wire.Answer{Question: q, Values: p.values(q.Name, q.Hosts)}
+}
+
+// answerHost is answer for a question that a host has sent. It gets only what its files name.
+func (p *peers) answerHost(q wire.Question, r *wire.Request, pack *site.Pack, needsHost bool) wire.Answer {
+	mentions := func(text string) bool {
+		return needsHost || pack.Mentions(text) || slices.ContainsFunc(r.VarFiles, func(f manifests.ValueFile) bool { return bytes.Contains(f.Bytes, []byte(text)) })
+	}
+	isOwn := slices.Equal(q.Hosts, []string{r.Inventory.Name})
+	isAboutHost := q.Name == "" || q.Name == manifests.InventoryAddress || q.Name == "group_names" || strings.HasPrefix(q.Name, "inventory_hostname") || loginName().MatchString(q.Name)
+	if (isOwn || slices.ContainsFunc([]string{"inventory", "groups", "hostvars"}, mentions)) && (isAboutHost || mentions(q.Name)) {
+		return p.answer(q)
+	}
+	refusal := manifests.InventoryValue{Problem: "no file of the manifest names " + q.Name + ", so the hosts do not get it"}
+	return wire.Answer{Question: q, Values: slices.Repeat([]manifests.InventoryValue{refusal}, len(q.Hosts))}
+}
+
+// stopHidden stops the hosts whose login an encrypted file of Ansible's variables would change.
+func (p *peers) stopHidden(selected []hosts.Host) {
+	for n := range selected {
+		for _, l := range selected[n].Layers {
+			if !l.IsAnsible || !l.IsEncrypted() {
+				continue
+			}
+			if names := p.listEncrypted(l.Path); slices.ContainsFunc(names, loginName().MatchString) {
+				selected[n].Stopped = fmt.Errorf("%s sets a part of the login, which settle reads only in clear text: move it to a file beside it", l.Path)
+			}
+		}
+	}
+}

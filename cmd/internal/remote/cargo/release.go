@@ -1,0 +1,77 @@
+package cargo
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
+	"github.com/settle-cm/settle/cmd/internal/remote/site"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/manifests"
+)
+
+// ListRelease returns the files that a release of a fleet needs: those of the manifest with each of
+// some lists of files of values. Edition 1 keeps back only the links that lead out of the directory.
+func ListRelease(ctx context.Context, o Options, variants [][]string) (listing bundle.Listing, err error) {
+	src, _, err := source.ReadManifest(ctx, o.Path, nil)
+	if err != nil {
+		return listing, err
+	}
+	kept := site.Options{Head: site.ReadHead(src), SendsKeys: true}
+	if kept.Private = kept.Hosts; kept.Edition >= 2 {
+		kept.ReadInventory = readInventory(src.Dir)
+	}
+	s, err := site.Open(ctx, src.Dir, kept)
+	if err != nil {
+		return listing, err
+	}
+	if _, fate := s.Find(src.Identity); fate.IsNeverSent() {
+		return listing, errors.New(bundle.IgnoreFile + " names the manifest: remove that pattern")
+	}
+	needs, err := findNeeds(ctx, s, o, variants)
+	if err != nil {
+		return listing, err
+	}
+	entries, held, err := s.List(ctx, needs)
+	for _, e := range entries {
+		listing.Entries = append(listing.Entries, bundle.Listed(e))
+	}
+	for _, fate := range []site.Fate{site.Linked, site.Untracked} {
+		if names := slices.DeleteFunc(s.Held(fate), func(name string) bool { return held[name] != fate }); len(names) > 0 {
+			listing.Warnings = append(listing.Warnings, fmt.Sprintf("%s: %s: name it in %s", listNames(names), fate.Explain(), bundle.IgnoreFile))
+		}
+	}
+	return listing, err
+}
+
+func findNeeds(ctx context.Context, s *site.Site, o Options, variants [][]string) (needs site.Needs, err error) {
+	for _, files := range variants {
+		src, _, err := source.ReadManifest(ctx, o.Path, nil)
+		if err != nil {
+			return needs, err
+		}
+		in := o.Inputs
+		in.Include, in.Follow, in.List, in.Peek = src.Include, src.Follow, src.List, src.Peek
+		in.MaySkip = func(err error) bool { return errors.Is(err, encrypted.ErrNoKey) }
+		for _, path := range files {
+			text, _ := source.ReadFile(ctx, path, nil) // the check of the release reports it
+			in.VarFiles = append(slices.Clip(in.VarFiles), manifests.ValueFile{Path: path, Bytes: text})
+			abs, _ := filepath.Abs(path) // the manifest was found from the working directory
+			needs.Named = append(needs.Named, abs)
+		}
+		src.Inputs = in
+		found, _, err := s.Inspect(ctx, o.Loader, src)
+		if err != nil {
+			return needs, err
+		}
+		needs = needs.Join(found.Needs)
+		if !found.Mentions("../") && len(s.Held(site.Linked, site.Untracked, site.Values)) == 0 {
+			break // other values cannot name more
+		}
+	}
+	return needs, nil
+}

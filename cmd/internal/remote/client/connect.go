@@ -1,0 +1,203 @@
+package client
+
+import (
+	"context"
+	_ "embed" // start.sh
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/kballard/go-shellquote"
+
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/model"
+)
+
+//go:embed start.sh
+var startScript string
+
+// loginTime bounds a login without questions. The timeout of ssh ends when the server has greeted.
+const loginTime = 2 * time.Minute
+
+// Dialer connects to hosts.
+type Dialer struct {
+	Command  string  // in place of ssh, as shell text; may be empty
+	Sudo     bool    // on every host
+	Password *string // for sudo; nil when it must not ask
+	Programs *Programs
+
+	// Terminal waits until the terminal is free, so that ssh can ask there. It is
+	// nil when there is no person to ask.
+	Terminal func() (release func())
+	Alone    bool // there is one host
+}
+
+// Connect logs in to a host and starts settle there. The context ends only the connecting: a
+// session stays until it is closed. Every error is an *Error.
+func (d *Dialer) Connect(ctx context.Context, login hosts.Login) (*Session, error) {
+	c, failure := d.logIn(ctx, login)
+	if failure != nil {
+		return nil, failure
+	}
+	defer context.AfterFunc(ctx, c.kill)()
+	system, err := d.awaitSystem(c)
+	if err == nil {
+		err = d.Programs.start(c, system)
+	}
+	if err != nil {
+		failure = c.explain(err, "start settle", Unreachable)
+		switch {
+		case !d.UsesSudo(login):
+		case strings.Contains(failure.Said, "is not allowed to execute"):
+			failure.Message, failure.Said = "start settle: sudoers does not allow this user to run sh as root", ""
+		case d.Password == nil && strings.HasPrefix(lastLine(failure.Said), "sudo") && strings.Contains(failure.Message, "required"):
+			failure.Message += "; use --ask-sudo"
+		}
+		return nil, failure
+	}
+	return &Session{conn: c}, nil
+}
+
+// UsesSudo reports whether settle runs behind sudo for a login that is not root.
+func (d *Dialer) UsesSudo(login hosts.Login) bool {
+	return d.Sudo || d.Password != nil || login.Sudo == "true"
+}
+
+// logIn lets ssh ask its questions for one host at a time. All hosts are first tried without
+// questions, and those that need one are tried again.
+func (d *Dialer) logIn(ctx context.Context, login hosts.Login) (*conn, *Error) {
+	if d.Terminal == nil || !d.Alone {
+		limited, cancel := context.WithTimeout(ctx, loginTime)
+		defer cancel()
+		c, failure := d.greetPatiently(limited, login)
+		if failure != nil && errors.Is(limited.Err(), context.DeadlineExceeded) {
+			failure.Stage, failure.Message = Unreachable, "the login did not end within two minutes"
+		}
+		if d.Terminal == nil {
+			return d.leaveTerminal(ctx, c, login), failure
+		}
+		if failure == nil || !needsPerson(failure) {
+			return c, failure
+		}
+	}
+	defer d.Terminal()()
+	c, failure := d.greet(ctx, login, sshArgs(login, false))
+	return d.leaveTerminal(ctx, c, login), failure
+}
+
+// leaveTerminal exchanges a connection for one without a terminal, if a ControlMaster gives that
+// without a login. The client of such a master ends at Ctrl-C, and could not carry the interrupt.
+func (d *Dialer) leaveTerminal(ctx context.Context, c *conn, login hosts.Login) *conn {
+	terminal, err := os.Open("/dev/tty")
+	if err != nil {
+		return c
+	}
+	if _ = terminal.Close(); c == nil {
+		return nil
+	}
+	other, failure := d.greet(ctx, login, append([]string{"-oProxyCommand=false", "-oControlMaster=no"}, sshArgs(login, true)...))
+	if failure != nil {
+		return c
+	}
+	c.send(nil) // without ControlPersist it is the master, and ends after the other
+	other.master = c
+	return other
+}
+
+// dropped matches all that ssh says when a server closes a connection before it has greeted.
+var dropped = model.Pattern(`\A(((kex|ssh)_exchange_identification: .*|banner exchange: .*: Broken pipe|Connection (closed|reset) by \S+ port \d+)\n?)+\z`)
+
+// greetPatiently tries again when the connection is dropped. By default sshd drops some of
+// more than ten logins at once (MaxStartups), and a jump host sees those of all hosts.
+func (d *Dialer) greetPatiently(ctx context.Context, login hosts.Login) (*conn, *Error) {
+	const firstPause, lastPause = 250 * time.Millisecond, 4 * time.Second
+	for pause := firstPause; ; pause *= 2 {
+		c, failure := d.greet(ctx, login, sshArgs(login, d.Terminal != nil))
+		if failure == nil || d.Alone || pause > lastPause || failure.Stage != Unreachable || !dropped().MatchString(failure.Said) {
+			return c, failure
+		}
+		select {
+		case <-ctx.Done():
+			return nil, failure
+		case <-time.After(pause/2 + rand.N(pause)): //nolint:gosec // it only spreads the logins
+		}
+	}
+}
+
+// needsPerson reports whether ssh may succeed when it can ask: for a password or a passphrase,
+// or about a host that it does not know. Its exit code is the same for all failures.
+func needsPerson(e *Error) bool {
+	return e.Stage == Unreachable && (strings.Contains(e.Said, "Permission denied") ||
+		strings.Contains(e.Said, "Host key verification failed") && !strings.Contains(e.Said, "HAS CHANGED"))
+}
+
+// greet starts ssh, and returns when a shell on the host has read the script.
+func (d *Dialer) greet(ctx context.Context, login hosts.Login, args []string) (*conn, *Error) {
+	if ctx.Err() != nil {
+		return nil, &Error{Stage: Unreachable, Message: context.Cause(ctx).Error()}
+	}
+	c, err := dial(context.WithoutCancel(ctx), d.Command, args)
+	if err != nil {
+		return nil, &Error{Stage: Unusable, Message: "start ssh: " + err.Error()}
+	}
+	defer context.AfterFunc(ctx, c.kill)()
+	c.send([]byte(d.script(login)))
+	for {
+		word, err := c.next()
+		if err != nil {
+			return nil, c.explain(err, "start a shell", Unreachable)
+		}
+		if string(word) == "connected" {
+			c.noise.take()  // what the login scripts print
+			c.stderr.take() // and the banner
+			return c, nil
+		}
+	}
+}
+
+// script returns what sh reads from its input. So the account's own shell, which may be csh
+// or fish, has only the word sh to read. It is one command, because sh reads ahead.
+func (d *Dialer) script(login hosts.Login) string {
+	var lines []string
+	for line := range strings.Lines(startScript) {
+		if line = strings.TrimLeft(line, " "); line[0] != '#' { // sudo writes its command to the log
+			lines = append(lines, line)
+		}
+	}
+	var sudo string
+	switch {
+	case d.Password != nil:
+		sudo = shellquote.Join("sudo", "-H", "-S", "-p", "\n"+wire.Mark+"password\n", "--")
+	case d.UsesSudo(login):
+		sudo = "sudo -H -n --"
+	}
+	if sudo != "" {
+		sudo = `[ "$(id -u)" = 0 ] || set -- ` + sudo + ` "$@"; `
+	}
+	return `{ printf '\n` + wire.Mark + `connected\n'; set -- sh -c ` + shellquote.Join(strings.Join(lines, "")) + "; " + sudo + `exec "$@" 2>&1; }` + "\n"
+}
+
+// awaitSystem answers sudo, and returns the words with which the script describes the host.
+// The password is sent only when sudo asks: else it would be read as an order.
+func (d *Dialer) awaitSystem(c *conn) ([]string, error) {
+	for isAnswered := false; ; isAnswered = true {
+		line, err := c.next()
+		words := strings.Fields(string(line))
+		switch {
+		case err != nil:
+			return nil, err
+		case len(words) == 4 && words[0] == "system":
+			c.noise.take()
+			return words[1:], nil
+		case string(line) != "password" || d.Password == nil:
+			return nil, fmt.Errorf("the host answers %.40q", line)
+		case isAnswered:
+			return nil, errors.New("sudo does not accept the password")
+		}
+		c.send([]byte(*d.Password + "\n"))
+	}
+}

@@ -1,0 +1,191 @@
+package client
+
+import (
+	"archive/tar"
+	"cmp"
+	"compress/gzip"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"sync"
+
+	"github.com/settle-cm/settle/cmd/internal/remote/site"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/model"
+)
+
+// DistVariable names a directory with the archives of a release.
+const DistVariable = "SETTLE_DIST_DIR"
+
+// Programs finds the settle for each host. Each program is read once.
+type Programs struct {
+	version, dist string
+	own           func() (*program, error)
+
+	mu     sync.Mutex
+	others map[platform]func() (*program, error)
+}
+
+// NewPrograms returns the programs of a version: this one, and those in the directory dist,
+// which may be "". It begins to read this one, which takes less time than a login.
+func NewPrograms(version, dist string) *Programs {
+	p := &Programs{version: version, dist: dist, own: sync.OnceValues(readOwn), others: map[platform]func() (*program, error){}}
+	go func() { _, _ = p.own() }() // start reports the error
+	return p
+}
+
+// platform is a system and an architecture, by the names that Go has for them.
+type platform struct{ os, arch string }
+
+var platformWord = model.Pattern(`^[a-z0-9_]{1,20}$`)
+
+// parsePlatform reads the words of uname -sm.
+func parsePlatform(system, machine string) (platform, error) {
+	names := map[string]string{"x86_64": "amd64", "aarch64": "arm64", "armv6l": "arm", "armv7l": "arm", "i686": "386", "loongarch64": "loong64"}
+	p := platform{strings.ToLower(system), cmp.Or(names[machine], machine)}
+	if !platformWord().MatchString(p.os) || !platformWord().MatchString(p.arch) { // they become a path
+		return p, fmt.Errorf("settle does not run on %.40q", system+" "+machine)
+	}
+	return p, nil
+}
+
+type program struct {
+	digest     string
+	data       []byte
+	compressed func() []byte
+}
+
+func newProgram(data []byte) *program {
+	return &program{wire.Digest(data), data, sync.OnceValue(func() []byte { return site.Compress(data) })}
+}
+
+func readOwn() (*program, error) {
+	var data []byte
+	path, err := os.Executable()
+	if err == nil {
+		data, err = os.ReadFile(path)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read this program: %w", err)
+	}
+	return newProgram(data), nil
+}
+
+// archive returns the name that .packaging/build gives the archive of a platform.
+func (p *Programs) archive(of platform) string {
+	return fmt.Sprintf("settle_%s_%s_%s", p.version, of.os, of.arch)
+}
+
+func (p *Programs) fromDist(of platform) (*program, error) {
+	p.mu.Lock()
+	if p.others[of] == nil {
+		p.others[of] = sync.OnceValues(func() (*program, error) {
+			data, err := readArchive(filepath.Join(p.dist, p.archive(of)+".tar.gz"), p.archive(of)+"/bin/settle")
+			if err != nil {
+				return nil, fmt.Errorf("read %s.tar.gz in %s (%s): %w", p.archive(of), p.dist, DistVariable, model.WithoutPath(err))
+			}
+			return newProgram(data), nil
+		})
+	}
+	read := p.others[of]
+	p.mu.Unlock()
+	return read()
+}
+
+func readArchive(path, name string) ([]byte, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	plain, err := gzip.NewReader(file)
+	if err != nil {
+		return nil, err
+	}
+	for archive := tar.NewReader(plain); ; {
+		header, err := archive.Next()
+		switch {
+		case errors.Is(err, io.EOF):
+			return nil, errors.New("it has no " + name)
+		case err != nil:
+			return nil, err
+		case header.Name == name:
+			data, err := io.ReadAll(archive)
+			_, damage := io.Copy(io.Discard, plain) // the checksum is at the end
+			return data, cmp.Or(err, damage)
+		}
+	}
+}
+
+// start starts the first program that runs on a host: this one, an installed one of the same
+// version, or one of a release. system is what the script has said of the host.
+func (p *Programs) start(c *conn, system []string) error {
+	host, err := parsePlatform(system[0], system[1])
+	if err != nil {
+		return err
+	}
+	s := starter{conn: c, hasGzip: system[2] == "gzip"}
+	if host == (platform{runtime.GOOS, runtime.GOARCH}) {
+		s.offer(p.own)
+	}
+	s.order("installed " + wire.Identity(p.version))
+	if p.dist != "" {
+		s.offer(func() (*program, error) { return p.fromDist(host) })
+	}
+	switch {
+	case s.isReady || s.err != nil:
+		return s.err
+	case s.refusal != "":
+		return fmt.Errorf("the program does not run there (%s); if its file system is noexec, install settle %s on the host", s.refusal, p.version)
+	}
+	return fmt.Errorf("the host is %s/%s, and this settle is for %s/%s: install settle %s there, or set %s to a directory with %s.tar.gz of that release",
+		host.os, host.arch, runtime.GOOS, runtime.GOARCH, p.version, DistVariable, p.archive(host))
+}
+
+// starter gives orders to start.sh, until settle runs or an error ends it.
+type starter struct {
+	*conn
+	hasGzip bool
+	isReady bool
+	refusal string // why a program that was sent did not run
+	err     error
+}
+
+func (s *starter) isOver() bool { return s.isReady || s.err != nil }
+
+func (s *starter) order(line string) { s.exchange([]byte(line + "\n")) }
+
+func (s *starter) exchange(data []byte) {
+	if s.isOver() {
+		return
+	}
+	s.send(data)
+	answer, err := s.next()
+	s.isReady, s.err = string(answer) == "ready", err
+}
+
+func (s *starter) offer(read func() (*program, error)) {
+	if s.isOver() {
+		return
+	}
+	var p *program
+	if p, s.err = read(); s.err != nil {
+		return
+	}
+	if s.order("kept " + p.digest); s.isOver() {
+		return
+	}
+	data := p.data
+	if s.hasGzip {
+		data = p.compressed()
+	}
+	s.order(fmt.Sprintf("take %s %d", p.digest, len(data)))
+	s.exchange(data)
+	if s.order("start " + p.digest); !s.isOver() {
+		s.refusal = cmp.Or(lastLine(s.noise.take()), "it ended without a message")
+	}
+}

@@ -1,0 +1,193 @@
+package client
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"sync"
+	"syscall"
+
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/model"
+)
+
+// Bounds on the messages of one host, in bytes of memory.
+const (
+	maxMessage  = 64 << 20
+	maxReport   = 256 << 20
+	maxProgress = 256 << 20 // further progress is dropped, and the run goes on
+	itemSize    = 400       // a decoded item of a list may take so much, however short its text is
+)
+
+// Session is settle running on a host. Signal and Abandon are for any goroutine.
+type Session struct {
+	conn     *conn
+	progress int // bytes so far
+
+	sending   sync.Mutex // nothing comes between an order and its data
+	isBegun   bool       // the request is sent
+	isDropped bool       // a signal came before the request, so that is never sent
+}
+
+// Partner is the operator's side of a run.
+type Partner struct {
+	Site    func() []byte                       // returns the tar.gz of the manifest's directory
+	Decrypt func(digest string) ([]byte, error) // returns the clear text of a file, if the host may have it
+	Answer  func(wire.Question) wire.Answer
+	Reboot  func(wire.Reboot)
+	Output  func(wire.Output)
+	Event   func(render.Event)
+	Log     func(line string)
+	Notes   model.Problems // of the operator, for the report
+}
+
+// Result is the report of a host.
+type Result struct {
+	Report model.Report
+	Asks   bool // it is a plan, and the host waits for Confirm
+}
+
+func (s *Session) order(o wire.Order) {
+	s.sending.Lock()
+	defer s.sending.Unlock()
+	if s.isDropped = s.isDropped || o.Signal != 0 && !s.isBegun; s.isDropped {
+		s.Abandon()
+		return
+	}
+	s.isBegun = s.isBegun || o.Request != nil
+	line, err := json.Marshal(o)
+	if err != nil {
+		panic(err) // only a mistake in the declaration of our own types can fail
+	}
+	s.conn.send(append(line, '\n'))
+	if o.SiteSize > 0 {
+		s.conn.send(o.Site)
+	}
+}
+
+// receive returns the next message, and about how much memory it takes.
+func (s *Session) receive() (m wire.Message, size int, err error) {
+	line, err := s.conn.next()
+	if err != nil {
+		return m, 0, err
+	}
+	if size = len(line) + itemSize*countItems(line); size > maxMessage {
+		return m, 0, errors.New("the host sends a message that is too large")
+	}
+	if err := json.Unmarshal(line, &m); err != nil {
+		return m, 0, fmt.Errorf("the host sends %.40q, which is not a message of settle", line)
+	}
+	return m, size, nil
+}
+
+// countItems counts the items of the lists in a line of JSON: each item of a list or an object
+// follows a bracket or a comma, and each key of an object has a colon.
+func countItems(line []byte) int {
+	n, inString := 0, false
+	for i := 0; i < len(line); i++ {
+		switch c := line[i]; {
+		case inString && c == '\\':
+			i++
+		case c == '"':
+			inString = !inString
+		case inString:
+		case c == ':':
+			n--
+		case c == ',' || c == '{' || c == '[':
+			n++
+		}
+	}
+	return max(n, 0)
+}
+
+// Describe returns the facts and the environment of the host.
+func (s *Session) Describe() (wire.Machine, error) {
+	s.order(wire.Order{Describe: true})
+	m, _, err := s.receive()
+	if err == nil && m.Machine == nil {
+		err = errors.New("the host sends something else")
+	}
+	if err != nil {
+		return wire.Machine{}, s.conn.explain(err, "read the facts", Unreachable)
+	}
+	return *m.Machine, nil
+}
+
+// Run has the host plan or apply, and returns its report. Every error is an *Error.
+func (s *Session) Run(r *wire.Request, with Partner) (Result, error) {
+	s.order(wire.Order{Request: r})
+	return s.follow(with)
+}
+
+// Confirm has the host apply the plan that it has reported.
+func (s *Session) Confirm(with Partner) (Result, error) {
+	s.order(wire.Order{Confirm: true})
+	return s.follow(with)
+}
+
+// follow answers the host until it has sent a report.
+func (s *Session) follow(with Partner) (Result, error) {
+	var resources []model.ResourceReport
+	var times []model.Times
+	for total := 0; ; {
+		m, size, err := s.receive()
+		if m.Event == nil && m.Log == "" {
+			if total += size; total > maxReport {
+				err = fmt.Errorf("the report of the host is larger than %d MiB", maxReport>>20)
+			}
+		}
+		switch {
+		case err != nil:
+			return Result{}, s.conn.explain(err, "run settle", Broken)
+		case m.Report != nil:
+			m.Report.Resources, m.Report.Times, m.Report.Warnings = resources, times, append(m.Report.Warnings, with.Notes...)
+			return Result{*m.Report, m.Asks}, nil
+		case m.Resource != nil:
+			m.Resource.Report.Presentation = m.Resource.Presentation
+			resources, times = append(resources, m.Resource.Report), append(times, m.Resource.Times)
+		default:
+			s.answer(&m, size, with)
+		}
+	}
+}
+
+func (s *Session) answer(m *wire.Message, size int, with Partner) {
+	switch {
+	case m.WantsSite && with.Site != nil:
+		data := with.Site()
+		s.order(wire.Order{SiteSize: len(data), Site: data})
+	case m.Decrypt != "" && with.Decrypt != nil:
+		var answer wire.Clear
+		var err error
+		if answer.Text, err = with.Decrypt(m.Decrypt); err != nil {
+			answer = wire.Clear{Error: err.Error()}
+		}
+		s.order(wire.Order{Clear: &answer})
+	case m.Question != nil && with.Answer != nil:
+		s.order(wire.Order{Answer: new(with.Answer(*m.Question))})
+	case m.Reboot != nil:
+		with.Reboot(*m.Reboot)
+	case m.Output != nil:
+		with.Output(*m.Output)
+	case s.progress > maxProgress:
+	case s.progress+size > maxProgress:
+		with.Log(fmt.Sprintf("more than %d MiB of progress: the rest is not shown", maxProgress>>20))
+	case m.Event != nil:
+		with.Event(*m.Event)
+	case m.Log != "":
+		with.Log(m.Log)
+	}
+	s.progress += size
+}
+
+// Signal sends a signal to the run on the host. Before the run has begun it ends the connection.
+func (s *Session) Signal(by syscall.Signal) {
+	go s.order(wire.Order{Signal: int(by)}) // the connection may hang
+}
+
+// Abandon ends the connection at once. A run on the host goes on.
+func (s *Session) Abandon() { s.conn.kill() }
+
+// Close ends the connection. A host that waits for Confirm applies nothing.
+func (s *Session) Close() { s.conn.close() }

@@ -1,0 +1,257 @@
+// Package drive takes the hosts of a run through their sessions: several at once, in batches
+// that a failure stops, and with the signals of the operator.
+package drive
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/client"
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/report/publish"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/model"
+)
+
+// atOnce is how many hosts run at the same time without batches.
+const atOnce = 20
+
+// Batches say how many hosts run at a time, and after how many failures among them the run stops.
+type Batches struct{ Size, MaxFailures int }
+
+// Run is one command on many hosts.
+type Run struct {
+	Hosts  []hosts.Host
+	Dialer *client.Dialer
+	Show   *publish.Hosts
+
+	// Prepare returns the request for a host, and the functions that answer its questions.
+	Prepare func(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error)
+	// Blank returns a report of which nothing is known yet.
+	Blank func() model.Report
+	// Locate returns the path that the operator has for a file that a host names.
+	Locate func(file string) string
+
+	RebootTimeout time.Duration // 0: no host is waited for
+
+	Outcomes []render.HostRun // by host
+	Outputs  []wire.Output    // by host, of a command that is no plan and no apply
+
+	mu       sync.Mutex
+	sessions map[int]*session // those that are open
+}
+
+type session struct {
+	*client.Session
+	partner client.Partner
+	waits   atomic.Bool // for Confirm
+
+	reboot   wire.Reboot            // that the host has announced
+	finished []model.ResourceReport // the changes that it has sent as events
+	planned  []string               // the resources of the plan that it has shown
+}
+
+// Start connects to the hosts and runs the command there. A host that shows its plan stays
+// connected for Confirm.
+func (r *Run) Start(ctx context.Context, b Batches) {
+	r.mu.Lock() // a signal may come
+	r.Outcomes, r.sessions = make([]render.HostRun, len(r.Hosts)), map[int]*session{}
+	r.Outputs = make([]wire.Output, len(r.Hosts))
+	r.mu.Unlock()
+	all := make([]int, len(r.Hosts))
+	for n := range all {
+		all[n] = n
+	}
+	r.each(ctx, all, b, r.start)
+}
+
+// Waiting returns the hosts that wait for Confirm.
+func (r *Run) Waiting() []int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	var waiting []int
+	for n := range r.sessions {
+		waiting = append(waiting, n)
+	}
+	slices.Sort(waiting)
+	return waiting
+}
+
+// Confirm has the waiting hosts apply their plans.
+func (r *Run) Confirm(ctx context.Context, b Batches) {
+	r.each(ctx, r.Waiting(), b, func(ctx context.Context, n int) (client.Result, error) {
+		s := r.session(n)
+		s.waits.Store(false)
+		result, err := s.Confirm(s.partner)
+		result, err = r.outlast(ctx, n, result, err)
+		result.Asks = false
+		return result, err
+	})
+}
+
+// step runs one host, and returns its report.
+type step func(ctx context.Context, n int) (client.Result, error)
+
+func (r *Run) each(ctx context.Context, some []int, b Batches, do step) {
+	r.Show.Begin(len(some))
+	defer r.Show.End()
+	if b.Size == 0 {
+		r.together(ctx, some, atOnce, do)
+		return
+	}
+	var stop error
+	for batch := range slices.Chunk(some, b.Size) {
+		if stop != nil {
+			for _, n := range batch {
+				r.finish(n, r.notStarted(n, stop), false)
+			}
+			continue
+		}
+		r.together(ctx, batch, b.Size, do)
+		failed := slices.DeleteFunc(slices.Clone(batch), func(n int) bool { return !hasFailed(&r.Outcomes[n]) })
+		if len(failed) > b.MaxFailures && ctx.Err() == nil {
+			stop = fmt.Errorf("%s of an earlier batch failed", model.CountNoun(len(failed), "host"))
+		}
+	}
+}
+
+// hasFailed reports whether a host counts against a batch. One that was away, locked or paused
+// says nothing about the manifest. One whose connection broke may have been cut off by it.
+func hasFailed(o *render.HostRun) bool {
+	return o.Connection == render.Broken || !slices.Contains([]int{exit.OK, exit.Pending, exit.Later}, o.ExitCode)
+}
+
+func (r *Run) together(ctx context.Context, some []int, most int, do step) {
+	var all sync.WaitGroup
+	slots := make(chan struct{}, min(most, len(some)))
+	for _, n := range some {
+		slots <- struct{}{}
+		all.Go(func() {
+			defer func() { <-slots }()
+			if ctx.Err() != nil {
+				r.finish(n, r.notStarted(n, context.Cause(ctx)), false)
+				return
+			}
+			r.Show.Started(n)
+			result, err := do(ctx, n)
+			r.finish(n, r.outcome(ctx, n, &result.Report, err), result.Asks)
+		})
+	}
+	all.Wait()
+}
+
+func (r *Run) finish(n int, o render.HostRun, waits bool) {
+	r.Outcomes[n] = o
+	r.Show.Report(n, o)
+	r.Show.Finished(n, hasFailed(&o) || o.Connection != "")
+	if waits {
+		r.session(n).waits.Store(true)
+	} else {
+		r.close(n)
+	}
+}
+
+func (r *Run) start(ctx context.Context, n int) (client.Result, error) {
+	if err := r.Hosts[n].Stopped; err != nil {
+		return client.Result{}, &client.Error{Stage: client.Stopped, Message: "no login: " + err.Error()}
+	}
+	opened, err := r.Dialer.Connect(ctx, r.Hosts[n].Login)
+	if err != nil {
+		return client.Result{}, err
+	}
+	result, err := r.run(ctx, n, opened, nil)
+	if result.Asks {
+		r.session(n).planned = listPending(&result.Report)
+	}
+	return r.outlast(ctx, n, result, err)
+}
+
+// run sends the request. done are the resources that the apply has changed before a reboot.
+func (r *Run) run(ctx context.Context, n int, opened *client.Session, done []string) (client.Result, error) {
+	s := &session{Session: opened}
+	r.mu.Lock()
+	r.sessions[n] = s
+	r.mu.Unlock()
+	if ctx.Err() != nil { // the signal came before the session was known
+		return client.Result{}, errNotBegun
+	}
+	request, partner, err := r.Prepare(ctx, &r.Hosts[n], opened)
+	if err != nil {
+		return client.Result{}, err
+	}
+	partner.Log = func(line string) { r.Show.Log(n, line) }
+	partner.Event = func(e render.Event) {
+		if e.Resource != nil && e.Resource.Status == model.Changed {
+			s.finished = append(s.finished, *e.Resource)
+		}
+		r.Show.Event(n, r.adoptEvent(e))
+	}
+	partner.Reboot = func(announced wire.Reboot) { s.reboot = announced }
+	partner.Output = func(o wire.Output) {
+		r.Outputs[n] = wire.Output{Out: r.Outputs[n].Out + o.Out, Err: r.Outputs[n].Err + o.Err}
+	}
+	if request.RebootTimeout, request.Done = r.RebootTimeout, done; done != nil { // the journal has these refreshes now
+		request.Args = slices.DeleteFunc(slices.Clone(request.Args), func(arg string) bool { return strings.HasPrefix(arg, "--refresh=") })
+	}
+	s.partner = partner
+	if ctx.Err() != nil {
+		return client.Result{}, errNotBegun
+	}
+	return s.Run(request, partner)
+}
+
+var errNotBegun = errors.New("the run has not begun")
+
+func (r *Run) session(n int) *session {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.sessions[n]
+}
+
+func (r *Run) close(n int) {
+	if s := r.session(n); s != nil {
+		s.Close()
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	delete(r.sessions, n)
+}
+
+// Close ends the connections of the hosts that wait. They apply nothing.
+func (r *Run) Close() {
+	var all sync.WaitGroup
+	for _, n := range r.Waiting() {
+		all.Go(func() { r.close(n) })
+	}
+	all.Wait()
+}
+
+// Signal sends a signal to the runs on all hosts, and returns how many of them are at work.
+func (r *Run) Signal(by syscall.Signal) (working int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, s := range r.sessions {
+		if s.Signal(by); !s.waits.Load() {
+			working++
+		}
+	}
+	return working
+}
+
+// Abandon ends all connections. The runs on the hosts go on.
+func (r *Run) Abandon() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, s := range r.sessions {
+		s.Abandon()
+	}
+}

@@ -1,0 +1,116 @@
+package operator
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/alecthomas/kong"
+
+	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
+	"github.com/settle-cm/settle/cmd/internal/remote/drive"
+	"github.com/settle-cm/settle/model"
+)
+
+// Flags send a plan or an apply to other machines.
+type Flags struct {
+	Targets
+	Batch         *int    `placeholder:"N" help:"Go N hosts at a time, and stop after a batch with failures. Default: 20 at once, without a stop."`
+	MaxFailures   *int    `placeholder:"N" help:"Go on after a batch in which at most N hosts failed. Default: 0."`
+	RebootTimeout *string `placeholder:"TIME" help:"How long to wait for a host after a command with reboots: true; 0 does not wait. Default: 10m."`
+	AllowRelative bool    `help:"Accept managed paths that are relative to the manifest."`
+}
+
+// Check finds out where the command runs, and refuses flags that make no sense together. saved is the file of --plan or --out.
+func (f *Flags) Check(paths []string, stateDir, saved string) error {
+	if err := f.Resolve(paths...); err != nil {
+		return err
+	}
+	switch {
+	case !f.IsRemote() && (f.Batch != nil || f.MaxFailures != nil || f.RebootTimeout != nil || f.AllowRelative):
+		return errors.New("--batch, --max-failures, --reboot-timeout and --allow-relative are for other machines: name them with --ssh or --hosts")
+	case !f.IsRemote():
+		return nil
+	case len(paths) > 0 && f.SSH != nil && isHostName(paths[len(paths)-1]):
+		return fmt.Errorf("%s is not a file: separate the hosts of --ssh by commas", paths[len(paths)-1])
+	}
+	return f.checkValues(paths, stateDir, saved)
+}
+
+func (f *Flags) checkValues(paths []string, stateDir, saved string) error {
+	switch {
+	case len(paths) > 1 || slices.Contains(paths, "-"):
+		return errors.New("the hosts get the directory of one manifest: name one file, and include the others in it")
+	case saved != "" && f.isOfManifest:
+		return errors.New("a saved plan is of one machine, and the manifest names hosts: use settle apply --confirm, or give --local")
+	case saved != "":
+		return errors.New("a saved plan is of one machine: over ssh, use settle apply --confirm")
+	case stateDir != "" && !filepath.IsAbs(stateDir):
+		return errors.New("--state-dir is a directory on the hosts: write an absolute path")
+	}
+	_, noBatches := f.batches()
+	_, noTimeout := f.rebootTimeout()
+	return errors.Join(noBatches, noTimeout)
+}
+
+func (f *Flags) rebootTimeout() (time.Duration, error) {
+	if f.RebootTimeout == nil {
+		return 10 * time.Minute, nil
+	}
+	timeout, err := model.ParseDuration(*f.RebootTimeout)
+	if err != nil {
+		return 0, fmt.Errorf("--reboot-timeout: %w", err)
+	}
+	return timeout, nil
+}
+
+func (f *Flags) batches() (b drive.Batches, err error) {
+	if f.Batch != nil {
+		if b.Size = *f.Batch; b.Size < 1 {
+			return b, errors.New("--batch must be at least 1")
+		}
+	}
+	if f.MaxFailures != nil {
+		if b.MaxFailures = *f.MaxFailures; b.MaxFailures < 0 || b.Size == 0 {
+			return b, errors.New("--max-failures takes 0 or more, and needs --batch")
+		}
+	}
+	return b, nil
+}
+
+// isHostName reports whether the name of a manifest was meant as that of a host.
+func isHostName(name string) bool {
+	_, err := os.Stat(name)
+	return err != nil && name != "-" && !strings.Contains(name, "/") && !slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(name))
+}
+
+// ownFlags stay on this machine, with those of the groups ssh and general. The contents
+// of files of values are sent in their place.
+var ownFlags = []string{"output", "ci", "report", "var-file", "facts-file", "identity"}
+
+// PassFlags returns the command and the flags of a command line that the hosts get: all that are
+// not the operator's, so a new flag needs nothing here. Every short flag is the operator's.
+func PassFlags(root *kong.Node, command string, args []string) []string {
+	node := cmdline.FindCommand(root, command)
+	passed := []string{command}
+	for i := 0; i < len(args) && args[i] != "--"; i++ {
+		word := args[i]
+		if !strings.HasPrefix(word, "-") {
+			continue
+		}
+		name, _, _ := strings.Cut(word, "=")
+		if cmdline.FlagBeforeValue(node, word) != nil && i+1 < len(args) {
+			i++
+			word += "=" + args[i]
+		}
+		flag := cmdline.FindFlag(node, name)
+		if flag != nil && !slices.Contains(ownFlags, flag.Name) && (flag.Group == nil || flag.Group.Key != "ssh" && flag.Group.Key != "general") {
+			passed = append(passed, word)
+		}
+	}
+	return passed
+}

@@ -1,0 +1,45 @@
+package operator
+
+import (
+	"context"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
+	"github.com/settle-cm/settle/cmd/internal/remote/site"
+	"github.com/settle-cm/settle/model"
+)
+
+// Preview is a manifest with hosts, for a command that loads it on this machine and connects to none.
+type Preview struct {
+	*cargo.Cargo
+	Problems model.Problems // that one of the hosts would have
+	Warnings model.Problems // about the files of hosts
+}
+
+// OpenPreview checks a manifest with the values of each of its hosts.
+func OpenPreview(ctx context.Context, head site.Head, o cargo.Options) (p Preview, refused *exit.Refusal) {
+	t := Targets{Hosts: append([]string{}, head.Hosts...), isOfManifest: true}
+	if len(t.Hosts) == 0 {
+		return p, nil // loading reports the key
+	}
+	inv, refused := t.readHosts(ctx, o.Path, strings.NewReader(""))
+	if refused != nil {
+		return p, refused
+	}
+	o.Sources, o.Private, o.AllowRelative = t.Hosts, append(append(o.Private, inv.files...), inv.Files...), true
+	o.CheckSelection = func(*model.Manifest) *exit.Refusal { return nil }
+	if p.Cargo, refused = cargo.Open(ctx, o, inv.Inventory, inv.selected); refused != nil {
+		return p, refused
+	}
+	if p.Problems, refused = p.Check(ctx); len(p.Problems) > 0 {
+		refused = nil
+	}
+	p.Warnings = p.WarnOfInventory(false)
+	for _, h := range inv.selected {
+		if h.Stopped != nil {
+			p.Warnings = append(p.Warnings, model.Problem{Pos: h.Pos, Advice: model.Advice{Message: h.Name + " has no login: " + h.Stopped.Error()}})
+		}
+	}
+	return p, refused
+}

@@ -1,0 +1,77 @@
+package operator
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/drive"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+)
+
+// relayed is the JSON for one host of a command that is no plan and no apply.
+type relayed struct {
+	Host     string          `json:"host"`
+	ExitCode int             `json:"exit_code"`
+	Error    string          `json:"error"`
+	Result   json.RawMessage `json:"result"` // what the command prints on one machine; null for nothing
+}
+
+// relay runs a command that is no plan and no apply, and prints what it has printed on each host.
+func (c *Command) relay(ctx context.Context, run *drive.Run) exit.Ending {
+	defer c.passSignals(ctx, run)()
+	run.Show = c.newShow(nil)
+	run.Start(ctx, drive.Batches{})
+	run.Close()
+	results := make([]relayed, len(run.Outcomes))
+	for n, o := range run.Outcomes {
+		said := run.Outputs[n]
+		if said.Err == "" && o.ExitCode != exit.OK {
+			said.Err = o.Error
+		}
+		for line := range strings.Lines(said.Err) {
+			c.Publish.Err.PrintOutput(c.Publish.Err.LinePrefix(o.Host), []byte(strings.TrimSuffix(line, "\n")))
+		}
+		results[n] = relayed{Host: o.Host, ExitCode: o.ExitCode, Error: o.Error}
+		if c.Format != "json" {
+			c.printOutput(o.Host, said, len(results) > 1)
+		} else if json.Valid([]byte(said.Out)) {
+			results[n].Result = []byte(said.Out)
+		}
+	}
+	if c.Format == "json" {
+		c.print(escape.Invisible(render.Document(map[string][]relayed{"hosts": results})))
+	}
+	e := drive.Ending(run.Outcomes)
+	e.Cause = context.Cause(ctx)
+	return e
+}
+
+// printOutput prints the standard output of a host, below its name if there are others.
+func (c *Command) printOutput(host string, said wire.Output, hasOthers bool) {
+	var text bytes.Buffer
+	switch {
+	case said.Out == "" || !hasOthers:
+	case c.Format == "yaml":
+		text.WriteString("--- # " + host + "\n")
+	default:
+		text.WriteString(host + ":\n")
+	}
+	for line := range strings.Lines(said.Out) {
+		text.WriteString(escape.Line(strings.TrimSuffix(line, "\n")) + "\n")
+	}
+	c.print(text.Bytes())
+}
+
+// checkRelayed refuses a format whose documents cannot follow each other.
+func (c *Command) checkRelayed(hosts int) *exit.Refusal {
+	if hosts < 2 || c.Format == "" || strings.Contains(" text json yaml markdown ", " "+c.Format+" ") {
+		return nil
+	}
+	return &exit.Refusal{Code: exit.Usage, Err: errors.New("-o " + c.Format + " is for one host: select it with --limit")}
+}

@@ -1,0 +1,243 @@
+// Package operator is a command with --ssh or --hosts: it checks the manifest
+// here, has the hosts run the command, and publishes their reports.
+package operator
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"runtime"
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
+	"github.com/settle-cm/settle/cmd/internal/remote/client"
+	"github.com/settle-cm/settle/cmd/internal/remote/drive"
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/report/publish"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/signals"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/proc"
+)
+
+// Command is a command for other machines.
+type Command struct {
+	Flags      *Flags
+	Confirm    bool
+	Format     string // of the output of a command that is no plan and no apply; "" for those two
+	NoManifest bool   // the command is about all manifests of a host
+	Cargo      cargo.Options
+	Refused    *exit.Refusal // why the files of the command line cannot be read; may be nil
+
+	In      io.Reader
+	CanAsk  bool // a person can read a question and answer it
+	Publish publish.Options
+	Signals *signals.Handler
+	Blank   func() model.Report // returns a report of which nothing is known yet
+
+	names []string // of the selected hosts
+}
+
+// Run runs the command. The first signal ends the context.
+func (c *Command) Run(ctx context.Context) exit.Ending {
+	if c.Flags.ListHosts {
+		return c.listHosts(ctx)
+	}
+	report := c.Blank()
+	selected, load, refused := c.prepare(ctx, &report)
+	dialer := &client.Dialer{Command: os.Getenv("SETTLE_SSH"), Sudo: c.Flags.Sudo, Alone: len(selected) == 1}
+	if refused == nil && c.Flags.AskSudo {
+		password, err := c.Publish.Err.AskPassword(ctx, c.In, "password for sudo on the hosts: ")
+		if dialer.Password = &password; err != nil {
+			refused = exit.Refuse(exit.Usage, "--ask-sudo: read the password from standard input: %w", err)
+		}
+	}
+	if refused != nil {
+		return c.refuseAll(exit.Ending{Refused: refused, Report: &report})
+	}
+	dialer.Programs = client.NewPrograms(c.Publish.Version, os.Getenv(client.DistVariable))
+	run := &drive.Run{Hosts: selected, Dialer: dialer, Prepare: c.prepareBare, Blank: c.Blank, Locate: func(file string) string { return file }}
+	run.RebootTimeout, _ = c.Flags.rebootTimeout() // Check has seen it
+	terminal := func() func() { return run.Show.Hide() }
+	if load != nil {
+		run.Prepare, run.Locate, load.Terminal = load.Prepare, load.Locate, terminal
+	}
+	if c.CanAsk {
+		dialer.Terminal = terminal
+	}
+	if c.Format != "" {
+		return c.relay(ctx, run)
+	}
+	return c.drive(ctx, run)
+}
+
+// prepareBare returns the request of a command that takes no manifest.
+func (c *Command) prepareBare(context.Context, *hosts.Host, *client.Session) (*wire.Request, client.Partner, error) {
+	return &wire.Request{Args: c.Cargo.Args, Words: c.Cargo.Words}, client.Partner{}, nil
+}
+
+// prepare does all that needs no connection. The problems of the manifest go into the report.
+func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Host, *cargo.Cargo, *exit.Refusal) {
+	if runtime.GOOS == "windows" {
+		return nil, nil, exit.Refuse(exit.Usage, "settle %s does not work on Windows, also not over ssh: use WSL", c.Publish.Mode)
+	}
+	if c.Flags.AskSudo && !c.CanAsk && slices.Contains(slices.Concat(c.Cargo.Private, c.Flags.Hosts), "-") {
+		return nil, nil, exit.Refuse(exit.Usage, "--ask-sudo reads the password from standard input, so no file can be -: name the file")
+	}
+	inv, refused := c.Flags.readHosts(ctx, c.Cargo.Path, c.In)
+	for i := range inv.selected {
+		c.names = append(c.names, inv.selected[i].Name)
+	}
+	if refused = cmp.Or(refused, c.Refused, c.checkRelayed(len(c.names))); refused != nil || c.NoManifest {
+		return inv.selected, nil, refused
+	}
+	c.Cargo.AllowRelative, c.Cargo.Sources, c.Cargo.IsLenient = c.Flags.AllowRelative, c.Flags.Hosts, c.Format != ""
+	c.Cargo.Private = slices.Concat(c.Cargo.Private, inv.files, inv.Files)
+	for _, file := range c.Publish.Files { // they tell of all hosts
+		c.Cargo.Private = append(c.Cargo.Private, file.Path)
+	}
+	load, refused := cargo.Open(ctx, c.Cargo, inv.Inventory, inv.selected)
+	if refused == nil {
+		report.Problems, refused = load.Check(ctx)
+	}
+	if refused == nil && (c.Format == "" || c.Publish.Mode == "render") {
+		report.Problems, refused = c.warn(append(load.WarnOfInventory(c.Flags.isSudo()), load.NoteEdition()...))
+	}
+	return inv.selected, load, refused
+}
+
+// warn prints the warnings about the file of hosts, or returns them as problems with --strict.
+func (c *Command) warn(warnings model.Problems) (model.Problems, *exit.Refusal) {
+	problems := slices.DeleteFunc(slices.Clone(warnings), func(w model.Problem) bool { return w.Note })
+	if c.Cargo.Strict && len(problems) > 0 {
+		return problems, exit.Refuse(exit.Invalid, "%s: %s", cmp.Or(c.Flags.Hosts...), model.CountNoun(len(problems), "problem"))
+	}
+	for i := 0; !c.Publish.Quiet && i < len(warnings); i++ {
+		c.Publish.Err.PrintText(render.WarningText(warnings[i], render.Options{Color: c.Publish.Err.Color}))
+	}
+	return nil, nil
+}
+
+// newShow returns a publisher for the hosts, with some files of --report.
+func (c *Command) newShow(files []publish.File) *publish.Hosts {
+	o := c.Publish
+	o.Files = files
+	return publish.NewHosts(o, c.names)
+}
+
+// refuseAll ends a run before any connection. People read the reason once, and programs find
+// it in the entry of each host. When the hosts are not known, there is one entry without a name.
+func (c *Command) refuseAll(e exit.Ending) exit.Ending {
+	e.Finish()
+	if len(c.names) == 0 {
+		c.names = []string{""}
+	}
+	show := c.newShow(c.Publish.Files)
+	publish.PrintProblems(c.Publish.Err, e.Report, c.Publish.Quiet)
+	outcomes := make([]render.HostRun, len(c.names))
+	for n, name := range c.names {
+		outcomes[n].Report = *e.Report
+		outcomes[n].Host = name
+		show.Report(n, outcomes[n])
+	}
+	return c.end(show, outcomes, e)
+}
+
+func (c *Command) end(show *publish.Hosts, outcomes []render.HostRun, e exit.Ending) exit.Ending {
+	if e.Unwritten = show.Close(outcomes); e.Unwritten != nil {
+		c.Publish.Err.PrintError(e.Unwritten.Error())
+		if e.Refused.Code == exit.Pending { // it says that all went well
+			e.Refused = nil
+		}
+	}
+	return e
+}
+
+func (c *Command) drive(ctx context.Context, run *drive.Run) exit.Ending {
+	defer c.passSignals(ctx, run)()
+	batches, _ := c.Flags.batches() // Check has seen them
+	if c.Confirm {
+		c.planAndAsk(ctx, run, batches)
+	} else {
+		run.Show = c.newShow(c.Publish.Files)
+		run.Start(ctx, batches)
+		run.Show.PrintText(run.Outcomes)
+	}
+	run.Close()
+	for n := range run.Outcomes {
+		if run.Outcomes[n].ExitCode == exit.Denied && !run.Dialer.UsesSudo(run.Hosts[n].Login) {
+			c.Publish.Err.PrintError("permission was denied on a host: --sudo runs as root there")
+			break
+		}
+	}
+	e := drive.Ending(run.Outcomes)
+	e.Cause = context.Cause(ctx)
+	return c.end(run.Show, run.Outcomes, e)
+}
+
+// planAndAsk shows the plans of all hosts, asks once, and has the hosts apply them. Each host
+// holds its apply to the plan that it has sent.
+func (c *Command) planAndAsk(ctx context.Context, run *drive.Run, batches drive.Batches) {
+	run.Show = c.newShow(nil)
+	run.Start(ctx, drive.Batches{})
+	run.Show.PrintText(run.Outcomes)
+	waiting := run.Waiting()
+	if len(waiting) == 0 || ctx.Err() != nil || !c.Publish.Err.AskToApply(ctx, c.In, "apply to "+model.CountNoun(len(waiting), "host")+"?") {
+		waiting = nil
+	}
+	run.Show = c.newShow(c.Publish.Files)
+	for n := range run.Outcomes {
+		if !slices.Contains(waiting, n) {
+			run.Show.Report(n, run.Outcomes[n])
+		}
+	}
+	if len(waiting) > 0 {
+		run.Confirm(ctx, batches)
+		run.Show.PrintText(run.Outcomes)
+	}
+}
+
+// lastWait is how long hosts may take to report after the signal that kills their commands.
+const lastWait = 5 * time.Second
+
+// passSignals sends the first two signals to the hosts, until the returned function is called.
+// When the terminal is gone, the runs go on as they do without a connection.
+func (c *Command) passSignals(first context.Context, run *drive.Run) (stop func()) {
+	over, stop := context.WithCancel(context.WithoutCancel(first))
+	await := func(ctx context.Context) syscall.Signal {
+		select {
+		case <-ctx.Done():
+		case <-over.Done():
+		}
+		if by, ok := errors.AsType[*proc.Signalled](context.Cause(ctx)); ok {
+			return by.Signal
+		}
+		return 0
+	}
+	go func() {
+		defer run.Abandon()
+		by := await(first)
+		if by == 0 || by == syscall.SIGHUP {
+			return
+		}
+		second, release := c.Signals.Watch(over, 0)
+		defer release()
+		if n := run.Signal(by); n > 0 {
+			c.Publish.Err.Warn(fmt.Sprintf("interrupted: waiting for %s to end; interrupt again to kill the commands there", model.CountNoun(n, "host")))
+		}
+		if by = await(second); by != 0 {
+			run.Signal(by)
+			limited, cancel := context.WithTimeout(over, lastWait)
+			defer cancel()
+			<-limited.Done()
+		}
+	}()
+	return stop
+}

@@ -1,0 +1,184 @@
+package operator
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/site"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
+)
+
+// Targets send a command to other machines.
+type Targets struct {
+	SSH       []string `name:"ssh" placeholder:"HOST" help:"Run on these hosts over ssh, and not here. A host is [USER@]NAME[:PORT]. SETTLE_SSH replaces the command ssh."`
+	Hosts     []string `sep:"none" placeholder:"FILE" help:"Run on the hosts in this file or directory: one on each line, YAML with groups and values, or an Ansible inventory. Default: hosts in the manifest. Repeatable."`
+	Local     bool     `help:"Run on this machine, although the manifest names hosts."`
+	Limit     []string `placeholder:"HOST" help:"Select these hosts and groups. * matches any text, and !NAME leaves out."`
+	ListHosts bool     `help:"Print the selected hosts with their logins, and connect to none."`
+	Sudo      bool     `help:"Run as root on the hosts, with sudo -n."`
+	AskSudo   bool     `help:"Like --sudo, and ask once for the password."`
+
+	isOfManifest bool // its key has set Hosts
+}
+
+// The variables by which the agent of a fleet tells settle the name of its machine, and its groups with commas between them.
+const (
+	machineVariable = "SETTLE_FLEET_MACHINE"
+	groupsVariable  = "SETTLE_FLEET_GROUPS"
+)
+
+// FleetInventory returns the inventory of a machine of a fleet, and nil on another machine.
+func FleetInventory() *manifests.Inventory {
+	if name := os.Getenv(machineVariable); name != "" {
+		return manifests.SingleInventory(name, strings.FieldsFunc(os.Getenv(groupsVariable), func(r rune) bool { return r == ',' }))
+	}
+	return nil
+}
+
+// ReadHosts returns the head of a manifest if the manifest is meant for other machines. On a host and in a fleet it has arrived.
+func ReadHosts(src manifests.Source) (site.Head, bool) {
+	mayHaveKey := bytes.Contains(src.Bytes, []byte("hosts")) && hostsKey().Match(src.Bytes) || bytes.IndexByte(src.Bytes, 0) >= 0 // in UTF-16
+	if !mayHaveKey || os.Getenv(machineVariable) != "" || isSent(src.Dir) {
+		return site.Head{}, false
+	}
+	head := site.ReadHead(src)
+	return head, head.HasHosts
+}
+
+var hostsKey = model.Pattern(`(^|[\s{,"'\x{FEFF}])hosts["']?\s*:`)
+
+// isSent reports whether a directory is one that a host keeps for operators.
+func isSent(dir string) bool {
+	sites := filepath.Dir(dir)
+	_, err := os.Stat(filepath.Join(sites, "..", "locks", filepath.Base(dir)))
+	return filepath.Base(sites) == "sites" && err == nil
+}
+
+// peek returns a manifest that can be read again. Loading reports one that cannot be read.
+func peek(path string) manifests.Source {
+	src := manifests.Source{Path: path}
+	if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && info.Size() <= manifests.MaxSize {
+		src.Bytes, _ = os.ReadFile(path)
+		src.Dir, _ = filepath.Abs(filepath.Dir(path))
+	}
+	return src
+}
+
+// Resolve takes the hosts from the manifests, unless the flags say where to run, and refuses flags that make no sense together.
+func (t *Targets) Resolve(paths ...string) error {
+	if t.Local && t.IsRemote() {
+		return errors.New("--local excludes --ssh and --hosts: give one of them")
+	}
+	if len(paths) == 0 || paths[0] == "" {
+		paths = []string{source.DefaultManifest}
+	}
+	for i := 0; i < len(paths) && !t.Local && !t.IsRemote(); i++ {
+		if head, ok := ReadHosts(peek(paths[i])); ok {
+			if t.Hosts, t.isOfManifest = head.Hosts, true; len(t.Hosts) == 0 {
+				return fmt.Errorf("%s: hosts names no file: write hosts: hosts.yaml, or give --local", paths[i])
+			}
+		}
+	}
+	return t.check()
+}
+
+func (t *Targets) check() error {
+	switch {
+	case !t.IsRemote() && (t.Limit != nil || t.ListHosts || t.isSudo()):
+		return errors.New("--limit, --list-hosts, --sudo and --ask-sudo are for other machines: name them with --ssh or --hosts")
+	case !t.IsRemote():
+	case t.SSH != nil && t.Hosts != nil:
+		return errors.New("--ssh and --hosts exclude each other: select hosts of the file with --limit")
+	case len(t.SSH)+len(t.Hosts) == 0 || slices.Contains(t.Hosts, ""):
+		return errors.New("--ssh or --hosts is empty: name hosts, or leave the flag out for this machine")
+	case t.Limit != nil && (len(t.Limit) == 0 || slices.Contains(t.Limit, "")):
+		return errors.New("--limit names no host: leave it out for all hosts")
+	}
+	return nil
+}
+
+// IsRemote reports whether the command is for other machines. An empty --ssh is, too: a variable
+// that a script did not set must not turn the run on this machine.
+func (t *Targets) IsRemote() bool { return t.SSH != nil || t.Hosts != nil }
+
+func (t *Targets) isSudo() bool { return t.Sudo || t.AskSudo }
+
+// inventory is the hosts that the flags name.
+type inventory struct {
+	*hosts.Inventory
+	selected []hosts.Host
+	files    []string // that list them
+}
+
+// readHosts returns the hosts that the flags name, with the logins of those that they select.
+func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reader) (inv inventory, refused *exit.Refusal) {
+	var err error
+	inv.Inventory, err = hosts.FromNames("--ssh", t.SSH)
+	if t.Hosts != nil {
+		files, dirs, refused := t.readFiles(ctx, stdin)
+		if refused != nil {
+			return inv, refused
+		}
+		for _, file := range files {
+			inv.files = append(inv.files, file.Path)
+		}
+		o := hosts.Options{Edition: site.ReadHead(peek(manifest)).Edition, VarsDirs: append(dirs, filepath.Dir(manifest))}
+		if inv.Inventory, err = hosts.Read(o, files...); err != nil && !errors.As(err, new(*hosts.NameError)) {
+			return inv, exit.Refuse(exit.Invalid, "%w", err)
+		}
+	}
+	if err == nil && len(t.SSH) == 1 && isHostsFile(t.SSH[0]) {
+		err = fmt.Errorf("--ssh: %s is a file: write --hosts %[1]s, or name the hosts", t.SSH[0])
+	}
+	if err != nil {
+		return inv, exit.Refuse(exit.Usage, "%w", err)
+	}
+	if inv.selected, err = inv.Limit(t.Limit); err != nil {
+		return inv, exit.Refuse(exit.Usage, "--limit: %w", err)
+	}
+	inv.FindLogins(inv.selected)
+	return inv, nil
+}
+
+// readFiles returns the files of hosts, and the directories in which Ansible finds their group_vars and host_vars.
+func (t *Targets) readFiles(ctx context.Context, stdin io.Reader) (files []hosts.File, dirs []string, refused *exit.Refusal) {
+	by, otherwise := "--hosts", ": name a file, or list hosts with --ssh"
+	if t.isOfManifest {
+		by, otherwise = "hosts:", ": name a file, relative to the manifest; --local runs on this machine"
+	}
+	for _, named := range t.Hosts {
+		paths, dir := []string{named}, filepath.Dir(named)
+		if info, err := os.Stat(named); err == nil && info.IsDir() {
+			if paths, err = hosts.ListDirectory(named); err != nil {
+				return nil, nil, exit.Refuse(exit.Unreadable, "%s %s: %w", by, named, err)
+			}
+			dir = filepath.Clean(named)
+		}
+		for _, path := range paths {
+			text, err := source.ReadFile(ctx, path, stdin)
+			if err != nil {
+				return nil, nil, exit.Refuse(exit.Unreadable, "%s %s: %w", by, path, source.ExplainError(err, otherwise))
+			}
+			files = append(files, hosts.File{Path: path, Data: text})
+		}
+		dirs = append(dirs, dir)
+	}
+	return files, dirs, nil
+}
+
+// isHostsFile reports whether the name of a host was meant as that of a file.
+func isHostsFile(name string) bool {
+	_, err := os.Stat(name)
+	return err == nil && slices.Contains([]string{".yaml", ".yml", ".ini", ".txt"}, filepath.Ext(name))
+}

@@ -1,0 +1,33 @@
+package server
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+)
+
+// HasRun reports whether a command has run in the part of this apply that came before a reboot.
+func (g *Guest) HasRun(id string) bool { return slices.Contains(g.Done, id) }
+
+// WatchReboot tells the operator that a command is about to reboot the host. The function that it
+// returns is for the end of the command. In edition 2 that function waits for the reboot, so that
+// no later resource starts on a machine that is going down.
+func (g *Guest) WatchReboot(id string, edition int) (ended func(ctx context.Context, isComing bool) error) {
+	g.link.Send(wire.Message{Reboot: &wire.Reboot{ID: id, Boot: g.boot, IsHeld: edition >= 2}})
+	return func(ctx context.Context, isComing bool) (err error) {
+		if isComing && edition >= 2 && g.RebootTimeout > 0 {
+			select {
+			case <-ctx.Done():
+			case <-time.After(g.RebootTimeout):
+				isComing, err = false, fmt.Errorf("the host has not rebooted within %s (--reboot-timeout)", g.RebootTimeout)
+			}
+		}
+		if !isComing {
+			g.link.Send(wire.Message{Reboot: &wire.Reboot{}})
+		}
+		return err
+	}
+}

@@ -1,0 +1,149 @@
+package server
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
+)
+
+// update moves the files of the copy into the site, and removes those that an operator has sent
+// before and that have left the project. The record names both while it works, so the next
+// run finishes an update that was killed.
+func (s *Site) update(old record, applies bool) error {
+	if err := os.MkdirAll(s.Dir, 0o700); err != nil {
+		return err
+	}
+	added := s.listAdded(old)
+	now := record{Entries: slices.Concat(old.Entries, s.Entries), Applied: applies, Doubtful: listDoubtful(old, added)}
+	if err := s.makeWay(old, added, now.Doubtful); err != nil {
+		return err
+	}
+	if err := errors.Join(s.writeRecord(now), s.lock.Truncate(0)); err != nil {
+		return err
+	}
+	root, err := os.OpenRoot(s.Dir) // a link that a command has made leads nowhere else
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	if err := s.removeDeparted(root, old.Entries); err != nil {
+		return err
+	}
+	for _, e := range s.Entries {
+		if err := s.install(e); err != nil {
+			return err
+		}
+	}
+	now.Digest, now.Entries = s.Digest, s.Entries
+	if err := s.writeRecord(now); err != nil {
+		return err
+	}
+	_ = os.Remove(s.place("packs")) // the site has its files now
+	_, err = s.lock.WriteAt([]byte(s.Digest), 0)
+	return err
+}
+
+// makeWay moves what no operator has sent out of the site, where the project now has an entry of
+// that name, or a resource would copy it as a part of the project.
+func (s *Site) makeWay(old record, added, doubtful []string) error {
+	was, is := indexEntries(old.Entries), indexEntries(s.Entries)
+	var moved []string
+	for _, e := range s.Entries {
+		info, err := os.Lstat(filepath.Join(s.Dir, e.Name))
+		_, wasSent := was[e.Name]
+		switch {
+		case err != nil:
+		case info.Mode().Type() != e.Type && overlaps(e.Name, added):
+			moved = append(moved, e.Name)
+		case !wasSent && !old.isGuessed && !info.IsDir() && !s.isSame(e):
+			moved = append(moved, e.Name)
+		}
+	}
+	if len(doubtful) > 0 {
+		moved = append(moved, slices.DeleteFunc(listStale(doubtful, s.FindUses(s.unpacked()).Sources), func(name string) bool {
+			_, isSent := is[name]
+			return isSent
+		})...)
+	}
+	kept := filepath.Join(s.place("kept"), time.Now().UTC().Format("20060102T150405.000Z"))
+	for _, name := range moved {
+		from, to := filepath.Join(s.Dir, name), filepath.Join(kept, name)
+		if _, err := os.Lstat(from); err != nil { // it has gone with its directory
+			continue
+		}
+		if err := errors.Join(os.MkdirAll(filepath.Dir(to), 0o700), os.Rename(from, to)); err != nil {
+			return fmt.Errorf("keep %s: %w", name, err)
+		}
+		s.Kept = append(s.Kept, to)
+	}
+	return nil
+}
+
+// removeDeparted removes the entries that the project no longer has. A directory stays while
+// something is in it.
+func (s *Site) removeDeparted(root *os.Root, old []bundle.Entry) error {
+	is := indexEntries(s.Entries)
+	old = slices.Clone(old)
+	slices.SortFunc(old, func(a, b bundle.Entry) int { return len(b.Name) - len(a.Name) }) // a directory after its entries
+	for _, e := range old {
+		info, err := root.Lstat(e.Name)
+		if now, isSent := is[e.Name]; err != nil || info.Mode().Type() != e.Type || isSent && now == e.Type {
+			continue
+		}
+		if err := root.Remove(e.Name); err != nil && !info.IsDir() {
+			return err
+		}
+	}
+	return nil
+}
+
+// install brings one entry from the copy. A file that is the same keeps its times and its inode,
+// and a directory that a command has given to another user keeps its mode.
+func (s *Site) install(e bundle.Entry) error {
+	from, to := filepath.Join(s.unpacked(), e.Name), filepath.Join(s.Dir, e.Name)
+	wanted, err := os.Lstat(from)
+	if err != nil {
+		return err
+	}
+	found, err := os.Lstat(to)
+	switch {
+	case e.Type.IsDir() && err != nil:
+		return errors.Join(os.Mkdir(to, 0o700), os.Chmod(to, wanted.Mode().Perm()))
+	case e.Type.IsDir() && !found.IsDir():
+		return fmt.Errorf("%s is not a directory: move it away", to)
+	case e.Type.IsDir() && (found.Mode() == wanted.Mode() || !isOwn(found)):
+		return nil
+	case e.Type.IsDir():
+		return os.Chmod(to, wanted.Mode().Perm())
+	case err == nil && found.Mode() == wanted.Mode() && s.isSame(e):
+		return nil
+	}
+	return os.Rename(from, to)
+}
+
+// isSame reports whether a file or a link has the same content in the site and in the copy.
+func (s *Site) isSame(e bundle.Entry) bool {
+	read := os.ReadFile
+	if e.Type == fs.ModeSymlink {
+		read = func(path string) ([]byte, error) {
+			target, err := os.Readlink(path)
+			return []byte(target), err
+		}
+	}
+	from, to := filepath.Join(s.unpacked(), e.Name), filepath.Join(s.Dir, e.Name)
+	a, noA := os.Lstat(from)
+	b, noB := os.Lstat(to)
+	if noA != nil || noB != nil || a.Size() != b.Size() || a.Mode().Type() != b.Mode().Type() {
+		return false
+	}
+	wanted, noA := read(from)
+	found, noB := read(to)
+	return noA == nil && noB == nil && bytes.Equal(wanted, found)
+}

@@ -1,0 +1,191 @@
+package site
+
+import (
+	"bytes"
+	"cmp"
+	"compress/gzip"
+	"context"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+)
+
+// Pack is the files that a host gets.
+type Pack struct {
+	Digest  string
+	Entries []bundle.Entry
+	Held    map[string]Fate // what stays behind, by name
+	Data    func() []byte   // the tar.gz
+
+	parts [][]byte // of the tar
+}
+
+// Mentions reports whether a text occurs in the files.
+func (p *Pack) Mentions(text string) bool {
+	return slices.ContainsFunc(p.parts, func(part []byte) bool { return bytes.Contains(part, []byte(text)) })
+}
+
+// HasEncrypted reports whether a host may want one of the files opened.
+func (p *Pack) HasEncrypted() bool {
+	return slices.ContainsFunc(p.Entries, func(e bundle.Entry) bool { return strings.HasSuffix(e.Name, ".age") })
+}
+
+// Pack returns the files for a host whose manifest has these needs. name is that of the
+// directory on the host.
+func (s *Site) Pack(ctx context.Context, needs Needs, name string) (*Pack, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	key := fmt.Sprintf("%q %q", name, needs)
+	if s.packs[key] != nil {
+		return s.packs[key], nil
+	}
+	extra, held, err := s.choose(ctx, needs, name)
+	if err != nil {
+		return nil, err
+	}
+	common, err := s.archive()
+	if err != nil {
+		return nil, err
+	}
+	p := &Pack{Entries: slices.Concat(s.common.entries, extra), Held: held, parts: [][]byte{common}}
+	if len(extra) > 0 {
+		more, err := s.writeTar(extra)
+		if err != nil {
+			return nil, err
+		}
+		const trailer = 1024 // the two blocks that end a tar archive
+		p.parts = [][]byte{common[:len(common)-trailer], more}
+	}
+	p.Digest, p.Data = wire.Digest(p.parts...), sync.OnceValue(func() []byte { return Compress(p.parts...) })
+	s.packs[key] = p
+	return p, nil
+}
+
+// List returns the entries that Pack would pack, and those that stay behind.
+func (s *Site) List(ctx context.Context, needs Needs) ([]bundle.Entry, map[string]Fate, error) {
+	extra, held, err := s.choose(ctx, needs, "")
+	return slices.Concat(s.common.entries, extra), held, err
+}
+
+// choice collects the entries that one host gets beyond those of all hosts.
+type choice struct {
+	*Site
+	extra  map[string]bundle.Entry
+	held   map[string]Fate
+	levels int // the most ../ of a name
+}
+
+func (s *Site) choose(ctx context.Context, needs Needs, alias string) (extra []bundle.Entry, held map[string]Fate, err error) {
+	c := &choice{Site: s, extra: map[string]bundle.Entry{}, held: maps.Clone(s.common.held)}
+	for _, file := range needs.Named { // sorted, so a directory comes before its entries
+		if name, fate := s.Find(file); !fate.IsNeverSent() {
+			err = cmp.Or(err, c.addNamed(ctx, name, fate))
+		}
+	}
+	for _, dir := range needs.Homes {
+		if name, fate := s.Find(dir); (fate == Outside || fate == Linked) && path.Base(name) != ".." {
+			err = cmp.Or(err, c.addTree(ctx, name, false))
+		}
+	}
+	for _, dir := range needs.Listed {
+		if name, fate := s.Find(dir); !fate.IsNeverSent() {
+			c.add(name)
+		}
+	}
+	maps.DeleteFunc(c.held, func(name string, _ Fate) bool {
+		entry, isSent := c.extra[name]
+		return isSent && !entry.Type.IsDir()
+	})
+	extra = bundle.Enclose(slices.Collect(maps.Values(c.extra)), s.Dir, c.levels, alias)
+	slices.SortFunc(extra, func(a, b bundle.Entry) int { return cmp.Compare(a.Name, b.Name) })
+	return slices.CompactFunc(extra, func(a, b bundle.Entry) bool { return a.Name == b.Name }), c.held, err
+}
+
+// addNamed adds a file, or a directory with all that is in it.
+func (c *choice) addNamed(ctx context.Context, name string, fate Fate) error {
+	hasHeld := func() bool {
+		return slices.ContainsFunc(c.Held(Linked, Key, Values, Untracked), func(held string) bool { return IsBelow(held, name) })
+	}
+	if info, err := os.Stat(c.path(name)); err != nil || !info.IsDir() || fate == Sent && !hasHeld() {
+		c.add(name)
+		return nil //nolint:nilerr // a command may make it on the host
+	}
+	if path.Base(name) == ".." {
+		return fmt.Errorf("%s holds the manifest's own directory: name the files in it that the hosts need", name)
+	}
+	return c.addTree(ctx, name, true)
+}
+
+func (c *choice) addTree(ctx context.Context, name string, isNamed bool) error {
+	if !c.add(name) {
+		return nil
+	}
+	found, err := c.scan(ctx, name, isNamed)
+	if err != nil {
+		return err
+	}
+	delete(c.held, name)
+	for _, entry := range found.entries {
+		delete(c.held, entry.Name)
+		if _, has := c.extra[entry.Name]; !has && !c.sent[entry.Name] {
+			c.extra[entry.Name] = entry
+		}
+	}
+	for _, held := range slices.Sorted(maps.Keys(found.held)) {
+		if c.held[held] = found.held[held]; isNamed && found.held[held] == Linked {
+			target, _ := os.Readlink(c.path(held))
+			return fmt.Errorf("%s: the link to %q leads out of %s, which the manifest copies", held, target, name)
+		}
+	}
+	return nil
+}
+
+// add adds one entry with the directories above it, as what its links lead to. It reports whether
+// entries below it can follow.
+func (c *choice) add(name string) bool {
+	if path.Base(name) == ".." {
+		c.levels = max(c.levels, strings.Count(name, ".."))
+		return true
+	}
+	if known, has := c.extra[name]; has || c.sent[name] {
+		return known.Link == ""
+	}
+	if !c.add(path.Dir(name)) {
+		return false
+	}
+	info, err := os.Stat(c.path(name))
+	if err == nil {
+		c.extra[name] = bundle.Entry{Name: name, Type: info.Mode() & fs.ModeType, From: c.path(name)}
+	}
+	return err == nil
+}
+
+func (s *Site) writeTar(entries []bundle.Entry) ([]byte, error) {
+	root, err := os.OpenRoot(s.Dir)
+	if err != nil {
+		return nil, err
+	}
+	defer root.Close()
+	var archive bytes.Buffer
+	err = bundle.WriteTar(root, entries, &archive, wire.Limits)
+	return archive.Bytes(), err
+}
+
+// Compress returns data in the format of gzip.
+func Compress(data ...[]byte) []byte {
+	var packed bytes.Buffer
+	w, _ := gzip.NewWriterLevel(&packed, gzip.BestSpeed) // the level is valid
+	for _, part := range data {
+		_, _ = w.Write(part) // a buffer takes every write
+	}
+	_ = w.Close()
+	return packed.Bytes()
+}

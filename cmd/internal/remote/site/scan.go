@@ -1,0 +1,197 @@
+package site
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/model"
+)
+
+// listing is a directory, divided into what travels and what stays behind. Names start at the
+// manifest's directory, and may begin with ../.
+type listing struct {
+	entries   []bundle.Entry
+	held      map[string]Fate // nothing below one of these is listed
+	untracked []string        // what git ignores, and travels all the same
+}
+
+// scanner makes one listing.
+type scanner struct {
+	*Site
+	listing
+	top      string // the name of the directory
+	real     string // its path without links
+	isNamed  bool   // the manifest names it, and so all that is in it
+	patterns bundle.Patterns
+	isInGit  func(name string, isDir bool) bool // reports that git does not ignore an entry
+	values   []string                           // the files of values of the inventories that stay behind
+}
+
+// scan lists a directory.
+func (s *Site) scan(ctx context.Context, top string, isNamed bool) (*listing, error) {
+	c := &scanner{Site: s, listing: listing{held: map[string]Fate{}}, top: top, isNamed: isNamed}
+	root, err := os.OpenRoot(s.path(top))
+	if err != nil {
+		return nil, model.WithoutPath(err)
+	}
+	defer root.Close()
+	if c.real, err = filepath.EvalSymlinks(s.path(top)); err != nil {
+		return nil, err
+	}
+	if c.patterns, err = bundle.ReadPatterns(root, bundle.IgnoreFile); err != nil {
+		return nil, err
+	}
+	if s.common == nil { // the first listing is that of the manifest's directory
+		s.patterns = c.patterns
+	}
+	if !isNamed {
+		c.isInGit = askGit(ctx, root)
+	}
+	err = fs.WalkDir(root.FS(), ".", c.visit)
+	c.holdValues()
+	return &c.listing, err
+}
+
+// holdValues keeps the files of values with their inventory, which the walk may have met after them.
+func (c *scanner) holdValues() {
+	c.entries = slices.DeleteFunc(c.entries, func(e bundle.Entry) bool {
+		below, _ := within(c.top, e.Name)
+		if !e.Type.IsRegular() || !slices.Contains(c.values, c.path(e.Name)) || c.patterns.Keep(below, false) {
+			return false
+		}
+		c.held[e.Name] = Values
+		return true
+	})
+}
+
+func (c *scanner) visit(below string, d fs.DirEntry, err error) error {
+	name := path.Join(c.top, below)
+	if err != nil {
+		return fmt.Errorf("%s: %w", name, model.WithoutPath(err))
+	}
+	if below == "." {
+		return nil
+	}
+	fate, err := c.judge(below, d)
+	switch {
+	case err != nil:
+		return fmt.Errorf("%s: %w", name, err)
+	case fate != Sent:
+		if c.held[name] = fate; d.IsDir() {
+			return fs.SkipDir
+		}
+		return nil
+	case len(c.entries) == wire.Limits.Entries:
+		return fmt.Errorf("%s: a bundle holds at most %d entries", name, len(c.entries))
+	}
+	entry := bundle.Entry{Name: name, Type: d.Type()}
+	if c.top != "." {
+		entry.From = c.path(name)
+		target, _ := os.Readlink(entry.From) // "" for another entry
+		entry.Link = bundle.PlainTarget(target)
+	}
+	c.entries = append(c.entries, entry)
+	return nil
+}
+
+// judge returns the fate of an entry whose directory travels.
+func (c *scanner) judge(below string, d fs.DirEntry) (Fate, error) {
+	name := path.Join(c.top, below)
+	switch {
+	case d.Name() == ".git", below == bundle.Outside, c.patterns.Ignore(below, d.IsDir()), c.Site.patterns.Ignore(name, d.IsDir()):
+		return Ignored, nil
+	case !d.IsDir() && c.isPrivate(name):
+		return Private, nil
+	case d.Type() == fs.ModeSymlink && c.leadsOut(below):
+		return Linked, nil
+	case c.isNamed:
+		return Sent, nil
+	}
+	if !c.patterns.Keep(below, d.IsDir()) {
+		if fate := c.judgeUnnamed(below, d); fate != Sent {
+			return fate, nil
+		}
+	}
+	if !d.Type().IsRegular() || c.SendsKeys {
+		return Sent, nil
+	}
+	if kind, err := bundle.ReadKeyKind(c.path(name)); kind != "" || err != nil {
+		return Key, err
+	}
+	return Sent, nil
+}
+
+// judgeUnnamed finds inventories, and the files that git ignores.
+func (c *scanner) judgeUnnamed(below string, d fs.DirEntry) Fate {
+	name := path.Join(c.top, below)
+	switch {
+	case c.ReadInventory != nil && (isValues(d.Name()) || d.Type().IsRegular() && c.isInventory(name)):
+		return Values
+	case c.isInGit(below, d.IsDir()):
+	case c.Edition >= 2:
+		return Untracked
+	case !slices.ContainsFunc(c.untracked, func(dir string) bool { return IsBelow(name, dir) }):
+		c.untracked = append(c.untracked, name)
+	}
+	return Sent
+}
+
+func isValues(name string) bool { return name == "group_vars" || name == "host_vars" }
+
+var inventoryName = model.Pattern(`^(hosts|inventory)(\.\w+)?$|(^|/)inventor(y|ies)/`)
+
+var backupEnding = model.Pattern(`(~|\.(bak|old|orig))$`)
+
+// isInventory reports whether a file lists hosts, and notes its files of values. Under any name,
+// an inventory may lie beside the manifest or beside the file of hosts, as production does beside staging.
+func (c *scanner) isInventory(name string) bool {
+	original, dir := backupEnding().ReplaceAllString(name, ""), c.path(path.Dir(name))
+	if !slices.Contains([]string{"", ".ini", ".yml", ".yaml", ".json"}, path.Ext(original)) {
+		return false
+	}
+	isLikely := inventoryName().MatchString(original) || slices.ContainsFunc([]string{"group_vars", "host_vars"}, func(values string) bool {
+		_, err := os.Lstat(filepath.Join(dir, values))
+		return err == nil
+	})
+	if !isLikely && dir != c.Dir && !slices.Contains(c.privateDirs, dir) {
+		return false
+	}
+	values, ok := c.ReadInventory(c.path(name), isLikely)
+	c.values = append(c.values, values...)
+	return ok
+}
+
+// leadsOut reports whether a link would lead elsewhere on a host.
+func (c *scanner) leadsOut(below string) bool {
+	link := filepath.Join(c.real, below)
+	if target, err := os.Readlink(link); err != nil || bundle.CheckLink(below, bundle.PlainTarget(target)) != nil {
+		return true
+	}
+	target, err := filepath.EvalSymlinks(link)
+	_, isInside := within(c.real, target)
+	return err == nil && !isInside
+}
+
+// askGit returns a function that reports whether git does not ignore an entry of a directory.
+// Without git or a checkout, the .gitignore of the directory decides.
+func askGit(ctx context.Context, root *os.Root) func(name string, isDir bool) bool {
+	out, err := exec.CommandContext(ctx, "git", "-C", root.Name(), "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory").Output()
+	ignored := map[string]bool{}
+	for name := range strings.SplitSeq(string(out), "\x00") {
+		ignored[strings.TrimSuffix(name, "/")] = true
+	}
+	if err == nil && !ignored["."] { // else the checkout ignores the whole directory
+		return func(name string, _ bool) bool { return !ignored[name] }
+	}
+	patterns, _ := bundle.ReadPatterns(root, ".gitignore") // git refuses no such file either
+	return func(name string, isDir bool) bool { return !patterns.Ignore(name, isDir) }
+}

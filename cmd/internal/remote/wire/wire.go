@@ -1,0 +1,130 @@
+// Package wire holds what the two ends of an ssh connection say to each other. Both are the
+// same version of settle, so nothing here is a stored or a public format.
+//
+// The operator's settle sends orders, each a line of JSON. The settle on the host answers with
+// messages, each a line of JSON after Mark. Other lines come from the host's login scripts,
+// shell and sudo.
+package wire
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
+)
+
+// Command is the hidden command of settle that runs on a host.
+const Command = "__ssh"
+
+// Mark begins every line that a host addresses to the operator's settle.
+const Mark = "@settle "
+
+// Limits bound the directory that a host gets. Both ends hold it in memory. Modes stay,
+// because a new file takes that of its source.
+var Limits = bundle.Limits{Packed: 257 << 20, Unpacked: 256 << 20, Entries: 20_000, Modes: true}
+
+// Order is one line from the operator. One of its fields is set.
+type Order struct {
+	Describe bool     `json:"describe,omitempty"` // answered by Message.Machine
+	Request  *Request `json:"request,omitempty"`
+	Clear    *Clear   `json:"clear,omitempty"`   // answers Message.Decrypt
+	Answer   *Answer  `json:"answer,omitempty"`  // answers Message.Question
+	Confirm  bool     `json:"confirm,omitempty"` // answers Message.Asks; the end of the input is no
+	Signal   int      `json:"signal,omitempty"`
+
+	// SiteSize answers Message.WantsSite. So many bytes of a tar.gz follow the line.
+	SiteSize int    `json:"site_size,omitempty"`
+	Site     []byte `json:"-"`
+}
+
+// Request is one command.
+type Request struct {
+	Args      []string              `json:"args"`    // a command line that never becomes that of a process
+	Environ   []string              `json:"environ"` // SETTLE_VAR_NAME=VALUE
+	VarFiles  []manifests.ValueFile `json:"var_files"`
+	FactFiles []manifests.ValueFile `json:"fact_files"`
+	Site      Site                  `json:"site"` // without a name for a command that takes no manifest
+	Inventory Inventory             `json:"inventory"`
+	Words     []string              `json:"words"` // the arguments before the manifest
+
+	RebootTimeout time.Duration `json:"reboot_timeout"`
+	Done          []string      `json:"done"` // the resources that this apply has changed before a reboot
+
+	AllowRelative bool `json:"allow_relative"`
+}
+
+// Site describes the directory of a manifest.
+type Site struct {
+	Name     string         `json:"name"`     // of the directory on the host
+	Manifest string         `json:"manifest"` // its name in the directory
+	Digest   string         `json:"digest"`   // the SHA-256 of what bundle.WriteTar writes for Entries
+	Origin   string         `json:"origin"`   // the Digest of the operator's path of the directory
+	Entries  []bundle.Entry `json:"entries"`
+
+	Held map[string]string `json:"held"` // why the host does not get an entry, by name
+}
+
+// Clear is the text of an encrypted file, or why the host does not get it.
+type Clear struct {
+	Text  []byte `json:"text"`
+	Error string `json:"error"`
+}
+
+// Message is one line from a host. One of its fields is set, and Asks beside Report.
+type Message struct {
+	Machine   *Machine      `json:"machine,omitempty"`
+	WantsSite bool          `json:"wants_site,omitempty"`
+	Decrypt   string        `json:"decrypt,omitempty"` // the Digest of an encrypted file
+	Question  *Question     `json:"question,omitempty"`
+	Reboot    *Reboot       `json:"reboot,omitempty"`
+	Output    *Output       `json:"output,omitempty"`
+	Event     *render.Event `json:"event,omitempty"`
+	Log       string        `json:"log,omitempty"`
+	Resource  *Resource     `json:"resource,omitempty"` // the next of the report that follows
+	Report    *model.Report `json:"report,omitempty"`   // without its resources
+	Asks      bool          `json:"asks,omitempty"`     // the report is the plan of --confirm
+}
+
+// Machine holds the facts and the environment of a host.
+type Machine struct {
+	Facts   json.RawMessage `json:"facts"`
+	Environ []string        `json:"environ"`
+	Boot    string          `json:"boot"` // the id of its boot
+}
+
+// Reboot announces the reboot of a host. The zero value takes that back.
+type Reboot struct {
+	ID     string `json:"id"`   // of the resource
+	Boot   string `json:"boot"` // the id of the boot that is going to end
+	IsHeld bool   `json:"held"` // the run waits for it
+}
+
+// Output is a part of the output of a command other than plan and apply.
+type Output struct {
+	Out string `json:"out"`
+	Err string `json:"err"`
+}
+
+// Resource is a resource of a report, with the parts that its JSON object lacks.
+type Resource struct {
+	Report       model.ResourceReport `json:"report"`
+	Presentation model.Presentation   `json:"presentation"`
+	Times        model.Times          `json:"times"`
+}
+
+// Identity returns what two programs have in common that can talk to each other.
+func Identity(version string) string { return version + "/1" }
+
+// Digest returns the SHA-256 of some bytes, in hex.
+func Digest(data ...[]byte) string {
+	hash := sha256.New()
+	for _, part := range data {
+		_, _ = hash.Write(part) // a hash takes every write
+	}
+	return hex.EncodeToString(hash.Sum(nil))
+}

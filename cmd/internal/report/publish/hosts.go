@@ -1,0 +1,116 @@
+package publish
+
+import (
+	"errors"
+	"fmt"
+	"os"
+
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/providers/replace"
+)
+
+// Hosts publishes a run over ssh. Its hosts have numbers, and the methods for one host are
+// called by one goroutine at a time.
+type Hosts struct {
+	p       *Publisher
+	names   []string
+	isHeard []bool // by host: its events are published as they come
+}
+
+// NewHosts returns a publisher for some hosts, and publishes the first event.
+func NewHosts(o Options, names []string) *Hosts {
+	return &Hosts{p: New(o), names: names, isHeard: make([]bool, len(names))}
+}
+
+// Begin starts to show the progress of so many hosts.
+func (h *Hosts) Begin(total int) { h.p.progress.BeginSome(total, len(h.names)) }
+
+// End removes the progress.
+func (h *Hosts) End() { h.p.progress.End() }
+
+// Hide removes the progress until the returned function is called. One caller at a time has the terminal.
+func (h *Hosts) Hide() (show func()) { return h.p.progress.Hide() }
+
+// Started adds a host to the progress.
+func (h *Hosts) Started(n int) { h.p.progress.Started(n, h.names[n]) }
+
+// Finished removes a host from the progress.
+func (h *Hosts) Finished(n int, failed bool) { h.p.progress.Finished(n, failed) }
+
+// Event publishes an event that a host has sent. The first and the last come from Report.
+func (h *Hosts) Event(n int, e render.Event) {
+	host := h.names[n]
+	switch {
+	case e.Type == render.EventRunStarted:
+		h.isHeard[n] = true
+	case e.Type == render.EventResourceStarted:
+		h.p.progress.Rename(n, host+" "+e.ID)
+	case e.Type == render.EventOutput && e.Line != nil:
+		h.p.progress.HadOutput(n)
+		h.p.Err.PrintOutput(h.p.Err.LinePrefix(host+" "+e.ID), []byte(*e.Line))
+	case e.Type != render.EventResourceFinished || e.Resource == nil:
+		return
+	}
+	e.Host, e.Report = host, nil
+	h.p.writeEvent(e)
+}
+
+// Log shows a line that a host has logged.
+func (h *Hosts) Log(n int, line string) {
+	h.p.Err.PrintOutput(h.p.Err.LinePrefix(h.names[n]), []byte(line))
+}
+
+// Report publishes the last event of a host, and those before it when none has come.
+func (h *Hosts) Report(n int, run render.HostRun) {
+	r := &run.Report
+	if !h.isHeard[n] {
+		h.p.writeEvent(render.Event{Type: render.EventRunStarted, Host: r.Host, Run: r.Run, Mode: r.Mode, Manifest: r.Manifest, Name: r.Name})
+		for i := range r.Resources {
+			h.p.writeEvent(render.Event{Type: render.EventResourceFinished, Host: r.Host, Resource: &r.Resources[i]})
+		}
+	}
+	h.p.writeEvent(render.Event{Type: render.EventRunFinished, Host: r.Host, Run: r.Run, Report: r})
+}
+
+// PrintText writes the reports for people, if standard output is for them.
+func (h *Hosts) PrintText(runs []render.HostRun) {
+	if p := h.p; p.Output == "text" {
+		p.print(p.pipeline.EscapeText(render.HostsText(runs, p.textOptions())))
+	}
+}
+
+// Close writes what covers all hosts, except for the text. An error names every file that could
+// not be written.
+func (h *Hosts) Close(runs []render.HostRun) error {
+	p, titled := h.p, render.HostReports(runs, "")
+	all := []error{p.pipeline.writeOutputs(titled)}
+	events := p.files.events
+	for _, file := range p.Files {
+		var err error
+		if file.Format == "jsonl" {
+			err, events = events[0].close(), events[1:]
+		} else {
+			err = writeReport(file.Path, renderHosts(file, runs))
+		}
+		if err != nil {
+			all = append(all, fmt.Errorf("write report %s: %w", file.Path, replace.ExplainError(err)))
+		}
+	}
+	if p.Output == "json" {
+		p.print(p.pipeline.EscapeJSON(render.HostsJSON(runs)))
+	}
+	p.pipeline.end(titled, p.Output == "text", p.print)
+	return errors.Join(all...)
+}
+
+func renderHosts(file File, runs []render.HostRun) []byte {
+	if file.Format == "json" {
+		return render.HostsJSON(runs)
+	}
+	format, _ := render.FindFormat(file.Format) // UnmarshalText has checked it
+	o := render.Options{ByHost: true}
+	if format.Follows {
+		o.Previous, _ = os.ReadFile(file.Path) // without the file there are no earlier runs to count
+	}
+	return format.Render(render.HostReports(runs, file.Format), o)
+}

@@ -1,0 +1,183 @@
+package publish
+
+import (
+	"cmp"
+	"crypto/rand"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/report/terminal"
+	"github.com/settle-cm/settle/model"
+)
+
+// DetectCI returns the system that runs the pipeline: the value of --ci, or with
+// auto the system whose environment variables are set.
+func DetectCI(flag string) string {
+	switch {
+	case flag != "auto":
+		return flag
+	case os.Getenv("GITHUB_ACTIONS") == "true":
+		return "github"
+	case os.Getenv("GITLAB_CI") == "true":
+		return "gitlab"
+	}
+	return "none"
+}
+
+// The variables in which GitHub names the files that a step appends to.
+const (
+	summaryVariable = "GITHUB_STEP_SUMMARY"
+	outputVariable  = "GITHUB_OUTPUT"
+)
+
+// PipelineFiles returns the files that a publisher appends to, for a value of --ci.
+// A file that the pipeline does not name is "".
+func PipelineFiles(flag string) []string {
+	if DetectCI(flag) != "github" {
+		return nil
+	}
+	return []string{os.Getenv(summaryVariable), os.Getenv(outputVariable)}
+}
+
+// Pipeline is the CI system around this process, if there is one. It gets
+// annotations, sections and summaries in the form that it understands.
+type Pipeline struct {
+	console  *terminal.Console
+	quiet    bool
+	system   string
+	sections *sections // of GitLab, for the manifest that is run
+}
+
+// NewPipeline returns the pipeline for a value of --ci. From here on commands in
+// the output of others are fenced off.
+func NewPipeline(flag string, c *terminal.Console, quiet bool) *Pipeline {
+	p := &Pipeline{console: c, quiet: quiet, system: DetectCI(flag)}
+	if p.system == "github" {
+		c.SetFence(render.Fence("settle-" + rand.Text()))
+	}
+	return p
+}
+
+// hideSecrets asks the pipeline to hide values in its log.
+func (p *Pipeline) hideSecrets(values []string) {
+	if p.system == "github" {
+		p.console.WriteCommand(render.MaskCommands(values))
+	}
+}
+
+// begin is called before a manifest is walked.
+func (p *Pipeline) begin(m *model.Manifest) {
+	if p.system == "gitlab" && !p.quiet {
+		p.sections = newSections(p.console, m)
+	}
+}
+
+// printOutput writes a line of a resource's output into its section. It returns
+// false when the pipeline has no sections.
+func (p *Pipeline) printOutput(n int, line []byte) (printed bool) {
+	if p.sections == nil {
+		return false
+	}
+	p.sections.printLine(n, line)
+	return true
+}
+
+// finished ends the section of a resource.
+func (p *Pipeline) finished(n int, o *model.ResourceReport) {
+	if p.sections != nil {
+		p.sections.finished(n, o)
+	}
+}
+
+// EscapeText changes lines of a text that the pipeline would read as commands.
+func (p *Pipeline) EscapeText(text []byte) []byte {
+	if p.system == "github" {
+		return render.EscapeCommands(text)
+	}
+	return text
+}
+
+// EscapeJSON does the same to JSON, without changing its value.
+func (p *Pipeline) EscapeJSON(doc []byte) []byte {
+	if p.system == "github" {
+		return render.EscapeCommandsJSON(doc)
+	}
+	return doc
+}
+
+// end is called when all manifests have been run. Annotations follow a report in
+// text form on standard output. With other formats they go to standard error, and so
+// they do after a fence: the runner reads the two streams in any order, and may still be inside it.
+func (p *Pipeline) end(reports []model.Report, asText bool, print func([]byte)) {
+	if p.system != "github" {
+		return
+	}
+	p.console.WriteCommand(nil)
+	if asText && !p.console.HasFenced() {
+		p.annotate(reports, print)
+	} else {
+		p.annotate(reports, p.console.WriteCommand)
+	}
+	if err := appendTo(summaryVariable, render.Markdown(reports, render.Options{})); err != nil {
+		p.console.PrintError(err.Error()) // only people read it, so the run ends as before
+	}
+}
+
+// writeOutputs writes the outputs that later steps read.
+func (p *Pipeline) writeOutputs(reports []model.Report) error {
+	if p.system != "github" {
+		return nil
+	}
+	return appendTo(outputVariable, render.Outputs(reports))
+}
+
+// Annotate makes the pipeline show failures beside the lines of the manifests.
+func (p *Pipeline) Annotate(reports []model.Report) { p.annotate(reports, p.console.WriteCommand) }
+
+func (p *Pipeline) annotate(reports []model.Report, write func([]byte)) {
+	if p.system == "github" {
+		write(render.Annotations(reports, pathInWorkspace))
+	}
+}
+
+// appendTo appends to the file that the pipeline names in a variable.
+func appendTo(variable string, text []byte) error {
+	path := os.Getenv(variable)
+	if path == "" {
+		return nil
+	}
+	file, err := openToAppend(path)
+	if err == nil {
+		_, err = file.Write(text)
+		err = cmp.Or(err, file.Close())
+	}
+	if err != nil {
+		return fmt.Errorf("write $%s: %w", variable, err)
+	}
+	return nil
+}
+
+// pathInWorkspace returns a path relative to the top of the repository.
+func pathInWorkspace(file string) string {
+	root := os.Getenv("GITHUB_WORKSPACE")
+	path, err := filepath.Abs(file)
+	if root == "" || err != nil {
+		return file
+	}
+	for _, resolve := range []func(string) (string, error){cleanPath, filepath.EvalSymlinks} {
+		from, err := resolve(root)
+		to, err2 := resolve(path)
+		if err != nil || err2 != nil {
+			continue
+		}
+		if rel, err := filepath.Rel(from, to); err == nil && rel != ".." && !strings.HasPrefix(rel, ".."+string(filepath.Separator)) {
+			return filepath.ToSlash(rel)
+		}
+	}
+	return file
+}
+
+func cleanPath(path string) (string, error) { return filepath.Clean(path), nil }

@@ -1,0 +1,67 @@
+package render
+
+import (
+	"bytes"
+	"fmt"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/model"
+)
+
+// History returns a list of runs for people, in the order given. It wraps the lines at
+// the columns of a terminal, and not at all with 0.
+func History(runs []model.RunRecord, columns int) []byte {
+	if len(runs) == 0 {
+		return []byte("no runs yet\n")
+	}
+	var rows [][]string
+	for i := range runs {
+		p := &runs[i]
+		row := []string{p.Run, p.Started.UTC().Format(time.DateTime), model.DescribeUser(p.User, p.Admin), endOfRun(p)}
+		if p.ExitCode != nil {
+			row = append(row, applySummary(&model.Report{Summary: p.Summary, DurationMS: p.DurationMS}))
+		}
+		rows = append(rows, row)
+	}
+	return wrapLines(AlignColumns(rows), columns)
+}
+
+// endOfRun returns in words how a run of the history ended.
+func endOfRun(p *model.RunRecord) string {
+	switch {
+	case p.Running:
+		return "is running"
+	case p.ExitCode == nil:
+		return "was killed"
+	}
+	return fmt.Sprintf("exit %d", *p.ExitCode)
+}
+
+// RunHeader returns the line above the report of an earlier run.
+func RunHeader(p *model.RunRecord) []byte {
+	line := "run " + p.Run + " of " + p.Started.UTC().Format(time.DateTime)
+	if p.User != "" {
+		line += " by " + model.DescribeUser(p.User, p.Admin)
+	}
+	return []byte(escape.Text(line+": "+endOfRun(p)) + "\n")
+}
+
+// AlignColumns returns rows as lines whose columns are aligned.
+func AlignColumns(rows [][]string) []byte {
+	var b, out bytes.Buffer
+	w := tabwriter.NewWriter(&b, 0, 0, 3, ' ', 0)
+	for _, row := range rows {
+		for i := range row {
+			row[i] = escape.Text(row[i])
+		}
+		fmt.Fprintln(w, strings.Join(row, "\t"))
+	}
+	_ = w.Flush()                              // a bytes.Buffer takes every write
+	for line := range bytes.Lines(b.Bytes()) { // an empty last column leaves blanks at the end
+		out.Write(append(bytes.TrimRight(line, " \n"), '\n'))
+	}
+	return out.Bytes()
+}

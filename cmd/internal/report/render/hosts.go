@@ -1,0 +1,210 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/report/columns"
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/model"
+)
+
+// The values of HostRun.Connection.
+const (
+	Unreachable = "unreachable" // nothing was run
+	Broken      = "broken"      // what was run is not known
+)
+
+// HostRun is the report of one host of a run over ssh. Its Host is the name that the user gave.
+type HostRun struct {
+	model.Report
+	Connection string `json:"connection,omitempty"`        // what went wrong with it
+	Said       string `json:"connection_output,omitempty"` // by ssh, or the host's shell, when there is no report
+}
+
+// HostsJSON returns {"runs": […]}, also for one host.
+func HostsJSON(runs []HostRun) []byte {
+	whole := struct {
+		Runs []HostRun `json:"runs"`
+	}{slices.Clone(runs)}
+	for i := range whole.Runs {
+		whole.Runs[i].Report = withoutNulls(runs[i].Report)
+	}
+	return Document(whole)
+}
+
+// HostReports returns the reports of hosts for a format that knows only manifests. Their names
+// begin with the host, except in metrics, which have a label for it. The format "" is that
+// of a pipeline.
+func HostReports(runs []HostRun, format string) []model.Report {
+	reports := make([]model.Report, len(runs))
+	for i := range runs {
+		r := runs[i].Report
+		if format != "metrics" {
+			r.Name, r.Manifest = r.Host+": "+displayName(&r), r.Host+":"+r.Manifest
+		}
+		if format == "" && r.Error != "" { // an annotation shows the error alone
+			r.Error = r.Host + ": " + r.Error
+		}
+		r.State.Dir = "" // settle show finds nothing on this machine
+		reports[i] = r
+	}
+	return reports
+}
+
+// HostsText returns the reports of hosts for people: each distinct change once, under the hosts
+// that have it; then warnings and failures in the same way; then a line for each host.
+func HostsText(runs []HostRun, o Options) []byte {
+	t := hostsText{textReport: textReport{Options: o}}
+	for i := range runs {
+		if r := runs[i]; !o.Quiet || r.ExitCode != 0 && r.ExitCode != 2 {
+			r.State.Dir = ""
+			t.runs = append(t.runs, r)
+		}
+	}
+	t.hosts = len(runs)
+	t.changes()
+	t.texts(t.listWarnings, false)
+	t.texts(t.listFailures, true)
+	t.summaries()
+	return t.b.Bytes()
+}
+
+type hostsText struct {
+	textReport
+	runs  []HostRun
+	hosts int // also those that --quiet leaves out
+}
+
+// alike is what some hosts have in common.
+type alike[T any] struct {
+	hosts []string
+	items []T
+}
+
+// groupByHosts returns each distinct item once, together with the others that the same hosts have.
+func groupByHosts[T any](runs []HostRun, list func(*HostRun) []T) []alike[T] {
+	var distinct []alike[T]
+	byText := map[string]int{}
+	for i := range runs {
+		for _, item := range list(&runs[i]) {
+			text := fmt.Sprintf("%q", any(item))
+			if _, ok := byText[text]; !ok {
+				byText[text], distinct = len(distinct), append(distinct, alike[T]{items: []T{item}})
+			}
+			d := &distinct[byText[text]]
+			d.hosts = slices.Compact(append(d.hosts, runs[i].Host))
+		}
+	}
+	var groups []alike[T]
+	byHosts := map[string]int{}
+	for _, d := range distinct {
+		hosts := strings.Join(d.hosts, " ")
+		if at, ok := byHosts[hosts]; ok {
+			groups[at].items = append(groups[at].items, d.items...)
+		} else {
+			byHosts[hosts], groups = len(groups), append(groups, d)
+		}
+	}
+	slices.SortStableFunc(groups, func(a, b alike[T]) int { return cmp.Compare(len(b.hosts), len(a.hosts)) })
+	return groups
+}
+
+func (t *hostsText) heading(hosts []string) {
+	const listed = 5 // for more, a count says enough when they are all
+	text := escape.Text(strings.Join(hosts, ", "))
+	if len(hosts) == t.hosts && t.hosts > listed {
+		text = fmt.Sprintf("all %d hosts", t.hosts)
+	}
+	t.line("%s", t.paint("1", columns.Wrap(text+":", 0, 2, t.Columns)))
+}
+
+func (t *hostsText) changes() {
+	for _, group := range groupByHosts(t.runs, t.listChanges) {
+		t.heading(group.hosts)
+		cut := cutDiffs(group.items, t.Options)
+		t.rows(group.items)
+		if cut > 0 {
+			t.line("%s not shown: -v shows all", model.CountNoun(cut, "more diff"))
+		}
+		t.b.WriteByte('\n')
+	}
+}
+
+// listChanges returns the rows of a host, without the times in which hosts differ, and without
+// what its failures tell.
+func (t *hostsText) listChanges(r *HostRun) []row {
+	var rows []row
+	for _, o := range r.Resources {
+		if o.Attempts = 0; isListed(&o, t.Options) && !isUnresolved(&o) && (t.Verbose || o.RootCause == "" && o.Status != model.NotReached) {
+			rows = append(rows, resourceRow(&r.Report, &o, t.Options))
+		}
+	}
+	return rows
+}
+
+// texts writes what list returns for the hosts. Of many failures, only the first keep their details.
+func (t *hostsText) texts(list func(*HostRun) []string, isCut bool) {
+	n := 0
+	for _, group := range groupByHosts(t.runs, list) {
+		t.heading(group.hosts)
+		for _, text := range group.items {
+			if n++; isCut && n > maxBlocks && !t.Verbose {
+				text, _, _ = strings.Cut(text, "\n  ")
+			}
+			t.line("%s", strings.TrimSuffix(text, "\n"))
+		}
+		t.b.WriteByte('\n')
+	}
+	if isCut && n > maxBlocks && !t.Verbose {
+		t.line("(%s without details: -v)\n", model.CountNoun(n-maxBlocks, "failure"))
+	}
+}
+
+func (t *hostsText) listWarnings(r *HostRun) []string {
+	var texts []string
+	for _, w := range allWarnings(&r.Report) {
+		if !t.Quiet {
+			texts = append(texts, WarningText(w, t.Options))
+		}
+	}
+	return texts
+}
+
+func (t *hostsText) listFailures(r *HostRun) []string {
+	var texts []string
+	for _, p := range r.Problems {
+		texts = append(texts, ProblemText(p, t.Options))
+	}
+	for _, o := range listUnresolved(&r.Report) {
+		block := textReport{Options: t.Options}
+		block.failureHead(o)
+		block.failureDetails(&r.Report, o)
+		texts = append(texts, block.b.String())
+	}
+	if lines := splitLines(r.Said); len(lines) > 1 { // the last one is in the line of the host
+		for i := range lines {
+			lines[i] = escape.Line(lines[i])
+		}
+		texts = append(texts, "  "+strings.Join(lines, "\n  "))
+	}
+	return texts
+}
+
+func (t *hostsText) summaries() {
+	width := 0
+	for i := range t.runs {
+		width = max(width, columns.Cells(escape.Text(t.runs[i].Host))+3)
+	}
+	for i := range t.runs {
+		r := &t.runs[i].Report
+		text := escape.Text(r.Error)
+		if len(r.Resources) > 0 || text == "" {
+			text = strings.TrimSuffix(summaryLine(r)+"; "+text, "; ")
+		}
+		host := escape.Text(r.Host)
+		t.line("%s%s%s", host, padding(host, width), t.paint(bold+outcomeColor(r), columns.Wrap(text, width, width, t.Columns)))
+	}
+}

@@ -1,0 +1,56 @@
+package render
+
+import (
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/model"
+)
+
+// RunningText writes the text report of an apply while it runs: the row of a resource
+// as soon as its result is known. What was written is not repeated at the end.
+type RunningText struct {
+	text   textReport
+	report *model.Report
+}
+
+// NewRunningText begins the report of a run of these resources.
+func NewRunningText(r *model.Report, resources []model.Resource, o Options) *RunningText {
+	t := &RunningText{textReport{Options: o}, r}
+	t.Renumber(resources, nil)
+	t.text.title(r)
+	t.text.runWarnings(r)
+	return t
+}
+
+// Renumber goes on with other resources. moved has the new index of each one that was added.
+func (t *RunningText) Renumber(resources []model.Resource, moved map[int]int) {
+	ids, listed := make([]string, len(resources)), make([]bool, len(resources))
+	for i := range resources {
+		ids[i] = escape.Text(resources[i].ID())
+	}
+	for was, n := range moved {
+		listed[n] = t.text.listed[was]
+	}
+	t.text.listed, t.text.idColumn = listed, max(t.text.idColumn, t.text.fitIDs(ids))
+}
+
+// Add writes the row of resource n. Skipped resources wait for the end, where many with
+// one cause are one row.
+func (t *RunningText) Add(n int, o *model.ResourceReport) {
+	if isListed(o, t.text.Options) && foldKey(o) == "" {
+		t.text.listed[n] = true
+		t.text.rows([]row{resourceRow(t.report, o, t.text.Options)})
+	}
+}
+
+// End writes the rest of the report, which is complete now.
+func (t *RunningText) End() {
+	t.text.runWarnings(t.report)
+	t.text.results(t.report)
+}
+
+// Take returns what was written since it was called last.
+func (t *RunningText) Take() []byte {
+	text := append([]byte(nil), t.text.b.Bytes()...)
+	t.text.b.Reset()
+	return text
+}

@@ -1,0 +1,293 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/report/columns"
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/model"
+)
+
+// A failure early in a long chain skips hundreds of resources. More skips with one
+// root cause than skipsAll are shown as the first skipsListed and a count.
+const (
+	skipsListed = 3
+	skipsAll    = 5
+)
+
+// row is one line of the table, with the lines below it.
+type row struct {
+	symbol, id, status, note string
+	color                    string // of symbol and status
+	below                    []string
+	diff                     []paintedLine
+}
+
+// paintedLine is a line with the colour that it gets once it is wrapped.
+type paintedLine struct{ color, text string }
+
+// tableRows returns the rows that the options ask for, in the order of the manifest.
+// It leaves out those that were listed before.
+func tableRows(r *model.Report, opts Options, before []bool) []row {
+	var rows []row
+	folded := countFolded(r, opts)
+	listed := map[string]int{}
+	for i := range r.Resources {
+		o := &r.Resources[i]
+		key := foldKey(o)
+		switch {
+		case !isListed(o, opts), i < len(before) && before[i]:
+			continue
+		case folded[key] > 0:
+			if listed[key]++; listed[key] > skipsListed {
+				if listed[key] == skipsListed+1 {
+					rows = append(rows, foldedRow(o, folded[key]-skipsListed))
+				}
+				continue
+			}
+		}
+		rows = append(rows, resourceRow(r, o, opts))
+	}
+	return rows
+}
+
+func isListed(o *model.ResourceReport, opts Options) bool {
+	switch {
+	case opts.Quiet:
+		return isUnresolved(o)
+	case o.Status == model.Stable:
+		return opts.Verbose
+	}
+	return true
+}
+
+// foldKey returns the key that rows share which may be folded: their status and
+// root cause, or reason. It is "" for a row that is never folded.
+func foldKey(o *model.ResourceReport) string {
+	if o.Status == model.Skipped || o.Status == model.NotReached {
+		return o.Status.String() + " " + cmp.Or(o.RootCause, o.Reason)
+	}
+	return ""
+}
+
+// countFolded returns the number of rows of each key that has too many to list.
+func countFolded(r *model.Report, opts Options) map[string]int {
+	n := map[string]int{}
+	if opts.Verbose || opts.Quiet {
+		return n
+	}
+	for i := range r.Resources {
+		if key := foldKey(&r.Resources[i]); key != "" {
+			n[key]++
+		}
+	}
+	for key, many := range n {
+		if many <= skipsAll {
+			delete(n, key)
+		}
+	}
+	return n
+}
+
+func foldedRow(o *model.ResourceReport, n int) row {
+	note := escape.Text(o.Reason)
+	if o.RootCause != "" {
+		note = "because of " + escape.Text(o.RootCause)
+	}
+	return row{symbol: skippedSymbol, color: symbolColors[skippedSymbol], id: fmt.Sprintf("%d more", n), status: statusText(o.Status), note: note}
+}
+
+func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
+	line := row{symbol: symbol(o), id: escape.Text(o.ID), status: resultText(o), note: noteText(o)}
+	_, line.note = trimStatus(line.status, line.note)
+	line.color = symbolColors[line.symbol]
+	if o.Ignored {
+		line.color = yellow
+	}
+	planned := r.Mode == "plan"
+	if o.Description != "" && (planned || opts.Verbose) {
+		line.below = append(line.below, opts.paint(faint, escape.Text(o.Description)))
+	}
+	if opts.Verbose && len(o.Tags) > 0 {
+		line.below = append(line.below, "tags: "+escape.Text(strings.Join(o.Tags, ", ")))
+	}
+	line.below = append(line.below, commandLines(o, opts)...)
+	if opts.Verbose {
+		for _, value := range valueLines(o) {
+			line.below = append(line.below, "value  "+value)
+		}
+	}
+	if planned || opts.Verbose {
+		for _, g := range o.Guards {
+			line.below = append(line.below, guardText(g))
+		}
+		if opts.Verbose || !onlyStartsOrStops(o) {
+			line.diff = paintDiff(o)
+		}
+	}
+	if verb := possibleAction(o); verb != "" {
+		line.below = append(line.below, "action: "+escape.Text(verb))
+	}
+	if path := escape.Text(pathOf(o)); isDue(o) && o.Command == "" && !line.mentions(path) {
+		line.below = append(line.below, "path: "+path)
+	}
+	if opts.Verbose && o.Attempts > 0 && !isUnresolved(o) {
+		line.below = append(line.below, "took "+Duration(o.DurationMS))
+	}
+	return line
+}
+
+// onlyStartsOrStops reports whether the diff of a service has only the step that its verb names.
+func onlyStartsOrStops(o *model.ResourceReport) bool {
+	return o.Type == "service" && (o.Action == model.ActionCreate || o.Action == model.ActionRemove) && len(splitLines(o.Diff)) == 2
+}
+
+// packPhrases breaks a reason between its phrases, so that each line has as many as fit a width.
+func packPhrases(reason string, width int) (lines []string) {
+	for phrase := range strings.SplitAfterSeq(reason, phraseEnd) {
+		if last := len(lines) - 1; last >= 0 && columns.Cells(strings.TrimSpace(lines[last]+" "+phrase)) <= width {
+			lines[last] += " " + strings.TrimSuffix(phrase, " ")
+		} else {
+			lines = append(lines, strings.TrimSuffix(phrase, " "))
+		}
+	}
+	return lines
+}
+
+// mentions reports whether the row shows a path in its id, its note or the header of its diff.
+func (r *row) mentions(path string) bool {
+	return strings.Contains(r.id+" "+r.note, path) || len(r.diff) > 0 && strings.HasPrefix(r.diff[0].text, "--- /")
+}
+
+// Without -v a plan shows this many lines of a command, and cells of each line.
+const (
+	maxCommandLines = 20
+	maxCommandCells = 400
+)
+
+// commandLines returns the command to show below a row. A plan shows each exec that is due, as
+// it shows the diff of a file, and says so when it leaves a part out. The commands of other
+// types only describe them.
+func commandLines(o *model.ResourceReport, opts Options) []string {
+	if o.Command == o.Name || !opts.Verbose && (o.Type != "exec" || !isDue(o)) {
+		return nil
+	}
+	var lines []string
+	label, isCut := commandLabel(o)+": ", false
+	for i, line := range splitLines(o.Command) {
+		line = escape.Line(line)
+		if !opts.Verbose {
+			isCut = isCut || i == maxCommandLines || columns.Cells(line) > maxCommandCells
+			if line = columns.Shorten(line, maxCommandCells); i == maxCommandLines {
+				break
+			}
+		}
+		lines, label = append(lines, label+line), strings.Repeat(" ", len(label))
+	}
+	if isCut {
+		lines = append(lines, label+"(cut: -v shows all)")
+	}
+	return lines
+}
+
+// maxDiffs is how many diffs a table has without -v. More of them would hide its rows.
+const maxDiffs = 50
+
+// cutDiffs removes the diffs beyond maxDiffs, and returns how many.
+func cutDiffs(rows []row, opts Options) int {
+	n := 0
+	for i := range rows {
+		if len(rows[i].diff) == 0 || opts.Verbose {
+			continue
+		}
+		if n++; n > maxDiffs {
+			rows[i].diff = nil
+		}
+	}
+	return max(n-maxDiffs, 0)
+}
+
+// paintDiff returns the lines of a resource's diff, escaped and coloured. The headers of a
+// single file are left out where its row says the same: that it is created or removed, or
+// its path.
+func paintDiff(o *model.ResourceReport) []paintedLine {
+	colors := map[byte]string{'-': red, '+': green, '@': cyan}
+	all := splitLines(o.Diff)
+	painted := make([]paintedLine, len(all))
+	files, header := 0, 0 // header is how many lines of one are left
+	for i, line := range all {
+		if startsFile(all[i:]) {
+			files++
+			header = 2
+		}
+		if color := colors[(line + " ")[0]]; header > 0 {
+			header--
+			painted[i] = paintedLine{faint, escape.Line(line)}
+		} else {
+			painted[i] = paintedLine{color, escape.Line(line)}
+		}
+	}
+	switch {
+	case files != 1 || !startsFile(all):
+	case all[0] == "--- /dev/null" || all[1] == "+++ /dev/null":
+		return painted[3:]
+	case all[0] == "--- "+o.Name && all[1] == "+++ "+o.Name:
+		return painted[2:]
+	}
+	return painted
+}
+
+// startsFile reports whether these lines of a diff begin with the headers of a file. A
+// removed line may begin with "--- " too.
+func startsFile(lines []string) bool {
+	return len(lines) > 2 && strings.HasPrefix(lines[0], "--- ") && strings.HasPrefix(lines[1], "+++ ") && strings.HasPrefix(lines[2], "@@ ")
+}
+
+// noteText returns what a row says after the verb: the reason.
+func noteText(o *model.ResourceReport) string {
+	if !isUnresolved(o) {
+		return reasonText(o)
+	}
+	reason, took := escape.Text(shortReason(o)), ""
+	if o.Attempts > 0 {
+		took = Duration(o.DurationMS)
+	}
+	if o.Status == model.Failed {
+		return failureNote(o, reason, took)
+	}
+	return addDuration(o, reason, took)
+}
+
+// shortReason returns the reason of a failure without the directories in which a program was
+// looked for: they take several lines.
+func shortReason(o *model.ResourceReport) string {
+	if searched := o.Searched(); searched != "" {
+		return strings.Replace(o.Reason, " in "+searched, "", 1)
+	}
+	return o.Reason
+}
+
+// addDuration appends to a reason how long the command ran, if the reason says
+// how the command ended. Other reasons (a timeout) speak of a time already.
+func addDuration(o *model.ResourceReport, reason, took string) string {
+	ended := o.Type == "exec" && (o.Has(model.CauseExit) || o.Has(model.CauseSignal))
+	if took != "" && (ended || o.Status == model.Interrupted && o.Has(model.CauseInterrupted)) {
+		return reason + " after " + took
+	}
+	return reason
+}
+
+// failureNote adds to a reason the facts that a reason must not hold, because
+// they differ from run to run.
+func failureNote(o *model.ResourceReport, reason, took string) string {
+	reason = addDuration(o, reason, took)
+	if o.Attempts > 1 {
+		reason += fmt.Sprintf(", %d attempts", o.Attempts)
+	}
+	if o.Ignored {
+		reason += " (ignored)"
+	}
+	return reason
+}
