@@ -10,7 +10,7 @@ import (
 )
 
 // newestEdition is the last edition that this release knows.
-const newestEdition = 2
+const newestEdition = 3
 
 // readEdition sets the edition of a file before anything else is read: its own for a manifest, and
 // otherwise that of the file that includes it. A file of an unknown edition is not read any further,

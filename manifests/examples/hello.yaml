@@ -1,5 +1,5 @@
 # A small manifest: it writes a file, and prints the file when it has changed.
-edition: 2
+edition: 3
 name: example-hello
 resources:
   - file:

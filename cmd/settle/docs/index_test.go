@@ -138,8 +138,8 @@ func TestManifestsOfThePagesHaveTheEdition(t *testing.T) {
 			lines := "\n" + b.text
 			isManifest := b.lang == "yaml" && strings.Contains(lines, "\nresources:") && path.Base(file) != "type.yaml"
 			isIncluded := file != "" && strings.Contains(text, "- file: "+file+"\n")
-			if isManifest && !isIncluded && !strings.Contains(lines, "\nedition: 2") {
-				t.Errorf("%s:%d: the manifest lacks edition: 2", name, b.line)
+			if isManifest && !isIncluded && !strings.Contains(lines, "\nedition: 3") {
+				t.Errorf("%s:%d: the manifest lacks edition: 3", name, b.line)
 			}
 		}
 	}

@@ -1,6 +1,6 @@
 # A load balancer and two web servers. Put your own hosts into hosts.yaml, and run settle plan.
 # The files go below the home directory of the login; root: /etc and sudo: true put them in place.
-edition: 2
+edition: 3
 name: cluster
 hosts: hosts.yaml
 

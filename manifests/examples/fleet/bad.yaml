@@ -1,5 +1,5 @@
 # A release that fails: its migration ends with exit code 3.
-edition: 2
+edition: 3
 name: web
 vars:
   machine: {type: string, required: true}

@@ -1,6 +1,6 @@
 # A Choria server whose configuration a helper decides. The same three answers in
 # sh, Python and Ruby; the server is restarted when anything of it changed.
-edition: 2
+edition: 3
 name: example-provision
 resources:
   - provision:

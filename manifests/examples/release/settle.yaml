@@ -2,7 +2,7 @@
 # upgrade, or a way back: the archive is fetched again because its checksum is
 # another, the whole directory is exchanged in one step, and the service restarts.
 #   settle apply --var version=1.0.0
-edition: 2
+edition: 3
 name: example-release
 vars:
   version: 1.1.0

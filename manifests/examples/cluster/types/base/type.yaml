@@ -1,3 +1,4 @@
+edition: 3
 description: what every host of the cluster has
 vars:
   root: {type: string, required: true, description: the directory for the configuration}
