@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -9,8 +8,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
-	"github.com/settle-cm/settle/cmd/internal/run/planfile"
-	"github.com/settle-cm/settle/model/engine"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
 )
 
 type applyCommand struct {
@@ -52,30 +51,22 @@ func (c *applyCommand) Validate() error {
 }
 
 func (c *applyCommand) run(a *app) []exit.Ending {
-	j := &job{reportFlags: c.reportFlags, runFlags: c.runFlags, selectFlags: c.selectFlags, valueFlags: c.valueFlags, mode: "apply", act: engine.Apply, adopt: c.Adopt, plan: c.Plan, labels: c.Label.ByKey()}
+	j := newJob("apply", c.reportFlags, c.runFlags, c.selectFlags, c.valueFlags)
+	j.Adopt, j.PlanFile, j.Labels = c.Adopt, c.Plan, c.Label.ByKey()
 	if c.Keep != nil {
-		j.keep = *c.Keep
+		j.Keep = *c.Keep
 	}
 	paths := c.Manifests
 	if c.Plan != "" {
-		saved, refused := planfile.Read(c.Plan, version)
+		saved, refused := state.ReadPlan(c.Plan, version)
 		if refused != nil {
-			l := &loadedManifest{report: newReport(j.mode, c.Plan)}
-			l.refuse(refused)
-			return a.runManifests(context.Background(), j, []*loadedManifest{l})
+			l := &run.Loaded{Report: newReport(j.Mode, c.Plan)}
+			l.Refuse(refused)
+			return a.runManifests(context.Background(), j, []*run.Loaded{l})
 		}
-		j.holdTo(saved)
+		j.HoldToSaved(saved)
 		if len(paths) == 0 {
-			paths = []string{planfile.FindManifest(saved)}
-		}
-		// Refreshes and a selection on this command line stay as they are: checkSavedPlan refuses
-		// those that differ from the plan.
-		if len(j.Refresh) == 0 {
-			j.Refresh = saved.Refresh
-		}
-		j.OnMissingState = cmp.Or(j.OnMissingState, saved.OnMissingState)
-		if j.selection().SelectsAll() {
-			j.Only, j.Tags, j.SkipTags = saved.Selection.Only, saved.Selection.Tags, saved.Selection.SkipTags
+			paths = []string{state.FindManifest(saved)}
 		}
 	}
 	if c.Confirm && (!a.canAsk || a.Quiet) {
@@ -88,9 +79,6 @@ func (c *applyCommand) run(a *app) []exit.Ending {
 		if endings, confirmed := a.confirm(j, paths); !confirmed {
 			return endings
 		}
-	}
-	if c.Strict { // after the question, because confirm sets j.act
-		j.act = failOnWarnings(j.act)
 	}
 	return a.walk(j, paths)
 }

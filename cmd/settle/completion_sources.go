@@ -5,7 +5,7 @@ import (
 	"os"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/complete"
-	"github.com/settle-cm/settle/cmd/internal/cli/offers"
+	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
@@ -14,41 +14,41 @@ import (
 // arguments, by the placeholder that help shows for them.
 func completionSources(a *app) map[string]complete.Source {
 	return map[string]complete.Source{
-		"MANIFEST":      offers.Kind(complete.KindManifests),
-		"FILE":          offers.Kind(complete.KindFiles),
-		"PATH":          offers.Kind(complete.KindFiles),
-		"DIR":           offers.Kind(complete.KindDirectories),
-		"CMD":           offers.Kind(complete.KindFiles),
+		"MANIFEST":      offerKind(complete.KindManifests),
+		"FILE":          offerKind(complete.KindFiles),
+		"PATH":          offerKind(complete.KindFiles),
+		"DIR":           offerKind(complete.KindDirectories),
+		"CMD":           offerKind(complete.KindFiles),
 		"REF":           a.offerResources,
 		"TAG":           a.offerTags,
 		"RUN":           a.offerRuns,
-		"FORMAT":        offers.Formats,
-		"FORMAT=FILE":   offers.ReportFiles,
-		"TYPE.PROPERTY": offers.Properties,
+		"FORMAT":        offerFormats,
+		"FORMAT=FILE":   offerReportFiles,
+		"TYPE.PROPERTY": offerProperties,
 		"TYPE":          offerShipped,
-		"N":             offers.Kind(complete.KindWords), // only the user knows these
-		"TIME":          offers.Kind(complete.KindWords),
-		"TEXT":          offers.Kind(complete.KindWords),
-		"NAME":          offers.Kind(complete.KindWords),
-		"HOST":          offers.Kind(complete.KindWords),
-		"KEY=VALUE":     offers.Kind(complete.KindWords),
-		"NAME=VALUE":    offers.Kind(complete.KindWords),
+		"N":             offerKind(complete.KindWords), // only the user knows these
+		"TIME":          offerKind(complete.KindWords),
+		"TEXT":          offerKind(complete.KindWords),
+		"NAME":          offerKind(complete.KindWords),
+		"HOST":          offerKind(complete.KindWords),
+		"KEY=VALUE":     offerKind(complete.KindWords),
+		"NAME=VALUE":    offerKind(complete.KindWords),
 	}
 }
 
 // loadTyped loads the manifests of an unfinished command line. It skips those that
 // cannot be read at once or have a problem. With nameOnly it loads only their names.
-func (a *app) loadTyped(cl *complete.CommandLine, nameOnly bool) []*loadedManifest {
+func (a *app) loadTyped(cl *complete.CommandLine, nameOnly bool) []*run.Loaded {
 	in, ok := a.readTypedValues(cl)
 	if !ok {
 		return nil
 	}
-	var list []*loadedManifest
+	var list []*run.Loaded
 	for _, path := range defaultToSettleYAML(cl.Manifests()) {
 		if path = complete.ExpandHome(path); !isRegularFile(path) {
 			continue
 		}
-		if l := a.load(context.Background(), path, loadOptions{mode: "list", named: nameOnly, inputs: in}); l.refused == nil {
+		if l := a.load(context.Background(), path, run.LoadOptions{Mode: "list", Named: nameOnly, Values: in}); l.Refused == nil {
 			list = append(list, l)
 		}
 	}
@@ -57,13 +57,13 @@ func (a *app) loadTyped(cl *complete.CommandLine, nameOnly bool) []*loadedManife
 
 // readTypedValues reads the values that the command line gives to its manifests.
 // ok is false when one of them cannot be read at once.
-func (a *app) readTypedValues(cl *complete.CommandLine) (in inputs, ok bool) {
+func (a *app) readTypedValues(cl *complete.CommandLine) (in run.Values, ok bool) {
 	var f valueFlags
 	for name, to := range map[string]*[]assignment{"var": &f.Var, "fact": &f.Fact} {
 		for _, text := range cl.Flags[name] {
 			var g assignment
 			if g.UnmarshalText([]byte(text)) != nil {
-				return inputs{}, false
+				return run.Values{}, false
 			}
 			*to = append(*to, g)
 		}
@@ -71,13 +71,13 @@ func (a *app) readTypedValues(cl *complete.CommandLine) (in inputs, ok bool) {
 	for name, to := range map[string]*[]string{"var-file": &f.VarFile, "facts-file": &f.FactsFile} {
 		for _, path := range cl.Flags[name] {
 			if path = complete.ExpandHome(path); !isRegularFile(path) {
-				return inputs{}, false
+				return run.Values{}, false
 			}
 			*to = append(*to, path)
 		}
 	}
 	in = a.inputs(context.Background(), f)
-	return in, in.refused == nil
+	return in, in.Refused == nil
 }
 
 // isRegularFile reports whether a file can be read without waiting. Completion must
@@ -90,7 +90,7 @@ func isRegularFile(path string) bool {
 func (a *app) offerResources(cl *complete.CommandLine, _ string) complete.Answer {
 	ans := complete.Answer{Kind: complete.KindWords}
 	for _, l := range a.loadTyped(cl, false) {
-		ans.Offers = append(ans.Offers, offers.Resources(l.manifest, l.redactor.Redact)...)
+		ans.Offers = append(ans.Offers, listResourceOffers(l.Manifest, l.Redactor.Redact)...)
 	}
 	return ans
 }
@@ -98,9 +98,9 @@ func (a *app) offerResources(cl *complete.CommandLine, _ string) complete.Answer
 func (a *app) offerTags(cl *complete.CommandLine, _ string) complete.Answer {
 	var all []*model.Manifest
 	for _, l := range a.loadTyped(cl, false) {
-		all = append(all, l.manifest)
+		all = append(all, l.Manifest)
 	}
-	return offers.Tags(all)
+	return offerTagsOf(all)
 }
 
 func (a *app) offerRuns(cl *complete.CommandLine, _ string) complete.Answer {
@@ -114,5 +114,5 @@ func (a *app) offerRuns(cl *complete.CommandLine, _ string) complete.Answer {
 			stores = append(stores, store)
 		}
 	}
-	return offers.Runs(stores)
+	return offerRunsOf(stores)
 }

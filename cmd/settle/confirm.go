@@ -5,7 +5,6 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/engine"
 )
 
 // confirm shows the plan of an apply and asks whether to apply it. When the answer is yes
@@ -13,16 +12,14 @@ import (
 // --report, and the endings say how it went.
 func (a *app) confirm(j *job, paths []string) ([]exit.Ending, bool) {
 	plan := *j
-	plan.mode, plan.act, plan.keepPlan, plan.DetailedExitcode, plan.Report = "plan", engine.Preview, true, false, nil
+	plan.Mode, plan.KeepPlan, plan.DetailedExitcode, plan.report.Report = "plan", true, false, nil
 	endings := a.walk(&plan, paths)
 	report := endings[0].Report
-	if plan.made != nil && report.ExitCode == exit.OK && report.Pending() > 0 && a.askToApply(report) {
-		j.holdTo(plan.made)
-		j.confirmed, j.readings = true, plan.loaded[0].facts.Readings
-		j.Only, j.Refresh = plan.Only, plan.Refresh
+	if plan.HasPlan() && report.ExitCode == exit.OK && report.Pending() > 0 && a.askToApply(report) {
+		j.HoldToShown(&plan.Request)
 		return nil, true
 	}
-	a.writeReports(j.Report, &endings[0])
+	a.writeReports(j.report.Report, &endings[0])
 	return endings, false
 }
 

@@ -73,7 +73,7 @@ func copyInto(t *testing.T, dir, file string) {
 func report(t *testing.T, command string, args ...string) *model.Report {
 	t.Helper()
 	var out, log bytes.Buffer
-	code := run(append([]string{command, "-o", "json"}, args...), nil, &out, &log)
+	code := runProgram(append([]string{command, "-o", "json"}, args...), nil, &out, &log)
 	var r model.Report
 	if err := json.Unmarshal(out.Bytes(), &r); err != nil {
 		t.Fatalf("settle %s: %v\n%s%s", command, err, &out, &log)

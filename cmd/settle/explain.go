@@ -7,7 +7,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run/known"
+	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
@@ -29,7 +29,7 @@ Editors complete and check a manifest whose first line is "# yaml-language-serve
 }
 
 func (c *schemaCommand) run(a *app) []exit.Ending {
-	types, problems, err := known.Types(context.Background(), c.Manifest)
+	types, problems, err := run.ReadTypes(context.Background(), c.Manifest)
 	if err != nil {
 		return a.printRefusal(exit.Refuse(exit.Unreadable, "%s: %w", c.Manifest, err))
 	}
@@ -56,7 +56,7 @@ func (*explainCommand) Help() string {
 }
 
 func (c *explainCommand) run(a *app) []exit.Ending {
-	types, problems, err := known.Types(context.Background(), c.Manifest)
+	types, problems, err := run.ReadTypes(context.Background(), c.Manifest)
 	if err != nil {
 		return a.printRefusal(exit.Refuse(exit.Unreadable, "%s: %w", c.Manifest, err))
 	}

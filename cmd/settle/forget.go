@@ -6,7 +6,8 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run/forgotten"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
@@ -52,18 +53,18 @@ func (c *forgetCommand) run(a *app) []exit.Ending {
 	if endings := a.relay(c.hostFlags, relayed{mode: "forget", manifest: path, values: c.valueFlags, words: slices.DeleteFunc([]string{ref}, func(word string) bool { return word == "" })}); endings != nil {
 		return endings
 	}
-	o := a.open(a.loadAlone(path, loadOptions{mode: "forget"}, c.valueFlags), "text", c.StateDir)
+	o := a.open(a.loadAlone(path, run.LoadOptions{Mode: "forget"}, c.valueFlags), "text", c.StateDir)
 	if o.end.Refused != nil {
 		return []exit.Ending{o.end}
 	}
 	if _, ok := model.ParseRef(ref); !ok && !c.All {
-		return a.refuseState(o, exit.Refuse(exit.Usage, "%s: %q is not a reference; write type#name", o.report.Manifest, ref))
+		return a.refuseState(o, exit.Refuse(exit.Usage, "%s: %q is not a reference; write type#name", o.Report.Manifest, ref))
 	}
 	return a.change(o, c.LockTimeout, func(j *journal.Journal) error {
 		memory := j.Memory()
 		a.warnOfNameConflict(o, &memory)
-		records, known := forgotten.MakeRecords(ref, o.manifest, memory)
-		dropped := forgotten.List(memory, records)
+		records, known := state.Forget(ref, o.Manifest, memory)
+		dropped := state.ListForgotten(memory, records)
 		if c.All {
 			if err := j.SaveObjects(nil); err != nil {
 				return err
@@ -76,7 +77,7 @@ func (c *forgetCommand) run(a *app) []exit.Ending {
 			}
 			a.say("dropped " + strings.Join(dropped, ", "))
 		case !known:
-			return exit.Refuse(exit.Usage, "%s: no resource %s, and no state of it; settle list shows the resources, and settle owed the owed refreshes", o.report.Manifest, ref)
+			return exit.Refuse(exit.Usage, "%s: no resource %s, and no state of it; settle list shows the resources, and settle owed the owed refreshes", o.Report.Manifest, ref)
 		default:
 			a.say("nothing to forget")
 		}

@@ -6,7 +6,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run/stores"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
@@ -33,60 +34,60 @@ Examples:
 }
 
 func (c *graphCommand) run(a *app) []exit.Ending {
-	l := a.loadAlone(c.Manifest, loadOptions{mode: "graph"}, c.valueFlags)
-	e := exit.Ending{Report: &l.report}
+	l := a.loadAlone(c.Manifest, run.LoadOptions{Mode: "graph"}, c.valueFlags)
+	e := exit.Ending{Report: &l.Report}
 	var loops [][]int
-	if l.refused != nil && l.refused.Code == exit.Invalid && l.src.Bytes != nil { // an abandoned manifest has no source
-		if m, found := manifests.LoadGraph(shareBudget(l.src, resources.World{})); m != nil {
-			e.Refused = l.refused
+	if l.Refused != nil && l.Refused.Code == exit.Invalid && l.Source.Bytes != nil { // an abandoned manifest has no source
+		if m, found := manifests.LoadGraph(run.ShareBudget(l.Source, resources.World{})); m != nil {
+			e.Refused = l.Refused
 			e.Finish()
 			a.printProblems(l) // and draw the cycle all the same
-			l.refused, l.manifest, loops = nil, m, found
+			l.Refused, l.Manifest, loops = nil, m, found
 		}
 	}
-	if l.refused != nil {
+	if l.Refused != nil {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}
 	}
 	// loops has the numbers of the resources in the whole manifest, which a selection changes
-	all := publish.Edges(l.manifest, loops)
-	selectResources([]*loadedManifest{l}, c.selection())
+	all := publish.Edges(l.Manifest, loops)
+	run.SelectResources([]*run.Loaded{l}, c.selection())
 	var results map[string]*model.ResourceReport
-	if l.refused == nil && c.Run != "" {
+	if l.Refused == nil && c.Run != "" {
 		results = a.readResults(l, c.Run, c.StateDir)
 	}
-	if l.refused != nil {
+	if l.Refused != nil {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}
 	}
-	a.print(render.Graphs[c.Output](publish.Graph(all, l.manifest, results)))
+	a.print(render.Graphs[c.Output](publish.Graph(all, l.Manifest, results)))
 	return []exit.Ending{e}
 }
 
 // readResults returns the result of each resource in a run. It refuses the manifest
 // when the run cannot be read.
-func (a *app) readResults(l *loadedManifest, run, dir string) map[string]*model.ResourceReport {
+func (a *app) readResults(l *run.Loaded, run, dir string) map[string]*model.ResourceReport {
 	store, refused := findStore(l, dir)
 	if refused != nil {
-		l.refuse(refused)
+		l.Refuse(refused)
 		return nil
 	}
 	snap, err := store.Read()
 	if err != nil {
-		l.refuse(stores.Refuse(err))
+		l.Refuse(state.Refuse(err))
 		return nil
 	}
 	past, report, err := snap.Report(run)
 	if err != nil {
-		l.refuse(exit.Refuse(exit.Usage, "%s: %w", l.report.Manifest, err))
+		l.Refuse(exit.Refuse(exit.Usage, "%s: %w", l.Report.Manifest, err))
 		return nil
 	}
 	results := map[string]*model.ResourceReport{}
 	if report == nil { // a run that found all as declared leaves a line
-		if past.Summary.Total != len(l.whole.Resources) {
+		if past.Summary.Total != len(l.Whole.Resources) {
 			a.err.Info(fmt.Sprintf("run %s found all of %s as declared; which ones is not kept", past.Run, model.CountNoun(past.Summary.Total, "resource")))
 			return nil
 		}
-		for i := range l.manifest.Resources {
-			results[l.manifest.Resources[i].ID()] = &model.ResourceReport{Status: model.Stable}
+		for i := range l.Manifest.Resources {
+			results[l.Manifest.Resources[i].ID()] = &model.ResourceReport{Status: model.Stable}
 		}
 		return results
 	}

@@ -4,8 +4,6 @@ import (
 	"fmt"
 
 	"github.com/alecthomas/kong"
-
-	"github.com/settle-cm/settle/cmd/internal/cli/manual"
 )
 
 // purpose describes settle in one line.
@@ -47,6 +45,6 @@ func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
 	if err := kong.DefaultHelpPrinter(options, ctx); err != nil || ctx.Selected() != nil {
 		return err
 	}
-	_, err := fmt.Fprintln(ctx.Stdout, "\nExit codes:"+manual.FormatColumns(manual.ExitCodes))
+	_, err := fmt.Fprintln(ctx.Stdout, "\nExit codes:"+formatColumns(exitCodes))
 	return err
 }

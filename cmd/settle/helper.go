@@ -10,6 +10,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
+	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
@@ -49,9 +50,9 @@ type helperTestCommand struct {
 }
 
 func (c *helperInputCommand) run(a *app) []exit.Ending {
-	l := a.loadAlone(c.Manifest, loadOptions{mode: "helper", world: newWorld(&job{})}, c.valueFlags)
-	if l.refused == nil {
-		r, refused := findProvision(l.manifest, c.Only)
+	l := a.loadAlone(c.Manifest, run.LoadOptions{Mode: "helper", World: new(run.Request).World()}, c.valueFlags)
+	if l.Refused == nil {
+		r, refused := findProvision(l.Manifest, c.Only)
 		if refused == nil {
 			var input []byte
 			var err error
@@ -61,7 +62,7 @@ func (c *helperInputCommand) run(a *app) []exit.Ending {
 			}
 			refused = exit.Refuse(exit.Failed, "%s: %w", r.ID(), err)
 		}
-		l.refuse(refused)
+		l.Refuse(refused)
 	}
 	return []exit.Ending{a.reportRefusal(l, "text")}
 }
@@ -102,7 +103,7 @@ func (f *trialFlags) helper(run string) (*trial.Helper, *exit.Refusal) {
 }
 
 func (c *helperRunCommand) run(a *app) []exit.Ending {
-	h, refused := c.helper(newRun(time.Now().UTC()))
+	h, refused := c.helper(run.NewID(time.Now().UTC()))
 	if refused != nil {
 		return a.printRefusal(refused)
 	}

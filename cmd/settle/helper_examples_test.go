@@ -31,7 +31,7 @@ func TestExampleHelpers(t *testing.T) {
 				t.Fatal(err)
 			}
 			var out, log bytes.Buffer
-			if code := run([]string{"helper", "test", "--helper", filepath.Join(dir, name), "--timeout", "1m"}, nil, &out, &log); code != 0 {
+			if code := runProgram([]string{"helper", "test", "--helper", filepath.Join(dir, name), "--timeout", "1m"}, nil, &out, &log); code != 0 {
 				t.Errorf("settle helper test exits %d\n%s%s", code, &out, &log)
 			}
 			text, err := os.ReadFile(filepath.Join(dir, "settle.yaml"))

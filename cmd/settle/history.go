@@ -13,8 +13,9 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
+	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
-	"github.com/settle-cm/settle/cmd/internal/run/stores"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
@@ -52,23 +53,23 @@ func (c *historyCommand) run(a *app) []exit.Ending {
 	if endings := a.relay(c.hostFlags, relayed{mode: "history", manifest: c.Manifest, values: c.valueFlags, format: c.Output}); endings != nil {
 		return endings
 	}
-	o := a.open(a.loadAlone(c.Manifest, loadOptions{mode: "history", named: true}, c.valueFlags), c.Output, c.StateDir)
+	o := a.open(a.loadAlone(c.Manifest, run.LoadOptions{Mode: "history", Named: true}, c.valueFlags), c.Output, c.StateDir)
 	snap, _, _ := a.readState(o)
 	if snap == nil {
 		return []exit.Ending{o.end}
 	}
 	runs, err := snap.RunsAfter(c.Since)
 	if err != nil {
-		return a.refuseState(o, exit.Refuse(exit.Usage, "%s: %w", o.report.Manifest, err))
+		return a.refuseState(o, exit.Refuse(exit.Usage, "%s: %w", o.Report.Manifest, err))
 	}
 	slices.Reverse(runs) // people look for the last one
 	switch {
 	case c.Output == "html":
 		past, err := publish.PastRuns(snap, runs)
 		if err != nil {
-			return a.refuseState(o, stores.Refuse(err))
+			return a.refuseState(o, state.Refuse(err))
 		}
-		a.print(render.HistoryPage(cmp.Or(o.report.Name, o.report.Manifest), o.report.Manifest, past))
+		a.print(render.HistoryPage(cmp.Or(o.Report.Name, o.Report.Manifest), o.Report.Manifest, past))
 	case c.Output == "json":
 		a.print(render.Document(map[string][]model.RunRecord{"runs": append([]model.RunRecord{}, runs...)}))
 	default:
@@ -103,23 +104,23 @@ func (c *showCommand) run(a *app) []exit.Ending {
 	if endings := a.relay(c.hostFlags, relayed{mode: "show", manifest: c.Manifest, values: c.valueFlags, format: c.Output, words: []string{c.Run}}); endings != nil {
 		return endings
 	}
-	o := a.open(a.loadAlone(c.Manifest, loadOptions{mode: "show", named: true}, c.valueFlags), c.Output, c.StateDir)
+	o := a.open(a.loadAlone(c.Manifest, run.LoadOptions{Mode: "show", Named: true}, c.valueFlags), c.Output, c.StateDir)
 	if o.end.Refused != nil {
 		return []exit.Ending{o.end}
 	}
 	snap, err := o.store.Read()
 	if err != nil {
-		return a.refuseState(o, stores.Refuse(err))
+		return a.refuseState(o, state.Refuse(err))
 	}
 	past, report, err := snap.Report(c.Run)
 	var missing *journal.UnknownRun
 	switch {
 	case errors.As(err, &missing):
-		return a.refuseState(o, exit.Refuse(exit.Usage, "%s: %w", o.report.Manifest, err))
+		return a.refuseState(o, exit.Refuse(exit.Usage, "%s: %w", o.Report.Manifest, err))
 	case err != nil:
-		return a.refuseState(o, stores.Refuse(err))
+		return a.refuseState(o, state.Refuse(err))
 	case report == nil:
-		report = publish.ReportFromRecord(&past, &o.report)
+		report = publish.ReportFromRecord(&past, &o.Report)
 	}
 	if c.Output == "text" {
 		a.print(render.RunHeader(&past))

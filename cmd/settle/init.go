@@ -5,8 +5,8 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/starter"
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run/known"
-	"github.com/settle-cm/settle/cmd/internal/run/stores"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/manifests"
 )
 
@@ -22,7 +22,7 @@ Example:
 }
 
 func (c *initCommand) run(a *app) []exit.Ending {
-	made, err := starter.Make(manifests.Schema(known.Shipped()), a.hasState)
+	made, err := starter.Make(manifests.Schema(run.ShippedTypes()), a.hasState)
 	if err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Unwritten, Err: err})
 	}
@@ -35,7 +35,7 @@ func (c *initCommand) run(a *app) []exit.Ending {
 // hasState reports whether a manifest with this name was applied on this machine. A state
 // that cannot be read counts too: a new manifest with this name would share it.
 func (a *app) hasState(name string) bool {
-	store, err := stores.Locate("", name)
+	store, err := state.Locate("", name)
 	if err != nil {
 		return false
 	}

@@ -2,14 +2,13 @@ package main
 
 import (
 	"context"
-	"errors"
 	"os"
 	"slices"
 	"sync"
 
-	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/providers/facts"
@@ -39,30 +38,13 @@ func (a *app) declaredByOthers(ctx context.Context, paths []string) func(variabl
 	return func(variable string) bool { return declared()[variable] }
 }
 
-// inputs are the values that the command line gives to its manifests.
-type inputs struct {
-	manifests.Inputs
-	files   []string      // that were read for them
-	refused *exit.Refusal // set when they cannot be read
-	keys    *encrypted.Keys
-}
-
-// allowMissingKey lets a command that changes nothing go on without the values of a file that
-// no key opens. Such a command asks for no passphrase.
-func (in *inputs) allowMissingKey() {
-	in.MaySkip = func(err error) bool { return errors.Is(err, encrypted.ErrNoKey) }
-	if in.keys != nil {
-		in.keys.StopAsking()
-	}
-}
-
 // inputs reads the values that the flags name, for these manifests.
-func (a *app) inputs(ctx context.Context, f valueFlags, paths ...string) inputs {
-	in := inputs{Inputs: manifests.Inputs{Vars: convertGiven(f.Var), Facts: convertGiven(f.Fact), Host: a.host, Elsewhere: a.declaredByOthers(ctx, paths)}}
+func (a *app) inputs(ctx context.Context, f valueFlags, paths ...string) run.Values {
+	in := run.Values{Inputs: manifests.Inputs{Vars: convertGiven(f.Var), Facts: convertGiven(f.Fact), Host: a.host, Elsewhere: a.declaredByOthers(ctx, paths)}}
 	in.AnsibleFact = func(name string) any { return facts.ForAnsible(ctx, name) }
 	in.Inventory = sync.OnceValue(operator.FleetInventory)
 	keys := f.keys()
-	in.keys, in.Decrypt = keys, func(_ string, data []byte) ([]byte, error) { return keys.Decrypt(data) }
+	in.Keys, in.Decrypt = keys, func(_ string, data []byte) ([]byte, error) { return keys.Decrypt(data) }
 	dashes := 0
 	for _, path := range slices.Concat(paths, f.files()) {
 		if path == "-" {
@@ -70,7 +52,7 @@ func (a *app) inputs(ctx context.Context, f valueFlags, paths ...string) inputs 
 		}
 	}
 	if dashes > 1 {
-		in.refused = exit.Refuse(exit.Usage, "- is named twice: standard input can be read once")
+		in.Refused = exit.Refuse(exit.Usage, "- is named twice: standard input can be read once")
 		return in
 	}
 	for _, path := range f.VarFile {
@@ -80,18 +62,18 @@ func (a *app) inputs(ctx context.Context, f valueFlags, paths ...string) inputs 
 		in.FactFiles = append(in.FactFiles, a.valueFile(ctx, &in, "--facts-file", path))
 	}
 	if a.guest != nil {
-		in.refused = a.guest.Supply(&in.Inputs)
+		in.Refused = a.guest.Supply(&in.Inputs)
 	}
 	return in
 }
 
-func (a *app) valueFile(ctx context.Context, in *inputs, flag, path string) manifests.ValueFile {
+func (a *app) valueFile(ctx context.Context, in *run.Values, flag, path string) manifests.ValueFile {
 	text, err := source.ReadFile(ctx, path, a.in)
-	if err != nil && in.refused == nil {
-		in.refused = exit.Refuse(exit.Unreadable, "%s %s: %w", flag, path, source.ExplainError(err, ": name a file that is there"))
+	if err != nil && in.Refused == nil {
+		in.Refused = exit.Refuse(exit.Unreadable, "%s %s: %w", flag, path, source.ExplainError(err, ": name a file that is there"))
 	}
 	if path != "-" {
-		in.files = append(in.files, path)
+		in.Files = append(in.Files, path)
 	}
 	return manifests.ValueFile{Path: path, Bytes: text}
 }

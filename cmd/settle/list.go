@@ -4,6 +4,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run"
 )
 
 type listCommand struct {
@@ -23,16 +24,16 @@ func (*listCommand) Help() string {
 }
 
 func (c *listCommand) run(a *app) []exit.Ending {
-	l := a.loadAlone(c.Manifest, loadOptions{mode: "list"}, c.valueFlags)
-	selectResources([]*loadedManifest{l}, c.selection())
-	if l.refused != nil {
+	l := a.loadAlone(c.Manifest, run.LoadOptions{Mode: "list"}, c.valueFlags)
+	run.SelectResources([]*run.Loaded{l}, c.selection())
+	if l.Refused != nil {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}
 	}
-	rows := make([]publish.Listed, len(l.manifest.Resources))
-	for i := range l.manifest.Resources {
-		r := &l.manifest.Resources[i]
+	rows := make([]publish.Listed, len(l.Manifest.Resources))
+	for i := range l.Manifest.Resources {
+		r := &l.Manifest.Resources[i]
 		// a copy of no tags is [] in JSON, and not null
-		rows[i] = publish.Listed{ID: r.ID(), Alias: r.Alias, Description: l.redactor.Redact(r.Description), Tags: append([]string{}, r.Tags...), File: r.File, Line: r.Line}
+		rows[i] = publish.Listed{ID: r.ID(), Alias: r.Alias, Description: l.Redactor.Redact(r.Description), Tags: append([]string{}, r.Tags...), File: r.File, Line: r.Line}
 		rows[i].Instances = r.Instances
 	}
 	if c.Output == "json" {
@@ -40,5 +41,5 @@ func (c *listCommand) run(a *app) []exit.Ending {
 	} else {
 		a.print(publish.ListText(rows))
 	}
-	return []exit.Ending{{Report: &l.report}}
+	return []exit.Ending{{Report: &l.Report}}
 }

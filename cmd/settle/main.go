@@ -39,11 +39,11 @@ func main() {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(200) // a run is short: half the collections cost a few MB
 	}
-	os.Exit(run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
+	os.Exit(runProgram(os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 }
 
-// run is the whole program without the process around it. It returns the exit code.
-func run(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
+// runProgram is the whole program without the process around it. It returns the exit code.
+func runProgram(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	// With a handler, writing to a closed pipe is an error and does not end settle.
 	// Commands still get the default. Ignoring the signal would change it for them.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)

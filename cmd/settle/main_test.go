@@ -64,17 +64,3 @@ func TestEventsEndWithoutACommand(t *testing.T) {
 		t.Errorf("the events are\n%s", &out)
 	}
 }
-
-func TestRunIDs(t *testing.T) {
-	seen := map[string]bool{}
-	for range 1000 {
-		r := newReport("apply", "m.yaml")
-		if seen[r.Run] {
-			t.Fatalf("%s is not unique", r.Run)
-		}
-		seen[r.Run] = true
-		if want := r.Started.Format("20060102T150405Z") + "-"; !strings.HasPrefix(r.Run, want) {
-			t.Fatalf("%s does not begin with %s", r.Run, want)
-		}
-	}
-}

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/manpage"
-	"github.com/settle-cm/settle/cmd/internal/cli/manual"
 	"github.com/settle-cm/settle/cmd/internal/cli/release"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 )
@@ -29,7 +28,7 @@ func manTexts(b release.Build) manpage.Texts {
 	date, _, _ := strings.Cut(b.Date, "T")
 	return manpage.Texts{
 		Version: "settle " + b.Version, Date: date, Purpose: purpose, Description: about,
-		ExitStatus: manual.ExitCodes, Environment: manual.Environment, Files: manual.Files,
+		ExitStatus: exitCodes, Environment: environmentVariables, Files: knownFiles,
 		SeeAlso: "settle explain describes the manifest; settle schema prints the same for editors.",
 	}
 }

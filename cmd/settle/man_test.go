@@ -7,7 +7,6 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
 	"github.com/settle-cm/settle/cmd/internal/cli/manpage"
-	"github.com/settle-cm/settle/cmd/internal/cli/manual"
 	"github.com/settle-cm/settle/cmd/internal/cli/release"
 	"github.com/settle-cm/settle/model"
 )
@@ -38,7 +37,7 @@ func TestEveryCommandFlagAndExitCodeIsInTheManual(t *testing.T) {
 			}
 		}
 	}
-	for _, list := range [][]manual.Entry{manual.ExitCodes, manual.Environment, manual.Files} {
+	for _, list := range [][]manpage.Entry{exitCodes, environmentVariables, knownFiles} {
 		for _, e := range list {
 			has("\n.B " + manpage.Escape(e.Name) + "\n" + manpage.Escape(model.Wrap(e.Meaning, 40)[0]))
 		}

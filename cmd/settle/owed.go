@@ -5,6 +5,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/manifests"
 )
 
@@ -30,8 +31,8 @@ func (c *owedCommand) run(a *app) []exit.Ending {
 	if endings := a.relay(c.hostFlags, relayed{mode: "owed", manifest: c.Manifest, values: c.valueFlags, format: c.Output}); endings != nil {
 		return endings
 	}
-	l := a.loadAlone(c.Manifest, loadOptions{mode: "owed"}, c.valueFlags)
-	whole := !a.identify(l) && !l.isIncomplete
+	l := a.loadAlone(c.Manifest, run.LoadOptions{Mode: "owed"}, c.valueFlags)
+	whole := !a.identify(l) && !l.IsIncomplete
 	o := a.open(l, c.Output, c.StateDir)
 	snap, memory, others := a.readState(o)
 	if snap == nil {
@@ -40,28 +41,28 @@ func (c *owedCommand) run(a *app) []exit.Ending {
 	if snap.Active != nil {
 		a.err.Info("an apply is running: what is owed may change")
 	}
-	refreshes, unfinished := render.ListOwed(&memory, o.manifest, whole)
+	refreshes, unfinished := render.ListOwed(&memory, o.Manifest, whole)
 	if c.Output == "json" {
 		a.print(render.Document(map[string][]render.OwedRefresh{"owed": refreshes}))
 	} else if len(refreshes)+len(unfinished) > 0 || !others && !snap.Lost {
 		a.print(render.Owed(refreshes, unfinished, a.columns))
 	} else if !snap.Lost { // what a lost journal owed is not known
-		a.say("nothing is owed in " + o.report.State.Dir)
+		a.say("nothing is owed in " + o.Report.State.Dir)
 	}
 	return []exit.Ending{o.end}
 }
 
 // identify accepts a manifest with problems, such as a missing include, by its name
 // alone: its owed refreshes can still be listed.
-func (a *app) identify(l *loadedManifest) bool {
-	if l.refused == nil || l.refused.Code != exit.Invalid {
+func (a *app) identify(l *run.Loaded) bool {
+	if l.Refused == nil || l.Refused.Code != exit.Invalid {
 		return false
 	}
-	m, _ := manifests.Identify(l.src)
+	m, _ := manifests.Identify(l.Source)
 	if m == nil {
 		return false
 	}
-	a.err.Warn(fmt.Sprintf("%s: what it holds now is not known", l.refused.Error()))
-	l.manifest, l.whole, l.refused, l.report.Error = m, m, nil, ""
+	a.err.Warn(fmt.Sprintf("%s: what it holds now is not known", l.Refused.Error()))
+	l.Manifest, l.Whole, l.Refused, l.Report.Error = m, m, nil, ""
 	return true
 }

@@ -5,7 +5,8 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run/stores"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/providers/journal"
 )
 
@@ -51,7 +52,7 @@ func (c *pauseCommand) run(a *app) []exit.Ending {
 	if endings := a.relay(c.hostFlags, relayed{mode: "pause", manifest: c.Manifest, values: c.valueFlags, noManifest: c.All}); endings != nil {
 		return endings
 	}
-	me := stores.DescribeProcess("", time.Now().UTC().Truncate(time.Second), nil)
+	me := state.DescribeProcess("", time.Now().UTC().Truncate(time.Second), nil)
 	pause := journal.Pause{By: me.User, Admin: me.Admin, Reason: c.Reason, Since: me.Since, All: c.All}
 	if c.For != nil {
 		pause.Until = pause.Since.Add(time.Duration(*c.For))
@@ -65,7 +66,7 @@ func (c *pauseCommand) run(a *app) []exit.Ending {
 			return err
 		})
 	}
-	o := a.open(a.loadAlone(c.Manifest, loadOptions{mode: "pause", named: true}, c.valueFlags), "text", c.StateDir)
+	o := a.open(a.loadAlone(c.Manifest, run.LoadOptions{Mode: "pause", Named: true}, c.valueFlags), "text", c.StateDir)
 	if o.end.Refused != nil {
 		return []exit.Ending{o.end}
 	}
@@ -104,7 +105,7 @@ func (c *resumeCommand) run(a *app) []exit.Ending {
 			return a.printResumed(was, err)
 		})
 	}
-	o := a.open(a.loadAlone(c.Manifest, loadOptions{mode: "resume", named: true}, c.valueFlags), "text", c.StateDir)
+	o := a.open(a.loadAlone(c.Manifest, run.LoadOptions{Mode: "resume", Named: true}, c.valueFlags), "text", c.StateDir)
 	if o.end.Refused != nil {
 		return []exit.Ending{o.end}
 	}
@@ -136,12 +137,12 @@ func (a *app) printResumed(was bool, err error) error {
 
 // changeDirectory calls do with the whole state directory.
 func (a *app) changeDirectory(dir string, do func(journal.Store) error) []exit.Ending {
-	store, err := stores.Locate(dir, "")
+	store, err := state.Locate(dir, "")
 	if err == nil {
 		err = do(store)
 	}
 	if err == nil {
 		return nil
 	}
-	return a.printRefusal(stores.Refuse(err))
+	return a.printRefusal(state.Refuse(err))
 }

@@ -5,7 +5,6 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
-	"github.com/settle-cm/settle/model/engine"
 )
 
 type planCommand struct {
@@ -46,10 +45,8 @@ func (c *planCommand) Validate() error {
 // run walks the manifests as apply does. Only the act differs, so a plan and its apply
 // decide alike.
 func (c *planCommand) run(a *app) []exit.Ending {
-	j := &job{
-		reportFlags: c.reportFlags, runFlags: c.runFlags, selectFlags: c.selectFlags, valueFlags: c.valueFlags,
-		mode: "plan", act: engine.Preview, skipGuards: c.NoGuards, askHelpers: c.AskHelpers, out: c.Out,
-	}
+	j := newJob("plan", c.reportFlags, c.runFlags, c.selectFlags, c.valueFlags)
+	j.SkipGuards, j.AskHelpers, j.Out = c.NoGuards, c.AskHelpers, c.Out
 	if c.Remote.IsRemote() {
 		return a.runRemote(j, &c.Remote, c.Manifests, false)
 	}

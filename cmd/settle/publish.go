@@ -1,15 +1,12 @@
 package main
 
 import (
-	"errors"
-	"path/filepath"
-
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/tally"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/providers/journal"
 )
 
 // newPublisher returns the publisher for a command that makes reports. titled
@@ -28,21 +25,21 @@ func (a *app) publishOptions(mode string, f reportFlags) publish.Options {
 }
 
 // published returns the manifest as a publisher needs it.
-func (l *loadedManifest) published() publish.Run {
-	return publish.Run{Manifest: l.manifest, Report: &l.report, Redact: l.redactor.RedactPaths}
+func published(l *run.Loaded) publish.Run {
+	return publish.Run{Manifest: l.Manifest, Report: &l.Report, Redact: l.Redactor.RedactPaths, Secrets: l.Secrets}
 }
 
 // closeReports writes the report files and all output that needs every report.
 // A file that cannot be written changes how each manifest ended. It returns
 // whether all files were written.
-func (a *app) closeReports(show *publish.Publisher, all []*loadedManifest, endings []exit.Ending) bool {
+func (a *app) closeReports(show *publish.Publisher, all []*run.Loaded, endings []exit.Ending) bool {
 	var families []render.Family
 	if show.Wants("metrics") {
 		var tallies []*tally.Tally
 		for _, l := range all {
-			tallies = append(tallies, l.finishTally())
+			tallies = append(tallies, l.FinishTally())
 		}
-		families = tally.Families(tallies)
+		families = listFamilies(tallies)
 	}
 	err := show.WriteFiles(families)
 	if err != nil {
@@ -53,32 +50,6 @@ func (a *app) closeReports(show *publish.Publisher, all []*loadedManifest, endin
 	}
 	show.Close()
 	return err == nil
-}
-
-// count adds a run to the counters of the manifest's helpers.
-func (l *loadedManifest) count(results []model.Result) error {
-	l.tally = l.readTally()
-	return l.tally.Add(l.manifest, results)
-}
-
-// finishTally returns the counters for a report, also for a run that was refused.
-func (l *loadedManifest) finishTally() *tally.Tally {
-	if l.tally == nil {
-		l.tally = l.readTally()
-		if l.refused != nil && errors.As(l.refused, new(*journal.Pause)) {
-			l.tally.Pause()
-		}
-	}
-	return l.tally
-}
-
-// readTally reads the counters of earlier runs, which are kept beside the journal.
-func (l *loadedManifest) readTally() *tally.Tally {
-	file := ""
-	if l.manifest != nil && l.report.State.Dir != "" {
-		file = filepath.Join(journal.Store{Dir: l.report.State.Dir, Identity: l.manifest.Identity}.Path(), "helpers.json")
-	}
-	return tally.Read(l.report.Manifest, l.manifest, file)
 }
 
 // writeReports writes the report of one ending to files, without a publisher. A file

@@ -16,8 +16,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/settle-cm/settle/cmd/internal/cli/manual"
-	"github.com/settle-cm/settle/cmd/internal/run/known"
+	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
@@ -83,7 +82,7 @@ func propertyTables() string {
 	}
 	table("The manifest", "Keys at the top. Other keys are errors, except those that begin with `x-`, which can hold YAML anchors.", schema.Keys)
 	table("A CCM manifest", "Keys under `ccm:`.", schema.CCMKeys)
-	types := known.Shipped()
+	types := run.ShippedTypes()
 	file := types[slices.IndexFunc(types, func(t model.Type) bool { return t.Name == "file" })]
 	guards := slices.DeleteFunc(slices.Clone(file.Properties), func(p model.Property) bool { return p.Name != "onlyif" && p.Name != "unless" })
 	table("Every type", "Properties of every resource.", slices.Concat(model.Common, guards))
@@ -107,7 +106,7 @@ func propertyTables() string {
 // reference, under the type it belongs to.
 func TestReferenceHasEveryProperty(t *testing.T) {
 	text := readPage(t, "properties.md")
-	for _, p := range manifests.Explained(known.Shipped()) {
+	for _, p := range manifests.Explained(run.ShippedTypes()) {
 		typ, name, dotted := strings.Cut(p.Name, ".")
 		switch {
 		case dotted:
@@ -140,7 +139,7 @@ func section(text, heading string) string {
 // the reference.
 func TestEveryExitCodeIsInTheReference(t *testing.T) {
 	listed := map[string]bool{}
-	for _, e := range manual.ExitCodes {
+	for _, e := range exitCodes {
 		for _, code := range strings.Split(e.Name, ", ") {
 			listed[code] = true
 		}
@@ -179,7 +178,7 @@ func TestEveryExitCodeIsInTheReference(t *testing.T) {
 func TestEveryEnvironmentVariableIsInTheReference(t *testing.T) {
 	listed := map[string]bool{}
 	var all strings.Builder
-	for _, e := range manual.Environment {
+	for _, e := range environmentVariables {
 		all.WriteString(e.Name + " " + e.Meaning + "\n")
 		if !strings.Contains(section(readPage(t, "reference.md"), "## Environment variables"), "`"+e.Name+"`") {
 			t.Errorf("reference.md lacks the variable %s", e.Name)

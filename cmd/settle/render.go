@@ -6,6 +6,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
@@ -36,22 +37,22 @@ func (c *renderCommand) run(a *app) []exit.Ending {
 	if endings := a.relay(c.hostFlags, relayed{mode: "render", manifest: c.Manifest, values: c.valueFlags, format: c.Output}); endings != nil {
 		return endings
 	}
-	l := a.loadAlone(c.Manifest, loadOptions{mode: "render", strict: c.Strict}, c.valueFlags)
-	if l.refused != nil {
+	l := a.loadAlone(c.Manifest, run.LoadOptions{Mode: "render", Strict: c.Strict}, c.valueFlags)
+	if l.Refused != nil {
 		return []exit.Ending{a.reportRefusal(l, c.Output)}
 	}
-	text, problems, warnings := manifests.Render(shareBudget(l.src, resources.World{}))
+	text, problems, warnings := manifests.Render(run.ShareBudget(l.Source, resources.World{}))
 	if len(problems) > 0 { // an included file has changed, or the budget is exhausted only now
-		l.report.Problems = problems
-		l.refuse(exit.Refuse(exit.Invalid, "%s: %s", l.src.Path, model.CountNoun(len(problems), "problem")))
+		l.Report.Problems = problems
+		l.Refuse(exit.Refuse(exit.Invalid, "%s: %s", l.Source.Path, model.CountNoun(len(problems), "problem")))
 		return []exit.Ending{a.reportRefusal(l, c.Output)}
 	}
 	for _, w := range warnings { // loading has reported some of them already
-		if !slices.Contains(l.report.Warnings, w) {
-			l.report.Warnings = append(l.report.Warnings, w)
+		if !slices.Contains(l.Report.Warnings, w) {
+			l.Report.Warnings = append(l.Report.Warnings, w)
 		}
 	}
-	for _, w := range l.report.Warnings {
+	for _, w := range l.Report.Warnings {
 		if !a.Quiet {
 			a.err.PrintText(render.WarningText(w, render.Options{Color: a.err.Color, Excerpts: a.err.Terminal}))
 		}
@@ -60,5 +61,5 @@ func (c *renderCommand) run(a *app) []exit.Ending {
 		text = manifests.JSON(text)
 	}
 	a.print(publish.NewPipeline("auto", a.err, a.Quiet).EscapeJSON(text)) // the escapes of JSON are valid in YAML, too
-	return []exit.Ending{{Report: &l.report}}
+	return []exit.Ending{{Report: &l.Report}}
 }

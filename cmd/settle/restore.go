@@ -7,6 +7,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/restore"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/providers/journal"
 )
 
@@ -53,7 +54,7 @@ func (c *restoreCommand) run(a *app) []exit.Ending {
 	refused := &exit.Refusal{Code: exit.Unwritten, Err: err}
 	if err == nil {
 		text, refused = restore.Do(restore.Request{
-			Backups: journal.BackupDir(dir, ""), Run: c.Run, Paths: c.Paths, List: c.List, Force: c.Force, Own: newRun(time.Now().UTC()),
+			Backups: journal.BackupDir(dir, ""), Run: c.Run, Paths: c.Paths, List: c.List, Force: c.Force, Own: run.NewID(time.Now().UTC()),
 		})
 	}
 	if !a.Quiet || refused != nil {

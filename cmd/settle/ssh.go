@@ -3,8 +3,13 @@ package main
 import (
 	"cmp"
 	"context"
+	"slices"
+	"strings"
 	"time"
 
+	"github.com/alecthomas/kong"
+
+	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
@@ -14,11 +19,11 @@ import (
 
 // runRemote has the hosts of the flags do a job.
 func (a *app) runRemote(j *job, f *operator.Flags, paths []string, confirm bool) []exit.Ending {
-	ctx, stop := a.signals.Watch(context.Background(), time.Duration(j.Grace))
+	ctx, stop := a.signals.Watch(context.Background(), j.Grace)
 	defer stop()
-	c := a.newRemote(ctx, j.mode, defaultToSettleYAML(paths)[0], f, j.valueFlags)
-	c.Confirm, c.Publish = confirm, a.publishOptions(j.mode, j.reportFlags)
-	c.Cargo.Strict, c.Cargo.CheckSelection = j.Strict, j.checkSelection
+	c := a.newRemote(ctx, j.Mode, defaultToSettleYAML(paths)[0], f, j.values)
+	c.Confirm, c.Publish = confirm, a.publishOptions(j.Mode, j.report)
+	c.Cargo.Strict, c.Cargo.CheckSelection = j.Strict, j.CheckSelection
 	return []exit.Ending{c.Run(ctx)}
 }
 
@@ -26,9 +31,9 @@ func (a *app) newRemote(ctx context.Context, mode, path string, f *operator.Flag
 	in := a.inputs(ctx, values, append([]string{path}, f.Hosts...)...)
 	in.Elsewhere = nil // the file of hosts is no manifest, but may be standard input too
 	return &operator.Command{
-		Flags: f, Refused: in.refused, In: a.in, CanAsk: a.canAsk, Signals: &a.signals, Blank: func() model.Report { return newReport(mode, path) },
+		Flags: f, Refused: in.Refused, In: a.in, CanAsk: a.canAsk, Signals: &a.signals, Blank: func() model.Report { return newReport(mode, path) },
 		Cargo: cargo.Options{
-			Path: path, Args: operator.PassFlags(a.commands(), mode, a.args), Inputs: in.Inputs, Identities: values.Identity,
+			Path: path, Args: passFlags(a.commands(), mode, a.args), Inputs: in.Inputs, Identities: values.Identity,
 			Private: values.files(), Loader: newLoader(),
 		},
 	}
@@ -72,11 +77,29 @@ func (a *app) relay(f hostFlags, r relayed) []exit.Ending {
 	return []exit.Ending{c.Run(ctx)}
 }
 
-// checkSelection refuses names of --only, --tags and --refresh that a manifest does not have.
-func (j *job) checkSelection(m *model.Manifest) *exit.Refusal {
-	all := []*loadedManifest{{report: newReport(j.mode, m.Path), manifest: m, whole: m}}
-	if selectResources(all, j.selection()); all[0].refused == nil {
-		resolveRefreshes(all, j.Refresh)
+// ownFlags stay on this machine, with those of the groups ssh and general. The contents
+// of files of values are sent in their place.
+var ownFlags = []string{"output", "ci", "report", "var-file", "facts-file", "identity"}
+
+// passFlags returns the command and the flags of a command line that the hosts get: all that are
+// not the operator's, so a new flag needs nothing here. Every short flag is the operator's.
+func passFlags(root *kong.Node, command string, args []string) []string {
+	node := cmdline.FindCommand(root, command)
+	passed := []string{command}
+	for i := 0; i < len(args) && args[i] != "--"; i++ {
+		word := args[i]
+		if !strings.HasPrefix(word, "-") {
+			continue
+		}
+		name, _, _ := strings.Cut(word, "=")
+		if cmdline.FlagBeforeValue(node, word) != nil && i+1 < len(args) {
+			i++
+			word += "=" + args[i]
+		}
+		flag := cmdline.FindFlag(node, name)
+		if flag != nil && !slices.Contains(ownFlags, flag.Name) && (flag.Group == nil || flag.Group.Key != "ssh" && flag.Group.Key != "general") {
+			passed = append(passed, word)
+		}
 	}
-	return all[0].refused
+	return passed
 }

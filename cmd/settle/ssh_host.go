@@ -50,7 +50,7 @@ func (a *app) listRelease(path string, lists []string) error {
 		variants[i] = strings.FieldsFunc(list, func(r rune) bool { return r == '\n' })
 	}
 	in := a.inputs(ctx, valueFlags{})
-	in.allowMissingKey()
+	in.AllowMissingKey()
 	listing, err := cargo.ListRelease(ctx, cargo.Options{Path: path, Inputs: in.Inputs, Loader: newLoader()}, variants)
 	if err != nil {
 		listing.Error = err.Error()

@@ -8,7 +8,8 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run/stores"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
@@ -16,7 +17,7 @@ import (
 // manifestState is a manifest with the place of its state, for a command that reads or
 // changes the state.
 type manifestState struct {
-	*loadedManifest
+	*run.Loaded
 	store  journal.Store
 	end    exit.Ending
 	format string // of the result
@@ -24,28 +25,28 @@ type manifestState struct {
 
 // open finds the state of a manifest. When it fails it has printed the reason, and
 // end.refused is set.
-func (a *app) open(l *loadedManifest, format, dir string) *manifestState {
-	o := &manifestState{loadedManifest: l, format: format}
-	if l.refused != nil {
+func (a *app) open(l *run.Loaded, format, dir string) *manifestState {
+	o := &manifestState{Loaded: l, format: format}
+	if l.Refused != nil {
 		o.end = a.reportRefusal(l, format)
 		return o
 	}
-	o.end.Report = &o.report
+	o.end.Report = &o.Report
 	var refused *exit.Refusal
 	if o.store, refused = findStore(l, dir); refused != nil {
 		a.refuseState(o, refused)
 	}
-	o.report.State.Dir = o.store.Dir
+	o.Report.State.Dir = o.store.Dir
 	return o
 }
 
 // findStore returns where the state of a manifest is.
-func findStore(l *loadedManifest, dir string) (journal.Store, *exit.Refusal) {
-	if l.manifest.Identity == "" {
-		return journal.Store{}, exit.Refuse(exit.Usage, "%s: a manifest from standard input needs a name to be remembered: begin it with name:", l.report.Manifest)
+func findStore(l *run.Loaded, dir string) (journal.Store, *exit.Refusal) {
+	if l.Manifest.Identity == "" {
+		return journal.Store{}, exit.Refuse(exit.Usage, "%s: a manifest from standard input needs a name to be remembered: begin it with name:", l.Report.Manifest)
 	}
-	store, err := stores.Locate(dir, l.manifest.Identity)
-	return store, stores.Refuse(err)
+	store, err := state.Locate(dir, l.Manifest.Identity)
+	return store, state.Refuse(err)
 }
 
 // readState reads the state for a command that lists it, and warns before the result when
@@ -57,11 +58,11 @@ func (a *app) readState(o *manifestState) (snap *journal.Snapshot, memory model.
 	}
 	snap, err := o.store.Read()
 	if err != nil {
-		a.refuseState(o, stores.Refuse(err))
+		a.refuseState(o, state.Refuse(err))
 		return nil, memory, false
 	}
 	if snap.Lost {
-		a.err.Warn(stores.DescribeLostJournal(o.report.State.Dir))
+		a.err.Warn(state.DescribeLostJournal(o.Report.State.Dir))
 	}
 	messages := o.store.OtherUsers(os.Getenv, os.Geteuid())
 	for _, message := range messages {
@@ -74,15 +75,15 @@ func (a *app) readState(o *manifestState) (snap *journal.Snapshot, memory model.
 
 // refuseState ends a command with a refusal, in the format that was asked for.
 func (a *app) refuseState(o *manifestState, r *exit.Refusal) []exit.Ending {
-	o.refuse(r)
-	o.end = a.reportRefusal(o.loadedManifest, o.format)
+	o.Refuse(r)
+	o.end = a.reportRefusal(o.Loaded, o.format)
 	return []exit.Ending{o.end}
 }
 
 // warnOfNameConflict warns, before a result, that the state belongs to another manifest with the
 // same name.
 func (a *app) warnOfNameConflict(o *manifestState, m *model.Memory) {
-	if other, _ := describeNameConflict(o.loadedManifest, m, nil); other != "" {
+	if other, _ := run.DescribeNameConflict(o.Loaded, m, nil); other != "" {
 		a.err.Warn(other)
 	}
 }
@@ -91,9 +92,9 @@ func (a *app) warnOfNameConflict(o *manifestState, m *model.Memory) {
 func (a *app) change(o *manifestState, wait span, do func(*journal.Journal) error) []exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
-	j, err := o.store.Lock(ctx, time.Duration(wait), stores.DescribeProcess("", o.report.Started, nil))
+	j, err := o.store.Lock(ctx, time.Duration(wait), state.DescribeProcess("", o.Report.Started, nil))
 	if errors.As(err, new(*journal.Held)) {
-		return a.refuseState(o, exit.Refuse(exit.Later, "%w%s", err, suggestLockTimeout(wait)))
+		return a.refuseState(o, exit.Refuse(exit.Later, "%w%s", err, state.SuggestLockTimeout(time.Duration(wait))))
 	}
 	if err == nil {
 		err = do(j)
@@ -104,16 +105,7 @@ func (a *app) change(o *manifestState, wait span, do func(*journal.Journal) erro
 	}
 	refused, ok := errors.AsType[*exit.Refusal](err)
 	if !ok {
-		refused = stores.Refuse(err)
+		refused = state.Refuse(err)
 	}
 	return a.refuseState(o, refused)
-}
-
-// suggestLockTimeout returns the suggestion to wait for a lock. It is empty when the
-// user has waited already.
-func suggestLockTimeout(timeout span) string {
-	if timeout > 0 {
-		return ""
-	}
-	return "; --lock-timeout TIME waits for it"
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
 	"github.com/settle-cm/settle/model"
 )
@@ -39,17 +40,17 @@ Exits 0 when there is no problem, 65 when there are problems, 66 when a manifest
 func (c *validateCommand) run(a *app) []exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), 0)
 	defer stop()
-	o := loadOptions{mode: "validate", strict: c.Strict, inputs: a.inputs(ctx, c.valueFlags, c.Manifests...)}
+	o := run.LoadOptions{Version: version, Mode: "validate", Strict: c.Strict, Values: a.inputs(ctx, c.valueFlags, c.Manifests...)}
 	paths := defaultToSettleYAML(c.Manifests)
 	found, wrong := make([][]string, len(paths)), make([]error, len(paths))
 	for i, path := range paths {
 		found[i], wrong[i] = source.ListManifests(path)
 	}
 	o.Elsewhere = a.declaredByOthers(ctx, slices.Concat(found...))
-	var all []*loadedManifest
+	var all []*run.Loaded
 	for i, path := range paths {
 		if wrong[i] != nil {
-			all = append(all, newUnreadable("validate", path, wrong[i]))
+			all = append(all, o.RefuseUnreadable(path, wrong[i]))
 			continue
 		}
 		all = append(all, a.loadListed(ctx, found[i], o)...)
@@ -57,11 +58,11 @@ func (c *validateCommand) run(a *app) []exit.Ending {
 	show := a.newPublisher("validate", c.reportFlags, len(all) > 1)
 	var endings []exit.Ending
 	for _, l := range all {
-		if l.refused == nil {
-			l.report.Summary = model.Summary{Total: len(l.manifest.Resources)}
+		if l.Refused == nil {
+			l.Report.Summary = model.Summary{Total: len(l.Manifest.Resources)}
 		}
-		e := exit.Ending{Refused: l.refused, Report: &l.report, Began: time.Now()}
-		show.Begin(l.published())
+		e := exit.Ending{Refused: l.Refused, Report: &l.Report, Began: time.Now()}
+		show.Begin(published(l))
 		e.Finish()
 		show.End()
 		endings = append(endings, e)
@@ -73,12 +74,12 @@ func (c *validateCommand) run(a *app) []exit.Ending {
 // dropIncluded leaves out files that another file includes. Such a file need not be
 // valid alone, and its problems are reported there. Of files that include each other
 // the first one stays.
-func dropIncluded(all []*loadedManifest) []*loadedManifest {
-	var kept []*loadedManifest
+func dropIncluded(all []*run.Loaded) []*run.Loaded {
+	var kept []*run.Loaded
 	for i, l := range all {
 		part := false
 		for j, other := range all {
-			part = part || i != j && other.includes(l) && (j < i || !l.includes(other))
+			part = part || i != j && includes(other, l) && (j < i || !includes(l, other))
 		}
 		if !part {
 			kept = append(kept, l)
@@ -88,18 +89,18 @@ func dropIncluded(all []*loadedManifest) []*loadedManifest {
 }
 
 // includes reports whether a manifest has read another file.
-func (l *loadedManifest) includes(part *loadedManifest) bool {
-	if l.files == nil {
+func includes(l, part *run.Loaded) bool {
+	if l.Files == nil {
 		return false
 	}
-	_, ok := l.files.Read[part.src.Identity]
+	_, ok := l.Files.Read[part.Source.Identity]
 	return ok
 }
 
 // loadListed loads the manifests of a directory, or one file. Files that others of them
 // include are left out.
-func (a *app) loadListed(ctx context.Context, files []string, o loadOptions) []*loadedManifest {
-	var all []*loadedManifest
+func (a *app) loadListed(ctx context.Context, files []string, o run.LoadOptions) []*run.Loaded {
+	var all []*run.Loaded
 	for _, file := range files {
 		all = append(all, a.load(ctx, file, o))
 	}

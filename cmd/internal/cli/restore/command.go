@@ -1,3 +1,4 @@
+// Package restore is the command settle restore.
 package restore
 
 import (
@@ -10,6 +11,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
@@ -41,7 +43,7 @@ func Do(r Request) (string, *exit.Refusal) {
 	case !slices.Contains(runs, r.Run):
 		return "", exit.Refuse(exit.Usage, "run %q has no backup; these have one: %s", r.Run, model.ListPaths(runs))
 	}
-	opts := options{Dir: filepath.Join(r.Backups, r.Run), Force: r.Force, Aside: filepath.Join(r.Backups, r.Own)}
+	opts := backup.Options{Dir: filepath.Join(r.Backups, r.Run), Force: r.Force, Aside: filepath.Join(r.Backups, r.Own)}
 	for _, path := range r.Paths {
 		if path, err = filepath.Abs(path); err != nil {
 			return "", refuseUnread(err)
@@ -51,15 +53,15 @@ func Do(r Request) (string, *exit.Refusal) {
 	return r.restore(opts)
 }
 
-func (r Request) restore(opts options) (string, *exit.Refusal) {
-	items, err := selectItems(opts)
-	if errors.As(err, new(*notSavedError)) {
+func (r Request) restore(opts backup.Options) (string, *exit.Refusal) {
+	items, err := backup.Select(opts)
+	if errors.As(err, new(*backup.NotSavedError)) {
 		return "", exit.Refuse(exit.Usage, "%w; settle restore %s --list names its files", err, r.Run)
 	} else if err != nil {
 		return "", refuseUnread(err)
 	}
 	if !r.List {
-		putAll(items, opts)
+		backup.PutAll(items, opts)
 	}
 	var text strings.Builder
 	text.WriteString(describeItems(items))

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/download"
@@ -16,13 +17,13 @@ import (
 )
 
 // describeItems returns a line for each item. It leaves out the directories that were only passed.
-func describeItems(items []Item) string {
+func describeItems(items []backup.Item) string {
 	var b strings.Builder
 	for _, item := range items {
-		if item.IsAbove && (item.Status == Listed || item.Status == Unchanged) {
+		if item.IsAbove && (item.Status == backup.Listed || item.Status == backup.Unchanged) {
 			continue
 		}
-		if item.Status != Listed {
+		if item.Status != backup.Listed {
 			fmt.Fprintf(&b, "%-10s", item.Status)
 		}
 		b.WriteString(escape.Text(strings.ReplaceAll(item.Path, "\n", `\n`)))
@@ -34,13 +35,13 @@ func describeItems(items []Item) string {
 	return b.String()
 }
 
-func describeItem(item *Item) string {
+func describeItem(item *backup.Item) string {
 	switch a := item.Attributes; {
 	case item.Err != nil:
 		return ": " + escape.Text(item.Err.Error())
-	case item.Status == Exists:
+	case item.Status == backup.Exists:
 		return ": --force replaces it"
-	case item.Status == Unchanged:
+	case item.Status == backup.Unchanged:
 		return ""
 	case item.Kind == disk.Link:
 		return " (a link)"
@@ -52,33 +53,18 @@ func describeItem(item *Item) string {
 }
 
 // lacksAttributes reports whether the items are of a backup that settle 0.2 has made.
-func lacksAttributes(items []Item) bool {
-	return slices.ContainsFunc(items, func(item Item) bool { return item.Attributes == nil && !item.IsAbove })
+func lacksAttributes(items []backup.Item) bool {
+	return slices.ContainsFunc(items, func(item backup.Item) bool { return item.Attributes == nil && !item.IsAbove })
 }
 
 // countLeft returns how many items are not back.
-func countLeft(items []Item) (n int) {
+func countLeft(items []backup.Item) (n int) {
 	for _, item := range items {
-		if item.Status == Exists || item.Status == Failed {
+		if item.Status == backup.Exists || item.Status == backup.Failed {
 			n++
 		}
 	}
 	return n
-}
-
-// Measure returns the backup in a directory, or nil when it has no entry.
-func Measure(dir string) (backup *model.Backup, entries int) {
-	saved, _ := files.ReadBackup(dir) // most runs have none
-	if len(saved) == 0 {
-		return nil, 0
-	}
-	backup = &model.Backup{Dir: dir}
-	for _, s := range saved {
-		if backup.Bytes += s.Size; !s.IsAbove {
-			entries++
-		}
-	}
-	return backup, entries
 }
 
 // listRuns returns the runs that have a backup below parent, the newest first.
@@ -106,7 +92,7 @@ func listRuns(parent string) (runs []string, err error) {
 func describeRuns(parent string, runs []string) string {
 	var b strings.Builder
 	for _, run := range runs {
-		if backup, entries := Measure(filepath.Join(parent, run)); backup != nil {
+		if backup, entries := backup.Measure(filepath.Join(parent, run)); backup != nil {
 			fmt.Fprintf(&b, "%s  %s, %s\n", escape.Text(run), model.CountNoun(entries, "entry"), download.Size(backup.Bytes))
 		}
 	}

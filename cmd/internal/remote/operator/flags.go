@@ -9,9 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/alecthomas/kong"
-
-	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
 	"github.com/settle-cm/settle/cmd/internal/remote/drive"
 	"github.com/settle-cm/settle/model"
 )
@@ -86,31 +83,4 @@ func (f *Flags) batches() (b drive.Batches, err error) {
 func isHostName(name string) bool {
 	_, err := os.Stat(name)
 	return err != nil && name != "-" && !strings.Contains(name, "/") && !slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(name))
-}
-
-// ownFlags stay on this machine, with those of the groups ssh and general. The contents
-// of files of values are sent in their place.
-var ownFlags = []string{"output", "ci", "report", "var-file", "facts-file", "identity"}
-
-// PassFlags returns the command and the flags of a command line that the hosts get: all that are
-// not the operator's, so a new flag needs nothing here. Every short flag is the operator's.
-func PassFlags(root *kong.Node, command string, args []string) []string {
-	node := cmdline.FindCommand(root, command)
-	passed := []string{command}
-	for i := 0; i < len(args) && args[i] != "--"; i++ {
-		word := args[i]
-		if !strings.HasPrefix(word, "-") {
-			continue
-		}
-		name, _, _ := strings.Cut(word, "=")
-		if cmdline.FlagBeforeValue(node, word) != nil && i+1 < len(args) {
-			i++
-			word += "=" + args[i]
-		}
-		flag := cmdline.FindFlag(node, name)
-		if flag != nil && !slices.Contains(ownFlags, flag.Name) && (flag.Group == nil || flag.Group.Key != "ssh" && flag.Group.Key != "general") {
-			passed = append(passed, word)
-		}
-	}
-	return passed
 }

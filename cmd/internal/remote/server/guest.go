@@ -183,3 +183,6 @@ func (g *Guest) Finish(report *model.Report) {
 	}
 	g.link.SendReport(*report, false)
 }
+
+// Origin returns a digest of the directory from which the operator has sent the files.
+func (g *Guest) Origin() string { return g.Site.Origin }

@@ -40,6 +40,7 @@ type Run struct {
 	Manifest *model.Manifest
 	Report   *model.Report
 	Redact   func(string) string // hides the secrets of the manifest
+	Secrets  []string
 }
 
 // Publisher publishes the runs of one command, one manifest after the other.

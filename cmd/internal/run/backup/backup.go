@@ -1,0 +1,219 @@
+// Package backup puts back the files that a run has kept in its backup.
+package backup
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/providers/files"
+)
+
+// Status is the result for one entry.
+type Status string
+
+// The statuses of an entry.
+const (
+	Listed    Status = "listed"
+	Restored  Status = "restored"
+	Unchanged Status = "unchanged" // it is there as it was
+	Exists    Status = "exists"    // something else is in its place
+	Failed    Status = "failed"
+)
+
+// Item is an entry of a backup, with the result of restoring it.
+type Item struct {
+	files.Saved
+	Status Status
+	Err    error
+}
+
+// Options describe a restoration.
+type Options struct {
+	Dir   string   // the backup
+	Paths []string // absolute; none stands for all
+	Force bool     // replace files and links that exist
+	Aside string   // the backup for what Force replaces
+}
+
+// Select returns the entries at and below the paths, and the directories above them.
+func Select(opts Options) ([]Item, error) {
+	all, err := files.ReadBackup(opts.Dir)
+	if err != nil {
+		return nil, err
+	}
+	for _, path := range opts.Paths {
+		if !slices.ContainsFunc(all, func(s files.Saved) bool { return s.Path == path || path == "/" }) {
+			return nil, &NotSavedError{path}
+		}
+	}
+	var items []Item
+	for _, s := range all {
+		isChosen := len(opts.Paths) == 0 || slices.ContainsFunc(opts.Paths, func(path string) bool { return disk.IsWithin(s.Path, path) })
+		if isChosen || slices.ContainsFunc(opts.Paths, func(path string) bool { return disk.IsWithin(path, s.Path) }) {
+			s.IsAbove = s.IsAbove || !isChosen
+			items = append(items, Item{Saved: s, Status: Listed})
+		}
+	}
+	return items, nil
+}
+
+// NotSavedError reports a path that a backup does not have.
+type NotSavedError struct{ Path string }
+
+// Error names the path.
+func (e *NotSavedError) Error() string { return "the backup has no " + e.Path }
+
+// PutAll restores the items of Select, and sets their statuses.
+func PutAll(items []Item, opts Options) {
+	blocked := "" // a directory that could not be restored
+	for i := range items {
+		item := &items[i]
+		if disk.IsWithin(item.Path, blocked) {
+			item.Status, item.Err = Failed, fmt.Errorf("%s is not restored", blocked)
+			continue
+		}
+		if item.Status, item.Err = put(item, opts); item.Err != nil {
+			item.Status = Failed
+		}
+		if item.Kind == disk.Directory && (item.Status == Failed || item.Status == Exists) {
+			blocked = item.Path
+		}
+	}
+	for i := range slices.Backward(items) { // a directory may be read-only, and its entries change its time
+		if item := &items[i]; item.Status == Restored {
+			if item.Err = finish(item); item.Err != nil {
+				item.Status = Failed
+			}
+		}
+	}
+}
+
+func put(item *Item, opts Options) (Status, error) {
+	have, err := files.Look(item.Path)
+	if err != nil {
+		return Failed, err
+	}
+	n, err := describe(item, filepath.Join(opts.Dir, item.Path))
+	switch {
+	case err != nil:
+		return Failed, err
+	case have.Kind == disk.Missing:
+	case isThere(item, &have, &n):
+		return Unchanged, nil
+	case !opts.Force:
+		return Exists, nil
+	case have.Kind == disk.Directory:
+		return Failed, errors.New("a directory is in its place: move it away first")
+	default:
+		n.Force, err = true, files.Backup(item.Path, opts.Aside)
+	}
+	if err == nil {
+		n.Was = &have
+		_, _, err = files.Put(item.Path, n)
+	}
+	return Restored, err
+}
+
+// describe returns the entry that a copy stands for. Without attributes a file stays private.
+func describe(item *Item, saved string) (n disk.NewFile, err error) {
+	n.Kind = item.Kind
+	if a := item.Attributes; a != nil {
+		if n.Mode = &a.Mode; files.MayGive(&a.UID, &a.GID) == nil {
+			n.UID, n.GID = &a.UID, &a.GID
+		} else if !item.IsAbove {
+			item.Attributes = &files.Attributes{Mode: a.Mode, UID: uint32(os.Geteuid()), GID: uint32(os.Getegid()), Modified: a.Modified}
+		}
+	}
+	switch item.Kind {
+	case disk.Link:
+		n.Mode = nil
+		n.Target, err = os.Readlink(saved)
+	case disk.Directory:
+		if n.Mode != nil {
+			n.Mode = new(uint32(0o700)) // see finish
+		}
+	default:
+		n.Bits = 0o600
+		n.Content = func(w io.Writer) error {
+			from, err := files.Open(saved)
+			if err != nil {
+				return err
+			}
+			defer from.Close()
+			_, err = io.Copy(w, from)
+			return err
+		}
+	}
+	return n, err
+}
+
+// isThere reports whether a path has the content of an item. A link may lead to a directory.
+func isThere(item *Item, have *disk.State, n *disk.NewFile) bool {
+	switch {
+	case item.Kind == disk.Directory:
+		info, err := os.Stat(item.Path)
+		return err == nil && info.IsDir() && (item.IsAbove || have.Kind == disk.Directory)
+	case item.Kind != have.Kind:
+		return false
+	case item.Kind == disk.Link:
+		return have.Target == n.Target
+	case have.Size != item.Size:
+		return false
+	}
+	file, err := files.Open(item.Path)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	return n.Content(comparer{file}) == nil
+}
+
+// comparer fails when it is given other bytes than its reader has.
+type comparer struct{ io.Reader }
+
+func (c comparer) Write(p []byte) (int, error) {
+	have := make([]byte, len(p))
+	if _, err := io.ReadFull(c.Reader, have); err != nil || !bytes.Equal(have, p) {
+		return 0, errors.Join(err, os.ErrInvalid)
+	}
+	return len(p), nil
+}
+
+// finish gives a restored entry its time, and a directory its mode.
+func finish(item *Item) error {
+	a := item.Attributes
+	if a == nil || item.Kind == disk.Link {
+		return nil
+	}
+	file, err := files.OpenThrough(item.Path, os.O_RDONLY)
+	if err == nil {
+		defer file.Close()
+		_ = os.Chtimes(fmt.Sprintf("/dev/fd/%d", file.Fd()), a.Modified, a.Modified) // the content matters more
+	}
+	if item.Kind == disk.Directory {
+		return files.Adjust(item.Path, &a.Mode, nil, nil)
+	}
+	return nil
+}
+
+// Measure returns the backup in a directory, or nil when it has no entry.
+func Measure(dir string) (backup *model.Backup, entries int) {
+	saved, _ := files.ReadBackup(dir) // most runs have none
+	if len(saved) == 0 {
+		return nil, 0
+	}
+	backup = &model.Backup{Dir: dir}
+	for _, s := range saved {
+		if backup.Bytes += s.Size; !s.IsAbove {
+			entries++
+		}
+	}
+	return backup, entries
+}

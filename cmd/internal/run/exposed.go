@@ -1,0 +1,58 @@
+package run
+
+import (
+	"cmp"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/files"
+	"github.com/settle-cm/settle/providers/proc"
+)
+
+// warnOfExposed warns when another user may change a file that controls a run of root: the
+// manifest and its values, or a program or source of a resource. It names the first such file.
+// m is nil for a manifest with problems.
+func warnOfExposed(m *model.Manifest, read []string, redact func(string) string) []model.Problem {
+	paths, shown := make([]string, 0, len(read)), map[string]string{}
+	for _, path := range read {
+		if absolute, err := filepath.Abs(path); err == nil {
+			if strings.HasSuffix(path, "/") { // all of a directory
+				absolute += "/"
+			}
+			paths, shown[absolute] = append(paths, absolute), path
+		}
+	}
+	seen := map[string]bool{}
+	for i := 0; m != nil && i < len(m.Resources); i++ {
+		r := &m.Resources[i]
+		if r.Off != "" {
+			continue
+		}
+		for _, input := range r.Spec.About().Inputs {
+			if seen[input] {
+				continue
+			}
+			seen[input] = true
+			if !strings.Contains(input, "/") {
+				input, _ = proc.LookPath(input, "/", filepath.SplitList(os.Getenv("PATH"))) // a missing program is the resource's error
+			}
+			paths = append(paths, input)
+		}
+	}
+	path, entry := files.FindExposed(paths)
+	if path == "" {
+		return nil
+	}
+	name := cmp.Or(shown[path], path)
+	advice := model.Advice{Message: "another user may write this file, and root does what it says", Suggestion: "chown root " + name + " && chmod go-w " + name}
+	if entry != path {
+		advice = model.Advice{
+			Message:    "another user may replace this file, and root does what it says: " + entry + " is writable by others or not owned by root",
+			Suggestion: "chown root " + entry + " && chmod go-w " + entry,
+		}
+	}
+	advice.Message, advice.Suggestion = redact(advice.Message), redact(advice.Suggestion) // a source or a program may be named by a secret
+	return []model.Problem{{Pos: model.Pos{File: redact(name)}, Advice: advice}}
+}

@@ -1,0 +1,317 @@
+package run
+
+import (
+	"context"
+	"io"
+	"os"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/resources/exec"
+
+	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run/facts"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/tally"
+	"github.com/settle-cm/settle/cmd/internal/run/watchdog"
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/secret"
+	inputfiles "github.com/settle-cm/settle/providers/inputs"
+	"github.com/settle-cm/settle/resources"
+)
+
+// Loaded is one manifest with everything that a command knows about it.
+type Loaded struct {
+	Report   model.Report
+	Manifest *model.Manifest // the selected resources; nil when the manifest was refused
+	Whole    *model.Manifest
+	Source   manifests.Source
+	types    []model.Type  // that have decoded it
+	Files    *source.Files // reads the manifest and its includes
+	Refused  *exit.Refusal
+	Secrets  []string           // the values of the manifest's secrets
+	tally    *tally.Tally       // of its helpers; nil before it is counted
+	Redactor *secret.Redactor   // of the secrets; nil without secrets
+	read     *inputfiles.Memory // the input files of its commands
+
+	IsIncomplete bool // it lacks the resources that depend on an encrypted file or on a fact
+
+	options LoadOptions
+	facts   facts.Facts
+}
+
+// LoadOptions say how to load a manifest.
+type LoadOptions struct {
+	Version  string // of settle
+	Mode     string
+	Strict   bool
+	refresh  []string // the resources of --refresh
+	World    resources.World
+	types    []model.Type             // set by read
+	folders  manifests.Folders        // the same
+	Named    bool                     // load only its name: it may have problems, and missing includes
+	readings map[string]model.Reading // of declared facts, from an earlier load
+	guards   *facts.Guards            // set by Load
+	Values                            // for its expressions
+
+	Stdin io.Reader
+	Guest Guest // nil unless the command runs here for an operator on another machine
+	// SupplyHosts is called before a manifest is decoded, and may add the values of a host.
+	SupplyHosts func(manifests.Source, *manifests.Inputs) *exit.Refusal
+}
+
+// Guest holds the files that an operator has sent over ssh.
+type Guest interface {
+	exec.Site
+	ReadManifest(ctx context.Context, path string) (manifests.Source, *source.Files, error)
+	// Origin is a digest of the operator's directory.
+	Origin() string
+}
+
+// Load reads and decodes one manifest. The result holds its problems.
+func Load(ctx context.Context, path string, o LoadOptions) *Loaded {
+	if path == "" {
+		path = source.DefaultManifest
+	}
+	if o.Refused != nil {
+		return o.Refuse(path, o.Refused)
+	}
+	src, files, err := o.readManifest(ctx, path)
+	if err != nil {
+		return o.RefuseUnreadable(path, err)
+	}
+	if refused := o.SupplyHosts(src, &o.Inputs); refused != nil {
+		return o.Refuse(path, refused)
+	}
+	o.Include, o.Follow, o.List, o.Peek = src.Include, src.Follow, src.List, src.Peek
+	if o.Named || slices.Contains([]string{"validate", "list", "graph", "owed", "forget"}, o.Mode) {
+		o.AllowMissingKey()
+	}
+	src.Inputs = o.Inputs
+	l := &Loaded{Report: NewReport(o.Version, o.Mode, path), Source: src, Files: files, read: &inputfiles.Memory{}}
+	o.World.Run, o.World.Inputs = l.Report.Run, l.read
+	o.World.Redact = func() func([]byte, bool) []byte { return l.Redactor.Stream() } // the secrets are known once the manifest is
+	o.guards = &facts.Guards{}
+	l.options, l.facts.Readings = o, o.readings
+	l.decode(ctx)
+	return l
+}
+
+// decode decodes a manifest that was read, with the facts that are known by now.
+func (l *Loaded) decode(ctx context.Context) {
+	l.Manifest, l.Whole, l.Source.Readings = nil, nil, l.facts.Readings
+	o, src, files, path := l.options, l.Source, l.Files, l.Report.Manifest
+	read, err := watchdog.Run(ctx, LoadLimits(), func() manifests.Result { return o.read(src) })
+	if err != nil {
+		*l = *o.newAbandoned(ctx, path, err)
+		return
+	}
+	l.types, l.Source.Folders = o.types, o.folders
+	l.IsIncomplete = read.Incomplete
+	m, problems, warnings := read.Manifest, read.Problems, read.Warnings
+	if m != nil {
+		warnings = dropRefreshed(warnings, m, o.refresh)
+		warnings = append(warnings, l.makeRedactor(m, src.Environ)...)
+		for _, err := range l.facts.Loaded(m, read.Facts) {
+			warnings = append(warnings, l.newWarning(l.Redactor.Redact(err.Error()), ""))
+		}
+	}
+	if os.Geteuid() == 0 && (o.Mode == "plan" || o.Mode == "apply") {
+		warnings = append(warnings, warnOfExposed(m, slices.Concat(files.Paths, o.Files), l.Redactor.RedactPaths)...)
+	}
+	if o.Mode == "validate" || o.Mode == "plan" || o.Mode == "apply" {
+		warnings = append(warnings, encrypted.NoteStale(slices.Concat(files.Paths, o.Files))...)
+	}
+	if o.Strict {
+		problems, warnings = RefuseWarnings(problems, warnings)
+	}
+	l.Report.Problems, l.Report.Warnings = problems, warnings
+	if m != nil {
+		l.Report.Name = m.Name
+	}
+	switch {
+	case ctx.Err() != nil:
+		l.Refuse(exit.Refuse(exit.Unreadable, "%s: %w", path, context.Cause(ctx)))
+	case len(problems) > 0:
+		l.Report.Name = read.Name
+		l.Refuse(exit.Refuse(exit.Invalid, "%s: %s", path, model.CountNoun(len(problems), "problem")))
+	default:
+		l.Manifest, l.Whole = m, m
+	}
+}
+
+// readManifest reads a manifest of this machine, or the one that an operator has sent.
+func (o *LoadOptions) readManifest(ctx context.Context, path string) (manifests.Source, *source.Files, error) {
+	if o.Guest == nil {
+		return source.ReadManifest(ctx, path, o.Stdin)
+	}
+	o.World.Site = o.Guest
+	return o.Guest.ReadManifest(ctx, path)
+}
+
+// RefuseWarnings makes problems of all warnings but the notes, for --strict.
+func RefuseWarnings(problems, warnings model.Problems) (all, notes model.Problems) {
+	for _, w := range warnings {
+		if w.Note {
+			notes = append(notes, w)
+		} else {
+			problems = append(problems, w)
+		}
+	}
+	return problems.Sort(), notes
+}
+
+// largeManifest is a size in bytes above which loading needs hundreds of MB.
+const largeManifest = 4 << 20
+
+// loadMemory is how many bytes the collector tries to stay below while a manifest loads. Only
+// manifests near the limits reach it.
+const loadMemory = 560 << 20
+
+// LoadLimits returns the limits for work that the budget of a manifest misses. The time is far
+// above that of the budget, so that slow machines load large manifests too.
+func LoadLimits() watchdog.Limits {
+	limits := watchdog.Limits{Time: 10 * time.Second, Memory: 660 << 20}
+	if os.Getenv(budget.LargeVariable) != "" || os.Getenv("GOMEMLIMIT") != "" {
+		limits.Time, limits.Memory = budget.LargeTimes*limits.Time, budget.LargeTimes*limits.Memory
+	}
+	return limits
+}
+
+// newAbandoned returns a manifest that is refused because its loading was interrupted, or
+// exceeded a limit.
+func (o *LoadOptions) newAbandoned(ctx context.Context, path string, err error) *Loaded {
+	l := o.RefuseUnreadable(path, err)
+	if ctx.Err() == nil {
+		l.Report.Problems = model.Problems{l.newWarning("the manifest is too large to load: "+err.Error(), "split it into several manifests; or set "+budget.LargeVariable+"=1")}
+		l.Refuse(exit.Refuse(exit.Invalid, "%s: 1 problem", path))
+	}
+	return l
+}
+
+// read loads the manifest, or only its name.
+func (o *LoadOptions) read(src manifests.Source) manifests.Result {
+	if o.Named {
+		m, problems := manifests.Identify(src)
+		return manifests.Result{Manifest: m, Problems: problems}
+	}
+	if len(src.Bytes) > largeManifest && os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(100) // memory counts from here on
+	}
+	if os.Getenv("GOMEMLIMIT") == "" && os.Getenv(budget.LargeVariable) == "" {
+		defer debug.SetMemoryLimit(debug.SetMemoryLimit(loadMemory))
+	}
+	src, types := ShareBudget(src, o.World)
+	src.Folders.Guards = o.guards.Remember(src.Folders.Guards)
+	read := manifests.Read(src, types)
+	o.types, o.folders = read.Types, src.Folders
+	return read
+}
+
+// ShareBudget returns a source and types that spend one new budget for loading.
+func ShareBudget(src manifests.Source, world resources.World) (manifests.Source, []model.Type) {
+	src.Budget = &budget.Budget{Large: os.Getenv(budget.LargeVariable) != ""}
+	world.Budget = src.Budget
+	table := resources.NewTable(world)
+	src.DecodeFact = table.Fact
+	src.Folders = foldersOf(table)
+	return src, table.Types
+}
+
+// Refuse returns a manifest that is refused before it is decoded.
+func (o *LoadOptions) Refuse(path string, r *exit.Refusal) *Loaded {
+	return &Loaded{Report: NewReport(o.Version, o.Mode, path), Refused: r}
+}
+
+// RefuseUnreadable returns a manifest that is refused because it cannot be read.
+func (o *LoadOptions) RefuseUnreadable(path string, err error) *Loaded {
+	return o.Refuse(path, exit.Refuse(exit.Unreadable, "%s: %w", path, err))
+}
+
+// makeRedactor builds the redactor for a manifest's secrets: the values that settle's
+// own environment and the manifest give to their names. It returns warnings for
+// values that cannot be redacted.
+func (l *Loaded) makeRedactor(m *model.Manifest, environ []string) []model.Problem {
+	values := m.SecretValues
+	for _, name := range m.Secrets {
+		for _, pair := range environ {
+			if value, ok := strings.CutPrefix(pair, name+"="); ok && value != "" {
+				values = append(values, value)
+			}
+		}
+	}
+	redactor, short := secret.New(values)
+	l.Secrets, l.Redactor = values, redactor
+	warnings := l.warnNamedSecrets(m)
+	if redactor.Redact(m.Name) != m.Name {
+		warnings = append(warnings, l.newWarning("a secret is in the name of this manifest, which is shown as it stands", "give it a name without the secret"))
+	}
+	if len(short) > 0 {
+		warnings = append(warnings, l.newWarning(model.CountNoun(len(short), "value")+" of secrets too short to hide: fewer than four characters", "use a longer secret, and keep other values out of secrets and encrypted files"))
+	}
+	return warnings
+}
+
+// warnNamedSecrets warns of secrets in names, aliases and tags. Reports show those
+// unredacted, because they identify a resource.
+func (l *Loaded) warnNamedSecrets(m *model.Manifest) []model.Problem {
+	if l.Redactor == nil {
+		return nil
+	}
+	var warnings []model.Problem
+	for i := range m.Resources {
+		r := &m.Resources[i]
+		for _, word := range append([]string{r.Name, r.Alias}, r.Tags...) {
+			if l.Redactor.Redact(word) != word {
+				warnings = append(warnings, model.Problem{
+					Pos: r.Pos, Advice: model.Advice{Message: "a secret is in the name, the alias or a tag of this resource, which are shown as they stand",
+						Suggestion: "give it a name of its own, and put the secret into a property"},
+				})
+				break
+			}
+		}
+	}
+	return warnings
+}
+
+// Refuse records why the manifest is not run.
+func (l *Loaded) Refuse(r *exit.Refusal) { l.Refused = r }
+
+// Code returns the exit code for this manifest alone.
+func (l *Loaded) Code() int {
+	return exit.Code(exit.Ending{Refused: l.Refused, Report: &l.Report})
+}
+
+// newWarning returns a warning about the manifest as a whole.
+func (l *Loaded) newWarning(message, suggestion string) model.Problem {
+	return model.Problem{Pos: model.Pos{File: l.Report.Manifest}, Advice: model.Advice{Message: message, Suggestion: suggestion}}
+}
+
+// warn adds a warning about the whole run to the report.
+func (l *Loaded) warn(message, suggestion string) {
+	l.Report.Warnings = append(l.Report.Warnings, l.newWarning(message, suggestion))
+}
+
+// FindRefused returns the first manifest that is refused, or nil.
+func FindRefused(all []*Loaded) *Loaded {
+	for _, l := range all {
+		if l.Refused != nil {
+			return l
+		}
+	}
+	return nil
+}
+
+// manifestPath returns the absolute path of a manifest as the user names it. It is ""
+// for standard input, and for a manifest without a name, whose path is its identity.
+func manifestPath(l *Loaded) string {
+	if l.Manifest.Name == "" || l.Manifest.Path == "-" {
+		return ""
+	}
+	return l.Source.Identity
+}

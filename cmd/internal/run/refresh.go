@@ -1,0 +1,131 @@
+package run
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/model"
+)
+
+// addRefreshTypes returns the references of --refresh with types. It refuses a resource that no
+// manifest has, or that is not part of the run.
+func addRefreshTypes(refs []string, selected, whole []*model.Manifest, paths []string) ([]string, *exit.Refusal) {
+	s, ambiguous := model.Selection{Only: refs}.AddTypes(whole)
+	s.Only = replaceInstances(s.Only, whole)
+	unknown, _ := s.FindUnknown(whole)
+	refused := refuseRefs("--refresh", ambiguous, unknown, whole, paths)
+	if unselected, _ := s.FindUnknown(selected); refused == nil && len(unselected) > 0 {
+		refused = exit.Refuse(exit.Usage, "--refresh: %s is not selected: name it with --only too", unselected[0])
+	}
+	return s.Only, cmp.Or(refused, refuseOff(selected, s.Only), refuseInstances(whole, s.Only))
+}
+
+// replaceInstances returns references with the resources that the refresh of an instance reaches in its place.
+func replaceInstances(refs []string, manifests []*model.Manifest) (replaced []string) {
+	for _, ref := range refs {
+		before := len(replaced)
+		for _, m := range manifests {
+			replaced = append(replaced, m.Refreshed[ref]...)
+		}
+		if len(replaced) == before {
+			replaced = append(replaced, ref)
+		}
+	}
+	return replaced
+}
+
+// refuseInstances refuses an instance that has nothing to refresh.
+func refuseInstances(manifests []*model.Manifest, refs []string) *exit.Refusal {
+	for _, m := range manifests {
+		for _, ref := range refs {
+			if ids, isInstance := m.Refreshed[ref]; isInstance && len(ids) == 0 {
+				return exit.Refuse(exit.Usage, "--refresh: %s has no service and no refreshonly command: name one of its resources", ref)
+			}
+		}
+	}
+	return nil
+}
+
+// refuseOff refuses to refresh a resource whose condition is false. The refresh would stay
+// owed, and run the resource in some later apply.
+func refuseOff(manifests []*model.Manifest, refs []string) *exit.Refusal {
+	for _, m := range manifests {
+		for i := range m.Resources {
+			if r := &m.Resources[i]; r.Off != "" && isNamed(r, refs) {
+				return exit.Refuse(exit.Usage, "--refresh: %s does not run on this machine: its condition is false", r.ID())
+			}
+		}
+	}
+	return nil
+}
+
+// isNamed reports whether one of the references, which have types, names a resource.
+func isNamed(r *model.Resource, refs []string) bool {
+	return slices.Contains(refs, r.ID()) || r.Alias != "" && slices.Contains(refs, r.AliasID())
+}
+
+// dropRefreshed drops the warnings that nothing refreshes a resource which --refresh
+// names. With --strict they would refuse the run that refreshes it.
+func dropRefreshed(warnings model.Problems, m *model.Manifest, refs []string) model.Problems {
+	if len(refs) == 0 {
+		return warnings
+	}
+	s, _ := model.Selection{Only: refs}.AddTypes([]*model.Manifest{m}) // resolveRefreshes refuses ambiguous names
+	refreshed := map[string]bool{}
+	for i := range m.Resources {
+		if r := &m.Resources[i]; isNamed(r, s.Only) {
+			refreshed[r.ID()] = true
+		}
+	}
+	return slices.DeleteFunc(warnings, func(w model.Problem) bool { return w.Property == "refreshonly" && refreshed[w.ID] })
+}
+
+// oweByHand returns the records that owe a refresh to each resource of --refresh.
+func oweByHand(m *model.Manifest, refs []string, run string) (records []model.Record) {
+	if len(refs) == 0 {
+		return nil
+	}
+	s, _ := model.Selection{Only: refs}.AddTypes([]*model.Manifest{m}) // addRefreshTypes refuses ambiguous names
+	for i := range m.Resources {
+		if r := &m.Resources[i]; isNamed(r, s.Only) {
+			records = append(records, model.Record{Kind: model.RecordOwed, ID: r.ID(), By: model.ByHand, Run: run})
+		}
+	}
+	return records
+}
+
+// resolveRefreshes finds the resources of --refresh and returns their references with
+// types. A resource that no manifest has, or that is not part of this run, is a mistake
+// in the command line: then all manifests are refused.
+func resolveRefreshes(all []*Loaded, refs []string) []string {
+	if len(refs) == 0 || FindRefused(all) != nil {
+		return refs
+	}
+	var selected, whole []*model.Manifest
+	var paths []string
+	for _, l := range all {
+		selected, whole, paths = append(selected, l.Manifest), append(whole, l.Whole), append(paths, l.Report.Manifest)
+	}
+	typed, refused := addRefreshTypes(refs, selected, whole, paths)
+	if refused == nil {
+		return typed
+	}
+	for _, l := range all {
+		l.Refuse(refused)
+	}
+	return refs
+}
+
+// oweRefreshes owes a refresh to each resource of --refresh. An apply records that before
+// anything runs, so that a refresh that fails stays owed.
+func (m *memory) oweRefreshes(l *Loaded, refs []string) error {
+	records := oweByHand(l.Manifest, refs, l.Report.Run)
+	if len(records) == 0 {
+		return nil
+	}
+	before := len(m.Owed)
+	m.Owe(records)
+	m.asked = len(m.Owed) - before
+	return m.Append(records, true)
+}

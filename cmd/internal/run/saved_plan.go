@@ -1,0 +1,151 @@
+package run
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run/prune"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// HoldToSaved makes an apply follow a plan from a file. Refreshes and a selection of the request stay
+// as they are: checkSavedPlan refuses those that differ from the plan.
+func (j *Request) HoldToSaved(saved *model.SavedPlan) {
+	j.holdTo(saved)
+	if len(j.Refresh) == 0 {
+		j.Refresh = saved.Refresh
+	}
+	j.OnMissingState = cmp.Or(j.OnMissingState, saved.OnMissingState)
+	if j.Selection.SelectsAll() {
+		j.Selection = saved.Selection
+	}
+}
+
+// HasPlan reports whether a request with KeepPlan has made a complete plan.
+func (j *Request) HasPlan() bool { return j.made != nil }
+
+// HoldToShown makes an apply follow the plan that another request has kept.
+func (j *Request) HoldToShown(plan *Request) {
+	j.holdTo(plan.made)
+	j.confirmed, j.readings = true, plan.loaded[0].facts.Readings
+	j.Selection.Only, j.Refresh = plan.Selection.Only, plan.Refresh
+}
+
+// holdTo makes an apply follow a saved plan.
+func (j *Request) holdTo(saved *model.SavedPlan) {
+	j.saved, j.planned = saved, saved.DecisionsByID()
+	j.act = engine.Hold(j.planned, j.sum(false))
+}
+
+// checkSavable refuses to save a plan for a manifest without state, because applying
+// it later compares the state.
+func (j *Request) checkSavable(l *Loaded) {
+	if j.Out != "" && l.Refused == nil && l.Manifest.Identity == "" {
+		l.Refuse(exit.Refuse(exit.Usage, "--out: a manifest from standard input needs a name: a saved plan rests on the state"))
+	}
+}
+
+// checkSavedPlan compares a saved plan with the manifest and the state, under the lock.
+func (j *Request) checkSavedPlan(l *Loaded, known *memory) *exit.Refusal {
+	if j.saved == nil {
+		return nil
+	}
+	if !slices.Equal(j.saved.Refresh, j.Refresh) {
+		return j.refuseStale("it was made for another --refresh")
+	}
+	if j.Prune && !j.saved.Prune && !l.Manifest.Prune {
+		return j.refuseStale("it was made without --prune")
+	}
+	if what := prune.CheckSaved(j.saved, l.Manifest, j.PruneNow); what != "" {
+		return j.refuseStale(what)
+	}
+	j.Prune, j.PruneNow = j.saved.Prune, j.saved.Removal == prune.NameOrder(true)
+	sum := j.sum(false)
+	if j.saved.Key != "" && j.saved.Key != sum(model.SavedSchema) {
+		return state.RefuseOtherState(j.PlanFile, j.saved.StateDir, l.Report.State.Dir)
+	}
+	place := known.place
+	if j.saved.LastChange != "" && j.saved.LastChange == known.lastChange { // the runs since then had nothing to do
+		place = j.saved.Position
+	}
+	if what := l.facts.DescribeChanges(j.saved, sum); what != "" && j.saved.Position == place {
+		return j.refuseStale(what)
+	}
+	if what := j.saved.DescribeChanges(l.Manifest, l.sumFiles(sum), place, j.Selection, sum); what != "" {
+		return j.refuseStale(what)
+	}
+	if known.locked != nil {
+		known.locked.MarkPlanned()
+	}
+	source.MarkEdited(j.planned, l.Manifest, sum)
+	if len(j.saved.Sources) == 0 {
+		return nil
+	}
+	copied := source.ListCopied(l.Manifest, l.Redactor.Redact)
+	now := source.SumCopied(copied, sum)
+	for _, c := range copied {
+		if was := j.saved.Sources[c.Name]; was != "" && was != now[c.Name] {
+			return j.refuseStale(c.ID + ": it would make another change than the plan showed: its source " + c.Name + " changed")
+		}
+	}
+	return nil
+}
+
+// refuseStale refuses to go on with a plan that no longer holds, and says how to get a
+// new one.
+func (j *Request) refuseStale(cause string) *exit.Refusal {
+	if j.confirmed {
+		return exit.Refuse(exit.Stale, "the plan that was shown no longer holds: %s; run settle apply --confirm again to see a new one", cause)
+	}
+	return exit.Refuse(exit.Stale, "the plan %s no longer holds: %s; make a new one with settle plan --out", j.PlanFile, cause)
+}
+
+// sumFiles returns the sums of the files that a manifest was read from.
+func (l *Loaded) sumFiles(sum model.KeyedSum) model.PlannedFiles {
+	files := model.PlannedFiles{filepath.Base(l.Source.Path): sum(string(l.Source.Bytes))}
+	for path, text := range l.Files.Read {
+		if short, err := filepath.Rel(l.Source.Dir, path); err == nil {
+			path = short
+		}
+		files[path] = sum(string(text))
+	}
+	return files
+}
+
+// savesPlan reports whether the plan is kept for an apply: in a file, or for --confirm.
+func (j *Request) savesPlan() bool { return j.Out != "" || j.KeepPlan }
+
+// save writes the plan that was just made. It replaces an older one whole, and
+// only the user may read it.
+func (j *Request) save(l *Loaded, known *memory, results []model.Result) error {
+	if !j.savesPlan() {
+		return nil
+	}
+	// For root the rename would succeed and replace a device such as /dev/null.
+	if info, err := os.Stat(j.Out); j.Out != "" && err == nil && !info.Mode().IsRegular() {
+		return fmt.Errorf("save plan %s: it is not a regular file: name another one", j.Out)
+	}
+	sum := j.sum(true)
+	if sum == nil {
+		return fmt.Errorf("save plan %s: the state directory cannot hold the key of its sums; name another one with --state-dir", j.Out)
+	}
+	saved := model.SavePlan(l.Manifest, l.sumFiles(sum), known.place, j.Selection, results, sum)
+	saved.Dir, saved.Refresh, saved.OnMissingState = l.Source.Dir, j.Refresh, j.OnMissingState
+	saved.Prune, saved.LastChange = j.Prune, known.lastChange
+	saved.StateDir, saved.Key = l.Report.State.Dir, sum(model.SavedSchema)
+	saved.Facts = l.facts.Sum(sum)
+	source.SumHeld(saved.Decisions, l.Manifest, sum)
+	saved.Removal = prune.NameOrder(j.PruneNow)
+	saved.Version, saved.Created, saved.Sources = l.Report.Version, l.Report.Started, j.sources
+	if j.made = &saved; j.Out == "" {
+		return nil
+	}
+	return state.WritePlan(j.Out, &saved)
+}

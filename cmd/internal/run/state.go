@@ -1,0 +1,268 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run/prune"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+	"github.com/settle-cm/settle/providers/journal"
+)
+
+// memory is the state of earlier runs, and where this run writes its own. A plan, and
+// a run without state, write nowhere.
+type memory struct {
+	engine.Journal
+	model.Memory
+	locked  *journal.Journal // nil when nothing is written
+	place   string           // the position in the journal at the start of the run
+	keep    int
+	pruning *prune.Run
+	waiting []*model.Creation // of the resources that wait for a fact
+	lost    bool              // the journal is gone, and reports of its runs are there
+	asked   int               // refreshes that --refresh added to Owed
+
+	lastChange string // as in model.SavedPlan
+}
+
+// openState opens the state of a manifest: read-only for a plan, locked for an apply.
+func (j *Request) openState(ctx context.Context, l *Loaded, show Progress) (*memory, *exit.Refusal) {
+	if j.NoState || l.Manifest.Identity == "" {
+		reason := "a manifest from standard input needs a name to be remembered"
+		if j.NoState {
+			reason = "nothing is remembered and nothing is locked (--no-state)"
+		}
+		show.Inform("without state: " + reason)
+		return &memory{Journal: engine.NoJournal{}, Memory: model.Replay(nil)}, nil
+	}
+	store, err := state.Locate(j.StateDir, l.Manifest.Identity)
+	if err != nil {
+		return nil, state.Refuse(err)
+	}
+	l.Report.State.Dir = store.Dir
+	l.read.Load = store.ReadInputs
+	var m *memory
+	var refused *exit.Refusal
+	if j.Mode == "plan" {
+		m, refused = j.readPlanState(l, store, show)
+	} else {
+		m, refused = lockState(ctx, j, l, store)
+	}
+	if refused != nil {
+		return nil, refused
+	}
+	if refused := j.handleMissingState(l, m, show); refused != nil {
+		_ = m.abandon() // nothing was written
+		return nil, refused
+	}
+	return m, nil
+}
+
+// readPlanState reads the state for a plan. It warns of everything that would keep an apply from
+// running now.
+func (j *Request) readPlanState(l *Loaded, store journal.Store, show Progress) (*memory, *exit.Refusal) {
+	snap, err := store.Read()
+	if err != nil {
+		return nil, state.Refuse(err)
+	}
+	l.Report.State.Found = snap.Found
+	m := &memory{Journal: engine.NoJournal{}, Memory: snap.Memory(), place: snap.Position(), lastChange: snap.LastChange(), lost: snap.Lost}
+	if err := store.FindUntrusted(); err != nil {
+		l.warn("apply will refuse: "+err.Error(), "")
+	}
+	if snap.Active != nil {
+		show.Inform(l.Report.Manifest + ": an apply is running: it may change what is left to do")
+	}
+	for _, message := range store.OtherUsers(os.Getenv, os.Geteuid()) {
+		l.warn(message, "")
+	}
+	if conflict, refused := DescribeNameConflict(l, &m.Memory, j.together); refused {
+		l.warn("apply will refuse: "+conflict, "")
+	} else if conflict != "" {
+		l.warn(conflict, "")
+	}
+	if pause, err := store.Paused(time.Now()); err == nil && pause != nil {
+		l.warn("apply will refuse: "+pause.Error(), "")
+	}
+	return m, nil
+}
+
+// lockState locks the state for an apply, and reads it.
+func lockState(ctx context.Context, j *Request, l *Loaded, store journal.Store) (*memory, *exit.Refusal) {
+	locked, err := store.Lock(ctx, j.LockTimeout, state.DescribeProcess(l.Report.Run, l.Report.Started, j.Labels))
+	switch {
+	case errors.As(err, new(*journal.Held)): // err names the other process, but not the manifest
+		reportOwed(store, l)
+		return nil, exit.Refuse(exit.Later, "%s: %w%s", l.Report.Manifest, err, state.SuggestLockTimeout(j.LockTimeout))
+	case ctx.Err() != nil && err != nil: // a signal or --run-timeout ended the wait
+		return nil, &exit.Refusal{Code: exit.Later, Err: err}
+	case err != nil:
+		return nil, state.Refuse(err)
+	}
+	if refused := checkPaused(store, l); refused != nil { // under the lock, so that no pause can begin in between
+		_ = locked.Close() // nothing was written
+		reportOwed(store, l)
+		return nil, refused
+	}
+	l.Report.State.Found = locked.Found
+	return &memory{Journal: locked, Memory: locked.Memory(), locked: locked, keep: j.Keep, place: locked.Position(), lastChange: locked.LastChange(), lost: locked.Lost}, nil
+}
+
+// checkPaused refuses an apply of a paused manifest.
+func checkPaused(store journal.Store, l *Loaded) *exit.Refusal {
+	pause, err := store.Paused(time.Now())
+	if err == nil && pause != nil {
+		l.Report.Causes = []model.Cause{{Kind: model.CausePaused}}
+		return exit.Refuse(exit.Later, "%s: %w", l.Report.Manifest, pause)
+	}
+	return state.Refuse(err)
+}
+
+// reportOwed reads the owed refreshes into the report of an apply that has to wait.
+// A monitor of that number must not see zero.
+func reportOwed(store journal.Store, l *Loaded) {
+	if snap, err := store.Read(); err == nil {
+		memory := snap.Memory()
+		l.Report.State.Found = snap.Found
+		l.Report.Summary.SetOwed(memory.Owed)
+	}
+}
+
+// warnOfLoss adds a warning about lost state to the report. It is printed with --quiet
+// too: this run begins a new journal, so no later run can tell.
+func warnOfLoss(l *Loaded, show Progress, message, suggestion string) {
+	l.warn(message, suggestion)
+	show.Insist(l.Report.Warnings[len(l.Report.Warnings)-1])
+}
+
+// handleMissingState applies on_missing_state when there is no state, and warns of
+// owed refreshes whose resource is gone.
+func (j *Request) handleMissingState(l *Loaded, m *memory, show Progress) *exit.Refusal {
+	if err := m.followFacts(l); err != nil {
+		return state.Refuse(err)
+	}
+	for _, debt := range m.OrphanedRefreshes(l.Whole) {
+		if len(l.facts.Unread) > 0 { // a resource that waits for a fact may get this name
+			break
+		}
+		l.Report.Warnings = append(l.Report.Warnings, model.Problem{
+			Pos: model.Pos{File: l.Report.Manifest}, ID: debt.ID, Advice: model.Advice{Message: "the manifest no longer has this resource, but a refresh is owed to it",
+				Suggestion: "settle forget " + debt.ID + " drops it"},
+		})
+	}
+	if m.lost {
+		warnOfLoss(l, show, state.DescribeLostJournal(l.Report.State.Dir),
+			"bring it back, or refresh every subscriber once with --on-missing-state refresh")
+	}
+	if l.Report.State.Found {
+		return nil
+	}
+	run := l.Report.Run
+	if j.Mode == "plan" { // no later run can find it
+		run = ""
+	}
+	owed := model.OweAll(l.Whole, run)
+	if len(owed) == 0 {
+		return nil
+	}
+	action := cmp.Or(j.OnMissingState, l.Manifest.OnMissingState, os.Getenv("SETTLE_ON_MISSING_STATE"))
+	if action == "" && !m.lost && j.InPipeline {
+		warnOfLoss(l, show, "no state of earlier runs in "+l.Report.State.Dir+": settle cannot tell which refreshes are owed",
+			"--on-missing-state refresh refreshes every subscriber once, --on-missing-state ignore accepts the loss")
+	}
+	switch action {
+	case "fail":
+		return exit.Refuse(exit.Unwritten, "%s: no state of earlier runs in %s (on_missing_state: fail): bring it back, or apply once with --on-missing-state refresh", l.Report.Manifest, l.Report.State.Dir)
+	case "refresh":
+		m.Memory = model.Replay(owed)
+		return state.Refuse(m.Append(owed, false))
+	case "", "ignore":
+	default:
+		return exit.Refuse(exit.Usage, "SETTLE_ON_MISSING_STATE is %q: set it to ignore, refresh or fail", action)
+	}
+	return nil
+}
+
+// recordProgress extends a watch so that the lock names the resources that run. A
+// process that waits for the lock reports them.
+func (m *memory) recordProgress(manifest *model.Manifest, w engine.Watch) engine.Watch {
+	if m.locked == nil {
+		return w
+	}
+	started, finished := w.Started, w.Finished
+	w.Started = func(n int) {
+		m.locked.Started(manifest.Resources[n].ID())
+		if started != nil {
+			started(n)
+		}
+	}
+	w.Finished = func(n int, result *model.Result) {
+		m.locked.Finished(result.ID)
+		if finished != nil {
+			finished(n, result)
+		}
+	}
+	return w
+}
+
+// abandon releases the lock of a run that does not take place.
+func (m *memory) abandon() error {
+	if m.locked == nil {
+		return nil
+	}
+	return m.locked.Close()
+}
+
+// RecordLateError adds an error to the history of a run that has ended already: a
+// report could not be written. If another run holds the lock by now, only the exit
+// code tells.
+func (j *Request) RecordLateError(ctx context.Context, l *Loaded, e exit.Ending) {
+	if j.NoState || l.Manifest.Identity == "" {
+		return
+	}
+	store, err := state.Locate(j.StateDir, l.Manifest.Identity)
+	if err != nil {
+		return
+	}
+	if locked, err := store.Lock(ctx, 0, state.DescribeProcess(l.Report.Run, l.Report.Started, j.Labels)); err == nil {
+		m := &memory{locked: locked, keep: j.Keep}
+		m.close(&e)
+	}
+}
+
+// owed returns the owed refreshes now. A run that records nothing cannot leave the
+// refreshes of --refresh owed.
+func (m *memory) owed() []model.OwedRefresh {
+	if m.locked == nil {
+		return m.Owed[:len(m.Owed)-m.asked] // those of --refresh are the last ones
+	}
+	return m.locked.Memory().Owed
+}
+
+// saveInputs saves which input files the commands of the manifest have read.
+func (m *memory) saveInputs(l *Loaded) error {
+	if m.locked == nil {
+		return nil
+	}
+	text := l.read.Encode(l.Whole.ListIDs())
+	if text == nil {
+		return nil
+	}
+	return m.locked.SaveInputs(text)
+}
+
+// close saves the report of an apply and releases the lock. A report that cannot be
+// saved changes how the run ended, in the history and in the exit code.
+func (m *memory) close(e *exit.Ending) {
+	if m.locked == nil {
+		return
+	}
+	e.AddUnwritten(m.locked.SaveReport(e.Report))
+	e.AddUnwritten(errors.Join(m.locked.Finish(e.Report, m.keep), m.locked.Close()))
+}

@@ -1,0 +1,86 @@
+package state
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/files"
+	"github.com/settle-cm/settle/providers/replace"
+)
+
+// maxSavedPlan is the largest size in bytes of a saved plan. It is far above the plan of
+// the largest manifest. A file that never ends reaches it, or is no JSON at once.
+const maxSavedPlan = 1 << 30
+
+// ReadPlan reads a plan that plan --out has saved. version is that of this program.
+func ReadPlan(path, version string) (*model.SavedPlan, *exit.Refusal) {
+	f, err := os.Open(path)
+	var saved model.SavedPlan
+	if err == nil {
+		defer f.Close()
+		d := json.NewDecoder(io.LimitReader(f, maxSavedPlan))
+		if err = d.Decode(&saved); err == nil && d.More() {
+			saved.Schema = "" // something follows: another program wrote it
+		}
+	}
+	if _, ok := errors.AsType[*fs.PathError](err); ok {
+		return nil, exit.Refuse(exit.Unreadable, "read plan %s: %w", path, source.ExplainError(err, ": make it with settle plan --out"))
+	}
+	if err != nil || saved.Schema != model.SavedSchema {
+		return nil, exit.Refuse(exit.Stale, "read plan %s: it is not a plan that this version of settle has saved: make a new one with settle plan --out", path)
+	}
+	if saved.Files == nil { // the first release wrote the same schema, with sums that have no key
+		return nil, exit.Refuse(exit.Stale, "read plan %s: an earlier release of settle saved it, and version %s cannot compare it with the manifest: make a new one with settle plan --out", path, version)
+	}
+	return &saved, nil
+}
+
+// FindManifest returns the path of the manifest of a saved plan: as it was given, or, from
+// another directory, where the plan was made.
+func FindManifest(saved *model.SavedPlan) string {
+	if _, err := os.Stat(saved.Manifest); errors.Is(err, fs.ErrNotExist) && saved.Manifest != "-" {
+		return filepath.Join(saved.Dir, filepath.Base(saved.Manifest))
+	}
+	return saved.Manifest
+}
+
+// WritePlan replaces an older plan whole. Only the user may read the file.
+func WritePlan(path string, saved *model.SavedPlan) error {
+	text, err := json.MarshalIndent(saved, "", "  ")
+	if err != nil {
+		return fmt.Errorf("save plan %s: %w", path, err)
+	}
+	if err := writePlan(path, append(text, '\n')); err != nil {
+		return fmt.Errorf("save plan %s: %w", path, replace.ExplainError(err))
+	}
+	return nil
+}
+
+// writePlan replaces the file or link at a path by a plan.
+func writePlan(path string, text []byte) error {
+	dir, name := filepath.Split(path)
+	dir, release, err := files.Pin(dir + ".")
+	if err != nil {
+		return err
+	}
+	defer release()
+	return replace.File(dir+"/"+name, text, 0o600)
+}
+
+// RefuseOtherState refuses the plan in a file because it was made with another key than that of
+// the state directory. None of its sums can be compared then.
+func RefuseOtherState(file, planned, now string) *exit.Refusal {
+	cause := "it was made with the state directory " + planned + ", and this run has " + now
+	if planned == now {
+		cause = "it was made with another state in " + now + ": on another machine, or before that directory was lost"
+	}
+	return exit.Refuse(exit.Stale, "the plan %s no longer holds: %s; plan and apply need the same state directory", file, cause)
+}

@@ -1,0 +1,58 @@
+// Package state finds the state of a manifest for a command, words its errors, and reads and writes saved plans.
+package state
+
+import (
+	"errors"
+	"os"
+	"os/user"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/providers/proc"
+)
+
+// Locate returns where the state of an identity is.
+func Locate(dir, identity string) (journal.Store, error) {
+	dir, err := journal.Dir(dir, os.Getenv, os.Geteuid())
+	return journal.Store{Dir: dir, Identity: identity, Alive: proc.Alive, Boot: proc.BootID()}, err
+}
+
+// DescribeProcess returns this process as the holder of the lock.
+func DescribeProcess(run string, since time.Time, labels map[string]string) journal.Holder {
+	h := journal.Holder{Process: proc.Identify(os.Getpid()), Run: run, Since: since, Labels: labels}
+	if me, err := user.Current(); err == nil {
+		h.User = me.Username
+	}
+	if admin := os.Getenv("SUDO_USER"); admin != "" && admin != h.User {
+		h.Admin = admin
+	}
+	return h
+}
+
+// Refuse returns an error of the state as a refusal with its exit code, and nil
+// for nil.
+func Refuse(err error) *exit.Refusal {
+	if err == nil {
+		return nil
+	}
+	if _, ok := errors.AsType[*journal.Held](err); ok {
+		return &exit.Refusal{Code: exit.Later, Err: err}
+	}
+	return &exit.Refusal{Code: exit.Unwritten, Err: err}
+}
+
+// DescribeLostJournal returns the warning about a journal that is gone while reports of
+// its runs are there.
+func DescribeLostJournal(dir string) string {
+	return "the journal in " + dir + " is empty or gone, and reports of earlier runs are there: settle cannot tell which refreshes are owed"
+}
+
+// SuggestLockTimeout returns the suggestion to wait for a lock. It is empty when the
+// user has waited already.
+func SuggestLockTimeout(timeout time.Duration) string {
+	if timeout > 0 {
+		return ""
+	}
+	return "; --lock-timeout TIME waits for it"
+}
