@@ -24,6 +24,13 @@ import (
 
 var sequences = flag.Int("sequences", 150, "how many random sequences of manifests are applied")
 
+func countSequences() int {
+	if testing.Short() {
+		return min(*sequences, 10)
+	}
+	return *sequences
+}
+
 // foreignFiles makes the files that no manifest creates, and two sources of the tree.
 const foreignFiles = `mkdir -p root/etc/empty text0/sub text1; ln -s root alias; echo a >root/foreign; echo b >root/etc/foreign
 echo c >text0/c; echo d >text0/sub/d; echo e >text1/c; echo f >text1/f; : >loaded`
@@ -32,18 +39,17 @@ echo c >text0/c; echo d >text0/sub/d; echo e >text1/c; echo f >text1/f; : >loade
 // the machine as a fresh apply of the last manifest does. A run that fails removes nothing, and each
 // run that is not killed does what its plan said.
 func TestPruningEndsAsAFreshApply(t *testing.T) {
-	n := *sequences
-	if testing.Short() {
-		n = min(n, 10)
+	if *release != "" {
+		t.Skip("-release compares the sequences with another program instead")
 	}
-	for seed := range n {
+	for seed := range countSequences() {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(uint64(seed), 40))
 			used, fresh := newPlace(t, contractCase{Setup: foreignFiles}), newPlace(t, contractCase{Setup: foreignFiles})
 			var manifest string
 			for range 2 + random.IntN(2) {
-				manifest = randomManifest(random)
+				manifest = "name: random\n" + formatResources(randomResources(random))
 				t.Log(manifest)
 				switch used.write("settle.yaml", manifest); random.IntN(4) {
 				case 0:
@@ -66,11 +72,22 @@ func TestPruningEndsAsAFreshApply(t *testing.T) {
 	}
 }
 
-// randomManifest declares some of a few paths under changing names. Each of them refreshes a
+// declaration is a resource of a random manifest. Its properties are the inside of a YAML flow map.
+type declaration struct{ kind, name, properties string }
+
+func formatResources(resources []declaration) string {
+	text := "resources:\n"
+	for _, r := range resources {
+		text += fmt.Sprintf("- %s: [%q: {%s}]\n", r.kind, r.name, r.properties)
+	}
+	return text
+}
+
+// randomResources declares some of a few paths under changing names. Each of them refreshes a
 // command that reads all files, as a server reads its configuration. Some paths lead through a link,
 // and some have changing kinds.
-func randomManifest(random *rand.Rand) string {
-	text := "name: random\nresources:\n- exec: [reload: {command: 'grep -r \"\" root >loaded', provider: shell, refreshonly: true}]\n- file:\n"
+func randomResources(random *rand.Rand) []declaration {
+	resources := []declaration{{"exec", "reload", `command: 'grep -r "" root >loaded', provider: shell, refreshonly: true`}}
 	entries := [][2]string{
 		{"a", "ensure: directory"},
 		{"a/b", "ensure: directory"},
@@ -94,18 +111,19 @@ func randomManifest(random *rand.Rand) string {
 		}
 		name := []string{e[0], fmt.Sprint("number ", i)}[random.IntN(2)]
 		properties := strings.Replace(e[1], "TEXT", fmt.Sprint("text", random.IntN(2)), 1)
-		text += fmt.Sprintf("  - %s: {path: %s/%s, %s, parents: true, notify: exec#reload}\n", name, root, e[0], properties)
+		resources = append(resources, declaration{"file", name, fmt.Sprintf("path: %s/%s, %s, parents: true, notify: exec#reload", root, e[0], properties)})
 	}
-	for _, edit := range []string{
-		"line: [setting: {path: root/etc/foreign, line: TEXT",
-		"block: [section: {path: root/foreign, content: TEXT",
-		"line: [first: {path: root/etc/new, line: TEXT, match: ^text, create: true",
+	for _, edit := range []declaration{
+		{"line", "setting", "path: root/etc/foreign, line: TEXT"},
+		{"block", "section", "path: root/foreign, content: TEXT"},
+		{"line", "first", "path: root/etc/new, line: TEXT, match: ^text, create: true"},
 	} {
 		if random.IntN(2) == 0 {
-			text += "- " + strings.Replace(edit, "TEXT", fmt.Sprint("text", random.IntN(2)), 1) + ", notify: exec#reload}]\n"
+			edit.properties = strings.Replace(edit.properties, "TEXT", fmt.Sprint("text", random.IntN(2)), 1) + ", notify: exec#reload"
+			resources = append(resources, edit)
 		}
 	}
-	return text
+	return resources
 }
 
 // applyAndKill applies the manifest, and mostly kills settle after one of its events.
@@ -185,10 +203,12 @@ func (p *place) applyAndFail(manifest string, random *rand.Rand) {
 	p.write("settle.yaml", manifest)
 }
 
-// listRoot returns the mode and the content of every entry.
-func (p *place) listRoot() map[string]string {
+func (p *place) listRoot() map[string]string { return p.listTree("root") }
+
+// listTree returns the mode and the content of every entry.
+func (p *place) listTree(top string) map[string]string {
 	entries := map[string]string{}
-	err := filepath.WalkDir(filepath.Join(p.dir, "root"), func(path string, d fs.DirEntry, err error) error {
+	err := filepath.WalkDir(filepath.Join(p.dir, top), func(path string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
