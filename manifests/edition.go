@@ -6,6 +6,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/parse"
 )
 
@@ -38,4 +39,26 @@ func (g *gatherer) readEdition(f *file) {
 		return
 	}
 	f.Root, g.partial = nil, true
+}
+
+// readOwnEdition returns the edition that a file names. It is 1 without the key, and after reporting a wrong one.
+func readOwnEdition(f parse.File, sink *entry.Sink) (edition int, ok bool) {
+	g := gatherer{sink: sink}
+	g.readEdition(&file{File: &f})
+	return f.Edition, !g.partial
+}
+
+// readTypeEdition sets the edition in which the file of a type is read. That is 1 if the file says
+// so, and otherwise the edition of the manifest, but at least 2. So a type cannot turn on the rules
+// of edition 3 in an older manifest. It returns false after reporting a wrong edition.
+func readTypeEdition(f *parse.File, ofManifest int, sink *entry.Sink) bool {
+	own, ok := readOwnEdition(*f, sink)
+	f.Edition = max(2, ofManifest)
+	switch {
+	case !ok:
+		f.Root = nil
+	case own == 1 && parse.Lookup(f.Root, "edition") != nil:
+		f.Edition = 1
+	}
+	return ok
 }

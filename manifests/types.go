@@ -42,14 +42,8 @@ func (src *Source) readFile() func(path string) ([]byte, error) {
 
 // newCatalog returns the types that the manifest in a file can use. It adds those that it reads to types.
 func newCatalog(src *Source, main *parse.File, types *schema.Types, env *eval.Env, sink *entry.Sink) *folders.Catalog {
-	c := &folders.Catalog{Files: src.files(), Types: types, Program: src.Folders.Program, Env: env, Sink: sink}
-	c.ReadEdition = func(f *parse.File) bool {
-		g := gatherer{sink: sink}
-		if g.readEdition(&file{File: f}); parse.Lookup(f.Root, "edition") == nil {
-			f.Edition = 2
-		}
-		return !g.partial
-	}
+	c := &folders.Catalog{Files: src.files(), Types: types, Program: src.Folders.Program, Env: env, Sink: sink, Edition: main.Edition}
+	c.ReadEdition = func(f *parse.File) bool { return readTypeEdition(f, main.Edition, sink) }
 	add := func(dir string) {
 		place := folders.Place{Dir: filepath.Clean(dir), Show: dir}
 		if !filepath.IsAbs(dir) {
@@ -112,6 +106,7 @@ func ReadTypes(src Source, types []model.Type, names ...string) ([]model.Type, m
 			main.Root = nil
 		}
 	}
+	main.Edition, _ = readOwnEdition(*main, ignored)
 	known := schema.NewTypes(types)
 	c := newCatalog(&src, main, &known, eval.New(outside.Inputs{ReadFile: src.readFile(), List: src.List}, nil, false, sink), sink)
 	if len(names) == 0 {

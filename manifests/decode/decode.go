@@ -50,7 +50,7 @@ func newDecoder(sections []Section, env *eval.Env, opts Options, sink *entry.Sin
 func (d *decoder) decodeSection(s Section) {
 	f := file{
 		File: s.File, scope: s.Scope, off: s.Off, isAbsent: s.IsAbsent, settings: s.Settings, waits: s.Waits,
-		base: model.Base{Dir: s.Dir, CCM: d.env.IsCCM(), CleanEnv: d.CleanEnv, Edition: s.File.Edition},
+		base: model.Base{Dir: s.Dir, CCM: d.env.IsCCM(), CleanEnv: d.CleanEnv, Edition: d.env.EditionOfResources(s.File)},
 	}
 	f.defaults = d.readFileDefaults(f, s.Defaults)
 	d.decodeFacts(f)

@@ -100,6 +100,15 @@ func (e *Env) SecretValues(names []string) []string {
 // editionOf returns the edition whose rules hold at a frame. A file of values has that of the manifest.
 func (e *Env) editionOf(f Frame) int { return cmp.Or(f.File.Edition, e.edition) }
 
+// EditionOfResources returns model.Base.Edition for the resources of a file. From edition 3 on the
+// manifest decides, also inside a type whose file is read in edition 1.
+func (e *Env) EditionOfResources(f *parse.File) int {
+	if e.edition >= 3 {
+		return e.edition
+	}
+	return f.Edition
+}
+
 // DataFiles returns the files of overrides that were read.
 func (e *Env) DataFiles() []*parse.File { return e.dataFiles }
 

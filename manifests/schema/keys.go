@@ -11,7 +11,7 @@ import (
 // JSON Schema, `settle explain` and the reference all follow from this table.
 var Keys = []model.Property{
 	{Name: "edition", Kind: model.Count, Default: "1", Meaning: "the rules that the manifest is written for: 1, 2 or 3. Write 3 in a new manifest",
-		More: `A rule that would change a working manifest applies only from a later edition on. The reference lists the differences under "Editions". Included files have the edition of their manifest.`, Example: "3"},
+		More: `A rule that would change a working manifest applies only from a later edition on. The reference lists the differences under "Editions". Included files have the edition of their manifest, and edition 3 also holds inside its types.`, Example: "3"},
 	{Name: "name", Kind: model.Line, Default: "the file's absolute path", Meaning: "name of the manifest; its state is stored under this name",
 		More: `With a name you can move the file without losing its state. Two manifests with one name would share their state on a machine, so give each its own name.`, Example: "web"},
 	{Name: "description", Kind: model.Text, Meaning: "purpose of the manifest, in one line", Example: "the web servers"},

@@ -21,6 +21,7 @@ type Type struct {
 	Identity []string
 	Prune    bool // pruning removes the objects that settle has created
 	Refresh  bool // a refresh calls the program
+	Edition  int  // of the manifest that uses the type; 0 counts as 1
 	// Packages are those that the type comes after. One of them may create the user of the program.
 	Packages []string
 }

@@ -75,6 +75,7 @@ type Catalog struct {
 	Program program.Builder // may be nil
 	Env     *eval.Env
 	Sink    *entry.Sink
+	Edition int // of the manifest
 	// ReadEdition sets the edition of a type's file. It returns false after reporting a wrong one.
 	ReadEdition func(*parse.File) bool
 

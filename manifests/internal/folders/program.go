@@ -27,6 +27,7 @@ func (r reader) readProgram() {
 		return
 	}
 	t := &program.Type{Name: f.Name, File: path.Clean(name.Text), Identity: f.Identity, Prune: r.values["prune"].Bool, Refresh: r.values["refresh"].Bool}
+	t.Edition = r.Edition
 	if !f.IsShipped {
 		t.Dir = f.Dir
 	}
