@@ -418,6 +418,7 @@ type Effect struct {
 	Diff      string
 	Appeared  string   // a creates path that was missing before and exists after a failure
 	Warnings  []string // e.g. creates is still missing after a success
+	Notes     []string // like Warnings, but --strict lets them pass
 	LastState string   // of a success: a short text for its next Check; "" for none
 	Traces    []Trace  // corrections of Decision.Traces, and additions
 	Quiet     bool     // the change refreshes no subscriber

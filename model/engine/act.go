@@ -137,6 +137,7 @@ func act(ctx context.Context, t *Task, stage model.Stage, o model.Result) model.
 	o.Exit, o.Signal = effect.Exit, effect.Signal
 	o.Output, o.Truncated = effect.Output, effect.Truncated
 	o.Traces = append(o.Traces, effect.Traces...)
+	o.Notes = append(o.Notes, effect.Notes...)
 	if effect.Diff != "" {
 		o.Diff = effect.Diff
 	}

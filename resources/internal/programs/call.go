@@ -1,6 +1,7 @@
 package programs
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -60,13 +61,21 @@ func (r *resource) get(ctx context.Context, ask model.Ask) (state, error) {
 }
 
 // act calls the program with a verb that changes the machine.
-func (r *resource) act(ctx context.Context, stage model.Stage, effect *model.Effect, verb string, changed []string) error {
+func (r *resource) act(ctx context.Context, stage model.Stage, effect *model.Effect, verb string, c *change) error {
 	defer accounts.Forget()
-	cmd, err := r.command(verb, changed)
+	cmd, err := r.command(verb, c.changed)
 	if err != nil {
 		return err
 	}
-	cmd.Timeout, cmd.Output = r.timeout, stage.Output
+	cmd.Timeout = r.timeout
+	cmd.Output = func(line []byte) { // Exit.Output may lack the middle
+		if text, isNote := bytes.CutPrefix(line, []byte(saysNote+"=")); isNote {
+			effect.Notes = r.addNotes(effect.Notes, c.Notes, string(text))
+		}
+		if stage.Output != nil {
+			stage.Output(line)
+		}
+	}
 	exit, err := stage.Record(r.env.Run)(ctx, cmd)
 	effect.Began, effect.Truncated = effect.Began || exit.Began, effect.Truncated || exit.Truncated
 	effect.Output, effect.Signal = effect.Output+exit.Output, exit.Signal
@@ -109,7 +118,7 @@ func (r *resource) command(verb string, changed []string) (model.Command, error)
 	}
 	properties := append(value.Map{{Key: propertyEnsure, Value: r.ensure()}}, r.Values...)
 	env := append(r.inherit(), "PATH="+strings.Join(search, ":"), "HOME="+home, "USER="+login.Name, "LOGNAME="+login.Name,
-		"SETTLE_PROP_name="+r.Name, "SETTLE_CHANGED="+strings.Join(changed, "\n"))
+		"SETTLE_PROP_name="+r.Name, "SETTLE_CHANGED="+strings.Join(changed, "\n"), "SETTLE_EDITION="+strconv.Itoa(max(1, r.Edition)))
 	names := []any{}
 	for _, name := range changed {
 		names = append(names, name)

@@ -16,6 +16,9 @@ import (
 // shortValue is the length up to which a value stands in the reason. A longer one goes to the diff.
 const shortValue = 64
 
+// maxNotes bounds the notes of one resource, because the output of set has no limit.
+const maxNotes = 100
+
 // change is a kit.Change with what its program is told.
 type change struct {
 	kit.Change
@@ -42,7 +45,7 @@ func (r *resource) compare(ctx context.Context, ask model.Ask) (*kit.Change, err
 	if err != nil {
 		return nil, err
 	}
-	c.LastState = r.listSecrets()
+	c.LastState, c.Notes = r.listSecrets(), r.addNotes(nil, nil, have[saysNote]...)
 	if (ask.Unfinished != "" || r.failed) && !r.Absent && have.isPresent() {
 		c.Action, c.changed = model.ActionChange, r.listDeclared()
 		c.Causes = append(c.Causes, model.Cause{Kind: model.CauseUnfinished, Object: r.object})
@@ -70,7 +73,7 @@ func (r *resource) prepare(c *change, ask model.Ask) {
 		if effect.LastState = c.LastState; err != nil { // the former secrets may still be there
 			effect.LastState = strings.Join(toSet(append(strings.Fields(c.LastState), r.heldSecrets...)), " ")
 		} else if refreshes {
-			err = r.act(ctx, stage, effect, verbRefresh, c.changed)
+			err = r.act(ctx, stage, effect, verbRefresh, c)
 		}
 		return err
 	}
@@ -209,6 +212,21 @@ func (r *resource) join(texts []string) string {
 	return r.env.Redact.Redact(strings.Join(texts, "; "))
 }
 
+// addNotes appends the texts of @note as a report may show them. It leaves out those that are
+// among the notes, or among the known ones.
+func (r *resource) addNotes(notes, known []string, texts ...string) []string {
+	for _, text := range texts {
+		if strings.TrimSpace(text) == "" || len(known)+len(notes) >= maxNotes {
+			continue
+		}
+		note := r.join([]string{text})
+		if !slices.Contains(known, note) && !slices.Contains(notes, note) {
+			notes = append(notes, note)
+		}
+	}
+	return notes
+}
+
 // listSecrets returns the last state: the names of the properties that are not secret themselves,
 // but have a secret in their value. Once the manifest has dropped that secret, no redactor knows it.
 func (r *resource) listSecrets() string {
@@ -237,12 +255,13 @@ func (r *resource) converge(ctx context.Context, stage model.Stage, effect *mode
 	if r.Absent {
 		verb = verbRemove
 	}
-	err := r.act(ctx, stage, effect, verb, c.changed)
+	err := r.act(ctx, stage, effect, verb, c)
 	r.failed = err != nil && effect.Began
 	if err != nil && c.Action != model.ActionCreate {
 		return err
 	}
 	have, getErr := r.get(ctx, model.Ask{})
+	effect.Notes = r.addNotes(effect.Notes, c.Notes, have[saysNote]...)
 	if getErr == nil && c.Action == model.ActionCreate && !have.isPresent() {
 		// settle has not created it, and must not remove one that someone else creates later
 		effect.Traces = []model.Trace{{Object: r.object, How: model.TraceGone}}

@@ -91,6 +91,7 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 		return &c.Change, nil
 	}
 	have, err := r.get(ctx, ask)
+	c.Notes = r.addNotes(nil, nil, have[saysNote]...)
 	switch {
 	case err == nil && !have.isPresent() && len(have[saysRefuse]) == 0:
 	case !r.Prune:

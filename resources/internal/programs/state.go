@@ -22,10 +22,11 @@ const (
 	saysDrift   = "@drift"
 	saysRefuse  = "@refuse"
 	saysWarning = "@warning"
+	saysNote    = "@note" // the other verbs may print it too
 	saysObject  = "@object"
 )
 
-var sayings = []string{saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysObject}
+var sayings = []string{saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysNote, saysObject}
 
 // state is the answer of get: by name, the items of a list or of a saying, or else one text.
 // The text of a map is JSON with sorted keys. No error of this file quotes a value, because the
