@@ -11,8 +11,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// readsEdition2 is the oldest settle that knows editions.
-const readsEdition2 = ">=0.3"
+// lastEdition is the last key of readsEdition.
+const lastEdition = 3
+
+// readsEdition has the oldest settle that knows an edition. Every settle reads edition 1.
+var readsEdition = map[int]string{2: ">=0.3", 3: ">=0.4"}
 
 // requireSettle raises the oldest settle that may apply a release to a minimum.
 func requireSettle(r *release.Release, minimum string) {
@@ -21,9 +24,9 @@ func requireSettle(r *release.Release, minimum string) {
 	}
 }
 
-// refuseOlderMachines returns an error while a machine that follows a release of edition 2 could not
+// refuseOlderMachines returns an error while a machine that follows a release of the edition could not
 // apply it. A directory has no statuses: its machines refuse the release themselves.
-func refuseOlderMachines(ctx context.Context, target store, name string) error {
+func refuseOlderMachines(ctx context.Context, target store, name string, edition int) error {
 	conn, overNATS := target.(*bus.Conn)
 	if !overNATS {
 		return nil
@@ -35,13 +38,13 @@ func refuseOlderMachines(ctx context.Context, target store, name string) error {
 	var older []string
 	for i := range machines {
 		m := &machines[i]
-		if _, follows := m.Releases[name]; follows && !release.SatisfiesSettle(m.Settle, readsEdition2) {
+		if _, follows := m.Releases[name]; follows && !release.SatisfiesSettle(m.Settle, readsEdition[edition]) {
 			older = append(older, told.Line(fmt.Sprintf("%s (%s)", m.Machine, m.Settle)))
 		}
 	}
 	if len(older) == 0 {
 		return nil
 	}
-	return exitWith(exitInvalid, fmt.Errorf("edition 2 needs settle %s, and these machines report an older version: %s; "+
-		"upgrade them with a release that has no edition, or retire them", readsEdition2, model.ListPaths(older)))
+	return exitWith(exitInvalid, fmt.Errorf("edition %d needs settle %s, and these machines report an older version: %s; "+
+		"upgrade them with a release of an earlier edition, or retire them", edition, readsEdition[edition], model.ListPaths(older)))
 }

@@ -33,7 +33,7 @@ type Checked struct {
 	Files     []string // the regular ones, from the top of the bundle
 	Warnings  []string
 	Encrypted bool // machines get encrypted files of values
-	Edition   int  // of the manifest, 0 without the key
+	Edition   int  // that a machine has to know: the manifest's, or 3 if a type names it; 0 without the key
 }
 
 // checker checks one directory.

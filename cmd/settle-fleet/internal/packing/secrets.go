@@ -97,8 +97,9 @@ func (c *checker) checkSecrets(manifest string) {
 		if !slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(name)) || yaml.Unmarshal(readSmall(c.paths[name], maxYAML), &top) != nil {
 			continue
 		}
-		if name == manifest {
-			c.Edition, _ = strconv.Atoi(top["edition"].Value) // settle reports any other value
+		edition, _ := strconv.Atoi(top["edition"].Value)                        // settle reports any other value
+		if name == manifest || path.Base(name) == "type.yaml" && edition == 3 { // every settle that has types reads 1 and 2
+			c.Edition = max(c.Edition, edition)
 		}
 		if name != manifest && top["resources"].Kind == 0 && top["vars"].Kind == 0 {
 			values[name] = append(values[name], top)
