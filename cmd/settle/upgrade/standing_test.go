@@ -1,0 +1,70 @@
+//go:build linux
+
+package upgrade
+
+import (
+	"strings"
+	"testing"
+)
+
+// eachReleaseWithFacts is eachRelease for the releases since 0.3, which also have types with a
+// program, late removals and an index in each backup.
+func eachReleaseWithFacts(t *testing.T, test func(s site)) {
+	t.Helper()
+	eachRelease(t, func(s site) {
+		if !s.has("late") {
+			s.Skip("this release has no declared facts")
+		}
+		test(s)
+	})
+}
+
+func TestTheObjectsOfAProgramAreKnown(t *testing.T) {
+	eachReleaseWithFacts(t, func(s site) {
+		s.run(0, "settle apply --strict --prune --detailed-exitcode typed/settle.yaml")
+		s.run(2, "sed -i /beta/d typed/settle.yaml && settle apply --strict --prune --detailed-exitcode typed/settle.yaml")
+		s.wantOutput("cat typed.log; ls typed/*.flag", "api beta\ntyped/web-dark.flag\n")
+	})
+}
+
+func TestTheAgeOfAFailureIsKnown(t *testing.T) {
+	eachReleaseWithFacts(t, func(s site) {
+		s.run(1, "settle apply standing/settle.yaml")
+		if !s.has("standing/leaver.conf") {
+			s.Error("the failure that began after the file had left does not hold its removal back")
+		}
+	})
+}
+
+func TestAnOldFailureHoldsNoRemovalBack(t *testing.T) {
+	eachReleaseWithFacts(t, func(s site) {
+		s.run(1, "rm standing/broken && settle apply standing/settle.yaml")
+		s.wantOutput("ls standing", "settle.yaml\nstays.conf\n")
+	})
+}
+
+func TestTheIndexOfABackupIsRead(t *testing.T) {
+	eachReleaseWithFacts(t, func(s site) {
+		if out := s.run(0, "settle restore "+s.findBackup("late/conf/early")); strings.Contains(out, "lacks") {
+			s.Errorf("the backup counts as one without an index:\n%s", out)
+		}
+		s.wantOutput("cd late/conf; stat -c %a early; cat early; readlink link", "640\nstray\napp.conf\n")
+	})
+}
+
+func TestASavedPlanWithARemovalAPurgeAndFactsIsApplied(t *testing.T) {
+	eachReleaseWithFacts(t, func(s site) {
+		s.run(0, ": >late.log && settle apply --strict --plan late.json")
+		s.wantOutput("cat late.log late/port.conf late/release.conf", "conf/app.conf port.conf release.conf\n8080 at stage 2\nrelease 2\n")
+		s.run(0, "settle apply --strict --detailed-exitcode late/settle.yaml")
+	})
+}
+
+func TestASavedPlanStillBindsItsFact(t *testing.T) {
+	eachReleaseWithFacts(t, func(s site) {
+		out := s.run(69, "echo 'port = 9090' >late/conf/app.conf && settle apply --plan late.json")
+		if !strings.Contains(out, "host.port") || !s.has("late/old.conf") || !s.has("late/conf/stray") {
+			s.Errorf("it is refused for another cause, or too late:\n%s", out)
+		}
+	})
+}
