@@ -70,8 +70,13 @@ type difference struct {
 func (d difference) listKeys() []string {
 	all := maps.Clone(d.release)
 	maps.Copy(all, d.tree)
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(key string) bool { return d.release[key] == d.tree[key] })
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(key string) bool {
+		return d.release[key] == d.tree[key] || !*reports && reportKey.MatchString(key)
+	})
 }
+
+// reportKey matches what -reports=false does not compare. An acceptedKind can read it all the same.
+var reportKey = regexp.MustCompile(`^(plan\.|apply\.|file state/)`)
 
 // listLines returns "-KEY: VALUE" for the release, and "+KEY: VALUE" for this tree.
 func (d difference) listLines() (lines []string) {
@@ -194,7 +199,7 @@ func (o *observer) takeStep(number int, s step) outcome {
 	}
 	for path, entry := range o.listTree(".") {
 		isBackup := strings.HasPrefix(path, "state/.backup/") && !strings.HasSuffix(path, "/.settle-index")
-		if path != o.dir && (!strings.HasPrefix(path, "state") || *reports && isBackup) {
+		if path != o.dir && (!strings.HasPrefix(path, "state") || isBackup) {
 			mode, content, _ := strings.Cut(entry, " ")
 			o.note("file "+path, fmt.Sprintf("%s %q", mode, content))
 		}
@@ -241,7 +246,7 @@ func (o *observer) observe(program, command string, flags []string) (order []str
 		}
 	}
 	text, err := os.ReadFile(filepath.Join(o.dir, "report.json"))
-	if !*reports || errors.Is(err, os.ErrNotExist) { // wrong flags leave no report
+	if errors.Is(err, os.ErrNotExist) { // wrong flags leave no report
 		return order
 	}
 	var report map[string]any
