@@ -252,11 +252,13 @@ func (e *Env) answer(f Frame, v model.Value, each map[string]any) (a answer) {
 // conditionNames returns the names that a condition can use.
 func (e *Env) conditionNames(f Frame, pos model.Pos, found *Found) condition.Names {
 	at := &yaml.Node{Line: pos.Line, Column: pos.Column}
+	var cache *condition.Cache
 	if f.Scope != nil {
 		e.sink.Budget.Spend(budget.Steps, len(e.vars.names)) // namesIn copies them
+		cache = &e.programs
 	}
 	return condition.Names{
-		Vars: e.vars.namesIn(f.Scope), Facts: e.listFactNames(f.Scope), Budget: e.sink.Budget,
+		Vars: e.vars.namesIn(f.Scope), Facts: e.listFactNames(f.Scope), Budget: e.sink.Budget, Cache: cache,
 		IsVar: func(name string) bool { return e.vars.find(f.Scope, name) != nil },
 		Var: func(name string) (any, *condition.Error) {
 			variable := e.vars.find(f.Scope, name)

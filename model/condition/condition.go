@@ -16,6 +16,7 @@ import (
 	"github.com/expr-lang/expr/conf"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/meter"
 	"github.com/settle-cm/settle/model/value"
 )
@@ -53,6 +54,48 @@ func compile(text string, names Names, forValue bool) (c *Condition, err error) 
 	if problem := checkText(text); problem != nil {
 		return nil, problem
 	}
+	var tree ast.Node
+	var options []expr.Option
+	key := sourceKey{text, forValue}
+	src := names.Cache.find(key)
+	if src == nil {
+		if tree, options, err = parse(text, forValue, names.Budget); err != nil {
+			return nil, err
+		}
+		src = names.Cache.add(key, tree)
+	} else {
+		tree = src.tree
+		names.Budget.Spend(budget.Steps, stepsOfNode*src.nodes)
+	}
+	checker := newChecker(text, names)
+	checker.forValue = forValue
+	checker.visit(tree)
+	if checker.err != nil {
+		return nil, checker.err
+	}
+	if src == nil {
+		return compileChecked(checker, options)
+	}
+	types := src.describe(checker)
+	if program := src.programs[types]; program != nil {
+		return &Condition{program, checker}, nil
+	}
+	if options == nil { // each further program is charged as the first one was
+		if _, options, err = parse(text, forValue, names.Budget); err != nil {
+			return nil, err
+		}
+	}
+	if c, err = compileChecked(checker, options); err == nil {
+		src.programs[types] = c.program
+	}
+	return c, err
+}
+
+// stepsOfNode is the cost of checking a node of a tree.
+const stepsOfNode = 2
+
+// parse returns the tree of code, and the options that follow from the text alone. It spends the budget for compiling.
+func parse(text string, forValue bool, b *budget.Budget) (ast.Node, []expr.Option, error) {
 	options := []expr.Option{expr.DisableAllBuiltins()}
 	for _, name := range value.Functions {
 		if name != "join" { // we have our own
@@ -66,25 +109,19 @@ func compile(text string, names Names, forValue bool) (c *Condition, err error) 
 	for name := range config.Disabled {
 		delete(config.Builtins, name)
 	}
-	tree, err := meter.Parse(text, config, names.Budget)
+	tree, err := meter.Parse(text, config, b)
 	if err != nil {
-		return nil, rewordError(text, err)
+		return nil, nil, rewordError(text, err)
 	}
 	if typed := new(typedWords); !forValue {
 		if ast.Walk(&tree, typed); *typed {
 			options = append(options, expr.Patch(typed))
 		}
 	}
-	checker := newChecker(text, names)
-	checker.forValue = forValue
-	checker.visit(tree)
-	if checker.err != nil {
-		return nil, checker.err
-	}
 	if forValue {
 		options = append(options, findWrittenNils(tree, nilResults{}).options()...)
 	}
-	return compileChecked(checker, options)
+	return tree, options, nil
 }
 
 // compileChecked checks the types in a condition whose names are known, and compiles it.

@@ -21,6 +21,7 @@ import (
 // and map[string]any.
 type Names struct {
 	Budget *budget.Budget // for compiling and evaluating; may be nil
+	Cache  *Cache         // may be nil
 
 	Vars  []string                        // all declared variables
 	Facts []string                        // all known facts

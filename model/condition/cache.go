@@ -1,0 +1,104 @@
+package condition
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/expr-lang/expr/ast"
+
+	"github.com/settle-cm/settle/model/meter"
+)
+
+// Cache keeps compiled code for other values of the same types, such as those of the next instance of
+// a type. The zero value is empty, and nil keeps nothing. All of its users must have the same budget.
+type Cache struct {
+	sources map[sourceKey]*source
+}
+
+type sourceKey struct {
+	text     string
+	forValue bool
+}
+
+// source is parsed code, with the programs that were compiled from it.
+type source struct {
+	tree     ast.Node
+	nodes    int
+	keys     []string                  // the strings in the code, which include each key that it names
+	programs map[string]*meter.Program // by the result of describe
+}
+
+// find returns nil for code that the cache does not have.
+func (c *Cache) find(key sourceKey) *source {
+	if c == nil {
+		return nil
+	}
+	return c.sources[key]
+}
+
+// add returns nil when there is no cache.
+func (c *Cache) add(key sourceKey, tree ast.Node) *source {
+	if c == nil {
+		return nil
+	}
+	if c.sources == nil {
+		c.sources = map[sourceKey]*source{}
+	}
+	s := &source{tree: tree, programs: map[string]*meter.Program{}}
+	ast.Walk(&tree, s)
+	slices.Sort(s.keys)
+	s.keys, c.sources[key] = slices.Compact(s.keys), s
+	return s
+}
+
+// Visit implements ast.Visitor.
+func (s *source) Visit(at *ast.Node) {
+	s.nodes++
+	if n, ok := (*at).(*ast.StringNode); ok {
+		s.keys = append(s.keys, n.Value)
+	}
+}
+
+// describe returns everything besides the text that compileChecked makes a program from.
+func (s *source) describe(c *checker) string {
+	var b strings.Builder
+	for _, root := range []map[string]any{c.vars, c.hosts, c.names.Each, c.names.Self} {
+		s.writeType(&b, root)
+	}
+	if hasWord(c.listValues()) {
+		b.WriteString("word")
+	}
+	for _, at := range slices.Sorted(maps.Keys(c.unset)) {
+		fmt.Fprintf(&b, " unset %d", at)
+	}
+	for _, at := range slices.Sorted(maps.Keys(c.deferred.missing)) {
+		fmt.Fprintf(&b, " missing %d %q", at, c.deferred.missing[at].Error())
+	}
+	return b.String()
+}
+
+// writeType describes the result of typeOf. It leaves out the keys that the code does not name, so
+// that maps of free settings share a program.
+func (s *source) writeType(b *strings.Builder, of any) {
+	switch v := of.(type) {
+	case map[string]any:
+		b.WriteByte('{')
+		for _, key := range s.keys {
+			if under, ok := v[key]; ok {
+				s.writeType(b, under)
+			}
+			b.WriteByte(',')
+		}
+		b.WriteByte('}')
+	case []any:
+		b.WriteByte('[')
+		if sharedShape(v) != "" {
+			s.writeType(b, v[0])
+		}
+		b.WriteByte(']')
+	default:
+		b.WriteString(Shape(v))
+	}
+}
