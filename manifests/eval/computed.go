@@ -49,7 +49,7 @@ func (e *Env) compute(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, 
 
 // spellResult returns the value of an expression with its spelling.
 func (e *Env) spellResult(f Frame, n *yaml.Node, x *value.Expr, v any) any {
-	r := expressions.Result{Expr: x, Pos: f.File.Pos(n), MarksWords: e.editionOf(f) < 2, Inputs: func() (inputs []any) {
+	r := expressions.Result{Expr: x, Pos: f.File.Pos(n), MarksWords: e.editionOf(f) < 2, Sorts: e.sorting[x.Code], Inputs: func() (inputs []any) {
 		for _, p := range x.Paths {
 			var whole any
 			if variable := e.vars.find(f.Scope, p.Path[0]); p.Root == "var" && variable != nil {
@@ -107,6 +107,9 @@ func (e *Env) compileCode(f Frame, n *yaml.Node, x *value.Expr, self map[string]
 	}
 	for _, w := range c.Warnings() {
 		e.sink.Warn(f.Problem(f.File.Pos(n), w.Message, w.Suggestion))
+	}
+	if c.Sorts() {
+		e.sorting = entry.Put(e.sorting, x.Code, true)
 	}
 	e.conditions = entry.Put(e.conditions, key, compiled{Condition: c})
 	return c, nil

@@ -69,6 +69,7 @@ type caches struct {
 	conditions map[string]compiled // and the code of expressions, by text and shape of the item
 	answers    map[string]answer   // of conditions without an item, by text
 	programs   condition.Cache     // that instances and includes share
+	sorting    map[string]bool     // the code that calls sort or uniq
 	searched   map[searched]bool
 	located    map[string]string        // where the templates that types name are
 	templates  map[string]*template     // by absolute path

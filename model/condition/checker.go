@@ -32,6 +32,7 @@ type checker struct {
 	warnings  []Error
 	versions  bool // it calls version
 	joins     bool // it calls join
+	sorts     bool // it calls sort or uniq
 	later     bool // it calls one of value.LaterFunctions
 	forValue  bool // it is the code of an expression
 	compared  int  // how many comparisons surround the node
@@ -132,6 +133,7 @@ func (c *checker) visitCall(n *ast.BuiltinNode) {
 	if !slices.Contains(value.Functions, n.Name) {
 		c.refuse(n, fmt.Sprintf("unknown function %q in a condition", n.Name), "")
 	}
+	c.sorts = c.sorts || n.Name == "sort" || n.Name == "uniq"
 	c.visitAll(n.Arguments...)
 }
 

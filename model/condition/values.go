@@ -36,6 +36,9 @@ func (c *Condition) WithSelf(self map[string]any) *Condition {
 	return &Condition{c.program, &checker}
 }
 
+// Sorts reports whether the code calls sort or uniq, which return their items without a spelling.
+func (c *Condition) Sorts() bool { return c.checker.sorts }
+
 // Inputs returns the values that the code can read, by root. The caller must not change them.
 func (c *Condition) Inputs() map[string]any { return c.checker.listValues() }
 

@@ -2,7 +2,6 @@ package expressions
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
@@ -15,6 +14,7 @@ type Result struct {
 	Pos        model.Pos
 	Inputs     func() []any // returns the values that the code names
 	MarksWords bool         // a no, an off or a decimal number that the expression makes becomes value.Computed
+	Sorts      bool         // the code calls sort or uniq
 
 	keys    map[string]*value.Spelled // of the inputs; nil for a key that is a string somewhere
 	scalars map[string]any            // of the inputs, by text; a string wins
@@ -68,7 +68,7 @@ func (r *Result) spell(v any) any {
 }
 
 func (r *Result) spellString(text string) any {
-	if value.MayBeTyped(text) && (strings.Contains(r.Expr.Code, "sort(") || strings.Contains(r.Expr.Code, "uniq(")) {
+	if r.Sorts && value.MayBeTyped(text) {
 		if s, ok := r.read().scalars[text].(value.Spelled); ok {
 			return s
 		}
