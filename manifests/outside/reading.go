@@ -1,7 +1,6 @@
 package outside
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
@@ -29,36 +28,33 @@ func ParseFact(text, format string, spend *budget.Budget) (any, error) {
 		}
 		return lines, nil
 	case "json":
-		if err := checkJSON(text); err != nil {
-			return nil, err
-		}
-		return parseTree(parse.FromJSON([]byte(text)), "JSON", spend)
+		return parseJSON(text, spend)
 	case "yaml":
-		return parseTree([]byte(text), "YAML", spend)
+		return parseYAML(text, spend)
 	}
 	return strings.TrimSpace(strings.ReplaceAll(text, "\r\n", "\n")), nil
 }
 
-func checkJSON(text string) error {
-	err := json.Unmarshal([]byte(text), new(json.RawMessage))
-	if wrong, ok := errors.AsType[*json.SyntaxError](err); ok {
-		return fmt.Errorf("it is not valid JSON (line %d)", 1+strings.Count(text[:wrong.Offset], "\n"))
-	}
-	return err
-}
+var errEmpty = errors.New("it is empty or null")
 
-func parseTree(data []byte, format string, spend *budget.Budget) (any, error) {
+func parseYAML(text string, spend *budget.Budget) (any, error) {
 	sink := entry.NewSink("")
 	sink.Budget = spend
-	f := parse.Parse("", data, sink)
+	f := parse.Parse("", []byte(text), sink)
 	if f.Root != nil {
 		f.Check(parse.Counts{}, sink)
 	}
 	switch {
+	case spend.IsExhausted():
+		return nil, spend.Err()
+	case f.Exceeded != "":
+		return nil, fmt.Errorf("it exceeds a limit: %s", f.Exceeded)
+	case sink.Count() > 0 && f.Root != nil:
+		return nil, fmt.Errorf("it has YAML that settle does not read, such as a repeated key, a tag or a second document (line %d)", sink.Problems()[0].Line)
 	case sink.Count() > 0:
-		return nil, fmt.Errorf("it is not valid %s (line %d)", format, sink.Problems()[0].Line)
+		return nil, fmt.Errorf("it is not valid YAML (line %d)", sink.Problems()[0].Line)
 	case f.Root == nil || parse.IsNull(f.Root):
-		return nil, errors.New("it is empty or null")
+		return nil, errEmpty
 	}
 	return PlainWithNull(f.Root), nil
 }

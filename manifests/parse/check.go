@@ -38,7 +38,7 @@ func (f *File) Check(counts Counts, sink *entry.Sink) (Counts, bool) {
 	c := checker{file: f, sink: sink, sizes: map[*yaml.Node]size{}, Counts: counts}
 	c.visit(f.Root, 1, false)
 	if !c.unsafe && c.Aliased > min(max(entry.MinAliased, 10*c.Written), entry.MaxAliased) {
-		c.refuse(c.largest, "too many aliases: they stand for more values than a manifest may have", "")
+		c.refuse(c.largest, f.exceed("too many aliases: they stand for more values than a manifest may have"), "")
 	}
 	return c.Counts, !c.unsafe && sink.Spend(f.Pos(f.Root), budget.TextBytes, 2*c.aliasedBytes)
 }
@@ -109,9 +109,9 @@ func (c *checker) admit(n *yaml.Node, depth int) bool {
 	c.Written++
 	switch {
 	case depth > entry.MaxDepth:
-		c.refuse(n, fmt.Sprintf("nested deeper than %d levels", entry.MaxDepth), "")
+		c.refuse(n, c.file.exceed(fmt.Sprintf("nested deeper than %d levels", entry.MaxDepth)), "")
 	case c.Written > entry.MaxValues:
-		c.refuse(n, "more than 1,000,000 values", "split it into several manifests")
+		c.refuse(n, c.file.exceed("more than 1,000,000 values"), "split it into several manifests")
 	default:
 		paid := min(len(n.Content), c.file.prepaid)
 		c.file.prepaid -= paid
@@ -133,7 +133,7 @@ func isReferences(n *yaml.Node) bool {
 // has many.
 func (c *checker) countLinks(n *yaml.Node, links int) {
 	if c.Links += links; c.Links > entry.MaxLinks {
-		c.refuse(n, "more than 2,000,000 references between resources", "split it into several manifests, or let the resources subscribe to one that stands for many")
+		c.refuse(n, c.file.exceed("more than 2,000,000 references between resources"), "split it into several manifests, or let the resources subscribe to one that stands for many")
 	}
 }
 

@@ -27,6 +27,8 @@ type File struct {
 
 	IsAnsible bool // it holds variables of Ansible: Check accepts tags, and the last of repeated keys
 
+	Exceeded string // the message about a limit that the file exceeds; it quotes nothing of the file
+
 	prepaid int // values for which Parse has spent the budget, so that Check need not
 }
 
@@ -80,7 +82,7 @@ func (f *File) admit(size int, sink *entry.Sink) bool {
 		return refuse(at, "%TAG means nothing in a manifest", "leave it out")
 	}
 	if at := f.Text.findRiskyMark(); at >= 0 {
-		return refuse(at, "a byte order mark (U+FEFF) within a large file", `take it out, or write it as an escape in double quotes: "\uFEFF"`)
+		return refuse(at, f.exceed("a byte order mark (U+FEFF) within a large file"), `take it out, or write it as an escape in double quotes: "\uFEFF"`)
 	}
 	start := model.Pos{File: f.Path, Line: 1, Column: 1}
 	if !sink.Spend(start, budget.FileBytes, size) {
@@ -88,12 +90,18 @@ func (f *File) admit(size int, sink *entry.Sink) bool {
 	}
 	found, at := f.Text.count()
 	if found.values > entry.MaxParsed {
-		return refuse(at, "more than 1,500,000 values and references in one file", "split it into several manifests")
+		return refuse(at, f.exceed("more than 1,500,000 values and references in one file"), "split it into several manifests")
 	}
 	f.prepaid = found.values
 	sink.Budget.Spend(budget.YAMLValues, found.values)
 	sink.Budget.Spend(budget.Anchors, found.anchors)
 	return sink.Spend(start, budget.Comments, found.comments)
+}
+
+// exceed notes the message about a limit, and returns it.
+func (f *File) exceed(message string) string {
+	f.Exceeded = message
+	return message
 }
 
 // Pos returns the place of a node of the file.

@@ -83,6 +83,9 @@ var libraryLine = model.Pattern(`^line ([0-9]+): `)
 func (f *File) explainSyntax(err error, bytesRead int) *model.Problem {
 	text := &f.Text
 	e := &fault{text: text, says: strings.TrimPrefix(err.Error(), "yaml: ")}
+	if strings.Contains(e.says, "exceeded max depth") {
+		f.exceed(e.findDepth().message)
+	}
 	if m := libraryLine().FindStringSubmatch(e.says); m != nil {
 		e.line, _ = strconv.Atoi(m[1]) // digits
 	}

@@ -1,0 +1,71 @@
+package outside_test
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model/budget"
+)
+
+func TestJSONFactHasTheValueOfTheSameYAML(t *testing.T) {
+	t.Parallel()
+	for _, text := range []string{
+		`1`, ` true `, `"a"`, `[]`, `{}`, `[0, -0, -7, 1.10, 1e3, 12345678901234567890, false, null, "null", "1", ""]`,
+		`{"b": {"<<": {"x": 1}, "": [[], {}]}, "a": null}`, "{\r\n\t\"a\"\n:\t[1 ,2\n]\n}\n",
+		`["a\"]", "\\", "\/\b\n\u00e4\u0000", "\ud83d\ude00", "\ud83d", "ä, :#"]`,
+	} {
+		got, err := outside.ParseFact(text, "json", nil)
+		want, wrong := outside.ParseFact(string(parse.FromJSON([]byte(text))), "yaml", nil)
+		if err != nil || wrong != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%s is %#v (%v), want %#v (%v)", text, got, err, want, wrong)
+		}
+	}
+}
+
+func TestLargestJSONFactLoads(t *testing.T) {
+	t.Parallel()
+	const items = 8<<20 - 1
+	got, err := outside.ParseFact("["+strings.Repeat("0,", items-1)+"0]", "json", new(budget.Budget))
+	if list, _ := got.([]any); len(list) != items {
+		t.Errorf("%d items, want %d: %v", len(list), items, err)
+	}
+}
+
+func TestRefusedFactSaysWhyAndQuotesNothing(t *testing.T) {
+	t.Parallel()
+	nest := func(n int) string { return strings.Repeat("[", n) + strings.Repeat("]", n) }
+	aliases := "a0: &a0 [x, x]\n"
+	for n := range 25 {
+		aliases += fmt.Sprintf("a%d: &a%[1]d [*a%d, *a%[2]d]\n", n+1, n)
+	}
+	for _, tt := range []struct{ format, text, want string }{
+		{"json", "", "it is not valid JSON (line 1)"},
+		{"json", "[\nhunter22]", "it is not valid JSON (line 2)"},
+		{"json", "null", "it is empty or null"},
+		{"json", "{\"hunter22\": 1,\n\"hunter22\": 2}", "it has a key twice (line 2)"},
+		{"json", nest(101), "it exceeds a limit: nested deeper than 100 levels"},
+		{"json", nest(20_000), "it exceeds a limit: nested deeper than 100 levels"},
+		{"yaml", "a: 1\nb: 'hunter22", "it is not valid YAML (line 2)"},
+		{"yaml", "hunter22: 1\nhunter22: 2", "such as a repeated key, a tag or a second document (line 2)"},
+		{"yaml", nest(101), "it exceeds a limit: nested deeper than 100 levels"},
+		{"yaml", nest(20_000), "it exceeds a limit: nested deeper than 100 levels"},
+		{"yaml", aliases, "it exceeds a limit: too many aliases"},
+		{"yaml", strings.Repeat("- 0\n", 1_600_000), "it exceeds a limit: more than 1,500,000 values"},
+	} {
+		_, err := outside.ParseFact(tt.text, tt.format, new(budget.Budget))
+		if got := fmt.Sprint(err); !strings.Contains(got, tt.want) || strings.Contains(got, "hunter22") {
+			t.Errorf("%s %.30q: %s, want %s", tt.format, tt.text, got, tt.want)
+		}
+	}
+	for _, format := range []string{"json", "yaml"} {
+		spent := new(budget.Budget)
+		spent.Spend(budget.TextBytes, 256<<20)
+		if _, err := outside.ParseFact("[1]", format, spent); !strings.Contains(fmt.Sprint(err), "too large to load") {
+			t.Errorf("%s without a budget: %v", format, err)
+		}
+	}
+}
