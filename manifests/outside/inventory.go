@@ -10,6 +10,8 @@ type Inventory struct {
 	Groups func() []Group
 	// Values returns a variable of each of some hosts. Ansible's names for a host and its login are among the variables.
 	Values func(name string, hosts []string) []HostValue
+	// Env reads the environment for a value that is rendered for a login. It is nil for all other uses.
+	Env func(name string) (text string, isSet bool)
 }
 
 // Group is a group with the hosts in it and in its children.

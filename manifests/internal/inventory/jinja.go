@@ -143,6 +143,9 @@ func Render(n *yaml.Node, inv *Inventory) (rendered string, err error) {
 			if Defines(name) {
 				return j.Lookup(name)
 			}
+			if name == "lookup" {
+				return defineLookup(inv)
+			}
 			return j.lookupFor(inv.Name, name)
 		},
 	}
@@ -151,6 +154,9 @@ func Render(n *yaml.Node, inv *Inventory) (rendered string, err error) {
 			return py.Str(n.Value)
 		}
 		v, failure := jinja.NewFile("", n.Value).Evaluate(context)
+		if failure != nil && strings.Contains(failure.Suggestion, "under with") { // an inventory has no with
+			failure.Suggestion = suggestPlain
+		}
 		if failure != nil {
 			panic(&py.Error{Message: failure.Message, Suggestion: failure.Suggestion})
 		}

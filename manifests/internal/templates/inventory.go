@@ -28,11 +28,37 @@ func (r *rendering) lookupInventory(name string) (v py.Value, isDecided bool) {
 		}
 		return inventory.Jinja{Inventory: inv, Fact: r.fact}.Lookup(name), true
 	}
-	if inv := r.Values.Inventory(false); inv == nil || !slices.Contains(inv.Names, name) {
+	inv := r.Values.Inventory(false)
+	switch {
+	case inv == nil || !slices.Contains(inv.Names, name):
 		return nil, false
+	case r.Edition >= 2:
+		panic(py.Errorf("the inventory sets %s, and the manifest does not declare it", name).Suggest("declare it under vars"))
+	case r.login == refuseLogin || r.reads != nil: // other renderings share the result of a deferred value
+		panic(py.Errorf("the inventory sets %s, and edition 1 does not read it", name).Suggest("write edition: 2 to get the value of the inventory, or give " + name + " under with"))
+	case r.login == hideLogin:
+		return nil, true
 	}
-	if r.Edition < 2 {
-		panic(py.Errorf("the inventory sets %s, and edition 1 does not read it", name).Suggest("write edition: 2, or use a variable in its place"))
+	r.hasReadLogin = true
+	return inventory.Jinja{Inventory: inv}.Lookup(name), true
+}
+
+// loginRule says what a template of edition 1 gets for the user or the port that the inventory sets.
+type loginRule int
+
+const (
+	refuseLogin loginRule = iota
+	showLogin
+	hideLogin
+)
+
+// compareWithoutLogin accepts the output of a template of edition 1 that has read the login, if it is the same without the login.
+// Otherwise neither is safe: a default is not what Ansible writes, and the login would change a file that edition 1 has written.
+func (s *Set) compareWithoutLogin(res Resource, with Output) Output {
+	r := s.start(res)
+	r.login = hideLogin
+	if out := r.run(); r.unknown || out.OK && out.Text == with.Text {
+		return out
 	}
-	panic(py.Errorf("the inventory sets %s, and the manifest does not declare it", name).Suggest("declare it under vars"))
+	return s.start(res).run()
 }

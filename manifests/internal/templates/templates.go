@@ -81,11 +81,20 @@ type Output struct {
 }
 
 // Render renders the template of a resource.
-func (s *Set) Render(res Resource) (out Output) {
+func (s *Set) Render(res Resource) Output {
 	r := s.start(res)
-	file, err := r.read(res.Path.Text)
+	r.login = showLogin
+	out := r.run()
+	if out.OK && r.hasReadLogin {
+		return s.compareWithoutLogin(res, out)
+	}
+	return out
+}
+
+func (r *rendering) run() (out Output) {
+	file, err := r.read(r.Path.Text)
 	if err != nil {
-		out.Missing = append(out.Missing, Unread(res.Subject, res.Path, err))
+		out.Missing = append(out.Missing, Unread(r.Subject, r.Path, err))
 	}
 	if r.readWith(); r.unknown || err != nil {
 		return out
@@ -122,6 +131,9 @@ type rendering struct {
 	with     map[string]func() py.Value
 	unknown  bool // a value could not be evaluated, so the output means nothing
 	mistakes model.Problems
+
+	login        loginRule
+	hasReadLogin bool
 
 	rendering   map[*Deferred]bool
 	reads       map[string]bool // of the deferred value that is being rendered; nil in the template itself

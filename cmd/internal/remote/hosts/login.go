@@ -21,6 +21,7 @@ func (inv *Inventory) FindLogins(selected []Host) {
 	r := inv.NewReader()
 	for i := 0; inv.IsAnsible && i < len(selected); i++ {
 		l := loginReader{Reader: r, host: &selected[i]}
+		r.env = l.readEnv
 		l.readAll()
 		selected[i].Stopped = l.err
 	}
@@ -29,8 +30,17 @@ func (inv *Inventory) FindLogins(selected []Host) {
 // loginReader reads the login of one host. It keeps the first mistake.
 type loginReader struct {
 	*Reader
-	host *Host
-	err  error
+	host  *Host
+	err   error
+	unset string // the last environment variable that a value has missed
+}
+
+func (l *loginReader) readEnv(name string) (string, bool) {
+	text, isSet := os.LookupEnv(name)
+	if text == "" {
+		l.unset = name
+	}
+	return text, isSet
 }
 
 // text returns the first of some variables that the host has, "" for none.
@@ -56,8 +66,14 @@ func (l *loginReader) text(names ...string) (text string, pos model.Pos) {
 // readAll reads the variables as Ansible's ssh does: the older names with ssh_ win.
 func (l *loginReader) readAll() {
 	for _, field := range [][2]string{{"address", "host"}, {"user", "user"}, {"port", "port"}} {
-		if text, pos := l.text("ansible_ssh_"+field[1], "ansible_"+field[1]); pos.File != "" {
+		l.unset = ""
+		text, pos := l.text("ansible_ssh_"+field[1], "ansible_"+field[1])
+		switch {
+		case pos.File == "":
+		case text != "" || l.unset == "":
 			l.err = cmp.Or(l.err, l.host.set(pos, field[0], text))
+		case field[0] != "user" || l.unset != "USER" && l.unset != "LOGNAME": // without these, as under cron, Ansible too leaves the user to ssh
+			l.fail(pos, fmt.Sprintf("the %s is empty, because the environment has no %s", field[0], l.unset), "set "+l.unset+", or add | default('VALUE', true)")
 		}
 	}
 	l.host.KeyFile, _ = l.text("ansible_ssh_private_key_file", "ansible_private_key_file")

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -101,6 +102,10 @@ type Reader struct {
 
 	inv   *Inventory
 	known map[[2]string]manifests.InventoryValue // by host and name
+
+	// Only a login may depend on the environment, because the hosts can ask for other values. So it has a reader of its own.
+	env    func(name string) (text string, isSet bool)
+	logins *Reader
 }
 
 // NewReader returns a reader of the values of all hosts.
@@ -119,7 +124,17 @@ func (r *Reader) Values(name string, hosts []string) []manifests.InventoryValue 
 	return values
 }
 
+// loginPart matches the variables of a login that a manifest can read.
+var loginPart = model.Pattern(`^ansible_(ssh_)?(host|user|port)$`)
+
 func (r *Reader) read(h *Host, name string) manifests.InventoryValue {
+	if r.env == nil && loginPart().MatchString(name) {
+		if r.logins == nil {
+			r.logins = r.inv.NewReader()
+			r.logins.Withhold, r.logins.env = r.Withhold, os.LookupEnv
+		}
+		return r.logins.read(h, name)
+	}
 	key := [2]string{h.ID, name}
 	if _, ok := r.known[key]; !ok {
 		r.known[key] = manifests.InventoryValue{Problem: name + " depends on itself"}
@@ -171,7 +186,7 @@ func (r *Reader) readVariable(h *Host, name string) manifests.InventoryValue {
 	case !layer.IsAnsible || !hasNode(v.node, func(n *yaml.Node) bool { return isTemplate(n) || n.Style&yaml.TaggedStyle != 0 }):
 		return manifests.InventoryValue{YAML: inline(v.node)}
 	}
-	text, err := manifests.RenderInventoryValue(v.node, &manifests.Inventory{Name: h.ID, Values: r.Values, Groups: func() []manifests.InventoryGroup { return r.inv.Groups }})
+	text, err := manifests.RenderInventoryValue(v.node, &manifests.Inventory{Name: h.ID, Values: r.Values, Env: r.env, Groups: func() []manifests.InventoryGroup { return r.inv.Groups }})
 	if err != nil {
 		return manifests.InventoryValue{Problem: fmt.Sprintf("%s of %s (%s:%d): %v", name, h.ID, v.Pos.File, v.Pos.Line, err)}
 	}
