@@ -15,7 +15,14 @@ import (
 // a type. The zero value is empty, and nil keeps nothing. All of its users must have the same budget.
 type Cache struct {
 	sources map[sourceKey]*source
+	nodes   int // of all trees and programs
 }
+
+// maxCached bounds the nodes in a cache, each of which takes up to a kilobyte. An included file may
+// have thousands of conditions that are used only once.
+const maxCached = 100_000
+
+func (c *Cache) hasRoom() bool { return c != nil && c.nodes < maxCached }
 
 type sourceKey struct {
 	text     string
@@ -38,9 +45,9 @@ func (c *Cache) find(key sourceKey) *source {
 	return c.sources[key]
 }
 
-// add returns nil when there is no cache.
+// add returns nil when there is no room.
 func (c *Cache) add(key sourceKey, tree ast.Node) *source {
-	if c == nil {
+	if !c.hasRoom() {
 		return nil
 	}
 	if c.sources == nil {
@@ -50,7 +57,15 @@ func (c *Cache) add(key sourceKey, tree ast.Node) *source {
 	ast.Walk(&tree, s)
 	slices.Sort(s.keys)
 	s.keys, c.sources[key] = slices.Compact(s.keys), s
+	c.nodes += s.nodes
 	return s
+}
+
+func (c *Cache) addProgram(s *source, types string, program *meter.Program) {
+	if c.hasRoom() {
+		s.programs[types] = program
+		c.nodes += s.nodes
+	}
 }
 
 // Visit implements ast.Visitor.

@@ -3,6 +3,7 @@ package condition_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/settle-cm/settle/model/budget"
@@ -45,10 +46,23 @@ func TestCacheChangesNoResult(t *testing.T) {
 	t.Parallel()
 	type m = map[string]any
 	values := []any{
-		nil, 1, 2, "1", "b", true, value.Word("True"), value.Spelled{Text: "no"},
-		[]any{}, []any{1}, []any{"b"}, []any{1, "b"}, []any{1, value.Word("True")},
-		[]any{m{"port": 1}}, []any{m{"port": "1"}}, []any{m{"port": "1"}, m{"port": "1", "x": 1}},
-		m{}, m{"port": 1}, m{"port": "1"}, m{"port": nil}, m{"prot": 1}, m{"x": true}, m{"x": value.Word("True")},
+		nil, 1, 2, "1", "b", true, value.Word("True"),
+		value.Spelled{Text: "no"},
+		[]any{},
+		[]any{1},
+		[]any{"b"},
+		[]any{1, "b"},
+		[]any{1, value.Word("True")},
+		[]any{m{"port": 1}},
+		[]any{m{"port": "1"}},
+		[]any{m{"port": "1"}, m{"port": "1", "x": 1}},
+		m{},
+		m{"port": 1},
+		m{"port": "1"},
+		m{"port": nil},
+		m{"prot": 1},
+		m{"x": true},
+		m{"x": value.Word("True")},
 	}
 	for _, code := range []string{
 		`var.v`, `var.v == 1`, `var.v == True`, `var.v + var.v`, `var.v < "c"`, `var.v ?? nil`, `var.v.port == 1`, `var.v?.port ?? 2`,
@@ -79,5 +93,23 @@ func TestCacheChargesEachProgramOnce(t *testing.T) {
 	b.Spend(budget.CodeBytes, 2<<20)
 	if _, err := condition.Compile(code, namesWith(map[string]any{}, cache, b)); err == nil {
 		t.Error("a program for another type was compiled without a budget")
+	}
+}
+
+func TestFullCacheKeepsNoMore(t *testing.T) {
+	t.Parallel()
+	b := new(budget.Budget)
+	names := namesWith(1, new(condition.Cache), b)
+	code := func(n int) string { return fmt.Sprintf("%d in [var.v%s]", n, strings.Repeat(",0", 1000)) }
+	for n := range 60 {
+		if _, err := condition.Compile(code(n), names); err != nil {
+			t.Fatal(err)
+		}
+	}
+	b.Spend(budget.CodeBytes, 2<<20)
+	for n, want := range map[int]bool{0: true, 59: false} {
+		if _, err := condition.Compile(code(n), names); (err == nil) != want {
+			t.Errorf("condition %d is kept: %t, want %t", n, err == nil, want)
+		}
 	}
 }

@@ -85,8 +85,9 @@ func compile(text string, names Names, forValue bool) (c *Condition, err error) 
 			return nil, err
 		}
 	}
-	if c, err = compileChecked(checker, options); err == nil {
-		src.programs[types] = c.program
+	c, err = compileChecked(checker, options)
+	if err == nil {
+		names.Cache.addProgram(src, types, c.program)
 	}
 	return c, err
 }
