@@ -7,8 +7,6 @@ package outline
 import (
 	"cmp"
 	"fmt"
-	"slices"
-	"strings"
 
 	"gopkg.in/yaml.v3"
 
@@ -117,9 +115,6 @@ func (w walker) walkType(key, value *yaml.Node) {
 	case value.Kind == yaml.SequenceNode:
 		start.Count = len(value.Content)
 		w.visit(start)
-		if w.refuseNames(value) {
-			return
-		}
 		for i, item := range value.Content {
 			w.walkItem(v, parse.Target(item), i)
 		}
@@ -130,24 +125,6 @@ func (w walker) walkType(key, value *yaml.Node) {
 		w.refuse(value, fmt.Sprintf("want resources under %q, got %s", key.Value, parse.Describe(value)),
 			fmt.Sprintf("write it as a list: \"- %s:\"", value.Value))
 	}
-}
-
-// refuseNames refuses a list in brackets that has only names, as in package: [git, curl].
-func (w walker) refuseNames(list *yaml.Node) bool {
-	const most = 2 // names in the advice
-	isOther := func(n *yaml.Node) bool { return n.Kind != yaml.ScalarNode || parse.IsNull(n) }
-	if list.Style&yaml.FlowStyle == 0 || len(list.Content) == 0 || slices.ContainsFunc(list.Content, isOther) {
-		return false
-	}
-	var items []string
-	for _, n := range list.Content[:min(len(list.Content), most)] {
-		items = append(items, parse.Describe(n)+": {}")
-	}
-	if len(list.Content) > most {
-		items = append(items, "…")
-	}
-	w.refuse(list, "want resources, got a list of names", "give each name its properties, or none: ["+strings.Join(items, ", ")+"]")
-	return true
 }
 
 // refuseType reports an unknown type. It returns the type that was probably meant,
@@ -164,11 +141,12 @@ func (w walker) refuseType(key *yaml.Node) *schema.Vocabulary {
 	return schema.UnknownVocabulary(cmp.Or(u.Meant, key.Value))
 }
 
-// walkItem walks one item of a list of resources. The first may be defaults.
+// walkItem walks one item of a list of resources, which may be a name alone. The first may be defaults.
 func (w walker) walkItem(v *schema.Vocabulary, item *yaml.Node, index int) {
 	switch {
 	case item.Kind == yaml.ScalarNode && !parse.IsNull(item):
-		w.refuse(item, "want a resource, got "+parse.Describe(item), "end the name with a colon")
+		w.nameReader().WarnComment(item, true)
+		w.visit(Item{Kind: Resource, Type: v, Name: item})
 		return
 	case item.Kind != yaml.MappingNode:
 		w.refuse(item, "want a resource, got "+parse.Describe(item), `write its name: "- NAME:"`)

@@ -149,7 +149,7 @@ func defineType(defs object, v *Vocabulary) {
 		},
 	}
 	defs[keyOf(v)] = object{
-		"description": v.Meaning, "type": list("array", "object", "null"), "items": ref(v.Name + ".resource"),
+		"description": v.Meaning, "type": list("array", "object", "null"), "items": object{"anyOf": list(ref(v.Name+".resource"), ref("line"))},
 		"if": object{"type": "object"}, "then": ref(v.Name + ".named"),
 	}
 }

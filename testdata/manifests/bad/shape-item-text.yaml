@@ -1,6 +1,5 @@
 resources:
   - exec:
-      - /bin/true
       - [a]
       -
       - {}

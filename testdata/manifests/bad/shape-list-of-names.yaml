@@ -1,2 +1,0 @@
-resources:
-  - exec: [date, id, sync]
