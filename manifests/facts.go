@@ -62,10 +62,18 @@ func (l *loaded) markNeeded() []bool {
 			}
 			_, isRead := l.src.Readings[on.ID()]
 			isRequired := on.Keep && e.By <= model.BySubscribe && on.Instances == nil // its file, whatever the value is
-			needed[e.On] = needed[e.On] || waitsFor(r, on) || isRequired && !isRead
+			needed[e.On] = needed[e.On] || waitsFor(r, on) || (isRequired || declaresFileOf(r, on)) && !isRead
 		}
 	}
 	return needed
+}
+
+// declaresFileOf reports whether a resource declares the file that a fact generates.
+func declaresFileOf(r, fact *model.Resource) bool {
+	return slices.ContainsFunc(r.Objects, func(c model.Claim) bool {
+		return c.Kind == model.ObjectPath && c.Part == model.PartAttributes &&
+			slices.ContainsFunc(fact.Objects, func(own model.Claim) bool { return own.Object == c.Object })
+	})
 }
 
 func waitsFor(r, fact *model.Resource) bool {

@@ -117,7 +117,7 @@ func NewTable(w World) Table {
 		types[i] = sources.watch(exec.WithGuards(withTraits(types[i]), commands))
 	}
 	runner := programs.New(env, w.Environ)
-	ownFacts := &fact.Options{Disk: env.Disk, StateDir: w.StateDir, Query: exec.Queries(commands)}
+	ownFacts := &fact.Options{Disk: env.Disk, StateDir: w.StateDir, Query: exec.Queries(commands), Mode: file.DecodeMode}
 	return Table{Types: types, Fact: ownFacts.Decode, Library: library.Types(), Guards: exec.InstanceGuards(commands), Program: func(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
 		return exec.WithGuards(runner.Build(t, instance), commands)
 	}}

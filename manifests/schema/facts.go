@@ -16,12 +16,20 @@ var FactProperties = []model.Property{
 	{Name: "generate", Kind: model.Count, Meaning: "create a missing file with this many random letters and digits", Example: "32"},
 	{Name: "owner", Kind: model.Line, Meaning: "the owner of a generated file", Example: "app"},
 	{Name: "group", Kind: model.Line, Meaning: "the group of a generated file", Example: "app"},
+	{Name: "mode", Kind: model.Line, Default: `"0600"`, Meaning: "the permissions of a generated file, in octal", Example: `"0640"`},
 	{Name: "user", Kind: model.Line, Meaning: "run the command as this user", Example: "postgres"},
 	{Name: "timeout", Kind: model.Duration, Default: "5m", Meaning: "limit for the command", Example: "10s"},
 	{
 		Name: "provider", Kind: model.Choice, Choices: []string{"posix", "shell"}, Default: "posix", Example: "shell",
 		Meaning: "shell runs the command with /bin/sh",
 	},
+	{
+		Name: "shell", Kind: model.Lines, Default: "[/bin/sh, -c]", Example: "[/bin/bash, -euo, pipefail, -c]",
+		Meaning: "the program and options that run the text of the command; implies provider: shell",
+	},
+	{Name: "cwd", Kind: model.Line, Path: true, Meaning: "working directory of the command", Example: "/opt/app"},
+	{Name: "environment", Kind: model.Environment, Meaning: "environment variables for the command", Example: "{LC_ALL: C}"},
+	{Name: "returns", Kind: model.Codes, Default: "[0]", Meaning: "exit codes with which the output of the command is the value", Example: "[0, 1]"},
 }
 
 // NewFactVocabulary returns the vocabulary of facts. A fact has no property of every type but
@@ -29,7 +37,7 @@ var FactProperties = []model.Property{
 func NewFactVocabulary(decode func(*model.Body) model.Spec) *Vocabulary {
 	v := &Vocabulary{
 		Type:   &model.Type{Name: model.FactType, Properties: FactProperties, Decode: decode},
-		ByName: make(map[string]*model.Property, len(FactProperties)),
+		ByName: make(map[string]*model.Property, len(FactProperties)), Environments: []string{"environment"},
 	}
 	for i := range FactProperties {
 		v.ByName[FactProperties[i].Name], v.Words = &FactProperties[i], append(v.Words, FactProperties[i].Name)

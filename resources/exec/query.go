@@ -6,23 +6,25 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
 )
 
-// Queries returns the decoder of command, provider, user and timeout for a command that prints a value.
+// Queries returns the decoder of a command that prints a value, with those properties of exec that facts have.
 // The decoded function runs the command as a guard, and returns its standard output.
 func Queries(opts Options) func(b *model.Body) func(context.Context) model.Reading {
 	w := &world{Options: opts}
 	return func(b *model.Body) func(context.Context) model.Reading {
 		c := &command{
-			w: w, base: b.Base, timeout: cmp.Or(b.Duration("timeout"), guardTimeout),
-			user: b.Text("user"), shell: b.Text("provider") == "shell", sensitive: b.Bool("secret"),
+			w: w, base: b.Base, timeout: cmp.Or(b.Duration("timeout"), guardTimeout), returns: []int{0},
+			user: b.Text("user"), shell: b.Text("provider") == "shell" || b.Has("shell"), sensitive: b.Bool("secret"),
 		}
 		c.decodeCommand(b)
 		c.decodeSurroundings(b)
-		c.warnOfCommands(b)
+		c.decodeCodes(b)
+		c.warnOfMistakes(b)
 		b.RefuseGroupIn("user")
 		b.NeedsAccount("user", "")
 		return c.query
@@ -46,7 +48,7 @@ func (c *command) query(ctx context.Context) model.Reading {
 	switch {
 	case err != nil:
 		return model.Reading{Err: c.redactError(err)}
-	case exit.Signal == "" && exit.Code == 0:
+	case exit.Signal == "" && slices.Contains(c.returns, exit.Code):
 		return model.Reading{Text: string(exit.Reply)}
 	case c.sensitive || strings.TrimSpace(exit.Output) == "":
 		err = errors.New(exit.String())

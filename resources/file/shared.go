@@ -14,3 +14,6 @@ func Owners() (uid, gid func(name string) (uint32, error)) { return accounts.UID
 func Unified(from, to, before, after string, redact model.Redactor) string {
 	return kit.Differ{Redact: redact}.Unified(from, to, before, after)
 }
+
+// DecodeMode reads the property mode as a file does. It returns nil without the property, and after refusing it.
+func DecodeMode(b *model.Body) *uint32 { return decodeMode(b) }

@@ -19,6 +19,7 @@ type Options struct {
 	Disk     disk.Functions
 	StateDir string
 	Query    func(*model.Body) func(context.Context) model.Reading // decodes a command
+	Mode     func(*model.Body) *uint32                             // decodes the property mode; nil without it
 }
 
 // Decode returns the Spec of a fact. The loader has checked that its properties go together.

@@ -1,11 +1,13 @@
 package fact
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -27,10 +29,12 @@ type generated struct {
 	path         string
 	length       int
 	owner, group string
+	mode         *uint32
 }
 
 func (o *Options) decodeGenerated(b *model.Body, path string) model.Spec {
 	g := &generated{Options: o, path: path, length: b.Values["generate"].Int, owner: b.Text("owner"), group: b.Text("group")}
+	g.mode = cmp.Or(o.Mode(b), new(uint32(0o600)))
 	if g.length < minLength || g.length > maxLength {
 		b.Refuse("generate", fmt.Sprintf("a generated value has %d to %d characters, not %d", minLength, maxLength, g.length), "32 is usual")
 	}
@@ -38,6 +42,7 @@ func (o *Options) decodeGenerated(b *model.Body, path string) model.Spec {
 	b.NeedsAccount("owner", "group")
 	b.ClaimContent("file", path)
 	b.Needs(model.PathObject(path))
+	b.Needs(model.PathObject(filepath.Dir(path))) // a file that sets the mode goes after the fact, and would hide its directory
 	return g
 }
 
@@ -94,9 +99,8 @@ func (g *generated) Run(_ context.Context, stage model.Stage) (model.Effect, err
 	if err != nil {
 		return model.Effect{}, err
 	}
-	mode := uint32(0o600)
 	done, _, err := g.Disk.Put(g.path, disk.NewFile{
-		Kind: disk.Regular, Mode: &mode, UID: uid, GID: gid, Parents: true, Was: &disk.State{Kind: disk.Missing},
+		Kind: disk.Regular, Mode: g.mode, UID: uid, GID: gid, Parents: true, Was: &disk.State{Kind: disk.Missing},
 		Content: func(w io.Writer) error {
 			_, err := w.Write(draw(g.length))
 			return err
