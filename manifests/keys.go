@@ -47,6 +47,9 @@ type keyReader struct {
 // entries. Problems go to the sink.
 func readKeys(f *file, mainPath string, env *eval.Env, types schema.Types, sink *entry.Sink) keys {
 	k := keys{values: map[string]model.Value{}, section: decode.Section{Section: outline.Section{File: f.File}, Dir: f.dir, Scope: f.scope, Off: f.off, IsAbsent: f.isAbsent, Waits: f.waits}}
+	for included := f; included.by != nil; included = included.by {
+		k.section.Includes = append(k.section.Includes, included.at)
+	}
 	r := keyReader{f, mainPath, schema.Keys, env, types, sink}
 	switch n := f.Root; {
 	case n == nil:

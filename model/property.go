@@ -18,6 +18,12 @@ type Property struct {
 	Required bool   // the loader refuses a resource without it
 	Preset   bool   // Default is a value and no description: the loader gives it to a resource without the property
 	Suffix   string // for ForName: an ending that makes no other object of a name, such as .service
+
+	// How the declarations of one object in several files or instances are merged.
+	Demand  bool   // a declaration without the property asks for Default, and so conflicts with another value
+	Neutral string // a value that asks for nothing, and so yields to any other
+	Adds    bool   // its list only adds to what is there, so lists are joined
+	ExactIf string // with Adds: a boolean property that makes the list of its own declaration the whole list
 }
 
 // Kind is the form of a property's value. The loader checks it before Decode.

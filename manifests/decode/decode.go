@@ -17,8 +17,9 @@ import (
 // Section is a file with the directory that relative paths in it are relative to.
 type Section struct {
 	outline.Section
-	Dir   string      // absolute
-	Scope *eval.Scope // where the values given at an include hold; nil for none
+	Dir      string      // absolute
+	Scope    *eval.Scope // where the values given at an include hold; nil for none
+	Includes []model.Pos // that lead to the file, the innermost first
 	// Applied are references to the resources of a CCM manifest that apply the file. Each
 	// stands for all resources of the section.
 	Applied []string

@@ -22,7 +22,7 @@ var properties = []model.Property{
 		Example: "backup@daily.timer",
 	},
 	{
-		Name: "ensure", Kind: model.Choice, Choices: []string{"running", "stopped", "any"}, Default: "running",
+		Name: "ensure", Kind: model.Choice, Choices: []string{"running", "stopped", "any"}, Default: "running", Demand: true, Neutral: "any",
 		Meaning: "whether the service must run; with any, only the other properties count",
 		More: `systemd's words active, reloading and refreshing count as running. So does a oneshot with RemainAfterExit that has finished; one without it never runs, and is an error. settle waits for a unit that is starting. A unit that systemd restarts again and again does not run.
 

@@ -22,6 +22,9 @@ type Variable struct {
 	Description string
 	Pattern     *regexp.Regexp // nil for none
 	Uncompared  bool
+
+	Demand, Adds bool   // as in model.Property
+	ExactIf      string // the same
 }
 
 // reserved are the properties of every type when the format was released. One that a later
@@ -62,6 +65,24 @@ func (r reader) declare() {
 		v.Variable = declared
 		f.Variables = append(f.Variables, v)
 	}
+	for _, v := range f.Variables {
+		r.checkMerging(v, parse.Lookup(written, v.Name))
+	}
+}
+
+// checkMerging refuses demand, adds and exact_if where they mean nothing. n declares the variable.
+func (r reader) checkMerging(v Variable, n *yaml.Node) {
+	isSwitch := func(other Variable) bool { return other.Name == v.ExactIf && other.Type == value.Bool }
+	switch {
+	case v.Demand && v.Default == nil:
+		r.refuse("vars", n, v.Name+" has demand, but no default to demand", "add a default")
+	case v.Adds && v.Type != value.List:
+		r.refuse("vars", n, v.Name+" has adds, but is not a list", "write type: list")
+	case v.ExactIf != "" && !v.Adds:
+		r.refuse("vars", n, v.Name+" has exact_if without adds", "write adds: true, or drop exact_if")
+	case v.ExactIf != "" && !slices.ContainsFunc(r.folder.Variables, isSwitch):
+		r.refuse("vars", n, fmt.Sprintf("exact_if: the type has no boolean property %q", v.ExactIf), "declare it with type: bool")
+	}
 }
 
 func word(text string) *yaml.Node {
@@ -75,11 +96,22 @@ func (r reader) readOwnKeys(n *yaml.Node) (v Variable, rest *yaml.Node) {
 		return v, n
 	}
 	rest = &yaml.Node{Kind: yaml.MappingNode, Line: n.Line, Column: n.Column}
+	isDeclaration := parse.Lookup(n, "type") != nil || parse.Lookup(n, "default") != nil // else {adds: 1} is a default
 	for key, under := range parse.Pairs(n) {
-		switch key.Value {
-		case "pattern":
+		name := key.Value
+		switch {
+		case name == "demand" && isDeclaration:
+			read, _ := r.shape("vars").ReadBool(under)
+			v.Demand = read.Bool
+		case name == "adds" && isDeclaration:
+			read, _ := r.shape("vars").ReadBool(under)
+			v.Adds = read.Bool
+		case name == "exact_if" && isDeclaration:
+			read, _ := r.shape("vars").ReadText(under, "the name of a property")
+			v.ExactIf = read.Text
+		case name == "pattern":
 			v.Pattern = r.readPattern(under)
-		case "compare":
+		case name == "compare":
 			read, ok := r.shape("vars").ReadBool(under)
 			v.Uncompared = ok && !read.Bool
 		default:
@@ -182,6 +214,7 @@ func splitDescription(text string) (meaning, more string) {
 
 func describeVariable(v Variable) model.Property {
 	p := model.Property{Name: v.Name, Kind: kinds[v.Type], Purpose: model.ForVariable, Secret: v.Secret, Required: v.Required}
+	p.Demand, p.Adds, p.ExactIf = v.Demand, v.Adds, v.ExactIf
 	if v.Default != nil && !v.Secret {
 		p.Default = format(v.Default, yaml.FlowStyle)
 	}

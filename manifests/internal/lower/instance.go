@@ -58,7 +58,7 @@ func (l *lowering) refuseTwice(u *use, first *instance) {
 		l.refuse(u.Pos, u.id, "", "for_each makes this name more than once", "put ${each.key} into the name")
 		return
 	}
-	l.refuse(u.Pos, u.id, "", "already defined at "+describePlace(first.Pos, first.Declaration, first.in), "give one of them another name")
+	l.refuse(u.Pos, u.id, "", "already defined at "+l.describePlace(first.Pos, first.Declaration, first.in), "give one of them another name")
 }
 
 // give evaluates the properties of a declaration.
@@ -109,7 +109,7 @@ func show(v any) string {
 
 // unite gives an instance the properties of its last declaration.
 func (l *lowering) unite(in *instance, u *use) {
-	first := describePlace(in.Pos, in.Declaration, in.in)
+	first := l.describePlace(in.Pos, in.Declaration, in.in)
 	switch {
 	case len(u.folder.Identity) == 0 && u.Name != in.Name:
 		l.refuse(u.Pos, u.id, "", fmt.Sprintf("the type has one instance, which is %s at %s", in.id, first), "give both the same name, or drop one of them")
@@ -118,18 +118,20 @@ func (l *lowering) unite(in *instance, u *use) {
 		l.refuse(u.Pos, u.id, "", fmt.Sprintf("its object is already declared by %s at %s", in.id, first), "declare it in one place")
 		return
 	}
+	joined := l.uniteMeanings(in, u)
 	for _, name := range slices.Concat(slices.Sorted(maps.Keys(u.given)), []string{"ensure"}) {
 		ours, _, isKnown := l.env.Value(in.scope, name)
 		theirs, _, isKnownToo := l.env.Value(u.scope, name)
 		other, isGiven := in.given[name]
 		g, isGivenToo := u.given[name]
 		switch {
+		case slices.Contains(joined, name):
 		case name != "ensure" && !isGiven, isKnown && !isKnownToo:
 			in.scope.Take(u.scope, name)
 			in.given = entry.Put(in.given, name, g)
 		case !isKnown || show(ours) == show(theirs):
 		case isGiven && isGivenToo:
-			l.refuse(g.pos(), u.id, name, "it is set differently than at "+describePlace(other.pos(), other.by.Declaration, other.by.in), suggestAgreement)
+			l.refuse(g.pos(), u.id, name, l.describeSubject(g.pos(), u.Declaration, u.in)+" is set differently than at "+l.placeOf(other), suggestAgreement)
 		default:
 			l.refuse(u.Pos, u.id, name, "it is declared both present and absent, here and at "+first, suggestAgreement)
 		}

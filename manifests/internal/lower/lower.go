@@ -30,6 +30,7 @@ func Lower(sections []decode.Section, env *eval.Env, opts Options, sink *entry.S
 	}
 	var parts []part
 	for _, s := range sections {
+		l.includes = entry.Put(l.includes, origin{s.File, s.Scope}, s.Includes)
 		l.stages.Read(s, nil, func(c *decode.Declaration) { parts = append(parts, l.declare(c, nil)) })
 	}
 	for _, f := range slices.Backward(opts.Folders) { // all declarations of a type are known before its first instance is opened

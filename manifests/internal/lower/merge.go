@@ -1,6 +1,7 @@
 package lower
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -97,8 +98,9 @@ func spell(c *decode.Declaration, p *model.Property, v *model.Value) string {
 // mergeInto gives a resource the properties and edges of a further declaration of its object.
 func (l *lowering) mergeInto(first, r *resource) {
 	if isAbsent(first) != isAbsent(r) && (first.Get("ensure") == nil || r.Get("ensure") == nil) {
-		l.refuseConflict(first, r, "ensure", first.ensure(), r.ensure())
+		l.sink.Refuse(l.describeConflict(first, r, "ensure", first.ensure(), r.ensure()))
 	}
+	l.mergeMeanings(first, r)
 	for i := range r.Values {
 		l.mergeProperty(first, r, r.Vocabulary.ByName[r.Values[i].Name], r.Values[i].Value)
 	}
@@ -134,14 +136,20 @@ func (l *lowering) mergeProperty(first, r *resource, p *model.Property, v model.
 			v = makeAbsolute(r.Declaration, p, v)
 		}
 		first.Set(p.Name, v)
+		first.setBy = entry.Put(first.setBy, p.Name, r)
 		first.Found.Uses = append(first.Found.Uses, slices.DeleteFunc(slices.Clone(r.Found.Uses), func(u model.ValueUse) bool { return u.Pos != v.Pos })...)
 	case p.Kind == model.Refs:
 		*ours = model.Value{Pos: ours.Pos, Shape: model.List, Items: append(ours.Each(), v.Each()...), Default: ours.Default || v.Default}
 	case p.Name == "description":
 	case p.Name == "alias":
 		l.renamed[r.Type+"#"+v.Text] = first.Ref.String()
+	case p.Adds:
+		*ours = model.Value{Pos: ours.Pos, Shape: model.List, Items: joinItems(ours.Each(), v.Each(), textOf)}
+	case p.Neutral != "" && v.Text == p.Neutral:
+	case p.Neutral != "" && ours.Text == p.Neutral:
+		*ours, first.setBy = v, entry.Put(first.setBy, p.Name, r)
 	case spell(first.Declaration, other, ours) != spell(r.Declaration, p, &v):
-		l.refuseConflict(first, r, p.Name, *ours, v)
+		l.sink.Refuse(l.describeConflict(first.findSetter(other.Name), r, p.Name, *ours, v))
 	}
 }
 
@@ -173,18 +181,35 @@ func makeAbsolute(c *decode.Declaration, p *model.Property, v model.Value) model
 	return v
 }
 
-// refuseConflict refuses a property that two declarations set differently, at the places ours and theirs. The problem
-// stands at the instance or the include that has made the later declaration, where there is one.
-func (l *lowering) refuseConflict(first, r *resource, property string, ours, theirs model.Value) {
-	pos, subject := theirs.Pos, "it is"
-	if at := r.Frame.Scope.At(); at != (model.Pos{}) {
-		pos, subject = at, "at "+entry.Line(theirs.Pos)+" it is"
-	}
-	message := fmt.Sprintf("%s set differently than at %s", subject, describePlace(ours.Pos, first.Declaration, first.in))
+// findSetter returns the declaration that has given a merged resource a property.
+func (r *resource) findSetter(name string) *resource { return cmp.Or(r.setBy[name], r) }
+
+// describeConflict describes a property that two declarations set differently, at the places ours and theirs. The
+// problem stands at the instance or the include that has made the later declaration, where there is one.
+func (l *lowering) describeConflict(first, r *resource, property string, ours, theirs model.Value) model.Problem {
+	pos, subject := cmp.Or(r.Frame.Scope.At(), theirs.Pos), l.describeSubject(theirs.Pos, r.Declaration, r.in)
+	place := l.describePlace(ours.Pos, first.Declaration, first.in)
+	message := fmt.Sprintf("%s is set differently than at %s", subject, place)
 	if p := r.Vocabulary.ByName[property]; ours.Shape == model.Scalar && theirs.Shape == model.Scalar && !p.Secret && !isContent(p) && !r.Vocabulary.IsSensitive(property) {
-		message = fmt.Sprintf("%s %s, but %s at %s", subject, parse.Quote(theirs.Text), parse.Quote(ours.Text), describePlace(ours.Pos, first.Declaration, first.in))
+		message = fmt.Sprintf("%s is %s, but %s at %s", subject, quote(theirs), quote(ours), place)
 	}
-	l.refuse(pos, r.Ref.String(), property, message, suggestAgreement)
+	return entry.Subject{ID: r.Ref.String(), Property: property}.Problem(pos, message, suggestAgreement)
+}
+
+// describeSubject begins the sentence about the later side of a conflict. It names the place where
+// an instance or an include leads there.
+func (l *lowering) describeSubject(pos model.Pos, c *decode.Declaration, in *instance) string {
+	if place := l.describePlace(pos, c, in); place != entry.Line(pos) {
+		return "at " + place + " it"
+	}
+	return "it"
+}
+
+func quote(v model.Value) string {
+	if v.Default {
+		return parse.Quote(v.Text) + " by default"
+	}
+	return parse.Quote(v.Text)
 }
 
 // dropOff drops each resource that is off where another file or instance declares one of its name.

@@ -112,15 +112,20 @@ func (in *instance) find(text string) (ids []string) {
 	return ids
 }
 
-// describePlace says where a value stands, and for which instance or include.
-func describePlace(pos model.Pos, c *decode.Declaration, in *instance) string {
-	switch at := c.Frame.Scope.At(); {
-	case in != nil:
-		return entry.Line(pos) + " for " + in.id + " at " + entry.Line(in.Pos)
-	case at != model.Pos{}:
-		return entry.Line(pos) + " for the include at " + entry.Line(at)
+// describePlace says where a value of a declaration stands, and for which instances and includes.
+func (l *lowering) describePlace(pos model.Pos, c *decode.Declaration, in *instance) string {
+	text := entry.Line(pos)
+	for ; in != nil; c, in = in.Declaration, in.in {
+		text += " for " + in.id + " at " + entry.Line(in.Pos)
 	}
-	return entry.Line(pos)
+	var lines []string
+	for _, at := range l.includes[origin{c.Frame.File, c.Frame.Scope}] {
+		lines = append(lines, entry.Line(at))
+	}
+	if lines == nil {
+		return text
+	}
+	return text + " (included from " + strings.Join(lines, ", from ") + ")"
 }
 
 // haveOneOrigin reports whether two declarations stand in one file, with the same values. To

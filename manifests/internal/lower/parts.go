@@ -9,6 +9,7 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
 	"github.com/settle-cm/settle/manifests/internal/folders"
+	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -49,6 +50,8 @@ type instance struct {
 	members []*resource          // also those of the instances within it
 	program *resource            // nil without one
 
+	exact map[string]list // as in resource
+
 	isAbsent      bool
 	after, before []string
 }
@@ -71,10 +74,19 @@ type resource struct {
 	ways      [][]*use    // for each time that it is declared, the instances that lead there
 	instances []*instance // of all ways
 	index     int         // in the entries; -1 before it is added
+
+	setBy map[string]*resource // the merged declarations that have given it a property, by name
+	exact map[string]list      // the lists that a declaration has made the whole list, by property
 }
 
 // isShared reports whether the resource is declared in several places.
 func (r *resource) isShared() bool { return len(r.ways) > 1 }
+
+// origin is a file together with the values that hold in it.
+type origin struct {
+	file  *parse.File
+	scope *eval.Scope
+}
 
 // lowering is the state of one manifest.
 type lowering struct {
@@ -83,6 +95,7 @@ type lowering struct {
 	sink   *entry.Sink
 	stages decode.Stages
 
+	includes  map[origin][]model.Pos // as in decode.Section
 	byName    map[string]*folders.Folder
 	uses      map[string][]*use    // by type
 	instances map[string]*instance // by the ids and aliases of their declarations

@@ -18,7 +18,7 @@ var properties = []model.Property{
 		Name: "group", Kind: model.Line, Default: "unchanged; new users: a group of their name", Example: "www-data",
 		Meaning: "the primary group, by name or number",
 	},
-	{Name: "groups", Kind: model.Lines, Meaning: "the user is a member of at least these groups", Example: "[sudo, adm]"},
+	{Name: "groups", Kind: model.Lines, Adds: true, ExactIf: "only_groups", Meaning: "the user is a member of at least these groups", Example: "[sudo, adm]"},
 	{Name: "only_groups", Kind: model.Bool, Default: "false", Meaning: "take the user out of every local group that is not in groups", Example: "true"},
 	{Name: "shell", Kind: model.Line, Default: "unchanged; new users: as useradd sets it", Meaning: "the login shell, which has to exist", Example: "/bin/bash"},
 	{Name: "home", Kind: model.Line, Default: "unchanged; new users: as useradd sets it", Meaning: "the home directory. A change moves no files", Example: "/var/lib/shop"},

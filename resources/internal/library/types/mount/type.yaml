@@ -8,7 +8,7 @@ vars:
   fstype: {type: string, default: auto, pattern: '^[\w.,-]+$', description: "the type of the file system, or swap"}
   options: {type: string, default: defaults, pattern: '^[^\n]+$', description: "the options of mount, separated by commas"}
   pass: {type: int, default: 0, description: "the order in which fsck checks it at boot; 0 for never"}
-  mounted: {type: bool, default: true, compare: false, description: "with false, only /etc/fstab is managed"}
+  mounted: {type: bool, default: true, demand: true, compare: false, description: "with false, only /etc/fstab is managed"}
 check:
   - {that: 'var.fstype == "swap" || var.name matches "^(/|(/[^/\\n]+)+)$"', message: "the name is the mount point: an absolute path without a slash at its end"}
   - {that: 'var.fstype == "swap" || var.ensure == "absent" || var.source != nil', message: "source is missing"}

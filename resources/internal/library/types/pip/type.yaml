@@ -13,6 +13,7 @@ vars:
     description: the absolute path of the environment, which settle creates
   packages:
     type: list
+    adds: true
     pattern: '^[^-\s].*$'
     description: requirements such as flask or flask==3.0.3. A package that leaves the list stays installed
   requirements:

@@ -14,10 +14,12 @@ vars:
     description: the database that a new one is a copy of. With encoding or locale it is template0
   extensions:
     type: list
+    adds: true
     pattern: '^.+$'
     description: extensions that the database has. Others stay
   grants:
     type: list
+    adds: true
     pattern: '^(?i)(all|connect|create|temp|temporary)(, *(all|connect|create|temp|temporary))* to .+$'
     description: rights on the database itself, such as "connect, create to shop" or "all to admin". Other grants stay
   port: {type: int, description: the port of the server on a machine that has several}

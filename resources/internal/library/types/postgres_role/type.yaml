@@ -19,6 +19,7 @@ vars:
   connection_limit: {type: int, description: how many connections the role may have; -1 is no limit}
   member_of:
     type: list
+    adds: true
     pattern: '^.+$'
     description: roles that it is a member of. Other memberships stay
   port: {type: int, description: the port of the server on a machine that has several}

@@ -1,0 +1,184 @@
+package lower
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/settle-cm/settle/manifests/decode"
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/folders"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// Most properties of two declarations have to be equal. This file has those that say more: a default that
+// is a demand, and a list that only adds. Resources hold them as values, and instances as variables.
+
+// list is the value of a list that adds, as one declaration gives it.
+type list struct {
+	items   []string
+	isExact bool // the declaration allows no other items
+	pos     model.Pos
+	by      *decode.Declaration
+	in      *instance // that has the declaration; nil for the manifest
+}
+
+func textOf(v model.Value) string { return v.Text }
+
+// joinItems returns the items of ours, followed by those of theirs that it lacks.
+func joinItems[T any](ours, theirs []T, key func(T) string) []T {
+	joined, has := slices.Clip(ours), map[string]bool{}
+	for _, item := range ours {
+		has[key(item)] = true
+	}
+	for _, item := range theirs {
+		if !has[key(item)] {
+			joined, has[key(item)] = append(joined, item), true
+		}
+	}
+	return joined
+}
+
+// checkExact refuses to join two lists if an exact one lacks an item of the other. ours has the
+// items of all earlier declarations. It returns exact, with theirs if that is exact.
+func (l *lowering) checkExact(exact map[string]list, id string, p *model.Property, ours, theirs list) map[string]list {
+	refuse := func(whole, other list) {
+		if len(joinItems(whole.items, other.items, func(item string) string { return item })) > len(whole.items) {
+			message := fmt.Sprintf("%s makes the list at %s the whole list, but the list at %s has more items",
+				p.ExactIf, l.describePlace(whole.pos, whole.by, whole.in), l.describePlace(other.pos, other.by, other.in))
+			l.refuse(theirs.pos, id, p.Name, message, "add them to the whole list, or drop "+p.ExactIf)
+		}
+	}
+	if ours.isExact {
+		exact = entry.Put(exact, p.Name, ours)
+	}
+	if whole, ok := exact[p.Name]; ok {
+		refuse(whole, theirs)
+	}
+	if theirs.isExact {
+		refuse(theirs, ours)
+		exact = entry.Put(exact, p.Name, theirs)
+	}
+	return exact
+}
+
+// mergeMeanings checks the exact lists of two declarations of a resource, and writes out the defaults that they demand.
+func (l *lowering) mergeMeanings(first, r *resource) {
+	for i := range r.Vocabulary.Properties {
+		p := &r.Vocabulary.Properties[i]
+		switch {
+		case first.IsWrong(p.Name) || r.IsWrong(p.Name):
+		case p.Demand:
+			l.addDemand(first, r, p)
+		case p.ExactIf != "":
+			ours := first.listOf(p)
+			ours.isExact = ours.isExact && first.last == first // later, the two properties may come from different declarations
+			first.exact = l.checkExact(first.exact, r.Ref.String(), p, ours, r.listOf(p))
+		}
+	}
+}
+
+func (r *resource) listOf(p *model.Property) list {
+	v, exact, by := r.Get(p.Name), r.Get(p.ExactIf), r.findSetter(p.Name)
+	if v == nil {
+		return list{}
+	}
+	made := list{isExact: exact != nil && exact.Bool, pos: v.Pos, by: by.Declaration, in: by.in}
+	for _, item := range v.Each() {
+		made.items = append(made.items, item.Text)
+	}
+	return made
+}
+
+// addDemand gives the default of a property to the declaration that lacks it, if the other one has another
+// value. Before edition 3 that value wins, with a note.
+func (l *lowering) addDemand(first, r *resource, p *model.Property) {
+	silent, given := first, r.Get(p.Name)
+	if given == nil {
+		silent, given = r, first.Get(p.Name)
+	}
+	if given == nil || silent.Get(p.Name) != nil || given.Text == p.Default {
+		return
+	}
+	demanded := model.Value{Pos: silent.Pos, Text: p.Default, Bool: p.Default == "true", Default: true}
+	if r.Base.Edition >= 3 {
+		silent.Set(p.Name, demanded)
+		return
+	}
+	ours, theirs := demanded, *given
+	if silent == r {
+		ours, theirs = theirs, ours
+	}
+	note := l.describeConflict(first.findSetter(p.Name), r, p.Name, ours, theirs)
+	note.Suggestion = quote(*given) + " wins, but edition 3 refuses the two declarations"
+	if given.Text == p.Neutral {
+		note.Suggestion = quote(*given) + " wins, but in edition 3 the default does"
+	}
+	l.sink.Note(note)
+}
+
+// uniteMeanings is mergeMeanings for a further declaration of an instance. It returns the properties whose lists it has joined.
+func (l *lowering) uniteMeanings(in *instance, u *use) (joined []string) {
+	for _, v := range u.folder.Variables {
+		_, isGiven := in.given[v.Name]
+		g, isGivenToo := u.given[v.Name]
+		if v.ExactIf != "" {
+			ours := l.listGiven(in.use, v)
+			ours.isExact = ours.isExact && len(in.uses) == 2
+			in.exact = l.checkExact(in.exact, u.id, u.Vocabulary.ByName[v.Name], ours, l.listGiven(u, v))
+		}
+		isDemanded := v.Demand && isGiven != isGivenToo
+		switch {
+		case v.Adds && (isGiven && isGivenToo || isDemanded):
+			l.env.Join(in.scope, u.scope, v.Name, func(ours, theirs []any) []any { return joinItems(ours, theirs, show) })
+			joined = append(joined, v.Name)
+			if !isGiven {
+				in.given = entry.Put(in.given, v.Name, g)
+			}
+		case isDemanded:
+			l.checkDemand(in, u, v.Name)
+		}
+	}
+	return joined
+}
+
+func (l *lowering) listGiven(u *use, v folders.Variable) list {
+	g, isGiven := u.given[v.Name]
+	if !isGiven {
+		return list{}
+	}
+	given, _, isKnown := l.env.Value(u.scope, v.Name)
+	exact, _, _ := l.env.Value(u.scope, v.ExactIf)
+	isExact, _ := value.Truth(exact)
+	made := list{isExact: isKnown && isExact, pos: g.pos(), by: g.by.Declaration, in: g.by.in}
+	items, _ := given.([]any)
+	for _, item := range items {
+		made.items = append(made.items, show(item))
+	}
+	return made
+}
+
+// checkDemand reports a property that one declaration of an instance gives, and whose default the other one demands.
+func (l *lowering) checkDemand(in *instance, u *use, name string) {
+	ours, _, isKnown := l.env.Value(in.scope, name)
+	theirs, _, isKnownToo := l.env.Value(u.scope, name)
+	if !isKnown || !isKnownToo || show(ours) == show(theirs) {
+		return
+	}
+	g, silent := u.given[name], in.use
+	if g.by == nil {
+		g, silent = in.given[name], u
+	}
+	message := "the value at " + l.placeOf(g) + " is not the default, which " + l.describePlace(silent.Pos, silent.Declaration, silent.in) + " asks for"
+	problem := entry.Subject{ID: u.id, Property: name}.Problem(u.Pos, message, "give it the same value in both places")
+	if u.Base.Edition >= 3 {
+		l.sink.Refuse(problem)
+		return
+	}
+	problem.Suggestion = "that value wins, but edition 3 refuses the two declarations"
+	l.sink.Note(problem)
+}
+
+func (l *lowering) placeOf(g given) string {
+	return l.describePlace(g.pos(), g.by.Declaration, g.by.in)
+}
