@@ -108,7 +108,7 @@ type Result struct {
 
 // Read reads a manifest of resources of the given types.
 func Read(src Source, types []model.Type) Result {
-	l := load(src, schema.NewTypes(types), false)
+	l := load(src, types, false)
 	r := Result{Name: cmp.Or(l.manifest.Name, l.sources.name), Incomplete: l.env != nil && l.env.IsLocked()}
 	if r.Types = slices.Concat(types, l.folders); l.env != nil {
 		r.SecretNames = l.env.SecretNames()
@@ -133,7 +133,7 @@ func Load(src Source, types []model.Type) (m *model.Manifest, problems, warnings
 // every one of which waits for the next. The manifest is nil when it has any other
 // problem.
 func LoadGraph(src Source, types []model.Type) (*model.Manifest, [][]int) {
-	l := load(src, schema.NewTypes(types), false)
+	l := load(src, types, false)
 	if l.sink.Count() > len(l.cycles) {
 		return nil, nil
 	}
@@ -145,7 +145,7 @@ func LoadGraph(src Source, types []model.Type) (*model.Manifest, [][]int) {
 // properties after defaults. Secrets are redacted, and so are commands,
 // input and environment of sensitive resources. The text is nil exactly when there is a problem.
 func Render(src Source, types []model.Type) (text []byte, problems, warnings model.Problems) {
-	l := load(src, schema.NewTypes(types), true)
+	l := load(src, types, true)
 	if l.sink.Count() == 0 {
 		l.noteUnrendered()
 		text = render.YAML(render.Input{
@@ -226,7 +226,18 @@ func newEnv(src Source, s sources, sink *entry.Sink) *eval.Env {
 
 // load takes a manifest through all stages. keepBodies keeps the properties of the
 // resources, for rendering.
-func load(src Source, types schema.Types, keepBodies bool) loaded {
+func load(src Source, types []model.Type, keepBodies bool) loaded {
+	var outputs eval.Outputs
+	for {
+		if l := loadRound(src, schema.NewTypes(types), keepBodies, &outputs); !outputs.IsPending {
+			return l
+		}
+	}
+}
+
+// loadRound is load with the outputs that earlier rounds have found.
+func loadRound(src Source, types schema.Types, keepBodies bool, outputs *eval.Outputs) loaded {
+	outputs.IsPending = false
 	l := open(src)
 	if l.sources.main.Root == nil {
 		l.warnAboutEmpty(nil)
@@ -245,7 +256,7 @@ func load(src Source, types schema.Types, keepBodies bool) loaded {
 	l.refuseLockedName()
 	opts := decode.Options{Types: types, CleanEnv: m.CleanEnv, Secrets: m.Secrets, KeepBodies: keepBodies, DecodeFact: src.DecodeFact}
 	l.warnAboutEmpty(sections)
-	l.entries = l.decodeAll(sections, opts)
+	l.entries = l.decodeAll(sections, opts, outputs)
 	m.Settings, m.Refreshed = l.env.Settings(), l.entries.Refreshed
 	l.addHashAndSecrets()
 	if !l.admitSecrets() {

@@ -68,7 +68,7 @@ func newCatalog(src *Source, main *parse.File, types *schema.Types, env *eval.En
 }
 
 // decodeAll reads the types that the sections use, and decodes their resources.
-func (l *loaded) decodeAll(sections []decode.Section, opts decode.Options) entry.Entries {
+func (l *loaded) decodeAll(sections []decode.Section, opts decode.Options, outputs *eval.Outputs) entry.Entries {
 	if l.env.IsCCM() {
 		return decode.Decode(sections, l.env, opts, l.sink)
 	}
@@ -77,9 +77,14 @@ func (l *loaded) decodeAll(sections []decode.Section, opts decode.Options) entry
 		c.OpenAll(s.File, s.Entries, s.Defaults)
 	}
 	l.typeFiles, l.isIncomplete, opts.Types = c.Parsed, l.isIncomplete || c.Partial, l.types
+	declared := map[string][]string{}
 	for _, folder := range c.Used {
-		l.folders = append(l.folders, *folder.Vocabulary.Type)
+		l.folders, declared[folder.Name] = append(l.folders, *folder.Vocabulary.Type), nil
+		for _, out := range folder.Outputs {
+			declared[folder.Name] = append(declared[folder.Name], out.Name)
+		}
 	}
+	l.env.OpenOutputs(outputs, declared)
 	filled := slices.DeleteFunc(slices.Clone(sections), func(s decode.Section) bool { return s.Entries == nil })
 	if len(c.Used) == 0 && len(filled) < 2 { // nothing to merge: each resource is decoded as it is read
 		return decode.Decode(sections, l.env, opts, l.sink)

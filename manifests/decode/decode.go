@@ -100,7 +100,7 @@ func (d *decoder) decodeAll(f file, item outline.Item, defs *defaults) {
 		d.decodeNamed(f, item, f.scope.ItemIn(f.File), defs)
 		return
 	}
-	items, ok := d.listItems(f, item, under, defs)
+	items, ok := d.listItems(&f, item, under, defs)
 	if len(items) == 0 {
 		d.addOmitted(item)
 	}
@@ -120,6 +120,7 @@ func (d *decoder) decodeNamed(f file, item outline.Item, each *eval.Item, defs *
 	}
 	frame := eval.Frame{File: f.File, Scope: f.scope, Item: each, MayBeOff: f.off != "", Subject: entry.Subject{Property: "name"}}
 	name, found, ok := d.env.ReadName(frame, item.Name, item.Type.IsCommand())
+	found.Add(eval.Found{After: f.after})
 	w := waiting{deciding: listDeciding(f, each)}
 	if !ok && !d.namesOnly && (len(w.deciding) > 0 || f.off == "" && found.ListUnreadFacts() != nil) {
 		name, ok, w.isUnnamed = d.nameAsFarAsKnown(frame, item.Name), true, true

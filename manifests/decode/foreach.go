@@ -17,16 +17,17 @@ import (
 
 // listItems returns the items of the for_each of a resource. It returns false after reporting its
 // mistakes.
-func (d *decoder) listItems(f file, item outline.Item, n *yaml.Node, defs *defaults) ([]eval.Item, bool) {
+func (d *decoder) listItems(f *file, item outline.Item, n *yaml.Node, defs *defaults) ([]eval.Item, bool) {
 	id := model.Ref{Type: item.Type.Name, Name: item.Name.Value}.String()
 	frame := eval.Frame{File: f.File, Scope: f.scope, Item: f.scope.ItemIn(f.File), Subject: entry.Subject{ID: id, Property: "for_each"}}
 	var unread []string // the facts that its when waits for
-	items, ok := ListItems(d.env, frame, n, func() (isOff bool) {
+	items, after, ok := evaluateItems(d.env, frame, n, func() (isOff bool) {
 		if f.off == "" {
 			isOff, unread = d.isOffForAll(frame, item, defs)
 		}
 		return f.off != "" || isOff || unread != nil
 	}, d.sink)
+	f.after = after
 	if unread = slices.Concat(f.waits, unread); len(unread) > 0 && len(items) == 0 {
 		return []eval.Item{eval.NewWaitingItem(unread)}, true
 	}
@@ -58,6 +59,12 @@ func (d *decoder) isOffForAll(frame eval.Frame, item outline.Item, defs *default
 // ListItems returns the items of a for_each. It returns false after reporting its mistakes.
 // A for_each needs no list where it is off: then there are no items, and nothing is reported.
 func ListItems(env *eval.Env, frame eval.Frame, n *yaml.Node, isOff func() bool, sink *entry.Sink) ([]eval.Item, bool) {
+	items, _, ok := evaluateItems(env, frame, n, isOff, sink)
+	return items, ok
+}
+
+// evaluateItems is ListItems, and also returns eval.Found.After.
+func evaluateItems(env *eval.Env, frame eval.Frame, n *yaml.Node, isOff func() bool, sink *entry.Sink) ([]eval.Item, []model.Value, bool) {
 	frame.MayBeOff = true
 	v, found, ok := env.Evaluate(frame, n)
 	var items []eval.Item
@@ -77,18 +84,18 @@ func ListItems(env *eval.Env, frame eval.Frame, n *yaml.Node, isOff func() bool,
 		}
 	}
 	if ok {
-		return items, true
+		return items, found.After, true
 	}
 	if isOff() {
-		return nil, true
+		return nil, nil, true
 	}
 	if unread := found.ListUnreadFacts(); unread != nil {
-		return []eval.Item{eval.NewWaitingItem(unread)}, true
+		return []eval.Item{eval.NewWaitingItem(unread)}, nil, true
 	}
 	for _, p := range found.Missing {
 		sink.RefuseValue(p, found.Uses)
 	}
-	return nil, false
+	return nil, nil, false
 }
 
 // suggestList returns the suggestion for a for_each that is no list.

@@ -73,6 +73,11 @@ func (d *decoder) finish(frame eval.Frame, v *schema.Vocabulary, properties *yam
 			r.settings = d.env.AddSettings(r.settings, frame.Scope, parse.Lookup(properties, cmp.Or(c.Property, c.Kind)))
 		}
 	}
+	for _, ref := range r.found.After {
+		if ref.Text != body.Ref.String() {
+			body.Values["require"] = addRequired(body.Values["require"], body.Pos, ref)
+		}
+	}
 	if at := frame.Scope.At(); at != d.out.IncludeOfLast() {
 		d.out.Sections = append(d.out.Sections, entry.Section{First: len(d.out.Resources), Include: at})
 	}

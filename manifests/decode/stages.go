@@ -1,6 +1,7 @@
 package decode
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -94,13 +95,20 @@ func (c *Declaration) ListWaits() []string {
 
 // Absorb takes over the missing values and the settings of a further declaration of the same resource.
 func (c *Declaration) Absorb(other *Declaration) {
-	c.Found.Add(eval.Found{Missing: other.Found.Missing})
+	c.Found.Add(eval.Found{Missing: other.Found.Missing, After: other.Found.After})
 	for name := range other.wrong {
 		c.SetWrong(name)
 	}
 	c.AddSettings(other.Settings)
 	if len(other.waiting.deciding) == 0 { // it exists whatever the facts are
 		c.waiting.deciding = nil
+	}
+}
+
+// RequireOutputs makes an instance require what the outputs in its name, its condition and its guards do.
+func (c *Declaration) RequireOutputs() {
+	for _, ref := range c.Found.After {
+		c.Set("require", addRequired(*cmp.Or(c.Get("require"), &model.Value{}), c.Pos, ref))
 	}
 }
 

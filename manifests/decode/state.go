@@ -52,8 +52,9 @@ type file struct {
 	defaults map[string]*defaults // by type
 	off      string
 	isAbsent bool
-	settings []string // as in model.Resource, of the includes and of the present entry
-	waits    []string // as in Section
+	settings []string      // as in model.Resource, of the includes and of the present entry
+	waits    []string      // as in Section
+	after    []model.Value // as in eval.Found, of the for_each of the present entry
 }
 
 // resource is one resource while it is decoded.

@@ -75,7 +75,9 @@ func (d *decoder) wait(body *model.Body, r *resource, spec model.Spec, off strin
 	}
 	keepCertainObjects(body, r, w)
 	body.Problems, body.Warnings = nil, nil
-	requireFacts(body, facts)
+	for _, id := range facts {
+		body.Values["require"] = addRequired(body.Values["require"], body.Pos, model.Value{Pos: body.Pos, Text: id})
+	}
 	d.out.HasHiddenEdges = d.out.HasHiddenEdges || w.Decides || r.wrong["notify"] || r.wrong["subscribe"]
 	if !r.isUnnamed {
 		return w, ""
@@ -95,15 +97,13 @@ func keepCertainObjects(body *model.Body, r *resource, w *model.Waiting) {
 	}
 }
 
-func requireFacts(body *model.Body, facts []string) {
-	require := model.Value{Pos: body.Pos, Shape: model.List}
-	if body.Has("require") {
-		require.Items, require.Default = slices.Clone(body.Each("require")), body.Values["require"].Default
+// addRequired returns the property require of a resource at a place with a further reference. It may be the zero value.
+func addRequired(require model.Value, pos model.Pos, ref model.Value) model.Value {
+	var items []model.Value
+	if require.Pos != (model.Pos{}) {
+		items = slices.Clip(require.Each())
 	}
-	for _, id := range facts {
-		require.Items = append(require.Items, model.Value{Pos: body.Pos, Text: id})
-	}
-	body.Values["require"] = require
+	return model.Value{Pos: pos, Shape: model.List, Items: append(items, ref), Default: require.Default}
 }
 
 // joinUnnamed gives the edges of a resource without a known name to an earlier one that is written

@@ -111,7 +111,9 @@ func (e *Env) compileCode(f Frame, n *yaml.Node, x *value.Expr, self map[string]
 	if c.Sorts() {
 		e.sorting = entry.Put(e.sorting, x.Code, true)
 	}
-	e.conditions = entry.Put(e.conditions, key, compiled{Condition: c})
+	if found.After == nil { // each reader has to learn what its outputs require
+		e.conditions = entry.Put(e.conditions, key, compiled{Condition: c})
+	}
 	return c, nil
 }
 

@@ -231,7 +231,7 @@ func (e *Env) answer(f Frame, v model.Value, each map[string]any) (a answer) {
 				c.used = append(c.used, model.ValueUse{Expression: u.Name, Value: value.Show(u.Value), From: e.originOfName(f, u.Name)})
 			}
 		}
-		if each != nil { // without an item the answer is kept, which is much smaller
+		if each != nil && a.found.After == nil && a.found.Missing == nil { // without an item the answer is kept, which is much smaller
 			e.conditions = entry.Put(e.conditions, key, c)
 		}
 	} else {
@@ -296,6 +296,9 @@ func (e *Env) conditionNames(f Frame, pos model.Pos, found *Found) condition.Nam
 		Inventory: func(path []string) (any, *model.Advice) {
 			selected, mistake := e.selectInventory(f, at, path)
 			return e.toNative(f, selected), mistake
+		},
+		Output: func(typ, name, output string) (any, *condition.Error) {
+			return e.outputInCode(f, pos, f.Scope.outputKey(typ, name, output), found)
 		},
 		Env: e.environ.Get, NoEnv: e.noEnv(f.Scope),
 	}

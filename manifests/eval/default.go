@@ -111,13 +111,13 @@ func (e *Env) evaluateVariable(v *variable) (any, Found, bool) {
 		return nil, Found{Missing: model.Problems{newFrame(v.file, "vars").Problem(v.pos, advice.Message, advice.Suggestion)}}, false
 	}
 	if v.known || v.wrong {
-		return v.value, Found{Missing: v.missing}, !v.wrong
+		return v.value, Found{Missing: v.missing, After: v.after}, !v.wrong
 	}
 	v.known, v.isBusy, e.jinja.Chain = true, true, append(e.jinja.Chain, v.name)
 	var found Found
 	result, ok := e.readVariable(v, &found)
 	v.isBusy, e.jinja.Chain = false, e.jinja.Chain[:len(e.jinja.Chain)-1]
-	v.missing = slices.Clip(found.Missing) // the caller may append to its own
+	v.missing, v.after = slices.Clip(found.Missing), found.After // the caller may append to its own
 	if v.wrong = !ok; v.wrong {
 		return nil, found, false
 	}

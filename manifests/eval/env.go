@@ -33,6 +33,7 @@ type Env struct {
 	environ outside.Environ
 	facts   outside.Facts
 	own     ownFacts
+	outputs *Outputs // nil until the types are read
 	roles
 	edition   int // of the manifest
 	valueHash inserted.Hash
@@ -158,12 +159,14 @@ type Found struct {
 	// Missing holds problems for expressions that lead to nothing. They do not count
 	// in a resource that turns out to be off: its values may exist elsewhere only.
 	Missing model.Problems
+	After   []model.Value // references to the resources that the outputs among the values require
 }
 
 // Add appends the values of another evaluation.
 func (f *Found) Add(other Found) {
 	f.Uses = join(f.Uses, other.Uses)
 	f.Missing = join(f.Missing, other.Missing)
+	f.addAfter(other.After)
 }
 
 // join appends a list to another one. It copies nothing to an empty list: a chain of

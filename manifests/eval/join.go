@@ -10,7 +10,7 @@ func (e *Env) Join(s, other *Scope, name string, join func(ours, theirs []any) [
 	theirs, more, isKnownToo := e.evaluateVariable(b)
 	found.Add(more)
 	joined := *a // the instances of a type share a default
-	joined.scope, joined.missing, joined.wrong = s, slices.Clip(found.Missing), !isKnown || !isKnownToo
+	joined.scope, joined.missing, joined.after, joined.wrong = s, slices.Clip(found.Missing), found.After, !isKnown || !isKnownToo
 	first, _ := ours.([]any)
 	second, _ := theirs.([]any)
 	joined.value, s.vars[name] = join(first, second), &joined

@@ -121,6 +121,8 @@ func (e *Env) follow(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, b
 		return e.walk(e.facts.All, x.Path), true
 	case "inventory":
 		return e.followInventory(f, n, x, found)
+	case value.OutputRoot:
+		return e.followOutput(f, n, x, found)
 	case "self":
 		return e.lookupSelf(f, n, x)
 	}
@@ -232,6 +234,8 @@ func (e *Env) describeMissing(f Frame, x *value.Expr) (message, suggestion strin
 		}
 	case "inventory":
 		whole, _ = e.hosts.selected.At(x.Path[0])
+	case value.OutputRoot:
+		return e.describeMissingOutput(f, x, suggestion)
 	case "each":
 		whole = f.Item.Value
 	default:

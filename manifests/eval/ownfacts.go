@@ -57,7 +57,8 @@ func (f *Found) ListUnreadFacts() (ids []string) {
 	return ids
 }
 
-// HasOwnFacts reports whether the manifest or one of its types declares a fact.
+// HasOwnFacts reports whether the manifest or one of its types declares a fact. An output counts as one,
+// because a value waits for it in the same way.
 func (e *Env) HasOwnFacts() bool { return len(e.own.byName) > 0 || e.own.inTypes }
 
 // WantFacts notes unread facts that something other than a resource waits for.

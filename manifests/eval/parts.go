@@ -45,7 +45,7 @@ func (e *Env) names(f Frame) expressions.Names {
 // syntax returns the syntax of a text at a frame.
 func (e *Env) syntax(f Frame, text string) value.Syntax {
 	if e.editionOf(f) > 1 {
-		return value.Syntax{AnyOperand: true}
+		return value.Syntax{AnyOperand: true, Outputs: e.editionOf(f) > 2}
 	}
 	if !strings.Contains(text, "(") { // most texts have no call, and need no names
 		return value.Syntax{}

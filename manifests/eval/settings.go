@@ -31,7 +31,7 @@ type scopedText struct {
 }
 
 // settingName matches a variable, an environment variable or a fact in an expression or a condition.
-var settingName = model.Pattern(`(?:^|[^.\w]|\braw\.)(var|env|host|inventory)(?:\??\.|\[["'])([\w-]+)`)
+var settingName = model.Pattern(`(?:^|[^.\w]|\braw\.)(var|env|host|inventory|output)(?:\??\.|\[["'])([\w-]+)`)
 
 // Settings returns every setting that AddSettings and AddCondition have come across.
 func (e *Env) Settings() map[string]string { return e.settings.values }
@@ -82,6 +82,9 @@ func (e *Env) AddCondition(names []string, s *Scope, text string) []string {
 
 func (e *Env) followSetting(s *Scope, root, name string) []string {
 	first, _, _ := strings.Cut(name, "-") // in code the dash may be a minus
+	if root == value.OutputRoot {
+		return e.outputs.listSettings(name)
+	}
 	if root == "host" {
 		if e.findFact(s, first) == nil {
 			return nil

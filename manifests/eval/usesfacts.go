@@ -17,7 +17,7 @@ func (e *Env) MayUseFacts(s *Scope, uses []model.ValueUse, hasJinja bool) bool {
 		if rest, ok := strings.CutPrefix(u.Expression, "${var."); ok && !strings.Contains(rest, "host.") {
 			return isMadeOfFacts(e.vars.find(s, nameAt(rest)))
 		}
-		return strings.HasPrefix(u.Expression, "${") && strings.Contains(u.Expression, "host.") // not one of its when
+		return strings.HasPrefix(u.Expression, "${") && (strings.Contains(u.Expression, "host.") || strings.Contains(u.Expression, "output.")) // not one of its when
 	})
 }
 

@@ -47,10 +47,11 @@ type variable struct {
 	value     any  // nil for none
 	number    bool // value is a text that was given as a number
 	missing   model.Problems
-	caller    *Frame // in which the declaration of an instance gives its value; nil for none
-	isBusy    bool   // it is being evaluated
-	seenIn    *Scope // of a copy that seenFrom has made
-	undefined string // why the Jinja in its value gives none
+	after     []model.Value // as in Found
+	caller    *Frame        // in which the declaration of an instance gives its value; nil for none
+	isBusy    bool          // it is being evaluated
+	seenIn    *Scope        // of a copy that seenFrom has made
+	undefined string        // why the Jinja in its value gives none
 }
 
 // declaration holds the keys that declare a variable.

@@ -17,6 +17,7 @@ var TypeKeys = []model.Property{
 	{Name: "vars", Kind: model.Vars},
 	{Name: "vars_from", Kind: model.Lines},
 	{Name: "facts", Kind: model.AnyValue},
+	{Name: "outputs", Kind: model.AnyMap},
 	{Name: "check", Kind: model.AnyList},
 	{Name: "defaults", Kind: model.Settings},
 	{Name: "resources", Kind: model.Entries},

@@ -25,6 +25,7 @@ type checker struct {
 	vars      map[string]any // values in use, by name
 	hosts     map[string]any
 	inventory map[string]any // nil while it is not in use
+	outputs   map[string]any // the same
 	env       map[string]string
 	used      []Use
 	err       *Error  // the first mistake
@@ -191,6 +192,8 @@ func (c *checker) visitMember(n *ast.MemberNode) {
 	first, ok := path[0].Property.(*ast.StringNode)
 	switch {
 	case root.Value == "self" && c.names.Self != nil:
+	case root.Value == value.OutputRoot && c.names.Output != nil:
+		c.visitOutput(path)
 	case !slices.Contains(roots, root.Value):
 		c.refuseRoot(root, path)
 		return
@@ -395,10 +398,10 @@ func first(nodes []ast.Node) ast.Node {
 
 // listTypes returns the types of all values in use.
 func (c *checker) listTypes() types.Map {
-	return types.Map{"inventory": types.Any, "var": typeOf(c.vars), "host": typeOf(c.hosts), "env": types.TypeOf(c.env), "each": typeOf(c.names.Each), "self": typeOf(c.names.Self)}
+	return types.Map{"inventory": types.Any, value.OutputRoot: types.Any, "var": typeOf(c.vars), "host": typeOf(c.hosts), "env": types.TypeOf(c.env), "each": typeOf(c.names.Each), "self": typeOf(c.names.Self)}
 }
 
 // listValues returns all values in use, by root.
 func (c *checker) listValues() map[string]any {
-	return map[string]any{"inventory": c.inventory, "var": c.vars, "host": c.hosts, "env": c.env, "each": c.names.Each, "self": c.names.Self}
+	return map[string]any{"inventory": c.inventory, value.OutputRoot: c.outputs, "var": c.vars, "host": c.hosts, "env": c.env, "each": c.names.Each, "self": c.names.Self}
 }

@@ -32,6 +32,8 @@ type Names struct {
 	NoEnv func(name string) (any, *Error) // replaces Env when the environment is not known, and returns the error; may be nil
 	// Inventory returns a map with the part of the inventory that a path may lead to. A computed step is "". It may be nil.
 	Inventory func(path []string) (any, *model.Advice)
+	// Output returns the value of output.TYPE.NAME.OUTPUT. It may be nil.
+	Output func(typ, name, output string) (any, *Error)
 
 	Each map[string]any // key and value of an item; nil without for_each
 	Self map[string]any // name and type of the resource; nil where code cannot use them

@@ -34,6 +34,7 @@ type Syntax struct {
 	// AnyOperand makes an expression of every ${…} with a path among its operands, as edition 2 does.
 	// IsOurs is not asked then.
 	AnyOperand bool
+	Outputs    bool // with AnyOperand: the path of an output is such an operand, as in edition 3
 }
 
 // Has reports whether a text has an expression or an escaped one.
@@ -128,7 +129,7 @@ func (e *Expr) parseCode(text string) *Problem {
 	if e.Raw {
 		at += len(raw + ".")
 	}
-	if !e.scanCode(text, at) {
+	if !e.scanCodeWith(text, at, true) {
 		return &Problem{Advice: model.Advice{Message: fmt.Sprintf("%q has no end", Short(text)), Suggestion: `close its quotes and braces, and name values in it without "${"`}}
 	}
 	e.Root, e.Path, e.Keys = "", nil, nil
@@ -137,7 +138,10 @@ func (e *Expr) parseCode(text string) *Problem {
 
 // scanCode sets the text, the code and the paths of an expression whose code begins at an offset.
 // It returns false when the code has no end, or another ${ in it.
-func (e *Expr) scanCode(text string, at int) bool {
+func (e *Expr) scanCode(text string, at int) bool { return e.scanCodeWith(text, at, false) }
+
+// scanCodeWith is scanCode that may also find the paths of outputs.
+func (e *Expr) scanCodeWith(text string, at int, outputs bool) bool {
 	text = text[:min(len(text), maxCode)]
 	if inner := strings.Index(text[at:], "${"); inner >= 0 {
 		text = text[:at+inner]
@@ -145,7 +149,8 @@ func (e *Expr) scanCode(text string, at int) bool {
 	var code strings.Builder
 	for depth := 0; at < len(text); {
 		token := tokenAt(text[at:])
-		if slices.Contains(Roots, token) && !followsName(text, at) || e.Raw && code.Len() == 0 && slices.Contains(Roots, token) {
+		isRoot := slices.Contains(Roots, token) || outputs && token == OutputRoot
+		if isRoot && (!followsName(text, at) || e.Raw && code.Len() == 0) {
 			at = e.scanPathInCode(text, at, &code)
 			continue
 		}

@@ -16,7 +16,7 @@ func IsFunction(name string) bool {
 }
 
 // Widest returns the syntax that finds the expressions of every manifest, and some text besides.
-func Widest() Syntax { return Syntax{AnyOperand: true} }
+func Widest() Syntax { return Syntax{AnyOperand: true, Outputs: true} }
 
 var (
 	// otherLanguage matches the beginning of a parameter of a shell, such as ${F:-app.env.local} or
@@ -28,7 +28,9 @@ var (
 
 // ScanOperands reads the start of a text, from its ${ to the matching brace, as an expression of
 // edition 2: code in which some operand is a path. It returns nil for anything else.
-func ScanOperands(text string) *Expr {
+func ScanOperands(text string) *Expr { return scanOperands(text, false) }
+
+func scanOperands(text string, outputs bool) *Expr {
 	if name := wordAt(text[len("${"):]); name != "" && strings.HasPrefix(text[len("${")+len(name):], "}") { // the usual ${HOME}
 		return nil
 	}
@@ -37,7 +39,7 @@ func ScanOperands(text string) *Expr {
 		return nil
 	}
 	e := &Expr{}
-	if !e.scanCode(text, len("${")) || len(e.Paths) == 0 && !numberRange().MatchString(head) {
+	if !e.scanCodeWith(text, len("${"), outputs) || len(e.Paths) == 0 && !numberRange().MatchString(head) {
 		return nil
 	}
 	return e
@@ -49,7 +51,7 @@ func (s Syntax) findCode(text string) (code *Expr, isCut bool) {
 	function := functionAt(text[len("${"):])
 	switch {
 	case s.AnyOperand && !otherForm().MatchString(text[:min(len(text), maxOtherForm)]):
-		code = ScanOperands(text)
+		code = scanOperands(text, s.Outputs)
 		return code, code == nil && IsFunction(function) && (scanCutCode(text) != nil || isNested(text))
 	case !slices.Contains(Functions, function):
 		return nil, false

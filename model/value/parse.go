@@ -13,6 +13,10 @@ import (
 // Roots are the first names of all paths. raw may precede one of them.
 var Roots = []string{"var", "env", "host", "self", "each", "inventory"}
 
+// OutputRoot begins the path of an output: output.TYPE.NAME.OUTPUT. It is not among Roots, because code
+// that names nothing else is text before edition 3.
+const OutputRoot = "output"
+
 const raw = "raw"
 
 // Redacted stands for a secret in a rendered manifest. Parse refuses it, so that no
@@ -60,7 +64,9 @@ func EscapeContent(text string) string {
 }
 
 // Rendered returns the syntax of a manifest without variables and loops, such as one that settle has rendered.
-func Rendered(edition int) Syntax { return Syntax{IsOurs: needsNoManifest, AnyOperand: edition > 1} }
+func Rendered(edition int) Syntax {
+	return Syntax{IsOurs: needsNoManifest, AnyOperand: edition > 1, Outputs: edition > 2}
+}
 
 func keep(plain string) string { return plain }
 
@@ -264,7 +270,7 @@ func explainForm(text string) *Problem {
 }
 
 // foreignRoots maps other tools' names to the roots.
-var foreignRoots = map[string]string{"facts": "host", "grains": "host", "data": "var", "vars": "var", "values": "var", "environ": "env", "environment": "env", "item": "each"}
+var foreignRoots = map[string]string{"facts": "host", "grains": "host", "data": "var", "vars": "var", "values": "var", "environ": "env", "environment": "env", "item": "each", "outputs": OutputRoot}
 
 // setPath sets the root and the path of the expression.
 func (e *Expr) setPath(path path, text string) *Problem {
@@ -280,7 +286,7 @@ func (e *Expr) setPath(path path, text string) *Problem {
 		e.Keys[i-len(path.names)+len(e.Path)] = key
 	}
 	written, _, _ := strings.Cut(text, ".")
-	switch known := slices.Contains(Roots, e.Root); {
+	switch known := slices.Contains(Roots, e.Root) || e.Root == OutputRoot; {
 	case strings.HasPrefix(text, Redacted):
 		return &Problem{Advice: model.Advice{Message: "settle render redacted this value", Suggestion: "write the value, or load the manifest that was rendered"}}
 	case !known && e.Raw:

@@ -101,7 +101,7 @@ func (p *path) scanKey(text string, at, depth int) int {
 		p.names = append(p.names, name)
 	case len(key.names) == 1 && IsName(name):
 		return refuse(end+1, fmt.Sprintf("write ['%s'] for the text, or [var.%s] for the variable", name, name))
-	case !slices.Contains(Roots, name) || slices.Contains(key.names, ""):
+	case !slices.Contains(Roots, name) && name != OutputRoot || slices.Contains(key.names, ""):
 		return refuse(end+1, write)
 	default:
 		if p.keys == nil {

@@ -29,6 +29,7 @@ type Folder struct {
 	Declared   *eval.Declared
 	Variables  []Variable // with name and ensure
 	Checks     []Check
+	Outputs    []Output
 
 	After, Before, Owns []*yaml.Node // strings with expressions
 	RunAs               *yaml.Node   // nil for none
@@ -126,6 +127,8 @@ func (r reader) readKey(key, under *yaml.Node) {
 		f.Entries = under
 	case p.Name == "defaults":
 		f.Defaults = under
+	case p.Name == "outputs":
+		r.readOutputs(under)
 	case p.Name == "check":
 		r.readChecks(under)
 	case p.Name == "example" && under.Kind != yaml.ScalarNode:
@@ -142,10 +145,7 @@ func (r reader) readKey(key, under *yaml.Node) {
 
 // keepNodes keeps the value of a key that each instance evaluates.
 func (r reader) keepNodes(key string, n *yaml.Node) {
-	items := []*yaml.Node{n}
-	if n.Kind == yaml.SequenceNode {
-		items = n.Content
-	}
+	items := listNodes(n)
 	switch key {
 	case "after":
 		r.folder.After = items

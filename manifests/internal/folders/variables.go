@@ -191,6 +191,7 @@ func (r reader) describe() {
 	f := r.folder
 	t := &model.Type{Name: f.Name, Decode: func(*model.Body) model.Spec { return nil }, Example: strings.TrimSpace(r.values["example"].Text)}
 	t.Meaning, t.More = splitDescription(cmp.Or(r.values["description"].Text, "the type in "+f.File.Path))
+	t.More = strings.TrimPrefix(t.More+describeOutputs(f), "\n\n")
 	var required []string
 	for _, v := range f.Variables {
 		if v.Name == "name" {

@@ -69,6 +69,7 @@ func (l *lowering) give(u *use) {
 		u.scope.Spoil("name")
 	}
 	l.stages.RefuseMissing(u.Declaration)
+	u.RequireOutputs()
 	for _, v := range u.Variables {
 		if v.Name == "ensure" && v.Node.Value == "absent" && !slices.Contains(u.Vocabulary.ByName[v.Name].Choices, "absent") {
 			l.refuse(given{u, v}.pos(), u.id, v.Name, "this type cannot be absent", "take the instance out of the manifest: settle plan --prune then shows what is removed")

@@ -19,7 +19,8 @@ import (
 	"github.com/settle-cm/settle/model/budget"
 )
 
-// Lower is decode.Decode for a manifest that has instances, or resources in several files.
+// Lower is decode.Decode for a manifest that has instances, or resources in several files. It returns
+// no entries when the outputs need another round: see eval.Outputs.
 func Lower(sections []decode.Section, env *eval.Env, opts Options, sink *entry.Sink) entry.Entries {
 	l := &lowering{
 		Options: opts, env: env, sink: sink, stages: decode.NewStages(sections, env, opts.Options, sink),
@@ -37,6 +38,9 @@ func Lower(sections []decode.Section, env *eval.Env, opts Options, sink *entry.S
 		for _, in := range l.instantiate(l.uses[f.Name]) {
 			l.open(in)
 		}
+	}
+	if !env.CloseOutputs(l.evaluateOutput) {
+		return entry.Entries{}
 	}
 	l.collect(parts, make([]*use, 0, len(opts.Folders)))
 	l.merge()

@@ -1,0 +1,76 @@
+package lower
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/internal/folders"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+	"github.com/settle-cm/settle/model/spelling"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// evaluateOutput evaluates an output that its type declares. All instances are open.
+func (l *lowering) evaluateOutput(key eval.OutputKey) eval.Output {
+	id := key.Instance.String()
+	if reader := l.instances[key.Reader]; reader != nil {
+		id = cmp.Or(reader.local[key.Instance], id)
+	}
+	in := l.instances[id]
+	switch {
+	case in == nil:
+		return l.describeAbsent(key.Instance)
+	case len(in.ListWaits()) > 0:
+		return eval.NewWaitingOutput(in.ListWaits())
+	case in.Off != "":
+		return eval.Output{Absence: in.id + " is " + in.Off, Settings: in.Settings}
+	}
+	declared := in.folder.Outputs[slices.IndexFunc(in.folder.Outputs, func(o folders.Output) bool { return o.Name == key.Name })]
+	since := l.sink.Mark()
+	v, found, ok := l.env.Evaluate(in.frame("outputs"), declared.Value)
+	out := eval.Output{Value: v, IsWrong: !ok, Found: found, Settings: l.env.AddSettings(in.Settings, in.scope, declared.Value)}
+	if v == (value.Null{}) {
+		out.Value, out.Absence = nil, "the output is nil"
+	}
+	if declared.IsSecret {
+		l.env.Hide(v)
+	}
+	for _, n := range declared.Require {
+		text, more, isKnown := l.env.Evaluate(in.frame("outputs"), n)
+		out.Found.Add(more)
+		out.IsWrong = out.IsWrong || !isKnown
+		if !isKnown || text == (value.Null{}) {
+			continue
+		}
+		for _, id := range in.find(show(text)) {
+			out.Found.Add(eval.Found{After: []model.Value{{Pos: in.folder.File.Pos(n), Text: id}}})
+		}
+	}
+	l.blame(since, in)
+	return out
+}
+
+// describeAbsent returns the output of an instance that is not there, unless it is one whose name waits.
+func (l *lowering) describeAbsent(ref model.Ref) eval.Output {
+	l.sink.Budget.Spend(budget.Steps, len(l.uses[ref.Type]))
+	if l.sink.Budget.IsExhausted() {
+		return eval.Output{IsWrong: true}
+	}
+	var names, waits []string
+	for _, u := range l.uses[ref.Type] {
+		names = append(names, u.Name)
+		if u.IsUnnamed() {
+			waits = append(waits, u.ListWaits()...)
+		}
+	}
+	if len(waits) > 0 {
+		return eval.NewWaitingOutput(waits)
+	}
+	absence := "the manifest has no instance " + ref.String()
+	if meant := spelling.Suggest(ref.Name, names); meant != "" {
+		absence += ", but has " + ref.Type + "#" + meant
+	}
+	return eval.Output{Absence: absence}
+}
