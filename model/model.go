@@ -129,6 +129,7 @@ type Resource struct {
 	Settings               []string   // those of Manifest.Settings that decide its objects; of variables, only given ones
 	Footprint              Footprint
 	Instances              []string // ids of the instances that it is part of, each before those within it
+	Sharing                *Sharing // nil unless instances with different requirements share it
 	Verbs                  Verbs    // of its type
 	Spec                   Spec
 }

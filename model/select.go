@@ -43,9 +43,21 @@ func (s Selection) markSelected(m *Manifest) []bool {
 			todo = append(todo, i)
 		}
 	}
-	for len(todo) > 0 {
+	var shared []int // they come last, when it is known which instances have their requirements
+	for len(todo)+len(shared) > 0 {
+		if len(todo) == 0 {
+			todo, shared = m.ListNeeded(shared[0], func(on int) bool { return !selected[on] }, s.Only), shared[1:]
+			for _, n := range todo {
+				selected[n] = true
+			}
+			continue
+		}
 		n := todo[len(todo)-1]
 		todo = todo[:len(todo)-1]
+		if m.Resources[n].Sharing != nil {
+			shared = append(shared, n)
+			continue
+		}
 		for _, e := range m.Resources[n].Upstream {
 			if !selected[e.On] {
 				selected[e.On] = true

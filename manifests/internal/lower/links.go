@@ -35,6 +35,9 @@ type linker struct {
 	sides   map[string][]side         // by reference
 	loose   map[*instance][]*instance // those that an instance waits for although they share a resource
 	awaited map[*instance]bool        // the instances in these lists
+
+	requires   map[string][]string     // as in model.Sharing
+	requiredAt map[*instance]model.Pos // the first reference that has added to them
 }
 
 // link replaces the references to instances and to merged declarations, and adds the edges of instances.
@@ -66,6 +69,7 @@ func (l *lowering) link() {
 		}
 	}
 	k.order()
+	k.share()
 	for by := range k.made {
 		k.out.Links[by] = append(k.out.Links[by], k.made[by]...)
 	}
@@ -199,6 +203,7 @@ func (k *linker) connect(waiting, first side, by model.EdgeKind, at model.Pos) {
 	if isRefresh {
 		k.noteIdleRefresh(waiting.instance, by, at)
 	}
+	k.noteRequired(waiting, first, at)
 	c := connection{waiting, first, at, k.admitLoose(waiting, first, at)}
 	for _, w := range waiting.members {
 		kind := model.ByRequire

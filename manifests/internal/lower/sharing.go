@@ -1,0 +1,106 @@
+package lower
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/folders"
+	"github.com/settle-cm/settle/model"
+)
+
+// noteRequired notes the resources of one side as requirements of the other, if that is an instance.
+func (k *linker) noteRequired(waiting, first side, at model.Pos) {
+	in := waiting.instance
+	for _, f := range first.members {
+		if in == nil || f.index < 0 || waiting.has(f) || isDeclaredBeside(in, f) {
+			continue
+		}
+		if k.requires[in.id] == nil {
+			k.requiredAt = entry.Put(k.requiredAt, in, at)
+		}
+		k.requires = entry.Put(k.requires, in.id, append(k.requires[in.id], k.out.IDs[f.index]))
+	}
+}
+
+// isDeclaredBeside reports whether an instance is declared by one that has a resource. An edge between
+// the two belongs to that outer instance, such as a site that notifies its web server.
+func isDeclaredBeside(in *instance, r *resource) bool {
+	for outer := r.in; outer != nil; outer = outer.in {
+		if slices.ContainsFunc(outer.parts, func(p part) bool { return p.use != nil && p.use.instance == in }) {
+			return true
+		}
+	}
+	return false
+}
+
+// share describes the resources whose declarations have different requirements. Before edition 3
+// such a resource needs them all, and the first instance of each type gets a note.
+func (k *linker) share() {
+	noted := map[*folders.Folder]bool{}
+	for _, r := range k.byIndex {
+		if len(k.requires) == 0 || !r.isShared() {
+			continue
+		}
+		in := k.findUnequal(r)
+		switch {
+		case in == nil:
+		case r.Base.Edition >= 3:
+			k.out.Resources[r.index].Sharing = k.describeSharing(r)
+		case !noted[in.folder]:
+			noted[in.folder] = true
+			message := "what it waits for also holds back " + k.out.IDs[r.index] + ", which is declared elsewhere too"
+			k.sink.Note(entry.Subject{ID: in.id}.Problem(k.requiredAt[in], message, "with edition: 3, --only of another instance leaves it out"))
+		}
+	}
+}
+
+// findUnequal returns an instance of a resource with a requirement that some declaration lacks, nil for none.
+func (k *linker) findUnequal(r *resource) *instance {
+	count := map[string]int{} // of the ways that have a requirement
+	for _, way := range r.ways {
+		var ids []string
+		for _, u := range way {
+			ids = append(ids, k.requires[u.instance.id]...)
+		}
+		slices.Sort(ids)
+		for _, id := range slices.Compact(ids) {
+			count[id]++
+		}
+	}
+	isUnequal := func(id string) bool {
+		owner := k.byID[id].in // where it shares the resource too, its type orders the two
+		return count[id] < len(r.ways) && (owner == nil || !owner.side().has(r))
+	}
+	for _, in := range r.instances {
+		if slices.ContainsFunc(k.requires[in.id], isUnequal) {
+			return in
+		}
+	}
+	return nil
+}
+
+func (k *linker) describeSharing(r *resource) *model.Sharing {
+	s := &model.Sharing{Ways: make([][]string, len(r.ways)), Requires: k.requires}
+	for i, way := range r.ways {
+		for _, u := range way {
+			s.Ways[i] = append(s.Ways[i], u.instance.id)
+		}
+	}
+	for _, property := range []string{"require", "subscribe", entry.RestartOn} {
+		if refs := r.Get(property); refs != nil {
+			for _, ref := range refs.Each() {
+				if !k.isInner(ref) {
+					s.Own = append(s.Own, k.rename(ref.Text))
+				}
+			}
+		}
+	}
+	return s
+}
+
+// isInner reports whether a reference stands in a type, and names a part of an instance.
+func (k *linker) isInner(ref model.Value) bool {
+	r, in := k.byID[k.rename(ref.Text)], k.instances[ref.Text]
+	isPart := r != nil && r.in != nil || in != nil && in.in != nil
+	return isPart && slices.ContainsFunc(k.Folders, func(f *folders.Folder) bool { return f.File.Path == ref.File })
+}

@@ -1,0 +1,63 @@
+package model
+
+import "slices"
+
+// Sharing describes a resource that is declared in several places, whose instances require different
+// resources. The resource runs after all of them, but needs only those of one declaration.
+type Sharing struct {
+	Ways     [][]string          // for each declaration, the ids of the instances that lead to it
+	Requires map[string][]string // the ids of the resources that an instance requires, by the id of the instance
+	Own      []string            // the ids of the resources and instances that the resource itself requires
+}
+
+// ListNeeded returns those upstream resources of resource n that are lacking, and that it cannot do without, in the
+// order of its edges. A shared resource does without the requirement of an instance, and without the resources of that
+// instance, if another declaration lacks no requirement. It never does so for the instances in chosen.
+func (m *Manifest) ListNeeded(n int, isLacking func(on int) bool, chosen []string) (needed []int) {
+	r := &m.Resources[n]
+	var edges []Edge
+	for _, e := range r.Upstream {
+		if isLacking(e.On) {
+			edges = append(edges, e)
+		}
+	}
+	isSpared := func(*Resource) bool { return false }
+	if r.Sharing != nil && len(edges) > 0 {
+		lacking := map[string]bool{}
+		for _, e := range edges {
+			lacking[m.Resources[e.On].ID()] = true
+		}
+		isSpared = r.Sharing.spare(lacking, chosen)
+	}
+	for _, e := range edges {
+		if e.By > ByNotify || !isSpared(&m.Resources[e.On]) { // an implied edge says what the resource itself needs
+			needed = append(needed, e.On)
+		}
+	}
+	return needed
+}
+
+// spare returns a function that reports whether the resource can do without an upstream one.
+func (s *Sharing) spare(lacking map[string]bool, chosen []string) func(*Resource) bool {
+	held := map[string]bool{} // instances
+	for _, way := range s.Ways {
+		for _, id := range way {
+			held[id] = !slices.Contains(chosen, id) && slices.ContainsFunc(s.Requires[id], func(on string) bool { return lacking[on] })
+		}
+	}
+	isHeld := func(way []string) bool { return slices.ContainsFunc(way, func(id string) bool { return held[id] }) }
+	isOpen := func(way []string) bool { return !isHeld(way) }
+	hasOpenWay := slices.ContainsFunc(s.Ways, isOpen)
+	spared := map[string]bool{} // requirements
+	for _, ofHeld := range []bool{true, false} {
+		for id := range held {
+			for i := 0; held[id] == ofHeld && i < len(s.Requires[id]); i++ {
+				spared[s.Requires[id][i]] = ofHeld
+			}
+		}
+	}
+	return func(on *Resource) bool {
+		isOfHeld := isHeld(on.Instances) && (on.Sharing == nil || !slices.ContainsFunc(on.Sharing.Ways, isOpen))
+		return hasOpenWay && (spared[on.ID()] || isOfHeld) && !slices.Contains(s.Own, on.ID()) && !haveCommon(s.Own, on.Instances)
+	}
+}
