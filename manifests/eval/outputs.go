@@ -90,8 +90,8 @@ func (e *Env) CloseOutputs(evaluate func(OutputKey) Output) bool {
 		return true
 	}
 	next, waits := map[OutputKey]Output{}, map[OutputKey]OutputKey{}
-	for i := 0; i < len(o.wanted); i++ { // an output may want further ones
-		key := o.wanted[i]
+	for len(next)+len(waits) < len(o.wanted) { // an output may want further ones
+		key := o.wanted[len(next)+len(waits)]
 		out := evaluate(key)
 		out.Found.Uses, out.isLocked = nil, out.IsWrong && e.locked
 		if awaited, isWaiting := o.findAwaited(out.Found); isWaiting {

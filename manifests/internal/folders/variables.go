@@ -100,15 +100,8 @@ func (r reader) readOwnKeys(n *yaml.Node) (v Variable, rest *yaml.Node) {
 	for key, under := range parse.Pairs(n) {
 		name := key.Value
 		switch {
-		case name == "demand" && isDeclaration:
-			read, _ := r.shape("vars").ReadBool(under)
-			v.Demand = read.Bool
-		case name == "adds" && isDeclaration:
-			read, _ := r.shape("vars").ReadBool(under)
-			v.Adds = read.Bool
-		case name == "exact_if" && isDeclaration:
-			read, _ := r.shape("vars").ReadText(under, "the name of a property")
-			v.ExactIf = read.Text
+		case isDeclaration && slices.Contains([]string{"demand", "adds", "exact_if"}, name):
+			r.readMerging(&v, name, under)
 		case name == "pattern":
 			v.Pattern = r.readPattern(under)
 		case name == "compare":
@@ -124,6 +117,20 @@ func (r reader) readOwnKeys(n *yaml.Node) (v Variable, rest *yaml.Node) {
 		rest.Content = append(rest.Content, word("description"), word("-"))
 	}
 	return v, rest
+}
+
+func (r reader) readMerging(v *Variable, key string, n *yaml.Node) {
+	if key == "exact_if" {
+		read, _ := r.shape("vars").ReadText(n, "the name of a property")
+		v.ExactIf = read.Text
+		return
+	}
+	read, _ := r.shape("vars").ReadBool(n)
+	if key == "demand" {
+		v.Demand = read.Bool
+	} else {
+		v.Adds = read.Bool
+	}
 }
 
 func (r reader) readPattern(n *yaml.Node) *regexp.Regexp {

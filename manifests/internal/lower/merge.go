@@ -126,7 +126,7 @@ func (r *resource) ensure() model.Value {
 func isAbsent(r *resource) bool { return r.ensure().Text == "absent" || r.ensure().Text == "purged" }
 
 func (l *lowering) mergeProperty(first, r *resource, p *model.Property, v model.Value) {
-	ours, other := first.findRival(p)
+	ours, _ := first.findRival(p)
 	switch {
 	case p.Name == "when", p.Name == "control", p.Purpose == model.ForValues, slices.Contains(r.Vocabulary.Identity, p.Name):
 	case p.Name == "tags":
@@ -143,6 +143,15 @@ func (l *lowering) mergeProperty(first, r *resource, p *model.Property, v model.
 	case p.Name == "description":
 	case p.Name == "alias":
 		l.renamed[r.Type+"#"+v.Text] = first.Ref.String()
+	default:
+		l.mergeValues(first, r, p, v)
+	}
+}
+
+// mergeValues merges a property that both declarations have.
+func (l *lowering) mergeValues(first, r *resource, p *model.Property, v model.Value) {
+	ours, other := first.findRival(p)
+	switch {
 	case p.Adds:
 		*ours = model.Value{Pos: ours.Pos, Shape: model.List, Items: joinItems(ours.Each(), v.Each(), textOf)}
 	case p.Neutral != "" && v.Text == p.Neutral:
