@@ -138,7 +138,7 @@ func (c *Guards) runGuards(ctx context.Context, ask Ask, d Decision) (Decision, 
 			continue
 		}
 		d.Read = append(d.Read, g.Property)
-		exit, err := c.RunGuard(ctx, g)
+		exit, err := c.askGuard(ctx, &ask, g)
 		result := GuardResult{Property: g.Property, Command: g.Command}
 		if err != nil {
 			if exit != 0 {
@@ -166,6 +166,15 @@ func (c *Guards) runGuards(ctx context.Context, ask Ask, d Decision) (Decision, 
 		d.Reason = "runs every time"
 	}
 	return d, nil
+}
+
+// askGuard runs a guard, unless the run knows its answer.
+func (c *Guards) askGuard(ctx context.Context, ask *Ask, g Guard) (exit int, err error) {
+	if ask.Recall == nil {
+		return c.RunGuard(ctx, g)
+	}
+	run := c.RunGuard
+	return ask.Recall(fmt.Sprintf("%q %s %q", ask.ID, g.Property, g.Argv), func() (int, error) { return run(ctx, g) })
 }
 
 // The words of a reason that Retell leaves out.

@@ -274,6 +274,9 @@ type Ask struct {
 	// that declares or copies an object or a path below it. For a path it also names one that
 	// fills a directory above it, unless that is of the same type. It returns "" without one. May be nil.
 	Owner func(Object) string
+	// Recall returns the exit code of a guard: an earlier answer for the same key while that still
+	// holds, else that of run. May be nil.
+	Recall func(key string, run func() (exit int, err error)) (exit int, err error)
 }
 
 // Certainty is how sure a walk is of something.

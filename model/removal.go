@@ -2,8 +2,8 @@ package model
 
 import "context"
 
-// Footprint holds the facts that pruning needs about a resource beside its claims. It orders removals
-// and keeps objects, and has no effect on the order of the declared resources.
+// Footprint holds the facts that pruning and plans need about a resource beside its claims. It orders
+// removals and keeps objects, and has no effect on the order of the declared resources.
 type Footprint struct {
 	Reads []ReadPath // Body.Reads; the loader sets it
 	Uses  []string   // absolute paths that have to stay while the resource is declared
@@ -14,6 +14,12 @@ type Footprint struct {
 	Leaf      bool // it must not be a directory
 	Replaces  bool // the resource itself replaces an entry of the other kind
 	Parents   bool // the resource creates missing directories above it
+
+	// By these a plan finds the due resource that is likeliest to make what another one lacks.
+	Installs []string // names of software with content that no claim tells
+	// IsDefinedBy is set for a resource that makes nothing, and runs what others have made. It reports
+	// whether a path holds its definition.
+	IsDefinedBy func(path string) bool
 
 	// Purge removes the undeclared entries that the resource has found in its directory. It runs
 	// as a removal of its own, and the report shows both as one resource.

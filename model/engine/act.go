@@ -22,6 +22,7 @@ type Rest func(ctx context.Context, stage model.Stage) model.Result
 // Task is one resource with what the walk knows when it reaches it.
 type Task struct {
 	Resource *model.Resource
+	Index    int // of the resource in the manifest
 	Ask      model.Ask
 	ID       string              // of the resource
 	Upstream string              // a preview's: the first resource upstream that is going to run

@@ -1,6 +1,5 @@
 // Package engine walks a plan: one deciding goroutine, a bounded number of
-// workers. It is the only concurrency in the program above the processes
-// themselves. It does no IO of its own: a Spec reads and changes the machine, a
+// workers. It does no IO of its own: a Spec reads and changes the machine, a
 // Journal keeps records, and a Watch receives progress.
 package engine
 
@@ -117,6 +116,7 @@ type node struct {
 	watches     bool  // as in model.About; false where a failure has to stop the walk before anything else starts
 	watching    bool  // it only watches by now
 	joins       bool  // it may act together with its peers
+	isOutside   bool  // it is done, or left to a later walk
 	peer        *peer // nil unless it joins
 }
 
@@ -155,6 +155,7 @@ func newWalk(plan *model.Plan, opts Options) *walk {
 			}
 		}
 	}
+	w.takeOverPasses()
 	w.takeTurns()
 	w.groupPeers()
 	for i := range w.nodes {
@@ -175,6 +176,10 @@ func (w *walk) start(ctx context.Context) {
 			return
 		}
 		n := heap.Pop(&w.ready).(int)
+		if w.nodes[n].isOutside {
+			w.passOver(n)
+			continue
+		}
 		if cause, ok := w.blocked(n); ok {
 			w.skip(n, cause)
 			continue
@@ -381,11 +386,7 @@ func (w *walk) end(n int, o model.Result) {
 	}
 	w.results[n] = o
 	w.dismiss(n)
-	w.past.add(r, &o, w.nodes[n].independent)
-	if o.Acted {
-		w.acted++
-		w.actedOf[r.Type]++
-	}
+	w.count(n)
 	if w.nodes[n].journaled {
 		w.records = append(w.records, endRecords(w.plan.Run, r, &o)...)
 	}
@@ -405,6 +406,11 @@ func (w *walk) end(n int, o model.Result) {
 	if w.opts.Watch.Finished != nil {
 		w.opts.Watch.Finished(n, &w.results[n])
 	}
+	w.release(n)
+}
+
+// release makes the resources ready that waited for this one alone.
+func (w *walk) release(n int) {
 	for _, d := range w.nodes[n].downstream {
 		if w.nodes[d].waits--; w.nodes[d].waits == 0 {
 			heap.Push(&w.ready, d)

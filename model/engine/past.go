@@ -24,8 +24,8 @@ func (p *past) add(r *model.Resource, o *model.Result, isIndependent bool) {
 	}
 }
 
-// chooseMaker returns the id of the candidate that most likely creates what r lacks: a package of a
-// similar name, else any package, else a command. It returns "" when none can, as a service cannot.
+// chooseMaker returns the id of the candidate that most likely creates what r lacks: one that installs
+// software of a similar name, else any software, else any other. It returns "" when none can.
 func chooseMaker(r *model.Resource, candidates []*model.Resource) (id string) {
 	best := 0
 	for _, c := range candidates {
@@ -36,24 +36,21 @@ func chooseMaker(r *model.Resource, candidates []*model.Resource) (id string) {
 	return id
 }
 
-// rankNamesake is the rank of a package whose name resembles that of the resource.
+// rankNamesake is the rank of software whose name resembles that of the resource.
 const rankNamesake = 3
 
 func rankMaker(r, candidate *model.Resource) int {
-	if slices.ContainsFunc(candidate.Objects, isUnit) {
+	isNamesake := func(name string) bool { return strings.Contains(name, r.Name) || strings.Contains(r.Name, name) }
+	switch {
+	case onlyRuns(candidate):
 		return 0
+	case slices.ContainsFunc(candidate.Footprint.Installs, isNamesake):
+		return rankNamesake
+	case len(candidate.Footprint.Installs) > 0:
+		return 2
 	}
-	rank := 1
-	for _, c := range candidate.Objects {
-		if c.Kind != model.ObjectPackage || c.IsCollective() {
-			continue
-		}
-		if strings.Contains(c.Name, r.Name) || strings.Contains(r.Name, c.Name) {
-			return rankNamesake
-		}
-		rank = 2
-	}
-	return rank
+	return 1
 }
 
-func isUnit(c model.Claim) bool { return c.Kind == model.ObjectUnit && c.Role != model.RoleNeeds }
+// onlyRuns reports whether a resource makes nothing, and runs what others have made.
+func onlyRuns(r *model.Resource) bool { return r.Footprint.IsDefinedBy != nil }

@@ -91,7 +91,7 @@ func findUnconnected(t *Task, err error) error {
 		return err
 	}
 	maker := chooseMaker(t.Resource, t.earlier)
-	if n := len(t.earlier); maker == "" && n > 0 && !slices.ContainsFunc(t.Resource.Objects, isUnit) {
+	if n := len(t.earlier); maker == "" && n > 0 && !onlyRuns(t.Resource) {
 		maker = t.earlier[n-1].ID() // it may ask a service
 	}
 	switch {
@@ -177,7 +177,7 @@ func await(t *Task, d *model.Decision, o *model.Result, err error) {
 	case !ok:
 		makers := []string{maker}
 		unready, isUnready := errors.AsType[model.UnreadyError](err)
-		if isUnready && len(t.awaited) > 0 && !slices.ContainsFunc(t.Resource.Objects, isUnit) { // it may lack an account or a service too
+		if isUnready && len(t.awaited) > 0 && !onlyRuns(t.Resource) { // it may lack an account or a service too
 			makers = t.awaited
 		}
 		for _, id := range makers {
@@ -225,7 +225,7 @@ func describeDoubt(t *Task, d *model.Decision, reason string) string {
 // describeCondition says what would make a resource act that is as declared now.
 func describeCondition(t *Task, d *model.Decision) string {
 	switch {
-	case t.MayBy != "" && slices.ContainsFunc(t.Resource.Objects, isUnit):
+	case t.MayBy != "" && onlyRuns(t.Resource):
 		return "will be refreshed if " + t.MayBy + " changes"
 	case d.Action != model.ActionRemove:
 		return "stays as it is, unless " + t.Upstream + " changes it"

@@ -1,9 +1,7 @@
 package engine
 
 import (
-	"path"
 	"slices"
-	"strings"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -11,7 +9,7 @@ import (
 // task returns the task for a resource whose upstream has ended.
 func (w *walk) task(n int) Task {
 	r := &w.m.Resources[n]
-	t := Task{Resource: r, ID: w.results[n].ID, Recorded: w.opts.RemembersState, now: w.opts.Now}
+	t := Task{Resource: r, Index: n, ID: w.results[n].ID, Recorded: w.opts.RemembersState, now: w.opts.Now}
 	for _, e := range r.Upstream {
 		o := &w.results[e.On]
 		switch {
@@ -102,7 +100,7 @@ func (w *walk) lookAhead(n int, t *Task) {
 // nameMaker tells a task which due resource is likeliest to make what it lacks. direct are the due resources that it
 // waits for, and pendingAny is as in node.
 func (w *walk) nameMaker(t *Task, pendingAny int, direct []*model.Resource) {
-	if pendingAny >= 0 && slices.ContainsFunc(t.Resource.Objects, isUnit) { // its package is often upstream of its files only
+	if pendingAny >= 0 && onlyRuns(t.Resource) { // its software is often upstream of its files only
 		for _, earlier := range w.past.unseen {
 			if rankMaker(t.Resource, earlier) == rankNamesake {
 				direct = append(direct, earlier)
@@ -132,15 +130,10 @@ func (w *walk) findMaker(r *model.Resource) (publisher string) {
 	return publisher
 }
 
-// mayMake reports whether a publisher may make a thing that a subscriber lacks. A unit comes from the file
-// of its name or its template, and not from its configuration.
+// mayMake reports whether a publisher may make a thing that a subscriber lacks: its definition, and not
+// its configuration.
 func mayMake(publisher, r *model.Resource) bool {
-	at := slices.IndexFunc(r.Objects, func(c model.Claim) bool { return c.Kind == model.ObjectUnit })
-	return at < 0 || slices.ContainsFunc(publisher.Objects, func(c model.Claim) bool {
-		name, unit := path.Base(c.Name), r.Objects[at].Name
-		base, _, isTemplate := strings.Cut(name, "@.")
-		return name == unit || isTemplate && strings.HasPrefix(unit, base+"@")
-	})
+	return !onlyRuns(r) || slices.ContainsFunc(publisher.Objects, func(c model.Claim) bool { return r.Footprint.IsDefinedBy(c.Name) })
 }
 
 // findStray returns a live process of the resource, or of a publisher that owes

@@ -92,7 +92,7 @@ func (w *walk) explainServed(ctx context.Context, id, by string) {
 	if ctx.Err() != nil {
 		endWith(o, model.Interrupted, context.Cause(ctx))
 	}
-	o.Reason += "; the transaction of " + by + " has changed its packages"
+	o.Reason += "; the transaction of " + by + " has done a part of its work"
 }
 
 // recordFinalStates records the last states that resources can only tell when all have ended.

@@ -93,7 +93,7 @@ func (h *host) testKilledBatch() {
 	h.settle("validate", "slow: {}", "app: {}", "mta: {}")
 	out := h.during("/share/settle apply --state-dir /root/state /share/settle.yaml", `kill -INT $pid
 until grep -q 'interrupted: waiting' /root/slow.log; do test -d /proc/$pid; sleep 0.05; done`)
-	if !strings.Contains(out, "the transaction of package#slow has changed its packages") || strings.Contains(out, "not reached") {
+	if !strings.Contains(out, "the transaction of package#slow has done a part of its work") || strings.Contains(out, "not reached") {
 		h.t.Errorf("the interrupted run says:\n%s", out)
 	}
 	h.converges("slow: {}", "app: {}", "mta: {}")

@@ -225,11 +225,13 @@ func (r *resource) declare(b *model.Body) {
 	if r.source != nil {
 		r.claimed = cmp.Or(b.Text("package"), b.Name)
 		b.Provides(model.PackageObject(r.claimed))
+		b.Footprint.Installs = append(b.Footprint.Installs, r.claimed)
 	}
 	for _, t := range r.targets {
 		mine := &declaration{b.Ref, b.Pos, cmp.Or(t.version, r.ensure), r.hold}
 		other, found := r.machine.declared.LoadOrStore(t.name, mine)
 		b.Provides(model.PackageObject(t.name)) // not Owns: several resources may declare the same
+		b.Footprint.Installs = append(b.Footprint.Installs, t.name)
 		if !found {
 			continue
 		}

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path"
 	"strings"
 	"sync"
 	"time"
@@ -64,9 +65,17 @@ func (m *machine) declare(s *service, b *model.Body) {
 	}
 	property, _ := unitProperty(b)
 	b.Owns(property, model.UnitObject(s.unit), model.Whole)
+	b.Footprint.IsDefinedBy = s.isUnitFile
 	m.declared.LoadOrStore(s.unit, s)
 	m.query.add(&s.declaration)
 	s.readFiles(b)
+}
+
+// isUnitFile reports whether a path has the name of the unit or of its template.
+func (s *service) isUnitFile(file string) bool {
+	name := path.Base(file)
+	base, _, isTemplate := strings.Cut(name, "@.")
+	return name == s.unit || isTemplate && strings.HasPrefix(s.unit, base+"@")
 }
 
 // About describes the resource without asking the service manager. The command is what a

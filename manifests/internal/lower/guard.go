@@ -50,7 +50,7 @@ func (g *guard) ask(ctx context.Context, ask model.Ask) (model.Decision, error) 
 	defer g.mu.Unlock()
 	a := g.answers[ask.Preview]
 	if a == nil {
-		d, err := g.check(ctx, model.Ask{ID: ask.ID, SkipGuards: ask.SkipGuards, Preview: ask.Preview})
+		d, err := g.check(ctx, model.Ask{ID: ask.ID, SkipGuards: ask.SkipGuards, Preview: ask.Preview, Recall: ask.Recall})
 		a = &answer{d, err, !ask.Early && ask.Ahead == nil && len(d.Unread) == 0}
 		g.answers[ask.Preview] = a
 	} else if a.err == nil && a.Act && a.isCertain {
