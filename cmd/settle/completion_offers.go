@@ -14,29 +14,32 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/providers/journal"
 )
 
-// listResourceOffers offers the resources of a manifest, with their descriptions.
-func listResourceOffers(m *model.Manifest, redact func(string) string) []complete.Offer {
-	list := make([]complete.Offer, len(m.Resources))
-	for i := range m.Resources {
-		list[i] = complete.Offer{Value: m.Resources[i].ID(), About: redact(m.Resources[i].Description)}
-	}
-	for _, id := range slices.Sorted(maps.Keys(m.Refreshed)) {
-		if !slices.ContainsFunc(list[:len(m.Resources)], func(o complete.Offer) bool { return o.Value == id }) {
-			list = append(list, complete.Offer{Value: id})
+// offerResources offers the resources of the manifests with their descriptions, and the instances.
+func (a *app) offerResources(cl *complete.CommandLine, _ string) complete.Answer {
+	ans := complete.Answer{Kind: complete.KindWords}
+	for _, l := range a.loadTyped(cl, false) {
+		m, ids := l.Manifest, map[string]bool{}
+		for i := range m.Resources {
+			id := m.Resources[i].ID()
+			ids[id], ans.Offers = true, append(ans.Offers, complete.Offer{Value: id, About: l.Redactor.Redact(m.Resources[i].Description)})
+		}
+		for _, id := range slices.Sorted(maps.Keys(m.Refreshed)) {
+			if !ids[id] {
+				ans.Offers = append(ans.Offers, complete.Offer{Value: id})
+			}
 		}
 	}
-	return list
+	return ans
 }
 
-// offerTagsOf offers the tags of manifests, each with the number of its resources.
-func offerTagsOf(all []*model.Manifest) complete.Answer {
+// offerTags offers the tags of manifests, each with the number of its resources.
+func (a *app) offerTags(cl *complete.CommandLine, _ string) complete.Answer {
 	count := map[string]int{}
-	for _, m := range all {
-		for i := range m.Resources {
-			for _, tag := range m.Resources[i].Tags {
+	for _, l := range a.loadTyped(cl, false) {
+		for i := range l.Manifest.Resources {
+			for _, tag := range l.Manifest.Resources[i].Tags {
 				count[tag]++
 			}
 		}
@@ -48,11 +51,19 @@ func offerTagsOf(all []*model.Manifest) complete.Answer {
 	return ans
 }
 
-// offerRunsOf offers the recorded runs, the newest first. A state that cannot be read offers no
+// offerRuns offers the recorded runs, the newest first. A state that cannot be read offers no
 // run: an error would appear in the middle of the command line.
-func offerRunsOf(stores []journal.Store) complete.Answer {
+func (a *app) offerRuns(cl *complete.CommandLine, _ string) complete.Answer {
+	var dir string
+	if assignment := cl.Flags["state-dir"]; len(assignment) > 0 {
+		dir = complete.ExpandHome(assignment[len(assignment)-1])
+	}
 	ans := complete.Answer{Kind: complete.KindWords, Offers: []complete.Offer{{Value: "last", About: "the last run"}}}
-	for _, store := range stores {
+	for _, l := range a.loadTyped(cl, true) {
+		store, refused := findStore(l, dir)
+		if refused != nil {
+			continue
+		}
 		snap, err := store.Read()
 		if err != nil {
 			continue

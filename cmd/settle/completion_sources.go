@@ -6,8 +6,6 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/complete"
 	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/providers/journal"
 )
 
 // completionSources returns where completion finds the values of flags and
@@ -85,34 +83,4 @@ func (a *app) readTypedValues(cl *complete.CommandLine) (in run.Values, ok bool)
 func isRegularFile(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.Mode().IsRegular()
-}
-
-func (a *app) offerResources(cl *complete.CommandLine, _ string) complete.Answer {
-	ans := complete.Answer{Kind: complete.KindWords}
-	for _, l := range a.loadTyped(cl, false) {
-		ans.Offers = append(ans.Offers, listResourceOffers(l.Manifest, l.Redactor.Redact)...)
-	}
-	return ans
-}
-
-func (a *app) offerTags(cl *complete.CommandLine, _ string) complete.Answer {
-	var all []*model.Manifest
-	for _, l := range a.loadTyped(cl, false) {
-		all = append(all, l.Manifest)
-	}
-	return offerTagsOf(all)
-}
-
-func (a *app) offerRuns(cl *complete.CommandLine, _ string) complete.Answer {
-	var dir string
-	if assignment := cl.Flags["state-dir"]; len(assignment) > 0 {
-		dir = complete.ExpandHome(assignment[len(assignment)-1])
-	}
-	var stores []journal.Store
-	for _, l := range a.loadTyped(cl, true) {
-		if store, refused := findStore(l, dir); refused == nil {
-			stores = append(stores, store)
-		}
-	}
-	return offerRunsOf(stores)
 }

@@ -52,6 +52,7 @@ var environmentVariables = []manpage.Entry{
 	{Name: "GOGC", Meaning: "target of the garbage collector, as in every Go program; default: 200"},
 	{Name: "SETTLE_RUN_ID", Meaning: "set for every command: the id of the run and the number of the resource, appended to a value that exists already"},
 	{Name: "SETTLE_PROP_NAME", Meaning: "set for the program of a type: the property NAME. SETTLE_CHANGED names those that differ"},
+	{Name: "SETTLE_EDITION", Meaning: "set for the program of a type: the edition of the manifest"},
 	{Name: "SETTLE_UPGRADE_VERSION", Meaning: "set for on_upgrade of a provision: the version to upgrade to"},
 }
 

@@ -35,6 +35,7 @@ type Watch struct {
 	Started  func(n int)
 	Output   func(n int, line []byte)
 	Finished func(n int, o *model.Result)
+	Passed   func(n int, o *model.Result) // in place of Started and Finished, for a resource of Plan.Done
 }
 
 // Options are everything a walk needs beside the plan.

@@ -1,5 +1,7 @@
 package engine
 
+import "github.com/settle-cm/settle/model"
+
 // takeOverPasses marks the resources of Plan.Done and Plan.Later, and counts the former as ended.
 func (w *walk) takeOverPasses() {
 	if len(w.plan.Done)+len(w.plan.Later) == 0 {
@@ -28,6 +30,9 @@ func (w *walk) takeOverPasses() {
 // passOver lets the walk go on after a resource of another pass.
 func (w *walk) passOver(n int) {
 	w.inherit(n)
+	if o := &w.results[n]; o.Status != model.NotReached && w.opts.Watch.Passed != nil {
+		w.opts.Watch.Passed(n, o)
+	}
 	w.release(n)
 }
 

@@ -41,8 +41,9 @@ type Loaded struct {
 
 	IsIncomplete bool // it lacks the resources that depend on an encrypted file or on a fact
 
-	options LoadOptions
-	facts   facts.Facts
+	options  LoadOptions
+	facts    facts.Facts
+	lookedAt string // the position of the journal at the look-ahead
 }
 
 // LoadOptions say how to load a manifest.

@@ -8,9 +8,18 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// addRefreshTypes returns the references of --refresh with types. It refuses a resource that no
-// manifest has, or that is not part of the run.
-func addRefreshTypes(refs []string, selected, whole []*model.Manifest, paths []string) ([]string, *exit.Refusal) {
+// resolveRefreshes finds the resources of --refresh and returns their references with
+// types. A resource that no manifest has, or that is not part of this run, is a mistake
+// in the command line: then all manifests are refused.
+func resolveRefreshes(all []*Loaded, refs []string) []string {
+	if len(refs) == 0 || FindRefused(all) != nil {
+		return refs
+	}
+	var selected, whole []*model.Manifest
+	var paths []string
+	for _, l := range all {
+		selected, whole, paths = append(selected, l.Manifest), append(whole, l.Whole), append(paths, l.Report.Manifest)
+	}
 	s, ambiguous := model.Selection{Only: refs}.AddTypes(whole)
 	s.Only = replaceInstances(s.Only, whole)
 	unknown, _ := s.FindUnknown(whole)
@@ -18,7 +27,14 @@ func addRefreshTypes(refs []string, selected, whole []*model.Manifest, paths []s
 	if unselected, _ := s.FindUnknown(selected); refused == nil && len(unselected) > 0 {
 		refused = exit.Refuse(exit.Usage, "--refresh: %s is not selected: name it with --only too", unselected[0])
 	}
-	return s.Only, cmp.Or(refused, refuseOff(selected, s.Only), refuseInstances(whole, s.Only))
+	refused = cmp.Or(refused, refuseOff(selected, s.Only), refuseInstances(whole, s.Only))
+	if refused == nil {
+		return s.Only
+	}
+	for _, l := range all {
+		l.Refuse(refused)
+	}
+	return refs
 }
 
 // replaceInstances returns references with the resources that the refresh of an instance reaches in its place.
@@ -86,35 +102,13 @@ func oweByHand(m *model.Manifest, refs []string, run string) (records []model.Re
 	if len(refs) == 0 {
 		return nil
 	}
-	s, _ := model.Selection{Only: refs}.AddTypes([]*model.Manifest{m}) // addRefreshTypes refuses ambiguous names
+	s, _ := model.Selection{Only: refs}.AddTypes([]*model.Manifest{m}) // resolveRefreshes refuses ambiguous names
 	for i := range m.Resources {
 		if r := &m.Resources[i]; isNamed(r, s.Only) {
 			records = append(records, model.Record{Kind: model.RecordOwed, ID: r.ID(), By: model.ByHand, Run: run})
 		}
 	}
 	return records
-}
-
-// resolveRefreshes finds the resources of --refresh and returns their references with
-// types. A resource that no manifest has, or that is not part of this run, is a mistake
-// in the command line: then all manifests are refused.
-func resolveRefreshes(all []*Loaded, refs []string) []string {
-	if len(refs) == 0 || FindRefused(all) != nil {
-		return refs
-	}
-	var selected, whole []*model.Manifest
-	var paths []string
-	for _, l := range all {
-		selected, whole, paths = append(selected, l.Manifest), append(whole, l.Whole), append(paths, l.Report.Manifest)
-	}
-	typed, refused := addRefreshTypes(refs, selected, whole, paths)
-	if refused == nil {
-		return typed
-	}
-	for _, l := range all {
-		l.Refuse(refused)
-	}
-	return refs
 }
 
 // oweRefreshes owes a refresh to each resource of --refresh. An apply records that before

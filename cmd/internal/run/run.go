@@ -1,66 +1,30 @@
-// Package run is one run of a manifest, from the request to the report.
+// Package run is one run of a manifest, from the request to the report. Request.Run has its stages in order.
 package run
 
 import (
 	"cmp"
 	"context"
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
-	"os"
-	"runtime"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/backup"
+	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/cmd/internal/run/walk"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources"
 )
-
-// Request is an apply or a plan of one or several manifests. A field without a comment is the flag of its name.
-type Request struct {
-	Mode      string // apply or plan
-	Selection model.Selection
-	Refresh   []string
-	Parallel  *int
-	Labels    map[string]string
-	Keep      int
-
-	StateDir, OnMissingState string
-	Grace, LockTimeout       time.Duration
-
-	Strict, FailFast, CleanEnv, NoState, Adopt, DetailedExitcode bool
-	Prune, PruneNow, SkipGuards, AskHelpers                      bool
-
-	ReplacesFact bool   // it has --fact or --facts-file
-	InPipeline   bool   // it runs in a CI system, which often loses the state
-	Out          string // where the plan is saved, "" for nowhere
-	KeepPlan     bool   // keep the plan for HoldToShown
-	PlanFile     string // the file of the saved plan that apply is held to
-
-	act       engine.Act
-	began     time.Time          // of the current manifest's run
-	made      *model.SavedPlan   // the plan that this request has made
-	sources   model.PlannedFiles // of that plan
-	loaded    []*Loaded          // all manifests of this command
-	together  []string           // absolute paths of all manifests of this command
-	confirmed bool               // apply is held to the plan that --confirm has shown
-	saved     *model.SavedPlan   // the plan that apply is held to
-
-	planned  map[string]model.SavedDecision // of saved, by id
-	readings map[string]model.Reading       // the facts that the plan of --confirm has read
-}
 
 // Progress shows a run while it goes on.
 type Progress interface {
 	// Watch is called before each pass, with the resources that the report is going to have. done
 	// has the results of the earlier passes.
-	Watch(m *model.Manifest, done map[string]model.Result) engine.Watch
+	Watch(resources []model.Resource, done map[string]model.Result) engine.Watch
 	// ReportResources and Times return the parts of the report that the watch has collected.
 	ReportResources(results []model.Result) []model.ResourceReport
 	Times() []model.Times
@@ -70,230 +34,165 @@ type Progress interface {
 	Insist(warning model.Problem)
 }
 
-// World returns the settings that resource types need: of this process and of the flags.
-func (j *Request) World() resources.World {
-	w := resources.World{Environ: os.Environ(), CleanEnv: j.CleanEnv, Grace: j.Grace}
-	if !j.NoState {
-		w.StateDir, _ = journal.Dir(j.StateDir, os.Getenv, os.Geteuid()) // openState reports the error
-	}
-	return w
+// run is the plan or the apply of one manifest.
+type run struct {
+	*Request
+	l     *Loaded
+	show  Progress
+	state *memory
+	began time.Time
+	end   exit.Ending
+
+	sources model.PlannedFiles      // for a saved plan
+	done    map[string]model.Result // of earlier passes, by id
+	last    *walk.Walk
+	results []model.Result // of the last walk, with those of done
+	err     error          // that has stopped the run
 }
 
-// LoadOptions returns how to load the manifests of the request.
-func (j *Request) LoadOptions(values Values) LoadOptions {
-	return LoadOptions{Mode: j.Mode, Strict: j.Strict, refresh: j.Refresh, World: j.World(), Values: values, readings: j.readings}
+// Run runs one manifest of Prepare, from the state that earlier runs left to the state that it
+// leaves, and returns how it ended. The report is complete then.
+func (j *Request) Run(ctx context.Context, l *Loaded, show Progress) exit.Ending {
+	r := &run{Request: j, l: l, show: show, end: exit.Ending{Detailed: j.DetailedExitcode, Report: &l.Report, Began: time.Now()}}
+	if !r.open(ctx) {
+		r.end.Finish()
+		return r.end
+	}
+	for {
+		s := schedule.New(r.describe())
+		r.walk(ctx, s)
+		if !r.goesOn(ctx, s) {
+			break
+		}
+		r.readFacts(ctx, s.ListReadyFacts())
+	}
+	r.report(ctx)
+	r.record()
+	return r.end
 }
 
-// Prepare selects the resources of the loaded manifests, and refuses those that cannot run. It sees
-// every manifest before any runs, so that nothing runs when one of them has a problem.
-func (j *Request) Prepare(ctx context.Context, all []*Loaded) {
-	j.loaded = all
-	for i, l := range all {
-		l.facts.SkipCommands = j.SkipGuards
-		if i == 0 || j.Mode == "plan" { // an earlier manifest may change the facts of a later one
-			j.readFacts(ctx, l)
+// open opens the state, and reports whether the run may begin.
+func (r *run) open(ctx context.Context) bool {
+	l := r.l
+	if l.Refused == nil {
+		r.state, l.Refused = r.openState(ctx, l, r.show)
+		if l.Refused != nil && ctx.Err() != nil {
+			r.end.Cause = context.Cause(ctx)
 		}
 	}
-	j.Selection.Only = SelectResources(all, j.Selection).Only // a saved plan names resources with their types
-	for _, l := range all {
-		if l.Refused == nil {
-			j.together = append(j.together, manifestPath(l))
+	if l.Refused == nil {
+		l.Refused = r.admit()
+		if l.Refused != nil {
+			r.end.Unwritten = r.state.abandon()
 		}
 	}
-	j.Refresh = resolveRefreshes(all, j.Refresh)
-	for _, l := range all {
-		if l.Refused == nil {
-			j.checkPermission(l)
-			j.checkSavable(l)
-			j.checkFactsSavable(l)
-		}
+	r.end.Refused = l.Refused
+	if l.Refused != nil {
+		return false
 	}
-	addProcessor(j, all)
+	if l.lookedAt != r.state.place { // another apply has run since the look-ahead
+		l.options.guards.Forget()
+	}
+	r.sumSources()
+	l.Report.Warnings = append(l.Report.Warnings, resources.LoadOwedUnits(r.World(), r.Mode == "plan")...)
+	r.show.Inform(l.Manifest.PreMessage)
+	return true
 }
 
-// checkPermission refuses a manifest that this user, or this system, cannot run. It is
-// checked before anything runs.
-func (j *Request) checkPermission(l *Loaded) {
-	if runtime.GOOS == "windows" {
-		l.Refuse(exit.Refuse(exit.Usage, "%s: settle %s does not work on Windows; validate, graph, list, schema and explain do", l.Report.Manifest, j.Mode))
-		return
+// admit holds the request against the open state, and records what has to be there before anything acts.
+func (r *run) admit() *exit.Refusal {
+	r.began, r.Prune = time.Now(), r.Prune || r.PruneNow
+	if refused := r.checkSavedPlan(r.l, r.state); refused != nil {
+		return refused
 	}
-	if os.Geteuid() == 0 {
-		return
+	if refused := r.state.takeState(r.l, r.together, r.Adopt); refused != nil {
+		return refused
 	}
-	for i := range l.Manifest.Resources {
-		r := &l.Manifest.Resources[i]
-		user := r.Spec.About().User
+	if err := r.saveClaims(); err != nil {
+		return state.Refuse(err)
+	}
+	return state.Refuse(r.state.oweRefreshes(r.l, r.Refresh))
+}
+
+// walk lets the engine walk a schedule.
+func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
+	shown := s.ListReported()
+	opts := walk.Options{Memory: r.state.Memory, RunID: r.l.Report.Run, Strict: r.Strict && r.Mode == "apply", Options: engine.Options{
+		Act: engine.Apply, Jobs: parallelism(r.Request, s.Manifest), FailFast: s.FailFast && r.Mode == "apply", SkipGuards: r.SkipGuards,
+		Probe: r.AskHelpers, Journal: r.state, RemembersState: r.state.locked != nil, Boot: proc.BootID(), FindStray: proc.FindStray,
+		Watch: r.state.recordProgress(shown, r.show.Watch(shown, r.done)), Now: time.Now,
+	}}
+	switch {
+	case r.Mode == "plan":
+		opts.Act = engine.Preview
+	case r.saved != nil:
+		opts.Act = engine.Hold(r.planned, r.sum(false))
+	}
+	if len(r.l.facts.Readings)+len(r.l.facts.Unread) > 0 {
+		opts.Guards = r.l.options.guards
+	}
+	r.last = walk.New(s, opts)
+	r.results, r.err = r.last.Run(ctx, r.err)
+}
+
+// goesOn reports whether another pass follows, and then keeps the results of this one.
+func (r *run) goesOn(ctx context.Context, s *schedule.Schedule) bool {
+	if s.IsLast || r.err != nil || ctx.Err() != nil {
+		return false
+	}
+	r.done = make(map[string]model.Result, len(r.results))
+	for n, o := range r.results {
 		switch {
-		case user == "", r.Off != "":
-		case j.Mode == "plan":
-			l.Report.Warnings = append(l.Report.Warnings, model.Problem{
-				Pos: r.Pos, ID: r.ID(), Property: "user", Advice: model.Advice{Message: fmt.Sprintf("apply has to be root to run it as %s", user)},
-			})
+		case s.Nodes[n].Later.Why != "":
+		case o.Status == model.NotReached, s.FailFast && o.Status == model.Failed && !o.Ignored:
+			return false
 		default:
-			l.Refuse(exit.Refuse(exit.Denied, "%s: %s runs as %s: only root may do that, so run settle as root", r.Pos, r.ID(), user))
-			return
+			r.done[o.ID] = o
 		}
 	}
+	return true
 }
 
-// Run runs one manifest, from the state that earlier runs left to the
-// state that it leaves, and returns how it ended. The report is complete then.
-func (j *Request) Run(ctx context.Context, l *Loaded, show Progress) (e exit.Ending) {
-	e = exit.Ending{Refused: l.Refused, Detailed: j.DetailedExitcode, Report: &l.Report, Began: time.Now()}
-	if e.Refused != nil {
-		e.Finish()
-		return e
+// report completes the report, and notes how the walk has ended.
+func (r *run) report(ctx context.Context) {
+	report := &r.l.Report
+	r.show.Inform(r.l.Manifest.PostMessage)
+	report.Resources, report.Times = r.show.ReportResources(r.results), r.show.Times()
+	var err error
+	report.LeftBehind, err = r.last.Finish(ctx, r.results)
+	r.err = cmp.Or(r.err, err)
+	report.Warnings = append(report.Warnings, r.last.Notes...)
+	if r.state.locked != nil {
+		report.Backup, _ = backup.Measure(journal.BackupDir(report.State.Dir, report.Run))
 	}
-	known, refused := j.openState(ctx, l, show)
-	j.began, j.Prune = time.Now(), j.Prune || j.PruneNow
-	switch {
-	case refused != nil:
-		e.Refused = refused
-		if ctx.Err() != nil {
-			e.Cause = context.Cause(ctx)
-		}
-	default:
-		if e.Refused = j.checkSavedPlan(l, known); e.Refused == nil {
-			e.Refused = known.takeState(l, j.together, j.Adopt)
-		}
-		if e.Refused == nil {
-			e.Refused = state.Refuse(known.preparePruning(j, l))
-		}
-		if e.Refused == nil {
-			e.Refused = state.Refuse(known.oweRefreshes(l, j.Refresh))
-		}
-		if e.Refused != nil {
-			e.Unwritten = known.abandon()
-		}
+	report.Summary = model.Summarize(r.Mode == "plan", report.Resources, 0)
+	report.Summary.SetOwed(r.state.owed())
+	report.MarkOwed(r.state.owed())
+	if ctx.Err() != nil && exit.StoppedShort(r.results) {
+		r.end.Cause = context.Cause(ctx)
 	}
-	if e.Refused != nil {
-		l.Refuse(e.Refused)
-		e.Finish()
-		return e
+	r.end.Denied = exit.AllDenied(r.results)
+	if r.Mode == "plan" && r.end.Denied {
+		r.end.Refused = exit.RefuseForbiddenGuards(r.results, report.Resources)
 	}
-	j.runResources(ctx, l, known, show, &e)
-	e.Finish()
-	known.close(&e)
-	return e
-}
-
-// runResources walks the resources of a manifest and records the results in the
-// report, and in e how the walk ended.
-func (j *Request) runResources(ctx context.Context, l *Loaded, known *memory, show Progress, e *exit.Ending) {
-	if j.savesPlan() {
-		if sum := j.sum(true); sum != nil { // the checks need the key to sum up inputs; save reports a failure
-			j.sources = source.SumCopied(source.ListCopied(l.Manifest, l.Redactor.Redact), sum) // before the checks read them
-		}
-	}
-	l.Report.Warnings = append(l.Report.Warnings, resources.LoadOwedUnits(j.World(), j.Mode == "plan")...)
-	show.Inform(l.Manifest.PreMessage)
-	results, err := j.runPasses(ctx, l, known, show)
-	show.Inform(l.Manifest.PostMessage)
-	l.Report.Resources = show.ReportResources(results)
-	err = cmp.Or(err, known.finishPruning(ctx, j, l, results))
-	l.Report.Times = show.Times()
-	l.Report.Summary = model.Summarize(j.Mode == "plan", l.Report.Resources, 0)
-	l.Report.Summary.SetOwed(known.owed())
-	l.Report.MarkOwed(known.owed())
-	if ctx.Err() != nil && exit.StoppedShort(results) {
-		e.Cause = context.Cause(ctx)
-	}
-	e.Denied = exit.AllDenied(results)
-	if j.Mode == "plan" && e.Denied {
-		e.Refused = exit.RefuseForbiddenGuards(results, l.Report.Resources)
-	}
-	if differs, ok := errors.AsType[*engine.ErrDiffers](err); ok {
+	if differs, ok := errors.AsType[*engine.ErrDiffers](r.err); ok {
 		cause := differs.Error()
-		if planned := j.saved.Dir; planned != l.Source.Dir {
-			cause += fmt.Sprintf(" (planned in %s, applied in %s)", planned, l.Source.Dir)
+		if planned := r.saved.Dir; planned != r.l.Source.Dir {
+			cause += fmt.Sprintf(" (planned in %s, applied in %s)", planned, r.l.Source.Dir)
 		}
-		e.Refused, err = j.refuseStale(cause), nil
-	} else if err == nil && e.Cause == nil && e.Refused == nil { // only a complete plan is saved
-		err = j.save(l, known, known.pruning.ListDecisions(results))
-	}
-	if j.Mode == "apply" {
-		err = errors.Join(err, l.count(results), known.saveInputs(l))
-	}
-	e.Unwritten = err
-}
-
-func parallelism(j *Request, m *model.Manifest) int {
-	if j.Parallel != nil {
-		return *j.Parallel
-	}
-	return m.Parallel
-}
-
-// failOnWarnings makes a warning of the run a failure of its resource: dependents are
-// skipped, and no subscriber is refreshed.
-func failOnWarnings(act engine.Act) engine.Act {
-	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
-		o, rest := act(ctx, t)
-		if rest == nil {
-			return failForWarnings(t.Resource, o), nil
-		}
-		return o, func(ctx context.Context, stage model.Stage) model.Result {
-			return failForWarnings(t.Resource, rest(ctx, stage))
-		}
+		r.end.Refused, r.err = r.refuseStale(cause), nil
 	}
 }
 
-func failForWarnings(r *model.Resource, o model.Result) model.Result {
-	if len(o.Warnings) > 0 && (o.Status == model.Stable || o.Status == model.Changed) {
-		o.Status, o.Ignored, o.Refreshes = model.Failed, r.IgnoreFailure, model.No
-		o.Reason = o.Warnings[0] + " (--strict)"
+// record saves a complete plan, or what an apply leaves for later runs, and closes the state.
+func (r *run) record() {
+	err := r.err
+	if r.Mode == "apply" {
+		err = errors.Join(cmp.Or(err, r.saveHistory()), r.l.count(r.results[:len(r.l.Manifest.Resources)]), r.state.saveInputs(r.l))
+	} else if err == nil && r.end.Cause == nil && r.end.Refused == nil {
+		err = r.savePlan()
 	}
-	return o
-}
-
-// sum returns how a saved plan sums up texts that may hold secrets: with the key of
-// the state directory. With create it makes a missing key, and returns nil when it
-// cannot. Without create no sum of a missing key equals a saved one.
-func (j *Request) sum(create bool) model.KeyedSum {
-	dir, err := journal.Dir(j.StateDir, os.Getenv, os.Geteuid())
-	if err != nil { // the run fails for it anyway
-		dir = ""
-	}
-	key := journal.Key(dir)(false)
-	if key == nil && create {
-		if key = journal.MakeKey(dir); key == nil {
-			return nil
-		}
-	}
-	return func(text string) string {
-		mac := hmac.New(sha256.New, key)
-		mac.Write([]byte(text))
-		return hex.EncodeToString(mac.Sum(nil))
-	}
-}
-
-// addProcessor gives the Go scheduler one processor more than there are jobs that
-// wait for commands. Without it the scheduler's monitor wakes every 20 µs to take
-// a processor from a job that waits: with two jobs on two cores that was a third
-// of all context switches and a twentieth of the CPU time. GOMAXPROCS wins.
-func addProcessor(j *Request, all []*Loaded) {
-	most := 0
-	for _, l := range all {
-		if l.Manifest != nil {
-			most = max(most, parallelism(j, l.Manifest))
-		}
-	}
-	if n := runtime.GOMAXPROCS(0); most >= n && os.Getenv("GOMAXPROCS") == "" {
-		runtime.GOMAXPROCS(n + 1)
-	}
-}
-
-func (j *Request) chooseAct() engine.Act {
-	act := engine.Apply
-	switch {
-	case j.Mode == "plan":
-		return engine.Preview
-	case j.saved != nil:
-		act = j.act
-	}
-	if j.Strict {
-		return failOnWarnings(act)
-	}
-	return act
+	r.end.Unwritten = err
+	r.end.Finish()
+	r.state.close(&r.end)
 }

@@ -8,11 +8,10 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run/prune"
+	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/engine"
 )
 
 // HoldToSaved makes an apply follow a plan from a file. Refreshes and a selection of the request stay
@@ -41,7 +40,6 @@ func (j *Request) HoldToShown(plan *Request) {
 // holdTo makes an apply follow a saved plan.
 func (j *Request) holdTo(saved *model.SavedPlan) {
 	j.saved, j.planned = saved, saved.DecisionsByID()
-	j.act = engine.Hold(j.planned, j.sum(false))
 }
 
 // checkSavable refuses to save a plan for a manifest without state, because applying
@@ -63,10 +61,14 @@ func (j *Request) checkSavedPlan(l *Loaded, known *memory) *exit.Refusal {
 	if j.Prune && !j.saved.Prune && !l.Manifest.Prune {
 		return j.refuseStale("it was made without --prune")
 	}
-	if what := prune.CheckSaved(j.saved, l.Manifest, j.PruneNow); what != "" {
-		return j.refuseStale(what)
+	if j.PruneNow && j.saved.Removal != nameOrder(true) {
+		return j.refuseStale("it was made without --prune-now")
 	}
-	j.Prune, j.PruneNow = j.saved.Prune, j.saved.Removal == prune.NameOrder(true)
+	purges := slices.ContainsFunc(l.Manifest.Resources, func(r model.Resource) bool { return schedule.Purges(&r) })
+	if j.saved.Removal == "" && (purges || len(j.saved.Decisions) > len(l.Manifest.Resources)) {
+		return j.refuseStale("it was made by settle " + j.saved.Version + ", which removed objects in another order")
+	}
+	j.Prune, j.PruneNow = j.saved.Prune, j.saved.Removal == nameOrder(true)
 	sum := j.sum(false)
 	if j.saved.Key != "" && j.saved.Key != sum(model.SavedSchema) {
 		return state.RefuseOtherState(j.PlanFile, j.saved.StateDir, l.Report.State.Dir)
@@ -122,9 +124,28 @@ func (l *Loaded) sumFiles(sum model.KeyedSum) model.PlannedFiles {
 // savesPlan reports whether the plan is kept for an apply: in a file, or for --confirm.
 func (j *Request) savesPlan() bool { return j.Out != "" || j.KeepPlan }
 
-// save writes the plan that was just made. It replaces an older one whole, and
+// sumSources sums up the sources for a saved plan, before the checks read them. These need the key too.
+func (r *run) sumSources() {
+	if !r.savesPlan() {
+		return
+	}
+	if sum := r.sum(true); sum != nil { // savePlan reports a failure
+		r.sources = source.SumCopied(source.ListCopied(r.l.Manifest, r.l.Redactor.Redact), sum)
+	}
+}
+
+// nameOrder returns SavedPlan.Removal.
+func nameOrder(pruneNow bool) string {
+	if pruneNow {
+		return "first"
+	}
+	return "late"
+}
+
+// savePlan writes the plan that was just made. It replaces an older one whole, and
 // only the user may read it.
-func (j *Request) save(l *Loaded, known *memory, results []model.Result) error {
+func (r *run) savePlan() error {
+	j, l, known := r.Request, r.l, r.state
 	if !j.savesPlan() {
 		return nil
 	}
@@ -136,14 +157,14 @@ func (j *Request) save(l *Loaded, known *memory, results []model.Result) error {
 	if sum == nil {
 		return fmt.Errorf("save plan %s: the state directory cannot hold the key of its sums; name another one with --state-dir", j.Out)
 	}
-	saved := model.SavePlan(l.Manifest, l.sumFiles(sum), known.place, j.Selection, results, sum)
+	saved := model.SavePlan(l.Manifest, l.sumFiles(sum), known.place, j.Selection, r.last.Decisions, sum)
 	saved.Dir, saved.Refresh, saved.OnMissingState = l.Source.Dir, j.Refresh, j.OnMissingState
 	saved.Prune, saved.LastChange = j.Prune, known.lastChange
 	saved.StateDir, saved.Key = l.Report.State.Dir, sum(model.SavedSchema)
 	saved.Facts = l.facts.Sum(sum)
 	source.SumHeld(saved.Decisions, l.Manifest, sum)
-	saved.Removal = prune.NameOrder(j.PruneNow)
-	saved.Version, saved.Created, saved.Sources = l.Report.Version, l.Report.Started, j.sources
+	saved.Removal = nameOrder(j.PruneNow)
+	saved.Version, saved.Created, saved.Sources = l.Report.Version, l.Report.Started, r.sources
 	if j.made = &saved; j.Out == "" {
 		return nil
 	}

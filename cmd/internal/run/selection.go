@@ -9,9 +9,17 @@ import (
 	"github.com/settle-cm/settle/model/spelling"
 )
 
-// resolveSelection returns a selection with a type in front of every name. It refuses a name or a tag that is
-// in no manifest, and a name that several resources have. paths name the manifests in messages.
-func resolveSelection(s model.Selection, manifests []*model.Manifest, paths []string) (model.Selection, *exit.Refusal) {
+// SelectResources reduces each manifest to its selected resources, and returns the selection with a type in
+// front of every name. A name or a tag that is in no manifest, and a name that several resources have, refuse all manifests.
+func SelectResources(all []*Loaded, s model.Selection) model.Selection {
+	var manifests []*model.Manifest
+	var paths []string
+	for _, l := range all {
+		if l.Manifest == nil {
+			return s // nothing will run, and it may be the one that knows the name
+		}
+		manifests, paths = append(manifests, l.Manifest), append(paths, l.Report.Manifest)
+	}
 	s, ambiguous := s.AddTypes(manifests)
 	unknown, tags := s.FindUnknown(manifests)
 	refused := refuseRefs("--only", ambiguous, unknown, manifests, paths)
@@ -20,7 +28,14 @@ func resolveSelection(s model.Selection, manifests []*model.Manifest, paths []st
 		refused = exit.Refuse(exit.Usage, "no resource in %s has the tag %q%s",
 			strings.Join(paths, ", "), tags[0], suggestName(tags[0], known, "settle list shows tags"))
 	}
-	return s, refused
+	for _, l := range all {
+		if refused != nil {
+			l.Refuse(refused)
+		} else {
+			l.Manifest = s.Select(l.Manifest)
+		}
+	}
+	return s
 }
 
 // refuseRefs refuses references of a flag that several resources have, or none of the
@@ -72,33 +87,10 @@ func suggestName(word string, known []string, otherwise string) string {
 	return ": " + otherwise
 }
 
-// SelectResources reduces each manifest to its selected resources, and returns the
-// selection with a type in front of every name. A mistake in it refuses all manifests.
-func SelectResources(all []*Loaded, s model.Selection) model.Selection {
-	var manifests []*model.Manifest
-	var paths []string
-	for _, l := range all {
-		if l.Manifest == nil {
-			return s // nothing will run, and it may be the one that knows the name
-		}
-		manifests, paths = append(manifests, l.Manifest), append(paths, l.Report.Manifest)
-	}
-	s, refused := resolveSelection(s, manifests, paths)
-	for _, l := range all {
-		if refused != nil {
-			l.Refuse(refused)
-		} else {
-			l.Manifest = s.Select(l.Manifest)
-		}
-	}
-	return s
-}
-
 // CheckSelection refuses names of --only, --tags and --refresh that a manifest does not have.
 func (j *Request) CheckSelection(m *model.Manifest) *exit.Refusal {
 	all := []*Loaded{{Report: model.Report{Manifest: m.Path}, Manifest: m, Whole: m}}
-	if SelectResources(all, j.Selection); all[0].Refused == nil {
-		resolveRefreshes(all, j.Refresh)
-	}
+	SelectResources(all, j.Selection)
+	resolveRefreshes(all, j.Refresh)
 	return all[0].Refused
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
@@ -20,13 +19,11 @@ import (
 type memory struct {
 	engine.Journal
 	model.Memory
-	locked  *journal.Journal // nil when nothing is written
-	place   string           // the position in the journal at the start of the run
-	keep    int
-	pruning *prune.Run
-	waiting []*model.Creation // of the resources that wait for a fact
-	lost    bool              // the journal is gone, and reports of its runs are there
-	asked   int               // refreshes that --refresh added to Owed
+	locked *journal.Journal // nil when nothing is written
+	place  string           // the position in the journal at the start of the run
+	keep   int
+	lost   bool // the journal is gone, and reports of its runs are there
+	asked  int  // refreshes that --refresh added to Owed
 
 	lastChange string // as in model.SavedPlan
 }
@@ -144,7 +141,7 @@ func warnOfLoss(l *Loaded, show Progress, message, suggestion string) {
 // handleMissingState applies on_missing_state when there is no state, and warns of
 // owed refreshes whose resource is gone.
 func (j *Request) handleMissingState(l *Loaded, m *memory, show Progress) *exit.Refusal {
-	if err := m.followFacts(l); err != nil {
+	if err := m.followFacts(l, false); err != nil {
 		return state.Refuse(err)
 	}
 	for _, debt := range m.OrphanedRefreshes(l.Whole) {
@@ -191,22 +188,18 @@ func (j *Request) handleMissingState(l *Loaded, m *memory, show Progress) *exit.
 
 // recordProgress extends a watch so that the lock names the resources that run. A
 // process that waits for the lock reports them.
-func (m *memory) recordProgress(manifest *model.Manifest, w engine.Watch) engine.Watch {
+func (m *memory) recordProgress(shown []model.Resource, w engine.Watch) engine.Watch {
 	if m.locked == nil {
 		return w
 	}
 	started, finished := w.Started, w.Finished
 	w.Started = func(n int) {
-		m.locked.Started(manifest.Resources[n].ID())
-		if started != nil {
-			started(n)
-		}
+		m.locked.Started(shown[n].ID())
+		started(n)
 	}
 	w.Finished = func(n int, result *model.Result) {
 		m.locked.Finished(result.ID)
-		if finished != nil {
-			finished(n, result)
-		}
+		finished(n, result)
 	}
 	return w
 }

@@ -1,8 +1,6 @@
 package publish
 
 import (
-	"slices"
-
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/model"
@@ -15,18 +13,61 @@ type Progress struct {
 	Current func() Run // a run may load its manifest again, and find further secrets
 }
 
-// Watch returns the functions by which the engine reports the progress of a pass over a manifest.
-func (p Progress) Watch(m *model.Manifest, done map[string]model.Result) engine.Watch {
-	r := p.Current()
-	r.Manifest = m
-	if p.published == nil {
-		p.run = r
-		return p.Publisher.Watch()
+// Watch returns the functions by which the engine reports the progress of a pass over some resources. done has the
+// results of earlier passes, by id. They are redacted again, because the manifest may have further secrets now.
+func (p Progress) Watch(resources []model.Resource, done map[string]model.Result) engine.Watch {
+	before, m := p.pass, &model.Manifest{Resources: resources}
+	p.pass = pass{make([]model.ResourceReport, len(resources)), make([]model.Times, len(resources)), make([]bool, len(resources))}
+	if before.published == nil {
+		p.run.Manifest = m
+		p.beginWalk(m)
+	} else {
+		p.run = p.Current()
+		p.HideSecrets(p.run.Secrets)
+		p.files.graphs = p.files.graphs[:len(p.files.graphs)-1]
+		p.files.begin(p.run.Manifest)
+		p.run.Manifest = m
+		p.continueWalk(m, before, done)
 	}
-	if !slices.Equal(r.Secrets, p.run.Secrets) {
-		p.HideSecrets(r.Secrets)
+	w := engine.Watch{Started: p.started, Finished: p.finished}
+	if p.wantsEvents() || !p.Quiet {
+		w.Output = p.outputWriter(m)
 	}
-	return p.watchAgain(r, done)
+	return w
+}
+
+func (p *Publisher) beginWalk(m *model.Manifest) {
+	p.progress.Begin(len(m.Resources))
+	p.pipeline.begin(m)
+	if p.Mode == "apply" && p.Output == "text" && !p.Quiet && !p.showsTableLater() {
+		p.text = render.NewRunningText(p.run.Report, m.Resources, p.textOptions())
+		p.separateReports()
+		p.print(p.pipeline.EscapeText(p.text.Take()))
+	}
+}
+
+// continueWalk gives the resources that an earlier pass has published their new indexes.
+func (p *Publisher) continueWalk(m *model.Manifest, before pass, done map[string]model.Result) {
+	former, moved := map[string]int{}, map[int]int{}
+	for n := range before.resources {
+		if before.published[n] {
+			former[before.resources[n].ID] = n
+		}
+	}
+	for n := range m.Resources {
+		id := m.Resources[n].ID()
+		if was, ok := former[id]; ok {
+			p.reportResource(n, new(done[id]))
+			p.published[n], p.times[n], moved[was] = true, before.times[was], n
+		}
+	}
+	p.progress.Resize(len(m.Resources))
+	if p.pipeline.sections != nil {
+		p.pipeline.sections.m = m
+	}
+	if p.text != nil {
+		p.text.Renumber(m.Resources, moved)
+	}
 }
 
 // Inform prints a message, unless it is empty.
@@ -41,38 +82,4 @@ func (p Progress) Insist(warning model.Problem) {
 	if p.Quiet {
 		p.Err.PrintText(render.WarningText(warning, render.Options{Color: p.Err.Color}))
 	}
-}
-
-// watchAgain is Watch for a run whose manifest was loaded again. done has the results that
-// were published, by id. They are redacted again, because the manifest may have further secrets now.
-func (p *Publisher) watchAgain(r Run, done map[string]model.Result) engine.Watch {
-	former := make(map[string]int, len(p.resources))
-	for n := range p.resources {
-		if p.published[n] {
-			former[p.resources[n].ID] = n
-		}
-	}
-	m, times := r.Manifest, p.times
-	p.run = r
-	p.published, p.resources = make([]bool, len(m.Resources)), make([]model.ResourceReport, len(m.Resources))
-	p.times = make([]model.Times, len(m.Resources))
-	moved := map[int]int{}
-	for n := range m.Resources {
-		id := m.Resources[n].ID()
-		if was, ok := former[id]; ok {
-			result := done[id]
-			p.reportResource(n, &result)
-			p.published[n], p.times[n], moved[was] = true, times[was], n
-		}
-	}
-	p.files.graphs = p.files.graphs[:len(p.files.graphs)-1]
-	p.files.begin(m)
-	p.progress.Resize(len(m.Resources))
-	if p.pipeline.sections != nil {
-		p.pipeline.sections.m = m
-	}
-	if p.text != nil {
-		p.text.Renumber(m.Resources, moved)
-	}
-	return p.watch(m)
 }

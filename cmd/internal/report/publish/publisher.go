@@ -14,7 +14,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/engine"
 )
 
 // Options say where and how to publish.
@@ -53,14 +52,19 @@ type Publisher struct {
 	text     *render.RunningText // of the run; nil when its table is printed at the end
 	reports  []*model.Report
 
-	run       Run // the one between Begin and End
-	since     time.Time
-	resources []model.ResourceReport // of the run; those that were published are filled in
-	times     []model.Times          // by resource
-	published []bool                 // by resource
+	run   Run // the one between Begin and End
+	since time.Time
+	pass
 
 	mu  sync.Mutex // of seq: output comes from any goroutine
 	seq int
+}
+
+// pass has an entry for each resource of a walk.
+type pass struct {
+	resources []model.ResourceReport // those that were published are filled in
+	times     []model.Times
+	published []bool
 }
 
 // New returns a publisher and publishes the first event.
@@ -112,35 +116,12 @@ func (p *Publisher) print(result []byte) {
 // Begin is called before anything of a manifest is run.
 func (p *Publisher) Begin(r Run) {
 	p.run, p.since = r, time.Now()
-	p.resources, p.published, p.times, p.text = nil, nil, nil, nil
+	p.pass, p.text = pass{}, nil
 	p.files.begin(r.Manifest)
 	p.writeEvent(render.Event{
 		Type: render.EventRunStarted, Run: r.Report.Run, Mode: p.Mode,
 		Manifest: r.Report.Manifest, Name: r.Report.Name,
 	})
-}
-
-// Watch returns the functions by which the engine reports progress of the run.
-func (p *Publisher) Watch() engine.Watch {
-	m := p.run.Manifest
-	p.published, p.resources = make([]bool, len(m.Resources)), make([]model.ResourceReport, len(m.Resources))
-	p.times = make([]model.Times, len(m.Resources))
-	p.progress.Begin(len(m.Resources))
-	p.pipeline.begin(m)
-	if p.Mode == "apply" && p.Output == "text" && !p.Quiet && !p.showsTableLater() {
-		p.text = render.NewRunningText(p.run.Report, m.Resources, p.textOptions())
-		p.separateReports()
-		p.print(p.pipeline.EscapeText(p.text.Take()))
-	}
-	return p.watch(m)
-}
-
-func (p *Publisher) watch(m *model.Manifest) engine.Watch {
-	w := engine.Watch{Started: p.started, Finished: p.finished}
-	if p.wantsEvents() || !p.Quiet {
-		w.Output = p.outputWriter(m)
-	}
-	return w
 }
 
 func (p *Publisher) started(n int) {

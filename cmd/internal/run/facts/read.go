@@ -2,8 +2,7 @@
 //
 // The loader reads no fact: it lists those that it has missed, and the resources that use them stand in
 // as model.Waiting. Before a run, a fact is read if nothing that it requires is due, and the manifest is
-// loaded again. An apply then runs in passes: each pass ends before the first resource that still
-// waits, and is followed by reading and loading. A plan shows such resources as may run.
+// loaded again. The schedule says when an apply reads the others. A plan shows their resources as may run.
 package facts
 
 import (
@@ -13,48 +12,70 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/engine"
 )
 
 // Facts are the declared facts of one manifest in one run. The zero value has none.
 type Facts struct {
 	Readings map[string]model.Reading // by id
 	Unread   []model.Fact             // of the last load
-
-	AfterPruning map[string]bool // ids of the resources that wait for the last pass, which prunes
+	Blocked  map[string]bool          // ids of the facts that were not read, because a resource that they require has failed
+	Waited   map[string]bool          // ids of the resources that have waited for a fact in an earlier load
 
 	SkipCommands bool // start no process
 
-	due       map[string]bool         // ids of the resources that a preview has found due
-	done      map[string]model.Result // of earlier passes, by id
-	waited    map[string]bool         // ids of the resources that have waited for a fact in an earlier load
-	postponed map[string]bool         // ids of the directories whose purges have waited for the last pass
+	due map[string]bool // ids of the resources that the look-ahead has found due
 }
 
-// ReadSettled reads the facts for which nothing is due. With a saved plan it reads only those that the plan has
-// read. reload says that the manifest has to be loaded again, which a preview alone
-// needs too: types keep what they have foreseen. progress says that a fact was read.
-func (f *Facts) ReadSettled(ctx context.Context, m *model.Manifest, memory model.Memory, saved *model.SavedPlan) (reload, progress bool) {
-	var open []model.Fact
-	var required []string
+// ListReadable returns the facts that can be read once their resources have run, and the ids of those resources.
+// With a saved plan it returns only the facts that the plan has read.
+func (f *Facts) ListReadable(saved *model.SavedPlan) (readable []model.Fact, required []string) {
 	for _, fact := range f.Unread {
 		if f.isReadable(fact) && (saved == nil || saved.Facts[fact.Name] != "") {
-			open, required = append(open, fact), append(required, fact.After...)
+			readable, required = append(readable, fact), append(required, fact.After...)
 		}
 	}
-	if len(required) > 0 {
-		f.preview(ctx, model.Selection{Only: required}.Select(m), memory)
+	return readable, required
+}
+
+// ReadSettled reads those facts of a list for which nothing is due, and reports whether it has read one. planned is
+// a plan of the resources that they require. A resource that fails or waits counts as due.
+func (f *Facts) ReadSettled(ctx context.Context, list []model.Fact, planned []model.Result) (hasRead bool) {
+	if f.due == nil {
+		f.due = map[string]bool{}
 	}
-	for _, fact := range open {
+	for i := range planned {
+		f.due[planned[i].ID] = planned[i].Pending || planned[i].Blocks()
+	}
+	for _, fact := range list {
 		if ctx.Err() == nil && !slices.ContainsFunc(fact.After, func(id string) bool { return f.due[id] }) {
 			f.note(fact, fact.Spec.Read(ctx))
-			progress = true
+			hasRead = true
 		}
 	}
-	return progress || len(required) > 0, progress
+	return hasRead
+}
+
+// Read reads the facts with these ids after a pass, and reports whether one of them has an answer now.
+// done has the results of the resources that they require.
+func (f *Facts) Read(ctx context.Context, ids []string, done map[string]model.Result) (hasRead bool) {
+	if f.Blocked == nil {
+		f.Blocked = map[string]bool{}
+	}
+	for _, fact := range f.Unread {
+		if !slices.Contains(ids, fact.ID) || !f.isReadable(fact) {
+			continue
+		}
+		hasRead = true
+		if at := slices.IndexFunc(fact.After, func(id string) bool { o, ok := done[id]; return ok && o.Blocks() }); at >= 0 {
+			f.Blocked[fact.ID] = true
+			f.note(fact, model.Reading{Err: errors.New(fact.After[at] + " did not succeed")})
+		} else {
+			f.note(fact, fact.Spec.Read(ctx))
+		}
+	}
+	return hasRead
 }
 
 func (f *Facts) isReadable(fact model.Fact) bool {
@@ -71,20 +92,6 @@ func (f *Facts) note(fact model.Fact, reading model.Reading) {
 		f.Readings = map[string]model.Reading{}
 	}
 	f.Readings[fact.ID] = reading
-}
-
-// preview notes which resources of a part of the manifest are due. One that fails or waits counts as due.
-func (f *Facts) preview(ctx context.Context, part *model.Manifest, memory model.Memory) {
-	results, _ := engine.Run(ctx, &model.Plan{Manifest: part, Memory: memory}, engine.Options{ // only a journal makes an error
-		Act: engine.Preview, Jobs: part.Parallel, SkipGuards: f.SkipCommands, Journal: engine.NoJournal{}, Now: time.Now,
-	})
-	if f.due == nil {
-		f.due = map[string]bool{}
-	}
-	for i := range results {
-		o := &results[i]
-		f.due[o.ID] = o.Pending || o.Blocks()
-	}
 }
 
 // Loaded takes the facts that a load has missed, and tells each waiting resource why it waits. It
@@ -145,24 +152,6 @@ func (f *Facts) Abandon(m *model.Manifest, err error) {
 		f.Unread[i].Err = cmp.Or(f.Unread[i].Err, err)
 	}
 	f.Loaded(m, f.Unread)
-}
-
-// FindFailure returns the first fact that has failed, or nil.
-func (f *Facts) FindFailure() *model.Fact {
-	if at := slices.IndexFunc(f.Unread, func(fact model.Fact) bool { return fact.Err != nil }); at >= 0 {
-		return &f.Unread[at]
-	}
-	return nil
-}
-
-// errBlocked ends the error of a fact that was not read, because of a resource that it requires.
-var errBlocked = errors.New("did not succeed")
-
-// IsOnlyBlocked reports whether facts have failed, and each only because a resource that it requires did not succeed.
-func (f *Facts) IsOnlyBlocked() bool {
-	return f.FindFailure() != nil && !slices.ContainsFunc(f.Unread, func(fact model.Fact) bool {
-		return fact.Err != nil && !errors.Is(f.Readings[fact.ID].Err, errBlocked)
-	})
 }
 
 // listWaiting returns the Specs of the resources that wait for a fact, by index.

@@ -11,14 +11,14 @@ import (
 // Succeed returns the resources of a new load that a run selects. before are those that it selected in the
 // last load. A resource that takes the place of a waiting one gets its decision in planned, which may be nil.
 func (f *Facts) Succeed(before, whole *model.Manifest, s model.Selection, planned map[string]model.SavedDecision) *model.Manifest {
-	if f.waited == nil {
-		f.waited = map[string]bool{}
+	if f.Waited == nil {
+		f.Waited = map[string]bool{}
 	}
 	var only []string
 	ids := before.ListIDs()
 	for n := range listWaiting(before) {
 		waiting := before.Resources[n].ID()
-		f.waited[waiting] = true
+		f.Waited[waiting] = true
 		for _, r := range listSuccessors(whole, waiting) {
 			if id := r.ID(); !ids[id] {
 				if slices.Contains(s.Only, waiting) {

@@ -8,18 +8,19 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
 )
 
 // An object may lose its owner by an accident that settle can see: a value that it warns of, a file
 // that has lost its content, or another project that has the same name.
 
 // findAccident returns why an object may have left by accident, or "".
-func (p *survey) findAccident(c *model.Creation) string {
+func (p *Records) findAccident(c *model.Creation) string {
 	if p.Confirmed {
 		return ""
 	}
-	for _, name := range slices.Sorted(maps.Keys(p.standing.Emptied)) {
-		if c.Left <= p.standing.Emptied[name] {
+	for _, name := range slices.Sorted(maps.Keys(p.history.Emptied)) {
+		if c.Left <= p.history.Emptied[name] {
 			return name + " is now empty or missing; --prune confirms that"
 		}
 	}
@@ -32,7 +33,7 @@ func (p *survey) findAccident(c *model.Creation) string {
 }
 
 // mayDecide reports whether a warning is about something that decides whether the manifest has an object.
-func (p *survey) mayDecide(w *model.Problem, c *model.Creation) bool {
+func (p *Records) mayDecide(w *model.Problem, c *model.Creation) bool {
 	switch w.Property {
 	case "vars", "vars_from", "hierarchy", "overrides", "overrides_from", "include", "for_each":
 		return true
@@ -43,7 +44,7 @@ func (p *survey) mayDecide(w *model.Problem, c *model.Creation) bool {
 }
 
 // compareFiles notes which files have values or resources, and which of the last apply have lost them.
-func (p *survey) compareFiles() {
+func (p *Records) compareFiles() {
 	var files []string
 	for name, text := range p.Files {
 		if short, err := filepath.Rel(p.Whole.Dir, name); err == nil && isYAML(name) && hasContent(text) {
@@ -51,27 +52,27 @@ func (p *survey) compareFiles() {
 		}
 	}
 	slices.Sort(files)
-	emptied := maps.Clone(p.standing.Emptied)
+	emptied := maps.Clone(p.history.Emptied)
 	if emptied == nil {
 		emptied = map[string]int64{}
 	}
-	for _, name := range p.standing.Files {
+	for _, name := range p.history.Files {
 		emptied[name] = p.Now
 	}
 	maps.DeleteFunc(emptied, func(name string, since int64) bool {
 		return p.Confirmed && p.Veto == "" || !p.isEmptied(filepath.Join(p.Whole.Dir, name)) ||
-			!slices.ContainsFunc(p.left, func(l *leftover) bool { return l.Left <= since })
+			!slices.ContainsFunc(p.Leftovers, func(l *Leftover) bool { return l.Left <= since })
 	})
-	p.standing.Files, p.standing.Emptied = files, emptied
+	p.history.Files, p.history.Emptied = files, emptied
 }
 
 // isEmptied reports whether the manifest has read a file and found nothing, or would read it as a
 // level if it were there.
-func (p *survey) isEmptied(name string) bool {
+func (p *Records) isEmptied(name string) bool {
 	if text, ok := p.Files[name]; ok {
 		return !hasContent(text)
 	}
-	return !p.Exists(name) && slices.ContainsFunc(p.Levels, func(dir string) bool { return isAtOrBelow(name, dir) })
+	return !p.Exists(name) && slices.ContainsFunc(p.Levels, func(dir string) bool { return disk.IsWithin(name, dir) })
 }
 
 func isYAML(name string) bool {
@@ -99,9 +100,9 @@ func findOrigin(c *model.Creation) string {
 	return ""
 }
 
-// listKin returns the origins that are other checkouts of this named project. The manifest still has
+// listCheckouts returns the origins that are other checkouts of this named project. The manifest still has
 // most objects of such an origin, or has some of them and no new resource.
-func (p *survey) listKin(creations []*model.Creation) map[string]bool {
+func (p *Records) listCheckouts(creations []*model.Creation) map[string]bool {
 	owned, all := map[string]int{}, map[string]int{}
 	for _, c := range creations {
 		if c.Part != model.PartParent && !c.Keep && p.Whole.Name != "" {
@@ -110,17 +111,15 @@ func (p *survey) listKin(creations []*model.Creation) map[string]bool {
 			}
 		}
 	}
-	hasNew := slices.ContainsFunc(p.Whole.Resources, func(r model.Resource) bool { return r.Off == "" && !p.hasSucceeded(&r) })
-	kin := map[string]bool{}
+	hasNew := slices.ContainsFunc(p.Whole.Resources, func(r model.Resource) bool { return r.Off == "" && !p.HasSucceeded(&r) })
+	checkouts := map[string]bool{}
 	for origin, n := range owned {
-		kin[origin] = 2*n > all[origin] || !hasNew
+		checkouts[origin] = 2*n > all[origin] || !hasNew
 	}
-	return kin
+	return checkouts
 }
 
-func (p *survey) isOwned(c *model.Creation) bool {
+func (p *Records) isOwned(c *model.Creation) bool {
 	_, ok := p.findOwner(c)
 	return ok
 }
-
-func (p *survey) hasSucceeded(r *model.Resource) bool { return p.standing.findMark(r, p.Redact) != 0 }

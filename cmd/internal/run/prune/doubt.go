@@ -34,7 +34,7 @@ var readsEnv = model.Pattern(`(?i)(^|[^.\w])env(iron)?\b`)
 
 // dependsOnEnv reports whether a resource may be off because of an environment variable. It passes
 // over those that have the value that they have in recorded.
-func (p *survey) dependsOnEnv(off *model.Resource, recorded []string) bool {
+func (p *Records) dependsOnEnv(off *model.Resource, recorded []string) bool {
 	return readsEnv().MatchString(off.Off) || slices.ContainsFunc(off.Settings, func(name string) bool {
 		return strings.HasPrefix(name, "env.") && !slices.Contains(recorded, p.stamps()[name])
 	})
@@ -44,7 +44,7 @@ const doubtOfFact = "it depends on a fact that the manifest reads from the machi
 
 // findDoubt returns why an object may lack its owner only in this run, or "". off is its resource
 // when the manifest still has that.
-func (p *survey) findDoubt(c *model.Creation, off *model.Resource) string {
+func (p *Records) findDoubt(c *model.Creation, off *model.Resource) string {
 	switch {
 	case slices.ContainsFunc(c.Settings, isOwnFact), off != nil && slices.ContainsFunc(off.Settings, isOwnFact):
 		return doubtOfFact
@@ -79,18 +79,18 @@ func isOwnedCopy(c *model.Creation) bool { return c.Part == model.PartCopy && c.
 
 // listSpared returns the paths that a purge leaves although no resource owns them now, and the
 // directories above them, each with the id of its resource.
-func (p *survey) listSpared() map[string]string {
+func (p *Records) listSpared() map[string]string {
 	spared := map[string]string{}
 	spare := func(o model.Object, id string) {
 		if o.Kind != model.ObjectPath {
 			return
 		}
-		for name := p.locate(o.Name); len(name) > 1 && spared[name] == ""; name = path.Dir(name) {
+		for name := p.Locate(o.Name); len(name) > 1 && spared[name] == ""; name = path.Dir(name) {
 			spared[name] = id
 		}
 	}
-	for _, l := range p.left {
-		if l.doubt != "" {
+	for _, l := range p.Leftovers {
+		if l.Doubt != "" {
 			spare(l.Object, l.ID)
 		}
 	}
@@ -110,24 +110,24 @@ func (p *survey) listSpared() map[string]string {
 	return spared
 }
 
-// listLasting returns the directories above the paths of the resources that have keep.
-func (p *survey) listLasting() map[string]bool {
-	lasting := map[string]bool{}
+// listAboveKept returns the directories above the paths of the resources that have keep.
+func (p *Records) listAboveKept() map[string]bool {
+	dirs := map[string]bool{}
 	for i := range p.Whole.Resources {
 		r := &p.Whole.Resources[i]
 		for _, c := range r.Objects {
 			for dir := path.Dir(c.Name); r.Keep && c.Kind == model.ObjectPath && len(dir) > 1; dir = path.Dir(dir) {
-				lasting[dir] = true
+				dirs[dir] = true
 			}
 		}
 	}
-	return lasting
+	return dirs
 }
 
-// recordLasting returns the missing records of the paths that resources with keep own. A purge
+// recordKept returns the missing records of the paths that resources with keep own. A purge
 // leaves such a path also after the resource has left. A manifest without a purge needs none, but a
 // directory of data gets one for a later purge.
-func (p *survey) recordLasting() (added []*model.Creation) {
+func (p *Records) recordKept() (added []*model.Creation) {
 	var known map[model.Object]bool
 	purges := sync.OnceValue(func() bool {
 		return slices.ContainsFunc(p.Whole.Resources, func(r model.Resource) bool { return r.Footprint.Purge != nil })
@@ -150,11 +150,11 @@ func (p *survey) recordLasting() (added []*model.Creation) {
 	return added
 }
 
-// reviewLasting drops such a record when its resource has lost keep or has moved, or when the path
+// reviewKept drops such a record when its resource has lost keep or has moved, or when the path
 // is gone.
-func (p *survey) reviewLasting(c *model.Creation, h holder, owned bool) *model.Creation {
+func (p *Records) reviewKept(c *model.Creation, h holder, owned bool) *model.Creation {
 	if owned && h.resource.Keep && h.resource.ID() == c.ID || !owned && p.declared()[c.ID] == nil && p.Exists(c.Name) {
 		return c
 	}
-	return dropped(c)
+	return Dropped(c)
 }

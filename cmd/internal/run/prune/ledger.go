@@ -1,8 +1,7 @@
 package prune
 
 import (
-	"cmp"
-	"context"
+	"maps"
 	"slices"
 	"sync"
 
@@ -13,78 +12,102 @@ import (
 // maxProofs bounds the proofs of a record whose resource fails again and again.
 const maxProofs = 8
 
-// ledger keeps the records of creations current while resources act.
-type ledger struct {
+// Ledger keeps the records current while resources act. A creation is in the journal before it is on
+// the machine, so that a kill loses none. A nil ledger records nothing.
+type Ledger struct {
 	journal engine.Journal
 	walked  *model.Manifest // in which the edges of the resources lead
-	sum     model.KeyedSum
-	facts   facts
-	redact  func(string) string
-	initial []*model.Creation
+	*Records
 
 	mu      sync.Mutex
-	records map[model.CreationKey]*model.Creation // made of initial on first use
+	records map[model.CreationKey]*model.Creation // made of Creations on first use
 }
 
-// watch returns an act that records the traces of each resource. A creation is in the journal
-// before it is on the machine, so that a kill loses none.
-func (l *ledger) watch(act engine.Act) engine.Act {
-	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
-		o, rest := act(ctx, t)
-		switch r := t.Resource; {
-		case len(r.Objects) == 0 && !r.Removal:
-		case rest != nil:
-			return o, l.around(r, o, rest)
-		case o.Status == model.Stable && len(o.Traces) > 0:
-			o.Stop = l.write(func() []*model.Creation { return l.confirm(r, o.Traces) })
-		}
-		return o, rest
-	}
+// Open writes the changed records to a journal, and returns the ledger for a walk of a manifest.
+func (p *Records) Open(j engine.Journal, walked *model.Manifest) (*Ledger, error) {
+	return &Ledger{journal: j, walked: walked, Records: p}, appendRecords(j, p.Changed)
 }
 
-func (l *ledger) around(r *model.Resource, checked model.Result, rest engine.Rest) engine.Rest {
-	return func(ctx context.Context, stage model.Stage) model.Result {
-		var former []*model.Creation
-		var others map[string][]*model.Creation
-		err := l.write(func() (intended []*model.Creation) {
-			joint, replaced := l.intendJoint(checked.Change.Shared)
-			intended, former = l.intend(r, checked.Traces)
-			others = replaced
-			return append(intended, joint...)
-		})
-		if err != nil {
-			return model.Result{ID: checked.ID, Stop: err}
-		}
-		o := rest(ctx, stage)
-		err = l.write(func() []*model.Creation {
-			switch {
-			case o.Status == model.Changed:
-				return l.confirm(r, o.Traces)
-			case o.Began: // it is not known how far it came
-				return l.confirm(r, o.Traces[min(len(checked.Traces), len(o.Traces)):])
-			}
-			return l.restore(former)
-		})
-		o.Stop = cmp.Or(o.Stop, err, l.write(func() []*model.Creation { return l.restoreUnserved(others, o.Served) }))
-		return o
+// Intent holds the records that were replaced for the time in which a resource acts.
+type Intent struct {
+	resource *model.Resource
+	traces   int // of its check
+	former   []*model.Creation
+	others   map[string][]*model.Creation // by id, of the resources whose work it may do too
+}
+
+// Confirm records the traces of a resource that need not act.
+func (l *Ledger) Confirm(r *model.Resource, traces []model.Trace) error {
+	if len(r.Objects) == 0 && !r.Removal {
+		return nil
 	}
+	return l.write(func() []*model.Creation { return l.confirm(r, traces) })
+}
+
+// Intend records what a checked resource is about to create.
+func (l *Ledger) Intend(r *model.Resource, checked *model.Result) (Intent, error) {
+	if len(r.Objects) == 0 && !r.Removal {
+		return Intent{}, nil
+	}
+	in := Intent{resource: r, traces: len(checked.Traces)}
+	err := l.write(func() (intended []*model.Creation) {
+		joint, others := l.intendForOthers(checked.Change.Shared)
+		intended, in.former = l.intend(r, checked.Traces)
+		in.others = others
+		return append(intended, joint...)
+	})
+	return in, err
+}
+
+// Conclude records what has come of an intent.
+func (l *Ledger) Conclude(in Intent, o *model.Result) error {
+	if in.resource == nil {
+		return nil
+	}
+	return l.write(func() (changed []*model.Creation) {
+		switch {
+		case o.Status == model.Changed:
+			changed = l.confirm(in.resource, o.Traces)
+		case o.Began: // it is not known how far it came
+			changed = l.confirm(in.resource, o.Traces[min(in.traces, len(o.Traces)):])
+		default:
+			changed = l.restore(in.former)
+		}
+		return append(changed, l.restoreUnserved(in.others, o.Served)...)
+	})
+}
+
+// Put writes records as they are.
+func (l *Ledger) Put(records ...*model.Creation) error {
+	if len(records) == 0 {
+		return nil
+	}
+	return l.write(func() (changed []*model.Creation) {
+		for _, c := range records {
+			changed = l.put(changed, c)
+		}
+		return changed
+	})
 }
 
 // write appends the records that change returns, under the lock.
-func (l *ledger) write(change func() []*model.Creation) error {
+func (l *Ledger) write(change func() []*model.Creation) error {
+	if l == nil {
+		return nil
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.records == nil {
-		l.records = make(map[model.CreationKey]*model.Creation, len(l.initial))
-		for _, c := range l.initial {
+		l.records = make(map[model.CreationKey]*model.Creation, len(l.Creations))
+		for _, c := range l.Creations {
 			l.records[c.Key()] = c
 		}
 	}
 	return appendRecords(l.journal, change())
 }
 
-// isDropped reports whether a resource of this run has dropped a record.
-func (l *ledger) isDropped(key model.CreationKey) bool {
+// IsDropped reports whether a resource of this run has dropped a record.
+func (l *Ledger) IsDropped(key model.CreationKey) bool {
 	if l == nil {
 		return false
 	}
@@ -106,7 +129,7 @@ func appendRecords(j engine.Journal, creations []*model.Creation) error {
 
 // intend returns the records for the time in which a resource acts, and those that they replace.
 // An object then has its former proof or its new one.
-func (l *ledger) intend(r *model.Resource, traces []model.Trace) (intended, former []*model.Creation) {
+func (l *Ledger) intend(r *model.Resource, traces []model.Trace) (intended, former []*model.Creation) {
 	for _, trace := range traces {
 		next, last := l.follow(r, trace)
 		if next == nil || next.ID == "" {
@@ -117,7 +140,7 @@ func (l *ledger) intend(r *model.Resource, traces []model.Trace) (intended, form
 			next.Proofs = append(kept[max(0, len(kept)-maxProofs):], next.Proofs...)
 		}
 		if last == nil {
-			last = dropped(next)
+			last = Dropped(next)
 		}
 		intended, former = l.put(intended, next), append(former, last)
 	}
@@ -125,21 +148,21 @@ func (l *ledger) intend(r *model.Resource, traces []model.Trace) (intended, form
 }
 
 // confirm returns the records for traces that are on the machine.
-func (l *ledger) confirm(r *model.Resource, traces []model.Trace) (changed []*model.Creation) {
+func (l *Ledger) confirm(r *model.Resource, traces []model.Trace) (changed []*model.Creation) {
 	for _, trace := range traces {
 		next, _ := l.follow(r, trace)
 		if next == nil {
 			continue
 		}
 		changed = l.put(changed, next)
-		if former, ok := l.facts.respelled[next.Key()]; ok && former != next.Key() {
+		if former, ok := l.details.respelled[next.Key()]; ok && former != next.Key() {
 			changed = l.put(changed, &model.Creation{Object: former.Object, Part: former.Part})
 		}
 	}
 	return changed
 }
 
-func (l *ledger) restore(former []*model.Creation) (changed []*model.Creation) {
+func (l *Ledger) restore(former []*model.Creation) (changed []*model.Creation) {
 	for _, c := range slices.Backward(former) {
 		changed = l.put(changed, c)
 	}
@@ -147,10 +170,10 @@ func (l *ledger) restore(former []*model.Creation) (changed []*model.Creation) {
 }
 
 // describe returns the object of a trace as a record has it.
-func (l *ledger) describe(r *model.Resource, trace model.Trace) model.Creation {
+func (l *Ledger) describe(r *model.Resource, trace model.Trace) model.Creation {
 	c := model.Creation{Object: trace.Object, Part: trace.Part, Found: trace.How == model.TraceFound}
 	if !r.Removal { // whose part is a stored one
-		c.Part = storedPart(c.Part, l.sum)
+		c.Part = storedPart(c.Part, l.Sum)
 	}
 	if trace.Proof != "" {
 		c.Proofs = []string{trace.Proof}
@@ -159,7 +182,7 @@ func (l *ledger) describe(r *model.Resource, trace model.Trace) model.Creation {
 }
 
 // follow returns the record after a trace, nil when it changes none, and the record before it.
-func (l *ledger) follow(r *model.Resource, trace model.Trace) (next, last *model.Creation) {
+func (l *Ledger) follow(r *model.Resource, trace model.Trace) (next, last *model.Creation) {
 	c := l.describe(r, trace)
 	last = l.records[c.Key()]
 	if trace.How == model.TraceChanged && l.isRespelled(c.Key()) {
@@ -169,25 +192,25 @@ func (l *ledger) follow(r *model.Resource, trace model.Trace) (next, last *model
 	case last != nil && last.Keep, r.Keep && trace.How != model.TraceGone:
 		return nil, last
 	case trace.How == model.TraceGone:
-		return dropped(&c), last
+		return Dropped(&c), last
 	case trace.How == model.TraceChanged && last == nil, last != nil && (c.Found && !last.Found || last.IsBaseline()):
 		return nil, last
-	case l.redact(c.Name) != c.Name: // the state holds no secret
+	case l.Redact(c.Name) != c.Name: // the state holds no secret
 		return nil, last
 	case trace.How == model.TraceChanged:
 		c.Found = last.Found
 	}
-	return ownedBy(c, r, l.walked, l.facts), last
+	return ownedBy(c, r, l.walked, l.details), last
 }
 
 // isRespelled reports whether settle has created an object that has a record only under another path.
-func (l *ledger) isRespelled(key model.CreationKey) bool {
-	former := l.records[l.facts.respelled[key]]
+func (l *Ledger) isRespelled(key model.CreationKey) bool {
+	former := l.records[l.details.respelled[key]]
 	return l.records[key] == nil && former != nil && !former.Found
 }
 
 // put makes a record the current one, and adds it to a list unless that changes nothing.
-func (l *ledger) put(changed []*model.Creation, c *model.Creation) []*model.Creation {
+func (l *Ledger) put(changed []*model.Creation, c *model.Creation) []*model.Creation {
 	key := c.Key()
 	switch last := l.records[key]; {
 	case c.ID == "" && last == nil, last != nil && isSame(c, last):
@@ -200,13 +223,13 @@ func (l *ledger) put(changed []*model.Creation, c *model.Creation) []*model.Crea
 	return append(changed, c)
 }
 
-// dropped returns the record that drops another one.
-func dropped(c *model.Creation) *model.Creation {
+// Dropped returns the record that drops another one.
+func Dropped(c *model.Creation) *model.Creation {
 	return &model.Creation{Object: c.Object, Part: c.Part}
 }
 
-// facts are what the records take from the whole manifest.
-type facts struct {
+// details are what the records take from the whole manifest.
+type details struct {
 	stamps     stamps
 	dependents func() map[string][]string // see listDependents
 	restarts   func() map[string][]string // see listRestarts
@@ -215,8 +238,8 @@ type facts struct {
 	respelled map[model.CreationKey]model.CreationKey
 }
 
-// ownedBy returns a record with the facts of its resource, which its removal needs later.
-func ownedBy(c model.Creation, r *model.Resource, m *model.Manifest, f facts) *model.Creation {
+// ownedBy returns a record with the details of its resource, which its removal needs later.
+func ownedBy(c model.Creation, r *model.Resource, m *model.Manifest, f details) *model.Creation {
 	c.ID, c.Backup, c.Subscribers, c.Instances, c.After, c.Rival = r.ID(), r.Backup, r.Subscribers, r.Instances, nil, ""
 	c.Settings, c.Dependents, c.Restarts, c.Left = nil, f.dependents()[c.ID], f.restarts()[c.ID], 0
 	for _, name := range r.Settings {
@@ -238,4 +261,31 @@ func isSame(a, b *model.Creation) bool {
 		slices.Equal(a.Proofs, b.Proofs) && slices.Equal(a.Subscribers, b.Subscribers) && slices.Equal(a.After, b.After) &&
 		slices.Equal(a.Settings, b.Settings) && slices.Equal(a.Dependents, b.Dependents) &&
 		slices.Equal(a.Restarts, b.Restarts) && slices.Equal(a.Instances, b.Instances) && a.Left == b.Left
+}
+
+// intendForOthers returns the records of the resources whose work another one is about to do. The run may end
+// before their turn, and a later one would find their objects without a record.
+func (l *Ledger) intendForOthers(shared *model.SharedWork) (intended []*model.Creation, former map[string][]*model.Creation) {
+	if shared == nil || len(shared.Traces) == 0 {
+		return nil, nil
+	}
+	former = map[string][]*model.Creation{}
+	for i := range l.walked.Resources {
+		r := &l.walked.Resources[i]
+		if traces := shared.Traces[r.ID()]; len(traces) > 0 && !r.Keep && !r.Removal {
+			next, replaced := l.intend(r, traces)
+			intended, former[r.ID()] = append(intended, next...), replaced
+		}
+	}
+	return intended, former
+}
+
+// restoreUnserved takes back the records of intendForOthers for the resources whose work was not done.
+func (l *Ledger) restoreUnserved(former map[string][]*model.Creation, served []string) (changed []*model.Creation) {
+	for _, id := range slices.Sorted(maps.Keys(former)) {
+		if !slices.Contains(served, id) {
+			changed = append(changed, l.restore(former[id])...)
+		}
+	}
+	return changed
 }

@@ -2,24 +2,21 @@ package prune
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/packages"
 )
 
-var repositoryKind = packages.Repository("").Kind
+// CommandType is the type of resources that run a command.
+const CommandType = "exec"
 
-// commandType is the type of resources that run a command.
-const commandType = "exec"
-
-// isReader reports whether a resource is a command or a service. Such a resource may read whatever
+// IsReader reports whether a resource is a command or a service. Such a resource may read whatever
 // lies beside the files on which it depends.
-func isReader(r *model.Resource) bool {
-	return r.Off == "" && (r.Type == commandType || ownsKind(r, model.ObjectUnit))
+func IsReader(r *model.Resource) bool {
+	return r.Off == "" && (r.Type == CommandType || OwnsKind(r, model.ObjectUnit))
 }
 
-func ownsKind(r *model.Resource, kind string) bool {
+// OwnsKind reports whether a resource owns or provides an object of a kind.
+func OwnsKind(r *model.Resource, kind string) bool {
 	return slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Kind == kind && c.Role != model.RoleNeeds })
 }
 
@@ -28,7 +25,7 @@ func listDependents(m *model.Manifest) map[string][]string {
 	dependents := map[string][]string{}
 	for i := range m.Resources {
 		r := &m.Resources[i]
-		if len(r.Upstream) == 0 || !isReader(r) {
+		if len(r.Upstream) == 0 || !IsReader(r) {
 			continue
 		}
 		id := r.ID()
@@ -54,8 +51,8 @@ func listRestarts(m *model.Manifest) map[string][]string {
 	return restarts
 }
 
-// findOwnPath returns the first path that a resource owns, or "".
-func findOwnPath(r *model.Resource) string {
+// FindOwnPath returns the first path that a resource owns, or "".
+func FindOwnPath(r *model.Resource) string {
 	for i := range r.Objects {
 		if c := &r.Objects[i]; c.Kind == model.ObjectPath && c.IsExclusive() {
 			return c.Name
@@ -64,4 +61,7 @@ func findOwnPath(r *model.Resource) string {
 	return ""
 }
 
-func isAtOrBelow(name, dir string) bool { return name == dir || strings.HasPrefix(name, dir+"/") }
+// HasObjects reports whether a resource of a manifest claims an object.
+func HasObjects(m *model.Manifest) bool {
+	return slices.ContainsFunc(m.Resources, func(r model.Resource) bool { return len(r.Objects) > 0 })
+}

@@ -1,7 +1,5 @@
-// Package prune removes from a machine the objects that have left its manifest. It records
-// what resources create, finds the records that no resource owns any more, and adds their
-// removals to a run as steps. A step runs as late as it can (place.go), only after success
-// (hold.go), and only for an object that nothing uses (use.go). The types check and remove the objects themselves.
+// Package prune keeps the records of the objects that settle has created. Review finds those that
+// have left the manifest, and why some of them are kept. A Ledger records what resources create.
 package prune
 
 import (
@@ -12,24 +10,22 @@ import (
 	"sync"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/engine"
+	"github.com/settle-cm/settle/model/disk"
 )
 
-// Options describe a run.
+// Options hold a manifest, its records, and the questions that a review may ask about paths.
 type Options struct {
 	Whole     *model.Manifest // with the resources that are not selected
-	Selected  *model.Manifest
-	Types     []model.Type // those that have decoded the manifest
+	Types     []model.Type    // those that have decoded the manifest
 	Creations []*model.Creation
-	Journal   engine.Journal // nil for a run that records nothing
-	Sum       model.KeyedSum
-	Redact    func(string) string
-	Real      func(path string) string // returns a path without links
-	Others    func() [][]byte          // returns the ListClaims of the other manifests of the state
+	Last      []byte // the result of EncodeHistory after the last apply
+	Now       int64  // the start of the run, in Unix nanoseconds
 
+	Sum    model.KeyedSum
+	Redact func(string) string
+	Real   func(path string) string // returns a path without links
 	Exists func(path string) bool
-	Last   []byte // the result of Run.Standing after the last apply
-	Now    int64  // the start of the run, in Unix nanoseconds
+	Others func() [][]byte // returns the ListClaims of the other manifests of the state
 
 	Warnings model.Problems    // of loading the manifest
 	Files    map[string][]byte // that the manifest has read, by absolute path
@@ -37,115 +33,109 @@ type Options struct {
 
 	Prune     bool
 	Confirmed bool   // by --prune, which overrides a warning and an empty file
-	First     bool   // --prune-now: the removals go first, and wait for nothing
-	FailFast  bool   // the first failure ends the run
 	Veto      string // why this run removes nothing; "" without a reason
 	Path      string // of the manifest file
-	Rival     string // another manifest file of the same name, from which the state was last applied
+	SameName  string // another manifest file of the same name, from which the state was last applied
 	// Origin tells apart the directories from which this state is applied over ssh. It is a digest
 	// in hex, or "".
 	Origin string
-	Adopt  bool // the objects of rivals belong to this manifest from now on
+	Adopt  bool // the objects of other manifests of the same name belong to this one from now on
 }
 
-// survey compares the records with the manifest before a run.
-type survey struct {
+// Records are the creation records, compared with the manifest. Options.Creations has their current form.
+type Records struct {
 	Options
-	standing *standing
-	dirs     map[string]string      // see locate
-	linked   map[string]string      // those of dirs that have a link on their way
-	kin      func() map[string]bool // see listKin
-	ids      func() map[string]bool // of Whole
+	Leftovers []*Leftover
+	Changed   []*model.Creation // the records that the journal lacks
 
-	left []*leftover
-	own  func() *owners // the claims of Whole
-	mu   sync.Mutex     // over all, which fills caches when it is asked
-	all  *owners        // see listAll
+	history   *history
+	dirs      map[string]string      // see Locate
+	linked    map[string]string      // those of dirs that have a link on their way
+	checkouts func() map[string]bool // see listCheckouts
+	ids       func() map[string]bool // of Whole
+
+	own func() *owners // the claims of Whole
+	mu  sync.Mutex     // over all, which fills caches when it is asked
+	all *owners        // see listAll
 
 	declared func() map[string]*model.Resource // those of Whole that are on
 
-	facts
-	spared  func() map[string]string // see listSpared
-	lasting func() map[string]bool   // see listLasting
+	details
+	spared    func() map[string]string // see listSpared
+	aboveKept func() map[string]bool   // see listAboveKept
 }
 
-// leftover is a record without an owner.
-type leftover struct {
+// Leftover is the record of an object that has left the manifest.
+type Leftover struct {
 	*model.Creation
-	doubt string     // why this run cannot tell that it has left the manifest
-	kept  string     // why it stays whatever the machine says
-	spec  model.Spec // of its type; nil when that removes nothing
-	moved bool       // it was found, and its resource now has another place
-	step  int        // index in Run.Manifest; -1 without a step
-	notes []string   // for its removal
+	Doubt string     // why this run cannot tell that it has left the manifest
+	Kept  string     // why it stays whatever the machine says
+	Spec  model.Spec // of its type; nil when that removes nothing
 
-	inTheWay bool // a declared resource needs its path for an entry of another kind
+	HasMoved   bool // it was found, and its resource now has another place
+	IsInTheWay bool // a declared resource needs its path for an entry of another kind
 }
 
-// newSurvey finds the objects that are left behind, and updates the records of everything else.
-func newSurvey(opts Options) (*survey, error) {
-	p := &survey{Options: opts, dirs: map[string]string{}, linked: map[string]string{}, standing: readStanding(opts.Last, opts.Creations)}
+// Review finds the objects that are left behind, and brings the other records up to date. It writes nothing.
+func Review(opts Options) *Records {
+	p := &Records{Options: opts, dirs: map[string]string{}, linked: map[string]string{}, history: readHistory(opts.Last, opts.Creations)}
 	p.respelled = map[model.CreationKey]model.CreationKey{}
 	p.own = sync.OnceValue(func() *owners { return newOwners(p.Whole, p.Sum) })
 	p.stamps, p.spared = newStamps(p.Whole, p.Origin, p.Sum), sync.OnceValue(p.listSpared)
-	p.lasting, p.kin = sync.OnceValue(p.listLasting), sync.OnceValue(func() map[string]bool { return p.listKin(opts.Creations) })
+	p.aboveKept, p.ids = sync.OnceValue(p.listAboveKept), sync.OnceValue(p.Whole.ListIDs)
+	p.checkouts = sync.OnceValue(func() map[string]bool { return p.listCheckouts(opts.Creations) })
 	p.dependents = sync.OnceValue(func() map[string][]string { return listDependents(p.Whole) })
 	p.restarts = sync.OnceValue(func() map[string][]string { return listRestarts(p.Whole) })
-	p.ids = sync.OnceValue(p.Whole.ListIDs)
-	var changed []*model.Creation
 	p.Creations = make([]*model.Creation, 0, len(opts.Creations))
 	off := sync.OnceValue(func() map[string]*model.Resource { return p.index(true) })
 	p.declared = sync.OnceValue(func() map[string]*model.Resource { return p.index(false) })
 	for _, c := range opts.Creations {
 		next := p.review(c, off)
 		if !isSame(next, c) {
-			changed = append(changed, next)
+			p.Changed = append(p.Changed, next)
 		}
 		if next.Key() != c.Key() {
-			changed = append(changed, dropped(c))
+			p.Changed = append(p.Changed, Dropped(c))
 		}
 		if next.ID != "" {
 			p.Creations = append(p.Creations, next)
 		}
 	}
-	changed = append(changed, p.recordLasting()...)
+	p.Changed = append(p.Changed, p.recordKept()...)
 	p.compareFiles()
-	for _, l := range p.left {
-		l.doubt = p.findDoubt(l.Creation, off()[l.ID])
-		l.kept = p.findObjection(l)
-		l.spec = p.makeRemoval(l.Creation, p.Prune && l.kept == "")
-		if l.spec == nil && l.kept == "" {
-			l.kept = p.explainNoRemoval(l)
+	for _, l := range p.Leftovers {
+		l.Doubt = p.findDoubt(l.Creation, off()[l.ID])
+		l.Kept = p.findObjection(l)
+		l.Spec = p.makeRemoval(l.Creation, p.Prune && l.Kept == "")
+		if l.Spec == nil && l.Kept == "" {
+			l.Kept = p.explainNoRemoval(l)
 		}
 	}
-	if p.Journal == nil {
-		return p, nil
-	}
-	return p, appendRecords(p.Journal, changed)
+	return p
 }
 
 // review returns the current form of a record, and notes it when it has no owner.
-func (p *survey) review(c *model.Creation, off func() map[string]*model.Resource) *model.Creation {
+func (p *Records) review(c *model.Creation, off func() map[string]*model.Resource) *model.Creation {
 	switch h, owned := p.findOwner(c); {
 	case c.Keep:
-		return p.reviewLasting(c, h, owned)
+		return p.reviewKept(c, h, owned)
 	case owned:
 		return p.reviewOwned(c, h)
 	case c.IsBaseline(), off()[c.ID] != nil && off()[c.ID].Keep:
-		return dropped(c)
+		return Dropped(c)
 	}
 	return p.reviewUnowned(c)
 }
 
-// reviewOwned gives a record the facts of the resource that claims its object.
-func (p *survey) reviewOwned(c *model.Creation, h holder) *model.Creation {
+// reviewOwned gives a record the details of the resource that claims its object.
+func (p *Records) reviewOwned(c *model.Creation, h holder) *model.Creation {
 	switch ref, _ := model.ParseRef(c.ID); {
 	case p.Prune && h.needsOtherKind(c):
-		return p.leave(c, &leftover{inTheWay: true})
+		return p.leave(c, &Leftover{IsInTheWay: true})
 	case h.resource.Keep || h.resource.Type != ref.Type && model.IsPiece(c.Part):
-		return dropped(c) // a piece ends with the content that replaces it
+		return Dropped(c) // a piece ends with the content that replaces it
 	case h.resource.Type == ref.Type:
-		next := ownedBy(*c, h.resource, p.Whole, p.facts)
+		next := ownedBy(*c, h.resource, p.Whole, p.details)
 		next.Part = h.choosePart(c)
 		return next
 	}
@@ -155,10 +145,10 @@ func (p *survey) reviewOwned(c *model.Creation, h holder) *model.Creation {
 }
 
 // reviewUnowned notes a record as left behind, unless it is of a parent that is still in use.
-func (p *survey) reviewUnowned(c *model.Creation) *model.Creation {
+func (p *Records) reviewUnowned(c *model.Creation) *model.Creation {
 	if c.Part == model.PartParent {
-		if p.lasting()[c.Name] {
-			return dropped(c)
+		if p.aboveKept()[c.Name] {
+			return Dropped(c)
 		}
 		if _, inUse := p.own().findBelow(c.Name); inUse {
 			return c
@@ -169,42 +159,42 @@ func (p *survey) reviewUnowned(c *model.Creation) *model.Creation {
 		mover = p.declared()[c.ID]
 	}
 	if mover != nil && mover.Keep {
-		return dropped(c)
+		return Dropped(c)
 	}
-	return p.leave(c, &leftover{moved: mover != nil})
+	return p.leave(c, &Leftover{HasMoved: mover != nil})
 }
 
 // leave notes a record as left behind, and returns its current form.
-func (p *survey) leave(c *model.Creation, l *leftover) *model.Creation {
+func (p *Records) leave(c *model.Creation, l *Leftover) *model.Creation {
 	next := *c
 	next.Left = cmp.Or(c.Left, p.Now)
 	if next.Rival == "" {
-		next.Rival = p.Rival
+		next.Rival = p.SameName
 	}
 	if p.Adopt || next.Rival == p.Path {
 		next.Rival = ""
 	}
-	if origin := findOrigin(c); origin != "" && origin != p.stamps()[originSetting] && (p.Adopt || p.kin()[origin]) {
+	if origin := findOrigin(c); origin != "" && origin != p.stamps()[originSetting] && (p.Adopt || p.checkouts()[origin]) {
 		next.Settings = slices.DeleteFunc(slices.Clone(next.Settings), func(s string) bool { return s == origin })
 	}
-	l.Creation, l.step = &next, -1
-	p.left = append(p.left, l)
+	l.Creation = &next
+	p.Leftovers = append(p.Leftovers, l)
 	return &next
 }
 
 // findOwner returns the claim that keeps a creation in the manifest, also by another path to it.
-func (p *survey) findOwner(c *model.Creation) (holder, bool) {
+func (p *Records) findOwner(c *model.Creation) (holder, bool) {
 	h, ok := p.own().find(c)
 	if ok || c.Kind != model.ObjectPath {
 		return h, ok
 	}
-	resolved := p.resolve(c.Name)
-	if h, ok = p.findUser(c.Key()); ok && h.resource != nil && h.IsExclusive() && !h.editsOnly(c) && p.resolve(h.Name) == resolved {
+	resolved := p.Resolve(c.Name)
+	if h, ok = p.findUser(c.Key()); ok && h.resource != nil && h.IsExclusive() && !h.editsOnly(c) && p.Resolve(h.Name) == resolved {
 		p.respelled[model.CreationKey{Object: h.Object, Part: c.Key().Part}] = c.Key()
 		return h, true
 	}
 	for _, tree := range p.own().trees {
-		if rest, below := strings.CutPrefix(resolved, p.Real(tree)+"/"); below && !isAtOrBelow(c.Name, tree) {
+		if rest, below := strings.CutPrefix(resolved, p.Real(tree)+"/"); below && !disk.IsWithin(c.Name, tree) {
 			respelled := *c
 			respelled.Name = path.Join(tree, rest)
 			if h, ok = p.own().find(&respelled); ok {
@@ -216,13 +206,13 @@ func (p *survey) findOwner(c *model.Creation) (holder, bool) {
 	return holder{}, false
 }
 
-// resolve returns a path without the links that lead to its directory.
-func (p *survey) resolve(name string) string {
+// Resolve returns a path without the links that lead to its directory.
+func (p *Records) Resolve(name string) string {
 	return path.Join(p.Real(path.Dir(name)), path.Base(name))
 }
 
-// locate is resolve with a cache, for one goroutine.
-func (p *survey) locate(name string) string {
+// Locate is Resolve with a cache, for one goroutine.
+func (p *Records) Locate(name string) string {
 	dir := path.Dir(name)
 	if p.dirs[dir] == "" {
 		if p.dirs[dir] = p.Real(dir); p.dirs[dir] != dir {
@@ -235,9 +225,9 @@ func (p *survey) locate(name string) string {
 	return path.Join(p.dirs[dir], path.Base(name))
 }
 
-// listSpellings returns the other names that the manifest and the records have for a path.
-func (p *survey) listSpellings(name string) (names []string) {
-	resolved := p.locate(name)
+// ListSpellings returns the other names that the manifest and the records have for a path.
+func (p *Records) ListSpellings(name string) (names []string) {
+	resolved := p.Locate(name)
 	for dir, target := range p.linked {
 		if rest, below := strings.CutPrefix(resolved, target+"/"); below {
 			names = append(names, path.Join(dir, rest))
@@ -247,7 +237,7 @@ func (p *survey) listSpellings(name string) (names []string) {
 }
 
 // index returns the resources whose when is false, or all others, by id and by alias.
-func (p *survey) index(off bool) map[string]*model.Resource {
+func (p *Records) index(off bool) map[string]*model.Resource {
 	byID := map[string]*model.Resource{}
 	for i := range p.Whole.Resources {
 		if r := &p.Whole.Resources[i]; (r.Off != "") == off {
@@ -257,7 +247,7 @@ func (p *survey) index(off bool) map[string]*model.Resource {
 	return byID
 }
 
-func (p *survey) makeRemoval(c *model.Creation, isStep bool) model.Spec {
+func (p *Records) makeRemoval(c *model.Creation, isStep bool) model.Spec {
 	ref, _ := model.ParseRef(c.ID)
 	at := slices.IndexFunc(p.Types, func(t model.Type) bool { return t.Name == ref.Type })
 	if at < 0 || p.Types[at].Remove == nil {
@@ -268,7 +258,7 @@ func (p *survey) makeRemoval(c *model.Creation, isStep bool) model.Spec {
 	return p.Types[at].Remove(left)
 }
 
-func (p *survey) explainNoRemoval(l *leftover) string {
+func (p *Records) explainNoRemoval(l *Leftover) string {
 	ref, _ := model.ParseRef(l.ID)
 	if !slices.ContainsFunc(p.Types, func(t model.Type) bool { return t.Name == ref.Type }) {
 		return "the folder of its type, types/" + ref.Type + ", is gone"
@@ -281,22 +271,22 @@ func leftoverOf(c *model.Creation) model.Leftover {
 }
 
 // findObjection returns why an object stays although it has no owner, or "".
-func (p *survey) findObjection(l *leftover) string {
+func (p *Records) findObjection(l *Leftover) string {
 	switch {
 	case l.Found && l.Kind == model.ObjectPath:
 		return "programs may keep their data among unpacked files"
 	case l.Found:
 		return "settle did not create it, or not all of it"
-	case !p.Prune && l.doubt != doubtOfFact && l.Rival == "": // --prune does not end these doubts
+	case !p.Prune && l.Doubt != doubtOfFact && l.Rival == "": // --prune does not end these doubts
 		return ""
-	case l.doubt != "":
-		return l.doubt
+	case l.Doubt != "":
+		return l.Doubt
 	}
 	switch h, ok := p.findUser(l.Key()); {
-	case !ok, l.inTheWay && h.resource != nil:
+	case !ok, l.IsInTheWay && h.resource != nil:
 		return ""
 	case p.isInTheWay(l.Creation, h):
-		l.inTheWay = true
+		l.IsInTheWay = true
 		return ""
 	case h.IsExclusive() && h.resource == nil:
 		return "it belongs to " + h.String()
@@ -307,20 +297,20 @@ func (p *survey) findObjection(l *leftover) string {
 
 // isInTheWay reports whether a claim is of a path below a former file. A former link is of use to
 // such a path, unless the resource would create the directory.
-func (p *survey) isInTheWay(c *model.Creation, h holder) bool {
+func (p *Records) isInTheWay(c *model.Creation, h holder) bool {
 	if c.Kind != model.ObjectPath || slices.Contains(c.Proofs, model.ProofOfDirectory) {
 		return false
 	}
-	name := p.resolve(c.Name)
+	name := p.Resolve(c.Name)
 	if p.Real(name) != name {
 		return h.resource != nil && h.resource.Footprint.Parents && h.IsExclusive() && strings.HasPrefix(h.Name, c.Name+"/")
 	}
-	return strings.HasPrefix(p.resolve(h.Name), name+"/")
+	return strings.HasPrefix(p.Resolve(h.Name), name+"/")
 }
 
 // findUser returns a claim that needs an object: of this manifest or another one, and under any
 // of the object's paths.
-func (p *survey) findUser(key model.CreationKey) (holder, bool) {
+func (p *Records) findUser(key model.CreationKey) (holder, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.all == nil {
@@ -330,12 +320,12 @@ func (p *survey) findUser(key model.CreationKey) (holder, bool) {
 	if ok || key.Kind != model.ObjectPath {
 		return h, ok
 	}
-	key.Name = p.resolve(key.Name)
+	key.Name = p.Resolve(key.Name)
 	return p.all.findUser(key)
 }
 
 // listAll returns the claims of all manifests, and the sources of this one.
-func (p *survey) listAll() *owners {
+func (p *Records) listAll() *owners {
 	all := newOwners(p.Whole, p.Sum)
 	for i := range p.Whole.Resources {
 		r := &p.Whole.Resources[i]
@@ -359,8 +349,8 @@ func (p *survey) listAll() *owners {
 	return all
 }
 
-// nameOwner is Ask.Owner for the resources of a type, which knows the entries of its own trees.
-func (p *survey) nameOwner(o model.Object, typ string) string {
+// NameOwner is Ask.Owner for the resources of a type, which knows the entries of its own trees.
+func (p *Records) NameOwner(o model.Object, typ string) string {
 	o.Name = storedName(o, p.Sum)
 	if h, ok := p.findUser(model.CreationKey{Object: o}); ok {
 		return h.String()
@@ -368,7 +358,7 @@ func (p *survey) nameOwner(o model.Object, typ string) string {
 	if o.Kind != model.ObjectPath {
 		return ""
 	}
-	if id := p.spared()[p.resolve(o.Name)]; id != "" {
+	if id := p.spared()[p.Resolve(o.Name)]; id != "" {
 		return id
 	}
 	for _, dir := range []string{path.Dir(o.Name), p.Real(path.Dir(o.Name))} {

@@ -10,10 +10,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// standing holds the facts that the applies of a manifest have left for the next pruning. The reports cannot
+// history holds what the applies of a manifest have left for the next pruning. The reports cannot
 // tell it, because a converged run has none. Its text is one line of JSON, and then the id of each
 // resource that has ever succeeded, after a mark and before a zero byte.
-type standing struct {
+type history struct {
 	Failing map[string]int64 `json:"failing,omitempty"` // by id: since when the resource fails
 	Waiting map[string]int64 `json:"waiting,omitempty"` // by id: since when its purge waits
 	Emptied map[string]int64 `json:"emptied,omitempty"` // by path: since when a file of Files is empty or missing
@@ -29,13 +29,13 @@ const (
 	markCommand   = 'c' // a command with a guard or creates, which leaves something on the machine
 )
 
-// readStanding reads the text of an earlier apply. Without one, the resources that have created
+// readHistory reads the text of an earlier apply. Without one, the resources that have created
 // something, and their subscribers, count as having succeeded.
-func readStanding(text []byte, creations []*model.Creation) *standing {
-	s := &standing{}
+func readHistory(text []byte, creations []*model.Creation) *history {
+	s := &history{}
 	head, ids, _ := bytes.Cut(text, []byte{'\n'})
 	if len(text) > 0 && json.Unmarshal(head, s) != nil {
-		s, text = &standing{}, nil
+		s, text = &history{}, nil
 	}
 	s.ids = ids
 	s.marks = sync.OnceValue(func() map[string]byte {
@@ -56,24 +56,31 @@ func readStanding(text []byte, creations []*model.Creation) *standing {
 }
 
 // findMark returns the mark of a resource, or 0 if it has never succeeded.
-func (s *standing) findMark(r *model.Resource, redact func(string) string) byte {
+func (s *history) findMark(r *model.Resource, redact func(string) string) byte {
 	return max(s.marks()[redact(r.ID())], s.marks()[redact(r.AliasID())])
 }
 
-// listCommands returns the ids that have markCommand.
-func (s *standing) listCommands() (ids []string) {
-	for entry := range bytes.SplitSeq(s.ids, []byte{0}) {
-		if len(entry) > 0 && entry[0] == markCommand {
-			ids = append(ids, string(entry[1:]))
+// ListDepartedCommands returns the ids of the commands with a guard or creates that have left the manifest.
+func (p *Records) ListDepartedCommands() (ids []string) {
+	for entry := range bytes.SplitSeq(p.history.ids, []byte{0}) {
+		if len(entry) == 0 || entry[0] != markCommand {
+			continue
+		}
+		if id := string(entry[1:]); p.declared()[id] == nil && !strings.Contains(id, "***") {
+			ids = append(ids, id)
 		}
 	}
 	return ids
 }
 
-// encode returns the text after a run. results are in the order of the manifest, and lack the
-// resources that were not selected.
-func (s *standing) encode(m *model.Manifest, results []model.Result, now int64, redact func(string) string) []byte {
+// EncodeHistory returns Options.Last for the next run. results are in the order of the manifest, and lack the
+// resources that were not selected. waiting has PurgeWaitsSince by id; nil keeps what is recorded.
+func (p *Records) EncodeHistory(results []model.Result, waiting map[string]int64) []byte {
+	s, m, redact := p.history, p.Whole, p.Redact
 	next := *s
+	if waiting != nil {
+		next.Waiting = waiting
+	}
 	next.Failing = map[string]int64{}
 	ids := make([]byte, 0, 32*len(m.Resources))
 	unselected := &model.Result{}
@@ -93,7 +100,7 @@ func (s *standing) encode(m *model.Manifest, results []model.Result, now int64, 
 		case fails:
 			next.Failing[id] = since
 		case o.Status == model.Failed:
-			next.Failing[id] = now
+			next.Failing[id] = p.Now
 		}
 	}
 	head, _ := json.Marshal(next) // strings and numbers only
@@ -105,14 +112,28 @@ func isResultOf(o *model.Result, r *model.Resource) bool {
 	return ref == r.Ref
 }
 
-func (s *standing) chooseMark(r *model.Resource, o *model.Result, redact func(string) string) byte {
+func (s *history) chooseMark(r *model.Resource, o *model.Result, redact func(string) string) byte {
 	switch {
 	case r.Off != "":
 		return 0
 	case o.Status != model.Stable && o.Status != model.Changed:
 		return s.findMark(r, redact)
-	case r.Type == commandType && (len(o.Guards) > 0 || r.Spec.About().Creates) && !r.Spec.About().Check && !r.Keep:
+	case r.Type == CommandType && (len(o.Guards) > 0 || r.Spec.About().Creates) && !r.Spec.About().Check && !r.Keep:
 		return markCommand
 	}
 	return markSucceeded
 }
+
+// FailsSince returns since when a resource has failed in every apply, in Unix nanoseconds.
+func (p *Records) FailsSince(r *model.Resource) (since int64, fails bool) {
+	since, fails = p.history.Failing[p.Redact(r.ID())]
+	return since, fails
+}
+
+// PurgeWaitsSince returns since when the purge of a directory has waited for a failure, or 0.
+func (p *Records) PurgeWaitsSince(dir *model.Resource) int64 {
+	return p.history.Waiting[p.Redact(dir.ID())]
+}
+
+// HasSucceeded reports whether a resource has succeeded in an earlier apply.
+func (p *Records) HasSucceeded(r *model.Resource) bool { return p.history.findMark(r, p.Redact) != 0 }

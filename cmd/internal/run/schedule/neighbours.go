@@ -1,17 +1,19 @@
-package prune
+package schedule
 
 import (
 	"path"
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
 )
 
 // neighbours finds the declared resources that have to do with a removal. All numbers are indexes
 // of resources.
 type neighbours struct {
-	*survey
+	*Schedule
 	byID      map[string]int
 	byClaim   map[model.Object][]int  // the owners and providers; paths also without links
 	byUse     map[string][]int        // by a path of Footprint.Uses
@@ -22,24 +24,24 @@ type neighbours struct {
 	departing map[string]bool         // the ids of the services whose units are left behind
 }
 
-func (p *survey) findNeighbours() *neighbours {
+func (s *Schedule) findNeighbours() *neighbours {
 	t := &neighbours{
-		survey: p, byID: map[string]int{}, byClaim: map[model.Object][]int{}, byUse: map[string][]int{}, byAfter: map[string][]int{},
+		Schedule: s, byID: map[string]int{}, byClaim: map[model.Object][]int{}, byUse: map[string][]int{}, byAfter: map[string][]int{},
 		readers: map[int][]model.Edge{}, readersOf: map[string][]model.Edge{}, departing: map[string]bool{},
 	}
-	for _, l := range p.left {
+	for _, l := range s.Leftovers {
 		if l.Kind == model.ObjectUnit {
 			t.departing[l.ID] = true
 		}
 	}
-	for n := range p.Selected.Resources {
-		r := &p.Selected.Resources[n]
+	for n := range s.Selected.Resources {
+		r := &s.Selected.Resources[n]
 		if r.Off != "" {
 			continue
 		}
 		t.byID[r.ID()], t.byID[r.AliasID()] = n, n
 		t.addClaims(n, r)
-		if isReader(r) {
+		if prune.IsReader(r) {
 			t.addReader(n, r)
 		}
 	}
@@ -51,7 +53,7 @@ func (t *neighbours) addClaims(n int, r *model.Resource) {
 		o := c.Object
 		switch o.Kind {
 		case model.ObjectPath:
-			o.Name = t.locate(o.Name)
+			o.Name = t.Locate(o.Name)
 		case model.ObjectPackage, repositoryKind:
 			o.Name = "" // any of them may replace any other
 		}
@@ -63,7 +65,7 @@ func (t *neighbours) addClaims(n int, r *model.Resource) {
 		t.byAfter[dir] = append(t.byAfter[dir], n)
 	}
 	for _, name := range r.Footprint.Uses {
-		t.byUse[t.locate(name)] = append(t.byUse[t.locate(name)], n)
+		t.byUse[t.Locate(name)] = append(t.byUse[t.Locate(name)], n)
 	}
 }
 
@@ -74,11 +76,11 @@ func (t *neighbours) addReader(n int, r *model.Resource) {
 	for _, e := range r.Upstream {
 		on, back := &t.Selected.Resources[e.On], model.Edge{On: n, Refresh: e.Refresh}
 		t.readers[e.On] = append(t.readers[e.On], back)
-		name := findOwnPath(on)
+		name := prune.FindOwnPath(on)
 		if name == "" {
 			continue
 		}
-		dir := path.Dir(t.locate(name))
+		dir := path.Dir(t.Locate(name))
 		if on.Footprint.Directory {
 			dir = t.Real(name)
 		}
@@ -106,11 +108,10 @@ func (t *neighbours) listBelow(dir string) (list []int) {
 
 // listSubscribers returns the former subscribers of a leftover. One that the manifest no longer has
 // may have been renamed: a subscriber to the same directory may take its place.
-func (t *neighbours) listSubscribers(l *leftover) (list []int) {
+func (t *neighbours) listSubscribers(l *prune.Leftover) (list []int, notes []string) {
 	if l.Part == model.PartParent {
-		return nil
+		return nil, nil
 	}
-	l.notes = nil
 	for _, id := range l.Subscribers {
 		if n, ok := t.byID[id]; ok {
 			list = append(list, n)
@@ -123,32 +124,32 @@ func (t *neighbours) listSubscribers(l *leftover) (list []int) {
 				list = append(list, e.On)
 			}
 		}
-		if len(list) == known && ref.Type == commandType {
-			l.notes = append(l.notes, "its removal does not refresh "+id+", which has left the manifest too")
+		if len(list) == known && ref.Type == prune.CommandType {
+			notes = append(notes, "its removal does not refresh "+id+", which has left the manifest too")
 		}
 	}
-	return list
+	return list, notes
 }
 
 // mayReplace reports whether a resource may do the work of a subscriber that has left: it is new, or
 // it has the same name in another instance. A service whose unit leaves has not been renamed.
 func (t *neighbours) mayReplace(r *model.Resource, former model.Ref) bool {
 	isSibling := strings.Contains(former.Name, "#") && path.Base(former.Name) == path.Base(r.Name)
-	return r.Type == former.Type && !t.departing[former.String()] && (isSibling || !t.hasSucceeded(r))
+	return r.Type == former.Type && !t.departing[former.String()] && (isSibling || !t.HasSucceeded(r))
 }
 
 // listReadersBeside returns the readers that depend on the directory of a leftover or on a file there.
-func (t *neighbours) listReadersBeside(l *leftover) []model.Edge {
+func (t *neighbours) listReadersBeside(l *prune.Leftover) []model.Edge {
 	if l.Kind != model.ObjectPath {
 		return nil
 	}
-	return t.readersOf[path.Dir(t.locate(l.Name))]
+	return t.readersOf[path.Dir(t.Locate(l.Name))]
 }
 
 // listReaders returns the commands and services that must not find a leftover beside its successor.
 // A file of a departing service has no readers by its directory: the file would take the service
 // along, before the successor has started.
-func (t *neighbours) listReaders(l *leftover, isOfService bool) (list []int) {
+func (t *neighbours) listReaders(l *prune.Leftover, isOfService bool) (list []int) {
 	if l.Part == model.PartParent {
 		return nil
 	}
@@ -179,23 +180,23 @@ func (t *neighbours) listConsumers(name string, below bool) []int {
 		if read.Match != nil {
 			return read.Match(name, below)
 		}
-		return read.By == model.ByInputs && (isAtOrBelow(name, read.Path) || below && isAtOrBelow(read.Path, name))
+		return read.By == model.ByInputs && (disk.IsWithin(name, read.Path) || below && disk.IsWithin(read.Path, name))
 	}
 	return slices.DeleteFunc(slices.Clone(t.inputs), func(n int) bool {
 		return !slices.ContainsFunc(t.Selected.Resources[n].Footprint.Reads, matches)
 	})
 }
 
-// listHeirs returns the resources that cannot succeed while a leftover has its path or its id.
-func (t *neighbours) listHeirs(l *leftover) (list []int) {
+// listReplacements returns the resources that cannot succeed while a leftover has its path or its id.
+func (t *neighbours) listReplacements(l *prune.Leftover) (list []int) {
 	if l.Kind != model.ObjectPath {
 		for _, id := range listIDs(l) {
 			list = append(list, t.byClaim[id]...)
 		}
 		return list
 	}
-	name := t.locate(l.Name)
-	if l.inTheWay {
+	name := t.Locate(l.Name)
+	if l.IsInTheWay {
 		list = append(t.listBelow(t.Real(l.Name)), t.byClaim[model.PathObject(name)]...)
 	}
 	for dir := path.Dir(name); len(dir) > 1; dir = path.Dir(dir) {
@@ -210,7 +211,7 @@ func (t *neighbours) listHeirs(l *leftover) (list []int) {
 
 // listIDs returns the ids that an account holds. Its proof begins with the id, and a comma follows
 // when a user has a group of its own.
-func listIDs(l *leftover) (ids []model.Object) {
+func listIDs(l *prune.Leftover) (ids []model.Object) {
 	for _, proof := range l.Proofs {
 		id, _, hasGroup := strings.Cut(proof, ",")
 		if l.Kind == model.ObjectUser {
@@ -224,16 +225,16 @@ func listIDs(l *leftover) (ids []model.Object) {
 }
 
 // listEditors returns the new or changed resources that edit the file of a departing piece.
-func (t *neighbours) listEditors(l *leftover) []int {
-	return slices.DeleteFunc(slices.Clone(t.byClaim[model.PathObject(t.locate(l.Name))]), func(n int) bool {
+func (t *neighbours) listEditors(l *prune.Leftover) []int {
+	return slices.DeleteFunc(slices.Clone(t.byClaim[model.PathObject(t.Locate(l.Name))]), func(n int) bool {
 		r := &t.Selected.Resources[n]
-		return r.ID() != l.ID && t.hasSucceeded(r)
+		return r.ID() != l.ID && t.HasSucceeded(r)
 	})
 }
 
 // listFollowers returns the resources that a leftover would disturb, and that run also when its
 // removal waits: packages after their sources.
-func (t *neighbours) listFollowers(l *leftover) (list []int) {
+func (t *neighbours) listFollowers(l *prune.Leftover) (list []int) {
 	if l.Kind == repositoryKind {
 		return t.byClaim[model.Object{Kind: model.ObjectPackage}]
 	}
@@ -244,7 +245,7 @@ func (t *neighbours) listFollowers(l *leftover) (list []int) {
 }
 
 // listSuccessors returns the resources that may take the place of a leftover.
-func (t *neighbours) listSuccessors(l *leftover) (list []int) {
+func (t *neighbours) listSuccessors(l *prune.Leftover) (list []int) {
 	if n, ok := t.byID[l.ID]; ok {
 		list = append(list, n)
 	}

@@ -1,4 +1,4 @@
-package prune
+package walk
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -27,50 +28,50 @@ type useCache struct {
 	owning  map[string][]model.Object // the packages of the departing paths; nil until it is needed
 }
 
-// findUse returns why the object of a step is still in use, or "".
-func (s *step) findUse(ctx context.Context, ask model.Ask) (string, error) {
-	p, l := s.run, s.of
-	for _, on := range s.before {
-		if on.inUse != "" && slices.Contains(on.of.After, l.ID) {
-			return on.of.ID + " stays, and depends on it", nil
+// findUse returns why the object of a removal is still in use, or "".
+func (w *Walk) findUse(ctx context.Context, ask model.Ask, r *removal) (string, error) {
+	l := r.Of
+	for _, on := range r.Before {
+		if w.removalAt(on.Index).inUse != "" && slices.Contains(on.Of.After, l.ID) {
+			return on.Of.ID + " stays, and depends on it", nil
 		}
 	}
-	if model.IsPiece(l.Part) || l.inTheWay {
+	if model.IsPiece(l.Part) || l.IsInTheWay {
 		return "", nil
 	}
-	id, holders, err := p.findUsers(ctx, ask, l)
+	id, holders, err := w.findUsers(ctx, ask, l)
 	if id != "" {
 		return id + " still needs it", nil
 	}
 	for _, o := range holders {
-		if !p.isLeaving(ctx, ask, o) {
+		if !w.isLeaving(ctx, ask, o) {
 			return "it belongs to the " + o.String() + " now", nil
 		}
 	}
 	return "", err
 }
 
-// isLeaving reports whether a step of this run removes an object.
-func (p *Run) isLeaving(ctx context.Context, ask model.Ask, o model.Object) bool {
-	at := slices.IndexFunc(p.steps, func(s *step) bool { return s.of != nil && s.of.Object == o })
+// isLeaving reports whether a removal of this run removes an object.
+func (w *Walk) isLeaving(ctx context.Context, ask model.Ask, o model.Object) bool {
+	at := slices.IndexFunc(w.removals, func(r *removal) bool { return r.Of != nil && r.Of.Object == o })
 	if at < 0 {
 		return false
 	}
-	s := p.steps[at]
-	if result := p.resultOf(s.index); result != nil {
+	r := w.removals[at]
+	if result := w.resultOf(r.Index); result != nil {
 		return result.Keep == ""
 	}
-	if s.predicted == nil {
-		s.predicted = new(s.predict(ctx, ask))
+	if r.predicted == nil {
+		r.predicted = new(r.predict(ctx, ask))
 	}
-	return s.predicted.Keep == ""
+	return r.predicted.Keep == ""
 }
 
 // findUsers returns a resource that needs a leftover, or else the packages that have its path.
-func (p *Run) findUsers(ctx context.Context, ask model.Ask, l *leftover) (id string, holders []model.Object, err error) {
-	p.using.Lock()
-	defer p.using.Unlock()
-	u, err := p.listUses(ctx, ask)
+func (w *Walk) findUsers(ctx context.Context, ask model.Ask, l *prune.Leftover) (id string, holders []model.Object, err error) {
+	w.using.Lock()
+	defer w.using.Unlock()
+	u, err := w.listUses(ctx, ask)
 	if err != nil {
 		return "", nil, err
 	}
@@ -78,49 +79,51 @@ func (p *Run) findUsers(ctx context.Context, ask model.Ask, l *leftover) (id str
 	switch {
 	case id != "" || ask.SkipGuards:
 	case l.Kind == model.ObjectPackage:
-		err = p.findHolders(ctx, u)
+		err = w.findHolders(ctx, u)
 		id = u.holders[l.Object]
 	case l.Kind == model.ObjectPath:
-		if id = u.objects[model.PathObject(p.resolve(l.Name))]; id == "" {
-			holders, err = p.findPackages(ctx, l)
+		if id = u.objects[model.PathObject(w.Resolve(l.Name))]; id == "" {
+			holders, err = w.findPackages(ctx, l)
 		}
 	}
 	return id, holders, err
 }
 
 // spareUsed returns the Ask.Owner of a purge, which also names the resources that use a path.
-func (p *Run) spareUsed(ctx context.Context, ask model.Ask) func(model.Object) string {
+func (w *Walk) spareUsed(ctx context.Context, ask model.Ask) func(model.Object) string {
 	return func(o model.Object) string {
 		if owner := ask.Owner(o); owner != "" {
 			return owner
 		}
-		p.using.Lock()
-		defer p.using.Unlock()
-		u, _ := p.listUses(ctx, ask) // a service reports the error itself
-		return u.objects[model.PathObject(p.resolve(o.Name))]
+		w.using.Lock()
+		defer w.using.Unlock()
+		u, _ := w.listUses(ctx, ask) // a service reports the error itself
+		return u.objects[model.PathObject(w.Resolve(o.Name))]
 	}
 }
 
 // listUses returns the objects that the declared resources use now. A link also uses its former target until
 // its resource has succeeded.
-func (p *Run) listUses(ctx context.Context, ask model.Ask) (u *uses, err error) {
-	ended := p.countEnded()
-	if p.known != nil && p.knownAt == ended {
-		return p.known, nil
+func (w *Walk) listUses(ctx context.Context, ask model.Ask) (u *uses, err error) {
+	w.ended.Lock()
+	ended := w.count
+	w.ended.Unlock()
+	if w.known != nil && w.knownAt == ended {
+		return w.known, nil
 	}
-	p.known, p.knownAt, p.owning = nil, ended, nil
+	w.known, w.knownAt, w.owning = nil, ended, nil
 	u = &uses{objects: map[model.Object]string{}}
-	done := p.listSucceeded()
-	for i := range p.Whole.Resources {
-		r := &p.Whole.Resources[i]
+	done := w.listSucceeded()
+	for i := range w.Whole.Resources {
+		r := &w.Whole.Resources[i]
 		for j := 0; r.Off == "" && j < len(r.Footprint.Uses); j++ {
-			p.addUse(u, model.PathObject(r.Footprint.Uses[j]), r.ID())
+			w.addUse(u, model.PathObject(r.Footprint.Uses[j]), r.ID())
 		}
 		if r.Footprint.Leaf && len(r.Footprint.Uses) > 0 && len(r.Objects) > 0 && !done[r.ID()] {
-			p.addUse(u, model.PathObject(findOwnPath(r)), r.ID())
+			w.addUse(u, model.PathObject(prune.FindOwnPath(r)), r.ID())
 		}
 	}
-	for _, typ := range p.Types {
+	for _, typ := range w.Types {
 		if typ.Usage.Needs == nil || ask.SkipGuards {
 			continue
 		}
@@ -129,21 +132,34 @@ func (p *Run) listUses(ctx context.Context, ask model.Ask) (u *uses, err error) 
 			return u, err
 		}
 		for _, o := range slices.SortedFunc(maps.Keys(needs), compareObjects) {
-			p.addUse(u, o, needs[o])
+			w.addUse(u, o, needs[o])
 		}
 	}
-	p.known = u
+	w.known = u
 	return u, nil
+}
+
+// listSucceeded returns the ids of the resources that are as declared by now, or in a plan will be.
+func (w *Walk) listSucceeded() map[string]bool {
+	w.ended.Lock()
+	defer w.ended.Unlock()
+	ids := map[string]bool{}
+	for _, o := range w.results {
+		if o != nil && !o.Blocks() && !hasFailed(o) && !model.HasCause(o.Causes, model.CauseGuard) {
+			ids[o.ID] = true
+		}
+	}
+	return ids
 }
 
 func compareObjects(a, b model.Object) int { return strings.Compare(a.String(), b.String()) }
 
-func (p *Run) addUse(u *uses, o model.Object, id string) {
+func (w *Walk) addUse(u *uses, o model.Object, id string) {
 	if o.Kind != model.ObjectPath {
 		u.objects[o] = id
 		return
 	}
-	for _, name := range slices.Compact([]string{o.Name, p.resolve(o.Name), p.Real(o.Name)}) {
+	for _, name := range slices.Compact([]string{o.Name, w.Resolve(o.Name), w.Real(o.Name)}) {
 		u.paths = append(u.paths, name)
 		for ; len(name) > 1 && u.objects[model.PathObject(name)] == ""; name = path.Dir(name) {
 			u.objects[model.PathObject(name)] = id
@@ -152,11 +168,11 @@ func (p *Run) addUse(u *uses, o model.Object, id string) {
 }
 
 // findHolders finds the packages without which a used path would be gone.
-func (p *Run) findHolders(ctx context.Context, u *uses) error {
+func (w *Walk) findHolders(ctx context.Context, u *uses) error {
 	if u.holders != nil {
 		return nil
 	}
-	holders, err := p.askHolders(ctx, u.paths)
+	holders, err := w.askHolders(ctx, u.paths)
 	if err != nil {
 		return err
 	}
@@ -170,22 +186,22 @@ func (p *Run) findHolders(ctx context.Context, u *uses) error {
 }
 
 // findPackages returns the packages that have the path of a leftover. It asks for all leftovers at once.
-func (p *Run) findPackages(ctx context.Context, l *leftover) (list []model.Object, err error) {
-	if p.owning == nil {
+func (w *Walk) findPackages(ctx context.Context, l *prune.Leftover) (list []model.Object, err error) {
+	if w.owning == nil {
 		var paths []string
-		for _, s := range p.steps {
-			if s.of != nil && s.of.Kind == model.ObjectPath {
-				paths = append(paths, s.of.Name)
+		for _, r := range w.removals {
+			if r.Of != nil && r.Of.Kind == model.ObjectPath {
+				paths = append(paths, r.Of.Name)
 			}
 		}
-		p.owning, err = p.askHolders(ctx, paths)
+		w.owning, err = w.askHolders(ctx, paths)
 	}
-	return p.owning[l.Name], err
+	return w.owning[l.Name], err
 }
 
-func (p *Run) askHolders(ctx context.Context, paths []string) (map[string][]model.Object, error) {
+func (w *Walk) askHolders(ctx context.Context, paths []string) (map[string][]model.Object, error) {
 	all := map[string][]model.Object{}
-	for _, typ := range p.Types {
+	for _, typ := range w.Types {
 		if typ.Usage.Holders == nil || len(paths) == 0 {
 			continue
 		}

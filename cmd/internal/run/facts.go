@@ -1,0 +1,112 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// lookAhead reads the declared facts for which nothing is due before the run, and loads the manifest with them.
+// It plans the resources that the facts require. It leaves all that to the run when the state says that the
+// run may have to wait, or is refused.
+func (j *Request) lookAhead(ctx context.Context, l *Loaded) {
+	if l.Refused != nil || len(l.facts.Unread) == 0 {
+		return
+	}
+	memory, ok := j.peekState(l)
+	preview := func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+		t.Ask.Recall = l.options.guards.Recall
+		return engine.Preview(ctx, t)
+	}
+	for goesOn := ok; goesOn && l.Refused == nil; {
+		l.facts.MoveRefreshes(l.Whole, memory.Owed, &memory, "")
+		memory.Owe(oweByHand(l.Whole, j.Refresh, l.Report.Run))
+		readable, required := l.facts.ListReadable(j.saved)
+		var planned []model.Result
+		if len(required) > 0 {
+			plan := &model.Plan{Manifest: model.Selection{Only: required}.Select(l.Whole), Memory: memory}
+			opts := engine.Options{Act: preview, Jobs: l.Whole.Parallel, SkipGuards: j.SkipGuards, Journal: engine.NoJournal{}, Now: time.Now}
+			planned, _ = engine.Run(ctx, plan, opts) // only a journal or a saved plan makes an error
+		}
+		goesOn = l.facts.ReadSettled(ctx, readable, planned)
+		if goesOn || len(required) > 0 { // after a plan alone too: types keep what they have foreseen
+			l.decode(ctx)
+		}
+	}
+}
+
+// peekState reads the state without its lock. ok is false when an apply cannot go on from it at once.
+func (j *Request) peekState(l *Loaded) (memory model.Memory, ok bool) {
+	store, err := state.Locate(j.StateDir, l.Manifest.Identity)
+	if err != nil || j.NoState || l.Manifest.Identity == "" {
+		return model.Replay(nil), true
+	}
+	snap, err := store.Read()
+	pause, _ := store.Paused(time.Now()) // the run reports an error
+	if err != nil || j.Mode == "apply" && j.saved == nil && (snap.Active != nil || pause != nil) {
+		return memory, false
+	}
+	l.read.Load, l.lookedAt = store.ReadInputs, snap.Position()
+	return snap.Memory(), true
+}
+
+// readFacts reads the facts that are ready after a pass, and loads the manifest with them. Where that
+// does not help, the resources that wait fail in the next pass.
+func (r *run) readFacts(ctx context.Context, ready []string) {
+	l := r.l
+	if !l.facts.Read(ctx, ready, r.done) { // another pass would end at the same resource
+		l.facts.Abandon(l.Whole, errors.New("it uses a fact that cannot be read on this machine"))
+	} else if err := r.loadAgain(ctx); err != nil {
+		l.facts.Abandon(l.Whole, err)
+	}
+	r.err = errors.Join(r.state.followFacts(l, true), r.saveClaims())
+}
+
+// loadAgain replaces the manifest by one with the facts that the run has read, if that one is valid.
+func (r *run) loadAgain(ctx context.Context) error {
+	next := *r.l
+	next.decode(ctx)
+	if next.Refused != nil {
+		cause := next.Refused.Error()
+		if problems := next.Report.Problems; len(problems) > 0 {
+			cause = problems[0].Pos.String() + ": " + problems[0].Advice.String()
+		}
+		return errors.New("the manifest is not valid with the facts: " + cause)
+	}
+	known := r.l.Report.Warnings
+	added := slices.DeleteFunc(next.Report.Warnings, func(w model.Problem) bool { return slices.Contains(known, w) })
+	next.Report.Warnings = slices.Concat(known, added)
+	next.Manifest = next.facts.Succeed(r.l.Manifest, next.Whole, r.Selection, r.planned)
+	*r.l = next
+	return nil
+}
+
+// followFacts brings the state up to date with the names that resources have with the facts so far.
+func (m *memory) followFacts(l *Loaded, hasWalked bool) error {
+	if m.locked == nil {
+		l.facts.MoveRefreshes(l.Whole, m.Owed, &m.Memory, l.Report.Run)
+		return nil
+	}
+	owed := m.Owed
+	if hasWalked {
+		now := m.locked.Memory()
+		owed, m.Creations = now.Owed, now.Creations
+	}
+	return m.Append(append(l.facts.MoveRefreshes(l.Whole, owed, &m.Memory, l.Report.Run), l.facts.DropLastStates(l.Whole, &m.Memory)...), false)
+}
+
+// checkFactsSavable refuses to save a plan that does not know which resources exist.
+func (j *Request) checkFactsSavable(l *Loaded) {
+	if !j.savesPlan() || l.Refused != nil {
+		return
+	}
+	if err := l.facts.CheckSavable(l.Manifest); err != nil {
+		l.Refuse(exit.Refuse(exit.Usage, "%w", err))
+	}
+}

@@ -1,0 +1,159 @@
+package run
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"os"
+	"runtime"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/resources"
+)
+
+// Request is an apply or a plan of one or several manifests. A field without a comment is the flag of its name.
+type Request struct {
+	Mode      string // apply or plan
+	Selection model.Selection
+	Refresh   []string
+	Parallel  *int
+	Labels    map[string]string
+	Keep      int
+
+	StateDir, OnMissingState string
+	Grace, LockTimeout       time.Duration
+
+	Strict, FailFast, CleanEnv, NoState, Adopt, DetailedExitcode bool
+	Prune, PruneNow, SkipGuards, AskHelpers                      bool
+
+	ReplacesFact bool   // it has --fact or --facts-file
+	InPipeline   bool   // it runs in a CI system, which often loses the state
+	Out          string // where the plan is saved, "" for nowhere
+	KeepPlan     bool   // keep the plan for HoldToShown
+	PlanFile     string // the file of the saved plan that apply is held to
+
+	made      *model.SavedPlan // the plan that this request has made
+	loaded    []*Loaded        // all manifests of this command
+	together  []string         // absolute paths of all manifests of this command
+	confirmed bool             // apply is held to the plan that --confirm has shown
+	saved     *model.SavedPlan // the plan that apply is held to
+
+	planned  map[string]model.SavedDecision // of saved, by id
+	readings map[string]model.Reading       // the facts that the plan of --confirm has read
+}
+
+// World returns the settings that resource types need: of this process and of the flags.
+func (j *Request) World() resources.World {
+	w := resources.World{Environ: os.Environ(), CleanEnv: j.CleanEnv, Grace: j.Grace}
+	if !j.NoState {
+		w.StateDir, _ = journal.Dir(j.StateDir, os.Getenv, os.Geteuid()) // openState reports the error
+	}
+	return w
+}
+
+// LoadOptions returns how to load the manifests of the request.
+func (j *Request) LoadOptions(values Values) LoadOptions {
+	return LoadOptions{Mode: j.Mode, Strict: j.Strict, refresh: j.Refresh, World: j.World(), Values: values, readings: j.readings}
+}
+
+// Prepare selects the resources of the loaded manifests, and refuses those that cannot run. It sees
+// every manifest before any runs, so that nothing runs when one of them has a problem.
+func (j *Request) Prepare(ctx context.Context, all []*Loaded) {
+	j.loaded = all
+	for i, l := range all {
+		l.facts.SkipCommands = j.SkipGuards
+		if i == 0 || j.Mode == "plan" { // an earlier manifest may change the facts of a later one
+			j.lookAhead(ctx, l)
+		}
+	}
+	j.Selection.Only = SelectResources(all, j.Selection).Only // a saved plan names resources with their types
+	for _, l := range all {
+		if l.Refused == nil {
+			j.together = append(j.together, manifestPath(l))
+		}
+	}
+	j.Refresh = resolveRefreshes(all, j.Refresh)
+	for _, l := range all {
+		if l.Refused == nil {
+			j.checkPermission(l)
+			j.checkSavable(l)
+			j.checkFactsSavable(l)
+		}
+	}
+	addProcessor(j, all)
+}
+
+// checkPermission refuses a manifest that this user, or this system, cannot run. It is
+// checked before anything runs.
+func (j *Request) checkPermission(l *Loaded) {
+	if runtime.GOOS == "windows" {
+		l.Refuse(exit.Refuse(exit.Usage, "%s: settle %s does not work on Windows; validate, graph, list, schema and explain do", l.Report.Manifest, j.Mode))
+		return
+	}
+	if os.Geteuid() == 0 {
+		return
+	}
+	for i := range l.Manifest.Resources {
+		r := &l.Manifest.Resources[i]
+		user := r.Spec.About().User
+		switch {
+		case user == "", r.Off != "":
+		case j.Mode == "plan":
+			l.Report.Warnings = append(l.Report.Warnings, model.Problem{
+				Pos: r.Pos, ID: r.ID(), Property: "user", Advice: model.Advice{Message: fmt.Sprintf("apply has to be root to run it as %s", user)},
+			})
+		default:
+			l.Refuse(exit.Refuse(exit.Denied, "%s: %s runs as %s: only root may do that, so run settle as root", r.Pos, r.ID(), user))
+			return
+		}
+	}
+}
+
+func parallelism(j *Request, m *model.Manifest) int {
+	if j.Parallel != nil {
+		return *j.Parallel
+	}
+	return m.Parallel
+}
+
+// sum returns how a saved plan sums up texts that may hold secrets: with the key of
+// the state directory. With create it makes a missing key, and returns nil when it
+// cannot. Without create no sum of a missing key equals a saved one.
+func (j *Request) sum(create bool) model.KeyedSum {
+	dir, err := journal.Dir(j.StateDir, os.Getenv, os.Geteuid())
+	if err != nil { // the run fails for it anyway
+		dir = ""
+	}
+	key := journal.Key(dir)(false)
+	if key == nil && create {
+		if key = journal.MakeKey(dir); key == nil {
+			return nil
+		}
+	}
+	return func(text string) string {
+		mac := hmac.New(sha256.New, key)
+		mac.Write([]byte(text))
+		return hex.EncodeToString(mac.Sum(nil))
+	}
+}
+
+// addProcessor gives the Go scheduler one processor more than there are jobs that
+// wait for commands. Without it the scheduler's monitor wakes every 20 µs to take
+// a processor from a job that waits: with two jobs on two cores that was a third
+// of all context switches and a twentieth of the CPU time. GOMAXPROCS wins.
+func addProcessor(j *Request, all []*Loaded) {
+	most := 0
+	for _, l := range all {
+		if l.Manifest != nil {
+			most = max(most, parallelism(j, l.Manifest))
+		}
+	}
+	if n := runtime.GOMAXPROCS(0); most >= n && os.Getenv("GOMAXPROCS") == "" {
+		runtime.GOMAXPROCS(n + 1)
+	}
+}

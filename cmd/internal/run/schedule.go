@@ -1,0 +1,88 @@
+package run
+
+import (
+	"os"
+	"sync"
+
+	"github.com/settle-cm/settle/cmd/internal/run/prune"
+	"github.com/settle-cm/settle/cmd/internal/run/schedule"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/files"
+	"github.com/settle-cm/settle/providers/journal"
+)
+
+// describe returns the input of the next schedule.
+func (r *run) describe() schedule.Input {
+	l := r.l
+	opts := prune.Options{
+		Whole: l.Whole, Creations: r.state.Creations, Now: r.began.UnixNano(), Sum: r.lazySum(), Redact: l.Redactor.Redact,
+		Real: files.Real, Exists: files.Exists, Warnings: l.Report.Warnings, Files: l.Files.Read, Levels: l.Files.Listed,
+		Prune: r.Prune || l.Whole.Prune, Confirmed: r.Prune, Path: manifestPath(l), SameName: findSameName(r.state.Manifest, l), Adopt: r.Adopt,
+	}
+	opts.Types = addRecordedTypes(l.Source, l.types, opts.Creations)
+	opts.Others = func() [][]byte { return r.listOtherClaims(l, opts.Sum) }
+	if l.Report.State.Dir != "" {
+		opts.Last = journal.Store{Dir: l.Report.State.Dir, Identity: l.Whole.Identity}.ReadStanding()
+	}
+	if guest := l.options.Guest; guest != nil {
+		opts.Origin = guest.Origin()
+		opts.Real = func(path string) string { return guest.Settled(files.Real(path)) }
+	}
+	return schedule.Input{
+		Review: opts, Selected: l.Manifest, Done: r.done,
+		Unread: l.facts.Unread, Blocked: l.facts.Blocked, Waited: l.facts.Waited, LastStates: r.state.LastStates,
+		IsPlan: r.Mode == "plan", IsPartial: !r.Selection.SelectsAll(), ReplacesFact: r.ReplacesFact, PruneNow: r.PruneNow,
+		FailFast: r.FailFast || l.Whole.FailFast,
+	}
+}
+
+// lazySum returns a sum that reads its key on first use. Most runs need none.
+func (r *run) lazySum() model.KeyedSum {
+	sum := sync.OnceValue(func() model.KeyedSum { return r.sum(false) })
+	return func(text string) string { return sum()(text) }
+}
+
+// saveClaims tells the other manifests of the state directory which objects this one has.
+func (r *run) saveClaims() error {
+	if r.state.locked == nil {
+		return nil
+	}
+	if prune.HasObjects(r.l.Whole) {
+		journal.Key(r.l.Report.State.Dir)(true) // for the digests; without it, objects are kept
+	}
+	if len(r.l.facts.Unread) > 0 { // the list of the last run knows more
+		return nil
+	}
+	return r.state.locked.SaveObjects(prune.ListClaims(r.l.Whole, r.lazySum(), r.l.Redactor.Redact))
+}
+
+// saveHistory saves what the next pruning has to know of this apply.
+func (r *run) saveHistory() error {
+	if r.state.locked == nil {
+		return nil
+	}
+	if text := r.last.History(r.results); text != nil {
+		return r.state.locked.SaveStanding(text)
+	}
+	return nil
+}
+
+// findSameName returns the other manifest file from which the state was last applied, or "".
+func findSameName(recorded string, l *Loaded) string {
+	if _, err := os.Stat(recorded); err == nil && l.Whole.Path == "-" {
+		return recorded
+	}
+	return journal.FindRival(recorded, manifestPath(l))
+}
+
+// listOtherClaims returns the claims of the other manifests of the state directory, and of those
+// that this command is going to apply.
+func (j *Request) listOtherClaims(l *Loaded, sum model.KeyedSum) [][]byte {
+	lists := journal.Store{Dir: l.Report.State.Dir, Identity: l.Whole.Identity}.ReadOtherObjects()
+	for _, other := range j.loaded {
+		if other != l && other.Whole != nil {
+			lists = append(lists, prune.ListClaims(other.Whole, sum, other.Redactor.Redact))
+		}
+	}
+	return lists
+}

@@ -1,0 +1,189 @@
+package schedule_test
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/facts"
+	"github.com/settle-cm/settle/cmd/internal/run/prune"
+	"github.com/settle-cm/settle/cmd/internal/run/schedule"
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources"
+)
+
+// declarations are the resources of the questions. The fact v requires exec#unpack.
+var declarations = map[string]string{
+	"ann":    "user: [ann: {uid: 1500}]",
+	"bob":    "user: [bob: {uid: 1500}]",
+	"old":    "file: [old: {path: /srv/conf/old, content: x, notify: exec#reload}]",
+	"new":    "file: [new: {path: /srv/conf/new, content: x}]",
+	"conf":   "file: [conf: {path: /srv/conf, ensure: directory, purge: true}]",
+	"late":   "file: [late: {path: /srv/late, content: '${host.v}'}]",
+	"unpack": "exec: [unpack: {command: 'true'}]",
+	"backup": "exec: [backup: {command: 'true'}]",
+	"test":   "exec: [test: {command: 'true', require: file#new}]",
+	"reload": "exec: [reload: {command: 'true', on_refresh: run}]",
+}
+
+// questions each apply the manifest before, in which the resource failing fails, and ask for the schedule of the
+// manifest now. The answer has the walk in its order, and then what waits or stays.
+var questions = []struct {
+	name, before, now, failing string
+	factError                  bool
+	flags                      schedule.Input
+	want                       string
+}{
+	{name: "a leaver goes last", before: "ann backup", now: "backup", want: "exec#backup; user#ann; exec#backup holds user#ann"},
+	{name: "a leaver, and an old failure", before: "ann backup", failing: "exec#backup", now: "backup", want: "exec#backup; user#ann"},
+	{
+		name: "a leaver, and an old failure that ends the run", before: "ann backup", failing: "exec#backup", now: "backup", flags: schedule.Input{FailFast: true},
+		want: "user#ann (is not held by exec#backup); exec#backup",
+	},
+	{name: "a leaver whose uid is needed", before: "ann", now: "backup bob", want: "exec#backup; user#ann (is replaced by user#bob); user#bob; exec#backup holds user#ann; user#bob holds user#ann"},
+	{
+		name: "a leaver, and a fact that waits", before: "ann", now: "unpack late backup",
+		want: "exec#unpack; file#late uses fact#v; exec#backup follows file#late; user#ann needs the paths that depend on fact#v; read fact#v",
+	},
+	{
+		name: "a leaver, and a failing fact", before: "ann", now: "unpack late", factError: true,
+		want: "exec#unpack; file#late; user#ann stays: a run that cannot read host.v removes nothing",
+	},
+	{
+		name: "a leaver, and a fact whose requirement has failed", before: "ann", now: "unpack late", factError: true, flags: schedule.Input{Blocked: map[string]bool{"fact#v": true}},
+		want: "exec#unpack; file#late; user#ann stays: a failed resource keeps host.v from being read; --prune-now removes without waiting",
+	},
+	{
+		name: "a leaver, and a selection", before: "ann", now: "backup", flags: schedule.Input{IsPartial: true},
+		want: "exec#backup; user#ann stays: a run with --only, --tags or --skip-tags removes nothing",
+	},
+	{
+		name: "a file goes before its subscriber", before: "old reload", failing: "exec#reload", now: "reload",
+		want: "file#old (refreshes exec#reload); exec#reload",
+	},
+	{
+		name: "a subscriber waits with the removal for a fact", before: "old reload", now: "reload unpack late",
+		want: "exec#unpack; exec#reload subscribed to file#old; file#late uses fact#v; file#old needs the paths that depend on fact#v; read fact#v",
+	},
+	{
+		name: "a successor that has never succeeded holds, however long it has failed", before: "old reload new", failing: "file#new", now: "new",
+		want: "file#new; file#old; file#new holds file#old",
+	},
+	{name: "--prune-now", before: "old reload", failing: "exec#reload", now: "backup", flags: schedule.Input{PruneNow: true}, want: "file#old (--prune-now); exec#backup"},
+	{
+		name: "a purge goes before a reader of its directory", now: "conf new test",
+		want: "file#conf; file#new; file#conf (purge) (is read by exec#test); exec#test; file#conf holds file#conf (purge); file#new holds file#conf (purge); exec#test holds file#conf (purge)",
+	},
+	{
+		name: "a purge ends a pass, but not for what the fact requires", now: "conf backup unpack late",
+		want: "exec#unpack; file#conf needs the paths that depend on fact#v; exec#backup follows file#conf; file#late uses fact#v; file#conf needs the paths that depend on fact#v; read fact#v",
+	},
+	{name: "a plan has one pass", before: "ann", now: "unpack late", flags: schedule.Input{IsPlan: true, PruneNow: true}, want: "exec#unpack; file#late; user#ann"},
+}
+
+func TestSchedule(t *testing.T) {
+	for _, q := range questions {
+		t.Run(q.name, func(t *testing.T) {
+			in := q.flags
+			in.Review, in.Unread = load(t, q.now, q.factError)
+			in.Review.Creations, in.Review.Last = apply(t, q.before, q.failing)
+			in.Selected, in.Review.Now = in.Review.Whole, 2
+			given := fmt.Sprintf("%+v", in.Selected)
+			if got := describe(schedule.New(in)); got != q.want {
+				t.Errorf("got  %s\nwant %s", got, q.want)
+			}
+			if fmt.Sprintf("%+v", in.Selected) != given {
+				t.Error("the schedule has changed its manifest")
+			}
+		})
+	}
+}
+
+// load returns the manifest with some declarations, on a machine without files.
+func load(t *testing.T, names string, factError bool) (prune.Options, []model.Fact) {
+	t.Helper()
+	text := "edition: 3\nresources:\n  - exec: []\n"
+	for name := range strings.FieldsSeq(names) {
+		text += "  - " + declarations[name] + "\n"
+	}
+	if strings.Contains(names, "late") {
+		text += "facts: {v: {command: 'true', require: exec#unpack}}\n"
+	}
+	read := manifests.Read(run.ShareBudget(manifests.Source{Path: "settle.yaml", Dir: "/site", Bytes: []byte(text)}, resources.World{}))
+	if len(read.Problems) > 0 {
+		t.Fatal(read.Problems)
+	}
+	if factError {
+		new(facts.Facts{Unread: read.Facts}).Abandon(read.Manifest, errors.New("exit 1"))
+	}
+	same := func(text string) string { return text }
+	return prune.Options{
+		Whole: read.Manifest, Types: read.Types, Prune: true, Now: 1, Redact: same, Real: same, Sum: func(text string) string { return fmt.Sprintf("%24x", text) },
+		Exists: func(string) bool { return false }, Others: func() [][]byte { return nil },
+	}, read.Facts
+}
+
+// tape is a journal in memory.
+type tape []model.Record
+
+func (j *tape) Append(records []model.Record, _ bool) error {
+	*j = append(*j, records...)
+	return nil
+}
+
+// apply returns the records and the history of an apply in which each resource but one has created its object.
+func apply(t *testing.T, names, failing string) ([]*model.Creation, []byte) {
+	t.Helper()
+	opts, _ := load(t, names, false)
+	records, journal := prune.Review(opts), &tape{}
+	ledger, err := records.Open(journal, opts.Whole)
+	var results []model.Result
+	for i := range opts.Whole.Resources {
+		r := &opts.Whole.Resources[i]
+		results = append(results, model.Result{ID: r.ID(), Status: model.Changed})
+		if r.ID() == failing {
+			results[i].Status = model.Failed
+		} else if at := slices.IndexFunc(r.Objects, func(c model.Claim) bool { return c.IsExclusive() && c.Kind != "uid" }); at >= 0 {
+			err = cmp.Or(err, ledger.Confirm(r, []model.Trace{{Object: r.Objects[at].Object, How: model.TraceCreated, Proof: "1500"}}))
+		}
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return model.Replay(*journal).Creations, records.EncodeHistory(results, nil)
+}
+
+func describe(s *schedule.Schedule) string {
+	var walked, others []string
+	for _, n := range s.Manifest.Order {
+		if r := s.RemovalAt(n); r != nil && r.Early.Why != "" {
+			walked = append(walked, fmt.Sprintf("%s (%s)", s.Nodes[n], strings.TrimSpace(string(r.Early.Why)+" "+r.Early.ID)))
+		} else if s.Nodes[n].Later.Why == "" {
+			walked = append(walked, s.Nodes[n].String())
+		}
+	}
+	for n, node := range s.Nodes {
+		if node.Later.Why != "" {
+			others = append(others, fmt.Sprintf("%s %s %s", node, node.Later.Why, node.Later.ID))
+		}
+		for _, r := range s.Removals {
+			if node.Kind == schedule.KindResource && !s.PruneNow && s.Holds(n, false, r) {
+				others = append(others, fmt.Sprintf("%s holds %s", node, s.Nodes[r.Index]))
+			}
+		}
+	}
+	for _, id := range s.ListReadyFacts() {
+		others = append(others, "read "+id)
+	}
+	for _, l := range s.Leftovers {
+		if l.Kept != "" {
+			others = append(others, l.ID+" stays: "+l.Kept)
+		}
+	}
+	return strings.Join(append(walked, others...), "; ")
+}

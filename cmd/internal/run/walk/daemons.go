@@ -1,0 +1,160 @@
+package walk
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/settle-cm/settle/cmd/internal/run/prune"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// daemons holds the departing units that were stopped, because their successors may need their ports.
+type daemons struct {
+	stopping  sync.Mutex
+	suspended []suspension
+}
+
+type suspension struct {
+	removal *removal
+	unit    model.Object
+	resume  func(ctx context.Context, force bool) error
+}
+
+// mayNeedPorts reports whether a checked resource installs a package, or starts or refreshes a service. A package
+// that a declared service follows tries first: the old daemon then serves until the new one is configured.
+func (w *Walk) mayNeedPorts(t *engine.Task, o *model.Result) (mayNeed, triesFirst bool) {
+	if len(w.removals) == 0 || w.PruneNow || t.Resource.Removal || o.Fails != model.No {
+		return false, false
+	}
+	has := func(how model.TraceKind, kind string) bool {
+		return slices.ContainsFunc(o.Traces, func(t model.Trace) bool { return t.How == how && t.Kind == kind })
+	}
+	if prune.OwnsKind(t.Resource, model.ObjectUnit) {
+		return !has(model.TraceGone, model.ObjectUnit), false
+	}
+	if !has(model.TraceCreated, model.ObjectPackage) {
+		return false, false
+	}
+	index := t.Index
+	for n, follows := range w.ListDownstream(func(n int) bool { return n == index }) {
+		triesFirst = triesFirst || follows && prune.OwnsKind(&w.Manifest.Resources[n], model.ObjectUnit)
+	}
+	return true, triesFirst
+}
+
+// announceStops tells a plan which units stopDaemons would stop.
+func (w *Walk) announceStops(ctx context.Context, t *engine.Task, o *model.Result) {
+	if !o.Pending {
+		return
+	}
+	if mayNeed, triesFirst := w.mayNeedPorts(t, o); !mayNeed || triesFirst {
+		return
+	}
+	w.stopping.Lock()
+	defer w.stopping.Unlock()
+	for _, r := range w.removals {
+		if w.findDaemons(ctx, t.Ask, r) != nil {
+			o.Notes = append(o.Notes, "stops "+r.Of.String()+" first, and starts it again if this fails")
+		}
+	}
+}
+
+// stopDaemons stops the departing daemons for a resource that may start one.
+func (t *turn) stopDaemons(ctx context.Context) {
+	if mayNeed, triesFirst := t.mayNeedPorts(&t.Task, &t.checked); mayNeed && !triesFirst {
+		t.needsPorts, t.stopped = true, t.suspend(ctx, t.Ask)
+	}
+}
+
+// retryWithoutDaemons gives a package that has failed beside the departing daemons another attempt.
+func (t *turn) retryWithoutDaemons(ctx context.Context) {
+	if t.result.Status != model.Failed || !t.result.Began {
+		return
+	}
+	if _, triesFirst := t.mayNeedPorts(&t.Task, &t.checked); triesFirst {
+		t.needsPorts = len(t.suspend(ctx, t.Ask)) > 0
+		if t.needsPorts {
+			t.attempt(ctx)
+		}
+	}
+}
+
+// resumeDaemons starts the departing daemons again when their successor has failed.
+func (t *turn) resumeDaemons(ctx context.Context) {
+	switch {
+	case t.needsPorts && (t.result.Status == model.Failed || t.result.Status == model.Interrupted):
+		t.resume(ctx, true, &t.result)
+	case len(t.stopped) > 0:
+		t.result.Notes = append(t.result.Notes, "stopped "+model.ListPaths(t.stopped)+" first")
+	}
+}
+
+// findDaemons returns the decision of a removal that is going to stop units later, or nil. It answers
+// once for each removal.
+func (w *Walk) findDaemons(ctx context.Context, ask model.Ask, r *removal) *model.Decision {
+	if r.Of == nil || r.Of.Kind != model.ObjectUnit && r.Of.Kind != model.ObjectPackage {
+		return nil
+	}
+	if r.isAsked || w.resultOf(r.Index) != nil || w.findFailure(r, w.listFailures(), hasFailed) != "" {
+		return nil
+	}
+	r.isAsked = true
+	d := r.predict(ctx, ask)
+	if !d.Act || len(d.Stops) == 0 {
+		return nil
+	}
+	return &d
+}
+
+// suspend stops the units of the removals that are still to come, and returns their names.
+func (w *Walk) suspend(ctx context.Context, ask model.Ask) (names []string) {
+	w.stopping.Lock()
+	defer w.stopping.Unlock()
+	at := slices.IndexFunc(w.Types, func(t model.Type) bool { return t.Usage.Suspend != nil })
+	decisions := make([]*model.Decision, len(w.removals))
+	for i := 0; at >= 0 && i < len(w.removals); i++ { // before any is stopped: a package and a service may have the same unit
+		decisions[i] = w.findDaemons(ctx, ask, w.removals[i])
+	}
+	for i, d := range decisions {
+		for j := 0; d != nil && j < len(d.Stops); j++ {
+			r := w.removals[i]
+			resume, err := w.Types[at].Usage.Suspend(ctx, d.Stops[j])
+			if resume != nil { // after an error the successor tries all the same
+				w.suspended, names = append(w.suspended, suspension{r, d.Stops[j], resume}), append(names, d.Stops[j].Name)
+			}
+			if resume != nil && err == nil && r.Of.Kind == model.ObjectUnit {
+				r.stopped = d
+			}
+		}
+	}
+	return names
+}
+
+// resume starts the suspended units again that were not removed, and says so in a result.
+func (w *Walk) resume(ctx context.Context, force bool, report *model.Result) {
+	w.stopping.Lock()
+	defer w.stopping.Unlock()
+	for _, u := range w.suspended {
+		if o := w.resultOf(u.removal.Index); o != nil && o.Status == model.Changed {
+			continue
+		}
+		u.removal.stopped = nil
+		if err := u.resume(context.WithoutCancel(ctx), force); err != nil {
+			report.Warn(u.unit.Name + " was stopped for its successor, and does not run again: " + err.Error())
+		} else if force {
+			report.Notes = append(report.Notes, "stopped "+u.unit.Name+" first, and started it again")
+		}
+	}
+	w.suspended = nil
+}
+
+// resumeRemaining starts the units again whose removal has not taken place after all.
+func (w *Walk) resumeRemaining(ctx context.Context) {
+	var said model.Result
+	w.resume(ctx, false, &said)
+	for _, warning := range said.Warnings {
+		w.Notes = append(w.Notes, model.Problem{Advice: model.Advice{Message: warning}})
+	}
+}

@@ -1,0 +1,136 @@
+package walk
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// hold reports whether a checked removal has to wait, because a declared resource has failed or is
+// known to fail later. It then replaces the result.
+func (w *Walk) hold(ctx context.Context, t *engine.Task, o *model.Result, hasWork bool) bool {
+	r := w.removalAt(t.Index)
+	if r == nil {
+		return false
+	}
+	if o.Stop != nil && r.inUse != "" { // a saved plan accepts that an object in use stays
+		o.Status, o.Stop = model.Stable, nil
+	}
+	if w.PruneNow || !hasWork && !o.Pending && o.Stop == nil || w.isReplaced(r) {
+		return false
+	}
+	id, verb := w.findFailure(r, w.listFailures(), hasFailed), "has failed"
+	if id == "" && r.IsFollowed {
+		id, verb = w.findFailure(r, w.lookAhead(ctx, t.Ask.SkipGuards), willFail), "would fail"
+	}
+	if id != "" {
+		*o = r.wait(id, verb)
+		return true
+	}
+	if id = w.findFailure(r, w.listFailures(), mayFail); id != "" && o.Status == model.WouldRun {
+		o.Status, o.Refreshes, o.Reason = model.MayRun, model.Maybe, "will be removed, unless "+id+" fails"
+		o.Causes = append(o.Causes, model.Cause{Kind: model.CauseUpstream, Object: model.Object{Kind: model.ObjectResource, Name: id}})
+	}
+	return false
+}
+
+func hasFailed(o *model.Result) bool { return o.Status == model.Failed }
+
+func willFail(o *model.Result) bool { return hasFailed(o) || o.Pending && o.Fails == model.Yes }
+
+func mayFail(o *model.Result) bool { return o.Pending && o.Fails != model.No }
+
+// failure is a declared resource that has not succeeded, or may not.
+type failure struct {
+	index int
+	*model.Result
+}
+
+func isFailure(r *model.Resource, o *model.Result) bool {
+	return !r.Removal && (o.Blocks() && o.Status != model.NotReached || mayFail(o) && !r.IgnoreFailure)
+}
+
+func (w *Walk) listFailures() []failure {
+	w.ended.Lock()
+	defer w.ended.Unlock()
+	return slices.Clone(w.failures)
+}
+
+// findFailure returns the id of the first failure that keeps a removal from acting, or "".
+func (w *Walk) findFailure(r *removal, failures []failure, fails func(*model.Result) bool) string {
+	for _, f := range failures {
+		isSkipped := !f.Pending && !hasFailed(f.Result)
+		if (isSkipped || fails(f.Result)) && w.Holds(f.index, isSkipped, r.Removal) {
+			return cmp.Or(f.RootCause, f.ID)
+		}
+	}
+	return ""
+}
+
+// isReplaced reports whether the transaction of a declared package has taken the package of a removal
+// along. The removal then only reports that.
+func (w *Walk) isReplaced(r *removal) bool {
+	if r.Of == nil || r.Of.Kind != model.ObjectPackage {
+		return false
+	}
+	removes := func(change string) bool { return strings.HasPrefix(change, "- "+r.Of.Name+" ") }
+	return slices.ContainsFunc(r.Successors, func(n int) bool {
+		o := w.resultOf(n)
+		return o != nil && !o.Blocks() && o.Change.Shared != nil && slices.ContainsFunc(o.Change.Shared.Steps, removes)
+	})
+}
+
+// lookAhead returns the failures among the resources that the walk has yet to reach. The first
+// removal that asks makes a plan of them.
+func (w *Walk) lookAhead(ctx context.Context, skipGuards bool) (failures []failure) {
+	if w.foreseen == nil {
+		preview := func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+			w.prepare(ctx, &t)
+			return engine.Preview(ctx, t)
+		}
+		plan := &model.Plan{Manifest: w.Manifest, Whole: w.Whole, Memory: w.opts.Memory, Done: w.listEnded()}
+		opts := engine.Options{Act: preview, SkipGuards: skipGuards, Journal: engine.NoJournal{}, Now: time.Now}
+		w.foreseen, _ = engine.Run(ctx, plan, opts) // only a journal or a saved plan makes an error
+	}
+	for n := range w.foreseen {
+		if o := &w.foreseen[n]; o.Status != model.Skipped && isFailure(&w.Manifest.Resources[n], o) && w.resultOf(n) == nil {
+			failures = append(failures, failure{n, o})
+		}
+	}
+	return failures
+}
+
+// listEnded returns Plan.Done for a further walk of the nodes. Their refreshes belong to this walk, and are left out.
+func (w *Walk) listEnded() map[string]model.Result {
+	w.ended.Lock()
+	defer w.ended.Unlock()
+	done := map[string]model.Result{}
+	for _, o := range w.results {
+		switch {
+		case o == nil || o.Pending:
+		case o.Blocks():
+			done[o.ID] = model.Result{ID: o.ID, Status: model.Skipped, Acted: o.Acted}
+		default:
+			done[o.ID] = model.Result{ID: o.ID, Status: model.Stable, Acted: o.Acted}
+		}
+	}
+	return done
+}
+
+// revealFailure turns the result of a resource into its foreseen failure, if that failure has made
+// a removal wait and the resource was skipped for it.
+func (w *Walk) revealFailure(n int, o *model.Result) {
+	if o.Status != model.Skipped || o.RootCause != o.ID || w.foreseen == nil {
+		return
+	}
+	foreseen := &w.foreseen[n]
+	o.Status, o.RootCause, o.Reason, o.NotPermitted = model.Failed, "", foreseen.Reason, foreseen.NotPermitted
+	if last := len(foreseen.Warnings) - 1; !hasFailed(foreseen) && last >= 0 {
+		o.Reason = foreseen.Warnings[last] // the obstacle
+	}
+}
