@@ -24,7 +24,7 @@ import (
 type Progress interface {
 	// Watch is called before each pass, with the resources that the report is going to have. done
 	// has the results of the earlier passes.
-	Watch(resources []model.Resource, done map[string]model.Result) engine.Watch
+	Watch(reported []model.Resource, done map[string]model.Result) engine.Watch
 	// ReportResources and Times return the parts of the report that the watch has collected.
 	ReportResources(results []model.Result) []model.ResourceReport
 	Times() []model.Times

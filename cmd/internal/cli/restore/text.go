@@ -92,8 +92,8 @@ func listRuns(parent string) (runs []string, err error) {
 func describeRuns(parent string, runs []string) string {
 	var b strings.Builder
 	for _, run := range runs {
-		if backup, entries := backup.Measure(filepath.Join(parent, run)); backup != nil {
-			fmt.Fprintf(&b, "%s  %s, %s\n", escape.Text(run), model.CountNoun(entries, "entry"), download.Size(backup.Bytes))
+		if kept, entries := backup.Measure(filepath.Join(parent, run)); kept != nil {
+			fmt.Fprintf(&b, "%s  %s, %s\n", escape.Text(run), model.CountNoun(entries, "entry"), download.Size(kept.Bytes))
 		}
 	}
 	return b.String()

@@ -155,7 +155,7 @@ func (l *Ledger) confirm(r *model.Resource, traces []model.Trace) (changed []*mo
 			continue
 		}
 		changed = l.put(changed, next)
-		if former, ok := l.details.respelled[next.Key()]; ok && former != next.Key() {
+		if former, ok := l.respelled[next.Key()]; ok && former != next.Key() {
 			changed = l.put(changed, &model.Creation{Object: former.Object, Part: former.Part})
 		}
 	}
@@ -205,7 +205,7 @@ func (l *Ledger) follow(r *model.Resource, trace model.Trace) (next, last *model
 
 // isRespelled reports whether settle has created an object that has a record only under another path.
 func (l *Ledger) isRespelled(key model.CreationKey) bool {
-	former := l.records[l.details.respelled[key]]
+	former := l.records[l.respelled[key]]
 	return l.records[key] == nil && former != nil && !former.Found
 }
 
