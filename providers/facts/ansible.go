@@ -15,6 +15,8 @@ import (
 
 // ForAnsible returns a fact by its name in Ansible, as a string or an int, where Ansible's value
 // does not follow from those of Host. It returns nil for any other name, and when the machine does not say.
+// The fact python is a map[string]string of executable and version. The fact local is an error, or a
+// map[string]any from the name of each file in facts.d to its text or an error.
 func ForAnsible(ctx context.Context, name string) any {
 	root := os.DirFS("/")
 	if name != "fqdn" {
@@ -44,6 +46,16 @@ func readForAnsible(root fs.FS, name string) any {
 		text = pointRelease(root)
 	case "distribution_minor_version":
 		_, text, _ = strings.Cut(pointRelease(root), ".")
+	case "local":
+		return readLocalFacts(root)
+	case "python":
+		if executable, version := findPython(root); version != "" {
+			return map[string]string{"executable": executable, "version": version}
+		}
+	case "python_version":
+		if _, version := findPython(root); strings.Count(version, ".") == 2 {
+			text = version
+		}
 	case "service_mgr":
 		if readText(root, "proc/1/comm") == "systemd" {
 			text = "systemd"

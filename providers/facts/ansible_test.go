@@ -1,9 +1,12 @@
 package facts
 
 import (
+	"fmt"
+	"io/fs"
 	"runtime"
 	"strings"
 	"testing"
+	"testing/fstest"
 )
 
 func TestTheFullNameForAnsibleIsThatOfTheAddress(t *testing.T) {
@@ -46,5 +49,39 @@ func TestFactsForAnsible(t *testing.T) {
 		if got := [2]any{readForAnsible(newRoot(metal), name), readForAnsible(newRoot(cloud), name)}; got != want {
 			t.Errorf("%s: got %v, want %v", name, got, want)
 		}
+	}
+}
+
+func TestPythonIsFoundWithoutRunningIt(t *testing.T) {
+	link := func(target string) *fstest.MapFile {
+		return &fstest.MapFile{Mode: fs.ModeSymlink, Data: []byte(target)}
+	}
+	file := func(text string) *fstest.MapFile { return &fstest.MapFile{Data: []byte(text)} }
+	for want, root := range map[string]fstest.MapFS{
+		"/usr/bin/python3 3.11.2": {"usr/bin/python3": link("python3.11"), "usr/bin/python3.11": file("3.11\x003.11.2\x00")},
+		"/usr/bin/python3 3.12":   {"usr/bin/python3": link("/opt/python3.12"), "opt/python3.12": file("3.12.0rc1\x00")},
+		"/usr/libexec/platform-python 3.6.8": {
+			"etc/os-release": file(`PLATFORM_ID="platform:el8"`), "usr/libexec/platform-python": link("./platform-python3.6"),
+			"usr/libexec/platform-python3.6": file(""), "usr/lib64/libpython3.6m.so.1.0": file("3.6.8\x00"),
+		},
+		" ": {"usr/bin/python3": link("python3.11")},
+	} {
+		if executable, version := findPython(root); executable+" "+version != want {
+			t.Errorf("got %s %s, want %s", executable, version, want)
+		}
+	}
+}
+
+func TestAnExecutableLocalFactIsAnError(t *testing.T) {
+	root := fstest.MapFS{
+		localFacts + "/app.fact": {Data: []byte("{}")}, localFacts + "/run.fact": {Mode: 0o755},
+		localFacts + "/.old.fact": {}, localFacts + "/README": {},
+	}
+	const want = "map[app:{} run:/etc/ansible/facts.d/run.fact is a program, which settle does not run]"
+	if got := fmt.Sprint(readForAnsible(root, "local")); got != want {
+		t.Errorf("got %s", got)
+	}
+	if got := fmt.Sprint(readForAnsible(fstest.MapFS{}, "local")); got != "map[]" {
+		t.Errorf("without the directory: got %s", got)
 	}
 }

@@ -291,7 +291,21 @@ func (r *rendering) fact(name string) py.Value {
 		return converter{}.convert(all) // no fact was written in the manifest
 	}
 	r.set.Machine.Host, r.set.Machine.Given = all, given
+	r.set.Machine.Interpreter = r.findInterpreter
 	return r.set.Machine.Lookup(name)
+}
+
+// findInterpreter returns ansible_python_interpreter, "" where it is not set.
+func (r *rendering) findInterpreter() string {
+	const name = "ansible_python_interpreter"
+	v := r.take(name, r.Values.Lookup)
+	if v == nil {
+		v = r.take(name, func(name string) (any, bool) { return r.Values.Undeclared(name, true) })
+	}
+	if v == nil {
+		return ""
+	}
+	return py.Text(v)
 }
 
 // readWith evaluates the property with.

@@ -14,6 +14,8 @@ type Machine struct {
 	Given value.Map             // those of Host that come from outside
 	Ask   func(name string) any // returns a fact of Ansible that does not follow from Host, or nil; may be nil
 
+	Interpreter func() string // returns the Python that the values choose for Ansible, "" for none; may be nil
+
 	derived value.Map
 	found   map[string]py.Value
 }
@@ -25,9 +27,9 @@ const (
 		" board_vendor board_version chassis_asset_tag chassis_serial chassis_vendor chassis_version cmdline date_time device_links devices distribution" +
 		" distribution_file_parsed distribution_file_path distribution_file_variety distribution_major_version distribution_release distribution_version dns" +
 		" domain effective_group_id effective_user_id env fibre_channel_wwn fips form_factor fqdn hostname hostnqn is_chroot iscsi_iqn kernel kernel_version" +
-		" loadavg local ansible_local lsb lvm machine machine_id memfree_mb memory_mb memtotal_mb mounts nodename os_family pkg_mgr proc_cmdline processor" +
+		" loadavg lsb lvm machine machine_id memfree_mb memory_mb memtotal_mb mounts nodename os_family pkg_mgr proc_cmdline processor" +
 		" processor_cores processor_count processor_nproc processor_threads_per_core processor_vcpus product_name product_serial product_uuid product_version" +
-		" python python_version real_group_id real_user_id selinux selinux_python_present service_mgr swapfree_mb swaptotal_mb system system_capabilities" +
+		" python_version real_group_id real_user_id selinux selinux_python_present service_mgr swapfree_mb swaptotal_mb system system_capabilities" +
 		" system_capabilities_enforced system_vendor uptime_seconds user_dir user_gecos user_gid user_id user_shell user_uid userspace_architecture" +
 		" userspace_bits virtualization_role virtualization_tech_guest virtualization_tech_host virtualization_type "
 	runNames = " ansible_check_mode ansible_config_file ansible_connection ansible_dependent_role_names ansible_diff_mode ansible_forks ansible_host" +
@@ -60,11 +62,17 @@ func lacking(name string) py.Value {
 	return &py.Undefined{Name: py.Str(name), Hint: "only Ansible defines " + name, Lacking: true}
 }
 
+func unknown(name, reason string) py.Value {
+	return &py.Undefined{Name: py.Str(name), Hint: name + " is not known: " + reason, Lacking: true}
+}
+
 // Lookup returns the value of a name for which MayHave is true, nil for none.
 func (m *Machine) Lookup(name string) py.Value {
 	switch name {
 	case "ansible_facts":
 		return &py.Object{What: "the set of facts", IsMap: true, Get: m.fact}
+	case "ansible_local": // it has this name under ansible_facts too
+		return m.fact(name)
 	case "inventory_hostname":
 		return m.fact("nodename")
 	case "inventory_hostname_short":
@@ -80,11 +88,23 @@ func (m *Machine) fact(name string) py.Value {
 	if _, known := m.found[name]; !known {
 		m.found[name] = m.find(name)
 	}
+	if (name == "python" || name == "python_version") && m.Interpreter != nil {
+		if chosen := m.Interpreter(); chosen != "" && chosen != "/usr/bin/python3" && !strings.HasPrefix(chosen, "auto") {
+			return unknown("ansible_"+name, "ansible_python_interpreter names another Python than the system's")
+		}
+	}
 	return py.Copy(m.found[name]) // a template may change a list
 }
 
 func (m *Machine) find(name string) py.Value {
-	if name == "domain" {
+	switch name {
+	case "ansible_local":
+		return convertLocal(m.ask("local"))
+	case "local":
+		return nil
+	case "python":
+		return convertPython(m.ask(name))
+	case "domain":
 		if fqdn, ok := m.fact("fqdn").(py.Str); ok {
 			_, domain, _ := strings.Cut(string(fqdn), ".")
 			return py.Str(domain)
@@ -108,6 +128,7 @@ func (m *Machine) ask(name string) any {
 	topic, _, _ := strings.Cut(name, "_")
 	replacedBy := map[string][]string{
 		"fqdn": {"fqdn", "hostname"}, "distribution": {"distribution", "version"}, "processor": {"cpus"}, "virtualization": {"virtualization"},
+		"python": {"distribution", "version"}, "local": {"hostname"},
 	}[topic]
 	if m.Ask == nil || slices.ContainsFunc(m.Given.Keys(), func(key string) bool { return slices.Contains(replacedBy, key) }) {
 		return nil

@@ -19,7 +19,7 @@ type table map[string]py.Method
 // library is built on first use, so that it costs no start-up time.
 var library = sync.OnceValue(func() (all struct{ filters, tests table }) {
 	all.filters, all.tests = table{}, tests()
-	for _, part := range []table{scalarFilters(), textFilters(), encodingFilters(), listFilters(), mapFilters(), addresses.Filters(), selectingFilters(all.filters, all.tests)} {
+	for _, part := range []table{scalarFilters(), textFilters(), encodingFilters(), listFilters(), mapFilters(), randomFilters(), addresses.Filters(), selectingFilters(all.filters, all.tests)} {
 		maps.Copy(all.filters, part)
 	}
 	all.tests["filter"], all.tests["test"] = all.filters.has(), all.tests.has()
@@ -73,7 +73,7 @@ const giveValue = "compute the value beforehand, and give it as a variable or un
 
 func (t table) suggest(name string) string {
 	switch name[strings.LastIndexByte(name, '.')+1:] {
-	case "random", "shuffle", "password_hash", "strftime", "to_datetime":
+	case "password_hash", "strftime", "to_datetime":
 		return "a template reads neither clock nor chance: " + giveValue
 	case "fileglob", "realpath", "expanduser", "expandvars", "exists", "file", "directory", "link":
 		return "a template does not look at the machine: " + giveValue

@@ -1,0 +1,53 @@
+package facts
+
+import (
+	"errors"
+	"io/fs"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// findPython returns the path and the version of the system's Python, and "" for both without one. The name of
+// the program has two numbers of the version. The third is a string in the program or its library, and may be missing.
+func findPython(root fs.FS) (executable, version string) {
+	executable = "usr/bin/python3"
+	if info, err := fs.Lstat(root, "usr/libexec/platform-python"); err == nil && !info.IsDir() && strings.Contains(readText(root, "etc/os-release"), "platform:el8") {
+		executable = "usr/libexec/platform-python"
+	}
+	program := followLinks(root, executable)
+	m := regexp.MustCompile(`python(3\.\d+)$`).FindStringSubmatch(program)
+	if m == nil {
+		return "", ""
+	}
+	version = m[1]
+	full := regexp.MustCompile(regexp.QuoteMeta(version) + `\.\d+\x00`)
+	libraries, _ := fs.Glob(root, "usr/lib*/libpython"+version+"*.so.1.0") // the pattern is valid
+	for _, name := range append([]string{program}, libraries...) {
+		code, _ := fs.ReadFile(root, name) // without it the number is missing
+		if found := slices.Compact(full.FindAllString(string(code), -1)); len(found) == 1 {
+			return "/" + executable, strings.TrimSuffix(found[0], "\x00")
+		}
+	}
+	return "/" + executable, version
+}
+
+// followLinks returns the file that a chain of links ends at, "" for none.
+func followLinks(root fs.FS, name string) string {
+	const most = 10
+	for range most {
+		target, err := fs.ReadLink(root, name)
+		switch {
+		case errors.Is(err, fs.ErrNotExist):
+			return ""
+		case err != nil:
+			return name
+		case path.IsAbs(target):
+			name = path.Clean(target)[1:]
+		default:
+			name = path.Join(path.Dir(name), target)
+		}
+	}
+	return ""
+}
