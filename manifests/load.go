@@ -220,7 +220,7 @@ func newEnv(src Source, s sources, sink *entry.Sink) *eval.Env {
 		Facts: src.Facts, FactFiles: src.FactFiles, Host: src.Host, Elsewhere: src.Elsewhere, ReadFile: src.readFile(), List: src.List, Peek: src.Peek,
 		Decrypt: src.Decrypt, MaySkip: src.MaySkip, Foreign: src.Foreign, AnsibleFact: src.AnsibleFact, Readings: src.Readings, Inventory: src.Inventory,
 	}
-	in.IsOfRole = src.findInRoles(s.main.File)
+	in.IsOfRole, in.ListOfRoles = src.findInRoles(s.main.File)
 	return eval.New(in, s.sections(), s.partial, sink)
 }
 

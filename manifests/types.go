@@ -11,7 +11,6 @@ import (
 	"github.com/settle-cm/settle/manifests/eval"
 	"github.com/settle-cm/settle/manifests/internal/folders"
 	"github.com/settle-cm/settle/manifests/internal/lower"
-	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/manifests/shape"
@@ -76,6 +75,8 @@ func (l *loaded) decodeAll(sections []decode.Section, opts decode.Options, outpu
 	for _, s := range sections {
 		c.OpenAll(s.File, s.Entries, s.Defaults)
 	}
+	c.JoinRoles(listPlay(sections))
+	defer l.env.NoteRoles()
 	l.typeFiles, l.isIncomplete, opts.Types = c.Parsed, l.isIncomplete || c.Partial, l.types
 	declared := map[string][]string{}
 	for _, folder := range c.Used {
@@ -113,7 +114,7 @@ func ReadTypes(src Source, types []model.Type, names ...string) ([]model.Type, m
 	}
 	main.Edition, _ = readOwnEdition(*main, ignored)
 	known := schema.NewTypes(types)
-	c := newCatalog(&src, main, &known, eval.New(outside.Inputs{ReadFile: src.readFile(), List: src.List}, nil, false, sink), sink)
+	c := newCatalog(&src, main, &known, src.newEnvOfTypes(main, sink), sink)
 	if len(names) == 0 {
 		names = c.Names()
 	}

@@ -205,7 +205,7 @@ func (e *Env) findDeclared(name string, pos model.Pos, in outside.Inputs) *varia
 	if end := strings.IndexAny(name, ":="); end >= 0 {
 		name = name[:end+1] + "…" // the rest is a value, and may be a secret
 	}
-	suggestion := cmp.Or(entry.DidYouMean(e.suggest(name, e.vars.names)), "declare it under vars")
+	suggestion := e.suggestSettable(name)
 	e.sink.Refuse(model.Problem{Pos: pos, Property: "vars", Advice: model.Advice{Message: fmt.Sprintf("the manifest declares no variable %q", name), Suggestion: suggestion}})
 	return nil
 }

@@ -272,22 +272,6 @@ func (e *Env) isUnknown() bool {
 	return e.foreign
 }
 
-// roles holds the values that a manifest passes on to the roles among its types.
-type roles struct {
-	undeclared map[string]*variable   // of an inventory, or for a role
-	isOfRole   func(name string) bool // may be nil
-	roleNames  []string
-}
-
-// findForRole returns the variable whose value a role sees under a name, nil for none. A default under vars does not count.
-func (e *Env) findForRole(name string) *variable {
-	v := cmp.Or(e.vars.byName[name], e.undeclared[name])
-	if v == nil || v.given.value == nil && len(v.overrides) == 0 && v.role == nil {
-		return nil
-	}
-	return v
-}
-
 // give gives a variable a value. That of a secret is redacted at once, before a
 // message can show it.
 func (e *Env) give(v *variable, g given) {

@@ -9,6 +9,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/play"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
@@ -20,6 +21,7 @@ import (
 type Declared struct {
 	scope   *Scope      // has the defaults that all instances share
 	varying []*variable // the defaults with expressions, which each instance evaluates
+	values  play.Role[*variable]
 }
 
 // Variable describes a variable of a type.
@@ -37,11 +39,10 @@ func (e *Env) Declare(s Source, vars *yaml.Node) *Declared {
 	ofManifest := e.vars
 	e.vars = variables{}
 	e.declareAll(s, vars)
-	e.declareRoles([]Source{s}, s.File)
-	e.giveVarsFrom([]Source{s}, outside.Inputs{})
+	d := &Declared{scope: &Scope{isClosed: true, files: map[*parse.File]bool{s.File: true}}}
+	d.scope.role = e.readFilesOfType(s, d)
 	own := e.vars.list
 	e.vars = ofManifest
-	d := &Declared{scope: &Scope{isClosed: true, files: map[*parse.File]bool{s.File: true}}}
 	if n := parse.Lookup(s.Root, "facts"); n != nil && !parse.IsNull(n) {
 		s.Scope = d.scope
 		e.declareFactsOf(s, n)
@@ -50,11 +51,15 @@ func (e *Env) Declare(s Source, vars *yaml.Node) *Declared {
 		d.scope.add(v)
 		v.typeOfValues()
 	}
-	e.inherit(d.scope)
+	if r := d.scope.role; r != nil {
+		e.openRole(r, own)
+		e.inherit(r)
+	}
 	e.hosts.secretNames = append(e.hosts.secretNames, listSecretNames(own)...)
 	for _, v := range own {
 		switch {
 		case v.deferred() != nil: // each scope gets a copy when it reads the variable
+		case v.from != nil && e.edition >= 3: // the other variable may need what is not known yet
 		case v.given.value == nil && v.hasExpression():
 			e.followDefault(v, nil)
 			d.varying = append(d.varying, v)
@@ -82,6 +87,9 @@ func (e *Env) Instantiate(d *Declared, id string, at model.Pos) *Scope {
 	for _, v := range d.varying {
 		own := *v
 		own.scope, s.vars[v.name] = s, &own
+	}
+	if r := d.scope.role; r != nil {
+		r.instances = append(r.instances, s)
 	}
 	return s
 }

@@ -71,15 +71,22 @@ func (j *jinjaValues) Variable(name string) (any, bool) {
 }
 
 func (j *jinjaValues) Undeclared(name string, isInValue bool) (any, bool) {
-	s := j.frame.Scope
-	isInRole := s.IsClosed() && cmp.Or(s.outer, s).isRole
-	if !isInValue && !isInRole || j.Declares(name) {
+	r := roleOf(j.frame.Scope)
+	if !isInValue && r == nil || j.Declares(name) {
 		return nil, true
 	}
-	if v := j.env.findForRole(name); v != nil {
-		return j.read(v)
+	v := j.env.findForRole(j.frame.Scope, name)
+	if !isInValue && j.env.edition < 3 && !r.hasDefaults {
+		v = nil
 	}
-	return nil, true
+	if r != nil {
+		j.env.noteValue(r, name, v)
+	}
+	if v == nil {
+		return nil, true
+	}
+	v.isRead = true
+	return j.read(v)
 }
 
 // read returns the value of a variable. The template renders a deferred one itself, so that it sees the values under with.
@@ -98,7 +105,7 @@ func (j *jinjaValues) read(v *variable) (any, bool) {
 }
 
 func (j *jinjaValues) Use(d *templates.Deferred, result any) bool {
-	if v := cmp.Or(j.env.vars.find(j.frame.Scope, d.Name), j.env.findForRole(d.Name)); v.secret {
+	if v := cmp.Or(j.env.vars.find(j.frame.Scope, d.Name), j.env.findForRole(j.frame.Scope, d.Name)); v.secret {
 		j.env.hide(result)
 	}
 	return j.put(d.Name, result)

@@ -16,7 +16,7 @@ import (
 func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env {
 	e := &Env{sink: sink, partial: partial, environ: outside.Environ{List: in.Environ}, facts: outside.Facts{Host: in.Host}}
 	e.fileAccess = fileAccess{readFile: in.ReadFile, listFiles: in.List, peek: in.Peek, decrypt: in.Decrypt, maySkip: in.MaySkip}
-	e.foreign, e.isOfRole = in.Foreign, in.IsOfRole
+	e.foreign, e.isOfRole, e.listOfRole, e.edition = in.Foreign, in.IsOfRole, in.ListOfRoles, in.Edition
 	e.jinja.Machine.Ask, e.hosts.given = in.AnsibleFact, in.Inventory
 	e.ccm = len(files) > 0 && parse.Lookup(files[len(files)-1].Root, "ccm") != nil
 	e.ccmData = ccmeval.Evaluator{Loader: ccmLoader{e}, Sink: sink, Environ: &e.environ, Facts: &e.facts}

@@ -1,7 +1,6 @@
 package eval
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -171,7 +170,7 @@ func (o *overriding) refuseUndeclared(f Frame, key *yaml.Node) {
 		o.refuse(f, key, reason+", which no level overrides", "")
 		return
 	}
-	suggestion := cmp.Or(entry.DidYouMean(o.suggest(key.Value, o.vars.names)), "declare it under vars")
+	suggestion := o.suggestSettable(key.Value)
 	o.refuse(f, key, fmt.Sprintf("an override of %s, which no file declares", parse.Quote(key.Value)), suggestion)
 }
 

@@ -6,9 +6,11 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/play"
 	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/spelling"
 	"github.com/settle-cm/settle/model/value"
@@ -17,21 +19,38 @@ import (
 // declareRoles declares the variables of the files that the files of a manifest name with ansible: true.
 func (e *Env) declareRoles(files []Source, main *parse.File) {
 	for s, named := range e.listVarsFrom(files, true) {
-		file, abs, ok := e.readVarsFrom(newFrame(s.File, "vars_from"), s.Dir, named)
-		var parsed outside.Parsed
-		if file.Ansible = true; ok {
-			parsed, ok = e.parseValues(file, abs)
-		}
-		if e.partial = e.partial || !ok; !ok || parsed.Root == nil || !e.sink.Spend(named.Pos, budget.Variables, len(parsed.Root.Content)/2) {
-			continue
-		}
-		for key, n := range parsed.Pairs() {
-			if v := e.declareByRole(s, main, parsed.File, key, n); v != nil && file.IsSecret() {
-				v.secret = true
-				e.hide(outside.Written(parsed.File, n))
+		parsed, _ := e.declareRoleFile(s, main, named)
+		for key := range parsed.Pairs() {
+			if v := e.vars.byName[key.Value]; v.role != nil && v.role.file == parsed.File {
+				v.role.isOverInventory = play.RankOf(named.Text) > play.Default
 			}
 		}
 	}
+}
+
+// declareRoleFile declares the variables of one such file, and returns the file. It has no pairs after a mistake.
+func (e *Env) declareRoleFile(s Source, main *parse.File, named model.Value) (parsed outside.Parsed, isSecret bool) {
+	file, abs, ok := e.readVarsFrom(newFrame(s.File, "vars_from"), s.Dir, named)
+	if file.Ansible = true; ok {
+		parsed, ok = e.parseValues(file, abs)
+	}
+	if e.partial = e.partial || !ok; !ok || parsed.Root == nil || !e.sink.Spend(named.Pos, budget.Variables, len(parsed.Root.Content)/2) {
+		return outside.Parsed{File: &parse.File{}}, false
+	}
+	for key, n := range parsed.Pairs() {
+		if v := e.declareByRole(s, main, parsed.File, key, n); v != nil && file.IsSecret() {
+			v.secret = true
+			e.hide(outside.Written(parsed.File, n))
+		}
+	}
+	return parsed, file.IsSecret()
+}
+
+// addVariable declares a variable without a value.
+func (e *Env) addVariable(file *parse.File, key *yaml.Node) *variable {
+	v := &variable{declaration: declaration{name: key.Value, pos: file.Pos(key), file: file}}
+	e.vars.byName, e.vars.list, e.vars.names = entry.Put(e.vars.byName, v.name, v), append(e.vars.list, v), append(e.vars.names, v.name)
+	return v
 }
 
 // declareByRole gives a variable its default from a role's file. It returns nil where the variable keeps another one.
@@ -39,8 +58,7 @@ func (e *Env) declareByRole(s Source, main, file *parse.File, key, n *yaml.Node)
 	v := e.vars.byName[key.Value]
 	switch {
 	case v == nil:
-		v = &variable{declaration: declaration{name: key.Value, pos: file.Pos(key), file: file}}
-		e.vars.byName, e.vars.list, e.vars.names = entry.Put(e.vars.byName, v.name, v), append(e.vars.list, v), append(e.vars.names, v.name)
+		v = e.addVariable(file, key)
 	case s.IsOff:
 		return nil
 	case v.role == nil && (v.fallback != nil || v.required || v.isNull):
@@ -53,12 +71,27 @@ func (e *Env) declareByRole(s Source, main, file *parse.File, key, n *yaml.Node)
 		}
 		return nil
 	}
+	v.setRoleDefault(file, s.File, n)
+	return v
+}
+
+func (v *variable) setRoleDefault(file, by *parse.File, n *yaml.Node) {
 	v.isOfRole = true
-	v.role = &roleDefault{file: file, by: s.File, deferred: templates.NewDeferred(v.name, file, n)}
+	v.role = &roleDefault{file: file, by: by, deferred: templates.NewDeferred(v.name, file, n)}
 	if v.fallback, v.isNull = n, parse.IsNull(n); v.isNull {
 		v.fallback = nil
 	}
-	return v
+}
+
+// ignoresInventory reports whether a variable keeps its value from a file in vars, as in Ansible. n is the inventory's value.
+func (e *Env) ignoresInventory(v *variable, f *parse.File, n *yaml.Node) bool {
+	if v.role == nil || !v.role.isOverInventory {
+		return false
+	}
+	if e.edition < 3 && v.fallback != nil && value.JSON(outside.Written(f, n)) != value.JSON(outside.Written(v.role.file, v.fallback)) {
+		e.note(v.role.file.Pos(v.fallback), "the inventory replaces this value of "+v.name+", unlike in Ansible", "write edition: 3, or remove one of them")
+	}
+	return e.edition >= 3
 }
 
 // keepUndeclared keeps a value of an inventory that no variable takes, because the Jinja in other values may read it.
@@ -84,26 +117,4 @@ func (e *Env) findSettable(name string) *variable {
 		return v
 	}
 	return e.addUndeclared(name, &parse.File{})
-}
-
-// RoleNames returns the names among the defaults of roles in the types that were declared.
-func (e *Env) RoleNames() []string { return e.roleNames }
-
-// inherit gives the variables of a type that are a role's defaults the manifest's values of their names.
-func (e *Env) inherit(s *Scope) {
-	for _, name := range s.names {
-		v, from := s.vars[name], e.findForRole(name)
-		if v.isOfRole {
-			s.isRole, e.roleNames = true, append(e.roleNames, name)
-		}
-		if !v.isOfRole || from == nil || name == "name" || name == "ensure" {
-			continue
-		}
-		g := from.given
-		if g.value == nil {
-			g = given{value: value.Null{}, by: from.origin(), at: from.pos, node: &yaml.Node{}, deferred: from.deferred(), from: from}
-		}
-		v.secret, v.isSetting = v.secret || from.secret, from.isSetting
-		e.give(v, g)
-	}
 }

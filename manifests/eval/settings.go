@@ -111,6 +111,11 @@ func (e *Env) followSetting(s *Scope, root, name string) []string {
 			return e.listSettingsOf(v)
 		}
 	}
+	if roleOf(s) != nil && e.edition >= 3 {
+		if v := e.findForRole(s, name); v != nil {
+			return e.listSettingsOf(v.seenFrom(s))
+		}
+	}
 	return nil
 }
 
@@ -131,6 +136,9 @@ func (e *Env) listSettingsOf(v *variable) []string {
 		if name == "group_names" || name == "groups" || name == "hostvars" {
 			names = unite(names, e.followSetting(nil, "inventory", name))
 		}
+	}
+	if v.from != nil && e.edition >= 3 {
+		names = unite(names, e.listSettingsOf(v.from))
 	}
 	if v.given.value == nil {
 		for _, source := range v.sources() {

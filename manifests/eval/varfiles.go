@@ -45,13 +45,18 @@ func (e *Env) listVarsFrom(files []Source, ofAnsible bool) iter.Seq2[Source, mod
 			named, ok := outside.ListNamedFiles(e.reader(newFrame(s.File, "vars_from")), n)
 			e.unread = e.unread || !ok
 			for _, file := range named {
-				if file.IsAnsible == ofAnsible && !yield(s, file.Path) {
+				if file.IsChoice() {
+					e.sink.Refuse(newFrame(s.File, "vars_from").Problem(file.Path.Pos, "only a type chooses among files under vars_from", suggestHierarchy))
+					e.unread, e.partial = true, e.partial || file.IsAnsible
+				} else if file.IsAnsible == ofAnsible && !yield(s, file.Path) {
 					return
 				}
 			}
 		}
 	}
 }
+
+const suggestHierarchy = "choose files by a value with hierarchy and overrides_from"
 
 // readVarsFrom reads one file, and returns it with its absolute path.
 func (e *Env) readVarsFrom(f Frame, dir string, path model.Value) (file outside.File, abs string, ok bool) {
@@ -62,7 +67,7 @@ func (e *Env) readVarsFrom(f Frame, dir string, path model.Value) (file outside.
 	var message, suggestion string
 	switch {
 	case value.MayHaveExpression(path.Text):
-		message, suggestion = parse.Quote(path.Text)+" cannot stand in vars_from", "choose files by a value with hierarchy and overrides_from"
+		message, suggestion = parse.Quote(path.Text)+" cannot stand in vars_from", suggestHierarchy
 	case e.readFile == nil:
 		message = "vars_from is not possible here"
 	default:
@@ -90,12 +95,16 @@ func (e *Env) giveFile(file outside.File, abs string, isNamed bool, in outside.I
 		} else if v = e.findDeclared(key.Value, f.Pos(key), in); v == nil {
 			continue
 		}
+		isOfInventory := file.Shared || file.Ansible
+		if isOfInventory && e.ignoresInventory(v, f.File, n) {
+			continue
+		}
 		v.secret = v.secret || file.IsSecret()
 		if !file.Ansible && !file.IsSecret() {
 			e.noteUnevaluated(f.File, n, isNamed)
 		}
 		e.give(v, given{value: e.jinja.Words.Add(outside.Written(f.File, n)), by: f.Path, at: f.Pos(n), node: n, deferred: templates.NewDeferred(v.name, f.File, n)})
-		v.isSetting = !isNamed
+		v.isSetting, v.isOfInventory, v.isOfAnsible = !isNamed, isOfInventory, file.Ansible
 	}
 	return ok
 }

@@ -52,6 +52,7 @@ type variable struct {
 	isBusy    bool          // it is being evaluated
 	seenIn    *Scope        // of a copy that seenFrom has made
 	undefined string        // why the Jinja in its value gives none
+	isRead    bool          // an expression or a role has asked for it
 }
 
 // declaration holds the keys that declare a variable.
@@ -78,7 +79,9 @@ type given struct {
 	node  *yaml.Node // as it is written; nil for a string from the command line or the environment
 
 	deferred *templates.Deferred // nil for a value without Jinja
-	from     *variable           // of the manifest, whose value a type takes in place of value; nil for none
+	from     *variable           // of the manifest or of another role, whose value a type takes in place of value; nil for none
+
+	isOfInventory, isOfAnsible bool
 }
 
 // followState is how far a default has been searched for mistakes.
@@ -150,7 +153,7 @@ func (v *variable) overridden(level string, n *yaml.Node) bool {
 type Scope struct {
 	Item *Item // of the for_each of the include; nil without one
 
-	isRole   bool                // it is that of a type with a role's defaults
+	role     *role               // of a type with a file of Ansible; else nil
 	isClosed bool                // it is that of a type, or of an instance: see IsClosed
 	instance string              // the id of that instance
 	facts    map[string]*ownFact // that the type declares; an instance has its own copies of those that it has used
@@ -215,7 +218,11 @@ func (vs *variables) find(s *Scope, name string) *variable {
 	if s.IsClosed() {
 		return s.findGiven(name).seenFrom(s)
 	}
-	return cmp.Or(s.findGiven(name), vs.byName[name]).seenFrom(s)
+	v := cmp.Or(s.findGiven(name), vs.byName[name])
+	if v != nil {
+		v.isRead = true
+	}
+	return v.seenFrom(s)
 }
 
 // namesIn returns the names of the variables in a scope.
@@ -295,6 +302,8 @@ type roleDefault struct {
 	file     *parse.File
 	by       *parse.File         // names the file under vars_from
 	deferred *templates.Deferred // nil for a default without Jinja
+
+	isOverInventory bool // of a manifest's variable: the file lies in vars
 }
 
 // deferred returns the Jinja that the value of a variable is made of, nil for none.

@@ -23,7 +23,9 @@ type Inputs struct {
 	MaySkip func(error) bool                               // reports that loading goes on after this error of Decrypt; may be nil
 	Foreign bool                                           // the facts and the environment are not known
 
-	IsOfRole func(variable string) bool // reports that a type of the project has a name among a role's defaults; may be nil
+	IsOfRole    func(variable string) bool // reports that a type of the project has a name among a role's defaults; may be nil
+	ListOfRoles func() []string            // returns all such names; may be nil
+	Edition     int                        // of the manifest, where only its types are read
 
 	Readings map[string]model.Reading // of the facts that the manifest declares, by id
 

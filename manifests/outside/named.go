@@ -16,7 +16,13 @@ import (
 type NamedFile struct {
 	Path      model.Value
 	IsAnsible bool
+
+	Fallbacks  []model.Value // of these and Path, the first file that exists is read
+	IsOptional bool          // none of them has to exist
 }
+
+// IsChoice reports whether the entry may do without the file at Path.
+func (f NamedFile) IsChoice() bool { return len(f.Fallbacks) > 0 || f.IsOptional }
 
 // ListNamedFiles reads vars_from: a path, a map with file and ansible, or a list of these.
 // It returns false after reporting a mistake.
@@ -45,13 +51,21 @@ func readNamedFile(r shape.Reader, n *yaml.Node) (file NamedFile, ok bool) {
 		valid := false
 		switch key.Value {
 		case "file":
-			file.Path, valid = r.ReadLine(under)
+			var read model.Value
+			read, valid = r.Read(&model.Property{Kind: model.Lines}, under)
+			if paths := read.Each(); valid && len(paths) > 0 {
+				file.Path, file.Fallbacks = paths[0], paths[1:]
+			}
 		case "ansible":
 			var read model.Value
 			read, valid = r.ReadBool(under)
 			file.IsAnsible = read.Bool
+		case "optional":
+			var read model.Value
+			read, valid = r.ReadBool(under)
+			file.IsOptional = read.Bool
 		default:
-			r.Refuse(r.File.Pos(key), "unknown key "+parse.Quote(key.Value), cmp.Or(entry.DidYouMean(spelling.Suggest(key.Value, []string{"file", "ansible"})), "an entry has file and ansible"))
+			r.Refuse(r.File.Pos(key), "unknown key "+parse.Quote(key.Value), cmp.Or(entry.DidYouMean(spelling.Suggest(key.Value, []string{"file", "ansible", "optional"})), "an entry has file, ansible and optional"))
 		}
 		ok = ok && valid
 	}

@@ -234,7 +234,8 @@ func describeKind(p *model.Property) object {
 		return orExpression(object{"enum": choices(p.Choices)})
 	}
 	if p.Name == "vars_from" && p.Kind == model.Lines {
-		file := object{"anyOf": list(ref("line"), closed(object{"file": ref("line"), "ansible": object{"type": "boolean"}}, "required", list("file")))}
+		keys := object{"file": oneOrList("line"), "ansible": object{"type": "boolean"}, "optional": object{"type": "boolean"}}
+		file := object{"anyOf": list(ref("line"), closed(keys, "required", list("file")))}
 		return object{"anyOf": list(file, object{"type": "array", "items": file})}
 	}
 	if schema := kindSchemas[p.Kind]; schema != nil {

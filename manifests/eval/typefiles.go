@@ -1,0 +1,148 @@
+package eval
+
+import (
+	"path/filepath"
+	"slices"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/internal/expressions"
+	"github.com/settle-cm/settle/manifests/internal/play"
+	"github.com/settle-cm/settle/manifests/internal/templates"
+	"github.com/settle-cm/settle/manifests/internal/varsfrom"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// readFilesOfType reads the vars_from of the type whose variables are being declared. It returns nil unless the type is a role.
+func (e *Env) readFilesOfType(s Source, d *Declared) *role {
+	n := parse.Lookup(s.Root, "vars_from")
+	if n == nil {
+		return nil
+	}
+	folder := varsfrom.Folder{Reader: e.reader(newFrame(s.File, "vars_from")), Dir: s.Dir, Edition: e.edition, ReadFile: e.readFile, List: e.listFiles}
+	folder.Evaluate = func(path *yaml.Node, isAnsible bool) (string, bool) { return e.evaluatePath(s, path, isAnsible) }
+	files, ok := folder.Choose(n)
+	e.unread = e.unread || !ok
+	for _, f := range files {
+		switch {
+		case f.Path.Text == "":
+		case !f.IsAnsible:
+			if file, abs, ok := e.readVarsFrom(newFrame(s.File, "vars_from"), s.Dir, f.Path); ok {
+				e.giveFile(file, abs, true, outside.Inputs{})
+			}
+		case f.IsImplied && e.edition < 3: // only for the notes
+			d.export(f.Rank, folder.Peek(f.Path.Text), false)
+		default:
+			parsed, isSecret := e.declareRoleFile(s, s.File, f.Path)
+			d.export(f.Rank, parsed, isSecret)
+		}
+		e.declareAlternatives(f, d)
+	}
+	if !slices.ContainsFunc(files, func(f varsfrom.File) bool { return f.IsAnsible }) {
+		return nil
+	}
+	return &role{Role: &d.values, name: filepath.Base(s.Dir)}
+}
+
+// export gives a role the values of a file, as it and other roles see them.
+func (d *Declared) export(rank play.Rank, f outside.Parsed, isSecret bool) {
+	for key, n := range f.Pairs() {
+		v := &variable{declaration: declaration{name: key.Value, pos: f.Pos(key), file: f.File, secret: isSecret}}
+		v.setRoleDefault(f.File, nil, n)
+		d.values.Set(rank, v.name, v)
+	}
+}
+
+// declareAlternatives declares the names in the files that other machines choose, so that a type has the same properties
+// everywhere. Where no file could be chosen, the use of such a name is the mistake: the instance may be off there.
+func (e *Env) declareAlternatives(f varsfrom.File, d *Declared) {
+	for _, other := range f.Alternatives {
+		for key := range other.Pairs() {
+			v := e.vars.byName[key.Value]
+			if v == nil && f.IsAnsible {
+				v = e.addVariable(other.File, key)
+			}
+			if v == nil {
+				continue
+			}
+			if v.isOfRole = v.isOfRole || f.IsAnsible; !f.IsUnknown && f.Missing == nil {
+				continue
+			}
+			unknown := &variable{declaration: declaration{name: v.name, pos: v.pos, file: v.file}, wrong: true, missing: f.Missing}
+			if e.take(v, unknown); f.IsUnknown && f.IsAnsible {
+				d.values.Set(f.Rank, v.name, unknown)
+			}
+		}
+	}
+}
+
+// openRole lists the properties of a role that take values from outside, and exports the values that the type itself gives them.
+func (e *Env) openRole(r *role, own []*variable) {
+	e.roleList = append(e.roleList, r)
+	for _, v := range own {
+		r.hasDefaults = r.hasDefaults || v.isOfRole
+		isOpen := v.isOfRole || v.written() == ""
+		if v.isOfRole || isOpen && e.edition >= 3 && v.name != "name" {
+			e.roleNames = append(e.roleNames, v.name)
+		}
+		if isOpen && v.name != "name" && v.name != "ensure" {
+			r.open = append(r.open, v)
+		}
+		for _, exported := range r.Own(v.name) {
+			if exported.secret = exported.secret || v.secret; !v.isOfRole || v.role != nil && v.given.value == nil || exported.wrong {
+				continue
+			}
+			exported.declaration, exported.given = v.declaration, v.given
+			if v.given.value == nil && (v.required || v.hasExpression()) {
+				exported.wrong, exported.missing = true, model.Problems{newFrame(v.file, "vars").Problem(v.pos,
+					"another role reads "+v.name+", which has a value only in an instance of "+r.name, "set it under the vars of the manifest")}
+			}
+		}
+	}
+}
+
+// evaluatePath returns a path under the vars_from of a type with its facts put in. It returns false after reporting a
+// mistake, and when the facts are not known.
+func (e *Env) evaluatePath(s Source, n *yaml.Node, isAnsible bool) (string, bool) {
+	f := newFrame(s.File, "vars_from")
+	f.Scope = &Scope{isClosed: true}
+	for x := range expressions.Paths(n) {
+		if x.Root != "host" {
+			e.refuse(f, n, x.Text+" cannot stand in vars_from", onlyFacts)
+			return "", false
+		}
+	}
+	var v any
+	var found Found
+	ok := false
+	if isAnsible && !value.MayHaveExpression(n.Value) {
+		values := factValues{&jinjaValues{env: e, frame: f, at: n}}
+		res := values.resource(model.Value{Pos: s.Pos(n)}, nil)
+		res.Values = values
+		result, undefined, out := e.jinja.Evaluate(res, &templates.Deferred{Name: "the path", File: s.File, Node: n})
+		if values.take(out); undefined != "" {
+			e.refuse(f, n, undefined, "")
+		}
+		v, found, ok = result, e.finish(f, values.found), result != nil
+	} else {
+		v, found, ok = e.Evaluate(f, n)
+	}
+	e.RefuseOwnFacts(f, n, found)
+	text, isText := value.Text(v)
+	if ok && !isText {
+		e.refuse(f, n, "want a path, got "+value.Describe(v), "write each path as an item of a list")
+	}
+	return text, ok && isText
+}
+
+const onlyFacts = "only a fact can choose a file, because all instances share it"
+
+// factValues are the values of Jinja that sees no variable.
+type factValues struct{ *jinjaValues }
+
+func (factValues) Undeclared(string, bool) (any, bool) { return nil, true }
+
+func (factValues) Suggest(string, []string) string { return onlyFacts }

@@ -1,0 +1,33 @@
+package folders
+
+import (
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/parse"
+)
+
+// JoinRoles lets the roles that some lists of entries name see each other's values. All types have been read.
+func (c *Catalog) JoinRoles(entries []*yaml.Node) {
+	for _, folder := range c.Used {
+		folder.Declared.Use(c.listNamed(folder.Entries))
+	}
+	c.Env.JoinRoles(c.listNamed(entries...))
+}
+
+// listNamed returns the types that lists of entries name, in order. Each list may be nil.
+func (c *Catalog) listNamed(lists ...*yaml.Node) (named []*eval.Declared) {
+	for _, list := range lists {
+		if list == nil || list.Kind != yaml.SequenceNode {
+			continue
+		}
+		for _, n := range list.Content {
+			for key := range parse.Pairs(parse.Target(n)) {
+				if folder := c.byName[key.Value]; folder != nil {
+					named = append(named, folder.Declared)
+				}
+			}
+		}
+	}
+	return named
+}

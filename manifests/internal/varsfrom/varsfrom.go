@@ -1,0 +1,181 @@
+// Package varsfrom finds the files of values that a type has on this machine.
+package varsfrom
+
+import (
+	"errors"
+	"io/fs"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/play"
+	"github.com/settle-cm/settle/manifests/internal/templates"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/manifests/shape"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// Folder is the folder of a type.
+type Folder struct {
+	shape.Reader        // of the key vars_from
+	Dir          string // absolute
+	Edition      int    // of the manifest
+
+	ReadFile func(path string) ([]byte, error)
+	List     func(dir string) ([]string, error)                   // may be nil
+	Evaluate func(path *yaml.Node, isAnsible bool) (string, bool) // puts facts into a path; false when that is not possible
+}
+
+// File is the result of an entry of vars_from.
+type File struct {
+	Path      model.Value // without a text where no file was chosen
+	IsAnsible bool
+	Rank      play.Rank
+	IsImplied bool // it is the vars/main.yml of a role, and no entry names it
+
+	Alternatives []outside.Parsed // the files that some machine may choose
+	IsUnknown    bool             // the facts that choose are not known
+	Missing      model.Problems   // says that none of the files exists
+}
+
+// Choose returns the files that vars_from stands for, in the order in which they are read. It returns false after reporting a mistake.
+func (f Folder) Choose(n *yaml.Node) (files []File, ok bool) {
+	named, ok := outside.ListNamedFiles(f.Reader, n)
+	for _, e := range named {
+		file := File{Path: e.Path, IsAnsible: e.IsAnsible, Rank: play.RankOf(e.Path.Text)}
+		switch {
+		case !e.IsChoice() && !hasFact(e.Path.Text, e.IsAnsible):
+		case f.Edition < 3:
+			f.Refuse(e.Path.Pos, "a type chooses a file of values only in edition 3", "write edition: 3 in the manifest")
+			file.Path, ok = model.Value{}, false
+		default:
+			file = f.chooseFirst(e)
+		}
+		files = append(files, file)
+	}
+	for _, e := range named {
+		if main := play.VarsOf(e.Path.Text); e.IsAnsible && main != "" {
+			files = f.addImplied(files, main, e.Path.Pos)
+		}
+	}
+	slices.SortStableFunc(files, func(a, b File) int { return f.order(a) - f.order(b) })
+	return files, ok
+}
+
+// order puts the files of Ansible first, because they declare variables.
+func (f Folder) order(file File) int {
+	switch {
+	case !file.IsAnsible:
+		return int(play.Included) + 1
+	case f.Edition < 3:
+		return 0
+	}
+	return int(file.Rank)
+}
+
+var inserted = model.Pattern(`\$\{.*?\}|\{\{.*?\}\}`)
+
+func hasFact(path string, isAnsible bool) bool {
+	return value.MayHaveExpression(path) || isAnsible && strings.Contains(path, "{{")
+}
+
+func (f Folder) abs(path string) string {
+	abs, _ := templates.Locate(f.File, f.Dir, path)
+	return abs
+}
+
+func (f Folder) exists(path string) bool {
+	_, err := f.ReadFile(f.abs(path))
+	return !errors.Is(err, fs.ErrNotExist)
+}
+
+// list returns the paths of the files below a directory.
+func (f Folder) list(dir string) (paths []string) {
+	if f.List != nil {
+		names, _ := f.List(f.abs(dir)) // the directory need not exist
+		for _, name := range names {
+			paths = append(paths, filepath.Join(dir, name))
+		}
+	}
+	return paths
+}
+
+// addImplied adds the files of a role's vars/main that no entry names. As in Ansible, it is a file or a directory.
+func (f Folder) addImplied(files []File, main string, pos model.Pos) []File {
+	paths := []string{main + ".yml", main + ".yaml", main + ".json"}
+	if first := slices.IndexFunc(paths, f.exists); first >= 0 {
+		paths = paths[first : first+1]
+	} else {
+		paths = slices.DeleteFunc(f.list(main), func(path string) bool {
+			return filepath.Base(path)[0] == '.' || !slices.Contains([]string{"", ".yml", ".yaml", ".json"}, filepath.Ext(path))
+		})
+	}
+	for _, path := range paths {
+		if !slices.ContainsFunc(files, func(named File) bool { return f.abs(named.Path.Text) == f.abs(path) }) {
+			files = append(files, File{Path: model.Value{Pos: pos, Text: path}, IsAnsible: true, Rank: play.Vars, IsImplied: true})
+		}
+	}
+	return files
+}
+
+// chooseFirst returns the first file of an entry that exists.
+func (f Folder) chooseFirst(e outside.NamedFile) File {
+	file := File{IsAnsible: e.IsAnsible, Rank: play.RankOf(e.Path.Text)}
+	var tried []string
+	for _, path := range append([]model.Value{e.Path}, e.Fallbacks...) {
+		for _, other := range f.listMatches(path.Text) {
+			file.Alternatives = append(file.Alternatives, f.Peek(other))
+		}
+		if file.Path.Text != "" || file.IsUnknown {
+			continue
+		}
+		text, ok := path.Text, true
+		if hasFact(text, e.IsAnsible) {
+			text, ok = f.Evaluate(&yaml.Node{Kind: yaml.ScalarNode, Style: yaml.DoubleQuotedStyle, Value: text, Line: path.Line, Column: path.Column}, e.IsAnsible)
+		}
+		if file.IsUnknown, tried = !ok, append(tried, parse.Quote(text)); ok && f.exists(text) {
+			file.Path = model.Value{Pos: path.Pos, Text: text}
+		}
+	}
+	if file.Path.Text != "" || file.IsUnknown || e.IsOptional {
+		return file
+	}
+	p := f.Problem(e.Path.Pos, "none of these files exists: "+strings.Join(tried, ", "), "add one for this machine, or write optional: true")
+	if file.Missing = (model.Problems{p}); len(file.Alternatives) == 0 { // no machine has one
+		f.Sink.Refuse(p)
+	}
+	return file
+}
+
+// listMatches returns the files that a path may stand for, with any facts.
+func (f Folder) listMatches(path string) []string {
+	fixed := inserted().Split(filepath.Clean(path), -1)
+	if len(fixed) == 1 {
+		return slices.DeleteFunc(fixed, func(path string) bool { return !f.exists(path) })
+	}
+	dir := filepath.Dir(fixed[0])
+	for i := range fixed {
+		fixed[i] = regexp.QuoteMeta(strings.ToValidUTF8(fixed[i], ""))
+	}
+	pattern := regexp.MustCompile("^" + strings.Join(fixed, "[^/]*") + "$")
+	return slices.DeleteFunc(f.list(dir), func(path string) bool { return !pattern.MatchString(path) })
+}
+
+// Peek parses a file that this machine does not use, so its mistakes do not count. The result has no pairs then.
+func (f Folder) Peek(path string) outside.Parsed {
+	abs, show := templates.Locate(f.File, f.Dir, path)
+	data, _ := f.ReadFile(abs)
+	ignored := entry.NewSink(show)
+	ignored.Budget = f.Sink.Budget
+	parsed, ok := outside.Parse(outside.File{Path: show, Bytes: data, Ansible: true}, ignored)
+	if !ok {
+		parsed.Root = nil
+	}
+	return parsed
+}
