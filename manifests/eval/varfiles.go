@@ -101,7 +101,7 @@ func (e *Env) giveFile(file outside.File, abs string, isNamed bool, in outside.I
 		}
 		v.secret = v.secret || file.IsSecret()
 		if !file.Ansible && !file.IsSecret() {
-			e.noteUnevaluated(f.File, n, isNamed)
+			e.noteUnevaluated(f.File, n)
 		}
 		e.give(v, given{value: e.jinja.Words.Add(outside.Written(f.File, n)), by: f.Path, at: f.Pos(n), node: n, deferred: templates.NewDeferred(v.name, f.File, n)})
 		v.isSetting, v.isOfInventory, v.isOfAnsible = !isNamed, isOfInventory, file.Ansible
@@ -113,13 +113,13 @@ func (e *Env) giveFile(file outside.File, abs string, isNamed bool, in outside.I
 var reference = model.Pattern(`(?:\$\{var\.|\{\{ *)([\w-]+)`)
 
 // noteUnevaluated notes the strings in a file of values that refer to a variable, as the defaults of
-// an Ansible role do. In a file that the manifest does not name, only Jinja is doubtful.
-func (e *Env) noteUnevaluated(file *parse.File, n *yaml.Node, isNamed bool) {
+// an Ansible role do.
+func (e *Env) noteUnevaluated(file *parse.File, n *yaml.Node) {
 	for _, child := range n.Content {
-		e.noteUnevaluated(file, child, isNamed)
+		e.noteUnevaluated(file, child)
 	}
 	for _, m := range reference().FindAllStringSubmatch(n.Value, -1) {
-		if e.vars.byName[m[1]] != nil && n.Tag != parse.UnsafeTag && (isNamed || m[0][0] == '{') {
+		if e.vars.byName[m[1]] != nil && n.Tag != parse.UnsafeTag {
 			suggestion := "write the value under vars or overrides, with ${var." + m[1] + "}"
 			if m[0][0] == '{' {
 				suggestion += ", or read a role's defaults with vars_from: {file: FILE, ansible: true}"

@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -144,7 +145,8 @@ func (h *hostileTrial) apply(args ...string) *model.Report {
 func (h *hostileTrial) filled() *model.Report {
 	h.Helper()
 	r := h.apply("--var-file", "values.json", "m.yaml")
-	if len(r.Warnings) > 0 {
+	isDoubt := func(p model.Problem) bool { return !strings.Contains(p.Message, "is not inserted") } // that note confirms that it is data
+	if slices.ContainsFunc(r.Warnings, isDoubt) {
 		h.Errorf("%.200q: %.500v", h.value, r.Warnings)
 	}
 	return r
