@@ -61,6 +61,7 @@ func TestExpressionsCompute(t *testing.T) {
 		`${var.db.host | regexReplace("^(\\w+)\\.", '$1x\\1$$')}`:                                   "dbxdb$example.org",
 		`${var.db.host | regexFind("\\.(\\w+)")} ${string(regexFind(var.db.host, "^x") ?? "none")}`: "example none",
 		`${var.my-name | toBase64()} ${var.my-name | toBase64() | fromBase64()}`:                    "c2hvcA== shop",
+		`${var.db.host | regexEscape()} ${var.my-name + " a+b/ü@~" | urlencode()}`:                  `db\.example\.org shop%20a%2Bb%2F%C3%BC%40~`,
 		`${var.my-name | sha256() | regexFind(".{8}")}`:                                             "8d9001d3",
 		`${string(toJSON([var.loud, var.ports, "<", nil]))}`:                                        `[true,[80,443],"<",null]`,
 		`${int(fromJSON(toJSON(var.ports))[1] + 1)}`:                                                "444",

@@ -100,6 +100,7 @@ type Result struct {
 	Types              []model.Type // those that were given, and the folders that the manifest uses
 	Incomplete         bool         // some values were not known: see MaySkip and Foreign
 	SecretNames        []string     // of its secret variables, also when the manifest is invalid
+	Matched            []string     // the absolute paths of the files that a for_each has listed by a pattern
 
 	// Facts are the declared facts that the manifest needs and has no value for. The resources that use them have
 	// a model.Waiting as their Spec. The loader reads no fact: its caller does, and loads again with Source.Readings.
@@ -111,7 +112,7 @@ func Read(src Source, types []model.Type) Result {
 	l := load(src, types, false)
 	r := Result{Name: cmp.Or(l.manifest.Name, l.sources.name), Incomplete: l.env != nil && l.env.IsLocked()}
 	if r.Types = slices.Concat(types, l.folders); l.env != nil {
-		r.SecretNames = l.env.SecretNames()
+		r.SecretNames, r.Matched = l.env.SecretNames(), l.env.MatchedFiles()
 	}
 	if r.Problems, r.Warnings = l.finish(); len(r.Problems) == 0 {
 		r.Manifest, r.Facts = l.manifest, l.facts

@@ -26,7 +26,7 @@ func (l *loaded) choose() choices {
 }
 
 func (l *loaded) chooseCopies(c conditional) choice {
-	frame := eval.Frame{File: c.by.File, Scope: c.by.scope, Item: c.by.scope.ItemIn(c.by.File)}
+	frame := eval.Frame{File: c.by.File, Dir: c.by.dir, Scope: c.by.scope, Item: c.by.scope.ItemIn(c.by.File)}
 	decide := func(item *eval.Item) (one includeCopy, ok bool) {
 		one, ok = includeCopy{item: item, off: c.by.off}, true
 		if one.off == "" {

@@ -19,7 +19,7 @@ import (
 // mistakes.
 func (d *decoder) listItems(f *file, item outline.Item, n *yaml.Node, defs *defaults) ([]eval.Item, bool) {
 	id := model.Ref{Type: item.Type.Name, Name: item.Name.Value}.String()
-	frame := eval.Frame{File: f.File, Scope: f.scope, Item: f.scope.ItemIn(f.File), Subject: entry.Subject{ID: id, Property: "for_each"}}
+	frame := eval.Frame{File: f.File, Dir: f.base.Dir, Scope: f.scope, Item: f.scope.ItemIn(f.File), Subject: entry.Subject{ID: id, Property: "for_each"}}
 	var unread []string // the facts that its when waits for
 	items, after, ok := evaluateItems(d.env, frame, n, func() (isOff bool) {
 		if f.off == "" {
@@ -66,7 +66,7 @@ func ListItems(env *eval.Env, frame eval.Frame, n *yaml.Node, isOff func() bool,
 // evaluateItems is ListItems, and also returns eval.Found.After.
 func evaluateItems(env *eval.Env, frame eval.Frame, n *yaml.Node, isOff func() bool, sink *entry.Sink) ([]eval.Item, []model.Value, bool) {
 	frame.MayBeOff = true
-	v, found, ok := env.Evaluate(frame, n)
+	v, found, ok := env.EvaluateItems(frame, n)
 	var items []eval.Item
 	switch v := v.(type) {
 	case []any:

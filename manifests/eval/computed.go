@@ -96,11 +96,17 @@ func (e *Env) compileCode(f Frame, n *yaml.Node, x *value.Expr, self map[string]
 		each = e.itemNames(f)
 	}
 	key := f.Scope.key(x.Text) + "\x00" + condition.Shape(each)
+	if f.listsFiles {
+		key += "\x00" + f.Dir
+	}
 	if c := e.conditions[key].Condition; c != nil {
 		return c.WithEach(each).WithSelf(self), nil
 	}
 	names := e.conditionNames(f, f.File.Pos(n), found)
 	names.Each, names.Self = each, self
+	if f.listsFiles {
+		names.Files, names.Cache = e.matchFiles(f), nil // the program is bound to the directory
+	}
 	c, err := condition.CompileValue(x.Code, names)
 	if err != nil {
 		return nil, err

@@ -14,6 +14,7 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/ccmeval"
 	"github.com/settle-cm/settle/manifests/internal/derived"
+	"github.com/settle-cm/settle/manifests/internal/glob"
 	"github.com/settle-cm/settle/manifests/internal/inserted"
 	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
@@ -72,6 +73,7 @@ type caches struct {
 	programs   condition.Cache     // that instances and includes share
 	sorting    map[string]bool     // the code that calls sort or uniq
 	searched   map[searched]bool
+	matched    *glob.Matcher            // nil before the first call of files
 	located    map[string]string        // where the templates that types name are
 	templates  map[string]*template     // by absolute path
 	rooms      map[string][]model.Value // memory for the references of a resource, by property
@@ -129,8 +131,9 @@ type Frame struct {
 	Scope *Scope     // where the values given at an include hold; nil for none
 	entry.Subject
 
-	MayBeOff bool // the caller reports missing values, as for a resource
-	isCode   bool // the values go to the code of an expression, which passes their spelling on
+	MayBeOff   bool // the caller reports missing values, as for a resource
+	listsFiles bool // the code is that of a for_each, and calls files
+	isCode     bool // the values go to the code of an expression, which passes their spelling on
 }
 
 // newFrame returns the frame of a key of a file.

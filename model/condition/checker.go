@@ -354,6 +354,10 @@ func (c *checker) refuseCall(n *ast.CallNode) {
 		c.visitAll(n.Arguments...)
 		return
 	}
+	if ok && callee.Value == "files" {
+		c.visitFiles(n)
+		return
+	}
 	if ok && callee.Value == "join" {
 		if c.joins = true; len(n.Arguments) != 2 {
 			c.refuse(n, "join takes a list and a separator", `write join(LIST, " ")`)

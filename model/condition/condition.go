@@ -134,6 +134,9 @@ func compileChecked(checker *checker, options []expr.Option) (*Condition, error)
 	if checker.later {
 		options = append(options, functionOptions()...)
 	}
+	if checker.names.Files != nil {
+		options = append(options, filesOption(checker.names.Files))
+	}
 	if checker.joins {
 		options = append(options, joinOption())
 	}

@@ -6,6 +6,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"net/url"
 	"path"
 	"regexp"
 	"strings"
@@ -31,6 +32,8 @@ func functionOptions() []expr.Option {
 		}),
 		onStrings("regexReplace", new(func(string, string, string) string), regexReplace),
 		onStrings("regexFind", new(func(string, string) any), regexFind),
+		onStrings("regexEscape", unary, func(p []string) (any, error) { return regexp.QuoteMeta(p[0]), nil }),
+		onStrings("urlencode", unary, func(p []string) (any, error) { return strings.ReplaceAll(url.QueryEscape(p[0]), "+", "%20"), nil }),
 		onStrings("fromJSON", new(func(string) any), fromJSON),
 		expr.Function("toJSON", toJSON, new(func(any) string)),
 	}

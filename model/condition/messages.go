@@ -76,7 +76,7 @@ var bareFilter = model.Pattern(`[^|]\|\s*([A-Za-z]\w*)\s*(?:$|[|)])`)
 // jinjaFilters maps filters of Jinja to the functions that do their work.
 var jinjaFilters = map[string]string{
 	"b64encode": "toBase64", "b64decode": "fromBase64", "to_json": "toJSON", "from_json": "fromJSON",
-	"regex_replace": "regexReplace", "regex_search": "regexFind", "hash": "sha256",
+	"regex_replace": "regexReplace", "regex_search": "regexFind", "regex_escape": "regexEscape", "hash": "sha256",
 }
 
 // rewording replaces one message of the library.

@@ -34,6 +34,8 @@ type Names struct {
 	Inventory func(path []string) (any, *model.Advice)
 	// Output returns the value of output.TYPE.NAME.OUTPUT. It may be nil.
 	Output func(typ, name, output string) (any, *Error)
+	// Files returns the files that a pattern matches, or a mistake. Without it the code cannot call files. Cache has to be nil with it.
+	Files func(pattern string, mayBeEmpty bool) ([]string, *model.Advice)
 
 	Each map[string]any // key and value of an item; nil without for_each
 	Self map[string]any // name and type of the resource; nil where code cannot use them

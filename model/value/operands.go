@@ -8,7 +8,12 @@ import (
 )
 
 // LaterFunctions are further functions like Functions. In edition 1, a ${…} that begins with a call of one is text.
-var LaterFunctions = []string{"basename", "dirname", "fromBase64", "fromJSON", "regexFind", "regexReplace", "sha256", "toBase64", "toJSON"}
+var LaterFunctions = []string{"basename", "dirname", "fromBase64", "fromJSON", "regexEscape", "regexFind", "regexReplace", "sha256", "toBase64", "toJSON", "urlencode"}
+
+// isOfEdition2 reports whether edition 2 was released with a function. An unfinished call of another one is text there.
+func isOfEdition2(name string) bool {
+	return IsFunction(name) && name != "regexEscape" && name != "urlencode"
+}
 
 // IsFunction reports whether conditions and expressions may call a function.
 func IsFunction(name string) bool {
@@ -45,6 +50,16 @@ func scanOperands(text string, outputs bool) *Expr {
 	return e
 }
 
+// ScanWhole reads a text that is one ${…} as code, which needs no path. It returns nil for any other text.
+// outputs is Syntax.Outputs.
+func ScanWhole(text string, outputs bool) *Expr {
+	e := &Expr{}
+	if !strings.HasPrefix(text, "${") || !e.scanCodeWith(text, len("${"), outputs) || e.Text != text {
+		return nil
+	}
+	return e
+}
+
 // findCode returns the code at the start of a text, which begins with ${ and not with a path.
 // isCut reports code without an end.
 func (s Syntax) findCode(text string) (code *Expr, isCut bool) {
@@ -52,7 +67,7 @@ func (s Syntax) findCode(text string) (code *Expr, isCut bool) {
 	switch {
 	case s.AnyOperand && !otherForm().MatchString(text[:min(len(text), maxOtherForm)]):
 		code = scanOperands(text, s.Outputs)
-		return code, code == nil && IsFunction(function) && (scanCutCode(text) != nil || isNested(text))
+		return code, code == nil && isOfEdition2(function) && (scanCutCode(text) != nil || isNested(text))
 	case !slices.Contains(Functions, function):
 		return nil, false
 	}

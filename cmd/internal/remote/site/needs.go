@@ -74,6 +74,11 @@ func (s *Site) Inspect(ctx context.Context, loader Loader, src manifests.Source)
 	}
 	i.Result = result
 	i.findInputs(bodies.Inputs)
+	for _, matched := range result.Matched { // the host has to find the same files
+		if path, isLocal := Local(matched); isLocal {
+			i.Named = append(i.Named, path)
+		}
+	}
 	i.findMentioned(src.Bytes)
 	i.Homes = append(i.Homes, s.pruningTypes()...)
 	for _, problems := range []model.Problems{i.Problems, i.Warnings} {

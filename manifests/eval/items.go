@@ -1,0 +1,49 @@
+package eval
+
+import (
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/internal/glob"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+var callOfFiles = model.Pattern(`^\$\{(?s:.*[^\w.])?files\(`)
+
+// EvaluateItems is Evaluate for a for_each, which may call files. Such a call needs no path among
+// its operands to be an expression: in every edition, a text is a mistake here.
+func (e *Env) EvaluateItems(f Frame, n *yaml.Node) (any, Found, bool) {
+	var x *value.Expr
+	if text := strings.TrimSpace(parse.Target(n).Value); strings.Contains(text, "files(") && callOfFiles().MatchString(text) && !e.ccm {
+		x = value.ScanWhole(text, e.edition >= 3)
+	}
+	if x == nil {
+		return e.Evaluate(f, n)
+	}
+	var found Found
+	f.listsFiles = true
+	v, ok := e.compute(f, n, x, &found)
+	ok = ok && e.put(f, n, value.Part{Text: x.Text, Expr: x}, v, &found)
+	return v, e.finish(f, found), ok
+}
+
+// matchFiles returns condition.Names.Files for a frame.
+func (e *Env) matchFiles(f Frame) func(string, bool) ([]string, *model.Advice) {
+	if e.matched == nil {
+		e.matched = &glob.Matcher{List: e.listFiles}
+	}
+	return func(pattern string, mayBeEmpty bool) ([]string, *model.Advice) {
+		return e.matched.Match(f.Dir, pattern, mayBeEmpty)
+	}
+}
+
+// MatchedFiles returns the absolute paths of the files that calls of files have returned.
+func (e *Env) MatchedFiles() []string {
+	if e.matched == nil {
+		return nil
+	}
+	return e.matched.Matched
+}
