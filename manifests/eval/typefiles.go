@@ -1,6 +1,7 @@
 package eval
 
 import (
+	"io/fs"
 	"path/filepath"
 	"slices"
 
@@ -23,6 +24,9 @@ func (e *Env) readFilesOfType(s Source, d *Declared) *role {
 		return nil
 	}
 	folder := varsfrom.Folder{Reader: e.reader(newFrame(s.File, "vars_from")), Dir: s.Dir, Edition: e.edition, ReadFile: e.readFile, List: e.listFiles}
+	if e.edition < 3 {
+		folder.ReadFile, folder.List = e.peekFile, nil // a file that only a note needs must not become one of the manifest
+	}
 	folder.Evaluate = func(path *yaml.Node, isAnsible bool) (string, bool) { return e.evaluatePath(s, path, isAnsible) }
 	files, ok := folder.Choose(n)
 	e.unread = e.unread || !ok
@@ -45,6 +49,16 @@ func (e *Env) readFilesOfType(s Source, d *Declared) *role {
 		return nil
 	}
 	return &role{Role: &d.values, name: filepath.Base(s.Dir)}
+}
+
+func (e *Env) peekFile(path string) (data []byte, err error) {
+	if e.peek != nil {
+		data = e.peek(path)
+	}
+	if data == nil {
+		err = fs.ErrNotExist
+	}
+	return data, err
 }
 
 // export gives a role the values of a file, as it and other roles see them.
