@@ -11,6 +11,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/expressions"
+	"github.com/settle-cm/settle/manifests/internal/ownfacts"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/condition"
 	"github.com/settle-cm/settle/model/value"
@@ -152,11 +153,7 @@ func (e *Env) refuseOutput(key OutputKey, message, suggestion string) {
 
 // NewWaitingOutput returns the output of an instance that waits for the ids of Found.ListUnreadFacts.
 func NewWaitingOutput(ids []string) Output {
-	out := Output{IsWrong: true}
-	for _, id := range ids {
-		out.Found.Missing = append(out.Found.Missing, model.Problem{ID: id, Advice: unreadAdvice})
-	}
-	return out
+	return Output{IsWrong: true, Found: Found{Missing: ownfacts.Unread(ids...)}}
 }
 
 // Hide makes secrets of the strings and numbers in a value.

@@ -10,26 +10,21 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/ownfacts"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/value"
 )
-
-// The loader reads no fact that a manifest declares. Its caller reads those that a load has
-// missed, and loads again. Until then such a fact is a missing value that is never reported: it
-// travels in Found.Missing, through variables and templates, to the resources that use it.
 
 // ownFacts are the facts that a manifest declares.
 type ownFacts struct {
 	byName   map[string]*ownFact
-	declared []string                 // their names
-	names    []string                 // the same, with those of settle
-	readings map[string]model.Reading // by id
-	failures map[string]error         // by id
-	inTypes  bool                     // a type declares facts
-	wanted   []string                 // ids of the unread facts that are used outside of resources
+	declared []string // their names
+	names    []string // the same, with those of settle
+	values   ownfacts.Values
+	inTypes  bool     // a type declares facts
+	wanted   []string // ids of the unread facts that are used outside of resources
 }
 
 type ownFact struct {
@@ -41,21 +36,11 @@ type ownFact struct {
 	asked bool
 }
 
-// unreadAdvice marks a missing value as a fact that was not read. The ID of the problem is that of the fact.
-var unreadAdvice = model.Advice{Message: "the fact was not read"}
-
 // IsUnreadFact reports whether a problem of Found.Missing stands for a fact that was not read.
-func IsUnreadFact(p model.Problem) bool { return p.Advice == unreadAdvice }
+func IsUnreadFact(p model.Problem) bool { return ownfacts.IsUnread(p) }
 
 // ListUnreadFacts returns the ids of the facts that an evaluation waits for.
-func (f *Found) ListUnreadFacts() (ids []string) {
-	for i := range f.Missing {
-		if p := &f.Missing[i]; IsUnreadFact(*p) && !slices.Contains(ids, p.ID) {
-			ids = append(ids, p.ID)
-		}
-	}
-	return ids
-}
+func (f *Found) ListUnreadFacts() (ids []string) { return ownfacts.ListUnread(f.Missing) }
 
 // HasOwnFacts reports whether the manifest or one of its types declares a fact. An output counts as one,
 // because a value waits for it in the same way.
@@ -68,7 +53,7 @@ func (e *Env) WantFacts(ids []string) { e.own.wanted = append(e.own.wanted, ids.
 func (e *Env) WantedFacts() []string { return e.own.wanted }
 
 // FactFailure returns why a fact that was read has no value, or nil.
-func (e *Env) FactFailure(id string) error { return e.own.failures[id] }
+func (e *Env) FactFailure(id string) error { return e.own.values.Failure(id) }
 
 // DeclaresFact reports whether a key under facts is the valid declaration of its name in a scope.
 func (e *Env) DeclaresFact(s *Scope, key *yaml.Node) bool {
@@ -104,7 +89,7 @@ var factName = model.Pattern(schema.FactName)
 
 // declareFacts declares the facts of all files.
 func (e *Env) declareFacts(files []Source, in outside.Inputs) {
-	e.own.readings = in.Readings
+	e.own.values = ownfacts.Values{Readings: in.Readings, Given: &e.facts.Own, Sink: e.sink}
 	for _, isOff := range []bool{false, true} { // a file that is off gives way
 		for _, s := range files {
 			if n := parse.Lookup(s.Root, "facts"); n != nil && s.IsOff == isOff && !parse.IsNull(n) {
@@ -172,12 +157,8 @@ func (e *Env) listFactNames(s *Scope) []string {
 
 // RefuseUnknownGiven refuses a value from outside for the fact of an instance that the manifest does not have.
 func (e *Env) RefuseUnknownGiven(ids []string) {
-	for _, name := range e.facts.Own.Keys() {
-		if strings.Contains(name, "#") && !slices.Contains(ids, model.FactType+"#"+name) && !e.locked {
-			e.sink.Refuse(model.Problem{Pos: model.Pos{File: "--fact"}, Advice: model.Advice{
-				Message: "no fact is called " + parse.Quote(name), Suggestion: "name the fact of an instance as TYPE#NAME/FACT",
-			}})
-		}
+	if !e.locked {
+		ownfacts.RefuseUnknown(e.facts.Own, ids, e.sink)
 	}
 }
 
@@ -185,54 +166,18 @@ func (e *Env) RefuseUnknownGiven(ids []string) {
 func (e *Env) evaluateFact(fact *ownFact, found *Found) (any, bool) {
 	if !fact.asked {
 		fact.asked = true // first, because its default may lead back to it
-		fact.value = e.readFact(fact)
-		if secret := parse.Lookup(fact.node, "secret"); secret != nil && secret.Value != "false" || parse.Lookup(fact.node, "generate") != nil {
+		fact.value = e.own.values.Read(fact.id, fact.key.Value, fact.node, func(n *yaml.Node) (any, bool) {
+			v, _, ok := e.Evaluate(fact.frame, n)
+			return v, ok
+		})
+		if ownfacts.IsSecret(fact.node) {
 			e.hide(fact.value)
 		}
 	}
 	if fact.value == nil {
-		found.Add(Found{Missing: model.Problems{{ID: fact.id, Advice: unreadAdvice}}})
+		found.Add(Found{Missing: ownfacts.Unread(fact.id)})
 	}
 	return fact.value, fact.value != nil
-}
-
-// readFact returns the value that a fact is given or was read with, nil without one.
-func (e *Env) readFact(fact *ownFact) any {
-	reading, isRead := e.own.readings[fact.id]
-	if given, ok := e.facts.Own.At(strings.TrimPrefix(fact.id, model.FactType+"#")); ok {
-		text, isText := given.(outside.GivenText)
-		if !isText {
-			return given
-		}
-		reading, isRead = model.Reading{Text: string(text)}, true
-	}
-	if !isRead {
-		return nil
-	}
-	var v any
-	err, fallback := reading.Err, parse.Lookup(fact.node, "default")
-	switch {
-	case err == nil:
-		v, err = outside.ParseFact(reading.Text, e.readFormat(fact), e.sink.Budget)
-	case reading.IsMissing && fallback != nil:
-		if v, _, ok := e.Evaluate(fact.frame, fallback); ok {
-			return v
-		}
-	}
-	if err != nil {
-		e.own.failures = entry.Put(e.own.failures, fact.id, fmt.Errorf("read host.%s: %w", fact.key.Value, err))
-	}
-	return v
-}
-
-func (e *Env) readFormat(fact *ownFact) string {
-	n := parse.Lookup(fact.node, "format")
-	if n == nil {
-		return ""
-	}
-	v, _, _ := e.Evaluate(fact.frame, n)
-	format, _ := value.Text(v)
-	return format
 }
 
 // NewWaitingItem returns the item that stands for those of a for_each which waits for facts.
