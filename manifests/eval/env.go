@@ -38,7 +38,7 @@ type Env struct {
 	roles
 	edition   int // of the manifest
 	valueHash inserted.Hash
-	settings  settings
+	settings  settingsFound
 	caches
 	secrets   entry.Secrets
 	hidden    derived.Known

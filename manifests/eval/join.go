@@ -1,6 +1,10 @@
 package eval
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/manifests/internal/settings"
+)
 
 // Join gives a list of an instance the value that join makes of its own and of that of another declaration.
 // It is unknown while one of the two is.
@@ -14,6 +18,6 @@ func (e *Env) Join(s, other *Scope, name string, join func(ours, theirs []any) [
 	first, _ := ours.([]any)
 	second, _ := theirs.([]any)
 	joined.value, s.vars[name] = join(first, second), &joined
-	names := unite(e.listSettingsOf(a), e.listSettingsOf(b))
+	names := settings.Unite(e.listSettingsOf(a), e.listSettingsOf(b))
 	e.settings.byVariable[&joined] = names
 }

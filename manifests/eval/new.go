@@ -5,6 +5,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/ccmeval"
+	"github.com/settle-cm/settle/manifests/internal/settings"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model/value"
@@ -18,6 +19,7 @@ func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env
 	e.fileAccess = fileAccess{readFile: in.ReadFile, listFiles: in.List, peek: in.Peek, decrypt: in.Decrypt, maySkip: in.MaySkip}
 	e.foreign, e.isOfRole, e.listOfRole, e.edition = in.Foreign, in.IsOfRole, in.ListOfRoles, in.Edition
 	e.jinja.Machine.Ask, e.hosts.given = in.AnsibleFact, in.Inventory
+	e.settings.Finder = settings.Finder[*Scope]{Follow: e.followSetting, Sink: sink}
 	e.ccm = len(files) > 0 && parse.Lookup(files[len(files)-1].Root, "ccm") != nil
 	e.ccmData = ccmeval.Evaluator{Loader: ccmLoader{e}, Sink: sink, Environ: &e.environ, Facts: &e.facts}
 	if !e.ccm {

@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/expressions"
 	"github.com/settle-cm/settle/manifests/internal/ownfacts"
+	"github.com/settle-cm/settle/manifests/internal/settings"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/condition"
 	"github.com/settle-cm/settle/model/value"
@@ -109,7 +110,7 @@ func (e *Env) CloseOutputs(evaluate func(OutputKey) Output) bool {
 	o.known, o.secrets, o.rounds = next, slices.Clone(e.secrets.Values()), o.rounds+1
 	o.settings = map[string][]string{}
 	for key, out := range next {
-		o.settings[key.Instance.Type] = unite(o.settings[key.Instance.Type], out.Settings)
+		o.settings[key.Instance.Type] = settings.Unite(o.settings[key.Instance.Type], out.Settings)
 	}
 	switch {
 	case moved >= 0 && o.rounds >= maxRounds:
