@@ -23,6 +23,7 @@ import (
 	"github.com/settle-cm/settle/manifests/excerpt"
 	"github.com/settle-cm/settle/manifests/internal/folders"
 	"github.com/settle-cm/settle/manifests/internal/lower"
+	"github.com/settle-cm/settle/manifests/internal/outputs"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/render"
@@ -228,17 +229,17 @@ func newEnv(src Source, s sources, sink *entry.Sink) *eval.Env {
 // load takes a manifest through all stages. keepBodies keeps the properties of the
 // resources, for rendering.
 func load(src Source, types []model.Type, keepBodies bool) loaded {
-	var outputs eval.Outputs
+	var rounds outputs.Rounds
 	for {
-		if l := loadRound(src, schema.NewTypes(types), keepBodies, &outputs); !outputs.IsPending {
+		if l := loadRound(src, schema.NewTypes(types), keepBodies, &rounds); !rounds.IsPending {
 			return l
 		}
 	}
 }
 
 // loadRound is load with the outputs that earlier rounds have found.
-func loadRound(src Source, types schema.Types, keepBodies bool, outputs *eval.Outputs) loaded {
-	outputs.IsPending = false
+func loadRound(src Source, types schema.Types, keepBodies bool, rounds *outputs.Rounds) loaded {
+	rounds.IsPending = false
 	l := open(src)
 	if l.sources.main.Root == nil {
 		l.warnAboutEmpty(nil)
@@ -257,7 +258,7 @@ func loadRound(src Source, types schema.Types, keepBodies bool, outputs *eval.Ou
 	l.refuseLockedName()
 	opts := decode.Options{Types: types, CleanEnv: m.CleanEnv, Secrets: m.Secrets, KeepBodies: keepBodies, DecodeFact: src.DecodeFact}
 	l.warnAboutEmpty(sections)
-	l.entries = l.decodeAll(sections, opts, outputs)
+	l.entries = l.decodeAll(sections, opts, rounds)
 	m.Settings, m.Refreshed = l.env.Settings(), l.entries.Refreshed
 	l.addHashAndSecrets()
 	if !l.admitSecrets() {

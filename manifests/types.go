@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/manifests/eval"
 	"github.com/settle-cm/settle/manifests/internal/folders"
 	"github.com/settle-cm/settle/manifests/internal/lower"
+	"github.com/settle-cm/settle/manifests/internal/outputs"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/manifests/shape"
@@ -67,7 +68,7 @@ func newCatalog(src *Source, main *parse.File, types *schema.Types, env *eval.En
 }
 
 // decodeAll reads the types that the sections use, and decodes their resources.
-func (l *loaded) decodeAll(sections []decode.Section, opts decode.Options, outputs *eval.Outputs) entry.Entries {
+func (l *loaded) decodeAll(sections []decode.Section, opts decode.Options, rounds *outputs.Rounds) entry.Entries {
 	if l.env.IsCCM() {
 		return decode.Decode(sections, l.env, opts, l.sink)
 	}
@@ -85,7 +86,7 @@ func (l *loaded) decodeAll(sections []decode.Section, opts decode.Options, outpu
 			declared[folder.Name] = append(declared[folder.Name], out.Name)
 		}
 	}
-	l.env.OpenOutputs(outputs, declared)
+	l.env.OpenOutputs(rounds, declared)
 	filled := slices.DeleteFunc(slices.Clone(sections), func(s decode.Section) bool { return s.Entries == nil })
 	if len(c.Used) == 0 && len(filled) < 2 { // nothing to merge: each resource is decoded as it is read
 		return decode.Decode(sections, l.env, opts, l.sink)

@@ -16,6 +16,7 @@ import (
 	"github.com/settle-cm/settle/manifests/internal/derived"
 	"github.com/settle-cm/settle/manifests/internal/glob"
 	"github.com/settle-cm/settle/manifests/internal/inserted"
+	"github.com/settle-cm/settle/manifests/internal/outputs"
 	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
@@ -34,7 +35,7 @@ type Env struct {
 	environ outside.Environ
 	facts   outside.Facts
 	own     ownFacts
-	outputs *Outputs // nil until the types are read
+	outputs *outputs.Rounds // nil until the types are read
 	roles
 	edition   int // of the manifest
 	valueHash inserted.Hash

@@ -38,7 +38,7 @@ func (e *Env) AddCondition(names []string, s *Scope, text string) []string {
 func (e *Env) followSetting(s *Scope, root, name string) []string {
 	first, _, _ := strings.Cut(name, "-") // in code the dash may be a minus
 	if root == value.OutputRoot {
-		return e.outputs.listSettings(name)
+		return e.outputs.ListSettings(name)
 	}
 	if root == "host" {
 		if e.findFact(s, first) == nil {

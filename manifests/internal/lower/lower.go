@@ -20,7 +20,7 @@ import (
 )
 
 // Lower is decode.Decode for a manifest that has instances, or resources in several files. It returns
-// no entries when the outputs need another round: see eval.Outputs.
+// no entries when the outputs need another round: see package outputs.
 func Lower(sections []decode.Section, env *eval.Env, opts Options, sink *entry.Sink) entry.Entries {
 	l := &lowering{
 		Options: opts, env: env, sink: sink, stages: decode.NewStages(sections, env, opts.Options, sink),

@@ -6,6 +6,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/eval"
 	"github.com/settle-cm/settle/manifests/internal/folders"
+	"github.com/settle-cm/settle/manifests/internal/outputs"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/spelling"
@@ -13,7 +14,7 @@ import (
 )
 
 // evaluateOutput evaluates an output that its type declares. All instances are open.
-func (l *lowering) evaluateOutput(key eval.OutputKey) eval.Output {
+func (l *lowering) evaluateOutput(key outputs.Key) outputs.Output {
 	id := key.Instance.String()
 	if reader := l.instances[key.Reader]; reader != nil {
 		id = cmp.Or(reader.local[key.Instance], id)
@@ -23,14 +24,14 @@ func (l *lowering) evaluateOutput(key eval.OutputKey) eval.Output {
 	case in == nil:
 		return l.describeAbsent(key.Instance)
 	case len(in.ListWaits()) > 0:
-		return eval.NewWaitingOutput(in.ListWaits())
+		return outputs.Waiting(in.ListWaits())
 	case in.Off != "":
-		return eval.Output{Absence: in.id + " is " + in.Off, Settings: in.Settings}
+		return outputs.Output{Absence: in.id + " is " + in.Off, Settings: in.Settings}
 	}
 	declared := in.folder.Outputs[slices.IndexFunc(in.folder.Outputs, func(o folders.Output) bool { return o.Name == key.Name })]
 	since := l.sink.Mark()
 	v, found, ok := l.env.Evaluate(in.frame("outputs"), declared.Value)
-	out := eval.Output{Value: v, IsWrong: !ok, Found: found, Settings: l.env.AddSettings(in.Settings, in.scope, declared.Value)}
+	out := outputs.Output{Value: v, IsWrong: !ok, Settings: l.env.AddSettings(in.Settings, in.scope, declared.Value)}
 	if v == (value.Null{}) {
 		out.Value, out.Absence = nil, "the output is nil"
 	}
@@ -39,24 +40,25 @@ func (l *lowering) evaluateOutput(key eval.OutputKey) eval.Output {
 	}
 	for _, n := range declared.Require {
 		text, more, isKnown := l.env.Evaluate(in.frame("outputs"), n)
-		out.Found.Add(more)
+		found.Add(more)
 		out.IsWrong = out.IsWrong || !isKnown
 		if !isKnown || text == (value.Null{}) {
 			continue
 		}
 		for _, id := range in.find(show(text)) {
-			out.Found.Add(eval.Found{After: []model.Value{{Pos: in.folder.File.Pos(n), Text: id}}})
+			found.Add(eval.Found{After: []model.Value{{Pos: in.folder.File.Pos(n), Text: id}}})
 		}
 	}
+	out.Missing, out.After = found.Missing, found.After
 	l.blame(since, in)
 	return out
 }
 
 // describeAbsent returns the output of an instance that is not there, unless it is one whose name waits.
-func (l *lowering) describeAbsent(ref model.Ref) eval.Output {
+func (l *lowering) describeAbsent(ref model.Ref) outputs.Output {
 	l.sink.Budget.Spend(budget.Steps, len(l.uses[ref.Type]))
 	if l.sink.Budget.IsExhausted() {
-		return eval.Output{IsWrong: true}
+		return outputs.Output{IsWrong: true}
 	}
 	var names, waits []string
 	for _, u := range l.uses[ref.Type] {
@@ -66,11 +68,11 @@ func (l *lowering) describeAbsent(ref model.Ref) eval.Output {
 		}
 	}
 	if len(waits) > 0 {
-		return eval.NewWaitingOutput(waits)
+		return outputs.Waiting(waits)
 	}
 	absence := "the manifest has no instance " + ref.String()
 	if meant := spelling.Suggest(ref.Name, names); meant != "" {
 		absence += ", but has " + ref.Type + "#" + meant
 	}
-	return eval.Output{Absence: absence}
+	return outputs.Output{Absence: absence}
 }
