@@ -17,6 +17,7 @@ import (
 	"github.com/settle-cm/settle/manifests/internal/glob"
 	"github.com/settle-cm/settle/manifests/internal/inserted"
 	"github.com/settle-cm/settle/manifests/internal/outputs"
+	"github.com/settle-cm/settle/manifests/internal/project"
 	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
@@ -45,7 +46,7 @@ type Env struct {
 	hidden    derived.Known
 	dataFiles []*parse.File // files of levels, and templates
 	jinja     templates.Set
-	fileAccess
+	files     project.Files
 	guesses   int               // names compared for suggestions so far
 	hasLevels bool              // the manifest has a hierarchy
 	unread    bool              // a file of values was refused: it may hold a missing value
@@ -57,15 +58,6 @@ type Env struct {
 	foreign bool // the facts and the environment are those of another machine
 }
 
-// fileAccess holds the functions that read the files which a manifest names.
-type fileAccess struct {
-	listFiles func(dir string) ([]string, error)
-	readFile  func(path string) ([]byte, error)              // reads a file that the manifest names; may be nil
-	peek      func(path string) []byte                       // reads the beginning of a file; may be nil
-	decrypt   func(path string, data []byte) ([]byte, error) // may be nil
-	maySkip   func(error) bool                               // may be nil
-}
-
 // caches hold the work that many resources share.
 type caches struct {
 	hosts      hosts
@@ -75,7 +67,6 @@ type caches struct {
 	sorting    map[string]bool     // the code that calls sort or uniq
 	searched   map[searched]bool
 	matched    *glob.Matcher            // nil before the first call of files
-	located    map[string]string        // where the templates that types name are
 	templates  map[string]*template     // by absolute path
 	rooms      map[string][]model.Value // memory for the references of a resource, by property
 }

@@ -1,14 +1,11 @@
 package eval
 
 import (
-	"errors"
-	"io/fs"
 	"path/filepath"
 	"strings"
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/play"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
@@ -147,10 +144,10 @@ func (e *Env) Bind(texts ...string) { e.valueHash.Add(texts...) }
 // locateTemplate returns the path of a template that a type names: in its folder, else in templates there,
 // else beside the caller that has given the path.
 func (e *Env) locateTemplate(f Frame, path string) string {
-	if !f.Scope.IsClosed() || filepath.IsAbs(path) || e.readFile == nil {
+	if !f.Scope.IsClosed() || filepath.IsAbs(path) || e.files.Read == nil {
 		return path
 	}
-	if found := e.findInFolder(f.Dir, path); found != "" {
+	if found := e.files.FindInFolder(f.Dir, path); found != "" {
 		return found
 	}
 	for _, name := range f.Scope.outer.names {
@@ -166,19 +163,4 @@ func (e *Env) locateTemplate(f Frame, path string) string {
 		}
 	}
 	return path
-}
-
-// findInFolder returns the path of a template in the folder of a type, "" when it is not there.
-func (e *Env) findInFolder(dir, path string) string {
-	found, known := e.located[dir+"\x00"+path]
-	for _, inside := range []string{path, filepath.Join("templates", path)} {
-		if known || found != "" {
-			break
-		}
-		if _, err := e.readFile(filepath.Join(dir, inside)); !errors.Is(err, fs.ErrNotExist) {
-			found = inside
-		}
-	}
-	e.located = entry.Put(e.located, dir+"\x00"+path, found)
-	return found
 }

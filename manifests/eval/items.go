@@ -33,7 +33,7 @@ func (e *Env) EvaluateItems(f Frame, n *yaml.Node) (any, Found, bool) {
 // matchFiles returns condition.Names.Files for a frame.
 func (e *Env) matchFiles(f Frame) func(string, bool) ([]string, *model.Advice) {
 	if e.matched == nil {
-		e.matched = &glob.Matcher{List: e.listFiles}
+		e.matched = &glob.Matcher{List: e.files.List}
 	}
 	return func(pattern string, mayBeEmpty bool) ([]string, *model.Advice) {
 		return e.matched.Match(f.Dir, pattern, mayBeEmpty)

@@ -39,7 +39,7 @@ func (j *jinjaValues) resource(path model.Value, secrets []string) templates.Res
 	e, f := j.env, j.frame
 	return templates.Resource{
 		Subject: f.Subject, File: f.File, Dir: f.Dir, Path: path, Edition: e.editionOf(f), Scope: f.Scope,
-		Values: j, Secrets: func() []string { return e.SecretValues(secrets) }, ReadFile: e.readFile, Sink: e.sink,
+		Values: j, Secrets: func() []string { return e.SecretValues(secrets) }, ReadFile: e.files.Read, Sink: e.sink,
 	}
 }
 

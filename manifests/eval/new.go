@@ -5,6 +5,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/ccmeval"
+	"github.com/settle-cm/settle/manifests/internal/project"
 	"github.com/settle-cm/settle/manifests/internal/settings"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
@@ -16,7 +17,7 @@ import (
 // says that a file of the manifest could not be read.
 func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env {
 	e := &Env{sink: sink, partial: partial, environ: outside.Environ{List: in.Environ}, facts: outside.Facts{Host: in.Host}}
-	e.fileAccess = fileAccess{readFile: in.ReadFile, listFiles: in.List, peek: in.Peek, decrypt: in.Decrypt, maySkip: in.MaySkip}
+	e.files = project.Files{Read: in.ReadFile, List: in.List, Peek: in.Peek, Decrypt: in.Decrypt, MaySkip: in.MaySkip, Sink: sink}
 	e.foreign, e.isOfRole, e.listOfRole, e.edition = in.Foreign, in.IsOfRole, in.ListOfRoles, in.Edition
 	e.jinja.Machine.Ask, e.hosts.given = in.AnsibleFact, in.Inventory
 	e.settings.Finder = settings.Finder[*Scope]{Follow: e.followSetting, Sink: sink}

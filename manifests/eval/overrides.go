@@ -176,7 +176,7 @@ func (o *overriding) refuseUndeclared(f Frame, key *yaml.Node) {
 
 // addDir adds the directory that overrides_from names.
 func (o *overriding) addDir(s Source, n *yaml.Node) {
-	d := &levels.Dir{Reader: o.reader(newFrame(s.File, "overrides_from")), Hierarchy: o.hierarchy, ReadFile: o.readFile, List: o.listFiles}
+	d := &levels.Dir{Reader: o.reader(newFrame(s.File, "overrides_from")), Hierarchy: o.hierarchy, ReadFile: o.files.Read, List: o.files.List}
 	if d.Open(n, s.Dir) {
 		o.dirs = append(o.dirs, d)
 	}

@@ -30,7 +30,7 @@ func (e *Env) declareRoles(files []Source, main *parse.File) {
 
 // declareRoleFile declares the variables of one such file, and returns the file. It has no pairs after a mistake.
 func (e *Env) declareRoleFile(s Source, main *parse.File, named model.Value) (parsed outside.Parsed, isSecret bool) {
-	file, abs, ok := e.readVarsFrom(newFrame(s.File, "vars_from"), s.Dir, named)
+	file, abs, ok := e.files.ReadValues(s.File, s.Dir, named)
 	if file.Ansible = true; ok {
 		parsed, ok = e.parseValues(file, abs)
 	}

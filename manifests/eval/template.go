@@ -47,11 +47,11 @@ func (e *Env) openTemplate(f Frame, path string) *template {
 		e.templates = map[string]*template{}
 	}
 	e.templates[abs] = t
-	if e.readFile == nil {
+	if e.files.Read == nil {
 		t.err = fmt.Errorf("a template is not possible here")
 		return t
 	}
-	data, err := e.readFile(abs)
+	data, err := e.files.Read(abs)
 	if err != nil {
 		t.err = err
 		return t
@@ -107,14 +107,14 @@ func (e *Env) fillTemplate(f Frame, t *template, found *Found) (string, bool) {
 // WarnSource warns of a file that is copied as it stands although it names a
 // variable of the manifest: it was probably meant as a template.
 func (e *Env) WarnSource(f Frame, v model.Value) {
-	if len(e.vars.list) == 0 && f.Scope == nil || e.peek == nil || v.Text == "" || strings.Contains(v.Text, "://") {
+	if len(e.vars.list) == 0 && f.Scope == nil || e.files.Peek == nil || v.Text == "" || strings.Contains(v.Text, "://") {
 		return
 	}
 	path := v.Text
 	if !filepath.IsAbs(path) {
 		path = filepath.Join(f.Dir, path)
 	}
-	if name := e.names(f).FindVariable(string(e.peek(path))); name != "" {
+	if name := e.names(f).FindVariable(string(e.files.Peek(path))); name != "" {
 		e.sink.Warn(f.Problem(v.Pos, fmt.Sprintf("%s has ${var.%s}, which a copy keeps as it stands", v.Text, name), "write template: in place of source: to put values in"))
 	}
 }

@@ -23,7 +23,7 @@ func (e *Env) readFilesOfType(s Source, d *Declared) *role {
 	if n == nil {
 		return nil
 	}
-	folder := varsfrom.Folder{Reader: e.reader(newFrame(s.File, "vars_from")), Dir: s.Dir, Edition: e.edition, ReadFile: e.readFile, List: e.listFiles}
+	folder := varsfrom.Folder{Reader: e.reader(newFrame(s.File, "vars_from")), Dir: s.Dir, Edition: e.edition, ReadFile: e.files.Read, List: e.files.List}
 	if e.edition < 3 {
 		folder.ReadFile, folder.List = e.peekFile, nil // a file that only a note needs must not become one of the manifest
 	}
@@ -34,7 +34,7 @@ func (e *Env) readFilesOfType(s Source, d *Declared) *role {
 		switch {
 		case f.Path.Text == "":
 		case !f.IsAnsible:
-			if file, abs, ok := e.readVarsFrom(newFrame(s.File, "vars_from"), s.Dir, f.Path); ok {
+			if file, abs, ok := e.files.ReadValues(s.File, s.Dir, f.Path); ok {
 				e.giveFile(file, abs, true, outside.Inputs{})
 			}
 		case f.IsImplied && e.edition < 3: // only for the notes
@@ -52,8 +52,8 @@ func (e *Env) readFilesOfType(s Source, d *Declared) *role {
 }
 
 func (e *Env) peekFile(path string) (data []byte, err error) {
-	if e.peek != nil {
-		data = e.peek(path)
+	if e.files.Peek != nil {
+		data = e.files.Peek(path)
 	}
 	if data == nil {
 		err = fs.ErrNotExist

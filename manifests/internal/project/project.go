@@ -1,0 +1,65 @@
+// Package project reads the files that a manifest names: files of values, encrypted sources, and the templates of types.
+package project
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/templates"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+)
+
+// Files gives one load its files. Each function may be nil.
+type Files struct {
+	Read    func(path string) ([]byte, error)  // by the absolute path
+	List    func(dir string) ([]string, error) // returns the files below a directory, by their paths in it
+	Peek    func(path string) []byte           // reads the beginning of a file
+	Decrypt func(path string, data []byte) ([]byte, error)
+	MaySkip func(error) bool // reports that loading goes on after this error of Decrypt
+	Sink    *entry.Sink
+
+	located map[string]string // where the templates that types name are
+}
+
+// DecryptSource returns the clear text of the encrypted file that a resource copies. It returns
+// false after reporting why it cannot; without a key that is only a note where MaySkip allows it.
+func (p *Files) DecryptSource(s entry.Subject, by *parse.File, dir string, path model.Value) (string, bool) {
+	abs, show := templates.Locate(by, dir, path.Text)
+	data, err := []byte(nil), errors.New("decrypting is not possible here")
+	if p.Read != nil && p.Decrypt != nil {
+		data, err = p.Read(abs)
+		if err == nil {
+			data, err = p.Decrypt(abs, data)
+		}
+	}
+	switch {
+	case err == nil:
+		return string(data), true
+	case p.MaySkip != nil && p.MaySkip(err):
+		p.Sink.Note(model.Problem{Pos: model.Pos{File: show}, Advice: model.Advice{Message: "it is not checked, because " + err.Error()}})
+	case errors.Is(err, fs.ErrNotExist):
+		p.Sink.Refuse(s.Problem(path.Pos, fmt.Sprintf("read %s: %v", parse.Quote(path.Text), err), "create it with settle secret edit "+show))
+	default:
+		p.Sink.Refuse(s.Problem(path.Pos, fmt.Sprintf("decrypt %s: %v", parse.Quote(path.Text), err), model.SuggestionOf(err)))
+	}
+	return "", false
+}
+
+// FindInFolder returns the path of a template in the folder of a type, "" when it is not there.
+func (p *Files) FindInFolder(dir, path string) string {
+	found, known := p.located[dir+"\x00"+path]
+	for _, inside := range []string{path, filepath.Join("templates", path)} {
+		if known || found != "" {
+			break
+		}
+		if _, err := p.Read(filepath.Join(dir, inside)); !errors.Is(err, fs.ErrNotExist) {
+			found = inside
+		}
+	}
+	p.located = entry.Put(p.located, dir+"\x00"+path, found)
+	return found
+}
