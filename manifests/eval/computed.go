@@ -8,9 +8,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
-	"github.com/settle-cm/settle/manifests/internal/derived"
 	"github.com/settle-cm/settle/manifests/internal/expressions"
-	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/condition"
 	"github.com/settle-cm/settle/model/value"
@@ -28,7 +26,7 @@ func (e *Env) compute(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, 
 	c, err := e.compileCode(f, n, x, self, found)
 	var result any
 	if err == nil {
-		result, err = e.runCode(c, x.Code)
+		result, err = e.hidden.Run(c, x.Code, &e.secrets)
 	}
 	wrong, _ := errors.AsType[*condition.Error](err)
 	for ; wrong != nil; wrong = wrong.Next {
@@ -121,40 +119,4 @@ func (e *Env) compileCode(f Frame, n *yaml.Node, x *value.Expr, self map[string]
 		e.conditions = entry.Put(e.conditions, key, compiled{Condition: c})
 	}
 	return c, nil
-}
-
-// runCode evaluates code, and makes secrets of the results that come from one.
-func (e *Env) runCode(c *condition.Condition, code string) (any, error) {
-	result, err := c.ValueOf(c.Inputs())
-	if err != nil {
-		return nil, e.hideCause(c, err)
-	}
-	masked, hasSecret := e.maskSecrets(c)
-	if !hasSecret {
-		return result, nil
-	}
-	other, _ := c.ValueOf(masked) // without one, all of the result is secret
-	for _, text := range derived.Secrets(result, other, code, masked) {
-		e.secrets.Add(text)
-	}
-	return result, nil
-}
-
-// maskSecrets returns the inputs of code with other values in place of the secrets, and whether there are any.
-func (e *Env) maskSecrets(c *condition.Condition) (map[string]any, bool) {
-	return e.hidden.Mask(c.Inputs(), e.hidden.List(e.secrets.Values()))
-}
-
-// hideCause replaces an error of running code if its message depends on a secret: it may quote a part of one.
-func (e *Env) hideCause(c *condition.Condition, err error) error {
-	wrong, ok := errors.AsType[*condition.Error](err)
-	masked, hasSecret := e.maskSecrets(c)
-	if !ok || !hasSecret || wrong.NoValue || !wrong.OfValues {
-		return err
-	}
-	_, otherErr := c.ValueOf(masked)
-	if other, ok := errors.AsType[*condition.Error](otherErr); ok && other.Advice == wrong.Advice {
-		return err
-	}
-	return &condition.Error{Line: wrong.Line, Column: wrong.Column, OfValues: true, Advice: model.Advice{Message: "it cannot be computed", Suggestion: "the cause is hidden, because it uses a secret"}}
 }

@@ -240,7 +240,7 @@ func (e *Env) answer(f Frame, v model.Value, each map[string]any) (a answer) {
 	if err == nil {
 		a.used, a.warnings = c.used, c.Warnings()
 		if a.holds, err = c.Holds(); err != nil {
-			err = e.hideCause(c.Condition, err)
+			err = e.hidden.HideCause(c.Condition, err, &e.secrets)
 		}
 	}
 	if err != nil {
