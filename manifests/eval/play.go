@@ -157,7 +157,7 @@ func (e *Env) noteValue(r *role, name string, seen *variable) {
 	case v == nil || v.wrong:
 	case e.edition < 3:
 		if v.written() != seen.written() {
-			e.note(cmp.Or(v.given.at, v.pos), fmt.Sprintf("the role %s does not get this value of %s, unlike in Ansible", r.name, name),
+			e.note(cmp.Or(v.at, v.pos), fmt.Sprintf("the role %s does not get this value of %s, unlike in Ansible", r.name, name),
 				"write edition: 3, or give the value to the instance")
 		}
 	case owner == nil && v.isOfAnsible && v.role == nil && v.fallback != nil:
@@ -197,7 +197,7 @@ func (e *Env) noteMisspelled(v *variable) {
 	}
 	meant := e.suggest(v.name, e.roleNames)
 	if meant != "" && e.vars.byName[meant] == nil && e.undeclared[meant] == nil && (e.isOfRole == nil || !e.isOfRole(v.name)) {
-		e.note(cmp.Or(v.given.at, v.pos), "no role reads "+v.name, entry.DidYouMean(meant))
+		e.note(cmp.Or(v.at, v.pos), "no role reads "+v.name, entry.DidYouMean(meant))
 	}
 }
 

@@ -93,7 +93,7 @@ func (e *Env) declareAlternatives(f varsfrom.File, d *Declared) {
 	}
 }
 
-// openRole lists the properties of a role that take values from outside, and exports the values that the type itself gives them.
+// openRole lists the properties of a role that take values from outside.
 func (e *Env) openRole(r *role, own []*variable) {
 	e.roleList = append(e.roleList, r)
 	for _, v := range own {
@@ -105,15 +105,21 @@ func (e *Env) openRole(r *role, own []*variable) {
 		if isOpen && v.name != "name" && v.name != "ensure" {
 			r.open = append(r.open, v)
 		}
-		for _, exported := range r.Own(v.name) {
-			if exported.secret = exported.secret || v.secret; !v.isOfRole || v.role != nil && v.given.value == nil || exported.wrong {
-				continue
-			}
-			exported.declaration, exported.given = v.declaration, v.given
-			if v.given.value == nil && (v.required || v.hasExpression()) {
-				exported.wrong, exported.missing = true, model.Problems{newFrame(v.file, "vars").Problem(v.pos,
-					"another role reads "+v.name+", which has a value only in an instance of "+r.name, "set it under the vars of the manifest")}
-			}
+		r.exportProperty(v)
+	}
+}
+
+// exportProperty shows other roles the value that the type gives a property in place of the one in its files.
+func (r *role) exportProperty(v *variable) {
+	for _, exported := range r.Own(v.name) {
+		exported.secret = exported.secret || v.secret
+		if !v.isOfRole || v.role != nil && v.given.value == nil || exported.wrong {
+			continue
+		}
+		exported.declaration, exported.given = v.declaration, v.given
+		if v.given.value == nil && (v.required || v.hasExpression()) {
+			exported.wrong, exported.missing = true, model.Problems{newFrame(v.file, "vars").Problem(v.pos,
+				"another role reads "+v.name+", which has a value only in an instance of "+r.name, "set it under the vars of the manifest")}
 		}
 	}
 }
@@ -131,7 +137,7 @@ func (e *Env) evaluatePath(s Source, n *yaml.Node, isAnsible bool) (string, bool
 	}
 	var v any
 	var found Found
-	ok := false
+	var ok bool
 	if isAnsible && !value.MayHaveExpression(n.Value) {
 		values := factValues{&jinjaValues{env: e, frame: f, at: n}}
 		res := values.resource(model.Value{Pos: s.Pos(n)}, nil)

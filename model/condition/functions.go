@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
-	"net/url"
 	"path"
 	"regexp"
 	"strings"
@@ -33,7 +32,7 @@ func functionOptions() []expr.Option {
 		onStrings("regexReplace", new(func(string, string, string) string), regexReplace),
 		onStrings("regexFind", new(func(string, string) any), regexFind),
 		onStrings("regexEscape", unary, func(p []string) (any, error) { return regexp.QuoteMeta(p[0]), nil }),
-		onStrings("urlencode", unary, func(p []string) (any, error) { return strings.ReplaceAll(url.QueryEscape(p[0]), "+", "%20"), nil }),
+		onStrings("urlencode", unary, func(p []string) (any, error) { return urlencode(p[0]), nil }),
 		onStrings("fromJSON", new(func(string) any), fromJSON),
 		expr.Function("toJSON", toJSON, new(func(any) string)),
 	}
@@ -70,6 +69,20 @@ func basename(name string) string {
 		return ""
 	}
 	return path.Base(name)
+}
+
+// urlencode encodes every byte that RFC 3986 does not call unreserved.
+func urlencode(text string) string {
+	const unreserved = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~"
+	var b strings.Builder
+	for _, c := range []byte(text) {
+		if strings.IndexByte(unreserved, c) >= 0 {
+			b.WriteByte(c)
+		} else {
+			fmt.Fprintf(&b, "%%%02X", c)
+		}
+	}
+	return b.String()
 }
 
 func fromBase64(p []string) (any, error) {

@@ -48,14 +48,8 @@ func readForAnsible(root fs.FS, name string) any {
 		_, text, _ = strings.Cut(pointRelease(root), ".")
 	case "local":
 		return readLocalFacts(root)
-	case "python":
-		if executable, version := findPython(root); version != "" {
-			return map[string]string{"executable": executable, "version": version}
-		}
-	case "python_version":
-		if _, version := findPython(root); strings.Count(version, ".") == 2 {
-			text = version
-		}
+	case "python", "python_version":
+		return describePython(root, name)
 	case "service_mgr":
 		if readText(root, "proc/1/comm") == "systemd" {
 			text = "systemd"

@@ -9,6 +9,17 @@ import (
 	"strings"
 )
 
+// describePython returns the fact python or python_version, nil when it is not known.
+func describePython(root fs.FS, name string) any {
+	switch executable, version := findPython(root); {
+	case name == "python" && version != "":
+		return map[string]string{"executable": executable, "version": version}
+	case strings.Count(version, ".") == 2:
+		return version
+	}
+	return nil
+}
+
 // findPython returns the path and the version of the system's Python, and "" for both without one. The name of
 // the program has two numbers of the version. The third is a string in the program or its library, and may be missing.
 func findPython(root fs.FS) (executable, version string) {
