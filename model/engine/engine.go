@@ -118,6 +118,7 @@ type node struct {
 	watching    bool  // it only watches by now
 	joins       bool  // it may act together with its peers
 	isOutside   bool  // it is done, or left to a later walk
+	isOver      bool  // it is done, and so is everything upstream
 	peer        *peer // nil unless it joins
 }
 
@@ -143,20 +144,22 @@ func newWalk(plan *model.Plan, opts Options) *walk {
 		r, about := &m.Resources[i], m.Resources[i].Spec.About()
 		w.results[i].ID = r.ID()
 		w.nodes[i] = node{
-			downstream: w.nodes[i].downstream, root: -1, pending: -1, pendingAny: -1, ignored: -1, failedTurn: -1, independent: about.Independent,
+			root: -1, pending: -1, pendingAny: -1, ignored: -1, failedTurn: -1, independent: about.Independent,
 			journaled: r.Journaled() || len(plan.Memory.OwedTo(r)) > 0 || plan.Memory.UnfinishedIn(r) != "",
 			hasState:  !about.KeepsState && plan.Memory.LastStateOf(r) != "", reboots: about.Reboots,
 			watches: about.Watches && !opts.FailFast, joins: about.Joins && !about.Guarded && !r.Sensitive,
 		}
-		for _, e := range r.Upstream {
+	}
+	w.takeOverPasses()
+	for i := range m.Resources {
+		for _, e := range m.Resources[i].Upstream {
 			on := &w.nodes[e.On]
-			if n := len(on.downstream); n == 0 || on.downstream[n-1] != i { // two edges to one publisher are one wait
+			if n := len(on.downstream); !w.nodes[i].isOver && (n == 0 || on.downstream[n-1] != i) { // two edges to one publisher are one wait
 				w.nodes[i].waits++
 				on.downstream = append(on.downstream, i)
 			}
 		}
 	}
-	w.takeOverPasses()
 	w.takeTurns()
 	w.groupPeers()
 	for i := range w.nodes {
@@ -387,7 +390,8 @@ func (w *walk) end(n int, o model.Result) {
 	}
 	w.results[n] = o
 	w.dismiss(n)
-	w.count(n)
+	w.past.add(r, &o, w.nodes[n].independent)
+	w.countActed(n)
 	if w.nodes[n].journaled {
 		w.records = append(w.records, endRecords(w.plan.Run, r, &o)...)
 	}

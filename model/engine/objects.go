@@ -11,14 +11,14 @@ import (
 // order is the same for every number of jobs, and so is each diff. Unlike an edge, a turn passes
 // on no failure and selects nothing.
 
-// turnsOfOwners yields each owner of an object with the owner before it.
-func turnsOfOwners(m *model.Manifest) iter.Seq2[int, int] {
+// turnsOfOwners yields each owner of an object with the owner before it. It leaves out other passes.
+func turnsOfOwners(m *model.Manifest, nodes []node) iter.Seq2[int, int] {
 	return func(yield func(n, before int) bool) {
 		last := map[model.Object]int{}
 		for _, n := range m.Order {
 			for i := range m.Resources[n].Objects {
 				c := &m.Resources[n].Objects[i]
-				if !c.IsExclusive() {
+				if !c.IsExclusive() || nodes[n].isOutside {
 					continue
 				}
 				if before, ok := last[c.Object]; ok && before != n && !yield(n, before) {

@@ -1,8 +1,12 @@
 package engine
 
-import "github.com/settle-cm/settle/model"
+import (
+	"slices"
 
-// takeOverPasses marks the resources of Plan.Done and Plan.Later, and counts the former as ended.
+	"github.com/settle-cm/settle/model"
+)
+
+// takeOverPasses marks the resources of Plan.Done and Plan.Later, and gives the former their results.
 func (w *walk) takeOverPasses() {
 	if len(w.plan.Done)+len(w.plan.Later) == 0 {
 		return
@@ -11,8 +15,8 @@ func (w *walk) takeOverPasses() {
 	for n := range w.results {
 		index[w.results[n].ID] = n
 	}
-	for n := range w.results {
-		node, id := &w.nodes[n], w.results[n].ID
+	for _, n := range w.m.Order {
+		node, r, id := &w.nodes[n], &w.m.Resources[n], w.results[n].ID
 		o, isDone := w.plan.Done[id]
 		node.isOutside = isDone || w.plan.Later[id]
 		node.joins = node.joins && !node.isOutside
@@ -20,28 +24,31 @@ func (w *walk) takeOverPasses() {
 			continue
 		}
 		w.results[n] = o
-		w.count(n)
+		w.countActed(n)
 		if root, ok := index[o.RootCause]; ok {
 			node.root = root
 		}
+		node.isOver = !slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return !w.nodes[e.On].isOver })
 	}
 }
 
 // passOver lets the walk go on after a resource of another pass.
 func (w *walk) passOver(n int) {
-	w.inherit(n)
-	if o := &w.results[n]; o.Status != model.NotReached && w.opts.Watch.Passed != nil {
-		w.opts.Watch.Passed(n, o)
+	if !w.nodes[n].isOver {
+		w.inherit(n)
+	}
+	if o := &w.results[n]; o.Status != model.NotReached {
+		w.past.add(&w.m.Resources[n], o, true)
+		if w.opts.Watch.Passed != nil {
+			w.opts.Watch.Passed(n, o)
+		}
 	}
 	w.release(n)
 }
 
-// count adds a resource that has ended to the past of the walk.
-func (w *walk) count(n int) {
-	r, o := &w.m.Resources[n], &w.results[n]
-	w.past.add(r, o, w.nodes[n].independent)
-	if o.Acted {
+func (w *walk) countActed(n int) {
+	if w.results[n].Acted {
 		w.acted++
-		w.actedOf[r.Type]++
+		w.actedOf[w.m.Resources[n].Type]++
 	}
 }

@@ -204,7 +204,7 @@ func (w *walk) takeTurns() {
 			w.nodes[n].turns = append(w.nodes[n].turns, before)
 		}
 	}
-	for n, before := range turnsOfOwners(w.m) {
+	for n, before := range turnsOfOwners(w.m, w.nodes) {
 		wait(n, before, true)
 	}
 	for n, before := range turnsOfRemovals(w.m) {
