@@ -128,6 +128,8 @@ type LeftBehind struct {
 	Object Object `json:"object"`
 	Kept   string `json:"kept,omitempty"`  // why pruning does not remove it
 	Moved  bool   `json:"moved,omitempty"` // it is never removed, and its resource now has another place
+	// InvalidType says that Kept is a problem in the folder of its type.
+	InvalidType bool `json:"invalid_type,omitempty"`
 	// WaitsFor is the id of the resource whose failure has put off the removal.
 	WaitsFor string `json:"waits_for,omitempty"`
 }

@@ -19,7 +19,7 @@ func (r *run) describe() schedule.Input {
 		Real: files.Real, Exists: files.Exists, Warnings: l.Report.Warnings, Files: l.Files.Read, Levels: l.Files.Listed,
 		Prune: r.Prune || l.Whole.Prune, Confirmed: r.Prune, Path: manifestPath(l), SameName: findSameName(r.state.Manifest, l), Adopt: r.Adopt,
 	}
-	opts.Types = addRecordedTypes(l.Source, l.types, opts.Creations)
+	opts.Types, opts.Invalid = addRecordedTypes(l.Source, l.types, opts.Creations)
 	opts.Others = func() [][]byte { return r.listOtherClaims(l, opts.Sum) }
 	if l.Report.State.Dir != "" {
 		opts.Last = journal.Store{Dir: l.Report.State.Dir, Identity: l.Whole.Identity}.ReadStanding()

@@ -3,7 +3,6 @@ package run
 import (
 	"context"
 	"os"
-	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/run/source"
@@ -46,17 +45,23 @@ func ReadTypes(ctx context.Context, path string) ([]model.Type, model.Problems, 
 }
 
 // addRecordedTypes returns the types of a manifest, and those that it no longer uses but that have
-// created an object. The objects of a folder that is gone or invalid stay.
-func addRecordedTypes(src manifests.Source, types []model.Type, creations []*model.Creation) []model.Type {
-	var names []string
-	for i := range creations {
-		ref, _ := model.ParseRef(creations[i].ID)
-		if !slices.Contains(names, ref.Type) && !slices.ContainsFunc(types, func(t model.Type) bool { return t.Name == ref.Type }) {
-			names = append(names, ref.Type)
+// created an object. The objects of a folder that is gone or invalid stay; invalid has the first problem of each.
+func addRecordedTypes(src manifests.Source, types []model.Type, creations []*model.Creation) (all []model.Type, invalid map[string]string) {
+	tried, invalid := map[string]bool{}, map[string]string{}
+	for _, t := range types {
+		tried[t.Name] = true
+	}
+	for _, c := range creations {
+		ref, _ := model.ParseRef(c.ID)
+		if tried[ref.Type] {
+			continue
+		}
+		tried[ref.Type] = true
+		var problems model.Problems
+		types, problems = manifests.ReadTypes(src, types, ref.Type)
+		if len(problems) > 0 {
+			invalid[ref.Type] = problems[0].Pos.String() + ": " + problems[0].Advice.String()
 		}
 	}
-	if len(names) > 0 {
-		types, _ = manifests.ReadTypes(src, types, names...)
-	}
-	return types
+	return types, invalid
 }

@@ -14,7 +14,7 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 	var reasons []model.LeftBehind // without id and object
 	byReason := map[model.LeftBehind][]model.LeftBehind{}
 	for _, l := range r.LeftBehind {
-		key := model.LeftBehind{Kept: l.Kept, Moved: l.Moved, WaitsFor: l.WaitsFor}
+		key := model.LeftBehind{Kept: l.Kept, Moved: l.Moved, WaitsFor: l.WaitsFor, InvalidType: l.InvalidType}
 		if byReason[key] == nil {
 			reasons = append(reasons, key)
 		}
@@ -33,6 +33,9 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 		}
 		if key.Moved { // a resource that is in use and forgotten would act again
 			advice.Suggestion = "remove it when nothing uses it any more, or give its resource keep: true"
+		}
+		if key.InvalidType {
+			advice.Suggestion = "pruning goes on when the type is repaired"
 		}
 		if key.WaitsFor != "" {
 			advice = model.Advice{Message: "not removed until " + key.WaitsFor + " succeeds: " + model.ListPaths(names), Suggestion: "--prune-now removes without waiting"}

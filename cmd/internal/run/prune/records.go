@@ -15,8 +15,9 @@ import (
 
 // Options hold a manifest, its records, and the questions that a review may ask about paths.
 type Options struct {
-	Whole     *model.Manifest // with the resources that are not selected
-	Types     []model.Type    // those that have decoded the manifest
+	Whole     *model.Manifest   // with the resources that are not selected
+	Types     []model.Type      // those that have decoded the manifest
+	Invalid   map[string]string // the problem of each type that is missing from Types because of it
 	Creations []*model.Creation
 	Last      []byte // the result of EncodeHistory after the last apply
 	Now       int64  // the start of the run, in Unix nanoseconds
@@ -72,8 +73,9 @@ type Leftover struct {
 	Kept  string     // why it stays whatever the machine says
 	Spec  model.Spec // of its type; nil when that removes nothing
 
-	HasMoved   bool // it was found, and its resource now has another place
-	IsInTheWay bool // a declared resource needs its path for an entry of another kind
+	HasInvalidType bool // Kept has the problem of its type
+	HasMoved       bool // it was found, and its resource now has another place
+	IsInTheWay     bool // a declared resource needs its path for an entry of another kind
 }
 
 // Review finds the objects that are left behind, and brings the other records up to date. It writes nothing.
@@ -260,10 +262,14 @@ func (p *Records) makeRemoval(c *model.Creation, isStep bool) model.Spec {
 
 func (p *Records) explainNoRemoval(l *Leftover) string {
 	ref, _ := model.ParseRef(l.ID)
-	if !slices.ContainsFunc(p.Types, func(t model.Type) bool { return t.Name == ref.Type }) {
-		return "the folder of its type, types/" + ref.Type + ", is gone"
+	switch {
+	case slices.ContainsFunc(p.Types, func(t model.Type) bool { return t.Name == ref.Type }):
+		return "its type removes nothing"
+	case p.Invalid[ref.Type] != "":
+		l.HasInvalidType = true
+		return "its type is invalid: " + p.Invalid[ref.Type]
 	}
-	return "its type removes nothing"
+	return "the folder of its type, types/" + ref.Type + ", is gone"
 }
 
 func leftoverOf(c *model.Creation) model.Leftover {

@@ -91,7 +91,7 @@ func (w *Walk) describe(remaining []remainder) (list []model.LeftBehind) {
 	for _, l := range remaining {
 		item := model.LeftBehind{ID: l.ID, Object: model.Object{Kind: l.Kind, Name: w.Redact(l.Name)}, Moved: l.HasMoved, WaitsFor: w.Redact(l.waitsFor)}
 		if l.waitsFor == "" {
-			item.Kept = w.Redact(l.kept)
+			item.Kept, item.InvalidType = w.Redact(l.kept), l.HasInvalidType
 		}
 		if !listed[item] && (l.Part != model.PartParent || !implied[[2]string{l.ID, l.Name}]) {
 			list, listed[item] = append(list, item), true
