@@ -125,15 +125,20 @@ func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 	switch {
 	case r.Mode == "plan":
 		opts.Act = engine.Preview
+	case r.saved != nil && r.saved.Removal == "":
+		opts.Act = holdToJointPurges(s, r.planned, r.sum(false))
 	case r.saved != nil:
 		opts.Act = engine.Hold(r.planned, r.sum(false))
 	}
 	if len(r.l.facts.Readings)+len(r.l.facts.Unread) > 0 {
 		opts.Guards = r.l.options.guards
 	}
+	opts.HasSavedPlan, opts.BackupDir, opts.Replay = r.saved != nil, r.backupDir(), r.state.locked.Memory
 	r.last = walk.New(s, opts)
 	r.results, r.err = r.last.Run(ctx, r.err)
 }
+
+func (r *run) backupDir() string { return journal.BackupDir(r.l.Report.State.Dir, r.l.Report.Run) }
 
 // goesOn reports whether another pass follows, and then keeps the results of this one.
 func (r *run) goesOn(ctx context.Context, s *schedule.Schedule) bool {
@@ -163,7 +168,7 @@ func (r *run) report(ctx context.Context) {
 	r.err = cmp.Or(r.err, err)
 	report.Warnings = append(report.Warnings, r.last.Notes...)
 	if r.state.locked != nil {
-		report.Backup, _ = backup.Measure(journal.BackupDir(report.State.Dir, report.Run))
+		report.Backup, _ = backup.Measure(r.backupDir())
 	}
 	report.Summary = model.Summarize(r.Mode == "plan", report.Resources, 0)
 	report.Summary.SetOwed(r.state.owed())

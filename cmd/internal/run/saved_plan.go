@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
-	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/model"
@@ -64,11 +63,7 @@ func (j *Request) checkSavedPlan(l *Loaded, known *memory) *exit.Refusal {
 	if j.PruneNow && j.saved.Removal != nameOrder(true) {
 		return j.refuseStale("it was made without --prune-now")
 	}
-	purges := slices.ContainsFunc(l.Manifest.Resources, func(r model.Resource) bool { return schedule.Purges(&r) })
-	if j.saved.Removal == "" && (purges || len(j.saved.Decisions) > len(l.Manifest.Resources)) {
-		return j.refuseStale("it was made by settle " + j.saved.Version + ", which removed objects in another order")
-	}
-	j.Prune, j.PruneNow = j.saved.Prune, j.saved.Removal == nameOrder(true)
+	j.Prune, j.PruneNow = j.saved.Prune, j.saved.Removal != nameOrder(false) // 0.2 wrote no order, and removed first
 	sum := j.sum(false)
 	if j.saved.Key != "" && j.saved.Key != sum(model.SavedSchema) {
 		return state.RefuseOtherState(j.PlanFile, j.saved.StateDir, l.Report.State.Dir)
@@ -77,7 +72,7 @@ func (j *Request) checkSavedPlan(l *Loaded, known *memory) *exit.Refusal {
 	if j.saved.LastChange != "" && j.saved.LastChange == known.lastChange { // the runs since then had nothing to do
 		place = j.saved.Position
 	}
-	if what := l.facts.DescribeChanges(j.saved, sum); what != "" && j.saved.Position == place {
+	if what := l.facts.DescribeChanges(j.saved, j.saved.Hash == sum(l.Manifest.Hash), sum); what != "" && j.saved.Position == place {
 		return j.refuseStale(what)
 	}
 	if what := j.saved.DescribeChanges(l.Manifest, l.sumFiles(sum), place, j.Selection, sum); what != "" {

@@ -28,14 +28,29 @@ var (
 )
 
 // acceptedKind is a repair, by which random sequences may differ from the release. It has to explain
-// the first step that differs. The later steps start from different machines, and are not compared.
+// each step that differs. Once the machines differ, the later steps are not compared.
 type acceptedKind struct {
 	name     string
 	explains func(d difference) bool
 }
 
 // acceptedKinds lists the repairs since the last release. A release empties it.
-var acceptedKinds = []acceptedKind{}
+var acceptedKinds = []acceptedKind{
+	{"a check passes after a removal that waited for it", func(d difference) bool {
+		return d.treeSays("it failed until settle removed") && d.release["apply exit"] == "1"
+	}},
+	{"a removal makes a guarded resource due", func(d difference) bool { return d.treeSays("a removal has changed the answer of its guard") }},
+	{"notes on checks and guards that are asked again", func(d difference) bool {
+		notes := regexp.MustCompile(`^(plan|apply)\.(resources\[.*\]\.)?warnings|\.attempts$`)
+		return (d.treeSays("has put that back") || d.treeSays("asks the guards of") || d.treeSays("which the plan did not show")) &&
+			!slices.ContainsFunc(d.listKeys(), func(key string) bool { return !notes.MatchString(key) })
+	}},
+}
+
+// treeSays reports whether a report of this tree has a text.
+func (d difference) treeSays(text string) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(d.tree)), func(value string) bool { return strings.Contains(value, text) })
+}
 
 // sequence is what happens to one machine. Scripts run in the directory of the manifest.
 type sequence struct {
@@ -118,13 +133,16 @@ func TestPruningIsThatOfTheRelease(t *testing.T) {
 					continue
 				}
 				if at := slices.IndexFunc(acceptedKinds, func(k acceptedKind) bool { return k.explains(d) }); at >= 0 {
-					count("sequences differ as accepted: " + acceptedKinds[at].name)
-					return
+					count("steps differ as accepted: " + acceptedKinds[at].name)
+					if slices.ContainsFunc(d.listKeys(), func(key string) bool { return !reportKey.MatchString(key) }) {
+						return
+					}
+					continue
 				}
 				count("sequences differ")
 				t.Fatalf("seed %d, step %d (-release +tree):\n%s\n\n%s", seed, i+1, strings.Join(d.listLines(), "\n"), formatSteps(s.Steps[:i+1]))
 			}
-			count("sequences are equal")
+			count("sequences leave the same machine")
 		})
 	}
 }

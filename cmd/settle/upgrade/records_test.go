@@ -4,7 +4,6 @@ package upgrade
 
 import (
 	"path/filepath"
-	"strings"
 	"testing"
 )
 
@@ -19,18 +18,10 @@ func eachPruningRelease(t *testing.T, test func(s site)) {
 	})
 }
 
-func TestASavedPlanWithARemovalIsAppliedOrRefusedFirst(t *testing.T) {
+func TestASavedPlanWithARemovalIsApplied(t *testing.T) {
 	eachPruningRelease(t, func(s site) {
-		const show = "cd created; ls; cat private.conf ../created.log"
-		before := s.run(0, show)
-		switch out := s.run(0, "settle apply --plan created.json; echo exit $?"); {
-		case strings.HasSuffix(out, "exit 0\n"):
-			s.wantOutput(show, "current\nprivate.conf\nsettle.yaml\nthird\npassword=hidden\nkept=1\nadded=1\nreloaded\nreloaded\n")
-		case strings.HasSuffix(out, "exit 69\n"):
-			s.wantOutput(show, before)
-		default:
-			s.Errorf("the plan is neither applied nor refused:\n%s", out)
-		}
+		s.run(0, "settle apply --plan created.json")
+		s.wantOutput("cd created; ls; cat private.conf ../created.log", "current\nprivate.conf\nsettle.yaml\nthird\npassword=hidden\nkept=1\nadded=1\nreloaded\nreloaded\n")
 	})
 }
 

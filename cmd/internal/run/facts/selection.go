@@ -68,12 +68,13 @@ func (f *Facts) Sum(sum model.KeyedSum) model.PlannedFiles {
 	return sums
 }
 
-// DescribeChanges says which facts are not as a saved plan has read them, "" when all are.
-func (f *Facts) DescribeChanges(saved *model.SavedPlan, sum model.KeyedSum) string {
+// DescribeChanges says which facts are not as a saved plan has read them, "" when all are. With
+// isSame, the values and conditions of the manifest are as planned, and a fact only has to be readable.
+func (f *Facts) DescribeChanges(saved *model.SavedPlan, isSame bool, sum model.KeyedSum) string {
 	var changed []string
 	now := f.Sum(sum)
 	for name, was := range saved.Facts {
-		if now[name] != was {
+		if now[name] == "" || now[name] != was && !isSame {
 			changed = append(changed, name)
 		}
 	}

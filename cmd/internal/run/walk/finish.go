@@ -119,8 +119,7 @@ func (w *Walk) noteCommands() {
 		return
 	}
 	if ids := w.ListDepartedCommands(); len(ids) > 0 {
-		advice := model.Advice{Message: "no longer in the manifest: " + model.ListPaths(ids), Suggestion: "settle does not undo a command, so its effect stays"}
-		w.Notes = append(w.Notes, model.Problem{Advice: advice, Note: true})
+		w.noteRun("no longer in the manifest: "+model.ListPaths(ids), "settle does not undo a command, so its effect stays")
 	}
 }
 

@@ -22,6 +22,7 @@ type removal struct {
 	isAsked   bool                        // see findDaemons
 	stopped   *model.Decision             // its decision before its unit was stopped for a successor
 	predicted *model.Decision             // see isLeaving
+	early     *model.Result               // see retryAfterRemovals
 	undo      func(context.Context) error // as in model.Effect
 }
 
@@ -124,17 +125,26 @@ func (w *Walk) putBack(ctx context.Context, failed int, o *model.Result) {
 		if r == nil || r.undo == nil || !slices.Contains(r.Replacements, failed) || slices.ContainsFunc(r.Replacements, hasActed) {
 			continue
 		}
-		err := r.undo(context.WithoutCancel(ctx))
-		r.undo = nil
-		if err == nil {
-			r.waits, back = o.ID, append(back, r.Of.String())
-			err = w.ledger.Put(r.Of.Creation)
-		}
-		if err != nil {
+		if err := w.undoRemoval(ctx, r); err != nil {
 			o.Warn(r.Of.String() + " was removed to make room, and is not back: " + err.Error())
+		} else {
+			r.waits, back = o.ID, append(back, r.Of.String())
 		}
 	}
 	if len(back) > 0 {
 		o.Notes = append(o.Notes, model.ListPaths(back)+" had to make room, and settle has put it back")
 	}
+}
+
+// undoRemoval brings back the object of a leftover with its record, if it was removed.
+func (w *Walk) undoRemoval(ctx context.Context, r *removal) error {
+	undo := r.undo
+	if undo == nil {
+		return nil
+	}
+	r.undo = nil
+	if err := undo(context.WithoutCancel(ctx)); err != nil {
+		return err
+	}
+	return w.ledger.Put(r.Of.Creation)
 }

@@ -12,6 +12,9 @@ import (
 // act is the first half of the turn of a node, in a plan and in an apply. It returns the second
 // half when the node has to act.
 func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+	if r := w.removalAt(t.Index); r != nil && r.early != nil {
+		return *r.early, nil
+	}
 	w.prepare(ctx, &t)
 	o, rest := w.opts.Act(ctx, t)
 	if rest == nil {
@@ -46,9 +49,11 @@ type turn struct {
 // work is the second half of the turn.
 func (t *turn) work(ctx context.Context, stage model.Stage) model.Result {
 	t.stage = stage
+	t.askGuards(ctx, t.Resource.Removal)
 	t.stopDaemons(ctx)
 	t.attempt(ctx)
 	t.retryWithoutDaemons(ctx)
+	t.retryAfterRemovals(ctx)
 	t.resumeDaemons(ctx)
 	t.putBack(ctx, t.Index, &t.result)
 	return t.result

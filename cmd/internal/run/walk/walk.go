@@ -21,8 +21,11 @@ type Options struct {
 	engine.Options // its Watch is told of the resources of Schedule.ListReported
 	Memory         model.Memory
 	RunID          string
-	Strict         bool          // a warning fails its resource
-	Guards         *facts.Guards // nil for a manifest without facts
+	Strict         bool // a warning fails its resource
+	HasSavedPlan   bool
+	BackupDir      string
+	Replay         func() model.Memory // returns the state as it is by now
+	Guards         *facts.Guards       // nil for a manifest without facts
 }
 
 // Walk is one pass of a run.
@@ -44,13 +47,16 @@ type Walk struct {
 	count    int // of the declared resources that have ended
 
 	foreseen []model.Result // see lookAhead
+	retrying sync.Mutex     // over removal.early
 	daemons
+	answers
 	useCache
 }
 
 // New returns the walk of a schedule.
 func New(s *schedule.Schedule, opts Options) *Walk {
 	w := &Walk{Schedule: s, opts: opts, owners: map[string]func(model.Object) string{}}
+	w.settled, w.due = map[int]bool{}, map[int]bool{}
 	for _, typ := range s.Types {
 		w.owners[typ.Name] = func(o model.Object) string { return s.FindOwner(o, typ.Name, false) }
 	}
@@ -77,6 +83,10 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 	plan := &model.Plan{Manifest: w.Manifest, Whole: w.Whole, Memory: w.opts.Memory, Run: w.opts.RunID, Done: w.Done, Later: w.ListLater()}
 	w.Decisions, err = engine.Run(ctx, plan, opts)
 	w.resumeRemaining(ctx)
+	w.reportEarly()
+	if err == nil {
+		err = w.walkAgain(ctx)
+	}
 	return w.mergePurges(), cmp.Or(stop, err)
 }
 

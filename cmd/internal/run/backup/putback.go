@@ -1,0 +1,71 @@
+package backup
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+)
+
+// The limits of CanPutBack. A run that fails copies the entries there and back each time.
+const (
+	maxEntries = 1000
+	maxBytes   = 16 << 20
+)
+
+// CanPutBack reports whether the entries at and below some paths are few, and of the kinds that a backup holds.
+func CanPutBack(paths []string) bool {
+	var entries, bytes int64
+	count := func(_ string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		info, err := entry.Info()
+		if err != nil {
+			return err
+		}
+		entries, bytes = entries+1, bytes+info.Size()
+		if entries > maxEntries || bytes > maxBytes || entry.Type()&^(fs.ModeDir|fs.ModeSymlink) != 0 {
+			return errors.ErrUnsupported
+		}
+		return nil
+	}
+	for _, path := range paths {
+		if filepath.WalkDir(path, count) != nil {
+			return false
+		}
+	}
+	return true
+}
+
+// PutBack restores those of the paths that are missing from the backup in dir.
+func PutBack(dir string, paths []string) error {
+	opts := Options{Dir: dir}
+	for _, path := range paths {
+		if _, err := os.Lstat(path); err != nil {
+			opts.Paths = append(opts.Paths, path)
+		}
+	}
+	if len(opts.Paths) == 0 {
+		return nil
+	}
+	items, err := Select(opts)
+	PutAll(items, opts)
+	for _, item := range items {
+		if item.Status == Failed || item.Status == Exists {
+			return errors.Join(fmt.Errorf("restore %s: %s", item.Path, item.Status), item.Err)
+		}
+	}
+	return err
+}
+
+// Drop removes the copies of entries that are back in their places, and a backup that has no others.
+func Drop(dir string, paths []string) {
+	for _, path := range paths {
+		_ = os.RemoveAll(filepath.Join(dir, path)) // a copy that stays does no harm
+	}
+	if _, entries := Measure(dir); entries == 0 {
+		_ = os.RemoveAll(dir)
+	}
+}

@@ -1,0 +1,47 @@
+package run
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"maps"
+
+	"github.com/settle-cm/settle/cmd/internal/run/schedule"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// holdToJointPurges is engine.Hold for a saved plan of 0.2, which has one decision and one diff for a
+// directory and its purge. It compares both at the turn of the directory; the purge then finds no more entries.
+func holdToJointPurges(s *schedule.Schedule, planned map[string]model.SavedDecision, sum model.KeyedSum) engine.Act {
+	apart := maps.Clone(planned)
+	for _, r := range s.Removals {
+		if r.Of != nil {
+			continue
+		}
+		dir := s.Nodes[r.Dir].String()
+		d := model.SavedDecision{Status: planned[dir].Status}
+		if d.Status == model.WouldRun || d.Status == model.WouldRefresh {
+			d.Status = model.MayRun
+		}
+		apart[dir], apart[s.Nodes[r.Index].String()] = d, d
+	}
+	hold := engine.Hold(apart, sum)
+	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+		o, rest := hold(ctx, t)
+		was := planned[t.ID]
+		if t.Resource.Removal || was.Status == apart[t.ID].Status || rest == nil && o.Status != model.Stable {
+			return o, rest
+		}
+		purge, _ := t.Resource.Footprint.Purge.Check(ctx, t.Ask) // the purge reports an error at its turn
+		diffSum := o.Change.DiffSum
+		if purge.Act {
+			diffSum = fmt.Sprintf("%x", sha256.Sum256([]byte(o.Diff+purge.Diff)))
+		}
+		if (rest != nil || purge.Act) && !was.ShowedDiff(diffSum, sum) {
+			differs := &engine.ErrDiffers{ID: t.ID, Difference: "it would make another change than the plan showed"}
+			return model.Result{ID: t.ID, Stop: differs}, nil
+		}
+		return o, rest
+	}
+}

@@ -1,0 +1,157 @@
+package walk
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/settle-cm/settle/cmd/internal/run/schedule"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// A guard may read what a later removal takes away, such as the files from which its command builds a list.
+// So the walk asks the guards before and after its removals, and goes back to the resources whose answers have changed.
+
+// answers holds what the guards of ended resources have said around the removals. Numbers are indexes of nodes.
+type answers struct {
+	asking     sync.Mutex
+	isRemoving bool         // the last node to act was a removal
+	watched    []int        // were stopped by their guards before the present removals
+	settled    map[int]bool // were in watched at some time
+	due        map[int]bool // a removal has made them due
+}
+
+// askGuards is called before a node acts, and after the last one. It asks where removals begin or end.
+func (w *Walk) askGuards(ctx context.Context, isRemoval bool) {
+	w.asking.Lock()
+	defer w.asking.Unlock()
+	if w.isRemoving == isRemoval {
+		return
+	}
+	w.isRemoving = isRemoval
+	if !isRemoval {
+		for _, n := range w.watched {
+			w.due[n] = w.due[n] || w.checkAgain(ctx, n).Act
+		}
+		return
+	}
+	w.watched = nil
+	for n := range w.Selected.Resources {
+		if w.mayBecomeDue(n) && model.HasCause(w.checkAgain(ctx, n).Causes, model.CauseGuard) {
+			w.watched, w.settled[n] = append(w.watched, n), true
+		}
+	}
+}
+
+// mayBecomeDue reports whether a resource has ended as its guards have decided: it was stopped, or is a command that they let run.
+func (w *Walk) mayBecomeDue(n int) bool {
+	r, o := &w.Manifest.Resources[n], w.resultOf(n)
+	if o == nil || len(o.Guards) == 0 || o.Blocks() || o.Ignored || schedule.Purges(r) {
+		return false
+	}
+	return model.HasCause(o.Causes, model.CauseGuard) || len(r.Objects) == 0
+}
+
+// checkAgain returns the decision of a resource that has ended. After an error it is neither stopped nor due.
+func (w *Walk) checkAgain(ctx context.Context, n int) model.Decision {
+	r, o := &w.Manifest.Resources[n], w.resultOf(n)
+	// Acted -1 leaves the caches of the type as they are.
+	t := engine.Task{Resource: r, Index: n, Ask: model.Ask{ID: o.ID, Acted: -1, LastState: cmp.Or(o.LastState, w.opts.Memory.LastStateOf(r))}}
+	w.prepare(ctx, &t)
+	d, err := r.Spec.Check(ctx, t.Ask)
+	if err != nil {
+		return model.Decision{}
+	}
+	return d
+}
+
+// walkAgain lets the resources act that a removal has made due, and those that depend on them.
+func (w *Walk) walkAgain(ctx context.Context) error {
+	if len(w.removals) == 0 || slices.Contains(w.results, nil) || ctx.Err() != nil {
+		return nil
+	}
+	if w.IsPlan {
+		w.announceGuards()
+		return nil
+	}
+	w.askGuards(ctx, false)
+	due := w.listIDs(func(n int) bool { return w.due[n] })
+	if len(due) == 0 {
+		return nil
+	}
+	if w.opts.HasSavedPlan {
+		w.noteRun("a removal has made "+model.ListPaths(due)+" due, which the plan did not show", "apply once more")
+		return nil
+	}
+	done := w.listEnded()
+	for n, follows := range w.ListDownstream(func(n int) bool { return w.due[n] }) {
+		r, o := &w.Manifest.Resources[n], w.resultOf(n)
+		if follows && !r.Removal && !schedule.Purges(r) && !o.Blocks() && !o.Ignored {
+			delete(done, o.ID)
+		}
+	}
+	opts := w.opts.Options
+	opts.Act, opts.Jobs, opts.Watch = w.actAgain, 1, engine.Watch{Output: opts.Watch.Output, Finished: w.finishAgain}
+	_, err := engine.Run(ctx, &model.Plan{Manifest: w.Manifest, Whole: w.Whole, Memory: w.opts.Replay(), Run: w.opts.RunID, Done: done}, opts)
+	return err
+}
+
+// actAgain is act for walkAgain. A command that runs in every apply runs a second time only for a refresh.
+func (w *Walk) actAgain(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+	about := t.Resource.Spec.About()
+	alwaysActs := (len(t.Resource.Objects) == 0 || about.MayChange) && w.resultOf(t.Index).Acted && !w.settled[t.Index]
+	if alwaysActs && !about.Check && t.Ask.Refresh != model.Yes {
+		return model.Result{ID: t.ID, Status: model.Stable}, nil
+	}
+	t.Ask.Acted += len(w.Nodes) // more than the caches of the types have seen
+	o, rest := w.act(ctx, t)
+	if rest != nil {
+		w.opts.Watch.Started(t.Index)
+	}
+	return o, rest
+}
+
+// finishAgain replaces the result of a resource that has acted or failed in walkAgain.
+func (w *Walk) finishAgain(n int, o *model.Result) {
+	if !o.Acted && o.Status != model.Failed {
+		return
+	}
+	first, merged := w.Decisions[n], *o
+	merged.Attempts, merged.Duration, merged.Output = first.Attempts+o.Attempts, first.Duration+o.Duration, first.Output+o.Output
+	if merged.Status == model.Stable {
+		merged.Status = first.Status
+	}
+	if w.due[n] {
+		merged.Notes = append(merged.Notes, "a removal has changed the answer of its guard")
+	}
+	w.Decisions[n] = merged
+	w.opts.Watch.Finished(n, &w.Decisions[n])
+}
+
+// announceGuards tells a plan which guards the apply asks again.
+func (w *Walk) announceGuards() {
+	precedes, isRemoving := map[int]bool{}, false
+	for _, n := range slices.Backward(w.Manifest.Order) {
+		isRemoving = isRemoving || w.Manifest.Resources[n].Removal && w.resultOf(n).Pending
+		precedes[n] = isRemoving
+	}
+	if ids := w.listIDs(func(n int) bool { return precedes[n] && w.mayBecomeDue(n) }); len(ids) > 0 {
+		w.noteRun("after its removals, the apply asks the guards of "+model.ListPaths(ids)+" again", "")
+	}
+}
+
+// listIDs returns the ids of the chosen resources.
+func (w *Walk) listIDs(isChosen func(n int) bool) (ids []string) {
+	for n := range w.Selected.Resources {
+		if isChosen(n) {
+			ids = append(ids, w.Nodes[n].String())
+		}
+	}
+	return ids
+}
+
+func (w *Walk) noteRun(message, suggestion string) {
+	w.Notes = append(w.Notes, model.Problem{Advice: model.Advice{Message: message, Suggestion: suggestion}, Note: true})
+}
