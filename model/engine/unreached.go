@@ -12,10 +12,8 @@ import (
 // blocked returns the first upstream resource, in the order of the edges, whose end
 // makes this one be skipped.
 func (w *walk) blocked(n int) (cause int, ok bool) {
-	for _, e := range w.m.Resources[n].Upstream {
-		if w.results[e.On].Blocks() {
-			return e.On, true
-		}
+	if needed := w.m.ListNeeded(n, func(on int) bool { return w.results[on].Blocks() }, nil); len(needed) > 0 {
+		return needed[0], true
 	}
 	return 0, false
 }

@@ -49,7 +49,7 @@ func (k *linker) share() {
 		case !noted[in.folder]:
 			noted[in.folder] = true
 			message := "what it waits for also holds back " + k.out.IDs[r.index] + ", which is declared elsewhere too"
-			k.sink.Note(entry.Subject{ID: in.id}.Problem(k.requiredAt[in], message, "with edition: 3, --only of another instance leaves it out"))
+			k.sink.Note(entry.Subject{ID: in.id}.Problem(k.requiredAt[in], message, "with edition: 3, its failure does not, and --only of another instance leaves it out"))
 		}
 	}
 }
