@@ -40,6 +40,9 @@ var acceptedKinds = []acceptedKind{
 		return d.treeSays("it failed until settle removed") && d.release["apply exit"] == "1"
 	}},
 	{"a removal makes a guarded resource due", func(d difference) bool { return d.treeSays("a removal has changed the answer of its guard") }},
+	{"the advice of a stale plan names the resources of earlier passes", func(d difference) bool {
+		return d.treeSays("add require if it depends on") && slices.Equal(d.listKeys(), []string{"apply.error"})
+	}},
 	{"notes on checks and guards that are asked again", func(d difference) bool {
 		notes := regexp.MustCompile(`^(plan|apply)\.(resources\[.*\]\.)?warnings|\.attempts$`)
 		return (d.treeSays("has put that back") || d.treeSays("asks the guards of") || d.treeSays("which the plan did not show")) &&
