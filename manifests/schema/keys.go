@@ -52,7 +52,7 @@ settle reads a fact at most once in a run, only if it is used, and never in vali
 	{Name: "vars_from", Kind: model.Lines, Path: true, Meaning: "files with values of variables; a file whose name ends in .age is encrypted",
 		More: `Each file is a map from declared variables to values, as for --var-file. Later files win. The values replace defaults and overrides; SETTLE_VAR_NAME, --var-file and --var replace them.
 
-{file: defaults/main.yml, ansible: true} reads the defaults of an Ansible role: the file declares its variables, unless vars gives them a default. A {{ … }} in a value is rendered when the value is used, after all overrides.
+{file: defaults/main.yml, ansible: true} reads the defaults of an Ansible role: the file declares its variables, unless vars gives them a default. A {{ … }} in a value is rendered when the value is used, after all overrides. In edition 3, such a file in a directory vars wins over the inventory.
 
 settle decrypts a .age file in memory, and all its values are secret. settle secret edit creates and changes it.`, Example: "secrets.yaml.age"},
 	{Name: "hierarchy", Kind: model.Hierarchy, Meaning: "levels of overrides for this machine, in order",
