@@ -17,9 +17,8 @@ type Footprint struct {
 
 	// By these a plan finds the due resource that is likeliest to make what another one lacks.
 	Installs []string // names of software with content that no claim tells
-	// IsDefinedBy is set for a resource that makes nothing, and runs what others have made. It reports
-	// whether a path holds its definition.
-	IsDefinedBy func(path string) bool
+	// Definitions are the names of the files that may define a resource which makes nothing, and runs what others have made.
+	Definitions []string
 
 	// Purge removes the undeclared entries that the resource has found in its directory. It runs
 	// as a removal of its own, and the report shows both as one resource.

@@ -53,4 +53,4 @@ func rankMaker(r, candidate *model.Resource) int {
 }
 
 // onlyRuns reports whether a resource makes nothing, and runs what others have made.
-func onlyRuns(r *model.Resource) bool { return r.Footprint.IsDefinedBy != nil }
+func onlyRuns(r *model.Resource) bool { return len(r.Footprint.Definitions) > 0 }

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"path"
 	"slices"
 
 	"github.com/settle-cm/settle/model"
@@ -133,7 +134,9 @@ func (w *walk) findMaker(r *model.Resource) (publisher string) {
 // mayMake reports whether a publisher may make a thing that a subscriber lacks: its definition, and not
 // its configuration.
 func mayMake(publisher, r *model.Resource) bool {
-	return !onlyRuns(r) || slices.ContainsFunc(publisher.Objects, func(c model.Claim) bool { return r.Footprint.IsDefinedBy(c.Name) })
+	return !onlyRuns(r) || slices.ContainsFunc(publisher.Objects, func(c model.Claim) bool {
+		return slices.Contains(r.Footprint.Definitions, path.Base(c.Name))
+	})
 }
 
 // findStray returns a live process of the resource, or of a publisher that owes

@@ -65,17 +65,13 @@ func (m *machine) declare(s *service, b *model.Body) {
 	}
 	property, _ := unitProperty(b)
 	b.Owns(property, model.UnitObject(s.unit), model.Whole)
-	b.Footprint.IsDefinedBy = s.isUnitFile
+	b.Footprint.Definitions = []string{s.unit}
+	if template, _, isInstance := strings.Cut(s.unit, "@"); isInstance {
+		b.Footprint.Definitions = append(b.Footprint.Definitions, template+"@"+path.Ext(s.unit))
+	}
 	m.declared.LoadOrStore(s.unit, s)
 	m.query.add(&s.declaration)
 	s.readFiles(b)
-}
-
-// isUnitFile reports whether a path has the name of the unit or of its template.
-func (s *service) isUnitFile(file string) bool {
-	name := path.Base(file)
-	base, _, isTemplate := strings.Cut(name, "@.")
-	return name == s.unit || isTemplate && strings.HasPrefix(s.unit, base+"@")
 }
 
 // About describes the resource without asking the service manager. The command is what a
