@@ -172,10 +172,10 @@ var bars = []bar{
 		}
 		return large.median(wall) / small.median(wall)
 	}, 12, false},
-	against("converged", settled, released, 1.05),
+	against("converged", settled, released, 1.03),
 	most("converged", "peak RSS at 10,000, MB", rss, 100),
 	against("files", settled, unrecorded, 1.1),
-	against("files", settled, released, 1.05),
+	against("files", settled, released, 1.03),
 	against("new-files", settled, released, 1),
 	against("run", settled, inC, 1.3),
 	against("run", settledTwo, inC, 0.75),
@@ -209,6 +209,8 @@ var bars = []bar{
 	most("jinja", "1,000 files, seconds", wall, 0.5),
 	most("defaults", "1,000 files, seconds", wall, 0.5),
 	against("instances", settled, writtenOut, 1.5),
+	against("instances", settled, released, 1.05),
+	against("defaults", settled, released, 1.05),
 	against("owner", settled, byFind, 2),
 	against("users", settled, released, 1.05),
 	against("lines", settled, released, 1.05),
