@@ -27,8 +27,9 @@ type Footprint struct {
 
 // Prospects are the parts of a Decision that only pruning reads.
 type Prospects struct {
-	Stops   []Object // of a step of Type.Remove: the units that may end with the object
-	MayFail bool     // acting fails unless it finds more than the check did, as in a newer index
+	Stops       []Object // of a step of Type.Remove: the units that may end with the object
+	LacksBackup bool     // of such a step: a whole file goes, and no backup gets it
+	MayFail     bool     // acting fails unless it finds more than the check did, as in a newer index
 }
 
 // TextObject returns a text in a file, for a claim that tells other manifests that the text is in

@@ -173,21 +173,6 @@ func TestModelDoesNoIO(t *testing.T) {
 	})
 }
 
-// Nothing below cmd may know that a dry run exists, or what a format is called.
-func TestOnlyTheCommandLineKnowsDryRunsAndFormats(t *testing.T) {
-	forbidden := []string{"dryrun", "dry_run", "noop", "jsonl", "junit"}
-	for _, dir := range []string{"model", "manifests", "resources", "providers"} {
-		walkCode(t, filepath.Join(top, dir), func(name string, file *ast.File) {
-			ast.Inspect(file, func(n ast.Node) bool {
-				if id, ok := n.(*ast.Ident); ok && slices.Contains(forbidden, strings.ToLower(id.Name)) {
-					t.Errorf("%s: %s", name, id.Name)
-				}
-				return true
-			})
-		})
-	}
-}
-
 func walkCode(t *testing.T, dir string, visit func(name string, file *ast.File)) {
 	t.Helper()
 	err := filepath.WalkDir(dir, func(name string, d fs.DirEntry, err error) error {

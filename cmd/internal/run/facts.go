@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
@@ -99,14 +98,4 @@ func (m *memory) followFacts(l *Loaded, hasWalked bool) error {
 		owed, m.Creations = now.Owed, now.Creations
 	}
 	return m.Append(append(l.facts.MoveRefreshes(l.Whole, owed, &m.Memory, l.Report.Run), l.facts.DropLastStates(l.Whole, &m.Memory)...), false)
-}
-
-// checkFactsSavable refuses to save a plan that does not know which resources exist.
-func (j *Request) checkFactsSavable(l *Loaded) {
-	if !j.savesPlan() || l.Refused != nil {
-		return
-	}
-	if err := l.facts.CheckSavable(l.Manifest); err != nil {
-		l.Refuse(exit.Refuse(exit.Usage, "%w", err))
-	}
 }

@@ -37,11 +37,10 @@ type Request struct {
 	KeepPlan     bool   // keep the plan for HoldToShown
 	PlanFile     string // the file of the saved plan that apply is held to
 
-	made      *model.SavedPlan // the plan that this request has made
-	loaded    []*Loaded        // all manifests of this command
-	together  []string         // absolute paths of all manifests of this command
-	confirmed bool             // apply is held to the plan that --confirm has shown
-	saved     *model.SavedPlan // the plan that apply is held to
+	made     *model.SavedPlan // the plan that this request has made
+	loaded   []*Loaded        // all manifests of this command
+	together []string         // absolute paths of all manifests of this command
+	saved    *model.SavedPlan // the plan that apply is held to
 
 	planned  map[string]model.SavedDecision // of saved, by id
 	readings map[string]model.Reading       // the facts that the plan of --confirm has read
@@ -82,7 +81,6 @@ func (j *Request) Prepare(ctx context.Context, all []*Loaded) {
 		if l.Refused == nil {
 			j.checkPermission(l)
 			j.checkSavable(l)
-			j.checkFactsSavable(l)
 		}
 	}
 	addProcessor(j, all)

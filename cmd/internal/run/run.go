@@ -133,7 +133,7 @@ func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 	if len(r.l.facts.Readings)+len(r.l.facts.Unread) > 0 {
 		opts.Guards = r.l.options.guards
 	}
-	opts.HasSavedPlan, opts.BackupDir, opts.Replay = r.saved != nil, r.backupDir(), r.state.locked.Memory
+	opts.HasSavedPlan, opts.BackupDir, opts.Replay = r.saved != nil, r.backupDir(), r.state.replay
 	r.last = walk.New(s, opts)
 	r.results, r.err = r.last.Run(ctx, r.err)
 }

@@ -32,7 +32,7 @@ func (j *Request) HasPlan() bool { return j.made != nil }
 // HoldToShown makes an apply follow the plan that another request has kept.
 func (j *Request) HoldToShown(plan *Request) {
 	j.holdTo(plan.made)
-	j.confirmed, j.readings = true, plan.loaded[0].facts.Readings
+	j.readings = plan.loaded[0].facts.Readings
 	j.Selection.Only, j.Refresh = plan.Selection.Only, plan.Refresh
 }
 
@@ -41,13 +41,21 @@ func (j *Request) holdTo(saved *model.SavedPlan) {
 	j.saved, j.planned = saved, saved.DecisionsByID()
 }
 
-// checkSavable refuses to save a plan for a manifest without state, because applying
-// it later compares the state.
+// checkSavable refuses to save a plan for a manifest without state, because applying it later compares
+// the state, and one that does not know which resources exist.
 func (j *Request) checkSavable(l *Loaded) {
-	if j.Out != "" && l.Refused == nil && l.Manifest.Identity == "" {
+	if !j.savesPlan() || l.Refused != nil {
+		return
+	}
+	if j.Out != "" && l.Manifest.Identity == "" {
 		l.Refuse(exit.Refuse(exit.Usage, "--out: a manifest from standard input needs a name: a saved plan rests on the state"))
+	} else if err := l.facts.CheckSavable(l.Manifest); err != nil {
+		l.Refuse(exit.Refuse(exit.Usage, "%w", err))
 	}
 }
+
+// orderOf has SavedPlan.Removal by --prune-now.
+var orderOf = map[bool]string{false: "late", true: "first"}
 
 // checkSavedPlan compares a saved plan with the manifest and the state, under the lock.
 func (j *Request) checkSavedPlan(l *Loaded, known *memory) *exit.Refusal {
@@ -60,10 +68,10 @@ func (j *Request) checkSavedPlan(l *Loaded, known *memory) *exit.Refusal {
 	if j.Prune && !j.saved.Prune && !l.Manifest.Prune {
 		return j.refuseStale("it was made without --prune")
 	}
-	if j.PruneNow && j.saved.Removal != nameOrder(true) {
+	if j.PruneNow && j.saved.Removal != orderOf[true] {
 		return j.refuseStale("it was made without --prune-now")
 	}
-	j.Prune, j.PruneNow = j.saved.Prune, j.saved.Removal != nameOrder(false) // 0.2 wrote no order, and removed first
+	j.Prune, j.PruneNow = j.saved.Prune, j.saved.Removal != orderOf[false] // 0.2 wrote no order, and removed first
 	sum := j.sum(false)
 	if j.saved.Key != "" && j.saved.Key != sum(model.SavedSchema) {
 		return state.RefuseOtherState(j.PlanFile, j.saved.StateDir, l.Report.State.Dir)
@@ -98,7 +106,7 @@ func (j *Request) checkSavedPlan(l *Loaded, known *memory) *exit.Refusal {
 // refuseStale refuses to go on with a plan that no longer holds, and says how to get a
 // new one.
 func (j *Request) refuseStale(cause string) *exit.Refusal {
-	if j.confirmed {
+	if j.PlanFile == "" { // --confirm has shown it
 		return exit.Refuse(exit.Stale, "the plan that was shown no longer holds: %s; run settle apply --confirm again to see a new one", cause)
 	}
 	return exit.Refuse(exit.Stale, "the plan %s no longer holds: %s; make a new one with settle plan --out", j.PlanFile, cause)
@@ -129,14 +137,6 @@ func (r *run) sumSources() {
 	}
 }
 
-// nameOrder returns SavedPlan.Removal.
-func nameOrder(pruneNow bool) string {
-	if pruneNow {
-		return "first"
-	}
-	return "late"
-}
-
 // savePlan writes the plan that was just made. It replaces an older one whole, and
 // only the user may read it.
 func (r *run) savePlan() error {
@@ -158,7 +158,7 @@ func (r *run) savePlan() error {
 	saved.StateDir, saved.Key = l.Report.State.Dir, sum(model.SavedSchema)
 	saved.Facts = l.facts.Sum(sum)
 	source.SumHeld(saved.Decisions, l.Manifest, sum)
-	saved.Removal = nameOrder(j.PruneNow)
+	saved.Removal = orderOf[j.PruneNow]
 	saved.Version, saved.Created, saved.Sources = l.Report.Version, l.Report.Started, r.sources
 	if j.made = &saved; j.Out == "" {
 		return nil

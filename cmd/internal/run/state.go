@@ -238,6 +238,14 @@ func (m *memory) owed() []model.OwedRefresh {
 	return m.locked.Memory().Owed
 }
 
+// replay returns the state as it is by now. A run that records nothing has none.
+func (m *memory) replay() model.Memory {
+	if m.locked == nil {
+		return model.Replay(nil)
+	}
+	return m.locked.Memory()
+}
+
 // saveInputs saves which input files the commands of the manifest have read.
 func (m *memory) saveInputs(l *Loaded) error {
 	if m.locked == nil {

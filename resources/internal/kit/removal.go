@@ -65,6 +65,7 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 		return model.Decision{Keep: v.keep}, err
 	}
 	d := model.Decision{Act: true, Action: model.ActionRemove, Leaves: []model.Outcome{{Object: r.Object, Absent: true}}}
+	d.LacksBackup = v.hasSecret && !r.Backup
 	if v.Remains != "" {
 		d.Leaves = append(d.Leaves, model.Outcome{Object: model.PathObject(filepath.Join(filepath.Dir(r.Name), filepath.Base(v.Remains))), Absent: true})
 	}

@@ -160,6 +160,9 @@ func (p *Publisher) finished(n int, result *model.Result) {
 	if p.times[n].FromMS > 0 { // a skipped resource was not started
 		p.times[n].ToMS = max(time.Since(p.since).Milliseconds(), p.times[n].FromMS)
 	}
+	if p.published[n] { // it has run again after a removal
+		p.progress.Repeat()
+	}
 	p.progress.Finished(n, result.Status == model.Failed)
 	p.pipeline.finished(n, r)
 	p.published[n] = true

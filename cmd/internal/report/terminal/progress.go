@@ -66,6 +66,13 @@ func (p *Progress) Resize(total int) {
 	p.total, p.hadOutput = total, make([]atomic.Bool, total)
 }
 
+// Repeat counts one resource as not done, because it finishes a second time.
+func (p *Progress) Repeat() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.done--
+}
+
 // End removes the status area. It may be called without Begin.
 func (p *Progress) End() {
 	p.announcing.Lock()

@@ -13,16 +13,15 @@ type Check = func(context.Context, model.Ask) (model.Decision, error)
 
 // Guards keeps the answers of guards through the loads of one run, so that facts do not make it ask twice.
 type Guards struct {
-	mu      sync.Mutex
-	answers map[model.Ref]model.Decision // of instances
-	exits   sync.Map                     // see Recall
-	changes atomic.Int32                 // resources that are acting, or have changed something
+	instances sync.Map // model.Decision by model.Ref
+	exits     sync.Map // see Recall
+	isExpired atomic.Bool
 }
 
-// Recall is model.Ask.Recall. The answers hold until the run changes something.
+// Recall is model.Ask.Recall. The answers hold until a resource acts, also one that reports no change.
 func (g *Guards) Recall(key string, run func() (int, error)) (int, error) {
 	known, _ := g.exits.Load(key)
-	if exit, ok := known.(int); ok && g.changes.Load() == 0 {
+	if exit, ok := known.(int); ok && !g.isExpired.Load() {
 		return exit, nil
 	}
 	exit, err := run()
@@ -35,17 +34,10 @@ func (g *Guards) Recall(key string, run func() (int, error)) (int, error) {
 // Forget drops the answers of Recall.
 func (g *Guards) Forget() { g.exits.Clear() }
 
-// BeginChange is called before a resource acts. g may be nil.
-func (g *Guards) BeginChange() {
+// Expire is called before a resource acts. g may be nil.
+func (g *Guards) Expire() {
 	if g != nil {
-		g.changes.Add(1)
-	}
-}
-
-// EndChange is called with the result of that resource.
-func (g *Guards) EndChange(o *model.Result) {
-	if g != nil && o.Status == model.Stable {
-		g.changes.Add(-1)
+		g.isExpired.Store(true)
 	}
 }
 
@@ -55,31 +47,16 @@ func (g *Guards) Remember(decode func(*model.Body) Check) func(*model.Body) Chec
 	return func(b *model.Body) Check {
 		instance, check := b.Ref, decode(b)
 		return func(ctx context.Context, ask model.Ask) (model.Decision, error) {
-			if d, ok := g.find(instance); ok && !ask.Preview {
+			known, _ := g.instances.Load(instance)
+			if d, ok := known.(model.Decision); ok && !ask.Preview {
 				return d, nil
 			}
 			ask.ID = instance.String() // any of its resources may be the first to ask
 			d, err := check(ctx, ask)
 			if err == nil && !ask.Preview {
-				g.keep(instance, d)
+				g.instances.Store(instance, d)
 			}
 			return d, err
 		}
 	}
-}
-
-func (g *Guards) find(instance model.Ref) (model.Decision, bool) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	d, ok := g.answers[instance]
-	return d, ok
-}
-
-func (g *Guards) keep(instance model.Ref, d model.Decision) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if g.answers == nil {
-		g.answers = map[model.Ref]model.Decision{}
-	}
-	g.answers[instance] = d
 }

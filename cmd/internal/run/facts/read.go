@@ -136,7 +136,8 @@ func rank(id string) int {
 }
 
 func (f *Facts) explain(w *model.Waiting, fact model.Fact) {
-	if w.Err = cmp.Or(w.Err, fact.Err); f.isSkipped(fact) {
+	w.Err = cmp.Or(w.Err, fact.Err)
+	if f.isSkipped(fact) {
 		w.Unread = append(w.Unread, fact.Name)
 	}
 	for _, id := range fact.After {

@@ -78,8 +78,9 @@ func (f *Facts) DescribeChanges(saved *model.SavedPlan, isSame bool, sum model.K
 			changed = append(changed, name)
 		}
 	}
-	if slices.Sort(changed); len(changed) == 0 {
+	if len(changed) == 0 {
 		return ""
 	}
+	slices.Sort(changed)
 	return model.ListPaths(changed) + " may no longer be as planned"
 }

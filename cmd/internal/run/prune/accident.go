@@ -106,7 +106,8 @@ func (p *Records) listCheckouts(creations []*model.Creation) map[string]bool {
 	owned, all := map[string]int{}, map[string]int{}
 	for _, c := range creations {
 		if c.Part != model.PartParent && !c.Keep && p.Whole.Name != "" {
-			if all[findOrigin(c)]++; p.isOwned(c) {
+			all[findOrigin(c)]++
+			if _, isOwned := p.findOwner(c); isOwned {
 				owned[findOrigin(c)]++
 			}
 		}
@@ -117,9 +118,4 @@ func (p *Records) listCheckouts(creations []*model.Creation) map[string]bool {
 		checkouts[origin] = 2*n > all[origin] || !hasNew
 	}
 	return checkouts
-}
-
-func (p *Records) isOwned(c *model.Creation) bool {
-	_, ok := p.findOwner(c)
-	return ok
 }

@@ -200,7 +200,7 @@ func (l *Ledger) follow(r *model.Resource, trace model.Trace) (next, last *model
 	case trace.How == model.TraceChanged:
 		c.Found = last.Found
 	}
-	return ownedBy(c, r, l.walked, l.details), last
+	return l.ownedBy(c, r, l.walked), last
 }
 
 // isRespelled reports whether settle has created an object that has a record only under another path.
@@ -228,24 +228,14 @@ func Dropped(c *model.Creation) *model.Creation {
 	return &model.Creation{Object: c.Object, Part: c.Part}
 }
 
-// details are what the records take from the whole manifest.
-type details struct {
-	stamps     stamps
-	dependents func() map[string][]string // see listDependents
-	restarts   func() map[string][]string // see listRestarts
-	// respelled has the key of each record that its resource reaches by another path, under the key
-	// of that path. A proof holds for one path, so the next change moves the record.
-	respelled map[model.CreationKey]model.CreationKey
-}
-
 // ownedBy returns a record with the details of its resource, which its removal needs later.
-func ownedBy(c model.Creation, r *model.Resource, m *model.Manifest, f details) *model.Creation {
+func (p *Records) ownedBy(c model.Creation, r *model.Resource, m *model.Manifest) *model.Creation {
 	c.ID, c.Backup, c.Subscribers, c.Instances, c.After, c.Rival = r.ID(), r.Backup, r.Subscribers, r.Instances, nil, ""
-	c.Settings, c.Dependents, c.Restarts, c.Left = nil, f.dependents()[c.ID], f.restarts()[c.ID], 0
+	c.Settings, c.Dependents, c.Restarts, c.Left = nil, p.dependents()[c.ID], p.restarts()[c.ID], 0
 	for _, name := range r.Settings {
-		c.Settings = append(c.Settings, f.stamps()[name])
+		c.Settings = append(c.Settings, p.stamps()[name])
 	}
-	if origin, ok := f.stamps()[originSetting]; ok {
+	if origin, ok := p.stamps()[originSetting]; ok {
 		c.Settings = append(c.Settings, origin)
 	}
 	for _, e := range r.Upstream {

@@ -61,7 +61,13 @@ type Records struct {
 
 	declared func() map[string]*model.Resource // those of Whole that are on
 
-	details
+	stamps     stamps
+	dependents func() map[string][]string // see listDependents
+	restarts   func() map[string][]string // see listRestarts
+	// respelled has the key of each record that its resource reaches by another path, under the key
+	// of that path. A proof holds for one path, so the next change moves the record.
+	respelled map[model.CreationKey]model.CreationKey
+
 	spared    func() map[string]string // see listSpared
 	aboveKept func() map[string]bool   // see listAboveKept
 }
@@ -137,7 +143,7 @@ func (p *Records) reviewOwned(c *model.Creation, h holder) *model.Creation {
 	case h.resource.Keep || h.resource.Type != ref.Type && model.IsPiece(c.Part):
 		return Dropped(c) // a piece ends with the content that replaces it
 	case h.resource.Type == ref.Type:
-		next := ownedBy(*c, h.resource, p.Whole, p.details)
+		next := p.ownedBy(*c, h.resource, p.Whole)
 		next.Part = h.choosePart(c)
 		return next
 	}
@@ -217,7 +223,8 @@ func (p *Records) Resolve(name string) string {
 func (p *Records) Locate(name string) string {
 	dir := path.Dir(name)
 	if p.dirs[dir] == "" {
-		if p.dirs[dir] = p.Real(dir); p.dirs[dir] != dir {
+		p.dirs[dir] = p.Real(dir)
+		if p.dirs[dir] != dir {
 			p.linked[dir] = p.dirs[dir]
 		}
 	}

@@ -147,8 +147,8 @@ func (s *Schedule) splitCreations() (judged, waiting []*model.Creation) {
 	return judged, waiting
 }
 
-// listSpared returns the generated files and the paths of waiting records, each with the id of its owner.
-func (s *Schedule) listSpared(waiting []*model.Creation) map[string]string {
+// listWaitingPaths returns the generated files and the paths of waiting records, each with the id of its owner.
+func (s *Schedule) listWaitingPaths(waiting []*model.Creation) map[string]string {
 	spared := map[string]string{}
 	for id, paths := range s.LastStates {
 		if strings.HasPrefix(id, model.FactType+"#") {

@@ -1,5 +1,5 @@
-// Package schedule decides what waits for what in one pass of a run. New is a pure function: it
-// changes neither its input nor the machine, and nothing changes its result.
+// Package schedule decides what waits for what in one pass of a run. New is a pure function of its input, which
+// includes the answers about paths. It changes neither its input nor the machine, and nothing changes its result.
 //
 // An apply has several passes when a fact has to wait for a resource (facts.go). Only the last
 // pass removes (removals.go). A removal runs as late as it can (place.go), and not after a failure
@@ -39,11 +39,11 @@ type Schedule struct {
 	// Nodes has those of Manifest at the same indexes. They are followed by the removals and purges of a later
 	// pass, and by the facts that resources wait for.
 	Nodes    []Node
-	Removals []*Removal // those of Manifest, in its order
+	Removals []*Removal // those of Manifest, by index
 	IsLast   bool
 
 	failedFact *model.Fact
-	spared     map[string]string // see listSpared
+	spared     map[string]string // see listWaitingPaths
 	removalOf  map[*prune.Leftover]*Removal
 }
 
@@ -103,7 +103,7 @@ func New(in Input) *Schedule {
 	judged, waiting := s.splitCreations()
 	opts.Creations, opts.Veto, opts.Prune = judged, s.findVeto(), opts.Prune && s.IsLast
 	s.Records = prune.Review(opts)
-	s.spared = s.listSpared(waiting)
+	s.spared = s.listWaitingPaths(waiting)
 
 	s.Nodes = make([]Node, len(in.Selected.Resources))
 	for n := range s.Nodes {

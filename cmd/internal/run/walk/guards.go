@@ -69,7 +69,10 @@ func (w *Walk) checkAgain(ctx context.Context, n int) model.Decision {
 
 // walkAgain lets the resources act that a removal has made due, and those that depend on them.
 func (w *Walk) walkAgain(ctx context.Context) error {
-	if len(w.removals) == 0 || slices.Contains(w.results, nil) || ctx.Err() != nil {
+	hasStopped := func(o *model.Result) bool {
+		return o == nil || w.opts.FailFast && o.Status == model.Failed && !o.Ignored
+	}
+	if len(w.removals) == 0 || slices.ContainsFunc(w.results, hasStopped) || ctx.Err() != nil {
 		return nil
 	}
 	if w.IsPlan {

@@ -17,13 +17,14 @@ type removal struct {
 	walk     *Walk
 	resource model.Resource
 
-	inUse     string                      // why the object is still in use, as its check has found
-	waits     string                      // the id of the failure that has put it off
-	isAsked   bool                        // see findDaemons
-	stopped   *model.Decision             // its decision before its unit was stopped for a successor
-	predicted *model.Decision             // see isLeaving
-	early     *model.Result               // see retryAfterRemovals
-	undo      func(context.Context) error // as in model.Effect
+	inUse       string                      // why the object is still in use, as its check has found
+	waits       string                      // the id of the failure that has put it off
+	lacksBackup bool                        // as its check has found
+	isAsked     bool                        // see findDaemons
+	stopped     *model.Decision             // its decision before its unit was stopped for a successor
+	predicted   *model.Decision             // see isLeaving
+	early       *model.Result               // see retryAfterRemovals
+	undo        func(context.Context) error // as in model.Effect
 }
 
 func newRemoval(w *Walk, scheduled *schedule.Removal) *removal {
@@ -62,7 +63,7 @@ func (r *removal) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		return model.Decision{Reason: "another resource has taken it over", Traces: r.gone()}, nil
 	}
 	d, err := r.Spec.Check(ctx, ask)
-	d.Traces, d.LastState, r.inUse = nil, "", ""
+	d.Traces, d.LastState, r.inUse, r.lacksBackup = nil, "", "", d.LacksBackup
 	if err == nil && d.Act && d.Keep == "" {
 		r.inUse, err = r.walk.findUse(ctx, ask, r)
 		d.Keep = r.inUse
@@ -113,7 +114,8 @@ func (r *removal) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 // putBack brings back the objects that were removed for a resource which has failed, unless another
 // replacement has the place by now.
 func (w *Walk) putBack(ctx context.Context, failed int, o *model.Result) {
-	if len(w.removals) == 0 || w.PruneNow || o.Status != model.Failed && o.Status != model.Interrupted && o.Stop == nil {
+	lacksPlace := o.Status == model.Failed || o.Status == model.Interrupted || o.Stop != nil && o.Status != model.Changed
+	if len(w.removals) == 0 || w.PruneNow || !lacksPlace {
 		return
 	}
 	w.stopping.Lock()

@@ -8,6 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
+	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -20,97 +21,110 @@ func (t *turn) retryAfterRemovals(ctx context.Context) {
 	if t.ledger == nil || t.Resource.Removal || t.result.Status != model.Failed || t.result.Ignored || t.result.Stop != nil {
 		return
 	}
-	t.retrying.Lock()
-	defer t.retrying.Unlock()
-	var gone []*removal
-	var names []string
-	for _, scheduled := range t.ListFilesHeldBy(t.Index) {
-		r := t.removalAt(scheduled.Index)
-		if !t.mayObjectTo(r) || !t.mayGoEarly(r) || ctx.Err() != nil {
-			continue
-		}
-		if paths := t.removeEarly(ctx, r); len(paths) > 0 {
-			gone, names = append(gone, r), append(names, paths...)
-		}
-	}
-	if len(gone) == 0 {
+	held := slices.DeleteFunc(t.ListFilesHeldBy(t.Index), func(r *schedule.Removal) bool { return !t.mayObjectTo(r) })
+	if len(held) == 0 {
 		return
 	}
+	defer t.waitUntilAlone()()
+	var gone []*removal
+	var names []string
+	for _, scheduled := range held {
+		if r := t.removalAt(scheduled.Index); ctx.Err() == nil && t.mayGoEarly(r) && t.removeEarly(ctx, r) {
+			gone, names = append(gone, r), append(names, listRemoved(r.early)...)
+		}
+	}
 	first := t.result
-	if !slices.ContainsFunc(gone, func(r *removal) bool { return r.early.Status != model.Changed }) {
+	isAsked := len(gone) > 0 && !slices.ContainsFunc(gone, func(r *removal) bool { return r.early.Status != model.Changed })
+	if isAsked {
+		t.stage.Watching = nil // the first attempt may have called it
 		t.attempt(ctx)
 		t.result.Attempts, t.result.Began = t.result.Attempts+first.Attempts, t.result.Began || first.Began
 	}
-	hasPassed := t.result.Status == model.Stable || t.result.Status == model.Changed
+	hasPassed, isBack := t.result.Status == model.Stable || t.result.Status == model.Changed, true
+	for _, r := range slices.Backward(gone) {
+		isBack = t.concludeEarly(ctx, r, hasPassed) && isBack
+	}
 	if hasPassed {
 		t.result.Notes = append(t.result.Notes, "it failed until settle removed "+model.ListPaths(names))
-	} else {
+	} else if isAsked && isBack {
 		t.result.Notes = append(t.result.Notes, "it fails without "+model.ListPaths(names)+" too, so settle has put that back")
 	}
-	for _, r := range slices.Backward(gone) {
-		t.concludeEarly(ctx, r, hasPassed)
+}
+
+// waitUntilAlone waits for the other nodes that check or act, and lets no further one begin until the result is called.
+func (t *turn) waitUntilAlone() (end func()) {
+	t.working.RUnlock()
+	t.working.Lock()
+	return func() {
+		t.working.Unlock()
+		t.working.RLock()
 	}
 }
 
 // mayObjectTo reports whether a failure is that of a check, which may object to the files of a removal: a command that
 // changes nothing, a validator, or a command or service whose output names their directory.
-func (t *turn) mayObjectTo(r *removal) bool {
+func (t *turn) mayObjectTo(r *schedule.Removal) bool {
 	about := t.Resource.Spec.About()
 	if about.Check || t.result.Exit != nil && !t.result.Began && prune.FindOwnPath(t.Resource) != "" {
 		return true
 	}
-	return prune.IsReader(t.Resource) && !about.Creates && strings.Contains(t.result.Output, t.FindDirectory(r.Removal)+"/")
+	return prune.IsReader(t.Resource) && !about.Creates && strings.Contains(t.result.Output, t.FindDirectory(r)+"/")
 }
 
-// mayGoEarly reports whether a removal that is still to come waits for nothing but its turn.
-func (w *Walk) mayGoEarly(r *removal) bool {
+// mayGoEarly reports whether a removal that is still to come waits for nothing but its turn, and for this check.
+func (t *turn) mayGoEarly(r *removal) bool {
 	for _, e := range r.resource.Upstream {
-		o := w.resultOf(e.On)
-		if before := w.removalAt(e.On); o == nil && before != nil {
+		o := t.resultOf(e.On)
+		if before := t.removalAt(e.On); o == nil && before != nil {
 			o = before.early
 		}
 		if o == nil || o.Blocks() {
 			return false
 		}
 	}
-	return r.early == nil && w.resultOf(r.Index) == nil && w.findFailure(r, w.listFailures(), hasFailed) == ""
+	waitsForCheck := t.ListDownstream(func(n int) bool { return n == t.Index })
+	isMissing := func(n int) bool {
+		return t.resultOf(n) == nil && !waitsForCheck[n] && !t.HasSucceeded(&t.Manifest.Resources[n])
+	}
+	return r.early == nil && t.resultOf(r.Index) == nil && !slices.ContainsFunc(r.Successors, isMissing) &&
+		t.findFailure(r, t.listFailures(), hasFailed) == ""
 }
 
-// removeEarly lets a removal act before its turn, if it can be taken back. It returns the paths that it has acted on.
-func (t *turn) removeEarly(ctx context.Context, r *removal) (paths []string) {
+// removeEarly lets a removal act before its turn if it can be taken back, and reports whether it has.
+func (t *turn) removeEarly(ctx context.Context, r *removal) bool {
 	early := &turn{Walk: t.Walk, Task: t.Task, stage: model.Stage{RemembersState: true}}
 	early.Resource, early.Index, early.ID, early.Stray = &r.resource, r.Index, r.resource.ID(), nil
 	early.Ask = model.Ask{ID: early.ID, Acted: -1, RemembersState: true}
 	t.prepare(ctx, &early.Task)
 	early.checked, early.rest = t.opts.Act(ctx, early.Task)
-	paths = listRemoved(&early.checked)
-	if early.rest == nil || r.Of == nil && !backup.CanPutBack(paths) {
-		return nil
+	if early.rest == nil || r.lacksBackup || !backup.CanPutBack(listRemoved(&early.checked)) {
+		return false
 	}
 	began := model.Record{Kind: model.RecordBegan, Run: t.opts.RunID, ID: early.ID, Subscribers: r.resource.Subscribers}
 	t.result.Stop = cmp.Or(t.result.Stop, t.opts.Journal.Append([]model.Record{began}, true))
 	if t.result.Stop != nil {
-		return nil
+		return false
 	}
 	t.askGuards(ctx, true)
 	early.attempt(ctx)
 	early.result.Acted = false // concludeEarly writes its end to the journal
 	r.early = &early.result
-	return paths
+	return true
 }
 
-// concludeEarly keeps an early removal for its turn, or takes it back.
-func (t *turn) concludeEarly(ctx context.Context, r *removal, stays bool) {
+// concludeEarly keeps an early removal for its turn, or takes it back. It reports whether the files are back.
+func (t *turn) concludeEarly(ctx context.Context, r *removal, stays bool) (isBack bool) {
 	ended := model.Record{Kind: model.RecordEnded, Run: t.opts.RunID, ID: r.early.ID, End: model.EndChanged}
 	if !stays {
 		paths := listRemoved(r.early)
 		if err := t.takeBack(ctx, r, paths); err != nil {
 			t.result.Warn(model.ListPaths(paths) + " is not back: " + err.Error())
 		} else {
-			ended.End, r.early = model.EndNothing, new(r.wait(t.ID, "has failed"))
+			ended.End, r.early, isBack = model.EndNothing, new(r.wait(t.ID, "has failed")), true
 		}
 	}
 	t.result.Stop = cmp.Or(t.result.Stop, t.opts.Journal.Append([]model.Record{ended}, false))
+	return isBack
 }
 
 // takeBack undoes an early removal. Its copies go, or each run with this failure would add them to the state.
@@ -129,7 +143,7 @@ func (w *Walk) takeBack(ctx context.Context, r *removal, paths []string) (err er
 // reportEarly gives the early removals their results where the walk has stopped before their turns.
 func (w *Walk) reportEarly() {
 	for _, r := range w.removals {
-		if r.early != nil && r.waits == "" {
+		if r.early != nil && r.waits == "" && w.resultOf(r.Index) == nil {
 			w.Decisions[r.Index] = *r.early
 		}
 	}

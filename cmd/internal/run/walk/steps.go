@@ -12,6 +12,8 @@ import (
 // act is the first half of the turn of a node, in a plan and in an apply. It returns the second
 // half when the node has to act.
 func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+	w.working.RLock()
+	defer w.working.RUnlock()
 	if r := w.removalAt(t.Index); r != nil && r.early != nil {
 		return *r.early, nil
 	}
@@ -48,6 +50,8 @@ type turn struct {
 
 // work is the second half of the turn.
 func (t *turn) work(ctx context.Context, stage model.Stage) model.Result {
+	t.working.RLock()
+	defer t.working.RUnlock()
 	t.stage = stage
 	t.askGuards(ctx, t.Resource.Removal)
 	t.stopDaemons(ctx)
@@ -66,9 +70,8 @@ func (t *turn) attempt(ctx context.Context) {
 		t.result = model.Result{ID: t.ID, Stop: err}
 		return
 	}
-	t.opts.Guards.BeginChange()
+	t.opts.Guards.Expire()
 	t.result = t.rest(ctx, t.stage)
-	t.opts.Guards.EndChange(&t.result)
 	t.failOnWarnings(t.Resource, &t.result)
 	t.result.Stop = cmp.Or(t.result.Stop, t.ledger.Conclude(intent, &t.result))
 }

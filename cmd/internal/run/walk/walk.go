@@ -47,7 +47,7 @@ type Walk struct {
 	count    int // of the declared resources that have ended
 
 	foreseen []model.Result // see lookAhead
-	retrying sync.Mutex     // over removal.early
+	working  sync.RWMutex   // read by each node that checks or acts; see waitUntilAlone
 	daemons
 	answers
 	useCache
@@ -101,10 +101,9 @@ func (w *Walk) follow(ctx context.Context, shown engine.Watch) engine.Watch {
 		return w.Nodes[n].Kind == schedule.KindResource && schedule.Purges(&w.Manifest.Resources[n])
 	}
 	watch.Started = func(n int) {
-		switch {
-		case w.Nodes[n].Kind == schedule.KindPurge:
+		if w.Nodes[n].Kind == schedule.KindPurge {
 			shown.Started(w.RemovalAt(n).Dir)
-		case !hasPurge(n):
+		} else if !hasPurge(n) {
 			shown.Started(n)
 		}
 	}
