@@ -10,8 +10,9 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/settle-cm/settle/model/disk"
 	"golang.org/x/sys/unix"
+
+	"github.com/settle-cm/settle/model/disk"
 )
 
 // Backup copies the entry at an absolute path to the same path below dir, a
@@ -138,4 +139,16 @@ func (p *parent) backUpDirectory(base, top, path string, index *[]byte) error {
 		}
 	}
 	return syncDirectory(to)
+}
+
+// IsCopiedWhole reports whether a backup holds all of the entry at a path. It holds no special files, no hard links
+// and no extended attributes.
+func IsCopiedWhole(path string) bool {
+	var st unix.Stat_t
+	if unix.Lstat(path, &st) != nil {
+		return false
+	}
+	format := st.Mode & unix.S_IFMT
+	isPlain := format == unix.S_IFDIR || (format == unix.S_IFREG || format == unix.S_IFLNK) && st.Nlink == 1
+	return isPlain && !hasOwnAttributes(path)
 }

@@ -333,6 +333,20 @@ func TestMountedFileIsNamed(t *testing.T) {
 }
 
 // What SELinux would do is not to be seen here, only that its attribute stays.
+func TestAFileWithAnAttributeIsNotCopiedWhole(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "f")
+	write(t, path, "x")
+	if !files.IsCopiedWhole(path) {
+		t.Error("a plain file is not copied whole")
+	}
+	if err := unix.Setxattr(path, "user.origin", []byte("here"), 0); err != nil {
+		t.Skipf("no extended attributes here: %v", err)
+	}
+	if files.IsCopiedWhole(path) {
+		t.Error("a file with an attribute is copied whole")
+	}
+}
+
 func TestPutKeepsExtendedAttributes(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "file")

@@ -100,3 +100,6 @@ func unsupported(verb, path string) error { return &Error{verb, path, errSystem}
 func FindExposed([]string) (path, entry string) { return "", "" }
 
 func isPlainDirectory(string) bool { return false }
+
+// IsCopiedWhole reports false.
+func IsCopiedWhole(string) bool { return false }

@@ -7,10 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 
-	"github.com/settle-cm/settle/model/disk"
 	"golang.org/x/sys/unix"
+
+	"github.com/settle-cm/settle/model/disk"
 )
 
 // notCopied lists attributes that belong to a content: the kernel drops the first
@@ -95,6 +97,23 @@ func KeepAccessList(file *os.File, path string) error {
 	}
 	list, _ := readGrowing(func(buf []byte) (int, error) { return unix.Lgetxattr(path, accessList, buf) }) // nil without one
 	return setList(int(file.Fd()), accessList, limitAccess(list, uint32(info.Mode().Perm())))
+}
+
+// hasOwnAttributes reports whether the entry at a path has an extended attribute that a new entry in its place would lack.
+func hasOwnAttributes(path string) bool {
+	const label = "security.selinux"
+	readLabel := func(path string) []byte {
+		value, _ := readGrowing(func(buf []byte) (int, error) { return unix.Lgetxattr(path, label, buf) }) // nil without one
+		return value
+	}
+	names, _ := readGrowing(func(buf []byte) (int, error) { return unix.Llistxattr(path, buf) }) // nil without attributes
+	if string(names) != label+"\x00" {
+		return len(names) > 0
+	}
+	// A context is user:role:type:level, and the user is that of the process that made the entry.
+	_, own, _ := bytes.Cut(readLabel(path), []byte(":"))
+	_, inherited, _ := bytes.Cut(readLabel(filepath.Dir(path)), []byte(":"))
+	return !bytes.Equal(own, inherited)
 }
 
 // limitAccess returns an access list as a change of the mode would leave it. The

@@ -131,7 +131,7 @@ func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 		opts.Act = engine.Hold(r.planned, r.sum(false))
 	}
 	if len(r.l.facts.Readings)+len(r.l.facts.Unread) > 0 {
-		opts.Guards = r.l.options.guards
+		opts.Guards, opts.RequiredBy = r.l.options.guards, r.l.facts.RequiredBy
 	}
 	opts.HasSavedPlan, opts.BackupDir, opts.Replay = r.saved != nil, r.backupDir(), r.state.replay
 	r.last = walk.New(s, opts)

@@ -6,6 +6,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/settle-cm/settle/providers/files"
 )
 
 // The limits of CanPutBack. A run that fails copies the entries there and back each time.
@@ -14,10 +16,10 @@ const (
 	maxBytes   = 16 << 20
 )
 
-// CanPutBack reports whether the entries at and below some paths are few, and of the kinds that a backup holds.
+// CanPutBack reports whether the entries at and below some paths are few, and that a copy of each is as good as the entry.
 func CanPutBack(paths []string) bool {
 	var entries, bytes int64
-	count := func(_ string, entry fs.DirEntry, err error) error {
+	count := func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
@@ -26,7 +28,7 @@ func CanPutBack(paths []string) bool {
 			return err
 		}
 		entries, bytes = entries+1, bytes+info.Size()
-		if entries > maxEntries || bytes > maxBytes || entry.Type()&^(fs.ModeDir|fs.ModeSymlink) != 0 {
+		if entries > maxEntries || bytes > maxBytes || !files.IsCopiedWhole(path) {
 			return errors.ErrUnsupported
 		}
 		return nil

@@ -2,7 +2,6 @@ package schedule
 
 import (
 	"cmp"
-	"path"
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
@@ -48,22 +47,7 @@ func (s *Schedule) mayPrecede(r *Removal, n int) bool {
 	return s.isOlder(n, r) && !s.needs(r, n) && !slices.ContainsFunc(r.Before, isHeld) && !slices.ContainsFunc(r.Covered, isHeld)
 }
 
-// ListFilesHeldBy returns the purges and the removals of files, links and edits that a failure of the resource n would hold, in their order.
-func (s *Schedule) ListFilesHeldBy(n int) (list []*Removal) {
-	for i := 0; len(s.Removals) > 0 && i < len(s.Manifest.Order); i++ {
-		r := s.RemovalAt(s.Manifest.Order[i])
-		isOfFiles := r != nil && (r.Of == nil || rank(r.Of.Creation) == rankFile || rank(r.Of.Creation) == rankPiece)
-		if isOfFiles && s.Holds(n, false, r) {
-			list = append(list, r)
-		}
-	}
-	return list
-}
-
-// FindDirectory returns the directory in which such a removal works.
-func (s *Schedule) FindDirectory(r *Removal) string {
-	if r.Of != nil {
-		return path.Dir(r.Of.Name)
-	}
-	return prune.FindOwnPath(&s.Manifest.Resources[r.Dir])
+// ListPurgesHeldBy returns the purges that a failure of the resource n would hold.
+func (s *Schedule) ListPurgesHeldBy(n int) []*Removal {
+	return slices.DeleteFunc(slices.Clone(s.Removals), func(r *Removal) bool { return r.Of != nil || !s.Holds(n, false, r) })
 }

@@ -67,7 +67,7 @@ func (w *Walk) checkAgain(ctx context.Context, n int) model.Decision {
 	return d
 }
 
-// walkAgain lets the resources act that a removal has made due, and those that depend on them.
+// walkAgain lets the resources act that a removal has made due. It checks those that depend on them, and later ones with a guard.
 func (w *Walk) walkAgain(ctx context.Context) error {
 	hasStopped := func(o *model.Result) bool {
 		return o == nil || w.opts.FailFast && o.Status == model.Failed && !o.Ignored
@@ -88,8 +88,14 @@ func (w *Walk) walkAgain(ctx context.Context) error {
 		w.noteRun("a removal has made "+model.ListPaths(due)+" due, which the plan did not show", "apply once more")
 		return nil
 	}
+	// A later guard may read what a due resource writes.
+	again, isAfterDue := map[int]bool{}, false
+	for _, n := range w.Manifest.Order {
+		isAfterDue = isAfterDue || w.due[n]
+		again[n] = w.due[n] || isAfterDue && slices.Contains(w.watched, n)
+	}
 	done := w.listEnded()
-	for n, follows := range w.ListDownstream(func(n int) bool { return w.due[n] }) {
+	for n, follows := range w.ListDownstream(func(n int) bool { return again[n] }) {
 		r, o := &w.Manifest.Resources[n], w.resultOf(n)
 		if follows && !r.Removal && !schedule.Purges(r) && !o.Blocks() && !o.Ignored {
 			delete(done, o.ID)
@@ -128,6 +134,9 @@ func (w *Walk) finishAgain(n int, o *model.Result) {
 	}
 	if w.due[n] {
 		merged.Notes = append(merged.Notes, "a removal has changed the answer of its guard")
+	}
+	if fact := w.opts.RequiredBy[o.ID]; fact != "" && o.Status == model.Changed {
+		w.noteRun("a removal has made "+o.ID+" act after "+fact+" was read", "apply once more")
 	}
 	w.Decisions[n] = merged
 	w.opts.Watch.Finished(n, &w.Decisions[n])

@@ -23,7 +23,7 @@ type removal struct {
 	isAsked     bool                        // see findDaemons
 	stopped     *model.Decision             // its decision before its unit was stopped for a successor
 	predicted   *model.Decision             // see isLeaving
-	early       *model.Result               // see retryAfterRemovals
+	early       *model.Result               // see retryAfterPurges
 	undo        func(context.Context) error // as in model.Effect
 }
 

@@ -12,25 +12,37 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// A check of the configuration may fail only because of a file that leaves, whose removal would
-// wait for that check for ever.
+// A check of the configuration may fail only because of an entry whose purge would wait for that check for ever.
+// A file that leaves another directory is not tried: nothing tells which resources are its successors.
 
-// retryAfterRemovals asks a check that has failed once more, without the files that wait for it. If it
-// fails again, they come back.
-func (t *turn) retryAfterRemovals(ctx context.Context) {
+// retryAfterPurges asks a check that has failed once more, after the purges that wait for it. If it
+// fails again, their entries come back.
+func (t *turn) retryAfterPurges(ctx context.Context) {
 	if t.ledger == nil || t.Resource.Removal || t.result.Status != model.Failed || t.result.Ignored || t.result.Stop != nil {
 		return
 	}
-	held := slices.DeleteFunc(t.ListFilesHeldBy(t.Index), func(r *schedule.Removal) bool { return !t.mayObjectTo(r) })
+	held := slices.DeleteFunc(t.ListPurgesHeldBy(t.Index), func(r *schedule.Removal) bool { return !t.mayObjectTo(r) })
 	if len(held) == 0 {
 		return
 	}
 	defer t.waitUntilAlone()()
 	var gone []*removal
 	var names []string
-	for _, scheduled := range held {
-		if r := t.removalAt(scheduled.Index); ctx.Err() == nil && t.mayGoEarly(r) && t.removeEarly(ctx, r) {
-			gone, names = append(gone, r), append(names, listRemoved(r.early)...)
+	for _, purge := range held {
+		if !t.mayGoEarly(t.removalAt(purge.Index)) {
+			continue
+		}
+		for _, scheduled := range append(slices.Clip(purge.Covered), purge) {
+			r := t.removalAt(scheduled.Index)
+			if r.early != nil || t.resultOf(r.Index) != nil {
+				continue
+			}
+			if ctx.Err() != nil || !t.mayGoEarly(r) || !t.removeEarly(ctx, r) {
+				break // the purge would take the file that has to wait
+			}
+			if r.early != nil {
+				gone, names = append(gone, r), append(names, listRemoved(r.early)...)
+			}
 		}
 	}
 	first := t.result
@@ -61,14 +73,14 @@ func (t *turn) waitUntilAlone() (end func()) {
 	}
 }
 
-// mayObjectTo reports whether a failure is that of a check, which may object to the files of a removal: a command that
-// changes nothing, a validator, or a command or service whose output names their directory.
-func (t *turn) mayObjectTo(r *schedule.Removal) bool {
-	about := t.Resource.Spec.About()
-	if about.Check || t.result.Exit != nil && !t.result.Began && prune.FindOwnPath(t.Resource) != "" {
+// mayObjectTo reports whether a failure is that of a check, which may object to the entries of a purge: a command that
+// changes nothing, a validator, or a service whose output names the directory. Another command may do harm when it runs twice.
+func (t *turn) mayObjectTo(purge *schedule.Removal) bool {
+	if t.Resource.Spec.About().Check || t.result.Exit != nil && !t.result.Began && prune.FindOwnPath(t.Resource) != "" {
 		return true
 	}
-	return prune.IsReader(t.Resource) && !about.Creates && strings.Contains(t.result.Output, t.FindDirectory(r)+"/")
+	dir := prune.FindOwnPath(&t.Manifest.Resources[purge.Dir])
+	return t.Resource.Type != prune.CommandType && prune.IsReader(t.Resource) && strings.Contains(t.result.Output, dir+"/")
 }
 
 // mayGoEarly reports whether a removal that is still to come waits for nothing but its turn, and for this check.
@@ -90,14 +102,18 @@ func (t *turn) mayGoEarly(r *removal) bool {
 		t.findFailure(r, t.listFailures(), hasFailed) == ""
 }
 
-// removeEarly lets a removal act before its turn if it can be taken back, and reports whether it has.
+// removeEarly lets a removal act before its turn, if it has work. It reports false for work that cannot be taken back.
 func (t *turn) removeEarly(ctx context.Context, r *removal) bool {
 	early := &turn{Walk: t.Walk, Task: t.Task, stage: model.Stage{RemembersState: true}}
 	early.Resource, early.Index, early.ID, early.Stray = &r.resource, r.Index, r.resource.ID(), nil
 	early.Ask = model.Ask{ID: early.ID, Acted: -1, RemembersState: true}
 	t.prepare(ctx, &early.Task)
 	early.checked, early.rest = t.opts.Act(ctx, early.Task)
-	if early.rest == nil || r.lacksBackup || !backup.CanPutBack(listRemoved(&early.checked)) {
+	isEdit := r.Of != nil && model.IsPiece(r.Of.Part)
+	if early.rest == nil {
+		return true
+	}
+	if isEdit || r.lacksBackup || !backup.CanPutBack(listRemoved(&early.checked)) {
 		return false
 	}
 	began := model.Record{Kind: model.RecordBegan, Run: t.opts.RunID, ID: early.ID, Subscribers: r.resource.Subscribers}
@@ -134,7 +150,7 @@ func (w *Walk) takeBack(ctx context.Context, r *removal, paths []string) (err er
 	} else {
 		err = backup.PutBack(w.opts.BackupDir, paths)
 	}
-	if err == nil && (r.Of == nil || !model.IsPiece(r.Of.Part)) { // the copy of an edited file may be that of another edit
+	if err == nil {
 		backup.Drop(w.opts.BackupDir, paths)
 	}
 	return err

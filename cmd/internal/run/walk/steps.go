@@ -57,7 +57,7 @@ func (t *turn) work(ctx context.Context, stage model.Stage) model.Result {
 	t.stopDaemons(ctx)
 	t.attempt(ctx)
 	t.retryWithoutDaemons(ctx)
-	t.retryAfterRemovals(ctx)
+	t.retryAfterPurges(ctx)
 	t.resumeDaemons(ctx)
 	t.putBack(ctx, t.Index, &t.result)
 	return t.result
