@@ -22,8 +22,8 @@ func (s *Scope) outputKey(typ, name, output string) outputs.Key {
 }
 
 // OpenOutputs begins a round, once the types are read. declared has the names of their outputs.
-func (e *Env) OpenOutputs(o *outputs.Rounds, declared map[string][]string) {
-	o.Open(declared, e.sink)
+func (e *Env) OpenOutputs(o *outputs.Rounds, declared map[string][]string, listTypes func() []string) {
+	o.Open(declared, listTypes, e.sink)
 	e.outputs = o
 	for _, names := range declared {
 		e.own.inTypes = e.own.inTypes || len(names) > 0 && e.edition >= 3
@@ -60,6 +60,9 @@ func (e *Env) readOutput(key outputs.Key, pos model.Pos, found *Found) outputs.O
 	found.Add(Found{Missing: slices.Clip(out.Missing), After: out.After})
 	return out
 }
+
+// WantOutput has an output evaluated although nothing may read it.
+func (e *Env) WantOutput(key outputs.Key, pos model.Pos) { e.outputs.Read(key, pos) }
 
 // Hide makes secrets of the strings and numbers in a value.
 func (e *Env) Hide(v any) { e.hide(v) }

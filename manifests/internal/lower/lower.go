@@ -37,6 +37,7 @@ func Lower(sections []decode.Section, env *eval.Env, opts Options, sink *entry.S
 	for _, f := range slices.Backward(opts.Folders) { // all declarations of a type are known before its first instance is opened
 		for _, in := range l.instantiate(l.uses[f.Name]) {
 			l.open(in)
+			l.wantSecrets(in)
 		}
 	}
 	if !env.CloseOutputs(l.evaluateOutput) {

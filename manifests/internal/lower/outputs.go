@@ -3,6 +3,7 @@ package lower
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/manifests/eval"
 	"github.com/settle-cm/settle/manifests/internal/folders"
@@ -12,6 +13,16 @@ import (
 	"github.com/settle-cm/settle/model/spelling"
 	"github.com/settle-cm/settle/model/value"
 )
+
+// wantSecrets has the secret outputs of an instance evaluated, so that they are redacted also without a reader.
+func (l *lowering) wantSecrets(in *instance) {
+	for _, out := range in.folder.Outputs {
+		if out.IsSecret {
+			ref := model.Ref{Type: in.folder.Name, Name: strings.TrimPrefix(in.id, in.folder.Name+"#")}
+			l.env.WantOutput(outputs.Key{Instance: ref, Name: out.Name}, in.folder.File.Pos(out.Value))
+		}
+	}
+}
 
 // evaluateOutput evaluates an output that its type declares. All instances are open.
 func (l *lowering) evaluateOutput(key outputs.Key) outputs.Output {
@@ -70,9 +81,11 @@ func (l *lowering) describeAbsent(ref model.Ref) outputs.Output {
 	if len(waits) > 0 {
 		return outputs.Waiting(waits)
 	}
-	absence := "the manifest has no instance " + ref.String()
+	// web2 is no misspelling of web1, and the private instance of another type may have the very name.
+	const digits = "0123456789"
+	names = slices.DeleteFunc(names, func(name string) bool { return strings.TrimRight(name, digits) == strings.TrimRight(ref.Name, digits) })
 	if meant := spelling.Suggest(ref.Name, names); meant != "" {
-		absence += ", but has " + ref.Type + "#" + meant
+		return outputs.Output{IsWrong: true, Meant: ref.Type + "#" + meant}
 	}
-	return outputs.Output{Absence: absence}
+	return outputs.Output{Absence: "the manifest has no instance " + ref.String(), IsUndeclared: true}
 }

@@ -12,6 +12,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/ownfacts"
@@ -44,6 +45,9 @@ type Output struct {
 	After    []model.Value // references to the resources that it requires
 	Settings []string
 
+	IsUndeclared bool   // the manifest lacks the instance
+	Meant        string // the id of an instance with nearly that name
+
 	IsLocked bool // it is wrong because a value of another machine, or an encrypted one, is not known
 }
 
@@ -58,6 +62,7 @@ type Rounds struct {
 	Secrets   []string // that the last round has found
 
 	declared  map[string][]string // the names of the outputs of each type that the manifest uses
+	listTypes func() []string     // the names of all folders
 	isPartial bool                // a type could not be read
 	known     map[Key]Output
 	wanted    []Key // in the present round
@@ -69,7 +74,8 @@ type Rounds struct {
 }
 
 // Open begins a round, once the types are read. declared has the names of their outputs.
-func (o *Rounds) Open(declared map[string][]string, sink *entry.Sink) {
+func (o *Rounds) Open(declared map[string][]string, listTypes func() []string, sink *entry.Sink) {
+	o.listTypes = sync.OnceValue(listTypes)
 	o.sink, o.declared, o.isPartial, o.wanted, o.places = sink, declared, sink.Count() > 0, nil, nil
 }
 
@@ -107,8 +113,23 @@ func (o *Rounds) Close(evaluate func(Key) Output, secrets *entry.Secrets) bool {
 		o.IsPending = !o.sink.Budget.IsExhausted()
 	case len(waits) > 0:
 		o.refuseCircle(waits)
+	default:
+		o.reportUndeclared()
 	}
 	return moved < 0 && len(waits) == 0
+}
+
+// reportUndeclared keeps a reader's default from hiding a misspelled instance: an empty for_each prunes.
+func (o *Rounds) reportUndeclared() {
+	const advice = "declare it with when: false if it is meant to be absent"
+	for _, key := range o.wanted {
+		message := "the manifest has no instance " + key.Instance.String()
+		if out := o.known[key]; out.Meant != "" {
+			o.refuse(key, message+", but has "+out.Meant, "correct the name, or "+advice)
+		} else if out.IsUndeclared {
+			o.sink.Note(entry.Subject{}.Problem(o.places[key], message+", so "+key.String()+" has no value", advice))
+		}
+	}
 }
 
 // findAwaited returns an output that an evaluation has missed.
@@ -143,12 +164,15 @@ func (o *Rounds) refuse(key Key, message, suggestion string) {
 func (o *Rounds) Check(key Key, suggest func(word string, known []string) string) *model.Advice {
 	names, isUsed := o.declared[key.Instance.Type]
 	switch {
+	case !isUsed && !o.isPartial && !slices.Contains(o.listTypes(), key.Instance.Type):
+		suggestion := cmp.Or(entry.DidYouMean(suggest(key.Instance.Type, o.listTypes())), "write ${output.TYPE.NAME.OUTPUT} with the name of a folder in types")
+		return &model.Advice{Message: fmt.Sprintf("there is no type %q with outputs", key.Instance.Type), Suggestion: suggestion}
 	case !isUsed || slices.Contains(names, key.Name):
 		return nil
 	case len(names) == 0:
 		return &model.Advice{Message: "the type " + key.Instance.Type + " has no outputs", Suggestion: "declare them under outputs in its type.yaml"}
 	}
-	suggestion := cmp.Or(entry.DidYouMean(suggest(key.Name, names)), "it has "+strings.Join(names, ", "))
+	suggestion := cmp.Or(entry.DidYouMean(suggest(key.Name, names)), "it has "+strings.Join(names, ", ")+", and a name with a dot stands in brackets: ['example.com']")
 	return &model.Advice{Message: fmt.Sprintf("the type %s has no output %q", key.Instance.Type, key.Name), Suggestion: suggestion}
 }
 

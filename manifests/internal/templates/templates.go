@@ -158,6 +158,8 @@ func (r *rendering) suggest(name string) string {
 		return `write each.value, or add with: {item: "${each.value}"}`
 	case "each":
 		return "give the resource for_each"
+	case "output":
+		return `give the value under with, such as {socket: "${output.php.main.socket}"}`
 	case "env":
 		return `give the value under with, such as {home: "${env.HOME}"}`
 	}
