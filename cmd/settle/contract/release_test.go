@@ -43,8 +43,12 @@ var acceptedKinds = []acceptedKind{
 	{"the advice of a stale plan names the resources of earlier passes", func(d difference) bool {
 		return d.treeSays("add require if it depends on") && slices.Equal(d.listKeys(), []string{"apply.error"})
 	}},
+	{"a purge that waits has its path also when it waits for a fact", func(d difference) bool {
+		isNamed := func(key string) bool { return strings.HasSuffix(key, ".object.name") && d.release[key] == `""` }
+		return !slices.ContainsFunc(d.listKeys(), func(key string) bool { return !isNamed(key) })
+	}},
 	{"notes on checks and guards that are asked again", func(d difference) bool {
-		notes := regexp.MustCompile(`^(plan|apply)\.(resources\[.*\]\.)?warnings|\.attempts$`)
+		notes := regexp.MustCompile(`^(plan|apply)\.(resources\[.*\]\.)?warnings|\.attempts$|^apply\.left_behind`)
 		return (d.treeSays("has put that back") || d.treeSays("asks the guards of") || d.treeSays("which the plan did not show")) &&
 			!slices.ContainsFunc(d.listKeys(), func(key string) bool { return !notes.MatchString(key) })
 	}},

@@ -110,6 +110,11 @@ func (w *Walk) listEnded() map[string]model.Result {
 	w.ended.Lock()
 	defer w.ended.Unlock()
 	done := map[string]model.Result{}
+	for id, o := range w.Done { // the walk may not have passed it yet
+		if o.Status == model.Stable || o.Status == model.Changed {
+			done[id] = model.Result{ID: id, Status: model.Stable, Acted: o.Acted}
+		}
+	}
 	for _, o := range w.results {
 		switch {
 		case o == nil || o.Pending:

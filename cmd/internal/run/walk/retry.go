@@ -58,7 +58,7 @@ func (t *turn) retryAfterPurges(ctx context.Context) {
 	}
 	if hasPassed {
 		t.result.Notes = append(t.result.Notes, "it failed until settle removed "+model.ListPaths(names))
-	} else if isAsked && isBack {
+	} else if isAsked && isBack && t.result.Status == model.Failed {
 		t.result.Notes = append(t.result.Notes, "it fails without "+model.ListPaths(names)+" too, so settle has put that back")
 	}
 }
