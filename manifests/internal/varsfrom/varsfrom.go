@@ -129,6 +129,9 @@ func (f Folder) chooseFirst(e outside.NamedFile) File {
 	file := File{IsAnsible: e.IsAnsible, Rank: play.RankOf(e.Path.Text)}
 	var tried []string
 	for _, path := range append([]model.Value{e.Path}, e.Fallbacks...) {
+		if e.IsAnsible && hasFact(path.Text, true) { // only include_vars chooses by a fact, in any directory
+			file.Rank = play.Included
+		}
 		for _, other := range f.listMatches(path.Text) {
 			file.Alternatives = append(file.Alternatives, f.Peek(other))
 		}
