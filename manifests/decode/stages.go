@@ -150,6 +150,9 @@ func (s Stages) Read(section Section, skip func(outline.Item) bool, visit func(*
 			}
 			c.Values = append(c.Values, Property{name, v})
 		}
+		if c.Off == "" {
+			d.env.AddToPlay(c.Type, frame.Scope, c.properties, len(r.deciding) == 0)
+		}
 		visit(c)
 	}
 	if taken := d.taken; section.Scope.IsClosed() && section.Off != "" { // the names of an instance are its own

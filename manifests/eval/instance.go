@@ -79,6 +79,7 @@ func (d *Declared) Variables() []Variable {
 
 // Instantiate returns the scope of an instance that is declared at a place.
 func (e *Env) Instantiate(d *Declared, id string, at model.Pos) *Scope {
+	e.startPlay()
 	e.sink.Spend(at, budget.Variables, 1+len(d.varying)/10)
 	s := &Scope{isClosed: true, outer: d.scope, files: d.scope.files, at: at, instance: id, vars: map[string]*variable{}}
 	for _, v := range d.varying {

@@ -22,6 +22,10 @@ type roles struct {
 	listOfRole func() []string        // the names for which isOfRole is true; may be nil
 	roleNames  []string
 	roleList   []*role
+
+	typesByName     map[string]*Declared // nil before edition 3
+	joined, running []*Declared          // the arguments of play.Join, until startPlay has called it
+	included        []includedValue
 }
 
 // role is a type with a file of Ansible.
@@ -30,6 +34,9 @@ type role struct {
 	name      string
 	open      []*variable // the properties that take values from outside of the type
 	instances []*Scope
+	withheld  map[string][]*variable // the properties that instances above it have, and do not pass on
+
+	mayBeOn, isOn bool // of any of its instances
 
 	hasDefaults bool // before edition 3, a type whose files have no variable is no role
 }
@@ -47,14 +54,26 @@ func listValues(types []*Declared) (list []*play.Role[*variable]) {
 	return list
 }
 
-// JoinRoles lets the roles among some types, and among those that they use, see each other's values.
-func (e *Env) JoinRoles(types []*Declared) {
-	if len(e.roleList) == 0 {
+// JoinRoles lets the roles among some types, and among those that they use, see each other's values. byName has all types.
+func (e *Env) JoinRoles(types []*Declared, byName map[string]*Declared) {
+	switch {
+	case len(e.roleList) == 0:
+	case e.edition < 3:
+		play.Join(listValues(types), nil)
+	default:
+		e.joined, e.typesByName = types, byName
+	}
+}
+
+// startPlay does the work of JoinRoles in edition 3. By then, AddToPlay has seen the instances of the manifest itself.
+func (e *Env) startPlay() {
+	if e.joined == nil {
 		return
 	}
-	play.Join(listValues(types))
-	for i := 0; e.edition >= 3 && i < len(e.roleList); i++ {
-		e.inherit(e.roleList[i])
+	play.Join(listValues(e.joined), listValues(e.running))
+	e.joined = nil
+	for _, r := range e.roleList {
+		e.inherit(r)
 	}
 }
 
@@ -153,7 +172,8 @@ func (e *Env) note(pos model.Pos, message, suggestion string) {
 // noteValue notes where the value that a role reads under a name is not Ansible's, or may surprise. seen has that value, and may be nil.
 func (e *Env) noteValue(r *role, name string, seen *variable) {
 	v, owner := e.findInPlay(r, name)
-	switch own := r.Own(name); {
+	e.noteWithheld(r, name, seen)
+	switch _, _, rank := r.Find(name); {
 	case v == nil || v.wrong:
 	case e.edition < 3:
 		if v.written() != seen.written() {
@@ -165,13 +185,24 @@ func (e *Env) noteValue(r *role, name string, seen *variable) {
 			e.note(v.pos, fmt.Sprintf("the role %s gets the inventory's value of %s, but in Ansible the vars of a play win", r.name, name),
 				"move a default to group_vars/all.yml, and a value that has to win to vars_from: {file: vars/main.yml, ansible: true}")
 		}
-	case owner != nil && owner != r.Role && len(own) > 0 && own[len(own)-1].written() != v.written():
-		e.note(v.pos, fmt.Sprintf("this value of %s replaces that of the role %s, as in Ansible", name, r.name), "rename one of them, or give the value to the instance")
+	case owner == nil || owner == r.Role:
+	case rank == play.Included:
+		e.included = append(e.included, includedValue{r, owner, v})
+	default:
+		e.noteReplaced(r, v)
+	}
+}
+
+// noteReplaced notes a value of another role that replaces a role's own.
+func (e *Env) noteReplaced(r *role, v *variable) {
+	if own := r.Own(v.name); len(own) > 0 && own[len(own)-1].written() != v.written() {
+		e.note(v.pos, fmt.Sprintf("this value of %s replaces that of the role %s, as in Ansible", v.name, r.name), "rename one of them, or give the value to the instance")
 	}
 }
 
 // NoteRoles notes the doubtful values of roles, after all instances have been read.
 func (e *Env) NoteRoles() {
+	e.startPlay()
 	for _, r := range e.roleList {
 		for _, v := range r.open {
 			if slices.ContainsFunc(r.instances, func(s *Scope) bool { return s.vars[v.name] == nil || s.vars[v.name].caller == nil }) {
@@ -179,6 +210,7 @@ func (e *Env) NoteRoles() {
 			}
 		}
 	}
+	e.noteIncluded()
 	if len(e.roleList) == 0 || e.partial || e.sink.Count() > 0 {
 		return
 	}

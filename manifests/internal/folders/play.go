@@ -9,10 +9,12 @@ import (
 
 // JoinRoles lets the roles that some lists of entries name see each other's values. All types have been read.
 func (c *Catalog) JoinRoles(entries []*yaml.Node) {
+	byName := map[string]*eval.Declared{}
 	for _, folder := range c.Used {
 		folder.Declared.Use(c.listNamed(folder.Entries))
+		byName[folder.Name] = folder.Declared
 	}
-	c.Env.JoinRoles(c.listNamed(entries...))
+	c.Env.JoinRoles(c.listNamed(entries...), byName)
 }
 
 // listNamed returns the types that lists of entries name, in order. Each list may be nil.

@@ -15,7 +15,7 @@ type Rank int
 const (
 	Default  Rank = iota
 	Vars          // vars/main.yml
-	Included      // another file in vars, which a task reads with include_vars
+	Included      // another file in vars, or one that a fact chooses: a task reads it with include_vars
 )
 
 // split cuts a path at its last directory that is called defaults or vars. kind is "" without one.
@@ -90,8 +90,9 @@ func (r *Role[V]) Find(name string) (v V, owner *Role[V], rank Rank) {
 	return v, nil, Default
 }
 
-// Join makes a play of roles, so that they and their dependencies see each other's values.
-func Join[V any](roles []*Role[V]) {
+// Join makes a play of roles, so that they and their dependencies see each other's values. running lists the roles
+// that no condition turns off. Only they and their dependencies pass on values of the rank Included.
+func Join[V any](roles, running []*Role[V]) {
 	all, seen := lastFirst(roles), map[*Role[V]]bool{}
 	var ran []*Role[V] // the last first
 	var run func(r *Role[V], parents []*Role[V])
@@ -109,7 +110,7 @@ func Join[V any](roles []*Role[V]) {
 		}
 		ran = slices.Insert(ran, 0, r)
 	}
-	for _, r := range roles {
+	for _, r := range slices.Concat(running, roles) { // no role that runs comes after one that does not
 		run(r, nil)
 	}
 }

@@ -40,7 +40,8 @@ func TestWhoseValueARoleSees(t *testing.T) {
 		for _, name := range c.have {
 			roles[name].Set(c.rank, "x", name)
 		}
-		play.Join([]*play.Role[string]{roles["first"], roles["parent"], roles["last"]})
+		all := []*play.Role[string]{roles["first"], roles["parent"], roles["last"]}
+		play.Join(all, all)
 		if got, _, _ := roles["child"].Find("x"); got != c.want {
 			t.Errorf("rank %d in %v: got %q, want %q", c.rank, c.have, got, c.want)
 		}
