@@ -53,7 +53,7 @@ func (g *generated) About() model.About { return model.About{KeepsState: true} }
 func (g *generated) Read(context.Context) model.Reading {
 	reading := g.readFile(g.path)
 	if reading.Err == nil && strings.TrimSpace(reading.Text) == "" {
-		reading.Err = errors.New(g.path + " is empty: restore its content")
+		reading.Err = errors.New(g.path + " is empty: restore its content, or remove the file if it never had a key")
 	}
 	return reading
 }
@@ -64,6 +64,8 @@ func (g *generated) Check(_ context.Context, ask model.Ask) (model.Decision, err
 	switch {
 	case err != nil:
 		return model.Decision{}, err
+	case found.Kind == disk.Regular && found.Size == 0: // it has no key to remember, so its removal must not count as a loss
+		return model.Decision{Reason: g.path + " exists"}, nil
 	case found.Kind != disk.Missing:
 		return model.Decision{Reason: g.path + " exists", LastState: g.remember(ask.LastState)}, nil
 	case g.remember(ask.LastState) == "":
