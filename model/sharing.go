@@ -7,7 +7,7 @@ import "slices"
 type Sharing struct {
 	Ways     [][]string          // for each declaration, the ids of the instances that lead to it
 	Requires map[string][]string // the ids of the resources that an instance requires, by the id of the instance
-	Own      []string            // the ids of the resources and instances that the resource itself requires
+	Own      []string            // the ids of the resources and instances that the resource itself, or an item of its lists, requires
 }
 
 // ListNeeded returns those upstream resources of resource n that are lacking, and that it cannot do without, in the

@@ -35,6 +35,7 @@ type Declaration struct {
 	Found      eval.Found
 	Off        string   // why it is not for this machine, else ""
 	Settings   []string // as in model.Resource, without those of its objects
+	Serial     int      // rises in the order in which declarations are read
 
 	named      model.Value
 	wrong      map[string]bool
@@ -143,6 +144,8 @@ func (s Stages) Read(section Section, skip func(outline.Item) bool, visit func(*
 			Values: make([]Property, 0, len(body.Values)), Variables: r.variables, Found: r.found, Off: r.off, Settings: r.settings,
 			named: body.Named, wrong: r.wrong, properties: item.Properties, waiting: r.waiting,
 		}
+		d.serial++
+		c.Serial = d.serial
 		c.Frame.Ref, c.object = new(body.Ref), d.nameWaitingObject(frame, item, &r)
 		for name, v := range body.Values {
 			if item.Type.ByName[name].Kind == model.Refs { // the next resource uses the memory again

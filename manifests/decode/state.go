@@ -29,6 +29,7 @@ type decoder struct {
 	out      entry.Entries
 	applied  map[string][]string // the resources that a reference to an applied file stands for
 	unrolled int                 // resources made by for_each
+	serial   int                 // of the last Declaration
 	// body serves one resource after the other. A new one for each, with its map,
 	// would take a third of the time of loading.
 	body model.Body

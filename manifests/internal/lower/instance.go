@@ -132,7 +132,7 @@ func (l *lowering) unite(in *instance, u *use) {
 			in.given = entry.Put(in.given, name, g)
 		case !isKnown || show(ours) == show(theirs):
 		case isGiven && isGivenToo:
-			l.refuse(g.pos(), u.id, name, l.describeSubject(g.pos(), u.Declaration, u.in)+" is set differently than at "+l.placeOf(other), suggestAgreement)
+			l.refuse(g.pos(), u.id, name, l.describeSubject(g.pos(), u.Declaration, u.in)+" is set differently than at "+l.placeOf(other), suggestFor(u.Vocabulary.ByName[name], u.Base.Edition))
 		default:
 			l.refuse(u.Pos, u.id, name, "it is declared both present and absent, here and at "+first, suggestAgreement)
 		}

@@ -62,10 +62,15 @@ func (l *lowering) checkExact(exact map[string]list, id string, p *model.Propert
 	return exact
 }
 
-// mergeMeanings checks the exact lists of two declarations of a resource, and writes out the defaults that they demand.
+// mergeMeanings notes the lists of two declarations of a resource, checks the exact ones, and writes out the defaults that they demand.
 func (l *lowering) mergeMeanings(first, r *resource) {
 	for i := range r.Vocabulary.Properties {
 		p := &r.Vocabulary.Properties[i]
+		for _, by := range []*resource{first, r} {
+			if p.Adds && by.Get(p.Name) != nil && (by == r || first.last == first) {
+				first.added = entry.Put(first.added, p.Name, append(first.added[p.Name], addition{list: by.listOf(p), ways: by.ways}))
+			}
+		}
 		switch {
 		case first.IsWrong(p.Name) || r.IsWrong(p.Name):
 		case p.Demand:
@@ -127,10 +132,14 @@ func (l *lowering) uniteMeanings(in *instance, u *use) (joined []string) {
 			ours.isExact = ours.isExact && len(in.uses) == 2
 			in.exact = l.checkExact(in.exact, u.id, u.Vocabulary.ByName[v.Name], ours, l.listGiven(u, v))
 		}
+		if len(in.uses) == 2 {
+			l.noteAddition(in, in.use, v)
+		}
+		l.noteAddition(in, u, v)
 		isDemanded := v.Demand && isGiven != isGivenToo
 		switch {
 		case v.Adds && (isGiven && isGivenToo || isDemanded):
-			l.env.Join(in.scope, u.scope, v.Name, func(ours, theirs []any) []any { return joinItems(ours, theirs, show) })
+			l.env.Join(in.scope, u.scope, v.Name, joinValues(in.added[v.Name]))
 			joined = append(joined, v.Name)
 			if !isGiven {
 				in.given = entry.Put(in.given, v.Name, g)
@@ -170,7 +179,7 @@ func (l *lowering) checkDemand(in *instance, u *use, name string) {
 		g, silent = in.given[name], u
 	}
 	message := "the value at " + l.placeOf(g) + " is not the default, which " + l.describePlace(silent.Pos, silent.Declaration, silent.in) + " asks for"
-	problem := entry.Subject{ID: u.id, Property: name}.Problem(u.Pos, message, "give it the same value in both places")
+	problem := entry.Subject{ID: u.id, Property: name}.Problem(u.Pos, message, suggestSameValue)
 	if u.Base.Edition >= 3 {
 		l.sink.Refuse(problem)
 		return

@@ -41,6 +41,7 @@ func (l *lowering) merge() {
 	}
 	l.resources = slices.DeleteFunc(l.resources, func(r *resource) bool { return r.into != nil || r.isDropped })
 	l.renameShared()
+	l.checkAdditions()
 }
 
 // identify returns the object of a declaration. It returns false for one that is never merged.
@@ -202,7 +203,18 @@ func (l *lowering) describeConflict(first, r *resource, property string, ours, t
 	if p := r.Vocabulary.ByName[property]; ours.Shape == model.Scalar && theirs.Shape == model.Scalar && !p.Secret && !isContent(p) && !r.Vocabulary.IsSensitive(property) {
 		message = fmt.Sprintf("%s is %s, but %s at %s", subject, quote(theirs), quote(ours), place)
 	}
-	return entry.Subject{ID: r.Ref.String(), Property: property}.Problem(pos, message, suggestAgreement)
+	return entry.Subject{ID: r.Ref.String(), Property: property}.Problem(pos, message, suggestFor(r.Vocabulary.ByName[property], r.Base.Edition))
+}
+
+// suggestFor returns the way out of a conflict. To leave a property out is none if that demands its default.
+func suggestFor(p *model.Property, edition int) string {
+	switch {
+	case !p.Demand || edition < 3:
+		return suggestAgreement
+	case p.Neutral == "":
+		return suggestSameValue
+	}
+	return suggestSameValue + ", or write " + p.Name + ": " + p.Neutral + " where it does not matter"
 }
 
 // describeSubject begins the sentence about the later side of a conflict. It names the place where

@@ -50,7 +50,10 @@ type instance struct {
 	members []*resource          // also those of the instances within it
 	program *resource            // nil without one
 
-	exact map[string]list // as in resource
+	exact map[string]list       // as in resource
+	added map[string][]addition // as in resource
+	ways  [][]*use              // that lead to its declarations; nil without added
+	place []int                 // the least key that locate gives its declarations; nil until it is needed
 
 	isAbsent      bool
 	after, before []string
@@ -75,8 +78,9 @@ type resource struct {
 	instances []*instance // of all ways
 	index     int         // in the entries; -1 before it is added
 
-	setBy map[string]*resource // the merged declarations that have given it a property, by name
-	exact map[string]list      // the lists that a declaration has made the whole list, by property
+	setBy map[string]*resource  // the merged declarations that have given it a property, by name
+	exact map[string]list       // the lists that a declaration has made the whole list, by property
+	added map[string][]addition // the lists that add, of each merged declaration, by property
 }
 
 // isShared reports whether the resource is declared in several places.
@@ -116,4 +120,7 @@ func (l *lowering) refuse(pos model.Pos, id, property, message, suggestion strin
 	l.sink.Refuse(entry.Subject{ID: id, Property: property}.Problem(pos, message, suggestion))
 }
 
-const suggestAgreement = "give it the same value in both places, or set it in one of them"
+const (
+	suggestSameValue = "give it the same value in both places"
+	suggestAgreement = suggestSameValue + ", or set it in one of them"
+)

@@ -37,6 +37,13 @@ func isDeclaredBeside(in *instance, r *resource) bool {
 // such a resource needs them all, and the first instance of each type gets a note.
 func (k *linker) share() {
 	noted := map[*folders.Folder]bool{}
+	byItems := map[*resource][]string{} // the requirements of the instances that add to its lists
+	for _, in := range k.all {
+		ids := k.listRequiredByItems(in.added, in.ways)
+		for i := 0; ids != nil && i < len(in.members); i++ {
+			byItems[in.members[i]] = append(byItems[in.members[i]], ids...)
+		}
+	}
 	for _, r := range k.byIndex {
 		if len(k.requires) == 0 || !r.isShared() {
 			continue
@@ -45,7 +52,9 @@ func (k *linker) share() {
 		switch {
 		case in == nil:
 		case r.Base.Edition >= 3:
-			k.out.Resources[r.index].Sharing = k.describeSharing(r)
+			s := k.describeSharing(r)
+			s.Own = slices.Concat(s.Own, byItems[r], k.listRequiredByItems(r.added, r.ways))
+			k.out.Resources[r.index].Sharing = s
 		case !noted[in.folder]:
 			noted[in.folder] = true
 			message := "what it waits for also holds back " + k.out.IDs[r.index] + ", which is declared elsewhere too"
