@@ -142,7 +142,7 @@ func (p *parent) backUpDirectory(base, top, path string, index *[]byte) error {
 }
 
 // IsCopiedWhole reports whether a backup holds all of the entry at a path. It holds no special files, no hard links
-// and no extended attributes.
+// and no extended attributes. Only root restores another user's entry.
 func IsCopiedWhole(path string) bool {
 	var st unix.Stat_t
 	if unix.Lstat(path, &st) != nil {
@@ -150,5 +150,6 @@ func IsCopiedWhole(path string) bool {
 	}
 	format := st.Mode & unix.S_IFMT
 	isPlain := format == unix.S_IFDIR || (format == unix.S_IFREG || format == unix.S_IFLNK) && st.Nlink == 1
-	return isPlain && !hasOwnAttributes(path)
+	uid, gid := st.Uid, st.Gid
+	return isPlain && MayGive(&uid, &gid) == nil && !hasOwnAttributes(path)
 }

@@ -332,7 +332,6 @@ func TestMountedFileIsNamed(t *testing.T) {
 	}
 }
 
-// What SELinux would do is not to be seen here, only that its attribute stays.
 func TestAFileWithAnAttributeIsNotCopiedWhole(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "f")
 	write(t, path, "x")
@@ -347,6 +346,7 @@ func TestAFileWithAnAttributeIsNotCopiedWhole(t *testing.T) {
 	}
 }
 
+// What SELinux would do is not to be seen here, only that its attribute stays.
 func TestPutKeepsExtendedAttributes(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "file")

@@ -17,7 +17,8 @@ const (
 )
 
 // CanPutBack reports whether the entries at and below some paths are few, and that a copy of each is as good as the entry.
-func CanPutBack(paths []string) bool {
+// The backup in dir may have nothing of them yet: PutBack would restore that too.
+func CanPutBack(dir string, paths []string) bool {
 	var entries, bytes int64
 	count := func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
@@ -34,7 +35,7 @@ func CanPutBack(paths []string) bool {
 		return nil
 	}
 	for _, path := range paths {
-		if filepath.WalkDir(path, count) != nil {
+		if _, err := os.Lstat(filepath.Join(dir, path)); err == nil || filepath.WalkDir(path, count) != nil {
 			return false
 		}
 	}

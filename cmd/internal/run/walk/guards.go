@@ -19,7 +19,7 @@ type answers struct {
 	asking     sync.Mutex
 	isRemoving bool         // the last node to act was a removal
 	watched    []int        // were stopped by their guards before the present removals
-	settled    map[int]bool // were in watched at some time
+	settled    map[int]bool // their guards have stopped them at some time since they ended
 	due        map[int]bool // a removal has made them due
 }
 
@@ -39,10 +39,17 @@ func (w *Walk) askGuards(ctx context.Context, isRemoval bool) {
 	}
 	w.watched = nil
 	for n := range w.Selected.Resources {
-		if w.mayBecomeDue(n) && model.HasCause(w.checkAgain(ctx, n).Causes, model.CauseGuard) {
-			w.watched, w.settled[n] = append(w.watched, n), true
+		if w.confirmStopped(ctx, n) {
+			w.watched = append(w.watched, n)
 		}
 	}
+}
+
+// confirmStopped asks the guards of a resource that has ended, and reports whether they stop it now.
+func (w *Walk) confirmStopped(ctx context.Context, n int) bool {
+	isStopped := w.mayBecomeDue(n) && model.HasCause(w.checkAgain(ctx, n).Causes, model.CauseGuard)
+	w.settled[n] = w.settled[n] || isStopped
+	return isStopped
 }
 
 // mayBecomeDue reports whether a resource has ended as its guards have decided: it was stopped, or is a command that they let run.
@@ -72,7 +79,8 @@ func (w *Walk) walkAgain(ctx context.Context) error {
 	hasStopped := func(o *model.Result) bool {
 		return o == nil || w.opts.FailFast && o.Status == model.Failed && !o.Ignored
 	}
-	if len(w.removals) == 0 || slices.ContainsFunc(w.results, hasStopped) || ctx.Err() != nil {
+	isCancelled := ctx.Err() != nil
+	if len(w.removals) == 0 || slices.ContainsFunc(w.results, hasStopped) || isCancelled {
 		return nil
 	}
 	if w.IsPlan {
@@ -88,11 +96,20 @@ func (w *Walk) walkAgain(ctx context.Context) error {
 		w.noteRun("a removal has made "+model.ListPaths(due)+" due, which the plan did not show", "apply once more")
 		return nil
 	}
-	// A later guard may read what a due resource writes.
+	done := w.listFinal(ctx)
+	opts := w.opts.Options
+	opts.Act, opts.Jobs, opts.Watch = w.actAgain, 1, engine.Watch{Output: opts.Watch.Output, Finished: w.finishAgain}
+	_, err := engine.Run(ctx, &model.Plan{Manifest: w.Manifest, Whole: w.Whole, Memory: w.opts.Replay(), Run: w.opts.RunID, Done: done}, opts)
+	return err
+}
+
+// listFinal returns Plan.Done for walkAgain. It leaves out the due resources, the later ones whose guards may read
+// what these write, and all that depend on them.
+func (w *Walk) listFinal(ctx context.Context) map[string]model.Result {
 	again, isAfterDue := map[int]bool{}, false
 	for _, n := range w.Manifest.Order {
 		isAfterDue = isAfterDue || w.due[n]
-		again[n] = w.due[n] || isAfterDue && slices.Contains(w.watched, n)
+		again[n] = w.due[n] || isAfterDue && w.confirmStopped(ctx, n)
 	}
 	done := w.listEnded()
 	for n, follows := range w.ListDownstream(func(n int) bool { return again[n] }) {
@@ -101,10 +118,7 @@ func (w *Walk) walkAgain(ctx context.Context) error {
 			delete(done, o.ID)
 		}
 	}
-	opts := w.opts.Options
-	opts.Act, opts.Jobs, opts.Watch = w.actAgain, 1, engine.Watch{Output: opts.Watch.Output, Finished: w.finishAgain}
-	_, err := engine.Run(ctx, &model.Plan{Manifest: w.Manifest, Whole: w.Whole, Memory: w.opts.Replay(), Run: w.opts.RunID, Done: done}, opts)
-	return err
+	return done
 }
 
 // actAgain is act for walkAgain. A command that runs in every apply runs a second time only for a refresh.

@@ -17,14 +17,13 @@ type removal struct {
 	walk     *Walk
 	resource model.Resource
 
-	inUse       string                      // why the object is still in use, as its check has found
-	waits       string                      // the id of the failure that has put it off
-	lacksBackup bool                        // as its check has found
-	isAsked     bool                        // see findDaemons
-	stopped     *model.Decision             // its decision before its unit was stopped for a successor
-	predicted   *model.Decision             // see isLeaving
-	early       *model.Result               // see retryAfterPurges
-	undo        func(context.Context) error // as in model.Effect
+	inUse     string                      // why the object is still in use, as its check has found
+	waits     string                      // the id of the failure that has put it off
+	isAsked   bool                        // see findDaemons
+	stopped   *model.Decision             // its decision before its unit was stopped for a successor
+	predicted *model.Decision             // see isLeaving
+	early     *model.Result               // see retryAfterPurges
+	undo      func(context.Context) error // as in model.Effect
 }
 
 func newRemoval(w *Walk, scheduled *schedule.Removal) *removal {
@@ -63,7 +62,7 @@ func (r *removal) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		return model.Decision{Reason: "another resource has taken it over", Traces: r.gone()}, nil
 	}
 	d, err := r.Spec.Check(ctx, ask)
-	d.Traces, d.LastState, r.inUse, r.lacksBackup = nil, "", "", d.LacksBackup
+	d.Traces, d.LastState, r.inUse = nil, "", ""
 	if err == nil && d.Act && d.Keep == "" {
 		r.inUse, err = r.walk.findUse(ctx, ask, r)
 		d.Keep = r.inUse

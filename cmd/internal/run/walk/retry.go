@@ -18,48 +18,55 @@ import (
 // retryAfterPurges asks a check that has failed once more, after the purges that wait for it. If it
 // fails again, their entries come back.
 func (t *turn) retryAfterPurges(ctx context.Context) {
-	if t.ledger == nil || t.Resource.Removal || t.result.Status != model.Failed || t.result.Ignored || t.result.Stop != nil {
-		return
-	}
-	held := slices.DeleteFunc(t.ListPurgesHeldBy(t.Index), func(r *schedule.Removal) bool { return !t.mayObjectTo(r) })
+	held := t.listSuspects()
 	if len(held) == 0 {
 		return
 	}
 	defer t.waitUntilAlone()()
 	var gone []*removal
 	var names []string
-	for _, purge := range held {
-		if !t.mayGoEarly(t.removalAt(purge.Index)) {
-			continue
-		}
-		for _, scheduled := range append(slices.Clip(purge.Covered), purge) {
-			r := t.removalAt(scheduled.Index)
-			if r.early != nil || t.resultOf(r.Index) != nil {
-				continue
-			}
-			if ctx.Err() != nil || !t.mayGoEarly(r) || !t.removeEarly(ctx, r) {
-				break // the purge would take the file that has to wait
-			}
-			if r.early != nil {
-				gone, names = append(gone, r), append(names, listRemoved(r.early)...)
-			}
+	for _, r := range held {
+		if ctx.Err() == nil && t.mayGoEarly(r) && t.mayTakeCovered(ctx, r) && t.purgeEarly(ctx, r) {
+			gone, names = append(gone, r), append(names, listRemoved(r.early)...)
 		}
 	}
-	first := t.result
-	isAsked := len(gone) > 0 && !slices.ContainsFunc(gone, func(r *removal) bool { return r.early.Status != model.Changed })
+	hasPurged := func(r *removal) bool { return r.early != nil && r.early.Status == model.Changed }
+	// With --parallel, another check may have had the purge done meanwhile.
+	isAsked := slices.ContainsFunc(held, hasPurged) && !slices.ContainsFunc(gone, func(r *removal) bool { return !hasPurged(r) })
 	if isAsked {
+		first := t.result
 		t.stage.Watching = nil // the first attempt may have called it
 		t.attempt(ctx)
 		t.result.Attempts, t.result.Began = t.result.Attempts+first.Attempts, t.result.Began || first.Began
 	}
+	t.concludeRetry(gone, model.ListPaths(names), isAsked)
+}
+
+// listSuspects returns the purges whose entries may be why the node has failed.
+func (t *turn) listSuspects() (list []*removal) {
+	if t.ledger == nil || t.Resource.Removal || t.result.Status != model.Failed || t.result.Ignored || t.result.Stop != nil {
+		return nil
+	}
+	for _, purge := range t.ListPurgesHeldBy(t.Index) {
+		if r := t.removalAt(purge.Index); r.early == nil && t.mayObjectTo(purge) {
+			list = append(list, r)
+		}
+	}
+	return list
+}
+
+// concludeRetry keeps the early purges or takes them back, and says so.
+func (t *turn) concludeRetry(gone []*removal, names string, isAsked bool) {
 	hasPassed, isBack := t.result.Status == model.Stable || t.result.Status == model.Changed, true
 	for _, r := range slices.Backward(gone) {
-		isBack = t.concludeEarly(ctx, r, hasPassed) && isBack
+		isBack = t.concludeEarly(r, hasPassed) && isBack
 	}
-	if hasPassed {
-		t.result.Notes = append(t.result.Notes, "it failed until settle removed "+model.ListPaths(names))
-	} else if isAsked && isBack && t.result.Status == model.Failed {
-		t.result.Notes = append(t.result.Notes, "it fails without "+model.ListPaths(names)+" too, so settle has put that back")
+	switch {
+	case len(gone) == 0:
+	case hasPassed:
+		t.result.Notes = append(t.result.Notes, "it failed until settle removed "+names)
+	case isAsked && isBack && t.result.Status == model.Failed:
+		t.result.Notes = append(t.result.Notes, "it fails without "+names+" too, so settle has put that back")
 	}
 }
 
@@ -83,37 +90,43 @@ func (t *turn) mayObjectTo(purge *schedule.Removal) bool {
 	return t.Resource.Type != prune.CommandType && prune.IsReader(t.Resource) && strings.Contains(t.result.Output, dir+"/")
 }
 
-// mayGoEarly reports whether a removal that is still to come waits for nothing but its turn, and for this check.
+// mayGoEarly reports whether a purge that is still to come waits for nothing but its turn, and for this check.
 func (t *turn) mayGoEarly(r *removal) bool {
-	for _, e := range r.resource.Upstream {
-		o := t.resultOf(e.On)
-		if before := t.removalAt(e.On); o == nil && before != nil {
-			o = before.early
-		}
-		if o == nil || o.Blocks() {
-			return false
-		}
+	if slices.ContainsFunc(r.resource.Upstream, func(e model.Edge) bool { return !t.hasEndedWell(e.On) }) {
+		return false
 	}
 	waitsForCheck := t.ListDownstream(func(n int) bool { return n == t.Index })
 	isMissing := func(n int) bool {
 		return t.resultOf(n) == nil && !waitsForCheck[n] && !t.HasSucceeded(&t.Manifest.Resources[n])
 	}
-	return r.early == nil && t.resultOf(r.Index) == nil && !slices.ContainsFunc(r.Successors, isMissing) &&
+	lacksSuccessor := func(r *schedule.Removal) bool { return slices.ContainsFunc(r.Successors, isMissing) }
+	return r.early == nil && t.resultOf(r.Index) == nil && !lacksSuccessor(r.Removal) && !slices.ContainsFunc(r.Covered, lacksSuccessor) &&
 		t.findFailure(r, t.listFailures(), hasFailed) == ""
 }
 
-// removeEarly lets a removal act before its turn, if it has work. It reports false for work that cannot be taken back.
-func (t *turn) removeEarly(ctx context.Context, r *removal) bool {
+// mayTakeCovered reports whether a purge may take the departing files in its directory before their own removals.
+func (t *turn) mayTakeCovered(ctx context.Context, purge *removal) bool {
+	isAwaited := func(on *schedule.Removal) bool {
+		return !t.hasEndedWell(on.Index) && !slices.Contains(purge.Covered, on)
+	}
+	return !slices.ContainsFunc(purge.Covered, func(r *schedule.Removal) bool {
+		return t.resultOf(r.Index) == nil && (slices.ContainsFunc(r.Before, isAwaited) || t.removalAt(r.Index).predict(ctx, t.Ask).LacksBackup)
+	})
+}
+
+func (w *Walk) hasEndedWell(n int) bool {
+	o := w.resultOf(n)
+	return o != nil && !o.Blocks()
+}
+
+// purgeEarly lets a purge act before its turn if it can be taken back, and reports whether it has.
+func (t *turn) purgeEarly(ctx context.Context, r *removal) bool {
 	early := &turn{Walk: t.Walk, Task: t.Task, stage: model.Stage{RemembersState: true}}
 	early.Resource, early.Index, early.ID, early.Stray = &r.resource, r.Index, r.resource.ID(), nil
 	early.Ask = model.Ask{ID: early.ID, Acted: -1, RemembersState: true}
 	t.prepare(ctx, &early.Task)
 	early.checked, early.rest = t.opts.Act(ctx, early.Task)
-	isEdit := r.Of != nil && model.IsPiece(r.Of.Part)
-	if early.rest == nil {
-		return true
-	}
-	if isEdit || r.lacksBackup || !backup.CanPutBack(listRemoved(&early.checked)) {
+	if early.rest == nil || !backup.CanPutBack(t.opts.BackupDir, listRemoved(&early.checked)) {
 		return false
 	}
 	began := model.Record{Kind: model.RecordBegan, Run: t.opts.RunID, ID: early.ID, Subscribers: r.resource.Subscribers}
@@ -128,14 +141,15 @@ func (t *turn) removeEarly(ctx context.Context, r *removal) bool {
 	return true
 }
 
-// concludeEarly keeps an early removal for its turn, or takes it back. It reports whether the files are back.
-func (t *turn) concludeEarly(ctx context.Context, r *removal, stays bool) (isBack bool) {
+// concludeEarly keeps an early purge for its turn, or takes it back. It reports whether the files are back.
+func (t *turn) concludeEarly(r *removal, stays bool) (isBack bool) {
 	ended := model.Record{Kind: model.RecordEnded, Run: t.opts.RunID, ID: r.early.ID, End: model.EndChanged}
 	if !stays {
 		paths := listRemoved(r.early)
-		if err := t.takeBack(ctx, r, paths); err != nil {
+		if err := backup.PutBack(t.opts.BackupDir, paths); err != nil {
 			t.result.Warn(model.ListPaths(paths) + " is not back: " + err.Error())
 		} else {
+			backup.Drop(t.opts.BackupDir, paths) // or each run with this failure would add them to the state
 			ended.End, r.early, isBack = model.EndNothing, new(r.wait(t.ID, "has failed")), true
 		}
 	}
@@ -143,20 +157,7 @@ func (t *turn) concludeEarly(ctx context.Context, r *removal, stays bool) (isBac
 	return isBack
 }
 
-// takeBack undoes an early removal. Its copies go, or each run with this failure would add them to the state.
-func (w *Walk) takeBack(ctx context.Context, r *removal, paths []string) (err error) {
-	if r.Of != nil {
-		err = w.undoRemoval(ctx, r)
-	} else {
-		err = backup.PutBack(w.opts.BackupDir, paths)
-	}
-	if err == nil {
-		backup.Drop(w.opts.BackupDir, paths)
-	}
-	return err
-}
-
-// reportEarly gives the early removals their results where the walk has stopped before their turns.
+// reportEarly gives the early purges their results where the walk has stopped before their turns.
 func (w *Walk) reportEarly() {
 	for _, r := range w.removals {
 		if r.early != nil && r.waits == "" && w.resultOf(r.Index) == nil {
@@ -165,10 +166,10 @@ func (w *Walk) reportEarly() {
 	}
 }
 
-// listRemoved returns the paths that a removal or a purge names in its result.
+// listRemoved returns the paths that a purge names in its result.
 func listRemoved(o *model.Result) (paths []string) {
 	for _, c := range o.Causes {
-		if c.Kind == model.CauseUnwanted || c.Kind == model.CauseRemoved {
+		if c.Kind == model.CauseUnwanted {
 			paths = append(paths, c.Object.Name)
 		}
 	}
