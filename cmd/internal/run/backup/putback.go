@@ -42,25 +42,30 @@ func CanPutBack(dir string, paths []string) bool {
 	return true
 }
 
-// PutBack restores those of the paths that are missing from the backup in dir.
+// PutBack restores the paths that have a copy in the backup in dir. It replaces nothing that has taken such a path since.
 func PutBack(dir string, paths []string) error {
 	opts := Options{Dir: dir}
+	var taken error
 	for _, path := range paths {
-		if _, err := os.Lstat(path); err != nil {
+		_, noCopy := os.Lstat(filepath.Join(dir, path))
+		_, missing := os.Lstat(path)
+		if missing != nil {
 			opts.Paths = append(opts.Paths, path)
+		} else if noCopy == nil {
+			taken = errors.Join(taken, fmt.Errorf("something has created %s again, and the former one is in the backup", path))
 		}
 	}
 	if len(opts.Paths) == 0 {
-		return nil
+		return taken
 	}
 	items, err := Select(opts)
 	PutAll(items, opts)
 	for _, item := range items {
 		if item.Status == Failed || item.Status == Exists {
-			return errors.Join(fmt.Errorf("restore %s: %s", item.Path, item.Status), item.Err)
+			return errors.Join(fmt.Errorf("restore %s: %s", item.Path, item.Status), item.Err, taken)
 		}
 	}
-	return err
+	return errors.Join(err, taken)
 }
 
 // Drop removes the copies of entries that are back in their places, and a backup that has no others.

@@ -23,7 +23,7 @@ type Facts struct {
 	Blocked  map[string]bool          // ids of the facts that were not read, because a resource that they require has failed
 	Waited   map[string]bool          // ids of the resources that have waited for a fact in an earlier load
 
-	RequiredBy map[string]string // the name of a fact, by the id of a resource that it requires
+	RequiredBy map[string]string // the name of a fact that was read, by the id of a resource that it requires
 
 	SkipCommands bool // start no process
 
@@ -93,7 +93,13 @@ func (f *Facts) note(fact model.Fact, reading model.Reading) {
 	if f.Readings == nil {
 		f.Readings = map[string]model.Reading{}
 	}
+	if f.RequiredBy == nil {
+		f.RequiredBy = map[string]string{}
+	}
 	f.Readings[fact.ID] = reading
+	for _, id := range fact.After {
+		f.RequiredBy[id] = fact.Name
+	}
 }
 
 // Loaded takes the facts that a load has missed, and tells each waiting resource why it waits. It
@@ -103,15 +109,9 @@ func (f *Facts) Loaded(m *model.Manifest, unread []model.Fact) (unreported []err
 	if len(unread) == 0 {
 		return nil
 	}
-	if f.RequiredBy == nil {
-		f.RequiredBy = map[string]string{}
-	}
 	failed := map[string]error{}
 	for i := range unread {
 		fact := &unread[i]
-		for _, id := range fact.After {
-			f.RequiredBy[id] = fact.Name
-		}
 		if _, isRead := f.Readings[fact.ID]; isRead && fact.Err == nil {
 			fact.Err = errors.New(fact.Name + " has no value")
 		}

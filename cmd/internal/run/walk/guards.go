@@ -19,7 +19,6 @@ type answers struct {
 	asking     sync.Mutex
 	isRemoving bool         // the last node to act was a removal
 	watched    []int        // were stopped by their guards before the present removals
-	settled    map[int]bool // their guards have stopped them at some time since they ended
 	due        map[int]bool // a removal has made them due
 }
 
@@ -47,9 +46,7 @@ func (w *Walk) askGuards(ctx context.Context, isRemoval bool) {
 
 // confirmStopped asks the guards of a resource that has ended, and reports whether they stop it now.
 func (w *Walk) confirmStopped(ctx context.Context, n int) bool {
-	isStopped := w.mayBecomeDue(n) && model.HasCause(w.checkAgain(ctx, n).Causes, model.CauseGuard)
-	w.settled[n] = w.settled[n] || isStopped
-	return isStopped
+	return w.mayBecomeDue(n) && model.HasCause(w.checkAgain(ctx, n).Causes, model.CauseGuard)
 }
 
 // mayBecomeDue reports whether a resource has ended as its guards have decided: it was stopped, or is a command that they let run.
@@ -74,7 +71,7 @@ func (w *Walk) checkAgain(ctx context.Context, n int) model.Decision {
 	return d
 }
 
-// walkAgain lets the resources act that a removal has made due. It checks those that depend on them, and later ones with a guard.
+// walkAgain lets the resources act that a removal has made due. It checks those that depend on them, and later commands.
 func (w *Walk) walkAgain(ctx context.Context) error {
 	hasStopped := func(o *model.Result) bool {
 		return o == nil || w.opts.FailFast && o.Status == model.Failed && !o.Ignored
@@ -104,12 +101,13 @@ func (w *Walk) walkAgain(ctx context.Context) error {
 }
 
 // listFinal returns Plan.Done for walkAgain. It leaves out the due resources, the later ones whose guards may read
-// what these write, and all that depend on them.
+// what these write, and all that depend on them. A later command that has run may have to undo their work, as a start after a stop.
 func (w *Walk) listFinal(ctx context.Context) map[string]model.Result {
 	again, isAfterDue := map[int]bool{}, false
 	for _, n := range w.Manifest.Order {
 		isAfterDue = isAfterDue || w.due[n]
-		again[n] = w.due[n] || isAfterDue && w.confirmStopped(ctx, n)
+		hasRun := w.resultOf(n).Acted && len(w.Manifest.Resources[n].Objects) == 0
+		again[n] = w.due[n] || isAfterDue && (hasRun || w.confirmStopped(ctx, n))
 	}
 	done := w.listEnded()
 	for n, follows := range w.ListDownstream(func(n int) bool { return again[n] }) {
@@ -121,13 +119,8 @@ func (w *Walk) listFinal(ctx context.Context) map[string]model.Result {
 	return done
 }
 
-// actAgain is act for walkAgain. A command that runs in every apply runs a second time only for a refresh.
+// actAgain is act for walkAgain.
 func (w *Walk) actAgain(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
-	about := t.Resource.Spec.About()
-	alwaysActs := (len(t.Resource.Objects) == 0 || about.MayChange) && w.resultOf(t.Index).Acted && !w.settled[t.Index]
-	if alwaysActs && !about.Check && t.Ask.Refresh != model.Yes {
-		return model.Result{ID: t.ID, Status: model.Stable}, nil
-	}
 	t.Ask.Acted += len(w.Nodes) // more than the caches of the types have seen
 	o, rest := w.act(ctx, t)
 	if rest != nil {
@@ -149,9 +142,6 @@ func (w *Walk) finishAgain(n int, o *model.Result) {
 	if w.due[n] {
 		merged.Notes = append(merged.Notes, "a removal has changed the answer of its guard")
 	}
-	if fact := w.opts.RequiredBy[o.ID]; fact != "" && o.Status == model.Changed {
-		w.noteRun("a removal has made "+o.ID+" act after "+fact+" was read", "apply once more")
-	}
 	w.Decisions[n] = merged
 	w.opts.Watch.Finished(n, &w.Decisions[n])
 }
@@ -164,7 +154,7 @@ func (w *Walk) announceGuards() {
 		precedes[n] = isRemoving
 	}
 	if ids := w.listIDs(func(n int) bool { return precedes[n] && w.mayBecomeDue(n) }); len(ids) > 0 {
-		w.noteRun("after its removals, the apply asks the guards of "+model.ListPaths(ids)+" again", "")
+		w.noteRun("after its removals, the apply asks the guards of "+model.ListPaths(ids)+" again", "if one is due then, the commands after it run as in a next apply")
 	}
 }
 

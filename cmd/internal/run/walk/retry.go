@@ -95,9 +95,8 @@ func (t *turn) mayGoEarly(r *removal) bool {
 	if slices.ContainsFunc(r.resource.Upstream, func(e model.Edge) bool { return !t.hasEndedWell(e.On) }) {
 		return false
 	}
-	waitsForCheck := t.ListDownstream(func(n int) bool { return n == t.Index })
 	isMissing := func(n int) bool {
-		return t.resultOf(n) == nil && !waitsForCheck[n] && !t.HasSucceeded(&t.Manifest.Resources[n])
+		return t.resultOf(n) == nil && n != t.Index && !t.HasSucceeded(&t.Manifest.Resources[n])
 	}
 	lacksSuccessor := func(r *schedule.Removal) bool { return slices.ContainsFunc(r.Successors, isMissing) }
 	return r.early == nil && t.resultOf(r.Index) == nil && !lacksSuccessor(r.Removal) && !slices.ContainsFunc(r.Covered, lacksSuccessor) &&
@@ -147,7 +146,7 @@ func (t *turn) concludeEarly(r *removal, stays bool) (isBack bool) {
 	if !stays {
 		paths := listRemoved(r.early)
 		if err := backup.PutBack(t.opts.BackupDir, paths); err != nil {
-			t.result.Warn(model.ListPaths(paths) + " is not back: " + err.Error())
+			t.result.Warn("the purge for its second attempt is not fully taken back: " + err.Error())
 		} else {
 			backup.Drop(t.opts.BackupDir, paths) // or each run with this failure would add them to the state
 			ended.End, r.early, isBack = model.EndNothing, new(r.wait(t.ID, "has failed")), true

@@ -60,7 +60,15 @@ func (t *turn) work(ctx context.Context, stage model.Stage) model.Result {
 	t.retryAfterPurges(ctx)
 	t.resumeDaemons(ctx)
 	t.putBack(ctx, t.Index, &t.result)
+	t.noteStaleFact()
 	return t.result
+}
+
+// noteStaleFact says that a fact was read before a resource that it requires has acted, as after a removal.
+func (t *turn) noteStaleFact() {
+	if fact := t.opts.RequiredBy[t.ID]; fact != "" && t.result.Status == model.Changed {
+		t.result.Notes = append(t.result.Notes, fact+" was read before it acted; apply once more")
+	}
 }
 
 // attempt lets the node act, between the records of what it creates.

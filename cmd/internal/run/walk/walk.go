@@ -57,7 +57,7 @@ type Walk struct {
 // New returns the walk of a schedule.
 func New(s *schedule.Schedule, opts Options) *Walk {
 	w := &Walk{Schedule: s, opts: opts, owners: map[string]func(model.Object) string{}}
-	w.settled, w.due = map[int]bool{}, map[int]bool{}
+	w.due = map[int]bool{}
 	for _, typ := range s.Types {
 		w.owners[typ.Name] = func(o model.Object) string { return s.FindOwner(o, typ.Name, false) }
 	}
