@@ -73,11 +73,7 @@ func (w *Walk) checkAgain(ctx context.Context, n int) model.Decision {
 
 // walkAgain lets the resources act that a removal has made due. It checks those that depend on them, and later commands.
 func (w *Walk) walkAgain(ctx context.Context) error {
-	hasStopped := func(o *model.Result) bool {
-		return o == nil || w.opts.FailFast && o.Status == model.Failed && !o.Ignored
-	}
-	isCancelled := ctx.Err() != nil
-	if len(w.removals) == 0 || slices.ContainsFunc(w.results, hasStopped) || isCancelled {
+	if len(w.removals) == 0 || w.hasStopped(ctx) {
 		return nil
 	}
 	if w.IsPlan {
@@ -98,6 +94,13 @@ func (w *Walk) walkAgain(ctx context.Context) error {
 	opts.Act, opts.Jobs, opts.Watch = w.actAgain, 1, engine.Watch{Output: opts.Watch.Output, Finished: w.finishAgain}
 	_, err := engine.Run(ctx, &model.Plan{Manifest: w.Manifest, Whole: w.Whole, Memory: w.opts.Replay(), Run: w.opts.RunID, Done: done}, opts)
 	return err
+}
+
+// hasStopped reports whether the walk was ended by a signal, an error or fail_fast.
+func (w *Walk) hasStopped(ctx context.Context) bool {
+	return ctx.Err() != nil || slices.ContainsFunc(w.results, func(o *model.Result) bool {
+		return o == nil || w.opts.FailFast && o.Status == model.Failed && !o.Ignored
+	})
 }
 
 // listFinal returns Plan.Done for walkAgain. It leaves out the due resources, the later ones whose guards may read
