@@ -94,6 +94,9 @@ func (c *Declaration) ListWaits() []string {
 	return c.Found.ListUnreadFacts()
 }
 
+// IsUndecided reports whether an unread fact decides if the declaration counts.
+func (c *Declaration) IsUndecided() bool { return len(c.waiting.deciding) > 0 }
+
 // Absorb takes over the missing values and the settings of a further declaration of the same resource.
 func (c *Declaration) Absorb(other *Declaration) {
 	c.Found.Add(eval.Found{Missing: other.Found.Missing, After: other.Found.After})

@@ -33,7 +33,7 @@ func (l *lowering) noteAddition(in *instance, u *use, variable folders.Variable)
 	v, _, isKnown := l.env.Value(u.scope, name)
 	a := addition{list: list{pos: u.Pos, by: u.Declaration, in: u.in}, use: u, isUnknown: !isKnown}
 	if isGiven {
-		a.pos = g.pos()
+		a.pos, a.isExact = g.pos(), variable.ExactIf != "" && l.listGiven(u, variable).isExact
 	}
 	a.values, _ = v.([]any)
 	for _, item := range a.values {
@@ -170,6 +170,12 @@ func findConditional(additions []addition, ways [][]*use, hasCondition func(*use
 // listRequiredByItems returns the ids of the resources that the items of these lists have to wait for.
 func (k *linker) listRequiredByItems(added map[string][]addition, ways [][]*use) (ids []string) {
 	for _, additions := range added {
+		additions = slices.Clone(additions)
+		for i, a := range additions {
+			if a.isExact { // it takes the other items away, which has to wait too
+				additions[i].items = append(slices.Clip(a.items), "\x00exact")
+			}
+		}
 		for _, c := range findConditional(additions, ways, func(u *use) bool { return k.requires[u.instance.id] != nil }) {
 			ids = append(ids, k.requires[c.on.instance.id]...)
 		}

@@ -102,6 +102,7 @@ func (l *lowering) mergeInto(first, r *resource) {
 		l.sink.Refuse(l.describeConflict(first, r, "ensure", first.ensure(), r.ensure()))
 	}
 	l.mergeMeanings(first, r)
+	l.awaitCondition(first, r)
 	for i := range r.Values {
 		l.mergeProperty(first, r, r.Vocabulary.ByName[r.Values[i].Name], r.Values[i].Value)
 	}

@@ -31,15 +31,20 @@ func (l *lowering) evaluateOutput(key outputs.Key) outputs.Output {
 		id = cmp.Or(reader.local[key.Instance], id)
 	}
 	in := l.instances[id]
-	switch {
-	case in == nil:
+	if in == nil {
 		return l.describeAbsent(key.Instance)
+	}
+	declared := in.folder.Outputs[slices.IndexFunc(in.folder.Outputs, func(o folders.Output) bool { return o.Name == key.Name })]
+	if declared.IsSecret && (in.Off != "" || len(in.ListWaits()) > 0) { // reports show the values of such an instance too
+		v, _, _ := l.env.Evaluate(in.frame("outputs"), declared.Value)
+		l.env.Hide(v)
+	}
+	switch {
 	case len(in.ListWaits()) > 0:
 		return outputs.Waiting(in.ListWaits())
 	case in.Off != "":
 		return outputs.Output{Absence: in.id + " is " + in.Off, Settings: in.Settings}
 	}
-	declared := in.folder.Outputs[slices.IndexFunc(in.folder.Outputs, func(o folders.Output) bool { return o.Name == key.Name })]
 	since := l.sink.Mark()
 	v, found, ok := l.env.Evaluate(in.frame("outputs"), declared.Value)
 	out := outputs.Output{Value: v, IsWrong: !ok, Settings: l.env.AddSettings(in.Settings, in.scope, declared.Value)}
