@@ -49,7 +49,7 @@ var acceptedKinds = []acceptedKind{
 	}},
 	{"notes on checks and guards that are asked again", func(d difference) bool {
 		notes := regexp.MustCompile(`^(plan|apply)\.(resources\[.*\]\.)?warnings|\.attempts$|^apply\.left_behind`)
-		return (d.treeSays("has put that back") || d.treeSays("asks the guards of") || d.treeSays("which the plan did not show") ||
+		return (d.treeSays("has put that back") || d.treeSays("asks the guards of") || d.treeSays("a removal has made") ||
 			d.treeSays("was read before it acted")) &&
 			!slices.ContainsFunc(d.listKeys(), func(key string) bool { return !notes.MatchString(key) })
 	}},

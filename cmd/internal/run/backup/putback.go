@@ -42,30 +42,29 @@ func CanPutBack(dir string, paths []string) bool {
 	return true
 }
 
-// PutBack restores the paths that have a copy in the backup in dir. It replaces nothing that has taken such a path since.
-func PutBack(dir string, paths []string) error {
+// PutBack restores the paths that have a copy in the backup in dir. It returns those that something else has taken since.
+func PutBack(dir string, paths []string) (taken []string, err error) {
 	opts := Options{Dir: dir}
-	var taken error
 	for _, path := range paths {
 		_, noCopy := os.Lstat(filepath.Join(dir, path))
 		_, missing := os.Lstat(path)
 		if missing != nil {
 			opts.Paths = append(opts.Paths, path)
 		} else if noCopy == nil {
-			taken = errors.Join(taken, fmt.Errorf("something has created %s again, and the former one is in the backup", path))
+			taken = append(taken, path)
 		}
 	}
 	if len(opts.Paths) == 0 {
-		return taken
+		return taken, nil
 	}
 	items, err := Select(opts)
 	PutAll(items, opts)
 	for _, item := range items {
 		if item.Status == Failed || item.Status == Exists {
-			return errors.Join(fmt.Errorf("restore %s: %s", item.Path, item.Status), item.Err, taken)
+			return taken, errors.Join(fmt.Errorf("restore %s: %s", item.Path, item.Status), item.Err)
 		}
 	}
-	return errors.Join(err, taken)
+	return taken, err
 }
 
 // Drop removes the copies of entries that are back in their places, and a backup that has no others.

@@ -12,7 +12,7 @@ import (
 )
 
 // A guard may read what a later removal takes away, such as the files from which its command builds a list.
-// So the walk asks the guards before and after its removals, and goes back to the resources whose answers have changed.
+// So the walk asks the guards before and after its removals, and goes through the manifest again if an answer has changed.
 
 // answers holds what the guards of ended resources have said around the removals. Numbers are indexes of nodes.
 type answers struct {
@@ -38,15 +38,10 @@ func (w *Walk) askGuards(ctx context.Context, isRemoval bool) {
 	}
 	w.watched = nil
 	for n := range w.Selected.Resources {
-		if w.confirmStopped(ctx, n) {
+		if w.mayBecomeDue(n) && model.HasCause(w.checkAgain(ctx, n).Causes, model.CauseGuard) {
 			w.watched = append(w.watched, n)
 		}
 	}
-}
-
-// confirmStopped asks the guards of a resource that has ended, and reports whether they stop it now.
-func (w *Walk) confirmStopped(ctx context.Context, n int) bool {
-	return w.mayBecomeDue(n) && model.HasCause(w.checkAgain(ctx, n).Causes, model.CauseGuard)
 }
 
 // mayBecomeDue reports whether a resource has ended as its guards have decided: it was stopped, or is a command that they let run.
@@ -71,7 +66,8 @@ func (w *Walk) checkAgain(ctx context.Context, n int) model.Decision {
 	return d
 }
 
-// walkAgain lets the resources act that a removal has made due. It checks those that depend on them, and later commands.
+// walkAgain does what the next apply would, if a removal has made a resource due. A part of the manifest would not do:
+// a command may need an earlier one, and a later resource may have to mend its result.
 func (w *Walk) walkAgain(ctx context.Context) error {
 	if len(w.removals) == 0 || w.hasStopped(ctx) {
 		return nil
@@ -85,11 +81,20 @@ func (w *Walk) walkAgain(ctx context.Context) error {
 	if len(due) == 0 {
 		return nil
 	}
+	if slices.ContainsFunc(w.results, (*model.Result).Blocks) {
+		w.noteRun("a removal has made "+model.ListPaths(due)+" due, which the next apply runs", "")
+		return nil
+	}
 	if w.opts.HasSavedPlan {
 		w.noteRun("a removal has made "+model.ListPaths(due)+" due, which the plan did not show", "apply once more")
 		return nil
 	}
-	done := w.listFinal(ctx)
+	done := w.listEnded()
+	for n := range w.Selected.Resources {
+		if r := &w.Manifest.Resources[n]; !schedule.Purges(r) {
+			delete(done, r.ID())
+		}
+	}
 	opts := w.opts.Options
 	opts.Act, opts.Jobs, opts.Watch = w.actAgain, 1, engine.Watch{Output: opts.Watch.Output, Finished: w.finishAgain}
 	_, err := engine.Run(ctx, &model.Plan{Manifest: w.Manifest, Whole: w.Whole, Memory: w.opts.Replay(), Run: w.opts.RunID, Done: done}, opts)
@@ -101,25 +106,6 @@ func (w *Walk) hasStopped(ctx context.Context) bool {
 	return ctx.Err() != nil || slices.ContainsFunc(w.results, func(o *model.Result) bool {
 		return o == nil || w.opts.FailFast && o.Status == model.Failed && !o.Ignored
 	})
-}
-
-// listFinal returns Plan.Done for walkAgain. It leaves out the due resources, the later ones whose guards may read
-// what these write, and all that depend on them. A later command that has run may have to undo their work, as a start after a stop.
-func (w *Walk) listFinal(ctx context.Context) map[string]model.Result {
-	again, isAfterDue := map[int]bool{}, false
-	for _, n := range w.Manifest.Order {
-		isAfterDue = isAfterDue || w.due[n]
-		hasRun := w.resultOf(n).Acted && len(w.Manifest.Resources[n].Objects) == 0
-		again[n] = w.due[n] || isAfterDue && (hasRun || w.confirmStopped(ctx, n))
-	}
-	done := w.listEnded()
-	for n, follows := range w.ListDownstream(func(n int) bool { return again[n] }) {
-		r, o := &w.Manifest.Resources[n], w.resultOf(n)
-		if follows && !r.Removal && !schedule.Purges(r) && !o.Blocks() && !o.Ignored {
-			delete(done, o.ID)
-		}
-	}
-	return done
 }
 
 // actAgain is act for walkAgain.
@@ -157,7 +143,7 @@ func (w *Walk) announceGuards() {
 		precedes[n] = isRemoving
 	}
 	if ids := w.listIDs(func(n int) bool { return precedes[n] && w.mayBecomeDue(n) }); len(ids) > 0 {
-		w.noteRun("after its removals, the apply asks the guards of "+model.ListPaths(ids)+" again", "if one is due then, the commands after it run as in a next apply")
+		w.noteRun("after its removals, the apply asks the guards of "+model.ListPaths(ids)+" again", "if one is due then, it goes through the manifest once more")
 	}
 }
 

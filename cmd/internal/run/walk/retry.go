@@ -3,6 +3,7 @@ package walk
 import (
 	"cmp"
 	"context"
+	"os"
 	"slices"
 	"strings"
 
@@ -96,7 +97,9 @@ func (t *turn) mayGoEarly(r *removal) bool {
 		return false
 	}
 	isMissing := func(n int) bool {
-		return t.resultOf(n) == nil && n != t.Index && !t.HasSucceeded(&t.Manifest.Resources[n])
+		successor := &t.Manifest.Resources[n]
+		_, err := os.Lstat(prune.FindOwnPath(successor)) // it may have succeeded at another path
+		return t.resultOf(n) == nil && n != t.Index && (err != nil || !t.HasSucceeded(successor))
 	}
 	lacksSuccessor := func(r *schedule.Removal) bool { return slices.ContainsFunc(r.Successors, isMissing) }
 	return r.early == nil && t.resultOf(r.Index) == nil && !lacksSuccessor(r.Removal) && !slices.ContainsFunc(r.Covered, lacksSuccessor) &&
@@ -145,11 +148,18 @@ func (t *turn) concludeEarly(r *removal, stays bool) (isBack bool) {
 	ended := model.Record{Kind: model.RecordEnded, Run: t.opts.RunID, ID: r.early.ID, End: model.EndChanged}
 	if !stays {
 		paths := listRemoved(r.early)
-		if err := backup.PutBack(t.opts.BackupDir, paths); err != nil {
-			t.result.Warn("the purge for its second attempt is not fully taken back: " + err.Error())
-		} else {
+		taken, err := backup.PutBack(t.opts.BackupDir, paths)
+		switch {
+		case err != nil:
+			t.result.Warn(model.ListPaths(paths) + " is not back: " + err.Error())
+		case len(taken) > 0:
+			t.result.Warn("something has created " + model.ListPaths(taken) + " again while it was purged for a second attempt; the former one is in the backup")
+		default:
 			backup.Drop(t.opts.BackupDir, paths) // or each run with this failure would add them to the state
-			ended.End, r.early, isBack = model.EndNothing, new(r.wait(t.ID, "has failed")), true
+			isBack = true
+		}
+		if err == nil {
+			ended.End, r.early = model.EndNothing, new(r.wait(t.ID, "has failed"))
 		}
 	}
 	t.result.Stop = cmp.Or(t.result.Stop, t.opts.Journal.Append([]model.Record{ended}, false))
