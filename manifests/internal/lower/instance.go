@@ -119,6 +119,7 @@ func (l *lowering) unite(in *instance, u *use) {
 		l.refuse(u.Pos, u.id, "", fmt.Sprintf("its object is already declared by %s at %s", in.id, first), "declare it in one place")
 		return
 	}
+	l.awaitConditionOfUse(in, u)
 	joined := l.uniteMeanings(in, u)
 	for _, name := range slices.Concat(slices.Sorted(maps.Keys(u.given)), []string{"ensure"}) {
 		ours, _, isKnown := l.env.Value(in.scope, name)

@@ -1,8 +1,10 @@
 package lower
 
 import (
+	"maps"
 	"slices"
 
+	"github.com/settle-cm/settle/manifests/decode"
 	"github.com/settle-cm/settle/manifests/eval"
 	"github.com/settle-cm/settle/manifests/internal/ownfacts"
 	"github.com/settle-cm/settle/model"
@@ -20,16 +22,35 @@ func (l *lowering) awaitCondition(first, r *resource) {
 	}
 	for i := range undecided.Values {
 		p, v := r.Vocabulary.ByName[undecided.Values[i].Name], &undecided.Values[i].Value
-		switch {
-		case !certain.isChangedBy(undecided, p, v):
-		case r.Base.Edition >= 3 || p.Adds && certain.Get(p.Name) != nil:
-			first.Found.Add(eval.Found{Missing: ownfacts.Unread(undecided.ListWaits()...)})
-			return
-		default:
-			l.sink.Note(undecided.Frame.In(p.Name).Problem(v.Pos, "the shared resource may get this value even where a fact turns this declaration off",
-				"with edition: 3, it waits for the fact"))
+		if certain.isChangedBy(undecided, p, v) {
+			l.await(first.Declaration, undecided.Declaration, p.Name, v.Pos, p.Adds && certain.Get(p.Name) != nil)
 		}
 	}
+}
+
+// awaitConditionOfUse is awaitCondition for a further declaration of an instance. An instance whose first
+// declaration is undecided waits in any case.
+func (l *lowering) awaitConditionOfUse(in *instance, u *use) {
+	if !u.IsUndecided() || in.IsUndecided() {
+		return
+	}
+	for _, name := range slices.Sorted(maps.Keys(u.given)) {
+		ours, _, _ := l.env.Value(in.scope, name)
+		theirs, _, _ := l.env.Value(u.scope, name)
+		if _, isGiven := in.given[name]; show(ours) != show(theirs) {
+			l.await(in.Declaration, u.Declaration, name, u.given[name].pos(), isGiven)
+		}
+	}
+}
+
+// await makes what is shared wait for the facts of a declaration that sets a property at a place.
+func (l *lowering) await(shared, undecided *decode.Declaration, property string, pos model.Pos, isJoined bool) {
+	if undecided.Base.Edition >= 3 || isJoined {
+		shared.Found.Add(eval.Found{Missing: ownfacts.Unread(undecided.ListWaits()...)})
+		return
+	}
+	l.sink.Note(undecided.Frame.In(property).Problem(pos, "the shared resource may get this value even where a fact turns this declaration off",
+		"with edition: 3, it waits for the fact"))
 }
 
 // isChangedBy reports whether a property of another declaration makes the resource do something else.
@@ -40,7 +61,7 @@ func (r *resource) isChangedBy(other *resource, p *model.Property, v *model.Valu
 	}
 	ours, rival := r.findRival(p)
 	if ours == nil {
-		return v.Text != p.Neutral && v.Text != p.Default || v.Shape != model.Scalar || isContent(p)
+		return v.Text == "" || v.Text != p.Neutral && v.Text != p.Default
 	}
 	return spell(r.Declaration, rival, ours) != spell(other.Declaration, p, v)
 }
