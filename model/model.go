@@ -277,6 +277,8 @@ type Ask struct {
 	// Recall returns the exit code of a guard: an earlier answer for the same key while that still
 	// holds, else that of run. May be nil.
 	Recall func(key string, run func() (exit int, err error)) (exit int, err error)
+	// IsRepeated is set in a second walk through the manifest. No answer of the first one holds.
+	IsRepeated bool
 }
 
 // Certainty is how sure a walk is of something.

@@ -13,7 +13,7 @@ type guard struct {
 	check func(context.Context, model.Ask) (model.Decision, error)
 
 	mu      sync.Mutex
-	answers map[bool]*answer // by Ask.Preview
+	answers map[[2]bool]*answer // by Ask.Preview and Ask.IsRepeated
 }
 
 type answer struct {
@@ -33,7 +33,7 @@ func (l *lowering) decodeGuard(u *use) *guard {
 			b.Values[name] = *v
 		}
 	}
-	g := &guard{check: l.Guards(b), answers: map[bool]*answer{}}
+	g := &guard{check: l.Guards(b), answers: map[[2]bool]*answer{}}
 	for _, p := range b.Problems {
 		l.sink.RefuseValue(p, u.Found.Uses)
 	}
@@ -48,11 +48,12 @@ func (l *lowering) decodeGuard(u *use) *guard {
 func (g *guard) ask(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	a := g.answers[ask.Preview]
+	key := [2]bool{ask.Preview, ask.IsRepeated}
+	a := g.answers[key]
 	if a == nil {
-		d, err := g.check(ctx, model.Ask{ID: ask.ID, SkipGuards: ask.SkipGuards, Preview: ask.Preview, Recall: ask.Recall})
+		d, err := g.check(ctx, model.Ask{ID: ask.ID, SkipGuards: ask.SkipGuards, Preview: ask.Preview, Recall: ask.Recall, IsRepeated: ask.IsRepeated})
 		a = &answer{d, err, !ask.Early && ask.Ahead == nil && len(d.Unread) == 0}
-		g.answers[ask.Preview] = a
+		g.answers[key] = a
 	} else if a.err == nil && a.Act && a.isCertain {
 		return model.Decision{Act: true}, nil
 	}

@@ -48,7 +48,7 @@ func (g *Guards) Remember(decode func(*model.Body) Check) func(*model.Body) Chec
 		instance, check := b.Ref, decode(b)
 		return func(ctx context.Context, ask model.Ask) (model.Decision, error) {
 			known, _ := g.instances.Load(instance)
-			if d, ok := known.(model.Decision); ok && !ask.Preview {
+			if d, ok := known.(model.Decision); ok && !ask.Preview && !ask.IsRepeated {
 				return d, nil
 			}
 			ask.ID = instance.String() // any of its resources may be the first to ask

@@ -89,15 +89,44 @@ func (w *Walk) walkAgain(ctx context.Context) error {
 		w.noteRun("a removal has made "+model.ListPaths(due)+" due, which the plan did not show", "apply once more")
 		return nil
 	}
+	return w.repeat(ctx)
+}
+
+// repeat walks the declared resources and the purges a second time. What has left the manifest is dealt with.
+func (w *Walk) repeat(ctx context.Context) error {
 	done := w.listEnded()
-	for n := range w.Selected.Resources {
-		if r := &w.Manifest.Resources[n]; !schedule.Purges(r) {
-			delete(done, r.ID())
+	for n := range w.Manifest.Resources {
+		r := w.removalAt(n)
+		if r == nil || r.Of == nil {
+			delete(done, w.Manifest.Resources[n].ID())
+		}
+		if r != nil {
+			r.early = nil
 		}
 	}
-	opts := w.opts.Options
-	opts.Act, opts.Jobs, opts.Watch = w.actAgain, 1, engine.Watch{Output: opts.Watch.Output, Finished: w.finishAgain}
-	_, err := engine.Run(ctx, &model.Plan{Manifest: w.Manifest, Whole: w.Whole, Memory: w.opts.Replay(), Run: w.opts.RunID, Done: done}, opts)
+	shown, opts := w.follow(ctx, w.opts.Watch), w.opts.Options
+	isReplaced := map[int]bool{}
+	finish := func(n int, o *model.Result) {
+		isReplaced[n] = w.replaceResult(n, o)
+		if r := w.removalAt(n); isReplaced[n] || r != nil && isReplaced[r.Dir] { // a directory is shown with its purge
+			shown.Finished(n, &w.Decisions[n])
+		}
+	}
+	opts.Jobs, opts.Watch = 1, engine.Watch{Output: shown.Output, Finished: finish}
+	opts.Act = func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+		t.Ask.IsRepeated, t.Ask.Acted = true, t.Ask.Acted+len(w.Nodes) // more than the caches of the types have seen
+		o, rest := w.act(ctx, t)
+		if rest != nil {
+			shown.Started(t.Index)
+		}
+		return o, rest
+	}
+	results, err := engine.Run(ctx, &model.Plan{Manifest: w.Manifest, Whole: w.Whole, Memory: w.opts.Replay(), Run: w.opts.RunID, Done: done}, opts)
+	for n := range results {
+		if results[n].Status == model.NotReached && !w.Decisions[n].Acted {
+			finish(n, &results[n])
+		}
+	}
 	return err
 }
 
@@ -108,31 +137,22 @@ func (w *Walk) hasStopped(ctx context.Context) bool {
 	})
 }
 
-// actAgain is act for walkAgain.
-func (w *Walk) actAgain(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
-	t.Ask.Acted += len(w.Nodes) // more than the caches of the types have seen
-	o, rest := w.act(ctx, t)
-	if rest != nil {
-		w.opts.Watch.Started(t.Index)
-	}
-	return o, rest
-}
-
-// finishAgain replaces the result of a resource that has acted or failed in walkAgain.
-func (w *Walk) finishAgain(n int, o *model.Result) {
-	if !o.Acted && o.Status != model.Failed {
-		return
-	}
+// replaceResult replaces the result of a node that has acted or has not succeeded in the second walk, and reports whether it has.
+func (w *Walk) replaceResult(n int, o *model.Result) bool {
 	first, merged := w.Decisions[n], *o
-	merged.Attempts, merged.Duration, merged.Output = first.Attempts+o.Attempts, first.Duration+o.Duration, first.Output+o.Output
-	if merged.Status == model.Stable {
+	if !o.Acted && o.Status == model.Stable || o.Status == model.Skipped && first.Acted {
+		return false
+	}
+	merged.Attempts, merged.Duration = first.Attempts+o.Attempts, first.Duration+o.Duration
+	merged.Diff, merged.Output = first.Diff+o.Diff, first.Output+o.Output
+	if merged.Status == model.Stable && first.Status == model.Changed {
 		merged.Status = first.Status
 	}
 	if w.due[n] {
 		merged.Notes = append(merged.Notes, "a removal has changed the answer of its guard")
 	}
 	w.Decisions[n] = merged
-	w.opts.Watch.Finished(n, &w.Decisions[n])
+	return true
 }
 
 // announceGuards tells a plan which guards the apply asks again.
