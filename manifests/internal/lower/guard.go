@@ -70,10 +70,15 @@ type guarded struct {
 	isService bool
 }
 
+// areGuarded reports whether each way has a guard.
+func areGuarded(ways [][]*use) bool {
+	isOpen := func(way []*use) bool { return !slices.ContainsFunc(way, func(u *use) bool { return u.guard != nil }) }
+	return !slices.ContainsFunc(ways, isOpen)
+}
+
 // guardAll returns the Spec of a resource with the guards of its instances.
 func guardAll(r *model.Resource, ways [][]*use) model.Spec {
-	isOpen := func(way []*use) bool { return !slices.ContainsFunc(way, func(u *use) bool { return u.guard != nil }) }
-	if r.Spec == nil || r.Type == model.FactType || slices.ContainsFunc(ways, isOpen) {
+	if r.Spec == nil || r.Type == model.FactType || !areGuarded(ways) {
 		return r.Spec
 	}
 	isService := slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Kind == model.ObjectUnit && c.IsExclusive() })

@@ -20,6 +20,9 @@ func (l *lowering) awaitCondition(first, r *resource) {
 	if !undecided.IsUndecided() || certain.IsUndecided() {
 		return
 	}
+	if areGuarded(certain.ways) { // the undecided declaration would lift the guards
+		l.await(first.Declaration, undecided.Declaration, "", undecided.Pos, false)
+	}
 	for i := range undecided.Values {
 		p, v := r.Vocabulary.ByName[undecided.Values[i].Name], &undecided.Values[i].Value
 		if certain.isChangedBy(undecided, p, v) {
@@ -34,11 +37,19 @@ func (l *lowering) awaitConditionOfUse(in *instance, u *use) {
 	if !u.IsUndecided() || in.IsUndecided() {
 		return
 	}
+	if areGuarded(listWays(in.uses[:len(in.uses)-1]...)) {
+		l.await(in.Declaration, u.Declaration, "", u.Pos, false)
+	}
 	for _, name := range slices.Sorted(maps.Keys(u.given)) {
 		ours, _, _ := l.env.Value(in.scope, name)
 		theirs, _, _ := l.env.Value(u.scope, name)
-		if _, isGiven := in.given[name]; show(ours) != show(theirs) {
+		if _, isGiven := in.given[name]; show(ours) != show(theirs) || (ours == nil) != (theirs == nil) {
 			l.await(in.Declaration, u.Declaration, name, u.given[name].pos(), isGiven)
+		}
+	}
+	for _, v := range u.folder.Variables {
+		if _, isGiven := u.given[v.Name]; v.Adds && v.Demand && !isGiven { // it adds the default
+			l.await(in.Declaration, u.Declaration, v.Name, u.Pos, true)
 		}
 	}
 }
@@ -49,7 +60,7 @@ func (l *lowering) await(shared, undecided *decode.Declaration, property string,
 		shared.Found.Add(eval.Found{Missing: ownfacts.Unread(undecided.ListWaits()...)})
 		return
 	}
-	l.sink.Note(undecided.Frame.In(property).Problem(pos, "the shared resource may get this value even where a fact turns this declaration off",
+	l.sink.Note(undecided.Frame.In(property).Problem(pos, "the shared resource follows this declaration even where a fact turns it off",
 		"with edition: 3, it waits for the fact"))
 }
 
