@@ -131,8 +131,9 @@ func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 		opts.Act = engine.Hold(r.planned, r.sum(false))
 	}
 	if len(r.l.facts.Readings)+len(r.l.facts.Unread) > 0 {
-		opts.Guards, opts.RequiredBy = r.l.options.guards, r.l.facts.RequiredBy
+		opts.Guards = r.l.options.guards
 	}
+	opts.Facts = &r.l.facts
 	opts.HasSavedPlan, opts.BackupDir, opts.Replay = r.saved != nil, r.backupDir(), r.state.replay
 	r.last = walk.New(s, opts)
 	r.results, r.err = r.last.Run(ctx, r.err)

@@ -47,6 +47,11 @@ var acceptedKinds = []acceptedKind{
 		isNamed := func(key string) bool { return strings.HasSuffix(key, ".object.name") && d.release[key] == `""` }
 		return !slices.ContainsFunc(d.listKeys(), func(key string) bool { return !isNamed(key) })
 	}},
+	{"a removal waits for a failure that follows a command of an earlier pass", func(d difference) bool {
+		const foreseen = "file#copied would fail"
+		releaseForesees := slices.ContainsFunc(slices.Collect(maps.Values(d.release)), func(value string) bool { return strings.Contains(value, foreseen) })
+		return d.treeSays(foreseen) && !releaseForesees && strings.Contains(d.release["apply order"], "exec#probe changed") && d.release["apply exit"] == "1"
+	}},
 	{"notes on checks and guards that are asked again", func(d difference) bool {
 		notes := regexp.MustCompile(`^(plan|apply)\.(resources\[.*\]\.)?warnings|\.attempts$|^apply\.left_behind`)
 		return (d.treeSays("has put that back") || d.treeSays("asks the guards of") || d.treeSays("a removal has made") ||

@@ -27,7 +27,8 @@ type Facts struct {
 
 	SkipCommands bool // start no process
 
-	due map[string]bool // ids of the resources that the look-ahead has found due
+	read []model.Fact    // those of Readings that this run has read
+	due  map[string]bool // ids of the resources that the look-ahead has found due
 }
 
 // ListReadable returns the facts that can be read once their resources have run, and the ids of those resources.
@@ -80,6 +81,14 @@ func (f *Facts) Read(ctx context.Context, ids []string, done map[string]model.Re
 	return hasRead
 }
 
+// HaveMoved reads the facts of this run once more, and reports whether one has another answer.
+func (f *Facts) HaveMoved(ctx context.Context) bool {
+	return slices.ContainsFunc(f.read, func(fact model.Fact) bool {
+		was, is := f.Readings[fact.ID], fact.Spec.Read(ctx)
+		return was.Text != is.Text || (was.Err == nil) != (is.Err == nil)
+	})
+}
+
 func (f *Facts) isReadable(fact model.Fact) bool {
 	_, isRead := f.Readings[fact.ID]
 	return !isRead && fact.Err == nil && fact.Spec != nil && !f.isSkipped(fact)
@@ -96,7 +105,7 @@ func (f *Facts) note(fact model.Fact, reading model.Reading) {
 	if f.RequiredBy == nil {
 		f.RequiredBy = map[string]string{}
 	}
-	f.Readings[fact.ID] = reading
+	f.Readings[fact.ID], f.read = reading, append(f.read, fact)
 	for _, id := range fact.After {
 		f.RequiredBy[id] = fact.Name
 	}

@@ -89,6 +89,10 @@ func (w *Walk) walkAgain(ctx context.Context) error {
 		w.noteRun("a removal has made "+model.ListPaths(due)+" due, which the plan did not show", "apply once more")
 		return nil
 	}
+	if w.opts.Facts.HaveMoved(ctx) { // the manifest was loaded with their former values
+		w.noteRun("a removal has made "+model.ListPaths(due)+" due, and a fact has changed since it was read", "apply once more")
+		return nil
+	}
 	return w.repeat(ctx)
 }
 
@@ -145,6 +149,9 @@ func (w *Walk) replaceResult(n int, o *model.Result) bool {
 	}
 	merged.Attempts, merged.Duration = first.Attempts+o.Attempts, first.Duration+o.Duration
 	merged.Diff, merged.Output = first.Diff+o.Diff, first.Output+o.Output
+	if w.Nodes[n].Kind == schedule.KindPurge {
+		merged.Causes = slices.Concat(first.Causes, o.Causes)
+	}
 	if merged.Status == model.Stable && first.Status == model.Changed {
 		merged.Status = first.Status
 	}

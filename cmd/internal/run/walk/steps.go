@@ -66,7 +66,7 @@ func (t *turn) work(ctx context.Context, stage model.Stage) model.Result {
 
 // noteStaleFact says that a fact was read before a resource that it requires has acted, as after a removal.
 func (t *turn) noteStaleFact() {
-	if fact := t.opts.RequiredBy[t.ID]; fact != "" && t.result.Status == model.Changed {
+	if fact := t.opts.Facts.RequiredBy[t.ID]; fact != "" && t.result.Status == model.Changed {
 		t.result.Notes = append(t.result.Notes, fact+" was read before it acted; apply once more")
 	}
 }

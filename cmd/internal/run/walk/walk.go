@@ -26,7 +26,7 @@ type Options struct {
 	BackupDir      string
 	Replay         func() model.Memory // returns the state as it is by now
 	Guards         *facts.Guards       // nil for a manifest without facts
-	RequiredBy     map[string]string   // see facts.Facts
+	Facts          *facts.Facts
 }
 
 // Walk is one pass of a run.
