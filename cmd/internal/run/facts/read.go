@@ -81,12 +81,19 @@ func (f *Facts) Read(ctx context.Context, ids []string, done map[string]model.Re
 	return hasRead
 }
 
-// HaveMoved reads the facts of this run once more, and reports whether one has another answer.
-func (f *Facts) HaveMoved(ctx context.Context) bool {
-	return slices.ContainsFunc(f.read, func(fact model.Fact) bool {
+// FindUnsteady returns the name of a fact whose value may not hold for a second walk, or "". It either requires
+// a resource, which that walk may run, or has another answer when it is read once more.
+func (f *Facts) FindUnsteady(ctx context.Context) string {
+	for _, fact := range f.read {
+		if len(fact.After) > 0 {
+			return fact.Name
+		}
 		was, is := f.Readings[fact.ID], fact.Spec.Read(ctx)
-		return was.Text != is.Text || (was.Err == nil) != (is.Err == nil)
-	})
+		if was.Text != is.Text || (was.Err == nil) != (is.Err == nil) {
+			return fact.Name
+		}
+	}
+	return ""
 }
 
 func (f *Facts) isReadable(fact model.Fact) bool {

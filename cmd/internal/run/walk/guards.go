@@ -89,8 +89,8 @@ func (w *Walk) walkAgain(ctx context.Context) error {
 		w.noteRun("a removal has made "+model.ListPaths(due)+" due, which the plan did not show", "apply once more")
 		return nil
 	}
-	if w.opts.Facts.HaveMoved(ctx) { // the manifest was loaded with their former values
-		w.noteRun("a removal has made "+model.ListPaths(due)+" due, and a fact has changed since it was read", "apply once more")
+	if fact := w.opts.Facts.FindUnsteady(ctx); fact != "" { // the manifest was loaded with its former value
+		w.noteRun("a removal has made "+model.ListPaths(due)+" due, and "+fact+" has to be read again for that", "apply once more")
 		return nil
 	}
 	return w.repeat(ctx)
