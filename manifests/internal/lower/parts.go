@@ -78,6 +78,8 @@ type resource struct {
 	instances []*instance // of all ways
 	index     int         // in the entries; -1 before it is added
 
+	hasUndecided bool // an unread fact decides one of the merged declarations
+
 	setBy map[string]*resource  // the merged declarations that have given it a property, by name
 	exact map[string]list       // the lists that a declaration has made the whole list, by property
 	added map[string][]addition // the lists that add, of each merged declaration, by property

@@ -50,7 +50,7 @@ func (k *linker) share() {
 		}
 		in := k.findUnequal(r)
 		switch {
-		case in == nil:
+		case in == nil, r.Base.Edition >= 3 && r.hasUndecidedWay(): // a declaration that may be off lifts no requirement
 		case r.Base.Edition >= 3:
 			s := k.describeSharing(r)
 			s.Own = slices.Concat(s.Own, byItems[r], k.listRequiredByItems(r.added, r.ways))

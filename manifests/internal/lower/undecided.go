@@ -17,6 +17,7 @@ func (l *lowering) awaitCondition(first, r *resource) {
 	if r.IsUndecided() {
 		undecided, certain = r, first
 	}
+	first.hasUndecided = first.hasUndecided || undecided.IsUndecided()
 	if !undecided.IsUndecided() || certain.IsUndecided() {
 		return
 	}
@@ -62,6 +63,11 @@ func (l *lowering) await(shared, undecided *decode.Declaration, property string,
 	}
 	l.sink.Note(undecided.Frame.In(property).Problem(pos, "the shared resource follows this declaration even where a fact turns it off",
 		"with edition: 3, it waits for the fact"))
+}
+
+// hasUndecidedWay reports whether an unread fact decides a declaration that leads to the resource.
+func (r *resource) hasUndecidedWay() bool {
+	return r.hasUndecided || slices.ContainsFunc(slices.Concat(r.ways...), func(u *use) bool { return u.IsUndecided() })
 }
 
 // isChangedBy reports whether a property of another declaration makes the resource do something else.
