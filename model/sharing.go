@@ -8,6 +8,7 @@ type Sharing struct {
 	Ways     [][]string          // for each declaration, the ids of the instances that lead to it
 	Requires map[string][]string // the ids of the resources that an instance requires, by the id of the instance
 	Own      []string            // the ids of the resources and instances that the resource itself, or an item of its lists, requires
+	MayBeOff []int               // the indexes of the ways that a guard or an unread fact may turn off; they lift no requirement
 }
 
 // ListNeeded returns those upstream resources of resource n that are lacking, and that it cannot do without, in the
@@ -47,7 +48,11 @@ func (s *Sharing) spare(lacking map[string]bool, chosen []string) func(*Resource
 	}
 	isHeld := func(way []string) bool { return slices.ContainsFunc(way, func(id string) bool { return held[id] }) }
 	isOpen := func(way []string) bool { return !isHeld(way) }
-	hasOpenWay := slices.ContainsFunc(s.Ways, isOpen)
+	hasOpenWay := false
+	for i, way := range s.Ways {
+		_, mayBeOff := slices.BinarySearch(s.MayBeOff, i)
+		hasOpenWay = hasOpenWay || isOpen(way) && !mayBeOff
+	}
 	spared := map[string]bool{} // requirements
 	for _, ofHeld := range []bool{true, false} {
 		for id := range held {

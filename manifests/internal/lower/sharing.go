@@ -50,7 +50,7 @@ func (k *linker) share() {
 		}
 		in := k.findUnequal(r)
 		switch {
-		case in == nil, r.Base.Edition >= 3 && r.hasUndecidedWay(): // a declaration that may be off lifts no requirement
+		case in == nil:
 		case r.Base.Edition >= 3:
 			s := k.describeSharing(r)
 			s.Own = slices.Concat(s.Own, byItems[r], k.listRequiredByItems(r.added, r.ways))
@@ -93,6 +93,9 @@ func (k *linker) describeSharing(r *resource) *model.Sharing {
 	for i, way := range r.ways {
 		for _, u := range way {
 			s.Ways[i] = append(s.Ways[i], u.instance.id)
+		}
+		if r.hasUndecided || slices.ContainsFunc(way, func(u *use) bool { return u.guard != nil || u.IsUndecided() }) {
+			s.MayBeOff = append(s.MayBeOff, i)
 		}
 	}
 	for _, property := range []string{"require", "subscribe", entry.RestartOn} {

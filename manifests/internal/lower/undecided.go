@@ -65,11 +65,6 @@ func (l *lowering) await(shared, undecided *decode.Declaration, property string,
 		"with edition: 3, it waits for the fact"))
 }
 
-// hasUndecidedWay reports whether an unread fact decides a declaration that leads to the resource.
-func (r *resource) hasUndecidedWay() bool {
-	return r.hasUndecided || slices.ContainsFunc(slices.Concat(r.ways...), func(u *use) bool { return u.IsUndecided() })
-}
-
 // isChangedBy reports whether a property of another declaration makes the resource do something else.
 func (r *resource) isChangedBy(other *resource, p *model.Property, v *model.Value) bool {
 	isAside := p.Kind == model.Refs || p.Purpose == model.ForValues || slices.Contains(r.Vocabulary.Identity, p.Name)
