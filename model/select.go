@@ -167,7 +167,7 @@ func (m *Manifest) keepSelected(selected []bool) *Manifest {
 				edges = append(edges, e)
 			}
 		}
-		r.Upstream = edges
+		r.Upstream, r.Sharing = edges, r.Sharing.withoutSparing()
 	}
 	for _, n := range m.Order {
 		if selected[n] {

@@ -38,6 +38,19 @@ func (m *Manifest) ListNeeded(n int, isLacking func(on int) bool, chosen []strin
 	return needed
 }
 
+// withoutSparing returns the sharing for a partial run, in which the other declarations may not be selected. s may be nil.
+func (s *Sharing) withoutSparing() *Sharing {
+	if s == nil {
+		return nil
+	}
+	strict := *s
+	strict.MayBeOff = make([]int, len(s.Ways))
+	for i := range s.Ways {
+		strict.MayBeOff[i] = i
+	}
+	return &strict
+}
+
 // spare returns a function that reports whether the resource can do without an upstream one.
 func (s *Sharing) spare(lacking map[string]bool, chosen []string) func(*Resource) bool {
 	held := map[string]bool{} // instances

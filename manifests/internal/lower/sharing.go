@@ -1,16 +1,21 @@
 package lower
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/folders"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 )
 
 // noteRequired notes the resources of one side as requirements of the other, if that is an instance.
 func (k *linker) noteRequired(waiting, first side, at model.Pos) {
 	in := waiting.instance
+	if in != nil && first.instance != nil {
+		k.required = append(k.required, [2]*instance{in, first.instance})
+	}
 	for _, f := range first.members {
 		if in == nil || f.index < 0 || waiting.has(f) || isDeclaredBeside(in, f) {
 			continue
@@ -33,9 +38,27 @@ func isDeclaredBeside(in *instance, r *resource) bool {
 	return false
 }
 
+// inheritRequirements gives an instance the requirements of those that it waits for. The edges between
+// the two do not tell, because those that would close a cycle are left out.
+func (k *linker) inheritRequirements() {
+	for hasGrown := len(k.requires) > 0; hasGrown; {
+		hasGrown = false
+		for _, pair := range k.required {
+			id, had := pair[0].id, len(k.requires[pair[0].id])
+			if k.requires[pair[1].id] == nil || !k.sink.Spend(pair[0].Pos, budget.Steps, had+len(k.requires[pair[1].id])) {
+				continue
+			}
+			k.requires[id] = joinItems(k.requires[id], k.requires[pair[1].id], func(on string) string { return on })
+			k.requiredAt[pair[0]] = cmp.Or(k.requiredAt[pair[0]], pair[0].Pos)
+			hasGrown = hasGrown || len(k.requires[id]) > had
+		}
+	}
+}
+
 // share describes the resources whose declarations have different requirements. Before edition 3
 // such a resource needs them all, and the first instance of each type gets a note.
 func (k *linker) share() {
+	k.inheritRequirements()
 	noted := map[*folders.Folder]bool{}
 	byItems := map[*resource][]string{} // the requirements of the instances that add to its lists
 	for _, in := range k.all {
@@ -101,8 +124,8 @@ func (k *linker) describeSharing(r *resource) *model.Sharing {
 	for _, property := range []string{"require", "subscribe", entry.RestartOn} {
 		if refs := r.Get(property); refs != nil {
 			for _, ref := range refs.Each() {
-				if !k.isInner(ref) {
-					s.Own = append(s.Own, k.rename(ref.Text))
+				if property == "require" || !k.isInner(ref) {
+					s.Own = append(append(s.Own, k.rename(ref.Text)), k.requires[ref.Text]...) // of an instance that it requires
 				}
 			}
 		}
