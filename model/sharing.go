@@ -8,7 +8,7 @@ type Sharing struct {
 	Ways     [][]string          // for each declaration, the ids of the instances that lead to it
 	Requires map[string][]string // the ids of the resources that an instance requires, by the id of the instance
 	Own      []string            // the ids of the resources and instances that the resource itself, or an item of its lists, requires
-	MayBeOff []int               // the indexes of the ways that a guard or an unread fact may turn off; they lift no requirement
+	MayBeOff []int               // the indexes of the ways that may not run for a reason that no edge shows, such as a guard; they lift no requirement
 }
 
 // ListNeeded returns those upstream resources of resource n that are lacking, and that it cannot do without, in the
@@ -25,8 +25,8 @@ func (m *Manifest) ListNeeded(n int, isLacking func(on int) bool, chosen []strin
 	isSpared := func(*Resource) bool { return false }
 	if r.Sharing != nil && len(edges) > 0 {
 		lacking := map[string]bool{}
-		for _, e := range edges {
-			lacking[m.Resources[e.On].ID()] = true
+		for _, e := range r.Upstream {
+			lacking[m.Resources[e.On].ID()] = isLacking(e.On)
 		}
 		isSpared = r.Sharing.spare(lacking, chosen)
 	}
@@ -51,7 +51,7 @@ func (s *Sharing) withoutSparing() *Sharing {
 	return &strict
 }
 
-// spare returns a function that reports whether the resource can do without an upstream one.
+// spare returns a function that reports whether the resource can do without an upstream one. lacking has the ids of them all.
 func (s *Sharing) spare(lacking map[string]bool, chosen []string) func(*Resource) bool {
 	held := map[string]bool{} // instances
 	for _, way := range s.Ways {
@@ -61,10 +61,13 @@ func (s *Sharing) spare(lacking map[string]bool, chosen []string) func(*Resource
 	}
 	isHeld := func(way []string) bool { return slices.ContainsFunc(way, func(id string) bool { return held[id] }) }
 	isOpen := func(way []string) bool { return !isHeld(way) }
+	// A requirement that runs after the resource may still be skipped.
+	isUnknown := func(on string) bool { _, isUpstream := lacking[on]; return !isUpstream }
+	mayBeHeld := func(id string) bool { return slices.ContainsFunc(s.Requires[id], isUnknown) }
 	hasOpenWay := false
 	for i, way := range s.Ways {
 		_, mayBeOff := slices.BinarySearch(s.MayBeOff, i)
-		hasOpenWay = hasOpenWay || isOpen(way) && !mayBeOff
+		hasOpenWay = hasOpenWay || isOpen(way) && !mayBeOff && !slices.ContainsFunc(way, mayBeHeld)
 	}
 	spared := map[string]bool{} // requirements
 	for _, ofHeld := range []bool{true, false} {

@@ -37,7 +37,6 @@ type linker struct {
 	awaited map[*instance]bool        // the instances in these lists
 
 	requires   map[string][]string     // as in model.Sharing
-	required   [][2]*instance          // each instance with one that it waits for
 	requiredAt map[*instance]model.Pos // the first reference that has added to them
 }
 

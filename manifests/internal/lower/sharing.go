@@ -1,21 +1,16 @@
 package lower
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/folders"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/budget"
 )
 
 // noteRequired notes the resources of one side as requirements of the other, if that is an instance.
 func (k *linker) noteRequired(waiting, first side, at model.Pos) {
 	in := waiting.instance
-	if in != nil && first.instance != nil {
-		k.required = append(k.required, [2]*instance{in, first.instance})
-	}
 	for _, f := range first.members {
 		if in == nil || f.index < 0 || waiting.has(f) || isDeclaredBeside(in, f) {
 			continue
@@ -38,27 +33,9 @@ func isDeclaredBeside(in *instance, r *resource) bool {
 	return false
 }
 
-// inheritRequirements gives an instance the requirements of those that it waits for. The edges between
-// the two do not tell, because those that would close a cycle are left out.
-func (k *linker) inheritRequirements() {
-	for hasGrown := len(k.requires) > 0; hasGrown; {
-		hasGrown = false
-		for _, pair := range k.required {
-			id, had := pair[0].id, len(k.requires[pair[0].id])
-			if k.requires[pair[1].id] == nil || !k.sink.Spend(pair[0].Pos, budget.Steps, had+len(k.requires[pair[1].id])) {
-				continue
-			}
-			k.requires[id] = joinItems(k.requires[id], k.requires[pair[1].id], func(on string) string { return on })
-			k.requiredAt[pair[0]] = cmp.Or(k.requiredAt[pair[0]], pair[0].Pos)
-			hasGrown = hasGrown || len(k.requires[id]) > had
-		}
-	}
-}
-
 // share describes the resources whose declarations have different requirements. Before edition 3
 // such a resource needs them all, and the first instance of each type gets a note.
 func (k *linker) share() {
-	k.inheritRequirements()
 	noted := map[*folders.Folder]bool{}
 	byItems := map[*resource][]string{} // the requirements of the instances that add to its lists
 	for _, in := range k.all {
@@ -117,7 +94,9 @@ func (k *linker) describeSharing(r *resource) *model.Sharing {
 		for _, u := range way {
 			s.Ways[i] = append(s.Ways[i], u.instance.id)
 		}
-		if r.hasUndecided || slices.ContainsFunc(way, func(u *use) bool { return u.guard != nil || u.IsUndecided() }) {
+		// The edges of an instance to one that shares a resource with it do not tell whether it will be skipped.
+		mayBeOff := func(u *use) bool { return u.guard != nil || u.IsUndecided() || len(k.loose[u.instance]) > 0 }
+		if r.hasUndecided || slices.ContainsFunc(way, mayBeOff) {
 			s.MayBeOff = append(s.MayBeOff, i)
 		}
 	}
