@@ -36,8 +36,9 @@ type linker struct {
 	loose   map[*instance][]*instance // those that an instance waits for although they share a resource
 	awaited map[*instance]bool        // the instances in these lists
 
-	requires   map[string][]string     // as in model.Sharing
-	requiredAt map[*instance]model.Pos // the first reference that has added to them
+	followsSibling map[*instance]bool      // it requires a part of the instance that declares it
+	requires       map[string][]string     // as in model.Sharing
+	requiredAt     map[*instance]model.Pos // the first reference that has added to them
 }
 
 // link replaces the references to instances and to merged declarations, and adds the edges of instances.
@@ -203,7 +204,7 @@ func (k *linker) connect(waiting, first side, by model.EdgeKind, at model.Pos) {
 	if isRefresh {
 		k.noteIdleRefresh(waiting.instance, by, at)
 	}
-	k.noteRequired(waiting, first, at)
+	k.noteRequired(waiting, first, isRefresh, at)
 	c := connection{waiting, first, at, k.admitLoose(waiting, first, at)}
 	for _, w := range waiting.members {
 		kind := model.ByRequire

@@ -9,10 +9,14 @@ import (
 )
 
 // noteRequired notes the resources of one side as requirements of the other, if that is an instance.
-func (k *linker) noteRequired(waiting, first side, at model.Pos) {
+func (k *linker) noteRequired(waiting, first side, isRefresh bool, at model.Pos) {
 	in := waiting.instance
 	for _, f := range first.members {
-		if in == nil || f.index < 0 || waiting.has(f) || isDeclaredBeside(in, f) {
+		if in == nil || f.index < 0 || waiting.has(f) {
+			continue
+		}
+		if isDeclaredBeside(in, f) {
+			k.followsSibling = entry.Put(k.followsSibling, in, k.followsSibling[in] || !isRefresh)
 			continue
 		}
 		if k.requires[in.id] == nil {
@@ -95,7 +99,9 @@ func (k *linker) describeSharing(r *resource) *model.Sharing {
 			s.Ways[i] = append(s.Ways[i], u.instance.id)
 		}
 		// The edges of an instance to one that shares a resource with it do not tell whether it will be skipped.
-		mayBeOff := func(u *use) bool { return u.guard != nil || u.IsUndecided() || len(k.loose[u.instance]) > 0 }
+		mayBeOff := func(u *use) bool {
+			return u.guard != nil || u.IsUndecided() || len(k.loose[u.instance]) > 0 || k.followsSibling[u.instance]
+		}
 		if r.hasUndecided || slices.ContainsFunc(way, mayBeOff) {
 			s.MayBeOff = append(s.MayBeOff, i)
 		}
