@@ -7,6 +7,7 @@ import "slices"
 type Sharing struct {
 	Ways     [][]string          // for each declaration, the ids of the instances that lead to it
 	Requires map[string][]string // the ids of the resources that an instance requires, by the id of the instance
+	Siblings map[string][]string // the same for the parts of an enclosing type that it waits for
 	Own      []string            // the ids of the resources and instances that the resource itself, or an item of its lists, requires
 	MayBeOff []int               // the indexes of the ways that may not run for a reason that no edge shows, such as a guard; they lift no requirement
 }
@@ -63,7 +64,9 @@ func (s *Sharing) spare(lacking map[string]bool, chosen []string) func(*Resource
 	isOpen := func(way []string) bool { return !isHeld(way) }
 	// A requirement that runs after the resource may still be skipped.
 	isUnknown := func(on string) bool { _, isUpstream := lacking[on]; return !isUpstream }
-	mayBeHeld := func(id string) bool { return slices.ContainsFunc(s.Requires[id], isUnknown) }
+	mayBeHeld := func(id string) bool {
+		return slices.ContainsFunc(s.Requires[id], isUnknown) || slices.ContainsFunc(s.Siblings[id], isUnknown)
+	}
 	hasOpenWay := false
 	for i, way := range s.Ways {
 		_, mayBeOff := slices.BinarySearch(s.MayBeOff, i)

@@ -36,6 +36,7 @@ type linker struct {
 	loose   map[*instance][]*instance // those that an instance waits for although they share a resource
 	awaited map[*instance]bool        // the instances in these lists
 
+	siblings       map[string][]string     // as in model.Sharing
 	followsSibling map[*instance]bool      // it requires a part of the instance that declares it
 	requires       map[string][]string     // as in model.Sharing
 	requiredAt     map[*instance]model.Pos // the first reference that has added to them

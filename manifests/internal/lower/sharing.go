@@ -17,6 +17,7 @@ func (k *linker) noteRequired(waiting, first side, isRefresh bool, at model.Pos)
 		}
 		if isDeclaredBeside(in, f) {
 			k.followsSibling = entry.Put(k.followsSibling, in, k.followsSibling[in] || !isRefresh)
+			k.siblings = entry.Put(k.siblings, in.id, append(k.siblings[in.id], k.out.IDs[f.index]))
 			continue
 		}
 		if k.requires[in.id] == nil {
@@ -62,7 +63,7 @@ func (k *linker) share() {
 		case !noted[in.folder]:
 			noted[in.folder] = true
 			message := "what it waits for also holds back " + k.out.IDs[r.index] + ", which is declared elsewhere too"
-			k.sink.Note(entry.Subject{ID: in.id}.Problem(k.requiredAt[in], message, "with edition: 3, its failure does not, and --only of another instance leaves it out"))
+			k.sink.Note(entry.Subject{ID: in.id}.Problem(k.requiredAt[in], message, "with edition: 3, an instance that is sure to run goes on after its failure, and --only of another instance leaves it out"))
 		}
 	}
 }
@@ -93,7 +94,7 @@ func (k *linker) findUnequal(r *resource) *instance {
 }
 
 func (k *linker) describeSharing(r *resource) *model.Sharing {
-	s := &model.Sharing{Ways: make([][]string, len(r.ways)), Requires: k.requires}
+	s := &model.Sharing{Ways: make([][]string, len(r.ways)), Requires: k.requires, Siblings: k.siblings}
 	for i, way := range r.ways {
 		for _, u := range way {
 			s.Ways[i] = append(s.Ways[i], u.instance.id)
