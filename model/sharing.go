@@ -62,16 +62,7 @@ func (s *Sharing) spare(lacking map[string]bool, chosen []string) func(*Resource
 	}
 	isHeld := func(way []string) bool { return slices.ContainsFunc(way, func(id string) bool { return held[id] }) }
 	isOpen := func(way []string) bool { return !isHeld(way) }
-	// A requirement that runs after the resource may still be skipped.
-	isUnknown := func(on string) bool { _, isUpstream := lacking[on]; return !isUpstream }
-	mayBeHeld := func(id string) bool {
-		return slices.ContainsFunc(s.Requires[id], isUnknown) || slices.ContainsFunc(s.Siblings[id], isUnknown)
-	}
-	hasOpenWay := false
-	for i, way := range s.Ways {
-		_, mayBeOff := slices.BinarySearch(s.MayBeOff, i)
-		hasOpenWay = hasOpenWay || isOpen(way) && !mayBeOff && !slices.ContainsFunc(way, mayBeHeld)
-	}
+	hasOpenWay := s.hasSureWay(lacking, isOpen)
 	spared := map[string]bool{} // requirements
 	for _, ofHeld := range []bool{true, false} {
 		for id := range held {
@@ -84,4 +75,19 @@ func (s *Sharing) spare(lacking map[string]bool, chosen []string) func(*Resource
 		isOfHeld := isHeld(on.Instances) && (on.Sharing == nil || !slices.ContainsFunc(on.Sharing.Ways, isOpen))
 		return hasOpenWay && (spared[on.ID()] || isOfHeld) && !slices.Contains(s.Own, on.ID()) && !haveCommon(s.Own, on.Instances)
 	}
+}
+
+// hasSureWay reports whether an open way is sure to run.
+func (s *Sharing) hasSureWay(lacking map[string]bool, isOpen func(way []string) bool) bool {
+	// A requirement that runs after the resource may still be skipped.
+	isUnknown := func(on string) bool { _, isUpstream := lacking[on]; return !isUpstream }
+	mayBeHeld := func(id string) bool {
+		return slices.ContainsFunc(s.Requires[id], isUnknown) || slices.ContainsFunc(s.Siblings[id], isUnknown)
+	}
+	hasOpenWay := false
+	for i, way := range s.Ways {
+		_, mayBeOff := slices.BinarySearch(s.MayBeOff, i)
+		hasOpenWay = hasOpenWay || isOpen(way) && !mayBeOff && !slices.ContainsFunc(way, mayBeHeld)
+	}
+	return hasOpenWay
 }
