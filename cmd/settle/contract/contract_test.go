@@ -1,7 +1,7 @@
 //go:build linux
 
 // Package contract_test holds every resource type, and pairs of types, to the promises that all
-// of them make. The cases are in testdata/contract.
+// of them make. The cases are in testdata/contract, and in the folders of the library.
 package contract_test
 
 import (
@@ -62,8 +62,9 @@ func readCases(t *testing.T) map[string][]contractCase {
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("no cases: %v", err)
 	}
+	shipped, _ := filepath.Glob("../../../resources/internal/library/types/*/cases.yaml") // the pattern is valid
 	all := map[string][]contractCase{}
-	for _, path := range paths {
+	for _, path := range append(paths, shipped...) {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
@@ -74,7 +75,7 @@ func readCases(t *testing.T) map[string][]contractCase {
 		if err := d.Decode(&cases); err != nil {
 			t.Fatalf("%s: %v", path, err)
 		}
-		all[strings.TrimSuffix(filepath.Base(path), ".yaml")] = cases
+		all[filepath.Base(strings.TrimSuffix(strings.TrimSuffix(path, ".yaml"), "/cases"))] = cases
 	}
 	return all
 }
