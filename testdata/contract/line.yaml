@@ -85,3 +85,7 @@
         - a: {path: x, line: port=1}
         - b: {path: link, match: ^port, ensure: absent}
   conflict: [line#a, line#b]
+- name: a line that was written by hand
+  edition: 3
+  by_hand: printf 'a=1\nport=22\n' >conf
+  resources: "- line: [port: {path: conf, line: port=22, match: ^port=}]"

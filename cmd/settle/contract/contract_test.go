@@ -49,6 +49,8 @@ type contractCase struct {
 	Files    map[string]string // by their paths beside the manifest, such as the folder of a type
 	Then     []laterStep       // what happens after the first apply and the drift
 	Waives   map[string]string // checks that no case of this file can have, each with the reason
+	Edition  int               // of the manifest
+	ByHand   string            `yaml:"by_hand"` // script that makes the objects without settle, in place of the first apply
 
 	parent *testing.T // ends the shared machines
 }
@@ -94,10 +96,14 @@ func TestContract(t *testing.T) {
 					p.checkConflict()
 					return
 				}
-				p.checkGuards()
-				p.checkRights()
-				p.checkSourcesAreBound()
-				p.checkApplyIsAsPlanned(c.MayRun, c.Shows)
+				if c.ByHand != "" {
+					p.checkHandMade()
+				} else {
+					p.checkGuards()
+					p.checkRights()
+					p.checkSourcesAreBound()
+					p.checkApplyIsAsPlanned(c.MayRun, c.Shows)
+				}
 				p.checkDrift()
 				p.checkGuardedRefresh()
 				p.checkLaterSteps()
@@ -121,12 +127,31 @@ func (p *place) checkConflict() {
 	}
 }
 
+// checkHandMade wants that objects which fit are accepted as they are. No change means no refresh.
+func (p *place) checkHandMade() {
+	p.script(p.ByHand)
+	plan := p.settle(exit.OK, "plan --detailed-exitcode")
+	applied := p.settle(exit.OK, "apply --detailed-exitcode")
+	for i := range plan.Resources {
+		p.compare(&plan.Resources[i], &applied.Resources[i], nil)
+	}
+	p.script(p.Verify)
+}
+
+// formatHead returns the first lines of each manifest of the case.
+func (c *contractCase) formatHead() string {
+	if c.Edition == 0 {
+		return "name: contract\n"
+	}
+	return fmt.Sprintf("name: contract\nedition: %d\n", c.Edition)
+}
+
 // checkGuards gives every resource a guard that says no.
 func (p *place) checkGuards() {
 	if strings.Contains(p.Resources, "onlyif:") || strings.Contains(p.Resources, "unless:") {
 		return
 	}
-	defaults := "defaults:\n"
+	defaults := p.formatHead() + "defaults:\n"
 	for _, name := range p.listTypes() {
 		defaults += fmt.Sprintf("  %s: {onlyif: \"false\"}\n", name)
 	}
@@ -235,7 +260,7 @@ func (p *place) checkPrune() {
 	if p.Pruned == "" && len(p.Kept) == 0 {
 		return
 	}
-	p.write("settle.yaml", "name: contract\nresources: []\n")
+	p.write("settle.yaml", p.formatHead()+"resources: []\n")
 	p.settle(exit.OK, "apply --detailed-exitcode")
 	p.script(p.Verify)
 	want := exit.Pending

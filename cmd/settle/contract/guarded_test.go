@@ -20,7 +20,7 @@ func (p *place) checkGuardedRefresh() {
 	if p.Drift == "" || strings.Contains(p.Resources, "onlyif:") || strings.Contains(p.Resources, "unless:") {
 		return
 	}
-	defer p.write("settle.yaml", "name: contract\nresources:\n"+p.Resources)
+	defer p.write("settle.yaml", p.formatHead()+"resources:\n"+p.Resources)
 	p.script(p.Drift)
 	bare := p.settle(exit.Pending, "plan --detailed-exitcode")
 	plan, _ := p.applyBehindGate(true)
@@ -43,7 +43,7 @@ func (p *place) checkGuardedRefresh() {
 
 // applyBehindGate saves and applies the plan of the case with the gate as its last entry.
 func (p *place) applyBehindGate(isGuarded bool) (plan, applied model.Report) {
-	manifest := "name: contract\n"
+	manifest := p.formatHead()
 	var all []string
 	if isGuarded {
 		manifest += "defaults:\n"

@@ -24,7 +24,7 @@ func (p *place) checkLaterSteps() {
 	for i, step := range p.Then {
 		p.t.Logf("step %d of then", i+1)
 		if step.Resources != "" {
-			p.write("settle.yaml", "name: contract\nresources:\n"+step.Resources)
+			p.write("settle.yaml", p.formatHead()+"resources:\n"+step.Resources)
 		}
 		p.script(step.Do)
 		p.Verify = cmp.Or(step.Verify, p.Verify)

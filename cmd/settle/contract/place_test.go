@@ -39,7 +39,7 @@ func newPlace(t *testing.T, c contractCase) *place {
 	for name, text := range c.Files {
 		p.write(name, text)
 	}
-	p.write("settle.yaml", "name: contract\nresources:\n"+c.Resources)
+	p.write("settle.yaml", p.formatHead()+"resources:\n"+c.Resources)
 	p.script(c.Setup)
 	return p
 }

@@ -30,7 +30,7 @@ func TestEveryTypeHasEveryCheck(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, folder := range shipped {
-		if folder.IsDir() {
+		if folder.IsDir() && folder.Name() != "shared" {
 			names = append(names, folder.Name())
 		}
 	}
