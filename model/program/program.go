@@ -14,6 +14,7 @@ type Type struct {
 	Name       string
 	Files      fs.FS      // the folder
 	Dir        string     // the absolute path of the folder; "" for a type that settle ships
+	Shared     []string   // the absolute paths of the files that it has from outside of Dir
 	File       string     // the program, as a path in Files
 	Properties []Property // in the order of the folder, without name and ensure
 	// Identity lists the properties that name the object, usually just "name". Without any the
@@ -21,6 +22,7 @@ type Type struct {
 	Identity []string
 	Prune    bool // pruning removes the objects that settle has created
 	Refresh  bool // a refresh calls the program
+	MapLines bool // maps: lines
 	Edition  int  // of the manifest that uses the type; 0 counts as 1
 	// Packages are those that the type comes after. One of them may create the user of the program.
 	Packages []string
@@ -32,15 +34,17 @@ type Property struct {
 	Type       value.Type
 	Secret     bool
 	Uncompared bool // compare: false
+	IsLines    bool // a map that is compared as KEY=VALUE lines
 }
 
 // Instance is one resource of a Type, with all expressions evaluated.
 type Instance struct {
 	Name   string
 	Absent bool
-	Values value.Map // the properties that have a value or a default, without name and ensure
-	RunAs  string    // "" for the user of settle
-	Owns   []string  // absolute paths
+	Values value.Map      // the properties that have a value or a default, without name and ensure
+	RunAs  string         // "" for the user of settle
+	Owns   []string       // absolute paths
+	Needs  []model.Object // users, groups, absolute paths and programs
 }
 
 // CauseDrift is the cause of a change that is no property's. To has the words of the program.

@@ -25,6 +25,9 @@ import (
 // definition is the file that makes a folder a type.
 const definition = "type.yaml"
 
+// cases is the file with the tests of a type.
+const cases = "cases.yaml"
+
 // shipped is the directory that stands for the library in paths. No machine has it.
 const shipped = "/(settle)/types"
 

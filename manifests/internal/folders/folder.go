@@ -33,6 +33,7 @@ type Folder struct {
 
 	After, Before, Owns []*yaml.Node // strings with expressions
 	RunAs               *yaml.Node   // nil for none
+	Needs               []Need
 
 	// Identity lists the properties that name the object of an instance. It counts only with
 	// IsObject: without a program and without the key, an instance is only a set of resources.
@@ -129,6 +130,8 @@ func (r reader) readKey(key, under *yaml.Node) {
 		f.Defaults = under
 	case p.Name == "outputs":
 		r.readOutputs(under)
+	case p.Name == "needs":
+		r.readNeeds(under)
 	case p.Name == "check":
 		r.readChecks(under)
 	case p.Name == "example" && under.Kind != yaml.ScalarNode:

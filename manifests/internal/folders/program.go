@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/program"
+	"github.com/settle-cm/settle/model/value"
 )
 
 // readProgram makes the type of the resource that runs the program.
@@ -19,7 +20,7 @@ func (r reader) readProgram() {
 	f := r.folder
 	name, ok := r.values["program"]
 	if !ok {
-		for _, key := range []string{"run_as", "owns", "prune", "refresh"} {
+		for _, key := range []string{"files", "maps", "needs", "run_as", "owns", "prune", "refresh"} {
 			if v, ok := r.values[key]; ok {
 				r.shape(key).Refuse(v.Pos, "it is about the program, and the type has none", "add program, or leave "+key+" out")
 			}
@@ -27,17 +28,19 @@ func (r reader) readProgram() {
 		return
 	}
 	t := &program.Type{Name: f.Name, File: path.Clean(name.Text), Identity: f.Identity, Prune: r.values["prune"].Bool, Refresh: r.values["refresh"].Bool}
-	t.Edition = r.Edition
+	t.Edition, t.MapLines = r.Edition, r.values["maps"].Text == "lines"
 	if !f.IsShipped {
 		t.Dir = f.Dir
 	}
-	if err := r.readFiles(t); err != nil {
+	if err := r.readFiles(t, r.readShared(t)); err != nil {
 		r.shape("program").Refuse(name.Pos, err.Error(), "name a file in the folder of the type")
 		return
 	}
 	for _, v := range f.Variables {
 		if v.Name != "name" && v.Name != "ensure" {
-			t.Properties = append(t.Properties, program.Property{Name: v.Name, Type: v.Type, Secret: v.Secret, Uncompared: v.Uncompared})
+			t.Properties = append(t.Properties, program.Property{
+				Name: v.Name, Type: v.Type, Secret: v.Secret, Uncompared: v.Uncompared, IsLines: t.MapLines && v.Type == value.Table,
+			})
 		}
 	}
 	for _, n := range f.After {
@@ -52,8 +55,39 @@ func (r reader) readProgram() {
 	f.Runner = schema.NewVocabulary(&runner)
 }
 
-// readFiles gives a program the files of its folder, and binds saved plans to them.
-func (r reader) readFiles(t *program.Type) error {
+// readShared returns the files under the key files by their base names, and binds saved plans to them.
+func (r reader) readShared(t *program.Type) fstest.MapFS {
+	files := fstest.MapFS{}
+	given, ok := r.values["files"]
+	if !ok {
+		return files
+	}
+	own, _ := r.listFolder() // readFiles reports the error
+	for _, v := range given.Each() {
+		name, abs := path.Base(v.Text), filepath.Join(r.folder.Dir, v.Text)
+		isTaken := func(file string) bool { return file == name || strings.HasPrefix(file, name+"/") }
+		if path.IsAbs(v.Text) {
+			r.shape("files").Refuse(v.Pos, fmt.Sprintf("the path %q is absolute", v.Text), "write it relative to the folder, such as ../shared/"+name)
+			continue
+		}
+		data, err := r.Read(abs)
+		switch {
+		case err != nil:
+			r.shape("files").Refuse(v.Pos, fmt.Sprintf("read %q: %v", v.Text, model.WithoutPath(err)), "name a file, relative to the folder of the type")
+		case filepath.Dir(abs) == r.folder.Dir: // it lies beside the program anyway
+		case files[name] != nil || slices.ContainsFunc(own, isTaken):
+			r.shape("files").Refuse(v.Pos, fmt.Sprintf("the type has another file named %q", name), "rename one of them")
+		default:
+			files[name] = &fstest.MapFile{Data: data, Mode: 0o755}
+			t.Shared = append(t.Shared, abs)
+			r.Env.Bind(name, string(data))
+		}
+	}
+	return files
+}
+
+// readFiles gives a program the files of its folder beside the shared ones, and binds saved plans to them.
+func (r reader) readFiles(t *program.Type, files fstest.MapFS) error {
 	if r.Program == nil {
 		return fmt.Errorf("%s cannot run here", t.File)
 	}
@@ -64,7 +98,6 @@ func (r reader) readFiles(t *program.Type) error {
 	if err != nil {
 		return fmt.Errorf("list the folder: %w", model.WithoutPath(err))
 	}
-	files := fstest.MapFS{}
 	for _, name := range append([]string{t.File}, names...) {
 		isHidden := strings.HasPrefix(name, ".") || strings.Contains(name, "/.") || strings.Contains(name, "__pycache__")
 		if files[name] != nil || isHidden && name != t.File {
@@ -88,7 +121,7 @@ func (r reader) listFolder() (names []string, err error) {
 		return slices.Sorted(slices.Values(names)), err
 	}
 	err = fs.WalkDir(r.Library, r.folder.Name, func(name string, d fs.DirEntry, err error) error {
-		if err == nil && !d.IsDir() {
+		if err == nil && !d.IsDir() && d.Name() != cases {
 			names = append(names, strings.TrimPrefix(name, r.folder.Name+"/"))
 		}
 		return err

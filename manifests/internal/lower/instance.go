@@ -252,6 +252,11 @@ func (l *lowering) prepareProgram(in *instance) {
 		}
 		made.Owns = append(made.Owns, path.Join("/", name))
 	}
+	for _, need := range f.Needs {
+		for _, name := range l.evaluateAll(in, "needs", need.Names, &c.Found) {
+			made.Needs = append(made.Needs, model.Object{Kind: need.Kind, Name: name})
+		}
+	}
 	f.Decoding = made
 }
 

@@ -124,7 +124,7 @@ func (r *resource) command(verb string, changed []string) (model.Command, error)
 		names = append(names, name)
 	}
 	for _, e := range properties {
-		env = append(env, "SETTLE_PROP_"+e.Key+"="+toVariable(e.Value))
+		env = append(env, "SETTLE_PROP_"+e.Key+"="+r.toVariable(e.Value))
 	}
 	cmd := r.env.System(slices.Concat(argv, []string{verb}), env...)
 	cmd.Stdin = []byte(value.JSON(value.Map{{Key: "name", Value: r.Name}, {Key: "properties", Value: properties}, {Key: "changed", Value: names}}) + "\n")
@@ -143,7 +143,10 @@ func (r *resource) ensure() string {
 }
 
 // toVariable returns a value as the environment has it: a list has an item in each line.
-func toVariable(v any) string {
+func (k *kind) toVariable(v any) string {
+	if entries, isMap := v.(value.Map); isMap && k.MapLines {
+		return strings.Join(toLines(entries), "\n")
+	}
 	list, isList := v.([]any)
 	if !isList {
 		return toText(v)

@@ -117,7 +117,7 @@ func (r *resource) findChange(have state) (*change, error) {
 
 func (r *resource) compareProperty(c *change, p program.Property, have state) error {
 	declared, isDeclared := r.valueOf(p.Name)
-	want := toItems(declared, p.Type)
+	want := toItems(declared, p)
 	current, isPrinted := have[p.Name]
 	switch {
 	case !isDeclared:

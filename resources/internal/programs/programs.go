@@ -74,6 +74,9 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 		if truth, ok := value.Truth(e.Value); ok && p.Type == value.Bool { // it may be written yes or True
 			r.Values[i].Value = truth
 		}
+		if k.MapLines {
+			checkLines(b, e.Key, e.Value)
+		}
 		if p.Secret {
 			value.EachScalar(e.Value, func(scalar any) { b.Secrets = append(b.Secrets, toText(scalar)) })
 		}
@@ -86,7 +89,7 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 func (r *resource) drive(compare func(context.Context, model.Ask) (*kit.Change, error)) model.Spec {
 	about := model.About{Journaled: true, KeepsState: true, User: otherUser(r.RunAs)}
 	if r.Dir != "" {
-		about.Inputs = []string{r.Dir + "/"}
+		about.Inputs = append([]string{r.Dir + "/"}, r.Shared...)
 	}
 	return &kit.Driver{Facts: about, Sensitive: r.sensitive, Turn: &r.turn, Compare: compare}
 }
@@ -113,6 +116,11 @@ func (r *resource) claim(b *model.Body) {
 	}
 	if r.RunAs != "" {
 		b.Needs(model.UserObject(r.RunAs))
+	}
+	for _, o := range r.Needs {
+		if o.Kind != model.ObjectPath || path.IsAbs(o.Name) {
+			b.Needs(o)
+		}
 	}
 }
 

@@ -24,9 +24,11 @@ const (
 	saysWarning = "@warning"
 	saysNote    = "@note" // the other verbs may print it too
 	saysObject  = "@object"
+	saysWaits   = "@waits"
+	saysLoses   = "@loses"
 )
 
-var sayings = []string{saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysNote, saysObject}
+var sayings = []string{saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysNote, saysObject, saysWaits, saysLoses}
 
 // state is the answer of get: by name, the items of a list or of a saying, or else one text.
 // The text of a map is JSON with sorted keys. No error of this file quotes a value, because the
@@ -142,6 +144,8 @@ func readItems(name string, items []string, properties []program.Property) ([]st
 		return nil, refuseName(name, properties)
 	case p.Type == value.List:
 		return toSet(items), nil
+	case p.IsLines:
+		return readLines(name, items)
 	case len(items) > 1:
 		return nil, fmt.Errorf("it printed %s %d times, which only a list allows: print JSON for a string of several lines", name, len(items))
 	}
@@ -180,10 +184,13 @@ func toSet(items []string) []string {
 }
 
 // toItems returns a declared value in the form of a state.
-func toItems(v any, t value.Type) []string {
+func toItems(v any, p program.Property) []string {
+	if entries, isMap := v.(value.Map); isMap && p.IsLines {
+		return toSet(toLines(entries))
+	}
 	list, isList := v.([]any)
 	if !isList {
-		text, _ := readScalar(toText(v), t)
+		text, _ := readScalar(toText(v), p.Type)
 		return []string{text}
 	}
 	items := make([]string, len(list))
