@@ -24,6 +24,7 @@ func completionSources(a *app) map[string]complete.Source {
 		"FORMAT=FILE":   offerReportFiles,
 		"TYPE.PROPERTY": offerProperties,
 		"TYPE":          offerShipped,
+		"TYPE-NAME":     offerFolders,
 		"N":             offerKind(complete.KindWords), // only the user knows these
 		"TIME":          offerKind(complete.KindWords),
 		"TEXT":          offerKind(complete.KindWords),

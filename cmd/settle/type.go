@@ -1,11 +1,18 @@
 package main
 
 import (
+	"context"
+	"errors"
 	"strings"
+	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/complete"
 	"github.com/settle-cm/settle/cmd/internal/cli/starter"
+	"github.com/settle-cm/settle/cmd/internal/cli/typetest"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/report/publish"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources"
 )
 
@@ -14,9 +21,16 @@ func offerShipped(*complete.CommandLine, string) complete.Answer {
 	return complete.OfferWords(starter.ListShipped(resources.NewTable(resources.World{}).Library)...)
 }
 
+// offerFolders completes the type of settle type test.
+func offerFolders(*complete.CommandLine, string) complete.Answer {
+	types, _, _ := run.ReadTypes(context.Background(), "") // an error would appear in the middle of the command line
+	return complete.OfferWords(typetest.ListFolders(types)...)
+}
+
 // typeCommands help to write a type that is a folder.
 type typeCommands struct {
-	New typeNewCommand `cmd:"" help:"Create the folder of a new type in types/."`
+	New  typeNewCommand  `cmd:"" help:"Create the folder of a new type in types/."`
+	Test typeTestCommand `cmd:"" help:"Test a type with the cases in its folder."`
 }
 
 type typeNewCommand struct {
@@ -26,7 +40,7 @@ type typeNewCommand struct {
 
 // Help is shown by settle type new --help.
 func (*typeNewCommand) Help() string {
-	return `Creates types/NAME in this directory, with a type.yaml and a program that work as they are. A copy with the name of a shipped type replaces that type for the manifests beside it. Exits 73 when the folder exists already.
+	return `Creates types/NAME in this directory, with a type.yaml, a program and a cases.yaml that work as they are. A copy with the name of a shipped type replaces that type for the manifests beside it. Exits 73 when the folder exists already.
 
 Examples:
 
@@ -40,12 +54,56 @@ func (c *typeNewCommand) run(a *app) []exit.Ending {
 	if err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
 	}
-	made, err := starter.MakeType(c.Name, files)
+	made, err := starter.MakeType(c.Name, c.From, files)
 	if err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Unwritten, Err: err})
 	}
 	if !a.Quiet {
-		a.print([]byte("made " + strings.Join(made, " and ") + "\nnext: settle explain " + c.Name + "\n"))
+		a.print([]byte("made " + strings.Join(made, ", ") + "\nnext: settle explain " + c.Name + ", and settle type test " + c.Name + "\n"))
+	}
+	return nil
+}
+
+type typeTestCommand struct {
+	projectFlag
+	Name       string   `arg:"" name:"type-name" help:"A type of this project, or of settle's library."`
+	Case       []string `sep:"none" placeholder:"NAME" help:"Run only the case with this name. Repeatable."`
+	Disposable bool     `help:"This machine can be thrown away: also run the cases that change it."`
+}
+
+// Help is shown by settle type test --help.
+func (*typeTestCommand) Help() string {
+	return `Runs each case of cases.yaml in the folder of the type: settle has to create the objects as planned, converge, repair drift, follow changes, accept objects that were made by hand, and remove them. Exits 1 when a case fails, and 65 for a mistake in the file.
+
+The cases really run. Each has a temporary directory with a state of its own. A case that says machine, offline or packages changes more than that, and is skipped without --disposable. Such a case may install packages, replace /etc/fstab or close the firewall, and nothing undoes that.
+
+Examples:
+
+    settle type test queue
+    settle type test cron --disposable`
+}
+
+func (c *typeTestCommand) run(a *app) []exit.Ending {
+	ctx, stop := a.signals.Watch(context.Background(), time.Second)
+	defer stop()
+	suite, refused := typetest.Open(ctx, c.Name, c.Manifest)
+	if refused != nil {
+		var problems model.Problems
+		if errors.As(refused, &problems) {
+			publish.PrintProblems(a.err, &model.Report{Problems: problems}, a.Quiet)
+			refused = exit.Refuse(refused.Code, "the type %s has %s", c.Name, model.CountNoun(len(problems), "problem"))
+		}
+		return a.printRefusal(refused)
+	}
+	if err := suite.Select(c.Case); err != nil {
+		return a.printRefusal(exit.Refuse(exit.Usage, "--case: %w", err))
+	}
+	failed := suite.Run(ctx, typetest.Options{IsDisposable: c.Disposable, IsQuiet: a.Quiet, Print: a.print})
+	switch {
+	case ctx.Err() != nil:
+		return []exit.Ending{{Cause: context.Cause(ctx)}}
+	case failed > 0:
+		return []exit.Ending{{Refused: exit.Refuse(exit.Failed, "%s failed", model.CountNoun(failed, "case"))}}
 	}
 	return nil
 }

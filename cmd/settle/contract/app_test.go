@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/settle-cm/settle/cmd/internal/cli/typetest"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/model"
 )
@@ -30,12 +31,13 @@ func TestTheApplicationExample(t *testing.T) {
 		t.Errorf("the example has %s", guard)
 	}
 	files["page"] = `timeout 60 sh -c "until curl -sf --cacert /etc/ssl/certs/shop.crt --resolve $1:443:127.0.0.1 https://$1/; do sleep 0.1; done"`
-	p := newPlace(t, contractCase{Offline: true, Files: files, Secret: "hunter2", Setup: `sh prepare.sh; echo "hunter2's \"first\"" >password
+	p := newPlace(t, typetest.Case{Offline: true, Files: files, Secret: "hunter2", Setup: `sh prepare.sh; echo "hunter2's \"first\"" >password
 		sed 's,https://git.example.org,/var/lib/origin,' example.yaml >settle.yaml`})
 	p.machine.Download(t, "git python3-venv openssl cron ufw postgresql nginx curl")
-	p.program = `SETTLE_VAR_database_password="$(cat password)" ` + p.program
+	p.Command = `SETTLE_VAR_database_password="$(cat password)" ` + p.Command
 	p.Verify = `sh page shop.example.org | grep -x 'shop 1, theme 1, key of 48, role shop'; ufw status | grep ^80/tcp`
-	p.checkApplyIsAsPlanned([]string{anyID}, nil)
+	p.ApplyAsPlanned([]string{typetest.AnyID}, nil)
+	p.CheckConverged()
 
 	for _, step := range []struct{ do, shows, changes, verify string }{
 		{
@@ -51,13 +53,15 @@ func TestTheApplicationExample(t *testing.T) {
 		{"sed -i '/- cron:/,+1d' settle.yaml", "cron#cleanup", "cron#cleanup", "! grep -r app.py /etc/cron.d"},
 	} {
 		p.script(step.do)
-		if text, _ := p.run(p.program + " plan"); !strings.Contains(text, step.shows) {
+		if text, _ := p.run(p.Command + " plan"); !strings.Contains(text, step.shows) {
 			t.Errorf("after %s the plan does not show %q:\n%s", step.do, step.shows, text)
 		}
 		plan := p.settle(exit.Pending, "plan --detailed-exitcode --out saved")
 		var changed []string
-		for i, r := range p.settle(exit.OK, "apply --plan saved").Resources {
-			if p.compare(&plan.Resources[i], &r, []string{anyID}); r.Status == model.Changed {
+		applied := p.settle(exit.OK, "apply --plan saved")
+		p.Compare(&plan, &applied, []string{typetest.AnyID})
+		for _, r := range applied.Resources {
+			if r.Status == model.Changed {
 				changed = append(changed, r.ID)
 			}
 		}
@@ -67,5 +71,6 @@ func TestTheApplicationExample(t *testing.T) {
 		p.script(step.verify)
 		p.settle(exit.OK, "apply --detailed-exitcode")
 	}
-	p.checkSecret()
+	p.CheckSecret()
+	p.endAtFailure()
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/settle-cm/settle/cmd/internal/cli/typetest"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 )
 
@@ -93,11 +94,12 @@ var departures = map[string][]departure{
 
 func TestDeparturesOnAMachine(t *testing.T) {
 	t.Parallel()
-	machine := newPlace(t, contractCase{Machine: true, Offline: true, Setup: departureSetup})
+	machine := newPlace(t, typetest.Case{Machine: true, Offline: true, Setup: departureSetup})
 	for name, steps := range departures {
 		t.Run(name, func(t *testing.T) {
-			p := &place{t: t, machine: machine.machine, dir: machine.dir, outside: machine.outside, program: machine.program}
-			defer p.run("rm -r state; dpkg --purge light old new shell")
+			p := &place{t: t, machine: machine.machine, Place: &typetest.Place{Dir: machine.Dir, Outside: machine.Outside, Command: "settle"}}
+			p.Shell = p.runInMachine
+			defer p.machine.Run(t, "sh", "-ec", "rm -r /share/state; dpkg --purge light old new shell")
 			for _, d := range steps {
 				p.depart(d)
 			}
@@ -110,14 +112,14 @@ func TestDeparturesOnAMachine(t *testing.T) {
 func (p *place) depart(d departure) {
 	p.t.Helper()
 	p.write("settle.yaml", "name: departures\nprune: true\nresources: ["+d.resources+"]\n")
-	if p.output.Reset(); d.exit != exit.OK {
+	if p.Output.Reset(); d.exit != exit.OK {
 		p.settle(d.exit, "apply --prune")
 	} else {
 		plan := p.settle(exit.OK, "plan --prune --out plan.json")
 		p.comparePlan(&plan, new(p.settle(exit.OK, "apply --plan plan.json")))
 		p.settle(exit.OK, "apply --prune --detailed-exitcode")
 	}
-	if out := p.output.String(); !strings.Contains(out, d.says) {
+	if out := p.Output.String(); !strings.Contains(out, d.says) {
 		p.t.Errorf("%s: no %q in:\n%s", d.resources, d.says, out)
 	}
 	p.script(d.after)

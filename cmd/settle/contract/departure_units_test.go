@@ -5,6 +5,7 @@ package contract_test
 import (
 	"testing"
 
+	"github.com/settle-cm/settle/cmd/internal/cli/typetest"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 )
 
@@ -17,7 +18,7 @@ func declareWithUnit(name, command string) string {
 func TestARenamedServiceOutlastsATypoInItsNewUnit(t *testing.T) {
 	t.Parallel()
 	const sleep, showOther = "/bin/sleep 1000", "systemctl show -p InvocationID other"
-	p, other := newPlace(t, contractCase{Machine: true, Offline: true}), declareWithUnit("other", sleep)+", "
+	p, other := newPlace(t, typetest.Case{Machine: true, Offline: true}), declareWithUnit("other", sleep)+", "
 	for _, d := range []departure{
 		{resources: other + declareWithUnit("shop", sleep), after: showOther + " >run"},
 		{other + declareWithUnit("store", "/bin/slep"), exit.Failed, "started it again", "systemctl is-active shop"},

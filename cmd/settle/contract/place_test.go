@@ -4,44 +4,48 @@ package contract_test
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 
+	"github.com/settle-cm/settle/cmd/internal/cli/typetest"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/testdata/machine"
 )
 
-// place is where a case runs: a temporary directory, here or in a disposable machine.
+// place is a temporary directory, here or in a disposable machine. Its own methods end the test
+// at a failure.
 type place struct {
-	contractCase
+	*typetest.Place
 	t       *testing.T
 	machine *machine.Machine // nil: here
-	dir     string           // as the case sees it
-	outside string           // the same directory, as the test sees it
-	program string
-	output  strings.Builder // of all commands
 }
 
-func newPlace(t *testing.T, c contractCase) *place {
+// newPlace returns the place of a case after its setup.
+func newPlace(t *testing.T, c typetest.Case) *place {
 	t.Helper()
-	p := &place{contractCase: c, t: t, program: "settle"}
-	if c.needsMachine() {
-		p.enterMachine()
-	} else {
-		p.dir = makeDir(t)
-		p.outside = p.dir
-	}
-	for name, text := range c.Files {
-		p.write(name, text)
-	}
-	p.write("settle.yaml", p.formatHead()+"resources:\n"+c.Resources)
-	p.script(c.Setup)
+	p := openPlace(t, nil, c)
+	p.Prepare()
+	p.endAtFailure()
 	return p
+}
+
+// openPlace returns the empty place of a case. parent ends the shared machines; nil shares none.
+func openPlace(t, parent *testing.T, c typetest.Case) *place {
+	t.Helper()
+	p := &place{Place: &typetest.Place{Case: c, Command: "settle"}, t: t}
+	if c.NeedsMachine() {
+		p.enterMachine(parent)
+	} else {
+		p.enterDir(makeDir(t))
+	}
+	return p
+}
+
+func (p *place) enterDir(dir string) {
+	p.Dir, p.Outside, p.Shell = dir, dir, typetest.LocalShell(p.t.Context())
 }
 
 // shared has the machines that cases share, by the name in their key shares. Such cases run one
@@ -57,15 +61,15 @@ type lasting struct {
 func (l lasting) Cleanup(f func()) { l.parent.Cleanup(f) }
 
 // enterMachine boots the machine of the case, or gives the case a directory in a shared one.
-func (p *place) enterMachine() {
+func (p *place) enterMachine(parent *testing.T) {
 	tool, err := exec.LookPath(cmp.Or(p.Program, "sh"))
 	if err != nil {
 		p.t.Skipf("needs %s on PATH", p.Program)
 	}
 	var owner testing.TB = p.t
-	isShared := p.Shares != "" && p.parent != nil
+	isShared := p.Shares != "" && parent != nil
 	if isShared {
-		owner, p.machine = lasting{p.t, p.parent}, shared[p.Shares]
+		owner, p.machine = lasting{p.t, parent}, shared[p.Shares]
 	}
 	switch {
 	case p.machine != nil:
@@ -74,15 +78,17 @@ func (p *place) enterMachine() {
 	default:
 		p.machine = machine.StartWithSettle(owner)
 	}
-	p.dir, p.outside, p.program = "/share", p.machine.Share, "/share/settle"
+	p.Dir, p.Outside = "/share", p.machine.Share
+	p.Shell = p.runInMachine
+	p.machine.Shell(p.t, "ln -sf /share/settle /usr/bin/settle")
 	if isShared {
 		shared[p.Shares] = p.machine
 		owner.Cleanup(func() { delete(shared, p.Shares) })
-		dir, err := os.MkdirTemp(p.outside, "case")
+		dir, err := os.MkdirTemp(p.Outside, "case")
 		if err = errors.Join(err, os.Chmod(dir, 0o755)); err != nil {
 			p.t.Fatal(err)
 		}
-		p.dir, p.outside = "/share/"+filepath.Base(dir), dir
+		p.Dir, p.Outside = "/share/"+filepath.Base(dir), dir
 	}
 	if p.Packages != "" {
 		p.machine.Install(p.t, p.Packages)
@@ -109,52 +115,40 @@ func makeDir(t *testing.T) string {
 	return dir
 }
 
-func (p *place) expand(text string) string { return strings.ReplaceAll(text, "@DIR@", p.dir) }
+func (p *place) runInMachine(script string) (out string, code int, err error) {
+	out, code = p.machine.Run(p.t, "sh", "-ec", script)
+	return out, code, nil
+}
+
+func (p *place) endAtFailure() {
+	p.t.Helper()
+	if p.Err != nil {
+		p.t.Fatal(p.Err)
+	}
+}
 
 func (p *place) write(name, text string) {
-	path := filepath.Join(p.outside, name)
-	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(p.expand(text)), 0o644)); err != nil {
-		p.t.Fatal(err)
-	}
+	p.t.Helper()
+	p.Write(name, text)
+	p.endAtFailure()
 }
 
-// run runs a script, and returns both of its streams and its exit code.
 func (p *place) run(script string) (out string, code int) {
-	defer func() { p.output.WriteString(out) }()
-	argv := []string{"sh", "-ec", p.expand("cd '@DIR@'; export SETTLE_STATE_DIR='@DIR@/state'\n" + script)}
-	if p.machine != nil {
-		return p.machine.Run(p.t, argv...)
-	}
-	cmd := exec.CommandContext(p.t.Context(), argv[0], argv[1:]...)
-	text, err := cmd.CombinedOutput()
-	if cmd.ProcessState == nil {
-		p.t.Fatal(err)
-	}
-	return string(text), cmd.ProcessState.ExitCode()
+	p.t.Helper()
+	out, code = p.Run(script)
+	p.endAtFailure()
+	return out, code
 }
 
-// script runs a script of the case, which has to succeed.
 func (p *place) script(script string) {
 	p.t.Helper()
-	if script == "" {
-		return
-	}
-	if out, code := p.run(script); code != 0 {
-		p.t.Fatalf("exit %d of:\n%s\n%s", code, script, out)
-	}
+	p.Script("a script", script)
+	p.endAtFailure()
 }
 
-// settle runs settle, wants an exit code, and returns the report.
-func (p *place) settle(want int, arguments string) (report model.Report) {
+func (p *place) settle(want int, arguments string) model.Report {
 	p.t.Helper()
-	out, code := p.run(p.program + " " + arguments + " -v --report json=report.json")
-	text, err := os.ReadFile(filepath.Join(p.outside, "report.json"))
-	if err == nil {
-		p.output.Write(text)
-		err = json.Unmarshal(text, &report)
-	}
-	if code != want || err != nil {
-		p.t.Fatalf("settle %s: want exit %d, got %d (%v):\n%s", arguments, want, code, err, out)
-	}
+	report := p.Settle(want, arguments)
+	p.endAtFailure()
 	return report
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/settle-cm/settle/cmd/internal/cli/typetest"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/model"
 )
@@ -46,7 +47,7 @@ func TestPruningEndsAsAFreshApply(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(uint64(seed), 40))
-			used, fresh := newPlace(t, contractCase{Setup: foreignFiles}), newPlace(t, contractCase{Setup: foreignFiles})
+			used, fresh := newPlace(t, typetest.Case{Setup: foreignFiles}), newPlace(t, typetest.Case{Setup: foreignFiles})
 			var manifest string
 			for range 2 + random.IntN(2) {
 				manifest = "name: random\n" + formatResources(randomResources(random))
@@ -64,7 +65,7 @@ func TestPruningEndsAsAFreshApply(t *testing.T) {
 			fresh.write("settle.yaml", manifest)
 			fresh.script("settle apply --no-state")
 			if diff := cmp.Diff(fresh.listRoot(), used.listRoot()); diff != "" {
-				t.Errorf("-fresh +after the sequence:\n%s\n%s", diff, &used.output)
+				t.Errorf("-fresh +after the sequence:\n%s\n%s", diff, &used.Output)
 			}
 			used.script("test -e root/foreign -a -e root/etc/foreign -a -d root/etc/empty; settle apply --prune --detailed-exitcode")
 			used.checkLoaded()
@@ -133,7 +134,7 @@ func (p *place) applyAndKill(random *rand.Rand) {
 		argv = append(argv, "--prune")
 	}
 	cmd := exec.CommandContext(p.t.Context(), "settle", argv...)
-	cmd.Dir = p.dir
+	cmd.Dir = p.Dir
 	out, err := cmd.StdoutPipe()
 	if err == nil {
 		err = cmd.Start()
@@ -147,7 +148,7 @@ func (p *place) applyAndKill(random *rand.Rand) {
 			_ = cmd.Process.Kill() // it may have ended
 		}
 	}
-	fmt.Fprintln(&p.output, argv, cmd.Wait())
+	fmt.Fprintln(&p.Output, argv, cmd.Wait())
 }
 
 // converge applies the manifest once, and compares that with its plan. It waits for a command that a
@@ -164,7 +165,7 @@ func (p *place) awaitKilled() {
 			return
 		}
 		if time.Now().After(end) {
-			p.t.Fatalf("a killed run has not ended:\n%s", &p.output)
+			p.t.Fatalf("a killed run has not ended:\n%s", &p.Output)
 		}
 	}
 }
@@ -173,11 +174,11 @@ func (p *place) awaitKilled() {
 func (p *place) comparePlan(plan, applied *model.Report) {
 	allowed := map[model.Status]model.Status{model.Stable: model.Stable, model.WouldRun: model.Changed, model.WouldRefresh: model.Changed}
 	if len(plan.Resources) != len(applied.Resources) {
-		p.t.Fatalf("the plan has other resources than its apply:\n%s", &p.output)
+		p.t.Fatalf("the plan has other resources than its apply:\n%s", &p.Output)
 	}
 	for i, planned := range plan.Resources {
 		if got := applied.Resources[i]; got.ID != planned.ID || planned.Status != model.MayRun && got.Status != allowed[planned.Status] {
-			p.t.Errorf("%s is planned as %s, and %s ends as %s:\n%s", planned.ID, planned.Status, got.ID, got.Status, &p.output)
+			p.t.Errorf("%s is planned as %s, and %s ends as %s:\n%s", planned.ID, planned.Status, got.ID, got.Status, &p.Output)
 		}
 	}
 }
@@ -197,7 +198,7 @@ func (p *place) applyAndFail(manifest string, random *rand.Rand) {
 	after := p.listRoot()
 	for path := range before {
 		if _, stays := after[path]; !stays && !strings.HasSuffix(path, ".settle-new") {
-			p.t.Errorf("a run that failed has removed %s:\n%s", path, &p.output)
+			p.t.Errorf("a run that failed has removed %s:\n%s", path, &p.Output)
 		}
 	}
 	p.write("settle.yaml", manifest)
@@ -208,7 +209,7 @@ func (p *place) listRoot() map[string]string { return p.listTree("root") }
 // listTree returns the mode and the content of every entry.
 func (p *place) listTree(top string) map[string]string {
 	entries := map[string]string{}
-	err := filepath.WalkDir(filepath.Join(p.dir, top), func(path string, d fs.DirEntry, err error) error {
+	err := filepath.WalkDir(filepath.Join(p.Dir, top), func(path string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
@@ -218,7 +219,7 @@ func (p *place) listTree(top string) map[string]string {
 		}
 		content, _ := os.ReadFile(path) // of files only
 		target, _ := os.Readlink(path)  // of links only
-		entries[strings.TrimPrefix(path, p.dir+"/")] = fmt.Sprint(info.Mode(), " ", target, string(content))
+		entries[strings.TrimPrefix(path, p.Dir+"/")] = fmt.Sprint(info.Mode(), " ", target, string(content))
 		return nil
 	})
 	if err != nil {
@@ -237,8 +238,8 @@ func (p *place) checkLoaded() {
 			}
 		}
 	}
-	loaded, err := os.ReadFile(filepath.Join(p.dir, "loaded"))
+	loaded, err := os.ReadFile(filepath.Join(p.Dir, "loaded"))
 	if diff := cmp.Diff(slices.Sorted(slices.Values(want)), slices.Sorted(strings.Lines(string(loaded)))); diff != "" || err != nil {
-		p.t.Errorf("a refresh was lost (-files +loaded): %v\n%s\n%s", err, diff, &p.output)
+		p.t.Errorf("a refresh was lost (-files +loaded): %v\n%s\n%s", err, diff, &p.Output)
 	}
 }

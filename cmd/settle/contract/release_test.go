@@ -19,6 +19,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/settle-cm/settle/cmd/internal/cli/typetest"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -175,7 +176,8 @@ func compareSequence(t *testing.T, s sequence) (steps []difference) {
 		if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o755)); err != nil {
 			t.Fatal(err)
 		}
-		o := observer{place: &place{t: t, dir: dir, outside: dir, program: program}, runs: map[string]string{}}
+		o := observer{place: &place{t: t, Place: &typetest.Place{Command: program}}, runs: map[string]string{}}
+		o.enterDir(dir)
 		for name, text := range s.Files {
 			o.write(name, text)
 		}
@@ -204,7 +206,7 @@ func (o *observer) takeStep(number int, s step) outcome {
 	o.number, o.outcome = number, outcome{}
 	o.script(s.Before)
 	o.write("settle.yaml", s.Manifest)
-	program, flags := o.program, strings.Fields(s.Flags)
+	program, flags := o.Command, strings.Fields(s.Flags)
 	if s.Release == "step" {
 		program = *release
 	}
@@ -224,13 +226,13 @@ func (o *observer) takeStep(number int, s step) outcome {
 		o.note("apply order", strings.Join(order, ", "))
 	}
 	for _, name := range []string{"settle.yaml", "plan.json", "report.json"} {
-		if err := os.RemoveAll(filepath.Join(o.dir, name)); err != nil {
+		if err := os.RemoveAll(filepath.Join(o.Dir, name)); err != nil {
 			o.t.Fatal(err)
 		}
 	}
 	for path, entry := range o.listTree(".") {
 		isBackup := strings.HasPrefix(path, "state/.backup/") && !strings.HasSuffix(path, "/.settle-index")
-		if path != o.dir && (!strings.HasPrefix(path, "state") || isBackup) {
+		if path != o.Dir && (!strings.HasPrefix(path, "state") || isBackup) {
 			mode, content, _ := strings.Cut(entry, " ")
 			o.note("file "+path, fmt.Sprintf("%s %q", mode, content))
 		}
@@ -241,8 +243,8 @@ func (o *observer) takeStep(number int, s step) outcome {
 // start runs a command of settle to its end, and returns its events and its exit code.
 func (o *observer) start(program, command string, flags []string) (events []byte, code int) {
 	cmd := exec.CommandContext(o.t.Context(), program, command, "--detailed-exitcode", "--state-dir", "state", "-o", "jsonl", "--report", "json=report.json")
-	cmd.Args, cmd.Dir = append(cmd.Args, flags...), o.dir
-	err := os.RemoveAll(filepath.Join(o.dir, "report.json"))
+	cmd.Args, cmd.Dir = append(cmd.Args, flags...), o.Dir
+	err := os.RemoveAll(filepath.Join(o.Dir, "report.json"))
 	if err == nil {
 		events, err = cmd.Output()
 	}
@@ -276,7 +278,7 @@ func (o *observer) observe(program, command string, flags []string) (order []str
 			order = append(order, r.ID+" "+r.Status.String())
 		}
 	}
-	text, err := os.ReadFile(filepath.Join(o.dir, "report.json"))
+	text, err := os.ReadFile(filepath.Join(o.Dir, "report.json"))
 	if errors.Is(err, os.ErrNotExist) { // wrong flags leave no report
 		return order
 	}
@@ -323,7 +325,7 @@ func (o *observer) note(key, value string) {
 		if strings.Contains(text, "Z-") {
 			text = runID.ReplaceAllStringFunc(text, func(id string) string { return o.runs[id] })
 		}
-		return strings.ReplaceAll(text, o.dir, "@DIR@")
+		return strings.ReplaceAll(text, o.Dir, "@DIR@")
 	}
 	o.outcome[normalize(key)] = normalize(value)
 }

@@ -7,16 +7,9 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/settle-cm/settle/cmd/internal/cli/typetest"
 	"github.com/settle-cm/settle/resources"
 )
-
-// listChecks returns for each check whether the case has it.
-func (c *contractCase) listChecks() map[string]bool {
-	return map[string]bool{
-		"verify": c.Verify != "", "drift": c.Drift != "", "then": len(c.Then) > 0, "pruned": c.Pruned != "" || len(c.Kept) > 0,
-		"rights": c.Rights != "", "secret": c.Secret != "", "edit": c.Edit != "", "conflict": len(c.Conflict) > 0,
-	}
-}
 
 // Each check is in a case of each type, or a case waives it with a reason. The files "program"
 // and "composed" stand for the two kinds of a project's own types.
@@ -37,9 +30,12 @@ func TestEveryTypeHasEveryCheck(t *testing.T) {
 	all := readCases(t)
 	for _, name := range names {
 		cases := all[name]
-		for check := range new(contractCase).listChecks() {
-			has := slices.ContainsFunc(cases, func(c contractCase) bool { return c.listChecks()[check] })
-			waives := slices.ContainsFunc(cases, func(c contractCase) bool { return c.Waives[check] != "" })
+		for check := range new(typetest.Case).ListChecks() {
+			if check == "by_hand" {
+				continue
+			}
+			has := slices.ContainsFunc(cases, func(c typetest.Case) bool { return c.ListChecks()[check] })
+			waives := slices.ContainsFunc(cases, func(c typetest.Case) bool { return c.Waives[check] != "" })
 			switch {
 			case has && waives:
 				t.Errorf("testdata/contract/%s.yaml waives %s, and has it", name, check)

@@ -1,6 +1,7 @@
 package starter
 
 import (
+	"cmp"
 	"embed"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -48,8 +50,8 @@ func ListShipped(library fs.FS) []string {
 }
 
 // MakeType writes the folder types/NAME in the working directory, whole or not at all. It returns
-// the paths of its files.
-func MakeType(name string, files fs.FS) (made []string, err error) {
+// the paths of its files. Its cases use the new name in place of from.
+func MakeType(name, from string, files fs.FS) (made []string, err error) {
 	dir := filepath.Join("types", name)
 	if err = os.MkdirAll("types", 0o755); err == nil {
 		err = os.Mkdir(dir, 0o755)
@@ -66,6 +68,9 @@ func MakeType(name string, files fs.FS) (made []string, err error) {
 			return errors.Join(err, os.MkdirAll(target, 0o755))
 		}
 		text, _ := fs.ReadFile(files, file) // it is embedded
+		if file == "cases.yaml" {
+			text = renameType(text, cmp.Or(from, "example"), name)
+		}
 		made = append(made, target)
 		return createFile(target, text)
 	})
@@ -73,4 +78,9 @@ func MakeType(name string, files fs.FS) (made []string, err error) {
 		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
 	return made, nil
+}
+
+// renameType replaces the name of a type where it begins an entry or an id.
+func renameType(cases []byte, from, to string) []byte {
+	return regexp.MustCompile(`(- )`+from+`(:)|\b`+from+`(#)`).ReplaceAll(cases, []byte("${1}"+to+"${2}${3}"))
 }

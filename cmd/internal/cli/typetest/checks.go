@@ -1,0 +1,281 @@
+package typetest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+)
+
+// AnyID allows a plan to be uncertain of every resource.
+const AnyID = "*"
+
+const guardedManifest = "guarded.yaml"
+
+// Skipped is the error of a check or a case that cannot run here. It holds the reason.
+type Skipped string
+
+func (s Skipped) Error() string { return string(s) }
+
+// check is one promise that a case holds its type to.
+type check struct {
+	name    string
+	applies bool
+	run     func()
+	at      model.Pos // the zero value stands for the place of the case
+}
+
+// RunChecks prepares the place, and runs the checks of its case until one fails. It reports each
+// result: nil, a Skipped, or the failure with its place.
+func (p *Place) RunChecks(report func(check string, err error)) {
+	for _, c := range p.listChecks() {
+		if !c.applies {
+			continue
+		}
+		c.run()
+		if p.Err != nil && !errors.As(p.Err, new(Skipped)) {
+			report(c.name, fmt.Errorf("%s: %w", entry.Line(cmp.Or(c.at, p.At)), p.Err))
+			return
+		}
+		report(c.name, p.Err)
+		p.Err = nil
+	}
+}
+
+func (p *Place) listChecks() []check {
+	has := p.ListChecks()
+	creates := !has["conflict"] && !has["by_hand"]
+	canGuard := !strings.Contains(p.Resources.Text, "onlyif:") && !strings.Contains(p.Resources.Text, "unless:")
+	checks := []check{
+		{name: "setup", applies: true, run: p.Prepare},
+		{name: "conflict", applies: has["conflict"], run: p.checkConflict},
+		{name: "by_hand", applies: has["by_hand"], run: p.checkHandMade},
+		{name: "guard", applies: creates && canGuard, run: p.checkGuards},
+		{name: "rights", applies: has["rights"], run: p.checkRights},
+		{name: "edit", applies: has["edit"], run: p.checkSourcesAreBound},
+		{name: "create", applies: creates, run: func() { p.ApplyAsPlanned(p.MayRun, p.Shows) }},
+		{name: "converge", applies: creates, run: p.CheckConverged},
+		{name: "drift", applies: has["drift"], run: p.checkDrift},
+		{name: "refresh", applies: has["drift"] && canGuard, run: p.checkGuardedRefresh},
+	}
+	for i, step := range p.Then {
+		checks = append(checks, check{fmt.Sprint("step ", i+1), true, func() { p.checkStep(&step) }, step.At})
+	}
+	return append(checks, check{name: "remove", applies: has["pruned"], run: p.checkPrune}, check{name: "secret", applies: has["secret"], run: p.CheckSecret})
+}
+
+// checkConflict wants one problem, at one of the resources, that names the place of the other.
+// It only plans: if the type accepted the manifest, an apply would change the machine.
+func (p *Place) checkConflict() {
+	problems, ids := p.Settle(exit.Invalid, "plan").Problems, p.expandAll(p.Conflict)
+	if len(problems) == 1 && problems[0].Line > 0 {
+		at := slices.Index(ids, problems[0].ID)
+		if at >= 0 && regexp.MustCompile(regexp.QuoteMeta(ids[1-at])+` at \S+\.yaml:`).MatchString(problems[0].Message) {
+			return
+		}
+	}
+	p.fail("want one problem with the places of %s and %s, got:\n%w", ids[0], ids[1], p.locate(problems))
+}
+
+// checkHandMade wants objects that fit to be accepted as they are. No change means no refresh.
+func (p *Place) checkHandMade() {
+	p.Script("by_hand", p.ByHand)
+	plan := p.Settle(exit.OK, "plan --detailed-exitcode --out saved")
+	p.Compare(&plan, new(p.Settle(exit.OK, "apply --detailed-exitcode")), nil)
+	p.Script("verify", p.Verify)
+}
+
+// checkGuards gives every resource a guard that says no.
+func (p *Place) checkGuards() {
+	p.writeManifest(guardedManifest, p.Resources, p.formatDefaults(`onlyif: "false"`))
+	for _, r := range p.Settle(exit.OK, "apply --no-state "+guardedManifest).Resources {
+		if r.Status != model.Stable {
+			p.fail("%s is %s although its guard says no", r.ID, r.Status)
+		}
+	}
+}
+
+// formatDefaults returns the defaults that give properties to every resource of the case.
+func (p *Place) formatDefaults(properties string) string {
+	defaults := "defaults:\n"
+	for _, name := range p.listTypes() {
+		defaults += fmt.Sprintf("  %s: {%s}\n", name, properties)
+	}
+	return defaults
+}
+
+// listTypes returns the names of the types in the resources. settle reports their mistakes.
+func (p *Place) listTypes() (names []string) {
+	sink := entry.NewSink("")
+	f := parse.Parse("", []byte(p.expand(p.Resources.Text)), sink)
+	if f.Root == nil {
+		return nil
+	}
+	if _, isSafe := f.Check(parse.Counts{}, sink); !isSafe {
+		return nil
+	}
+	for _, item := range f.Root.Content {
+		for key := range parse.Pairs(parse.Target(item)) {
+			names = append(names, key.Value)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// checkRights applies the manifest as nobody.
+func (p *Place) checkRights() {
+	if os.Geteuid() != 0 {
+		p.Err = Skipped("only root can run settle as nobody")
+		return
+	}
+	asNobody := "setpriv --reuid=65534 --regid=65534 --clear-groups " + p.Command
+	out, code := p.Run(asNobody + " apply --no-state")
+	if code == exit.Denied && strings.Contains(out, p.expand(p.Rights)) {
+		return
+	}
+	if _, validated := p.Run(asNobody + " validate"); validated != exit.OK {
+		p.Err = Skipped("it needs setpriv, and that the user nobody can run settle and read the type")
+	}
+	p.fail("want exit %d and %q from the user nobody, got exit %d:\n%s", exit.Denied, p.Rights, code, formatRun("settle apply", out))
+}
+
+func (p *Place) checkSourcesAreBound() {
+	p.Settle(exit.OK, "plan --out saved")
+	p.Script("edit", p.Edit)
+	if report := p.Settle(exit.Stale, "apply --plan saved"); len(report.Resources) > 0 {
+		p.fail("the run began although a source was edited: %s", report.Error)
+	}
+}
+
+// ApplyAsPlanned saves a plan, applies it with several jobs, and verifies the result.
+func (p *Place) ApplyAsPlanned(mayRun, shows []string) {
+	plan := p.Settle(exit.Pending, "plan --detailed-exitcode --out saved")
+	if len(shows) > 0 {
+		text, _ := p.Run(p.Command + " plan -v")
+		for _, want := range p.expandAll(shows) {
+			if !strings.Contains(text, want) {
+				p.fail("the plan does not show %q:\n%s", want, formatRun("settle plan -v", text))
+			}
+		}
+	}
+	p.Compare(&plan, new(p.Settle(exit.OK, "apply --parallel 4 --plan saved")), p.expandAll(mayRun))
+	p.Script("verify", p.Verify)
+}
+
+// CheckConverged wants a plan and an apply to find nothing to do.
+func (p *Place) CheckConverged() {
+	p.Settle(exit.OK, "plan --detailed-exitcode")
+	p.Settle(exit.OK, "apply --detailed-exitcode")
+}
+
+// Compare compares a plan with its apply. The plan may be uncertain of the ids in mayRun.
+func (p *Place) Compare(plan, applied *model.Report, mayRun []string) {
+	if len(applied.Resources) < len(plan.Resources) {
+		p.fail("the plan has %d resources, and its apply %d", len(plan.Resources), len(applied.Resources))
+		return
+	}
+	for i := range plan.Resources {
+		p.compareResource(&plan.Resources[i], &applied.Resources[i], mayRun)
+		for _, warning := range plan.Resources[i].Warnings {
+			if !warning.Note {
+				p.fail("the plan of a right manifest warns: %s", warning)
+			}
+		}
+	}
+}
+
+func (p *Place) compareResource(planned, applied *model.ResourceReport, mayRun []string) {
+	switch planned.Status {
+	case model.MayRun:
+		if !slices.Contains(mayRun, planned.ID) && !slices.Contains(mayRun, AnyID) {
+			p.fail("the plan is uncertain of %s: %s; if that is right, list it under may_run", planned.ID, planned.Reason)
+		}
+	case model.WouldRun, model.WouldRefresh:
+		if applied.Status != model.Changed || applied.Action != planned.Action || planned.Diff != "" && applied.Diff != planned.Diff {
+			p.fail("%s: planned to %s\n%s\nbut is %s (%s)\n%s", planned.ID, planned.Action, planned.Diff, applied.Status, applied.Action, applied.Diff)
+		}
+		if len(planned.Causes) == 0 && planned.Type != "exec" {
+			p.fail("%s has no causes beside its reason %q", planned.ID, planned.Reason)
+		}
+	default:
+		if applied.Status != planned.Status {
+			p.fail("%s: planned as %s, but is %s: %s", planned.ID, planned.Status, applied.Status, applied.Reason)
+		}
+	}
+}
+
+func (p *Place) checkDrift() {
+	p.Settle(exit.OK, "plan --out saved")
+	p.Script("drift", p.Drift)
+	p.Settle(exit.Stale, "apply --plan saved")
+	p.ApplyAsPlanned([]string{AnyID}, nil)
+	p.CheckConverged()
+}
+
+func (p *Place) checkStep(step *Step) {
+	if step.Resources.Text != "" {
+		p.writeManifest("settle.yaml", step.Resources, "")
+	}
+	p.Script("do", step.Do)
+	p.Verify = cmp.Or(step.Verify, p.Verify)
+	switch {
+	case step.Refused != "":
+		p.checkRefusal(step.Refused)
+	case step.Stable:
+		p.Settle(exit.OK, "apply --detailed-exitcode")
+	default:
+		p.ApplyAsPlanned([]string{AnyID}, step.Shows)
+		p.CheckConverged()
+	}
+	p.Script("verify", p.Verify)
+}
+
+func (p *Place) checkRefusal(text string) {
+	for _, command := range []string{"plan", "apply"} {
+		out, code := p.Run(p.Command + " " + command)
+		if code == exit.OK || !strings.Contains(strings.Join(strings.Fields(out), " "), p.expand(text)) {
+			p.fail("want a failure with %q, got exit %d:\n%s", text, code, formatRun("settle "+command, out))
+		}
+	}
+}
+
+// checkPrune empties the manifest. Nothing goes without --prune, and a second run finds no work.
+func (p *Place) checkPrune() {
+	p.writeManifest("settle.yaml", Resources{Text: "  []"}, "")
+	p.Settle(exit.OK, "apply --detailed-exitcode")
+	p.Script("verify", p.Verify)
+	want, key, script := exit.Pending, "pruned", p.Pruned
+	if p.Pruned == "" { // everything stays
+		want, key, script = exit.OK, "verify", p.Verify
+	}
+	plan := p.Settle(want, "plan --prune --detailed-exitcode --out saved")
+	p.Compare(&plan, new(p.Settle(exit.OK, "apply --plan saved")), []string{AnyID})
+	p.Script(key, script)
+	left := p.Settle(exit.OK, "apply --prune --detailed-exitcode").LeftBehind
+	for _, id := range p.expandAll(p.Kept) {
+		if !slices.ContainsFunc(left, func(l model.LeftBehind) bool { return l.ID == id && l.Kept != "" }) {
+			p.fail("the report does not say that %s stays, and why: %v", id, left)
+		}
+	}
+}
+
+// CheckSecret looks for the secret in all output so far, in the state and in the saved plan.
+func (p *Place) CheckSecret() {
+	if at := strings.Index(p.Output.String(), p.Secret); at >= 0 {
+		before := p.Output.String()[:at]
+		p.fail("the secret is shown:\n%s%s", before[strings.LastIndexByte(before, '\n')+1:], p.Secret)
+	}
+	p.Write("secret", p.Secret+"\n")
+	if out, code := p.Run("grep -rlFf secret state saved"); code != 1 {
+		p.fail("the secret is stored in:\n%s", out)
+	}
+}

@@ -1,0 +1,133 @@
+package typetest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/model/shelltext"
+)
+
+// Options say how a suite runs.
+type Options struct {
+	IsDisposable bool // cases may change this machine
+	IsQuiet      bool // print only the cases that fail
+	Print        func(text []byte)
+}
+
+// Run runs the cases in their order, prints their results, and returns how many have failed.
+// It stops when ctx ends.
+func (s *Suite) Run(ctx context.Context, o Options) (failed int) {
+	skipped, held := 0, ""
+	say := func(text string, isFailure bool) {
+		if held += text; isFailure || !o.IsQuiet {
+			o.Print([]byte(held))
+			held = ""
+		}
+	}
+	for _, c := range s.cases {
+		held = ""
+		say(escape.Text(c.Name)+"\n", false)
+		if reason := explainSkip(&c, o.IsDisposable); reason != "" {
+			skipped++
+			say("  skip  "+escape.Text(reason)+"\n", false)
+			continue
+		}
+		s.runCase(ctx, &c, func(check string, err error) {
+			switch {
+			case ctx.Err() != nil:
+			case err == nil:
+				say("  pass  "+check+"\n", false)
+			case errors.As(err, new(Skipped)):
+				say("  skip  "+check+": "+err.Error()+"\n", false)
+			default:
+				failed++
+				say("  FAIL  "+check+"\n"+indent(err.Error()), true)
+			}
+		})
+		if ctx.Err() != nil {
+			return failed
+		}
+	}
+	held = ""
+	say(fmt.Sprintf("%d passed, %d failed, %d skipped\n", len(s.cases)-failed-skipped, failed, skipped), failed > 0)
+	return failed
+}
+
+// explainSkip says why a case cannot run here, else "".
+func explainSkip(c *Case, isDisposable bool) string {
+	switch {
+	case c.Offline && !isDisposable:
+		return "it changes the machine and its network: give --disposable if this machine can be thrown away"
+	case c.NeedsMachine() && !isDisposable:
+		return "it changes the machine: give --disposable if this machine can be thrown away"
+	case c.Program != "":
+		if _, err := exec.LookPath(c.Program); err != nil {
+			return "it needs " + c.Program + " on PATH"
+		}
+	}
+	return ""
+}
+
+// runCase runs a case in a temporary directory, which stays after a failure.
+func (s *Suite) runCase(ctx context.Context, c *Case, report func(check string, err error)) {
+	top, err := makeDirs()
+	if err != nil {
+		report("setup", fmt.Errorf("make a temporary directory: %w", err))
+		return
+	}
+	dir, shell := filepath.Join(top, "case"), LocalShell(ctx)
+	exports := "export PATH=" + top + `/bin:"$PATH"; `
+	if !c.NeedsMachine() {
+		exports += "export HOME=" + dir + "; "
+	}
+	p := &Place{Case: *c, Dir: dir, Outside: dir, Command: "settle", TypesFrom: s.typesFrom}
+	p.Shell = func(script string) (string, int, error) { return shell(exports + script) }
+	if c.Packages != "" {
+		p.Write("packages.yaml", "resources:\n- package:\n  - "+strings.Join(strings.Fields(c.Packages), ": {}\n  - ")+": {}\n")
+		p.Script("the installation of its packages", "settle apply --no-state packages.yaml")
+	}
+	p.RunChecks(func(check string, err error) {
+		if err != nil && !errors.As(err, new(Skipped)) {
+			err = fmt.Errorf("%s\nthe manifest and the state of the case stay in %s", strings.TrimSpace(err.Error()), dir)
+		}
+		report(check, err)
+	})
+	if p.Err == nil || ctx.Err() != nil {
+		_ = os.RemoveAll(top) // what a case has made read-only stays below TMPDIR
+	}
+}
+
+// makeDirs returns a temporary directory with this program in bin/, and an empty case/. Other
+// users can read it, because a type may run as one of them.
+func makeDirs() (string, error) {
+	program, err := os.Executable()
+	if err != nil {
+		return "", err
+	}
+	parent := os.TempDir()
+	if !filepath.IsAbs(parent) || !shelltext.IsPlain(parent) { // scripts and manifests use @DIR@ without quotes
+		parent = "/tmp"
+	}
+	top, err := os.MkdirTemp(parent, "settle-test-")
+	if err != nil {
+		return "", err
+	}
+	for _, name := range []string{"bin", "case"} {
+		err = errors.Join(err, os.Mkdir(filepath.Join(top, name), 0o755), os.Chmod(filepath.Join(top, name), 0o755))
+	}
+	return top, errors.Join(err, os.Chmod(top, 0o755), os.Symlink(program, filepath.Join(top, "bin", "settle")))
+}
+
+// indent returns the lines of a failure as they stand below the name of its check.
+func indent(text string) (lines string) {
+	for line := range strings.SplitSeq(strings.TrimSpace(text), "\n") {
+		lines += strings.TrimRight("        "+escape.Line(line), " ") + "\n"
+	}
+	return lines
+}
