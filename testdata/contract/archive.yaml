@@ -40,3 +40,9 @@
         - app: {url: "http://127.0.0.1:8000/app.tar", extract_parent: tree, creates: tree/a, username: ci, password: hunter2-of-the-archive}
   secret: hunter2-of-the-archive
   verify: grep -x a tree/a
+
+- name: unpacked by hand
+  setup: mkdir content && echo a >content/a && tar -cf app.tar -C content a
+  by_hand: mkdir tree && tar -xf app.tar -C tree
+  resources: |
+    - archive: [app: {url: "file://@DIR@/app.tar", extract_parent: tree, creates: tree/a}]

@@ -26,3 +26,7 @@
     - file: [x: {path: x, ensure: absent}]
     - block: [a: {path: x, content: more}]
   conflict: [file#x, block#a]
+
+- name: a block that was written by hand
+  by_hand: "printf 'first\\n# BEGIN settle: backends\\na\\n# END settle: backends\\nlast\\n' >hosts"
+  resources: "- block: [backends: {path: hosts, content: a}]"

@@ -34,3 +34,9 @@
     - site: [blog: {}]
     - line: [more: {path: sites/blog, line: more}]
   conflict: [line#more, "file#@DIR@/sites/blog"]
+
+- name: a site that was made by hand
+  files: *folder
+  by_hand: mkdir sites; printf 'port=80\ntoken=none-at-all\n' >sites/blog
+  resources: "- site: [blog: {}]"
+  verify: test ! -e reloaded-blog

@@ -23,3 +23,11 @@
     - exec: [note: {command: touch /tmp/note, creates: /tmp/note, user: daemon}]
   rights: only root may
   verify: test "$(stat -c %U /tmp/note)" = daemon
+
+- name: a path that was made by hand
+  by_hand: touch made
+  resources: |
+    - exec:
+        - make: {command: touch made, creates: made}
+        - count: {command: touch count, refreshonly: true, subscribe: exec#make}
+  verify: test ! -e count

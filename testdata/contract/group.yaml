@@ -1,5 +1,6 @@
 - name: a group with a file
   machine: true
+  shares: group
   resources: |
     - file: [/srv/shared: {ensure: directory, group: crew}]
     - group:
@@ -33,3 +34,9 @@
         - a: {gid: 4100}
         - b: {gid: 4100}
   conflict: [group#a, group#b]
+
+- name: a group that was made by hand
+  machine: true
+  shares: group
+  by_hand: groupadd --gid 4300 handmade
+  resources: "- group: [handmade: {gid: 4300}]"

@@ -1,5 +1,6 @@
 - name: packages in one transaction
   machine: true
+  shares: package
   setup: |
     mkdir -p repo d/DEBIAN
     build() { # name, more fields
@@ -37,3 +38,11 @@
         - nginx: {}
         - web: {package: nginx, ensure: absent}
   conflict: [package#nginx, package#web]
+
+- name: a package that was installed by hand
+  machine: true
+  shares: package
+  files:
+    d/DEBIAN/control: "Package: handmade\nVersion: 1\nArchitecture: all\nMaintainer: t <t@example.org>\nDescription: t\n"
+  by_hand: dpkg-deb -Znone --root-owner-group --build d handmade.deb; dpkg -i handmade.deb
+  resources: "- package: [handmade: {}]"

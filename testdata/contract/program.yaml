@@ -65,3 +65,8 @@
         - web: {number: 80}
         - http: {number: 80}
   conflict: [port#web, port#http]
+
+- name: a setting that was made by hand
+  files: *folder
+  by_hand: mkdir store; echo value=one >store/mine
+  resources: "- setting: [mine: {value: one}]"

@@ -20,3 +20,8 @@
         - a: {helper: "true", directory: server}
         - b: {helper: "true", directory: server}
   conflict: [provision#a, provision#b]
+
+- name: a configuration that was written by hand
+  by_hand: mkdir server; echo identity=node1 >server/server.conf
+  resources: |
+    - provision: [server: {helper: "false", directory: server, creates: server/server.conf}]

@@ -17,7 +17,7 @@
     grep -xF 'baseurl=http://127.0.0.1:9/el/$releasever' /etc/yum.repos.d/other.repo
   drift: ': >/etc/apt/keyrings/settle-vendor.asc'
   pruned: test -z "$(find /etc -name 'settle-*.asc' -o -name vendor.sources -o -name other.repo)"
-  waives: {secret: it refuses a password in its URL}
+  waives: {secret: it refuses a password in its URL, by_hand: it declares the whole text of its own files}
   then:
     - do: sed -i s/stable/testing/ settle.yaml
       shows: ["+Suites: testing"]

@@ -1,5 +1,6 @@
 - name: a unit of its own
   machine: true
+  shares: service
   resources: |
     - file:
         - /etc/systemd/system/contract.service:
@@ -39,3 +40,12 @@
         - ssh: {}
         - ssh.service: {ensure: stopped}
   conflict: [service#ssh, service#ssh.service]
+
+- name: a unit that was started by hand
+  machine: true
+  shares: service
+  by_hand: |
+    printf '[Service]\nExecStart=/bin/sleep infinity\n[Install]\nWantedBy=multi-user.target\n' >/etc/systemd/system/handmade.service
+    systemctl enable --now handmade; systemctl show -p InvocationID handmade >run
+  resources: "- service: [handmade: {enable: true}]"
+  verify: systemctl show -p InvocationID handmade | cmp - run
