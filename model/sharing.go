@@ -7,9 +7,10 @@ import "slices"
 type Sharing struct {
 	Ways     [][]string          // for each declaration, the ids of the instances that lead to it
 	Requires map[string][]string // the ids of the resources that an instance requires, by the id of the instance
-	Siblings map[string][]string // the same for the parts of an enclosing type that it waits for
 	Own      []string            // the ids of the resources and instances that the resource itself, or an item of its lists, requires
-	MayBeOff []int               // the indexes of the ways that may not run for a reason that no edge shows, such as a guard; they lift no requirement
+	// Sure has the declarations that only a failure can keep from running, each with the ids of the resources that
+	// it would wait for if nothing were shared. No other declaration lifts a requirement.
+	Sure [][]string
 }
 
 // ListNeeded returns those upstream resources of resource n that are lacking, and that it cannot do without, in the
@@ -45,10 +46,7 @@ func (s *Sharing) withoutSparing() *Sharing {
 		return nil
 	}
 	strict := *s
-	strict.MayBeOff = make([]int, len(s.Ways))
-	for i := range s.Ways {
-		strict.MayBeOff[i] = i
-	}
+	strict.Sure = nil
 	return &strict
 }
 
@@ -62,7 +60,12 @@ func (s *Sharing) spare(lacking map[string]bool, chosen []string) func(*Resource
 	}
 	isHeld := func(way []string) bool { return slices.ContainsFunc(way, func(id string) bool { return held[id] }) }
 	isOpen := func(way []string) bool { return !isHeld(way) }
-	hasOpenWay := s.hasSureWay(lacking, isOpen)
+	// A resource that is not upstream runs later, and may still be skipped.
+	mayFail := func(on string) bool {
+		isLacking, isUpstream := lacking[on]
+		return isLacking || !isUpstream
+	}
+	hasOpenWay := slices.ContainsFunc(s.Sure, func(awaited []string) bool { return !slices.ContainsFunc(awaited, mayFail) })
 	spared := map[string]bool{} // requirements
 	for _, ofHeld := range []bool{true, false} {
 		for id := range held {
@@ -75,19 +78,4 @@ func (s *Sharing) spare(lacking map[string]bool, chosen []string) func(*Resource
 		isOfHeld := isHeld(on.Instances) && (on.Sharing == nil || !slices.ContainsFunc(on.Sharing.Ways, isOpen))
 		return hasOpenWay && (spared[on.ID()] || isOfHeld) && !slices.Contains(s.Own, on.ID()) && !haveCommon(s.Own, on.Instances)
 	}
-}
-
-// hasSureWay reports whether an open way is sure to run.
-func (s *Sharing) hasSureWay(lacking map[string]bool, isOpen func(way []string) bool) bool {
-	// A requirement that runs after the resource may still be skipped.
-	isUnknown := func(on string) bool { _, isUpstream := lacking[on]; return !isUpstream }
-	mayBeHeld := func(id string) bool {
-		return slices.ContainsFunc(s.Requires[id], isUnknown) || slices.ContainsFunc(s.Siblings[id], isUnknown)
-	}
-	hasOpenWay := false
-	for i, way := range s.Ways {
-		_, mayBeOff := slices.BinarySearch(s.MayBeOff, i)
-		hasOpenWay = hasOpenWay || isOpen(way) && !mayBeOff && !slices.ContainsFunc(way, mayBeHeld)
-	}
-	return hasOpenWay
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/bmatcuk/doublestar/v4"
 
+	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 )
@@ -60,9 +61,6 @@ func (m *Matcher) list(dir string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	if m.listed == nil {
-		m.listed = map[string][]string{}
-	}
-	m.listed[dir] = names
+	m.listed = entry.Put(m.listed, dir, names)
 	return names, nil
 }

@@ -36,10 +36,11 @@ type linker struct {
 	loose   map[*instance][]*instance // those that an instance waits for although they share a resource
 	awaited map[*instance]bool        // the instances in these lists
 
-	siblings       map[string][]string     // as in model.Sharing
-	followsSibling map[*instance]bool      // it requires a part of the instance that declares it
-	requires       map[string][]string     // as in model.Sharing
-	requiredAt     map[*instance]model.Pos // the first reference that has added to them
+	follows    map[*instance][]side // what an instance waits for
+	waits      map[wait][]*resource
+	unsure     []connection            // to instances, with edges that may not tell that these are held back
+	requires   map[string][]string     // as in model.Sharing
+	requiredAt map[*instance]model.Pos // the first reference that has added to them
 }
 
 // link replaces the references to instances and to merged declarations, and adds the edges of instances.
@@ -70,6 +71,7 @@ func (l *lowering) link() {
 			k.linkUse(u)
 		}
 	}
+	k.passRequirementsOn()
 	k.order()
 	k.share()
 	for by := range k.made {
@@ -96,6 +98,9 @@ func (k *linker) replace(links *entry.References, by model.EdgeKind) {
 		typ, _, _ := strings.Cut(item.Text, "#")
 		if k.byName[typ] == nil || len(k.find(item.Text)) == 0 {
 			kept = append(kept, item)
+			if by == model.ByBefore || by == model.ByNotify {
+				k.noteWait(wait{resource: k.byID[item.Text]}, from, true)
+			}
 			continue
 		}
 		for _, to := range k.find(item.Text) {
@@ -205,8 +210,8 @@ func (k *linker) connect(waiting, first side, by model.EdgeKind, at model.Pos) {
 	if isRefresh {
 		k.noteIdleRefresh(waiting.instance, by, at)
 	}
-	k.noteRequired(waiting, first, isRefresh, at)
 	c := connection{waiting, first, at, k.admitLoose(waiting, first, at)}
+	k.noteRequired(c)
 	for _, w := range waiting.members {
 		kind := model.ByRequire
 		if isRefresh && (waiting.instance == nil || isRefreshed(w)) {

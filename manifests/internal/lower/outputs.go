@@ -35,13 +35,14 @@ func (l *lowering) evaluateOutput(key outputs.Key) outputs.Output {
 		return l.describeAbsent(key.Instance)
 	}
 	declared := in.folder.Outputs[slices.IndexFunc(in.folder.Outputs, func(o folders.Output) bool { return o.Name == key.Name })]
-	if declared.IsSecret && (in.Off != "" || len(in.ListWaits()) > 0) { // reports show the values of such an instance too
+	waits := in.ListWaits()
+	if declared.IsSecret && (in.Off != "" || len(waits) > 0) { // reports show the values of such an instance too
 		v, _, _ := l.env.Evaluate(in.frame("outputs"), declared.Value)
 		l.env.Hide(v)
 	}
 	switch {
-	case len(in.ListWaits()) > 0:
-		return outputs.Waiting(in.ListWaits())
+	case len(waits) > 0:
+		return outputs.Waiting(waits)
 	case in.Off != "":
 		return outputs.Output{Absence: in.id + " is " + in.Off, Settings: in.Settings}
 	}

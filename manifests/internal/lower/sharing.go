@@ -6,24 +6,87 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/folders"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
 )
 
 // noteRequired notes the resources of one side as requirements of the other, if that is an instance.
-func (k *linker) noteRequired(waiting, first side, isRefresh bool, at model.Pos) {
-	in := waiting.instance
-	for _, f := range first.members {
-		if in == nil || f.index < 0 || waiting.has(f) {
-			continue
+func (k *linker) noteRequired(c connection) {
+	isPrivate := func(r *resource) bool { return !r.isShared() }
+	if c.first.instance != nil && (c.isLoose || !slices.ContainsFunc(c.first.members, isPrivate)) {
+		k.unsure = append(k.unsure, c)
+	}
+	in := c.waiting.instance
+	if in == nil {
+		for _, f := range c.first.members {
+			k.noteWait(wait{resource: c.waiting.members[0]}, f, true)
 		}
-		if isDeclaredBeside(in, f) {
-			k.followsSibling = entry.Put(k.followsSibling, in, k.followsSibling[in] || !isRefresh)
-			k.siblings = entry.Put(k.siblings, in.id, append(k.siblings[in.id], k.out.IDs[f.index]))
+		return
+	}
+	k.follows = entry.Put(k.follows, in, append(k.follows[in], c.first))
+	for _, f := range c.first.members {
+		isSibling := isDeclaredBeside(in, f)
+		k.noteWait(wait{instance: in}, f, isSibling)
+		if f.index < 0 || c.waiting.has(f) || isSibling {
 			continue
 		}
 		if k.requires[in.id] == nil {
-			k.requiredAt = entry.Put(k.requiredAt, in, at)
+			k.requiredAt = entry.Put(k.requiredAt, in, c.at)
 		}
 		k.requires = entry.Put(k.requires, in.id, append(k.requires[in.id], k.out.IDs[f.index]))
+	}
+}
+
+// wait is an instance or a shared resource that waits for other resources.
+type wait struct {
+	instance *instance
+	resource *resource
+	within   *instance // only its declarations within this instance wait; nil for all
+}
+
+// noteWait notes a resource that w waits for. isLocal says that the edge belongs to the instances of that resource.
+func (k *linker) noteWait(w wait, first *resource, isLocal bool) {
+	if first.index < 0 || first == w.resource || w.instance == nil && (w.resource == nil || !w.resource.isShared()) {
+		return
+	}
+	within := first.instances
+	if !isLocal || first.isShared() || len(within) == 0 {
+		within = []*instance{nil}
+	}
+	for _, w.within = range within {
+		if !first.isShared() || !slices.Contains(k.waits[w], first) {
+			k.waits = entry.Put(k.waits, w, append(k.waits[w], first))
+		}
+	}
+}
+
+// passRequirementsOn lets what waits for an instance wait for its requirements too, where its resources
+// do not pass their failure on: they are shared, so they may run for another instance.
+func (k *linker) passRequirementsOn() {
+	for _, c := range k.unsure {
+		seen := map[*instance]bool{nil: true}
+		for open := []*instance{c.first.instance}; c.first.instance.Base.Edition >= 3 && len(open) > 0; open = open[1:] {
+			if seen[open[0]] {
+				continue
+			}
+			seen[open[0]] = true
+			for _, first := range k.follows[open[0]] {
+				open = append(open, first.instance)
+				k.wishAll(connection{waiting: c.waiting, first: side{members: first.members}, at: c.at})
+			}
+		}
+	}
+}
+
+// wishAll adds the edges of a connection that close no cycle.
+func (k *linker) wishAll(c connection) {
+	if !k.sink.Spend(c.at, budget.References, len(c.waiting.members)*len(c.first.members)) {
+		return
+	}
+	k.noteRequired(c)
+	for _, w := range c.waiting.members {
+		for _, f := range c.first.members {
+			k.wish(w, f, model.ByRequire)
+		}
 	}
 }
 
@@ -94,17 +157,14 @@ func (k *linker) findUnequal(r *resource) *instance {
 }
 
 func (k *linker) describeSharing(r *resource) *model.Sharing {
-	s := &model.Sharing{Ways: make([][]string, len(r.ways)), Requires: k.requires, Siblings: k.siblings}
+	s := &model.Sharing{Ways: make([][]string, len(r.ways)), Requires: k.requires}
 	for i, way := range r.ways {
 		for _, u := range way {
 			s.Ways[i] = append(s.Ways[i], u.instance.id)
 		}
-		// The edges of an instance to one that shares a resource with it do not tell whether it will be skipped.
-		mayBeOff := func(u *use) bool {
-			return u.guard != nil || u.IsUndecided() || len(k.loose[u.instance]) > 0 || k.followsSibling[u.instance]
-		}
-		if r.hasUndecided || slices.ContainsFunc(way, mayBeOff) {
-			s.MayBeOff = append(s.MayBeOff, i)
+		mayBeOff := func(u *use) bool { return u.guard != nil || u.IsUndecided() }
+		if !r.hasUndecided && !slices.ContainsFunc(way, mayBeOff) {
+			s.Sure = append(s.Sure, k.listAwaited(r, way))
 		}
 	}
 	for _, property := range []string{"require", "subscribe", entry.RestartOn} {
@@ -117,6 +177,26 @@ func (k *linker) describeSharing(r *resource) *model.Sharing {
 		}
 	}
 	return s
+}
+
+// listAwaited returns the ids of the resources that one declaration of a shared resource waits for.
+func (k *linker) listAwaited(r *resource, way []*use) (ids []string) {
+	instances := []*instance{nil}
+	for _, u := range way {
+		instances = append(instances, u.instance)
+	}
+	for _, within := range instances {
+		for _, in := range instances {
+			w := wait{instance: in, within: within}
+			if in == nil {
+				w.resource = r
+			}
+			for _, first := range k.waits[w] {
+				ids = append(ids, k.out.IDs[first.index])
+			}
+		}
+	}
+	return ids
 }
 
 // isInner reports whether a reference stands in a type, and names a part of an instance.

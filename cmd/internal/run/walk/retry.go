@@ -97,9 +97,12 @@ func (t *turn) mayGoEarly(r *removal) bool {
 		return false
 	}
 	isMissing := func(n int) bool {
+		if n == t.Index || t.resultOf(n) != nil {
+			return false
+		}
 		successor := &t.Manifest.Resources[n]
 		_, err := os.Lstat(prune.FindOwnPath(successor)) // it may have succeeded at another path
-		return t.resultOf(n) == nil && n != t.Index && (err != nil || !t.HasSucceeded(successor))
+		return err != nil || !t.HasSucceeded(successor)
 	}
 	lacksSuccessor := func(r *schedule.Removal) bool { return slices.ContainsFunc(r.Successors, isMissing) }
 	return r.early == nil && t.resultOf(r.Index) == nil && !lacksSuccessor(r.Removal) && !slices.ContainsFunc(r.Covered, lacksSuccessor) &&
