@@ -26,8 +26,14 @@ func ForAnsible(ctx context.Context, name string) any {
 	if err != nil {
 		return nil
 	}
-	names := reverseInHosts(readText(root, "etc/hosts"), host)
+	return findFullNameForAnsible(ctx, host)
+}
+
+// findFullNameForAnsible returns Ansible's fqdn for a host name, or nil.
+func findFullNameForAnsible(ctx context.Context, host string) any {
+	names := reverseInHosts(readText(os.DirFS("/"), "etc/hosts"), host)
 	if names == nil {
+		var err error
 		if names, err = reverseInDNS(ctx, host); err != nil {
 			return nil
 		}

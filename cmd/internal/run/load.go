@@ -99,7 +99,7 @@ func Load(ctx context.Context, path string, o LoadOptions) *Loaded {
 	o.World.Redact = func() func([]byte, bool) []byte { return l.Redactor.Stream() } // the secrets are known once the manifest is
 	o.guards = &facts.Guards{}
 	l.options, l.facts.Readings = o, o.readings
-	l.decode(ctx)
+	l.decodeWithHostname(ctx)
 	return l
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/graph"
 	"github.com/settle-cm/settle/model/packages"
+	"github.com/settle-cm/settle/model/program"
 )
 
 // Removal is the removal of a leftover, or the purge of a directory. Numbers are indexes of nodes.
@@ -97,6 +98,12 @@ func (s *Schedule) listRemovable() []*prune.Leftover {
 
 // HasProgram reports whether the object of a leftover is none of the kinds that settle removes itself.
 func HasProgram(l *prune.Leftover) bool { return rank(l.Creation) == rankOther }
+
+// RunsProgram reports whether a resource is the program of a type, and neither off nor waiting for a fact.
+func RunsProgram(r *model.Resource) bool {
+	_, waits := r.Spec.(*model.Waiting)
+	return !waits && slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Kind == program.KindOf(r.Type) && ranks[c.Kind] == rankOther })
+}
 
 // listPurged returns the directories that have a purge.
 func (s *Schedule) listPurged() (dirs []int) {

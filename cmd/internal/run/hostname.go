@@ -1,0 +1,58 @@
+package run
+
+import (
+	"context"
+	"os"
+
+	"github.com/settle-cm/settle/cmd/internal/run/schedule"
+	"github.com/settle-cm/settle/model"
+	machine "github.com/settle-cm/settle/providers/facts"
+)
+
+// decodeWithHostname decodes a manifest. If it renames the machine, the facts have the new name from
+// edition 3 on: otherwise its files would get the former name, and change again in the next run.
+func (l *Loaded) decodeWithHostname(ctx context.Context) {
+	host, ansible, usesFacts := l.Source.Host, l.Source.AnsibleFact, false
+	if host != nil {
+		l.Source.Host = func() (map[string]any, error) { usesFacts = true; return host() }
+	}
+	l.decode(ctx)
+	if l.Refused != nil || !usesFacts {
+		return
+	}
+	r := findHostname(l.Whole)
+	present, _ := os.Hostname() // a machine without a name has an empty one
+	if r == nil || r.Name == present {
+		return
+	}
+	if l.Whole.Edition >= 3 && !r.Spec.About().Guarded && !r.IgnoreFailure {
+		next := *l
+		next.Source.Host, next.Source.AnsibleFact = machine.Rename(ctx, r.Name, host, ansible)
+		next.decode(ctx)
+		if next.Refused != nil || hasHostname(next.Whole, r.Name) {
+			*l = next
+			return
+		}
+	}
+	if l.options.Mode == "plan" || l.options.Mode == "apply" {
+		advice := model.Advice{Message: "host.hostname and host.fqdn have the former name until the next run", Suggestion: "apply once more"}
+		l.Report.Warnings = append(l.Report.Warnings, model.Problem{Pos: r.Pos, ID: r.ID(), Advice: advice, Note: true})
+	}
+}
+
+// findHostname returns the resource that names the machine, or nil.
+func findHostname(m *model.Manifest) *model.Resource {
+	for i := range m.Resources {
+		r := &m.Resources[i]
+		if r.Type == "hostname" && schedule.RunsProgram(r) {
+			return r
+		}
+	}
+	return nil
+}
+
+// hasHostname reports whether a manifest gives the machine a name. It may do so only for as long as that has another one.
+func hasHostname(m *model.Manifest, name string) bool {
+	r := findHostname(m)
+	return r != nil && r.Name == name
+}
