@@ -18,6 +18,7 @@ func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Res
 		return *r.early, nil
 	}
 	w.prepare(ctx, &t)
+	w.seen[t.Index] = w.changes.Load()
 	o, rest := w.opts.Act(ctx, t)
 	if rest == nil {
 		w.failOnWarnings(t.Resource, &o)
@@ -61,6 +62,7 @@ func (t *turn) work(ctx context.Context, stage model.Stage) model.Result {
 	t.resumeDaemons(ctx)
 	t.putBack(ctx, t.Index, &t.result)
 	t.noteStaleFact()
+	t.countChange()
 	return t.result
 }
 

@@ -51,13 +51,14 @@ type Walk struct {
 	working  sync.RWMutex   // read by each node that checks or acts; see waitUntilAlone
 	daemons
 	answers
+	looks
 	useCache
 }
 
 // New returns the walk of a schedule.
 func New(s *schedule.Schedule, opts Options) *Walk {
 	w := &Walk{Schedule: s, opts: opts, owners: map[string]func(model.Object) string{}}
-	w.due = map[int]bool{}
+	w.due, w.seen = map[int]bool{}, make([]int64, len(s.Manifest.Resources))
 	for _, typ := range s.Types {
 		w.owners[typ.Name] = func(o model.Object) string { return s.FindOwner(o, typ.Name, false) }
 	}
@@ -87,6 +88,9 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 	w.reportEarly()
 	if err == nil {
 		err = w.walkAgain(ctx)
+	}
+	if err == nil {
+		w.lookAgain(ctx)
 	}
 	return w.mergePurges(), cmp.Or(stop, err)
 }
