@@ -29,6 +29,7 @@ type Leftover struct {
 	Part   string   // the key of a Piece is replaced by a digest
 	Proofs []string // the last one is the newest; there are several after a killed run
 	Backup bool     // the resource had backup: true
+	Found  bool     // as in Creation
 	IsStep bool     // this run removes it, unless its Check keeps it; else Check only tells whether it is gone
 }
 

@@ -42,7 +42,12 @@ func (r *resource) trace(action model.Action) []model.Trace {
 	if action == model.ActionCreate {
 		trace.How = model.TraceCreated
 	}
-	return []model.Trace{trace}
+	if action == model.ActionCreate || len(r.Identity) == 0 {
+		return []model.Trace{trace}
+	}
+	found := trace // counts only without a record of a creation; a later run can then name the former object
+	found.How = model.TraceFound
+	return []model.Trace{trace, found}
 }
 
 // remove returns the step for an object that settle has created, and that has left the manifest.
@@ -94,7 +99,8 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 	c.Notes = r.addNotes(nil, nil, have[saysNote]...)
 	switch {
 	case err == nil && !have.isPresent() && len(have[saysRefuse]) == 0:
-	case !r.Prune:
+	case err == nil && left.Found && r.isRespelled(have):
+	case !r.Prune || left.Found:
 		c.Keep = "its type is never pruned"
 	case err != nil:
 		return nil, err
@@ -109,6 +115,14 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 		return r.converge(ctx, stage, effect, c)
 	}
 	return &c.Change, nil
+}
+
+// isRespelled reports whether declared resources have all of an object, in another spelling.
+func (r *resource) isRespelled(have state) bool {
+	return len(have[saysObject]) > 0 && !slices.ContainsFunc(have[saysObject], func(object string) bool {
+		_, isDeclared := r.declared.Load(object)
+		return !isDeclared
+	})
 }
 
 // findUser says which other resource declares the object in another spelling by now, or one of

@@ -61,6 +61,7 @@ type Records struct {
 
 	declared func() map[string]*model.Resource // those of Whole that are on
 
+	unrecorded func() map[string]bool // see listUnrecordedKinds
 	stamps     stamps
 	dependents func() map[string][]string // see listDependents
 	restarts   func() map[string][]string // see listRestarts
@@ -92,6 +93,7 @@ func Review(opts Options) *Records {
 	p.stamps, p.spared = newStamps(p.Whole, p.Origin, p.Sum), sync.OnceValue(p.listSpared)
 	p.aboveKept, p.ids = sync.OnceValue(p.listAboveKept), sync.OnceValue(p.Whole.ListIDs)
 	p.checkouts = sync.OnceValue(func() map[string]bool { return p.listCheckouts(opts.Creations) })
+	p.unrecorded = sync.OnceValue(func() map[string]bool { return listUnrecordedKinds(p.Whole, opts.Creations) })
 	p.dependents = sync.OnceValue(func() map[string][]string { return listDependents(p.Whole) })
 	p.restarts = sync.OnceValue(func() map[string][]string { return listRestarts(p.Whole) })
 	p.Creations = make([]*model.Creation, 0, len(opts.Creations))
@@ -131,6 +133,8 @@ func (p *Records) review(c *model.Creation, off func() map[string]*model.Resourc
 		return p.reviewOwned(c, h)
 	case c.IsBaseline(), off()[c.ID] != nil && off()[c.ID].Keep:
 		return Dropped(c)
+	case isAdopted(c):
+		return p.reviewAdopted(c)
 	}
 	return p.reviewUnowned(c)
 }
@@ -280,7 +284,7 @@ func (p *Records) explainNoRemoval(l *Leftover) string {
 }
 
 func leftoverOf(c *model.Creation) model.Leftover {
-	return model.Leftover{ID: c.ID, Object: c.Object, Part: c.Part, Proofs: c.Proofs, Backup: c.Backup}
+	return model.Leftover{ID: c.ID, Object: c.Object, Part: c.Part, Proofs: c.Proofs, Backup: c.Backup, Found: c.Found}
 }
 
 // findObjection returns why an object stays although it has no owner, or "".
