@@ -20,6 +20,7 @@ const (
 	TraceCreated                  // it was not there, so settle may remove it later
 	TraceFound                    // settle manages it, and reports it as left behind, but never removes it
 	TraceGone                     // it is removed as declared, and so is its record
+	TracePassed                   // of a removal: what it spares now belongs to this object, which counts as created
 )
 
 // Leftover is something that settle has created, and that no resource owns any more.

@@ -38,7 +38,7 @@ func (r *resource) compare(ctx context.Context, ask model.Ask) (*kit.Change, err
 	}
 	if !r.Absent {
 		for _, object := range have[saysObject] {
-			r.declared.Store(object, r.Name)
+			r.declared.Store(object, r)
 		}
 	}
 	c, err := r.findChange(have)

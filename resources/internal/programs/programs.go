@@ -41,7 +41,7 @@ type kind struct {
 	*program.Type
 	turn sync.Mutex // the system's programs often lock, and fail instead of waiting
 
-	declared sync.Map // by each @object of a present resource: its name
+	declared sync.Map // by each @object of a present resource: that *resource
 }
 
 // Build is a program.Builder, without the guards.
@@ -63,6 +63,7 @@ type resource struct {
 	sensitive bool
 
 	failed      bool     // an attempt of this run has begun to set it, and did not finish
+	spared      []string // in pruning: those of its @object that declared resources have too
 	heldSecrets []string // properties whose value had a secret after the last run
 }
 

@@ -95,7 +95,8 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 		c.Keep = "the identity of its type has changed"
 		return &c.Change, nil
 	}
-	have, err := r.get(ctx, ask)
+	have, passed, err := r.getUnshared(ctx, ask)
+	c.Traces = passed
 	c.Notes = r.addNotes(nil, nil, have[saysNote]...)
 	switch {
 	case err == nil && !have.isPresent() && len(have[saysRefuse]) == 0:
@@ -112,25 +113,49 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 		}
 	}
 	c.Make = func(ctx context.Context, stage model.Stage, effect *model.Effect) error {
-		return r.converge(ctx, stage, effect, c)
+		err := r.converge(ctx, stage, effect, c)
+		effect.Traces = passed
+		return err
 	}
 	return &c.Change, nil
 }
 
 // isRespelled reports whether declared resources have all of an object, in another spelling.
 func (r *resource) isRespelled(have state) bool {
-	return len(have[saysObject]) > 0 && !slices.ContainsFunc(have[saysObject], func(object string) bool {
-		_, isDeclared := r.declared.Load(object)
-		return !isDeclared
-	})
+	return len(have[saysObject]) > 0 && !slices.ContainsFunc(have[saysObject], func(object string) bool { return r.findDeclarer(object) == nil })
+}
+
+// getUnshared asks get about a leftover. If declared resources have some of its @object too, it asks
+// again and tells the program to spare them. These resources then take over what settle has created.
+func (r *resource) getUnshared(ctx context.Context, ask model.Ask) (have state, passed []model.Trace, err error) {
+	r.spared = nil
+	have, err = r.get(ctx, ask)
+	for _, object := range have[saysObject] {
+		if declarer := r.findDeclarer(object); declarer != nil && have.isPresent() {
+			trace := declarer.trace(model.NoAction)[0]
+			trace.How = model.TracePassed
+			r.spared, passed = append(r.spared, object), append(passed, trace)
+		}
+	}
+	if len(r.spared) > 0 {
+		have, err = r.get(ctx, ask)
+	}
+	return have, passed, err
+}
+
+// findDeclarer returns the present resource that has printed an @object, or nil.
+func (k *kind) findDeclarer(object string) *resource {
+	found, _ := k.declared.Load(object)
+	declarer, _ := found.(*resource)
+	return declarer
 }
 
 // findUser says which other resource declares the object in another spelling by now, or one of
 // its paths. It returns "" when none does.
 func (r *resource) findUser(ask model.Ask, left model.Leftover, have state) string {
 	for _, object := range have[saysObject] {
-		if name, ok := r.declared.Load(object); ok {
-			return r.env.Redact.Redact(fmt.Sprintf("%s#%s declares it in another spelling", r.Type.Name, name))
+		if other := r.findDeclarer(object); other != nil {
+			return r.env.Redact.Redact(fmt.Sprintf("%s#%s declares it in another spelling", r.Type.Name, other.Name))
 		}
 	}
 	for i := 0; ask.Owner != nil && i < len(r.Owns); i++ {

@@ -49,8 +49,15 @@ func (r *removal) wait(id, verb string) model.Result {
 	return model.Result{ID: r.resource.ID(), Status: model.Skipped, RootCause: id, Reason: "its removal waits, because " + id + " " + verb}
 }
 
-func (r *removal) gone() []model.Trace {
-	return []model.Trace{{Object: r.Of.Object, Part: r.Of.Part, How: model.TraceGone}}
+// gone returns the traces of a finished removal, with those of the type's that hand something over.
+func (r *removal) gone(ofType ...model.Trace) (traces []model.Trace) {
+	for _, t := range ofType {
+		if t.How == model.TracePassed {
+			t.How = model.TraceCreated
+			traces = append(traces, t)
+		}
+	}
+	return append(traces, model.Trace{Object: r.Of.Object, Part: r.Of.Part, How: model.TraceGone})
 }
 
 // Check asks the type whether the object is there, and whether it may go.
@@ -62,6 +69,7 @@ func (r *removal) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		return model.Decision{Reason: "another resource has taken it over", Traces: r.gone()}, nil
 	}
 	d, err := r.Spec.Check(ctx, ask)
+	traces := d.Traces
 	d.Traces, d.LastState, r.inUse = nil, "", ""
 	if err == nil && d.Act && d.Keep == "" {
 		r.inUse, err = r.walk.findUse(ctx, ask, r)
@@ -72,7 +80,7 @@ func (r *removal) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	case d.Keep != "":
 		d = model.Decision{Keep: d.Keep, Reason: "kept: " + d.Keep, Warnings: d.Warnings, Notes: d.Notes}
 	case isGone(&d):
-		d.Reason, d.Traces = "is gone already", r.gone()
+		d.Reason, d.Traces = "is gone already", r.gone(traces...)
 	case d.Act:
 		d.Reason = "no longer in the manifest"
 		if !strings.Contains(ask.ID, r.Of.Name) {
@@ -103,9 +111,10 @@ func (r *removal) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	if r.stopped != nil {
 		effect.Began, effect.Unchanged = true, false
 	}
+	traces := effect.Traces
 	effect.Traces, effect.LastState = nil, ""
 	if err == nil && !effect.Unchanged {
-		effect.Traces, effect.Reason, r.undo = r.gone(), "", effect.Undo
+		effect.Traces, effect.Reason, r.undo = r.gone(traces...), "", effect.Undo
 	}
 	return effect, err
 }
