@@ -12,6 +12,7 @@ import (
 var appTools = []serverTool{
 	{name: byScript, apply: "sh /share/script.sh"},
 	{name: settled, apply: "/share/settle apply --var repository=/var/lib/origin/shop.git /share/settle.yaml"},
+	{name: released, apply: "/share/released apply --var repository=/var/lib/origin/shop.git /share/released.yaml"},
 	{name: "ansible", peer: true, apply: "ansible-playbook -c local -i localhost, /share/play.yml"},
 	{name: withMitogen, peer: true, apply: mitogenEnv + "ansible-playbook -c local -i localhost, /share/play.yml"},
 }
@@ -23,7 +24,7 @@ func appCases() []benchCase {
 	step := func(name, what string, tools []serverTool, prepare func(*server) error) benchCase {
 		return benchCase{name, what, []int{1}, func(l *lab, _ int) (list []program, _ error) {
 			for _, tool := range tools {
-				if tool.peer && !l.hasPeer(tool.name) {
+				if tool.peer && !l.hasPeer(tool.name) || tool.name == released && l.quick {
 					continue
 				}
 				if servers[tool.name] == nil {
@@ -53,6 +54,9 @@ func (s *server) resetApp() error {
 			err = errors.Join(readErr, s.write(filepath.Base(paths[i]), string(text)))
 		}
 	}
+	if err == nil && s.tool.name == released {
+		err = s.shareRelease()
+	}
 	if err != nil {
 		return err
 	}
@@ -67,6 +71,14 @@ func (s *server) resetApp() error {
 	}
 	// The first service would start sysinit.target, which empties /tmp under a running Mitogen.
 	return s.shell("systemctl start sysinit.target && DEBIAN_FRONTEND=noninteractive " + install + needs + " && sh /share/prepare.sh")
+}
+
+// shareRelease gives the machine the last release, and the manifest in an edition which that reads.
+func (s *server) shareRelease() error {
+	if _, err := s.addRelease([]program{{name: settled, argv: []string{"settle"}}}); err != nil {
+		return err
+	}
+	return s.shell("sed 's/^edition: 3/edition: 2/' /share/settle.yaml >/share/released.yaml")
 }
 
 // convergeApp makes sure that the tool has set up its server, and has done all of the work.

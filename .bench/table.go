@@ -150,6 +150,7 @@ const sshLogins = "ssh HOST true"
 var bars = []bar{
 	against("app-first", settled, byScript, 1.5),
 	against("app-converged", settled, withMitogen, 0.1),
+	against("app-converged", settled, released, 1.05),
 	most("app-converged", "seconds", wall, 1),
 	against("programs", settled, inGo, 1.3),
 	against("server-first", settled, byScript, 1.5),
