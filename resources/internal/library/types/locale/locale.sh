@@ -5,13 +5,54 @@ set -eu
 name=$SETTLE_PROP_name list=/etc/locale.gen settings=/etc/locale.conf
 [ ! -e /etc/debian_version ] || settings=/etc/default/locale
 
-# The C library calls en_US.UTF-8 and en_US.utf8 the same. find_entry FILE… prints the lines of the locale.
-same='function key(n, at, set) { at = index(n ".", "."); set = tolower(substr(n, at)); gsub(/-/, "", set); return substr(n, 1, at - 1) set } BEGIN { want = key(ENVIRON["SETTLE_PROP_name"]) }'
-find_entry() { cat "$@" 2>/dev/null | awk "$same"' key($1) == want { print; exit }'; }
+# The C library calls en_US.UTF-8 and en_US.utf8 the same, so names are compared by their key.
+# The entry "eo UTF-8" also generates eo.utf8: that is its full name.
+# shellcheck disable=SC2016 # the text is for awk
+same='
+  function key(n, at, set) { at = index(n ".", "."); set = tolower(substr(n, at)); gsub(/-/, "", set); return substr(n, 1, at - 1) set }
+  function full(n, set, at) { at = index(n "@", "@"); return key(index(n, ".") ? n : substr(n, 1, at - 1) "." set substr(n, at)) }
+  BEGIN { want = key(ENVIRON["SETTLE_PROP_name"]) }'
+
+# find_entry FILE… prints the line of the locale.
+find_entry() {
+  cat "$@" 2>/dev/null | awk "$same"'
+    key($1) == want { line = $0; exit }
+    NF == 2 && full($1, $2) == want { line = $0 }
+    END { if (line) print line }'
+}
 find_supported() { find_entry /usr/local/share/i18n/SUPPORTED /usr/share/i18n/SUPPORTED; }
 is_built_in() { case $name in C | C.* | POSIX) true ;; *) false ;; esac }
 read_default() { sed -n 's/^ *LANG=//p' $settings 2>/dev/null | tail -n 1 | tr -d "\"'"; }
 is_default() { [ -n "$(read_default | find_entry -)" ]; }
+
+# list_names prints each installed name of the locale: short, full, and aliases such as german.
+# A name that has another line in locale.gen belongs to that line.
+list_names() {
+  entry=$(find_entry $list)
+  {
+    echo "entry ${entry:-$(find_supported)}"
+    sed 's/^/listed /' $list 2>/dev/null
+    sed 's/^/alias /' /usr/share/locale/locale.alias 2>/dev/null
+    locale -a | sed 's/^/installed /'
+  } | awk "$same"'
+    $1 == "entry" { ours[want] = 1; own = key($2); if (NF == 3) ours[own] = ours[full($2, $3)] = 1 }
+    $1 == "listed" && $2 !~ /^#/ && key($2) != own { ours[key($2)] = ours[full($2, $3)] = 0; ours[want] = 1 }
+    $1 == "alias" && ours[key($3)] { ours[key($2)] = 1 }
+    $1 == "installed" && ours[key($2)] { print $2 }'
+}
+
+get_absent() {
+  case $(locale -a) in *"${name%%[.@]*}"*) names=$(list_names) ;; *) names= ;; esac
+  [ -n "$names" ] || { echo ensure=absent && return; }
+  echo ensure=present
+  for installed in $names; do
+    if (SETTLE_PROP_name=$installed && is_default); then
+      echo "@refuse=$name is the default in $settings: make another locale the default first" && return
+    elif is_built_in || [ -d "/usr/lib/locale/$installed" ]; then
+      echo "@refuse=$name is not generated, but comes with a package: remove that package instead" && return
+    fi
+  done
+}
 
 check_name() {
   if [ ! -e /etc/debian_version ] && [ ! -e $list ]; then
@@ -24,17 +65,15 @@ check_name() {
 }
 
 get() {
-  if [ -z "$(locale -a | find_entry -)" ]; then
+  installed=$(locale -a | find_entry -)
+  if [ -z "$installed" ]; then
     echo ensure=absent
-    [ "$SETTLE_PROP_ensure" = absent ] || check_name
+    check_name
     return
   fi
   echo ensure=present
-  if [ "$SETTLE_PROP_ensure" = absent ]; then
-    ! is_default || echo "@refuse=$name is the default in $settings: make another locale the default first"
-    return
-  fi
-  if [ -e $list ] && ! is_built_in && [ -z "$(find_entry $list)" ] && [ -n "$(find_supported)" ]; then
+  # locale-gen empties the archive, and leaves the directories of packages.
+  if [ -e $list ] && ! is_built_in && [ ! -d "/usr/lib/locale/$installed" ] && [ -z "$(find_entry $list)" ] && [ -n "$(find_supported)" ]; then
     echo "@drift=$list lacks it, so the next locale-gen would drop it"
   fi
   if [ "${SETTLE_PROP_default-}" = true ] && ! is_default; then
@@ -65,14 +104,14 @@ make_default() {
 }
 
 case $1 in
-get) get ;;
+get) if [ "$SETTLE_PROP_ensure" = absent ]; then get_absent; else get; fi ;;
 set)
   generate
   [ "${SETTLE_PROP_default-}" != true ] || is_default || make_default
   ;;
 remove)
-  entry=$(find_entry $list)
+  names=$(list_names) entry=$(find_entry $list)
   [ -z "$entry" ] || sed --follow-symlinks -i "s/^$entry\$/# &/" $list
-  localedef --delete-from-archive "$(locale -a | find_entry -)"
+  for installed in $names; do localedef --delete-from-archive "$installed"; done
   ;;
 esac
