@@ -3,7 +3,7 @@
   shares: settings
   setup: |
     update-alternatives --install /usr/local/bin/say say /bin/true 90
-    update-alternatives --install /usr/local/bin/say say /bin/echo 10
+    update-alternatives --install /usr/local/bin/say say /bin/echo 10 --slave '/usr/local/bin/say too' say2 /bin/sh
     cp /bin/echo '/opt/it'\''s 100% $own'
   resources: |
     - alternative:
@@ -19,4 +19,17 @@
     - {do: "sed -i 's/priority: 7/priority: 8/' settle.yaml", shows: [priority 7 → 8]}
     - {do: "sed -i s,/bin/echo,/bin/cat, settle.yaml", refused: /bin/cat is no choice for say}
     - {do: "sed -i s,/bin/cat,/bin/echo, settle.yaml", stable: true}
+    - do: "sed -i 's,/bin/echo,&\\, link: /usr/local/bin/say\\, priority: 95,' settle.yaml"
+      shows: [priority 10 → 95]
+      verify: test '/usr/local/bin/say too' -ef /bin/sh
+    - {do: sed -i s/95/99/ settle.yaml, shows: [priority 95 → 99]}
   pruned: test "$(readlink /etc/alternatives/say)" = /bin/true
+
+- name: a choice that was made by hand
+  machine: true
+  shares: settings
+  resources: |
+    - alternative: [chosen: {path: /bin/echo, link: /usr/local/bin/chosen, priority: 7}]
+  by_hand: |
+    update-alternatives --install /usr/local/bin/chosen chosen /bin/echo 7
+    update-alternatives --set chosen /bin/echo
