@@ -41,7 +41,23 @@
   then:
     - {do: sed -i s/of-debconf/of-debconf-2/ settle.yaml, stable: true}
     - {do: "sed -i 's/value: true/value: maybe/' settle.yaml", refused: the value of a boolean is true or false}
-    - {do: "sed -i 's/value: maybe/value: false/' settle.yaml", shows: [value true → false], verify: debconf-show other | grep false}
+    - {do: "sed -i 's/value: maybe/value: No/' settle.yaml", shows: [value true → No], verify: debconf-show other | grep false}
+    - resources: |
+        - debconf: [asker/title: {value: "two\nlines"}]
+      shows: [dpkg-reconfigure -f noninteractive asker]
+      verify: dpkg-reconfigure -f noninteractive asker; test "$(sed -n 1p /etc/asker)" = two
+    - do: |
+        echo "resources: [debconf: [asker/title: {value: 'two\\\\nlines'}]]" >old.yaml
+        /share/settle plan --no-state --strict --detailed-exitcode old.yaml | grep 'as a line break'
+        { echo 'edition: 3'; cat old.yaml; } >settle.yaml
+      refused: as a line break
     - {resources: "- debconf: [asker/password: {value: open}]", refused: give password instead of value}
-    - {resources: "- debconf: [other/wanted: {value: false, kind: boolean}]", do: /share/settle apply --prune, stable: true}
+    - {resources: "- debconf: [other/wanted: {value: false, kind: boolean}]", do: /share/settle apply --prune, stable: true, verify: debconf-show other | grep false}
   kept: [debconf#other/wanted]
+
+- name: an answer that was given by hand
+  machine: true
+  shares: settings
+  resources: |
+    - debconf: [other/given: {value: yes, kind: boolean}]
+  by_hand: echo other other/given boolean true | debconf-set-selections

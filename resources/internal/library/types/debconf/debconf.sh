@@ -12,11 +12,24 @@ read_answer() {
     is && /^Value:/ { print "value=" substr($0, 8); exit }' "$1"
 }
 
+is_installed() { dpkg-query -W -f '${db:Status-Status}\n' "$SETTLE_PROP_package" 2>/dev/null | grep -qx installed; }
+
+# debconf stores a line break as \n, and has no escape for these two characters.
+check_backslash() {
+  case $1 in
+  *\\n*)
+    [ "${SETTLE_EDITION:-1}" -ge 3 ] && saying=refuse || saying=note
+    printf '@%s=debconf reads \\n in an answer as a line break: if that is meant, write a real one\n' "$saying"
+    ;;
+  esac
+}
+
 get_password() {
-  if dpkg-query -W -f '${db:Status-Status}\n' "$SETTLE_PROP_package" 2>/dev/null | grep -qx installed; then
+  if is_installed; then
     printf 'ensure=present\n@same=password\n'
     return
   fi
+  check_backslash "$SETTLE_PROP_password"
   answer=$(read_answer $database/passwords.dat)
   case $answer in
   '') echo ensure=absent ;;
@@ -25,13 +38,31 @@ get_password() {
   esac
 }
 
+get_value() {
+  check_backslash "$SETTLE_PROP_value"
+  ! grep -qsxF "Name: $SETTLE_PROP_name" $database/passwords.dat || echo '@refuse=the question asks for a password: give password instead of value'
+  answer=$(read_answer $database/config.dat)
+  case $answer in
+  "value=$value") printf 'ensure=present\n@same=value\n' && return ;;
+  '') echo ensure=absent ;;
+  *) printf 'ensure=present\n%s\n' "$answer" ;;
+  esac
+  ! is_installed ||
+    echo "@note=$SETTLE_PROP_package is installed, and reads the answer only when it is configured again: notify a refreshonly exec with dpkg-reconfigure -f noninteractive $SETTLE_PROP_package"
+}
+
+# The value as debconf stores it.
+value=${SETTLE_PROP_value-}
+case $SETTLE_PROP_kind:$value in
+boolean:[tTyY]*) value=true ;;
+boolean:*) value=false ;;
+*'
+'*) value=$(printf '%s\n' "$value" | awk '{ printf "%s%s", (NR > 1 ? "\\n" : ""), $0 }') ;;
+esac
+
 case $1:${SETTLE_PROP_password+secret} in
 get:secret) get_password ;;
-get:)
-  answer=$(read_answer $database/config.dat)
-  if [ -n "$answer" ]; then printf 'ensure=present\n%s\n' "$answer"; else echo ensure=absent; fi
-  ! grep -qsxF "Name: $SETTLE_PROP_name" $database/passwords.dat || echo '@refuse=the question asks for a password: give password instead of value'
-  ;;
+get:) get_value ;;
 set:secret) printf '%s %s password %s\n' "$SETTLE_PROP_package" "$SETTLE_PROP_name" "$SETTLE_PROP_password" | debconf-set-selections ;;
-set:) printf '%s %s %s %s\n' "$SETTLE_PROP_package" "$SETTLE_PROP_name" "$SETTLE_PROP_kind" "$SETTLE_PROP_value" | debconf-set-selections ;;
+set:) printf '%s %s %s %s\n' "$SETTLE_PROP_package" "$SETTLE_PROP_name" "$SETTLE_PROP_kind" "$value" | debconf-set-selections ;;
 esac
