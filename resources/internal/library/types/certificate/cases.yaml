@@ -10,7 +10,9 @@
   drift: chmod 604 tls/it*
   then:
     - {do: rm tls/it*, shows: [does not belong to the key]}
-    - {do: "sed -i 's/key_type: ec/key_type: rsa/' settle.yaml", refused: a key is never replaced}
+    - {do: "sed -i 's/key_type:/owner: no-such, &/' settle.yaml", refused: the user no-such does not exist}
+    - {do: "sed -i 's/owner:/group:/' settle.yaml", refused: the group no-such does not exist}
+    - {do: "sed -i 's/group: no-such, key_type: ec/key_type: rsa/' settle.yaml", refused: a key is never replaced}
     - do: "sed -i 's/key_type: rsa/days: 90/; s/names: .*\\]/names: [new.example.test]/' settle.yaml"
       shows: [days 365 → 90, new.example.test]
       verify: openssl verify -CAfile tls/shop.crt -verify_hostname new.example.test tls/shop.crt
@@ -23,8 +25,31 @@
     - {do: sed -i s/new.example.org/new.example.test/ settle.yaml, stable: true}
   kept: [certificate#shop]
 
+- name: a key behind a closed directory
+  machine: true
+  shares: settings
+  setup: useradd keyholder; install -d -m 710 -g daemon private
+  resources: |
+    - certificate: [a: {names: [a], path: "@DIR@/a.crt", key: "@DIR@/private/a.key", key_type: ec, owner: keyholder, group: keyholder}]
+  shows: [the user keyholder cannot enter, the group keyholder cannot enter]
+  verify: "! runuser -u keyholder -- cat private/a.key"
+  then:
+    - do: |
+        sed -i '1i edition: 3' settle.yaml
+        /share/settle plan | grep -i '^warning.*keyholder'
+        usermod -aG daemon keyholder
+      stable: true
+      verify: runuser -u keyholder -- test -r private/a.key; ! /share/settle plan | grep -i ^warning
+
 - name: two certificates in one file
   resources: |
     - certificate: [a: {names: [a]}]
     - file: [/etc/ssl/certs/a.crt: {content: x}]
   conflict: [certificate#a, file#/etc/ssl/certs/a.crt]
+
+- name: a certificate that was made by hand
+  resources: |
+    - certificate: [shop: {names: [shop.example.test, "2001:db8::1"], path: "@DIR@/shop.crt", key: "@DIR@/shop.key", key_type: ec}]
+  by_hand: |
+    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout shop.key -out shop.crt -days 400 -subj /CN=shop \
+      -addext 'subjectAltName=DNS:shop.example.test,IP:2001:db8::1'

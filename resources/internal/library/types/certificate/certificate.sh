@@ -13,6 +13,7 @@ is_address() { case $1 in *:*) true ;; *[!0-9.]*) false ;; *) true ;; esac }
 # openssl prints an IPv6 address in its own spelling, so the declared ones are tried against the certificate.
 list_names() {
   all=$(field '/^ *\(DNS\|IP Address\):/ { s/^ *//; s/, /\n/g; p; }' | sed 's/^DNS://; s/^IP Address://')
+  case $all$SETTLE_PROP_names in *:*) ;; *) echo "$all" && return ;; esac
   matching=$(for name in $(echo "$SETTLE_PROP_names" | grep :); do
     openssl x509 -in "$path" -noout -checkip "$name" | grep -q NOT || echo "$name"
   done)
@@ -36,6 +37,45 @@ describe_key() {
   }
 }
 
+# check_account PROPERTY DATABASE KIND NAME refuses an owner or a group that does not exist.
+check_account() {
+  case $4 in
+  *[!0-9]*) getent "$2" -- "$4" >/dev/null || printf '@refuse=the %s %s does not exist: declare it, or correct %s\n@waits=%s %s\n' "$3" "$4" "$1" "$3" "$4" ;;
+  esac
+}
+
+# is_shut_out USER[:GROUP] asks the kernel, which also knows the ACLs. chroot exits with 125 when it cannot ask.
+is_shut_out() {
+  chroot --userspec="$1" / test -x "$directory" 2>/dev/null
+  [ $? = 1 ]
+}
+
+is_group_shut_out() {
+  is_shut_out "65534:$1" || return 1
+  members=$(getent group -- "$1" | cut -d : -f 1,4 | tr :, '  ') # with the user of its name
+  for member in $members; do
+    ! id -- "$member" >/dev/null 2>&1 || is_shut_out "$member" || return 1
+  done
+}
+
+# check_access says when a directory keeps the owner or the group from the key, as Debian's /etc/ssl/private does.
+# That may be meant: a service can read the key as root, or get a group from its unit.
+check_access() {
+  directory=${key%/*}
+  while [ -n "$directory" ] && [ ! -d "$directory" ]; do directory=${directory%/*}; done
+  [ "$USER" = root ] && [ -n "$directory" ] || return 0
+  [ "${SETTLE_EDITION:-1}" -ge 3 ] && saying=warning || saying=note
+  advice="cannot enter $directory, so it cannot read the key: set key to a path in another directory"
+  case ${SETTLE_PROP_owner:-root} in
+  root | 0) ;;
+  *) ! is_shut_out "$SETTLE_PROP_owner" || printf '@%s=the user %s %s\n' "$saying" "$SETTLE_PROP_owner" "$advice" ;;
+  esac
+  case ${SETTLE_PROP_group:-root} in
+  root | 0) ;;
+  *) ! is_group_shut_out "$SETTLE_PROP_group" || printf '@%s=the group %s %s\n' "$saying" "$SETTLE_PROP_group" "$advice" ;;
+  esac
+}
+
 # judge: sets "stale" to the reason for a new certificate, or to nothing.
 judge() {
   text=$(openssl x509 -in "$path" -noout -subject -dates -ext subjectAltName -pubkey 2>&1) || refuse "$path holds no certificate: move it away"
@@ -50,6 +90,9 @@ judge() {
 
 get() {
   public=
+  check_account owner passwd user "${SETTLE_PROP_owner-}"
+  check_account group group group "${SETTLE_PROP_group-}"
+  check_access
   if [ -e "$key" ]; then describe_key; else printf '@same=%s\n' key_type owner group; fi
   [ -e "$path" ] || [ -L "$path" ] || { echo ensure=absent && return; }
   echo ensure=present
@@ -67,7 +110,7 @@ get() {
   printf '@same=%s\n' names days
 }
 
-is_ours() { field '/^subject=/p' | grep -qF "$mark"; }
+is_ours() { case ${text%%notBefore=*} in *"$mark"*) true ;; *) false ;; esac }
 
 make_key() {
   mkdir -p "${key%/*}"

@@ -9,7 +9,7 @@ vars:
   days: {type: int, default: 365, description: how long a certificate is valid}
   renew_days: {type: int, default: 30, compare: false, description: how many days before its end it is made anew}
   owner: {type: string, description: the owner of the key}
-  group: {type: string, description: a group that may read the key}
+  group: {type: string, description: "a group that may read the key. On Debian, only the group ssl-cert can enter the default directory of the key"}
   ensure: {enum: [present]}
 check:
   - {that: 'len(var.names) > 0', message: "names is empty"}
@@ -18,4 +18,5 @@ check:
 program: certificate.sh
 identity: [path]
 owns: ["${var.path}", "${var.key}"]
-after: [package#openssl, "user#${var.owner}", "group#${var.group}"]
+after: [package#openssl]
+needs: {users: "${var.owner ?? nil}", groups: "${var.group ?? nil}", programs: openssl}
