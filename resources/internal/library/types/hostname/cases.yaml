@@ -18,3 +18,10 @@
   resources: |
     - hostname: [a: {}, b: {}]
   conflict: [hostname#a, hostname#b]
+
+- name: a name that was set by hand
+  machine: true
+  shares: settings
+  resources: |
+    - hostname: [web1.example.test: {}]
+  by_hand: hostname web1.example.test; printf '# by hand\nweb1.example.test' >/etc/hostname

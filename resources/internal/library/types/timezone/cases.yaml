@@ -17,9 +17,18 @@
     - resources: |
         - timezone: [Etc/GMT+3: {}]
       verify: test "$(date +%z)" = -0300
+    - {resources: "- timezone: [UTC: {}]", do: ln -sf /usr/share/zoneinfo/Etc/UTC /etc/localtime; echo Etc/UTC >/etc/timezone, stable: true, verify: test "$(date +%z)" = +0000}
     - {resources: "  []", do: /share/settle apply --prune, stable: true}
 
 - name: two zones
   resources: |
     - timezone: [UTC: {}, Asia/Tokyo: {}]
   conflict: [timezone#UTC, timezone#Asia/Tokyo]
+
+- name: a zone that was set by hand
+  machine: true
+  shares: settings
+  resources: |
+    - timezone: [Asia/Tokyo: {}]
+  packages: tzdata
+  by_hand: ln -sf ../usr/share/zoneinfo/Asia/Tokyo /etc/localtime; echo Asia/Tokyo >/etc/timezone

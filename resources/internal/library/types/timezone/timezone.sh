@@ -13,7 +13,10 @@ get() {
   fi
   echo ensure=present
   if link=$(readlink /etc/localtime); then
-    printf 'name=%s\n' "${link##*zoneinfo/}"
+    case ${link##*zoneinfo/} in
+    "Etc/$zone" | "${zone#Etc/}") echo @same=name ;; # installers write Etc/UTC, and timedatectl UTC
+    *) printf 'name=%s\n' "${link##*zoneinfo/}" ;;
+    esac
   elif cmp -s /etc/localtime "$zones/$zone"; then
     echo @same=name
   else
@@ -30,6 +33,7 @@ get) get ;;
 set)
   ln -sfn "$zones/$zone" /etc/.localtime.settle-new
   mv -T /etc/.localtime.settle-new /etc/localtime
+  ! command -v restorecon >/dev/null || restorecon /etc/localtime # SELinux has labelled the link by its former name
   [ ! -f /etc/timezone ] || echo "$zone" >/etc/timezone
   ;;
 esac
