@@ -1,4 +1,4 @@
-# The devices are those of the host, so the cases mount no disk and switch no swap on.
+# The devices are those of the host, so the cases mount no disk and switch no swap on. testdata/kernel does.
 - name: a file system, a bind mount and swap
   machine: true
   shares: settings
@@ -35,6 +35,51 @@
   pruned: |
     test "$(cat /etc/fstab | xargs)" = '# ours proc /proc proc defaults 0 0'
     test -z "$(ls /mnt/it*)" && test -e /srv/two/name
+
+# A tmpfs with the name of a device stands in for a disk.
+- name: mounts that were made by hand
+  machine: true
+  shares: settings
+  edition: 3
+  by_hand: |
+    mkdir -p /srv/hand/cache /srv/disk
+    echo 'tmpfs /srv/hand/cache/ tmpfs defaults,mode=0777,noatime,size=1m' >>/etc/fstab
+    mount /srv/hand/cache; mount -t tmpfs /dev/disk9 /srv/disk
+  resources: |
+    - mount:
+        - /srv/hand/cache: {source: tmpfs, fstype: tmpfs, options: "noatime,size=1m,mode=0777"}
+  verify: findmnt /srv/hand/cache
+  then:
+    - do: |
+        refuses() {
+          echo "{edition: $1, resources: [mount: [$2]]}" >wrong.yaml
+          /share/settle apply --no-state wrong.yaml >output 2>&1 && exit 1
+          tr -s ' \n' ' ' <output | grep "$3"; ! grep dmesg output && ! grep /srv/disk /etc/fstab
+        }
+        refuses 2 '/srv/disk: {source: /dev/disk9, fstype: ext4}' 'of type tmpfs, not ext4'
+        refuses 2 '/srv/disk: {source: /dev/disk9}' '/srv/disk: special device /dev/disk9 does not exist'
+        refuses 2 '/srv/disk2: {source: tmpfs, fstype: tmpfs, options: sise=1m, mounted: false}' 'would stop the next boot'
+        refuses 3 '/srv/disk2: {source: /srv/none, options: bind, mounted: false}' '/srv/none does not exist'
+        umount /srv/disk
+      stable: true
+    - do: sed -i 's/noatime,size=1m,mode=0777/mode=0700/' settle.yaml
+      verify: test "$(stat -c %a /srv/hand/cache)" = 700 && ! findmnt -no OPTIONS /srv/hand/cache | grep -e noatime -e size=1024k
+    - {do: "mount -o remount,noexec /srv/hand/cache", shows: [it is mounted with noexec]}
+    - do: |
+        echo '    - /srv/hand: {source: tmpfs, fstype: tmpfs}' >>settle.yaml
+        echo '    - /srv/view: {source: /srv/hand/cache, options: bind}' >>settle.yaml
+        /share/settle apply 2>&1 | tr -s ' \n' ' ' | grep 'and the mount at /srv/hand/cache'
+      stable: true
+      verify: |
+        test "$(stat -c %a /srv/hand/cache) $(grep -o '/srv/hand[/a-z]*' /etc/fstab | xargs)" = '700 /srv/hand /srv/hand/cache /srv/hand/cache'
+    - do: |
+        sed -i 's/options: bind/&, unmounted: true/' settle.yaml
+        echo '    - /srv/once: {source: tmpfs, fstype: tmpfs, fstab: false}' >>settle.yaml
+      shows: [it is mounted]
+      verify: grep /srv/view /etc/fstab && findmnt /srv/once && ! findmnt /srv/view && ! grep /srv/once /etc/fstab
+    - resources: "- mount: [/srv/hand/cache: {ensure: absent}]"
+      verify: "! grep ' /srv/hand/cache' /etc/fstab"
+  pruned: "! findmnt /srv/once && ! grep -e /srv/hand -e /srv/view /etc/fstab"
 
 - name: a file in the place of a mount
   resources: |

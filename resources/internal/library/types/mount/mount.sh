@@ -1,142 +1,234 @@
 #!/bin/sh
 # /etc/fstab changes only after the mount has worked, so that a mistake cannot stop the next boot.
 # shellcheck disable=SC2154 # settle sets SETTLE_PROP_*
-set -eu
+# shellcheck source-path=SCRIPTDIR
+set -euf
+IFS=,
+here=${0%/*} edition=${SETTLE_EDITION-2}
 point=$SETTLE_PROP_name source=${SETTLE_PROP_source-} fstype=$SETTLE_PROP_fstype options=$SETTLE_PROP_options
-command -v findmnt >/dev/null || { echo "findmnt is missing: install the package util-linux" >&2 && exit 1; }
+# The records of 0.3 lack these two properties.
+unmounted=${SETTLE_PROP_unmounted-false} in_fstab=${SETTLE_PROP_fstab-true}
+if [ "$unmounted" = true ]; then manages_mount=false; else manages_mount=$SETTLE_PROP_mounted; fi
+# The kernel respells options, so a mount without fstab has an entry too, in a table that ends with the boot.
+if [ "$in_fstab" = true ]; then table=/etc/fstab; else table=/run/settle-mounts; fi
+. "$here/options.sh"
+. "$here/boot.sh"
 
+fail() { printf '%s\n' "$1" >&2 && exit 1; }
 escape() { printf '%s\n' "$1" | sed 's/\\/\\134/g; s/ /\\040/g; s/\t/\\011/g; s/^#/\\043/'; }
-unescape() { sed 's/\\040/ /g; s/\\011/\t/g; s/\\043/#/g; s/\\134/\\/g'; }
-has() { case ,$1, in *,"$2",*) true ;; *) false ;; esac }
 is_swap() { [ "$fstype" = swap ]; }
 is_bind() { has "$options" bind || has "$options" rbind; }
 
-# fstab PROGRAM: runs awk with "is" true in the lines of this resource.
-fstab() {
-  KEY=$(escape "$point") awk '{ key = $3 == "swap" ? $1 : $2; if (key != "/") sub(/\/+$/, "", key); is = $1 !~ /^#/ && key == ENVIRON["KEY"] }'"$1" /etc/fstab
+# run COMMAND…: sets $reason to the messages of a failure, in one line and without mount's hint at dmesg.
+run() {
+  reason=$("$@" 2>&1) && return
+  reason=$(printf '%s\n' "$reason" | awk '!/dmesg\(1\)|^mount: \(hint\)|systemctl daemon-reload/ { $1 = $1; printf "%s%s", blank, $0; blank = " " }')
+  false
 }
-# shellcheck disable=SC2016 # the fields of awk
-read_entry() { fstab 'is { text = "source=" $1 "\nfstype=" $3 "\noptions=" ($4 == "" ? "defaults" : $4) "\npass=" ($6 + 0) } END { printf "%s", text }' | unescape; }
-stored() { printf '%s\n' "$entry" | sed -n "s/^$1=//p"; }
-live() { findmnt -n -l -v -o "$1" -M "$point" | tail -n 1; }
 
-is_active() {
+# read_state: reads the entry and the live mount. $state is mounted, unmounted, hidden, or idle for an automount.
+read_state() {
+  target=$(readlink -m -- "$point")
+  if [ -e "$table" ]; then set -- "$table"; else set --; fi
+  values=$(TARGET=$target awk -f "$here/table.awk" -f "$here/read.awk" "$@" /proc/self/mountinfo)
+  for variable in entries stored_source stored_fstype stored_options stored_pass state covered live_fstype live_source live_root live_flags live_options; do
+    IFS='' read -r "${variable?}" || :
+  done <<END
+$values
+END
+  [ "$SETTLE_PROP_ensure:$stored_fstype" != absent:swap ] || fstype=swap
   if is_swap; then
-    device=$(findfs "$point" 2>/dev/null || readlink -f "$point") && cut -d ' ' -f 1 /proc/swaps | grep -qxF "$(escape "$device")"
-  else
-    findmnt -M "$point" >/dev/null
+    case $point in *=*) target=$(findfs "$point" 2>/dev/null) || : ;; esac
+    if cut -d ' ' -f 1 /proc/swaps | grep -qxF -- "$(escape "$target")"; then state=mounted; else state=unmounted; fi
+  elif [ "$state:$live_fstype" = mounted:autofs ] && has "$options,$stored_options" x-systemd.automount; then
+    state=idle
   fi
+  from_source=
 }
 
 # has_source: whether what is mounted there comes from the declared source.
 has_source() {
   is_swap && return
   if is_bind; then
-    [ "$(stat -Lc %d:%i "$source" 2>&1)" = "$(stat -Lc %d:%i "$point")" ]
+    # shellcheck disable=SC3013 # every sh has -ef
+    [ "$source" -ef "$point" ]
     return
   fi
-  case ,$options in *,subvol=*) subvolume=${options##*subvol=} && subvolume=${subvolume%%,*} && [ "$(live FSROOT)" = "/${subvolume#/}" ] || return ;; esac
+  case ,$options in *,subvol=*) subvolume=${options##*subvol=} && subvolume=${subvolume%%,*} && [ "$live_root" = "/${subvolume#/}" ] || return ;; esac
   case $fstype:$source in
-  fuse*) [ -z "$entry" ] || [ "$(stored source)" = "$source" ] ;; # such a program shows any name that it likes
-  *:*[/=:]*) findmnt -M "$point" -S "$source" >/dev/null || { [ -f "$source" ] && losetup -n -O NAME -j "$source" | grep -qxF "$(live SOURCE)"; } ;;
-  *) [ "$(live FSTYPE)" = "$fstype" ] ;; # for tmpfs and the like, the source is only a word
+  fuse*) can_mount "$live_fstype" && { [ "$entries" = 0 ] || is_same_source; } ;; # such a program shows any name that it likes
+  *:*[/=:]*) findmnt -M "$point" -S "$source" >/dev/null || { [ -f "$source" ] && losetup -n -O NAME -j "$source" | grep -qxF "$live_source"; } ;;
+  *) [ "$live_fstype" = "$fstype" ] ;; # for tmpfs and the like, the source is only a word
   esac
 }
 
-# is_writable: whether the mount is to be writable, which is the default where the source allows it.
-is_writable() {
-  ! has "$options" ro || return
-  ! is_bind || [ -w "$source" ] || return
-  case $(live FSTYPE) in iso9660 | udf | squashfs | erofs | cramfs) false ;; esac
+is_mounted_from_source() {
+  [ -n "$from_source" ] || if [ "$state" = mounted ] && has_source; then from_source=true; else from_source=false; fi
+  [ "$from_source" = true ]
 }
 
-# The kernel rewrites most options, so only these are compared with it.
-list_missing_flags() {
-  is_swap && return
-  now=$(live OPTIONS)
-  has "$now" rw || ! is_writable || printf 'rw '
-  for flag in ro nosuid nodev noexec noatime; do
-    ! has "$options" $flag || has "$now" $flag || printf '%s ' $flag
+is_same_source() {
+  case ${stored_source%/} in "${source%/}" | "${source%%=*}=\"${source#*=}\"") true ;; *) false ;; esac
+}
+
+# print_entry: prints the entry, and accepts other spellings of what is declared.
+print_entry() {
+  if [ "$entries" = 0 ]; then
+    [ "$in_fstab" = false ] || echo '@drift=/etc/fstab has no entry for it'
+    printf '@same=%s\n' source fstype options pass
+    return
+  fi
+  printf '%s\n' "source=$stored_source" "fstype=$stored_fstype" "options=$stored_options" "pass=$stored_pass"
+  ! is_same_source || echo @same=source
+  ! is_same_options "$stored_options" || echo @same=options
+  if is_bind || { [ "$fstype:$stored_fstype" = "auto:$live_fstype" ] && is_mounted_from_source; }; then echo @same=fstype; fi
+  [ "$entries" = 1 ] || printf '@note=%s has %s entries for %s: settle compares the last, and systemd uses the first\n' "$table" "$entries" "$point"
+}
+
+# list_differences: sets $lacks and $also to the ways in which the options of the live mount differ.
+# Before edition 3, only $lacks is repaired.
+list_differences() {
+  compare_flags
+  also=${surplus:+with $surplus} lacks=
+  for flag in $missing; do
+    if [ "$flag" = rw ] || { has "$options" "$flag" && has ro,nosuid,nodev,noexec,noatime "$flag"; }; then
+      lacks="$lacks $flag"
+    else
+      also="${also:+$also and }without $flag"
+    fi
   done
+  ! has_other_size || also="${also:+$also and }with another size"
+}
+
+print_live_drift() {
+  case $state in
+  unmounted) echo '@drift=it is not mounted' && return ;;
+  hidden) echo '@drift=a later mount above it hides it' && return ;;
+  idle) return 0 ;;
+  esac
+  if ! is_mounted_from_source; then
+    [ "$entries" != 0 ] && ! is_same_source || printf '@drift=%s is mounted there\n' "$live_source"
+    return
+  fi
+  ! is_swap || return 0
+  [ "$entries" = 0 ] || is_same_options "$stored_options" || return 0
+  list_differences
+  if [ "$in_fstab:$entries" = false:0 ] && ! is_bind; then
+    parse "$options" && list_unshown "$specific"
+    [ -z "$unshown" ] || echo '@drift=it is mounted with other options'
+  fi
+  [ -z "$lacks" ] || echo "@drift=it is mounted without$lacks"
+  if [ -z "$also" ]; then
+    return
+  elif repairs_all; then
+    echo "@drift=it is mounted $also"
+  else
+    printf '@note=%s is mounted %s, which is not as declared: edition 3 remounts it\n' "$point" "$also"
+  fi
+}
+
+repairs_all() { [ "$edition" -ge 3 ] || [ "$in_fstab" = false ] || [ "$entries" = 0 ]; }
+
+warn_of_hiding() {
+  [ "$manages_mount" = true ] && [ -d "$point" ] && [ -n "$(ls -A "$point")" ] || return 0
+  printf '@warning=the mount hides the files that are in %s now%s\n' "$point" "${covered:+, and the mount at $covered. A declared mount is made again on top}"
+}
+
+exists() {
+  case $SETTLE_PROP_mounted:$state in
+  true:mounted | true:idle) true ;;
+  *) [ "$entries" != 0 ] ;;
+  esac
+}
+
+get_absent() {
+  exists || { echo ensure=absent && return; }
+  echo ensure=present
+  if [ -z "$source" ]; then
+    return
+  elif [ "$in_fstab" = false ]; then
+    [ "$state" != mounted ] || has_source || printf '@refuse=%s is mounted there\n' "$live_source"
+  elif [ "$entries" != 0 ]; then
+    is_same_source || printf '@refuse=/etc/fstab has another source for it: %s\n' "$stored_source"
+  fi
 }
 
 get() {
-  if [ -z "$entry" ] && { [ "$SETTLE_PROP_mounted" = false ] || ! is_active; }; then
+  check_fstype
+  # What is mounted as its entry says has been checked before.
+  [ "$manages_mount:$stored_source:$stored_options" = "true:$source:$options" ] || check_boot
+  if ! exists; then
     echo ensure=absent
-    if [ "$SETTLE_PROP_ensure:$SETTLE_PROP_mounted" = present:true ] && [ -d "$point" ] && [ -n "$(ls -A "$point")" ]; then
-      printf '@warning=the mount hides the files that are in %s now\n' "$point"
-    fi
+    warn_of_hiding
     return
   fi
   echo ensure=present
-  if [ "$SETTLE_PROP_ensure" = absent ]; then
-    [ -z "$source" ] || [ -z "$entry" ] || [ "$(stored source)" = "$source" ] || printf '@refuse=/etc/fstab has another source for it: %s\n' "$(stored source)"
-    return
-  fi
-  printf '%s\n' "${entry:-@drift=/etc/fstab has no entry for it}"
-  [ -n "$entry" ] || printf '@same=%s\n' source fstype options pass
-  if [ "$SETTLE_PROP_mounted" = false ]; then
-    return
-  elif ! is_active; then
-    echo "@drift=it is not mounted"
-  elif ! has_source; then
-    [ -n "$entry" ] && [ "$(stored source)" != "$source" ] || printf '@drift=%s is mounted there\n' "$(live SOURCE)"
-  elif missing=$(list_missing_flags) && [ -n "$missing" ] && [ "$(stored options)" = "$options" ]; then
-    echo "@drift=it is mounted without ${missing% }"
+  print_entry
+  if [ "$manages_mount" = true ]; then
+    print_live_drift
+  elif [ "$unmounted:$state" = true:mounted ]; then
+    echo '@drift=it is mounted'
   fi
 }
 
-mount_at() {
-  if [ -f "$source" ] && is_bind; then [ -e "$1" ] || : >"$1"; else mkdir -p "$1"; fi
-  # With nofail, mount would succeed without a device.
-  mount -t "$fstype" -o "$(printf %s "$options" | sed -E 's/(^|,)nofail(,|$)/\1defaults\2/')" --source "$source" --target "$1"
-}
+make_point() { if [ -f "$source" ] && is_bind; then [ -e "$1" ] || : >"$1"; else mkdir -p "$1"; fi; }
 
 activate() {
+  # With nofail, mount would succeed without a device.
+  subtract "$options" nofail && strict=${left:-defaults}
   if is_swap; then
-    is_active || swapon -o "$options" "$point"
-  elif ! is_active; then
-    mount_at "$point"
-  elif ! has_source; then
-    # The old mount stays unless the new one is known to work.
-    trial=$(mktemp -d)
-    trap 'rm -df "$trial/point" "$trial"' EXIT
-    mount_at "$trial/point"
-    umount -R "$trial/point"
-    umount "$point"
-    mount_at "$point"
-  elif [ "$(stored options)" != "$options" ] || [ -n "$(list_missing_flags)" ]; then
-    # Given both source and target, mount leaves the old options of fstab out.
-    mount -o "remount,$(printf %s "$options" | sed 's/\brbind\b/bind/')" --source "$source" --target "$point"
+    if [ "$state" != mounted ]; then
+      run swapon -o "$options" "$point" || fail "$reason"
+    elif [ "$entries" != 0 ] && ! is_same_options "$stored_options"; then
+      printf '@note=the new options take effect when %s is switched on again\n' "$point"
+    fi
+  elif is_mounted_from_source; then
+    try_entry
+    list_differences
+    if [ -n "$lacks" ] || repairs_all || ! is_same_options "$stored_options"; then remount; fi
+  else
+    if [ "$state" = mounted ] || [ "$state" = idle ]; then
+      # The old mount stays unless the new one is known to work.
+      try_mount "$strict" || fail "$reason"
+      [ "$state" = mounted ] || return 0
+      deactivate
+    fi
+    make_point "$point"
+    run mount -t "$fstype" -o "$strict" --source "$source" --target "$point" || fail "$reason"
   fi
+}
+
+deactivate() {
+  if is_swap; then run swapoff "$point"; else run umount "$point"; fi || fail "$reason"
 }
 
 # write_entry LINE: puts the line in the place of the old entry. An empty line removes it.
 write_entry() {
-  table=$(readlink -f /etc/fstab)
-  cp -a "$table" "$table.settle-new"
-  export LINE="$1"
-  fstab 'BEGIN { line = ENVIRON["LINE"] } !is { print } is && line != "" { print line; line = "" } END { if (line != "") print line }' >"$table.settle-new"
-  sync "$table.settle-new"
-  mv "$table.settle-new" "$table"
-  [ ! -d /run/systemd/system ] || systemctl daemon-reload
+  file=$(readlink -f "$table")
+  [ -e "$file" ] || if [ "$in_fstab" = true ]; then touch "$file"; else (umask 077 && touch "$file"); fi
+  cp -a "$file" "$file.settle-new"
+  LINE=$1 awk -f "$here/table.awk" -f "$here/write.awk" "$file" >"$file.settle-new"
+  sync "$file.settle-new"
+  mv "$file.settle-new" "$file"
+  [ "$in_fstab" = false ] || [ ! -d /run/systemd/system ] || systemctl daemon-reload
 }
 
-entry=
-[ ! -e /etc/fstab ] || entry=$(read_entry)
-case $1 in
-get) get ;;
-set)
-  [ "$SETTLE_PROP_mounted" = false ] || activate
-  touch /etc/fstab
+command -v findmnt >/dev/null || fail "findmnt is missing: install the package util-linux"
+read_state
+case $1:$SETTLE_PROP_ensure in
+get:absent) get_absent ;;
+get:*) get ;;
+set:*)
+  if [ "$manages_mount" = true ]; then activate; else try_entry; fi
+  [ "$unmounted:$state" != true:mounted ] || deactivate
   if is_swap; then place="$(escape "$point") none"; else place="$(escape "$source") $(escape "$point")"; fi
   write_entry "$place $fstype $(escape "$options") 0 $SETTLE_PROP_pass"
   ;;
-remove)
-  [ "$(stored fstype)" != swap ] || fstype=swap
-  if [ "$SETTLE_PROP_mounted" = true ] && is_active; then
-    if is_swap; then swapoff "$point"; else umount "$point"; fi
+remove:*)
+  if [ "$SETTLE_PROP_mounted" = true ]; then
+    [ "$state" != mounted ] || { deactivate && read_state; }
+    [ "$state" != idle ] || deactivate
   fi
-  [ -z "$entry" ] || write_entry ''
+  [ "$entries" = 0 ] || write_entry ''
   ;;
 esac
