@@ -37,3 +37,40 @@
   pruned: |
     grep -x '# ours' /etc/sysctl.d/50-own.conf
     test -z "$(find /etc/sysctl.d -name '*settle*')"
+
+- name: settings that were made by hand, patterns, and what a boot undoes
+  offline: true
+  shares: offline
+  edition: 3
+  by_hand: |
+    printf 'net/ipv4/tcp_fastopen=1027\nnet.ipv4.ip_local_reserved_ports = 8080-8081\n' >/etc/sysctl.d/60-hand.conf
+    sysctl -qp /etc/sysctl.d/60-hand.conf
+  resources: |
+    - sysctl:
+        - net.ipv4.tcp_fastopen: {value: "0x403", file: /etc/sysctl.d/60-hand.conf}
+        - net.ipv4.ip_local_reserved_ports: {value: "8081,8080", file: /etc/sysctl.d/60-hand.conf}
+  verify: grep -x net/ipv4/tcp_fastopen=1027 /etc/sysctl.d/60-hand.conf
+  then:
+    - resources: |
+        - sysctl:
+            - net.ipv4.conf.default.arp_ignore: {value: 2}
+            - net.ipv4.conf.*.arp_ignore: {value: 1}
+            - net.ipv4.route.flush: {value: 1}
+            - net.ipv4.tcp_wmem: {value: 8192}
+      verify: |
+        cd /proc/sys/net/ipv4/conf; test "$(cat all/arp_ignore lo/arp_ignore default/arp_ignore | xargs)" = '1 1 2'
+        grep '^# .* the kernel shows 8192 [0-9]' /etc/sysctl.d/99-settle-net.ipv4.tcp_wmem.conf
+    - {do: sysctl -q net.ipv4.conf.lo.arp_ignore=0, shows: [the kernel has 0 for net.ipv4.conf.lo.arp_ignore]}
+    - do: |
+        says() { echo "{edition: 3, resources: [sysctl: [$1]]}" >other.yaml; /share/settle plan --no-state other.yaml 2>&1 | tr -s ' \n' ' ' | grep "$2"; }
+        says 'net.ipv4.tcp_sack: {value: 1, file: /etc/sysctl.d/60-tuning}' 'end its name with .conf'
+        echo net.ipv4.ip_forward=1 >/etc/sysctl.d/99-zz.conf
+        says 'net.ipv4.conf.lo.forwarding: {value: 0}' 'an effect of net.ipv4.ip_forward'
+        rm /etc/sysctl.d/99-zz.conf
+        mkdir -p /etc/ufw; mount -t tmpfs tmpfs /etc/ufw; mount -t tmpfs tmpfs /etc/default
+        echo IPT_SYSCTL=/etc/ufw/sysctl.conf >/etc/default/ufw; echo ENABLED=yes >/etc/ufw/ufw.conf
+        echo net/ipv4/conf/all/log_martians=0 >/etc/ufw/sysctl.conf
+        says 'net.ipv4.conf.all.log_martians: {value: 1}' 'declare file: /etc/ufw/sysctl.conf'
+        umount /etc/ufw /etc/default
+      stable: true
+  pruned: test -z "$(find /etc/sysctl.d -name '*settle*')" && rm /etc/sysctl.d/60-hand.conf

@@ -1,8 +1,12 @@
 #!/bin/sh
 # The object is the line in the file. The kernel keeps its value when the line goes.
-# shellcheck disable=SC2154 # settle sets SETTLE_PROP_*
-set -euf
-name=$SETTLE_PROP_name file=$SETTLE_PROP_file
+# shellcheck disable=SC2154,SC3013 # settle sets SETTLE_PROP_*, and every sh has -ef
+# shellcheck source-path=SCRIPTDIR/../shared
+set -eu
+IFS='
+'
+here=${0%/*} name=$SETTLE_PROP_name file=$SETTLE_PROP_file
+. "$here/boot-files.sh"
 # The kernel takes only numbers for a switch.
 case ${SETTLE_PROP_value-} in
 [Tt]rue | [Yy]es) SETTLE_PROP_value=1 ;;
@@ -15,81 +19,136 @@ case ${name%%/*} in
 *) setting=/proc/sys/$name ;;
 esac
 
-# The kernel prints tabs between numbers.
-words() {
-  # shellcheck disable=SC2048,SC2086 # it splits on purpose
-  set -- $*
-  printf '%s\n' "$*"
-}
+# doubt TEXT: a warning. Before edition 3 it is a note, because the server may have its own way to load the line.
+doubt() { if [ "${SETTLE_EDITION-2}" -ge 3 ]; then printf '@warning=%s\n' "$1"; else printf '@note=%s\n' "$1"; fi; }
 
-# scan PROGRAM FILE…: runs awk with "is" true and "value" set in the lines of this setting.
-scan() {
-  program=$1 && shift
-  awk '
-    function plain(text) { gsub(/[ \t\r]+/, " ", text); gsub(/^ | $/, "", text); return text }
-    BEGIN { name = ENVIRON["SETTLE_PROP_name"]; gsub("/", ".", name) }
-    { at = index($0, "="); key = plain(substr($0, 1, at - 1)); sub(/^-/, "", key); gsub("/", ".", key); is = key == name; value = plain(substr($0, at + 1)) }
-  '"$program" "$@"
-}
-
-# The files apply in the order of their names, and /etc hides the same name elsewhere.
-warn_of_later_files() {
-  set +f
-  set --
-  for other in /etc/sysctl.d/*.conf /run/sysctl.d/*.conf /usr/local/lib/sysctl.d/*.conf /usr/lib/sysctl.d/*.conf /etc/sysctl.conf; do
-    [ ! -r "$other" ] || set -- "$@" "$other"
+# find_settings: sets $existing to the paths that the name stands for, and $readable to those that have a value.
+find_settings() {
+  existing='' readable='' unset_secret=false
+  for path in $setting; do
+    [ -f "$path" ] || continue
+    existing=$existing$path$IFS
+    # A setting such as route.flush can only be written.
+    [ -r "$path" ] || continue
+    # Reading stable_secret fails until it is set, which would end awk.
+    case $path in */stable_secret) cat "$path" >/dev/null 2>&1 || { unset_secret=true && continue; } ;; esac
+    readable=$readable$path$IFS
   done
-  scan '
-    function order(file) { if (file == "/etc/sysctl.conf") return "~"; sub(/.*\//, "", file); return file }
-    BEGIN { for (i = ARGC - 1; i > 0; i--) first[order(ARGV[i])] = ARGV[i]; last = order(ENVIRON["SETTLE_PROP_file"]) }
-    is && order(FILENAME) >= last && first[order(FILENAME)] == FILENAME && FILENAME != ENVIRON["SETTLE_PROP_file"] {
-      last = order(FILENAME); file = FILENAME; later = value
-    }
-    END {
-      if (file != "" && later != plain(ENVIRON["SETTLE_PROP_value"]))
-        print "@warning=" file " comes later at boot, and sets " name " to " later ": remove that line"
-    }' "$@" </dev/null
+}
+
+# find_ufw_file: sets $ufw_file to the settings that an enabled ufw loads after all others.
+find_ufw_file() {
+  ufw_file=
+  [ -r /etc/default/ufw ] && [ -r /etc/ufw/ufw.conf ] || return 0
+  # shellcheck source=/dev/null # ufw reads them in the same way
+  ufw_file=$(set +eu && . /etc/default/ufw && . /etc/ufw/ufw.conf && case $ENABLED in yes | YES) printf %s "$IPT_SYSCTL" ;; esac) || :
+  [ -f "$ufw_file" ] || ufw_file=
+}
+
+# find_files: sets $files to those of a boot, and $own to the name under which it reads the declared file, or "".
+find_files() {
+  find_ufw_file
+  list_boot_files sysctl.d
+  own=
+  for other in $files $ufw_file; do
+    [ ! "$other" -ef "$file" ] || own=$other
+  done
+  case ${file%/*}:${file##*/} in *:.*) ;; /etc/sysctl.d:*.conf | /run/sysctl.d:*.conf | /usr/local/lib/sysctl.d:*.conf | /usr/lib/sysctl.d:*.conf | /lib/sysctl.d:*.conf) own=$file ;; esac
+  [ "$file" != /etc/sysctl.conf ] || [ -z "$own" ] || own=$file
+  [ ! -r /etc/sysctl.conf ] || files=$files/etc/sysctl.conf$IFS
+}
+
+# compare VERB: see compare.awk.
+compare() {
+  # shellcheck disable=SC2086 # a path in each line
+  VERB=$1 OWN=${own:-$file} LAST=/etc/sysctl.conf$IFS$ufw_file SETTINGS=$readable awk -f "$here/lines.awk" -f "$here/compare.awk" $files $ufw_file </dev/null
+}
+
+check_file() {
+  [ -z "$own" ] || return 0
+  case $file in
+  */sysctl.d/*.conf | /etc/ufw/sysctl.conf) ;;
+  */sysctl.d/*)
+    if [ "${SETTLE_EDITION-2}" -ge 3 ]; then kind=refuse; else kind=warning; fi
+    printf '@%s=a boot does not read %s: end its name with .conf\n' $kind "$file"
+    return
+    ;;
+  /etc/sysctl.conf) [ -d /run/systemd/system ] || return 0 ;; # other systems run sysctl --system
+  esac
+  doubt "a boot does not read $file: leave file out, or name a file in /etc/sysctl.d"
+}
+
+# find_module: sets $module to the one that brings the setting, or "".
+find_module() {
+  case ${setting#/proc/sys/} in
+  net/netfilter/nf_conntrack* | net/nf_conntrack_max) module=nf_conntrack ;;
+  net/bridge/*) module=br_netfilter ;;
+  net/ipv4/vs/*) module=ip_vs ;;
+  net/mpls/*) module=mpls_router ;;
+  net/sctp/*) module=sctp ;;
+  net/rds/*) module=rds ;;
+  net/tipc/*) module=tipc ;;
+  sunrpc/*) module=sunrpc ;;
+  fs/nfs/n[ls]m_*) module=lockd ;;
+  fs/nfs/*) module=nfs ;;
+  *) module= ;;
+  esac
+}
+
+# is_loaded_at_boot MODULE: whether a boot loads it, or one that depends on it, before the settings.
+is_loaded_at_boot() {
+  [ -z "$(list_loaders "$1")" ] || return 0
+  for holder in "/sys/module/$1/holders"/*; do
+    [ ! -e "$holder" ] || ! is_loaded_at_boot "${holder##*/}" || return 0
+  done
+  false
+}
+
+check_module() {
+  [ -n "$module" ] && [ ! -e /run/systemd/container ] || return 0
+  [ -z "$existing" ] || [ -e "/sys/module/$module/initstate" ] || return 0 # it is part of the kernel
+  ! is_loaded_at_boot $module || return 0
+  # A rule of udev or modprobe may load the settings together with the module.
+  ! grep -qsE "$module.*sysctl" /etc/udev/rules.d/*.rules /usr/lib/udev/rules.d/*.rules /etc/modprobe.d/*.conf /usr/lib/modprobe.d/*.conf || return 0
+  doubt "a boot loses $name, because it sets it before the module $module is loaded: declare kernel_module: [$module: {}]"
 }
 
 get() {
-  stored=
-  [ ! -e "$file" ] || stored=$(scan 'is { found = "value=" value } END { print found }' "$file")
-  if [ -n "$stored" ]; then echo ensure=present; else echo ensure=absent; fi
   printf '@object=%s %s\n' "$setting" "$(readlink -m "$file")"
-  [ "$SETTLE_PROP_ensure" = present ] || return 0
-  want=$(words "$SETTLE_PROP_value") && now=$want
-  if [ -f "$setting" ]; then
-    now=$(words "$(cat "$setting")")
-  elif [ "$SETTLE_PROP_optional" = false ]; then
-    echo "the kernel has no setting $name: correct the name, load its module first, or set optional: true" >&2
+  [ "$SETTLE_PROP_ensure" = present ] || { compare absent && return; }
+  find_module
+  if [ -z "$existing" ] && [ "$SETTLE_PROP_optional" = false ]; then
+    if [ -n "$module" ]; then advice="kernel_module: [$module: {}]"; else advice="its kernel_module"; fi
+    echo "the kernel has no setting $name: correct the name, declare $advice, or set optional: true" >&2
     exit 1
   fi
-  if [ "$stored" = "value=$want" ]; then
-    if [ "$now" = "$want" ]; then echo @same=value; else printf 'value=%s\n' "$now"; fi
-  else
-    [ -z "$stored" ] || printf '%s\n' "$stored"
-    [ "$now" = "$want" ] || [ "$stored" = "value=$now" ] || printf '@drift=the kernel has %s\n' "$now"
-  fi
-  warn_of_later_files
+  compare get
+  [ $unset_secret = false ] || echo '@drift=the kernel has no value'
+  check_file
+  check_module
 }
 
-# write_line LINE: puts the line in the place of the old ones. An empty line removes them.
-write_line() {
+# write_lines TEXT: puts the text in the place of the old lines. An empty text removes them.
+write_lines() {
   file=$(readlink -m "$file")
   mkdir -p "${file%/*}"
   if [ -e "$file" ]; then cp -a "$file" "$file.settle-new" && old=$file; else old=/dev/null; fi
-  export LINE="$1"
-  scan 'BEGIN { line = ENVIRON["LINE"] } !is { print } is && line != "" { print line; line = "" } END { if (line != "") print line }' "$old" >"$file.settle-new"
+  TEXT=$1 awk -f "$here/lines.awk" -f "$here/write.awk" "$old" >"$file.settle-new"
   mv "$file.settle-new" "$file"
   case $file in /etc/sysctl.d/99-settle-*) [ -s "$file" ] || rm "$file" ;; esac
 }
 
+find_settings
+find_files
 case $1 in
 get) get ;;
 set)
   # The kernel comes first, so that a value that it refuses is not stored.
-  [ ! -f "$setting" ] || printf '%s\n' "$SETTLE_PROP_value" | tee "$setting" >/dev/null
-  write_line "$name = $SETTLE_PROP_value"
+  case $name in *\**) existing=$(compare set) ;; esac
+  for path in $existing; do printf '%s\n' "$SETTLE_PROP_value" | tee "$path" >/dev/null; done
+  find_settings
+  remark=$(compare show)
+  write_lines "${remark:+$remark$IFS}$name = $SETTLE_PROP_value"
   ;;
-remove) write_line '' ;;
+remove) write_lines '' ;;
 esac
