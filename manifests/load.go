@@ -295,7 +295,7 @@ func (l *loaded) addHashAndSecrets() {
 	m := l.manifest
 	m.Hash = l.env.Hash(m.Hash)
 	var secrets entry.Secrets
-	for _, list := range [][]string{l.entries.Secrets.Values(), l.env.SecretValues(m.Secrets)} {
+	for _, list := range [][]string{l.entries.Secrets.Values(), l.env.SecretValues(m.Secrets), l.listCredentials()} {
 		for _, text := range list {
 			secrets.Add(text)
 		}
@@ -332,7 +332,7 @@ func (l *loaded) secretValues() []string {
 	values := excerpt.SecretValues(l.manifest.Secrets, l.src.Environ, l.sources.parsed(), l.sink.Count() > 0)
 	values = append(values, l.manifest.SecretValues...)
 	if l.env != nil {
-		values = append(values, l.env.SecretValues(nil)...)
+		values = slices.Concat(values, l.env.SecretValues(nil), l.env.Credentials())
 	}
 	return values
 }

@@ -125,6 +125,7 @@ func (e *Env) evaluateVariable(v *variable) (any, Found, bool) {
 		result, v.isNull = nil, true
 	}
 	v.value = result
+	e.noteCredentials(v, result)
 	if v.secret {
 		e.hide(result)
 	}
@@ -148,6 +149,7 @@ func (e *Env) readVariable(v *variable, found *Found) (result any, ok bool) {
 		if !ok || raw == nil {
 			return nil, ok
 		}
+		e.noteCredentials(v, raw) // before a message can show it
 		if s.secret {
 			e.hide(raw)
 		}

@@ -42,7 +42,10 @@ type Env struct {
 	valueHash inserted.Hash
 	settings  settingsFound
 	caches
-	secrets   entry.Secrets
+	secrets entry.Secrets
+
+	credentials entry.Secrets // see Credentials
+
 	hidden    derived.Known
 	dataFiles []*parse.File // files of levels, and templates
 	jinja     templates.Set

@@ -31,7 +31,7 @@ func (f *filter) write(p []byte, end bool) []byte {
 		}
 		f.at = f.redactor.next(f.at, text[i])
 		if n := int(f.redactor.nodes[f.at].found); n > 0 {
-			f.add(i+1-n, i+1)
+			f.add(narrow(text, i+1-n, i+1))
 		}
 	}
 	decided := len(text)

@@ -11,6 +11,7 @@ func (m *Redactor) RedactPaths(text string) string {
 		return text
 	}
 	f := filter{redactor: m, replacement: replacement}
+	whole := []byte(text)
 	inPath := false // a slash came before in this line; paths may have spaces
 	dot := -1       // the last one that was passed over
 	for i := range len(text) {
@@ -29,10 +30,10 @@ func (m *Redactor) RedactPaths(text string) string {
 			length++
 		}
 		if length > 0 {
-			f.add(i+1-length, i+1)
+			f.add(narrow(whole, i+1-length, i+1))
 		}
 	}
-	return string(f.release([]byte(text), len(text)))
+	return string(f.release(whole, len(text)))
 }
 
 // endsPath reports whether a path in a message may end before the rest of it.

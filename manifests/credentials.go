@@ -1,0 +1,40 @@
+package manifests
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/secret"
+)
+
+// listCredentials returns the secrets for the URLs in the properties of types. Before edition 3 it
+// leaves out those that also name something: a secret there is a warning, and its object gets no record.
+func (l *loaded) listCredentials() []string {
+	all := slices.Clone(l.env.Credentials())
+	if l.manifest.Edition >= 3 || len(all) == 0 {
+		for _, credentials := range l.env.Credentials() {
+			all = append(all, secret.ListTokens(credentials)...)
+		}
+		return all
+	}
+	shown := map[string]bool{}
+	for i := range l.entries.Resources {
+		r := &l.entries.Resources[i]
+		names := append([]string{r.Name, r.Alias}, r.Tags...)
+		for _, c := range r.Objects {
+			names = append(names, c.Name)
+		}
+		for _, name := range names {
+			for _, credentials := range secret.ListCredentials(name) {
+				if !shown[credentials] && slices.Contains(all, credentials) {
+					l.sink.Note(model.Problem{Pos: r.Pos, Advice: model.Advice{
+						Message:    "the credentials of a URL are in the name or the identity of this resource, so they are not hidden",
+						Suggestion: "give them in another property",
+					}})
+				}
+				shown[credentials] = true
+			}
+		}
+	}
+	return slices.DeleteFunc(all, func(credentials string) bool { return shown[credentials] })
+}

@@ -1,0 +1,57 @@
+package secret
+
+import (
+	"bytes"
+	"net/url"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// The credentials of a URL are a secret only between these delimiters, which stay visible. So a
+// password such as "git" is hidden in its URL, and nowhere else.
+const beforeCredentials, afterCredentials = "://", "@"
+
+// credentialsForm matches a user with a password. Over HTTP it also matches a user alone, which may be a token.
+var credentialsForm = model.Pattern(`(?i)(https?)://[^\s/?#"<>]+@|://[^\s/?#"<>:]*:[^\s/?#"<>]+@`)
+
+// ListCredentials returns the credentials of the URLs in a text, as values for New.
+func ListCredentials(text string) (values []string) {
+	if !strings.Contains(text, beforeCredentials) {
+		return nil
+	}
+	for _, match := range credentialsForm().FindAllString(text, -1) {
+		values = append(values, match[strings.Index(match, beforeCredentials):])
+	}
+	return values
+}
+
+// HideCredentials returns a text with *** in place of the credentials of its URLs.
+func HideCredentials(text string) string {
+	if !strings.Contains(text, beforeCredentials) {
+		return text
+	}
+	return credentialsForm().ReplaceAllString(text, "${1}"+beforeCredentials+replacement+afterCredentials)
+}
+
+// ListTokens returns the parts of some credentials that are unlikely to be an ordinary word or name,
+// and so can be hidden outside of their URL too.
+func ListTokens(credentials string) (tokens []string) {
+	shortest := []int{20, 10} // of a user, and of a password
+	user, password, _ := strings.Cut(strings.TrimSuffix(strings.TrimPrefix(credentials, beforeCredentials), afterCredentials), ":")
+	for i, text := range []string{user, password} {
+		plain, err := url.PathUnescape(text)
+		if err == nil && len(plain) >= shortest[i] && strings.ContainsAny(plain, "0123456789") {
+			tokens = append(tokens, text, plain)
+		}
+	}
+	return tokens
+}
+
+// narrow returns the part of a match in a text that is replaced.
+func narrow(text []byte, from, to int) (int, int) {
+	if match := text[max(from, 0):to]; bytes.HasPrefix(match, []byte(beforeCredentials)) && bytes.HasSuffix(match, []byte(afterCredentials)) {
+		return from + len(beforeCredentials), to - len(afterCredentials)
+	}
+	return from, to
+}
