@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"testing/fstest"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/replace"
@@ -35,9 +36,36 @@ func ChooseType(name, from string, library fs.FS, builtIn []model.Type) (fs.FS, 
 	}
 	names := ListShipped(library)
 	if slices.Contains(names, from) {
-		return fs.Sub(library, from)
+		return copyShipped(library, from)
 	}
 	return nil, fmt.Errorf("settle ships no folder %q: it has %s", from, strings.Join(names, ", "))
+}
+
+var sharedFile = model.Pattern(`\.\./(shared/([\w.-]+))`)
+
+// copyShipped returns the files of a shipped type with those that it shares, so that the copy works alone.
+func copyShipped(library fs.FS, name string) (fs.FS, error) {
+	files := fstest.MapFS{}
+	add := func(from, to string) error {
+		text, err := fs.ReadFile(library, from)
+		files[to] = &fstest.MapFile{Data: text}
+		return err
+	}
+	err := fs.WalkDir(library, name, func(file string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		return add(file, strings.TrimPrefix(file, name+"/"))
+	})
+	if err != nil {
+		return nil, err
+	}
+	definition := files["type.yaml"]
+	for _, match := range sharedFile().FindAllStringSubmatch(string(definition.Data), -1) {
+		err = errors.Join(err, add(match[1], match[2]))
+	}
+	definition.Data = sharedFile().ReplaceAll(definition.Data, []byte("$2"))
+	return files, err
 }
 
 // ListShipped returns the names of the folders in the library.

@@ -81,6 +81,9 @@ func (s *Site) Inspect(ctx context.Context, loader Loader, src manifests.Source)
 	}
 	i.findMentioned(src.Bytes)
 	i.Homes = append(i.Homes, s.pruningTypes()...)
+	for _, folder := range s.pruningTypes() {
+		i.Named = append(i.Named, listSharedFiles(folder)...)
+	}
 	for _, problems := range []model.Problems{i.Problems, i.Warnings} {
 		for n := range problems {
 			p := &problems[n]

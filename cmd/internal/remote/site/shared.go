@@ -1,0 +1,22 @@
+package site
+
+import (
+	"os"
+	"path/filepath"
+
+	"gopkg.in/yaml.v3"
+)
+
+// listSharedFiles returns the files that a type names under its key files. The loader reports the mistakes of a type.
+func listSharedFiles(folder string) (paths []string) {
+	var definition struct{ Files yaml.Node }
+	text, _ := os.ReadFile(filepath.Join(folder, "type.yaml"))
+	_ = yaml.Unmarshal(text, &definition)
+	for _, n := range append(definition.Files.Content, &definition.Files) {
+		name := filepath.Join(folder, n.Value)
+		if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() {
+			paths = append(paths, name)
+		}
+	}
+	return paths
+}
