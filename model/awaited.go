@@ -1,5 +1,7 @@
 package model
 
+import "path"
+
 // AwaitedError is returned by a Check in a plan when the object that the resource changes does
 // not exist, and an earlier resource may create it. The Decision beside the error says what the
 // resource will do then.
@@ -22,6 +24,32 @@ func (e UnreadyError) Error() string { return e.Err.Error() }
 
 // Unwrap returns the wrapped error.
 func (e UnreadyError) Unwrap() error { return e.Err }
+
+// WaitError wraps refusals that end when objects exist. A plan says may_run only if earlier resources
+// may create an object for each refusal. Further objects are alternatives.
+type WaitError struct {
+	Err      error
+	Objects  []Object
+	Refusals int
+}
+
+// Error returns the text of the wrapped error.
+func (e WaitError) Error() string { return e.Err.Error() }
+
+// Unwrap returns the wrapped error.
+func (e WaitError) Unwrap() error { return e.Err }
+
+// NameProgram returns the program that an object is likely to bring: that of a package's name, or a
+// file in a directory of programs. It returns "" for other objects.
+func (o Object) NameProgram() string {
+	switch dir := path.Base(path.Dir(o.Name)); {
+	case o.Kind == ObjectPackage:
+		return o.Name
+	case o.Kind == ObjectPath && (dir == "bin" || dir == "sbin"):
+		return path.Base(o.Name)
+	}
+	return ""
+}
 
 // Guarded is the Spec of a resource that is no command, and has onlyif or unless.
 type Guarded interface {

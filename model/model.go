@@ -247,6 +247,8 @@ type About struct {
 	// Decision.Leaves is everything that acting changes. A plan is then certain of an
 	// independent resource after other independent ones.
 	Independent bool
+
+	Stays bool // of a step of Type.Remove: it keeps the object, whatever runs before
 }
 
 // Ask is the knowledge of a walk about a resource when it reaches the resource.
@@ -314,6 +316,7 @@ type Decision struct {
 	Traces []Trace   // what acting will create or change; they are recorded before Run
 	Keep   string    // of a step of Type.Remove: why the object has to stay
 	Binds  string    // the changes that Diff leaves out; a saved plan compares both
+	Lacks  []Object  // the programs that it needs and does not find; a plan names them in a note
 
 	Optional bool // a saved plan that found it unchanged leaves this work to the next run
 	Quiet    bool // acting refreshes no subscriber

@@ -3,7 +3,7 @@ package model
 import "context"
 
 // Footprint holds the facts that pruning and plans need about a resource beside its claims. It orders
-// removals and keeps objects, and has no effect on the order of the declared resources.
+// removals and keeps objects. Only Needs has an effect on the order of the declared resources.
 type Footprint struct {
 	Reads []ReadPath // Body.Reads; the loader sets it
 	Uses  []string   // absolute paths that have to stay while the resource is declared
@@ -19,6 +19,11 @@ type Footprint struct {
 	Installs []string // names of software with content that no claim tells
 	// Definitions are the names of the files that may define a resource which makes nothing, and runs what others have made.
 	Definitions []string
+
+	// Needs are the users, groups, paths and programs that the resource works with. Unlike Body.Needs they
+	// displace no other edge. With KeepsOrder they also move no resource.
+	Needs      []Object
+	KeepsOrder bool
 
 	// Purge removes the undeclared entries that the resource has found in its directory. It runs
 	// as a removal of its own, and the report shows both as one resource.

@@ -36,10 +36,11 @@ func Resolve(in entry.Entries, opts Options, sink *entry.Sink) Result {
 	addGenerated(in)
 	addNeeds(in, sink)
 	addParents(in, sink)
-	addWishes(in, sink)
+	addWishes(in, in.Wishes, sink)
 	addSubscribers(in, sink)
 	addFills(in)
 	addCollective(in, sink)
+	addLateNeeds(in, sink)
 	addCreates(in)
 	order, more := sortResources(in, names, sink)
 	return Result{order, append(cycles, more...)}

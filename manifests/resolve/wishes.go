@@ -8,17 +8,17 @@ import (
 )
 
 // addWishes adds each wished edge that closes no cycle with the edges so far.
-func addWishes(in entry.Entries, sink *entry.Sink) {
-	if len(in.Wishes) == 0 {
+func addWishes(in entry.Entries, wishes []entry.Wish, sink *entry.Sink) {
+	if len(wishes) == 0 {
 		return
 	}
 	upstream := listUpstream(in.Resources)
-	for _, w := range in.Wishes {
+	for _, w := range wishes {
 		upstream[w.From] = append(upstream[w.From], w.On)
 	}
 	component, _ := graph.Components(upstream)
 	s := search{resources: in.Resources, component: component, seen: make([]int, len(upstream))}
-	for _, w := range in.Wishes {
+	for _, w := range wishes {
 		r := &in.Resources[w.From]
 		if component[w.From] != component[w.On] || sink.Spend(r.Pos, budget.Steps, s.steps/16) && !s.reaches(w.On, w.From) {
 			r.Upstream = append(r.Upstream, w.Edge)

@@ -36,6 +36,7 @@ type Task struct {
 	maker    string // a preview's: the resource upstream that most likely makes the files of this one
 	unseen   string // a preview's: the first of them whose changes cannot be foreseen
 
+	walk    *walk             // for what a preview needs rarely; a worker reads only the results of resources that go first
 	awaited []string          // a preview's: the due resources that it has an edge to
 	earlier []*model.Resource // a preview's: all that go first, with or without an edge, and whose changes cannot be foreseen
 	follows bool              // another resource of the run has changed something, or still runs

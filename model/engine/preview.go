@@ -23,9 +23,13 @@ func Preview(ctx context.Context, t Task) (model.Result, Rest) {
 	if d.Foreseen {
 		t.Upstream = t.unseen
 	}
-	if t.Upstream = findDoubt(&t, &d, err); t.Upstream == "" && err != nil {
+	t.Upstream = findDoubt(&t, &d, err)
+	if waiting, ok := errors.AsType[model.WaitError](err); ok {
+		err = excuse(&t, waiting, err)
+	} else if t.Upstream == "" && err != nil {
 		err = findUnconnected(&t, err)
 	}
+	reportLacks(&t, &o, d.Lacks)
 	for _, obstacle := range d.Obstacles {
 		reportObstacle(&t, &o, obstacle)
 	}
@@ -141,7 +145,7 @@ func foresee(t *Task, d *model.Decision, o *model.Result, err error) {
 		await(t, d, o, err)
 	case len(d.Unread) > 0:
 		o.Reason = strings.Join(d.Unread, " and ") + " not read"
-	case t.Upstream != "" && (len(d.Read) > 0 || d.Keep != "" || t.Resource.Spec.About().Independent):
+	case t.Upstream != "" && (len(d.Read) > 0 || d.Keep != "" && !t.Resource.Spec.About().Stays || t.Resource.Spec.About().Independent):
 		doubt(t, d, o)
 	case d.Act && d.MayChange:
 	case d.Act && t.Ask.Refresh == model.Yes:
@@ -177,7 +181,8 @@ func await(t *Task, d *model.Decision, o *model.Result, err error) {
 	case !ok:
 		makers := []string{maker}
 		unready, isUnready := errors.AsType[model.UnreadyError](err)
-		if isUnready && len(t.awaited) > 0 && !onlyRuns(t.Resource) { // it may lack an account or a service too
+		_, isWaiting := errors.AsType[model.WaitError](err)
+		if isWaiting || isUnready && len(t.awaited) > 0 && !onlyRuns(t.Resource) { // it may lack an account or a service too
 			makers = t.awaited
 		}
 		for _, id := range makers {

@@ -10,7 +10,7 @@ import (
 // task returns the task for a resource whose upstream has ended.
 func (w *walk) task(n int) Task {
 	r := &w.m.Resources[n]
-	t := Task{Resource: r, Index: n, ID: w.results[n].ID, Recorded: w.opts.RemembersState, now: w.opts.Now}
+	t := Task{Resource: r, Index: n, ID: w.results[n].ID, Recorded: w.opts.RemembersState, now: w.opts.Now, walk: w}
 	for _, e := range r.Upstream {
 		o := &w.results[e.On]
 		switch {

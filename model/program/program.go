@@ -50,6 +50,9 @@ type Instance struct {
 // CauseDrift is the cause of a change that is no property's. To has the words of the program.
 const CauseDrift model.CauseKind = "drift"
 
+// CauseLoses has in To a path that the change destroys.
+const CauseLoses model.CauseKind = "loses"
+
 // KindOf returns the kind of the objects of a type: its name, unless settle has such a kind itself.
 func KindOf(typeName string) string {
 	switch typeName {

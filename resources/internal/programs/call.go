@@ -106,11 +106,9 @@ func (r *resource) command(verb string, changed []string) (model.Command, error)
 	if err != nil {
 		return model.Command{}, err
 	}
-	search, home := systemPath, login.Home
+	search, home := r.searchPath(switches), login.Home
 	if !switches {
 		home = cmp.Or(r.getenv("HOME"), home)
-		own := slices.DeleteFunc(filepath.SplitList(r.getenv("PATH")), func(dir string) bool { return !filepath.IsAbs(dir) })
-		search = append(own, slices.DeleteFunc(slices.Clone(search), func(dir string) bool { return slices.Contains(own, dir) })...)
 	}
 	argv, err := copies.find(r.kind, r.RunAs, login)
 	if err != nil {
@@ -136,6 +134,15 @@ func (r *resource) command(verb string, changed []string) (model.Command, error)
 		cmd.User = &login.Credential
 	}
 	return cmd, nil
+}
+
+// searchPath returns the PATH of a program. switches is set when it runs as another user.
+func (r *Runner) searchPath(switches bool) []string {
+	if switches {
+		return systemPath
+	}
+	own := slices.DeleteFunc(filepath.SplitList(r.getenv("PATH")), func(dir string) bool { return !filepath.IsAbs(dir) })
+	return append(own, slices.DeleteFunc(slices.Clone(systemPath), func(dir string) bool { return slices.Contains(own, dir) })...)
 }
 
 func (r *resource) ensure() string {

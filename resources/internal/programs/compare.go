@@ -1,6 +1,7 @@
 package programs
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/program"
+	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/model/value"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
@@ -24,10 +26,25 @@ type change struct {
 	kit.Change
 	changed []string // names of properties
 	drift   []string
+	losses  []string // the paths to back up first
+	lost    string   // the words of the reason about @loses
 }
 
-// compare asks get, and returns the work that makes the object as declared.
+// compare returns the work that makes the object as declared, and in a plan the missing programs.
 func (r *resource) compare(ctx context.Context, ask model.Ask) (*kit.Change, error) {
+	c, err := r.compareObject(ctx, ask)
+	if !ask.Preview || r.Absent {
+		return c, err
+	}
+	if _, missing := r.findPrograms(); missing != nil {
+		c = cmp.Or(c, &kit.Change{})
+		c.Lacks = missing
+	}
+	return c, err
+}
+
+// compareObject asks get, and compares its answer.
+func (r *resource) compareObject(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 	have, err := r.get(ctx, ask)
 	r.heldSecrets = strings.Fields(ask.LastState)
 	if _, isUnready := errors.AsType[model.UnreadyError](err); isUnready && ask.Preview && !r.Absent {
@@ -42,15 +59,27 @@ func (r *resource) compare(ctx context.Context, ask model.Ask) (*kit.Change, err
 		}
 	}
 	c, err := r.findChange(have)
+	if len(have[saysWaits]) > 0 && ask.Preview && !r.Absent && !have.isPresent() {
+		return r.showDeclared(), err
+	}
 	if err != nil {
 		return nil, err
 	}
 	c.LastState, c.Notes = r.listSecrets(), r.addNotes(nil, nil, have[saysNote]...)
+	if r.recordsCredentials() && !r.Absent && r.hasCredentials() {
+		c.Notes = append(c.Notes, "the state keeps the credentials of its URL for pruning; edition 3 does not")
+	}
 	if (ask.Unfinished != "" || r.failed) && !r.Absent && have.isPresent() {
 		c.Action, c.changed = model.ActionChange, r.listDeclared()
 		c.Causes = append(c.Causes, model.Cause{Kind: model.CauseUnfinished, Object: r.object})
 	}
-	c.Reason, c.Warnings, c.Traces = r.describe(c), have[saysWarning], r.trace(c.Action)
+	if err := r.showLosses(c, have); err != nil {
+		return nil, err
+	}
+	for i := 0; c.Action != model.NoAction && i < len(have[saysDiff]); i++ {
+		c.Show("", secret.HideCredentials(have[saysDiff][i]))
+	}
+	c.Reason, c.Warnings, c.Traces = r.describe(c), hideCredentials(have[saysWarning]), r.trace(c.Action)
 	c.Missing = c.Action != model.NoAction && !r.Absent // the journal then knows a set that does not finish
 	r.prepare(c, ask)
 	return &c.Change, nil
@@ -63,7 +92,7 @@ func (r *resource) prepare(c *change, ask model.Ask) {
 	switch {
 	case refreshes && !sets:
 		c.Action, c.Reason = model.ActionChange, model.RefreshReason(ask)
-	case !sets:
+	case !sets, len(c.drift) > 0 && r.needsDuePath(ask):
 		c.Read = []string{verbGet} // a resource upstream may change anything that the program reads
 	}
 	c.Make = func(ctx context.Context, stage model.Stage, effect *model.Effect) (err error) {
@@ -90,7 +119,7 @@ func (r *resource) findChange(have state) (*change, error) {
 	c := &change{Change: kit.Change{Object: r.object}}
 	switch {
 	case len(have[saysRefuse]) > 0:
-		return nil, errors.New(r.join(have[saysRefuse]))
+		return nil, r.refuse(have)
 	case r.Absent && have.isPresent():
 		r.showRemoval(c, have)
 		return c, nil
@@ -104,7 +133,7 @@ func (r *resource) findChange(have state) (*change, error) {
 			return nil, r.fault(verbGet, err)
 		}
 	}
-	for _, text := range have[saysDrift] {
+	for _, text := range hideCredentials(have[saysDrift]) {
 		if c.Action == model.ActionCreate {
 			c.Causes = append(c.Causes, model.Cause{Kind: model.CauseInitial, Object: r.object, To: text})
 			continue
@@ -150,13 +179,16 @@ func (r *resource) isShown(p program.Property, declared any) bool {
 // showDifference adds the cause for a property, and lines of the diff where its values are long.
 func (r *resource) showDifference(c *change, p program.Property, current, want []string) {
 	declared, _ := r.valueOf(p.Name)
+	current, want = hideCredentials(current), hideCredentials(want)
 	from, to := strings.Join(current, ", "), strings.Join(want, ", ")
 	isShort := func(text string) bool { return len(text) <= shortValue && !strings.Contains(text, "\n") }
 	switch {
 	case c.Action == model.ActionCreate && (to == "" || to == "{}"):
-	case p.Secret, r.hasSecret(declared), slices.Contains(r.heldSecrets, p.Name): // the former value may hold a former secret
+	case p.Secret, r.hasOtherSecret(declared), slices.Contains(r.heldSecrets, p.Name): // the former value may hold a former secret
 		c.Differs(p.Name, "", "")
 	case current == nil && c.Action != model.ActionCreate && p.Type != value.List: // the program has judged it
+		c.Differs(p.Name, "", "")
+	case from == to && strings.Contains(to, "@"): // only the credentials differ
 		c.Differs(p.Name, "", "")
 	case isShort(from) && isShort(to):
 		c.Differs(p.Name, from, to)
@@ -189,6 +221,12 @@ func (r *resource) showRemoval(c *change, have state) {
 	for _, p := range r.Properties {
 		c.Binds += fmt.Sprintf("%q", have[p.Name])
 	}
+	if r.id != "" {
+		return
+	}
+	if err := r.showLosses(c, have); err != nil { // pruning keeps what a declared resource would refuse
+		c.Keep = err.Error()
+	}
 }
 
 // describe returns the reason of a change.
@@ -197,7 +235,10 @@ func (r *resource) describe(c *change) string {
 	if r.sensitive {
 		causes = kit.WithoutValues(causes)
 	}
-	parts := []string{model.DescribeCauses(causes), r.join(c.drift)}
+	parts := []string{model.DescribeCauses(causes), r.join(c.drift), c.lost}
+	if c.Action == model.ActionRemove { // the name of a type is no noun
+		parts[0] = "present → absent"
+	}
 	if model.HasCause(c.Causes, model.CauseUnfinished) {
 		parts = append(parts, "its last change did not finish")
 	}
@@ -209,7 +250,7 @@ func (r *resource) join(texts []string) string {
 	if r.sensitive && len(texts) > 0 {
 		return kit.Hidden
 	}
-	return r.env.Redact.Redact(strings.Join(texts, "; "))
+	return secret.HideCredentials(r.env.Redact.Redact(strings.Join(texts, "; ")))
 }
 
 // addNotes appends the texts of @note as a report may show them. It leaves out those that are
@@ -232,16 +273,11 @@ func (r *resource) addNotes(notes, known []string, texts ...string) []string {
 func (r *resource) listSecrets() string {
 	var names []string
 	for _, e := range r.Values {
-		if !findProperty(r.Properties, e.Key).Secret && r.hasSecret(e.Value) {
+		if !findProperty(r.Properties, e.Key).Secret && r.hasOtherSecret(e.Value) {
 			names = append(names, e.Key)
 		}
 	}
 	return strings.Join(names, " ")
-}
-
-func (r *resource) hasSecret(v any) (found bool) {
-	value.EachScalar(v, func(scalar any) { found = found || r.env.Redact.Redact(toText(scalar)) != toText(scalar) })
-	return found
 }
 
 // listDeclared returns the names of the properties that have a value.
@@ -254,6 +290,11 @@ func (r *resource) converge(ctx context.Context, stage model.Stage, effect *mode
 	verb := verbSet
 	if r.Absent {
 		verb = verbRemove
+	}
+	for _, name := range c.losses {
+		if err := r.env.BackUp(name, effect); err != nil {
+			return err
+		}
 	}
 	err := r.act(ctx, stage, effect, verb, c)
 	r.failed = err != nil && effect.Began
@@ -279,6 +320,6 @@ func (r *resource) converge(ctx context.Context, stage model.Stage, effect *mode
 	case left.Action != model.NoAction:
 		return fmt.Errorf("%s succeeded, but get still finds a difference: %s", verb, r.describe(left))
 	}
-	effect.Warnings = slices.DeleteFunc(have[saysWarning], func(text string) bool { return slices.Contains(c.Warnings, text) })
+	effect.Warnings = slices.DeleteFunc(hideCredentials(have[saysWarning]), func(text string) bool { return slices.Contains(c.Warnings, text) })
 	return nil
 }

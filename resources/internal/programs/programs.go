@@ -41,7 +41,8 @@ type kind struct {
 	*program.Type
 	turn sync.Mutex // the system's programs often lock, and fail instead of waiting
 
-	declared sync.Map // by each @object of a present resource: that *resource
+	declared sync.Map    // by each @object of a present resource: that *resource
+	needing  []*resource // the declared resources that need programs
 }
 
 // Build is a program.Builder, without the guards.
@@ -51,6 +52,7 @@ func (r *Runner) Build(t *program.Type, instance func(*model.Body) program.Insta
 		Name:   t.Name,
 		Decode: func(b *model.Body) model.Spec { return k.decode(b, instance(b)) },
 		Remove: k.remove,
+		Usage:  model.Usage{Needs: k.listPrograms},
 	}
 }
 
@@ -61,6 +63,7 @@ type resource struct {
 	object    model.Object
 	timeout   time.Duration
 	sensitive bool
+	id        string // "" for an object that has left the manifest
 
 	failed      bool     // an attempt of this run has begun to set it, and did not finish
 	spared      []string // in pruning: those of its @object that declared resources have too
@@ -68,7 +71,7 @@ type resource struct {
 }
 
 func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
-	r := &resource{kind: k, Instance: in, timeout: b.Duration("timeout"), sensitive: b.Bool("sensitive")}
+	r := &resource{kind: k, Instance: in, id: b.Ref.String(), timeout: b.Duration("timeout"), sensitive: b.Bool("sensitive")}
 	r.Values = slices.Clone(in.Values)
 	for i, e := range r.Values {
 		p := findProperty(k.Properties, e.Key)
@@ -89,6 +92,7 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 
 func (r *resource) drive(compare func(context.Context, model.Ask) (*kit.Change, error)) model.Spec {
 	about := model.About{Journaled: true, KeepsState: true, User: otherUser(r.RunAs)}
+	about.Stays = r.id == "" && !r.Prune
 	if r.Dir != "" {
 		about.Inputs = append([]string{r.Dir + "/"}, r.Shared...)
 	}
@@ -118,11 +122,7 @@ func (r *resource) claim(b *model.Body) {
 	if r.RunAs != "" {
 		b.Needs(model.UserObject(r.RunAs))
 	}
-	for _, o := range r.Needs {
-		if o.Kind != model.ObjectPath || path.IsAbs(o.Name) {
-			b.Needs(o)
-		}
-	}
+	r.need(b)
 }
 
 // identify returns the object that the identity names, such as "mysql_user shop host=localhost".

@@ -23,12 +23,13 @@ const (
 	saysRefuse  = "@refuse"
 	saysWarning = "@warning"
 	saysNote    = "@note" // the other verbs may print it too
+	saysDiff    = "@diff"
 	saysObject  = "@object"
 	saysWaits   = "@waits"
 	saysLoses   = "@loses"
 )
 
-var sayings = []string{saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysNote, saysObject, saysWaits, saysLoses}
+var sayings = []string{saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysNote, saysObject, saysWaits, saysLoses, saysDiff}
 
 // state is the answer of get: by name, the items of a list or of a saying, or else one text.
 // The text of a map is JSON with sorted keys. No error of this file quotes a value, because the
@@ -54,6 +55,12 @@ func parseState(output []byte, properties []program.Property) (s state, err erro
 	for _, name := range slices.Sorted(maps.Keys(s)) {
 		if s[name], err = readItems(name, s[name], properties); err != nil {
 			return nil, err
+		}
+	}
+	s[saysWaits] = toSet(s[saysWaits])
+	if len(s[saysRefuse]) == 0 {
+		for _, object := range s[saysWaits] {
+			s[saysRefuse] = append(s[saysRefuse], object+" is missing")
 		}
 	}
 	if len(s[saysRefuse]) == 0 && !s.isPresent() && !slices.Equal(s[propertyEnsure], []string{"absent"}) {

@@ -1,0 +1,89 @@
+package resolve
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/graph"
+)
+
+// addLateNeeds adds the edges of Footprint.Needs, and the claims that keep these objects from
+// pruning. The edges come after all others, so that a cycle costs only one of them.
+func addLateNeeds(in entry.Entries, sink *entry.Sink) {
+	if !slices.ContainsFunc(in.Resources, func(r model.Resource) bool { return len(r.Footprint.Needs) > 0 }) {
+		return
+	}
+	order, _ := graph.Order(listUpstream(in.Resources)) // sortResources reports a cycle
+	place := make([]int, len(in.Resources))
+	for at, n := range order {
+		place[n] = at
+	}
+	suppliers := newSuppliers(in)
+	var wishes []entry.Wish
+	for n := range in.Resources {
+		r := &in.Resources[n]
+		for _, e := range suppliers.listEdges(n) {
+			isKnown := slices.ContainsFunc(in.Resources[e[0]].Upstream, func(known model.Edge) bool { return known.On == e[1] })
+			isOff := in.Resources[e[0]].Off != "" || in.Resources[e[1]].Off != ""
+			if !isKnown && !isOff && (!r.Footprint.KeepsOrder || place[e[1]] < place[e[0]]) {
+				wishes = append(wishes, entry.Wish{From: e[0], Edge: model.Edge{On: e[1], By: model.ByObject}})
+			}
+		}
+		if len(wishes) > entry.MaxLinks {
+			refuseReads(in, n, sink)
+			return
+		}
+		claimNeeds(r)
+	}
+	addWishes(in, wishes, sink)
+}
+
+// claimNeeds adds a claim for each account and path that a present resource needs.
+func claimNeeds(r *model.Resource) {
+	if r.Off != "" || slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Role == model.RoleRemoves }) {
+		return
+	}
+	for _, o := range r.Footprint.Needs {
+		if o.Kind != model.ObjectProgram {
+			r.Objects = append(r.Objects, model.Claim{Object: o, Role: model.RoleNeeds})
+		}
+	}
+}
+
+// suppliers finds the resources that make or remove an object.
+type suppliers struct {
+	*makers
+	byObject map[model.Object][]owner
+}
+
+func newSuppliers(in entry.Entries) suppliers {
+	links := newDeclaredLinks(in)
+	s := suppliers{newMakers(in, links, indexOccupied(in, links)), map[model.Object][]owner{}}
+	for n, c := range claims(in) {
+		if c.Role == model.RoleNeeds {
+			continue
+		}
+		s.byObject[c.Object] = append(s.byObject[c.Object], owner{n, c})
+		if name := c.NameProgram(); name != "" {
+			program := model.Object{Kind: model.ObjectProgram, Name: name}
+			s.byObject[program] = append(s.byObject[program], owner{n, c})
+		}
+	}
+	return s
+}
+
+// listEdges returns the edges for the needs of a resource, each once.
+func (s suppliers) listEdges(n int) (edges [][2]int) {
+	for _, o := range s.in.Resources[n].Footprint.Needs {
+		edges = appendNeeds(edges, n, s.byObject[o])
+		if o.Kind != model.ObjectPath || len(o.Name) > entry.MaxPath {
+			continue
+		}
+		for _, maker := range s.listAt(o.Name) {
+			edges = appendNeeds(edges, n, []owner{{maker, &model.Claim{}}})
+		}
+	}
+	slices.SortFunc(edges, func(a, b [2]int) int { return slices.Compare(a[:], b[:]) })
+	return slices.Compact(edges)
+}

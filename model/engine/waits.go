@@ -1,0 +1,152 @@
+package engine
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// excuse makes the resources that may create the missing objects the cause of doubt. With too few
+// of them there is no doubt, and it returns the error with advice.
+func excuse(t *Task, waiting model.WaitError, err error) error {
+	t.Upstream, t.awaited = "", nil
+	if t.walk == nil {
+		return err
+	}
+	earlier := t.walk.listDue(t.Index, false)
+	var makers []string
+	var unprovided []model.Object
+	for _, o := range waiting.Objects {
+		if id := findProvider(earlier, o); id != "" {
+			makers = append(makers, id)
+		} else {
+			unprovided = append(unprovided, o)
+		}
+	}
+	if len(makers) < min(max(1, waiting.Refusals), len(waiting.Objects)) {
+		id := chooseOpener(t.Resource, earlier, t.walk.listDue(t.Index, true))
+		if id == "" {
+			return t.walk.adviseOrder(t.Index, unprovided, err)
+		}
+		makers = append(makers, id)
+	}
+	t.Upstream, t.awaited = cmp.Or(makers...), slices.Compact(slices.Sorted(slices.Values(makers)))
+	return err
+}
+
+// reportLacks adds a note for each missing program, unless the resource waits for one that installs it.
+func reportLacks(t *Task, o *model.Result, programs []model.Object) {
+	if t.walk == nil || len(programs) == 0 {
+		return
+	}
+	earlier := t.walk.listDue(t.Index, false)
+	awaitsSoftware := slices.ContainsFunc(earlier, func(r *model.Resource) bool {
+		return len(r.Footprint.Installs) > 0 && slices.Contains(t.awaited, r.ID())
+	})
+	for _, program := range programs {
+		advice := ": install it, or declare its package"
+		if id := chooseMaker(t.Resource, slices.DeleteFunc(slices.Clone(earlier), isForeseeable)); id != "" {
+			advice = ", unless " + id + " installs it"
+		}
+		if !awaitsSoftware && findProvider(earlier, program) == "" {
+			o.Notes = append(o.Notes, "the "+program.String()+" is missing"+advice)
+		}
+	}
+}
+
+// listDue returns the resources that act before n for certain: all earlier ones with one job, else
+// those upstream. With onlyWritten it follows only the references of the manifest.
+func (w *walk) listDue(n int, onlyWritten bool) (due []*model.Resource) {
+	mayCreate := func(on int) bool {
+		return w.results[on].Pending && w.results[on].Action != model.ActionRemove && !w.m.Resources[on].Removal
+	}
+	if w.opts.Jobs == 1 && !onlyWritten {
+		for _, on := range w.m.Order {
+			if mayCreate(on) {
+				due = append(due, &w.m.Resources[on])
+			}
+		}
+		return due
+	}
+	seen := map[int]bool{}
+	for open := []int{n}; len(open) > 0; open = open[1:] {
+		for _, e := range w.m.Resources[open[0]].Upstream {
+			if seen[e.On] || onlyWritten && e.By > model.ByNotify {
+				continue
+			}
+			seen[e.On], open = true, append(open, e.On)
+			if mayCreate(e.On) || onlyWritten && w.results[e.On].Pending {
+				due = append(due, &w.m.Resources[e.On])
+			}
+		}
+	}
+	return due
+}
+
+// adviseOrder adds to an error the resource that declares a missing object, but may run after n.
+func (w *walk) adviseOrder(n int, missing []model.Object, err error) error {
+	later := w.m.Order
+	if w.opts.Jobs == 1 {
+		later = later[slices.Index(later, n)+1:]
+	}
+	for _, other := range later {
+		r := &w.m.Resources[other]
+		if other != n && r.Off == "" && slices.ContainsFunc(missing, func(o model.Object) bool { return provides(r, o) }) {
+			return fmt.Errorf("%w; if %s creates it, add require: %[2]s", err, r.ID())
+		}
+	}
+	return err
+}
+
+// findProvider returns the id of the last candidate that provides an object, or "".
+func findProvider(candidates []*model.Resource, o model.Object) string {
+	for _, r := range slices.Backward(candidates) {
+		if provides(r, o) {
+			return r.ID()
+		}
+	}
+	return ""
+}
+
+// provides reports whether a resource may create an object, or is part of the instance that the object names.
+func provides(r *model.Resource, o model.Object) bool {
+	id := o.Kind + "#" + o.Name
+	if r.ID() == id || slices.Contains(r.Instances, id) {
+		return true
+	}
+	return slices.ContainsFunc(r.Objects, func(c model.Claim) bool {
+		switch {
+		case c.Role == model.RoleNeeds, c.Role == model.RoleRemoves:
+			return false
+		case o.Kind == model.ObjectProgram:
+			return c.NameProgram() == o.Name || c.Object == model.PathObject(o.Name)
+		case c.Object == o:
+			return true
+		case c.Kind != model.ObjectPath || o.Kind != model.ObjectPath:
+			return false
+		}
+		isLink := r.Footprint.Leaf && len(r.Footprint.Uses) > 0
+		return (!c.IsExclusive() || isLink) && strings.HasPrefix(o.Name, c.Name+"/") || r.Footprint.Parents && strings.HasPrefix(c.Name, o.Name+"/")
+	})
+}
+
+// chooseOpener returns the id of a due resource that may create anything: one that r requires, else a
+// package, a command or a service. It returns "" without one.
+func chooseOpener(r *model.Resource, earlier, required []*model.Resource) string {
+	if len(required) > 0 {
+		return cmp.Or(chooseMaker(r, required), required[0].ID())
+	}
+	openers := slices.DeleteFunc(slices.Clone(earlier), isForeseeable)
+	if len(openers) == 0 {
+		return ""
+	}
+	return cmp.Or(chooseMaker(r, openers), openers[len(openers)-1].ID())
+}
+
+// isForeseeable reports whether a resource creates only its own objects, unlike a package, a service or a command.
+func isForeseeable(r *model.Resource) bool {
+	return len(r.Footprint.Installs) == 0 && !onlyRuns(r) && slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Role != model.RoleNeeds })
+}

@@ -1,0 +1,100 @@
+package programs
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/model/program"
+)
+
+// The limits of the backup for one change. The state directory is often on a small disk.
+const (
+	maxLostMiB     = 100
+	maxLostEntries = 10_000
+)
+
+// showLosses adds the paths of @loses to a change, which then backs them up. It returns an error
+// when edition 3 refuses the change.
+func (r *resource) showLosses(c *change, have state) error {
+	if c.Action == model.NoAction {
+		return nil
+	}
+	lost, err := listLosses(have[saysLoses])
+	if err != nil {
+		return r.fault(verbGet, err)
+	}
+	if len(lost) == 0 {
+		return nil
+	}
+	for _, name := range lost {
+		c.Causes = append(c.Causes, model.Cause{Kind: program.CauseLoses, Object: r.object, To: name})
+		if len(lost) > 1 { // the reason names only the first ones
+			c.Show("-", "loses: "+name)
+		}
+	}
+	names := r.join([]string{model.ListPaths(lost)})
+	c.lost = "loses " + names
+	switch obstacle := r.findBackupObstacle(lost); {
+	case obstacle == "":
+		c.losses = lost
+		c.Notes = append(c.Notes, "the change destroys "+names+"; settle makes a backup first")
+	case r.Edition < 3:
+		c.Notes = append(c.Notes, fmt.Sprintf("the change destroys %s without a backup: %s; edition 3 refuses it", names, obstacle))
+	default:
+		return fmt.Errorf("refusing to destroy %s without a backup: %s; move or delete it first", names, obstacle)
+	}
+	return nil
+}
+
+// listLosses returns the printed paths that exist, sorted, and without those below another one.
+func listLosses(printed []string) (lost []string, err error) {
+	names := toSet(slices.Clone(printed))
+	for i, name := range names {
+		if !filepath.IsAbs(name) {
+			return nil, errors.New("it printed @loses with a relative path: print an absolute one")
+		}
+		names[i] = filepath.Clean(name)
+	}
+	for _, name := range toSet(names) {
+		_, err := os.Lstat(name)
+		if !errors.Is(err, fs.ErrNotExist) && (len(lost) == 0 || !disk.IsWithin(name, lost[len(lost)-1])) {
+			lost = append(lost, name)
+		}
+	}
+	return lost, nil
+}
+
+// findBackupObstacle says why the backup cannot take some paths, or returns "".
+func (r *resource) findBackupObstacle(lost []string) (obstacle string) {
+	if r.env.BackupDir == "" {
+		return "the run has no state directory"
+	}
+	var bytes, entries int64
+	count := func(_ string, d fs.DirEntry, err error) error {
+		if err != nil {
+			return nil // a plan may lack the rights of the apply, whose backup reports the error
+		}
+		if info, err := d.Info(); err == nil && info.Mode().IsRegular() {
+			bytes += info.Size()
+		}
+		if entries++; bytes > maxLostMiB<<20 || entries > maxLostEntries {
+			return fmt.Errorf("it is too large (more than %d MiB or %d files)", maxLostMiB, maxLostEntries)
+		}
+		return nil
+	}
+	for _, name := range lost {
+		if r.env.Disk.CheckOutsideState(name, r.env.StateDir, true) != nil {
+			return "it overlaps with the state directory"
+		}
+		if err := filepath.WalkDir(name, count); err != nil {
+			return err.Error()
+		}
+	}
+	return ""
+}

@@ -1,0 +1,90 @@
+package programs
+
+import (
+	"context"
+	"errors"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// need declares the needs of the type. It leaves out a relative path, so that a type can name a
+// property that may also be a URL or a device such as tmpfs.
+func (r *resource) need(b *model.Body) {
+	for _, o := range r.Needs {
+		switch isPath := o.Kind == model.ObjectPath || o.Kind == model.ObjectProgram && strings.Contains(o.Name, "/"); {
+		case isPath && !path.IsAbs(o.Name):
+			continue
+		case isPath:
+			o = model.PathObject(path.Clean(o.Name))
+		}
+		b.Footprint.Needs = append(b.Footprint.Needs, o)
+		if o.Kind == model.ObjectPath && !r.Absent {
+			b.Footprint.Uses = append(b.Footprint.Uses, o.Name)
+		}
+	}
+	b.Footprint.KeepsOrder = r.Dir == "" && r.Edition < 3 // a release has run the shipped types in the written order
+	if !b.Off && !r.Absent && slices.ContainsFunc(r.Needs, func(o model.Object) bool { return o.Kind == model.ObjectProgram }) {
+		r.needing = append(r.needing, r)
+	}
+}
+
+// needsDuePath reports whether an earlier resource of a plan changes a path that the resource needs.
+func (r *resource) needsDuePath(ask model.Ask) bool {
+	for _, o := range r.Needs {
+		if o.Kind == model.ObjectPath && path.IsAbs(o.Name) {
+			ask.Ahead.Distrust(model.PathObject(path.Clean(o.Name)))
+		}
+	}
+	return ask.Ahead.Doubt() != ""
+}
+
+// findPrograms returns the paths of the programs that the resource needs, and those that are missing.
+func (r *resource) findPrograms() (found []string, missing []model.Object) {
+	for _, o := range r.Needs {
+		if o.Kind != model.ObjectProgram || strings.Contains(o.Name, "/") && !path.IsAbs(o.Name) {
+			continue
+		}
+		name, err := r.env.LookPath(o.Name, "/", r.searchPath(otherUser(r.RunAs) != ""))
+		if err != nil {
+			missing = append(missing, o)
+		} else {
+			found = append(found, name)
+		}
+	}
+	return found, missing
+}
+
+// listPrograms is Usage.Needs. Pruning keeps these files, and the packages that have them.
+func (k *kind) listPrograms(context.Context, int) (map[model.Object]string, error) {
+	users := map[model.Object]string{}
+	for _, r := range slices.Backward(k.needing) {
+		found, _ := r.findPrograms()
+		for _, name := range found {
+			users[model.PathObject(name)] = r.id
+		}
+	}
+	return users, nil
+}
+
+// refuse returns the error for @refuse, with the objects of @waits.
+func (r *resource) refuse(have state) error {
+	waiting := model.WaitError{Err: errors.New(r.join(have[saysRefuse]))}
+	for _, text := range have[saysWaits] {
+		kind, name, _ := strings.Cut(strings.TrimSpace(text), " ")
+		switch name = strings.TrimSpace(name); {
+		case path.IsAbs(kind):
+			kind, name = model.ObjectPath, path.Clean(strings.TrimSpace(text))
+		case kind == model.ObjectPath, kind == model.ObjectProgram && path.IsAbs(name):
+			kind, name = model.ObjectPath, path.Clean(name)
+		}
+		waiting.Objects = append(waiting.Objects, model.Object{Kind: kind, Name: name})
+	}
+	waiting.Refusals = len(have[saysRefuse])
+	if len(waiting.Objects) == 0 {
+		return waiting.Err
+	}
+	return waiting
+}
