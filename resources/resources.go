@@ -101,7 +101,7 @@ func NewTable(w World) Table {
 			Disk: env.Disk, Download: env.Download, Run: env.Run, LookPath: env.LookPath, Argv: env.Argv, Join: env.Join,
 			Command: env.Command, SearchPath: env.SearchPath,
 			Key: env.Key, BackupDir: env.BackupDir, StateDir: w.StateDir, Redact: w.Redact, Purged: purged, EditedBy: editor.EditedBy,
-			Declares: accounts.DeclareDirectory, TreeOwners: treeOwners,
+			Declares: accounts.DeclareDirectory, DeclaresChange: accounts.DeclareChange, TreeOwners: treeOwners,
 		}),
 		pkg.Type(packageManagers(env, sources)),
 		repositories(env),

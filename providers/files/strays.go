@@ -11,7 +11,7 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// FindStrays visits the entries below a directory that have another owner or group. An entry that
+// FindStrays visits the entries below a directory that have another owner, group or mode. An entry that
 // disappears meanwhile is no error: the tree may be in use.
 func FindStrays(ctx context.Context, path string, s disk.StraySearch) error {
 	p, base, err := openParent(path)
@@ -53,12 +53,12 @@ func (p *parent) judge(ctx context.Context, name string, s *disk.StraySearch) er
 	if err != nil {
 		return fail("look at", p.join(name), err)
 	}
-	isDirectory, isStray := kind(&st) == disk.Directory, !disk.State{UID: st.Uid, GID: st.Gid}.IsOwnedBy(s.UID, s.GID)
+	isDirectory, isStray := kind(&st) == disk.Directory, !disk.State{UID: st.Uid, GID: st.Gid}.IsOwnedBy(s.UID, s.GID) || findNewMode(&st, s) != nil
 	if !isDirectory && !isStray || isMount(p.fd, name) || isDirectory && s.Skips(p.join(name)) {
 		return nil
 	}
 	if isStray {
-		found := disk.Stray{Path: p.join(name), Kind: kind(&st), Names: int(st.Nlink), Inode: st.Ino}
+		found := disk.Stray{Path: p.join(name), Kind: kind(&st), Mode: uint32(st.Mode) & permissions, Names: int(st.Nlink), Inode: st.Ino}
 		found.Give = func() error { return p.give(name, found, s) }
 		err = s.Visit(found)
 	}
@@ -66,6 +66,18 @@ func (p *parent) judge(ctx context.Context, name string, s *disk.StraySearch) er
 		err = p.findStrays(ctx, name, s, false)
 	}
 	return err
+}
+
+// findNewMode returns the mode that an entry has to get, or nil.
+func findNewMode(st *unix.Stat_t, s *disk.StraySearch) *uint32 {
+	if s.Mode == nil || kind(st) != disk.Regular && kind(st) != disk.Directory {
+		return nil
+	}
+	have := uint32(st.Mode) & permissions
+	if want := s.Mode(have, kind(st)); want != have {
+		return new(want)
+	}
+	return nil
 }
 
 // give changes the entry that was found, and no other that has taken its name.
@@ -81,7 +93,7 @@ func (p *parent) give(name string, found disk.Stray, s *disk.StraySearch) error 
 	if i.stat.Ino != found.Inode {
 		return fail("change", found.Path, disk.ErrChangedMeanwhile)
 	}
-	if err := p.set(i, name, nil, s.UID, s.GID); err != nil {
+	if err := p.set(i, name, findNewMode(&i.stat, s), s.UID, s.GID); err != nil {
 		return p.describe("change", name, err)
 	}
 	return nil

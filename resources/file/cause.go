@@ -75,6 +75,8 @@ func (s *causes) find(c *comparison, d *difference) (found cause) {
 func (s *causes) findOfProperty(c *comparison, d *difference) (found cause) {
 	last := s.last
 	switch {
+	case d.property == propMode && c.symbolic != nil:
+		return cause{last.mode != c.have.Mode, last.mode != c.symbolic.apply(last.mode, c.kind)}
 	case d.property == propMode:
 		return cause{last.mode != c.have.Mode, last.mode != *c.mode}
 	case d.property == propOwner && c.uid != nil:

@@ -141,6 +141,9 @@ func (f *file) summarize(s *summary, c *comparison) error {
 	}
 	if s.count == 1 && c.action() == model.ActionCreate {
 		s.initial, s.notes = f.attributes(cmp.Or(c.mode, c.defaultMode)), f.noteExposure(c)
+		if c.kind == disk.Directory && c.symbolic != nil { // the bits depend on a parent that may not exist yet
+			s.initial[len(s.initial)-1].To = c.symbolic.text
+		}
 		if c.kind == disk.Link {
 			s.initial = append(s.initial, model.Cause{Kind: model.CauseInitial, Object: model.PathObject(c.path), Property: propTarget, To: c.target})
 		}

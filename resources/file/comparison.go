@@ -1,6 +1,7 @@
 package file
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -259,9 +260,15 @@ func (f *file) compareAttributes(c *comparison) {
 	isNew, before := c.have.Kind != c.kind, len(c.differences)
 	c.uid = c.compareID(propOwner, model.UserObject(c.owner), c.have.UID, accounts.UserName)
 	c.gid = c.compareID(propGroup, model.GroupObject(c.group), c.have.GID, accounts.GroupName)
-	const setID = 0o6000 // setuid and setgid: a new owner would lend his rights to a program that he has not chosen
+	// with setuid or setgid, a new owner would lend his rights to a program that he has not chosen
 	if len(c.differences) > before && c.mode == nil && c.kind == disk.Regular && c.have.Mode&setID != 0 {
 		c.mode = new(c.have.Mode &^ setID)
+	}
+	switch {
+	case c.symbolic != nil && isNew:
+		c.mode = new(c.symbolic.apply(f.firstMode(c), c.kind))
+	case c.symbolic != nil:
+		c.mode = new(c.symbolic.apply(*cmp.Or(c.mode, &c.have.Mode), c.kind))
 	}
 	if !isNew && c.mode != nil && *c.mode != c.have.Mode {
 		c.addChange(propMode, fmt.Sprintf("%04o", c.have.Mode), fmt.Sprintf("%04o", *c.mode))

@@ -23,10 +23,11 @@ var kinds = map[string]disk.Kind{
 func (w *world) decode(b *model.Body) model.Spec {
 	f := &file{
 		w: w, ref: b.Ref, pos: b.Pos, base: b.Base, kind: kinds[b.Text("ensure")], recurse: b.Bool("recurse"), target: b.Text("target"),
-		owner: b.Text("owner"), group: b.Text("group"), mode: decodeMode(b),
+		owner: b.Text("owner"), group: b.Text("group"),
 		onlyCreate: b.Has("replace") && !b.Bool("replace"), inPlace: b.Text("write") == "in_place", parents: b.Bool("parents"), backup: b.Bool("backup"), force: b.Bool("force"),
 		timeout: b.Duration("timeout"), sensitive: b.Bool("sensitive"),
 	}
+	f.mode, f.symbolic = decodeAnyMode(b)
 	if b.Has("content") {
 		content := b.Text("content")
 		f.content = &content
@@ -57,8 +58,11 @@ func (w *world) decode(b *model.Body) model.Spec {
 	f.claim(b)
 	if w.Declares != nil && !b.Off && (f.kind == disk.Directory || f.hasOnlyAttributes()) {
 		w.Declares(f.path, f.owner, f.group, f.mode)
+		if f.symbolic != nil && w.DeclaresChange != nil {
+			w.DeclaresChange(f.path, func(mode uint32) uint32 { return f.symbolic.apply(mode, disk.Directory) })
+		}
 	}
-	return f.withTreeOwner(b, f.withPurge(b, f.spec()))
+	return f.withTreeMode(b, f.withTreeOwner(b, f.withPurge(b, f.spec())))
 }
 
 // claim declares the parts of its path that the resource owns, and the accounts that it needs.
@@ -193,7 +197,7 @@ func (f *file) refuseConflicts(b *model.Body) {
 		{isOwn(b, "with") && !b.Has("jinja") && f.kind == disk.Regular, "with", "with gives values to a Jinja template, and none is given", "set jinja"},
 		{f.recurse && f.download != nil, "source", "recurse copies a directory, and a URL is one file", "download an archive of it with the type archive"},
 		{f.inPlace && f.download != nil, "source", "write: in_place would write the file before the download is verified", "download it to another path, and copy it from there"},
-		{isOwn(b, "recurse") && f.recurse && f.source == "", "recurse", "recurse copies a directory, and none is given", "set source, or write recurse_owner for the owner of everything below it"},
+		{isOwn(b, "recurse") && f.recurse && f.source == "", "recurse", "recurse copies a directory, and none is given", "set source, or write recurse_owner or recurse_mode for everything below it"},
 		{f.recurse && disk.IsWithin(f.path, f.source), "source", "the copy would be part of what it copies", ""},
 		{f.kind == disk.Directory && isOwn(b, "source") && !f.recurse, "source", "a directory is copied only as a whole", "set recurse: true"},
 		{f.inPlace && isOwn(b, "validate"), "validate", "validate checks a new file, and write: in_place makes none", "drop one of them"},
@@ -229,7 +233,7 @@ func (f *file) clearUnused() {
 		f.source = ""
 	}
 	if !slices.Contains(allowed, "mode") {
-		f.mode = nil
+		f.mode, f.symbolic = nil, nil
 	}
 }
 

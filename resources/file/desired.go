@@ -25,10 +25,11 @@ type desired struct {
 	download    *download.Request // of a file: the file to download; nil: not declared here
 	target      string            // of a link
 	mode        *uint32
-	defaultMode *uint32 // mode of a new entry when mode is nil
-	keepKind    bool    // only attributes are declared: an entry keeps its kind, and a link is followed
-	mustExist   bool    // only a missing entry differs: another resource declares the rest
-	bits        uint32  // permissions of the source, for a new entry without both; 0: none
+	symbolic    *symbolicMode // the comparison makes mode of it
+	defaultMode *uint32       // mode of a new entry when mode is nil
+	keepKind    bool          // only attributes are declared: an entry keeps its kind, and a link is followed
+	mustExist   bool          // only a missing entry differs: another resource declares the rest
+	bits        uint32        // permissions of the source, for a new entry without both; 0: none
 
 	ahead *model.Foresight // as in model.Ask
 }
@@ -71,7 +72,10 @@ func (f *file) visit(ahead *model.Foresight, fn func(desired) error) error {
 
 // desired returns the declaration of the resource's own path.
 func (f *file) desired() desired {
-	p := desired{path: f.path, kind: f.kind, content: f.content, target: f.target, mode: f.mode}
+	p := desired{path: f.path, kind: f.kind, content: f.content, target: f.target, mode: f.mode, symbolic: f.symbolic}
+	if f.setsTreeMode && f.mode != nil {
+		p.mode = new(enterable(*f.mode))
+	}
 	if f.kind == disk.Regular {
 		p.source, p.download = f.source, f.download
 		p.keepKind = !p.hasContent()
@@ -148,11 +152,11 @@ func (f *file) describeEntry(p *desired, d fs.DirEntry) error {
 	source := p.source
 	switch {
 	case d.IsDir():
-		p.kind, p.source, p.mode = disk.Directory, "", f.mode
+		p.kind, p.source, p.symbolic = disk.Directory, "", f.symbolic
 		f.setModeOfCopy(p, info)
 		p.bits |= 0o700 // else its contents could not be copied
 		if f.mode != nil {
-			p.mode = new(*f.mode | *f.mode&0o444>>2) // a directory that can be read can be entered
+			p.mode = new(enterable(*f.mode))
 		}
 	case d.Type()&fs.ModeSymlink != 0:
 		p.kind, p.source = disk.Link, ""
@@ -160,7 +164,7 @@ func (f *file) describeEntry(p *desired, d fs.DirEntry) error {
 			return f.sourceError(source, err)
 		}
 	case d.Type().IsRegular():
-		p.kind, p.mode = disk.Regular, f.mode
+		p.kind, p.mode, p.symbolic = disk.Regular, f.mode, f.symbolic
 		f.setModeOfCopy(p, info)
 	default:
 		return fmt.Errorf("source %s is a special file, which is not copied", source)

@@ -103,6 +103,8 @@ func (f *file) sumSourceTree(key []byte) (string, error) {
 		mode := "any"
 		if p.mode != nil {
 			mode = fmt.Sprintf("%o", *p.mode)
+		} else if p.symbolic != nil {
+			mode = p.symbolic.text
 		}
 		fmt.Fprintf(h, "%q %d %s %q\n", p.path, p.kind, mode, p.target)
 		if p.kind != disk.Regular || left < 0 {

@@ -71,6 +71,8 @@ func (f *file) leaveAttributes(c *comparison) bool {
 	c.sensitive = c.sensitive || other.sensitive
 	c.keepsContent = c.keepsContent || other.onlyCreate
 	switch { // a new entry must not be open to more users until the other resource runs
+	case other.symbolic != nil && c.kind != disk.Link:
+		c.mode, c.defaultMode = nil, new(f.firstSharedMode(c, other))
 	case other.mode != nil && c.kind == disk.Directory:
 		c.mode, c.defaultMode = nil, new(*other.mode&0o777|0o700)
 	case other.mode != nil && c.kind == disk.Regular:
@@ -78,12 +80,30 @@ func (f *file) leaveAttributes(c *comparison) bool {
 	case other.sensitive && c.kind == disk.Regular:
 		c.defaultMode = new(c.bits & 0o700)
 	}
+	if other.hasMode() {
+		c.symbolic = nil
+	}
 	return true
+}
+
+// firstSharedMode returns the mode of a new entry of a tree, to which another resource gives a symbolic mode.
+func (f *file) firstSharedMode(c *comparison, other *file) uint32 {
+	mode := *cmp.Or(c.mode, new(f.firstMode(c)))
+	if c.symbolic != nil {
+		mode = c.symbolic.apply(mode, c.kind)
+	}
+	if c.kind == disk.Directory {
+		return other.symbolic.apply(mode, c.kind) | 0o700
+	}
+	if other.sensitive {
+		mode &= 0o700
+	}
+	return other.symbolic.apply(mode, c.kind) & 0o777
 }
 
 // changesNothing reports whether a resource only wants a file to be there.
 func (f *file) changesNothing() bool {
-	return f.hasOnlyAttributes() && f.mode == nil && f.owner == "" && f.group == ""
+	return f.hasOnlyAttributes() && !f.hasMode() && f.owner == "" && f.group == ""
 }
 
 // declaredThroughLinks returns the resource whose declared path leads to a path over

@@ -44,6 +44,8 @@ type Options struct {
 	EditedBy func(path string) string
 	// Declares is told the declared attributes of each path that may be a directory. It may be nil.
 	Declares func(path, owner, group string, mode *uint32)
+	// DeclaresChange follows Declares for a symbolic mode, with its effect on a directory. It may be nil.
+	DeclaresChange func(path string, change func(mode uint32) uint32)
 }
 
 // world is shared by all files of a run.
@@ -54,6 +56,9 @@ type world struct {
 
 	indexLinked sync.Once
 	linked      sync.Map // path without links -> *file, of those that declare it through a link
+
+	indexModes sync.Once
+	modes      map[string]bool // the paths, without links, for which a mode is declared
 }
 
 // declaresParent reports whether a resource declares a directory above a path,
@@ -103,8 +108,9 @@ type file struct {
 	owner      string
 	group      string
 	mode       *uint32
-	onlyCreate bool // replace: false: an entry that exists keeps its content
-	inPlace    bool // write: in_place
+	symbolic   *symbolicMode // a mode that depends on the present one; mode is nil then
+	onlyCreate bool          // replace: false: an entry that exists keeps its content
+	inPlace    bool          // write: in_place
 	parents    bool
 	backup     bool
 	validator  kit.Validator
@@ -112,6 +118,8 @@ type file struct {
 	timeout    time.Duration
 	sensitive  bool
 	ownsTree   bool // recurse_owner
+
+	setsTreeMode bool // recurse_mode
 }
 
 // hasOnlyAttributes reports whether a resource declares neither kind nor content.

@@ -3,6 +3,7 @@ package file
 import (
 	"cmp"
 	"fmt"
+	"strconv"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
@@ -61,7 +62,7 @@ func (f *file) foreseeContent(ask model.Ask, outcome model.Outcome, d *model.Dec
 // compareOutcome compares the attributes of a future entry, and completes the decision.
 func (f *file) compareOutcome(outcome model.Outcome, d *model.Decision) {
 	o := outcome.Object
-	for _, want := range f.attributes(f.mode) {
+	for _, want := range f.foreseeAttributes(outcome) {
 		if from := outcome.Values[want.Property]; from != want.To {
 			d.Causes = append(d.Causes, model.Cause{Kind: model.CauseDiffers, Object: o, Property: want.Property, From: cmp.Or(from, "unknown"), To: want.To})
 			d.MayChange = d.MayChange || from == "" || want.Property != propMode && isNumber(want.To)
@@ -73,6 +74,23 @@ func (f *file) compareOutcome(outcome model.Outcome, d *model.Decision) {
 	} else {
 		d.Reason = "as declared"
 	}
+}
+
+// foreseeAttributes returns the declared attributes of a future entry. A symbolic mode stays
+// in symbols when the mode that it changes is not known.
+func (f *file) foreseeAttributes(outcome model.Outcome) []model.Cause {
+	if f.symbolic == nil {
+		return f.attributes(f.desired().mode)
+	}
+	mode, err := strconv.ParseUint(outcome.Values[propMode], 8, 32)
+	if err != nil {
+		return append(f.attributes(nil), model.Cause{Property: propMode, To: f.symbolic.text})
+	}
+	kind := disk.Regular
+	if outcome.Directory {
+		kind = disk.Directory
+	}
+	return f.attributes(new(f.symbolic.apply(uint32(mode), kind)))
 }
 
 func isNumber(name string) bool { return name[0] >= '0' && name[0] <= '9' }

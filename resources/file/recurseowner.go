@@ -22,11 +22,12 @@ var systemTrees = []string{
 	"/usr/bin", "/usr/lib", "/usr/sbin", "/usr/share", "/var", "/var/cache", "/var/lib", "/var/log", "/var/spool", "/var/tmp",
 }
 
-// treeOwner is a directory with recurse_owner: true. It adds the owner of everything below the
-// directory to the work of the directory itself.
-type treeOwner struct {
+// treeAttribute is a directory with recurse_owner or recurse_mode. It adds that attribute of
+// everything below the directory to the work of the directory itself.
+type treeAttribute struct {
 	model.Spec
 	dir   *file
+	name  string                    // propOwner or propMode
 	owner func(model.Object) string // Ask.Owner of the check, for Run
 }
 
@@ -46,25 +47,27 @@ func (f *file) withTreeOwner(b *model.Body, spec model.Spec) model.Spec {
 		if f.ownsTree = true; !b.Off {
 			f.w.TreeOwners.Declare(f.path, kit.TreeOwner{Owner: f.owner, Group: f.group})
 		}
-		return &treeOwner{Spec: spec, dir: f}
+		return &treeAttribute{Spec: spec, dir: f, name: propOwner}
 	}
 	return spec
 }
 
 // Keeps asks the directory, which may be a tree.
-func (t *treeOwner) Keeps(left model.Leftover) bool { return t.dir.Keeps(left) }
+func (t *treeAttribute) Keeps(left model.Leftover) bool { return t.dir.Keeps(left) }
 
-// strays are the undeclared entries that lack the owner or the group.
+// strays are the undeclared entries that lack the owner, the group or the mode.
 type strays struct {
-	paths  []string        // sorted
-	shared []string        // files that also have a name outside of the tree
-	inside map[uint64]bool // inodes of the files with several names that are all in the tree
+	paths   []string          // sorted
+	shared  []string          // files that also have a name outside of the tree
+	inside  map[uint64]bool   // inodes of the files with several names that are all in the tree
+	changes map[string]string // of the modes, in words
 
 	checkouts []string // declared ones of another user
+	tracked   []string // files of declared checkouts whose execute bit would change
 }
 
-// Check adds the entries with another owner to the decision of the directory.
-func (t *treeOwner) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
+// Check adds the entries that differ to the decision of the directory.
+func (t *treeAttribute) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	t.owner = ask.Owner
 	d, err := t.Spec.Check(ctx, ask)
 	if err != nil || len(d.Unread) > 0 {
@@ -72,18 +75,24 @@ func (t *treeOwner) Check(ctx context.Context, ask model.Ask) (model.Decision, e
 	}
 	search, ok, err := t.prepare(ask.Ahead)
 	if !ok {
+		if have, _ := t.dir.w.Disk.Look(t.dir.path); have.Kind == disk.Link { // the directory has reported an error
+			d.Notes = append(d.Notes, fmt.Sprintf("recurse_%s does not follow the link %s; declare the directory that it leads to", t.name, t.dir.path))
+		}
 		return d, err
 	}
 	found, err := t.find(ctx, search)
 	if errors.Is(err, model.ErrNotPermitted) { // a plan says that it could not read it, and Run fails
-		d.Act, d.Reason, d.Unread = true, err.Error(), []string{fmt.Sprintf("recurse_owner (%s)", err)}
+		d.Act, d.Reason, d.Unread = true, err.Error(), []string{fmt.Sprintf("recurse_%s (%s)", t.name, err)}
 		return d, nil
 	}
 	if len(found.shared) > 0 {
-		d.Warnings = append(d.Warnings, "recurse_owner leaves files that have other names (hard links) outside of the directory: "+model.ListPaths(found.shared))
+		d.Warnings = append(d.Warnings, "recurse_"+t.name+" leaves files that have other names (hard links) outside of the directory: "+model.ListPaths(found.shared))
 	}
 	if len(found.checkouts) > 0 {
 		d.Notes = append(d.Notes, "recurse_owner leaves a declared checkout to its resource; set user there: "+model.ListPaths(found.checkouts))
+	}
+	if len(found.tracked) > 0 {
+		d.Notes = append(d.Notes, "recurse_mode leaves files of a declared checkout, because git tracks their execute bit; write X instead of x: "+model.ListPaths(found.tracked))
 	}
 	if err != nil || len(found.paths) == 0 {
 		return d, err
@@ -92,12 +101,12 @@ func (t *treeOwner) Check(ctx context.Context, ask model.Ask) (model.Decision, e
 		d.Obstacles = []error{err}
 	}
 	d.MayChange = d.MayChange || ask.Ahead.ChangesBelow(t.dir.path)
-	return t.describe(d, found.paths), nil
+	return t.describe(d, found), nil
 }
 
 // prepare returns the search for the tree. It returns false when there is no tree yet, or no such
 // account: the directory reports that.
-func (t *treeOwner) prepare(ahead *model.Foresight) (s disk.StraySearch, ok bool, err error) {
+func (t *treeAttribute) prepare(ahead *model.Foresight) (s disk.StraySearch, ok bool, err error) {
 	f := t.dir
 	if s.UID, ok = foreseeID(ahead, model.UserObject(f.owner)); !ok {
 		return s, false, nil
@@ -111,13 +120,18 @@ func (t *treeOwner) prepare(ahead *model.Foresight) (s disk.StraySearch, ok bool
 	}
 	resolved, state := f.w.Disk.Real(f.path), f.w.Disk.Real(f.w.StateDir)
 	if slices.Contains(systemTrees, resolved) {
-		return s, false, fmt.Errorf("refusing to give away all of %s: it is %s, which holds files of the system", f.path, resolved)
+		verb := map[string]string{propOwner: "give away", propMode: "change the mode of"}[t.name]
+		return s, false, fmt.Errorf("refusing to %s all of %s: it is %s, which holds files of the system", verb, f.path, resolved)
 	}
 	s.Skips = func(dir string) bool {
 		other := f.w.declaredAt(dir)
-		return other != nil && (other.ownsTree || other.kind == disk.Missing) || resolved+strings.TrimPrefix(dir, f.path) == state
+		return t.name == propMode && t.skipsMode(dir) || other != nil && (t.name == propOwner && other.ownsTree || other.kind == disk.Missing) ||
+			resolved+strings.TrimPrefix(dir, f.path) == state
 	}
 	err = disk.CheckLinkOwner(f.path, have.LinkOwner, s.UID)
+	if t.name == propMode {
+		s.UID, s.GID, s.Mode = nil, nil, f.modeBelow
+	}
 	return s, err == nil, err
 }
 
@@ -134,13 +148,20 @@ func foreseeID(ahead *model.Foresight, account model.Object) (*uint32, bool) {
 }
 
 // find lists the strays. A file with a name outside of the tree may be anyone's, so it stays.
-func (t *treeOwner) find(ctx context.Context, search disk.StraySearch) (strays, error) {
-	found := strays{inside: map[uint64]bool{}}
+func (t *treeAttribute) find(ctx context.Context, search disk.StraySearch) (strays, error) {
+	found := strays{inside: map[uint64]bool{}, changes: map[string]string{}}
+	resolved := t.dir.w.Disk.Real(t.dir.path)
 	linked := map[uint64][]disk.Stray{}
 	search.Visit = func(s disk.Stray) error {
+		if t.name == propMode {
+			found.changes[s.Path] = fmt.Sprintf(" %04o → %04o", s.Mode, search.Mode(s.Mode, s.Kind))
+		}
 		switch {
 		case t.isDeclared(s), slices.ContainsFunc(found.checkouts, func(dir string) bool { return disk.IsWithin(s.Path, dir) }):
-		case t.isCheckout(s, search.UID):
+		case t.name == propMode && t.dir.isModeDeclared(s.Path, resolved+strings.TrimPrefix(s.Path, t.dir.path)):
+		case t.name == propMode && t.isTracked(s):
+			found.tracked = append(found.tracked, s.Path)
+		case t.name == propOwner && t.isCheckout(s, search.UID):
 			found.checkouts = append(found.checkouts, s.Path)
 		case s.Names > 1 && s.Kind != disk.Directory:
 			linked[s.Inode] = append(linked[s.Inode], s)
@@ -162,12 +183,13 @@ func (t *treeOwner) find(ctx context.Context, search disk.StraySearch) (strays, 
 	slices.Sort(found.paths)
 	slices.Sort(found.shared)
 	slices.Sort(found.checkouts)
+	slices.Sort(found.tracked)
 	return found, err
 }
 
-// isDeclared reports whether another resource decides the owner of an entry. Edits keep the owner,
-// and an archive sets it only while it unpacks.
-func (t *treeOwner) isDeclared(s disk.Stray) bool {
+// isDeclared reports whether another resource decides the attributes of an entry. Edits keep them,
+// and an archive sets them only while it unpacks.
+func (t *treeAttribute) isDeclared(s disk.Stray) bool {
 	w := t.dir.w
 	if w.declaredAt(s.Path) != nil {
 		return true
@@ -187,7 +209,7 @@ func (t *treeOwner) isDeclared(s disk.Stray) bool {
 
 // isCheckout reports whether an entry is a declared checkout of another user. git refuses to work in
 // a directory that its user does not own.
-func (t *treeOwner) isCheckout(s disk.Stray, uid *uint32) bool {
+func (t *treeAttribute) isCheckout(s disk.Stray, uid *uint32) bool {
 	if s.Kind != disk.Directory || t.owner == nil {
 		return false
 	}
@@ -200,20 +222,23 @@ func (t *treeOwner) isCheckout(s disk.Stray, uid *uint32) bool {
 }
 
 // describe adds the entries to a decision: their number, and the first few.
-func (t *treeOwner) describe(d model.Decision, paths []string) model.Decision {
+func (t *treeAttribute) describe(d model.Decision, found strays) model.Decision {
 	const listed = 5
-	f := t.dir
+	f, paths := t.dir, found.paths
 	to := strings.TrimSuffix(f.owner+":"+f.group, ":")
-	reason := fmt.Sprintf("owner of %s below it → %s", model.CountNoun(len(paths), "entry"), to)
+	if t.name == propMode {
+		to = f.modeText()
+	}
+	reason := fmt.Sprintf("%s of %s below it → %s", t.name, model.CountNoun(len(paths), "entry"), to)
 	if d.Act {
 		reason = d.Reason + "; " + reason
 	} else {
 		d.Leaves = []model.Outcome{{Object: model.PathObject(f.path), Directory: true}}
 	}
 	d.Act, d.Action, d.Reason = true, model.ActionChange, reason
-	d.Causes = append(d.Causes, model.Cause{Kind: model.CauseDiffers, Object: model.PathObject(f.path), Property: "recurse_owner", To: to})
+	d.Causes = append(d.Causes, model.Cause{Kind: model.CauseDiffers, Object: model.PathObject(f.path), Property: "recurse_" + t.name, To: to})
 	for _, path := range paths[:min(len(paths), listed)] {
-		d.Diff += "~ " + strings.Trim(strconv.Quote(path), `"`) + "\n"
+		d.Diff += "~ " + strings.Trim(strconv.Quote(path), `"`) + found.changes[path] + "\n"
 	}
 	if len(paths) > listed {
 		d.Diff += fmt.Sprintf("… and %d more\n", len(paths)-listed)
@@ -222,7 +247,7 @@ func (t *treeOwner) describe(d model.Decision, paths []string) model.Decision {
 }
 
 // Run makes the directory as declared, and gives it the entries below it.
-func (t *treeOwner) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
+func (t *treeAttribute) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
 	effect, err := t.Spec.Run(ctx, stage)
 	if err != nil {
 		return effect, err

@@ -39,6 +39,39 @@
   drift: rm deep/er/tree/sub/a
   pruned: test ! -e deep && test -e source/sub/a
 
+- name: modes in symbols
+  setup: mkdir -p site/bin && touch site/page site/bin/run hook && chmod 755 site/bin/run
+  resources: |
+    - file:
+        - site: {path: site, ensure: directory, mode: "u=rwX,g=rX,o=", recurse_mode: true}
+        - key: {path: site/key, content: "key\n", mode: go=}
+        - hook: {path: hook, mode: u+x}
+  shows: ["mode of 3 entries below it", "mode 0644 → 0744"]
+  verify: test "$(stat -c %a site/page site/bin/run site/key hook | xargs)" = "640 750 600 744"
+  drift: chmod o+r site/page
+  pruned: test -e site/page && test -x hook && test ! -e site/key
+
+- name: modes that chmod has set
+  resources: |
+    - file:
+        - site: {path: site, ensure: directory, mode: "g+wX,o=", recurse_mode: true}
+        - hook: {path: site/hook, content: "true\n", mode: +x}
+  by_hand: mkdir -p site/sub && touch site/sub/page && chmod -R g+wX,o= site && echo true >site/hook && chmod +x site/hook
+  verify: test -x site/hook
+  drift: chmod g-w site/sub
+
+- name: the mode of a tree with a checkout
+  program: git
+  setup: |
+    git init -q up && touch up/page && git -C up add page && git -C up -c user.name=a -c user.email=a@test commit -qm first
+    git clone -q --no-hardlinks @DIR@/up site/code
+  resources: |
+    - file: [site: {path: site, ensure: directory, mode: "0750", recurse_mode: true}]
+    - git: [code: {path: "@DIR@/site/code", url: "@DIR@/up", update: false}]
+  may_run: [git#code]
+  shows: ["git tracks their execute bit"]
+  verify: test -z "$(git -C site/code status --porcelain)"
+
 - name: a sensitive file
   setup: echo password=former >credentials
   resources: |

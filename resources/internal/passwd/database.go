@@ -52,13 +52,23 @@ type Database struct {
 type Directory struct {
 	Owner, Group string
 	Mode         *uint32
+	Change       func(mode uint32) uint32 // a symbolic mode
 }
 
 // DeclareDirectory notes a declared directory, which may be a home. Its resource runs after the user.
 func (db *Database) DeclareDirectory(path, owner, group string, mode *uint32) {
 	db.mutex.Lock()
 	defer db.mutex.Unlock()
-	db.directories[path] = Directory{owner, group, mode}
+	db.directories[path] = Directory{Owner: owner, Group: group, Mode: mode}
+}
+
+// DeclareChange adds a symbolic mode to a declared directory.
+func (db *Database) DeclareChange(path string, change func(mode uint32) uint32) {
+	db.mutex.Lock()
+	defer db.mutex.Unlock()
+	d := db.directories[path]
+	d.Change = change
+	db.directories[path] = d
 }
 
 // DeclaredDirectory returns what the manifest declares for a directory.

@@ -1,0 +1,105 @@
+package file
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+)
+
+// withTreeMode returns the spec of a resource together with its property recurse_mode. It follows
+// recurse_owner, because a new owner takes setuid away.
+func (f *file) withTreeMode(b *model.Body, spec model.Spec) model.Spec {
+	const property = "recurse_mode"
+	fits := f.kind == disk.Directory && b.Has("mode")
+	switch {
+	case !b.Bool(property) || f.path == "" || !fits && !isOwn(b, property):
+	case f.kind != disk.Directory:
+		b.Refuse(property, "recurse_mode is for directories", "set ensure: directory")
+	case !fits:
+		b.Refuse(property, "there is no mode to give", `set mode, such as "u=rwX,g=rX,o="`)
+	case slices.Contains(systemTrees, f.path):
+		b.Refuse(property, "refusing to change the mode of all of "+f.path+": it holds files of the system", "name the directory of your application")
+	default:
+		f.setsTreeMode = true
+		return &treeAttribute{Spec: spec, dir: f, name: propMode}
+	}
+	return spec
+}
+
+// modeBelow returns the mode for an undeclared entry of the tree. No file gains setuid or setgid:
+// anyone who may write to the tree could have put it there.
+func (f *file) modeBelow(have uint32, kind disk.Kind) uint32 {
+	var want uint32
+	if f.symbolic != nil {
+		want = f.symbolic.apply(have, kind)
+	} else {
+		want = *f.mode
+	}
+	switch {
+	case kind != disk.Directory:
+		return want &^ (setID &^ have)
+	case f.symbolic == nil:
+		return enterable(want)
+	}
+	return want
+}
+
+// isModeDeclared reports whether a resource gives a mode to an entry of the tree under another path,
+// or by a copy from above the tree. The two would change it in every run.
+func (f *file) isModeDeclared(path, resolved string) bool {
+	w := f.w
+	w.indexModes.Do(w.findModes)
+	if w.modes[resolved] {
+		return true
+	}
+	for dir := filepath.Dir(f.path); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if tree := w.declaredAt(dir); tree != nil && tree.recurse && tree.hasMode() && tree.copies(path) {
+			return true
+		}
+	}
+	return false
+}
+
+// findModes notes where the paths lead for which a mode is declared.
+func (w *world) findModes() {
+	w.modes = map[string]bool{}
+	for _, value := range w.paths.Range {
+		if f := value.(*file); f.hasMode() {
+			w.modes[w.Disk.Real(f.path)] = true
+		}
+	}
+}
+
+// isTracked reports whether git would take the new mode of an entry for a local change in a declared checkout.
+func (t *treeAttribute) isTracked(s disk.Stray) bool {
+	const executable = 0o100
+	return s.Kind == disk.Regular && (s.Mode^t.dir.modeBelow(s.Mode, s.Kind))&executable != 0 && t.isInCheckout(s.Path)
+}
+
+// skipsMode reports whether recurse_mode leaves out a directory. git replaces files in .git even when it only reads.
+func (t *treeAttribute) skipsMode(dir string) bool {
+	other := t.dir.w.declaredAt(dir)
+	return other != nil && other.setsTreeMode || filepath.Base(dir) == ".git" && t.isInCheckout(dir)
+}
+
+func (t *treeAttribute) isInCheckout(path string) bool {
+	for dir := filepath.Dir(path); t.owner != nil && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if ref, _ := model.ParseRef(t.owner(model.PathObject(dir))); ref.Type == "git" {
+			return true
+		}
+	}
+	return false
+}
+
+func (f *file) hasMode() bool { return f.mode != nil || f.symbolic != nil }
+
+// modeText returns the declared mode as a plan shows it.
+func (f *file) modeText() string {
+	if f.symbolic != nil {
+		return f.symbolic.text
+	}
+	return fmt.Sprintf("%04o", *f.mode)
+}
