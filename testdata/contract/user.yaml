@@ -24,6 +24,26 @@
     - {do: "sed -i 's/system: true/system: true, comment: worker/' settle.yaml", shows: [worker], verify: getent passwd svc | grep worker}
   waives: {edit: it reads no file of the project}
 
+- name: password ageing and a key pair
+  packages: openssh-client
+  shares: users
+  resources: |
+    - user: [ida: {password_min_days: 1, password_warn_days: 14, ssh_key_pair: ed25519}]
+  shows: ["+private key /home/ida/.ssh/id_ed25519", "password_warn_days 14"]
+  secret: b3BlbnNzaC1rZXktdjE # the start of every private key
+  verify: getent shadow ida | grep ':1:[0-9]*:14:' && ssh-keygen -yf /home/ida/.ssh/id_ed25519 | cmp - /home/ida/.ssh/id_ed25519.pub
+  drift: chage -W 7 ida && rm /home/ida/.ssh/id_ed25519.pub
+  pruned: test -z "$(getent passwd ida)" && test -s /home/ida/.ssh/id_ed25519
+
+- name: a user that was made by hand
+  packages: openssh-client
+  shares: users
+  resources: |
+    - user: [joe: {password_warn_days: 14, ssh_key_pair: ed25519}]
+  by_hand: useradd -m joe && chage -W 14 joe && runuser -u joe -- ssh-keygen -q -t ed25519 -N '' -C by-hand -f /home/joe/.ssh/id_ed25519
+  verify: grep by-hand /home/joe/.ssh/id_ed25519.pub
+  drift: chage -W 7 joe
+
 - name: one user twice
   resources: |
     - user:

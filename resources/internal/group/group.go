@@ -2,6 +2,7 @@
 package group
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
@@ -111,7 +112,7 @@ func (g *group) create(t *passwd.Table, c *passwd.Change) {
 	}
 	c.Run(append(argv, g.name)...)
 	c.Traces = []model.Trace{{Object: c.Account, How: model.TraceCreated}}
-	c.Finish = func(t *passwd.Table, effect *model.Effect) error {
+	c.Finish = func(_ context.Context, t *passwd.Table, effect *model.Effect) error {
 		if made := t.Group(g.name); made != nil {
 			effect.Traces = []model.Trace{{Object: c.Account, How: model.TraceCreated, Proof: passwd.FormatID(made.GID)}}
 		}

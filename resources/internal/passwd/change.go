@@ -22,7 +22,7 @@ type Change struct {
 	// One of these may follow the programs, with the accounts as they are then. Amend returns
 	// one more program, or nil.
 	Amend  func(*Table) []string
-	Finish func(*Table, *model.Effect) error
+	Finish func(context.Context, *Table, *model.Effect) error
 	Early  bool // as in model.Ask
 
 	db   *Database
@@ -121,7 +121,7 @@ func (s *Spec) runProgram(ctx context.Context, stage model.Stage, effect *model.
 
 func (s *Spec) finish(ctx context.Context, stage model.Stage, effect *model.Effect, c *Change, t *Table) error {
 	if c.Finish != nil {
-		return c.Finish(t, effect)
+		return c.Finish(ctx, t, effect)
 	}
 	if c.Amend != nil {
 		if argv := c.Amend(t); argv != nil {

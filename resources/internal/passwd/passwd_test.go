@@ -10,8 +10,8 @@ func TestParseReadsFilesAsTheSystemDoes(t *testing.T) {
 		"# a comment\n\nana:x:1000:1000:Ana:/home/ana:/bin/sh\nana:x:7:7:::\n+@admins::::::\nbroken:x:a:b:::\nben:hash:1001:27:::",
 		"sudo:x:27:ana,ben\nana:x:1000:\n+:::\n", "ana:!hash:1:0:9:7::1:\n")
 	want := []User{
-		{Name: "ana", UID: 1000, GID: 1000, Comment: "Ana", Home: "/home/ana", Shell: "/bin/sh", Password: "!hash", Expires: 1, PasswordEnds: 10},
-		{Name: "ben", UID: 1001, GID: 27, Password: "hash", Expires: Never},
+		{Name: "ana", UID: 1000, GID: 1000, Comment: "Ana", Home: "/home/ana", Shell: "/bin/sh", Password: "!hash", Expires: 1, PasswordSet: 1, Ageing: Ageing{0, 9, 7, Never}},
+		{Name: "ben", UID: 1001, GID: 27, Password: "hash", Expires: Never, Ageing: NoLimits},
 	}
 	if !slices.EqualFunc(table.Users(), want, func(got *User, want User) bool { return *got == want }) {
 		t.Errorf("users are %+v", table.Users())

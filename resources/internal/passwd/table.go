@@ -22,7 +22,30 @@ type User struct {
 	Expires  int    // the day since 1970 on which the account expires; Never without one
 	Remote   bool   // a directory service has it
 
-	PasswordEnds int // the last day before the password has to be changed; 0 without one
+	PasswordSet int // the day of the last change of the password; 0 without one
+	Ageing      Ageing
+}
+
+// Ageing holds the numbers of days that limit a password. An empty field is Never.
+type Ageing [4]int
+
+// The fields of Ageing, in the order of /etc/shadow.
+const (
+	MinDays = iota
+	MaxDays
+	WarnDays
+	InactiveDays
+)
+
+// NoLimits is the Ageing of an account without any.
+var NoLimits = Ageing{Never, Never, Never, Never}
+
+// PasswordEnds returns the last day before the password has to be changed, or 0 without one.
+func (u *User) PasswordEnds() int {
+	if age := u.Ageing[MaxDays]; u.PasswordSet > 0 && age >= 0 && age < noAgeing {
+		return u.PasswordSet + age
+	}
+	return 0
 }
 
 // noAgeing is the smallest maximum age of a password that the system's programs take for none.
@@ -89,9 +112,12 @@ func Parse(passwd, group, shadow string) *Table {
 			if day, err := strconv.Atoi(f[7]); err == nil {
 				u.Expires = day
 			}
-			changed, _ := strconv.Atoi(f[2]) // 0 without a date
-			if age, err := strconv.Atoi(f[4]); err == nil && changed > 0 && age >= 0 && age < noAgeing {
-				u.PasswordEnds = changed + age
+			u.PasswordSet, _ = strconv.Atoi(f[2]) // 0 without a date
+			u.Ageing = NoLimits
+			for i, field := range f[3:7] {
+				if days, err := strconv.Atoi(field); err == nil {
+					u.Ageing[i] = days
+				}
 			}
 		}
 	}
@@ -114,7 +140,7 @@ func parseUsers(text string) (users []*User) {
 		uid, hasUID := ParseID(f[2])
 		gid, hasGID := ParseID(f[3])
 		if hasUID && hasGID {
-			users = append(users, &User{Name: f[0], Password: f[1], UID: uid, GID: gid, Comment: f[4], Home: f[5], Shell: f[6], Expires: Never})
+			users = append(users, &User{Name: f[0], Password: f[1], UID: uid, GID: gid, Comment: f[4], Home: f[5], Shell: f[6], Expires: Never, Ageing: NoLimits})
 		}
 	}
 	return users

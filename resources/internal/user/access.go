@@ -128,6 +128,8 @@ func (c *comparison) foreseeDirectory(at string, isHome bool) (d directory, ok b
 	d.owner, d.group = cmp.Or(declared.Owner, d.owner), cmp.Or(declared.Group, d.group)
 	if declared.Mode != nil {
 		d.mode = *declared.Mode
+	} else if declared.Change != nil {
+		d.mode = declared.Change(d.mode)
 	}
 	if uid, isNumber := passwd.ParseID(d.owner); isNumber && c.hasUID(uid) {
 		d.owner = c.name
@@ -189,11 +191,11 @@ func (c *comparison) warnOfExpiry() {
 		c.Notes = append(c.Notes, "the account has expired, so no key opens it: set locked to true or false")
 	}
 	hasPassword := strings.Trim(cmp.Or(c.password, c.have.Password), "!*") != ""
-	if hasPassword || c.have.PasswordEnds == 0 || c.wantsLock() {
+	if hasPassword || c.have.PasswordEnds() == 0 || c.wantsLock() || c.changes("password_max_days") { // warnOfAgeing speaks of a change
 		return
 	}
-	advice := "; end that with: chage --maxdays -1 " + c.name
-	if int64(c.have.PasswordEnds) < today() {
+	advice := "; set password_max_days: -1"
+	if int64(c.have.PasswordEnds()) < today() {
 		c.Warnings = append(c.Warnings, "the account has no password, and each login demands that it is changed"+advice)
 	} else {
 		c.Notes = append(c.Notes, "the account has no password, but is locked out when its password age runs out"+advice)

@@ -29,6 +29,8 @@ type user struct {
 	db  *passwd.Database
 
 	name, group, shell, home, password     string
+	keyPair                                string // the type of the key
+	ageing                                 ageing
 	uid                                    *uint32
 	comment                                *string
 	locked, createHome                     *bool
@@ -53,8 +55,11 @@ func (u *user) makesHome() bool {
 	if u.createHome != nil {
 		return *u.createHome
 	}
-	return !u.system || len(u.keys) > 0
+	return !u.system || u.needsHome()
 }
+
+// needsHome reports whether the user declares files in the home.
+func (u *user) needsHome() bool { return len(u.keys) > 0 || u.keyPair != "" }
 
 // comparison is the work of comparing one user with the machine.
 type comparison struct {
@@ -66,6 +71,7 @@ type comparison struct {
 	flags []string    // for useradd or usermod
 
 	formerUID *uint32 // of the home that a new user gets back
+	agesOut   bool    // the new password ageing ends all logins at once
 }
 
 // set notes a difference, with the flags that make it.

@@ -2,6 +2,7 @@ package user
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -35,7 +36,7 @@ func (u *user) decide(t *passwd.Table, ahead *model.Foresight, change *passwd.Ch
 
 func (c *comparison) create() error {
 	c.Create()
-	c.have = passwd.User{Password: noPassword, Expires: passwd.Never}
+	c.have = passwd.User{Password: noPassword, Expires: passwd.Never, Ageing: passwd.NoLimits}
 	c.flags = []string{"--password", noPassword}
 	if c.system {
 		c.set("system", "", "true", "--system")
@@ -61,13 +62,14 @@ func (c *comparison) create() error {
 		c.Programs = append(c.Programs, c.setPassword())
 	}
 	c.runUsermod()
+	c.compareAgeing(true)
 	c.leave(home)
 	c.Traces = []model.Trace{{Object: c.Account, How: model.TraceCreated, Proof: proof}}
-	c.Finish = func(t *passwd.Table, effect *model.Effect) error {
+	c.Finish = func(ctx context.Context, t *passwd.Table, effect *model.Effect) error {
 		if made := t.User(c.name); made != nil {
 			effect.Traces = []model.Trace{{Object: c.Account, How: model.TraceCreated, Proof: passwd.FormatID(made.UID) + proof}}
 		}
-		return c.writeHome(t, effect)
+		return c.finishHome(ctx, t, effect)
 	}
 	return c.compareHome(home)
 }
@@ -83,7 +85,7 @@ func (c *comparison) spareIDs() (flags []string) {
 }
 
 func (c *comparison) modify() error {
-	if c.table.ShadowErr != nil && (c.password != "" || c.locked != nil) {
+	if c.table.ShadowErr != nil && (c.password != "" || c.locked != nil || c.ageing != ageing{}) {
 		return c.table.ShadowErr
 	}
 	c.compareFields()
@@ -94,6 +96,7 @@ func (c *comparison) modify() error {
 	if c.runUsermod(); newPassword {
 		c.Programs = append(c.Programs, c.setPassword())
 	}
+	c.compareAgeing(newPassword || slices.Contains(c.flags, "--password"))
 	home := cmp.Or(c.home, path.Clean(c.have.Home))
 	if err := c.compareHome(home); err != nil {
 		if !c.changes("locked") || !c.wantsLock() {
@@ -111,7 +114,7 @@ func (c *comparison) modify() error {
 		c.Leaves = append(c.Leaves, model.Outcome{Object: model.PathObject(home), Unknown: true}) // usermod changes the owners
 	}
 	c.leave(home)
-	c.Finish = c.writeHome
+	c.Finish = c.finishHome
 	if err := cmp.Or(c.refuseRemote(), c.protectCaller(), c.protectRoot()); err != nil || !c.changes("uid") && !c.changes("home") {
 		return err
 	}

@@ -24,6 +24,8 @@ func (c *comparison) findLockOut() string {
 		return "set the shell " + c.shell
 	case c.changes("ssh_keys") && len(c.keys) == 0:
 		return "revoke the last key"
+	case c.agesOut:
+		return "let the password of " + c.name + " expire"
 	}
 	return ""
 }
@@ -116,7 +118,7 @@ func (c *comparison) judgeWithoutSudo(action string, others, lackPassword, mayLa
 
 // allowsSu reports whether the account keeps a password and a shell.
 func (c *comparison) allowsSu() bool {
-	return isHash(cmp.Or(c.password, c.have.Password)) && !c.wantsLock() && !refusesLogin(cmp.Or(c.shell, c.have.Shell))
+	return isHash(cmp.Or(c.password, c.have.Password)) && !c.wantsLock() && !c.agesOut && !refusesLogin(cmp.Or(c.shell, c.have.Shell))
 }
 
 // listOtherUsers returns the local and the declared users, and the members of sudo and wheel.

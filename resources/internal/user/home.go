@@ -2,8 +2,8 @@ package user
 
 import (
 	"cmp"
+	"context"
 	"fmt"
-	"io"
 	"path"
 	"slices"
 	"strings"
@@ -19,7 +19,7 @@ import (
 // planNewHome adds the flags for the home of a new user, and returns its path.
 func (c *comparison) planNewHome(defaults passwd.Defaults) (string, error) {
 	home := cmp.Or(c.home, path.Join(defaults.Homes, c.name))
-	if !c.makesHome() && len(c.keys) == 0 {
+	if !c.makesHome() && !c.needsHome() {
 		c.flags = append(c.flags, "--no-create-home")
 		return home, nil
 	}
@@ -87,7 +87,7 @@ func (u *user) lookAtHome(home string) (disk.State, error) {
 // repairsHome reports whether a missing home of an existing user is created. Many accounts of
 // the system have none, so the default of create_home alone is not enough.
 func (u *user) repairsHome() bool {
-	return u.makesHome() && (u.createHome != nil || u.home != "" || len(u.keys) > 0)
+	return u.makesHome() && (u.createHome != nil || u.home != "" || u.needsHome())
 }
 
 // keyState is the state of a home and of its ssh keys.
@@ -134,7 +134,7 @@ func (u *user) lookFor(at string, kind disk.Kind) (disk.State, error) {
 
 // compareHome compares the home and the keys in it.
 func (c *comparison) compareHome(home string) error {
-	if !c.hasKeys && !c.repairsHome() {
+	if !c.hasKeys && !c.repairsHome() && !c.needsHome() {
 		return nil
 	}
 	s, err := c.readHome(home)
@@ -149,6 +149,8 @@ func (c *comparison) compareHome(home string) error {
 		}
 	case s.home.Kind != disk.Directory && len(c.keys) > 0:
 		return fmt.Errorf("ssh_keys needs a home, and %s is %s: set home, or create_home: true", home, s.home.Kind)
+	case s.home.Kind != disk.Directory && c.keyPair != "":
+		return fmt.Errorf("ssh_key_pair needs a home, and %s is %s: set home, or create_home: true", home, s.home.Kind)
 	}
 	if c.managesKeys(s) {
 		c.compareKeys(path.Join(home, keyDirectory), s)
@@ -156,7 +158,10 @@ func (c *comparison) compareHome(home string) error {
 	if c.hasKeys {
 		c.warnOfAccess(home)
 	}
-	return c.refuseEditor(home)
+	if err := c.refuseEditor(home); err != nil || c.keyPair == "" {
+		return err
+	}
+	return c.comparePair(home)
 }
 
 // refuseEditor refuses another writer of the keys, in a home that the loader could not know.
@@ -221,6 +226,15 @@ func (c *comparison) leaveEntry(outcome model.Outcome, mode uint32) {
 
 func (u *user) keyText() string { return strings.Join(slices.Concat(u.keys, []string{""}), "\n") }
 
+// finishHome makes the home, the keys and the key pair as declared.
+func (u *user) finishHome(ctx context.Context, t *passwd.Table, effect *model.Effect) error {
+	err := u.writeHome(t, effect)
+	if account := t.User(u.name); err == nil && account != nil && u.keyPair != "" {
+		return u.writePair(ctx, account, effect)
+	}
+	return err
+}
+
 // writeHome makes the home and the keys as declared. It reads them again, because useradd and
 // usermod may have changed them.
 func (u *user) writeHome(t *passwd.Table, effect *model.Effect) error {
@@ -246,7 +260,7 @@ func (u *user) writeHome(t *passwd.Table, effect *model.Effect) error {
 		return err
 	}
 	// Always a new file: the old one may be a hard link to someone else's.
-	return u.put(path.Join(directory, keyFile), account, effect, disk.NewFile{Kind: disk.Regular, Mode: new(fileMode), Was: &s.file, Content: u.writeKeys})
+	return u.put(path.Join(directory, keyFile), account, effect, disk.NewFile{Kind: disk.Regular, Mode: new(fileMode), Was: &s.file, Content: copyText(u.keyText())})
 }
 
 // managesKeys reports whether the file of keys has to exist. An empty list creates none.
@@ -264,11 +278,6 @@ func (u *user) put(at string, account *passwd.User, effect *model.Effect, n disk
 	n.UID, n.GID = &account.UID, &account.GID
 	done, _, err := u.env.Disk.Put(at, n)
 	effect.Began = effect.Began || done
-	return err
-}
-
-func (u *user) writeKeys(w io.Writer) error {
-	_, err := io.WriteString(w, u.keyText())
 	return err
 }
 

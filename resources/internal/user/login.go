@@ -44,8 +44,11 @@ func (c *comparison) compareLogin() bool {
 		c.Differs("password", "", "")
 	}
 	wrongExpiry := c.locked != nil && lock != c.isExpired()
-	if wrongExpiry || lock != hasLock && (c.locked != nil || !newHash) {
+	switch {
+	case wrongExpiry || lock != hasLock && c.locked != nil:
 		c.Differs("locked", strconv.FormatBool(!lock), strconv.FormatBool(lock))
+	case lock != hasLock && !newHash: // nobody has locked it, but an sshd without PAM refuses keys for "!"
+		c.Differs("mark for no password", c.have.Password, noPassword)
 	}
 	if wrongExpiry {
 		c.flags = append(c.flags, "--expiredate", map[bool]string{true: "1"}[lock]) // day 1 is in 1970, and "" is never

@@ -31,6 +31,8 @@ func TestMachine(t *testing.T) {
 	t.Run("access", m.testAccess)
 	t.Run("guards", m.testGuards)
 	t.Run("recurse_owner", func(t *testing.T) { m.walk(t, treeSteps) })
+	t.Run("ageing", m.testAgeing)
+	t.Run("key pair", func(t *testing.T) { m.walk(t, pairSteps) })
 	t.Run("sites", m.testSites)
 }
 

@@ -10,7 +10,7 @@ import (
 
 // inDirectory lists the properties that only a directory service can change for its accounts.
 // Local groups and the home belong to this machine.
-var inDirectory = []string{"uid", "group", "shell", "home", "comment", "password", "locked"}
+var inDirectory = []string{"uid", "group", "shell", "home", "comment", "password", "locked", "password_min_days", "password_max_days", "password_warn_days", "password_inactive_days"}
 
 func (c *comparison) refuseRemote() error {
 	if c.have.Remote && slices.ContainsFunc(inDirectory, c.changes) {

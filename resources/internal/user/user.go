@@ -37,7 +37,7 @@ func decode(env *kit.Env, db *passwd.Database, b *model.Body) model.Spec {
 		shell: decodePath(b, "shell", "/bin/bash"), home: decodePath(b, "home", "/home/"+name), password: decodePassword(b),
 		keys: decodeKeys(b), hasKeys: b.Has("ssh_keys"), locked: b.OptionalBool("locked"), createHome: b.OptionalBool("create_home"),
 		absent: b.Text("ensure") == "absent", system: b.Bool("system"), removeHome: b.Bool("remove_home"),
-		onlyGroups: b.Bool("only_groups") && b.Has("groups"),
+		onlyGroups: b.Bool("only_groups") && b.Has("groups"), keyPair: b.Text("ssh_key_pair"), ageing: decodeAgeing(b),
 	}
 	if b.Has("comment") {
 		u.comment = new(strings.TrimSuffix(b.Text("comment"), "\n"))
@@ -82,12 +82,15 @@ func (u *user) claim(b *model.Body) []string {
 		b.Footprint.Uses = []string{u.shell}
 	}
 	home := u.assumeHome()
-	if u.makesHome() || u.hasKeys {
+	if u.makesHome() || u.hasKeys || u.needsHome() {
 		b.Needs(model.PathObject(path.Dir(home)))
 		b.Provides(model.PathObject(home))
 	}
 	if u.hasKeys {
 		b.Owns("ssh_keys", model.PathObject(path.Join(home, keyDirectory, keyFile)), model.Whole)
+	}
+	if u.keyPair != "" {
+		u.claimPair(b, home)
 	}
 	return append([]string{cmp.Or(u.group, u.name)}, u.groups...)
 }

@@ -1,0 +1,97 @@
+package user
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+)
+
+// ageingFields are the properties of password ageing with the flags of chage, in the order of passwd.Ageing.
+var ageingFields = [len(passwd.Ageing{})]struct{ property, flag string }{
+	{"password_min_days", "--mindays"}, {"password_max_days", "--maxdays"}, {"password_warn_days", "--warndays"}, {"password_inactive_days", "--inactive"},
+}
+
+// ageing holds the declared numbers of days. A nil field is not declared.
+type ageing [len(ageingFields)]*int
+
+func decodeAgeing(b *model.Body) (days ageing) {
+	const largest = 99999
+	for i, field := range ageingFields {
+		switch v, ok := b.Values[field.property]; {
+		case !ok:
+		case v.Int < passwd.Never || v.Int > largest:
+			b.Refuse(field.property, fmt.Sprintf("%d is not a valid number of days", v.Int), fmt.Sprintf("write a number from 0 to %d, or -1 for none", largest))
+		default:
+			days[i] = new(v.Int)
+		}
+	}
+	if least, most := days[passwd.MinDays], days[passwd.MaxDays]; least != nil && most != nil && *most != passwd.Never && *least > *most {
+		b.Refuse("password_min_days", "the password would expire before the user may change it", "write a number up to password_max_days")
+	}
+	return days
+}
+
+// compareAgeing compares the ageing of the password. isRenewed says that this change sets the
+// password, which starts its age again. It leaves the future ageing in c.have for later checks.
+func (c *comparison) compareAgeing(isRenewed bool) {
+	if c.ageing == (ageing{}) {
+		return
+	}
+	was := c.have
+	var flags []string
+	for i, field := range ageingFields {
+		if days := c.ageing[i]; days != nil && (*days != was.Ageing[i] || c.Action == model.ActionCreate) {
+			c.Differs(field.property, strconv.Itoa(was.Ageing[i]), strconv.Itoa(*days))
+			c.have.Ageing[i], flags = *days, append(flags, field.flag, strconv.Itoa(*days))
+		}
+	}
+	if isRenewed {
+		c.have.PasswordSet = int(today())
+	}
+	if flags == nil {
+		return
+	}
+	c.Run(slices.Concat([]string{"chage"}, flags, []string{c.name})...)
+	wasShut := isShutOut(was, isHash(was.Password))
+	c.agesOut = isShutOut(c.have, c.keepsPassword()) && !wasShut
+	if c.changes("password_max_days") || c.changes("password_inactive_days") {
+		c.warnOfAgeing()
+	}
+}
+
+// keepsPassword reports whether the user will have a password, which passwd asks for before it takes a new one.
+func (c *comparison) keepsPassword() bool {
+	return !c.wantsLock() && isHash(cmp.Or(c.password, strings.TrimLeft(c.have.Password, "!")))
+}
+
+// isShutOut reports whether a password has expired, and its user cannot change it.
+func isShutOut(u passwd.User, hasPassword bool) bool {
+	overdue, inactive := int(today())-u.PasswordEnds(), u.Ageing[passwd.InactiveDays]
+	return u.PasswordEnds() != 0 && overdue > 0 && (!hasPassword || inactive != passwd.Never && overdue > inactive)
+}
+
+// warnOfAgeing says what a new maximum age does to the logins of the user. PAM also applies it to keys and cron jobs.
+func (c *comparison) warnOfAgeing() {
+	ends := c.have.PasswordEnds()
+	if ends == 0 || c.locked != nil && *c.locked {
+		return
+	}
+	date := time.Unix(0, 0).UTC().AddDate(0, 0, ends).Format(time.DateOnly)
+	const renew = "; to start its age again, run first: chage --lastday $(date +%F) "
+	switch hasPassword := c.keepsPassword(); {
+	case !hasPassword:
+		c.warn(fmt.Sprintf("%s has no password to change, so logins by key and cron jobs end after %s; set password_max_days: -1", c.name, date))
+	case isShutOut(c.have, hasPassword):
+		c.warn(fmt.Sprintf("this locks %s out, also by key: the password counts as expired since %s, which is more than the inactive days%s", c.name, date, renew+c.name))
+	case int64(ends) < today():
+		c.warn(fmt.Sprintf("the password counts as expired since %s: commands over ssh, also by key, and cron jobs fail until %s changes it%s", date, c.name, renew+c.name))
+	default:
+		c.Notes = append(c.Notes, "the password expires after "+date+"; a login by key then demands a new one too")
+	}
+}
