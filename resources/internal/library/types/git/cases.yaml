@@ -43,8 +43,41 @@
       refused: is neither empty nor a checkout
   kept: [git#app]
 
+- name: what only the checkout has
+  files:
+    commit: *commit
+  setup: |
+    git init -qb main origin; echo '*.ini' >origin/.gitignore; git -C origin add .; sh commit origin 1 v1; git -C origin branch release
+    git clone -q origin fork; sh commit fork fork v2; sh commit origin 2 v2
+  resources: |
+    - git: ["@DIR@/app": {url: "@DIR@/origin", ref: refs/tags/v2}]
+  by_hand: git clone -q -c advice.detachedHead=false -b v2 @DIR@/origin app
+  verify: grep -x 2 app/version
+  then:
+    - {do: "sed -i 's,origin,fork,; s,refs/tags/v2,v1,' settle.yaml", verify: grep -x 1 app/version}
+    - {do: sed -i s/v1/v2/ settle.yaml, verify: grep -x fork app/version}
+    - {do: git -C fork branch release v1; sed -i s/v2/release/ settle.yaml, verify: grep -x 1 app/version}
+    - {do: "git -C fork branch -m release release/2; git -C fork branch -f release/2 v2; sed -i s,release,release/2, settle.yaml", verify: grep -x fork app/version}
+    - do: |
+        echo example >fork/site.ini; git -C fork add -f site.ini; sh commit fork 3 v3
+        echo only-copy >app/site.ini; touch app/other.ini; sed -i s,release/2,v3, settle.yaml
+      refused: v3 would overwrite site.ini, which
+      verify: grep -x only-copy app/site.ini && ! git -C app cat-file -e "$(git -C fork rev-parse HEAD)"
+    - do: "sed -i 's/v3/v3, force: true/' settle.yaml"
+      shows: [app/site.ini]
+      verify: grep -x example app/site.ini && test -e app/other.ini && grep -rq only-copy state
+    - do: "sed -i 's/v3, force: true/abcdef0123/' settle.yaml"
+      refused: has no commit abcdef0123
+    - do: "sed -i 's/ref: abcdef0123/ensure: absent/; 1i edition: 3' settle.yaml; echo only-data >app/other.ini"
+      refused: has other.ini, which git does not track
+      verify: test -e app/other.ini
+    - do: sed -i 1d settle.yaml
+      shows: [app/other.ini]
+      verify: test ! -e app && grep -rq only-data state
+
 - name: as a user, with a password
   offline: true
+  shares: checkouts
   files:
     commit: *commit
     server.py: |
@@ -73,6 +106,35 @@
     - do: "sed -i 's/user: shop/user: other/' settle.yaml"
       shows: [user shop → other]
       verify: test "$(stat -c %U /srv/shop /srv/shop/version /srv/shop/.env | uniq | xargs)" = "other root"
+
+- name: with a deploy key and a submodule
+  offline: true
+  shares: checkouts
+  packages: openssh-server
+  files: {commit: *commit}
+  setup: |
+    useradd -M deploy; ssh-keygen -qN '' -t ed25519 -f "the key"; ssh-keygen -qN '' -t ed25519 -f server; chown deploy "the key"
+    mkdir -p /run/sshd
+    /usr/sbin/sshd -f /dev/null -h @DIR@/server -o ListenAddress=127.0.0.1:2222 -o StrictModes=no -o 'AuthorizedKeysFile="@DIR@/the key.pub"' -o UsePAM=yes
+    timeout 60 sh -c 'until ss -ltn | grep -q :2222; do sleep 0.05; done'
+    git init -qb main lib; sh commit lib lib; git init -qb main origin
+    git -C origin -c protocol.file.allow=always submodule -q add ../lib; sh commit origin 1 v1
+    sed -i "s,ssh-ed25519 AAAAx,$(cat server.pub)," settle.yaml
+  resources: |
+    - git: [/srv/deploy/app: {url: "ssh://root@127.0.0.1:2222@DIR@/origin", ref: main, user: deploy, key_file: "@DIR@/the key", host_key: ssh-ed25519 AAAAx}]
+  verify: grep -x lib /srv/deploy/app/lib/version
+  then:
+    - {do: find /srv/deploy/app/lib -mindepth 1 -delete, stable: true, verify: test ! -e /srv/deploy/app/lib/version}
+    - {do: "sed -i '1i edition: 3' settle.yaml", shows: ["submodules are missing: lib"], verify: grep -x lib /srv/deploy/app/lib/version}
+    - do: |
+        echo only-copy >/srv/deploy/app/lib/site.ini; echo example >lib/site.ini; git -C lib add .; sh commit lib 2
+        git -C origin/lib pull -q; git -C origin add lib; sh commit origin 2; sed -i 's/ref: main/&, force: true/' settle.yaml
+      shows: [app/lib/site.ini]
+      verify: grep -x example /srv/deploy/app/lib/site.ini && grep -rq only-copy state
+    - {do: chown root "the key", refused: deploy cannot read the key}
+    - do: chown deploy "the key"; sed -i "s,$(cat server.pub),$(cat "the key.pub")," settle.yaml
+      refused: the server's key is not in host_key
+    - {do: "sed -i 's/, host_key: [^}]*//' settle.yaml", refused: name it in host_key}
 
 - name: one path twice
   resources: |

@@ -1,156 +1,130 @@
 #!/bin/sh
-# shellcheck disable=SC2154 # settle sets SETTLE_PROP_*
+# shellcheck disable=SC2154,SC2034,SC1090 # settle sets SETTLE_PROP_*, and the parts share the variables
 set -eu
-path=$SETTLE_PROP_path url=${SETTLE_PROP_url-} ref=${SETTLE_PROP_ref-HEAD} user=${SETTLE_PROP_user-} force=${SETTLE_PROP_force-false}
+parts='owner.sh remote.sh local.sh'
+[ "$0" = sh ] || for part in $parts; do . "${0%/*}/$part"; done
 
-fail() { printf '%s\n' "$*" >&2 && exit 1; }
-refuse() { printf '@refuse=%s\n' "$*" && exit; }
-is_empty() { [ ! -e "$path" ] || [ -z "$(ls -A "$path")" ]; }
-
-# as_user USER VERB runs this script again: git must not read a user's checkout as root.
-as_user() {
-  IFS=: read -r login _ uid gid _ home _ <<EOF
-$(getent passwd "$1" || echo "$1::$1:$1::/:")
-EOF
-  SETTLE_PROP_user='' HOME=$home USER=$login LOGNAME=$login setpriv --reuid "$uid" --regid "$gid" --init-groups sh -s "$2" <"$0"
-}
-
-# as_root does what the user cannot: it creates, hands over and removes the directory.
-as_root() {
-  if [ "$SETTLE_PROP_ensure" = present ]; then
-    wanted=$(id -u -- "$user" 2>/dev/null) || fail "the user $user does not exist"
-  fi
-  owner=${wanted:-0}
-  [ ! -e "$path/.git" ] || owner=$(stat -c %u "$path/.git")
-  case $1 in
-  get)
-    if [ "$owner" = "${wanted-}" ]; then echo @same=user; else printf 'user=%s\n' "$(id -nu "$owner" 2>/dev/null || echo "$owner")"; fi
-    as_user "$owner" get
-    ;;
-  set)
-    [ -e "$path" ] || { as_user "$wanted" parents 2>/dev/null || mkdir -p "$path"; }
-    if is_empty; then chown -h "$wanted:$(id -g -- "$user")" "$path"; fi
-    [ "$owner" = "$wanted" ] || chown -hR --from="$owner" "$wanted:$(id -g -- "$user")" "$path"
-    as_user "$wanted" set
-    ;;
-  remove) as_user "$owner" remove && if [ -d "$path" ]; then rmdir "$path"; fi ;;
-  esac
-}
+path=$SETTLE_PROP_path url=${SETTLE_PROP_url-} ref=${SETTLE_PROP_ref-HEAD} force=${SETTLE_PROP_force-false}
+key_file=${SETTLE_PROP_key_file-} submodules=${SETTLE_PROP_submodules-} every_branch='+refs/heads/*:refs/remotes/origin/*'
+# repository is what a refusal of the remote waits for.
+case $url in /* | file:///*) repository="path ${url#file://}" ;; *) repository="ref $ref" ;; esac
 
 export GIT_TERMINAL_PROMPT=0 GIT_OPTIONAL_LOCKS=0
-[ "${SETTLE_PROP_accept_host_key-}" != true ] || export GIT_SSH_COMMAND='ssh -o StrictHostKeyChecking=accept-new'
 here() { git -C "$path" "$@"; }
-commit_of() { here rev-parse -q --verify "$1^{commit}" 2>/dev/null; }
-
-# online runs git with the password, which only the server of url gets.
-online() {
-  [ -n "${SETTLE_PROP_password-}" ] || { git "$@"; return; }
-  server=${url#*://} && server=${url%%://*}://${server%%/*}
-  # shellcheck disable=SC2016 # the helper reads the environment, so that no argument has the password
-  git -c credential.helper= -c "credential.$server.helper="'!f() { printf "username=%s\npassword=%s\n" "$SETTLE_PROP_username" "$SETTLE_PROP_password"; }; f' "$@"
-}
-
-# resolve sets want to the commit of ref, and source to the remote's ref that has to be fetched for it.
-resolve() {
-  want='' source='' branch=''
-  if [ -e "$path/.git" ] && [ "$origin" = "$url" ]; then
-    want=$(commit_of "refs/tags/$ref") && return
-    case $ref in *[!0-9a-f]*) ;; ???????*) want=$(commit_of "$ref") && return ;; esac
-    if [ "$SETTLE_PROP_update" = false ] && want=$(commit_of "refs/remotes/origin/$ref"); then
-      branch=$(here symbolic-ref -q --short "refs/remotes/origin/$ref") || branch=origin/$ref
-      branch=${branch#origin/}
-      return
-    fi
-  fi
-  listed=$(online ls-remote --symref -- "$url" "$ref" "$ref^{}" 2>&1) ||
-    fail "ask $url: $(printf '%s\n' "$listed" | grep -v '^Warning' | head -n 1)"
-  for source in "refs/tags/$ref^{}" "refs/tags/$ref" "refs/heads/$ref" "$ref"; do
-    want=$(printf '%s\n' "$listed" | awk -v ref="$source" '$1 != "ref:" && $2 == ref { print $1 }')
-    [ -z "$want" ] || break
-  done
-  source=${source%'^{}'}
-  [ "$source" != HEAD ] || source=$(printf '%s\n' "$listed" | awk '$1 == "ref:" && $3 == "HEAD" { ref = $2 } END { print ref ? ref : "HEAD" }')
-  case $source in refs/heads/*) branch=${source#refs/heads/} ;; esac
-  [ -z "$want" ] || return 0
-  case $ref in *[!0-9a-f]*) ;; ???????*) want=$ref source='' && return ;; esac
-  fail "$url has no tag or branch $ref"
-}
-
-# list_local UNTRACKED COMMIT… names the work that only this checkout has.
-list_local() {
-  changes=$(here status --porcelain --ignore-submodules=untracked --untracked-files="$1")
-  shift
-  if [ -n "$changes" ]; then
-    printf '%s\n' "$changes" | awk 'NR < 4 { s = s (NR > 1 ? ", " : "") substr($0, 4) } END { print "local changes in " s (NR > 3 ? " and more" : "") }'
-  elif [ $# -gt 0 ] && [ -n "$(here rev-list -1 --ignore-missing "$@" --not --remotes --tags refs/settle/checkout --)" ]; then
-    echo 'local commits'
-  fi
-}
+commit_of() { git -C "${2-$path}" rev-parse -q --verify "$1^{commit}" 2>/dev/null; }
 
 get() {
   if [ ! -e "$path/.git" ]; then
-    echo ensure=absent
+    report absent
     [ "$SETTLE_PROP_ensure" = present ] || return 0
     is_empty || refuse "$path is neither empty nor a checkout"
     resolve
     printf '@drift=commit %.7s (%s)\n' "$want" "$ref"
     return
   fi
-  here rev-parse --git-dir >/dev/null 2>&1 || refuse "git cannot read $path: it is damaged, or user has to name its owner"
-  printf 'ensure=present\nurl=%s\n' "$(printf %s "$origin" | sed 's,://[^/]*:[^/]*@,://***@,')"
-  if [ "$SETTLE_PROP_ensure" = absent ]; then
-    work=$(list_local normal HEAD --branches refs/stash)
-    [ -z "$work" ] || [ "$force" = true ] || refuse "$path has $work; force: true removes it all the same"
-    return
-  fi
+  report present
+  [ "$have" != none ] || here rev-parse --git-dir >/dev/null 2>&1 || refuse "git cannot read $path: it is damaged, or user has to name its owner"
+  if [ "$origin" = "$url" ]; then echo @same=url; else show "url=$origin"; fi
+  [ "$SETTLE_PROP_ensure" = present ] || { check_removal; return; }
   resolve
-  have=$(commit_of HEAD) || have=none
   case $have in "$want"*)
-    work=$(list_local no)
+    work=$(describe_work no)
     [ -z "$work" ] || [ "$force" = true ] || printf '@warning=%s has %s, which will stop its next update\n' "$path" "$work"
+    [ "$submodules" = false ] || [ ! -e "$path/.gitmodules" ] || check_submodules
     ;;
-  *)
-    work=$(list_local no HEAD ${branch:+"refs/heads/$branch"})
-    [ -z "$work" ] || [ "$force" = true ] || refuse "$path has $work; force: true discards them"
-    printf '@drift=commit %.7s → %.7s (%s)\n' "$have" "$want" "$ref"
-    ;;
+  *) check_move ;;
   esac
-  [ -z "$work" ] || [ "$force" != true ] || printf '@drift=%s are discarded\n' "$work"
+  [ -n "$work" ] && [ "$force" = true ] || return 0
+  printf '@drift=%s are discarded\n' "$work"
+  list_files --untracked-files=no | lose
+}
+
+check_submodules() {
+  missing=$(list_submodules '')
+  case $missing in *'missing '*) missing=$(printf '%s\n' "$missing" | sed -n 's/^missing //p' | name_some) ;; *) return ;; esac
+  if [ -z "$missing" ]; then
+    return
+  elif [ "$submodules" = true ] || is_edition_3; then
+    printf '@drift=submodules are missing: %s\n' "$missing"
+  else
+    printf '@note=%s lacks the submodules %s: submodules: true or edition 3 fetches them, and submodules: false leaves them out\n' "$path" "$missing"
+  fi
+}
+
+check_move() {
+  # shellcheck disable=SC2046 # a list of commits
+  work=$(describe_work no HEAD ${branch:+"refs/heads/$branch"} $(list_refs_in_the_way | awk '$2 ~ /^refs\/heads/ { print $1 }'))
+  [ -z "$work" ] || [ "$force" = true ] || refuse "$path has $work; force: true discards them"
+  printf '@drift=commit %.7s → %.7s (%s)\n' "$have" "$want" "$ref"
+  [ -z "$source" ] || may_have_untracked || return 0
+  prepare_ssh
+  preview
+  files=$(list_in_the_way)
+  [ -z "$files" ] || [ "$force" = true ] ||
+    refuse "$ref would overwrite $(printf '%s\n' "$files" | name_some), which git does not track in $path: move that away, or force: true backs it up" 'free paths'
+  printf '%s\n' "$files" | lose
+  [ "$submodules" = false ] || [ "$have" = none ] || lose_in_submodules
+}
+
+check_removal() {
+  work=$(describe_work normal HEAD --branches refs/stash)
+  files=$(list_files --untracked-files=normal --ignored)
+  if [ "$force" != true ]; then
+    [ -z "$work" ] || refuse "$path has $work; force: true removes it all the same"
+    [ -z "$files" ] || ! is_edition_3 ||
+      refuse "$path has $(printf '%s\n' "$files" | name_some), which git does not track; force: true backs that up and removes it"
+  fi
+  printf '%s\n' "$files" | lose
+  ! has_commits HEAD --branches refs/stash || echo .git | lose
+}
+
+remove() {
+  [ "$force" = true ] || [ -z "$(list_files --untracked-files=normal --ignored)" ] ||
+    printf '@note=%s had files that git ignores: edition 3 removes such a checkout only with force: true\n' "$path"
+  find "$path/" -xdev -mindepth 1 -delete
+  rmdir "$path" 2>/dev/null || true
+}
+
+# free_names retires the refs of a former url, and those in the way of the new ref.
+free_names() {
+  make_scratch
+  list_refs_in_the_way >"$scratch/names"
+  [ "$origin" = "$url" ] || list_foreign_refs >>"$scratch/names"
+  [ -s "$scratch/names" ] || return 0
+  [ "$have" = none ] || here update-ref --no-deref HEAD "$have"
+  sort -u "$scratch/names" | retire
 }
 
 update() {
   resolve
-  [ -e "$path/.git" ] || git -c init.defaultBranch=main init -q "$path"
-  every='+refs/heads/*:refs/remotes/origin/*'
-  if [ -n "$source" ]; then
-    online -C "$path" fetch -q ${SETTLE_PROP_depth:+--depth "$SETTLE_PROP_depth"} -- "$url" "+$source:${branch:+refs/remotes/origin/}${branch:-$source}"
-  elif ! commit_of "$want" >/dev/null; then
-    [ ! -e "$path/.git/shallow" ] || deepen=yes
-    online -C "$path" fetch -q --tags ${deepen:+--unshallow} -- "$url" "$every"
-    commit_of "$want" >/dev/null || online -C "$path" fetch -q -- "$url" "$want" || fail "$url has no commit $want"
-  fi
+  prepare_ssh
+  if [ -e "$path/.git" ]; then free_names; else git -c init.defaultBranch=main init -q "$path"; fi
+  fetch "$path"
   set -- --no-overwrite-ignore
   [ "$force" != true ] || set -- --force
   if [ -n "$branch" ]; then here checkout -q "$@" -B "$branch" "$want" --; else here checkout -q "$@" --detach "$want" --; fi
   here update-ref refs/settle/checkout HEAD
   here config remote.origin.url "$url"
-  here config remote.origin.fetch >/dev/null || here config remote.origin.fetch "$every"
+  here config remote.origin.fetch >/dev/null || here config remote.origin.fetch "$every_branch"
   [ -z "$branch" ] || here branch -q --set-upstream-to "origin/$branch" 2>/dev/null || true # a checkout by hand may fetch other branches
   [ "$ref" != HEAD ] || [ -z "$branch" ] || here symbolic-ref refs/remotes/origin/HEAD "refs/remotes/origin/$branch"
+  [ "$submodules" != false ] && [ -e "$path/.gitmodules" ] || return 0
   [ "$force" = true ] || shift
-  [ ! -e "$path/.gitmodules" ] || { here submodule -q sync --recursive && online -C "$path" submodule -q update --init --recursive "$@"; }
+  here submodule -q sync --recursive
+  online -C "$path" submodule -q update --init --recursive "$@"
 }
 
 main() {
-  command -v git >/dev/null || fail 'git is not installed: install the package git'
-  if [ -n "$user" ]; then as_root "$1"; return; fi
-  origin=''
-  [ ! -e "$path/.git" ] || origin=$(here config remote.origin.url) || true
-  case $1 in
+  command -v git >/dev/null || await 'git is not installed: install the package git' 'program git'
+  origin='' have=none
+  if [ -e "$path/.git" ]; then
+    origin=$(here config remote.origin.url) || true
+    have=$(commit_of HEAD) || have=none
+  fi
+  case $verb in
   get) get ;;
   set) update ;;
-  parents) mkdir -p "$path" ;;
-  remove) find "$path/" -xdev -mindepth 1 -delete && { rmdir "$path" 2>/dev/null || true; } ;;
+  remove) remove ;;
   esac
 }
-main "$1" </dev/null
+start "$1" "$path/.git"

@@ -1,8 +1,8 @@
 description: |
   a checkout of a git repository at a tag, a branch or a commit
 
-  The plan shows both commits. Submodules follow, and files that git does not track stay. A tag that the remote moves is not
-  noticed. While the commit is right, local changes are only a warning.
+  The plan shows both commits. Files that git does not track stay, unless force lets a commit overwrite them. A tag that the remote
+  moves is not noticed while it is checked out. While the commit is right, local changes are only a warning.
 example: |
   - /srv/shop: {url: "https://git.example.org/shop.git", ref: v1.4.0, user: shop}
 vars:
@@ -14,19 +14,19 @@ vars:
   url:
     type: string
     pattern: '^[^-\s].*$'
-    description: the repository, as git clone takes it
+    description: the repository, as git clone takes it. When it changes, the tags that the new repository does not share move to refs/settle/former
   ref:
     default: HEAD
     pattern: '^[^-\s*?:~^\[\\][^\s*?:~^\[\\]*$'
     compare: false
-    description: a tag, a branch or a commit; HEAD is the default branch. The remote is asked only for a branch, or a ref that the checkout lacks
+    description: a tag, a branch or a commit; HEAD is the default branch. A checkout that has the tag or the commit needs no remote
   user:
     type: string
     description: the user who owns the checkout and runs git. settle creates the directory for this user
   force:
     default: false
     compare: false
-    description: discard local changes and commits. Without it they stop an update and a removal
+    description: discard local changes and commits, and untracked files that a commit or a removal would destroy. settle backs up the files. Without force they stop an update and a removal; ignored files stop a removal from edition 3 on
   update:
     default: true
     compare: false
@@ -35,6 +35,10 @@ vars:
     type: int
     compare: false
     description: fetch only this many commits of a tag or a branch
+  submodules:
+    type: bool
+    compare: false
+    description: false leaves the submodules alone. Otherwise they follow the commit. With true, or in edition 3, missing submodules are also fetched while the commit is right
   username:
     default: git
     compare: false
@@ -44,6 +48,16 @@ vars:
     secret: true
     compare: false
     description: a password or token for https. It is not stored in the checkout
+  key_file:
+    type: string
+    pattern: '^/.+$'
+    compare: false
+    description: the absolute path of a private key for ssh, such as a deploy key. It has no passphrase, and user can read it
+  host_key:
+    type: list
+    pattern: '^(ssh|ecdsa|sk)-\S+ AAAA[A-Za-z0-9+/=]+( .*)?$'
+    compare: false
+    description: the public keys of the ssh server, such as "ssh-ed25519 AAAA…". No other key is accepted, also for submodules. Without it, ssh reads the known_hosts of user
   accept_host_key:
     default: false
     compare: false
@@ -53,7 +67,11 @@ check:
     message: a checkout needs url
   - that: not ((var.url ?? "") matches '^https?://[^/]*@')
     message: git would show and store a token or password in url, so move what stands before @ to username and password
+  - that: not (var.accept_host_key and len(var.host_key ?? []) > 0)
+    message: host_key accepts no other key, so remove accept_host_key
 after: [package#git, 'user#${var.user ?? "root"}', "${var.url ?? var.path}"]
+needs: {users: '${var.user ?? ""}', paths: '${var.key_file ?? ""}', programs: git}
+files: [../shared/owner.sh]
 program: git.sh
 run_as: '${(var.user ?? "") == "" ? "" : "root"}'
 identity: [path]
