@@ -1,8 +1,9 @@
 - name: an environment of a user
   offline: true
-  packages: python3-venv
+  packages: python3-venv python3-pip
+  shares: checkouts
   files:
-    wheel.py: |
+    wheel.py: &wheel |
       import sys, zipfile
       name, version = sys.argv[1:]
       with zipfile.ZipFile(f"wheels/{name}-{version}-py3-none-any.whl", "w") as z:
@@ -11,15 +12,28 @@
           z.writestr(info + "METADATA", f"Metadata-Version: 2.1\nName: {name}\nVersion: {version}\n")
           z.writestr(info + "WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n")
           z.writestr(info + "RECORD", "")
-    requirements.txt: "# the application\n-r base.txt\n"
+    requirements.txt: "\uFEFF-r 'base.txt' # the application\n"
+    backend.py: |
+      import zipfile
+      def build_wheel(directory, *_, **__):
+          with zipfile.ZipFile(f"{directory}/lib-1-py3-none-any.whl", "w") as z:
+              z.write("lib.py")
+              z.writestr("lib-1.dist-info/METADATA", "Metadata-Version: 2.1\nName: lib\nVersion: 1\n")
+              z.writestr("lib-1.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n")
+              z.writestr("lib-1.dist-info/RECORD", "")
+          return "lib-1-py3-none-any.whl"
+    lib/pyproject.toml: "[build-system]\nrequires = []\nbuild-backend = 'backend'\nbackend-path = ['.']\n"
     base.txt: "one==1\r\n"
   setup: |
     mkdir wheels; for version in 1 2; do python3 wheel.py one $version; python3 wheel.py two $version; done
-    useradd -M shop
+    useradd -M pip-shop
+    git init -qb main lib; cp backend.py lib
+    for tag in v1 v2; do echo "print('$tag')" >lib/lib.py; git -C lib add .; git -C lib -c user.name=t -c user.email=t@example.org commit -qm $tag; git -C lib tag $tag; done
+    chown -R pip-shop lib
   resources: |
     - pip:
         - /srv/it's 5% $env:
-            user: shop
+            user: pip-shop
             requirements: "@DIR@/requirements.txt"
             packages: [two==1]
             options: [--no-index, --find-links, "@DIR@/wheels"]
@@ -28,14 +42,43 @@
   waives:
     edit: a saved plan binds the lines of the requirements file that differ, as it binds other drift
     secret: it has no secret property
-  verify: test "$(/srv/it*/bin/python -B -c 'import one, two' | xargs)" = "1 1" && test -z "$(find /srv/it* ! -user shop)"
+  verify: test "$(/srv/it*/bin/python -B -c 'import one, two' | xargs)" = "1 1" && test -z "$(find /srv/it* ! -user pip-shop)"
   drift: rm -r /srv/it*/lib/*/site-packages/two*
   then:
     - do: echo one==2 >base.txt; sed -i s/two==1/two==2/ settle.yaml
-      shows: [one==1 → one==2, two==1 → two==2]
+      shows: [one==1 does not satisfy one==2, two==1 does not satisfy two==2]
       verify: test "$(/srv/it*/bin/python -B -c 'import one, two' | xargs)" = "2 2"
-    - {do: mv base.txt gone.txt, refused: cannot read @DIR@/base.txt}
+    - {do: "sed -i 's/user:/python: python3.99\\n        &/' settle.yaml", refused: python3.99 is not installed}
+    - {do: "sed -i '/python3.99/d; s/two==2/two/' settle.yaml; /srv/it*/bin/python -m pip install -q --no-index -f wheels two==1; chown -R pip-shop /srv/it*", stable: true, verify: "true"}
+    - do: "sed -i 's/--no-index/--upgrade, &/' settle.yaml"
+      shows: [two==1 → two==2]
+      verify: test "$(/srv/it*/bin/python -B -c 'import two')" = 2
+    - {do: "echo 'lib @ git+file://localhost@DIR@/lib@v1' >base.txt", verify: test "$(/srv/it*/bin/python -B -c 'import lib')" = v1}
+    - do: sed -i s/@v1/@v2/ base.txt # its version is the same
+      shows: [is not installed from there]
+      verify: test "$(/srv/it*/bin/python -B -c 'import lib')" = v2
+    - {do: "echo ./lib >base.txt; setpriv --reuid pip-shop /srv/it*/bin/python -m pip install -q --no-cache-dir --no-index ./lib; echo 'print(3)' >lib/lib.py", shows: [lib/lib.py is not installed], verify: test "$(/srv/it*/bin/python -B -c 'import lib')" = 3}
+    - {do: mv base.txt gone.txt, refused: Could not open requirements file}
   kept: [pip#/srv/it's 5% $env]
+
+- name: an environment made by hand
+  offline: true
+  packages: python3-venv python3-pip
+  shares: checkouts
+  files: {wheel.py: *wheel}
+  setup: mkdir wheels; python3 wheel.py three 1
+  resources: |
+    - pip: [/srv/by-hand: {packages: ["Three>=1", "four; python_version < '3'"], options: [--no-index]}]
+  by_hand: /usr/bin/python3 -m venv /srv/by-hand; /srv/by-hand/bin/pip install -q --no-index -f wheels three
+  verify: test ! -e /srv/by-hand/settle-installed.txt
+  then:
+    - do: "sed -i 's/packages:/ensure: absent, &/; 1i edition: 3' settle.yaml"
+      verify: /srv/by-hand/bin/python -c 'import pip' && ! /srv/by-hand/bin/python -c 'import three'
+    - resources: |
+        - pip: [tools: {system: true, python: /usr/bin/python3, packages: [three], options: [--no-index, -f, "@DIR@/wheels"]}]
+      do: touch "$(/usr/bin/python3 -c 'import sysconfig; print(sysconfig.get_path("stdlib"))')/EXTERNALLY-MANAGED"
+      refused: externally managed
+    - {do: rm /usr/lib/python3*/EXTERNALLY-MANAGED, shows: [three is missing], verify: /usr/bin/python3 -c 'import three'}
 
 - name: one environment twice
   resources: |

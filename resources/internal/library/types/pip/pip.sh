@@ -1,136 +1,200 @@
 #!/bin/sh
-# Asking pip takes half a second. So set notes in the environment what was asked for and what was
-# then installed, and get compares that note with the declaration and with the installed packages.
-# shellcheck disable=SC2154 # settle sets SETTLE_PROP_*
+# shellcheck disable=SC2154,SC2034,SC1090 # settle sets SETTLE_PROP_*, and the parts share the variables
 set -eu
-venv=$SETTLE_PROP_virtualenv user=${SETTLE_PROP_user-} requirements=${SETTLE_PROP_requirements-} python=${SETTLE_PROP_python-python3}
-note=$venv/settle-installed.txt
+parts='owner.sh record.sh'
+if [ "$0" != sh ]; then
+  for part in $parts; do . "${0%/*}/$part"; done
+  exec 3<"${0%/*}/ask.py" # the user cannot enter the program's folder
+fi
 
-fail() { printf '%s\n' "$*" >&2 && exit 1; }
-is_empty() { [ ! -e "$venv" ] || [ -z "$(ls -A "$venv")" ]; }
-hide_passwords() { sed 's,://[^/ ]*@,://***@,g'; }
+path=$SETTLE_PROP_virtualenv python=${SETTLE_PROP_python-python3} system=${SETTLE_PROP_system-false} upgrade=${SETTLE_PROP_upgrade-false}
+packages=${SETTLE_PROP_packages-} requirements=${SETTLE_PROP_requirements-} options=${SETTLE_PROP_options-}
+record=$path/settle-installed.txt interpreter=$path/bin/python
+[ "$system" != true ] || interpreter=$python
+[ -z "${SETTLE_PROP_index_url-}" ] || export PIP_INDEX_URL="$SETTLE_PROP_index_url"
 
-# as_user USER VERB runs this script again: root must not run what a user may write.
-as_user() {
-  IFS=: read -r login _ uid gid _ home _ <<EOF
-$(getent passwd "$1" || echo "$1::$1:$1::/:")
+# ask QUESTION runs ask.py. It fails with a Python older than 3.8, and with a pip whose parser it does not know.
+ask() { "$interpreter" -B /dev/fd/3 "$1" 2>/dev/null; }
+compare() { answer=$({ [ ! -r "$record" ] || cat "$record"; } | ask compare); }
+has_pip() { "$interpreter" -B -c 'import pip' 2>/dev/null; }
+
+# pip_install ARGUMENT… reads requirements from its input, because a URL may have a password.
+pip_install() {
+  while IFS= read -r option; do [ -z "$option" ] || set -- "$@" "$option"; done <<EOF
+$options
 EOF
-  SETTLE_PROP_user='' HOME=$home USER=$login LOGNAME=$login setpriv --reuid "$uid" --regid "$gid" --init-groups sh -s "$2" <"$0"
+  "$interpreter" -m pip install -q --no-input --disable-pip-version-check "$@" -r /dev/stdin
+}
+install_declared() { printf '%s\n' "$packages" | pip_install "$@" ${requirements:+-r "$requirements"}; }
+
+# quietly COMMAND… prints the output of a command without passwords.
+quietly() {
+  status=0
+  output=$("$@" 2>&1) || status=$?
+  [ -z "$output" ] || show "$output" >&2
+  return $status
 }
 
-# as_root does what the user cannot: it creates, hands over and removes the directory.
-as_root() {
-  if [ "$SETTLE_PROP_ensure" = present ]; then
-    wanted=$(id -u -- "$user" 2>/dev/null) || fail "the user $user does not exist"
+check_python() {
+  case $python in /*) object="path $python" ;; *) object="program $python" ;; esac
+  command -v "$python" >/dev/null || await "$python is not installed: install its package, or correct python" "$object"
+  if [ "$system" = true ]; then
+    has_pip || await "$python has no pip: install the package python3-pip" 'program pip3'
+  else
+    "$python" -B -c 'import ensurepip' 2>/dev/null || await "$python cannot make an environment: install the package ${python##*/}-venv" 'module ensurepip'
   fi
-  owner=${wanted:-0}
-  [ ! -e "$venv/pyvenv.cfg" ] || owner=$(stat -c %u "$venv/pyvenv.cfg")
-  case $1 in
-  get)
-    if [ "$owner" = "${wanted-}" ]; then echo @same=user; else printf 'user=%s\n' "$(id -nu "$owner" 2>/dev/null || echo "$owner")"; fi
-    as_user "$owner" get
-    ;;
-  set | refresh)
-    [ -e "$venv" ] || { as_user "$wanted" parents 2>/dev/null || mkdir -p "$venv"; }
-    if is_empty; then chown -h "$wanted:$(id -g -- "$user")" "$venv"; fi
-    [ "$owner" = "$wanted" ] || chown -hR --from="$owner" "$wanted:$(id -g -- "$user")" "$venv"
-    as_user "$wanted" set
-    ;;
-  remove) as_user "$owner" remove && { rmdir "$venv" 2>/dev/null || true; } ;;
-  esac
 }
 
-# list_requirements prints the lines of the requirements file, and of the files that it includes.
-list_requirements() {
-  [ -z "$requirements" ] || awk '
-    function read(file, line, dir, found) {
-      if (seen[file]++) return
-      dir = file; sub(/[^\/]*$/, "", dir)
-      while ((found = getline line <file) > 0) {
-        sub(/(^|[ \t])#.*|\r$/, "", line); gsub(/^[ \t]+|[ \t\\]+$/, "", line)
-        if (line != "") print "requirement=" line
-        if (line !~ /:\/\// && sub(/^(-[rc]|--requirement|--constraint)[ =]*/, "", line)) read(line ~ /^\// ? line : dir line)
-      }
-      if (found < 0) { print "cannot read " file >"/dev/stderr"; exit 1 }
-    }
-    BEGIN { read(ENVIRON["SETTLE_PROP_requirements"]) }'
+# has_other_python tells whether the environment has to get another interpreter. The default accepts any in an environment made by hand.
+has_other_python() {
+  if [ -e "$record" ]; then ! grep -qxF -- "python=$python" "$record"; else [ "$python" != python3 ]; fi || return 1
+  set -- -c 'import os, sys; print(os.path.realpath(sys.base_prefix), sys.version)'
+  [ "$("$python" "$@" 2>/dev/null)" != "$("$interpreter" "$@" 2>&1)" ]
 }
 
-# list_installed prints the packages of the interpreter that the environment has now.
-list_installed() {
-  version=$(readlink -f "$venv/bin/python") || return 0
-  case ${version##*/} in python3.*) version=${version##*/} ;; *) version='*' ;; esac
-  # shellcheck disable=SC2231 # the version may be a pattern
-  for info in "$venv"/lib/$version/site-packages/*.dist-info; do
-    info=${info##*/}
-    [ "$info" = '*.dist-info' ] || printf 'installed=%s\n' "${info%.dist-info}"
-  done
+# check_answer refuses what pip would refuse.
+check_answer() {
+  error=$(pick error "$answer")
+  [ -z "$error" ] || await "$error" "${requirements:+path $requirements}"
+  [ -z "$(pick managed "$answer")" ] || [ -z "$1" ] ||
+    refuse "the system's package manager owns the packages of $python (externally managed): use its package, such as python3-NAME, or a virtual environment; options: [--break-system-packages] overrides that, and can break the system's programs"
+}
+
+check_requirements() {
+  [ -z "$requirements" ] || [ -r "$requirements" ] || await "cannot read $requirements" "path $requirements"
+  [ -z "$requirements" ] || cd "${requirements%/*}/"
 }
 
 get() {
-  [ "$SETTLE_PROP_ensure" = absent ] || required=$(list_requirements)
-  if [ ! -e "$venv/pyvenv.cfg" ]; then
-    echo ensure=absent
-    [ "$SETTLE_PROP_ensure" = present ] || return 0
-    command -v "$python" >/dev/null || fail "$python is not installed: install the packages python3 and python3-venv"
-    is_empty || printf '@refuse=%s is neither empty nor a virtual environment\n' "$venv"
+  if [ "$system" != true ] && [ ! -e "$path/pyvenv.cfg" ]; then
+    report absent
+    check_requirements
+    check_python
+    is_empty || refuse "$path is neither empty nor a virtual environment"
     [ -z "$requirements" ] || printf '@drift=requirements %s\n' "$requirements"
     return
   fi
-  echo ensure=present
-  [ "$SETTLE_PROP_ensure" = present ] || return 0
-  [ -e "$note" ] || { printf '@same=%s\n' packages python && echo '@drift=settle has not installed its packages yet' && return; }
-  { printf '%s\n' "$required" && list_installed && list_packages; } | hide_passwords | awk '
-    function list(texts, n, i, s) { for (i = 1; i <= n && i < 6; i++) s = s (i > 1 ? ", " : "") texts[i]; return n ? s (n > 5 ? " and more" : "") : "none" }
-    { kind = $0; sub(/=.*/, "", kind); text = substr($0, length(kind) + 2) }
-    FILENAME != "-" { noted[$0]; before[++n] = $0; if (kind == "python" || kind == "packages") print; next }
-    { now[$0] }
-    kind == "installed" { name = text; sub(/-.*/, "", name); installed[name] = text }
-    kind == "packages" && !($0 in noted) { differs = 1 }
-    kind == "requirement" && !($0 in noted) { added[++a] = text }
-    END {
-      print differs ? "packages=" : "@same=packages"
-      for (i = 1; i <= n; i++) {
-        text = name = before[i]; sub(/^[^=]*=/, "", text); sub(/^[^=]*=/, "", name); sub(/-.*/, "", name)
-        if (before[i] in now) continue
-        if (before[i] ~ /^requirement=/) removed[++r] = text
-        if (before[i] ~ /^installed=/) print "@drift=" (name in installed ? installed[name] : "none") " → " text
-      }
-      if (a + r) print "@drift=requirements " list(removed, r) " → " list(added, a)
-    }' "$note" -
+  report present
+  echo @same=packages
+  verdict=''
+  if [ "$system" != true ] && [ "$upgrade" != true ]; then
+    first=''
+    [ ! -r "$record" ] || read -r first <"$record" || true
+    case $first in
+    format=*) ! is_current "$record" || verdict=same ;;
+    python=*) verdict=$(compare_with_0_3) ;;
+    esac
+    if [ "$verdict" = same ] || is_cached; then echo @same=python && return; fi
+  fi
+  check_requirements
+  if [ "$system" = true ]; then
+    check_python
+  elif has_other_python; then
+    check_python
+    grep -s ^python= "$record" || echo @differs=python
+    return
+  fi
+  echo @same=python
+  check_packages
 }
 
-list_packages() { [ -z "${SETTLE_PROP_packages-}" ] || printf '%s\n' "$SETTLE_PROP_packages" | sed 's/^/packages=/'; }
+check_packages() {
+  has_pip || { check_python && echo '@drift=its interpreter does not start, or has no pip' && return; }
+  if ! compare; then
+    [ -n "$verdict" ] || is_current "$record" || echo '@drift=pip has not seen these requirements and packages yet'
+    return
+  fi
+  due=$(pick due "$answer")
+  check_answer "$due"
+  if [ -z "$due" ] && { [ "$upgrade" = true ] || { [ -z "$verdict" ] && [ -n "$(pick upgrades "$answer")" ] && ! is_current "$record"; }; }; then
+    if report=$(install_declared --upgrade --dry-run --report - 2>/dev/null); then
+      due=$(pick due "$(printf %s "$report" | ask upgrades)")
+    elif [ "$upgrade" = true ]; then
+      fail "look for upgrades, which needs pip 22.2: $(install_declared --upgrade --dry-run 2>&1 | tail -n 1)"
+    else
+      due='options ask for an upgrade'
+    fi
+    check_answer "$due"
+  fi
+  if [ -n "$due" ]; then
+    show "@drift=$(printf '%s\n' "$due" | awk '!seen[$0]++' | name_some)"
+  elif [ "$system" != true ] && [ "$upgrade" != true ]; then
+    write_cache "$answer" 2>/dev/null || true
+  fi
+}
+
+# make_environment gives the directory its interpreter. The former interpreter comes back if the installation fails.
+make_environment() {
+  check_python
+  if [ -e "$path/pyvenv.cfg" ] && [ -d "$path/bin" ]; then
+    saved=$(mktemp -d)
+    cp -a "$path/bin" "$path/pyvenv.cfg" "$saved"
+    trap '[ $? = 0 ] || { rm -rf "$path/bin" && cp -a "$saved/bin" "$saved/pyvenv.cfg" "$path"; }; rm -rf "$saved"' EXIT
+  fi
+  rm -f "$path"/bin/python*
+  "$python" -m venv "$path"
+}
+
+reinstall() { printf '%s\n' "$(pick index "$answer")" "$1" | pip_install --force-reinstall --no-deps; }
 
 install() {
-  if [ -e "$note" ] && ! grep -qxF -- "python=$python" "$note"; then rm -f "$venv"/bin/python*; fi
-  if ! "$venv/bin/python" -c 'import pip' 2>/dev/null; then
-    "$python" -c 'import ensurepip' 2>/dev/null || fail "$python cannot make an environment: install the package python3-venv"
-    rm -f "$venv"/bin/python*
-    "$python" -m venv "$venv"
-  fi
-  required=$(list_requirements)
+  check_requirements
+  if [ "$system" = true ] || is_edition_3; then umask 022; fi
+  case $(umask) in *[4-7]) echo "@note=the umask $(umask) keeps other users out of $path: edition 3 installs with the umask 022" ;; esac
+  answer=''
+  if [ "$system" != true ] && { ! has_pip || has_other_python; }; then make_environment; else compare || true; fi
+  stale=$(pick force "$answer")
   set --
-  while IFS= read -r option; do [ -z "$option" ] || set -- "$@" "$option"; done <<EOF
-${SETTLE_PROP_options-}
-EOF
-  [ -z "${SETTLE_PROP_index_url-}" ] || export PIP_INDEX_URL="$SETTLE_PROP_index_url"
-  [ -z "$requirements" ] || { set -- "$@" -r "$requirements" && cd "${requirements%/*}/"; }
-  # The packages go through a pipe, because a URL may have a password.
-  if [ -n "$required${SETTLE_PROP_packages-}" ]; then
-    printf '%s\n' "${SETTLE_PROP_packages-}" | "$venv/bin/python" -m pip install -q --no-input --disable-pip-version-check "$@" -r /dev/stdin
+  [ "$upgrade" != true ] || set -- --upgrade
+  [ -z "$requirements$packages" ] || quietly install_declared "$@"
+  if [ -n "$stale" ]; then # pip has skipped those whose version is the same
+    compare
+    stale=$(pick force "$answer" | grep -xF -- "$stale") || true
+    [ -z "$stale" ] || quietly reinstall "$stale"
   fi
-  { printf '%s\n' "python=$python" "$required" && list_packages && list_installed; } | hide_passwords >"$note.new"
-  mv -f "$note.new" "$note"
+  answer=$(ask compare) || answer=$(label watch "$requirements")
+  [ "$system" != true ] || mkdir -p "${record%/*}"
+  write_record "$record" "$answer"
+}
+
+# removes_packages tells whether ensure: absent means the declared packages, and not the environment.
+removes_packages() { [ "$system" = true ] || { is_edition_3 && [ -n "$packages$requirements" ]; }; }
+
+get_absent() {
+  if [ "$system" = true ]; then has_pip; else [ -e "$path/pyvenv.cfg" ]; fi || { report absent && return; }
+  if removes_packages; then
+    check_requirements
+    answer=$(ask present) || refuse "cannot ask pip for the packages of $interpreter: it needs Python 3.8 and pip 20.1"
+    present=$(pick present "$answer")
+    if [ -n "$present" ]; then report present; else report absent; fi
+    check_answer "$present"
+    return
+  fi
+  report present
+  if [ -n "$packages" ]; then printf '@loses=%s\n' "$path"; else label @loses "$(pick stranger "$(ask strangers)")"; fi
+}
+
+remove() {
+  if removes_packages; then
+    check_requirements
+    set -- --yes
+    case $options in *--break-system-packages*) set -- "$@" --break-system-packages ;; esac
+    # shellcheck disable=SC2046 # a list of names
+    "$interpreter" -m pip uninstall -q --disable-pip-version-check "$@" $(pick present "$(ask present)")
+    return
+  fi
+  [ -z "$packages$requirements" ] || echo "@note=the whole environment is removed: in edition 3, ensure: absent with packages or requirements removes only these"
+  (cd "$path" && rm -rf bin include lib lib64 share .gitignore "$record" pyvenv.cfg)
+  rmdir "$path" 2>/dev/null || true
 }
 
 main() {
-  if [ -n "$user" ]; then as_root "$1"; return; fi
-  case $1 in
-  get) get ;;
-  set | refresh) install ;;
-  parents) mkdir -p "$venv" ;;
-  remove) (cd "$venv" && rm -rf bin include lib lib64 share .gitignore "$note" pyvenv.cfg) && { rmdir "$venv" 2>/dev/null || true; } ;;
+  [ "$system" != true ] || { find_cache && record=$cache; }
+  case $verb:$SETTLE_PROP_ensure in
+  get:present) get ;;
+  get:absent) get_absent ;;
+  remove:*) remove ;;
+  *) install ;;
   esac
 }
-main "$1" </dev/null
+start "$1" "$path/pyvenv.cfg"

@@ -1,16 +1,20 @@
 description: |
-  a virtual environment of Python with its packages
+  packages of Python in a virtual environment, or in the system's interpreter
 
-  pip runs when the requirements change, when a package that it installed is changed by hand, and on a refresh. The file
-  settle-installed.txt in the environment is the record for that. settle never installs outside of an environment.
+  pip runs when a requirement or a dependency is not satisfied, when a package is not from the declared URL or differs from its
+  directory, and on a refresh. ensure: absent removes the environment. With system, and from edition 3 on with packages or
+  requirements, it removes only these packages. The file settle-installed.txt in the environment saves asking pip in each run.
 example: |
   - /srv/shop-venv: {requirements: /srv/shop/requirements.txt, packages: [gunicorn==23.0.0], user: shop}
 vars:
   virtualenv:
     type: string
     default: ${var.name}
-    pattern: '^/.*[^/]$'
     description: the absolute path of the environment, which settle creates
+  system:
+    default: false
+    compare: false
+    description: install without an environment; the name is then free. Debian 12 and other externally managed systems refuse that, unless options has --break-system-packages
   packages:
     type: list
     adds: true
@@ -20,7 +24,11 @@ vars:
     type: string
     pattern: '^/.+$'
     compare: false
-    description: the absolute path of a requirements file. pip runs again when the file changes, or a file that it includes
+    description: the absolute path of a requirements file. pip reads it, with the files that it includes
+  upgrade:
+    default: false
+    compare: false
+    description: keep the packages at the newest versions that the requirements allow. Each run asks the index. It needs pip 22.2
   user:
     type: string
     description: the user who owns the environment and runs pip
@@ -35,9 +43,18 @@ vars:
     type: list
     compare: false
     description: more arguments of pip install, such as --no-index
-after: [package#python3, package#python3-venv, "${var.requirements ?? var.virtualenv}", 'user#${var.user ?? "root"}']
+check:
+  - that: var.system or var.virtualenv matches '^/.*[^/]$'
+    message: 'the name or virtualenv has to be the absolute path of the environment, without / at its end; system: true installs without an environment'
+  - that: not var.system or (var.virtualenv == var.name and not (var.name matches '^/') and (var.user ?? "") == "")
+    message: the system's interpreter has no environment, so the resource takes no path as name, no virtualenv and no user
+  - that: not var.system or len(var.packages ?? []) > 0 or (var.requirements ?? "") != ""
+    message: name packages or requirements to install
+after: [package#python3, package#python3-venv, '${var.system ? "package#python3-pip" : ""}', '${var.requirements ?? (var.system ? "" : var.virtualenv)}', 'user#${var.user ?? "root"}']
+needs: {users: '${var.user ?? ""}', paths: '${var.requirements ?? ""}', programs: "${var.python}"}
+files: [../shared/owner.sh]
 program: pip.sh
 run_as: '${(var.user ?? "") == "" ? "" : "root"}'
 identity: [virtualenv]
-owns: ["${var.virtualenv}"]
+owns: ['${var.virtualenv matches "^/" ? var.virtualenv : ""}']
 refresh: true
