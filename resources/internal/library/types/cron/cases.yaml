@@ -1,5 +1,6 @@
 - name: jobs that cron runs
   packages: cron
+  shares: cron
   setup: mkdir -m 777 out
   resources: |
     - cron:
@@ -32,10 +33,38 @@
     - {do: "sed -i 's/0 4 /0 24 /' settle.yaml", refused: the hour in schedule}
     - {do: "sed -i 's/0 24 /0 22-2 /' settle.yaml", refused: the range 22-2 runs backwards}
     - {do: "sed -i 's/0 22-2 /0 4 /; s/user: daemon/user: deamon/' settle.yaml", refused: the user deamon does not exist}
+    - {do: "sed -i 's/user: deamon/user: 1/' settle.yaml", refused: "write user: daemon"}
+    - do: "sed -i 's/user: 1/user: daemon/; s/NUMBER: 5/NUMBER: a=6/' settle.yaml"
+      shows: [a=6]
+    - resources: |
+        - cron: [report: {schedule: "@daily", command: report}]
+        - user: [sweeper: {}]
+        - file: ["@DIR@/sweep": {content: x}, "@DIR@/log": {content: x}]
+        - cron: ["Müll: a/b [1]": {schedule: "@daily", user: sweeper, command: "sh '@DIR@/sweep' >> @DIR@/log"}]
+      verify: test -f /etc/cron.d/settle-M_ll__a_b__1_
+    - do: sed -i '/- user:/d; /- file:/d' settle.yaml; /share/settle apply --prune
+      stable: true
+      verify: id sweeper; test -f sweep; test ! -e log
     - resources: |
         - cron: [report: {ensure: absent}]
       verify: test ! -e /etc/cron.d/settle-report
   pruned: test -z "$(find /etc/cron.d -name 'settle-*')"
+
+- name: a file of settle 0.3
+  packages: cron
+  shares: cron
+  resources: |
+    - cron: [old.job: {schedule: "@daily", command: date +%F, environment: {Z: 'a "b" \ =', A: "", N: 5, B: true}}]
+  by_hand: |
+    mkdir -p /etc/cron.d; umask 077
+    cat >/etc/cron.d/settle-old_job <<'END'
+    # Written by settle, which undoes changes to this file.
+    Z=a "b" \ =
+    A=""
+    N=5
+    B=true
+    @daily root date +\%F
+    END
 
 - name: two names for one file
   resources: |

@@ -2,9 +2,9 @@
 # shellcheck disable=SC2154 # settle sets SETTLE_PROP_*
 set -euf
 
-# cron skips a file with a dot in its name. The prefix keeps the files of packages safe.
+# cron skips a file with a dot or another sign in its name. The prefix keeps the files of packages safe.
 name=$SETTLE_PROP_name
-case $name in *[.\ ]*) name=$(printf %s "$name" | tr '. ' __) ;; esac
+case $name in *[!A-Za-z0-9_-]*) name=$(printf %s "$name" | sed 's/[^A-Za-z0-9_-]/_/g') ;; esac
 file=/etc/cron.d/settle-$name
 
 # render prints the file. With -v explain=1 it prints what is wrong with the declaration instead.
@@ -22,10 +22,6 @@ render() {
       if (quote && index(text, quote)) refuse(key " has both kinds of quotes, and cron cannot keep it: start it with another character")
       add(key "=" quote text quote)
     }
-    function unescape(text, done, at) {
-      for (; (at = index(text, "\\")); text = substr(text, at + 2)) done = done substr(text, 1, at - 1) substr(text, at + 1, 1)
-      return done text
-    }
     function number(word, at) {
       if ((at = index("sun mon tue wed thu fri sat", word))) return (at - 1) / 4
       if ((at = index("jan feb mar apr may jun jul aug sep oct nov dec", word))) return (at + 3) / 4
@@ -38,10 +34,8 @@ render() {
         if (parts[i] ~ /^[^*-]*\//) refuse("the step in " parts[i] " needs a range or * before it")
       }
       add("# Written by settle, which undoes changes to this file.")
-      for (json = ENVIRON["SETTLE_PROP_environment"]; match(json, /"[^"]*":("([^"\\]|\\.)*"|[^",}]+)/); json = substr(json, end)) {
-        end = RSTART + RLENGTH; pair = substr(json, RSTART + 1, RLENGTH - 1); at = index(pair, "\""); text = substr(pair, at + 2)
-        variable(substr(pair, 1, at - 1), text ~ /^"/ ? unescape(substr(text, 2, length(text) - 2)) : text)
-      }
+      n = split(ENVIRON["SETTLE_PROP_environment"], pairs, "\n")
+      for (i = 1; i <= n; i++) { at = index(pairs[i], "="); variable(substr(pairs[i], 1, at - 1), substr(pairs[i], at + 1)) }
       command = ENVIRON["SETTLE_PROP_command"]
       gsub(/^[ \t\n]+|\n$/, "", command)
       # The crons disagree on a backslash before a backslash or %, but all leave a variable alone.
@@ -58,9 +52,7 @@ describe() {
     /^[A-Za-z_][A-Za-z0-9_]*=/ {
       key = substr($0, 1, index($0, "=") - 1); text = substr($0, length(key) + 2)
       if (text ~ /^(".*"|\047.*\047)$/) text = substr(text, 2, length(text) - 2)
-      if (key == "SETTLE_COMMAND") { stored = text; next }
-      gsub(/["\\]/, "\\\\&", text); gsub(/[\001-\037]/, " ", text)
-      json = json (json ? "," : "") "\"" key "\":\"" text "\""
+      if (key == "SETTLE_COMMAND") stored = text; else variables[key] = text
       next
     }
     !user {
@@ -68,7 +60,20 @@ describe() {
       for (i = 0; i <= fields; i++) { if (i < fields) schedule = schedule (i ? " " : "") $(i + 1); sub(/^[ \t]*[^ \t]+[ \t]*/, "", command) }
       gsub(/\\%/, "%", command)
     }
-    END { print "schedule=" schedule "\nuser=" user "\ncommand=" (stored ? stored : command) "\nenvironment={" json "}" }'
+    END {
+      print "schedule=" schedule "\nuser=" user "\ncommand=" (stored ? stored : command) "\nenvironment="
+      for (key in variables) print "environment=" key "=" variables[key]
+    }'
+}
+
+# check_user refuses a user that cron would not find: it looks up names, and id also takes numbers.
+check_user() {
+  user=$SETTLE_PROP_user
+  if ! known=$(id -nu -- "$user" 2>/dev/null); then
+    printf '@refuse=the user %s does not exist, and cron would skip the job\n@waits=user %s\n' "$user" "$user"
+  elif [ "$known" != "$user" ]; then
+    case $user in *[!+0-9]*) ;; *) printf '@refuse=cron takes no number for a user, and would skip the job: write user: %s\n' "$known" ;; esac
+  fi
 }
 
 get() {
@@ -76,10 +81,7 @@ get() {
     if [ -e "$file" ]; then echo ensure=present; else echo ensure=absent; fi
     return
   fi
-  if [ "$SETTLE_PROP_user" != root ] && ! id -u -- "$SETTLE_PROP_user" >/dev/null 2>&1; then
-    printf 'the user %s does not exist, and cron would skip the job\n' "$SETTLE_PROP_user" >&2
-    exit 1
-  fi
+  [ "$SETTLE_PROP_user" = root ] || check_user
   if [ ! -e "$file" ]; then
     render -v explain=1
     echo ensure=absent
@@ -95,10 +97,11 @@ get() {
   fi
   render -v explain=1
   # Both sides are read in the same way, so that only real differences show.
-  want=$(render | describe) have=$(describe <"$file")
+  want=$(render | describe | sort) have=$(describe <"$file" | sort)
   [ "$have" != "$want" ] || printf '@drift=%s was edited\n' "$file"
-  printf '%s\n' "$have" | while IFS= read -r line; do
-    if printf '%s\n' "$want" | grep -qxF -- "$line"; then printf '@same=%s\n' "${line%%=*}"; else printf '%s\n' "$line"; fi
+  for property in schedule user command environment; do
+    lines=$(printf '%s\n' "$have" | grep -a "^$property=")
+    if [ "$lines" = "$(printf '%s\n' "$want" | grep -a "^$property=")" ]; then echo "@same=$property"; else printf '%s\n' "$lines"; fi
   done
 }
 

@@ -1,7 +1,8 @@
 description: |
   a job of cron, in a file of its own in /etc/cron.d
 
-  The file is /etc/cron.d/settle-NAME, with `_` for each dot and space. Only root can read it. Crontabs are left alone.
+  The file is /etc/cron.d/settle-NAME, with `_` for each character but ASCII letters, digits and `-`. Only root can read it.
+  Crontabs are left alone. Pruning keeps the user of a job, and the absolute paths in its command.
 example: |
   - backup: {schedule: "30 2 * * *", command: "/usr/local/bin/backup >/var/log/backup-$(date +%F).log"}
 vars:
@@ -15,13 +16,13 @@ vars:
   user:
     default: root
     pattern: '^[^\s:]+$'
-    description: the user who runs the command
+    description: the name of the user who runs the command
   environment:
     default: {}
     description: variables of the job, such as MAILTO and PATH
 check:
-  - that: var.name matches '^[A-Za-z0-9_][A-Za-z0-9_. -]*$'
-    message: the name of a job becomes that of a file, so use only letters, digits, spaces, ".", "_" and "-"
+  - that: var.name matches '^[\\pL\\pN_]' and len(var.name) <= 240
+    message: the name of a job becomes that of a file, so start it with a letter, a digit or "_", and use at most 240 characters
   - that: var.ensure == "absent" or (var.command ?? "") != "" and (var.schedule ?? "") != ""
     message: a job needs command and schedule
   - that: (var.schedule ?? "@daily") matches '^(@(reboot|hourly|daily|midnight|weekly|monthly|yearly|annually)|[^@ ]+( +[^ ]+){4})$'
@@ -50,8 +51,14 @@ check:
     message: the names in environment are letters, digits and "_"
   - that: all(values(var.environment), {string(#) matches '^[^\\x00-\\x1f\\x{2028}\\x{2029}]*$' and not (string(#) endsWith " ")})
     message: cron cannot keep a value of environment that has a tab or a line break, or that ends with a space
-after: [package#cron, package#cronie, "user#${var.user}"]
+after: [package#cron, package#cronie]
+needs:
+  users: ${var.user}
+  # The absolute paths among the words of the command, without the files that it redirects its output to.
+  paths: >-
+    ${filter(split(regexReplace(var.command ?? "", '>+\\s*\\S+|[\\s;&|()<=\x22\x27]', " "), " "), {# matches '^/[^/$*?`][^$*?`]*$'})}
+maps: lines
 program: cron.sh
 run_as: root
-owns: ['/etc/cron.d/settle-${replace(replace(var.name, ".", "_"), " ", "_")}']
+owns: ['/etc/cron.d/settle-${regexReplace(var.name, "[^A-Za-z0-9_-]", "_")}']
 prune: true
