@@ -25,6 +25,13 @@
     - {do: sed -i s/new.example.org/new.example.test/ settle.yaml, stable: true}
   kept: [certificate#shop]
 
+- name: the size of a key
+  resources: |
+    - certificate: [a: {names: [a], path: "@DIR@/a.crt", key: "@DIR@/a.key", key_bits: 3072}]
+  verify: openssl x509 -in a.crt -noout -text | grep '3072 bit'
+  then:
+    - {do: sed -i s/3072/4096/ settle.yaml, refused: does not have 4096 bits}
+
 - name: a key behind a closed directory
   machine: true
   shares: settings

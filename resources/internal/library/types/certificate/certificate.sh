@@ -25,6 +25,10 @@ describe_key() {
   public=$(openssl pkey -in "$key" -passin pass: -pubout 2>&1) || refuse "$key holds no private key that settle can read without a passphrase"
   case $public in *MFkwEwYHKoZIzj0CAQYIKoZIzj0DAQ*) kind=ec ;; *) kind=rsa ;; esac # the header of a key on P-256
   [ "${SETTLE_PROP_key_type-$kind}" = $kind ] || refuse "$key is no $SETTLE_PROP_key_type key, and a key is never replaced: remove it first"
+  if [ -n "${SETTLE_PROP_key_bits-}" ]; then
+    openssl pkey -in "$key" -noout -text_pub | grep -qF "($SETTLE_PROP_key_bits bit" ||
+      refuse "$key does not have $SETTLE_PROP_key_bits bits, and a key is never replaced: remove it first"
+  fi
   stat -Lc '%U %u %G %g %A' "$key" | {
     read -r owner uid group gid mode
     [ "${SETTLE_PROP_owner-}" != "$uid" ] || owner=$uid
@@ -116,7 +120,7 @@ make_key() {
   mkdir -p "${key%/*}"
   case ${SETTLE_PROP_key_type-rsa} in
   ec) set -- EC -pkeyopt ec_paramgen_curve:P-256 ;;
-  rsa) set -- RSA -pkeyopt rsa_keygen_bits:2048 ;;
+  rsa) set -- RSA -pkeyopt "rsa_keygen_bits:${SETTLE_PROP_key_bits:-2048}" ;;
   esac
   (umask 077 && openssl genpkey -algorithm "$@" -out "$key.settle-new" 2>/dev/null)
   mv "$key.settle-new" "$key"
