@@ -94,7 +94,9 @@ func NewTable(w World) Table {
 		Key: journal.Key(w.StateDir), Redact: w.Redact, StateDir: w.StateDir, BackupDir: journal.BackupDir(w.StateDir, w.Run), Root: os.Geteuid() == 0,
 	}
 	accounts, editor := passwd.New(env), edit.New(env)
-	sources := &declaredSources{}
+	sources, pinned := &declaredSources{}, &pins{lines: map[string]bool{}}
+	managers := packageManagers(env, sources)
+	managers.Pin = pinned.add
 	types := []model.Type{
 		exec.Type(commands),
 		file.Type(file.Options{
@@ -103,7 +105,7 @@ func NewTable(w World) Table {
 			Key: env.Key, BackupDir: env.BackupDir, StateDir: w.StateDir, Redact: w.Redact, Purged: purged, EditedBy: editor.EditedBy,
 			Declares: accounts.DeclareDirectory, DeclaresChange: accounts.DeclareChange, TreeOwners: treeOwners,
 		}),
-		pkg.Type(packageManagers(env, sources)),
+		pkg.Type(managers),
 		repositories(env),
 		service.Type(services(system.Commands(child))),
 		archive.Type(archives(w, purged, treeOwners, units)),
@@ -116,7 +118,7 @@ func NewTable(w World) Table {
 	for i := range types {
 		types[i] = sources.watch(exec.WithGuards(withTraits(types[i]), commands))
 	}
-	runner := programs.New(env, w.Environ)
+	runner := programs.New(pinned.export(env), w.Environ)
 	ownFacts := &fact.Options{Disk: env.Disk, StateDir: w.StateDir, Query: exec.Queries(commands), Mode: file.DecodeMode}
 	return Table{Types: types, Fact: ownFacts.Decode, Library: library.Types(), Guards: exec.InstanceGuards(commands), Program: func(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
 		return exec.WithGuards(runner.Build(t, instance), commands)

@@ -226,12 +226,14 @@ func (r *resource) declare(b *model.Body) {
 		r.claimed = cmp.Or(b.Text("package"), b.Name)
 		b.Provides(model.PackageObject(r.claimed))
 		b.Footprint.Installs = append(b.Footprint.Installs, r.claimed)
+		r.pin(target{name: r.claimed})
 	}
 	for _, t := range r.targets {
 		mine := &declaration{b.Ref, b.Pos, cmp.Or(t.version, r.ensure), r.hold}
 		other, found := r.machine.declared.LoadOrStore(t.name, mine)
 		b.Provides(model.PackageObject(t.name)) // not Owns: several resources may declare the same
 		b.Footprint.Installs = append(b.Footprint.Installs, t.name)
+		r.pin(t)
 		if !found {
 			continue
 		}
@@ -242,6 +244,17 @@ func (r *resource) declare(b *model.Body) {
 		if o.hold == nil {
 			o.hold = mine.hold
 		}
+	}
+}
+
+// pin reports a package whose upgrade the resource would undo in its next run, or that it holds.
+func (r *resource) pin(t target) {
+	switch {
+	case r.machine.Pin == nil:
+	case r.removes(), r.hold != nil && *r.hold, r.source != nil && r.downgrade:
+		r.machine.Pin(t.name, "")
+	case t.version != "":
+		r.machine.Pin(t.name, t.version)
 	}
 }
 

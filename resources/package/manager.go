@@ -77,4 +77,7 @@ type Options struct {
 
 	// Declares reports whether the manifest writes a file that names repositories. Without it, every file counts.
 	Declares func(path string) bool
+	// Pin is told each package that an upgrade of the system has to leave at a version or a pattern,
+	// and with "" each that it has to leave as it is. It may be nil.
+	Pin func(name, version string)
 }

@@ -1,0 +1,112 @@
+# The machine knows only a small repository of its own, so nothing else is upgraded.
+- name: dnf
+  packages: dnf rpm createrepo-c
+  shares: upgrade
+  files:
+    all.spec: |
+      Name: all
+      Version: %{v}
+      Release: 1
+      Summary: t
+      License: MIT
+      BuildArch: noarch
+      %define sub() %{expand:%%package -n %1
+      Summary: t
+      %{?2:%2 %3}
+      %%description -n %1
+      %%files -n %1}
+      %description
+      %sub fixed
+      %sub plain
+      %sub pinned
+      %sub broken Requires: %[%{v} == 1 ? "plain" : "missing"]
+    updateinfo.xml: |
+      <updates><update type="security"><id>T-1</id><pkglist><collection>
+      <package name="fixed" epoch="0" version="2" release="1" arch="noarch"><filename>fixed-2-1.noarch.rpm</filename></package>
+      </collection></pkglist></update></updates>
+  setup: |
+    test -x /share/settle # this ruins any machine but the disposable one
+    mkdir -p /etc/rpm /etc/yum.repos.d /etc/dnf; echo '%_dbpath /var/lib/rpm' >/etc/rpm/macros
+    printf '[main]\nplugins=0\nbest=1\n' >/etc/dnf/dnf.conf
+    printf '[test]\nname=test\nbaseurl=file:///srv/rpms\ngpgcheck=0\n' >/etc/yum.repos.d/test.repo
+    for v in 1 2 3; do rpmbuild -bb --quiet --define "v $v" --define '_rpmdir /srv/rpms' --define '__os_install_post %nil' all.spec; done
+    createrepo_c -q --no-database /srv/rpms; modifyrepo_c updateinfo.xml /srv/rpms/repodata
+    rpm -i /srv/rpms/noarch/*-1-1.*; rpm -U /srv/rpms/noarch/pinned-2-1.*
+  resources: |
+    - package: [pinned: {ensure: "2", provider: dnf}]
+    - upgrade: [security: {provider: dnf}]
+  by_hand: dnf -q -y upgrade fixed
+  then:
+    - {do: rpm -U --oldpackage /srv/rpms/noarch/fixed-1-1.*, shows: [fixed 1-1 -> 3-1], verify: rpm -q fixed-3 plain-1}
+    - do: sed -i s/security/all/ settle.yaml
+      shows: [plain 1-1 -> 3-1, dnf keeps back broken]
+      verify: test "$(rpm -qa --qf '%{NAME}=%{VERSION}\n' | sort | xargs)" = 'broken=1 fixed=3 pinned=2 plain=3'
+
+- name: apt
+  edition: 3
+  machine: true
+  shares: upgrade
+  files:
+    publish: |
+      # publish SUITE NAME VERSION [FIELD]
+      mkdir -p "/srv/$1" build/DEBIAN build/etc; rm -f build/etc/*
+      printf 'Package: %s\nVersion: %s\nArchitecture: all\nMaintainer: t <t@example.org>\nDescription: t\n%s\n' "$2" "$3" "${4-}" >build/DEBIAN/control
+      echo "/etc/$2.conf" >build/DEBIAN/conffiles; echo "$3" >"build/etc/$2.conf"
+      deb=/srv/$1/$2_$3.deb; dpkg-deb -Znone --build build "$deb" >/dev/null
+      cd "/srv/$1"
+      { grep . "$OLDPWD/build/DEBIAN/control"; printf 'Filename: ./%s\nSize: %s\nSHA256: %.64s\n\n' "${deb##*/}" "$(wc -c <"$deb")" "$(sha256sum <"$deb")"; } >>Packages
+      printf 'Suite: %s\nDate: %s\nSHA256:\n %.64s %s Packages\n' "$1" "$(date -Ru)" "$(sha256sum <Packages)" "$(wc -c <Packages)" >Release
+  setup: |
+    test -x /share/settle # this ruins any machine but the disposable one
+    rm -rf /etc/apt/sources.list.d/* /etc/apt/apt.conf.d/* /var/lib/apt/lists/* /var/lib/apt/extended_states
+    dpkg-query -s dpkg | grep -vE '^(Pre-Depends|Depends|Breaks):' >status; cp status /var/lib/dpkg/status # a small database is quick
+    printf 'deb [trusted=yes] copy:/srv/%s ./\n' test test-security >/etc/apt/sources.list
+    for name in t-plain t-fixed t-overtaken t-held t-pinned t-rival t-victim t-phased; do sh publish test $name 1; done
+    dpkg -i /srv/test/*.deb; apt-mark hold t-held; echo mine >/etc/t-fixed.conf
+    for name in t-fixed t-overtaken t-held; do sh publish test-security $name 2; done
+    sh publish test t-overtaken 3; sh publish test t-new 1; sh publish test t-plain 2 'Depends: t-new'
+    sh publish test t-pinned 1.1; sh publish test-security t-pinned 2
+    sh publish test t-rival 2 'Conflicts: t-victim'; sh publish test t-phased 2 'Phased-Update-Percentage: 0'
+    echo 'APT::Machine-ID "0123456789abcdef0123456789abcdef";' >/etc/apt/apt.conf.d/id
+    echo 'versions() { dpkg-query -W -f "\${db:Status-Abbrev}\${Package}=\${Version}\n" | sed -n "s/^.i t-//p" | xargs; }' >versions
+    apt-get update
+  resources: |
+    - upgrade: [security: {}]
+    - package: [t-pinned: {ensure: "1*"}]
+  shows: [t-fixed 1 -> 2, t-overtaken 1 -> 3]
+  rights: root
+  waives: {edit: it reads no file of the project, secret: it has no secret, pruned: it creates no object}
+  verify: |
+    . ./versions; test "$(versions)" = 'fixed=2 held=1 overtaken=3 phased=1 pinned=1.1 plain=1 rival=1 victim=1'
+    test "$(cat /etc/t-fixed.conf)" = mine
+  drift: dpkg -i /srv/test/t-overtaken_1.deb
+  then:
+    - do: sed -i s/security/all/ settle.yaml; touch /run/reboot-required; echo t-fixed >/run/reboot-required.pkgs
+      shows: [+ t-new 1, t-plain 1 -> 2, apt keeps back, a reboot is needed for t-fixed]
+      verify: . ./versions; test "$(versions)" = 'fixed=2 held=1 new=1 overtaken=3 phased=1 pinned=1.1 plain=2 rival=1 victim=1'
+    # An old index is updated, which is no change. A failed update is repeated.
+    - {do: touch -d yesterday /var/lib/apt/lists/partial, stable: true}
+    - do: |
+        sh publish test t-plain 3; touch -d yesterday /var/lib/apt/lists/partial
+        mv /srv/test /srv/away; /share/settle apply; mv /srv/away /srv/test
+        /share/settle apply
+      stable: true
+      verify: . ./versions; versions | grep 'new=1 .*plain=3'
+    - do: |
+        sh publish test t-plain 4; apt-get update
+        python3 -c 'import fcntl, subprocess
+        lock = open("/var/lib/dpkg/lock-frontend", "w"); fcntl.lockf(lock, fcntl.LOCK_EX)
+        run = subprocess.Popen(["/share/settle", "apply", "-v"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        next(line for line in run.stdout if "waiting for another" in line)
+        lock.close(); run.communicate(); exit(run.returncode)'
+      stable: true
+      verify: . ./versions; versions | grep plain=4
+    - do: "sed -i 's/all: {}/all: {removals: true, autoremove: true}/' settle.yaml"
+      shows: ["- t-victim 1", "- t-new 1"]
+      verify: . ./versions; test "$(versions)" = 'fixed=2 held=1 overtaken=3 phased=1 pinned=1.1 plain=4 rival=2'
+    - {do: sed -i s/all:/everything:/ settle.yaml, refused: all or security}
+
+- name: two upgrades
+  resources: |
+    - upgrade: [all: {}, security: {}]
+  conflict: [upgrade#all, upgrade#security]

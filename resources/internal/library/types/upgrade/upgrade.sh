@@ -1,0 +1,56 @@
+#!/bin/sh
+# The upgrade is due when a simulation of it changes something, so an update that is kept back or phased is not.
+# apt.sh and dnf.sh each have prepare, list_changes, upgrade and list_reboot_causes BOOT-TIME.
+# shellcheck disable=SC2154 # settle sets SETTLE_PROP_*
+set -eu
+exec </dev/null
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+fail() { printf '%s\n' "$1" >&2 && exit 1; }
+
+# fits VERSION PATTERN
+# shellcheck disable=SC2254 # it is a pattern
+fits() { case $1 in $2) true ;; *) false ;; esac }
+
+# patiently COMMAND… repeats a command for five minutes while another package manager has a lock.
+patiently() {
+  for second in $(seq 300); do
+    rm -f "$work/failed"
+    { "$@" 2>&1 || : >"$work/failed"; } | tee "$work/said"
+    [ -e "$work/failed" ] || return 0
+    grep -qE 'Could not get lock|locked by another process|already locked by|Failed to obtain rpm transaction lock' "$work/said" || break
+    [ "$second" != 1 ] || echo 'waiting for another package manager'
+    sleep 1
+  done
+  fail "$(find_error "$work/said")"
+}
+
+find_error() { grep -m 1 -E '^(E:|Error|dpkg: error)' "$1" || tail -n 1 "$1"; }
+
+report_reboot() {
+  causes=$(list_reboot_causes "$(sed -n 's/^btime //p' /proc/stat)" | sort -u | paste -sd ' ')
+  [ -z "$causes" ] || echo "@note=a reboot is needed for $causes"
+}
+
+case $SETTLE_PROP_provider in
+apt) tool=apt-get ;;
+dnf) tool=dnf ;;
+esac
+command -v "$tool" >/dev/null || fail "$tool is missing: upgrade works with apt and dnf"
+# shellcheck source=/dev/null
+. "${0%/*}/$SETTLE_PROP_provider.sh"
+
+case $1 in
+get)
+  prepare
+  list_changes >"$work/changes"
+  printf 'ensure=present\n@same=name\n'
+  awk '
+    /^@/ { print; next }
+    { n++; print "@diff=" $0 }
+    END { if (n) print "@drift=" n (n == 1 ? " package" : " packages") }' "$work/changes"
+  report_reboot
+  ;;
+set) upgrade ;;
+esac
