@@ -11,12 +11,13 @@ import (
 // lacks.
 var typeAdvice = map[string]string{
 	"timer":          "use cron, or file and service for a systemd timer",
-	"container":      "use compose with a file that has the container",
+	"container":      "use compose, with the container under services",
 	"host":           "use line with path: /etc/hosts, the entry as line, and a match for its name",
 	"ini_file":       "use line with section, the setting as line, and a match for its key",
 	"replace":        "use line with match and replace, or block for several lines",
 	"authorized_key": "use user with ssh_keys, the list of all its keys; to add one key beside others, use line",
 	"module":         "use exec, such as command: npm install -g NAME, unless: npm list -g NAME",
+	"keypair":        "set ssh_key_pair at the user",
 	"apt_key":        "use repository with key and fingerprint: its key serves that repository alone",
 }
 
@@ -27,7 +28,7 @@ var typesElsewhere = map[string]string{
 	"docker": "container", "docker_container": "container", "podman_container": "container", "docker_image": "container",
 	"ssh_authorized_key": "authorized_key", "authorized_keys": "authorized_key", "ssh_auth": "authorized_key", "ssh_key": "authorized_key", "ssh_keys": "authorized_key",
 	"npm": "module", "gem": "module", "cpan": "module",
-	"rpm_key": "apt_key",
+	"rpm_key": "apt_key", "openssh_keypair": "keypair",
 }
 
 // adviseType returns what to write instead of a type of another tool, or "".
@@ -59,13 +60,21 @@ var propertyAdvice = []struct{ types, words, advice string }{
 	{"user", "append membership remove_groups", "groups adds memberships and keeps the others; only_groups: true removes the others"},
 	{"user", "exclusive purge_ssh_keys", "leave it out: ssh_keys is always the whole list"},
 	{"user", "update_password", "leave it out: settle compares the hash, and sets it only when it differs"},
-	{"user", "generate_ssh_key", "use exec with ssh-keygen, user and creates"},
+	{"user", "generate_ssh_key ssh_key_type", "write ssh_key_pair: ed25519, ecdsa or rsa"},
+	{"user", "ssh_key_file ssh_key_bits ssh_key_comment ssh_key_passphrase", "ssh_key_pair makes .ssh/id_TYPE without a passphrase; for another key use exec with ssh-keygen, user and creates"},
+	{"user", "password_expire_min password_min_age mindays", "password_min_days"},
+	{"user", "password_expire_max password_max_age maxdays", "password_max_days"},
+	{"user", "password_expire_warn warndays", "password_warn_days"},
+	{"user", "password_expire_account_disable inactive inactdays", "password_inactive_days"},
 	{"user", "sudo", "add sudo or wheel to groups, or declare a file in /etc/sudoers.d"},
 	{"user", "move_home", "settle moves no files: use exec before the user"},
 	{"group", "id", "gid"},
 	{"group", "members users addusers", "name the group under groups of each user"},
 	{"package", "deb rpm file", "source"},
 	{"package", "default_release release suite", "write the package as NAME/SUITE"},
+	{"package", "upgrade security autoremove", "use the type upgrade, as in upgrade: [all: {}] or upgrade: [security: {}]"},
+	{"upgrade", "security upgrade", "write it as the name of the resource: all or security"},
+	{"upgrade", "dist full allowerasing", "removals"},
 	{"repository", "uris baseurl location", "url"},
 	{"repository", "repo", "write the parts of the line as url, suites and components"},
 	{"repository", "suite release distribution dist codename", "suites"},
@@ -117,6 +126,7 @@ var propertyAdvice = []struct{ types, words, advice string }{
 	{"sysctl", "reload sysctl_set", "leave it out: the value is set now and at boot"},
 	{"debconf", "vtype", "kind"},
 	{"debconf", "question", "write it as the name of the resource"},
+	{"certificate", "size key_size", "key_bits"},
 	{"compose", "project_src", "directory"},
 	{"ufw", "rule port proto src from_ip", "declare each rule as a ufw_rule"},
 	{"ufw", "policy default", "incoming"},

@@ -75,6 +75,7 @@ var typeSynonyms = newSynonyms(map[string]string{
 	"mysql_db": "mysql_database", "mariadb_database": "mysql_database", "mysql_grant": "mysql_user", "mysql_grants": "mysql_user", "mariadb_user": "mysql_user",
 	"docker_compose": "compose", "docker_compose_v2": "compose", "docker_service": "compose", "mounts": "mount", "fstab": "mount",
 	"kernel_param": "sysctl", "modprobe": "kernel_module", "kmod": "kernel_module", "locale_gen": "locale", "alternatives": "alternative", "firewall": "ufw_rule",
+	"update": "upgrade", "updates": "upgrade", "apt_upgrade": "upgrade", "dist_upgrade": "upgrade", "package_upgrade": "upgrade", "uptodate": "upgrade",
 	"x509_certificate": "certificate", "openssl_certificate": "certificate",
 })
 
