@@ -17,7 +17,19 @@
   then:
     - {do: "sed -i 's/utf8,/latin1,/' settle.yaml", refused: encoding utf8mb3 → latin1}
     - resources: |
+        - mysql_database: [new: {encoding: utf9}]
+      refused: Unknown character set
+    - resources: |
         - mysql_database:
             - it's `5%` $a \b: {ensure: absent}
       verify: mariadb -Ne 'SHOW DATABASES' >list; grep -x plain list && ! grep '^it.s' list
   kept: [mysql_database#plain]
+
+- name: a database that was made by hand
+  offline: true
+  packages: mariadb-server
+  shares: mariadb
+  setup: systemctl start mariadb
+  by_hand: mariadb -e 'CREATE DATABASE made CHARACTER SET utf8mb4 COLLATE uca1400_ai_ci'
+  resources: |
+    - mysql_database: [made: {encoding: UTF8MB4, collation: uca1400_ai_ci}]

@@ -35,6 +35,39 @@
         create() { MYSQL_PWD=hunter2-of-my-app mariadb -u app -e "CREATE DATABASE IF NOT EXISTS \`$1\`"; }
         create 'a_5%\b' && create log_1 && ! create 'ax5%\b' && ! create 'a_50\b' && ! create logs && ! create ax5
     - resources: |
+        - mysql_user:
+            - app: {grants: ['all on `stats`.* with grant option', 'replication client, replica monitor on *.*']}
+            - hashed: {password: '*14E65567ABDB5135D0CFD9A70B3032C179A49EE7'}
+            - daemon: {socket: true}
+            - both: {password: hunter2-of-my-both, grants: []}
+            - curve: {password: hunter2-of-my-curve}
+      do: |
+        mariadb -e "INSTALL SONAME 'auth_ed25519'; CREATE USER curve@localhost IDENTIFIED VIA ed25519 USING PASSWORD('old');
+          CREATE USER \`both\`@localhost IDENTIFIED VIA unix_socket OR mysql_native_password USING PASSWORD('old');
+          GRANT SELECT (n), DELETE ON stats.visits TO \`both\`@localhost"
+      shows: [delete on stats.visits]
+      verify: |
+        MYSQL_PWD=hunter2-of-my-app mariadb -u app -e 'SELECT * FROM stats.visits'
+        MYSQL_PWD=secret mariadb -u hashed -e 'DO 0'
+        setpriv --reuid daemon mariadb -u daemon -e 'DO 0'
+        MYSQL_PWD=hunter2-of-my-both mariadb -u both -e 'SHOW GRANTS' >shown
+        grep unix_socket shown && grep 'GRANT SELECT (.n.) ON' shown
+        MYSQL_PWD=hunter2-of-my-curve mariadb -u curve -e 'SHOW GRANTS' | grep ed25519
+    - resources: |
+        - mysql_user: [checked: {password: hunter2-of-my-Strong}]
+      do: mariadb -e "INSTALL SONAME 'simple_password_check'"
+      verify: |
+        MYSQL_PWD=hunter2-of-my-Strong mariadb -u checked -e 'DO 0'
+        ! grep hunter2-of-my /var/lib/mysql/general.log
+    - resources: |
+        - mysql_user: [app: {grants: [all on stats.* to app]}]
+      do: mariadb -e "UNINSTALL SONAME 'simple_password_check'"
+      refused: write PRIVILEGES on DATABASE.TABLE
+    - resources: |
+        - mysql_database: [due: {}]
+        - mysql_user: [app: {grants: [selct on stats.*]}]
+      refused: does not understand GRANT SELCT
+    - resources: |
         - mysql_user: [open: {}]
       refused: a new account needs a password
     - resources: |
@@ -45,7 +78,25 @@
             - root: {password: hunter2-of-my-root}
             - shop: {host: 10.%, ensure: absent}
       verify: test -z "$(mariadb -Ne "SELECT 1 FROM mysql.user WHERE User = 'shop'")" && mariadb -e 'SELECT 1'
+    - resources: |
+        - mysql_user: [root: {password: hunter2-of-my-root}]
+      do: mariadb -e "ALTER USER root@localhost IDENTIFIED BY 'old'"; printf '[client]\npassword=old\n' >/root/.my.cnf
+      refused: would lose its access
+      verify: HOME=/root mariadb -e 'DO 0'
+    - do: "sed -i 's/-root}/-root, socket: true}/' settle.yaml"
+      verify: rm -f /root/.my.cnf && mariadb -e 'DO 0'
   kept: [mysql_user#shop]
+
+- name: accounts that were made by hand
+  offline: true
+  packages: mariadb-server
+  shares: mariadb
+  setup: systemctl start mariadb
+  by_hand: |
+    mariadb -e "INSTALL SONAME 'auth_ed25519'; CREATE USER made@localhost IDENTIFIED VIA ed25519 USING PASSWORD('by hand') OR unix_socket;
+      GRANT REPLICATION CLIENT ON *.* TO made@localhost; GRANT ALL ON made_1.* TO made@localhost"
+  resources: |
+    - mysql_user: [made: {password: by hand, socket: true, grants: [replication client on *.*, 'all privileges on `made_1`.*']}]
 
 - name: one account twice
   resources: |

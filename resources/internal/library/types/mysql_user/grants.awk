@@ -25,36 +25,86 @@ function from_like(name, done, i, c) {
   return done
 }
 
+# mask returns a text of the same length, with x for each character of a name in backquotes.
+function mask(text, done, name) {
+  while (match(text, /`[^`]*`/)) {
+    name = substr(text, RSTART, RLENGTH)
+    gsub(/./, "x", name)
+    done = done substr(text, 1, RSTART - 1) name
+    text = substr(text, RSTART + RLENGTH)
+  }
+  return done text
+}
+
 # add notes each of the privileges on an object, as the key "PRIVILEGE ON `database`.`table`".
 function add(set, privileges, database, table, n, names) {
+  gsub(/ +/, " ", privileges)
   for (n = split(toupper(privileges), names, / *, */); n > 0; n--) {
-    if (names[n] == "ALL") names[n] = "ALL PRIVILEGES"
-    if (names[n] != "USAGE") set[names[n] " ON " quote(database) "." quote(table)]
+    if (names[n] in synonyms) names[n] = synonyms[names[n]]
+    if (names[n] != "USAGE" && names[n] != "") set[names[n] " ON " quote(database) "." quote(table)]
   }
 }
 
-match($0, /^GRANT [A-Z_, ]+ ON (\*|`([^`]|``)*`)\.(\*|`([^`]|``)*`) TO /) {
-  at = index($0, " ON ")
-  privileges = substr($0, 7, at - 7) ($0 ~ / WITH GRANT OPTION( |$)/ ? ", GRANT OPTION" : "")
-  object = substr($0, at + 4, RLENGTH - at - 7)
-  match(object, /^(\*|`([^`]|``)*`)\./)
-  database = unquote(substr(object, 1, RLENGTH - 1))
-  table = unquote(substr(object, RLENGTH + 1))
+# lists_all reports whether the declaration names each privilege that the server sums up as ALL on an object.
+function lists_all(object, list, n, names) {
+  if (object == "*.*") return 0
+  list = "SELECT,INSERT,UPDATE,DELETE,CREATE,DROP,REFERENCES,INDEX,ALTER,CREATE VIEW,SHOW VIEW,TRIGGER" (is_mariadb ? ",DELETE HISTORY" : "")
+  if (object ~ /\.\*$/) list = list ",CREATE TEMPORARY TABLES,LOCK TABLES,EXECUTE,CREATE ROUTINE,ALTER ROUTINE,EVENT"
+  for (n = split(list, names, ","); n > 0; n--) if (!((names[n] " ON " object) in want)) return 0
+  return 1
+}
+
+# declare adds an item of the property to want.
+function declare(item, at, privileges, object, database, table) {
+  at = index(tolower(item), " on ")
+  privileges = substr(item, 1, at - 1)
+  object = substr(item, at + 4)
+  if (match(tolower(object), / +with +grant +option$/)) {
+    privileges = privileges ", grant option"
+    object = substr(object, 1, RSTART - 1)
+  }
+  match(object ~ /`$/ ? mask(object) : object, /\.[^.]*$/)
+  database = substr(object, 1, RSTART - 1)
+  table = substr(object, RSTART + 1)
+  if (database ~ /^( |$)|^["'].*["']$/ || table ~ /^\*.|^["'].*["']$|^`.*[^`]$|[ ;]$| (to|TO) .*@/ || database == "*" && table != "*" ||
+      tolower(database) ~ /^(table|function|procedure) / && table != "*")
+    said = said "@refuse=grant \"" item "\": write PRIVILEGES on DATABASE.TABLE or on DATABASE.*, with no more than \"with grant option\" after it\n@waits=edit of the manifest\n"
+  if (database ~ /^`.+`$/) database = unquote(database)
+  else if (is_pattern(database, table)) {
+    if (database ~ /%|\\_/) said = said "@note=in the grant \"" item "\", % and \\ stand for themselves: write * for any characters, or put the name in backquotes\n"
+    database = to_like(database)
+  }
+  add(want, privileges, database, table ~ /^`.+`$/ ? unquote(table) : table)
+}
+
+BEGIN {
+  synonyms["ALL"] = "ALL PRIVILEGES"
+  if (is_mariadb) {
+    synonyms["BINLOG MONITOR"] = "REPLICATION CLIENT"
+    synonyms["REPLICA MONITOR"] = "SLAVE MONITOR"
+    synonyms["REPLICATION REPLICA"] = "REPLICATION SLAVE"
+    synonyms["READ ONLY ADMIN"] = "READ_ONLY ADMIN"
+  }
+}
+
+mask($0) ~ /^GRANT [A-Z_, ()x]+ ON [*x]+\.[*x]+ TO / {
+  masked = mask($0)
+  match(masked, / ON [*x]+\.[*x]+ TO /)
+  privileges = substr(masked, 7, RSTART - 7) (masked ~ / WITH GRANT OPTION( |$)/ ? ", GRANT OPTION" : "")
+  dot = index(masked, ".")
+  database = unquote(substr($0, RSTART + 4, dot - RSTART - 4))
+  table = unquote(substr($0, dot + 1, RSTART + RLENGTH - dot - 5))
+  gsub(/[A-Z][A-Z ]* \([^)]*\)(, )?/, "", privileges) # those on columns
+  sub(/^, |, $/, "", privileges)
   add(have, privileges, database, table)
   sub(/^ALL PRIVILEGES/, "ALL", privileges)
   if (is_pattern(database, table)) database = from_like(database)
-  if (privileges != "USAGE") shown = shown "grants=" tolower(privileges) " on " database "." table "\n"
+  if (privileges !~ /^(USAGE)?$/) shown = shown "grants=" tolower(privileges) " on " database "." table "\n"
 }
 
 END {
-  for (i = split(ENVIRON["SETTLE_PROP_grants"], items, "\n"); i > 0; i--) {
-    at = index(tolower(items[i]), " on ")
-    object = substr(items[i], at + 4)
-    match(object, /\.[^.]*$/)
-    database = substr(object, 1, RSTART - 1)
-    table = substr(object, RSTART + 1)
-    add(want, substr(items[i], 1, at - 1), is_pattern(database, table) ? to_like(database) : database, table)
-  }
+  for (i = split(ENVIRON["SETTLE_PROP_grants"], items, "\n"); i > 0; i--) declare(items[i])
+  for (key in have) if (key ~ /^ALL PRIVILEGES/ && lists_all(substr(key, 19))) want[key]
   for (key in have) if (!(key in want)) revoke = revoke "REVOKE " key " FROM " ENVIRON["ACCOUNT"] ";\n"
   for (key in want) {
     all = key
@@ -65,5 +115,5 @@ END {
   }
   # A wrong grant fails before anything is revoked. Revoking ALL takes the declared privileges too.
   if (verb == "set") printf "%s", grant (revoke ? revoke grant again : "")
-  else printf "%s", grant revoke == "" ? "@same=grants\n" : "@differs=grants\ngrants=\n" shown
+  else printf "%s", said (grant revoke == "" ? "@same=grants\n" : "@differs=grants\ngrants=\n" shown)
 }

@@ -1,8 +1,8 @@
 description: |
   an account of the local MariaDB or MySQL server
 
-  settle logs in as root through the socket, or as /root/.my.cnf says. It refuses a change that would end that login. The server
-  gets only the hash of a password. Roles and grants on columns or routines stay. MySQL does not report `all on *.*`, so list
+  settle logs in as root through the socket, or as /root/.my.cnf says. It refuses a change that would end that login. No log of
+  the server gets a password. Roles and grants on columns or routines stay. MySQL does not report `all on *.*`, so list
   those privileges there.
 example: |
   - shop: {password: correct-horse, grants: ["all on shop.*", "select, insert on stats.visits"]}
@@ -19,15 +19,22 @@ vars:
     type: string
     secret: true
     pattern: '.'
-    description: the password. A new account needs one
+    description: >-
+      the password, or its hash for mysql_native_password (* and 40 digits). A new account needs a password or socket.
+      On MariaDB, the account keeps its plugin and its other ways of logging in
+  socket:
+    type: bool
+    description: whether the system's user of the same name logs in through the socket without a password. MySQL allows this or a password, MariaDB both
   grants:
     type: list
     pattern: '^[A-Za-z_]+([ ,]+[A-Za-z_]+)* (on|ON) .+\.[^.]+$'
     description: >-
       all its rights on databases and tables, such as "select, grant option on shop.*"; others are revoked.
-      In the database of DATABASE.*, * stands for any characters and ? for one; _ and % stand for themselves
+      In the database of DATABASE.*, * stands for any characters and ? for one; _ and % stand for themselves.
+      A name in backquotes, and "with grant option" at the end, mean what they mean in SQL
 after:
   [package#mariadb-server, package#default-mysql-server, package#mysql-server, service#mariadb, service#mysql, service#mysqld, mysql_database]
 program: user.sh
+files: [../shared/mysql.sh]
 run_as: root
 identity: [user, host]
