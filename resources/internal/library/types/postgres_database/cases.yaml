@@ -15,6 +15,7 @@
             extensions: [pg_trgm, uuid-ossp]
             grants: ["connect, temp to re port"]
     - postgres_role: [own'er: {}, re port: {}]
+  may_run: ['postgres_database#db=''s "5%" $a \b']
   rights: only root may
   waives:
     edit: it reads no file of the project
@@ -29,12 +30,54 @@
     - {do: sed -i s/utf-8/LATIN1/ settle.yaml, refused: encoding UTF8 → LATIN1}
     - {do: sed -i 's/LATIN1/UTF8/; s/pg_trgm/pg_trmg/' settle.yaml, refused: the server has no extension pg_trmg}
     - resources: |
+        - postgres_role: [app: {}, new owner: {}]
+        - postgres_database:
+            - db='s "5%" $a \b:
+                owner: new owner
+                reassign_from: [own'er]
+                schemas: [my schema]
+                grants:
+                  - connect to PUBLIC
+                  - all on schema public to app
+                  - select on all tables in schema public to re port
+                  - insert on table public.old to re port
+            - second: {owner: own'er}
+      do: |
+        sh sql "CREATE TABLE old (n int); ALTER TABLE old OWNER TO \"own'er\""
+        sh sql "CREATE DATABASE second OWNER \"own'er\""
+      verify: |
+        sh sql 'SET ROLE app; CREATE TABLE IF NOT EXISTS later (n int)'
+        sh sql 'SET ROLE "re port"; SELECT FROM later; INSERT INTO old VALUES (1)'
+        sh sql 'SET ROLE "new owner"; SELECT FROM old; CREATE TABLE IF NOT EXISTS "my schema".t (n int)'
+    - do: sed -i 's/select on all/selct on all/' settle.yaml
+      refused: there is no privilege selct
+    - resources: |
+        - postgres_role: [app: {connection_limit: 9}]
+        - postgres_database: [new: {owner: ap}]
+      refused: there is no role ap
+    - resources: |
+        - postgres_database: [new: {locale: xx_YY.UTF-8}]
+      refused: the machine has no locale xx_YY.UTF-8
+    - resources: |
         - postgres_role: [own'er: {ensure: absent}]
       refused: it still owns objects
     - resources: |
         - postgres_role: [own'er: {ensure: absent}]
         - postgres_database:
             - db='s "5%" $a \b: {ensure: absent}
+            - second: {ensure: absent}
             - stays: {}
       verify: su postgres -c 'psql -XlAt' >list; grep ^stays list && ! grep ^db= list
   kept: [postgres_database#stays]
+
+- name: a database that was made by hand
+  offline: true
+  packages: postgresql
+  shares: postgresql
+  setup: systemctl start postgresql
+  by_hand: |
+    su postgres -c 'createuser maker && createuser reader && createdb -O maker made &&
+      psql -Xq made -c "CREATE EXTENSION pg_trgm; CREATE TABLE t (n int); GRANT SELECT ON ALL TABLES IN SCHEMA public TO reader"'
+  resources: |
+    - postgres_database:
+        - made: {owner: maker, extensions: [pg_trgm], grants: [connect to public, select on all tables in schema public to reader]}

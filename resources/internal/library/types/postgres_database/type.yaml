@@ -3,9 +3,9 @@ description: |
 
   settle logs in as postgres through the socket. `ensure: absent` drops the database with its data, unless it is in use.
 example: |
-  - shop: {owner: shop, encoding: UTF8, extensions: [pg_trgm], grants: [connect to report]}
+  - shop: {owner: shop, encoding: UTF8, extensions: [pg_trgm], grants: [select on all tables in schema public to report]}
 vars:
-  owner: {type: string, description: the role that owns the database}
+  owner: {type: string, description: the role that owns the database. Its tables keep their owners; see reassign_from}
   encoding: {type: string, description: such as UTF8. The encoding of an existing database cannot change}
   locale: {type: string, description: such as C.UTF-8. The locale of an existing database cannot change}
   template:
@@ -17,16 +17,39 @@ vars:
     adds: true
     pattern: '^.+$'
     description: extensions that the database has. Others stay
+  schemas:
+    type: list
+    adds: true
+    pattern: '^.+$'
+    description: schemas that the database has. A new one belongs to the owner of the database. Others stay
   grants:
     type: list
     adds: true
-    pattern: '^(?i)(all|connect|create|temp|temporary)(, *(all|connect|create|temp|temporary))* to .+$'
-    description: rights on the database itself, such as "connect, create to shop" or "all to admin". Other grants stay
+    pattern: '^(?i)((all|connect|create|temp|temporary)(, *(all|connect|create|temp|temporary))*|[a-z]+(, *[a-z]+)*( privileges)? on .+) to .+$'
+    description: >-
+      rights as in SQL, with names as they are: "connect, create to shop" on the database itself, "all on schema public to shop",
+      "select on all tables in schema public to report", "usage on all sequences in schema public to shop", or
+      "select, insert on table public.visits to report". A right on tables or sequences includes usage of their schema, and "all tables"
+      includes those that are created later. Since PostgreSQL 15, only the owner creates tables without a right on the schema. Other grants stay
+  reassign_from:
+    type: list
+    adds: true
+    pattern: '^.+$'
+    description: roles whose tables and other objects in this database go to its owner, such as the former owner
   port: {type: int, description: the port of the server on a machine that has several}
 check:
   - that: len(var.name) <= 63
     message: PostgreSQL would cut a name that is longer than 63 bytes
-after: [package#postgresql, package#postgresql-server, service#postgresql, postgres_role]
+  - that: var.reassign_from == nil || (var.owner != nil && !(var.owner in var.reassign_from))
+    message: reassign_from needs an owner, which is not one of its roles
+after:
+  - package#postgresql
+  - package#postgresql-server
+  - service#postgresql
+  - postgres_role
+  - '${var.template != nil ? ["postgres_database#" + var.template] : []}'
+  - '${var.locale != nil ? ["locale"] : []}'
 program: database.sh
+files: [../shared/postgres.sh]
 run_as: postgres
 identity: [name, port]

@@ -18,6 +18,7 @@
         - read ers: {login: false}
         - found: {connection_limit: 5, member_of: [pg_signal_backend]}
   shows: [connection_limit -1 → 5, login false → true]
+  may_run: ['postgres_role#it''s "5%" $a \b']
   rights: only root may
   secret: hunter2-of-pg
   waives:
@@ -33,9 +34,30 @@
       shows: [password differs]
       verify: sh login 2 && ! sh login
     - resources: |
+        - postgres_role: [restored: {password: hunter2-of-pg}]
+      do: su postgres -c "psql -Xq -c \"CREATE ROLE restored LOGIN PASSWORD 'md5$(printf hunter2-of-pgrestored | md5sum | cut -c -32)'\""
+      shows: [password differs]
+      verify: PGPASSWORD=hunter2-of-pg psql -XAt -h 127.0.0.1 -U restored -c 'SELECT 1' postgres
+    - resources: |
+        - postgres_role: [restored: {password: hunter2-of-pg-2}, found: {member_of: [restored, pg_monitr]}]
+      refused: there is no role pg_monitr
+      verify: 'true'
+    - resources: |
         - postgres_role: [postgres: {login: false}]
       refused: has to stay a superuser
     - resources: |
         - postgres_role: [found: {ensure: absent}]
       verify: test -z "$(su postgres -c 'psql -XAt -c "\du found"')"
   kept: [postgres_role#read ers]
+
+- name: roles that were made by hand
+  offline: true
+  packages: postgresql
+  shares: postgresql
+  setup: systemctl start postgresql
+  by_hand: |
+    su postgres -c "psql -Xq -c \"CREATE USER made PASSWORD 'by hand' IN ROLE pg_monitor; CREATE USER long PASSWORD '$(seq -s - 26)'\""
+  resources: |
+    - postgres_role:
+        - made: {password: by hand, member_of: [pg_monitor]}
+        - long: {password: 1-2-3-4-5-6-7-8-9-10-11-12-13-14-15-16-17-18-19-20-21-22-23-24-25-26}

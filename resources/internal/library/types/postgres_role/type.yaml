@@ -8,7 +8,7 @@ vars:
   password:
     type: string
     secret: true
-    description: the password or its SCRAM verifier; "" removes the password. The server gets only the verifier
+    description: the password or its SCRAM verifier; "" removes the password. No log gets it. Comparing a password needs PostgreSQL 11
   login: {default: true, description: whether the role may log in}
   superuser: {type: bool, description: whether the role may do everything}
   createdb: {type: bool, description: whether the role may create databases}
@@ -28,5 +28,6 @@ check:
     message: PostgreSQL would cut a name that is longer than 63 bytes
 after: [package#postgresql, package#postgresql-server, service#postgresql, '${map(var.member_of ?? [], {"postgres_role#" + #})}']
 program: role.sh
+files: [../shared/postgres.sh]
 run_as: postgres
 identity: [name, port]
