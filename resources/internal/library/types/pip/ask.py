@@ -101,20 +101,20 @@ class Comparison:
     """Says what pip has to install, with the dependencies."""
 
     def __init__(self, options, record):
-        self.options, self.record, self.seen = options, record, set()
+        self.options, self.record, self.seen, self.required = options, record, set(), set()
         self.installed = {}
         for dist in metadata.distributions():
             self.installed.setdefault(canonicalize_name(dist.metadata["Name"] or ""), dist)
 
-    def check(self, requirement, only_if_installed=False):
+    def check(self, requirement):
         dist = self.installed.get(canonicalize_name(requirement.name))
+        self.required.add(canonicalize_name(requirement.name))
         wanted = f"{requirement.name}{requirement.specifier}"
         if not dist:
-            if not only_if_installed:
-                say("due", f"{wanted} is missing")
+            say("due", f"{wanted} is missing")
         elif requirement.specifier and not requirement.specifier.contains(dist.version, prereleases=True):
             say("due", f"{requirement.name}=={dist.version} does not satisfy {wanted}")
-        elif not only_if_installed:
+        else:
             self.check_dependencies(dist, requirement.extras)
 
     def check_dependencies(self, dist, extras):
@@ -180,13 +180,13 @@ class Comparison:
 def compare(options):
     record = [without_login(line).replace("=-e ", "=") for line in sys.stdin.read().splitlines()]
     comparison = Comparison(options, record)
-    for wanted, line in read_requirements(options):
+    for wanted, line in sorted(read_requirements(options), key=lambda pair: pair[0].constraint):
         if not wanted.match_markers():
             continue
         if wanted.link and not wanted.constraint:
             comparison.check_link(wanted, line)
-        elif wanted.req:
-            comparison.check(wanted.req, only_if_installed=wanted.constraint)
+        elif wanted.req and (not wanted.constraint or canonicalize_name(wanted.name) in comparison.required):
+            comparison.check(wanted.req)
     if options.upgrade:
         say("upgrades", "yes")
 

@@ -65,10 +65,10 @@
   offline: true
   packages: python3-venv python3-pip
   shares: checkouts
-  files: {wheel.py: *wheel}
+  files: {wheel.py: *wheel, limits.txt: "pip<2\nthree<2\n"}
   setup: mkdir wheels; python3 wheel.py three 1
   resources: |
-    - pip: [/srv/by-hand: {packages: ["Three>=1", "four; python_version < '3'"], options: [--no-index]}]
+    - pip: [/srv/by-hand: {packages: ["Three>=1", "four; python_version < '3'"], options: [--no-index, -c, "@DIR@/limits.txt"]}]
   by_hand: /usr/bin/python3 -m venv /srv/by-hand; /srv/by-hand/bin/pip install -q --no-index -f wheels three
   verify: test ! -e /srv/by-hand/settle-installed.txt
   then:
