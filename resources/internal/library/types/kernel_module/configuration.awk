@@ -1,6 +1,6 @@
 # Reads the files of modprobe.d(5) for MODULE, and compares them and the loaded module with the declaration.
 # OWN is the file of settle. VERB says what it prints:
-#   block  whether the module is blocked
+#   block  the difference for a module that is to be blocked
 #   check  what is wrong with the options, by PARAMETERS, the output of modinfo -p
 #   get    the answer for a module that is to be loaded
 #   set    NAME=VALUE for each parameter to write, and a note for those that have to wait
@@ -31,7 +31,9 @@ function read_live(name,   path, found) {
   return found
 }
 
-function check(   count, lines, i, name, kinds, known) {
+function check(   count, lines, i, name, kinds, known, kind) {
+  # modinfo lacks some options, which only the loaded module shows.
+  kind = (getline name <("/sys/module/" ENVIRON["MODULE"] "/initstate")) > 0 ? "@warning=" : "@note="
   count = split(ENVIRON["PARAMETERS"], lines, "\n")
   for (i = 1; i <= count; i++) {
     if (!match(lines[i], /^[A-Za-z0-9_-]+:/)) continue
@@ -43,12 +45,12 @@ function check(   count, lines, i, name, kinds, known) {
     if (name in kinds) {
       if (kinds[name] ~ /\(u?(int|long|short)\)$/ && want[name] !~ /^(-?[0-9]+|0[xX][0-9a-fA-F]+)$/) print "@refuse=the option " name " is a number"
       if (kinds[name] ~ /\(bool\)$/ && spell(want[name]) !~ /^[01]$/) print "@refuse=the option " name " is 1 or 0"
-    } else if (!read_live(name)) print "@warning=modinfo knows no option " name " of " ENVIRON["MODULE"] (known == "" ? "" : ", only " known) ", and the kernel may ignore it"
+    } else if (!read_live(name)) print kind "modinfo knows no option " name " of " ENVIRON["MODULE"] (known == "" ? "" : ", only " known) ", and the kernel may ignore it"
   }
 }
 
 function get(   name, fits) {
-  print "blocked=" (ENVIRON["OWN"] in blockers ? "true" : "false")
+  if (ENVIRON["OWN"] in blockers) print "@drift=it is blocked"
   for (name in blockers) if (name != ENVIRON["OWN"]) print "@refuse=" name " blocks " ENVIRON["MODULE"] ": remove that line"
   fits = 1
   for (name in own) if (!(name in want)) fits = 0
@@ -94,7 +96,7 @@ $1 == "options" {
 
 END {
   parse(ENVIRON["SETTLE_PROP_options"], want)
-  if (ENVIRON["VERB"] == "block") print "blocked=" (is_disabled ? "true" : "false")
+  if (ENVIRON["VERB"] == "block" && !is_disabled) print "@drift=nothing blocks it"
   if (ENVIRON["VERB"] == "check") check()
   if (ENVIRON["VERB"] == "get") get()
   if (ENVIRON["VERB"] == "set") set()

@@ -54,7 +54,7 @@ get_loaded() {
   if is_built_in; then
     [ -z "$options" ] || printf '@refuse=%s is part of the kernel: give its options on the command line of the kernel\n' "$module"
     printf '%s\n' ensure=present @same=options
-    configuration block
+    [ ! -e "$conf" ] || echo '@drift=it has a configuration without effect'
     return
   fi
   check_module
@@ -70,8 +70,8 @@ get_loaded() {
 get_blocked() {
   ! is_built_in || printf '@refuse=%s is part of the kernel, and cannot be blocked\n' "$module"
   answer=$(configuration block)
-  if [ "$answer" != blocked=true ] && ! has_files; then echo ensure=absent && return; fi
-  printf '%s\n' ensure=present @same=options "$answer"
+  if [ -z "$answer" ] || has_files; then echo ensure=present; else echo ensure=absent; fi
+  printf '%s\n' @same=options "$answer"
   [ ! -e "$list" ] || echo '@drift=a boot loads it'
   [ "$unload" = false ] || ! is_loaded || echo '@drift=it is loaded'
 }

@@ -10,7 +10,7 @@ vars:
     default: ""
     pattern: '^ *([\w-]+(=([^\s"\\]*|"[^\n"\\]*"))?( +|$))*$'
     description: "its parameters, as NAME=VALUE and separated by spaces. A loaded module gets those that it can change, and is never loaded again for the others"
-  blocked: {type: bool, default: false, demand: true, description: "nothing may load it. A module that the initramfs loads needs a new initramfs too"}
+  blocked: {type: bool, default: false, demand: true, compare: false, description: "nothing may load it. A module that the initramfs loads needs a new initramfs too"}
   unload:
     type: bool
     default: '${var.blocked || var.ensure == "absent"}'
