@@ -77,8 +77,10 @@
         echo '    - /srv/once: {source: tmpfs, fstype: tmpfs, fstab: false}' >>settle.yaml
       shows: [it is mounted]
       verify: grep /srv/view /etc/fstab && findmnt /srv/once && ! findmnt /srv/view && ! grep /srv/once /etc/fstab
-    - resources: "- mount: [/srv/hand/cache: {ensure: absent}]"
-      verify: "! grep ' /srv/hand/cache' /etc/fstab"
+    - resources: "- mount: [/srv/hand/cache: {ensure: absent}, /srv/view: {source: /srv/hand/www, options: bind}]"
+      do: mkdir /srv/hand/www; /share/settle apply --prune
+      stable: true
+      verify: grep ' /srv/hand ' /etc/fstab && ! grep ' /srv/hand/cache' /etc/fstab
   pruned: "! findmnt /srv/once && ! grep -e /srv/hand -e /srv/view /etc/fstab"
 
 - name: a file in the place of a mount
