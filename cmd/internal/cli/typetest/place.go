@@ -24,9 +24,10 @@ type Shell func(script string) (out string, code int, err error)
 // variables that would tie them to the state, the values or the pipeline of the caller.
 func LocalShell(ctx context.Context) Shell {
 	environ := slices.DeleteFunc(os.Environ(), func(variable string) bool {
-		prefixes := []string{"SETTLE_", "XDG_", "GIT_", "GITHUB_", "GITLAB_", "CLICOLOR"}
+		prefixes := []string{"SETTLE_", "XDG_", "GIT_", "GITHUB_", "GITLAB_", "CLICOLOR", "LC_ALL="}
 		return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(variable, prefix) })
 	})
+	environ = append(environ, "LC_ALL=C.UTF-8") // what a plan shows depends on the locale
 	return func(script string) (string, int, error) {
 		ended, err := proc.Run(ctx, model.Command{Argv: []string{"/bin/sh", "-ec", script}, Dir: "/", Env: environ, Timeout: 10 * time.Minute, Grace: 10 * time.Second})
 		if err == nil && ended.Signal != "" {
@@ -85,6 +86,10 @@ func (p *Place) Write(name, text string) {
 // writeManifest writes a manifest with the resources. The rest follows them, so that they begin
 // in the same line of every manifest.
 func (p *Place) writeManifest(name string, resources Resources, rest string) {
+	if strings.HasPrefix(resources.Text, "[") { // only a list with dashes may begin in the column of its key
+		resources.Text = " " + resources.Text
+		resources.At.Column--
+	}
 	p.written = resources
 	p.Write(name, p.formatHead()+strings.TrimSuffix(resources.Text, "\n")+"\n"+rest)
 }
