@@ -20,6 +20,7 @@ import (
 type place struct {
 	*typetest.Place
 	t       *testing.T
+	parent  *testing.T       // ends the shared machines; nil shares none
 	machine *machine.Machine // nil: here
 }
 
@@ -32,12 +33,12 @@ func newPlace(t *testing.T, c typetest.Case) *place {
 	return p
 }
 
-// openPlace returns the empty place of a case. parent ends the shared machines; nil shares none.
+// openPlace returns the empty place of a case.
 func openPlace(t, parent *testing.T, c typetest.Case) *place {
 	t.Helper()
-	p := &place{Place: &typetest.Place{Case: c, Command: "settle"}, t: t}
+	p := &place{Place: &typetest.Place{Case: c, Command: "settle"}, t: t, parent: parent}
 	if c.NeedsMachine() {
-		p.enterMachine(parent)
+		p.enterMachine()
 	} else {
 		p.enterDir(makeDir(t))
 	}
@@ -61,15 +62,15 @@ type lasting struct {
 func (l lasting) Cleanup(f func()) { l.parent.Cleanup(f) }
 
 // enterMachine boots the machine of the case, or gives the case a directory in a shared one.
-func (p *place) enterMachine(parent *testing.T) {
+func (p *place) enterMachine() {
 	tool, err := exec.LookPath(cmp.Or(p.Program, "sh"))
 	if err != nil {
 		p.t.Skipf("needs %s on PATH", p.Program)
 	}
 	var owner testing.TB = p.t
-	isShared := p.Shares != "" && parent != nil
+	isShared := p.Shares != "" && p.parent != nil
 	if isShared {
-		owner, p.machine = lasting{p.t, parent}, shared[p.Shares]
+		owner, p.machine = lasting{p.t, p.parent}, shared[p.Shares]
 	}
 	switch {
 	case p.machine != nil:

@@ -31,16 +31,13 @@ func TestEveryTypeHasEveryCheck(t *testing.T) {
 	for _, name := range names {
 		cases := all[name]
 		for check := range new(typetest.Case).ListChecks() {
-			if check == "by_hand" {
-				continue
-			}
 			has := slices.ContainsFunc(cases, func(c typetest.Case) bool { return c.ListChecks()[check] })
 			waives := slices.ContainsFunc(cases, func(c typetest.Case) bool { return c.Waives[check] != "" })
 			switch {
 			case has && waives:
-				t.Errorf("testdata/contract/%s.yaml waives %s, and has it", name, check)
+				t.Errorf("the cases of %s waive %s, and have it", name, check)
 			case !has && !waives:
-				t.Errorf("testdata/contract/%s.yaml has no case with %s: add one, or give the reason under waives", name, check)
+				t.Errorf("%s has no case with %s: add one, or give the reason under waives", name, check)
 			}
 		}
 	}
