@@ -119,6 +119,10 @@ func readDeclaration(r shape.Reader, d declaration, n *yaml.Node) (declaration, 
 	for key, under := range parse.Pairs(n) {
 		switch key.Value {
 		case "type":
+			d.isAny = under.Value == "any"
+			if d.isAny {
+				continue
+			}
 			types := model.Property{Name: "type", Choices: value.Types}
 			read, ok := r.ReadChoice(under, &types)
 			if all = all && ok; ok {

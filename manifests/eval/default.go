@@ -207,7 +207,7 @@ func (e *Env) readSource(v *variable, s override, found *Found) (any, bool) {
 
 // typeOfValues returns the type that every value of a variable must have, "" for any.
 func (v *variable) typeOfValues() value.Type {
-	if v.typ == "" && v.fallback != nil && v.role == nil && !expressions.IsSingle(v.fallback) {
+	if v.typ == "" && !v.isAny && v.fallback != nil && v.role == nil && !expressions.IsSingle(v.fallback) {
 		v.typ = outside.TypeOf(v.fallback)
 	}
 	return v.typ

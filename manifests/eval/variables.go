@@ -69,6 +69,7 @@ type declaration struct {
 	isNull   bool // its default, or the value in its place, is null
 	isOfRole bool // a file under vars_from with ansible: true has its name
 	isTyped  bool // the declaration has a type
+	isAny    bool // type: any, so its default gives it no type
 }
 
 // given is the value of a variable from outside.
