@@ -13,6 +13,9 @@
   drift: ufw disable
   then:
     - {do: iptables -F INPUT, shows: [the kernel does not have its rules]}
+    - do: iptables -P INPUT ACCEPT; ip6tables -F ufw6-user-input; systemctl disable ufw
+      shows: [policy for INPUT is ACCEPT, its rules for IPv6, it does not start at boot]
+      verify: iptables -S | grep -e '-P INPUT DROP' && ip6tables -S ufw6-user-input | grep 22 && systemctl is-enabled ufw
     - {do: ufw default allow incoming, shows: [incoming allow → deny]}
     - {do: "sed -i 's/action: limit/ensure: absent/' settle.yaml", refused: this would close port 22 of sshd}
     - {do: "sed -i 's/ensure: absent/action: deny/' settle.yaml", refused: this would close port 22 of sshd}
@@ -29,6 +32,26 @@
         SSH_CONNECTION='192.0.2.1 5000 192.0.2.2 22' /share/settle apply | tr -s ' \n' ' ' | grep 'of sshd for 192.0.2.1'
       verify: ufw status | grep -w active
     - {resources: "  []", do: /share/settle apply --prune, stable: true}
+
+- name: a firewall that was enabled by hand
+  offline: true
+  shares: offline
+  packages: ufw iptables openssh-server
+  edition: 3
+  by_hand: ufw --force reset; ufw allow OpenSSH; ufw --force enable
+  resources: |
+    - ufw: [firewall: {incoming: deny}]
+    - ufw_rule: [ssh: {port: 22, protocol: tcp}]
+  verify: test "$(ufw show added | grep -c ^ufw)" = 1
+  then:
+    - resources: | # the firewall waits for sshd, although it is written first
+        - ufw: [firewall: {incoming: deny}]
+        - ufw_rule: [ssh: {port: 2222, protocol: tcp}]
+        - file: [/etc/ssh/sshd_config.d/port.conf: {content: "Port 2222\n"}]
+        - service: [ssh: {subscribe: "file#/etc/ssh/sshd_config.d/port.conf"}]
+      do: ufw --force reset
+      verify: ufw status | grep -w active
+    - {resources: "  []", do: "rm /etc/ssh/sshd_config.d/port.conf; systemctl stop ssh; /share/settle forget 'file#/etc/ssh/sshd_config.d/port.conf'", stable: true}
 
 - name: two firewalls
   resources: |

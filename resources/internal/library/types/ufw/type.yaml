@@ -9,7 +9,10 @@ vars:
   logging: {enum: ["off", low, medium, high, full], description: how much it logs}
   force: {type: bool, default: false, compare: false, description: close the port of a running sshd all the same}
   ensure: {enum: [present]}
-program: run.sh
+program: ufw.sh
+files: [../shared/ufw.sh, ../shared/firewall.py, ../shared/lockout.py]
 run_as: root
+needs: {programs: ufw}
 identity: []
-after: [package#ufw, ufw_rule]
+# sshd may move to the port that the rules allow.
+after: [package#ufw, ufw_rule, service#ssh, service#sshd, service#ssh.socket, service#sshd.socket]

@@ -22,7 +22,8 @@
     - {do: "sed -i 's/six: {/&action: reject, port: 99, /' settle.yaml", verify: "ufw status | grep REJECT"}
     - {do: "sed -i 's/action: reject/action: deny/' settle.yaml", shows: [action reject → deny], verify: "! ufw status | grep REJECT"}
     - {do: "sed -i 's/port: 99/port: 99999/' settle.yaml", refused: is not within 1 to 65535}
-    - {do: "sed -i 's/port: 99999/port: 99/' settle.yaml", stable: true}
+    - {do: "sed -i \"s/port: 99999/protocol: tcp, port: '$(seq -s, 16)'/\" settle.yaml", refused: at most 15 ports}
+    - {do: "sed -i \"s/protocol: tcp, port: '.*'/port: 99/\" settle.yaml", stable: true}
   pruned: test "$(ufw status | grep -c -e ALLOW -e DENY)" = "$(ufw status | grep -c ^22)"
 
 - name: a rule in another spelling
@@ -35,6 +36,38 @@
   then:
     - {do: "sed -i 's/25,587/587,25/; s,10.2.2.2,&/32,' settle.yaml; /share/settle apply --prune --detailed-exitcode", stable: true}
   pruned: "! ufw show added | grep 25,587"
+
+- name: rules that were made by hand, and their order
+  offline: true
+  shares: offline
+  packages: ufw iptables
+  edition: 3
+  by_hand: |
+    ufw --force reset; ufw allow log WWW; ufw deny 5432/tcp; ufw deny from 10.9.0.2; ufw allow domain
+    ufw route allow in on wg0 out on eth0 from 10.8.0.0/24 port 123 proto udp
+  resources: |
+    - ufw_rule:
+        - web: {port: www, protocol: tcp, action: allow}
+        - profile: {port: WWW, log: new}
+        - dns: {port: [domain]}
+        - time: {direction: routed, interface: wg0 to eth0, from: 10.8.0.0/24 port 123, protocol: udp}
+        - nobody: {port: 23, from: []}
+  verify: test "$(ufw show added | grep -c ^ufw)" = 5
+  then:
+    - resources: |
+        - ufw_rule:
+            - lan: {port: postgresql, from: 10.9.0.0/24}
+            - office: {port: 80, protocol: tcp, from: 10.1.0.0/16}
+            - web: {port: http, action: limit}
+            - multicast: {protocol: igmp}
+            - vpn: {direction: routed, interface: any to wg0, log: all}
+      verify: |
+        order() { grep '^### tuple' /etc/ufw/user.rules | cut -d' ' -f4,6,9 | grep -e "$1" | xargs; }
+        test "$(order '5432\|10.9.0.2')" = 'deny any 10.9.0.2 allow 5432 10.9.0.0/24 deny 5432 0.0.0.0/0'
+        test "$(order ' 80 \|10.9.0.2')" = 'deny any 10.9.0.2 allow 80 10.1.0.0/16 limit 80 0.0.0.0/0 allow_log 80 0.0.0.0/0'
+        ufw show added | grep -x 'ufw route allow out on wg0 log-all'
+    - {resources: "- ufw_rule: [web: {port: Nginx Ful}]", refused: is neither in /etc/services nor a profile}
+    - {resources: "- ufw_rule: [web: {port: WWW, ensure: absent}]", verify: "! ufw show added | grep WWW"}
 
 - name: one rule with two actions
   resources: |

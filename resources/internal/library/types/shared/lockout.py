@@ -1,0 +1,81 @@
+"""Foresees whether a change of the firewall closes ssh."""
+import os
+from ipaddress import ip_address
+
+from firewall import Rule, covers_name, prop, read, run
+
+
+def find_sshd() -> set:
+    """Returns the versions of IP and the ports on which sshd listens, itself or through systemd."""
+    sockets, found = set(), set()
+    for pid in filter(str.isdigit, os.listdir("/proc")):
+        title = read(f"/proc/{pid}/cmdline").replace("\0", " ")
+        if read(f"/proc/{pid}/comm") == "sshd\n" and ("/sshd" in title or "[listener]" in title):  # a session only forwards ports
+            try:
+                sockets.update(os.readlink(f"/proc/{pid}/fd/{fd}") for fd in os.listdir(f"/proc/{pid}/fd"))
+            except FileNotFoundError:
+                pass
+    for version, table in (4, "tcp"), (6, "tcp6"):
+        for row in (line.split() for line in read("/proc/net/" + table).splitlines()[1:]):
+            if row[3] == "0A" and f"socket:[{row[9]}]" in sockets:
+                found.add((version, int(row[1].split(":")[1], 16)))
+    for unit in "ssh.socket", "sshd.socket":
+        shown = run("systemctl", "show", "--property=ActiveState,Listen", unit)[1].splitlines()
+        ports = [line.split()[0].rpartition(":")[2] for line in shown if line.startswith("Listen=") and "ActiveState=active" in shown]
+        found.update((version, int(port)) for port in ports if port.isdigit() for version in (4, 6))
+    return found
+
+
+class Client:
+    """The connection over which the run came."""
+
+    def __init__(self, words: list) -> None:
+        self.address, self.server = (ip_address(word.partition("%")[0]) for word in words[::2])
+        self.port = int(words[3])
+        route = run("ip", "route", "get", str(self.address))[1].split()
+        self.interface = words[0].partition("%")[2] or (route[route.index("dev") + 1] if "dev" in route else "")
+
+    def meets(self, rule: Rule) -> bool:
+        return self.address in rule.source and self.server in rule.to and covers_name(rule.interfaces[0], self.interface)
+
+
+def find_decider(rules: list, port: int, client: "Client | None") -> "Rule | None":
+    """Returns the rule that decides about a connection. Without a client, it is enough that somebody can connect."""
+    for rule in rules:
+        if rule.direction != "in" or rule.interfaces[0] == "lo" or rule.protocol not in ("any", "tcp") or rule.source_port != "any":
+            continue
+        if any(low <= port <= high for low, high in rule.ports):
+            if client.meets(rule) if client else rule.allows or rule.source.prefixlen == 0 and not rule.interfaces[0]:
+                return rule
+    return None
+
+
+def judge(state: tuple, port: int, trial: list) -> tuple:
+    """Returns whether a port is open in one of the versions of IP of a trial, and the rules that decide so."""
+    rules, policy = state
+    deciders = [find_decider(rules[version], port, client) for version, client in trial]
+    is_open = [rule.allows if rule else policy == "allow" for rule in deciders]
+    return any(is_open), [rule for rule, opens in zip(deciders, is_open) if rule and opens == any(is_open)]
+
+
+def refuse_lockout(before: tuple, after: tuple) -> None:
+    """Refuses a change that closes ssh. Each state is the rules by version of IP, and the policy."""
+    if prop("force") == "true":
+        return
+    listening, client = find_sshd(), None
+    connection = os.environ.get("SSH_CONNECTION", "").split()
+    if len(connection) == 4:
+        client = Client(connection)
+        listening = listening or {(client.address.version, client.port)}  # another server, such as dropbear
+    for port in sorted({port for _, port in listening}):
+        versions = [version for version, other in listening if other == port and version in after[0]]
+        trials = [[(version, None) for version in versions], [(version, client) for version in versions if client and client.address.version == version]]
+        for trial, whom in zip(trials, ("", f" for {client and client.address}")):
+            (was, former), (stays, rules) = judge(before, port, trial), judge(after, port, trial)
+            if was and not stays:
+                advice = f'it must lie wholly inside "{rules[0]}", with the same port and protocol' if rules else "none does so yet"
+                print(f"@refuse=this would close port {port} of sshd{whom}: declare a ufw_rule that allows it ({advice}), or set force: true")
+                return
+            # A plan asks about each removal alone, so it cannot see that the last one will be refused.
+            if was and rules and prop("ensure") == "absent" and former != rules:
+                print(f'@note=port {port} of sshd then stays open through "{rules[0]}"; the last rule that allows it is never removed without force')
