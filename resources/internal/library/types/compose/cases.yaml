@@ -13,6 +13,7 @@
           network_mode: none
           depends_on: {job: {condition: service_completed_successfully}}
         job: {image: "box:1", command: [sh, -c, ":"], network_mode: none}
+        debug: {image: "box:1", command: [sh, -c, "exit 1"], network_mode: none, profiles: [debug]}
       volumes: {data: {}}
   setup: |
     echo '{"storage-driver": "vfs", "iptables": false, "bridge": "none"}' >/etc/docker/daemon.json
@@ -25,7 +26,7 @@
         - settings: {path: /etc/wiki.conf, content: one}
   may_run: [compose#wiki]
   edit: echo '# edited' >>project.yaml
-  waives: {conflict: its name is its identity, rights: docker's socket decides who may, secret: it has no secret property}
+  waives: {conflict: its name is its identity, rights: docker's socket decides who may}
   verify: docker ps --format '{{.Names}}' | grep -x wiki-web-1
   drift: docker stop wiki-web-1
   then:
@@ -36,4 +37,68 @@
       verify: docker exec wiki-web-1 sh -c 'test -e /new'
     - do: sed -i s/9999/8888/ project.yaml
       verify: docker ps --no-trunc | grep 8888
+    - do: /usr/local/sbin/docker-compose -p wiki --project-directory /srv/it*wiki up --detach debug; docker pause wiki-web-1
+      shows: [wiki-web-1 is paused]
+    - do: |
+        docker rm wiki-debug-1; sed -i 's/\[wiki:/[docs:/; 1i edition: 3' settle.yaml
+      refused: the project wiki has the data
+    - {do: "sed -i 's/\\[docs:/[wiki:/' settle.yaml", stable: true}
   pruned: test -z "$(docker ps -aq)" && docker volume ls | grep wiki_data
+
+- name: services in the manifest
+  offline: true
+  shares: offline
+  program: docker-compose
+  packages: docker.io docker-registry iptables busybox-static
+  edition: 3
+  files:
+    registry.yml: |
+      version: 0.1
+      storage: {inmemory: {}}
+      http: {addr: "127.0.0.1:5001"}
+    hand.yaml: |
+      services:
+        db:
+          image: 127.0.0.1:5001/box
+          command: [sh, -c, "echo >/tmp/up; exec sleep 9999"]
+          healthcheck: {test: [CMD, sh, -c, "test -e /tmp/up"], interval: 200ms, start_period: 1m, retries: 1}
+          environment: {PASSWORD: pa$$word-of-db}
+          volumes: [data:/data, /tmp]
+          network_mode: none
+          stop_grace_period: 0s
+      volumes: {data: {}}
+  setup: |
+    echo '{"storage-driver": "vfs", "iptables": false, "bridge": "none"}' >/etc/docker/daemon.json
+    systemctl reset-failed; systemctl restart docker
+    systemctl stop docker-registry; systemd-run --unit registry docker-registry serve "$PWD/registry.yml"
+    mkdir -p image/bin image/tmp; cp /bin/busybox image/bin/sh; ln -s sh image/bin/sleep; tar -C image -c . | docker import - 127.0.0.1:5001/box
+    docker push 127.0.0.1:5001/box
+  by_hand: /usr/local/sbin/docker-compose -p shop -f hand.yaml up --detach --wait; docker exec shop-db-1 sh -c 'echo kept >/data/row'
+  resources: |
+    - compose:
+        - shop:
+            pull: true
+            wait: true
+            sensitive: true
+            services:
+              db:
+                image: 127.0.0.1:5001/box
+                command: [sh, -c, "echo >/tmp/up; exec sleep 9999"]
+                healthcheck: {test: [CMD, sh, -c, "test -e /tmp/up"], interval: 200ms, start_period: 1m, retries: 1}
+                environment: {PASSWORD: pa$word-of-db}
+                volumes: [data:/data, /tmp]
+                network_mode: none
+                stop_grace_period: 0s
+            volumes: {data: {}}
+  secret: word-of-db
+  verify: |
+    docker ps --filter health=healthy | grep shop-db-1
+    docker exec shop-db-1 sh -c 'read row </data/row; echo "$row $PASSWORD"' | grep -xF 'kept pa$word-of-db'
+  drift: docker exec shop-db-1 sh -c 'rm /tmp/up'; until docker ps | grep unhealthy; do :; done
+  then:
+    - do: | # only the registry gets the new image
+        old=$(docker image inspect -f '{{.Id}}' 127.0.0.1:5001/box); touch image/new
+        tar -C image -c . | docker import - 127.0.0.1:5001/box; docker push 127.0.0.1:5001/box; docker tag "$old" 127.0.0.1:5001/box
+        sed -i 's/{data: {}}/{data: {labels: {a: b}}}/' settle.yaml
+      verify: docker exec shop-db-1 sh -c 'test -e /new && test -e /data/row' && docker ps --filter health=healthy | grep shop-db-1
+    - {do: "sed -i 's/pull: true/ensure: absent/' settle.yaml; systemctl stop registry", verify: "test -z \"$(docker ps -aq)\" && docker volume ls | grep shop_data"}

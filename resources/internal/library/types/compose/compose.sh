@@ -1,8 +1,10 @@
 #!/bin/sh
+# shellcheck source-path=SCRIPTDIR
 # shellcheck disable=SC2154 # settle sets SETTLE_PROP_*
 set -eu
 exec </dev/null
 project=$SETTLE_PROP_name
+label=com.docker.compose
 fail() { echo "$1" >&2 && exit 1; }
 
 if ! command -v docker >/dev/null; then
@@ -10,35 +12,39 @@ if ! command -v docker >/dev/null; then
   fail "docker is missing: install the package docker.io, or Docker's own docker-ce"
 fi
 
-compose() {
+find_compose() {
   if docker compose version >/dev/null 2>&1; then
-    docker compose --ansi never --project-name "$project" "$@"
+    program="docker compose"
   elif command -v docker-compose >/dev/null && ! head -c 2 "$(command -v docker-compose)" | grep -q '#!'; then # version 1 is a Python script
-    docker-compose --ansi never --project-name "$project" "$@"
+    program=docker-compose
   else
     fail "Compose 2.18 or later is missing: install the package docker-compose of Debian 13, or Docker's own docker-compose-plugin"
   fi
 }
 
+# The file - is standard input. It has the services of the manifest, in which $$ is a dollar.
 enter() {
-  cd "$SETTLE_PROP_directory" 2>/dev/null || fail "there is no directory $SETTLE_PROP_directory"
-  [ -z "${SETTLE_PROP_files-}" ] || export COMPOSE_FILE="$SETTLE_PROP_files" COMPOSE_PATH_SEPARATOR='
+  find_compose
+  cd "${SETTLE_PROP_directory-/}" 2>/dev/null || fail "there is no directory $SETTLE_PROP_directory"
+  files=${SETTLE_PROP_files-} inline=
+  if [ -n "${SETTLE_PROP_services-}" ]; then
+    empty='{}' files="${files:+$files
+}-"
+    inline=$(printf '{"services": %s, "networks": %s, "volumes": %s}' "$SETTLE_PROP_services" "${SETTLE_PROP_networks-$empty}" "${SETTLE_PROP_volumes-$empty}" | sed 's/\$/$$/g')
+    unset SETTLE_PROP_services SETTLE_PROP_networks SETTLE_PROP_volumes
+  fi
+  [ -z "$files" ] || export COMPOSE_FILE="$files" COMPOSE_PATH_SEPARATOR='
 '
 }
 
-list_containers() { docker ps --quiet --filter "label=com.docker.compose.project=$project" --filter label=com.docker.compose.oneoff=False "$@"; }
+# Compose asks before it replaces a volume. The input has ended by then, which is a no.
+compose() { printf %s "$inline" | $program --ansi never --project-name "$project" "$@"; }
 
-# A job has ended by itself with 0, and has neither a port nor a policy that would restart it.
-report_stopped() {
-  xargs docker inspect --format '{{.Name}} {{.State.Status}} {{.State.ExitCode}}:{{len .HostConfig.PortBindings}}:{{.HostConfig.RestartPolicy.Name}} {{.HostnamePath}}' |
-    sort | while read -r container state end place; do
-    case $state:$end in
-    running:*) continue ;;
-    exited:0:0: | exited:0:0:no | exited:0:0:on-failure) grep -qs '"HasBeenManuallyStopped":true' "${place%/*}/config.v2.json" || continue ;;
-    esac
-    echo "@drift=${container#/} is $state"
-  done
-}
+list_containers() { docker ps --quiet --filter "label=$label.project=$project" --filter "label=$label.oneoff=False" "$@"; }
+
+. "${0%/*}/containers.sh"
+. "${0%/*}/images.sh"
+. "${0%/*}/volumes.sh"
 
 get() {
   containers=$(list_containers --all)
@@ -47,30 +53,51 @@ get() {
   enter
   if [ -z "$containers" ]; then
     compose config --quiet
+    report_other_projects
     return
   fi
   # Only the dry run also sees a tag that has moved. Without --no-start it would wait for jobs for ever.
   steps=$(compose --dry-run up --no-start --remove-orphans 2>&1) || fail "$steps"
+  # A new network stops its containers, which the earlier editions do only with another change.
+  if [ "${SETTLE_EDITION-2}" -ge 3 ] || [ -n "$inline" ]; then network=drift; else network=note; fi
   printf '%s\n' "$steps" | sed -nE '
+    /^Volume "[^"]+" exists but /{
+      h
+      s/^Volume "([^"]+)".*/@note=the volume \1 differs from its declaration, and stays as it is/p
+      g
+    }
+    s/.*Network ([^ ]+) +Removing *$/@'$network'=the network \1 differs from its declaration/p
     s/.*Container ([^ ]+) +Recreate *$/@drift=\1 differs from its file or image/p
     s/.*Container ([^ ]+) +Creating *$/@drift=\1 is missing/p
     s/.*Container ([^ ]+) +Removing *$/@drift=\1 has left the file/p' | sort -u
-  echo "$containers" | report_stopped
+  report_states "$containers"
+  [ "${SETTLE_PROP_pull-}" != true ] || report_images
 }
 
 up() {
-  enter
   if [ "$SETTLE_PROP_build" = true ]; then compose up --detach --remove-orphans --build; else compose up --detach --remove-orphans; fi
 }
 
 case $1 in
 get) get ;;
-set) up ;;
+set)
+  enter
+  [ "${SETTLE_PROP_pull-}" != true ] || pull_images
+  revive
+  up
+  await_health
+  ;;
 refresh)
   # A container that has just been made needs no restart, and a finished job does not run again.
   before=$(list_containers)
+  [ "$SETTLE_PROP_build:${SETTLE_PROP_wait-false}" = false:false ] || enter
   [ "$SETTLE_PROP_build" = false ] || up
   list_containers | grep -xF "$before" | xargs -r docker restart
+  await_health
   ;;
-remove) compose down --remove-orphans ;; # by the name alone: the directory may be gone
+remove)
+  find_compose
+  note_unnamed_volumes
+  $program --ansi never --project-name "$project" down --remove-orphans # by the name alone: the directory may be gone
+  ;;
 esac
