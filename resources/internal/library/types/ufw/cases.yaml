@@ -21,7 +21,7 @@
     - {do: "sed -i 's/ensure: absent/action: deny/' settle.yaml", refused: this would close port 22 of sshd}
     - resources: "- ufw: [firewall: {enabled: false}]"
       do: |
-        sed -i 's/enabled: false//' settle.yaml; /share/settle apply --prune | tr -s ' \n' ' ' | grep 'would close port 22'; ufw status | grep 22/tcp
+        sed -i 's/enabled: false//' settle.yaml; settle apply --prune | tr -s ' \n' ' ' | grep 'would close port 22'; ufw status | grep 22/tcp
         sed -i 's/{}/{enabled: false}/' settle.yaml
       verify: ufw status | grep inactive
     - resources: "- ufw: [firewall: {}]"
@@ -29,9 +29,9 @@
       refused: this would close port 22 of sshd
     - do: |
         ufw allow from 10.0.0.0/8 to any port 22; ufw allow in on wg0; ufw allow to 192.0.2.3
-        SSH_CONNECTION='192.0.2.1 5000 192.0.2.2 22' /share/settle apply | tr -s ' \n' ' ' | grep 'of sshd for 192.0.2.1'
+        SSH_CONNECTION='192.0.2.1 5000 192.0.2.2 22' settle apply | tr -s ' \n' ' ' | grep 'of sshd for 192.0.2.1'
       verify: ufw status | grep -w active
-    - {resources: "  []", do: /share/settle apply --prune, stable: true}
+    - {resources: "  []", do: settle apply --prune, stable: true}
 
 - name: a firewall that was enabled by hand
   offline: true
@@ -51,7 +51,7 @@
         - service: [ssh: {subscribe: "file#/etc/ssh/sshd_config.d/port.conf"}]
       do: ufw --force reset
       verify: ufw status | grep -w active
-    - {resources: "  []", do: "rm /etc/ssh/sshd_config.d/port.conf; systemctl stop ssh; /share/settle forget 'file#/etc/ssh/sshd_config.d/port.conf'", stable: true}
+    - {resources: "  []", do: "rm /etc/ssh/sshd_config.d/port.conf; systemctl stop ssh; settle forget 'file#/etc/ssh/sshd_config.d/port.conf'", stable: true}
 
 - name: two firewalls
   resources: |

@@ -34,10 +34,10 @@
     - ufw_rule: [mail: {port: "25,587", protocol: tcp, from: 10.2.2.2}]
   verify: ufw show added | grep 25,587
   then:
-    - {do: "sed -i 's/25,587/587,25/; s,10.2.2.2,&/32,' settle.yaml; /share/settle apply --prune --detailed-exitcode", stable: true}
+    - {do: "sed -i 's/25,587/587,25/; s,10.2.2.2,&/32,' settle.yaml; settle apply --prune --detailed-exitcode", stable: true}
     - resources: '- ufw_rule: [mail: {port: "25,587", protocol: tcp, from: [10.2.2.2, 10.3.3.3, any]}]'
     - do: | # the narrower rule inherits the record, so the last step removes it
-        sed -i 's,10.3.3.3. any,0.0.0.0/0,' settle.yaml; /share/settle apply --prune
+        sed -i 's,10.3.3.3. any,0.0.0.0/0,' settle.yaml; settle apply --prune
         ! grep -e '10.3.3.3' -e '25,587 ::/0' /etc/ufw/user.rules /etc/ufw/user6.rules
       stable: true
       verify: test "$(ufw show added | grep -c 25,587)" = 2
