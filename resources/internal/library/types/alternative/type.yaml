@@ -12,5 +12,5 @@ check:
 program: alternative.sh
 run_as: root
 prune: true
-after: [package]
+after: [package, "${var.path}"]
 needs: {paths: "${var.path ?? nil}"}

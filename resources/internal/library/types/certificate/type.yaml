@@ -20,5 +20,5 @@ check:
 program: certificate.sh
 identity: [path]
 owns: ["${var.path}", "${var.key}"]
-after: [package#openssl]
+after: [package#openssl, "user#${var.owner}", "group#${var.group}"]
 needs: {users: "${var.owner ?? nil}", groups: "${var.group ?? nil}", programs: openssl}

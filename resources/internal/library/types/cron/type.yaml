@@ -51,7 +51,7 @@ check:
     message: the names in environment are letters, digits and "_"
   - that: all(values(var.environment), {string(#) matches '^[^\\x00-\\x1f\\x{2028}\\x{2029}]*$' and not (string(#) endsWith " ")})
     message: cron cannot keep a value of environment that has a tab or a line break, or that ends with a space
-after: [package#cron, package#cronie]
+after: [package#cron, package#cronie, "user#${var.user}"]
 needs:
   users: ${var.user}
   # The absolute paths among the words of the command, without the files that it redirects its output to.
