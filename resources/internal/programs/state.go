@@ -153,6 +153,8 @@ func readItems(name string, items []string, properties []program.Property) ([]st
 		return toSet(items), nil
 	case p.IsLines:
 		return readLines(name, items)
+	case len(items) > 1 && p.Type == value.Table:
+		return nil, fmt.Errorf("it printed the map %s in %d lines: print JSON in one line, or add maps: lines to type.yaml", name, len(items))
 	case len(items) > 1:
 		return nil, fmt.Errorf("it printed %s %d times, which only a list allows: print JSON for a string of several lines", name, len(items))
 	}
