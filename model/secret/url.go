@@ -2,7 +2,7 @@ package secret
 
 import (
 	"bytes"
-	"net/url"
+	"cmp"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -40,9 +40,9 @@ func ListTokens(credentials string) (tokens []string) {
 	shortest := []int{20, 10} // of a user, and of a password
 	user, password, _ := strings.Cut(strings.TrimSuffix(strings.TrimPrefix(credentials, beforeCredentials), afterCredentials), ":")
 	for i, text := range []string{user, password} {
-		plain, err := url.PathUnescape(text)
-		if err == nil && len(plain) >= shortest[i] && strings.ContainsAny(plain, "0123456789") {
-			tokens = append(tokens, text, plain)
+		plain := cmp.Or(decodeURL(text), text)
+		if len(plain) >= shortest[i] && strings.ContainsAny(plain, "0123456789") {
+			tokens = append(tokens, text)
 		}
 	}
 	return tokens
