@@ -2,7 +2,6 @@ package secret
 
 import (
 	"bytes"
-	"cmp"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -40,7 +39,7 @@ func ListTokens(credentials string) (tokens []string) {
 	shortest := []int{20, 10} // of a user, and of a password
 	user, password, _ := strings.Cut(strings.TrimSuffix(strings.TrimPrefix(credentials, beforeCredentials), afterCredentials), ":")
 	for i, text := range []string{user, password} {
-		plain := cmp.Or(decodeURL(text), text)
+		plain := decodeURL(text)
 		if len(plain) >= shortest[i] && strings.ContainsAny(plain, "0123456789") {
 			tokens = append(tokens, text)
 		}
