@@ -93,7 +93,7 @@
   secret: word-of-db
   verify: |
     docker ps --filter health=healthy | grep shop-db-1
-    docker exec shop-db-1 sh -c 'read row </data/row; echo "$row $PASSWORD"' | grep -xF 'kept pa$word-of-db'
+    docker exec shop-db-1 sh -c 'read row </data/row; echo "$row $PASSWORD"' | grep -qxF 'kept pa$word-of-db'
   drift: docker exec shop-db-1 sh -c 'rm /tmp/up'; until docker ps | grep unhealthy; do :; done
   then:
     - do: | # only the registry gets the new image
