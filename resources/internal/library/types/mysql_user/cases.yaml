@@ -55,10 +55,14 @@
         MYSQL_PWD=hunter2-of-my-curve mariadb -u curve -e 'SHOW GRANTS' | grep ed25519
     - resources: |
         - mysql_user: [checked: {password: hunter2-of-my-Strong}]
-      do: mariadb -e "INSTALL SONAME 'simple_password_check'"
+      do: |
+        mariadb -e "INSTALL SONAME 'simple_password_check'; INSTALL SONAME 'sql_errlog'"
+        mkdir weak; sed s/-Strong// settle.yaml >weak/settle.yaml
+        SETTLE_STATE_DIR=$PWD/weak/state settle apply weak/settle.yaml 2>&1 | grep 'does not satisfy'
       verify: |
         MYSQL_PWD=hunter2-of-my-Strong mariadb -u checked -e 'DO 0'
-        ! grep hunter2-of-my /var/lib/mysql/general.log
+        grep 'SET PASSWORD' /var/lib/mysql/sql_errors.log
+        ! grep hunter2-of-my /var/lib/mysql/general.log /var/lib/mysql/sql_errors.log
     - resources: |
         - mysql_user: [app: {grants: [all on stats.* to app]}]
       do: mariadb -e "UNINSTALL SONAME 'simple_password_check'"

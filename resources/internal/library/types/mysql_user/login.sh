@@ -2,6 +2,9 @@
 # shellcheck shell=sh disable=SC2154 # user.sh and settle set them
 password=${SETTLE_PROP_password-}
 
+# performance_schema and the log of failed statements keep the start of a statement, by default 1024 bytes. So many spaces go before a password.
+gap=65536
+
 # read_ways sets has_socket, and for MariaDB ways, in which each way stands after " OR ".
 read_ways() {
   ways='' has_socket=false
@@ -40,11 +43,9 @@ hash_native() {
 
 # hash_sha2 HEX sets hash to that of caching_sha2_password in hex, with the rounds and the salt of the given hash.
 hash_sha2() {
-  hash=$({ hide_session && printf "SET @password = x'%s', @model = x'%s';\n" "$(printf %s "$password" | to_hex)" "$1" && cat "$here/sha2.sql"; } | sql)
+  hash=$({ printf "SET @password = %${gap}s x'%s', @model = x'%s';\n" '' "$(printf %s "$password" | to_hex)" "$1" && cat "$here/sha2.sql"; } | sql)
+  [ ${#hash} = 140 ] || fail 'the server has not computed the hash of the password' # an empty hash would let anybody in
 }
-
-# hide_session prints a statement after which performance_schema keeps no text of this session.
-hide_session() { echo "UPDATE performance_schema.threads SET instrumented = 'NO' WHERE processlist_id = CONNECTION_ID();"; }
 
 # holds CONDITION asks the server.
 holds() { [ "$(printf 'SELECT %s;\n' "$1" | sql)" = 1 ]; }
@@ -66,7 +67,7 @@ logs_in() {
 # judge_password sets verdict to same, differs or unknown.
 judge_password() {
   verdict=differs
-  if [ "$plugin" = caching_sha2_password ] && [ -n "$stored" ]; then
+  if [ "$plugin" = caching_sha2_password ] && [ ${#stored} = 140 ]; then
     hash_sha2 "$stored"
     [ "$hash" != "$stored" ] || verdict=same
     return
@@ -131,8 +132,7 @@ change_mariadb() {
     hash_native
     secret="'$hash'" first=$secret
     if ! is_hash && wants_password; then
-      hide_session
-      secret="PASSWORD($(quote "'" "$password"))"
+      secret=$(printf "%${gap}s PASSWORD(%s)" '' "$(quote "'" "$password")")
       first="PASSWORD('$(head -c 24 /dev/urandom | base64)AAAAaaaa1111----')" # the binary log gets this one
     fi
     case $ways in

@@ -1,7 +1,7 @@
 -- Prints the hash of caching_sha2_password for @password in hex, with the rounds and the salt of the hash @model.
 -- It is SHA-crypt with a salt of 20 bytes, which is more than crypt(3) takes.
 SET @rounds = 1000 * CONV(CONVERT(SUBSTR(@model, 4, 3) USING ascii), 16, 10), @salt = SUBSTR(@model, 8, 20), @size = LENGTH(@password);
-SET SESSION cte_max_recursion_depth = 4100000;
+SET SESSION cte_max_recursion_depth = 4100000, max_execution_time = 0;
 SET @other = UNHEX(SHA2(CONCAT(@password, @salt, @password), 256));
 SET @bits = REPLACE(REPLACE(REVERSE(BIN(@size)), '1', 'x'), '0', 'y');
 SET @first = UNHEX(SHA2(CONCAT(@password, @salt, LEFT(REPEAT(@other, @size), @size),

@@ -2,8 +2,8 @@ description: |
   an account of the local MariaDB or MySQL server
 
   settle logs in as root through the socket, or as /root/.my.cnf says. It refuses a change that would end that login. No log of
-  the server gets a password. Roles and grants on columns or routines stay. MySQL does not report `all on *.*`, so list
-  those privileges there.
+  the server gets a password, except the general log if that login lacks the privilege SUPER. Roles and grants on columns or routines stay.
+  MySQL does not report `all on *.*`, so list those privileges there.
 example: |
   - shop: {password: correct-horse, grants: ["all on shop.*", "select, insert on stats.visits"]}
 vars:
