@@ -39,6 +39,12 @@
       shows: [password differs]
       verify: PGPASSWORD=hunter2-of-pg psql -XAt -h 127.0.0.1 -U restored -c 'SELECT 1' postgres
     - resources: |
+        - postgres_role: [weak: {password: short}]
+      do: su postgres -c "psql -Xq -c 'ALTER ROLE postgres SET session_preload_libraries = passwordcheck'"
+      verify: |
+        su postgres -c "psql -Xq -c 'ALTER ROLE postgres RESET session_preload_libraries'"
+        PGPASSWORD=short psql -XAt -h 127.0.0.1 -U weak -c 'SELECT 1' postgres
+    - resources: |
         - postgres_role: [restored: {password: hunter2-of-pg-2}, found: {member_of: [restored, pg_monitr]}]
       refused: there is no role pg_monitr
       verify: 'true'

@@ -1,7 +1,8 @@
 -- Judges the declared password, which the setting settle.password has in base64, by the stored verifier.
+-- Where the server cannot, the last line is undecided=VERIFIER: it has sha256 since version 11, and normalize since 13, only with UTF8.
 SELECT coalesce(convert_to(rolpassword, 'UTF8'), '') = password AS is_verifier, coalesce(rolpassword ~ '^SCRAM-', false) AS is_scram,
   coalesce(rolpassword = 'md5' || md5(password || convert_to(rolname, getdatabaseencoding())), false) AS is_md5,
-  encode(password, 'hex') ~ '^([0-7].)*$' AS is_ascii,
+  encode(password, 'hex') ~ '^([0-7].)*$' AS is_ascii, current_setting('server_version_num')::int < 110000 AS lacks_sha256,
   getdatabaseencoding() = 'UTF8' AND current_setting('server_version_num')::int >= 130000 AS normalizes
 FROM pg_authid, decode(current_setting('settle.password'), 'base64') password WHERE rolname = :'name' \gset
 
@@ -18,6 +19,10 @@ FROM pg_authid, decode(current_setting('settle.password'), 'base64') password WH
     FROM pg_hba_file_rules, unnest(user_name) u
     WHERE u IN ('all', :'name') OR EXISTS (SELECT FROM pg_authid WHERE '+' || rolname = u AND pg_has_role(:'name', oid, 'member'))) rules;
 \elif :is_scram
+  \if :lacks_sha256
+    SELECT 'undecided=' || rolpassword FROM pg_authid WHERE rolname = :'name';
+    \quit
+  \endif
   -- Clients normalize a password (SASLprep), unless it has a character that Unicode 3.2 lacks. So either form may be the stored one.
   \set normal password
   \if :normalizes
@@ -43,7 +48,7 @@ FROM pg_authid, decode(current_setting('settle.password'), 'base64') password WH
   SELECT CASE WHEN bool_or(server_key = sha256(substr(varbit_send(salted::bit(512) # outer_bits), 5) ||
       sha256(substr(varbit_send(salted::bit(512) # inner_bits), 5) || 'Server Key'::bytea))) THEN '@same=password'
     WHEN :'is_ascii' OR :'normalizes' THEN '@differs=password'
-    ELSE E'@differs=password\n@note=the server cannot normalize a password: if it has a ligature, a superscript or the like, declare its verifier instead' END
+    ELSE (SELECT 'undecided=' || rolpassword FROM pg_authid WHERE rolname = :'name') END
   FROM pbkdf2, stored, pads WHERE remaining = 0;
 \else
   \echo @differs=password

@@ -18,23 +18,22 @@ sql() {
   PGOPTIONS="$PGOPTIONS -c settle.password=$encoded" run_psql -v groups="${SETTLE_PROP_member_of-}" -v has_password="${has_password:-false}" "$@"
 }
 
-# normalize_here does for a server that cannot: only PostgreSQL 13 and later normalizes, and only in a database with UTF8.
-# It matters only for a password with a character such as µ or ², so perl is used where it happens to be.
-normalize_here() {
-  printf %s "$password" | perl -CS -MUnicode::Normalize -0777 -pe \
-    's/[\p{Zs}\x{200b}]/ /g; s/[\xad\x{34f}\x{1806}\x{180b}-\x{180d}\x{200c}\x{200d}\x{2060}\x{fe00}-\x{fe0f}\x{feff}]//g; $_ = NFKC($_)' 2>/dev/null |
-    base64 -w 0
+# verifier [STORED] computes the password's verifier here. It fails where perl or its Digest::SHA is missing; the server then does what it can.
+verifier() { printf %s "${1-}" | perl verifier.pl 2>/dev/null; }
+
+# judge STORED compares a password that the server cannot compare.
+judge() {
+  computed=$(verifier "$1") ||
+    echo '@note=this server cannot compare this password: install perl with Digest::SHA, or declare the verifier instead'
+  if [ "$computed" = "$1" ]; then echo @same=password; else echo @differs=password; fi
 }
 
 get() {
   state=$(sql <get.sql)
-  case $state in
-  *'@note=the server cannot normalize'*)
-    encoded=$(normalize_here)
-    [ -z "$encoded" ] || state=$(sql <get.sql | sed '/^@note=the server cannot normalize/d')
-    ;;
-  esac
-  printf '%s\n' "$state"
+  undecided='
+undecided='
+  printf '%s\n' "${state%"$undecided"*}"
+  case $state in *"$undecided"*) judge "${state##*"$undecided"}" ;; esac
   case $SETTLE_PROP_name:$SETTLE_PROP_ensure:${SETTLE_PROP_login-}:${SETTLE_PROP_superuser-} in
   postgres:absent:* | postgres:present:*false*) echo '@refuse=settle logs in as postgres, which has to stay a superuser with login' ;;
   esac
@@ -51,6 +50,11 @@ change() {
     password) sets_password=true ;;
     esac
   done
+  # A module such as passwordcheck judges a password, and lets a verifier pass.
+  if $sets_password && [ -n "$password" ]; then
+    computed=$(verifier) || computed=$password
+    encoded=$(printf %s "$computed" | base64 -w 0)
+  fi
   sql --single-transaction -v options="$options" -v sets_password="$sets_password" <set.sql
 }
 

@@ -8,7 +8,9 @@ vars:
   password:
     type: string
     secret: true
-    description: the password or its SCRAM verifier; "" removes the password. No log gets it. Comparing a password needs PostgreSQL 11
+    description: >-
+      the password or its SCRAM verifier; "" removes the password. No log gets it. On a machine without perl the server hashes
+      a new password, so its module passwordcheck applies, and PostgreSQL 10 can compare only a verifier
   login: {default: true, description: whether the role may log in}
   superuser: {type: bool, description: whether the role may do everything}
   createdb: {type: bool, description: whether the role may create databases}
