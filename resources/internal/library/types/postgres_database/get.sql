@@ -43,7 +43,7 @@ FROM unnest(string_to_array(:'extensions', E'\n')) e WHERE NOT EXISTS (SELECT FR
 \if :has_grants
   \i grants.sql
   :with_grants
-  SELECT format('@refuse=grant "%s": write schema NAME, table SCHEMA.NAME, all tables in schema NAME or all sequences in schema NAME after "on"', item) || :'final'
+  SELECT format('@refuse=grant "%s": write schema NAME, table SCHEMA.NAME, all tables in schema NAME or all sequences in schema NAME after "on". A right on the database itself has no "on"', item) || :'final'
   FROM grants WHERE kind IS NULL
   UNION
   SELECT format('@refuse=grant "%s": there is no privilege %s on such an object', item, word) || :'final'
