@@ -6,7 +6,9 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
+	"sync"
 	"testing"
 
 	"golang.org/x/sys/unix"
@@ -197,5 +199,21 @@ func TestAReplacementKeepsTheAccessListOrNone(t *testing.T) {
 				t.Errorf("%s is %q, want %q", l, got, want)
 			}
 		}
+	}
+}
+
+func TestPutsShareMissingParents(t *testing.T) {
+	for range 10 {
+		dir := t.TempDir()
+		var puts sync.WaitGroup
+		for i := range 16 {
+			puts.Go(func() {
+				path := filepath.Join(dir, "a", "b", strconv.Itoa(i%2), strconv.Itoa(i))
+				if done, _, err := files.Put(path, disk.NewFile{Kind: disk.Regular, Content: text("x"), Parents: true}); !done || err != nil {
+					t.Errorf("done %v, %v", done, err)
+				}
+			})
+		}
+		puts.Wait()
 	}
 }

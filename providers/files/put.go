@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"sync"
 
 	"golang.org/x/sys/unix"
 
@@ -242,7 +243,10 @@ func (p *parent) writeInPlace(base string, n *disk.NewFile) (done bool, err erro
 func openOrMakeParent(path string, parents bool) (*parent, string, error) {
 	p, base, err := openParent(path)
 	if parents && errors.Is(err, unix.ENOENT) {
-		if err := makeParents(filepath.Dir(path)); err != nil {
+		makingParents.Lock()
+		err = makeParents(path)
+		makingParents.Unlock()
+		if err != nil {
 			return nil, "", err
 		}
 		p, base, err = openParent(path)
@@ -250,11 +254,25 @@ func openOrMakeParent(path string, parents bool) (*parent, string, error) {
 	return p, base, describeMissing(err)
 }
 
-// makeParents creates a directory and the missing directories above it.
-func makeParents(dir string) error {
-	_, _, err := Put(dir, disk.NewFile{Kind: disk.Directory, Parents: true})
+// makingParents keeps parallel resources from creating one directory under the same temporary name.
+var makingParents sync.Mutex
+
+// makeParents creates the missing directories above a path. The caller holds makingParents.
+func makeParents(path string) error {
+	p, _, err := openParent(path)
+	if err == nil {
+		p.close()
+	}
+	if !errors.Is(err, unix.ENOENT) {
+		return err
+	}
+	dir := filepath.Dir(path)
+	if err := makeParents(dir); err != nil {
+		return err
+	}
+	_, _, err = Put(dir, disk.NewFile{Kind: disk.Directory})
 	if errors.Is(err, errCreatedMeanwhile) {
-		return nil // by another resource of this run
+		return nil // by a command, or another run
 	}
 	return err
 }
