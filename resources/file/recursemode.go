@@ -73,6 +73,11 @@ func (w *world) findModes() {
 	}
 }
 
+// exposes reports whether everyone could then read a file that only its owner can read now.
+func (f *file) exposes(s disk.Stray) bool {
+	return s.Kind == disk.Regular && s.Mode&0o044 == 0 && f.modeBelow(s.Mode, s.Kind)&0o004 != 0
+}
+
 // isTracked reports whether git would take the new mode of an entry for a local change in a declared checkout.
 func (t *treeAttribute) isTracked(s disk.Stray) bool {
 	const executable = 0o100
@@ -80,9 +85,10 @@ func (t *treeAttribute) isTracked(s disk.Stray) bool {
 }
 
 // skipsMode reports whether recurse_mode leaves out a directory. git replaces files in .git even when it only reads.
+// A wider mode in .ssh would show private keys, and make sshd ignore the authorized ones.
 func (t *treeAttribute) skipsMode(dir string) bool {
 	other := t.dir.w.declaredAt(dir)
-	return other != nil && other.setsTreeMode || filepath.Base(dir) == ".git" && t.isInCheckout(dir)
+	return other != nil && other.setsTreeMode || filepath.Base(dir) == ".ssh" || filepath.Base(dir) == ".git" && t.isInCheckout(dir)
 }
 
 func (t *treeAttribute) isInCheckout(path string) bool {

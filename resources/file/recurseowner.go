@@ -64,6 +64,7 @@ type strays struct {
 
 	checkouts []string // declared ones of another user
 	tracked   []string // files of declared checkouts whose execute bit would change
+	exposed   []string // private files that everyone could then read
 }
 
 // Check adds the entries that differ to the decision of the directory.
@@ -93,6 +94,9 @@ func (t *treeAttribute) Check(ctx context.Context, ask model.Ask) (model.Decisio
 	}
 	if len(found.tracked) > 0 {
 		d.Notes = append(d.Notes, "recurse_mode leaves files of a declared checkout, because git tracks their execute bit; write X instead of x: "+model.ListPaths(found.tracked))
+	}
+	if len(found.exposed) > 0 {
+		d.Warnings = append(d.Warnings, "recurse_mode lets everyone read files that were private; declare those with a secret as files of their own: "+model.ListPaths(found.exposed))
 	}
 	if err != nil || len(found.paths) == 0 {
 		return d, err
@@ -165,6 +169,8 @@ func (t *treeAttribute) find(ctx context.Context, search disk.StraySearch) (stra
 			found.checkouts = append(found.checkouts, s.Path)
 		case s.Names > 1 && s.Kind != disk.Directory:
 			linked[s.Inode] = append(linked[s.Inode], s)
+		case t.name == propMode && t.dir.exposes(s):
+			found.paths, found.exposed = append(found.paths, s.Path), append(found.exposed, s.Path)
 		default:
 			found.paths = append(found.paths, s.Path)
 		}
@@ -184,6 +190,7 @@ func (t *treeAttribute) find(ctx context.Context, search disk.StraySearch) (stra
 	slices.Sort(found.shared)
 	slices.Sort(found.checkouts)
 	slices.Sort(found.tracked)
+	slices.Sort(found.exposed)
 	return found, err
 }
 
