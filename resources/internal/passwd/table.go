@@ -22,7 +22,7 @@ type User struct {
 	Expires  int    // the day since 1970 on which the account expires; Never without one
 	Remote   bool   // a directory service has it
 
-	PasswordSet int // the day of the last change of the password; 0 without one
+	PasswordSet int // the day of the last change of the password; 0 demands a change, and Never is an empty field
 	Ageing      Ageing
 }
 
@@ -112,8 +112,10 @@ func Parse(passwd, group, shadow string) *Table {
 			if day, err := strconv.Atoi(f[7]); err == nil {
 				u.Expires = day
 			}
-			u.PasswordSet, _ = strconv.Atoi(f[2]) // 0 without a date
-			u.Ageing = NoLimits
+			u.PasswordSet, u.Ageing = Never, NoLimits
+			if day, err := strconv.Atoi(f[2]); err == nil {
+				u.PasswordSet = day
+			}
 			for i, field := range f[3:7] {
 				if days, err := strconv.Atoi(field); err == nil {
 					u.Ageing[i] = days

@@ -71,8 +71,12 @@ func (m box) testGuards(t *testing.T) {
 			before: "chmod 777 /home/eve; echo '" + keyA + "' >/root/.ssh/authorized_keys",
 		},
 		{
+			name: "beside an admin whose password has run out", code: 1, prefix: overSSH, manifest: revoke, shows: []string{"no other admin"},
+			before: "chmod 755 /home/eve; chage -d 2020-01-01 -M 30 eve",
+		},
+		{
 			name: "beside an admin whom sshd keeps out", code: 1, prefix: overSSH, manifest: revoke, shows: []string{"no other admin"},
-			before: "chmod 755 /home/eve; echo DenyUsers eve >/etc/ssh/sshd_config.d/deny.conf",
+			before: "chage -M -1 eve; echo DenyUsers eve >/etc/ssh/sshd_config.d/deny.conf",
 		},
 		{
 			name: "without sudo", code: 1, prefix: overSSH, manifest: revoke, shows: []string{"sudo is not installed"},

@@ -57,9 +57,14 @@ func (c *comparison) compareAgeing(isRenewed bool) {
 	if flags == nil {
 		return
 	}
+	if c.have.PasswordSet == passwd.Never && c.have.Ageing[passwd.MaxDays] != passwd.Never { // PAM would count the age from 1970
+		c.Differs("last change of the password", "unknown", "today")
+		c.have.PasswordSet, flags = int(today()), append(flags, "--lastday", strconv.FormatInt(today(), 10))
+	}
 	c.Run(slices.Concat([]string{"chage"}, flags, []string{c.name})...)
 	wasShut := isShutOut(was, isHash(was.Password))
 	c.agesOut = isShutOut(c.have, c.keepsPassword()) && !wasShut
+	c.expires = c.agesOut || stopsCommands(c.have, c.keepsPassword()) && !stopsCommands(was, isHash(was.Password))
 	if c.changes("password_max_days") || c.changes("password_inactive_days") {
 		c.warnOfAgeing()
 	}
@@ -74,6 +79,11 @@ func (c *comparison) keepsPassword() bool {
 func isShutOut(u passwd.User, hasPassword bool) bool {
 	overdue, inactive := int(today())-u.PasswordEnds(), u.Ageing[passwd.InactiveDays]
 	return u.PasswordEnds() != 0 && overdue > 0 && (!hasPassword || inactive != passwd.Never && overdue > inactive)
+}
+
+// stopsCommands reports whether ageing stops commands over ssh: now, or later without a password to change.
+func stopsCommands(u passwd.User, hasPassword bool) bool {
+	return u.PasswordEnds() != 0 && (!hasPassword || int64(u.PasswordEnds()) < today())
 }
 
 // warnOfAgeing says what a new maximum age does to the logins of the user. PAM also applies it to keys and cron jobs.

@@ -19,6 +19,19 @@ func (m box) testAgeing(t *testing.T) {
 			manifest: `- user: [{ida: {password_max_days: 30, password_inactive_days: 5}}]`, shows: []string{"refusing to let the password of ida expire"},
 		},
 		{
+			name: "the caller could still change it", code: 1, prefix: "SUDO_USER=ida",
+			manifest: `- user: [{ida: {password_max_days: 30}}]`, shows: []string{"refusing to let the password of ida expire"},
+		},
+		{
+			name: "the caller has none to change", code: 1, prefix: "SUDO_USER=keyed", before: "useradd -p '*' keyed; chage -M -1 keyed",
+			manifest: `- user: [{keyed: {password_max_days: 30}}]`, shows: []string{"refusing to let the password of keyed expire"},
+		},
+		{
+			name: "a password without a date", code: 2, before: "useradd -p '" + hashOne + "' undated; chage -d -1 undated",
+			manifest: `- user: [{undated: {password_max_days: 30, password_inactive_days: 5}}]`, shows: []string{"unknown → today"},
+			after: `test "$(field shadow undated 3)" -gt 20000`,
+		},
+		{
 			name: "a new password starts a new age", code: 2, prefix: "SUDO_USER=ida",
 			manifest: `- user: [{ida: {password: "` + hashTwo + `", password_max_days: 30, password_inactive_days: 5}}]`,
 		},
@@ -71,5 +84,10 @@ var pairSteps = []step{
 	{name: "only the public key", code: 1, before: inPairDir + "rm id_ed25519", manifest: withPair, shows: []string{"restore it, or remove"}},
 	{name: "a link", code: 1, before: inPairDir + "rm id*; ln -s /root/id_ed25519 .", manifest: withPair, shows: []string{"refusing to follow"}},
 	{name: "one with a passphrase", before: inPairDir + "rm id*; ssh-keygen -q -t ed25519 -N words-words -f id_ed25519", manifest: withPair},
+	{name: "one of another user", manifest: withPair, shows: []string{"pat cannot use it"}},
+	{
+		name: "a purge in a home that is not declared", code: 1, before: "useradd -m -d /srv/courier courier; mkdir /srv/courier/.ssh", shows: []string{"set home: /srv/courier"},
+		manifest: "- user: [{courier: {ssh_key_pair: ed25519}}]\n- file: [{/srv/courier/.ssh: {ensure: directory, purge: true}}]",
+	},
 	{name: "no home", code: 1, manifest: "- user: [{nobody: {create_home: false, ssh_key_pair: rsa}}]", shows: []string{"ssh_key_pair needs a home"}},
 }

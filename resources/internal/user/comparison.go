@@ -72,6 +72,7 @@ type comparison struct {
 
 	formerUID *uint32 // of the home that a new user gets back
 	agesOut   bool    // the new password ageing ends all logins at once
+	expires   bool    // it stops at least the commands over ssh, and so the next run of settle
 }
 
 // set notes a difference, with the flags that make it.

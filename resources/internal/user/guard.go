@@ -24,10 +24,16 @@ func (c *comparison) findLockOut() string {
 		return "set the shell " + c.shell
 	case c.changes("ssh_keys") && len(c.keys) == 0:
 		return "revoke the last key"
-	case c.agesOut:
-		return "let the password of " + c.name + " expire"
 	}
 	return ""
+}
+
+// findOwnLockOut returns the change after which the user could not run settle again, or "".
+func (c *comparison) findOwnLockOut() string {
+	if c.expires {
+		return cmp.Or(c.findLockOut(), "let the password of "+c.name+" expire")
+	}
+	return c.findLockOut()
 }
 
 func refusesLogin(shell string) bool {
@@ -73,7 +79,7 @@ func waitForAdmins(b *model.Body) {
 
 // protectRoot refuses to lock out root over ssh, unless another user can log in and become root.
 func (c *comparison) protectRoot() error {
-	action := c.findLockOut()
+	action := c.findOwnLockOut()
 	if action == "" || c.have.UID != 0 || !passwd.IsRootOverSSH() {
 		return nil
 	}
@@ -118,7 +124,7 @@ func (c *comparison) judgeWithoutSudo(action string, others, lackPassword, mayLa
 
 // allowsSu reports whether the account keeps a password and a shell.
 func (c *comparison) allowsSu() bool {
-	return isHash(cmp.Or(c.password, c.have.Password)) && !c.wantsLock() && !c.agesOut && !refusesLogin(cmp.Or(c.shell, c.have.Shell))
+	return isHash(cmp.Or(c.password, c.have.Password)) && !c.wantsLock() && !c.expires && !refusesLogin(cmp.Or(c.shell, c.have.Shell))
 }
 
 // listOtherUsers returns the local and the declared users, and the members of sudo and wheel.
@@ -190,7 +196,7 @@ func (c *comparison) foreseeGrant(name string, isMember, isChanged bool) passwd.
 func (c *comparison) canLogIn(getsLogin bool) bool {
 	sshd, u := c.readSSHD(), c.have
 	switch {
-	case sshd.Excludes != "" || !getsLogin && (refusesLogin(u.Shell) || c.isExpired()):
+	case sshd.Excludes != "" || !getsLogin && (refusesLogin(u.Shell) || c.isExpired() || isShutOut(u, isHash(u.Password))):
 		return false
 	case u.Remote || sshd.Passwords && isHash(u.Password):
 		return true
@@ -205,7 +211,7 @@ func (c *comparison) canLogIn(getsLogin bool) bool {
 // describeLogin adds to the values of an outcome what foreseeLogin needs.
 func (c *comparison) describeLogin(values map[string]string) {
 	switch {
-	case c.findLockOut() != "" || refusesLogin(c.shell) || c.Action == model.ActionCreate && len(c.keys) == 0 && !isHash(c.password):
+	case c.findLockOut() != "" || c.agesOut || refusesLogin(c.shell) || c.Action == model.ActionCreate && len(c.keys) == 0 && !isHash(c.password):
 		values["login"] = "false"
 	case len(c.keys) > 0 || isHash(c.password):
 		values["login"] = "true"

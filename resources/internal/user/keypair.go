@@ -63,9 +63,17 @@ func (u *user) readPair(home string) (s pairState, err error) {
 
 // comparePair adds the missing files of the key pair.
 func (c *comparison) comparePair(home string) error {
+	if c.Owner != nil && home != c.assumeHome() { // claimPair has named other paths, so a purge would remove each new pair
+		if other, _ := model.ParseRef(c.Owner(model.PathObject(path.Join(home, keyDirectory)))); other.Type == "file" {
+			return fmt.Errorf("%s manages the directory of the key pair, or a file in it: set home: %s, so that it leaves the pair alone", other, home)
+		}
+	}
 	s, err := c.readPair(home)
 	if s.private.Kind == disk.Regular && s.private.Mode&0o077 != 0 {
 		c.Notes = append(c.Notes, fmt.Sprintf("ssh ignores %s while its mode is %04o: run chmod 600 on it", s.path, s.private.Mode))
+	}
+	if s.private.Kind == disk.Regular && c.Action != model.ActionCreate && s.private.UID != c.have.UID {
+		c.Notes = append(c.Notes, fmt.Sprintf("%s belongs to another user, so %s cannot use it: run chown %[2]s on it", s.path, c.name))
 	}
 	if err != nil || s.isWhole() {
 		return err

@@ -82,7 +82,7 @@ func (c *comparison) protectCaller() error {
 	if c.name != passwd.Caller() {
 		return nil
 	}
-	if action := c.findLockOut(); action != "" {
+	if action := c.findOwnLockOut(); action != "" {
 		return passwd.RefuseForCaller(action)
 	}
 	memberships, primary := c.table.Memberships(c.name), c.table.GroupName(c.have.GID)

@@ -37,7 +37,7 @@ var properties = []model.Property{
 	{
 		Name: "password_max_days", Kind: model.Int, Default: "unchanged", Example: "365",
 		Meaning: "days after which the user must change the password; -1 for never",
-		More:    "The days count from the last change of the password. An expired password also stops commands over ssh with a key, and cron jobs. The plan warns when the password is already too old, or the account has none. Leave password out, or settle sets the declared hash again after the user has changed it.",
+		More:    "The days count from the last change of the password, or from today if the account has no such date. An expired password also stops commands over ssh with a key, and cron jobs. The plan warns when the password is already too old, or the account has none. Leave password out, or settle sets the declared hash again after the user has changed it.",
 	},
 	{Name: "password_warn_days", Kind: model.Int, Default: "unchanged", Meaning: "days before the password expires on which a login warns; -1 for none", Example: "7"},
 	{Name: "password_inactive_days", Kind: model.Int, Default: "unchanged", Meaning: "days after the password has expired until the user can no longer log in to change it; -1 for never", Example: "30"},
