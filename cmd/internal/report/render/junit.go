@@ -1,6 +1,7 @@
 package render
 
 import (
+	"cmp"
 	"encoding/xml"
 	"fmt"
 	"strings"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/program"
 )
 
 // JUnit returns reports as test reports, as Jenkins, GitLab and others read them:
@@ -186,10 +188,20 @@ func resourceCase(o *model.ResourceReport) junitCase {
 		result.Message = joinReason(statusText(o.Status), result.Message)
 		c.Skipped = result
 	}
-	if text := escapeLines(strings.Join(outputLines(o), "\n")); text != "" {
+	if text := escapeLines(strings.Join(append(listLosses(o), outputLines(o)...), "\n")); text != "" {
 		c.Output = &junitText{text}
 	}
 	return c
+}
+
+// listLosses returns a line for each path that a change destroys. The reason names only some, and in pruning none.
+func listLosses(o *model.ResourceReport) (lines []string) {
+	for _, c := range o.Causes {
+		if c.Kind == program.CauseLoses {
+			lines = append(lines, "loses "+cmp.Or(c.To, "***"))
+		}
+	}
+	return lines
 }
 
 // failureType returns the kind of a failure: one of a few that readers filter by.
