@@ -2,6 +2,7 @@ package manifests
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/secret"
@@ -25,14 +26,17 @@ func (l *loaded) listCredentials() []string {
 			names = append(names, c.Name)
 		}
 		for _, name := range names {
-			for _, credentials := range secret.ListCredentials(name) {
-				if !shown[credentials] && slices.Contains(all, credentials) {
+			if !strings.Contains(name, "://") {
+				continue
+			}
+			for _, credentials := range all {
+				if !shown[credentials] && strings.Contains(name, credentials) { // as the redactor matches: after any scheme
 					l.sink.Note(model.Problem{Pos: r.Pos, Advice: model.Advice{
 						Message:    "the credentials of a URL are in the name or the identity of this resource, so they are not hidden",
 						Suggestion: "give them in another property",
 					}})
+					shown[credentials] = true
 				}
-				shown[credentials] = true
 			}
 		}
 	}
