@@ -66,14 +66,21 @@
     - do: "sed -i 's/v3/v3, force: true/' settle.yaml"
       shows: [app/site.ini]
       verify: grep -x example app/site.ini && test -e app/other.ini && grep -rq only-copy state
-    - do: "sed -i 's/v3, force: true/abcdef0123/' settle.yaml"
+    - do: git -C app update-index --assume-unchanged .gitignore; echo only-edit >>app/.gitignore; sed -i 's/v3, force/v2, force/' settle.yaml
+      shows: [app/.gitignore]
+      verify: grep -rq only-edit state
+    - do: "sed -i 's/v2, force: true/abcdef0123/' settle.yaml"
       refused: has no commit abcdef0123
     - do: "sed -i 's/ref: abcdef0123/ensure: absent/; 1i edition: 3' settle.yaml; echo only-data >app/other.ini"
       refused: has other.ini, which git does not track
       verify: test -e app/other.ini
-    - do: sed -i 1d settle.yaml
+    - {do: sh commit app hotfix mine, refused: has local commits under a tag}
+    - do: sed -i 1d settle.yaml; git -C app update-index --skip-worktree version; echo only-version >app/version
       shows: [app/other.ini]
-      verify: test ! -e app && grep -rq only-data state
+      verify: test ! -e app
+    - do: settle restore last
+      refused: has local changes
+      verify: grep -x only-data app/other.ini && grep -x only-version app/version && git -C app show mine:version | grep -x hotfix
 
 - name: as a user, with a password
   offline: true
@@ -135,6 +142,11 @@
     - do: chown deploy "the key"; sed -i "s,$(cat server.pub),$(cat "the key.pub")," settle.yaml
       refused: the server's key is not in host_key
     - {do: "sed -i 's/, host_key: [^}]*//' settle.yaml", refused: name it in host_key}
+    - do: |
+        cd /srv/deploy/app/lib; echo stashed >version
+        setpriv --reuid deploy env HOME=/ git -c user.name=test -c user.email=test@example.org stash -q
+        sed -i 's/force: true/ensure: absent/' @DIR@/settle.yaml
+      refused: in a submodule
 
 - name: one path twice
   resources: |

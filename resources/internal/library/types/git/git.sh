@@ -56,6 +56,7 @@ check_move() {
   work=$(describe_work no HEAD ${branch:+"refs/heads/$branch"} $(list_refs_in_the_way | awk '$2 ~ /^refs\/heads/ { print $1 }'))
   [ -z "$work" ] || [ "$force" = true ] || refuse "$path has $work; force: true discards them"
   printf '@drift=commit %.7s → %.7s (%s)\n' "$have" "$want" "$ref"
+  [ "$force" != true ] || list_concealed h | lose
   [ -z "$source" ] || may_have_untracked || return 0
   prepare_ssh
   preview
@@ -68,14 +69,16 @@ check_move() {
 
 check_removal() {
   work=$(describe_work normal HEAD --branches refs/stash)
-  files=$(list_files --untracked-files=normal --ignored)
+  files=$(list_files --untracked-files=normal --ignored && list_concealed hSs)
+  commits=''
+  if has_commits HEAD --branches refs/stash || has_other_commits; then commits=.git; fi
   if [ "$force" != true ]; then
     [ -z "$work" ] || refuse "$path has $work; force: true removes it all the same"
+    [ -z "$commits" ] || ! is_edition_3 || refuse "$path has local commits under a tag or in a submodule; force: true backs them up and removes it"
     [ -z "$files" ] || ! is_edition_3 ||
       refuse "$path has $(printf '%s\n' "$files" | name_some), which git does not track; force: true backs that up and removes it"
   fi
-  printf '%s\n' "$files" | lose
-  ! has_commits HEAD --branches refs/stash || echo .git | lose
+  printf '%s\n' "$files" "$commits" | lose
 }
 
 remove() {

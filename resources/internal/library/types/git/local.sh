@@ -15,12 +15,25 @@ list_submodules() {
   done
 }
 
+# list_prefixes prints an empty line for the checkout, and "PATH/" for each of its submodules.
+list_prefixes() { echo && list_submodules '' | sed -n 's,^present \(.*\),\1/,p'; }
+
 # list_files OPTION… prints the files to which git status gives a state, also in the submodules.
 list_files() {
-  { echo && list_submodules '' | sed -n 's,^present \(.*\),\1/,p'; } | while IFS= read -r prefix; do
+  list_prefixes | while IFS= read -r prefix; do
     git -C "$path/$prefix" status --porcelain -z --no-renames --ignore-submodules=all "$@" | tr '\0' '\n' | while IFS= read -r line; do
       line=${line#???}
       case /$line in */__pycache__/*) ;; *) printf '%s\n' "$prefix${line%/}" ;; esac
+    done
+  done
+}
+
+# list_concealed LETTERS prints the edited files that git status skips: h is assume-unchanged, S is skip-worktree, and s is both.
+list_concealed() {
+  list_prefixes | while IFS= read -r prefix; do
+    git -C "$path/$prefix" ls-files -z -v | tr '\0' '\n' | sed -n "s/^[$1] //p" | while IFS= read -r name; do
+      [ -f "$path/$prefix$name" ] || continue
+      [ "$(git -C "$path/$prefix" hash-object -- "$name")" = "$(git -C "$path/$prefix" rev-parse ":0:$name")" ] || printf '%s\n' "$prefix$name"
     done
   done
 }
@@ -57,6 +70,15 @@ may_have_untracked() { [ -e "$path/.gitmodules" ] || [ -n "$(here ls-files --oth
 
 # has_commits COMMIT… tells whether any of their history is only in this checkout.
 has_commits() { [ -n "$(here rev-list -1 --ignore-missing "$@" --not --remotes --tags --glob='refs/settle/*' --)" ]; }
+
+# has_other_commits tells whether only a tag or a submodule holds local commits. The reflog tells a local tag from a fetched tag.
+has_other_commits() {
+  list_prefixes | while IFS= read -r prefix; do (
+    path=$path/$prefix
+    made=$(here log -g --format=%H --grep-reflog=^commit HEAD -- 2>/dev/null) || true
+    if has_commits --branches refs/stash || { [ -n "$made" ] && here rev-list --tags --not --remotes | grep -qF "$made"; }; then echo yes; fi
+  ); done | grep -q yes
+}
 
 # describe_work UNTRACKED COMMIT… names the changes or commits that only this checkout has.
 describe_work() {
