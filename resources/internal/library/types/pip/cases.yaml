@@ -45,18 +45,15 @@
   verify: test "$(/srv/it*/bin/python -B -c 'import one, two' | xargs)" = "1 1" && test -z "$(find /srv/it* ! -user pip-shop)"
   drift: rm -r /srv/it*/lib/*/site-packages/two*
   then:
-    - do: echo one==2 >base.txt; sed -i s/two==1/two==2/ settle.yaml
-      shows: [one==1 does not satisfy one==2, two==1 does not satisfy two==2]
-      verify: test "$(/srv/it*/bin/python -B -c 'import one, two' | xargs)" = "2 2"
     - {do: "sed -i 's/user:/python: python3.99\\n        &/' settle.yaml", refused: python3.99 is not installed}
-    - {do: "sed -i '/python3.99/d; s/two==2/two/' settle.yaml; /srv/it*/bin/python -m pip install -q --no-index -f wheels two==1; chown -R pip-shop /srv/it*", stable: true, verify: "true"}
-    - do: "sed -i 's/--no-index/--upgrade, &/' settle.yaml"
+    - do: "sed -i 's/python: python3.99/upgrade: true/; s/two==1/two/' settle.yaml"
       shows: [two==1 → two==2]
-      verify: test "$(/srv/it*/bin/python -B -c 'import two')" = 2
-    - {do: "echo 'lib @ git+file://localhost@DIR@/lib@v1' >base.txt", verify: test "$(/srv/it*/bin/python -B -c 'import lib')" = v1}
-    - do: sed -i s/@v1/@v2/ base.txt # its version is the same
-      shows: [is not installed from there]
-      verify: test "$(/srv/it*/bin/python -B -c 'import lib')" = v2
+      verify: test "$(/srv/it*/bin/python -B -c 'import one, two' | xargs)" = "1 2"
+    - do: | # both tags have the same version
+        setpriv --reuid pip-shop /srv/it*/bin/python -m pip install -q --no-cache-dir --no-index git+file://localhost@DIR@/lib@v1
+        printf '%s\n' one==2 'lib @ git+file://localhost@DIR@/lib@v2' >base.txt; sed -i /upgrade:/d settle.yaml
+      shows: [one==1 does not satisfy one==2, is not installed from there]
+      verify: test "$(/srv/it*/bin/python -B -c 'import one, lib' | xargs)" = "2 v2"
     - {do: "echo ./lib >base.txt; setpriv --reuid pip-shop /srv/it*/bin/python -m pip install -q --no-cache-dir --no-index ./lib; echo 'print(3)' >lib/lib.py", shows: [lib/lib.py is not installed], verify: test "$(/srv/it*/bin/python -B -c 'import lib')" = 3}
     - {do: mv base.txt gone.txt, refused: Could not open requirements file}
   kept: [pip#/srv/it's 5% $env]
@@ -70,10 +67,14 @@
   resources: |
     - pip: [/srv/by-hand: {packages: ["Three>=1", "four; python_version < '3'"], options: [--no-index, -c, "@DIR@/limits.txt"]}]
   by_hand: /usr/bin/python3 -m venv /srv/by-hand; /srv/by-hand/bin/pip install -q --no-index -f wheels three
-  verify: test ! -e /srv/by-hand/settle-installed.txt
+  verify: test ! -e /srv/by-hand/settle-installed.txt && test -z "$(find ~/.cache/settle -name 'pip-*' -newer limits.txt)"
   then:
     - do: "sed -i 's/packages:/ensure: absent, &/; 1i edition: 3' settle.yaml"
       verify: /srv/by-hand/bin/python -c 'import pip' && ! /srv/by-hand/bin/python -c 'import three'
+    - do: | # an environment in a project's directory, whose interpreter is gone
+        cd /srv/by-hand; echo only-script >bin/deploy; echo only-rule >.gitignore; rm bin/python*
+        sed -i 's/, packages:.*/}]/' @DIR@/settle.yaml
+      verify: test ! -e /srv/by-hand && grep -rq only-script state && grep -rq only-rule state
     - resources: |
         - pip: [tools: {system: true, python: /usr/bin/python3, packages: [three], options: [--no-index, -f, "@DIR@/wheels"]}]
       do: touch "$(/usr/bin/python3 -c 'import sysconfig; print(sysconfig.get_path("stdlib"))')/EXTERNALLY-MANAGED"

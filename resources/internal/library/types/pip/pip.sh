@@ -10,7 +10,8 @@ fi
 path=$SETTLE_PROP_virtualenv python=${SETTLE_PROP_python-python3} system=${SETTLE_PROP_system-false} upgrade=${SETTLE_PROP_upgrade-false}
 packages=${SETTLE_PROP_packages-} requirements=${SETTLE_PROP_requirements-} options=${SETTLE_PROP_options-}
 record=$path/settle-installed.txt interpreter=$path/bin/python
-[ "$system" != true ] || interpreter=$python
+[ "$system" != true ] || interpreter=$python record=${HOME:-/root}/.cache/settle/pip-$(printf %s "$path $python" | cksum | tr ' ' -)
+if [ "$system" = true ] || is_edition_3; then umask 022; fi # here, because root creates the directory of a user
 [ -z "${SETTLE_PROP_index_url-}" ] || export PIP_INDEX_URL="$SETTLE_PROP_index_url"
 
 # ask QUESTION runs ask.py. It fails with a Python older than 3.8, and with a pip whose parser it does not know.
@@ -26,6 +27,7 @@ EOF
   "$interpreter" -m pip install -q --no-input --disable-pip-version-check "$@" -r /dev/stdin
 }
 install_declared() { printf '%s\n' "$packages" | pip_install "$@" ${requirements:+-r "$requirements"}; }
+try_upgrade() { (export PYTHONDONTWRITEBYTECODE=1 && install_declared --upgrade --dry-run --no-cache-dir "$@"); }
 
 # quietly COMMAND… prints the output of a command without passwords.
 quietly() {
@@ -81,10 +83,10 @@ get() {
     first=''
     [ ! -r "$record" ] || read -r first <"$record" || true
     case $first in
-    format=*) ! is_current "$record" || verdict=same ;;
+    format=*) ! is_current || verdict=same ;;
     python=*) verdict=$(compare_with_0_3) ;;
     esac
-    if [ "$verdict" = same ] || is_cached; then echo @same=python && return; fi
+    if [ "$verdict" = same ]; then echo @same=python && return; fi
   fi
   check_requirements
   if [ "$system" = true ]; then
@@ -101,26 +103,22 @@ get() {
 check_packages() {
   has_pip || { check_python && echo '@drift=its interpreter does not start, or has no pip' && return; }
   if ! compare; then
-    [ -n "$verdict" ] || is_current "$record" || echo '@drift=pip has not seen these requirements and packages yet'
+    [ -n "$verdict" ] || is_current || echo '@drift=pip has not seen these requirements and packages yet'
     return
   fi
   due=$(pick due "$answer")
   check_answer "$due"
-  if [ -z "$due" ] && { [ "$upgrade" = true ] || { [ -z "$verdict" ] && [ -n "$(pick upgrades "$answer")" ] && ! is_current "$record"; }; }; then
-    if report=$(install_declared --upgrade --dry-run --report - 2>/dev/null); then
+  if [ -z "$due" ] && { [ "$upgrade" = true ] || { [ -z "$verdict" ] && [ -n "$(pick upgrades "$answer")" ] && ! is_current; }; }; then
+    if report=$(try_upgrade --report - 2>/dev/null); then
       due=$(pick due "$(printf %s "$report" | ask upgrades)")
     elif [ "$upgrade" = true ]; then
-      fail "look for upgrades, which needs pip 22.2: $(install_declared --upgrade --dry-run 2>&1 | tail -n 1)"
+      fail "look for upgrades, which needs pip 22.2: $(try_upgrade 2>&1 | tail -n 1)"
     else
       due='options ask for an upgrade'
     fi
     check_answer "$due"
   fi
-  if [ -n "$due" ]; then
-    show "@drift=$(printf '%s\n' "$due" | awk '!seen[$0]++' | name_some)"
-  elif [ "$system" != true ] && [ "$upgrade" != true ]; then
-    write_cache "$answer" 2>/dev/null || true
-  fi
+  [ -z "$due" ] || show "@drift=$(printf '%s\n' "$due" | awk '!seen[$0]++' | name_some)"
 }
 
 # make_environment gives the directory its interpreter. The former interpreter comes back if the installation fails.
@@ -139,7 +137,6 @@ reinstall() { printf '%s\n' "$(pick index "$answer")" "$1" | pip_install --force
 
 install() {
   check_requirements
-  if [ "$system" = true ] || is_edition_3; then umask 022; fi
   case $(umask) in *[4-7]) echo "@note=the umask $(umask) keeps other users out of $path: edition 3 installs with the umask 022" ;; esac
   answer=''
   if [ "$system" != true ] && { ! has_pip || has_other_python; }; then make_environment; else compare || true; fi
@@ -154,7 +151,7 @@ install() {
   fi
   answer=$(ask compare) || answer=$(label watch "$requirements")
   [ "$system" != true ] || mkdir -p "${record%/*}"
-  write_record "$record" "$answer"
+  write_record "$answer"
 }
 
 # removes_packages tells whether ensure: absent means the declared packages, and not the environment.
@@ -171,7 +168,13 @@ get_absent() {
     return
   fi
   report present
-  if [ -n "$packages" ]; then printf '@loses=%s\n' "$path"; else label @loses "$(pick stranger "$(ask strangers)")"; fi
+  [ -z "$packages" ] || { label @loses "$path" && return; }
+  if answer=$(ask strangers); then
+    label @loses "$(pick stranger "$answer")"
+  else # without pip, any file outside of the packages may be the user's
+    label @loses "$(find "$path/bin" "$path/include" "$path/lib" "$path/share" -name site-packages -prune -o -type f -print 2>/dev/null)"
+  fi
+  grep -qs '^# Created by v' "$path/.gitignore" || label @loses "$path/.gitignore"
 }
 
 remove() {
@@ -189,7 +192,6 @@ remove() {
 }
 
 main() {
-  [ "$system" != true ] || { find_cache && record=$cache; }
   case $verb:$SETTLE_PROP_ensure in
   get:present) get ;;
   get:absent) get_absent ;;

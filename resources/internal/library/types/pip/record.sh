@@ -1,9 +1,6 @@
-# Asking pip takes half a second. So a record holds what was declared and installed when pip last had nothing
-# to do, and get asks pip only when that has changed.
+# Asking pip takes half a second. So a record holds what was declared and installed when pip last
+# ran, and get asks pip only when that has changed.
 # shellcheck shell=sh disable=SC2154 # the files of the program share their variables
-
-# set writes the record. get must not change the environment, so it keeps what it has learned in the user's cache.
-find_cache() { cache=$HOME/.cache/settle/pip-$(printf %s "$path $python" | cksum | tr ' ' -); }
 
 # pick KIND TEXT prints the values of the lines KIND=VALUE.
 pick() {
@@ -54,13 +51,10 @@ EOF
   esac
 }
 
-# is_current FILE tells whether a record describes the present state.
-is_current() { [ -r "$1" ] && noted=$(cat "$1") && [ "$noted" = "$(describe "$noted")" ]; }
+# is_current tells whether the record describes the present state.
+is_current() { [ -r "$record" ] && noted=$(cat "$record") && [ "$noted" = "$(describe "$noted")" ]; }
 
-is_cached() { find_cache && { [ ! -e "$record" ] || [ -n "$(find "$cache" -newer "$record" 2>/dev/null)" ]; } && is_current "$cache"; }
-
-write_record() { describe "$2" >"$1.$$" && mv -f "$1.$$" "$1"; }
-write_cache() { find_cache && [ -w "$HOME" ] && mkdir -p "${cache%/*}" && write_record "$cache" "$1"; }
+write_record() { describe "$1" >"$record.$$" && mv -f "$record.$$" "$record"; }
 
 # compare_with_0_3 reads a record of settle 0.3, which has the lines of the requirements files. It prints "same" if
 # they prove that nothing is due, "unsure" if only pip knows what they stand for, and nothing if they differ.
