@@ -250,7 +250,9 @@ func (c *command) warnOfMistakes(b *model.Body) {
 		}
 	}
 	for _, p := range b.Values["environment"].Pairs {
-		warnOfExpansion(b, "environment", p.Value)
+		if !strings.Contains(p.Value.Template(), "\n") { // several lines are a script or a file, with a $ of its own
+			warnOfExpansion(b, "environment", p.Value)
+		}
 	}
 	guarded := b.Has("creates") || b.Has("onlyif") || b.Has("unless")
 	if b.Has("subscribe") && guarded && !b.Has("on_refresh") {
