@@ -336,6 +336,8 @@ type SharedWork struct {
 	For   []string // ids of resources that are due, and whose work this one may do: their subscribers are owed a refresh
 	// Traces are the Decision.Traces of these resources, by id.
 	Traces map[string][]Trace
+	// AlwaysKnown is set when a plan never lacks the steps. A saved plan without any has then shown another change.
+	AlwaysKnown bool
 }
 
 // Action is the kind of change that a resource makes or would make.

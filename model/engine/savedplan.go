@@ -105,7 +105,7 @@ func compareChange(planned model.SavedDecision, o *model.Result, sum model.Keyed
 		if err := approve(o.Change.Shared.Steps); err != nil {
 			return err.Error()
 		}
-	case o.Change.Shared != nil: // the plan said that it could not know the steps
+	case o.Change.Shared != nil && !o.Change.Shared.AlwaysKnown: // the plan said that it could not know the steps
 	case planned.Status != model.MayRun && !planned.ShowedDiff(o.Change.DiffSum, sum):
 		return anotherChange + o.Reason
 	}

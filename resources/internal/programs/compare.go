@@ -76,13 +76,27 @@ func (r *resource) compareObject(ctx context.Context, ask model.Ask) (*kit.Chang
 	if err := r.showLosses(c, have); err != nil {
 		return nil, err
 	}
-	for i := 0; c.Action != model.NoAction && i < len(have[saysDiff]); i++ {
-		c.Show("", secret.HideCredentials(have[saysDiff][i]))
-	}
+	r.showDiff(c, hideCredentials(have[saysDiff]))
 	c.Reason, c.Warnings, c.Traces = r.describe(c), hideCredentials(have[saysWarning]), r.trace(c.Action)
 	c.Missing = c.Action != model.NoAction && !r.Absent // the journal then knows a set that does not finish
 	r.prepare(c, ask)
 	return &c.Change, nil
+}
+
+// showDiff adds the lines of @diff. Where they list the parts of one drift, a saved plan also allows
+// fewer: an earlier resource may take some of them over, as a package does from an upgrade.
+func (r *resource) showDiff(c *change, lines []string) {
+	if c.Action == model.NoAction || len(lines) == 0 {
+		return
+	}
+	work := &model.SharedWork{AlwaysKnown: true}
+	for _, line := range lines {
+		c.Show("", line)
+		work.Steps = append(work.Steps, line+" of "+r.id)
+	}
+	if len(c.Causes) == 1 && len(c.drift) == 1 && c.lost == "" && !r.sensitive {
+		c.Shared = work
+	}
 }
 
 // prepare adds a refresh to a change, and gives it the calls that make it.
