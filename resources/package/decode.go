@@ -247,14 +247,14 @@ func (r *resource) declare(b *model.Body) {
 	}
 }
 
-// pin reports a package whose upgrade the resource would undo in its next run, or that it holds.
+// pin reports the versions to which an upgrade may take a package. The resource would undo any other change.
 func (r *resource) pin(t target) {
 	switch {
 	case r.machine.Pin == nil:
 	case r.removes(), r.hold != nil && *r.hold, r.source != nil && r.downgrade:
 		r.machine.Pin(t.name, "")
-	case t.version != "":
-		r.machine.Pin(t.name, t.version)
+	default:
+		r.machine.Pin(t.name, cmp.Or(t.version, "*"))
 	}
 }
 

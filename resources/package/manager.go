@@ -77,7 +77,7 @@ type Options struct {
 
 	// Declares reports whether the manifest writes a file that names repositories. Without it, every file counts.
 	Declares func(path string) bool
-	// Pin is told each package that an upgrade of the system has to leave at a version or a pattern,
-	// and with "" each that it has to leave as it is. It may be nil.
+	// Pin is told each declared package with the version or pattern that an upgrade of the system
+	// has to keep: "*" for any, and "" for a package that has to stay as it is. It may be nil.
 	Pin func(name, version string)
 }

@@ -60,7 +60,7 @@ func (w *Walk) lookAt(ctx context.Context, n int) bool {
 		return false
 	case isUnready: // as while its server restarts
 		o.Notes = append(o.Notes, "it could not be checked at the end of the run: "+finding)
-	case w.Whole.Edition < 3:
+	case w.Whole.Edition < 3, w.Manifest.Resources[n].Type == "upgrade": // a later removal or a newer index brings new work, and undoes none
 		o.Notes = append(o.Notes, "at the end of the run it is no longer as declared: "+finding)
 	default:
 		o.Status, o.Ignored = model.Failed, w.Manifest.Resources[n].IgnoreFailure

@@ -8,7 +8,7 @@ find_installed() { dpkg-query -W -f '${db:Status-Status} ${Version}\n' -- "$1" 2
 # those of the machine follow. Nothing is held, so a killed run leaves no mark.
 write_pins() {
   printf '%s\n' "${SETTLE_PINS-}" | while IFS='=' read -r package pattern; do
-    [ -n "$package" ] || continue
+    if [ -z "$package" ] || [ "$pattern" = '*' ]; then continue; fi
     installed=$(find_installed "$package")
     fits "$installed" "$pattern" || pattern= # the package resource is due, and chooses the version
     apt-cache madison -- "$package" | awk -v name="${package%:*}" '$1 == name || index($1, name ":") == 1 { print $3 }' | while read -r version; do
@@ -27,29 +27,28 @@ run_apt() {
 
 simulate() { run_apt -s "$@" >"$work/simulation" 2>&1 || fail "$(find_error "$work/simulation")"; }
 
-# select_security prints the upgrades of the simulation for which a security suite has a newer version than the installed
-# one. The candidate itself may come from another suite, which has overtaken that version.
+# select_security PACKAGE… prints those for which a security suite has a newer version than the installed one.
+# The candidate itself may come from another suite, which has overtaken that version.
 select_security() {
-  awk '$1 == "Inst" && $3 ~ /^\[/ { print $2, substr($3, 2, length($3) - 2) }' "$work/simulation" >"$work/installed"
-  [ -s "$work/installed" ] || return 0
-  cut -d ' ' -f 1 "$work/installed" | xargs apt-cache policy -- >"$work/offers"
+  [ $# -gt 0 ] || return 0
+  apt-cache policy -- "$@" >"$work/offers"
   awk '
-    FILENAME ~ /installed$/ { installed[$1] = $2; next }
     FILENAME ~ /sources$/ {
       if (/^ *-?[0-9]+ /) source = $2 " " $3
       else if ($1 == "release" && tolower($0) ~ /[ ,][anl]=[^,]*-security(,|$)/) secure[source] = 1
       next
     }
     /^[^ ]/ { name = substr($0, 1, length($0) - 1) }
+    $1 == "Installed:" { installed = $2 }
     /^ (\*\*\*|   ) [^ ]/ { version = $1 == "***" ? $2 : $1; next }
-    secure[$2 " " $3] { print name, version, installed[name] }' "$work/installed" "$work/sources" "$work/offers" |
+    secure[$2 " " $3] { print name, version, installed }' "$work/sources" "$work/offers" |
     while read -r package version installed; do
       ! dpkg --compare-versions "$version" gt "$installed" || echo "$package"
-    done | sort -u
+    done | sort -u | paste -sd ' '
 }
 
 # prepare sets "request" to the arguments of apt-get, and leaves their simulation in a file.
-# shellcheck disable=SC2086 # request is a list of words
+# shellcheck disable=SC2086 # these are lists of words
 prepare() {
   write_pins >"$work/preferences"
   request='upgrade --with-new-pkgs'
@@ -58,7 +57,8 @@ prepare() {
   kept=$(awk '/^[^ ]/ { is = /kept back/; next } is { $1 = $1; print }' "$work/simulation" | paste -sd ' ')
   [ "$SETTLE_PROP_name" = security ] || return 0
   apt-cache policy >"$work/sources"
-  request="install --only-upgrade -- $(select_security)" kept=
+  upgrades=$(awk '$1 == "Inst" && $3 ~ /^\[/ { print $2 }' "$work/simulation")
+  request="install --only-upgrade -- $(select_security $upgrades)" kept=$(select_security $kept)
   simulate $request
 }
 
@@ -68,7 +68,7 @@ list_changes() {
     $1 == "Inst" { unpacked[$2] = 1; print ($3 ~ /^\[/ ? "~ " $2 " " bare($3) " -> " bare($4) : "+ " $2 " " bare($3)) }
     $1 == "Conf" && !unpacked[$2] { print "~ " $2 " (half-way) -> " bare($3) }
     $1 == "Remv" { print "- " $2 " " bare($3) }' "$work/simulation" | sort -k 2
-  [ -z "$kept" ] || echo "@note=apt keeps back $kept: they are held or phased, or need a removal"
+  [ -z "$kept" ] || echo "@note=apt keeps back $kept: they are held or phased, need a removal, or conflict with a package resource"
   [ "$SETTLE_PROP_name" = all ] || grep -qiE '[ ,][anl]=[^,]*-security(,|$)' "$work/sources" ||
     echo '@warning=the index has no security suite, so no update counts as a security update: add that repository, or upgrade all'
 }

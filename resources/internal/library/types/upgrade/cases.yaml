@@ -73,7 +73,7 @@
   resources: |
     - upgrade: [security: {}]
     - package: [t-pinned: {ensure: "1*"}]
-  shows: [t-fixed 1 -> 2, t-overtaken 1 -> 3]
+  shows: [t-fixed 1 -> 2, t-overtaken 1 -> 3, "apt keeps back t-held:"]
   rights: root
   waives: {edit: it reads no file of the project, secret: it has no secret, pruned: it creates no object}
   verify: |
@@ -85,25 +85,40 @@
       shows: [+ t-new 1, t-plain 1 -> 2, apt keeps back, a reboot is needed for t-fixed]
       verify: . ./versions; test "$(versions)" = 'fixed=2 held=1 new=1 overtaken=3 phased=1 pinned=1.1 plain=2 rival=1 victim=1'
     # An old index is updated, which is no change. A failed update is repeated.
-    - {do: touch -d yesterday /var/lib/apt/lists/partial, stable: true}
+    - {do: touch -d yesterday /var/lib/apt/lists/partial; settle plan --strict, stable: true}
     - do: |
         sh publish test t-plain 3; touch -d yesterday /var/lib/apt/lists/partial
-        mv /srv/test /srv/away; /share/settle apply; mv /srv/away /srv/test
-        /share/settle apply
+        mv /srv/test /srv/away; settle apply; mv /srv/away /srv/test
+        settle apply
       stable: true
       verify: . ./versions; versions | grep 'new=1 .*plain=3'
     - do: |
         sh publish test t-plain 4; apt-get update
         python3 -c 'import fcntl, subprocess
         lock = open("/var/lib/dpkg/lock-frontend", "w"); fcntl.lockf(lock, fcntl.LOCK_EX)
-        run = subprocess.Popen(["/share/settle", "apply", "-v"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        run = subprocess.Popen(["settle", "apply", "-v"], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         next(line for line in run.stdout if "waiting for another" in line)
         lock.close(); run.communicate(); exit(run.returncode)'
       stable: true
       verify: . ./versions; versions | grep plain=4
-    - do: "sed -i 's/all: {}/all: {removals: true, autoremove: true}/' settle.yaml"
+    # A saved plan allows that a package does a part of the upgrade, and no version that it has not shown.
+    - do: |
+        sed -i 's/t-pinned:/t-victim: {}, t-fixed: {ensure: latest}, &/' settle.yaml
+        sh publish test t-fixed 3; sh publish test t-overtaken 4; apt-get update; settle plan --out plan.json
+        sh publish test t-overtaken 5; apt-get update; settle apply --plan plan.json 2>&1 | grep 'no longer holds.*t-overtaken 3 -> 5'
+        sh publish test t-fixed 4; apt-get update; settle plan --out plan.json; settle apply --plan plan.json
+      stable: true
+    - do: |
+        sed -i 's/all: {}/all: {removals: true, autoremove: true}/' settle.yaml
+        settle apply 2>&1 | grep 'would remove t-victim, which the manifest declares'
+        sed -i 's/t-victim: {}, //' settle.yaml
       shows: ["- t-victim 1", "- t-new 1"]
-      verify: . ./versions; test "$(versions)" = 'fixed=2 held=1 overtaken=3 phased=1 pinned=1.1 plain=4 rival=2'
+      verify: . ./versions; test "$(versions)" = 'fixed=4 held=1 overtaken=5 phased=1 pinned=1.1 plain=4 rival=2'
+    # A removal comes after the upgrade, and leaves its dependencies to the next run.
+    - do: |
+        sh publish test t-app 1 'Depends: t-new'; apt-get update; apt-get -y install t-app
+        sed -i 's/t-pinned:/t-app: {ensure: absent}, &/' settle.yaml; settle apply
+      shows: ["- t-new 1"]
     - {do: sed -i s/all:/everything:/ settle.yaml, refused: all or security}
 
 - name: two upgrades

@@ -7,6 +7,7 @@ accepts() { fits "$2:$3-$4" "$1" || fits "$3-$4" "$1" || fits "$2:$3" "$1" || fi
 # list_excluded prints each version that a package resource would not accept.
 list_excluded() {
   printf '%s\n' "${SETTLE_PINS-}" | while IFS='=' read -r package pattern; do
+    [ "$pattern" != '*' ] || continue
     [ -n "$pattern" ] || { echo "$package" && continue; }
     dnf -C -q repoquery --qf '%{name} %{epoch} %{version} %{release}\n' "$package" >"$work/offers" 2>"$work/said" || fail "$(find_error "$work/said")"
     while read -r name epoch version release; do

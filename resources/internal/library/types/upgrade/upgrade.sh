@@ -33,6 +33,16 @@ report_reboot() {
   [ -z "$causes" ] || echo "@note=a reboot is needed for $causes"
 }
 
+# refuse_removals: a package resource would install its package again. dnf removes only the oldest of several kernels.
+refuse_removals() {
+  awk '
+    BEGIN { for (n = split(ENVIRON["SETTLE_PINS"], pins, "\n"); n; n--) if (sub(/=.+/, "", pins[n])) declared[pins[n]] = 1 }
+    $1 == "-" && declared[$2] && $2 !~ /^kernel(-|$)/ {
+      print "@refuse=it would remove " $2 ", which the manifest declares: drop that package, or set removals and autoremove to false"
+      print "@waits=package " $2 # its resource may mark it as wanted
+    }' "$work/changes"
+}
+
 case $SETTLE_PROP_provider in
 apt) tool=apt-get ;;
 dnf) tool=dnf ;;
@@ -50,6 +60,7 @@ get)
     /^@/ { print; next }
     { n++; print "@diff=" $0 }
     END { if (n) print "@drift=" n (n == 1 ? " package" : " packages") }' "$work/changes"
+  refuse_removals
   report_reboot
   ;;
 set) upgrade ;;
