@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
@@ -61,7 +62,8 @@ func listLosses(printed []string) (lost []string, err error) {
 		}
 		names[i] = filepath.Clean(name)
 	}
-	for _, name := range toSet(names) {
+	slices.SortFunc(names, func(a, b string) int { return strings.Compare(a+"/", b+"/") }) // a/b follows a, and not a-old
+	for _, name := range slices.Compact(names) {
 		_, err := os.Lstat(name)
 		if !errors.Is(err, fs.ErrNotExist) && (len(lost) == 0 || !disk.IsWithin(name, lost[len(lost)-1])) {
 			lost = append(lost, name)
