@@ -23,7 +23,9 @@ func (l *loaded) listCredentials() []string {
 		r := &l.entries.Resources[i]
 		names := append([]string{r.Name, r.Alias}, r.Tags...)
 		for _, c := range r.Objects {
-			names = append(names, c.Name)
+			if c.Role != model.RoleNeeds { // a line needs its text, which has no record
+				names = append(names, c.Name)
+			}
 		}
 		for _, name := range names {
 			if !strings.Contains(name, "://") {
