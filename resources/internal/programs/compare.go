@@ -54,7 +54,8 @@ func (r *resource) compareObject(ctx context.Context, ask model.Ask) (*kit.Chang
 		return nil, err
 	}
 	if !r.Absent {
-		for _, object := range have[saysObject] {
+		r.objects = have[saysObject]
+		for _, object := range r.objects {
 			r.declared.Store(object, r)
 		}
 	}
@@ -311,7 +312,7 @@ func (r *resource) converge(ctx context.Context, stage model.Stage, effect *mode
 		}
 	}
 	err := r.act(ctx, stage, effect, verb, c)
-	r.failed = err != nil && effect.Began
+	r.wasSet, r.failed = true, err != nil && effect.Began
 	if err != nil && c.Action != model.ActionCreate {
 		return err
 	}

@@ -42,6 +42,7 @@ type kind struct {
 	turn sync.Mutex // the system's programs often lock, and fail instead of waiting
 
 	declared sync.Map    // by each @object of a present resource: that *resource
+	created  sync.Map // has each @object of the leftovers that settle has created
 	needing  []*resource // the declared resources that need programs
 }
 
@@ -66,6 +67,8 @@ type resource struct {
 	id        string // "" for an object that has left the manifest
 
 	failed      bool     // an attempt of this run has begun to set it, and did not finish
+	wasSet      bool     // its program has been called to change it
+	objects     []string // its @object
 	spared      []string // in pruning: those of its @object that declared resources have too
 	heldSecrets []string // properties whose value had a secret after the last run
 }

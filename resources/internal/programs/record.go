@@ -95,10 +95,12 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 		c.Keep = "the identity of its type has changed"
 		return &c.Change, nil
 	}
-	have, passed, err := r.getUnshared(ctx, ask)
+	have, passed, err := r.getUnshared(ctx, ask, left)
 	c.Traces = passed
 	c.Notes = r.addNotes(nil, nil, have[saysNote]...)
 	switch {
+	case len(r.spared) > 0 && !left.IsStep && !left.Found && !have.isPresent(): // only a removal passes the record on
+		c.Keep = r.findUser(ask, left, state{saysObject: r.spared})
 	case err == nil && !have.isPresent() && len(have[saysRefuse]) == 0:
 	case err == nil && left.Found && r.isRespelled(have):
 	case !r.Prune || left.Found:
@@ -127,20 +129,38 @@ func (r *resource) isRespelled(have state) bool {
 
 // getUnshared asks get about a leftover. If declared resources have some of its @object too, it asks
 // again and tells the program to spare them. These resources then take over what settle has created.
-func (r *resource) getUnshared(ctx context.Context, ask model.Ask) (have state, passed []model.Trace, err error) {
+func (r *resource) getUnshared(ctx context.Context, ask model.Ask, left model.Leftover) (have state, passed []model.Trace, err error) {
 	r.spared = nil
 	have, err = r.get(ctx, ask)
 	for _, object := range have[saysObject] {
-		if declarer := r.findDeclarer(object); declarer != nil && have.isPresent() {
+		declarer := r.findDeclarer(object)
+		if declarer == nil || !have.isPresent() {
+			continue
+		}
+		r.spared = append(r.spared, object)
+		if left.Found {
+			continue
+		}
+		r.created.Store(object, true)
+		if declarer.mayInherit() {
 			trace := declarer.trace(model.NoAction)[0]
 			trace.How = model.TracePassed
-			r.spared, passed = append(r.spared, object), append(passed, trace)
+			passed = append(passed, trace)
 		}
 	}
 	if len(r.spared) > 0 {
 		have, err = r.get(ctx, ask)
 	}
 	return have, passed, err
+}
+
+// mayInherit reports whether an object can count as created. One that needed no set, and has a
+// part that no leftover had, is in part the work of someone else.
+func (r *resource) mayInherit() bool {
+	return r.wasSet || !slices.ContainsFunc(r.objects, func(object string) bool {
+		_, isCreated := r.created.Load(object)
+		return !isCreated
+	})
 }
 
 // findDeclarer returns the present resource that has printed an @object, or nil.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/program"
 )
 
 // No claim tells what the program of a type reads, so a later resource may undo its work unseen.
@@ -23,6 +24,25 @@ func (t *turn) countChange() {
 	if t.result.Status != model.Stable {
 		t.changes.Add(1)
 		t.seen[t.Index]++
+	}
+}
+
+// recallObjects checks the programs of earlier passes whose type has a leftover. The manifest was loaded
+// again since then, and the type has to know which objects are declared before it removes one.
+func (w *Walk) recallObjects(ctx context.Context) {
+	if !w.IsLast || len(w.Done) == 0 || w.opts.SkipGuards {
+		return
+	}
+	isLeft := map[string]bool{}
+	for _, l := range w.Leftovers {
+		isLeft[l.Kind] = true
+	}
+	for n := range w.Selected.Resources {
+		r := &w.Manifest.Resources[n]
+		o, isEarlier := w.Done[r.ID()]
+		if ctx.Err() == nil && isEarlier && !o.Blocks() && isLeft[program.KindOf(r.Type)] && schedule.RunsProgram(r) {
+			_, _ = w.check(ctx, n, &o) // the second look reports a difference
+		}
 	}
 }
 

@@ -80,6 +80,7 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 		cancel(fmt.Errorf("the run stopped: %w", stop))
 		ctx = stopped
 	}
+	w.recallObjects(ctx)
 	opts := w.opts.Options
 	opts.Act, opts.Watch = w.act, w.follow(ctx, opts.Watch)
 	plan := &model.Plan{Manifest: w.Manifest, Whole: w.Whole, Memory: w.opts.Memory, Run: w.opts.RunID, Done: w.Done, Later: w.ListLater()}
