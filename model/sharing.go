@@ -30,7 +30,7 @@ func (m *Manifest) ListNeeded(n int, isLacking func(on int) bool, chosen []strin
 		for _, e := range r.Upstream {
 			lacking[m.Resources[e.On].ID()] = isLacking(e.On)
 		}
-		isSpared = r.Sharing.spare(lacking, chosen)
+		isSpared = r.Sharing.spare(lacking, m.listFulfilled(n, isLacking), chosen)
 	}
 	for _, e := range edges {
 		if e.By > ByNotify || !isSpared(&m.Resources[e.On]) { // an implied edge says what the resource itself needs
@@ -38,6 +38,19 @@ func (m *Manifest) ListNeeded(n int, isLacking func(on int) bool, chosen []strin
 		}
 	}
 	return needed
+}
+
+// listFulfilled returns the ids of the resources that are not lacking, and are upstream of resource n directly or through such resources.
+func (m *Manifest) listFulfilled(n int, isLacking func(on int) bool) map[string]bool {
+	ids, seen := map[string]bool{}, map[int]bool{}
+	for open := []int{n}; len(open) > 0; open = open[1:] {
+		for _, e := range m.Resources[open[0]].Upstream {
+			if !seen[e.On] && !isLacking(e.On) {
+				seen[e.On], ids[m.Resources[e.On].ID()], open = true, true, append(open, e.On)
+			}
+		}
+	}
+	return ids
 }
 
 // withoutSparing returns the sharing for a partial run, in which the other declarations may not be selected. s may be nil.
@@ -51,7 +64,7 @@ func (s *Sharing) withoutSparing() *Sharing {
 }
 
 // spare returns a function that reports whether the resource can do without an upstream one. lacking has the ids of them all.
-func (s *Sharing) spare(lacking map[string]bool, chosen []string) func(*Resource) bool {
+func (s *Sharing) spare(lacking, fulfilled map[string]bool, chosen []string) func(*Resource) bool {
 	held := map[string]bool{} // instances
 	for _, way := range s.Ways {
 		for _, id := range way {
@@ -61,10 +74,7 @@ func (s *Sharing) spare(lacking map[string]bool, chosen []string) func(*Resource
 	isHeld := func(way []string) bool { return slices.ContainsFunc(way, func(id string) bool { return held[id] }) }
 	isOpen := func(way []string) bool { return !isHeld(way) }
 	// A resource that is not upstream runs later, and may still be skipped.
-	mayFail := func(on string) bool {
-		isLacking, isUpstream := lacking[on]
-		return isLacking || !isUpstream
-	}
+	mayFail := func(on string) bool { return !fulfilled[on] }
 	hasOpenWay := slices.ContainsFunc(s.Sure, func(awaited []string) bool { return !slices.ContainsFunc(awaited, mayFail) })
 	spared := map[string]bool{} // requirements
 	for _, ofHeld := range []bool{true, false} {
