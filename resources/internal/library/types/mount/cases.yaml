@@ -22,7 +22,7 @@
   then:
     - {do: "mount -o remount,exec /mnt/fast", shows: [it is mounted without noexec]}
     - {do: "mount -o remount,ro /mnt/fast", shows: [it is mounted without rw]}
-    - {do: "sed -i 's,/srv/one 50%,/srv/tow,' settle.yaml; /share/settle apply && exit 1; test -e /mnt/it*/name; sed -i 's,/srv/tow,/srv/one 50%,' settle.yaml; /share/settle apply", stable: true}
+    - {do: "sed -i 's,/srv/one 50%,/srv/tow,' settle.yaml; settle apply && exit 1; test -e /mnt/it*/name; sed -i 's,/srv/tow,/srv/one 50%,' settle.yaml; settle apply", stable: true}
     - do: sed -i 's,/srv/one 50%,/srv/two,; s/size=1m,noexec/size=2m/' settle.yaml
       shows: [source /srv/one 50% → /srv/two]
       verify: |
@@ -30,7 +30,7 @@
         findmnt -no OPTIONS /mnt/fast | grep size=2048k | grep -v noexec
     - do: |
         sed -i '/- file/d; s/size=2m/ensure: absent/; s/options: "\(ensure: absent\)"/\1/' settle.yaml
-        (cd /mnt/fast; ! /share/settle apply '@DIR@/settle.yaml') && grep /mnt/fast /etc/fstab
+        (cd /mnt/fast; ! settle apply '@DIR@/settle.yaml') && grep /mnt/fast /etc/fstab
       verify: "! findmnt /mnt/fast && ! grep /mnt/fast /etc/fstab"
   pruned: |
     test "$(cat /etc/fstab | xargs)" = '# ours proc /proc proc defaults 0 0'
@@ -53,7 +53,7 @@
     - do: |
         refuses() {
           echo "{edition: $1, resources: [mount: [$2]]}" >wrong.yaml
-          /share/settle apply --no-state wrong.yaml >output 2>&1 && exit 1
+          settle apply --no-state wrong.yaml >output 2>&1 && exit 1
           tr -s ' \n' ' ' <output | grep "$3"; ! grep dmesg output && ! grep /srv/disk /etc/fstab
         }
         refuses 2 '/srv/disk: {source: /dev/disk9, fstype: ext4}' 'of type tmpfs, not ext4'
@@ -68,7 +68,7 @@
     - do: |
         echo '    - /srv/hand: {source: tmpfs, fstype: tmpfs}' >>settle.yaml
         echo '    - /srv/view: {source: /srv/hand/cache, options: bind}' >>settle.yaml
-        /share/settle apply 2>&1 | tr -s ' \n' ' ' | grep 'and the mount at /srv/hand/cache'
+        settle apply 2>&1 | tr -s ' \n' ' ' | grep 'and the mount at /srv/hand/cache'
       stable: true
       verify: |
         test "$(stat -c %a /srv/hand/cache) $(grep -o '/srv/hand[/a-z]*' /etc/fstab | xargs)" = '700 /srv/hand /srv/hand/cache /srv/hand/cache'
@@ -78,7 +78,7 @@
       shows: [it is mounted]
       verify: grep /srv/view /etc/fstab && findmnt /srv/once && ! findmnt /srv/view && ! grep /srv/once /etc/fstab
     - resources: "- mount: [/srv/hand/cache: {ensure: absent}, /srv/view: {source: /srv/hand/www, options: bind}]"
-      do: mkdir /srv/hand/www; /share/settle apply --prune
+      do: mkdir /srv/hand/www; settle apply --prune
       stable: true
       verify: grep ' /srv/hand ' /etc/fstab && ! grep ' /srv/hand/cache' /etc/fstab
   pruned: "! findmnt /srv/once && ! grep -e /srv/hand -e /srv/view /etc/fstab"

@@ -24,12 +24,12 @@
     - do: sed -i 's/syncookies = 0/syncookies = 1/' /etc/sysctl.d/99-settle-*
     - do: |
         echo 'net/ipv4/tcp_syncookies=1' >/etc/sysctl.d/99-zz.conf
-        /share/settle plan | tr -s ' \n' ' ' | grep '/etc/sysctl.d/99-zz.conf comes later at boot'
+        settle plan | tr -s ' \n' ' ' | grep '/etc/sysctl.d/99-zz.conf comes later at boot'
         rm /etc/sysctl.d/99-zz.conf
       stable: true
     - do: |
-        sed -i 's/value: 25/value: many/' settle.yaml; /share/settle apply && exit 1
-        grep '= 25' /etc/sysctl.d/50-own.conf; sed -i 's/value: many/value: 25/' settle.yaml; /share/settle apply
+        sed -i 's/value: 25/value: many/' settle.yaml; settle apply && exit 1
+        grep '= 25' /etc/sysctl.d/50-own.conf; sed -i 's/value: many/value: 25/' settle.yaml; settle apply
       stable: true
     - {do: "sed -i 's/, optional: true//' settle.yaml", refused: the kernel has no setting net.module.missing}
     - do: "sed -i 's/missing: {value: 1}/missing: {ensure: absent}/' settle.yaml"
@@ -62,7 +62,7 @@
         grep '^# .* the kernel shows 8192 [0-9]' /etc/sysctl.d/99-settle-net.ipv4.tcp_wmem.conf
     - {do: sysctl -q net.ipv4.conf.lo.arp_ignore=0, shows: [the kernel has 0 for net.ipv4.conf.lo.arp_ignore]}
     - do: |
-        says() { echo "{edition: 3, resources: [sysctl: [$1]]}" >other.yaml; /share/settle plan --no-state other.yaml 2>&1 | tr -s ' \n' ' ' | grep "$2"; }
+        says() { echo "{edition: 3, resources: [sysctl: [$1]]}" >other.yaml; settle plan --no-state other.yaml 2>&1 | tr -s ' \n' ' ' | grep "$2"; }
         says 'net.ipv4.tcp_sack: {value: 1, file: /etc/sysctl.d/60-tuning}' 'end its name with .conf'
         echo net.ipv4.ip_forward=1 >/etc/sysctl.d/99-zz.conf
         says 'net.ipv4.conf.lo.forwarding: {value: 0}' 'an effect of net.ipv4.ip_forward'
