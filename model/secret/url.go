@@ -14,6 +14,11 @@ const beforeCredentials, afterCredentials = "://", "@"
 // credentialsForm matches a user with a password. Over HTTP it also matches a user alone, which may be a token.
 var credentialsForm = model.Pattern(`(?i)(https?)://[^\s/?#"<>]+@|://[^\s/?#"<>:]*:[^\s/?#"<>]+@`)
 
+// beforePassword is the delimiter of a password in the query, where databases take it.
+const beforePassword = "password="
+
+var queryForm = model.Pattern(`(://[^\s"<>]*?[?&;]` + beforePassword + `)([^\s&;#"<>]+)`)
+
 // ListCredentials returns the credentials of the URLs in a text, as values for New.
 func ListCredentials(text string) (values []string) {
 	if !strings.Contains(text, beforeCredentials) {
@@ -21,6 +26,9 @@ func ListCredentials(text string) (values []string) {
 	}
 	for _, match := range credentialsForm().FindAllString(text, -1) {
 		values = append(values, match[strings.Index(match, beforeCredentials):])
+	}
+	for _, match := range queryForm().FindAllStringSubmatch(text, -1) {
+		values = append(values, beforePassword+match[2])
 	}
 	return values
 }
@@ -30,7 +38,8 @@ func HideCredentials(text string) string {
 	if !strings.Contains(text, beforeCredentials) {
 		return text
 	}
-	return credentialsForm().ReplaceAllString(text, "${1}"+beforeCredentials+replacement+afterCredentials)
+	text = credentialsForm().ReplaceAllString(text, "${1}"+beforeCredentials+replacement+afterCredentials)
+	return queryForm().ReplaceAllString(text, "${1}"+replacement)
 }
 
 // ListTokens returns the parts of some credentials that are unlikely to be an ordinary word or name,
@@ -38,6 +47,9 @@ func HideCredentials(text string) string {
 func ListTokens(credentials string) (tokens []string) {
 	shortest := []int{20, 10} // of a user, and of a password
 	user, password, _ := strings.Cut(strings.TrimSuffix(strings.TrimPrefix(credentials, beforeCredentials), afterCredentials), ":")
+	if rest, isInQuery := strings.CutPrefix(credentials, beforePassword); isInQuery {
+		user, password = "", rest
+	}
 	for i, text := range []string{user, password} {
 		plain := decodeURL(text)
 		if len(plain) >= shortest[i] && strings.ContainsAny(plain, "0123456789") {
@@ -49,8 +61,11 @@ func ListTokens(credentials string) (tokens []string) {
 
 // narrow returns the part of a match in a text that is replaced.
 func narrow(text []byte, from, to int) (int, int) {
-	if match := text[max(from, 0):to]; bytes.HasPrefix(match, []byte(beforeCredentials)) && bytes.HasSuffix(match, []byte(afterCredentials)) {
+	switch match := text[max(from, 0):to]; {
+	case bytes.HasPrefix(match, []byte(beforeCredentials)) && bytes.HasSuffix(match, []byte(afterCredentials)):
 		return from + len(beforeCredentials), to - len(afterCredentials)
+	case len(match) > len(beforePassword) && bytes.HasPrefix(match, []byte(beforePassword)):
+		return from + len(beforePassword), to
 	}
 	return from, to
 }

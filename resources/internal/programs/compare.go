@@ -47,7 +47,8 @@ func (r *resource) compare(ctx context.Context, ask model.Ask) (*kit.Change, err
 func (r *resource) compareObject(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 	have, err := r.get(ctx, ask)
 	r.heldSecrets = strings.Fields(ask.LastState)
-	if _, isUnready := errors.AsType[model.UnreadyError](err); isUnready && ask.Preview && !r.Absent {
+	plansObject := ask.Preview && !r.Absent
+	if _, isUnready := errors.AsType[model.UnreadyError](err); isUnready && plansObject {
 		return r.showDeclared(), err
 	}
 	if err != nil {
@@ -60,12 +61,17 @@ func (r *resource) compareObject(ctx context.Context, ask model.Ask) (*kit.Chang
 		}
 	}
 	c, err := r.findChange(have)
-	if len(have[saysWaits]) > 0 && ask.Preview && !r.Absent && !have.isPresent() {
+	if len(have[saysWaits]) > 0 && plansObject && !have.isPresent() {
 		return r.showDeclared(), err
 	}
 	if err != nil {
 		return nil, err
 	}
+	return r.complete(c, have, ask)
+}
+
+// complete adds to a change what get has said beside the values, and what earlier runs have left.
+func (r *resource) complete(c *change, have state, ask model.Ask) (*kit.Change, error) {
 	c.LastState, c.Notes = r.listSecrets(), r.addNotes(nil, nil, have[saysNote]...)
 	if r.recordsCredentials() && !r.Absent && r.hasCredentials() {
 		c.Notes = append(c.Notes, "the state keeps the credentials of its URL for pruning; edition 3 does not")
@@ -203,7 +209,7 @@ func (r *resource) showDifference(c *change, p program.Property, current, want [
 		c.Differs(p.Name, "", "")
 	case current == nil && c.Action != model.ActionCreate && p.Type != value.List: // the program has judged it
 		c.Differs(p.Name, "", "")
-	case from == to && strings.Contains(to, "@"): // only the credentials differ
+	case from == to && strings.Contains(to, "://"): // only the credentials differ
 		c.Differs(p.Name, "", "")
 	case isShort(from) && isShort(to):
 		c.Differs(p.Name, from, to)
