@@ -71,10 +71,10 @@ func (l *layout) declareList(depth int) (list []*declared) {
 func (l *layout) declare(depth int) *declared {
 	l.count++
 	name := fmt.Sprint("n", l.count)
-	switch kind := l.IntN(6 - depth*2); {
-	case kind == 0:
+	switch l.IntN(6 - depth*2) {
+	case 0:
 		return &declared{ref: "exec#" + name, fails: true, body: []string{`command: "false"`}}
-	case kind == 1:
+	case 1:
 		return &declared{ref: "exec#" + name, file: name, body: []string{"command: touch DIR/" + name}}
 	}
 	d := &declared{ref: name + "#main", parts: l.declareList(depth + 1)}
@@ -107,6 +107,7 @@ func listWanted(list []*declared) (files []string) {
 
 // apply returns the files that an apply writes.
 func (l *layout) apply(t *testing.T, manifest string) (written []string) {
+	t.Helper()
 	dir, out := t.TempDir(), t.TempDir()
 	files := map[string]string{"settle.yaml": manifest}
 	for name, text := range l.types {

@@ -80,7 +80,7 @@ func (r *resource) findBackupObstacle(lost []string) (obstacle string) {
 	var bytes, entries int64
 	count := func(_ string, d fs.DirEntry, err error) error {
 		if err != nil {
-			return nil // a plan may lack the rights of the apply, whose backup reports the error
+			return nil //nolint:nilerr // a plan may lack the rights of the apply, whose backup reports the error
 		}
 		if info, err := d.Info(); err == nil && info.Mode().IsRegular() {
 			bytes += info.Size()
