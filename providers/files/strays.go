@@ -58,7 +58,7 @@ func (p *parent) judge(ctx context.Context, name string, s *disk.StraySearch) er
 		return nil
 	}
 	if isStray {
-		found := disk.Stray{Path: p.join(name), Kind: kind(&st), Mode: uint32(st.Mode) & permissions, Names: int(st.Nlink), Inode: st.Ino}
+		found := disk.Stray{Path: p.join(name), Kind: kind(&st), Mode: uint32(st.Mode) & permissions, Names: int(st.Nlink), Inode: st.Ino} //nolint:unconvert // the fields are narrower on macOS
 		found.Give = func() error { return p.give(name, found, s) }
 		err = s.Visit(found)
 	}
@@ -73,7 +73,7 @@ func findNewMode(st *unix.Stat_t, s *disk.StraySearch) *uint32 {
 	if s.Mode == nil || kind(st) != disk.Regular && kind(st) != disk.Directory {
 		return nil
 	}
-	have := uint32(st.Mode) & permissions
+	have := uint32(st.Mode) & permissions //nolint:unconvert // the field is narrower on macOS
 	if want := s.Mode(have, kind(st)); want != have {
 		return new(want)
 	}

@@ -177,6 +177,12 @@ func (t *treeAttribute) find(ctx context.Context, search disk.StraySearch) (stra
 		return nil
 	}
 	err := t.dir.w.Disk.FindStrays(ctx, t.dir.path, search)
+	found.finish(linked)
+	return found, err
+}
+
+// finish adds the files that have several names, and sorts the lists.
+func (found *strays) finish(linked map[uint64][]disk.Stray) {
 	for inode, names := range linked {
 		list := &found.shared
 		if len(names) == names[0].Names {
@@ -191,7 +197,6 @@ func (t *treeAttribute) find(ctx context.Context, search disk.StraySearch) (stra
 	slices.Sort(found.checkouts)
 	slices.Sort(found.tracked)
 	slices.Sort(found.exposed)
-	return found, err
 }
 
 // isDeclared reports whether another resource decides the attributes of an entry. Edits keep them,

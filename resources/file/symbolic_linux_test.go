@@ -118,8 +118,10 @@ func TestModesOfTrees(t *testing.T) {
     - d: {path: t/d, ensure: directory, mode: go=, recurse_mode: true}`,
 			"", "s 755 s/a 644 s/b 644 s/d 755 s/d/c 644 s/run 755 t 770 t/a 660 t/b 764 t/d 700 t/d/c 660 t/d/own 600 t/run 770",
 		},
-		{"new content", "echo old >t/a; chmod 600 t/a", "- file: [a: {path: t/a, content: new, mode: u+x}, b: {path: t/b, content: new, mode: u+x, sensitive: true}]",
-			"content differs, mode 0600 → 0700", "t 755 t/a 700 t/b 700 t/d 755"},
+		{
+			"new content", "echo old >t/a; chmod 600 t/a", "- file: [a: {path: t/a, content: new, mode: u+x}, b: {path: t/b, content: new, mode: u+x, sensitive: true}]",
+			"content differs, mode 0600 → 0700", "t 755 t/a 700 t/b 700 t/d 755",
+		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dir := t.TempDir()

@@ -42,7 +42,7 @@ type kind struct {
 	turn sync.Mutex // the system's programs often lock, and fail instead of waiting
 
 	declared sync.Map    // by each @object of a present resource: that *resource
-	created  sync.Map // has each @object of the leftovers that settle has created
+	created  sync.Map    // has each @object of the leftovers that settle has created
 	needing  []*resource // the declared resources that need programs
 }
 

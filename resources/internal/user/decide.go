@@ -85,7 +85,7 @@ func (c *comparison) spareIDs() (flags []string) {
 }
 
 func (c *comparison) modify() error {
-	if c.table.ShadowErr != nil && (c.password != "" || c.locked != nil || c.ageing != ageing{}) {
+	if c.table.ShadowErr != nil && c.needsShadow() {
 		return c.table.ShadowErr
 	}
 	c.compareFields()
@@ -119,6 +119,10 @@ func (c *comparison) modify() error {
 		return err
 	}
 	return c.refuseBusy("change the uid or home of")
+}
+
+func (c *comparison) needsShadow() bool {
+	return c.password != "" || c.locked != nil || c.ageing != ageing{}
 }
 
 func (c *comparison) runUsermod() {

@@ -152,6 +152,10 @@ func (c *comparison) compareHome(home string) error {
 	case s.home.Kind != disk.Directory && c.keyPair != "":
 		return fmt.Errorf("ssh_key_pair needs a home, and %s is %s: set home, or create_home: true", home, s.home.Kind)
 	}
+	return c.compareSSH(home, s)
+}
+
+func (c *comparison) compareSSH(home string, s keyState) error {
 	if c.managesKeys(s) {
 		c.compareKeys(path.Join(home, keyDirectory), s)
 	}

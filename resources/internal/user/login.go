@@ -57,15 +57,21 @@ func (c *comparison) compareLogin() bool {
 	case newHash || lock == hasLock: // chpasswd sets the lock too
 	case lock:
 		c.flags = append(c.flags, "--lock")
-	case hash == "" || hash == noPassword: // --unlock would leave an empty password
-		c.flags = append(c.flags, "--password", noPassword)
 	default:
-		c.flags = append(c.flags, "--unlock")
-		for range len(c.have.Password) - len(hash) - 1 { // Red Hat's passwd -l writes two signs, and each call removes one
-			c.Run("usermod", "--unlock", c.name)
-		}
+		c.unlock(hash)
 	}
 	return newHash
+}
+
+func (c *comparison) unlock(hash string) {
+	if hash == "" || hash == noPassword { // --unlock would leave an empty password
+		c.flags = append(c.flags, "--password", noPassword)
+		return
+	}
+	c.flags = append(c.flags, "--unlock")
+	for range len(c.have.Password) - len(hash) - 1 { // Red Hat's passwd -l writes two signs, and each call removes one
+		c.Run("usermod", "--unlock", c.name)
+	}
 }
 
 // setPassword returns the program that sets the hash. Every user can read a command line.
