@@ -62,6 +62,16 @@
         refuses 3 '/srv/disk2: {source: /srv/none, options: bind, mounted: false}' '/srv/none does not exist'
         umount /srv/disk
       stable: true
+    - do: |
+        says() { echo "{edition: 3, resources: [mount: [$1]]}" >other.yaml; settle plan --no-state other.yaml 2>&1 | tr -s ' \n' ' ' | grep "$2"; }
+        says '/srv/disk: {source: /srv/hand, options: "bind, ro"}' 'ignores the option " ro"'
+        says '/: {ensure: absent}' 'cannot be unmounted'
+        touch /srv/disk/swap; ln -s swap /srv/disk/link; cp /etc/fstab fstab
+        printf '%s\n' '/srv/disk/link none swap sw' 'tmpfs /srv/disk tmpfs defaults' >>/etc/fstab
+        says '/srv/disk/swap: {fstype: swap, ensure: absent}' 'has this swap space as /srv/disk/link'
+        says '/srv/disk: {source: tmpfs, fstype: tmpfs}' 'hides the files'
+        cp fstab /etc/fstab
+      stable: true
     - do: sed -i 's/noatime,size=1m,mode=0777/mode=0700/' settle.yaml
       verify: test "$(stat -c %a /srv/hand/cache)" = 700 && ! findmnt -no OPTIONS /srv/hand/cache | grep -e noatime -e size=1024k
     - {do: "mount -o remount,noexec /srv/hand/cache", shows: [it is mounted with noexec]}

@@ -102,12 +102,12 @@ list_differences() {
 
 print_live_drift() {
   case $state in
-  unmounted) echo '@drift=it is not mounted' && return ;;
+  unmounted) echo '@drift=it is not mounted' && warn_of_hiding && return ;;
   hidden) echo '@drift=a later mount above it hides it' && return ;;
   idle) return 0 ;;
   esac
   if ! is_mounted_from_source; then
-    [ "$entries" != 0 ] && ! is_same_source || printf '@drift=%s is mounted there\n' "$live_source"
+    [ "$entries" != 0 ] && ! is_same_source || printf '@drift=%s is mounted there, and has to be unmounted\n' "$live_source"
     return
   fi
   ! is_swap || return 0
@@ -129,9 +129,30 @@ print_live_drift() {
 
 repairs_all() { [ "$edition" -ge 3 ] || [ "$in_fstab" = false ] || [ "$entries" = 0 ]; }
 
+# caution TEXT: a warning. Before edition 3 it is a note, which does not fail --strict.
+caution() { if [ "$edition" -ge 3 ]; then printf '@warning=%s\n' "$1"; else printf '@note=%s\n' "$1"; fi; }
+
 warn_of_hiding() {
   [ "$manages_mount" = true ] && [ -d "$point" ] && [ -n "$(ls -A "$point")" ] || return 0
-  printf '@warning=the mount hides the files that are in %s now%s\n' "$point" "${covered:+, and the mount at $covered. A declared mount is made again on top}"
+  text="the mount hides the files that are in $point now${covered:+, and the mount at $covered. A declared mount is made again on top}"
+  if [ "$entries" = 0 ]; then printf '@warning=%s\n' "$text"; else caution "$text"; fi
+}
+
+# check_bind_options: the kernel accepts any word for a bind mount, so a misspelt ro would leave it writable.
+check_bind_options() {
+  is_bind || return 0
+  parse "$options"
+  for option in $specific; do
+    case $option in *shared | *private | *slave | *unbindable | *=recursive | norelatime | nostrictatime) continue ;; esac
+    caution "a bind mount ignores the option \"${option%%=*}\": correct it, or leave it out"
+  done
+}
+
+# check_swap_name: installers write UUID=… for the device that a manifest may name by its path.
+check_swap_name() {
+  is_swap && [ "$in_fstab:$entries" = true:0 ] || return 0
+  other=$(findmnt --fstab -n -f -o SOURCE -t swap -S "$target" 2>/dev/null) || return 0
+  caution "/etc/fstab has this swap space as $other, and that entry stays: use it as the name"
 }
 
 exists() {
@@ -142,8 +163,10 @@ exists() {
 }
 
 get_absent() {
+  check_swap_name
   exists || { echo ensure=absent && return; }
   echo ensure=present
+  [ "$target:$SETTLE_PROP_mounted" != /:true ] || echo '@refuse=the root file system cannot be unmounted'
   if [ -z "$source" ]; then
     return
   elif [ "$in_fstab" = false ]; then
@@ -155,6 +178,8 @@ get_absent() {
 
 get() {
   check_fstype
+  check_bind_options
+  check_swap_name
   # What is mounted as its entry says has been checked before.
   [ "$manages_mount:$stored_source:$stored_options" = "true:$source:$options" ] || check_boot
   if ! exists; then
