@@ -60,6 +60,14 @@
       verify: |
         cd /proc/sys/net/ipv4/conf; test "$(cat all/arp_ignore lo/arp_ignore default/arp_ignore | xargs)" = '1 1 2'
         grep '^# .* the kernel shows 8192 [0-9]' /etc/sysctl.d/99-settle-net.ipv4.tcp_wmem.conf
+    - do: |
+        echo '{edition: 3, resources: [sysctl: [net.ipv4.conf.*.accept_redirects: {value: 0}, net.ipv4.ip_forward: {value: 0}]]}' >other.yaml
+        sysctl -q net.ipv4.ip_forward=1; settle apply --no-state other.yaml
+        rm /etc/sysctl.d/99-settle-*redirects.conf /etc/sysctl.d/99-settle-*forward.conf
+        echo net.ipv4.tcp_keepalive_time=600 >>/etc/sysctl.conf; ln -sf ../sysctl.conf /etc/sysctl.d/99-sysctl.conf
+        echo 'resources: [sysctl: [net.ipv4.tcp_keepalive_time: {value: 300, file: /etc/sysctl.d/99-sysctl.conf}]]' >other.yaml
+        settle apply --no-state --strict other.yaml
+      stable: true
     - {do: sysctl -q net.ipv4.conf.lo.arp_ignore=0, shows: [the kernel has 0 for net.ipv4.conf.lo.arp_ignore]}
     - do: |
         says() { echo "{edition: 3, resources: [sysctl: [$1]]}" >other.yaml; settle plan --no-state other.yaml 2>&1 | tr -s ' \n' ' ' | grep "$2"; }

@@ -55,6 +55,8 @@ find_files() {
   done
   case ${file%/*}:${file##*/} in *:.*) ;; /etc/sysctl.d:*.conf | /run/sysctl.d:*.conf | /usr/local/lib/sysctl.d:*.conf | /usr/lib/sysctl.d:*.conf | /lib/sysctl.d:*.conf) own=$file ;; esac
   [ "$file" != /etc/sysctl.conf ] || [ -z "$own" ] || own=$file
+  # Under the name of a link, the declared file would come later than itself.
+  [ "$own" = /etc/sysctl.conf ] || [ ! "$own" -ef /etc/sysctl.conf ] || return 0
   [ ! -r /etc/sysctl.conf ] || files=$files/etc/sysctl.conf$IFS
 }
 

@@ -26,5 +26,5 @@ after:
   - '${var.name matches "^net.*(accept_redirects|accept_source_route|log_martians|rp_filter|icmp_echo_ignore|icmp_ignore_bogus)" || var.file startsWith "/etc/ufw/" ? "ufw" : ""}'
   - '${var.file startsWith "/etc/ufw/" ? "package#ufw" : ""}'
   # The kernel copies these switches to every interface.
-  - '${var.name matches "^net.ipv4.conf.(.*.forwarding|all.accept_redirects)$" ? "sysctl#net.ipv4.ip_forward" : ""}'
+  - '${var.name matches "^net.ipv4.conf.(.*.forwarding|(all|[*]).accept_redirects)$" ? "sysctl#net.ipv4.ip_forward" : ""}'
   - '${var.name matches "^net.ipv[46].conf..*.(forwarding|disable_ipv6)$" && !(var.name matches "conf.all[./]") ? regexReplace(var.name, "^net.(ipv.).conf..*[./]", "sysctl#net.$1.conf.all.") : ""}'
