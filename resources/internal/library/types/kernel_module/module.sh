@@ -42,11 +42,31 @@ check_module() {
   fi
 }
 
+# list_dependents MODULE: prints the module, and the loaded ones that cannot do without it.
+list_dependents() {
+  echo "$1"
+  for holder in "/sys/module/$1/holders"/*; do
+    [ ! -e "$holder" ] || list_dependents "${holder##*/}"
+  done
+}
+
 # check_unload: the kernel lets the driver of an interface go while it is in use.
 check_unload() {
-  for interface in /sys/class/net/*; do
-    [ "$interface/device/driver/module" -ef "/sys/module/$module" ] || continue
-    [ $(($(cat "$interface/flags") & 1)) = 0 ] || printf '@refuse=%s drives the network interface %s: take that down first\n' "$module" "${interface##*/}"
+  for dependent in $(list_dependents "$module"); do
+    for interface in /sys/class/net/*; do
+      [ "$interface/device/driver/module" -ef "/sys/module/$dependent" ] || continue
+      [ $(($(cat "$interface/flags") & 1)) = 0 ] || printf '@refuse=%s drives the network interface %s: take that down first\n' "$module" "${interface##*/}"
+    done
+  done
+}
+
+# check_fstab: without vfat, for example, a boot fails at /boot/efi and ends in emergency mode.
+check_fstab() {
+  [ -r /etc/fstab ] || return 0
+  for dependent in $(list_dependents "$module"); do
+    awk -v fstype="$dependent" -v module="$module" '$1 !~ /^#/ && $3 == fstype && $4 !~ /(^|,)no(fail|auto)(,|$)/ {
+      print "@refuse=a boot needs " module " to mount " $2 ": remove that entry from /etc/fstab, or add nofail to its options"
+    }' /etc/fstab
   done
 }
 
@@ -63,12 +83,13 @@ get_loaded() {
   is_loaded || differences="$differences$IFS@drift=it is not loaded"
   # The object is what settle adds, so that pruning removes its files also from a module that was loaded before.
   ensure=present
-  case $differences in *@drift=* | *"${IFS}options="*) has_files || ensure=absent ;; esac
+  case $IFS$differences in *@drift=* | *"${IFS}options="*) has_files || ensure=absent ;; esac
   printf '%s\n' "ensure=$ensure" "$differences"
 }
 
 get_blocked() {
   ! is_built_in || printf '@refuse=%s is part of the kernel, and cannot be blocked\n' "$module"
+  check_fstab
   answer=$(configuration block)
   if [ -z "$answer" ] || has_files; then echo ensure=present; else echo ensure=absent; fi
   printf '%s\n' @same=options "$answer"
