@@ -185,6 +185,9 @@ func (l *Ledger) describe(r *model.Resource, trace model.Trace) model.Creation {
 func (l *Ledger) follow(r *model.Resource, trace model.Trace) (next, last *model.Creation) {
 	c := l.describe(r, trace)
 	last = l.records[c.Key()]
+	if r.Removal && trace.How == model.TraceCreated {
+		r = l.findHeir(r, trace.Object)
+	}
 	if trace.How == model.TraceChanged && l.isRespelled(c.Key()) {
 		trace.How = model.TraceCreated
 	}
@@ -201,6 +204,17 @@ func (l *Ledger) follow(r *model.Resource, trace model.Trace) (next, last *model
 		c.Found = last.Found
 	}
 	return l.ownedBy(c, r, l.walked), last
+}
+
+// findHeir returns the resource that declares an object which a removal hands over, or else the removal.
+func (l *Ledger) findHeir(removal *model.Resource, o model.Object) *model.Resource {
+	for i := range l.walked.Resources {
+		r := &l.walked.Resources[i]
+		if slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Object == o && c.Role == model.RoleOwns }) {
+			return r
+		}
+	}
+	return removal
 }
 
 // isRespelled reports whether settle has created an object that has a record only under another path.

@@ -178,6 +178,8 @@ func describeDetail(l *prune.Leftover) string {
 		return l.Part
 	case path.Base(l.Name) == path.Base(ref.Name) || model.IsPiece(l.Part):
 		return "former"
+	case !path.IsAbs(l.Name): // such as a rule for 10.0.0.0/8
+		return l.Name
 	}
 	return path.Base(l.Name)
 }
