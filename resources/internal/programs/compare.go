@@ -57,7 +57,7 @@ func (r *resource) compareObject(ctx context.Context, ask model.Ask) (*kit.Chang
 	if !r.Absent {
 		r.objects = have[saysObject]
 		for _, object := range r.objects {
-			r.declared.Store(object, r)
+			r.declared.LoadOrStore(object, r)
 		}
 	}
 	c, err := r.findChange(have)
@@ -65,6 +65,9 @@ func (r *resource) compareObject(ctx context.Context, ask model.Ask) (*kit.Chang
 		return r.showDeclared(), err
 	}
 	if err != nil {
+		return nil, err
+	}
+	if err := r.findContradiction(c, have); err != nil {
 		return nil, err
 	}
 	return r.complete(c, have, ask)
@@ -104,6 +107,26 @@ func (r *resource) showDiff(c *change, lines []string) {
 	if len(c.Causes) == 1 && len(c.drift) == 1 && c.lost == "" && !r.sensitive {
 		c.Shared = work
 	}
+}
+
+// findContradiction returns an error if an earlier resource wants one of the @object otherwise. The two
+// would undo each other in every run. Before edition 3 that counts only when this one would act on it.
+func (r *resource) findContradiction(c *change, have state) error {
+	for _, object := range have[saysObject] {
+		other := r.findDeclarer(object)
+		if other == nil || other.id == r.id || r.Absent {
+			continue
+		}
+		for _, p := range r.Properties {
+			mine, isMine := r.Values.At(p.Name)
+			theirs, isTheirs := other.Values.At(p.Name)
+			counts := isMine && isTheirs && r.isCompared(p) && (r.Edition >= 3 || slices.Contains(c.changed, p.Name))
+			if counts && !slices.Equal(toItems(mine, p), toItems(theirs, p)) {
+				return fmt.Errorf("%s#%s declares %q too, with another %s: declare it in only one of them", r.Type.Name, other.Name, object, p.Name)
+			}
+		}
+	}
+	return nil
 }
 
 // prepare adds a refresh to a change, and gives it the calls that make it.

@@ -62,7 +62,7 @@ def refuse_lockout(before: tuple, after: tuple) -> None:
     """Refuses a change that closes ssh. Each state is the rules by version of IP, and the policy."""
     if prop("force") == "true":
         return
-    listening, client = find_sshd(), None
+    listening, client, notes = find_sshd(), None, []
     connection = os.environ.get("SSH_CONNECTION", "").split()
     if len(connection) == 4:
         client = Client(connection)
@@ -78,4 +78,6 @@ def refuse_lockout(before: tuple, after: tuple) -> None:
                 return
             # A plan asks about each removal alone, so it cannot see that the last one will be refused.
             if was and rules and prop("ensure") == "absent" and former != rules:
-                print(f'@note=port {port} of sshd then stays open through "{rules[0]}"; the last rule that allows it is never removed without force')
+                notes.append(f'@note=port {port} of sshd then stays open through "{rules[0]}"; the last rule that allows it is never removed without force')
+    for note in notes:
+        print(note)

@@ -38,6 +38,8 @@
     - resources: '- ufw_rule: [mail: {port: "25,587", protocol: tcp, from: [10.2.2.2, 10.3.3.3, any]}]'
     - do: | # the narrower rule inherits the record, so the last step removes it
         sed -i 's,10.3.3.3. any,0.0.0.0/0,' settle.yaml; settle apply --prune
+        cp settle.yaml saved; sed -i 's/25,587/26/' settle.yaml; settle plan --prune >plan; sed 's/mail:/post:/' -i settle.yaml; settle plan --prune >>plan; mv saved settle.yaml
+        grep -F 'ufw_rule#mail (25,587 protocol=tcp from=' plan; grep -E 'ufw_rule#mail +would remove' plan
         ! grep -e '10.3.3.3' -e '25,587 ::/0' /etc/ufw/user.rules /etc/ufw/user6.rules
       stable: true
       verify: test "$(ufw show added | grep -c 25,587)" = 2
@@ -72,6 +74,7 @@
         test "$(order '5432\|10.9.0.2')" = 'deny any 10.9.0.2 allow 5432 10.9.0.0/24 deny 5432 0.0.0.0/0'
         test "$(order ' 80 \|10.9.0.2')" = 'deny any 10.9.0.2 allow 80 10.1.0.0/16 limit 80 0.0.0.0/0 allow_log 80 0.0.0.0/0'
         ufw show added | grep -x 'ufw route allow out on wg0 log-all'
+    - {resources: "- ufw_rule: [db: {port: 5432, protocol: tcp, action: deny}, all: {port: [81, 5432], protocol: tcp}]", refused: "too, with another action"}
     - {resources: "- ufw_rule: [web: {port: Nginx Ful}]", refused: is neither in /etc/services nor a profile}
     - {resources: "- ufw_rule: [web: {port: WWW, ensure: absent}]", verify: "! ufw show added | grep WWW"}
 
