@@ -5,7 +5,7 @@ set -eu
 exec </dev/null
 project=$SETTLE_PROP_name
 label=com.docker.compose
-fail() { echo "$1" >&2 && exit 1; }
+fail() { printf '%s\n' "$1" >&2 && exit 1; } # echo would respell a secret with a backslash, which settle then cannot hide
 
 if ! command -v docker >/dev/null; then
   [ "$SETTLE_PROP_ensure" = present ] || { echo ensure=absent && exit; }
@@ -84,7 +84,9 @@ set)
   enter
   [ "${SETTLE_PROP_pull-}" != true ] || pull_images
   revive
+  unnamed=$(note_unnamed_volumes)
   up
+  note_left_volumes "$unnamed"
   await_health
   ;;
 refresh)

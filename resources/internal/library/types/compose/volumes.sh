@@ -40,3 +40,10 @@ note_unnamed_volumes() {
   list_containers --all | xargs -r docker inspect --format '{{range .Mounts}}{{if eq .Type "volume"}}{{.Name}} {{$.Name}} {{.Destination}}{{println}}{{end}}{{end}}' |
     sed -nE 's|^([0-9a-f]{64}) /([^ ]+) (.*)|@note=the data of \3 in \2 stays in the volume \1|p'
 }
+
+# note_left_volumes prints those of such notes whose volume no container has any more, as after the rename of a service.
+note_left_volumes() {
+  printf '%s\n' "$1" | while read -r note; do
+    [ -z "$note" ] || [ -n "$(docker ps --all --quiet --filter "volume=${note##* }")" ] || printf '%s\n' "$note"
+  done
+}
