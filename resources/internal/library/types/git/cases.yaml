@@ -74,7 +74,8 @@
     - do: "sed -i 's/ref: abcdef0123/ensure: absent/; 1i edition: 3' settle.yaml; echo only-data >app/other.ini"
       refused: has other.ini, which git does not track
       verify: test -e app/other.ini
-    - {do: sh commit app hotfix mine, refused: has local commits under a tag}
+    - {do: mv app/other.ini .; git -C app worktree add -q --detach ../second, refused: of other worktrees, verify: git -C second status}
+    - {do: mv other.ini app; git -C app worktree remove ../second; sh commit app hotfix mine, refused: has local commits under a tag, verify: test -e app/other.ini}
     - do: sed -i 1d settle.yaml; git -C app update-index --skip-worktree version; echo only-version >app/version
       shows: [app/other.ini]
       verify: test ! -e app

@@ -77,7 +77,9 @@ check_removal() {
     [ -z "$commits" ] || ! is_edition_3 || refuse "$path has local commits under a tag or in a submodule; force: true backs them up and removes it"
     [ -z "$files" ] || ! is_edition_3 ||
       refuse "$path has $(printf '%s\n' "$files" | name_some), which git does not track; force: true backs that up and removes it"
+    [ ! -d "$path/.git/worktrees" ] || ! is_edition_3 || refuse "$path holds the repository of other worktrees; force: true backs that up and removes it"
   fi
+  [ ! -d "$path/.git/worktrees" ] || commits=.git
   printf '%s\n' "$files" "$commits" | lose
 }
 

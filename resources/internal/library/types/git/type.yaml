@@ -26,7 +26,7 @@ vars:
   force:
     default: false
     compare: false
-    description: discard local changes and commits, and untracked files that a commit or a removal would destroy. settle backs up the files. Without force they stop an update and a removal; ignored files, and commits that only a tag or a submodule holds, stop a removal from edition 3 on
+    description: discard local changes and commits, and untracked files that a commit or a removal would destroy. settle backs up the files. Without force they stop an update and a removal; ignored files, other worktrees, and commits that only a tag or a submodule holds stop a removal from edition 3 on
   update:
     default: true
     compare: false
