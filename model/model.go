@@ -281,6 +281,8 @@ type Ask struct {
 	Recall func(key string, run func() (exit int, err error)) (exit int, err error)
 	// IsRepeated is set in a second walk through the manifest. No answer of the first one holds.
 	IsRepeated bool
+	// IsSecondLook is set in the check after the last change of an apply. Nothing acts on its decision.
+	IsSecondLook bool
 }
 
 // Certainty is how sure a walk is of something.

@@ -49,6 +49,9 @@ func (r *resource) get(ctx context.Context, ask model.Ask) (state, error) {
 	if err != nil {
 		return nil, err
 	}
+	if ask.IsSecondLook {
+		cmd.Env = append(cmd.Env, "SETTLE_SECOND_LOOK=1")
+	}
 	cmd.Reply, cmd.Timeout = getBytes, cmp.Or(r.timeout, getTimeout)
 	exit, err := r.env.Run(ctx, cmd)
 	if err = r.explainExit(verbGet, exit, err); err != nil {

@@ -55,20 +55,20 @@ func (w *Walk) mayBecomeDue(n int) bool {
 
 // checkAgain returns the decision of a resource that has ended. After an error it is neither stopped nor due.
 func (w *Walk) checkAgain(ctx context.Context, n int) model.Decision {
-	d, err := w.check(ctx, n, w.resultOf(n))
+	d, err := w.Manifest.Resources[n].Spec.Check(ctx, w.newTask(ctx, n, w.resultOf(n)).Ask)
 	if err != nil {
 		return model.Decision{}
 	}
 	return d
 }
 
-// check checks a resource that has ended with a result.
-func (w *Walk) check(ctx context.Context, n int, o *model.Result) (model.Decision, error) {
+// newTask returns the task for another check of a resource that has ended with a result.
+func (w *Walk) newTask(ctx context.Context, n int, o *model.Result) engine.Task {
 	r := &w.Manifest.Resources[n]
 	// Acted -1 leaves the caches of the type as they are.
 	t := engine.Task{Resource: r, Index: n, Ask: model.Ask{ID: o.ID, Acted: -1, LastState: cmp.Or(o.LastState, w.opts.Memory.LastStateOf(r))}}
 	w.prepare(ctx, &t)
-	return r.Spec.Check(ctx, t.Ask)
+	return t
 }
 
 // walkAgain does what the next apply would, if a removal has made a resource due. A part of the manifest would not do:

@@ -41,7 +41,7 @@ func (w *Walk) recallObjects(ctx context.Context) {
 		r := &w.Manifest.Resources[n]
 		o, isEarlier := w.Done[r.ID()]
 		if ctx.Err() == nil && isEarlier && !o.Blocks() && isLeft[program.KindOf(r.Type)] && schedule.RunsProgram(r) {
-			_, _ = w.check(ctx, n, &o) // the second look reports a difference
+			_, _ = r.Spec.Check(ctx, w.newTask(ctx, n, &o).Ask) // the second look reports a difference
 		}
 	}
 }
@@ -69,7 +69,9 @@ func (w *Walk) lookAgain(ctx context.Context) {
 // lookAt checks one resource again, and reports whether that has changed its result.
 func (w *Walk) lookAt(ctx context.Context, n int) bool {
 	o := &w.Decisions[n]
-	d, err := w.check(ctx, n, o)
+	t := w.newTask(ctx, n, o)
+	t.Ask.IsSecondLook = true
+	d, err := t.Resource.Spec.Check(ctx, t.Ask)
 	finding := d.Reason
 	if err != nil {
 		finding = err.Error()
@@ -80,7 +82,7 @@ func (w *Walk) lookAt(ctx context.Context, n int) bool {
 		return false
 	case isUnready: // as while its server restarts
 		o.Notes = append(o.Notes, "it could not be checked at the end of the run: "+finding)
-	case w.Whole.Edition < 3, w.Manifest.Resources[n].Type == "upgrade": // a later removal or a newer index brings new work, and undoes none
+	case w.Whole.Edition < 3:
 		o.Notes = append(o.Notes, "at the end of the run it is no longer as declared: "+finding)
 	default:
 		o.Status, o.Ignored = model.Failed, w.Manifest.Resources[n].IgnoreFailure

@@ -71,7 +71,7 @@ get() {
     s/.*Container ([^ ]+) +Creating *$/@drift=\1 is missing/p
     s/.*Container ([^ ]+) +Removing *$/@drift=\1 has left the file/p' | sort -u
   report_states "$containers"
-  [ "${SETTLE_PROP_pull-}" != true ] || report_images
+  [ "${SETTLE_PROP_pull-}" != true ] || [ -n "${SETTLE_SECOND_LOOK-}" ] || report_images
 }
 
 up() {

@@ -17,6 +17,10 @@
     - do: sh commit origin 3 v3; sed -i s/v1/v3/ settle.yaml
       shows: [" → ", (v3)]
       verify: grep -x 3 it*/version && grep -x 3 deep/tip/version
+    - do: | # a push during a run is no failure of that run
+        sed 's/^resources:/edition: 3\n&/' settle.yaml >pushed.yaml
+        echo '- exec: [push: {command: sh commit origin 3b}]' >>pushed.yaml; settle apply pushed.yaml
+      verify: grep -x 3 it*/version && grep -x 3b deep/tip/version
     - do: "sed -i 's/depth: 1/update: false/' settle.yaml; mv origin moved" # neither has to ask
       stable: true
     - {do: mv moved origin; sed -i s/v3/v9/ settle.yaml, refused: has no tag or branch v9}

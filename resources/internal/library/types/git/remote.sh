@@ -60,6 +60,9 @@ resolve() {
     branch=$(here symbolic-ref -q --short "refs/remotes/origin/$ref") || branch=origin/$ref
     branch=${branch#origin/}
     return
+  elif [ -n "${SETTLE_SECOND_LOOK-}" ] && [ "$have" != none ]; then
+    want=$have # a push during the run is work for the next one
+    return
   else
     ask_remote || explain_remote
   fi

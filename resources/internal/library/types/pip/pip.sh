@@ -108,7 +108,7 @@ check_packages() {
   fi
   due=$(pick due "$answer")
   check_answer "$due"
-  if [ -z "$due" ] && { [ "$upgrade" = true ] || { [ -z "$verdict" ] && [ -n "$(pick upgrades "$answer")" ] && ! is_current; }; }; then
+  if [ -z "$due${SETTLE_SECOND_LOOK-}" ] && { [ "$upgrade" = true ] || { [ -z "$verdict" ] && [ -n "$(pick upgrades "$answer")" ] && ! is_current; }; }; then
     if report=$(try_upgrade --report - 2>/dev/null); then
       due=$(pick due "$(printf %s "$report" | ask upgrades)")
     elif [ "$upgrade" = true ]; then

@@ -53,9 +53,10 @@ command -v "$tool" >/dev/null || fail "$tool is missing: upgrade works with apt 
 
 case $1 in
 get)
+  printf 'ensure=present\n@same=name\n'
+  [ -z "${SETTLE_SECOND_LOOK-}" ] || exit 0 # a later removal or a newer index brings new work, and undoes none
   prepare
   list_changes >"$work/changes"
-  printf 'ensure=present\n@same=name\n'
   awk '
     /^@/ { print; next }
     { n++; print "@diff=" $0 }
