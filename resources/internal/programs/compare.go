@@ -110,11 +110,14 @@ func (r *resource) showDiff(c *change, lines []string) {
 }
 
 // findContradiction returns an error if an earlier resource wants one of the @object otherwise. The two
-// would undo each other in every run. Before edition 3 that counts only when this one would act on it.
+// would undo each other in every run. Before edition 3 that counts only in a shipped type, when this one would act on it.
 func (r *resource) findContradiction(c *change, have state) error {
+	if r.Absent || r.Edition < 3 && r.Dir != "" {
+		return nil
+	}
 	for _, object := range have[saysObject] {
 		other := r.findDeclarer(object)
-		if other == nil || other.id == r.id || r.Absent {
+		if other == nil || other.id == r.id {
 			continue
 		}
 		for _, p := range r.Properties {

@@ -43,10 +43,10 @@
   then:
     - do: |
         sed -i '1i edition: 3' settle.yaml
-        /share/settle plan | grep -i '^warning.*keyholder'
+        settle plan | grep -i '^warning.*keyholder'
         usermod -aG daemon keyholder
       stable: true
-      verify: runuser -u keyholder -- test -r private/a.key; ! /share/settle plan | grep -i ^warning
+      verify: runuser -u keyholder -- test -r private/a.key; ! settle plan | grep -i ^warning
 
 - name: two certificates in one file
   resources: |

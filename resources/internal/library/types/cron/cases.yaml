@@ -42,7 +42,7 @@
         - file: ["@DIR@/sweep": {content: x}, "@DIR@/log": {content: x}]
         - cron: ["Müll: a/b [1]": {schedule: "@daily", user: sweeper, command: "sh '@DIR@/sweep' >> @DIR@/log"}]
       verify: test -f /etc/cron.d/settle-M_ll__a_b__1_
-    - do: sed -i '/- user:/d; /- file:/d' settle.yaml; /share/settle apply --prune
+    - do: sed -i '/- user:/d; /- file:/d' settle.yaml; settle apply --prune
       stable: true
       verify: id sweeper; test -f sweep; test ! -e log
     - resources: |

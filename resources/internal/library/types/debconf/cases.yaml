@@ -48,11 +48,11 @@
       verify: dpkg-reconfigure -f noninteractive asker; test "$(sed -n 1p /etc/asker)" = two
     - do: |
         echo "resources: [debconf: [asker/title: {value: 'two\\\\nlines'}]]" >old.yaml
-        /share/settle plan --no-state --strict --detailed-exitcode old.yaml | grep 'as a line break'
+        settle plan --no-state --strict --detailed-exitcode old.yaml | grep 'as a line break'
         { echo 'edition: 3'; cat old.yaml; } >settle.yaml
       refused: as a line break
     - {resources: "- debconf: [asker/password: {value: open}]", refused: give password instead of value}
-    - {resources: "- debconf: [other/wanted: {value: false, kind: boolean}]", do: /share/settle apply --prune, stable: true, verify: debconf-show other | grep false}
+    - {resources: "- debconf: [other/wanted: {value: false, kind: boolean}]", do: settle apply --prune, stable: true, verify: debconf-show other | grep false}
   kept: [debconf#other/wanted]
 
 - name: an answer that was given by hand

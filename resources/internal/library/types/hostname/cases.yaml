@@ -12,7 +12,7 @@
   then:
     - {do: echo other >/etc/hostname, shows: [/etc/hostname has other]}
     - {do: sed -i s/web1/web_1/ settle.yaml, refused: a host name has at most}
-    - {resources: "  []", do: /share/settle apply --prune, stable: true}
+    - {resources: "  []", do: settle apply --prune, stable: true}
 
 - name: two names
   resources: |

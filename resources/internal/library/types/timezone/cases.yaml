@@ -18,7 +18,7 @@
         - timezone: [Etc/GMT+3: {}]
       verify: test "$(date +%z)" = -0300
     - {resources: "- timezone: [UTC: {}]", do: ln -sf /usr/share/zoneinfo/Etc/UTC /etc/localtime; echo Etc/UTC >/etc/timezone, stable: true, verify: test "$(date +%z)" = +0000}
-    - {resources: "  []", do: /share/settle apply --prune, stable: true}
+    - {resources: "  []", do: settle apply --prune, stable: true}
 
 - name: two zones
   resources: |
