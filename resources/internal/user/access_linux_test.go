@@ -87,6 +87,15 @@ func (m box) testGuards(t *testing.T) {
 			shows: []string{"su then needs root's password"}, after: "mv /usr/bin/sudo.away /usr/bin/sudo",
 		},
 	})
+	// Root comes first in the manifest. The only admin loses the login later, or at once.
+	ageing := m.Write(t, "all.yaml", "- user: [{root: {password_max_days: 90}}, {eve: {password_max_days: 90}}]")
+	for _, day := range []string{"$(date +%F)", "2020-01-01"} {
+		m.Shell(t, "chage -M -1 -d 2020-01-01 root; chage -M -1 -d "+day+" eve")
+		for _, verb := range []string{"plan", "apply"} {
+			m.settle(t, overSSH+" settle "+verb+" --no-state "+ageing, 1, "no other admin keeps a login")
+		}
+	}
+	m.Shell(t, "chage -M -1 eve")
 }
 
 var treeSteps = []step{

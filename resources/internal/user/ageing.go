@@ -37,6 +37,11 @@ func decodeAgeing(b *model.Body) (days ageing) {
 	return days
 }
 
+// setsLimit reports whether the declared ageing can end logins.
+func (a ageing) setsLimit() bool {
+	return slices.ContainsFunc([]*int{a[passwd.MaxDays], a[passwd.InactiveDays]}, func(days *int) bool { return days != nil && *days != passwd.Never })
+}
+
 // compareAgeing compares the ageing of the password. isRenewed says that this change sets the
 // password, which starts its age again. It leaves the future ageing in c.have for later checks.
 func (c *comparison) compareAgeing(isRenewed bool) {
@@ -55,6 +60,7 @@ func (c *comparison) compareAgeing(isRenewed bool) {
 		c.have.PasswordSet = int(today())
 	}
 	if flags == nil {
+		c.noteExpired()
 		return
 	}
 	if c.have.PasswordSet == passwd.Never && c.have.Ageing[passwd.MaxDays] != passwd.Never { // PAM would count the age from 1970
@@ -84,6 +90,13 @@ func isShutOut(u passwd.User, hasPassword bool) bool {
 // stopsCommands reports whether ageing stops commands over ssh: now, or later without a password to change.
 func stopsCommands(u passwd.User, hasPassword bool) bool {
 	return u.PasswordEnds() != 0 && (!hasPassword || int64(u.PasswordEnds()) < today())
+}
+
+// noteExpired names a password that has expired under the declared ageing. warnOfExpiry speaks of an account without one.
+func (c *comparison) noteExpired() {
+	if c.keepsPassword() && stopsCommands(c.have, true) {
+		c.Notes = append(c.Notes, "the password has expired, which also stops logins by key and cron jobs; to start its age again, run: chage --lastday $(date +%F) "+c.name)
+	}
 }
 
 // warnOfAgeing says what a new maximum age does to the logins of the user. PAM also applies it to keys and cron jobs.

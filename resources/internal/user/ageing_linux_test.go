@@ -49,6 +49,8 @@ func (m box) testAgeing(t *testing.T) {
 	} {
 		m.settle(t, "settle plan --no-state "+m.Write(t, "age.yaml", "- user: [{"+properties+"}]"), 0, warning)
 	}
+	m.Shell(t, "chage -M 30 ida")
+	m.settle(t, "settle plan --no-state "+m.Write(t, "age.yaml", "- user: [{ida: {password_max_days: 30}}]"), 0, "the password has expired")
 	path := m.Write(t, "age.yaml", "- user: [{a: {password_min_days: 9, password_max_days: 8}}, {b: {password_warn_days: -2}}]")
 	m.settle(t, "settle validate "+path, 65, "would expire before", "-2 is not a valid number of days")
 }

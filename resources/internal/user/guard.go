@@ -119,6 +119,9 @@ func (c *comparison) judgeWithoutSudo(action string, others, lackPassword, mayLa
 	case len(lackPassword) > 0:
 		return fmt.Errorf(refusal+"sudo asks %s for a password that is not set: set password, or grant NOPASSWD", action, model.ListPaths(lackPassword))
 	}
+	if c.expires {
+		return fmt.Errorf(refusal+"no other admin keeps a login; set password_max_days: -1 for root, or for a user with ssh_keys and sudo", action)
+	}
 	return fmt.Errorf(refusal+"no other admin can log in; declare a user with ssh_keys and a password in the group sudo or wheel, or require the resource that grants sudo", action)
 }
 
@@ -153,7 +156,7 @@ func (c *comparison) foreseeLogin(name string) (l login, ok bool) {
 	outcome, foreseen := c.ahead.Of(model.UserObject(name))
 	l = login{slices.Concat(c.table.Memberships(name), strings.Fields(outcome.Values["groups"])), outcome.Values["password"] == "true", foreseen}
 	switch have, says := c.table.User(name), outcome.Values["login"]; {
-	case outcome.Absent || says == "false":
+	case outcome.Absent || says == "false" || c.expires && willAgeOut(have, outcome):
 		return l, false
 	case have != nil:
 		l.groups, l.hasPassword = append(l.groups, c.table.GroupName(have.GID)), l.hasPassword || have.Remote || isHash(have.Password)
@@ -164,6 +167,14 @@ func (c *comparison) foreseeLogin(name string) (l login, ok bool) {
 	}
 	l.hasPassword = true
 	return l, c.isRemoteAdmin(name)
+}
+
+// willAgeOut reports whether a user has a maximum age and no password to change, and so will lose the login.
+func willAgeOut(have *passwd.User, outcome model.Outcome) bool {
+	if says, ok := outcome.Values["ages out"]; ok {
+		return says == "true"
+	}
+	return have != nil && have.PasswordEnds() != 0 && !isHash(have.Password)
 }
 
 // isRemoteAdmin reports whether only a directory service has a member of sudo or wheel.
@@ -217,5 +228,6 @@ func (c *comparison) describeLogin(values map[string]string) {
 		values["login"] = "true"
 	}
 	values["password"] = strconv.FormatBool(isHash(c.password))
+	values["ages out"] = strconv.FormatBool(c.have.PasswordEnds() != 0 && !c.keepsPassword())
 	values["groups"] = strings.Join(append([]string{c.group}, c.groups...), " ")
 }

@@ -52,7 +52,7 @@ func decode(env *kit.Env, db *passwd.Database, b *model.Body) model.Spec {
 		Timeout: b.Duration("timeout"), Sensitive: b.Bool("sensitive"), Decide: u.decide,
 	}
 	b.Provides(passwd.Everyone())
-	if name == "root" && passwd.IsRootOverSSH() && (u.hasKeys && len(u.keys) == 0 || b.Bool("locked") || refusesLogin(u.shell)) {
+	if name == "root" && passwd.IsRootOverSSH() && (u.hasKeys && len(u.keys) == 0 || b.Bool("locked") || refusesLogin(u.shell) || u.ageing.setsLimit()) {
 		waitForAdmins(b)
 	}
 	if u.absent {
