@@ -73,9 +73,9 @@ func (w *world) findModes() {
 	}
 }
 
-// exposes reports whether everyone could then read a file that only its owner can read now.
+// exposes reports whether everyone could then read a file that only its owner or group can read now.
 func (f *file) exposes(s disk.Stray) bool {
-	return s.Kind == disk.Regular && s.Mode&0o044 == 0 && f.modeBelow(s.Mode, s.Kind)&0o004 != 0
+	return s.Kind == disk.Regular && s.Mode&0o004 == 0 && f.modeBelow(s.Mode, s.Kind)&0o004 != 0
 }
 
 // isTracked reports whether git would take the new mode of an entry for a local change in a declared checkout.

@@ -98,6 +98,7 @@ func TestModesOfTrees(t *testing.T) {
 		{"octal", "touch t/a", tree + `"0640"}`, "mode 0755 → 0750", "t 750 t/a 640 t/d 750"},
 		{"keys", "mkdir -m 700 t/.ssh; install -m 600 /dev/null t/.ssh/id_rsa", tree + `"a+rX,g+w"}`, "", "t 775 t/.ssh 700 t/.ssh/id_rsa 600 t/d 775"},
 		{"a private file", "touch t/a; install -m 600 /dev/null t/env", tree + `"0664"}`, "as files of their own: DIR/t/env", ""},
+		{"a file of a group", "install -m 640 /dev/null t/env", tree + "a+rX}", "as files of their own: DIR/t/env", ""},
 		{"many", "cd t/d; touch $(seq 9)", tree + "o=}", "… and 5 more", ""},
 		{"no file gains setgid", "touch t/a t/b; chmod 4755 t/b", tree + "g+ws}", "", "t 2775 t/a 664 t/b 4775 t/d 2775"},
 		{"a name outside", "touch out t/a; ln out t/b; ln t/a t/c", tree + "o=}", "(hard links) outside", "out 644 t 750 t/a 640 t/b 644 t/c 640 t/d 750"},
