@@ -17,7 +17,12 @@ var credentialsForm = model.Pattern(`(?i)(https?)://[^\s/?#"<>]+@|://[^\s/?#"<>:
 // beforePassword is the delimiter of a password in the query, where databases take it.
 const beforePassword = "password="
 
-var queryForm = model.Pattern(`(://[^\s"<>]*?[?&;]` + beforePassword + `)([^\s&;#"<>]+)`)
+var queryForm = model.Pattern(`(?i)(://[^\s"<>]*?[?&;])(` + beforePassword + `)([^\s&;#"<>]+)`)
+
+// isInQuery reports whether some credentials are a password of the query. Drivers take its key in any case.
+func isInQuery(credentials string) bool {
+	return len(credentials) > len(beforePassword) && strings.EqualFold(credentials[:len(beforePassword)], beforePassword)
+}
 
 // ListCredentials returns the credentials of the URLs in a text, as values for New.
 func ListCredentials(text string) (values []string) {
@@ -28,7 +33,7 @@ func ListCredentials(text string) (values []string) {
 		values = append(values, match[strings.Index(match, beforeCredentials):])
 	}
 	for _, match := range queryForm().FindAllStringSubmatch(text, -1) {
-		values = append(values, beforePassword+match[2])
+		values = append(values, match[2]+match[3])
 	}
 	return values
 }
@@ -39,7 +44,7 @@ func HideCredentials(text string) string {
 		return text
 	}
 	text = credentialsForm().ReplaceAllString(text, "${1}"+beforeCredentials+replacement+afterCredentials)
-	return queryForm().ReplaceAllString(text, "${1}"+replacement)
+	return queryForm().ReplaceAllString(text, "${1}${2}"+replacement)
 }
 
 // ListTokens returns the parts of some credentials that are unlikely to be an ordinary word or name,
@@ -47,8 +52,8 @@ func HideCredentials(text string) string {
 func ListTokens(credentials string) (tokens []string) {
 	shortest := []int{20, 10} // of a user, and of a password
 	user, password, _ := strings.Cut(strings.TrimSuffix(strings.TrimPrefix(credentials, beforeCredentials), afterCredentials), ":")
-	if rest, isInQuery := strings.CutPrefix(credentials, beforePassword); isInQuery {
-		user, password = "", rest
+	if isInQuery(credentials) {
+		user, password = "", credentials[len(beforePassword):]
 	}
 	for i, text := range []string{user, password} {
 		plain := decodeURL(text)
@@ -64,7 +69,7 @@ func narrow(text []byte, from, to int) (int, int) {
 	switch match := text[max(from, 0):to]; {
 	case bytes.HasPrefix(match, []byte(beforeCredentials)) && bytes.HasSuffix(match, []byte(afterCredentials)):
 		return from + len(beforeCredentials), to - len(afterCredentials)
-	case len(match) > len(beforePassword) && bytes.HasPrefix(match, []byte(beforePassword)):
+	case isInQuery(string(match)):
 		return from + len(beforePassword), to
 	}
 	return from, to
