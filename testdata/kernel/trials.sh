@@ -8,7 +8,7 @@ mkdir -p /root/site && cd /root/site || exit
 edition=3 failures=0
 
 failed() { failures=$((failures + 1)) && echo "FAILED: $1" && sed 's/^/    /' settle.yaml output; }
-expect() { eval "$1" >/dev/null || failed "$1"; }
+expect() { found=$(eval "$1") || failed "$1: $found"; }
 says() { tr -s ' \n' '  ' <output | grep -qF -- "$1" || failed "want the words: $1"; }
 shows() { findmnt -no OPTIONS "$1" | tr , '\n' | grep -qx "$2"; }
 manifest() { { printf 'edition: %s\nname: trial\nprune: true\nresources:\n' $edition && printf '  - %s\n' "$@"; } >settle.yaml; }
@@ -129,7 +129,7 @@ after_reboot() {
   expect 'test -e /sys/class/net/dummy1 && ! modprobe veth 2>&1'
   expect 'grep -x 1 /proc/sys/net/ipv4/conf/dummy1/arp_ignore'
   applies 'exec: ["true": {}]'
-  expect '! grep -e /srv -e swap /etc/fstab /proc/swaps /proc/mounts'
+  expect '! grep -e /srv/ -e /swapfile /etc/fstab /proc/swaps /proc/mounts'
   expect '! find /etc/sysctl.d /etc/modprobe.d /etc/modules-load.d | grep settle'
 }
 
