@@ -25,7 +25,7 @@
       <package name="fixed" epoch="0" version="2" release="1" arch="noarch"><filename>fixed-2-1.noarch.rpm</filename></package>
       </collection></pkglist></update></updates>
   setup: |
-    test -x settle # this ruins any machine but the disposable one
+    test -x /share/settle # this ruins any machine but the disposable one
     mkdir -p /etc/rpm /etc/yum.repos.d /etc/dnf; echo '%_dbpath /var/lib/rpm' >/etc/rpm/macros
     printf '[main]\nplugins=0\nbest=1\n' >/etc/dnf/dnf.conf
     printf '[test]\nname=test\nbaseurl=file:///srv/rpms\ngpgcheck=0\n' >/etc/yum.repos.d/test.repo
@@ -57,7 +57,7 @@
       { grep . "$OLDPWD/build/DEBIAN/control"; printf 'Filename: ./%s\nSize: %s\nSHA256: %.64s\n\n' "${deb##*/}" "$(wc -c <"$deb")" "$(sha256sum <"$deb")"; } >>Packages
       printf 'Suite: %s\nDate: %s\nSHA256:\n %.64s %s Packages\n' "$1" "$(date -Ru)" "$(sha256sum <Packages)" "$(wc -c <Packages)" >Release
   setup: |
-    test -x settle # this ruins any machine but the disposable one
+    test -x /share/settle # this ruins any machine but the disposable one
     rm -rf /etc/apt/sources.list.d/* /etc/apt/apt.conf.d/* /var/lib/apt/lists/* /var/lib/apt/extended_states
     dpkg-query -s dpkg | grep -vE '^(Pre-Depends|Depends|Breaks):' >status; cp status /var/lib/dpkg/status # a small database is quick
     printf 'deb [trusted=yes] copy:/srv/%s ./\n' test test-security >/etc/apt/sources.list
