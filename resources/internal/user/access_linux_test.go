@@ -95,7 +95,26 @@ func (m box) testGuards(t *testing.T) {
 			m.settle(t, overSSH+" settle "+verb+" --no-state "+ageing, 1, "no other admin keeps a login")
 		}
 	}
-	m.Shell(t, "chage -M -1 eve")
+	// eve can log in today, but not after 90 days.
+	m.Shell(t, "usermod -p '*' root; chage -d $(date +%F) -M 90 eve; echo '"+keyA+"' >/root/.ssh/authorized_keys")
+	m.settle(t, overSSH+" settle plan --no-state "+m.Write(t, "old.yaml", revoke), 0)
+	const edition3 = "edition: 3\nresources:\n"
+	m.walk(t, []step{
+		{name: "beside an admin who will age out", code: 1, prefix: overSSH, manifest: edition3 + revoke, shows: []string{"will lock out eve"}},
+		{
+			name: "root's password with a maximum age", code: 1, prefix: overSSH, before: "usermod -p '" + hashOne + "' root; chage -M 90 root",
+			manifest: edition3 + `- user: [{root: {password: "*"}}]`, shows: []string{"which has a maximum age"},
+		},
+		{
+			name: "beside an admin whose maximum age goes", code: 2, prefix: overSSH, before: "usermod -p '*' root; chage -M -1 root",
+			manifest: edition3 + revoke + "\n- user: [{eve: {password_max_days: -1}}]",
+		},
+		{
+			name: "the caller's password with a maximum age", code: 1, prefix: asSam, before: "usermod -p '" + hashOne + "' sam; chage -M 90 sam",
+			manifest: edition3 + password, shows: []string{"which has a maximum age", "or set password_max_days: -1"},
+		},
+		{name: "both go", code: 2, prefix: asSam, manifest: edition3 + `- user: [{sam: {password: "*", password_max_days: -1}}]`},
+	})
 }
 
 var treeSteps = []step{

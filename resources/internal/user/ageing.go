@@ -76,6 +76,18 @@ func (c *comparison) compareAgeing(isRenewed bool) {
 	}
 }
 
+// judgeRemovedPassword treats a password that goes while its maximum age stays as a new maximum without a password.
+func (c *comparison) judgeRemovedPassword() {
+	if !c.heedsAgeing || !c.removesPassword() || c.expires {
+		return
+	}
+	c.have.PasswordSet = int(today())
+	c.expires = c.have.PasswordEnds() != 0
+	if !c.changes("password_max_days") && !c.changes("password_inactive_days") { // else compareAgeing has warned
+		c.warnOfAgeing()
+	}
+}
+
 // keepsPassword reports whether the user will have a password, which passwd asks for before it takes a new one.
 func (c *comparison) keepsPassword() bool {
 	return !c.wantsLock() && isHash(cmp.Or(c.password, strings.TrimLeft(c.have.Password, "!")))

@@ -37,6 +37,7 @@ type user struct {
 	groups, keys                           []string
 	absent, system, onlyGroups, removeHome bool
 	hasKeys                                bool // ssh_keys is given, perhaps as an empty list
+	heedsAgeing                            bool // the guards count a maximum age without a password as a lock-out
 }
 
 // assumeHome returns the home as far as the loader knows it, which does not read the machine.

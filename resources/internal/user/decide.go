@@ -97,6 +97,7 @@ func (c *comparison) modify() error {
 		c.Programs = append(c.Programs, c.setPassword())
 	}
 	c.compareAgeing(newPassword || slices.Contains(c.flags, "--password"))
+	c.judgeRemovedPassword()
 	home := cmp.Or(c.home, path.Clean(c.have.Home))
 	if err := c.compareHome(home); err != nil {
 		if !c.changes("locked") || !c.wantsLock() {

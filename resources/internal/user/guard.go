@@ -28,12 +28,25 @@ func (c *comparison) findLockOut() string {
 	return ""
 }
 
+// mayLoseLogin reports whether the declaration can end the logins of the user.
+func (u *user) mayLoseLogin() bool {
+	return u.hasKeys && len(u.keys) == 0 || u.locked != nil && *u.locked || refusesLogin(u.shell) ||
+		u.ageing.setsLimit() || u.heedsAgeing && u.password == noPassword
+}
+
 // findOwnLockOut returns the change after which the user could not run settle again, or "".
 func (c *comparison) findOwnLockOut() string {
-	if c.expires {
-		return cmp.Or(c.findLockOut(), "let the password of "+c.name+" expire")
+	switch action := c.findLockOut(); {
+	case action != "" || !c.expires:
+		return action
+	case c.removesPassword():
+		return "remove the password of " + c.name + ", which has a maximum age"
 	}
-	return c.findLockOut()
+	return "let the password of " + c.name + " expire"
+}
+
+func (c *comparison) removesPassword() bool {
+	return c.password == noPassword && isHash(c.have.Password)
 }
 
 func refusesLogin(shell string) bool {
@@ -52,7 +65,7 @@ func (c *comparison) changesSudo() bool {
 
 // protectPassword refuses to take the caller's password away while sudo asks for it.
 func (c *comparison) protectPassword() error {
-	if c.password != noPassword || !isHash(c.have.Password) {
+	if !c.removesPassword() {
 		return nil
 	}
 	switch grant := c.FindGrant(c.name); {
@@ -83,13 +96,15 @@ func (c *comparison) protectRoot() error {
 	if action == "" || c.have.UID != 0 || !passwd.IsRootOverSSH() {
 		return nil
 	}
-	var others, lackPassword, mayLack []string
+	var others, lackPassword, mayLack, ageOut []string
 	for _, name := range c.listOtherUsers() {
 		other, ok := c.foreseeLogin(name)
 		if !ok {
 			continue
 		}
 		switch grant := c.foreseeGrant(name, slices.ContainsFunc(other.groups, passwd.GrantsSudo), other.isChanged); {
+		case other.agesOut && c.heedsAgeing:
+			ageOut = append(ageOut, name)
 		case grant == passwd.GrantNone:
 			others = append(others, name)
 		case grant == passwd.GrantWithPassword && !other.hasPassword:
@@ -100,12 +115,12 @@ func (c *comparison) protectRoot() error {
 			return nil
 		}
 	}
-	return c.judgeWithoutSudo(action, others, lackPassword, mayLack)
+	return c.judgeWithoutSudo(action, others, lackPassword, mayLack, ageOut)
 }
 
 // judgeWithoutSudo decides about root's lock-out when no user is known to have sudo. others can log in,
-// sudo would ask lackPassword for a password, and it may ask mayLack.
-func (c *comparison) judgeWithoutSudo(action string, others, lackPassword, mayLack []string) error {
+// sudo would ask lackPassword for a password, and it may ask mayLack. ageOut will lose their login.
+func (c *comparison) judgeWithoutSudo(action string, others, lackPassword, mayLack, ageOut []string) error {
 	const refusal = "refusing to %s: root runs settle over ssh, and "
 	switch {
 	case len(others) > 0 && c.allowsSu():
@@ -118,8 +133,9 @@ func (c *comparison) judgeWithoutSudo(action string, others, lackPassword, mayLa
 		return fmt.Errorf(refusal+"no other admin can log in, because sudo is not installed: declare the package sudo, and a user with ssh_keys and a password in the group sudo or wheel", action)
 	case len(lackPassword) > 0:
 		return fmt.Errorf(refusal+"sudo asks %s for a password that is not set: set password, or grant NOPASSWD", action, model.ListPaths(lackPassword))
-	}
-	if c.expires {
+	case len(ageOut) > 0:
+		return fmt.Errorf(refusal+"no other admin keeps a login: a maximum password age will lock out %s, with no password to change; set password_max_days: -1 or password there", action, model.ListPaths(ageOut))
+	case c.expires && c.findLockOut() == "":
 		return fmt.Errorf(refusal+"no other admin keeps a login; set password_max_days: -1 for root, or for a user with ssh_keys and sudo", action)
 	}
 	return fmt.Errorf(refusal+"no other admin can log in; declare a user with ssh_keys and a password in the group sudo or wheel, or require the resource that grants sudo", action)
@@ -147,16 +163,16 @@ func (c *comparison) listOtherUsers() []string {
 
 // login is another user as the earlier resources leave it.
 type login struct {
-	groups                 []string
-	hasPassword, isChanged bool
+	groups                          []string
+	hasPassword, isChanged, agesOut bool
 }
 
 // foreseeLogin returns false for a user who cannot log in.
 func (c *comparison) foreseeLogin(name string) (l login, ok bool) {
 	outcome, foreseen := c.ahead.Of(model.UserObject(name))
-	l = login{slices.Concat(c.table.Memberships(name), strings.Fields(outcome.Values["groups"])), outcome.Values["password"] == "true", foreseen}
+	l = login{slices.Concat(c.table.Memberships(name), strings.Fields(outcome.Values["groups"])), outcome.Values["password"] == "true", foreseen, willAgeOut(c.table.User(name), outcome)}
 	switch have, says := c.table.User(name), outcome.Values["login"]; {
-	case outcome.Absent || says == "false" || c.expires && willAgeOut(have, outcome):
+	case outcome.Absent || says == "false":
 		return l, false
 	case have != nil:
 		l.groups, l.hasPassword = append(l.groups, c.table.GroupName(have.GID)), l.hasPassword || have.Remote || isHash(have.Password)

@@ -88,8 +88,11 @@ func (c *comparison) protectCaller() error {
 	if c.name != passwd.Caller() {
 		return nil
 	}
-	if action := c.findOwnLockOut(); action != "" {
+	if action := c.findLockOut(); action != "" {
 		return passwd.RefuseForCaller(action)
+	}
+	if c.expires {
+		return fmt.Errorf("%w, or set password_max_days: -1", passwd.RefuseForCaller(c.findOwnLockOut()))
 	}
 	memberships, primary := c.table.Memberships(c.name), c.table.GroupName(c.have.GID)
 	for _, name := range append([]string{primary}, memberships...) {

@@ -39,6 +39,7 @@ func decode(env *kit.Env, db *passwd.Database, b *model.Body) model.Spec {
 		absent: b.Text("ensure") == "absent", system: b.Bool("system"), removeHome: b.Bool("remove_home"),
 		onlyGroups: b.Bool("only_groups") && b.Has("groups"), keyPair: b.Text("ssh_key_pair"), ageing: decodeAgeing(b),
 	}
+	u.heedsAgeing = b.Edition >= 3 || u.ageing != ageing{}
 	if b.Has("comment") {
 		u.comment = new(strings.TrimSuffix(b.Text("comment"), "\n"))
 		refuseSeparators(b, "comment", *u.comment)
@@ -52,7 +53,7 @@ func decode(env *kit.Env, db *passwd.Database, b *model.Body) model.Spec {
 		Timeout: b.Duration("timeout"), Sensitive: b.Bool("sensitive"), Decide: u.decide,
 	}
 	b.Provides(passwd.Everyone())
-	if name == "root" && passwd.IsRootOverSSH() && (u.hasKeys && len(u.keys) == 0 || b.Bool("locked") || refusesLogin(u.shell) || u.ageing.setsLimit()) {
+	if name == "root" && passwd.IsRootOverSSH() && u.mayLoseLogin() {
 		waitForAdmins(b)
 	}
 	if u.absent {
