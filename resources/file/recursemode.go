@@ -22,6 +22,8 @@ func (f *file) withTreeMode(b *model.Body, spec model.Spec) model.Spec {
 		b.Refuse(property, "there is no mode to give", `set mode, such as "u=rwX,g=rX,o="`)
 	case slices.Contains(systemTrees, f.path):
 		b.Refuse(property, "refusing to change the mode of all of "+f.path+": it holds files of the system", "name the directory of your application")
+	case f.path == "/etc/ssh":
+		b.Refuse(property, "refusing to change the mode of all of /etc/ssh: sshd takes no login once others can read its host keys", "declare the files one by one, or name /etc/ssh/sshd_config.d")
 	default:
 		f.setsTreeMode = true
 		return &treeAttribute{Spec: spec, dir: f, name: propMode}

@@ -150,10 +150,11 @@ var treeSteps = []step{
 		after: `is "$(cd /srv/filled; stat -c %U:%G app app/a/file checkout/a | xargs)" "tree:tree tree:tree root:root"`,
 	},
 	{
-		name: "mistakes", code: 65, shows: []string{"all of /var/lib", "is for directories", "no owner to give"},
+		name: "mistakes", code: 65, shows: []string{"all of /var/lib", "is for directories", "no owner to give", "its host keys"},
 		manifest: `
 - file:
     - /var/lib/: {ensure: directory, owner: tree, recurse_owner: true}
+    - /etc/ssh/: {ensure: directory, mode: g+rX, recurse_mode: true}
     - /srv/a: {owner: tree, recurse_owner: true}
     - /srv/b: {ensure: directory, recurse_owner: true}`,
 	},
