@@ -283,6 +283,8 @@ type Ask struct {
 	IsRepeated bool
 	// IsSecondLook is set in the check after the last change of an apply. Nothing acts on its decision.
 	IsSecondLook bool
+	// Proof returns the newest proof of an object that settle has created, else "". May be nil.
+	Proof func(Object) string
 }
 
 // Certainty is how sure a walk is of something.

@@ -55,7 +55,7 @@ func (r *resource) compareObject(ctx context.Context, ask model.Ask) (*kit.Chang
 		return nil, err
 	}
 	if !r.Absent {
-		r.objects = have[saysObject]
+		r.objects, r.hasFound, r.foreign = have[saysObject], len(have[saysFound]) > 0, r.listForeign(ask, have)
 		for _, object := range r.objects {
 			r.declared.LoadOrStore(object, r)
 		}

@@ -69,7 +69,9 @@ type resource struct {
 	failed      bool     // an attempt of this run has begun to set it, and did not finish
 	wasSet      bool     // its program has been called to change it
 	objects     []string // its @object
-	spared      []string // in pruning: those of its @object that declared resources have too
+	hasFound    bool     // its program has printed @found
+	foreign     []string // those of its @object that were there before settle created the others
+	spared      []string // in pruning: the foreign ones, and those that declared resources have too
 	heldSecrets []string // properties whose value had a secret after the last run
 }
 

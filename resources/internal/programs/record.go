@@ -22,6 +22,7 @@ type record struct {
 	RunAs      string          `json:"run_as,omitempty"`
 	Owns       []string        `json:"owns,omitempty"`
 	Sensitive  bool            `json:"sensitive,omitempty"`
+	Foreign    []string        `json:"foreign,omitempty"`
 }
 
 // trace returns the record of the object after an action. It leaves out every secret, and of a
@@ -36,7 +37,7 @@ func (r *resource) trace(action model.Action) []model.Trace {
 	proof, _ := json.Marshal(record{ // it has no value that JSON lacks
 		Name: r.env.Redact.Redact(r.Name), Properties: json.RawMessage(value.JSON(values)), RunAs: r.env.Redact.Redact(r.RunAs),
 		Owns: slices.DeleteFunc(slices.Clone(r.Owns), func(name string) bool { return r.hasSecret(name) }), Sensitive: r.sensitive,
-		Identity: r.Identity,
+		Identity: r.Identity, Foreign: slices.DeleteFunc(slices.Clone(r.foreign), func(object string) bool { return r.isCreated(object) || r.hasSecret(object) }),
 	})
 	trace := model.Trace{Object: r.object, How: model.TraceChanged, Proof: string(proof)}
 	if action == model.ActionCreate {
@@ -48,6 +49,15 @@ func (r *resource) trace(action model.Action) []model.Trace {
 	found := trace // counts only without a record of a creation; a later run can then name the former object
 	found.How = model.TraceFound
 	return []model.Trace{trace, found}
+}
+
+// listForeign returns the parts that exist, and that are not known as the work of settle.
+func (r *resource) listForeign(ask model.Ask, have state) []string {
+	var stored record
+	if len(have[saysFound]) == 0 || ask.Proof == nil || json.Unmarshal([]byte(ask.Proof(r.object)), &stored) != nil {
+		return have[saysFound]
+	}
+	return slices.DeleteFunc(stored.Foreign, func(object string) bool { return !slices.Contains(have[saysFound], object) })
 }
 
 // remove returns the step for an object that settle has created, and that has left the manifest.
@@ -65,6 +75,9 @@ func (k *kind) remove(left model.Leftover) model.Spec {
 	r := &resource{
 		kind: k, object: left.Object, sensitive: stored.Sensitive,
 		Instance: program.Instance{Name: stored.Name, Absent: true, Values: values, RunAs: stored.RunAs, Owns: stored.Owns},
+	}
+	if !left.Found {
+		r.foreign = stored.Foreign
 	}
 	return r.drive(func(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 		return r.compareLeftover(ctx, ask, left, stored.Identity)
@@ -112,6 +125,9 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 	default:
 		if c.Keep = r.findUser(ask, left, have); c.Keep == "" {
 			r.showRemoval(c, have)
+			if len(r.foreign) > 0 {
+				c.Notes = append(c.Notes, "the parts that settle has not created stay")
+			}
 		}
 	}
 	c.Make = func(ctx context.Context, stage model.Stage, effect *model.Effect) error {
@@ -130,7 +146,7 @@ func (r *resource) isRespelled(have state) bool {
 // getUnshared asks get about a leftover. If declared resources have some of its @object too, it asks
 // again and tells the program to spare them. These resources then take over what settle has created.
 func (r *resource) getUnshared(ctx context.Context, ask model.Ask, left model.Leftover) (have state, passed []model.Trace, err error) {
-	r.spared = nil
+	r.spared = slices.Clone(r.foreign)
 	have, err = r.get(ctx, ask)
 	for _, object := range have[saysObject] {
 		declarer := r.findDeclarer(object)
@@ -148,19 +164,22 @@ func (r *resource) getUnshared(ctx context.Context, ask model.Ask, left model.Le
 			passed = append(passed, trace)
 		}
 	}
-	if len(r.spared) > 0 {
+	if len(r.spared) > len(r.foreign) {
 		have, err = r.get(ctx, ask)
 	}
 	return have, passed, err
 }
 
 // mayInherit reports whether an object can count as created. One that needed no set, and has a
-// part that no leftover had, is in part the work of someone else.
+// part that no leftover had, is in part the work of someone else. With @found, its record names that part.
 func (r *resource) mayInherit() bool {
-	return r.wasSet || !slices.ContainsFunc(r.objects, func(object string) bool {
-		_, isCreated := r.created.Load(object)
-		return !isCreated
-	})
+	return r.wasSet || r.hasFound || !slices.ContainsFunc(r.objects, func(object string) bool { return !r.isCreated(object) })
+}
+
+// isCreated reports whether a leftover that settle has created had an @object.
+func (k *kind) isCreated(object string) bool {
+	_, ok := k.created.Load(object)
+	return ok
 }
 
 // findDeclarer returns the present resource that has printed an @object, or nil.

@@ -25,11 +25,12 @@ const (
 	saysNote    = "@note" // the other verbs may print it too
 	saysDiff    = "@diff"
 	saysObject  = "@object"
+	saysFound   = "@found"
 	saysWaits   = "@waits"
 	saysLoses   = "@loses"
 )
 
-var sayings = []string{saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysNote, saysObject, saysWaits, saysLoses, saysDiff}
+var sayings = []string{saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysNote, saysObject, saysWaits, saysLoses, saysDiff, saysFound}
 
 // state is the answer of get: by name, the items of a list or of a saying, or else one text.
 // The text of a map is JSON with sorted keys. No error of this file quotes a value, because the

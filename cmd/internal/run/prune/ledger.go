@@ -116,6 +116,17 @@ func (l *Ledger) IsDropped(key model.CreationKey) bool {
 	return l.records != nil && l.records[key] == nil
 }
 
+// FindProof is a model.Ask.Proof.
+func (l *Ledger) FindProof(o model.Object) (proof string) {
+	_ = l.write(func() []*model.Creation { // which cannot fail without records to append
+		if c := l.records[model.CreationKey{Object: o}]; c != nil && !c.Found && len(c.Proofs) > 0 {
+			proof = c.Proofs[len(c.Proofs)-1]
+		}
+		return nil
+	})
+	return proof
+}
+
 func appendRecords(j engine.Journal, creations []*model.Creation) error {
 	if len(creations) == 0 {
 		return nil

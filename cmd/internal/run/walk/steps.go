@@ -88,7 +88,7 @@ func (t *turn) attempt(ctx context.Context) {
 
 // prepare gives a task the answers of the run: who owns an object, and what a guard has said.
 func (w *Walk) prepare(ctx context.Context, t *engine.Task) {
-	t.Ask.Owner = w.owners[t.Resource.Type]
+	t.Ask.Owner, t.Ask.Proof = w.owners[t.Resource.Type], w.ledger.FindProof
 	if schedule.Purges(t.Resource) {
 		typ := t.Resource.Type
 		t.Ask.Owner = func(o model.Object) string { return w.FindOwner(o, typ, true) }

@@ -89,6 +89,8 @@ def report_absent() -> bool:
 def get() -> None:
     for entry in entries:
         print("@object=" + entry.name)
+        if entry.found:
+            print("@found=" + entry.name)
     changes = report_present() if IS_PRESENT else report_absent()
     if changes and is_enabled:
         from change import foresee
