@@ -147,7 +147,7 @@ func (c *Change) RefuseID(id string, holder model.Object) error {
 
 // RefuseForCaller returns the error for a change that would lock out the user who runs settle.
 func RefuseForCaller(action string) error {
-	return fmt.Errorf("refusing to %s: %s runs settle through sudo, and would lose access; let another admin apply this", action, Caller())
+	return fmt.Errorf("refusing to %s: %s runs settle through sudo, and would lose access; let another admin apply this", action, CallerBehindSu())
 }
 
 var (

@@ -4,6 +4,7 @@ import "testing"
 
 func (m box) testAgeing(t *testing.T) {
 	const old = "chage -M -1 -I -1 -d $(date -d '100 days ago' +%F) ida"
+	const afterSu = `SUDO_USER=keyed su --login -c '"$0" "$@"; exit' -- root`
 	m.walk(t, []step{
 		{
 			name: "a new user", code: 2, shows: []string{"password_max_days 200", "the password expires after"},
@@ -26,6 +27,15 @@ func (m box) testAgeing(t *testing.T) {
 			name: "the caller has none to change", code: 1, prefix: "SUDO_USER=keyed", before: "useradd -p '*' keyed; chage -M -1 keyed",
 			manifest: `- user: [{keyed: {password_max_days: 30}}]`, shows: []string{"refusing to let the password of keyed expire"},
 		},
+		{
+			name: "the caller after sudo su -", code: 1, prefix: afterSu,
+			manifest: `- user: [{keyed: {password_max_days: 30}}]`, shows: []string{"keyed runs settle through sudo"},
+		},
+		{
+			name: "a lock after sudo su -", code: 1, prefix: afterSu,
+			manifest: "edition: 3\nresources: [user: [keyed: {locked: true}]]", shows: []string{"keyed runs settle through sudo"},
+		},
+		{name: "the same before edition 3", code: 2, prefix: afterSu, manifest: `- user: [{keyed: {locked: true}}]`},
 		{
 			name: "a password without a date", code: 2, before: "useradd -p '" + hashOne + "' undated; chage -d -1 undated",
 			manifest: `- user: [{undated: {password_max_days: 30, password_inactive_days: 5}}]`, shows: []string{"unknown → today"},

@@ -38,6 +38,7 @@ type user struct {
 	absent, system, onlyGroups, removeHome bool
 	hasKeys                                bool // ssh_keys is given, perhaps as an empty list
 	heedsAgeing                            bool // the guards count a maximum age without a password as a lock-out
+	heedsSu                                bool // the guards also protect the user of "sudo su -"
 }
 
 // assumeHome returns the home as far as the loader knows it, which does not read the machine.

@@ -45,6 +45,10 @@ func (c *comparison) findOwnLockOut() string {
 	return "let the password of " + c.name + " expire"
 }
 
+func (u *user) isCaller() bool {
+	return u.name == passwd.Caller() || u.heedsSu && u.name == passwd.CallerBehindSu()
+}
+
 func (c *comparison) removesPassword() bool {
 	return c.password == noPassword && isHash(c.have.Password)
 }

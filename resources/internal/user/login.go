@@ -85,7 +85,7 @@ func (c *comparison) setPassword() kit.Program {
 
 // protectCaller refuses the changes that would lock out the user who runs settle.
 func (c *comparison) protectCaller() error {
-	if c.name != passwd.Caller() {
+	if !c.isCaller() {
 		return nil
 	}
 	if action := c.findLockOut(); action != "" {

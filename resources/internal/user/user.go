@@ -40,6 +40,7 @@ func decode(env *kit.Env, db *passwd.Database, b *model.Body) model.Spec {
 		onlyGroups: b.Bool("only_groups") && b.Has("groups"), keyPair: b.Text("ssh_key_pair"), ageing: decodeAgeing(b),
 	}
 	u.heedsAgeing = b.Edition >= 3 || u.ageing != ageing{}
+	u.heedsSu = u.heedsAgeing // a manifest with ageing is no older than edition 3
 	if b.Has("comment") {
 		u.comment = new(strings.TrimSuffix(b.Text("comment"), "\n"))
 		refuseSeparators(b, "comment", *u.comment)
