@@ -111,11 +111,11 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 	have, passed, err := r.getUnshared(ctx, ask, left)
 	c.Traces = passed
 	c.Notes = r.addNotes(nil, nil, have[saysNote]...)
+	isGone := err == nil && !have.isPresent() && len(have[saysRefuse]) == 0
 	switch {
-	case len(r.spared) > 0 && !left.IsStep && !left.Found && !have.isPresent(): // only a removal passes the record on
+	case isGone && !left.IsStep && !left.Found && len(r.spared) > 0: // only a removal passes the record on
 		c.Keep = r.findUser(ask, left, state{saysObject: r.spared})
-	case err == nil && !have.isPresent() && len(have[saysRefuse]) == 0:
-	case err == nil && left.Found && r.isRespelled(have):
+	case isGone, left.Found && r.isRespelled(have):
 	case !r.Prune || left.Found:
 		c.Keep = "its type is never pruned"
 	case err != nil:
@@ -123,12 +123,7 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 	case len(have[saysRefuse]) > 0:
 		c.Keep = r.join(have[saysRefuse])
 	default:
-		if c.Keep = r.findUser(ask, left, have); c.Keep == "" {
-			r.showRemoval(c, have)
-			if len(r.foreign) > 0 {
-				c.Notes = append(c.Notes, "the parts that settle has not created stay")
-			}
-		}
+		r.removeUnused(c, ask, left, have)
 	}
 	c.Make = func(ctx context.Context, stage model.Stage, effect *model.Effect) error {
 		err := r.converge(ctx, stage, effect, c)
@@ -136,6 +131,18 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 		return err
 	}
 	return &c.Change, nil
+}
+
+// removeUnused makes a change the removal of a leftover, unless a declared resource uses that.
+func (r *resource) removeUnused(c *change, ask model.Ask, left model.Leftover, have state) {
+	c.Keep = r.findUser(ask, left, have)
+	if c.Keep != "" {
+		return
+	}
+	r.showRemoval(c, have)
+	if len(r.foreign) > 0 {
+		c.Notes = append(c.Notes, "the parts that settle has not created stay")
+	}
 }
 
 // isRespelled reports whether declared resources have all of an object, in another spelling.

@@ -69,11 +69,8 @@ func (c *comparison) comparePair(home string) error {
 		}
 	}
 	s, err := c.readPair(home)
-	if s.private.Kind == disk.Regular && s.private.Mode&0o077 != 0 {
-		c.Notes = append(c.Notes, fmt.Sprintf("ssh ignores %s while its mode is %04o: run chmod 600 on it", s.path, s.private.Mode))
-	}
-	if s.private.Kind == disk.Regular && c.Action != model.ActionCreate && s.private.UID != c.have.UID {
-		c.Notes = append(c.Notes, fmt.Sprintf("%s belongs to another user, so %s cannot use it: run chown %[2]s on it", s.path, c.name))
+	if s.private.Kind == disk.Regular {
+		c.noteUselessKey(s.path, s.private)
 	}
 	if err != nil || s.isWhole() {
 		return err
@@ -95,6 +92,16 @@ func (c *comparison) comparePair(home string) error {
 		c.Obstacles = append(c.Obstacles, fmt.Errorf("%w: declare the package openssh-client (Debian) or openssh", err))
 	}
 	return nil
+}
+
+// noteUselessKey says why ssh would not use a private key that exists.
+func (c *comparison) noteUselessKey(name string, key disk.State) {
+	if key.Mode&0o077 != 0 {
+		c.Notes = append(c.Notes, fmt.Sprintf("ssh ignores %s while its mode is %04o: run chmod 600 on it", name, key.Mode))
+	}
+	if c.Action != model.ActionCreate && key.UID != c.have.UID {
+		c.Notes = append(c.Notes, fmt.Sprintf("%s belongs to another user, so %s cannot use it: run chown %[2]s on it", name, c.name))
+	}
 }
 
 // writePair makes the missing files of the key pair. ssh-keygen works in a directory of root's,

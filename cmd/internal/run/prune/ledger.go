@@ -196,9 +196,7 @@ func (l *Ledger) describe(r *model.Resource, trace model.Trace) model.Creation {
 func (l *Ledger) follow(r *model.Resource, trace model.Trace) (next, last *model.Creation) {
 	c := l.describe(r, trace)
 	last = l.records[c.Key()]
-	if r.Removal && trace.How == model.TraceCreated {
-		r = l.findHeir(r, trace.Object)
-	}
+	r = l.findRecipient(r, trace)
 	if trace.How == model.TraceChanged && l.isRespelled(c.Key()) {
 		trace.How = model.TraceCreated
 	}
@@ -217,15 +215,19 @@ func (l *Ledger) follow(r *model.Resource, trace model.Trace) (next, last *model
 	return l.ownedBy(c, r, l.walked), last
 }
 
-// findHeir returns the resource that declares an object which a removal hands over, or else the removal.
-func (l *Ledger) findHeir(removal *model.Resource, o model.Object) *model.Resource {
+// findRecipient returns the resource that gets the record of a trace: the one that has acted, or for an
+// object that a removal hands over, the one that declares it.
+func (l *Ledger) findRecipient(acted *model.Resource, trace model.Trace) *model.Resource {
+	if !acted.Removal || trace.How != model.TraceCreated {
+		return acted
+	}
 	for i := range l.walked.Resources {
 		r := &l.walked.Resources[i]
-		if slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Object == o && c.Role == model.RoleOwns }) {
+		if slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Object == trace.Object && c.Role == model.RoleOwns }) {
 			return r
 		}
 	}
-	return removal
+	return acted
 }
 
 // isRespelled reports whether settle has created an object that has a record only under another path.
