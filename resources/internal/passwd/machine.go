@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // Caller returns the user who started settle through sudo or doas, "" without one.
@@ -17,22 +19,15 @@ func Caller() string { return cmp.Or(os.Getenv("SUDO_USER"), os.Getenv("DOAS_USE
 // CallerBehindSu is Caller, but also finds the user of "sudo su -". That su clears the environment of its shell, and keeps its own.
 func CallerBehindSu() string {
 	name := Caller()
-	for pid := strconv.Itoa(os.Getppid()); name == "" && pid != "" && pid != "0"; {
-		status := readSettings("/proc/"+pid+"/status", ":")
-		if status["Name"] == "su" {
-			name = cmp.Or(readVariable(pid, "SUDO_USER"), readVariable(pid, "DOAS_USER"))
+	if name != "" {
+		return name
+	}
+	for _, a := range kit.ListAncestors() {
+		if name == "" && a.Name == "su" {
+			name = cmp.Or(a.Getenv("SUDO_USER"), a.Getenv("DOAS_USER"))
 		}
-		pid = status["PPid"]
 	}
 	return name
-}
-
-// readVariable returns a variable with which a process has started, "" if it cannot be read.
-func readVariable(pid, name string) string {
-	text, _ := os.ReadFile("/proc/" + pid + "/environ")
-	_, rest, _ := strings.Cut("\x00"+string(text), "\x00"+name+"=")
-	value, _, _ := strings.Cut(rest, "\x00")
-	return value
 }
 
 // GrantsSudo reports whether distributions let the members of a group use sudo.

@@ -205,10 +205,8 @@ func otherUser(runAs string) string {
 	return runAs
 }
 
-func (r *Runner) getenv(name string) string { return lookUp(r.environ, name) }
-
-func lookUp(environ []string, name string) string {
-	for _, pair := range environ {
+func (r *Runner) getenv(name string) string {
+	for _, pair := range r.environ {
 		if text, ok := strings.CutPrefix(pair, name+"="); ok {
 			return text
 		}
@@ -230,14 +228,10 @@ func (r *Runner) inherit() (env []string) {
 // findConnection returns the SSH_CONNECTION of the nearest ancestor that has one, because sudo
 // drops the variable. It is "" on a system without /proc.
 var findConnection = sync.OnceValue(func() string {
-	for pid := strconv.Itoa(os.Getppid()); pid != "0" && pid != "1" && pid != ""; {
-		environ, _ := os.ReadFile("/proc/" + pid + "/environ")
-		if connection := lookUp(strings.Split(string(environ), "\x00"), "SSH_CONNECTION"); connection != "" {
+	for _, a := range kit.ListAncestors() {
+		if connection := a.Getenv("SSH_CONNECTION"); connection != "" && a.PID != "1" {
 			return connection
 		}
-		status, _ := os.ReadFile("/proc/" + pid + "/status")
-		_, rest, _ := strings.Cut(string(status), "\nPPid:\t")
-		pid, _, _ = strings.Cut(rest, "\n")
 	}
 	return ""
 })

@@ -78,7 +78,7 @@ func (c *comparison) compareAgeing(isRenewed bool) {
 
 // judgeRemovedPassword treats a password that goes while its maximum age stays as a new maximum without a password.
 func (c *comparison) judgeRemovedPassword() {
-	if !c.heedsAgeing || !c.removesPassword() || c.expires {
+	if !c.isStrict || !c.removesPassword() || c.expires {
 		return
 	}
 	c.have.PasswordSet = int(today())

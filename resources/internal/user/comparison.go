@@ -37,8 +37,9 @@ type user struct {
 	groups, keys                           []string
 	absent, system, onlyGroups, removeHome bool
 	hasKeys                                bool // ssh_keys is given, perhaps as an empty list
-	heedsAgeing                            bool // the guards count a maximum age without a password as a lock-out
-	heedsSu                                bool // the guards also protect the user of "sudo su -"
+	// isStrict is set in edition 3, and for a user with ageing. The guards then count a maximum age without a
+	// password as a lock-out, and also protect the user of "sudo su -".
+	isStrict bool
 }
 
 // assumeHome returns the home as far as the loader knows it, which does not read the machine.

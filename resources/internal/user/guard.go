@@ -31,7 +31,7 @@ func (c *comparison) findLockOut() string {
 // mayLoseLogin reports whether the declaration can end the logins of the user.
 func (u *user) mayLoseLogin() bool {
 	return u.hasKeys && len(u.keys) == 0 || u.locked != nil && *u.locked || refusesLogin(u.shell) ||
-		u.ageing.setsLimit() || u.heedsAgeing && u.password == noPassword
+		u.ageing.setsLimit() || u.isStrict && u.password == noPassword
 }
 
 // findOwnLockOut returns the change after which the user could not run settle again, or "".
@@ -46,7 +46,7 @@ func (c *comparison) findOwnLockOut() string {
 }
 
 func (u *user) isCaller() bool {
-	return u.name == passwd.Caller() || u.heedsSu && u.name == passwd.CallerBehindSu()
+	return u.name == passwd.Caller() || u.isStrict && u.name == passwd.CallerBehindSu()
 }
 
 func (c *comparison) removesPassword() bool {
@@ -107,7 +107,7 @@ func (c *comparison) protectRoot() error {
 			continue
 		}
 		switch grant := c.foreseeGrant(name, slices.ContainsFunc(other.groups, passwd.GrantsSudo), other.isChanged); {
-		case other.agesOut && c.heedsAgeing:
+		case other.agesOut && c.isStrict:
 			ageOut = append(ageOut, name)
 		case grant == passwd.GrantNone:
 			others = append(others, name)

@@ -39,8 +39,7 @@ func decode(env *kit.Env, db *passwd.Database, b *model.Body) model.Spec {
 		absent: b.Text("ensure") == "absent", system: b.Bool("system"), removeHome: b.Bool("remove_home"),
 		onlyGroups: b.Bool("only_groups") && b.Has("groups"), keyPair: b.Text("ssh_key_pair"), ageing: decodeAgeing(b),
 	}
-	u.heedsAgeing = b.Edition >= 3 || u.ageing != ageing{}
-	u.heedsSu = u.heedsAgeing // a manifest with ageing is no older than edition 3
+	u.isStrict = b.Edition >= 3 || u.ageing != ageing{}
 	if b.Has("comment") {
 		u.comment = new(strings.TrimSuffix(b.Text("comment"), "\n"))
 		refuseSeparators(b, "comment", *u.comment)
