@@ -70,6 +70,9 @@ type Manifest struct {
 	Settings map[string]string
 	// Refreshed has the ids of the resources that the refresh of an instance reaches, by the id of the instance.
 	Refreshed map[string][]string
+
+	Undo   UndoMode // the key undo, else the default of the edition
+	Checks []Check  // of the manifest and of its instances, without those whose when is false
 }
 
 // Edge is a dependency of a resource on another one that goes first.
@@ -113,6 +116,7 @@ type Resource struct {
 	IgnoreFailure bool
 	Keep          bool     // settle never removes its objects
 	Backup        bool     // it has backup: true
+	Stays         bool     // it has undo: false
 	Removal       bool     // it is not declared: it removes an object that has left the manifest
 	Upstream      []Edge   // in the order of the file: require, subscribe, then edges written at the other end
 	Subscribers   []string // ids of the resources that it refreshes and that are not off, selected or not
@@ -203,6 +207,8 @@ type Type struct {
 	Refreshed bool // the refresh of an instance reaches its resources of this type
 	Verbs     Verbs
 	Usage     Usage
+	// ReadSigns reads the signs of the declared resources of the type anew. May be nil.
+	ReadSigns func(context.Context) []Sign
 }
 
 // Spec is the declaration of one resource. Every type implements it; Keeper is optional.
@@ -285,6 +291,8 @@ type Ask struct {
 	IsSecondLook bool
 	// Proof returns the newest proof of an object that settle has created, else "". May be nil.
 	Proof func(Object) string
+	// NeedsReversal is set when a decision to act has to have Decision.Reversal.
+	NeedsReversal bool
 }
 
 // Certainty is how sure a walk is of something.
@@ -330,6 +338,7 @@ type Decision struct {
 	// resource were independent itself.
 	Foreseen bool
 
+	Reversal *Reversal // nil when acting cannot be undone
 	Prospects
 }
 

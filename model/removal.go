@@ -28,6 +28,10 @@ type Footprint struct {
 	// Purge removes the undeclared entries that the resource has found in its directory. It runs
 	// as a removal of its own, and the report shows both as one resource.
 	Purge Spec
+
+	// Refresh is the subject, with PartRefresh, by which an undo refreshes the resource. It is described before
+	// the resource or one of its publishers acts. nil: the refresh stays owed.
+	Refresh *Subject
 }
 
 // Prospects are the parts of a Decision that only pruning reads.

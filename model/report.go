@@ -33,6 +33,9 @@ type Report struct {
 	LeftBehind []LeftBehind      `json:"left_behind,omitempty"`
 	Backup     *Backup           `json:"backup,omitempty"`
 	Resources  []ResourceReport  `json:"resources"`
+	Checks     []CheckReport     `json:"checks,omitempty"`
+	Undo       *UndoReport       `json:"undo,omitempty"`
+	Held       *Held             `json:"held,omitempty"`
 
 	// Times is stored with the report, and is not part of its JSON document.
 	Times []Times `json:"-"` // by resource; may be missing

@@ -44,6 +44,8 @@ type Findings struct {
 	Keep    string        // as in Decision
 	Fails   Certainty     // whether its check expects acting to fail
 	Finally func() string // as in Effect
+
+	Reversal *Reversal // as in Decision
 }
 
 // Remembered is the part of a result that the journal carries from run to run.

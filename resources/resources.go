@@ -64,6 +64,8 @@ type Table struct {
 	Fact func(*model.Body) model.Spec
 	// Guards decodes onlyif and unless of an instance.
 	Guards func(*model.Body) func(context.Context, model.Ask) (model.Decision, error)
+	// Reversers describe objects and bring them back, by the name in model.Subject.
+	Reversers map[string]model.Reverser
 }
 
 // Types returns the types that are written in Go.
@@ -120,7 +122,8 @@ func NewTable(w World) Table {
 	}
 	runner := programs.New(pinned.export(env), w.Environ)
 	ownFacts := &fact.Options{Disk: env.Disk, StateDir: w.StateDir, Query: exec.Queries(commands), Mode: file.DecodeMode}
-	return Table{Types: types, Fact: ownFacts.Decode, Library: library.Types(), Guards: exec.InstanceGuards(commands), Program: func(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
+	reversers := map[string]model.Reverser{}
+	return Table{Types: types, Reversers: reversers, Fact: ownFacts.Decode, Library: library.Types(), Guards: exec.InstanceGuards(commands), Program: func(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
 		return exec.WithGuards(runner.Build(t, instance), commands)
 	}}
 }

@@ -37,6 +37,10 @@ type Request struct {
 	KeepPlan     bool   // keep the plan for HoldToShown
 	PlanFile     string // the file of the saved plan that apply is held to
 
+	Undo  model.UndoMode // "" for that of the manifest
+	Again bool
+	Login Login // nil unless the run has come over ssh
+
 	made     *model.SavedPlan // the plan that this request has made
 	loaded   []*Loaded        // all manifests of this command
 	together []string         // absolute paths of all manifests of this command

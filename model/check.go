@@ -1,0 +1,67 @@
+package model
+
+import "time"
+
+// CheckPrefix begins the id of a check. Checks are no resources, and a type may be named check.
+const CheckPrefix = "check:"
+
+// DefaultPatience is how long settle keeps asking what has become worse, before it undoes.
+const DefaultPatience = 30 * time.Second
+
+// Check is a command that says whether the machine does its job.
+type Check struct {
+	ID string // check:NAME; in a type the name begins with the id of the instance
+	Pos
+	Spec     FactReader // it passes with a Reading without an error; nil while it waits for a fact
+	Tries    int        // at least 1
+	TrySleep time.Duration
+	Patience time.Duration
+	Covers   []string // ids of the resources that go back when it has become worse; nil for all
+	Undoes   bool     // false: it only fails the run
+}
+
+// Sign is what a type knows about the health of the machine without being told: whether a
+// service runs, or whether the caller may use sudo.
+type Sign struct {
+	ID      string // of the service, which is all that it covers; or that of a check, which covers the run
+	Err     error  // nil when it passes
+	IsYoung bool   // it has passed for too short a time to count as having passed
+	Account string // the user who is locked out when it fails
+}
+
+// The ids of the checks that settle has itself.
+const (
+	CheckSudo  = CheckPrefix + "settle/sudo"
+	CheckLogin = CheckPrefix + "settle/login"
+)
+
+// CheckStatus is the answer of a check.
+type CheckStatus string
+
+// The answers of a check.
+const (
+	CheckPassed  CheckStatus = "passed"
+	CheckFailed  CheckStatus = "failed"
+	CheckUnasked CheckStatus = "not_asked" // it waits for a fact, or the run has --no-guards or was stopped
+)
+
+// CheckReport is a check in a report. Its texts are redacted.
+type CheckReport struct {
+	ID string `json:"id"`
+	Pos
+	Status     CheckStatus `json:"status"`
+	Reason     string      `json:"reason"`               // why it fails
+	Before     CheckStatus `json:"before,omitempty"`     // the run's first change
+	AfterUndo  CheckStatus `json:"after_undo,omitempty"` // only after an automatic undo
+	DurationMS int64       `json:"duration_ms"`
+}
+
+// CountFailedChecks returns how many checks of the report have failed.
+func (r *Report) CountFailedChecks() (n int) {
+	for i := range r.Checks {
+		if r.Checks[i].Status == CheckFailed {
+			n++
+		}
+	}
+	return n
+}

@@ -1,0 +1,97 @@
+package model
+
+import "context"
+
+// UndoMode says whether an apply records what it changes, and whether it takes itself back.
+type UndoMode string
+
+// The values of undo in a manifest.
+const (
+	UndoAuto   UndoMode = "auto"
+	UndoManual UndoMode = "manual"
+	UndoNever  UndoMode = "never"
+)
+
+// Reversal says how the change of a resource can be taken back. A change without one cannot. An empty
+// one says that there is nothing to take back.
+type Reversal struct {
+	Subjects []Subject // each is described before the resource acts
+	Lasting  string    // the part of the change that cannot be undone, such as "it upgrades nginx"
+	Advice   string    // how to change that
+}
+
+// Subject is an object that a resource is about to change, or a part of one.
+type Subject struct {
+	Object
+	Part     string `json:"part,omitempty"`
+	Reverser string `json:"reverser"`         // the name of the Reverser that describes it
+	Detail   string `json:"detail,omitempty"` // what else the reverser needs, in its own form; may hold secrets
+	// Account is the user whose way into the machine it is. An automatic undo returns it only for a login that was lost.
+	Account string `json:"account,omitempty"`
+	// HasSecret says that the change replaces a secret. No report shows the object's content.
+	HasSecret bool `json:"has_secret,omitempty"`
+	// IsGate says that a change of it can close a login.
+	IsGate bool `json:"is_gate,omitempty"`
+}
+
+// ObjectCommand is the kind of the subject of a command, whose name is the id of its resource. With the part
+// Whole, its step is the command's own undo, and runs before anything else returns.
+const ObjectCommand = "command"
+
+// PartRefresh is the part of a subject whose step acts on a refresh: that of a service, or a command with undo: again.
+const PartRefresh = "refresh"
+
+// Description is an object as it is at one moment.
+type Description struct {
+	IsAbsent bool   `json:"absent,omitempty"` // for a part of a unit: it is not started, or not enabled
+	State    []byte `json:"state,omitempty"`  // what the reverser needs to bring it back, in its own form
+	// Sum is equal for equal objects, also after one has been brought back. With "" the object is never compared.
+	Sum     string `json:"sum,omitempty"`
+	Lasting string `json:"lasting,omitempty"` // why it cannot be brought back, such as its size
+}
+
+// Reverser describes the objects of a kind, and brings them back. It needs no manifest.
+type Reverser struct {
+	// Describe reads the machine anew. What is too large for State goes into files of dir, a private directory that
+	// exists, and is on the disk when Describe returns. With the dir "", only IsAbsent and Sum are asked for.
+	Describe func(ctx context.Context, s Subject, dir string) (Description, error)
+	// Return returns the step that makes an object as it was. Its Check does not act when it is so already,
+	// and sets Decision.Keep when the object has to stay: a step destroys no data. An object that was absent goes by
+	// the rules of pruning.
+	Return func(Return) Spec
+}
+
+// Return is an object that has to become as it was.
+type Return struct {
+	ID string // of the resource that has changed it
+	Subject
+	Former Description
+	Dir    string   // as given to Describe
+	Proofs []string // of the present record of its creation
+	// IsForeign says that the object may have been changed since the run. The step backs up what it replaces.
+	IsForeign   bool
+	IsAutomatic bool
+}
+
+// UndoReport tells of the run that an undo has taken back.
+type UndoReport struct {
+	Run   string   `json:"run"`
+	Worse []string `json:"worse,omitempty"` // ids of the checks and services that made settle undo it by itself
+	// Resources are the steps of an automatic undo. Those of settle undo are the resources of the report.
+	Resources []ResourceReport `json:"resources,omitempty"`
+	Stayed    []Stayed         `json:"stayed,omitempty"`
+	Secrets   []string         `json:"secrets,omitempty"` // ids of the resources whose former secret is in force again
+}
+
+// Stayed is a change that an undo has left.
+type Stayed struct {
+	ID     string `json:"id"` // of the resource
+	Object Object `json:"object,omitzero"`
+	Reason string `json:"reason"`
+}
+
+// Held lists the resources that an apply skips, because they would repeat what was undone.
+type Held struct {
+	Run       string   `json:"run"` // that was undone
+	Resources []string `json:"resources"`
+}
