@@ -7,9 +7,12 @@ type Login interface {
 	// User returns the account that has logged in.
 	User() string
 	// Prove is called before the first change. After an error the run does not ask for the login again.
-	Prove(ctx context.Context) error
+	Prove(ctx context.Context, q LoginQuery) error
+	// Guard is called before each change that can close a login, from any goroutine. It sees to it
+	// that the run is undone if it is killed and nobody can log in. An error is only worth a note.
+	Guard(ctx context.Context) error
 	// Confirm is called after a run that has changed something, and once more after an undo. An error
-	// says that the login is lost.
+	// says that the login is lost, unless the context has ended. It has its own patience.
 	Confirm(ctx context.Context, q LoginQuery) error
 }
 
