@@ -176,6 +176,14 @@ func (k keys) apply(m *model.Manifest) {
 		m.Name, m.Identity = name, name
 	}
 	m.Edition = max(1, k.values["edition"].Int)
+	m.Undo = model.UndoMode(k.values["undo"].Text)
+	switch {
+	case m.Undo != "":
+	case m.Edition >= 3:
+		m.Undo = model.UndoAuto
+	default:
+		m.Undo = model.UndoNever
+	}
 	m.Description = k.values["description"].Text
 	m.Parallel = max(1, k.values["parallel"].Int)
 	m.Prune = k.values["prune"].Bool

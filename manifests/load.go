@@ -206,7 +206,7 @@ func openWith(src Source, chosen choices) loaded {
 	l.sink.Budget = cmp.Or(src.Budget, l.sink.Budget)
 	l.sources = gather(src, chosen, l.sink)
 	l.manifest = &model.Manifest{
-		Path: src.Path, Dir: src.Dir, Identity: src.Identity, Edition: 1, Parallel: 1,
+		Path: src.Path, Dir: src.Dir, Identity: src.Identity, Edition: 1, Parallel: 1, Undo: model.UndoNever,
 		Hash: l.sources.hash,
 	}
 	if l.sources.main.Root != nil {

@@ -32,6 +32,7 @@ type Body struct {
 	Warnings Problems
 
 	Footprint Footprint
+	Stays     bool // sets Resource.Stays, for a type with a property undo of its own
 }
 
 // PathClaim is an exclusive claim of a resource to write a path. The loader

@@ -135,6 +135,7 @@ Guards, validate and system programs such as useradd have the same limit, or fiv
 		More:    `References and reports use the name, so it stays visible and command has to be given separately. When only one value is secret, list it under secrets at the top of the manifest: settle then redacts that value and shows the rest.`,
 		Example: "true"},
 	{Name: "keep", Kind: Bool, Default: "false", Meaning: "leave what the resource creates on the machine when the resource leaves the manifest, also with prune", Example: "true"},
+	{Name: "undo", Kind: Bool, Default: "true", Meaning: "with false, its change stays when the run is undone. On an instance it holds for all of its resources", Example: "false"},
 	{Name: "ignore_failure", Kind: Bool, Default: "false", Meaning: "a failure is reported and ignored: dependents run, subscribers are not refreshed",
 		More:    `The report shows the resource as failed and ignored, and the run can still end with exit code 0. Refreshes that are owed to the resource stay owed.`,
 		Example: "true"},

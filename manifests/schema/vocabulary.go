@@ -12,6 +12,9 @@ const Reserved = "defaults"
 // NameProperty is the property that every resource is named by.
 var NameProperty = Find(model.Common, "name")
 
+// UndoProperty is the property undo of the types that have none of their own.
+var UndoProperty = Find(model.Common, "undo")
+
 // Vocabulary is a type with every word that its entries may use.
 type Vocabulary struct {
 	*model.Type

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -39,6 +40,9 @@ func (r *resource) inherit() {
 			}
 		}
 	}
+	if p := r.Vocabulary.ByName["undo"]; r.staysWithInstance() && p.Purpose != model.ForVariable { // for a rendered manifest
+		r.Set("undo", model.Value{Pos: r.Pos, Text: "false"})
+	}
 	for _, name := range []string{"timeout", "tries", "try_sleep", "ignore_failure", "on_refresh"} {
 		lacks := func(way []*use) bool { return findIn(way, name) == nil }
 		if r.Get(name) == nil && !slices.ContainsFunc(r.ways, lacks) {
@@ -47,6 +51,15 @@ func (r *resource) inherit() {
 			r.Set(name, v)
 		}
 	}
+}
+
+// staysWithInstance reports whether one of the instances of a resource has undo: false.
+func (r *resource) staysWithInstance() bool {
+	stays := func(u *use) bool {
+		v := u.Get("undo")
+		return v != nil && !v.Bool && u.Vocabulary.ByName["undo"] == schema.UndoProperty
+	}
+	return slices.ContainsFunc(r.ways, func(way []*use) bool { return slices.ContainsFunc(way, stays) })
 }
 
 // copyGuards gives a resource the guards of its instances, because a rendered manifest has none of them.

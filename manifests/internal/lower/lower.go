@@ -195,6 +195,6 @@ func (l *lowering) add() {
 		for _, in := range r.instances {
 			added.Instances, in.members = append(added.Instances, in.id), append(in.members, r)
 		}
-		added.Spec = guardAll(added, r.ways)
+		added.Spec, added.Stays = guardAll(added, r.ways), added.Stays || r.staysWithInstance()
 	}
 }

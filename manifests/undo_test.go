@@ -1,0 +1,45 @@
+package manifests_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
+)
+
+func TestUndoFollowsTheEditionUnlessItIsGiven(t *testing.T) {
+	t.Parallel()
+	for keys, want := range map[string]model.UndoMode{
+		"": model.UndoNever, "edition: 2": model.UndoNever, "edition: 3": model.UndoAuto,
+		"undo: auto": model.UndoAuto, "edition: 3\nundo: manual": model.UndoManual, "edition: 3\nundo: never": model.UndoNever,
+	} {
+		m, problems, _ := manifests.Load(project(keys+"\nresources: []", nil, nil))
+		if m == nil || m.Undo != want {
+			t.Errorf("%q: got %+v and %v, want %s", keys, m, problems, want)
+		}
+	}
+}
+
+func TestUndoFalseKeepsResourcesAndInstances(t *testing.T) {
+	t.Parallel()
+	m, problems, _ := manifests.Load(project(`resources:
+  - file: [/a: {undo: false}, /b: {undo: true}, /c: {}]
+  - job: [kept: {undo: false}, undone: {}]
+  - own: [x: {undo: false}]`, map[string]string{
+		"types/job/type.yaml": "resources: [exec: [run: {command: 'true'}], file: ['/${var.name}': {}]]",
+		"types/own/type.yaml": "vars: {undo: true}\nresources: [file: [/own: {}]]",
+	}, nil))
+	if m == nil {
+		t.Fatal(problems)
+	}
+	var staying []string
+	for i := range m.Resources {
+		if m.Resources[i].Stays {
+			staying = append(staying, m.Resources[i].ID())
+		}
+	}
+	if got, want := strings.Join(staying, " "), "file#/a exec#job#kept/run file#/kept"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
