@@ -123,6 +123,7 @@ func NewTable(w World) Table {
 	runner := programs.New(pinned.export(env), w.Environ)
 	ownFacts := &fact.Options{Disk: env.Disk, StateDir: w.StateDir, Query: exec.Queries(commands), Mode: file.DecodeMode}
 	reversers := map[string]model.Reverser{}
+	reversers[kit.PathReverserName] = env.PathReverser()
 	return Table{Types: types, Reversers: reversers, Fact: ownFacts.Decode, Library: library.Types(), Guards: exec.InstanceGuards(commands), Program: func(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
 		return exec.WithGuards(runner.Build(t, instance), commands)
 	}}

@@ -110,6 +110,9 @@ type NewFile struct {
 	// Ready checks the finished file under its temporary name. An error keeps
 	// the file from taking its place. nil: no check.
 	Ready func(path string) error
+	// Attributes are all extended attributes of a new file or directory. nil: a file
+	// keeps those of the file that it replaces.
+	Attributes map[string][]byte
 }
 
 // IsWithin reports whether a path is a directory or inside of it. Both are absolute and
@@ -138,6 +141,8 @@ type Functions struct {
 	// OpenSource opens the file or directory that a path leads to for reading. It fails
 	// where a link of another user leads root to files of others.
 	OpenSource func(path string) (fs.File, error)
+	// Attributes returns the extended attributes of the entry at a path that can be read.
+	Attributes func(path string) map[string][]byte
 	// Contents returns the first paths below a directory, at most limit of them,
 	// and how many there are.
 	Contents func(path string, limit int) (paths []string, total int, err error)

@@ -12,7 +12,7 @@ import (
 func Disk() disk.Functions {
 	return disk.Functions{
 		Look: Look, Follow: Follow, Real: Real, Open: Open, OpenSource: OpenSource, Contents: Contents, Obstacle: Obstacle, IsWritable: IsWritable,
-		Put: Put, Adjust: Adjust, FindStrays: FindStrays, MayGive: MayGive, Remove: Remove, Sweep: Sweep, Backup: Backup,
+		Put: Put, Adjust: Adjust, FindStrays: FindStrays, MayGive: MayGive, Remove: Remove, Sweep: Sweep, Backup: Backup, Attributes: ReadAttributes,
 	}
 }
 

@@ -98,9 +98,11 @@ func (p *parent) finish(made *newEntry, temp, base string, n *disk.NewFile) (los
 			return nil, err
 		}
 	}
+	made.restoreAttributes(n.Attributes) // before the mode lets the users of an inherited access list in
 	if err := p.setAttributes(made, temp, n); err != nil {
 		return nil, err
 	}
+	lost = append(lost, made.restoreAttributes(n.Attributes)...) // a new owner has dropped the capabilities
 	if made.file != nil {
 		if err := made.file.Sync(); err != nil {
 			return nil, err

@@ -37,6 +37,9 @@ func Pin(path string) (string, func(), error) { return path, func() {}, nil }
 // KeepAccessList does nothing: this system has no such lists.
 func KeepAccessList(*os.File, string) error { return nil }
 
+// ReadAttributes returns none.
+func ReadAttributes(string) map[string][]byte { return nil }
+
 // Contents returns the first paths below a directory.
 func Contents(path string, _ int) ([]string, int, error) {
 	return nil, 0, unsupported("list", path)

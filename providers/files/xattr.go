@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"golang.org/x/sys/unix"
 
@@ -55,6 +56,38 @@ func (p *parent) copyAttributes(file *os.File, base string, mode *uint32) (lost 
 		return lost, nil
 	}
 	return lost, setList(to, accessList, nil)
+}
+
+// ReadAttributes returns the extended attributes of the entry at a path that can be read, without the kernel's signatures.
+func ReadAttributes(path string) map[string][]byte {
+	found := map[string][]byte{}
+	names, _ := readGrowing(func(buf []byte) (int, error) { return unix.Llistxattr(path, buf) }) // nil without attributes
+	for name := range strings.FieldsFuncSeq(string(names), func(r rune) bool { return r == 0 }) {
+		value, err := readGrowing(func(buf []byte) (int, error) { return unix.Lgetxattr(path, name, buf) })
+		if err == nil && name != "security.ima" && name != "security.evm" {
+			found[name] = value
+		}
+	}
+	return found
+}
+
+// restoreAttributes gives a new file or directory these extended attributes, and no others but those
+// of the security modules. It returns the attributes that were refused.
+func (m *newEntry) restoreAttributes(wanted map[string][]byte) (lost []string) {
+	if wanted == nil || m.hold < 0 {
+		return nil
+	}
+	for _, name := range listAttributes(m.hold) {
+		if _, ok := wanted[name]; !ok && !strings.HasPrefix(name, "security.") {
+			_ = unix.Fremovexattr(m.hold, name) // what the file system insists on stays
+		}
+	}
+	for name, value := range wanted {
+		if err := setAttribute(m.hold, name, value); err != nil {
+			lost = append(lost, name+": "+err.Error())
+		}
+	}
+	return lost
 }
 
 // setAttribute sets an attribute that differs. Setting an equal one may need more rights.

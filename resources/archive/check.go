@@ -14,6 +14,7 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/download"
 	"github.com/settle-cm/settle/resources/internal/accounts"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // view is the state that was found, with the changes that are due.
@@ -78,15 +79,29 @@ func (a *archive) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		d.Act, d.Reason, d.Action, d.Missing = true, strings.Join(v.reasons, "; "), v.action(), v.unpack || v.fetch && a.extract != ""
 		d.Obstacles = a.obstacles(&v, ask.Ahead)
 		a.showPurge(ctx, &v, &d, ask)
-		d.Foreseen = a.isCertain(&v, ask.Ahead)
+		d.Foreseen, d.Reversal = a.isCertain(&v, ask.Ahead), a.listSubjects(&v, ask)
 	case v.compare:
 		d.Act, d.MayChange, d.Reason = true, true, download.NewSource
-		d.Causes = []model.Cause{{Kind: model.CauseManifestChanged, Property: "url"}}
+		d.Causes, d.Reversal = []model.Cause{{Kind: model.CauseManifestChanged, Property: "url"}}, &model.Reversal{}
 	default:
 		d.Reason = v.note
 		a.noteStable(&v, ask, &d)
 	}
 	return d, disk.FindMountPoint(d.Obstacles)
+}
+
+// listSubjects returns the reversal of a change, or nil when the walk needs none. Only the file at path can return.
+func (a *archive) listSubjects(v *view, ask model.Ask) *model.Reversal {
+	switch {
+	case !ask.NeedsReversal:
+		return nil
+	case a.extract != "" && !v.remove:
+		return &model.Reversal{Lasting: "it unpacks an archive"}
+	}
+	r, env := &model.Reversal{}, kit.Env{Disk: a.Disk}
+	env.AddParents(r, a.path)
+	env.AddLoss(r, kit.PathSubject(a.path), v.kept)
+	return r
 }
 
 // isCertain reports whether the archive is unpacked whatever the files and accounts before it do.

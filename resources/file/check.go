@@ -27,7 +27,12 @@ const (
 func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	property := f.comparedProperty()
 	d := model.Decision{Read: []string{property}}
+	var reversal *model.Reversal
+	if ask.NeedsReversal {
+		reversal = &model.Reversal{}
+	}
 	if f.foreseeEntry(ask, &d) {
+		d.Reversal = reversal // only a plan foresees, and it asks only what lasts
 		return d, nil
 	}
 	s := summary{lastState: ask.LastState}
@@ -35,6 +40,7 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 		c, err := f.compare(ctx, p)
 		if err == nil && c.differs() {
 			err = f.summarize(&s, c)
+			f.addSubjects(reversal, c, ask.LastState)
 			if ask.RemembersState {
 				d.Traces = f.appendTraces(d.Traces, c)
 			}
@@ -65,7 +71,7 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 		}
 		return d, nil
 	}
-	d.Act, d.Action, d.Reason = true, s.action, s.reason()
+	d.Act, d.Action, d.Reason, d.Reversal = true, s.action, s.reason(), reversal
 	d.Warnings, d.Obstacles, d.Diff = s.warnings, s.obstacles, s.losses.diff()+s.diff.String()
 	d.Causes, d.Leaves, d.Notes = append(s.causes.found, s.initial...), s.leaves, s.notes
 	if ask.Preview && s.action == model.ActionCreate {

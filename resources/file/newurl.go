@@ -61,7 +61,7 @@ func (f *downloaded) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 	case err != nil || d.Act:
 	case f.compares:
 		d.Act, d.MayChange, d.Reason = true, true, download.NewSource
-		d.Causes = []model.Cause{{Kind: model.CauseManifestChanged, Property: "source"}}
+		d.Causes, d.Reversal = []model.Cause{{Kind: model.CauseManifestChanged, Property: "source"}}, &model.Reversal{}
 	case ask.RemembersState && state != whole:
 		d.LastState = state
 	}

@@ -120,7 +120,11 @@ func (p *purge) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 	if p.entries = s.entries; len(s.entries) == 0 {
 		return model.Decision{Warnings: s.warnings}, nil
 	}
-	return s.describe(), nil
+	d := s.describe()
+	if ask.NeedsReversal {
+		d.Reversal = s.listSubjects()
+	}
+	return d, nil
 }
 
 // Run moves the entries to the backup.

@@ -105,6 +105,9 @@ func (t *treeAttribute) Check(ctx context.Context, ask model.Ask) (model.Decisio
 		d.Obstacles = []error{err}
 	}
 	d.MayChange = d.MayChange || ask.Ahead.ChangesBelow(t.dir.path)
+	if ask.NeedsReversal {
+		d.Reversal = t.addSubjects(d.Reversal, found.paths)
+	}
 	return t.describe(d, found), nil
 }
 

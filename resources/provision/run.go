@@ -17,6 +17,7 @@ func (s *server) Check(ctx context.Context, ask model.Ask) (model.Decision, erro
 	if err != nil || !d.Act {
 		return d, err
 	}
+	d.Reversal = &model.Reversal{Lasting: "it asks a helper"}
 	if ask.Refresh != model.Yes && len(d.Guards) == 0 && !d.Missing {
 		d.Reason = "would ask the helper"
 	}

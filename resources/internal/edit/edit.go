@@ -244,7 +244,7 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 	d := describe(p.ref.Type, f, r)
 	hidden := p.sensitive || strings.Contains(ask.LastState, hadSecret) && !p.holdsSecret()
 	d.Diff = p.editor.diff(f, r.Text, hidden, secrecy.hasSecret)
-	d.Obstacles = p.writer.Obstacles(ask.Ahead, f)
+	d.Obstacles, d.Reversal = p.writer.Obstacles(ask.Ahead, f), p.writer.Reversal(ask, f, hidden || secrecy.hasSecret)
 	if !f.Exists && p.editor.env.LacksDirectory(ask.Ahead, p.path) && !ask.Early && ask.Ahead.Doubt() == "" {
 		d.Obstacles = []error{p.adviseDirectory()}
 	}
@@ -259,7 +259,7 @@ func (p *piece) await() (model.Decision, error) {
 		return model.Decision{}, fmt.Errorf("%s does not exist yet; it will get the replacement", p.path)
 	}
 	file := model.PathObject(p.path)
-	d := model.Decision{Act: true, Action: model.ActionCreate, Diff: kit.Hidden}
+	d := model.Decision{Act: true, Action: model.ActionCreate, Diff: kit.Hidden, Reversal: &model.Reversal{}} // only a plan waits
 	d.Causes = []model.Cause{{Kind: model.CauseMissing, Object: file, Property: p.ref.Type}}
 	if !p.holdsSecret() {
 		d.Diff = "+" + strings.ReplaceAll(strings.TrimSuffix(p.text, "\n"), "\n", "\n+") + "\n"

@@ -74,6 +74,8 @@ func (g *generated) Check(_ context.Context, ask model.Ask) (model.Decision, err
 	d := model.Decision{
 		Act: true, Action: model.ActionCreate, Reason: "generate " + g.path,
 		Causes: []model.Cause{{Kind: model.CauseMissing, Object: model.PathObject(g.path)}},
+		// The key stays: data may be encrypted with it by then.
+		Reversal: &model.Reversal{},
 	}
 	for _, account := range []model.Object{model.UserObject(g.owner), model.GroupObject(g.group)} {
 		if err := accounts.Foresee(ask.Ahead, account); account.Name != "" && err != nil {

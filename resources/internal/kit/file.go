@@ -73,7 +73,7 @@ func (f File) Unchanged(reason string) model.Decision {
 	}
 	return model.Decision{
 		Act: true, Action: model.ActionChange, Reason: "a killed run left " + f.State.Remains, Leaves: f.Leave(f.Text),
-		Causes: []model.Cause{{Kind: model.CauseUnfinished, Object: model.PathObject(f.Path)}},
+		Causes: []model.Cause{{Kind: model.CauseUnfinished, Object: model.PathObject(f.Path)}}, Reversal: &model.Reversal{},
 	}
 }
 

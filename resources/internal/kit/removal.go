@@ -65,6 +65,11 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 		return model.Decision{Keep: v.keep}, err
 	}
 	d := model.Decision{Act: true, Action: model.ActionRemove, Leaves: []model.Outcome{{Object: r.Object, Absent: true}}}
+	if ask.NeedsReversal {
+		s := PathSubject(r.Name)
+		s.HasSecret, d.Reversal = v.hasSecret, &model.Reversal{}
+		r.env.AddLoss(d.Reversal, s, disk.State{Size: v.Size}) // a directory is empty by then
+	}
 	d.LacksBackup = v.hasSecret && !r.Backup
 	if v.Remains != "" {
 		d.Leaves = append(d.Leaves, model.Outcome{Object: model.PathObject(filepath.Join(filepath.Dir(r.Name), filepath.Base(v.Remains))), Absent: true})

@@ -1,12 +1,15 @@
 package kit
 
 import (
+	"cmp"
+	"fmt"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"sync"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/resources/internal/accounts"
 )
@@ -25,9 +28,91 @@ var gates = sync.OnceValue(func() *regexp.Regexp {
 })
 
 // PathSubject returns the subject for the entry at an absolute path. It does not include what is below a directory.
+// Its name has no link on the way: a run may change one file under two names, and a link may lead elsewhere later.
 func PathSubject(path string) model.Subject {
-	account := findKeyOwner(path)
-	return model.Subject{Object: model.PathObject(path), Reverser: PathReverserName, Account: account, IsGate: account != "" || gates().MatchString(path)}
+	name := filepath.Join(files.Real(filepath.Dir(path)), filepath.Base(path))
+	s := model.Subject{Object: model.PathObject(name), Reverser: PathReverserName, Account: findKeyOwner(path)}
+	s.IsGate = s.Account != "" || gates().MatchString(path) || name != path && gates().MatchString(name)
+	return s
+}
+
+// The values of Subject.Detail for a path.
+const (
+	WrittenInPlace = "in_place" // its content returns in place too
+	HoldsData      = "data"     // settle only creates the file, and it stays when a program has written to it
+)
+
+// The most that an undo keeps of one file or one removed tree.
+const (
+	maxKeptBytes   = 256 << 20
+	MaxKeptEntries = 10_000
+)
+
+// AddParents adds the missing directories above a path to a reversal.
+func (e *Env) AddParents(r *model.Reversal, path string) {
+	for dir := filepath.Dir(path); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if have, err := e.Disk.Look(dir); err != nil || have.Kind != disk.Missing {
+			break
+		}
+		r.Subjects = append(r.Subjects, PathSubject(dir))
+	}
+}
+
+// AddLoss adds an entry that is replaced or removed to a reversal, and all that is below it.
+func (e *Env) AddLoss(r *model.Reversal, s model.Subject, have disk.State) {
+	subjects, size, count := []model.Subject{s}, have.Size, 0
+	var below []string
+	var err error
+	if have.Kind == disk.Directory {
+		below, count, err = e.Disk.Contents(s.Name, MaxKeptEntries)
+	}
+	for _, path := range below {
+		found, _ := e.Disk.Look(path) // Describe reports the error
+		entry := PathSubject(path)
+		entry.HasSecret = s.HasSecret
+		subjects, size = append(subjects, entry), size+found.Size
+	}
+	switch {
+	case err != nil:
+		r.Lasting = "it removes " + s.Name + ", which cannot be listed"
+	case count > MaxKeptEntries:
+		r.Lasting = fmt.Sprintf("it removes more than %d entries in %s", MaxKeptEntries, s.Name)
+	case size > maxKeptBytes:
+		r.Lasting = fmt.Sprintf("it replaces or removes more than %d MiB in %s", maxKeptBytes>>20, s.Name)
+	default:
+		r.Subjects = append(r.Subjects, subjects...)
+	}
+}
+
+// AttributeSubject returns the subject for a change of owner or mode. It leaves out the content of a
+// file, which a program may be writing.
+func AttributeSubject(path string, kind disk.Kind) model.Subject {
+	s := PathSubject(path)
+	if kind == disk.Regular || kind == disk.Special {
+		s.Part = model.PartAttributes
+	}
+	return s
+}
+
+// Reversal returns the reversal of writing a file, or nil when the walk needs none.
+func (w Writer) Reversal(ask model.Ask, f File, hasSecret bool) *model.Reversal {
+	if !ask.NeedsReversal {
+		return nil
+	}
+	s := PathSubject(f.place())
+	if f.target != "" {
+		link := PathSubject(f.Path)
+		s.Account, s.IsGate = cmp.Or(link.Account, s.Account), link.IsGate || s.IsGate
+	}
+	s.HasSecret = hasSecret
+	if w.InPlace {
+		s.Detail = WrittenInPlace
+	}
+	r := &model.Reversal{Subjects: []model.Subject{s}}
+	if w.Parents {
+		w.AddParents(r, f.place())
+	}
+	return r
 }
 
 // findKeyOwner returns the user whose authorized keys a file holds, or "".

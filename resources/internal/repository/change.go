@@ -165,6 +165,7 @@ func (r *repository) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 		d.MayChange, d.Optional, d.Reason = true, true, "the key has expired: apply downloads it again"
 	}
 	d.Traces, d.Leaves = []model.Trace{trace}, listOutcomes(s)
+	d.Reversal = r.listSubjects(ask, s)
 	if err := r.NeedRoot("changing repositories"); err != nil {
 		d.Obstacles = append(d.Obstacles, err)
 	}
@@ -172,6 +173,27 @@ func (r *repository) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 		d.Obstacles = append(d.Obstacles, conflict)
 	}
 	return d, nil
+}
+
+// listSubjects returns the reversal of a change, or nil when the walk needs none.
+func (r *repository) listSubjects(ask model.Ask, s state) *model.Reversal {
+	if !ask.NeedsReversal {
+		return nil
+	}
+	all := &model.Reversal{}
+	for _, f := range []managed{s.keyring, s.pin, s.source} {
+		isFetched := f.Path == s.keyring.Path && (s.downloads || s.renews)
+		hasSecret := f.Path == s.source.Path && (r.sensitive || r.Redact.Redact(f.Text+f.wanted) != f.Text+f.wanted)
+		switch {
+		case isFetched || f.isDue() && f.wanted != "":
+			all.Subjects = append(all.Subjects, kit.Writer{Env: r.Env, Parents: true}.Reversal(ask, f.File, hasSecret).Subjects...)
+		case f.isDue():
+			subject := kit.PathSubject(f.Path)
+			subject.HasSecret = hasSecret || f.Path == s.source.Path && strings.Contains(f.Text, "@") // the manifest no longer names a password
+			all.Subjects = append(all.Subjects, subject)
+		}
+	}
+	return all
 }
 
 // listDoubts returns what the package manager may do otherwise than declared.

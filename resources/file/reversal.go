@@ -1,0 +1,61 @@
+package file
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
+)
+
+// addSubjects adds what the change of one path touches to a reversal, which may be nil.
+func (f *file) addSubjects(r *model.Reversal, c *comparison, lastState string) {
+	if r == nil {
+		return
+	}
+	isEdited := f.w.EditedBy != nil && f.w.EditedBy(c.path) != ""
+	if !c.showsContent {
+		r.Subjects = append(r.Subjects, kit.AttributeSubject(c.path, c.have.Kind))
+		return
+	}
+	s := kit.PathSubject(c.path)
+	s.HasSecret = c.sensitive || heldSecret(lastState) || f.declaresSecret() || f.w.Redact != nil && f.copiesSecret(c)
+	switch {
+	case c.kind == disk.Regular && (!c.hasContent() || c.keepsContent) && !isEdited:
+		s.Detail = kit.HoldsData
+	case f.inPlace:
+		s.Detail = kit.WrittenInPlace
+	}
+	if f.parents && c.path == f.path && c.have.Kind == disk.Missing {
+		f.w.env.AddParents(r, c.path)
+	}
+	f.w.env.AddLoss(r, s, c.have)
+}
+
+// addSubjects adds the entries below the directory to its reversal, which is nil when the directory is as declared.
+func (t *treeAttribute) addSubjects(r *model.Reversal, paths []string) *model.Reversal {
+	r = cmp.Or(r, &model.Reversal{})
+	switch {
+	case t.name == propOwner:
+		r.Lasting = "it changes owners recursively"
+	case len(paths) > kit.MaxKeptEntries:
+		r.Lasting = fmt.Sprintf("it changes the mode of more than %d entries", kit.MaxKeptEntries)
+	default:
+		for _, path := range paths {
+			have, _ := t.dir.w.Disk.Look(path) // Describe reports the error
+			r.Subjects = append(r.Subjects, kit.AttributeSubject(path, have.Kind))
+		}
+	}
+	return r
+}
+
+// listSubjects returns the reversal of a purge.
+func (s *search) listSubjects() *model.Reversal {
+	r := &model.Reversal{}
+	for _, path := range s.entries {
+		have, _ := s.w.Disk.Look(path) // Describe reports the error
+		s.w.env.AddLoss(r, kit.PathSubject(path), have)
+	}
+	return r
+}
