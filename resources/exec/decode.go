@@ -60,6 +60,7 @@ func (w *world) decode(b *model.Body) model.Spec {
 	c.decodeGuards(b)
 	c.inputs = inputs{Inputs: w.Inputs, ref: b.Ref, cwd: c.cwd}
 	c.inputs.decode(b, c.guards.Creates)
+	c.decodeUndo(b)
 	b.Footprint.Uses = c.listUses(b)
 	c.warnOfMistakes(b)
 	return c
@@ -297,8 +298,11 @@ func (c *command) warnOfCommands(b *model.Body) {
 	if c.shell && b.Has("shell") || warnings == nil {
 		return
 	}
-	for _, property := range []string{"command", "onlyif", "unless"} {
+	for _, property := range []string{"command", "onlyif", "unless", "undo"} {
 		lines := b.Each(property)
+		if property == "undo" && b.Values[property].Shape == model.List {
+			continue
+		}
 		if property == "command" {
 			v, _ := c.declared(b)
 			lines = []model.Value{v}

@@ -65,6 +65,7 @@ type command struct {
 	timeout    time.Duration
 	sensitive  bool
 	reboots    bool
+	undo       *undoing // nil without the property
 
 	ofOtherType bool // it is only the guards of another type, which has no property provider: shell
 }

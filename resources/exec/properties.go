@@ -65,6 +65,13 @@ If a guard cannot start, is killed or times out, the resource fails.`,
 
 Resources behind it may start before the machine goes down, so put it last.`,
 		Example: "true"},
+	{Name: "undo", Kind: model.CommandLine, Default: "it cannot be undone", Meaning: "how an undo takes the command back: a command, again, skip or false",
+		More: `A command runs before any file returns, with the provider, cwd, environment, path, user and timeout of the resource, and without its guards. settle stores its words, but no script that they name.
+
+again repeats the resource's own command after something that it subscribes to has returned, as for a reload. skip says that there is nothing to take back. false keeps the change.
+
+Without undo, a command that has run keeps what it requires or subscribes to, and what depends on it, from being undone.`,
+		Example: "again"},
 	{Name: "logoutput", Kind: model.Choice, Choices: []string{"true", "on_failure", "false"}, Default: "on_failure", Meaning: "true shows output while the command runs; on_failure shows the end of the output when the command failed; false shows none", Example: "true"},
 	{Name: "user", Kind: model.Line, Default: "the user who runs settle", Meaning: "run as this user, with that user's home and groups and a clean environment; another user needs root", Example: "deploy"},
 	{Name: "group", Kind: model.Line, Default: "the user's group", Meaning: "run with this group", Example: "www-data"},

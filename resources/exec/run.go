@@ -22,8 +22,8 @@ import (
 // guardTimeout is the limit of a guard whose resource has no timeout.
 const guardTimeout = 5 * time.Minute
 
-// Check decides by creates and guards, after the table in docs/deciding.md.
-func (c *command) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
+// decide decides by creates and guards, after the table in docs/deciding.md.
+func (c *command) decide(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	if c.hasRun(ask) {
 		return model.Decision{Reason: "it has run before the reboot"}, nil
 	}

@@ -1,0 +1,185 @@
+package exec
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// ReverserName is the name of Reverser in a subject.
+const ReverserName = "exec"
+
+// undoing is the property undo of a command.
+type undoing struct {
+	word string // again, skip or false; "" for a command
+	argv []string
+	text commandText
+}
+
+func (c *command) decodeUndo(b *model.Body) {
+	v, ok := b.Values["undo"]
+	if !ok {
+		return
+	}
+	c.undo = &undoing{}
+	word := model.Fill(v.Text, v.Placeholders.Each(), func(p model.Placeholder) string { return p.Text })
+	switch {
+	case v.Shape == model.List && c.shell:
+		b.Refuse("undo", "a list of words is for provider: posix", "write one text for the shell")
+	case v.Shape == model.List && (len(v.Items) == 0 || v.Items[0].Text == ""):
+		b.Refuse("undo", "command is empty", "")
+	case v.Shape == model.List:
+		b.RefuseShellText("undo", v.Items)
+		c.undo.argv = b.Texts("undo")
+		c.undo.text.filled = c.w.Join(c.undo.argv)
+	case word == "again" && c.reboots:
+		b.Refuse("undo", "an undo does not reboot the machine", "write undo: skip, or leave it out")
+	case word == "again" || word == "skip" || word == "false":
+		c.undo.word, b.Stays = word, word == "false"
+		if v.Placeholders != nil {
+			v.Placeholders.Filled = word
+		}
+	case slices.Contains([]string{"true", "false", "yes", "no", "on", "off", "auto", "manual", "never", "again", "skip"}, strings.ToLower(word)):
+		b.Refuse("undo", fmt.Sprintf("%q does not say how to undo the command", word), "write a command, again, skip or false")
+	default:
+		c.undo.argv, c.undo.text = c.split(b, "undo", v)
+	}
+	if c.undo.word == "again" {
+		b.Footprint.Refresh = new(c.subject())
+	}
+}
+
+// Check decides by creates and guards, and says how the command is undone.
+func (c *command) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	d, err := c.decide(ctx, ask)
+	if d.Act && ask.NeedsReversal && len(c.argv) > 0 { // without words it is the guards of another resource
+		d.Reversal = c.reversal()
+	}
+	return d, err
+}
+
+func (c *command) reversal() *model.Reversal {
+	switch {
+	case c.About().Check, c.undo != nil && c.undo.word == "skip":
+		return &model.Reversal{}
+	case c.undo != nil && c.undo.word == "false":
+		return &model.Reversal{Lasting: "it has undo: false"}
+	case c.undo != nil:
+		return &model.Reversal{Subjects: []model.Subject{c.subject()}}
+	case c.reboots:
+		return &model.Reversal{Lasting: "it reboots the machine"}
+	case c.guards.RefreshOnly:
+		return &model.Reversal{Lasting: "it is a command without undo", Advice: "write undo: again if it only loads what it subscribes to"}
+	}
+	return &model.Reversal{Lasting: "it is a command without undo"}
+}
+
+// stored is the command that an undo runs, with all that it needs without the manifest.
+// A value need not be UTF-8, which JSON would repair, so values are bytes.
+type stored struct {
+	Argv, Environment  [][]byte
+	Stdin              []byte
+	Text, Line         string
+	Shell              []string
+	Placeholders       []model.Placeholder
+	Base               model.Base
+	Cwd                string
+	Path               []string
+	User, Group, Log   string
+	Umask              *int
+	Returns, Unchanged []int
+	Timeout            time.Duration
+	IsShell            bool
+}
+
+// subject returns the command's own undo, or for again the command itself.
+func (c *command) subject() model.Subject {
+	s := stored{
+		Base: c.base, Cwd: c.cwd, Path: c.path, User: c.user, Group: c.group, Log: c.log,
+		Umask: c.umask, Returns: []int{0}, Timeout: c.timeout, IsShell: c.shell,
+	}
+	s.Base.Dir = c.settled(s.Base.Dir)
+	if s.Cwd != "" {
+		s.Cwd = c.settled(s.Cwd)
+	}
+	part, argv, text := model.Whole, c.undo.argv, c.undo.text
+	if c.undo.word == "again" {
+		part, argv, text = model.PartRefresh, c.argv, c.text
+		s.Stdin, s.Returns, s.Unchanged = c.stdin, c.returns, c.unchanged
+	}
+	s.Text, s.Line, s.Shell, s.Placeholders = text.filled, text.line, text.shell, text.placeholders
+	for _, word := range argv {
+		s.Argv = append(s.Argv, []byte(word))
+	}
+	for _, p := range c.env {
+		s.Environment = append(s.Environment, []byte(p.key+"="+p.value))
+	}
+	detail, _ := json.Marshal(s) // it has no value that JSON refuses
+	return model.Subject{
+		Object: model.Object{Kind: model.ObjectCommand, Name: c.inputs.ref.String()}, Part: part,
+		Reverser: ReverserName, Detail: string(detail), HasSecret: c.sensitive, IsGate: true,
+	}
+}
+
+// Reverser runs the undo of commands. A command has no state: its subject says all.
+func Reverser(opts Options) model.Reverser {
+	w := &world{Options: opts}
+	return model.Reverser{
+		Describe: func(context.Context, model.Subject, string) (model.Description, error) {
+			return model.Description{}, nil
+		},
+		Return: w.restore,
+	}
+}
+
+// undoStep runs a stored command, without the guards of its resource.
+type undoStep struct {
+	*command
+	isRefresh bool
+}
+
+func (w *world) restore(r model.Return) model.Spec {
+	var s stored
+	if json.Unmarshal([]byte(r.Detail), &s) != nil {
+		s = stored{} // Check reports it
+	}
+	c := &command{
+		w: w, text: commandText{s.Text, s.Shell, s.Line, s.Placeholders}, shell: s.IsShell, base: s.Base, cwd: s.Cwd, path: s.Path,
+		returns: s.Returns, unchanged: s.Unchanged, log: s.Log, user: s.User, group: s.Group, umask: s.Umask,
+		stdin: s.Stdin, timeout: s.Timeout, sensitive: r.HasSecret,
+	}
+	if c.sensitive {
+		c.text, c.log = commandText{filled: "***"}, "false"
+	}
+	for _, word := range s.Argv {
+		c.argv = append(c.argv, string(word))
+	}
+	for _, variable := range s.Environment {
+		key, value, _ := strings.Cut(string(variable), "=")
+		c.env = append(c.env, pair{key, value})
+	}
+	return undoStep{c, r.Part == model.PartRefresh}
+}
+
+// Check never takes another directory for one that is gone: relative paths would name other files.
+func (s undoStep) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
+	switch {
+	case len(s.argv) == 0:
+		return model.Decision{Keep: "the record of its undo cannot be read"}, nil
+	case s.isRefresh && ask.Refresh != model.Yes:
+		return model.Decision{Reason: "nothing that it subscribes to has returned"}, nil
+	}
+	if _, err := os.Stat(s.cwd); s.cwd != "" && !ask.Early && os.IsNotExist(err) {
+		return model.Decision{Keep: "its undo has to run in " + s.cwd + ", which is gone"}, nil
+	}
+	if s.isRefresh {
+		return model.Decision{Act: true, Reason: model.RefreshReason(ask)}, nil
+	}
+	return model.Decision{Act: true, Reason: "runs its undo"}, nil
+}
