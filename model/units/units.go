@@ -10,25 +10,27 @@ import (
 
 // Unit is the state of one unit as its service manager reports it.
 type Unit struct {
-	Name       string        // the name that was asked for
-	ID         string        // the primary name: of an alias, the unit behind it
-	Load       string        // LoadState: loaded, not-found, masked, bad-setting, error
-	Active     string        // ActiveState: active, reloading, inactive, failed, activating, deactivating …
-	Sub        string        // SubState, such as running, exited or auto-restart
-	File       string        // UnitFileState, "" where there is no unit file
-	Hidden     string        // of a masked unit: File as it is without the mask
-	Fragment   string        // path of the unit file, "" without one
-	Modified   time.Time     // the latest of the unit file and its drop-ins
-	Linked     string        // the file elsewhere that Fragment links to (`systemctl link`), "" for a file in its place
-	Result     string        // success, or how the unit failed
-	ExitStatus int           // of the main process
-	Restarts   int           // automatic restarts so far
-	Up         time.Duration // since it became active
-	Invocation string        // id of the current or last activation
-	Transient  bool          // a oneshot without RemainAfterExit: never active once it is done
-	Stale      bool          // a file of the unit changed since the manager loaded it
-	CanReload  bool
-	CanStart   bool // false for a unit that refuses a manual start
+	Name        string        // the name that was asked for
+	ID          string        // the primary name: of an alias, the unit behind it
+	Load        string        // LoadState: loaded, not-found, masked, bad-setting, error
+	Active      string        // ActiveState: active, reloading, inactive, failed, activating, deactivating …
+	Sub         string        // SubState, such as running, exited or auto-restart
+	File        string        // UnitFileState, "" where there is no unit file
+	Hidden      string        // of a masked unit: File as it is without the mask
+	Fragment    string        // path of the unit file, "" without one
+	Modified    time.Time     // the latest of the unit file and its drop-ins
+	Linked      string        // the file elsewhere that Fragment links to (`systemctl link`), "" for a file in its place
+	Result      string        // success, or how the unit failed
+	ExitStatus  int           // of the main process
+	Restarts    int           // automatic restarts so far
+	Up          time.Duration // since it became active
+	Invocation  string        // id of the current or last activation
+	Transient   bool          // a oneshot without RemainAfterExit: never active once it is done
+	Stale       bool          // a file of the unit changed since the manager loaded it
+	IsOneshot   bool
+	IsTriggered bool // a socket, a timer or a path starts it when it is needed
+	CanReload   bool
+	CanStart    bool // false for a unit that refuses a manual start
 }
 
 // Respawning is the Sub of a service whose program has ended, and that OpenRC is about to start again.

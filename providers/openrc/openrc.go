@@ -4,6 +4,7 @@
 package openrc
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -103,7 +104,7 @@ func (m Manager) show(ctx context.Context, timeout time.Duration, name string) (
 	}
 	// OpenRC makes this link at every start.
 	if info, err := os.Lstat(filepath.Join("/run/openrc/started", name)); err == nil {
-		u.Invocation = info.ModTime().String()
+		u.Invocation, u.Up = info.ModTime().String(), cmp.Or(u.Up, time.Since(info.ModTime()))
 		if exit.Code == 1 && !setsStatus(text) && !hasDied(text, name) { // a start or a stop then fails with the cause
 			u.Active, u.Sub, u.Result = "unknown", "its script fails", ""
 		}

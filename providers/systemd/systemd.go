@@ -19,7 +19,7 @@ import (
 
 // properties lists what Show asks of each unit.
 const properties = "Id,LoadState,ActiveState,SubState,UnitFileState,FragmentPath,DropInPaths,Type,RemainAfterExit," +
-	"NeedDaemonReload,CanReload,CanStart,RefuseManualStart,Result,ExecMainStatus,NRestarts,InvocationID,ActiveEnterTimestampMonotonic"
+	"NeedDaemonReload,CanReload,CanStart,RefuseManualStart,Result,ExecMainStatus,NRestarts,InvocationID,ActiveEnterTimestampMonotonic,TriggeredBy"
 
 // Manager runs systemctl. Run runs a command to its end. Command builds it from
 // its words and extra environment variables.
@@ -156,6 +156,7 @@ func parseUnit(v map[string]string, now time.Duration) units.Unit {
 		ExitStatus: number("ExecMainStatus"), Restarts: number("NRestarts"), Invocation: v["InvocationID"],
 		Up:        now - time.Duration(number("ActiveEnterTimestampMonotonic"))*time.Microsecond,
 		Transient: v["Type"] == "oneshot" && v["RemainAfterExit"] == "no",
+		IsOneshot: v["Type"] == "oneshot", IsTriggered: v["TriggeredBy"] != "",
 		Stale:     v["NeedDaemonReload"] == "yes" || hasNewDropIn(v["Id"], v["DropInPaths"]),
 		CanReload: v["CanReload"] == "yes",
 		CanStart:  v["CanStart"] != "no" && v["RefuseManualStart"] != "yes",

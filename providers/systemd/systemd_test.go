@@ -56,7 +56,7 @@ SubState=dead
 			Fragment: "/lib/systemd/system/nginx.service", Result: "success", Restarts: 2, Invocation: "0123abcd",
 			Stale: true, CanReload: true, CanStart: true, Up: 1500 * time.Millisecond,
 		},
-		{ID: "once.service", Load: "loaded", Active: "failed", Sub: "failed", File: "static", Result: "exit-code", ExitStatus: 3, Transient: true, Up: 4 * time.Second},
+		{ID: "once.service", Load: "loaded", Active: "failed", Sub: "failed", File: "static", Result: "exit-code", ExitStatus: 3, Transient: true, IsOneshot: true, Up: 4 * time.Second},
 		{ID: "x.timer", Load: "not-found", Active: "inactive", Sub: "dead", CanStart: true, Up: 4 * time.Second},
 	}
 	if diff := cmp.Diff(want, Parse(output, 4*time.Second)); diff != "" {

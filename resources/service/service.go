@@ -39,8 +39,9 @@ func Type(opts Options) model.Type {
 			shared.declare(s, b)
 			return s
 		},
-		Remove: shared.remove,
-		Usage:  model.Usage{Needs: shared.listNeeds, Suspend: shared.suspend},
+		Remove:    shared.remove,
+		ReadSigns: shared.readSigns,
+		Usage:     model.Usage{Needs: shared.listNeeds, Suspend: shared.suspend},
 	}
 }
 
@@ -72,6 +73,9 @@ func (m *machine) declare(s *service, b *model.Body) {
 	m.declared.LoadOrStore(s.unit, s)
 	m.query.add(&s.declaration)
 	s.readFiles(b)
+	if s.ensure != "stopped" {
+		b.Footprint.Refresh = new(s.subject(model.PartRefresh, nil))
+	}
 }
 
 // About describes the resource without asking the service manager. The command is what a
@@ -139,12 +143,17 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		Act: w.isDue(), Action: w.action(), Reason: w.reason(ask, refreshed), MayChange: !w.isCertain(),
 		Diff: strings.Join(w.diff, "\n"), Warnings: w.warnings, Causes: w.causes(model.UnitObject(s.unit), u), Traces: s.traces(&w, u, m),
 	}
+	if ask.NeedsReversal && (w.isDue() || err != nil) {
+		decision.Reversal = s.reversal(&w, u, in.links, err == nil)
+	}
 	_, isMissing := errors.AsType[*missingError](err)
 	switch {
 	case isMissing && ask.Preview:
-		return s.await(ask, m, err)
+		planned, err := s.await(ask, m, err)
+		planned.Reversal = decision.Reversal
+		return planned, err
 	case err != nil && u.Stale: // what speaks against it may be gone once the files are loaded
-		decision = model.Decision{Act: true, MayChange: true, Reason: "its files changed since systemd loaded them; until then " + err.Error()}
+		decision = model.Decision{Act: true, MayChange: true, Reason: "its files changed since systemd loaded them; until then " + err.Error(), Reversal: decision.Reversal}
 	case err != nil && ask.Early: // the unit may exist by then
 		return model.Decision{}, err
 	case err != nil:
