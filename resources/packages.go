@@ -38,7 +38,7 @@ func packageManagers(env *kit.Env, sources *declaredSources) pkg.Options {
 					Suffix: ".deb", Inspect: a.Inspect, AddsSource: a.AddsSource, JoinName: apt.JoinName,
 					Contents: pkg.Contents{FindHolders: a.FindHolders, ListFiles: a.ListFiles, ListOrphans: a.ListOrphans, CanInstall: a.CanInstall},
 				},
-				Marks: pkg.Marks{HoldKeepsOut: true, Automatic: a.Automatic, MarksStamp: a.MarksStamp, MarkManual: a.MarkManual},
+				Marks: pkg.Marks{HoldKeepsOut: true, Automatic: a.Automatic, MarksStamp: a.MarksStamp, MarkManual: a.MarkManual, MarkAutomatic: a.MarkAutomatic},
 			},
 			"dnf": {
 				Name: "dnf", Own: "rpm", HoldWith: "dnf versionlock add", UnholdWith: "dnf versionlock delete",
@@ -51,7 +51,7 @@ func packageManagers(env *kit.Env, sources *declaredSources) pkg.Options {
 					Suffix: ".rpm", Inspect: d.Inspect, AddsSource: d.AddsSource, JoinName: dnf.JoinName, Multilib: true,
 					Contents: pkg.Contents{FindHolders: d.FindHolders, ListFiles: d.ListFiles},
 				},
-				Marks: pkg.Marks{Automatic: d.Automatic, MarksStamp: d.MarksStamp, MarkManual: d.MarkManual},
+				Marks: pkg.Marks{Automatic: d.Automatic, MarksStamp: d.MarksStamp, MarkManual: d.MarkManual, MarkAutomatic: d.MarkAutomatic},
 			},
 		},
 		Detect: detectPackageManager,

@@ -124,6 +124,9 @@ func NewTable(w World) Table {
 	ownFacts := &fact.Options{Disk: env.Disk, StateDir: w.StateDir, Query: exec.Queries(commands), Mode: file.DecodeMode}
 	reversers := map[string]model.Reverser{}
 	reversers[kit.PathReverserName] = env.PathReverser()
+	reversers[exec.ReverserName] = exec.Reverser(commands)
+	reversers[kit.UnitReverser] = service.Reverser(services(env.System))
+	reversers[pkg.ReverserName] = pkg.Reverser(managers)
 	return Table{Types: types, Reversers: reversers, Fact: ownFacts.Decode, Library: library.Types(), Guards: exec.InstanceGuards(commands), Program: func(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
 		return exec.WithGuards(runner.Build(t, instance), commands)
 	}}

@@ -39,3 +39,8 @@ func (Manager) Automatic(context.Context) (packages.Table, error) {
 func (m Manager) MarkManual(ctx context.Context, names []string, stage model.Stage) (model.Exit, error) {
 	return m.change(ctx, packages.Request{}, stage, append([]string{"apt-mark", "manual", "--"}, names...)...)
 }
+
+// MarkAutomatic marks packages as dependencies.
+func (m Manager) MarkAutomatic(ctx context.Context, names []string, stage model.Stage) (model.Exit, error) {
+	return m.change(ctx, packages.Request{}, stage, append([]string{"apt-mark", "auto", "--"}, names...)...)
+}

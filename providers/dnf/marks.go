@@ -124,13 +124,22 @@ func (m Manager) Automatic(ctx context.Context) (packages.Table, error) {
 
 // MarkManual marks packages as installed on purpose.
 func (m Manager) MarkManual(ctx context.Context, names []string, stage model.Stage) (model.Exit, error) {
+	return m.mark(ctx, "install", "user", names, stage)
+}
+
+// MarkAutomatic marks packages as dependencies.
+func (m Manager) MarkAutomatic(ctx context.Context, names []string, stage model.Stage) (model.Exit, error) {
+	return m.mark(ctx, "remove", "dependency", names, stage)
+}
+
+// mark sets a mark, for which dnf5 has a word of its own.
+func (m Manager) mark(ctx context.Context, word, word5 string, names []string, stage model.Stage) (model.Exit, error) {
 	version, err := m.Query(ctx, "dnf", "--version")
 	if err != nil {
 		return model.Exit{}, err
 	}
-	word := "install"
 	if strings.HasPrefix(version, "dnf5") {
-		word = "user"
+		word = word5
 	}
 	return m.change(ctx, stage, append([]string{"dnf", "-q", "-y", "-C", "--setopt=exit_on_lock=True", "--disablerepo=*", "mark", word}, names...)...)
 }

@@ -66,9 +66,9 @@ func (c *checking) decide(ctx context.Context) error {
 	done, isServed := c.r.machine.findServed(c.r.ref)
 	d.MayChange = len(v.needs) == 0
 	if len(done.needs) > 0 {
-		c.describe(done.needs)
+		c.describe(&v, done.needs)
 	} else {
-		c.describe(v.needs)
+		c.describe(&v, v.needs)
 	}
 	d.Optional = d.MayChange && v.index.stale != olderThanSet && !isServed
 	t, together, err := c.foresee(ctx, &v)
@@ -89,7 +89,8 @@ func (c *checking) decide(ctx context.Context) error {
 }
 
 // describe makes the resource act for these needs.
-func (c *checking) describe(needs []need) {
+func (c *checking) describe(v *view, needs []need) {
+	c.reverse(v, needs)
 	c.d.Act, c.d.Action, c.d.Causes, c.d.Traces = true, c.r.action(needs), listCauses(needs), c.r.listTraces(c.m, needs)
 }
 
@@ -157,7 +158,7 @@ func (c *checking) decideSatisfied(ctx context.Context, v view) {
 	d.Reason, d.Foreseen = stableReason(c.m, v.table, c.r.targets...), c.r.source == nil && !c.r.followsIndex(c.m, v.table)
 	if done, ok := c.r.machine.findServed(c.r.ref); ok { // Run reports the change, so that subscribers are refreshed
 		d.Shared, d.Diff = &model.SharedWork{}, diff(done.steps)
-		c.describe(done.needs)
+		c.describe(&v, done.needs)
 		return
 	}
 	if c.describeBlocker(nil) != "" {
@@ -179,6 +180,7 @@ func (c *checking) decideSatisfied(ctx context.Context, v view) {
 	}
 	d.Act, d.Quiet, d.Optional, d.Action, d.Shared = true, true, true, model.ActionChange, &model.SharedWork{}
 	d.Reason = "marked as automatically installed: " + model.ListPaths(names)
+	c.reverseMarks(names)
 	for i, name := range names {
 		d.Causes = append(d.Causes, model.Cause{Kind: model.CauseDiffers, Object: model.PackageObject(name), Property: "mark", From: "auto", To: "manual"})
 		names[i] = "+ manual " + name
@@ -192,6 +194,7 @@ func (c *checking) foresee(ctx context.Context, v *view) (t transaction, togethe
 	c.d.Shared = &model.SharedWork{}
 	if b := c.r.findBatch(ctx, c.db, *v, listPeers(c.ask.Peers, nil)); b != nil {
 		c.r.announceServed(c.d.Shared, c.m, *v, b.transaction)
+		c.reverseShared(v, b.changes)
 		return transaction{changes: append(b.partOf(c.r, c.m), holdChanges(v.needs)...)}, b.describe(c.r), nil
 	}
 	t, err = c.r.prepareAlone(ctx, c.db, v, c.moment())
@@ -202,6 +205,7 @@ func (c *checking) foresee(ctx context.Context, v *view) (t transaction, togethe
 		t, v.unknown, err = transaction{}, err, nil
 	}
 	c.r.announceServed(c.d.Shared, c.m, *v, t)
+	c.reverseShared(v, t.changes)
 	if err == nil {
 		together = c.r.machine.batches.describeFailure(c.r)
 	}

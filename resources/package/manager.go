@@ -61,10 +61,11 @@ type Files struct {
 
 // Marks holds the optional facts about holds, and about packages that are marked as dependencies.
 type Marks struct {
-	HoldKeepsOut bool // a hold on a missing package forbids its installation
-	Automatic    func(context.Context) (packages.Table, error)
-	MarksStamp   func() string // changes whenever Automatic may answer otherwise
-	MarkManual   func(ctx context.Context, names []string, stage model.Stage) (model.Exit, error)
+	HoldKeepsOut  bool // a hold on a missing package forbids its installation
+	Automatic     func(context.Context) (packages.Table, error)
+	MarksStamp    func() string // changes whenever Automatic may answer otherwise
+	MarkManual    func(ctx context.Context, names []string, stage model.Stage) (model.Exit, error)
+	MarkAutomatic func(ctx context.Context, names []string, stage model.Stage) (model.Exit, error)
 }
 
 // Options are what the type needs from the program around it.

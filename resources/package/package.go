@@ -11,16 +11,7 @@ import (
 
 // Type returns the package type.
 func Type(opts Options) model.Type {
-	m := &machine{Options: opts, turn: make(chan struct{}, 1), databases: map[string]*database{}}
-	for name, manager := range opts.Managers {
-		m.databases[name] = &database{manager: manager}
-	}
-	m.detect = sync.OnceValue(func() string {
-		if opts.Detect == nil {
-			return ""
-		}
-		return opts.Detect()
-	})
+	m := newMachine(opts)
 	return model.Type{
 		Name:       "package",
 		Meaning:    "packages of the machine: installed, at a version, absent or purged",
@@ -31,4 +22,18 @@ func Type(opts Options) model.Type {
 		Remove:     m.remove,
 		Usage:      model.Usage{Holders: m.findHolders},
 	}
+}
+
+func newMachine(opts Options) *machine {
+	m := &machine{Options: opts, turn: make(chan struct{}, 1), databases: map[string]*database{}}
+	for name, manager := range opts.Managers {
+		m.databases[name] = &database{manager: manager}
+	}
+	m.detect = sync.OnceValue(func() string {
+		if opts.Detect == nil {
+			return ""
+		}
+		return opts.Detect()
+	})
+	return m
 }

@@ -1,0 +1,264 @@
+package pkg
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/packages"
+	"github.com/settle-cm/settle/resources/internal/kit"
+)
+
+// ReverserName is the name of Reverser in a subject.
+const ReverserName = "package"
+
+// The parts of a package beside model.Whole, which is whether it is installed.
+const (
+	partHold    = "hold"
+	partMark    = "mark"    // whether it counts as automatically installed
+	partVersion = "version" // of a dependency: an undo reports it, and it pins nothing
+)
+
+// addSubject adds parts of a package to the reversal of the decision.
+func (c *checking) addSubject(name string, parts ...string) {
+	for _, part := range parts {
+		s := model.Subject{Object: model.PackageObject(name), Part: part, Reverser: ReverserName, Detail: c.m.Name, IsGate: kit.CanCloseLogin(name)}
+		if !slices.Contains(c.d.Reversal.Subjects, s) {
+			c.d.Reversal.Subjects = append(c.d.Reversal.Subjects, s)
+		}
+	}
+}
+
+// reverse says how the needs of the resource are undone. v is the view before its transaction.
+func (c *checking) reverse(v *view, needs []need) {
+	if !c.ask.NeedsReversal {
+		return
+	}
+	c.d.Reversal = &model.Reversal{Lasting: c.describeLasting(v, needs)}
+	for _, n := range needs {
+		switch {
+		case n.remove:
+			c.addSubject(n.name, model.Whole, partMark)
+		case n.install && n.installed == "" && n.name != "":
+			c.addSubject(n.name, model.Whole)
+		}
+		if n.hold != nil {
+			c.addSubject(n.name, partHold)
+		}
+	}
+}
+
+// reverseMarks says how marking packages as manually installed is undone.
+func (c *checking) reverseMarks(names []string) {
+	if !c.ask.NeedsReversal {
+		return
+	}
+	c.d.Reversal = &model.Reversal{}
+	for _, name := range names {
+		c.addSubject(name, partMark)
+	}
+}
+
+// describeLasting returns what an undo cannot take back, "" for nothing.
+func (c *checking) describeLasting(v *view, needs []need) string {
+	for _, n := range needs {
+		switch {
+		case n.remove && c.r.ensure == "purged":
+			return "it purges the configuration and the data of " + n.name
+		case n.install && n.installed != "" && n.wanted != "" && c.m.Compare(n.wanted, n.installed) < 0:
+			return "it downgrades " + n.name
+		case n.install && n.installed != "":
+			return "it upgrades " + n.name
+		}
+	}
+	switch {
+	case v.isFinal():
+	case c.r.source != nil && len(c.r.targets) == 0:
+		return "only the download tells which package it installs"
+	case c.r.removals && transacts(needs):
+		return "it may remove packages that are not known yet"
+	case c.r.followsIndex(c.m, v.table):
+		for _, t := range c.r.targets {
+			if presentVersion(best(c.m, find(c.m, v.table, t.name), "")) != "" {
+				return "it may upgrade " + t.name
+			}
+		}
+	}
+	return ""
+}
+
+// reverseShared adds the other packages that a transaction may change.
+func (c *checking) reverseShared(v *view, changes []packages.Change) {
+	if !c.ask.NeedsReversal {
+		return
+	}
+	for _, change := range changes {
+		switch {
+		case change.Old == "" || change.Old == halfWay(change.New):
+		case change.New == "":
+			c.addSubject(change.Name, model.Whole, partMark)
+		case !c.r.names(c.m, change.Name):
+			c.addSubject(change.Name, partVersion)
+		}
+	}
+	for _, o := range c.r.machine.resources {
+		isServed := slices.Contains(c.d.Shared.For, o.ref.String())
+		if !isServed && (!o.removes() || v.isFinal() || !transacts(v.needs)) {
+			continue
+		}
+		needs, _ := o.needs(c.m, v.table, nil) // its own Check reports an error
+		for _, n := range needs {
+			if n.remove || n.install && n.installed == "" {
+				c.addSubject(n.name, model.Whole)
+			}
+		}
+	}
+}
+
+// Reverser describes whether packages are installed, with their marks, and puts that back.
+func Reverser(opts Options) model.Reverser {
+	m := newMachine(opts)
+	return model.Reverser{Describe: m.describe, Return: m.restore}
+}
+
+// describe gives a package a sum without its version, so that it also goes after an upgrade.
+func (m *machine) describe(ctx context.Context, s model.Subject, _ string) (model.Description, error) {
+	db, ok := m.databases[s.Detail]
+	if !ok {
+		return model.Description{}, errNoManager
+	}
+	table, err := db.read(ctx, unknown)
+	if err != nil {
+		return model.Description{}, err
+	}
+	p := best(db.manager, find(db.manager, table, s.Name), "")
+	version := presentVersion(p)
+	switch {
+	case s.Part == partVersion:
+		return model.Description{State: []byte(version), Sum: "version " + version}, nil
+	case s.Part == partHold && p.Held:
+		return model.Description{State: []byte("held")}, nil
+	case s.Part == partHold:
+		return model.Description{State: []byte("not held")}, nil
+	case s.Part == partMark:
+		return model.Description{State: []byte(db.readMark(ctx, table, p))}, nil
+	case version == "":
+		return model.Description{IsAbsent: true, Sum: "absent"}, nil
+	}
+	return model.Description{State: []byte(version), Sum: "installed"}, nil
+}
+
+// readMark returns auto or manual, and "" where there is no answer: a mark is not worth a failure.
+func (d *database) readMark(ctx context.Context, table packages.Table, p packages.Package) string {
+	if p.State < packages.Broken {
+		return ""
+	}
+	marks, err := d.readMarks(ctx)
+	switch {
+	case err != nil:
+		return ""
+	case slices.ContainsFunc(marks[p.Name], func(o packages.Package) bool {
+		return foreign(d.manager, table, o.Arch) == foreign(d.manager, table, p.Arch)
+	}):
+		return "auto"
+	}
+	return "manual"
+}
+
+func (m *machine) restore(back model.Return) model.Spec {
+	if back.Former.IsAbsent {
+		return m.remove(model.Leftover{ID: back.ID, Object: back.Object, Proofs: []string{back.Detail}, IsStep: true})
+	}
+	r := &resource{
+		machine: m, ref: model.Ref{Type: "package", Name: back.Name}, ensure: "present", targets: []target{{name: back.Name}},
+		recommends: new(false), lockTimeout: defaultLockTimeout, provider: back.Detail, isLeftover: true,
+	}
+	if back.Part == model.Whole {
+		return reinstall{r, back.Subject, string(back.Former.State)}
+	}
+	return marking{r, back.Subject, string(back.Former.State)}
+}
+
+// reinstall is the step that installs a removed package again.
+type reinstall struct {
+	*resource
+	subject model.Subject
+	version string
+}
+
+// Check chooses the former version where the index has it.
+func (s reinstall) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	now, err := s.machine.describe(ctx, s.subject, "")
+	if err != nil || !now.IsAbsent {
+		return model.Decision{Reason: "it is installed", Notes: s.noteVersion(now)}, err
+	}
+	name := s.subject.Name
+	offers, _ := s.machine.databases[s.provider].offer(ctx, []string{name}, nil) // the check below reports an error
+	s.targets[0].version = ""
+	if slices.Contains(offers[name].Versions, s.version) {
+		s.targets[0].version = s.version
+	}
+	d, err := s.resource.Check(ctx, ask)
+	if along, ok := errors.AsType[*removalError](err); ok {
+		return model.Decision{Keep: "installing it again would remove " + model.ListPaths(along.names)}, nil
+	}
+	d.Traces = nil
+	return d, err
+}
+
+// Run says when another version has come.
+func (s reinstall) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
+	effect, err := s.resource.Run(ctx, stage)
+	now, _ := s.machine.describe(ctx, s.subject, "") // Run has read the same, and reports an error
+	effect.Notes = append(effect.Notes, s.noteVersion(now)...)
+	return effect, err
+}
+
+func (s reinstall) noteVersion(now model.Description) []string {
+	if len(now.State) == 0 || string(now.State) == s.version {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s is back in version %s, and was %s", s.subject.Name, now.State, s.version)}
+}
+
+// marking is the step that puts a hold or a mark back, and reports a version that stays.
+type marking struct {
+	*resource
+	subject model.Subject
+	former  string
+}
+
+// Check compares the part with its description.
+func (s marking) Check(ctx context.Context, _ model.Ask) (model.Decision, error) {
+	described, err := s.machine.describe(ctx, s.subject, "")
+	now := string(described.State)
+	switch {
+	case err != nil || now == s.former || now == "" || s.former == "":
+		return model.Decision{Reason: "its " + s.subject.Part + " is as before"}, err
+	case s.subject.Part == partVersion:
+		return model.Decision{Keep: fmt.Sprintf("it went from %s to %s with another package", s.former, now)}, nil
+	}
+	cause := model.Cause{Kind: model.CauseDiffers, Object: s.subject.Object, Property: s.subject.Part, From: now, To: s.former}
+	return model.Decision{Act: true, Action: model.ActionChange, Quiet: true, Causes: []model.Cause{cause}}, nil
+}
+
+// Run sets the hold or the mark.
+func (s marking) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
+	if !s.machine.Root {
+		return model.Effect{}, errNotRoot
+	}
+	m, names := s.machine.databases[s.provider].manager, s.targetNames()
+	a := &attempt{waiter: waiter{findHolder: m.LockHolder, isLocked: m.IsLocked, stage: stage, now: s.machine.Now, limit: s.lockTimeout}}
+	exit, err := a.do(ctx, func() (model.Exit, error) {
+		switch s.former {
+		case "auto":
+			return m.MarkAutomatic(ctx, names, stage)
+		case "manual":
+			return m.MarkManual(ctx, names, stage)
+		}
+		return m.Hold(ctx, s.former == "held", names, stage)
+	})
+	return model.Effect{Began: exit.Began, Quiet: true}, err
+}
