@@ -13,7 +13,10 @@ var gateSoftware = model.Pattern(`^(openssh|sshd?|dropbear|sudo|pam|libpam|sssd|
 // CanCloseLogin reports whether a change of the unit or the package of a name can close a login.
 func CanCloseLogin(name string) bool { return gateSoftware().MatchString(name) }
 
-// UnitSubject returns a part of a unit. With model.PartRefresh, an undo starts the unit again if it ran.
+// PartDaemon is the part of a unit that may end with its package. An undo starts it again if it ran, and never stops it.
+const PartDaemon = "daemon"
+
+// UnitSubject returns a part of a unit.
 func UnitSubject(unit, part string) model.Subject {
 	return model.Subject{Object: model.UnitObject(unit), Part: part, Reverser: UnitReverser, IsGate: CanCloseLogin(unit)}
 }
