@@ -119,6 +119,11 @@ func (l *loaded) describeFact(all []model.Resource, r *model.Resource) model.Fac
 
 // noteUnrendered says which resources a rendered manifest lacks.
 func (l *loaded) noteUnrendered() {
+	for _, c := range l.manifest.Checks {
+		if c.Spec == nil && len(l.facts) > 0 {
+			l.sink.Note(entry.Subject{ID: c.ID}.Problem(c.Pos, "it is left out, because only plan and apply read its facts", "give their values with --fact"))
+		}
+	}
 	for i := range l.manifest.Resources {
 		r := &l.manifest.Resources[i]
 		w, waits := r.Spec.(*model.Waiting)

@@ -17,7 +17,7 @@ import (
 )
 
 // keysOfIncluded are the keys that an included file may have.
-var keysOfIncluded = []string{"edition", "description", "secrets", "include", "vars", "facts", "vars_from", "overrides", "overrides_from", "defaults", "resources"}
+var keysOfIncluded = []string{"edition", "description", "secrets", "include", "vars", "facts", "vars_from", "overrides", "overrides_from", "defaults", "checks", "resources"}
 
 // keys are the values of the keys of one file, and the nodes of its resources.
 type keys struct {
@@ -119,7 +119,7 @@ func (r keyReader) readKey(k *keys, key, value *yaml.Node) {
 		k.section.Entries = value
 	case p.Kind == model.Settings:
 		k.section.Defaults = value
-	case isReadFirst(p):
+	case isReadFirst(p), p.Name == "checks": // decode reads the checks
 	default:
 		if v, ok := r.readValue(p, key, value); ok {
 			k.values[p.Name] = v

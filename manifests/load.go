@@ -153,7 +153,7 @@ func Render(src Source, types []model.Type) (text []byte, problems, warnings mod
 		text = render.YAML(render.Input{
 			Path: src.Path, Dir: src.Dir, CCM: l.env != nil && l.env.IsCCM(), Keys: l.keys.values,
 			Secrets: l.manifest.Secrets, Redacted: l.secretValues(), Bodies: lower.Flatten(&l.entries), Types: l.types, Origins: l.origins(),
-			Waiting: l.listWaiting(),
+			Waiting: l.listWaiting(), Checks: l.entries.Checks,
 		}, l.sink)
 	}
 	problems, warnings = l.finish()
@@ -267,6 +267,9 @@ func loadRound(src Source, types schema.Types, keepBodies bool, rounds *outputs.
 	l.redactCutValues()
 	result := resolve.Resolve(l.entries, resolve.Options{Types: l.types.Names, Partial: l.sources.partial || l.isIncomplete}, l.sink)
 	m.Resources, m.Order, l.cycles = l.entries.Resources, result.Order, result.Cycles
+	for i := range l.entries.Checks {
+		m.Checks = append(m.Checks, l.entries.Checks[i].Check)
+	}
 	l.takeOutFacts()
 	return l
 }
@@ -283,7 +286,9 @@ func (l *loaded) refuseLockedName() {
 // warnAboutEmpty warns when no file of the manifest has an entry: a mistake such as a
 // wrong file would look like a machine that is as declared.
 func (l *loaded) warnAboutEmpty(sections []decode.Section) {
-	hasEntries := func(s decode.Section) bool { return s.Entries != nil && len(s.Entries.Content) > 0 }
+	hasEntries := func(s decode.Section) bool {
+		return s.Entries != nil && len(s.Entries.Content) > 0 || len(parse.Flatten(parse.Lookup(s.File.Root, "checks"))) > 0
+	}
 	if l.sink.Count() == 0 && !slices.ContainsFunc(sections, hasEntries) {
 		l.sink.Warn(model.Problem{Pos: model.Pos{File: l.src.Path, Line: 1, Column: 1}, Advice: model.Advice{Message: "the manifest declares no resource", Suggestion: "add a resources list, or run settle init in an empty directory for an example"}})
 	}

@@ -9,6 +9,9 @@ import (
 // generates its file is also a resource of the run.
 const FactType = "fact"
 
+// CheckType is the type in the Body of a check, which is decoded as a fact is.
+const CheckType = "checks"
+
 // FactSetting begins the name of a declared fact among the settings of a resource.
 const FactSetting = "host."
 

@@ -47,14 +47,21 @@ func newDecoder(sections []Section, env *eval.Env, opts Options, sink *entry.Sin
 	return d
 }
 
-// decodeSection decodes the resources of one section.
-func (d *decoder) decodeSection(s Section) {
-	f := file{
+func (d *decoder) newFile(s Section) file {
+	return file{
 		File: s.File, scope: s.Scope, off: s.Off, isAbsent: s.IsAbsent, settings: s.Settings, waits: s.Waits,
 		base: model.Base{Dir: s.Dir, CCM: d.env.IsCCM(), CleanEnv: d.CleanEnv, Edition: d.env.EditionOfResources(s.File)},
 	}
+}
+
+// decodeSection decodes the resources of one section.
+func (d *decoder) decodeSection(s Section) {
+	f := d.newFile(s)
 	f.defaults = d.readFileDefaults(f, s.Defaults)
 	d.decodeFacts(f)
+	if !s.Scope.IsClosed() { // see ReadChecks
+		d.decodeChecks(f, "")
+	}
 	first := len(d.out.IDs)
 	d.decodeFile(f, s.Section)
 	for _, ref := range s.Applied {

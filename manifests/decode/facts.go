@@ -64,6 +64,10 @@ func (d *decoder) decodeFact(b *model.Body) model.Spec {
 		}
 		b.Values["keep"] = model.Value{Pos: b.Pos, Text: "true", Bool: true}
 	}
+	return d.decodeReader(b)
+}
+
+func (d *decoder) decodeReader(b *model.Body) model.Spec {
 	if d.DecodeFact == nil {
 		return &model.Waiting{}
 	}

@@ -38,6 +38,7 @@ type decoder struct {
 
 	taken     map[model.Ref]bool  // names and aliases that a resource which is off cannot have
 	facts     map[*yaml.Node]bool // the keys of the facts that are decoded: a file may be included both on and off
+	checks    map[string]int      // indexes of out.Checks, by id
 	namesOnly bool                // the decoder only fills taken
 
 	// hold takes the resource in body when its properties are read. Without it, its type decodes it at once.

@@ -36,10 +36,21 @@ type Entries struct {
 	Unrendered     []PathOf          // the managed paths, as they are written, of the resources that have no Body because of a fact
 	HasHiddenEdges bool              // resources that are omitted, or wait for a fact, may have further edges
 
+	Checks []Check
+
 	Refreshed map[string][]string // as in model.Manifest
 	IsLowered bool                // instances or merged declarations have changed the references
 	Wishes    []Wish
 	Subjects  map[model.Pos]Subject // the instances that references belong to, by their places
+}
+
+// Check is a check whose references are not resolved yet.
+type Check struct {
+	model.Check
+	References  []model.Value // of covers
+	HasCovers   bool          // else it covers the run
+	IsUndecided bool          // an unread fact decides whether it exists
+	Body        *model.Body   // kept for rendering only
 }
 
 // Section is where the resources of an included file begin.

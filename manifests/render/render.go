@@ -32,6 +32,7 @@ type Input struct {
 	Types    schema.Types
 	Origins  []Origin // of the variables; nil where all have their defaults or given values
 	Waiting  []Waiting
+	Checks   []entry.Check
 }
 
 // Waiting is the managed path of a resource that is left out because of a fact.
@@ -58,6 +59,8 @@ func YAML(in Input, sink *entry.Sink) []byte {
 		switch {
 		case p.Kind == model.Entries:
 			add(p.Name, renderEntries(in, sink))
+		case p.Name == "checks" && len(in.Checks) > 0:
+			add(p.Name, renderChecks(in))
 		case p.Name == "secrets" && len(in.Secrets) > 0:
 			add(p.Name, renderValue(model.Lines, listOnce(in.Secrets)))
 		case ok && p.Name != "secrets" && p.Name != "include" && p.Name != "hosts": // the result has the values of one host

@@ -17,6 +17,16 @@ import (
 // renderResource returns a resource under its name. dir is the directory that
 // relative paths in the rendered manifest are relative to.
 func renderResource(v *schema.Vocabulary, body *model.Body, dir string) *yaml.Node {
+	properties := renderProperties(v, body, dir)
+	name := textNode(escape(body.Name), true)
+	const long = 100 // YAML writes longer keys in a form of their own
+	if v.Has(body.Name) || body.Name == "<<" || len(body.Name) > long {
+		return &yaml.Node{Kind: yaml.MappingNode, Content: append([]*yaml.Node{textNode("name", true), name}, properties.Content...)}
+	}
+	return &yaml.Node{Kind: yaml.MappingNode, Content: []*yaml.Node{name, flowIfEmpty(properties)}}
+}
+
+func renderProperties(v *schema.Vocabulary, body *model.Body, dir string) *yaml.Node {
 	properties := &yaml.Node{Kind: yaml.MappingNode}
 	unused := findUnused(v, body)
 	for _, word := range v.Words {
@@ -35,12 +45,7 @@ func renderResource(v *schema.Vocabulary, body *model.Body, dir string) *yaml.No
 			properties.Content = append(properties.Content, textNode(word, true), rendered)
 		}
 	}
-	name := textNode(escape(body.Name), true)
-	const long = 100 // YAML writes longer keys in a form of their own
-	if v.Has(body.Name) || body.Name == "<<" || len(body.Name) > long {
-		return &yaml.Node{Kind: yaml.MappingNode, Content: append([]*yaml.Node{textNode("name", true), name}, properties.Content...)}
-	}
-	return &yaml.Node{Kind: yaml.MappingNode, Content: []*yaml.Node{name, flowIfEmpty(properties)}}
+	return properties
 }
 
 // renderedProperty returns the value of a property as it is rendered. It returns

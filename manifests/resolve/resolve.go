@@ -33,6 +33,7 @@ func Resolve(in entry.Entries, opts Options, sink *entry.Sink) Result {
 	patterns.AddUnnamed(&in, names.has, sink)
 	patterns.Expand(&in, names.has, sink)
 	cycles := addEdges(in, names, opts, sink)
+	resolveCovers(&in, names, opts, sink)
 	addGenerated(in)
 	addNeeds(in, sink)
 	addParents(in, sink)

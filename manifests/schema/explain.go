@@ -52,6 +52,12 @@ func explainWord(types []model.Type, name string) string {
 	if p := cmp.Or(Find(Keys, name), Find(CCMKeys, name)); p != nil {
 		parts = append(parts, explainProperty(name+": a key of the manifest", p, ""))
 	}
+	if name == "checks" {
+		var b strings.Builder
+		b.WriteString("Properties of a check\n\n")
+		writeList(&b, CheckProperties)
+		parts = append(parts, b.String())
+	}
 	if p := Find(model.Common, name); p != nil {
 		return strings.Join(append(parts, explainProperty(name+": a property of every type", p, "TYPE")), "\n")
 	}

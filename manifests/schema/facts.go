@@ -35,12 +35,14 @@ var FactProperties = []model.Property{
 // NewFactVocabulary returns the vocabulary of facts. A fact has no property of every type but
 // those of its table.
 func NewFactVocabulary(decode func(*model.Body) model.Spec) *Vocabulary {
-	v := &Vocabulary{
-		Type:   &model.Type{Name: model.FactType, Properties: FactProperties, Decode: decode},
-		ByName: make(map[string]*model.Property, len(FactProperties)), Environments: []string{"environment"},
-	}
-	for i := range FactProperties {
-		v.ByName[FactProperties[i].Name], v.Words = &FactProperties[i], append(v.Words, FactProperties[i].Name)
+	return newClosedVocabulary(&model.Type{Name: model.FactType, Properties: FactProperties, Decode: decode})
+}
+
+// newClosedVocabulary returns a vocabulary without the properties of every type.
+func newClosedVocabulary(t *model.Type) *Vocabulary {
+	v := &Vocabulary{Type: t, ByName: make(map[string]*model.Property, len(t.Properties)), Environments: []string{"environment"}}
+	for i := range t.Properties {
+		v.ByName[t.Properties[i].Name], v.Words = &t.Properties[i], append(v.Words, t.Properties[i].Name)
 	}
 	return v
 }

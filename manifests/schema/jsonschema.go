@@ -42,6 +42,7 @@ func Schema(types []model.Type) []byte {
 	defs["settings"] = closed(defaults)
 	properties := describeKeys(Keys)
 	properties["facts"] = withText(describeFacts(), Find(Keys, "facts").Meaning)
+	properties["checks"] = withText(describeChecks(), Find(Keys, "checks").Meaning)
 	properties["ccm"] = withText(ref("ccm"), "a CCM manifest; nothing else stands beside it")
 	properties["data"] = object{"type": list("object", "null"), "description": BesideCCM[0].Meaning}
 	schema := object{

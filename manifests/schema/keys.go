@@ -30,7 +30,7 @@ var Keys = []model.Property{
 	{Name: "on_missing_state", Kind: model.Choice, Choices: []string{"ignore", "refresh", "fail"}, Default: "ignore", Meaning: "what a run without earlier state does. With refresh, settle refreshes every subscriber once. With fail, it exits 73",
 		More: `For machines that lose the state directory but keep what the manifest changed. The first run on a new machine has no state either.`, Example: "refresh"},
 	{Name: "include", Kind: model.Includes, Meaning: "files with further resources of this manifest; they come before its own",
-		More: fmt.Sprintf(`A path is relative to the file that includes. An included file is a list of entries, or a map with description, secrets, include, vars, vars_from, facts, overrides, overrides_from, defaults and resources. Its defaults apply only to its own resources, and relative paths in it start at its own directory. Names of resources are unique over all files, and references reach all of them.
+		More: fmt.Sprintf(`A path is relative to the file that includes. An included file is a list of entries, or a map with description, secrets, include, vars, vars_from, facts, overrides, overrides_from, defaults, checks and resources. Its defaults apply only to its own resources, and relative paths in it start at its own directory. Names of resources are unique over all files, and references reach all of them.
 
 A file that several files include is loaded once. {file: vhost.yaml, vars: {site: blue}} sets variables for that file and for the files that it includes, so you can include one file several times with different values. These values win over all others there, and other files do not see them. Put one of them into the names of the resources, because names must differ.
 
@@ -69,6 +69,10 @@ A variable in an entry cannot be overridden.`, Example: "[\"family:${host.family
 		More: `LEVEL.yaml.age holds encrypted values; settle decrypts only those of the levels of this machine. A level can be under overrides and in a file, but not with the same variable.`, Example: "data/"},
 	{Name: "defaults", Kind: model.Settings, Meaning: "default properties by type, for all resources of the file",
 		More: `A list of resources can begin with its own defaults: "- defaults: {cwd: /opt}". They replace those of the file, and properties of a resource replace both. Lists are replaced, not merged. Names and aliases cannot have defaults.`, Example: "{exec: {cwd: /opt}}"},
+	{Name: "checks", Kind: model.AnyValue, Meaning: "commands that say whether the machine does its job; one that fails after a run fails the run",
+		More: `A map from names to checks. A check is a command that only reads and passes with exit code 0, or a map with the properties below.
+
+settle asks the checks before the first change of a run, and after the run. With undo: auto, it undoes the run when a check has passed before and fails now. A plan asks them once, except with --no-guards.`, Example: "{site: curl -fsS http://localhost/health}"},
 	{Name: "resources", Kind: model.Entries, Meaning: "a list of entries, each with resources of one type", Example: "[{exec: [{/bin/true: {}}]}]"},
 }
 

@@ -25,7 +25,7 @@ var keySynonyms = newSynonyms(map[string]string{
 	"fail_fast":   "fail_on_error", // under ccm
 	"concurrency": "parallel", "forks": "parallel", "max_parallel": "parallel", "parallelism": "parallel",
 	"id": "name", "title": "name", "desc": "description", "summary": "description", "comment": "description",
-	"rollback": "undo", "revert": "undo",
+	"rollback": "undo", "revert": "undo", "health_check": "checks", "health_checks": "checks", "healthcheck": "checks", "probes": "checks",
 	"mask": "secrets", "sensitive": "secrets", "no_log": "secrets",
 	"variables": "vars", "values": "vars", "params": "vars", "parameters": "vars",
 })

@@ -19,6 +19,7 @@ var TypeKeys = []model.Property{
 	{Name: "facts", Kind: model.AnyValue},
 	{Name: "outputs", Kind: model.AnyMap},
 	{Name: "check", Kind: model.AnyList},
+	{Name: "checks", Kind: model.AnyValue},
 	{Name: "defaults", Kind: model.Settings},
 	{Name: "resources", Kind: model.Entries},
 	{Name: "after", Kind: model.Lines},

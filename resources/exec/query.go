@@ -19,7 +19,7 @@ func Queries(opts Options) func(b *model.Body) func(context.Context) model.Readi
 	return func(b *model.Body) func(context.Context) model.Reading {
 		c := &command{
 			w: w, base: b.Base, timeout: cmp.Or(b.Duration("timeout"), guardTimeout), returns: []int{0},
-			user: b.Text("user"), shell: b.Text("provider") == "shell" || b.Has("shell"), sensitive: b.Bool("secret"),
+			user: b.Text("user"), shell: b.Text("provider") == "shell" || b.Has("shell"), sensitive: b.Bool("secret") || b.Bool("sensitive"),
 		}
 		c.decodeCommand(b)
 		c.decodeSurroundings(b)
@@ -27,14 +27,18 @@ func Queries(opts Options) func(b *model.Body) func(context.Context) model.Readi
 		c.warnOfMistakes(b)
 		b.RefuseGroupIn("user")
 		b.NeedsAccount("user", "")
-		return c.query
+		reply := model.MaxReply
+		if b.Type == model.CheckType { // a check has no value, and may print its reason to either stream
+			reply = 0
+		}
+		return func(ctx context.Context) model.Reading { return c.query(ctx, reply) }
 	}
 }
 
 // notFound is the exit code of a shell for a program that does not exist.
 const notFound = 127
 
-func (c *command) query(ctx context.Context) model.Reading {
+func (c *command) query(ctx context.Context, reply int) model.Reading {
 	who, err := c.account()
 	if err = cmp.Or(err, c.requireRoot()); err != nil {
 		return model.Reading{Err: err}
@@ -43,7 +47,7 @@ func (c *command) query(ctx context.Context) model.Reading {
 	if _, err := c.w.LookPath(c.argv[0], cmd.Dir, cmd.Path); err != nil {
 		return model.Reading{Err: err, IsMissing: errors.Is(err, fs.ErrNotExist)}
 	}
-	cmd.Reply = model.MaxReply
+	cmd.Reply = reply
 	exit, err := c.w.Run(ctx, cmd)
 	switch {
 	case err != nil:

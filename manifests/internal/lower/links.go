@@ -71,6 +71,7 @@ func (l *lowering) link() {
 			k.linkUse(u)
 		}
 	}
+	k.replaceCovered()
 	k.passRequirementsOn()
 	k.order()
 	k.share()

@@ -102,6 +102,7 @@ func (l *lowering) open(in *instance) {
 	for _, p := range in.parts {
 		in.localize(p.declaration())
 	}
+	l.readChecks(in, section)
 	in.after, in.before = l.evaluateAll(in, "after", f.After, nil), l.evaluateAll(in, "before", f.Before, nil)
 	if f.Runner != nil {
 		in.program = &resource{Declaration: in.AsResource(f.Runner), in: in, index: -1}

@@ -2,6 +2,7 @@
 package patterns
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -73,6 +74,18 @@ func (p *patterns) match(pattern model.Ref, at model.Pos) []int {
 	}
 	p.matches = entry.Put(p.matches, pattern, found)
 	return found
+}
+
+// Find returns the resources that a pattern matches, or that a reference may name once the facts are read.
+// isKnown is false when it can name nothing, on any machine.
+func Find(in *entry.Entries, ref model.Ref, at model.Pos, sink *entry.Sink) (found []int, isKnown bool) {
+	found = listMeant(in, slices.Sorted(maps.Values(in.Unnamed)), ref, -1)
+	if !strings.Contains(ref.Name, "*") {
+		return found, len(found) > 0
+	}
+	p := patterns{in: in, sink: sink}
+	found = append(found, p.match(ref, at)...)
+	return found, len(found) > 0 || slices.ContainsFunc(in.Omitted, func(o model.Ref) bool { return mayOverlap(ref, o) })
 }
 
 // Matches reports whether a pattern, which has a *, matches a reference.

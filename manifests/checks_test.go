@@ -1,0 +1,100 @@
+package manifests_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources"
+)
+
+const checkedType = `checks:
+  up: probe ${var.name}
+  conf: {command: probe, covers: file#conf}
+resources: [file: [conf: {path: "/${var.name}", ensure: "${var.ensure}"}], exec: [run: {command: 'true'}]]`
+
+func checkedProject(text string) (manifests.Source, []model.Type) {
+	src, types := project(text, map[string]string{
+		"types/site/type.yaml":  checkedType,
+		"types/outer/type.yaml": "resources: [site: [inner: {}]]",
+		"more.yaml":             "checks: {'of-${var.x}': probe}",
+	}, map[string]string{"shipped/type.yaml": "checks: {up: probe}\nresources: [file: [/s: {}]]"})
+	src.DecodeFact = resources.NewTable(resources.World{}).Fact
+	return src, types
+}
+
+// describeChecks returns each check with what it covers. A ? marks one that waits, a ! one that undoes nothing.
+func describeChecks(m *model.Manifest) string {
+	var lines []string
+	for _, c := range m.Checks {
+		marks := map[bool]string{true: "?"}[c.Spec == nil] + map[bool]string{false: "!"}[c.Undoes]
+		lines = append(lines, strings.TrimSpace(c.ID+marks+" "+strings.Join(c.Covers, " ")))
+	}
+	return strings.Join(lines, "; ")
+}
+
+func TestChecksAreLoaded(t *testing.T) {
+	t.Parallel()
+	const ofSite = "check:site#a/up file#/a exec#site#a/run; check:site#a/conf file#/a"
+	for text, want := range map[string]string{
+		"checks: {a: probe, b: [probe, x], c: {command: probe, undo: false}, d: {command: probe, when: 'false'}}":                "check:a; check:b; check:c!",
+		"checks: {a: {command: probe, covers: [file#/x*, file#y]}}\nresources: [file: [/x1: {}, /y: {alias: y}, /z: {}]]":        "check:a file#/x1 file#/y",
+		"checks: {a: {command: probe, covers: 'file#/x*'}}\nresources: [file: ['/x${each.key}': {for_each: []}]]":                "check:a!",
+		"checks: {all: {command: probe, covers: site#a}}\nresources: [site: [a: {}]]":                                            "check:all file#/a exec#site#a/run; " + ofSite,
+		"resources: [site: [a: {}, b: {ensure: absent}, c: {when: 'false'}, d: {onlyif: 'true'}], outer: [e: {unless: 'true'}]]": ofSite,
+		"vars: {x: a}\ninclude: [more.yaml, {file: more.yaml, vars: {x: b}}, {file: more.yaml, vars: {x: a}, when: 'false'}]":    "check:of-a; check:of-b",
+		"edition: 2\nresources: [shipped: [a: {}]]":                                                                              "",
+		"edition: 3\nresources: [shipped: [a: {}]]":                                                                              "check:shipped#a/up file#/s",
+	} {
+		m, problems, warnings := manifests.Load(checkedProject(text))
+		if m == nil || len(warnings) > 0 {
+			t.Errorf("%s: %v %v", text, problems, warnings)
+			continue
+		}
+		if got := describeChecks(m); got != want {
+			t.Errorf("%s:\ngot  %s\nwant %s", text, got, want)
+		}
+		src, types := checkedProject(text)
+		src.Bytes, _, _ = manifests.Render(src, types)
+		if again, problems, _ := manifests.Load(src, types); again == nil || describeChecks(again) != want {
+			t.Errorf("%s is rendered with other checks: %v\n%s", text, problems, src.Bytes)
+		}
+	}
+}
+
+func TestChecksHaveDefaultsForTheirTimes(t *testing.T) {
+	t.Parallel()
+	m, problems, _ := manifests.Load(checkedProject("checks: {a: probe, b: {command: probe, tries: 3, try_sleep: 2s, patience: 0}}"))
+	if m == nil {
+		t.Fatal(problems)
+	}
+	for i, want := range []string{"1 1s 30s", "3 2s 0s"} {
+		if got := fmt.Sprint(m.Checks[i].Tries, m.Checks[i].TrySleep, m.Checks[i].Patience); got != want {
+			t.Errorf("%s: got %s, want %s", m.Checks[i].ID, got, want)
+		}
+	}
+}
+
+func TestAChecksFactsAreAskedFor(t *testing.T) {
+	t.Parallel()
+	src, types := checkedProject(`facts: {port: {file: /port}, role: {file: /role}, idle: {file: /idle}}
+checks: {a: "probe ${host.port}", b: {command: probe, when: host.role == "db"}}`)
+	before := manifests.Read(src, types)
+	if before.Manifest == nil || describeChecks(before.Manifest) != "check:a?; check:b?" || len(before.Facts) != 2 {
+		t.Fatalf("without the facts: %+v", before)
+	}
+	hashes := map[string]bool{}
+	for _, port := range []string{"80", "81"} {
+		src.Readings = map[string]model.Reading{"fact#port": {Text: port}, "fact#role": {Text: "web"}}
+		after := manifests.Read(src, types)
+		if after.Manifest == nil || describeChecks(after.Manifest) != "check:a" || len(after.Facts) != 0 {
+			t.Fatalf("with the facts: %+v", after)
+		}
+		hashes[after.Manifest.Hash] = true
+	}
+	if len(hashes) != 2 {
+		t.Error("the hash ignores a value in a check")
+	}
+}

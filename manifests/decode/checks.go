@@ -1,0 +1,132 @@
+package decode
+
+import (
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/outline"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/manifests/schema"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+)
+
+// ReadChecks adds the checks of an instance to the entries, and returns them there.
+func (s Stages) ReadChecks(section Section, instance string) []entry.Check {
+	first := len(s.d.out.Checks)
+	s.d.decodeChecks(s.d.newFile(section), instance+"/")
+	return s.d.out.Checks[first:]
+}
+
+// decodeChecks decodes the checks of a file. Their names begin with prefix.
+func (d *decoder) decodeChecks(f file, prefix string) {
+	declared := parse.Lookup(f.Root, "checks")
+	if declared == nil || parse.IsNull(declared) || d.namesOnly || f.isAbsent || f.base.CCM {
+		return
+	}
+	if declared.Kind != yaml.MappingNode {
+		f.Refuse(d.sink, declared, "want a map of names under checks, got "+parse.Describe(declared), "write each on a line of its own: NAME: COMMAND")
+		return
+	}
+	v := schema.NewCheckVocabulary(d.decodeCommandOfCheck)
+	for key, under := range parse.Pairs(declared) {
+		frame := eval.Frame{File: f.File, Dir: f.base.Dir, Scope: f.scope, Item: f.scope.ItemIn(f.File), MayBeOff: f.off != ""}
+		name, found, ok := d.env.ReadName(frame.In("checks"), key, false)
+		if f.off == "" {
+			d.env.WantFacts(found.ListUnreadFacts())
+		}
+		if !ok || !d.sink.Spend(f.Pos(key), budget.Resources, 1) {
+			continue
+		}
+		if under.Kind != yaml.MappingNode {
+			command := &yaml.Node{Kind: yaml.ScalarNode, Value: "command", Line: key.Line, Column: key.Column}
+			under = &yaml.Node{Kind: yaml.MappingNode, Content: []*yaml.Node{command, under}}
+		}
+		body := d.resetBody(model.Ref{Type: v.Name, Name: name.Text}, name.Pos, f.base)
+		frame.Ref, frame.MayBeOff, frame.ID = &body.Ref, false, model.CheckPrefix+prefix+name.Text
+		r := resource{found: found, off: f.off, waiting: waiting{deciding: f.waits}}
+		d.decodeCheck(frame, outline.Item{Type: v, Properties: under}, &r)
+	}
+}
+
+// decodeCheck decodes the check in the body as a resource is decoded, and adds it unless it is off.
+func (d *decoder) decodeCheck(frame eval.Frame, item outline.Item, r *resource) {
+	body, since := &d.body, d.sink.Mark()
+	d.readProperties(frame, item, body, r)
+	d.env.DropUnset(body.Values)
+	if r.off != "" {
+		delete(body.Values, "when")
+	}
+	if !d.admit(item.Type, body, r.found.Uses) {
+		return
+	}
+	d.decide(frame, body, r)
+	spec := d.runType(frame, item.Type, body, r)
+	d.addSecrets(item.Type, body)
+	d.sink.EditSince(since, func(p *model.Problem) {
+		if p.ID == body.Ref.String() {
+			p.ID = frame.ID
+		}
+	})
+	if body.Bool("sensitive") || r.wrong["sensitive"] {
+		d.redactSince(item.Type, since)
+	}
+	if r.off != "" && len(r.deciding) == 0 {
+		return
+	}
+	c := newCheck(frame.ID, body)
+	if awaited := slices.Concat(r.deciding, r.found.ListUnreadFacts()); len(awaited) > 0 {
+		d.env.WantFacts(awaited)
+	} else {
+		c.Spec, _ = spec.(model.FactReader)
+	}
+	if d.KeepBodies {
+		c.Body = new(keepBody(body))
+	}
+	c.IsUndecided = len(r.deciding) > 0
+	d.addCheck(c)
+}
+
+func newCheck(id string, body *model.Body) entry.Check {
+	c := entry.Check{References: slices.Clone(body.Each("covers")), HasCovers: body.Has("covers"), Check: model.Check{
+		ID: id, Pos: body.Pos, Tries: max(1, body.Values["tries"].Int), TrySleep: trySleep(body),
+		Patience: model.DefaultPatience, Undoes: body.Bool("undo") || !body.Has("undo"),
+	}}
+	if body.Has("patience") {
+		c.Patience = body.Duration("patience")
+	}
+	return c
+}
+
+// addCheck adds a check. Two may have one name as long as an unread fact decides whether one of them exists.
+func (d *decoder) addCheck(c entry.Check) {
+	at, isTaken := d.checks[c.ID]
+	subject := entry.Subject{ID: c.ID}
+	switch {
+	case strings.HasPrefix(c.ID, model.CheckPrefix+"settle/"):
+		d.refuse(subject, c.Pos, nil, "names that begin with settle/ are for the checks of settle itself", "give it another name")
+	case !isTaken:
+		d.checks = entry.Put(d.checks, c.ID, len(d.out.Checks))
+		d.out.Checks = append(d.out.Checks, c)
+	case c.IsUndecided:
+	case d.out.Checks[at].IsUndecided:
+		d.out.Checks[at] = c
+	case d.out.Checks[at].Pos == c.Pos:
+		d.refuse(subject, c.Pos, nil, "its file is included more than once", "put a value of the include into the name, such as ${var.NAME}")
+	default:
+		d.refuse(subject, c.Pos, nil, "already defined at "+entry.Line(d.out.Checks[at].Pos), "give one of them another name")
+	}
+}
+
+// decodeCommandOfCheck lets the program decode the command, as that of a fact.
+func (d *decoder) decodeCommandOfCheck(b *model.Body) model.Spec {
+	if !b.Has("command") {
+		b.Refuse("", "a check needs a command", "write command: and one that exits 0 when all is well")
+		return nil
+	}
+	return d.decodeReader(b)
+}

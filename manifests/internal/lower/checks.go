@@ -1,0 +1,65 @@
+package lower
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/manifests/decode"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/budget"
+)
+
+// readChecks reads the checks of an instance. It has none where they could fail on a machine
+// that is as declared: when it is absent, or when a guard may keep it from being applied.
+func (l *lowering) readChecks(in *instance, section decode.Section) {
+	if in.isAbsent || in.isGuarded() || in.folder.IsShipped && in.Base.Edition < 3 {
+		return
+	}
+	if in.folder.IsShipped {
+		section.Dir = "/"
+	}
+	checks := l.stages.ReadChecks(section, in.id)
+	for i := range checks {
+		c := &checks[i]
+		if in.folder.IsShipped {
+			c.Pos = in.Pos
+		}
+		var references []model.Value
+		for _, ref := range c.References {
+			for _, id := range in.find(ref.Text) {
+				references = append(references, model.Value{Pos: ref.Pos, Text: id})
+			}
+		}
+		if !c.HasCovers {
+			references = []model.Value{{Pos: c.Pos, Text: in.id}}
+		}
+		c.References, c.HasCovers = references, true
+	}
+}
+
+// isGuarded reports whether each declaration of an instance has onlyif or unless, or is in an instance that has.
+func (in *instance) isGuarded() bool {
+	return !slices.ContainsFunc(in.uses, func(u *use) bool { return u.guard == nil && (u.in == nil || !u.in.isGuarded()) })
+}
+
+// replaceCovered replaces the instances and the merged declarations that checks cover by their resources.
+func (k *linker) replaceCovered() {
+	for i := range k.out.Checks {
+		c := &k.out.Checks[i]
+		var references []model.Value
+		for _, ref := range c.References {
+			sides := k.find(ref.Text)
+			if len(sides) == 0 {
+				references = append(references, ref)
+			}
+			for _, s := range sides {
+				if !k.sink.Spend(ref.Pos, budget.References, len(s.members)) {
+					return
+				}
+				for _, r := range s.members {
+					references = append(references, model.Value{Pos: ref.Pos, Text: k.out.IDs[r.index]})
+				}
+			}
+		}
+		c.References = references
+	}
+}
