@@ -153,7 +153,7 @@ func TestReturnDestroysNoData(t *testing.T) {
 	s.apply(`file: [{"@/db": {mode: "0600"}}, {"@/log": {mode: "0600"}}, {"@/new": {ensure: directory}}, {"@/d/f": {ensure: absent}}]`)
 	s.sh("echo data | tee db log new/data; rmdir d; ln -s other d")
 	said := s.undo()
-	for _, want := range []string{"it was changed since settle wrote it", "it has other entries: data", "a link is now on the way"} {
+	for _, want := range []string{"it may hold data", "it has other entries: data", "a link is now on the way"} {
 		if !strings.Contains(said, want) {
 			t.Errorf("%q lacks %q", said, want)
 		}

@@ -20,7 +20,8 @@ import (
 type pathReturn struct {
 	env *Env
 	model.Return
-	was     entry // of the kind Missing for an absent one
+	pruning removal // reads the entry as pruning does
+	was     entry   // of the kind Missing for an absent one
 	content []byte
 	damage  error
 }
@@ -35,7 +36,7 @@ type present struct {
 }
 
 func (e *Env) returnPath(ret model.Return) model.Spec {
-	r := &pathReturn{env: e, Return: ret}
+	r := &pathReturn{env: e, Return: ret, pruning: removal{e, model.Leftover{Object: ret.Object}}}
 	if !ret.Former.IsAbsent {
 		line, content, _ := bytes.Cut(ret.Former.State, []byte("\n"))
 		r.content, r.damage = content, json.Unmarshal(line, &r.was)
@@ -53,25 +54,33 @@ func (r *pathReturn) look(ahead *model.Foresight) (p present, err error) {
 	if outcome, _ := ahead.Of(r.Object); !outcome.Absent {
 		p.State, err = r.env.lookAt(r.Subject)
 	}
-	pruning, isWhole := removal{r.env, model.Leftover{Object: r.Object}}, r.Part == model.Whole
+	isWhole := r.Part == model.Whole
 	if err == nil && p.Kind == disk.Regular && isWhole {
-		p.digest, p.text, err = pruning.read()
+		p.digest, p.text, err = r.pruning.read()
 	}
 	p.replaces = p.Kind != r.was.Kind || p.digest != r.was.Digest || p.Target != string(r.was.Target)
-	parent, _ := ahead.Of(model.PathObject(filepath.Dir(r.Name)))
-	switch {
-	case err != nil || !p.replaces, !isWhole && p.Kind == disk.Missing:
-		p.replaces = false
-	case !isWhole || p.Kind == disk.Special:
-		p.keep = "it is now " + p.Kind.String()
-	case p.Kind == disk.Missing && !parent.Directory && r.env.Disk.Real(filepath.Dir(r.Name)) != filepath.Dir(r.Name):
-		p.keep = "a link is now on the way to it"
-	case p.Kind == disk.Directory:
-		p.keep, err = pruning.findEntries(ahead)
-	case r.Detail == HoldsData && !r.IsForeign && r.isUnproven(p):
-		p.keep = wasChanged
+	p.replaces = p.replaces && (isWhole || p.Kind != disk.Missing) // what is gone needs no mode
+	if err == nil && p.replaces {
+		p.keep, err = r.findObstacle(p, ahead)
 	}
 	return p, err
+}
+
+// findObstacle returns why an entry must not be replaced, or "".
+func (r *pathReturn) findObstacle(p present, ahead *model.Foresight) (keep string, err error) {
+	dir := filepath.Dir(r.Name)
+	parent, _ := ahead.Of(model.PathObject(dir))
+	switch {
+	case r.Part != model.Whole || p.Kind == disk.Special:
+		return "it is now " + p.Kind.String(), nil
+	case p.Kind == disk.Missing && !parent.Directory && r.env.Disk.Real(dir) != dir:
+		return "a link is now on the way to it", nil
+	case p.Kind == disk.Directory:
+		return r.pruning.findEntries(ahead)
+	case r.Detail == HoldsData && !r.IsForeign && r.isUnproven(p):
+		return "it may hold data that settle has not written", nil
+	}
+	return "", nil
 }
 
 // isUnproven reports whether a file that has to go may hold more than settle has written.
@@ -86,24 +95,12 @@ func (r *pathReturn) Check(_ context.Context, ask model.Ask) (model.Decision, er
 	if err != nil || p.keep != "" {
 		return model.Decision{Keep: p.keep}, err
 	}
-	c := Change{Object: r.Object}
+	c := r.compare(p)
 	switch {
-	case p.replaces && r.Former.IsAbsent:
-		c.Remove()
-	case p.replaces && p.Kind == disk.Missing:
-		c.Create()
-	case p.Kind != r.was.Kind && p.replaces:
-		c.Differs("kind", p.Kind.Noun(), r.was.Kind.Noun())
-	case p.replaces && p.Kind == disk.Link:
-		c.Differs("target", p.Target, string(r.was.Target))
-	case p.replaces:
-		c.Differs("content", "", "")
-	}
-	if p.Kind == r.was.Kind && p.Kind != disk.Missing {
-		r.compareRights(&c, p.State)
-	}
-	if c.Action == model.NoAction {
+	case c.Action == model.NoAction && p.Remains == "":
 		return model.Decision{Reason: "as it was"}, nil
+	case c.Action == model.NoAction:
+		c.Action, c.Reason = model.ActionChange, "a killed run left "+p.Remains
 	}
 	c.Act, c.Diff = true, r.diff(p)
 	c.Leaves = []model.Outcome{{Object: r.Object, Absent: r.Former.IsAbsent, Directory: r.was.Kind == disk.Directory}}
@@ -113,8 +110,25 @@ func (r *pathReturn) Check(_ context.Context, ask model.Ask) (model.Decision, er
 	return c.Decision, nil
 }
 
-func (r *pathReturn) compareRights(c *Change, have disk.State) {
-	want, _ := r.was.resolve(have, false)
+func (r *pathReturn) compare(have present) Change {
+	c := Change{Object: r.Object}
+	switch {
+	case !have.replaces:
+	case r.Former.IsAbsent:
+		c.Remove()
+	case have.Kind == disk.Missing:
+		c.Create()
+	case have.Kind != r.was.Kind:
+		c.Differs("kind", have.Kind.Noun(), r.was.Kind.Noun())
+	case have.Kind == disk.Link:
+		c.Differs("target", have.Target, string(r.was.Target))
+	default:
+		c.Differs("content", "", "")
+	}
+	if have.Kind != r.was.Kind || have.Kind == disk.Missing {
+		return c
+	}
+	want, _ := r.was.resolve(have.State, false)
 	if have.UID != want.UID {
 		c.Differs("owner", accounts.UserName(have.UID), accounts.UserName(want.UID))
 	}
@@ -124,21 +138,28 @@ func (r *pathReturn) compareRights(c *Change, have disk.State) {
 	if have.Mode != want.Mode && have.Kind != disk.Link {
 		c.Differs("mode", fmt.Sprintf("%04o", have.Mode), fmt.Sprintf("%04o", want.Mode))
 	}
+	return c
 }
 
-// diff shows only content that everyone may read: no manifest says what the secrets are.
-func (r *pathReturn) diff(p present) string {
+// isPrivate reports whether others may not read the file, now or as it was. The directories that
+// hold the state do not count: it is often in a private home.
+func (r *pathReturn) isPrivate(p present) bool {
 	const othersEnter = 0o001
 	isPrivate := p.Kind == disk.Regular && IsPrivate(p.Mode) || r.was.Kind == disk.Regular && IsPrivate(r.was.Mode)
 	for i, dir := 0, filepath.Dir(r.Name); dir != filepath.Dir(dir) && !disk.IsWithin(r.env.StateDir, dir); i, dir = i+1, filepath.Dir(dir) {
 		now, _ := r.env.Disk.Look(dir) // a missing one has the mode of its description
 		isPrivate = isPrivate || now.Kind == disk.Directory && now.Mode&othersEnter == 0 || i < len(r.was.Above) && r.was.Above[i].Mode&othersEnter == 0
 	}
+	return isPrivate
+}
+
+// diff shows only content that everyone may read: no manifest says what the secrets are.
+func (r *pathReturn) diff(p present) string {
 	f := File{Path: r.Name, Exists: p.Kind == disk.Regular, Text: p.text}
 	switch {
 	case p.digest == r.was.Digest:
 		return ""
-	case r.HasSecret || isPrivate:
+	case r.HasSecret || r.isPrivate(p):
 		return Hidden
 	case r.was.Copy != "":
 		return fmt.Sprintf("--- %s\n+++ %[1]s\ntoo large to be shown line by line\n", r.Name)
@@ -151,32 +172,43 @@ func (r *pathReturn) diff(p present) string {
 // Run compares the entry again, and changes it. It runs no validator: the former content was in use.
 func (r *pathReturn) Run(context.Context, model.Stage) (effect model.Effect, err error) {
 	p, err := r.look(nil)
+	if err == nil && p.Remains != "" {
+		err = r.env.Disk.Sweep(r.Name)
+	}
 	switch {
 	case err != nil:
 		return effect, err
 	case p.keep != "":
 		return model.Effect{Unchanged: true, Reason: "kept: " + p.keep}, nil
 	case !p.replaces && p.Kind == disk.Missing:
-		return model.Effect{Unchanged: true}, nil
+		return model.Effect{Unchanged: p.Remains == ""}, nil
 	case !p.replaces:
 		want := r.give(r.Name, r.was.rights, p.State, &effect)
 		err = r.env.Disk.Adjust(r.Name, &want.Mode, &want.UID, &want.GID)
 		effect.Began = err == nil
 		return effect, err
+	}
+	err = r.replace(p, &effect)
+	return effect, err
+}
+
+// replace removes the entry, or puts the former one in its place.
+func (r *pathReturn) replace(p present, effect *model.Effect) (err error) {
+	switch {
 	case p.Kind == disk.Directory:
 		err = os.Remove(r.Name) // only an empty one
 		effect.Began, p.State = err == nil, disk.State{}
 	case p.Kind != disk.Missing && (r.IsForeign || !r.HasSecret && r.isUnproven(p)):
-		err = r.env.BackUp(r.Name, &effect)
+		err = r.env.BackUp(r.Name, effect)
 	}
 	switch {
 	case err != nil:
 	case !r.Former.IsAbsent:
-		err = r.put(p.State, &effect)
+		err = r.put(p.State, effect)
 	case p.Kind != disk.Missing:
 		effect.Began, err = r.env.Disk.Remove(r.Name, false)
 	}
-	return effect, err
+	return err
 }
 
 func (r *pathReturn) put(have disk.State, effect *model.Effect) error {
