@@ -127,6 +127,8 @@ func NewTable(w World) Table {
 	reversers[exec.ReverserName] = exec.Reverser(commands)
 	reversers[kit.UnitReverser] = service.Reverser(services(env.System))
 	reversers[pkg.ReverserName] = pkg.Reverser(managers)
+	reversers[model.ObjectUser], reversers[model.ObjectGroup] = user.Reverser(env, accounts), group.Reverser(accounts)
+	reversers[user.FirstKeys] = user.FirstKeysReverser(accounts, env.PathReverser())
 	return Table{Types: types, Reversers: reversers, Fact: ownFacts.Decode, Library: library.Types(), Guards: exec.InstanceGuards(commands), Program: func(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
 		return exec.WithGuards(runner.Build(t, instance), commands)
 	}}

@@ -77,6 +77,7 @@ func (g *group) find(t *passwd.Table, ahead *model.Foresight) *passwd.Group {
 }
 
 func (g *group) decide(t *passwd.Table, ahead *model.Foresight, c *passwd.Change) error {
+	defer noteReversal(t, c)
 	switch have := g.find(t, ahead); {
 	case g.absent:
 		c.Traces = []model.Trace{{Object: c.Account, How: model.TraceGone}}
@@ -180,6 +181,7 @@ func listStrangers(c *passwd.Change, ahead *model.Foresight, g *passwd.Group) []
 func remove(db *passwd.Database, left model.Leftover) model.Spec {
 	g := &group{name: left.Name, absent: true}
 	decide := func(t *passwd.Table, ahead *model.Foresight, c *passwd.Change) error {
+		defer noteReversal(t, c)
 		have := g.find(t, ahead)
 		if have == nil || have.Remote {
 			return nil

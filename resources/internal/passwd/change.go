@@ -28,6 +28,8 @@ type Change struct {
 	db   *Database
 	ask  model.Ask
 	list func(user string) string // the output of sudo --list; "" after a failure
+
+	askSudo func(user string) error
 }
 
 // IsBlind reports whether the check may not ask programs such as sudo.
@@ -62,11 +64,10 @@ func (s *Spec) Drive() model.Spec {
 func (s *Spec) compare(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 	c := &Change{Change: kit.Change{Object: s.Account}, Account: s.Account, Owner: ask.Owner, Early: ask.Early, db: s.DB, ask: ask}
 	c.list = func(user string) string {
-		cmd := s.DB.env.System([]string{"sudo", "--non-interactive", "--list", "--other-user", user})
-		cmd.Reply, cmd.Timeout = model.MaxReply, queryLimit
-		exit, _ := s.DB.env.Run(ctx, cmd) // sudo may be missing
+		exit, _ := s.DB.listSudo(ctx, user) // sudo may be missing
 		return string(exit.Reply)
 	}
+	c.askSudo = func(user string) error { return s.DB.askSudo(ctx, user) }
 	t, err := s.DB.Read(ctx, ask, s.Names)
 	if err == nil {
 		err = s.Decide(t, ask.Ahead, c)

@@ -46,6 +46,8 @@ type Database struct {
 	directories map[string]Directory // that file resources declare, by path
 	sshd        *[]sshdSetting
 	sshdActed   int // Ask.Acted when sshd was read
+
+	departing sync.Map // the proofs of the accounts that an undo removes
 }
 
 // Directory has the attributes that the manifest declares for a directory. The others are empty.

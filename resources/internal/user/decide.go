@@ -16,6 +16,7 @@ import (
 
 func (u *user) decide(t *passwd.Table, ahead *model.Foresight, change *passwd.Change) error {
 	c := &comparison{user: u, Change: change, table: t, ahead: ahead}
+	defer c.noteReversal()
 	have := t.User(u.name)
 	if have != nil {
 		c.have = *have

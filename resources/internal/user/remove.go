@@ -106,8 +106,12 @@ func (c *comparison) deleteHome(home string) error {
 // remove returns the step for a user that settle has created, and that has left the manifest.
 // The home stays, and so does a group that useradd has not made.
 func remove(env *kit.Env, db *passwd.Database, left model.Leftover) model.Spec {
+	return (&passwd.Spec{DB: db, Account: left.Object, Decide: prune(env, db, left)}).Drive()
+}
+
+func prune(env *kit.Env, db *passwd.Database, left model.Leftover) func(*passwd.Table, *model.Foresight, *passwd.Change) error {
 	u := &user{env: env, db: db, name: left.Name}
-	decide := func(t *passwd.Table, ahead *model.Foresight, change *passwd.Change) error {
+	return func(t *passwd.Table, ahead *model.Foresight, change *passwd.Change) error {
 		switch have := t.User(u.name); {
 		case have == nil || have.Remote:
 		case !passwd.IsProof(left.Proofs, have.UID):
@@ -116,9 +120,9 @@ func remove(env *kit.Env, db *passwd.Database, left model.Leftover) model.Spec {
 			madeGroup := slices.ContainsFunc(left.Proofs, func(proof string) bool { return strings.HasSuffix(proof, ownGroup) })
 			c := &comparison{user: u, Change: change, table: t, ahead: ahead, have: *have}
 			change.Prepare = func() error { return passwd.NoteKeptHome(env, path.Clean(have.Home)) }
+			defer c.noteReversal()
 			return c.delete(!madeGroup)
 		}
 		return nil
 	}
-	return (&passwd.Spec{DB: db, Account: left.Object, Decide: decide}).Drive()
 }

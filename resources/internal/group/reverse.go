@@ -1,0 +1,71 @@
+package group
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+)
+
+// description is a group without its members. A membership is a way into the machine, so it returns with its user.
+type description struct {
+	GID uint32 `json:"gid"`
+}
+
+// noteReversal names what a change of the group touches. The group has to return before its members.
+func noteReversal(t *passwd.Table, c *passwd.Change) {
+	if !c.NeedsReversal() {
+		return
+	}
+	c.Reversal = &model.Reversal{Subjects: []model.Subject{passwd.Subject(c.Account)}}
+	if c.Action == model.ActionRemove {
+		for _, member := range t.Group(c.Account.Name).Members {
+			c.Reversal.Subjects = append(c.Reversal.Subjects, passwd.Subject(model.UserObject(member)))
+		}
+	}
+}
+
+// Reverser describes groups, and brings them back.
+func Reverser(db *passwd.Database) model.Reverser {
+	return model.Reverser{
+		Describe: func(ctx context.Context, s model.Subject, _ string) (model.Description, error) {
+			return passwd.Describe(ctx, db, passwd.Names{}, func(t *passwd.Table) (d *description, _ error) {
+				if g := t.Group(s.Name); g != nil && !g.Remote {
+					d = &description{g.GID}
+				}
+				return d, nil
+			})
+		},
+		Return: func(r model.Return) model.Spec {
+			if r.Former.IsAbsent {
+				db.Depart(r.Object, r.Proofs)
+				return remove(db, model.Leftover{ID: r.ID, Object: r.Object, Proofs: r.Proofs, IsStep: true})
+			}
+			return passwd.Return(db, r, passwd.Names{Groups: []string{r.Name}}, (&group{db: db, name: r.Name}).restore)
+		},
+	}
+}
+
+func (g *group) restore(former *description, t *passwd.Table, ahead *model.Foresight, c *passwd.Change) error {
+	g.gid = &former.GID
+	holder, gid := t.GroupOf(former.GID), passwd.FormatID(former.GID)
+	if holder == nil || holder.Name == g.name {
+		return g.decide(t, ahead, c)
+	}
+	other := model.GroupObject(holder.Name)
+	if _, changes := ahead.Of(other); changes {
+		return g.decide(t, ahead, c)
+	}
+	if g.find(t, ahead) != nil || !g.db.Departs(other, holder.GID) {
+		c.Leave(fmt.Sprintf("its gid %s now belongs to the group %s", gid, holder.Name))
+		return nil
+	}
+	// groupdel would refuse while it is the primary group of a user, who goes later.
+	c.Create()
+	c.Differs("gid", "", gid)
+	c.Show("-", "group "+holder.Name+", which has its gid")
+	c.Run("groupmod", "--new-name", g.name, holder.Name)
+	c.Leaves = []model.Outcome{{Object: other, Absent: true}, {Object: c.Account, Values: map[string]string{"gid": gid}}}
+	return nil
+}

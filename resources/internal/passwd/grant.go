@@ -1,0 +1,100 @@
+package passwd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// listSudo asks sudo for the rules of a user, or whether they allow a command. It runs none.
+func (db *Database) listSudo(ctx context.Context, user string, command ...string) (model.Exit, error) {
+	cmd := db.env.System(append([]string{"sudo", "--non-interactive", "--list", "--other-user", user}, command...))
+	cmd.Reply, cmd.Timeout = model.MaxReply, queryLimit
+	return db.env.Run(ctx, cmd)
+}
+
+// ReadSigns returns the sign that the user behind sudo may still use it. Without such a user it starts no process.
+func (db *Database) ReadSigns(ctx context.Context) []model.Sign {
+	if !db.env.Root {
+		return nil
+	}
+	name := CallerBehindSu()
+	if name == "" || name == "root" || name == os.Getenv("DOAS_USER") {
+		return nil
+	}
+	return []model.Sign{{ID: model.CheckSudo, Account: name, Err: db.askSudo(ctx, name)}}
+}
+
+// HasLostSudo reports whether a user is known to be unable to run settle through sudo.
+func (c *Change) HasLostSudo(user string) bool {
+	return !c.IsBlind() && HasSudo() && user != os.Getenv("DOAS_USER") && c.askSudo(user) != nil
+}
+
+// askSudo returns why a user cannot run settle as root through sudo.
+func (db *Database) askSudo(ctx context.Context, name string) error {
+	err := db.askForCommand(ctx, name)
+	if err != nil {
+		return err
+	}
+	db.forget()
+	t, err := db.Read(ctx, model.Ask{}, Names{})
+	if err != nil {
+		return err
+	}
+	u, today := t.User(name), int(time.Now().Unix()/(24*60*60))
+	if u == nil || u.Remote { // the directory service judges its accounts
+		return nil
+	}
+	if u.Expires > 0 && u.Expires <= today {
+		return fmt.Errorf("sudo refuses %s: the account is locked or has expired", name)
+	}
+	if inactive := u.Ageing[InactiveDays]; u.PasswordEnds() != 0 && inactive != Never && today > u.PasswordEnds()+inactive {
+		return fmt.Errorf("sudo refuses %s: the password has expired, and its inactive days are over", name)
+	}
+	if strings.TrimLeft(u.Password, "!*") == u.Password {
+		return nil
+	}
+	exit, err := db.listSudo(ctx, name)
+	if parseGrant(string(exit.Reply)) == GrantWithPassword {
+		return fmt.Errorf("sudo asks %s for a password, and the account has none that works", name)
+	}
+	return err
+}
+
+// askForCommand asks whether the rules allow settle, or the command that sudo has started, such as a shell.
+func (db *Database) askForCommand(ctx context.Context, name string) error {
+	ask := func(command ...string) (model.Exit, error) {
+		return db.listSudo(ctx, name, append([]string{"--user", "root", "--"}, command...)...)
+	}
+	self, _ := os.Executable() // the other command remains
+	exit, err := ask(self)
+	said, _, _ := strings.Cut(exit.Output, "\n") // about the other command it could show a secret
+	if command := strings.Fields(os.Getenv("SUDO_COMMAND")); err == nil && exit.Code != 0 && len(command) > 0 {
+		exit, err = ask(command...)
+	}
+	switch {
+	case err != nil:
+		return fmt.Errorf("run sudo: %w", err)
+	case exit.Signal == "" && exit.Code == 0, strings.Contains(exit.Output, "must have a tty"): // requiretty hides the answer
+		return nil
+	case strings.Contains(said, "is not allowed to execute"): // sudo-rs blames root
+		said = ""
+	}
+	return errors.New(strings.TrimSuffix("sudo does not let "+name+" run settle as root: "+said, ": "))
+}
+
+// IsInSudoers reports whether a rule of sudo may name a group.
+func IsInSudoers(group string) bool {
+	files, _ := filepath.Glob("/etc/sudoers.d/*") // the pattern is valid
+	return slices.ContainsFunc(append(files, "/etc/sudoers"), func(file string) bool {
+		text, _ := os.ReadFile(file) // sudo cannot read it either
+		return slices.Contains(strings.FieldsFunc(string(text), func(r rune) bool { return strings.ContainsRune(" \t\n,=\"", r) }), "%"+group)
+	})
+}

@@ -1,0 +1,114 @@
+package user
+
+import (
+	"cmp"
+	"io/fs"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+)
+
+// partPair is the part of a subject that is a generated private key.
+const partPair = "key pair"
+
+// noteReversal names what the change touches. The user's own group has to return before the user.
+func (c *comparison) noteReversal() {
+	if !c.NeedsReversal() {
+		return
+	}
+	account, isRemoved := passwd.Subject(c.Account), c.Action == model.ActionRemove
+	account.HasSecret = c.Action == model.ActionChange && c.changes("password") || isRemoved && isHash(c.have.Password)
+	c.Reversal = &model.Reversal{}
+	if g := c.table.GroupOf(c.have.GID); isRemoved && g != nil && g.Name == c.name {
+		c.addSubject(passwd.Subject(model.GroupObject(g.Name)))
+	}
+	c.addSubject(account)
+	home := path.Clean(cmp.Or(c.home, c.have.Home, path.Join(passwd.ReadDefaults().Homes, c.name)))
+	if isRemoved {
+		home = path.Clean(c.have.Home)
+	}
+	s, err := (&user{env: c.env, hasKeys: true}).readHome(home)
+	switch {
+	case c.Action == model.ActionCreate && s.home.Kind == disk.Missing: // a new home stays whole, as after pruning
+		return
+	case isRemoved && c.removeHome && s.home.Kind != disk.Missing:
+		c.Reversal.Lasting, c.Reversal.Advice = "it removes the files in "+home, "drop remove_home"
+	case c.Action == model.ActionChange && s.home.Kind == disk.Directory && c.mixesOwners(home):
+		c.Reversal.Lasting = "it changes the owners of the files in " + home
+	}
+	c.addHome(home, s, isRemoved && c.removeHome && err == nil)
+}
+
+// mixesOwners reports whether usermod gives the files in the home new ids, and could not give the former ones back.
+// That is so when the home changes too, or when a file has a new id already.
+func (c *comparison) mixesOwners(home string) (isMixed bool) {
+	if !c.changes("uid") && !c.changes("group") {
+		return false
+	}
+	g, _ := c.findGroup(c.group)
+	err := filepath.WalkDir(home+"/", func(at string, _ fs.DirEntry, err error) error {
+		found, _ := c.env.Disk.Look(path.Clean(at)) // the walk reports what cannot be read
+		isMixed = c.changes("home") || c.changes("uid") && found.UID == *c.uid || c.changes("group") && g != nil && found.GID == g.GID
+		if isMixed {
+			return fs.SkipAll
+		}
+		return err
+	})
+	return isMixed || err != nil
+}
+
+// addHome names the entries of the home that the change writes. With isRemoved, it names those that sshd needs.
+func (c *comparison) addHome(home string, s keyState, isRemoved bool) {
+	isWritten := func(at string) bool {
+		return slices.ContainsFunc(c.Leaves, func(o model.Outcome) bool { return o.Object == model.PathObject(at) && o.Values != nil })
+	}
+	found := []disk.State{s.home, s.directory, s.file}
+	for i, at := range []string{home, path.Join(home, keyDirectory), path.Join(home, keyDirectory, keyFile)} {
+		if isWritten(at) || isRemoved && found[i].Kind != disk.Missing {
+			subject := kit.PathSubject(at)
+			if path.Base(at) == keyFile && len(s.lines) == 0 && len(c.keys) > 0 {
+				subject.Reverser = FirstKeys
+			}
+			c.addSubject(subject)
+		}
+	}
+	if c.keyPair != "" && isWritten(c.pairPath(home)) {
+		c.Reversal.Subjects = append(c.Reversal.Subjects, model.Subject{Object: model.PathObject(c.pairPath(home)), Part: partPair, Reverser: model.ObjectUser})
+	}
+}
+
+// addSubject adds a subject that belongs to the user's way into the machine.
+func (c *comparison) addSubject(s model.Subject) {
+	s.Account, s.IsGate = c.name, true
+	c.Reversal.Subjects = append(c.Reversal.Subjects, s)
+}
+
+// FirstKeys names the reverser of a file of authorized keys that had no key before.
+const FirstKeys = "first keys"
+
+// FirstKeysReverser is the reverser of paths, but leaves the only keys of the user who runs settle.
+func FirstKeysReverser(db *passwd.Database, paths model.Reverser) model.Reverser {
+	return model.Reverser{Describe: paths.Describe, Return: func(r model.Return) model.Spec {
+		if !r.IsAutomatic && (r.Account == passwd.CallerBehindSu() || r.Account == "root" && passwd.IsRootOverSSH()) {
+			return keep(db, r, explainLockOut(r.Account))
+		}
+		return paths.Return(r)
+	}}
+}
+
+// keep returns a step that leaves its object.
+func keep(db *passwd.Database, r model.Return, reason string) model.Spec {
+	return (&passwd.Spec{DB: db, Account: r.Object, Decide: func(_ *passwd.Table, _ *model.Foresight, c *passwd.Change) error {
+		c.Leave(reason)
+		return nil
+	}}).Drive()
+}
+
+func explainLockOut(name string) string {
+	return name + " runs settle, and could lose access; let another admin undo this"
+}

@@ -1,0 +1,295 @@
+package user
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+)
+
+// description is an account as it is. Records hold it, so its keys are fixed. It names its groups, because the
+// gid of a user follows that of the group. Of a remote account it has only the local groups.
+type description struct {
+	IsRemote    bool          `json:"remote,omitempty"`
+	UID         uint32        `json:"uid"`
+	Group       string        `json:"group"`
+	Groups      []string      `json:"groups"`
+	Comment     string        `json:"comment"`
+	Home        string        `json:"home"`
+	Shell       string        `json:"shell"`
+	Password    string        `json:"password"`
+	PasswordSet int           `json:"password_set"`
+	Expires     int           `json:"expires"`
+	Ageing      passwd.Ageing `json:"ageing"`
+	SubUIDs     []string      `json:"subuids,omitempty"` // the files of rootless containers have these owners
+	SubGIDs     []string      `json:"subgids,omitempty"`
+}
+
+func describe(t *passwd.Table, name string) (d *description, err error) {
+	u, groups := t.User(name), slices.Compact(slices.Sorted(slices.Values(t.Memberships(name))))
+	switch {
+	case u == nil:
+	case u.Remote:
+		d = &description{IsRemote: true, Groups: groups}
+	default:
+		d, err = &description{
+			UID: u.UID, Group: t.GroupName(u.GID), Groups: groups, Comment: u.Comment, Home: u.Home, Shell: u.Shell,
+			Password: u.Password, PasswordSet: u.PasswordSet, Expires: u.Expires, Ageing: u.Ageing,
+			SubUIDs: passwd.ListRanges("/etc/subuid", name), SubGIDs: passwd.ListRanges("/etc/subgid", name),
+		}, t.ShadowErr
+	}
+	return d, err
+}
+
+// Reverser describes users, and brings them back.
+func Reverser(env *kit.Env, db *passwd.Database) model.Reverser {
+	return model.Reverser{
+		Describe: func(ctx context.Context, s model.Subject, _ string) (model.Description, error) {
+			if s.Part == partPair {
+				return model.Description{}, nil
+			}
+			return passwd.Describe(ctx, db, passwd.Names{Users: []string{s.Name}}, func(t *passwd.Table) (*description, error) { return describe(t, s.Name) })
+		},
+		Return: func(r model.Return) model.Spec {
+			switch {
+			case r.Part == partPair:
+				return keep(db, r, "other machines may trust the generated key")
+			case r.Former.IsAbsent:
+				return removeCreated(env, db, r)
+			}
+			return passwd.Return(db, r, passwd.Names{Users: []string{r.Name}}, func(d *description, t *passwd.Table, ahead *model.Foresight, change *passwd.Change) error {
+				u := &user{env: env, db: db, name: r.Name, group: d.Group, groups: d.Groups, onlyGroups: true, shell: d.Shell, isStrict: true}
+				return (&comparison{user: u, Change: change, table: t, ahead: ahead}).restore(d, r.IsAutomatic)
+			})
+		},
+	}
+}
+
+// removeCreated returns the step that prunes a user whom the run has created.
+func removeCreated(env *kit.Env, db *passwd.Database, r model.Return) model.Spec {
+	db.Depart(r.Object, r.Proofs)
+	if slices.ContainsFunc(r.Proofs, func(proof string) bool { return strings.HasSuffix(proof, ownGroup) }) {
+		db.Depart(model.GroupObject(r.Name), []string{""}) // no record has its gid
+	}
+	decide := prune(env, db, model.Leftover{ID: r.ID, Object: r.Object, Proofs: r.Proofs, IsStep: true})
+	return (&passwd.Spec{DB: db, Account: r.Object, Decide: func(t *passwd.Table, ahead *model.Foresight, c *passwd.Change) error {
+		have := t.User(r.Name)
+		if outcome, _ := ahead.Of(r.Object); outcome.Absent || have == nil {
+			return nil
+		}
+		if reason := findUse(have); reason != "" {
+			c.Leave(reason)
+			return nil
+		}
+		if found, _ := env.Disk.Look(have.Home); found.UID == have.UID {
+			c.Notes = append(c.Notes, "its home "+have.Home+" stays")
+		}
+		return decide(t, ahead, c)
+	}}).Drive()
+}
+
+// findUse returns why an account cannot go, or "".
+func findUse(u *passwd.User) string {
+	if u.Name == passwd.CallerBehindSu() {
+		return explainLockOut(u.Name)
+	}
+	return findProcesses(u)
+}
+
+func findProcesses(u *passwd.User) string {
+	if list := passwd.Processes(u.UID); len(list) > 0 {
+		return u.Name + " still runs " + model.ListPaths(list)
+	}
+	return ""
+}
+
+// restore makes the account as it was, or leaves all of it.
+func (c *comparison) restore(d *description, isAutomatic bool) error {
+	have := c.table.User(c.name)
+	if have != nil {
+		c.have = *have
+	}
+	var reason string
+	switch {
+	case d.IsRemote != c.have.Remote:
+		reason = "a directory service has gained or lost the account"
+	case d.IsRemote:
+		c.restoreGroups()
+	case c.table.ShadowErr != nil:
+		return c.table.ShadowErr
+	default:
+		reason = c.restoreLocal(d, have == nil)
+	}
+	// An automatic undo returns only the account of a login that was lost.
+	if reason == "" && c.Action == model.ActionChange && !isAutomatic && c.locksOut(d) {
+		reason = explainLockOut(c.name)
+	}
+	if reason != "" {
+		c.Leave(reason)
+	} else if c.Action != model.NoAction {
+		c.leave(d.Home)
+	}
+	return nil
+}
+
+// restoreLocal adds the programs for a local account. It returns why the account has to stay, or "".
+func (c *comparison) restoreLocal(d *description, isMissing bool) string {
+	program := "usermod"
+	if isMissing {
+		c.Create()
+		program, c.have = "useradd", passwd.User{Expires: passwd.Never}
+		c.flags = []string{"--no-create-home", "--no-log-init", "--key", "SUB_UID_COUNT=0", "--key", "SUB_GID_COUNT=0"}
+	}
+	if reason := c.freeUID(d.UID); reason != "" {
+		return reason
+	}
+	if _, exists := c.findGroup(d.Group); !exists && (isMissing || c.table.GroupName(c.have.GID) != d.Group) {
+		return "its group " + d.Group + " no longer exists"
+	}
+	c.restoreFields(d)
+	if !isMissing && (c.changes("uid") || c.changes("home")) && findProcesses(&c.have) != "" {
+		return findProcesses(&c.have)
+	}
+	c.restoreGroups()
+	if len(c.flags) > 0 {
+		c.Run(slices.Concat([]string{program}, c.flags, []string{c.name})...)
+	}
+	c.restorePassword(d)
+	if isMissing {
+		c.restoreRanges("--add-subuids", d.SubUIDs)
+		c.restoreRanges("--add-subgids", d.SubGIDs)
+	}
+	return ""
+}
+
+// freeUID removes the holder of a uid, if the undo would remove it later. Otherwise it returns why the uid is not free.
+func (c *comparison) freeUID(uid uint32) string {
+	holder := c.table.UserOf(uid)
+	if holder == nil || c.Action != model.ActionCreate && c.have.UID == uid {
+		return ""
+	}
+	other := model.UserObject(holder.Name)
+	if outcome, _ := c.ahead.Of(other); outcome.Absent || cmp.Or(outcome.Values["uid"], passwd.FormatID(uid)) != passwd.FormatID(uid) {
+		return ""
+	}
+	reason := fmt.Sprintf("its uid %d now belongs to the user %s", uid, holder.Name)
+	if !c.db.Departs(other, uid) {
+		return reason
+	}
+	if use := findUse(holder); use != "" {
+		return reason + ", and " + use
+	}
+	c.Show("-", "user "+holder.Name+", who has its uid")
+	c.Run("userdel", holder.Name)
+	c.Leaves = append(c.Leaves, model.Outcome{Object: other, Absent: true})
+	return ""
+}
+
+// restoreFields compares what usermod sets. Unlike in a manifest, an empty value counts.
+func (c *comparison) restoreFields(d *description) {
+	c.uid = &d.UID
+	for _, f := range []struct{ property, flag, have, want string }{
+		{"uid", "--uid", passwd.FormatID(c.have.UID), passwd.FormatID(d.UID)},
+		{"group", "--gid", c.table.GroupName(c.have.GID), d.Group},
+		{"shell", "--shell", c.have.Shell, d.Shell},
+		{"home", "-d", c.have.Home, d.Home},
+		{"comment", "--comment", c.have.Comment, d.Comment},
+	} {
+		if f.have != f.want || c.Action == model.ActionCreate {
+			c.set(f.property, f.have, f.want, f.flag, f.want)
+		}
+	}
+	if d.Expires != c.have.Expires {
+		c.Differs("expiry", formatDay(c.have.Expires), formatDay(d.Expires))
+	}
+	if d.Expires != c.have.Expires || c.Action == model.ActionCreate { // useradd may have a default
+		c.flags = append(c.flags, "--expiredate", strconv.Itoa(d.Expires))
+	}
+}
+
+func formatDay(day int) string {
+	if day == passwd.Never {
+		return "none"
+	}
+	return time.Unix(0, 0).UTC().AddDate(0, 0, day).Format(time.DateOnly)
+}
+
+// restoreGroups compares the memberships. A group that is gone does not hold the account back.
+func (c *comparison) restoreGroups() {
+	have := slices.Compact(slices.Sorted(slices.Values(c.table.Memberships(c.name))))
+	var want []string
+	for _, name := range c.groups {
+		if _, exists := c.findGroup(name); exists {
+			want = append(want, name)
+		} else {
+			c.warn(fmt.Sprintf("%s does not return to the group %s, which no longer exists", c.name, name))
+		}
+	}
+	if slices.Equal(have, want) {
+		return
+	}
+	c.Differs("groups", strings.Join(have, ","), strings.Join(want, ","))
+	if c.have.Remote {
+		c.changeMemberships(have, want)
+	} else {
+		c.flags = append(c.flags, "--groups", strings.Join(want, ","))
+	}
+}
+
+// restorePassword compares the hash with its lock, and then its age, which chpasswd starts again.
+func (c *comparison) restorePassword(d *description) {
+	isNew, before := c.Action == model.ActionCreate, len(c.Causes)
+	if isNew || d.Password != c.have.Password {
+		if strings.TrimLeft(d.Password, "!") != strings.TrimLeft(c.have.Password, "!") {
+			c.Differs("password", "", "")
+		} else {
+			c.Differs("lock of the password", strconv.FormatBool(strings.HasPrefix(c.have.Password, "!")), strconv.FormatBool(strings.HasPrefix(d.Password, "!")))
+		}
+		c.Programs = append(c.Programs, kit.Program{Argv: []string{"chpasswd", "--encrypted"}, Stdin: []byte(c.name + ":" + d.Password + "\n")})
+	}
+	argv := []string{"chage", "--lastday", strconv.Itoa(d.PasswordSet)}
+	for i, field := range ageingFields {
+		argv = append(argv, field.flag, strconv.Itoa(d.Ageing[i]))
+		if !isNew && d.Ageing[i] != c.have.Ageing[i] {
+			c.Differs(field.property, strconv.Itoa(c.have.Ageing[i]), strconv.Itoa(d.Ageing[i]))
+		}
+	}
+	if !isNew && d.PasswordSet != c.have.PasswordSet {
+		c.Differs("last change of the password", formatDay(c.have.PasswordSet), formatDay(d.PasswordSet))
+	}
+	if len(c.Causes) > before {
+		c.Run(append(argv, c.name)...)
+	}
+}
+
+func (c *comparison) restoreRanges(flag string, ranges []string) {
+	for _, ids := range ranges {
+		c.Run("usermod", flag, ids, c.name)
+	}
+}
+
+// locksOut asks the guards of the type whether the former account would lock out the user who runs settle.
+func (c *comparison) locksOut(d *description) bool {
+	if !d.IsRemote {
+		former := passwd.User{PasswordSet: d.PasswordSet, Ageing: d.Ageing}
+		stops := d.PasswordSet == 0 || d.Expires >= 0 && int64(d.Expires) <= today() || former.PasswordEnds() != 0 && int64(former.PasswordEnds()) < today()
+		c.expires = stops && !c.isExpired()
+		if !isHash(d.Password) {
+			c.password = noPassword
+		}
+	}
+	if !c.isCaller() {
+		return c.protectRoot() != nil
+	}
+	losesGrant := slices.ContainsFunc(c.table.Memberships(c.name), func(group string) bool {
+		return !slices.Contains(d.Groups, group) && passwd.IsInSudoers(group)
+	})
+	return (losesGrant || c.protectCaller() != nil) && !c.HasLostSudo(c.name)
+}
