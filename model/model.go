@@ -209,6 +209,7 @@ type Type struct {
 	Usage     Usage
 	// ReadSigns reads the signs of the declared resources of the type anew. May be nil.
 	ReadSigns func(context.Context) []Sign
+	LocksOut  bool // its signs tell of a lock-out, so also a run that undoes nothing reads them
 }
 
 // Spec is the declaration of one resource. Every type implements it; Keeper is optional.

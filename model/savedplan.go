@@ -31,6 +31,9 @@ type SavedPlan struct {
 	Removal        string `json:"removal,omitempty"`          // late, or first with --prune-now; "" in plans of 0.2
 	OnMissingState string `json:"on_missing_state,omitempty"` // --on-missing-state
 
+	Undo  UndoMode `json:"undo,omitempty"`  // --undo
+	Again bool     `json:"again,omitempty"` // --again
+
 	Sources PlannedFiles `json:"sources,omitempty"` // keyed sums of About.Sources, by path as in Files
 
 	Facts PlannedFiles `json:"facts,omitempty"` // keyed sums of the declared facts that were read, by name

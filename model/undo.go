@@ -1,6 +1,10 @@
 package model
 
-import "context"
+import (
+	"context"
+	"strings"
+	"time"
+)
 
 // UndoMode says whether an apply records what it changes, and whether it takes itself back.
 type UndoMode string
@@ -83,15 +87,27 @@ type UndoReport struct {
 	Secrets   []string         `json:"secrets,omitempty"` // ids of the resources whose former secret is in force again
 }
 
+// IsUndone reports whether the run has taken itself back.
+func (r *Report) IsUndone() bool { return r.Undo != nil && len(r.Undo.Worse) > 0 }
+
 // Stayed is a change that an undo has left.
 type Stayed struct {
 	ID     string `json:"id"` // of the resource
 	Object Object `json:"object,omitzero"`
 	Reason string `json:"reason"`
+	// NeedsForce says that settle undo --force would take it back.
+	NeedsForce bool `json:"needs_force,omitempty"`
 }
 
 // Held lists the resources that an apply skips, because they would repeat what was undone.
 type Held struct {
 	Run       string   `json:"run"` // that was undone
 	Resources []string `json:"resources"`
+}
+
+// AgeOfRun returns how long ago a run began, by the time in its id. An id without one is very old.
+func AgeOfRun(run string, now time.Time) time.Duration {
+	stamp, _, _ := strings.Cut(run, "-")
+	began, _ := time.Parse("20060102T150405Z", stamp)
+	return now.Sub(began)
 }

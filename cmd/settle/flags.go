@@ -51,6 +51,9 @@ type runFlags struct {
 	Prune    bool `help:"Remove what settle has created for resources that have left the manifest."`
 	PruneNow bool `help:"Like --prune, but remove and purge first, whether or not the declared resources succeed."`
 
+	Undo  model.UndoMode `enum:",auto,manual,never" default:"" placeholder:"MODE" help:"auto (record the run, and undo it if it makes the machine worse), manual (only record) or never. Default: undo in the manifest, else auto in edition 3 and never before."`
+	Again bool           `help:"Apply also the changes that were undone."`
+
 	DetailedExitcode bool `help:"Exit 2 when apply changed something or plan found something to do."`
 }
 
@@ -73,6 +76,8 @@ func (f *runFlags) Validate() error {
 		return errors.New("--no-state and --state-dir exclude each other: give one of them")
 	case f.NoState && (f.Prune || f.PruneNow):
 		return errors.New("--no-state and --prune exclude each other: only the state knows what settle has created")
+	case f.NoState && f.Undo != "" && f.Undo != model.UndoNever:
+		return errors.New("--no-state and --undo exclude each other: an undo needs the record in the state")
 	case f.NoState && f.OnMissingState != "":
 		return errors.New("--no-state and --on-missing-state exclude each other: without state there is no state that can be missing")
 	}

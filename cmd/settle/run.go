@@ -23,6 +23,7 @@ func newJob(mode string, report reportFlags, f runFlags, s selectFlags, values v
 		Mode: mode, Selection: s.selection(), Refresh: f.Refresh, Parallel: f.Parallel, StateDir: f.StateDir, OnMissingState: f.OnMissingState,
 		Grace: time.Duration(f.Grace), LockTimeout: time.Duration(f.LockTimeout), Strict: report.Strict, FailFast: f.FailFast,
 		CleanEnv: f.CleanEnv, NoState: f.NoState, DetailedExitcode: f.DetailedExitcode, Prune: f.Prune, PruneNow: f.PruneNow,
+		Undo: f.Undo, Again: f.Again,
 		ReplacesFact: len(values.Fact)+len(values.FactsFile) > 0, InPipeline: os.Getenv("CI") != "" || publish.DetectCI(report.CI) != "none",
 	}}
 }
@@ -70,7 +71,7 @@ func (a *app) runManifests(ctx context.Context, j *job, all []*run.Loaded) []exi
 		endings[i] = j.Run(limited, l, publish.Progress{Publisher: show, Current: func() publish.Run { return published(l) }})
 		stop()
 		show.End()
-		if j.FailFast && blocker == nil && (l.Report.ExitCode == exit.Failed || l.Refused != nil) {
+		if blocker == nil && (l.Report.IsUndone() || j.FailFast && (l.Report.ExitCode == exit.Failed || l.Refused != nil)) {
 			blocker = l
 		}
 	}

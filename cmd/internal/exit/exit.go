@@ -127,7 +127,7 @@ func failed(e *Ending) int {
 	if e.Denied && e.Cause == nil {
 		return Denied
 	}
-	return when(e.Cause != nil || e.count(model.Failed)+e.count(model.Interrupted) > 0, Failed)
+	return when(e.Cause != nil || e.count(model.Failed)+e.count(model.Interrupted) > 0 || failsChecks(e.Report), Failed)
 }
 
 func deferred(e *Ending) int { return when(e.count(model.Deferred) > 0, Later) }
@@ -136,7 +136,7 @@ func pending(e *Ending) int {
 	if !e.Detailed || e.Report == nil {
 		return 0
 	}
-	return when(e.count(model.Changed)+e.Report.Pending() > 0, Pending)
+	return when(e.count(model.Changed)+e.Report.Pending() > 0 || e.Report.Held != nil, Pending)
 }
 
 func (e *Ending) count(s model.Status) int {

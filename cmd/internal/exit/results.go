@@ -37,3 +37,15 @@ func RefuseForbiddenGuards(results []model.Result, reports []model.ResourceRepor
 	}
 	return nil
 }
+
+// failsChecks reports whether a check fails a run, or what was undone. A plan with work may yet make a check pass.
+func failsChecks(r *model.Report) bool {
+	switch {
+	case r == nil:
+		return false
+	case r.Mode != "apply":
+		return r.CountFailedChecks() > 0 && r.Pending() == 0
+	}
+	needsForce := r.Undo != nil && slices.ContainsFunc(r.Undo.Stayed, func(s model.Stayed) bool { return s.NeedsForce })
+	return r.CountFailedChecks() > 0 || r.Held != nil || r.IsUndone() || needsForce
+}

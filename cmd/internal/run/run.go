@@ -43,11 +43,12 @@ type run struct {
 	began time.Time
 	end   exit.Ending
 
-	sources model.PlannedFiles      // for a saved plan
-	done    map[string]model.Result // of earlier passes, by id
-	last    *walk.Walk
-	results []model.Result // of the last walk, with those of done
-	err     error          // that has stopped the run
+	sources    model.PlannedFiles      // for a saved plan
+	done       map[string]model.Result // of earlier passes, by id
+	supervisor *supervisor
+	last       *walk.Walk
+	results    []model.Result // of the last walk, with those of done
+	err        error          // that has stopped the run
 }
 
 // Run runs one manifest of Prepare, from the state that earlier runs left to the state that it
@@ -58,6 +59,7 @@ func (j *Request) Run(ctx context.Context, l *Loaded, show Progress) exit.Ending
 		r.end.Finish()
 		return r.end
 	}
+	r.err = r.supervise(ctx)
 	for {
 		s := schedule.New(r.describe())
 		r.walk(ctx, s)
@@ -134,6 +136,7 @@ func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 		opts.Guards = r.l.options.guards
 	}
 	opts.Facts = &r.l.facts
+	opts.Supervisor, opts.Recorder, opts.NeedsReversal = r.supervisor, r.supervisor.recorder, r.supervisor.mode != model.UndoNever
 	opts.HasSavedPlan, opts.BackupDir, opts.Replay = r.saved != nil, r.backupDir(), r.state.replay
 	r.last = walk.New(s, opts)
 	r.results, r.err = r.last.Run(ctx, r.err)
@@ -168,13 +171,14 @@ func (r *run) report(ctx context.Context) {
 	report.LeftBehind, err = r.last.Finish(ctx, r.results)
 	r.err = cmp.Or(r.err, err)
 	report.Warnings = append(report.Warnings, r.last.Notes...)
+	r.err = cmp.Or(r.err, r.supervisor.conclude(ctx))
 	if r.state.locked != nil {
 		report.Backup, _ = backup.Measure(r.backupDir())
 	}
 	report.Summary = model.Summarize(r.Mode == "plan", report.Resources, 0)
 	report.Summary.SetOwed(r.state.owed())
 	report.MarkOwed(r.state.owed())
-	if ctx.Err() != nil && exit.StoppedShort(r.results) {
+	if ctx.Err() != nil && (exit.StoppedShort(r.results) || r.supervisor.needsVerdict()) {
 		r.end.Cause = context.Cause(ctx)
 	}
 	r.end.Denied = exit.AllDenied(r.results)
@@ -194,7 +198,7 @@ func (r *run) report(ctx context.Context) {
 func (r *run) record() {
 	err := r.err
 	if r.Mode == "apply" {
-		err = errors.Join(cmp.Or(err, r.saveHistory()), r.l.count(r.results[:len(r.l.Manifest.Resources)]), r.state.saveInputs(r.l))
+		err = errors.Join(cmp.Or(err, r.saveHistory()), r.l.count(r.results[:len(r.l.Manifest.Resources)]), r.state.saveInputs(r.l), r.supervisor.close())
 	} else if err == nil && r.end.Cause == nil && r.end.Refused == nil {
 		err = r.savePlan()
 	}

@@ -21,6 +21,7 @@ func (j *Request) HoldToSaved(saved *model.SavedPlan) {
 		j.Refresh = saved.Refresh
 	}
 	j.OnMissingState = cmp.Or(j.OnMissingState, saved.OnMissingState)
+	j.Undo, j.Again = cmp.Or(j.Undo, saved.Undo), j.Again || saved.Again
 	if j.Selection.SelectsAll() {
 		j.Selection = saved.Selection
 	}
@@ -64,6 +65,9 @@ func (j *Request) checkSavedPlan(l *Loaded, known *memory) *exit.Refusal {
 	}
 	if !slices.Equal(j.saved.Refresh, j.Refresh) {
 		return j.refuseStale("it was made for another --refresh")
+	}
+	if j.Undo != j.saved.Undo || j.Again != j.saved.Again {
+		return j.refuseStale("it was made for another --undo or --again")
 	}
 	if j.Prune && !j.saved.Prune && !l.Manifest.Prune {
 		return j.refuseStale("it was made without --prune")
@@ -154,7 +158,7 @@ func (r *run) savePlan() error {
 	}
 	saved := model.SavePlan(l.Manifest, l.sumFiles(sum), known.place, j.Selection, r.last.Decisions, sum)
 	saved.Dir, saved.Refresh, saved.OnMissingState = l.Source.Dir, j.Refresh, j.OnMissingState
-	saved.Prune, saved.LastChange = j.Prune, known.lastChange
+	saved.Prune, saved.LastChange, saved.Undo, saved.Again = j.Prune, known.lastChange, j.Undo, j.Again
 	saved.StateDir, saved.Key = l.Report.State.Dir, sum(model.SavedSchema)
 	saved.Facts = l.facts.Sum(sum)
 	source.SumHeld(saved.Decisions, l.Manifest, sum)

@@ -49,7 +49,7 @@ func (j *Request) openState(ctx context.Context, l *Loaded, show Progress) (*mem
 	if j.Mode == "plan" {
 		m, refused = j.readPlanState(l, store, show)
 	} else {
-		m, refused = lockState(ctx, j, l, store)
+		m, refused = lockState(ctx, j, l, store, true)
 	}
 	if refused != nil {
 		return nil, refused
@@ -91,7 +91,7 @@ func (j *Request) readPlanState(l *Loaded, store journal.Store, show Progress) (
 }
 
 // lockState locks the state for an apply, and reads it.
-func lockState(ctx context.Context, j *Request, l *Loaded, store journal.Store) (*memory, *exit.Refusal) {
+func lockState(ctx context.Context, j *Request, l *Loaded, store journal.Store, obeysPause bool) (*memory, *exit.Refusal) {
 	locked, err := store.Lock(ctx, j.LockTimeout, state.DescribeProcess(l.Report.Run, l.Report.Started, j.Labels))
 	switch {
 	case errors.As(err, new(*journal.Held)): // err names the other process, but not the manifest
@@ -102,7 +102,11 @@ func lockState(ctx context.Context, j *Request, l *Loaded, store journal.Store) 
 	case err != nil:
 		return nil, state.Refuse(err)
 	}
-	if refused := checkPaused(store, l); refused != nil { // under the lock, so that no pause can begin in between
+	var refused *exit.Refusal
+	if obeysPause { // under the lock, so that no pause can begin in between
+		refused = checkPaused(store, l)
+	}
+	if refused != nil {
 		_ = locked.Close() // nothing was written
 		reportOwed(store, l)
 		return nil, refused

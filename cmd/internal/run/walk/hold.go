@@ -21,9 +21,13 @@ func (w *Walk) hold(ctx context.Context, t *engine.Task, o *model.Result, hasWor
 	if o.Stop != nil && r.inUse != "" { // a saved plan accepts that an object in use stays
 		o.Status, o.Stop = model.Stable, nil
 	}
-	if w.PruneNow || !hasWork && !o.Pending && o.Stop == nil || w.isReplaced(r) {
+	if !hasWork && !o.Pending && o.Stop == nil || w.isReplaced(r) {
 		return false
 	}
+	return !w.PruneNow && w.holdForFailures(ctx, t, r, o) || w.holdForChecks(ctx, r, o)
+}
+
+func (w *Walk) holdForFailures(ctx context.Context, t *engine.Task, r *removal, o *model.Result) bool {
 	id, verb := w.findFailure(r, w.listFailures(), hasFailed), "has failed"
 	if id == "" && r.IsFollowed {
 		id, verb = w.findFailure(r, w.lookAhead(ctx, t.Ask.SkipGuards), willFail), "would fail"

@@ -72,12 +72,12 @@ func (t *turn) concludeRetry(gone []*removal, names string, isAsked bool) {
 }
 
 // waitUntilAlone waits for the other nodes that check or act, and lets no further one begin until the result is called.
-func (t *turn) waitUntilAlone() (end func()) {
-	t.working.RUnlock()
-	t.working.Lock()
+func (w *Walk) waitUntilAlone() (end func()) {
+	w.working.RUnlock()
+	w.working.Lock()
 	return func() {
-		t.working.Unlock()
-		t.working.RLock()
+		w.working.Unlock()
+		w.working.RLock()
 	}
 }
 
@@ -105,7 +105,7 @@ func (t *turn) mayGoEarly(r *removal) bool {
 		return err != nil || !t.HasSucceeded(successor)
 	}
 	lacksSuccessor := func(r *schedule.Removal) bool { return slices.ContainsFunc(r.Successors, isMissing) }
-	return r.early == nil && t.resultOf(r.Index) == nil && !lacksSuccessor(r.Removal) && !slices.ContainsFunc(r.Covered, lacksSuccessor) &&
+	return r.early == nil && t.opts.Supervisor.Hold(&r.resource) == "" && t.resultOf(r.Index) == nil && !lacksSuccessor(r.Removal) && !slices.ContainsFunc(r.Covered, lacksSuccessor) &&
 		t.findFailure(r, t.listFailures(), hasFailed) == ""
 }
 
@@ -139,6 +139,7 @@ func (t *turn) purgeEarly(ctx context.Context, r *removal) bool {
 	if t.result.Stop != nil {
 		return false
 	}
+	early.superviseChange(ctx)
 	t.askGuards(ctx, true)
 	early.attempt(ctx)
 	early.result.Acted = false // concludeEarly writes its end to the journal

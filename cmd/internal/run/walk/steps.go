@@ -17,6 +17,9 @@ func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Res
 	if r := w.removalAt(t.Index); r != nil && r.early != nil {
 		return *r.early, nil
 	}
+	if held := w.skipHeld(&t); held != nil {
+		return *held, nil
+	}
 	w.prepare(ctx, &t)
 	w.seen[t.Index] = w.changes.Load()
 	o, rest := w.opts.Act(ctx, t)
@@ -25,7 +28,7 @@ func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Res
 		w.confirm(t.Resource, &o)
 	}
 	w.doubtPurge(&t, &o)
-	if w.hold(ctx, &t, &o, rest != nil) {
+	if w.hold(ctx, &t, &o, rest != nil) || rest != nil && w.holdReboot(ctx, &t, &o) {
 		return o, nil
 	}
 	w.announceStops(ctx, &t, &o)
@@ -54,6 +57,7 @@ func (t *turn) work(ctx context.Context, stage model.Stage) model.Result {
 	t.working.RLock()
 	defer t.working.RUnlock()
 	t.stage = stage
+	t.superviseChange(ctx)
 	t.askGuards(ctx, t.Resource.Removal)
 	t.stopDaemons(ctx)
 	t.attempt(ctx)
@@ -75,6 +79,10 @@ func (t *turn) noteStaleFact() {
 
 // attempt lets the node act, between the records of what it creates.
 func (t *turn) attempt(ctx context.Context) {
+	step, isDescribed := t.describeChange(ctx)
+	if !isDescribed {
+		return
+	}
 	intent, err := t.ledger.Intend(t.Resource, &t.checked)
 	if err != nil {
 		t.result = model.Result{ID: t.ID, Stop: err}
@@ -83,12 +91,12 @@ func (t *turn) attempt(ctx context.Context) {
 	t.opts.Guards.Expire()
 	t.result = t.rest(ctx, t.stage)
 	t.failOnWarnings(t.Resource, &t.result)
-	t.result.Stop = cmp.Or(t.result.Stop, t.ledger.Conclude(intent, &t.result))
+	t.result.Stop = cmp.Or(t.result.Stop, t.ledger.Conclude(intent, &t.result), t.opts.Recorder.Conclude(step, &t.result, len(t.checked.Traces)))
 }
 
 // prepare gives a task the answers of the run: who owns an object, and what a guard has said.
 func (w *Walk) prepare(ctx context.Context, t *engine.Task) {
-	t.Ask.Owner, t.Ask.Proof = w.owners[t.Resource.Type], w.ledger.FindProof
+	t.Ask.Owner, t.Ask.Proof, t.Ask.NeedsReversal = w.owners[t.Resource.Type], w.ledger.FindProof, w.opts.NeedsReversal
 	if schedule.Purges(t.Resource) {
 		typ := t.Resource.Type
 		t.Ask.Owner = func(o model.Object) string { return w.FindOwner(o, typ, true) }

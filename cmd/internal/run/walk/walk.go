@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/facts"
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 )
@@ -27,6 +28,9 @@ type Options struct {
 	Replay         func() model.Memory // returns the state as it is by now
 	Guards         *facts.Guards       // nil for a manifest without facts
 	Facts          *facts.Facts
+	Supervisor     Supervisor
+	Recorder       *undo.Recorder
+	NeedsReversal  bool // as in model.Ask
 }
 
 // Walk is one pass of a run.

@@ -1,0 +1,78 @@
+package run
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// holding keeps a run from repeating what was undone.
+type holding struct {
+	hold     *undo.Hold // nil without one, or when it is lifted
+	skipping sync.Mutex
+	held     []string // the resources of hold that the run has skipped
+}
+
+// findHold reads the hold, and plans its resources to see whether it is lifted.
+func (s *supervisor) findHold(ctx context.Context) {
+	hold := undo.DecodeHold(s.store.ReadHold())
+	if hold == nil || s.Again {
+		return
+	}
+	m := &model.Manifest{}
+	if ids := hold.ListChanged(); len(ids) > 0 {
+		m = model.Selection{Only: ids}.Select(s.l.Whole)
+	}
+	opts := engine.Options{Act: engine.Preview, SkipGuards: s.SkipGuards, Journal: engine.NoJournal{}, Now: time.Now}
+	planned, _ := engine.Run(ctx, &model.Plan{Manifest: m, Whole: s.l.Whole, Memory: s.state.Memory}, opts) // only a journal or a saved plan makes an error
+	if !hold.IsLifted(s.l.Whole, m, planned, len(s.l.facts.Unread) == 0) {
+		s.hold = hold
+	}
+	if len(planned) > 0 { // types keep what they have foreseen
+		_ = s.loadAgain(ctx) // it was valid a moment ago, and stays as it is otherwise
+	}
+}
+
+// Hold returns why a resource is skipped. No removal acts, because a skipped resource may be its successor.
+func (s *supervisor) Hold(r *model.Resource) string {
+	if s.hold == nil {
+		return ""
+	}
+	id := r.ID()
+	_, isHeld := s.hold.Changes[id]
+	if r.Removal {
+		_, isHeld = s.hold.Removals[id]
+	}
+	s.skipping.Lock()
+	defer s.skipping.Unlock()
+	switch {
+	case isHeld && !slices.Contains(s.held, id):
+		s.held = append(s.held, id)
+	case !isHeld && r.Removal && len(s.hold.Changes) > 0:
+		return "its removal waits, because run " + s.hold.Run + " was undone"
+	case !isHeld:
+		return ""
+	}
+	return "it would repeat a change that was undone"
+}
+
+// reportHold reports the skipped resources. A whole apply without any ends the hold.
+func (s *supervisor) reportHold() error {
+	if len(s.held) > 0 {
+		s.l.Report.Held = &model.Held{Run: s.hold.Run, Resources: s.held}
+	}
+	switch {
+	case s.state.locked == nil, s.l.Report.Undo != nil:
+		return nil
+	case s.hold == nil:
+		return s.state.locked.SaveHold(nil)
+	case len(s.held)+len(s.hold.Changes) == 0 && s.Selection.SelectsAll() && !slices.ContainsFunc(s.results, func(o model.Result) bool { return o.Blocks() }):
+		return s.state.locked.SaveHold(nil)
+	}
+	return s.state.locked.SaveHold(s.hold.Encode())
+}

@@ -1,0 +1,154 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run/backup"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+	"github.com/settle-cm/settle/model/secret"
+	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/providers/proc"
+	"github.com/settle-cm/settle/resources"
+)
+
+// UndoRequest is what settle undo asks for.
+type UndoRequest struct {
+	undo.Order
+	Run string // only this run, as after its plan was shown; "" for the next one
+}
+
+// RunUndo takes back one run of a manifest of which only the name is loaded, or plans that.
+func (j *Request) RunUndo(ctx context.Context, l *Loaded, show Progress, q UndoRequest) exit.Ending {
+	r := &run{Request: j, l: l, show: show, end: exit.Ending{Report: &l.Report, Began: time.Now()}}
+	var record *undo.Record
+	if l.Refused == nil {
+		record, l.Refused = r.openRecord(ctx, &q)
+	}
+	if r.end.Refused = l.Refused; record == nil {
+		r.end.Finish()
+		return r.end
+	}
+	l.Report.Warnings = append(l.Report.Warnings, resources.LoadOwedUnits(r.World(), r.Mode == "plan")...)
+	l.Secrets = record.Secrets
+	l.Redactor, _ = secret.New(l.Secrets)
+	results, err := r.walkUndo(ctx, record, q.Order, l.Redactor, func(steps []model.Resource) engine.Watch { return show.Watch(steps, nil) })
+	l.Report.Resources, l.Report.Times = show.ReportResources(results), show.Times()
+	l.Report.Summary = model.Summarize(r.Mode == "plan", l.Report.Resources, 0)
+	l.Report.Summary.SetOwed(r.state.owed())
+	if r.state.locked != nil {
+		l.Report.Backup, _ = backup.Measure(r.backupDir())
+	}
+	if ctx.Err() != nil && exit.StoppedShort(results) {
+		r.end.Cause = context.Cause(ctx)
+	}
+	r.end.Denied, r.end.Unwritten = exit.AllDenied(results), err
+	r.end.Finish()
+	r.state.close(&r.end)
+	return r.end
+}
+
+// openRecord opens the state, also a paused one, and returns the record to undo. Without one the state is closed again.
+func (r *run) openRecord(ctx context.Context, q *UndoRequest) (*undo.Record, *exit.Refusal) {
+	l := r.l
+	if l.Manifest.Identity == "" {
+		return nil, exit.Refuse(exit.Usage, "%s: a manifest from standard input needs a name to be remembered: begin it with name:", l.Report.Manifest)
+	}
+	store, err := state.Locate(r.StateDir, l.Manifest.Identity)
+	if err != nil {
+		return nil, state.Refuse(err)
+	}
+	l.Report.State.Dir = store.Dir
+	var refused *exit.Refusal
+	if r.Mode == "plan" {
+		snap, err := store.Read()
+		if err != nil {
+			return nil, state.Refuse(err)
+		}
+		r.state, l.Report.State.Found = &memory{Journal: engine.NoJournal{}, Memory: snap.Memory()}, snap.Found
+	} else {
+		r.state, refused = lockState(ctx, r.Request, l, store, false)
+	}
+	if refused != nil {
+		return nil, refused
+	}
+	record, refused := findRecord(undo.Locate(store), l, q)
+	if record == nil {
+		r.end.Unwritten = r.state.abandon()
+	}
+	return record, refused
+}
+
+func findRecord(records undo.Store, l *Loaded, q *UndoRequest) (*undo.Record, *exit.Refusal) {
+	record, err := records.FindNext(q.Force)
+	switch isMeant := record != nil && (q.Run == "" || record.Run() == q.Run); {
+	case err != nil:
+		return nil, state.Refuse(err)
+	case q.Login != "" && (!isMeant || record.Verdict != undo.VerdictNone): // the run has had its verdict
+		return nil, nil
+	case record == nil:
+		return nil, exit.Refuse(exit.Failed, "%s: no run is left to undo in %s: runs are recorded with edition: 3 or undo: manual, and kept for 30 days", l.Report.Manifest, l.Report.State.Dir)
+	case !isMeant:
+		return nil, exit.Refuse(exit.Stale, "%s: the plan that was shown no longer holds: another run has changed something; run settle undo again to see a new one", l.Report.Manifest)
+	}
+	for _, name := range q.Only {
+		if !record.Concerns(undo.Order{Only: []string{name}}) {
+			return nil, exit.Refuse(exit.Usage, "%s: run %s has not changed %q; settle undo --dry-run shows what it has changed", l.Report.Manifest, record.Run(), name)
+		}
+	}
+	return record, nil
+}
+
+// undoByItself takes a record back within an apply, whose report gets the steps.
+func (r *run) undoByItself(ctx context.Context, record *undo.Record, order undo.Order) error {
+	redactor, _ := secret.New(slices.Concat(record.Secrets, r.l.Secrets))
+	var steps []model.Resource
+	results, err := r.walkUndo(ctx, record, order, redactor, func(list []model.Resource) engine.Watch {
+		steps = list
+		return engine.Watch{}
+	})
+	for n := range results {
+		r.l.Report.Undo.Resources = append(r.l.Report.Undo.Resources, model.NewResourceReport(&steps[n], &results[n], redactor.RedactPaths))
+	}
+	return err
+}
+
+// walkUndo has the engine walk the undo of a record, and sets Report.Undo.
+func (r *run) walkUndo(ctx context.Context, record *undo.Record, order undo.Order, redactor *secret.Redactor, watch func([]model.Resource) engine.Watch) ([]model.Result, error) {
+	opts := engine.Options{Act: engine.Preview, Journal: r.state, Boot: proc.BootID(), FindStray: proc.FindStray, Now: time.Now}
+	locked, known := r.state.locked, r.state.Memory
+	if locked != nil {
+		opts.Act, opts.RemembersState, known = engine.Apply, true, locked.Memory()
+	}
+	u := undo.New(ctx, record, order, r.newReversers(redactor), known)
+	var unrecorded error
+	if locked != nil {
+		unrecorded = u.Begin()
+	}
+	u.Build()
+	opts.Watch = watch(u.Manifest.Resources)
+	results, err := u.Walk(ctx, r.l.Report.Run, opts)
+	r.l.Report.Undo = u.Report(results, redactor.RedactPaths)
+	if locked == nil || err != nil || exit.StoppedShort(results) {
+		return results, errors.Join(unrecorded, err)
+	}
+	store := journal.Store{Dir: r.l.Report.State.Dir, Identity: r.l.Manifest.Identity}
+	err = u.Finish(undo.Locate(store), locked, results, func(hold *undo.Hold) error {
+		return locked.SaveHold(undo.DecodeHold(store.ReadHold()).Add(hold).Encode())
+	})
+	return results, cmp.Or(unrecorded, err)
+}
+
+// newReversers returns reversers that have read nothing of the machine yet.
+func (r *run) newReversers(redactor *secret.Redactor) map[string]model.Reverser {
+	w := r.World()
+	w.Run, w.Redact = r.l.Report.Run, redactor.Stream
+	return resources.NewTable(w).Reversers
+}

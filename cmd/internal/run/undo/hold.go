@@ -1,0 +1,115 @@
+package undo
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Hold is what was undone. While each of its resources would make the same change, an apply skips them all, and removes nothing.
+type Hold struct {
+	Run  string `json:"run"`
+	Hash string `json:"hash"` // of the manifest of that run
+	// Changes has the sums of the changes of declared resources, by id. With "" the machine is no longer as that
+	// run found it. The next run then takes the sum, if it has the same manifest.
+	Changes  map[string]string `json:"changes,omitempty"`
+	Removals map[string]bool   `json:"removals,omitempty"` // by id: whether the resource had left the manifest
+}
+
+func (u *Undo) newHold(back map[int]bool) *Hold {
+	c := u.choice
+	h := &Hold{Run: c.Run(), Hash: c.hash, Changes: map[string]string{}, Removals: map[string]bool{}}
+	for _, s := range c.listSteps() {
+		returned, stay := c.countBack(s, back)
+		_, isRepeated := h.Changes[s.ID]
+		switch {
+		case returned == 0:
+		case s.IsRemoval:
+			h.Removals[s.ID] = s.HasLeft
+		case stay > 0 || isRepeated || len(c.Runs) > 1:
+			h.Changes[s.ID] = ""
+		default:
+			h.Changes[s.ID] = s.Sum
+		}
+	}
+	return h
+}
+
+// DecodeHold returns the hold of Encode, or nil.
+func DecodeHold(text []byte) *Hold {
+	var h Hold
+	if json.Unmarshal(text, &h) != nil {
+		return nil
+	}
+	return &h
+}
+
+// Encode returns nil for a hold of nothing.
+func (h *Hold) Encode() []byte {
+	if h == nil || len(h.Changes)+len(h.Removals) == 0 {
+		return nil
+	}
+	text, _ := json.Marshal(h) // it has only texts and booleans
+	return text
+}
+
+// Add returns a hold together with that of a further undo. h may be nil.
+func (h *Hold) Add(further *Hold) *Hold {
+	if h == nil {
+		return further
+	}
+	if further.Run > h.Run {
+		h.Run, h.Hash = further.Run, further.Hash
+	}
+	for id := range h.Changes {
+		further.Changes[id] = ""
+	}
+	for id := range further.Changes {
+		further.Changes[id] = ""
+	}
+	maps.Copy(further.Removals, h.Removals)
+	return &Hold{Run: h.Run, Hash: h.Hash, Changes: further.Changes, Removals: further.Removals}
+}
+
+// ListChanged returns the ids of the declared resources.
+func (h *Hold) ListChanged() []string { return slices.Sorted(maps.Keys(h.Changes)) }
+
+// IsLifted reports whether the manifest asks for something else than what was undone. planned has the plan of the
+// resources of ListChanged in m. isComplete says that no resource waits for a fact.
+func (h *Hold) IsLifted(whole, m *model.Manifest, planned []model.Result, isComplete bool) bool {
+	declared := map[string]bool{}
+	for i := range whole.Resources {
+		r := &whole.Resources[i]
+		declared[r.ID()] = r.Off == ""
+		if r.Off == "" && h.Removals[r.ID()] {
+			return true
+		}
+	}
+	if isComplete && slices.ContainsFunc(h.ListChanged(), func(id string) bool { return !declared[id] }) {
+		return true
+	}
+	for n := range planned {
+		if _, isHeld := h.Changes[planned[n].ID]; isHeld && h.differs(whole, &m.Resources[n], &planned[n]) {
+			return true
+		}
+	}
+	return false
+}
+
+// differs reports whether a resource is certain to make another change.
+func (h *Hold) differs(whole *model.Manifest, r *model.Resource, o *model.Result) bool {
+	isCertain := o.Status == model.WouldRun || o.Status == model.WouldRefresh
+	switch was := h.Changes[o.ID]; {
+	case whole.Hash != h.Hash && (was == "" || o.Status == model.Stable):
+		return true
+	case o.Status == model.Stable && (was == "" || len(r.Objects) == 0): // a command has nothing to follow
+		delete(h.Changes, o.ID)
+	case was == "" && isCertain:
+		h.Changes[o.ID] = sumChange(r, o)
+	default:
+		return o.Status == model.Stable || isCertain && sumChange(r, o) != was
+	}
+	return false
+}

@@ -1,0 +1,36 @@
+package undo
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// NoteLasting returns the one note of a plan about the changes that could not be undone, or nothing.
+func NoteLasting(resources []model.Resource, results []model.Result, redact func(string) string) []model.Problem {
+	var reasons, advice []string
+	ids := map[string][]string{}
+	for n := range results {
+		r, o := &resources[n], &results[n]
+		reason := explainLasting(r, o)
+		if !o.Pending || reason == "" || o.Reversal == nil && o.Status == model.MayRun || !IsRecorded(r) {
+			continue
+		}
+		if ids[reason] == nil {
+			reasons = append(reasons, reason)
+		}
+		ids[reason] = append(ids[reason], o.ID)
+		if o.Reversal != nil && o.Reversal.Advice != "" && !slices.Contains(advice, o.Reversal.Advice) {
+			advice = append(advice, o.Reversal.Advice)
+		}
+	}
+	if len(reasons) == 0 {
+		return nil
+	}
+	for i, reason := range reasons {
+		reasons[i] = model.ListPaths(ids[reason]) + " (" + reason + ")"
+	}
+	message := "could not be undone: " + strings.Join(reasons, "; ")
+	return []model.Problem{{Advice: model.Advice{Message: redact(message), Suggestion: redact(strings.Join(advice, "; "))}, Note: true}}
+}

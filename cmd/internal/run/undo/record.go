@@ -1,0 +1,205 @@
+// Package undo records the objects that a run changes as they were, and has the engine bring them back.
+// A Recorder writes a Record, Undo walks it, and a Hold keeps later runs from repeating what was undone.
+package undo
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// format is the first entry of a record.
+const format = "settle.undo/v1"
+
+// Record is what one run has changed, together with the runs that it has passed its record to.
+type Record struct {
+	Runs    []string
+	Before  map[string]bool // what passed before the first change, by id; nil when the next run has to ask
+	Secrets []string
+	Verdict Verdict
+
+	hash      string // of the manifest of the last run
+	steps     []*step
+	items     []*item
+	edges     map[string][]string // what each resource of steps waits for, and so on upstream
+	creations map[model.Object][]*model.Creation
+
+	begun    *Order // an undo that has not ended
+	attempts int    // of that undo
+	ended    *Order // the last undo that has
+
+	log
+}
+
+// Verdict says how a run has left its record.
+type Verdict string
+
+// The verdicts. A record without VerdictGiven passes to the next run.
+const (
+	VerdictNone      Verdict = ""          // the run was stopped, so the next one has to judge it
+	VerdictPostponed Verdict = "postponed" // the next run that changes something judges both
+	VerdictGiven     Verdict = "given"
+)
+
+// step is one resource that has acted.
+type step struct {
+	ID          string         `json:"id"`
+	Pos         model.Pos      `json:"pos"`
+	Instances   []string       `json:"instances,omitempty"`
+	Subscribers []string       `json:"subscribers,omitempty"`
+	Items       []int          `json:"items,omitempty"`
+	Objects     []model.Object `json:"objects,omitempty"` // whose records of creation it may change
+	Lasting     string         `json:"lasting,omitempty"`
+	Sum         string         `json:"sum,omitempty"` // see sumChange
+	Stays       bool           `json:"stays,omitempty"`
+	IsSensitive bool           `json:"sensitive,omitempty"`
+	Removes     bool           `json:"removes,omitempty"`
+	IsRemoval   bool           `json:"removal,omitempty"`  // of a leftover, or a purge
+	HasLeft     bool           `json:"has_left,omitempty"` // the manifest had no resource of this id
+
+	outcome outcome
+}
+
+// outcome is what has come of a step. It is "" when the run was killed.
+type outcome string
+
+const (
+	outcomeChanged outcome = "changed"
+	outcomeFailed  outcome = "failed" // after it had begun
+	outcomeNothing outcome = "nothing"
+)
+
+// item is one subject as it was before the first step changed it.
+type item struct {
+	ID string `json:"id"` // of that step; for a refresh, of the subscriber
+	model.Subject
+	Former   model.Description `json:"former"`
+	Restarts map[string]bool   `json:"restarts,omitempty"` // as in model.Resource
+
+	after  string // its sum after the run; "" when that is not known
+	isBack bool
+}
+
+func (it *item) isRefresh() bool { return it.Part == model.PartRefresh }
+
+// isUnchanged reports whether the run is known to have left the object as it was.
+func (it *item) isUnchanged() bool { return it.after != "" && it.after == it.Former.Sum }
+
+// entry is one line of a record. Only new keys may be added.
+type entry struct {
+	Format    string              `json:"format,omitempty"`
+	Start     *start              `json:"start,omitempty"`
+	Items     []*item             `json:"items,omitempty"`
+	Edges     map[string][]string `json:"edges,omitempty"`
+	Creations []creations         `json:"creations,omitempty"`
+	Step      *step               `json:"step,omitempty"`
+	Secrets   []string            `json:"secrets,omitempty"`
+	End       *end                `json:"end,omitempty"`
+	Seal      *seal               `json:"seal,omitempty"`
+	Undo      *Order              `json:"undo,omitempty"`
+	Undone    *undone             `json:"undone,omitempty"`
+}
+
+// start is written by each run before its first change.
+type start struct {
+	Run    string          `json:"run"`
+	Hash   string          `json:"hash"`
+	Before map[string]bool `json:"before"`
+}
+
+// creations are the records of an object before the run.
+type creations struct {
+	Object model.Object      `json:"object"`
+	List   []*model.Creation `json:"list,omitempty"`
+}
+
+type end struct {
+	Step    int            `json:"step"`
+	Outcome outcome        `json:"outcome"`
+	Objects []model.Object `json:"objects,omitempty"` // more than the step had
+}
+
+type seal struct {
+	After     map[int]string `json:"after,omitempty"`
+	Verdict   Verdict        `json:"verdict,omitempty"`
+	AsksAgain bool           `json:"asks_again,omitempty"` // nothing was worse, so Before says nothing that a new answer would not
+}
+
+type undone struct {
+	Items []int `json:"items,omitempty"`
+}
+
+// replay adds an entry to the record in memory.
+func (r *Record) replay(e *entry) {
+	r.items, r.Secrets = append(r.items, e.Items...), append(r.Secrets, e.Secrets...)
+	for id, upstream := range e.Edges {
+		r.edges[id] = append(r.edges[id], upstream...)
+	}
+	for _, c := range e.Creations {
+		r.creations[c.Object] = c.List
+	}
+	switch {
+	case e.Start != nil:
+		r.Runs, r.hash, r.Before = append(r.Runs, e.Start.Run), e.Start.Hash, e.Start.Before
+	case e.Step != nil:
+		r.steps, r.Verdict = append(r.steps, e.Step), VerdictNone
+		for _, n := range e.Step.Items {
+			r.items[n].after = ""
+		}
+	case e.End != nil:
+		s := r.steps[e.End.Step]
+		s.outcome, s.Objects = e.End.Outcome, append(s.Objects, e.End.Objects...)
+	case e.Seal != nil:
+		r.replaySeal(e.Seal)
+	case e.Undo != nil:
+		r.begun, r.attempts = e.Undo, r.attempts+1
+	case e.Undone != nil:
+		r.begun, r.ended, r.attempts, r.Verdict = nil, r.begun, 0, VerdictGiven
+		for _, n := range e.Undone.Items {
+			r.items[n].isBack = true
+		}
+	}
+}
+
+func (r *Record) replaySeal(s *seal) {
+	for n, sum := range s.After {
+		r.items[n].after = sum
+	}
+	if s.AsksAgain {
+		r.Before = nil
+	}
+	r.Verdict = s.Verdict
+}
+
+// Run returns the id of the last run that has added to the record.
+func (r *Record) Run() string { return r.Runs[len(r.Runs)-1] }
+
+// listSteps returns the steps that may have changed something.
+func (r *Record) listSteps() []*step {
+	return slices.DeleteFunc(slices.Clone(r.steps), func(s *step) bool { return s.outcome == outcomeNothing })
+}
+
+// HasChanged reports whether a step may have changed something. A nil record has none.
+func (r *Record) HasChanged() bool { return r != nil && len(r.listSteps()) > 0 }
+
+// MayCloseLogin reports whether a step has changed something that can close a login.
+func (r *Record) MayCloseLogin() bool {
+	return slices.ContainsFunc(r.listSteps(), func(s *step) bool {
+		return s.Lasting != "" || slices.ContainsFunc(s.Items, func(n int) bool { return r.items[n].IsGate })
+	})
+}
+
+// hasWork reports whether an undo could still bring something back.
+func (r *Record) hasWork() bool {
+	return slices.ContainsFunc(r.listSteps(), func(s *step) bool {
+		return !s.Stays && slices.ContainsFunc(s.Items, func(n int) bool {
+			it := r.items[n]
+			return !it.isBack && !it.isRefresh() && !it.isUnchanged() && it.Former.Lasting == "" && (it.Former.Sum != "" || s.outcome != outcomeFailed)
+		})
+	})
+}
+
+// isUndone reports whether settle undo goes on to the run before.
+func (r *Record) isUndone() bool {
+	return r.ended != nil && r.begun == nil && (!r.ended.IsAutomatic && r.ended.Only == nil || !r.hasWork())
+}

@@ -1,0 +1,290 @@
+package undo
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Recorder writes the record of an apply. A nil recorder records nothing.
+type Recorder struct {
+	Store     Store
+	Run       string
+	Reversers func() map[string]model.Reverser
+	Creations []*model.Creation // before the run
+	// Start returns what passed before the first change.
+	Start func() map[string]bool
+	// Current returns the whole manifest and its secrets, which change from pass to pass.
+	Current func() (whole *model.Manifest, secrets []string)
+
+	mu        sync.Mutex
+	record    *Record // nil before the first step, unless an earlier run has passed its own
+	hasBegun  bool
+	described map[itemKey]int
+	linked    map[string]bool // the resources whose edges this run has written
+	former    map[model.Object][]*model.Creation
+	indexed   *model.Manifest
+	byID      map[string]*model.Resource // of indexed
+}
+
+type itemKey struct {
+	model.Object
+	part string
+}
+
+// maxWait is how long a record waits for its verdict. After that, too much else may have made the machine worse.
+const maxWait = 24 * time.Hour
+
+// Inherit takes over the record that FindOpen has returned, or closes it.
+func (c *Recorder) Inherit(open *Record) error {
+	if open == nil {
+		return nil
+	}
+	if open.Verdict == VerdictGiven || open.begun != nil || !open.HasChanged() || model.AgeOfRun(open.Runs[0], time.Now()) > maxWait {
+		return c.Store.close(open)
+	}
+	c.record = open
+	return nil
+}
+
+// Record returns the record so far, or nil.
+func (c *Recorder) Record() *Record {
+	if c == nil {
+		return nil
+	}
+	return c.record
+}
+
+// Pending is a step that has not ended.
+type Pending struct {
+	step    int
+	isThere bool
+}
+
+// Intend describes what a checked resource is about to change, and returns when that is on the disk. The resource
+// is number n of walked, and left is the object of a removal. After an error it must not act.
+func (c *Recorder) Intend(ctx context.Context, walked *model.Manifest, n int, checked *model.Result, left ...model.Object) (Pending, error) {
+	r := &walked.Resources[n]
+	if c == nil || !IsRecorded(r) {
+		return Pending{}, nil
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if err := c.begin(); err != nil {
+		return Pending{}, err
+	}
+	whole, secrets := c.Current()
+	e := &entry{Step: c.newStep(whole, r, checked), Edges: map[string][]string{}}
+	e.Secrets = slices.DeleteFunc(slices.Clone(secrets), func(s string) bool { return slices.Contains(c.record.Secrets, s) })
+	known := len(c.record.items)
+	err := c.describeAll(ctx, e, r, checked)
+	if err == nil {
+		c.link(e, walked, n)
+		e.Step.Objects = c.noteObjects(e, left, checked.Traces)
+		// A step without an object matters only for what it pins.
+		err = c.record.add(e, len(e.Items) > 0 || known > 0)
+	}
+	if err != nil {
+		c.index()
+		return Pending{}, err
+	}
+	return Pending{len(c.record.steps) - 1, true}, nil
+}
+
+// IsRecorded reports whether a resource that acts gets a step. A reboot comes after the verdict.
+func IsRecorded(r *model.Resource) bool {
+	about := r.Spec.About()
+	return !about.Check && !about.Reboots
+}
+
+// begin creates the record, or adds this run to the one that it has inherited.
+func (c *Recorder) begin() (err error) {
+	if c.hasBegun {
+		return nil
+	}
+	if c.record == nil {
+		created, err := c.Store.create(c.Run)
+		if err != nil {
+			return fmt.Errorf("create the record for undo in %s: %w", c.Store, model.WithoutPath(err))
+		}
+		c.record = created
+	}
+	c.former = map[model.Object][]*model.Creation{}
+	for _, creation := range c.Creations {
+		c.former[creation.Object] = append(c.former[creation.Object], creation)
+	}
+	c.index()
+	whole, _ := c.Current()
+	err = c.record.add(&entry{Start: &start{Run: c.Run, Hash: whole.Hash, Before: c.Start()}}, false)
+	c.hasBegun = err == nil
+	return err
+}
+
+// index notes what the record has, and forgets what an entry that was not written had.
+func (c *Recorder) index() {
+	c.described, c.linked = map[itemKey]int{}, map[string]bool{}
+	for n, it := range c.record.items {
+		c.described[itemKey{it.Object, it.Part}] = n
+	}
+}
+
+func (c *Recorder) newStep(whole *model.Manifest, r *model.Resource, checked *model.Result) *step {
+	if c.indexed != whole {
+		c.indexed, c.byID = whole, make(map[string]*model.Resource, len(whole.Resources))
+		for i := range whole.Resources {
+			if declared := &whole.Resources[i]; declared.Off == "" {
+				c.byID[declared.ID()] = declared
+			}
+		}
+	}
+	return &step{
+		ID: r.ID(), Pos: r.Pos, Instances: r.Instances, Subscribers: r.Subscribers, Lasting: explainLasting(r, checked), Sum: sumChange(r, checked),
+		Stays: r.Stays, IsSensitive: r.Sensitive, Removes: r.Removal || checked.Action == model.ActionRemove, IsRemoval: r.Removal, HasLeft: c.byID[r.ID()] == nil,
+	}
+}
+
+// explainLasting returns what of a checked change cannot be undone, or "".
+func explainLasting(r *model.Resource, checked *model.Result) string {
+	switch {
+	case r.Stays:
+		return ""
+	case checked.Reversal == nil:
+		return "its type cannot describe this change"
+	}
+	return checked.Reversal.Lasting
+}
+
+// sumChange identifies the change of a checked resource, by what a saved plan binds.
+func sumChange(r *model.Resource, checked *model.Result) string {
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(checked.Change.DiffSum+"\x00"+r.Spec.About().Command)))
+}
+
+// describeAll adds the subjects of a step to its entry, and the refreshes that may follow from it.
+func (c *Recorder) describeAll(ctx context.Context, e *entry, r *model.Resource, checked *model.Result) error {
+	for _, s := range cmp.Or(checked.Reversal, &model.Reversal{}).Subjects {
+		n, err := c.describe(ctx, e, r, s)
+		if err != nil {
+			return err
+		}
+		e.Step.Items = append(e.Step.Items, n)
+	}
+	for _, id := range append([]string{e.Step.ID}, r.Subscribers...) {
+		subscriber := c.byID[id]
+		if subscriber == nil || subscriber.Footprint.Refresh == nil {
+			continue
+		}
+		if _, err := c.describe(ctx, e, subscriber, *subscriber.Footprint.Refresh); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// describe returns the number of the item of a subject, which it adds to an entry unless the record has it.
+func (c *Recorder) describe(ctx context.Context, e *entry, r *model.Resource, s model.Subject) (int, error) {
+	key := itemKey{s.Object, s.Part}
+	if n, ok := c.described[key]; ok {
+		return n, nil
+	}
+	s.HasSecret = s.HasSecret || r.Sensitive
+	it := &item{ID: r.ID(), Subject: s, Restarts: r.Restarts}
+	var err error
+	it.Former, err = c.Reversers()[s.Reverser].Describe(ctx, s, c.record.dir)
+	if err != nil {
+		return 0, fmt.Errorf("record %s for undo: %w", s.Object, err)
+	}
+	c.described[key], e.Items = len(c.record.items)+len(e.Items), append(e.Items, it)
+	return c.described[key], nil
+}
+
+// link adds the edges upstream of a resource. Those of a removal only say when it runs.
+func (c *Recorder) link(e *entry, walked *model.Manifest, n int) {
+	for open := []int{n}; len(open) > 0; open = open[1:] {
+		r := &walked.Resources[open[0]]
+		id := r.ID()
+		if r.Removal || c.linked[id] {
+			continue
+		}
+		c.linked[id] = true
+		for _, edge := range r.Upstream {
+			if on := &walked.Resources[edge.On]; !on.Removal {
+				e.Edges[id], open = append(e.Edges[id], on.ID()), append(open, edge.On)
+			}
+		}
+	}
+}
+
+// noteObjects returns some objects with those of some traces, and adds their former records of creation to an entry.
+func (c *Recorder) noteObjects(e *entry, objects []model.Object, traces []model.Trace) []model.Object {
+	for _, t := range traces {
+		objects = append(objects, t.Object)
+	}
+	for _, o := range objects {
+		if _, isKnown := c.record.creations[o]; !isKnown {
+			e.Creations = append(e.Creations, creations{o, c.former[o]})
+		}
+	}
+	return objects
+}
+
+// Conclude records what has come of a step. traces is how many of them its check had.
+func (c *Recorder) Conclude(p Pending, o *model.Result, traces int) error {
+	if !p.isThere {
+		return nil
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	e := &entry{End: &end{Step: p.step, Outcome: outcomeNothing}}
+	switch {
+	case o.Status == model.Changed:
+		e.End.Outcome = outcomeChanged
+	case o.Began && o.Status != model.Stable:
+		e.End.Outcome = outcomeFailed
+	}
+	e.End.Objects = c.noteObjects(e, nil, o.Traces[min(traces, len(o.Traces)):])
+	return c.record.add(e, false)
+}
+
+// Seal records how the run has left its objects, and its verdict. With asksAgain, a later run of the record asks
+// for itself what passes before its change.
+func (c *Recorder) Seal(ctx context.Context, verdict Verdict, asksAgain bool) error {
+	if c.Record() == nil {
+		return nil
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	s := &seal{After: map[int]string{}, Verdict: verdict, AsksAgain: asksAgain}
+	for n, it := range c.record.items {
+		if it.Former.Sum == "" || it.after != "" {
+			continue
+		}
+		now, err := c.Reversers()[it.Reverser].Describe(context.WithoutCancel(ctx), it.Subject, "")
+		if err == nil { // else an undo treats the object as foreign
+			s.After[n] = now.Sum
+		}
+	}
+	if len(s.After) == 0 && verdict == c.record.Verdict && !c.hasBegun {
+		return nil
+	}
+	return c.record.add(&entry{Seal: s}, true)
+}
+
+// Close closes a record that has its verdict.
+func (c *Recorder) Close() error {
+	if c == nil {
+		return nil
+	}
+	var err error
+	if r := c.record; r != nil && (r.Verdict == VerdictGiven && r.begun == nil || !r.HasChanged()) {
+		err = c.Store.close(r)
+	} else if r != nil {
+		r.release()
+	}
+	return err
+}

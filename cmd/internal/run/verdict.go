@@ -1,0 +1,156 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/cmd/internal/run/verdict"
+	"github.com/settle-cm/settle/model"
+)
+
+// conclude asks the checks after the last change, and undoes the run if it has made the machine worse.
+func (s *supervisor) conclude(ctx context.Context) error {
+	answers := s.addFailedRefreshes(s.judge.Ask(ctx))
+	if lost := s.confirmLogin(ctx); lost != nil {
+		login := model.Check{ID: model.CheckLogin, Undoes: true}
+		answers = append(answers, verdict.Answer{Check: login, Err: lost, IsAsked: ctx.Err() == nil, IsSign: true, Account: s.Login.User()})
+		s.judge.Before()[model.CheckLogin] = true
+	}
+	s.reportAnswers(answers)
+	if s.Mode == "plan" && s.mode != model.UndoNever {
+		s.l.Report.Warnings = append(s.l.Report.Warnings, undo.NoteLasting(s.last.Manifest.Resources, s.last.Decisions, s.l.Redactor.Redact)...)
+	}
+	err := s.reportHold()
+	if !s.needsVerdict() {
+		return err
+	}
+	if ctx.Err() != nil {
+		return errors.Join(err, s.recorder.Seal(ctx, undo.VerdictNone, false))
+	}
+	order, left := s.decide(answers)
+	if order == nil {
+		return errors.Join(err, s.recorder.Seal(ctx, left, !slices.ContainsFunc(answers, s.judge.IsWorse)))
+	}
+	err = errors.Join(err, s.recorder.Seal(ctx, undo.VerdictNone, false), s.undoByItself(ctx, s.recorder.Record(), *order))
+	s.reportAfterUndo(ctx)
+	return err
+}
+
+// addFailedRefreshes lets a service fail whose refresh has failed or was refused, although it still runs.
+func (s *supervisor) addFailedRefreshes(answers []verdict.Answer) []verdict.Answer {
+	for i := range answers {
+		a := &answers[i]
+		if !a.IsSign || a.Err != nil {
+			continue
+		}
+		if o := s.findResult(a.ID); o != nil && (hasFailedRefresh(o) || model.HasCause(o.Causes, model.CauseOwed)) {
+			a.Err = errors.New("its refresh has failed: " + o.Reason)
+		}
+	}
+	return answers
+}
+
+func hasFailedRefresh(o *model.Result) bool {
+	return o.Status == model.Failed && !o.Ignored && model.HasCause(o.Causes, model.CauseRefresh)
+}
+
+// findResult returns the result of a declared resource, or nil when it is not part of the run.
+func (s *supervisor) findResult(id string) *model.Result {
+	declared := s.results[:len(s.l.Manifest.Resources)]
+	if at := slices.IndexFunc(declared, func(o model.Result) bool { return o.ID == id }); at >= 0 {
+		return &declared[at]
+	}
+	return nil
+}
+
+// decide returns the order of an automatic undo. Without one it returns how the run leaves its record.
+func (s *supervisor) decide(answers []verdict.Answer) (*undo.Order, undo.Verdict) {
+	order, left := undo.Order{IsAutomatic: true, Only: []string{}}, undo.VerdictGiven
+	postponed := s.listPostponed()
+	if len(postponed) > 0 {
+		left = undo.VerdictPostponed
+	}
+	for _, a := range answers {
+		if !s.judge.Undoes || !s.judge.IsWorse(a) || !a.Undoes {
+			continue
+		}
+		scope := s.listScope(a.Covers)
+		isUnfinished := slices.ContainsFunc(postponed, func(id string) bool { return scope == nil || slices.Contains(scope, id) })
+		switch {
+		case a.Account != "":
+			order.Login = a.Account
+		case isUnfinished || !s.Selection.SelectsAll():
+			left = undo.VerdictPostponed
+			continue
+		case !s.mayUndo(a.Covers):
+			continue
+		}
+		order.Worse = append(order.Worse, a.ID)
+		if scope == nil || order.Only == nil {
+			order.Only = nil
+		} else {
+			order.Only = append(order.Only, scope...)
+		}
+	}
+	if order.Worse == nil {
+		return nil, left
+	}
+	return &order, left
+}
+
+// listPostponed returns the resources that the recorded changes owe a refresh, and that the run has not tried.
+func (s *supervisor) listPostponed() (ids []string) {
+	for _, owed := range s.state.owed() {
+		if slices.Contains(ids, owed.ID) || !slices.Contains(s.recorder.Record().Runs, owed.Since) {
+			continue
+		}
+		o := s.findResult(owed.ID)
+		isUnselected := o == nil && s.l.Whole.ListIDs()[owed.ID]
+		if isUnselected || o != nil && o.Blocks() && o.Status != model.Failed {
+			ids = append(ids, owed.ID)
+		}
+	}
+	return ids
+}
+
+// reportAnswers adds the checks to the report, and the signs that have become worse.
+func (s *supervisor) reportAnswers(answers []verdict.Answer) {
+	for _, note := range s.login.notes {
+		s.note(note, "")
+	}
+	for _, a := range answers {
+		switch {
+		case a.IsSign && (!s.judge.IsWorse(a) || s.judge.Undoes && !s.needsVerdict()):
+			continue
+		case a.IsSign && !s.judge.Undoes:
+			s.note(a.Account+" could use sudo before this run, and now cannot: "+a.Err.Error(), "repair that before you log out; with undo: auto, settle takes such a run back")
+			continue
+		}
+		c := model.CheckReport{ID: a.ID, Pos: a.Pos, Status: a.Status(), DurationMS: a.Duration.Milliseconds()}
+		if c.Status == model.CheckFailed {
+			c.Reason = s.l.Redactor.RedactPaths(a.Err.Error())
+		}
+		if passed, wasAsked := s.judge.Before()[a.ID]; wasAsked {
+			c.Before = map[bool]model.CheckStatus{true: model.CheckPassed, false: model.CheckFailed}[passed]
+		}
+		s.l.Report.Checks = append(s.l.Report.Checks, c)
+	}
+}
+
+// reportAfterUndo asks the checks and the login again.
+func (s *supervisor) reportAfterUndo(ctx context.Context) {
+	answers := s.judge.AskAgain(ctx)
+	if s.login.isProven {
+		q := s.newLoginQuery()
+		q.IsUndone, q.MayClose = true, true
+		answers = append(answers, verdict.Answer{Check: model.Check{ID: model.CheckLogin}, Err: s.Login.Confirm(ctx, q), IsAsked: ctx.Err() == nil})
+	}
+	for i := range s.l.Report.Checks {
+		c := &s.l.Report.Checks[i]
+		if at := slices.IndexFunc(answers, func(a verdict.Answer) bool { return a.ID == c.ID }); at >= 0 {
+			c.AfterUndo = answers[at].Status()
+		}
+	}
+}

@@ -1,0 +1,90 @@
+package walk
+
+import (
+	"context"
+
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// Supervisor judges the changes of a run, and keeps it from repeating what was undone.
+type Supervisor interface {
+	// BeforeChange is called before anything is done for a checked resource.
+	BeforeChange(ctx context.Context, checked *model.Result)
+	// Hold returns why a resource must not act, as the end of a sentence, or "".
+	Hold(r *model.Resource) string
+	// FindObjection returns the id of a check that keeps a late removal from acting, or "".
+	FindObjection(ctx context.Context) string
+	// BeforeReboot is the same for a reboot. Without an objection, the run has its verdict.
+	BeforeReboot(ctx context.Context) (string, error)
+}
+
+// skipHeld returns the result of a declared resource whose change was undone, or nil.
+func (w *Walk) skipHeld(t *engine.Task) *model.Result {
+	if t.Resource.Removal {
+		return nil
+	}
+	if why := w.opts.Supervisor.Hold(t.Resource); why != "" {
+		return &model.Result{ID: t.ID, Status: model.Skipped, Reason: why}
+	}
+	return nil
+}
+
+// holdForChecks reports whether a due removal has to wait for the supervisor. It then replaces the result.
+func (w *Walk) holdForChecks(ctx context.Context, r *removal, o *model.Result) bool {
+	if why := w.opts.Supervisor.Hold(&r.resource); why != "" {
+		*o = r.wait("settle apply --again", "")
+		o.RootCause, o.Reason = "", why
+		return true
+	}
+	if r.IsFollowed || w.PruneNow {
+		return false
+	}
+	switch id := w.opts.Supervisor.FindObjection(ctx); {
+	case id == "":
+	case !w.IsPlan:
+		*o = r.wait(id, "fails")
+		return true
+	case o.Status == model.WouldRun:
+		o.Status, o.Refreshes, o.Reason = model.MayRun, model.Maybe, "will be removed if "+id+" passes"
+	}
+	return false
+}
+
+// holdReboot reports whether a due reboot has to wait, because the run has made the machine worse. It then replaces the result.
+func (w *Walk) holdReboot(ctx context.Context, t *engine.Task, o *model.Result) bool {
+	if !t.Resource.Spec.About().Reboots {
+		return false
+	}
+	defer w.waitUntilAlone()()
+	id, err := w.opts.Supervisor.BeforeReboot(ctx)
+	if id != "" || err != nil {
+		*o = model.Result{ID: t.ID, Status: model.Skipped, RootCause: id, Reason: "the reboot waits, because " + id + " fails", Stop: err}
+	}
+	if err != nil {
+		o.Status, o.Reason = model.NotReached, ""
+	}
+	return id != "" || err != nil
+}
+
+// superviseChange tells the supervisor of a node that is about to change something.
+func (t *turn) superviseChange(ctx context.Context) {
+	if undo.IsRecorded(t.Resource) {
+		t.opts.Supervisor.BeforeChange(ctx, &t.checked)
+	}
+}
+
+// describeChange records what the node is about to change. After an error it has failed without having begun.
+func (t *turn) describeChange(ctx context.Context) (undo.Pending, bool) {
+	var left []model.Object
+	if r := t.removalAt(t.Index); r != nil && r.Of != nil {
+		left = append(left, r.Of.Object)
+	}
+	step, err := t.opts.Recorder.Intend(ctx, t.Manifest, t.Index, &t.checked, left...)
+	if err != nil {
+		t.result = model.Result{ID: t.ID, Status: model.Failed, Ignored: t.Resource.IgnoreFailure, Acted: true}
+		t.result.Reason, t.result.LastState = err.Error()+"; --undo never applies without a record", t.Ask.LastState
+	}
+	return step, err == nil
+}

@@ -1,0 +1,99 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/report/publish"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/model"
+)
+
+type undoCommand struct {
+	manifestArg
+	Only   []string `sep:"none" placeholder:"REF" help:"Take back only this resource or instance (type#name, or only the name). Repeatable."`
+	DryRun bool     `help:"Show the plan, and change nothing."`
+	Yes    bool     `help:"Do not ask."`
+	Force  bool     `help:"Also take back what belongs with a change that cannot be undone, and what has been changed since. Such a file goes to a backup first."`
+	Output string   `short:"o" enum:"text,json,jsonl" default:"text" placeholder:"FORMAT" help:"Format of standard output: text, json (one document) or jsonl (one event per line)."`
+	lockFlags
+
+	// The timer of a host that was cut off gives these.
+	Identity  string `hidden:""`
+	LostLogin string `hidden:""`
+	Run       string `hidden:""`
+}
+
+// Help is shown by settle undo --help.
+func (*undoCommand) Help() string {
+	return `Takes back the newest run that has changed something and is not undone yet. Given again, it takes back the one before. It shows its plan and asks. It needs only the name of the manifest, so it works when that file is broken.
+
+Runs are recorded with edition: 3, or with undo: manual in the manifest. Afterwards, apply skips the undone resources until they would make another change, or until apply --again.
+
+Examples:
+
+    settle undo                           the last run of settle.yaml
+    settle undo --dry-run site.yaml       only show what would go back
+    settle undo --only file#/etc/motd     one resource, with the refreshes that follow
+    settle undo --yes                     without a terminal
+
+Exits 1 when a step fails, or when something stays that --force would take back.`
+}
+
+// Validate refuses flags that exclude each other. kong calls it.
+func (c *undoCommand) Validate() error {
+	switch {
+	case slices.Contains(c.Only, ""):
+		return errors.New("--only names no resource: leave it out for the whole run")
+	case c.DryRun && c.Yes:
+		return errors.New("--dry-run and --yes exclude each other: give one of them")
+	}
+	return nil
+}
+
+func (c *undoCommand) run(a *app) []exit.Ending {
+	q := run.UndoRequest{Run: c.Run, Order: undo.Order{Only: c.Only, Force: c.Force}}
+	if c.LostLogin != "" {
+		q.IsAutomatic, q.Login, q.Worse = true, c.LostLogin, []string{model.CheckLogin}
+	}
+	if c.Yes {
+		return c.walk(a, "apply", q)
+	}
+	if !c.DryRun && (!a.canAsk || a.Quiet || c.Output != "text" || c.Manifest == "-") {
+		return a.printRefusal(exit.Refuse(exit.Usage, "undo shows a plan and asks, which needs a terminal and text output: give --dry-run to see the plan, or --yes"))
+	}
+	endings := c.walk(a, "plan", q)
+	plan := endings[0].Report
+	if c.DryRun || plan.Undo == nil || !a.askToApply(plan) {
+		return endings
+	}
+	q.Run = plan.Undo.Run
+	return c.walk(a, "apply", q)
+}
+
+// walk plans the undo, or makes it.
+func (c *undoCommand) walk(a *app, mode string, q run.UndoRequest) []exit.Ending {
+	const grace = 10 * time.Second
+	j := &run.Request{Mode: mode, StateDir: c.StateDir, LockTimeout: time.Duration(c.LockTimeout), Grace: grace}
+	l := &run.Loaded{Report: newReport(mode, c.Identity), Manifest: &model.Manifest{Identity: c.Identity}}
+	if c.Identity == "" {
+		l = a.loadAlone(c.Manifest, run.LoadOptions{Mode: mode, Named: true}, valueFlags{})
+	}
+	ctx, stop := a.signals.Watch(context.Background(), grace)
+	defer stop()
+	show := a.newPublisher(mode, reportFlags{Output: c.Output, CI: "none"}, false)
+	a.signals.Announce(func(by os.Signal) func() { return show.Interrupted(by, grace) })
+	defer a.signals.Announce(nil)
+	current := published(l)
+	current.Redact = func(text string) string { return l.Redactor.RedactPaths(text) } // the record has the secrets
+	show.Begin(current)
+	endings := []exit.Ending{j.RunUndo(ctx, l, publish.Progress{Publisher: show}, q)}
+	show.End()
+	a.closeReports(show, nil, endings)
+	return endings
+}

@@ -1,0 +1,19 @@
+package journal
+
+// SaveHold saves what an undo has taken back, for the applies that must not repeat it. An empty text removes the file.
+func (j *Journal) SaveHold(text []byte) error { return j.saveChanged("hold", text) }
+
+// ReadHold returns the text of SaveHold, or nil.
+func (s Store) ReadHold() []byte {
+	text, _ := readFile(s.file("hold")) // without it, the change is tried and judged again
+	return text
+}
+
+// SaveChecks saves the last answers of the checks. An empty text removes the file.
+func (j *Journal) SaveChecks(text []byte) error { return j.saveChanged("checks", text) }
+
+// ReadChecks returns the text of SaveChecks, or nil.
+func (s Store) ReadChecks() []byte {
+	text, _ := readFile(s.file("checks")) // without it, each check counts as new
+	return text
+}
