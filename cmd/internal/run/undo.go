@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 	"github.com/settle-cm/settle/model/secret"
@@ -39,7 +40,9 @@ func (j *Request) RunUndo(ctx context.Context, l *Loaded, show Progress, q UndoR
 	l.Report.Warnings = append(l.Report.Warnings, resources.LoadOwedUnits(r.World(), r.Mode == "plan")...)
 	l.Secrets = record.Secrets
 	l.Redactor, _ = secret.New(l.Secrets)
+	noteLockOut := r.watchAccess(ctx)
 	results, err := r.walkUndo(ctx, record, q.Order, l.Redactor, func(steps []model.Resource) engine.Watch { return show.Watch(steps, nil) })
+	noteLockOut()
 	l.Report.Resources, l.Report.Times = show.ReportResources(results), show.Times()
 	l.Report.Summary = model.Summarize(r.Mode == "plan", l.Report.Resources, 0)
 	l.Report.Summary.SetOwed(r.state.owed())
@@ -53,6 +56,23 @@ func (j *Request) RunUndo(ctx context.Context, l *Loaded, show Progress, q UndoR
 	r.end.Finish()
 	r.state.close(&r.end)
 	return r.end
+}
+
+// watchAccess returns a function that warns if the caller has lost sudo since this call.
+func (r *run) watchAccess(ctx context.Context) (warn func()) {
+	if r.Mode == "plan" {
+		return func() {}
+	}
+	m, types := &model.Manifest{}, resources.Types(r.World())
+	judge := verdict.New(verdict.Options{Current: func() (*model.Manifest, []model.Type) { return m, types }, HasLogin: func() bool { return false }})
+	judge.Begin(ctx)
+	return func() {
+		for _, a := range judge.Ask(ctx) {
+			if judge.IsWorse(a) {
+				warnOfLoss(r.l, r.show, describeLockOut(a), "repair that before you log out")
+			}
+		}
+	}
 }
 
 // openRecord opens the state, also a paused one, and returns the record to undo. Without one the state is closed again.

@@ -125,7 +125,7 @@ func (s *supervisor) reportAnswers(answers []verdict.Answer) {
 		case a.IsSign && (!s.judge.IsWorse(a) || s.judge.Undoes && !s.needsVerdict()):
 			continue
 		case a.IsSign && !s.judge.Undoes:
-			s.note(a.Account+" could use sudo before this run, and now cannot: "+a.Err.Error(), "repair that before you log out; with undo: auto, settle takes such a run back")
+			s.note(describeLockOut(a), "repair that before you log out; with undo: auto, settle takes such a run back")
 			continue
 		}
 		c := model.CheckReport{ID: a.ID, Pos: a.Pos, Status: a.Status(), DurationMS: a.Duration.Milliseconds()}
@@ -137,6 +137,10 @@ func (s *supervisor) reportAnswers(answers []verdict.Answer) {
 		}
 		s.l.Report.Checks = append(s.l.Report.Checks, c)
 	}
+}
+
+func describeLockOut(a verdict.Answer) string {
+	return a.Account + " could use sudo before this run, and now cannot: " + a.Err.Error()
 }
 
 // reportAfterUndo asks the checks and the login again.

@@ -177,7 +177,8 @@ func (c *choice) hasChangedSince(ctx context.Context, n int) bool {
 	if it.Former.Sum == "" {
 		return false
 	}
-	now, err := c.reversers[it.Reverser].Describe(ctx, it.Subject, "")
-	c.foreign[n] = err != nil || now.Sum != it.after && now.Sum != it.Former.Sum
-	return c.foreign[n] && err == nil && it.after != "" // an earlier step may end the error, as by starting a server
+	sum, err := c.readSum(ctx, it, c.reversers)
+	c.foreign[n] = err != nil || sum != it.after && sum != it.Former.Sum
+	// An earlier step may end the error, as by starting a server. A killed undo may have left the object half way.
+	return c.foreign[n] && err == nil && it.after != "" && c.begun == nil
 }

@@ -78,7 +78,7 @@ func (c *choice) compare(a, b node) int {
 	case a.phase == dropPaths, a.phase == dropPathsLate:
 		return cmp.Compare(second.Name, first.Name)
 	case a.phase == returnPaths:
-		return cmp.Compare(first.Name, second.Name)
+		return cmp.Or(cmp.Compare(first.Name, second.Name), cmp.Compare(b.item, a.item)) // of two parts, the older description wins
 	case a.phase != returnChanged:
 		return cmp.Compare(b.place, a.place)
 	case a.place == b.place && first.isRefresh() != second.isRefresh(): // a unit that was just started needs no refresh

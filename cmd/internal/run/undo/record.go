@@ -3,6 +3,7 @@
 package undo
 
 import (
+	"context"
 	"slices"
 
 	"github.com/settle-cm/settle/model"
@@ -48,6 +49,7 @@ type step struct {
 	Instances   []string       `json:"instances,omitempty"`
 	Subscribers []string       `json:"subscribers,omitempty"`
 	Items       []int          `json:"items,omitempty"`
+	Secret      []int          `json:"secret,omitempty"`  // those of Items in which it replaces a secret
 	Objects     []model.Object `json:"objects,omitempty"` // whose records of creation it may change
 	Lasting     string         `json:"lasting,omitempty"`
 	Sum         string         `json:"sum,omitempty"` // see sumChange
@@ -81,6 +83,12 @@ type item struct {
 }
 
 func (it *item) isRefresh() bool { return it.Part == model.PartRefresh }
+
+// readSum returns the sum of the object as it is now.
+func (r *Record) readSum(ctx context.Context, it *item, reversers map[string]model.Reverser) (string, error) {
+	now, err := reversers[it.Reverser].Describe(ctx, it.Subject, "")
+	return now.Sum, err
+}
 
 // isUnchanged reports whether the run is known to have left the object as it was.
 func (it *item) isUnchanged() bool { return it.after != "" && it.after == it.Former.Sum }
@@ -145,6 +153,9 @@ func (r *Record) replay(e *entry) {
 		r.steps, r.Verdict = append(r.steps, e.Step), VerdictNone
 		for _, n := range e.Step.Items {
 			r.items[n].after = ""
+		}
+		for _, n := range e.Step.Secret {
+			r.items[n].HasSecret = true
 		}
 	case e.End != nil:
 		s := r.steps[e.End.Step]

@@ -173,6 +173,9 @@ func (c *Recorder) describeAll(ctx context.Context, e *entry, r *model.Resource,
 			return err
 		}
 		e.Step.Items = append(e.Step.Items, n)
+		if s.HasSecret || r.Sensitive {
+			e.Step.Secret = append(e.Step.Secret, n)
+		}
 	}
 	for _, id := range append([]string{e.Step.ID}, r.Subscribers...) {
 		subscriber := c.byID[id]
@@ -264,9 +267,9 @@ func (c *Recorder) Seal(ctx context.Context, verdict Verdict, asksAgain bool) er
 		if it.Former.Sum == "" || it.after != "" {
 			continue
 		}
-		now, err := c.Reversers()[it.Reverser].Describe(context.WithoutCancel(ctx), it.Subject, "")
+		sum, err := c.record.readSum(context.WithoutCancel(ctx), it, c.Reversers())
 		if err == nil { // else an undo treats the object as foreign
-			s.After[n] = now.Sum
+			s.After[n] = sum
 		}
 	}
 	if len(s.After) == 0 && verdict == c.record.Verdict && !c.hasBegun {
