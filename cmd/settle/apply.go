@@ -56,6 +56,9 @@ func (c *applyCommand) run(a *app) []exit.Ending {
 	if c.Keep != nil {
 		j.Keep = *c.Keep
 	}
+	if a.guest != nil {
+		j.Login = a.guest.Login()
+	}
 	paths := c.Manifests
 	if c.Plan != "" {
 		saved, refused := state.ReadPlan(c.Plan, version)

@@ -32,6 +32,8 @@ func (c hostCommand) run(a *app) []exit.Ending {
 		err = server.Install(c[1], c[2])
 	case len(c) > 2 && c[0] == "files":
 		err = a.listRelease(c[1], c[2:])
+	case len(c) == 2 && c[0] == "deadline":
+		err = server.EnforceDeadline(c[1])
 	case len(c) == 1 && c[0] == "serve":
 		err = a.serve()
 	}
@@ -63,9 +65,10 @@ func (a *app) serve() error {
 	ctx, stop := a.signals.Watch(context.Background(), time.Hour) // no signal ends settle before it has reported
 	defer stop()
 	link := server.Open(a.in, a.out, func(number int) { early.Signals <- syscall.Signal(number) })
+	defer a.signals.StopWaiting() // for a write to a dead connection
 	defer link.Close()
 	g, err := server.Accept(ctx, link, a.host, proc.BootID())
-	if err != nil {
+	if g == nil || err != nil {
 		return err
 	}
 	args := slices.Concat(g.Args, []string{"--local", "--"}, g.Words)

@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -53,7 +54,7 @@ type conn struct {
 // sshArgs returns the arguments of ssh. Of two values of an option ssh takes the first, so
 // those in the user's command win. None of these concerns host keys.
 func sshArgs(l hosts.Login, isBatch bool) []string {
-	args := []string{"-T", "-oRemoteCommand=none", "-oClearAllForwardings=yes", "-oConnectTimeout=30", "-oServerAliveInterval=20"}
+	args := []string{"-T", "-oRemoteCommand=none", "-oClearAllForwardings=yes", "-oConnectTimeout=" + strconv.Itoa(cmp.Or(l.Timeout, 30)), "-oServerAliveInterval=20"}
 	if isBatch {
 		args = append(args, batchMode)
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -34,6 +35,10 @@ type Dialer struct {
 	// nil when there is no person to ask.
 	Terminal func() (release func())
 	Alone    bool // there is one host
+
+	Beat wire.Beat
+
+	probes bool // the login only shows that it is possible
 }
 
 // Connect logs in to a host and starts settle there. The context ends only the connecting: a
@@ -59,7 +64,7 @@ func (d *Dialer) Connect(ctx context.Context, login hosts.Login) (*Session, erro
 		}
 		return nil, failure
 	}
-	return &Session{conn: c}, nil
+	return &Session{conn: c, beat: d.Beat}, nil
 }
 
 // UsesSudo reports whether settle runs behind sudo for a login that is not root.
@@ -92,6 +97,9 @@ func (d *Dialer) logIn(ctx context.Context, login hosts.Login) (*conn, *Error) {
 // leaveTerminal exchanges a connection for one without a terminal, if a ControlMaster gives that
 // without a login. The client of such a master ends at Ctrl-C, and could not carry the interrupt.
 func (d *Dialer) leaveTerminal(ctx context.Context, c *conn, login hosts.Login) *conn {
+	if slices.Contains(login.Options, unshared) {
+		return c
+	}
 	terminal, err := os.Open("/dev/tty")
 	if err != nil {
 		return c
@@ -163,7 +171,11 @@ func (d *Dialer) greet(ctx context.Context, login hosts.Login, args []string) (*
 // or fish, has only the word sh to read. It is one command, because sh reads ahead.
 func (d *Dialer) script(login hosts.Login) string {
 	var lines []string
-	for line := range strings.Lines(startScript) {
+	script := startScript
+	if d.probes {
+		script = probeScript
+	}
+	for line := range strings.Lines(script) {
 		if line = strings.TrimLeft(line, " "); line[0] != '#' { // sudo writes its command to the log
 			lines = append(lines, line)
 		}

@@ -22,8 +22,10 @@ const (
 
 // Session is settle running on a host. Signal and Abandon are for any goroutine.
 type Session struct {
-	conn     *conn
-	progress int // bytes so far
+	conn      *conn
+	progress  int // bytes so far
+	beat      wire.Beat
+	isBeating bool // both ends send heartbeats
 
 	sending   sync.Mutex // nothing comes between an order and its data
 	isBegun   bool       // the request is sent
@@ -35,6 +37,7 @@ type Partner struct {
 	Site    func() []byte                       // returns the tar.gz of the manifest's directory
 	Decrypt func(digest string) ([]byte, error) // returns the clear text of a file, if the host may have it
 	Answer  func(wire.Question) wire.Answer
+	Login   func(wire.LoginQuestion) *wire.Verdict // nil is no answer
 	Reboot  func(wire.Reboot)
 	Output  func(wire.Output)
 	Event   func(render.Event)
@@ -55,7 +58,7 @@ func (s *Session) order(o wire.Order) {
 		s.Abandon()
 		return
 	}
-	s.isBegun = s.isBegun || o.Request != nil
+	s.isBegun = s.isBegun || o.Request != nil || o.Rejoin != nil
 	line, err := json.Marshal(o)
 	if err != nil {
 		panic(err) // only a mistake in the declaration of our own types can fail
@@ -68,7 +71,7 @@ func (s *Session) order(o wire.Order) {
 
 // receive returns the next message, and about how much memory it takes.
 func (s *Session) receive() (m wire.Message, size int, err error) {
-	line, err := s.conn.next()
+	line, err := s.listen()
 	if err != nil {
 		return m, 0, err
 	}
@@ -128,24 +131,36 @@ func (s *Session) Confirm(with Partner) (Result, error) {
 
 // follow answers the host until it has sent a report.
 func (s *Session) follow(with Partner) (Result, error) {
-	var resources []model.ResourceReport
+	var resources, undone []model.ResourceReport
 	var times []model.Times
 	for total := 0; ; {
 		m, size, err := s.receive()
-		if m.Event == nil && m.Log == "" {
+		if m.Event == nil && m.Log == "" && !m.Beat {
 			if total += size; total > maxReport {
 				err = fmt.Errorf("the report of the host is larger than %d MiB", maxReport>>20)
 			}
 		}
 		switch {
+		case errors.Is(err, errSilent):
+			s.conn.close()
+			return Result{}, &Error{Stage: Broken, Message: err.Error()}
 		case err != nil:
 			return Result{}, s.conn.explain(err, "run settle", Broken)
 		case m.Report != nil:
 			m.Report.Resources, m.Report.Times, m.Report.Warnings = resources, times, append(m.Report.Warnings, with.Notes...)
+			if m.Report.Undo != nil {
+				m.Report.Undo.Resources = undone
+			}
 			return Result{*m.Report, m.Asks}, nil
+		case m.Login != nil:
+			s.judge(*m.Login, with)
 		case m.Resource != nil:
 			m.Resource.Report.Presentation = m.Resource.Presentation
-			resources, times = append(resources, m.Resource.Report), append(times, m.Resource.Times)
+			if m.Resource.IsUndo {
+				undone = append(undone, m.Resource.Report)
+			} else {
+				resources, times = append(resources, m.Resource.Report), append(times, m.Resource.Times)
+			}
 		default:
 			s.answer(&m, size, with)
 		}

@@ -43,11 +43,15 @@ type Run struct {
 
 	RebootTimeout time.Duration // 0: no host is waited for
 
+	// Ask asks a person, and returns the answer. It is nil when there is no person.
+	Ask func(ctx context.Context, question string) (string, error)
+
 	Outcomes []render.HostRun // by host
 	Outputs  []wire.Output    // by host, of a command that is no plan and no apply
 
 	mu       sync.Mutex
-	sessions map[int]*session // those that are open
+	sessions map[int]*session       // those that are open
+	undoneOn atomic.Pointer[string] // a host that has undone the run
 }
 
 type session struct {
@@ -55,6 +59,7 @@ type session struct {
 	partner client.Partner
 	waits   atomic.Bool // for Confirm
 
+	watch    *watch                 // nil unless the host has asked for a new login
 	reboot   wire.Reboot            // that the host has announced
 	finished []model.ResourceReport // the changes that it has sent as events
 	planned  []string               // the resources of the plan that it has shown
@@ -92,6 +97,7 @@ func (r *Run) Confirm(ctx context.Context, b Batches) {
 		s := r.session(n)
 		s.waits.Store(false)
 		result, err := s.Confirm(s.partner)
+		result, err = r.rejoin(ctx, n, result, err)
 		result, err = r.outlast(ctx, n, result, err)
 		result.Asks = false
 		return result, err
@@ -141,6 +147,10 @@ func (r *Run) together(ctx context.Context, some []int, most int, do step) {
 				r.finish(n, r.notStarted(n, context.Cause(ctx)), false)
 				return
 			}
+			if host := r.undoneOn.Load(); host != nil {
+				r.finish(n, r.notStarted(n, errors.New("the run was undone on "+*host)), false)
+				return
+			}
 			r.Show.Started(n)
 			result, err := do(ctx, n)
 			r.finish(n, r.outcome(ctx, n, &result.Report, err), result.Asks)
@@ -151,6 +161,9 @@ func (r *Run) together(ctx context.Context, some []int, most int, do step) {
 
 func (r *Run) finish(n int, o render.HostRun, waits bool) {
 	r.Outcomes[n] = o
+	if o.Undo != nil && len(o.Undo.Worse) > 0 {
+		r.undoneOn.CompareAndSwap(nil, &r.Hosts[n].Name)
+	}
 	r.Show.Report(n, o)
 	r.Show.Finished(n, hasFailed(&o) || o.Connection != "")
 	if waits {
@@ -195,6 +208,8 @@ func (r *Run) run(ctx context.Context, n int, opened *client.Session, done []str
 		}
 		r.Show.Event(n, r.adoptEvent(e))
 	}
+	partner.Login = func(q wire.LoginQuestion) *wire.Verdict { return r.judge(ctx, n, q) }
+	request.Beat = r.Dialer.Beat
 	partner.Reboot = func(announced wire.Reboot) { s.reboot = announced }
 	partner.Output = func(o wire.Output) {
 		r.Outputs[n] = wire.Output{Out: r.Outputs[n].Out + o.Out, Err: r.Outputs[n].Err + o.Err}
@@ -206,7 +221,8 @@ func (r *Run) run(ctx context.Context, n int, opened *client.Session, done []str
 	if ctx.Err() != nil {
 		return client.Result{}, errNotBegun
 	}
-	return s.Run(request, partner)
+	result, err := s.Run(request, partner)
+	return r.rejoin(ctx, n, result, err)
 }
 
 var errNotBegun = errors.New("the run has not begun")

@@ -62,6 +62,12 @@ func (r *Run) adopt(ctx context.Context, report *model.Report) {
 	}
 	r.locateAll(report.Problems)
 	r.locateAll(report.Warnings)
+	for i := range report.Checks {
+		report.Checks[i].File, report.Checks[i].DurationMS = r.Locate(report.Checks[i].File), bound(report.Checks[i].DurationMS)
+	}
+	for i := 0; report.Undo != nil && i < len(report.Undo.Resources); i++ {
+		r.adoptResource(&report.Undo.Resources[i])
+	}
 	for i := range report.Resources {
 		r.adoptResource(&report.Resources[i])
 		report.Resources[i].DurationMS = bound(report.Resources[i].DurationMS)

@@ -29,6 +29,9 @@ func (r *Run) outlast(ctx context.Context, n int, result client.Result, err erro
 	for s := r.session(n); r.RebootTimeout > 0 && ctx.Err() == nil && s != nil && s.reboot.Boot != ""; s = r.session(n) {
 		changed = append(changed, listChanged(s, result.Report.Resources)...)
 		r.close(n)
+		if s.watch != nil { // the run may have moved the login
+			r.Hosts[n].Login = s.watch.asOwner(s.watch.confirmed)
+		}
 		r.Show.Log(n, "waiting for the reboot of "+s.reboot.ID)
 		mayStayUp := !s.reboot.IsHeld && err == nil
 		next, failure := r.awaitBoot(ctx, n, s.reboot.Boot, mayStayUp)
@@ -108,7 +111,8 @@ func (r *Run) resume(ctx context.Context, n int, opened *client.Session, planned
 		}
 	}
 	s.planned = planned
-	return s.Confirm(s.partner)
+	result, err = s.Confirm(s.partner)
+	return r.rejoin(ctx, n, result, err)
 }
 
 func listPending(plan *model.Report) (ids []string) {

@@ -34,11 +34,13 @@ type Login struct {
 	KeyFile string
 	Sudo    string   // true, false or ""
 	Options []string // for ssh
+	Timeout int      // for the connection, in seconds; 0 for the default
+	Next    string   // the login after the run, as CheckNext accepts it
 }
 
 // over returns l, with the fields that it lacks taken from another login.
 func (l Login) over(below Login) Login {
-	return Login{Address: cmp.Or(l.Address, below.Address), User: cmp.Or(l.User, below.User), Port: cmp.Or(l.Port, below.Port), Sudo: cmp.Or(l.Sudo, below.Sudo)}
+	return Login{Address: cmp.Or(l.Address, below.Address), User: cmp.Or(l.User, below.User), Port: cmp.Or(l.Port, below.Port), Sudo: cmp.Or(l.Sudo, below.Sudo), Next: cmp.Or(l.Next, below.Next)}
 }
 
 // NameError is a host's name, address, user or port that must not reach ssh.
@@ -91,6 +93,9 @@ func (l *Login) set(pos model.Pos, field, text string) error {
 			return refuse(pos, fmt.Sprintf("sudo: want true or false, got %q", text), "")
 		}
 		return nil
+	case "next_login":
+		l.Next = text
+		return CheckNext(pos, text)
 	case "user":
 		l.User = text
 		return checkWord(pos, "user", text, "._-@+")

@@ -15,9 +15,9 @@ import (
 
 // The keys of settle's file.
 var (
-	topKeys   = []string{"hosts", "groups", "vars", "vars_from", "user", "port", "sudo"}
-	groupKeys = []string{"hosts", "children", "vars", "vars_from", "user", "port", "sudo"}
-	hostKeys  = []string{"address", "vars", "vars_from", "user", "port", "sudo"}
+	topKeys   = []string{"hosts", "groups", "vars", "vars_from", "user", "port", "sudo", "next_login"}
+	groupKeys = []string{"hosts", "children", "vars", "vars_from", "user", "port", "sudo", "next_login"}
+	hostKeys  = []string{"address", "vars", "vars_from", "user", "port", "sudo", "next_login"}
 )
 
 // yamlReader reads the two formats in YAML.

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/drive"
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -19,6 +21,7 @@ type Flags struct {
 	Batch         *int    `placeholder:"N" help:"Go N hosts at a time, and stop after a batch with failures. Default: 20 at once, without a stop."`
 	MaxFailures   *int    `placeholder:"N" help:"Go on after a batch in which at most N hosts failed. Default: 0."`
 	RebootTimeout *string `placeholder:"TIME" help:"How long to wait for a host after a command with reboots: true; 0 does not wait. Default: 10m."`
+	NextLogin     *string `placeholder:"LOGIN" help:"The login that has to work after the run, if the run moves it: [USER@][HOST][:PORT]."`
 	AllowRelative bool    `help:"Accept managed paths that are relative to the manifest."`
 }
 
@@ -30,6 +33,8 @@ func (f *Flags) Check(paths []string, stateDir, saved string) error {
 	switch {
 	case !f.IsRemote() && (f.Batch != nil || f.MaxFailures != nil || f.RebootTimeout != nil || f.AllowRelative):
 		return errors.New("--batch, --max-failures, --reboot-timeout and --allow-relative are for other machines: name them with --ssh or --hosts")
+	case !f.IsRemote() && f.NextLogin != nil:
+		return errors.New("--next-login is for other machines: name them with --ssh or --hosts")
 	case !f.IsRemote():
 		return nil
 	case len(paths) > 0 && f.SSH != nil && isHostName(paths[len(paths)-1]):
@@ -51,7 +56,25 @@ func (f *Flags) checkValues(paths []string, stateDir, saved string) error {
 	}
 	_, noBatches := f.batches()
 	_, noTimeout := f.rebootTimeout()
-	return errors.Join(noBatches, noTimeout)
+	return errors.Join(noBatches, noTimeout, f.checkNextLogin())
+}
+
+func (f *Flags) checkNextLogin() error {
+	if f.NextLogin == nil {
+		return nil
+	}
+	return hosts.CheckNext(model.Pos{File: "--next-login"}, *f.NextLogin)
+}
+
+// beatVariable lets tests shorten the times of the login.
+const beatVariable = "SETTLE_TEST_BEAT"
+
+func readBeat() wire.Beat {
+	beat, _ := time.ParseDuration(os.Getenv(beatVariable))
+	if beat <= 0 {
+		return wire.DefaultBeat
+	}
+	return wire.Beat(beat)
 }
 
 func (f *Flags) rebootTimeout() (time.Duration, error) {

@@ -52,7 +52,7 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 	}
 	report := c.Blank()
 	selected, load, refused := c.prepare(ctx, &report)
-	dialer := &client.Dialer{Command: os.Getenv("SETTLE_SSH"), Sudo: c.Flags.Sudo, Alone: len(selected) == 1}
+	dialer := &client.Dialer{Command: os.Getenv("SETTLE_SSH"), Sudo: c.Flags.Sudo, Alone: len(selected) == 1, Beat: readBeat()}
 	if refused == nil && c.Flags.AskSudo {
 		password, err := c.Publish.Err.AskPassword(ctx, c.In, "password for sudo on the hosts: ")
 		if dialer.Password = &password; err != nil {
@@ -71,6 +71,10 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 	}
 	if c.CanAsk {
 		dialer.Terminal = terminal
+		run.Ask = func(ctx context.Context, question string) (string, error) {
+			defer terminal()()
+			return c.Publish.Err.Ask(ctx, c.In, question)
+		}
 	}
 	if c.Format != "" {
 		return c.relay(ctx, run)
@@ -94,6 +98,9 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 	inv, refused := c.Flags.readHosts(ctx, c.Cargo.Path, c.In)
 	for i := range inv.selected {
 		c.names = append(c.names, inv.selected[i].Name)
+		if c.Flags.NextLogin != nil {
+			inv.selected[i].Next = *c.Flags.NextLogin
+		}
 	}
 	if refused = cmp.Or(refused, c.Refused, c.checkRelayed(len(c.names))); refused != nil || c.NoManifest {
 		return inv.selected, nil, refused

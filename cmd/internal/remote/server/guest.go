@@ -26,6 +26,7 @@ type Guest struct {
 	link      *Link
 	signals   context.Context // the first signal ends it
 	site      *Site
+	login     *Login
 	boot      string // the id of this boot
 	inventory *manifests.Inventory
 	loader    site.Loader
@@ -36,13 +37,16 @@ type Guest struct {
 }
 
 // Accept waits for the request of the operator. The working directory is the one that settle has
-// on this host.
+// on this host. There is no guest for a login that only asks after an earlier run.
 func Accept(ctx context.Context, link *Link, facts func() (map[string]any, error), boot string) (*Guest, error) {
 	order, err := link.Receive()
 	for err == nil && order.Describe {
 		found, _ := facts()            // the run reports the error, if it needs them
 		text, _ := json.Marshal(found) // they are strings, numbers, lists and maps
 		order, err = link.Ask(wire.Message{Machine: &wire.Machine{Facts: text, Environ: os.Environ(), Boot: boot}})
+	}
+	if order.Rejoin != nil {
+		return nil, rejoin(link, *order.Rejoin)
 	}
 	if order.Request == nil {
 		return nil, errors.Join(errors.New("the operator has sent no request"), err)
@@ -54,6 +58,7 @@ func Accept(ctx context.Context, link *Link, facts func() (map[string]any, error
 	}
 	g.inventory = g.Inventory.Open(g.ask)
 	home, err := os.Getwd()
+	g.login = &Login{link: link, home: home, watched: wire.Watched{Boot: boot, Beat: g.Beat}, rejoined: make(chan struct{}, 1)}
 	if err == nil && g.Site.Name != "" {
 		g.site, err = OpenSite(home, g.Site, link)
 	}
@@ -181,7 +186,9 @@ func (g *Guest) Finish(report *model.Report) {
 			Message: "files that the host had in the manifest's directory were in the way of the project, and are now " + model.ListPaths(kept),
 		}})
 	}
-	g.link.SendReport(*report, false)
+	if g.login.finish(report, g.signals.Err() != nil) {
+		g.link.SendReport(*report, false)
+	}
 }
 
 // Origin returns a digest of the directory from which the operator has sent the files.

@@ -6,6 +6,7 @@ package server
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"io"
@@ -25,82 +26,153 @@ var ErrClosed = errors.New("the connection to the operator has ended")
 // its progress until the connection takes data again.
 const stallTime = 5 * time.Second
 
-// Link is the connection to the operator.
+// Link is the connection to the operator. A new login may take the place of the first.
 type Link struct {
+	current   atomic.Pointer[line]
+	signal    func(number int)
+	signalled atomic.Bool // by the operator
+	stalled   atomic.Bool
+	asking    sync.Mutex // an answer belongs to the last question
+	renamed   atomic.Pointer[strings.Replacer]
+}
+
+// line is one connection of a Link.
+type line struct {
 	orders  chan wire.Order
 	lines   chan []byte
 	written chan struct{}
-	stalled atomic.Bool
-	asking  sync.Mutex // an answer belongs to the last question
-	renamed atomic.Pointer[strings.Replacer]
+	heard   chan struct{} // a heartbeat has arrived
+	dead    chan struct{}
+	drop    func()        // closes dead
+	rest    *bufio.Reader // the input after the order Rejoin
 }
 
 // Open begins to read orders and to write messages. A signal is passed on at once.
 func Open(in io.Reader, out io.Writer, signal func(number int)) *Link {
-	l := &Link{orders: make(chan wire.Order, 1), lines: make(chan []byte, 1024), written: make(chan struct{})}
-	go l.read(bufio.NewReader(in), signal)
-	go l.write(out)
-	l.lines <- []byte("\n" + wire.Mark + "ready\n")
+	l := &Link{signal: signal}
+	c := l.newLine(bufio.NewReader(in), out)
+	l.current.Store(c)
+	c.send([]byte("\n" + wire.Mark + "ready\n"))
 	return l
 }
 
-func (l *Link) read(in *bufio.Reader, signal func(number int)) {
-	defer close(l.orders)
+func (l *Link) newLine(in *bufio.Reader, out io.Writer) *line {
+	c := &line{orders: make(chan wire.Order, 1), lines: make(chan []byte, 1024), written: make(chan struct{}), heard: make(chan struct{}, 1), dead: make(chan struct{}), rest: in}
+	c.drop = sync.OnceFunc(func() { close(c.dead) })
+	go l.read(c, in)
+	go c.write(out)
+	return c
+}
+
+func (l *Link) read(c *line, in *bufio.Reader) {
+	defer close(c.orders)
 	for {
 		var o wire.Order
-		line, err := in.ReadBytes('\n')
-		if err != nil || json.Unmarshal(line, &o) != nil {
+		text, err := in.ReadBytes('\n')
+		if err != nil || json.Unmarshal(text, &o) != nil {
 			return
 		}
 		o.Site = make([]byte, o.SiteSize)
 		if _, err := io.ReadFull(in, o.Site); err != nil {
 			return
 		}
-		if o.Signal != 0 {
-			signal(o.Signal)
-		} else {
-			l.orders <- o
+		switch {
+		case o.Signal != 0:
+			l.signalled.Store(true)
+			l.signal(o.Signal)
+		case o.Beat:
+			notify(c.heard)
+		case o.Rejoin != nil:
+			c.orders <- o
+			return
+		default:
+			c.orders <- o
 		}
+	}
+}
+
+func notify(c chan struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
 	}
 }
 
 // write joins the lines that wait, because ssh makes a packet of each write.
-func (l *Link) write(out io.Writer) {
+func (c *line) write(out io.Writer) {
 	var joined []byte
-	for line := range l.lines {
-		joined = append(joined, line...)
-		if line == nil || len(l.lines) == 0 || len(joined) >= 32<<10 {
+	for text := range c.lines {
+		joined = append(joined, text...)
+		if text == nil || len(c.lines) == 0 || len(joined) >= 32<<10 {
 			_, _ = out.Write(joined) // the run goes on without its operator
 			joined = joined[:0]
 		}
-		if line == nil {
-			close(l.written)
+		if text == nil {
+			close(c.written)
 		}
 	}
 }
 
-// Close returns when all messages are written.
+func (c *line) send(text []byte) {
+	select {
+	case c.lines <- text:
+	case <-c.dead:
+	}
+}
+
+// beat sends heartbeats, and drops the line when those of the operator stay away. sshd may
+// hold a dead connection for many minutes.
+func (c *line) beat(b wire.Beat) {
+	silence := time.AfterFunc(b.Silence(), c.drop)
+	for tick := time.Tick(time.Duration(b)); ; {
+		select {
+		case <-c.heard:
+			silence.Reset(b.Silence())
+		case <-tick:
+			if len(c.lines) == 0 { // any line will do
+				c.send([]byte(wire.Mark + `{"beat":true}` + "\n"))
+			}
+		case <-c.dead:
+			return
+		}
+	}
+}
+
+// Close returns when all messages are written, or the connection is dead.
 func (l *Link) Close() {
-	l.lines <- nil // the channel stays open: a timer may still write output
-	<-l.written
+	c := l.current.Load()
+	c.send(nil) // the channel stays open: a timer may still write output
+	select {
+	case <-c.written:
+	case <-c.dead:
+	}
 }
 
 // Receive waits for the next order.
-func (l *Link) Receive() (wire.Order, error) {
-	o, ok := <-l.orders
-	if !ok {
-		return o, ErrClosed
+func (l *Link) Receive() (wire.Order, error) { return l.current.Load().receive(context.Background()) }
+
+func (c *line) receive(ctx context.Context) (wire.Order, error) {
+	select {
+	case o, ok := <-c.orders:
+		if ok {
+			return o, nil
+		}
+	case <-c.dead:
+	case <-ctx.Done():
+		return wire.Order{}, context.Cause(ctx)
 	}
-	return o, nil
+	return wire.Order{}, ErrClosed
 }
 
-// Send sends a message that must not be dropped.
-func (l *Link) Send(m wire.Message) {
+// Send sends a message that only a dead connection drops.
+func (l *Link) Send(m wire.Message) { l.current.Load().send(l.encode(m)) }
+
+func (l *Link) encode(m wire.Message) []byte {
 	text, err := json.Marshal(m)
 	if err != nil {
 		panic(err) // only a mistake in the declaration of our own types can fail
 	}
-	l.lines <- l.frame(string(text))
+	return l.frame(string(text))
 }
 
 // Rename has later messages name the files of one directory by those of another. So a plan that
@@ -119,11 +191,14 @@ func (l *Link) frame(message string) []byte {
 }
 
 // Ask sends a message and waits for the answer.
-func (l *Link) Ask(m wire.Message) (wire.Order, error) {
+func (l *Link) Ask(m wire.Message) (wire.Order, error) { return l.ask(context.Background(), m) }
+
+func (l *Link) ask(ctx context.Context, m wire.Message) (wire.Order, error) {
 	l.asking.Lock()
 	defer l.asking.Unlock()
-	l.Send(m)
-	return l.Receive()
+	c := l.current.Load()
+	c.send(l.encode(m))
+	return c.receive(ctx)
 }
 
 // SendReport sends a report, one resource at a time: the operator accepts no long lines.
@@ -135,22 +210,30 @@ func (l *Link) SendReport(r model.Report, asks bool) {
 		}
 		l.Send(wire.Message{Resource: &part})
 	}
+	if r.Undo != nil {
+		undo := *r.Undo
+		for i := range undo.Resources {
+			l.Send(wire.Message{Resource: &wire.Resource{Report: undo.Resources[i], Presentation: undo.Resources[i].Presentation, IsUndo: true}})
+		}
+		undo.Resources, r.Undo = nil, &undo
+	}
 	r.Resources = nil
 	l.Send(wire.Message{Report: &r, Asks: asks})
 }
 
 // offer sends a line of progress, unless the connection hangs.
 func (l *Link) offer(key string, value []byte) {
-	line := l.frame(`{"` + key + `":` + string(value) + "}")
+	c, text := l.current.Load(), l.frame(`{"`+key+`":`+string(value)+"}")
 	select {
-	case l.lines <- line:
+	case c.lines <- text:
 		l.stalled.Store(false)
 		return
 	default:
 	}
 	if !l.stalled.Load() {
 		select {
-		case l.lines <- line:
+		case c.lines <- text:
+		case <-c.dead:
 		case <-time.After(stallTime):
 			l.stalled.Store(true)
 		}

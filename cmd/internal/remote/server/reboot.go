@@ -16,6 +16,7 @@ func (g *Guest) HasRun(id string) bool { return slices.Contains(g.Done, id) }
 // returns is for the end of the command. In edition 2 that function waits for the reboot, so that
 // no later resource starts on a machine that is going down.
 func (g *Guest) WatchReboot(id string, edition int) (ended func(ctx context.Context, isComing bool) error) {
+	g.login.disarm() // the login has been confirmed, and the operator goes on after the boot
 	g.link.Send(wire.Message{Reboot: &wire.Reboot{ID: id, Boot: g.boot, IsHeld: edition >= 2}})
 	return func(ctx context.Context, isComing bool) (err error) {
 		if isComing && edition >= 2 && g.RebootTimeout > 0 {

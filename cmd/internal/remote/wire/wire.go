@@ -36,6 +36,9 @@ type Order struct {
 	Answer   *Answer  `json:"answer,omitempty"`  // answers Message.Question
 	Confirm  bool     `json:"confirm,omitempty"` // answers Message.Asks; the end of the input is no
 	Signal   int      `json:"signal,omitempty"`
+	Beat     bool     `json:"beat,omitempty"`
+	Verdict  *Verdict `json:"verdict,omitempty"` // answers Message.Login
+	Rejoin   *Watched `json:"rejoin,omitempty"`  // in place of a Request: this login takes over from one that is lost
 
 	// SiteSize answers Message.WantsSite. So many bytes of a tar.gz follow the line.
 	SiteSize int    `json:"site_size,omitempty"`
@@ -54,6 +57,8 @@ type Request struct {
 
 	RebootTimeout time.Duration `json:"reboot_timeout"`
 	Done          []string      `json:"done"` // the resources that this apply has changed before a reboot
+
+	Beat Beat `json:"beat"`
 
 	AllowRelative bool `json:"allow_relative"`
 }
@@ -77,17 +82,19 @@ type Clear struct {
 
 // Message is one line from a host. One of its fields is set, and Asks beside Report.
 type Message struct {
-	Machine   *Machine      `json:"machine,omitempty"`
-	WantsSite bool          `json:"wants_site,omitempty"`
-	Decrypt   string        `json:"decrypt,omitempty"` // the Digest of an encrypted file
-	Question  *Question     `json:"question,omitempty"`
-	Reboot    *Reboot       `json:"reboot,omitempty"`
-	Output    *Output       `json:"output,omitempty"`
-	Event     *render.Event `json:"event,omitempty"`
-	Log       string        `json:"log,omitempty"`
-	Resource  *Resource     `json:"resource,omitempty"` // the next of the report that follows
-	Report    *model.Report `json:"report,omitempty"`   // without its resources
-	Asks      bool          `json:"asks,omitempty"`     // the report is the plan of --confirm
+	Machine   *Machine       `json:"machine,omitempty"`
+	WantsSite bool           `json:"wants_site,omitempty"`
+	Decrypt   string         `json:"decrypt,omitempty"` // the Digest of an encrypted file
+	Question  *Question      `json:"question,omitempty"`
+	Reboot    *Reboot        `json:"reboot,omitempty"`
+	Login     *LoginQuestion `json:"login,omitempty"`
+	Beat      bool           `json:"beat,omitempty"`
+	Output    *Output        `json:"output,omitempty"`
+	Event     *render.Event  `json:"event,omitempty"`
+	Log       string         `json:"log,omitempty"`
+	Resource  *Resource      `json:"resource,omitempty"` // the next of the report that follows
+	Report    *model.Report  `json:"report,omitempty"`   // without its resources
+	Asks      bool           `json:"asks,omitempty"`     // the report is the plan of --confirm
 }
 
 // Machine holds the facts and the environment of a host.
@@ -115,6 +122,7 @@ type Resource struct {
 	Report       model.ResourceReport `json:"report"`
 	Presentation model.Presentation   `json:"presentation"`
 	Times        model.Times          `json:"times"`
+	IsUndo       bool                 `json:"undo,omitempty"` // it is a step of the report's Undo
 }
 
 // Identity returns what two programs have in common that can talk to each other.

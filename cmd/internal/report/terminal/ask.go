@@ -13,14 +13,19 @@ import (
 // AskToApply asks a question, and reports whether the answer is yes. The end of the input or
 // of the context is no.
 func (c *Console) AskToApply(ctx context.Context, in io.Reader, question string) bool {
-	c.PrintMark(question + " [y/N] ")
-	c.Flush()
-	answer, _ := await(ctx, func() (string, error) { return readLine(in) })
+	answer, _ := c.Ask(ctx, in, question+" [y/N] ")
 	if answer = strings.ToLower(strings.TrimSpace(answer)); answer == "y" || answer == "yes" {
 		return true
 	}
 	c.PrintText("nothing applied")
 	return false
+}
+
+// Ask prints a question, and returns the line that answers it.
+func (c *Console) Ask(ctx context.Context, in io.Reader, question string) (string, error) {
+	c.PrintMark(question)
+	c.Flush()
+	return await(ctx, func() (string, error) { return readLine(in) })
 }
 
 // AskPassword asks on a terminal, without its echo. From another input it only reads a line.

@@ -1,0 +1,143 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"math"
+	"os/exec"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/model"
+)
+
+// unshared keeps ssh from using a ControlMaster. Unlike -oControlPath it wins over an earlier option.
+const unshared = "-Snone"
+
+// probeScript names the boot of the host, in the form of start.sh. It writes no file.
+const probeScript = `printf '\n@%s system boot id =%s\n' settle "$(cat /proc/sys/kernel/random/boot_id 2>/dev/null)"` + "\n"
+
+var errSilent = errors.New("the host sends no heartbeat")
+
+// Config is what ssh says about its options for a login. It is empty for a command that does not know -G.
+type Config map[string]string
+
+// ReadConfig asks ssh, which makes no connection for that.
+func (d *Dialer) ReadConfig(ctx context.Context, login hosts.Login) Config {
+	ctx, cancel := context.WithTimeout(ctx, loginTime)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "sh", append([]string{"-c", shellText(d.Command), "SETTLE_SSH", "-G"}, sshArgs(login, true)...)...)
+	cmd.WaitDelay = endTime
+	out, _ := cmd.Output()
+	config := Config{}
+	for line := range strings.Lines(string(out)) {
+		key, value, _ := strings.Cut(strings.TrimSpace(line), " ")
+		config[key] = value
+	}
+	return config
+}
+
+// MayShare reports whether the login may have used the connection of an earlier one.
+func (c Config) MayShare() bool { return c["hostname"] == "" || c["controlpath"] != "" }
+
+// Move returns the next login of the login whose options these are. At a new address or port, ssh
+// expects the key that it knows for the old one.
+func (c Config) Move(login hosts.Login) hosts.Login {
+	next, known := login.Moved(), c["hostkeyalias"]
+	switch {
+	case c["hostname"] == "" || next.Address == login.Address && next.Port == login.Port:
+		return next
+	case known != "":
+	case c["port"] == "22":
+		known = c["hostname"]
+	default:
+		known = "[" + c["hostname"] + "]:" + c["port"]
+	}
+	next.Options = slices.Concat(next.Options, []string{"-oHostKeyAlias=" + known})
+	return next
+}
+
+// anew returns a login that makes a connection of its own, and does not wait long for it.
+func (d *Dialer) anew(login hosts.Login) hosts.Login {
+	login.Options, login.Timeout = slices.Concat(login.Options, []string{unshared}), int(math.Ceil(d.Beat.Pace().Seconds()))
+	return login
+}
+
+// Probe logs in anew, and has to find the machine with this boot id.
+func (d *Dialer) Probe(ctx context.Context, login hosts.Login, boot string) *Error {
+	prober := *d
+	prober.probes = true
+	c, failure := prober.logIn(ctx, d.anew(login))
+	if failure != nil {
+		return failure
+	}
+	defer context.AfterFunc(ctx, c.kill)()
+	words, err := prober.awaitSystem(c)
+	if err != nil {
+		return c.explain(err, "start a shell", Unreachable)
+	}
+	c.close()
+	if found := strings.TrimPrefix(words[2], "="); found != "" && found != boot {
+		return &Error{Stage: Unusable, Message: "the login leads to another machine"}
+	}
+	return nil
+}
+
+// Reconnect is Connect with a connection of its own.
+func (d *Dialer) Reconnect(ctx context.Context, login hosts.Login) (*Session, *Error) {
+	s, err := d.Connect(ctx, d.anew(login))
+	failure, _ := errors.AsType[*Error](err)
+	return s, failure
+}
+
+var refusal = model.Pattern(`Permission denied \(|Too many authentication failures|Host key verification failed`)
+
+// IsRefusal reports whether the host was reached, and has said no.
+func (e *Error) IsRefusal() bool { return e.Stage != Unreachable || refusal().MatchString(e.Said) }
+
+// Rejoin follows a run whose connection was lost, and returns its report.
+func (s *Session) Rejoin(w wire.Watched, with Partner) (Result, error) {
+	s.order(wire.Order{Rejoin: &w})
+	s.startBeat()
+	return s.follow(with)
+}
+
+func (s *Session) judge(q wire.LoginQuestion, with Partner) {
+	s.startBeat()
+	if verdict := with.Login(q); verdict != nil {
+		s.order(wire.Order{Verdict: verdict})
+	}
+}
+
+func (s *Session) startBeat() {
+	if s.isBeating {
+		return
+	}
+	s.isBeating = true
+	go func() {
+		for tick := time.Tick(time.Duration(s.beat)); ; {
+			select {
+			case <-tick:
+				s.order(wire.Order{Beat: true})
+			case <-s.conn.done:
+				return
+			}
+		}
+	}()
+}
+
+// listen returns the next line of settle. Only the time in which it waits counts as silence.
+func (s *Session) listen() ([]byte, error) {
+	if !s.isBeating {
+		return s.conn.next()
+	}
+	silence := time.AfterFunc(s.beat.Silence(), s.conn.kill)
+	line, err := s.conn.next()
+	if !silence.Stop() {
+		return nil, errSilent
+	}
+	return line, err
+}

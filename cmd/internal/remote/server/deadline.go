@@ -1,0 +1,142 @@
+package server
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/providers/replace"
+)
+
+// unitDir outlasts a boot. systemd finds new units there without a daemon-reload, which would
+// also load the files that the run is still changing.
+const unitDir = "/etc/systemd/system"
+
+// deadline is when a run that has ended without a verdict is undone. Only the program that has stored it reads it.
+type deadline struct {
+	wire.Watched
+	At time.Time `json:"at,omitzero"` // zero while the run is not known to wait
+}
+
+func hasSystemd() bool {
+	_, err := os.Stat("/run/systemd/system")
+	return err == nil
+}
+
+func (p place) store(d deadline) error {
+	text, err := json.Marshal(d)
+	if err != nil {
+		return err
+	}
+	return replace.File(p.file("deadline"), text, 0o600)
+}
+
+func (p place) unit() string { return "settle-" + filepath.Base(string(p)) }
+
+func (p place) unitFiles() (service, timer, link string) {
+	path := filepath.Join(unitDir, p.unit())
+	return path + ".service", path + ".timer", filepath.Join(unitDir, "timers.target.wants", p.unit()+".timer")
+}
+
+// arm starts a timer that calls EnforceDeadline at short intervals.
+func (p place) arm(w wire.Watched) error {
+	program, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	quote := func(word string) string {
+		return strings.NewReplacer("%", "%%", "$", "$$").Replace(strconv.Quote(word))
+	}
+	head := "[Unit]\nDescription=Undo a run of settle if it has closed the login\n"
+	// SELinux does not let systemd start a program of /var/lib by itself.
+	serviceText := fmt.Sprintf("%s[Service]\nType=oneshot\nExecStart=-/usr/bin/env %s %s deadline %s\n", head, quote(program), wire.Command, quote(string(p)))
+	timerText := fmt.Sprintf("%s[Timer]\nOnActiveSec=%dms\nOnUnitInactiveSec=%[2]dms\nAccuracySec=100ms\n", head, w.Beat.Pace().Milliseconds())
+	service, timer, link := p.unitFiles()
+	err = errors.Join(p.store(deadline{Watched: w}), os.MkdirAll(filepath.Dir(link), 0o755), os.Symlink(timer, link), //nolint:gosec // as systemd makes it
+		replace.File(service, []byte(serviceText), 0o644), replace.File(timer, []byte(timerText), 0o644))
+	if err != nil {
+		return err
+	}
+	return systemctl("start", p.unit()+".timer")
+}
+
+// disarm removes the timer. A timer that stays finds no deadline, and tries this again.
+func (p place) disarm() {
+	_ = os.Remove(p.file("deadline"))
+	_ = systemctl("stop", p.unit()+".timer")
+	service, timer, link := p.unitFiles()
+	for _, path := range []string{link, timer, service} {
+		_ = os.Remove(path)
+	}
+}
+
+func systemctl(args ...string) error {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	out, err := exec.CommandContext(ctx, "systemctl", args...).CombinedOutput()
+	if err != nil {
+		return fmt.Errorf("systemctl %s: %w: %s", args[0], err, strings.TrimSpace(string(out)))
+	}
+	return nil
+}
+
+// lock keeps the timer and a new login apart, until the process ends or calls release.
+func (p place) lock(kind lockKind) (release func(), err error) {
+	file, err := os.OpenFile(p.file("lock"), os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		return func() {}, err
+	}
+	return func() { _ = file.Close() }, setLock(file, kind)
+}
+
+// EnforceDeadline undoes the run of a directory if that run has ended and its deadline has passed.
+func EnforceDeadline(dir string) error {
+	p := place(dir)
+	if !strings.HasPrefix(filepath.Base(dir), placePrefix) {
+		return fmt.Errorf("%s is not the directory of a run", dir)
+	}
+	if p.isRunning() {
+		return nil
+	}
+	release, _ := p.lock(exclusive) // a full disk must not keep the operator out
+	defer release()
+	var d deadline
+	err := json.Unmarshal(readOrNil(p.file("deadline")), &d)
+	switch left := time.Until(d.At); {
+	case err != nil:
+	case d.At.IsZero() || left > d.Beat.Wait(): // a boot may have set the clock back
+		if p.store(deadline{d.Watched, time.Now().Add(d.Beat.Wait())}) == nil {
+			return nil
+		}
+		fallthrough
+	case left <= 0:
+		err = undoLost(d.Watched)
+		if ended, ok := errors.AsType[*exec.ExitError](err); ok && ended.ExitCode() == exit.Later {
+			return nil
+		}
+	default:
+		return nil
+	}
+	p.disarm()
+	p.remove()
+	return err
+}
+
+func undoLost(w wire.Watched) error {
+	program, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	undo := exec.CommandContext(context.Background(), program, "undo", "--yes", "--state-dir="+w.StateDir, "--identity="+w.Identity, "--lost-login="+w.User, "--run="+w.Run)
+	undo.Stdout, undo.Stderr = os.Stdout, os.Stderr
+	return undo.Run()
+}

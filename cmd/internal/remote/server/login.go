@@ -1,0 +1,233 @@
+package server
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/model"
+)
+
+// Login has the operator log in anew, for a run that may have closed the way. While the run lasts,
+// a new login can take over its link through a socket.
+type Login struct {
+	link     *Link
+	home     string
+	watched  wire.Watched
+	listener net.Listener // nil before Prove
+	rejoined chan struct{}
+	notes    []string
+	isAsking bool // Confirm has had no answer
+
+	arming  sync.Mutex
+	isArmed bool
+}
+
+// Login returns the way by which the operator has come.
+func (g *Guest) Login() *Login { return g.login }
+
+// User returns the account that has logged in.
+func (l *Login) User() string {
+	caller := state.DescribeProcess("", time.Time{}, nil)
+	return cmp.Or(caller.Admin, caller.User)
+}
+
+func (l *Login) place() place { return placeOf(l.home, l.watched.Run) }
+
+// Prove starts the heartbeat, and asks whether the operator is able to log in anew.
+func (l *Login) Prove(ctx context.Context, q run.LoginQuery) (err error) {
+	w := &l.watched
+	w.Run, w.StateDir, w.Identity, w.User, w.IsRoot = q.Run, q.StateDir, q.Identity, l.User(), os.Geteuid() == 0
+	sweepPlaces(l.home)
+	l.listener, err = l.place().listen()
+	if err != nil {
+		return fmt.Errorf("prepare for a new login: %w", err)
+	}
+	go l.link.current.Load().beat(w.Beat)
+	go l.accept()
+	answer, _ := l.link.ask(ctx, wire.Message{Login: &wire.LoginQuestion{Watched: *w, IsBefore: true}})
+	return l.take(answer.Verdict) // without an operator the check is needed most
+}
+
+func (l *Login) take(v *wire.Verdict) error {
+	switch {
+	case v == nil:
+	case v.Error != "":
+		return errors.New(v.Error)
+	case v.Note != "":
+		l.notes = append(l.notes, v.Note)
+	}
+	return nil
+}
+
+// accept gives the link to each new login.
+func (l *Login) accept() {
+	for {
+		conn, err := l.listener.Accept()
+		if err != nil {
+			return
+		}
+		go func() {
+			defer conn.Close()
+			in := bufio.NewReader(conn)
+			if _, err := in.Peek(1); err != nil { // somebody has looked whether the run lives
+				return
+			}
+			c := l.link.newLine(in, conn)
+			l.link.current.Swap(c).drop()
+			notify(l.rejoined)
+			c.beat(l.watched.Beat)
+		}()
+	}
+}
+
+// Guard arms the timer that undoes a killed run.
+func (l *Login) Guard(context.Context) error {
+	l.arming.Lock()
+	defer l.arming.Unlock()
+	if l.isArmed || !l.watched.IsRoot || !hasSystemd() {
+		return nil
+	}
+	if err := l.place().arm(l.watched); err != nil {
+		l.place().disarm()
+		return fmt.Errorf("set a timer that undoes this run if it is killed: %w", err)
+	}
+	l.isArmed = true
+	return nil
+}
+
+func (l *Login) disarm() {
+	l.arming.Lock()
+	defer l.arming.Unlock()
+	if l.isArmed {
+		l.place().disarm()
+	}
+	l.isArmed = false
+}
+
+// Confirm waits for the verdict of the operator as long as a connection lives, and for a limited time without one.
+func (l *Login) Confirm(ctx context.Context, q run.LoginQuery) error {
+	wait := l.watched.Beat.Wait()
+	if q.IsUndone { // nothing depends on the answer
+		wait = l.watched.Beat.Silence()
+	}
+	l.isAsking = !q.IsUndone
+	for {
+		answer, _ := l.link.ask(ctx, wire.Message{Login: &wire.LoginQuestion{Watched: l.watched, MayClose: q.MayClose, IsUndone: q.IsUndone}})
+		if answer.Verdict != nil {
+			l.isAsking = false
+			return l.take(answer.Verdict)
+		}
+		if l.isArmed && !q.IsUndone {
+			_ = l.place().store(deadline{l.watched, time.Now().Add(wait)}) // else the timer sets a later one
+		}
+		select {
+		case <-l.rejoined:
+			continue
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case <-time.After(wait):
+		}
+		l.isAsking = false
+		if !q.MayClose && !q.IsUndone {
+			return l.take(&wire.Verdict{Note: "no new login has confirmed the run, which stays: it has changed nothing that can close a login"})
+		}
+		return fmt.Errorf("the connection was lost, and no new login came within %s", wait)
+	}
+}
+
+// finish cleans up, and reports whether the operator is to get the report now. The timer stays for a
+// run that a signal of the host has ended, as at a shutdown: its operator logs in anew, and so confirms it.
+func (l *Login) finish(report *model.Report, isSignalled bool) bool {
+	if l.listener == nil {
+		return true
+	}
+	_ = l.listener.Close()
+	switch {
+	case l.isArmed && isSignalled && !l.link.signalled.Load():
+		return false
+	case l.isArmed && l.isAsking: // an impatient Ctrl-C must not lock the operator out
+		l.notes = append(l.notes, fmt.Sprintf("no new login has confirmed the run: the host undoes it in %s, unless you apply again", l.watched.Beat.Wait()))
+	default:
+		l.disarm()
+		l.place().remove()
+	}
+	for _, note := range l.notes {
+		report.Warnings = append(report.Warnings, model.Problem{ID: model.CheckLogin, Note: true, Advice: model.Advice{Message: note}})
+	}
+	return true
+}
+
+// place is the directory of a watched run, with its socket and its deadline.
+type place string
+
+const placePrefix = "login-"
+
+func placeOf(home, run string) place {
+	return place(filepath.Join(home, placePrefix+filepath.Base(run)))
+}
+
+func (p place) file(name string) string { return filepath.Join(string(p), name) }
+
+func (p place) remove() { _ = os.RemoveAll(string(p)) } // a later run sweeps the rest
+
+// address returns the address of the socket, which may have only about 100 bytes.
+func (p place) address() (address string, done func()) {
+	const longest = 100
+	if len(p.file("socket")) <= longest {
+		return p.file("socket"), func() {}
+	}
+	dir, _ := os.Open(string(p)) // else nothing is at the address
+	return fmt.Sprintf("/proc/self/fd/%d/socket", dir.Fd()), func() { _ = dir.Close() }
+}
+
+func (p place) listen() (net.Listener, error) {
+	if err := os.Mkdir(string(p), 0o700); err != nil {
+		return nil, err
+	}
+	address, done := p.address()
+	defer done()
+	listener, err := net.ListenUnix("unix", &net.UnixAddr{Name: address})
+	if err != nil {
+		p.remove()
+		return nil, err
+	}
+	listener.SetUnlinkOnClose(false)
+	return listener, nil
+}
+
+// dial returns a connection to the run, and nil if it has ended.
+func (p place) dial() net.Conn {
+	address, done := p.address()
+	defer done()
+	conn, _ := net.DialTimeout("unix", address, time.Minute)
+	return conn
+}
+
+func (p place) isRunning() bool {
+	conn := p.dial()
+	if conn != nil {
+		_ = conn.Close()
+	}
+	return conn != nil
+}
+
+// sweepPlaces removes the places of killed runs that no timer looks after.
+func sweepPlaces(home string) {
+	sockets, _ := filepath.Glob(filepath.Join(home, placePrefix+"*", "socket")) // the pattern is valid, or nothing is swept
+	for _, socket := range sockets {
+		if p := place(filepath.Dir(socket)); readOrNil(p.file("deadline")) == nil && !p.isRunning() {
+			p.remove()
+		}
+	}
+}
