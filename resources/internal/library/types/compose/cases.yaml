@@ -104,6 +104,8 @@
     - do: | # Compose quotes a bad value, and a renamed service leaves its volume without a name
         cp settle.yaml saved; sed -i '/sensitive:/d; s/network_mode: none/mem_limit: "${var.key}"/; $a vars: {key: {secret: true}}' settle.yaml
         SETTLE_VAR_key='"first\second' settle plan >plan 2>&1 || grep mem_limit plan; test "$(grep -c second plan)" = 0
+        sed '/sensitive:/d; s/- shop:/- store:/' saved >settle.yaml; settle apply >output 2>&1 && exit 1
+        tr -s ' \n' ' ' <output | grep 'the project shop has the data'
         sed '/sensitive:/d; /PASSWORD/d; s/ db:$/ sql:/' saved >settle.yaml; settle apply 2>&1 | tr -s ' \n' ' ' | grep 'note: .* the data of /tmp in shop-db-1 stays'
         mv saved settle.yaml
     - {do: "sed -i 's/pull: true/ensure: absent/' settle.yaml; systemctl stop registry", verify: "test -z \"$(docker ps -aq)\" && docker volume ls | grep shop_data"}

@@ -23,9 +23,9 @@ vars:
     type: bool
     compare: false
     description: |
-      start the project on new volumes although its directory has a project of another name
+      start the project on new volumes although a project of another name has its directory, or all of its services
 
-      Without it, edition 3 refuses that, because the data would stay with the other project.
+      Without it, settle refuses that, because the data would stay with the other project. For a directory, editions 1 and 2 give only a note.
 check:
   - {that: 'var.name matches "^[a-z0-9][a-z0-9_-]*$"', message: "the name of a project has lower-case letters, digits, - and _"}
   - {that: 'var.ensure == "absent" || var.directory != nil || var.services != nil && var.files == nil', message: "directory is missing"}

@@ -20,14 +20,23 @@ has_mounts() {
   docker ps --all --quiet --filter "label=$label.project=$1" | xargs -r docker inspect --format '{{range .Mounts}}{{.Type}} {{end}}' | grep -q volume
 }
 
-# report_other_projects is for a project that does not exist yet. Equal services in a manifest are
-# too common for a refusal.
+# has_all_services PROJECT: one equal service, such as a cache, is too common for a refusal.
+has_all_services() {
+  compose config --hash '*' | while read -r _ hash; do list_projects "config-hash=$hash" | grep -qxF "$1" || exit; done
+}
+
+# report_other_projects is for a project that does not exist yet.
 report_other_projects() {
   [ "${SETTLE_PROP_separate-}" != true ] && [ -z "$(list_volumes "$project")" ] || return 0
   list_other_names | sort -u | grep -vxF "$project" | while read -r other; do
     advice="name the resource $other to go on with that project, or set separate: true"
     if [ -n "$(list_volumes "$other")" ] || has_mounts "$other"; then
-      if [ "${SETTLE_EDITION-2}" -ge 3 ] && [ -z "$inline" ]; then verdict=refuse; else verdict=note; fi
+      verdict=note
+      if [ -n "$inline" ]; then
+        ! has_all_services "$other" || verdict=refuse
+      elif [ "${SETTLE_EDITION-2}" -ge 3 ]; then
+        verdict=refuse
+      fi
       echo "@$verdict=this starts on empty volumes, while the project $other has the data of the same services: $advice"
     elif [ -z "$inline" ] && [ -n "$(list_projects "project=$other")" ]; then
       echo "@note=the project $other has containers of the same directory: $advice"
