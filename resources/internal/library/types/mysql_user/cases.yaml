@@ -72,6 +72,11 @@
         - mysql_user: [app: {grants: [selct on stats.*]}]
       refused: does not understand GRANT SELCT
     - resources: |
+        - mysql_user: [app: {grants: [select on stats.vists]}]
+      do: |
+        settle plan | grep 'note: .* there is no table'; sed -i '1i edition: 3' settle.yaml
+      refused: there is no table `stats`.`vists`
+    - resources: |
         - mysql_user: [open: {}]
       refused: a new account needs a password
     - resources: |

@@ -33,6 +33,20 @@ grants() {
     ACCOUNT=$account awk -v verb="$1" -v is_literal="$is_literal" -v is_mariadb="$is_mariadb" -f "$here/grants.awk"
 }
 
+# check_tables STATEMENTS: the server grants only ALL and CREATE on a table that does not exist.
+# Before edition 3, any resource that is due may create the table.
+check_tables() {
+  # shellcheck disable=SC2016 # the backquotes of SQL
+  printf '%s\n' "$1" | sed -nE '/^GRANT (ALL PRIVILEGES|CREATE) ON /d; s/^GRANT [^`]* ON ((`[^`]*`)+\.(`[^`]*`)+) TO .*/\1/p' | sort -u | while IFS= read -r table; do
+    case $(printf 'PREPARE s FROM %s;\n' "$(quote "'" "SELECT 1 FROM $table")" | sql 2>&1) in 'ERROR 1146 '* | 'ERROR 1049 '*) ;; *) continue ;; esac
+    if [ "${SETTLE_EDITION-2}" -ge 3 ]; then
+      printf '@refuse=there is no table %s: correct the grant, or require the resource that creates the table\n@waits=table %s\n' "$table" "$table"
+    else
+      printf '@note=there is no table %s: the grant fails unless an earlier resource creates it\n' "$table"
+    fi
+  done
+}
+
 get() {
   if [ "$exists" = 1 ]; then echo ensure=present; else echo ensure=absent; fi
   if [ "$SETTLE_PROP_ensure" = absent ]; then
@@ -45,7 +59,11 @@ get() {
   case $is_self:$judged in
   *@refuse=*) ;;
   1:*@differs=grants*) refuse 'settle logs in as this account, and would lose its access' ;;
-  *@differs=grants*) try "$(grants set)" ;;
+  *@differs=grants*)
+    statements=$(grants set)
+    objection=$(try "$statements")
+    if [ -n "$objection" ]; then printf '%s\n' "$objection"; else check_tables "$statements"; fi
+    ;;
   esac
 }
 
