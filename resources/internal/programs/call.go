@@ -52,6 +52,7 @@ func (r *resource) get(ctx context.Context, ask model.Ask) (state, error) {
 	if ask.IsSecondLook {
 		cmd.Env = append(cmd.Env, "SETTLE_SECOND_LOOK=1")
 	}
+	cmd.Env = append(cmd.Env, r.tellAhead(ask)...)
 	cmd.Reply, cmd.Timeout = getBytes, cmp.Or(r.timeout, getTimeout)
 	exit, err := r.env.Run(ctx, cmd)
 	if err = r.explainExit(verbGet, exit, err); err != nil {

@@ -44,6 +44,7 @@ type kind struct {
 	declared sync.Map    // by each @object of a present resource: that *resource
 	created  sync.Map    // has each @object of the leftovers that settle has created
 	needing  []*resource // the declared resources that need programs
+	ahead    ahead
 }
 
 // Build is a program.Builder, without the guards.

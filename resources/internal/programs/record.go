@@ -124,6 +124,7 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 		c.Keep = r.join(have[saysRefuse])
 	default:
 		r.removeUnused(c, ask, left, have)
+		r.leave(c, ask, have)
 	}
 	c.Make = func(ctx context.Context, stage model.Stage, effect *model.Effect) error {
 		err := r.converge(ctx, stage, effect, c)

@@ -28,9 +28,10 @@ const (
 	saysFound   = "@found"
 	saysWaits   = "@waits"
 	saysLoses   = "@loses"
+	saysLeaves  = "@leaves"
 )
 
-var sayings = []string{saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysNote, saysObject, saysWaits, saysLoses, saysDiff, saysFound}
+var sayings = []string{saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysNote, saysObject, saysWaits, saysLoses, saysDiff, saysFound, saysLeaves}
 
 // state is the answer of get: by name, the items of a list or of a saying, or else one text.
 // The text of a map is JSON with sorted keys. No error of this file quotes a value, because the

@@ -82,6 +82,11 @@ class Rule:
         self.entry = " ".join([self.direction, way, source, self.source_port, source_app, to, *service])
         self.packets = self.direction, self.interfaces, source, self.source_port, to, self.protocol, self.port
 
+    def without_profile(self) -> "Rule":
+        """Returns the rule that names the ports of the profile instead."""
+        name = self.app.replace(" ", "%20")
+        return Rule(self.text.replace(f" {name} - ", " ", 1).replace(f" -m comment --comment 'dapp_{name}'", ""))
+
     def __str__(self) -> str:
         words = [self.action, self.direction, *(f"on {name}" for name in self.interfaces if name)]
         words += [f"{word} {network}" for word, network in (("from", self.source), ("to", self.to)) if network.prefixlen]

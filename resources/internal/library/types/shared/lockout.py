@@ -76,7 +76,6 @@ def refuse_lockout(before: tuple, after: tuple) -> None:
                 advice = f'it must lie wholly inside "{rules[0]}", with the same port and protocol' if rules else "none does so yet"
                 print(f"@refuse=this would close port {port} of sshd{whom}: declare a ufw_rule that allows it ({advice}), or set force: true")
                 return
-            # A plan asks about each removal alone, so it cannot see that the last one will be refused.
             if was and rules and prop("ensure") == "absent" and former != rules:
                 notes.append(f'@note=port {port} of sshd then stays open through "{rules[0]}"; the last rule that allows it is never removed without force')
     for note in notes:

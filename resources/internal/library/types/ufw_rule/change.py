@@ -4,7 +4,7 @@ import os
 import sys
 
 from declared import IS_PRESENT, Item, list_sides
-from firewall import IPTABLES, RULES, prop, read_rules, run, ufw
+from firewall import IPTABLES, MARK, RULES, Rule, prop, read_rules, run, ufw
 from order import arrange
 
 
@@ -19,6 +19,8 @@ def finish(version: int, former: list, rules: list, entries: list) -> list:
     entries = [entry for entry in entries if entry.version == version]
     names = {entry.wanted[0].entry for entry in entries}
     wanted = {(name, rule.packets) for entry in entries for rule in entry.wanted for name in (entry.name, rule.entry) if IS_PRESENT}
+    heirs = {rule.packets: rule for entry in entries for rule in entry.heirs}
+    rules = [heirs.get(rule.packets, rule) if rule.entry in names else rule for rule in rules]
     mine = [rule for rule in rules if (rule.entry, rule.packets) in wanted]
     return arrange(former, [rule for rule in rules if rule in mine or rule.entry not in names], mine)
 
@@ -30,6 +32,29 @@ def foresee(version: int, former: list, entries: list) -> list:
         if IS_PRESENT and entry.version == version and not entry.is_right:
             rules.update({(rule.entry, rule.packets): rule for rule in entry.wanted})
     return finish(version, former, list(rules.values()), entries)
+
+
+def report_plan(version: int, former: list, rules: list) -> None:
+    """Tells the later rules of a plan which incoming rules go and come, so that they can foresee a lockout."""
+    for sign, some, others in ("-", former, rules), ("+", rules, former):
+        for rule in some:
+            if rule not in others and rule.direction == "in":
+                print(f"@leaves={version} {sign} {rule.text.splitlines()[0][len(MARK):].partition(' comment=')[0]}")
+
+
+def take_plan(version: int, former: list) -> list:
+    """Returns the rules of a version as the earlier resources of a plan leave them."""
+    rules, added = {(rule.entry, rule.packets): rule for rule in former}, set()
+    for line in os.environ.get("SETTLE_AHEAD", "").splitlines():
+        its_version, sign, text = line.split(" ", 2)
+        rule = Rule(MARK + text)
+        if its_version == str(version) and sign == "+":
+            rules[rule.entry, rule.packets] = rule
+            added.add(rule)
+        elif its_version == str(version):
+            rules.pop((rule.entry, rule.packets), None)
+    left = list(rules.values())
+    return arrange(former, left, [rule for rule in left if rule in added]) if added else left
 
 
 def rewrite(version: int, former: list, entries: list, is_enabled: bool) -> None:

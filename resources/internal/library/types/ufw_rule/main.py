@@ -27,6 +27,10 @@ class Entry:
         self.name = (self.found or wanted)[0].entry
         self.has_ports = {rule.packets for rule in self.found} == {rule.packets for rule in wanted}
         self.is_right = self.has_ports and all(map(fits, self.found))
+        # A profile that leaves may serve for declared ports. These then get rules of their own, which pruning can find.
+        plain = [rule.without_profile() for rule in self.found if rule.app and not IS_PRESENT]
+        self.served = [rule for rule in plain if all(rule.entry != other.entry for other in before[version])]
+        self.heirs = [rule for rule in self.served if rule.entry in spared]
 
 
 spared = os.environ.get("SETTLE_SPARE", "").splitlines()
@@ -78,6 +82,8 @@ def report_absent() -> bool:
     print("ensure=" + ("present" if found else "absent"))
     for entry in entries:
         mine = entry.wanted[0]
+        for rule in entry.heirs:
+            print(f'@note="{rule}" takes its place, because another resource declares that port')
         for rule in before[entry.version]:
             if rule.app and mine.port != "any" and not mine.app and rule.source == mine.source and rule.allows == mine.allows:
                 from order import meets
@@ -88,15 +94,20 @@ def report_absent() -> bool:
 
 def get() -> None:
     for entry in entries:
-        print("@object=" + entry.name)
+        for rule in entry.wanted[:1] + [rule for rule in entry.served if rule not in entry.heirs]:
+            print("@object=" + rule.entry)
         if entry.found:
-            print("@found=" + entry.name)
+            print("@found=" + entry.wanted[0].entry)
     changes = report_present() if IS_PRESENT else report_absent()
     if changes and is_enabled:
-        from change import foresee
+        from change import foresee, report_plan, take_plan
         from lockout import refuse_lockout
         policy = POLICIES.get(settings.get("DEFAULT_INPUT_POLICY", "").upper())
-        refuse_lockout((before, policy), ({version: foresee(version, rules, entries) for version, rules in before.items()}, policy))
+        former = {version: take_plan(version, rules) for version, rules in before.items()}
+        after = {version: foresee(version, rules, entries) for version, rules in former.items()}
+        refuse_lockout((former, policy), (after, policy))
+        for version in former:
+            report_plan(version, former[version], after[version])
 
 
 def change() -> None:
