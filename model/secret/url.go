@@ -17,7 +17,11 @@ var credentialsForm = model.Pattern(`(?i)(https?)://[^\s/?#"<>]+@|://[^\s/?#"<>:
 // beforePassword is the delimiter of a password in the query, where databases take it.
 const beforePassword = "password="
 
-var queryForm = model.Pattern(`(?i)(://[^\s"<>]*?[?&;])(` + beforePassword + `)([^\s&;#"<>]+)`)
+// queryForm matches a password in a match of urlForm. PostgreSQL takes that of a client's key as sslpassword.
+var (
+	urlForm   = model.Pattern(`://[^\s"<>]+`)
+	queryForm = model.Pattern(`(?i)([?&;](?:ssl)?)(` + beforePassword + `)([^&;#]+)`)
+)
 
 // isInQuery reports whether some credentials are a password of the query. Drivers take its key in any case.
 func isInQuery(credentials string) bool {
@@ -32,8 +36,10 @@ func ListCredentials(text string) (values []string) {
 	for _, match := range credentialsForm().FindAllString(text, -1) {
 		values = append(values, match[strings.Index(match, beforeCredentials):])
 	}
-	for _, match := range queryForm().FindAllStringSubmatch(text, -1) {
-		values = append(values, match[2]+match[3])
+	for _, url := range urlForm().FindAllString(text, -1) {
+		for _, match := range queryForm().FindAllStringSubmatch(url, -1) {
+			values = append(values, match[2]+match[3])
+		}
 	}
 	return values
 }
@@ -44,7 +50,7 @@ func HideCredentials(text string) string {
 		return text
 	}
 	text = credentialsForm().ReplaceAllString(text, "${1}"+beforeCredentials+replacement+afterCredentials)
-	return queryForm().ReplaceAllString(text, "${1}${2}"+replacement)
+	return urlForm().ReplaceAllStringFunc(text, func(url string) string { return queryForm().ReplaceAllString(url, "${1}${2}"+replacement) })
 }
 
 // ListTokens returns the parts of some credentials that are unlikely to be an ordinary word or name,
