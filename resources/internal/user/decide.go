@@ -117,7 +117,7 @@ func (c *comparison) modify() error {
 	}
 	c.leave(home)
 	c.Finish = c.finishHome
-	if err := cmp.Or(c.refuseRemote(), c.protectCaller(), c.protectRoot()); err != nil || !c.changes("uid") && !c.changes("home") {
+	if err := cmp.Or(c.refuseRemote(), c.protectCaller(), c.protectRoot(), c.protectLastAdmin()); err != nil || !c.changes("uid") && !c.changes("home") {
 		return err
 	}
 	return c.refuseBusy("change the uid or home of")

@@ -145,6 +145,37 @@ func (c *comparison) judgeWithoutSudo(action string, others, lackPassword, mayLa
 	return fmt.Errorf(refusal+"no other admin can log in; declare a user with ssh_keys and a password in the group sudo or wheel, or require the resource that grants sudo", action)
 }
 
+// protectLastAdmin refuses ageing that locks out the last admin in a run without a caller to protect, as that of a timer.
+func (c *comparison) protectLastAdmin() error {
+	locksOut := c.agesOut || c.expires && !c.keepsPassword()
+	if !locksOut || passwd.IsRootOverSSH() || cmp.Or(passwd.CallerBehindSu(), "root") != "root" {
+		return nil
+	}
+	keepsAccess := func(name string) bool {
+		l, ok := c.foreseeAdmin(name)
+		return ok && !l.agesOut
+	}
+	if _, isAdmin := c.foreseeAdmin(c.name); !isAdmin || slices.ContainsFunc(c.listOtherUsers(), keepsAccess) {
+		return nil
+	}
+	return fmt.Errorf("refusing to %s: no other admin keeps a login; set password_max_days: -1 or a new password, or require another user with ssh_keys and sudo", c.findOwnLockOut())
+}
+
+// foreseeAdmin returns false for a user who cannot log in, or cannot become root then.
+func (c *comparison) foreseeAdmin(name string) (l login, ok bool) {
+	l, ok = c.foreseeLogin(name)
+	if have := c.table.User(name); have != nil && have.UID == 0 { // the console and su take its password
+		outcome, _ := c.ahead.Of(model.UserObject(name))
+		return l, ok || outcome.Values["login"] != "false" && l.hasPassword && !isShutOut(*have, true)
+	}
+	if !ok {
+		return l, false
+	}
+	isMember := slices.ContainsFunc(l.groups, passwd.GrantsSudo)
+	grant := c.foreseeGrant(name, isMember, l.isChanged)
+	return l, grant == passwd.GrantWithoutPassword || grant == passwd.GrantWithPassword && l.hasPassword || grant == passwd.GrantUnknown && isMember
+}
+
 // allowsSu reports whether the account keeps a password and a shell.
 func (c *comparison) allowsSu() bool {
 	return isHash(cmp.Or(c.password, c.have.Password)) && !c.wantsLock() && !c.expires && !refusesLogin(cmp.Or(c.shell, c.have.Shell))

@@ -54,7 +54,7 @@ func decode(env *kit.Env, db *passwd.Database, b *model.Body) model.Spec {
 		Timeout: b.Duration("timeout"), Sensitive: b.Bool("sensitive"), Decide: u.decide,
 	}
 	b.Provides(passwd.Everyone())
-	if name == "root" && passwd.IsRootOverSSH() && u.mayLoseLogin() {
+	if name == "root" && (passwd.IsRootOverSSH() && u.mayLoseLogin() || u.ageing.setsLimit()) {
 		waitForAdmins(b)
 	}
 	if u.absent {
