@@ -41,6 +41,7 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 		if err == nil && c.differs() {
 			err = f.summarize(&s, c)
 			f.addSubjects(reversal, c, ask.LastState)
+			f.warnOfLogins(ctx, &s, c)
 			if ask.RemembersState {
 				d.Traces = f.appendTraces(d.Traces, c)
 			}

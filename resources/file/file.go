@@ -46,6 +46,8 @@ type Options struct {
 	Declares func(path, owner, group string, mode *uint32)
 	// DeclaresChange follows Declares for a symbolic mode, with its effect on a directory. It may be nil.
 	DeclaresChange func(path string, change func(mode uint32) uint32)
+	// EndsLogins says why a path with these attributes ends logins over ssh, or returns "". It may be nil.
+	EndsLogins func(ctx context.Context, path, owner, group string, mode uint32) string
 }
 
 // world is shared by all files of a run.

@@ -35,6 +35,12 @@ type Change struct {
 // IsBlind reports whether the check may not ask programs such as sudo.
 func (c *Change) IsBlind() bool { return !c.db.env.Root || c.ask.SkipGuards }
 
+// Inspect returns the local accounts and an empty change, for a resource of another type that asks about them.
+func (db *Database) Inspect(ctx context.Context) (*Table, *Change, error) {
+	t, err := db.Read(ctx, model.Ask{}, Names{})
+	return t, &Change{db: db}, err
+}
+
 // Run adds a program.
 func (c *Change) Run(argv ...string) { c.Programs = append(c.Programs, kit.Program{Argv: argv}) }
 

@@ -27,6 +27,10 @@ func (m box) testAccess(t *testing.T) {
 		{"chmod 750 /home/kim", withKey("kim", ""), "kim may not enter /home/kim"},
 		{"chown kim /home/kim; chage -M 90 -d 100 kim", withKey("kim", ""), "set password_max_days: -1"},
 		{"chage --maxdays -1 kim", withKey("kim", ""), silent},
+		{"", `- file: [{/home/kim: {group: users, mode: "0770"}}]`, "note: "},
+		{"chmod 750 /home/kim", "edition: 3\nresources: [file: [/home/kim/.ssh: {owner: daemon, mode: a+rx}]]", warns},
+		{"chown kim /home/kim/.ssh", `- file: [{/home/kim/.ssh/authorized_keys: {owner: root}}]`, "this ends the logins of kim by key"},
+		{"", `- file: [{/home/kim/.ssh/authorized_keys: {mode: "0644"}}, {/home/kim: {mode: "0755"}}]`, "!ends the logins"},
 		{"mkdir /home/volume", withKey("volume", ""), warns},
 		{"mkdir /home/sftp", withKey("sftp", "") + "- file: [{/home/sftp: {ensure: directory, owner: root}}]", silent},
 		{"", withKey("open", "") + `- file: [{/home/open: {ensure: directory, mode: "0777"}}]`, "others may write"},
@@ -94,6 +98,11 @@ func (m box) testGuards(t *testing.T) {
 		for _, verb := range []string{"plan", "apply"} {
 			m.settle(t, overSSH+" settle "+verb+" --no-state "+ageing, 1, "no other admin keeps a login")
 		}
+	}
+	// A timer has no caller. The first admin may go, and the last one stays.
+	m.Shell(t, "usermod -p '*' root; chage -M -1 root; chage -M -1 eve; echo '"+keyA+"' >/root/.ssh/authorized_keys")
+	for _, verb := range []string{"plan", "apply"} {
+		m.settle(t, "settle "+verb+" --no-state "+ageing, 1, "password of root expire: no other admin keeps a login", "!password of eve expire")
 	}
 	// eve can log in today, but not after 90 days.
 	m.Shell(t, "usermod -p '*' root; chage -d $(date +%F) -M 90 eve; echo '"+keyA+"' >/root/.ssh/authorized_keys")

@@ -1,0 +1,64 @@
+package user
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"slices"
+
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+)
+
+// JudgeEntry returns the function by which a file resource learns that an owner, a group and a mode
+// end the logins by key of an account. Its result is "" if they do not.
+func JudgeEntry(env *kit.Env, db *passwd.Database) func(ctx context.Context, at, owner, group string, mode uint32) string {
+	return func(ctx context.Context, at, owner, group string, mode uint32) string {
+		table, change, err := db.Inspect(ctx)
+		if err != nil { // a file does not depend on the accounts
+			return ""
+		}
+		for _, u := range table.Users() {
+			keys := path.Join(u.Home, keyDirectory, keyFile)
+			if !disk.IsWithin(keys, at) {
+				continue
+			}
+			c := &comparison{user: &user{env: env, db: db, name: u.Name}, Change: change, table: table, have: *u}
+			if fault := c.findFaultOfEntry(at, keys, directory{owner, group, mode}); fault != "" {
+				return fmt.Sprintf("this ends the logins of %s by key: %s", u.Name, fault)
+			}
+		}
+		return ""
+	}
+}
+
+// findFaultOfEntry returns why sshd takes no key from a file, if it or a directory above it has these attributes.
+func (c *comparison) findFaultOfEntry(at, keys string, d directory) string {
+	const group, others, readToEnter = 0o020, 0o002, 2
+	found, _ := c.env.Disk.Look(keys) // a plan without root may not see it
+	sshd := c.readSSHD()
+	if at != keys && found.Size == 0 || !slices.Contains(sshd.KeyFilesOf(c.name, c.have.Home, c.have.UID), keys) {
+		return ""
+	}
+	if uid, isNumber := passwd.ParseID(d.owner); isNumber && c.hasUID(uid) {
+		d.owner = c.name
+	}
+	if gid, isNumber := passwd.ParseID(d.group); isNumber {
+		d.group = c.table.GroupName(gid)
+	}
+	access := d
+	if at == keys {
+		access.mode >>= readToEnter
+	}
+	switch {
+	case !c.hasUID(0) && !c.mayEnter(access) && !hasAccessList(at):
+		return fmt.Sprintf("sshd reads them as that user, who has no access to %s (owner %s, mode %s); correct owner or mode", at, nameOwner(d), formatMode(d.mode))
+	case !sshd.StrictModes || !disk.IsWithin(at, path.Clean(c.have.Home)):
+	case !slices.Contains([]string{c.name, "root", "0"}, d.owner):
+		return fmt.Sprintf("sshd ignores them while %s belongs to %s; set owner: %s", at, nameOwner(d), c.name)
+	case d.mode&others != 0, d.mode&group != 0 && !c.isTrustedGroup(d.group):
+		return fmt.Sprintf("sshd ignores them while others may write to %s; set mode: \"%s\"", at, formatMode(d.mode&^(group|others)))
+	}
+	return ""
+}
