@@ -24,6 +24,7 @@ type Footprint struct {
 	// displace no other edge. With KeepsOrder they also move no resource.
 	Needs      []Object
 	KeepsOrder bool
+	Sources    []string // the paths of Needs that no resource may make absent; with KeepsOrder that is only a note
 
 	// Purge removes the undeclared entries that the resource has found in its directory. It runs
 	// as a removal of its own, and the report shows both as one resource.

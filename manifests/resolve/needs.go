@@ -1,10 +1,12 @@
 package resolve
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/graph"
 )
 
@@ -35,8 +37,30 @@ func addLateNeeds(in entry.Entries, sink *entry.Sink) {
 			return
 		}
 		claimNeeds(r)
+		refuseAbsentSources(in, n, sink)
 	}
 	addWishes(in, wishes, sink)
+}
+
+// refuseAbsentSources reports a resource that removes a source of another one, or a directory above it.
+// A guard may hold the removal back, so that gets a note.
+func refuseAbsentSources(in entry.Entries, n int, sink *entry.Sink) {
+	r := &in.Resources[n]
+	for _, source := range r.Footprint.Sources {
+		for _, p := range in.Occupied {
+			remover := &in.Resources[p.Resource]
+			if !p.Absent || r.Off != "" || remover.Off != "" || !disk.IsWithin(source, p.Path) {
+				continue
+			}
+			problem := entry.Subject{ID: in.IDs[p.Resource]}.Problem(remover.Pos,
+				fmt.Sprintf("it removes %s, without which %s fails", source, in.IDs[n]), "declare that resource absent too, or keep the path")
+			if r.Footprint.KeepsOrder || remover.Spec != nil && remover.Spec.About().Guarded {
+				sink.Note(problem)
+			} else {
+				sink.RefuseValue(problem, remover.Values)
+			}
+		}
+	}
 }
 
 // claimNeeds adds a claim for each account and path that a present resource needs.

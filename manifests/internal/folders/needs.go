@@ -20,7 +20,7 @@ type Need struct {
 }
 
 // needKeys are the keys of needs. Each is the plural of a kind of object.
-var needKeys = []string{"users", "groups", "paths", "programs"}
+var needKeys = []string{"users", "groups", "paths", "programs", "sources"}
 
 func (r reader) readNeeds(n *yaml.Node) {
 	if n.Kind != yaml.MappingNode {

@@ -10,9 +10,26 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// need declares the needs of the type. It leaves out a relative path, so that a type can name a
-// property that may also be a URL or a device such as tmpfs.
+// needsSource is the kind of a need under sources.
+const needsSource = "source"
+
+// need declares the needs of the type. A source is a path that also has to stay.
 func (r *resource) need(b *model.Body) {
+	r.Needs = slices.Clone(r.Needs)
+	for i, o := range r.Needs {
+		if o.Kind == needsSource {
+			r.Needs[i].Kind = model.ObjectPath
+		}
+		if o.Kind == needsSource && path.IsAbs(o.Name) && !r.Absent {
+			b.Footprint.Sources = append(b.Footprint.Sources, path.Clean(o.Name))
+		}
+	}
+	r.addFootprint(b)
+}
+
+// addFootprint leaves out a relative path, so that a type can name a property that may also be
+// a URL or a device such as tmpfs.
+func (r *resource) addFootprint(b *model.Body) {
 	for _, o := range r.Needs {
 		switch isPath := o.Kind == model.ObjectPath || o.Kind == model.ObjectProgram && strings.Contains(o.Name, "/"); {
 		case isPath && !path.IsAbs(o.Name):

@@ -97,6 +97,19 @@ check_boot() {
   fi
 }
 
+# check_dependents: looks for an entry whose source would go with this file system, such as a bind mount.
+check_dependents() {
+  [ "$state:$in_fstab" = mounted:true ] && [ "$entries" != 0 ] || return 0
+  awk -f "$here/table.awk" -f "$here/dependents.awk" /etc/fstab | while IFS='' read -r other && IFS='' read -r needed; do
+    ! printf '%s\n' "${SETTLE_AHEAD-}" | grep -qxF -- "$other" || continue
+    # The directory under the mount may have the source too.
+    # shellcheck disable=SC2016 # the arguments of that shell
+    unshare --mount sh -c 'umount -l "$0" && [ ! -e "$1" ]' "$point" "$needed" 2>/dev/null || continue
+    if [ "$edition" -ge 3 ]; then verdict=refuse; else verdict=note; fi
+    printf '@%s=the next boot would stop in emergency mode, because /etc/fstab mounts %s at %s: remove or change that mount first\n' "$verdict" "$needed" "$other"
+  done
+}
+
 # check_layers: looks for a device below the source that was set up by hand, or needs the network.
 check_layers() {
   lsblk -s -n -r -o NAME,TYPE,TRAN "$device" 2>/dev/null | while IFS=' ' read -r name kind transport; do

@@ -91,6 +91,15 @@
       do: mkdir /srv/hand/www; settle apply --prune
       stable: true
       verify: grep ' /srv/hand ' /etc/fstab && ! grep ' /srv/hand/cache' /etc/fstab
+    - do: | # the source of a bind mount stays
+        echo '{edition: 3, resources: [mount: [/srv/hand: {ensure: absent}]]}' >other.yaml
+        settle apply --no-state other.yaml >output 2>&1 && exit 1
+        tr -s ' \n' ' ' <output | grep 'because /etc/fstab mounts /srv/hand/www at /srv/view'
+        echo '{edition: 3, resources: [mount: [/srv/view: {source: /srv/hand/www, options: bind}], file: [/srv/hand/www: {ensure: absent}]]}' >other.yaml
+        settle validate other.yaml >output 2>&1 && exit 1
+        grep 'without which mount#/srv/view fails' output
+        sed -i 's/edition: 3/edition: 2/' other.yaml; settle validate --strict other.yaml 2>&1 | grep '^note: .*without which'
+      stable: true
   pruned: "! findmnt /srv/once && ! grep -e /srv/hand -e /srv/view /etc/fstab"
 
 - name: a file in the place of a mount

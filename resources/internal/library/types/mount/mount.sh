@@ -167,6 +167,8 @@ get_absent() {
   exists || { echo ensure=absent && return; }
   echo ensure=present
   [ "$target:$SETTLE_PROP_mounted" != /:true ] || echo '@refuse=the root file system cannot be unmounted'
+  printf '@leaves=%s\n' "$point"
+  check_dependents
   if [ -z "$source" ]; then
     return
   elif [ "$in_fstab" = false ]; then
@@ -189,6 +191,7 @@ get() {
   fi
   echo ensure=present
   print_entry
+  [ "$stored_source:$stored_options" = "$source:$options" ] || printf '@leaves=%s\n' "$point"
   if [ "$manages_mount" = true ]; then
     print_live_drift
   elif [ "$unmounted:$state" = true:mounted ]; then

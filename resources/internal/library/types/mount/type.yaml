@@ -23,7 +23,7 @@ owns: ['${var.fstype == "swap" ? "" : var.name}']
 after: ['${(var.source ?? var.name) startsWith "/" ? var.source ?? var.name : ""}']
 needs:
   # A boot fails without them.
-  paths:
+  sources:
     - '${var.fstype == "swap" ? var.name : var.source ?? ""}'
     - '${regexFind(var.options, "(?:^|,)(?:credentials|upperdir)=(/[^,]*)") ?? ""}'
     - '${regexFind(var.options, "(?:^|,)lowerdir=(/[^,:]*)") ?? ""}'
