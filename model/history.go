@@ -21,7 +21,8 @@ type RunRecord struct {
 	ExitCode   *int              `json:"exit_code"` // nil without an end in the journal
 	Summary    Summary           `json:"summary"`
 	Labels     map[string]string `json:"labels,omitempty"` // given with --label
-	Running    bool              `json:"-"`                // it has not ended yet; if false and without an exit code, it was killed
+	Outcome    RunOutcome        `json:"outcome,omitzero"`
+	Running    bool              `json:"-"` // it has not ended yet; if false and without an exit code, it was killed
 }
 
 // DescribeUser names a user, and the admin who has become that user with sudo: "ana as root".
@@ -48,7 +49,7 @@ func History(records []Record, running string) []RunRecord {
 		if record.Kind != RecordRun && record.Kind != RecordDone {
 			continue
 		}
-		run := RunRecord{Run: record.Run, Started: record.Time, DurationMS: record.Took, User: record.User, Admin: record.Admin, Mode: "apply", ExitCode: record.Exit, Labels: record.Labels}
+		run := RunRecord{Run: record.Run, Started: record.Time, DurationMS: record.Took, User: record.User, Admin: record.Admin, Mode: "apply", ExitCode: record.Exit, Labels: record.Labels, Outcome: record.Outcome}
 		if record.Summary != nil {
 			run.Summary = *record.Summary
 		}

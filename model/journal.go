@@ -78,6 +78,7 @@ type Record struct {
 	Synced      int64             `json:"synced,omitempty"`  // number of bytes of the journal that were synced before this record
 	Keep        int               `json:"keep,omitempty"`    // number of runs of each sort that the history keeps; 0 is DefaultKeep
 	Planned     bool              `json:"planned,omitempty"` // the run has applied a saved plan
+	Outcome     RunOutcome        `json:"outcome,omitzero"`
 }
 
 // ByHand takes the place of the publisher in a refresh that a user has asked for.

@@ -41,7 +41,7 @@ func (j *Journal) Finish(report *model.Report, keep int) error {
 	past := j.historyRecord(report)
 	record := j.self.runRecord()
 	record.Kind, record.Took, record.Exit, record.Summary, record.Keep = model.RecordDone, past.DurationMS, past.ExitCode, &past.Summary, keep
-	record.Planned = j.planned
+	record.Planned, record.Outcome = j.planned, report.Outcome()
 	if n := len(j.pending) - 1; n >= 0 && j.pending[n].Run == j.self.Run {
 		j.pending = j.pending[:n] // the done record contains the same
 	}

@@ -75,6 +75,7 @@ func goldenReports() map[string][]model.Report {
 		"refused": {refusedReport()},
 		"several": {empty, invalidReport(), refusedReport()},
 		"hostile": {hostileReport()},
+		"undone":  undoReports(),
 	}
 }
 

@@ -36,6 +36,11 @@ func Annotations(reports []model.Report, place func(file string) string) []byte 
 				each = append(each, annotation("error", place, o.Pos, failureMessage(o)))
 			}
 		}
+		for n := range r.Checks {
+			if c := &r.Checks[n]; c.Status == model.CheckFailed {
+				each = append(each, annotation("error", place, c.Pos, c.ID+" "+joinReason("failed", checkReason(c))))
+			}
+		}
 		run, _ := splitWarnings(r)
 		for _, w := range run {
 			message := w
@@ -69,14 +74,14 @@ func failureMessage(o *model.ResourceReport) string {
 	return message
 }
 
-// failureSummary returns what failed in a report, in a line; "" when nothing did.
+// failureSummary returns what failed in a report, and what was undone; "" when nothing did.
 func failureSummary(r *model.Report) string {
 	n := r.Summary.Count[model.Failed] + r.Summary.Count[model.Interrupted]
 	switch {
 	case r.Error != "":
 		return r.Error
-	case n > 0:
-		return r.Manifest + ": " + summaryLine(r)
+	case n > 0, describeAlarm(r) != "":
+		return joinLines(append([]string{r.Manifest + ": " + summaryLine(r)}, undoLines(r)...))
 	}
 	return ""
 }

@@ -22,11 +22,28 @@ func History(runs []model.RunRecord, columns int) []byte {
 		p := &runs[i]
 		row := []string{p.Run, p.Started.UTC().Format(time.DateTime), model.DescribeUser(p.User, p.Admin), endOfRun(p)}
 		if p.ExitCode != nil {
-			row = append(row, applySummary(&model.Report{Summary: p.Summary, DurationMS: p.DurationMS}))
+			row = append(row, applySummary(&model.Report{Summary: p.Summary, DurationMS: p.DurationMS})+outcomeText(p.Outcome))
 		}
 		rows = append(rows, row)
 	}
 	return wrapLines(AlignColumns(rows), columns)
+}
+
+// outcomeText returns the end of the summary of a run in the history.
+func outcomeText(o model.RunOutcome) (text string) {
+	if o.FailedChecks > 0 {
+		text += ", " + model.CountNoun(o.FailedChecks, "check") + " failed"
+	}
+	if o.IsUndone {
+		text += ", automatic undo"
+	}
+	if o.UndoOf != "" {
+		text += ", undo of " + o.UndoOf
+	}
+	if o.Held > 0 {
+		text += ", " + countHeld(o.Held)
+	}
+	return text
 }
 
 // endOfRun returns in words how a run of the history ended.

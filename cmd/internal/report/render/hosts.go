@@ -59,7 +59,7 @@ func HostReports(runs []HostRun, format string) []model.Report {
 func HostsText(runs []HostRun, o Options) []byte {
 	t := hostsText{textReport: textReport{Options: o}}
 	for i := range runs {
-		if r := runs[i]; !o.Quiet || r.ExitCode != 0 && r.ExitCode != 2 {
+		if r := runs[i]; !o.Quiet || !isQuiet(&r.Report) {
 			r.State.Dir = ""
 			t.runs = append(t.runs, r)
 		}
@@ -68,6 +68,7 @@ func HostsText(runs []HostRun, o Options) []byte {
 	t.changes()
 	t.texts(t.listWarnings, false)
 	t.texts(t.listFailures, true)
+	t.texts(t.listUndo, false)
 	t.summaries()
 	return t.b.Bytes()
 }
@@ -142,7 +143,16 @@ func (t *hostsText) listChanges(r *HostRun) []row {
 			rows = append(rows, resourceRow(&r.Report, &o, t.Options))
 		}
 	}
-	return rows
+	return append(rows, checkRows(&r.Report, t.Verbose)...)
+}
+
+func (t *hostsText) listUndo(r *HostRun) []string {
+	block := textReport{Options: t.Options}
+	block.undo(&r.Report)
+	if block.b.Len() == 0 {
+		return nil
+	}
+	return []string{block.b.String()}
 }
 
 // texts writes what list returns for the hosts. Of many failures, only the first keep their details.

@@ -33,8 +33,9 @@ func (d *document) report(r *model.Report, indent string) {
 	head := *r
 	head.Resources = nil
 	d.value(withoutNulls(head), indent)
-	const empty = "[]" // the list of resources, which comes last
-	at := bytes.LastIndex(d.b.Bytes(), []byte(empty))
+	const empty = "[]"
+	key := "\n" + indent + `  "resources": ` // a deeper key has more blanks, and a string has no line end
+	at := bytes.LastIndex(d.b.Bytes(), []byte(key+empty)) + len(key)
 	rest := string(d.b.Bytes()[at+len(empty):])
 	d.b.Truncate(at)
 	d.list(len(r.Resources), indent+"  ", func(i int, indent string) { d.value(resourceWithoutNulls(r.Resources[i]), indent) })
@@ -84,12 +85,20 @@ func encode(b *bytes.Buffer, value any, indent string) {
 func withoutNulls(r model.Report) model.Report {
 	r.Problems = orEmpty(r.Problems)
 	r.Warnings = orEmpty(r.Warnings)
-	resources := make([]model.ResourceReport, len(r.Resources))
-	for i, o := range r.Resources {
+	r.Resources = resourcesWithoutNulls(r.Resources)
+	if r.Undo != nil {
+		r.Undo = new(*r.Undo)
+		r.Undo.Resources = resourcesWithoutNulls(r.Undo.Resources)
+	}
+	return r
+}
+
+func resourcesWithoutNulls(all []model.ResourceReport) []model.ResourceReport {
+	resources := make([]model.ResourceReport, len(all))
+	for i, o := range all {
 		resources[i] = resourceWithoutNulls(o)
 	}
-	r.Resources = resources
-	return r
+	return resources
 }
 
 func resourceWithoutNulls(o model.ResourceReport) model.ResourceReport {

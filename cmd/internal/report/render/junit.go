@@ -116,6 +116,10 @@ func newSuite(r *model.Report, used map[string]int) junitSuite {
 		c.Classname, c.Name = s.Name, uniqueName(c.Name, caseNames)
 		s.add(c)
 	}
+	for _, c := range checkCases(r) {
+		c.Classname, c.Name = s.Name, uniqueName(c.Name, caseNames)
+		s.add(c)
+	}
 	if len(s.Cases) == 0 { // some readers take a suite without a case for missing results
 		s.add(junitCase{Classname: s.Name, Name: "manifest", Time: seconds(0), File: escape.Text(r.Manifest)})
 	}

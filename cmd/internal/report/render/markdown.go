@@ -65,6 +65,8 @@ func (m *markdownReport) report(r *model.Report) {
 		m.block("- "+code(p.String())+"\n", 0)
 	}
 	half := m.left / 2 // reserved for the tables: failures and diffs must not use all the room
+	m.table("", markdownRows(checkRows(r, false)))
+	m.undo(r, half)
 	for _, o := range listUnresolved(r) {
 		m.block(failureDetailsBlock(r, o), half)
 	}
@@ -105,6 +107,8 @@ func (m *markdownReport) tables(r *model.Report, listed []bool) {
 	} else {
 		m.table(model.CountNoun(len(rows), "resource"), rows)
 	}
+	steps := markdownRows(undoRows(r, Options{}))
+	m.table(model.CountNoun(len(steps), "step")+" of the undo", steps)
 	m.table(fmt.Sprintf("%d unchanged", len(unchanged)), unchanged)
 }
 
@@ -146,9 +150,9 @@ func headlineText(r *model.Report) string {
 	case len(r.Problems) > 0:
 		counts = ": " + model.CountNoun(len(r.Problems), "problem")
 	case len(r.Resources) > 0 && r.Mode == "plan":
-		counts = ": " + planCounts(r)
+		counts = ": " + planCounts(r) + checkCounts(r)
 	case len(r.Resources) > 0:
-		counts = ": " + applyCounts(r)
+		counts = ": " + applyCounts(r) + checkCounts(r)
 	case r.Error == "":
 		counts = ": " + summaryLine(r)
 	}

@@ -50,6 +50,7 @@ func Metrics(reports []model.Report, o Options) []byte {
 		{Name: lastSuccess, Type: "gauge", Help: "When the last run with exit code 0 or 2 ended, in seconds since 1970; 0 if none did."},
 	}
 	seen := map[string]bool{}
+	var checks checkFamilies
 	for i := range reports {
 		r := &reports[i]
 		labels := Labels(r)
@@ -61,6 +62,7 @@ func Metrics(reports []model.Report, o Options) []byte {
 			continue
 		}
 		seen[key] = true
+		checks.add(r, labels)
 		ended := float64(r.Started.Add(time.Duration(r.DurationMS)*time.Millisecond).UnixMilli()) / 1000
 		success := ended
 		if r.ExitCode != 0 && r.ExitCode != 2 {
@@ -71,7 +73,7 @@ func Metrics(reports []model.Report, o Options) []byte {
 			families[n+1].Samples = append(families[n+1].Samples, Sample{Labels: labels, Value: value})
 		}
 	}
-	return exposeFamilies(append(families, o.Families...))
+	return exposeFamilies(slices.Concat(families, checks.list(), o.Families))
 }
 
 // statusSamples counts the resources of each status of the report's mode. Zero is

@@ -103,7 +103,7 @@ func TestMetricsHaveTheSameHelpInEveryFile(t *testing.T) {
 	}
 	want := comments(Metrics([]settle.Report{applyReport()}, Options{}))
 	for name, reports := range goldenReports() {
-		if got := comments(Metrics(reports, Options{})); got != want {
+		if got := comments(Metrics(reports, Options{})); !strings.HasPrefix(got, want) { // those of checks and undo may follow
 			t.Errorf("%s:\n%s\nwant\n%s", name, got, want)
 		}
 	}

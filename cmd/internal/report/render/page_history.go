@@ -96,7 +96,7 @@ func newIndexRow(r *model.RunRecord) indexRow {
 	}
 	return indexRow{
 		style: statusStyle(status), Run: r.Run, Started: r.Started.UTC().Format(time.DateTime), Took: Duration(r.DurationMS),
-		User: escape.Text(model.DescribeUser(r.User, r.Admin)), End: endOfRun(r), Changed: n[model.Changed], Failed: n[model.Failed], Total: r.Summary.Total,
+		User: escape.Text(model.DescribeUser(r.User, r.Admin)), End: endOfRun(r) + escape.Text(outcomeText(r.Outcome)), Changed: n[model.Changed], Failed: n[model.Failed], Total: r.Summary.Total,
 	}
 }
 

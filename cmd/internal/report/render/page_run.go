@@ -25,6 +25,7 @@ type pageRun struct {
 	Facts                []fact
 	Tiles                []tile
 	Problems, Warnings   []string
+	Cards                []pageCard
 	Failures             []pageFailure
 	MoreFailures         string // how many are not in Failures, "" for none
 	Graph, Timeline      template.HTML
@@ -77,7 +78,7 @@ func newPageRun(r *model.Report, edges []Edge, n int) pageRun {
 	if checks > 0 {
 		p.Checks = fmt.Sprintf("%d to check", checks)
 	}
-	p.Facts = listFacts(r)
+	p.Facts, p.Cards = listFacts(r), listCards(r)
 	for _, problem := range r.Problems {
 		p.Problems = append(p.Problems, ProblemLine(problem))
 	}
@@ -136,6 +137,8 @@ func verdict(r *model.Report) (words, tone string) {
 	switch {
 	case len(r.Problems) > 0:
 		return model.CountNoun(len(r.Problems), "problem"), "bad"
+	case describeAlarm(r) != "" && (n[model.Failed] == 0 || isAutomatic(r.Undo)):
+		return describeAlarm(r), "bad"
 	case n[model.Failed] > 0:
 		return fmt.Sprintf("%d failed", n[model.Failed]), "bad"
 	case r.Error != "":

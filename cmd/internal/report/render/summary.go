@@ -19,9 +19,9 @@ func summaryLine(r *model.Report) string {
 	case r.Mode == "validate":
 		return "valid: " + model.CountNoun(r.Summary.Total, "resource")
 	case r.Summary.Total == 0:
-		return "no resources" + owedText(r)
+		return "no resources" + owedText(r) + checkCounts(r)
 	case r.Mode == "plan":
-		return planCounts(r) + owedText(r)
+		return planCounts(r) + owedText(r) + checkCounts(r)
 	}
 	return applySummary(r)
 }
@@ -74,7 +74,7 @@ func kindOf(o *model.ResourceReport) string {
 func outcomeColor(r *model.Report) string {
 	n := &r.Summary.Count
 	switch {
-	case r.Error != "" || len(r.Problems) > 0 || n[model.Failed]+n[model.Interrupted]+n[model.NotReached] > 0:
+	case r.Error != "" || len(r.Problems) > 0 || n[model.Failed]+n[model.Interrupted]+n[model.NotReached] > 0, describeAlarm(r) != "":
 		return red
 	case r.Pending()+n[model.Deferred]+n[model.Skipped]+r.Summary.Owed+r.Summary.Ignored > 0:
 		return yellow
@@ -83,7 +83,7 @@ func outcomeColor(r *model.Report) string {
 }
 
 func applySummary(r *model.Report) string {
-	return applyCounts(r) + " in " + Duration(r.DurationMS) + owedText(r)
+	return applyCounts(r) + " in " + Duration(r.DurationMS) + owedText(r) + checkCounts(r)
 }
 
 // applyCounts counts the resources of an apply by status.

@@ -31,7 +31,7 @@ type textReport struct {
 }
 
 func (t *textReport) report(r *model.Report) {
-	if t.Quiet && (r.ExitCode == 0 || r.ExitCode == 2) {
+	if t.Quiet && isQuiet(r) {
 		return
 	}
 	valid := len(r.Problems) == 0
@@ -68,7 +68,7 @@ func (t *textReport) runWarnings(r *model.Report) {
 
 // results writes the rows that are not written yet, the failures and the summary.
 func (t *textReport) results(r *model.Report) {
-	rows := tableRows(r, t.Options, t.listed)
+	rows := append(tableRows(r, t.Options, t.listed), checkRows(r, t.Verbose)...)
 	diffs := cutDiffs(rows, t.Options)
 	t.rows(rows)
 	if diffs > 0 {
@@ -77,6 +77,7 @@ func (t *textReport) results(r *model.Report) {
 	_, others := splitWarnings(r)
 	t.warnings(r, others)
 	t.failures(r)
+	t.undo(r)
 	summary := summaryLine(r)
 	if t.Verbose && r.Mode == "plan" && len(r.Resources) > 0 {
 		t.legend()

@@ -1,0 +1,160 @@
+package render
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/model"
+)
+
+// checkRows returns the rows of the checks that have failed, and with isVerbose those of all.
+func checkRows(r *model.Report, isVerbose bool) (rows []row) {
+	for i := range r.Checks {
+		c := &r.Checks[i]
+		if c.Status != model.CheckFailed && !isVerbose {
+			continue
+		}
+		s := styleOfCheck(c.Status)
+		rows = append(rows, row{symbol: s.Marker, color: symbolColors[s.Marker], id: escape.Text(c.ID), status: s.Word, note: escape.Text(checkReason(c))})
+	}
+	return rows
+}
+
+func styleOfCheck(s model.CheckStatus) style {
+	switch s {
+	case model.CheckPassed:
+		return style{Marker: stableSymbol, Word: "passed"}
+	case model.CheckFailed:
+		return style{Marker: failedSymbol, Word: "failed"}
+	}
+	return style{Marker: skippedSymbol, Word: "not asked"}
+}
+
+// checkReason returns how a check has changed with the run, and why it fails. It is not escaped.
+func checkReason(c *model.CheckReport) string {
+	before := ""
+	switch {
+	case c.Before == model.CheckPassed && c.Status == model.CheckFailed:
+		before = "passed before this run"
+	case c.Before == model.CheckFailed && c.Status == model.CheckFailed:
+		before = "failed before this run too"
+	case c.Before == model.CheckFailed:
+		before = "failed before this run"
+	}
+	if before == "" || c.Reason == "" {
+		return before + c.Reason
+	}
+	return before + phraseEnd + c.Reason
+}
+
+var checkStatuses = []model.CheckStatus{model.CheckFailed, model.CheckUnasked, model.CheckPassed}
+
+func countChecks(r *model.Report, s model.CheckStatus) (n int) {
+	for i := range r.Checks {
+		if r.Checks[i].Status == s {
+			n++
+		}
+	}
+	return n
+}
+
+// checkCounts returns the end of a summary: the counts of the checks, and what an undo has done or holds.
+func checkCounts(r *model.Report) (text string) {
+	for _, s := range checkStatuses {
+		if n := countChecks(r, s); n > 0 {
+			text += ", " + model.CountNoun(n, "check") + " " + styleOfCheck(s).Word
+		}
+	}
+	if isAutomatic(r.Undo) {
+		text += ", " + undoVerb(r)
+	}
+	if r.Held != nil {
+		text += ", " + countHeld(len(r.Held.Resources))
+	}
+	return text
+}
+
+// describeAlarm says in a few words how the checks or an undo have failed a run, "" when they have not.
+func describeAlarm(r *model.Report) string {
+	switch {
+	case isAutomatic(r.Undo):
+		return undoVerb(r)
+	case r.CountFailedChecks() > 0:
+		return model.CountNoun(r.CountFailedChecks(), "check") + " failed"
+	case r.Held != nil:
+		return countHeld(len(r.Held.Resources))
+	}
+	return ""
+}
+
+// isQuiet reports whether --quiet leaves a report out.
+func isQuiet(r *model.Report) bool {
+	return (r.ExitCode == 0 || r.ExitCode == 2) && r.Undo == nil && describeAlarm(r) == ""
+}
+
+// checkCases returns a case for each check, and one for an undo and for what it holds.
+func checkCases(r *model.Report) (cases []junitCase) {
+	for i := range r.Checks {
+		c := &r.Checks[i]
+		one := junitCase{Name: escape.Text(c.ID), Time: seconds(c.DurationMS), File: escape.Text(c.File), Line: c.Line}
+		if c.Status == model.CheckFailed {
+			one.Failure = &junitResult{Type: "check", Message: escape.Text(checkReason(c))}
+		} else if c.Status != model.CheckPassed {
+			one.Skipped = &junitResult{Message: joinReason("not asked", escape.Text(c.Reason))}
+		}
+		cases = append(cases, one)
+	}
+	if lines := describeUndo(r); len(lines) > 0 {
+		one := junitCase{Name: "undo", Time: seconds(0), File: escape.Text(r.Manifest), Output: &junitText{joinLines(lines)}}
+		if isAutomatic(r.Undo) || r.Held != nil {
+			one.Failure = &junitResult{Type: "undo", Message: undoLines(r)[0]}
+		}
+		cases = append(cases, one)
+	}
+	return cases
+}
+
+// checkFamilies are the metrics of checks and undo. A file has them only with a sample.
+type checkFamilies struct{ checks, passed, undone, held []Sample }
+
+func (f *checkFamilies) add(r *model.Report, labels []Label) {
+	if len(r.Checks) == 0 && r.Undo == nil && r.Held == nil {
+		return
+	}
+	with := func(name, value string) []Label { return append(slices.Clip(labels), Label{name, value}) }
+	number := map[bool]float64{true: 1}
+	for _, s := range checkStatuses {
+		f.checks = append(f.checks, Sample{Labels: with("status", string(s)), Value: float64(countChecks(r, s))})
+	}
+	for i := range r.Checks {
+		if c := &r.Checks[i]; c.Status != model.CheckUnasked {
+			f.passed = append(f.passed, Sample{Labels: with("check", c.ID), Value: number[c.Status == model.CheckPassed]})
+		}
+	}
+	outcome := r.Outcome()
+	f.undone = append(f.undone, Sample{Labels: labels, Value: number[outcome.IsUndone]})
+	f.held = append(f.held, Sample{Labels: labels, Value: float64(outcome.Held)})
+}
+
+func (f *checkFamilies) list() []Family {
+	return slices.DeleteFunc([]Family{
+		{Name: "settle_checks", Type: "gauge", Help: "Checks of the last run by status.", Samples: f.checks},
+		{Name: "settle_check_passed", Type: "gauge", Help: "Whether a check passed after the last run, before any undo.", Samples: f.passed},
+		{Name: "settle_undone", Type: "gauge", Help: "Whether the last run made the machine worse, and settle began to undo it.", Samples: f.undone},
+		{Name: "settle_held_resources", Type: "gauge", Help: "Resources that the last run skipped, because they would repeat an undone run.", Samples: f.held},
+	}, func(family Family) bool { return len(family.Samples) == 0 })
+}
+
+// pageCard is a titled list of lines on the page.
+type pageCard struct {
+	Title, Tone string
+	Lines       []string
+}
+
+func listCards(r *model.Report) []pageCard {
+	cards := []pageCard{{Title: "Checks", Lines: rowLines(checkRows(r, true))}, {Title: "Undo", Tone: "may", Lines: describeUndo(r)}}
+	if r.CountFailedChecks() > 0 {
+		cards[0].Tone = "bad"
+	}
+	return slices.DeleteFunc(cards, func(c pageCard) bool { return len(c.Lines) == 0 })
+}

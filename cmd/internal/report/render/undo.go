@@ -1,0 +1,198 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/report/columns"
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/model"
+)
+
+// isAutomatic reports whether settle has begun an undo by itself. u may be nil.
+func isAutomatic(u *model.UndoReport) bool { return u != nil && len(u.Worse) > 0 }
+
+func countHeld(n int) string { return fmt.Sprintf("%d held", n) }
+
+// listSteps returns the steps of the undo of a report.
+func listSteps(r *model.Report) []model.ResourceReport {
+	if isAutomatic(r.Undo) {
+		return r.Undo.Resources
+	}
+	return r.Resources
+}
+
+// listUndone returns the ids of the resources that an undo has changed, and whether all of its steps have succeeded.
+func listUndone(r *model.Report) (ids []string, isComplete bool) {
+	steps, seen := listSteps(r), map[string]bool{}
+	isComplete = true
+	for i := range steps {
+		o := &steps[i]
+		if o.Status == model.Changed && !seen[o.ID] {
+			ids, seen[o.ID] = append(ids, o.ID), true
+		}
+		isComplete = isComplete && (o.Status == model.Changed || o.Status == model.Stable)
+	}
+	return ids, isComplete
+}
+
+// undoVerb says how far an undo has come.
+func undoVerb(r *model.Report) string {
+	ids, isComplete := listUndone(r)
+	switch {
+	case isComplete && len(r.Undo.Stayed) == 0:
+		return "undone"
+	case len(ids) == 0:
+		return "not undone"
+	}
+	return "partly undone"
+}
+
+// undoHeading returns the line above the steps of an automatic undo.
+func undoHeading(r *model.Report) string {
+	run := "this run"
+	if r.Undo.Run != r.Run {
+		run = "run " + r.Undo.Run
+	}
+	return escape.Text("undo of " + run + ", which made " + model.ListPaths(r.Undo.Worse) + " fail:")
+}
+
+// undoRows returns the steps of an automatic undo, with their warnings and the last output of a failure.
+func undoRows(r *model.Report, opts Options) (rows []row) {
+	if !isAutomatic(r.Undo) {
+		return nil
+	}
+	for i := range r.Undo.Resources {
+		o := &r.Undo.Resources[i]
+		if o.Status == model.Stable && len(o.Warnings) == 0 && !opts.Verbose {
+			continue
+		}
+		line := resourceRow(r, o, opts)
+		if last := lastOutputLine(o); last != "" && isUnresolved(o) && !strings.Contains(line.note, last) {
+			line.below = append(line.below, "output: "+last)
+		}
+		for _, w := range o.Warnings {
+			line.below = append(line.below, WarningText(model.Problem{Advice: w.Advice, Note: w.Note}, Options{}))
+		}
+		rows = append(rows, line)
+	}
+	return rows
+}
+
+// undoLines returns the result of an undo, what it has left, and what the run has held because of an earlier one.
+func undoLines(r *model.Report) (lines []string) {
+	if u := r.Undo; u != nil {
+		lines = append([]string{undoResult(r)}, listStayed(r)...)
+		if len(u.Secrets) > 0 {
+			verb := map[bool]string{false: "are", true: "would be"}[r.Mode == "plan"]
+			lines = append(lines, "former secrets "+verb+" in force again: "+strings.Join(u.Secrets, ", "))
+		}
+	}
+	if h := r.Held; h != nil {
+		lines = append(lines, "held: "+model.ListPaths(h.Resources)+" would repeat the undone run "+h.Run+"; correct the manifest, or use apply --again")
+	}
+	for i := range lines {
+		lines[i] = escape.Text(lines[i])
+	}
+	return lines
+}
+
+func undoResult(r *model.Report) string {
+	switch {
+	case isAutomatic(r.Undo):
+	case r.Mode == "plan":
+		return "would undo: run " + r.Undo.Run
+	default:
+		return undoVerb(r) + ": run " + r.Undo.Run
+	}
+	ids, _ := listUndone(r)
+	phrases := []string{"undone: " + cmp.Or(model.ListPaths(ids), "nothing")}
+	for i := range r.Checks {
+		c := &r.Checks[i]
+		failed := c.Status == model.CheckFailed
+		switch {
+		case c.AfterUndo == model.CheckPassed && failed:
+			phrases = append(phrases, c.ID+" passes again")
+		case c.AfterUndo == model.CheckFailed && failed:
+			phrases = append(phrases, c.ID+" still fails")
+		case c.AfterUndo == model.CheckFailed:
+			phrases = append(phrases, c.ID+" fails since the undo")
+		case slices.Contains(r.Undo.Worse, c.ID):
+			phrases = append(phrases, c.ID+" was not asked again")
+		}
+	}
+	return strings.Join(phrases, phraseEnd)
+}
+
+// listStayed returns a line for each reason for which changes stay. It names all of them: no other list has them.
+func listStayed(r *model.Report) (lines []string) {
+	var reasons []string
+	byReason := map[string][]model.LeftBehind{}
+	for _, s := range r.Undo.Stayed {
+		if byReason[s.Reason] == nil {
+			reasons = append(reasons, s.Reason)
+		}
+		if s.Object == (model.Object{}) { // the resource as a whole
+			_, s.Object.Name, _ = strings.Cut(s.ID, "#")
+		}
+		byReason[s.Reason] = append(byReason[s.Reason], model.LeftBehind{ID: s.ID, Object: s.Object})
+	}
+	for _, reason := range reasons {
+		lines = append(lines, "stays: "+strings.Join(nameLeftBehind(byReason[reason]), ", ")+": "+reason)
+	}
+	return lines
+}
+
+// describeUndo returns the heading, the steps and the result of an undo as lines without columns.
+func describeUndo(r *model.Report) []string {
+	if !isAutomatic(r.Undo) {
+		return undoLines(r)
+	}
+	return slices.Concat([]string{undoHeading(r)}, rowLines(undoRows(r, Options{})), undoLines(r))
+}
+
+func rowLines(rows []row) (lines []string) {
+	for i := range rows {
+		r := &rows[i]
+		lines = append(lines, r.symbol+" "+r.id+" "+joinReason(r.status, r.note))
+		for _, line := range r.below {
+			lines = append(lines, "    "+line)
+		}
+	}
+	return lines
+}
+
+func joinLines(lines []string) string { return strings.Join(lines, "\n") }
+
+// undo writes the steps of an automatic undo, and the lines of any.
+func (t *textReport) undo(r *model.Report) {
+	if isAutomatic(r.Undo) {
+		if t.b.Len() > 0 && !strings.HasSuffix(t.b.String(), "\n\n") {
+			t.b.WriteByte('\n')
+		}
+		t.line("%s", t.paint(bold+yellow, columns.Wrap(undoHeading(r), 0, 2, t.Columns)))
+		t.rows(undoRows(r, t.Options))
+	}
+	for _, line := range undoLines(r) {
+		t.line("%s", t.paint(yellow, columns.Wrap(line, 0, 2, t.Columns)))
+	}
+}
+
+// undo adds the lines of an undo.
+func (m *markdownReport) undo(r *model.Report, spare int) {
+	if isAutomatic(r.Undo) {
+		m.block(code(undoHeading(r))+"\n\n", 0)
+	}
+	for _, line := range undoLines(r) {
+		m.block(code(line)+"\n\n", spare)
+	}
+}
+
+func markdownRows(rows []row) (lines []string) {
+	for i := range rows {
+		lines = append(lines, markdownRow(rows[i]))
+	}
+	return lines
+}

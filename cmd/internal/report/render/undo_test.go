@@ -1,0 +1,84 @@
+package render
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// undoReports returns an automatic undo, the apply after it, and a plan of settle undo.
+func undoReports() []model.Report {
+	const earlier = "20260101T030405Z-aaaaaa"
+	conf, migrate := outcome("file#/etc/shop.conf", 4, model.Changed, "content differs"), outcome("exec#migrate", 5, model.Changed, "")
+	reload := outcome("exec#reload", 6, model.Failed, "exit 1")
+	reload.Output, reload.Warnings = "no such process\n", model.Problems{{Advice: model.Advice{Message: "the refresh stays owed"}, Note: true}}
+	at := model.Pos{File: "site.yaml", Line: 2, Column: 3}
+	undone := report("apply", 1, []model.ResourceReport{conf, migrate})
+	undone.Checks = []model.CheckReport{
+		{ID: "check:site", Pos: at, Status: model.CheckFailed, Before: model.CheckPassed, AfterUndo: model.CheckPassed, Reason: "exit 22: got []"},
+		{ID: "check:mail", Pos: at, Status: model.CheckFailed, Before: model.CheckFailed, AfterUndo: model.CheckFailed, Reason: "exit 1"},
+		{ID: "check:db", Pos: at, Status: model.CheckPassed, Before: model.CheckPassed, AfterUndo: model.CheckPassed},
+		{ID: "check:late", Pos: at, Status: model.CheckUnasked},
+	}
+	stayed := []model.Stayed{
+		{ID: "exec#migrate", Reason: "it has no undo"},
+		{ID: "package#tools", Object: model.PackageObject("jq"), Reason: "a new package stays"},
+		{ID: "package#curl", Object: model.PackageObject("curl"), Reason: "a new package stays"},
+	}
+	undone.Undo = &model.UndoReport{Run: undone.Run, Worse: []string{"check:site"}, Resources: []model.ResourceReport{conf, reload}, Stayed: stayed, Secrets: []string{conf.ID}}
+	held := report("apply", 1, []model.ResourceReport{outcome(conf.ID, 4, model.Skipped, "held")})
+	held.Manifest, held.Held = "held.yaml", &model.Held{Run: earlier, Resources: []string{conf.ID}}
+	manual := report("plan", 0, []model.ResourceReport{outcome(conf.ID, 4, model.WouldRun, "content differs")})
+	manual.Undo = &model.UndoReport{Run: earlier, Stayed: stayed[:1]}
+	all := []model.Report{undone, held, manual}
+	for i := range all {
+		all[i].Warnings, all[i].Summary.Owed = nil, 0
+	}
+	return all
+}
+
+func TestChecksAndUndoAsText(t *testing.T) {
+	var runs []HostRun
+	var past []model.RunRecord
+	for i, r := range undoReports() {
+		r.Host = "web" + string(rune('1'+i))
+		runs = append(runs, HostRun{Report: r})
+		past = append(past, model.RunRecord{Run: r.Run, Started: r.Started, ExitCode: &r.ExitCode, Summary: r.Summary, Outcome: r.Outcome()})
+	}
+	golden(t, "undone.txt", Text(undoReports(), Options{}))
+	golden(t, "undone-quiet.txt", Text(undoReports(), Options{Quiet: true}))
+	golden(t, "undone-hosts.txt", HostsText(runs, Options{Verbose: true}))
+	golden(t, "undone-history.txt", History(past, 0))
+	golden(t, "undone-github.txt", Annotations(undoReports(), func(file string) string { return file }))
+}
+
+func TestChecksAndUndoSurviveJSON(t *testing.T) {
+	want := undoReports()
+	text := JSON(want, Options{})
+	var got struct{ Runs []model.Report }
+	if err := json.Unmarshal(text, &got); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(want, got.Runs, cmpopts.EquateEmpty()); diff != "" || strings.Contains(string(text), `"tags": null`) {
+		t.Errorf("-want +got:\n%s\n%s", diff, text)
+	}
+}
+
+func TestChecksAndUndoAreEscaped(t *testing.T) {
+	r := hostileReport()
+	r.Checks = []model.CheckReport{{ID: hostile, Pos: model.Pos{File: hostile}, Status: model.CheckFailed, AfterUndo: model.CheckFailed, Reason: hostile}, {Status: hostile}}
+	r.Undo = &model.UndoReport{Run: hostile + "x", Worse: []string{hostile}, Resources: r.Resources, Stayed: []model.Stayed{{ID: hostile, Reason: hostile}}, Secrets: []string{hostile}}
+	r.Held = &model.Held{Run: hostile, Resources: []string{hostile}}
+	for _, format := range Formats {
+		if out := string(format.Render([]model.Report{r}, Options{})); strings.ContainsAny(out, "\x00\x1b\r") {
+			t.Errorf("%s lets a control character through", format.Name)
+		}
+	}
+	wellFormed(t, JUnit([]model.Report{r}, Options{}))
+	parseMetrics(t, Metrics([]model.Report{r}, Options{}))
+}
