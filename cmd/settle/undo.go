@@ -82,7 +82,7 @@ func (c *undoCommand) walk(a *app, mode string, q run.UndoRequest) []exit.Ending
 	j := &run.Request{Mode: mode, StateDir: c.StateDir, LockTimeout: time.Duration(c.LockTimeout), Grace: grace}
 	l := &run.Loaded{Report: newReport(mode, c.Identity), Manifest: &model.Manifest{Identity: c.Identity}}
 	if c.Identity == "" {
-		l = a.loadAlone(c.Manifest, run.LoadOptions{Mode: mode, Named: true}, valueFlags{})
+		l = a.loadAlone(c.Manifest, run.LoadOptions{Mode: mode, Named: true, MayBeBroken: true}, valueFlags{})
 	}
 	ctx, stop := a.signals.Watch(context.Background(), grace)
 	defer stop()

@@ -29,6 +29,9 @@ func (w *walk) skip(n, cause int) {
 	o.Status = model.Skipped
 	o.RootCause = cmp.Or(w.results[root].RootCause, w.results[root].ID) // a removal that waits has one
 	o.Reason = w.results[root].ID + " " + describeEnd(w.results[root].Status)
+	if w.results[root].Status == model.Skipped && w.results[root].RootCause == "" { // its change was undone
+		o.Reason = w.results[root].ID + " is skipped"
+	}
 	w.end(n, o)
 }
 

@@ -54,7 +54,7 @@ func (s *supervisor) Hold(r *model.Resource) string {
 	case isHeld && !slices.Contains(s.held, id):
 		s.held = append(s.held, id)
 	case !isHeld && r.Removal && len(s.hold.Changes) > 0:
-		return "its removal waits, because run " + s.hold.Run + " was undone"
+		return "nothing is removed while an undone change is skipped"
 	case !isHeld:
 		return ""
 	}

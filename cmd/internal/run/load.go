@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"os"
+	"regexp"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -48,17 +49,18 @@ type Loaded struct {
 
 // LoadOptions say how to load a manifest.
 type LoadOptions struct {
-	Version  string // of settle
-	Mode     string
-	Strict   bool
-	refresh  []string // the resources of --refresh
-	World    resources.World
-	types    []model.Type             // set by read
-	folders  manifests.Folders        // the same
-	Named    bool                     // load only its name: it may have problems, and missing includes
-	readings map[string]model.Reading // of declared facts, from an earlier load
-	guards   *facts.Guards            // set by Load
-	Values                            // for its expressions
+	Version     string // of settle
+	Mode        string
+	Strict      bool
+	refresh     []string // the resources of --refresh
+	World       resources.World
+	types       []model.Type             // set by read
+	folders     manifests.Folders        // the same
+	Named       bool                     // load only its name: it may have problems, and missing includes
+	MayBeBroken bool                     // with Named: the line with the name is enough
+	readings    map[string]model.Reading // of declared facts, from an earlier load
+	guards      *facts.Guards            // set by Load
+	Values                               // for its expressions
 
 	Stdin io.Reader
 	Guest Guest // nil unless the command runs here for an operator on another machine
@@ -195,10 +197,16 @@ func (o *LoadOptions) newAbandoned(ctx context.Context, path string, err error) 
 	return l
 }
 
+var nameLine = regexp.MustCompile(`(?m)^name:.*$`)
+
 // read loads the manifest, or only its name.
 func (o *LoadOptions) read(src manifests.Source) manifests.Result {
 	if o.Named {
 		m, problems := manifests.Identify(src)
+		if m == nil && o.MayBeBroken {
+			src.Bytes = nameLine.Find(src.Bytes)
+			m, problems = manifests.Identify(src)
+		}
 		return manifests.Result{Manifest: m, Problems: problems}
 	}
 	if len(src.Bytes) > largeManifest && os.Getenv("GOGC") == "" {

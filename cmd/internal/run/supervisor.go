@@ -17,11 +17,12 @@ import (
 // supervisor is the part of a run that records its changes, judges them, and takes them back. It is a walk.Supervisor.
 type supervisor struct {
 	*run
-	mode     model.UndoMode
-	store    journal.Store
-	recorder *undo.Recorder // nil for a plan, and with undo: never
-	judge    *verdict.Judge
-	login    loginState
+	mode      model.UndoMode
+	store     journal.Store
+	recorder  *undo.Recorder // nil for a plan, and with undo: never
+	judge     *verdict.Judge
+	login     loginState
+	withFacts *model.Manifest // see readFactsOfChecks
 	holding
 }
 
@@ -41,7 +42,7 @@ func (r *run) supervise(ctx context.Context) error {
 	s := &supervisor{run: r, mode: cmp.Or(r.Undo, l.Whole.Undo, model.UndoNever), store: journal.Store{Dir: l.Report.State.Dir, Identity: l.Whole.Identity}}
 	r.supervisor = s
 	opts := verdict.Options{
-		Current: func() (*model.Manifest, []model.Type) { return l.Whole, l.types }, SkipChecks: r.SkipGuards, IsPlan: r.Mode == "plan",
+		Current: func() (*model.Manifest, []model.Type) { return cmp.Or(s.withFacts, l.Whole), l.types }, SkipChecks: r.SkipGuards, IsPlan: r.Mode == "plan",
 		MayUndo: s.mayUndo, HasLogin: func() bool { return s.login.isProven }, Inform: r.show.Inform,
 	}
 	var err error

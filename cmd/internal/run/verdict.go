@@ -12,6 +12,7 @@ import (
 
 // conclude asks the checks after the last change, and undoes the run if it has made the machine worse.
 func (s *supervisor) conclude(ctx context.Context) error {
+	s.readFactsOfChecks(ctx)
 	answers := s.addFailedRefreshes(s.judge.Ask(ctx))
 	if lost := s.confirmLogin(ctx); lost != nil {
 		login := model.Check{ID: model.CheckLogin, Undoes: true}
@@ -36,6 +37,33 @@ func (s *supervisor) conclude(ctx context.Context) error {
 	err = errors.Join(err, s.recorder.Seal(ctx, undo.VerdictNone, false), s.undoByItself(ctx, s.recorder.Record(), *order))
 	s.reportAfterUndo(ctx)
 	return err
+}
+
+// readFactsOfChecks reads the facts that only checks wait for. No pass has had a reason to.
+func (s *supervisor) readFactsOfChecks(ctx context.Context) {
+	waits := func(c model.Check) bool { return c.Spec == nil }
+	if s.Mode == "plan" || !s.Selection.SelectsAll() || !slices.ContainsFunc(s.l.Whole.Checks, waits) {
+		return
+	}
+	done, next := map[string]model.Result{}, *s.l
+	for _, o := range s.results[:len(s.l.Manifest.Resources)] {
+		done[o.ID] = o
+	}
+	for ctx.Err() == nil {
+		var ids []string
+		for _, fact := range next.facts.Unread {
+			ids = append(ids, fact.ID)
+		}
+		if !next.facts.Read(ctx, ids, done) {
+			return
+		}
+		next.decode(ctx)
+		if next.Refused != nil {
+			return
+		}
+		s.withFacts, s.l.Redactor = next.Whole, next.Redactor
+		s.judge.Expire()
+	}
 }
 
 // addFailedRefreshes lets a service fail whose refresh has failed or was refused, although it still runs.

@@ -28,6 +28,7 @@ settle refuses to lock out the user who runs it through sudo: to remove or lock 
 		Decode:     func(b *model.Body) model.Spec { return decode(env, db, b) },
 		Remove:     func(left model.Leftover) model.Spec { return remove(env, db, left) },
 		ReadSigns:  db.ReadSigns,
+		LocksOut:   true,
 	}
 }
 

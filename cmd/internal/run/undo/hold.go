@@ -3,6 +3,7 @@ package undo
 import (
 	"encoding/json"
 	"maps"
+	"path/filepath"
 	"slices"
 
 	"github.com/settle-cm/settle/model"
@@ -10,8 +11,9 @@ import (
 
 // Hold is what was undone. While each of its resources would make the same change, an apply skips them all, and removes nothing.
 type Hold struct {
-	Run  string `json:"run"`
-	Hash string `json:"hash"` // of the manifest of that run
+	Run    string `json:"run"`
+	Record string `json:"record"` // its name, by which records are ordered
+	Hash   string `json:"hash"`   // of the manifest of that run
 	// Changes has the sums of the changes of declared resources, by id. With "" the machine is no longer as that
 	// run found it. The next run then takes the sum, if it has the same manifest.
 	Changes  map[string]string `json:"changes,omitempty"`
@@ -20,7 +22,7 @@ type Hold struct {
 
 func (u *Undo) newHold(back map[int]bool) *Hold {
 	c := u.choice
-	h := &Hold{Run: c.Run(), Hash: c.hash, Changes: map[string]string{}, Removals: map[string]bool{}}
+	h := &Hold{Run: c.Run(), Record: filepath.Base(c.dir), Hash: c.hash, Changes: map[string]string{}, Removals: map[string]bool{}}
 	for _, s := range c.listSteps() {
 		returned, stay := c.countBack(s, back)
 		_, isRepeated := h.Changes[s.ID]
@@ -60,17 +62,14 @@ func (h *Hold) Add(further *Hold) *Hold {
 	if h == nil {
 		return further
 	}
-	if further.Run > h.Run {
-		h.Run, h.Hash = further.Run, further.Hash
+	if h.Record > further.Record {
+		further.Run, further.Record, further.Hash = h.Run, h.Record, h.Hash
 	}
-	for id := range h.Changes {
-		further.Changes[id] = ""
-	}
-	for id := range further.Changes {
+	for _, id := range slices.Concat(h.ListChanged(), further.ListChanged()) {
 		further.Changes[id] = ""
 	}
 	maps.Copy(further.Removals, h.Removals)
-	return &Hold{Run: h.Run, Hash: h.Hash, Changes: further.Changes, Removals: further.Removals}
+	return further
 }
 
 // ListChanged returns the ids of the declared resources.
@@ -83,8 +82,13 @@ func (h *Hold) IsLifted(whole, m *model.Manifest, planned []model.Result, isComp
 	for i := range whole.Resources {
 		r := &whole.Resources[i]
 		declared[r.ID()] = r.Off == ""
-		if r.Off == "" && h.Removals[r.ID()] {
+		if r.Off == "" && h.Removals[r.ID()] && whole.Hash != h.Hash {
 			return true
+		}
+	}
+	for id, sum := range h.Changes {
+		if sum == "" && isComplete && !declared[id] && whole.Hash == h.Hash { // only an older run had it
+			delete(h.Changes, id)
 		}
 	}
 	if isComplete && slices.ContainsFunc(h.ListChanged(), func(id string) bool { return !declared[id] }) {

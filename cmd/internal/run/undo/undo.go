@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
@@ -107,10 +108,16 @@ func (u *Undo) Walk(ctx context.Context, run string, opts engine.Options) ([]mod
 // reword returns the result of a step as a report has it.
 func (u *Undo) reword(n int, o model.Result) model.Result {
 	o.Ignored = false
-	if it := u.choice.items[u.nodes[n].item]; o.Keep != "" {
+	it, isDue := u.choice.items[u.nodes[n].item], o.Pending || o.Status == model.Changed
+	switch {
+	case o.Keep != "":
 		o.Reason = "kept: " + o.Keep
-	} else if it.Kind == model.ObjectPath && it.ID != u.Manifest.Resources[n].Type+"#"+it.Name {
-		o.Reason = it.Name + ": " + o.Reason
+	case isDue && it.Former.IsAbsent && it.Kind != model.ObjectUnit:
+		o.Reason = "the run created it"
+	}
+	isPlain := slices.Contains([]string{model.ObjectPath, model.ObjectUser, model.ObjectGroup}, it.Kind)
+	if ref := u.Manifest.Resources[n].Ref; isPlain && (ref.Name != it.Name || it.Kind != model.ObjectPath && ref.Type != it.Kind) {
+		o.Reason = strings.TrimSuffix(it.Object.String()+": "+o.Reason, ": ")
 	}
 	return o
 }

@@ -180,6 +180,9 @@ func (j *Judge) askWorse(ctx context.Context) {
 	}
 }
 
+// Expire says that the checks have changed since the last answers.
+func (j *Judge) Expire() { j.isFresh = false }
+
 // AskAgain returns new answers, after an undo.
 func (j *Judge) AskAgain(ctx context.Context) []Answer {
 	j.isFresh, j.isUndone = false, true

@@ -100,7 +100,7 @@ func (r *removal) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 // predict returns the decision of a removal before its turn, for another resource with this ask.
 func (r *removal) predict(ctx context.Context, ask model.Ask) model.Decision {
 	// Acted counts by type, and -1 leaves the caches of the removal's type as they are.
-	d, err := r.Check(ctx, model.Ask{ID: r.resource.ID(), SkipGuards: ask.SkipGuards, Acted: -1, Owner: ask.Owner, Preview: true})
+	d, err := r.Check(ctx, model.Ask{ID: r.resource.ID(), SkipGuards: ask.SkipGuards, Acted: -1, Owner: ask.Owner, Preview: true, NeedsReversal: r.walk.opts.NeedsReversal})
 	d.Act = d.Act && err == nil // the removal reports the error
 	return d
 }

@@ -1,6 +1,7 @@
 package walk
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
@@ -34,8 +35,8 @@ func (w *Walk) skipHeld(t *engine.Task) *model.Result {
 // holdForChecks reports whether a due removal has to wait for the supervisor. It then replaces the result.
 func (w *Walk) holdForChecks(ctx context.Context, r *removal, o *model.Result) bool {
 	if why := w.opts.Supervisor.Hold(&r.resource); why != "" {
-		*o = r.wait("settle apply --again", "")
-		o.RootCause, o.Reason = "", why
+		*o = model.Result{ID: o.ID, Status: model.Skipped, Reason: why}
+		o.Keep = why
 		return true
 	}
 	if r.IsFollowed || w.PruneNow {
@@ -87,4 +88,20 @@ func (t *turn) describeChange(ctx context.Context) (undo.Pending, bool) {
 		t.result.Reason, t.result.LastState = err.Error()+"; --undo never applies without a record", t.Ask.LastState
 	}
 	return step, err == nil
+}
+
+// describeStops records the units of a removal before they are stopped for a successor. The removal may never follow.
+func (w *Walk) describeStops(ctx context.Context, r *removal, d *model.Decision) error {
+	stop := model.Result{Status: model.Changed}
+	stop.Reversal = &model.Reversal{}
+	for _, s := range cmp.Or(d.Reversal, stop.Reversal).Subjects {
+		if s.Kind == model.ObjectUnit {
+			stop.Reversal.Subjects = append(stop.Reversal.Subjects, s)
+		}
+	}
+	step, err := w.opts.Recorder.Intend(ctx, w.Manifest, r.Index, &stop)
+	if err != nil {
+		return err
+	}
+	return w.opts.Recorder.Conclude(step, &stop, 0)
 }
