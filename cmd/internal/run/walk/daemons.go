@@ -118,6 +118,9 @@ func (w *Walk) suspend(ctx context.Context, ask model.Ask) (names []string) {
 		decisions[i] = w.findDaemons(ctx, ask, w.removals[i])
 	}
 	for i, d := range decisions {
+		if d != nil && w.describeStops(ctx, w.removals[i], d) != nil { // the removal reports the error
+			continue
+		}
 		for j := 0; d != nil && j < len(d.Stops); j++ {
 			r := w.removals[i]
 			resume, err := w.Types[at].Usage.Suspend(ctx, d.Stops[j])
