@@ -18,12 +18,12 @@ type Order struct {
 	Login       string   `json:"login,omitempty"` // the account that the run has locked out
 }
 
-// names reports whether the order is about a step. A removal belongs to the resources that it refreshes.
+// names reports whether the order is about a step. A removal belongs to the resources that have waited for it.
 func (o *Order) names(s *step) bool {
 	_, name, _ := strings.Cut(s.ID, "#")
 	isNamed := func(id string) bool { return slices.Contains(o.Only, id) }
 	return o.Only == nil || isNamed(s.ID) || isNamed(name) || slices.ContainsFunc(s.Instances, isNamed) ||
-		o.IsAutomatic && s.IsRemoval && slices.ContainsFunc(s.Subscribers, isNamed)
+		o.IsAutomatic && slices.ContainsFunc(s.Followers, isNamed)
 }
 
 // Concerns reports whether the run has changed something that an order is about, beyond refreshing it.

@@ -48,6 +48,7 @@ type step struct {
 	Pos         model.Pos      `json:"pos"`
 	Instances   []string       `json:"instances,omitempty"`
 	Subscribers []string       `json:"subscribers,omitempty"`
+	Followers   []string       `json:"followers,omitempty"` // of a removal: the declared resources that have waited for it
 	Items       []int          `json:"items,omitempty"`
 	Secret      []int          `json:"secret,omitempty"`  // those of Items in which it replaces a secret
 	Objects     []model.Object `json:"objects,omitempty"` // whose records of creation it may change

@@ -86,6 +86,7 @@ func (c *Recorder) Intend(ctx context.Context, walked *model.Manifest, n int, ch
 	err := c.describeAll(ctx, e, r, checked)
 	if err == nil {
 		c.link(e, walked, n)
+		e.Step.Followers = listFollowers(walked, n)
 		e.Step.Objects = c.noteObjects(e, left, checked.Traces)
 		// A step without an object matters only for what it pins.
 		err = c.record.add(e, len(e.Items) > 0 || known > 0)
@@ -221,6 +222,15 @@ func (c *Recorder) link(e *entry, walked *model.Manifest, n int) {
 			}
 		}
 	}
+}
+
+func listFollowers(walked *model.Manifest, n int) (ids []string) {
+	for i := 0; walked.Resources[n].Removal && i < len(walked.Resources); i++ {
+		if r := &walked.Resources[i]; !r.Removal && slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return e.On == n }) {
+			ids = append(ids, r.ID())
+		}
+	}
+	return ids
 }
 
 // noteObjects returns some objects with those of some traces, and adds their former records of creation to an entry.
