@@ -30,7 +30,7 @@ func (m box) testAccess(t *testing.T) {
 		{"", `- file: [{/home/kim: {group: users, mode: "0770"}}]`, "note: "},
 		{"chmod 750 /home/kim", "edition: 3\nresources: [file: [/home/kim/.ssh: {owner: daemon, mode: a+rx}]]", warns},
 		{"chown kim /home/kim/.ssh", `- file: [{/home/kim/.ssh/authorized_keys: {owner: root}}]`, "this ends the logins of kim by key"},
-		{"", `- file: [{/home/kim/.ssh/authorized_keys: {mode: "0644"}}, {/home/kim: {mode: "0755"}}]`, "!ends the logins"},
+		{"", `- file: [{/home/kim/.ssh/authorized_keys: {mode: "0644"}}, {/home/kim: {ensure: directory, mode: "0755"}}]`, "!ends the logins"},
 		{"mkdir /home/volume", withKey("volume", ""), warns},
 		{"mkdir /home/sftp", withKey("sftp", "") + "- file: [{/home/sftp: {ensure: directory, owner: root}}]", silent},
 		{"", withKey("open", "") + `- file: [{/home/open: {ensure: directory, mode: "0777"}}]`, "others may write"},
