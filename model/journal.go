@@ -22,7 +22,7 @@ const (
 	RecordSettled    RecordKind = "settle"   // a check decided not to act, which settles its owed refreshes: Run, ID, Alias
 	RecordOwed       RecordKind = "owe"      // a refresh is owed: ID (subscriber), By, Run (since)
 	RecordUnfinished RecordKind = "mark"     // an attempt left creates unfinished: ID, Run (of the attempt)
-	RecordLastState  RecordKind = "last"     // the last state of a resource, "" when it is unknown: Run, ID, Alias, LastState; or Creation alone
+	RecordLastState  RecordKind = "last"     // the last state of a resource, "" when it is unknown: Run, ID, Alias, LastState; or Creation or Suspension alone
 	RecordManifest   RecordKind = "manifest" // the manifest that the state belongs to: Path
 	RecordForget     RecordKind = "forget"   // the memory of ID (and Alias) is dropped; of all resources when ID is ""
 )
@@ -66,6 +66,7 @@ type Record struct {
 	Tag         string            `json:"tag,omitempty"`  // ProcessTag of the first attempt's process
 	Boot        string            `json:"boot,omitempty"` // id of the boot in which a resource began that reboots the machine
 	Creation    *Creation         `json:"creation,omitempty"`
+	Suspension  *Suspension       `json:"suspension,omitempty"`
 	Process     *Process          `json:"process,omitempty"`
 	Time        time.Time         `json:"time,omitzero"` // when the run began
 	User        string            `json:"user,omitempty"`
@@ -149,6 +150,7 @@ type Memory struct {
 	Running    []string                // ids of the resources that a run in progress has begun and not ended
 	Reboots    map[string]Record       // by id: the attempt of this boot to reboot that did not succeed, as its begin
 	Creations  []*Creation             // oldest first; they must not be changed
+	Suspended  []Suspension            // the units that are stopped for a successor
 
 	owed map[string][]int // by id: indexes into Owed
 }
@@ -263,7 +265,7 @@ func (m *Memory) countLastState(id string) int {
 
 // Size returns how many records the memory needs at least.
 func (m *Memory) Size() int {
-	return len(m.Owed) + len(m.Unfinished) + len(m.Strays) + len(m.LastStates) + len(m.Reboots) + len(m.Creations)
+	return len(m.Owed) + len(m.Unfinished) + len(m.Strays) + len(m.LastStates) + len(m.Reboots) + len(m.Creations) + len(m.Suspended)
 }
 
 // ListIDs returns the set of the resources' ids, by name and by alias.
@@ -313,6 +315,9 @@ func (m *Memory) Records() []Record {
 	}
 	for _, c := range m.Creations {
 		records = append(records, c.Record())
+	}
+	for _, s := range m.Suspended {
+		records = append(records, s.Record())
 	}
 	for _, owed := range m.Owed {
 		records = append(records, Record{Kind: RecordOwed, ID: owed.ID, By: owed.By, Run: owed.Since})

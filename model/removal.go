@@ -59,6 +59,10 @@ type Usage struct {
 	// Suspend stops a unit for its successor. resume is nil when the unit did not run. Without
 	// force, resume leaves the unit stopped when another process has taken over its ports.
 	Suspend func(ctx context.Context, unit Object) (resume func(ctx context.Context, force bool) error, err error)
+	// Halt and Resume are the halves of Suspend, which two runs may call. If the unit runs, Halt calls record before it
+	// stops the unit, and again with the ports that the unit has given up.
+	Halt   func(ctx context.Context, unit string, record func(ports []string) error) error
+	Resume func(ctx context.Context, s Suspension, force bool) (started bool, err error)
 }
 
 // Backup is the place where a run has kept the files that it removed or replaced.

@@ -148,6 +148,10 @@ func (f *replayState) addRecord(record Record) {
 			f.creations.add(record.Creation)
 			break
 		}
+		if record.Suspension != nil {
+			f.creations.suspend(*record.Suspension)
+			break
+		}
 		f.dropLastState(record.ID, record.Alias)
 		if record.LastState != "" {
 			f.lastStates[record.ID], f.lastRuns[record.ID] = record.LastState, record.Run
@@ -355,6 +359,7 @@ func (f *replayState) toMemory() Memory {
 		m.Owed = append(m.Owed, refresh.OwedRefresh)
 	}
 	m.Creations = slices.DeleteFunc(f.creations.list, func(c *Creation) bool { return c == nil })
+	m.Suspended = f.creations.suspended
 	m.indexOwed()
 	return m
 }

@@ -1,5 +1,7 @@
 package model
 
+import "slices"
+
 // Trace is the effect of a resource on an object that it owns, or to a part of it. The journal keeps
 // it, so that settle can remove what it has created when the resource leaves the manifest.
 type Trace struct {
@@ -76,7 +78,7 @@ func (c *Creation) IsBaseline() bool { return c.Found && c.Kind == ObjectUnit }
 // CreationKey identifies the record of a creation.
 type CreationKey struct {
 	Object
-	Part string
+	Part string `json:"part,omitempty"`
 }
 
 // Key returns the key of the record. A path has one record, and one for each of its pieces.
@@ -95,6 +97,8 @@ func (c *Creation) Record() Record { return Record{Kind: RecordLastState, Creati
 type creations struct {
 	list []*Creation // nil for a dropped one
 	at   map[CreationKey]int
+
+	suspended []Suspension
 }
 
 func (s *creations) add(c *Creation) {
@@ -104,6 +108,7 @@ func (s *creations) add(c *Creation) {
 	case c.ID == "" && known:
 		s.list[at] = nil
 		delete(s.at, key)
+		s.suspended = slices.DeleteFunc(s.suspended, func(u Suspension) bool { return u.Of == key })
 	case c.ID == "":
 	case known:
 		s.list[at] = c

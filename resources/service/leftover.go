@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -119,33 +120,65 @@ func (m *machine) listNeeds(ctx context.Context, _ int) (map[model.Object]string
 	return needs, err
 }
 
-// suspend is model.Usage.Suspend. It leaves a unit alone that a declared service is or needs.
+// suspend is model.Usage.Suspend.
 func (m *machine) suspend(ctx context.Context, unit model.Object) (resume func(context.Context, bool) error, err error) {
+	err = m.halt(ctx, unit.Name, func(ports []string) error {
+		resume = func(ctx context.Context, force bool) error {
+			_, err := m.resume(ctx, model.Suspension{Unit: unit.Name, Ports: ports}, force)
+			return err
+		}
+		return nil
+	})
+	return resume, err
+}
+
+// halt is model.Usage.Halt. It leaves a unit alone that a declared service is or needs.
+func (m *machine) halt(ctx context.Context, unit string, record func(ports []string) error) error {
 	needs, err := m.listNeeds(ctx, 0)
-	if _, isDeclared := m.declared.Load(unit.Name); err != nil || isDeclared || needs[unit] != "" {
-		return nil, err
+	if _, isDeclared := m.declared.Load(unit); err != nil || isDeclared || needs[model.UnitObject(unit)] != "" {
+		return err
 	}
-	s := &service{machine: m, declaration: declaration{unit: unit.Name, ensure: "stopped", isLeftover: true}}
-	manager, d, err := s.manager()
-	if err != nil {
-		return nil, err
-	}
-	r := newRun(manager, d, s, model.Stage{})
-	m.query.forget()
-	if u, err := r.look(ctx); err != nil || !u.IsRunning() {
-		return nil, err
+	r, runs, err := m.lookAtDeparting(ctx, unit)
+	if err != nil || !runs {
+		return err
 	}
 	held := m.Ports()
-	err = r.changeState(ctx, step{verb: "stop", unit: d.unit}, 0)
+	if err := record(nil); err != nil {
+		return err
+	}
+	err = r.changeState(ctx, step{verb: "stop", unit: r.unit}, 0)
 	for port := range m.Ports() {
 		delete(held, port)
 	}
-	return func(ctx context.Context, force bool) error {
-		for port := range m.Ports() {
-			if held[port] && !force {
-				return nil
-			}
-		}
-		return r.changeState(ctx, step{verb: "start", unit: d.unit}, 0)
-	}, err
+	return cmp.Or(err, record(slices.Sorted(maps.Keys(held))))
+}
+
+// resume is model.Usage.Resume. The manifest may have changed since the unit was stopped.
+func (m *machine) resume(ctx context.Context, s model.Suspension, force bool) (started bool, err error) {
+	if declared, ok := m.declared.Load(s.Unit); ok && declared.(*service).ensure == "stopped" {
+		return false, nil
+	}
+	taken := m.Ports()
+	if !force && slices.ContainsFunc(s.Ports, func(port string) bool { return taken[port] }) {
+		return false, nil
+	}
+	r, runs, err := m.lookAtDeparting(ctx, s.Unit)
+	if err != nil || runs {
+		return false, err
+	}
+	err = r.changeState(ctx, step{verb: "start", unit: r.unit}, 0)
+	return err == nil, err
+}
+
+// lookAtDeparting returns a run for a unit that has no resource, and whether the unit runs now.
+func (m *machine) lookAtDeparting(ctx context.Context, unit string) (r *run, runs bool, err error) {
+	s := &service{machine: m, declaration: declaration{unit: unit, ensure: "stopped", isLeftover: true}}
+	manager, d, err := s.manager()
+	if err != nil {
+		return nil, false, err
+	}
+	r = newRun(manager, d, s, model.Stage{})
+	m.query.forget()
+	u, err := r.look(ctx)
+	return r, u.IsRunning(), err
 }

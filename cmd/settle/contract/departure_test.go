@@ -37,6 +37,7 @@ echo 'APT::Get::Purge "true";' >/etc/apt/apt.conf.d/99purge
 apt-get update -qq
 cd /etc/systemd/system
 unit "$listen" >first.service; unit "$listen" >second.service; unit /bin/false >broken.service
+unit /bin/false >fatal.service; echo "ExecStartPre=/bin/sh -c 'if test -e /run/victim; then xargs kill -9 </run/victim; rm /run/victim; fi; false'" >>fatal.service
 unit '/bin/sleep 1000' >db.service; unit '/bin/sleep 1000' 'Requires=db.service\n' >web.service
 systemctl daemon-reload`
 
@@ -48,6 +49,12 @@ type departure struct {
 	after     string // a script that has to succeed
 }
 
+// killForFatal has an apply killed when it has stopped the departing daemons, and starts the unit fatal.
+const killForFatal = `sed -i 's/^resources:.*/resources: [service: [fatal: {}]]/' settle.yaml
+sh -c 'echo $$ >/run/victim; exec settle apply' || true
+while test "$(systemctl is-active fatal)" = activating; do :; done
+! systemctl is-active first || exit 1`
+
 const showRun = "systemctl is-active -q new; systemctl show -p InvocationID new"
 
 var departures = map[string][]departure{
@@ -57,6 +64,12 @@ var departures = map[string][]departure{
 		{"service: [db: {steady: 0}], exec: ['false': {}]", exit.Failed, "not removed until exec#false", "systemctl is-active first"},
 		{"service: [second: {}], exec: ['false': {}]", exit.Failed, "", "systemctl is-active second && ! systemctl is-active first"},
 		{"service: [first: {}]", exit.OK, "stopped second.service first", "systemctl is-active first && ! systemctl is-active second"},
+	},
+	"a daemon comes back after a kill": {
+		{resources: "service: [first: {steady: 0}]", after: killForFatal},
+		{"service: [fatal: {}]", exit.Failed, "has left first.service stopped for its successor, and settle has started it again", "systemctl is-active first\n" + killForFatal},
+		{"exec: ['false': {}]", exit.Failed, "not removed until exec#false", "systemctl is-active first\n" + killForFatal},
+		{"service: [db: {steady: 0}]", exit.OK, "no longer in the manifest", "! systemctl is-active first"},
 	},
 	"a package gives its port to its successor": {
 		{resources: "package: [old: {}]"},

@@ -13,13 +13,40 @@ import (
 // daemons holds the departing units that were stopped, because their successors may need their ports.
 type daemons struct {
 	stopping  sync.Mutex
-	suspended []suspension
+	suspended []model.Suspension // also those of a killed run
 }
 
-type suspension struct {
-	removal *removal
-	unit    model.Object
-	resume  func(ctx context.Context, force bool) error
+// recallDaemons takes over the units that a killed run has left stopped.
+func (w *Walk) recallDaemons() {
+	w.suspended = w.opts.Memory.Suspended
+	if len(w.suspended) > 0 && !w.IsPlan {
+		w.suspended = w.opts.Replay().Suspended // an earlier pass may have started them
+	}
+	w.suspended = slices.Clone(w.suspended)
+	for _, u := range w.suspended {
+		if r := w.findRemoval(u); r != nil {
+			r.wasStopped = r.Of.Kind == model.ObjectUnit
+		}
+	}
+}
+
+// findRemoval returns the removal for which a unit was stopped, or nil if this walk has none.
+func (w *Walk) findRemoval(u model.Suspension) *removal {
+	for _, r := range w.removals {
+		if r.Of != nil && r.Of.Key() == u.Of {
+			return r
+		}
+	}
+	return nil
+}
+
+// findUsage returns the functions of the type that stops and starts units.
+func (w *Walk) findUsage() (model.Usage, bool) {
+	at := slices.IndexFunc(w.Types, func(t model.Type) bool { return t.Usage.Halt != nil })
+	if at < 0 {
+		return model.Usage{}, false
+	}
+	return w.Types[at].Usage, true
 }
 
 // mayNeedPorts reports whether a checked resource installs a package, or starts or refreshes a service. A package
@@ -112,9 +139,9 @@ func (w *Walk) findDaemons(ctx context.Context, ask model.Ask, r *removal) *mode
 func (w *Walk) suspend(ctx context.Context, ask model.Ask) (names []string) {
 	w.stopping.Lock()
 	defer w.stopping.Unlock()
-	at := slices.IndexFunc(w.Types, func(t model.Type) bool { return t.Usage.Suspend != nil })
+	usage, ok := w.findUsage()
 	decisions := make([]*model.Decision, len(w.removals))
-	for i := 0; at >= 0 && i < len(w.removals); i++ { // before any is stopped: a package and a service may have the same unit
+	for i := 0; ok && i < len(w.removals); i++ { // before any is stopped: a package and a service may have the same unit
 		decisions[i] = w.findDaemons(ctx, ask, w.removals[i])
 	}
 	for i, d := range decisions {
@@ -122,12 +149,18 @@ func (w *Walk) suspend(ctx context.Context, ask model.Ask) (names []string) {
 			continue
 		}
 		for j := 0; d != nil && j < len(d.Stops); j++ {
-			r := w.removals[i]
-			resume, err := w.Types[at].Usage.Suspend(ctx, d.Stops[j])
-			if resume != nil { // after an error the successor tries all the same
-				w.suspended, names = append(w.suspended, suspension{r, d.Stops[j], resume}), append(names, d.Stops[j].Name)
+			r, isRecorded := w.removals[i], false
+			u := model.Suspension{Unit: d.Stops[j].Name, Of: r.Of.Key()}
+			err := usage.Halt(ctx, u.Unit, func(ports []string) error {
+				u.Ports = ports
+				err := w.opts.Journal.Append([]model.Record{u.Record()}, !isRecorded)
+				isRecorded = isRecorded || err == nil
+				return err
+			})
+			if isRecorded { // after an error the successor tries all the same
+				w.suspended, names = append(w.suspended, u), append(names, u.Unit)
 			}
-			if resume != nil && err == nil && r.Of.Kind == model.ObjectUnit {
+			if isRecorded && err == nil && r.Of.Kind == model.ObjectUnit {
 				r.stopped = d
 			}
 		}
@@ -140,17 +173,39 @@ func (w *Walk) resume(ctx context.Context, force bool, report *model.Result) {
 	w.stopping.Lock()
 	defer w.stopping.Unlock()
 	for _, u := range w.suspended {
-		if o := w.resultOf(u.removal.Index); o != nil && o.Status == model.Changed {
-			continue
+		if r := w.findRemoval(u); r != nil {
+			if o := w.resultOf(r.Index); o != nil && (o.Status == model.Changed || o.Status == model.WouldRun) {
+				continue // the suspension ends with the record of the object
+			}
+			r.stopped, r.wasStopped = nil, false
 		}
-		u.removal.stopped = nil
-		if err := u.resume(context.WithoutCancel(ctx), force); err != nil {
-			report.Warn(u.unit.Name + " was stopped for its successor, and does not run again: " + err.Error())
-		} else if force {
-			report.Notes = append(report.Notes, "stopped "+u.unit.Name+" first, and started it again")
-		}
+		w.resumeUnit(context.WithoutCancel(ctx), u, force, report)
 	}
 	w.suspended = nil
+}
+
+func (w *Walk) resumeUnit(ctx context.Context, u model.Suspension, force bool, report *model.Result) {
+	usage, ok := w.findUsage()
+	if !ok {
+		return
+	}
+	left := "an earlier run has left " + u.Unit + " stopped for its successor"
+	if w.IsPlan {
+		report.Notes = append(report.Notes, left+"; the apply starts it again unless that has taken its place")
+		return
+	}
+	started, err := usage.Resume(ctx, u, force)
+	switch {
+	case err != nil:
+		report.Warn(u.Unit + " was stopped for its successor, and does not run again: " + err.Error())
+	case !started:
+	case slices.ContainsFunc(w.opts.Memory.Suspended, func(s model.Suspension) bool { return s.Unit == u.Unit }):
+		report.Notes = append(report.Notes, left+", and settle has started it again")
+	case force:
+		report.Notes = append(report.Notes, "stopped "+u.Unit+" first, and started it again")
+	}
+	u.Ended = true
+	_ = w.opts.Journal.Append([]model.Record{u.Record()}, false) // else the next run looks at the unit once more
 }
 
 // resumeRemaining starts the units again whose removal has not taken place after all.
@@ -159,5 +214,8 @@ func (w *Walk) resumeRemaining(ctx context.Context) {
 	w.resume(ctx, false, &said)
 	for _, warning := range said.Warnings {
 		w.Notes = append(w.Notes, model.Problem{Advice: model.Advice{Message: warning}})
+	}
+	for _, note := range said.Notes {
+		w.noteRun(note, "")
 	}
 }

@@ -17,13 +17,14 @@ type removal struct {
 	walk     *Walk
 	resource model.Resource
 
-	inUse     string                      // why the object is still in use, as its check has found
-	waits     string                      // the id of the failure that has put it off
-	isAsked   bool                        // see findDaemons
-	stopped   *model.Decision             // its decision before its unit was stopped for a successor
-	predicted *model.Decision             // see isLeaving
-	early     *model.Result               // see retryAfterPurges
-	undo      func(context.Context) error // as in model.Effect
+	inUse      string                      // why the object is still in use, as its check has found
+	waits      string                      // the id of the failure that has put it off
+	isAsked    bool                        // see findDaemons
+	stopped    *model.Decision             // its decision before its unit was stopped for a successor
+	wasStopped bool                        // a killed run has stopped its unit for a successor
+	predicted  *model.Decision             // see isLeaving
+	early      *model.Result               // see retryAfterPurges
+	undo       func(context.Context) error // as in model.Effect
 }
 
 func newRemoval(w *Walk, scheduled *schedule.Removal) *removal {
@@ -69,6 +70,9 @@ func (r *removal) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		return model.Decision{Reason: "another resource has taken it over", Traces: r.gone()}, nil
 	}
 	d, err := r.Spec.Check(ctx, ask)
+	if r.wasStopped && isGone(&d) { // the record has to stay while the unit may come back
+		d.Act, d.Action = true, model.ActionRemove
+	}
 	traces := d.Traces
 	d.Traces, d.LastState, r.inUse = nil, "", ""
 	if err == nil && d.Act && d.Keep == "" {
@@ -108,7 +112,7 @@ func (r *removal) predict(ctx context.Context, ask model.Ask) model.Decision {
 // Run removes the object.
 func (r *removal) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
 	effect, err := r.Spec.Run(ctx, stage)
-	if r.stopped != nil {
+	if r.stopped != nil || r.wasStopped {
 		effect.Began, effect.Unchanged = true, false
 	}
 	traces := effect.Traces

@@ -85,6 +85,7 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 		ctx = stopped
 	}
 	w.recallObjects(ctx)
+	w.recallDaemons()
 	opts := w.opts.Options
 	opts.Act, opts.Watch = w.act, w.follow(ctx, opts.Watch)
 	plan := &model.Plan{Manifest: w.Manifest, Whole: w.Whole, Memory: w.opts.Memory, Run: w.opts.RunID, Done: w.Done, Later: w.ListLater()}
