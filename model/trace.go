@@ -69,6 +69,7 @@ type Creation struct {
 	Restarts    []string `json:"restarts,omitempty"`    // those of Subscribers that named the resource in restart_on
 	Left        int64    `json:"left,omitempty"`        // when an apply first found it without an owner, in Unix nanoseconds
 	Keep        bool     `json:"keep,omitempty"`        // the resource had keep: true, so a purge leaves the path
+	Restored    bool     `json:"restored,omitempty"`    // settle restore has put it back, and no resource has declared it since
 }
 
 // IsBaseline reports whether the record only says that a unit ran, or was enabled, before settle

@@ -54,7 +54,7 @@ func (c *restoreCommand) run(a *app) []exit.Ending {
 	refused := &exit.Refusal{Code: exit.Unwritten, Err: err}
 	if err == nil {
 		text, refused = restore.Do(restore.Request{
-			Backups: journal.BackupDir(dir, ""), Run: c.Run, Paths: c.Paths, List: c.List, Force: c.Force, Own: run.NewID(time.Now().UTC()),
+			StateDir: dir, Backups: journal.BackupDir(dir, ""), Run: c.Run, Paths: c.Paths, List: c.List, Force: c.Force, Own: run.NewID(time.Now().UTC()),
 		})
 	}
 	if !a.Quiet || refused != nil {

@@ -29,7 +29,7 @@ func Backup(path, dir string) error {
 	if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
 		return fmt.Errorf("back up %s: %w", path, err)
 	}
-	if err := errors.Join(p.backUp(base, dir, path, &index), appendIndex(dir, index)); err != nil {
+	if err := errors.Join(p.backUp(base, dir, path, &index), appendIndex(dir, index.text)); err != nil {
 		return fmt.Errorf("back up %s: %w", path, err)
 	}
 	for at := filepath.Dir(to); len(at) >= len(filepath.Dir(dir)); at = filepath.Dir(at) {
@@ -41,21 +41,23 @@ func Backup(path, dir string) error {
 }
 
 // describeAbove returns the lines of the index for the directories above a path that the backup lacks.
-func describeAbove(path, dir string) (lines []byte) {
+func describeAbove(path, dir string) (lines indexLines) {
 	for at := filepath.Dir(path); at != filepath.Dir(at); at = filepath.Dir(at) {
 		var st unix.Stat_t
 		if _, err := os.Lstat(filepath.Join(dir, at)); err == nil {
 			break
 		}
 		if unix.Stat(at, &st) == nil {
-			lines = appendLine(lines, roleAbove, at, &st)
+			lines.add(roleAbove, at, &st)
 		}
 	}
 	return lines
 }
 
-func appendLine(lines []byte, role, path string, st *unix.Stat_t) []byte {
-	return fmt.Appendf(lines, indexFormat, role, st.Mode&0o7777, st.Uid, st.Gid, st.Mtim.Nano(), path)
+func (l *indexLines) add(role, path string, st *unix.Stat_t) {
+	l.name(account{kindUser, st.Uid})
+	l.name(account{kindGroup, st.Gid})
+	l.text = fmt.Appendf(l.text, indexFormat, role, st.Mode&0o7777, st.Uid, st.Gid, st.Mtim.Nano(), path)
 }
 
 func syncDirectory(path string) error {
@@ -67,13 +69,13 @@ func syncDirectory(path string) error {
 	return dir.Sync()
 }
 
-func (p *parent) backUp(base, dir, path string, index *[]byte) error {
+func (p *parent) backUp(base, dir, path string, index *indexLines) error {
 	st, err := p.stat(base)
 	if err != nil {
 		return err
 	}
 	to := filepath.Join(dir, path)
-	*index = appendLine(*index, roleCopy, path, &st)
+	index.add(roleCopy, path, &st)
 	switch kind(&st) {
 	case disk.Regular:
 		err = p.backUpFile(base, to)
@@ -115,7 +117,7 @@ func (p *parent) backUpFile(base, to string) error {
 	return err
 }
 
-func (p *parent) backUpDirectory(base, top, path string, index *[]byte) error {
+func (p *parent) backUpDirectory(base, top, path string, index *indexLines) error {
 	to := filepath.Join(top, path)
 	fd, err := openRetry(p.fd, base, unix.O_RDONLY|unix.O_DIRECTORY|unix.O_NOFOLLOW, 0)
 	if err != nil {

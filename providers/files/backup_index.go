@@ -17,6 +17,9 @@ import (
 // copies themselves are private.
 const BackupIndex = ownPrefix + "index"
 
+// BackupRecords is the file in a backup that has the creation records of the removed entries.
+const BackupRecords = ownPrefix + "records"
+
 const (
 	indexFormat = "%s %o %d %d %d %q\n" // role, mode, uid, gid, time of modification, path
 	ownPrefix   = ".settle-"            // of the files at the top of a backup that are no copies
@@ -39,6 +42,7 @@ type Saved struct {
 type Attributes struct {
 	Mode, UID, GID uint32
 	Modified       time.Time
+	Owner, Group   Holder // of UID and GID
 }
 
 // ReadBackup returns the entries of the backup in dir. A directory comes before its entries.
@@ -85,7 +89,18 @@ func readIndex(dir string) (map[string]Saved, error) {
 	}
 	defer file.Close()
 	index, lines := map[string]Saved{}, bufio.NewScanner(file)
+	names := map[account]string{}
+	findHolder := func(a account) Holder {
+		name, isKnown := names[a]
+		return Holder{a, name, isKnown}
+	}
 	for lines.Scan() {
+		var held account
+		var name string
+		if _, err := fmt.Sscanf(lines.Text()+"\n", holderFormat, &held.kind, &held.id, &name); err == nil {
+			names[held] = name
+			continue
+		}
 		var role, path string
 		var modified int64
 		a := &Attributes{}
@@ -93,6 +108,7 @@ func readIndex(dir string) (map[string]Saved, error) {
 			continue
 		}
 		a.Modified = time.Unix(0, modified)
+		a.Owner, a.Group = findHolder(account{kindUser, a.UID}), findHolder(account{kindGroup, a.GID})
 		if first, ok := index[path]; !ok || first.IsAbove {
 			index[path] = Saved{IsAbove: role == roleAbove, Attributes: a}
 		}

@@ -98,6 +98,12 @@ var departures = map[string][]departure{
 		{"group: [crew: {gid: 4700}], user: [anna: {uid: 4711, home: /proc/anna}]", exit.Failed, "", "id ana | grep adm || id anna"},
 		{"group: [team: {gid: 4700}], user: [anna: {uid: 4711, home: /srv/ana}]", exit.OK, "", "id anna && getent group team && ! id ana"},
 	},
+	"a restored file follows the name of its owner": {
+		{resources: "user: [eva: {uid: 4720, create_home: false}], file: [key: {path: key, content: x, owner: eva, group: eva, mode: '6750'}]"},
+		{resources: "user: [finn: {uid: 4720, create_home: false}]", after: `settle restore last | grep 'the user eva is gone'
+test "$(stat -c '%U:%G %a' key)" = 'root:root 750'; rm key
+useradd -u 4721 eva; settle restore last; test "$(stat -c '%U:%G %a' key)" = 'eva:eva 6750'; rm key; userdel eva`},
+	},
 	"a new user does not get a kept home": {
 		{resources: "user: [ben: {}, svc: {system: true, home: /srv/svc, create_home: true}]"},
 		{resources: ""},

@@ -18,12 +18,13 @@ import (
 
 // Request is the command line of settle restore.
 type Request struct {
-	Backups string // the directory that has a backup for each run
-	Run     string // "" lists them
-	Paths   []string
-	List    bool
-	Force   bool
-	Own     string // an id of a run, for the backup of what Force replaces
+	StateDir string
+	Backups  string // the directory that has a backup for each run
+	Run      string // "" lists them
+	Paths    []string
+	List     bool
+	Force    bool
+	Own      string // an id of a run, for the backup of what Force replaces
 }
 
 // Do carries out a request, and returns its output.
@@ -70,6 +71,9 @@ func (r Request) restore(opts backup.Options) (string, *exit.Refusal) {
 	}
 	if _, err := os.Stat(opts.Aside); err == nil && journal.MarkOrphan(opts.Aside, "") == nil {
 		text.WriteString("note: the replaced files are in the backup " + r.Own + "\n")
+	}
+	if err := r.restoreRecords(opts.Dir, items); err != nil {
+		text.WriteString("note: the state does not record that settle has created these files: " + escape.Text(err.Error()) + "; restore them once more later\n")
 	}
 	if n := countLeft(items); n > 0 {
 		return text.String(), exit.Refuse(exit.Failed, "%s not restored", model.CountNoun(n, "entry"))

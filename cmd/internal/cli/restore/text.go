@@ -48,7 +48,7 @@ func describeItem(item *backup.Item) string {
 	case a == nil:
 		return ""
 	default:
-		return fmt.Sprintf(" (mode %04o, owner %d:%d)", a.Mode, a.UID, a.GID)
+		return fmt.Sprintf(" (mode %04o, owner %d:%d%s)", a.Mode, a.UID, a.GID, escape.Text(strings.Join(append([]string{""}, item.Disowned...), "; ")))
 	}
 }
 

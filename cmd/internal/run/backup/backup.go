@@ -32,6 +32,8 @@ type Item struct {
 	files.Saved
 	Status Status
 	Err    error
+	// Disowned says why it does not get its former owner or group.
+	Disowned []string
 }
 
 // Options describe a restoration.
@@ -61,6 +63,7 @@ func Select(opts Options) ([]Item, error) {
 			items = append(items, Item{Saved: s, Status: Listed})
 		}
 	}
+	followOwners(items)
 	return items, nil
 }
 

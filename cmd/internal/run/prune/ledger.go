@@ -18,6 +18,8 @@ type Ledger struct {
 	journal engine.Journal
 	walked  *model.Manifest // in which the edges of the resources lead
 	*Records
+	// OnDrop is told of each record that is dropped, before the journal is.
+	OnDrop func(*model.Creation)
 
 	mu      sync.Mutex
 	records map[model.CreationKey]*model.Creation // made of Creations on first use
@@ -244,6 +246,9 @@ func (l *Ledger) put(changed []*model.Creation, c *model.Creation) []*model.Crea
 		return changed
 	case c.ID == "":
 		delete(l.records, key)
+		if l.OnDrop != nil {
+			l.OnDrop(last)
+		}
 	default:
 		l.records[key] = c
 	}
@@ -259,6 +264,7 @@ func Dropped(c *model.Creation) *model.Creation {
 func (p *Records) ownedBy(c model.Creation, r *model.Resource, m *model.Manifest) *model.Creation {
 	c.ID, c.Backup, c.Subscribers, c.Instances, c.After, c.Rival = r.ID(), r.Backup, r.Subscribers, r.Instances, nil, ""
 	c.Settings, c.Dependents, c.Restarts, c.Left = nil, p.dependents()[c.ID], p.restarts()[c.ID], 0
+	c.Restored = false
 	for _, name := range r.Settings {
 		c.Settings = append(c.Settings, p.stamps()[name])
 	}
@@ -277,7 +283,7 @@ func isSame(a, b *model.Creation) bool {
 	return a.ID == b.ID && a.Part == b.Part && a.Found == b.Found && a.Backup == b.Backup && a.Rival == b.Rival &&
 		slices.Equal(a.Proofs, b.Proofs) && slices.Equal(a.Subscribers, b.Subscribers) && slices.Equal(a.After, b.After) &&
 		slices.Equal(a.Settings, b.Settings) && slices.Equal(a.Dependents, b.Dependents) &&
-		slices.Equal(a.Restarts, b.Restarts) && slices.Equal(a.Instances, b.Instances) && a.Left == b.Left
+		slices.Equal(a.Restarts, b.Restarts) && slices.Equal(a.Instances, b.Instances) && a.Left == b.Left && a.Restored == b.Restored
 }
 
 // intendForOthers returns the records of the resources whose work another one is about to do. The run may end

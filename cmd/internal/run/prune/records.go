@@ -152,7 +152,7 @@ func (p *Records) reviewOwned(c *model.Creation, h holder) *model.Creation {
 		return next
 	}
 	next := *c
-	next.Left = 0
+	next.Left, next.Restored = 0, false
 	return &next
 }
 
@@ -162,7 +162,11 @@ func (p *Records) reviewUnowned(c *model.Creation) *model.Creation {
 		if p.aboveKept()[c.Name] {
 			return Dropped(c)
 		}
-		if _, inUse := p.own().findBelow(c.Name); inUse {
+		if _, inUse := p.own().findBelow(c.Name); inUse && c.Restored {
+			next := *c
+			next.Restored = false
+			return &next
+		} else if inUse {
 			return c
 		}
 	}
@@ -294,6 +298,8 @@ func (p *Records) findObjection(l *Leftover) string {
 		return "programs may keep their data among unpacked files"
 	case l.Found:
 		return "settle did not create it, or not all of it"
+	case l.Restored:
+		return "settle restore has put it back"
 	case !p.Prune && l.Doubt != doubtOfFact && l.Rival == "": // --prune does not end these doubts
 		return ""
 	case l.Doubt != "":

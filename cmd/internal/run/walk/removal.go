@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/model"
 )
@@ -161,4 +162,9 @@ func (w *Walk) undoRemoval(ctx context.Context, r *removal) error {
 		return err
 	}
 	return w.ledger.Put(r.Of.Creation)
+}
+
+// backUpRecord lets settle restore put a record back together with its file.
+func (w *Walk) backUpRecord(c *model.Creation) {
+	_ = backup.SaveRecord(w.opts.BackupDir, w.Whole.Identity, c) // without it the file comes back as someone else's
 }

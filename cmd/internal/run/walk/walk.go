@@ -78,6 +78,7 @@ func New(s *schedule.Schedule, opts Options) *Walk {
 func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err error) {
 	if w.opts.RemembersState && stop == nil {
 		w.ledger, stop = w.Open(w.opts.Journal, w.Manifest)
+		w.ledger.OnDrop = w.backUpRecord
 	}
 	if stop != nil {
 		stopped, cancel := context.WithCancelCause(ctx)

@@ -1,0 +1,38 @@
+package restore
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/run/backup"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/model"
+)
+
+// restoreRecords gives the items that are back their creation records, so that a later pruning knows them as settle's.
+func (r Request) restoreRecords(dir string, items []backup.Item) error {
+	identity, saved := backup.ListRecords(dir, items)
+	if len(saved) == 0 {
+		return nil
+	}
+	store, err := state.Locate(r.StateDir, identity)
+	if err != nil {
+		return err
+	}
+	j, err := store.Lock(context.Background(), 0, state.DescribeProcess("", time.Now(), nil))
+	if err != nil {
+		return err
+	}
+	isKnown := map[model.CreationKey]bool{}
+	for _, c := range j.Memory().Creations {
+		isKnown[c.Key()] = true
+	}
+	var records []model.Record
+	for _, c := range saved {
+		if j.Found && !isKnown[c.Key()] { // a record in a new journal would hide that the state is lost
+			records = append(records, c.Record())
+		}
+	}
+	return errors.Join(j.Append(records, true), j.Close())
+}
