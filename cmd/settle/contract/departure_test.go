@@ -55,6 +55,8 @@ sh -c 'echo $$ >/run/victim; exec settle apply' || true
 while test "$(systemctl is-active fatal)" = activating; do :; done
 ! systemctl is-active first || exit 1`
 
+const guardedSecond = "service: [second: {steady: 0, onlyif: test -e passes, on_refresh: check}]"
+
 const showRun = "systemctl is-active -q new; systemctl show -p InvocationID new"
 
 var departures = map[string][]departure{
@@ -70,6 +72,13 @@ var departures = map[string][]departure{
 		{"service: [fatal: {}]", exit.Failed, "has left first.service stopped for its successor, and settle has started it again", "systemctl is-active first\n" + killForFatal},
 		{"exec: ['false': {}]", exit.Failed, "not removed until exec#false", "systemctl is-active first\n" + killForFatal},
 		{"service: [db: {steady: 0}]", exit.OK, "no longer in the manifest", "! systemctl is-active first"},
+	},
+	"a service that its guard stops keeps its predecessor": {
+		{resources: "file: [conf: {path: old.conf, content: x}], service: [first: {steady: 0}]", after: `sed -i 's/^resources:.*/resources: [` + guardedSecond + `]/' settle.yaml
+settle apply | grep 'service#first .* waits, because service#second is stopped by its onlyif'
+settle plan | grep 'not removed until service#second succeeds'
+settle apply; systemctl is-active first; test -e old.conf; touch passes`},
+		{guardedSecond, exit.OK, "stopped first.service first", "systemctl is-active second; test ! -e old.conf"},
 	},
 	"a package gives its port to its successor": {
 		{resources: "package: [old: {}]"},

@@ -15,6 +15,7 @@ import (
 // resource that has ever succeeded, after a mark and before a zero byte.
 type history struct {
 	Failing map[string]int64 `json:"failing,omitempty"` // by id: since when the resource fails
+	Stopped map[string]int64 `json:"stopped,omitempty"` // by id: see StoppedSince
 	Waiting map[string]int64 `json:"waiting,omitempty"` // by id: since when its purge waits
 	Emptied map[string]int64 `json:"emptied,omitempty"` // by path: since when a file of Files is empty or missing
 	Files   []string         `json:"files,omitempty"`   // the files with values or resources, relative to the manifest
@@ -81,7 +82,7 @@ func (p *Records) EncodeHistory(results []model.Result, waiting map[string]int64
 	if waiting != nil {
 		next.Waiting = waiting
 	}
-	next.Failing = map[string]int64{}
+	next.Failing, next.Stopped = map[string]int64{}, map[string]int64{}
 	ids := make([]byte, 0, 32*len(m.Resources))
 	unselected := &model.Result{}
 	for i := range m.Resources {
@@ -94,6 +95,9 @@ func (p *Records) EncodeHistory(results []model.Result, waiting map[string]int64
 		id := redact(o.ID)
 		if mark := s.chooseMark(r, o, redact); mark != 0 {
 			ids = append(append(append(ids, mark), id...), 0)
+		}
+		if since, ok := p.followStopped(r, o, id); ok {
+			next.Stopped[id] = since
 		}
 		switch since, fails := s.Failing[id]; {
 		case o.Status == model.Stable || o.Status == model.Changed:

@@ -51,3 +51,19 @@ func (s *Schedule) mayPrecede(r *Removal, n int) bool {
 func (s *Schedule) ListPurgesHeldBy(n int) []*Removal {
 	return slices.DeleteFunc(slices.Clone(s.Removals), func(r *Removal) bool { return r.Of != nil || !s.Holds(n, false, r) })
 }
+
+// GuardHolds reports whether the declared resource n keeps a removal from acting, when its onlyif stops it. A service
+// does so for what has left together with a daemon, unless its guard has failed before: it may be false for good.
+// In edition 3, a resource that has yet to make its new path does so for its former path.
+func (s *Schedule) GuardHolds(n int, isRefreshed bool, r *Removal, hasDaemon func(*Removal) bool) bool {
+	if r.Of == nil {
+		return slices.ContainsFunc(r.Covered, func(on *Removal) bool { return s.GuardHolds(n, isRefreshed, on, hasDaemon) })
+	}
+	stopped := &s.Manifest.Resources[n]
+	if own := prune.FindOwnPath(stopped); own != "" {
+		return s.Whole.Edition >= 3 && r.Of.ID == stopped.ID() && !s.Exists(own) && !slices.Contains(r.Replacements, n)
+	}
+	since, ok := s.StoppedSince(stopped, isRefreshed)
+	isAwaited := func(on *Removal) bool { return on.Of != nil && on.Of.Left <= since }
+	return ok && isAwaited(r) && slices.ContainsFunc(s.Removals, func(on *Removal) bool { return isAwaited(on) && hasDaemon(on) })
+}

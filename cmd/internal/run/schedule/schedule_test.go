@@ -25,6 +25,9 @@ var declarations = map[string]string{
 	"new":    "file: [new: {path: /srv/conf/new, content: x}]",
 	"conf":   "file: [conf: {path: /srv/conf, ensure: directory, purge: true}]",
 	"late":   "file: [late: {path: /srv/late, content: '${host.v}'}]",
+	"moved":  "file: [old: {path: /srv/moved, content: x, onlyif: 'false'}]",
+	"apache": "service: [apache: {}]",
+	"nginx":  "service: [nginx: {onlyif: 'false', on_refresh: check}]",
 	"unpack": "exec: [unpack: {command: 'true'}]",
 	"backup": "exec: [backup: {command: 'true'}]",
 	"test":   "exec: [test: {command: 'true', require: file#new}]",
@@ -35,6 +38,7 @@ var declarations = map[string]string{
 // manifest now. The answer has the walk in its order, and then what waits or stays.
 var questions = []struct {
 	name, before, now, failing string
+	stopped                    string // by its onlyif, in both
 	factError                  bool
 	flags                      schedule.Input
 	want                       string
@@ -74,6 +78,13 @@ var questions = []struct {
 		name: "a successor that has never succeeded holds, however long it has failed", before: "old reload new", failing: "file#new", now: "new",
 		want: "file#new; file#old; file#new holds file#old",
 	},
+	{
+		name: "a new service that its guard stops holds a daemon, and what leaves with it", before: "apache ann", now: "nginx", stopped: "service#nginx",
+		want: "service#nginx; service#apache; user#ann; service#nginx stalls service#apache; service#nginx stalls user#ann",
+	},
+	{name: "without a daemon, it holds nothing", before: "ann", now: "nginx", stopped: "service#nginx", want: "service#nginx; user#ann"},
+	{name: "a guard that is false for good", before: "apache nginx", now: "nginx", stopped: "service#nginx", want: "service#nginx; service#apache"},
+	{name: "a moved file that its guard stops", before: "old reload ann", now: "moved", stopped: "file#old", want: "file#old; file#old (former); user#ann; file#old stalls file#old (former)"},
 	{name: "--prune-now", before: "old reload", failing: "exec#reload", now: "backup", flags: schedule.Input{PruneNow: true}, want: "file#old (--prune-now); exec#backup"},
 	{
 		name: "a purge goes before a reader of its directory", now: "conf new test",
@@ -91,10 +102,10 @@ func TestSchedule(t *testing.T) {
 		t.Run(q.name, func(t *testing.T) {
 			in := q.flags
 			in.Review, in.Unread = load(t, q.now, q.factError)
-			in.Review.Creations, in.Review.Last = apply(t, q.before, q.failing)
+			in.Review.Creations, in.Review.Last = apply(t, q.before, q.failing, q.stopped)
 			in.Selected, in.Review.Now = in.Review.Whole, 2
 			given := fmt.Sprintf("%+v", in.Selected)
-			if got := describe(schedule.New(in)); got != q.want {
+			if got := describe(schedule.New(in), q.stopped); got != q.want {
 				t.Errorf("got  %s\nwant %s", got, q.want)
 			}
 			if fmt.Sprintf("%+v", in.Selected) != given {
@@ -137,7 +148,7 @@ func (j *tape) Append(records []model.Record, _ bool) error {
 }
 
 // apply returns the records and the history of an apply in which each resource but one has created its object.
-func apply(t *testing.T, names, failing string) ([]*model.Creation, []byte) {
+func apply(t *testing.T, names, failing, stopped string) ([]*model.Creation, []byte) {
 	t.Helper()
 	opts, _ := load(t, names, false)
 	records, journal := prune.Review(opts), &tape{}
@@ -148,6 +159,8 @@ func apply(t *testing.T, names, failing string) ([]*model.Creation, []byte) {
 		results = append(results, model.Result{ID: r.ID(), Status: model.Changed})
 		if r.ID() == failing {
 			results[i].Status = model.Failed
+		} else if r.ID() == stopped && strings.Contains(r.ID(), "service#") {
+			results[i].Status, results[i].Causes = model.Stable, []model.Cause{{Kind: model.CauseGuard, Property: "onlyif"}}
 		} else if at := slices.IndexFunc(r.Objects, func(c model.Claim) bool { return c.IsExclusive() && c.Kind != "uid" }); at >= 0 {
 			err = cmp.Or(err, ledger.Confirm(r, []model.Trace{{Object: r.Objects[at].Object, How: model.TraceCreated, Proof: "1500"}}))
 		}
@@ -158,7 +171,23 @@ func apply(t *testing.T, names, failing string) ([]*model.Creation, []byte) {
 	return model.Replay(*journal).Creations, records.EncodeHistory(results, nil)
 }
 
-func describe(s *schedule.Schedule) string {
+// describeHolds says which removals a resource holds when it fails, or which it stalls if it is the stopped one.
+func describeHolds(s *schedule.Schedule, n int, stopped string) (list []string) {
+	isUnit := func(r *schedule.Removal) bool { return r.Of.Kind == model.ObjectUnit }
+	node := s.Nodes[n]
+	for _, r := range s.Removals {
+		switch {
+		case node.Kind != schedule.KindResource || s.PruneNow:
+		case node.String() != stopped && s.Holds(n, false, r):
+			list = append(list, fmt.Sprintf("%s holds %s", node, s.Nodes[r.Index]))
+		case node.String() == stopped && s.GuardHolds(n, false, r, isUnit):
+			list = append(list, fmt.Sprintf("%s stalls %s", node, s.Nodes[r.Index]))
+		}
+	}
+	return list
+}
+
+func describe(s *schedule.Schedule, stopped string) string {
 	var walked, others []string
 	for _, n := range s.Manifest.Order {
 		if r := s.RemovalAt(n); r != nil && r.Early.Why != "" {
@@ -171,11 +200,7 @@ func describe(s *schedule.Schedule) string {
 		if node.Later.Why != "" {
 			others = append(others, fmt.Sprintf("%s %s %s", node, node.Later.Why, node.Later.ID))
 		}
-		for _, r := range s.Removals {
-			if node.Kind == schedule.KindResource && !s.PruneNow && s.Holds(n, false, r) {
-				others = append(others, fmt.Sprintf("%s holds %s", node, s.Nodes[r.Index]))
-			}
-		}
+		others = append(others, describeHolds(s, n, stopped)...)
 	}
 	for _, id := range s.ListReadyFacts() {
 		others = append(others, "read "+id)

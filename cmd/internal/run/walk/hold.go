@@ -7,12 +7,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// hold reports whether a checked removal has to wait, because a declared resource has failed or is
-// known to fail later. It then replaces the result.
+// hold reports whether a checked removal has to wait, because a declared resource has failed, is
+// known to fail later, or is stopped by its guard. It then replaces the result.
 func (w *Walk) hold(ctx context.Context, t *engine.Task, o *model.Result, hasWork bool) bool {
 	r := w.removalAt(t.Index)
 	if r == nil {
@@ -28,19 +29,37 @@ func (w *Walk) hold(ctx context.Context, t *engine.Task, o *model.Result, hasWor
 }
 
 func (w *Walk) holdForFailures(ctx context.Context, t *engine.Task, r *removal, o *model.Result) bool {
-	id, verb := w.findFailure(r, w.listFailures(), hasFailed), "has failed"
-	if id == "" && r.IsFollowed {
-		id, verb = w.findFailure(r, w.lookAhead(ctx, t.Ask.SkipGuards), willFail), "would fail"
-	}
-	if id != "" {
+	if id, verb := w.findHolder(ctx, t.Ask, r); id != "" {
 		*o = r.wait(id, verb)
 		return true
 	}
-	if id = w.findFailure(r, w.listFailures(), mayFail); id != "" && o.Status == model.WouldRun {
-		o.Status, o.Refreshes, o.Reason = model.MayRun, model.Maybe, "will be removed, unless "+id+" fails"
-		o.Causes = append(o.Causes, model.Cause{Kind: model.CauseUpstream, Object: model.Object{Kind: model.ObjectResource, Name: id}})
+	if o.Status == model.WouldRun {
+		w.doubtRemoval(ctx, t.Ask, r, o)
 	}
 	return false
+}
+
+// findHolder returns the id of the resource for which a removal has to wait, or "", and what has happened to it.
+func (w *Walk) findHolder(ctx context.Context, ask model.Ask, r *removal) (id, verb string) {
+	if id = w.findFailure(r, w.listFailures(), hasFailed); id != "" {
+		return id, "has failed"
+	}
+	if id = w.findStopped(ctx, ask, r, prune.IsStopped); id != "" || !r.IsFollowed {
+		return id, "is stopped by its onlyif"
+	}
+	return w.findFailure(r, w.lookAhead(ctx, ask.SkipGuards), willFail), "would fail"
+}
+
+// doubtRemoval makes a planned removal uncertain if a resource may hold it.
+func (w *Walk) doubtRemoval(ctx context.Context, ask model.Ask, r *removal, o *model.Result) {
+	id, verb := w.findFailure(r, w.listFailures(), mayFail), "fails"
+	if id == "" {
+		id, verb = w.findStopped(ctx, ask, r, mayBeStopped), "is stopped by its onlyif"
+	}
+	if id != "" {
+		o.Status, o.Refreshes, o.Reason = model.MayRun, model.Maybe, "will be removed, unless "+id+" "+verb
+		o.Causes = append(o.Causes, model.Cause{Kind: model.CauseUpstream, Object: model.Object{Kind: model.ObjectResource, Name: id}})
+	}
 }
 
 func hasFailed(o *model.Result) bool { return o.Status == model.Failed }

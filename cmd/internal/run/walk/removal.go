@@ -23,6 +23,7 @@ type removal struct {
 	isAsked    bool                        // see findDaemons
 	stopped    *model.Decision             // its decision before its unit was stopped for a successor
 	wasStopped bool                        // a killed run has stopped its unit for a successor
+	endsDaemon *bool                       // see hasDaemon
 	predicted  *model.Decision             // see isLeaving
 	early      *model.Result               // see retryAfterPurges
 	undo       func(context.Context) error // as in model.Effect

@@ -46,10 +46,11 @@ type Walk struct {
 	removals []*removal
 	owners   map[string]func(model.Object) string // Ask.Owner by type
 
-	ended    sync.Mutex // over the next three; follow fills them
+	ended    sync.Mutex // over the next four; follow fills them
 	results  []*model.Result
 	failures []failure
-	count    int // of the declared resources that have ended
+	guarded  []int // see noteGuarded
+	count    int   // of the declared resources that have ended
 
 	foreseen []model.Result // see lookAhead
 	working  sync.RWMutex   // read by each node that checks or acts; see waitUntilAlone
@@ -153,6 +154,7 @@ func (w *Walk) note(n int, o *model.Result) {
 	w.ended.Lock()
 	defer w.ended.Unlock()
 	w.results[n] = o
+	w.noteGuarded(n, o)
 	if w.Nodes[n].Kind == schedule.KindResource {
 		w.count++
 	}
