@@ -189,8 +189,11 @@ func TestReturnGivesNothingToTheNextHolderOfAnID(t *testing.T) {
 
 func TestWhatLastsOfAFile(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, "truncate -s 257M huge")
+	s := newSite(t, "truncate -s 257M huge; mkdir d; mkfifo d/pipe")
 	if lasting := s.apply(`file: [{"@/huge": {ensure: absent}}]`); !strings.Contains(lasting, "more than 256 MiB") || len(s.returns) > 0 {
+		t.Errorf("lasting %q, %d subjects", lasting, len(s.returns))
+	}
+	if lasting := s.apply(`file: [{"@/d": {ensure: absent, force: true}}]`); !strings.Contains(lasting, "a pipe") || len(s.returns) != 2 {
 		t.Errorf("lasting %q, %d subjects", lasting, len(s.returns))
 	}
 }

@@ -116,6 +116,7 @@ func (r *pathReturn) compare(have present) Change {
 	case !have.replaces:
 	case r.Former.IsAbsent:
 		c.Remove()
+		c.Causes[0].From = have.Kind.Noun()
 	case have.Kind == disk.Missing:
 		c.Create()
 	case have.Kind != r.was.Kind:

@@ -63,6 +63,7 @@ func (e *Env) AddLoss(r *model.Reversal, s model.Subject, have disk.State) {
 	subjects, size, count := []model.Subject{s}, have.Size, 0
 	var below []string
 	var err error
+	hasSpecial := have.Kind == disk.Special
 	if have.Kind == disk.Directory {
 		below, count, err = e.Disk.Contents(s.Name, MaxKeptEntries)
 	}
@@ -71,6 +72,10 @@ func (e *Env) AddLoss(r *model.Reversal, s model.Subject, have disk.State) {
 		entry := PathSubject(path)
 		entry.HasSecret = s.HasSecret
 		subjects, size = append(subjects, entry), size+found.Size
+		hasSpecial = hasSpecial || found.Kind == disk.Special
+	}
+	if hasSpecial {
+		r.Lasting = "it removes a device, a pipe or a socket"
 	}
 	switch {
 	case err != nil:
