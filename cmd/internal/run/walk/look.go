@@ -3,6 +3,7 @@ package walk
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
@@ -78,8 +79,12 @@ func (w *Walk) lookAt(ctx context.Context, n int) bool {
 	}
 	_, isUnready := errors.AsType[model.UnreadyError](err)
 	switch {
-	case ctx.Err() != nil, err == nil && !d.Act:
+	case ctx.Err() != nil:
 		return false
+	case err == nil && !d.Act:
+		added := slices.DeleteFunc(d.Notes, func(note string) bool { return slices.Contains(o.Notes, note) })
+		o.Notes = append(o.Notes, added...)
+		return len(added) > 0
 	case isUnready: // as while its server restarts
 		o.Notes = append(o.Notes, "it could not be checked at the end of the run: "+finding)
 	case w.Whole.Edition < 3:

@@ -7,6 +7,10 @@ from firewall import Rule, covers_name, prop, read, run
 
 def find_sshd() -> set:
     """Returns the versions of IP and the ports on which sshd listens, itself or through systemd."""
+    return find_listeners() | find_socket_units()
+
+
+def find_listeners() -> set:
     sockets, found = set(), set()
     for pid in filter(str.isdigit, os.listdir("/proc")):
         title = read(f"/proc/{pid}/cmdline").replace("\0", " ")
@@ -19,6 +23,11 @@ def find_sshd() -> set:
         for row in (line.split() for line in read("/proc/net/" + table).splitlines()[1:]):
             if row[3] == "0A" and f"socket:[{row[9]}]" in sockets:
                 found.add((version, int(row[1].split(":")[1], 16)))
+    return found
+
+
+def find_socket_units() -> set:
+    found = set()
     for unit in "ssh.socket", "sshd.socket":
         shown = run("systemctl", "show", "--property=ActiveState,Listen", unit)[1].splitlines()
         ports = [line.split()[0].rpartition(":")[2] for line in shown if line.startswith("Listen=") and "ActiveState=active" in shown]
@@ -56,6 +65,22 @@ def judge(state: tuple, port: int, trial: list) -> tuple:
     deciders = [find_decider(rules[version], port, client) for version, client in trial]
     is_open = [rule.allows if rule else policy == "allow" for rule in deciders]
     return any(is_open), [rule for rule, opens in zip(deciders, is_open) if rule and opens == any(is_open)]
+
+
+def note_lockout(state: tuple) -> None:
+    """Says that the firewall closes every port of sshd, which may have moved since the rules were checked."""
+    closed = set()
+    for find in find_listeners, find_socket_units:  # the second one is slow, and mostly not needed
+        try:
+            listening = {(version, port) for version, port in find() if version in state[0]}
+        except OSError:  # a note is not worth a failure
+            return
+        if any(judge(state, port, [(version, None)])[0] for version, port in listening):
+            return
+        closed.update(port for _, port in listening)
+    if closed:
+        ports = " and ".join(map(str, sorted(closed)))
+        print(f"@note=sshd listens only on port {ports}, which the firewall closes: declare a ufw_rule that allows it, or set force: true")
 
 
 def refuse_lockout(before: tuple, after: tuple) -> None:

@@ -3,6 +3,7 @@ import os
 import sys
 
 from firewall import EDITION, IPTABLES, POLICIES, RULES, list_versions, prop, read, read_rules, read_settings, run, ufw
+from lockout import note_lockout, refuse_lockout
 
 CHAINS = {"incoming": "INPUT", "outgoing": "OUTPUT", "routed": "FORWARD"}
 PREFIXES = {4: "ufw", 6: "ufw6"}
@@ -66,9 +67,10 @@ def get() -> None:
     elif unit == "masked":
         print(f"@{'warning' if EDITION >= 3 else 'note'}=ufw.service is masked, so it does not start the firewall at boot: run systemctl unmask ufw")
     filters = current["enabled"] == "true" and not faults
+    rules = {version: read_rules(version)[1] for version in list_versions(settings)}
+    if filters and prop("force") != "true":
+        note_lockout((rules, current["incoming"]))
     if changed or not filters:
-        from lockout import refuse_lockout
-        rules = {version: read_rules(version)[1] for version in list_versions(settings)}
         before = (rules, current["incoming"]) if filters else ({version: [] for version in rules}, "allow")
         refuse_lockout(before, (rules, prop("incoming") or current["incoming"]))
 
