@@ -5,6 +5,7 @@ package undo
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -28,6 +29,7 @@ type Record struct {
 	begun    *Order // an undo that has not ended
 	attempts int    // of that undo
 	ended    *Order // the last undo that has
+	endedAt  time.Time
 
 	log
 }
@@ -135,7 +137,8 @@ type seal struct {
 }
 
 type undone struct {
-	Items []int `json:"items,omitempty"`
+	Items []int     `json:"items,omitempty"`
+	At    time.Time `json:"at"`
 }
 
 // replay adds an entry to the record in memory.
@@ -167,6 +170,7 @@ func (r *Record) replay(e *entry) {
 		r.begun, r.attempts = e.Undo, r.attempts+1
 	case e.Undone != nil:
 		r.begun, r.ended, r.attempts, r.Verdict = nil, r.begun, 0, VerdictGiven
+		r.endedAt = e.Undone.At
 		for _, n := range e.Undone.Items {
 			r.items[n].isBack = true
 		}

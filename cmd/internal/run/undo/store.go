@@ -207,7 +207,7 @@ func (s Store) FindNext(force bool) (*Record, error) {
 		case !r.HasChanged():
 		case !r.isUndone():
 			return chooseNext(last, r, force), nil
-		default:
+		case last == nil || r.endedAt.After(last.endedAt):
 			last = r
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
@@ -160,7 +161,7 @@ func (u *Undo) Finish(store Store, j engine.Journal, results []model.Result, sav
 	if err := errors.Join(j.Append(u.restoreCreations(back), true), saveHold(u.newHold(back))); err != nil {
 		return err
 	}
-	e := &entry{Undone: &undone{}}
+	e := &entry{Undone: &undone{At: time.Now()}}
 	for _, n := range c.chosen {
 		if back[n] {
 			e.Undone.Items = append(e.Undone.Items, n)
