@@ -157,6 +157,7 @@ func testApt(t *testing.T, root string) {
 		{"a mark refreshes no subscriber", (*host).testMark},
 		{"packages that follow each other are marked together", (*host).testJointMark},
 		{"a library is pruned with its application, in either order", (*host).testPrune},
+		{"an undo puts packages and their marks back", (*host).testUndo},
 		{"a file is installed with its dependencies and its environment", (*host).testSource},
 		{"the index follows the sources, failed downloads and its age", (*host).testUpdates},
 		{"a signed repository is added and used in one apply", (*host).testRepository},

@@ -246,6 +246,7 @@ func TestServicesThatFailAndOtherManagers(t *testing.T) {
 		{"a slow journal does not hide the words of a failure", (*host).testSlowJournal},
 		{"systemd's limit of starts does not stop a declared start", (*host).testStartLimit},
 		{"a refresh waits for the start that a killed run began", (*host).testKilledStart},
+		{"an undo puts units back", (*host).testUndo},
 		{"nginx", (*host).testNginx},
 		{"systemd does not run", (*host).testOffline},
 		{"openrc", (*host).testOpenRC},

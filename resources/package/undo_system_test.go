@@ -1,0 +1,16 @@
+//go:build linux
+
+package pkg_test
+
+func (h *host) testUndo() {
+	h.Shell(h.t, "apt-get -qq update; "+reset+"rm -rf /root/state; apt-get -qy install app tool=1.0-1 2>&1; echo mine >/etc/tool.conf")
+	h.exits(0, "3 changed", "apply --undo manual", "tool: {ensure: absent}", "lib: {ensure: absent, removals: true}", "mta: {hold: true}")
+	h.exits(0, "package#tool", "undo --yes", "tool: {}")
+	h.expect("tool", "1.0-1 ii")
+	h.expect("app", "1.0 ii")
+	h.expect("mta", "")
+	if got := h.Shell(h.t, "cat /etc/tool.conf; apt-mark showauto; apt-mark showhold"); got != "mine\nlib\n" {
+		h.t.Errorf("configuration, automatic and held packages: %q", got)
+	}
+	h.exits(0, "it upgrades tool", "plan --undo manual", "tool: {ensure: latest}")
+}
