@@ -64,8 +64,8 @@ func (g *group) restore(former *description, t *passwd.Table, ahead *model.Fores
 	// groupdel would refuse while it is the primary group of a user, who goes later.
 	c.Create()
 	c.Differs("gid", "", gid)
-	c.Show("-", "group "+holder.Name+", which has its gid")
+	c.Displace(other)
 	c.Run("groupmod", "--new-name", g.name, holder.Name)
-	c.Leaves = []model.Outcome{{Object: other, Absent: true}, {Object: c.Account, Values: map[string]string{"gid": gid}}}
+	c.Leaves = append(c.Leaves, model.Outcome{Object: c.Account, Values: map[string]string{"gid": gid}})
 	return nil
 }

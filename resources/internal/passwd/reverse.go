@@ -57,6 +57,12 @@ func (c *Change) Leave(reason string) {
 	c.Decision, c.Programs = model.Decision{Keep: reason}, nil
 }
 
+// Displace notes that another account goes, because it has the id. A step with a secret shows no diff, so this is a cause.
+func (c *Change) Displace(other model.Object) {
+	c.Causes = append(c.Causes, model.Cause{Kind: model.CauseUnwanted, Object: c.Account, Property: "the " + other.Kind + " " + other.Name + " with its id"})
+	c.Leaves = append(c.Leaves, model.Outcome{Object: other, Absent: true})
+}
+
 // Depart notes that an undo removes an account with one of the proofs. It would go last, but gives its id to an account that returns.
 func (db *Database) Depart(account model.Object, proofs []string) {
 	db.departing.Store(account, proofs)

@@ -34,6 +34,8 @@ func TestMachine(t *testing.T) {
 	t.Run("ageing", m.testAgeing)
 	t.Run("key pair", func(t *testing.T) { m.walk(t, pairSteps) })
 	t.Run("sites", m.testSites)
+	t.Run("undo", m.testUndo)
+	t.Run("lost sudo", m.testLostSudo)
 }
 
 func (m box) testPlans(t *testing.T) {

@@ -186,9 +186,8 @@ func (c *comparison) freeUID(uid uint32) string {
 	if use := findUse(holder); use != "" {
 		return reason + ", and " + use
 	}
-	c.Show("-", "user "+holder.Name+", who has its uid")
+	c.Displace(other)
 	c.Run("userdel", holder.Name)
-	c.Leaves = append(c.Leaves, model.Outcome{Object: other, Absent: true})
 	return ""
 }
 
@@ -202,7 +201,9 @@ func (c *comparison) restoreFields(d *description) {
 		{"home", "-d", c.have.Home, d.Home},
 		{"comment", "--comment", c.have.Comment, d.Comment},
 	} {
-		if f.have != f.want || c.Action == model.ActionCreate {
+		if c.Action == model.ActionCreate && f.want == "" {
+			c.flags = append(c.flags, f.flag, "")
+		} else if c.Action == model.ActionCreate || f.have != f.want {
 			c.set(f.property, f.have, f.want, f.flag, f.want)
 		}
 	}

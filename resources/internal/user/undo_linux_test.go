@@ -1,0 +1,110 @@
+package user_test
+
+import (
+	"strings"
+	"testing"
+)
+
+const (
+	inUndo = " --state-dir /tmp/undo /share/undo.yaml"
+	// listAccounts prints the accounts in no order of their files, and the home of bea.
+	listAccounts = `sort /etc/passwd /etc/shadow /etc/subuid /etc/subgid
+		awk -F: '{ print $1, $3; for (n = split($4, members, ","); n; n--) print $1, members[n] }' /etc/group | sort
+		find /home/bea -printf '%p %U %G %m\n' | sort; cat /home/bea/.ssh/authorized_keys`
+	bea  = `{uid: 4700, shell: /bin/bash, comment: Bea, groups: [band], ssh_keys: ["` + keyA + `"]}`
+	band = "- group: [{band: {gid: 4800}}]\n"
+)
+
+// undoCase is a manifest that is applied and undone. Without after, the accounts have to be as before.
+type undoCase struct {
+	name, manifest, between, prefix, flags, after string
+	shows                                         []string // in the report of the undo
+}
+
+var undoCases = []undoCase{
+	{name: "a misspelled user", manifest: band + "- user: [{bae: {}}]", shows: []string{"its home /home/bae stays"}},
+	{name: "with the same uid", manifest: band + "- user: [{baa: " + bea + "}]", shows: []string{"the user baa with its id"}},
+	{name: "a misspelled group", manifest: "- group: [{bnad: {gid: 4800}}]\n- user: [{bea: " + strings.Replace(bea, "band", "bnad", 1) + "}]"},
+	{name: "an absent group", manifest: "- group: [{band: {ensure: absent}}, {hand: {ensure: absent}}]\n- user: [{bea: {}}]"},
+	{
+		name: "each property", manifest: "- group: [{band: {gid: 4900}}]\n" + `- user: [{bea: {uid: 4750, group: band, shell: /bin/sh, comment: "", groups: [adm], only_groups: true, ` +
+			`password: "` + hashTwo + `", password_max_days: 9, locked: true, ssh_keys: ["` + keyB + `"]}}]`,
+	},
+	{
+		name: "a removed home", manifest: band + "- user: [{bea: {ensure: absent, remove_home: true}}]", flags: " --force", shows: []string{"it removes the files in /home/bea"},
+		after: "getent shadow bea | grep -F '" + hashOne + "'; grep a@test /home/bea/.ssh/authorized_keys; test $(stat -c %U /home/bea/.ssh) = bea",
+	},
+	{
+		name: "a key pair", manifest: band + "- user: [{bea: {ssh_key_pair: ed25519}}]", shows: []string{"may trust the generated key"},
+		after: "rm /home/bea/.ssh/id_ed25519",
+	},
+	{
+		name: "a caller without sudo", manifest: band + "- user: [{bea: {}}, {cal: {groups: [sudo, band], password: '" + hashOne + "', locked: true}}]",
+		prefix: "SUDO_USER=cal", shows: []string{"!could lose access"},
+	},
+	{
+		name: "the caller's only way in", manifest: band + "- user: [{bea: {}}, {cal: {groups: [sudo], password: '" + hashTwo + "', ssh_keys: ['" + keyB + "']}}]",
+		prefix: "SUDO_USER=cal", shows: []string{"cal runs settle, and could lose access"}, after: "id cal | grep sudo; grep b@test /home/cal/.ssh/authorized_keys",
+	},
+	{
+		name: "a uid that is taken", manifest: band, between: "useradd -u 4700 -g users next", shows: []string{"its uid 4700 now belongs to the user next"},
+		after: "id next; test -z \"$(getent passwd bea)\"",
+	},
+}
+
+func (m box) writeUndo(t *testing.T, resources string) {
+	t.Helper()
+	m.Write(t, "undo.yaml", "edition: 3\nname: undo\nprune: true\nresources:\n"+resources)
+}
+
+// testUndo needs the sudo that testServer has installed.
+func (m box) testUndo(t *testing.T) {
+	m.writeUndo(t, band+"- user: [{bea: "+bea+"}]")
+	m.settle(t, "settle apply"+inUndo, 0)
+	m.Shell(t, "useradd -m cal; groupadd hand; usermod -aG hand,adm -e 2999-01-01 -p '!"+hashOne+"' bea; chage -d 19000 -m 2 -W 3 bea")
+	m.writeUndo(t, band+"- user: [{bea: {group: hand}}]")
+	m.settle(t, "settle plan"+inUndo, 0, "!could not be undone")
+	m.settle(t, "chgrp hand /home/bea/.ssh; settle plan"+inUndo+"; chgrp bea /home/bea/.ssh", 0, "it changes the owners of the files in /home/bea")
+	for _, c := range undoCases {
+		t.Run(c.name, func(t *testing.T) {
+			was := m.Shell(t, listAccounts)
+			m.writeUndo(t, c.manifest)
+			m.settle(t, "settle apply --again"+inUndo, 0)
+			if m.Shell(t, c.between+"\n"+listAccounts+" || true") == was {
+				t.Fatal("the apply has changed nothing")
+			}
+			shows := append([]string{"!$6$", "!$5$"}, c.shows...)
+			m.settle(t, c.prefix+" settle undo -v --dry-run"+c.flags+inUndo, 0, shows...)
+			m.settle(t, c.prefix+" settle undo -v --yes"+c.flags+inUndo, 0, shows...)
+			if c.after != "" {
+				m.Shell(t, c.after)
+			} else if now := m.Shell(t, listAccounts); now != was {
+				t.Errorf("the accounts have changed from\n%s\nto\n%s", was, now)
+			}
+		})
+	}
+}
+
+func (m box) testLostSudo(t *testing.T) {
+	m.Shell(t, "groupadd ops; useradd -G ops -p '*' ada")
+	const applyAsAda = "setpriv --reuid ada --regid ada --init-groups sudo -n /share/settle apply --state-dir /tmp/grant "
+	const grant = "echo '%ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops; usermod -G ops -e -1 ada; chage -M -1 ada"
+	for command, reason := range map[string]string{
+		"true":                     "!ada",
+		"rm /etc/sudoers.d/ops":    "sudo does not let ada run settle as root",
+		"gpasswd -d ada ops":       "sudo does not let ada run settle as root",
+		"usermod -e 1 ada":         "the account is locked or has expired",
+		"chage -d 9 -M 1 -I 1 ada": "its inactive days are over",
+
+		"sed -i s/=/+/ /etc/sudoers.d/ops":        "syntax error",
+		"sed -i s/NOPASSWD:// /etc/sudoers.d/ops": "sudo asks ada for a password",
+	} {
+		m.Shell(t, grant)
+		path := m.Write(t, "grant.yaml", "edition: 2\nresources: [exec: [change: {command: '"+command+"'}]]")
+		m.settle(t, applyAsAda+path, 0, reason)
+	}
+	m.Shell(t, grant+"; useradd -G ops leaver")
+	path := m.Write(t, "grant.yaml", "edition: 3\nresources: [group: [ops: {ensure: absent}]]")
+	m.settle(t, applyAsAda+path, 1)
+	m.Shell(t, `test "$(getent group ops | cut -d: -f4)" = ada`)
+}
