@@ -27,6 +27,7 @@ func (c *comparison) noteReversal() {
 	if g := c.table.GroupOf(c.have.GID); isRemoved && g != nil && g.Name == c.name {
 		c.addSubject(passwd.Subject(model.GroupObject(g.Name)))
 	}
+	account.Detail = c.findGivenGID()
 	c.addSubject(account)
 	home := path.Clean(cmp.Or(c.home, c.have.Home, path.Join(passwd.ReadDefaults().Homes, c.name)))
 	if isRemoved {
@@ -42,6 +43,25 @@ func (c *comparison) noteReversal() {
 		c.Reversal.Lasting = "it changes the owners of the files in " + home
 	}
 	c.addHome(home, s, isRemoved && c.removeHome && err == nil)
+}
+
+// findGivenGID returns the gid that usermod gives to the files in the home, or "".
+func (c *comparison) findGivenGID() string {
+	g, _ := c.findGroup(c.group)
+	if c.Action != model.ActionChange || !c.changes("group") || g == nil {
+		return ""
+	}
+	if home, err := c.lookAtHome(path.Clean(c.have.Home)); err != nil || home.Kind != disk.Directory || home.UID != c.have.UID {
+		return ""
+	}
+	return passwd.FormatID(g.GID)
+}
+
+// restoreGivenGID takes that gid from the files. usermod misses them when the undo has renumbered the group first.
+func (c *comparison) restoreGivenGID(given string, d *description) {
+	if gid, ok := passwd.ParseID(given); ok && c.Action == model.ActionChange && c.changes("group") && c.table.GroupOf(gid) == nil {
+		c.Run("chown", "--recursive", "--no-dereference", "--from=:"+given, ":"+d.Group, d.Home)
+	}
 }
 
 // mixesOwners reports whether usermod gives the files in the home new ids, and could not give the former ones back.

@@ -66,7 +66,7 @@ func Reverser(env *kit.Env, db *passwd.Database) model.Reverser {
 			}
 			return passwd.Return(db, r, passwd.Names{Users: []string{r.Name}}, func(d *description, t *passwd.Table, ahead *model.Foresight, change *passwd.Change) error {
 				u := &user{env: env, db: db, name: r.Name, group: d.Group, groups: d.Groups, onlyGroups: true, shell: d.Shell, isStrict: true}
-				return (&comparison{user: u, Change: change, table: t, ahead: ahead}).restore(d, r.IsAutomatic)
+				return (&comparison{user: u, Change: change, table: t, ahead: ahead}).restore(d, r)
 			})
 		},
 	}
@@ -111,7 +111,7 @@ func findProcesses(u *passwd.User) string {
 }
 
 // restore makes the account as it was, or leaves all of it.
-func (c *comparison) restore(d *description, isAutomatic bool) error {
+func (c *comparison) restore(d *description, r model.Return) error {
 	have := c.table.User(c.name)
 	if have != nil {
 		c.have = *have
@@ -126,9 +126,10 @@ func (c *comparison) restore(d *description, isAutomatic bool) error {
 		return c.table.ShadowErr
 	default:
 		reason = c.restoreLocal(d, have == nil)
+		c.restoreGivenGID(r.Detail, d)
 	}
 	// An automatic undo returns only the account of a login that was lost.
-	if reason == "" && c.Action == model.ActionChange && !isAutomatic && c.locksOut(d) {
+	if reason == "" && c.Action == model.ActionChange && !r.IsAutomatic && c.locksOut(d) {
 		reason = explainLockOut(c.name)
 	}
 	if reason != "" {
