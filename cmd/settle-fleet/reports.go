@@ -154,6 +154,9 @@ func formatReport(e *event) (string, error) {
 			}
 		}
 	}
+	for _, line := range report.ListVerdicts() {
+		fmt.Fprintln(&text, line)
+	}
 	fmt.Fprintf(&text, "%d changed, %d failed, %d unchanged\n", report.Summary["changed"], report.Summary["failed"], report.Summary["stable"])
 	return text.String(), nil
 }

@@ -68,7 +68,7 @@ func (c *runCommand) runOver(ctx context.Context, a *app, conn *bus.Conn) error 
 	if err := needMatch(c.Selector, known); err != nil {
 		return err
 	}
-	r := newRequest(conn, status.Request{Op: status.OpRun, Selector: c.Selector, Spread: c.Spread})
+	r := newRequest(conn, status.Request{Op: status.OpRun, Selector: c.Selector, Spread: c.Spread, LiftHold: !c.Plan})
 	if c.Plan {
 		r.Op = status.OpPlan
 	}

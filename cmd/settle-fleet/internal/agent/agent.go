@@ -66,6 +66,7 @@ type Agent struct {
 	back   bool           // the operators last heard that this agent stopped
 	unsent bool           // the last status has not reached the server
 	asked  *status.Asked  // what the round that goes on was asked for
+	again  bool           // that request lifts the hold after an undo
 	settle string         // version of settle in its last report, "" without one
 }
 

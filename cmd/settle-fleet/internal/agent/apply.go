@@ -79,6 +79,9 @@ func (a *Agent) flags(label string) []string {
 	if a.Config.Mode == "apply" {
 		flags = append(flags, "--keep", strconv.Itoa(spool.Keep), "--label", "release="+label)
 	}
+	if a.again {
+		flags = append(flags, "--again")
+	}
 	if a.Quiet {
 		flags = append(flags, "--quiet")
 	}
@@ -170,6 +173,9 @@ const maxListed = 5
 func failures(report *runner.Report) (all []string) {
 	for _, problem := range report.Problems { // such as an encrypted file that no key opens
 		all = append(all, shorten(filepath.Base(problem.File)+": "+problem.Message))
+	}
+	for _, line := range report.ListVerdicts() {
+		all = append(all, shorten(line))
 	}
 	for _, outcome := range report.Resources {
 		if (outcome.Status == "failed" || outcome.Status == "interrupted") && !outcome.Ignored {

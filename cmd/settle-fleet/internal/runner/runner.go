@@ -71,6 +71,9 @@ type Report struct {
 	Summary   Summary       `json:"summary"`
 	Problems  []Problem     `json:"problems"`
 	Resources []Outcome     `json:"resources"`
+	Checks    []Outcome     `json:"checks"`
+	Undo      *Undo         `json:"undo"`
+	Held      *model.Held   `json:"held"`
 }
 
 // Summary counts the resources of a run by status.

@@ -27,6 +27,7 @@ type Request struct {
 	Guards  bool   `json:"guards,omitempty"` // also run the guards, which are commands of that release
 
 	Again     bool `json:"again,omitempty"`      // run although a run has just ended
+	LiftHold  bool `json:"lift_hold,omitempty"`  // repeat what settle has undone; a person asks for that, and no rollout
 	DiffBytes int  `json:"diff_bytes,omitempty"` // room for the diffs of a plan in the status of one machine
 }
 
