@@ -93,6 +93,8 @@ func (a *app) serve() error {
 	case *applyCommand:
 		c.Output, c.CI, values, g.Wait = "jsonl", "none", c.valueFlags, time.Duration(c.LockTimeout)
 		g.Applies = !c.Confirm
+	case *undoCommand:
+		c.Output = "jsonl"
 	default:
 		b.serveRelayed(ctx, general, c)
 		return nil

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -9,7 +10,9 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
+	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
 )
@@ -22,6 +25,7 @@ type undoCommand struct {
 	Force  bool     `help:"Also take back what belongs with a change that cannot be undone, and what has been changed since. Such a file goes to a backup first."`
 	Output string   `short:"o" enum:"text,json,jsonl" default:"text" placeholder:"FORMAT" help:"Format of standard output: text, json (one document) or jsonl (one event per line)."`
 	lockFlags
+	hostFlags
 
 	// The timer of a host that was cut off gives these.
 	Identity  string `hidden:""`
@@ -61,11 +65,14 @@ func (c *undoCommand) run(a *app) []exit.Ending {
 	if c.LostLogin != "" {
 		q.IsAutomatic, q.Login, q.Worse = true, c.LostLogin, []string{model.CheckLogin}
 	}
+	if !c.Yes && !c.DryRun && a.guest == nil && (!a.canAsk || a.Quiet || c.Output != "text" || c.Manifest == "-") {
+		return a.printRefusal(exit.Refuse(exit.Usage, "undo shows a plan and asks, which needs a terminal and text output: give --dry-run to see the plan, or --yes"))
+	}
+	if endings := c.runRemote(a); endings != nil {
+		return endings
+	}
 	if c.Yes {
 		return c.walk(a, "apply", q)
-	}
-	if !c.DryRun && (!a.canAsk || a.Quiet || c.Output != "text" || c.Manifest == "-") {
-		return a.printRefusal(exit.Refuse(exit.Usage, "undo shows a plan and asks, which needs a terminal and text output: give --dry-run to see the plan, or --yes"))
 	}
 	endings := c.walk(a, "plan", q)
 	plan := endings[0].Report
@@ -74,6 +81,31 @@ func (c *undoCommand) run(a *app) []exit.Ending {
 	}
 	q.Run = plan.Undo.Run
 	return c.walk(a, "apply", q)
+}
+
+// runRemote has the hosts of the flags or of the manifest undo their runs. It returns nil for this machine.
+func (c *undoCommand) runRemote(a *app) []exit.Ending {
+	if a.guest != nil || c.Identity != "" {
+		return nil
+	}
+	mode, path := "apply", cmp.Or(c.Manifest, source.DefaultManifest)
+	if c.DryRun {
+		mode = "plan"
+	}
+	flags := &operator.Flags{Targets: c.Remote}
+	if err := flags.Check([]string{path}, c.StateDir, ""); err != nil {
+		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
+	}
+	if !flags.IsRemote() {
+		return nil
+	}
+	ctx, stop := a.signals.Watch(context.Background(), time.Minute)
+	defer stop()
+	remote := a.newRemote(ctx, "undo", path, flags, valueFlags{})
+	remote.Confirm, remote.Cargo.IsLenient = !c.Yes && !c.DryRun, true
+	remote.Publish = a.publishOptions(mode, reportFlags{Output: c.Output, CI: "none"})
+	remote.Blank = func() model.Report { return newReport(mode, path) }
+	return []exit.Ending{remote.Run(ctx)}
 }
 
 // walk plans the undo, or makes it.

@@ -105,7 +105,7 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 	if refused = cmp.Or(refused, c.Refused, c.checkRelayed(len(c.names))); refused != nil || c.NoManifest {
 		return inv.selected, nil, refused
 	}
-	c.Cargo.AllowRelative, c.Cargo.Sources, c.Cargo.IsLenient = c.Flags.AllowRelative, c.Flags.Hosts, c.Format != ""
+	c.Cargo.AllowRelative, c.Cargo.Sources, c.Cargo.IsLenient = c.Flags.AllowRelative, c.Flags.Hosts, c.Cargo.IsLenient || c.Format != ""
 	c.Cargo.Private = slices.Concat(c.Cargo.Private, inv.files, inv.Files)
 	for _, file := range c.Publish.Files { // they tell of all hosts
 		c.Cargo.Private = append(c.Cargo.Private, file.Path)
@@ -114,7 +114,7 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 	if refused == nil {
 		report.Problems, refused = load.Check(ctx)
 	}
-	if refused == nil && (c.Format == "" || c.Publish.Mode == "render") {
+	if refused == nil && (!c.Cargo.IsLenient || c.Publish.Mode == "render") {
 		report.Problems, refused = c.warn(append(load.WarnOfInventory(c.Flags.isSudo()), load.NoteEdition()...))
 	}
 	return inv.selected, load, refused

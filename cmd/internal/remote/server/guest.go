@@ -168,7 +168,8 @@ func (g *Guest) Confirm(plan *model.Report) bool {
 	g.site.Leave()
 	g.link.SendReport(*plan, true)
 	answer, _ := g.link.Receive() // the end of the connection is no
-	if g.Applies = answer.Confirm; answer.Confirm {
+	if answer.Confirm {
+		g.Applies = g.Args[0] == "apply" // an undo leaves the site as the run had it
 		g.enter()
 	}
 	return answer.Confirm

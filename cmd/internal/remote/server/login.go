@@ -51,12 +51,15 @@ func (l *Login) Prove(ctx context.Context, q run.LoginQuery) (err error) {
 	sweepPlaces(l.home)
 	l.listener, err = l.place().listen()
 	if err != nil {
-		return fmt.Errorf("prepare for a new login: %w", err)
+		return fmt.Errorf("the login is not checked after this run: %w", err)
 	}
 	go l.link.current.Load().beat(w.Beat)
 	go l.accept()
 	answer, _ := l.link.ask(ctx, wire.Message{Login: &wire.LoginQuestion{Watched: *w, IsBefore: true}})
-	return l.take(answer.Verdict) // without an operator the check is needed most
+	if err := l.take(answer.Verdict); err != nil { // without an operator the check is needed most
+		return fmt.Errorf("the login is not checked after this run, because a new one fails already: %w", err)
+	}
+	return nil
 }
 
 func (l *Login) take(v *wire.Verdict) error {
