@@ -100,8 +100,9 @@ func (opts Options) describe(ctx context.Context, subject model.Subject, _ strin
 // undoStep puts one part of a unit back, as a service that declares only this part.
 type undoStep struct {
 	*service
-	isIdle bool  // it is the refresh of a unit that did not run
-	err    error // about its record
+	part string
+	isOn bool  // before the run
+	err  error // about its record
 }
 
 func (opts Options) restore(r model.Return) model.Spec {
@@ -120,16 +121,19 @@ func (opts Options) restore(r model.Return) model.Spec {
 	if r.Part != model.PartRefresh {
 		s.onRefresh = model.RefreshChecks // one step alone restarts the unit
 	}
-	return undoStep{s, r.Part == model.PartRefresh && !isOn, err}
+	return undoStep{s, r.Part, isOn, err}
 }
 
 // Check reads the unit anew: any step before it may have changed it.
 func (s undoStep) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
-	if s.isIdle || s.err != nil {
+	if s.part == model.PartRefresh && !s.isOn || s.err != nil {
 		return model.Decision{Reason: "it did not run before"}, s.err
 	}
 	s.machine.query.forget()
 	d, err := s.service.Check(ctx, ask)
 	d.Traces, d.LastState = nil, ""
+	if d.Act && s.part == kit.PartDaemon { // the step has the id of its package, whose creation reads "installed"
+		d.Action, d.Reason, d.Causes = model.ActionChange, s.unit+" ran before", nil
+	}
 	return d, err
 }
