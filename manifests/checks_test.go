@@ -98,3 +98,12 @@ checks: {a: "probe ${host.port}", b: {command: probe, when: host.role == "db"}}`
 		t.Error("the hash ignores a value in a check")
 	}
 }
+
+func TestChecksOfAnotherMachineMayLackItsValues(t *testing.T) {
+	t.Parallel()
+	src, types := checkedProject(`checks: {a: "probe ${host.hostname}", "b-${env.X}": probe, c: {command: probe, when: host.family == "debian"}}`)
+	src.Foreign = true
+	if r := manifests.Read(src, types); r.Manifest == nil || !r.Incomplete {
+		t.Errorf("got %+v", r)
+	}
+}

@@ -10,7 +10,7 @@ type RunOutcome struct {
 
 // Outcome returns the outcome of a report.
 func (r *Report) Outcome() RunOutcome {
-	o := RunOutcome{FailedChecks: r.CountFailedChecks(), IsUndone: r.Undo != nil && len(r.Undo.Worse) > 0}
+	o := RunOutcome{FailedChecks: r.CountFailedChecks(), IsUndone: r.IsUndone()}
 	if r.Undo != nil && !o.IsUndone {
 		o.UndoOf = r.Undo.Run
 	}

@@ -65,7 +65,7 @@ func checkCounts(r *model.Report) (text string) {
 			text += ", " + model.CountNoun(n, "check") + " " + styleOfCheck(s).Word
 		}
 	}
-	if isAutomatic(r.Undo) {
+	if r.IsUndone() {
 		text += ", " + undoVerb(r)
 	}
 	if r.Held != nil {
@@ -77,7 +77,7 @@ func checkCounts(r *model.Report) (text string) {
 // describeAlarm says in a few words how the checks or an undo have failed a run, "" when they have not.
 func describeAlarm(r *model.Report) string {
 	switch {
-	case isAutomatic(r.Undo):
+	case r.IsUndone():
 		return undoVerb(r)
 	case r.CountFailedChecks() > 0:
 		return model.CountNoun(r.CountFailedChecks(), "check") + " failed"
@@ -106,7 +106,7 @@ func checkCases(r *model.Report) (cases []junitCase) {
 	}
 	if lines := describeUndo(r); len(lines) > 0 {
 		one := junitCase{Name: "undo", Time: seconds(0), File: escape.Text(r.Manifest), Output: &junitText{joinLines(lines)}}
-		if isAutomatic(r.Undo) || r.Held != nil {
+		if r.IsUndone() || r.Held != nil {
 			one.Failure = &junitResult{Type: "undo", Message: undoLines(r)[0]}
 		}
 		cases = append(cases, one)

@@ -137,7 +137,7 @@ func verdict(r *model.Report) (words, tone string) {
 	switch {
 	case len(r.Problems) > 0:
 		return model.CountNoun(len(r.Problems), "problem"), "bad"
-	case describeAlarm(r) != "" && (n[model.Failed] == 0 || isAutomatic(r.Undo)):
+	case describeAlarm(r) != "" && (n[model.Failed] == 0 || r.IsUndone()):
 		return describeAlarm(r), "bad"
 	case n[model.Failed] > 0:
 		return fmt.Sprintf("%d failed", n[model.Failed]), "bad"

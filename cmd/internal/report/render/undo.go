@@ -11,14 +11,11 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// isAutomatic reports whether settle has begun an undo by itself. u may be nil.
-func isAutomatic(u *model.UndoReport) bool { return u != nil && len(u.Worse) > 0 }
-
 func countHeld(n int) string { return fmt.Sprintf("%d held", n) }
 
 // listSteps returns the steps of the undo of a report.
 func listSteps(r *model.Report) []model.ResourceReport {
-	if isAutomatic(r.Undo) {
+	if r.IsUndone() {
 		return r.Undo.Resources
 	}
 	return r.Resources
@@ -61,7 +58,7 @@ func undoHeading(r *model.Report) string {
 
 // undoRows returns the steps of an automatic undo, with their warnings and the last output of a failure.
 func undoRows(r *model.Report, opts Options) (rows []row) {
-	if !isAutomatic(r.Undo) {
+	if !r.IsUndone() {
 		return nil
 	}
 	for i := range r.Undo.Resources {
@@ -101,7 +98,7 @@ func undoLines(r *model.Report) (lines []string) {
 
 func undoResult(r *model.Report) string {
 	switch {
-	case isAutomatic(r.Undo):
+	case r.IsUndone():
 	case r.Mode == "plan":
 		return "would undo: run " + r.Undo.Run
 	default:
@@ -147,7 +144,7 @@ func listStayed(r *model.Report) (lines []string) {
 
 // describeUndo returns the heading, the steps and the result of an undo as lines without columns.
 func describeUndo(r *model.Report) []string {
-	if !isAutomatic(r.Undo) {
+	if !r.IsUndone() {
 		return undoLines(r)
 	}
 	return slices.Concat([]string{undoHeading(r)}, rowLines(undoRows(r, Options{})), undoLines(r))
@@ -168,7 +165,7 @@ func joinLines(lines []string) string { return strings.Join(lines, "\n") }
 
 // undo writes the steps of an automatic undo, and the lines of any.
 func (t *textReport) undo(r *model.Report) {
-	if isAutomatic(r.Undo) {
+	if r.IsUndone() {
 		if t.b.Len() > 0 && !strings.HasSuffix(t.b.String(), "\n\n") {
 			t.b.WriteByte('\n')
 		}
@@ -182,7 +179,7 @@ func (t *textReport) undo(r *model.Report) {
 
 // undo adds the lines of an undo.
 func (m *markdownReport) undo(r *model.Report, spare int) {
-	if isAutomatic(r.Undo) {
+	if r.IsUndone() {
 		m.block(code(undoHeading(r))+"\n\n", 0)
 	}
 	for _, line := range undoLines(r) {
