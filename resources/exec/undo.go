@@ -58,7 +58,7 @@ func (c *command) decodeUndo(b *model.Body) {
 // Check decides by creates and guards, and says how the command is undone.
 func (c *command) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	d, err := c.decide(ctx, ask)
-	if d.Act && ask.NeedsReversal && len(c.argv) > 0 { // without words it is the guards of another resource
+	if (d.Act || ask.Preview) && ask.NeedsReversal && len(c.argv) > 0 { // without words it is the guards of another resource
 		d.Reversal = c.reversal()
 	}
 	return d, err

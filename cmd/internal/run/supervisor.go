@@ -42,7 +42,7 @@ func (r *run) supervise(ctx context.Context) error {
 	s := &supervisor{run: r, mode: cmp.Or(r.Undo, l.Whole.Undo, model.UndoNever), store: journal.Store{Dir: l.Report.State.Dir, Identity: l.Whole.Identity}}
 	r.supervisor = s
 	opts := verdict.Options{
-		Current: func() (*model.Manifest, []model.Type) { return cmp.Or(s.withFacts, l.Whole), l.types }, SkipChecks: r.SkipGuards, IsPlan: r.Mode == "plan",
+		Current: func() (*model.Manifest, []model.Type) { return cmp.Or(s.withFacts, l.Whole), l.types }, Skips: s.skips, IsPlan: r.Mode == "plan",
 		MayUndo: s.mayUndo, HasLogin: func() bool { return s.login.isProven }, Inform: r.show.Inform,
 	}
 	var err error
@@ -58,6 +58,15 @@ func (r *run) supervise(ctx context.Context) error {
 	opts.Undoes = s.mode == model.UndoAuto && s.recorder != nil
 	s.judge = verdict.New(opts)
 	return err
+}
+
+// skips reports whether a check is not asked: with --no-guards, or when the run has none of the resources that it covers.
+func (s *supervisor) skips(c model.Check) bool {
+	if s.SkipGuards || s.Selection.SelectsAll() || len(c.Covers) == 0 {
+		return s.SkipGuards
+	}
+	selected := s.l.Manifest.ListIDs()
+	return !slices.ContainsFunc(c.Covers, func(id string) bool { return selected[id] })
 }
 
 // openRecords deals with what the last run has left open.

@@ -53,6 +53,7 @@ resources:
           refreshonly: true
           subscribe: file#greeting
           logoutput: true
+          undo: skip                 # it changes nothing that settle undo has to take back
       # - unpack:
       #     command: tar -xzf /srv/app.tar.gz
       #     cwd: /opt/app

@@ -31,6 +31,6 @@ func NoteLasting(resources []model.Resource, results []model.Result, redact func
 	for i, reason := range reasons {
 		reasons[i] = model.ListPaths(ids[reason]) + " (" + reason + ")"
 	}
-	message := "could not be undone: " + strings.Join(reasons, "; ")
+	message := "an undo cannot take back " + strings.Join(reasons, "; ")
 	return []model.Problem{{Advice: model.Advice{Message: redact(message), Suggestion: redact(strings.Join(advice, "; "))}, Note: true}}
 }

@@ -14,12 +14,13 @@ import (
 
 // Options are what a judge needs of its run.
 type Options struct {
-	Current    func() (*model.Manifest, []model.Type) // they change from pass to pass
-	Undoes     bool                                   // the run has undo: auto
-	SkipChecks bool
-	IsPlan     bool
-	Last       []byte          // of Encode, from the last run
-	Inherited  map[string]bool // what passed before an earlier run that has had no verdict; may be nil
+	Current func() (*model.Manifest, []model.Type) // they change from pass to pass
+	Undoes  bool                                   // the run has undo: auto
+	// Skips reports whether a check is not asked in this run. It may be nil without checks.
+	Skips     func(model.Check) bool
+	IsPlan    bool
+	Last      []byte          // of Encode, from the last run
+	Inherited map[string]bool // what passed before an earlier run that has had no verdict; may be nil
 	// MayUndo reports whether an undo of some resources would do anything. Only then is patience worth its time.
 	MayUndo func(covers []string) bool
 	// HasLogin reports whether a new login tells of a lock-out. It may be that of another user.
@@ -93,8 +94,8 @@ func (j *Judge) Before() map[string]bool { return j.before }
 func (j *Judge) askChecks(ctx context.Context, isPatient func(id string) bool) (answers []Answer) {
 	m, _ := j.Current()
 	for _, c := range m.Checks {
-		a := Answer{Check: c}
-		for try := 1; c.Spec != nil && !j.SkipChecks; try++ {
+		a, isSkipped := Answer{Check: c}, c.Spec == nil || j.Skips(c)
+		for try := 1; !isSkipped; try++ {
 			a.ask(ctx)
 			if a.Err == nil || try >= c.Tries || !isPatient(c.ID) || !pause(ctx, c.TrySleep) {
 				break
