@@ -130,6 +130,7 @@ func NewTable(w World) Table {
 	reversers[pkg.ReverserName] = pkg.Reverser(managers)
 	reversers[model.ObjectUser], reversers[model.ObjectGroup] = user.Reverser(env, accounts), group.Reverser(accounts)
 	reversers[user.FirstKeys] = user.FirstKeysReverser(accounts, env.PathReverser())
+	reversers[programs.Reverser] = runner.NewReverser()
 	return Table{Types: types, Reversers: reversers, Fact: ownFacts.Decode, Library: library.Types(), Guards: exec.InstanceGuards(commands), Program: func(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
 		return exec.WithGuards(runner.Build(t, instance), commands)
 	}}

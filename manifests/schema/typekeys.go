@@ -33,6 +33,7 @@ var TypeKeys = []model.Property{
 	{Name: "owns", Kind: model.Lines},
 	{Name: "prune", Kind: model.Bool},
 	{Name: "refresh", Kind: model.Bool},
+	{Name: "undo", Kind: model.Bool},
 }
 
 // UnknownTypeKey describes an unknown key of a type.yaml.

@@ -9,32 +9,34 @@ import (
 	"github.com/settle-cm/settle/model/value"
 )
 
-// Type is the part of a type's folder that all of its instances share.
+// Type is the part of a type's folder that all of its instances share. The records of undo store it as JSON,
+// so its keys stay as they are.
 type Type struct {
-	Name       string
-	Files      fs.FS      // the folder
-	Dir        string     // the absolute path of the folder; "" for a type that settle ships
-	Shared     []string   // the absolute paths of the files that it has from outside of Dir
-	File       string     // the program, as a path in Files
-	Properties []Property // in the order of the folder, without name and ensure
+	Name       string     `json:"name"`
+	Files      fs.FS      `json:"-"`          // the folder
+	Dir        string     `json:"dir"`        // the absolute path of the folder; "" for a type that settle ships
+	Shared     []string   `json:"shared"`     // the absolute paths of the files that it has from outside of Dir
+	File       string     `json:"file"`       // the program, as a path in Files
+	Properties []Property `json:"properties"` // in the order of the folder, without name and ensure
 	// Identity lists the properties that name the object, usually just "name". Without any the
 	// type has one object, and its name is compared like a property.
-	Identity []string
-	Prune    bool // pruning removes the objects that settle has created
-	Refresh  bool // a refresh calls the program
-	MapLines bool // maps: lines
-	Edition  int  // of the manifest that uses the type; 0 counts as 1
+	Identity []string `json:"identity"`
+	Prune    bool     `json:"prune"`     // pruning removes the objects that settle has created
+	Refresh  bool     `json:"refresh"`   // a refresh calls the program
+	Undo     bool     `json:"undo"`      // what get prints can bring an object back
+	MapLines bool     `json:"map_lines"` // maps: lines
+	Edition  int      `json:"edition"`   // of the manifest that uses the type; 0 counts as 1
 	// Packages are those that the type comes after. One of them may create the user of the program.
-	Packages []string
+	Packages []string `json:"packages"`
 }
 
 // Property is one property of a Type.
 type Property struct {
-	Name       string
-	Type       value.Type
-	Secret     bool
-	Uncompared bool // compare: false
-	IsLines    bool // a map that is compared as KEY=VALUE lines
+	Name       string     `json:"name"`
+	Type       value.Type `json:"type"`
+	Secret     bool       `json:"secret"`
+	Uncompared bool       `json:"uncompared"` // compare: false
+	IsLines    bool       `json:"is_lines"`   // a map that is compared as KEY=VALUE lines
 }
 
 // Instance is one resource of a Type, with all expressions evaluated.

@@ -20,7 +20,7 @@ func (r reader) readProgram() {
 	f := r.folder
 	name, ok := r.values["program"]
 	if !ok {
-		for _, key := range []string{"files", "maps", "needs", "run_as", "owns", "prune", "refresh"} {
+		for _, key := range []string{"files", "maps", "needs", "run_as", "owns", "prune", "refresh", "undo"} {
 			if v, ok := r.values[key]; ok {
 				r.shape(key).Refuse(v.Pos, "it is about the program, and the type has none", "add program, or leave "+key+" out")
 			}
@@ -28,7 +28,7 @@ func (r reader) readProgram() {
 		return
 	}
 	t := &program.Type{Name: f.Name, File: path.Clean(name.Text), Identity: f.Identity, Prune: r.values["prune"].Bool, Refresh: r.values["refresh"].Bool}
-	t.Edition, t.MapLines = r.Edition, r.values["maps"].Text == "lines"
+	t.Edition, t.MapLines, t.Undo = r.Edition, r.values["maps"].Text == "lines", r.values["undo"].Bool
 	if !f.IsShipped {
 		t.Dir = f.Dir
 	}

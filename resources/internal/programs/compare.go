@@ -89,6 +89,7 @@ func (r *resource) complete(c *change, have state, ask model.Ask) (*kit.Change, 
 	r.showDiff(c, hideCredentials(have[saysDiff]))
 	c.Reason, c.Warnings, c.Traces = r.describe(c), hideCredentials(have[saysWarning]), r.trace(c.Action)
 	c.Missing = c.Action != model.NoAction && !r.Absent // the journal then knows a set that does not finish
+	c.Reversal = r.reverse(c, have, ask)
 	r.prepare(c, ask)
 	r.leave(c, ask, have)
 	return &c.Change, nil

@@ -30,10 +30,11 @@ const (
 type Runner struct {
 	env     *kit.Env
 	environ []string // settle's own
+	kinds   sync.Map // for undo: each *kind by the name of its copy
 }
 
 // New returns the runner of a run.
-func New(env *kit.Env, environ []string) *Runner { return &Runner{env, environ} }
+func New(env *kit.Env, environ []string) *Runner { return &Runner{env: env, environ: environ} }
 
 // kind is one type in a run.
 type kind struct {
@@ -45,6 +46,9 @@ type kind struct {
 	created  sync.Map    // has each @object of the leftovers that settle has created
 	needing  []*resource // the declared resources that need programs
 	ahead    ahead
+
+	naming sync.Once
+	folder string // see folderName
 }
 
 // Build is a program.Builder, without the guards.
@@ -93,6 +97,9 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 	}
 	r.object = r.identify()
 	r.claim(b)
+	if k.Undo && k.Refresh && !r.Absent {
+		b.Footprint.Refresh = &model.Subject{Object: r.object, Part: model.PartRefresh, Reverser: Reverser, Detail: r.encode("")}
+	}
 	return r.drive(r.compare)
 }
 

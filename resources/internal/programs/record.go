@@ -1,11 +1,11 @@
 package programs
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/program"
@@ -63,15 +63,13 @@ func (r *resource) listForeign(ask model.Ask, have state) []string {
 // remove returns the step for an object that settle has created, and that has left the manifest.
 func (k *kind) remove(left model.Leftover) model.Spec {
 	var stored record
-	var properties map[string]any
 	if len(left.Proofs) == 0 || json.Unmarshal([]byte(left.Proofs[len(left.Proofs)-1]), &stored) != nil {
 		return nil
 	}
-	d := json.NewDecoder(strings.NewReader(string(stored.Properties)))
-	if d.UseNumber(); d.Decode(&properties) != nil {
+	values, err := readValues(stored.Properties)
+	if err != nil {
 		return nil
 	}
-	values, _ := value.FromNative(readNumbers(properties)).(value.Map)
 	r := &resource{
 		kind: k, object: left.Object, sensitive: stored.Sensitive,
 		Instance: program.Instance{Name: stored.Name, Absent: true, Values: values, RunAs: stored.RunAs, Owns: stored.Owns},
@@ -82,6 +80,16 @@ func (k *kind) remove(left model.Leftover) model.Spec {
 	return r.drive(func(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 		return r.compareLeftover(ctx, ask, left, stored.Identity)
 	})
+}
+
+// readValues returns the map of a JSON object.
+func readValues(text []byte) (value.Map, error) {
+	var properties map[string]any
+	d := json.NewDecoder(bytes.NewReader(text))
+	d.UseNumber()
+	err := d.Decode(&properties)
+	values, _ := value.FromNative(readNumbers(properties)).(value.Map)
+	return values, err
 }
 
 // readNumbers returns decoded JSON with the numbers of package value.
@@ -125,6 +133,7 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 	default:
 		r.removeUnused(c, ask, left, have)
 		r.leave(c, ask, have)
+		c.Reversal = r.reverse(c, have, ask)
 	}
 	c.Make = func(ctx context.Context, stage model.Stage, effect *model.Effect) error {
 		err := r.converge(ctx, stage, effect, c)

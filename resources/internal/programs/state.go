@@ -29,9 +29,15 @@ const (
 	saysWaits   = "@waits"
 	saysLoses   = "@loses"
 	saysLeaves  = "@leaves"
+	saysFormer  = "@former"
+	saysLasting = "@lasting"
+	saysGate    = "@gate"
 )
 
-var sayings = []string{saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysNote, saysObject, saysWaits, saysLoses, saysDiff, saysFound, saysLeaves}
+var sayings = []string{
+	saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysNote, saysObject, saysWaits, saysLoses, saysDiff, saysFound, saysLeaves,
+	saysFormer, saysLasting, saysGate,
+}
 
 // state is the answer of get: by name, the items of a list or of a saying, or else one text.
 // The text of a map is JSON with sorted keys. No error of this file quotes a value, because the
@@ -147,6 +153,8 @@ func readItems(name string, items []string, properties []program.Property) ([]st
 			}
 		}
 		return items, nil
+	case name == saysFormer:
+		return items, checkFormer(items, properties)
 	case slices.Contains(sayings, name), name == propertyEnsure:
 		return items, nil
 	case p.Name == "":

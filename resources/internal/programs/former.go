@@ -1,0 +1,219 @@
+package programs
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/program"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// Reverser is the name of the reverser for the objects of all programs.
+const Reverser = "program"
+
+// call is all that a program is told about an object, without the manifest. Its keys are stored in
+// the records of undo, so they stay as they are.
+type call struct {
+	Folder    string          `json:"folder"` // see kind.folderName
+	Name      string          `json:"name"`
+	Absent    bool            `json:"absent,omitempty"`
+	Values    json.RawMessage `json:"values"`
+	RunAs     string          `json:"run_as,omitempty"`
+	Owns      []string        `json:"owns,omitempty"`
+	Timeout   int64           `json:"timeout_ns,omitempty"`
+	Sensitive bool            `json:"sensitive,omitempty"`
+	Spared    []string        `json:"spared,omitempty"`
+	Held      []string        `json:"held,omitempty"`  // resource.heldSecrets
+	Proof     string          `json:"proof,omitempty"` // the record of its creation before the run
+}
+
+// encode returns the resource as a call.
+func (r *resource) encode(proof string) string {
+	text, _ := json.Marshal(call{ // it has no value that JSON lacks
+		Folder: r.folderName(), Name: r.Name, Absent: r.Absent, Values: json.RawMessage(value.JSON(r.Values)), RunAs: r.RunAs,
+		Owns: r.Owns, Timeout: int64(r.timeout), Sensitive: r.sensitive, Spared: r.spared, Held: r.heldSecrets, Proof: proof,
+	})
+	return string(text)
+}
+
+// reverse says how a change can be taken back. A refresh alone leaves nothing to take back.
+func (r *resource) reverse(c *change, have state, ask model.Ask) *model.Reversal {
+	switch {
+	case !ask.NeedsReversal:
+		return nil
+	case !r.Undo:
+		return &model.Reversal{Lasting: "its type has no undo"}
+	case c.Action == model.NoAction:
+		return &model.Reversal{}
+	}
+	proof := ""
+	if ask.Proof != nil && ask.Unfinished == "" { // the record is written before set
+		proof = ask.Proof(r.object)
+	}
+	former, lasting := r.findFormer(have, proof)
+	if lasting == "" && c.Action == model.ActionChange && len(c.changed) == 0 && len(have[saysFormer]) == 0 {
+		lasting = "it repairs a state that no property describes"
+	}
+	if lasting != "" {
+		return &model.Reversal{Lasting: lasting}
+	}
+	s := model.Subject{Object: r.object, Reverser: Reverser, Detail: r.encode(proof), IsGate: len(have[saysGate]) > 0}
+	s.Account = cmp.Or(have[saysGate]...)
+	s.HasSecret = have.isPresent() && slices.ContainsFunc(former.Values, func(e value.Entry) bool {
+		isSecret := findProperty(r.Properties, e.Key).Secret || slices.Contains(r.heldSecrets, e.Key)
+		return isSecret && toText(e.Value) != "" && (r.Absent || slices.Contains(c.changed, e.Key))
+	})
+	if c.lost != "" {
+		return &model.Reversal{Subjects: []model.Subject{s}, Lasting: "it " + c.lost, Advice: "settle restore brings back the files that a change loses"}
+	}
+	return &model.Reversal{Subjects: []model.Subject{s}}
+}
+
+// findFormer returns the resource that declares the object as get has found it, and why that would not bring it back.
+func (r *resource) findFormer(have state, proof string) (former *resource, lasting string) {
+	former = &resource{kind: r.kind, Instance: r.Instance, timeout: r.timeout, sensitive: r.sensitive, heldSecrets: r.heldSecrets, spared: r.spared}
+	former.Absent, former.Values = !have.isPresent(), slices.Clone(r.Values)
+	if former.Absent {
+		former.spared = have[saysFound]
+	}
+	given, recalled := splitFormer(have[saysFormer])
+	var unknown []string
+	for _, p := range r.listProperties() {
+		_, isDeclared := r.valueOf(p.Name)
+		printed, isPrinted := have[p.Name]
+		switch {
+		case slices.Contains(recalled, p.Name):
+			if !former.recall(p, proof) {
+				unknown = append(unknown, p.Name)
+			}
+		case given[p.Name] != nil, former.Absent, !r.isCompared(p), !isDeclared && !r.Absent: // a change leaves an undeclared property alone
+		case isPrinted:
+			former.assign(p, printed)
+		case slices.Contains(have[saysSame], p.Name):
+		case r.Absent:
+			former.unset(p.Name)
+		default:
+			unknown = append(unknown, p.Name)
+		}
+	}
+	former.assignAll(given)
+	if len(unknown) > 0 && len(have[saysLasting]) == 0 {
+		return former, "its former " + unknown[0] + " is not known"
+	}
+	return former, r.join(have[saysLasting])
+}
+
+// splitFormer returns the values of @former by name, and the names that stand without a value.
+func splitFormer(lines []string) (given state, recalled []string) {
+	given = state{}
+	for _, line := range lines {
+		if name, text, hasValue := strings.Cut(line, "="); hasValue {
+			given[name] = append(given[name], text)
+		} else {
+			recalled = append(recalled, name)
+		}
+	}
+	return given, recalled
+}
+
+var errFormer = errors.New("it printed @former in a wrong form: print @former=NAME=VALUE, or @former=PROPERTY")
+
+// checkFormer returns an error unless each line of @former can be read.
+func checkFormer(lines []string, properties []program.Property) error {
+	given, recalled := splitFormer(lines)
+	for _, name := range recalled {
+		if findProperty(properties, name).Name == "" {
+			return errFormer
+		}
+	}
+	for name, items := range given {
+		if !value.IsName(name) || name == propertyEnsure {
+			return errFormer
+		}
+		if findProperty(properties, name).Name == "" {
+			continue
+		}
+		if _, err := readItems(name, items, properties); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// assignAll sets the values of @former. A name that is no property is a list.
+func (r *resource) assignAll(given state) {
+	for _, name := range slices.Sorted(maps.Keys(given)) {
+		p, items := findProperty(r.listProperties(), name), given[name]
+		if p.Name == "" {
+			p = program.Property{Name: name, Type: value.List}
+		} else {
+			items, _ = readItems(name, items, r.listProperties()) // checkFormer has read them
+		}
+		r.assign(p, items)
+	}
+}
+
+// assign gives a property the value that get has printed.
+func (r *resource) assign(p program.Property, items []string) {
+	text := cmp.Or(items...)
+	var v any = text
+	switch {
+	case p.Name == propertyName:
+		r.Name = text
+		return
+	case p.Type == value.List:
+		v = toList(items)
+	case p.IsLines:
+		entries := value.Map{}
+		for _, item := range items {
+			key, text, _ := strings.Cut(item, "=")
+			entries = append(entries, value.Entry{Key: key, Value: text})
+		}
+		v = entries
+	case text == "" && p.Type != value.String && p.Type != "":
+		r.unset(p.Name)
+		return
+	case p.Type == value.Table:
+		v, _ = readValues([]byte(text)) // parseState has read it
+	case p.Type == value.Int:
+		v, _ = strconv.Atoi(text) // as above
+	case p.Type == value.Bool:
+		v = text == "true"
+	}
+	r.Values = r.Values.With([]string{p.Name}, v)
+}
+
+func toList(items []string) []any {
+	list := make([]any, len(items))
+	for i, item := range items {
+		list[i] = item
+	}
+	return list
+}
+
+func (r *resource) unset(property string) {
+	r.Values = slices.DeleteFunc(r.Values, func(e value.Entry) bool { return e.Key == property })
+}
+
+// recall gives a property the value that the record of the creation has. It reports whether that is
+// known: the record leaves out values with a secret.
+func (r *resource) recall(p program.Property, proof string) bool {
+	var stored record
+	if json.Unmarshal([]byte(proof), &stored) != nil || stored.Sensitive {
+		return false
+	}
+	values, _ := readValues(stored.Properties) // without any, no property had a value
+	if v, ok := values.At(p.Name); ok {
+		r.Values = r.Values.With([]string{p.Name}, v)
+		return true
+	}
+	declared, _ := r.Values.At(p.Name)
+	r.unset(p.Name)
+	return !p.Secret && !slices.Contains(r.heldSecrets, p.Name) && !r.hasSecret(declared)
+}
