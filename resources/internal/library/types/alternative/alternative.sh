@@ -62,13 +62,18 @@ set_choice() {
 
 get() {
   case $(pick 1p) in
-  *manual*) printf 'ensure=present\npath=%s\npriority=%s\n' "$current" "$priority" ;;
+  *manual*)
+    printf 'ensure=present\npath=%s\npriority=%s\n' "$current" "$priority"
+    [ "$current" = "$path" ] || printf '@former=priority=%s\n' "$(find_priority "$current")"
+    [ -z "$link" ] || [ "$SETTLE_PROP_ensure" = present ] || printf 'link=%s\n' "$link"
+    ;;
   *)
     echo ensure=absent
     [ -z "$current" ] || printf '@drift=the automatic choice is %s\n' "$current"
     ;;
   esac
   [ "$SETTLE_PROP_ensure" = present ] || return 0
+  [ -n "$priority" ] || printf '@former=added=%s\n' "$path"
   if [ -n "$link" ]; then printf 'link=%s\n' "$link"; else echo @same=link; fi
   if [ ! -e "$path" ]; then
     printf '@refuse=%s does not exist: install it first\n@waits=path %s\n' "$path" "$path"
@@ -93,3 +98,5 @@ remove)
   update-alternatives --auto "$name"
   ;;
 esac
+# An undo also takes back the choice that settle has added.
+[ "$1" = get ] || [ -z "${SETTLE_PROP_added-}" ] || update-alternatives --remove "$name" "$SETTLE_PROP_added"

@@ -10,6 +10,7 @@ check:
   - {that: 'var.ensure == "absent" || var.path != nil', message: "path is missing"}
   - {that: 'var.priority == nil || var.link != nil', message: "priority needs link: a package sets the priorities of its own programs"}
 program: alternative.sh
+undo: true
 run_as: root
 prune: true
 after: [package, "${var.path}"]

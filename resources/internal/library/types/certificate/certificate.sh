@@ -99,7 +99,7 @@ get() {
   check_access
   if [ -e "$key" ]; then describe_key; else printf '@same=%s\n' key_type owner group; fi
   [ -e "$path" ] || [ -L "$path" ] || { echo ensure=absent && return; }
-  echo ensure=present
+  printf '%s\n' ensure=present '@lasting=it changes a certificate or its key'
   judge
   if is_ours; then
     printf 'days=%s\nnames=\n' $days

@@ -18,6 +18,7 @@ check:
   - {that: 'var.renew_days >= 0 && var.days > var.renew_days', message: "days has to be more than renew_days, or every run would make a new certificate"}
   - {that: 'var.path != var.key', message: "the certificate and the key need two files"}
 program: certificate.sh
+undo: true
 identity: [path]
 owns: ["${var.path}", "${var.key}"]
 after: [package#openssl, "user#${var.owner}", "group#${var.group}"]

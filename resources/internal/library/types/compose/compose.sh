@@ -49,6 +49,10 @@ list_containers() { docker ps --quiet --filter "label=$label.project=$project" -
 get() {
   containers=$(list_containers --all)
   if [ -z "$containers" ]; then echo ensure=absent; else echo ensure=present; fi
+  # Docker does not keep the files of a project, so an undo takes them from the record of its creation.
+  [ -z "$containers" ] || printf '@former=%s\n' directory files services networks volumes
+  [ -z "$containers" ] || echo @former=pull=false
+  [ "$SETTLE_PROP_ensure" = present ] || [ -z "$(note_unnamed_volumes)" ] || echo '@lasting=new containers would lack the volumes without a name'
   [ "$SETTLE_PROP_ensure" = present ] || return 0
   enter
   if [ -z "$containers" ]; then

@@ -20,7 +20,7 @@ report_states() {
     *:running:*) continue ;;
     *:exited:*:0:0: | *:exited:*:0:0:no | *:exited:*:0:0:on-failure) grep -qs '"HasBeenManuallyStopped":true' "${place%/*}/config.v2.json" || continue ;;
     esac
-    if is_active "$service"; then echo "@drift=${container#/} is ${state%:*}"; fi
+    if is_active "$service"; then printf '%s\n' "@drift=${container#/} is ${state%:*}" '@lasting=it revives a container'; fi
   done
 }
 

@@ -26,7 +26,7 @@ compare_images() {
 
 report_images() {
   compare_images | sed -E '
-    s/^moved ([^ ]+) .*/@drift=the registry has another \1/
+    s/^moved ([^ ]+) .*/@drift=the registry has another \1\n@lasting=it replaces the image \1/
     s/^unknown ([^ ]+) /@warning=cannot ask the registry for \1: /'
 }
 

@@ -33,6 +33,7 @@ check:
   - that: 'var.services == nil || var.directory != nil || none(values(var.services), toJSON([#?.volumes ?? "", #?.env_file ?? "", #?.build ?? ""]) matches "\"[.][.]?[/:\"]")'
     message: "a service has a relative path: add directory, or write an absolute path"
 program: compose.sh
+undo: true
 prune: true
 refresh: true
 needs: {programs: docker, paths: "${var.directory ?? nil}"}

@@ -76,9 +76,15 @@ check_user() {
   fi
 }
 
+# report_former prints the job in the file for an undo, which can only write the file as settle does.
+report_former() {
+  describe <"$file" | sed 's/^/@former=/'
+  awk 'NR == 1 ? !/^# Written by settle/ : !/^[A-Za-z_][A-Za-z0-9_]*=/ && jobs++ { print "@lasting=its file was edited by hand"; exit }' "$file"
+}
+
 get() {
   if [ "$SETTLE_PROP_ensure" = absent ]; then
-    if [ -e "$file" ]; then echo ensure=present; else echo ensure=absent; fi
+    if [ -e "$file" ]; then echo ensure=present && report_former; else echo ensure=absent; fi
     return
   fi
   [ "$SETTLE_PROP_user" = root ] || check_user
@@ -90,12 +96,13 @@ get() {
   echo ensure=present
   command -v cron >/dev/null || command -v crond >/dev/null || command -v crontab >/dev/null ||
     echo '@warning=cron is not installed, so the job does not run: install the package cron (Debian) or cronie (Fedora)'
-  [ "$(stat -c %u:%a "$file")" = 0:600 ] || printf '@drift=%s has another owner or mode\n' "$file"
+  [ "$(stat -c %u:%a "$file")" = 0:600 ] || printf '@drift=%s has another owner or mode\n@lasting=it repairs the owner or mode\n' "$file"
   if render | cmp -s - "$file"; then
     printf '@same=%s\n' schedule user command environment
     return
   fi
   render -v explain=1
+  report_former
   # Both sides are read in the same way, so that only real differences show.
   want=$(render | describe | sort) have=$(describe <"$file" | sort)
   [ "$have" != "$want" ] || printf '@drift=%s was edited\n' "$file"

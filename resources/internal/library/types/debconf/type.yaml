@@ -12,5 +12,6 @@ check:
   - {that: '(var.value == nil) != (var.password == nil)', message: "give either value or password"}
   - {that: 'var.kind != "boolean" || lower(var.value ?? "") in ["true", "false", "yes", "no"]', message: "the value of a boolean is true or false"}
 program: debconf.sh
+undo: true
 run_as: root
 before: ["package#${var.package}"]

@@ -25,6 +25,7 @@ get() {
   report present
   [ "$have" != none ] || here rev-parse --git-dir >/dev/null 2>&1 || refuse "git cannot read $path: it is damaged, or user has to name its owner"
   if [ "$origin" = "$url" ]; then echo @same=url; else show "url=$origin"; fi
+  report_former
   [ "$SETTLE_PROP_ensure" = present ] || { check_removal; return; }
   resolve
   case $have in "$want"*)
@@ -39,13 +40,27 @@ get() {
   list_files --untracked-files=no | lose
 }
 
+# report_former names the commit for an undo, which discards nothing. The password is for the declared server alone.
+report_former() {
+  if [ "$SETTLE_PROP_ensure" = absent ]; then
+    echo '@lasting=it removes a checkout'
+  elif [ "$have" = none ] || [ -z "$origin" ]; then
+    echo '@lasting=the checkout had no commit or no origin'
+  else
+    read -r head 2>/dev/null <"$path/.git/HEAD" || head=''
+    case $head in 'ref: refs/heads/'*) head=${head#ref: refs/heads/} ;; *) head='' ;; esac
+    printf '@former=%s\n' "ref=$have" "url=$origin" "branch=$head" force=false
+    [ "$origin" = "$url" ] || echo @former=password=
+  fi
+}
+
 check_submodules() {
   missing=$(list_submodules '')
   case $missing in *'missing '*) missing=$(printf '%s\n' "$missing" | sed -n 's/^missing //p' | name_some) ;; *) return ;; esac
   if [ -z "$missing" ]; then
     return
   elif [ "$submodules" = true ] || is_edition_3; then
-    printf '@drift=submodules are missing: %s\n' "$missing"
+    printf '@drift=submodules are missing: %s\n@lasting=it fetches submodules\n' "$missing"
   else
     printf '@note=%s lacks the submodules %s: submodules: true or edition 3 fetches them, and submodules: false leaves them out\n' "$path" "$missing"
   fi
@@ -53,7 +68,7 @@ check_submodules() {
 
 check_move() {
   # shellcheck disable=SC2046 # a list of commits
-  work=$(describe_work no HEAD ${branch:+"refs/heads/$branch"} $(list_refs_in_the_way | awk '$2 ~ /^refs\/heads/ { print $1 }'))
+  work=$(describe_work no HEAD ${branch:+"refs/heads/$branch"} ${SETTLE_PROP_branch:+"refs/heads/$SETTLE_PROP_branch"} $(list_refs_in_the_way | awk '$2 ~ /^refs\/heads/ { print $1 }'))
   [ -z "$work" ] || [ "$force" = true ] || refuse "$path has $work; force: true discards them"
   printf '@drift=commit %.7s → %.7s (%s)\n' "$have" "$want" "$ref"
   [ "$force" != true ] || list_concealed h | lose
@@ -105,6 +120,7 @@ update() {
   prepare_ssh
   if [ -e "$path/.git" ]; then free_names; else git -c init.defaultBranch=main init -q "$path"; fi
   fetch "$path"
+  branch=${SETTLE_PROP_branch-$branch} # of an undo
   set -- --no-overwrite-ignore
   [ "$force" != true ] || set -- --force
   if [ -n "$branch" ]; then here checkout -q "$@" -B "$branch" "$want" --; else here checkout -q "$@" --detach "$want" --; fi

@@ -73,6 +73,7 @@ after: [package#git, 'user#${var.user ?? "root"}', "${var.url ?? var.path}"]
 needs: {users: '${var.user ?? ""}', paths: '${var.key_file ?? ""}', programs: git}
 files: [../shared/owner.sh]
 program: git.sh
+undo: true
 run_as: '${(var.user ?? "") == "" ? "" : "root"}'
 identity: [path]
 owns: ["${var.path}"]

@@ -9,11 +9,12 @@ get)
   now=$(uname -n) stored=
   [ ! -f /etc/hostname ] || stored=$(awk '!/^[ \t]*#/ && NF { print $1; exit }' /etc/hostname)
   printf 'ensure=present\nname=%s\n' "$now"
-  [ "$stored" = "$name" ] || [ "$stored" = "$now" ] || printf '@drift=/etc/hostname has %s\n' "${stored:-no name}"
+  [ "$stored" = "$now" ] || printf '@former=stored=%s\n' "$stored"
+  [ "$stored" = "${SETTLE_PROP_stored-$name}" ] || [ "$stored" = "${SETTLE_PROP_stored-$now}" ] || printf '@drift=/etc/hostname has %s\n' "${stored:-no name}"
   ;;
 set)
   # The kernel comes first: where a container forbids the change, the file stays as it is.
   if command -v hostname >/dev/null; then hostname "$name"; else echo "$name" >/proc/sys/kernel/hostname; fi
-  echo "$name" >/etc/hostname
+  echo "${SETTLE_PROP_stored-$name}" >/etc/hostname
   ;;
 esac

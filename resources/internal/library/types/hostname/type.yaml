@@ -7,5 +7,6 @@ check:
   - that: 'len(var.name) <= 64 && var.name matches "^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?([.][A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?)*$"'
     message: "a host name has at most 64 letters, digits, hyphens and dots"
 program: hostname.sh
+undo: true
 run_as: root
 identity: []

@@ -145,6 +145,8 @@ load_module() {
 case $1:$SETTLE_PROP_ensure:$blocked in
 get:*)
   echo "@object=$module"
+  # An undo only removes the files of a new declaration, as pruning does.
+  if has_files || { is_loaded && [ "$unload:$options" != false: ]; }; then echo '@lasting=it changes a module that was loaded or declared'; fi
   [ "$SETTLE_PROP_ensure:$blocked" = present:false ] || [ "$SETTLE_PROP_ensure:$unload" = absent:false ] || check_unload
   if [ "$SETTLE_PROP_ensure" = absent ]; then get_absent; elif [ "$blocked" = true ]; then get_blocked; else get_loaded; fi
   ;;

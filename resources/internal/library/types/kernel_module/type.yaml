@@ -22,6 +22,7 @@ check:
   - {that: '!var.blocked || var.ensure == "present"', message: "give either blocked or ensure: absent, which lifts a block"}
   - {that: '!var.unload || var.blocked || var.ensure == "absent"', message: "unload needs blocked: true or ensure: absent"}
 program: module.sh
+undo: true
 files: [../shared/boot-files.sh]
 run_as: root
 prune: true

@@ -76,8 +76,10 @@ get() {
   if [ -e $list ] && ! is_built_in && [ ! -d "/usr/lib/locale/$installed" ] && [ -z "$(find_entry $list)" ] && [ -n "$(find_supported)" ]; then
     echo "@drift=$list lacks it, so the next locale-gen would drop it"
   fi
+  [ "${SETTLE_PROP_lang+set}" != set ] || [ "$(read_default)" = "$SETTLE_PROP_lang" ] || echo "@drift=LANG was ${SETTLE_PROP_lang:-not set}"
   if [ "${SETTLE_PROP_default-}" = true ] && ! is_default; then
-    printf 'default=false\n@drift=LANG is %s\n' "$(read_default | grep . || echo 'not set')"
+    lang=$(read_default)
+    printf 'default=false\n@drift=LANG is %s\n@former=lang=%s\n' "${lang:-not set}" "$lang"
   else
     echo @same=default
   fi
@@ -94,12 +96,15 @@ generate() {
   locale-gen --keep-existing
 }
 
+# make_default NAME: an empty name, of an undo, removes the line.
 make_default() {
-  if grep -qs '^ *LANG=' $settings; then
-    sed --follow-symlinks -i "s/^ *LANG=.*/LANG=$name/" $settings
+  if [ -z "$1" ]; then
+    sed --follow-symlinks -i '/^ *LANG=/d' $settings
+  elif grep -qs '^ *LANG=' $settings; then
+    sed --follow-symlinks -i "s/^ *LANG=.*/LANG=$1/" $settings
   else
     [ -z "$(tail -c 1 $settings 2>/dev/null)" ] || echo >>$settings
-    echo "LANG=$name" >>$settings
+    echo "LANG=$1" >>$settings
   fi
 }
 
@@ -107,7 +112,8 @@ case $1 in
 get) if [ "$SETTLE_PROP_ensure" = absent ]; then get_absent; else get; fi ;;
 set)
   generate
-  [ "${SETTLE_PROP_default-}" != true ] || is_default || make_default
+  [ "${SETTLE_PROP_default-}" != true ] || is_default || make_default "$name"
+  [ "${SETTLE_PROP_lang+set}" != set ] || make_default "$SETTLE_PROP_lang"
   ;;
 remove)
   names=$(list_names) entry=$(find_entry $list)

@@ -162,10 +162,29 @@ exists() {
   esac
 }
 
+# report_former: an undo can declare one entry again, mounted or not. It cannot bring back what was in memory.
+report_former() {
+  case $entries:$state:$stored_fstype in
+  1:hidden:* | [!1]* | 1[!:]*) echo '@lasting=no single entry describes what is mounted there' ;;
+  1:mounted:tmpfs | 1:mounted:ramfs)
+    [ "$SETTLE_PROP_ensure:$unmounted:$fstype" = "present:false:$stored_fstype" ] || echo '@lasting=it unmounts a file system in memory'
+    ;;
+  esac
+  case $SETTLE_PROP_mounted:$unmounted:$state in
+  true:false:unmounted) echo @former=unmounted=true ;;
+  *:true:mounted) printf '@former=%s\n' unmounted=false mounted=true ;;
+  esac
+}
+
 get_absent() {
   check_swap_name
   exists || { echo ensure=absent && return; }
   echo ensure=present
+  report_former
+  [ "$entries" = 0 ] || printf '%s\n' "source=$stored_source" "fstype=$stored_fstype" "options=$stored_options" "pass=$stored_pass" @former=needs_source=yes
+  case ${SETTLE_PROP_spare_memory-}:$SETTLE_PROP_mounted:$state:$live_fstype in
+  yes:true:mounted:tmpfs | yes:true:mounted:ramfs) [ -z "$(ls -A "$point")" ] || echo '@refuse=it holds files in memory' ;;
+  esac
   [ "$target:$SETTLE_PROP_mounted" != /:true ] || echo '@refuse=the root file system cannot be unmounted'
   printf '@leaves=%s\n' "$point"
   check_dependents
@@ -179,17 +198,20 @@ get_absent() {
 }
 
 get() {
+  # In an undo, the source may have gone with a file system that cannot return.
+  [ -z "${SETTLE_PROP_needs_source-}" ] || ! is_bind || [ -e "$source" ] || printf '@refuse=%s does not exist\n' "$source"
   check_fstype
   check_bind_options
   check_swap_name
   # What is mounted as its entry says has been checked before.
   [ "$manages_mount:$stored_source:$stored_options" = "true:$source:$options" ] || check_boot
   if ! exists; then
-    echo ensure=absent
+    printf '%s\n' ensure=absent @former=spare_memory=yes
     warn_of_hiding
     return
   fi
   echo ensure=present
+  report_former
   print_entry
   [ "$stored_source:$stored_options" = "$source:$options" ] || printf '@leaves=%s\n' "$point"
   if [ "$manages_mount" = true ]; then

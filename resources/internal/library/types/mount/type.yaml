@@ -17,6 +17,7 @@ check:
   - {that: 'var.fstype != "swap" || var.source == nil', message: "the name of swap space is its device or file: leave source out"}
   - {that: 'var.fstab || var.mounted && !var.unmounted', message: "with fstab: false there is only the mount to manage: to unmount it, write ensure: absent"}
 program: mount.sh
+undo: true
 run_as: root
 prune: true
 owns: ['${var.fstype == "swap" ? "" : var.name}']

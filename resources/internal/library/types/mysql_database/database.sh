@@ -26,7 +26,7 @@ SQL
     [ "$SETTLE_PROP_ensure" = absent ] || try "CREATE DATABASE new $options"
     return
   fi
-  echo ensure=present
+  printf '%s\n' ensure=present '@lasting=it drops a database'
   case $SETTLE_PROP_ensure:$SETTLE_PROP_name in
   absent:mysql | absent:sys | absent:information_schema | absent:performance_schema) refuse 'the server needs this database' ;;
   present:*)

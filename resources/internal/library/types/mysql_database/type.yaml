@@ -15,5 +15,6 @@ vars:
     description: such as utf8mb4_unicode_ci. That of an existing database is not changed either
 after: [package#mariadb-server, package#default-mysql-server, package#mysql-server, service#mariadb, service#mysql, service#mysqld]
 program: database.sh
+undo: true
 files: [../shared/mysql.sh]
 run_as: root

@@ -90,6 +90,11 @@ judge_login() {
   verdict=same socket_after=${SETTLE_PROP_socket-$has_socket}
   [ -z "$password" ] || [ "$exists" = 0 ] || judge_password
   [ "$verdict" = unknown ] || echo "@$verdict=password"
+  # Only the hash of mysql_native_password can be declared again.
+  case $verdict:${ways% OR unix_socket} in
+  *' OR '*' OR '*) ;;
+  "differs: OR mysql_native_password USING '*"*) former=${ways#*\'} && printf '@former=password=%s\n' "${former%%\'*}" ;;
+  esac
   echo "socket=$has_socket"
   [ "$is_mariadb" = 1 ] || [ -z "$password" ] || socket_after=false
   if [ "$verdict" = unknown ]; then

@@ -35,6 +35,7 @@ vars:
 after:
   [package#mariadb-server, package#default-mysql-server, package#mysql-server, service#mariadb, service#mysql, service#mysqld, mysql_database]
 program: user.sh
+undo: true
 files: [../shared/mysql.sh]
 run_as: root
 identity: [user, host]

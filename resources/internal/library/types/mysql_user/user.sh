@@ -50,6 +50,7 @@ check_tables() {
 get() {
   if [ "$exists" = 1 ]; then echo ensure=present; else echo ensure=absent; fi
   if [ "$SETTLE_PROP_ensure" = absent ]; then
+    [ "$exists" = 0 ] || echo '@lasting=it drops an account'
     [ "$is_self" = 0 ] || refuse 'settle logs in as this account, and would lose its access'
     return
   fi

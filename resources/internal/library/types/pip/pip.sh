@@ -78,6 +78,7 @@ get() {
   fi
   report present
   echo @same=packages
+  echo '@lasting=it changes the packages of Python'
   verdict=''
   if [ "$system" != true ] && [ "$upgrade" != true ]; then
     first=''
@@ -158,6 +159,7 @@ install() {
 removes_packages() { [ "$system" = true ] || { is_edition_3 && [ -n "$packages$requirements" ]; }; }
 
 get_absent() {
+  echo '@lasting=it removes packages of Python'
   if [ "$system" = true ]; then has_pip; else [ -e "$path/pyvenv.cfg" ]; fi || { report absent && return; }
   if removes_packages; then
     check_requirements

@@ -55,6 +55,7 @@ after: [package#python3, package#python3-venv, '${var.system ? "package#python3-
 needs: {users: '${var.user ?? ""}', paths: '${var.requirements ?? ""}', programs: "${var.python}"}
 files: [../shared/owner.sh]
 program: pip.sh
+undo: true
 run_as: '${(var.user ?? "") == "" ? "" : "root"}'
 identity: [virtualenv]
 owns: ['${var.virtualenv matches "^/" ? var.virtualenv : ""}']

@@ -41,6 +41,10 @@ get() {
   state=$(sql <get.sql)
   printf '%s\n' "$state"
   case $SETTLE_PROP_ensure:$state in
+  absent:ensure=present*) echo '@lasting=it drops a database' ;;
+  *:ensure=present*) echo '@lasting=it changes a database' ;;
+  esac
+  case $SETTLE_PROP_ensure:$state in
   absent:*) return ;;
   *:ensure=absent*) check_locale && return ;;
   *:"ensure=present

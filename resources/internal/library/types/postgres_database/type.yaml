@@ -50,6 +50,7 @@ after:
   - '${var.template != nil ? ["postgres_database#" + var.template] : []}'
   - '${var.locale != nil ? ["locale"] : []}'
 program: database.sh
+undo: true
 files: [../shared/postgres.sh]
 run_as: postgres
 identity: [name, port]

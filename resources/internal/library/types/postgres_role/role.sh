@@ -15,7 +15,8 @@ fi
 
 sql() {
   has_password=${SETTLE_PROP_password+true}
-  PGOPTIONS="$PGOPTIONS -c settle.password=$encoded" run_psql -v groups="${SETTLE_PROP_member_of-}" -v has_password="${has_password:-false}" "$@"
+  PGOPTIONS="$PGOPTIONS -c settle.password=$encoded" run_psql -v groups="${SETTLE_PROP_member_of-}" -v strangers="${SETTLE_PROP_strangers-}" \
+    -v has_password="${has_password:-false}" "$@"
 }
 
 # verifier [STORED] computes the password's verifier here. It fails where perl or its Digest::SHA is missing; the server then does what it can.

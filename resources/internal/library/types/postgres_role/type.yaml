@@ -30,6 +30,7 @@ check:
     message: PostgreSQL would cut a name that is longer than 63 bytes
 after: [package#postgresql, package#postgresql-server, service#postgresql, '${map(var.member_of ?? [], {"postgres_role#" + #})}']
 program: role.sh
+undo: true
 files: [../shared/postgres.sh]
 run_as: postgres
 identity: [name, port]

@@ -48,7 +48,7 @@ as_root() {
   [ "$owner" = "$wanted" ] || former=$(getent passwd "$owner") || former="$owner::$owner:$owner::/:"
   case $verb in
   get)
-    if [ "$owner" = "$wanted" ]; then echo @same=user; else echo "user=${former%%:*}"; fi
+    if [ "$owner" = "$wanted" ]; then echo @same=user; else printf '%s\n' "user=${former%%:*}" '@lasting=it changes the owner of a tree'; fi
     as_user "$former" get
     ;;
   set | refresh)

@@ -52,6 +52,7 @@ function read_own(file,   line, at, start) {
   start = remark want ", the kernel shows "
   while ((getline line <file) > 0) {
     if (index(line, start) == 1) { has_shown = 1; shown = substr(line, length(start) + 1) }
+    if (index(line, remark) == 1 && verb != "set" && verb != "show") print "@former=remark=" line
     at = index(line, "=")
     if (at && (dotted(plain(substr(line, 1, at - 1))) == name || dotted(plain(substr(line, 1, at - 1))) == "-" name)) { is_stored = 1; stored = plain(substr(line, at + 1)) }
   }
@@ -70,6 +71,7 @@ function read_kernel(   count, paths, i, key, text) {
     if (paths[i] == "") continue
     key = dotted(substr(paths[i], length("/proc/sys/") + 1))
     text = read_setting(paths[i])
+    if (verb == "get" && !(name ~ /\*/ && key in named)) print "@former=kernel=" paths[i] " " text
     if (name ~ /\*/ && key in named) {
       if (!is_wanted(text) && verb == "get") print "@note=" name " leaves out " key ", which has a line of its own in " named[key]
     } else if (verb == "set") print paths[i]
@@ -102,6 +104,8 @@ END {
   if (verb == "show" && differs && split(now, words, " ") >= split(want, words, " ")) print remark want ", the kernel shows " now
   if (verb == "set" || verb == "show") exit
   print "ensure=" (is_stored ? "present" : "absent")
+  print "@former=kernel=" (is_stored ? "\n@former=value=" stored : "") (name ~ /^net\./ ? "\n@gate=" : "")
+  if (verb == "absent" && is_stored) print "value=" stored
   if (verb == "absent") exit
   if (is_stored && is_wanted(stored)) {
     if (!differs) print "@same=value"

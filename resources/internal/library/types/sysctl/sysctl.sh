@@ -5,7 +5,7 @@
 set -eu
 IFS='
 '
-here=${0%/*} name=$SETTLE_PROP_name file=$SETTLE_PROP_file
+here=${0%/*} name=$SETTLE_PROP_name file=$SETTLE_PROP_file former_value=${SETTLE_PROP_value-}
 . "$here/boot-files.sh"
 # The kernel takes only numbers for a switch.
 case ${SETTLE_PROP_value-} in
@@ -140,8 +140,22 @@ write_lines() {
   case $file in /etc/sysctl.d/99-settle-*) [ -s "$file" ] || rm "$file" ;; esac
 }
 
+# give_back VERB: an undo has the former line, and apart from it "PATH VALUE" for what the kernel had.
+give_back() {
+  case $1 in
+  get) compare absent ;;
+  set) write_lines "${SETTLE_PROP_remark:+$SETTLE_PROP_remark$IFS}$name = $former_value" ;;
+  remove) write_lines '' ;;
+  esac
+  printf '%s\n' "$SETTLE_PROP_kernel" | while IFS=' ' read -r path value; do
+    [ -f "$path" ] && [ "$(awk '{ $1 = $1; printf "%s%s", (NR > 1 ? " " : ""), $0 }' "$path")" != "$value" ] || continue
+    if [ "$1" = get ]; then echo "@drift=the kernel had $value"; else printf '%s\n' "$value" | tee "$path" >/dev/null; fi
+  done
+}
+
 find_settings
 find_files
+[ -z "${SETTLE_PROP_kernel+set}" ] || { give_back "$1"; exit; }
 case $1 in
 get) get ;;
 set)

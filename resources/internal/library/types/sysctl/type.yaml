@@ -13,6 +13,7 @@ check:
   - {that: 'var.name matches "^[a-z][a-z0-9_]*([./][A-Za-z0-9_@*-]+)+$"', message: "the name is that of the setting, such as net.ipv4.ip_forward"}
   - {that: 'var.ensure == "absent" || var.value != nil', message: "value is missing"}
 program: sysctl.sh
+undo: true
 files: [../shared/boot-files.sh]
 run_as: root
 identity: [name, file]

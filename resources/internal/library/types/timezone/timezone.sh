@@ -20,7 +20,7 @@ get() {
   elif cmp -s /etc/localtime "$zones/$zone"; then
     echo @same=name
   else
-    echo name=unknown
+    printf '%s\n' name=unknown '@lasting=/etc/localtime is no link to a zone'
   fi
   # Debian's tools and Java also read this file.
   if [ -f /etc/timezone ] && [ "$(cat /etc/timezone)" != "$zone" ] && [ "${link##*zoneinfo/}" != "$(cat /etc/timezone)" ]; then

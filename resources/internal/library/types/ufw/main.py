@@ -53,7 +53,7 @@ def read_unit() -> str:
 
 
 def get() -> None:
-    print("ensure=present\n@same=name")
+    print("ensure=present\n@same=name\n@gate=")
     for name, value in current.items():
         print(f"{name}={value}")
     if prop("enabled") == "false":

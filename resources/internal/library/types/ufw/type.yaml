@@ -10,6 +10,7 @@ vars:
   force: {type: bool, default: false, compare: false, description: close the port of a running sshd all the same}
   ensure: {enum: [present]}
 program: ufw.sh
+undo: true
 files: [../shared/ufw.sh, ../shared/firewall.py, ../shared/lockout.py]
 run_as: root
 needs: {programs: ufw}

@@ -62,6 +62,18 @@ def report_order() -> bool:
     return moves
 
 
+def report_lasting(exists: bool) -> None:
+    """An undo declares the rules as they were, and one declaration gives all its items the same action, comment and log."""
+    looks = {tuple(getattr(rule, name) for name in ("action", "comment", "log") if not IS_PRESENT or prop(name) is not None) for rule in found}
+    if len(looks) > 1 or found and not (all(map(fits, found)) if IS_PRESENT and not exists else all(entry.has_ports for entry in entries)):
+        print("@lasting=its former rules are not those of one declaration")
+
+
+def show(rule: Rule) -> None:
+    log = next(name for name in LOGS if LOGS[name] == rule.log)
+    print(f"action={rule.action}\ncomment={rule.comment}\nlog={log}")
+
+
 def report_present() -> bool:
     """Prints the state of rules that have to be there, and returns whether they change."""
     exists = all(any(entry.found for entry in some) for some in by_item.values())
@@ -69,9 +81,8 @@ def report_present() -> bool:
     if not found:
         print("@same=action\n@same=comment\n@same=log")  # an empty list has no rule
         return bool(entries)
-    shown = ([rule for rule in found if not fits(rule)] or found)[0]
-    log = next(name for name in LOGS if LOGS[name] == shown.log)
-    print(f"action={shown.action}\ncomment={shown.comment}\nlog={log}")
+    show(([rule for rule in found if not fits(rule)] or found)[0])
+    report_lasting(exists)
     for text in sorted({"its profile has other ports now" if entry.found else f"it is missing for IPv{entry.version}" for entry in entries if exists and not entry.has_ports}):
         print("@drift=" + text)
     return report_order() or not all(entry.is_right for entry in entries)
@@ -80,6 +91,9 @@ def report_present() -> bool:
 def report_absent() -> bool:
     """Prints the state of rules that have to go, and returns whether there are any."""
     print("ensure=" + ("present" if found else "absent"))
+    if found:
+        show(found[0])
+        report_lasting(True)
     for entry in entries:
         mine = entry.wanted[0]
         for rule in entry.heirs:
@@ -98,6 +112,7 @@ def get() -> None:
             print("@object=" + rule.entry)
         if entry.found:
             print("@found=" + entry.wanted[0].entry)
+    print("@gate=")
     changes = report_present() if IS_PRESENT else report_absent()
     if changes and is_enabled:
         from change import foresee, report_plan, take_plan
@@ -113,7 +128,7 @@ def get() -> None:
 def change() -> None:
     from change import add, rewrite
     for item, some in by_item.items():
-        if IS_PRESENT and not all(entry.is_right for entry in some):
+        if IS_PRESENT and not all(entry.is_right or entry not in entries for entry in some):
             former = ([rule for entry in some for rule in entry.found] or some[0].wanted)[0]
             add(item, LOGS.get(prop("log"), former.log), former.comment if prop("comment") is None else prop("comment"))
     for version, rules in before.items():

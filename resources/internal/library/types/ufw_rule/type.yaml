@@ -46,6 +46,7 @@ check:
   - {that: 'var.port == nil || var.protocol in ["tcp", "udp"] || var.protocol == "any" && none(flatten([var.port]), string(#) matches "[,:]")', message: "this port needs protocol: tcp or udp"}
   - {that: 'var.interface == nil || var.direction == "routed" || !(var.interface contains " ")', message: "two interfaces need direction: routed"}
 program: ufw.sh
+undo: true
 files: [../shared/ufw.sh, ../shared/firewall.py, ../shared/lockout.py]
 run_as: root
 needs: {programs: ufw}

@@ -24,6 +24,7 @@ resources:
           user: root
           cwd: /
           unchanged: true
+          undo: skip
           ignore_failure: true
           environment:
             LC_ALL: C.UTF-8
