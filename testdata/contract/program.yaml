@@ -11,6 +11,7 @@
       run_as: ${var.user}
       identity: [name, store]
       prune: true
+      undo: true
     types/setting/setting.sh: |
       file=$SETTLE_PROP_store/$SETTLE_PROP_name
       case $1 in
@@ -28,11 +29,13 @@
   secret: hunter2-of
   edit: echo '# edited' >>types/setting/setting.sh
   verify: grep -x value=one store/made && grep -x value=new store/found
+  undone: test ! -e store/made && grep -x value=old store/found && grep -qx token=hunter2-of-before store/found
   drift: sed -i s/value=one/value=two/ store/made
   then:
     - do: sed -i s/of-the-program/of-the-second/ settle.yaml
       shows: [token differs]
       verify: grep -q second store/made
+      undone: grep -q of-the-program store/made
     - do: sed -i s/made:/renamed:/ settle.yaml
       verify: test -e store/made && test -e store/renamed
   pruned: test "$(ls store)" = found

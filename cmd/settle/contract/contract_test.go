@@ -5,12 +5,14 @@
 package contract_test
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/typetest"
@@ -46,23 +48,50 @@ func readCases(t *testing.T) map[string][]typetest.Case {
 	return all
 }
 
+// machinesAtOnce is more than the cores of a small runner, because a machine mostly waits.
+const machinesAtOnce = 3
+
 // TestContract runs the checks of settle type test, and gives each case the machine that it asks for.
 func TestContract(parent *testing.T) {
 	all := readCases(parent)
+	byMachine := map[string][]func(){}
 	for _, file := range slices.Sorted(maps.Keys(all)) { // cases that share a machine meet in the same order each time
 		for _, c := range all[file] {
-			parent.Run(file+"/"+c.Name, func(t *testing.T) {
-				if !c.NeedsMachine() {
-					t.Parallel()
-				}
-				openPlace(t, parent, c).RunChecks(func(check string, err error) {
-					if errors.As(err, new(typetest.Skipped)) && os.Geteuid() != 0 {
-						t.Logf("%s is skipped: %v", check, err)
-					} else if err != nil {
-						t.Errorf("%s: %v", check, err)
-					}
-				})
-			})
+			name := file + "/" + c.Name
+			run := func() { parent.Run(name, func(t *testing.T) { runCase(t, parent, c) }) }
+			if c.NeedsMachine() {
+				machine := cmp.Or(c.Shares, name)
+				byMachine[machine] = append(byMachine[machine], run)
+			} else {
+				run()
+			}
 		}
 	}
+	longestFirst := func(a, b []func()) int { return cmp.Compare(len(b), len(a)) }
+	var machines sync.WaitGroup
+	room := make(chan struct{}, machinesAtOnce)
+	for _, cases := range slices.SortedFunc(maps.Values(byMachine), longestFirst) {
+		room <- struct{}{}
+		machines.Go(func() {
+			defer func() { <-room }()
+			for _, run := range cases {
+				run()
+			}
+		})
+	}
+	machines.Wait()
+}
+
+func runCase(t, parent *testing.T, c typetest.Case) {
+	t.Helper()
+	if !c.NeedsMachine() {
+		t.Parallel()
+	}
+	openPlace(t, parent, c).RunChecks(func(check string, err error) {
+		if errors.As(err, new(typetest.Skipped)) && os.Geteuid() != 0 {
+			t.Logf("%s is skipped: %v", check, err)
+		} else if err != nil {
+			t.Errorf("%s: %v", check, err)
+		}
+	})
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"sync"
 	"testing"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/typetest"
@@ -51,7 +52,7 @@ func (p *place) enterDir(dir string) {
 
 // shared has the machines that cases share, by the name in their key shares. Such cases run one
 // after the other.
-var shared = map[string]*machine.Machine{}
+var shared sync.Map
 
 // lasting is a test whose cleanups wait for the end of its parent.
 type lasting struct {
@@ -70,7 +71,9 @@ func (p *place) enterMachine() {
 	var owner testing.TB = p.t
 	isShared := p.Shares != "" && p.parent != nil
 	if isShared {
-		owner, p.machine = lasting{p.t, p.parent}, shared[p.Shares]
+		found, _ := shared.Load(p.Shares)
+		p.machine, _ = found.(*machine.Machine)
+		owner = lasting{p.t, p.parent}
 	}
 	switch {
 	case p.machine != nil:
@@ -83,8 +86,8 @@ func (p *place) enterMachine() {
 	p.Shell = p.runInMachine
 	p.machine.Shell(p.t, "ln -sf /share/settle /usr/bin/settle")
 	if isShared {
-		shared[p.Shares] = p.machine
-		owner.Cleanup(func() { delete(shared, p.Shares) })
+		shared.Store(p.Shares, p.machine)
+		owner.Cleanup(func() { shared.Delete(p.Shares) })
 		dir, err := os.MkdirTemp(p.Outside, "case")
 		if err = errors.Join(err, os.Chmod(dir, 0o755)); err != nil {
 			p.t.Fatal(err)

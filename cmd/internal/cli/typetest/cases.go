@@ -46,6 +46,7 @@ type Case struct {
 	Rights   string   // a string in the output when a user without rights applies it
 	Edit     string   // script that changes a source: the saved first plan is refused
 	Verify   string   // script that succeeds after an apply
+	Undone   string   // script that succeeds after the first apply was undone
 	Drift    string   // script that undoes something: a saved plan is refused, and an apply repairs it
 	Then     []Step   // what happens after the first apply and the drift
 	Pruned   string   // script that succeeds after all resources have left the manifest, with --prune
@@ -70,6 +71,7 @@ type Step struct {
 	Refused   string    // a string with which both plan and apply fail
 	Stable    bool      // there is nothing to do
 	Verify    string    // script that succeeds afterwards, and replaces that of the case
+	Undone    string    // script that succeeds after the apply was undone
 }
 
 // NeedsMachine reports whether the case may only run on a disposable machine.
@@ -80,14 +82,16 @@ func (c *Case) ListChecks() map[string]bool {
 	return map[string]bool{
 		"verify": c.Verify != "", "drift": c.Drift != "", "then": len(c.Then) > 0, "pruned": c.Pruned != "" || len(c.Kept) > 0,
 		"rights": c.Rights != "", "secret": c.Secret != "", "edit": c.Edit != "", "conflict": len(c.Conflict) > 0, "by_hand": c.ByHand != "",
+		"undo": c.hasUndo(),
 	}
 }
 
 // excluded has the keys that would have no effect beside another key.
 var excluded = [][2]string{
-	{"conflict", "by_hand may_run shows secret rights edit verify drift then pruned kept"},
-	{"by_hand", "may_run shows rights edit"},
-	{"refused", "stable shows"},
+	{"conflict", "by_hand may_run shows secret rights edit verify drift then pruned kept undone"},
+	{"by_hand", "may_run shows rights edit undone"},
+	{"refused", "stable shows undone"},
+	{"stable", "undone"},
 }
 
 // reader reads one file of cases.
@@ -117,7 +121,7 @@ func (r reader) readCase(n *yaml.Node, earlier []Case) Case {
 		"name": &c.Name, "edition": &c.Edition, "machine": &c.Machine, "offline": &c.Offline, "packages": &c.Packages, "program": &c.Program,
 		"shares": &c.Shares, "files": &c.Files, "setup": &c.Setup, "resources": &c.Resources, "conflict": &c.Conflict, "by_hand": &c.ByHand,
 		"may_run": &c.MayRun, "shows": &c.Shows, "secret": &c.Secret, "rights": &c.Rights, "edit": &c.Edit, "verify": &c.Verify,
-		"drift": &c.Drift, "then": &c.Then, "pruned": &c.Pruned, "kept": &c.Kept, "waives": &c.Waives,
+		"drift": &c.Drift, "then": &c.Then, "pruned": &c.Pruned, "kept": &c.Kept, "waives": &c.Waives, "undone": &c.Undone,
 	})
 	switch {
 	case r.Sink.Count() > before: // a misspelled key is not also a missing one
@@ -189,7 +193,9 @@ func (r reader) readValue(n *yaml.Node, field any) {
 	case *[]Step:
 		for _, item := range r.listItems(n, "a list of steps", `begin each step with "- "`) {
 			s := Step{At: r.File.Pos(item)}
-			r.readKeys(item, map[string]any{"resources": &s.Resources, "do": &s.Do, "shows": &s.Shows, "refused": &s.Refused, "stable": &s.Stable, "verify": &s.Verify})
+			r.readKeys(item, map[string]any{
+				"resources": &s.Resources, "do": &s.Do, "shows": &s.Shows, "refused": &s.Refused, "stable": &s.Stable, "verify": &s.Verify, "undone": &s.Undone,
+			})
 			*to = append(*to, s)
 		}
 	}

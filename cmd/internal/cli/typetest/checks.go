@@ -61,15 +61,18 @@ func (p *Place) listChecks() []check {
 		{name: "guard", applies: creates && canGuard, run: p.checkGuards},
 		{name: "rights", applies: has["rights"], run: p.checkRights},
 		{name: "edit", applies: has["edit"], run: p.checkSourcesAreBound},
-		{name: "create", applies: creates, run: func() { p.ApplyAsPlanned(p.MayRun, p.Shows) }},
+		{name: "create", applies: creates, run: func() { p.applyAndUndo(p.MayRun, p.Shows, p.Undone, !has["drift"] && !has["then"] && p.Pruned == "") }},
 		{name: "converge", applies: creates, run: p.CheckConverged},
 		{name: "drift", applies: has["drift"], run: p.checkDrift},
 		{name: "refresh", applies: has["drift"] && canGuard, run: p.checkGuardedRefresh},
 	}
 	for i, step := range p.Then {
-		checks = append(checks, check{fmt.Sprint("step ", i+1), true, func() { p.checkStep(&step) }, step.At})
+		checks = append(checks, check{fmt.Sprint("step ", i+1), true, func() { p.checkStep(&step, i == len(p.Then)-1 && p.Pruned == "") }, step.At})
 	}
-	return append(checks, check{name: "remove", applies: has["pruned"], run: p.checkPrune}, check{name: "secret", applies: has["secret"], run: p.CheckSecret})
+	return append(checks,
+		check{name: "remove", applies: has["pruned"], run: p.checkPrune},
+		check{name: "undo", applies: p.endsWithChange(), run: p.checkUndo},
+		check{name: "secret", applies: has["secret"], run: p.CheckSecret})
 }
 
 // checkConflict wants one problem, at one of the resources, that names the place of the other.
@@ -158,7 +161,7 @@ func (p *Place) checkSourcesAreBound() {
 
 // ApplyAsPlanned saves a plan, applies it with several jobs, and verifies the result.
 func (p *Place) ApplyAsPlanned(mayRun, shows []string) {
-	plan := p.Settle(exit.Pending, "plan --detailed-exitcode --out saved")
+	plan := p.Settle(exit.Pending, "plan --detailed-exitcode --out saved"+p.formatRecording())
 	if len(shows) > 0 {
 		text, _ := p.Run(p.Command + " plan -v")
 		for _, want := range p.expandAll(shows) {
@@ -167,7 +170,9 @@ func (p *Place) ApplyAsPlanned(mayRun, shows []string) {
 			}
 		}
 	}
-	p.Compare(&plan, new(p.Settle(exit.OK, "apply --parallel 4 --plan saved")), p.expandAll(mayRun))
+	applied := p.Settle(exit.OK, "apply --parallel 4 --plan saved")
+	p.Compare(&plan, &applied, p.expandAll(mayRun))
+	p.keepChange("", &plan, &applied)
 	p.Script("verify", p.Verify)
 }
 
@@ -221,7 +226,7 @@ func (p *Place) checkDrift() {
 	p.CheckConverged()
 }
 
-func (p *Place) checkStep(step *Step) {
+func (p *Place) checkStep(step *Step, isLast bool) {
 	if step.Resources.Text != "" {
 		p.writeManifest("settle.yaml", step.Resources, "")
 	}
@@ -233,7 +238,7 @@ func (p *Place) checkStep(step *Step) {
 	case step.Stable:
 		p.Settle(exit.OK, "apply --detailed-exitcode")
 	default:
-		p.ApplyAsPlanned([]string{AnyID}, step.Shows)
+		p.applyAndUndo([]string{AnyID}, step.Shows, step.Undone, isLast)
 		p.CheckConverged()
 	}
 	p.Script("verify", p.Verify)
@@ -257,8 +262,11 @@ func (p *Place) checkPrune() {
 	if p.Pruned == "" { // everything stays
 		want, key, script = exit.OK, "verify", p.Verify
 	}
-	plan := p.Settle(want, "plan --prune --detailed-exitcode --out saved")
-	p.Compare(&plan, new(p.Settle(exit.OK, "apply --plan saved")), []string{AnyID})
+	p.records = true
+	plan := p.Settle(want, "plan --prune --detailed-exitcode --out saved"+p.formatRecording())
+	applied := p.Settle(exit.OK, "apply --plan saved")
+	p.Compare(&plan, &applied, []string{AnyID})
+	p.keepChange(" --prune", &plan, &applied)
 	p.Script(key, script)
 	left := p.Settle(exit.OK, "apply --prune --detailed-exitcode").LeftBehind
 	for _, id := range p.expandAll(p.Kept) {
@@ -268,14 +276,15 @@ func (p *Place) checkPrune() {
 	}
 }
 
-// CheckSecret looks for the secret in all output so far, in the state and in the saved plan.
+// CheckSecret looks for the secret in all output so far, in the state and in the saved plan. Only the
+// records of undo may have it.
 func (p *Place) CheckSecret() {
 	if at := strings.Index(p.Output.String(), p.Secret); at >= 0 {
 		before := p.Output.String()[:at]
 		p.fail("the secret is shown:\n%s%s", before[strings.LastIndexByte(before, '\n')+1:], p.Secret)
 	}
 	p.Write("secret", p.Secret+"\n")
-	if out, code := p.Run("grep -rlFf secret state saved"); code != 1 {
+	if out, code := p.Run("grep -rlFf secret --exclude-dir=undo state saved"); code != 1 {
 		p.fail("the secret is stored in:\n%s", out)
 	}
 }

@@ -51,6 +51,8 @@ type Place struct {
 	Err    error           // the first failure
 
 	written Resources // those in the manifest
+	records bool      // the next apply is one that a check takes back
+	last    *change
 }
 
 func (p *Place) fail(format string, args ...any) {

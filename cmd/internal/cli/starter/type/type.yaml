@@ -11,6 +11,7 @@ vars:
 # The program reads and changes one object, and settle compares.
 program: program.sh
 prune: true  # settle apply --prune removes what settle has created
+undo: true  # settle undo sets again what get has printed
 
 # A type can also, or instead, consist of resources:
 # resources:

@@ -13,6 +13,7 @@
   rights: root
   waives: {conflict: its name is its identity, edit: it reads no file of the project, secret: a path is no secret}
   verify: test "$(/usr/local/bin/say a)$(/usr/local/bin/own b)" = ab
+  undone: test /usr/local/bin/say -ef /bin/true && test ! -L /usr/local/bin/own
   drift: update-alternatives --set say /bin/true
   then:
     - {do: ln -sf /bin/true /usr/local/bin/say, shows: [does not lead to /etc/alternatives/say]}
@@ -22,7 +23,7 @@
     - do: "sed -i 's,/bin/echo,&\\, link: /usr/local/bin/say\\, priority: 95,' settle.yaml"
       shows: [priority 10 → 95]
       verify: test '/usr/local/bin/say too' -ef /bin/sh
-    - {do: sed -i s/95/99/ settle.yaml, shows: [priority 95 → 99]}
+    - {do: sed -i s/95/99/ settle.yaml, shows: [priority 95 → 99], undone: update-alternatives --display say | grep 'priority 95'}
   pruned: test "$(readlink /etc/alternatives/say)" = /bin/true
 
 - name: a choice that was made by hand

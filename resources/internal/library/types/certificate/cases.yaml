@@ -7,6 +7,7 @@
   verify: |
     openssl verify -CAfile tls/shop.crt -verify_hostname a.shop.example.test -verify_ip 2001:db8::1 -purpose sslserver tls/shop.crt
     test "$(stat -c %a tls/it*) $(openssl pkey -in tls/it* -pubout)" = "600 $(openssl x509 -in tls/shop.crt -noout -pubkey)"
+  undone: test -s tls/shop.crt && test -s tls/it*
   drift: chmod 604 tls/it*
   then:
     - {do: rm tls/it*, shows: [does not belong to the key]}

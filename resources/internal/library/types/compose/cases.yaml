@@ -37,6 +37,7 @@
       verify: docker exec wiki-web-1 sh -c 'test -e /new'
     - do: sed -i s/9999/8888/ project.yaml
       verify: docker ps --no-trunc | grep 8888
+      undone: docker ps --no-trunc | grep 9999
     - do: /usr/local/sbin/docker-compose -p wiki --project-directory /srv/it*wiki up --detach debug; docker pause wiki-web-1
       shows: [wiki-web-1 is paused]
     - do: |

@@ -28,6 +28,7 @@
       verify: grep -xF '0 4 * * * root report' /etc/cron.d/settle-report
     - do: sed -i 's/root report/root other/' /etc/cron.d/settle-report
       shows: [command other → report]
+      undone: grep other /etc/cron.d/settle-report
     - do: echo '@hourly root second' >>/etc/cron.d/settle-report
       shows: [was edited]
     - {do: "sed -i 's/0 4 /0 24 /' settle.yaml", refused: the hour in schedule}

@@ -41,7 +41,7 @@
   then:
     - {do: sed -i s/of-debconf/of-debconf-2/ settle.yaml, stable: true}
     - {do: "sed -i 's/value: true/value: maybe/' settle.yaml", refused: the value of a boolean is true or false}
-    - {do: "sed -i 's/value: maybe/value: No/' settle.yaml", shows: [value true → No], verify: debconf-show other | grep false}
+    - {do: "sed -i 's/value: maybe/value: No/' settle.yaml", shows: [value true → No], verify: debconf-show other | grep false, undone: debconf-show other | grep true}
     - resources: |
         - debconf: [asker/title: {value: "two\nlines"}]
       shows: [dpkg-reconfigure -f noninteractive asker]

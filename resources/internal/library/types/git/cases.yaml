@@ -17,6 +17,7 @@
     - do: sh commit origin 3 v3; sed -i s/v1/v3/ settle.yaml
       shows: [" → ", (v3)]
       verify: grep -x 3 it*/version && grep -x 3 deep/tip/version
+      undone: grep -x 1 it*/version && grep -x 2 deep/tip/version && git -C deep/tip symbolic-ref HEAD
     - do: | # a push during a run is no failure of that run
         sed 's/^resources:/edition: 3\n&/' settle.yaml >pushed.yaml
         echo '- exec: [push: {command: sh commit origin 3b}]' >>pushed.yaml; settle apply pushed.yaml

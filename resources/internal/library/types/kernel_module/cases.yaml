@@ -6,6 +6,7 @@
   rights: root
   waives: {edit: it reads no file of the project, secret: modprobe.d is public}
   verify: grep -x 'install no_such_module /bin/false' /etc/modprobe.d/zz-settle-no_such_module.conf
+  undone: test ! -e /etc/modprobe.d/zz-settle-no_such_module.conf
   drift: sed -i /^install/d /etc/modprobe.d/zz-settle-no_such_module.conf
   then:
     - {do: "echo no_such_module >/etc/modules-load.d/settle-no_such_module.conf", shows: [a boot loads it]}

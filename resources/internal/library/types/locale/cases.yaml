@@ -13,6 +13,7 @@
     test "$(LC_ALL=de_CH date -d 2020-01-06 +%A)" = Montag
     test "$(xargs </etc/default/locale)" = 'LANGUAGE=en LANG=C.UTF-8'
     test "$(grep -c '^de_CH ' /etc/locale.gen)" = 1
+  undone: test "$(xargs </etc/default/locale)" = LANGUAGE=en
   drift: sed -i 's/^de_CH/# &/' /etc/locale.gen
   then:
     - {do: sed -i s/=C.UTF-8/=POSIX/ /etc/default/locale, shows: [LANG is POSIX]}

@@ -25,6 +25,7 @@
     - {do: "sed -i 's,/srv/one 50%,/srv/tow,' settle.yaml; settle apply && exit 1; test -e /mnt/it*/name; sed -i 's,/srv/tow,/srv/one 50%,' settle.yaml; settle apply", stable: true}
     - do: sed -i 's,/srv/one 50%,/srv/two,; s/size=1m,noexec/size=2m/' settle.yaml
       shows: [source /srv/one 50% → /srv/two]
+      undone: test "$(cat /mnt/it*/name /mnt/fast/below | xargs)" = 'one x' && findmnt -no OPTIONS /mnt/fast | grep noexec
       verify: |
         test "$(cat /mnt/it*/name /mnt/fast/below | xargs)" = 'two x'
         findmnt -no OPTIONS /mnt/fast | grep size=2048k | grep -v noexec

@@ -26,6 +26,7 @@
   then:
     - do: sed -i 's/ä$/ä2/; s/all on/select, grant option on/' settle.yaml
       shows: [password differs, "all on sh'o p.*"]
+      undone: sh as "CREATE OR REPLACE TABLE \`sh'o p\`.t (n int)" && ! sh as 'SELECT 1' 2
       verify: sh as "SELECT * FROM \`sh'o p\`.t" 2 && ! sh as "DROP TABLE \`sh'o p\`.t" 2 && ! sh as 'SELECT 1'
     - resources: |
         - mysql_user: [app: {password: hunter2-of-my-app, grants: ['all on a_5%\b.*', "all on log_*.*"]}]

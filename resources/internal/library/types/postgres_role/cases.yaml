@@ -27,12 +27,15 @@
   verify: |
     sh login
     su postgres -c "psql -XAt -c \"SELECT pg_has_role('found', 'pg_monitor', 'member')\"" | grep -x t
-    test -z "$(grep -rE 'hunter2-of-pg|SCRAM-SHA' /var/log/postgresql state)"
+    test -z "$(grep -rE --exclude-dir=undo 'hunter2-of-pg|SCRAM-SHA' /var/log/postgresql state)"
+  undone: |
+    su postgres -c "psql -XAt -c \"SELECT rolconnlimit, pg_has_role(oid, 'pg_signal_backend', 'member') FROM pg_roles WHERE rolname = 'found'\"" | grep -x -e '-1|f'
   drift: su postgres -c "psql -X -c 'ALTER ROLE \"read ers\" LOGIN'"
   then:
     - do: sed -i 's/ﬁ$/ﬁ2/' settle.yaml
       shows: [password differs]
       verify: sh login 2 && ! sh login
+      undone: sh login && ! sh login 2
     - resources: |
         - postgres_role: [restored: {password: hunter2-of-pg}]
       do: su postgres -c "psql -Xq -c \"CREATE ROLE restored LOGIN PASSWORD 'md5$(printf hunter2-of-pgrestored | md5sum | cut -c -32)'\""
@@ -54,6 +57,7 @@
     - resources: |
         - postgres_role: [found: {ensure: absent}]
       verify: test -z "$(su postgres -c 'psql -XAt -c "\du found"')"
+      undone: su postgres -c "psql -XAt -c \"SELECT pg_has_role('found', 'pg_monitor', 'member')\"" | grep -x t
   kept: [postgres_role#read ers]
 
 - name: roles that were made by hand

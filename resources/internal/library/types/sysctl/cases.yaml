@@ -19,6 +19,9 @@
     sysctl -q net.ipv4.tcp_fin_timeout=60
     /lib/systemd/systemd-sysctl /etc/sysctl.d/50-own.conf /etc/sysctl.d/99-settle-*
     test "$(sysctl -n net.ipv4.tcp_fin_timeout)" = 25
+  undone: |
+    test "$(sysctl -n net.ipv4.tcp_syncookies net.ipv4.tcp_fin_timeout | xargs)" = '1 60'
+    grep -x 'net.ipv4.tcp_fin_timeout = 20' /etc/sysctl.d/50-own.conf; test -z "$(find /etc/sysctl.d -name '*settle*')"
   drift: sysctl -q net.ipv4.tcp_syncookies=2
   then:
     - do: sed -i 's/syncookies = 0/syncookies = 1/' /etc/sysctl.d/99-settle-*
@@ -68,7 +71,7 @@
         echo 'resources: [sysctl: [net.ipv4.tcp_keepalive_time: {value: 300, file: /etc/sysctl.d/99-sysctl.conf}]]' >other.yaml
         settle apply --no-state --strict other.yaml
       stable: true
-    - {do: sysctl -q net.ipv4.conf.lo.arp_ignore=0, shows: [the kernel has 0 for net.ipv4.conf.lo.arp_ignore]}
+    - {do: sysctl -q net.ipv4.conf.lo.arp_ignore=0, shows: [the kernel has 0 for net.ipv4.conf.lo.arp_ignore], undone: "grep -x 0 /proc/sys/net/ipv4/conf/lo/arp_ignore"}
     - do: |
         says() { echo "{edition: 3, resources: [sysctl: [$1]]}" >other.yaml; settle plan --no-state other.yaml 2>&1 | tr -s ' \n' ' ' | grep "$2"; }
         says 'net.ipv4.tcp_sack: {value: 1, file: /etc/sysctl.d/60-tuning}' 'end its name with .conf'

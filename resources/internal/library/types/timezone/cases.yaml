@@ -9,6 +9,7 @@
   rights: root
   waives: {edit: it reads no file of the project, secret: a zone is no secret, pruned: the last step shows that it stays}
   verify: test "$(date +%z) $(cat /etc/timezone)" = '+0900 Asia/Tokyo'
+  undone: test "$(date +%z) $(cat /etc/timezone)" = '+0000 Etc/UTC'
   drift: ln -sf /usr/share/zoneinfo/Europe/Paris /etc/localtime
   then:
     - {do: echo Etc/UTC >/etc/timezone, shows: [/etc/timezone has Etc/UTC]}

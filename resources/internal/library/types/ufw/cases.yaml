@@ -10,13 +10,14 @@
   rights: root
   waives: {edit: it reads no file of the project, secret: a policy is no secret, pruned: the last step shows that it stays}
   verify: iptables -S | grep -e '-P INPUT DROP' && iptables -C INPUT -j ufw-before-input
+  undone: ufw status | grep inactive && ! ufw show added | grep 22
   drift: ufw disable
   then:
     - {do: iptables -F INPUT, shows: [the kernel does not have its rules]}
     - do: iptables -P INPUT ACCEPT; ip6tables -F ufw6-user-input; systemctl disable ufw
       shows: [policy for INPUT is ACCEPT, its rules for IPv6, it does not start at boot]
       verify: iptables -S | grep -e '-P INPUT DROP' && ip6tables -S ufw6-user-input | grep 22 && systemctl is-enabled ufw
-    - {do: ufw default allow incoming, shows: [incoming allow → deny]}
+    - {do: ufw default allow incoming, shows: [incoming allow → deny], undone: "iptables -S | grep -e '-P INPUT ACCEPT'"}
     - {do: "sed -i 's/action: limit/ensure: absent/' settle.yaml", refused: this would close port 22 of sshd}
     - {do: "sed -i 's/ensure: absent/action: deny/' settle.yaml", refused: this would close port 22 of sshd}
     - resources: "- ufw: [firewall: {enabled: false}]"
@@ -57,6 +58,7 @@
         - file: [/etc/ssh/sshd_config.d/port.conf: {content: "Port 2222\n"}]
         - service: [ssh: {subscribe: "file#/etc/ssh/sshd_config.d/port.conf"}]
       do: ufw --force reset
+      undone: ufw status | grep inactive && test ! -e /etc/ssh/sshd_config.d/port.conf
       verify: ufw status | grep -w active
     - do: | # sshd moves behind the firewall after the turn of ufw, and the rule does not
         cp settle.yaml good.yaml

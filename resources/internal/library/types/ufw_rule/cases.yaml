@@ -15,12 +15,13 @@
     iptables -S ufw-user-input | grep -v -e ' 22 ' -e '^-N' | grep -o -e 10.1.1.1 -e DROP -e 80,443 | xargs | grep -x '10.1.1.1 DROP 80,443'
     ufw status | grep -F '"100%" $web \ é'
     ufw status | grep 2001:db8::/48
+  undone: test "$(ufw show added | grep ^ufw)" = 'ufw allow 22'
   drift: ufw delete allow 80,443/tcp
   then:
     - do: ufw delete deny proto tcp from 10.0.0.0/8 to any port 80:500; ufw deny proto tcp from 10.0.0.0/8 to any port 80:500
       shows: [an earlier rule takes its effect away]
     - {do: "sed -i 's/six: {/&action: reject, port: 99, /' settle.yaml", verify: "ufw status | grep REJECT"}
-    - {do: "sed -i 's/action: reject/action: deny/' settle.yaml", shows: [action reject → deny], verify: "! ufw status | grep REJECT"}
+    - {do: "sed -i 's/action: reject/action: deny/' settle.yaml", shows: [action reject → deny], verify: "! ufw status | grep REJECT", undone: ufw status | grep REJECT}
     - {do: "sed -i 's/port: 99/port: 99999/' settle.yaml", refused: is not within 1 to 65535}
     - {do: "sed -i \"s/port: 99999/protocol: tcp, port: '$(seq -s, 16)'/\" settle.yaml", refused: at most 15 ports}
     - {do: "sed -i \"s/protocol: tcp, port: '.*'/port: 99/\" settle.yaml", stable: true}
@@ -82,7 +83,7 @@
         ufw show added | grep -x 'ufw route allow out on wg0 log-all'
     - {resources: "- ufw_rule: [db: {port: 5432, protocol: tcp, action: deny}, all: {port: [81, 5432], protocol: tcp}]", refused: "too, with another action"}
     - {resources: "- ufw_rule: [web: {port: Nginx Ful}]", refused: is neither in /etc/services nor a profile}
-    - {resources: "- ufw_rule: [web: {port: WWW, ensure: absent}]", verify: "! ufw show added | grep WWW"}
+    - {resources: "- ufw_rule: [web: {port: WWW, ensure: absent}]", verify: "! ufw show added | grep WWW", undone: ufw show added | grep 'allow log WWW'}
 
 - name: one rule with two actions
   resources: |
