@@ -92,7 +92,7 @@ func (r *Run) confirm(ctx context.Context, n int, q wire.LoginQuestion) wire.Ver
 	case failure == nil:
 		return wire.Verdict{}
 	case len(w.logins) == 1:
-		return wire.Verdict{Error: failure.Message + "; if the run is meant to move the login, give --next-login"}
+		return wire.Verdict{Error: strings.TrimSuffix(failure.Message, ".") + "; if the run is meant to move the login, give --next-login"}
 	}
 	return wire.Verdict{Error: failure.Message}
 }
@@ -144,7 +144,7 @@ func (r *Run) rejoin(ctx context.Context, n int, result client.Result, err error
 		s.Close()
 		opened, failure := r.reconnect(ctx, n, s.watch)
 		if failure != nil {
-			return client.Result{}, &client.Error{Stage: client.Broken, Said: failure.Said, Message: failure.Message + "; the host undoes a run that may have closed the login"}
+			return client.Result{}, &client.Error{Stage: client.Broken, Said: failure.Said, Message: strings.TrimSuffix(failure.Message, ".") + "; the host undoes a run that may have closed the login"}
 		}
 		r.mu.Lock()
 		s.Session = opened

@@ -14,6 +14,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/providers/replace"
 )
 
@@ -123,12 +124,24 @@ func EnforceDeadline(dir string) error {
 		if ended, ok := errors.AsType[*exec.ExitError](err); ok && ended.ExitCode() == exit.Later {
 			return nil
 		}
+		if d.Boot != proc.BootID() {
+			reloadSSHD()
+		}
 	default:
 		return nil
 	}
 	p.disarm()
 	p.remove()
 	return err
+}
+
+// reloadSSHD is for an undo after a boot, at which sshd has read the run's files even if nothing subscribes to them.
+func reloadSSHD() {
+	for _, unit := range []string{"ssh.service", "sshd.service"} {
+		if systemctl("try-reload-or-restart", unit) == nil {
+			return
+		}
+	}
 }
 
 func undoLost(w wire.Watched) error {
