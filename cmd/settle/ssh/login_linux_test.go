@@ -11,6 +11,7 @@ const (
 	reloadSSHD = "  - service: [ssh: {ensure: running, refresh: reload, subscribe: file#sshd}]\n"
 	wrongPort  = "  - file: [sshd: {path: /etc/ssh/sshd_config.d/port.conf, content: \"Port 2222\\n\"}]\n" + reloadSSHD
 	wrongUsers = "  - file: [sshd: {path: /etc/ssh/sshd_config.d/users.conf, content: \"AllowUsers amdin\\n\"}]\n" + reloadSSHD
+	closedPort = "  - ufw_rule: [ssh: {port: 22, protocol: tcp, ensure: absent, force: true}]\n"
 	lostKey    = "  - file: [/home/admin/.ssh/authorized_keys: {content: \"\"}]\n"
 	lostGrant  = "  - file: [/etc/sudoers.d/admin: {content: \"amdin ALL=(ALL) NOPASSWD: ALL\\n\"}]\n"
 	harmless   = "  - file: [/etc/harmless: {content: a}]\n"
@@ -69,6 +70,7 @@ func TestLoginAfterARun(t *testing.T) {
 		{"cut", cutOff, hasty, 0, []string{`logging in anew`, `^h +1 changed`}},
 		{"cut-port", cutOff + wrongPort, hasty, 1, []string{`no new login came`, undone}},
 		{"cut-key", cutOff + lostKey, hasty, 1, []string{`a new login is refused`, undone}},
+		{"firewall", closedPort, hasty, 1, []string{`timed out`, undone}},
 		{"killed", wrongPort + killed, hasty, 1, []string{`the run was killed`, undone}},
 	} {
 		isOpen := t.Run(c.name, func(t *testing.T) {
