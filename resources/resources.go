@@ -106,7 +106,7 @@ func NewTable(w World) Table {
 			Command: env.Command, SearchPath: env.SearchPath,
 			Key: env.Key, BackupDir: env.BackupDir, StateDir: w.StateDir, Redact: w.Redact, Purged: purged, EditedBy: editor.EditedBy,
 			Declares: accounts.DeclareDirectory, DeclaresChange: accounts.DeclareChange, TreeOwners: treeOwners,
-			EndsLogins: user.JudgeEntry(env, accounts),
+			EndsLogins: user.JudgeEntry(env, accounts), KeyFiles: user.ListKeyFiles(accounts),
 		}),
 		pkg.Type(managers),
 		repositories(env),

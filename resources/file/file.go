@@ -48,6 +48,8 @@ type Options struct {
 	DeclaresChange func(path string, change func(mode uint32) uint32)
 	// EndsLogins says why a path with these attributes ends logins over ssh, or returns "". It may be nil.
 	EndsLogins func(ctx context.Context, path, owner, group string, mode uint32) string
+	// KeyFiles returns the authorized_keys of all accounts. It is set together with EndsLogins.
+	KeyFiles func(ctx context.Context) []string
 }
 
 // world is shared by all files of a run.

@@ -4,8 +4,12 @@ import (
 	"cmp"
 	"context"
 	"os"
+	"path/filepath"
+	"slices"
 	"strconv"
+	"strings"
 
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 )
 
@@ -14,20 +18,61 @@ func (f *file) warnOfLogins(ctx context.Context, s *summary, c *comparison) {
 	if f.w.EndsLogins == nil || c.kind != disk.Regular && c.kind != disk.Directory {
 		return
 	}
-	judge := func(owner, group string, have disk.State) string {
-		id := func(n uint32) string { return strconv.FormatUint(uint64(n), 10) }
-		return f.w.EndsLogins(ctx, c.path, cmp.Or(owner, id(have.UID)), cmp.Or(group, id(have.GID)), have.Mode)
-	}
 	next, isNew := c.have, c.have.Kind != c.kind
 	if isNew {
 		next = disk.State{UID: uint32(os.Geteuid()), GID: uint32(os.Getegid()), Mode: f.firstMode(c)}
 	}
 	next.Mode = *cmp.Or(c.mode, &next.Mode)
-	switch text := judge(c.owner, c.group, next); {
-	case text == "", !isNew && judge("", "", c.have) != "":
+	switch text := f.judgeLogins(ctx, c.path, c.owner, c.group, next); {
+	case text == "", !isNew && f.judgeLogins(ctx, c.path, "", "", c.have) != "":
 	case f.base.Edition >= 3:
 		s.warnings = append(s.warnings, text)
 	default:
 		s.notes = append(s.notes, text)
 	}
+}
+
+// judgeLogins says why an entry ends logins by key, or returns "". An empty owner or group is that of the state.
+func (f *file) judgeLogins(ctx context.Context, path, owner, group string, have disk.State) string {
+	id := func(n uint32) string { return strconv.FormatUint(uint64(n), 10) }
+	return f.w.EndsLogins(ctx, path, cmp.Or(owner, id(have.UID)), cmp.Or(group, id(have.GID)), have.Mode)
+}
+
+// warnOfLogins names for each file of keys in the tree the first of the changing paths that ends its logins.
+func (t *treeAttribute) warnOfLogins(ctx context.Context, d *model.Decision, changing []string) {
+	if t.dir.w.KeyFiles == nil {
+		return
+	}
+	list := &d.Notes
+	if t.dir.base.Edition >= 3 {
+		list = &d.Warnings
+	}
+	for _, keys := range t.dir.w.KeyFiles(ctx) {
+		text := ""
+		for path := keys; len(path) > len(t.dir.path); path = filepath.Dir(path) {
+			_, changes := slices.BinarySearch(changing, path)
+			if changes {
+				text = cmp.Or(t.judgeLogins(ctx, path), text)
+			}
+		}
+		if text != "" && !slices.Contains(*list, text) {
+			*list = append(*list, text)
+		}
+	}
+}
+
+// judgeLogins says why an entry ends logins by key once it has all attributes of the tree, or returns "".
+func (t *treeAttribute) judgeLogins(ctx context.Context, path string) string {
+	f := t.dir
+	next, err := f.w.Disk.Look(path)
+	if err != nil || next.Kind == disk.Link || f.judgeLogins(ctx, path, "", "", next) != "" {
+		return ""
+	}
+	if f.setsTreeMode && !strings.Contains(strings.TrimPrefix(path, f.path)+"/", "/.ssh/") { // see skipsMode
+		next.Mode = f.modeBelow(next.Mode, next.Kind)
+	}
+	if !f.ownsTree {
+		return f.judgeLogins(ctx, path, "", "", next)
+	}
+	return f.judgeLogins(ctx, path, f.owner, f.group, next)
 }

@@ -108,6 +108,7 @@ func (t *treeAttribute) Check(ctx context.Context, ask model.Ask) (model.Decisio
 	if ask.NeedsReversal {
 		d.Reversal = t.addSubjects(d.Reversal, found.paths)
 	}
+	t.warnOfLogins(ctx, &d, found.paths)
 	return t.describe(d, found), nil
 }
 

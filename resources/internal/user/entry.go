@@ -33,6 +33,20 @@ func JudgeEntry(env *kit.Env, db *passwd.Database) func(ctx context.Context, at,
 	}
 }
 
+// ListKeyFiles returns the function that names the file of keys in the home of each account.
+func ListKeyFiles(db *passwd.Database) func(context.Context) []string {
+	return func(ctx context.Context) (files []string) {
+		table, _, err := db.Inspect(ctx)
+		if err != nil {
+			return nil
+		}
+		for _, u := range table.Users() {
+			files = append(files, path.Join(u.Home, keyDirectory, keyFile))
+		}
+		return files
+	}
+}
+
 // findFaultOfEntry returns why sshd takes no key from a file, if it or a directory above it has these attributes.
 func (c *comparison) findFaultOfEntry(at, keys string, d directory) string {
 	const group, others, readToEnter = 0o020, 0o002, 2
