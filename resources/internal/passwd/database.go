@@ -48,6 +48,7 @@ type Database struct {
 	sshdActed   int // Ask.Acted when sshd was read
 
 	departing sync.Map // the proofs of the accounts that an undo removes
+	endsLogin sync.Map // by the name of a declared user: func(User) bool
 }
 
 // Directory has the attributes that the manifest declares for a directory. The others are empty.
@@ -79,6 +80,20 @@ func (db *Database) DeclaredDirectory(path string) (Directory, bool) {
 	defer db.mutex.Unlock()
 	d, ok := db.directories[path]
 	return d, ok
+}
+
+// DeclareLogin notes how to tell that the resource of a user ends the logins of the account as it is.
+func (db *Database) DeclareLogin(name string, ends func(have User) bool) {
+	db.endsLogin.Store(name, ends)
+}
+
+// LosesLogin reports whether the manifest ends the logins of an account, whenever the turn of its resource is.
+func (db *Database) LosesLogin(have *User) bool {
+	if have == nil {
+		return false
+	}
+	ends, ok := db.endsLogin.Load(have.Name)
+	return ok && ends.(func(User) bool)(*have)
 }
 
 // ExpectedUsers returns the names of the users that the manifest declares.

@@ -104,10 +104,12 @@ func (m box) testGuards(t *testing.T) {
 			m.settle(t, overSSH+" settle "+verb+" --no-state "+ageing, 1, "no other admin keeps a login")
 		}
 	}
-	// A timer has no caller. The first admin may go, and the last one stays.
+	// A timer has no caller. An admin who loses the login later in the run does not count.
 	m.Shell(t, "usermod -p '*' root; chage -M -1 root; chage -M -1 eve; echo '"+keyA+"' >/root/.ssh/authorized_keys")
 	for _, verb := range []string{"plan", "apply"} {
-		m.settle(t, "settle "+verb+" --no-state "+ageing, 1, "password of root expire: no other admin keeps a login", "!password of eve expire")
+		m.settle(t, "settle "+verb+" --no-state "+ageing, 1, "password of eve expire: no other admin keeps a login")
+		leaving := m.Write(t, "leaving.yaml", "- user: [{eve: {password_max_days: 90}}, {root: {ssh_keys: [], require: user#eve}}]")
+		m.settle(t, "settle "+verb+" --no-state "+leaving, 1, "password of eve expire: no other admin keeps a login")
 	}
 	// eve can log in today, but not after 90 days.
 	m.Shell(t, "usermod -p '*' root; chage -d $(date +%F) -M 90 eve; echo '"+keyA+"' >/root/.ssh/authorized_keys")

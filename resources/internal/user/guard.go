@@ -153,12 +153,21 @@ func (c *comparison) protectLastAdmin() error {
 	}
 	keepsAccess := func(name string) bool {
 		l, ok := c.foreseeAdmin(name)
-		return ok && !l.agesOut
+		return ok && !l.agesOut && !c.db.LosesLogin(c.table.User(name))
 	}
 	if _, isAdmin := c.foreseeAdmin(c.name); !isAdmin || slices.ContainsFunc(c.listOtherUsers(), keepsAccess) {
 		return nil
 	}
 	return fmt.Errorf("refusing to %s: no other admin keeps a login; set password_max_days: -1 or a new password, or require another user with ssh_keys and sudo", c.findOwnLockOut())
+}
+
+// endsLogin reports whether the account has no login once it is as declared, at once or when its password ages out.
+func (u *user) endsLogin(have passwd.User) bool {
+	if u.absent || u.locked != nil && *u.locked || refusesLogin(u.shell) {
+		return true
+	}
+	have.Ageing[passwd.MaxDays] = *cmp.Or(u.ageing[passwd.MaxDays], &have.Ageing[passwd.MaxDays])
+	return !isHash(cmp.Or(u.password, have.Password)) && (have.PasswordEnds() != 0 || u.hasKeys && len(u.keys) == 0)
 }
 
 // foreseeAdmin returns false for a user who cannot log in, or cannot become root then.

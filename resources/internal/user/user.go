@@ -66,6 +66,7 @@ func decode(env *kit.Env, db *passwd.Database, b *model.Body) model.Spec {
 	}
 	if !b.Off {
 		db.Expect(spec.Names)
+		db.DeclareLogin(name, u.endsLogin)
 	}
 	return spec.Drive()
 }
