@@ -42,6 +42,7 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 			err = f.summarize(&s, c)
 			f.addSubjects(reversal, c, ask.LastState)
 			f.warnOfLogins(ctx, &s, c)
+			f.noteMounts(&s, c)
 			if ask.RemembersState {
 				d.Traces = f.appendTraces(d.Traces, c)
 			}

@@ -50,6 +50,17 @@ func (f *file) addLoss(l *losses, c *comparison) error {
 	return nil
 }
 
+// noteMounts names the entries of /etc/fstab that lose their source. It is no warning, because
+// pruning may remove the entry later in the run.
+func (f *file) noteMounts(s *summary, c *comparison) {
+	if c.kind != disk.Missing || c.have.Kind != disk.Directory {
+		return
+	}
+	for _, m := range f.w.env.ListMountsFrom(c.ahead, c.path) {
+		s.notes = append(s.notes, m.Danger())
+	}
+}
+
 // add adds an entry, described by text, with the paths of the entries below it. There may be
 // more of these than paths.
 func (l *losses) add(path, text string, paths []string, below int) {

@@ -97,10 +97,25 @@ func (c *comparison) deleteHome(home string) error {
 			return fmt.Errorf("refusing to remove %s: it holds the home of %s; drop remove_home", home, other.Name)
 		}
 	}
+	if err := c.protectMounts(home); err != nil {
+		return err
+	}
 	c.Causes = append(c.Causes, model.Cause{Kind: model.CauseUnwanted, Object: c.Account, Property: "its home " + home})
 	c.Show("-", "home "+home+", with all its files")
 	c.Leaves = append(c.Leaves, model.Outcome{Object: model.PathObject(home), Absent: true})
 	return c.env.Disk.CheckOutsideState(home, c.env.StateDir, true)
+}
+
+// protectMounts refuses to remove the source of a declared mount. Another entry of /etc/fstab gets
+// a note, because pruning may remove it later in the run.
+func (c *comparison) protectMounts(home string) error {
+	for _, m := range c.env.ListMountsFrom(c.ahead, home) {
+		if c.isStrict && c.Owner != nil && c.Owner(m.Object()) != "" {
+			return fmt.Errorf("refusing to remove %s: the next boot would fail to mount %s at %s; declare that mount absent and require it, or drop remove_home", home, m.Source, m.Point)
+		}
+		c.Notes = append(c.Notes, m.Danger())
+	}
+	return nil
 }
 
 // remove returns the step for a user that settle has created, and that has left the manifest.

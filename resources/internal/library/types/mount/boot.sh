@@ -97,6 +97,12 @@ check_boot() {
   fi
 }
 
+# check_bind_source: looks for an entry of a bind mount whose source has gone since it was written.
+check_bind_source() {
+  [ "$manages_mount:$stored_source:$stored_options" = "true:$source:$options" ] && is_bind && is_vital || return 0
+  [ -e "$source" ] || doubt "$source does not exist: restore it, set ensure: absent" "path $source"
+}
+
 # check_dependents: looks for an entry whose source would go with this file system, such as a bind mount.
 check_dependents() {
   [ "$state:$in_fstab" = mounted:true ] && [ "$entries" != 0 ] || return 0

@@ -100,6 +100,15 @@
         settle validate other.yaml >output 2>&1 && exit 1
         grep 'without which mount#/srv/view fails' output
         sed -i 's/edition: 3/edition: 2/' other.yaml; settle validate --strict other.yaml 2>&1 | grep '^note: .*without which'
+        echo '{edition: 3, resources: [file: [/srv/hand/www: {ensure: absent, force: true}]]}' >other.yaml
+        settle plan --no-state other.yaml 2>&1 | tr -s ' \n' ' ' | grep 'mounts /srv/hand/www at /srv/view, so the next boot stops'
+        useradd -M -d /srv/hand/www viewer; chown viewer /srv/hand/www
+        echo '{edition: 3, resources: [mount: [/srv/view: {source: /srv/hand/www, options: bind}], user: [viewer: {ensure: absent, remove_home: true}]]}' >other.yaml
+        settle plan --no-state other.yaml 2>&1 | tr -s ' \n' ' ' | grep 'refusing to remove /srv/hand/www'
+        sed -i 's/options: bind/&, ensure: absent/; s,remove_home: true,&\, require: "mount#/srv/view",' other.yaml; settle plan --no-state other.yaml
+        userdel viewer; mv /srv/hand/www /srv/hand/gone
+        settle plan 2>&1 | tr -s ' \n' ' ' | grep 'emergency mode, because /srv/hand/www does not exist'
+        mv /srv/hand/gone /srv/hand/www
       stable: true
   pruned: "! findmnt /srv/once && ! grep -e /srv/hand -e /srv/view /etc/fstab"
 

@@ -205,6 +205,7 @@ get() {
   check_swap_name
   # What is mounted as its entry says has been checked before.
   [ "$manages_mount:$stored_source:$stored_options" = "true:$source:$options" ] || check_boot
+  check_bind_source
   if ! exists; then
     printf '%s\n' ensure=absent @former=spare_memory=yes
     warn_of_hiding
