@@ -52,12 +52,27 @@ type Description struct {
 	// Sum is equal for equal objects, also after one has been brought back. With "" the object is never compared.
 	Sum     string `json:"sum,omitempty"`
 	Lasting string `json:"lasting,omitempty"` // why it cannot be brought back, such as its size
+	// Grants are the rules of a file that says who may log in or use sudo, in their order.
+	Grants []Grant `json:"grants,omitempty"`
 }
+
+// Grant is a rule of sudo or sshd, as far as it concerns one user.
+type Grant struct {
+	Program string `json:"program"`
+	User    string `json:"user,omitempty"` // "" for a setting, or Anyone
+	Rule    string `json:"rule,omitempty"` // equal for equal rules
+}
+
+// Anyone is the user of a grant whose users are not known, as for an alias or a pattern.
+const Anyone = "*"
+
+// IsPersonal reports whether the grant concerns one known user.
+func (g Grant) IsPersonal() bool { return g.User != "" && g.User != Anyone }
 
 // Reverser describes the objects of a kind, and brings them back. It needs no manifest.
 type Reverser struct {
 	// Describe reads the machine anew. What is too large for State goes into files of dir, a private directory that
-	// exists, and is on the disk when Describe returns. With the dir "", only IsAbsent and Sum are asked for.
+	// exists, and is on the disk when Describe returns. With the dir "", only IsAbsent, Sum and Grants are asked for.
 	Describe func(ctx context.Context, s Subject, dir string) (Description, error)
 	// Return returns the step that makes an object as it was. Its Check does not act when it is so already,
 	// and sets Decision.Keep when the object has to stay: a step destroys no data. An object that was absent goes by

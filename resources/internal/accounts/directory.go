@@ -59,6 +59,14 @@ func askGroup(key string) *user.Group {
 	return nil
 }
 
+// ListMembers returns the users that a group lists.
+func ListMembers(group string) []string {
+	if f := strings.Split(ask("group", group), ":"); len(f) >= 4 {
+		return strings.Fields(strings.ReplaceAll(f[3], ",", " "))
+	}
+	return nil
+}
+
 // askGroups returns the gids of the groups that list a user.
 func askGroups(name string) []string {
 	return strings.Fields(strings.TrimPrefix(ask("initgroups", name), name))

@@ -84,6 +84,7 @@ func (e *Env) describePath(_ context.Context, s model.Subject, dir string) (d mo
 		was.Digest = fmt.Sprint(have.Inode, have.Changed)
 	}
 	d.Sum = fmt.Sprintf("%d %o %d %d %s%x", have.Kind, have.Mode, have.UID, have.GID, was.Digest, was.Target)
+	d.Grants = e.readGrants(s, have)
 	if dir == "" || err != nil {
 		return d, err
 	}

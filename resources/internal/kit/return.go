@@ -102,7 +102,7 @@ func (r *pathReturn) Check(_ context.Context, ask model.Ask) (model.Decision, er
 	case c.Action == model.NoAction:
 		c.Action, c.Reason = model.ActionChange, "a killed run left "+p.Remains
 	}
-	c.Act, c.Diff = true, r.diff(p)
+	c.Act, c.Diff, c.Warnings = true, r.diff(p), r.warnOfGrants(p.State)
 	c.Leaves = []model.Outcome{{Object: r.Object, Absent: r.Former.IsAbsent, Directory: r.was.Kind == disk.Directory}}
 	if _, isSettled := r.was.resolve(p.State, false); !isSettled && !r.Former.IsAbsent {
 		c.Notes = []string{"its owner or group has lost its id; unless this undo brings that back, " + r.Name + " goes to the account of that name, or else to root"}

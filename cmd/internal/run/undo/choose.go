@@ -46,6 +46,7 @@ type choice struct {
 	stayed  []model.Stayed
 
 	followers map[string][]string // see listFollowers
+	leavers   map[*item]string    // see findLeavers
 }
 
 func newChoice(ctx context.Context, r *Record, o Order, reversers map[string]model.Reverser) *choice {
@@ -56,7 +57,7 @@ func newChoice(ctx context.Context, r *Record, o Order, reversers map[string]mod
 			c.owners[n] = append(c.owners[n], s)
 		}
 	}
-	c.pins, c.followers = r.findPins(steps), c.listFollowers()
+	c.pins, c.followers, c.leavers = r.findPins(steps), c.listFollowers(), c.findLeavers(ctx)
 	for _, s := range steps {
 		if lasting := r.findLasting(s); lasting != "" && o.names(s) {
 			c.leave(model.Stayed{ID: s.ID, Reason: lasting})
@@ -130,7 +131,11 @@ func (c *choice) findObstacle(ctx context.Context, n int) model.Stayed {
 	if stayed.Reason != "" {
 		return stayed
 	}
-	if pin := c.findPin(n); pin != "" {
+	pin := c.findPin(n)
+	if pin == it.ID {
+		return model.Stayed{ID: it.ID, Reason: "the rest of its change goes back only with undo --force", NeedsForce: true}
+	}
+	if pin != "" {
 		return model.Stayed{ID: it.ID, Reason: "it belongs with " + pin + ", which cannot be undone", NeedsForce: true}
 	}
 	if c.hasChangedSince(ctx, n) && !c.Force {
@@ -147,6 +152,8 @@ func (c *choice) explainAutomatic(it *item) string {
 		return "an automatic undo removes no new " + it.Kind
 	case it.Account != "" && it.Account != c.Login:
 		return "an automatic undo does not change the access of " + it.Account
+	case c.leavers[it] != "":
+		return "an automatic undo does not change the access of " + c.leavers[it]
 	}
 	return ""
 }
