@@ -22,7 +22,7 @@ func (c *comparison) noteReversal() {
 		return
 	}
 	account, isRemoved := passwd.Subject(c.Account), c.Action == model.ActionRemove
-	account.HasSecret = c.Action == model.ActionChange && c.changes("password") || isRemoved && isHash(c.have.Password)
+	account.HasSecret = isHash(c.have.Password) && (isRemoved || c.Action == model.ActionChange && c.changes("password"))
 	c.Reversal = &model.Reversal{}
 	if g := c.table.GroupOf(c.have.GID); isRemoved && g != nil && g.Name == c.name {
 		c.addSubject(passwd.Subject(model.GroupObject(g.Name)))

@@ -88,11 +88,16 @@ func removeCreated(env *kit.Env, db *passwd.Database, r model.Return) model.Spec
 			c.Leave(reason)
 			return nil
 		}
-		if found, _ := env.Disk.Look(have.Home); found.UID == have.UID {
-			c.Notes = append(c.Notes, "its home "+have.Home+" stays")
-		}
+		noteHome(env, c, have)
 		return decide(t, ahead, c)
 	}}).Drive()
+}
+
+// noteHome says that the home of a removed user stays.
+func noteHome(env *kit.Env, c *passwd.Change, u *passwd.User) {
+	if found, _ := env.Disk.Look(u.Home); found.UID == u.UID {
+		c.Notes = append(c.Notes, "the home "+u.Home+" stays")
+	}
 }
 
 // findUse returns why an account cannot go, or "".
@@ -188,6 +193,7 @@ func (c *comparison) freeUID(uid uint32) string {
 		return reason + ", and " + use
 	}
 	c.Displace(other)
+	noteHome(c.env, c.Change, holder)
 	c.Run("userdel", holder.Name)
 	return ""
 }
