@@ -22,6 +22,9 @@ type Reversal struct {
 	Subjects []Subject // each is described before the resource acts
 	Lasting  string    // the part of the change that cannot be undone, such as "it upgrades nginx"
 	Advice   string    // how to change that
+	// Goal is a sum of what the resource declares, for a diff that does not show all of it. By it a later
+	// run tells a correction from the change that was undone. "" where it is not known.
+	Goal string
 }
 
 // Subject is an object that a resource is about to change, or a part of one.

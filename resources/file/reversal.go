@@ -2,7 +2,10 @@ package file
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
+	"io"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
@@ -14,6 +17,7 @@ func (f *file) addSubjects(r *model.Reversal, c *comparison, lastState string) {
 	if r == nil {
 		return
 	}
+	r.Goal = f.sumGoal(r.Goal, c)
 	isEdited := f.w.EditedBy != nil && f.w.EditedBy(c.path) != ""
 	if !c.showsContent {
 		r.Subjects = append(r.Subjects, kit.AttributeSubject(c.path, c.have.Kind))
@@ -31,6 +35,24 @@ func (f *file) addSubjects(r *model.Reversal, c *comparison, lastState string) {
 		f.w.env.AddParents(r, c.path)
 	}
 	f.w.env.AddLoss(r, s, c.have)
+}
+
+// sumGoal adds what is declared for one path to a Reversal.Goal.
+func (f *file) sumGoal(goal string, c *comparison) string {
+	h, mode := sha256.New(), ""
+	if f.symbolic != nil {
+		mode = f.symbolic.text
+	} else if f.mode != nil {
+		mode = fmt.Sprint(*f.mode)
+	}
+	_, _ = fmt.Fprintf(h, "%q", []string{goal, c.path, c.kind.Noun(), c.target, f.owner, f.group, mode})
+	if c.showsContent && (c.content != nil || c.source != "") {
+		if r, _, err := c.open(&f.w.Disk); err == nil { // Run reports an error
+			defer r.Close()
+			_, _ = io.Copy(h, r)
+		}
+	}
+	return hex.EncodeToString(h.Sum(nil))
 }
 
 // addSubjects adds the entries below the directory to its reversal, which is nil when the directory is as declared.

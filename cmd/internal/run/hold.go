@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
@@ -28,13 +29,29 @@ func (s *supervisor) findHold(ctx context.Context) {
 	if ids := hold.ListChanged(); len(ids) > 0 {
 		m = model.Selection{Only: ids}.Select(s.l.Whole)
 	}
-	opts := engine.Options{Act: engine.Preview, SkipGuards: s.SkipGuards, Journal: engine.NoJournal{}, Now: time.Now}
+	opts := engine.Options{Act: previewHeld(hold), SkipGuards: s.SkipGuards, Journal: engine.NoJournal{}, Now: time.Now}
 	planned, _ := engine.Run(ctx, &model.Plan{Manifest: m, Whole: s.l.Whole, Memory: s.state.Memory}, opts) // only a journal or a saved plan makes an error
 	if !hold.IsLifted(s.l.Whole, m, planned, len(s.l.facts.Unread) == 0) {
 		s.hold = hold
 	}
 	if len(planned) > 0 { // types keep what they have foreseen
 		_ = s.loadAgain(ctx) // it was valid a moment ago, and stays as it is otherwise
+	}
+}
+
+// previewHeld plans the resources of a hold, and those that refresh them. Any other counts as done: one that
+// always runs would leave each answer open, and so keep the hold for good.
+func previewHeld(hold *undo.Hold) func(context.Context, engine.Task) (model.Result, engine.Rest) {
+	isHeld := func(id string) bool { _, ok := hold.Changes[id]; return ok }
+	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+		if !isHeld(t.ID) && !slices.ContainsFunc(t.Resource.Subscribers, isHeld) {
+			return model.Result{ID: t.ID, Status: model.Stable}, nil
+		}
+		if schedule.Purges(t.Resource) { // a purge is held as a removal
+			t.Ask.Owner = func(model.Object) string { return t.ID }
+		}
+		t.Ask.NeedsReversal = true
+		return engine.Preview(ctx, t)
 	}
 }
 
@@ -53,7 +70,7 @@ func (s *supervisor) Hold(r *model.Resource) string {
 	switch {
 	case isHeld && !slices.Contains(s.held, id):
 		s.held = append(s.held, id)
-	case !isHeld && r.Removal && len(s.hold.Changes) > 0:
+	case !isHeld && r.Removal && (len(s.hold.Changes) > 0 || len(s.held) > 0 && schedule.Purges(r)): // a purge follows the removals in its directory
 		return "nothing is removed while an undone change is skipped"
 	case !isHeld:
 		return ""

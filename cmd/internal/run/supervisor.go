@@ -177,6 +177,9 @@ func (s *supervisor) mayUndo(covers []string) bool {
 
 // listScope returns some resources with all that they require or subscribe to. nil stands for the run.
 func (s *supervisor) listScope(covers []string) []string {
+	if s.hold != nil { // the run may have done the other half of a held change
+		return nil
+	}
 	if len(covers) == 0 {
 		return covers
 	}

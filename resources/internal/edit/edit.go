@@ -4,6 +4,7 @@ package edit
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -245,6 +246,9 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 	hidden := p.sensitive || strings.Contains(ask.LastState, hadSecret) && !p.holdsSecret()
 	d.Diff = p.editor.diff(f, r.Text, hidden, secrecy.hasSecret)
 	d.Obstacles, d.Reversal = p.writer.Obstacles(ask.Ahead, f), p.writer.Reversal(ask, f, hidden || secrecy.hasSecret)
+	if d.Reversal != nil {
+		d.Reversal.Goal = fmt.Sprintf("%x", sha256.Sum256([]byte(p.text)))
+	}
 	if !f.Exists && p.editor.env.LacksDirectory(ask.Ahead, p.path) && !ask.Early && ask.Ahead.Doubt() == "" {
 		d.Obstacles = []error{p.adviseDirectory()}
 	}

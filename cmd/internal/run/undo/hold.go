@@ -5,6 +5,7 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -113,7 +114,9 @@ func (h *Hold) differs(whole *model.Manifest, r *model.Resource, o *model.Result
 	case was == "" && isCertain:
 		h.Changes[o.ID] = sumChange(r, o)
 	default:
-		return o.Status == model.Stable || isCertain && sumChange(r, o) != was
+		// A doubt that is wrong repeats the change only once for each edit of the manifest.
+		isCertain = isCertain || o.Status == model.MayRun && o.Change.DiffSum != "" && whole.Hash != h.Hash
+		return o.Status == model.Stable || isCertain && !strings.HasPrefix(sumChange(r, o), was) && !strings.HasPrefix(was, sumChange(r, o)) // a plan may not know the goal
 	}
 	return false
 }

@@ -161,9 +161,9 @@ func explainLasting(r *model.Resource, checked *model.Result) string {
 	return checked.Reversal.Lasting
 }
 
-// sumChange identifies the change of a checked resource, by what a saved plan binds.
+// sumChange identifies the change of a checked resource, by what a saved plan binds, followed by Reversal.Goal.
 func sumChange(r *model.Resource, checked *model.Result) string {
-	return fmt.Sprintf("%x", sha256.Sum256([]byte(checked.Change.DiffSum+"\x00"+r.Spec.About().Command)))
+	return fmt.Sprintf("%x%s", sha256.Sum256([]byte(checked.Change.DiffSum+"\x00"+r.Spec.About().Command)), cmp.Or(checked.Reversal, &model.Reversal{}).Goal)
 }
 
 // describeAll adds the subjects of a step to its entry, and the refreshes that may follow from it.
