@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/settle-cm/settle/model"
@@ -30,34 +31,45 @@ type detail struct {
 	Timeout   time.Duration   `json:"timeout,omitempty"`
 	// WasOn is the part as Check saw it. A departing daemon may be stopped before it is described.
 	WasOn *bool `json:"was_on,omitempty"`
+	// IsWatched says that the part may not change at all. Its description has a sum, which tells.
+	IsWatched bool `json:"watched,omitempty"`
 }
 
-func (d *declaration) subject(part string, wasOn *bool) model.Subject {
+func (d *declaration) subject(part string, seen detail) model.Subject {
 	s := kit.UnitSubject(d.unit, part)
-	text, _ := json.Marshal(detail{d.provider, d.refresh, d.onRefresh, d.steady, d.timeout, wasOn}) // it has no value that JSON refuses
+	text, _ := json.Marshal(detail{d.provider, d.refresh, d.onRefresh, d.steady, d.timeout, seen.WasOn, seen.IsWatched}) // it has no value that JSON refuses
 	s.Detail = string(text)
 	return s
+}
+
+// listSwitches is model.Footprint.Switches.
+func (d *declaration) listSwitches() []model.Subject {
+	return []model.Subject{d.subject(partStarted, detail{IsWatched: true}), d.subject(partEnabled, detail{IsWatched: true})}
 }
 
 // reversal returns the parts of a unit in state u that a work changes. Where the work is unknown,
 // these are all that are declared.
 func (d *declaration) reversal(w *work, u units.Unit, l links, isKnown bool) *model.Reversal {
-	file := cmp.Or(u.Hidden, u.File)
 	r := &model.Reversal{}
 	for _, p := range []struct {
 		part             string
 		isDeclared, isOn bool
 	}{
 		{partMasked, d.masked != nil, u.IsMasked()},
-		{partEnabled, d.enable != nil, file == "enabled" || file == "alias" || file == "indirect" && len(l.made)+len(l.kept) > 0},
+		{partEnabled, d.enable != nil, isEnabled(u, l)},
 		{partStarted, d.ensure != "any", isStarted(u)},
 		{model.PartRefresh, d.ensure != "stopped", isStarted(u)},
 	} {
 		if !isKnown && p.isDeclared || slices.ContainsFunc(w.steps, func(s step) bool { return partsOf[s.verb] == p.part }) {
-			r.Subjects = append(r.Subjects, d.subject(p.part, &p.isOn))
+			r.Subjects = append(r.Subjects, d.subject(p.part, detail{WasOn: &p.isOn}))
 		}
 	}
 	return r
+}
+
+func isEnabled(u units.Unit, l links) bool {
+	file := cmp.Or(u.Hidden, u.File)
+	return file == "enabled" || file == "alias" || file == "indirect" && len(l.made)+len(l.kept) > 0
 }
 
 // isStarted reports whether a unit runs or is about to. An undo does not repeat a job.
@@ -70,8 +82,7 @@ func Reverser(opts Options) model.Reverser {
 
 // read returns a service that declares nothing yet. It shares no answer of the manager with
 // another one, and so has the manager load the returned unit files before it acts.
-func (opts Options) read(subject model.Subject) (s *service, wasOn *bool, err error) {
-	var d detail
+func (opts Options) read(subject model.Subject) (s *service, d detail, err error) {
 	if err = json.Unmarshal([]byte(cmp.Or(subject.Detail, "{}")), &d); err != nil {
 		err = fmt.Errorf("read the record of %s: %w", subject.Name, err)
 	}
@@ -81,20 +92,31 @@ func (opts Options) read(subject model.Subject) (s *service, wasOn *bool, err er
 			unit: subject.Name, ensure: "any", provider: d.Provider, refresh: d.Refresh, onRefresh: d.OnRefresh,
 			steady: d.Steady, timeout: d.Timeout, isLeftover: true,
 		},
-	}, d.WasOn, err
+	}, d, err
 }
 
 func (opts Options) describe(ctx context.Context, subject model.Subject, _ string) (model.Description, error) {
-	s, wasOn, err := opts.read(subject)
-	if err != nil || wasOn != nil {
-		return model.Description{IsAbsent: !isTrue(wasOn)}, err
+	s, seen, err := opts.read(subject)
+	if err != nil || seen.WasOn != nil {
+		return model.Description{IsAbsent: !isTrue(seen.WasOn)}, err
 	}
 	m, d, unmanaged := s.manager()
 	if unmanaged != nil {
 		return model.Description{IsAbsent: true}, nil //nolint:nilerr // then the unit does not run either
 	}
 	list, err := m.Show(ctx, showTimeout, d.unit)
-	return model.Description{IsAbsent: err != nil || !isStarted(list[0])}, err
+	if err != nil {
+		return model.Description{IsAbsent: true}, err
+	}
+	isOn := isStarted(list[0])
+	if subject.Part == partEnabled {
+		s.enable = new(true) // else no link is read
+		isOn = isEnabled(list[0], s.readLinks(m, list[0], ""))
+	}
+	if !seen.IsWatched {
+		return model.Description{IsAbsent: !isOn}, nil
+	}
+	return model.Description{IsAbsent: !isOn, Sum: strconv.FormatBool(isOn)}, nil
 }
 
 // undoStep puts one part of a unit back, as a service that declares only this part.

@@ -22,10 +22,10 @@ build() {
 }
 for d in old new; do
   mkdir -p b/$d/DEBIAN b/$d/lib/systemd/system b/$d/etc
-  unit "$listen" >b/$d/lib/systemd/system/$d.service
+  { unit "$listen"; printf '[Install]\nWantedBy=multi-user.target\n'; } >b/$d/lib/systemd/system/$d.service
   echo default >b/$d/etc/$d.conf; echo /etc/$d.conf >b/$d/DEBIAN/conffiles
-  printf '#!/bin/sh\nsystemctl daemon-reload; systemctl start %s\n' $d >b/$d/DEBIAN/postinst
-  printf '#!/bin/sh\nsystemctl stop %s\n' $d >b/$d/DEBIAN/prerm
+  printf '#!/bin/sh\nsystemctl daemon-reload; systemctl enable --now %s\n' $d >b/$d/DEBIAN/postinst
+  printf '#!/bin/sh\nsystemctl disable --now %s\n' $d >b/$d/DEBIAN/prerm
   chmod +x b/$d/DEBIAN/p*; build $d
 done
 mkdir -p b/shell/bin; cp /bin/sh b/shell/bin/othersh; build shell
@@ -57,6 +57,17 @@ while test "$(systemctl is-active fatal)" = activating; do :; done
 
 const guardedSecond = "service: [second: {steady: 0, onlyif: test -e passes, on_refresh: check}]"
 
+// swapAndUndo replaces old by new, which fails a check. Its package starts and enables it, and the service only restarts it.
+const swapAndUndo = `cat >>settle.yaml <<'E'
+
+checks: {old: {command: systemctl is-active old, patience: 0}}
+E
+sed -i 's|^resources:.*|resources: [package: [new: {}], file: [/etc/new.conf: {content: x, require: package#new}], service: [new: {steady: 0, subscribe: file#/etc/new.conf}]]|' settle.yaml
+settle apply --undo auto | grep 'check:old passes again'
+systemctl is-active old; systemctl is-enabled old
+test "$(systemctl is-enabled new) $(systemctl is-active new)" = 'disabled inactive'
+settle apply --undo auto | grep 'held: .*would repeat'`
+
 const showRun = "systemctl is-active -q new; systemctl show -p InvocationID new"
 
 var departures = map[string][]departure{
@@ -85,6 +96,9 @@ settle apply; systemctl is-active first; test -e old.conf; touch passes`},
 		{"package: [odl: {}]", exit.Failed, "not removed until package#odl", "systemctl is-active old"},
 		{"package: [new: {}]", exit.OK, "stopped old.service first", "systemctl is-active new && test -e /etc/old.conf"},
 		{"package: [old: {}], service: [old: {require: package#old}]", exit.OK, "", "systemctl is-active old && ! dpkg -L new | grep service"},
+	},
+	"an undo ends the daemon of a new package": {
+		{resources: "package: [old: {}]", after: swapAndUndo},
 	},
 	"a package in use stays": {
 		{resources: "file: [/etc/new.conf: {content: mine, before: package#new}], package: [new: {}, shell: {}], " +

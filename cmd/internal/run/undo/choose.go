@@ -171,7 +171,7 @@ func (c *choice) findPin(n int) (pin string) {
 		return pin
 	}
 	for other, successor := range c.items { // the old daemon must not run beside one that stays
-		if successor.Kind == model.ObjectUnit && successor.Former.IsAbsent && !successor.isRefresh() && len(c.owners[other]) > 0 {
+		if successor.Kind == model.ObjectUnit && successor.Former.IsAbsent && !successor.isRefresh() && !successor.isUnchanged() && len(c.owners[other]) > 0 {
 			pin = cmp.Or(pin, c.pins[successor.ID])
 		}
 	}

@@ -163,6 +163,9 @@ func explainLasting(r *model.Resource, checked *model.Result) string {
 
 // sumChange identifies the change of a checked resource, by what a saved plan binds, followed by Reversal.Goal.
 func sumChange(r *model.Resource, checked *model.Result) string {
+	if checked.Status == statusWatched {
+		return ""
+	}
 	return fmt.Sprintf("%x%s", sha256.Sum256([]byte(checked.Change.DiffSum+"\x00"+r.Spec.About().Command)), cmp.Or(checked.Reversal, &model.Reversal{}).Goal)
 }
 

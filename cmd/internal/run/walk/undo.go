@@ -3,6 +3,7 @@ package walk
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
@@ -82,12 +83,28 @@ func (t *turn) describeChange(ctx context.Context) (undo.Pending, bool) {
 	if r := t.removalAt(t.Index); r != nil && r.Of != nil {
 		left = append(left, r.Of.Object)
 	}
-	step, err := t.opts.Recorder.Intend(ctx, t.Manifest, t.Index, &t.checked, left...)
+	var step undo.Pending
+	err := t.watchUnits(ctx)
+	if err == nil {
+		step, err = t.opts.Recorder.Intend(ctx, t.Manifest, t.Index, &t.checked, left...)
+	}
 	if err != nil {
 		t.result = model.Result{ID: t.ID, Status: model.Failed, Ignored: t.Resource.IgnoreFailure, Acted: true}
 		t.result.Reason, t.result.LastState = err.Error()+"; --undo never applies without a record", t.Ask.LastState
 	}
 	return step, err == nil
+}
+
+// watchUnits records the declared units before the first package that a pass installs.
+func (t *turn) watchUnits(ctx context.Context) error {
+	isNew := func(trace model.Trace) bool {
+		return trace.How == model.TraceCreated && trace.Kind == model.ObjectPackage
+	}
+	if !slices.ContainsFunc(t.checked.Traces, isNew) {
+		return nil
+	}
+	t.watching.Do(func() { t.unwatched = t.opts.Recorder.WatchUnits(ctx, t.Manifest) })
+	return t.unwatched
 }
 
 // describeStops records the units of a removal before they are stopped for a successor. The removal may never follow.

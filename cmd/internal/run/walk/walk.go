@@ -52,6 +52,9 @@ type Walk struct {
 	guarded  []int // see noteGuarded
 	count    int   // of the declared resources that have ended
 
+	watching  sync.Once // see watchUnits
+	unwatched error
+
 	foreseen []model.Result // see lookAhead
 	working  sync.RWMutex   // read by each node that checks or acts; see waitUntilAlone
 	daemons
