@@ -178,6 +178,9 @@ var bars = []bar{
 	against("files", settled, unrecorded, 1.1),
 	against("files", settled, released, 1.03),
 	against("new-files", settled, released, 1),
+	against("undo-converged", withRecord, withoutRecord, 1.03), // nothing, within the noise
+	against("undo", withRecord, withoutRecord, 1.25),
+	against("undo", undoing, withRecord, 1.5),
 	against("run", settled, inC, 1.3),
 	against("run", settledTwo, inC, 0.75),
 	against("chain", settled, inCSynced, 1.6),

@@ -5,6 +5,7 @@ package contract_test
 import (
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -32,7 +33,7 @@ func TestTheApplicationExample(t *testing.T) {
 	}
 	files["page"] = `timeout 60 sh -c "until curl -sf --cacert /etc/ssl/certs/shop.crt --resolve $1:443:127.0.0.1 https://$1/; do sleep 0.1; done"`
 	p := newPlace(t, typetest.Case{Offline: true, Files: files, Secret: "hunter2", Setup: `sh prepare.sh; echo "hunter2's \"first\"" >password
-		sed 's,https://git.example.org,/var/lib/origin,' example.yaml >settle.yaml`})
+		sed 's,https://git.example.org,/var/lib/origin,; s/^    tries:.*/&\n    patience: 1s/' example.yaml >settle.yaml`})
 	p.machine.Download(t, "git python3-venv openssl cron ufw postgresql nginx curl")
 	p.Command = `SETTLE_VAR_database_password="$(cat password)" ` + p.Command
 	p.Verify = `sh page shop.example.org | grep -x 'shop 1, theme 1, key of 48, role shop'; ufw status | grep ^80/tcp`
@@ -71,6 +72,35 @@ func TestTheApplicationExample(t *testing.T) {
 		p.script(step.verify)
 		p.settle(exit.OK, "apply --detailed-exitcode")
 	}
+	p.checkMistakesAreUndone()
 	p.CheckSecret()
 	p.endAtFailure()
+}
+
+// addBrokenTag releases a version of the application that does not start.
+const addBrokenTag = `cd /var/lib/origin/work; echo 'import missing' >app.py
+git -c user.name=test -c user.email=test@example.org commit -qam 'Version 3'; git tag v3; git push -q ../shop.git main v3`
+
+// checkMistakesAreUndone makes mistakes in the manifest of the example. The page survives each of them, unless
+// a migration has run.
+func (p *place) checkMistakesAreUndone() {
+	const brokenTag = "s/tag: v2/tag: v3/"
+	p.script("cp settle.yaml right.yaml; " + addBrokenTag)
+	for _, mistake := range []string{brokenTag, "s/127.0.0.1:8000/127.0.0.1:8001/", `s/{password: "/&new /`} {
+		p.script("sed '" + mistake + "' right.yaml >settle.yaml")
+		if report := p.settle(exit.Failed, "apply"); !report.IsUndone() || len(report.Undo.Stayed) > 0 {
+			p.t.Fatalf("after %s the run is not undone as a whole:\n%s", mistake, &p.Output)
+		}
+		p.script("sh page store.example.org | grep 'shop 2, theme 2'; cp right.yaml settle.yaml")
+		p.settle(exit.OK, "apply --detailed-exitcode")
+	}
+
+	p.script("sed '" + brokenTag + `' right.yaml >settle.yaml
+		echo '  - exec: [migrate: {command: [psql, -c, CREATE TABLE orders ()], user: shop, cwd: /, subscribe: git#/srv/shop, refreshonly: true}]' >>settle.yaml`)
+	report := p.settle(exit.Failed, "apply")
+	pinned := model.Stayed{ID: "git#/srv/shop", Reason: "it belongs with exec#migrate, which cannot be undone", NeedsForce: true}
+	if report.Undo == nil || !slices.Contains(report.Undo.Stayed, pinned) {
+		p.t.Errorf("the report does not say why the new code stays:\n%s", &p.Output)
+	}
+	p.script("grep -x 'import missing' /srv/shop/app.py")
 }

@@ -209,7 +209,7 @@ func (p *place) listRoot() map[string]string { return p.listTree("root") }
 // listTree returns the mode and the content of every entry.
 func (p *place) listTree(top string) map[string]string {
 	entries := map[string]string{}
-	err := filepath.WalkDir(filepath.Join(p.Dir, top), func(path string, d fs.DirEntry, err error) error {
+	err := filepath.WalkDir(filepath.Join(p.Outside, top), func(path string, d fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
@@ -219,7 +219,7 @@ func (p *place) listTree(top string) map[string]string {
 		}
 		content, _ := os.ReadFile(path) // of files only
 		target, _ := os.Readlink(path)  // of links only
-		entries[strings.TrimPrefix(path, p.Dir+"/")] = fmt.Sprint(info.Mode(), " ", target, string(content))
+		entries[strings.TrimPrefix(path, p.Outside+"/")] = fmt.Sprint(info.Mode(), " ", target, string(content))
 		return nil
 	})
 	if err != nil {
@@ -238,7 +238,7 @@ func (p *place) checkLoaded() {
 			}
 		}
 	}
-	loaded, err := os.ReadFile(filepath.Join(p.Dir, "loaded"))
+	loaded, err := os.ReadFile(filepath.Join(p.Outside, "loaded"))
 	if diff := cmp.Diff(slices.Sorted(slices.Values(want)), slices.Sorted(strings.Lines(string(loaded)))); diff != "" || err != nil {
 		p.t.Errorf("a refresh was lost (-files +loaded): %v\n%s\n%s", err, diff, &p.Output)
 	}

@@ -14,9 +14,15 @@ vars:
   database_password: {type: string, secret: true, required: true}
 facts:
   secret_key: {file: /etc/shop/key, generate: 48}
+# The page goes through nginx, and reads from the database. A run that breaks it takes itself back.
+checks:
+  page:
+    command: curl -fsS --max-time 10 --cacert /etc/ssl/certs/shop.crt --resolve ${var.domain}:443:127.0.0.1 https://${var.domain}/
+    tries: 10
+    try_sleep: 500ms
 resources:
   - package:
-      - tools: {package: [git, python3-venv, openssl, cron, ufw], recommends: false}
+      - tools: {package: [git, python3-venv, openssl, cron, ufw, curl], recommends: false}
       - postgresql: {recommends: false}
       - nginx: {recommends: false}
   - user:

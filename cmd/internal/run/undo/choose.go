@@ -187,5 +187,5 @@ func (c *choice) hasChangedSince(ctx context.Context, n int) bool {
 	sum, err := c.readSum(ctx, it, c.reversers)
 	c.foreign[n] = err != nil || sum != it.after && sum != it.Former.Sum
 	// An earlier step may end the error, as by starting a server. A killed undo may have left the object half way.
-	return c.foreign[n] && err == nil && it.after != "" && c.begun == nil
+	return c.foreign[n] && err == nil && it.after != "" && !slices.Contains(c.tried, n)
 }

@@ -31,13 +31,21 @@ func (u *Undo) newHold(back map[int]bool) *Hold {
 		case returned == 0:
 		case s.IsRemoval:
 			h.Removals[s.ID] = s.HasLeft
-		case stay > 0 || isRepeated || len(c.Runs) > 1:
+		case stay > 0 || isRepeated || len(c.Runs) > 1 || c.followsRemoval(s):
 			h.Changes[s.ID] = ""
 		default:
 			h.Changes[s.ID] = s.Sum
 		}
 	}
 	return h
+}
+
+// followsRemoval reports whether a removal had changed an object of a step before. A plan of the step alone then shows another change.
+func (c *choice) followsRemoval(s *step) bool {
+	return slices.ContainsFunc(s.Items, func(n int) bool {
+		earlier := c.owners[n][:slices.Index(c.owners[n], s)]
+		return slices.ContainsFunc(earlier, func(e *step) bool { return e.IsRemoval })
+	})
 }
 
 // DecodeHold returns the hold of Encode, or nil.

@@ -3,11 +3,14 @@
 package undo
 
 import (
+	"cmp"
 	"context"
+	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/files"
 )
 
 // format is the first entry of a record.
@@ -25,9 +28,11 @@ type Record struct {
 	items     []*item
 	edges     map[string][]string // what each resource of steps waits for, and so on upstream
 	creations map[model.Object][]*model.Creation
+	sealed    map[model.Object][]*item // those whose sum after a run is known
 
 	begun    *Order // an undo that has not ended
 	attempts int    // of that undo
+	tried    []int  // the items that it has chosen
 	ended    *Order // the last undo that has
 	endedAt  time.Time
 
@@ -53,7 +58,7 @@ type step struct {
 	Followers   []string       `json:"followers,omitempty"` // of a removal: the declared resources that have waited for it
 	Items       []int          `json:"items,omitempty"`
 	Secret      []int          `json:"secret,omitempty"`  // those of Items in which it replaces a secret
-	Objects     []model.Object `json:"objects,omitempty"` // whose records of creation it may change
+	Objects     []model.Object `json:"objects,omitempty"` // whose records of creation it may change; see resolver
 	Lasting     string         `json:"lasting,omitempty"`
 	Sum         string         `json:"sum,omitempty"` // see sumChange
 	Stays       bool           `json:"stays,omitempty"`
@@ -78,6 +83,7 @@ const (
 type item struct {
 	ID string `json:"id"` // of that step; for a refresh, of the subscriber
 	model.Subject
+	RawName  []byte            `json:"raw_name,omitempty"` // a Name that is no UTF-8, which JSON would change
 	Former   model.Description `json:"former"`
 	Restarts map[string]bool   `json:"restarts,omitempty"` // as in model.Resource
 
@@ -108,6 +114,7 @@ type entry struct {
 	End       *end                `json:"end,omitempty"`
 	Seal      *seal               `json:"seal,omitempty"`
 	Undo      *Order              `json:"undo,omitempty"`
+	Chosen    []int               `json:"chosen,omitempty"` // the items of that undo
 	Undone    *undone             `json:"undone,omitempty"`
 }
 
@@ -122,6 +129,21 @@ type start struct {
 type creations struct {
 	Object model.Object      `json:"object"`
 	List   []*model.Creation `json:"list,omitempty"`
+}
+
+// resolver names a path without the links on its way, as a subject does. A run moves a record of creation to
+// the name that its manifest uses. The resolver remembers the directories.
+type resolver map[string]string
+
+func (r resolver) resolve(o model.Object) model.Object {
+	if o.Kind != model.ObjectPath {
+		return o
+	}
+	dir := filepath.Dir(o.Name)
+	if r[dir] == "" {
+		r[dir] = files.Real(dir)
+	}
+	return model.PathObject(filepath.Join(r[dir], filepath.Base(o.Name)))
 }
 
 type end struct {
@@ -143,6 +165,9 @@ type undone struct {
 
 // replay adds an entry to the record in memory.
 func (r *Record) replay(e *entry) {
+	for _, it := range e.Items {
+		it.Name = cmp.Or(string(it.RawName), it.Name)
+	}
 	r.items, r.Secrets = append(r.items, e.Items...), append(r.Secrets, e.Secrets...)
 	for id, upstream := range e.Edges {
 		r.edges[id] = append(r.edges[id], upstream...)
@@ -156,7 +181,7 @@ func (r *Record) replay(e *entry) {
 	case e.Step != nil:
 		r.steps, r.Verdict = append(r.steps, e.Step), VerdictNone
 		for _, n := range e.Step.Items {
-			r.items[n].after = ""
+			r.unseal(r.items[n].Object)
 		}
 		for _, n := range e.Step.Secret {
 			r.items[n].HasSecret = true
@@ -167,10 +192,10 @@ func (r *Record) replay(e *entry) {
 	case e.Seal != nil:
 		r.replaySeal(e.Seal)
 	case e.Undo != nil:
-		r.begun, r.attempts = e.Undo, r.attempts+1
+		r.begun, r.attempts, r.tried = e.Undo, r.attempts+1, append(r.tried, e.Chosen...)
 	case e.Undone != nil:
 		r.begun, r.ended, r.attempts, r.Verdict = nil, r.begun, 0, VerdictGiven
-		r.endedAt = e.Undone.At
+		r.endedAt, r.tried = e.Undone.At, nil
 		for _, n := range e.Undone.Items {
 			r.items[n].isBack = true
 		}
@@ -179,12 +204,21 @@ func (r *Record) replay(e *entry) {
 
 func (r *Record) replaySeal(s *seal) {
 	for n, sum := range s.After {
-		r.items[n].after = sum
+		it := r.items[n]
+		it.after, r.sealed[it.Object] = sum, append(r.sealed[it.Object], it)
 	}
 	if s.AsksAgain {
 		r.Before = nil
 	}
 	r.Verdict = s.Verdict
+}
+
+// unseal forgets how an earlier run has left an object. The change of one part shows in the sums of the others.
+func (r *Record) unseal(o model.Object) {
+	for _, it := range r.sealed[o] {
+		it.after = ""
+	}
+	delete(r.sealed, o)
 }
 
 // Run returns the id of the last run that has added to the record.

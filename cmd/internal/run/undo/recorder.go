@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 	"time"
+	"unicode/utf8"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -117,8 +118,10 @@ func (c *Recorder) begin() (err error) {
 		c.record = created
 	}
 	c.former = map[model.Object][]*model.Creation{}
+	names := resolver{}
 	for _, creation := range c.Creations {
-		c.former[creation.Object] = append(c.former[creation.Object], creation)
+		o := names.resolve(creation.Object)
+		c.former[o] = append(c.former[o], creation)
 	}
 	c.index()
 	whole, _ := c.Current()
@@ -201,6 +204,9 @@ func (c *Recorder) describe(ctx context.Context, e *entry, r *model.Resource, s 
 	}
 	s.HasSecret = s.HasSecret || r.Sensitive
 	it := &item{ID: r.ID(), Subject: s, Restarts: r.Restarts}
+	if !utf8.ValidString(s.Name) {
+		it.RawName = []byte(s.Name)
+	}
 	var err error
 	it.Former, err = c.Reversers()[s.Reverser].Describe(ctx, s, c.record.dir)
 	if err != nil {
@@ -238,10 +244,13 @@ func listFollowers(walked *model.Manifest, n int) (ids []string) {
 
 // noteObjects returns some objects with those of some traces, and adds their former records of creation to an entry.
 func (c *Recorder) noteObjects(e *entry, objects []model.Object, traces []model.Trace) []model.Object {
+	objects, names := slices.Clone(objects), resolver{}
 	for _, t := range traces {
 		objects = append(objects, t.Object)
 	}
-	for _, o := range objects {
+	for n := range objects {
+		o := names.resolve(objects[n])
+		objects[n] = o
 		if _, isKnown := c.record.creations[o]; !isKnown {
 			e.Creations = append(e.Creations, creations{o, c.former[o]})
 		}
@@ -288,7 +297,11 @@ func (c *Recorder) Seal(ctx context.Context, verdict Verdict, asksAgain bool) er
 	if len(s.After) == 0 && verdict == c.record.Verdict && !c.hasBegun {
 		return nil
 	}
-	return c.record.add(&entry{Seal: s}, true)
+	err := c.record.add(&entry{Seal: s}, true)
+	if err != nil { // an undo on a full disk must not take these objects for foreign ones, and back them up
+		c.record.replaySeal(s)
+	}
+	return err
 }
 
 // Close closes a record that has its verdict.

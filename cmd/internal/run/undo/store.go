@@ -65,7 +65,10 @@ func (s Store) nameRecord(run string) string {
 }
 
 func (s Store) newRecord(name string) *Record {
-	return &Record{log: log{dir: filepath.Join(string(s), name)}, edges: map[string][]string{}, creations: map[model.Object][]*model.Creation{}}
+	return &Record{
+		log:   log{dir: filepath.Join(string(s), name)},
+		edges: map[string][]string{}, creations: map[model.Object][]*model.Creation{}, sealed: map[model.Object][]*item{},
+	}
 }
 
 // read returns a record. It ends before a line that a kill or a power loss has torn: nothing has relied on that.
@@ -96,7 +99,12 @@ func (s Store) create(run string) (*Record, error) {
 		return nil, err
 	}
 	err := r.add(&entry{Format: format}, false)
-	return r, errors.Join(err, replace.SyncDir(r.dir), replace.SyncDir(string(s)), replace.SyncDir(filepath.Dir(string(s))))
+	if err := errors.Join(err, replace.SyncDir(r.dir), replace.SyncDir(string(s)), replace.SyncDir(filepath.Dir(string(s)))); err != nil {
+		r.release()
+		_ = os.RemoveAll(r.dir) // each resource tries again, and empty records would displace the others
+		return nil, err
+	}
+	return r, nil
 }
 
 // add appends an entry. After an error the record is as it was.

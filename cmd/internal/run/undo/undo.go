@@ -34,7 +34,7 @@ func (u *Undo) Begin() error {
 	if err := c.setOpen(true); err != nil {
 		return err
 	}
-	return c.add(&entry{Undo: &c.Order}, true)
+	return c.add(&entry{Undo: &c.Order, Chosen: c.chosen}, true)
 }
 
 // Unfinished returns the order of an undo that was stopped, and has not been continued yet.
@@ -49,8 +49,9 @@ func (r *Record) Unfinished() *Order {
 func (u *Undo) Build() {
 	c, m := u.choice, &model.Manifest{Parallel: 1}
 	proofs := map[model.CreationKey][]string{}
+	names := resolver{}
 	for _, creation := range u.memory.Creations {
-		proofs[creation.Key()] = creation.Proofs
+		proofs[model.CreationKey{Object: names.resolve(creation.Object), Part: creation.Key().Part}] = creation.Proofs
 	}
 	takesRefresh := u.listRefreshable()
 	publishers := map[string][]model.Edge{}
@@ -212,12 +213,12 @@ func (u *Undo) restoreCreations(back map[int]bool) (records []model.Record) {
 			}
 		}
 	}
-	isRestored := map[model.Object]bool{}
+	isRestored, names := map[model.Object]bool{}, resolver{}
 	for _, o := range objects {
 		isRestored[o] = true
 	}
 	for _, now := range u.memory.Creations {
-		if isRestored[now.Object] {
+		if isRestored[names.resolve(now.Object)] {
 			records = append(records, (&model.Creation{Object: now.Object, Part: now.Part}).Record())
 		}
 	}
