@@ -26,6 +26,7 @@ type site struct {
 }
 
 func newSite(t *testing.T, setup string) *site {
+	t.Helper()
 	s := &site{T: t, dir: files.Real(t.TempDir()), state: t.TempDir()}
 	s.sh(setup)
 	return s

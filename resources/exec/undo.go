@@ -40,7 +40,7 @@ func (c *command) decodeUndo(b *model.Body) {
 		c.undo.text.filled = c.w.Join(c.undo.argv)
 	case word == "again" && c.reboots:
 		b.Refuse("undo", "an undo does not reboot the machine", "write undo: skip, or leave it out")
-	case word == "again" || word == "skip" || word == "false":
+	case slices.Contains([]string{"again", "skip", "false"}, word):
 		c.undo.word, b.Stays = word, word == "false"
 		if v.Placeholders != nil {
 			v.Placeholders.Filled = word

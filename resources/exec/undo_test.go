@@ -39,7 +39,11 @@ func TestCommandsWithoutAStepSayWhatLasts(t *testing.T) {
 
 func TestUndoRefusesWhatIsNoWayBack(t *testing.T) {
 	for _, values := range []map[string]model.Value{
-		{"undo": text("true")}, {"undo": text("No")}, {"undo": text("")}, {"undo": list()}, {"undo": text("a | b")},
+		{"undo": text("true")},
+		{"undo": text("No")},
+		{"undo": text("")},
+		{"undo": list()},
+		{"undo": text("a | b")},
 		{"undo": list("rm"), "provider": text("shell")},
 		{"undo": text("again"), "reboots": {Bool: true}},
 	} {

@@ -86,18 +86,7 @@ func (t *treeAttribute) Check(ctx context.Context, ask model.Ask) (model.Decisio
 		d.Act, d.Reason, d.Unread = true, err.Error(), []string{fmt.Sprintf("recurse_%s (%s)", t.name, err)}
 		return d, nil
 	}
-	if len(found.shared) > 0 {
-		d.Warnings = append(d.Warnings, "recurse_"+t.name+" leaves files that have other names (hard links) outside of the directory: "+model.ListPaths(found.shared))
-	}
-	if len(found.checkouts) > 0 {
-		d.Notes = append(d.Notes, "recurse_owner leaves a declared checkout to its resource; set user there: "+model.ListPaths(found.checkouts))
-	}
-	if len(found.tracked) > 0 {
-		d.Notes = append(d.Notes, "recurse_mode leaves files of a declared checkout, because git tracks their execute bit; write X instead of x: "+model.ListPaths(found.tracked))
-	}
-	if len(found.exposed) > 0 {
-		d.Warnings = append(d.Warnings, "recurse_mode lets everyone read files that were private; declare those with a secret as files of their own: "+model.ListPaths(found.exposed))
-	}
+	t.noteFindings(&d, found)
 	if err != nil || len(found.paths) == 0 {
 		return d, err
 	}
@@ -110,6 +99,22 @@ func (t *treeAttribute) Check(ctx context.Context, ask model.Ask) (model.Decisio
 	}
 	t.warnOfLogins(ctx, &d, found.paths)
 	return t.describe(d, found), nil
+}
+
+// noteFindings names the entries that the change leaves out, or exposes.
+func (t *treeAttribute) noteFindings(d *model.Decision, found strays) {
+	if len(found.shared) > 0 {
+		d.Warnings = append(d.Warnings, "recurse_"+t.name+" leaves files that have other names (hard links) outside of the directory: "+model.ListPaths(found.shared))
+	}
+	if len(found.checkouts) > 0 {
+		d.Notes = append(d.Notes, "recurse_owner leaves a declared checkout to its resource; set user there: "+model.ListPaths(found.checkouts))
+	}
+	if len(found.tracked) > 0 {
+		d.Notes = append(d.Notes, "recurse_mode leaves files of a declared checkout, because git tracks their execute bit; write X instead of x: "+model.ListPaths(found.tracked))
+	}
+	if len(found.exposed) > 0 {
+		d.Warnings = append(d.Warnings, "recurse_mode lets everyone read files that were private; declare those with a secret as files of their own: "+model.ListPaths(found.exposed))
+	}
 }
 
 // prepare returns the search for the tree. It returns false when there is no tree yet, or no such

@@ -18,7 +18,6 @@ func (f *file) addSubjects(r *model.Reversal, c *comparison, lastState string) {
 		return
 	}
 	r.Goal = f.sumGoal(r.Goal, c)
-	isEdited := f.w.EditedBy != nil && f.w.EditedBy(c.path) != ""
 	if !c.showsContent {
 		r.Subjects = append(r.Subjects, kit.AttributeSubject(c.path, c.have.Kind))
 		return
@@ -26,7 +25,7 @@ func (f *file) addSubjects(r *model.Reversal, c *comparison, lastState string) {
 	s := kit.PathSubject(c.path)
 	s.HasSecret = c.sensitive || heldSecret(lastState) || f.declaresSecret() || f.w.Redact != nil && f.copiesSecret(c)
 	switch {
-	case c.kind == disk.Regular && (!c.hasContent() || c.keepsContent) && !isEdited:
+	case f.onlyCreates(c):
 		s.Detail = kit.HoldsData
 	case f.inPlace:
 		s.Detail = kit.WrittenInPlace
@@ -35,6 +34,12 @@ func (f *file) addSubjects(r *model.Reversal, c *comparison, lastState string) {
 		f.w.env.AddParents(r, c.path)
 	}
 	f.w.env.AddLoss(r, s, c.have)
+}
+
+// onlyCreates reports whether no resource decides the content of a file once it exists.
+func (f *file) onlyCreates(c *comparison) bool {
+	isEdited := f.w.EditedBy != nil && f.w.EditedBy(c.path) != ""
+	return c.kind == disk.Regular && (!c.hasContent() || c.keepsContent) && !isEdited
 }
 
 // sumGoal adds what is declared for one path to a Reversal.Goal.

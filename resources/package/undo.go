@@ -73,8 +73,15 @@ func (c *checking) describeLasting(v *view, needs []need) string {
 			return "it upgrades " + n.name
 		}
 	}
+	if v.isFinal() {
+		return ""
+	}
+	return c.describeUnforeseen(v, needs)
+}
+
+// describeUnforeseen is describeLasting for a transaction that is not known yet.
+func (c *checking) describeUnforeseen(v *view, needs []need) string {
 	switch {
-	case v.isFinal():
 	case c.r.source != nil && len(c.r.targets) == 0:
 		return "only the download tells which package it installs"
 	case c.r.removals && transacts(needs):
@@ -103,6 +110,11 @@ func (c *checking) reverseShared(v *view, changes []packages.Change) {
 			c.addSubject(change.Name, partVersion)
 		}
 	}
+	c.reverseServed(v)
+}
+
+// reverseServed adds the packages of the other resources whose work a transaction may do.
+func (c *checking) reverseServed(v *view) {
 	for _, o := range c.r.machine.resources {
 		isServed := slices.Contains(c.d.Shared.For, o.ref.String())
 		if !isServed && (!o.removes() || v.isFinal() || !transacts(v.needs)) {

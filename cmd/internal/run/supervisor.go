@@ -158,7 +158,7 @@ func (s *supervisor) BeforeReboot(ctx context.Context) (string, error) {
 		return id, nil
 	}
 	if s.confirmLogin(ctx) != nil {
-		return model.CheckLogin, nil
+		return model.CheckLogin, nil //nolint:nilerr // the verdict reports a lost login
 	}
 	return "", s.recorder.Seal(ctx, undo.VerdictGiven, false)
 }

@@ -43,6 +43,11 @@ func (r *resource) inherit() {
 	if p := r.Vocabulary.ByName["undo"]; r.staysWithInstance() && p.Purpose != model.ForVariable { // for a rendered manifest
 		r.Set("undo", model.Value{Pos: r.Pos, Text: "false"})
 	}
+	r.inheritDefaults()
+}
+
+// inheritDefaults gives a resource the settings that each of its instances has.
+func (r *resource) inheritDefaults() {
 	for _, name := range []string{"timeout", "tries", "try_sleep", "ignore_failure", "on_refresh"} {
 		lacks := func(way []*use) bool { return findIn(way, name) == nil }
 		if r.Get(name) == nil && !slices.ContainsFunc(r.ways, lacks) {

@@ -240,6 +240,11 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 		p.renew(&d, ask)
 		return d, nil
 	}
+	return p.decideChange(ask, f, r), nil
+}
+
+// decideChange returns the decision for an edit that changes its file.
+func (p *piece) decideChange(ask model.Ask, f kit.File, r textedit.Result) model.Decision {
 	secrecy := p.findSecrecy()
 	f.Private = f.Private || secrecy.isClosed
 	d := describe(p.ref.Type, f, r)
@@ -253,7 +258,7 @@ func (p *piece) Check(_ context.Context, ask model.Ask) (model.Decision, error) 
 		d.Obstacles = []error{p.adviseDirectory()}
 	}
 	d.Traces = p.listTraces(f, r, p.listMarks(r, ask.LastState))
-	return d, nil
+	return d
 }
 
 // await returns the decision for a file that an earlier resource has yet to create. The diff

@@ -106,7 +106,7 @@ func (e *Env) describePath(_ context.Context, s model.Subject, dir string) (d mo
 func (e *Env) keepContent(path string, size int64, dir string, was *entry, small io.Writer) (lasting string, err error) {
 	from, err := e.Disk.Open(path)
 	if err != nil {
-		return "settle could not read it", nil //nolint:nilerr // one may remove a file without the right to read it
+		return "settle could not read it", nil // one may remove a file without the right to read it
 	}
 	defer from.Close()
 	if dir == "" {

@@ -65,14 +65,19 @@ func (r *resource) reverse(c *change, have state, ask model.Ask) *model.Reversal
 	}
 	s := model.Subject{Object: r.object, Reverser: Reverser, Detail: r.encode(proof), IsGate: len(have[saysGate]) > 0}
 	s.Account = cmp.Or(have[saysGate]...)
-	s.HasSecret = have.isPresent() && slices.ContainsFunc(former.Values, func(e value.Entry) bool {
-		isSecret := findProperty(r.Properties, e.Key).Secret || slices.Contains(r.heldSecrets, e.Key)
-		return isSecret && toText(e.Value) != "" && (r.Absent || slices.Contains(c.changed, e.Key))
-	})
+	s.HasSecret = have.isPresent() && r.replacesSecret(c, former.Values)
 	if c.lost != "" {
 		return &model.Reversal{Subjects: []model.Subject{s}, Lasting: "it " + c.lost, Advice: "settle restore brings back the files that a change loses"}
 	}
 	return &model.Reversal{Subjects: []model.Subject{s}}
+}
+
+// replacesSecret reports whether a change ends one of the former values that is a secret.
+func (r *resource) replacesSecret(c *change, former []value.Entry) bool {
+	return slices.ContainsFunc(former, func(e value.Entry) bool {
+		isSecret := findProperty(r.Properties, e.Key).Secret || slices.Contains(r.heldSecrets, e.Key)
+		return isSecret && toText(e.Value) != "" && (r.Absent || slices.Contains(c.changed, e.Key))
+	})
 }
 
 // findFormer returns the resource that declares the object as get has found it, and why that would not bring it back.

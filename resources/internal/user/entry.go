@@ -49,7 +49,7 @@ func ListKeyFiles(db *passwd.Database) func(context.Context) []string {
 
 // findFaultOfEntry returns why sshd takes no key from a file, if it or a directory above it has these attributes.
 func (c *comparison) findFaultOfEntry(at, keys string, d directory) string {
-	const group, others, readToEnter = 0o020, 0o002, 2
+	const readToEnter = 2
 	found, _ := c.env.Disk.Look(keys) // a plan without root may not see it
 	sshd := c.readSSHD()
 	if at != keys && found.Size == 0 || !slices.Contains(sshd.KeyFilesOf(c.name, c.have.Home, c.have.UID), keys) {
@@ -65,10 +65,19 @@ func (c *comparison) findFaultOfEntry(at, keys string, d directory) string {
 	if at == keys {
 		access.mode >>= readToEnter
 	}
-	switch {
-	case !c.hasUID(0) && !c.mayEnter(access) && !hasAccessList(at):
+	if !c.hasUID(0) && !c.mayEnter(access) && !hasAccessList(at) {
 		return fmt.Sprintf("sshd reads them as that user, who has no access to %s (owner %s, mode %s); correct owner or mode", at, nameOwner(d), formatMode(d.mode))
-	case !sshd.StrictModes || !disk.IsWithin(at, path.Clean(c.have.Home)):
+	}
+	if !sshd.StrictModes || !disk.IsWithin(at, path.Clean(c.have.Home)) {
+		return ""
+	}
+	return c.findStrictFault(at, d)
+}
+
+// findStrictFault returns why StrictModes refuses an entry of the home, or "".
+func (c *comparison) findStrictFault(at string, d directory) string {
+	const group, others = 0o020, 0o002
+	switch {
 	case !slices.Contains([]string{c.name, "root", "0"}, d.owner):
 		return fmt.Sprintf("sshd ignores them while %s belongs to %s; set owner: %s", at, nameOwner(d), c.name)
 	case d.mode&others != 0, d.mode&group != 0 && !c.isTrustedGroup(d.group):

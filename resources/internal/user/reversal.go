@@ -29,6 +29,11 @@ func (c *comparison) noteReversal() {
 	}
 	account.Detail = c.findGivenGID()
 	c.addSubject(account)
+	c.noteReversalOfHome(isRemoved)
+}
+
+// noteReversalOfHome adds the home and the keys to the reversal, and says what of them cannot be undone.
+func (c *comparison) noteReversalOfHome(isRemoved bool) {
 	home := path.Clean(cmp.Or(c.home, c.have.Home, path.Join(passwd.ReadDefaults().Homes, c.name)))
 	if isRemoved {
 		home = path.Clean(c.have.Home)

@@ -20,7 +20,7 @@ func (r Request) restoreRecords(dir string, items []backup.Item) error {
 	if err != nil {
 		return err
 	}
-	j, err := store.Lock(context.Background(), 0, state.DescribeProcess("", time.Now(), nil))
+	j, err := store.Lock(context.Background(), 0, state.DescribeProcess("", time.Now(), nil)) //nolint:forbidigo // it does not wait
 	if err != nil {
 		return err
 	}

@@ -79,7 +79,7 @@ func (r *Run) confirm(ctx context.Context, n int, q wire.LoginQuestion) wire.Ver
 		switch other.Next = strings.TrimSpace(answer); {
 		case err != nil || slices.Contains([]string{"", "u", "undo"}, other.Next):
 			return wire.Verdict{Error: failure.Message}
-		case other.Next == "k" || other.Next == "keep":
+		case slices.Contains([]string{"k", "keep"}, other.Next):
 			return wire.Verdict{Note: "the run was kept, although a new login fails: " + failure.Message}
 		case other.Next == "r" || other.Next == "retry":
 			failure = r.probe(ctx, n, 0, w.next())

@@ -81,7 +81,7 @@ func (p place) disarm() {
 }
 
 func systemctl(args ...string) error {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute) //nolint:forbidigo // it also cleans up after a signal
 	defer cancel()
 	out, err := exec.CommandContext(ctx, "systemctl", args...).CombinedOutput()
 	if err != nil {
@@ -149,7 +149,7 @@ func undoLost(w wire.Watched) error {
 	if err != nil {
 		return err
 	}
-	undo := exec.CommandContext(context.Background(), program, "undo", "--yes", "--state-dir="+w.StateDir, "--identity="+w.Identity, "--lost-login="+w.User, "--run="+w.Run)
+	undo := exec.CommandContext(context.Background(), program, "undo", "--yes", "--state-dir="+w.StateDir, "--identity="+w.Identity, "--lost-login="+w.User, "--run="+w.Run) //nolint:forbidigo // the service manager ends it
 	undo.Stdout, undo.Stderr = os.Stdout, os.Stderr
 	return undo.Run()
 }

@@ -149,7 +149,9 @@ func (l *Link) Close() {
 }
 
 // Receive waits for the next order.
-func (l *Link) Receive() (wire.Order, error) { return l.current.Load().receive(context.Background()) }
+func (l *Link) Receive() (wire.Order, error) {
+	return l.current.Load().receive(context.Background()) //nolint:forbidigo // the end of the connection ends it
+}
 
 func (c *line) receive(ctx context.Context) (wire.Order, error) {
 	select {
@@ -191,7 +193,9 @@ func (l *Link) frame(message string) []byte {
 }
 
 // Ask sends a message and waits for the answer.
-func (l *Link) Ask(m wire.Message) (wire.Order, error) { return l.ask(context.Background(), m) }
+func (l *Link) Ask(m wire.Message) (wire.Order, error) {
+	return l.ask(context.Background(), m) //nolint:forbidigo // the end of the connection ends it
+}
 
 func (l *Link) ask(ctx context.Context, m wire.Message) (wire.Order, error) {
 	l.asking.Lock()

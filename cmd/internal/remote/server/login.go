@@ -176,8 +176,8 @@ type place string
 
 const placePrefix = "login-"
 
-func placeOf(home, run string) place {
-	return place(filepath.Join(home, placePrefix+filepath.Base(run)))
+func placeOf(home, runID string) place {
+	return place(filepath.Join(home, placePrefix+filepath.Base(runID)))
 }
 
 func (p place) file(name string) string { return filepath.Join(string(p), name) }
@@ -213,7 +213,7 @@ func (p place) listen() (net.Listener, error) {
 func (p place) dial() net.Conn {
 	address, done := p.address()
 	defer done()
-	conn, _ := net.DialTimeout("unix", address, time.Minute)
+	conn, _ := net.DialTimeout("unix", address, time.Minute) //nolint:noctx // a local socket answers at once
 	return conn
 }
 

@@ -119,7 +119,7 @@ func (u *Undo) reword(n int, o model.Result) model.Result {
 	}
 	isPlain := slices.Contains([]string{model.ObjectPath, model.ObjectUser, model.ObjectGroup}, it.Kind)
 	if ref := u.Manifest.Resources[n].Ref; isPlain && (ref.Name != it.Name || it.Kind != model.ObjectPath && ref.Type != it.Kind) {
-		o.Reason = strings.TrimSuffix(it.Object.String()+": "+o.Reason, ": ")
+		o.Reason = strings.TrimSuffix(it.String()+": "+o.Reason, ": ")
 	}
 	return o
 }
@@ -193,10 +193,9 @@ func (c *choice) countBack(s *step, back map[int]bool) (returned, stay int) {
 	return returned, stay
 }
 
-// restoreCreations returns the records for the objects that are back. An object that is no subject, such as a
+// listObjectsBack returns the objects that are back. An object that is no subject, such as a
 // repository, is back when all subjects of its step are.
-func (u *Undo) restoreCreations(back map[int]bool) (records []model.Record) {
-	c := u.choice
+func (c *choice) listObjectsBack(back map[int]bool) (objects []model.Object) {
 	isSubject, isBack := map[model.Object]bool{}, map[model.Object]bool{}
 	for n, it := range c.items {
 		if len(c.owners[n]) > 0 && !it.isRefresh() && !it.isUnchanged() {
@@ -204,7 +203,6 @@ func (u *Undo) restoreCreations(back map[int]bool) (records []model.Record) {
 			isSubject[it.Object] = true
 		}
 	}
-	var objects []model.Object
 	for _, s := range c.listSteps() {
 		returned, stay := c.countBack(s, back)
 		for _, o := range s.Objects {
@@ -213,6 +211,13 @@ func (u *Undo) restoreCreations(back map[int]bool) (records []model.Record) {
 			}
 		}
 	}
+	return objects
+}
+
+// restoreCreations returns the records of creation for the objects that are back.
+func (u *Undo) restoreCreations(back map[int]bool) (records []model.Record) {
+	c := u.choice
+	objects := c.listObjectsBack(back)
 	isRestored, names := map[model.Object]bool{}, resolver{}
 	for _, o := range objects {
 		isRestored[o] = true
