@@ -124,7 +124,10 @@ func (h *Hold) differs(whole *model.Manifest, r *model.Resource, o *model.Result
 	default:
 		// A doubt that is wrong repeats the change only once for each edit of the manifest.
 		isCertain = isCertain || o.Status == model.MayRun && o.Change.DiffSum != "" && whole.Hash != h.Hash
-		return o.Status == model.Stable || isCertain && !strings.HasPrefix(sumChange(r, o), was) && !strings.HasPrefix(was, sumChange(r, o)) // a plan may not know the goal
+		return o.Status == model.Stable || isCertain && !isSameChange(sumChange(r, o), was)
 	}
 	return false
 }
+
+// isSameChange compares two results of sumChange. A plan may not know the goal.
+func isSameChange(a, b string) bool { return strings.HasPrefix(a, b) || strings.HasPrefix(b, a) }

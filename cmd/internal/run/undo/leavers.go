@@ -14,7 +14,25 @@ func (c *choice) findLeavers(ctx context.Context) map[*item]string {
 	if !c.IsAutomatic || !slices.ContainsFunc(c.items, func(it *item) bool { return it.Former.Grants != nil }) {
 		return nil
 	}
-	dropped, gained := map[*item][]model.Grant{}, map[model.Grant]bool{}
+	dropped, gained := c.compareGrants(ctx)
+	leavers := map[*item]string{}
+	for it, grants := range dropped {
+		var users []string
+		for _, g := range grants {
+			if g.IsPersonal() && g.User != c.Login && !gained[model.Grant{Program: g.Program, User: g.User}] && !gained[model.Grant{Program: g.Program, User: model.Anyone}] {
+				users = append(users, g.User)
+			}
+		}
+		if len(users) == len(grants) {
+			leavers[it] = strings.Join(slices.Compact(slices.Sorted(slices.Values(users))), ", ")
+		}
+	}
+	return leavers
+}
+
+// compareGrants returns the lost grants of the items that have gained none, and who has gained one.
+func (c *choice) compareGrants(ctx context.Context) (dropped map[*item][]model.Grant, gained map[model.Grant]bool) {
+	dropped, gained = map[*item][]model.Grant{}, map[model.Grant]bool{}
 	for _, it := range c.items {
 		reverser, isKnown := c.reversers[it.Reverser]
 		if it.Kind != model.ObjectPath || !isKnown {
@@ -37,17 +55,5 @@ func (c *choice) findLeavers(ctx context.Context) map[*item]string {
 			delete(dropped, it)
 		}
 	}
-	leavers := map[*item]string{}
-	for it, grants := range dropped {
-		var users []string
-		for _, g := range grants {
-			if g.IsPersonal() && g.User != c.Login && !gained[model.Grant{Program: g.Program, User: g.User}] && !gained[model.Grant{Program: g.Program, User: model.Anyone}] {
-				users = append(users, g.User)
-			}
-		}
-		if len(users) == len(grants) {
-			leavers[it] = strings.Join(slices.Compact(slices.Sorted(slices.Values(users))), ", ")
-		}
-	}
-	return leavers
+	return dropped, gained
 }
