@@ -33,8 +33,8 @@ type Footprint struct {
 	// Refresh is the subject, with PartRefresh, by which an undo refreshes the resource. It is described before
 	// the resource or one of its publishers acts. nil: the refresh stays owed.
 	Refresh *Subject
-	// Switches returns the parts of a unit that a new package may turn on, beginning with whether it is started. nil for another type.
-	Switches func() []Subject
+	// Switches are the parts of a unit that a new package may turn on, beginning with whether it is started. nil for another type.
+	Switches []Subject
 }
 
 // Prospects are the parts of a Decision that only pruning reads.

@@ -29,6 +29,7 @@ func completionSources(a *app) map[string]complete.Source {
 		"TIME":          offerKind(complete.KindWords),
 		"TEXT":          offerKind(complete.KindWords),
 		"NAME":          offerKind(complete.KindWords),
+		"LOGIN":         offerKind(complete.KindWords),
 		"HOST":          offerKind(complete.KindWords),
 		"KEY=VALUE":     offerKind(complete.KindWords),
 		"NAME=VALUE":    offerKind(complete.KindWords),

@@ -48,6 +48,7 @@ var environmentVariables = []manpage.Entry{
 	{Name: "SETTLE_SSH", Meaning: "shell text that replaces the command ssh for --ssh and --hosts"},
 	{Name: "SETTLE_DIST_DIR", Meaning: "a directory with the archives of this release, for hosts of another system or architecture"},
 	{Name: "SETTLE_LARGE_MANIFEST", Meaning: "not empty: a manifest may take ten times the usual time and memory to load"},
+	{Name: "SETTLE_TEST_BEAT", Meaning: "for tests: the interval of the heartbeat over ssh, from which all waits for a new login follow"},
 	{Name: "SETTLE_DEBUG", Meaning: "not empty: a bug in settle (exit 70) prints its stack"},
 	{Name: "GOGC", Meaning: "target of the garbage collector, as in every Go program; default: 200"},
 	{Name: "SETTLE_RUN_ID", Meaning: "set for every command: the id of the run and the number of the resource, appended to a value that exists already"},

@@ -28,9 +28,9 @@ type undoCommand struct {
 	hostFlags
 
 	// The timer of a host that was cut off gives these.
-	Identity  string `hidden:""`
-	LostLogin string `hidden:""`
-	Run       string `hidden:""`
+	Name      string `placeholder:"NAME" help:"The name of the manifest, in place of its file. Only for this machine."`
+	Run       string `placeholder:"RUN" help:"Stop (exit 69) unless this is the run that goes back."`
+	LostLogin string `placeholder:"NAME" help:"With --run: undo as settle does when this user is locked out, unless the run has had its verdict."`
 }
 
 // Help is shown by settle undo --help.
@@ -54,6 +54,10 @@ func (c *undoCommand) Validate() error {
 	switch {
 	case slices.Contains(c.Only, ""):
 		return errors.New("--only names no resource: leave it out for the whole run")
+	case c.Name != "" && (c.Manifest != "" || len(c.Remote.SSH)+len(c.Remote.Hosts) > 0):
+		return errors.New("--name excludes a manifest, --ssh and --hosts")
+	case c.LostLogin != "" && c.Run == "":
+		return errors.New("--lost-login needs --run")
 	case c.DryRun && c.Yes:
 		return errors.New("--dry-run and --yes exclude each other: give one of them")
 	}
@@ -85,7 +89,7 @@ func (c *undoCommand) run(a *app) []exit.Ending {
 
 // runRemote has the hosts of the flags or of the manifest undo their runs. It returns nil for this machine.
 func (c *undoCommand) runRemote(a *app) []exit.Ending {
-	if a.guest != nil || c.Identity != "" {
+	if a.guest != nil || c.Name != "" {
 		return nil
 	}
 	mode, path := "apply", cmp.Or(c.Manifest, source.DefaultManifest)
@@ -112,8 +116,8 @@ func (c *undoCommand) runRemote(a *app) []exit.Ending {
 func (c *undoCommand) walk(a *app, mode string, q run.UndoRequest) []exit.Ending {
 	const grace = 10 * time.Second
 	j := &run.Request{Mode: mode, StateDir: c.StateDir, LockTimeout: time.Duration(c.LockTimeout), Grace: grace}
-	l := &run.Loaded{Report: newReport(mode, c.Identity), Manifest: &model.Manifest{Identity: c.Identity}}
-	if c.Identity == "" {
+	l := &run.Loaded{Report: newReport(mode, c.Name), Manifest: &model.Manifest{Identity: c.Name}}
+	if c.Name == "" {
 		l = a.loadAlone(c.Manifest, run.LoadOptions{Mode: mode, Named: true, MayBeBroken: true}, valueFlags{})
 	}
 	ctx, stop := a.signals.Watch(context.Background(), grace)

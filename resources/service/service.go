@@ -73,7 +73,7 @@ func (m *machine) declare(s *service, b *model.Body) {
 	m.declared.LoadOrStore(s.unit, s)
 	m.query.add(&s.declaration)
 	s.readFiles(b)
-	b.Footprint.Switches = s.listSwitches
+	b.Footprint.Switches = s.listSwitches()
 	if s.ensure != "stopped" {
 		b.Footprint.Refresh = new(s.subject(model.PartRefresh, detail{}))
 	}

@@ -42,7 +42,7 @@ func (d *declaration) subject(part string, seen detail) model.Subject {
 	return s
 }
 
-// listSwitches is model.Footprint.Switches.
+// listSwitches returns model.Footprint.Switches.
 func (d *declaration) listSwitches() []model.Subject {
 	return []model.Subject{d.subject(partStarted, detail{IsWatched: true}), d.subject(partEnabled, detail{IsWatched: true})}
 }

@@ -116,7 +116,7 @@ func findRecord(records undo.Store, l *Loaded, q *UndoRequest) (*undo.Record, *e
 	case record == nil:
 		return nil, exit.Refuse(exit.Failed, "%s: no run is left to undo in %s: runs are recorded with edition: 3 or undo: manual, and kept for 30 days", l.Report.Manifest, l.Report.State.Dir)
 	case !isMeant:
-		return nil, exit.Refuse(exit.Stale, "%s: the plan that was shown no longer holds: another run has changed something; run settle undo again to see a new one", l.Report.Manifest)
+		return nil, exit.Refuse(exit.Stale, "%s: the run to undo is %s, and not %s; settle undo --dry-run shows its plan", l.Report.Manifest, record.Run(), q.Run)
 	}
 	for _, name := range q.Only {
 		if !record.Concerns(undo.Order{Only: []string{name}}) {

@@ -149,7 +149,7 @@ func undoLost(w wire.Watched) error {
 	if err != nil {
 		return err
 	}
-	undo := exec.CommandContext(context.Background(), program, "undo", "--yes", "--state-dir="+w.StateDir, "--identity="+w.Identity, "--lost-login="+w.User, "--run="+w.Run) //nolint:forbidigo // the service manager ends it
+	undo := exec.CommandContext(context.Background(), program, "undo", "--yes", "--state-dir="+w.StateDir, "--name="+w.Identity, "--lost-login="+w.User, "--run="+w.Run) //nolint:forbidigo // the service manager ends it
 	undo.Stdout, undo.Stderr = os.Stdout, os.Stderr
 	return undo.Run()
 }

@@ -93,6 +93,11 @@ type item struct {
 
 func (it *item) isRefresh() bool { return it.Part == model.PartRefresh }
 
+// runsProgram reports whether the item's step is a command, or the program of a type. Its text and output may hold any secret of the run.
+func (it *item) runsProgram() bool {
+	return !slices.Contains([]string{model.ObjectPath, model.ObjectUnit, model.ObjectPackage, model.ObjectUser, model.ObjectGroup}, it.Kind)
+}
+
 // readSum returns the sum of the object as it is now.
 func (r *Record) readSum(ctx context.Context, it *item, reversers map[string]model.Reverser) (string, error) {
 	now, err := reversers[it.Reverser].Describe(ctx, it.Subject, "")

@@ -82,9 +82,11 @@ func (c *Recorder) Intend(ctx context.Context, walked *model.Manifest, n int, ch
 	}
 	whole, secrets := c.Current()
 	e := &entry{Step: c.newStep(whole, r, checked), Edges: map[string][]string{}}
-	e.Secrets = slices.DeleteFunc(slices.Clone(secrets), func(s string) bool { return slices.Contains(c.record.Secrets, s) })
 	known := len(c.record.items)
 	err := c.describeAll(ctx, e, r, checked)
+	if slices.ContainsFunc(e.Items, (*item).runsProgram) { // else the state stays free of present secrets
+		e.Secrets = slices.DeleteFunc(slices.Clone(secrets), func(s string) bool { return slices.Contains(c.record.Secrets, s) })
+	}
 	if err == nil {
 		c.link(e, walked, n)
 		e.Step.Followers = listFollowers(walked, n)

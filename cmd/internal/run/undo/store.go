@@ -98,7 +98,7 @@ func (s Store) create(run string) (*Record, error) {
 	if err := os.MkdirAll(r.dir, 0o700); err != nil {
 		return nil, err
 	}
-	err := r.add(&entry{Format: format}, false)
+	err := errors.Unwrap(r.add(&entry{Format: format}, false)) // the caller says which record
 	if err := errors.Join(err, replace.SyncDir(r.dir), replace.SyncDir(string(s)), replace.SyncDir(filepath.Dir(string(s)))); err != nil {
 		r.release()
 		_ = os.RemoveAll(r.dir) // each resource tries again, and empty records would displace the others

@@ -14,7 +14,7 @@ func (c *Recorder) WatchUnits(ctx context.Context, walked *model.Manifest) error
 		if r.Footprint.Switches == nil {
 			continue
 		}
-		subjects := r.Footprint.Switches()
+		subjects := r.Footprint.Switches
 		started, err := c.Reversers()[subjects[0].Reverser].Describe(ctx, subjects[0], "")
 		if err != nil || !started.IsAbsent || started.Sum == "" { // the service reports a manager that does not answer
 			continue
