@@ -148,7 +148,8 @@ give_back() {
   remove) write_lines '' ;;
   esac
   printf '%s\n' "$SETTLE_PROP_kernel" | while IFS=' ' read -r path value; do
-    [ -f "$path" ] && [ "$(awk '{ $1 = $1; printf "%s%s", (NR > 1 ? " " : ""), $0 }' "$path")" != "$value" ] || continue
+    [ -f "$path" ] || continue
+    [ "$(awk '{ $1 = $1; printf "%s%s", (NR > 1 ? " " : ""), $0 }' "$path")" != "$value" ] || continue
     if [ "$1" = get ]; then echo "@drift=the kernel had $value"; else printf '%s\n' "$value" | tee "$path" >/dev/null; fi
   done
 }
