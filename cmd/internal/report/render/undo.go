@@ -13,9 +13,14 @@ import (
 
 func countHeld(n int) string { return fmt.Sprintf("%d held", n) }
 
-// listSteps returns the steps of the undo of a report.
+// hasUndoBlock reports whether an undo has a heading: it is automatic, or an apply has continued it.
+func hasUndoBlock(r *model.Report) bool {
+	return r.IsUndone() || r.Undo != nil && len(r.Undo.Resources) > 0
+}
+
+// listSteps returns the steps of the undo of a report. Those of settle undo, which asks no check, are its resources.
 func listSteps(r *model.Report) []model.ResourceReport {
-	if r.IsUndone() {
+	if len(r.Undo.Resources)+len(r.Checks) > 0 {
 		return r.Undo.Resources
 	}
 	return r.Resources
@@ -47,18 +52,21 @@ func undoVerb(r *model.Report) string {
 	return "partly undone"
 }
 
-// undoHeading returns the line above the steps of an automatic undo.
+// undoHeading returns the line above the steps of an undo within an apply.
 func undoHeading(r *model.Report) string {
 	run := "this run"
 	if r.Undo.Run != r.Run {
 		run = "run " + r.Undo.Run
 	}
-	return escape.Text("undo of " + run + ", which made " + model.ListPaths(r.Undo.Worse) + " fail:")
+	if r.IsUndone() {
+		run += ", which made " + model.ListPaths(r.Undo.Worse) + " fail"
+	}
+	return escape.Text("undo of " + run + ":")
 }
 
-// undoRows returns the steps of an automatic undo, with their warnings and the last output of a failure.
+// undoRows returns the steps of an undo within an apply, with their warnings and the last output of a failure.
 func undoRows(r *model.Report, opts Options) (rows []row) {
-	if !r.IsUndone() {
+	if r.Undo == nil {
 		return nil
 	}
 	for i := range r.Undo.Resources {
@@ -144,7 +152,7 @@ func listStayed(r *model.Report) (lines []string) {
 
 // describeUndo returns the heading, the steps and the result of an undo as lines without columns.
 func describeUndo(r *model.Report) []string {
-	if !r.IsUndone() {
+	if !hasUndoBlock(r) {
 		return undoLines(r)
 	}
 	return slices.Concat([]string{undoHeading(r)}, rowLines(undoRows(r, Options{})), undoLines(r))
@@ -163,9 +171,9 @@ func rowLines(rows []row) (lines []string) {
 
 func joinLines(lines []string) string { return strings.Join(lines, "\n") }
 
-// undo writes the steps of an automatic undo, and the lines of any.
+// undo writes the steps of an undo within an apply, and the lines of any.
 func (t *textReport) undo(r *model.Report) {
-	if r.IsUndone() {
+	if hasUndoBlock(r) {
 		if t.b.Len() > 0 && !strings.HasSuffix(t.b.String(), "\n\n") {
 			t.b.WriteByte('\n')
 		}
@@ -179,7 +187,7 @@ func (t *textReport) undo(r *model.Report) {
 
 // undo adds the lines of an undo.
 func (m *markdownReport) undo(r *model.Report, spare int) {
-	if r.IsUndone() {
+	if hasUndoBlock(r) {
 		m.block(code(undoHeading(r))+"\n\n", 0)
 	}
 	for _, line := range undoLines(r) {

@@ -82,3 +82,22 @@ func TestChecksAndUndoAreEscaped(t *testing.T) {
 	wellFormed(t, JUnit([]model.Report{r}, Options{}))
 	parseMetrics(t, Metrics([]model.Report{r}, Options{}))
 }
+
+// An apply may continue a killed settle undo, and the timer of a host that was cut off runs settle undo itself.
+func TestAnUndoIsToldByItsOwnSteps(t *testing.T) {
+	const earlier = "20260101T030405Z-aaaaaa"
+	steps := []model.ResourceReport{outcome("file#conf", 4, model.Changed, "content differs")}
+	continued := report("apply", 1, []model.ResourceReport{outcome("file#conf", 4, model.Skipped, "held")})
+	continued.Undo = &model.UndoReport{Run: earlier, Resources: steps}
+	byTimer := report("apply", 1, steps)
+	byTimer.Undo = &model.UndoReport{Run: earlier, Worse: []string{model.CheckLogin}}
+	for want, r := range map[string]model.Report{
+		"undo of run " + earlier + ":\n~ file#conf": continued,
+		"\nundone: run " + earlier:                  continued,
+		"\nundone: file#conf\n":                     byTimer,
+	} {
+		if got := string(Text([]model.Report{r}, Options{})); !strings.Contains(got, want) {
+			t.Errorf("want %q in\n%s", want, got)
+		}
+	}
+}
