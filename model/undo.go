@@ -91,7 +91,9 @@ type Return struct {
 	Dir    string   // as given to Describe
 	Proofs []string // of the present record of its creation
 	// IsForeign says that the object may have been changed since the run. The step backs up what it replaces.
-	IsForeign   bool
+	IsForeign bool
+	// IsMixed says that something else has changed a file during the run. The step backs up what it replaces.
+	IsMixed     bool
 	IsAutomatic bool
 }
 

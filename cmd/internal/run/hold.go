@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -22,8 +23,12 @@ type holding struct {
 // findHold reads the hold, and plans its resources to see whether it is lifted.
 func (s *supervisor) findHold(ctx context.Context) {
 	hold := undo.DecodeHold(s.store.ReadHold())
-	if hold == nil || s.Again {
+	if hold == nil || s.Again && s.Selection.SelectsAll() {
 		return
+	}
+	if s.Again {
+		selected := s.l.Manifest.ListIDs()
+		maps.DeleteFunc(hold.Changes, func(id, _ string) bool { return selected[id] })
 	}
 	m := &model.Manifest{}
 	if ids := hold.ListChanged(); len(ids) > 0 {
@@ -37,6 +42,30 @@ func (s *supervisor) findHold(ctx context.Context) {
 	if len(planned) > 0 { // types keep what they have foreseen
 		_ = s.loadAgain(ctx) // it was valid a moment ago, and stays as it is otherwise
 	}
+}
+
+// repeatRefreshes gives the refreshes that have failed in the undo of the hold. Their subscribers are skipped while it lasts.
+func (s *supervisor) repeatRefreshes(ctx context.Context) error {
+	if s.state.locked == nil || s.saved != nil || s.l.Report.Undo != nil {
+		return nil
+	}
+	record, order := undo.Locate(s.store).FindOwing(s.hold, s.state.Owed)
+	if record == nil {
+		return nil
+	}
+	err := s.undoByItself(ctx, record, order)
+	s.state.Memory = s.state.replay()
+	return err
+}
+
+// listWaitingRemovals returns the ids of the removals that the run has skipped.
+func (r *run) listWaitingRemovals() (ids []string) {
+	for n := 0; r.last != nil && n < len(r.last.Decisions); n++ {
+		if o := &r.last.Decisions[n]; r.last.Manifest.Resources[n].Removal && o.Status == model.Skipped {
+			ids = append(ids, o.ID)
+		}
+	}
+	return ids
 }
 
 // previewHeld plans the resources of a hold, and those that refresh them. Any other counts as done: one that

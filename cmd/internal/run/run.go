@@ -107,6 +107,9 @@ func (r *run) admit() *exit.Refusal {
 	if refused := r.checkSavedPlan(r.l, r.state); refused != nil {
 		return refused
 	}
+	if r.saved != nil && r.findUnfinished() != nil {
+		return r.refuseStale("an undo was stopped, and settle undo has to finish it")
+	}
 	if refused := r.state.takeState(r.l, r.together, r.Adopt); refused != nil {
 		return refused
 	}
@@ -122,7 +125,7 @@ func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 	opts := walk.Options{Memory: r.state.Memory, RunID: r.l.Report.Run, Strict: r.Strict && r.Mode == "apply", Options: engine.Options{
 		Act: engine.Apply, Jobs: parallelism(r.Request, s.Manifest), FailFast: s.FailFast && r.Mode == "apply", SkipGuards: r.SkipGuards,
 		Probe: r.AskHelpers, Journal: r.state, RemembersState: r.state.locked != nil, Boot: proc.BootID(), FindStray: proc.FindStray,
-		Watch: r.state.recordProgress(shown, r.show.Watch(shown, r.done)), Now: time.Now,
+		Watch: r.state.recordProgress(shown, r.supervisor.watchRefreshes(r.show.Watch(shown, r.done))), Now: time.Now,
 	}}
 	switch {
 	case r.Mode == "plan":

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
@@ -22,8 +23,11 @@ type supervisor struct {
 	recorder  *undo.Recorder // nil for a plan, and with undo: never
 	judge     *verdict.Judge
 	login     loginState
-	withFacts *model.Manifest // see readFactsOfChecks
+	withFacts *model.Manifest        // see readFactsOfChecks
+	objection atomic.Pointer[string] // of FindObjection; nil when a declared resource has acted since
 	holding
+
+	failedRefreshes sync.Map // the error of each, by id
 }
 
 // loginState is what a run knows of Request.Login.
@@ -51,6 +55,7 @@ func (r *run) supervise(ctx context.Context) error {
 	} else {
 		err, opts.Last = s.openRecords(ctx), s.store.ReadChecks()
 		s.findHold(ctx)
+		err = cmp.Or(err, s.repeatRefreshes(ctx))
 	}
 	if inherited := s.recorder.Record(); inherited != nil {
 		opts.Inherited = inherited.Before
@@ -72,6 +77,9 @@ func (s *supervisor) skips(c model.Check) bool {
 // openRecords deals with what the last run has left open.
 func (s *supervisor) openRecords(ctx context.Context) error {
 	if s.state.locked == nil {
+		if open := s.findUnfinished(); open != nil {
+			s.l.warn("the apply first continues the undo of run "+open.Run()+", which this plan does not show", "settle undo finishes it")
+		}
 		return nil
 	}
 	records := undo.Locate(s.store)
@@ -87,15 +95,28 @@ func (s *supervisor) openRecords(ctx context.Context) error {
 			return err
 		}
 	}
-	if s.mode == model.UndoNever {
-		return nil
+	if s.mode == model.UndoNever { // a later run must not take what this one changes for the work of that record
+		return records.Close(open)
 	}
 	s.recorder = &undo.Recorder{
 		Store: records, Run: s.l.Report.Run, Creations: s.state.Creations, Start: func() map[string]bool { return s.judge.Before() },
 		Reversers: sync.OnceValue(func() map[string]model.Reverser { return s.newReversers(s.l.Redactor) }),
 		Current:   func() (*model.Manifest, []string) { return s.l.Whole, s.l.Secrets },
+		Redact:    func(text string) string { return s.l.Redactor.Redact(text) },
 	}
 	return s.recorder.Inherit(open)
+}
+
+// findUnfinished returns the record whose undo the next apply continues, or nil.
+func (r *run) findUnfinished() *undo.Record {
+	if r.l.Report.State.Dir == "" {
+		return nil
+	}
+	open, _ := undo.Locate(journal.Store{Dir: r.l.Report.State.Dir, Identity: r.l.Whole.Identity}).FindOpen() // the apply reports an error
+	if open.Unfinished() == nil {
+		return nil
+	}
+	return open
 }
 
 func (s *supervisor) note(message, suggestion string) {
@@ -103,7 +124,10 @@ func (s *supervisor) note(message, suggestion string) {
 }
 
 // BeforeChange asks what passes before the first change, and has the host guard a change that can close the login.
-func (s *supervisor) BeforeChange(ctx context.Context, checked *model.Result) {
+func (s *supervisor) BeforeChange(ctx context.Context, r *model.Resource, checked *model.Result) {
+	if !r.Removal {
+		s.objection.Store(nil)
+	}
 	s.proveLogin(ctx)
 	s.judge.Begin(ctx)
 	s.login.mu.Lock()
@@ -145,7 +169,16 @@ func (s *supervisor) confirmLogin(ctx context.Context) error {
 }
 
 // FindObjection asks the checks before a late removal.
-func (s *supervisor) FindObjection(ctx context.Context) string {
+func (s *supervisor) FindObjection(ctx context.Context, checked *model.Result) string {
+	if known := s.objection.Load(); known != nil && (checked.Reversal == nil || checked.Reversal.Lasting == "") {
+		return *known
+	}
+	id := s.askForObjection(ctx)
+	s.objection.Store(&id)
+	return id
+}
+
+func (s *supervisor) askForObjection(ctx context.Context) string {
 	if s.Mode == "apply" {
 		s.proveLogin(ctx)
 	}
@@ -154,8 +187,12 @@ func (s *supervisor) FindObjection(ctx context.Context) string {
 
 // BeforeReboot asks the checks and the login. The run may end with the reboot, so it gets its verdict here.
 func (s *supervisor) BeforeReboot(ctx context.Context) (string, error) {
-	if id := s.FindObjection(ctx); id != "" {
+	if id := s.askForObjection(ctx); id != "" {
 		return id, nil
+	}
+	answers := s.addFailedRefreshes(s.judge.Ask(ctx))
+	if at := slices.IndexFunc(answers, s.judge.IsWorse); at >= 0 && s.judge.Undoes {
+		return answers[at].ID, nil
 	}
 	if s.confirmLogin(ctx) != nil {
 		return model.CheckLogin, nil //nolint:nilerr // the verdict reports a lost login

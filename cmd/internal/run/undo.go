@@ -161,6 +161,7 @@ func (r *run) walkUndo(ctx context.Context, record *undo.Record, order undo.Orde
 	}
 	store := journal.Store{Dir: r.l.Report.State.Dir, Identity: r.l.Manifest.Identity}
 	err = u.Finish(undo.Locate(store), locked, results, func(hold *undo.Hold) error {
+		hold.Extend(r.listWaitingRemovals())
 		return locked.SaveHold(undo.DecodeHold(store.ReadHold()).Add(hold).Encode())
 	})
 	return results, cmp.Or(unrecorded, err)

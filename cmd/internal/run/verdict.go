@@ -8,6 +8,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
 )
 
 // conclude asks the checks after the last change, and undoes the run if it has made the machine worse.
@@ -70,14 +71,28 @@ func (s *supervisor) readFactsOfChecks(ctx context.Context) {
 func (s *supervisor) addFailedRefreshes(answers []verdict.Answer) []verdict.Answer {
 	for i := range answers {
 		a := &answers[i]
-		if !a.IsSign || a.Err != nil {
-			continue
-		}
-		if o := s.findResult(a.ID); o != nil && (hasFailedRefresh(o) || model.HasCause(o.Causes, model.CauseOwed)) {
-			a.Err = errors.New("its refresh has failed: " + o.Reason)
+		if err, ok := s.failedRefreshes.Load(a.ID); ok && a.IsSign && a.Err == nil {
+			a.Err, _ = err.(error)
 		}
 	}
 	return answers
+}
+
+// watchRefreshes extends a watch so that it notes the refreshes that have failed or were refused.
+func (s *supervisor) watchRefreshes(w engine.Watch) engine.Watch {
+	if !s.judge.Undoes {
+		return w
+	}
+	finished := w.Finished
+	w.Finished = func(n int, o *model.Result) {
+		if hasFailedRefresh(o) || model.HasCause(o.Causes, model.CauseOwed) {
+			s.failedRefreshes.Store(o.ID, errors.New("its refresh has failed: "+o.Reason))
+		} else {
+			s.failedRefreshes.Delete(o.ID)
+		}
+		finished(n, o)
+	}
+	return w
 }
 
 func hasFailedRefresh(o *model.Result) bool {

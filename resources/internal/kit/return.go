@@ -103,6 +103,9 @@ func (r *pathReturn) Check(_ context.Context, ask model.Ask) (model.Decision, er
 		c.Action, c.Reason = model.ActionChange, "a killed run left "+p.Remains
 	}
 	c.Act, c.Diff, c.Warnings = true, r.diff(p), r.warnOfGrants(p.State)
+	if r.IsMixed && p.Kind == disk.Regular {
+		c.Notes = append(c.Notes, "something else has changed it too, so its present content goes into the backup")
+	}
 	c.Leaves = []model.Outcome{{Object: r.Object, Absent: r.Former.IsAbsent, Directory: r.was.Kind == disk.Directory}}
 	if _, isSettled := r.was.resolve(p.State, false); !isSettled && !r.Former.IsAbsent {
 		c.Notes = []string{"its owner or group has lost its id; unless this undo brings that back, " + r.Name + " goes to the account of that name, or else to root"}
@@ -199,7 +202,7 @@ func (r *pathReturn) replace(p present, effect *model.Effect) (err error) {
 	case p.Kind == disk.Directory:
 		err = os.Remove(r.Name) // only an empty one
 		effect.Began, p.State = err == nil, disk.State{}
-	case p.Kind != disk.Missing && (r.IsForeign || !r.HasSecret && r.isUnproven(p)):
+	case p.Kind != disk.Missing && (r.IsForeign || r.IsMixed || !r.HasSecret && r.isUnproven(p)):
 		err = r.env.BackUp(r.Name, effect)
 	}
 	switch {

@@ -3,6 +3,7 @@ package undo
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -16,10 +17,15 @@ type Order struct {
 	IsAutomatic bool     `json:"automatic,omitempty"`
 	Worse       []string `json:"worse,omitempty"`
 	Login       string   `json:"login,omitempty"` // the account that the run has locked out
+	// OnlyRefreshes repeats the refreshes that have failed in the last undo, and nothing else.
+	OnlyRefreshes bool `json:"only_refreshes,omitempty"`
 }
 
 // names reports whether the order is about a step. A removal belongs to the resources that have waited for it.
 func (o *Order) names(s *step) bool {
+	if o.OnlyRefreshes {
+		return false
+	}
 	_, name, _ := strings.Cut(s.ID, "#")
 	isNamed := func(id string) bool { return slices.Contains(o.Only, id) }
 	return o.Only == nil || isNamed(s.ID) || isNamed(name) || slices.ContainsFunc(s.Instances, isNamed) ||
@@ -59,8 +65,12 @@ func newChoice(ctx context.Context, r *Record, o Order, reversers map[string]mod
 	}
 	c.pins, c.followers, c.leavers = r.findPins(steps), c.listFollowers(), c.findLeavers(ctx)
 	for _, s := range steps {
-		if lasting := r.findLasting(s); lasting != "" && o.names(s) {
+		switch lasting := r.findLasting(s); {
+		case !o.names(s):
+		case lasting != "":
 			c.leave(model.Stayed{ID: s.ID, Reason: lasting})
+		case s.Stays && len(s.Items) == 0:
+			c.leave(model.Stayed{ID: s.ID, Reason: "it has undo: false"})
 		}
 	}
 	for n, it := range r.items {
@@ -100,6 +110,7 @@ func (r *Record) findPins(steps []*step) map[string]string {
 		}
 	}
 	pins := map[string]string{}
+	maps.Copy(pins, r.laterPins)
 	for _, edges := range []map[string][]string{r.edges, downstream} {
 		seen := map[string]bool{}
 		for _, s := range steps {
@@ -132,8 +143,11 @@ func (c *choice) findObstacle(ctx context.Context, n int) model.Stayed {
 		return stayed
 	}
 	pin := c.findPin(n)
-	if pin == it.ID {
+	if pin == it.ID && c.laterPins[it.ID] == "" {
 		return model.Stayed{ID: it.ID, Reason: "the rest of its change goes back only with undo --force", NeedsForce: true}
+	}
+	if pin == it.ID {
+		return model.Stayed{ID: it.ID, Reason: "a later change of it cannot be undone", NeedsForce: true}
 	}
 	if pin != "" {
 		return model.Stayed{ID: it.ID, Reason: "it belongs with " + pin + ", which cannot be undone", NeedsForce: true}
@@ -185,7 +199,8 @@ func (c *choice) hasChangedSince(ctx context.Context, n int) bool {
 		return false
 	}
 	sum, err := c.readSum(ctx, it, c.reversers)
-	c.foreign[n] = err != nil || sum != it.after && sum != it.Former.Sum
+	after := cmp.Or(it.after, it.own) // a killed run has sealed nothing
+	c.foreign[n] = err != nil || sum != after && sum != it.Former.Sum
 	// An earlier step may end the error, as by starting a server. A killed undo may have left the object half way.
-	return c.foreign[n] && err == nil && it.after != "" && !slices.Contains(c.tried, n)
+	return c.foreign[n] && err == nil && after != "" && !slices.Contains(c.tried, n)
 }

@@ -81,6 +81,13 @@ func (h *Hold) Add(further *Hold) *Hold {
 	return further
 }
 
+// Extend adds the removals that have waited in the undone run, if it has undone one. They have left together.
+func (h *Hold) Extend(waiting []string) {
+	for i := 0; len(h.Removals) > 0 && i < len(waiting); i++ {
+		h.Removals[waiting[i]] = true
+	}
+}
+
 // ListChanged returns the ids of the declared resources.
 func (h *Hold) ListChanged() []string { return slices.Sorted(maps.Keys(h.Changes)) }
 

@@ -46,7 +46,7 @@ func (c *choice) listNodes() []node {
 	}
 	reached := c.listRefreshed()
 	for n, it := range c.items {
-		if _, isKnown := c.reversers[it.Reverser]; isKnown && it.isRefresh() && reached[it.ID] {
+		if _, isKnown := c.reversers[it.Reverser]; isKnown && it.isRefresh() && (reached[it.ID] || slices.Contains(c.owed, n)) {
 			nodes = append(nodes, node{n, returnChanged, cmp.Or(places[it.ID], len(c.steps)+1)})
 		}
 	}

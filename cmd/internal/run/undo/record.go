@@ -35,6 +35,9 @@ type Record struct {
 	tried    []int  // the items that it has chosen
 	ended    *Order // the last undo that has
 	endedAt  time.Time
+	owed     []int // the refreshes that have failed in it
+
+	laterPins map[string]string // as of findPins, from the later runs that settle undo has passed
 
 	log
 }
@@ -87,15 +90,24 @@ type item struct {
 	Former   model.Description `json:"former"`
 	Restarts map[string]bool   `json:"restarts,omitempty"` // as in model.Resource
 
-	after  string // its sum after the run; "" when that is not known
-	isBack bool
+	after   string // its sum after the run; "" when that is not known
+	own     string // of a file: its sum after its last step
+	isMixed bool   // something else than its steps has changed the file too
+	isBack  bool
 }
+
+// isContent reports whether the return of the item may overwrite what someone else has written.
+func (it *item) isContent() bool { return it.Kind == model.ObjectPath && it.Part == model.Whole }
 
 func (it *item) isRefresh() bool { return it.Part == model.PartRefresh }
 
-// runsProgram reports whether the item's step is a command, or the program of a type. Its text and output may hold any secret of the run.
-func (it *item) runsProgram() bool {
-	return !slices.Contains([]string{model.ObjectPath, model.ObjectUnit, model.ObjectPackage, model.ObjectUser, model.ObjectGroup}, it.Kind)
+// mayShowSecret reports whether the item's step needs the secrets of the run. The output of a program may hold any of them.
+func (it *item) mayShowSecret(redact func(string) string) bool {
+	if it.Kind != model.ObjectPath {
+		return it.Kind != model.ObjectUser && it.Kind != model.ObjectGroup
+	}
+	text := it.Name + "\n" + string(it.Former.State)
+	return redact(text) != text
 }
 
 // readSum returns the sum of the object as it is now.
@@ -116,6 +128,7 @@ type entry struct {
 	Creations []creations         `json:"creations,omitempty"`
 	Step      *step               `json:"step,omitempty"`
 	Secrets   []string            `json:"secrets,omitempty"`
+	Mixed     []int               `json:"mixed,omitempty"` // see item.isMixed
 	End       *end                `json:"end,omitempty"`
 	Seal      *seal               `json:"seal,omitempty"`
 	Undo      *Order              `json:"undo,omitempty"`
@@ -155,6 +168,7 @@ type end struct {
 	Step    int            `json:"step"`
 	Outcome outcome        `json:"outcome"`
 	Objects []model.Object `json:"objects,omitempty"` // more than the step had
+	Own     map[int]string `json:"own,omitempty"`     // see item.own
 }
 
 type seal struct {
@@ -165,6 +179,7 @@ type seal struct {
 
 type undone struct {
 	Items []int     `json:"items,omitempty"`
+	Owed  []int     `json:"owed,omitempty"`
 	At    time.Time `json:"at"`
 }
 
@@ -180,30 +195,41 @@ func (r *Record) replay(e *entry) {
 	for _, c := range e.Creations {
 		r.creations[c.Object] = c.List
 	}
+	for _, n := range e.Mixed {
+		r.items[n].isMixed = true
+	}
 	switch {
 	case e.Start != nil:
 		r.Runs, r.hash, r.Before = append(r.Runs, e.Start.Run), e.Start.Hash, e.Start.Before
 	case e.Step != nil:
-		r.steps, r.Verdict = append(r.steps, e.Step), VerdictNone
-		for _, n := range e.Step.Items {
-			r.unseal(r.items[n].Object)
-		}
-		for _, n := range e.Step.Secret {
-			r.items[n].HasSecret = true
-		}
+		r.replayStep(e.Step)
 	case e.End != nil:
 		s := r.steps[e.End.Step]
 		s.outcome, s.Objects = e.End.Outcome, append(s.Objects, e.End.Objects...)
+		for n, sum := range e.End.Own {
+			r.items[n].own = sum
+		}
 	case e.Seal != nil:
 		r.replaySeal(e.Seal)
 	case e.Undo != nil:
 		r.begun, r.attempts, r.tried = e.Undo, r.attempts+1, append(r.tried, e.Chosen...)
 	case e.Undone != nil:
 		r.begun, r.ended, r.attempts, r.Verdict = nil, r.begun, 0, VerdictGiven
-		r.endedAt, r.tried = e.Undone.At, nil
+		r.endedAt, r.tried, r.owed = e.Undone.At, nil, e.Undone.Owed
 		for _, n := range e.Undone.Items {
 			r.items[n].isBack = true
 		}
+	}
+}
+
+func (r *Record) replayStep(s *step) {
+	r.steps, r.Verdict = append(r.steps, s), VerdictNone
+	for _, n := range s.Items {
+		r.unseal(r.items[n].Object)
+		r.items[n].own = ""
+	}
+	for _, n := range s.Secret {
+		r.items[n].HasSecret = true
 	}
 }
 

@@ -23,6 +23,7 @@ type Recorder struct {
 	Start func() map[string]bool
 	// Current returns the whole manifest and its secrets, which change from pass to pass.
 	Current func() (whole *model.Manifest, secrets []string)
+	Redact  func(string) string // hides these secrets
 
 	mu        sync.Mutex
 	record    *Record // nil before the first step, unless an earlier run has passed its own
@@ -84,7 +85,7 @@ func (c *Recorder) Intend(ctx context.Context, walked *model.Manifest, n int, ch
 	e := &entry{Step: c.newStep(whole, r, checked), Edges: map[string][]string{}}
 	known := len(c.record.items)
 	err := c.describeAll(ctx, e, r, checked)
-	if slices.ContainsFunc(e.Items, (*item).runsProgram) { // else the state stays free of present secrets
+	if slices.ContainsFunc(e.Items, func(it *item) bool { return it.mayShowSecret(c.Redact) }) { // else the state stays free of present secrets
 		e.Secrets = slices.DeleteFunc(slices.Clone(secrets), func(s string) bool { return slices.Contains(c.record.Secrets, s) })
 	}
 	if err == nil {
@@ -202,6 +203,9 @@ func (c *Recorder) describeAll(ctx context.Context, e *entry, r *model.Resource,
 func (c *Recorder) describe(ctx context.Context, e *entry, r *model.Resource, s model.Subject) (int, error) {
 	key := itemKey{s.Object, s.Part}
 	if n, ok := c.described[key]; ok {
+		if n < len(c.record.items) && c.record.items[n].isContent() && c.readSum(ctx, n) != c.record.items[n].own {
+			e.Mixed = append(e.Mixed, n)
+		}
 		return n, nil
 	}
 	s.HasSecret = s.HasSecret || r.Sensitive
@@ -216,6 +220,15 @@ func (c *Recorder) describe(ctx context.Context, e *entry, r *model.Resource, s 
 	}
 	c.described[key], e.Items = len(c.record.items)+len(e.Items), append(e.Items, it)
 	return c.described[key], nil
+}
+
+// readSum returns the sum of an item as it is now, or "". An undo then treats the object as foreign.
+func (c *Recorder) readSum(ctx context.Context, n int) string {
+	sum, err := c.record.readSum(context.WithoutCancel(ctx), c.record.items[n], c.Reversers())
+	if err != nil {
+		return ""
+	}
+	return sum
 }
 
 // link adds the edges upstream of a resource. Those of a removal only say when it runs.
@@ -261,13 +274,13 @@ func (c *Recorder) noteObjects(e *entry, objects []model.Object, traces []model.
 }
 
 // Conclude records what has come of a step. traces is how many of them its check had.
-func (c *Recorder) Conclude(p Pending, o *model.Result, traces int) error {
+func (c *Recorder) Conclude(ctx context.Context, p Pending, o *model.Result, traces int) error {
 	if !p.isThere {
 		return nil
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	e := &entry{End: &end{Step: p.step, Outcome: outcomeNothing}}
+	e := &entry{End: &end{Step: p.step, Outcome: outcomeNothing, Own: map[int]string{}}}
 	switch {
 	case o.Status == model.Changed:
 		e.End.Outcome = outcomeChanged
@@ -275,6 +288,11 @@ func (c *Recorder) Conclude(p Pending, o *model.Result, traces int) error {
 		e.End.Outcome = outcomeFailed
 	}
 	e.End.Objects = c.noteObjects(e, nil, o.Traces[min(traces, len(o.Traces)):])
+	for _, part := range c.record.steps[p.step].Items {
+		if n, ok := c.described[itemKey{c.record.items[part].Object, model.Whole}]; ok && c.record.items[n].isContent() {
+			e.End.Own[n] = c.readSum(ctx, n)
+		}
+	}
 	return c.record.add(e, false)
 }
 
@@ -287,21 +305,22 @@ func (c *Recorder) Seal(ctx context.Context, verdict Verdict, asksAgain bool) er
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	s := &seal{After: map[int]string{}, Verdict: verdict, AsksAgain: asksAgain}
+	e := &entry{Seal: s}
 	for n, it := range c.record.items {
 		if it.Former.Sum == "" || it.after != "" {
 			continue
 		}
-		sum, err := c.record.readSum(context.WithoutCancel(ctx), it, c.Reversers())
-		if err == nil { // else an undo treats the object as foreign
-			s.After[n] = sum
+		s.After[n] = c.readSum(ctx, n)
+		if it.isContent() && s.After[n] != it.own {
+			e.Mixed = append(e.Mixed, n)
 		}
 	}
 	if len(s.After) == 0 && verdict == c.record.Verdict && !c.hasBegun {
 		return nil
 	}
-	err := c.record.add(&entry{Seal: s}, true)
+	err := c.record.add(e, true)
 	if err != nil { // an undo on a full disk must not take these objects for foreign ones, and back them up
-		c.record.replaySeal(s)
+		c.record.replay(e)
 	}
 	return err
 }

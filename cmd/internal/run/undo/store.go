@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -159,6 +160,14 @@ func (l *log) setOpen(isOpen bool) error {
 	return replace.SyncDir(filepath.Dir(to))
 }
 
+// Close ends the work on the record that FindOpen has returned, whatever it lacks.
+func (s Store) Close(open *Record) error {
+	if open == nil {
+		return nil
+	}
+	return s.close(open)
+}
+
 // close ends the work on a record that has its verdict. Of the runs in a row that left nothing to bring
 // back, only the last is kept: a command on a timer would displace all other records.
 func (s Store) close(r *Record) error {
@@ -174,10 +183,21 @@ func (s Store) close(r *Record) error {
 		return err
 	}
 	before, err := s.read(names[1])
-	if err == nil && before.ended == nil && !before.hasWork() {
+	if err == nil && before.ended == nil && !before.hasWork() && r.coversPins(before) {
 		return os.RemoveAll(before.dir)
 	}
 	return nil
+}
+
+// coversPins reports whether the record pins all that another one does.
+func (r *Record) coversPins(other *Record) bool {
+	own := r.findPins(r.listSteps())
+	for id, pin := range other.findPins(other.listSteps()) {
+		if own[id] == "" && id != pin {
+			return false
+		}
+	}
+	return true
 }
 
 // Expire removes the records that are too many or too old.
@@ -202,28 +222,49 @@ func (s Store) FindOpen() (*Record, error) {
 	return s.read(names[at])
 }
 
+// FindOwing returns the record of a hold if its undo still owes a refresh, with the order that gives it. Else it returns nil.
+func (s Store) FindOwing(h *Hold, owed []model.OwedRefresh) (*Record, Order) {
+	if h == nil || len(owed) == 0 {
+		return nil, Order{}
+	}
+	r, err := s.read(strings.TrimSuffix(h.Record, openSuffix))
+	isOwed := func(n int) bool {
+		return slices.ContainsFunc(owed, func(o model.OwedRefresh) bool { return o.ID == r.items[n].ID })
+	}
+	if err != nil || !slices.ContainsFunc(r.owed, isOwed) { // settle undo reports the error
+		return nil, Order{}
+	}
+	order := *r.ended
+	order.OnlyRefreshes, order.Worse = true, nil
+	return r, order
+}
+
 // FindNext returns the record that settle undo takes back, or nil. With force that is the one which was undone
 // last, if something of it has stayed.
 func (s Store) FindNext(force bool) (*Record, error) {
 	names, err := s.list()
 	var last *Record
+	pins := map[string]string{}
 	for _, name := range names {
 		r, err := s.read(name)
 		switch {
 		case err != nil:
 			return nil, err
 		case !r.HasChanged():
+			continue
 		case !r.isUndone():
+			r.laterPins = pins
 			return chooseNext(last, r, force), nil
 		case last == nil || r.endedAt.After(last.endedAt):
-			last = r
+			last, r.laterPins = r, maps.Clone(pins)
 		}
+		maps.Copy(pins, r.findPins(r.listSteps()))
 	}
 	return chooseNext(last, nil, force), err
 }
 
 func chooseNext(last, next *Record, force bool) *Record {
-	if force && last != nil && !last.ended.Force && last.hasWork() {
+	if force && last != nil && (!last.ended.Force && last.hasWork() || len(last.owed) > 0) {
 		return last
 	}
 	return next

@@ -72,7 +72,7 @@ func (u *Undo) Build() {
 		}
 		r.Spec = c.reversers[it.Reverser].Return(model.Return{
 			ID: it.ID, Subject: it.Subject, Former: it.Former, Dir: c.dir, Proofs: proofs[model.CreationKey{Object: it.Object, Part: it.Part}],
-			IsForeign: c.foreign[node.item], IsAutomatic: c.IsAutomatic,
+			IsForeign: c.foreign[node.item], IsMixed: it.isMixed, IsAutomatic: c.IsAutomatic,
 		})
 		m.Resources, m.Order = append(m.Resources, r), append(m.Order, n)
 	}
@@ -166,6 +166,11 @@ func (u *Undo) Finish(store Store, j engine.Journal, results []model.Result, sav
 	for _, n := range c.chosen {
 		if back[n] {
 			e.Undone.Items = append(e.Undone.Items, n)
+		}
+	}
+	for _, node := range u.nodes {
+		if c.items[node.item].isRefresh() && !back[node.item] {
+			e.Undone.Owed = append(e.Undone.Owed, node.item)
 		}
 	}
 	if c.begun == nil { // Begin has failed

@@ -147,7 +147,7 @@ func (j *Judge) Ask(ctx context.Context) []Answer {
 	return slices.Clone(j.answers)
 }
 
-// wait asks again each second while an answer is worse and has patience left. It ends with the first that has none.
+// wait asks again each second while an answer is worse and has patience left.
 func (j *Judge) wait(ctx context.Context) {
 	began := time.Now()
 	for round := 0; j.Undoes; round++ {

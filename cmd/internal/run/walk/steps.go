@@ -91,7 +91,7 @@ func (t *turn) attempt(ctx context.Context) {
 	t.opts.Guards.Expire()
 	t.result = t.rest(ctx, t.stage)
 	t.failOnWarnings(t.Resource, &t.result)
-	t.result.Stop = cmp.Or(t.result.Stop, t.ledger.Conclude(intent, &t.result), t.opts.Recorder.Conclude(step, &t.result, len(t.checked.Traces)))
+	t.result.Stop = cmp.Or(t.result.Stop, t.ledger.Conclude(intent, &t.result), t.opts.Recorder.Conclude(ctx, step, &t.result, len(t.checked.Traces)))
 }
 
 // prepare gives a task the answers of the run: who owns an object, and what a guard has said.

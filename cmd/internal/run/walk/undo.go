@@ -13,11 +13,12 @@ import (
 // Supervisor judges the changes of a run, and keeps it from repeating what was undone.
 type Supervisor interface {
 	// BeforeChange is called before anything is done for a checked resource.
-	BeforeChange(ctx context.Context, checked *model.Result)
+	BeforeChange(ctx context.Context, r *model.Resource, checked *model.Result)
 	// Hold returns why a resource must not act, as the end of a sentence, or "".
 	Hold(r *model.Resource) string
-	// FindObjection returns the id of a check that keeps a late removal from acting, or "".
-	FindObjection(ctx context.Context) string
+	// FindObjection returns the id of a check that keeps a late removal from acting, or "". The answer
+	// holds for further removals, but for one that cannot be undone.
+	FindObjection(ctx context.Context, checked *model.Result) string
 	// BeforeReboot is the same for a reboot. Without an objection, the run has its verdict.
 	BeforeReboot(ctx context.Context) (string, error)
 }
@@ -33,17 +34,22 @@ func (w *Walk) skipHeld(t *engine.Task) *model.Result {
 	return nil
 }
 
-// holdForChecks reports whether a due removal has to wait for the supervisor. It then replaces the result.
-func (w *Walk) holdForChecks(ctx context.Context, r *removal, o *model.Result) bool {
-	if why := w.opts.Supervisor.Hold(&r.resource); why != "" {
+// holdUndone reports whether a due removal has to wait, because a change was undone. It then replaces the result.
+func (w *Walk) holdUndone(r *removal, o *model.Result) bool {
+	why := w.opts.Supervisor.Hold(&r.resource)
+	if why != "" {
 		*o = model.Result{ID: o.ID, Status: model.Skipped, Reason: why}
 		o.Keep = why
-		return true
 	}
+	return why != ""
+}
+
+// holdForChecks reports whether a due removal has to wait for a check. It then replaces the result.
+func (w *Walk) holdForChecks(ctx context.Context, r *removal, o *model.Result) bool {
 	if r.IsFollowed || w.PruneNow {
 		return false
 	}
-	switch id := w.opts.Supervisor.FindObjection(ctx); {
+	switch id := w.opts.Supervisor.FindObjection(ctx, o); {
 	case id == "":
 	case !w.IsPlan:
 		*o = r.wait(id, "fails")
@@ -73,7 +79,7 @@ func (w *Walk) holdReboot(ctx context.Context, t *engine.Task, o *model.Result) 
 // superviseChange tells the supervisor of a node that is about to change something.
 func (t *turn) superviseChange(ctx context.Context) {
 	if undo.IsRecorded(t.Resource) {
-		t.opts.Supervisor.BeforeChange(ctx, &t.checked)
+		t.opts.Supervisor.BeforeChange(ctx, t.Resource, &t.checked)
 	}
 }
 
@@ -120,5 +126,5 @@ func (w *Walk) describeStops(ctx context.Context, r *removal, d *model.Decision)
 	if err != nil {
 		return err
 	}
-	return w.opts.Recorder.Conclude(step, &stop, 0)
+	return w.opts.Recorder.Conclude(ctx, step, &stop, 0)
 }
