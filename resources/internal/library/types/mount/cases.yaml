@@ -71,6 +71,10 @@
         printf '%s\n' '/srv/disk/link none swap sw' 'tmpfs /srv/disk tmpfs defaults' >>/etc/fstab
         says '/srv/disk/swap: {fstype: swap, ensure: absent}' 'has this swap space as /srv/disk/link'
         says '/srv/disk: {source: tmpfs, fstype: tmpfs}' 'hides the files'
+        echo '//127.0.0.1/a /srv/share cifs noauto,password=by-hand 0 0' >>/etc/fstab
+        says '/srv/share: {source: //127.0.0.1/a, fstype: cifs, options: noauto, mounted: false}' 'noauto,password=[*]* → noauto'
+        settle apply --state-dir share other.yaml; settle undo --yes --state-dir share other.yaml >output 2>&1
+        grep ' noauto,password=by-hand ' /etc/fstab; if grep by-hand output; then exit 1; fi
         cp fstab /etc/fstab
       stable: true
     - do: sed -i 's/noatime,size=1m,mode=0777/mode=0700/' settle.yaml

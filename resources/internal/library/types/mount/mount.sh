@@ -6,6 +6,8 @@ set -euf
 IFS=,
 here=${0%/*} edition=${SETTLE_EDITION-2}
 point=$SETTLE_PROP_name source=${SETTLE_PROP_source-} fstype=$SETTLE_PROP_fstype options=$SETTLE_PROP_options
+# In an undo, the property lacks the password: see print_stored.
+options=${SETTLE_PROP_whole_options-$options}
 # The records of 0.3 lack these two properties.
 unmounted=${SETTLE_PROP_unmounted-false} in_fstab=${SETTLE_PROP_fstab-true}
 if [ "$unmounted" = true ]; then manages_mount=false; else manages_mount=$SETTLE_PROP_mounted; fi
@@ -71,6 +73,14 @@ is_same_source() {
   case ${stored_source%/} in "${source%/}" | "${source%%=*}=\"${source#*=}\"") true ;; *) false ;; esac
 }
 
+# print_stored: prints the entry. Reports show it, so a password among its options goes only to an undo.
+print_stored() {
+  public=$stored_options
+  case $public in *pass* | *secret*) public=$(printf '%s\n' "$public" | sed -E 's/(^|,)(pass|passwd|password2?|secret)=([^,]|,,)*/\1\2=***/g') ;; esac
+  printf '%s\n' "source=$stored_source" "fstype=$stored_fstype" "options=$public" "pass=$stored_pass"
+  [ "$public" = "$stored_options" ] || printf '@former=whole_options=%s\n' "$stored_options"
+}
+
 # print_entry: prints the entry, and accepts other spellings of what is declared.
 print_entry() {
   if [ "$entries" = 0 ]; then
@@ -78,9 +88,9 @@ print_entry() {
     printf '@same=%s\n' source fstype options pass
     return
   fi
-  printf '%s\n' "source=$stored_source" "fstype=$stored_fstype" "options=$stored_options" "pass=$stored_pass"
+  print_stored
   ! is_same_source || echo @same=source
-  ! is_same_options "$stored_options" || echo @same=options
+  if is_same_options "$stored_options"; then echo @same=options; elif [ "$public" = "$SETTLE_PROP_options" ]; then echo @differs=options; fi
   if is_bind || { [ "$fstype:$stored_fstype" = "auto:$live_fstype" ] && is_mounted_from_source; }; then echo @same=fstype; fi
   [ "$entries" = 1 ] || printf '@note=%s has %s entries for %s: settle compares the last, and systemd uses the first\n' "$table" "$entries" "$point"
 }
@@ -181,7 +191,7 @@ get_absent() {
   exists || { echo ensure=absent && return; }
   echo ensure=present
   report_former
-  [ "$entries" = 0 ] || printf '%s\n' "source=$stored_source" "fstype=$stored_fstype" "options=$stored_options" "pass=$stored_pass" @former=needs_source=yes
+  [ "$entries" = 0 ] || { print_stored && echo @former=needs_source=yes; }
   case ${SETTLE_PROP_spare_memory-}:$SETTLE_PROP_mounted:$state:$live_fstype in
   yes:true:mounted:tmpfs | yes:true:mounted:ramfs) [ -z "$(ls -A "$point")" ] || echo '@refuse=it holds files in memory' ;;
   esac
