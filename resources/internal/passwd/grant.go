@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // listSudo asks sudo for the rules of a user, or whether they allow a command. It runs none.
@@ -20,7 +21,7 @@ func (db *Database) listSudo(ctx context.Context, user string, command ...string
 	return db.env.Run(ctx, cmd)
 }
 
-// ReadSigns returns the sign that the user behind sudo may still use it. Without such a user it starts no process.
+// ReadSigns returns the sign that the user behind sudo may still log in and use it. Without such a user it starts no process.
 func (db *Database) ReadSigns(ctx context.Context) []model.Sign {
 	if !db.env.Root {
 		return nil
@@ -29,7 +30,34 @@ func (db *Database) ReadSigns(ctx context.Context) []model.Sign {
 	if name == "" || name == "root" || name == os.Getenv("DOAS_USER") {
 		return nil
 	}
-	return []model.Sign{{ID: model.CheckSudo, Account: name, Err: db.askSudo(ctx, name)}}
+	err := db.askSudo(ctx, name)
+	if err == nil && cameOverSSH() {
+		err = db.askSSHD(ctx, name)
+	}
+	return []model.Sign{{ID: model.CheckSudo, Account: name, Err: err}}
+}
+
+// cameOverSSH also asks the ancestors, because sudo drops the variable.
+func cameOverSSH() bool {
+	return os.Getenv("SSH_CONNECTION") != "" ||
+		slices.ContainsFunc(kit.ListAncestors(), func(a kit.Ancestor) bool { return a.PID != "1" && a.Getenv("SSH_CONNECTION") != "" })
+}
+
+// askSSHD returns why the lists of users and groups in the configuration of sshd keep a user out.
+func (db *Database) askSSHD(ctx context.Context, name string) error {
+	t, err := db.Read(ctx, model.Ask{}, Names{})
+	if err != nil {
+		return err
+	}
+	var groups []string
+	if u := t.User(name); u != nil && !u.Remote { // the directory service knows the other groups
+		groups = append([]string{t.GroupName(u.GID)}, t.Memberships(name)...)
+	}
+	list := judgeSSHD(readSSHD("/etc/ssh/sshd_config", "/etc/ssh", nil, 0), name, groups).Excludes
+	if list == "" {
+		return nil
+	}
+	return fmt.Errorf("%s cannot log in again: %s in sshd_config keeps %s out", name, list, name)
 }
 
 // HasLostSudo reports whether a user is known to be unable to run settle through sudo.

@@ -105,7 +105,10 @@ func (m box) testLostSudo(t *testing.T) {
 		m.settle(t, applyAsAda+path, 0, reason)
 	}
 	m.Shell(t, grant+"; useradd -G ops leaver")
-	path := m.Write(t, "grant.yaml", "edition: 3\nresources: [group: [ops: {ensure: absent}]]")
+	path := m.Write(t, "grant.yaml", "edition: 3\nresources: [file: [/etc/ssh/sshd_config.d/allow.conf: {content: AllowUsers adda}]]")
+	m.settle(t, "SSH_CONNECTION='127.0.0.1 50000 127.0.0.1 22' "+applyAsAda+path, 1, "AllowUsers in sshd_config keeps ada out")
+	m.Shell(t, "test ! -e /etc/ssh/sshd_config.d/allow.conf")
+	path = m.Write(t, "grant.yaml", "edition: 3\nresources: [group: [ops: {ensure: absent}]]")
 	m.settle(t, applyAsAda+path, 1)
 	m.Shell(t, `test "$(getent group ops | cut -d: -f4)" = ada`)
 }
