@@ -13,7 +13,7 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 )
 
-// warnOfLogins says that the new owner, group or mode of a path ends logins by key.
+// warnOfLogins says that the new owner, group or mode of a path ends logins by key, or rules of sudo.
 func (f *file) warnOfLogins(ctx context.Context, s *summary, c *comparison) {
 	if f.w.EndsLogins == nil || c.kind != disk.Regular && c.kind != disk.Directory {
 		return
@@ -21,6 +21,9 @@ func (f *file) warnOfLogins(ctx context.Context, s *summary, c *comparison) {
 	next, isNew := c.have, c.have.Kind != c.kind
 	if isNew {
 		next = disk.State{UID: uint32(os.Geteuid()), GID: uint32(os.Getegid()), Mode: f.firstMode(c)}
+	}
+	if isNew && isSudoers(c.path) { // root creates it, whoever plans
+		next.UID, next.GID = 0, 0
 	}
 	next.Mode = *cmp.Or(c.mode, &next.Mode)
 	switch text := f.judgeLogins(ctx, c.path, c.owner, c.group, next); {
@@ -32,13 +35,36 @@ func (f *file) warnOfLogins(ctx context.Context, s *summary, c *comparison) {
 	}
 }
 
-// judgeLogins says why an entry ends logins by key, or returns "". An empty owner or group is that of the state.
+// judgeLogins says why an entry ends logins by key or rules of sudo, or returns "". An empty owner or group is that of the state.
 func (f *file) judgeLogins(ctx context.Context, path, owner, group string, have disk.State) string {
 	id := func(n uint32) string { return strconv.FormatUint(uint64(n), 10) }
-	return f.w.EndsLogins(ctx, path, cmp.Or(owner, id(have.UID)), cmp.Or(group, id(have.GID)), have.Mode)
+	owner, group = cmp.Or(owner, id(have.UID)), cmp.Or(group, id(have.GID))
+	if isSudoers(path) {
+		return judgeSudoers(path, owner, group, have.Mode)
+	}
+	return f.w.EndsLogins(ctx, path, owner, group, have.Mode)
 }
 
-// warnOfLogins names for each file of keys in the tree the first of the changing paths that ends its logins.
+// isSudoers reports whether sudo reads rules from a path. In its directory, it skips names with a dot.
+func isSudoers(path string) bool {
+	const directory = "/etc/sudoers.d"
+	return path == "/etc/sudoers" || path == directory || filepath.Dir(path) == directory && !strings.Contains(filepath.Base(path), ".")
+}
+
+// judgeSudoers says why sudo distrusts an entry, or returns "".
+func judgeSudoers(path, owner, group string, mode uint32) string {
+	const byGroup, byOthers = 0o020, 0o002
+	ignores := "sudo ignores the rules in " + path
+	switch {
+	case owner != "root" && owner != "0":
+		return ignores + " unless it belongs to root; set owner: root"
+	case mode&byOthers != 0, mode&byGroup != 0 && group != "root" && group != "0":
+		return ignores + " while others may write to it; set mode: go-w"
+	}
+	return ""
+}
+
+// warnOfLogins names for each file of keys or of sudo in the tree the first of the changing paths that ends its logins.
 func (t *treeAttribute) warnOfLogins(ctx context.Context, d *model.Decision, changing []string) {
 	if t.dir.w.KeyFiles == nil {
 		return
@@ -47,7 +73,8 @@ func (t *treeAttribute) warnOfLogins(ctx context.Context, d *model.Decision, cha
 	if t.dir.base.Edition >= 3 {
 		list = &d.Warnings
 	}
-	for _, keys := range t.dir.w.KeyFiles(ctx) {
+	rules, _ := filepath.Glob("/etc/sudoers.d/*") // the pattern is valid
+	for _, keys := range append(rules, t.dir.w.KeyFiles(ctx)...) {
 		text := ""
 		for path := keys; len(path) > len(t.dir.path); path = filepath.Dir(path) {
 			_, changes := slices.BinarySearch(changing, path)

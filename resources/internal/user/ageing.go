@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources/internal/passwd"
@@ -77,8 +76,17 @@ func (c *comparison) compareAgeing(isRenewed bool) {
 }
 
 // judgeRemovedPassword treats a password that goes while its maximum age stays as a new maximum without a password.
+// Unless the guards are strict, that is only a note.
 func (c *comparison) judgeRemovedPassword() {
-	if !c.isStrict || !c.removesPassword() || c.expires {
+	if !c.removesPassword() || c.expires {
+		return
+	}
+	if !c.isStrict {
+		next := c.have
+		next.PasswordSet = int(today())
+		if next.PasswordEnds() != 0 && !c.wantsLock() {
+			c.Notes = append(c.Notes, c.describeEndOfLogins(next.PasswordEnds()))
+		}
 		return
 	}
 	c.have.PasswordSet = int(today())
@@ -117,11 +125,11 @@ func (c *comparison) warnOfAgeing() {
 	if ends == 0 || c.locked != nil && *c.locked {
 		return
 	}
-	date := time.Unix(0, 0).UTC().AddDate(0, 0, ends).Format(time.DateOnly)
+	date := formatDay(ends)
 	const renew = "; to start its age again, run first: chage --lastday $(date +%F) "
 	switch hasPassword := c.keepsPassword(); {
 	case !hasPassword:
-		c.warn(fmt.Sprintf("%s has no password to change, so logins by key and cron jobs end after %s; set password_max_days: -1", c.name, date))
+		c.warn(c.describeEndOfLogins(ends))
 	case isShutOut(c.have, hasPassword):
 		c.warn(fmt.Sprintf("this locks %s out, also by key: the password counts as expired since %s, which is more than the inactive days%s", c.name, date, renew+c.name))
 	case int64(ends) < today():
@@ -129,4 +137,8 @@ func (c *comparison) warnOfAgeing() {
 	default:
 		c.Notes = append(c.Notes, "the password expires after "+date+"; a login by key then demands a new one too")
 	}
+}
+
+func (c *comparison) describeEndOfLogins(day int) string {
+	return fmt.Sprintf("%s has no password to change, so logins by key and cron jobs end after %s; set password_max_days: -1", c.name, formatDay(day))
 }
