@@ -16,7 +16,9 @@ func (w *walk) task(n int) Task {
 		switch {
 		case !e.Refresh:
 		case o.Refreshes == model.Yes:
-			t.Ask.RefreshedBy = append(t.Ask.RefreshedBy, o.ID)
+			if last := len(t.Ask.RefreshedBy) - 1; last < 0 || t.Ask.RefreshedBy[last] != o.ID { // the steps of an undo share ids
+				t.Ask.RefreshedBy = append(t.Ask.RefreshedBy, o.ID)
+			}
 		case o.Refreshes == model.Maybe && t.MayBy == "":
 			t.MayBy = o.ID
 		}

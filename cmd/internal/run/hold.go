@@ -30,11 +30,8 @@ func (s *supervisor) findHold(ctx context.Context) {
 		selected := s.l.Manifest.ListIDs()
 		maps.DeleteFunc(hold.Changes, func(id, _ string) bool { return selected[id] })
 	}
-	m := &model.Manifest{}
-	if ids := hold.ListChanged(); len(ids) > 0 {
-		m = model.Selection{Only: ids}.Select(s.l.Whole)
-	}
-	opts := engine.Options{Act: previewHeld(hold), SkipGuards: s.SkipGuards, Journal: engine.NoJournal{}, Now: time.Now}
+	m := hold.Select(s.l.Whole)
+	opts := engine.Options{Act: previewHeld(hold, s.l.Whole.Hash != hold.Hash), SkipGuards: s.SkipGuards, Journal: engine.NoJournal{}, Now: time.Now}
 	planned, _ := engine.Run(ctx, &model.Plan{Manifest: m, Whole: s.l.Whole, Memory: s.state.Memory}, opts) // only a journal or a saved plan makes an error
 	if !hold.IsLifted(s.l.Whole, m, planned, len(s.l.facts.Unread) == 0) {
 		s.hold = hold
@@ -68,12 +65,12 @@ func (r *run) listWaitingRemovals() (ids []string) {
 	return ids
 }
 
-// previewHeld plans the resources of a hold, and those that refresh them. Any other counts as done: one that
-// always runs would leave each answer open, and so keep the hold for good.
-func previewHeld(hold *undo.Hold) func(context.Context, engine.Task) (model.Result, engine.Rest) {
+// previewHeld plans the resources of a hold, those that refresh them, and after an edit those with an object.
+// Any other counts as done: one that always runs would leave each answer open, and so keep the hold for good.
+func previewHeld(hold *undo.Hold, isEdited bool) func(context.Context, engine.Task) (model.Result, engine.Rest) {
 	isHeld := func(id string) bool { _, ok := hold.Changes[id]; return ok }
 	return func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
-		if !isHeld(t.ID) && !slices.ContainsFunc(t.Resource.Subscribers, isHeld) {
+		if !isHeld(t.ID) && !slices.ContainsFunc(t.Resource.Subscribers, isHeld) && (!isEdited || len(t.Resource.Objects) == 0) {
 			return model.Result{ID: t.ID, Status: model.Stable}, nil
 		}
 		if schedule.Purges(t.Resource) { // a purge is held as a removal

@@ -31,21 +31,13 @@ func (u *Undo) newHold(back map[int]bool) *Hold {
 		case returned == 0:
 		case s.IsRemoval:
 			h.Removals[s.ID] = s.HasLeft
-		case stay > 0 || isRepeated || len(c.Runs) > 1 || c.followsRemoval(s):
+		case stay > 0 || isRepeated || len(c.Runs) > 1 || len(h.Removals) > 0: // after a removal, a plan of the step alone may show another change
 			h.Changes[s.ID] = ""
 		default:
 			h.Changes[s.ID] = s.Sum
 		}
 	}
 	return h
-}
-
-// followsRemoval reports whether a removal had changed an object of a step before. A plan of the step alone then shows another change.
-func (c *choice) followsRemoval(s *step) bool {
-	return slices.ContainsFunc(s.Items, func(n int) bool {
-		earlier := c.owners[n][:slices.Index(c.owners[n], s)]
-		return slices.ContainsFunc(earlier, func(e *step) bool { return e.IsRemoval })
-	})
 }
 
 // DecodeHold returns the hold of Encode, or nil.
@@ -91,8 +83,28 @@ func (h *Hold) Extend(waiting []string) {
 // ListChanged returns the ids of the declared resources.
 func (h *Hold) ListChanged() []string { return slices.Sorted(maps.Keys(h.Changes)) }
 
-// IsLifted reports whether the manifest asks for something else than what was undone. planned has the plan of the
-// resources of ListChanged in m. isComplete says that no resource waits for a fact.
+// Select returns the held resources with all that is upstream of them. After an edit it adds what is downstream,
+// and upstream of that: a change there may complete the one that was undone, as the application's copy of a password does.
+func (h *Hold) Select(whole *model.Manifest) *model.Manifest {
+	ids := h.ListChanged()
+	if len(ids) == 0 {
+		return &model.Manifest{}
+	}
+	follows := make([]bool, len(whole.Resources))
+	for i := 0; whole.Hash != h.Hash && i < len(whole.Order); i++ {
+		n := whole.Order[i]
+		r := &whole.Resources[n]
+		_, isHeld := h.Changes[r.ID()]
+		follows[n] = isHeld || slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return follows[e.On] })
+		if follows[n] {
+			ids = append(ids, r.ID())
+		}
+	}
+	return model.Selection{Only: ids}.Select(whole)
+}
+
+// IsLifted reports whether the manifest asks for something else than what was undone. planned has the plan of
+// m, the result of Select. isComplete says that no resource waits for a fact.
 func (h *Hold) IsLifted(whole, m *model.Manifest, planned []model.Result, isComplete bool) bool {
 	declared := map[string]bool{}
 	for i := range whole.Resources {
@@ -111,7 +123,10 @@ func (h *Hold) IsLifted(whole, m *model.Manifest, planned []model.Result, isComp
 		return true
 	}
 	for n := range planned {
-		if _, isHeld := h.Changes[planned[n].ID]; isHeld && h.differs(whole, &m.Resources[n], &planned[n]) {
+		r, o := &m.Resources[n], &planned[n]
+		_, isHeld := h.Changes[o.ID]
+		isOtherHalf := whole.Hash != h.Hash && len(r.Objects) > 0 && o.Status == model.WouldRun
+		if isHeld && h.differs(whole, r, o) || !isHeld && isOtherHalf {
 			return true
 		}
 	}
