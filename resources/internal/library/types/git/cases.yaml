@@ -59,10 +59,14 @@
   by_hand: git clone -q -c advice.detachedHead=false -b v2 @DIR@/origin app
   verify: grep -x 2 app/version
   then:
-    - {do: "sed -i 's,origin,fork,; s,refs/tags/v2,v1,' settle.yaml", verify: grep -x 1 app/version}
+    - do: git -C app tag deployed; git -C app for-each-ref --format='%(objectname) %(refname) %(symref)' refs/tags refs/remotes >refs; sed -i 's,origin,fork,; s,refs/tags/v2,v1,' settle.yaml
+      verify: grep -x 1 app/version
+      undone: git -C app for-each-ref --format='%(objectname) %(refname) %(symref)' refs/tags refs/remotes | diff refs -
     - {do: sed -i s/v1/v2/ settle.yaml, verify: grep -x fork app/version}
     - {do: git -C fork branch release v1; sed -i s/v2/release/ settle.yaml, verify: grep -x 1 app/version}
-    - {do: "git -C fork branch -m release release/2; git -C fork branch -f release/2 v2; sed -i s,release,release/2, settle.yaml", verify: grep -x fork app/version}
+    - do: git -C fork branch -m release release/2; git -C fork branch -f release/2 v2; sed -i s,release,release/2, settle.yaml
+      verify: grep -x fork app/version
+      undone: grep -x 1 app/version && git -C app symbolic-ref HEAD | grep -x refs/heads/release
     - do: |
         echo example >fork/site.ini; git -C fork add -f site.ini; sh commit fork 3 v3
         echo only-copy >app/site.ini; touch app/other.ini; sed -i s,release/2,v3, settle.yaml

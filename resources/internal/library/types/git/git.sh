@@ -109,7 +109,7 @@ remove() {
 free_names() {
   make_scratch
   list_refs_in_the_way >"$scratch/names"
-  [ "$origin" = "$url" ] || list_foreign_refs >>"$scratch/names"
+  [ "$origin" = "$url" ] || { save_refs; list_foreign_refs >>"$scratch/names"; }
   [ -s "$scratch/names" ] || return 0
   [ "$have" = none ] || here update-ref --no-deref HEAD "$have"
   sort -u "$scratch/names" | retire
@@ -117,14 +117,15 @@ free_names() {
 
 update() {
   resolve
+  branch=${SETTLE_PROP_branch-$branch} # of an undo
   prepare_ssh
   if [ -e "$path/.git" ]; then free_names; else git -c init.defaultBranch=main init -q "$path"; fi
   fetch "$path"
-  branch=${SETTLE_PROP_branch-$branch} # of an undo
   set -- --no-overwrite-ignore
   [ "$force" != true ] || set -- --force
   if [ -n "$branch" ]; then here checkout -q "$@" -B "$branch" "$want" --; else here checkout -q "$@" --detach "$want" --; fi
   here update-ref refs/settle/checkout HEAD
+  [ "$origin" = "$url" ] || [ -z "${SETTLE_PROP_branch+undo}" ] || restore_refs
   here config remote.origin.url "$url"
   here config remote.origin.fetch >/dev/null || here config remote.origin.fetch "$every_branch"
   [ -z "$branch" ] || here branch -q --set-upstream-to "origin/$branch" 2>/dev/null || true # a checkout by hand may fetch other branches

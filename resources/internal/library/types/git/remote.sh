@@ -106,6 +106,19 @@ preview() {
 # retire reads lines of commit and ref, and moves the refs out of the way.
 retire() { awk '{ print "update refs/settle/former/" substr($2, 6) "/" $1, $1; print "delete", $2 }' | here update-ref --no-deref --stdin; }
 
+# find_saved_refs URL prints the file for the refs that the checkout had under that url. They can be too many for @former.
+find_saved_refs() { printf '%s/settle-refs-%s\n' "$(here rev-parse --absolute-git-dir)" "$(printf %s "$1" | here hash-object --stdin)"; }
+
+save_refs() { here for-each-ref --format='%(objectname) %(refname) %(symref)' refs/tags refs/remotes/origin >"$(find_saved_refs "$origin")"; }
+
+# restore_refs brings back the tags and remote branches of the url to which an undo returns.
+restore_refs() {
+  saved=$(find_saved_refs "$url")
+  [ -e "$saved" ] || return 0
+  awk 'NF == 2 { print "update", $2, $1 }' "$saved" | here update-ref --no-deref --stdin
+  awk 'NF == 3 { print $2, $3 }' "$saved" | while read -r name target; do here symbolic-ref "$name" "$target"; done
+}
+
 # list_refs_in_the_way prints the refs beside which git cannot store the ref: release for release/2, and the reverse.
 list_refs_in_the_way() {
   here for-each-ref --format='%(objectname) %(refname)' |
