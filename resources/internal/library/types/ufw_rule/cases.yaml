@@ -84,6 +84,14 @@
     - {resources: "- ufw_rule: [db: {port: 5432, protocol: tcp, action: deny}, all: {port: [81, 5432], protocol: tcp}]", refused: "too, with another action"}
     - {resources: "- ufw_rule: [web: {port: Nginx Ful}]", refused: is neither in /etc/services nor a profile}
     - {resources: "- ufw_rule: [web: {port: WWW, ensure: absent}]", verify: "! ufw show added | grep WWW", undone: ufw show added | grep 'allow log WWW'}
+    - do: ufw --force reset; ufw allow from 10.2.0.0/16; ufw deny 5432/tcp; ufw show added >order
+      resources: "- ufw_rule: [office: {from: 10.2.0.0/16, ensure: absent}]"
+      verify: "! ufw show added | grep 10.2.0.0"
+      undone: ufw show added | diff order -
+    - do: ufw insert 1 allow from 10.2.0.0/16
+      resources: "- ufw_rule: [db: {port: 5432, protocol: tcp, action: deny, comment: closed}]"
+      verify: ufw show added | sed -n 2p | grep 5432
+      undone: ufw show added | diff order -
 
 - name: one rule with two actions
   resources: |

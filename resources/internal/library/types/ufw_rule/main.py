@@ -43,7 +43,12 @@ def report_order() -> bool:
     """Prints what earlier rules do to the declared ones, and returns whether these have to move."""
     if all(rule.action == prop("action") for rules in before.values() for rule in rules):
         return False
-    from order import arrange, competes, is_inside, list_overtaking
+    from order import FORMER, arrange, competes, is_inside, list_overtaking
+    if FORMER:
+        moves = any(arrange(rules, rules, []) != rules for rules in before.values())
+        if moves:
+            print("@drift=it had another place among the rules")
+        return moves
     moves = False
     for version, rules in before.items():
         mine = [rule for rule in found if rule in rules and rule.action == prop("action")]
@@ -114,6 +119,11 @@ def get() -> None:
             print("@found=" + entry.wanted[0].entry)
     print("@gate=")
     changes = report_present() if IS_PRESENT else report_absent()
+    if changes and found:
+        from order import list_exceptions
+        for rules in before.values():
+            for pair in list_exceptions(rules, found):
+                print("@former=order=" + pair)
     if changes and is_enabled:
         from change import foresee, report_plan, take_plan
         from lockout import refuse_lockout

@@ -1,5 +1,7 @@
 """The order of the rules. The first rule that matches a packet decides, so the order is part of their meaning."""
-from firewall import ACTIONS, EDITION, Rule, covers_name
+from firewall import ACTIONS, EDITION, Rule, covers_name, prop
+
+FORMER = set((prop("order") or "").splitlines())  # of an undo: what list_exceptions has found before the run
 
 
 def list_protocols(rule: Rule) -> set:
@@ -110,6 +112,16 @@ def list_overtaking(rules: list, mine: Rule) -> list:
     return [other for other in rules[:rules.index(mine)] if competes(mine, other) and precedes(mine, other)]
 
 
+def name_pair(first: Rule, second: Rule) -> str:
+    return f"{first.entry} before {second.entry}"
+
+
+def list_exceptions(rules: list, mine: list) -> list:
+    """Names the pairs with a rule of mine that arrange would not put into their present order, as after an insertion by hand."""
+    pairs = [pair for pair in list_rivals(rules) if pair[0] in mine or pair[1] in mine]
+    return [name_pair(*pair) for pair in pairs if not (precedes(*pair) and is_binding(*pair, EDITION))]
+
+
 def arrange(former: list, rules: list, mine: list, edition: int = EDITION) -> list:
     """Returns the rules with mine in their places. former has the rules before the change.
 
@@ -119,6 +131,9 @@ def arrange(former: list, rules: list, mine: list, edition: int = EDITION) -> li
     undecided = {(a.packets, b.packets) for a, b in decide(list_rivals(former), edition)[1]}
     rivals = list_rivals(rules)
     order, present = Order(), set(rivals)
+    for pair in rivals + [(second, first) for first, second in rivals]:
+        if name_pair(*pair) in FORMER:
+            order.add(*pair)
     for first, second in decide(rivals, edition)[0]:
         is_new = second in mine and (second.packets, second.action) not in known
         if first in mine or is_new or (first, second) in present or (first.packets, second.packets) in undecided:
