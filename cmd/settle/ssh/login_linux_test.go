@@ -14,6 +14,8 @@ const (
 	closedPort = "  - ufw_rule: [ssh: {port: 22, protocol: tcp, ensure: absent, force: true}]\n"
 	lostKey    = "  - file: [/home/admin/.ssh/authorized_keys: {content: \"\"}]\n"
 	lostGrant  = "  - file: [/etc/sudoers.d/admin: {content: \"amdin ALL=(ALL) NOPASSWD: ALL\\n\"}]\n"
+	byCommand  = "  - file: [sshd: {path: /etc/ssh/sshd_config.d/typo.conf, content: \"Prot 22\\n\"}]\n  - exec: [restart: {command: systemctl restart ssh, subscribe: file#sshd}]\n"
+	noRoot     = "  - file: [sshd: {path: /etc/ssh/sshd_config.d/root.conf, content: \"PermitRootLogin no\\n\"}]\n" + reloadSSHD
 	harmless   = "  - file: [/etc/harmless: {content: a}]\n"
 
 	cutOff = "  - exec: [cut: {command: /usr/local/bin/cut-off, undo: skip}]\n"
@@ -67,9 +69,11 @@ func TestLoginAfterARun(t *testing.T) {
 		{"users", wrongUsers, apply + " --ssh admin@h --batch 1 --max-failures 1", 1, []string{`Permission denied`, undone, `^admin@h +not started: the run was undone on h`}},
 		{"shared", lostKey, "SETTLE_SSH='ssh -oControlMaster=auto -oControlPath=~/master' " + apply, 1, []string{`Permission denied`, undone}},
 		{"grant", lostGrant, apply, 1, []string{undone}},
+		{"command", byCommand, hasty, 1, []string{`has reloaded sshd`, `login passes again`}},
+		{"next-grant", noRoot + lostGrant, "settle apply --ssh root@h --next-login admin@", 1, []string{`the next login needs sudo`, undone}},
 		{"cut", cutOff, hasty, 0, []string{`logging in anew`, `^h +1 changed`}},
 		{"cut-port", cutOff + wrongPort, hasty, 1, []string{`no new login came`, undone}},
-		{"cut-key", cutOff + lostKey, hasty, 1, []string{`a new login is refused`, undone}},
+		{"cut-key", cutOff + lostKey, hasty, 1, []string{`a new login is refused`, `undone.*login passes again`}},
 		{"firewall", closedPort, hasty, 1, []string{`timed out`, undone}},
 		{"killed", wrongPort + killed, hasty, 1, []string{`the run was killed`, undone}},
 	} {

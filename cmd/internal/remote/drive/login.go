@@ -31,13 +31,18 @@ func (w *watch) asOwner(login hosts.Login) hosts.Login {
 	return login
 }
 
+// move sets the next login. That of a run of root has to reach root too, or nobody might.
+func (w *watch) move(first hosts.Login) {
+	w.logins = append(w.logins[:1], w.asOwner(w.config.Move(first)))
+}
+
 // judge answers the question of a host whether a new login is possible. After a signal it has no verdict.
 func (r *Run) judge(ctx context.Context, n int, q wire.LoginQuestion) *wire.Verdict {
 	s, first := r.session(n), r.Hosts[n].Login
 	if s.watch == nil {
 		s.watch = &watch{Watched: q.Watched, config: r.Dialer.ReadConfig(ctx, first), logins: []hosts.Login{first}, confirmed: first}
 		if first.Next != "" {
-			s.watch.logins = append(s.watch.logins, s.watch.config.Move(first))
+			s.watch.move(first)
 		}
 	}
 	var v wire.Verdict
@@ -84,17 +89,25 @@ func (r *Run) confirm(ctx context.Context, n int, q wire.LoginQuestion) wire.Ver
 		case other.Next == "r" || other.Next == "retry":
 			failure = r.probe(ctx, n, 0, w.next())
 		case hosts.CheckNext(model.Pos{}, other.Next) == nil:
-			w.logins = append(w.logins[:1], w.config.Move(other))
+			w.move(other)
 			failure = r.probe(ctx, n, 0, w.next())
 		}
 	}
-	switch {
-	case failure == nil:
+	if failure == nil {
 		return wire.Verdict{}
-	case len(w.logins) == 1:
-		return wire.Verdict{Error: strings.TrimSuffix(failure.Message, ".") + "; if the run is meant to move the login, give --next-login"}
 	}
-	return wire.Verdict{Error: failure.Message}
+	return wire.Verdict{Error: strings.TrimSuffix(failure.Message, ".") + r.advise(w, failure)}
+}
+
+// advise returns the next step after a failed login, as the end of its message.
+func (r *Run) advise(w *watch, failure *client.Error) string {
+	switch {
+	case len(w.logins) == 1:
+		return "; if the run is meant to move the login, give --next-login and --again"
+	case r.Dialer.Password == nil && strings.Contains(failure.Message, "sudo"):
+		return "; the next login needs sudo: grant it, or give --ask-sudo for its password, and apply --again"
+	}
+	return ""
 }
 
 // probe tries some logins until one works. It has patience with a host that is not reached, and none with a refusal.

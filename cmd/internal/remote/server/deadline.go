@@ -124,8 +124,8 @@ func EnforceDeadline(dir string) error {
 		if ended, ok := errors.AsType[*exec.ExitError](err); ok && ended.ExitCode() == exit.Later {
 			return nil
 		}
-		if d.Boot != proc.BootID() {
-			reloadSSHD()
+		if d.Boot != proc.BootID() || wasUndone(d.Watched) {
+			_ = reloadSSHD() // the host may have another server
 		}
 	default:
 		return nil
@@ -135,13 +135,26 @@ func EnforceDeadline(dir string) error {
 	return err
 }
 
-// reloadSSHD is for an undo after a boot, at which sshd has read the run's files even if nothing subscribes to them.
-func reloadSSHD() {
+func wasUndone(w wire.Watched) bool {
+	report, _ := findReport(w)
+	return report != nil && report.Undo != nil
+}
+
+// reloadSSHD is for after an undo. A command or a boot may have had sshd read the files of the run,
+// and an undo repeats neither. An sshd that these files have kept from starting is started.
+func reloadSSHD() (err error) {
 	for _, unit := range []string{"ssh.service", "sshd.service"} {
-		if systemctl("try-reload-or-restart", unit) == nil {
-			return
+		verb := "try-reload-or-restart"
+		if systemctl("is-failed", unit) == nil {
+			_ = systemctl("reset-failed", unit) // the start reports a limit that is left
+			verb = "start"
+		}
+		err = systemctl(verb, unit)
+		if err == nil {
+			break
 		}
 	}
+	return err
 }
 
 func undoLost(w wire.Watched) error {

@@ -28,6 +28,7 @@ type Login struct {
 	rejoined chan struct{}
 	notes    []string
 	isAsking bool // Confirm has had no answer
+	isLost   bool // the run has closed the login
 
 	arming  sync.Mutex
 	isArmed bool
@@ -118,8 +119,25 @@ func (l *Login) disarm() {
 	l.isArmed = false
 }
 
-// Confirm waits for the verdict of the operator as long as a connection lives, and for a limited time without one.
+// Confirm asks for a new login. If an undo has not brought a lost one back, it reloads sshd and asks again.
 func (l *Login) Confirm(ctx context.Context, q run.LoginQuery) error {
+	err := l.awaitVerdict(ctx, q)
+	if !q.IsUndone {
+		l.isLost = err != nil
+		return err
+	}
+	if err == nil || ctx.Err() != nil || !l.isLost || !l.isArmed {
+		return err
+	}
+	if reloadSSHD() != nil {
+		return err
+	}
+	l.notes = append(l.notes, "no new login came after the undo, so settle has reloaded sshd")
+	return l.awaitVerdict(ctx, q)
+}
+
+// awaitVerdict waits for the operator as long as a connection lives, and for a limited time without one.
+func (l *Login) awaitVerdict(ctx context.Context, q run.LoginQuery) error {
 	wait := l.watched.Beat.Wait()
 	if q.IsUndone { // nothing depends on the answer
 		wait = l.watched.Beat.Silence()

@@ -34,6 +34,11 @@ func rejoin(link *Link, w wire.Watched) error {
 	if err != nil {
 		report = &model.Report{Run: w.Run, ExitCode: exit.Later, Error: "the connection broke, and the report of the run cannot be read: " + err.Error()}
 	}
+	for i := range report.Checks {
+		if c := &report.Checks[i]; c.ID == model.CheckLogin && c.AfterUndo == model.CheckFailed {
+			c.AfterUndo = model.CheckPassed // this login has come after the run had stopped waiting
+		}
+	}
 	link.SendReport(*report, false)
 	return nil
 }
