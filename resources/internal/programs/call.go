@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/model/value"
 	"github.com/settle-cm/settle/resources/internal/accounts"
 	"github.com/settle-cm/settle/resources/internal/kit"
@@ -78,12 +77,12 @@ func (r *resource) act(ctx context.Context, stage model.Stage, effect *model.Eff
 			effect.Notes = r.addNotes(effect.Notes, c.Notes, string(text))
 		}
 		if stage.Output != nil {
-			stage.Output([]byte(secret.HideCredentials(string(line))))
+			stage.Output([]byte(r.hide(string(line))))
 		}
 	}
 	exit, err := stage.Record(r.env.Run)(ctx, cmd)
 	effect.Began, effect.Truncated = effect.Began || exit.Began, effect.Truncated || exit.Truncated
-	effect.Output, effect.Signal = effect.Output+secret.HideCredentials(exit.Output), exit.Signal
+	effect.Output, effect.Signal = effect.Output+r.hide(exit.Output), exit.Signal
 	if exit.Signal == "" && exit.Code != 0 {
 		effect.Exit = &exit.Code
 	}
@@ -93,7 +92,7 @@ func (r *resource) act(ctx context.Context, stage model.Stage, effect *model.Eff
 // explainExit returns the error of a call that failed, with the last line of its messages.
 func (r *resource) explainExit(verb string, exit model.Exit, err error) error {
 	output := strings.TrimSpace(exit.Output)
-	last := secret.HideCredentials(output[strings.LastIndexByte(output, '\n')+1:])
+	last := r.hide(output[strings.LastIndexByte(output, '\n')+1:])
 	switch {
 	case err != nil:
 		return fmt.Errorf("%s: %w", verb, err)

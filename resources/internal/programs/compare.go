@@ -10,7 +10,6 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/program"
-	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/model/value"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
@@ -299,7 +298,7 @@ func (r *resource) join(texts []string) string {
 	if r.sensitive && len(texts) > 0 {
 		return kit.Hidden
 	}
-	return secret.HideCredentials(r.env.Redact.Redact(strings.Join(texts, "; ")))
+	return r.hide(r.env.Redact.Redact(strings.Join(texts, "; ")))
 }
 
 // addNotes appends the texts of @note as a report may show them. It leaves out those that are

@@ -16,6 +16,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/program"
+	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/model/value"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
@@ -78,6 +79,8 @@ type resource struct {
 	foreign     []string // those of its @object that were there before settle created the others
 	spared      []string // in pruning: the foreign ones, and those that declared resources have too
 	heldSecrets []string // properties whose value had a secret after the last run
+
+	formerSecrets *secret.Redactor // in an undo: the values of secret properties that the run has not declared
 }
 
 func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
@@ -91,10 +94,8 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 		if k.MapLines {
 			checkLines(b, e.Key, e.Value)
 		}
-		if p.Secret {
-			value.EachScalar(e.Value, func(scalar any) { b.Secrets = append(b.Secrets, toText(scalar)) })
-		}
 	}
+	b.Secrets = append(b.Secrets, r.listSecretValues()...)
 	r.object = r.identify()
 	r.claim(b)
 	if k.Undo && k.Refresh && !r.Absent {

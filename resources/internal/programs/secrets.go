@@ -44,6 +44,22 @@ func (r *resource) hasCredentials() bool {
 	})
 }
 
+// listSecretValues returns the scalars of the secret properties.
+func (r *resource) listSecretValues() (texts []string) {
+	for _, e := range r.Values {
+		if findProperty(r.Properties, e.Key).Secret {
+			value.EachScalar(e.Value, func(scalar any) { texts = append(texts, toText(scalar)) })
+		}
+	}
+	return texts
+}
+
+// hide returns a text of the program without the secrets that the redactor does not know: the
+// credentials of URLs, and what @former has given to a secret property, such as a hash.
+func (r *resource) hide(text string) string {
+	return secret.HideCredentials(r.formerSecrets.Redact(text))
+}
+
 // hideCredentials returns texts without the credentials of their URLs. The redactor does not know those of the machine.
 func hideCredentials(texts []string) []string {
 	texts = slices.Clone(texts)

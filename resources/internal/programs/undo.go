@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing/fstest"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/program"
+	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/model/value"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
@@ -171,6 +173,8 @@ func (r *Runner) giveBack(ret model.Return) model.Spec {
 		return &kit.Driver{Compare: func(context.Context, model.Ask) (*kit.Change, error) { return nil, err }}
 	}
 	former.id, former.sensitive = ret.ID, former.sensitive || ret.HasSecret
+	isKnown := func(text string) bool { return r.env.Redact.Redact(text) == kit.Hidden }
+	former.formerSecrets, _ = secret.New(slices.DeleteFunc(former.listSecretValues(), isKnown))
 	compare := former.compareFormer
 	switch {
 	case ret.Part == model.PartRefresh:
