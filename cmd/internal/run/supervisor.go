@@ -24,7 +24,7 @@ type supervisor struct {
 	judge     *verdict.Judge
 	login     loginState
 	withFacts *model.Manifest        // see readFactsOfChecks
-	objection atomic.Pointer[string] // of FindObjection; nil when a declared resource has acted since
+	objection atomic.Pointer[string] // of FindObjection; nil when more than plain removals has acted since
 	holding
 
 	failedRefreshes sync.Map // the error of each, by id
@@ -125,7 +125,7 @@ func (s *supervisor) note(message, suggestion string) {
 
 // BeforeChange asks what passes before the first change, and has the host guard a change that can close the login.
 func (s *supervisor) BeforeChange(ctx context.Context, r *model.Resource, checked *model.Result) {
-	if !r.Removal {
+	if !r.Removal || !isPlain(checked) {
 		s.objection.Store(nil)
 	}
 	s.proveLogin(ctx)
@@ -170,12 +170,18 @@ func (s *supervisor) confirmLogin(ctx context.Context) error {
 
 // FindObjection asks the checks before a late removal.
 func (s *supervisor) FindObjection(ctx context.Context, checked *model.Result) string {
-	if known := s.objection.Load(); known != nil && (checked.Reversal == nil || checked.Reversal.Lasting == "") {
+	if known := s.objection.Load(); known != nil && isPlain(checked) {
 		return *known
 	}
 	id := s.askForObjection(ctx)
 	s.objection.Store(&id)
 	return id
+}
+
+// isPlain reports whether a removal takes only files, which any undo brings back. Without a record all count as plain.
+func isPlain(checked *model.Result) bool {
+	how := cmp.Or(checked.Reversal, &model.Reversal{})
+	return how.Lasting == "" && !slices.ContainsFunc(how.Subjects, func(s model.Subject) bool { return s.Kind != model.ObjectPath || s.Account != "" })
 }
 
 func (s *supervisor) askForObjection(ctx context.Context) string {

@@ -183,7 +183,7 @@ func (s *supervisor) reportAnswers(answers []verdict.Answer) {
 }
 
 func describeLockOut(a verdict.Answer) string {
-	return a.Account + " could use sudo before this run, and now cannot: " + a.Err.Error()
+	return a.Account + " had access before this run, and has lost it: " + a.Err.Error()
 }
 
 // reportAfterUndo asks the checks and the login again.

@@ -30,6 +30,20 @@ func (c *comparison) noteReversal() {
 	account.Detail = c.findGivenGID()
 	c.addSubject(account)
 	c.noteReversalOfHome(isRemoved)
+	if c.Action != model.ActionCreate && c.hasNoLogin() {
+		for i := range c.Reversal.Subjects {
+			c.Reversal.Subjects[i].Account = ""
+		}
+	}
+}
+
+// hasNoLogin reports whether the account is that of a service, without a password and without keys. It is no leaver.
+func (c *comparison) hasNoLogin() bool {
+	if c.have.UID == 0 || c.have.UID >= firstHuman || c.have.Password == "" || isHash(c.have.Password) {
+		return false
+	}
+	s, err := (&user{env: c.env, hasKeys: true}).readHome(path.Clean(c.have.Home))
+	return err == nil && len(s.lines) == 0
 }
 
 // noteReversalOfHome adds the home and the keys to the reversal, and says what of them cannot be undone.

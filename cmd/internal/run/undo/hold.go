@@ -1,6 +1,7 @@
 package undo
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"maps"
 	"path/filepath"
@@ -146,10 +147,17 @@ func (h *Hold) differs(whole *model.Manifest, r *model.Resource, o *model.Result
 	default:
 		// A doubt that is wrong repeats the change only once for each edit of the manifest.
 		isCertain = isCertain || o.Status == model.MayRun && o.Change.DiffSum != "" && whole.Hash != h.Hash
-		return o.Status == model.Stable || isCertain && !isSameChange(sumChange(r, o), was)
+		return o.Status == model.Stable || isCertain && !isSameChange(sumChange(r, o), was, whole.Hash != h.Hash)
 	}
 	return false
 }
 
-// isSameChange compares two results of sumChange. A plan may not know the goal.
-func isSameChange(a, b string) bool { return strings.HasPrefix(a, b) || strings.HasPrefix(b, a) }
+// isSameChange compares two results of sumChange. A plan may not know the goal. Without an edit of the
+// manifest the goal decides: the diff also changes when someone writes to the object.
+func isSameChange(a, b string, isEdited bool) bool {
+	const goalAt = 2 * sha256.Size
+	if !isEdited && len(a) > goalAt && len(b) > goalAt {
+		return a[goalAt:] == b[goalAt:]
+	}
+	return strings.HasPrefix(a, b) || strings.HasPrefix(b, a)
+}

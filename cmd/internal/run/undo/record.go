@@ -282,5 +282,10 @@ func (r *Record) hasWork() bool {
 
 // isUndone reports whether settle undo goes on to the run before.
 func (r *Record) isUndone() bool {
-	return r.ended != nil && r.begun == nil && (!r.ended.IsAutomatic && r.ended.Only == nil || !r.hasWork())
+	return r.ended != nil && r.begun == nil && (!r.ended.IsAutomatic && r.ended.Only == nil || !r.hasLeftSomething())
+}
+
+// hasLeftSomething reports whether a change has stayed without undo: false.
+func (r *Record) hasLeftSomething() bool {
+	return r.hasWork() || slices.ContainsFunc(r.listSteps(), func(s *step) bool { return !s.Stays && r.findLasting(s) != "" })
 }

@@ -264,7 +264,7 @@ func (s Store) FindNext(force bool) (*Record, error) {
 }
 
 func chooseNext(last, next *Record, force bool) *Record {
-	if force && last != nil && (!last.ended.Force && last.hasWork() || len(last.owed) > 0) {
+	if force && last != nil && (last.hasLeftSomething() || len(last.owed) > 0) {
 		return last
 	}
 	return next

@@ -55,11 +55,15 @@ func (u *Undo) Build() {
 	}
 	takesRefresh := u.listRefreshable()
 	publishers := map[string][]model.Edge{}
+	isSecretBack := false
 	for n, node := range u.nodes {
 		it := c.items[node.item]
 		ref, _ := model.ParseRef(it.ID)
 		// A failure blocks no other step. A removal takes no refresh, and runs alone.
 		r := model.Resource{Ref: ref, Tries: 1, IgnoreFailure: true, Removal: !it.isRefresh(), Sensitive: it.HasSecret}
+		// The value of a former secret is not known, so nothing could hide it in what a service or a command prints.
+		r.Sensitive = r.Sensitive || isSecretBack && (it.Kind == model.ObjectUnit || it.isRefresh())
+		isSecretBack = isSecretBack || it.HasSecret && it.Kind == model.ObjectPath && !it.Former.IsAbsent
 		if owners := c.owners[node.item]; len(owners) > 0 {
 			r.Pos, r.Instances = owners[0].Pos, owners[0].Instances
 		}
@@ -204,14 +208,18 @@ func (c *choice) listObjectsBack(back map[int]bool) (objects []model.Object) {
 	isSubject, isBack := map[model.Object]bool{}, map[model.Object]bool{}
 	for n, it := range c.items {
 		if len(c.owners[n]) > 0 && !it.isRefresh() && !it.isUnchanged() {
-			isBack[it.Object] = (back[n] || it.isBack) && (isBack[it.Object] || !isSubject[it.Object])
+			if it.Kind == model.ObjectUnit && !it.Former.IsAbsent { // a unit that fails to start is settle's all the same
+				isBack[it.Object] = isBack[it.Object] || slices.Contains(c.chosen, n)
+			} else {
+				isBack[it.Object] = (back[n] || it.isBack) && (isBack[it.Object] || !isSubject[it.Object])
+			}
 			isSubject[it.Object] = true
 		}
 	}
 	for _, s := range c.listSteps() {
 		returned, stay := c.countBack(s, back)
 		for _, o := range s.Objects {
-			if returned > 0 && (isBack[o] || !isSubject[o] && stay == 0) {
+			if isBack[o] && o.Kind == model.ObjectUnit || returned > 0 && (isBack[o] || !isSubject[o] && stay == 0) {
 				objects, isBack[o] = append(objects, o), true
 			}
 		}

@@ -17,7 +17,7 @@ type Supervisor interface {
 	// Hold returns why a resource must not act, as the end of a sentence, or "".
 	Hold(r *model.Resource) string
 	// FindObjection returns the id of a check that keeps a late removal from acting, or "". The answer
-	// holds for further removals, but for one that cannot be undone.
+	// holds for further removals of plain files.
 	FindObjection(ctx context.Context, checked *model.Result) string
 	// BeforeReboot is the same for a reboot. Without an objection, the run has its verdict.
 	BeforeReboot(ctx context.Context) (string, error)
