@@ -2,6 +2,7 @@ package model
 
 import (
 	"context"
+	"path"
 	"strings"
 	"time"
 )
@@ -63,7 +64,19 @@ type Description struct {
 type Grant struct {
 	Program string `json:"program"`
 	User    string `json:"user,omitempty"` // "" for a setting, or Anyone
-	Rule    string `json:"rule,omitempty"` // equal for equal rules
+	Rule    string `json:"rule,omitempty"` // equal for equal rules: a name, a space, and the rest
+	Denies  bool   `json:"denies,omitempty"`
+}
+
+// FindGrantor returns the program that reads grants from a file, "sudo" or "sshd", or "".
+func FindGrantor(file string) string {
+	switch name, dir := path.Base(file), path.Base(path.Dir(file)); {
+	case name == "sshd_config" || dir == "sshd_config.d":
+		return "sshd"
+	case name == "sudoers" || dir == "sudoers.d":
+		return "sudo"
+	}
+	return ""
 }
 
 // Anyone is the user of a grant whose users are not known, as for an alias or a pattern.
@@ -95,6 +108,8 @@ type Return struct {
 	// IsMixed says that something else has changed a file during the run. The step backs up what it replaces.
 	IsMixed     bool
 	IsAutomatic bool
+	// Paths are the former descriptions of all whole paths that the undo brings back.
+	Paths map[string]Description
 }
 
 // UndoReport tells of the run that an undo has taken back.

@@ -124,7 +124,7 @@ func NewTable(w World) Table {
 	runner := programs.New(pinned.export(env), w.Environ)
 	ownFacts := &fact.Options{Disk: env.Disk, StateDir: w.StateDir, Query: exec.Queries(commands), Mode: file.DecodeMode}
 	reversers := map[string]model.Reverser{}
-	reversers[kit.PathReverserName] = env.PathReverser()
+	reversers[kit.PathReverserName] = accounts.GuardGates(env.PathReverser())
 	reversers[exec.ReverserName] = exec.Reverser(commands)
 	reversers[kit.UnitReverser] = service.Reverser(services(env.System))
 	reversers[pkg.ReverserName] = pkg.Reverser(managers)

@@ -3,7 +3,6 @@ package kit
 import (
 	"fmt"
 	"io"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,14 +14,12 @@ import (
 
 // readGrants returns the rules of a file of sudo or sshd, and nil for another file.
 func (e *Env) readGrants(s model.Subject, have disk.State) (grants []model.Grant) {
-	program, split := "sudo", splitSudoRule
-	switch name, dir := filepath.Base(s.Name), filepath.Base(filepath.Dir(s.Name)); {
-	case have.Kind != disk.Regular || have.Size > maxInState || s.Part != model.Whole:
+	program, split := model.FindGrantor(s.Name), splitSudoRule
+	if program == "" || have.Kind != disk.Regular || have.Size > maxInState || s.Part != model.Whole {
 		return nil
-	case name == "sshd_config" || dir == "sshd_config.d":
-		program, split = "sshd", splitSSHRule
-	case name != "sudoers" && dir != "sudoers.d":
-		return nil
+	}
+	if program == "sshd" {
+		split = splitSSHRule
 	}
 	file, err := e.Disk.Open(s.Name)
 	if err != nil {
@@ -36,9 +33,10 @@ func (e *Env) readGrants(s model.Subject, have disk.State) (grants []model.Grant
 			continue
 		}
 		names, rest := split(words)
+		denies := program == "sshd" && strings.EqualFold(words[0], "DenyUsers")
 		for _, name := range names {
 			for _, user := range listGranted(name) { // another owner or mode may end every rule of the file
-				grants = append(grants, model.Grant{Program: program, User: user, Rule: fmt.Sprintf("%s %s %o %d %d", name, rest, have.Mode, have.UID, have.GID)})
+				grants = append(grants, model.Grant{Program: program, User: user, Denies: denies, Rule: fmt.Sprintf("%s %s %o %d %d", name, rest, have.Mode, have.UID, have.GID)})
 			}
 		}
 	}
@@ -57,8 +55,12 @@ func splitSudoRule(words []string) (names []string, rest string) {
 
 // splitSSHRule is splitSudoRule for sshd. AllowUsers is a setting too: without it, everyone may log in.
 func splitSSHRule(words []string) (names []string, rest string) {
-	if len(words) > 1 && strings.EqualFold(words[0], "AllowUsers") {
-		return append([]string{""}, words[1:]...), words[0]
+	switch users := slices.Sorted(slices.Values(words[1:])); {
+	case users == nil:
+	case strings.EqualFold(words[0], "AllowUsers"):
+		return append([]string{""}, users...), words[0]
+	case strings.EqualFold(words[0], "DenyUsers"):
+		return users, words[0]
 	}
 	return []string{""}, strings.Join(words, " ")
 }
@@ -76,16 +78,20 @@ func listGranted(name string) []string {
 
 func isMatch(pattern, text string) bool { return regexp.MustCompile(pattern).MatchString(text) }
 
-// warnOfGrants names the users whom an automatic undo writes back into a file, together with the rest of it.
+// warnOfGrants names the users whom an automatic undo admits again, together with the rest of a file.
 func (r *pathReturn) warnOfGrants(have disk.State) []string {
 	if !r.IsAutomatic || have.Kind != disk.Regular {
 		return nil
 	}
 	var users []string
 	now := r.env.readGrants(r.Subject, have)
-	for _, g := range r.Former.Grants {
+	for _, g := range slices.Concat(r.Former.Grants, now) {
 		isNamed := g.IsPersonal() && strings.HasPrefix(g.Rule, g.User) // a member may have left the group
-		if isNamed && !slices.Contains(users, g.User) && !slices.ContainsFunc(now, func(n model.Grant) bool { return n.User == g.User }) {
+		other := now
+		if g.Denies {
+			other = r.Former.Grants
+		}
+		if isNamed && !slices.Contains(users, g.User) && !slices.ContainsFunc(other, func(o model.Grant) bool { return o.User == g.User && o.Denies == g.Denies }) {
 			users = append(users, g.User)
 		}
 	}

@@ -44,6 +44,12 @@ func (e *Env) returnPath(ret model.Return) model.Spec {
 	return r
 }
 
+// FormerContent returns the content of a small file from its description.
+func FormerContent(d model.Description) []byte {
+	_, content, _ := bytes.Cut(d.State, []byte("\n"))
+	return content
+}
+
 func (*pathReturn) About() model.About { return model.About{Independent: true} }
 
 // look compares the entry that the earlier steps leave with the former one.

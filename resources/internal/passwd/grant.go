@@ -45,19 +45,27 @@ func cameOverSSH() bool {
 
 // askSSHD returns why the lists of users and groups in the configuration of sshd keep a user out.
 func (db *Database) askSSHD(ctx context.Context, name string) error {
-	t, err := db.Read(ctx, model.Ask{}, Names{})
+	groups, err := db.listGroups(ctx, name)
 	if err != nil {
 		return err
-	}
-	var groups []string
-	if u := t.User(name); u != nil && !u.Remote { // the directory service knows the other groups
-		groups = append([]string{t.GroupName(u.GID)}, t.Memberships(name)...)
 	}
 	list := judgeSSHD(readSSHD("/etc/ssh/sshd_config", "/etc/ssh", nil, 0), name, groups).Excludes
 	if list == "" {
 		return nil
 	}
 	return fmt.Errorf("%s cannot log in again: %s in sshd_config keeps %s out", name, list, name)
+}
+
+// listGroups returns the groups of a user, or nil when they are not known.
+func (db *Database) listGroups(ctx context.Context, name string) ([]string, error) {
+	t, err := db.Read(ctx, model.Ask{}, Names{})
+	if err != nil {
+		return nil, err
+	}
+	if u := t.User(name); u != nil && !u.Remote { // the directory service knows the other groups
+		return append([]string{t.GroupName(u.GID)}, t.Memberships(name)...), nil
+	}
+	return nil, nil
 }
 
 // HasLostSudo reports whether a user is known to be unable to run settle through sudo.

@@ -7,6 +7,9 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // SSHD holds the settings of the ssh server that decide which keys open an account.
@@ -121,9 +124,19 @@ func matchesAny(patterns []string, names ...string) (found bool) {
 }
 
 // readSSHD returns the settings of a file and of those that it includes from dir.
-func readSSHD(file, dir string, match []string, depth int) (settings []sshdSetting) {
+func readSSHD(file, dir string, match []string, depth int) []sshdSetting {
+	return formerPaths(nil).readSSHD(file, dir, match, depth)
+}
+
+// formerPaths take the place of the files on the disk.
+type formerPaths map[string]model.Description
+
+func (p formerPaths) readSSHD(file, dir string, match []string, depth int) (settings []sshdSetting) {
 	const deepest = 16
 	text, _ := os.ReadFile(file) // the defaults hold then
+	if former, ok := p[file]; ok {
+		text = kit.FormerContent(former)
+	}
 	for line := range strings.Lines(string(text)) {
 		line, _, _ = strings.Cut(line, "#")
 		words := strings.FieldsFunc(line, func(c rune) bool { return strings.ContainsRune(" \t\r\n=\"", c) })
@@ -136,8 +149,8 @@ func readSSHD(file, dir string, match []string, depth int) (settings []sshdSetti
 		case key == "match":
 			match = words[1:]
 		case key == "include" && depth < deepest:
-			for _, included := range listIncluded(words[1:], dir) {
-				settings = append(settings, readSSHD(included, dir, match, depth+1)...)
+			for _, included := range p.listIncluded(words[1:], dir) {
+				settings = append(settings, p.readSSHD(included, dir, match, depth+1)...)
 			}
 		default:
 			settings = append(settings, sshdSetting{key, words[1:], match})
@@ -146,13 +159,18 @@ func readSSHD(file, dir string, match []string, depth int) (settings []sshdSetti
 	return settings
 }
 
-func listIncluded(patterns []string, dir string) (files []string) {
+func (p formerPaths) listIncluded(patterns []string, dir string) (files []string) {
 	for _, pattern := range patterns {
 		if !path.IsAbs(pattern) {
 			pattern = path.Join(dir, pattern)
 		}
 		found, _ := filepath.Glob(pattern) // a malformed pattern finds none
-		files = append(files, found...)
+		for name := range p {
+			if ok, _ := path.Match(pattern, name); ok {
+				found = append(found, name)
+			}
+		}
+		files = append(files, slices.Compact(slices.Sorted(slices.Values(found)))...)
 	}
 	return files
 }

@@ -134,7 +134,7 @@ const FirstKeys = "first keys"
 func FirstKeysReverser(db *passwd.Database, paths model.Reverser) model.Reverser {
 	return model.Reverser{Describe: paths.Describe, Return: func(r model.Return) model.Spec {
 		if !r.IsAutomatic && (r.Account == passwd.CallerBehindSu() || r.Account == "root" && passwd.IsRootOverSSH()) {
-			return keep(db, r, explainLockOut(r.Account))
+			return keep(db, r, passwd.ExplainLockOut(r.Account))
 		}
 		return paths.Return(r)
 	}}
@@ -146,8 +146,4 @@ func keep(db *passwd.Database, r model.Return, reason string) model.Spec {
 		c.Leave(reason)
 		return nil
 	}}).Drive()
-}
-
-func explainLockOut(name string) string {
-	return name + " runs settle, and could lose access; let another admin undo this"
 }

@@ -103,7 +103,7 @@ func noteHome(env *kit.Env, c *passwd.Change, u *passwd.User) {
 // findUse returns why an account cannot go, or "".
 func findUse(u *passwd.User) string {
 	if u.Name == passwd.CallerBehindSu() {
-		return explainLockOut(u.Name)
+		return passwd.ExplainLockOut(u.Name)
 	}
 	return findProcesses(u)
 }
@@ -135,7 +135,7 @@ func (c *comparison) restore(d *description, r model.Return) error {
 	}
 	// An automatic undo returns only the account of a login that was lost.
 	if reason == "" && c.Action == model.ActionChange && !r.IsAutomatic && c.locksOut(d) {
-		reason = explainLockOut(c.name)
+		reason = passwd.ExplainLockOut(c.name)
 	}
 	if reason != "" {
 		c.Leave(reason)

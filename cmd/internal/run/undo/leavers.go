@@ -8,52 +8,74 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// findLeavers returns for the items that have only lost grants of leavers who these are. Such an item cannot have
+// regrant is how the grants of a file have changed. To add a denial takes access, and to drop one gives it.
+type regrant struct{ taken, given []model.Grant }
+
+// findLeavers returns for the items in which only users have changed who the leavers are. Such an item cannot have
 // closed another login. Whoever has gained a grant is no leaver: the undo takes that one away, as after a rename.
 func (c *choice) findLeavers(ctx context.Context) map[*item]string {
-	if !c.IsAutomatic || !slices.ContainsFunc(c.items, func(it *item) bool { return it.Former.Grants != nil }) {
+	if !c.IsAutomatic {
 		return nil
 	}
-	dropped, gained := c.compareGrants(ctx)
+	changes, gained := c.compareGrants(ctx)
 	leavers := map[*item]string{}
-	for it, grants := range dropped {
+	for it, change := range changes {
 		var users []string
-		for _, g := range grants {
+		for _, g := range change.taken {
 			if g.IsPersonal() && g.User != c.Login && !gained[model.Grant{Program: g.Program, User: g.User}] && !gained[model.Grant{Program: g.Program, User: model.Anyone}] {
 				users = append(users, g.User)
 			}
 		}
-		if len(users) == len(grants) {
+		if len(users) == len(change.taken) && !slices.ContainsFunc(change.given, func(g model.Grant) bool { return !c.isJoiner(g, it) }) {
 			leavers[it] = strings.Join(slices.Compact(slices.Sorted(slices.Values(users))), ", ")
 		}
 	}
 	return leavers
 }
 
-// compareGrants returns the lost grants of the items that have gained none, and who has gained one.
-func (c *choice) compareGrants(ctx context.Context) (dropped map[*item][]model.Grant, gained map[model.Grant]bool) {
-	dropped, gained = map[*item][]model.Grant{}, map[model.Grant]bool{}
+// isJoiner reports whether a grant gives another user a rule that the file had before. A new rule may be the mistake.
+func (c *choice) isJoiner(g model.Grant, it *item) bool {
+	_, rest, _ := strings.Cut(g.Rule, " ")
+	return g.IsPersonal() && g.User != c.Login && slices.ContainsFunc(it.Former.Grants, func(f model.Grant) bool { return strings.HasSuffix(f.Rule, " "+rest) })
+}
+
+// compareGrants returns the changes of the items, and who has gained a grant. A rule that has moved is taken and given.
+func (c *choice) compareGrants(ctx context.Context) (changes map[*item]regrant, gained map[model.Grant]bool) {
+	changes, gained = map[*item]regrant{}, map[model.Grant]bool{}
 	for _, it := range c.items {
 		reverser, isKnown := c.reversers[it.Reverser]
-		if it.Kind != model.ObjectPath || !isKnown {
+		if it.Kind != model.ObjectPath || !isKnown || model.FindGrantor(it.Name) == "" {
 			continue
 		}
 		now, err := reverser.Describe(ctx, it.Subject, "")
 		if err != nil || now.Lasting != "" {
 			continue
 		}
-		rest := now.Grants
-		for _, g := range it.Former.Grants {
-			if len(rest) > 0 && rest[0] == g {
-				rest = rest[1:]
+		var change regrant
+		rest := it.Former.Grants
+		for _, g := range now.Grants {
+			if n := slices.Index(rest, g); n >= 0 {
+				change.add(false, rest[:n]...)
+				rest = rest[n+1:]
 			} else {
-				dropped[it] = append(dropped[it], g)
+				change.add(true, g)
 			}
 		}
-		for _, g := range rest {
+		change.add(false, rest...)
+		changes[it] = change
+		for _, g := range change.given {
 			gained[model.Grant{Program: g.Program, User: g.User}] = true
-			delete(dropped, it)
 		}
 	}
-	return dropped, gained
+	return changes, gained
+}
+
+func (r *regrant) add(isNew bool, grants ...model.Grant) {
+	for _, g := range grants {
+		if isNew == g.Denies {
+			r.taken = append(r.taken, g)
+		} else {
+			r.given = append(r.given, g)
+		}
+	}
 }

@@ -55,7 +55,7 @@ func (u *Undo) Build() {
 	}
 	takesRefresh := u.listRefreshable()
 	publishers := map[string][]model.Edge{}
-	isSecretBack := false
+	isSecretBack, paths := false, c.listFormerPaths()
 	for n, node := range u.nodes {
 		it := c.items[node.item]
 		ref, _ := model.ParseRef(it.ID)
@@ -76,11 +76,21 @@ func (u *Undo) Build() {
 		}
 		r.Spec = c.reversers[it.Reverser].Return(model.Return{
 			ID: it.ID, Subject: it.Subject, Former: it.Former, Dir: c.dir, Proofs: proofs[model.CreationKey{Object: it.Object, Part: it.Part}],
-			IsForeign: c.foreign[node.item], IsMixed: it.isMixed, IsAutomatic: c.IsAutomatic,
+			IsForeign: c.foreign[node.item], IsMixed: it.isMixed, IsAutomatic: c.IsAutomatic, Paths: paths,
 		})
 		m.Resources, m.Order = append(m.Resources, r), append(m.Order, n)
 	}
 	u.Manifest = m
+}
+
+func (c *choice) listFormerPaths() map[string]model.Description {
+	paths := map[string]model.Description{}
+	for _, n := range c.chosen {
+		if it := c.items[n]; it.Kind == model.ObjectPath && it.Part == model.Whole {
+			paths[it.Name] = it.Former
+		}
+	}
+	return paths
 }
 
 // listRefreshable returns the ids of the resources that get their refresh from this undo, or from the next apply.

@@ -1,0 +1,124 @@
+package passwd
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// ExplainLockOut returns why settle undo leaves an object.
+func ExplainLockOut(name string) string {
+	return name + " runs settle, and could lose access; let another admin undo this"
+}
+
+// GuardGates returns the reverser of paths, for which settle undo leaves the files of sudo and sshd that its caller needs.
+func (db *Database) GuardGates(paths model.Reverser) model.Reverser {
+	return model.Reverser{Describe: paths.Describe, Return: func(r model.Return) model.Spec {
+		if r.IsAutomatic || r.Part != model.Whole || model.FindGrantor(r.Name) == "" {
+			return paths.Return(r)
+		}
+		return &gateReturn{paths.Return(r), db, r, paths}
+	}}
+}
+
+// gateReturn judges the files as the whole undo leaves them, because a rule may return in another file.
+type gateReturn struct {
+	model.Spec
+	db    *Database
+	ret   model.Return
+	paths model.Reverser
+}
+
+// Check keeps a file that the caller needs, and warns where that is not known.
+func (g *gateReturn) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	d, err := g.Spec.Check(ctx, ask)
+	caller := CallerBehindSu()
+	if IsRootOverSSH() && caller == "" {
+		caller = "root"
+	}
+	if err != nil || !d.Act || caller == "" {
+		return d, err
+	}
+	groups, _ := g.db.listGroups(ctx, caller) // rules that name the user are judged without them
+	isNeeded, warnings := false, []string(nil)
+	if model.FindGrantor(g.ret.Name) == "sshd" {
+		isNeeded, warnings = g.judgeSSHD(caller, groups)
+	} else if caller != "root" {
+		isNeeded, warnings = g.judgeSudo(ctx, caller, groups)
+	}
+	if isNeeded {
+		return model.Decision{Keep: ExplainLockOut(caller)}, nil
+	}
+	d.Warnings = append(d.Warnings, warnings...)
+	return d, nil
+}
+
+func (g *gateReturn) judgeSSHD(caller string, groups []string) (isNeeded bool, warnings []string) {
+	dir, former := strings.TrimSuffix(filepath.Dir(g.ret.Name), "/sshd_config.d"), formerPaths(g.ret.Paths)
+	now, next := readSSHD(g.ret.Name, dir, nil, 0), formerPaths{g.ret.Name: g.ret.Former}.readSSHD(g.ret.Name, dir, nil, 0)
+	changes := func(key string) bool {
+		pick := func(all []sshdSetting) string {
+			return fmt.Sprint(slices.DeleteFunc(slices.Clone(all), func(s sshdSetting) bool { return s.key != strings.ToLower(key) }))
+		}
+		return pick(now) != pick(next)
+	}
+	admits := func(p formerPaths) bool {
+		return judgeSSHD(p.readSSHD(dir+"/sshd_config", dir, nil, 0), caller, groups).Excludes == ""
+	}
+	for _, key := range strings.Fields("Port ListenAddress AddressFamily PermitRootLogin PasswordAuthentication PubkeyAuthentication AuthenticationMethods AuthorizedKeysFile AuthorizedKeysCommand TrustedUserCAKeys") {
+		if changes(key) {
+			warnings = append(warnings, fmt.Sprintf("%s changes %s, so your next login may fail; try one before you log out", g.ret.Name, key))
+		}
+	}
+	return slices.ContainsFunc([]string{"AllowUsers", "AllowGroups", "DenyUsers", "DenyGroups"}, changes) && admits(nil) && !admits(former), warnings
+}
+
+func (g *gateReturn) judgeSudo(ctx context.Context, caller string, groups []string) (isNeeded bool, warnings []string) {
+	rank := func(rule model.Grant) int {
+		name, _, _ := strings.Cut(rule.Rule, " ")
+		if rule.Program != "sudo" || rule.User != caller && rule.User != model.Anyone && !slices.ContainsFunc(groups, func(group string) bool { return name == "%"+group }) {
+			return 0
+		}
+		return rankSudoRule(rule.Rule)
+	}
+	best, returning := 1, g.listReturningRules()
+	for _, rule := range returning {
+		if rule.User != model.Anyone { // an alias may lack the caller
+			best = max(best, rank(rule))
+		}
+	}
+	now, _ := g.paths.Describe(ctx, g.ret.Subject, "") // the step has just read the file
+	for _, rule := range now.Grants {
+		if rank(rule) > 0 && !slices.Contains(returning, rule) {
+			isNeeded = isNeeded || rank(rule) > best
+			warnings = []string{fmt.Sprintf("%s loses a rule that %s may need; try sudo before you log out", g.ret.Name, caller)}
+		}
+	}
+	return isNeeded, warnings
+}
+
+// listReturningRules leaves out other files with a dot in their name, as sudo does.
+func (g *gateReturn) listReturningRules() (rules []model.Grant) {
+	for name, former := range g.ret.Paths {
+		if name == g.ret.Name || !strings.Contains(filepath.Base(name), ".") {
+			rules = append(rules, former.Grants...)
+		}
+	}
+	return rules
+}
+
+// rankSudoRule returns 3 for a rule that runs settle without a password, 2 for one with a password, and else 1.
+func rankSudoRule(rule string) int {
+	switch {
+	case !regexp.MustCompile(`[ =:,)]ALL(,| #| \d)|(?i:settle)`).MatchString(rule):
+		return 1
+	case strings.Contains(rule, "NOPASSWD"):
+		return 3
+	}
+	return 2
+}
