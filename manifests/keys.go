@@ -119,12 +119,34 @@ func (r keyReader) readKey(k *keys, key, value *yaml.Node) {
 		k.section.Entries = value
 	case p.Kind == model.Settings:
 		k.section.Defaults = value
+	case p.Name == "prune" && parse.Target(value).Kind == yaml.MappingNode:
+		r.readLimit(k, parse.Target(value))
 	case isReadFirst(p), p.Name == "checks": // decode reads the checks
 	default:
 		if v, ok := r.readValue(p, key, value); ok {
 			k.values[p.Name] = v
 		}
 	}
+}
+
+// readLimit reads prune with a map, which turns pruning on.
+func (r keyReader) readLimit(k *keys, n *yaml.Node) {
+	prune := model.Value{Pos: r.file.Pos(n), Shape: model.Map, Bool: true}
+	if len(n.Content) == 0 {
+		r.file.Refuse(r.sink, n, "prune is empty", "write prune: true, or prune: {max: 10}")
+	}
+	for key, under := range parse.Pairs(n) {
+		if key.Value != "max" {
+			r.file.Refuse(r.sink, key, "unknown key "+parse.Quote(key.Value)+" under prune", "it takes only max")
+			continue
+		}
+		v, ok := r.readValue(&model.Property{Name: "prune.max", Kind: model.Int}, key, under)
+		if ok && v.Int < 0 {
+			r.file.Refuse(r.sink, under, "max cannot be negative", "write how many objects one run may remove")
+		}
+		prune.Pairs = append(prune.Pairs, model.Pair{Pos: r.file.Pos(key), Key: key.Value, Value: v})
+	}
+	k.values["prune"] = prune
 }
 
 // isReadFirst reports whether a key is read before everything that may use it.
@@ -187,6 +209,9 @@ func (k keys) apply(m *model.Manifest) {
 	m.Description = k.values["description"].Text
 	m.Parallel = max(1, k.values["parallel"].Int)
 	m.Prune = k.values["prune"].Bool
+	for _, limit := range k.values["prune"].Pairs {
+		m.MaxRemovals = new(limit.Value.Int)
+	}
 	m.FailFast = k.values["fail_fast"].Bool || k.values["fail_on_error"].Bool
 	m.CleanEnv = m.CleanEnv || k.values["clean_env"].Bool
 	m.OnMissingState = k.values["on_missing_state"].Text

@@ -71,6 +71,8 @@ type Manifest struct {
 	// Refreshed has the ids of the resources that the refresh of an instance reaches, by the id of the instance.
 	Refreshed map[string][]string
 
+	MaxRemovals *int // the key max under prune; nil without
+
 	Undo   UndoMode // the key undo, else the default of the edition
 	Checks []Check  // of the manifest and of its instances, without those whose when is false
 }
@@ -199,6 +201,8 @@ type Type struct {
 	// does not act when the object is gone already, and sets Decision.Keep when it has to stay.
 	// nil: the type removes nothing.
 	Remove func(Leftover) Spec
+	// Close returns the step that ends the logins of an account whose removal waits. May be nil.
+	Close func(Leftover) Spec
 
 	// Identity lists the properties that name its object. Declarations of one object in several files
 	// or instances become one resource. A type without any, such as a command, is never merged.
@@ -255,7 +259,8 @@ type About struct {
 	// independent resource after other independent ones.
 	Independent bool
 
-	Stays bool // of a step of Type.Remove: it keeps the object, whatever runs before
+	Stays bool     // of a step of Type.Remove: it keeps the object, whatever runs before
+	Paths []string // of such a step: where its object lies, unless that is a path itself
 }
 
 // Ask is the knowledge of a walk about a resource when it reaches the resource.
@@ -294,6 +299,8 @@ type Ask struct {
 	Proof func(Object) string
 	// NeedsReversal is set when a decision to act has to have Decision.Reversal.
 	NeedsReversal bool
+	// Departure is set for the steps of Type.Remove and Type.Close of an account.
+	Departure *Departure
 }
 
 // Certainty is how sure a walk is of something.

@@ -15,6 +15,10 @@ const (
 	ObjectGroup   = "group"
 	ObjectUnit    = "unit"
 	ObjectPackage = "package"
+
+	// What settle gives to an account. No type can have such a name.
+	ObjectMembership = "group membership"
+	ObjectKeys       = "ssh keys"
 )
 
 // PathObject returns the object at an absolute, clean path.

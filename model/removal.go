@@ -42,6 +42,15 @@ type Prospects struct {
 	Stops       []Object // of a step of Type.Remove: the units that may end with the object
 	LacksBackup bool     // of such a step: a whole file goes, and no backup gets it
 	MayFail     bool     // acting fails unless it finds more than the check did, as in a newer index
+	Closes      bool     // of a step that keeps an account: its logins have to end
+	// KnowsSpellings is set by a step that keeps its object itself when another spelling declares it.
+	KnowsSpellings bool
+}
+
+// Departure is what the removal of an account has to know of the other removals of its run.
+type Departure struct {
+	Remains []string // the paths that have left the manifest, and stay
+	Stops   []string // in a plan: the units that have ended by then
 }
 
 // TextObject returns a text in a file, for a claim that tells other manifests that the text is in

@@ -36,6 +36,7 @@ type Report struct {
 	Checks     []CheckReport     `json:"checks,omitempty"`
 	Undo       *UndoReport       `json:"undo,omitempty"`
 	Held       *Held             `json:"held,omitempty"`
+	Withheld   []string          `json:"withheld,omitempty"` // in edition 3: see ListWithheld
 
 	// Times is stored with the report, and is not part of its JSON document.
 	Times []Times `json:"-"` // by resource; may be missing
@@ -172,6 +173,21 @@ func (s *Summary) Set(key string, n int) bool {
 		s.Plan = s.Plan || Status(i) == WouldRun
 	}
 	return true
+}
+
+// ListWithheld returns the ids of the resources whose guard holds a refresh back.
+func (r *Report) ListWithheld() (ids []string) {
+	for i := range r.Resources {
+		if o := &r.Resources[i]; o.IsWithheld() {
+			ids = append(ids, o.ID)
+		}
+	}
+	return ids
+}
+
+// IsWithheld reports whether the guard of a resource holds a refresh back, which stays owed.
+func (o *ResourceReport) IsWithheld() bool {
+	return o.Status == Stable && o.Has(CauseOwed) && o.Has(CauseGuard)
 }
 
 // Pending returns how many resources of a plan are due. Checks do not count,

@@ -33,7 +33,9 @@ type Leftover struct {
 	Proofs []string // the last one is the newest; there are several after a killed run
 	Backup bool     // the resource had backup: true
 	Found  bool     // as in Creation
-	IsStep bool     // this run removes it, unless its Check keeps it; else Check only tells whether it is gone
+	// Edition is that of the present manifest.
+	Edition int
+	IsStep  bool // this run removes it, unless its Check keeps it; else Check only tells whether it is gone
 }
 
 // Keeper is a Spec whose claims do not tell all of its records.

@@ -23,6 +23,7 @@ func (e *Env) compute(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, 
 	if !ok || e.partial || f.Item != nil && f.Item.Unknown && usesRoot(x, "each") {
 		return nil, false
 	}
+	e.warnOfGroups(f, f.File.Pos(n), x.Code)
 	c, err := e.compileCode(f, n, x, self, found)
 	var result any
 	if err == nil {

@@ -191,6 +191,7 @@ func (e *Env) reportAnswer(f Frame, v model.Value, a answer) (holds bool, found 
 	for _, w := range a.warnings {
 		e.sink.Warn(f.Problem(expressions.PlaceInside(f.File, v, w.Line, w.Column), w.Message, w.Suggestion))
 	}
+	e.warnOfGroups(f, v.Pos, v.Text)
 	found.Add(a.found)
 	if !e.sink.Spend(v.Pos, budget.Properties, len(a.used)) || a.wrong != nil {
 		return false, found, false

@@ -1,10 +1,17 @@
 package eval
 
 import (
+	"cmp"
+	"slices"
+	"strings"
+
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/inventory"
+	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/spelling"
 	"github.com/settle-cm/settle/model/value"
 )
 
@@ -54,6 +61,25 @@ func (e *Env) followInventory(f Frame, n *yaml.Node, x *value.Expr, found *Found
 	}
 	e.hosts.selected = selected
 	return e.walk(selected, x.Path), mistake == nil
+}
+
+var groupTest = model.Pattern(`["']([^"']+)["']\s+(?:not\s+)?in\s+inventory\.group_names\b`)
+
+// warnOfGroups warns of a test for a group that the inventory lacks. A renamed group would take its role from its hosts.
+func (e *Env) warnOfGroups(f Frame, pos model.Pos, code string) {
+	if !strings.Contains(code, "group_names") {
+		return
+	}
+	inv := e.givenInventory()
+	for _, m := range groupTest().FindAllStringSubmatch(code, -1) {
+		if inv == nil || inv.GroupNames == nil || slices.Contains(inv.GroupNames, m[1]) {
+			continue
+		}
+		suggestion := cmp.Or(entry.DidYouMean(spelling.Suggest(m[1], inv.GroupNames)), "correct the name, or add the group to the inventory, also without hosts")
+		p := f.Problem(pos, "the inventory has no group "+parse.Quote(m[1]), suggestion)
+		p.Note = e.edition < 3
+		e.sink.Warn(p)
+	}
 }
 
 // SecretNames returns the names of the secret variables of the manifest and of its types.

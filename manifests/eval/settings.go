@@ -41,8 +41,12 @@ func (e *Env) followSetting(s *Scope, root, name string) []string {
 		return e.outputs.ListSettings(name)
 	}
 	if root == "host" {
-		if e.findFact(s, first) == nil {
+		fact := e.findFact(s, first)
+		if fact == nil {
 			return nil
+		}
+		if e.edition >= 3 { // its value is recorded, and each instance has its own
+			_, first, _ = strings.Cut(fact.id, "#")
 		}
 		e.settings.values = entry.Put(e.settings.values, "host."+first, "")
 		return []string{"host." + first}

@@ -5,6 +5,8 @@ type Inventory struct {
 	Name     string   // of this host
 	Names    []string // the variables that the inventory sets for it
 	IsListed bool     // a file of hosts or a fleet has placed the host, and not its name alone
+	// GroupNames are those of all groups, also of those without this host. It is nil where they are not known.
+	GroupNames []string
 
 	// Groups returns the groups, of which the first is all. It returns nil when they are not known.
 	Groups func() []Group

@@ -20,7 +20,7 @@ var Keys = []model.Property{
 
 --local runs on this machine all the same, and --ssh and --hosts name other hosts. A host and a machine of a fleet ignore the key.`, Example: "hosts.yaml"},
 	{Name: "parallel", Kind: model.Count, Default: "1", Meaning: "how many resources may run at the same time; --parallel overrides it", Example: "4"},
-	{Name: "prune", Kind: model.Bool, Default: "false", Meaning: "remove what settle has created for resources that have left the manifest", Example: "true"},
+	{Name: "prune", Kind: model.Bool, Default: "false", Meaning: "remove what settle has created for resources that have left the manifest; with {max: N}, a run that has more removals makes none", Example: "true"},
 	{Name: "undo", Kind: model.Choice, Choices: []string{"auto", "manual", "never"}, Default: "auto in edition 3, else never", Meaning: "auto records each change, and undoes a run that makes the machine worse; manual only records, for settle undo; never does neither",
 		More: `Worse means that something passed before the run and fails after it: a check, a service, sudo or the login. --undo overrides the key for one run. undo: false on a resource keeps its change.`, Example: "manual"},
 	{Name: "fail_fast", Kind: model.Bool, Default: "false", Meaning: "start no further resource after the first failure", Example: "true"},

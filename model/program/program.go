@@ -28,6 +28,8 @@ type Type struct {
 	Edition  int      `json:"edition"`   // of the manifest that uses the type; 0 counts as 1
 	// Packages are those that the type comes after. One of them may create the user of the program.
 	Packages []string `json:"packages"`
+	// Defaults evaluates the manifest's defaults for the type. It is nil without any, and not for concurrent use.
+	Defaults func() value.Map `json:"-"`
 }
 
 // Property is one property of a Type.

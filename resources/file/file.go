@@ -119,6 +119,7 @@ type file struct {
 	backup     bool
 	validator  kit.Validator
 	force      bool
+	spared     []string // the patterns of spare
 	timeout    time.Duration
 	sensitive  bool
 	ownsTree   bool // recurse_owner

@@ -38,5 +38,7 @@ var properties = []model.Property{
 	{Name: "force", Kind: model.Bool, Default: "false", Meaning: "allow settle to replace or remove a directory with everything in it, or to replace a file by a directory", Example: "true"},
 	{Name: "purge", Kind: model.Bool, Default: "false", Meaning: "of a directory: move the entries that no resource declares to the backup of the run; subdirectories only with force",
 		More: "The plan names each entry. Entries of unselected resources, of other types and of other manifests of the state directory stay. No link is followed and no mount is entered. In /etc/sudoers.d, an undeclared file may hold your own grant.", Example: "true"},
+	{Name: "spare", Kind: model.Lines, Adds: true, Meaning: "with purge: patterns for the names of entries that stay",
+		More: "*, ? and […] match as in a shell, and also a leading dot. A pattern is compared with the last part of a path.", Example: "[README, \"*.dpkg-*\"]"},
 	{Name: "provider", Kind: model.Choice, Choices: []string{"posix"}, Default: "posix", Meaning: "accepted for CCM manifests, without effect", Example: "posix"},
 }

@@ -43,6 +43,7 @@ type purge struct {
 
 // withPurge returns the spec of a resource together with its property purge.
 func (f *file) withPurge(b *model.Body, spec model.Spec) model.Spec {
+	f.decodeSpared(b)
 	switch {
 	case !b.Bool("purge") || f.path == "":
 	case f.kind != disk.Directory:
@@ -60,6 +61,27 @@ func (f *file) withPurge(b *model.Body, spec model.Spec) model.Spec {
 		return p
 	}
 	return spec
+}
+
+func (f *file) decodeSpared(b *model.Body) {
+	for _, v := range b.Each("spare") {
+		switch _, err := filepath.Match(v.Text, ""); {
+		case !b.Has("purge") && isOwn(b, "spare"):
+			b.RefuseAt(v.Pos, "spare", "spare needs purge", "set purge: true")
+		case err != nil:
+			b.RefuseAt(v.Pos, "spare", fmt.Sprintf("%q is no valid pattern", v.Text), "close its bracket, or write \\[ for the sign")
+		case strings.Contains(v.Text, "/"):
+			b.RefuseAt(v.Pos, "spare", fmt.Sprintf("%q has a slash", v.Text), "write a pattern for the name of an entry, such as *.local")
+		}
+		f.spared = append(f.spared, v.Text)
+	}
+}
+
+func (f *file) isSpared(path string) bool {
+	return slices.ContainsFunc(f.spared, func(pattern string) bool {
+		matches, _ := filepath.Match(pattern, filepath.Base(path)) // decodeSpared has seen it
+		return matches
+	})
 }
 
 func isNearRoot(path string) bool {
@@ -217,7 +239,7 @@ func (s *search) isMounted(path string) bool {
 
 // isDeclared reports whether an entry belongs to a resource or to settle, or is removed by now.
 func (s *search) isDeclared(path string) bool {
-	if s.isCopied(path) {
+	if s.isSpared(path) || s.isCopied(path) {
 		return true
 	}
 	if owner := s.ask.Owner(model.PathObject(path)); owner != "" {

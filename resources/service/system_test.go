@@ -247,6 +247,7 @@ func TestServicesThatFailAndOtherManagers(t *testing.T) {
 		{"systemd's limit of starts does not stop a declared start", (*host).testStartLimit},
 		{"a refresh waits for the start that a killed run began", (*host).testKilledStart},
 		{"an undo puts units back", (*host).testUndo},
+		{"a departing daemon, and a refresh that a guard holds", (*host).testDeparture},
 		{"nginx", (*host).testNginx},
 		{"systemd does not run", (*host).testOffline},
 		{"openrc", (*host).testOpenRC},

@@ -136,7 +136,7 @@ func pending(e *Ending) int {
 	if !e.Detailed || e.Report == nil {
 		return 0
 	}
-	return when(e.count(model.Changed)+e.Report.Pending() > 0 || e.Report.Held != nil, Pending)
+	return when(e.count(model.Changed)+e.Report.Pending() > 0 || e.Report.Held != nil || len(e.Report.Withheld) > 0, Pending)
 }
 
 func (e *Ending) count(s model.Status) int {

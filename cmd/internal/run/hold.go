@@ -104,6 +104,15 @@ func (s *supervisor) Hold(r *model.Resource) string {
 	return "it would repeat a change that was undone"
 }
 
+// WasUndone reports whether the hold has a removal.
+func (s *supervisor) WasUndone(id string) bool {
+	if s.hold == nil {
+		return false
+	}
+	_, isHeld := s.hold.Removals[id]
+	return isHeld
+}
+
 // reportHold reports the skipped resources. A whole apply without any ends the hold.
 func (s *supervisor) reportHold() error {
 	if len(s.held) > 0 {

@@ -74,6 +74,10 @@ type Guest interface {
 	ReadManifest(ctx context.Context, path string) (manifests.Source, *source.Files, error)
 	// Origin is a digest of the operator's directory.
 	Origin() string
+	// Visitor returns the name by which the operator knows this host, and the operator's checkout.
+	Visitor() (name string, checkout model.Checkout)
+	// HasCommit asks the operator whether that checkout has a commit.
+	HasCommit(commit string) model.Certainty
 }
 
 // Load reads and decodes one manifest. The result holds its problems.

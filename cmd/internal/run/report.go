@@ -30,3 +30,8 @@ func NewID(now time.Time) string {
 	}
 	return now.Format("20060102T150405Z") + "-" + string(tail)
 }
+
+// note adds a note about the run to its report.
+func (r *run) note(message, suggestion string) {
+	r.l.Report.Warnings = append(r.l.Report.Warnings, model.Problem{Advice: model.Advice{Message: r.l.Redactor.Redact(message), Suggestion: suggestion}, Note: true})
+}

@@ -39,6 +39,7 @@ type Request struct {
 
 	Undo  model.UndoMode // "" for that of the manifest
 	Again bool
+	Older bool
 	Login Login // nil unless the run has come over ssh
 
 	made     *model.SavedPlan // the plan that this request has made

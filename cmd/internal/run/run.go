@@ -46,6 +46,7 @@ type run struct {
 	sources    model.PlannedFiles      // for a saved plan
 	done       map[string]model.Result // of earlier passes, by id
 	supervisor *supervisor
+	visit      visit
 	last       *walk.Walk
 	results    []model.Result // of the last walk, with those of done
 	err        error          // that has stopped the run
@@ -110,6 +111,9 @@ func (r *run) admit() *exit.Refusal {
 	if r.saved != nil && r.findUnfinished() != nil {
 		return r.refuseStale("an undo was stopped, and settle undo has to finish it")
 	}
+	if refused := r.admitVisit(); refused != nil {
+		return refused
+	}
 	if refused := r.state.takeState(r.l, r.together, r.Adopt); refused != nil {
 		return refused
 	}
@@ -141,6 +145,7 @@ func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 	opts.Facts = &r.l.facts
 	opts.Supervisor, opts.Recorder, opts.NeedsReversal = r.supervisor, r.supervisor.recorder, r.supervisor.mode != model.UndoNever
 	opts.HasSavedPlan, opts.BackupDir, opts.Replay = r.saved != nil, r.backupDir(), r.state.replay
+	opts.Again = r.Again
 	r.last = walk.New(s, opts)
 	r.results, r.err = r.last.Run(ctx, r.err)
 }
@@ -181,6 +186,9 @@ func (r *run) report(ctx context.Context) {
 	report.Summary = model.Summarize(r.Mode == "plan", report.Resources, 0)
 	report.Summary.SetOwed(r.state.owed())
 	report.MarkOwed(r.state.owed())
+	if r.l.Whole.Edition >= 3 {
+		report.Withheld = report.ListWithheld()
+	}
 	if ctx.Err() != nil && (exit.StoppedShort(r.results) || r.supervisor.needsVerdict()) {
 		r.end.Cause = context.Cause(ctx)
 	}
@@ -201,7 +209,7 @@ func (r *run) report(ctx context.Context) {
 func (r *run) record() {
 	err := r.err
 	if r.Mode == "apply" {
-		err = errors.Join(cmp.Or(err, r.saveHistory()), r.l.count(r.results[:len(r.l.Manifest.Resources)]), r.state.saveInputs(r.l), r.supervisor.close())
+		err = errors.Join(cmp.Or(err, r.saveHistory()), r.l.count(r.results[:len(r.l.Manifest.Resources)]), r.state.saveInputs(r.l), r.saveOtherName(), r.supervisor.close())
 	} else if err == nil && r.end.Cause == nil && r.end.Refused == nil {
 		err = r.savePlan()
 	}

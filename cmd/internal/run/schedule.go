@@ -20,6 +20,9 @@ func (r *run) describe() schedule.Input {
 		Prune: r.Prune || l.Whole.Prune, Confirmed: r.Prune, Path: manifestPath(l), SameName: findSameName(r.state.Manifest, l), Adopt: r.Adopt,
 	}
 	opts.Types, opts.Invalid = addRecordedTypes(l.Source, l.types, opts.Creations)
+	if l.Whole.Edition >= 3 {
+		opts.Facts = l.facts.Sum(opts.Sum)
+	}
 	opts.Others = func() [][]byte { return r.listOtherClaims(l, opts.Sum) }
 	if l.Report.State.Dir != "" {
 		opts.Last = journal.Store{Dir: l.Report.State.Dir, Identity: l.Whole.Identity}.ReadStanding()
@@ -32,7 +35,7 @@ func (r *run) describe() schedule.Input {
 		Review: opts, Selected: l.Manifest, Done: r.done,
 		Unread: l.facts.Unread, Blocked: l.facts.Blocked, Waited: l.facts.Waited, LastStates: r.state.LastStates,
 		IsPlan: r.Mode == "plan", IsPartial: !r.Selection.SelectsAll(), ReplacesFact: r.ReplacesFact, PruneNow: r.PruneNow,
-		FailFast: r.FailFast || l.Whole.FailFast,
+		FailFast: r.FailFast || l.Whole.FailFast, OtherName: r.visit.otherName,
 	}
 }
 

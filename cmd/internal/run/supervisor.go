@@ -119,10 +119,6 @@ func (r *run) findUnfinished() *undo.Record {
 	return open
 }
 
-func (s *supervisor) note(message, suggestion string) {
-	s.l.Report.Warnings = append(s.l.Report.Warnings, model.Problem{Advice: model.Advice{Message: s.l.Redactor.Redact(message), Suggestion: suggestion}, Note: true})
-}
-
 // BeforeChange asks what passes before the first change, and has the host guard a change that can close the login.
 func (s *supervisor) BeforeChange(ctx context.Context, r *model.Resource, checked *model.Result) {
 	if !r.Removal || !isPlain(checked) {

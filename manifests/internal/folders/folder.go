@@ -41,6 +41,7 @@ type Folder struct {
 	IsObject bool
 
 	Runner   *schema.Vocabulary // of the resource that runs the program; nil without one
+	Program  *program.Type      // nil without a program
 	Decoding program.Instance   // the instance that Runner decodes next
 }
 

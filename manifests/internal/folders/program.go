@@ -48,6 +48,7 @@ func (r reader) readProgram() {
 			t.Packages = append(t.Packages, name)
 		}
 	}
+	f.Program = t
 	built := r.Program(t, func(*model.Body) program.Instance { return f.Decoding })
 	f.Vocabulary.Remove, f.Vocabulary.Verbs, f.Vocabulary.Usage, f.Vocabulary.Refreshed = built.Remove, built.Verbs, built.Usage, t.Refresh
 	runner := *f.Vocabulary.Type

@@ -22,6 +22,7 @@ type Variable struct {
 	Description string
 	Pattern     *regexp.Regexp // nil for none
 	Uncompared  bool
+	IsPath      bool // type: path, a string that a program gets in its shortest spelling
 
 	Demand, Adds bool   // as in model.Property
 	ExactIf      string // the same
@@ -102,6 +103,10 @@ func (r reader) readOwnKeys(n *yaml.Node) (v Variable, rest *yaml.Node) {
 		switch {
 		case isDeclaration && slices.Contains([]string{"demand", "adds", "exact_if"}, name):
 			r.readMerging(&v, name, under)
+		case name == "type" && under.Value == "path":
+			text := *under
+			text.Value, v.IsPath = string(value.String), true
+			rest.Content = append(rest.Content, key, &text)
 		case name == "pattern":
 			v.Pattern = r.readPattern(under)
 		case name == "compare":

@@ -232,6 +232,12 @@ func (l *lowering) prepareProgram(in *instance) {
 		if c.Found.Add(found); !ok {
 			c.SetWrong(v.Name)
 		}
+		if text, _ := value.Text(result); v.IsPath && text != "" {
+			result = path.Clean(text)
+		}
+		if v.IsPath && v.Name == "name" {
+			made.Name = path.Clean(made.Name)
+		}
 		if result == nil || v.Name == "name" {
 			continue
 		}

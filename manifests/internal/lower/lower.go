@@ -28,6 +28,7 @@ func Lower(sections []decode.Section, env *eval.Env, opts Options, sink *entry.S
 	}
 	for _, f := range opts.Folders {
 		l.byName[f.Name] = f
+		offerDefaults(f, sections, env)
 	}
 	var parts []part
 	for _, s := range sections {

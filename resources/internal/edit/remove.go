@@ -45,11 +45,16 @@ func (p *piece) noteHeader(marks string) {
 	}
 }
 
+// prove returns the proof of the piece: its marks, then a comma and its validator if it has one, and a colon and its digest.
+func (p *piece) prove(marks string) string {
+	return strings.TrimSuffix(marks+","+p.writer.Validator.Store(), ",") + ":" + p.editor.env.Sum(p.section, p.text)
+}
+
 // listTraces returns what the journal keeps of an edit. A line that replaced another one is never
 // removed. A block is always settle's own, also one that it has renamed. A new file has a record
 // of its own, and goes when it is empty again.
 func (p *piece) listTraces(f kit.File, r textedit.Result, marks string) []model.Trace {
-	t := model.Trace{Object: model.PathObject(p.path), Part: p.part, How: model.TraceChanged, Proof: marks + ":" + p.editor.env.Sum(p.section, p.text)}
+	t := model.Trace{Object: model.PathObject(p.path), Part: p.part, How: model.TraceChanged, Proof: p.prove(marks)}
 	switch {
 	case r.Kind == textedit.Removed || p.isReplacement():
 		t.How, t.Proof = model.TraceGone, ""
@@ -78,7 +83,7 @@ func (p *piece) renew(d *model.Decision, ask model.Ask) {
 		marks += wasInPlace
 		d.LastState = marks
 	}
-	d.Traces = []model.Trace{{Object: model.PathObject(p.path), Part: p.part, Proof: marks + ":" + p.editor.env.Sum(p.section, p.text)}}
+	d.Traces = []model.Trace{{Object: model.PathObject(p.path), Part: p.part, Proof: p.prove(marks)}}
 }
 
 // Keeps reports whether a record is of this line, whose match has changed since it was added, or
@@ -125,11 +130,16 @@ func (e *Editor) remove(noun string, left model.Leftover) model.Spec {
 		return e.env.RemovePath(left)
 	}
 	r := &removal{editor: e, noun: noun, path: left.Name, proofs: left.Proofs, writer: kit.Writer{Env: e.env, Backup: left.Backup}}
+	var validator string
 	for _, proof := range left.Proofs {
 		marks, _, _ := strings.Cut(proof, ":")
+		marks, validator, _ = strings.Cut(marks, ",")
 		r.marks += marks
 	}
 	r.undo.Section, r.writer.InPlace = strings.Contains(r.marks, madeSection), strings.Contains(r.marks, wasInPlace)
+	if left.Edition >= 3 {
+		e.findValidator(r, validator)
+	}
 	r.undo.IsOurs = func(section, text string) bool {
 		return (e.isRecorded(left, "", text) || section != "" && e.isRecorded(left, section, text)) && !e.declares(r.path, section, text)
 	}
@@ -137,6 +147,18 @@ func (e *Editor) remove(noun string, left model.Leftover) model.Spec {
 		r.undo.Block = strings.TrimSpace(ref.Name)
 	}
 	return r
+}
+
+// findValidator gives a removal the validate of an edit that the manifest still has for its file, or else its own.
+func (e *Editor) findValidator(r *removal, stored string) {
+	if own := e.env.LoadValidator(stored); own.Find() == nil { // its program may have left too
+		r.writer.Validator = own
+	}
+	for _, p := range e.pieces[r.path] {
+		if p.writer.Validator.Words != nil && !r.writer.InPlace {
+			r.writer.Validator = p.writer.Validator
+		}
+	}
 }
 
 // declares reports whether a resource wants a line where it stands.

@@ -3,7 +3,10 @@ package kit
 import (
 	"cmp"
 	"context"
+	"encoding/base64"
+	"encoding/json"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -68,6 +71,33 @@ func escapePercents(placeholders []model.Placeholder) []model.Placeholder {
 		placeholders[i].Text = strings.ReplaceAll(placeholders[i].Text, pathMarker, percent)
 	}
 	return placeholders
+}
+
+// storedValidator is a validator in the proof of a record. Only new keys may be added.
+type storedValidator struct {
+	Words []string `json:"words"`
+	Dir   string   `json:"dir"`
+}
+
+// Store returns the validator as letters, digits, - and _. It returns "" before edition 3, and for one with a secret.
+func (v Validator) Store() string {
+	words := strings.Join(v.Words, " ")
+	if words == "" || v.base.Edition < 3 || v.sensitive || v.env.Redact.Redact(words) != words {
+		return ""
+	}
+	text, _ := json.Marshal(storedValidator{v.Words, v.base.Dir}) // it has only texts
+	return base64.RawURLEncoding.EncodeToString(text)
+}
+
+// LoadValidator returns the validator of Store. It has no words for "".
+func (e *Env) LoadValidator(stored string) Validator {
+	var s storedValidator
+	text, _ := base64.RawURLEncoding.DecodeString(stored)
+	_ = json.Unmarshal(text, &s) // settle has written it
+	if _, err := os.Stat(s.Dir); err != nil { // the project has moved
+		s.Dir = "/"
+	}
+	return Validator{Words: s.Words, env: e, base: model.Base{Dir: s.Dir}}
 }
 
 // Inputs returns the files that decide what the validator does, for About.Inputs.

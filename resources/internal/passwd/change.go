@@ -35,6 +35,17 @@ type Change struct {
 // IsBlind reports whether the check may not ask programs such as sudo.
 func (c *Change) IsBlind() bool { return !c.db.env.Root || c.ask.SkipGuards }
 
+// Departure returns that of model.Ask, which is empty for a declared account.
+func (c *Change) Departure() model.Departure { return *cmp.Or(c.ask.Departure, &model.Departure{}) }
+
+// FindProof is model.Ask.Proof. It returns "" in a plan.
+func (c *Change) FindProof(o model.Object) string {
+	if c.ask.Proof == nil {
+		return ""
+	}
+	return c.ask.Proof(o)
+}
+
 // Inspect returns the local accounts and an empty change, for a resource of another type that asks about them.
 func (db *Database) Inspect(ctx context.Context) (*Table, *Change, error) {
 	t, err := db.Read(ctx, model.Ask{}, Names{})

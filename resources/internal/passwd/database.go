@@ -49,6 +49,9 @@ type Database struct {
 
 	departing sync.Map // the proofs of the accounts that an undo removes
 	endsLogin sync.Map // by the name of a declared user: func(User) bool
+
+	// ExactGroups has the names of the declared users with only_groups.
+	ExactGroups sync.Map
 }
 
 // Directory has the attributes that the manifest declares for a directory. The others are empty.

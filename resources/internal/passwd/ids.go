@@ -32,13 +32,19 @@ func (db *Database) SpareGID(t *Table, system bool, uid *uint32) []string {
 	return flags
 }
 
+// IsSystemUID reports whether a uid is outside of the range that useradd gives to people.
+func IsSystemUID(uid uint32) bool {
+	first, ok := ParseID(readSettings("/etc/login.defs", " \t")["UID_MIN"])
+	return ok && uid < first || !ok && uid < 1000
+}
+
 // pool is a range of login.defs from which useradd and groupadd take an id. They go upwards
 // from the highest one in use, and for system accounts downwards from the lowest.
 type pool struct {
 	key        string // of the range, without _MIN and _MAX
 	low, high  int64
 	system     bool
-	used, kept map[int64]bool // kept ids are free, and the manifest declares them or a home has them
+	used, kept map[int64]bool // kept ids are free, and the manifest declares them or a home or a leaver has them
 }
 
 func newPool[T User | Group](db *Database, entries *index[T], kind string, system bool) *pool {

@@ -1,8 +1,10 @@
 package passwd
 
 import (
+	"fmt"
 	"os"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/resources/internal/kit"
@@ -11,23 +13,56 @@ import (
 // keptHomes is the file in the state directory that lists the homes of pruned users, one a line.
 const keptHomes = ".kept-homes"
 
-// NoteKeptHome remembers the home of a user that is about to be pruned.
-func NoteKeptHome(env *kit.Env, home string) error {
-	if env.StateDir == "" || path.Dir(home) == ReadDefaults().Homes { // see listKeptIDs
+// leavers is the file in the state directory with a line for each account that was pruned or closed: name, uid, gid and expiry.
+const leavers = ".leavers"
+
+// Leaver is an account as it was before it was pruned or closed.
+type Leaver struct {
+	Name     string
+	UID, GID uint32
+	Expires  int
+}
+
+// NoteLeaver remembers the ids, the expiry and the home of a user that is about to be pruned or closed.
+func NoteLeaver(env *kit.Env, u *User) error {
+	err := appendLine(env, leavers, fmt.Sprint(u.Name, " ", u.UID, " ", u.GID, " ", u.Expires))
+	if home := path.Clean(u.Home); err == nil && path.Dir(home) != ReadDefaults().Homes { // see listKeptIDs
+		return appendLine(env, keptHomes, home)
+	}
+	return err
+}
+
+// ListLeavers returns what NoteLeaver has remembered, the newest first.
+func ListLeavers(env *kit.Env) (list []Leaver) {
+	text, _ := os.ReadFile(path.Join(env.StateDir, leavers)) // most machines have none
+	for _, line := range slices.Backward(strings.Split(string(text), "\n")) {
+		var l Leaver
+		if _, err := fmt.Sscan(line, &l.Name, &l.UID, &l.GID, &l.Expires); err == nil {
+			list = append(list, l)
+		}
+	}
+	return list
+}
+
+func appendLine(env *kit.Env, name, line string) error {
+	if env.StateDir == "" {
 		return nil
 	}
-	file, err := os.OpenFile(path.Join(env.StateDir, keptHomes), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	file, err := os.OpenFile(path.Join(env.StateDir, name), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return err
 	}
 	defer file.Close()
-	_, err = file.WriteString(home + "\n")
+	_, err = file.WriteString(line + "\n")
 	return err
 }
 
-// listKeptIDs returns the owners or the groups of the homes that may have outlived their users. A
-// new account with such an id could read that home. kind is uid or gid.
+// listKeptIDs returns the ids of the leavers, and those of the homes that may have outlived their users. A
+// new account with such an id could read their files. kind is uid or gid.
 func listKeptIDs(env *kit.Env, kind string) (ids []uint32) {
+	for _, l := range ListLeavers(env) {
+		ids = append(ids, map[string]uint32{"uid": l.UID, "gid": l.GID}[kind])
+	}
 	dir := ReadDefaults().Homes
 	entries, _ := os.ReadDir(dir) // a machine may have none
 	text, _ := os.ReadFile(path.Join(env.StateDir, keptHomes))

@@ -35,7 +35,7 @@ func GrantsSudo(group string) bool { return group == "sudo" || group == "wheel" 
 
 // Processes returns the running processes of a user, such as "pid 812 (nginx)". As userdel
 // does, it leaves out those with another root directory: a container has its own users.
-func Processes(uid uint32) (list []string) {
+func Processes(uid uint32, exceptOfUnits ...string) (list []string) {
 	entries, _ := os.ReadDir("/proc") // without it, userdel decides
 	root, _ := os.Stat("/")
 	for _, entry := range entries {
@@ -45,6 +45,13 @@ func Processes(uid uint32) (list []string) {
 		dir := "/proc/" + entry.Name()
 		status := readSettings(dir+"/status", ":")
 		if !slices.Contains(strings.Fields(status["Uid"]), FormatID(uid)) || strings.HasPrefix(status["State"], "Z") {
+			continue
+		}
+		groups, _ := os.ReadFile(dir + "/cgroup") // without it, the process counts
+		isIn := func(unit string) bool {
+			return strings.Contains(strings.ReplaceAll(string(groups), "\n", "/"), "/"+unit+"/")
+		}
+		if slices.ContainsFunc(exceptOfUnits, isIn) {
 			continue
 		}
 		if its, err := os.Stat(dir + "/root"); err != nil || os.SameFile(its, root) {

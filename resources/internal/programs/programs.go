@@ -106,7 +106,7 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 
 func (r *resource) drive(compare func(context.Context, model.Ask) (*kit.Change, error)) model.Spec {
 	about := model.About{Journaled: true, KeepsState: true, User: otherUser(r.RunAs)}
-	about.Stays = r.id == "" && !r.Prune
+	about.Stays, about.Paths = r.id == "" && !r.Prune, r.Owns
 	if r.Dir != "" {
 		about.Inputs = append([]string{r.Dir + "/"}, r.Shared...)
 	}

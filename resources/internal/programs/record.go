@@ -74,12 +74,26 @@ func (k *kind) remove(left model.Leftover) model.Spec {
 		kind: k, object: left.Object, sensitive: stored.Sensitive,
 		Instance: program.Instance{Name: stored.Name, Absent: true, Values: values, RunAs: stored.RunAs, Owns: stored.Owns},
 	}
+	if k.Defaults != nil && k.Prune && !left.Found {
+		r.addDefaults(k.Defaults())
+	}
 	if !left.Found {
 		r.foreign = stored.Foreign
 	}
 	return r.drive(func(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 		return r.compareLeftover(ctx, ask, left, stored.Identity)
 	})
+}
+
+// addDefaults gives a leftover the values that its record lacks, such as the password with which its program logs in.
+func (r *resource) addDefaults(defaults value.Map) {
+	for _, p := range r.Properties {
+		v, isGiven := defaults.At(p.Name)
+		if _, isRecorded := r.Values.At(p.Name); isGiven && !isRecorded && !slices.Contains(r.Identity, p.Name) {
+			r.Values = append(r.Values, value.Entry{Key: p.Name, Value: v})
+			r.sensitive = r.sensitive || p.Secret && !r.hasSecret(v) // no declared resource has made a secret of it
+		}
+	}
 }
 
 // readValues returns the map of a JSON object.
@@ -117,7 +131,7 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 		return &c.Change, nil
 	}
 	have, passed, err := r.getUnshared(ctx, ask, left)
-	c.Traces = passed
+	c.Traces, c.KnowsSpellings = passed, len(have[saysObject]) > 0
 	c.Notes = r.addNotes(nil, nil, have[saysNote]...)
 	isGone := err == nil && !have.isPresent() && len(have[saysRefuse]) == 0
 	switch {

@@ -73,9 +73,11 @@ type comparison struct {
 	have  passwd.User // for a new user, what useradd would make without options
 	flags []string    // for useradd or usermod
 
-	formerUID *uint32 // of the home that a new user gets back
-	agesOut   bool    // the new password ageing ends all logins at once
-	expires   bool    // it stops at least the commands over ssh, and so the next run of settle
+	formerUID *uint32       // of the home or the leaver that a new user gets back
+	given     []model.Trace // the memberships and keys that the change adds
+	isClosed  bool          // of a leaver: the run expires the account if its removal fails
+	agesOut   bool          // the new password ageing ends all logins at once
+	expires   bool          // it stops at least the commands over ssh, and so the next run of settle
 }
 
 // set notes a difference, with the flags that make it.

@@ -58,17 +58,18 @@ func (c *comparison) create() error {
 	if err != nil {
 		return err
 	}
-	c.Run(slices.Concat([]string{"useradd"}, c.flags, c.spareIDs(), []string{c.name})...)
+	gid := c.reclaimIDs()
+	c.Run(slices.Concat([]string{"useradd"}, c.flags, c.spareIDs(gid), []string{c.name})...)
 	if c.flags = nil; c.compareLogin() {
 		c.Programs = append(c.Programs, c.setPassword())
 	}
 	c.runUsermod()
 	c.compareAgeing(true)
 	c.leave(home)
-	c.Traces = []model.Trace{{Object: c.Account, How: model.TraceCreated, Proof: proof}}
+	c.Traces = append([]model.Trace{{Object: c.Account, How: model.TraceCreated, Proof: proof}}, c.given...)
 	c.Finish = func(ctx context.Context, t *passwd.Table, effect *model.Effect) error {
 		if made := t.User(c.name); made != nil {
-			effect.Traces = []model.Trace{{Object: c.Account, How: model.TraceCreated, Proof: passwd.FormatID(made.UID) + proof}}
+			effect.Traces = append([]model.Trace{{Object: c.Account, How: model.TraceCreated, Proof: passwd.FormatID(made.UID) + proof}}, c.given...)
 		}
 		return c.finishHome(ctx, t, effect)
 	}
@@ -76,11 +77,15 @@ func (c *comparison) create() error {
 }
 
 // spareIDs returns the flags that keep useradd from the ids which other resources declare.
-func (c *comparison) spareIDs() (flags []string) {
+func (c *comparison) spareIDs(formerGID *uint32) (flags []string) {
 	uid := cmp.Or(c.uid, c.formerUID)
 	if uid == nil {
 		uid = new(uint32)
 		*uid, flags = c.db.SpareUID(c.table, c.system)
+	}
+	if formerGID != nil {
+		prefix := map[bool]string{true: "SYS_"}[c.system]
+		return []string{"--key", prefix + "GID_MIN=" + passwd.FormatID(*formerGID), "--key", prefix + "GID_MAX=" + passwd.FormatID(*formerGID)}
 	}
 	return append(flags, c.db.SpareGID(c.table, c.system, uid)...)
 }
@@ -93,6 +98,7 @@ func (c *comparison) modify() error {
 	if err := cmp.Or(c.refuseDynamic(), c.compareUID(), c.comparePrimaryGroup(), c.compareGroups()); err != nil {
 		return err
 	}
+	c.reopen()
 	newPassword := c.compareLogin()
 	if c.runUsermod(); newPassword {
 		c.Programs = append(c.Programs, c.setPassword())
@@ -107,7 +113,7 @@ func (c *comparison) modify() error {
 		// What a user puts into the home must not prevent the lock. writeHome fails after it.
 		c.Warnings = append(c.Warnings, err.Error())
 	}
-	c.Traces = []model.Trace{{Object: c.Account, How: model.TraceFound}}
+	c.Traces = append([]model.Trace{{Object: c.Account, How: model.TraceFound}}, c.given...)
 	switch {
 	case c.Action == model.NoAction:
 		return nil

@@ -101,6 +101,7 @@ func (c *comparison) compareGroups() error {
 	}
 	slices.Sort(want)
 	if want, have = slices.Compact(want), slices.Compact(have); !slices.Equal(want, have) {
+		c.noteMemberships(have)
 		list := strings.Join(want, ",")
 		if c.Differs("groups", strings.Join(have, ","), list); c.have.Remote {
 			c.changeMemberships(have, want)

@@ -195,6 +195,7 @@ func (c *comparison) compareKeys(directory string, s keyState) {
 		}
 		c.Causes = append(c.Causes, cause)
 	}
+	c.noteKeys(s.lines)
 	for _, key := range gone {
 		c.Show("-", "key "+key)
 	}

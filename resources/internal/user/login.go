@@ -108,7 +108,7 @@ func (c *comparison) protectCaller() error {
 
 // refuseBusy refuses an action while the user has processes, as userdel and usermod would.
 func (c *comparison) refuseBusy(action string) error {
-	if list := passwd.Processes(c.have.UID); len(list) > 0 {
+	if list := passwd.Processes(c.have.UID, c.Departure().Stops...); len(list) > 0 {
 		return fmt.Errorf("refusing to %s %s: the user still runs %s; stop its processes first", action, c.name, model.ListPaths(list))
 	}
 	return nil

@@ -35,6 +35,7 @@ func TestMachine(t *testing.T) {
 	t.Run("key pair", func(t *testing.T) { m.walk(t, pairSteps) })
 	t.Run("sites", m.testSites)
 	t.Run("undo", m.testUndo)
+	t.Run("leavers", m.testLeavers)
 	t.Run("lost sudo", m.testLostSudo)
 }
 

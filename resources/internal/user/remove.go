@@ -26,6 +26,9 @@ func (c *comparison) delete(keepGroup bool) error {
 		return passwd.RefuseForCaller("remove " + c.name)
 	}
 	if err := c.refuseBusy("remove"); err != nil {
+		if c.isClosed {
+			return err
+		}
 		return fmt.Errorf("%w; the account stays open until then, unless you declare it with locked: true", err)
 	}
 	if !c.removeHome {
@@ -121,6 +124,9 @@ func (c *comparison) protectMounts(home string) error {
 // remove returns the step for a user that settle has created, and that has left the manifest.
 // The home stays, and so does a group that useradd has not made.
 func remove(env *kit.Env, db *passwd.Database, left model.Leftover) model.Spec {
+	if left.Kind != model.ObjectUser {
+		return revoke(env, db, left)
+	}
 	return (&passwd.Spec{DB: db, Account: left.Object, Decide: prune(env, db, left)}).Drive()
 }
 
@@ -134,7 +140,15 @@ func prune(env *kit.Env, db *passwd.Database, left model.Leftover) func(*passwd.
 		default:
 			madeGroup := slices.ContainsFunc(left.Proofs, func(proof string) bool { return strings.HasSuffix(proof, ownGroup) })
 			c := &comparison{user: u, Change: change, table: t, ahead: ahead, have: *have}
-			change.Prepare = func() error { return passwd.NoteKeptHome(env, path.Clean(have.Home)) }
+			if owned := c.findRemains(); owned != "" {
+				change.Keep, change.Closes = "it owns "+owned+", which stays", true
+				return nil
+			}
+			c.isClosed = left.Edition >= 3 && !passwd.IsSystemUID(have.UID)
+			change.Prepare = func() error { return passwd.NoteLeaver(env, have) }
+			for _, group := range t.Memberships(have.Name) {
+				change.Traces = append(change.Traces, model.Trace{Object: membership(u.name, group), How: model.TraceGone})
+			}
 			defer c.noteReversal()
 			return c.delete(!madeGroup)
 		}

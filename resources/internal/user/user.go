@@ -27,6 +27,7 @@ settle refuses to lock out the user who runs it through sudo: to remove or lock 
 		Properties: properties,
 		Decode:     func(b *model.Body) model.Spec { return decode(env, db, b) },
 		Remove:     func(left model.Leftover) model.Spec { return remove(env, db, left) },
+		Close:      func(left model.Leftover) model.Spec { return closeAccount(env, db, left) },
 		ReadSigns:  db.ReadSigns,
 		LocksOut:   true,
 	}
@@ -63,6 +64,7 @@ func decode(env *kit.Env, db *passwd.Database, b *model.Body) model.Spec {
 	} else {
 		b.Owns(property, spec.Account, model.Whole)
 		spec.Names.Groups = u.claim(b)
+		u.claimAccess(b, property)
 	}
 	if !b.Off {
 		db.Expect(spec.Names)

@@ -30,17 +30,21 @@ type Request struct {
 // Do carries out a request, and returns its output.
 func Do(r Request) (string, *exit.Refusal) {
 	runs, err := listRuns(r.Backups)
+	var title string
 	switch {
 	case err != nil:
 		return "", refuseUnread(err)
 	case len(runs) == 0 && r.Run == "":
 		return "no backups in " + escape.Text(r.Backups) + "\n", nil
 	case r.Run == "":
-		return describeRuns(r.Backups, runs), nil
+		return describeRuns(r.StateDir, r.Backups, runs), nil
 	case len(runs) == 0:
 		return "", exit.Refuse(exit.Usage, "no backups in %s: run settle as the user who has applied, or give --state-dir", r.Backups)
 	case r.Run == "last":
 		r.Run = runs[0]
+		if own := nameManifest(r.StateDir, r.Run); slices.ContainsFunc(runs, func(run string) bool { return !slices.Contains([]string{"", own}, nameManifest(r.StateDir, run)) }) {
+			title = "note: the last backup is " + r.Run + own + "; settle restore lists those of the other manifests\n"
+		}
 	case !slices.Contains(runs, r.Run):
 		return "", exit.Refuse(exit.Usage, "run %q has no backup; these have one: %s", r.Run, model.ListPaths(runs))
 	}
@@ -51,7 +55,8 @@ func Do(r Request) (string, *exit.Refusal) {
 		}
 		opts.Paths = append(opts.Paths, path)
 	}
-	return r.restore(opts)
+	text, refused := r.restore(opts)
+	return text + title, refused
 }
 
 func (r Request) restore(opts backup.Options) (string, *exit.Refusal) {

@@ -14,6 +14,7 @@ import (
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/download"
 	"github.com/settle-cm/settle/providers/files"
+	"github.com/settle-cm/settle/providers/journal"
 )
 
 // describeItems returns a line for each item. It leaves out the directories that were only passed.
@@ -88,12 +89,20 @@ func listRuns(parent string) (runs []string, err error) {
 	return runs, err
 }
 
+// nameManifest returns the words that name the manifest of a run, or "" when the history no longer has it.
+func nameManifest(stateDir, run string) string {
+	if manifest := journal.FindManifestOf(stateDir, run); manifest != "" {
+		return ", of " + escape.Text(manifest)
+	}
+	return ""
+}
+
 // describeRuns returns a line for the backup of each run.
-func describeRuns(parent string, runs []string) string {
+func describeRuns(stateDir, parent string, runs []string) string {
 	var b strings.Builder
 	for _, run := range runs {
 		if kept, entries := backup.Measure(filepath.Join(parent, run)); kept != nil {
-			fmt.Fprintf(&b, "%s  %s, %s\n", escape.Text(run), model.CountNoun(entries, "entry"), download.Size(kept.Bytes))
+			fmt.Fprintf(&b, "%s  %s, %s%s\n", escape.Text(run), model.CountNoun(entries, "entry"), download.Size(kept.Bytes), nameManifest(stateDir, run))
 		}
 	}
 	return b.String()

@@ -54,6 +54,7 @@ type Cargo struct {
 	checked   map[string]*inspection // by host
 	inventory *hosts.Inventory
 	selected  []hosts.Host
+	checkout  checkout
 }
 
 // Open reads the manifest and the values of some hosts, and lists the manifest's directory.
@@ -91,7 +92,7 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 		return nil, exit.Refuse(exit.Invalid, "%s: %s", o.Path, fate.Explain())
 	}
 	keys := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Ask: true})
-	return &Cargo{Options: o, inspector: i, site: i.site, keys: keys, checked: map[string]*inspection{}, inventory: inv, selected: selected}, nil
+	return &Cargo{Options: o, inspector: i, site: i.site, keys: keys, checked: map[string]*inspection{}, inventory: inv, selected: selected, checkout: readCheckout(ctx, i.src.Dir)}, nil
 }
 
 // hasHome reports whether a directory is or contains the operator's home directory, and has no
@@ -170,7 +171,7 @@ func (c *Cargo) Supply(in *manifests.Inputs) {
 func (c *Cargo) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error) {
 	request := &wire.Request{
 		Args: c.Args, Words: c.Words, Environ: c.inspector.environ, VarFiles: c.inspector.varFiles(h), FactFiles: c.Inputs.FactFiles,
-		Inventory: c.inspector.peers.describe(h), AllowRelative: c.AllowRelative || c.IsLenient,
+		Inventory: c.inspector.peers.describe(h), AllowRelative: c.AllowRelative || c.IsLenient, Checkout: c.checkout.Checkout,
 	}
 	found := c.checked[h.Name]
 	name, mayNeedMore := c.site.Name(found.Name), c.inspector.mayNeedMore(found)
@@ -197,6 +198,9 @@ func (c *Cargo) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (
 		request.Site.Held[name] = fate.Explain()
 	}
 	answer := func(q wire.Question) wire.Answer {
+		if q.Commit != "" {
+			return wire.Answer{Question: q, HasCommit: c.checkout.has(ctx, q.Commit)}
+		}
 		return c.inspector.peers.answerHost(q, request, pack, found.NeedsHost)
 	}
 	return request, client.Partner{Site: pack.Data, Notes: c.noteHeld(found, pack), Answer: answer, Decrypt: func(digest string) ([]byte, error) {

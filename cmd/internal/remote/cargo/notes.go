@@ -1,6 +1,7 @@
 package cargo
 
 import (
+	"fmt"
 	"maps"
 	"os"
 	"path"
@@ -152,4 +153,24 @@ func readInventory(dir string) func(file string, isLikely bool) ([]string, bool)
 		}
 		return nil, false
 	}
+}
+
+// FindDoubles returns a problem for each selected host that has the login of an earlier one. Before edition 3 it is a note.
+func (c *Cargo) FindDoubles() (problems model.Problems) {
+	first := map[string]string{}
+	for i := range c.selected {
+		h := &c.selected[i]
+		login := fmt.Sprintf("%q", append([]string{strings.ToLower(h.Address), h.Port, h.User}, h.Options...)) // an option may name a jump host
+		switch other := first[login]; {
+		case h.Stopped != nil:
+		case other == "":
+			first[login] = h.Name
+		default:
+			problems = append(problems, model.Problem{Pos: h.Pos, Note: c.site.Edition < 3, Advice: model.Advice{
+				Message:    h.Name + " and " + other + " have the same address, port and user, so each would prune the objects of the other",
+				Suggestion: "correct the address, or keep one name and put it into the groups of both",
+			}})
+		}
+	}
+	return problems
 }

@@ -87,6 +87,9 @@ func (p *peers) listEncrypted(path string) []string {
 // describe returns the part of the inventory that a host gets without a question.
 func (p *peers) describe(h *hosts.Host) wire.Inventory {
 	inv := wire.Inventory{Name: h.ID, Names: h.Names(), IsListed: p.isListed}
+	for i := 0; p.isListed && i < len(p.inventory.Groups); i++ {
+		inv.GroupNames = append(inv.GroupNames, p.inventory.Groups[i].Name)
+	}
 	if p.isListed && h.Port != "" {
 		inv.Names = append(inv.Names, "ansible_port", "ansible_ssh_port")
 	}

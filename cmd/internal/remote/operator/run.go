@@ -114,16 +114,19 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 	if refused == nil {
 		report.Problems, refused = load.Check(ctx)
 	}
+	if refused == nil && !c.Cargo.IsLenient {
+		report.Problems, refused = c.warn(load.FindDoubles(), true)
+	}
 	if refused == nil && (!c.Cargo.IsLenient || c.Publish.Mode == "render") {
-		report.Problems, refused = c.warn(append(load.WarnOfInventory(c.Flags.isSudo()), load.NoteEdition()...))
+		report.Problems, refused = c.warn(append(load.WarnOfInventory(c.Flags.isSudo()), load.NoteEdition()...), c.Cargo.Strict)
 	}
 	return inv.selected, load, refused
 }
 
-// warn prints the warnings about the file of hosts, or returns them as problems with --strict.
-func (c *Command) warn(warnings model.Problems) (model.Problems, *exit.Refusal) {
+// warn prints the warnings about the file of hosts, or returns them as problems with isStrict.
+func (c *Command) warn(warnings model.Problems, isStrict bool) (model.Problems, *exit.Refusal) {
 	problems := slices.DeleteFunc(slices.Clone(warnings), func(w model.Problem) bool { return w.Note })
-	if c.Cargo.Strict && len(problems) > 0 {
+	if isStrict && len(problems) > 0 {
 		return problems, exit.Refuse(exit.Invalid, "%s: %s", cmp.Or(c.Flags.Hosts...), model.CountNoun(len(problems), "problem"))
 	}
 	for i := 0; !c.Publish.Quiet && i < len(warnings); i++ {

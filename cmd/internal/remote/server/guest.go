@@ -194,3 +194,11 @@ func (g *Guest) Finish(report *model.Report) {
 
 // Origin returns a digest of the directory from which the operator has sent the files.
 func (g *Guest) Origin() string { return g.Site.Origin }
+
+// Visitor returns the name of this host in the inventory, and the operator's checkout.
+func (g *Guest) Visitor() (string, model.Checkout) { return g.Inventory.Name, g.Checkout }
+
+// HasCommit asks the operator whether the checkout has a commit. Without an answer it has not.
+func (g *Guest) HasCommit(commit string) model.Certainty {
+	return g.ask(wire.Question{Commit: commit}).HasCommit
+}

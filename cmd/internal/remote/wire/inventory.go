@@ -4,20 +4,23 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
 )
 
 // Inventory is the part of the inventory that a host gets without a question.
 type Inventory struct {
-	Name     string   `json:"name"`
-	Names    []string `json:"names"`   // of its variables
-	IsListed bool     `json:"listed"`  // a file lists the hosts, and not --ssh
-	Answers  []Answer `json:"answers"` // to the questions that the operator has foreseen
+	Name       string   `json:"name"`
+	Names      []string `json:"names"`       // of its variables
+	IsListed   bool     `json:"listed"`      // a file lists the hosts, and not --ssh
+	GroupNames []string `json:"group_names"` // of all groups
+	Answers    []Answer `json:"answers"`     // to the questions that the operator has foreseen
 }
 
-// Question asks for a variable of some hosts, or without a name for the groups.
+// Question asks for a variable of some hosts, or without a name for the groups. With Commit it asks whether the checkout has that.
 type Question struct {
-	Name  string   `json:"name"`
-	Hosts []string `json:"hosts"`
+	Name   string   `json:"name"`
+	Hosts  []string `json:"hosts"`
+	Commit string   `json:"commit,omitempty"`
 }
 
 // Answer is the answer to a Question.
@@ -25,6 +28,8 @@ type Answer struct {
 	Question
 	Groups []manifests.InventoryGroup `json:"groups,omitempty"`
 	Values []manifests.InventoryValue `json:"values,omitempty"`
+
+	HasCommit model.Certainty `json:"has_commit,omitempty"`
 }
 
 // Open returns the inventory for the loads of one goroutine at a time. It asks each question once.
@@ -43,7 +48,7 @@ func (inv Inventory) Open(ask func(Question) Answer) *manifests.Inventory {
 		learn(a)
 	}
 	return &manifests.Inventory{
-		Name: inv.Name, Names: inv.Names, IsListed: inv.IsListed,
+		Name: inv.Name, Names: inv.Names, IsListed: inv.IsListed, GroupNames: inv.GroupNames,
 		Groups: func() []manifests.InventoryGroup {
 			if groups == nil {
 				learn(ask(Question{}))
@@ -56,7 +61,7 @@ func (inv Inventory) Open(ask func(Question) Answer) *manifests.Inventory {
 				return ok
 			})
 			if len(missing) > 0 {
-				learn(ask(Question{name, missing}))
+				learn(ask(Question{Name: name, Hosts: missing}))
 			}
 			for _, host := range hosts {
 				v, ok := known[[2]string{name, host}]

@@ -58,7 +58,8 @@ type Request struct {
 	RebootTimeout time.Duration `json:"reboot_timeout"`
 	Done          []string      `json:"done"` // the resources that this apply has changed before a reboot
 
-	Beat Beat `json:"beat"`
+	Beat     Beat           `json:"beat"`
+	Checkout model.Checkout `json:"checkout"`
 
 	AllowRelative bool `json:"allow_relative"`
 }

@@ -83,6 +83,8 @@ func describeAlarm(r *model.Report) string {
 		return model.CountNoun(r.CountFailedChecks(), "check") + " failed"
 	case r.Held != nil:
 		return countHeld(len(r.Held.Resources))
+	case len(r.Withheld) > 0:
+		return "a guard holds back the refresh of " + escape.Text(model.ListPaths(r.Withheld))
 	}
 	return ""
 }

@@ -50,6 +50,7 @@ const (
 	failedGroup pageGroup = iota
 	owedGroup
 	ignoredGroup
+	removalGroup // of a plan
 	pendingGroup // of a plan: to do
 	changedGroup
 	checkGroup
@@ -58,7 +59,7 @@ const (
 )
 
 var groupTitles = map[pageGroup]string{
-	failedGroup: "Failed", owedGroup: "Refresh owed", ignoredGroup: "Failed and ignored", pendingGroup: "To do", changedGroup: "Changed",
+	failedGroup: "Failed", owedGroup: "Refresh owed", ignoredGroup: "Failed and ignored", removalGroup: "To remove", pendingGroup: "To do", changedGroup: "Changed",
 	checkGroup: "To check", skippedGroup: "Skipped", stableGroup: "Unchanged",
 }
 
@@ -72,6 +73,8 @@ func groupOf(o *model.ResourceReport) pageGroup {
 		return owedGroup
 	case isDueCheck(o):
 		return checkGroup
+	case isDueRemoval(o):
+		return removalGroup
 	case isDue(o):
 		return pendingGroup
 	case o.Status == model.Changed:
@@ -80,6 +83,11 @@ func groupOf(o *model.ResourceReport) pageGroup {
 		return stableGroup
 	}
 	return skippedGroup
+}
+
+// isDueRemoval reports whether a plan is going to remove something for a resource, or may.
+func isDueRemoval(o *model.ResourceReport) bool {
+	return isDue(o) && (o.Action == model.ActionRemove || o.Has(model.CauseRemoved) || o.Has(model.CauseUnwanted))
 }
 
 // resultKey returns the key by which the page filters: the status, or for a plan

@@ -25,6 +25,7 @@ type pageRun struct {
 	Facts                []fact
 	Tiles                []tile
 	Problems, Warnings   []string
+	HasWarning           bool // one of Warnings is no note
 	Cards                []pageCard
 	Failures             []pageFailure
 	MoreFailures         string // how many are not in Failures, "" for none
@@ -83,7 +84,7 @@ func newPageRun(r *model.Report, edges []Edge, n int) pageRun {
 		p.Problems = append(p.Problems, ProblemLine(problem))
 	}
 	for _, warning := range allWarnings(r) {
-		p.Warnings = append(p.Warnings, ProblemLine(warning))
+		p.Warnings, p.HasWarning = append(p.Warnings, ProblemLine(warning)), p.HasWarning || !warning.Note
 	}
 	p.Tiles = countTiles(r)
 	p.addResources(r, edges)
@@ -149,6 +150,8 @@ func verdict(r *model.Report) (words, tone string) {
 		return "valid", "run"
 	case n[model.Deferred] > 0:
 		return fmt.Sprintf("%d deferred", n[model.Deferred]), "off"
+	case countDueRemovals(r) > 0:
+		return fmt.Sprintf("%d to do, %d of them to remove", r.Pending(), countDueRemovals(r)), "remove"
 	case r.Mode == "plan" && r.Pending() > 0:
 		return fmt.Sprintf("%d to do", r.Pending()), "run"
 	case n[model.Changed] > 0:
@@ -157,6 +160,15 @@ func verdict(r *model.Report) (words, tone string) {
 		return "no resources", "still"
 	}
 	return "all as declared", "run"
+}
+
+func countDueRemovals(r *model.Report) (n int) {
+	for i := range r.Resources {
+		if isDueRemoval(&r.Resources[i]) {
+			n++
+		}
+	}
+	return n
 }
 
 // listFacts returns the facts about the run, without those that are not known.
@@ -274,7 +286,7 @@ func (p *pageRun) addResources(r *model.Report, edges []Edge) {
 func (p *pageRun) openPlanned(r *model.Report) {
 	var due []int
 	for i := range r.Resources {
-		if o := &r.Resources[i]; isDue(o) && (o.Diff != "" || o.Type == "exec" || possibleAction(o) != "") {
+		if o := &r.Resources[i]; isDue(o) && (o.Diff != "" || isDueRemoval(o) || o.Type == "exec" || possibleAction(o) != "") {
 			due = append(due, i)
 		}
 	}

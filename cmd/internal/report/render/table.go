@@ -56,7 +56,7 @@ func tableRows(r *model.Report, opts Options, before []bool) []row {
 func isListed(o *model.ResourceReport, opts Options) bool {
 	switch {
 	case opts.Quiet:
-		return isUnresolved(o)
+		return isUnresolved(o) || o.IsWithheld()
 	case o.Status == model.Stable:
 		return opts.Verbose
 	}

@@ -15,18 +15,28 @@ type stamps func() map[string]string
 // originSetting is the name of Options.Origin among the settings. Every record depends on it.
 const originSetting = "origin"
 
-func newStamps(m *model.Manifest, origin string, sum model.KeyedSum) stamps {
-	return sync.OnceValue(func() map[string]string {
-		all := make(map[string]string, len(m.Settings))
-		for name, value := range m.Settings {
-			stamp := name + "="
-			all[name] = stamp + shorten(sum(stamp+value))
-		}
-		if origin != "" {
-			all[originSetting] = originSetting + "=" + shorten(origin)
-		}
-		return all
-	})
+func (p *Records) listStamps() map[string]string {
+	all := make(map[string]string, len(p.Whole.Settings))
+	for name, value := range p.Whole.Settings {
+		stamp := name + "="
+		all[name] = stamp + shorten(p.Sum(stamp+value))
+	}
+	for name, sum := range p.Facts {
+		all[name] = name + "=" + shorten(sum)
+	}
+	if p.Origin != "" {
+		all[originSetting] = originSetting + "=" + shorten(p.Origin)
+	}
+	return all
+}
+
+// hasMovedFact reports whether a declared fact may be why an object has left: its value is not known to be the recorded one.
+func (p *Records) hasMovedFact(c *model.Creation, off *model.Resource) bool {
+	hasMoved := func(setting string) bool {
+		name, _, _ := strings.Cut(setting, "=")
+		return isOwnFact(name) && (p.Facts[name] == "" || !slices.Contains(c.Settings, p.stamps()[name]))
+	}
+	return slices.ContainsFunc(c.Settings, hasMoved) || off != nil && slices.ContainsFunc(off.Settings, hasMoved)
 }
 
 // readsEnv matches the name of the environment in a condition, also in that of CCM.
@@ -46,7 +56,7 @@ const doubtOfFact = "it depends on a fact that the manifest reads from the machi
 // when the manifest still has that.
 func (p *Records) findDoubt(c *model.Creation, off *model.Resource) string {
 	switch {
-	case slices.ContainsFunc(c.Settings, isOwnFact), off != nil && slices.ContainsFunc(off.Settings, isOwnFact):
+	case p.hasMovedFact(c, off):
 		return doubtOfFact
 	case p.Veto != "":
 		return p.Veto

@@ -18,6 +18,8 @@ type history struct {
 	Stopped map[string]int64 `json:"stopped,omitempty"` // by id: see StoppedSince
 	Waiting map[string]int64 `json:"waiting,omitempty"` // by id: since when its purge waits
 	Emptied map[string]int64 `json:"emptied,omitempty"` // by path: since when a file of Files is empty or missing
+	Edited  map[string]bool  `json:"edited,omitempty"`  // by id: see FailsToApplyEdit
+	Hash    string           `json:"hash,omitempty"`    // in edition 3: see sumManifest
 	Files   []string         `json:"files,omitempty"`   // the files with values or resources, relative to the manifest
 
 	ids   []byte
@@ -82,7 +84,7 @@ func (p *Records) EncodeHistory(results []model.Result, waiting map[string]int64
 	if waiting != nil {
 		next.Waiting = waiting
 	}
-	next.Failing, next.Stopped = map[string]int64{}, map[string]int64{}
+	next.Failing, next.Stopped, next.Edited, next.Hash = map[string]int64{}, map[string]int64{}, map[string]bool{}, p.sumManifest()
 	ids := make([]byte, 0, 32*len(m.Resources))
 	unselected := &model.Result{}
 	for i := range m.Resources {
@@ -105,6 +107,9 @@ func (p *Records) EncodeHistory(results []model.Result, waiting map[string]int64
 			next.Failing[id] = since
 		case o.Status == model.Failed:
 			next.Failing[id] = p.Now
+		}
+		if since, fails := next.Failing[id]; fails && m.Edition >= 3 && (s.Edited[id] || o.Change.DiffSum != "" || since == p.Now && next.Hash != s.Hash) {
+			next.Edited[id] = true
 		}
 	}
 	head, _ := json.Marshal(next) // strings and numbers only
@@ -132,6 +137,22 @@ func (s *history) chooseMark(r *model.Resource, o *model.Result, redact func(str
 func (p *Records) FailsSince(r *model.Resource) (since int64, fails bool) {
 	since, fails = p.history.Failing[p.Redact(r.ID())]
 	return since, fails
+}
+
+// FailsToApplyEdit reports whether a resource has failed since an edit of the manifest, or with a change of content to make.
+// It is false before edition 3.
+func (p *Records) FailsToApplyEdit(r *model.Resource) bool {
+	return p.Whole.Edition >= 3 && p.history.Edited[p.Redact(r.ID())]
+}
+
+// IsRepeated reports whether the last apply had this manifest with these values. It is false before edition 3.
+func (p *Records) IsRepeated() bool { return p.history.Hash != "" && p.history.Hash == p.sumManifest() }
+
+func (p *Records) sumManifest() string {
+	if p.Whole.Edition < 3 || !p.Prune {
+		return ""
+	}
+	return shorten(p.Sum(p.Whole.Hash))
 }
 
 // PurgeWaitsSince returns since when the purge of a directory has waited for a failure, or 0.

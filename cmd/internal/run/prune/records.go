@@ -22,6 +22,8 @@ type Options struct {
 	Last      []byte // the result of EncodeHistory after the last apply
 	Now       int64  // the start of the run, in Unix nanoseconds
 
+	Facts map[string]string // the keyed sums of the declared facts that were read, by the name of their setting
+
 	Sum    model.KeyedSum
 	Redact func(string) string
 	Real   func(path string) string // returns a path without links
@@ -79,6 +81,7 @@ type Leftover struct {
 	Doubt string     // why this run cannot tell that it has left the manifest
 	Kept  string     // why it stays whatever the machine says
 	Spec  model.Spec // of its type; nil when that removes nothing
+	Off   string     // why its resource is off, if the manifest still has that
 
 	HasInvalidType bool // Kept has the problem of its type
 	HasMoved       bool // it was found, and its resource now has another place
@@ -90,7 +93,7 @@ func Review(opts Options) *Records {
 	p := &Records{Options: opts, dirs: map[string]string{}, linked: map[string]string{}, history: readHistory(opts.Last, opts.Creations)}
 	p.respelled = map[model.CreationKey]model.CreationKey{}
 	p.own = sync.OnceValue(func() *owners { return newOwners(p.Whole, p.Sum) })
-	p.stamps, p.spared = newStamps(p.Whole, p.Origin, p.Sum), sync.OnceValue(p.listSpared)
+	p.stamps, p.spared = sync.OnceValue(p.listStamps), sync.OnceValue(p.listSpared)
 	p.aboveKept, p.ids = sync.OnceValue(p.listAboveKept), sync.OnceValue(p.Whole.ListIDs)
 	p.checkouts = sync.OnceValue(func() map[string]bool { return p.listCheckouts(opts.Creations) })
 	p.unrecorded = sync.OnceValue(func() map[string]bool { return listUnrecordedKinds(p.Whole, opts.Creations) })
@@ -116,11 +119,15 @@ func Review(opts Options) *Records {
 	for _, l := range p.Leftovers {
 		l.Doubt = p.findDoubt(l.Creation, off()[l.ID])
 		l.Kept = p.findObjection(l)
+		if r := off()[l.ID]; r != nil {
+			l.Off = r.Off
+		}
 		l.Spec = p.makeRemoval(l.Creation, p.Prune && l.Kept == "")
 		if l.Spec == nil && l.Kept == "" {
 			l.Kept = p.explainNoRemoval(l)
 		}
 	}
+	p.reviewAccess()
 	return p
 }
 
@@ -271,7 +278,7 @@ func (p *Records) makeRemoval(c *model.Creation, isStep bool) model.Spec {
 		return nil
 	}
 	left := leftoverOf(c)
-	left.IsStep = isStep
+	left.IsStep, left.Edition = isStep, p.Whole.Edition
 	return p.Types[at].Remove(left)
 }
 

@@ -120,6 +120,13 @@ func (s *Schedule) areFactsOnlyBlocked() bool {
 // MayDeclareMore reports whether a resource that waits for a fact may turn out to declare an entry of a purge.
 func (s *Schedule) MayDeclareMore() bool { return len(s.Unread) > 0 && s.failedFact == nil }
 
+// MayDeclareAgain reports whether a resource that waits for a fact may turn out to have the object of a removal.
+func (s *Schedule) MayDeclareAgain(r *Removal) bool {
+	return s.MayDeclareMore() && slices.ContainsFunc(s.Selected.Resources, func(declared model.Resource) bool {
+		return declared.Type == s.Nodes[r.Index].Type && len(listAwaited(&declared)) > 0 && !slices.ContainsFunc(declared.Objects, func(c model.Claim) bool { return c.IsExclusive() })
+	})
+}
+
 // splitCreations returns the records that pruning may judge, and those of resources that still wait for a fact.
 func (s *Schedule) splitCreations() (judged, waiting []*model.Creation) {
 	if len(s.Unread)+len(s.Waited) == 0 {

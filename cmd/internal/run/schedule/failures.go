@@ -27,6 +27,9 @@ func (s *Schedule) needs(r *Removal, n int) bool {
 	if (needed.Type == resources[r.Index].Type || slices.Contains(r.Successors, n)) && !s.HasSucceeded(needed) {
 		return true
 	}
+	if needed.Type == resources[r.Index].Type && s.FailsToApplyEdit(needed) {
+		return true
+	}
 	return slices.ContainsFunc(r.Replacements, func(replacement int) bool {
 		return slices.ContainsFunc(resources[replacement].Upstream, func(e model.Edge) bool { return e.On == n })
 	})

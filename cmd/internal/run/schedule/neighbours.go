@@ -171,6 +171,9 @@ func (t *neighbours) listReaders(l *prune.Leftover, isOfService bool) (list []in
 	if l.Kind == model.ObjectPath {
 		list = append(list, t.listConsumers(l.Name, false)...)
 	}
+	if rank(l.Creation) >= rankUser { // a service that moves to another account gives up the former one only when it restarts
+		return slices.DeleteFunc(list, func(n int) bool { return prune.OwnsKind(&t.Selected.Resources[n], model.ObjectUnit) })
+	}
 	return list
 }
 

@@ -38,9 +38,13 @@ func (s *Schedule) place() {
 	}
 	for _, r := range s.Removals {
 		t.position[r.Index] = len(m.Order)
-		if r.Of != nil {
+		switch {
+		case r.Closes:
+			t.placeClosing(r)
+			continue
+		case r.Of != nil:
 			t.placeLeftover(r)
-		} else {
+		default:
 			t.placePurge(r)
 		}
 		for _, n := range failing { // such a failure ends every run, and would hold the removal back for good
@@ -75,8 +79,14 @@ func (t *placing) placeLeftover(r *Removal) {
 	switch {
 	case !t.PruneNow:
 		t.after[r.Index] = slices.DeleteFunc(slices.Clone(r.Successors), func(n int) bool { return slices.Contains(r.Replacements, n) })
-	case rank(l.Creation) < rankUser: // the resources may first have to stop using an account
+	case rank(l.Creation) < rankAccess: // the resources may first have to stop using an account
 		t.advance(r, -1, Reason{Why: ByFlag})
+	}
+}
+
+func (t *placing) placeClosing(r *Removal) {
+	if own := t.RemovalOf(r.Of); own != nil {
+		t.after[r.Index] = []int{own.Index}
 	}
 }
 
@@ -135,15 +145,24 @@ func (t *placing) connect(r *Removal, list []int, why Why) {
 		edge := model.Edge{On: r.Index, By: model.ByObject}
 		if refreshes {
 			edge.Refresh, edge.By = true, model.BySubscribe
-			if follower.Restarts != nil {
-				follower.Restarts[own.ID()] = t.restarts(r, follower)
-			}
+			t.noteRestart(r, follower)
 			if !slices.Contains(own.Subscribers, follower.ID()) {
 				own.Subscribers = append(own.Subscribers, follower.ID())
 			}
 		}
 		follower.Upstream = append(follower.Upstream, edge)
 		t.precede(r, n, why)
+	}
+}
+
+// noteRestart tells a subscriber which kind of refresh a removal delivers. The object may have been the last in its restart_on.
+func (t *placing) noteRestart(r *Removal, subscriber *model.Resource) {
+	restarts := t.restarts(r, subscriber)
+	if restarts && subscriber.Restarts == nil {
+		subscriber.Restarts = map[string]bool{}
+	}
+	if subscriber.Restarts != nil {
+		subscriber.Restarts[t.Manifest.Resources[r.Index].ID()] = restarts
 	}
 }
 

@@ -27,6 +27,10 @@ type Removal struct {
 	Early        Reason     // why it goes before a declared resource
 	IsFollowed   bool       // a declared resource comes after it
 
+	// Closes is set for the step that ends the logins of the account Of. It comes after all removals, and waits for none.
+	Closes bool
+	Twin   int // a declared resource that may have the object in another spelling, or -1
+
 	Spellings []string // the other names of its path, under which a plan foresees the removal too
 	Notes     []string // for its result
 
@@ -60,13 +64,14 @@ const (
 	rankPackage
 	rankRepository
 	rankDirectory
+	rankAccess
 	rankUser
 	rankGroup
 )
 
 var ranks = map[string]int{
 	model.ObjectUnit: rankUnit, model.ObjectPackage: rankPackage, repositoryKind: rankRepository,
-	model.ObjectUser: rankUser, model.ObjectGroup: rankGroup,
+	model.ObjectMembership: rankAccess, model.ObjectKeys: rankAccess, model.ObjectUser: rankUser, model.ObjectGroup: rankGroup,
 }
 
 func rank(c *model.Creation) int {
@@ -117,8 +122,8 @@ func (s *Schedule) listPurged() (dirs []int) {
 
 // addRemovals appends the removals and the purges to the resources of the pass.
 func (s *Schedule) addRemovals() {
-	list, dirs := s.listRemovable(), s.listPurged()
-	if len(list)+len(dirs) == 0 {
+	list, leavers, dirs := s.listRemovable(), s.listLeavers(), s.listPurged()
+	if len(list)+len(leavers)+len(dirs) == 0 {
 		return
 	}
 	m, taken := new(*s.Selected), s.Selected.ListIDs()
@@ -129,8 +134,14 @@ func (s *Schedule) addRemovals() {
 		m.Resources, s.Removals, s.Nodes = append(m.Resources, resource), append(s.Removals, r), append(s.Nodes, Node{Kind: kind, Ref: resource.Ref})
 	}
 	for _, l := range list {
-		s.removalOf[l] = &Removal{Of: l}
+		s.removalOf[l] = &Removal{Of: l, Twin: s.findTwin(l)}
 		add(KindRemoval, s.removalOf[l], model.Resource{Ref: nameRemoval(l.ID, describeDetail(l), taken), Tries: 1, Spec: l.Spec})
+	}
+	for _, l := range leavers {
+		ref, _ := model.ParseRef(l.ID)
+		ref.Name += " (login)"
+		add(KindClosing, &Removal{Of: l.Leftover, Closes: true}, model.Resource{Ref: nameRemoval(ref.String(), l.Name, taken), Tries: 1, Spec: l.closing})
+		s.closings++
 	}
 	for _, n := range dirs {
 		dir := &s.Selected.Resources[n]
@@ -167,13 +178,18 @@ func (s *Schedule) locateAll(list []*prune.Leftover) []model.Creation {
 
 // ListReported returns the resources of Manifest that a report has. A purge is a part of its directory there.
 func (s *Schedule) ListReported() []model.Resource {
-	return s.Manifest.Resources[:len(s.Selected.Resources)+len(s.removalOf)]
+	return s.Manifest.Resources[:len(s.Selected.Resources)+len(s.removalOf)+s.closings]
 }
 
 // describeDetail returns the word that tells the removal of a leftover from its former resource.
 func describeDetail(l *prune.Leftover) string {
 	ref, _ := model.ParseRef(l.ID)
 	switch {
+	case l.Kind == model.ObjectKeys:
+		return "keys"
+	case l.Kind == model.ObjectMembership:
+		_, group, _ := strings.Cut(l.Name, " ")
+		return group
 	case l.Kind == model.ObjectUnit && l.Part != model.Whole:
 		return l.Part
 	case path.Base(l.Name) == path.Base(ref.Name) || model.IsPiece(l.Part):

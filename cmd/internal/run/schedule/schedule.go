@@ -7,6 +7,8 @@
 package schedule
 
 import (
+	"cmp"
+
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/model"
 )
@@ -27,6 +29,7 @@ type Input struct {
 	ReplacesFact bool // by --fact or --facts-file
 	PruneNow     bool // the removals go first, and wait for nothing
 	FailFast     bool
+	OtherName    string // under which the host has been applied too, "" for none
 }
 
 // Schedule is one pass of a run.
@@ -34,7 +37,7 @@ type Schedule struct {
 	Input
 	*prune.Records
 
-	// Manifest is what the engine walks: Selected, followed by the removals and then the purges of this pass.
+	// Manifest is what the engine walks: Selected, followed by the removals, the closings and then the purges of this pass.
 	Manifest *model.Manifest
 	// Nodes has those of Manifest at the same indexes. They are followed by the removals and purges of a later
 	// pass, and by the facts that resources wait for.
@@ -45,6 +48,7 @@ type Schedule struct {
 	failedFact *model.Fact
 	spared     map[string]string // see listWaitingPaths
 	removalOf  map[*prune.Leftover]*Removal
+	closings   int // how many of Removals close an account
 }
 
 // Kind is the kind of a node.
@@ -56,6 +60,7 @@ const (
 	KindRemoval       // of an object that has left the manifest
 	KindPurge         // of the undeclared entries of a directory
 	KindFact          // it is read after the walk
+	KindClosing       // of an account whose removal waits
 )
 
 // Node is a piece of the work of a run.
@@ -101,7 +106,7 @@ func New(in Input) *Schedule {
 
 	opts := in.Review
 	judged, waiting := s.splitCreations()
-	opts.Creations, opts.Veto, opts.Prune = judged, s.findVeto(), opts.Prune && s.IsLast
+	opts.Creations, opts.Veto, opts.Prune = judged, cmp.Or(s.findVeto(), s.findVetoOfFact()), opts.Prune && s.IsLast
 	s.Records = prune.Review(opts)
 	s.spared = s.listWaitingPaths(waiting)
 
@@ -124,12 +129,21 @@ func (s *Schedule) findVeto() string {
 		return "a run with --only, --tags or --skip-tags removes nothing"
 	case s.ReplacesFact:
 		return "a run that replaces a fact removes nothing"
+	case s.OtherName != "":
+		return "this host has been applied as " + s.OtherName + " too; --adopt gives it its present name"
+	case len(s.Review.Whole.Resources) == 0 && !s.Review.Confirmed:
+		return "the manifest has no resources; --prune confirms that"
+	}
+	return ""
+}
+
+// findVetoOfFact is findVeto for a fact that has no value.
+func (s *Schedule) findVetoOfFact() string {
+	switch {
 	case s.failedFact != nil && !s.areFactsOnlyBlocked():
 		return "a run that cannot read " + s.failedFact.Name + " removes nothing"
 	case s.failedFact != nil && !s.PruneNow: // a leftover may hold the port of the failed resource
 		return "a failed resource keeps " + s.failedFact.Name + " from being read; --prune-now removes without waiting"
-	case len(s.Review.Whole.Resources) == 0 && !s.Review.Confirmed:
-		return "the manifest has no resources; --prune confirms that"
 	}
 	return ""
 }

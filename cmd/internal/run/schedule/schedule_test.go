@@ -2,9 +2,9 @@ package schedule_test
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -28,6 +28,14 @@ var declarations = map[string]string{
 	"moved":  "file: [old: {path: /srv/moved, content: x, onlyif: 'false'}]",
 	"apache": "service: [apache: {}]",
 	"nginx":  "service: [nginx: {onlyif: 'false', on_refresh: check}]",
+	"edited": "file: [new: {path: /srv/conf/new, content: y}]",
+	"admin":  "user: [ann: {uid: 1500, groups: [sudo]}]",
+	"sudo":   "file: [sudo: {path: /etc/sudoers.d/admins, content: x}]",
+	"pool":   "file: [pool: {path: '/srv/${host.v}/pool', content: x}]",
+	"option": "file: [option: {path: /srv/option, content: x}]",
+	"tuned":  "service: [web: {refresh: reload, restart_on: file#option}]",
+	"web":    "service: [web: {refresh: reload}]",
+	"as-ann": "service: [web: {require: user#ann}]",
 	"unpack": "exec: [unpack: {command: 'true'}]",
 	"backup": "exec: [backup: {command: 'true'}]",
 	"test":   "exec: [test: {command: 'true', require: file#new}]",
@@ -38,7 +46,9 @@ var declarations = map[string]string{
 // manifest now. The answer has the walk in its order, and then what waits or stays.
 var questions = []struct {
 	name, before, now, failing string
-	stopped                    string // by its onlyif, in both
+	stopped                    string    // by its onlyif, in both
+	edit                       string    // a manifest between the two; failing fails only there
+	fact                       [2]string // the value of v before and now; "" while it is unread
 	factError                  bool
 	flags                      schedule.Input
 	want                       string
@@ -49,18 +59,18 @@ var questions = []struct {
 		name: "a leaver, and an old failure that ends the run", before: "ann backup", failing: "exec#backup", now: "backup", flags: schedule.Input{FailFast: true},
 		want: "user#ann (is not held by exec#backup); exec#backup",
 	},
-	{name: "a leaver whose uid is needed", before: "ann", now: "backup bob", want: "exec#backup; user#ann (is replaced by user#bob); user#bob; exec#backup holds user#ann; user#bob holds user#ann"},
+	{name: "a leaver whose uid is needed", before: "ann", now: "backup bob", want: "exec#backup; user#ann (is replaced by user#bob); user#bob; exec#backup holds user#ann; user#bob holds user#ann; user#bob holds user#ann (login)"},
 	{
 		name: "a leaver, and a fact that waits", before: "ann", now: "unpack late backup",
 		want: "exec#unpack; file#late uses fact#v; exec#backup follows file#late; user#ann needs the paths that depend on fact#v; read fact#v",
 	},
 	{
 		name: "a leaver, and a failing fact", before: "ann", now: "unpack late", factError: true,
-		want: "exec#unpack; file#late; user#ann stays: a run that cannot read host.v removes nothing",
+		want: "exec#unpack; file#late; user#ann (login); user#ann stays: a run that cannot read host.v removes nothing",
 	},
 	{
 		name: "a leaver, and a fact whose requirement has failed", before: "ann", now: "unpack late", factError: true, flags: schedule.Input{Blocked: map[string]bool{"fact#v": true}},
-		want: "exec#unpack; file#late; user#ann stays: a failed resource keeps host.v from being read; --prune-now removes without waiting",
+		want: "exec#unpack; file#late; user#ann (login); user#ann stays: a failed resource keeps host.v from being read; --prune-now removes without waiting",
 	},
 	{
 		name: "a leaver, and a selection", before: "ann", now: "backup", flags: schedule.Input{IsPartial: true},
@@ -94,6 +104,25 @@ var questions = []struct {
 		name: "a purge ends a pass, but not for what the fact requires", now: "conf backup unpack late",
 		want: "exec#unpack; file#conf needs the paths that depend on fact#v; exec#backup follows file#conf; file#late uses fact#v; file#conf needs the paths that depend on fact#v; read fact#v",
 	},
+	{
+		name: "a leaver, and a failure of sudo", before: "ann", now: "sudo backup",
+		want: "file#sudo; exec#backup; user#ann; file#sudo holds user#ann; file#sudo holds user#ann (login); exec#backup holds user#ann",
+	},
+	{name: "a membership that settle has added", before: "admin", now: "ann", want: "user#ann; user#ann (in sudo); user#ann holds user#ann (in sudo)"},
+	{name: "a membership goes with its account", before: "admin", now: "web", want: "service#web; user#ann; service#web holds user#ann"},
+	{name: "a service leaves its account first", before: "ann as-ann", now: "web", want: "service#web; user#ann; service#web holds user#ann"},
+	{
+		name: "a host under another name", before: "ann", now: "backup", flags: schedule.Input{OtherName: "db1"},
+		want: "exec#backup; user#ann stays: this host has been applied as db1 too; --adopt gives it its present name",
+	},
+	{name: "an edit that was never applied holds its type", before: "old reload new", edit: "old reload edited", failing: "file#new", now: "edited", want: "file#new; file#old; file#new holds file#old"},
+	{name: "an old failure without an edit does not", before: "old reload new", edit: "old reload new", failing: "file#new", now: "new", want: "file#new; file#old"},
+	{name: "the last file of restart_on", before: "option tuned", now: "web", want: "file#option (refreshes service#web); service#web; service#web holds file#option; file#option restarts service#web"},
+	{name: "a fact that has kept its value", before: "unpack pool", fact: [2]string{"8.2", "8.2"}, now: "unpack", want: "exec#unpack; file#pool; exec#unpack holds file#pool"},
+	{
+		name: "a fact that has moved", before: "unpack pool", fact: [2]string{"8.2", "8.3"}, now: "unpack",
+		want: "exec#unpack; file#pool stays: it depends on a fact that the manifest reads from the machine",
+	},
 	{name: "a plan has one pass", before: "ann", now: "unpack late", flags: schedule.Input{IsPlan: true, PruneNow: true}, want: "exec#unpack; file#late; user#ann"},
 }
 
@@ -101,8 +130,14 @@ func TestSchedule(t *testing.T) {
 	for _, q := range questions {
 		t.Run(q.name, func(t *testing.T) {
 			in := q.flags
-			in.Review, in.Unread = load(t, q.now, q.factError)
-			in.Review.Creations, in.Review.Last = apply(t, q.before, q.failing, q.stopped)
+			in.Review, in.Unread = load(t, q.now, q.fact[1], q.factError)
+			before, _ := load(t, q.before, q.fact[0], false)
+			if q.edit != "" {
+				edit, _ := load(t, q.edit, q.fact[0], false)
+				edit.Creations, edit.Last = apply(t, before, "", "")
+				before = edit
+			}
+			in.Review.Creations, in.Review.Last = apply(t, before, q.failing, q.stopped)
 			in.Selected, in.Review.Now = in.Review.Whole, 2
 			given := fmt.Sprintf("%+v", in.Selected)
 			if got := describe(schedule.New(in), q.stopped); got != q.want {
@@ -116,16 +151,21 @@ func TestSchedule(t *testing.T) {
 }
 
 // load returns the manifest with some declarations, on a machine without files.
-func load(t *testing.T, names string, factError bool) (prune.Options, []model.Fact) {
+func load(t *testing.T, names, fact string, factError bool) (prune.Options, []model.Fact) {
 	t.Helper()
 	text := "edition: 3\nresources:\n  - exec: []\n"
 	for name := range strings.FieldsSeq(names) {
 		text += "  - " + declarations[name] + "\n"
 	}
-	if strings.Contains(names, "late") {
+	if strings.Contains(names, "late") || fact != "" {
 		text += "facts: {v: {command: 'true', require: exec#unpack}}\n"
 	}
-	read := manifests.Read(run.ShareBudget(manifests.Source{Path: "settle.yaml", Dir: "/site", Bytes: []byte(text)}, resources.World{}))
+	src, known := manifests.Source{Path: "settle.yaml", Dir: "/site", Bytes: []byte(text)}, facts.Facts{}
+	if fact != "" {
+		known.Readings = map[string]model.Reading{"fact#v": {Text: fact}}
+	}
+	src.Readings = known.Readings
+	read := manifests.Read(run.ShareBudget(src, resources.World{}))
 	if len(read.Problems) > 0 {
 		t.Fatal(read.Problems)
 	}
@@ -133,8 +173,9 @@ func load(t *testing.T, names string, factError bool) (prune.Options, []model.Fa
 		new(facts.Facts{Unread: read.Facts}).Abandon(read.Manifest, errors.New("exit 1"))
 	}
 	same := func(text string) string { return text }
+	sum := func(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text))) }
 	return prune.Options{
-		Whole: read.Manifest, Types: read.Types, Prune: true, Now: 1, Redact: same, Real: same, Sum: func(text string) string { return fmt.Sprintf("%24x", text) },
+		Whole: read.Manifest, Types: read.Types, Prune: true, Now: 1, Redact: same, Real: same, Sum: sum, Facts: known.Sum(sum),
 		Exists: func(string) bool { return false }, Others: func() [][]byte { return nil },
 	}, read.Facts
 }
@@ -148,10 +189,12 @@ func (j *tape) Append(records []model.Record, _ bool) error {
 }
 
 // apply returns the records and the history of an apply in which each resource but one has created its object.
-func apply(t *testing.T, names, failing, stopped string) ([]*model.Creation, []byte) {
+func apply(t *testing.T, opts prune.Options, failing, stopped string) ([]*model.Creation, []byte) {
 	t.Helper()
-	opts, _ := load(t, names, false)
 	records, journal := prune.Review(opts), &tape{}
+	for _, c := range opts.Creations {
+		*journal = append(*journal, c.Record())
+	}
 	ledger, err := records.Open(journal, opts.Whole)
 	var results []model.Result
 	for i := range opts.Whole.Resources {
@@ -161,14 +204,23 @@ func apply(t *testing.T, names, failing, stopped string) ([]*model.Creation, []b
 			results[i].Status = model.Failed
 		} else if r.ID() == stopped && strings.Contains(r.ID(), "service#") {
 			results[i].Status, results[i].Causes = model.Stable, []model.Cause{{Kind: model.CauseGuard, Property: "onlyif"}}
-		} else if at := slices.IndexFunc(r.Objects, func(c model.Claim) bool { return c.IsExclusive() && c.Kind != "uid" }); at >= 0 {
-			err = cmp.Or(err, ledger.Confirm(r, []model.Trace{{Object: r.Objects[at].Object, How: model.TraceCreated, Proof: "1500"}}))
+		} else {
+			err = cmp.Or(err, ledger.Confirm(r, listTraces(r)))
 		}
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
 	return model.Replay(*journal).Creations, records.EncodeHistory(results, nil)
+}
+
+func listTraces(r *model.Resource) (traces []model.Trace) {
+	for _, c := range r.Objects {
+		if c.IsExclusive() && c.Kind != "uid" && (traces == nil || c.Kind == model.ObjectMembership) {
+			traces = append(traces, model.Trace{Object: c.Object, How: model.TraceCreated, Proof: "1500"})
+		}
+	}
+	return traces
 }
 
 // describeHolds says which removals a resource holds when it fails, or which it stalls if it is the stopped one.
@@ -178,10 +230,14 @@ func describeHolds(s *schedule.Schedule, n int, stopped string) (list []string) 
 	for _, r := range s.Removals {
 		switch {
 		case node.Kind != schedule.KindResource || s.PruneNow:
-		case node.String() != stopped && s.Holds(n, false, r):
+		case r.Closes && !s.HoldsClosing(n):
+		case r.Closes, node.String() != stopped && s.Holds(n, false, r):
 			list = append(list, fmt.Sprintf("%s holds %s", node, s.Nodes[r.Index]))
 		case node.String() == stopped && s.GuardHolds(n, false, r, isUnit):
 			list = append(list, fmt.Sprintf("%s stalls %s", node, s.Nodes[r.Index]))
+		}
+		if node.Kind == schedule.KindResource && s.Manifest.Resources[n].Restarts[s.Nodes[r.Index].String()] {
+			list = append(list, fmt.Sprintf("%s restarts %s", s.Nodes[r.Index], node))
 		}
 	}
 	return list
@@ -190,7 +246,11 @@ func describeHolds(s *schedule.Schedule, n int, stopped string) (list []string) 
 func describe(s *schedule.Schedule, stopped string) string {
 	var walked, others []string
 	for _, n := range s.Manifest.Order {
-		if r := s.RemovalAt(n); r != nil && r.Early.Why != "" {
+		r := s.RemovalAt(n)
+		if r != nil && r.Closes && s.RemovalOf(r.Of) != nil { // each removal of a user has one
+			continue
+		}
+		if r != nil && r.Early.Why != "" {
 			walked = append(walked, fmt.Sprintf("%s (%s)", s.Nodes[n], strings.TrimSpace(string(r.Early.Why)+" "+r.Early.ID)))
 		} else if s.Nodes[n].Later.Why == "" {
 			walked = append(walked, s.Nodes[n].String())

@@ -52,7 +52,7 @@ func (w *Walk) findUsage() (model.Usage, bool) {
 // mayNeedPorts reports whether a checked resource installs a package, or starts or refreshes a service. A package
 // that a declared service follows tries first: the old daemon then serves until the new one is configured.
 func (w *Walk) mayNeedPorts(t *engine.Task, o *model.Result) (mayNeed, triesFirst bool) {
-	if len(w.removals) == 0 || w.PruneNow || t.Resource.Removal || o.Fails != model.No {
+	if len(w.removals) == 0 || w.PruneNow || t.Resource.Removal || o.Fails != model.No || w.repeatsFailure(t.Resource) {
 		return false, false
 	}
 	has := func(how model.TraceKind, kind string) bool {
@@ -71,6 +71,20 @@ func (w *Walk) mayNeedPorts(t *engine.Task, o *model.Result) (mayNeed, triesFirs
 	return true, triesFirst
 }
 
+// repeatsFailure reports whether a resource has failed in the last apply, and nothing has changed for it since: neither
+// the manifest nor an object in this run. The departing daemons were stopped for it then, in vain.
+func (w *Walk) repeatsFailure(r *model.Resource) bool {
+	if _, fails := w.FailsSince(r); !fails || w.opts.Again || !w.IsRepeated() {
+		return false
+	}
+	for n := range w.Selected.Resources {
+		if o := w.resultOf(n); o != nil && (o.Status == model.Changed || o.Status == model.WouldRun) && len(w.Selected.Resources[n].Objects) > 0 {
+			return false
+		}
+	}
+	return true
+}
+
 // announceStops tells a plan which units stopDaemons would stop.
 func (w *Walk) announceStops(ctx context.Context, t *engine.Task, o *model.Result) {
 	if !o.Pending {
@@ -83,7 +97,7 @@ func (w *Walk) announceStops(ctx context.Context, t *engine.Task, o *model.Resul
 	defer w.stopping.Unlock()
 	for _, r := range w.removals {
 		if w.findDaemons(ctx, t.Ask, r) != nil {
-			o.Notes = append(o.Notes, "stops "+r.Of.String()+" first, and starts it again if this fails")
+			o.Notes = append(o.Notes, "stops "+r.Of.String()+" first, which has left the manifest and may hold a port, and starts it again if this fails")
 		}
 	}
 }
@@ -115,13 +129,19 @@ func (t *turn) resumeDaemons(ctx context.Context) {
 		t.resume(ctx, true, &t.result)
 	case len(t.stopped) > 0:
 		t.result.Notes = append(t.result.Notes, "stopped "+model.ListPaths(t.stopped)+" first")
+	case t.result.Status == model.Failed && prune.OwnsKind(t.Resource, model.ObjectUnit) && t.repeatsFailure(t.Resource) && slices.ContainsFunc(t.removals, isOfUnit):
+		t.result.Notes = append(t.result.Notes, "the departing services were not stopped for it, because nothing has changed since it failed without them; apply --again stops them")
 	}
+}
+
+func isOfUnit(r *removal) bool {
+	return r.Of != nil && (r.Of.Kind == model.ObjectUnit || r.Of.Kind == model.ObjectPackage)
 }
 
 // findDaemons returns the decision of a removal that is going to stop units later, or nil. It answers
 // once for each removal.
 func (w *Walk) findDaemons(ctx context.Context, ask model.Ask, r *removal) *model.Decision {
-	if r.Of == nil || r.Of.Kind != model.ObjectUnit && r.Of.Kind != model.ObjectPackage {
+	if !isOfUnit(r) || w.isOverLimit(ctx, ask) {
 		return nil
 	}
 	if r.isAsked || w.resultOf(r.Index) != nil || w.findFailure(r, w.listFailures(), hasFailed) != "" {

@@ -16,7 +16,7 @@ import (
 // known to fail later, or is stopped by its guard. It then replaces the result.
 func (w *Walk) hold(ctx context.Context, t *engine.Task, o *model.Result, hasWork bool) bool {
 	r := w.removalAt(t.Index)
-	if r == nil {
+	if r == nil || r.Closes {
 		return false
 	}
 	if o.Stop != nil && r.inUse != "" { // a saved plan accepts that an object in use stays
@@ -25,7 +25,7 @@ func (w *Walk) hold(ctx context.Context, t *engine.Task, o *model.Result, hasWor
 	if !hasWork && !o.Pending && o.Stop == nil || w.isReplaced(r) {
 		return false
 	}
-	return w.holdUndone(r, o) || !w.PruneNow && w.holdForFailures(ctx, t, r, o) || w.holdForChecks(ctx, r, o)
+	return w.holdOverLimit(ctx, t.Ask, o) || w.holdUndone(r, o) || !w.PruneNow && w.holdForFailures(ctx, t, r, o) || w.holdForChecks(ctx, r, o)
 }
 
 func (w *Walk) holdForFailures(ctx context.Context, t *engine.Task, r *removal, o *model.Result) bool {
@@ -37,6 +37,13 @@ func (w *Walk) holdForFailures(ctx context.Context, t *engine.Task, r *removal, 
 		w.doubtRemoval(ctx, t.Ask, r, o)
 	}
 	return false
+}
+
+// doubtForFact makes a planned removal uncertain while a resource that waits for a fact may have its object.
+func (w *Walk) doubtForFact(t *engine.Task, o *model.Result) {
+	if r := w.RemovalAt(t.Index); r != nil && r.Of != nil && !r.Closes && o.Status == model.WouldRun && w.MayDeclareAgain(r) {
+		o.Status, o.Refreshes, o.Reason = model.MayRun, model.Maybe, "will be removed, unless a resource that waits for a fact has it: "+r.Of.String()
+	}
 }
 
 // findHolder returns the id of the resource for which a removal has to wait, or "", and what has happened to it.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
+	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/model"
 )
@@ -26,6 +27,8 @@ type removal struct {
 	endsDaemon *bool                       // see hasDaemon
 	predicted  *model.Decision             // see isLeaving
 	early      *model.Result               // see retryAfterPurges
+	stops      []model.Object              // of its last decision, as in model.Prospects
+	closes     bool                        // the same
 	undo       func(context.Context) error // as in model.Effect
 }
 
@@ -58,6 +61,8 @@ func (r *removal) gone(ofType ...model.Trace) (traces []model.Trace) {
 		if t.How == model.TracePassed {
 			t.How = model.TraceCreated
 			traces = append(traces, t)
+		} else if t.How == model.TraceGone && t.Kind == model.ObjectMembership {
+			traces = append(traces, t)
 		}
 	}
 	return append(traces, model.Trace{Object: r.Of.Object, Part: r.Of.Part, How: model.TraceGone})
@@ -66,12 +71,17 @@ func (r *removal) gone(ofType ...model.Trace) (traces []model.Trace) {
 // Check asks the type whether the object is there, and whether it may go.
 func (r *removal) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	switch {
+	case r.Closes:
+		return r.checkClosing(ctx, ask)
 	case r.stopped != nil:
 		return *r.stopped, nil
 	case r.walk.ledger.IsDropped(r.Of.Key()):
 		return model.Decision{Reason: "another resource has taken it over", Traces: r.gone()}, nil
 	}
+	ask.Departure = r.walk.describeDeparture(ctx, ask, r)
 	d, err := r.Spec.Check(ctx, ask)
+	r.stops, r.closes = d.Stops, d.Closes
+	r.spareTwin(ctx, ask, &d)
 	if r.wasStopped && isGone(&d) { // the record has to stay while the unit may come back
 		d.Act, d.Action = true, model.ActionRemove
 	}
@@ -88,10 +98,7 @@ func (r *removal) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	case isGone(&d):
 		d.Reason, d.Traces = "is gone already", r.gone(traces...)
 	case d.Act:
-		d.Reason = "no longer in the manifest"
-		if !strings.Contains(ask.ID, r.Of.Name) {
-			d.Reason = r.Of.String() + ": " + d.Reason
-		}
+		d.Reason = r.explain(ask)
 		d.Causes = append(d.Causes, model.Cause{Kind: model.CauseRemoved, Object: r.Of.Object})
 		d.Notes = slices.Concat(d.Notes, r.Notes)
 		for i := 0; len(d.Leaves) > 0 && i < len(r.Spellings); i++ {
@@ -103,10 +110,53 @@ func (r *removal) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	return d, err
 }
 
+// explain returns why a removal acts. A plan lists it last, and so also says which resource it precedes.
+func (r *removal) explain(ask model.Ask) string {
+	reason := "no longer in the manifest"
+	if _, condition, ok := strings.Cut(r.Of.Off, ": "); ok {
+		reason = "its condition no longer holds: " + condition
+	}
+	if !strings.Contains(ask.ID, r.Of.Name) && !prune.IsAccess(r.Of.Creation) {
+		reason = r.Of.String() + ": " + reason
+	}
+	if ask.Preview && r.Early.ID != "" {
+		reason += "; goes before " + r.Early.ID
+	}
+	return reason
+}
+
+// spareTwin keeps the object if a declared resource finds one present that may be the same.
+func (r *removal) spareTwin(ctx context.Context, ask model.Ask, d *model.Decision) {
+	if r.Twin < 0 || !d.Act || d.KnowsSpellings {
+		return
+	}
+	twin := &r.walk.Manifest.Resources[r.Twin]
+	var found model.Decision
+	if o := r.walk.resultOf(r.Twin); o != nil {
+		found.Traces = o.Traces
+	} else {
+		found, _ = twin.Spec.Check(ctx, model.Ask{ID: twin.ID(), SkipGuards: ask.SkipGuards, Acted: -1}) // it reports the error itself
+	}
+	if !slices.ContainsFunc(found.Traces, func(t model.Trace) bool { return t.Kind == r.Of.Kind && t.How == model.TraceFound }) {
+		return
+	}
+	doubt := twin.ID() + " finds an object that settle has not created, which may be this one in another spelling"
+	if r.walk.KeepsForTwin(r.Removal) {
+		d.Keep = doubt
+	} else {
+		d.Notes = append(d.Notes, doubt+"; edition 3 keeps it")
+	}
+}
+
+// askEarly returns the ask for a check of a removal before its turn, for another resource with this ask.
+func (r *removal) askEarly(ask model.Ask) model.Ask {
+	// Acted counts by type, and -1 leaves the caches of the removal's type as they are.
+	return model.Ask{ID: r.resource.ID(), SkipGuards: ask.SkipGuards, Acted: -1, Owner: ask.Owner, Preview: true, NeedsReversal: r.walk.opts.NeedsReversal}
+}
+
 // predict returns the decision of a removal before its turn, for another resource with this ask.
 func (r *removal) predict(ctx context.Context, ask model.Ask) model.Decision {
-	// Acted counts by type, and -1 leaves the caches of the removal's type as they are.
-	d, err := r.Check(ctx, model.Ask{ID: r.resource.ID(), SkipGuards: ask.SkipGuards, Acted: -1, Owner: ask.Owner, Preview: true, NeedsReversal: r.walk.opts.NeedsReversal})
+	d, err := r.Check(ctx, r.askEarly(ask))
 	d.Act = d.Act && err == nil // the removal reports the error
 	return d
 }
@@ -114,6 +164,9 @@ func (r *removal) predict(ctx context.Context, ask model.Ask) model.Decision {
 // Run removes the object.
 func (r *removal) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
 	effect, err := r.Spec.Run(ctx, stage)
+	if r.Closes { // the record stays as it is
+		return effect, err
+	}
 	if r.stopped != nil || r.wasStopped {
 		effect.Began, effect.Unchanged = true, false
 	}

@@ -22,7 +22,7 @@ func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Res
 	}
 	w.prepare(ctx, &t)
 	w.seen[t.Index] = w.changes.Load()
-	o, rest := w.opts.Act(ctx, t)
+	o, rest := w.chooseAct(t.Index)(ctx, t)
 	if rest == nil {
 		w.failOnWarnings(t.Resource, &o)
 		w.confirm(t.Resource, &o)
@@ -31,12 +31,21 @@ func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Res
 	if w.hold(ctx, &t, &o, rest != nil) || rest != nil && w.holdReboot(ctx, &t, &o) {
 		return o, nil
 	}
+	w.doubtForFact(&t, &o)
 	w.announceStops(ctx, &t, &o)
 	w.putBack(ctx, t.Index, &o)
 	if rest == nil {
 		return o, nil
 	}
 	return o, (&turn{Walk: w, Task: t, checked: o, rest: rest}).work
+}
+
+// chooseAct returns the first half of a turn. A saved plan that has the removal of an account also covers its closing.
+func (w *Walk) chooseAct(n int) func(context.Context, engine.Task) (model.Result, engine.Rest) {
+	if r := w.RemovalAt(n); r != nil && r.Closes && !w.IsPlan {
+		return engine.Apply
+	}
+	return w.opts.Act
 }
 
 // turn is a node that has to act.

@@ -31,6 +31,7 @@ type Options struct {
 	Supervisor     Supervisor
 	Recorder       *undo.Recorder
 	NeedsReversal  bool // as in model.Ask
+	Again          bool // --again
 }
 
 // Walk is one pass of a run.
@@ -61,6 +62,7 @@ type Walk struct {
 	answers
 	looks
 	useCache
+	limit
 }
 
 // New returns the walk of a schedule.

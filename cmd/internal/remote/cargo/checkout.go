@@ -1,0 +1,60 @@
+package cargo
+
+import (
+	"context"
+	"errors"
+	"os"
+	"os/exec"
+	"os/user"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// checkout is the directory of the manifest, as git sees it.
+type checkout struct {
+	model.Checkout
+	dir string
+}
+
+func readCheckout(ctx context.Context, dir string) checkout {
+	c := checkout{dir: dir}
+	host, _ := os.Hostname() // the user's name tells enough
+	if me, err := user.Current(); err == nil {
+		c.By = me.Username
+	}
+	c.By += "@" + host
+	// A project that only lies below a repository, as in a home with dot files, has no commit.
+	if tracked, _ := c.git(ctx, "ls-tree", "--name-only", "HEAD"); tracked == "" {
+		c.Doubt = "it is not in git, or git is not installed"
+		return c
+	}
+	text, _ := c.git(ctx, "rev-parse", "HEAD", "--is-shallow-repository") // without an answer it has no commit
+	commit, isShallow, _ := strings.Cut(text, "\n")
+	if c.Commit = commit; isShallow == "true" {
+		c.Doubt = "the clone is shallow; git fetch --unshallow completes it"
+	}
+	return c
+}
+
+func (c *checkout) git(ctx context.Context, args ...string) (string, error) {
+	out, err := exec.CommandContext(ctx, "git", append([]string{"-C", c.dir}, args...)...).Output()
+	return strings.TrimSpace(string(out)), err
+}
+
+var commitName = model.Pattern(`^[0-9a-f]{40,64}$`)
+
+// has reports whether the checkout descends from a commit that a host has named.
+func (c *checkout) has(ctx context.Context, commit string) model.Certainty {
+	if c.Commit == "" || !commitName().MatchString(commit) {
+		return model.Maybe
+	}
+	_, err := c.git(ctx, "merge-base", "--is-ancestor", commit, c.Commit)
+	switch {
+	case err == nil:
+		return model.Yes
+	case c.Doubt != "" || !errors.As(err, new(*exec.ExitError)):
+		return model.Maybe
+	}
+	return model.No
+}

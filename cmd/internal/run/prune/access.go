@@ -1,0 +1,34 @@
+package prune
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// IsAccess reports whether a record is of a membership or of the keys that settle has given to an account.
+func IsAccess(c *model.Creation) bool {
+	return c.Kind == model.ObjectMembership || c.Kind == model.ObjectKeys
+}
+
+// reviewAccess passes over the memberships that go with their account. Before edition 3 the others are only named.
+func (p *Records) reviewAccess() {
+	goes := map[string]bool{}
+	for _, l := range p.Leftovers {
+		goes[l.ID] = goes[l.ID] || l.Kind == model.ObjectUser && l.Kept == ""
+		if IsAccess(l.Creation) && p.Whole.Edition < 3 {
+			l.Kept, l.HasMoved = "only edition 3 prunes that", p.declared()[l.ID] != nil
+		}
+	}
+	p.Leftovers = slices.DeleteFunc(p.Leftovers, func(l *Leftover) bool { return IsAccess(l.Creation) && goes[l.ID] })
+}
+
+// MakeClosing returns the step that ends the logins of an account that pruning removes, or nil.
+func (p *Records) MakeClosing(l *Leftover) model.Spec {
+	ref, _ := model.ParseRef(l.ID)
+	at := slices.IndexFunc(p.Types, func(t model.Type) bool { return t.Name == ref.Type })
+	if p.Whole.Edition < 3 || !p.Prune || l.Kind != model.ObjectUser || l.Kept != "" || at < 0 || p.Types[at].Close == nil {
+		return nil
+	}
+	return p.Types[at].Close(leftoverOf(l.Creation))
+}

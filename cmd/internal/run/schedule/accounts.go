@@ -1,0 +1,42 @@
+package schedule
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/run/prune"
+	"github.com/settle-cm/settle/model"
+)
+
+// leaver is an account that has left the manifest, with the step that ends its logins.
+type leaver struct {
+	*prune.Leftover
+	closing model.Spec
+}
+
+// listLeavers returns the accounts that this pass removes, or that only a fact without a value keeps.
+func (s *Schedule) listLeavers() (list []leaver) {
+	records := s.Records
+	if s.Prune && s.findVeto() == "" && s.findVetoOfFact() != "" {
+		opts := s.Review
+		opts.Creations, _ = s.splitCreations()
+		records = prune.Review(opts)
+	}
+	for _, l := range records.Leftovers {
+		if closing := records.MakeClosing(l); closing != nil {
+			list = append(list, leaver{l, closing})
+		}
+	}
+	return list
+}
+
+// access matches the objects of sudo and sshd, as Object.String has them.
+var access = model.Pattern(`^(/etc/(sudoers|ssh/|pam\.d/)|unit sshd?([.@]|$)|package (sudo|openssh))|/\.ssh(/|$)`)
+
+// HoldsClosing reports whether the declared resource n keeps a leaver's account open when it fails: the
+// leaver may then be the only one who can log in and repair it.
+func (s *Schedule) HoldsClosing(n int) bool {
+	r := &s.Manifest.Resources[n]
+	return r.Type == model.ObjectUser || r.Type == model.ObjectGroup || slices.ContainsFunc(r.Objects, func(c model.Claim) bool {
+		return c.Role != model.RoleNeeds && access().MatchString(c.String())
+	})
+}

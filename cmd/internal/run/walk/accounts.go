@@ -1,0 +1,103 @@
+package walk
+
+import (
+	"context"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/run/prune"
+	"github.com/settle-cm/settle/model"
+)
+
+// describeDeparture returns model.Ask.Departure for a removal, or nil unless that is of a user.
+func (w *Walk) describeDeparture(ctx context.Context, ask model.Ask, r *removal) *model.Departure {
+	if r.Of.Kind != model.ObjectUser {
+		return nil
+	}
+	d := &model.Departure{}
+	for _, other := range w.removals {
+		if o := w.resultOf(other.Index); o != nil && o.Pending {
+			for _, unit := range other.stops {
+				d.Stops = append(d.Stops, unit.Name)
+			}
+		}
+	}
+	if w.Whole.Edition >= 3 && len(r.Replacements) == 0 { // else a declared account takes the id, with all that has it
+		d.Remains = w.listRemains(ctx, ask)
+	}
+	return d
+}
+
+// listRemains returns the paths of the objects that have left the manifest, and stay.
+func (w *Walk) listRemains(ctx context.Context, ask model.Ask) (paths []string) {
+	for _, l := range w.Leftovers {
+		var own []string
+		if l.Kind == model.ObjectPath && !model.IsPiece(l.Part) {
+			own = []string{l.Name}
+		} else if l.Spec != nil {
+			own = l.Spec.About().Paths
+		}
+		if len(own) > 0 && !w.isLeaving(ctx, ask, l.Object) {
+			paths = append(paths, own...)
+		}
+	}
+	for _, c := range w.Creations {
+		if c.Keep {
+			paths = append(paths, c.Name)
+		}
+	}
+	return paths
+}
+
+// checkClosing is the Check of a step that ends the logins of a leaver. It acts only if the account is still there by mistake or for its files.
+func (r *removal) checkClosing(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	why := r.walk.explainClosing(r.Of)
+	if why == "" || r.walk.opts.Supervisor.WasUndone(ask.ID) {
+		return model.Decision{Reason: "nothing to close"}, nil
+	}
+	ask.Departure = &model.Departure{}
+	if own := r.walk.RemovalOf(r.Of); own != nil && r.walk.removalAt(own.Index).closes {
+		ask.Departure.Remains = r.walk.listRemains(ctx, ask)
+	}
+	d, err := r.Spec.Check(ctx, ask)
+	if d.Traces = nil; err != nil || !d.Act {
+		return d, err
+	}
+	if id := r.walk.findAccessFailure(); id != "" {
+		return model.Decision{Warnings: []string{"the account stays open, because " + id + " has not succeeded"}}, nil
+	}
+	d.Reason = "expired, because " + why
+	return d, nil
+}
+
+// explainClosing returns why the account of a leftover is still there and has to be closed, or "".
+func (w *Walk) explainClosing(l *prune.Leftover) string {
+	scheduled := w.RemovalOf(l)
+	if scheduled == nil {
+		return "its removal waits for a fact"
+	}
+	r, o := w.removalAt(scheduled.Index), w.resultOf(scheduled.Index)
+	switch {
+	case o == nil || w.excess != "" || w.opts.Supervisor.WasUndone(o.ID):
+	case r.closes:
+		return o.Keep
+	case o.Status == model.Failed || o.Status == model.Skipped:
+		return "its removal has to wait"
+	}
+	return ""
+}
+
+// findAccessFailure returns the id of what may keep the other admins out, or "".
+func (w *Walk) findAccessFailure() string {
+	for _, f := range w.listFailures() {
+		if (!f.Pending || willFail(f.Result)) && w.HoldsClosing(f.index) {
+			return f.ID
+		}
+	}
+	for _, r := range w.removals {
+		n := slices.IndexFunc(w.Selected.Resources, func(declared model.Resource) bool { return r.waits != "" && declared.ID() == r.waits })
+		if r.waits == model.CheckSudo || n >= 0 && w.HoldsClosing(n) {
+			return r.waits
+		}
+	}
+	return ""
+}

@@ -1,0 +1,51 @@
+package lower
+
+import (
+	"slices"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/decode"
+	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/internal/folders"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/manifests/schema"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// offerDefaults lets the removals of a type with a program read the defaults of the manifest. They are
+// evaluated only then: an unused default must cause no error.
+func offerDefaults(f *folders.Folder, sections []decode.Section, env *eval.Env) {
+	for _, s := range sections {
+		nodes := listDefaults(s, f.Name)
+		if f.Program == nil || f.Program.Defaults != nil || s.Off != "" || len(nodes) == 0 {
+			continue
+		}
+		frame := eval.Frame{File: s.File, Dir: s.Dir, Scope: s.Scope, MayBeOff: true}
+		f.Program.Defaults = func() (values value.Map) {
+			for _, n := range nodes {
+				for key, under := range parse.Pairs(n) {
+					_, isKnown := values.At(key.Value)
+					if isKnown || eval.VariesByResource(under) {
+						continue
+					}
+					if v, _, ok := env.Evaluate(frame.In(key.Value), under); ok && v != nil {
+						values = append(values, value.Entry{Key: key.Value, Value: v})
+					}
+				}
+			}
+			return values
+		}
+	}
+}
+
+// listDefaults returns the defaults of a type in one file: those of its lists, and then those of the file.
+func listDefaults(s decode.Section, typ string) (nodes []*yaml.Node) {
+	for i := 0; s.Entries != nil && i < len(s.Entries.Content); i++ {
+		list := parse.Lookup(parse.Target(s.Entries.Content[i]), typ)
+		for j := 0; list != nil && j < len(list.Content); j++ {
+			nodes = append(nodes, parse.Lookup(parse.Target(list.Content[j]), schema.Reserved))
+		}
+	}
+	return slices.DeleteFunc(append(nodes, parse.Lookup(s.Defaults, typ)), func(n *yaml.Node) bool { return n == nil })
+}

@@ -1,0 +1,8 @@
+package model
+
+// Checkout describes the project from which an operator runs a command over ssh.
+type Checkout struct {
+	Commit string `json:"commit"` // "" unless it is in git
+	By     string `json:"by"`     // the operator, as USER@HOST
+	Doubt  string `json:"doubt"`  // why it may not know a commit that it descends from, or ""
+}

@@ -1,0 +1,126 @@
+package user
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+)
+
+// The memberships and the keys that settle gives to an account have records of their own, so pruning can take them back.
+
+const memberOf = " in "
+
+func membership(name, group string) model.Object {
+	return model.Object{Kind: model.ObjectMembership, Name: name + memberOf + group}
+}
+
+func keysOf(name string) model.Object { return model.Object{Kind: model.ObjectKeys, Name: name} }
+
+// claimAccess declares the memberships. The keys stay for as long as the user is declared, also without ssh_keys.
+func (u *user) claimAccess(b *model.Body, property string) {
+	b.Owns(property, keysOf(u.name), model.Whole)
+	for _, group := range slices.Compact(slices.Sorted(slices.Values(u.groups))) {
+		b.Owns("groups", membership(u.name, group), model.Whole)
+	}
+	if u.onlyGroups && !b.Off {
+		u.db.ExactGroups.Store(u.name, true)
+	}
+}
+
+// noteMemberships notes the declared groups that the user is not in yet.
+func (c *comparison) noteMemberships(have []string) {
+	for _, name := range c.groups {
+		if g, _ := c.findGroup(name); (g == nil || !slices.Contains(have, g.Name)) && !c.isPrimary(name, g) {
+			c.given = append(c.given, model.Trace{Object: membership(c.name, name), How: model.TraceCreated})
+		}
+	}
+}
+
+// noteKeys notes the keys that settle gives to an account which it has not created. The proof lists them.
+func (c *comparison) noteKeys(have []string) {
+	isNew := func(key string) bool { return !slices.Contains(have, key) }
+	if c.Action == model.ActionCreate || !slices.ContainsFunc(c.keys, isNew) || c.FindProof(c.Account) != "" {
+		return
+	}
+	var given []string
+	former := c.FindProof(keysOf(c.name))
+	for _, key := range c.keys {
+		if isNew(key) || strings.Contains(former, proveKey(key)) {
+			given = append(given, proveKey(key))
+		}
+	}
+	c.given = append(c.given, model.Trace{Object: keysOf(c.name), How: model.TraceCreated, Proof: strings.Join(given, ",")})
+}
+
+func proveKey(line string) string { return fmt.Sprintf("%.8x", sha256.Sum256([]byte(line))) }
+
+// revoke returns the step that takes a membership or keys back. What the guards of the caller refuse stays.
+func revoke(env *kit.Env, db *passwd.Database, left model.Leftover) model.Spec {
+	name, group, _ := strings.Cut(left.Name, memberOf)
+	spec := &passwd.Spec{DB: db, Account: model.UserObject(name), Names: passwd.Names{Users: []string{name}}}
+	spec.Decide = func(t *passwd.Table, ahead *model.Foresight, change *passwd.Change) (err error) {
+		have := t.User(name)
+		if outcome, _ := ahead.Of(spec.Account); have == nil || outcome.Absent {
+			return nil
+		}
+		c := &comparison{user: &user{env: env, db: db, name: name, isStrict: true}, Change: change, table: t, ahead: ahead, have: *have}
+		if left.Kind == model.ObjectKeys {
+			err = c.revokeKeys(strings.Join(left.Proofs, ","))
+		} else {
+			c.leaveGroup(group)
+		}
+		if err != nil || c.Action == model.NoAction {
+			return err
+		}
+		if refusal := cmp.Or(c.protectCaller(), c.protectRoot()); refusal != nil {
+			c.Leave(refusal.Error())
+			return nil
+		}
+		c.noteReversal()
+		c.Action = model.ActionRemove
+		return nil
+	}
+	return spec.Drive()
+}
+
+// leaveGroup takes the user out of a group, unless the manifest has that under its other name, or sees to it by only_groups.
+func (c *comparison) leaveGroup(name string) {
+	g, _ := c.findGroup(name)
+	have := c.table.Memberships(c.have.Name)
+	if _, isExact := c.db.ExactGroups.Load(c.name); isExact || g == nil || !slices.Contains(have, g.Name) {
+		return
+	}
+	for _, spelling := range []string{g.Name, passwd.FormatID(g.GID)} {
+		if c.Owner != nil && c.Owner(membership(c.name, spelling)) != "" {
+			return
+		}
+	}
+	c.onlyGroups, c.groups = true, slices.DeleteFunc(slices.Clone(have), func(other string) bool { return other == g.Name })
+	c.Differs("groups", strings.Join(have, ","), strings.Join(c.groups, ","))
+	c.changeMemberships(have, c.groups)
+	c.Leaves = append(c.Leaves, model.Outcome{Object: membership(c.name, name), Absent: true})
+}
+
+// revokeKeys takes the keys of some proofs out of the user's file.
+func (c *comparison) revokeKeys(proofs string) error {
+	c.hasKeys = true
+	home := path.Clean(c.have.Home)
+	s, err := c.readHome(home)
+	c.keys = slices.DeleteFunc(slices.Clone(s.lines), func(key string) bool { return strings.Contains(proofs, proveKey(key)) })
+	switch {
+	case err != nil || len(c.keys) == len(s.lines):
+	case c.have.UID == 0:
+		c.Leave("they may be the only way in; to revoke them, declare root with ssh_keys")
+	default:
+		c.compareKeys(path.Join(home, keyDirectory), s)
+		c.Finish = c.finishHome
+	}
+	return err
+}

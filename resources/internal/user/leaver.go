@@ -1,0 +1,78 @@
+package user
+
+import (
+	"path"
+	"slices"
+	"strconv"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+)
+
+// closedOn is the expiry of a leaver whose account settle has closed. It is a day in 1970, and not the one of locked.
+const closedOn = 2
+
+// closeAccount returns the step that expires a user whom settle has created, and whose removal waits.
+func closeAccount(env *kit.Env, db *passwd.Database, left model.Leftover) model.Spec {
+	u := &user{env: env, db: db, name: left.Name, isStrict: true}
+	return (&passwd.Spec{DB: db, Account: left.Object, Decide: func(t *passwd.Table, ahead *model.Foresight, change *passwd.Change) error {
+		have := t.User(u.name)
+		if have == nil || have.Remote || !passwd.IsProof(left.Proofs, have.UID) || t.ShadowErr != nil {
+			return nil
+		}
+		c := &comparison{user: u, Change: change, table: t, ahead: ahead, have: *have}
+		if c.isExpired() || c.isCaller() || have.UID == 0 || passwd.IsSystemUID(have.UID) && c.findRemains() == "" {
+			return nil
+		}
+		c.set("expiry", formatDay(have.Expires), "now", "--expiredate", strconv.Itoa(closedOn))
+		c.Prepare = func() error { return passwd.NoteLeaver(env, have) }
+		c.runUsermod()
+		c.noteReversal()
+		return nil
+	}}).Drive()
+}
+
+// findRemains returns a path of the user, outside of the home, that has left the manifest and stays. It returns "" without one.
+func (c *comparison) findRemains() string {
+	for _, at := range c.Departure().Remains {
+		found, _ := c.env.Disk.Look(at) // a missing one belongs to root
+		if home := path.Clean(c.have.Home); found.UID == c.have.UID && (home == "/" || !disk.IsWithin(at, home)) {
+			return at
+		}
+	}
+	return ""
+}
+
+// reopen gives a closed account that is declared again its former expiry.
+func (c *comparison) reopen() {
+	if c.have.Expires != closedOn || c.locked != nil && *c.locked {
+		return
+	}
+	leavers := passwd.ListLeavers(c.env)
+	at := slices.IndexFunc(leavers, func(l passwd.Leaver) bool { return l.Name == c.name && l.Expires != closedOn })
+	if at >= 0 {
+		c.have.Expires = leavers[at].Expires
+		c.set("expiry", "expired as a leaver", formatDay(c.have.Expires), "--expiredate", strconv.Itoa(c.have.Expires))
+	}
+}
+
+// reclaimIDs gives a leaver who returns the former uid, if that is free. It returns the former gid, if a new group can have that.
+func (c *comparison) reclaimIDs() *uint32 {
+	leavers := passwd.ListLeavers(c.env)
+	at := slices.IndexFunc(leavers, func(l passwd.Leaver) bool { return l.Name == c.name })
+	if at < 0 {
+		return nil
+	}
+	was := leavers[at]
+	isFree := c.table.UserOf(was.UID) == nil && !c.db.IsReserved("uid", was.UID) &&
+		!slices.ContainsFunc(leavers[:at], func(l passwd.Leaver) bool { return l.UID == was.UID })
+	if c.uid == nil && c.formerUID == nil && isFree && c.system == passwd.IsSystemUID(was.UID) {
+		c.flags, c.formerUID = append(c.flags, "--uid", passwd.FormatID(was.UID)), &was.UID
+	}
+	if c.formerUID == nil || *c.formerUID != was.UID || c.table.GroupOf(was.GID) != nil || c.db.IsReserved("gid", was.GID) {
+		return nil
+	}
+	return &was.GID
+}

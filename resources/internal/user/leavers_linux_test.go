@@ -1,0 +1,54 @@
+package user_test
+
+import "testing"
+
+// testLeavers needs the sudo that testServer has installed.
+func (m box) testLeavers(t *testing.T) {
+	const (
+		flags    = " --state-dir /tmp/leavers /share/leavers.yaml"
+		lea      = "- user: [{lea: {groups: [adm, sudo]}}]\n"
+		leasFile = "- file: [{/srv/lea.conf: {content: x, owner: lea}}]\n"
+		failure  = "- exec: [{backup: {command: 'false', undo: skip}}]\n"
+		expiry   = "getent shadow lea | cut -d: -f8 | sed 's/.*/<&>/'"
+	)
+	apply := func(resources string, code int, texts ...string) {
+		t.Helper()
+		m.Write(t, "leavers.yaml", "edition: 3\nname: leavers\nprune: true\nresources:\n- file: [{/srv/motd: {content: x}}]\n"+resources)
+		m.settle(t, "settle apply"+flags, code, texts...)
+	}
+	apply(lea+leasFile, 0)
+	m.Shell(t, "usermod -e 30000 -aG staff lea")
+	apply("- user: [{lea: {groups: [adm]}}]\n"+leasFile, 0, "user#lea (in sudo)")
+	m.settle(t, "id -nG lea", 0, "adm", "staff", "!sudo")
+
+	apply("- file: [{/etc/sudoers.d/next: {content: nonsense, validate: 'false %'}}]\n", 1, "stays open")
+	m.settle(t, expiry, 0, "<30000>")
+	apply(lea+leasFile, 0)
+	apply(failure, 1, "user#lea (login)")
+	m.settle(t, expiry, 0, "<2>")
+	apply(lea, 0)
+	m.settle(t, expiry, 0, "<30000>")
+
+	m.Shell(t, "systemd-run --unit lea --uid lea -p Type=exec sleep 1000")
+	apply("", 1, "still runs", "user#lea (login)", "!stays open")
+	m.settle(t, "systemctl stop lea; id -u lea >/tmp/uid; id -g lea >>/tmp/uid", 0)
+	apply("", 0, "!left behind")
+	m.Shell(t, "rm -r /home/lea")
+	apply("- user: [{nia: {}}]\n", 0)
+	m.settle(t, "head -n1 /tmp/uid | grep -x $(id -u nia)", 1)
+	apply(lea, 0)
+	m.settle(t, "{ id -u lea; id -g lea; } | cmp - /tmp/uid", 0)
+
+	apply("- user: [{acme: {system: true}}]\n- file: [{/srv/acme: {ensure: directory, owner: acme}}]\n", 0)
+	m.Shell(t, "touch /srv/acme/orders")
+	apply("", 0, "user#acme (login)", "it owns /srv/acme")
+	m.Shell(t, "rm /srv/acme/orders")
+	apply("", 0)
+	m.settle(t, "id acme", 1)
+
+	m.Shell(t, "useradd -m -G adm ole; mkdir /home/ole/.ssh; echo '"+keyA+"' >/home/ole/.ssh/authorized_keys")
+	apply("- user: [{ole: {groups: [adm, sudo], ssh_keys: ['"+keyA+"', '"+keyB+"']}}]\n", 0)
+	m.settle(t, "sed -i /ole/d /share/leavers.yaml; SUDO_USER=ole settle plan"+flags, 0, "would lose access")
+	apply("", 0)
+	m.settle(t, "id -nG ole; cat /home/ole/.ssh/authorized_keys", 0, "adm", "a@test", "!sudo", "!b@test")
+}
