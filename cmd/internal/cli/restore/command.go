@@ -42,7 +42,7 @@ func Do(r Request) (string, *exit.Refusal) {
 		return "", exit.Refuse(exit.Usage, "no backups in %s: run settle as the user who has applied, or give --state-dir", r.Backups)
 	case r.Run == "last":
 		r.Run = runs[0]
-		if own := nameManifest(r.StateDir, r.Run); slices.ContainsFunc(runs, func(run string) bool { return !slices.Contains([]string{"", own}, nameManifest(r.StateDir, run)) }) {
+		if own := nameManifests(r.StateDir, runs)[r.Run]; own != "" {
 			title = "note: the last backup is " + r.Run + own + "; settle restore lists those of the other manifests\n"
 		}
 	case !slices.Contains(runs, r.Run):

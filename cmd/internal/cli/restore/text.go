@@ -89,20 +89,27 @@ func listRuns(parent string) (runs []string, err error) {
 	return runs, err
 }
 
-// nameManifest returns the words that name the manifest of a run, or "" when the history no longer has it.
-func nameManifest(stateDir, run string) string {
-	if manifest := journal.FindManifestOf(stateDir, run); manifest != "" {
-		return ", of " + escape.Text(manifest)
+// nameManifests returns the words that name the manifest of each run, by run. It returns nil unless the runs are of several.
+func nameManifests(stateDir string, runs []string) map[string]string {
+	words, manifests := map[string]string{}, map[string]bool{}
+	for _, run := range runs {
+		if manifest := journal.FindManifestOf(stateDir, run); manifest != "" {
+			words[run], manifests[manifest] = ", of "+escape.Text(manifest), true
+		}
 	}
-	return ""
+	if len(manifests) < 2 {
+		return nil
+	}
+	return words
 }
 
 // describeRuns returns a line for the backup of each run.
 func describeRuns(stateDir, parent string, runs []string) string {
 	var b strings.Builder
+	manifests := nameManifests(stateDir, runs)
 	for _, run := range runs {
 		if kept, entries := backup.Measure(filepath.Join(parent, run)); kept != nil {
-			fmt.Fprintf(&b, "%s  %s, %s%s\n", escape.Text(run), model.CountNoun(entries, "entry"), download.Size(kept.Bytes), nameManifest(stateDir, run))
+			fmt.Fprintf(&b, "%s  %s, %s%s\n", escape.Text(run), model.CountNoun(entries, "entry"), download.Size(kept.Bytes), manifests[run])
 		}
 	}
 	return b.String()
