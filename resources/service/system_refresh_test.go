@@ -106,3 +106,18 @@ resources:
 	h.sh("rm /etc/systemd/system/dangling.service; systemctl start second; systemctl stop sleeper")
 	h.says("plan -o json", manifest(1, "second: {require: file#conf}, sleeper: {require: file#conf}"), 0, `"may_run": 0`, `"stable": 1`)
 }
+
+func (h *host) testRebootAfterFailedRefresh() {
+	const manifest = `edition: 3
+name: elder
+resources:
+  - file: [/root/elder: {content: bad}]
+  - service: [elder: {refresh: reload, steady: 0, subscribe: file#/root/elder}]
+  - exec: [reboot: {command: touch /root/rebooted, reboots: true}]
+`
+	h.sh("echo good >/root/elder")
+	// Only a service that has been up for ten seconds is judged. This one has started with the machine.
+	h.await("test $(ps -o etimes= -p $(systemctl show --value -p MainPID elder)) -gt 10")
+	h.says("apply", manifest, 1, "the reboot waits, because service#elder fails", "service#elder passes again")
+	h.sh("grep -q good /root/elder; test ! -e /root/rebooted")
+}

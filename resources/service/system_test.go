@@ -109,7 +109,13 @@ U
 chmod 755 /etc/init.d/script
 mkdir -p /srv/generated
 echo 'tmpfs /srv/generated tmpfs noauto 0 0' >>/etc/fstab
+unit /etc/systemd/system/elder.service <<'U'
+[Service]
+ExecStart=/bin/sleep 1000
+ExecReload=/bin/grep -q good /root/elder
+U
 systemctl daemon-reload
+systemctl start elder
 `
 
 // host is a machine with settle and the units in it.
@@ -249,6 +255,7 @@ func TestServicesThatFailAndOtherManagers(t *testing.T) {
 		{"an undo puts units back", (*host).testUndo},
 		{"a departing daemon, and a refresh that a guard holds", (*host).testDeparture},
 		{"nginx", (*host).testNginx},
+		{"a reboot waits for a failed refresh", (*host).testRebootAfterFailedRefresh},
 		{"systemd does not run", (*host).testOffline},
 		{"openrc", (*host).testOpenRC},
 	})
