@@ -51,6 +51,9 @@ func (f *file) sumGoal(goal string, c *comparison) string {
 		mode = fmt.Sprint(*f.mode)
 	}
 	_, _ = fmt.Fprintf(h, "%q", []string{goal, c.path, c.kind.Noun(), c.target, f.owner, f.group, mode})
+	if c.download != nil {
+		_, _ = fmt.Fprintf(h, "%q", []string{c.download.URL, c.download.Checksum.Hex})
+	}
 	if c.showsContent && (c.content != nil || c.source != "") {
 		if r, _, err := c.open(&f.w.Disk); err == nil { // Run reports an error
 			defer r.Close()
@@ -63,6 +66,9 @@ func (f *file) sumGoal(goal string, c *comparison) string {
 // addSubjects adds the entries below the directory to its reversal, which is nil when the directory is as declared.
 func (t *treeAttribute) addSubjects(r *model.Reversal, paths []string) *model.Reversal {
 	r = cmp.Or(r, &model.Reversal{})
+	if r.Goal != "" { // that of the directory alone is another change
+		r.Goal += t.name
+	}
 	switch {
 	case t.name == propOwner:
 		r.Lasting = "it changes owners recursively"

@@ -43,11 +43,15 @@ func (s *supervisor) findHold(ctx context.Context) {
 
 // repeatRefreshes gives the refreshes that have failed in the undo of the hold. Their subscribers are skipped while it lasts.
 func (s *supervisor) repeatRefreshes(ctx context.Context) error {
-	if s.state.locked == nil || s.saved != nil || s.l.Report.Undo != nil {
+	if s.saved != nil || s.l.Report.Undo != nil {
 		return nil
 	}
 	record, order := undo.Locate(s.store).FindOwing(s.hold, s.state.Owed)
 	if record == nil {
+		return nil
+	}
+	if s.state.locked == nil {
+		s.note("the apply first repeats the refreshes that have failed in the undo of run "+record.Run()+", which this plan does not show", "settle owed lists them")
 		return nil
 	}
 	err := s.undoByItself(ctx, record, order)

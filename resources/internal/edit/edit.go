@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"regexp"
 	"regexp/syntax"
@@ -54,6 +55,7 @@ type piece struct {
 	section   string         // of a line
 	header    header
 	text      string // that the file will hold
+	declared  string // the properties as written, for Reversal.Goal
 	writer    kit.Writer
 	create    bool
 	sensitive bool
@@ -103,6 +105,9 @@ func (e *Editor) decode(b *model.Body) (*piece, textedit.Place) {
 		b.RefuseDirectoryName("", model.Value{Pos: b.Pos, Text: b.Name})
 	default:
 		b.Refuse("path", "the file is not named", "set path")
+	}
+	for _, name := range slices.Sorted(maps.Keys(b.Values)) {
+		p.declared += "\x00" + name + "=" + b.Values[name].Text
 	}
 	p.resolved, p.isGuarded = e.resolve(p.path), b.Has("onlyif") || b.Has("unless")
 	if disk.IsWithin(p.path, e.env.StateDir) {
@@ -252,7 +257,7 @@ func (p *piece) decideChange(ask model.Ask, f kit.File, r textedit.Result) model
 	d.Diff = p.editor.diff(f, r.Text, hidden, secrecy.hasSecret)
 	d.Obstacles, d.Reversal = p.writer.Obstacles(ask.Ahead, f), p.writer.Reversal(ask, f, hidden || secrecy.hasSecret)
 	if d.Reversal != nil {
-		d.Reversal.Goal = fmt.Sprintf("%x", sha256.Sum256([]byte(p.text)))
+		d.Reversal.Goal = fmt.Sprintf("%x", sha256.Sum256([]byte(p.path+"\x00"+p.text+p.declared)))
 	}
 	if !f.Exists && p.editor.env.LacksDirectory(ask.Ahead, p.path) && !ask.Early && ask.Ahead.Doubt() == "" {
 		d.Obstacles = []error{p.adviseDirectory()}

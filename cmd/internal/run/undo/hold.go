@@ -20,11 +20,13 @@ type Hold struct {
 	// run found it. The next run then takes the sum, if it has the same manifest.
 	Changes  map[string]string `json:"changes,omitempty"`
 	Removals map[string]bool   `json:"removals,omitempty"` // by id: whether the resource had left the manifest
+	// Undone has the sums of the changes as they were made. Where Changes has "", only a match says something.
+	Undone map[string]string `json:"undone,omitempty"`
 }
 
 func (u *Undo) newHold(back map[int]bool) *Hold {
 	c := u.choice
-	h := &Hold{Run: c.Run(), Record: filepath.Base(c.dir), Hash: c.hash, Changes: map[string]string{}, Removals: map[string]bool{}}
+	h := &Hold{Run: c.Run(), Record: filepath.Base(c.dir), Hash: c.hash, Changes: map[string]string{}, Removals: map[string]bool{}, Undone: map[string]string{}}
 	for _, s := range c.listSteps() {
 		returned, stay := c.countBack(s, back)
 		_, isRepeated := h.Changes[s.ID]
@@ -33,9 +35,9 @@ func (u *Undo) newHold(back map[int]bool) *Hold {
 		case s.IsRemoval:
 			h.Removals[s.ID] = s.HasLeft
 		case stay > 0 || isRepeated || len(c.Runs) > 1 || len(h.Removals) > 0: // after a removal, a plan of the step alone may show another change
-			h.Changes[s.ID] = ""
+			h.Changes[s.ID], h.Undone[s.ID] = "", s.Sum
 		default:
-			h.Changes[s.ID] = s.Sum
+			h.Changes[s.ID], h.Undone[s.ID] = s.Sum, s.Sum
 		}
 	}
 	return h
@@ -63,6 +65,11 @@ func (h *Hold) Encode() []byte {
 func (h *Hold) Add(further *Hold) *Hold {
 	if h == nil {
 		return further
+	}
+	for id, sum := range h.Undone {
+		if h.Record > further.Record || further.Undone[id] == "" {
+			further.Undone[id] = sum
+		}
 	}
 	if h.Record > further.Record {
 		further.Run, further.Record, further.Hash = h.Run, h.Record, h.Hash
@@ -137,6 +144,14 @@ func (h *Hold) IsLifted(whole, m *model.Manifest, planned []model.Result, isComp
 // differs reports whether a resource is certain to make another change.
 func (h *Hold) differs(whole *model.Manifest, r *model.Resource, o *model.Result) bool {
 	isCertain := o.Status == model.WouldRun || o.Status == model.WouldRefresh
+	if made := h.Undone[o.ID]; isCertain && made != "" && isSameChange(sumChange(r, o), made) {
+		h.Changes[o.ID] = made
+		return false
+	}
+	return h.differsFromSum(whole, r, o, isCertain)
+}
+
+func (h *Hold) differsFromSum(whole *model.Manifest, r *model.Resource, o *model.Result, isCertain bool) bool {
 	switch was := h.Changes[o.ID]; {
 	case whole.Hash != h.Hash && (was == "" || o.Status == model.Stable):
 		return true
@@ -147,16 +162,16 @@ func (h *Hold) differs(whole *model.Manifest, r *model.Resource, o *model.Result
 	default:
 		// A doubt that is wrong repeats the change only once for each edit of the manifest.
 		isCertain = isCertain || o.Status == model.MayRun && o.Change.DiffSum != "" && whole.Hash != h.Hash
-		return o.Status == model.Stable || isCertain && !isSameChange(sumChange(r, o), was, whole.Hash != h.Hash)
+		return o.Status == model.Stable || isCertain && !isSameChange(sumChange(r, o), was)
 	}
 	return false
 }
 
-// isSameChange compares two results of sumChange. A plan may not know the goal. Without an edit of the
-// manifest the goal decides: the diff also changes when someone writes to the object.
-func isSameChange(a, b string, isEdited bool) bool {
+// isSameChange compares two results of sumChange. A plan may not know the goal. Where both have it, the goal
+// decides: the diff also changes when someone writes to the object.
+func isSameChange(a, b string) bool {
 	const goalAt = 2 * sha256.Size
-	if !isEdited && len(a) > goalAt && len(b) > goalAt {
+	if len(a) > goalAt && len(b) > goalAt {
 		return a[goalAt:] == b[goalAt:]
 	}
 	return strings.HasPrefix(a, b) || strings.HasPrefix(b, a)

@@ -101,6 +101,11 @@ func (it *item) isContent() bool { return it.Kind == model.ObjectPath && it.Part
 
 func (it *item) isRefresh() bool { return it.Part == model.PartRefresh }
 
+// hadSecretFile reports whether the return of the item may put a former secret into a file.
+func (it *item) hadSecretFile() bool {
+	return it.HasSecret && it.Kind == model.ObjectPath && !it.Former.IsAbsent
+}
+
 // mayShowSecret reports whether the item's step needs the secrets of the run. The output of a program may hold any of them.
 func (it *item) mayShowSecret(redact func(string) string) bool {
 	if it.Kind != model.ObjectPath {

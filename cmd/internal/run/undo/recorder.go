@@ -172,9 +172,6 @@ func sumChange(r *model.Resource, checked *model.Result) string {
 	if checked.Status == statusWatched {
 		return ""
 	}
-	if checked.Action == model.ActionRemove && len(r.Objects) > 0 { // whatever the object holds by then
-		return fmt.Sprintf("%x", sha256.Sum256([]byte(r.Objects[0].Name)))
-	}
 	return fmt.Sprintf("%x%s", sha256.Sum256([]byte(checked.Change.DiffSum+"\x00"+r.Spec.About().Command)), cmp.Or(checked.Reversal, &model.Reversal{}).Goal)
 }
 

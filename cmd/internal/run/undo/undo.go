@@ -55,7 +55,8 @@ func (u *Undo) Build() {
 	}
 	takesRefresh := u.listRefreshable()
 	publishers := map[string][]model.Edge{}
-	isSecretBack, paths := false, c.listFormerPaths()
+	paths := c.listFormerPaths()
+	isSecretBack := slices.ContainsFunc(c.items, func(it *item) bool { return it.isBack && it.hadSecretFile() })
 	for n, node := range u.nodes {
 		it := c.items[node.item]
 		ref, _ := model.ParseRef(it.ID)
@@ -63,7 +64,7 @@ func (u *Undo) Build() {
 		r := model.Resource{Ref: ref, Tries: 1, IgnoreFailure: true, Removal: !it.isRefresh(), Sensitive: it.HasSecret}
 		// The value of a former secret is not known, so nothing could hide it in what a service or a command prints.
 		r.Sensitive = r.Sensitive || isSecretBack && (it.Kind == model.ObjectUnit || it.isRefresh())
-		isSecretBack = isSecretBack || it.HasSecret && it.Kind == model.ObjectPath && !it.Former.IsAbsent
+		isSecretBack = isSecretBack || it.hadSecretFile()
 		if owners := c.owners[node.item]; len(owners) > 0 {
 			r.Pos, r.Instances = owners[0].Pos, owners[0].Instances
 		}
