@@ -186,8 +186,8 @@ func (r *Report) ListWithheld() (ids []string) {
 }
 
 // IsWithheld reports whether the guard of a resource holds a refresh back, which stays owed.
-func (o *ResourceReport) IsWithheld() bool {
-	return o.Status == Stable && o.Has(CauseOwed) && o.Has(CauseGuard)
+func (r *ResourceReport) IsWithheld() bool {
+	return r.Status == Stable && r.Has(CauseOwed) && r.Has(CauseGuard)
 }
 
 // Pending returns how many resources of a plan are due. Checks do not count,

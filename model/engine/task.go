@@ -16,13 +16,12 @@ func (w *walk) task(n int) Task {
 		switch {
 		case !e.Refresh:
 		case o.Refreshes == model.Yes:
-			if last := len(t.Ask.RefreshedBy) - 1; last < 0 || t.Ask.RefreshedBy[last] != o.ID { // the steps of an undo share ids
-				t.Ask.RefreshedBy = append(t.Ask.RefreshedBy, o.ID)
-			}
+			t.Ask.RefreshedBy = append(t.Ask.RefreshedBy, o.ID)
 		case o.Refreshes == model.Maybe && t.MayBy == "":
 			t.MayBy = o.ID
 		}
 	}
+	t.Ask.RefreshedBy = slices.Compact(t.Ask.RefreshedBy) // the steps of an undo share ids
 	w.inherit(n)
 	w.lookAhead(n, &t)
 	if first := w.nodes[n].ignored; first >= 0 {

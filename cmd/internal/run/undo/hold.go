@@ -130,6 +130,11 @@ func (h *Hold) IsLifted(whole, m *model.Manifest, planned []model.Result, isComp
 	if isComplete && slices.ContainsFunc(h.ListChanged(), func(id string) bool { return !declared[id] }) {
 		return true
 	}
+	return h.showsCorrection(whole, m, planned)
+}
+
+// showsCorrection reports whether the plan has another change of a held resource, or the other half of its change.
+func (h *Hold) showsCorrection(whole, m *model.Manifest, planned []model.Result) bool {
 	for n := range planned {
 		r, o := &m.Resources[n], &planned[n]
 		_, isHeld := h.Changes[o.ID]

@@ -213,10 +213,9 @@ func (c *choice) countBack(s *step, back map[int]bool) (returned, stay int) {
 	return returned, stay
 }
 
-// listObjectsBack returns the objects that are back. An object that is no subject, such as a
-// repository, is back when all subjects of its step are.
-func (c *choice) listObjectsBack(back map[int]bool) (objects []model.Object) {
-	isSubject, isBack := map[model.Object]bool{}, map[model.Object]bool{}
+// judgeSubjects returns the objects that the run has changed as subjects, and which of them are back.
+func (c *choice) judgeSubjects(back map[int]bool) (isSubject, isBack map[model.Object]bool) {
+	isSubject, isBack = map[model.Object]bool{}, map[model.Object]bool{}
 	for n, it := range c.items {
 		if len(c.owners[n]) > 0 && !it.isRefresh() && !it.isUnchanged() {
 			if it.Kind == model.ObjectUnit && !it.Former.IsAbsent { // a unit that fails to start is settle's all the same
@@ -227,6 +226,13 @@ func (c *choice) listObjectsBack(back map[int]bool) (objects []model.Object) {
 			isSubject[it.Object] = true
 		}
 	}
+	return isSubject, isBack
+}
+
+// listObjectsBack returns the objects that are back. An object that is no subject, such as a
+// repository, is back when all subjects of its step are.
+func (c *choice) listObjectsBack(back map[int]bool) (objects []model.Object) {
+	isSubject, isBack := c.judgeSubjects(back)
 	for _, s := range c.listSteps() {
 		returned, stay := c.countBack(s, back)
 		for _, o := range s.Objects {
