@@ -63,7 +63,7 @@ func (e *Env) followInventory(f Frame, n *yaml.Node, x *value.Expr, found *Found
 	return e.walk(selected, x.Path), mistake == nil
 }
 
-var groupTest = model.Pattern(`["']([^"']+)["']\s+(?:not\s+)?in\s+inventory\.group_names\b`)
+var groupTest = model.Pattern(`(?:["']([^"']+)["']|\b((?:var|each)(?:\.\w+)+))\s+(?:not\s+)?in\s+inventory\.(?:hosts\S+\.)?group_names\b`)
 
 // warnOfGroups warns of a test for a group that the inventory lacks. A renamed group would take its role from its hosts.
 func (e *Env) warnOfGroups(f Frame, pos model.Pos, code string) {
@@ -71,15 +71,42 @@ func (e *Env) warnOfGroups(f Frame, pos model.Pos, code string) {
 		return
 	}
 	inv := e.givenInventory()
+	if inv == nil || inv.GroupNames == nil {
+		return
+	}
 	for _, m := range groupTest().FindAllStringSubmatch(code, -1) {
-		if inv == nil || inv.GroupNames == nil || slices.Contains(inv.GroupNames, m[1]) {
+		group := m[1]
+		if group == "" {
+			group = e.readGroupName(f, strings.Split(m[2], "."))
+		}
+		if group == "" || slices.Contains(inv.GroupNames, group) {
 			continue
 		}
-		suggestion := cmp.Or(entry.DidYouMean(spelling.Suggest(m[1], inv.GroupNames)), "correct the name, or add the group to the inventory, also without hosts")
-		p := f.Problem(pos, "the inventory has no group "+parse.Quote(m[1]), suggestion)
+		suggestion := cmp.Or(entry.DidYouMean(spelling.Suggest(group, inv.GroupNames)), "correct the name, or add the group to the inventory, also without hosts")
+		p := f.Problem(pos, "the inventory has no group "+parse.Quote(group), suggestion)
 		p.Note = e.edition < 3
 		e.sink.Warn(p)
 	}
+}
+
+// readGroupName returns the text at a path below var or each, or "".
+func (e *Env) readGroupName(f Frame, path []string) string {
+	var whole any
+	variable := e.vars.find(f.Scope, path[1])
+	switch {
+	case path[0] == "var" && variable != nil && variable.explainWithin() == "":
+		whole, _, _ = e.evaluateVariable(variable) // the expression reports its mistakes
+	case path[0] == "each" && f.Item != nil && path[1] == "value":
+		whole = f.Item.Value
+	case path[0] == "each" && f.Item != nil:
+		whole = f.Item.Key
+	}
+	found, steps := value.At(whole, path[2:])
+	if steps < len(path[2:]) {
+		return ""
+	}
+	name, _ := value.Text(found)
+	return name
 }
 
 // SecretNames returns the names of the secret variables of the manifest and of its types.

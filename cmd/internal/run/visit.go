@@ -2,58 +2,92 @@ package run
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
 
-// visit is what a host remembers of the applies over ssh. Only new keys may be added.
+// visit is what a host remembers since its first apply over ssh. Only new keys may be added.
 type visit struct {
-	Names  []string  `json:"names"` // in the inventory; the first is its own
-	Commit string    `json:"commit,omitempty"`
-	By     string    `json:"by,omitempty"` // who has applied that commit first, and when
-	At     time.Time `json:"at,omitzero"`
+	Names   []string  `json:"names"` // in the inventory; the first is its own
+	Commit  string    `json:"commit,omitempty"`
+	By      string    `json:"by,omitempty"` // who has applied that commit first, and when
+	At      time.Time `json:"at,omitzero"`
+	Edition int       `json:"edition,omitempty"` // of the manifest at that commit
 
 	otherName string // as in schedule.Input
 }
 
-// admitVisit compares a run over ssh with the earlier ones. An apply that is admitted is recorded before it changes anything.
+// admitVisit compares a run with the earlier ones. An apply that is admitted is recorded before it changes anything.
 func (r *run) admitVisit() *exit.Refusal {
-	guest, v := r.l.options.Guest, &r.visit
-	if guest == nil || r.l.Report.State.Dir == "" {
+	if r.l.Report.State.Dir == "" {
 		return nil
 	}
-	_ = json.Unmarshal(journal.Store{Dir: r.l.Report.State.Dir, Identity: r.l.Whole.Identity}.ReadVisit(), v) // without it, this is the first
-	name, checkout := guest.Visitor()
-	if refused := r.compareCommit(checkout); refused != nil {
+	_ = json.Unmarshal(journal.Store{Dir: r.l.Report.State.Dir, Identity: r.l.Whole.Identity}.ReadVisit(), &r.visit) // without it, this is the first
+	guest := r.l.options.Guest
+	if guest == nil {
+		return r.admitLocal()
+	}
+	name, project := guest.Visitor()
+	if refused := r.compareCommit(project, guest.HasCommit); refused != nil {
 		return refused
 	}
-	if checkout.Commit != "" && checkout.Commit != v.Commit {
-		v.Commit, v.By, v.At = checkout.Commit, checkout.By, r.l.Report.Started.UTC()
-	}
+	r.takeCommit(project)
 	r.compareName(name)
 	return state.Refuse(r.saveVisit())
 }
 
-// compareCommit refuses a checkout that lacks the commit last applied. A plan warns, and earlier editions get a note.
-func (r *run) compareCommit(checkout model.Checkout) *exit.Refusal {
+// admitLocal holds a checkout on the host itself, as that of a timer, to the commit of the applies over ssh. It has no name.
+func (r *run) admitLocal() *exit.Refusal {
+	if r.visit.Commit == "" || manifestPath(r.l) == "" {
+		return nil
+	}
+	ctx := context.Background()
+	dir := checkout.Read(ctx, r.l.Source.Dir)
+	if dir.Commit == "" {
+		return nil
+	}
+	if refused := r.compareCommit(dir.Checkout, func(commit string) model.Certainty { return dir.Has(ctx, commit) }); refused != nil {
+		return refused
+	}
+	r.takeCommit(dir.Checkout)
+	return state.Refuse(r.saveVisit())
+}
+
+// takeCommit makes the commit of an admitted run the last one. A part of an older commit leaves the rest of the newer one in place.
+func (r *run) takeCommit(project model.Checkout) {
 	v := &r.visit
-	if v.Commit == "" || v.Commit == checkout.Commit || r.Older {
+	if project.Commit == "" || r.Older && !r.Selection.SelectsAll() {
+		return
+	}
+	if project.Commit != v.Commit {
+		v.Commit, v.By, v.At = project.Commit, project.By, r.l.Report.Started.UTC()
+	}
+	v.Edition = r.l.Whole.Edition
+}
+
+// compareCommit refuses a checkout that lacks the commit last applied. A plan warns. It is a note if both are of earlier editions.
+func (r *run) compareCommit(project model.Checkout, hasCommit func(string) model.Certainty) *exit.Refusal {
+	v := &r.visit
+	if v.Commit == "" || v.Commit == project.Commit || r.Older {
 		return nil
 	}
 	const advice = "pull it first; --older goes on, for a way back or after a rebase"
 	applied := fmt.Sprintf("the commit %.12s, which %s applied here at %s", v.Commit, v.By, v.At.Format("2006-01-02 15:04 UTC"))
-	switch has := r.l.options.Guest.HasCommit(v.Commit); {
+	has := hasCommit(v.Commit)
+	switch {
 	case has == model.Yes:
 	case has == model.Maybe:
-		r.note("settle cannot tell whether this project has "+applied, cmp.Or(checkout.Doubt, "git gave no answer"))
-	case r.l.Whole.Edition < 3:
+		r.note("settle cannot tell whether this project has "+applied, cmp.Or(project.Doubt, "git gave no answer"))
+	case max(r.l.Whole.Edition, v.Edition) < 3:
 		r.note("this checkout lacks "+applied, "edition 3 stops such an apply")
 	case r.Mode == "plan":
 		r.l.warn("apply will refuse: this checkout lacks "+applied, advice)

@@ -19,6 +19,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
@@ -54,7 +55,7 @@ type Cargo struct {
 	checked   map[string]*inspection // by host
 	inventory *hosts.Inventory
 	selected  []hosts.Host
-	checkout  checkout
+	checkout  checkout.Dir
 }
 
 // Open reads the manifest and the values of some hosts, and lists the manifest's directory.
@@ -92,7 +93,7 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 		return nil, exit.Refuse(exit.Invalid, "%s: %s", o.Path, fate.Explain())
 	}
 	keys := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Ask: true})
-	return &Cargo{Options: o, inspector: i, site: i.site, keys: keys, checked: map[string]*inspection{}, inventory: inv, selected: selected, checkout: readCheckout(ctx, i.src.Dir)}, nil
+	return &Cargo{Options: o, inspector: i, site: i.site, keys: keys, checked: map[string]*inspection{}, inventory: inv, selected: selected, checkout: checkout.Read(ctx, i.src.Dir)}, nil
 }
 
 // hasHome reports whether a directory is or contains the operator's home directory, and has no
@@ -199,7 +200,7 @@ func (c *Cargo) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (
 	}
 	answer := func(q wire.Question) wire.Answer {
 		if q.Commit != "" {
-			return wire.Answer{Question: q, HasCommit: c.checkout.has(ctx, q.Commit)}
+			return wire.Answer{Question: q, HasCommit: c.checkout.Has(ctx, q.Commit)}
 		}
 		return c.inspector.peers.answerHost(q, request, pack, found.NeedsHost)
 	}

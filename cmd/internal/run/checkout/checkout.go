@@ -1,4 +1,5 @@
-package cargo
+// Package checkout asks git which commits a project has.
+package checkout
 
 import (
 	"context"
@@ -11,14 +12,15 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// checkout is the directory of the manifest, as git sees it.
-type checkout struct {
+// Dir is the directory of the manifest, as git sees it.
+type Dir struct {
 	model.Checkout
 	dir string
 }
 
-func readCheckout(ctx context.Context, dir string) checkout {
-	c := checkout{dir: dir}
+// Read finds the commit of a directory.
+func Read(ctx context.Context, dir string) Dir {
+	c := Dir{dir: dir}
 	host, _ := os.Hostname() // the user's name tells enough
 	if me, err := user.Current(); err == nil {
 		c.By = me.Username
@@ -37,15 +39,15 @@ func readCheckout(ctx context.Context, dir string) checkout {
 	return c
 }
 
-func (c *checkout) git(ctx context.Context, args ...string) (string, error) {
+func (c *Dir) git(ctx context.Context, args ...string) (string, error) {
 	out, err := exec.CommandContext(ctx, "git", append([]string{"-C", c.dir}, args...)...).Output()
 	return strings.TrimSpace(string(out)), err
 }
 
 var commitName = model.Pattern(`^[0-9a-f]{40,64}$`)
 
-// has reports whether the checkout descends from a commit that a host has named.
-func (c *checkout) has(ctx context.Context, commit string) model.Certainty {
+// Has reports whether the checkout descends from a commit that a host has named.
+func (c *Dir) Has(ctx context.Context, commit string) model.Certainty {
 	if c.Commit == "" || !commitName().MatchString(commit) {
 		return model.Maybe
 	}
