@@ -22,6 +22,13 @@ func renderValue(kind model.Kind, v model.Value) *yaml.Node {
 	case model.AnyValue, model.AnyList, model.AnyMap:
 		return renderAny(v)
 	case model.Bool, model.Int, model.Count, model.Codes, model.CodesOrTrue:
+		if v.Shape == model.Map { // prune with its limit
+			m := &yaml.Node{Kind: yaml.MappingNode}
+			for _, p := range v.Pairs {
+				m.Content = append(m.Content, textNode(p.Key, true), renderValue(model.Int, p.Value))
+			}
+			return m
+		}
 		if v.Shape != model.List {
 			return textNode(v.Text, false)
 		}

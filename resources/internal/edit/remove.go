@@ -217,20 +217,41 @@ func (r *removal) findOwner(ask model.Ask, line string) string {
 	return owner
 }
 
+// isFollowed reports whether an edit of the file is due whose validate will see the whole result.
+func (r *removal) isFollowed() bool {
+	f, err := r.editor.env.ReadFile(nil, r.path)
+	if err != nil {
+		return false
+	}
+	without, err := r.apply(f.Text)
+	return err == nil && slices.ContainsFunc(r.editor.pieces[r.path], func(p *piece) bool {
+		if p.writer.Validator.Words == nil {
+			return false
+		}
+		next, err := p.apply(without.Text)
+		return err == nil && next.Changed()
+	})
+}
+
 // Run removes the line or block.
 func (r *removal) Run(ctx context.Context, _ model.Stage) (effect model.Effect, err error) {
 	var cut textedit.Cut
 	var after uint64 // a hash: the run keeps Undo, and a file may have thousands of removals
 	seed := maphash.MakeSeed()
+	writer, unchecked := r.writer, r.writer
+	unchecked.Validator = kit.Validator{}
+	if writer.Validator.Words != nil && r.isFollowed() { // the file may be invalid with neither line
+		writer = unchecked
+	}
 	effect.Undo = func(ctx context.Context) error {
-		return r.writer.Edit(ctx, r.path, &model.Effect{}, func(f kit.File) (string, error) {
+		return unchecked.Edit(ctx, r.path, &model.Effect{}, func(f kit.File) (string, error) {
 			if maphash.String(seed, f.Text) != after {
 				return "", fmt.Errorf("%s has changed since", r.path)
 			}
 			return f.Text[:cut.At] + cut.Text + f.Text[cut.At:], nil
 		})
 	}
-	err = r.writer.Edit(ctx, r.path, &effect, func(f kit.File) (string, error) {
+	err = writer.Edit(ctx, r.path, &effect, func(f kit.File) (string, error) {
 		result, err := r.apply(f.Text)
 		if err != nil {
 			return "", fmt.Errorf("edit %s: %w", r.path, err)

@@ -93,7 +93,7 @@ func (v Validator) Store() string {
 func (e *Env) LoadValidator(stored string) Validator {
 	var s storedValidator
 	text, _ := base64.RawURLEncoding.DecodeString(stored)
-	_ = json.Unmarshal(text, &s) // settle has written it
+	_ = json.Unmarshal(text, &s)              // settle has written it
 	if _, err := os.Stat(s.Dir); err != nil { // the project has moved
 		s.Dir = "/"
 	}

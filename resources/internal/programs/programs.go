@@ -80,7 +80,7 @@ type resource struct {
 	spared      []string // in pruning: the foreign ones, and those that declared resources have too
 	heldSecrets []string // properties whose value had a secret after the last run
 
-	formerSecrets *secret.Redactor // in an undo: the values of secret properties that the run has not declared
+	formerSecrets *secret.Redactor // in an undo or a removal: the values of secret properties that the run has not declared
 }
 
 func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {

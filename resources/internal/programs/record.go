@@ -9,6 +9,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/program"
+	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/model/value"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
@@ -87,13 +88,19 @@ func (k *kind) remove(left model.Leftover) model.Spec {
 
 // addDefaults gives a leftover the values that its record lacks, such as the password with which its program logs in.
 func (r *resource) addDefaults(defaults value.Map) {
+	var unknown []string // the redactor of the run knows them only if a declared resource has them too
+	wasSensitive := r.sensitive
 	for _, p := range r.Properties {
 		v, isGiven := defaults.At(p.Name)
 		if _, isRecorded := r.Values.At(p.Name); isGiven && !isRecorded && !slices.Contains(r.Identity, p.Name) {
 			r.Values = append(r.Values, value.Entry{Key: p.Name, Value: v})
-			r.sensitive = r.sensitive || p.Secret && !r.hasSecret(v) // no declared resource has made a secret of it
+			r.sensitive = r.sensitive || p.Secret && !r.hasSecret(v)
+			if p.Secret || wasSensitive {
+				value.EachScalar(v, func(scalar any) { unknown = append(unknown, toText(scalar)) })
+			}
 		}
 	}
+	r.formerSecrets, _ = secret.New(unknown)
 }
 
 // readValues returns the map of a JSON object.

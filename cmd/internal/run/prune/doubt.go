@@ -34,9 +34,26 @@ func (p *Records) listStamps() map[string]string {
 func (p *Records) hasMovedFact(c *model.Creation, off *model.Resource) bool {
 	hasMoved := func(setting string) bool {
 		name, _, _ := strings.Cut(setting, "=")
+		if _, isUsed := p.Whole.Settings[name]; isOwnFact(name) && !isUsed && p.Facts[name] == "" {
+			return !p.isReadElsewhere(setting)
+		}
 		return isOwnFact(name) && (p.Facts[name] == "" || !slices.Contains(c.Settings, p.stamps()[name]))
 	}
 	return slices.ContainsFunc(c.Settings, hasMoved) || off != nil && slices.ContainsFunc(off.Settings, hasMoved)
+}
+
+// instanceInFact matches the name of the instance in the stamp of its fact: host.pool#shop/php=DIGEST.
+var instanceInFact = model.Pattern(`#.*/`)
+
+// isReadElsewhere reports whether another instance of a type has the value of a fact that a departed one had.
+func (p *Records) isReadElsewhere(recorded string) bool {
+	want := instanceInFact().ReplaceAllString(recorded, "#/")
+	for name := range p.Facts {
+		if instanceInFact().ReplaceAllString(p.stamps()[name], "#/") == want {
+			return true
+		}
+	}
+	return false
 }
 
 // readsEnv matches the name of the environment in a condition, also in that of CCM.

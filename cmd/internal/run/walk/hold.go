@@ -5,9 +5,11 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
+	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 )
@@ -48,13 +50,35 @@ func (w *Walk) doubtForFact(t *engine.Task, o *model.Result) {
 
 // findHolder returns the id of the resource for which a removal has to wait, or "", and what has happened to it.
 func (w *Walk) findHolder(ctx context.Context, ask model.Ask, r *removal) (id, verb string) {
-	if id = w.findFailure(r, w.listFailures(), hasFailed); id != "" {
+	if id = cmp.Or(w.findFailure(r, w.listFailures(), hasFailed), w.findSkippedEdit(ctx, r)); id != "" {
 		return id, "has failed"
 	}
 	if id = w.findStopped(ctx, ask, r, prune.IsStopped); id != "" || !r.IsFollowed {
 		return id, "is stopped by its onlyif"
 	}
 	return w.findFailure(r, w.lookAhead(ctx, ask.SkipGuards), willFail), "would fail"
+}
+
+// findSkippedEdit returns the id of the failure that keeps a resource of a removal's type from changing the content
+// of its path, or "". The content may be what the departing object had. It is "" before edition 3.
+func (w *Walk) findSkippedEdit(ctx context.Context, r *removal) string {
+	if w.Whole.Edition < 3 || r.Of == nil || r.Of.Kind != model.ObjectPath {
+		return ""
+	}
+	for _, f := range w.listFailures() {
+		skipped := &w.Manifest.Resources[f.index]
+		if f.Status != model.Skipped || f.RootCause == "" || skipped.Type != r.resource.Type || schedule.Purges(skipped) {
+			continue
+		}
+		hasDiff, _ := w.skippedEdits.LoadOrStore(f.index, sync.OnceValue(func() bool {
+			d, err := skipped.Spec.Check(ctx, model.Ask{ID: f.ID, SkipGuards: true, Acted: -1, Preview: true})
+			return err == nil && d.Act && d.Diff != "" && len(d.Unread) == 0
+		}))
+		if hasDiff.(func() bool)() {
+			return f.RootCause
+		}
+	}
+	return ""
 }
 
 // doubtRemoval makes a planned removal uncertain if a resource may hold it.

@@ -125,7 +125,7 @@ func (r *removal) explain(ask model.Ask) string {
 	return reason
 }
 
-// spareTwin keeps the object if a declared resource finds one present that may be the same.
+// spareTwin keeps the object if a declared resource finds one present that may be the same, or has not looked.
 func (r *removal) spareTwin(ctx context.Context, ask model.Ask, d *model.Decision) {
 	if r.Twin < 0 || !d.Act || d.KnowsSpellings {
 		return
@@ -133,14 +133,18 @@ func (r *removal) spareTwin(ctx context.Context, ask model.Ask, d *model.Decisio
 	twin := &r.walk.Manifest.Resources[r.Twin]
 	var found model.Decision
 	if o := r.walk.resultOf(r.Twin); o != nil {
-		found.Traces = o.Traces
+		found.Traces, found.Causes = o.Traces, o.Causes
 	} else {
 		found, _ = twin.Spec.Check(ctx, model.Ask{ID: twin.ID(), SkipGuards: ask.SkipGuards, Acted: -1}) // it reports the error itself
 	}
-	if !slices.ContainsFunc(found.Traces, func(t model.Trace) bool { return t.Kind == r.Of.Kind && t.How == model.TraceFound }) {
+	doubt := twin.ID() + " finds an object that settle has not created, which may be this one in another spelling"
+	switch {
+	case slices.ContainsFunc(found.Traces, func(t model.Trace) bool { return t.Kind == r.Of.Kind && t.How == model.TraceFound }):
+	case r.walk.Whole.Edition >= 3 && slices.ContainsFunc(found.Causes, func(c model.Cause) bool { return c.Kind == model.CauseGuard }) && len(found.Traces) == 0:
+		doubt = twin.ID() + " is stopped by its guard, and may declare this object in another spelling"
+	default:
 		return
 	}
-	doubt := twin.ID() + " finds an object that settle has not created, which may be this one in another spelling"
 	if r.walk.KeepsForTwin(r.Removal) {
 		d.Keep = doubt
 	} else {

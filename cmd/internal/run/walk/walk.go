@@ -56,6 +56,8 @@ type Walk struct {
 	watching  sync.Once // see watchUnits
 	unwatched error
 
+	skippedEdits sync.Map // see findSkippedEdit
+
 	foreseen []model.Result // see lookAhead
 	working  sync.RWMutex   // read by each node that checks or acts; see waitUntilAlone
 	daemons
