@@ -127,7 +127,7 @@ func (r *removal) explain(ask model.Ask) string {
 
 // spareTwin keeps the object if a declared resource finds one present that may be the same, or has not looked.
 func (r *removal) spareTwin(ctx context.Context, ask model.Ask, d *model.Decision) {
-	if r.Twin < 0 || !d.Act || d.KnowsSpellings {
+	if r.Twin < 0 || !d.Act || d.KnowsSpellings && !r.walk.Manifest.Resources[r.Twin].Spec.About().Guarded {
 		return
 	}
 	twin := &r.walk.Manifest.Resources[r.Twin]
@@ -139,7 +139,7 @@ func (r *removal) spareTwin(ctx context.Context, ask model.Ask, d *model.Decisio
 	}
 	doubt := twin.ID() + " finds an object that settle has not created, which may be this one in another spelling"
 	switch {
-	case slices.ContainsFunc(found.Traces, func(t model.Trace) bool { return t.Kind == r.Of.Kind && t.How == model.TraceFound }):
+	case !d.KnowsSpellings && slices.ContainsFunc(found.Traces, func(t model.Trace) bool { return t.Kind == r.Of.Kind && t.How == model.TraceFound }):
 	case r.walk.Whole.Edition >= 3 && slices.ContainsFunc(found.Causes, func(c model.Cause) bool { return c.Kind == model.CauseGuard }) && len(found.Traces) == 0:
 		doubt = twin.ID() + " is stopped by its guard, and may declare this object in another spelling"
 	default:
