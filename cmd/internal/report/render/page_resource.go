@@ -175,3 +175,6 @@ func diffLines(diff string) []diffLine {
 	}
 	return all
 }
+
+// NameParts returns the name in the parts between which a line may break.
+func (x pageResource) NameParts() []string { return strings.SplitAfter(x.Name, "/") }

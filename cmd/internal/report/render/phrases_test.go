@@ -100,3 +100,12 @@ func TestCommandOfAServiceIsOneToInspectIt(t *testing.T) {
 		}
 	}
 }
+
+func TestAGuardWhoseProgramIsYetToComeReadsAsNoError(t *testing.T) {
+	o := outcome("service#nginx", 1, model.MayRun, "known after package#nginx; now: onlyif: nginx not found in /usr/sbin:/usr/bin")
+	o.Guards = []model.GuardResult{{Property: "onlyif", Command: "nginx -t"}}
+	text := string(Text([]model.Report{report("plan", 0, []model.ResourceReport{o})}, Options{}))
+	if !strings.Contains(text, "onlyif needs nginx, which is not there yet\n    onlyif: nginx -t\n") {
+		t.Errorf("got %s", text)
+	}
+}

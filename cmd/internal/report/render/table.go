@@ -121,7 +121,11 @@ func resourceRow(r *model.Report, o *model.ResourceReport, opts Options) row {
 	}
 	if planned || opts.Verbose {
 		for _, g := range o.Guards {
-			line.below = append(line.below, guardText(g))
+			text := guardText(g)
+			if g.Exit == nil && o.Status == model.MayRun { // it could not start yet
+				text = g.Property + ": " + escape.Text(g.Command)
+			}
+			line.below = append(line.below, text)
 		}
 		if opts.Verbose || !onlyStartsOrStops(o) {
 			line.diff = paintDiff(o)

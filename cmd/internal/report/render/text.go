@@ -83,7 +83,7 @@ func (t *textReport) results(r *model.Report) {
 		t.legend()
 		summary += stateText(r)
 	}
-	t.line("%s", t.paint(bold+outcomeColor(r), columns.Wrap(summary, 0, 2, t.Columns)))
+	t.line("%s", t.paint(bold+outcomeColor(r), wrapCounts(summary, t.Columns)))
 }
 
 // maxBlocks is how many failures are shown with their details without -v. Further ones get

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/report/columns"
+	"github.com/settle-cm/settle/model"
 )
 
 // wrapLines wraps each line of a text.
@@ -12,6 +13,16 @@ func wrapLines(text []byte, width int) (wrapped []byte) {
 		wrapped = append(wrapped, columns.Wrap(line, 0, detailIndent, width)+"\n"...)
 	}
 	return wrapped
+}
+
+// countedWords matches a count of a summary, such as "2 may run".
+var countedWords = model.Pattern(`\d+( [a-z]+){1,2}(,|$)`)
+
+// wrapCounts wraps a summary, and keeps each count with its words.
+func wrapCounts(summary string, width int) string {
+	const glue = "\u00a0"
+	glued := countedWords().ReplaceAllStringFunc(summary, func(count string) string { return strings.ReplaceAll(count, " ", glue) })
+	return strings.ReplaceAll(columns.Wrap(glued, 0, 2, width), glue, " ")
 }
 
 // WrapMessage wraps each line of a message that is printed after a prefix of so many columns.

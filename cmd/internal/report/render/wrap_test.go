@@ -29,3 +29,10 @@ func TestNoLineIsWiderThanTheTerminal(t *testing.T) {
 		}
 	}
 }
+
+func TestASummaryKeepsEachCountWithItsWords(t *testing.T) {
+	const want = "1 to create, 1 to install, 1 to change,\n  2 may run, 5 unchanged"
+	if got := wrapCounts(strings.Join(strings.Fields(want), " "), 44); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
