@@ -72,6 +72,8 @@
         says '/srv/disk/swap: {fstype: swap, ensure: absent}' 'has this swap space as /srv/disk/link'
         says '/srv/disk: {source: tmpfs, fstype: tmpfs}' 'hides the files'
         echo '//127.0.0.1/a /srv/share cifs noauto,password=by-hand 0 0' >>/etc/fstab
+        echo '//127.0.0.1/b /srv/other cifs pass2=x,username=a%pw,password="a,b",noauto 0 0' >>/etc/fstab
+        says '/srv/other: {source: //127.0.0.1/b, fstype: cifs, options: noauto, mounted: false}' 'pass2=[*]*,username=a%[*]*,password=[*]*,noauto → noauto'
         says '/srv/share: {source: //127.0.0.1/a, fstype: cifs, options: noauto, mounted: false}' 'noauto,password=[*]* → noauto'
         settle apply --state-dir share other.yaml; settle undo --yes --state-dir share other.yaml >output 2>&1
         grep ' noauto,password=by-hand ' /etc/fstab; if grep by-hand output; then exit 1; fi

@@ -76,7 +76,10 @@ is_same_source() {
 # print_stored: prints the entry. Reports show it, so a password among its options goes only to an undo.
 print_stored() {
   public=$stored_options
-  case $public in *pass* | *secret*) public=$(printf '%s\n' "$public" | sed -E 's/(^|,)(pass|passwd|password2?|secret)=([^,]|,,)*/\1\2=***/g') ;; esac
+  case $public in *pass* | *secret* | *%*)
+    public=$(printf '%s\n' "$public" | sed -E 's/(^|,)((pass2?|passwd|password2?|secret)=|user(name)?=[^,%]*%)("[^"]*"|[^,]|,,)*/\1\2***/g')
+    ;;
+  esac
   printf '%s\n' "source=$stored_source" "fstype=$stored_fstype" "options=$public" "pass=$stored_pass"
   [ "$public" = "$stored_options" ] || printf '@former=whole_options=%s\n' "$stored_options"
 }
