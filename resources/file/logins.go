@@ -42,13 +42,23 @@ func (f *file) judgeLogins(ctx context.Context, path, owner, group string, have 
 	if isSudoers(path) {
 		return judgeSudoers(path, owner, group, have.Mode)
 	}
+	const byGroup, byOthers = 0o070, 0o007 // Red Hat's sshd lets the group ssh_keys read
+	isOpen := have.Mode&byOthers != 0 || have.Mode&byGroup != 0 && (group == "root" || group == "0")
+	if isOpen && isHostKey(path) {
+		return "sshd ignores the host key " + path + ` while others have access to it, and takes no login without one; set mode: "0600"`
+	}
 	return f.w.EndsLogins(ctx, path, owner, group, have.Mode)
 }
 
-// isSudoers reports whether sudo reads rules from a path. In its directory, it skips names with a dot.
+func isHostKey(path string) bool {
+	return strings.HasPrefix(path, "/etc/ssh/ssh_host_") && strings.HasSuffix(path, "_key")
+}
+
+// isSudoers reports whether sudo reads rules from a path. In its directory, it skips names with a dot, or a tilde at their end.
 func isSudoers(path string) bool {
 	const directory = "/etc/sudoers.d"
-	return path == "/etc/sudoers" || path == directory || filepath.Dir(path) == directory && !strings.Contains(filepath.Base(path), ".")
+	isSkipped := strings.Contains(filepath.Base(path), ".") || strings.HasSuffix(path, "~")
+	return path == "/etc/sudoers" || path == directory || filepath.Dir(path) == directory && !isSkipped
 }
 
 // judgeSudoers says why sudo distrusts an entry, or returns "".

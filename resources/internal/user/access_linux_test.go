@@ -41,6 +41,8 @@ func (m box) testAccess(t *testing.T) {
 			`- file: [{/srv/team: {ensure: directory, mode: g+w, recurse_mode: true}}]`, "this ends the logins of lu by key",
 		},
 		{"mkdir -p /etc/sudoers.d; install -m 440 /dev/null /etc/sudoers.d/kim", `- file: [{/etc/sudoers.d/kim: {owner: kim}}]`, "sudo ignores the rules in /etc/sudoers.d/kim"},
+		{"", `- file: [{/etc/sudoers.d/kim~: {owner: kim, content: x}}]`, "!sudo ignores"},
+		{"install -m 600 /dev/null /etc/ssh/ssh_host_spare_key", `- file: [{/etc/ssh/ssh_host_spare_key: {mode: "0644"}}]`, "sshd ignores the host key"},
 		{"chown root /etc/sudoers.d/kim", `- file: [{/etc/sudoers.d/kim: {group: users, mode: "0640"}}]`, "!sudo ignores"},
 		{"", `- file: [{/etc/sudoers.d: {ensure: directory, mode: g+w, recurse_mode: true}}]`, "sudo ignores the rules in /etc/sudoers.d/kim"},
 		{"rm /etc/sudoers.d/kim; chmod -R g-w /etc/sudoers.d; useradd -p '" + hashOne + "' bare", `- user: [{bare: {password: "*"}}]`, "bare has no password to change"},
