@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -64,6 +65,24 @@ func TestTheSettingsOfSSHDDependOnTheUser(t *testing.T) {
 		s := judgeSSHD(readSSHD(file, "", nil, 0), "ana", []string{"ana", "sftp"})
 		if got := cmp.Or(s.Excludes, s.KeyFiles[0]); got != want {
 			t.Errorf("%q: got %s, want %s", text, got, want)
+		}
+	}
+}
+
+func TestTheListsOfUsersDependOnTheClient(t *testing.T) {
+	for text, want := range map[string]string{
+		"AllowUsers ana@192.0.2.*":                 "",
+		"AllowUsers ana@198.51.100.1,192.0.2.0/24": "",
+		"AllowUsers ana@*.example.org":             "",
+		"AllowUsers ana@192.0.2.10 ben@192.0.2.1":  "AllowUsers",
+		"AllowUsers ana@2001:db8::/32":             "AllowUsers",
+		"DenyUsers *@192.0.2.1":                    "DenyUsers",
+		"DenyUsers ana@198.51.100.0/24":            "",
+	} {
+		key, words, _ := strings.Cut(text, " ")
+		settings := []sshdSetting{{key: strings.ToLower(key), words: strings.Fields(words)}}
+		if got := judgeSSHD(resolveHosts(settings, "192.0.2.1"), "ana", nil).Excludes; got != want {
+			t.Errorf("%q: got %q, want %q", text, got, want)
 		}
 	}
 }

@@ -3,12 +3,15 @@ package passwd
 import (
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
 
 // ExplainLockOut returns why settle undo leaves an object.
@@ -19,7 +22,7 @@ func ExplainLockOut(name string) string {
 // GuardGates returns the reverser of paths, for which settle undo leaves the files of sudo and sshd that its caller needs.
 func (db *Database) GuardGates(paths model.Reverser) model.Reverser {
 	return model.Reverser{Describe: paths.Describe, Return: func(r model.Return) model.Spec {
-		if r.IsAutomatic || r.Part != model.Whole || model.FindGrantor(r.Name) == "" {
+		if r.IsAutomatic || r.Part != model.Whole || model.FindGrantor(r.Name) == "" && filepath.Base(r.Name) != "authorized_keys" {
 			return paths.Return(r)
 		}
 		return &gateReturn{paths.Return(r), db, r, paths}
@@ -46,9 +49,12 @@ func (g *gateReturn) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 	}
 	groups, _ := g.db.listGroups(ctx, caller) // rules that name the user are judged without them
 	isNeeded, warnings := false, []string(nil)
-	if model.FindGrantor(g.ret.Name) == "sshd" {
+	switch program := model.FindGrantor(g.ret.Name); {
+	case program == "":
+		warnings = g.judgeKeys(ctx, caller)
+	case program == "sshd":
 		isNeeded, warnings = g.judgeSSHD(caller, groups)
-	} else if caller != "root" {
+	case caller != "root":
 		isNeeded, warnings = g.judgeSudo(ctx, caller, groups)
 	}
 	if isNeeded {
@@ -56,6 +62,19 @@ func (g *gateReturn) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 	}
 	d.Warnings = append(d.Warnings, warnings...)
 	return d, nil
+}
+
+// judgeKeys warns when the caller loses a key, because settle cannot know which ones the caller still has.
+func (g *gateReturn) judgeKeys(ctx context.Context, caller string) []string {
+	t, err := g.db.Read(ctx, model.Ask{}, Names{})
+	if err != nil || t.User(caller) == nil || g.ret.Name != filepath.Join(t.User(caller).Home, ".ssh/authorized_keys") {
+		return nil
+	}
+	now, _ := os.ReadFile(g.ret.Name) // a missing file loses no key
+	if len(sshkeys.Without(sshkeys.Lines(string(now)), sshkeys.Lines(string(kit.FormerContent(g.ret.Former))))) == 0 {
+		return nil
+	}
+	return []string{caller + " loses a key, so your next login may fail; try one before you log out"}
 }
 
 func (g *gateReturn) judgeSSHD(caller string, groups []string) (isNeeded bool, warnings []string) {
@@ -68,7 +87,7 @@ func (g *gateReturn) judgeSSHD(caller string, groups []string) (isNeeded bool, w
 		return pick(now) != pick(next)
 	}
 	admits := func(p formerPaths) bool {
-		return judgeSSHD(p.readSSHD(dir+"/sshd_config", dir, nil, 0), caller, groups).Excludes == ""
+		return judgeSSHD(resolveHosts(p.readSSHD(dir+"/sshd_config", dir, nil, 0), findClient()), caller, groups).Excludes == ""
 	}
 	for _, key := range strings.Fields("Port ListenAddress AddressFamily PermitRootLogin PasswordAuthentication PubkeyAuthentication AuthenticationMethods AuthorizedKeysFile AuthorizedKeysCommand TrustedUserCAKeys") {
 		if changes(key) {

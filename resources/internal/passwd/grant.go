@@ -31,16 +31,23 @@ func (db *Database) ReadSigns(ctx context.Context) []model.Sign {
 		return nil
 	}
 	err := db.askSudo(ctx, name)
-	if err == nil && cameOverSSH() {
+	if err == nil && findClient() != "" {
 		err = db.askSSHD(ctx, name)
 	}
 	return []model.Sign{{ID: model.CheckSudo, Account: name, Err: err}}
 }
 
-// cameOverSSH also asks the ancestors, because sudo drops the variable.
-func cameOverSSH() bool {
-	return os.Getenv("SSH_CONNECTION") != "" ||
-		slices.ContainsFunc(kit.ListAncestors(), func(a kit.Ancestor) bool { return a.PID != "1" && a.Getenv("SSH_CONNECTION") != "" })
+// findClient returns the address from which the caller has logged in over ssh, or "". It also asks the
+// ancestors, because sudo drops the variable.
+func findClient() string {
+	connection := os.Getenv("SSH_CONNECTION")
+	for _, a := range kit.ListAncestors() {
+		if connection == "" && a.PID != "1" {
+			connection = a.Getenv("SSH_CONNECTION")
+		}
+	}
+	address, _, _ := strings.Cut(connection, " ")
+	return address
 }
 
 // askSSHD returns why the lists of users and groups in the configuration of sshd keep a user out.
@@ -49,7 +56,7 @@ func (db *Database) askSSHD(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	list := judgeSSHD(readSSHD("/etc/ssh/sshd_config", "/etc/ssh", nil, 0), name, groups).Excludes
+	list := judgeSSHD(resolveHosts(readSSHD("/etc/ssh/sshd_config", "/etc/ssh", nil, 0), findClient()), name, groups).Excludes
 	if list == "" {
 		return nil
 	}

@@ -2,6 +2,7 @@ package passwd
 
 import (
 	"maps"
+	"net/netip"
 	"os"
 	"path"
 	"path/filepath"
@@ -88,6 +89,34 @@ func findExclusion(values map[string][]string, user string, groups []string) str
 		return "AllowGroups"
 	}
 	return ""
+}
+
+// listOfAddresses matches patterns of addresses. It matches no host name, and no negation.
+var listOfAddresses = model.Pattern(`^(([\d.*?/]+|[\da-f]*:[\da-f:.*?/]*)(,|$))+$`)
+
+// resolveHosts decides the patterns USER@ADDRESS of AllowUsers and DenyUsers for a client, in place.
+func resolveHosts(settings []sshdSetting, client string) []sshdSetting {
+	address, err := netip.ParseAddr(client)
+	if err != nil || address.Zone() != "" {
+		return settings
+	}
+	matches := func(pattern string) bool {
+		network, _ := netip.ParsePrefix(pattern) // an invalid one contains nothing
+		exact, _ := netip.ParseAddr(pattern)
+		return exact == address || network.Contains(address) || matchesAny([]string{pattern}, client)
+	}
+	for _, s := range settings {
+		for i := 0; (s.key == "allowusers" || s.key == "denyusers") && i < len(s.words); i++ {
+			switch user, hosts, _ := strings.Cut(s.words[i], "@"); {
+			case !listOfAddresses().MatchString(hosts):
+			case slices.ContainsFunc(strings.Split(hosts, ","), matches):
+				s.words[i] = user
+			default:
+				s.words[i] = ""
+			}
+		}
+	}
+	return settings
 }
 
 // matchesUser evaluates the criteria of a Match block. Only User and Group are known before a login.

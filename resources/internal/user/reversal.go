@@ -2,6 +2,7 @@ package user
 
 import (
 	"cmp"
+	"context"
 	"io/fs"
 	"path"
 	"path/filepath"
@@ -112,6 +113,9 @@ func (c *comparison) addHome(home string, s keyState, isRemoved bool) {
 			subject := kit.PathSubject(at)
 			if path.Base(at) == keyFile && len(s.lines) == 0 && len(c.keys) > 0 {
 				subject.Reverser = FirstKeys
+				if c.Action == model.ActionChange && c.changes("home") {
+					subject.Detail = inNewHome
+				}
 			}
 			c.addSubject(subject)
 		}
@@ -136,8 +140,33 @@ func FirstKeysReverser(db *passwd.Database, paths model.Reverser) model.Reverser
 		if !r.IsAutomatic && (r.Account == passwd.CallerBehindSu() || r.Account == "root" && passwd.IsRootOverSSH()) {
 			return keep(db, r, passwd.ExplainLockOut(r.Account))
 		}
+		if r.Detail == inNewHome {
+			return &movedKeys{paths.Return(r), db, r.Account}
+		}
 		return paths.Return(r)
 	}}
+}
+
+// inNewHome is the detail of first keys that came with a change of the home.
+const inNewHome = "new home"
+
+// movedKeys removes the keys of a new home, unless the account will keep that home.
+type movedKeys struct {
+	model.Spec
+	db   *passwd.Database
+	user string
+}
+
+// Check keeps the keys of a user who runs processes, because usermod then changes no home.
+func (k *movedKeys) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	t, err := k.db.Read(ctx, model.Ask{}, passwd.Names{})
+	if err != nil {
+		return model.Decision{}, err
+	}
+	if u := t.User(k.user); u != nil && findProcesses(u) != "" {
+		return model.Decision{Keep: findProcesses(u)}, nil
+	}
+	return k.Spec.Check(ctx, ask)
 }
 
 // keep returns a step that leaves its object.

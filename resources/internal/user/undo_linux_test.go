@@ -48,6 +48,15 @@ var undoCases = []undoCase{
 		prefix: "SUDO_USER=cal", shows: []string{"cal runs settle, and could lose access"}, after: "id cal | grep sudo; grep b@test /home/cal/.ssh/authorized_keys",
 	},
 	{
+		name: "the caller's new key", manifest: band + "- user: [{bea: {ssh_keys: ['" + keyB + "']}}]",
+		prefix: "SUDO_USER=bea", shows: []string{"bea loses a key"},
+	},
+	{
+		name: "a new home in use", manifest: band + "- user: [{bea: {home: /srv/bea, ssh_keys: ['" + keyA + "']}}]",
+		between: "systemd-run --unit bea --uid bea -p Type=exec sleep 1000", shows: []string{"bea still runs"},
+		after: "grep a@test ~bea/.ssh/authorized_keys; systemctl stop bea; /share/settle undo --yes --force" + inUndo + "; test ~bea = /home/bea; test ! -e /srv/bea/.ssh",
+	},
+	{
 		name: "a uid that is taken", manifest: band, between: "useradd -u 4700 -g users next", shows: []string{"its uid 4700 now belongs to the user next"},
 		after: "id next; test -z \"$(getent passwd bea)\"",
 	},
@@ -105,7 +114,7 @@ func (m box) testLostSudo(t *testing.T) {
 		m.settle(t, applyAsAda+path, 0, reason)
 	}
 	m.Shell(t, grant+"; useradd -G ops leaver")
-	path := m.Write(t, "grant.yaml", "edition: 3\nresources: [file: [/etc/ssh/sshd_config.d/allow.conf: {content: AllowUsers adda}]]")
+	path := m.Write(t, "grant.yaml", "edition: 3\nresources: [file: [/etc/ssh/sshd_config.d/allow.conf: {content: AllowUsers adda ada@192.0.2.*}]]")
 	m.settle(t, "SSH_CONNECTION='127.0.0.1 50000 127.0.0.1 22' "+applyAsAda+path, 1, "AllowUsers in sshd_config keeps ada out")
 	m.Shell(t, "test ! -e /etc/ssh/sshd_config.d/allow.conf")
 	path = m.Write(t, "grant.yaml", "edition: 3\nresources: [group: [ops: {ensure: absent}]]")
