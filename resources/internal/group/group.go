@@ -104,6 +104,8 @@ func (g *group) create(t *passwd.Table, c *passwd.Change) {
 	if g.gid != nil {
 		c.Differs("gid", "", passwd.FormatID(*g.gid))
 		argv = append(argv, "--gid", passwd.FormatID(*g.gid))
+	} else if gid, ok := g.db.FindFormerGID(t, g.name, g.system); ok {
+		argv = append(argv, "--gid", passwd.FormatID(gid))
 	} else {
 		argv = append(argv, g.db.SpareGID(t, g.system, nil)...)
 	}
@@ -194,6 +196,7 @@ func remove(db *passwd.Database, left model.Leftover) model.Spec {
 		case len(strangers) > 0:
 			c.Keep = "it has members that no resource declares: " + model.ListPaths(strangers)
 		default:
+			c.Prepare = func() error { return db.NoteGroup(have) }
 			return g.delete(t, ahead, c)
 		}
 		return nil

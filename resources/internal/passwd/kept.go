@@ -32,6 +32,26 @@ func NoteLeaver(env *kit.Env, u *User) error {
 	return err
 }
 
+// groupMark precedes the name of a group among the leavers.
+const groupMark = "%"
+
+// NoteGroup remembers the gid of a group that is about to be pruned.
+func (db *Database) NoteGroup(g *Group) error {
+	return appendLine(db.env, leavers, fmt.Sprint(groupMark+g.Name, " 0 ", g.GID, " ", Never))
+}
+
+// FindFormerGID returns the gid that a pruned group had last, if it can have that again.
+func (db *Database) FindFormerGID(t *Table, name string, system bool) (uint32, bool) {
+	list := ListLeavers(db.env)
+	at := slices.IndexFunc(list, func(l Leaver) bool { return l.Name == groupMark+name })
+	if at < 0 {
+		return 0, false
+	}
+	gid := list[at].GID
+	wasReused := slices.ContainsFunc(list[:at], func(l Leaver) bool { return l.GID == gid })
+	return gid, !wasReused && t.GroupOf(gid) == nil && !db.IsReserved("gid", gid) && newPool(db, &t.groups, "gid", system).has(int64(gid))
+}
+
 // ListLeavers returns what NoteLeaver has remembered, the newest first.
 func ListLeavers(env *kit.Env) (list []Leaver) {
 	text, _ := os.ReadFile(path.Join(env.StateDir, leavers)) // most machines have none

@@ -112,12 +112,18 @@ func (c *comparison) leaveGroup(name string) {
 func (c *comparison) revokeKeys(proofs string) error {
 	c.hasKeys = true
 	home := path.Clean(c.have.Home)
+	file, heir := path.Join(home, keyDirectory, keyFile), ""
+	if c.Owner != nil {
+		heir = c.Owner(model.PathObject(file))
+	}
 	s, err := c.readHome(home)
 	c.keys = slices.DeleteFunc(slices.Clone(s.lines), func(key string) bool { return strings.Contains(proofs, proveKey(key)) })
 	switch {
 	case err != nil || len(c.keys) == len(s.lines):
 	case c.have.UID == 0:
 		c.Leave("they may be the only way in; to revoke them, declare root with ssh_keys")
+	case heir != "": // it may declare the same keys
+		c.Leave(heir + " has taken over " + file)
 	default:
 		c.compareKeys(path.Join(home, keyDirectory), s)
 		c.Finish = c.finishHome

@@ -45,15 +45,18 @@ func (c *comparison) findRemains() string {
 	return ""
 }
 
-// reopen gives a closed account that is declared again its former expiry.
+// reopen gives a closed account that is declared again its former expiry, or that of a locked account.
 func (c *comparison) reopen() {
-	if c.have.Expires != closedOn || c.locked != nil && *c.locked {
+	if c.have.Expires != closedOn {
 		return
 	}
 	leavers := passwd.ListLeavers(c.env)
 	at := slices.IndexFunc(leavers, func(l passwd.Leaver) bool { return l.Name == c.name && l.Expires != closedOn })
 	if at >= 0 {
 		c.have.Expires = leavers[at].Expires
+		if c.locked != nil && *c.locked { // else it would open once locked is no longer given
+			c.have.Expires = 1
+		}
 		c.set("expiry", "expired as a leaver", formatDay(c.have.Expires), "--expiredate", strconv.Itoa(c.have.Expires))
 	}
 }

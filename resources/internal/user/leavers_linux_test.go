@@ -31,6 +31,12 @@ func (m box) testLeavers(t *testing.T) {
 
 	m.Shell(t, "systemd-run --unit lea --uid lea -p Type=exec sleep 1000")
 	apply("", 1, "still runs", "user#lea (login)", "!stays open")
+	m.settle(t, "settle undo --yes"+flags, 0)
+	apply("", 1, "stays open", "held: user#lea (login)")
+	m.settle(t, "settle apply --again"+flags, 1, "expired, because")
+	apply("- user: [{lea: {locked: true}}]\n", 0)
+	apply(lea, 0)
+	m.settle(t, expiry, 0, "<1>")
 	m.settle(t, "systemctl stop lea; id -u lea >/tmp/uid; id -g lea >>/tmp/uid", 0)
 	apply("", 0, "!left behind")
 	m.Shell(t, "rm -r /home/lea")
@@ -38,6 +44,13 @@ func (m box) testLeavers(t *testing.T) {
 	m.settle(t, "head -n1 /tmp/uid | grep -x $(id -u nia)", 1)
 	apply(lea, 0)
 	m.settle(t, "{ id -u lea; id -g lea; } | cmp - /tmp/uid", 0)
+
+	apply("- group: [{crew: {}}]\n", 0)
+	m.Shell(t, "getent group crew >/tmp/crew")
+	apply("", 0)
+	apply("- group: [{guests: {}}]\n", 0)
+	apply("- group: [{guests: {}}, {crew: {}}]\n", 0)
+	m.settle(t, "getent group crew | cmp - /tmp/crew", 0)
 
 	apply("- user: [{acme: {system: true}}]\n- file: [{/srv/acme: {ensure: directory, owner: acme}}]\n", 0)
 	m.Shell(t, "touch /srv/acme/orders")
@@ -49,6 +62,8 @@ func (m box) testLeavers(t *testing.T) {
 	m.Shell(t, "useradd -m -G adm ole; mkdir /home/ole/.ssh; echo '"+keyA+"' >/home/ole/.ssh/authorized_keys")
 	apply("- user: [{ole: {groups: [adm, sudo], ssh_keys: ['"+keyA+"', '"+keyB+"']}}]\n", 0)
 	m.settle(t, "sed -i /ole/d /share/leavers.yaml; SUDO_USER=ole settle plan"+flags, 0, "would lose access")
+	apply("- line: [{key: {path: /home/ole/.ssh/authorized_keys, line: '"+keyB+"'}}]\n", 0, "line#key has taken over")
+	m.settle(t, "cat /home/ole/.ssh/authorized_keys", 0, "b@test")
 	apply("", 0)
 	m.settle(t, "id -nG ole; cat /home/ole/.ssh/authorized_keys", 0, "adm", "a@test", "!sudo", "!b@test")
 }

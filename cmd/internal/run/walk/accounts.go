@@ -51,7 +51,7 @@ func (w *Walk) listRemains(ctx context.Context, ask model.Ask) (paths []string) 
 // checkClosing is the Check of a step that ends the logins of a leaver. It acts only if the account is still there by mistake or for its files.
 func (r *removal) checkClosing(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	why := r.walk.explainClosing(r.Of)
-	if why == "" || r.walk.opts.Supervisor.WasUndone(ask.ID) {
+	if why == "" {
 		return model.Decision{Reason: "nothing to close"}, nil
 	}
 	ask.Departure = &model.Departure{}
@@ -64,6 +64,9 @@ func (r *removal) checkClosing(ctx context.Context, ask model.Ask) (model.Decisi
 	}
 	if id := r.walk.findAccessFailure(); id != "" {
 		return model.Decision{Warnings: []string{"the account stays open, because " + id + " has not succeeded"}}, nil
+	}
+	if r.walk.opts.Supervisor.WasUndone(ask.ID) { // Hold has the run report it, and keep the hold
+		return model.Decision{Warnings: []string{"the account stays open: " + r.walk.opts.Supervisor.Hold(&r.resource)}}, nil
 	}
 	d.Reason = "expired, because " + why
 	return d, nil
