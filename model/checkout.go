@@ -3,6 +3,7 @@ package model
 // Checkout describes the project from which an operator runs a command over ssh.
 type Checkout struct {
 	Commit string `json:"commit"` // "" unless it is in git
+	Prefix string `json:"prefix"` // of the manifest's directory in the repository
 	By     string `json:"by"`     // the operator, as USER@HOST
 	Doubt  string `json:"doubt"`  // why it may not know a commit that it descends from, or ""
 }

@@ -85,6 +85,9 @@ type Record struct {
 // ByHand takes the place of the publisher in a refresh that a user has asked for.
 const ByHand = "--refresh"
 
+// ByRestart stands beside a publisher that has left together with the restart_on that named it.
+const ByRestart = "restart_on"
+
 // OwedRefresh is a refresh that a publisher owes to a subscriber since a run.
 type OwedRefresh struct {
 	ID    string // the subscriber

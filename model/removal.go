@@ -42,7 +42,7 @@ type Prospects struct {
 	Stops       []Object // of a step of Type.Remove: the units that may end with the object
 	LacksBackup bool     // of such a step: a whole file goes, and no backup gets it
 	MayFail     bool     // acting fails unless it finds more than the check did, as in a newer index
-	Closes      bool     // of a step that keeps an account: its logins have to end
+	Closes      bool     // of a step that keeps an account: its logins have to end; of one for a membership or keys: they are a person's
 	// KnowsSpellings is set by a step that keeps its object itself when another spelling declares it.
 	KnowsSpellings bool
 }

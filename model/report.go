@@ -178,16 +178,11 @@ func (s *Summary) Set(key string, n int) bool {
 // ListWithheld returns the ids of the resources whose guard holds a refresh back.
 func (r *Report) ListWithheld() (ids []string) {
 	for i := range r.Resources {
-		if o := &r.Resources[i]; o.IsWithheld() {
+		if o := &r.Resources[i]; o.Status == Stable && o.Has(CauseOwed) && o.Has(CauseGuard) {
 			ids = append(ids, o.ID)
 		}
 	}
 	return ids
-}
-
-// IsWithheld reports whether the guard of a resource holds a refresh back, which stays owed.
-func (r *ResourceReport) IsWithheld() bool {
-	return r.Status == Stable && r.Has(CauseOwed) && r.Has(CauseGuard)
 }
 
 // Pending returns how many resources of a plan are due. Checks do not count,

@@ -108,6 +108,7 @@ type Return struct {
 	// IsMixed says that something else has changed a file during the run. The step backs up what it replaces.
 	IsMixed     bool
 	IsAutomatic bool
+	IsForced    bool
 	// Paths are the former descriptions of all whole paths that the undo brings back.
 	Paths map[string]Description
 }

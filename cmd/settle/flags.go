@@ -53,7 +53,7 @@ type runFlags struct {
 
 	Undo  model.UndoMode `enum:",auto,manual,never" default:"" placeholder:"MODE" help:"auto (record the run, and undo it if it makes the machine worse), manual (only record) or never. Default: undo in the manifest, else auto in edition 3 and never before."`
 	Again bool           `help:"Apply also the changes that were undone, and stop departing services again for a successor that has failed."`
-	Older bool           `help:"Over ssh, go on although this checkout lacks the commit that a host got last."`
+	Older bool           `help:"Go on although this checkout lacks the commit that a host got last."`
 
 	DetailedExitcode bool `help:"Exit 2 when apply changed something or plan found something to do."`
 }

@@ -61,7 +61,7 @@ func (w *walk) task(n int) Task {
 // owed one counts also when its publisher is not known any more: a restart covers a reload.
 func (w *walk) restarts(r *model.Resource, owed []model.OwedRefresh) bool {
 	if r.Restarts == nil {
-		return false
+		return slices.ContainsFunc(owed, func(o model.OwedRefresh) bool { return o.By == model.ByRestart })
 	}
 	return slices.ContainsFunc(r.Upstream, func(e model.Edge) bool {
 		return w.results[e.On].Refreshes != model.No && r.Restarts[w.results[e.On].ID]

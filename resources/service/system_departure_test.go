@@ -2,7 +2,10 @@
 
 package service_test
 
-import "strings"
+import (
+	"fmt"
+	"strings"
+)
 
 // testDeparture replaces a daemon that has an account of its own by one that fails.
 func (h *host) testDeparture() {
@@ -33,5 +36,15 @@ func (h *host) testDeparture() {
 	h.manifest("apply --undo never", guarded)
 	h.says("plan -q --detailed-exitcode", guarded, 2, "service#worker")
 	h.says("apply -q --undo never", guarded, 0, "service#worker")
-	h.sh("systemctl stop worker; systemctl reset-failed")
+
+	const tuned = "edition: 3\nname: tuned\nprune: true\nresources:\n  - file: [/root/tuned.conf: {content: x, notify: service#tuned}%s]\n" +
+		"  - service: [tuned: {steady: 0, refresh: reload, on_refresh: check, onlyif: test ! -e /root/tuned.hold%s}]\n"
+	h.addReloader("tuned")
+	h.says("apply", fmt.Sprintf(tuned, ", /root/tuned.env: {content: x}", ", restart_on: file#/root/tuned.env"), 0, "restarted")
+	h.sh("touch /root/tuned.hold")
+	h.says("apply --undo never", fmt.Sprintf(tuned, "", ""), 0, "owed")
+	h.sh("rm /root/tuned.hold")
+	h.says("apply", fmt.Sprintf(tuned, "", ""), 0, "restarted")
+	h.says("apply", fmt.Sprintf(tuned, "", ""), 0, "0 changed")
+	h.sh("systemctl stop worker tuned; systemctl reset-failed")
 }

@@ -14,6 +14,8 @@ type Login interface {
 	// Confirm is called after a run that has changed something, and once more after an undo. An error
 	// says that the login is lost, unless the context has ended. It has its own patience.
 	Confirm(ctx context.Context, q LoginQuery) error
+	// HasMoved reports whether another login than that of the run has confirmed it.
+	HasMoved() bool
 }
 
 // LoginQuery names the run that a new login has to confirm.

@@ -114,7 +114,7 @@ func (r *run) admit() *exit.Refusal {
 	if refused := r.admitVisit(); refused != nil {
 		return refused
 	}
-	if refused := r.state.takeState(r.l, r.together, r.Adopt); refused != nil {
+	if refused := r.state.takeState(r.l, r.together, r.Adopt || r.visit.isSameProject); refused != nil {
 		return refused
 	}
 	if err := r.saveClaims(); err != nil {

@@ -19,6 +19,9 @@ func (r *run) describe() schedule.Input {
 		Real: files.Real, Exists: files.Exists, Warnings: l.Report.Warnings, Files: l.Files.Read, Levels: l.Files.Listed,
 		Prune: r.Prune || l.Whole.Prune, Confirmed: r.Prune, Path: manifestPath(l), SameName: findSameName(r.state.Manifest, l), Adopt: r.Adopt,
 	}
+	if r.visit.isSameProject {
+		opts.SameName = ""
+	}
 	opts.Types, opts.Invalid = addRecordedTypes(l.Source, l.types, opts.Creations)
 	if l.Whole.Edition >= 3 {
 		opts.Facts = l.facts.Sum(opts.Sum)

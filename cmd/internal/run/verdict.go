@@ -140,6 +140,7 @@ func (s *supervisor) decide(answers []verdict.Answer) (*undo.Order, undo.Verdict
 	if order.Worse == nil {
 		return nil, left
 	}
+	order.HasMoved = order.Login == "" && s.login.isProven && s.Login.HasMoved()
 	return &order, left
 }
 
@@ -192,7 +193,11 @@ func (s *supervisor) reportAfterUndo(ctx context.Context) {
 	if s.login.isProven {
 		q := s.newLoginQuery()
 		q.IsUndone, q.MayClose = true, true
-		answers = append(answers, verdict.Answer{Check: model.Check{ID: model.CheckLogin}, Err: s.Login.Confirm(ctx, q), IsAsked: ctx.Err() == nil})
+		lost := s.Login.Confirm(ctx, q)
+		answers = append(answers, verdict.Answer{Check: model.Check{ID: model.CheckLogin}, Err: lost, IsAsked: ctx.Err() == nil})
+		if lost != nil && s.login.lost == nil && ctx.Err() == nil {
+			warnOfLoss(s.l, s.show, "a new login worked before the undo, and fails now: "+lost.Error(), "repair that through a session that is still open")
+		}
 	}
 	for i := range s.l.Report.Checks {
 		c := &s.l.Report.Checks[i]

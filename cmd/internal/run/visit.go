@@ -5,7 +5,9 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
@@ -22,8 +24,14 @@ type visit struct {
 	By      string    `json:"by,omitempty"` // who has applied that commit first, and when
 	At      time.Time `json:"at,omitzero"`
 	Edition int       `json:"edition,omitempty"` // of the manifest at that commit
+	File    string    `json:"file,omitempty"`    // the manifest in the repository
+	Path    string    `json:"path,omitempty"`    // the manifest on this host, at the last apply with a commit
+	Values  []string  `json:"values,omitempty"`  // the names of the variables that the inventory has for the host
 
 	otherName string // as in schedule.Input
+	// isSameProject says that the state was last applied from another checkout of this manifest, such as that of a timer.
+	isSameProject bool
+	isDescendant  bool // this checkout has Commit
 }
 
 // admitVisit compares a run with the earlier ones. An apply that is admitted is recorded before it changes anything.
@@ -42,11 +50,15 @@ func (r *run) admitVisit() *exit.Refusal {
 	}
 	r.takeCommit(project)
 	r.compareName(name)
+	r.visit.Values = slices.DeleteFunc(slices.Clone(r.l.Source.Inventory().Names), func(name string) bool { return strings.HasPrefix(name, "ansible_") })
 	return state.Refuse(r.saveVisit())
 }
 
 // admitLocal holds a checkout on the host itself, as that of a timer, to the commit of the applies over ssh. It has no name.
 func (r *run) admitLocal() *exit.Refusal {
+	if len(r.visit.Values) > 0 && len(r.l.Source.VarFiles) == 0 {
+		r.note("over ssh, the inventory gives this host values that this run lacks: "+model.ListPaths(r.visit.Values), "give them with --var-file")
+	}
 	if r.visit.Commit == "" || manifestPath(r.l) == "" {
 		return nil
 	}
@@ -64,20 +76,22 @@ func (r *run) admitLocal() *exit.Refusal {
 
 // takeCommit makes the commit of an admitted run the last one. A part of an older commit leaves the rest of the newer one in place.
 func (r *run) takeCommit(project model.Checkout) {
-	v := &r.visit
+	v, file := &r.visit, project.Prefix+filepath.Base(manifestPath(r.l))
+	v.isSameProject = r.l.Whole.Edition >= 3 && project.Commit != "" && v.File == file && v.Path == r.state.Manifest && v.isDescendant
 	if project.Commit == "" || r.Older && !r.Selection.SelectsAll() {
 		return
 	}
 	if project.Commit != v.Commit {
 		v.Commit, v.By, v.At = project.Commit, project.By, r.l.Report.Started.UTC()
 	}
-	v.Edition = r.l.Whole.Edition
+	v.Edition, v.File, v.Path = r.l.Whole.Edition, file, manifestPath(r.l)
 }
 
 // compareCommit refuses a checkout that lacks the commit last applied. A plan warns. It is a note if both are of earlier editions.
 func (r *run) compareCommit(project model.Checkout, hasCommit func(string) model.Certainty) *exit.Refusal {
 	v := &r.visit
-	if v.Commit == "" || v.Commit == project.Commit || r.Older {
+	v.isDescendant = v.Commit == project.Commit
+	if v.Commit == "" || v.isDescendant || r.Older {
 		return nil
 	}
 	const advice = "pull it first; --older goes on, for a way back or after a rebase"
@@ -85,6 +99,7 @@ func (r *run) compareCommit(project model.Checkout, hasCommit func(string) model
 	has := hasCommit(v.Commit)
 	switch {
 	case has == model.Yes:
+		v.isDescendant = true
 	case has == model.Maybe:
 		r.note("settle cannot tell whether this project has "+applied, cmp.Or(project.Doubt, "git gave no answer"))
 	case max(r.l.Whole.Edition, v.Edition) < 3:

@@ -26,7 +26,9 @@ func offerDefaults(f *folders.Folder, sections []decode.Section, env *eval.Env) 
 			for _, n := range nodes {
 				for key, under := range parse.Pairs(n) {
 					_, isKnown := values.At(key.Value)
-					if isKnown || eval.VariesByResource(under) {
+					isSecret := slices.ContainsFunc(f.Variables, func(v folders.Variable) bool { return v.Name == key.Value && v.Secret })
+					isOfList := n != parse.Lookup(s.Defaults, f.Name) // the object may have been in another one
+					if isKnown || isOfList && !isSecret || eval.VariesByResource(under) {
 						continue
 					}
 					if v, _, ok := env.Evaluate(frame.In(key.Value), under); ok && v != nil {

@@ -232,11 +232,8 @@ func (l *lowering) prepareProgram(in *instance) {
 		if c.Found.Add(found); !ok {
 			c.SetWrong(v.Name)
 		}
-		if text, _ := value.Text(result); v.IsPath && text != "" {
-			result = path.Clean(text)
-		}
-		if v.IsPath && v.Name == "name" {
-			made.Name = path.Clean(made.Name)
+		if v.IsPath {
+			result = cleanPath(v.Name, result, &made)
 		}
 		if result == nil || v.Name == "name" {
 			continue
@@ -264,6 +261,17 @@ func (l *lowering) prepareProgram(in *instance) {
 		}
 	}
 	f.Decoding = made
+}
+
+// cleanPath returns the value of a property of the type path in its shortest spelling. That may be the name of the instance.
+func cleanPath(property string, v any, made *program.Instance) any {
+	if property == "name" {
+		made.Name = path.Clean(made.Name)
+	}
+	if text, _ := value.Text(v); text != "" {
+		return path.Clean(text)
+	}
+	return v
 }
 
 // toValue returns the value of a variable as that of a property, for its place and for rendering.

@@ -240,7 +240,8 @@ func (r *removal) Run(ctx context.Context, _ model.Stage) (effect model.Effect, 
 	seed := maphash.MakeSeed()
 	writer, unchecked := r.writer, r.writer
 	unchecked.Validator = kit.Validator{}
-	if writer.Validator.Words != nil && r.isFollowed() { // the file may be invalid with neither line
+	// The file may be invalid with neither line. One that fails as it is says nothing: the validator's script may have left too.
+	if writer.Validator.Words != nil && (r.isFollowed() || writer.Validator.Ready(ctx, &model.Effect{})(r.path) != nil) {
 		writer = unchecked
 	}
 	effect.Undo = func(ctx context.Context) error {

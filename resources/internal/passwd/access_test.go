@@ -37,7 +37,7 @@ func TestTheFirstSettingOfSSHDCounts(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	s := judgeSSHD(readSSHD(filepath.Join(dir, "config"), dir, nil, 0), "ana", nil)
+	s := judgeSSHD(readSSHD(filepath.Join(dir, "config"), dir), "ana", nil)
 	if got := s.KeyFilesOf("ana", "/home/ana", 1); s.StrictModes || !s.Varies || !slices.Equal(got, []string{"/home/ana/.ssh/keys", "/etc/keys/ana"}) {
 		t.Errorf("got %+v, %q", s, got)
 	}
@@ -62,7 +62,7 @@ func TestTheSettingsOfSSHDDependOnTheUser(t *testing.T) {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		s := judgeSSHD(readSSHD(file, "", nil, 0), "ana", []string{"ana", "sftp"})
+		s := judgeSSHD(readSSHD(file, ""), "ana", []string{"ana", "sftp"})
 		if got := cmp.Or(s.Excludes, s.KeyFiles[0]); got != want {
 			t.Errorf("%q: got %s, want %s", text, got, want)
 		}

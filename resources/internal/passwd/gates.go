@@ -52,6 +52,9 @@ func (g *gateReturn) Check(ctx context.Context, ask model.Ask) (model.Decision, 
 	switch program := model.FindGrantor(g.ret.Name); {
 	case program == "":
 		warnings = g.judgeKeys(ctx, caller)
+		if warnings != nil && !g.ret.IsForced {
+			return model.Decision{Keep: caller + " runs settle, and would lose a key; undo --force takes it all the same"}, nil
+		}
 	case program == "sshd":
 		isNeeded, warnings = g.judgeSSHD(caller, groups)
 	case caller != "root":
@@ -79,7 +82,7 @@ func (g *gateReturn) judgeKeys(ctx context.Context, caller string) []string {
 
 func (g *gateReturn) judgeSSHD(caller string, groups []string) (isNeeded bool, warnings []string) {
 	dir, former := strings.TrimSuffix(filepath.Dir(g.ret.Name), "/sshd_config.d"), formerPaths(g.ret.Paths)
-	now, next := readSSHD(g.ret.Name, dir, nil, 0), formerPaths{g.ret.Name: g.ret.Former}.readSSHD(g.ret.Name, dir, nil, 0)
+	now, next := readSSHD(g.ret.Name, dir), formerPaths{g.ret.Name: g.ret.Former}.readSSHD(g.ret.Name, dir, nil, 0)
 	changes := func(key string) bool {
 		pick := func(all []sshdSetting) string {
 			return fmt.Sprint(slices.DeleteFunc(slices.Clone(all), func(s sshdSetting) bool { return s.key != strings.ToLower(key) }))

@@ -56,7 +56,7 @@ func (db *Database) askSSHD(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	list := judgeSSHD(resolveHosts(readSSHD("/etc/ssh/sshd_config", "/etc/ssh", nil, 0), findClient()), name, groups).Excludes
+	list := judgeSSHD(resolveHosts(readSSHD("/etc/ssh/sshd_config", "/etc/ssh"), findClient()), name, groups).Excludes
 	if list == "" {
 		return nil
 	}

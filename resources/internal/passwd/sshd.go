@@ -36,7 +36,7 @@ func (c *Change) SSHD(user string, groups []string) SSHD {
 	c.db.mutex.Lock()
 	defer c.db.mutex.Unlock()
 	if c.db.sshd == nil || c.ask.Acted > c.db.sshdActed {
-		c.db.sshd, c.db.sshdActed = new(readSSHD("/etc/ssh/sshd_config", "/etc/ssh", nil, 0)), c.ask.Acted
+		c.db.sshd, c.db.sshdActed = new(readSSHD("/etc/ssh/sshd_config", "/etc/ssh")), c.ask.Acted
 	}
 	return judgeSSHD(*c.db.sshd, user, groups)
 }
@@ -153,8 +153,8 @@ func matchesAny(patterns []string, names ...string) (found bool) {
 }
 
 // readSSHD returns the settings of a file and of those that it includes from dir.
-func readSSHD(file, dir string, match []string, depth int) []sshdSetting {
-	return formerPaths(nil).readSSHD(file, dir, match, depth)
+func readSSHD(file, dir string) []sshdSetting {
+	return formerPaths(nil).readSSHD(file, dir, nil, 0)
 }
 
 // formerPaths take the place of the files on the disk.

@@ -92,7 +92,10 @@ func (r *resource) addDefaults(defaults value.Map) {
 	wasSensitive := r.sensitive
 	for _, p := range r.Properties {
 		v, isGiven := defaults.At(p.Name)
-		if _, isRecorded := r.Values.At(p.Name); isGiven && !isRecorded && !slices.Contains(r.Identity, p.Name) {
+		_, isRecorded := r.Values.At(p.Name)
+		// Another value that the record lacks was unset, and may name another object.
+		isLeftOut := p.Secret || wasSensitive || r.hasSecret(v) || p.Uncompared && r.Edition >= 3
+		if isGiven && !isRecorded && isLeftOut && !slices.Contains(r.Identity, p.Name) {
 			r.Values = append(r.Values, value.Entry{Key: p.Name, Value: v})
 			r.sensitive = r.sensitive || p.Secret && !r.hasSecret(v)
 			if p.Secret || wasSensitive {

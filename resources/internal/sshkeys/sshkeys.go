@@ -42,6 +42,13 @@ func Describe(line string) (string, error) {
 	return strings.TrimSpace(options + " " + strings.Join(words, " ")), nil
 }
 
+// KeyOf returns the key of a line without its options and its comment.
+func KeyOf(line string) string {
+	_, rest := cutOptions(line)
+	words := strings.Fields(rest)
+	return strings.Join(words[:min(2, len(words))], " ")
+}
+
 // Check returns why a declared line is not one key. sshd would take a second key for the comment
 // of the first.
 func Check(line string) error {

@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
+	"github.com/settle-cm/settle/resources/internal/sshkeys"
 )
 
 // The memberships and the keys that settle gives to an account have records of their own, so pruning can take them back.
@@ -45,7 +46,9 @@ func (c *comparison) noteMemberships(have []string) {
 
 // noteKeys notes the keys that settle gives to an account which it has not created. The proof lists them.
 func (c *comparison) noteKeys(have []string) {
-	isNew := func(key string) bool { return !slices.Contains(have, key) }
+	isNew := func(key string) bool {
+		return !slices.ContainsFunc(have, func(old string) bool { return sshkeys.KeyOf(old) == sshkeys.KeyOf(key) })
+	}
 	if c.Action == model.ActionCreate || !slices.ContainsFunc(c.keys, isNew) || c.FindProof(c.Account) != "" {
 		return
 	}
@@ -59,7 +62,9 @@ func (c *comparison) noteKeys(have []string) {
 	c.given = append(c.given, model.Trace{Object: keysOf(c.name), How: model.TraceCreated, Proof: strings.Join(given, ",")})
 }
 
-func proveKey(line string) string { return fmt.Sprintf("%.8x", sha256.Sum256([]byte(line))) }
+func proveKey(line string) string {
+	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(sshkeys.KeyOf(line))))
+}
 
 // revoke returns the step that takes a membership or keys back. What the guards of the caller refuse stays.
 func revoke(env *kit.Env, db *passwd.Database, left model.Leftover) model.Spec {
@@ -84,7 +89,7 @@ func revoke(env *kit.Env, db *passwd.Database, left model.Leftover) model.Spec {
 			return nil
 		}
 		c.noteReversal()
-		c.Action = model.ActionRemove
+		c.Action, c.Closes = model.ActionRemove, !passwd.IsSystemUID(have.UID)
 		return nil
 	}
 	return spec.Drive()
@@ -101,6 +106,10 @@ func (c *comparison) leaveGroup(name string) {
 		if c.Owner != nil && c.Owner(membership(c.name, spelling)) != "" {
 			return
 		}
+	}
+	if c.isCaller() && passwd.IsInSudoers(g.Name) {
+		c.Leave(passwd.RefuseForCaller("take " + c.name + " out of " + g.Name).Error())
+		return
 	}
 	c.onlyGroups, c.groups = true, slices.DeleteFunc(slices.Clone(have), func(other string) bool { return other == g.Name })
 	c.Differs("groups", strings.Join(have, ","), strings.Join(c.groups, ","))

@@ -19,8 +19,11 @@ func closeAccount(env *kit.Env, db *passwd.Database, left model.Leftover) model.
 	u := &user{env: env, db: db, name: left.Name, isStrict: true}
 	return (&passwd.Spec{DB: db, Account: left.Object, Decide: func(t *passwd.Table, ahead *model.Foresight, change *passwd.Change) error {
 		have := t.User(u.name)
-		if have == nil || have.Remote || !passwd.IsProof(left.Proofs, have.UID) || t.ShadowErr != nil {
+		if have == nil || have.Remote || !passwd.IsProof(left.Proofs, have.UID) {
 			return nil
+		}
+		if t.ShadowErr != nil {
+			return t.ShadowErr
 		}
 		c := &comparison{user: u, Change: change, table: t, ahead: ahead, have: *have}
 		if c.isExpired() || c.isCaller() || have.UID == 0 || passwd.IsSystemUID(have.UID) && c.findRemains() == "" {

@@ -49,7 +49,8 @@ var undoCases = []undoCase{
 	},
 	{
 		name: "the caller's new key", manifest: band + "- user: [{bea: {ssh_keys: ['" + keyB + "']}}]",
-		prefix: "SUDO_USER=bea", shows: []string{"bea loses a key"},
+		prefix: "SUDO_USER=bea", shows: []string{"would lose a key"},
+		after: "grep b@test ~bea/.ssh/authorized_keys; SUDO_USER=bea /share/settle undo --yes --force" + inUndo + "; grep a@test ~bea/.ssh/authorized_keys",
 	},
 	{
 		name: "a new home in use", manifest: band + "- user: [{bea: {home: /srv/bea, ssh_keys: ['" + keyA + "']}}]",

@@ -94,7 +94,8 @@ func (r *Run) confirm(ctx context.Context, n int, q wire.LoginQuestion) wire.Ver
 		}
 	}
 	if failure == nil {
-		return wire.Verdict{}
+		first, next := w.logins[0], w.next()
+		return wire.Verdict{HasMoved: first.Address != next.Address || first.User != next.User || first.Port != next.Port}
 	}
 	return wire.Verdict{Error: strings.TrimSuffix(failure.Message, ".") + r.advise(w, failure)}
 }

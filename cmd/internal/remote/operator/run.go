@@ -112,15 +112,21 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 	}
 	load, refused := cargo.Open(ctx, c.Cargo, inv.Inventory, inv.selected)
 	if refused == nil {
-		report.Problems, refused = load.Check(ctx)
-	}
-	if refused == nil && !c.Cargo.IsLenient {
-		report.Problems, refused = c.warn(load.FindDoubles(), true)
-	}
-	if refused == nil && (!c.Cargo.IsLenient || c.Publish.Mode == "render") {
-		report.Problems, refused = c.warn(append(load.WarnOfInventory(c.Flags.isSudo()), load.NoteEdition()...), c.Cargo.Strict)
+		report.Problems, refused = c.check(ctx, load)
 	}
 	return inv.selected, load, refused
+}
+
+// check returns the problems of the manifest and of the hosts, and prints their warnings.
+func (c *Command) check(ctx context.Context, load *cargo.Cargo) (model.Problems, *exit.Refusal) {
+	problems, refused := load.Check(ctx)
+	if refused == nil && !c.Cargo.IsLenient {
+		problems, refused = c.warn(load.FindDoubles(), true)
+	}
+	if refused == nil && (!c.Cargo.IsLenient || c.Publish.Mode == "render") {
+		problems, refused = c.warn(append(load.WarnOfInventory(c.Flags.isSudo()), load.NoteEdition()...), c.Cargo.Strict)
+	}
+	return problems, refused
 }
 
 // warn prints the warnings about the file of hosts, or returns them as problems with isStrict.

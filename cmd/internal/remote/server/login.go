@@ -29,6 +29,7 @@ type Login struct {
 	notes    []string
 	isAsking bool // Confirm has had no answer
 	isLost   bool // the run has closed the login
+	hasMoved bool
 
 	arming  sync.Mutex
 	isArmed bool
@@ -42,6 +43,9 @@ func (l *Login) User() string {
 	caller := state.DescribeProcess("", time.Time{}, nil)
 	return cmp.Or(caller.Admin, caller.User)
 }
+
+// HasMoved reports whether the next login has confirmed the run.
+func (l *Login) HasMoved() bool { return l.hasMoved }
 
 func (l *Login) place() place { return placeOf(l.home, l.watched.Run) }
 
@@ -64,6 +68,7 @@ func (l *Login) Prove(ctx context.Context, q run.LoginQuery) (err error) {
 }
 
 func (l *Login) take(v *wire.Verdict) error {
+	l.hasMoved = l.hasMoved || v != nil && v.HasMoved
 	switch {
 	case v == nil:
 	case v.Error != "":

@@ -42,6 +42,7 @@ type LoginQuestion struct {
 
 // Verdict answers a LoginQuestion.
 type Verdict struct {
-	Error string `json:"error"` // why no new login is possible
-	Note  string `json:"note"`  // for the report
+	Error    string `json:"error"` // why no new login is possible
+	Note     string `json:"note"`  // for the report
+	HasMoved bool   `json:"moved"` // the login that works is not that of the run
 }

@@ -3,6 +3,7 @@ package render
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/report/columns"
@@ -38,7 +39,7 @@ func tableRows(r *model.Report, opts Options, before []bool) []row {
 		o := &r.Resources[i]
 		key := foldKey(o)
 		switch {
-		case !isListed(o, opts), i < len(before) && before[i]:
+		case !isListed(o, opts) && !(opts.Quiet && slices.Contains(r.Withheld, o.ID)), i < len(before) && before[i]:
 			continue
 		case folded[key] > 0:
 			if listed[key]++; listed[key] > skipsListed {
@@ -56,7 +57,7 @@ func tableRows(r *model.Report, opts Options, before []bool) []row {
 func isListed(o *model.ResourceReport, opts Options) bool {
 	switch {
 	case opts.Quiet:
-		return isUnresolved(o) || o.IsWithheld()
+		return isUnresolved(o)
 	case o.Status == model.Stable:
 		return opts.Verbose
 	}

@@ -31,9 +31,10 @@ func Read(ctx context.Context, dir string) Dir {
 		c.Doubt = "it is not in git, or git is not installed"
 		return c
 	}
-	text, _ := c.git(ctx, "rev-parse", "HEAD", "--is-shallow-repository") // without an answer it has no commit
-	commit, isShallow, _ := strings.Cut(text, "\n")
-	if c.Commit = commit; isShallow == "true" {
+	text, _ := c.git(ctx, "rev-parse", "HEAD", "--is-shallow-repository", "--show-prefix") // without an answer it has no commit
+	lines := append(strings.Split(text, "\n"), "", "")
+	c.Commit, c.Prefix = lines[0], lines[2]
+	if lines[1] == "true" {
 		c.Doubt = "the clone is shallow; git fetch --unshallow completes it"
 	}
 	return c

@@ -11,7 +11,8 @@ func IsAccess(c *model.Creation) bool {
 	return c.Kind == model.ObjectMembership || c.Kind == model.ObjectKeys
 }
 
-// reviewAccess passes over the memberships that go with their account. Before edition 3 the others are only named.
+// reviewAccess notes the memberships that go with their account. Without a removal of their own they need no
+// word. Before edition 3 the others are only named.
 func (p *Records) reviewAccess() {
 	goes := map[string]bool{}
 	for _, l := range p.Leftovers {
@@ -20,7 +21,10 @@ func (p *Records) reviewAccess() {
 			l.Kept, l.HasMoved = "only edition 3 prunes that", p.declared()[l.ID] != nil
 		}
 	}
-	p.Leftovers = slices.DeleteFunc(p.Leftovers, func(l *Leftover) bool { return IsAccess(l.Creation) && goes[l.ID] })
+	for _, l := range p.Leftovers {
+		l.GoesWithAccount = IsAccess(l.Creation) && goes[l.ID]
+	}
+	p.Leftovers = slices.DeleteFunc(p.Leftovers, func(l *Leftover) bool { return l.GoesWithAccount && (!p.Prune || l.Kept != "") })
 }
 
 // MakeClosing returns the step that ends the logins of an account that pruning removes, or nil.

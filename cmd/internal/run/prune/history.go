@@ -108,12 +108,17 @@ func (p *Records) EncodeHistory(results []model.Result, waiting map[string]int64
 		case o.Status == model.Failed:
 			next.Failing[id] = p.Now
 		}
-		if since, fails := next.Failing[id]; fails && m.Edition >= 3 && (s.Edited[id] || o.Change.DiffSum != "" || since == p.Now && next.Hash != s.Hash) {
+		if since, fails := next.Failing[id]; fails && p.lacksEdit(id, o, since == p.Now && next.Hash != s.Hash) {
 			next.Edited[id] = true
 		}
 	}
 	head, _ := json.Marshal(next) // strings and numbers only
 	return append(append(head, '\n'), ids...)
+}
+
+// lacksEdit returns history.Edited for a failing resource. isNew says that it has first failed in this run, after an edit.
+func (p *Records) lacksEdit(id string, o *model.Result, isNew bool) bool {
+	return p.Whole.Edition >= 3 && (isNew || p.history.Edited[id] || o.Change.DiffSum != "")
 }
 
 func isResultOf(o *model.Result, r *model.Resource) bool {

@@ -83,9 +83,10 @@ type Leftover struct {
 	Spec  model.Spec // of its type; nil when that removes nothing
 	Off   string     // why its resource is off, if the manifest still has that
 
-	HasInvalidType bool // Kept has the problem of its type
-	HasMoved       bool // it was found, and its resource now has another place
-	IsInTheWay     bool // a declared resource needs its path for an entry of another kind
+	GoesWithAccount bool // it is a membership of an account that goes too
+	HasInvalidType  bool // Kept has the problem of its type
+	HasMoved        bool // it was found, and its resource now has another place
+	IsInTheWay      bool // a declared resource needs its path for an entry of another kind
 }
 
 // Review finds the objects that are left behind, and brings the other records up to date. It writes nothing.
@@ -227,37 +228,6 @@ func (p *Records) findOwner(c *model.Creation) (holder, bool) {
 		}
 	}
 	return holder{}, false
-}
-
-// Resolve returns a path without the links that lead to its directory.
-func (p *Records) Resolve(name string) string {
-	return path.Join(p.Real(path.Dir(name)), path.Base(name))
-}
-
-// Locate is Resolve with a cache, for one goroutine.
-func (p *Records) Locate(name string) string {
-	dir := path.Dir(name)
-	if p.dirs[dir] == "" {
-		p.dirs[dir] = p.Real(dir)
-		if p.dirs[dir] != dir {
-			p.linked[dir] = p.dirs[dir]
-		}
-	}
-	if p.dirs[dir] == dir {
-		return name
-	}
-	return path.Join(p.dirs[dir], path.Base(name))
-}
-
-// ListSpellings returns the other names that the manifest and the records have for a path.
-func (p *Records) ListSpellings(name string) (names []string) {
-	resolved := p.Locate(name)
-	for dir, target := range p.linked {
-		if rest, below := strings.CutPrefix(resolved, target+"/"); below {
-			names = append(names, path.Join(dir, rest))
-		}
-	}
-	return slices.DeleteFunc(append(names, resolved), func(other string) bool { return other == name })
 }
 
 // index returns the resources whose when is false, or all others, by id and by alias.

@@ -79,7 +79,7 @@ func (t *placing) placeLeftover(r *Removal) {
 	switch {
 	case !t.PruneNow:
 		t.after[r.Index] = slices.DeleteFunc(slices.Clone(r.Successors), func(n int) bool { return slices.Contains(r.Replacements, n) })
-	case rank(l.Creation) < rankAccess: // the resources may first have to stop using an account
+	case rank(l.Creation) < rankUser: // the resources may first have to stop using an account
 		t.advance(r, -1, Reason{Why: ByFlag})
 	}
 }
@@ -164,6 +164,16 @@ func (t *placing) noteRestart(r *Removal, subscriber *model.Resource) {
 	if subscriber.Restarts != nil {
 		subscriber.Restarts[t.Manifest.Resources[r.Index].ID()] = restarts
 	}
+}
+
+// ListRestarted returns the ids of the subscribers that a removal restarts, and that have no restart_on any more.
+func (s *Schedule) ListRestarted(r *Removal) (ids []string) {
+	for n := 0; len(s.Manifest.Resources[r.Index].Subscribers) > 0 && n < len(s.Selected.Resources); n++ {
+		if subscriber := &s.Manifest.Resources[n]; s.Selected.Resources[n].Restarts == nil && subscriber.Restarts[s.Nodes[r.Index].String()] {
+			ids = append(ids, subscriber.ID())
+		}
+	}
+	return ids
 }
 
 // restarts reports whether a subscriber had restart_on for the object of a removal.

@@ -64,8 +64,8 @@ const (
 	rankPackage
 	rankRepository
 	rankDirectory
-	rankAccess
 	rankUser
+	rankAccess // of an account that has stayed
 	rankGroup
 )
 
@@ -134,6 +134,7 @@ func (s *Schedule) addRemovals() {
 		m.Resources, s.Removals, s.Nodes = append(m.Resources, resource), append(s.Removals, r), append(s.Nodes, Node{Kind: kind, Ref: resource.Ref})
 	}
 	for _, l := range list {
+		taken[l.ID] = taken[l.ID] || prune.IsAccess(l.Creation) // the bare id would say that the account goes
 		s.removalOf[l] = &Removal{Of: l, Twin: s.findTwin(l)}
 		add(KindRemoval, s.removalOf[l], model.Resource{Ref: nameRemoval(l.ID, describeDetail(l), taken), Tries: 1, Spec: l.Spec})
 	}
@@ -223,7 +224,7 @@ func orderRemovals(list []model.Creation) [][]int {
 		if l.Kind == model.ObjectPath && !model.IsPiece(l.Part) {
 			paths[l.Name] = i
 		}
-		if l.Part == model.PartParent { // other resources may have used it too
+		if l.Part == model.PartParent || prune.IsAccess(&l) { // other resources may have used a parent too, and access waits for nothing
 			continue
 		}
 		if previous, ok := last[l.ID]; ok {
@@ -235,7 +236,7 @@ func orderRemovals(list []model.Creation) [][]int {
 	}
 	for i, l := range list {
 		for _, id := range l.After {
-			if later, ok := first[id]; ok && l.Part != model.PartParent {
+			if later, ok := first[id]; ok && l.Part != model.PartParent && !prune.IsAccess(&l) {
 				before[later] = append(before[later], last[l.ID])
 			}
 		}

@@ -109,7 +109,7 @@ var questions = []struct {
 		want: "file#sudo; exec#backup; user#ann; file#sudo holds user#ann; file#sudo holds user#ann (login); exec#backup holds user#ann",
 	},
 	{name: "a membership that settle has added", before: "admin", now: "ann", want: "user#ann; user#ann (in sudo); user#ann holds user#ann (in sudo)"},
-	{name: "a membership goes with its account", before: "admin", now: "web", want: "service#web; user#ann; service#web holds user#ann"},
+	{name: "a membership follows its account", before: "admin", now: "web", want: "service#web; user#ann; user#ann (in sudo); service#web holds user#ann; service#web holds user#ann (in sudo)"},
 	{name: "a service leaves its account first", before: "ann as-ann", now: "web", want: "service#web; user#ann; service#web holds user#ann"},
 	{
 		name: "a host under another name", before: "ann", now: "backup", flags: schedule.Input{OtherName: "db1"},

@@ -1,6 +1,7 @@
 package schedule
 
 import (
+	"path"
 	"slices"
 	"strings"
 
@@ -31,7 +32,7 @@ func (s *Schedule) KeepsForTwin(r *Removal) bool {
 	})
 }
 
-var spareSlashes = model.Pattern(`/+([/ "]|$)`)
+var withSlash = model.Pattern(`[^ "=]*/[^ "]*`)
 
-// dropSlashes returns an identity without doubled and trailing slashes.
-func dropSlashes(name string) string { return spareSlashes().ReplaceAllString(name, "$1") }
+// dropSlashes returns an identity with its paths in their shortest spelling.
+func dropSlashes(name string) string { return withSlash().ReplaceAllStringFunc(name, path.Clean) }

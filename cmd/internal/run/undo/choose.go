@@ -17,6 +17,7 @@ type Order struct {
 	IsAutomatic bool     `json:"automatic,omitempty"`
 	Worse       []string `json:"worse,omitempty"`
 	Login       string   `json:"login,omitempty"` // the account that the run has locked out
+	HasMoved    bool     `json:"moved,omitempty"` // the run has moved the login, and the old one may be closed for good
 	// OnlyRefreshes repeats the refreshes that have failed in the last undo, and nothing else.
 	OnlyRefreshes bool `json:"only_refreshes,omitempty"`
 }
@@ -166,6 +167,8 @@ func (c *choice) explainAutomatic(it *item) string {
 		return "an automatic undo removes no new " + it.Kind
 	case it.Account != "" && it.Account != c.Login:
 		return "an automatic undo does not change the access of " + it.Account
+	case c.HasMoved && it.IsGate && it.Kind != model.ObjectCommand:
+		return "the login has moved with this run"
 	case c.leavers[it] != "":
 		return "an automatic undo does not change the access of " + c.leavers[it]
 	}

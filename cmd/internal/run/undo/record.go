@@ -30,12 +30,13 @@ type Record struct {
 	creations map[model.Object][]*model.Creation
 	sealed    map[model.Object][]*item // those whose sum after a run is known
 
-	begun    *Order // an undo that has not ended
-	attempts int    // of that undo
-	tried    []int  // the items that it has chosen
-	ended    *Order // the last undo that has
-	endedAt  time.Time
-	owed     []int // the refreshes that have failed in it
+	begun     *Order // an undo that has not ended
+	attempts  int    // of that undo
+	tried     []int  // the items that it has chosen
+	ended     *Order // the last undo that has
+	endedAt   time.Time
+	owed      []int // the refreshes that have failed in it
+	hasFailed bool  // any of its steps has
 
 	laterPins map[string]string // as of findPins, from the later runs that settle undo has passed
 
@@ -186,6 +187,8 @@ type undone struct {
 	Items []int     `json:"items,omitempty"`
 	Owed  []int     `json:"owed,omitempty"`
 	At    time.Time `json:"at"`
+
+	HasFailed bool `json:"failed,omitempty"` // a step has
 }
 
 // replay adds an entry to the record in memory.
@@ -220,7 +223,7 @@ func (r *Record) replay(e *entry) {
 		r.begun, r.attempts, r.tried = e.Undo, r.attempts+1, append(r.tried, e.Chosen...)
 	case e.Undone != nil:
 		r.begun, r.ended, r.attempts, r.Verdict = nil, r.begun, 0, VerdictGiven
-		r.endedAt, r.tried, r.owed = e.Undone.At, nil, e.Undone.Owed
+		r.endedAt, r.tried, r.owed, r.hasFailed = e.Undone.At, nil, e.Undone.Owed, e.Undone.HasFailed
 		for _, n := range e.Undone.Items {
 			r.items[n].isBack = true
 		}
@@ -285,8 +288,11 @@ func (r *Record) hasWork() bool {
 	})
 }
 
-// isUndone reports whether settle undo goes on to the run before.
+// isUndone reports whether settle undo goes on to the run before. After a failure it does so only when --force has failed too.
 func (r *Record) isUndone() bool {
+	if r.hasFailed && !r.ended.Force {
+		return false
+	}
 	return r.ended != nil && r.begun == nil && (!r.ended.IsAutomatic && r.ended.Only == nil || !r.hasLeftSomething())
 }
 

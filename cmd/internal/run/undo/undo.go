@@ -77,7 +77,7 @@ func (u *Undo) Build() {
 		}
 		r.Spec = c.reversers[it.Reverser].Return(model.Return{
 			ID: it.ID, Subject: it.Subject, Former: it.Former, Dir: c.dir, Proofs: proofs[model.CreationKey{Object: it.Object, Part: it.Part}],
-			IsForeign: c.foreign[node.item], IsMixed: it.isMixed, IsAutomatic: c.IsAutomatic, Paths: paths,
+			IsForeign: c.foreign[node.item], IsMixed: it.isMixed, IsAutomatic: c.IsAutomatic, IsForced: c.Force, Paths: paths,
 		})
 		m.Resources, m.Order = append(m.Resources, r), append(m.Order, n)
 	}
@@ -177,7 +177,7 @@ func (u *Undo) Finish(store Store, j engine.Journal, results []model.Result, sav
 	if err := errors.Join(j.Append(u.restoreCreations(back), true), saveHold(u.newHold(back))); err != nil {
 		return err
 	}
-	e := &entry{Undone: &undone{At: time.Now()}}
+	e := &entry{Undone: &undone{At: time.Now(), HasFailed: slices.ContainsFunc(results, func(o model.Result) bool { return o.Status == model.Failed })}}
 	for _, n := range c.chosen {
 		if back[n] {
 			e.Undone.Items = append(e.Undone.Items, n)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
 )
 
 // describeDeparture returns model.Ask.Departure for a removal, or nil unless that is of a user.
@@ -40,8 +41,9 @@ func (w *Walk) listRemains(ctx context.Context, ask model.Ask) (paths []string) 
 			paths = append(paths, own...)
 		}
 	}
+	declared := w.Whole.ListIDs()
 	for _, c := range w.Creations {
-		if c.Keep {
+		if c.Keep && !declared[c.ID] {
 			paths = append(paths, c.Name)
 		}
 	}
@@ -62,6 +64,9 @@ func (r *removal) checkClosing(ctx context.Context, ask model.Ask) (model.Decisi
 	if d.Traces = nil; err != nil || !d.Act {
 		return d, err
 	}
+	if r.walk.isOverLimit(ctx, ask) {
+		return model.Decision{Warnings: []string{"the account stays open: " + r.walk.excess}}, nil
+	}
 	if id := r.walk.findAccessFailure(); id != "" {
 		return model.Decision{Warnings: []string{"the account stays open, because " + id + " has not succeeded"}}, nil
 	}
@@ -80,7 +85,9 @@ func (w *Walk) explainClosing(l *prune.Leftover) string {
 	}
 	r, o := w.removalAt(scheduled.Index), w.resultOf(scheduled.Index)
 	switch {
-	case o == nil || w.excess != "" || w.opts.Supervisor.WasUndone(o.ID):
+	case w.excess != "" || w.opts.Supervisor.WasUndone(r.resource.ID()):
+	case o == nil:
+		return "the run has stopped before its removal"
 	case r.closes:
 		return o.Keep
 	case o.Status == model.Failed || o.Status == model.Skipped:
@@ -89,11 +96,44 @@ func (w *Walk) explainClosing(l *prune.Leftover) string {
 	return ""
 }
 
+// isUrgent reports whether a removal takes a group or keys from a person, and so waits only for what a closing waits for.
+func (w *Walk) isUrgent(ctx context.Context, r *removal, o *model.Result) bool {
+	return r.closes && prune.IsAccess(r.Of.Creation) && !w.opts.Supervisor.WasUndone(o.ID) && w.findAccessFailure() == "" &&
+		(w.IsPlan || w.opts.Supervisor.FindObjection(ctx, o) != model.CheckSudo)
+}
+
+// closeAfterStop walks the closings that fail_fast has not reached.
+func (w *Walk) closeAfterStop(ctx context.Context, plan model.Plan, opts engine.Options) error {
+	var closings []int
+	plan.Done, plan.Later = nil, map[string]bool{}
+	for n := range w.Decisions {
+		if r := w.RemovalAt(n); r != nil && r.Closes && w.Decisions[n].Status == model.NotReached {
+			closings = append(closings, n)
+		} else {
+			plan.Later[w.Decisions[n].ID] = true
+		}
+	}
+	if len(closings) == 0 || ctx.Err() != nil {
+		return nil
+	}
+	w.isCutShort, opts.FailFast = true, false
+	results, err := engine.Run(ctx, &plan, opts)
+	for _, n := range closings {
+		w.Decisions[n] = results[n]
+	}
+	return err
+}
+
 // findAccessFailure returns the id of what may keep the other admins out, or "".
 func (w *Walk) findAccessFailure() string {
 	for _, f := range w.listFailures() {
 		if (!f.Pending || willFail(f.Result)) && w.HoldsClosing(f.index) {
 			return f.ID
+		}
+	}
+	for n := range w.Selected.Resources { // fail_fast has not reached it
+		if r := &w.Selected.Resources[n]; w.isCutShort && w.resultOf(n) == nil && w.HoldsClosing(n) && !w.HasSucceeded(r) {
+			return r.ID()
 		}
 	}
 	for _, r := range w.removals {

@@ -54,6 +54,9 @@ func (w *Walk) listRemaining(ctx context.Context, results []model.Result) (remai
 				continue
 			}
 			left.kept, left.waitsFor = explainRemoval(o), w.findAwaited(r)
+			if w.excess != "" && o.Status == model.Skipped {
+				left.kept = tooMany
+			}
 			mayBeGone = hasChanged && o.Keep != "" // a package goes when another replaces it
 		}
 		if l.Kind == model.ObjectPath && isWithin(l.Name, purged) || mayBeGone && w.checkGone(ctx, &left) {

@@ -27,7 +27,11 @@ func (w *Walk) hold(ctx context.Context, t *engine.Task, o *model.Result, hasWor
 	if !hasWork && !o.Pending && o.Stop == nil || w.isReplaced(r) {
 		return false
 	}
-	return w.holdOverLimit(ctx, t.Ask, o) || w.holdUndone(r, o) || !w.PruneNow && w.holdForFailures(ctx, t, r, o) || w.holdForChecks(ctx, r, o)
+	return w.holdOverLimit(ctx, t.Ask, o) || !w.isUrgent(ctx, r, o) && w.holdForTrouble(ctx, t, r, o)
+}
+
+func (w *Walk) holdForTrouble(ctx context.Context, t *engine.Task, r *removal, o *model.Result) bool {
+	return w.holdUndone(r, o) || !w.PruneNow && w.holdForFailures(ctx, t, r, o) || w.holdForChecks(ctx, r, o)
 }
 
 func (w *Walk) holdForFailures(ctx context.Context, t *engine.Task, r *removal, o *model.Result) bool {

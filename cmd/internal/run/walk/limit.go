@@ -8,6 +8,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
+const tooMany = "the run has too many removals"
+
 // limit holds the answer to max under prune.
 type limit struct {
 	counting sync.Once
@@ -24,7 +26,7 @@ func (w *Walk) isOverLimit(ctx context.Context, ask model.Ask) bool {
 		}
 		due := map[model.CreationKey]bool{}
 		for _, r := range w.removals {
-			if r.Of == nil || r.Closes || r.Of.Part == model.PartParent || !w.isDue(ctx, ask, r) {
+			if !w.counts(r) || !r.Closes && !w.isDue(ctx, ask, r) {
 				continue
 			}
 			key := r.Of.Key()
@@ -40,6 +42,17 @@ func (w *Walk) isOverLimit(ctx context.Context, ask model.Ask) bool {
 	return w.excess != ""
 }
 
+// counts reports whether a removal counts for the limit. An account counts once, with its memberships and its closing.
+func (w *Walk) counts(r *removal) bool {
+	switch {
+	case r.Of == nil, r.Of.Part == model.PartParent, r.Of.GoesWithAccount:
+		return false
+	case r.Closes:
+		return w.RemovalOf(r.Of) == nil
+	}
+	return true
+}
+
 // isDue reports whether a removal is going to act. One that fails now may act after the others, as that of a daemon's account does.
 func (w *Walk) isDue(ctx context.Context, ask model.Ask, r *removal) bool {
 	d, err := r.Check(ctx, r.askEarly(ask))
@@ -51,7 +64,7 @@ func (w *Walk) holdOverLimit(ctx context.Context, ask model.Ask, o *model.Result
 	if !w.isOverLimit(ctx, ask) {
 		return false
 	}
-	*o = model.Result{ID: o.ID, Status: model.Skipped, RootCause: w.blamed, Reason: "the run has too many removals"}
+	*o = model.Result{ID: o.ID, Status: model.Skipped, RootCause: w.blamed, Reason: tooMany}
 	if o.Keep = o.Reason; w.blamed == "" {
 		w.blamed, o.Status, o.Reason = o.ID, model.Failed, w.excess
 	}

@@ -100,7 +100,23 @@ func (t *turn) attempt(ctx context.Context) {
 	t.opts.Guards.Expire()
 	t.result = t.rest(ctx, t.stage)
 	t.failOnWarnings(t.Resource, &t.result)
-	t.result.Stop = cmp.Or(t.result.Stop, t.ledger.Conclude(intent, &t.result), t.opts.Recorder.Conclude(ctx, step, &t.result, len(t.checked.Traces)))
+	t.result.Stop = cmp.Or(t.result.Stop, t.ledger.Conclude(intent, &t.result), t.opts.Recorder.Conclude(ctx, step, &t.result, len(t.checked.Traces)), t.oweRestarts())
+}
+
+// oweRestarts records that the refreshes of a removal are restarts. A later run cannot tell that from the manifest.
+func (t *turn) oweRestarts() error {
+	r := t.RemovalAt(t.Index)
+	if r == nil || t.result.Status != model.Changed {
+		return nil
+	}
+	var records []model.Record
+	for _, id := range t.ListRestarted(r) {
+		records = append(records, model.Record{Kind: model.RecordOwed, ID: id, By: model.ByRestart, Run: t.opts.RunID})
+	}
+	if records == nil {
+		return nil
+	}
+	return t.opts.Journal.Append(records, false)
 }
 
 // prepare gives a task the answers of the run: who owns an object, and what a guard has said.

@@ -58,8 +58,9 @@ type Walk struct {
 
 	skippedEdits sync.Map // see findSkippedEdit
 
-	foreseen []model.Result // see lookAhead
-	working  sync.RWMutex   // read by each node that checks or acts; see waitUntilAlone
+	isCutShort bool           // see closeAfterStop
+	foreseen   []model.Result // see lookAhead
+	working    sync.RWMutex   // read by each node that checks or acts; see waitUntilAlone
 	daemons
 	answers
 	looks
@@ -99,6 +100,9 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 	opts.Act, opts.Watch = w.act, w.follow(ctx, opts.Watch)
 	plan := &model.Plan{Manifest: w.Manifest, Whole: w.Whole, Memory: w.opts.Memory, Run: w.opts.RunID, Done: w.Done, Later: w.ListLater()}
 	w.Decisions, err = engine.Run(ctx, plan, opts)
+	if err == nil && opts.FailFast {
+		err = w.closeAfterStop(ctx, *plan, opts)
+	}
 	w.resumeRemaining(ctx)
 	w.reportEarly()
 	if err == nil {
