@@ -132,6 +132,9 @@ func (d *decoder) inherit(frame eval.Frame, v *schema.Vocabulary, defs *defaults
 			value := body.Values[word]
 			value.Default = true
 			body.Values[word] = value
+			if late.p.Purpose == model.ForVariable {
+				r.variables[len(r.variables)-1].IsDefault = true
+			}
 		}
 	}
 }

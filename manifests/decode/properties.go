@@ -47,7 +47,7 @@ func (d *decoder) readProperty(frame eval.Frame, p *model.Property, key, under *
 			r.wrong = entry.Put(r.wrong, p.Name, true)
 			return false
 		}
-		r.variables, body.Values[p.Name] = append(r.variables, Variable{p.Name, under}), model.Value{Pos: frame.File.Pos(under)}
+		r.variables, body.Values[p.Name] = append(r.variables, Variable{Name: p.Name, Node: under}), model.Value{Pos: frame.File.Pos(under)}
 		return true
 	}
 	if p.Purpose == model.ForValues { // renderJinja reads it

@@ -84,6 +84,8 @@ type waiting struct {
 type Variable struct {
 	Name string
 	Node *yaml.Node
+
+	IsDefault bool // the defaults of the manifest give it
 }
 
 // defaults are values for the properties of many resources. Nil means no defaults.

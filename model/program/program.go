@@ -49,6 +49,8 @@ type Instance struct {
 	RunAs  string         // "" for the user of settle
 	Owns   []string       // absolute paths
 	Needs  []model.Object // users, groups, absolute paths and programs
+
+	Inherited []string // the properties whose values come from the defaults of the manifest
 }
 
 // CauseDrift is the cause of a change that is no property's. To has the words of the program.

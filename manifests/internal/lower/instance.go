@@ -242,6 +242,9 @@ func (l *lowering) prepareProgram(in *instance) {
 		if g, ok := in.given[v.Name]; ok {
 			c.Set(v.Name, toValue(g.pos(), result))
 		}
+		if in.given[v.Name].IsDefault {
+			made.Inherited = append(made.Inherited, v.Name)
+		}
 		if v.Name != "ensure" {
 			made.Values = append(made.Values, value.Entry{Key: v.Name, Value: result})
 		}

@@ -24,6 +24,7 @@ type record struct {
 	Owns       []string        `json:"owns,omitempty"`
 	Sensitive  bool            `json:"sensitive,omitempty"`
 	Foreign    []string        `json:"foreign,omitempty"`
+	Inherited  []string        `json:"inherited,omitempty"` // those of Instance.Inherited that Properties leaves out
 }
 
 // trace returns the record of the object after an action. It leaves out every secret, and of a
@@ -39,6 +40,10 @@ func (r *resource) trace(action model.Action) []model.Trace {
 		Name: r.env.Redact.Redact(r.Name), Properties: json.RawMessage(value.JSON(values)), RunAs: r.env.Redact.Redact(r.RunAs),
 		Owns: slices.DeleteFunc(slices.Clone(r.Owns), func(name string) bool { return r.hasSecret(name) }), Sensitive: r.sensitive,
 		Identity: r.Identity, Foreign: slices.DeleteFunc(slices.Clone(r.foreign), func(object string) bool { return r.isCreated(object) || r.hasSecret(object) }),
+		Inherited: slices.DeleteFunc(slices.Clone(r.Inherited), func(name string) bool {
+			_, isRecorded := values.At(name)
+			return isRecorded
+		}),
 	})
 	trace := model.Trace{Object: r.object, How: model.TraceChanged, Proof: string(proof)}
 	if action == model.ActionCreate {
@@ -73,7 +78,7 @@ func (k *kind) remove(left model.Leftover) model.Spec {
 	}
 	r := &resource{
 		kind: k, object: left.Object, sensitive: stored.Sensitive,
-		Instance: program.Instance{Name: stored.Name, Absent: true, Values: values, RunAs: stored.RunAs, Owns: stored.Owns},
+		Instance: program.Instance{Name: stored.Name, Absent: true, Values: values, RunAs: stored.RunAs, Owns: stored.Owns, Inherited: stored.Inherited},
 	}
 	if k.Defaults != nil && k.Prune && !left.Found {
 		r.addDefaults(k.Defaults())
@@ -93,9 +98,9 @@ func (r *resource) addDefaults(defaults value.Map) {
 	for _, p := range r.Properties {
 		v, isGiven := defaults.At(p.Name)
 		_, isRecorded := r.Values.At(p.Name)
-		// Another value that the record lacks was unset, and may name another object.
-		isLeftOut := p.Secret || wasSensitive || r.hasSecret(v) || p.Uncompared && r.Edition >= 3
-		if isGiven && !isRecorded && isLeftOut && !slices.Contains(r.Identity, p.Name) {
+		// Another value that the record lacks was unset or the resource's own, so the default may name another object.
+		applies := p.Secret || slices.Contains(r.Inherited, p.Name)
+		if isGiven && !isRecorded && applies && !slices.Contains(r.Identity, p.Name) {
 			r.Values = append(r.Values, value.Entry{Key: p.Name, Value: v})
 			r.sensitive = r.sensitive || p.Secret && !r.hasSecret(v)
 			if p.Secret || wasSensitive {
