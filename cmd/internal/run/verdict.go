@@ -36,7 +36,27 @@ func (s *supervisor) conclude(ctx context.Context) error {
 		return errors.Join(err, s.recorder.Seal(ctx, left, !slices.ContainsFunc(answers, s.judge.IsWorse)))
 	}
 	err = errors.Join(err, s.recorder.Seal(ctx, undo.VerdictNone, false), s.undoByItself(ctx, s.recorder.Record(), *order))
-	s.reportAfterUndo(ctx)
+	lost := s.confirmUndo(ctx)
+	if lost != nil && order.HasMoved && ctx.Err() == nil {
+		err = errors.Join(err, s.undoMove(ctx, order.Worse, lost))
+		lost = s.confirmUndo(ctx)
+	}
+	s.reportAfterUndo(ctx, lost)
+	return err
+}
+
+// undoMove takes back the rest of a run whose undo has closed the moved login, as by a command that had opened its port.
+func (s *supervisor) undoMove(ctx context.Context, worse []string, lost error) error {
+	report := &s.l.Report
+	report.Checks = append(report.Checks, model.CheckReport{
+		ID: model.CheckLogin, Status: model.CheckFailed, Before: model.CheckPassed,
+		Reason: "the undo has closed the next login: " + s.l.Redactor.RedactPaths(lost.Error()),
+	})
+	first := report.Undo
+	s.login.lost = lost
+	err := s.undoByItself(ctx, s.recorder.Record(), undo.Order{IsAutomatic: true, Worse: append(slices.Clone(worse), model.CheckLogin), Login: s.Login.User()})
+	report.Undo.Resources = slices.Concat(first.Resources, report.Undo.Resources)
+	report.Undo.Secrets = slices.Compact(slices.Sorted(slices.Values(slices.Concat(first.Secrets, report.Undo.Secrets))))
 	return err
 }
 
@@ -187,13 +207,20 @@ func describeLockOut(a verdict.Answer) string {
 	return a.Account + " had access before this run, and has lost it: " + a.Err.Error()
 }
 
-// reportAfterUndo asks the checks and the login again.
-func (s *supervisor) reportAfterUndo(ctx context.Context) {
+// confirmUndo returns why no new login works after an undo, or nil.
+func (s *supervisor) confirmUndo(ctx context.Context) error {
+	if !s.login.isProven {
+		return nil
+	}
+	q := s.newLoginQuery()
+	q.IsUndone, q.MayClose = true, true
+	return s.Login.Confirm(ctx, q)
+}
+
+// reportAfterUndo asks the checks again. lost is the result of confirmUndo.
+func (s *supervisor) reportAfterUndo(ctx context.Context, lost error) {
 	answers := s.judge.AskAgain(ctx)
 	if s.login.isProven {
-		q := s.newLoginQuery()
-		q.IsUndone, q.MayClose = true, true
-		lost := s.Login.Confirm(ctx, q)
 		answers = append(answers, verdict.Answer{Check: model.Check{ID: model.CheckLogin}, Err: lost, IsAsked: ctx.Err() == nil})
 		if lost != nil && s.login.lost == nil && ctx.Err() == nil {
 			warnOfLoss(s.l, s.show, "a new login worked before the undo, and fails now: "+lost.Error(), "repair that through a session that is still open")

@@ -18,6 +18,10 @@ const (
 	noRoot     = "  - file: [sshd: {path: /etc/ssh/sshd_config.d/root.conf, content: \"PermitRootLogin no\\n\"}]\n" + reloadSSHD
 	harmless   = "  - file: [/etc/harmless: {content: a}]\n"
 
+	failsCheck = "  - file: [/etc/bad: {content: a}]\nchecks: {good: {command: test ! -e /etc/bad, patience: 10ms}}\n"
+	opensPort  = "  - exec: [open: {command: iptables -D INPUT -p tcp --dport 2222 -j REJECT, undo: iptables -I INPUT -p tcp --dport 2222 -j REJECT}]\n"
+	closesPort = "  - exec: [close: {command: iptables -I INPUT -p tcp --dport 22 --syn -j REJECT}]\n"
+
 	cutOff = "  - exec: [cut: {command: /usr/local/bin/cut-off, undo: skip}]\n"
 	killed = "  - exec: [kill: {command: /usr/local/bin/kill-run, undo: skip}]\n"
 )
@@ -86,6 +90,17 @@ func TestLoginAfterARun(t *testing.T) {
 			return
 		}
 	}
+	t.Run("moved, and undone for a check", func(t *testing.T) {
+		const move = hasty + " --next-login :2222"
+		b.Shell(t, "iptables -I INPUT -p tcp --dport 2222 -j REJECT")
+		b.expect(t, applying("opened", wrongPort+opensPort+failsCheck, move), 1, `the undo has closed the next login`, `undone: exec#open.*login passes again`)
+		b.expect(t, "ssh h true", 0)
+		b.Shell(t, "iptables -D INPUT -p tcp --dport 2222 -j REJECT")
+
+		b.expect(t, applying("closed", wrongPort+closesPort+failsCheck, move), 1, `undone: file#/etc/bad;`, `stays: file#sshd.*the login has moved`)
+		b.expect(t, "ssh -p 2222 h true", 0)
+		b.Shell(t, "iptables -D INPUT -p tcp --dport 22 --syn -j REJECT; rm /etc/ssh/sshd_config.d/port.conf; systemctl restart ssh")
+	})
 	t.Run("move", func(t *testing.T) {
 		moved := "  - file: [sshd: {path: /etc/ssh/sshd_config.d/port.conf, content: \"Port 2222\\nPermitRootLogin no\\n\"}]\n" + reloadSSHD
 		b.expect(t, applying("move", moved, "settle apply --ssh root@h --next-login admin@:2222 && ssh -p 2222 h true"), 0, `^root@h +2 changed`)
