@@ -13,4 +13,11 @@ func (h *host) testUndo() {
 		h.t.Errorf("configuration, automatic and held packages: %q", got)
 	}
 	h.exits(0, "it upgrades tool", "plan --undo manual", "tool: {ensure: latest}")
+
+	// No source has the former version.
+	h.Shell(h.t, `apt-get -qy install mta 2>&1; sed -i '/^Package: mta$/,/^$/s/^Version: .*/Version: 0.9/' /var/lib/dpkg/status`)
+	h.exits(0, "1 changed", "apply --undo manual", "mta: {ensure: absent}")
+	h.exits(0, "and was 0.9", "undo --yes", "mta: {ensure: absent}")
+	h.exits(1, "1 held", "apply --undo manual", "mta: {ensure: absent}")
+	h.exits(0, "1 changed", "apply --undo manual --again", "mta: {ensure: absent}")
 }

@@ -41,6 +41,9 @@ func (h *host) testDeparture() {
 		"  - service: [tuned: {steady: 0, refresh: reload, on_refresh: check, onlyif: test ! -e /root/tuned.hold%s}]\n"
 	h.addReloader("tuned")
 	h.says("apply", fmt.Sprintf(tuned, ", /root/tuned.env: {content: x}", ", restart_on: file#/root/tuned.env"), 0, "restarted")
+	h.says("apply", fmt.Sprintf(tuned, "", ""), 0, "restarted")
+	h.says("undo --yes", fmt.Sprintf(tuned, "", ""), 0, "restarted")
+	h.says("apply", fmt.Sprintf(tuned, ", /root/tuned.env: {content: x}", ", restart_on: file#/root/tuned.env"), 0, "0 changed")
 	h.sh("touch /root/tuned.hold")
 	h.says("apply --undo never", fmt.Sprintf(tuned, "", ""), 0, "owed")
 	h.sh("rm /root/tuned.hold")

@@ -24,17 +24,22 @@ type Hold struct {
 	Undone map[string]string `json:"undone,omitempty"`
 }
 
-func (u *Undo) newHold(back map[int]bool) *Hold {
+func (u *Undo) newHold(back map[int]bool, results []model.Result) *Hold {
 	c := u.choice
+	inexact := map[int]bool{} // a package that has come back in another version says so in a note
+	for n, node := range u.nodes {
+		inexact[node.item] = c.items[node.item].Kind == model.ObjectPackage && len(results[n].Notes) > 0
+	}
 	h := &Hold{Run: c.Run(), Record: filepath.Base(c.dir), Hash: c.hash, Changes: map[string]string{}, Removals: map[string]bool{}, Undone: map[string]string{}}
 	for _, s := range c.listSteps() {
 		returned, stay := c.countBack(s, back)
 		_, isRepeated := h.Changes[s.ID]
+		isInexact := stay > 0 || slices.ContainsFunc(s.Items, func(n int) bool { return inexact[n] })
 		switch {
 		case returned == 0:
 		case s.IsRemoval:
 			h.Removals[s.ID] = s.HasLeft
-		case stay > 0 || isRepeated || len(c.Runs) > 1 || len(h.Removals) > 0: // after a removal, a plan of the step alone may show another change
+		case isInexact || isRepeated || len(c.Runs) > 1 || len(h.Removals) > 0: // after a removal, a plan of the step alone may show another change
 			h.Changes[s.ID], h.Undone[s.ID] = "", s.Sum
 		default:
 			h.Changes[s.ID], h.Undone[s.ID] = s.Sum, s.Sum

@@ -90,6 +90,7 @@ func (c *Recorder) Intend(ctx context.Context, walked *model.Manifest, n int, ch
 	}
 	if err == nil {
 		c.link(e, walked, n)
+		noteRestarts(e.Items, walked)
 		e.Step.Followers = listFollowers(walked, n)
 		e.Step.Objects = c.noteObjects(e, left, checked.Traces)
 		// A step without an object matters only for what it pins.
@@ -243,6 +244,17 @@ func (c *Recorder) link(e *entry, walked *model.Manifest, n int) {
 		for _, edge := range r.Upstream {
 			if on := &walked.Resources[edge.On]; !on.Removal {
 				e.Edges[id], open = append(e.Edges[id], on.ID()), append(open, edge.On)
+			}
+		}
+	}
+}
+
+// noteRestarts tells the refreshes among some items which publishers restart. Only the walked manifest knows that of a removal.
+func noteRestarts(items []*item, walked *model.Manifest) {
+	for _, it := range items {
+		for i := 0; it.isRefresh() && i < len(walked.Resources); i++ {
+			if r := &walked.Resources[i]; r.Restarts != nil && r.ID() == it.ID {
+				it.Restarts = r.Restarts
 			}
 		}
 	}

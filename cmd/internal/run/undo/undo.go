@@ -174,7 +174,7 @@ func (u *Undo) Report(results []model.Result, redact func(string) string) *model
 // Finish puts the records of creation back, has saveHold save what must not be repeated, and ends the undo.
 func (u *Undo) Finish(store Store, j engine.Journal, results []model.Result, saveHold func(*Hold) error) error {
 	c, back := u.choice, u.listBack(results)
-	if err := errors.Join(j.Append(u.restoreCreations(back), true), saveHold(u.newHold(back))); err != nil {
+	if err := errors.Join(j.Append(u.restoreCreations(back), true), saveHold(u.newHold(back, results))); err != nil {
 		return err
 	}
 	e := &entry{Undone: &undone{At: time.Now(), HasFailed: slices.ContainsFunc(results, func(o model.Result) bool { return o.Status == model.Failed })}}
