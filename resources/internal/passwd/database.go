@@ -48,6 +48,7 @@ type Database struct {
 	sshdActed   int // Ask.Acted when sshd was read
 
 	departing sync.Map // the proofs of the accounts that an undo removes
+	returning sync.Map // the former groups of the users that an undo brings back
 	endsLogin sync.Map // by the name of a declared user: func(User) bool
 
 	// ExactGroups has the names of the declared users with only_groups.

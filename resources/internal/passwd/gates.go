@@ -89,7 +89,7 @@ func (g *gateReturn) judgeSSHD(caller string, groups []string) (isNeeded bool, w
 		}
 		return pick(now) != pick(next)
 	}
-	admits := func(p formerPaths) bool {
+	admits := func(p formerPaths, groups []string) bool {
 		return judgeSSHD(resolveHosts(p.readSSHD(dir+"/sshd_config", dir, nil, 0), findClient()), caller, groups).Excludes == ""
 	}
 	for _, key := range strings.Fields("Port ListenAddress AddressFamily PermitRootLogin PasswordAuthentication PubkeyAuthentication AuthenticationMethods AuthorizedKeysFile AuthorizedKeysCommand TrustedUserCAKeys") {
@@ -97,7 +97,11 @@ func (g *gateReturn) judgeSSHD(caller string, groups []string) (isNeeded bool, w
 			warnings = append(warnings, fmt.Sprintf("%s changes %s, so your next login may fail; try one before you log out", g.ret.Name, key))
 		}
 	}
-	return slices.ContainsFunc([]string{"AllowUsers", "AllowGroups", "DenyUsers", "DenyGroups"}, changes) && admits(nil) && !admits(former), warnings
+	isAdmitted := admits(former, groups)
+	if returning, ok := g.db.returning.Load(caller); ok {
+		isAdmitted = isAdmitted || admits(former, returning.([]string))
+	}
+	return slices.ContainsFunc([]string{"AllowUsers", "AllowGroups", "DenyUsers", "DenyGroups"}, changes) && admits(nil, groups) && !isAdmitted, warnings
 }
 
 func (g *gateReturn) judgeSudo(ctx context.Context, caller string, groups []string) (isNeeded bool, warnings []string) {

@@ -63,6 +63,9 @@ func (c *Change) Displace(other model.Object) {
 	c.Leaves = append(c.Leaves, model.Outcome{Object: other, Absent: true})
 }
 
+// Regroup notes the groups that an undo gives back to a user. The files of sshd return before them.
+func (db *Database) Regroup(user string, groups []string) { db.returning.Store(user, groups) }
+
 // Depart notes that an undo removes an account with one of the proofs. It would go last, but gives its id to an account that returns.
 func (db *Database) Depart(account model.Object, proofs []string) {
 	db.departing.Store(account, proofs)

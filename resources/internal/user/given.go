@@ -107,11 +107,12 @@ func (c *comparison) leaveGroup(name string) {
 			return
 		}
 	}
-	if c.isCaller() && passwd.IsInSudoers(g.Name) {
+	primary, rest := c.table.GroupName(c.have.GID), slices.DeleteFunc(slices.Clone(have), func(other string) bool { return other == g.Name })
+	if c.isCaller() && (passwd.IsInSudoers(g.Name) || c.isAdmitted(primary, have) && !c.isAdmitted(primary, rest)) {
 		c.Leave(passwd.RefuseForCaller("take " + c.name + " out of " + g.Name).Error())
 		return
 	}
-	c.onlyGroups, c.groups = true, slices.DeleteFunc(slices.Clone(have), func(other string) bool { return other == g.Name })
+	c.onlyGroups, c.groups = true, rest
 	c.Differs("groups", strings.Join(have, ","), strings.Join(c.groups, ","))
 	c.changeMemberships(have, c.groups)
 	c.Leaves = append(c.Leaves, model.Outcome{Object: membership(c.name, name), Absent: true})

@@ -29,7 +29,19 @@ func (m box) testLeavers(t *testing.T) {
 	apply(lea, 0)
 	m.settle(t, expiry+"; id -nG lea", 0, "<30000>", "sudo")
 	apply(failure+"fail_fast: true\n", 1, "user#lea (login)")
-	m.settle(t, expiry, 0, "<2>")
+	m.settle(t, expiry+"; id -nG lea", 0, "<2>", "!sudo")
+
+	// The rule for a successor is not reached, or is undone, or has failed for long.
+	rule := func(group string) string {
+		return "- file: [{/etc/sudoers.d/next: {content: \"%" + group + " ALL=(ALL) ALL\\n\", validate: visudo -cf %s}}]\n"
+	}
+	const check = "checks: {c: {command: 'grep -q sudo /etc/sudoers.d/next', patience: 1ms}}\n"
+	apply(lea+rule("sudo")+check, 0)
+	apply(failure+rule("adm")+"fail_fast: true\n", 1, "stays open")
+	apply(rule("staff")+check, 1, "stays open", "undone")
+	apply(lea+rule("a b"), 1)
+	apply("- user: [{lea: {groups: [adm]}}]\n"+rule("a b"), 1)
+	m.settle(t, expiry+"; id -nG lea", 0, "<30000>", "sudo")
 	apply(lea, 0)
 	m.Write(t, "leavers.yaml", "edition: 3\nname: leavers\nprune: {max: 0}\nfacts: {v: {command: 'false'}}\nresources:\n- file: [{/srv/motd: {content: '${host.v}'}}]\n")
 	m.settle(t, "settle apply"+flags, 1, "stays open", "max: 0")
@@ -66,8 +78,10 @@ func (m box) testLeavers(t *testing.T) {
 	m.settle(t, "id acme", 1)
 
 	m.Shell(t, "useradd -m -G adm ole; mkdir /home/ole/.ssh; echo '"+keyA+"' >/home/ole/.ssh/authorized_keys")
-	apply("- user: [{ole: {groups: [adm, sudo], ssh_keys: ['"+keyA+" respelled', '"+keyB+"']}}]\n", 0)
-	m.settle(t, "sed -i /ole/d /share/leavers.yaml; SUDO_USER=ole settle plan"+flags, 0, "would lose access")
+	apply("- user: [{ole: {groups: [adm, sudo, staff], ssh_keys: ['"+keyA+" respelled', '"+keyB+"']}}]\n", 0)
+	m.Shell(t, "sed -i /ole/d /share/leavers.yaml; echo AllowGroups staff >/etc/ssh/sshd_config.d/ole.conf")
+	m.settle(t, "SUDO_USER=ole settle plan"+flags, 0, "ole out of sudo", "ole out of staff")
+	m.Shell(t, "rm /etc/ssh/sshd_config.d/ole.conf")
 	apply("- line: [{key: {path: /home/ole/.ssh/authorized_keys, line: '"+keyB+"'}}]\n", 0, "line#key has taken over", "user#ole (in sudo)")
 	m.settle(t, "cat /home/ole/.ssh/authorized_keys", 0, "b@test")
 	apply(failure, 1)

@@ -3,6 +3,7 @@ package user
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strconv"
@@ -63,6 +64,11 @@ func Reverser(env *kit.Env, db *passwd.Database) model.Reverser {
 				return keep(db, r, "other machines may trust the generated key")
 			case r.Former.IsAbsent:
 				return removeCreated(env, db, r)
+			}
+			var former description
+			err := json.Unmarshal(r.Former.State, &former) // the step reports the error
+			if err == nil && !former.IsRemote {
+				db.Regroup(r.Name, append([]string{former.Group}, former.Groups...))
 			}
 			return passwd.Return(db, r, passwd.Names{Users: []string{r.Name}}, func(d *description, t *passwd.Table, ahead *model.Foresight, change *passwd.Change) error {
 				u := &user{env: env, db: db, name: r.Name, group: d.Group, groups: d.Groups, onlyGroups: true, shell: d.Shell, isStrict: true}
@@ -299,5 +305,15 @@ func (c *comparison) locksOut(d *description) bool {
 	losesGrant := slices.ContainsFunc(c.table.Memberships(c.name), func(group string) bool {
 		return !slices.Contains(d.Groups, group) && passwd.IsInSudoers(group)
 	})
-	return (losesGrant || c.protectCaller() != nil) && !c.HasLostSudo(c.name)
+	return (losesGrant || c.protectCaller() != nil) && !c.HasLostSudo(c.name) && !c.regainsLogin(d)
+}
+
+// regainsLogin reports whether sshd admits the user with the former groups, and not with the present ones.
+func (c *comparison) regainsLogin(d *description) bool {
+	return !d.IsRemote && c.isAdmitted(d.Group, d.Groups) && !c.isAdmitted(c.table.GroupName(c.have.GID), c.table.Memberships(c.name))
+}
+
+// isAdmitted reports whether sshd admits the user with some groups.
+func (c *comparison) isAdmitted(primary string, groups []string) bool {
+	return c.SSHD(c.name, append([]string{primary}, groups...)).Excludes == ""
 }

@@ -17,8 +17,8 @@ const (
 
 // undoCase is a manifest that is applied and undone. Without after, the accounts have to be as before.
 type undoCase struct {
-	name, manifest, between, prefix, flags, after string
-	shows                                         []string // in the report of the undo
+	name, before, manifest, between, prefix, flags, after string
+	shows                                                 []string // in the report of the undo
 }
 
 var undoCases = []undoCase{
@@ -53,6 +53,11 @@ var undoCases = []undoCase{
 		after: "grep b@test ~bea/.ssh/authorized_keys; SUDO_USER=bea /share/settle undo --yes --force" + inUndo + "; grep a@test ~bea/.ssh/authorized_keys",
 	},
 	{
+		name: "the caller's group in AllowGroups", prefix: "SUDO_USER=bea", shows: []string{"!could lose access"},
+		before: "echo AllowGroups band >/etc/ssh/sshd_config.d/band.conf", after: "id -nG bea | grep band; grep band /etc/ssh/sshd_config.d/band.conf; rm /etc/ssh/sshd_config.d/band.conf",
+		manifest: band + "- user: [{bea: {groups: [staff], only_groups: true}}]\n- file: [{/etc/ssh/sshd_config.d/band.conf: {content: AllowGroups staff}}]",
+	},
+	{
 		name: "a new home in use", manifest: band + "- user: [{bea: {home: /srv/bea, ssh_keys: ['" + keyA + "']}}]",
 		between: "systemd-run --unit bea --uid bea -p Type=exec sleep 1000", shows: []string{"bea still runs"},
 		after: "grep a@test ~bea/.ssh/authorized_keys; systemctl stop bea; /share/settle undo --yes --force" + inUndo + "; test ~bea = /home/bea; test ! -e /srv/bea/.ssh",
@@ -78,7 +83,7 @@ func (m box) testUndo(t *testing.T) {
 	m.settle(t, "chgrp hand /home/bea/.ssh; settle plan"+inUndo+"; chgrp bea /home/bea/.ssh", 0, "it changes the owners of the files in /home/bea")
 	for _, c := range undoCases {
 		t.Run(c.name, func(t *testing.T) {
-			was := m.Shell(t, listAccounts)
+			was := m.Shell(t, c.before+"\n"+listAccounts)
 			m.writeUndo(t, c.manifest)
 			m.settle(t, "settle apply --again"+inUndo, 0)
 			if m.Shell(t, c.between+"\n"+listAccounts+" || true") == was {

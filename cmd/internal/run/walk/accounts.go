@@ -67,7 +67,11 @@ func (r *removal) checkClosing(ctx context.Context, ask model.Ask) (model.Decisi
 	if r.walk.isOverLimit(ctx, ask) {
 		return model.Decision{Warnings: []string{"the account stays open: " + r.walk.excess}}, nil
 	}
-	if id := r.walk.findAccessFailure(); id != "" {
+	id := r.walk.findAccessFailure()
+	if id == "" && !ask.Preview && r.walk.hasChangedAccess() {
+		id = r.walk.opts.Supervisor.FindObjection(ctx, &model.Result{})
+	}
+	if id != "" {
 		return model.Decision{Warnings: []string{"the account stays open, because " + id + " has not succeeded"}}, nil
 	}
 	if r.walk.opts.Supervisor.WasUndone(ask.ID) { // Hold has the run report it, and keep the hold
@@ -96,18 +100,43 @@ func (w *Walk) explainClosing(l *prune.Leftover) string {
 	return ""
 }
 
-// isUrgent reports whether a removal takes a group or keys from a person, and so waits only for what a closing waits for.
-func (w *Walk) isUrgent(ctx context.Context, r *removal, o *model.Result) bool {
-	return r.closes && prune.IsAccess(r.Of.Creation) && !w.opts.Supervisor.WasUndone(o.ID) && w.findAccessFailure() == "" &&
-		(w.IsPlan || w.opts.Supervisor.FindObjection(ctx, o) != model.CheckSudo)
+// holdAccess is holdForTrouble for a removal that takes a group or keys from a person. That waits only for what a closing waits for.
+func (w *Walk) holdAccess(ctx context.Context, t *engine.Task, r *removal, o *model.Result) bool {
+	if id := w.findAccessFailure(); id != "" && !w.PruneNow { // also for one that is older than the removal
+		if !w.holdForTrouble(ctx, t, r, o) {
+			*o = r.wait(id, "has not succeeded")
+		}
+		return true
+	}
+	mayLockOut := w.hasChangedAccess() || !w.IsPlan && w.opts.Supervisor.FindObjection(ctx, o) == model.CheckSudo
+	return w.opts.Supervisor.WasUndone(o.ID) && w.holdUndone(r, o) || mayLockOut && w.holdForChecks(ctx, r, o)
 }
 
-// closeAfterStop walks the closings that fail_fast has not reached.
+// hasChangedAccess reports whether the run has changed sudo, sshd or PAM. An automatic undo would bring back their former
+// rules, but not the accounts and memberships that these name.
+func (w *Walk) hasChangedAccess() bool {
+	for n := range w.Selected.Resources {
+		isAccount := slices.Contains([]string{model.ObjectUser, model.ObjectGroup}, w.Selected.Resources[n].Type)
+		if !isAccount && w.isChanged(n) && w.HoldsClosing(n) {
+			return true
+		}
+	}
+	return false
+}
+
+// isChanged reports whether the node n has made a change, or would make one.
+func (w *Walk) isChanged(n int) bool {
+	o := w.resultOf(n)
+	return o != nil && (o.Status == model.Changed || o.Pending)
+}
+
+// closeAfterStop walks the closings, and the removals of memberships and keys, that fail_fast has not reached.
 func (w *Walk) closeAfterStop(ctx context.Context, plan model.Plan, opts engine.Options) error {
 	var closings []int
 	plan.Done, plan.Later = nil, map[string]bool{}
 	for n := range w.Decisions {
-		if r := w.RemovalAt(n); r != nil && r.Closes && w.Decisions[n].Status == model.NotReached {
+		r := w.RemovalAt(n)
+		if r != nil && r.Of != nil && (r.Closes || prune.IsAccess(r.Of.Creation)) && w.Decisions[n].Status == model.NotReached {
 			closings = append(closings, n)
 		} else {
 			plan.Later[w.Decisions[n].ID] = true
@@ -116,6 +145,7 @@ func (w *Walk) closeAfterStop(ctx context.Context, plan model.Plan, opts engine.
 	if len(closings) == 0 || ctx.Err() != nil {
 		return nil
 	}
+	w.lookAhead(ctx, opts.SkipGuards)
 	w.isCutShort, opts.FailFast = true, false
 	results, err := engine.Run(ctx, &plan, opts)
 	for _, n := range closings {
@@ -131,9 +161,9 @@ func (w *Walk) findAccessFailure() string {
 			return f.ID
 		}
 	}
-	for n := range w.Selected.Resources { // fail_fast has not reached it
-		if r := &w.Selected.Resources[n]; w.isCutShort && w.resultOf(n) == nil && w.HoldsClosing(n) && !w.HasSucceeded(r) {
-			return r.ID()
+	for n := range w.Selected.Resources {
+		if w.isCutShort && w.HoldsClosing(n) && w.isStillDue(n) {
+			return w.Selected.Resources[n].ID()
 		}
 	}
 	for _, r := range w.removals {
@@ -143,4 +173,10 @@ func (w *Walk) findAccessFailure() string {
 		}
 	}
 	return ""
+}
+
+// isStillDue reports whether fail_fast has stopped before a resource that has a change or a refresh to make.
+func (w *Walk) isStillDue(n int) bool {
+	follows := slices.ContainsFunc(w.Manifest.Resources[n].Upstream, func(e model.Edge) bool { return e.Refresh && w.isChanged(e.On) })
+	return w.resultOf(n) == nil && (follows || w.foreseen[n].Pending || w.foreseen[n].Blocks())
 }

@@ -27,7 +27,10 @@ func (w *Walk) hold(ctx context.Context, t *engine.Task, o *model.Result, hasWor
 	if !hasWork && !o.Pending && o.Stop == nil || w.isReplaced(r) {
 		return false
 	}
-	return w.holdOverLimit(ctx, t.Ask, o) || !w.isUrgent(ctx, r, o) && w.holdForTrouble(ctx, t, r, o)
+	if r.closes && prune.IsAccess(r.Of.Creation) {
+		return w.holdOverLimit(ctx, t.Ask, o) || w.holdAccess(ctx, t, r, o)
+	}
+	return w.holdOverLimit(ctx, t.Ask, o) || w.holdForTrouble(ctx, t, r, o)
 }
 
 func (w *Walk) holdForTrouble(ctx context.Context, t *engine.Task, r *removal, o *model.Result) bool {
