@@ -13,6 +13,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 )
@@ -56,8 +57,8 @@ func (r *run) admitVisit() *exit.Refusal {
 
 // admitLocal holds a checkout on the host itself, as that of a timer, to the commit of the applies over ssh. It has no name.
 func (r *run) admitLocal() *exit.Refusal {
-	if len(r.visit.Values) > 0 && len(r.l.Source.VarFiles) == 0 {
-		r.note("over ssh, the inventory gives this host values that this run lacks: "+model.ListPaths(r.visit.Values), "give them with --var-file")
+	if refused := r.compareValues(); refused != nil {
+		return refused
 	}
 	if r.visit.Commit == "" || manifestPath(r.l) == "" {
 		return nil
@@ -72,6 +73,27 @@ func (r *run) admitLocal() *exit.Refusal {
 	}
 	r.takeCommit(dir.Checkout)
 	return state.Refuse(r.saveVisit())
+}
+
+// compareValues refuses a local run without the values of the inventory: a default may take an admin's keys away.
+// A plan warns. It is a note before edition 3. A file of values, or the inventory of a fleet, stands for all of them.
+func (r *run) compareValues() *exit.Refusal {
+	in := &r.l.Source
+	lacking := slices.DeleteFunc(slices.Clone(r.visit.Values), func(name string) bool {
+		return slices.ContainsFunc(in.Vars, func(g manifests.Given) bool { return g.Key == name }) ||
+			slices.ContainsFunc(in.Environ, func(pair string) bool { return strings.HasPrefix(pair, "SETTLE_VAR_"+name+"=") })
+	})
+	message, advice := "over ssh, the inventory gives this host values that this run lacks: "+model.ListPaths(lacking), "give them with --var-file"
+	switch {
+	case len(lacking) == 0 || len(in.VarFiles) > 0 || in.Inventory != nil && in.Inventory() != nil:
+	case r.l.Whole.Edition < 3:
+		r.note(message, advice)
+	case r.Mode == "plan":
+		r.l.warn("apply will refuse: "+message, advice)
+	default:
+		return exit.Refuse(exit.Usage, "%s: %s; %s", r.l.Report.Manifest, message, advice)
+	}
+	return nil
 }
 
 // takeCommit makes the commit of an admitted run the last one. A part of an older commit leaves the rest of the newer one in place.
