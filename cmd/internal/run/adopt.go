@@ -27,6 +27,13 @@ func DescribeNameConflict(l *Loaded, m *model.Memory, together []string) (warnin
 // another manifest that is owed refreshes or has unfinished work.
 func (m *memory) takeState(l *Loaded, together []string, adopt bool) *exit.Refusal {
 	path := manifestPath(l)
+	if m.locked == nil && !adopt {
+		if conflict, refused := DescribeNameConflict(l, &m.Memory, together); refused {
+			l.warn("apply will refuse: "+conflict, "")
+		} else if conflict != "" {
+			l.warn(conflict, "")
+		}
+	}
 	if path == "" || m.locked == nil || m.Manifest == path {
 		return nil
 	}

@@ -84,7 +84,7 @@ func (r *run) open(ctx context.Context) bool {
 		}
 	}
 	if l.Refused == nil {
-		l.Refused = r.admit()
+		l.Refused = r.admit(ctx)
 		if l.Refused != nil {
 			r.end.Unwritten = r.state.abandon()
 		}
@@ -103,7 +103,7 @@ func (r *run) open(ctx context.Context) bool {
 }
 
 // admit holds the request against the open state, and records what has to be there before anything acts.
-func (r *run) admit() *exit.Refusal {
+func (r *run) admit(ctx context.Context) *exit.Refusal {
 	r.began, r.Prune = time.Now(), r.Prune || r.PruneNow
 	if refused := r.checkSavedPlan(r.l, r.state); refused != nil {
 		return refused
@@ -111,7 +111,7 @@ func (r *run) admit() *exit.Refusal {
 	if r.saved != nil && r.findUnfinished() != nil {
 		return r.refuseStale("an undo was stopped, and settle undo has to finish it")
 	}
-	if refused := r.admitVisit(); refused != nil {
+	if refused := r.admitVisit(ctx); refused != nil {
 		return refused
 	}
 	if refused := r.state.takeState(r.l, r.together, r.Adopt || r.visit.isSameProject); refused != nil {

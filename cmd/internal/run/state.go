@@ -79,11 +79,6 @@ func (j *Request) readPlanState(l *Loaded, store journal.Store, show Progress) (
 	for _, message := range store.OtherUsers(os.Getenv, os.Geteuid()) {
 		l.warn(message, "")
 	}
-	if conflict, refused := DescribeNameConflict(l, &m.Memory, j.together); refused {
-		l.warn("apply will refuse: "+conflict, "")
-	} else if conflict != "" {
-		l.warn(conflict, "")
-	}
 	if pause, err := store.Paused(time.Now()); err == nil && pause != nil {
 		l.warn("apply will refuse: "+pause.Error(), "")
 	}

@@ -35,6 +35,7 @@ func (s *supervisor) conclude(ctx context.Context) error {
 	if order == nil {
 		return errors.Join(err, s.recorder.Seal(ctx, left, !slices.ContainsFunc(answers, s.judge.IsWorse)))
 	}
+	order.HasMoved = order.Login == "" && s.login.isProven && s.Login.HasMoved()
 	err = errors.Join(err, s.recorder.Seal(ctx, undo.VerdictNone, false), s.undoByItself(ctx, s.recorder.Record(), *order))
 	lost := s.confirmUndo(ctx)
 	if lost != nil && order.HasMoved && ctx.Err() == nil {
@@ -160,7 +161,6 @@ func (s *supervisor) decide(answers []verdict.Answer) (*undo.Order, undo.Verdict
 	if order.Worse == nil {
 		return nil, left
 	}
-	order.HasMoved = order.Login == "" && s.login.isProven && s.Login.HasMoved()
 	return &order, left
 }
 

@@ -36,14 +36,14 @@ type visit struct {
 }
 
 // admitVisit compares a run with the earlier ones. An apply that is admitted is recorded before it changes anything.
-func (r *run) admitVisit() *exit.Refusal {
+func (r *run) admitVisit(ctx context.Context) *exit.Refusal {
 	if r.l.Report.State.Dir == "" {
 		return nil
 	}
 	_ = json.Unmarshal(journal.Store{Dir: r.l.Report.State.Dir, Identity: r.l.Whole.Identity}.ReadVisit(), &r.visit) // without it, this is the first
 	guest := r.l.options.Guest
 	if guest == nil {
-		return r.admitLocal()
+		return r.admitLocal(ctx)
 	}
 	name, project := guest.Visitor()
 	if refused := r.compareCommit(project, guest.HasCommit); refused != nil {
@@ -56,14 +56,13 @@ func (r *run) admitVisit() *exit.Refusal {
 }
 
 // admitLocal holds a checkout on the host itself, as that of a timer, to the commit of the applies over ssh. It has no name.
-func (r *run) admitLocal() *exit.Refusal {
+func (r *run) admitLocal(ctx context.Context) *exit.Refusal {
 	if refused := r.compareValues(); refused != nil {
 		return refused
 	}
 	if r.visit.Commit == "" || manifestPath(r.l) == "" {
 		return nil
 	}
-	ctx := context.Background()
 	dir := checkout.Read(ctx, r.l.Source.Dir)
 	if dir.Commit == "" {
 		return nil
@@ -83,6 +82,10 @@ func (r *run) compareValues() *exit.Refusal {
 		return slices.ContainsFunc(in.Vars, func(g manifests.Given) bool { return g.Key == name }) ||
 			slices.ContainsFunc(in.Environ, func(pair string) bool { return strings.HasPrefix(pair, "SETTLE_VAR_"+name+"=") })
 	})
+	if len(lacking) > 0 {
+		declared := manifests.Variables(*in)
+		lacking = slices.DeleteFunc(lacking, func(name string) bool { return !slices.Contains(declared, name) })
+	}
 	message, advice := "over ssh, the inventory gives this host values that this run lacks: "+model.ListPaths(lacking), "give them with --var-file"
 	switch {
 	case len(lacking) == 0 || len(in.VarFiles) > 0 || in.Inventory != nil && in.Inventory() != nil:

@@ -1,6 +1,9 @@
 package user_test
 
-import "testing"
+import (
+	"fmt"
+	"testing"
+)
 
 // testLeavers needs the sudo that testServer has installed.
 func (m box) testLeavers(t *testing.T) {
@@ -62,6 +65,14 @@ func (m box) testLeavers(t *testing.T) {
 	m.settle(t, "head -n1 /tmp/uid | grep -x $(id -u nia)", 1)
 	apply(lea, 0)
 	m.settle(t, "{ id -u lea; id -g lea; } | cmp - /tmp/uid", 0)
+
+	const admins = "- group: [{one: {}}, {two: {}}]\n- user: [{ida: {groups: [%s], only_groups: true}}]\n" +
+		"- file: [{/etc/sudoers.d/admins: {content: \"%%%[1]s ALL=(ALL) ALL\\n\"}}, {/srv/site: {content: %[1]s}}]\n" +
+		"checks: {site: {command: grep one /srv/site, patience: 0}}\n"
+	apply(fmt.Sprintf(admins, "one"), 0)
+	apply(fmt.Sprintf(admins, "two"), 1, "check:site passes again", "may have replaced ida")
+	m.settle(t, "sudo -l -U ida", 0, "(ALL) ALL")
+	apply("", 0)
 
 	apply("- group: [{crew: {}}]\n", 0)
 	m.Shell(t, "getent group crew >/tmp/crew")

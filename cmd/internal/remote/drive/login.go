@@ -23,6 +23,12 @@ type watch struct {
 
 func (w *watch) next() hosts.Login { return w.logins[len(w.logins)-1] }
 
+// moves reports whether the next login is another one than the first.
+func (w *watch) moves() bool {
+	first, next := w.logins[0], w.next()
+	return first.Address != next.Address || first.User != next.User || first.Port != next.Port
+}
+
 // asOwner returns a login that reaches the files of the run.
 func (w *watch) asOwner(login hosts.Login) hosts.Login {
 	if w.IsRoot {
@@ -94,8 +100,7 @@ func (r *Run) confirm(ctx context.Context, n int, q wire.LoginQuestion) wire.Ver
 		}
 	}
 	if failure == nil {
-		first, next := w.logins[0], w.next()
-		return wire.Verdict{HasMoved: first.Address != next.Address || first.User != next.User || first.Port != next.Port}
+		return wire.Verdict{HasMoved: w.moves()}
 	}
 	return wire.Verdict{Error: strings.TrimSuffix(failure.Message, ".") + r.advise(w, failure)}
 }

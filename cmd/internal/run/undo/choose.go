@@ -167,7 +167,7 @@ func (c *choice) explainAutomatic(it *item) string {
 		return "an automatic undo removes no new " + it.Kind
 	case it.Account != "" && it.Account != c.Login:
 		return "an automatic undo does not change the access of " + it.Account
-	case c.HasMoved && it.IsGate && it.Kind != model.ObjectCommand:
+	case c.HasMoved && it.IsGate && (it.Kind != model.ObjectCommand || len(c.pins) > 0): // a lasting command may have closed the old way
 		return "the login has moved with this run"
 	case c.leavers[it] != "":
 		return "an automatic undo does not change the access of " + c.leavers[it]

@@ -26,9 +26,10 @@ type Hold struct {
 
 func (u *Undo) newHold(back map[int]bool, results []model.Result) *Hold {
 	c := u.choice
-	inexact := map[int]bool{} // a package that has come back in another version says so in a note
+	inexact := map[int]bool{} // a new user leaves a home, and a package that has come back in another version says so in a note
 	for n, node := range u.nodes {
-		inexact[node.item] = c.items[node.item].Kind == model.ObjectPackage && len(results[n].Notes) > 0
+		it := c.items[node.item]
+		inexact[node.item] = it.Kind == model.ObjectUser && it.Former.IsAbsent || it.Kind == model.ObjectPackage && len(results[n].Notes) > 0
 	}
 	h := &Hold{Run: c.Run(), Record: filepath.Base(c.dir), Hash: c.hash, Changes: map[string]string{}, Removals: map[string]bool{}, Undone: map[string]string{}}
 	for _, s := range c.listSteps() {

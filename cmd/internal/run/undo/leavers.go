@@ -18,8 +18,12 @@ func (c *choice) findLeavers(ctx context.Context) map[*item]string {
 		return nil
 	}
 	changes, gained := c.compareGrants(ctx)
-	leavers := map[*item]string{}
+	leavers, replaced := map[*item]string{}, c.findReplaced()
 	for it, change := range changes {
+		if replaced != "" && slices.ContainsFunc(change.given, admits) {
+			leavers[it] = "those who may have replaced " + replaced
+			continue
+		}
 		var users []string
 		for _, g := range change.taken {
 			if g.IsPersonal() && g.User != c.Login && !gained[model.Grant{Program: g.Program, User: g.User}] && !gained[model.Grant{Program: g.Program, User: model.Anyone}] {
@@ -31,6 +35,30 @@ func (c *choice) findLeavers(ctx context.Context) map[*item]string {
 		}
 	}
 	return leavers
+}
+
+// findReplaced returns an account whose change the undo leaves, or "". A rule that the run has added may then be the
+// only way in, as after a rename of the admins' group. That does not count when the login or sshd itself has failed.
+func (c *choice) findReplaced() string {
+	if c.Login != "" || slices.ContainsFunc(c.Worse, func(id string) bool { return strings.HasPrefix(id, "service#ssh") }) {
+		return ""
+	}
+	for n, it := range c.items {
+		if it.Account != "" && !it.Former.IsAbsent && !it.isUnchanged() && len(c.owners[n]) > 0 {
+			return it.Account
+		}
+	}
+	return ""
+}
+
+var admittingRule = model.Pattern(`(?i)^\S* Allow(Users|Groups)\b`)
+
+// admits reports whether a grant lets someone in, and is no mere setting.
+func admits(g model.Grant) bool {
+	if g.Program == "sudo" {
+		return !strings.HasPrefix(g.Rule, " ")
+	}
+	return admittingRule().MatchString(g.Rule)
 }
 
 // isJoiner reports whether a grant gives another user a rule that the file had before. A new rule may be the mistake.

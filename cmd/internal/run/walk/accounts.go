@@ -142,7 +142,7 @@ func (w *Walk) closeAfterStop(ctx context.Context, plan model.Plan, opts engine.
 			plan.Later[w.Decisions[n].ID] = true
 		}
 	}
-	if len(closings) == 0 || ctx.Err() != nil {
+	if len(closings) == 0 {
 		return nil
 	}
 	w.lookAhead(ctx, opts.SkipGuards)

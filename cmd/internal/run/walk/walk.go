@@ -100,7 +100,7 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 	opts.Act, opts.Watch = w.act, w.follow(ctx, opts.Watch)
 	plan := &model.Plan{Manifest: w.Manifest, Whole: w.Whole, Memory: w.opts.Memory, Run: w.opts.RunID, Done: w.Done, Later: w.ListLater()}
 	w.Decisions, err = engine.Run(ctx, plan, opts)
-	if err == nil && opts.FailFast {
+	if err == nil && opts.FailFast && ctx.Err() == nil {
 		err = w.closeAfterStop(ctx, *plan, opts)
 	}
 	w.resumeRemaining(ctx)
