@@ -37,25 +37,25 @@ func (s *supervisor) conclude(ctx context.Context) error {
 	}
 	order.HasMoved = order.Login == "" && s.login.isProven && s.Login.HasMoved()
 	err = errors.Join(err, s.recorder.Seal(ctx, undo.VerdictNone, false), s.undoByItself(ctx, s.recorder.Record(), *order))
-	lost := s.confirmUndo(ctx)
-	if lost != nil && order.HasMoved && ctx.Err() == nil {
-		err = errors.Join(err, s.undoMove(ctx, order.Worse, lost))
-		lost = s.confirmUndo(ctx)
+	answers = s.askAfterUndo(ctx)
+	locksOut := func(a verdict.Answer) bool { return a.Account != "" && s.judge.IsWorse(a) }
+	if at := slices.IndexFunc(answers, locksOut); at >= 0 && order.Login == "" {
+		err = errors.Join(err, s.undoRest(ctx, order.Worse, answers[at]))
+		answers = s.askAfterUndo(ctx)
 	}
-	s.reportAfterUndo(ctx, lost)
+	s.reportAfterUndo(answers)
 	return err
 }
 
-// undoMove takes back the rest of a run whose undo has closed the moved login, as by a command that had opened its port.
-func (s *supervisor) undoMove(ctx context.Context, worse []string, lost error) error {
+// undoRest takes back the rest of a run whose undo has locked the caller out: what has stayed needed what has gone back.
+func (s *supervisor) undoRest(ctx context.Context, worse []string, lost verdict.Answer) error {
 	report := &s.l.Report
 	report.Checks = append(report.Checks, model.CheckReport{
-		ID: model.CheckLogin, Status: model.CheckFailed, Before: model.CheckPassed,
-		Reason: "the undo has closed the next login: " + s.l.Redactor.RedactPaths(lost.Error()),
+		ID: lost.ID, Status: model.CheckFailed, Before: model.CheckPassed,
+		Reason: "a part of the undo has taken the access: " + s.l.Redactor.RedactPaths(lost.Err.Error()),
 	})
 	first := report.Undo
-	s.login.lost = lost
-	err := s.undoByItself(ctx, s.recorder.Record(), undo.Order{IsAutomatic: true, Worse: append(slices.Clone(worse), model.CheckLogin), Login: s.Login.User()})
+	err := s.undoByItself(ctx, s.recorder.Record(), undo.Order{IsAutomatic: true, Worse: append(slices.Clone(worse), lost.ID), Login: lost.Account})
 	report.Undo.Resources = slices.Concat(first.Resources, report.Undo.Resources)
 	report.Undo.Secrets = slices.Compact(slices.Sorted(slices.Values(slices.Concat(first.Secrets, report.Undo.Secrets))))
 	return err
@@ -207,25 +207,19 @@ func describeLockOut(a verdict.Answer) string {
 	return a.Account + " had access before this run, and has lost it: " + a.Err.Error()
 }
 
-// confirmUndo returns why no new login works after an undo, or nil.
-func (s *supervisor) confirmUndo(ctx context.Context) error {
-	if !s.login.isProven {
-		return nil
+// askAfterUndo asks the login and the checks again.
+func (s *supervisor) askAfterUndo(ctx context.Context) (answers []verdict.Answer) {
+	if s.login.isProven {
+		q := s.newLoginQuery()
+		q.IsUndone, q.MayClose = true, true
+		lost := s.Login.Confirm(ctx, q)
+		answers = []verdict.Answer{{Check: model.Check{ID: model.CheckLogin}, Err: lost, IsAsked: ctx.Err() == nil, Account: s.Login.User()}}
+		s.judge.Before()[model.CheckLogin] = true
 	}
-	q := s.newLoginQuery()
-	q.IsUndone, q.MayClose = true, true
-	return s.Login.Confirm(ctx, q)
+	return append(answers, s.judge.AskAgain(ctx)...)
 }
 
-// reportAfterUndo asks the checks again. lost is the result of confirmUndo.
-func (s *supervisor) reportAfterUndo(ctx context.Context, lost error) {
-	answers := s.judge.AskAgain(ctx)
-	if s.login.isProven {
-		answers = append(answers, verdict.Answer{Check: model.Check{ID: model.CheckLogin}, Err: lost, IsAsked: ctx.Err() == nil})
-		if lost != nil && s.login.lost == nil && ctx.Err() == nil {
-			warnOfLoss(s.l, s.show, "a new login worked before the undo, and fails now: "+lost.Error(), "repair that through a session that is still open")
-		}
-	}
+func (s *supervisor) reportAfterUndo(answers []verdict.Answer) {
 	for i := range s.l.Report.Checks {
 		c := &s.l.Report.Checks[i]
 		if at := slices.IndexFunc(answers, func(a verdict.Answer) bool { return a.ID == c.ID }); at >= 0 {

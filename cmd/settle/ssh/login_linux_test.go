@@ -93,7 +93,7 @@ func TestLoginAfterARun(t *testing.T) {
 	t.Run("moved, and undone for a check", func(t *testing.T) {
 		const move = hasty + " --next-login :2222"
 		b.Shell(t, "iptables -I INPUT -p tcp --dport 2222 -j REJECT")
-		b.expect(t, applying("opened", wrongPort+opensPort+failsCheck, move), 1, `the undo has closed the next login`, `undone: exec#open.*login passes again`)
+		b.expect(t, applying("opened", wrongPort+opensPort+failsCheck, move), 1, `the undo has taken the access`, `undone: exec#open.*login passes again`)
 		b.expect(t, "ssh h true", 0)
 		b.Shell(t, "iptables -D INPUT -p tcp --dport 2222 -j REJECT")
 

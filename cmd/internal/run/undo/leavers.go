@@ -61,10 +61,11 @@ func admits(g model.Grant) bool {
 	return admittingRule().MatchString(g.Rule)
 }
 
-// isJoiner reports whether a grant gives another user a rule that the file had before. A new rule may be the mistake.
+// isJoiner reports whether a grant gives another user a rule that the file had before. A new rule may be the
+// mistake, and so may a new name when the login is lost.
 func (c *choice) isJoiner(g model.Grant, it *item) bool {
 	_, rest, _ := strings.Cut(g.Rule, " ")
-	return g.IsPersonal() && g.User != c.Login && slices.ContainsFunc(it.Former.Grants, func(f model.Grant) bool { return strings.HasSuffix(f.Rule, " "+rest) })
+	return g.IsPersonal() && c.Login == "" && slices.ContainsFunc(it.Former.Grants, func(f model.Grant) bool { return strings.HasSuffix(f.Rule, " "+rest) })
 }
 
 // compareGrants returns the changes of the items, and who has gained a grant. A rule that has moved is taken and given.
