@@ -72,6 +72,11 @@ func (m box) testLeavers(t *testing.T) {
 	apply(fmt.Sprintf(admins, "one"), 0)
 	apply(fmt.Sprintf(admins, "two"), 1, "check:site passes again", "may have replaced ida")
 	m.settle(t, "sudo -l -U ida", 0, "(ALL) ALL")
+	const mistyped = "- group: [{one: {}}, {two: {}}]\n- user: [{ida: {groups: [two], comment: %s}}]\n" +
+		"- file: [{/etc/sudoers.d/admins: {content: \"%%%[1]s ALL=(ALL) ALL\\n\"}}]\n" +
+		"checks: {admin: {command: sudo -l -U ida /bin/true, patience: 0}}\n"
+	apply(fmt.Sprintf(mistyped, "two"), 0)
+	apply(fmt.Sprintf(mistyped, "tow"), 1, "check:admin passes again")
 	apply("", 0)
 
 	apply("- group: [{crew: {}}]\n", 0)

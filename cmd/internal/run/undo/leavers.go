@@ -21,7 +21,7 @@ func (c *choice) findLeavers(ctx context.Context) map[*item]string {
 	leavers, replaced := map[*item]string{}, c.findReplaced()
 	for it, change := range changes {
 		if replaced != "" && slices.ContainsFunc(change.given, admits) {
-			leavers[it] = "those who may have replaced " + replaced
+			leavers[it], c.hasLeftRules = "those who may have replaced "+replaced, true
 			continue
 		}
 		var users []string
@@ -40,16 +40,20 @@ func (c *choice) findLeavers(ctx context.Context) map[*item]string {
 // findReplaced returns an account whose change the undo leaves, or "". A rule that the run has added may then be the
 // only way in, as after a rename of the admins' group. That does not count when the login or sshd itself has failed.
 func (c *choice) findReplaced() string {
-	if c.Login != "" || slices.ContainsFunc(c.Worse, func(id string) bool { return strings.HasPrefix(id, "service#ssh") }) {
+	if c.Login != "" || c.ReturnsRules || slices.ContainsFunc(c.Worse, func(id string) bool { return strings.HasPrefix(id, "service#ssh") }) {
 		return ""
 	}
 	for n, it := range c.items {
-		if it.Account != "" && !it.Former.IsAbsent && !it.isUnchanged() && len(c.owners[n]) > 0 {
+		if it.Account != "" && it.Kind != model.ObjectPath && !it.Former.IsAbsent && !it.isUnchanged() && len(c.owners[n]) > 0 {
 			return it.Account
 		}
 	}
 	return ""
 }
+
+// SuspectsRules reports whether the last undo has left rules for findReplaced, and nothing that cannot be undone.
+// A check that still fails then points to these rules.
+func (r *Record) SuspectsRules() bool { return r.hasLeftRules && len(r.findPins(r.listSteps())) == 0 }
 
 var admittingRule = model.Pattern(`(?i)^\S* Allow(Users|Groups)\b`)
 
@@ -62,10 +66,10 @@ func admits(g model.Grant) bool {
 }
 
 // isJoiner reports whether a grant gives another user a rule that the file had before. A new rule may be the
-// mistake, and so may a new name when the login is lost.
+// mistake, and so may a new name when root has lost its login to a next one.
 func (c *choice) isJoiner(g model.Grant, it *item) bool {
 	_, rest, _ := strings.Cut(g.Rule, " ")
-	return g.IsPersonal() && c.Login == "" && slices.ContainsFunc(it.Former.Grants, func(f model.Grant) bool { return strings.HasSuffix(f.Rule, " "+rest) })
+	return g.IsPersonal() && g.User != c.Login && c.Login != "root" && slices.ContainsFunc(it.Former.Grants, func(f model.Grant) bool { return strings.HasSuffix(f.Rule, " "+rest) })
 }
 
 // compareGrants returns the changes of the items, and who has gained a grant. A rule that has moved is taken and given.

@@ -38,7 +38,8 @@ type Record struct {
 	owed      []int // the refreshes that have failed in it
 	hasFailed bool  // any of its steps has
 
-	laterPins map[string]string // as of findPins, from the later runs that settle undo has passed
+	hasLeftRules bool              // see SuspectsRules
+	laterPins    map[string]string // as of findPins, from the later runs that settle undo has passed
 
 	log
 }
