@@ -36,6 +36,8 @@ type Subject struct {
 	Detail   string `json:"detail,omitempty"` // what else the reverser needs, in its own form; may hold secrets
 	// Account is the user whose way into the machine it is. An automatic undo returns it only for a login that was lost.
 	Account string `json:"account,omitempty"`
+	// Revokes says that the change takes the login of Account, or one of its groups.
+	Revokes bool `json:"revokes,omitempty"`
 	// HasSecret says that the change replaces a secret. No report shows the object's content.
 	HasSecret bool `json:"has_secret,omitempty"`
 	// IsGate says that a change of it can close a login.

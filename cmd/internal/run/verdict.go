@@ -37,18 +37,7 @@ func (s *supervisor) conclude(ctx context.Context) error {
 	}
 	order.HasMoved = order.Login == "" && s.login.isProven && s.Login.HasMoved()
 	err = errors.Join(err, s.recorder.Seal(ctx, undo.VerdictNone, false), s.undoByItself(ctx, s.recorder.Record(), *order))
-	return errors.Join(err, s.reviewUndo(ctx, *order))
-}
-
-// reviewUndo asks again after an automatic undo, and takes back more where what has stayed does harm.
-func (s *supervisor) reviewUndo(ctx context.Context, order undo.Order) (err error) {
-	answers := s.askAfterUndo(ctx)
-	stillFails := func(a verdict.Answer) bool { return s.judge.IsWorse(a) && slices.Contains(order.Worse, a.ID) }
-	if s.recorder.Record().SuspectsRules() && slices.ContainsFunc(answers, stillFails) {
-		order.ReturnsRules = true
-		err = s.undoMore(ctx, order)
-		answers = s.askAfterUndo(ctx)
-	}
+	answers = s.askAfterUndo(ctx)
 	locksOut := func(a verdict.Answer) bool { return a.Account != "" && s.judge.IsWorse(a) }
 	if at := slices.IndexFunc(answers, locksOut); at >= 0 && order.Login == "" {
 		err = errors.Join(err, s.undoRest(ctx, order.Worse, answers[at]))
@@ -65,14 +54,8 @@ func (s *supervisor) undoRest(ctx context.Context, worse []string, lost verdict.
 		ID: lost.ID, Status: model.CheckFailed, Before: model.CheckPassed,
 		Reason: "a part of the undo has taken the access: " + s.l.Redactor.RedactPaths(lost.Err.Error()),
 	})
-	return s.undoMore(ctx, undo.Order{IsAutomatic: true, Worse: append(slices.Clone(worse), lost.ID), Login: lost.Account})
-}
-
-// undoMore adds a further undo of this run to the one in the report.
-func (s *supervisor) undoMore(ctx context.Context, order undo.Order) error {
-	report := &s.l.Report
 	first := report.Undo
-	err := s.undoByItself(ctx, s.recorder.Record(), order)
+	err := s.undoByItself(ctx, s.recorder.Record(), undo.Order{IsAutomatic: true, Worse: append(slices.Clone(worse), lost.ID), Login: lost.Account})
 	report.Undo.Resources = slices.Concat(first.Resources, report.Undo.Resources)
 	report.Undo.Secrets = slices.Compact(slices.Sorted(slices.Values(slices.Concat(first.Secrets, report.Undo.Secrets))))
 	return err

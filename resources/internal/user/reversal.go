@@ -7,6 +7,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
@@ -125,9 +126,19 @@ func (c *comparison) addHome(home string, s keyState, isRemoved bool) {
 	}
 }
 
+// revokes reports whether the change ends the logins of the user, or takes the user out of a group.
+func (c *comparison) revokes() bool {
+	leavesGroup := func(cause model.Cause) bool {
+		stays := strings.Split(cause.To, ",")
+		return cause.Property == "groups" && slices.ContainsFunc(strings.Split(cause.From, ","), func(g string) bool { return g != "" && !slices.Contains(stays, g) })
+	}
+	return c.Action == model.ActionRemove || c.Action == model.ActionChange &&
+		(c.findLockOut() != "" || c.changes("expiry") || c.changes("group") || slices.ContainsFunc(c.Causes, leavesGroup))
+}
+
 // addSubject adds a subject that belongs to the user's way into the machine.
 func (c *comparison) addSubject(s model.Subject) {
-	s.Account, s.IsGate = c.name, true
+	s.Account, s.IsGate, s.Revokes = c.name, true, c.revokes()
 	c.Reversal.Subjects = append(c.Reversal.Subjects, s)
 }
 

@@ -12,13 +12,12 @@ import (
 
 // Order says what an undo takes back.
 type Order struct {
-	Only         []string `json:"only,omitempty"` // ids or names of resources and instances; nil for the run
-	Force        bool     `json:"force,omitempty"`
-	IsAutomatic  bool     `json:"automatic,omitempty"`
-	Worse        []string `json:"worse,omitempty"`
-	Login        string   `json:"login,omitempty"`         // the account that the run has locked out
-	HasMoved     bool     `json:"moved,omitempty"`         // the run has moved the login, and the old one may be closed for good
-	ReturnsRules bool     `json:"returns_rules,omitempty"` // see Record.SuspectsRules
+	Only        []string `json:"only,omitempty"` // ids or names of resources and instances; nil for the run
+	Force       bool     `json:"force,omitempty"`
+	IsAutomatic bool     `json:"automatic,omitempty"`
+	Worse       []string `json:"worse,omitempty"`
+	Login       string   `json:"login,omitempty"` // the account that the run has locked out
+	HasMoved    bool     `json:"moved,omitempty"` // the run has moved the login, and the old one may be closed for good
 	// OnlyRefreshes repeats the refreshes that have failed in the last undo, and nothing else.
 	OnlyRefreshes bool `json:"only_refreshes,omitempty"`
 }

@@ -1,6 +1,7 @@
 package undo
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -21,7 +22,7 @@ func (c *choice) findLeavers(ctx context.Context) map[*item]string {
 	leavers, replaced := map[*item]string{}, c.findReplaced()
 	for it, change := range changes {
 		if replaced != "" && slices.ContainsFunc(change.given, admits) {
-			leavers[it], c.hasLeftRules = "those who may have replaced "+replaced, true
+			leavers[it] = "those who may have replaced " + replaced
 			continue
 		}
 		var users []string
@@ -37,23 +38,21 @@ func (c *choice) findLeavers(ctx context.Context) map[*item]string {
 	return leavers
 }
 
-// findReplaced returns an account whose change the undo leaves, or "". A rule that the run has added may then be the
-// only way in, as after a rename of the admins' group. That does not count when the login or sshd itself has failed.
+// findReplaced returns an account from which the run has taken access, which the undo does not return, or "".
+// A rule that the run has added may then be the only way in, as after a rename of the admins' group.
+// That does not count when the login or sshd itself has failed.
 func (c *choice) findReplaced() string {
-	if c.Login != "" || c.ReturnsRules || slices.ContainsFunc(c.Worse, func(id string) bool { return strings.HasPrefix(id, "service#ssh") }) {
+	if c.Login != "" || slices.ContainsFunc(c.Worse, func(id string) bool { return strings.HasPrefix(id, "service#ssh") }) {
 		return ""
 	}
 	for n, it := range c.items {
-		if it.Account != "" && it.Kind != model.ObjectPath && !it.Former.IsAbsent && !it.isUnchanged() && len(c.owners[n]) > 0 {
-			return it.Account
+		revokes := it.Revokes && it.Account != "" || it.Kind == model.ObjectGroup && !it.Former.IsAbsent // a group returns without members
+		if revokes && !it.isUnchanged() && len(c.owners[n]) > 0 {
+			return cmp.Or(it.Account, it.Name)
 		}
 	}
 	return ""
 }
-
-// SuspectsRules reports whether the last undo has left rules for findReplaced, and nothing that cannot be undone.
-// A check that still fails then points to these rules.
-func (r *Record) SuspectsRules() bool { return r.hasLeftRules && len(r.findPins(r.listSteps())) == 0 }
 
 var admittingRule = model.Pattern(`(?i)^\S* Allow(Users|Groups)\b`)
 

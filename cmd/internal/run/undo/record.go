@@ -38,8 +38,7 @@ type Record struct {
 	owed      []int // the refreshes that have failed in it
 	hasFailed bool  // any of its steps has
 
-	hasLeftRules bool              // see SuspectsRules
-	laterPins    map[string]string // as of findPins, from the later runs that settle undo has passed
+	laterPins map[string]string // as of findPins, from the later runs that settle undo has passed
 
 	log
 }
