@@ -28,7 +28,7 @@ func (r *run) describe() schedule.Input {
 	}
 	opts.Others = func() [][]byte { return r.listOtherClaims(l, opts.Sum) }
 	if l.Report.State.Dir != "" {
-		opts.Last = journal.Store{Dir: l.Report.State.Dir, Identity: l.Whole.Identity}.ReadStanding()
+		opts.Last = l.locateState().ReadStanding()
 	}
 	if guest := l.options.Guest; guest != nil {
 		opts.Origin = guest.Origin()
@@ -84,7 +84,7 @@ func findSameName(recorded string, l *Loaded) string {
 // listOtherClaims returns the claims of the other manifests of the state directory, and of those
 // that this command is going to apply.
 func (j *Request) listOtherClaims(l *Loaded, sum model.KeyedSum) [][]byte {
-	lists := journal.Store{Dir: l.Report.State.Dir, Identity: l.Whole.Identity}.ReadOtherObjects()
+	lists := l.locateState().ReadOtherObjects()
 	for _, other := range j.loaded {
 		if other != l && other.Whole != nil {
 			lists = append(lists, prune.ListClaims(other.Whole, sum, other.Redactor.Redact))

@@ -28,6 +28,11 @@ type memory struct {
 	lastChange string // as in model.SavedPlan
 }
 
+// locateState returns the store that openState has found, for reading.
+func (l *Loaded) locateState() journal.Store {
+	return journal.Store{Dir: l.Report.State.Dir, Identity: l.Whole.Identity}
+}
+
 // openState opens the state of a manifest: read-only for a plan, locked for an apply.
 func (j *Request) openState(ctx context.Context, l *Loaded, show Progress) (*memory, *exit.Refusal) {
 	if j.NoState || l.Manifest.Identity == "" {

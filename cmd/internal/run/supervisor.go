@@ -43,7 +43,7 @@ type loginState struct {
 // supervise continues an undo that was killed, and prepares the records and the checks of this run.
 func (r *run) supervise(ctx context.Context) error {
 	l := r.l
-	s := &supervisor{run: r, mode: cmp.Or(r.Undo, l.Whole.Undo, model.UndoNever), store: journal.Store{Dir: l.Report.State.Dir, Identity: l.Whole.Identity}}
+	s := &supervisor{run: r, mode: cmp.Or(r.Undo, l.Whole.Undo, model.UndoNever), store: l.locateState()}
 	r.supervisor = s
 	opts := verdict.Options{
 		Current: func() (*model.Manifest, []model.Type) { return cmp.Or(s.withFacts, l.Whole), l.types }, Skips: s.skips, IsPlan: r.Mode == "plan",
@@ -112,7 +112,7 @@ func (r *run) findUnfinished() *undo.Record {
 	if r.l.Report.State.Dir == "" {
 		return nil
 	}
-	open, _ := undo.Locate(journal.Store{Dir: r.l.Report.State.Dir, Identity: r.l.Whole.Identity}).FindOpen() // the apply reports an error
+	open, _ := undo.Locate(r.l.locateState()).FindOpen() // the apply reports an error
 	if open.Unfinished() == nil {
 		return nil
 	}

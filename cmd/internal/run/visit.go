@@ -15,7 +15,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/providers/journal"
 )
 
 // visit is what a host remembers since its first apply over ssh. Only new keys may be added.
@@ -40,7 +39,7 @@ func (r *run) admitVisit(ctx context.Context) *exit.Refusal {
 	if r.l.Report.State.Dir == "" {
 		return nil
 	}
-	_ = json.Unmarshal(journal.Store{Dir: r.l.Report.State.Dir, Identity: r.l.Whole.Identity}.ReadVisit(), &r.visit) // without it, this is the first
+	_ = json.Unmarshal(r.l.locateState().ReadVisit(), &r.visit) // without it, this is the first
 	guest := r.l.options.Guest
 	if guest == nil {
 		return r.admitLocal(ctx)
@@ -78,6 +77,9 @@ func (r *run) admitLocal(ctx context.Context) *exit.Refusal {
 // A plan warns. It is a note before edition 3. A file of values, or the inventory of a fleet, stands for all of them.
 func (r *run) compareValues() *exit.Refusal {
 	in := &r.l.Source
+	if len(in.VarFiles) > 0 {
+		return nil
+	}
 	lacking := slices.DeleteFunc(slices.Clone(r.visit.Values), func(name string) bool {
 		return slices.ContainsFunc(in.Vars, func(g manifests.Given) bool { return g.Key == name }) ||
 			slices.ContainsFunc(in.Environ, func(pair string) bool { return strings.HasPrefix(pair, "SETTLE_VAR_"+name+"=") })
@@ -88,7 +90,7 @@ func (r *run) compareValues() *exit.Refusal {
 	}
 	message, advice := "over ssh, the inventory gives this host values that this run lacks: "+model.ListPaths(lacking), "give them with --var-file"
 	switch {
-	case len(lacking) == 0 || len(in.VarFiles) > 0 || in.Inventory != nil && in.Inventory() != nil:
+	case len(lacking) == 0 || in.Inventory != nil && in.Inventory() != nil:
 	case r.l.Whole.Edition < 3:
 		r.note(message, advice)
 	case r.Mode == "plan":

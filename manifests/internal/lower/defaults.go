@@ -16,18 +16,21 @@ import (
 // offerDefaults lets the removals of a type with a program read the defaults of the manifest. They are
 // evaluated only then: an unused default must cause no error.
 func offerDefaults(f *folders.Folder, sections []decode.Section, env *eval.Env) {
+	if f.Program == nil || f.Program.Defaults != nil {
+		return
+	}
 	for _, s := range sections {
 		nodes := listDefaults(s, f.Name)
-		if f.Program == nil || f.Program.Defaults != nil || s.Off != "" || len(nodes) == 0 {
+		if s.Off != "" || len(nodes) == 0 {
 			continue
 		}
 		frame := eval.Frame{File: s.File, Dir: s.Dir, Scope: s.Scope, MayBeOff: true}
 		f.Program.Defaults = func() (values value.Map) {
 			for _, n := range nodes {
+				isOfList := n != parse.Lookup(s.Defaults, f.Name) // the object may have been in another one
 				for key, under := range parse.Pairs(n) {
 					_, isKnown := values.At(key.Value)
 					isSecret := slices.ContainsFunc(f.Variables, func(v folders.Variable) bool { return v.Name == key.Value && v.Secret })
-					isOfList := n != parse.Lookup(s.Defaults, f.Name) // the object may have been in another one
 					if isKnown || isOfList && !isSecret || eval.VariesByResource(under) {
 						continue
 					}
@@ -38,6 +41,7 @@ func offerDefaults(f *folders.Folder, sections []decode.Section, env *eval.Env) 
 			}
 			return values
 		}
+		return
 	}
 }
 

@@ -174,8 +174,10 @@ func (k *movedKeys) Check(ctx context.Context, ask model.Ask) (model.Decision, e
 	if err != nil {
 		return model.Decision{}, err
 	}
-	if u := t.User(k.user); u != nil && findProcesses(u) != "" {
-		return model.Decision{Keep: findProcesses(u)}, nil
+	if u := t.User(k.user); u != nil {
+		if running := findProcesses(u); running != "" {
+			return model.Decision{Keep: running}, nil
+		}
 	}
 	return k.Spec.Check(ctx, ask)
 }

@@ -166,8 +166,10 @@ func (c *comparison) restoreLocal(d *description, isMissing bool) string {
 		return "its group " + d.Group + " no longer exists"
 	}
 	c.restoreFields(d)
-	if !isMissing && (c.changes("uid") || c.changes("home")) && findProcesses(&c.have) != "" {
-		return findProcesses(&c.have)
+	if !isMissing && (c.changes("uid") || c.changes("home")) {
+		if running := findProcesses(&c.have); running != "" {
+			return running
+		}
 	}
 	c.restoreGroups()
 	if len(c.flags) > 0 {

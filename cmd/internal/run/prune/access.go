@@ -29,10 +29,12 @@ func (p *Records) reviewAccess() {
 
 // MakeClosing returns the step that ends the logins of an account that pruning removes, or nil.
 func (p *Records) MakeClosing(l *Leftover) model.Spec {
-	ref, _ := model.ParseRef(l.ID)
-	at := slices.IndexFunc(p.Types, func(t model.Type) bool { return t.Name == ref.Type })
-	if p.Whole.Edition < 3 || !p.Prune || l.Kind != model.ObjectUser || l.Kept != "" || at < 0 || p.Types[at].Close == nil {
+	if p.Whole.Edition < 3 || !p.Prune || l.Kind != model.ObjectUser || l.Kept != "" {
 		return nil
 	}
-	return p.Types[at].Close(leftoverOf(l.Creation))
+	typ := p.findType(l.ID)
+	if typ == nil || typ.Close == nil {
+		return nil
+	}
+	return typ.Close(leftoverOf(l.Creation))
 }

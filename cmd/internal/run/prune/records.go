@@ -241,21 +241,30 @@ func (p *Records) index(off bool) map[string]*model.Resource {
 	return byID
 }
 
-func (p *Records) makeRemoval(c *model.Creation, isStep bool) model.Spec {
-	ref, _ := model.ParseRef(c.ID)
+// findType returns the type of the resource with an id, or nil.
+func (p *Records) findType(id string) *model.Type {
+	ref, _ := model.ParseRef(id)
 	at := slices.IndexFunc(p.Types, func(t model.Type) bool { return t.Name == ref.Type })
-	if at < 0 || p.Types[at].Remove == nil {
+	if at < 0 {
+		return nil
+	}
+	return &p.Types[at]
+}
+
+func (p *Records) makeRemoval(c *model.Creation, isStep bool) model.Spec {
+	typ := p.findType(c.ID)
+	if typ == nil || typ.Remove == nil {
 		return nil
 	}
 	left := leftoverOf(c)
 	left.IsStep, left.Edition = isStep, p.Whole.Edition
-	return p.Types[at].Remove(left)
+	return typ.Remove(left)
 }
 
 func (p *Records) explainNoRemoval(l *Leftover) string {
 	ref, _ := model.ParseRef(l.ID)
 	switch {
-	case slices.ContainsFunc(p.Types, func(t model.Type) bool { return t.Name == ref.Type }):
+	case p.findType(l.ID) != nil:
 		return "its type removes nothing"
 	case p.Invalid[ref.Type] != "":
 		l.HasInvalidType = true

@@ -87,7 +87,7 @@ func (u *Undo) Build() {
 func (c *choice) listFormerPaths() map[string]model.Description {
 	paths := map[string]model.Description{}
 	for _, n := range c.chosen {
-		if it := c.items[n]; it.Kind == model.ObjectPath && it.Part == model.Whole {
+		if it := c.items[n]; it.isContent() {
 			paths[it.Name] = it.Former
 		}
 	}

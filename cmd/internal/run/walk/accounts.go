@@ -61,7 +61,8 @@ func (r *removal) checkClosing(ctx context.Context, ask model.Ask) (model.Decisi
 		ask.Departure.Remains = r.walk.listRemains(ctx, ask)
 	}
 	d, err := r.Spec.Check(ctx, ask)
-	if d.Traces = nil; err != nil || !d.Act {
+	d.Traces = nil
+	if err != nil || !d.Act {
 		return d, err
 	}
 	if r.walk.isOverLimit(ctx, ask) {

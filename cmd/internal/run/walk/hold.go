@@ -27,10 +27,13 @@ func (w *Walk) hold(ctx context.Context, t *engine.Task, o *model.Result, hasWor
 	if !hasWork && !o.Pending && o.Stop == nil || w.isReplaced(r) {
 		return false
 	}
-	if r.closes && prune.IsAccess(r.Of.Creation) {
-		return w.holdOverLimit(ctx, t.Ask, o) || w.holdAccess(ctx, t, r, o)
+	if w.holdOverLimit(ctx, t.Ask, o) {
+		return true
 	}
-	return w.holdOverLimit(ctx, t.Ask, o) || w.holdForTrouble(ctx, t, r, o)
+	if r.closes && prune.IsAccess(r.Of.Creation) {
+		return w.holdAccess(ctx, t, r, o)
+	}
+	return w.holdForTrouble(ctx, t, r, o)
 }
 
 func (w *Walk) holdForTrouble(ctx context.Context, t *engine.Task, r *removal, o *model.Result) bool {

@@ -65,7 +65,8 @@ func (w *Walk) holdOverLimit(ctx context.Context, ask model.Ask, o *model.Result
 		return false
 	}
 	*o = model.Result{ID: o.ID, Status: model.Skipped, RootCause: w.blamed, Reason: tooMany}
-	if o.Keep = o.Reason; w.blamed == "" {
+	o.Keep = tooMany
+	if w.blamed == "" {
 		w.blamed, o.Status, o.Reason = o.ID, model.Failed, w.excess
 	}
 	return true
