@@ -38,9 +38,13 @@ func (m *machine) decode(b *model.Body) model.Spec {
 		b.Refuse("repository", fmt.Sprintf("%q cannot name the file of a repository", r.id), "use letters, digits, dots, hyphens and underscores, and write the address as url")
 		return r
 	}
-	r.checkURL(b)
+	if strings.HasPrefix(r.url, "ppa:") {
+		r.decodePPA(b)
+	} else {
+		r.checkURL(b)
+	}
 	r.checkSuites(b)
-	if !r.absent {
+	if !r.absent && !r.isPPA {
 		r.key = m.decodeKey(b)
 	}
 	r.claim(b)
@@ -66,8 +70,6 @@ func (r *repository) checkURL(b *model.Body) {
 		b.Refuse("url", "url is missing", "write the address of the repository")
 	case strings.HasPrefix(r.url, "deb "):
 		b.Refuse("url", "this is a line of sources.list", "write its parts as url, suites and components")
-	case strings.HasPrefix(r.url, "ppa:"):
-		b.Refuse("url", "a PPA needs its address and its key", "write https://ppa.launchpadcontent.net/"+r.url[len("ppa:"):]+"/ubuntu, with key and fingerprint")
 	case !validURL().MatchString(r.url):
 		b.Refuse("url", "this is not a URL", "write https://HOST/PATH or file:///PATH")
 	case strings.ContainsFunc(r.url, func(c rune) bool { return unicode.IsSpace(c) || unicode.IsControl(c) }):

@@ -25,7 +25,7 @@ var properties = []model.Property{
 	},
 	{
 		Name: "url", Kind: model.Line, Meaning: "where the repository is: with apt the directory above dists, with dnf the one above repodata",
-		More:    `dnf replaces $releasever and $basearch in it.`,
+		More:    `dnf replaces $releasever and $basearch in it. With apt, ppa:OWNER/NAME is a PPA of Launchpad. It needs fingerprint, and without key settle downloads that key from keyserver.ubuntu.com.`,
 		Example: "https://download.docker.com/linux/debian",
 	},
 	{

@@ -50,6 +50,7 @@ type repository struct {
 	entry
 	provider  string // "" is detected
 	absent    bool
+	isPPA     bool
 	sensitive bool
 	backsUp   bool // removed files go to the backup of the run
 	key       *key // nil: the keys that the system trusts
@@ -74,6 +75,8 @@ func (r *repository) manager() (string, error) {
 	switch property := r.findAptProperty(); {
 	case name == "":
 		return "", errors.New("neither apt nor dnf is installed")
+	case name == dnf && r.isPPA:
+		return "", errors.New("dnf has no PPAs: write the address of an rpm repository")
 	case name == dnf && property != "":
 		return "", fmt.Errorf("dnf has no %s: leave it out", property)
 	case name == apt && r.url == "" && !r.absent:
