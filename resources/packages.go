@@ -40,22 +40,32 @@ func packageManagers(env *kit.Env, sources *declaredSources) pkg.Options {
 				},
 				Marks: pkg.Marks{HoldKeepsOut: true, Automatic: a.Automatic, MarksStamp: a.MarksStamp, MarkManual: a.MarkManual, MarkAutomatic: a.MarkAutomatic},
 			},
-			"dnf": {
-				Name: "dnf", Own: "rpm", HoldWith: "dnf versionlock add", UnholdWith: "dnf versionlock delete",
-				SplitName: dnf.SplitName, Compare: dnf.Compare, Matches: dnf.Matches, Warnings: dnf.Warnings,
-				Stamp: d.Stamp, Table: d.Table, Offers: d.Offers, Simulate: d.Simulate, Apply: d.Apply,
-				Interrupted: d.Interrupted, Repair: d.Repair, Update: d.Update, IndexTime: d.IndexTime, IndexStamp: d.IndexStamp,
-				Hold: d.Hold, LockHolder: d.LockHolder, IsLocked: d.IsLocked,
-				Index: pkg.Index{Sources: []string{"/etc/yum.repos.d"}, ChangedSources: d.ChangedSources, QueriesLock: true},
-				Files: pkg.Files{
-					Suffix: ".rpm", Inspect: d.Inspect, AddsSource: d.AddsSource, JoinName: dnf.JoinName, Multilib: true,
-					Contents: pkg.Contents{FindHolders: d.FindHolders, ListFiles: d.ListFiles},
-				},
-				Marks: pkg.Marks{Automatic: d.Automatic, MarksStamp: d.MarksStamp, MarkManual: d.MarkManual, MarkAutomatic: d.MarkAutomatic},
-			},
+			"dnf": bindDnf(d),
 		},
 		Detect: detectPackageManager,
 		Root:   env.Root, Download: env.Download, Now: time.Now, Declares: sources.has,
+	}
+}
+
+func bindDnf(d dnf.Manager) pkg.Manager {
+	return pkg.Manager{
+		Name: "dnf", Own: "rpm", HoldWith: "dnf versionlock add", UnholdWith: "dnf versionlock delete",
+		SplitName: dnf.SplitName, Compare: dnf.Compare, Matches: dnf.Matches, Warnings: dnf.Warnings,
+		Stamp: d.Stamp, Table: d.Table, Offers: d.Offers, Simulate: d.Simulate, Apply: d.Apply,
+		Interrupted: d.Interrupted, Repair: d.Repair, Update: d.Update, IndexTime: d.IndexTime, IndexStamp: d.IndexStamp,
+		Hold: d.Hold, LockHolder: d.LockHolder, IsLocked: d.IsLocked,
+		Index:  pkg.Index{Sources: []string{"/etc/yum.repos.d"}, ChangedSources: d.ChangedSources, QueriesLock: true},
+		Groups: d.Groups,
+		Enable: func(ids []string) pkg.Manager {
+			wider := d
+			wider.Enabled = ids
+			return bindDnf(wider)
+		},
+		Files: pkg.Files{
+			Suffix: ".rpm", Inspect: d.Inspect, AddsSource: d.AddsSource, JoinName: dnf.JoinName, Multilib: true,
+			Contents: pkg.Contents{FindHolders: d.FindHolders, ListFiles: d.ListFiles},
+		},
+		Marks: pkg.Marks{Automatic: d.Automatic, MarksStamp: d.MarksStamp, MarkManual: d.MarkManual, MarkAutomatic: d.MarkAutomatic},
 	}
 }
 

@@ -91,6 +91,9 @@ func CompareNumbers(a, b string) int {
 	return cmp.Or(cmp.Compare(len(a), len(b)), strings.Compare(a, b))
 }
 
+// IsGroup reports whether a name is that of a group of dnf.
+func IsGroup(name string) bool { return strings.HasPrefix(name, "@") }
+
 // IsPattern reports whether a version is a pattern: * stands for any text, ? for one
 // character.
 func IsPattern(version string) bool { return strings.ContainsAny(version, "*?") }

@@ -37,21 +37,24 @@ func (m Manager) Offers(ctx context.Context, names []string) (map[string]package
 	if err := m.applyPriorities(ctx, offers, rows); err != nil {
 		return nil, err
 	}
-	return offers, m.addProviders(ctx, offers, names)
+	if err := m.addGroups(ctx, offers, names); err != nil {
+		return nil, err
+	}
+	return offers, m.addProviders(ctx, offers, slices.DeleteFunc(slices.Clone(names), packages.IsGroup))
 }
 
 // browse returns the words of a command that reads the cached index. These commands ignore
 // versionlock, so the versions that it excludes are passed on.
-func browse(words ...string) []string {
+func (m Manager) browse(words ...string) []string {
 	argv := []string{"dnf", "-q", "-C", "--setopt=exit_on_lock=True", "--setopt=color=never"}
 	for _, spec := range readLocks().excluded {
 		argv = append(argv, "--exclude="+spec)
 	}
-	return append(argv, words...)
+	return m.enable(append(argv, words...))
 }
 
 func (m Manager) repoquery(ctx context.Context, words ...string) ([]offered, error) {
-	text, err := m.query(ctx, append(browse("repoquery", "--available", "--qf", offerFormat), words...)...)
+	text, err := m.query(ctx, append(m.browse("repoquery", "--available", "--qf", offerFormat), words...)...)
 	return parseOffered(text), err
 }
 
@@ -133,7 +136,7 @@ func (m Manager) applyPriorities(ctx context.Context, offers map[string]packages
 		return nil
 	}
 	slices.Sort(names)
-	text, err := m.query(ctx, append(browse("list", "--available"), names...)...)
+	text, err := m.query(ctx, append(m.browse("list", "--available"), names...)...)
 	if err != nil && !strings.Contains(strings.ToLower(err.Error()), "no match") {
 		return err
 	}

@@ -50,6 +50,15 @@ type Manager struct {
 	Holder  func(files ...string) (string, error)
 	Process func(pid int) string
 	Files   func(patterns ...string) string
+	Enabled []string // ids of repositories that count although the system may have them disabled
+}
+
+// enable returns a command of dnf with the options for the repositories in Enabled.
+func (m Manager) enable(argv []string) []string {
+	if len(m.Enabled) == 0 {
+		return argv
+	}
+	return slices.Insert(argv, 1, "--enablerepo="+strings.Join(m.Enabled, ","))
 }
 
 // Stamp returns a text that changes whenever the package database does.
@@ -125,11 +134,14 @@ func (m Manager) Simulate(ctx context.Context, r packages.Request) ([]packages.C
 		argv = append(argv, "--setopt=disable_excludes=*") // the only switch that lifts its locks
 	}
 	// dnf5 cuts its table at the width of the terminal.
-	exit, err := m.ask(ctx, append(argv, arguments(r)...), "FORCE_COLUMNS=1000")
+	exit, err := m.ask(ctx, m.enable(append(argv, arguments(r)...)), "FORCE_COLUMNS=1000")
 	if err != nil {
 		return nil, err
 	}
 	changes := ParseTransaction(string(exit.Reply), table)
+	if strings.Contains(string(exit.Reply), "\nTransaction Summary") {
+		changes = append(listGroupChanges(r), changes...)
+	}
 	if len(changes) == 0 && exit.Code != 0 {
 		return nil, explain(exit)
 	}
@@ -167,7 +179,7 @@ func (m Manager) Apply(ctx context.Context, r packages.Request, stage model.Stag
 
 // transact runs a transaction.
 func (m Manager) transact(ctx context.Context, r packages.Request, stage model.Stage, argv []string) (model.Exit, error) {
-	exit, err := m.Change(ctx, m.Command(argv, r.Environment...), stage)
+	exit, err := m.Change(ctx, m.Command(m.enable(argv), r.Environment...), stage)
 	switch {
 	case err == nil || ctx.Err() != nil:
 	case exit.Code == lockedExit || strings.Contains(exit.Output, "Failed to obtain rpm transaction lock"):
@@ -209,6 +221,9 @@ func arguments(r packages.Request) []string {
 // spec names one version of a package for dnf: NAME-EPOCH:VERSION-RELEASE.ARCH.
 // The epoch is always written, because dnf takes a missing one for any.
 func spec(name, version string) string {
+	if packages.IsGroup(name) {
+		return name
+	}
 	base, arch := SplitName(name)
 	if !strings.Contains(version, ":") {
 		version = "0:" + version
@@ -276,6 +291,8 @@ func explain(exit model.Exit) error {
 	switch text := err.Error(); {
 	case exit.Code == lockedExit:
 		return packages.Because(errLocked, err)
+	case unknownRepository().MatchString(text):
+		return fmt.Errorf("no repository has the id %s: dnf repolist --all shows the ids", unknownRepository().FindStringSubmatch(text)[1])
 	case strings.Contains(text, "superuser privileges") || strings.Contains(text, "Permission denied"):
 		return model.NotPermitted(err)
 	}

@@ -53,8 +53,8 @@ func (m Manager) Update(ctx context.Context, _ packages.Request, stage model.Sta
 	if err := record.Begin(m.IndexTime(), all, changed); err != nil {
 		return model.Exit{}, err
 	}
-	exit, err := m.change(ctx, stage, "dnf", "-y", "--setopt=exit_on_lock=True", "--refresh", "makecache")
-	unread := slices.DeleteFunc(changed, isRead)
+	exit, err := m.change(ctx, stage, m.enable([]string{"dnf", "-y", "--setopt=exit_on_lock=True", "--refresh", "makecache"})...)
+	unread := slices.DeleteFunc(changed, m.isRead)
 	switch {
 	case err == nil && len(unread) > 0 && skipped().MatchString(exit.Output):
 		exit.Warnings = append(exit.Warnings, "dnf could not read a repository of "+unread[0].Path+", and goes on without it (skip_if_unavailable)")
@@ -68,16 +68,26 @@ func (m Manager) Update(ctx context.Context, _ packages.Request, stage model.Sta
 }
 
 // ChangedSources returns the .repo files whose repositories the index may lack.
-func (Manager) ChangedSources() []packages.Source {
-	return slices.DeleteFunc(record.Changed(checkTime("*")), isRead)
+func (m Manager) ChangedSources() []packages.Source {
+	changed := record.Changed(checkTime("*"))
+	if len(m.Enabled) > 0 { // other updates have recorded their files without reading them
+		changed = slices.DeleteFunc(record.List(), func(s packages.Source) bool { return !slices.Contains(changed, s) && len(m.listEnabled(s)) == 0 })
+	}
+	return slices.DeleteFunc(changed, m.isRead)
+}
+
+// listEnabled returns the ids in Enabled that a file defines.
+func (m Manager) listEnabled(s packages.Source) []string {
+	text, _ := os.ReadFile(s.Path) // a file that is gone names no repository
+	return slices.DeleteFunc(slices.Clone(m.Enabled), func(id string) bool { return !strings.Contains("\n"+string(text), "\n["+id+"]") })
 }
 
 // isRead reports whether dnf has checked every enabled repository of a file since the file
 // was written.
-func isRead(s packages.Source) bool {
+func (m Manager) isRead(s packages.Source) bool {
 	text, _ := os.ReadFile(s.Path) // a file that is gone names no repository
 	written := sources.ChangeTime(s.Path)
-	return !slices.ContainsFunc(parseEnabled(string(text)), func(id string) bool { return checkTime(id).Before(written) })
+	return !slices.ContainsFunc(append(parseEnabled(string(text)), m.listEnabled(s)...), func(id string) bool { return checkTime(id).Before(written) })
 }
 
 // parseEnabled returns the ids of the enabled repositories of a .repo file, as patterns: an id
@@ -106,8 +116,13 @@ var (
 
 // IndexTime returns when the package index was last read successfully, the zero time
 // without an index.
-func (Manager) IndexTime() time.Time {
+func (m Manager) IndexTime() time.Time {
 	newest := checkTime("*")
+	for _, id := range m.Enabled { // no other update renews their indexes
+		if checked := checkTime(id); !checked.IsZero() && checked.Before(newest) {
+			newest = checked
+		}
+	}
 	switch last, failedSince := record.Time(); {
 	case !failedSince || last.After(newest):
 		return newest

@@ -145,6 +145,7 @@ func ParseTransaction(output string, installed packages.Table) []packages.Change
 		case len(fields) == 0 || strings.HasPrefix(line, "="):
 		case line[0] != ' ':
 			section, row = strings.TrimSuffix(line, ":"), nil
+		case strings.Contains(strings.ToLower(section), "groups"): // their titles
 		case fields[0] == "replacing":
 			changes = appendReplaced(changes, fields[1:])
 		default:
@@ -218,6 +219,8 @@ var (
 		model.Pattern(`(?m)^(?:\s+- )?(file .+ conflicts with file .+)$`),
 		model.Pattern(`(?m)^ Librepo error: (.+)$`),
 	}
+	// unknownRepository matches the refusal of --enablerepo by dnf 4 and dnf5.
+	unknownRepository = model.Pattern(`(?:Unknown repo: '|No matching repositories for )([^'\s]*[^'\s.])`)
 	// outdated matches the failed download of a package that the repository has replaced.
 	outdated = model.Pattern(`Status code: (?:404|410|403) for \S+\.rpm|Could not open file \S+\.rpm|Couldn't open file \S+\.rpm|Error opening \S+\.rpm|checksum doesn't match`)
 )

@@ -17,13 +17,14 @@ import (
 // it was made from are the same.
 type database struct {
 	manager Manager
-	// expectsSources is set in a plan after a package that adds a repository.
-	expectsSources atomic.Bool
+	*common
+	wider sync.Map // ids of repositories → *database that has them enabled
 
 	mu         sync.Mutex
 	stamp      string // of table
 	acted      int    // how many resources had acted when the files were last looked at
 	table      packages.Table
+	hasGroups  bool   // table has them
 	indexStamp string // of offers
 	offers     map[string]packages.Offer
 	asked      map[string]bool // the names that offers answers for
@@ -35,6 +36,13 @@ type database struct {
 	updates    updates
 }
 
+// common is what a database shares with those that have more repositories enabled.
+type common struct {
+	expectsSources atomic.Bool // set in a plan after a package that adds a repository
+	wantsGroups    atomic.Bool
+	announced      atomic.Bool // a check has found an update due that the manifest does not ask for
+}
+
 // unknown stands for a number of resources that is not known.
 const unknown = -1
 
@@ -43,20 +51,38 @@ const unknown = -1
 func (d *database) read(ctx context.Context, acted int) (packages.Table, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	if !d.hasGroups && d.wantsGroups.Load() && d.manager.Groups != nil {
+		d.table, d.hasGroups = nil, true
+	}
 	if d.table != nil && acted != unknown && acted == d.acted {
 		return d.table, nil
 	}
 	d.acted, d.marksSeen = acted, false
 	stamp := d.manager.Stamp()
-	if d.table != nil && stamp != "" && stamp == d.stamp {
+	if d.table != nil && stamp != "" && stamp+d.stampGroups() == d.stamp {
 		return d.table, nil
 	}
 	table, err := d.manager.Table(ctx)
 	if err != nil {
 		return nil, err
 	}
-	d.table, d.stamp = table, stamp
+	if d.hasGroups {
+		groups, err := d.manager.Groups(ctx)
+		if err != nil {
+			return nil, err
+		}
+		maps.Copy(table, groups)
+	}
+	d.table, d.stamp = table, stamp+d.stampGroups() // afterwards, as in readMarks
 	return table, nil
+}
+
+// stampGroups returns a text that changes with the groups, which dnf keeps with its marks.
+func (d *database) stampGroups() string {
+	if !d.hasGroups {
+		return ""
+	}
+	return d.manager.MarksStamp()
 }
 
 // offer returns the entries of the package index for the names. It also asks for the names in
@@ -179,15 +205,16 @@ func (d *database) noteUpdate(err error) {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	d.announced.Store(false)
 	d.updates = updates{done: true, sources: sources, unread: err, retried: d.updates.retried}
 }
 
 // announce notes whether an update is due, and reports whether any check has found one.
 func (d *database) announce(isDue bool) bool {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.updates.announced = d.updates.announced || isDue
-	return d.updates.announced
+	if isDue {
+		d.announced.Store(true)
+	}
+	return d.announced.Load()
 }
 
 // claimRetry reports whether a failed download has not led to an update yet, once.

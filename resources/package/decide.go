@@ -198,6 +198,8 @@ func choose(m Manager, n need, offer packages.Offer) (string, error) {
 		return best, nil
 	case len(offer.Provides) > 0:
 		return "", fmt.Errorf("%w: name one of %s", &virtualError{n.name}, model.ListPaths(offer.Provides))
+	case n.isGroup():
+		return "", fmt.Errorf("%s knows no group with the id %s", m.Name, n.name[1:])
 	case len(offer.Versions) == 0:
 		return "", fmt.Errorf("%s knows no package %s", m.Name, n.key())
 	case n.version == "":
@@ -231,7 +233,8 @@ func (r *resource) judge(m Manager, changes []packages.Change, table packages.Ta
 	}
 	var removed []string
 	for _, c := range changes {
-		if r.names(m, c.Name) || r.machine.isDeclaredRemoval(c) && !slices.ContainsFunc(find(m, table, c.Name), isHeld) {
+		mayGo := r.machine.isDeclaredRemoval(c) || c.New == "" && r.removesGroups()
+		if r.names(m, c.Name) || mayGo && !slices.ContainsFunc(find(m, table, c.Name), isHeld) {
 			continue
 		}
 		entries := find(m, table, c.Name)
@@ -359,11 +362,10 @@ func equal(a, b packages.Table) bool {
 	return maps.EqualFunc(a, b, func(x, y []packages.Package) bool { return slices.Equal(x, y) })
 }
 
-// listTraces returns the packages that a resource installs or removes. Their proof is the name
-// of the package manager.
+// listTraces returns the packages that a resource installs or removes. Their proof is the origin.
 func (r *resource) listTraces(m Manager, needs []need) (traces []model.Trace) {
 	for _, n := range needs {
-		trace := model.Trace{Object: model.PackageObject(n.name), How: model.TraceCreated, Proof: m.Name}
+		trace := model.Trace{Object: model.PackageObject(n.name), How: model.TraceCreated, Proof: r.origin(m)}
 		if n.remove {
 			trace.How = model.TraceGone
 		}

@@ -38,6 +38,7 @@ func (m *machine) decode(b *model.Body) model.Spec {
 	r.decodeUpdate(b)
 	r.decodeTargets(b)
 	r.decodeEnsure(b)
+	r.decodeForDnf(b)
 	r.refuseContradictions(b)
 	r.refuseOtherChoices(b)
 	r.declare(b)
@@ -112,8 +113,8 @@ var suiteName = model.Pattern(`^[A-Za-z0-9]([A-Za-z0-9._/-]*[A-Za-z0-9])?$`)
 // at its end.
 func (r *resource) checkName(b *model.Body, pos model.Pos, property, name string) bool {
 	switch {
-	case strings.HasPrefix(name, "@"):
-		b.RefuseAt(pos, property, fmt.Sprintf("%q is a group", name), "name packages; for a group use an exec")
+	case packages.IsGroup(name):
+		return checkGroup(b, pos, property, name)
 	case strings.HasSuffix(name, "-"):
 		b.RefuseAt(pos, property, fmt.Sprintf("%q ends with a hyphen, which means remove to apt", name), "write ensure: absent")
 	case strings.ContainsAny(name, "*?[]"):
@@ -234,6 +235,7 @@ func (r *resource) declare(b *model.Body) {
 		b.Provides(model.PackageObject(t.name)) // not Owns: several resources may declare the same
 		b.Footprint.Installs = append(b.Footprint.Installs, t.name)
 		r.pin(t)
+		r.machine.noteName(t.name)
 		if !found {
 			continue
 		}
@@ -250,7 +252,7 @@ func (r *resource) declare(b *model.Body) {
 // pin reports the versions to which an upgrade may take a package. The resource would undo any other change.
 func (r *resource) pin(t target) {
 	switch {
-	case r.machine.Pin == nil:
+	case r.machine.Pin == nil, t.isGroup():
 	case r.removes(), r.hold != nil && *r.hold, r.source != nil && r.downgrade:
 		r.machine.Pin(t.name, "")
 	default:

@@ -72,7 +72,7 @@ func (h rpms) converges(resources ...string) string {
 // applies is converges without the second run, in which latest would start dnf again.
 func (h rpms) applies(resources ...string) {
 	h.t.Helper()
-	h.exits(0, "", "apply", on(resources)...)
+	h.exits(0, "", "apply", resources...)
 }
 
 func (h rpms) fails(want string, resources ...string) {
@@ -114,6 +114,8 @@ func testDnf(t *testing.T, root string) {
 		{"priorities, architectures and limits decide as they do for dnf", rpms.testChoice},
 		{"a signed repository is added and used in one apply", rpms.testRepository},
 		{"a file is installed, and a dependency is marked", rpms.testSourceAndMark},
+		{"a disabled repository serves one resource", rpms.testEnabled},
+		{"a group is installed, pruned and put back", rpms.testGroup},
 		{"what rpm cannot do is refused", rpms.testRefused},
 	} {
 		t.Run(sub.name, func(t *testing.T) {

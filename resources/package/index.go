@@ -75,9 +75,8 @@ func (p updatePolicy) judge(use indexUse, age time.Duration, changed, updated bo
 
 // updates records the updates of an index in one run. Each cause leads to one update at most.
 type updates struct {
-	done      bool   // for any cause
-	sources   string // the changed sources that the last one has left unread
-	unread    error  // why it has, nil when the package manager chose to skip them
-	retried   bool   // one followed a failed download
-	announced bool   // a check has found one due that the manifest does not ask for
+	done    bool   // for any cause
+	sources string // the changed sources that the last one has left unread
+	unread  error  // why it has, nil when the package manager chose to skip them
+	retried bool   // one followed a failed download
 }

@@ -18,14 +18,15 @@ type leftover struct {
 	isStep bool
 }
 
-// remove returns the step for a leftover. Its proof is the name of the package manager. The steps
+// remove returns the step for a leftover. Its proof is its origin. The steps
 // of one run may take each other's packages along, as packages that are declared absent do.
 func (m *machine) remove(l model.Leftover) model.Spec {
 	r := &resource{machine: m, ensure: "absent", targets: []target{{name: l.Name}}, lockTimeout: defaultLockTimeout, isLeftover: true}
 	r.ref = model.Ref{Type: "package", Name: l.Name + " (former)"} // a resource of the manifest may have the plain name
 	if len(l.Proofs) > 0 {
-		r.provider = l.Proofs[len(l.Proofs)-1]
+		r.provider, r.repositories = parseOrigin(l.Proofs[len(l.Proofs)-1])
 	}
+	m.noteName(l.Name)
 	if l.IsStep {
 		m.resources = append(m.resources, r)
 		m.leaving.Store(l.Name, false)

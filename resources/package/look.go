@@ -51,7 +51,8 @@ func (r *resource) look(ctx context.Context, db *database, at moment) (view, err
 	// only then is a second program started.
 	v.index.time = m.IndexTime()
 	if r.followsIndex(m, table) || installs(v.needs) && r.source == nil {
-		if err := r.readOffers(ctx, db, &v); err != nil {
+		// dnf refuses to enable a repository that an earlier resource of a plan is going to add.
+		if err := r.readOffers(ctx, db, &v); err != nil && (!at.sourcesChange || len(r.repositories) == 0) {
 			return v, err
 		}
 	}

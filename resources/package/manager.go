@@ -33,6 +33,12 @@ type Manager struct {
 	Hold        func(ctx context.Context, hold bool, names []string, stage model.Stage) (model.Exit, error)
 	LockHolder  func() (string, error)
 	IsLocked    func(error) bool // whether an error of Apply says that another manager runs
+
+	// Groups returns the installed groups as packages with the name @ID. It is nil without groups.
+	Groups func(context.Context) (packages.Table, error)
+	// Enable returns the manager with disabled repositories enabled. It is nil when it cannot do that.
+	Enable func(ids []string) Manager
+
 	Index
 	Files
 	Marks

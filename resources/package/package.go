@@ -27,7 +27,7 @@ func Type(opts Options) model.Type {
 func newMachine(opts Options) *machine {
 	m := &machine{Options: opts, turn: make(chan struct{}, 1), databases: map[string]*database{}}
 	for name, manager := range opts.Managers {
-		m.databases[name] = &database{manager: manager}
+		m.databases[name] = &database{manager: manager, common: &common{}}
 	}
 	m.detect = sync.OnceValue(func() string {
 		if opts.Detect == nil {

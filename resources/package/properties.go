@@ -19,7 +19,7 @@ A transaction may install or remove a package that another resource declares. Th
 var properties = []model.Property{
 	{
 		Name: "package", Kind: model.Lines, Default: "the name", Meaning: "the package or packages; a list is one transaction",
-		More:    `Write the names that the package manager uses, with apt also NAME:ARCH, with dnf NAME.ARCH. An item of a list can be NAME=VERSION. With apt, NAME/SUITE takes a package from a suite such as bookworm-backports, and upgrades a lower version to it. Patterns and groups are errors.`,
+		More:    `Write the names that the package manager uses, with apt also NAME:ARCH, with dnf NAME.ARCH. An item of a list can be NAME=VERSION. With apt, NAME/SUITE takes a package from a suite such as bookworm-backports, and upgrades a lower version to it. With dnf, @ID is a group. Patterns are errors.`,
 		Example: "[git, curl, jq]",
 	},
 	{
@@ -39,6 +39,11 @@ A plan downloads nothing. settle remembers which package a URL held, so it downl
 	{
 		Name: "checksum", Kind: model.Line, Meaning: "of the file at the URL in source: sha256:HEX or sha512:HEX",
 		Example: "sha256:9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08",
+	},
+	{
+		Name: "repositories", Kind: model.Lines, Meaning: "dnf only: the ids of disabled repositories to enable for this resource",
+		More:    `The packages and their dependencies may come from there, as with dnf --enablerepo. The repositories stay disabled for other resources, and for upgrades of the system.`,
+		Example: "[crb]",
 	},
 	{
 		Name: "environment", Kind: model.Environment, Meaning: "variables for the package manager and the scripts of the packages",

@@ -124,6 +124,8 @@ type resource struct {
 	lockTimeout time.Duration
 	provider    string
 	timeout     time.Duration
+
+	repositories []string // ids to enable, sorted
 }
 
 // About says that Run waits for every package manager that runs, and that an interrupted one
@@ -131,7 +133,7 @@ type resource struct {
 func (r *resource) About() model.About {
 	about := model.About{Waits: true, Journaled: true, MinGrace: packages.MinGrace}
 	// A timeout is meant for the resource's own packages.
-	about.Joins = r.timeout == 0 && !r.needsBinding() && !r.isLeftover
+	about.Joins = r.timeout == 0 && !r.needsBinding() && !r.isLeftover && !r.hasGroup()
 	if path := r.sourcePath(); path != "" {
 		about.Inputs, about.Sources = []string{path}, []string{path}
 	}
@@ -164,8 +166,14 @@ func (r *resource) database() (*database, error) {
 		return nil, fmt.Errorf("%s installs no files: leave source out", name)
 	case r.source == nil && r.needsBinding() && !d.manager.Suites:
 		return nil, fmt.Errorf("%s has no suites: write the name alone", name)
+	case r.hasGroup() && d.manager.Groups == nil:
+		return nil, fmt.Errorf("%s has no groups: name packages", name)
+	case len(r.repositories) > 0 && d.manager.Enable == nil:
+		return nil, fmt.Errorf("%s cannot enable a repository for one resource: write the package as NAME/SUITE", name)
+	case r.removes():
+		return d, nil
 	}
-	return d, nil
+	return d.enable(r.repositories), nil
 }
 
 // removes reports whether the resource takes packages away.

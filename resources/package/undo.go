@@ -24,7 +24,7 @@ const (
 // addSubject adds parts of a package to the reversal of the decision.
 func (c *checking) addSubject(name string, parts ...string) {
 	for _, part := range parts {
-		s := model.Subject{Object: model.PackageObject(name), Part: part, Reverser: ReverserName, Detail: c.m.Name, IsGate: kit.CanCloseLogin(name)}
+		s := model.Subject{Object: model.PackageObject(name), Part: part, Reverser: ReverserName, Detail: c.r.origin(c.m), IsGate: kit.CanCloseLogin(name)}
 		if !slices.Contains(c.d.Reversal.Subjects, s) {
 			c.d.Reversal.Subjects = append(c.d.Reversal.Subjects, s)
 		}
@@ -137,7 +137,9 @@ func Reverser(opts Options) model.Reverser {
 
 // describe gives a package a sum without its version, so that it also goes after an upgrade.
 func (m *machine) describe(ctx context.Context, s model.Subject, _ string) (model.Description, error) {
-	db, ok := m.databases[s.Detail]
+	m.noteName(s.Name)
+	provider, _ := parseOrigin(s.Detail)
+	db, ok := m.databases[provider]
 	if !ok {
 		return model.Description{}, errNoManager
 	}
@@ -185,8 +187,9 @@ func (m *machine) restore(back model.Return) model.Spec {
 	}
 	r := &resource{
 		machine: m, ref: model.Ref{Type: "package", Name: back.Name}, ensure: "present", targets: []target{{name: back.Name}},
-		recommends: new(false), lockTimeout: defaultLockTimeout, provider: back.Detail, isLeftover: true,
+		recommends: new(false), lockTimeout: defaultLockTimeout, isLeftover: true,
 	}
+	r.provider, r.repositories = parseOrigin(back.Detail)
 	if back.Part == model.Whole {
 		return reinstall{r, back.Subject, string(back.Former.State)}
 	}
@@ -207,7 +210,7 @@ func (s reinstall) Check(ctx context.Context, ask model.Ask) (model.Decision, er
 		return model.Decision{Reason: "it is installed", Notes: s.noteVersion(now)}, err
 	}
 	name := s.subject.Name
-	offers, _ := s.machine.databases[s.provider].offer(ctx, []string{name}, nil) // the check below reports an error
+	offers, _ := s.machine.databases[s.provider].enable(s.repositories).offer(ctx, []string{name}, nil) // the check below reports an error
 	s.targets[0].version = ""
 	if slices.Contains(offers[name].Versions, s.version) {
 		s.targets[0].version = s.version
