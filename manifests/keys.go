@@ -121,6 +121,7 @@ func (r keyReader) readKey(k *keys, key, value *yaml.Node) {
 		k.section.Defaults = value
 	case p.Name == "prune" && parse.Target(value).Kind == yaml.MappingNode:
 		r.readLimit(k, parse.Target(value))
+	case p.Name == "hosts" && parse.Target(value).Kind == yaml.MappingNode: // only the command that goes to the hosts reads it
 	case isReadFirst(p), p.Name == "checks": // decode reads the checks
 	default:
 		if v, ok := r.readValue(p, key, value); ok {

@@ -58,6 +58,12 @@ func explainWord(types []model.Type, name string) string {
 		writeList(&b, CheckProperties)
 		parts = append(parts, b.String())
 	}
+	if name == "hosts" {
+		var b strings.Builder
+		b.WriteString("Keys of the map\n\n")
+		writeList(&b, HostsProperties)
+		parts = append(parts, b.String())
+	}
 	if p := Find(model.Common, name); p != nil {
 		return strings.Join(append(parts, explainProperty(name+": a property of every type", p, "TYPE")), "\n")
 	}

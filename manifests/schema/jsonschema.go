@@ -45,6 +45,7 @@ func Schema(types []model.Type) []byte {
 	properties["checks"] = withText(describeChecks(), Find(Keys, "checks").Meaning)
 	limit := closed(object{"max": object{"type": list("integer", "string"), "minimum": 0, "description": "how many objects one run may remove"}})
 	properties["prune"] = withText(object{"anyOf": list(properties["prune"], limit)}, Find(Keys, "prune").Meaning)
+	properties["hosts"] = withText(object{"anyOf": list(properties["hosts"], closed(describeKeys(HostsProperties)))}, Find(Keys, "hosts").Meaning)
 	properties["ccm"] = withText(ref("ccm"), "a CCM manifest; nothing else stands beside it")
 	properties["data"] = object{"type": list("object", "null"), "description": BesideCCM[0].Meaning}
 	schema := object{

@@ -18,7 +18,9 @@ var Keys = []model.Property{
 	{Name: "hosts", Kind: model.Lines, Path: true, Meaning: "files or directories that list the hosts; plan and apply then run there, over ssh",
 		More: `A path is relative to the manifest, and has the formats of --hosts. history, show, owed, render, pause, resume, forget and restore go to these hosts too, and validate checks the manifest with the values of each.
 
---local runs on this machine all the same, and --ssh and --hosts name other hosts. A host and a machine of a fleet ignore the key.`, Example: "hosts.yaml"},
+--local runs on this machine all the same, and --ssh and --hosts name other hosts. A host and a machine of a fleet ignore the key.
+
+A map has the paths under file, and describes the rollout with limit, order, batch, unreachable, before and after.`, Example: "hosts.yaml"},
 	{Name: "parallel", Kind: model.Count, Default: "1", Meaning: "how many resources may run at the same time; --parallel overrides it", Example: "4"},
 	{Name: "prune", Kind: model.Bool, Default: "false", Meaning: "remove what settle has created for resources that have left the manifest; with {max: N}, a run that has more removals makes none", Example: "true"},
 	{Name: "undo", Kind: model.Choice, Choices: []string{"auto", "manual", "never"}, Default: "auto in edition 3, else never", Meaning: "auto records each change, and undoes a run that makes the machine worse; manual only records, for settle undo; never does neither",

@@ -5,7 +5,6 @@ package drive
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -24,9 +23,6 @@ import (
 
 // atOnce is how many hosts run at the same time without batches.
 const atOnce = 20
-
-// Batches say how many hosts run at a time, and after how many failures among them the run stops.
-type Batches struct{ Size, MaxFailures int }
 
 // Run is one command on many hosts.
 type Run struct {
@@ -50,8 +46,10 @@ type Run struct {
 	Outputs  []wire.Output    // by host, of a command that is no plan and no apply
 
 	mu       sync.Mutex
-	sessions map[int]*session       // those that are open
-	undoneOn atomic.Pointer[string] // a host that has undone the run
+	sessions map[int]*session      // those that are open
+	stopped  atomic.Pointer[error] // why no further host starts
+
+	stopsAtUnreachable bool
 }
 
 type session struct {
@@ -107,29 +105,6 @@ func (r *Run) Confirm(ctx context.Context, b Batches) {
 // step runs one host, and returns its report.
 type step func(ctx context.Context, n int) (client.Result, error)
 
-func (r *Run) each(ctx context.Context, some []int, b Batches, do step) {
-	r.Show.Begin(len(some))
-	defer r.Show.End()
-	if b.Size == 0 {
-		r.together(ctx, some, atOnce, do)
-		return
-	}
-	var stop error
-	for batch := range slices.Chunk(some, b.Size) {
-		if stop != nil {
-			for _, n := range batch {
-				r.finish(n, r.notStarted(n, stop), false)
-			}
-			continue
-		}
-		r.together(ctx, batch, b.Size, do)
-		failed := slices.DeleteFunc(slices.Clone(batch), func(n int) bool { return !hasFailed(&r.Outcomes[n]) })
-		if len(failed) > b.MaxFailures && ctx.Err() == nil {
-			stop = fmt.Errorf("%s of an earlier batch failed", model.CountNoun(len(failed), "host"))
-		}
-	}
-}
-
 // hasFailed reports whether a host counts against a batch. One that was away, locked or paused
 // says nothing about the manifest. One whose connection broke may have been cut off by it.
 func hasFailed(o *render.HostRun) bool {
@@ -147,8 +122,8 @@ func (r *Run) together(ctx context.Context, some []int, most int, do step) {
 				r.finish(n, r.notStarted(n, context.Cause(ctx)), false)
 				return
 			}
-			if host := r.undoneOn.Load(); host != nil {
-				r.finish(n, r.notStarted(n, errors.New("the run was undone on "+*host)), false)
+			if why := r.stopped.Load(); why != nil {
+				r.finish(n, r.notStarted(n, *why), false)
 				return
 			}
 			r.Show.Started(n)
@@ -161,9 +136,7 @@ func (r *Run) together(ctx context.Context, some []int, most int, do step) {
 
 func (r *Run) finish(n int, o render.HostRun, waits bool) {
 	r.Outcomes[n] = o
-	if o.Undo != nil && len(o.Undo.Worse) > 0 {
-		r.undoneOn.CompareAndSwap(nil, &r.Hosts[n].Name)
-	}
+	r.stopAfter(n)
 	r.Show.Report(n, o)
 	r.Show.Finished(n, hasFailed(&o) || o.Connection != "")
 	if waits {

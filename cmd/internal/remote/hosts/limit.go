@@ -48,10 +48,38 @@ func (inv *Inventory) Limit(patterns []string) ([]Host, error) {
 	}
 	selected := slices.DeleteFunc(slices.Clone(inv.Hosts), func(h Host) bool { return refused[h.ID] || !wantsAll && !wanted[h.ID] })
 	if len(selected) == 0 {
-		return nil, errors.New("it selects no host")
+		return nil, errNoHost
 	}
 	return selected, nil
 }
+
+// FindIDs is Limit for the ids of the hosts.
+func (inv *Inventory) FindIDs(patterns []string) (map[string]bool, error) {
+	selected, err := inv.Limit(patterns)
+	ids := map[string]bool{}
+	for i := range selected {
+		ids[selected[i].ID] = true
+	}
+	return ids, err
+}
+
+// FindStages numbers the hosts, by id, in the order of the first pattern that selects them. The numbers
+// are negative, so the hosts of no pattern come last. A group may be empty.
+func (inv *Inventory) FindStages(patterns []string) (map[string]int, error) {
+	stages := map[string]int{}
+	for i, pattern := range slices.Backward(patterns) {
+		ids, err := inv.FindIDs([]string{pattern})
+		if err != nil && !errors.Is(err, errNoHost) {
+			return nil, err
+		}
+		for id := range ids {
+			stages[id] = i - len(patterns)
+		}
+	}
+	return stages, nil
+}
+
+var errNoHost = errors.New("it selects no host")
 
 // readPatternFiles replaces each @FILE by the lines of that file.
 func readPatternFiles(patterns []string) (all []string, err error) {

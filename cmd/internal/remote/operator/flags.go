@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/settle-cm/settle/cmd/internal/remote/drive"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/model"
@@ -18,8 +17,7 @@ import (
 // Flags send a plan or an apply to other machines.
 type Flags struct {
 	Targets
-	Batch         *int    `placeholder:"N" help:"Go N hosts at a time, and stop after a batch with failures. Default: 20 at once, without a stop."`
-	MaxFailures   *int    `placeholder:"N" help:"Go on after a batch in which at most N hosts failed. Default: 0."`
+	Pace
 	RebootTimeout *string `placeholder:"TIME" help:"How long to wait for a host after a command with reboots: true; 0 does not wait. Default: 10m."`
 	NextLogin     *string `placeholder:"LOGIN" help:"The login that has to work after the run, if the run moves it: [USER@][HOST][:PORT]."`
 	AllowRelative bool    `help:"Accept managed paths that are relative to the manifest."`
@@ -31,16 +29,24 @@ func (f *Flags) Check(paths []string, stateDir, saved string) error {
 		return err
 	}
 	switch {
-	case !f.IsRemote() && (f.Batch != nil || f.MaxFailures != nil || f.RebootTimeout != nil || f.AllowRelative):
-		return errors.New("--batch, --max-failures, --reboot-timeout and --allow-relative are for other machines: name them with --ssh or --hosts")
-	case !f.IsRemote() && f.NextLogin != nil:
-		return errors.New("--next-login is for other machines: name them with --ssh or --hosts")
 	case !f.IsRemote():
-		return nil
+		return f.checkLocal()
 	case len(paths) > 0 && f.SSH != nil && isHostName(paths[len(paths)-1]):
 		return fmt.Errorf("%s is not a file: separate the hosts of --ssh by commas", paths[len(paths)-1])
 	}
 	return f.checkValues(paths, stateDir, saved)
+}
+
+func (f *Flags) checkLocal() error {
+	switch {
+	case f.Batch != nil || f.MaxFailures != nil || f.RebootTimeout != nil || f.AllowRelative:
+		return errors.New("--batch, --max-failures, --reboot-timeout and --allow-relative are for other machines: name them with --ssh or --hosts")
+	case f.NextLogin != nil:
+		return errors.New("--next-login is for other machines: name them with --ssh or --hosts")
+	case f.Order != nil || f.Unreachable != nil:
+		return errors.New("--order and --unreachable are for other machines: name them with --ssh or --hosts")
+	}
+	return nil
 }
 
 func (f *Flags) checkValues(paths []string, stateDir, saved string) error {
@@ -54,9 +60,8 @@ func (f *Flags) checkValues(paths []string, stateDir, saved string) error {
 	case stateDir != "" && !filepath.IsAbs(stateDir):
 		return errors.New("--state-dir is a directory on the hosts: write an absolute path")
 	}
-	_, noBatches := f.batches()
 	_, noTimeout := f.rebootTimeout()
-	return errors.Join(noBatches, noTimeout, f.checkNextLogin())
+	return errors.Join(noTimeout, f.checkNextLogin())
 }
 
 func (f *Flags) checkNextLogin() error {
@@ -86,20 +91,6 @@ func (f *Flags) rebootTimeout() (time.Duration, error) {
 		return 0, fmt.Errorf("--reboot-timeout: %w", err)
 	}
 	return timeout, nil
-}
-
-func (f *Flags) batches() (b drive.Batches, err error) {
-	if f.Batch != nil {
-		if b.Size = *f.Batch; b.Size < 1 {
-			return b, errors.New("--batch must be at least 1")
-		}
-	}
-	if f.MaxFailures != nil {
-		if b.MaxFailures = *f.MaxFailures; b.MaxFailures < 0 || b.Size == 0 {
-			return b, errors.New("--max-failures takes 0 or more, and needs --batch")
-		}
-	}
-	return b, nil
 }
 
 // isHostName reports whether the name of a manifest was meant as that of a host.

@@ -26,7 +26,7 @@ type listedHost struct {
 
 // listHosts prints the selected hosts. It needs no manifest.
 func (c *Command) listHosts(ctx context.Context) exit.Ending {
-	inv, refused := c.Flags.readHosts(ctx, c.Cargo.Path, c.In)
+	inv, refused := c.arrangeHosts(ctx)
 	if refused != nil {
 		c.Publish.Err.PrintError(refused.Error())
 		return exit.Ending{Refused: refused}

@@ -20,10 +20,13 @@ type Preview struct {
 // OpenPreview checks a manifest with the values of each of its hosts.
 func OpenPreview(ctx context.Context, head site.Head, o cargo.Options) (p Preview, refused *exit.Refusal) {
 	t := Targets{Hosts: append([]string{}, head.Hosts...), isOfManifest: true}
-	if len(t.Hosts) == 0 {
+	if len(t.Hosts)+len(head.Rollout.Problems) == 0 {
 		return p, nil // loading reports the key
 	}
 	inv, refused := t.readHosts(ctx, o.Path, strings.NewReader(""))
+	if refused == nil {
+		_, refused = new(Pace).arrange(&inv)
+	}
 	if refused != nil {
 		return p, refused
 	}

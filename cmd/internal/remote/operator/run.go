@@ -42,7 +42,8 @@ type Command struct {
 	Signals *signals.Handler
 	Blank   func() model.Report // returns a report of which nothing is known yet
 
-	names []string // of the selected hosts
+	names   []string // of the selected hosts
+	batches drive.Batches
 }
 
 // Run runs the command. The first signal ends the context.
@@ -95,7 +96,7 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 	if c.Flags.AskSudo && !c.CanAsk && slices.Contains(slices.Concat(c.Cargo.Private, c.Flags.Hosts), "-") {
 		return nil, nil, exit.Refuse(exit.Usage, "--ask-sudo reads the password from standard input, so no file can be -: name the file")
 	}
-	inv, refused := c.Flags.readHosts(ctx, c.Cargo.Path, c.In)
+	inv, refused := c.arrangeHosts(ctx)
 	for i := range inv.selected {
 		c.names = append(c.names, inv.selected[i].Name)
 		if c.Flags.NextLogin != nil {
@@ -178,7 +179,7 @@ func (c *Command) end(show *publish.Hosts, outcomes []render.HostRun, e exit.End
 
 func (c *Command) drive(ctx context.Context, run *drive.Run) exit.Ending {
 	defer c.passSignals(ctx, run)()
-	batches, _ := c.Flags.batches() // Check has seen them
+	batches := c.batches
 	if c.Confirm {
 		c.planAndAsk(ctx, run, batches)
 	} else {

@@ -86,11 +86,21 @@ func (t *Targets) Resolve(paths ...string) error {
 	for i := 0; i < len(paths) && !t.Local && !t.IsRemote(); i++ {
 		if head, ok := ReadHosts(peek(paths[i])); ok {
 			if t.Hosts, t.isOfManifest = head.Hosts, true; len(t.Hosts) == 0 {
-				return fmt.Errorf("%s: hosts names no file: write hosts: hosts.yaml, or give --local", paths[i])
+				return explainNoFile(paths[i], head)
 			}
 		}
 	}
 	return t.check()
+}
+
+func explainNoFile(manifest string, head site.Head) error {
+	switch {
+	case len(head.Rollout.Problems) > 0:
+		return head.Rollout.Problems
+	case head.Rollout.Places != nil:
+		return fmt.Errorf("%s: hosts names no file: write file: hosts.yaml under it, or give --hosts or --local", manifest)
+	}
+	return fmt.Errorf("%s: hosts names no file: write hosts: hosts.yaml, or give --local", manifest)
 }
 
 func (t *Targets) check() error {
@@ -118,11 +128,16 @@ func (t *Targets) isSudo() bool { return t.Sudo || t.AskSudo }
 type inventory struct {
 	*hosts.Inventory
 	selected []hosts.Host
+	rollout  site.Rollout
 	files    []string // that list them
 }
 
 // readHosts returns the hosts that the flags name, with the logins of those that they select.
 func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reader) (inv inventory, refused *exit.Refusal) {
+	head := site.ReadHead(peek(manifest))
+	if inv.rollout = head.Rollout; len(inv.rollout.Problems) > 0 {
+		return inv, exit.Refuse(exit.Invalid, "%w", inv.rollout.Problems)
+	}
 	var err error
 	inv.Inventory, err = hosts.FromNames("--ssh", t.SSH)
 	if t.Hosts != nil {
@@ -133,7 +148,7 @@ func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reade
 		for _, file := range files {
 			inv.files = append(inv.files, file.Path)
 		}
-		o := hosts.Options{Edition: site.ReadHead(peek(manifest)).Edition, VarsDirs: append(dirs, filepath.Dir(manifest))}
+		o := hosts.Options{Edition: head.Edition, VarsDirs: append(dirs, filepath.Dir(manifest))}
 		if inv.Inventory, err = hosts.Read(o, files...); err != nil && !errors.As(err, new(*hosts.NameError)) {
 			return inv, exit.Refuse(exit.Invalid, "%w", err)
 		}
@@ -144,8 +159,9 @@ func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reade
 	if err != nil {
 		return inv, exit.Refuse(exit.Usage, "%w", err)
 	}
-	if inv.selected, err = inv.Limit(t.Limit); err != nil {
-		return inv, exit.Refuse(exit.Usage, "--limit: %w", err)
+	if refused = t.selectHosts(&inv, manifest); refused != nil {
+		inv.selected = nil
+		return inv, refused
 	}
 	inv.FindLogins(inv.selected)
 	return inv, nil

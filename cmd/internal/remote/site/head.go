@@ -17,6 +17,7 @@ type Head struct {
 	Edition  int
 	HasHosts bool     // also when the key is wrong: the manifest is not meant for this machine
 	Hosts    []string // the paths under the key, from the working directory
+	Rollout  Rollout
 	Types    []string // the directories of types, from the manifest's directory
 }
 
@@ -36,6 +37,9 @@ func ReadHead(src manifests.Source) Head {
 	}
 	n := parse.Lookup(f.Root, "hosts")
 	head.HasHosts, head.Types = n != nil, append(listPaths(parse.Lookup(f.Root, "types_from")), "types")
+	if n != nil && parse.Target(n).Kind == yaml.MappingNode {
+		head.Rollout, n = readRollout(f, parse.Target(n))
+	}
 	for _, path := range listPaths(n) {
 		if !filepath.IsAbs(path) {
 			path = filepath.Join(filepath.Dir(src.Path), path)

@@ -1,0 +1,112 @@
+package operator
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/drive"
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/site"
+	"github.com/settle-cm/settle/manifests/entry"
+)
+
+// Pace says in which order the hosts go, how many at a time, and what stops them.
+type Pace struct {
+	Order       []string `placeholder:"HOST" help:"Finish each of these groups before the next begins. Default: order in the manifest."`
+	Batch       *string  `placeholder:"N" help:"Go N hosts at a time, and stop after a batch with failures. 1,25% begins with one host. Default: batch in the manifest, or 20 at once without a stop."`
+	MaxFailures *int     `placeholder:"N" help:"Go on after a batch in which at most N hosts failed. Default: 0."`
+	Unreachable *string  `placeholder:"MODE" enum:"skip,stop" help:"Whether to skip a host that is not reached, or to stop there. Default: unreachable in the manifest, or skip."`
+}
+
+// override returns a rollout with the flags in place of its keys.
+func (p *Pace) override(r site.Rollout) (_ site.Rollout, err error) {
+	if p.Order != nil {
+		r.Order = slices.DeleteFunc(slices.Clone(p.Order), func(pattern string) bool { return strings.TrimSpace(pattern) == "" })
+	}
+	if p.Unreachable != nil {
+		r.Unreachable = *p.Unreachable
+	}
+	if p.Batch != nil {
+		if r.Batch, err = site.ParseBatch(*p.Batch); err != nil {
+			return r, fmt.Errorf("--batch %w", err)
+		}
+	}
+	if p.MaxFailures != nil && (*p.MaxFailures < 0 || len(r.Batch)+len(r.Order) == 0) {
+		return r, errors.New("--max-failures takes 0 or more, and needs --batch or --order")
+	}
+	return r, nil
+}
+
+// selectHosts selects the hosts of the manifest that --limit leaves. The hosts of --ssh have no groups, and stand for themselves.
+func (t *Targets) selectHosts(inv *inventory, manifest string) *exit.Refusal {
+	r := &inv.rollout
+	if t.SSH != nil {
+		r.Limit, r.Order = nil, nil
+	}
+	for _, patterns := range [][]string{r.Limit, r.Order} {
+		for i, pattern := range patterns {
+			if file, ok := strings.CutPrefix(pattern, "@"); ok && !filepath.IsAbs(file) {
+				patterns[i] = "@" + filepath.Join(filepath.Dir(manifest), file)
+			}
+		}
+	}
+	var err error
+	if inv.selected, err = inv.Limit(t.Limit); err != nil {
+		return exit.Refuse(exit.Usage, "--limit: %w", err)
+	}
+	if r.Limit == nil {
+		return nil
+	}
+	own, err := inv.FindIDs(r.Limit)
+	if err != nil {
+		return inv.refuseKey("limit", err)
+	}
+	inv.selected = slices.DeleteFunc(inv.selected, func(h hosts.Host) bool { return !own[h.ID] })
+	if len(inv.selected) == 0 {
+		return exit.Refuse(exit.Usage, "--limit: it selects no host of %s, which has limit: %s", manifest, strings.Join(r.Limit, ","))
+	}
+	return nil
+}
+
+func (inv *inventory) refuseKey(key string, err error) *exit.Refusal {
+	return exit.Refuse(exit.Invalid, "%s", entry.Subject{Property: "hosts." + key}.Problem(inv.rollout.Places[key], err.Error(), ""))
+}
+
+// arrange sorts the selected hosts into the order of the rollout, and returns their batches.
+func (p *Pace) arrange(inv *inventory) (b drive.Batches, refused *exit.Refusal) {
+	r, err := p.override(inv.rollout)
+	if err != nil {
+		return b, exit.Refuse(exit.Usage, "%w", err)
+	}
+	stages, err := inv.FindStages(r.Order)
+	switch {
+	case err != nil && p.Order != nil:
+		return b, exit.Refuse(exit.Usage, "--order: %w", err)
+	case err != nil:
+		return b, inv.refuseKey("order", err)
+	}
+	slices.SortStableFunc(inv.selected, func(a, b hosts.Host) int { return stages[a.ID] - stages[b.ID] })
+	return drive.Batches{Stages: stages, Sizes: r.Batch, MaxFailures: *cmp.Or(p.MaxFailures, new(0)), StopsAtUnreachable: r.Unreachable == "stop"}, nil
+}
+
+// arrangeHosts returns the hosts of the command in their order, and sets its batches.
+func (c *Command) arrangeHosts(ctx context.Context) (inventory, *exit.Refusal) {
+	inv, refused := c.Flags.readHosts(ctx, c.Cargo.Path, c.In)
+	if refused != nil {
+		return inv, refused
+	}
+	if c.Cargo.Args[0] == "undo" {
+		slices.Reverse(inv.rollout.Order)
+	}
+	c.batches, refused = c.Flags.arrange(&inv)
+	if c.Publish.Mode == "plan" && c.Flags.Batch == nil { // it changes nothing, and is to show all hosts
+		c.batches = drive.Batches{}
+	}
+	return inv, refused
+}
