@@ -30,7 +30,7 @@ func (a *app) load(ctx context.Context, path string, o run.LoadOptions) *run.Loa
 		o.Guest = a.guest
 	}
 	l := run.Load(ctx, path, o)
-	if preview.Cargo != nil && o.Mode == "validate" && l.Files != nil {
+	if (preview.Cargo != nil || preview.Warnings != nil) && o.Mode == "validate" && l.Files != nil {
 		addPreview(l, preview, o.Strict)
 	}
 	return l
@@ -62,7 +62,7 @@ func (a *app) supplyHosts(ctx context.Context, src manifests.Source, o *run.Load
 
 // addPreview adds the problems of the other hosts.
 func addPreview(l *run.Loaded, p operator.Preview, strict bool) {
-	for _, file := range p.Private {
+	for _, file := range p.Files {
 		if abs, err := filepath.Abs(file); err == nil {
 			l.Files.Read[abs] = nil // so in a directory it is not taken for a manifest
 		}

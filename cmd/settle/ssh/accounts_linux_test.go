@@ -62,6 +62,10 @@ func (b box) testSudo(t *testing.T) {
 	b.expect(t, "echo wrong | settle apply --ssh bob@h --ask-sudo app/settle.yaml", 1, `sudo does not accept the password`)
 	b.expect(t, "echo 'open sesame' | settle apply --ssh bob@h,admin@h --ask-sudo --batch 1 app/settle.yaml", 0, `^bob@h +1 changed`, `^admin@h +0 changed`)
 	b.Shell(t, "grep -x root /root/user")
+	b.expect(t, `mkdir mixed; printf 'edition: 3\nname: mixed\nhosts: hosts\nresources: [file: [user: {path: "${env.HOME}/mixed", content: a}]]' >mixed/settle.yaml
+		printf 'bob@h ansible_become_password="open sesame"\nann@h ansible_become=false' >mixed/hosts
+		echo wrong | settle apply --ask-sudo mixed/settle.yaml`, 0, `^bob@h +1 changed`, `^ann@h +1 changed`)
+	b.Shell(t, "test -f /root/mixed -a -f /home/ann/mixed")
 }
 
 func (b box) testHostKeys(t *testing.T) {

@@ -22,11 +22,12 @@ import (
 var (
 	loginNames = []string{"ansible_host", "ansible_port", "ansible_user", "ansible_ssh_host", "ansible_ssh_port", "ansible_ssh_user"}
 	hostNames  = []string{"inventory_hostname", "inventory_hostname_short", "group_names", "groups", "hostvars"}
+	dirNames   = []string{"inventory_dir", "playbook_dir"} // only a file of hosts gives them
 )
 
 // Defines reports whether a name of Jinja is one for the inventory.
 func Defines(name string) bool {
-	return slices.Contains(hostNames, name) || slices.Contains(loginNames, name)
+	return slices.Contains(hostNames, name) || slices.Contains(loginNames, name) || slices.Contains(dirNames, name)
 }
 
 // IsUserOrPort reports whether a name is one of Ansible's for the user or the port of a login.
@@ -79,7 +80,7 @@ func (j Jinja) lookupFor(host, name string) py.Value {
 		panic(py.Errorf("%v", err))
 	case n != nil:
 		return convert(n, func(n *yaml.Node) py.Value { return py.Str(n.Value) })
-	case Defines(name):
+	case Defines(name) && !slices.Contains(dirNames, name):
 		return nil
 	case !facts.MayHave(name):
 		return facts.OfRun(name)

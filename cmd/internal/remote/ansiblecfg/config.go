@@ -28,7 +28,10 @@ type Config struct {
 	Inventory []string
 	Login     map[string]Setting // by the variable that overrides the setting, such as ansible_user
 	Merge     Setting            // hash_behaviour, if it is merge
-	AskBecome Setting            // become_ask_pass, if it is true
+	Unread    []Setting          // that change hosts or values in Ansible, and not in settle
+
+	IgnoredEndings  []string // of the files in a directory of inventories; nil for Ansible's own
+	IgnoredPatterns []string // regular expressions for their names
 
 	VaultPasswordFile string
 	VaultIdentities   []string // each [ID@]FILE or [ID@]prompt
@@ -92,19 +95,23 @@ func Read(path string) (*Config, error) {
 		return &Config{}, err
 	}
 	for _, row := range loginKeys {
-		if s := c.get(row[0], row[1]); s.Text != "" {
+		if s := c.get(row[0], row[1]); s.Text != "" && (s.Key != "become" || IsTrue(s.Text)) { // only a host says no to --ask-sudo
 			if s.Key == "private_key_file" {
 				s.Text = c.resolve(s.Text)
 			}
 			c.Login[row[2]] = s
 		}
 	}
-	for _, source := range c.list("inventory") {
+	for _, source := range split(c.get("defaults", "inventory")) {
 		c.Inventory = append(c.Inventory, c.resolve(source))
 	}
-	if s := c.get("privilege_escalation", "become_ask_pass"); IsTrue(s.Text) {
-		c.AskBecome = s
+	for _, key := range []string{"precedence", "playbook_dir", "yaml_valid_extensions", "force_valid_group_names"} {
+		if s := c.get("defaults", key); !slices.Contains([]string{"", "never", "ignore"}, s.Text) {
+			c.Unread = append(c.Unread, s)
+		}
 	}
+	c.IgnoredEndings = split(cmp.Or(c.get("inventory", "ignore_extensions"), c.get("defaults", "inventory_ignore_extensions")))
+	c.IgnoredPatterns = split(cmp.Or(c.get("inventory", "ignore_patterns"), c.get("defaults", "inventory_ignore_patterns")))
 	c.readVault()
 	switch s := c.get("defaults", "hash_behaviour"); s.Text {
 	case "merge":
@@ -119,7 +126,7 @@ func Read(path string) (*Config, error) {
 func (c *Config) readVault() {
 	c.VaultPasswordFile = c.resolve(c.get("defaults", "vault_password_file").Text)
 	c.AskVaultPass = IsTrue(c.get("defaults", "ask_vault_pass").Text)
-	for _, identity := range c.list("vault_identity_list") {
+	for _, identity := range split(c.get("defaults", "vault_identity_list")) {
 		at := strings.Index(identity, "@") + 1
 		if source := identity[at:]; source != "prompt" && source != "prompt_ask_vault_pass" {
 			identity = identity[:at] + c.resolve(source)
@@ -139,8 +146,8 @@ func (c *Config) get(section, key string) Setting {
 	return s
 }
 
-func (c *Config) list(key string) (items []string) {
-	for item := range strings.SplitSeq(c.get("defaults", key).Text, ",") {
+func split(s Setting) (items []string) {
+	for item := range strings.SplitSeq(s.Text, ",") {
 		if item = unquote(strings.TrimSpace(item)); item != "" {
 			items = append(items, item)
 		}

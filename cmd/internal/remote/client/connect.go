@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	_ "embed" // start.sh
 	"errors"
@@ -27,8 +28,7 @@ const loginTime = 2 * time.Minute
 // Dialer connects to hosts.
 type Dialer struct {
 	Command  string  // in place of ssh, as shell text; may be empty
-	Sudo     bool    // on every host
-	Password *string // for sudo; nil when it must not ask
+	Password *string // for sudo where a login has none; nil when it must not ask
 	Programs *Programs
 
 	// Terminal waits until the terminal is free, so that ssh can ask there. It is
@@ -49,7 +49,7 @@ func (d *Dialer) Connect(ctx context.Context, login hosts.Login) (*Session, erro
 		return nil, failure
 	}
 	defer context.AfterFunc(ctx, c.kill)()
-	system, err := d.awaitSystem(c)
+	system, err := d.awaitSystem(c, login)
 	if err == nil {
 		err = d.Programs.start(c, system)
 	}
@@ -59,7 +59,7 @@ func (d *Dialer) Connect(ctx context.Context, login hosts.Login) (*Session, erro
 		case !d.UsesSudo(login):
 		case strings.Contains(failure.Said, "is not allowed to execute"):
 			failure.Message, failure.Said = "start settle: sudoers does not allow this user to run sh as root", ""
-		case d.Password == nil && strings.HasPrefix(lastLine(failure.Said), "sudo") && strings.Contains(failure.Message, "required"):
+		case d.PasswordFor(login) == nil && strings.HasPrefix(lastLine(failure.Said), "sudo") && strings.Contains(failure.Message, "required"):
 			failure.Message += "; use --ask-sudo"
 		}
 		return nil, failure
@@ -68,9 +68,10 @@ func (d *Dialer) Connect(ctx context.Context, login hosts.Login) (*Session, erro
 }
 
 // UsesSudo reports whether settle runs behind sudo for a login that is not root.
-func (d *Dialer) UsesSudo(login hosts.Login) bool {
-	return d.Sudo || d.Password != nil || login.Sudo == "true"
-}
+func (d *Dialer) UsesSudo(login hosts.Login) bool { return login.Sudo == "true" }
+
+// PasswordFor returns the password for the sudo of a login, nil for none.
+func (d *Dialer) PasswordFor(login hosts.Login) *string { return cmp.Or(login.Password, d.Password) }
 
 // logIn lets ssh ask its questions for one host at a time. All hosts are first tried without
 // questions, and those that need one are tried again.
@@ -182,9 +183,10 @@ func (d *Dialer) script(login hosts.Login) string {
 	}
 	var sudo string
 	switch {
-	case d.Password != nil:
+	case !d.UsesSudo(login):
+	case d.PasswordFor(login) != nil:
 		sudo = shellquote.Join("sudo", "-H", "-S", "-p", "\n"+wire.Mark+"password\n", "--")
-	case d.UsesSudo(login):
+	default:
 		sudo = "sudo -H -n --"
 	}
 	if sudo != "" {
@@ -195,7 +197,8 @@ func (d *Dialer) script(login hosts.Login) string {
 
 // awaitSystem answers sudo, and returns the words with which the script describes the host.
 // The password is sent only when sudo asks: else it would be read as an order.
-func (d *Dialer) awaitSystem(c *conn) ([]string, error) {
+func (d *Dialer) awaitSystem(c *conn, login hosts.Login) ([]string, error) {
+	password := d.PasswordFor(login)
 	for isAnswered := false; ; isAnswered = true {
 		line, err := c.next()
 		words := strings.Fields(string(line))
@@ -205,11 +208,11 @@ func (d *Dialer) awaitSystem(c *conn) ([]string, error) {
 		case len(words) == 4 && words[0] == "system":
 			c.noise.take()
 			return words[1:], nil
-		case string(line) != "password" || d.Password == nil:
+		case string(line) != "password" || password == nil || !d.UsesSudo(login):
 			return nil, fmt.Errorf("the host answers %.40q", line)
 		case isAnswered:
 			return nil, errors.New("sudo does not accept the password")
 		}
-		c.send([]byte(*d.Password + "\n"))
+		c.send([]byte(*password + "\n"))
 	}
 }

@@ -75,7 +75,7 @@ func (d *Dialer) Probe(ctx context.Context, login hosts.Login, boot string) *Err
 		return failure
 	}
 	defer context.AfterFunc(ctx, c.kill)()
-	words, err := prober.awaitSystem(c)
+	words, err := prober.awaitSystem(c, login)
 	if err != nil {
 		return c.explain(err, "start a shell", Unreachable)
 	}

@@ -45,7 +45,7 @@ func TestPrecedence(t *testing.T) {
 			t.Fatal("write", path)
 		}
 	}
-	inv, err := Read(Options{VarsDirs: []string{filepath.Join(dir, "inv"), dir}}, File{"hosts", []byte(inventory)})
+	inv, err := Read(Options{VarsDirs: []string{filepath.Join(dir, "inv"), dir}}, File{Path: "hosts", Data: []byte(inventory)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,7 +58,7 @@ func TestPrecedence(t *testing.T) {
 
 func TestOrderOfAGroup(t *testing.T) {
 	t.Parallel()
-	inv, err := Read(Options{}, File{"hosts", []byte("lone\n[top:children]\nlate\nearly\n[early]\nb\na\n[late]\nc\nb\n[top]\nown\n")})
+	inv, err := Read(Options{}, File{Path: "hosts", Data: []byte("lone\n[top:children]\nlate\nearly\n[early]\nb\na\n[late]\nc\nb\n[top]\nown\n")})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -80,7 +80,7 @@ func TestLoginsThatStopAHost(t *testing.T) {
 		"ansible_user=[1]":                           "is not a string",
 		`ansible_host="{{ ansible_eth0.address }}"`:  "is a fact of h",
 	} {
-		inv, err := Read(Options{}, File{"hosts", []byte("other\nh " + line)})
+		inv, err := Read(Options{}, File{Path: "hosts", Data: []byte("other\nh " + line)})
 		if err != nil {
 			t.Fatal(err)
 		}

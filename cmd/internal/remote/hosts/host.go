@@ -1,6 +1,6 @@
 // Package hosts reads the hosts of a run over ssh: a list of names, a file with one on each
-// line, settle's own YAML file, or a static inventory of Ansible. It selects among them,
-// and starts nothing.
+// line, settle's own YAML file, or an inventory of Ansible, which may be a program.
+// It selects among them, and connects to none.
 package hosts
 
 import (
@@ -28,14 +28,15 @@ type Host struct {
 
 // Login is what ssh is told about a host. What is empty is left to ssh's configuration.
 type Login struct {
-	Address string
-	User    string
-	Port    string
-	KeyFile string
-	Sudo    string   // true, false or ""
-	Options []string // for ssh
-	Timeout int      // for the connection, in seconds; 0 for the default
-	Next    string   // the login after the run, as CheckNext accepts it
+	Address  string
+	User     string
+	Port     string
+	KeyFile  string
+	Sudo     string   // true, false or ""
+	Password *string  `json:"-"` // for sudo; nil for none
+	Options  []string // for ssh
+	Timeout  int      // for the connection, in seconds; 0 for the default
+	Next     string   // the login after the run, as CheckNext accepts it
 }
 
 // over returns l, with the fields that it lacks taken from another login.

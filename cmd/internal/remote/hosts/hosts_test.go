@@ -72,7 +72,7 @@ groups:
     - db: {address: 10.0.0.5, user: root, port: 22}
 `, site},
 	} {
-		inv, err := Read(Options{}, File{name, []byte(c.text)})
+		inv, err := Read(Options{}, File{Path: name, Data: []byte(c.text)})
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 			continue
@@ -99,7 +99,7 @@ func TestMistakes(t *testing.T) {
 		"plugin: aws_ec2\n":                   "this is a dynamic inventory",
 		"[web]\na\n[prod:children]\nwbe\n":    `h:4:1: the group "wbe" has no section; did you mean "web"?`,
 		"a\n[db:vars]\nx=1\n":                 `h:2:1: the group "db" has no section; add [db]`,
-		`{"_meta": {}, "web": {"hosts": []}}`: "add --yaml",
+		`{"_meta": {}, "web": {"host": []}}`:  "unknown key",
 		"web: [a]\n":                          "groups go under groups",
 		"hots: [a]\n":                         `h:1:1: unknown key "hots"; did you mean "hosts"?`,
 		"hosts:\n  a: {workers: 2}\n":         `h:2:7: unknown key "workers"; values go under vars`,
@@ -108,7 +108,7 @@ func TestMistakes(t *testing.T) {
 		"hosts: [a\n":                         "h:1:",
 		"web:\n  hosts: {a: }\n  var: {}":     `h:3:3: unknown key "var"; did you mean "vars"?`,
 	} {
-		if _, err := Read(Options{}, File{"h", []byte(text)}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Read(Options{}, File{Path: "h", Data: []byte(text)}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %s", text, err, want)
 		}
 	}
@@ -122,7 +122,7 @@ func TestNamesThatMustNotReachSSH(t *testing.T) {
 		}
 	}
 	for _, text := range []string{"-v\n", "hosts: {a: {address: -v}}", "hosts: [a]\nport: x"} {
-		if _, err := Read(Options{}, File{"h", []byte(text)}); !errors.As(err, new(*NameError)) {
+		if _, err := Read(Options{}, File{Path: "h", Data: []byte(text)}); !errors.As(err, new(*NameError)) {
 			t.Errorf("%q: %v", text, err)
 		}
 	}
@@ -130,7 +130,7 @@ func TestNamesThatMustNotReachSSH(t *testing.T) {
 
 func TestLimit(t *testing.T) {
 	t.Parallel()
-	inv, err := Read(Options{Edition: 2}, File{"h", []byte("[web]\nweb[1:3]\n[eu]\nweb1\nana@db:23\n[empty]\n")})
+	inv, err := Read(Options{Edition: 2}, File{Path: "h", Data: []byte("[web]\nweb[1:3]\n[eu]\nweb1\nana@db:23\n[empty]\n")})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -158,7 +158,7 @@ func TestLimit(t *testing.T) {
 
 func TestEdition1RefusesPositionsThatAreNamesToo(t *testing.T) {
 	t.Parallel()
-	inv, err := Read(Options{}, File{"h", []byte("[web]\nweb[1:3]\n[db]\ndb[0:2]\n[eu]\nweb1\n")})
+	inv, err := Read(Options{}, File{Path: "h", Data: []byte("[web]\nweb[1:3]\n[db]\ndb[0:2]\n[eu]\nweb1\n")})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -184,7 +184,7 @@ func TestAHostGetsOnlyItsValues(t *testing.T) {
         é "two"
         lines
 `
-	inv, err := Read(Options{}, File{"site/h.yaml", []byte("vars: &common {env: test}\ngroups:\n  db: {hosts: b, vars: {other: 1}}\n  web: {hosts: a, vars_from: web.age}\nhosts:\n  a:\n    vars:" + own)})
+	inv, err := Read(Options{}, File{Path: "site/h.yaml", Data: []byte("vars: &common {env: test}\ngroups:\n  db: {hosts: b, vars: {other: 1}}\n  web: {hosts: a, vars_from: web.age}\nhosts:\n  a:\n    vars:" + own)})
 	if err != nil {
 		t.Fatal(err)
 	}

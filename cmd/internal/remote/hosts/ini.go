@@ -37,7 +37,7 @@ func (b *builder) readINI(path, text string) error {
 		var err error
 		switch header := sectionPattern().FindStringSubmatch(line); {
 		case i == 0 && strings.HasPrefix(line, "#!"):
-			err = refuseDynamic(pos)
+			err = refuse(pos, "this is a dynamic inventory, and it is not executable", "run chmod +x "+path)
 		case line == "" || line[0] == '#' || line[0] == ';':
 		case header == nil:
 			err = b.readLine(pos, line, in)
@@ -77,10 +77,6 @@ func cutComment(line string) string {
 		return line
 	}
 	return commentPattern().ReplaceAllString(line, "$1")
-}
-
-func refuseDynamic(pos model.Pos) error {
-	return refuse(pos, "this is a dynamic inventory, and settle reads only static ones", "save its hosts with ansible-inventory -i "+pos.File+" --list --yaml >hosts.yaml")
 }
 
 func (b *builder) readLine(pos model.Pos, line string, in section) error {

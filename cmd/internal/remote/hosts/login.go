@@ -11,6 +11,7 @@ import (
 	"github.com/kballard/go-shellquote"
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 )
@@ -59,6 +60,9 @@ func (l *loginReader) text(names ...string) (text string, pos model.Pos) {
 		case !parse.IsNull(document.Content[0]):
 			return document.Content[0].Value, v.Pos
 		}
+	}
+	if s := l.inv.setting(names...); l.err == nil {
+		return s.Text, s.Pos
 	}
 	return "", pos
 }
@@ -143,9 +147,7 @@ func (l *loginReader) readBecome() {
 	}
 }
 
-func isTrue(text string) bool {
-	return slices.Contains([]string{"true", "yes", "on", "1", "y", "t"}, strings.ToLower(text))
-}
+func isTrue(text string) bool { return ansiblecfg.IsTrue(text) }
 
 // IsTrue reports whether a variable is written as true.
 func (v Variable) IsTrue() bool { return isTrue(parse.Target(v.node).Value) }

@@ -7,6 +7,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
@@ -16,12 +17,15 @@ import (
 type Options struct {
 	Edition  int      // of the manifest
 	VarsDirs []string // in which Ansible would find group_vars and host_vars; later ones win
+	Config   ansiblecfg.Config
 }
 
 // File is a file of hosts.
 type File struct {
 	Path string
 	Data []byte
+
+	call func(args ...string) ([]byte, error) // runs the program whose output this is; nil for none
 }
 
 // FromNames returns the hosts that a flag lists. Every error is a *NameError or model.Problems.
@@ -56,12 +60,12 @@ func (b *builder) read(file File) error {
 	switch {
 	case strings.HasPrefix(f.Text.All, "$ANSIBLE_VAULT;"):
 		return refuse(model.Pos{File: file.Path}, "the inventory is encrypted with ansible-vault", "give it as --hosts <(ansible-vault view "+file.Path+")")
-	case f.Text.All != "" && !isYAML(f):
+	case f.Text.All != "" && file.call == nil && !isYAML(f):
 		return b.readINI(file.Path, f.Text.All)
 	case sink.Count() > 0:
 		return sink.Problems()
 	case f.Root != nil:
-		return b.readYAML(f, sink)
+		return b.readYAML(f, sink, file.call)
 	}
 	return nil
 }
@@ -81,11 +85,16 @@ func isYAML(f *parse.File) bool {
 	return false
 }
 
-func (b *builder) readYAML(f *parse.File, sink *entry.Sink) error {
+func (b *builder) readYAML(f *parse.File, sink *entry.Sink, call func(args ...string) ([]byte, error)) error {
 	_, isSafe := f.Check(parse.Counts{}, sink)
 	r := yamlReader{b, f}
 	b.isAnsible = isSafe && isAnsible(f.Root)
-	switch {
+	switch plugin := parse.Lookup(f.Root, "plugin"); {
+	case isSafe && (call != nil || parse.Lookup(f.Root, "_meta") != nil):
+		return r.readListing(call)
+	case isSafe && plugin != nil && plugin.Kind == yaml.ScalarNode && !parse.IsNull(plugin):
+		return refuse(f.Pos(plugin), "this is a dynamic inventory for a plugin of Ansible, which settle cannot load",
+			"name an executable file in its place, with the lines #!/bin/sh and exec ansible-inventory -i "+f.Path+" --list")
 	case b.isAnsible: // its variables may have tags, such as !vault
 		return r.readAnsibleGroups(f.Root, nil)
 	case sink.Count() > 0:
@@ -102,7 +111,7 @@ func isAnsible(root *yaml.Node) bool {
 		return false
 	}
 	for key, group := range parse.Pairs(root) {
-		if key.Value == "plugin" || parse.Lookup(group, "hosts") != nil || parse.Lookup(group, "children") != nil || key.Value != "vars" && parse.Lookup(group, "vars") != nil {
+		if parse.Lookup(group, "hosts") != nil || parse.Lookup(group, "children") != nil || key.Value != "vars" && parse.Lookup(group, "vars") != nil {
 			return true
 		}
 	}

@@ -5,41 +5,55 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 )
 
 // ignoredEndings end the names of files that Ansible skips in a directory of inventories.
 var ignoredEndings = []string{".pyc", ".pyo", ".swp", ".bak", "~", ".rpm", ".md", ".txt", ".rst", ".orig", ".cfg", ".retry", ".age"}
 
 // ListDirectory returns the inventories in a directory and below it, in the order in which Ansible reads them.
-func ListDirectory(dir string) ([]string, error) {
-	files, err := listInventories(dir)
+func ListDirectory(dir string, c ansiblecfg.Config) ([]string, error) {
+	endings := ignoredEndings
+	if c.IgnoredEndings != nil {
+		endings = append([]string{".age"}, c.IgnoredEndings...)
+	}
+	patterns := slices.Clone(c.IgnoredPatterns)
+	for _, ending := range endings {
+		patterns = append(patterns, regexp.QuoteMeta(ending)+"$")
+	}
+	ignored, err := regexp.Compile(strings.Join(patterns, "|"))
+	if err != nil {
+		return nil, fmt.Errorf("ignore_patterns in %s: %w", c.Path, err)
+	}
+	files, err := listInventories(dir, ignored)
 	isINI := func(file string) bool { return filepath.Ext(file) == ".ini" }
 	switch at := slices.IndexFunc(files, isINI); {
 	case err != nil:
 		return nil, err
 	case len(files) == 0:
 		return nil, errors.New("the directory has no file of hosts")
-	case at >= 0 && slices.ContainsFunc(files, func(file string) bool { return !isINI(file) }):
+	case at >= 0 && c.IgnoredEndings == nil && slices.ContainsFunc(files, func(file string) bool { return !isINI(file) }):
 		return nil, fmt.Errorf("only some versions of Ansible read %s beside the other files: name each file with --hosts", files[at])
 	}
 	return files, nil
 }
 
-func listInventories(dir string) (files []string, err error) {
+func listInventories(dir string, ignored *regexp.Regexp) (files []string, err error) {
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
 		name, path := e.Name(), filepath.Join(dir, e.Name())
-		if name[0] == '.' || slices.Contains([]string{"group_vars", "host_vars", "vars_plugins"}, name) ||
-			slices.ContainsFunc(ignoredEndings, func(ending string) bool { return strings.HasSuffix(name, ending) }) {
+		if name[0] == '.' || slices.Contains([]string{"group_vars", "host_vars", "vars_plugins"}, name) || ignored.MatchString(name) {
 			continue
 		}
 		if info, err := os.Stat(path); err != nil || !info.IsDir() {
 			files = append(files, path)
 			continue
 		}
-		below, err := listInventories(path)
+		below, err := listInventories(path, ignored)
 		if files = append(files, below...); err != nil {
 			return nil, err
 		}

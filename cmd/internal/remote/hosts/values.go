@@ -157,8 +157,10 @@ func (r *Reader) compute(h *Host, name string) manifests.InventoryValue {
 	case "group_names":
 		return valueOf(slices.Sorted(slices.Values(h.Groups[1:])))
 	case "inventory_dir":
-		dir, _ := filepath.Abs(filepath.Dir(h.Pos.File)) // without a working directory no file was read
-		return valueOf(dir)
+		if len(r.inv.options.VarsDirs) > 0 {
+			dir, _ := filepath.Abs(filepath.Dir(h.Pos.File)) // without a working directory no file was read
+			return valueOf(dir)
+		}
 	case "playbook_dir":
 		if dirs := r.inv.options.VarsDirs; len(dirs) > 0 {
 			dir, _ := filepath.Abs(dirs[len(dirs)-1]) // as above
@@ -198,6 +200,8 @@ func (r *Reader) readLogin(h *Host, name string) manifests.InventoryValue {
 	switch {
 	case name == "ansible_host" && (!r.inv.IsAnsible || h.Address != h.ID):
 		return valueOf(h.Address)
+	case (name == "ansible_user" || name == "ansible_port") && r.inv.setting(name).Text != "":
+		return r.readSetting(h, name)
 	case name == "ansible_user" && h.User != "":
 		return valueOf(h.User)
 	case name == "ansible_port":

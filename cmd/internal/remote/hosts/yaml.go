@@ -177,12 +177,6 @@ func (r yamlReader) readFiles(n *yaml.Node, into *node) error {
 // readAnsibleGroups reads a map of groups: the top of an inventory, or the children of a group.
 func (r yamlReader) readAnsibleGroups(n *yaml.Node, parent *node) error {
 	for key, under := range parse.Pairs(n) {
-		if key.Value == "_meta" && parent == nil {
-			return refuse(r.file.Pos(key), "this is the JSON of ansible-inventory --list", "add --yaml to that command")
-		}
-		if key.Value == "plugin" && parent == nil {
-			return refuseDynamic(r.file.Pos(key))
-		}
 		group := r.define(r.file.Pos(key), key.Value)
 		group.join(parent)
 		if err := r.readAnsibleGroup(under, group); err != nil {

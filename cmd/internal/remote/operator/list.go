@@ -31,6 +31,7 @@ func (c *Command) listHosts(ctx context.Context) exit.Ending {
 		c.Publish.Err.PrintError(refused.Error())
 		return exit.Ending{Refused: refused}
 	}
+	_, _ = c.warn(inv.Notes, false) // only --strict refuses
 	var list []listedHost
 	var rows [][]string
 	for _, h := range inv.selected {
@@ -39,7 +40,7 @@ func (c *Command) listHosts(ctx context.Context) exit.Ending {
 			entry.Error, refused = h.Stopped.Error(), &exit.Refusal{Code: exit.Invalid, Err: errors.New("a login is not known")}
 			rows = append(rows, []string{h.Name, "no login: " + entry.Error})
 		} else {
-			entry.Address, entry.User, entry.Port, entry.KeyFile, entry.Sudo = h.Address, h.User, h.Port, h.KeyFile, h.Sudo == "true" || c.Flags.isSudo()
+			entry.Address, entry.User, entry.Port, entry.KeyFile, entry.Sudo = h.Address, h.User, h.Port, h.KeyFile, h.Sudo == "true"
 			rows = append(rows, []string{h.Name, describeLogin(h.Login, entry.Sudo), strings.Join(entry.Groups, ", ")})
 		}
 		list = append(list, entry)

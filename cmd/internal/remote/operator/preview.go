@@ -2,6 +2,7 @@ package operator
 
 import (
 	"context"
+	"errors"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
@@ -13,17 +14,23 @@ import (
 // Preview is a manifest with hosts, for a command that loads it on this machine and connects to none.
 type Preview struct {
 	*cargo.Cargo
+	Files    []string       // that list the hosts or hold their values
 	Problems model.Problems // that one of the hosts would have
 	Warnings model.Problems // about the files of hosts
 }
 
 // OpenPreview checks a manifest with the values of each of its hosts.
 func OpenPreview(ctx context.Context, head site.Head, o cargo.Options) (p Preview, refused *exit.Refusal) {
-	t := Targets{Hosts: append([]string{}, head.Hosts...), isOfManifest: true}
+	t := Targets{Hosts: append([]string{}, head.Hosts...), isOfManifest: true, runsNothing: true}
 	if len(t.Hosts)+len(head.Rollout.Problems) == 0 {
 		return p, nil // loading reports the key
 	}
 	inv, refused := t.readHosts(ctx, o.Path, strings.NewReader(""))
+	if refused != nil && errors.Is(refused.Err, errNotRun) {
+		p.Warnings = model.Problems{{Pos: model.Pos{File: o.Path}, Note: true, Advice: model.Advice{Message: refused.Error(), Suggestion: "give values with --var-file, or use settle plan"}}}
+		p.Files = t.Hosts
+		return p, nil
+	}
 	if refused == nil {
 		_, refused = new(Pace).arrange(&inv)
 	}
@@ -31,6 +38,7 @@ func OpenPreview(ctx context.Context, head site.Head, o cargo.Options) (p Previe
 		return p, refused
 	}
 	o.Sources, o.Private, o.AllowRelative = t.Hosts, append(append(o.Private, inv.files...), inv.Files...), true
+	p.Files = o.Private
 	o.CheckSelection = func(*model.Manifest) *exit.Refusal { return nil }
 	if p.Cargo, refused = cargo.Open(ctx, o, inv.Inventory, inv.selected); refused != nil {
 		return p, refused

@@ -53,7 +53,7 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 	}
 	report := c.Blank()
 	selected, load, refused := c.prepare(ctx, &report)
-	dialer := &client.Dialer{Command: os.Getenv("SETTLE_SSH"), Sudo: c.Flags.Sudo, Alone: len(selected) == 1, Beat: readBeat()}
+	dialer := &client.Dialer{Command: os.Getenv("SETTLE_SSH"), Alone: len(selected) == 1, Beat: readBeat()}
 	if refused == nil && c.Flags.AskSudo {
 		password, err := c.Publish.Err.AskPassword(ctx, c.In, "password for sudo on the hosts: ")
 		if dialer.Password = &password; err != nil {

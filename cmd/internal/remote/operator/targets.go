@@ -22,7 +22,7 @@ import (
 // Targets send a command to other machines.
 type Targets struct {
 	SSH       []string `name:"ssh" placeholder:"HOST" help:"Run on these hosts over ssh, and not here. A host is [USER@]NAME[:PORT]. SETTLE_SSH replaces the command ssh."`
-	Hosts     []string `sep:"none" placeholder:"FILE" help:"Run on the hosts in this file or directory: one on each line, YAML with groups and values, or an Ansible inventory. Default: hosts in the manifest. Repeatable."`
+	Hosts     []string `sep:"none" placeholder:"FILE" help:"Run on the hosts in this file or directory: one on each line, YAML with groups and values, an Ansible inventory, or an ansible.cfg. Default: hosts in the manifest. Repeatable."`
 	Local     bool     `help:"Run on this machine, although the manifest names hosts."`
 	Limit     []string `placeholder:"HOST" help:"Select these hosts and groups. * matches any text, and !NAME leaves out."`
 	ListHosts bool     `help:"Print the selected hosts with their logins, and connect to none."`
@@ -30,6 +30,7 @@ type Targets struct {
 	AskSudo   bool     `help:"Like --sudo, and ask once for the password."`
 
 	isOfManifest bool // its key has set Hosts
+	runsNothing  bool // not even an inventory that is a program
 }
 
 // The variables by which the agent of a fleet tells settle the name of its machine, and its groups with commas between them.
@@ -141,15 +142,16 @@ func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reade
 	var err error
 	inv.Inventory, err = hosts.FromNames("--ssh", t.SSH)
 	if t.Hosts != nil {
-		files, dirs, refused := t.readFiles(ctx, stdin)
-		if refused != nil {
+		in := hostFiles{Targets: t, stdin: stdin, options: hosts.Options{Edition: head.Edition}}
+		if refused := in.read(ctx, manifest); refused != nil {
 			return inv, refused
 		}
-		for _, file := range files {
-			inv.files = append(inv.files, file.Path)
+		inv.files = in.paths
+		inv.Inventory, err = hosts.Read(in.options, in.files...)
+		if err == nil && inv.IsAnsible {
+			err = in.badConfig
 		}
-		o := hosts.Options{Edition: head.Edition, VarsDirs: append(dirs, filepath.Dir(manifest))}
-		if inv.Inventory, err = hosts.Read(o, files...); err != nil && !errors.As(err, new(*hosts.NameError)) {
+		if err != nil && !errors.As(err, new(*hosts.NameError)) {
 			return inv, exit.Refuse(exit.Invalid, "%w", err)
 		}
 	}
@@ -163,34 +165,11 @@ func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reade
 		inv.selected = nil
 		return inv, refused
 	}
+	inv.selected = inv.LeaveOutLocal(inv.selected)
 	inv.FindLogins(inv.selected)
+	inv.FindSudo(inv.selected, t.Sudo, t.AskSudo)
+	inv.NoteConfig(inv.selected)
 	return inv, nil
-}
-
-// readFiles returns the files of hosts, and the directories in which Ansible finds their group_vars and host_vars.
-func (t *Targets) readFiles(ctx context.Context, stdin io.Reader) (files []hosts.File, dirs []string, refused *exit.Refusal) {
-	by, otherwise := "--hosts", ": name a file, or list hosts with --ssh"
-	if t.isOfManifest {
-		by, otherwise = "hosts:", ": name a file, relative to the manifest; --local runs on this machine"
-	}
-	for _, named := range t.Hosts {
-		paths, dir := []string{named}, filepath.Dir(named)
-		if info, err := os.Stat(named); err == nil && info.IsDir() {
-			if paths, err = hosts.ListDirectory(named); err != nil {
-				return nil, nil, exit.Refuse(exit.Unreadable, "%s %s: %w", by, named, err)
-			}
-			dir = filepath.Clean(named)
-		}
-		for _, path := range paths {
-			text, err := source.ReadFile(ctx, path, stdin)
-			if err != nil {
-				return nil, nil, exit.Refuse(exit.Unreadable, "%s %s: %w", by, path, source.ExplainError(err, otherwise))
-			}
-			files = append(files, hosts.File{Path: path, Data: text})
-		}
-		dirs = append(dirs, dir)
-	}
-	return files, dirs, nil
 }
 
 // isHostsFile reports whether the name of a host was meant as that of a file.

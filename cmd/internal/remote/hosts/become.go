@@ -1,0 +1,82 @@
+package hosts
+
+import (
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
+	"github.com/settle-cm/settle/model"
+)
+
+// LeaveOutLocal returns the hosts that have no local connection, and notes the others. If all have one, they stay, and FindLogins stops them.
+func (inv *Inventory) LeaveOutLocal(selected []Host) []Host {
+	if !inv.IsAnsible || inv.options.Edition < 2 {
+		return selected
+	}
+	r := inv.NewReader()
+	r.env = os.LookupEnv
+	var others []Host
+	var names []string
+	var at model.Pos
+	for i := range selected {
+		l := loginReader{Reader: r, host: &selected[i]}
+		if kind, pos := l.text("ansible_connection"); strings.TrimPrefix(kind, "ansible.builtin.") == "local" {
+			names, at = append(names, selected[i].Name), pos
+		} else {
+			others = append(others, selected[i])
+		}
+	}
+	if len(names) == 0 || len(others) == 0 {
+		return selected
+	}
+	inv.note(at, "left out, because the connection is local: "+strings.Join(names, ", "), "use --local for this machine")
+	return others
+}
+
+// passwordNames are the variables for the password of sudo. The first wins.
+var passwordNames = []string{"ansible_sudo_pass", "ansible_become_pass", "ansible_become_password"}
+
+// FindSudo decides on which hosts settle runs behind sudo, given --sudo and --ask-sudo, and reads their passwords.
+func (inv *Inventory) FindSudo(selected []Host, isSudo, isAsked bool) {
+	r := inv.NewReader()
+	r.env = os.LookupEnv
+	isNew := inv.options.Edition >= ansiblecfg.Edition
+	for i := range selected {
+		h := &selected[i]
+		if h.Sudo == "false" && isAsked && !isSudo && !isNew {
+			inv.note(h.Pos, "--ask-sudo runs settle as root on "+h.Name+", although the inventory turns sudo off there", "write edition: 3")
+		}
+		if isSudo || isAsked && (h.Sudo != "false" || !isNew) {
+			h.Sudo = "true"
+		}
+		at := slices.IndexFunc(passwordNames, func(name string) bool { return h.findPos(name).File != "" })
+		switch {
+		case h.Stopped != nil || !inv.IsAnsible || h.Sudo != "true" && h.Next == "":
+		case isNew:
+			inv.readPassword(loginReader{Reader: r, host: h}, isAsked)
+		case at >= 0 && !isAsked && h.User != "root":
+			inv.note(h.findPos(passwordNames[at]), "settle reads "+passwordNames[at]+" only since edition 3", "write edition: 3, or give --ask-sudo")
+		}
+	}
+}
+
+func (h *Host) findPos(name string) (pos model.Pos) {
+	if v, _ := h.find(name); v != nil {
+		pos = v.Pos
+	}
+	return pos
+}
+
+// readPassword does not stop a host whose password cannot be read, because its sudo may need none.
+func (inv *Inventory) readPassword(l loginReader, isAsked bool) {
+	text, pos := l.text(passwordNames...)
+	switch text = strings.TrimSuffix(text, "\n"); {
+	case l.err != nil && !isAsked:
+		inv.note(l.host.Pos, "sudo gets no password on "+l.host.Name+": "+l.err.Error(), "")
+	case strings.ContainsAny(text, "\r\n"): // the host would read the second line as an order
+		l.host.Stopped = refuse(pos, "the password for sudo has several lines", "write it on one line")
+	case text != "":
+		l.host.Password = &text
+	}
+}

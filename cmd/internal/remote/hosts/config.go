@@ -1,0 +1,95 @@
+package hosts
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
+)
+
+// setting returns what ansible.cfg gives a host that has none of some variables.
+func (inv *Inventory) setting(names ...string) (s ansiblecfg.Setting) {
+	for _, name := range names {
+		if inv.IsAnsible && inv.options.Edition >= ansiblecfg.Edition {
+			s = cmp.Or(s, inv.options.Config.Login[name])
+		}
+	}
+	return s
+}
+
+// readSetting returns the user or the port of ansible.cfg as the variable that Ansible makes of it.
+func (r *Reader) readSetting(h *Host, name string) manifests.InventoryValue {
+	value := valueOf(r.inv.setting(name).Text)
+	if name == "ansible_port" {
+		value.YAML = r.inv.setting(name).Text
+	}
+	return cmp.Or(r.read(h, olderName(name)), value)
+}
+
+func olderName(name string) string { return strings.Replace(name, "ansible_", "ansible_ssh_", 1) }
+
+func (inv *Inventory) note(pos model.Pos, message, suggestion string) {
+	p := model.Problem{Pos: pos, Note: true, Advice: model.Advice{Message: message, Suggestion: suggestion}}
+	if !slices.ContainsFunc(inv.Notes, func(other model.Problem) bool { return other.Pos == pos && other.Message == message }) {
+		inv.Notes = append(inv.Notes, p)
+	}
+}
+
+// redirects matches the options of ssh that lead to another machine or account.
+var redirects = model.Pattern(`(?i)(^|\s)-[FJilp]|Proxy|User[ =]|Port[ =]|HostName|IdentityFile`)
+
+// NoteConfig notes the settings of ansible.cfg that would change a result for some hosts, and that settle does not read.
+func (inv *Inventory) NoteConfig(selected []Host) {
+	if !inv.IsAnsible {
+		return
+	}
+	c := inv.options.Config
+	for _, s := range c.Unread {
+		inv.note(s.Pos, "settle does not read "+s.Key, "compare the hosts and their values with those of ansible-inventory --list")
+	}
+	if inv.options.Edition >= ansiblecfg.Edition {
+		return
+	}
+	var missed []ansiblecfg.Setting
+	for name, s := range c.Login {
+		if slices.ContainsFunc(selected, func(h Host) bool { return h.misses(name, s.Text) }) {
+			missed = append(missed, s)
+		}
+	}
+	if c.Merge.Text != "" && slices.ContainsFunc(selected, Host.hasMap) {
+		missed = append(missed, c.Merge)
+	}
+	slices.SortFunc(missed, func(a, b ansiblecfg.Setting) int { return a.Pos.Line - b.Pos.Line })
+	for _, s := range missed {
+		inv.note(s.Pos, "settle reads "+s.Key+" only since edition 3", "write edition: 3, or set it in the inventory")
+	}
+}
+
+// misses reports whether a setting would change the login of a host.
+func (h *Host) misses(name, text string) bool {
+	if slices.ContainsFunc(h.Layers, func(l *Layer) bool { return l.Has(name) || l.Has(olderName(name)) }) {
+		return false
+	}
+	switch name {
+	case "ansible_become":
+		return isTrue(text) && h.Sudo == "" && h.User != "root"
+	case "ansible_become_user", "ansible_become_method":
+		return h.Sudo == "true" && text != "root" && !strings.HasSuffix(text, "sudo")
+	case "ansible_connection":
+		return !strings.Contains(text, "ssh") && text != "smart" && text != "paramiko"
+	case "ansible_port":
+		return text != "22"
+	}
+	return !strings.HasSuffix(name, "_args") || redirects().MatchString(text)
+}
+
+func (h Host) hasMap() bool {
+	return slices.ContainsFunc(h.Layers, func(l *Layer) bool {
+		return slices.ContainsFunc(l.Variables(), func(v Variable) bool { return v.node.Kind == yaml.MappingNode })
+	})
+}

@@ -1,0 +1,111 @@
+package operator
+
+import (
+	"context"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
+)
+
+var errNotRun = errors.New("this command runs no program, so it loads the manifest without the hosts and their values")
+
+// hostFiles reads the files of hosts that the flags or the manifest name.
+type hostFiles struct {
+	*Targets
+	stdin io.Reader
+
+	options   hosts.Options
+	files     []hosts.File
+	paths     []string // of these files
+	badConfig error    // why the ansible.cfg cannot be read, which matters only for an inventory of Ansible
+}
+
+func (in *hostFiles) read(ctx context.Context, manifest string) *exit.Refusal {
+	config, err := ansiblecfg.Find(manifest, in.Hosts)
+	in.options.Config = *config
+	if in.options.Edition >= ansiblecfg.Edition {
+		in.badConfig = err
+	}
+	by := "--hosts"
+	if in.isOfManifest {
+		by = "hosts:"
+	}
+	for _, named := range in.Hosts {
+		var refused *exit.Refusal
+		if ansiblecfg.IsConfig(named) {
+			refused = in.readConfigured(ctx, by, named)
+		} else {
+			refused = in.readSource(ctx, by, named, in.options.Edition >= ansiblecfg.Edition)
+		}
+		if refused != nil {
+			return refused
+		}
+	}
+	in.options.VarsDirs = append(in.options.VarsDirs, filepath.Dir(manifest))
+	return nil
+}
+
+// readConfigured reads the inventory that an ansible.cfg names.
+func (in *hostFiles) readConfigured(ctx context.Context, by, path string) *exit.Refusal {
+	config, err := ansiblecfg.Read(path)
+	switch _, missing := os.Stat(path); {
+	case missing != nil:
+		return exit.Refuse(exit.Unreadable, "%s %w", by, err)
+	case err != nil:
+		return exit.Refuse(exit.Invalid, "%w", err)
+	case path != in.options.Config.Path:
+		return exit.Refuse(exit.Usage, "%s %s: %s is named too: name only one", by, path, in.options.Config.Path)
+	case len(config.Inventory) == 0:
+		return exit.Refuse(exit.Invalid, "%s %s: the file has no inventory under [defaults]: name the inventory in its place", by, path)
+	}
+	for _, named := range config.Inventory {
+		if refused := in.readSource(ctx, path+": inventory", named, true); refused != nil {
+			return refused
+		}
+	}
+	return nil
+}
+
+// readSource reads a file or a directory, and notes where Ansible finds its group_vars and host_vars.
+func (in *hostFiles) readSource(ctx context.Context, by, named string, followsConfig bool) *exit.Refusal {
+	otherwise := ": name a file, or list hosts with --ssh"
+	if in.isOfManifest {
+		otherwise = ": name a file, relative to the manifest; --local runs on this machine"
+	}
+	var config ansiblecfg.Config
+	if followsConfig {
+		config = in.options.Config
+	}
+	paths, dir := []string{named}, filepath.Dir(named)
+	if info, err := os.Stat(named); err == nil && info.IsDir() {
+		if paths, err = hosts.ListDirectory(named, config); err != nil {
+			return exit.Refuse(exit.Unreadable, "%s %s: %w", by, named, err)
+		}
+		dir = filepath.Clean(named)
+	}
+	for _, path := range paths {
+		text, err := source.ReadFile(ctx, path, in.stdin)
+		file := hosts.File{Path: path, Data: text}
+		switch {
+		case err != nil:
+			err = source.ExplainError(err, otherwise)
+		case !file.IsProgram():
+		case in.runsNothing:
+			err = errNotRun
+		default:
+			file, err = file.Run(ctx)
+		}
+		if err != nil {
+			return exit.Refuse(exit.Unreadable, "%s %s: %w", by, path, err)
+		}
+		in.files, in.paths = append(in.files, file), append(in.paths, path)
+	}
+	in.options.VarsDirs = append(in.options.VarsDirs, dir)
+	return nil
+}
