@@ -73,7 +73,7 @@ type Inputs struct {
 	// from those of Host, and else nil. It may be nil.
 	AnsibleFact func(name string) any
 
-	// Decrypt returns the clear text of a file of values whose name ends in .age. path is absolute
+	// Decrypt returns the clear text of an encrypted file, or of a !vault value in a file. path is absolute
 	// for a file that the manifest names.
 	Decrypt func(path string, data []byte) ([]byte, error)
 	// MaySkip reports that loading goes on after this error of Decrypt, with a note. The manifest
@@ -82,6 +82,8 @@ type Inputs struct {
 	// Foreign is for a manifest that another machine will run. What depends on facts or on ${env.…}
 	// is left out without a problem, and the manifest must not be planned or applied.
 	Foreign bool
+	// ListsEncrypted asks for Result.Encrypted.
+	ListsEncrypted bool
 
 	// Inventory returns the hosts among which the manifest runs, or nil for a machine on its own. It may be nil.
 	Inventory func() *Inventory
@@ -103,6 +105,8 @@ type Result struct {
 	SecretNames        []string     // of its secret variables, also when the manifest is invalid
 	Matched            []string     // the absolute paths of the files that a for_each has listed by a pattern
 
+	Encrypted []outside.Encrypted // the encrypted variables in its files of values; see Inputs.ListsEncrypted
+
 	// Facts are the declared facts that the manifest needs and has no value for. The resources that use them have
 	// a model.Waiting as their Spec. The loader reads no fact: its caller does, and loads again with Source.Readings.
 	Facts []model.Fact
@@ -113,7 +117,7 @@ func Read(src Source, types []model.Type) Result {
 	l := load(src, types, false)
 	r := Result{Name: cmp.Or(l.manifest.Name, l.sources.name), Incomplete: l.env != nil && l.env.IsLocked()}
 	if r.Types = slices.Concat(types, l.folders); l.env != nil {
-		r.SecretNames, r.Matched = l.env.SecretNames(), l.env.MatchedFiles()
+		r.SecretNames, r.Matched, r.Encrypted = l.env.SecretNames(), l.env.MatchedFiles(), l.env.ListEncrypted()
 	}
 	if r.Problems, r.Warnings = l.finish(); len(r.Problems) == 0 {
 		r.Manifest, r.Facts = l.manifest, l.facts
@@ -221,6 +225,7 @@ func newEnv(src Source, s sources, sink *entry.Sink) *eval.Env {
 		Environ: src.Environ, Vars: src.Vars, VarFiles: src.VarFiles,
 		Facts: src.Facts, FactFiles: src.FactFiles, Host: src.Host, Elsewhere: src.Elsewhere, ReadFile: src.readFile(), List: src.List, Peek: src.Peek,
 		Decrypt: src.Decrypt, MaySkip: src.MaySkip, Foreign: src.Foreign, AnsibleFact: src.AnsibleFact, Readings: src.Readings, Inventory: src.Inventory,
+		ListsEncrypted: src.ListsEncrypted,
 	}
 	in.IsOfRole, in.ListOfRoles = src.findInRoles(s.main.File)
 	return eval.New(in, s.sections(), s.partial, sink)

@@ -33,7 +33,7 @@ func (d *decoder) decodeResource(f file, item outline.Item, r resource, defs *de
 		}
 		return
 	}
-	since := d.sink.Mark()
+	since, unread := d.sink.Mark(), d.env.MarkReads()
 	d.readProperties(frame, item, body, &r)
 	d.inherit(frame, v, defs, body, &r)
 	d.env.DropUnset(body.Values)
@@ -42,7 +42,11 @@ func (d *decoder) decodeResource(f file, item outline.Item, r resource, defs *de
 		d.turnOff(body)
 	}
 	if d.admit(v, body, r.found.Uses) {
+		read := d.env.MarkReads()
 		d.decide(frame, body, &r)
+		if r.off != "" {
+			d.env.TurnReadsOff(unread, read)
+		}
 		if r.settings = d.env.AddCondition(f.settings, f.scope, body.Text("when")); d.hold != nil {
 			d.hold(frame, item, r)
 		} else {

@@ -164,6 +164,7 @@ func (e *Env) giveAll(in outside.Inputs) (unread bool) {
 	for _, g := range in.Vars {
 		pos := model.Pos{File: "--var"}
 		if v := e.findDeclared(g.Key, pos, in); v != nil {
+			e.noteReplacing(v)
 			e.give(v, given{value: g.Text, by: "--var " + g.Key, at: pos})
 			v.isSetting = true
 		}
@@ -229,9 +230,9 @@ func (e *Env) checkVariable(v *variable, unread bool) {
 		}
 		v.wrong = true
 	case v.deferred() != nil && (v.given.value != nil || !v.hasExpression()): // it is rendered when it is used
+	case v.hasCiphertext(): // it is decrypted when it is used
 	case v.given.value != nil || !v.hasExpression():
-		_, found, _ := e.evaluateVariable(v)
-		e.finish(Frame{}, found)
+		e.finish(Frame{}, e.checkValue(v))
 	default:
 		e.followDefault(v, nil)
 	}

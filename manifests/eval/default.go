@@ -106,6 +106,7 @@ func (e *Env) followExpression(f Frame, n *yaml.Node, x *value.Expr, chain []*va
 // after reporting why the value is wrong. The uses are those of a default that is
 // evaluated by this call.
 func (e *Env) evaluateVariable(v *variable) (any, Found, bool) {
+	e.noteRead(v.name)
 	if v.isBusy { // through Jinja, which followDefault does not follow
 		advice := e.jinja.DescribeCircle(v.name)
 		return nil, Found{Missing: model.Problems{newFrame(v.file, "vars").Problem(v.pos, advice.Message, advice.Suggestion)}}, false
@@ -181,6 +182,10 @@ func (e *Env) readGiven(v *variable, found *Found) (any, bool) {
 	} else if d := v.given.deferred; d != nil {
 		if raw, ok = e.readRoleValue(v, d, found); !ok || raw == nil {
 			return nil, ok
+		}
+	} else if v.encryptedIn != nil {
+		if raw, ok = e.openGiven(v.given, found); !ok {
+			return nil, false
 		}
 	} else if v.from != nil {
 		inherited, more, ok := e.evaluateVariable(v.from)

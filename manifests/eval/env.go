@@ -46,6 +46,7 @@ type Env struct {
 
 	credentials entry.Secrets // see Credentials
 
+	reads     reads
 	hidden    derived.Known
 	dataFiles []*parse.File // files of levels, and templates
 	jinja     templates.Set

@@ -56,12 +56,13 @@ func (e *Env) Declare(s Source, vars *yaml.Node) *Declared {
 	for _, v := range own {
 		switch {
 		case v.deferred() != nil: // each scope gets a copy when it reads the variable
+		case v.hasCiphertext(): // it is decrypted when it is used
 		case v.from != nil && e.edition >= 3: // the other variable may need what is not known yet
 		case v.given.value == nil && v.hasExpression():
 			e.followDefault(v, nil)
 			d.varying = append(d.varying, v)
 		default:
-			e.evaluateVariable(v)
+			e.checkValue(v)
 		}
 	}
 	return d
@@ -109,7 +110,9 @@ func (e *Env) Give(s *Scope, caller *Frame, name string, n *yaml.Node) (Found, b
 		e.hideDefault(outside.PlainWithNull(n))
 	}
 	since := e.sink.Mark()
+	e.reads.depth++ // instances share the name of a property, but not what it reads
 	_, found, _ := e.evaluateVariable(v)
+	e.reads.depth--
 	blame := func(p *model.Problem) {
 		if p.Property == "vars" && p.File == caller.File.Path && p.Line >= n.Line {
 			p.ID, p.Property, p.Message = caller.ID, name, strings.TrimPrefix(p.Message, name+": ")

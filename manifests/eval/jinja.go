@@ -92,6 +92,7 @@ func (j *jinjaValues) Undeclared(name string, isInValue bool) (any, bool) {
 // read returns the value of a variable. The template renders a deferred one itself, so that it sees the values under with.
 func (j *jinjaValues) read(v *variable) (any, bool) {
 	if d := v.deferred(); d != nil && !v.isTyped && v.enum == nil && (!v.deep || v.given.value != nil) {
+		j.env.noteRead(v.name)
 		return d, true
 	}
 	result, more, ok := j.env.evaluateVariable(v)

@@ -263,6 +263,8 @@ func (e *Env) evaluateNode(f Frame, n *yaml.Node, found *Found) (any, bool) {
 		return nil, false
 	case parse.IsNull(n):
 		return value.Null{}, true
+	case f.File.HoldsValues && outside.IsCiphertext(n):
+		return e.readEncrypted(f.File, n, found)
 	case n.Kind == yaml.SequenceNode:
 		list, all := make([]any, 0, len(n.Content)), true
 		for _, child := range n.Content {

@@ -62,9 +62,11 @@ func (e *Env) overrideAll(sources []Source) {
 			break
 		}
 	}
+	own := len(e.reads.encrypted)
 	for _, d := range o.dirs {
 		d.Check(func(file outside.File, abs, level string) { o.parseLevel(file, abs, level) })
 	}
+	e.reads.encrypted = e.reads.encrypted[:own] // the other levels are for other machines
 	for _, u := range o.unchecked {
 		f := newFrame(u.file, "overrides")
 		f.Scope = u.scope
@@ -155,7 +157,7 @@ func (o *overriding) checkOverride(f Frame, v *variable, n *yaml.Node) {
 	if v.secret {
 		o.hideDefault(outside.PlainWithNull(n))
 	}
-	if expressions.AreIn(n) {
+	if expressions.AreIn(n) || f.File.HoldsValues && outside.ListCiphertexts(n) != nil {
 		o.unchecked = append(o.unchecked, override{file: f.File, node: n, scope: f.Scope})
 		return
 	}

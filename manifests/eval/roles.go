@@ -1,7 +1,6 @@
 package eval
 
 import (
-	"bytes"
 	"fmt"
 
 	"gopkg.in/yaml.v3"
@@ -32,11 +31,6 @@ func (e *Env) declareRoles(files []Source, main *parse.File) {
 // declareRoleFile declares the variables of one such file, and returns the file. It has no pairs after a mistake.
 func (e *Env) declareRoleFile(s Source, main *parse.File, named model.Value) (parsed outside.Parsed, isSecret bool) {
 	file, abs, ok := e.files.ReadValues(s.File, s.Dir, named)
-	if ok && e.edition >= 3 && bytes.HasPrefix(file.Bytes, []byte("$ANSIBLE_VAULT;")) {
-		e.sink.Refuse(newFrame(s.File, "vars_from").Problem(model.Pos{File: file.Path, Line: 1, Column: 1}, "the file is encrypted with ansible-vault, which settle does not read",
-			fmt.Sprintf("print its values with ansible-vault view, store them with settle secret edit %s.age, name that file under vars_from with ansible: true, and remove this one", file.Path)))
-		ok = false
-	}
 	if file.Ansible = true; ok {
 		parsed, ok = e.parseValues(file, abs)
 	}

@@ -68,17 +68,29 @@ func (e *Env) giveFile(file outside.File, abs string, isNamed bool, in outside.I
 		if !file.Ansible && !file.IsSecret() {
 			e.files.NoteUnevaluated(f.File, n, func(name string) bool { return e.vars.byName[name] != nil })
 		}
+		e.noteReplacing(v)
 		e.give(v, given{value: e.jinja.Words.Add(outside.Written(f.File, n)), by: f.Path, at: f.Pos(n), node: n, deferred: templates.NewDeferred(v.name, f.File, n)})
 		v.isSetting, v.isOfInventory, v.isOfAnsible = !isNamed, isOfInventory, file.Ansible
+		if !file.Ansible && outside.ListCiphertexts(n) != nil {
+			v.encryptedIn = f.File
+		}
 	}
 	return ok
 }
 
 // parseValues parses a file of values, which may be encrypted. It returns false after reporting why it cannot.
 func (e *Env) parseValues(file outside.File, abs string) (outside.Parsed, bool) {
+	var ciphertext []byte
+	if file.IsSecret() && !file.Secret {
+		ciphertext = file.Bytes
+	}
 	if file.IsSecret() && !file.Secret && !file.Decrypt(abs, e.files.Decrypt, e.files.MaySkip, e.sink) {
 		e.locked = true
 		return outside.Parsed{File: &parse.File{Path: file.Path}}, false
 	}
-	return outside.ParseHidden(file, e.sink)
+	f, ok := outside.ParseHidden(file, e.sink)
+	if e.reads.isOn {
+		e.noteEncrypted(f, ciphertext)
+	}
+	return f, ok
 }

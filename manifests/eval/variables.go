@@ -82,6 +82,8 @@ type given struct {
 	deferred *templates.Deferred // nil for a value without Jinja
 	from     *variable           // of the manifest or of another role, whose value a type takes in place of value; nil for none
 
+	encryptedIn *parse.File // of a value without Jinja that holds ciphertext
+
 	isOfInventory, isOfAnsible bool
 }
 

@@ -13,12 +13,15 @@ import (
 const EncryptedExtension = ".age"
 
 // IsSecret reports whether all values of the file are secret.
-func (f *File) IsSecret() bool { return f.Secret || strings.HasSuffix(f.Path, EncryptedExtension) }
+func (f *File) IsSecret() bool {
+	return f.Secret || f.wasVault || strings.HasSuffix(f.Path, EncryptedExtension) || IsVault(f.Bytes)
+}
 
 // Decrypt replaces the bytes of the file by its clear text. It returns false after reporting why it cannot.
 // The functions are those of Inputs.
 func (f *File) Decrypt(abs string, decrypt func(string, []byte) ([]byte, error), maySkip func(error) bool, sink *entry.Sink) bool {
 	err := errors.New("decrypting is not possible here")
+	f.wasVault = IsVault(f.Bytes)
 	if decrypt != nil {
 		f.Bytes, err = decrypt(abs, f.Bytes)
 	}
@@ -34,17 +37,26 @@ func (f *File) Decrypt(abs string, decrypt func(string, []byte) ([]byte, error),
 
 // ParseHidden is Parse in which no problem quotes the text of a secret file.
 func ParseHidden(file File, sink *entry.Sink) (Parsed, bool) {
+	file.holdsValues = true
 	if !file.IsSecret() {
-		return Parse(file, sink)
+		f, ok := Parse(file, sink)
+		if ok && IsOfOtherTool(file.Bytes) {
+			dropSopsKeys(f.Root)
+		}
+		return f, ok
 	}
 	own := entry.NewSink(file.Path)
 	own.Budget = sink.Budget
 	f, ok := Parse(file, own)
 	if ok {
-		return f, f.RefuseNullSecrets(sink)
+		return f, file.wasVault || f.RefuseNullSecrets(sink)
+	}
+	editor := "settle secret edit "
+	if file.wasVault {
+		editor = "ansible-vault edit "
 	}
 	for _, p := range own.Problems() {
-		sink.Refuse(model.Problem{Pos: p.Pos, Advice: model.Advice{Message: "the decrypted text is not a valid map of values", Suggestion: "correct it with settle secret edit " + file.Path}})
+		sink.Refuse(model.Problem{Pos: p.Pos, Advice: model.Advice{Message: "the decrypted text is not a valid map of values", Suggestion: "correct it with " + editor + file.Path}})
 	}
 	return Parsed{File: &parse.File{Path: file.Path}}, false
 }

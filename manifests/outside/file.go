@@ -32,6 +32,7 @@ func Parse(in File, sink *entry.Sink) (Parsed, bool) {
 	own := entry.NewSink(in.Path)
 	own.Budget = sink.Budget
 	f := parse.Values(in.Path, parse.FromJSON(in.Bytes), own)
+	f.HoldsValues = in.holdsValues
 	if f.IsAnsible = in.Ansible; f.IsAnsible && f.Root != nil && parse.IsNull(f.Root) { // only --- and comments
 		f.Root = nil
 	}

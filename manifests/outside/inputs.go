@@ -23,6 +23,8 @@ type Inputs struct {
 	MaySkip func(error) bool                               // reports that loading goes on after this error of Decrypt; may be nil
 	Foreign bool                                           // the facts and the environment are not known
 
+	ListsEncrypted bool // follow the uses of encrypted values
+
 	IsOfRole    func(variable string) bool // reports that a type of the project has a name among a role's defaults; may be nil
 	ListOfRoles func() []string            // returns all such names; may be nil
 	Edition     int                        // of the manifest, where only its types are read
@@ -45,4 +47,7 @@ type File struct {
 	// is used, and a name that the manifest does not declare is no error: other values may read it.
 	Ansible bool
 	Shared  bool // it serves several manifests, so a name that this one does not declare is no error
+
+	holdsValues bool // of variables, and not of facts
+	wasVault    bool // Decrypt has opened a file of ansible-vault
 }

@@ -10,6 +10,9 @@ import (
 // UnsafeTag marks a value whose braces are meant as text.
 const UnsafeTag = "!unsafe"
 
+// VaultTag marks a value that ansible-vault has encrypted.
+const VaultTag = "!vault"
+
 // isKeptText reports whether a node is a string with UnsafeTag. The tag does not stop ${…}, so such a text cannot have it.
 func isKeptText(n *yaml.Node) bool {
 	return n.Kind == yaml.ScalarNode && n.Tag == UnsafeTag && !strings.Contains(n.Value, "${")

@@ -143,6 +143,9 @@ func (c *checker) checkTag(n *yaml.Node) {
 	if isKeptText(n) || c.file.IsAnsible && (n.Kind == yaml.ScalarNode && n.Style&yaml.TaggedStyle != 0 || n.Tag == UnsafeTag) {
 		return
 	}
+	if c.file.HoldsValues && n.Kind == yaml.ScalarNode && n.Tag == VaultTag {
+		return
+	}
 	if n.Style&yaml.TaggedStyle == 0 && !(c.file.Text.hasTags && n.Kind == yaml.ScalarNode) {
 		return
 	}

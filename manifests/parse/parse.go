@@ -27,6 +27,8 @@ type File struct {
 
 	IsAnsible bool // it holds variables of Ansible: Check accepts tags, and the last of repeated keys
 
+	HoldsValues bool // it is a file of values, which may be encrypted one by one
+
 	Exceeded string // the message about a limit that the file exceeds; it quotes nothing of the file
 
 	prepaid int // values for which Parse has spent the budget, so that Check need not

@@ -88,6 +88,8 @@ func removeArmor(data []byte) ([]byte, error) {
 		return data, nil
 	case text == "":
 		return nil, newDamage(errors.New("it is empty"))
+	case strings.HasPrefix(text, "$ANSIBLE_VAULT;"):
+		return nil, model.NewAdvice("it is encrypted with ansible-vault, and not with age", "store its clear text with settle secret edit")
 	case strings.Contains(text, "<<<<<<<"):
 		return nil, model.NewAdvice("the file has a merge conflict", "take one side whole, and repeat the other change with settle secret edit")
 	case !strings.HasPrefix(text, armor.Header): // the library would quote the first line, which may be a secret

@@ -59,7 +59,12 @@ func (d *Dir) ReadLevel(level string, n *yaml.Node) iter.Seq2[outside.File, stri
 			return
 		}
 		for _, name := range []string{plain, plain + outside.EncryptedExtension} {
-			if file, ok := d.readFile(name); ok && !yield(file, filepath.Join(d.path, name)) {
+			file, ok := d.readFile(name)
+			if ok && name == plain && outside.IsOfOtherTool(file.Bytes) {
+				_, isReplaced := d.readFile(plain + outside.EncryptedExtension)
+				ok = !isReplaced
+			}
+			if ok && !yield(file, filepath.Join(d.path, name)) {
 				return
 			}
 		}
@@ -113,7 +118,7 @@ func (d *Dir) checkFile(name string, check func(file outside.File, abs, level st
 		_, err := d.ReadFile(filepath.Join(d.path, name))
 		exists = !errors.Is(err, fs.ErrNotExist)
 	case ext == ".yaml" && d.Hierarchy.mayHold(level):
-		if file, ok := d.readFile(name); ok {
+		if file, ok := d.readFile(name); ok && !file.IsSecret() {
 			check(file, filepath.Join(d.path, name), level)
 		}
 		exists = d.read[name]

@@ -28,7 +28,11 @@ func (l *lowering) instantiate(uses []*use) (made []*instance) {
 			if (u.Off != "") != isOff {
 				continue
 			}
+			unread := l.env.MarkReads()
 			l.give(u)
+			if isOff {
+				l.env.TurnReadsOff(unread, l.env.MarkReads())
+			}
 			object, named := l.identify(u), l.instances[u.id]
 			switch same := byObject[object]; {
 			case named != nil && haveOneOrigin(named.uses[len(named.uses)-1].Declaration, u.Declaration), !isOff && named != nil && named != same:

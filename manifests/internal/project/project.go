@@ -22,6 +22,8 @@ type Files struct {
 	MaySkip func(error) bool // reports that loading goes on after this error of Decrypt
 	Sink    *entry.Sink
 
+	Sources [][]byte // the ciphertexts that DecryptSource has read
+
 	located map[string]string // where the templates that types name are
 }
 
@@ -33,6 +35,7 @@ func (p *Files) DecryptSource(s entry.Subject, by *parse.File, dir string, path 
 	if p.Read != nil && p.Decrypt != nil {
 		data, err = p.Read(abs)
 		if err == nil {
+			p.Sources = append(p.Sources, data)
 			data, err = p.Decrypt(abs, data)
 		}
 	}

@@ -36,6 +36,11 @@ func (p *Files) ReadValues(by *parse.File, dir string, path model.Value) (file o
 	default:
 		var err error
 		file.Bytes, err = p.Read(abs)
+		if err == nil && outside.IsOfOtherTool(file.Bytes) {
+			if data, err := p.Read(abs + outside.EncryptedExtension); err == nil {
+				return outside.File{Path: file.Path + outside.EncryptedExtension, Bytes: data}, abs + outside.EncryptedExtension, true
+			}
+		}
 		if err == nil {
 			return file, abs, true
 		}

@@ -39,7 +39,7 @@ func NewDeferred(name string, file *parse.File, n *yaml.Node) *Deferred {
 
 func needsRendering(n *yaml.Node) bool {
 	n = parse.Target(n)
-	return n.Tag != parse.UnsafeTag && (jinja.IsTemplate(n.Value) || hasForeignTag(n) || slices.ContainsFunc(n.Content, needsRendering))
+	return n.Tag != parse.UnsafeTag && (jinja.IsTemplate(n.Value) || hasForeignTag(n) || outside.IsCiphertext(n) || slices.ContainsFunc(n.Content, needsRendering))
 }
 
 func hasForeignTag(n *yaml.Node) bool {
@@ -130,8 +130,16 @@ func (r *rendering) render(d *Deferred) *result {
 	got := &result{reads: map[string]bool{}}
 	defer r.enter(d, got)()
 	parts := outside.WrittenWith(d.File, d.Node, func(n *yaml.Node) (any, bool) {
+		if outside.IsCiphertext(n) {
+			text, mistake, ok := r.Values.Open(d.Name, d.File, n)
+			if mistake != nil {
+				fail(n, *mistake)
+			}
+			r.unknown = r.unknown || !ok
+			return rendered{py.Str(text)}, true
+		}
 		if hasForeignTag(n) {
-			fail(n, explainTag(d.Name, n.Tag))
+			fail(n, model.Advice{Message: d.Name + ": the tag " + n.Tag + " is not supported", Suggestion: "write the value without it"})
 		}
 		if got.forJinja != nil || !jinja.IsTemplate(n.Value) {
 			return nil, false
@@ -209,16 +217,6 @@ func unwrap(v any) any {
 		}
 	}
 	return v
-}
-
-func explainTag(name, tag string) model.Advice {
-	if strings.HasPrefix(tag, "!vault") {
-		return model.Advice{
-			Message:    name + " is encrypted with ansible-vault, which settle does not read",
-			Suggestion: "show it with ansible HOST -m debug -a var=" + name + " --ask-vault-pass, and store it with settle secret edit secrets.yaml.age",
-		}
-	}
-	return model.Advice{Message: name + ": the tag " + tag + " is not supported", Suggestion: "write the value without it"}
 }
 
 // DescribeCircle describes the variables from one of Chain to its end, where that one is needed again.

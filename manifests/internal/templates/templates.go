@@ -44,6 +44,8 @@ type Values interface {
 	Variable(name string) (v any, ok bool)
 	Undeclared(name string, isInValue bool) (v any, ok bool) // a value that only a role, or Jinja in a value, may read
 	Use(d *Deferred, v any) (ok bool)                        // reports the result of a deferred value
+	// Open returns the clear text of an encrypted value of a variable.
+	Open(name string, f *parse.File, n *yaml.Node) (text string, mistake *model.Advice, ok bool)
 	Facts() (all, given value.Map, ok bool)
 	Inventory(isNeeded bool) *inventory.Inventory // nil for none; one that is needed has at least this machine
 	HasOwnFacts() bool

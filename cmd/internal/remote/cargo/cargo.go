@@ -4,7 +4,6 @@ package cargo
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -178,7 +177,7 @@ func (c *Cargo) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (
 	name, mayNeedMore := c.site.Name(found.Name), c.inspector.mayNeedMore(found)
 	pack, err := c.site.Pack(ctx, found.Needs, name)
 	var machine wire.Machine
-	if err == nil && (mayNeedMore || pack.HasEncrypted() || slices.ContainsFunc(request.VarFiles, isEncrypted)) {
+	if err == nil && (mayNeedMore || found.needsMachine() && mayAsk(request, pack)) {
 		machine, err = s.Describe()
 	}
 	inspect := sync.OnceValues(func() (*inspection, error) {
@@ -204,19 +203,8 @@ func (c *Cargo) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (
 		}
 		return c.inspector.peers.answerHost(q, request, pack, found.NeedsHost)
 	}
-	return request, client.Partner{Site: pack.Data, Notes: c.noteHeld(found, pack), Answer: answer, Decrypt: func(digest string) ([]byte, error) {
-		found, err := inspect()
-		if err != nil {
-			return nil, err
-		}
-		if opened, ok := found.opened[digest]; ok {
-			return opened.text, opened.err
-		}
-		return nil, errors.New("the operator opens only files in the manifest's directory, and only those of this host")
-	}}, nil
+	return request, client.Partner{Site: pack.Data, Notes: c.noteHeld(found, pack), Answer: answer, Decrypt: c.offerSecrets(ctx, h, &machine, inspect, pack)}, nil
 }
-
-func isEncrypted(file manifests.ValueFile) bool { return strings.HasSuffix(file.Path, ".age") }
 
 // Locate returns the path by which the operator knows a file of the manifest's directory.
 func (c *Cargo) Locate(file string) string {

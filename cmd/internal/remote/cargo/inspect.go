@@ -41,6 +41,10 @@ type inspection struct {
 	opened   map[string]openedFile // the encrypted files that it reads, by digest
 	answers  []wire.Answer         // to its questions about the inventory
 	isOwn    bool                  // it has looked at the inventory, so it holds for this host alone
+
+	hasOwnFact bool // a template has got a fact of this machine in place of the host's
+	sharing    sync.Once
+	share      *share
 }
 
 type openedFile struct {
@@ -89,7 +93,7 @@ func (i *inspector) learn(found *inspection) (isNew bool) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	isNew, i.usesAll = found.NeedsHost && !i.usesAll, i.usesAll || found.NeedsHost
-	for _, text := range found.Texts {
+	for _, text := range slices.Concat(found.Texts, found.listJinja()) {
 		for word := range bytes.FieldsFuncSeq(bytes.ReplaceAll(text, []byte{0}, nil), func(r rune) bool { return r != '_' && r != '-' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
 			if !i.words[string(word)] {
 				i.words[string(word)], isNew = true, true
@@ -107,7 +111,7 @@ func (i *inspector) learn(found *inspection) (isNew bool) {
 // manifest uses, or which of them are secret.
 func (i *inspector) inspect(ctx context.Context, h *hosts.Host, machine *wire.Machine, keys *encrypted.Keys) (*inspection, error) {
 	for {
-		found, err := i.inspectOnce(ctx, h, machine, keys)
+		found, err := i.inspectOnce(ctx, h, machine, keys.Decrypt)
 		if err != nil {
 			return nil, err
 		}
@@ -129,7 +133,7 @@ func (i *inspector) inventory(h *hosts.Host, found *inspection) func() *manifest
 	})
 }
 
-func (i *inspector) inspectOnce(ctx context.Context, h *hosts.Host, machine *wire.Machine, keys *encrypted.Keys) (*inspection, error) {
+func (i *inspector) inspectOnce(ctx context.Context, h *hosts.Host, machine *wire.Machine, decrypt func([]byte) ([]byte, error)) (*inspection, error) {
 	found := &inspection{opened: map[string]openedFile{}}
 	src, _, err := source.ReadManifest(ctx, i.src.Path, nil)
 	if err != nil {
@@ -143,10 +147,16 @@ func (i *inspector) inspectOnce(ctx context.Context, h *hosts.Host, machine *wir
 		src.Environ = append(own, i.environ...)
 	}
 	in.Include, in.Follow, in.List, in.Peek = src.Include, src.Follow, src.List, src.Peek
-	in.Inventory = i.inventory(h, found)
+	in.Inventory, in.ListsEncrypted = i.inventory(h, found), true
+	if own := in.AnsibleFact; own != nil {
+		in.AnsibleFact = func(name string) any {
+			found.hasOwnFact = true
+			return own(name)
+		}
+	}
 	in.MaySkip = func(err error) bool { return errors.Is(err, encrypted.ErrNoKey) }
 	in.Decrypt = func(_ string, data []byte) ([]byte, error) {
-		text, err := keys.Decrypt(data)
+		text, err := decrypt(data)
 		found.opened[wire.Digest(data)] = openedFile{text, err}
 		return text, err
 	}

@@ -34,8 +34,8 @@ type Session struct {
 
 // Partner is the operator's side of a run.
 type Partner struct {
-	Site    func() []byte                       // returns the tar.gz of the manifest's directory
-	Decrypt func(digest string) ([]byte, error) // returns the clear text of a file, if the host may have it
+	Site    func() []byte                  // returns the tar.gz of the manifest's directory
+	Decrypt func(digest string) wire.Clear // returns the clear text of a file, if the host may have it
 	Answer  func(wire.Question) wire.Answer
 	Login   func(wire.LoginQuestion) *wire.Verdict // nil is no answer
 	Reboot  func(wire.Reboot)
@@ -173,12 +173,7 @@ func (s *Session) answer(m *wire.Message, size int, with Partner) {
 		data := with.Site()
 		s.order(wire.Order{SiteSize: len(data), Site: data})
 	case m.Decrypt != "" && with.Decrypt != nil:
-		var answer wire.Clear
-		var err error
-		if answer.Text, err = with.Decrypt(m.Decrypt); err != nil {
-			answer = wire.Clear{Error: err.Error()}
-		}
-		s.order(wire.Order{Clear: &answer})
+		s.order(wire.Order{Clear: new(with.Decrypt(m.Decrypt))})
 	case m.Question != nil && with.Answer != nil:
 		s.order(wire.Order{Answer: new(with.Answer(*m.Question))})
 	case m.Reboot != nil:

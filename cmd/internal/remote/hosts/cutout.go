@@ -84,7 +84,7 @@ func quote(n *yaml.Node) string {
 	switch {
 	case parse.IsNull(n):
 		return "null"
-	case n.Tag == "!!merge", n.Style == 0 && isWord:
+	case n.Tag == "!!merge", n.Style == 0 && isWord && !strings.EqualFold(n.Value, "null"): // a .env file has no null
 		return n.Value
 	}
 	return strconv.QuoteToASCII(n.Value)

@@ -2,6 +2,7 @@ package hosts
 
 import (
 	"bytes"
+	"errors"
 	"os"
 	"strings"
 	"sync"
@@ -9,6 +10,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 )
@@ -70,9 +72,16 @@ func (l *Layer) read() {
 	switch {
 	case err != nil:
 		l.err = refuse(model.Pos{File: l.Path}, model.WithoutPath(err).Error(), "")
+	case l.IsAnsible && outside.IsOfOtherTool(l.text) && l.isReplaced():
 	case !l.IsEncrypted() && !bytes.HasPrefix(l.text, []byte("$ANSIBLE_VAULT;")):
 		l.variables, l.err = ListVariables(l.Path, l.text)
 	}
+}
+
+// isReplaced reports whether the file has an .age file beside it.
+func (l *Layer) isReplaced() bool {
+	_, err := os.Stat(l.Path + outside.EncryptedExtension)
+	return err == nil
 }
 
 // ListVariables returns the variables in a file of values. As in Ansible, it may have tags and repeat a key.
@@ -92,6 +101,24 @@ func ListVariables(path string, data []byte) (found []Variable, err error) {
 		return nil, refuse(f.Pos(f.Root), "a file of values is a map", "write NAME: VALUE")
 	}
 	return listPairs(f, f.Root), nil
+}
+
+// Withhold returns a decrypted file of values without its comments, and with the values of only some variables.
+// The others keep their names, so that the host reports the same mistakes, and reading one of them is an error.
+func Withhold(text []byte, isKept map[string]bool) ([]byte, error) {
+	variables, err := ListVariables("", text)
+	if err != nil { // it may quote a secret
+		return nil, errors.New("the decrypted text is not a valid map of values")
+	}
+	m := &yaml.Node{Kind: yaml.MappingNode}
+	for _, v := range variables {
+		n := v.node
+		if !isKept[v.Name] && !parse.IsNull(n) {
+			n = &yaml.Node{Kind: yaml.ScalarNode, Tag: parse.VaultTag, Style: yaml.TaggedStyle, Value: outside.Withheld}
+		}
+		m.Content = append(m.Content, v.key, n)
+	}
+	return cutOut(m), nil
 }
 
 func listPairs(f *parse.File, n *yaml.Node) (found []Variable) {

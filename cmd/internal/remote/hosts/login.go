@@ -119,13 +119,7 @@ func (l *loginReader) checkConnection() {
 }
 
 // IsUnreadVault reports whether the layer is a file of ansible-vault that has no .age file beside it.
-func (l *Layer) IsUnreadVault() bool {
-	if !l.IsVault() {
-		return false
-	}
-	_, err := os.Stat(l.Path + ".age")
-	return err != nil
-}
+func (l *Layer) IsUnreadVault() bool { return l.IsVault() && !l.isReplaced() }
 
 func (l *loginReader) readBecome() {
 	switch text, pos := l.text("ansible_become"); {

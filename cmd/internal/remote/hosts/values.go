@@ -12,6 +12,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -185,6 +186,9 @@ func (r *Reader) readVariable(h *Host, name string) manifests.InventoryValue {
 	switch {
 	case v == nil:
 		return r.readLogin(h, name)
+	case slices.ContainsFunc(outside.ListCiphertexts(v.node), outside.IsSopsValue):
+		advice := outside.ExplainSops(name, v.Pos.File)
+		return manifests.InventoryValue{Problem: advice.Message + "; " + advice.Suggestion}
 	case !layer.IsAnsible || !hasNode(v.node, func(n *yaml.Node) bool { return isTemplate(n) || n.Style&yaml.TaggedStyle != 0 }):
 		return manifests.InventoryValue{YAML: inline(v.node)}
 	}

@@ -55,7 +55,8 @@ func unreadable(dir string, err error) *Layer {
 
 var varsExtensions = []string{"", ".yml", ".yaml", ".json"}
 
-// find returns the files of a host or a group: the first that Ansible finds, and one that settle decrypts.
+// find returns the files of a host or a group: the first that Ansible finds, one that the plugin for sops finds, and for each
+// of them one that settle decrypts.
 func (v *varsFiles) find(name string) []*Layer {
 	if len(v.names) == 0 {
 		return v.layers[""]
@@ -64,9 +65,10 @@ func (v *varsFiles) find(name string) []*Layer {
 		return known
 	}
 	var found []*Layer
-	for _, suffix := range []string{"", ".age"} {
-		if at := slices.IndexFunc(varsExtensions, func(ext string) bool { return v.names[name+ext+suffix] }); at >= 0 {
-			found = append(found, listLayers(filepath.Join(v.dir, name+varsExtensions[at]+suffix))...)
+	for _, form := range [][2]string{{"", ""}, {".sops", ""}, {"", ".age"}, {".sops", ".age"}} {
+		stem, suffix := name+form[0], form[1]
+		if at := slices.IndexFunc(varsExtensions, func(ext string) bool { return v.names[stem+ext+suffix] && (ext != "" || stem == name) }); at >= 0 {
+			found = append(found, listLayers(filepath.Join(v.dir, stem+varsExtensions[at]+suffix))...)
 		}
 	}
 	v.layers[name] = found

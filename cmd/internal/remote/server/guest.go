@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"strings"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -144,7 +146,8 @@ func (g *Guest) Print(out, err string) {
 // decrypt opens a file with a key of this machine, and else has the operator open it.
 func (g *Guest) decrypt(_ string, data []byte) ([]byte, error) {
 	text, own := g.keys.Decrypt(data)
-	if !errors.Is(own, encrypted.ErrNoKey) {
+	isVault := outside.IsVault(data) // no host has the password
+	if !isVault && !errors.Is(own, encrypted.ErrNoKey) {
 		return text, own
 	}
 	digest := wire.Digest(data)
@@ -155,6 +158,10 @@ func (g *Guest) decrypt(_ string, data []byte) ([]byte, error) {
 			opened = *answer.Clear
 		}
 		g.opened[digest] = opened
+		maps.Copy(g.opened, opened.Others)
+	}
+	if opened.Error != "" && isVault {
+		return nil, errors.New(opened.Error)
 	}
 	if opened.Error != "" {
 		return nil, fmt.Errorf("on the host: %w; on the operator's machine: %s", own, opened.Error)

@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
@@ -26,6 +28,7 @@ type Pack struct {
 	Data    func() []byte   // the tar.gz
 
 	parts [][]byte // of the tar
+	words sync.Map // the answers of HasWord
 }
 
 // Mentions reports whether a text occurs in the files.
@@ -33,9 +36,38 @@ func (p *Pack) Mentions(text string) bool {
 	return slices.ContainsFunc(p.parts, func(part []byte) bool { return bytes.Contains(part, []byte(text)) })
 }
 
+// HasWord reports whether a name occurs in the files, other than as a part of a longer one.
+func (p *Pack) HasWord(name string) bool {
+	has, isKnown := p.words.Load(name)
+	if !isKnown {
+		has = slices.ContainsFunc(p.parts, func(part []byte) bool { return HasWord(part, name) })
+		p.words.Store(name, has)
+	}
+	return has == true
+}
+
+// HasWord reports whether a name occurs in a text, other than as a part of a longer one.
+func HasWord(text []byte, name string) bool {
+	goesOn := func(at int) bool {
+		return at < len(text) && (text[at] == '_' || text[at] < utf8.RuneSelf && (unicode.IsLetter(rune(text[at])) || unicode.IsDigit(rune(text[at]))))
+	}
+	for from := 0; from < len(text); from++ {
+		at := bytes.Index(text[from:], []byte(name))
+		if at < 0 {
+			return false
+		}
+		from += at
+		isEscaped := from > 1 && text[from-2] == '\\' // as in "{{\nNAME"
+		if (from == 0 || isEscaped || !goesOn(from-1)) && !goesOn(from+len(name)) {
+			return true
+		}
+	}
+	return false
+}
+
 // HasEncrypted reports whether a host may want one of the files opened.
 func (p *Pack) HasEncrypted() bool {
-	return slices.ContainsFunc(p.Entries, func(e bundle.Entry) bool { return strings.HasSuffix(e.Name, ".age") })
+	return slices.ContainsFunc(p.Entries, func(e bundle.Entry) bool { return strings.HasSuffix(e.Name, ".age") }) || p.HasWord("$ANSIBLE_VAULT")
 }
 
 // Pack returns the files for a host whose manifest has these needs. name is that of the

@@ -79,6 +79,8 @@ type Site struct {
 type Clear struct {
 	Text  []byte `json:"text"`
 	Error string `json:"error"`
+
+	Others map[string]Clear `json:"others,omitempty"` // that the host is going to ask for, by Digest
 }
 
 // Message is one line from a host. One of its fields is set, and Asks beside Report.
