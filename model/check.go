@@ -29,8 +29,17 @@ type Sign struct {
 	Account string // the user who is locked out when it fails
 }
 
+// Admin says whether a user can log in over ssh and become root.
+type Admin struct {
+	Name     string
+	Err      error // nil when it can
+	IsClosed bool  // the account has expired, or has no shell, key or password for it
+	HasSu    bool  // it is root, and another user can log in and give its password to su
+}
+
 // The ids of the checks that settle has itself.
 const (
+	CheckAdmin = CheckPrefix + "settle/admin"
 	CheckSudo  = CheckPrefix + "settle/sudo"
 	CheckLogin = CheckPrefix + "settle/login"
 )

@@ -214,6 +214,8 @@ type Type struct {
 	// ReadSigns reads the signs of the declared resources of the type anew. May be nil.
 	ReadSigns func(context.Context) []Sign
 	LocksOut  bool // its signs tell of a lock-out, so also a run that undoes nothing reads them
+	// ReadAdmins judges each user of the machine, or returns nil when the admins cannot be known. May be nil.
+	ReadAdmins func(context.Context) []Admin
 }
 
 // Spec is the declaration of one resource. Every type implements it; Keeper is optional.

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -35,27 +36,29 @@ func (s *supervisor) conclude(ctx context.Context) error {
 	if order == nil {
 		return errors.Join(err, s.recorder.Seal(ctx, left, !slices.ContainsFunc(answers, s.judge.IsWorse)))
 	}
+	s.addAdmins(order, answers)
 	order.HasMoved = order.Login == "" && s.login.isProven && s.Login.HasMoved()
 	err = errors.Join(err, s.recorder.Seal(ctx, undo.VerdictNone, false), s.undoByItself(ctx, s.recorder.Record(), *order))
 	answers = s.askAfterUndo(ctx)
-	locksOut := func(a verdict.Answer) bool { return a.Account != "" && s.judge.IsWorse(a) }
-	if at := slices.IndexFunc(answers, locksOut); at >= 0 && order.Login == "" {
-		err = errors.Join(err, s.undoRest(ctx, order.Worse, answers[at]))
+	locksOut := func(a verdict.Answer) bool { return a.IsOfAccess() && s.judge.IsWorse(a) }
+	if at := slices.IndexFunc(answers, locksOut); at >= 0 && !order.IsLockOut() {
+		err = errors.Join(err, s.undoRest(ctx, order.Worse, answers[at], answers))
 		answers = s.askAfterUndo(ctx)
 	}
 	s.reportAfterUndo(answers)
 	return err
 }
 
-// undoRest takes back the rest of a run whose undo has locked the caller out: what has stayed needed what has gone back.
-func (s *supervisor) undoRest(ctx context.Context, worse []string, lost verdict.Answer) error {
+// undoRest takes back the rest of a run whose undo has locked the admins out: what has stayed needed what has gone back.
+func (s *supervisor) undoRest(ctx context.Context, worse []string, lost verdict.Answer, answers []verdict.Answer) error {
 	report := &s.l.Report
 	report.Checks = append(report.Checks, model.CheckReport{
 		ID: lost.ID, Status: model.CheckFailed, Before: model.CheckPassed,
 		Reason: "a part of the undo has taken the access: " + s.l.Redactor.RedactPaths(lost.Err.Error()),
 	})
-	first := report.Undo
-	err := s.undoByItself(ctx, s.recorder.Record(), undo.Order{IsAutomatic: true, Worse: append(slices.Clone(worse), lost.ID), Login: lost.Account})
+	first, order := report.Undo, undo.Order{IsAutomatic: true, Worse: append(slices.Clone(worse), lost.ID), Login: lost.Account}
+	s.addAdmins(&order, answers)
+	err := s.undoByItself(ctx, s.recorder.Record(), order)
 	report.Undo.Resources = slices.Concat(first.Resources, report.Undo.Resources)
 	report.Undo.Secrets = slices.Compact(slices.Sorted(slices.Values(slices.Concat(first.Secrets, report.Undo.Secrets))))
 	return err
@@ -143,8 +146,8 @@ func (s *supervisor) decide(answers []verdict.Answer) (*undo.Order, undo.Verdict
 		scope := s.listScope(a.Covers)
 		isUnfinished := slices.ContainsFunc(postponed, func(id string) bool { return scope == nil || slices.Contains(scope, id) })
 		switch {
-		case a.Account != "":
-			order.Login = a.Account
+		case a.IsOfAccess():
+			order.Login = cmp.Or(a.Account, order.Login)
 		case isUnfinished || !s.Selection.SelectsAll():
 			left = undo.VerdictPostponed
 			continue

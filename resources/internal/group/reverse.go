@@ -21,7 +21,9 @@ func noteReversal(t *passwd.Table, c *passwd.Change) {
 	c.Reversal = &model.Reversal{Subjects: []model.Subject{passwd.Subject(c.Account)}}
 	if c.Action == model.ActionRemove {
 		for _, member := range t.Group(c.Account.Name).Members {
-			c.Reversal.Subjects = append(c.Reversal.Subjects, passwd.Subject(model.UserObject(member)))
+			s := passwd.Subject(model.UserObject(member))
+			s.Revokes = true
+			c.Reversal.Subjects = append(c.Reversal.Subjects, s)
 		}
 	}
 }

@@ -114,7 +114,7 @@ func (r *pathReturn) Check(_ context.Context, ask model.Ask) (model.Decision, er
 	}
 	c.Leaves = []model.Outcome{{Object: r.Object, Absent: r.Former.IsAbsent, Directory: r.was.Kind == disk.Directory}}
 	if _, isSettled := r.was.resolve(p.State, false); !isSettled && !r.Former.IsAbsent {
-		c.Notes = []string{"its owner or group has lost its id; unless this undo brings that back, " + r.Name + " goes to the account of that name, or else to root"}
+		c.Notes = append(c.Notes, "its owner or group has lost its id; unless this undo brings that back, "+r.Name+" goes to the account of that name, or else to root")
 	}
 	return c.Decision, nil
 }

@@ -134,10 +134,18 @@ func (db *Database) askForCommand(ctx context.Context, name string) error {
 }
 
 // IsInSudoers reports whether a rule of sudo may name a group.
-func IsInSudoers(group string) bool {
+func IsInSudoers(group string) bool { return slices.Contains(listSudoWords(), "%"+group) }
+
+func listSudoWords() []string {
 	files, _ := filepath.Glob("/etc/sudoers.d/*") // the pattern is valid
-	return slices.ContainsFunc(append(files, "/etc/sudoers"), func(file string) bool {
+	return listRuleWords(append(files, "/etc/sudoers")...)
+}
+
+// listRuleWords returns the words in files of sudo or doas.
+func listRuleWords(files ...string) (words []string) {
+	for _, file := range files {
 		text, _ := os.ReadFile(file) // sudo cannot read it either
-		return slices.Contains(strings.FieldsFunc(string(text), func(r rune) bool { return strings.ContainsRune(" \t\n,=\"", r) }), "%"+group)
-	})
+		words = append(words, strings.FieldsFunc(string(text), func(r rune) bool { return strings.ContainsRune(" \t\n,=\"!", r) })...)
+	}
+	return words
 }

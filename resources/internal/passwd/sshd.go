@@ -22,6 +22,9 @@ type SSHD struct {
 	Varies bool
 	// Excludes names the setting that keeps the user out, such as AllowUsers. It is "" without one.
 	Excludes string
+
+	values  map[string][]string // by keyword, in lower case
+	unknown map[string]bool     // the keywords that depend on the client
 }
 
 // sshdSetting is a line of the configuration, with the criteria of the Match block that holds it.
@@ -58,7 +61,7 @@ func judgeSSHD(settings []sshdSetting, user string, groups []string) (s SSHD) {
 	}
 	maps.Copy(values, matched)
 	isOn := func(key string) bool { return !strings.EqualFold(strings.Join(values[key], ""), "no") }
-	s = SSHD{KeyFiles: values["authorizedkeysfile"], StrictModes: isOn("strictmodes"), Passwords: isOn("passwordauthentication")}
+	s = SSHD{KeyFiles: values["authorizedkeysfile"], StrictModes: isOn("strictmodes"), Passwords: isOn("passwordauthentication"), values: values, unknown: unknown}
 	if s.KeyFiles == nil {
 		s.KeyFiles = []string{".ssh/authorized_keys", ".ssh/authorized_keys2"}
 	}

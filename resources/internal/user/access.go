@@ -125,6 +125,9 @@ func (c *comparison) foreseeDirectory(at string, isHome bool) (d directory, ok b
 		return d, false
 	}
 	declared, _ := c.db.DeclaredDirectory(at)
+	if c.isAsFound {
+		declared = passwd.Directory{}
+	}
 	d.owner, d.group = cmp.Or(declared.Owner, d.owner), cmp.Or(declared.Group, d.group)
 	if declared.Mode != nil {
 		d.mode = *declared.Mode

@@ -78,6 +78,7 @@ type comparison struct {
 	isClosed  bool          // of a leaver: the run expires the account if its removal fails
 	agesOut   bool          // the new password ageing ends all logins at once
 	expires   bool          // it stops at least the commands over ssh, and so the next run of settle
+	isAsFound bool          // what the manifest declares for a directory does not count
 }
 
 // set notes a difference, with the flags that make it.

@@ -36,6 +36,7 @@ func TestMachine(t *testing.T) {
 	t.Run("sites", m.testSites)
 	t.Run("undo", m.testUndo)
 	t.Run("leavers", m.testLeavers)
+	t.Run("last admin", m.testLastAdmin)
 	t.Run("lost sudo", m.testLostSudo)
 }
 

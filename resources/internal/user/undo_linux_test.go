@@ -75,6 +75,7 @@ func (m box) writeUndo(t *testing.T, resources string) {
 
 // testUndo needs the sudo that testServer has installed.
 func (m box) testUndo(t *testing.T) {
+	m.Shell(t, "useradd -G sudo -p '"+hashOne+"' -m keeper; mkdir ~keeper/.ssh; echo '"+keyA+"' >~keeper/.ssh/authorized_keys # no case takes the last admin")
 	m.writeUndo(t, band+"- user: [{bea: "+bea+"}]")
 	m.settle(t, "settle apply"+inUndo, 0)
 	m.Shell(t, "useradd -m cal; groupadd hand; usermod -aG hand,adm -e 2999-01-01 -p '!"+hashOne+"' bea; chage -d 19000 -m 2 -W 3 bea")

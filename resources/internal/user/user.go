@@ -3,6 +3,7 @@ package user
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"path"
 	"slices"
@@ -30,6 +31,7 @@ settle refuses to lock out the user who runs it through sudo: to remove or lock 
 		Close:      func(left model.Leftover) model.Spec { return closeAccount(env, db, left) },
 		ReadSigns:  db.ReadSigns,
 		LocksOut:   true,
+		ReadAdmins: func(ctx context.Context) []model.Admin { return readAdmins(ctx, env, db) },
 	}
 }
 

@@ -18,9 +18,16 @@ type Order struct {
 	Worse       []string `json:"worse,omitempty"`
 	Login       string   `json:"login,omitempty"` // the account that the run has locked out
 	HasMoved    bool     `json:"moved,omitempty"` // the run has moved the login, and the old one may be closed for good
+	// Lost are the admins who have lost their access, with an account that is still open. When no admin is left, one of them becomes Login.
+	Lost []string `json:"lost,omitempty"`
+	// Replaced are the admins who have lost their access in a run that has made a new one.
+	Replaced []string `json:"replaced,omitempty"`
 	// OnlyRefreshes repeats the refreshes that have failed in the last undo, and nothing else.
 	OnlyRefreshes bool `json:"only_refreshes,omitempty"`
 }
+
+// IsLockOut reports whether the run has locked out its caller, or every admin.
+func (o *Order) IsLockOut() bool { return o.Login != "" || slices.Contains(o.Worse, model.CheckAdmin) }
 
 // names reports whether the order is about a step. A removal belongs to the resources that have waited for it.
 func (o *Order) names(s *step) bool {
@@ -64,7 +71,14 @@ func newChoice(ctx context.Context, r *Record, o Order, reversers map[string]mod
 			c.owners[n] = append(c.owners[n], s)
 		}
 	}
-	c.pins, c.followers, c.leavers = r.findPins(steps), c.listFollowers(), c.findLeavers(ctx)
+	c.pins, c.followers = r.findPins(steps), c.listFollowers()
+	if o.IsAutomatic {
+		changes, gained := c.compareGrants(ctx)
+		if o.Login == "" && o.IsLockOut() {
+			c.Login = c.chooseLogin(changes)
+		}
+		c.leavers = c.findLeavers(changes, gained)
+	}
 	for _, s := range steps {
 		switch lasting := r.findLasting(s); {
 		case !o.names(s):

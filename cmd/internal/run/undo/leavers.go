@@ -1,7 +1,6 @@
 package undo
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -14,17 +13,9 @@ type regrant struct{ taken, given []model.Grant }
 
 // findLeavers returns for the items in which only users have changed who the leavers are. Such an item cannot have
 // closed another login. Whoever has gained a grant is no leaver: the undo takes that one away, as after a rename.
-func (c *choice) findLeavers(ctx context.Context) map[*item]string {
-	if !c.IsAutomatic {
-		return nil
-	}
-	changes, gained := c.compareGrants(ctx)
-	leavers, replaced := map[*item]string{}, c.findReplaced()
+func (c *choice) findLeavers(changes map[*item]regrant, gained map[model.Grant]bool) map[*item]string {
+	leavers := map[*item]string{}
 	for it, change := range changes {
-		if replaced != "" && slices.ContainsFunc(change.given, admits) {
-			leavers[it] = "those who may have replaced " + replaced
-			continue
-		}
 		var users []string
 		for _, g := range change.taken {
 			if g.IsPersonal() && g.User != c.Login && !gained[model.Grant{Program: g.Program, User: g.User}] && !gained[model.Grant{Program: g.Program, User: model.Anyone}] {
@@ -35,23 +26,62 @@ func (c *choice) findLeavers(ctx context.Context) map[*item]string {
 			leavers[it] = strings.Join(slices.Compact(slices.Sorted(slices.Values(users))), ", ")
 		}
 	}
+	replaced := c.findReplaced(changes, leavers)
+	for n, it := range c.items {
+		if replaced != "" && slices.ContainsFunc(changes[it].given, admits) && !c.feedsWorse(n) {
+			leavers[it] = "those who may have replaced " + replaced
+		}
+	}
 	return leavers
 }
 
+// feedsWorse reports whether a service that has become worse subscribes to an item, which may then be the mistake.
+func (c *choice) feedsWorse(n int) bool {
+	return slices.ContainsFunc(c.listSubscribers(n), func(id string) bool { return slices.Contains(c.Worse, id) })
+}
+
 // findReplaced returns an account from which the run has taken access, which the undo does not return, or "".
-// A rule that the run has added may then be the only way in, as after a rename of the admins' group.
-// That does not count when the login or sshd itself has failed.
-func (c *choice) findReplaced() string {
-	if c.Login != "" || slices.ContainsFunc(c.Worse, func(id string) bool { return strings.HasPrefix(id, "service#ssh") }) {
+// A rule that the run has added may then be the only way in, as after a rename of the admins' group. That does not
+// count after a lock-out, or when the former rules let an admin back in from whom the run has taken nothing else.
+func (c *choice) findReplaced(changes map[*item]regrant, leavers map[*item]string) string {
+	if c.Login != "" || slices.ContainsFunc(c.Lost, func(admin string) bool { return c.countLosses(admin, changes) == 0 }) {
 		return ""
 	}
 	for n, it := range c.items {
-		revokes := it.Revokes && it.Account != "" || it.Kind == model.ObjectGroup && !it.Former.IsAbsent // a group returns without members
-		if revokes && !it.isUnchanged() && len(c.owners[n]) > 0 {
-			return cmp.Or(it.Account, it.Name)
+		revokes := it.Account != "" && (it.Revokes || slices.Contains(c.Replaced, it.Account))
+		if revokes && c.isChanged(n) {
+			return it.Account
+		}
+		for _, g := range changes[it].taken {
+			if leavers[it] != "" && slices.Contains(c.Replaced, g.User) {
+				return g.User
+			}
 		}
 	}
 	return ""
+}
+
+func (c *choice) isChanged(n int) bool { return !c.items[n].isUnchanged() && len(c.owners[n]) > 0 }
+
+// chooseLogin returns the lost admin from whom the run has taken the least. The others may be leavers.
+func (c *choice) chooseLogin(changes map[*item]regrant) string {
+	if len(c.Lost) == 0 {
+		return ""
+	}
+	return slices.MinFunc(c.Lost, func(a, b string) int { return c.countLosses(a, changes) - c.countLosses(b, changes) })
+}
+
+// countLosses returns in how many objects the run has changed the account of a user, or has taken a rule with its name.
+func (c *choice) countLosses(user string, changes map[*item]regrant) (count int) {
+	names := func(g model.Grant) bool {
+		return strings.HasPrefix(g.Rule, user+" ") || strings.HasPrefix(g.Rule, user+"@")
+	}
+	for n, it := range c.items {
+		if it.Account == user && c.isChanged(n) || slices.ContainsFunc(changes[it].taken, names) {
+			count++
+		}
+	}
+	return count
 }
 
 var admittingRule = model.Pattern(`(?i)^\S* Allow(Users|Groups)\b`)

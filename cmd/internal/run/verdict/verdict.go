@@ -47,8 +47,12 @@ type Answer struct {
 	IsSign   bool
 	IsYoung  bool
 	Account  string // as in model.Sign
+	Admins   Admins // only for model.CheckAdmin
 	Duration time.Duration
 }
+
+// IsOfAccess reports whether a failure is a lock-out.
+func (a *Answer) IsOfAccess() bool { return a.Account != "" || a.ID == model.CheckAdmin }
 
 // Status returns the answer as a report has it.
 func (a *Answer) Status() model.CheckStatus {
@@ -84,6 +88,9 @@ func (j *Judge) askBefore(ctx context.Context) {
 	j.answers, j.isFresh = slices.Concat(j.askChecks(ctx, func(id string) bool { return j.last[id] }), j.readSigns(ctx)), true
 	for _, a := range j.answers {
 		j.before[a.ID] = a.IsAsked && a.Err == nil && !a.IsYoung || !a.IsAsked && j.last[a.ID]
+		for _, name := range a.Admins.Now {
+			j.before[adminPrefix+name] = true
+		}
 	}
 }
 
@@ -128,6 +135,9 @@ func (j *Judge) readSigns(ctx context.Context) (answers []Answer) {
 			}
 			answers = append(answers, a)
 		}
+	}
+	for _, t := range types {
+		answers = append(answers, j.askAdmins(ctx, t.ReadAdmins)...)
 	}
 	return answers
 }

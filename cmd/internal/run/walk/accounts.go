@@ -109,9 +109,11 @@ func (w *Walk) holdAccess(ctx context.Context, t *engine.Task, r *removal, o *mo
 		}
 		return true
 	}
-	mayLockOut := w.hasChangedAccess() || !w.IsPlan && w.opts.Supervisor.FindObjection(ctx, o) == model.CheckSudo
+	mayLockOut := w.hasChangedAccess() || !w.IsPlan && isLockOut(w.opts.Supervisor.FindObjection(ctx, o))
 	return w.opts.Supervisor.WasUndone(o.ID) && w.holdUndone(r, o) || mayLockOut && w.holdForChecks(ctx, r, o)
 }
+
+func isLockOut(check string) bool { return check == model.CheckSudo || check == model.CheckAdmin }
 
 // hasChangedAccess reports whether the run has changed sudo, sshd or PAM. An automatic undo would bring back their former
 // rules, but not the accounts and memberships that these name.
@@ -169,7 +171,7 @@ func (w *Walk) findAccessFailure() string {
 	}
 	for _, r := range w.removals {
 		n := slices.IndexFunc(w.Selected.Resources, func(declared model.Resource) bool { return r.waits != "" && declared.ID() == r.waits })
-		if r.waits == model.CheckSudo || n >= 0 && w.HoldsClosing(n) {
+		if isLockOut(r.waits) || n >= 0 && w.HoldsClosing(n) {
 			return r.waits
 		}
 	}

@@ -1,0 +1,31 @@
+package run
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/cmd/internal/run/verdict"
+	"github.com/settle-cm/settle/model"
+)
+
+// addAdmins tells an order which admins have lost their access. A closed account may be that of a leaver,
+// so it returns only when there is no other way in.
+func (s *supervisor) addAdmins(order *undo.Order, answers []verdict.Answer) {
+	at := slices.IndexFunc(answers, func(a verdict.Answer) bool { return a.ID == model.CheckAdmin })
+	if at < 0 {
+		return
+	}
+	admins := answers[at].Admins
+	for _, lost := range admins.Lost {
+		if !lost.IsClosed {
+			order.Lost = append(order.Lost, lost.Name)
+		}
+		if admins.HasSuccessor {
+			order.Replaced = append(order.Replaced, lost.Name)
+		}
+	}
+	if order.Lost == nil && order.Login == "" && order.IsLockOut() {
+		order.Login = admins.Lost[0].Name
+		warnOfLoss(s.l, s.show, "no other admin is left, so the undo gives "+order.Login+" access again", "let another admin in first, or apply with --again --undo manual")
+	}
+}

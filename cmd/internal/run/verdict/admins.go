@@ -1,0 +1,63 @@
+package verdict
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// adminPrefix and a name are the key of an admin in Judge.before.
+const adminPrefix = model.CheckAdmin + "/"
+
+// Admins is how the users who can log in and become root have changed since before the run.
+type Admins struct {
+	Now          []string
+	Lost         []model.Admin
+	HasSuccessor bool // one of Now is new
+}
+
+// askAdmins returns the sign that an admin is left. A new login tells more, so a run over ssh has none.
+func (j *Judge) askAdmins(ctx context.Context, read func(context.Context) []model.Admin) []Answer {
+	if read == nil || !j.Undoes || j.HasLogin() {
+		return nil
+	}
+	users := read(ctx)
+	if users == nil {
+		return nil
+	}
+	a := Answer{Check: model.Check{ID: model.CheckAdmin, Undoes: true}, IsAsked: ctx.Err() == nil, IsSign: true, Admins: j.compareAdmins(users)}
+	lost := a.Admins.Lost
+	switch {
+	case len(a.Admins.Now) > 0, len(lost) == 1 && lost[0].HasSu:
+	case len(lost) == 0:
+		a.Err = errors.New("no admin is known")
+	default:
+		open := slices.IndexFunc(lost, func(u model.Admin) bool { return !u.IsClosed }) // a leaver is not the mistake
+		a.Err = errors.New("no admin can log in and become root any more: " + lost[max(open, 0)].Err.Error())
+	}
+	return []Answer{a}
+}
+
+func (j *Judge) compareAdmins(users []model.Admin) (admins Admins) {
+	exists := map[string]bool{}
+	for _, u := range users {
+		exists[u.Name] = true
+		switch was := j.before[adminPrefix+u.Name]; {
+		case u.Err == nil:
+			admins.Now, admins.HasSuccessor = append(admins.Now, u.Name), admins.HasSuccessor || !was
+		case was:
+			admins.Lost = append(admins.Lost, u)
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(j.before)) {
+		name, isAdmin := strings.CutPrefix(id, adminPrefix)
+		if isAdmin && !exists[name] {
+			admins.Lost = append(admins.Lost, model.Admin{Name: name, IsClosed: true, Err: errors.New("the account of " + name + " is gone")})
+		}
+	}
+	return admins
+}

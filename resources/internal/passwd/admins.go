@@ -1,0 +1,99 @@
+package passwd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Access is the rules of sshd and sudo at one moment.
+type Access struct {
+	*Table
+	db         *Database
+	settings   []sshdSetting
+	sudo, doas []string          // the words of their rules
+	listings   map[string]string // of sudo --list, by the words that name a user
+}
+
+// ReadAccess returns nil where the local files do not tell who the admins are: without root, without sshd, or with a directory service.
+func (db *Database) ReadAccess(ctx context.Context) *Access {
+	if !db.env.Root {
+		return nil
+	}
+	settings := readSSHD("/etc/ssh/sshd_config", "/etc/ssh")
+	if len(settings) == 0 || hasDirectoryService() {
+		return nil
+	}
+	db.forget()
+	t, err := db.Read(ctx, model.Ask{}, Names{})
+	if err != nil || t.ShadowErr != nil {
+		return nil
+	}
+	return &Access{t, db, settings, listSudoWords(), listRuleWords("/etc/doas.conf"), map[string]string{}}
+}
+
+// directorySource matches a source of users other than files. RHEL names sss also where it is not set up.
+var directorySource = model.Pattern(`(?m)^passwd:[^#\n]*\b(ldap|winbind|nis|oslogin|aad|authd|himmelblau|kanidm)\b`)
+
+func hasDirectoryService() bool {
+	sources, _ := os.ReadFile("/etc/nsswitch.conf") // files are the default
+	_, err := os.Stat("/etc/sssd/sssd.conf")
+	return err == nil || directorySource().Match(sources)
+}
+
+// Login is how sshd lets one user in. Where a Match block leaves that open, it is assumed to.
+type Login struct {
+	SSHD
+	TakesKeys, TakesPasswords bool
+	HasOtherKeys              bool // of an authority or a program
+}
+
+// JudgeLogin returns the settings of sshd for a user.
+func (a *Access) JudgeLogin(u *User, groups []string) Login {
+	l := Login{SSHD: judgeSSHD(a.settings, u.Name, groups)}
+	is := func(key, byDefault string, values ...string) bool {
+		return !l.unknown[key] && slices.Contains(values, cmp.Or(strings.ToLower(strings.Join(l.values[key], " ")), byDefault))
+	}
+	const root = "permitrootlogin"
+	if u.UID == 0 && is(root, "", "no", "forced-commands-only") {
+		l.Excludes = "PermitRootLogin"
+	}
+	asksPAM := !is("usepam", "no", "no") && !is("kbdinteractiveauthentication", "", "no") && !is("challengeresponseauthentication", "", "no")
+	l.TakesPasswords = (asksPAM || !is("passwordauthentication", "", "no")) && !is("authenticationmethods", "", "publickey") &&
+		(u.UID != 0 || !is(root, "prohibit-password", "prohibit-password", "without-password"))
+	l.TakesKeys, l.HasOtherKeys = !is("pubkeyauthentication", "", "no"), l.Varies || !is("trustedusercakeys", "none", "none")
+	return l
+}
+
+// rootRule matches a rule in the output of sudo --list that gives root's shell.
+var rootRule = model.Pattern(`\(([^():]*, )?(ALL|root|#0)\b[^()]*\)[^()]*[ /](ALL|su|sh|bash)(,| |$)`)
+
+// JudgeSudo returns why a user cannot become root through sudo or doas. It asks sudo once for all users that the rules name alike.
+func (a *Access) JudgeSudo(ctx context.Context, u *User, groups []string, hasPassword bool) error {
+	names := []string{u.Name, "#" + FormatID(u.UID)}
+	for _, group := range groups {
+		names = append(names, "%"+group, ":"+group)
+	}
+	if slices.ContainsFunc(names, func(name string) bool { return slices.Contains(a.doas, name) }) {
+		return nil
+	}
+	key := strings.Join(slices.DeleteFunc(names, func(name string) bool { return !slices.Contains(a.sudo, name) }), " ")
+	listing, isKnown := a.listings[key]
+	if !isKnown && HasSudo() {
+		exit, _ := a.db.listSudo(ctx, u.Name) // a sudo that fails makes no one root
+		listing = strings.Join(strings.Fields(string(exit.Reply)), " ")
+		a.listings[key] = listing
+	}
+	switch {
+	case !rootRule().MatchString(listing):
+		return errors.New("sudo does not let " + u.Name + " become root")
+	case !hasPassword && parseGrant(listing) == GrantWithPassword:
+		return errors.New("sudo asks " + u.Name + " for a password, and the account has none that works")
+	}
+	return nil
+}

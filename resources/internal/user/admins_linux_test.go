@@ -1,0 +1,73 @@
+package user_test
+
+import (
+	"strings"
+	"testing"
+)
+
+// team has two admins, and a user who is none.
+const team = `edition: 3
+name: admins
+checks: {site: {command: grep -q good /srv/site, patience: 0}}
+resources:
+- group: [{old: {}}, {new: {}}]
+- user:
+    - ula: {groups: [old], only_groups: true, ssh_keys: ['` + keyA + `']}
+    - val: {groups: [old], only_groups: true, ssh_keys: ['` + keyB + `']}
+    - wim: {groups: [], only_groups: true, ssh_keys: ['` + keyA + `']}
+- file:
+    - /etc/sudoers.d/team: {content: "%old ALL=(ALL) NOPASSWD: ALL\n"}
+    - /etc/sudoers.d/wim: {content: "# none\n"}
+    - /etc/ssh/sshd_config.d/team.conf: {content: "AllowUsers ula val wim\n"}
+    - /home/val: {ensure: directory, mode: "0750"}
+    - /home/ula: {ensure: directory, mode: "0750"}
+    - /srv/site: {content: good}
+`
+
+// testLastAdmin applies as a timer does: no one has logged in. It needs the sudo and sshd that testServer has installed.
+func (m box) testLastAdmin(t *testing.T) {
+	const (
+		back     = "check:settle/admin passes again"
+		ula, val = "ula: {groups: [old], ", "val: {groups: [old], "
+		lockUla  = ula + "locked: true, "
+		lockVal  = val + "locked: true, "
+		wimsRule = "wim ALL=(ALL) NOPASSWD: ALL"
+		// admins prints who has a rule and an open account.
+		admins = `for u in ula val wim; do sudo -l -U $u /bin/sh >/dev/null && ! getent shadow $u | grep -q ':1:$' && printf '%s ' $u; done; echo .`
+	)
+	defer m.Shell(t, "rm /etc/sudoers.d/team /etc/ssh/sshd_config.d/team.conf")
+	for _, c := range []struct {
+		name   string
+		edits  []string
+		code   int
+		shows  []string
+		admins string
+	}{
+		{"one of two leaves", []string{ula, lockUla}, 0, []string{"!settle/admin"}, "val"},
+		{"a new group", []string{"[old]", "[new]", "%old", "%new"}, 0, []string{"!settle/admin"}, "ula val"},
+		{"a leaver and a mistyped group", []string{ula, lockUla, "%old", "%odl"}, 1, []string{back, "sudo does not let"}, "val"},
+		{"a demotion and a mistyped group", []string{ula, "ula: {groups: [], ", "%old", "%odl"}, 1, []string{back}, "val"},
+		{"a new group that is mistyped", []string{"[old]", "[new]", "%old", "%nwe"}, 1, []string{back}, "ula"},
+		{"a list that has lost the admins", []string{"Users ula val wim", "Users wim"}, 1, []string{back, "AllowUsers in sshd_config"}, "ula val"},
+		{"no keys", []string{`wim\n`, `wim\nPubkeyAuthentication no\n`}, 1, []string{back, "PubkeyAuthentication"}, "ula val"},
+		{"open homes", []string{"0750", "0777"}, 1, []string{back, "others may write to /home/ula"}, "ula val"},
+		{"a password that no one has", []string{"NOPASSWD: ", ""}, 1, []string{back, "for a password"}, "ula val"},
+		{"one command", []string{"D: ALL", "D: /bin/true"}, 1, []string{back}, "ula val"},
+		{"all leave", []string{ula, lockUla, val, lockVal}, 1, []string{back, "gives ula access again"}, "ula"},
+		{"a handover", []string{ula, lockUla, val, lockVal, "# none", wimsRule}, 0, []string{"!settle/admin"}, "wim"},
+		{
+			"a handover by the list, and another mistake", []string{"Users ula val wim", "Users wim", "# none", wimsRule, "content: good", "content: bad"},
+			1, []string{"may have replaced ula", "!settle/admin"}, "ula val wim",
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			path := m.Write(t, "admins.yaml", strings.ReplaceAll(team, "ssh_keys", "locked: false, ssh_keys"))
+			m.settle(t, "rm -rf /tmp/admins; settle apply --undo never --state-dir /tmp/admins "+path, 0)
+			m.Write(t, "admins.yaml", strings.NewReplacer(c.edits...).Replace(team))
+			m.settle(t, "settle apply --state-dir /tmp/admins "+path, c.code, c.shows...)
+			if got := strings.TrimSpace(m.Shell(t, admins)); got != c.admins+" ." {
+				t.Errorf("the admins are %q, want %q", got, c.admins)
+			}
+		})
+	}
+}
