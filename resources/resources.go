@@ -74,6 +74,17 @@ func Types(w World) []model.Type { return NewTable(w).Types }
 // RemoveCopies removes the temporary copies from which the programs of types have run.
 func RemoveCopies() { programs.RemoveCopies() }
 
+// NoteLabels says so when settle cannot ask the SELinux policy for labels.
+func NoteLabels() []model.Problem {
+	if !files.LacksLabelProgram() {
+		return nil
+	}
+	return []model.Problem{{Note: true, Advice: model.Advice{
+		Message:    "SELinux is on, but matchpathcon is missing: new entries inherit their labels, and only setype is compared",
+		Suggestion: "install libselinux-utils (RHEL) or selinux-utils (Debian)",
+	}}}
+}
+
 // NewTable returns the table.
 func NewTable(w World) Table {
 	texts := &shell.Texts{Budget: w.Budget}
@@ -94,6 +105,7 @@ func NewTable(w World) Table {
 		Disk: units.watch(files.Disk()), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Run: proc.Run, System: system.Commands(child),
 		Command: commands.Commands.New, SearchPath: commands.Commands.SearchPath, LookPath: proc.LookPath, Argv: posix.Argv, Join: posix.Join,
 		Key: journal.Key(w.StateDir), Redact: w.Redact, StateDir: w.StateDir, BackupDir: journal.BackupDir(w.StateDir, w.Run), Root: os.Geteuid() == 0,
+		Setypes: &sync.Map{},
 	}
 	accounts, editor := passwd.New(env), edit.New(env)
 	sources, pinned := &declaredSources{}, &pins{lines: map[string]bool{}}
@@ -105,7 +117,7 @@ func NewTable(w World) Table {
 			Disk: env.Disk, Download: env.Download, Run: env.Run, LookPath: env.LookPath, Argv: env.Argv, Join: env.Join,
 			Command: env.Command, SearchPath: env.SearchPath,
 			Key: env.Key, BackupDir: env.BackupDir, StateDir: w.StateDir, Redact: w.Redact, Purged: purged, EditedBy: editor.EditedBy,
-			Declares: accounts.DeclareDirectory, DeclaresChange: accounts.DeclareChange, TreeOwners: treeOwners,
+			Declares: accounts.DeclareDirectory, DeclaresChange: accounts.DeclareChange, TreeOwners: treeOwners, Setypes: env.Setypes,
 			EndsLogins: user.JudgeEntry(env, accounts), KeyFiles: user.ListKeyFiles(accounts),
 		}),
 		pkg.Type(managers),

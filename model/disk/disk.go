@@ -42,6 +42,7 @@ type State struct {
 	Size   int64
 	Names  int    // number of hard links
 	Target string // of a link
+	Label  string // of SELinux; "" where that is off
 	// Path is the path of the entry without links, "" when no link is on the way.
 	Path string
 	// Inode and Changed identify this version of the entry: every write and every
@@ -113,6 +114,8 @@ type NewFile struct {
 	// Attributes are all extended attributes of a new file or directory. nil: a file
 	// keeps those of the file that it replaces.
 	Attributes map[string][]byte
+	// Labelling chooses the SELinux label.
+	Labelling Labelling
 }
 
 // IsWithin reports whether a path is a directory or inside of it. Both are absolute and
@@ -167,6 +170,14 @@ type Functions struct {
 	Sweep func(path string) error
 	// Backup copies the entry at a path to the same path below dir.
 	Backup func(path, dir string) error
+
+	// FindDrift returns the SELinux type that an entry lacks, or "": the declared type, or else the one that
+	// restorecon would set. It is nil where SELinux is off, and so are the next two.
+	FindDrift func(path string, have State, declared string) (string, error)
+	// Relabel gives an entry a former label or a type.
+	Relabel func(path string, l Labelling) error
+	// ExpectLabels names entries whose labels may be needed, so that the policy is asked once. Their paths have no links.
+	ExpectLabels func(list func() []Entry)
 }
 
 // CheckOutsideState returns an error when a change of the entry at a path would change

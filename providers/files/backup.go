@@ -48,15 +48,18 @@ func describeAbove(path, dir string) (lines indexLines) {
 			break
 		}
 		if unix.Stat(at, &st) == nil {
-			lines.add(roleAbove, at, &st)
+			lines.add(roleAbove, at, &st, readLabel(at+"/"))
 		}
 	}
 	return lines
 }
 
-func (l *indexLines) add(role, path string, st *unix.Stat_t) {
+func (l *indexLines) add(role, path string, st *unix.Stat_t, label string) {
 	l.name(account{kindUser, st.Uid})
 	l.name(account{kindGroup, st.Gid})
+	if label != "" {
+		l.text = fmt.Appendf(l.text, labelFormat, label, path)
+	}
 	l.text = fmt.Appendf(l.text, indexFormat, role, st.Mode&0o7777, st.Uid, st.Gid, st.Mtim.Nano(), path)
 }
 
@@ -75,7 +78,7 @@ func (p *parent) backUp(base, dir, path string, index *indexLines) error {
 		return err
 	}
 	to := filepath.Join(dir, path)
-	index.add(roleCopy, path, &st)
+	index.add(roleCopy, path, &st, readLabel(p.join(base)))
 	switch kind(&st) {
 	case disk.Regular:
 		err = p.backUpFile(base, to)
@@ -144,7 +147,7 @@ func (p *parent) backUpDirectory(base, top, path string, index *indexLines) erro
 }
 
 // IsCopiedWhole reports whether a backup holds all of the entry at a path. It holds no special files, no hard links
-// and no extended attributes. Only root restores another user's entry.
+// and no extended attributes but the SELinux label. Only root restores another user's entry.
 func IsCopiedWhole(path string) bool {
 	var st unix.Stat_t
 	if unix.Lstat(path, &st) != nil {

@@ -22,6 +22,7 @@ const BackupRecords = ownPrefix + "records"
 
 const (
 	indexFormat = "%s %o %d %d %d %q\n" // role, mode, uid, gid, time of modification, path
+	labelFormat = "label %q %q\n"       // SELinux label, path; before the line of that path. settle 0.3 passes over it
 	ownPrefix   = ".settle-"            // of the files at the top of a backup that are no copies
 
 	roleCopy  = "copy"
@@ -43,6 +44,7 @@ type Attributes struct {
 	Mode, UID, GID uint32
 	Modified       time.Time
 	Owner, Group   Holder // of UID and GID
+	Label          string // of SELinux; "" without one
 }
 
 // ReadBackup returns the entries of the backup in dir. A directory comes before its entries.
@@ -94,7 +96,13 @@ func readIndex(dir string) (map[string]Saved, error) {
 		name, isKnown := names[a]
 		return Holder{a, name, isKnown}
 	}
+	labels := map[string]string{}
 	for lines.Scan() {
+		var label, labelled string
+		if _, err := fmt.Sscanf(lines.Text()+"\n", labelFormat, &label, &labelled); err == nil {
+			labels[labelled] = label
+			continue
+		}
 		var held account
 		var name string
 		if _, err := fmt.Sscanf(lines.Text()+"\n", holderFormat, &held.kind, &held.id, &name); err == nil {
@@ -107,7 +115,7 @@ func readIndex(dir string) (map[string]Saved, error) {
 		if _, err := fmt.Sscanf(lines.Text()+"\n", indexFormat, &role, &a.Mode, &a.UID, &a.GID, &modified, &path); err != nil {
 			continue
 		}
-		a.Modified = time.Unix(0, modified)
+		a.Modified, a.Label = time.Unix(0, modified), labels[path]
 		a.Owner, a.Group = findHolder(account{kindUser, a.UID}), findHolder(account{kindGroup, a.GID})
 		if first, ok := index[path]; !ok || first.IsAbove {
 			index[path] = Saved{IsAbove: role == roleAbove, Attributes: a}

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/providers/internal/selinux"
 	"golang.org/x/sys/unix"
 )
 
@@ -42,6 +43,9 @@ func Look(path string) (disk.State, error) {
 	found.Kind, found.Mode, found.UID, found.GID = kind(&st), uint32(st.Mode)&permissions, st.Uid, st.Gid
 	found.Size, found.Names = st.Size, int(st.Nlink)
 	found.Inode, found.Changed = version(&st)
+	if selinux.IsOn() {
+		found.Label = readLabel(p.join(base))
+	}
 	if found.Kind == disk.Link {
 		if found.Target, err = readlink(p.fd, base); err != nil {
 			return disk.State{}, fail("read link", path, err)

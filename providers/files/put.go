@@ -19,7 +19,7 @@ import (
 // path was replaced, also when err is set. Lost names the extended attributes of
 // the former file that could not be kept.
 func Put(path string, n disk.NewFile) (done bool, lost []string, err error) {
-	p, base, err := openOrMakeParent(path, n.Parents)
+	p, base, err := openOrMakeParent(path, n.Parents, n.Labelling.ByPolicy)
 	if err != nil {
 		return false, nil, err
 	}
@@ -27,8 +27,15 @@ func Put(path string, n disk.NewFile) (done bool, lost []string, err error) {
 	if err := p.replaceable(base, &n); err != nil {
 		return false, nil, err
 	}
+	label, err := p.chooseLabel(base, &n)
+	if err != nil {
+		return false, nil, fail("write", path, err)
+	}
+	if base == ".ssh" && n.Kind == disk.Directory && p.unchanged(base, &disk.State{}) == nil {
+		return p.makeUnderOwnName(base, &n, label)
+	}
 	if n.InPlace && p.isRegular(base) {
-		done, err := p.writeInPlace(base, &n)
+		done, err := p.writeInPlace(base, &n, label)
 		if err != nil {
 			err = p.describe("write", base, err)
 		}
@@ -40,7 +47,7 @@ func Put(path string, n disk.NewFile) (done bool, lost []string, err error) {
 		return false, nil, p.describe("write", base, err)
 	}
 	defer made.close()
-	lost, err = p.finish(made, temp, base, &n)
+	lost, err = p.finish(made, temp, base, &n, label)
 	swapped := false
 	if err == nil {
 		swapped, err = p.move(temp, base, &n)
@@ -54,6 +61,27 @@ func Put(path string, n disk.NewFile) (done bool, lost []string, err error) {
 		err = fail("remove", p.join(temp), p.removeAll(temp))
 	}
 	return true, lost, err
+}
+
+// makeUnderOwnName creates a directory without a rename. The kernel gives .ssh its SELinux type by
+// the name at its creation, also in a home that the file contexts do not know.
+func (p *parent) makeUnderOwnName(base string, n *disk.NewFile, label chosenLabel) (done bool, lost []string, err error) {
+	made, err := p.createOnce(base, n)
+	if errors.Is(err, unix.EEXIST) {
+		err = errCreatedMeanwhile
+	}
+	if err != nil {
+		return false, nil, p.describe("write", base, err)
+	}
+	defer made.close()
+	if !p.lock(made, base) {
+		return true, nil, p.describe("write", base, disk.ErrChangedMeanwhile)
+	}
+	lost, err = p.finish(made, base, base, n, label)
+	if err != nil {
+		return unix.Unlinkat(p.fd, base, unix.AT_REMOVEDIR) != nil, nil, p.describe("write", base, err)
+	}
+	return true, lost, p.finishName(made, base, n)
 }
 
 func (p *parent) isRegular(name string) bool {
@@ -83,7 +111,7 @@ func (p *parent) replaceable(base string, n *disk.NewFile) error {
 }
 
 // finish writes the content and sets the attributes of a new entry, and syncs it.
-func (p *parent) finish(made *newEntry, temp, base string, n *disk.NewFile) (lost []string, err error) {
+func (p *parent) finish(made *newEntry, temp, base string, n *disk.NewFile, label chosenLabel) (lost []string, err error) {
 	if made.file != nil {
 		if n.Content != nil {
 			w := sparseWriter{File: made.file}
@@ -99,6 +127,9 @@ func (p *parent) finish(made *newEntry, temp, base string, n *disk.NewFile) (los
 		}
 	}
 	made.restoreAttributes(n.Attributes) // before the mode lets the users of an inherited access list in
+	if err := label.give(p.fd, temp, made); err != nil {
+		return nil, err
+	}
 	if err := p.setAttributes(made, temp, n); err != nil {
 		return nil, err
 	}
@@ -198,7 +229,7 @@ func (p *parent) unchanged(base string, was *disk.State) error {
 
 // writeInPlace writes the content into the file that exists, and sets the
 // attributes of n. Done reports whether the file may have changed.
-func (p *parent) writeInPlace(base string, n *disk.NewFile) (done bool, err error) {
+func (p *parent) writeInPlace(base string, n *disk.NewFile, label chosenLabel) (done bool, err error) {
 	fd, err := openRetry(p.fd, base, unix.O_WRONLY|unix.O_NOFOLLOW|unix.O_NONBLOCK, 0)
 	if err != nil {
 		return false, err
@@ -216,6 +247,9 @@ func (p *parent) writeInPlace(base string, n *disk.NewFile) (done bool, err erro
 		return false, errForeignNames
 	}
 	if err := p.unchanged(base, n.Was); err != nil {
+		return false, err
+	}
+	if err := label.give(p.fd, base, &newEntry{hold: fd, stat: st}); err != nil {
 		return false, err
 	}
 	if n.Content != nil {
@@ -242,11 +276,11 @@ func (p *parent) writeInPlace(base string, n *disk.NewFile) (done bool, err erro
 }
 
 // openOrMakeParent opens the directory of a path. With parents it makes the missing ones first.
-func openOrMakeParent(path string, parents bool) (*parent, string, error) {
+func openOrMakeParent(path string, parents, byPolicy bool) (*parent, string, error) {
 	p, base, err := openParent(path)
 	if parents && errors.Is(err, unix.ENOENT) {
 		makingParents.Lock()
-		err = makeParents(path)
+		err = makeParents(path, byPolicy)
 		makingParents.Unlock()
 		if err != nil {
 			return nil, "", err
@@ -260,7 +294,7 @@ func openOrMakeParent(path string, parents bool) (*parent, string, error) {
 var makingParents sync.Mutex
 
 // makeParents creates the missing directories above a path. The caller holds makingParents.
-func makeParents(path string) error {
+func makeParents(path string, byPolicy bool) error {
 	p, _, err := openParent(path)
 	if err == nil {
 		p.close()
@@ -269,10 +303,10 @@ func makeParents(path string) error {
 		return err
 	}
 	dir := filepath.Dir(path)
-	if err := makeParents(dir); err != nil {
+	if err := makeParents(dir, byPolicy); err != nil {
 		return err
 	}
-	_, _, err = Put(dir, disk.NewFile{Kind: disk.Directory})
+	_, _, err = Put(dir, disk.NewFile{Kind: disk.Directory, Labelling: disk.Labelling{ByPolicy: byPolicy}})
 	if errors.Is(err, errCreatedMeanwhile) {
 		return nil // by a command, or another run
 	}

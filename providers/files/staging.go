@@ -32,24 +32,27 @@ type Staging struct {
 	temp string
 	made *newEntry
 
-	owner *uint32 // that Place gives the tree: links of this user may be written through
+	parents []string // that were made for it, where SELinux is on
+	owner   *uint32  // that Place gives the tree: links of this user may be written through
 }
 
 // Placement says how a staged tree takes its place.
 type Placement struct {
 	Purge    bool // the whole tree is exchanged, else it is merged
 	UID, GID *uint32
+	ByPolicy bool // as in disk.Labelling
 }
 
 // NewStaging makes the staging directory of a path, with an empty directory tree
 // in it. Missing directories above the path are made. The path itself must be a
 // directory or missing.
 func NewStaging(path string, purge bool) (*Staging, error) {
-	p, base, err := openOrMakeParent(path, true)
+	parents := listMissingParents(path)
+	p, base, err := openOrMakeParent(path, true, false)
 	if err != nil {
 		return nil, err
 	}
-	s := &Staging{p: p, base: base, name: base}
+	s := &Staging{p: p, base: base, name: base, parents: parents}
 	if err := s.choosePlace(path, purge); err != nil {
 		s.p.close()
 		return nil, err
@@ -170,6 +173,9 @@ func (s *Staging) discard() error {
 // also when err is set. The tree is on the disk before it takes its place.
 func (s *Staging) Place(ctx context.Context, n Placement) (began bool, err error) {
 	s.owner = n.UID
+	if err := s.label(n); err != nil {
+		return false, err
+	}
 	if err := SyncFilesystem(s.made.hold); err != nil {
 		return false, fail("sync", s.p.path, err)
 	}

@@ -83,6 +83,7 @@ type Staging struct{ Root *os.Root }
 type Placement struct {
 	Purge    bool
 	UID, GID *uint32
+	ByPolicy bool
 }
 
 // NewStaging makes the staging directory of a path.
@@ -101,6 +102,8 @@ func unsupported(verb, path string) error { return &Error{verb, path, errSystem}
 
 // FindExposed returns nothing: this system has no root.
 func FindExposed([]string) (path, entry string) { return "", "" }
+
+func relabel(path string, _ disk.Labelling) error { return unsupported("change", path) }
 
 func isPlainDirectory(string) bool { return false }
 

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -132,21 +131,10 @@ func KeepAccessList(file *os.File, path string) error {
 	return setList(int(file.Fd()), accessList, limitAccess(list, uint32(info.Mode().Perm())))
 }
 
-// hasOwnAttributes reports whether the entry at a path has an extended attribute that a new entry in its place would lack.
+// hasOwnAttributes reports whether the entry at a path has an extended attribute that a backup lacks.
 func hasOwnAttributes(path string) bool {
-	const label = "security.selinux"
-	readLabel := func(path string) []byte {
-		value, _ := readGrowing(func(buf []byte) (int, error) { return unix.Lgetxattr(path, label, buf) }) // nil without one
-		return value
-	}
 	names, _ := readGrowing(func(buf []byte) (int, error) { return unix.Llistxattr(path, buf) }) // nil without attributes
-	if string(names) != label+"\x00" {
-		return len(names) > 0
-	}
-	// A context is user:role:type:level, and the user is that of the process that made the entry.
-	_, own, _ := bytes.Cut(readLabel(path), []byte(":"))
-	_, inherited, _ := bytes.Cut(readLabel(filepath.Dir(path)), []byte(":"))
-	return !bytes.Equal(own, inherited)
+	return len(names) > 0 && string(names) != labelAttribute+"\x00"
 }
 
 // limitAccess returns an access list as a change of the mode would leave it. The

@@ -15,6 +15,7 @@ const (
 	propOwner   = "owner"
 	propGroup   = "group"
 	propMode    = "mode"
+	propLabel   = "label"
 )
 
 // difference is one property that differs between a path and its declaration.

@@ -27,6 +27,7 @@ type comparison struct {
 	keepsContent  bool    // replace: false, of the resource or of another one for this path
 	owner, group  string  // declared for this path
 	uid, gid      *uint32 // declared; nil: not declared, or not known yet
+	setype        string  // the SELinux type to set; "": none is due
 	differences   []difference
 	warnings      []string
 	unknownOwners []error // declared users or groups that do not exist
@@ -82,6 +83,9 @@ func (f *file) compare(ctx context.Context, p desired) (*comparison, error) {
 		return nil, err
 	}
 	if p.kind != disk.Missing && (have.Kind == p.kind || c.replace) {
+		if err := f.compareLabel(c); err != nil {
+			return nil, err
+		}
 		f.compareAttributes(c)
 	}
 	if c.differs() && !p.mustExist && !isShared {

@@ -46,6 +46,7 @@ func (w *world) decode(b *model.Body) model.Spec {
 	}
 	b.RefuseGroupIn("owner")
 	f.decodePath(b)
+	f.decodeSetype(b)
 	f.decodeSource(b)
 	f.decodeChecksum(b)
 	f.validator = w.env.DecodeValidator(b)
@@ -142,10 +143,10 @@ func (f *file) decodeSource(b *model.Body) {
 
 // propertiesOf lists the properties that have a meaning for each kind.
 var propertiesOf = map[disk.Kind][]string{
-	disk.Regular:   {"content", "template", "jinja", "with", "source", "decrypt", "checksum", "recurse", "owner", "group", "mode", "replace", "write", "parents", "backup", "validate", "force"},
+	disk.Regular:   {"content", "template", "jinja", "with", "source", "decrypt", "checksum", "recurse", "owner", "group", "mode", "setype", "replace", "write", "parents", "backup", "validate", "force"},
 	disk.Missing:   {"backup", "force"},
-	disk.Directory: {"source", "recurse", "owner", "group", "mode", "replace", "parents", "backup", "force"},
-	disk.Link:      {"target", "owner", "group", "replace", "parents", "backup", "force"},
+	disk.Directory: {"source", "recurse", "owner", "group", "mode", "setype", "replace", "parents", "backup", "force"},
+	disk.Link:      {"target", "owner", "group", "setype", "replace", "parents", "backup", "force"},
 }
 
 // isOwn reports whether the resource itself sets a property. A default of the

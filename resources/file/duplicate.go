@@ -103,7 +103,7 @@ func (f *file) firstSharedMode(c *comparison, other *file) uint32 {
 
 // changesNothing reports whether a resource only wants a file to be there.
 func (f *file) changesNothing() bool {
-	return f.hasOnlyAttributes() && !f.hasMode() && f.owner == "" && f.group == ""
+	return f.hasOnlyAttributes() && !f.hasMode() && f.owner == "" && f.group == "" && f.setype == ""
 }
 
 // declaredThroughLinks returns the resource whose declared path leads to a path over

@@ -40,6 +40,8 @@ type Options struct {
 	Purged *sync.Map      // the resource (model.Ref) that removes everything else in a directory; may be nil
 	// TreeOwners gets the directories with recurse_owner. It may be nil.
 	TreeOwners *kit.TreeOwners
+	// Setypes gets the setype of each path that has one. It may be nil.
+	Setypes *sync.Map
 	// EditedBy names a resource that owns a piece of a file, with its place, or returns "". It may be nil.
 	EditedBy func(path string) string
 	// Declares is told the declared attributes of each path that may be a directory. It may be nil.
@@ -111,6 +113,7 @@ type file struct {
 	target     string
 	owner      string
 	group      string
+	setype     string
 	mode       *uint32
 	symbolic   *symbolicMode // a mode that depends on the present one; mode is nil then
 	onlyCreate bool          // replace: false: an entry that exists keeps its content

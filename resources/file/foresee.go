@@ -104,6 +104,9 @@ func (f *file) attributes(mode *uint32) (causes []model.Cause) {
 	}
 	add(propOwner, f.owner)
 	add(propGroup, f.group)
+	if f.w.Disk.Relabel != nil {
+		add(propLabel, f.setype)
+	}
 	if mode != nil {
 		add(propMode, fmt.Sprintf("%04o", *mode))
 	}

@@ -51,6 +51,9 @@ func (f *file) sumGoal(goal string, c *comparison) string {
 		mode = fmt.Sprint(*f.mode)
 	}
 	_, _ = fmt.Fprintf(h, "%q", []string{goal, c.path, c.kind.Noun(), c.target, f.owner, f.group, mode})
+	if f.setype != "" {
+		_, _ = io.WriteString(h, f.setype)
+	}
 	if c.download != nil {
 		_, _ = fmt.Fprintf(h, "%q", []string{c.download.URL, c.download.Checksum.Hex})
 	}

@@ -70,6 +70,9 @@ func (f *file) change(ctx context.Context, c *comparison, stage model.Stage, eff
 		return nil
 	}
 	err := f.w.Disk.Adjust(c.path, c.mode, c.uid, c.gid)
+	if err == nil && c.setype != "" {
+		err = f.w.Disk.Relabel(c.path, disk.Labelling{Type: c.setype})
+	}
 	// look again: an error after the change of the owner leaves a changed file
 	now, lookErr := f.w.Disk.Look(c.path)
 	effect.Began = effect.Began || lookErr != nil || now != c.have
@@ -90,6 +93,7 @@ func (f *file) remove(c *comparison) (done bool, err error) {
 func (f *file) replace(ctx context.Context, c *comparison, stage model.Stage, effect *model.Effect) error {
 	n := c.newFile(f.inPlace)
 	n.Force, n.Parents = f.force, f.parents
+	n.Labelling = disk.Labelling{Type: c.setype, ByPolicy: f.base.Edition >= 3}
 	switch {
 	case c.showsContent && c.download != nil:
 		n.Content = f.downloadTo(ctx, stage, effect)

@@ -11,6 +11,9 @@ func Type(opts Options) model.Type {
 		Disk: opts.Disk, Run: opts.Run, Command: opts.Command, SearchPath: opts.SearchPath, LookPath: opts.LookPath, Argv: opts.Argv, Join: opts.Join,
 		Key: opts.Key, Redact: opts.Redact, StateDir: opts.StateDir, BackupDir: opts.BackupDir,
 	}}
+	if opts.Disk.ExpectLabels != nil {
+		opts.Disk.ExpectLabels(w.listLabelled)
+	}
 	return model.Type{
 		Name:    "file",
 		Meaning: "a file, directory or link, with its content, owner, group and mode",

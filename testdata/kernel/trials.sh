@@ -133,5 +133,7 @@ after_reboot() {
   expect '! find /etc/sysctl.d /etc/modprobe.d /etc/modules-load.d | grep settle'
 }
 
+labels() { exec sh /root/labels.sh; }
+
 "$1"
 [ $failures = 0 ]

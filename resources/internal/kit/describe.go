@@ -25,10 +25,11 @@ type rights struct {
 	GID   uint32 `json:"gid,omitempty"`
 	Owner string `json:"owner,omitempty"` // "" for the id 0
 	Group string `json:"group,omitempty"`
+	Label string `json:"label,omitempty"` // of SELinux, where that is on
 }
 
 func readRights(s disk.State) rights {
-	r := rights{Mode: s.Mode, UID: s.UID, GID: s.GID}
+	r := rights{Mode: s.Mode, UID: s.UID, GID: s.GID, Label: s.Label}
 	if s.UID != 0 {
 		r.Owner = accounts.UserName(s.UID)
 	}
@@ -84,6 +85,9 @@ func (e *Env) describePath(_ context.Context, s model.Subject, dir string) (d mo
 		was.Digest = fmt.Sprint(have.Inode, have.Changed)
 	}
 	d.Sum = fmt.Sprintf("%d %o %d %d %s%x", have.Kind, have.Mode, have.UID, have.GID, was.Digest, was.Target)
+	if have.Label != "" {
+		d.Sum += " " + disk.TypeOf(have.Label)
+	}
 	d.Grants = e.readGrants(s, have)
 	if dir == "" || err != nil {
 		return d, err

@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/settle-cm/settle/model"
@@ -41,6 +42,7 @@ type Env struct {
 	StateDir  string         // no resource changes anything in it; "" without state
 	BackupDir string         // of this run; "" without state
 	Root      bool           // settle runs as root
+	Setypes   *sync.Map      // the SELinux type that a file declares for a path; may be nil
 }
 
 // programTimeout limits a validator or a system program whose resource has no timeout.

@@ -122,7 +122,7 @@ func (r *removal) putBack(v *verdict) error {
 	case now.Kind != disk.Missing:
 		return errors.New("something else has its path")
 	}
-	n := disk.NewFile{Kind: v.Kind, Target: v.Target, UID: &v.UID, GID: &v.GID, Was: &now}
+	n := disk.NewFile{Kind: v.Kind, Target: v.Target, UID: &v.UID, GID: &v.GID, Was: &now, Labelling: disk.Labelling{Former: v.Label}}
 	if v.Kind != disk.Link {
 		n.Mode = &v.Mode
 	}

@@ -148,7 +148,15 @@ func (r *pathReturn) compare(have present) Change {
 	if have.Mode != want.Mode && have.Kind != disk.Link {
 		c.Differs("mode", fmt.Sprintf("%04o", have.Mode), fmt.Sprintf("%04o", want.Mode))
 	}
+	if r.isRelabelled(have.State) {
+		c.Differs("label", disk.TypeOf(have.Label), disk.TypeOf(r.was.Label))
+	}
 	return c
+}
+
+// isRelabelled reports whether an entry has another SELinux type than it had.
+func (r *pathReturn) isRelabelled(have disk.State) bool {
+	return have.Label != "" && r.was.Label != "" && disk.TypeOf(have.Label) != disk.TypeOf(r.was.Label)
 }
 
 // isPrivate reports whether others may not read the file, now or as it was. The directories that
@@ -196,6 +204,9 @@ func (r *pathReturn) Run(context.Context, model.Stage) (effect model.Effect, err
 		want := r.give(r.Name, r.was.rights, p.State, &effect)
 		err = r.env.Disk.Adjust(r.Name, &want.Mode, &want.UID, &want.GID)
 		effect.Began = err == nil
+		if err == nil && r.isRelabelled(p.State) {
+			err = r.env.Disk.Relabel(r.Name, disk.Labelling{Former: r.was.Label})
+		}
 		return effect, err
 	}
 	err = r.replace(p, &effect)
@@ -231,6 +242,7 @@ func (r *pathReturn) put(have disk.State, effect *model.Effect) error {
 	n := disk.NewFile{
 		Kind: r.was.Kind, Target: string(r.was.Target), Content: r.writeContent, Attributes: r.was.Attributes,
 		Mode: &want.Mode, UID: &want.UID, GID: &want.GID, Was: &have, Force: r.was.Kind == disk.Directory,
+		Labelling: disk.Labelling{Former: r.was.Label},
 	}
 	n.InPlace = n.Kind == disk.Regular && r.Detail == WrittenInPlace
 	if n.InPlace { // a damaged copy must show before the first byte is written
@@ -260,7 +272,7 @@ func (r *pathReturn) putDirectory(dir string, above []rights, effect *model.Effe
 		return err
 	}
 	want := r.give(dir, above[0], have, effect)
-	_, _, err = r.env.Disk.Put(dir, disk.NewFile{Kind: disk.Directory, Mode: &want.Mode, UID: &want.UID, GID: &want.GID})
+	_, _, err = r.env.Disk.Put(dir, disk.NewFile{Kind: disk.Directory, Mode: &want.Mode, UID: &want.UID, GID: &want.GID, Labelling: disk.Labelling{Former: want.Label}})
 	return err
 }
 

@@ -26,11 +26,17 @@ type Writer struct {
 	Parents        bool // create missing directories
 	InPlace        bool // write into a file that exists, as disk.NewFile.InPlace does
 	MayBeInPlace   bool // the type has the property write, so an error may advise it
+	Labelling      disk.Labelling
 }
 
 // DecodeWriter returns the writer for the properties validate, backup, sensitive and timeout.
 func (e *Env) DecodeWriter(b *model.Body) Writer {
-	return Writer{Env: e, Validator: e.DecodeValidator(b), Backup: b.Bool("backup")}
+	return Writer{Env: e, Validator: e.DecodeValidator(b), Backup: b.Bool("backup"), Labelling: ChooseLabelling(b.Base)}
+}
+
+// ChooseLabelling returns how the new entries of a resource get their SELinux labels.
+func ChooseLabelling(base model.Base) disk.Labelling {
+	return disk.Labelling{ByPolicy: base.Edition >= 3}
 }
 
 // Obstacles returns the reasons why a change of a file would fail now, for Decision.Obstacles.
@@ -142,7 +148,7 @@ func (e *Env) BackUp(path string, effect *model.Effect) error {
 }
 
 func (w Writer) newFile(f File) disk.NewFile {
-	n := disk.NewFile{Kind: disk.Regular, Mode: w.Mode, UID: w.UID, GID: w.GID, Parents: w.Parents, Was: &f.State}
+	n := disk.NewFile{Kind: disk.Regular, Mode: w.Mode, UID: w.UID, GID: w.GID, Parents: w.Parents, Was: &f.State, Labelling: w.Labelling}
 	switch {
 	case f.State.Kind == disk.Regular && w.InPlace:
 		n.InPlace = true

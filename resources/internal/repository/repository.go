@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
@@ -55,6 +56,7 @@ type repository struct {
 	backsUp   bool // removed files go to the backup of the run
 	key       *key // nil: the keys that the system trusts
 	timeout   time.Duration
+	labelling disk.Labelling
 }
 
 // About returns the facts that are known without reading the machine.

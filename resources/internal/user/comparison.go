@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 )
@@ -39,7 +40,8 @@ type user struct {
 	hasKeys                                bool // ssh_keys is given, perhaps as an empty list
 	// isStrict is set in edition 3, and for a user with ageing. The guards then count a maximum age without a
 	// password as a lock-out, and also protect the user of "sudo su -".
-	isStrict bool
+	isStrict  bool
+	labelling disk.Labelling
 }
 
 // assumeHome returns the home as far as the loader knows it, which does not read the machine.

@@ -221,6 +221,12 @@ func (c *comparison) compareAttributes(at string, found disk.State, mode uint32)
 	if found.Mode != mode {
 		differs("mode", fmt.Sprintf("%04o", found.Mode), fmt.Sprintf("%04o", mode))
 	}
+	want, err := c.findDrift(at, found)
+	if err != nil {
+		c.Warnings = append(c.Warnings, err.Error())
+	} else if want != "" {
+		differs("label", disk.TypeOf(found.Label), want)
+	}
 }
 
 // leaveEntry tells later checks of a plan about an entry that will belong to the user.
@@ -261,11 +267,25 @@ func (u *user) writeHome(t *passwd.Table, effect *model.Effect) error {
 	} else if !isPrivate(s.directory, account, directoryMode) {
 		effect.Began, err = true, u.env.Disk.Adjust(directory, new(directoryMode), &account.UID, &account.GID)
 	}
-	if err != nil || u.hasRightKeys(s, account) {
+	if err == nil {
+		err = u.relabelDirectory(directory, s.directory, effect)
+	}
+	if err != nil {
+		return err
+	}
+	return u.writeKeys(path.Join(directory, keyFile), s, account, effect)
+}
+
+// writeKeys makes the file of the keys as declared.
+func (u *user) writeKeys(file string, s keyState, account *passwd.User, effect *model.Effect) error {
+	want, err := u.findDrift(file, s.file)
+	if err != nil || want == "" && u.hasRightKeys(s, account) {
 		return err
 	}
 	// Always a new file: the old one may be a hard link to someone else's.
-	return u.put(path.Join(directory, keyFile), account, effect, disk.NewFile{Kind: disk.Regular, Mode: new(fileMode), Was: &s.file, Content: copyText(u.keyText())})
+	return u.put(file, account, effect, disk.NewFile{
+		Kind: disk.Regular, Mode: new(fileMode), Was: &s.file, Content: copyText(u.keyText()), Labelling: disk.Labelling{Type: want},
+	})
 }
 
 // managesKeys reports whether the file of keys has to exist. An empty list creates none.
@@ -281,6 +301,7 @@ func (u *user) put(at string, account *passwd.User, effect *model.Effect, n disk
 		}
 	}
 	n.UID, n.GID = &account.UID, &account.GID
+	n.Labelling.Type, n.Labelling.ByPolicy = cmp.Or(n.Labelling.Type, u.findSetype(at)), u.labelling.ByPolicy
 	done, _, err := u.env.Disk.Put(at, n)
 	effect.Began = effect.Began || done
 	return err

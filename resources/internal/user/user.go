@@ -45,6 +45,7 @@ func decode(env *kit.Env, db *passwd.Database, b *model.Body) model.Spec {
 		onlyGroups: b.Bool("only_groups") && b.Has("groups"), keyPair: b.Text("ssh_key_pair"), ageing: decodeAgeing(b),
 	}
 	u.isStrict = b.Edition >= 3 || u.ageing != ageing{}
+	u.labelling = kit.ChooseLabelling(b.Base)
 	if b.Has("comment") {
 		u.comment = new(strings.TrimSuffix(b.Text("comment"), "\n"))
 		refuseSeparators(b, "comment", *u.comment)
@@ -70,6 +71,7 @@ func decode(env *kit.Env, db *passwd.Database, b *model.Body) model.Spec {
 	}
 	if !b.Off {
 		db.Expect(spec.Names)
+		u.expectLabels()
 		db.DeclareLogin(name, u.endsLogin)
 	}
 	return spec.Drive()

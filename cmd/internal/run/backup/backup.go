@@ -128,6 +128,7 @@ func put(item *Item, opts Options) (Status, error) {
 func describe(item *Item, saved string) (n disk.NewFile, err error) {
 	n.Kind = item.Kind
 	if a := item.Attributes; a != nil {
+		n.Labelling.Former = a.Label
 		if n.Mode = &a.Mode; files.MayGive(&a.UID, &a.GID) == nil {
 			n.UID, n.GID = &a.UID, &a.GID
 		} else if !item.IsAbove {

@@ -1,0 +1,216 @@
+//go:build linux || darwin
+
+package files
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/providers/internal/selinux"
+)
+
+const labelAttribute = "security.selinux"
+
+// readLabel returns the SELinux label of the entry at a path, or "".
+func readLabel(path string) string {
+	value, _ := readGrowing(func(buf []byte) (int, error) { return unix.Lgetxattr(path, labelAttribute, buf) }) // nil without one
+	return strings.TrimRight(string(value), "\x00")
+}
+
+// pathOf returns a path that leads to an open entry itself, whatever happens to its name.
+func pathOf(fd int) string { return "/proc/self/fd/" + strconv.Itoa(fd) }
+
+// setLabel gives an open entry the former label, and then the type. Setting an equal label may need more rights.
+func (i *entry) setLabel(l disk.Labelling) (err error) {
+	value, _ := readGrowing(func(buf []byte) (int, error) { return unix.Getxattr(pathOf(i.fd), labelAttribute, buf) }) // nil without one
+	have := strings.TrimRight(string(value), "\x00")
+	want := cmp.Or(l.Former, have)
+	if l.Type != "" && l.Type != disk.TypeOf(want) {
+		want, err = selinux.WithType(want, l.Type)
+	}
+	if err == nil && want != have {
+		err = unix.Setxattr(pathOf(i.fd), labelAttribute, []byte(want+"\x00"), 0)
+	}
+	if errors.Is(err, unix.ENOTSUP) {
+		return fmt.Errorf("set the SELinux label: %w by its file system; mount that with the option context", err)
+	} else if err != nil {
+		return fmt.Errorf("set the SELinux label: %w", err)
+	}
+	return nil
+}
+
+// relabel gives an entry that exists a former label or a type.
+func relabel(path string, l disk.Labelling) error {
+	p, base, err := openParent(path)
+	if err != nil {
+		return err
+	}
+	defer p.close()
+	i, err := openEntry(p.fd, base)
+	if err != nil {
+		return fail("look at", path, err)
+	}
+	defer i.close()
+	if p.hasForeignNames(&i.stat) {
+		return fail("change", path, errForeignNames)
+	}
+	return fail("change", path, i.setLabel(l))
+}
+
+// chosenLabel is the label of a new entry.
+type chosenLabel struct {
+	disk.Labelling
+	isDeclared bool // the type is not that of the policy
+}
+
+// chooseLabel returns the label for the entry that is going to have a name.
+func (p *parent) chooseLabel(base string, n *disk.NewFile) (c chosenLabel, err error) {
+	if !selinux.IsOn() {
+		c.Former = n.Labelling.Former
+		return c, nil
+	}
+	c = chosenLabel{n.Labelling, n.Labelling.Type != ""}
+	if c.Former != "" && !selinux.IsValid(c.Former) {
+		c.Former = "" // its module is gone
+	}
+	dir := cmp.Or(p.real, p.path)
+	if old, err := p.stat(base); err == nil && kind(&old) == n.Kind && c.Former == "" {
+		c.Former = readLabel(filepath.Join(dir, base))
+	}
+	if c.Former == "" && c.Type == "" {
+		c.Type, err = selinux.ChooseType(disk.Entry{Path: filepath.Join(dir, base), Kind: n.Kind}, readLabel(dir), c.ByPolicy)
+	}
+	return c, c.judge(err)
+}
+
+// judge returns an error of labelling if the entry must not take its place with the label that it has.
+// copyAttributes reports a former label that a file has lost.
+func (c chosenLabel) judge(err error) error {
+	if c.isDeclared || c.ByPolicy && c.Former == "" && !errors.Is(err, unix.ENOTSUP) {
+		return err
+	}
+	return nil
+}
+
+// give labels a new entry. made is nil in a private directory.
+func (c chosenLabel) give(dir int, name string, made *newEntry) error {
+	if c.Former == "" && c.Type == "" {
+		return nil
+	}
+	i, err := openEntry(dir, name)
+	if err != nil {
+		return c.judge(err)
+	}
+	defer i.close()
+	if made != nil && !made.is(&i.stat) {
+		return disk.ErrChangedMeanwhile
+	}
+	return c.judge(i.setLabel(c.Labelling))
+}
+
+// stagedEntry is an entry of a staged tree.
+type stagedEntry struct {
+	disk.Entry // with its final path
+	name       string
+	label      string // of the entry that it replaces, until it has its own
+	replaces   bool
+	above      *stagedEntry
+}
+
+// label gives each entry of the tree the label of the entry that it replaces, or that of a new entry.
+func (s *Staging) label(n Placement) error {
+	top := filepath.Join(cmp.Or(s.p.real, s.p.path), s.base)
+	if !selinux.IsOn() && readLabel(top) == "" {
+		return nil
+	}
+	if err := s.labelParents(n); err != nil {
+		return err
+	}
+	list := s.listEntries(top, n.Purge)
+	var fresh []disk.Entry
+	for _, e := range list {
+		if e.label == "" {
+			fresh = append(fresh, e.Entry)
+		}
+	}
+	selinux.Prepare(fresh)
+	for _, e := range list {
+		c := chosenLabel{Labelling: disk.Labelling{Former: e.label, ByPolicy: n.ByPolicy}}
+		var err error
+		if e.label == "" && selinux.IsOn() {
+			c.Type, err = selinux.ChooseType(e.Entry, e.above.label, n.ByPolicy)
+		}
+		if e.label == "" && c.Type == "" && selinux.IsOn() && e.name != stagedTree { // the kernel has not seen its real directory
+			c.Type = disk.TypeOf(e.above.label)
+		}
+		if err := cmp.Or(c.judge(err), c.give(s.made.hold, e.name, nil)); err != nil {
+			return fail("unpack", e.Path, err)
+		}
+		if e.Kind == disk.Directory {
+			e.label = cmp.Or(e.label, readLabel(pathOf(s.made.hold)+"/"+e.name))
+		}
+	}
+	return nil
+}
+
+// listMissingParents returns the missing directories above a path, where SELinux is on.
+func listMissingParents(path string) (list []string) {
+	for dir := filepath.Dir(path); selinux.IsOn() && dir != filepath.Dir(dir) && !Exists(dir); dir = filepath.Dir(dir) {
+		list = append(list, dir)
+	}
+	return list
+}
+
+// labelParents makes up for ByPolicy, which NewStaging has not known.
+func (s *Staging) labelParents(n Placement) error {
+	for _, dir := range s.parents {
+		want, err := selinux.FindDrift(disk.Entry{Path: Real(dir), Kind: disk.Directory}, readLabel(dir), "")
+		if n.ByPolicy && want != "" {
+			err = relabel(dir, disk.Labelling{Type: want})
+		}
+		if n.ByPolicy && err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// listEntries returns the entries of the tree, a directory before its contents.
+func (s *Staging) listEntries(top string, purge bool) (list []*stagedEntry) {
+	outside := &stagedEntry{Entry: disk.Entry{Path: filepath.Dir(top)}, label: readLabel(filepath.Dir(top)), replaces: true}
+	dirs := map[string]*stagedEntry{}
+	staging := pathOf(s.made.hold) + "/"
+	_ = filepath.WalkDir(staging+stagedTree, func(at string, d fs.DirEntry, err error) error {
+		if err != nil {
+			return fs.SkipDir // without root, a directory of the archive may be closed
+		}
+		name := strings.TrimPrefix(at, staging)
+		e := &stagedEntry{Entry: disk.Entry{Path: top, Kind: disk.Regular}, name: name, above: outside}
+		if above := dirs[filepath.Dir(name)]; above != nil {
+			e.Path, e.above = filepath.Join(above.Path, d.Name()), above
+		}
+		if d.IsDir() {
+			e.Kind, dirs[name] = disk.Directory, e
+		} else if d.Type() == fs.ModeSymlink {
+			e.Kind = disk.Link
+		}
+		if d.IsDir() && !purge && e.above.replaces {
+			e.Path = Real(e.Path) // merge writes through a link, or refuses it
+		}
+		var old unix.Stat_t
+		if e.above.replaces && unix.Lstat(e.Path, &old) == nil && kind(&old) == e.Kind {
+			e.label, e.replaces = readLabel(e.Path), true
+		}
+		list = append(list, e)
+		return nil
+	})
+	return list
+}

@@ -1,0 +1,15 @@
+package selinux
+
+import (
+	"sync"
+
+	"golang.org/x/sys/unix"
+)
+
+// IsOn reports whether SELinux is enforcing or permissive. As for libselinux, it is off
+// in a container that sees the kernel's files read-only, or has no configuration.
+var IsOn = sync.OnceValue(func() bool {
+	var fs unix.Statfs_t
+	return unix.Statfs(kernelFiles, &fs) == nil && uint32(fs.Type) == unix.SELINUX_MAGIC && //nolint:gosec // a magic number has 32 bits
+		fs.Flags&unix.ST_RDONLY == 0 && unix.Access(config, unix.F_OK) == nil
+})

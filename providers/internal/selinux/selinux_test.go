@@ -1,0 +1,21 @@
+package selinux
+
+import "testing"
+
+func TestOnlyWritableMountsWithLabelsHaveDrift(t *testing.T) {
+	const mounts = `/dev/vda / ext4 rw,seclabel,relatime 0 0
+host:/a /srv/my\040share nfs4 rw,relatime 0 0
+/dev/vdb /srv/my\040share/disk xfs rw,seclabel 0 0
+/dev/vdc /usr ext4 ro,seclabel 0 0
+/dev/vdd /mnt ext4 rw,seclabel 0 0
+tmpfs /mnt tmpfs rw,context="system_u:object_r:tmp_t:s0:c1,c2" 0 0
+`
+	for path, want := range map[string]bool{
+		"/etc/motd": true, "/srv/my share": false, "/srv/my share/a": false, "/srv/my shares": true,
+		"/srv/my share/disk/a": true, "/usr/bin": false, "/mnt/a": false,
+	} {
+		if got := takesLabels(mounts, path); got != want {
+			t.Errorf("%s: %v; want %v", path, got, want)
+		}
+	}
+}

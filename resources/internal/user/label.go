@@ -1,0 +1,53 @@
+package user
+
+import (
+	"path"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+)
+
+// expectLabels has the SELinux policy asked once for the keys of all users.
+func (u *user) expectLabels() {
+	if u.env.Disk.ExpectLabels == nil || !u.hasKeys || !u.labelling.ByPolicy {
+		return
+	}
+	u.env.Disk.ExpectLabels(func() []disk.Entry {
+		directory := path.Join(u.env.Disk.Real(u.assumeHome()), keyDirectory)
+		return []disk.Entry{{Path: directory, Kind: disk.Directory}, {Path: path.Join(directory, keyFile), Kind: disk.Regular}}
+	})
+}
+
+// findSetype returns the SELinux type that a file resource declares for a path, or "". The keys
+// have that of their directory, because no file can declare them.
+func (u *user) findSetype(at string) string {
+	if path.Base(path.Dir(at)) == keyDirectory {
+		at = path.Dir(at)
+	}
+	if u.env.Setypes != nil {
+		if declared, ok := u.env.Setypes.Load(at); ok {
+			return declared.(string)
+		}
+	}
+	return ""
+}
+
+// findDrift returns the type that the keys or their directory lack, or "".
+func (u *user) findDrift(at string, found disk.State) (string, error) {
+	declared := u.findSetype(at)
+	isLeftToFile := declared != "" && found.Kind == disk.Directory
+	if found.Label == "" || isLeftToFile || declared == "" && !u.labelling.ByPolicy {
+		return "", nil
+	}
+	return u.env.Disk.FindDrift(at, found, declared)
+}
+
+// relabelDirectory ends the drift of the directory of the keys.
+func (u *user) relabelDirectory(at string, found disk.State, effect *model.Effect) error {
+	want, err := u.findDrift(at, found)
+	if err != nil || want == "" {
+		return err
+	}
+	effect.Began = true
+	return u.env.Disk.Relabel(at, disk.Labelling{Type: want})
+}
