@@ -98,6 +98,7 @@ func (r *run) open(ctx context.Context) bool {
 	}
 	r.sumSources()
 	l.Report.Warnings = append(l.Report.Warnings, resources.LoadOwedUnits(r.World(), r.Mode == "plan")...)
+	l.Report.Warnings = append(l.Report.Warnings, resources.NoteLabels()...)
 	r.show.Inform(l.Manifest.PreMessage)
 	return true
 }
