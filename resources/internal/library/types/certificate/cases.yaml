@@ -47,7 +47,7 @@
         settle plan | grep -i '^warning.*keyholder'
         usermod -aG daemon keyholder
       stable: true
-      verify: runuser -u keyholder -- test -r private/a.key; ! settle plan | grep -i ^warning
+      verify: runuser -u keyholder -- cat private/a.key >/dev/null; ! settle plan | grep -i ^warning
 
 - name: two certificates in one file
   resources: |

@@ -49,8 +49,10 @@ check_account() {
 }
 
 # is_shut_out USER[:GROUP] asks the kernel, which also knows the ACLs. chroot exits with 125 when it cannot ask.
+# The test of the shell is used, because that of uutils ignores supplementary groups.
 is_shut_out() {
-  chroot --userspec="$1" / test -x "$directory" 2>/dev/null
+  # shellcheck disable=SC2016 # the text is for the inner shell
+  chroot --userspec="$1" / sh -c 'test -x "$1"' sh "$directory" 2>/dev/null
   [ $? = 1 ]
 }
 

@@ -2,7 +2,7 @@
   machine: true
   shares: settings
   packages: locales
-  setup: "printf 'LANGUAGE=en' >/etc/default/locale"
+  setup: "printf 'LANGUAGE=en' >/etc/default/locale; rm -f /usr/share/locale/locale.alias"
   resources: |
     - locale:
         - de_CH: {}

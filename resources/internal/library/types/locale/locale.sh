@@ -32,7 +32,7 @@ list_names() {
   {
     echo "entry ${entry:-$(find_supported)}"
     sed 's/^/listed /' $list 2>/dev/null
-    sed 's/^/alias /' /usr/share/locale/locale.alias 2>/dev/null
+    sed 's/^/alias /' /usr/share/locale/locale.alias 2>/dev/null || true # a new C library has no such file
     locale -a | sed 's/^/installed /'
   } | awk "$same"'
     $1 == "entry" { ours[want] = 1; own = key($2); if (NF == 3) ours[own] = ours[full($2, $3)] = 1 }
