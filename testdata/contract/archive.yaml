@@ -33,11 +33,11 @@
   offline: true
   setup: |
     mkdir content && echo a >content/a && tar -cf app.tar -C content a
-    systemd-run -q --working-directory=@DIR@ /usr/bin/python3 -m http.server --bind 127.0.0.1 8000
-    timeout 60 sh -c 'until ss -ltn | grep -q :8000; do sleep 0.05; done'
+    systemd-run -q --working-directory=@DIR@ /usr/bin/python3 -m http.server --bind 127.0.0.1 8001
+    timeout 60 sh -c 'until ss -ltn | grep -q :8001; do sleep 0.05; done'
   resources: |
     - archive:
-        - app: {url: "http://127.0.0.1:8000/app.tar", extract_parent: tree, creates: tree/a, username: ci, password: hunter2-of-the-archive}
+        - app: {url: "http://127.0.0.1:8001/app.tar", extract_parent: tree, creates: tree/a, username: ci, password: hunter2-of-the-archive}
   secret: hunter2-of-the-archive
   verify: grep -x a tree/a
 

@@ -9,7 +9,7 @@
   undone: test ! -e /etc/modprobe.d/zz-settle-no_such_module.conf
   drift: sed -i /^install/d /etc/modprobe.d/zz-settle-no_such_module.conf
   then:
-    - {do: "echo no_such_module >/etc/modules-load.d/settle-no_such_module.conf", shows: [a boot loads it]}
+    - {do: "mkdir -p /etc/modules-load.d; echo no_such_module >/etc/modules-load.d/settle-no_such_module.conf", shows: [a boot loads it]}
     - {do: "echo 'LABEL=UEFI /boot/efi no_such_module umask=0077 0 1' >>/etc/fstab", refused: a boot needs no_such_module to mount /boot/efi}
     - {do: "sed -i /no_such_module/d /etc/fstab", stable: true}
   pruned: "! grep -r no_such_module /etc/modprobe.d /etc/modules-load.d"

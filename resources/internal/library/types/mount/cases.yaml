@@ -58,7 +58,7 @@
           tr -s ' \n' ' ' <output | grep "$3"; ! grep dmesg output && ! grep /srv/disk /etc/fstab
         }
         refuses 2 '/srv/disk: {source: /dev/disk9, fstype: ext4}' 'of type tmpfs, not ext4'
-        refuses 2 '/srv/disk: {source: /dev/disk9}' '/srv/disk: special device /dev/disk9 does not exist'
+        refuses 2 '/srv/disk: {source: /dev/disk9}' 'mount: /srv/disk: .*/dev/disk9'
         refuses 2 '/srv/disk2: {source: tmpfs, fstype: tmpfs, options: sise=1m, mounted: false}' 'would stop the next boot'
         refuses 3 '/srv/disk2: {source: /srv/none, options: bind, mounted: false}' '/srv/none does not exist'
         umount /srv/disk

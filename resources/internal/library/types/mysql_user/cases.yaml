@@ -7,7 +7,7 @@
     as: |
       MYSQL_PWD=$(cat password)$2 mariadb -N -u "it's \`5%\` \$a \\b" -e "$1"
   setup: |
-    systemctl start mariadb
+    systemctl start mariadb; ln -s "$(mariadb -Ne 'SELECT @@datadir')" data
     mariadb -e "CREATE DATABASE \`sh'o p\`; CREATE DATABASE stats; CREATE TABLE stats.visits (n int); SET GLOBAL general_log_file = 'general.log', general_log = 1"
   resources: |
     - mysql_user:
@@ -21,8 +21,8 @@
   waives: {edit: it reads no file of the project}
   verify: |
     sh as "INSERT INTO stats.visits VALUES (1); CREATE OR REPLACE TABLE \`sh'o p\`.t (n int)"
-    test -z "$(grep -E 'hunter2-of-my|IDENTIFIED' /var/lib/mysql/general.log)"
-  drift: mariadb -e "ALTER USER shop@'10.%' IDENTIFIED BY 'by hand'; SET GLOBAL general_log = 0"; rm /var/lib/mysql/general.log; mariadb -e 'SET GLOBAL general_log = 1'
+    test -z "$(grep -E 'hunter2-of-my|IDENTIFIED' data/general.log)"
+  drift: mariadb -e "ALTER USER shop@'10.%' IDENTIFIED BY 'by hand'; SET GLOBAL general_log = 0"; rm data/general.log; mariadb -e 'SET GLOBAL general_log = 1'
   then:
     - do: sed -i 's/ä$/ä2/; s/all on/select, grant option on/' settle.yaml
       shows: [password differs, "all on sh'o p.*"]
@@ -62,8 +62,8 @@
         SETTLE_STATE_DIR=$PWD/weak/state settle apply weak/settle.yaml 2>&1 | grep 'does not satisfy'
       verify: |
         MYSQL_PWD=hunter2-of-my-Strong mariadb -u checked -e 'DO 0'
-        grep 'SET PASSWORD' /var/lib/mysql/sql_errors.log
-        ! grep hunter2-of-my /var/lib/mysql/general.log /var/lib/mysql/sql_errors.log
+        grep 'SET PASSWORD' data/sql_errors.log
+        ! grep hunter2-of-my data/general.log data/sql_errors.log
     - resources: |
         - mysql_user: [app: {grants: [all on stats.* to app]}]
       do: mariadb -e "UNINSTALL SONAME 'simple_password_check'"
