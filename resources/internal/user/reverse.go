@@ -158,6 +158,7 @@ func (c *comparison) restoreLocal(d *description, isMissing bool) string {
 		c.Create()
 		program, c.have = "useradd", passwd.User{Expires: passwd.Never}
 		c.flags = []string{"--no-create-home", "--no-log-init", "--key", "SUB_UID_COUNT=0", "--key", "SUB_GID_COUNT=0"}
+		c.flags = append(c.flags, "--key", "PASS_MIN_DAYS="+strconv.Itoa(d.Ageing[passwd.MinDays]))
 	}
 	if reason := c.freeUID(d.UID); reason != "" {
 		return reason
@@ -272,6 +273,9 @@ func (c *comparison) restorePassword(d *description) {
 	}
 	argv := []string{"chage", "--lastday", strconv.Itoa(d.PasswordSet)}
 	for i, field := range ageingFields {
+		if i == passwd.MinDays && (isNew || d.Ageing[i] == c.have.Ageing[i]) {
+			continue // the chage of shadow 4.20 has no such flag, and useradd has set the field
+		}
 		argv = append(argv, field.flag, strconv.Itoa(d.Ageing[i]))
 		if !isNew && d.Ageing[i] != c.have.Ageing[i] {
 			c.Differs(field.property, strconv.Itoa(c.have.Ageing[i]), strconv.Itoa(d.Ageing[i]))
