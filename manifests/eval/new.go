@@ -20,6 +20,7 @@ func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env
 	e.files = project.Files{Read: in.ReadFile, List: in.List, Peek: in.Peek, Decrypt: in.Decrypt, MaySkip: in.MaySkip, Sink: sink}
 	e.foreign, e.isOfRole, e.listOfRole, e.edition = in.Foreign, in.IsOfRole, in.ListOfRoles, in.Edition
 	e.reads.isOn = in.ListsEncrypted
+	e.mergesMaps = slices.ContainsFunc(in.VarFiles, func(f outside.File) bool { return f.MergesMaps })
 	e.jinja.Machine.Ask, e.hosts.given = in.AnsibleFact, in.Inventory
 	e.settings.Finder = settings.Finder[*Scope]{Follow: e.followSetting, Sink: sink}
 	e.ccm = len(files) > 0 && parse.Lookup(files[len(files)-1].Root, "ccm") != nil

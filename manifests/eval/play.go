@@ -22,6 +22,7 @@ type roles struct {
 	listOfRole func() []string        // the names for which isOfRole is true; may be nil
 	roleNames  []string
 	roleList   []*role
+	mergesMaps bool // see outside.File
 
 	typesByName     map[string]*Declared // nil before edition 3
 	joined, running []*Declared          // the arguments of play.Join, until startPlay has called it
@@ -34,7 +35,8 @@ type role struct {
 	name      string
 	open      []*variable // the properties that take values from outside of the type
 	instances []*Scope
-	withheld  map[string][]*variable // the properties that instances above it have, and do not pass on
+	withheld  map[string][]*variable  // the properties that instances above it have, and do not pass on
+	merged    map[*variable]*variable // the results of mergeInPlay, by the value that wins
 
 	mayBeOn, isOn bool // of any of its instances
 
@@ -102,11 +104,14 @@ func (e *Env) findInPlay(r *role, name string) (v *variable, owner *play.Role[*v
 		ofManifest = v
 	}
 	v, owner, rank := r.Find(name)
-	if ofManifest == nil {
-		return v, owner
+	if ofManifest != nil {
+		ofManifest.isRead = true
+		if rank == play.Default || ofManifest.isSetting && !ofManifest.isOfInventory {
+			v, owner = ofManifest, nil
+		}
 	}
-	if ofManifest.isRead = true; rank == play.Default || ofManifest.isSetting && !ofManifest.isOfInventory {
-		return ofManifest, nil
+	if merged := e.mergeInPlay(r, v, ofManifest); merged != nil {
+		return merged, nil
 	}
 	return v, owner
 }

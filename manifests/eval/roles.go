@@ -71,7 +71,7 @@ func (e *Env) declareByRole(s Source, main, file *parse.File, key, n *yaml.Node)
 		}
 		return nil
 	}
-	v.setRoleDefault(file, s.File, n)
+	v.setRoleDefault(file, s.File, e.mergeOver(v, n))
 	return v
 }
 
@@ -90,6 +90,9 @@ func (e *Env) ignoresInventory(v *variable, f *parse.File, n *yaml.Node) bool {
 	}
 	if e.edition < 3 && v.fallback != nil && value.JSON(outside.Written(f, n)) != value.JSON(outside.Written(v.role.file, v.fallback)) {
 		e.note(v.role.file.Pos(v.fallback), "the inventory replaces this value of "+v.name+", unlike in Ansible", "write edition: 3, or remove one of them")
+	}
+	if _, own := v.ansibleMap(); own != nil && e.mergesMaps {
+		e.note(f.Pos(n), "this value of "+v.name+" is not merged with the one that wins over the inventory, unlike in Ansible", "make a type of the role")
 	}
 	return e.edition >= 3
 }

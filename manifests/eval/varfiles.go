@@ -68,8 +68,8 @@ func (e *Env) giveFile(file outside.File, abs string, isNamed bool, in outside.I
 		if !file.Ansible && !file.IsSecret() {
 			e.files.NoteUnevaluated(f.File, n, func(name string) bool { return e.vars.byName[name] != nil })
 		}
-		e.noteReplacing(v)
-		e.give(v, given{value: e.jinja.Words.Add(outside.Written(f.File, n)), by: f.Path, at: f.Pos(n), node: n, deferred: templates.NewDeferred(v.name, f.File, n)})
+		n = e.replaceOrMerge(v, f.File, n)
+		e.give(v, given{value: e.jinja.Words.Add(outside.Written(f.File, n)), by: f.Path, at: f.Pos(n), node: n, givenIn: f.File, deferred: templates.NewDeferred(v.name, f.File, n)})
 		v.isSetting, v.isOfInventory, v.isOfAnsible = !isNamed, isOfInventory, file.Ansible
 		if !file.Ansible && outside.ListCiphertexts(n) != nil {
 			v.encryptedIn = f.File

@@ -79,6 +79,7 @@ type given struct {
 	at    model.Pos
 	node  *yaml.Node // as it is written; nil for a string from the command line or the environment
 
+	givenIn  *parse.File         // of values; nil for another source
 	deferred *templates.Deferred // nil for a value without Jinja
 	from     *variable           // of the manifest or of another role, whose value a type takes in place of value; nil for none
 

@@ -47,6 +47,9 @@ type File struct {
 	// is used, and a name that the manifest does not declare is no error: other values may read it.
 	Ansible bool
 	Shared  bool // it serves several manifests, so a name that this one does not declare is no error
+	// MergesMaps stands for Ansible's hash_behaviour = merge, and holds for the whole load: a map in a file of Ansible
+	// keeps the keys of the map that it would replace.
+	MergesMaps bool `json:",omitempty"`
 
 	holdsValues bool // of variables, and not of facts
 	wasVault    bool // Decrypt has opened a file of ansible-vault

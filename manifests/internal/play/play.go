@@ -90,6 +90,16 @@ func (r *Role[V]) Find(name string) (v V, owner *Role[V], rank Rank) {
 	return v, nil, Default
 }
 
+// List returns the values of a rank that the role sees under a name. The last one wins.
+func (r *Role[V]) List(rank Rank, name string) (list []V) {
+	for _, other := range slices.Backward(append([]*Role[V]{r}, r.others[rank]...)) {
+		if v, ok := other.values[rank][name]; ok {
+			list = append(list, v)
+		}
+	}
+	return list
+}
+
 // Join makes a play of roles, so that they and their dependencies see each other's values. running lists the roles
 // that no condition turns off. Only they and their dependencies pass on values of the rank Included.
 func Join[V any](roles, running []*Role[V]) {

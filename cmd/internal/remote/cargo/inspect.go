@@ -59,6 +59,9 @@ func (i *inspector) varFiles(h *hosts.Host) []manifests.ValueFile {
 		isUsed = nil
 	}
 	var files []manifests.ValueFile
+	if h.MergedBy != "" { // also without values of the inventory, because those of roles merge too
+		files = append(files, manifests.ValueFile{Path: h.MergedBy, Bytes: []byte("{}"), Ansible: true, Shared: true, MergesMaps: true})
+	}
 	for _, v := range h.ListValues(isUsed) {
 		if v.Text == nil {
 			v.Text = i.readValues(v.Path)

@@ -19,9 +19,10 @@ type Host struct {
 	ID   string // its name in the inventory: without user and port, unless only these tell it from another host
 	Pos  model.Pos
 	Login
-	Groups  []string // the first is all
-	Layers  []*Layer // later ones win
-	Stopped error    // why it is not to be reached
+	Groups   []string // the first is all
+	Layers   []*Layer // later ones win
+	MergedBy string   // the ansible.cfg by which its maps are merged; "" if a map replaces another
+	Stopped  error    // why it is not to be reached
 
 	bare string // Name without user and port
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
@@ -252,6 +253,9 @@ func (n *node) listHosts() []string {
 // resolve returns a host with its layers of values, in the order of Ansible's precedence.
 func (b *builder) resolve(n *node, dirs []varsDir) Host {
 	h := Host{Name: n.name, ID: n.id, Pos: n.pos, bare: n.named.Address}
+	if o := &b.found.options; b.found.IsAnsible && o.Edition >= ansiblecfg.Edition {
+		h.MergedBy = o.Config.Merge.Pos.File
+	}
 	groups := n.listAbove(nil)
 	slices.SortFunc(groups, func(x, y *node) int { return cmp.Compare(x.rank, y.rank) })
 	for _, g := range groups {

@@ -79,7 +79,10 @@ func (h *Host) findUsed(isUsed func(name string) bool) map[*Variable]bool {
 		return used
 	}
 	for queue := slices.DeleteFunc(h.Names(), func(name string) bool { return !isUsed(name) }); len(queue) > 0; queue = queue[1:] {
-		if v, _ := h.find(queue[0]); v != nil && !used[v] {
+		for _, v := range h.findParts(queue[0]) {
+			if used[v] {
+				continue
+			}
 			used[v] = true
 			hasNode(v.node, func(n *yaml.Node) bool {
 				if isTemplate(n) {
@@ -182,7 +185,7 @@ func (r *Reader) readVariable(h *Host, name string) manifests.InventoryValue {
 	if err := r.inv.findDamage(h, name); err != nil {
 		return manifests.InventoryValue{Problem: err.Error()}
 	}
-	v, layer := h.find(name)
+	v, layer := h.findMerged(name)
 	switch {
 	case v == nil:
 		return r.readLogin(h, name)

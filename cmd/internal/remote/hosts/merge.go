@@ -1,0 +1,44 @@
+package hosts
+
+import (
+	"slices"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/parse"
+)
+
+// findParts returns the variables that make up the value of a name: the one that wins, and then the maps that it is merged with.
+func (h *Host) findParts(name string) (parts []*Variable) {
+	if h.MergedBy == "" {
+		if v, _ := h.find(name); v != nil {
+			parts = append(parts, v)
+		}
+		return parts
+	}
+	for _, l := range slices.Backward(h.Layers) {
+		variables := l.Variables()
+		for i := range slices.Backward(variables) {
+			if v := &variables[i]; v.Name == name {
+				parts = append(parts, v)
+				if v.node.Kind != yaml.MappingNode || !l.IsAnsible { // it also keeps a role's default out
+					return parts
+				}
+			}
+		}
+	}
+	return parts
+}
+
+// findMerged is find with the parts of the value merged.
+func (h *Host) findMerged(name string) (*Variable, *Layer) {
+	v, layer := h.find(name)
+	if v == nil {
+		return nil, nil
+	}
+	merged := Variable{Name: name, Pos: v.Pos, key: v.key}
+	for _, part := range slices.Backward(h.findParts(name)) {
+		merged.node = parse.MergeMaps(merged.node, part.node)
+	}
+	return &merged, layer
+}
