@@ -15,7 +15,8 @@ func (a *app) confirm(j *job, paths []string) ([]exit.Ending, bool) {
 	plan.Mode, plan.KeepPlan, plan.DetailedExitcode, plan.report.Report = "plan", true, false, nil
 	endings := a.walk(&plan, paths)
 	report := endings[0].Report
-	if plan.HasPlan() && report.ExitCode == exit.OK && report.Pending() > 0 && a.askToApply(report) {
+	isDue := report.Pending() > 0 || a.guest != nil && a.guest.IsDrained()
+	if plan.HasPlan() && report.ExitCode == exit.OK && isDue && a.askToApply(report) {
 		j.HoldToShown(&plan.Request)
 		return nil, true
 	}

@@ -39,6 +39,9 @@ func (a *app) walk(j *job, paths []string) []exit.Ending {
 		all = append(all, a.load(ctx, path, o))
 	}
 	j.Prepare(ctx, all)
+	if a.guest != nil {
+		j.Gate = a.guest.OpenGate(j.Selection.SelectsAll())
+	}
 	return a.runManifests(ctx, j, all)
 }
 

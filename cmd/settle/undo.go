@@ -26,6 +26,7 @@ type undoCommand struct {
 	Output string   `short:"o" enum:"text,json,jsonl" default:"text" placeholder:"FORMAT" help:"Format of standard output: text, json (one document) or jsonl (one event per line)."`
 	lockFlags
 	hostFlags
+	Rollout operator.Rollout `embed:"" group:"ssh"`
 
 	// The timer of a host that was cut off gives these.
 	Name      string `placeholder:"NAME" help:"The name of the manifest, in place of its file. Only for this machine."`
@@ -96,7 +97,7 @@ func (c *undoCommand) runRemote(a *app) []exit.Ending {
 	if c.DryRun {
 		mode = "plan"
 	}
-	flags := &operator.Flags{Targets: c.Remote}
+	flags := &operator.Flags{Targets: c.Remote, Rollout: c.Rollout}
 	if err := flags.Check([]string{path}, c.StateDir, ""); err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
 	}
@@ -116,6 +117,9 @@ func (c *undoCommand) runRemote(a *app) []exit.Ending {
 func (c *undoCommand) walk(a *app, mode string, q run.UndoRequest) []exit.Ending {
 	const grace = 10 * time.Second
 	j := &run.Request{Mode: mode, StateDir: c.StateDir, LockTimeout: time.Duration(c.LockTimeout), Grace: grace}
+	if a.guest != nil {
+		j.Gate = a.guest.OpenGate(len(c.Only) == 0)
+	}
 	l := &run.Loaded{Report: newReport(mode, c.Name), Manifest: &model.Manifest{Identity: c.Name}}
 	if c.Name == "" {
 		l = a.loadAlone(c.Manifest, run.LoadOptions{Mode: mode, Named: true, MayBeBroken: true}, valueFlags{})

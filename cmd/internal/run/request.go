@@ -42,6 +42,9 @@ type Request struct {
 	Older bool
 	Login Login // nil unless the run has come over ssh
 
+	// Gate is asked before each change, from any goroutine, and reports whether the machine may change. It may be nil.
+	Gate func(context.Context) bool
+
 	made     *model.SavedPlan // the plan that this request has made
 	loaded   []*Loaded        // all manifests of this command
 	together []string         // absolute paths of all manifests of this command

@@ -146,7 +146,7 @@ func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 	opts.Facts = &r.l.facts
 	opts.Supervisor, opts.Recorder, opts.NeedsReversal = r.supervisor, r.supervisor.recorder, r.supervisor.mode != model.UndoNever
 	opts.HasSavedPlan, opts.BackupDir, opts.Replay = r.saved != nil, r.backupDir(), r.state.replay
-	opts.Again = r.Again
+	opts.Again, opts.PassGate = r.Again, r.passGate
 	r.last = walk.New(s, opts)
 	r.results, r.err = r.last.Run(ctx, r.err)
 }
@@ -197,6 +197,7 @@ func (r *run) report(ctx context.Context) {
 	if r.Mode == "plan" && r.end.Denied {
 		r.end.Refused = exit.RefuseForbiddenGuards(r.results, report.Resources)
 	}
+	r.reportGate()
 	if differs, ok := errors.AsType[*engine.ErrDiffers](r.err); ok {
 		cause := differs.Error()
 		if planned := r.saved.Dir; planned != r.l.Source.Dir {

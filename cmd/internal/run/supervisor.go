@@ -88,6 +88,9 @@ func (s *supervisor) openRecords(ctx context.Context) error {
 		s.note(err.Error(), "")
 	}
 	if order := open.Unfinished(); order != nil {
+		if err := s.passGate(ctx); err != nil {
+			return err
+		}
 		s.show.Inform("continuing the undo of run " + open.Run())
 		err := s.undoByItself(ctx, open, *order)
 		s.state.Memory, open = s.state.replay(), nil

@@ -33,6 +33,9 @@ func (j *Request) RunUndo(ctx context.Context, l *Loaded, show Progress, q UndoR
 	if l.Refused == nil {
 		record, l.Refused = r.openRecord(ctx, &q)
 	}
+	if record != nil && r.passGate(ctx) != nil {
+		record, l.Refused, r.end.Unwritten = nil, &exit.Refusal{Code: exit.Failed, Err: ErrBarred}, r.state.abandon()
+	}
 	if r.end.Refused = l.Refused; record == nil {
 		r.end.Finish()
 		return r.end

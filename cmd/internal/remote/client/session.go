@@ -43,6 +43,9 @@ type Partner struct {
 	Event   func(render.Event)
 	Log     func(line string)
 	Notes   model.Problems // of the operator, for the report
+
+	WillChange func() bool // reports whether the host may begin to change
+	Drained    func(wire.Drained)
 }
 
 // Result is the report of a host.
@@ -129,6 +132,9 @@ func (s *Session) Confirm(with Partner) (Result, error) {
 	return s.follow(with)
 }
 
+// Release tells a host that has reported that the command after is no longer owed to it.
+func (s *Session) Release() { s.order(wire.Order{Release: true}) }
+
 // follow answers the host until it has sent a report.
 func (s *Session) follow(with Partner) (Result, error) {
 	var resources, undone []model.ResourceReport
@@ -154,6 +160,8 @@ func (s *Session) follow(with Partner) (Result, error) {
 			return Result{*m.Report, m.Asks}, nil
 		case m.Login != nil:
 			s.judge(*m.Login, with)
+		case m.WillChange:
+			s.order(wire.Order{Proceed: with.WillChange()})
 		case m.Resource != nil:
 			m.Resource.Report.Presentation = m.Resource.Presentation
 			if m.Resource.IsUndo {
@@ -178,6 +186,8 @@ func (s *Session) answer(m *wire.Message, size int, with Partner) {
 		s.order(wire.Order{Answer: new(with.Answer(*m.Question))})
 	case m.Reboot != nil:
 		with.Reboot(*m.Reboot)
+	case m.Drained != nil:
+		with.Drained(*m.Drained)
 	case m.Output != nil:
 		with.Output(*m.Output)
 	case s.progress > maxProgress:

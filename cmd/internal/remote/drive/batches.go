@@ -62,11 +62,15 @@ func (r *Run) runStage(ctx context.Context, due []int, total int, b Batches, do 
 // wasTried reports whether a host has tested the run: it has changed, or has nothing that could change.
 func (r *Run) wasTried(n int) bool {
 	o := &r.Outcomes[n]
-	return o.Summary.Count[model.Changed] > 0 || o.Mode != "apply" && o.Error == ""
+	isChange := func(c model.ResourceReport) bool { return c.Status == model.Changed && c.Type != render.HookType }
+	return slices.ContainsFunc(o.Resources, isChange) || o.Mode != "apply" && o.Error == ""
 }
 
 func (r *Run) countFailures(batch []int, b Batches) {
-	failed := slices.DeleteFunc(slices.Clone(batch), func(n int) bool { return !hasFailed(&r.Outcomes[n]) })
+	failed := slices.DeleteFunc(slices.Clone(batch), func(n int) bool {
+		staysDrained := r.drains[n].stays && r.drains[n].earlier == nil // else a rollout might drain all hosts
+		return !hasFailed(&r.Outcomes[n]) && !staysDrained
+	})
 	if len(failed) > b.MaxFailures {
 		r.stop(fmt.Errorf("%s of an earlier batch failed", model.CountNoun(len(failed), "host")))
 	}

@@ -37,6 +37,7 @@ type Run struct {
 	// Locate returns the path that the operator has for a file that a host names.
 	Locate func(file string) string
 
+	Hooks         Hooks
 	RebootTimeout time.Duration // 0: no host is waited for
 
 	// Ask asks a person, and returns the answer. It is nil when there is no person.
@@ -50,6 +51,7 @@ type Run struct {
 	stopped  atomic.Pointer[error] // why no further host starts
 
 	stopsAtUnreachable bool
+	drains             []drain // by host
 }
 
 type session struct {
@@ -68,7 +70,7 @@ type session struct {
 func (r *Run) Start(ctx context.Context, b Batches) {
 	r.mu.Lock() // a signal may come
 	r.Outcomes, r.sessions = make([]render.HostRun, len(r.Hosts)), map[int]*session{}
-	r.Outputs = make([]wire.Output, len(r.Hosts))
+	r.Outputs, r.drains = make([]wire.Output, len(r.Hosts)), make([]drain, len(r.Hosts))
 	r.mu.Unlock()
 	all := make([]int, len(r.Hosts))
 	for n := range all {
@@ -128,7 +130,9 @@ func (r *Run) together(ctx context.Context, some []int, most int, do step) {
 			}
 			r.Show.Started(n)
 			result, err := do(ctx, n)
-			r.finish(n, r.outcome(ctx, n, &result.Report, err), result.Asks)
+			o := r.outcome(ctx, n, &result.Report, err)
+			r.concludeHooks(ctx, n, &o)
+			r.finish(n, o, result.Asks)
 		})
 	}
 	all.Wait()
@@ -190,6 +194,7 @@ func (r *Run) run(ctx context.Context, n int, opened *client.Session, done []str
 	if request.RebootTimeout, request.Done = r.RebootTimeout, done; done != nil { // the journal has these refreshes now
 		request.Args = slices.DeleteFunc(slices.Clone(request.Args), func(arg string) bool { return strings.HasPrefix(arg, "--refresh=") })
 	}
+	r.attachHooks(ctx, n, request, &partner)
 	s.partner = partner
 	if ctx.Err() != nil {
 		return client.Result{}, errNotBegun

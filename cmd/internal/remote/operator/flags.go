@@ -17,7 +17,7 @@ import (
 // Flags send a plan or an apply to other machines.
 type Flags struct {
 	Targets
-	Pace
+	Rollout
 	RebootTimeout *string `placeholder:"TIME" help:"How long to wait for a host after a command with reboots: true; 0 does not wait. Default: 10m."`
 	NextLogin     *string `placeholder:"LOGIN" help:"The login that has to work after the run, if the run moves it: [USER@][HOST][:PORT]."`
 	AllowRelative bool    `help:"Accept managed paths that are relative to the manifest."`
@@ -43,8 +43,8 @@ func (f *Flags) checkLocal() error {
 		return errors.New("--batch, --max-failures, --reboot-timeout and --allow-relative are for other machines: name them with --ssh or --hosts")
 	case f.NextLogin != nil:
 		return errors.New("--next-login is for other machines: name them with --ssh or --hosts")
-	case f.Order != nil || f.Unreachable != nil:
-		return errors.New("--order and --unreachable are for other machines: name them with --ssh or --hosts")
+	case f.Order != nil || f.Unreachable != nil || f.Before != nil || f.After != nil:
+		return errors.New("--order, --unreachable, --before and --after are for other machines: name them with --ssh or --hosts")
 	}
 	return nil
 }

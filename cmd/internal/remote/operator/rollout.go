@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,6 +15,8 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/secret"
 )
 
 // Pace says in which order the hosts go, how many at a time, and what stops them.
@@ -22,6 +25,33 @@ type Pace struct {
 	Batch       *string  `placeholder:"N" help:"Go N hosts at a time, and stop after a batch with failures. 1,25% begins with one host. Default: batch in the manifest, or 20 at once without a stop."`
 	MaxFailures *int     `placeholder:"N" help:"Go on after a batch in which at most N hosts failed. Default: 0."`
 	Unreachable *string  `placeholder:"MODE" enum:"skip,stop" help:"Whether to skip a host that is not reached, or to stop there. Default: unreachable in the manifest, or skip."`
+}
+
+// Rollout is the flags of a command that changes hosts, in place of the keys under hosts.
+type Rollout struct {
+	Pace
+	Before *string `placeholder:"COMMAND" help:"Run this here before the first change of each host, with its name in SETTLE_HOST. Default: before in the manifest."`
+	After  *string `placeholder:"COMMAND" help:"Run this here when such a host has ended well. Default: after in the manifest."`
+}
+
+// newHooks returns the hooks of the flags, or else of the manifest.
+func (c *Command) newHooks(r site.Rollout) drive.Hooks {
+	choose := func(name, text string, flag *string) drive.Hook {
+		if flag != nil {
+			return drive.Hook{Name: name, Command: *flag, Pos: model.Pos{File: "--" + name}}
+		}
+		return drive.Hook{Name: name, Command: text, Pos: r.Places[name]}
+	}
+	var secrets []string
+	for _, name := range r.Secrets {
+		secrets = append(secrets, os.Getenv(name))
+	}
+	redactor, _ := secret.New(secrets)                 // the run warns of values that are too short
+	dir, _ := filepath.Abs(filepath.Dir(c.Cargo.Path)) // without it the hook does not start
+	return drive.Hooks{
+		Before: choose("before", r.Before, c.Flags.Before), After: choose("after", r.After, c.Flags.After),
+		Dir: dir, Redact: redactor.Stream, IsDetailed: slices.Contains(c.Cargo.Args, "--detailed-exitcode"),
+	}
 }
 
 // override returns a rollout with the flags in place of its keys.
@@ -95,7 +125,7 @@ func (p *Pace) arrange(inv *inventory) (b drive.Batches, refused *exit.Refusal) 
 	return drive.Batches{Stages: stages, Sizes: r.Batch, MaxFailures: *cmp.Or(p.MaxFailures, new(0)), StopsAtUnreachable: r.Unreachable == "stop"}, nil
 }
 
-// arrangeHosts returns the hosts of the command in their order, and sets its batches.
+// arrangeHosts returns the hosts of the command in their order, and sets its batches and hooks.
 func (c *Command) arrangeHosts(ctx context.Context) (inventory, *exit.Refusal) {
 	inv, refused := c.Flags.readHosts(ctx, c.Cargo.Path, c.In)
 	if refused != nil {
@@ -103,6 +133,11 @@ func (c *Command) arrangeHosts(ctx context.Context) (inventory, *exit.Refusal) {
 	}
 	if c.Cargo.Args[0] == "undo" {
 		slices.Reverse(inv.rollout.Order)
+	}
+	if c.Format == "" {
+		c.hooks = c.newHooks(inv.rollout)
+	} else { // the rollout is for changes
+		inv.rollout = site.Rollout{}
 	}
 	c.batches, refused = c.Flags.arrange(&inv)
 	if c.Publish.Mode == "plan" && c.Flags.Batch == nil { // it changes nothing, and is to show all hosts

@@ -44,6 +44,7 @@ type Command struct {
 
 	names   []string // of the selected hosts
 	batches drive.Batches
+	hooks   drive.Hooks
 }
 
 // Run runs the command. The first signal ends the context.
@@ -64,7 +65,7 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 		return c.refuseAll(exit.Ending{Refused: refused, Report: &report})
 	}
 	dialer.Programs = client.NewPrograms(c.Publish.Version, os.Getenv(client.DistVariable))
-	run := &drive.Run{Hosts: selected, Dialer: dialer, Prepare: c.prepareBare, Blank: c.Blank, Locate: func(file string) string { return file }}
+	run := &drive.Run{Hosts: selected, Dialer: dialer, Hooks: c.hooks, Prepare: c.prepareBare, Blank: c.Blank, Locate: func(file string) string { return file }}
 	run.RebootTimeout, _ = c.Flags.rebootTimeout() // Check has seen it
 	terminal := func() func() { return run.Show.Hide() }
 	if load != nil {

@@ -196,6 +196,7 @@ func (g *Guest) Finish(report *model.Report) {
 	}
 	if g.login.finish(report, g.signals.Err() != nil) {
 		g.link.SendReport(*report, false)
+		g.awaitRelease(report)
 	}
 }
 

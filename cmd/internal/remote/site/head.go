@@ -40,6 +40,7 @@ func ReadHead(src manifests.Source) Head {
 	if n != nil && parse.Target(n).Kind == yaml.MappingNode {
 		head.Rollout, n = readRollout(f, parse.Target(n))
 	}
+	head.Rollout.Secrets = listPaths(parse.Lookup(f.Root, "secrets"))
 	for _, path := range listPaths(n) {
 		if !filepath.IsAbs(path) {
 			path = filepath.Join(filepath.Dir(src.Path), path)

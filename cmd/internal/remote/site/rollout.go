@@ -23,6 +23,8 @@ type Rollout struct {
 	Unreachable   string // skip, stop or ""
 	Before, After string // shell text
 
+	Secrets []string // the key secrets of the manifest, for the output of the two
+
 	Places   map[string]model.Pos // of the values, by key
 	Problems model.Problems       // loading does not report them
 }

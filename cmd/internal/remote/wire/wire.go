@@ -35,6 +35,8 @@ type Order struct {
 	Clear    *Clear   `json:"clear,omitempty"`   // answers Message.Decrypt
 	Answer   *Answer  `json:"answer,omitempty"`  // answers Message.Question
 	Confirm  bool     `json:"confirm,omitempty"` // answers Message.Asks; the end of the input is no
+	Proceed  bool     `json:"proceed,omitempty"` // answers Message.WillChange; any other order is no
+	Release  bool     `json:"release,omitempty"` // after the report: the command after has succeeded
 	Signal   int      `json:"signal,omitempty"`
 	Beat     bool     `json:"beat,omitempty"`
 	Verdict  *Verdict `json:"verdict,omitempty"` // answers Message.Login
@@ -62,6 +64,7 @@ type Request struct {
 	Checkout model.Checkout `json:"checkout"`
 
 	AllowRelative bool `json:"allow_relative"`
+	HasHooks      bool `json:"has_hooks"` // the host announces its first change
 }
 
 // Site describes the directory of a manifest.
@@ -98,6 +101,14 @@ type Message struct {
 	Resource  *Resource      `json:"resource,omitempty"` // the next of the report that follows
 	Report    *model.Report  `json:"report,omitempty"`   // without its resources
 	Asks      bool           `json:"asks,omitempty"`     // the report is the plan of --confirm
+
+	WillChange bool     `json:"will_change,omitempty"` // the run waits before its first change
+	Drained    *Drained `json:"drained,omitempty"`
+}
+
+// Drained says that an earlier run has not got as far as the operator's command after.
+type Drained struct {
+	IsWhole bool `json:"whole"` // this run has all resources, so its end tells whether the host is sound
 }
 
 // Machine holds the facts and the environment of a host.

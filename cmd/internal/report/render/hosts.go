@@ -17,6 +17,9 @@ const (
 	Broken      = "broken"      // what was run is not known
 )
 
+// HookType is the type of before and after, which the report of a host lists among its resources.
+const HookType = "hosts"
+
 // HostRun is the report of one host of a run over ssh. Its Host is the name that the user gave.
 type HostRun struct {
 	model.Report

@@ -176,7 +176,7 @@ const (
 // it shows the diff of a file, and says so when it leaves a part out. The commands of other
 // types only describe them.
 func commandLines(o *model.ResourceReport, opts Options) []string {
-	if o.Command == o.Name || !opts.Verbose && (o.Type != "exec" || !isDue(o)) {
+	if o.Command == o.Name || !opts.Verbose && (o.Type != "exec" && o.Type != HookType || !isDue(o)) {
 		return nil
 	}
 	var lines []string

@@ -31,6 +31,11 @@ func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Res
 	if w.hold(ctx, &t, &o, rest != nil) || rest != nil && w.holdReboot(ctx, &t, &o) {
 		return o, nil
 	}
+	if rest != nil && w.opts.PassGate != nil && !t.Resource.Spec.About().Check {
+		if err := w.opts.PassGate(ctx); err != nil {
+			return model.Result{ID: t.ID, Status: model.NotReached, Stop: err}, nil
+		}
+	}
 	w.doubtForFact(&t, &o)
 	w.announceStops(ctx, &t, &o)
 	w.putBack(ctx, t.Index, &o)

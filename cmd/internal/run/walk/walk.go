@@ -32,6 +32,9 @@ type Options struct {
 	Recorder       *undo.Recorder
 	NeedsReversal  bool // as in model.Ask
 	Again          bool // --again
+
+	// PassGate is called before a node begins to change something. An error stops the walk. It may be nil.
+	PassGate func(context.Context) error
 }
 
 // Walk is one pass of a run.
