@@ -12,17 +12,18 @@ const DefaultKeep = 50
 
 // RunRecord is one run in the history.
 type RunRecord struct {
-	Run        string            `json:"run"`
-	Started    time.Time         `json:"started"`
-	DurationMS int64             `json:"duration_ms"`
-	User       string            `json:"user"`
-	Admin      string            `json:"admin,omitempty"` // the user behind sudo
-	Mode       string            `json:"mode"`
-	ExitCode   *int              `json:"exit_code"` // nil without an end in the journal
-	Summary    Summary           `json:"summary"`
-	Labels     map[string]string `json:"labels,omitempty"` // given with --label
-	Outcome    RunOutcome        `json:"outcome,omitzero"`
-	Running    bool              `json:"-"` // it has not ended yet; if false and without an exit code, it was killed
+	Run         string            `json:"run"`
+	Started     time.Time         `json:"started"`
+	DurationMS  int64             `json:"duration_ms"`
+	User        string            `json:"user"`
+	Admin       string            `json:"admin,omitempty"` // the user behind sudo
+	Mode        string            `json:"mode"`
+	ExitCode    *int              `json:"exit_code"` // nil without an end in the journal
+	Summary     Summary           `json:"summary"`
+	Labels      map[string]string `json:"labels,omitempty"` // given with --label
+	Outcome     RunOutcome        `json:"outcome,omitzero"`
+	ContinuedBy string            `json:"continued_by,omitempty"` // the run after the reboot that has ended this one
+	Running     bool              `json:"-"`                      // it has not ended yet; if false and without an exit code, it was killed
 }
 
 // DescribeUser names a user, and the admin who has become that user with sudo: "ana as root".
@@ -56,7 +57,11 @@ func History(records []Record, running string) []RunRecord {
 		if record.Kind == RecordDone {
 			keep = record.Keep
 		}
+		if i, ok := at[run.Outcome.Continues]; ok {
+			runs[i].ContinuedBy = run.Run
+		}
 		if i, ok := at[record.Run]; ok {
+			run.ContinuedBy = runs[i].ContinuedBy
 			runs[i] = run
 			continue
 		}

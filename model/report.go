@@ -36,7 +36,8 @@ type Report struct {
 	Checks     []CheckReport     `json:"checks,omitempty"`
 	Undo       *UndoReport       `json:"undo,omitempty"`
 	Held       *Held             `json:"held,omitempty"`
-	Withheld   []string          `json:"withheld,omitempty"` // in edition 3: see ListWithheld
+	Withheld   []string          `json:"withheld,omitempty"`  // in edition 3: see ListWithheld
+	Continues  string            `json:"continues,omitempty"` // the run before a reboot, whose changes and time this report has too
 
 	// Times is stored with the report, and is not part of its JSON document.
 	Times []Times `json:"-"` // by resource; may be missing

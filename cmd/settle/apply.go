@@ -57,7 +57,7 @@ func (c *applyCommand) run(a *app) []exit.Ending {
 		j.Keep = *c.Keep
 	}
 	if a.guest != nil {
-		j.Login = a.guest.Login()
+		j.Login, j.Earlier = a.guest.Login(), a.guest.Earlier
 	}
 	paths := c.Manifests
 	if c.Plan != "" {

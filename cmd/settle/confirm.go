@@ -15,7 +15,7 @@ func (a *app) confirm(j *job, paths []string) ([]exit.Ending, bool) {
 	plan.Mode, plan.KeepPlan, plan.DetailedExitcode, plan.report.Report = "plan", true, false, nil
 	endings := a.walk(&plan, paths)
 	report := endings[0].Report
-	isDue := report.Pending() > 0 || a.guest != nil && a.guest.IsDrained()
+	isDue := report.Pending() > 0 || a.guest != nil && (a.guest.IsDrained() || a.guest.Earlier != nil)
 	if plan.HasPlan() && report.ExitCode == exit.OK && isDue && a.askToApply(report) {
 		j.HoldToShown(&plan.Request)
 		return nil, true

@@ -42,6 +42,8 @@ type Request struct {
 	Older bool
 	Login Login // nil unless the run has come over ssh
 
+	Earlier *Earlier // nil unless the apply goes on after a reboot
+
 	// Gate is asked before each change, from any goroutine, and reports whether the machine may change. It may be nil.
 	Gate func(context.Context) bool
 

@@ -70,6 +70,7 @@ func (j *Request) Run(ctx context.Context, l *Loaded, show Progress) exit.Ending
 		r.readFacts(ctx, s.ListReadyFacts())
 	}
 	r.report(ctx)
+	r.addEarlier()
 	r.record()
 	return r.end
 }

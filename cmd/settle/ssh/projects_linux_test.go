@@ -81,5 +81,6 @@ func (b box) testReboot(t *testing.T, web2 box) {
 	}
 	<-booted
 	web2.Shell(t, `cd /root; test "$(wc -l <before)" = 1; cmp after /proc/sys/kernel/random/boot_id; ! cmp -s before after`)
+	b.expect(t, "settle history --ssh web2 --sudo boot/settle.yaml", 0, `exit 0 +3 changed.*, with the part before the reboot\n.* rebooted`)
 	b.expect(t, `sed -i 's/systemctl reboot/"true"/' boot/settle.yaml; settle apply --ssh web2 --sudo --reboot-timeout 1s boot/settle.yaml`, 1, `the host has not rebooted within 1s`)
 }

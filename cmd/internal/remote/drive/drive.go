@@ -18,6 +18,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -62,6 +63,8 @@ type session struct {
 	watch    *watch                 // nil unless the host has asked for a new login
 	reboot   wire.Reboot            // that the host has announced
 	finished []model.ResourceReport // the changes that it has sent as events
+	runID    string                 // as its events name it
+	began    time.Time              // of the apply
 	planned  []string               // the resources of the plan that it has shown
 }
 
@@ -96,6 +99,7 @@ func (r *Run) Confirm(ctx context.Context, b Batches) {
 	r.each(ctx, r.Waiting(), b, func(ctx context.Context, n int) (client.Result, error) {
 		s := r.session(n)
 		s.waits.Store(false)
+		s.began = time.Now()
 		result, err := s.Confirm(s.partner)
 		result, err = r.rejoin(ctx, n, result, err)
 		result, err = r.outlast(ctx, n, result, err)
@@ -165,9 +169,9 @@ func (r *Run) start(ctx context.Context, n int) (client.Result, error) {
 	return r.outlast(ctx, n, result, err)
 }
 
-// run sends the request. done are the resources that the apply has changed before a reboot.
-func (r *Run) run(ctx context.Context, n int, opened *client.Session, done []string) (client.Result, error) {
-	s := &session{Session: opened}
+// run sends the request. earlier is nil before a reboot.
+func (r *Run) run(ctx context.Context, n int, opened *client.Session, earlier *run.Earlier) (client.Result, error) {
+	s := &session{Session: opened, began: time.Now()}
 	r.mu.Lock()
 	r.sessions[n] = s
 	r.mu.Unlock()
@@ -180,6 +184,9 @@ func (r *Run) run(ctx context.Context, n int, opened *client.Session, done []str
 	}
 	partner.Log = func(line string) { r.Show.Log(n, line) }
 	partner.Event = func(e render.Event) {
+		if e.Type == render.EventRunStarted {
+			s.runID = e.Run
+		}
 		if e.Resource != nil && e.Resource.Status == model.Changed {
 			s.finished = append(s.finished, *e.Resource)
 		}
@@ -191,7 +198,7 @@ func (r *Run) run(ctx context.Context, n int, opened *client.Session, done []str
 	partner.Output = func(o wire.Output) {
 		r.Outputs[n] = wire.Output{Out: r.Outputs[n].Out + o.Out, Err: r.Outputs[n].Err + o.Err}
 	}
-	if request.RebootTimeout, request.Done = r.RebootTimeout, done; done != nil { // the journal has these refreshes now
+	if request.RebootTimeout, request.Earlier = r.RebootTimeout, earlier; earlier != nil { // the journal has these refreshes now
 		request.Args = slices.DeleteFunc(slices.Clone(request.Args), func(arg string) bool { return strings.HasPrefix(arg, "--refresh=") })
 	}
 	r.attachHooks(ctx, n, request, &partner)

@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -24,10 +26,13 @@ var errNoReboot = errors.New("the host has not rebooted")
 
 // outlast finishes the run of a host after each of its reboots. The result has what all parts have changed.
 func (r *Run) outlast(ctx context.Context, n int, result client.Result, err error) (client.Result, error) {
-	var changed []model.ResourceReport
-	began := result.Report.Started
+	var earlier *run.Earlier
+	var began time.Time
 	for s := r.session(n); r.RebootTimeout > 0 && ctx.Err() == nil && s != nil && s.reboot.Boot != ""; s = r.session(n) {
-		changed = append(changed, listChanged(s, result.Report.Resources)...)
+		if earlier == nil {
+			began = s.began
+		}
+		earlier = describePart(s, result.Report, earlier)
 		r.close(n)
 		if s.watch != nil { // the run may have moved the login
 			r.Hosts[n].Login = s.watch.asOwner(s.watch.confirmed)
@@ -42,27 +47,40 @@ func (r *Run) outlast(ctx context.Context, n int, result client.Result, err erro
 		case failure != nil:
 			return client.Result{}, &client.Error{Stage: client.Unusable, Message: fmt.Sprintf("the host is not back %s after the reboot of %s (--reboot-timeout): %v", r.RebootTimeout, s.reboot.ID, failure)}
 		default:
-			result, err = r.resume(ctx, n, next, s.planned, changed)
+			earlier.Took = time.Since(began)
+			result, err = r.resume(ctx, n, next, s.planned, earlier)
+			if err == nil && result.Report.Continues == "" { // the host has refused the rest
+				earlier.AddTo(&result.Report)
+			}
 		}
 	}
-	if err == nil && len(changed) > 0 {
-		addChanged(&result.Report, changed, began)
+	if earlier != nil {
+		result.Report.DurationMS = time.Since(began).Milliseconds()
 	}
 	return result, err
 }
 
-// listChanged returns the resources that a session has changed, with the one that reboots.
-func listChanged(s *session, reported []model.ResourceReport) []model.ResourceReport {
-	if len(reported) == 0 { // the connection broke before the report
-		reported = s.finished
+// describePart returns what an apply has changed up to the end of a session, with the resource that reboots. earlier may be nil.
+func describePart(s *session, part model.Report, earlier *run.Earlier) *run.Earlier {
+	if len(part.Resources) == 0 { // the connection broke before the report
+		part.Resources = s.finished
 	}
-	changed := slices.DeleteFunc(slices.Clone(reported), func(o model.ResourceReport) bool { return o.Status != model.Changed })
+	part.Resources = slices.Clone(part.Resources)
+	if earlier != nil && part.Continues == "" {
+		earlier.AddTo(&part)
+	}
+	changed := slices.DeleteFunc(part.Resources, func(o model.ResourceReport) bool { return o.Status != model.Changed })
 	if !slices.ContainsFunc(changed, func(o model.ResourceReport) bool { return o.ID == s.reboot.ID }) {
 		var own model.ResourceReport
 		own.ID, own.Status, own.Reason = s.reboot.ID, model.Changed, "it has rebooted the host"
 		changed = append(changed, own)
 	}
-	return changed
+	for i := range changed {
+		if changed[i].Quiet { // the wire does not carry that
+			changed[i].Output = ""
+		}
+	}
+	return &run.Earlier{Run: cmp.Or(part.Run, s.runID, "unknown"), Changed: changed}
 }
 
 // awaitBoot connects to a host as soon as it has another boot id.
@@ -95,12 +113,8 @@ func (r *Run) awaitBoot(ctx context.Context, n int, boot string, mayStayUp bool)
 }
 
 // resume runs the rest of an apply. With --confirm it applies only resources of the plan that was confirmed.
-func (r *Run) resume(ctx context.Context, n int, opened *client.Session, planned []string, changed []model.ResourceReport) (client.Result, error) {
-	var done []string
-	for i := range changed {
-		done = append(done, changed[i].ID)
-	}
-	result, err := r.run(ctx, n, opened, done)
+func (r *Run) resume(ctx context.Context, n int, opened *client.Session, planned []string, earlier *run.Earlier) (client.Result, error) {
+	result, err := r.run(ctx, n, opened, earlier)
 	if err != nil || !result.Asks {
 		return result, err
 	}
@@ -122,24 +136,4 @@ func listPending(plan *model.Report) (ids []string) {
 		}
 	}
 	return ids
-}
-
-// addChanged adds the changes before a reboot to the report of the last part of a run.
-func addChanged(report *model.Report, changed []model.ResourceReport, began time.Time) {
-	for _, before := range changed {
-		switch at := slices.IndexFunc(report.Resources, func(o model.ResourceReport) bool { return o.ID == before.ID }); {
-		case at < 0:
-			report.Resources, report.Times = append(report.Resources, before), append(report.Times, model.Times{})
-		case report.Resources[at].Status != model.Stable:
-		case before.File == "":
-			report.Resources[at].Status, report.Resources[at].Reason = before.Status, before.Reason
-		default:
-			report.Resources[at] = before
-		}
-	}
-	owedTo := report.Summary.OwedTo
-	report.Summary, report.Mode = model.Summarize(false, report.Resources, report.Summary.Owed), "apply"
-	if report.Summary.OwedTo = owedTo; !began.IsZero() {
-		report.DurationMS, report.Started = report.DurationMS+report.Started.Sub(began).Milliseconds(), began
-	}
 }

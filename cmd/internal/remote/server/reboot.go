@@ -7,10 +7,13 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/model"
 )
 
 // HasRun reports whether a command has run in the part of this apply that came before a reboot.
-func (g *Guest) HasRun(id string) bool { return slices.Contains(g.Done, id) }
+func (g *Guest) HasRun(id string) bool {
+	return g.Earlier != nil && slices.ContainsFunc(g.Earlier.Changed, func(o model.ResourceReport) bool { return o.ID == id })
+}
 
 // WatchReboot tells the operator that a command is about to reboot the host. The function that it
 // returns is for the end of the command. In edition 2 that function waits for the reboot, so that

@@ -14,6 +14,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
@@ -58,7 +59,7 @@ type Request struct {
 	Words     []string              `json:"words"` // the arguments before the manifest
 
 	RebootTimeout time.Duration `json:"reboot_timeout"`
-	Done          []string      `json:"done"` // the resources that this apply has changed before a reboot
+	Earlier       *run.Earlier  `json:"earlier"` // nil before a reboot
 
 	Beat     Beat           `json:"beat"`
 	Checkout model.Checkout `json:"checkout"`

@@ -40,6 +40,9 @@ func outcomeText(o model.RunOutcome) (text string) {
 	if o.UndoOf != "" {
 		text += ", undo of " + o.UndoOf
 	}
+	if o.Continues != "" {
+		text += ", with the part before the reboot"
+	}
 	if o.Held > 0 {
 		text += ", " + countHeld(o.Held)
 	}
@@ -51,6 +54,8 @@ func endOfRun(p *model.RunRecord) string {
 	switch {
 	case p.Running:
 		return "is running"
+	case p.ContinuedBy != "":
+		return "rebooted"
 	case p.ExitCode == nil:
 		return "was killed"
 	}

@@ -1,0 +1,48 @@
+package run
+
+import (
+	"slices"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Earlier is the part of an apply over ssh that came before a reboot.
+type Earlier struct {
+	Run     string                 `json:"run"` // the last before the reboot
+	Changed []model.ResourceReport `json:"changed"`
+	Took    time.Duration          `json:"took"` // until now, by the clock of the operator: a boot may set that of the host
+}
+
+// AddTo makes the report of the last part of an apply that of the whole, except for its duration.
+func (e *Earlier) AddTo(report *model.Report) {
+	for _, before := range e.Changed {
+		at := slices.IndexFunc(report.Resources, func(o model.ResourceReport) bool { return o.ID == before.ID })
+		if at < 0 {
+			report.Resources, report.Times = append(report.Resources, before), append(report.Times, model.Times{})
+			continue
+		}
+		switch o := &report.Resources[at]; {
+		case o.Status == model.Changed:
+			o.Diff = before.Diff + o.Diff
+			o.Warnings = append(o.Warnings, model.Problem{Pos: o.Pos, ID: o.ID, Note: true, Advice: model.Advice{Message: "it has changed before the reboot, and again after it"}})
+		case o.Status != model.Stable:
+		case before.File == "":
+			o.Status, o.Reason = before.Status, before.Reason
+		default:
+			*o = before
+		}
+	}
+	owedTo := report.Summary.OwedTo
+	report.Summary = model.Summarize(false, report.Resources, report.Summary.Owed)
+	report.Summary.OwedTo, report.Mode, report.Continues = owedTo, "apply", e.Run
+	report.Started = report.Started.Add(-e.Took).Truncate(time.Second)
+}
+
+// addEarlier makes the report, and so the history, cover the part before a reboot too.
+func (r *run) addEarlier() {
+	if r.Earlier != nil && r.Mode == "apply" {
+		r.Earlier.AddTo(&r.l.Report)
+		r.end.Began = r.end.Began.Add(-r.Earlier.Took)
+	}
+}
