@@ -8,6 +8,7 @@ type grammar struct {
 	Plan  planCommand  `cmd:"" group:"run" help:"Show what apply would do. Runs guards and changes nothing."`
 	Apply applyCommand `cmd:"" group:"run" help:"Bring the machine into the state that a manifest declares."`
 	Undo  undoCommand  `cmd:"" group:"run" help:"Take back the last run that has changed something."`
+	Run   runCommand   `cmd:"" group:"run" help:"Run one command on the hosts, over ssh."`
 
 	List    listCommand    `cmd:"" group:"look" help:"List the resources of a manifest."`
 	Graph   graphCommand   `cmd:"" group:"look" help:"Print the dependency graph of a manifest."`

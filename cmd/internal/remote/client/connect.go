@@ -38,7 +38,8 @@ type Dialer struct {
 
 	Beat wire.Beat
 
-	probes bool // the login only shows that it is possible
+	probes   bool     // the login only shows that it is possible
+	executes []string // the arguments of execute.sh, which then runs in place of settle
 }
 
 // Connect logs in to a host and starts settle there. The context ends only the connecting: a
@@ -54,17 +55,22 @@ func (d *Dialer) Connect(ctx context.Context, login hosts.Login) (*Session, erro
 		err = d.Programs.start(c, system)
 	}
 	if err != nil {
-		failure = c.explain(err, "start settle", Unreachable)
-		switch {
-		case !d.UsesSudo(login):
-		case strings.Contains(failure.Said, "is not allowed to execute"):
-			failure.Message, failure.Said = "start settle: sudoers does not allow this user to run sh as root", ""
-		case d.PasswordFor(login) == nil && strings.HasPrefix(lastLine(failure.Said), "sudo") && strings.Contains(failure.Message, "required"):
-			failure.Message += "; use --ask-sudo"
-		}
-		return nil, failure
+		return nil, d.explainStart(c, err, "start settle", login)
 	}
 	return &Session{conn: c, beat: d.Beat}, nil
+}
+
+// explainStart is explain for a login that may have failed at sudo.
+func (d *Dialer) explainStart(c *conn, err error, doing string, login hosts.Login) *Error {
+	failure := c.explain(err, doing, Unreachable)
+	switch {
+	case !d.UsesSudo(login):
+	case strings.Contains(failure.Said, "is not allowed to execute"):
+		failure.Message, failure.Said = doing+": sudoers does not allow this user to run sh as root", ""
+	case d.PasswordFor(login) == nil && strings.HasPrefix(lastLine(failure.Said), "sudo") && strings.Contains(failure.Message, "required"):
+		failure.Message += "; use --ask-sudo"
+	}
+	return failure
 }
 
 // UsesSudo reports whether settle runs behind sudo for a login that is not root.
@@ -176,6 +182,9 @@ func (d *Dialer) script(login hosts.Login) string {
 	if d.probes {
 		script = probeScript
 	}
+	if d.executes != nil {
+		script = executeScript
+	}
 	for line := range strings.Lines(script) {
 		if line = strings.TrimLeft(line, " "); line[0] != '#' { // sudo writes its command to the log
 			lines = append(lines, line)
@@ -192,7 +201,7 @@ func (d *Dialer) script(login hosts.Login) string {
 	if sudo != "" {
 		sudo = `[ "$(id -u)" = 0 ] || set -- ` + sudo + ` "$@"; `
 	}
-	return `{ printf '\n` + wire.Mark + `connected\n'; set -- sh -c ` + shellquote.Join(strings.Join(lines, "")) + "; " + sudo + `exec "$@" 2>&1; }` + "\n"
+	return `{ printf '\n` + wire.Mark + `connected\n'; set -- sh -c ` + shellquote.Join(append([]string{strings.Join(lines, "")}, d.executes...)...) + "; " + sudo + `exec "$@" 2>&1; }` + "\n"
 }
 
 // awaitSystem answers sudo, and returns the words with which the script describes the host.

@@ -70,7 +70,10 @@ type session struct {
 
 // Start connects to the hosts and runs the command there. A host that shows its plan stays
 // connected for Confirm.
-func (r *Run) Start(ctx context.Context, b Batches) {
+func (r *Run) Start(ctx context.Context, b Batches) { r.startAll(ctx, b, r.start) }
+
+// startAll takes each host that has a login through a step.
+func (r *Run) startAll(ctx context.Context, b Batches, do step) {
 	r.mu.Lock() // a signal may come
 	r.Outcomes, r.sessions = make([]render.HostRun, len(r.Hosts)), map[int]*session{}
 	r.Outputs, r.drains = make([]wire.Output, len(r.Hosts)), make([]drain, len(r.Hosts))
@@ -79,7 +82,12 @@ func (r *Run) Start(ctx context.Context, b Batches) {
 	for n := range all {
 		all[n] = n
 	}
-	r.each(ctx, all, b, r.start)
+	r.each(ctx, all, b, func(ctx context.Context, n int) (client.Result, error) {
+		if err := r.Hosts[n].Stopped; err != nil {
+			return client.Result{}, &client.Error{Stage: client.Stopped, Message: "no login: " + err.Error()}
+		}
+		return do(ctx, n)
+	})
 }
 
 // Waiting returns the hosts that wait for Confirm.
@@ -155,9 +163,6 @@ func (r *Run) finish(n int, o render.HostRun, waits bool) {
 }
 
 func (r *Run) start(ctx context.Context, n int) (client.Result, error) {
-	if err := r.Hosts[n].Stopped; err != nil {
-		return client.Result{}, &client.Error{Stage: client.Stopped, Message: "no login: " + err.Error()}
-	}
 	opened, err := r.Dialer.Connect(ctx, r.Hosts[n].Login)
 	if err != nil {
 		return client.Result{}, err

@@ -33,6 +33,7 @@ type Command struct {
 	Confirm    bool
 	Format     string // of the output of a command that is no plan and no apply; "" for those two
 	NoManifest bool   // the command is about all manifests of a host
+	Shell      string // the text of settle run
 	Cargo      cargo.Options
 	Refused    *exit.Refusal // why the files of the command line cannot be read; may be nil
 
@@ -77,6 +78,9 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 			defer terminal()()
 			return c.Publish.Err.Ask(ctx, c.In, question)
 		}
+	}
+	if c.Shell != "" {
+		return c.execute(ctx, run)
 	}
 	if c.Format != "" {
 		return c.relay(ctx, run)

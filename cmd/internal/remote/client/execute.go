@@ -1,0 +1,73 @@
+package client
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	_ "embed" // execute.sh
+	"io"
+	"strconv"
+
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+)
+
+//go:embed execute.sh
+var executeScript string
+
+// maxOutput is how many bytes are kept of the output of settle run, for each host.
+const maxOutput = 16 << 20
+
+// Executed is how the command of settle run has ended on a host.
+type Executed struct {
+	Exit      *int   `json:"exit"`   // nil when the connection broke
+	Output    string `json:"output"` // standard output and standard error
+	Truncated bool   `json:"output_truncated"`
+}
+
+// Shell is a login that waits to run one command, without settle.
+type Shell struct {
+	*Session
+	end string // begins the line after the output; no output has it by accident
+}
+
+// OpenShell is Connect for shell text.
+func (d *Dialer) OpenShell(ctx context.Context, login hosts.Login, text string) (*Shell, error) {
+	own, end := *d, rand.Text()
+	own.executes = []string{"sh", text, end}
+	c, failure := own.logIn(ctx, login)
+	if failure != nil {
+		return nil, failure
+	}
+	defer context.AfterFunc(ctx, c.kill)()
+	if _, err := own.awaitSystem(c, login); err != nil {
+		return nil, d.explainStart(c, err, "start a shell", login)
+	}
+	return &Shell{&Session{conn: c}, end}, nil
+}
+
+// Execute runs the command. After an error, the result has the output so far.
+func (s *Shell) Execute() (e Executed, err error) {
+	s.order(wire.Order{Request: &wire.Request{}}) // the script only waits for a line
+	var out []byte
+	lines := s.conn.lines
+	for lines.Scan() {
+		if code, isEnd := bytes.CutPrefix(lines.Bytes(), []byte(s.end+" ")); isEnd {
+			if !e.Truncated {
+				out = bytes.TrimSuffix(out, []byte("\n")) // the script has added it
+			}
+			status, err := strconv.Atoi(string(code))
+			e.Output, e.Exit = string(out), &status
+			return e, err
+		}
+		e.Truncated = e.Truncated || len(out)+len(lines.Bytes()) > maxOutput
+		if !e.Truncated {
+			out = append(append(out, lines.Bytes()...), '\n')
+		}
+	}
+	e.Output, err = string(out), lines.Err()
+	if err == nil {
+		err = io.EOF
+	}
+	return e, s.conn.explain(err, "run the command", Broken)
+}

@@ -1,0 +1,14 @@
+# Runs the text of settle run, and writes no file. $1 is that text, and $2 the line that follows its output.
+# The first line of the input starts it. Each further line is a signal of the operator.
+printf '\n@%s system - - -\n' settle
+read -r _ || exit
+exec 3<&0
+# shellcheck disable=SC2046 # without setsid, a signal reaches the shell alone
+$(command -v setsid) sh -c "$1" </dev/null 3<&- &
+pid=$!
+for signal in TERM KILL; do
+  read -r _ || break
+  kill -s "$signal" -- "-$pid" || kill -s "$signal" "$pid"
+done <&3 >/dev/null 2>&1 &
+wait "$pid" 2>/dev/null
+printf '\n%s %s\n' "$2" "$?"

@@ -1,0 +1,79 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/kballard/go-shellquote"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
+)
+
+type runCommand struct {
+	Words  []string `arg:"" optional:"" name:"command" help:"The command, after --. One word is shell text, and several are a program with its arguments. A manifest may stand before the --. Default: settle.yaml."`
+	Output string   `short:"o" enum:"text,json" default:"text" placeholder:"FORMAT" help:"Output format: text or json."`
+	hostFlags
+	Pace operator.Pace `embed:"" group:"ssh"`
+}
+
+// Help is shown by settle run --help.
+func (*runCommand) Help() string {
+	return `Uses the hosts and logins of plan and apply, and sends no file. Equal output is shown once. Of the key hosts, only file and limit count.
+
+Examples:
+
+    settle run --limit web -- uptime
+    settle run --sudo --batch 1 -- systemctl restart nginx
+    settle run db.yaml -- 'df -h | grep /var'   shell text, on the hosts of another manifest
+    settle run --ssh web1,web2 -o json -- id
+
+Exits 1 when the command failed on a host, and else 75 when a host was not reached.`
+}
+
+// split returns the manifest and the shell text. kong does not tell which words came after --.
+func (c *runCommand) split(args []string) (manifest, text string, err error) {
+	at := slices.Index(args, "--")
+	words := args[at+1:]
+	before := len(c.Words) - len(words)
+	switch {
+	case at < 0 || before < 0 || before > 1 || strings.TrimSpace(strings.Join(words, "")) == "":
+		return "", "", errors.New("write the command after --, as in settle run --limit web -- uptime")
+	case len(words) == 1:
+		text = words[0]
+	default:
+		text = shellquote.Join(words...)
+	}
+	return strings.Join(c.Words[:before], ""), text, nil
+}
+
+func (c *runCommand) run(a *app) []exit.Ending {
+	manifest, text, err := c.split(a.args)
+	if err == nil {
+		err = c.Remote.Resolve(manifest)
+	}
+	if err == nil && !c.Remote.IsRemote() {
+		err = errors.New("settle run is for other machines: name them with --ssh, --hosts, or hosts in " + cmp.Or(manifest, source.DefaultManifest))
+	}
+	if err != nil {
+		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
+	}
+	if manifest != "" { // a mistyped name must not drop the limit of the manifest
+		if _, err := os.Stat(manifest); err != nil {
+			return a.printRefusal(exit.Refuse(exit.Unreadable, "%s: %w", manifest, source.ExplainError(err, ": name a manifest, and write the command after --")))
+		}
+	}
+	ctx, stop := a.signals.Watch(context.Background(), time.Minute)
+	defer stop()
+	flags := &operator.Flags{Targets: c.Remote, Rollout: operator.Rollout{Pace: c.Pace}}
+	remote := a.newRemote(ctx, "run", cmp.Or(manifest, source.DefaultManifest), flags, valueFlags{})
+	remote.Publish = a.publishOptions("run", reportFlags{CI: "none"})
+	remote.Format, remote.NoManifest, remote.Shell = c.Output, true, text
+	return []exit.Ending{remote.Run(ctx)}
+}
