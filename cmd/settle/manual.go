@@ -46,6 +46,7 @@ var environmentVariables = []manpage.Entry{
 	{Name: "GITLAB_CI", Meaning: "true: write output for GitLab, unless --ci is given"},
 	{Name: "SETTLE_FLEET_MACHINE", Meaning: "the agent of a fleet sets it to the name of the machine, and SETTLE_FLEET_GROUPS to its groups; settle then ignores the key hosts"},
 	{Name: "SETTLE_SSH", Meaning: "shell text that replaces the command ssh for --ssh and --hosts"},
+	{Name: "SETTLE_HOST", Meaning: "settle sets it for before and after of a rollout: the name of the host"},
 	{Name: "SETTLE_DIST_DIR", Meaning: "a directory with the archives of this release, for hosts of another system or architecture"},
 	{Name: "SETTLE_LARGE_MANIFEST", Meaning: "not empty: a manifest may take ten times the usual time and memory to load"},
 	{Name: "SETTLE_TEST_BEAT", Meaning: "for tests: the interval of the heartbeat over ssh, from which all waits for a new login follow"},

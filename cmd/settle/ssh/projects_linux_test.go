@@ -15,7 +15,9 @@ func (b box) testCluster(t *testing.T) {
 	b.Shell(t, "chmod -R a+rX /share/cluster; for u in lb1 web1 web2; do useradd -m -p '*' $u; done")
 	const enter = "export SETTLE_SSH='ssh -F /home/op/accounts'; cd /share/cluster; "
 	b.expect(t, fmt.Sprintf(`printf 'Host %%s\n  User %%s\n' lb1 lb1 web1 web1 web2 web2 >accounts; printf 'Host *\n  Port %d\n' | cat - .ssh/config >>accounts`, b.port), 0)
-	b.expect(t, enter+"settle apply", 0, `^lb1 +2 changed`, `^web1 +2 changed`, `^web2 +2 changed`)
+	b.expect(t, enter+"settle apply", 0, `^web1 +4 changed.*\nweb2 +4 changed.*\nlb1 +4 changed`)
+	b.expect(t, enter+"settle run --limit web -- ls cluster", 0, `\Aweb1, web2:\nmotd\nnginx$`)
+	b.expect(t, "settle run --ssh admin@h,root@h --sudo -- id -un", 0, `\Aadmin@h, root@h:\nroot$`)
 	b.expect(t, enter+"settle apply --strict --detailed-exitcode", 0)
 	b.Shell(t, `cd /home; test "$(grep -c -e 'server web1 web1:8080 ' -e 'server web2 web2:8081 ' lb1/cluster/haproxy/haproxy.cfg)" = 2
 		grep 'listen 8081' web2/cluster/nginx/conf.d/shop.conf; grep 'web1 (shop, web), one of 3' web1/cluster/motd; test ! -e web1/cluster/haproxy`)

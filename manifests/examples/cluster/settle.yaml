@@ -2,7 +2,13 @@
 # The files go below the home directory of the login; root: /etc and sudo: true put them in place.
 edition: 3
 name: cluster
-hosts: hosts.yaml
+hosts:
+  file: hosts.yaml
+  order: [web, balancers]   # a balancer learns of a server when that is ready
+  batch: [1, 25%]           # a canary first
+  unreachable: stop
+  before: sh lb.sh drain "$SETTLE_HOST"
+  after: sh lb.sh ready "$SETTLE_HOST"
 
 vars:
   root: ${env.HOME}/cluster
