@@ -102,6 +102,9 @@ func setReplicas(ctx context.Context, js jetstream.JetStream, name string, repli
 	if err != nil {
 		return 0, err
 	}
+	if cluster := stream.CachedInfo().Cluster; cluster != nil && cluster.Name != "" && cluster.Leader == "" { // a copy answers, but takes no write
+		return 0, jetstream.ErrNoStreamResponse
+	}
 	config := stream.CachedInfo().Config
 	if replicas != 0 && replicas != config.Replicas {
 		config.Replicas = replicas
