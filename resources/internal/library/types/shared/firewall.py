@@ -3,34 +3,14 @@ import os
 import sys
 from ipaddress import ip_network
 
+from system import read, run
+
 POLICIES = {"ACCEPT": "allow", "DROP": "deny", "REJECT": "reject"}
 RULES = {4: "/etc/ufw/user.rules", 6: "/etc/ufw/user6.rules"}
 IPTABLES = {4: "iptables", 6: "ip6tables"}
 ACTIONS = ["allow", "limit", "reject", "deny"]  # from the mildest to the strictest
 EDITION = int(os.environ.get("SETTLE_EDITION", "2"))
 MARK, END = "### tuple ### ", "### END RULES ###"
-
-
-def prop(name: str) -> "str | None":
-    return os.environ.get("SETTLE_PROP_" + name)
-
-
-def read(path: "str | int") -> str:
-    try:
-        with open(path, encoding="utf-8", errors="surrogateescape") as file:
-            return file.read()
-    except (FileNotFoundError, ProcessLookupError):
-        return ""
-
-
-def run(*words: str, feed: str = "") -> tuple:
-    """Returns whether a program succeeds, and its output."""
-    import subprocess
-    try:
-        done = subprocess.run(words, input=feed, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, encoding="utf-8", errors="surrogateescape")
-    except FileNotFoundError as error:
-        return False, str(error)
-    return done.returncode == 0, done.stdout
 
 
 def ufw(*words: str) -> None:

@@ -1,51 +1,13 @@
 """Foresees whether a change of the firewall closes ssh."""
 import os
-from ipaddress import ip_address
 
-from firewall import Rule, covers_name, prop, read, run
-
-
-def find_sshd() -> set:
-    """Returns the versions of IP and the ports on which sshd listens, itself or through systemd."""
-    return find_listeners() | find_socket_units()
+from firewall import Rule, covers_name
+from sshd import Client, find_listeners, find_socket_units, find_sshd
+from system import prop
 
 
-def find_listeners() -> set:
-    sockets, found = set(), set()
-    for pid in filter(str.isdigit, os.listdir("/proc")):
-        title = read(f"/proc/{pid}/cmdline").replace("\0", " ")
-        if read(f"/proc/{pid}/comm") == "sshd\n" and ("/sshd" in title or "[listener]" in title):  # a session only forwards ports
-            try:
-                sockets.update(os.readlink(f"/proc/{pid}/fd/{fd}") for fd in os.listdir(f"/proc/{pid}/fd"))
-            except FileNotFoundError:
-                pass
-    for version, table in (4, "tcp"), (6, "tcp6"):
-        for row in (line.split() for line in read("/proc/net/" + table).splitlines()[1:]):
-            if row[3] == "0A" and f"socket:[{row[9]}]" in sockets:
-                found.add((version, int(row[1].split(":")[1], 16)))
-    return found
-
-
-def find_socket_units() -> set:
-    found = set()
-    for unit in "ssh.socket", "sshd.socket":
-        shown = run("systemctl", "show", "--property=ActiveState,Listen", unit)[1].splitlines()
-        ports = [line.split()[0].rpartition(":")[2] for line in shown if line.startswith("Listen=") and "ActiveState=active" in shown]
-        found.update((version, int(port)) for port in ports if port.isdigit() for version in (4, 6))
-    return found
-
-
-class Client:
-    """The connection over which the run came."""
-
-    def __init__(self, words: list) -> None:
-        self.address, self.server = (ip_address(word.partition("%")[0]) for word in words[::2])
-        self.port = int(words[3])
-        route = run("ip", "route", "get", str(self.address))[1].split()
-        self.interface = words[0].partition("%")[2] or (route[route.index("dev") + 1] if "dev" in route else "")
-
-    def meets(self, rule: Rule) -> bool:
-        return self.address in rule.source and self.server in rule.to and covers_name(rule.interfaces[0], self.interface)
+def meets(client: Client, rule: Rule) -> bool:
+    return client.address in rule.source and client.server in rule.to and covers_name(rule.interfaces[0], client.interface)
 
 
 def find_decider(rules: list, port: int, client: "Client | None") -> "Rule | None":
@@ -54,7 +16,7 @@ def find_decider(rules: list, port: int, client: "Client | None") -> "Rule | Non
         if rule.direction != "in" or rule.interfaces[0] == "lo" or rule.protocol not in ("any", "tcp") or rule.source_port != "any":
             continue
         if any(low <= port <= high for low, high in rule.ports):
-            if client.meets(rule) if client else rule.allows or rule.source.prefixlen == 0 and not rule.interfaces[0]:
+            if meets(client, rule) if client else rule.allows or rule.source.prefixlen == 0 and not rule.interfaces[0]:
                 return rule
     return None
 

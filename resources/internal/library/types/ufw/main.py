@@ -2,8 +2,9 @@
 import os
 import sys
 
-from firewall import EDITION, IPTABLES, POLICIES, RULES, list_versions, prop, read, read_rules, read_settings, run, ufw
+from firewall import EDITION, IPTABLES, POLICIES, RULES, list_versions, read_rules, read_settings, ufw
 from lockout import note_lockout, refuse_lockout
+from system import prop, read, run
 
 CHAINS = {"incoming": "INPUT", "outgoing": "OUTPUT", "routed": "FORWARD"}
 PREFIXES = {4: "ufw", 6: "ufw6"}

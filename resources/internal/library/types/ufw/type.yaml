@@ -11,7 +11,7 @@ vars:
   ensure: {enum: [present]}
 program: ufw.sh
 undo: true
-files: [../shared/ufw.sh, ../shared/firewall.py, ../shared/lockout.py]
+files: [../shared/ufw.sh, ../shared/firewall.py, ../shared/lockout.py, ../shared/sshd.py, ../shared/system.py]
 run_as: root
 needs: {programs: ufw}
 identity: []

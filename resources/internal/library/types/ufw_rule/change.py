@@ -4,8 +4,9 @@ import os
 import sys
 
 from declared import IS_PRESENT, Item, list_sides
-from firewall import IPTABLES, MARK, RULES, Rule, prop, read_rules, run, ufw
+from firewall import IPTABLES, MARK, RULES, Rule, read_rules, ufw
 from order import arrange
+from system import prop, run
 
 
 def add(item: Item, log: str, comment: str) -> None:

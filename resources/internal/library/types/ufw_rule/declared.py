@@ -2,7 +2,8 @@
 import sys
 from ipaddress import ip_network
 
-from firewall import MARK, Rule, prop
+from firewall import MARK, Rule
+from system import prop
 
 EVERY = {4: "0.0.0.0/0", 6: "::/0"}
 IS_PRESENT = prop("ensure") == "present"

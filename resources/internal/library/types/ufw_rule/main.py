@@ -3,7 +3,8 @@ import os
 import sys
 
 from declared import IS_PRESENT, list_items
-from firewall import EDITION, POLICIES, Rule, list_versions, prop, read_rules, read_settings
+from firewall import EDITION, POLICIES, Rule, list_versions, read_rules, read_settings
+from system import prop
 
 LOGS = {"off": "", "new": "log", "all": "log-all"}
 settings = read_settings()

@@ -1,5 +1,6 @@
 """The order of the rules. The first rule that matches a packet decides, so the order is part of their meaning."""
-from firewall import ACTIONS, EDITION, Rule, covers_name, prop
+from firewall import ACTIONS, EDITION, Rule, covers_name
+from system import prop
 
 FORMER = set((prop("order") or "").splitlines())  # of an undo: what list_exceptions has found before the run
 
