@@ -75,8 +75,11 @@ var typeSynonyms = newSynonyms(map[string]string{
 	"postgresql_ext": "postgres_database", "postgresql_privs": "postgres_database",
 	"mysql_db": "mysql_database", "mariadb_database": "mysql_database", "mysql_grant": "mysql_user", "mysql_grants": "mysql_user", "mariadb_user": "mysql_user",
 	"docker_compose": "compose", "docker_compose_v2": "compose", "docker_service": "compose", "mounts": "mount", "fstab": "mount",
-	"kernel_param": "sysctl", "modprobe": "kernel_module", "kmod": "kernel_module", "locale_gen": "locale", "alternatives": "alternative", "firewall": "ufw_rule",
+	"kernel_param": "sysctl", "modprobe": "kernel_module", "kmod": "kernel_module", "locale_gen": "locale", "alternatives": "alternative",
 	"update": "upgrade", "updates": "upgrade", "apt_upgrade": "upgrade", "dist_upgrade": "upgrade", "package_upgrade": "upgrade", "uptodate": "upgrade",
+	"firewalld": "firewalld_rule", "firewall_cmd": "firewalld_rule", "firewalld_service": "firewalld_rule", "firewalld_port": "firewalld_rule", "firewalld_rich_rule": "firewalld_rule", "firewalld_zone": "firewalld_rule",
+	"seboolean": "selinux_boolean", "selboolean": "selinux_boolean", "setsebool": "selinux_boolean", "seport": "selinux_port",
+	"sefcontext": "selinux_context", "fcontext": "selinux_context", "selinux_fcontext": "selinux_context", "selinux_state": "selinux", "setenforce": "selinux",
 	"x509_certificate": "certificate", "openssl_certificate": "certificate",
 })
 

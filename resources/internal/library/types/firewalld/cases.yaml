@@ -1,0 +1,41 @@
+- name: a firewall that keeps ssh open
+  offline: true
+  shares: firewalld
+  packages: firewalld openssh-server
+  edition: 3
+  setup: |
+    systemctl start dbus ssh; systemctl disable --now firewalld
+    rm -f /etc/firewalld/zones/*
+  resources: |
+    - firewalld: [firewall: {default_zone: block}]
+    - firewalld_rule: [ssh: {service: ssh, zone: block}]
+  may_run: [firewalld#firewall]
+  rights: root
+  waives: {edit: it reads no file of the project, secret: a zone is no secret, pruned: the last step shows that it stays}
+  verify: systemctl is-active firewalld && systemctl is-enabled firewalld && grep -x DefaultZone=block /etc/firewalld/firewalld.conf
+  undone: "! systemctl is-active firewalld && ! systemctl is-enabled firewalld && grep -x DefaultZone=public /etc/firewalld/firewalld.conf && ! grep ssh /etc/firewalld/zones/block.xml"
+  drift: systemctl disable firewalld
+  then:
+    - {do: "sed -i 's/default_zone: block/default_zone: drop/' settle.yaml", refused: "this would close port 22 of sshd: declare a firewalld_rule that allows it in the zone drop"}
+    - do: |
+        sed -i s/drop/block/ settle.yaml; firewall-cmd --add-port=81/tcp
+        /usr/bin/python3 -c 'import nftables; exit(nftables.Nftables().cmd("flush ruleset")[0])'
+      refused: the kernel does not have its rules, and a reload would drop 81/tcp in the zone block
+    - {do: firewall-cmd --permanent --add-port=81/tcp, shows: [the kernel does not have its rules]}
+    - {resources: "  []", do: settle forget firewalld_rule#ssh; settle apply --prune, stable: true}
+
+- name: a firewall that was started by hand
+  offline: true
+  shares: firewalld
+  packages: firewalld openssh-server
+  edition: 3
+  by_hand: systemctl start dbus ssh; systemctl enable --now firewalld; firewall-cmd --set-default-zone=public
+  resources: "- firewalld: [firewall: {default_zone: public}]"
+  verify: systemctl is-active firewalld
+  then:
+    - {resources: "- firewalld: [firewall: {enabled: false}]", verify: "! systemctl is-active firewalld && ! systemctl is-enabled firewalld"}
+    - {resources: "- firewalld: [firewall: {default_zone: drop}]", refused: this would close port 22 of sshd}
+
+- name: two firewalls
+  resources: "- firewalld: [a: {}, b: {enabled: false}]"
+  conflict: [firewalld#a, firewalld#b]

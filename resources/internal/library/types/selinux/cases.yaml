@@ -1,0 +1,33 @@
+# SELinux is off in these machines, so the cases see what a boot would read. testdata/kernel/selinux.sh tries the mode of a kernel.
+- name: SELinux is switched on
+  offline: true
+  shares: selinux
+  edition: 3
+  setup: |
+    mkdir -p /etc/selinux/some/policy; echo policy >/etc/selinux/some/policy/policy.33
+    printf '# SELINUX=enforcing\nSELINUX=Disabled\nSELINUXTYPE=some\n' >/etc/selinux/config
+  resources: "- selinux: [permissive: {}]"
+  shows: [mode disabled → permissive, SELinux is off until a reboot]
+  rights: root
+  waives: {edit: it reads no file of the project, secret: a mode is no secret, pruned: the last step shows that it stays}
+  verify: grep -x SELINUX=permissive /etc/selinux/config && test -e /.autorelabel
+  undone: grep -x SELINUX=disabled /etc/selinux/config && test ! -e /.autorelabel
+  drift: rm /.autorelabel
+  then:
+    - do: | # files without labels must not meet a boot that enforces
+        sed -i s/permissive/enforcing/ settle.yaml /etc/selinux/config
+        settle apply | tr -s ' \n' ' ' | grep 'has to be permissive.*warning.*the apply after that makes it enforcing'
+      stable: true
+    - {do: rm -r /etc/selinux/some, refused: SELinux has no policy in /etc/selinux/some}
+    - {resources: "  []", do: settle apply --prune, stable: true}
+
+- name: SELinux was switched off by hand
+  offline: true
+  shares: selinux
+  edition: 3
+  by_hand: mkdir -p /etc/selinux; echo SELINUX=disabled >/etc/selinux/config
+  resources: "- selinux: [disabled: {}]"
+
+- name: two modes
+  resources: "- selinux: [enforcing: {}, permissive: {}]"
+  conflict: [selinux#enforcing, selinux#permissive]

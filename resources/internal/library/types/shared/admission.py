@@ -1,0 +1,128 @@
+"""Foresees whether a change of firewalld closes ssh. It reads the zones, and neither policies nor direct rules."""
+import os
+import re
+import socket
+from functools import lru_cache
+from ipaddress import ip_network
+
+from firewall.core.io.service import service_reader
+from sshd import Client, find_listeners, find_sshd
+from system import prop, read, refuse
+from zones import IS_RUNNING, Layer, read_file
+
+RICH = re.compile(
+    r'rule(?: priority="(?P<priority>-?\d+)")?(?: family="ipv(?P<version>.)")?'
+    r'(?: source (?P<not_source>NOT )?\w+="(?P<source>[^"]*)")?(?: destination (?P<not_to>NOT )?\w+="(?P<to>[^"]*)")?'
+    r'(?: service name="(?P<service>[^"]*)"| port port="(?P<port>[^"]*)" protocol="(?P<protocol>\w+)"| protocol value="(?P<whole>\w+)")?'
+    r'(?: (?:log|nflog|audit)(?: limit| \S+="[^"]*")*)* (?P<action>accept|reject|drop)\b.*')
+
+
+def covers(ports: str, protocol: str, port: int) -> bool:
+    try:
+        ends = [int(end) if end.isdigit() else socket.getservbyname(end) for end in ports.split("-")]
+    except OSError:
+        return False
+    return protocol == "tcp" and min(ends) <= port <= max(ends)
+
+
+def opens(settings: dict, port: int, seen: tuple = ()) -> bool:
+    """Returns whether a zone or a service has a port, itself or through a service."""
+    if "tcp" in settings.get("protocols", []) or any(covers(*entry, port) for entry in settings.get("ports", [])):
+        return True
+    names = [name for name in settings.get("services", []) + settings.get("includes", []) if name not in seen]
+    return any(opens(read_file("service", name, service_reader), port, (*seen, name)) for name in names)
+
+
+def contains(network: str, address: object) -> "bool | None":
+    try:
+        return address in ip_network(network, strict=False)
+    except ValueError:  # an ipset or a MAC address
+        return None
+
+
+def applies(rule: re.Match, version: int, port: int, client: "Client | None") -> bool:
+    """Without a client, a rule for some addresses can admit somebody, but cannot keep everybody out."""
+    if rule["version"] not in (None, str(version)) or rule["whole"] not in (None, "tcp"):
+        return False
+    if rule["service"] and not opens({"services": [rule["service"]]}, port) or rule["port"] and not covers(rule["port"], rule["protocol"], port):
+        return False
+    sides = [side for side in ("source", "to") if rule[side] and (rule["not_" + side] or not rule[side].endswith("/0"))]
+    if not client:
+        return rule["action"] == "accept" or not sides
+    return all(contains(rule[side], client.address if side == "source" else client.server) == (not rule["not_" + side]) for side in sides)
+
+
+def admits(settings: dict, version: int, port: int, client: "Client | None") -> bool:
+    rules = [rule for rule in map(RICH.fullmatch, settings.get("rules_str", [])) if rule and applies(rule, version, port, client)]
+    verdicts = [(int(rule["priority"] or 0), rule["action"] == "accept") for rule in rules] + [(0, True)] * opens(settings, port)
+    return min(verdicts)[1] if verdicts else settings.get("target") == "ACCEPT"  # at one priority, a denial comes first
+
+
+def list_uplinks() -> list:
+    """Returns the interfaces with a default route. The bridge of a container engine lets no admin in."""
+    four = [row[0] for row in map(str.split, read("/proc/net/route").splitlines()) if row[1] == row[7] == "00000000"]
+    six = [row[9] for row in map(str.split, read("/proc/net/ipv6_route").splitlines()) if row[1] == "00" and row[9] != "lo"]
+    return four + six or [""]
+
+
+@lru_cache(maxsize=None)
+def find_binding(is_running: bool, interface: str) -> "str | None":
+    """Returns the zone of an interface, unless that is only the default."""
+    if is_running and not IS_RUNNING or not interface:
+        return None
+    layer = Layer(is_running)
+    return next((name for name in layer.names if interface in layer[name].get("interfaces", []) and not (is_running and name == layer.default)), None)
+
+
+def find_zone(layer: Layer, interface: str) -> str:
+    """NetworkManager tells the daemon the zone of an interface, so the files lack it."""
+    return find_binding(layer.is_running, interface) or find_binding(not layer.is_running, interface) or layer.default
+
+
+def list_zones(layer: Layer, version: int, client: "Client | None") -> list:
+    """Returns the zone of a client, or the zones through which anybody may come."""
+    sources = [(name, source) for name in layer.names for source in layer[name].get("sources", [])]
+    if client:
+        matching = [(int(layer[name].get("ingress_priority", 0)), name) for name, source in sources if contains(source, client.address)]
+        return [min(matching)[1] if matching else find_zone(layer, client.interface)]
+    mine = [(name, source) for name, source in sources if (":" in source) == (version == 6) or contains(source, ip_network(0)[0]) is None]
+    everybody = [name for name, source in mine if source.endswith("/0")]
+    return [name for name, _ in mine] + ([] if everybody else [find_zone(layer, interface) for interface in list_uplinks()])
+
+
+def is_open(layer: "Layer | None", versions: list, port: int, client: "Client | None") -> bool:
+    return layer is None or any(admits(layer[name], version, port, client) for version in versions for name in list_zones(layer, version, client))
+
+
+def list_ports(listening: set) -> list:
+    return [(port, [version for version, other in listening if other == port]) for port in sorted({port for _, port in listening})]
+
+
+def refuse_lockout(before: "Layer | None", after: Layer, when: str = "") -> None:
+    """Refuses a change that closes ssh. None stands for a firewall that is off."""
+    if prop("force") == "true":
+        return
+    listening, client = find_sshd(), None
+    connection = os.environ.get("SSH_CONNECTION", "").split()
+    if len(connection) == 4:
+        client = Client(connection)
+        listening = listening or {(client.address.version, client.port)}  # another server, such as dropbear
+    for port, versions in list_ports(listening):
+        trials = [(versions, None)] + ([([client.address.version], client)] if client and client.address.version in versions else [])
+        for some, who in trials:
+            if is_open(before, some, port, who) and not is_open(after, some, port, who):
+                whom, zone = f" for {who.address}" if who else "", list_zones(after, some[0], who)[-1]
+                refuse(f"this would close port {port} of sshd{whom}{when}: declare a firewalld_rule that allows it in the zone {zone}, or set force: true")
+
+
+def note_lockout(layer: Layer) -> None:
+    """Says that the firewall closes every port of sshd, which may have moved since the rules were checked."""
+    if prop("force") == "true":
+        return
+    for find in find_listeners, find_sshd:  # the second one is slow, and mostly not needed
+        ports = list_ports(find())
+        if any(is_open(layer, versions, port, None) for port, versions in ports):
+            return
+    if ports:
+        closed = " and ".join(str(port) for port, _ in ports)
+        print(f"@note=sshd listens only on port {closed}, which the firewall closes: declare a firewalld_rule that allows it, or set force: true")
