@@ -24,7 +24,7 @@ type secretEditCommand struct {
 
 // Help is shown by settle secret edit --help.
 func (*secretEditCommand) Help() string {
-	return `Opens the values in $EDITOR, and encrypts them for the public age and ssh keys in FILE.recipients, or else in .recipients beside the file.
+	return `Opens the values in $EDITOR, and encrypts them for the public age and ssh keys in FILE.recipients, or else in .recipients beside the file or higher in the project.
 
 Examples:
 

@@ -34,7 +34,7 @@ func Encrypt(text []byte, to Recipients) ([]byte, error) {
 	armored := armor.NewWriter(&out)
 	list := slices.Clone(to.list)
 	if len(list) > 0 {
-		list[0] = marked{list[0], to.digest()}
+		list[0] = marked{list[0], to.digest(), to.levels}
 	}
 	w, err := age.Encrypt(armored, list...)
 	if err != nil {

@@ -28,26 +28,40 @@ type Recipients struct {
 	Path string // of the file that lists them
 	list []age.Recipient
 	keys []string // the same as text, without options and comments
+
+	levels int // how many directories the list is above the file
 }
 
 // Count returns the number of keys.
 func (r Recipients) Count() int { return len(r.list) }
 
-// ReadRecipients returns the keys for a file: those in FILE.recipients, or else in .recipients beside it.
+// ReadRecipients returns the keys for a file: those in FILE.recipients, or else in .recipients beside it, or else in the
+// next one above it that serves the file.
 func ReadRecipients(file string) (Recipients, error) {
 	own, shared := file+recipientsName, filepath.Join(filepath.Dir(file), recipientsName)
 	for _, path := range []string{own, shared} {
 		if _, err := os.Lstat(path); errors.Is(err, fs.ErrNotExist) {
 			continue // but not at a link to nothing: the shared list may be wider
 		}
-		data, err := os.ReadFile(path)
-		if err != nil {
-			return Recipients{}, fmt.Errorf("read %s: %w", path, model.WithoutPath(err))
-		}
-		return parseRecipients(path, string(data))
+		return readList(path)
 	}
-	return Recipients{}, fmt.Errorf("%w: %w", ErrNoRecipients, model.NewAdvice(fmt.Sprintf("there is neither %s nor %s", own, shared),
-		"list the public keys there, one a line: cat ~/.ssh/id_ed25519.pub >>"+shared))
+	advice := model.NewAdvice(fmt.Sprintf("there is neither %s nor %s", own, shared), "list the public keys there, one a line: cat ~/.ssh/id_ed25519.pub >>"+shared)
+	if path, levels := findListAbove(filepath.Dir(file)); path != "" {
+		r, err := readList(path)
+		if r.levels = levels; err != nil || r.serves(file) {
+			return r, err
+		}
+		advice = model.NewAdvice("it is encrypted for other keys than those in "+path, "list its keys in "+own+", or copy that list there to encrypt it for these")
+	}
+	return Recipients{}, fmt.Errorf("%w: %w", ErrNoRecipients, advice)
+}
+
+func readList(path string) (Recipients, error) {
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return Recipients{}, fmt.Errorf("read %s: %w", path, model.WithoutPath(err))
+	}
+	return parseRecipients(path, string(data))
 }
 
 // parseRecipients reads one key from each line that is not empty or a comment.

@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 
 	"filippo.io/age"
@@ -15,6 +16,7 @@ import (
 
 // listStanza is the type of a stanza with a digest of all recipients. The stanza of an age key does not
 // name the key, so without it a header cannot tell that one such key has replaced another. age skips it.
+// A second argument says how many directories the list is above the file.
 const listStanza = "settle-recipients"
 
 // digest returns a digest of the keys, whatever their order and their comments are.
@@ -27,6 +29,7 @@ func (r Recipients) digest() string {
 type marked struct {
 	age.Recipient
 	digest string
+	levels int
 }
 
 // WrapWithLabels implements age.RecipientWithLabels.
@@ -36,12 +39,17 @@ func (m marked) WrapWithLabels(fileKey []byte) (stanzas []*age.Stanza, labels []
 	} else {
 		stanzas, err = m.Wrap(fileKey)
 	}
-	return append(stanzas, &age.Stanza{Type: listStanza, Args: []string{m.digest}}), labels, err
+	mark := &age.Stanza{Type: listStanza, Args: []string{m.digest}}
+	if m.levels > 0 {
+		mark.Args = append(mark.Args, strconv.Itoa(m.levels))
+	}
+	return append(stanzas, mark), labels, err
 }
 
 // header is an age.Identity that opens nothing, and keeps the stanzas that it is shown.
 type header struct {
 	digest string   // of the listStanza, "" without one
+	levels string   // the same
 	keys   []string // for each recipient its type, and for an ssh key its fingerprint; sorted
 }
 
@@ -51,7 +59,7 @@ func (h *header) Unwrap(stanzas []*age.Stanza) ([]byte, error) {
 		switch {
 		case len(s.Args) == 0, strings.HasSuffix(s.Type, "-grease"): // rage adds random stanzas
 		case s.Type == listStanza:
-			h.digest = s.Args[0]
+			h.digest, h.levels = s.Args[0], strings.Join(s.Args[1:], " ")
 		case !strings.HasPrefix(s.Type, "ssh-"):
 			h.keys = append(h.keys, s.Type)
 		case !slices.Contains(h.keys, s.Type+" "+s.Args[0]):

@@ -1,0 +1,62 @@
+package encrypted
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// findListAbove returns the next list of recipients above a directory, or "". It looks no higher than the project,
+// because others may write to a directory such as /tmp.
+func findListAbove(dir string) (path string, levels int) {
+	abs, err := filepath.Abs(dir)
+	if err != nil {
+		return "", 0
+	}
+	for level := range findProject(abs) {
+		abs, dir = filepath.Dir(abs), filepath.Join(dir, "..")
+		if _, err := os.Lstat(filepath.Join(abs, recipientsName)); err == nil {
+			return filepath.Join(dir, recipientsName), level + 1
+		}
+	}
+	return "", 0
+}
+
+// findProject returns how many directories the top of the project is above a directory. That top is the one of the
+// checkout, else the working directory, else the next directory with a settle.yaml.
+func findProject(dir string) (levels int) {
+	has := func(name string) func(string) bool {
+		return func(dir string) bool {
+			_, err := os.Lstat(filepath.Join(dir, name))
+			return err == nil
+		}
+	}
+	dirs := []string{dir}
+	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		dirs = append(dirs, filepath.Dir(dir))
+	}
+	if top := slices.IndexFunc(dirs, has(".git")); top >= 0 {
+		return top
+	}
+	working, _ := os.Getwd() // without one, only the manifest counts
+	return max(slices.Index(dirs, working), slices.IndexFunc(dirs, has("settle.yaml")), 0)
+}
+
+// serves reports whether a list above a file is that of the file: the file is new, was saved with this list, or has exactly
+// its keys. Another file may be meant for fewer people.
+func (r Recipients) serves(file string) bool {
+	data, err := os.ReadFile(file)
+	if err != nil {
+		return errors.Is(err, fs.ErrNotExist)
+	}
+	was := readHeader(data)
+	if was.digest != "" {
+		return was.digest == r.digest() || was.levels == strconv.Itoa(r.levels)
+	}
+	isAnonymous := func(key string) bool { return !strings.HasPrefix(key, "ssh-") }
+	return len(was.keys) > 0 && !slices.ContainsFunc(was.keys, isAnonymous) && !r.IsStale(data)
+}
