@@ -67,6 +67,8 @@ func cases(quick bool) []benchCase {
 		{"programs", "resources of a type with a program: nothing to do", []int{200}, convergedPrograms},
 		{"inventory", "hosts of an Ansible inventory, listed with their logins", []int{5000}, readInventory},
 		{"inventory-share", "hosts in the inventory, of which one renders a template that lists its group", []int{500, 5000}, shareOfHost},
+		{"vault", "values in a file of ansible-vault, all used by each of 50 hosts", []int{200}, vaultValues(false)},
+		{"vault-inline", "values with !vault, all used by each of 50 hosts", []int{200}, vaultValues(true)},
 		{"instances", "instances of a type with a package, a template and a service, loaded", []int{1000}, instances},
 		{"owner", "files below a directory with recurse_owner: nothing to do", size(2000, 100_000), ownedTree},
 		{"lines-plan", "new lines of one file, planned", []int{size(50, 500)[0], size(100, 5000)[0]}, manyLines("plan")},

@@ -42,11 +42,10 @@ func entry(b *strings.Builder, r *node) {
 
 // write puts the input files of a tool into a directory of its own.
 func (l *lab) write(tool, name string, n int, file, text string) (string, error) {
-	dir := filepath.Join(l.dir, tool, fmt.Sprintf("%s-%d", name, n))
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	path := filepath.Join(l.dir, tool, fmt.Sprintf("%s-%d", name, n), file)
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return "", err
 	}
-	path := filepath.Join(dir, file)
 	return path, os.WriteFile(path, []byte(text), 0o600)
 }
 

@@ -164,6 +164,8 @@ var bars = []bar{
 		}
 		return large.median(wall) / small.median(wall)
 	}, 10, false},
+	addedByVault("vault"),
+	addedByVault("vault-inline"),
 	against("ssh", settled, "ansible", 0.05),
 	against("converged", settled, inGo, 2),
 	{"converged: 10,000, times 1,000", func(rs results) float64 {

@@ -31,6 +31,7 @@ func completionSources(a *app) map[string]complete.Source {
 		"NAME":          offerKind(complete.KindWords),
 		"LOGIN":         offerKind(complete.KindWords),
 		"HOST":          offerKind(complete.KindWords),
+		"ID@FILE":       offerKind(complete.KindWords),
 		"KEY=VALUE":     offerKind(complete.KindWords),
 		"NAME=VALUE":    offerKind(complete.KindWords),
 	}

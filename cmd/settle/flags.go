@@ -122,6 +122,7 @@ type valueFlags struct {
 	Fact      []assignment `sep:"none" placeholder:"NAME=VALUE" help:"Replace the fact $${host.NAME}. Repeatable."`
 	FactsFile []string     `sep:"none" placeholder:"FILE" help:"A YAML or JSON file with facts; - is standard input. --fact wins over it. Repeatable."`
 	keyFlags
+	vaultFlags
 }
 
 // assignment is one --var or --fact.
@@ -151,7 +152,9 @@ func convertGiven(list []assignment) []manifests.Given {
 }
 
 // files returns the files of values. settle reads them, so no report may replace them.
-func (f *valueFlags) files() []string { return slices.Concat(f.VarFile, f.FactsFile, f.Identity) }
+func (f *valueFlags) files() []string {
+	return slices.Concat(f.VarFile, f.FactsFile, f.Identity, f.VaultPasswordFile)
+}
 
 // stateFlags are the flags of the commands that read the state.
 type stateFlags struct {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/run"
@@ -43,7 +44,8 @@ func (a *app) inputs(ctx context.Context, f valueFlags, paths ...string) run.Val
 	in := run.Values{Inputs: manifests.Inputs{Vars: convertGiven(f.Var), Facts: convertGiven(f.Fact), Host: a.host, Elsewhere: a.declaredByOthers(ctx, paths)}}
 	in.AnsibleFact = func(name string) any { return facts.ForAnsible(ctx, name) }
 	in.Inventory = sync.OnceValue(operator.FleetInventory)
-	keys := f.keys()
+	in.Vault, in.Refused = a.openVault(ctx, f.vaultFlags, paths)
+	keys := encrypted.NewKeys(encrypted.Options{Files: f.Identity, Ask: true, Vault: in.Vault})
 	in.Keys, in.Decrypt = keys, func(_ string, data []byte) ([]byte, error) { return keys.Decrypt(data) }
 	dashes := 0
 	for _, path := range slices.Concat(paths, f.files()) {

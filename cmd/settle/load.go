@@ -52,7 +52,7 @@ func (a *app) supplyHosts(ctx context.Context, src manifests.Source, o *run.Load
 	case isRun:
 		return p, exit.Refuse(exit.Usage, "%s: the manifest names hosts, which get the directory of a file: name the file, or give --local", src.Path)
 	default:
-		p, refused = operator.OpenPreview(ctx, head, cargo.Options{Path: src.Path, Inputs: *in, Strict: o.Strict, Loader: newLoader()})
+		p, refused = operator.OpenPreview(ctx, head, cargo.Options{Path: src.Path, Inputs: *in, Vault: o.Vault, Strict: o.Strict, Loader: newLoader()})
 	}
 	if p.Cargo != nil && refused == nil {
 		p.Supply(in)

@@ -35,6 +35,8 @@ var environmentVariables = []manpage.Entry{
 	{Name: "HOME", Meaning: "the home directory of the user who runs settle"},
 	{Name: "SETTLE_VAR_NAME", Meaning: "the value of the manifest variable NAME, unless --var-file or --var gives one"},
 	{Name: "SETTLE_IDENTITY", Meaning: "the file of the private key for encrypted values, unless --identity is given"},
+	{Name: "ANSIBLE_VAULT_PASSWORD_FILE", Meaning: "a file with a password of ansible-vault, or a program that prints it"},
+	{Name: "ANSIBLE_VAULT_IDENTITY_LIST", Meaning: "further such files as ID@FILE, separated by commas"},
 	{Name: "EDITOR", Meaning: "the editor of settle secret edit; default: VISUAL, else vi"},
 	{Name: "XDG_RUNTIME_DIR", Meaning: "where settle secret edit keeps the clear text while the editor runs; default: /dev/shm"},
 	{Name: "NO_COLOR", Meaning: "not empty: no colour"},

@@ -18,6 +18,7 @@ type restoreCommand struct {
 	Force bool     `help:"Replace a file or link that exists. It goes to a backup of its own."`
 	stateFlags
 	hostFlags
+	vaultFlags
 }
 
 // Help is shown by settle restore --help.
@@ -43,7 +44,7 @@ func (c *restoreCommand) Validate() error {
 }
 
 func (c *restoreCommand) run(a *app) []exit.Ending {
-	if endings := a.relay(c.hostFlags, relayed{mode: "restore", noManifest: true, words: append([]string{c.Run}, c.Paths...)}); endings != nil {
+	if endings := a.relay(c.hostFlags, relayed{mode: "restore", noManifest: true, values: valueFlags{vaultFlags: c.vaultFlags}, words: append([]string{c.Run}, c.Paths...)}); endings != nil {
 		return endings
 	}
 	dir, err := journal.Dir(c.StateDir, os.Getenv, os.Geteuid())

@@ -33,7 +33,7 @@ func (a *app) newRemote(ctx context.Context, mode, path string, f *operator.Flag
 	return &operator.Command{
 		Flags: f, Refused: in.Refused, In: a.in, CanAsk: a.canAsk, Signals: &a.signals, Blank: func() model.Report { return newReport(mode, path) },
 		Cargo: cargo.Options{
-			Path: path, Args: passFlags(a.commands(), mode, a.args), Inputs: in.Inputs, Identities: values.Identity,
+			Path: path, Args: passFlags(a.commands(), mode, a.args), Inputs: in.Inputs, Identities: values.Identity, Vault: in.Vault,
 			Private: values.files(), Loader: newLoader(),
 		},
 	}
@@ -79,7 +79,7 @@ func (a *app) relay(f hostFlags, r relayed) []exit.Ending {
 
 // ownFlags stay on this machine, with those of the groups ssh and general. The contents
 // of files of values are sent in their place.
-var ownFlags = []string{"output", "ci", "report", "var-file", "facts-file", "identity"}
+var ownFlags = []string{"output", "ci", "report", "var-file", "facts-file", "identity", "vault-password-file", "vault-id", "ask-vault-pass"}
 
 // passFlags returns the command and the flags of a command line that the hosts get: all that are
 // not the operator's, so a new flag needs nothing here. Every short flag is the operator's.

@@ -51,9 +51,9 @@ func (a *app) listRelease(path string, lists []string) error {
 	for i, list := range lists {
 		variants[i] = strings.FieldsFunc(list, func(r rune) bool { return r == '\n' })
 	}
-	in := a.inputs(ctx, valueFlags{})
+	in := a.inputs(ctx, valueFlags{}, path)
 	in.AllowMissingKey()
-	listing, err := cargo.ListRelease(ctx, cargo.Options{Path: path, Inputs: in.Inputs, Loader: newLoader()}, variants)
+	listing, err := cargo.ListRelease(ctx, cargo.Options{Path: path, Inputs: in.Inputs, Vault: in.Vault, Loader: newLoader()}, variants)
 	if err != nil {
 		listing.Error = err.Error()
 	}

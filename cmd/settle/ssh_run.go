@@ -20,6 +20,7 @@ type runCommand struct {
 	Words  []string `arg:"" optional:"" name:"command" help:"The command, after --. One word is shell text, and several are a program with its arguments. A manifest may stand before the --. Default: settle.yaml."`
 	Output string   `short:"o" enum:"text,json" default:"text" placeholder:"FORMAT" help:"Output format: text or json."`
 	hostFlags
+	vaultFlags
 	Pace operator.Pace `embed:"" group:"ssh"`
 }
 
@@ -72,7 +73,7 @@ func (c *runCommand) run(a *app) []exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), time.Minute)
 	defer stop()
 	flags := &operator.Flags{Targets: c.Remote, Rollout: operator.Rollout{Pace: c.Pace}}
-	remote := a.newRemote(ctx, "run", cmp.Or(manifest, source.DefaultManifest), flags, valueFlags{})
+	remote := a.newRemote(ctx, "run", cmp.Or(manifest, source.DefaultManifest), flags, valueFlags{vaultFlags: c.vaultFlags})
 	remote.Publish = a.publishOptions("run", reportFlags{CI: "none"})
 	remote.Format, remote.NoManifest, remote.Shell = c.Output, true, text
 	return []exit.Ending{remote.Run(ctx)}

@@ -26,6 +26,7 @@ type undoCommand struct {
 	Output string   `short:"o" enum:"text,json,jsonl" default:"text" placeholder:"FORMAT" help:"Format of standard output: text, json (one document) or jsonl (one event per line)."`
 	lockFlags
 	hostFlags
+	vaultFlags
 	Rollout operator.Rollout `embed:"" group:"ssh"`
 
 	// The timer of a host that was cut off gives these.
@@ -106,7 +107,7 @@ func (c *undoCommand) runRemote(a *app) []exit.Ending {
 	}
 	ctx, stop := a.signals.Watch(context.Background(), time.Minute)
 	defer stop()
-	remote := a.newRemote(ctx, "undo", path, flags, valueFlags{})
+	remote := a.newRemote(ctx, "undo", path, flags, valueFlags{vaultFlags: c.vaultFlags})
 	remote.Confirm, remote.Cargo.IsLenient = !c.Yes && !c.DryRun, true
 	remote.Publish = a.publishOptions(mode, reportFlags{Output: c.Output, CI: "none"})
 	remote.Blank = func() model.Report { return newReport(mode, path) }

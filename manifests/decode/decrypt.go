@@ -14,11 +14,17 @@ func (d *decoder) decryptSource(frame eval.Frame, v *schema.Vocabulary, body *mo
 	asked, source := body.Values["decrypt"], body.Values["source"]
 	mayBeOn := len(r.deciding) > 0 && d.env.MayLackKeys() // the operator of a run over ssh has to open it for the host
 	switch {
-	case !asked.Bool || v.ByName["decrypt"].Purpose != model.ForDecrypt, body.Off && !mayBeOn:
+	case source.Text == "", strings.Contains(source.Text, "://"), body.Off && !mayBeOn:
 		return
-	case source.Text == "", strings.Contains(source.Text, "://"), asked.Default && !strings.HasSuffix(source.Text, ".age"):
+	case v.ByName["decrypt"] == nil || v.ByName["decrypt"].Purpose != model.ForDecrypt:
 		return
 	case body.Has("ensure") && body.Text("ensure") != "present", body.Bool("recurse"):
+		return
+	case !body.Has("decrypt"), asked.Bool && asked.Default && !strings.HasSuffix(source.Text, ".age"):
+		if !d.env.DecryptsVault(frame.In("source"), source, asked.Bool) {
+			return
+		}
+	case !asked.Bool:
 		return
 	}
 	text, _ := d.env.DecryptSource(frame.In("source"), source)

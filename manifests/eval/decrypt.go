@@ -1,6 +1,8 @@
 package eval
 
 import (
+	"github.com/settle-cm/settle/manifests/internal/templates"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -11,4 +13,18 @@ func (e *Env) MayLackKeys() bool { return e.files.MaySkip != nil }
 // false after reporting why it cannot; without a key that is only a note where MayLackKeys holds.
 func (e *Env) DecryptSource(f Frame, path model.Value) (string, bool) {
 	return e.files.DecryptSource(f.Subject, f.File, f.Dir, path)
+}
+
+// DecryptsVault reports whether the source of a resource without a decrypt of its own is a vault that the defaults decrypt.
+// It notes a vault that is copied as it is, because Ansible would decrypt it.
+func (e *Env) DecryptsVault(f Frame, path model.Value, isDefault bool) bool {
+	abs, _ := templates.Locate(f.File, f.Dir, path.Text)
+	if e.files.Peek == nil || !outside.IsVault(e.files.Peek(abs)) {
+		return false
+	}
+	if isDefault && e.edition >= 3 {
+		return true
+	}
+	e.sink.Note(f.Problem(path.Pos, "the file is copied as it is, encrypted with ansible-vault", "set decrypt: true for its clear text, or decrypt: false to keep it encrypted"))
+	return false
 }

@@ -46,7 +46,11 @@ func Parse(in File, sink *entry.Sink) (Parsed, bool) {
 		if f.Root.Kind != yaml.ScalarNode {
 			got = parse.Describe(f.Root)
 		}
-		f.Refuse(own, f.Root, "a file of values is a map, not "+got, "write NAME: VALUE")
+		suggestion := "write NAME: VALUE"
+		if strings.Contains(f.Root.Value, vaultHeader) {
+			suggestion = "remove what stands before $ANSIBLE_VAULT"
+		}
+		f.Refuse(own, f.Root, "a file of values is a map, not "+got, suggestion)
 	}
 	for _, p := range own.Problems() {
 		p.Message = strings.Replace(p.Message, "the manifest is larger", "the file is larger", 1)

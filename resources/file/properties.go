@@ -16,7 +16,7 @@ var properties = []model.Property{
 		More: "They win over variables and Ansible's names of facts. They may be null or decimal numbers, and may hold expressions. $${ is the escape.", Example: "{port: 8080, backends: [app1, app2]}"},
 	{Name: "source", Kind: model.Line, Purpose: model.ForContent, Path: true, Meaning: "the file to copy, absolute or relative to the manifest's directory, or its https or http URL; with recurse, the directory",
 		More: "A URL needs checksum, so that settle knows without network whether the file is as declared. With replace: false it needs none: settle downloads the file only when it is missing. The download is verified before it replaces the file. For headers or a password, and for archives, use the type archive.", Example: "files/httpd.conf"},
-	{Name: "decrypt", Kind: model.Bool, Purpose: model.ForDecrypt, Default: "false", Meaning: "source is encrypted with age: write its clear text. Implies sensitive",
+	{Name: "decrypt", Kind: model.Bool, Purpose: model.ForDecrypt, Default: "false", Meaning: "source is encrypted with age or ansible-vault: write its clear text. Implies sensitive",
 		More: "settle decrypts the file in memory before anything runs, with the keys for encrypted values. settle secret edit creates and changes it.", Example: "true"},
 	{Name: "checksum", Kind: model.Line, Meaning: "checksum of the file at the URL in source: sha256:HEX, sha512:HEX, or a line of sha256sum or sha512sum", Example: "sha256:ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad"},
 	{Name: "recurse", Kind: model.Bool, Default: "false", Meaning: "copy the directory that source names, with everything in it; other files in the destination stay", Example: "true"},

@@ -13,6 +13,7 @@ import (
 	"filippo.io/age"
 	"filippo.io/age/armor"
 
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -21,6 +22,9 @@ const Extension = ".age"
 
 // ErrNoKey is the error for a file that looks intact, and that none of the keys opens.
 var ErrNoKey = errors.New("no key opens it")
+
+// IsLocked reports whether an error of Decrypt says that a key or a password is missing.
+func IsLocked(err error) bool { return errors.Is(err, ErrNoKey) || errors.As(err, new(*vault.Locked)) }
 
 // binaryHeader begins a file that is not armored.
 const binaryHeader = "age-encryption.org/"
@@ -47,9 +51,12 @@ func Encrypt(text []byte, to Recipients) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// Decrypt returns the clear text of a file, whole or not at all. An error that is not ErrNoKey
+// Decrypt returns the clear text of a file, whole or not at all. An error for which IsLocked is false
 // means that the file is damaged.
 func (k *Keys) Decrypt(data []byte) ([]byte, error) {
+	if k.options.Vault != nil && vault.Is(data) {
+		return k.options.Vault.Decrypt(data)
+	}
 	k.mutex.Lock()
 	defer k.mutex.Unlock()
 	source, err := removeArmor(data)
@@ -88,7 +95,7 @@ func removeArmor(data []byte) ([]byte, error) {
 		return data, nil
 	case text == "":
 		return nil, newDamage(errors.New("it is empty"))
-	case strings.HasPrefix(text, "$ANSIBLE_VAULT;"):
+	case vault.Is(data):
 		return nil, model.NewAdvice("it is encrypted with ansible-vault, and not with age", "store its clear text with settle secret edit")
 	case strings.Contains(text, "<<<<<<<"):
 		return nil, model.NewAdvice("the file has a merge conflict", "take one side whole, and repeat the other change with settle secret edit")

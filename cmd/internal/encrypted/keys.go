@@ -18,6 +18,7 @@ import (
 	"golang.org/x/crypto/ssh"
 	"golang.org/x/term"
 
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -33,6 +34,8 @@ type Options struct {
 	// names, else the ssh keys of the user, and for root those of the machine.
 	Files []string
 	Ask   bool // ask on the terminal for the passphrase of a key that fits
+
+	Vault *vault.Passwords // for what ansible-vault has encrypted; may be nil
 }
 
 // Keys are private keys. Each is read when a file first needs it.
@@ -50,6 +53,9 @@ func (k *Keys) StopAsking() {
 	k.mutex.Lock()
 	defer k.mutex.Unlock()
 	k.options.Ask = false
+	if k.options.Vault != nil {
+		k.options.Vault.StopAsking()
+	}
 }
 
 // ring returns the keys, ready for one file.

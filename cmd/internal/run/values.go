@@ -1,9 +1,8 @@
 package run
 
 import (
-	"errors"
-
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/manifests"
 )
@@ -14,12 +13,13 @@ type Values struct {
 	Files   []string      // that were read for them
 	Refused *exit.Refusal // set when they cannot be read
 	Keys    *encrypted.Keys
+	Vault   *vault.Passwords
 }
 
 // AllowMissingKey lets a command that changes nothing go on without the values of a file that
 // no key opens. Such a command asks for no passphrase.
 func (in *Values) AllowMissingKey() {
-	in.MaySkip = func(err error) bool { return errors.Is(err, encrypted.ErrNoKey) }
+	in.MaySkip = encrypted.IsLocked
 	if in.Keys != nil {
 		in.Keys.StopAsking()
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/templates"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 )
@@ -34,6 +35,11 @@ func (p *Files) DecryptSource(s entry.Subject, by *parse.File, dir string, path 
 	data, err := []byte(nil), errors.New("decrypting is not possible here")
 	if p.Read != nil && p.Decrypt != nil {
 		data, err = p.Read(abs)
+		if err == nil && outside.IsVault(data) {
+			if other, err := p.Read(abs + outside.EncryptedExtension); err == nil {
+				data = other
+			}
+		}
 		if err == nil {
 			p.Sources = append(p.Sources, data)
 			data, err = p.Decrypt(abs, data)

@@ -205,6 +205,9 @@ func (r *rendering) read(path string) (*jinja.File, error) {
 	if err != nil {
 		return nil, err
 	}
+	if outside.IsVault(data) {
+		return nil, errors.New("a template cannot be encrypted: decrypt it with ansible-vault, and move its secrets into variables")
+	}
 	text := string(data)
 	if strings.HasPrefix(text, "\ufeff") {
 		r.Sink.Warn(r.Problem(model.Pos{File: show, Line: 1, Column: 1}, "the template begins with a byte order mark, which goes into the file", "save it as UTF-8 without BOM"))

@@ -1,7 +1,6 @@
 package cargo
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -38,14 +37,9 @@ func (c *Cargo) WarnOfInventory(isSudo bool) model.Problems {
 	if len(layers) == 0 {
 		return warnings
 	}
+	warnings = append(warnings, c.WarnOfVaults()...)
 	declared, isSaid := manifests.Variables(c.inspector.src), c.findGiven()
 	for _, l := range layers {
-		if l.IsUnreadVault() {
-			warnings = append(warnings, model.Problem{Pos: model.Pos{File: l.Path}, Note: c.site.Edition < 2, Advice: model.Advice{
-				Message:    "the file is encrypted with ansible-vault, so settle does not read its values",
-				Suggestion: fmt.Sprintf("print them with ansible-vault view %s, and store them with settle secret edit %[1]s.age", l.Path),
-			}})
-		}
 		for _, v := range l.Variables() {
 			if isSaid[v.Name] {
 				continue
@@ -53,6 +47,18 @@ func (c *Cargo) WarnOfInventory(isSudo bool) model.Problems {
 			if p := c.warnOfVariable(l, v, declared, isSudo); p.Message != "" {
 				isSaid[v.Name], warnings = true, append(warnings, p)
 			}
+		}
+	}
+	return warnings
+}
+
+// WarnOfVaults returns a warning for each vault of the inventory that stays closed.
+func (c *Cargo) WarnOfVaults() (warnings model.Problems) {
+	for _, l := range c.listAnsibleLayers() {
+		if l.Locked() != nil {
+			p := l.NoteLocked()
+			p.Note = c.site.Edition < 2
+			warnings = append(warnings, p)
 		}
 	}
 	return warnings

@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
@@ -30,6 +31,7 @@ type Options struct {
 	Args          []string         // the command and the flags for the hosts
 	Inputs        manifests.Inputs // the values and facts that it gives
 	Identities    []string
+	Vault         *vault.Passwords
 	Sources       []string // the files and directories that list the hosts
 	Private       []string // files that no host gets
 	Strict        bool
@@ -60,10 +62,10 @@ type Cargo struct {
 // Open reads the manifest and the values of some hosts, and lists the manifest's directory.
 func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts.Host) (*Cargo, *exit.Refusal) {
 	i := &inspector{
-		loader: o.Loader, given: o.Inputs, files: map[string][]byte{}, words: map[string]bool{},
+		loader: o.Loader, vault: o.Vault, given: o.Inputs, files: map[string][]byte{}, words: map[string]bool{},
 		environ: slices.DeleteFunc(os.Environ(), func(pair string) bool { return !isValue(pair) }),
 	}
-	quiet := encrypted.NewKeys(encrypted.Options{Files: o.Identities}) // no question: the hosts may have keys of their own
+	quiet := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Vault: o.Vault}) // no question: the hosts may have keys of their own
 	i.peers = &peers{inventory: inv, files: i.readValues, keys: quiet, isListed: o.Sources != nil, secrets: map[string]bool{}, encrypted: map[string][]string{}}
 	for n := range selected {
 		for _, l := range selected[n].Layers {
@@ -84,14 +86,15 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 		return nil, exit.Refuse(exit.Usage, "%s: the hosts would get all of %s, with your home directory: move the manifest into a directory of its own, or write a %s there", o.Path, i.src.Dir, bundle.IgnoreFile)
 	}
 	head := site.ReadHead(i.src)
-	kept := site.Options{Head: head, Private: slices.Concat(o.Private, head.Hosts), ReadInventory: readInventory(i.src.Dir)}
+	given, passwords := o.Vault.Files()
+	kept := site.Options{Head: head, Private: slices.Concat(o.Private, head.Hosts, given), Passwords: passwords, ReadInventory: readInventory(i.src.Dir)}
 	if i.site, err = site.Open(ctx, i.src.Dir, kept); err != nil {
 		return nil, exit.Refuse(exit.Invalid, "pack %s: %w; name what the hosts do not need in .settleignore there", i.src.Dir, err)
 	}
 	if _, fate := i.site.Find(i.src.Identity); fate.IsNeverSent() {
 		return nil, exit.Refuse(exit.Invalid, "%s: %s", o.Path, fate.Explain())
 	}
-	keys := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Ask: true})
+	keys := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Ask: true, Vault: o.Vault})
 	return &Cargo{Options: o, inspector: i, site: i.site, keys: keys, checked: map[string]*inspection{}, inventory: inv, selected: selected, checkout: checkout.Read(ctx, i.src.Dir)}, nil
 }
 
@@ -125,7 +128,7 @@ func (c *Cargo) Check(ctx context.Context) (model.Problems, *exit.Refusal) {
 		if h.Stopped != nil {
 			continue
 		}
-		key := func() string { return fmt.Sprint(c.inspector.varFiles(h)) }
+		key := func() string { return digestFiles(c.inspector.varFiles(h)) }
 		if c.checked[h.Name] = shared[key()]; c.checked[h.Name] != nil {
 			continue
 		}
@@ -144,6 +147,13 @@ func (c *Cargo) Check(ctx context.Context) (model.Problems, *exit.Refusal) {
 		return problems, exit.Refuse(exit.Invalid, "%s: %s", c.Path, model.CountNoun(len(problems), "problem"))
 	}
 	return nil, nil
+}
+
+func digestFiles(files []manifests.ValueFile) (key string) {
+	for _, f := range files {
+		key += fmt.Sprintln(f.Path, f.Ansible, wire.Digest(f.Bytes))
+	}
+	return key
 }
 
 func (c *Cargo) check(ctx context.Context, h *hosts.Host) (*inspection, *exit.Refusal) {

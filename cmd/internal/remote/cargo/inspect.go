@@ -3,7 +3,6 @@ package cargo
 import (
 	"bytes"
 	"context"
-	"errors"
 	"os"
 	"slices"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"unicode"
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
@@ -27,6 +27,7 @@ type inspector struct {
 	given   manifests.Inputs // of the command line
 	environ []string         // the values in the operator's environment
 	peers   *peers
+	vault   *vault.Passwords
 
 	mu      sync.Mutex
 	files   map[string][]byte // of values, by path
@@ -66,6 +67,7 @@ func (i *inspector) varFiles(h *hosts.Host) []manifests.ValueFile {
 		if v.Text == nil {
 			v.Text = i.readValues(v.Path)
 		}
+		i.vault.Prepare(v.Vaults)
 		files = append(files, manifests.ValueFile{Path: v.Path, Bytes: v.Text, Ansible: v.IsAnsible, Shared: true})
 	}
 	return append(files, i.given.VarFiles...)
@@ -157,7 +159,7 @@ func (i *inspector) inspectOnce(ctx context.Context, h *hosts.Host, machine *wir
 			return own(name)
 		}
 	}
-	in.MaySkip = func(err error) bool { return errors.Is(err, encrypted.ErrNoKey) }
+	in.MaySkip = encrypted.IsLocked
 	in.Decrypt = func(_ string, data []byte) ([]byte, error) {
 		text, err := decrypt(data)
 		found.opened[wire.Digest(data)] = openedFile{text, err}

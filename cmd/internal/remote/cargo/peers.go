@@ -58,7 +58,7 @@ func (p *peers) withhold(h *hosts.Host, name string) string {
 		switch {
 		case l.Has(name):
 			return ""
-		case !l.IsEncrypted():
+		case !l.IsEncrypted() && (l.IsAnsible || !l.IsVault()):
 		case slices.Contains(p.listEncrypted(l.Path), name):
 			return "is in " + l.Path + advice
 		case p.listEncrypted(l.Path) == nil && !strings.HasPrefix(name, "ansible_") && !slices.Contains(h.Names(), name):

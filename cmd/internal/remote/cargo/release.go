@@ -22,6 +22,7 @@ func ListRelease(ctx context.Context, o Options, variants [][]string) (listing b
 		return listing, err
 	}
 	kept := site.Options{Head: site.ReadHead(src), SendsKeys: true}
+	_, kept.Passwords = o.Vault.Files()
 	if kept.Private = kept.Hosts; kept.Edition >= 2 {
 		kept.ReadInventory = readInventory(src.Dir)
 	}
@@ -56,7 +57,7 @@ func findNeeds(ctx context.Context, s *site.Site, o Options, variants [][]string
 		}
 		in := o.Inputs
 		in.Include, in.Follow, in.List, in.Peek = src.Include, src.Follow, src.List, src.Peek
-		in.MaySkip = func(err error) bool { return errors.Is(err, encrypted.ErrNoKey) }
+		in.MaySkip = encrypted.IsLocked
 		for _, path := range files {
 			text, _ := source.ReadFile(ctx, path, nil) // the check of the release reports it
 			in.VarFiles = append(slices.Clip(in.VarFiles), manifests.ValueFile{Path: path, Bytes: text})

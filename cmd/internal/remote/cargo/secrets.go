@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
@@ -38,6 +40,9 @@ func (s *share) answer(digest string) wire.Clear {
 }
 
 func (f openedFile) clear() wire.Clear {
+	if errors.As(f.err, new(*vault.Locked)) {
+		return wire.Clear{Error: fmt.Sprint(model.AdviceOf(f.err))}
+	}
 	if f.err != nil {
 		return wire.Clear{Error: f.err.Error()}
 	}

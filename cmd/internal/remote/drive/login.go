@@ -131,6 +131,7 @@ func (r *Run) probe(ctx context.Context, n int, patience time.Duration, logins .
 			if !failure.IsRefusal() {
 				unreached = append(unreached, login)
 			}
+			failure.Message = r.Hosts[n].Redact(failure.Message) // it goes into the report
 		}
 		logins = unreached
 		if len(logins) == 0 || !began.Before(end) {

@@ -35,6 +35,7 @@ func (r *Run) outcome(ctx context.Context, n int, report *model.Report, err erro
 	case client.Broken:
 		o.Connection, o.Error, o.ExitCode = render.Broken, "the connection broke, and a run that has begun goes on without it: "+failure.Message, exit.Later
 	}
+	o.Error, o.Said = r.Hosts[n].Redact(o.Error), r.Hosts[n].Redact(o.Said)
 	return o
 }
 

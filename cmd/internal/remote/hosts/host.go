@@ -24,7 +24,8 @@ type Host struct {
 	MergedBy string   // the ansible.cfg by which its maps are merged; "" if a map replaces another
 	Stopped  error    // why it is not to be reached
 
-	bare string // Name without user and port
+	bare    string   // Name without user and port
+	secrets []string // the parts of its login that come from a vault
 }
 
 // Login is what ssh is told about a host. What is empty is left to ssh's configuration.

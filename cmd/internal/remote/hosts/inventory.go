@@ -155,7 +155,7 @@ func (b *builder) finish() (*Inventory, error) {
 	}
 	var dirs []varsDir
 	if b.found.IsAnsible {
-		dirs = openVarsDirs(b.found.options.VarsDirs)
+		dirs = openVarsDirs(b.found.options.VarsDirs, b.found.options.Vault)
 	}
 	b.found.Hosts, b.found.byID = make([]Host, len(b.hosts)), make(map[string]*Host, len(b.hosts))
 	for i, n := range b.hosts {

@@ -1,7 +1,6 @@
 package hosts
 
 import (
-	"bytes"
 	"errors"
 	"os"
 	"strings"
@@ -9,6 +8,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
@@ -21,6 +21,8 @@ type Variable struct {
 	Pos  model.Pos
 	key  *yaml.Node
 	node *yaml.Node
+
+	isSecret bool // it stands in a vault
 }
 
 // Layer is the variables that one place gives to a host or a group. Hosts share their layers.
@@ -34,15 +36,16 @@ type Layer struct {
 	byName    map[string]*Variable
 	text      []byte // of a file
 	err       error  // why a file cannot be read
+
+	vault   *vault.Passwords // may be nil
+	isVault bool
+	locked  error // why the vault stays closed
 }
 
 // IsEncrypted reports whether the layer is a file that settle decrypts.
 func (l *Layer) IsEncrypted() bool { return l.IsFile && strings.HasSuffix(l.Path, ".age") }
 
-// IsVault reports whether the layer is a file that ansible-vault has encrypted.
-func (l *Layer) IsVault() bool { return bytes.HasPrefix(l.load().text, []byte("$ANSIBLE_VAULT;")) }
-
-// Variables returns the variables of a layer. An encrypted or damaged file has none.
+// Variables returns the variables of a layer. A damaged file, an .age file and a vault that stays closed have none.
 func (l *Layer) Variables() []Variable { return l.load().variables }
 
 // Has reports whether a layer sets a variable.
@@ -73,7 +76,10 @@ func (l *Layer) read() {
 	case err != nil:
 		l.err = refuse(model.Pos{File: l.Path}, model.WithoutPath(err).Error(), "")
 	case l.IsAnsible && outside.IsOfOtherTool(l.text) && l.isReplaced():
-	case !l.IsEncrypted() && !bytes.HasPrefix(l.text, []byte("$ANSIBLE_VAULT;")):
+	case l.IsEncrypted():
+	case vault.Is(l.text):
+		l.openVault()
+	default:
 		l.variables, l.err = ListVariables(l.Path, l.text)
 	}
 }
@@ -123,7 +129,7 @@ func Withhold(text []byte, isKept map[string]bool) ([]byte, error) {
 
 func listPairs(f *parse.File, n *yaml.Node) (found []Variable) {
 	for key, under := range parse.Pairs(n) {
-		found = append(found, Variable{key.Value, f.Pos(key), key, under})
+		found = append(found, Variable{Name: key.Value, Pos: f.Pos(key), key: key, node: under})
 	}
 	return found
 }

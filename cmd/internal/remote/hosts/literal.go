@@ -14,7 +14,7 @@ import (
 func newVariable(pos model.Pos, name string, n *yaml.Node) Variable {
 	key := quoted(name)
 	key.Line, n.Line = pos.Line, pos.Line
-	return Variable{name, pos, key, n}
+	return Variable{Name: name, Pos: pos, key: key, node: n}
 }
 
 func quoted(text string) *yaml.Node {

@@ -23,8 +23,11 @@ func (inv *Inventory) FindLogins(selected []Host) {
 	for i := 0; inv.IsAnsible && i < len(selected); i++ {
 		l := loginReader{Reader: r, host: &selected[i]}
 		r.env = l.readEnv
+		l.checkVaults()
 		l.readAll()
-		selected[i].Stopped = l.err
+		if selected[i].Stopped = l.err; l.err != nil && len(l.host.secrets) > 0 {
+			selected[i].Stopped = errors.New(l.host.Redact(l.err.Error()))
+		}
 	}
 }
 
@@ -44,6 +47,9 @@ func (l *loginReader) readEnv(name string) (string, bool) {
 	return text, isSet
 }
 
+// isSwitch matches the variables whose few values are in every message.
+var isSwitch = model.Pattern(`^ansible_(connection|become|become_method|become_user)$`)
+
 // text returns the first of some variables that the host has, "" for none.
 func (l *loginReader) text(names ...string) (text string, pos model.Pos) {
 	for _, name := range names {
@@ -52,12 +58,16 @@ func (l *loginReader) text(names ...string) (text string, pos model.Pos) {
 			continue
 		}
 		var document yaml.Node
+		before := l.secretReads
 		switch value := l.read(l.inv.byID[l.host.ID], name); {
 		case value.Problem != "":
 			l.err = errors.New(value.Problem)
 		case yaml.Unmarshal([]byte(value.YAML), &document) != nil || document.Content[0].Kind != yaml.ScalarNode:
 			l.err = refuse(v.Pos, name+" is not a string", "")
 		case !parse.IsNull(document.Content[0]):
+			if l.secretReads > before && !isSwitch().MatchString(name) {
+				l.host.secrets = append(slices.Clip(l.host.secrets), document.Content[0].Value)
+			}
 			return document.Content[0].Value, v.Pos
 		}
 	}
@@ -108,18 +118,7 @@ func (l *loginReader) checkConnection() {
 	default:
 		l.fail(pos, fmt.Sprintf("ansible_connection is %s, and settle reaches hosts with ssh", kind), "leave the host out with --limit")
 	}
-	if _, pos := l.text("ansible_ssh_host", "ansible_host"); pos.File != "" {
-		return
-	}
-	for _, layer := range l.host.Layers {
-		if strings.Contains(layer.Path, "host_vars") && layer.IsUnreadVault() {
-			l.fail(model.Pos{File: layer.Path}, "the file is encrypted with ansible-vault, and may hold the address of the host", "set ansible_host in clear text")
-		}
-	}
 }
-
-// IsUnreadVault reports whether the layer is a file of ansible-vault that has no .age file beside it.
-func (l *Layer) IsUnreadVault() bool { return l.IsVault() && !l.isReplaced() }
 
 func (l *loginReader) readBecome() {
 	switch text, pos := l.text("ansible_become"); {

@@ -7,6 +7,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/parse"
@@ -18,6 +19,7 @@ type Options struct {
 	Edition  int      // of the manifest
 	VarsDirs []string // in which Ansible would find group_vars and host_vars; later ones win
 	Config   ansiblecfg.Config
+	Vault    *vault.Passwords // may be nil
 }
 
 // File is a file of hosts.

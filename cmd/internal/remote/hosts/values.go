@@ -42,6 +42,7 @@ type Values struct {
 	Path      string
 	Text      []byte // a YAML map, at the places that it has in Path; nil for all of the file Path
 	IsAnsible bool
+	Vaults    []string // the !vault values in Text
 }
 
 var identifier = model.Pattern(`[A-Za-z_]\w*`)
@@ -52,8 +53,8 @@ func (h *Host) ListValues(isUsed func(name string) bool) (list []Values) {
 	used := h.findUsed(isUsed)
 	for _, l := range h.Layers {
 		switch {
-		case l.IsAnsible && isUsed == nil:
-		case l.IsEncrypted(), l.IsFile && !l.IsAnsible:
+		case l.IsAnsible && (isUsed == nil || l.Locked() != nil):
+		case l.IsEncrypted(), l.IsVault(), l.IsFile && !l.IsAnsible:
 			list = append(list, Values{Path: l.Path, IsAnsible: l.IsAnsible})
 		default:
 			variables := l.Variables()
@@ -65,12 +66,21 @@ func (h *Host) ListValues(isUsed func(name string) bool) (list []Values) {
 					}
 				}
 				if len(m.Content) > 0 {
-					list = append(list, Values{path, cutOut(m), l.IsAnsible})
+					list = append(list, Values{path, cutOut(m), l.IsAnsible, listVaults(m)})
 				}
 			}
 		}
 	}
 	return list
+}
+
+func listVaults(n *yaml.Node) (texts []string) {
+	for _, inline := range outside.ListCiphertexts(n) {
+		if outside.IsVaultValue(inline) {
+			texts = append(texts, inline.Value)
+		}
+	}
+	return texts
 }
 
 func (h *Host) findUsed(isUsed func(name string) bool) map[*Variable]bool {
@@ -107,6 +117,9 @@ type Reader struct {
 	inv   *Inventory
 	known map[[2]string]manifests.InventoryValue // by host and name
 
+	secretReads int                // counts the reads of values that come from a vault
+	isSecret    map[[2]string]bool // as known
+
 	// Only a login may depend on the environment, because the hosts can ask for other values. So it has a reader of its own.
 	env    func(name string) (text string, isSet bool)
 	logins *Reader
@@ -114,7 +127,7 @@ type Reader struct {
 
 // NewReader returns a reader of the values of all hosts.
 func (inv *Inventory) NewReader() *Reader {
-	return &Reader{inv: inv, known: map[[2]string]manifests.InventoryValue{}}
+	return &Reader{inv: inv, known: map[[2]string]manifests.InventoryValue{}, isSecret: map[[2]string]bool{}}
 }
 
 // Values returns a variable of each of some hosts, by their ids.
@@ -142,7 +155,12 @@ func (r *Reader) read(h *Host, name string) manifests.InventoryValue {
 	key := [2]string{h.ID, name}
 	if _, ok := r.known[key]; !ok {
 		r.known[key] = manifests.InventoryValue{Problem: name + " depends on itself"}
+		before := r.secretReads
 		r.known[key] = r.compute(h, name)
+		r.isSecret[key] = r.secretReads > before
+	}
+	if r.isSecret[key] {
+		r.secretReads++
 	}
 	return r.known[key]
 }
@@ -186,16 +204,17 @@ func (r *Reader) readVariable(h *Host, name string) manifests.InventoryValue {
 		return manifests.InventoryValue{Problem: err.Error()}
 	}
 	v, layer := h.findMerged(name)
-	switch {
-	case v == nil:
+	if v == nil {
 		return r.readLogin(h, name)
-	case slices.ContainsFunc(outside.ListCiphertexts(v.node), outside.IsSopsValue):
-		advice := outside.ExplainSops(name, v.Pos.File)
-		return manifests.InventoryValue{Problem: advice.Message + "; " + advice.Suggestion}
-	case !layer.IsAnsible || !hasNode(v.node, func(n *yaml.Node) bool { return isTemplate(n) || n.Style&yaml.TaggedStyle != 0 }):
-		return manifests.InventoryValue{YAML: inline(v.node)}
 	}
-	text, err := manifests.RenderInventoryValue(v.node, &manifests.Inventory{Name: h.ID, Values: r.Values, Env: r.env, Groups: func() []manifests.InventoryGroup { return r.inv.Groups }})
+	n, err := r.reveal(h, v)
+	switch {
+	case err != nil:
+		return manifests.InventoryValue{Problem: fmt.Sprintf("%s of %s (%s:%d): %s", name, h.ID, v.Pos.File, v.Pos.Line, model.AdviceOf(err))}
+	case !layer.IsAnsible || !hasNode(n, func(n *yaml.Node) bool { return isTemplate(n) || n.Style&yaml.TaggedStyle != 0 }):
+		return manifests.InventoryValue{YAML: inline(n)}
+	}
+	text, err := manifests.RenderInventoryValue(n, &manifests.Inventory{Name: h.ID, Values: r.Values, Env: r.env, Groups: func() []manifests.InventoryGroup { return r.inv.Groups }})
 	if err != nil {
 		return manifests.InventoryValue{Problem: fmt.Sprintf("%s of %s (%s:%d): %v", name, h.ID, v.Pos.File, v.Pos.Line, err)}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -15,18 +16,19 @@ type varsDir struct{ groups, hosts *varsFiles }
 // varsFiles is one of these directories.
 type varsFiles struct {
 	dir    string
+	vault  *vault.Passwords
 	names  map[string]bool     // of its entries
 	layers map[string][]*Layer // by the name of a host or a group
 }
 
 // openVarsDirs returns the directories of values in the order of their precedence: those of the
 // inventories, and then that of the manifest, as of a playbook.
-func openVarsDirs(parents []string) (dirs []varsDir) {
+func openVarsDirs(parents []string, passwords *vault.Passwords) (dirs []varsDir) {
 	for i, dir := range parents {
 		if slices.ContainsFunc(parents[i+1:], func(later string) bool { return isSameDir(dir, later) }) {
 			continue
 		}
-		dirs = append(dirs, varsDir{openVarsFiles(filepath.Join(dir, "group_vars")), openVarsFiles(filepath.Join(dir, "host_vars"))})
+		dirs = append(dirs, varsDir{openVarsFiles(filepath.Join(dir, "group_vars"), passwords), openVarsFiles(filepath.Join(dir, "host_vars"), passwords)})
 	}
 	return dirs
 }
@@ -37,8 +39,8 @@ func isSameDir(a, b string) bool {
 	return noX == nil && noY == nil && os.SameFile(x, y)
 }
 
-func openVarsFiles(dir string) *varsFiles {
-	v := &varsFiles{dir: dir, names: map[string]bool{}, layers: map[string][]*Layer{}}
+func openVarsFiles(dir string, passwords *vault.Passwords) *varsFiles {
+	v := &varsFiles{dir: dir, vault: passwords, names: map[string]bool{}, layers: map[string][]*Layer{}}
 	entries, err := os.ReadDir(dir)
 	if os.IsPermission(err) {
 		v.layers[""] = []*Layer{unreadable(dir, err)}
@@ -70,6 +72,9 @@ func (v *varsFiles) find(name string) []*Layer {
 		if at := slices.IndexFunc(varsExtensions, func(ext string) bool { return v.names[stem+ext+suffix] && (ext != "" || stem == name) }); at >= 0 {
 			found = append(found, listLayers(filepath.Join(v.dir, stem+varsExtensions[at]+suffix))...)
 		}
+	}
+	for _, l := range found {
+		l.vault = v.vault
 	}
 	v.layers[name] = found
 	return found

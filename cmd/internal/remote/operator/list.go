@@ -31,7 +31,7 @@ func (c *Command) listHosts(ctx context.Context) exit.Ending {
 		c.Publish.Err.PrintError(refused.Error())
 		return exit.Ending{Refused: refused}
 	}
-	_, _ = c.warn(inv.Notes, false) // only --strict refuses
+	_, _ = c.warn(slices.Concat(inv.Notes, hosts.NoteVaults(inv.selected)), false) // only --strict refuses
 	var list []listedHost
 	var rows [][]string
 	for _, h := range inv.selected {
@@ -40,6 +40,7 @@ func (c *Command) listHosts(ctx context.Context) exit.Ending {
 			entry.Error, refused = h.Stopped.Error(), &exit.Refusal{Code: exit.Invalid, Err: errors.New("a login is not known")}
 			rows = append(rows, []string{h.Name, "no login: " + entry.Error})
 		} else {
+			h.Address, h.User, h.Port, h.KeyFile = h.Redact(h.Address), h.Redact(h.User), h.Redact(h.Port), h.Redact(h.KeyFile)
 			entry.Address, entry.User, entry.Port, entry.KeyFile, entry.Sudo = h.Address, h.User, h.Port, h.KeyFile, h.Sudo == "true"
 			rows = append(rows, []string{h.Name, describeLogin(h.Login, entry.Sudo), strings.Join(entry.Groups, ", ")})
 		}

@@ -21,7 +21,8 @@ type Preview struct {
 
 // OpenPreview checks a manifest with the values of each of its hosts.
 func OpenPreview(ctx context.Context, head site.Head, o cargo.Options) (p Preview, refused *exit.Refusal) {
-	t := Targets{Hosts: append([]string{}, head.Hosts...), isOfManifest: true, runsNothing: true}
+	t := Targets{Hosts: append([]string{}, head.Hosts...), isOfManifest: true, runsNothing: true, vault: o.Vault}
+	o.Vault.StopAsking()
 	if len(t.Hosts)+len(head.Rollout.Problems) == 0 {
 		return p, nil // loading reports the key
 	}

@@ -50,6 +50,7 @@ type Command struct {
 
 // Run runs the command. The first signal ends the context.
 func (c *Command) Run(ctx context.Context) exit.Ending {
+	c.Flags.vault = c.Cargo.Vault
 	if c.Flags.ListHosts {
 		return c.listHosts(ctx)
 	}
@@ -108,6 +109,7 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 			inv.selected[i].Next = *c.Flags.NextLogin
 		}
 	}
+	c.noteVaults(inv.selected)
 	if refused = cmp.Or(refused, c.Refused, c.checkRelayed(len(c.names))); refused != nil || c.NoManifest {
 		return inv.selected, nil, refused
 	}
@@ -126,6 +128,9 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 // check returns the problems of the manifest and of the hosts, and prints their warnings.
 func (c *Command) check(ctx context.Context, load *cargo.Cargo) (model.Problems, *exit.Refusal) {
 	problems, refused := load.Check(ctx)
+	if len(problems) > 0 {
+		_, _ = c.warn(load.WarnOfVaults(), false) // they may hold the missing values
+	}
 	if refused == nil && !c.Cargo.IsLenient {
 		problems, refused = c.warn(load.FindDoubles(), true)
 	}

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
@@ -31,6 +32,7 @@ type Targets struct {
 
 	isOfManifest bool // its key has set Hosts
 	runsNothing  bool // not even an inventory that is a program
+	vault        *vault.Passwords
 }
 
 // The variables by which the agent of a fleet tells settle the name of its machine, and its groups with commas between them.
@@ -142,7 +144,7 @@ func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reade
 	var err error
 	inv.Inventory, err = hosts.FromNames("--ssh", t.SSH)
 	if t.Hosts != nil {
-		in := hostFiles{Targets: t, stdin: stdin, options: hosts.Options{Edition: head.Edition}}
+		in := hostFiles{Targets: t, stdin: stdin, options: hosts.Options{Edition: head.Edition, Vault: t.vault}}
 		if refused := in.read(ctx, manifest); refused != nil {
 			return inv, refused
 		}

@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/manifests"
-	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -146,7 +146,7 @@ func (g *Guest) Print(out, err string) {
 // decrypt opens a file with a key of this machine, and else has the operator open it.
 func (g *Guest) decrypt(_ string, data []byte) ([]byte, error) {
 	text, own := g.keys.Decrypt(data)
-	isVault := outside.IsVault(data) // no host has the password
+	isVault := vault.Is(data) // no host has the password
 	if !isVault && !errors.Is(own, encrypted.ErrNoKey) {
 		return text, own
 	}
@@ -161,7 +161,7 @@ func (g *Guest) decrypt(_ string, data []byte) ([]byte, error) {
 		maps.Copy(g.opened, opened.Others)
 	}
 	if opened.Error != "" && isVault {
-		return nil, errors.New(opened.Error)
+		return nil, &vault.Locked{Err: errors.New(opened.Error)}
 	}
 	if opened.Error != "" {
 		return nil, fmt.Errorf("on the host: %w; on the operator's machine: %s", own, opened.Error)

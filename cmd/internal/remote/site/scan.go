@@ -106,11 +106,11 @@ func (c *scanner) visit(below string, d fs.DirEntry, err error) error {
 // judge returns the fate of an entry whose directory travels.
 func (c *scanner) judge(below string, d fs.DirEntry) (Fate, error) {
 	name := path.Join(c.top, below)
-	switch {
+	switch fate := c.findSecretFate(name); {
 	case d.Name() == ".git", below == bundle.Outside, c.patterns.Ignore(below, d.IsDir()), c.Site.patterns.Ignore(name, d.IsDir()):
 		return Ignored, nil
-	case !d.IsDir() && c.isPrivate(name):
-		return Private, nil
+	case !d.IsDir() && fate != Sent:
+		return fate, nil
 	case d.Type() == fs.ModeSymlink && c.leadsOut(below):
 		return Linked, nil
 	case c.isNamed:

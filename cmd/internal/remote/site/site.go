@@ -22,9 +22,10 @@ type Fate int
 
 // The fates of a path. From Outside on, a host gets the file if its manifest names it.
 const (
-	Sent    Fate = iota
-	Private      // a file of the command line, or of the file of hosts
-	Ignored      // .settleignore names it, or it belongs to git
+	Sent     Fate = iota
+	Private       // a file of the command line, or of the file of hosts
+	Password      // of a vault
+	Ignored       // .settleignore names it, or it belongs to git
 
 	Outside   // it is not in the directory
 	Linked    // a link that leads out of the directory
@@ -34,12 +35,13 @@ const (
 )
 
 // IsNeverSent reports whether a file stays behind although the manifest names it.
-func (f Fate) IsNeverSent() bool { return f == Private || f == Ignored }
+func (f Fate) IsNeverSent() bool { return f == Private || f == Password || f == Ignored }
 
 // Explain returns why the hosts do not get a file.
 func (f Fate) Explain() string {
 	return "the hosts do not get this file, because " + map[Fate]string{
 		Private:   "the command line or the file of hosts names it",
+		Password:  "it holds the password of a vault",
 		Ignored:   bundle.IgnoreFile + " names it",
 		Outside:   "it is outside of the manifest's directory",
 		Linked:    "it is a link that leads out of the directory",
@@ -53,6 +55,8 @@ func (f Fate) Explain() string {
 type Options struct {
 	Head
 	Private []string // files that no host gets, under whatever name
+	// Passwords are the files of vaults' passwords. Before edition 3 a host gets one that the manifest names itself.
+	Passwords []string
 	// ReadInventory reports whether a file lists hosts, and returns its files of values. isLikely says that the
 	// name or the place of the file suggests so. Without the function, inventories and their values travel.
 	ReadInventory func(path string, isLikely bool) (values []string, ok bool)
@@ -66,6 +70,7 @@ type Site struct {
 
 	real         string // Dir without links
 	private      []fs.FileInfo
+	passwords    []fs.FileInfo
 	privateDirs  []string // in which these are
 	patterns     bundle.Patterns
 	common       *listing               // what all hosts get
@@ -88,6 +93,11 @@ func Open(ctx context.Context, dir string, o Options) (s *Site, err error) {
 			s.privateDirs = append(s.privateDirs, parent)
 		}
 	}
+	for _, file := range o.Passwords {
+		if info, err := os.Stat(file); err == nil {
+			s.passwords = append(s.passwords, info)
+		}
+	}
 	if s.real, err = filepath.EvalSymlinks(dir); err != nil {
 		return nil, err
 	}
@@ -104,12 +114,26 @@ func Open(ctx context.Context, dir string, o Options) (s *Site, err error) {
 
 func (s *Site) path(name string) string { return filepath.Join(s.Dir, name) }
 
-func (s *Site) isPrivate(name string) bool {
-	if len(s.private) == 0 {
+// isAmong reports whether an entry is one of some files.
+func (s *Site) isAmong(name string, files []fs.FileInfo) bool {
+	if len(files) == 0 {
 		return false
 	}
 	info, err := os.Stat(s.path(name))
-	return err == nil && slices.ContainsFunc(s.private, func(f fs.FileInfo) bool { return os.SameFile(f, info) })
+	return err == nil && slices.ContainsFunc(files, func(f fs.FileInfo) bool { return os.SameFile(f, info) })
+}
+
+// findSecretFate returns Sent for a file that is neither private nor a password.
+func (s *Site) findSecretFate(name string) Fate {
+	switch {
+	case s.isAmong(name, s.private):
+		return Private
+	case !s.isAmong(name, s.passwords):
+		return Sent
+	case s.Edition < 3:
+		return Key
+	}
+	return Password
 }
 
 // Find returns the name under which the file at an absolute path would travel, and its fate. A
@@ -125,8 +149,8 @@ func (s *Site) Find(file string) (name string, fate Fate) {
 	}
 	switch {
 	case fate == Sent, fate.IsNeverSent():
-	case s.isPrivate(name):
-		fate = Private
+	case s.findSecretFate(name).IsNeverSent():
+		fate = s.findSecretFate(name)
 	case s.patterns.Ignore(name, false):
 		fate = Ignored
 	}

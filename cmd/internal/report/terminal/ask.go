@@ -49,8 +49,13 @@ func (c *Console) AskPassword(ctx context.Context, in io.Reader, question string
 	})
 }
 
+// byteByByte leaves the next line in the input, for the next question.
+type byteByByte struct{ io.Reader }
+
+func (b byteByByte) Read(p []byte) (int, error) { return b.Reader.Read(p[:min(1, len(p))]) }
+
 func readLine(in io.Reader) (string, error) {
-	line, err := bufio.NewReader(in).ReadString('\n')
+	line, err := bufio.NewReader(byteByByte{in}).ReadString('\n')
 	if line != "" {
 		err = nil
 	}

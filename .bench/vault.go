@@ -1,0 +1,77 @@
+//go:build unix
+
+package main
+
+import (
+	"bytes"
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/hmac"
+	"crypto/pbkdf2"
+	"crypto/rand"
+	"crypto/sha256"
+	"fmt"
+	"math"
+	"path/filepath"
+	"strings"
+)
+
+const (
+	inClear       = "settle, in clear text"
+	vaultPassword = "benchmark"
+)
+
+// encryptVault returns a text as ansible-vault encrypts it, in lines that begin with indent. The sizes are valid, so nothing fails.
+func encryptVault(text, indent string) string {
+	salt, padding := []byte(rand.Text()), aes.BlockSize-len(text)%aes.BlockSize
+	keys, _ := pbkdf2.Key(sha256.New, vaultPassword, salt, 10_000, 80)
+	block, _ := aes.NewCipher(keys[:32])
+	data := append([]byte(text), bytes.Repeat([]byte{byte(padding)}, padding)...)
+	cipher.NewCTR(block, keys[64:]).XORKeyStream(data, data)
+	mac := hmac.New(sha256.New, keys[32:64])
+	_, _ = mac.Write(data)
+	return fmt.Sprintf("%s$ANSIBLE_VAULT;1.1;AES256\n%[1]s%x\n", indent, fmt.Sprintf("%x\n%x\n%x", salt, mac.Sum(nil), data))
+}
+
+// vaultValues is a plan for 50 hosts with n values from a vault, beside the same with secrets in clear text. A shell stands in for ssh.
+func vaultValues(isInline bool) func(*lab, int) ([]program, error) {
+	return func(l *lab, n int) (list []program, err error) {
+		var plain, inline, declared, template strings.Builder
+		for i := range n {
+			fmt.Fprintf(&plain, "key%d: value-%[1]d-of-the-vault\n", i)
+			fmt.Fprintf(&inline, "key%d: !vault |\n%s", i, encryptVault(fmt.Sprintf("value-%d-of-the-vault", i), "  "))
+			fmt.Fprintf(&declared, "  key%d: {secret: true, required: true}\n", i)
+			fmt.Fprintf(&template, "{{ key%d }}\n", i)
+		}
+		kind, encrypted := "vault", encryptVault(plain.String(), "")
+		if isInline {
+			kind, encrypted = "vault-inline", inline.String()
+		}
+		for i, side := range [][2]string{{settled, encrypted}, {inClear, plain.String()}} {
+			var file string
+			for _, input := range [][2]string{
+				{"hosts.ini", "[all]\nhost[1:50]\n"}, {"group_vars/all.yml", side[1]}, {"password", vaultPassword}, {"keys.j2", template.String()},
+				{"settle.yaml", "edition: 3\nhosts: hosts.ini\nvars:\n" + declared.String() + "resources: [file: [/tmp/settle-bench-keys: {jinja: keys.j2, mode: \"0600\"}]]\n"},
+			} {
+				if file, err = l.write("settle", fmt.Sprint(kind, i), n, input[0], input[1]); err != nil {
+					return nil, err
+				}
+			}
+			list = append(list, program{name: side[0], want: "host50", argv: []string{
+				"/usr/bin/env", "SETTLE_SSH=sh -c sh", "SETTLE_STATE_DIR=" + l.dir + "/" + kind + "-state",
+				l.settle, "plan", "--vault-password-file", filepath.Join(filepath.Dir(file), "password"), file,
+			}})
+		}
+		return list, nil
+	}
+}
+
+func addedByVault(name string) bar {
+	return bar{name + ": seconds more than in clear text", func(rs results) float64 {
+		encrypted, plain := rs.find(name, 200, settled), rs.find(name, 200, inClear)
+		if encrypted == nil || plain == nil {
+			return math.NaN()
+		}
+		return encrypted.median(wall) - plain.median(wall)
+	}, 0.3, false}
+}

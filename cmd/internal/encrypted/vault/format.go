@@ -1,0 +1,94 @@
+// Package vault decrypts what ansible-vault has encrypted, with passwords from the places where Ansible finds them.
+package vault
+
+import (
+	"bytes"
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/hmac"
+	"crypto/pbkdf2"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+const (
+	header    = "$ANSIBLE_VAULT;"
+	defaultID = "default"
+	leading   = "\ufeff \t\r\n" // what editors put before the header
+
+	rounds  = 10_000
+	keySize = 32
+)
+
+// Is reports whether ansible-vault has encrypted some bytes.
+func Is(data []byte) bool { return bytes.HasPrefix(bytes.TrimLeft(data, leading), []byte(header)) }
+
+// envelope is a vault in the format 1.1, or in 1.2, which adds the id.
+type envelope struct {
+	id                    string
+	salt, mac, ciphertext []byte
+}
+
+var headerLine = model.Pattern(`^\$ANSIBLE_VAULT; *[\d.]+ *; *(\w+)(?: *; *([^\r\n]*))?`)
+
+// parse returns the id also with an error.
+func parse(data []byte) (envelope, error) {
+	e, text := envelope{id: defaultID}, strings.TrimLeft(string(data), leading)
+	m := headerLine().FindStringSubmatch(text)
+	switch {
+	case m == nil:
+		return e, newDamage("its first line is not $ANSIBLE_VAULT;VERSION;CIPHER")
+	case m[1] != "AES256":
+		return e, model.NewAdvice("the vault has the cipher "+m[1]+", and settle reads only AES256", "encrypt it again with ansible-vault")
+	case strings.Contains(text, "<<<<<<<"):
+		return e, model.NewAdvice("the vault has a merge conflict", "take one side whole, and repeat the other change with ansible-vault edit")
+	}
+	if id := strings.TrimSpace(m[2]); id != "" {
+		e.id = id
+	}
+	inner, err := hex.DecodeString(strings.Join(strings.Fields(text[len(m[0]):]), ""))
+	parts := bytes.Split(inner, []byte("\n"))
+	for i := 0; err == nil && i < len(parts); i++ {
+		parts[i], err = hex.DecodeString(string(parts[i]))
+	}
+	if err != nil || len(parts) != 3 || len(parts[2]) == 0 || len(parts[2])%aes.BlockSize != 0 {
+		return e, newDamage("it is cut off, or holds other text")
+	}
+	e.salt, e.mac, e.ciphertext = parts[0], parts[1], parts[2]
+	return e, nil
+}
+
+func newDamage(cause string) error {
+	return model.NewAdvice("the vault is damaged: "+cause, "restore it from version control or a backup")
+}
+
+var errMismatch = errors.New("wrong password")
+
+// open returns errMismatch for a wrong password. A changed byte looks the same.
+func (e envelope) open(password string) ([]byte, error) {
+	keys, err := pbkdf2.Key(sha256.New, password, e.salt, rounds, 2*keySize+aes.BlockSize)
+	if err != nil {
+		return nil, err
+	}
+	mac := hmac.New(sha256.New, keys[keySize:2*keySize])
+	_, _ = mac.Write(e.ciphertext) // a hash takes every write
+	if !hmac.Equal(mac.Sum(nil), e.mac) {
+		return nil, errMismatch
+	}
+	block, err := aes.NewCipher(keys[:keySize])
+	if err != nil {
+		return nil, err
+	}
+	text := make([]byte, len(e.ciphertext))
+	cipher.NewCTR(block, keys[2*keySize:]).XORKeyStream(text, e.ciphertext)
+	padding := int(text[len(text)-1])
+	if padding == 0 || padding > aes.BlockSize {
+		return nil, newDamage("its padding is wrong")
+	}
+	end := len(text) - padding
+	return text[:end:end], nil
+}

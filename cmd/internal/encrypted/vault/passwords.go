@@ -1,0 +1,241 @@
+package vault
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Prompt stands in place of a file for a password that the user types.
+const Prompt = "prompt"
+
+// maxPassword is far above the size in bytes of any password. A device that never ends reaches it at once.
+const maxPassword = 1 << 20
+
+// Locked is the error for a vault that no password opens.
+type Locked struct {
+	Err      error
+	HasTried bool // there was a password, or a program for it has failed
+}
+
+// Error returns the message of the advice.
+func (l *Locked) Error() string { return l.Err.Error() }
+
+// Unwrap returns the advice.
+func (l *Locked) Unwrap() error { return l.Err }
+
+// Defaults are the passwords that no flag gives.
+type Defaults struct {
+	IDs    []string // each [ID@]FILE or [ID@]prompt
+	Unread []string // the same, of an ansible.cfg that does not count in this edition
+}
+
+// Options say where passwords come from.
+type Options struct {
+	Given    []string                              // by flags, each [ID@]FILE or [ID@]prompt
+	Defaults func() Defaults                       // is called once, if at all
+	Ask      func(question string) (string, error) // reads a password
+	CanAsk   bool                                  // a person is there, also for a prompt that no flag has asked for
+}
+
+// Passwords open vaults. Each password is read when a vault first needs it, and each vault is opened once.
+type Passwords struct {
+	given   []*source
+	all     func() (used, unread []*source)
+	isQuiet atomic.Bool
+	opened  sync.Map // func() ([]byte, error), by the ciphertext
+	reading sync.Mutex
+}
+
+// source is a place with a password.
+type source struct {
+	id, path string
+	read     func() (string, error)
+}
+
+var errNotAsked = errors.New("not asked by this command")
+
+// New returns the passwords. It reads those of the flags at once, and reports the first that it cannot read.
+func New(ctx context.Context, o Options) (*Passwords, error) {
+	p := &Passwords{}
+	p.given = p.newSources(ctx, o, o.Given, true)
+	p.all = sync.OnceValues(func() (used, unread []*source) {
+		d := o.Defaults()
+		return slices.Concat(p.given, p.newSources(ctx, o, d.IDs, false)), p.newSources(ctx, o, d.Unread, false)
+	})
+	for _, s := range p.given {
+		if _, err := s.read(); err != nil {
+			return p, fmt.Errorf("read the vault password from %s: %w", s, err)
+		}
+	}
+	return p, nil
+}
+
+func (p *Passwords) newSources(ctx context.Context, o Options, ids []string, isGiven bool) (list []*source) {
+	for _, text := range ids {
+		s := &source{id: defaultID, path: text}
+		if id, path, ok := strings.Cut(text, "@"); ok && !strings.Contains(id, "/") {
+			s.id, s.path = cmp.Or(id, defaultID), path
+		}
+		if home, err := os.UserHomeDir(); err == nil && strings.HasPrefix(s.path, "~/") {
+			s.path = filepath.Join(home, s.path[2:])
+		}
+		s.read = sync.OnceValues(func() (password string, err error) {
+			p.reading.Lock() // a question or a program may need the terminal
+			defer p.reading.Unlock()
+			switch mayAsk := isGiven || !p.isQuiet.Load(); {
+			case !s.isPrompt():
+				password, err = s.readFile(ctx, mayAsk)
+			case isGiven || mayAsk && o.CanAsk:
+				password, err = o.Ask(strings.Replace("vault password ("+s.id+"): ", " ("+defaultID+")", "", 1))
+				password = trim(password)
+			default:
+				err = errNotAsked
+			}
+			if err == nil && password == "" {
+				err = errors.New("the password is empty")
+			}
+			return password, err
+		})
+		list = append(list, s)
+	}
+	return list
+}
+
+func (s *source) isPrompt() bool { return s.path == Prompt || s.path == "prompt_ask_vault_pass" }
+
+// String names the source for a message.
+func (s *source) String() string {
+	if s.isPrompt() {
+		return "the prompt"
+	}
+	return s.path
+}
+
+// trim removes the white space that Python knows in bytes.
+func trim(text string) string { return strings.Trim(text, " \t\r\n\v\f") }
+
+// readFile reads a file, or runs it if it is executable. As in Ansible, a program's output keeps its spaces.
+func (s *source) readFile(ctx context.Context, mayRun bool) (string, error) {
+	f, err := os.Open(s.path)
+	if err != nil {
+		return "", model.WithoutPath(err)
+	}
+	defer func() { _ = f.Close() }() // only read
+	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() || info.Mode()&0o111 == 0 {
+		data, err := io.ReadAll(io.LimitReader(f, maxPassword))
+		return trim(string(data)), model.WithoutPath(err)
+	}
+	if !mayRun {
+		return "", errNotAsked
+	}
+	program, _ := filepath.Abs(s.path) // it was opened from the working directory
+	cmd := exec.CommandContext(ctx, program)
+	if strings.HasSuffix(strings.TrimSuffix(program, filepath.Ext(program)), "-client") {
+		cmd.Args = append(cmd.Args, "--vault-id", s.id)
+	}
+	cmd.Stdin, cmd.Stderr = os.Stdin, os.Stderr
+	out, err := cmd.Output()
+	if _, hasRun := errors.AsType[*exec.ExitError](err); err != nil && !hasRun {
+		return "", fmt.Errorf("it is executable, and does not start: %s; if it holds the password itself, run chmod -x %s", model.WithoutPath(err).Error(), s.path)
+	}
+	return strings.Trim(string(out), "\r\n"), err
+}
+
+// StopAsking makes the prompts and the programs that no flag has named count as missing.
+func (p *Passwords) StopAsking() { p.isQuiet.Store(true) }
+
+// AreGiven reports whether a flag has given a password.
+func (p *Passwords) AreGiven() bool { return len(p.given) > 0 }
+
+// Files returns the files of all passwords, also of those that do not count in this edition.
+func (p *Passwords) Files() (given, others []string) {
+	used, unread := p.all()
+	for i, s := range slices.Concat(used, unread) {
+		switch {
+		case s.isPrompt():
+		case i < len(p.given):
+			given = append(given, s.path)
+		default:
+			others = append(others, s.path)
+		}
+	}
+	return given, others
+}
+
+// Decrypt returns the clear text of a vault, which the caller must not change. An error that is not *Locked means that the vault is damaged.
+func (p *Passwords) Decrypt(data []byte) ([]byte, error) {
+	open, isKnown := p.opened.Load(string(data))
+	if !isKnown {
+		open, _ = p.opened.LoadOrStore(string(data), sync.OnceValues(func() ([]byte, error) { return p.try(data) }))
+	}
+	return open.(func() ([]byte, error))()
+}
+
+// Prepare opens some vaults on all processors. Each has a salt of its own, and takes milliseconds.
+func (p *Passwords) Prepare(vaults []string) {
+	var all sync.WaitGroup
+	turns := make(chan struct{}, runtime.GOMAXPROCS(0))
+	for _, text := range vaults {
+		if _, isKnown := p.opened.Load(text); !isKnown {
+			turns <- struct{}{}
+			all.Go(func() {
+				_, _ = p.Decrypt([]byte(text)) // its use reports the error
+				<-turns
+			})
+		}
+	}
+	all.Wait()
+}
+
+// try tries the passwords with the id of a vault, and then the others, as Ansible does.
+func (p *Passwords) try(data []byte) ([]byte, error) {
+	e, damage := parse(data)
+	sources, unread := p.all()
+	others := slices.DeleteFunc(slices.Clone(sources), func(s *source) bool { return s.id == e.id })
+	var tried []string
+	locked := &Locked{}
+	for _, s := range append(slices.DeleteFunc(slices.Clone(sources), func(s *source) bool { return s.id != e.id }), others...) {
+		password, err := s.read()
+		if err == nil && damage != nil {
+			return nil, damage
+		}
+		if err == nil {
+			var text []byte
+			if text, err = e.open(password); !errors.Is(err, errMismatch) {
+				return text, err
+			}
+		}
+		locked.HasTried = locked.HasTried || !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, errNotAsked)
+		tried = append(tried, fmt.Sprintf("%s (%v)", s, err))
+	}
+	locked.Err = explain(e.id, tried, len(unread) > 0)
+	return nil, locked
+}
+
+func explain(id string, tried []string, hasUnread bool) error {
+	message, suggestion := "it is encrypted with ansible-vault, and there is no password", "give --vault-password-file or --ask-vault-pass"
+	if len(tried) > 0 {
+		message = "it is encrypted with ansible-vault, and no password opens it: tried " + strings.Join(tried, ", ")
+	}
+	if id != defaultID {
+		suggestion = "give --vault-id " + id + "@FILE or --vault-id " + id + "@prompt"
+	}
+	if hasUnread {
+		suggestion += ", or write edition: 3 for the password that ansible.cfg names"
+	}
+	return model.NewAdvice(message, suggestion)
+}

@@ -1,0 +1,119 @@
+package hosts
+
+import (
+	"errors"
+	"slices"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/secret"
+)
+
+// IsVault reports whether the layer is a file that ansible-vault has encrypted, and that no .age file replaces.
+func (l *Layer) IsVault() bool { return l.load().isVault }
+
+// Locked returns why the variables of a vault are not known, or nil.
+func (l *Layer) Locked() error { return l.load().locked }
+
+// openVault reads the variables of a vault. No error quotes its text.
+func (l *Layer) openVault() {
+	l.isVault, l.locked = true, errors.New("it is encrypted with ansible-vault")
+	if l.vault == nil {
+		return
+	}
+	var text []byte
+	if text, l.locked = l.vault.Decrypt(l.text); l.locked != nil {
+		return
+	}
+	var err error
+	if l.variables, err = ListVariables(l.Path, text); err != nil {
+		l.locked = model.NewAdvice("the decrypted text is not a valid map of values", "correct it with ansible-vault edit "+l.Path)
+	}
+	for i := range l.variables {
+		l.variables[i].isSecret = true
+	}
+}
+
+// checkVaults stops a host whose vault does not open although there is a password: its defaults would replace its secrets.
+// Before edition 3, the environment may have a password for another project.
+func (l *loginReader) checkVaults() {
+	o := l.inv.options
+	for _, layer := range l.host.Layers {
+		err := layer.Locked()
+		locked, isLocked := errors.AsType[*vault.Locked](err)
+		if err != nil && layer.vault != nil && (!isLocked || locked.HasTried) && (o.Edition >= 3 || o.Vault.AreGiven()) {
+			advice := model.AdviceOf(err)
+			l.fail(model.Pos{File: layer.Path}, advice.Message, advice.Suggestion)
+		}
+	}
+}
+
+// NoteLocked returns the note on a vault that stays closed.
+func (l *Layer) NoteLocked() model.Problem {
+	p := model.Problem{Pos: model.Pos{File: l.Path}, Note: true, Advice: model.AdviceOf(l.Locked())}
+	p.Message = "settle reads no value and no login from this file, because " + p.Message
+	return p
+}
+
+// NoteVaults returns a note for each vault of some hosts that stays closed, and that has stopped none of them.
+func NoteVaults(selected []Host) (notes model.Problems) {
+	seen := map[*Layer]bool{}
+	for i := range selected {
+		for _, l := range selected[i].Layers {
+			if l.IsAnsible && !seen[l] && selected[i].Stopped == nil && l.Locked() != nil {
+				seen[l], notes = true, append(notes, l.NoteLocked())
+			}
+		}
+	}
+	return notes
+}
+
+// reveal returns the value of a variable in clear text. Only a reader of logins may see what a vault holds.
+func (r *Reader) reveal(h *Host, v *Variable) (*yaml.Node, error) {
+	ciphertexts := outside.ListCiphertexts(v.node)
+	isInVault := slices.ContainsFunc(h.findParts(v.Name), func(part *Variable) bool { return part.isSecret })
+	switch {
+	case slices.ContainsFunc(ciphertexts, outside.IsSopsValue):
+		advice := outside.ExplainSops("it", v.Pos.File)
+		return nil, model.NewAdvice(advice.Message, advice.Suggestion)
+	case !isInVault && ciphertexts == nil:
+		return v.node, nil
+	case r.Withhold != nil:
+		return nil, errors.New("it is encrypted with ansible-vault, and the inventory shows no secrets")
+	}
+	r.secretReads++
+	return r.openValues(v.node)
+}
+
+// openValues returns a copy of a node with the clear text in place of each !vault value. That text is never a template.
+func (r *Reader) openValues(n *yaml.Node) (*yaml.Node, error) {
+	opened := *parse.Target(n)
+	if outside.IsVaultValue(&opened) && r.inv.options.Vault != nil {
+		text, err := r.inv.options.Vault.Decrypt([]byte(opened.Value))
+		return &yaml.Node{Kind: yaml.ScalarNode, Tag: parse.UnsafeTag, Style: yaml.TaggedStyle, Value: string(text)}, err
+	}
+	opened.Content = slices.Clone(opened.Content)
+	for i, child := range opened.Content {
+		var err error
+		if opened.Content[i], err = r.openValues(child); err != nil {
+			return nil, err
+		}
+	}
+	return &opened, nil
+}
+
+// Redact hides the parts of the login of a host that come from a vault.
+func (h *Host) Redact(text string) string {
+	if len(h.secrets) == 0 {
+		return text
+	}
+	if slices.Contains(h.secrets, text) { // also one that is too short to be found in a text
+		return "***"
+	}
+	redactor, _ := secret.New(h.secrets)
+	return redactor.Redact(text)
+}

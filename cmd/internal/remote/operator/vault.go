@@ -1,0 +1,49 @@
+package operator
+
+import (
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/site"
+)
+
+// FindVaultPasswords returns the passwords that the environment and ansible.cfg name. sources are the files of --hosts.
+func FindVaultPasswords(manifest string, sources []string) (d vault.Defaults) {
+	head := site.ReadHead(peek(manifest))
+	if len(sources) == 0 {
+		sources = head.Hosts
+	}
+	config, _ := ansiblecfg.Find(manifest, sources) // reading the hosts reports a mistake
+	ids, file := config.VaultIdentities, config.VaultPasswordFile
+	if config.AskVaultPass {
+		ids = append(slices.Clip(ids), vault.Prompt)
+	}
+	if file != "" {
+		ids = slices.Concat([]string{"@" + file}, ids)
+	}
+	if path := os.Getenv("ANSIBLE_VAULT_PASSWORD_FILE"); path != "" {
+		d.IDs = append(d.IDs, "@"+path)
+	}
+	for id := range strings.SplitSeq(os.Getenv("ANSIBLE_VAULT_IDENTITY_LIST"), ",") {
+		if id = strings.TrimSpace(id); id != "" {
+			d.IDs = append(d.IDs, id)
+		}
+	}
+	if head.Edition < ansiblecfg.Edition {
+		d.Unread = ids
+	} else {
+		d.IDs = append(d.IDs, ids...)
+	}
+	return d
+}
+
+// noteVaults names the vaults that stay closed, for the commands that do not check the inventory.
+func (c *Command) noteVaults(selected []hosts.Host) {
+	if c.Cargo.IsLenient || c.Format != "" && c.Publish.Mode != "render" {
+		_, _ = c.warn(hosts.NoteVaults(selected), false) // notes refuse nothing
+	}
+}

@@ -1,0 +1,40 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
+)
+
+// vaultFlags give the passwords of ansible-vault.
+type vaultFlags struct {
+	VaultPasswordFile []string `sep:"none" placeholder:"FILE" help:"A file with a password of ansible-vault, or a program that prints it. Default: ANSIBLE_VAULT_PASSWORD_FILE, and ansible.cfg. Repeatable."`
+	VaultID           []string `name:"vault-id" sep:"none" placeholder:"ID@FILE" help:"The same for a vault id; ID@prompt asks. Repeatable."`
+	AskVaultPass      bool     `help:"Ask once for the password of ansible-vault."`
+}
+
+// openVault reads the passwords of the flags. paths are the manifest and then the files of --hosts.
+func (a *app) openVault(ctx context.Context, f vaultFlags, paths []string) (*vault.Passwords, *exit.Refusal) {
+	o := vault.Options{Given: slices.Clone(f.VaultID), CanAsk: a.canAsk}
+	for _, path := range f.VaultPasswordFile {
+		o.Given = append(o.Given, "@"+path)
+	}
+	if f.AskVaultPass {
+		o.Given = append(o.Given, vault.Prompt)
+	}
+	o.Ask = func(question string) (string, error) { return a.err.AskPassword(ctx, a.in, question) }
+	o.Defaults = func() vault.Defaults {
+		paths := defaultToSettleYAML(paths)
+		return operator.FindVaultPasswords(cmp.Or(paths[0], source.DefaultManifest), paths[1:])
+	}
+	passwords, err := vault.New(ctx, o)
+	if err != nil {
+		return passwords, exit.Refuse(exit.Unreadable, "%w", err)
+	}
+	return passwords, nil
+}
