@@ -10,7 +10,7 @@ import (
 
 func TestWrongCommandLinesSayWhatToWrite(t *testing.T) {
 	for _, row := range []struct{ line, want string }{
-		{"run", `unknown command run; did you mean "settle apply"?`},
+		{"converge", `unknown command converge; did you mean "settle apply"?`},
 		{"help check", `unknown command check; did you mean "settle plan"?`},
 		{"site.yaml", `unknown command site.yaml; did you mean "settle apply site.yaml"?`},
 		{"sub/site.yml --only x#y", `unknown command sub/site.yml; did you mean "settle apply sub/site.yml"?`},

@@ -9,8 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kballard/go-shellquote"
-
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
@@ -45,11 +43,11 @@ func (c *runCommand) split(args []string) (manifest, text string, err error) {
 	before := len(c.Words) - len(words)
 	switch {
 	case at < 0 || before < 0 || before > 1 || strings.TrimSpace(strings.Join(words, "")) == "":
-		return "", "", errors.New("write the command after --, as in settle run --limit web -- uptime")
+		return "", "", errors.New("write the command after --, as in settle run --limit web -- uptime; to apply a manifest, use settle apply")
 	case len(words) == 1:
 		text = words[0]
 	default:
-		text = shellquote.Join(words...)
+		text = operator.QuoteWords(words)
 	}
 	return strings.Join(c.Words[:before], ""), text, nil
 }

@@ -16,7 +16,7 @@ import (
 
 // CommandReplacements maps commands of other tools to settle's.
 var CommandReplacements = map[string]string{
-	"run": "apply", "up": "apply", "converge": "apply", "deploy": "apply", "agent": "apply", "exec": "apply", "execute": "apply",
+	"up": "apply", "converge": "apply", "deploy": "apply", "agent": "apply", "exec": "apply", "execute": "apply",
 	"check": "plan", "diff": "plan", "noop": "plan", "dry-run": "plan", "preview": "plan", "test": "plan",
 	"lint": "validate", "syntax": "validate", "verify": "validate",
 	"log": "history", "logs": "history", "runs": "history", "status": "owed", "pending": "owed", "debts": "owed",

@@ -6,12 +6,17 @@ import (
 	"context"
 	"strings"
 
+	"github.com/kballard/go-shellquote"
+
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/drive"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 )
+
+// QuoteWords returns the shell text for a program with its arguments.
+func QuoteWords(words []string) string { return shellquote.Join(words...) }
 
 // execute runs the command of settle run, and prints what it has printed on the hosts.
 func (c *Command) execute(ctx context.Context, run *drive.Run) exit.Ending {
