@@ -19,7 +19,7 @@ func services(command func(argv []string, extra ...string) model.Command) servic
 		Managers: []service.Manager{
 			{
 				Name: "systemd", IsInstalled: func() bool { return system.IsInstalled("systemctl") }, IsBooted: systemd.IsBooted,
-				Show: sd.Show, ReadFileStates: sd.ReadFileStates, Do: sd.Do, Log: sd.Log, FindFailedDependency: sd.FindFailedDependency,
+				Show: sd.Show, ShowWithSockets: sd.ShowWithSockets, ReadFileStates: sd.ReadFileStates, Do: sd.Do, Log: sd.Log, FindFailedDependency: sd.FindFailedDependency,
 				Names: systemd.Names, AskedLinks: systemd.AskedLinks, HasLink: systemd.HasLink, ListNeeds: sd.ListNeeds, ShowsMany: true,
 			},
 			{

@@ -31,6 +31,12 @@ type Unit struct {
 	IsTriggered bool // a socket, a timer or a path starts it when it is needed
 	CanReload   bool
 	CanStart    bool // false for a unit that refuses a manual start
+	PID         int  // of the main process; 0 without one
+
+	// These are lists, separated by spaces.
+	Triggers string // the units that start it when it is needed
+	Sockets  string // the sockets among them that listen or start at boot, if the manager was asked for those
+	Listen   string // of a socket: its addresses as the manager has loaded them, each followed by its type
 }
 
 // Respawning is the Sub of a service whose program has ended, and that OpenRC is about to start again.

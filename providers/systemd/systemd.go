@@ -19,7 +19,7 @@ import (
 
 // properties lists what Show asks of each unit.
 const properties = "Id,LoadState,ActiveState,SubState,UnitFileState,FragmentPath,DropInPaths,Type,RemainAfterExit," +
-	"NeedDaemonReload,CanReload,CanStart,RefuseManualStart,Result,ExecMainStatus,NRestarts,InvocationID,ActiveEnterTimestampMonotonic,TriggeredBy"
+	"NeedDaemonReload,CanReload,CanStart,RefuseManualStart,Result,ExecMainStatus,NRestarts,InvocationID,ActiveEnterTimestampMonotonic,TriggeredBy,MainPID,Listen"
 
 // Manager runs systemctl. Run runs a command to its end. Command builds it from
 // its words and extra environment variables.
@@ -39,26 +39,47 @@ func IsBooted() bool {
 // systemctl process. A unit that does not exist has the load state not-found.
 // Where systemd does not run, only the files are known, and no process starts.
 func (m Manager) Show(ctx context.Context, timeout time.Duration, names ...string) ([]units.Unit, error) {
+	return m.showWith(ctx, timeout, names)
+}
+
+// ShowWithSockets is Show, and also fills Unit.Sockets. The same process answers for the sockets.
+func (m Manager) ShowWithSockets(ctx context.Context, timeout time.Duration, names ...string) ([]units.Unit, error) {
+	return m.showWith(ctx, timeout, names, "*.socket")
+}
+
+// showWith relies on systemctl to answer for the patterns after the names.
+func (m Manager) showWith(ctx context.Context, timeout time.Duration, names []string, patterns ...string) ([]units.Unit, error) {
 	if !IsBooted() {
 		return findUnits(names), nil
 	}
-	text, err := m.show(ctx, timeout, properties, append(slices.Clip(names), witness)...)
+	text, err := m.show(ctx, timeout, properties, slices.Concat(names, []string{witness}, patterns)...)
 	if err != nil {
 		return nil, err
 	}
 	blocks := parseBlocks(text)
-	if len(blocks) != len(names)+1 {
+	if len(blocks) < len(names)+1 || len(blocks) > len(names)+1 && patterns == nil {
 		return nil, fmt.Errorf("systemctl show: %d units were asked for, %d were answered", len(names)+1, len(blocks))
 	}
 	list, now := make([]units.Unit, len(names)), m.Clock()
 	for i, name := range names {
 		list[i] = parseUnit(blocks[i], now)
 		list[i].Name = name
+		if patterns != nil {
+			list[i].Sockets = listLive(list[i].Triggers, blocks[len(names)+1:])
+		}
 		if blocks[len(names)]["NeedDaemonReload"] == "yes" { // so it says nothing about this unit
 			list[i].Stale = list[i].Modified.After(lastLoad()) || hasNewDropIn(list[i].ID, blocks[i]["DropInPaths"])
 		}
 	}
 	return list, nil
+}
+
+// listLive returns the sockets among the triggers that start at boot, or listen. A pattern finds no inactive unit.
+func listLive(triggers string, sockets []map[string]string) string {
+	return strings.Join(slices.DeleteFunc(strings.Fields(triggers), func(name string) bool {
+		listens := slices.ContainsFunc(sockets, func(v map[string]string) bool { return v["Id"] == name && v["ActiveState"] == "active" })
+		return units.Suffix(name) != ".socket" || !listens && !isWanted(name)
+	}), " ")
 }
 
 func (m Manager) show(ctx context.Context, timeout time.Duration, properties string, names ...string) (string, error) {
@@ -123,6 +144,9 @@ func parseBlocks(output string) []map[string]string {
 		values := map[string]string{}
 		for line := range strings.Lines(block) {
 			if key, value, ok := strings.Cut(strings.TrimSuffix(line, "\n"), "="); ok {
+				if key == "Listen" { // it has a line for each address
+					value = strings.TrimSpace(values[key] + " " + value)
+				}
 				values[key] = value
 			}
 		}
@@ -160,6 +184,7 @@ func parseUnit(v map[string]string, now time.Duration) units.Unit {
 		Stale:     v["NeedDaemonReload"] == "yes" || hasNewDropIn(v["Id"], v["DropInPaths"]),
 		CanReload: v["CanReload"] == "yes",
 		CanStart:  v["CanStart"] != "no" && v["RefuseManualStart"] != "yes",
+		PID:       number("MainPID"), Triggers: strings.Join(parseList(v["TriggeredBy"]), " "), Listen: v["Listen"],
 	}
 }
 

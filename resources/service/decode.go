@@ -21,6 +21,7 @@ type declaration struct {
 	provider  string
 	timeout   time.Duration
 	needsEdge bool // a plan does not count on an earlier package that the service does not require
+	warns     bool // of a socket that would start it; earlier editions have a note
 
 	isLeftover bool // no resource declares the unit any more
 }
@@ -37,7 +38,7 @@ func decode(b *model.Body) declaration {
 	d := declaration{
 		unit: decodeUnit(b), ensure: b.Text("ensure"), refresh: b.Text("refresh"),
 		steady: defaultSteady, provider: b.Text("provider"), timeout: b.Duration("timeout"),
-		enable: b.OptionalBool("enable"), masked: b.OptionalBool("masked"), needsEdge: b.Edition < 2,
+		enable: b.OptionalBool("enable"), masked: b.OptionalBool("masked"), needsEdge: b.Edition < 2, warns: b.Edition >= 3,
 	}
 	if d.ensure == "" {
 		d.ensure = "running"

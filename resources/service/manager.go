@@ -20,6 +20,8 @@ type Manager struct {
 	IsInstalled, IsBooted func() bool
 	// Show returns the state of each unit, in the order of names.
 	Show func(ctx context.Context, timeout time.Duration, names ...string) ([]units.Unit, error)
+	// ShowWithSockets is Show, and also fills Unit.Sockets. It is nil for a manager without sockets.
+	ShowWithSockets func(ctx context.Context, timeout time.Duration, names ...string) ([]units.Unit, error)
 	// ReadFileStates reads from the disk whether units start at boot or are masked. It is
 	// nil where Show does that itself, and not from the memory of the manager.
 	ReadFileStates func(ctx context.Context, timeout time.Duration, list []*units.Unit) error

@@ -31,10 +31,11 @@ const fileTick = 10 * time.Millisecond
 type asked struct {
 	unit  string
 	files bool // the files on the disk decide too: whether it starts at boot, or is masked
+	isOff bool // it has to be stopped or disabled, so its sockets count
 }
 
 func (d *declaration) asked() asked {
-	return asked{d.unit, d.enable != nil || d.masked != nil || d.isLeftover}
+	return asked{d.unit, d.enable != nil || d.masked != nil || d.isLeftover, d.isOff()}
 }
 
 // add declares a unit, so that the shared query asks about it.
@@ -147,11 +148,14 @@ func (q *query) forgetStale(unit string) {
 // ask returns the state of units: one process tells how they run, and another one whether
 // they start at boot, where that is declared.
 func (m Manager) ask(ctx context.Context, declared []asked) ([]units.Unit, error) {
-	names := make([]string, len(declared))
+	names, show := make([]string, len(declared)), m.Show
 	for i, a := range declared {
 		names[i] = m.nameFor(a.unit)
+		if a.isOff && m.ShowWithSockets != nil {
+			show = m.ShowWithSockets
+		}
 	}
-	list, err := m.Show(ctx, showTimeout, names...)
+	list, err := show(ctx, showTimeout, names...)
 	if err != nil {
 		return nil, err
 	}

@@ -109,7 +109,9 @@ func (r *run) reach(ctx context.Context, u units.Unit, refreshed bool) (verb str
 		switch s.verb {
 		case "start", "restart", "reload", "stop", "watch":
 			verb = s.verb
-			err = r.changeState(ctx, s, u.Restarts)
+			if err = r.loadBeforeStop(ctx, s, u); err == nil {
+				err = r.changeState(ctx, s, u.Restarts)
+			}
 		default:
 			err = r.changeLinks(ctx, s)
 		}

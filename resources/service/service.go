@@ -165,6 +165,9 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 			decision.LastState = in.links.state
 		}
 	}
+	if !decision.Act || ask.Preview { // else Run tells what is left
+		s.tellOfSockets(m, u, &decision.Notes, &decision.Warnings)
+	}
 	if !refreshed || s.ensure != "running" { // a refreshed one acts in any state
 		decision.Read = []string{"service"}
 	}
@@ -216,6 +219,7 @@ func (s *service) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	if failure == nil && err == nil {
 		failure = r.verify(after)
 	}
+	s.tellOfSockets(m, after, &effect.Notes, &effect.Warnings)
 	if failure != nil {
 		return r.explainFailure(ctx, effect, after, verb, failure)
 	}

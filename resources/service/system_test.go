@@ -253,6 +253,8 @@ func TestServicesThatFailAndOtherManagers(t *testing.T) {
 		{"systemd's limit of starts does not stop a declared start", (*host).testStartLimit},
 		{"a refresh waits for the start that a killed run began", (*host).testKilledStart},
 		{"an undo puts units back", (*host).testUndo},
+		{"a socket that would start a service is named", (*host).testSockets},
+		{"a socket does not start a service by the alias that disable has removed", (*host).testAliasBehindSocket},
 		{"a departing daemon, and a refresh that a guard holds", (*host).testDeparture},
 		{"nginx", (*host).testNginx},
 		{"a reboot waits for a failed refresh", (*host).testRebootAfterFailedRefresh},

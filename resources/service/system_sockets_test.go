@@ -1,0 +1,60 @@
+//go:build linux
+
+package service_test
+
+import "strings"
+
+func (h *host) testSockets() {
+	// The service requires its socket, so systemd lists that as a trigger also while it is stopped.
+	h.sh(`cd /etc/systemd/system
+printf '[Unit]\nRequires=door.socket\n[Service]\nExecStart=/bin/sleep 1000\n[Install]\nWantedBy=multi-user.target\n' >porter.service
+printf '[Socket]\nListenStream=/run/door.sock\nService=porter.service\n[Install]\nWantedBy=elder.service\n' >door.socket
+systemctl daemon-reload; systemctl -q enable --now porter`)
+	const told = "door.socket starts porter.service on demand"
+	expect := func(command, edition, services string, code int, isTold bool) {
+		h.t.Helper()
+		out, got := h.manifest(command+" --strict", "edition: "+edition+"\nname: sockets\nresources: [service: ["+services+"]]\n")
+		if got != code || strings.Contains(out, told) != isTold {
+			h.t.Errorf("%s of %s in edition %s exits %d, want %d; the socket should be named: %t\n%s", command, services, edition, got, code, isTold, out)
+		}
+	}
+	expect("apply", "3", "porter: {}", 0, false)
+	expect("plan", "2", "porter: {ensure: stopped}", 0, true)
+	expect("apply", "2", "porter: {ensure: any, enable: false}", 0, true)
+	expect("apply", "2", "porter: {ensure: stopped}", 0, true)
+	expect("apply", "3", "porter: {ensure: stopped}, door.socket: {}", 0, false)
+
+	stopLogging := h.logCalls()
+	h.sh("rm -f /root/calls")
+	expect("apply", "3", "porter: {ensure: stopped}", 1, true)
+	if calls := h.sh("cat /root/calls"); calls != "show" {
+		h.t.Errorf("systemctl was called for\n%s", calls)
+	}
+	stopLogging()
+
+	h.sh("systemctl stop door.socket")
+	expect("apply", "3", "porter: {ensure: stopped}", 0, false)
+	h.sh("systemctl -q enable door.socket")
+	expect("apply", "2", "porter: {ensure: stopped}", 0, true)
+}
+
+// The units are built as rsyslog's are: a message reaches the socket while the service stops.
+func (h *host) testAliasBehindSocket() {
+	h.sh(`cd /etc/systemd/system
+printf '[Socket]\nListenFIFO=/run/inbox\n' >inbox.socket
+printf '[Unit]\nRequires=inbox.socket\n[Service]\nExecStart=/bin/sleep 1000\nExecStopPost=/bin/sh -c "echo stopped 1<>/run/inbox"
+[Install]\nWantedBy=multi-user.target\nAlias=inbox.service\n' >/usr/lib/systemd/system/reader.service
+systemctl -q enable --now reader`)
+	const manifest = "edition: 3\nname: reader\nresources: [service: [reader: {ensure: stopped, enable: false, steady: 0}]]\n"
+	for _, command := range []string{"plan --strict", "apply --strict", "apply --strict --detailed-exitcode"} {
+		if out, code := h.manifest(command, manifest); code != 0 {
+			h.t.Errorf("%s exits %d:\n%s", command, code, out)
+		}
+	}
+	h.expect("reader", "ActiveState", "inactive")
+	if out, code := h.manifest("undo --yes", manifest); code != 0 {
+		h.t.Errorf("undo exits %d:\n%s", code, out)
+	}
+	h.expect("reader", "ActiveState", "active")
+	h.expect("inbox.socket", "ActiveState", "active")
+}
