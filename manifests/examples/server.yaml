@@ -1,6 +1,6 @@
-# A Debian server: admins who log in with their keys and may use sudo, a few settings in
-# the distribution's own sshd_config, and a job for cron. It changes the machine and ends
-# logins with a password: put your own names and keys here before you apply it.
+# A server with Debian, Ubuntu or RHEL: admins who log in with their keys and may use sudo, a
+# few settings in the distribution's own sshd_config, and a job for cron. It changes the machine
+# and ends logins with a password: put your own names and keys here before you apply it.
 edition: 3
 name: server
 vars:
@@ -10,9 +10,12 @@ vars:
   sshd:
     PasswordAuthentication: "no"
     PermitRootLogin: prohibit-password
+  names:                               # by family; that of Ubuntu is debian
+    debian: {unit: ssh, cron: cron, job: apt-clean, clean: apt-get clean}
+    rhel: {unit: sshd, cron: cronie, job: dnf-clean, clean: dnf -q clean packages}
 resources:
   - package:
-      - base: {package: [openssh-server, sudo, cron], recommends: false}
+      - base: {package: [openssh-server, sudo, "${var.names[host.family].cron}"], recommends: false}
   - group:
       - admins: {}
   - user:
@@ -28,8 +31,8 @@ resources:
           mode: "0440"
           validate: /usr/sbin/visudo -cf %
           require: package#base
-      - /etc/cron.d/apt-clean:
-          content: "17 3 * * 0 root apt-get clean\n"
+      - /etc/cron.d/${var.names[host.family].job}:
+          content: "17 3 * * 0 root ${var.names[host.family].clean}\n"
           mode: "0644"
           require: package#base
       - /run/sshd:                     # sshd -t needs it, and it is missing while sshd is stopped
@@ -46,4 +49,8 @@ resources:
           require: [package#base, file#/run/sshd]
           notify: service#ssh
   - service:
-      - ssh: {enable: true, refresh: reload, require: package#base}
+      - ssh:
+          unit: ${var.names[host.family].unit}
+          enable: true
+          refresh: reload              # behind ssh.socket, a new Port restarts the socket too
+          require: package#base
