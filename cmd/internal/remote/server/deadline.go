@@ -142,7 +142,15 @@ func wasUndone(w wire.Watched) bool {
 
 // reloadSSHD is for after an undo. A command or a boot may have had sshd read the files of the run,
 // and an undo repeats neither. An sshd that these files have kept from starting is started.
+// Behind a socket, the ports follow the files only when systemd has loaded its units and restarted that socket.
 func reloadSSHD() (err error) {
+	if systemctl("is-active", "ssh.socket") == nil || systemctl("is-failed", "ssh.socket") == nil {
+		_ = systemctl("daemon-reload") // whatever fails, the starts are tried
+		_ = systemctl("stop", "ssh.socket", "ssh.service")
+		_ = systemctl("reset-failed", "ssh.socket", "ssh.service")
+		_ = systemctl("start", "ssh.socket")
+		return systemctl("start", "ssh.service")
+	}
 	for _, unit := range []string{"ssh.service", "sshd.service"} {
 		verb := "try-reload-or-restart"
 		if systemctl("is-failed", unit) == nil {
