@@ -127,6 +127,21 @@ func (f *Foresight) ChangesBelow(dir string) bool {
 	return false
 }
 
+// ListBelow returns the outcomes of the paths in a directory, in no order.
+func (f *Foresight) ListBelow(dir string) (list []Outcome) {
+	if f == nil {
+		return nil
+	}
+	f.outcomes.mu.RLock()
+	defer f.outcomes.mu.RUnlock()
+	for o, found := range f.outcomes.byObject {
+		if o.Kind == ObjectPath && strings.HasPrefix(o.Name, dir+"/") {
+			list = append(list, found.Outcome)
+		}
+	}
+	return list
+}
+
 // Doubt returns the id of a resource that may change what the check has read, "" without one.
 func (f *Foresight) Doubt() string {
 	if f == nil {

@@ -35,6 +35,9 @@ type Footprint struct {
 	Refresh *Subject
 	// Switches are the parts of a unit that a new package may turn on, beginning with whether it is started. nil for another type.
 	Switches []Subject
+	// Review returns why the resource has no effect on the machine as the whole run leaves it. In a plan, ahead has
+	// the outcomes of all resources. Each finding is a note, and a warning from edition 3 on. May be nil.
+	Review func(ahead *Foresight) []string
 }
 
 // Prospects are the parts of a Decision that only pruning reads.

@@ -46,6 +46,8 @@ type Findings struct {
 	Finally func() string // as in Effect
 
 	Reversal *Reversal // as in Decision
+	// IsAmended says that the result is told a second time, and only has more notes or warnings.
+	IsAmended bool
 }
 
 // Remembered is the part of a result that the journal carries from run to run.

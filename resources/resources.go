@@ -111,6 +111,7 @@ func NewTable(w World) Table {
 	sources, pinned := &declaredSources{}, &pins{lines: map[string]bool{}}
 	managers := packageManagers(env, sources)
 	managers.Pin = pinned.add
+	daemons := services(w.Run, env.System)
 	types := []model.Type{
 		exec.Type(commands),
 		file.Type(file.Options{
@@ -122,7 +123,7 @@ func NewTable(w World) Table {
 		}),
 		pkg.Type(managers),
 		repositories(env),
-		service.Type(services(system.Commands(child))),
+		service.Type(daemons),
 		archive.Type(archives(w, purged, treeOwners, units)),
 		provision.Type(provisions(w, commands)),
 		user.Type(env, accounts),
@@ -131,14 +132,14 @@ func NewTable(w World) Table {
 		editor.BlockType(),
 	}
 	for i := range types {
-		types[i] = sources.watch(exec.WithGuards(withTraits(types[i]), commands))
+		types[i] = sources.watch(exec.WithGuards(watchSSHD(withTraits(types[i]), daemons.SSHD), commands))
 	}
 	runner := programs.New(pinned.export(env), w.Environ)
 	ownFacts := &fact.Options{Disk: env.Disk, StateDir: w.StateDir, Query: exec.Queries(commands), Mode: file.DecodeMode}
 	reversers := map[string]model.Reverser{}
 	reversers[kit.PathReverserName] = accounts.GuardGates(env.PathReverser())
 	reversers[exec.ReverserName] = exec.Reverser(commands)
-	reversers[kit.UnitReverser] = service.Reverser(services(env.System))
+	reversers[kit.UnitReverser] = service.Reverser(daemons)
 	reversers[pkg.ReverserName] = pkg.Reverser(managers)
 	reversers[model.ObjectUser], reversers[model.ObjectGroup] = user.Reverser(env, accounts), group.Reverser(accounts)
 	reversers[user.FirstKeys] = user.FirstKeysReverser(accounts, env.PathReverser())

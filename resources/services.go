@@ -12,7 +12,7 @@ import (
 )
 
 // services joins the service type to the service managers.
-func services(command func(argv []string, extra ...string) model.Command) service.Options {
+func services(run string, command func(argv []string, extra ...string) model.Command) service.Options {
 	sd := systemd.Manager{Run: proc.Run, Command: command, Clock: system.Clock}
 	rc := openrc.Manager{Run: proc.Run, Command: command}
 	return service.Options{
@@ -27,6 +27,6 @@ func services(command func(argv []string, extra ...string) model.Command) servic
 				Show: rc.Show, Do: rc.Do, Names: openrc.Names, CannotMask: true,
 			},
 		},
-		Root: os.Geteuid() == 0, Ports: system.ListPorts,
+		Root: os.Geteuid() == 0, Ports: system.ListPorts, SSHD: sshServer(run, command),
 	}
 }

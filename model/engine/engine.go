@@ -51,6 +51,7 @@ type Options struct {
 	Watch          Watch
 	FindStray      func(model.StrayProcess) (model.Process, bool) // the process of an earlier run, if it still runs
 	Now            func() time.Time                               // for durations only
+	Outcomes       *model.Outcomes                                // gets what the resources of a preview will leave; may be nil
 }
 
 // Run walks the plan and returns one result for each resource, in the order of
@@ -92,11 +93,11 @@ type walk struct {
 	unsynced bool           // something was journaled since the last sync
 	past     past
 	records  []model.Record
-	outcomes model.Outcomes // of the resources that a preview expects to act
-	inbox    chan message   // from workers
-	own      chan message   // from this goroutine, when it does the work itself
-	err      error          // of the journal: it takes nothing more
-	stop     error          // Result.Stop of the first resource that has one
+	outcomes *model.Outcomes // of the resources that a preview expects to act
+	inbox    chan message    // from workers
+	own      chan message    // from this goroutine, when it does the work itself
+	err      error           // of the journal: it takes nothing more
+	stop     error           // Result.Stop of the first resource that has one
 }
 
 // node is the state of one resource in a walk. Indexes of resources are -1 for no
@@ -139,7 +140,7 @@ func newWalk(plan *model.Plan, opts Options) *walk {
 	n := len(m.Resources)
 	w := &walk{plan: plan, m: m, opts: opts, nodes: make([]node, n), results: make([]model.Result, n), actedOf: map[string]int{}}
 	w.inbox, w.own = make(chan message, 1), make(chan message, 1)
-	w.opts.Jobs = max(1, w.opts.Jobs)
+	w.opts.Jobs, w.outcomes = max(1, w.opts.Jobs), cmp.Or(opts.Outcomes, &model.Outcomes{})
 	for i := range m.Resources {
 		r, about := &m.Resources[i], m.Resources[i].Spec.About()
 		w.results[i].ID = r.ID()
@@ -385,7 +386,7 @@ func (w *walk) end(n int, o model.Result) {
 	r := &w.m.Resources[n]
 	o.LastRun = w.plan.Memory.LastRunOf(r)
 	if o.Pending {
-		expect(&w.outcomes, r, &o)
+		expect(w.outcomes, r, &o)
 		w.removals = w.removals || r.Removal
 	}
 	w.results[n] = o

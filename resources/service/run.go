@@ -23,6 +23,9 @@ type run struct {
 	linked   time.Time // when links were changed of which the manager does not know yet
 	linkless bool      // enable succeeded and made no link
 	traces   []model.Trace
+	notes    []string
+
+	isBehindSocket bool // the unit is sshd, and its socket listens
 }
 
 func newRun(m Manager, d declaration, s *service, stage model.Stage) *run {

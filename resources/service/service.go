@@ -11,6 +11,7 @@ import (
 	"path"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/settle-cm/settle/model"
@@ -23,6 +24,7 @@ type Options struct {
 	Root     bool      // settle runs as root
 	// Ports returns the ports on which processes listen.
 	Ports func() map[string]bool
+	SSHD  SSHD
 }
 
 // Type returns the service type.
@@ -57,6 +59,7 @@ type service struct {
 	declaration
 	machine *machine
 	ref     model.Ref
+	isOwed  atomic.Bool // at its last check, an earlier run owed it a refresh
 }
 
 // declare makes the resource the owner of its unit. A resource that is off declares nothing.
@@ -73,6 +76,7 @@ func (m *machine) declare(s *service, b *model.Body) {
 	m.declared.LoadOrStore(s.unit, s)
 	m.query.add(&s.declaration)
 	s.readFiles(b)
+	m.SSHD.prepare(b, s.unit)
 	b.Footprint.Switches = s.listSwitches()
 	if s.ensure != "stopped" {
 		b.Footprint.Refresh = new(s.subject(model.PartRefresh, detail{}))
@@ -140,6 +144,10 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	refreshed := ask.Refresh == model.Yes && s.onRefresh == model.RefreshRuns
 	in := situation{refreshed: refreshed, linkless: ask.LastState == noLink, links: s.readLinks(m, u, ask.LastState)}
 	w, err := d.decide(u, in)
+	s.isOwed.Store(len(ask.Owed) > 0)
+	if refreshed && !w.isDue() && s.isBehindSocket(u) { // the socket listens while sshd is stopped
+		w.addMaybe("follow", u.ID, "its socket may have new ports")
+	}
 	decision := model.Decision{
 		Act: w.isDue(), Action: w.action(), Reason: w.reason(ask, refreshed), MayChange: !w.isCertain(),
 		Diff: strings.Join(w.diff, "\n"), Warnings: w.warnings, Causes: w.causes(model.UnitObject(s.unit), u), Traces: s.traces(&w, u, m),
@@ -203,6 +211,13 @@ func (s *service) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 		d.refresh = "restart"
 	}
 	r := newRun(m, d, s, stage)
+	refreshed := stage.Refreshed && s.onRefresh == model.RefreshRuns
+	if refreshed && isSSHD(s.unit) {
+		hasMoved, err := r.followPorts(ctx)
+		if refreshed = !hasMoved; err != nil {
+			return model.Effect{Began: r.changed, Output: r.text()}, err
+		}
+	}
 	if err := r.load(ctx, time.Time{}); err != nil {
 		return model.Effect{}, err
 	}
@@ -210,12 +225,13 @@ func (s *service) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 	if err != nil {
 		return model.Effect{}, err
 	}
-	verb, failure := r.reach(ctx, before, stage.Refreshed && s.onRefresh == model.RefreshRuns)
+	verb, failure := r.reach(ctx, before, refreshed)
+	failure = r.recoverReload(ctx, verb, failure)
 	if !r.linked.IsZero() {
 		failure = cmp.Or(failure, r.load(ctx, r.linked))
 	}
 	after, err := r.look(ctx)
-	effect := model.Effect{Began: r.changed || err != nil || after.Differs(before), Output: r.text(), Traces: r.traces}
+	effect := model.Effect{Began: r.changed || err != nil || after.Differs(before), Output: r.text(), Traces: r.traces, Notes: r.notes}
 	if failure == nil && err == nil {
 		failure = r.verify(after)
 	}

@@ -148,7 +148,7 @@ func (opts Options) restore(r model.Return) model.Spec {
 
 // Check reads the unit anew: any step before it may have changed it.
 func (s undoStep) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
-	if s.part == model.PartRefresh && !s.isOn || s.err != nil {
+	if s.part == model.PartRefresh && !s.isOn && !isSSHD(s.unit) || s.err != nil { // the socket of sshd may have listened
 		return model.Decision{Reason: "it did not run before"}, s.err
 	}
 	s.machine.query.forget()

@@ -50,6 +50,11 @@ func FormerContent(d model.Description) []byte {
 	return content
 }
 
+// DescribeContent returns a description of which only FormerContent tells something.
+func DescribeContent(content string) model.Description {
+	return model.Description{State: []byte("\n" + content)}
+}
+
 func (*pathReturn) About() model.About { return model.About{Independent: true} }
 
 // look compares the entry that the earlier steps leave with the former one.

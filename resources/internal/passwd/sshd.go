@@ -31,6 +31,8 @@ type SSHD struct {
 type sshdSetting struct {
 	key          string // in lower case
 	words, match []string
+	name, file   string // the keyword as it is written, and where
+	isForAll     bool   // it follows Match all, so it wins over the lines outside of blocks
 }
 
 // SSHD returns the settings of the ssh server for a user, and its defaults on a machine without one.
@@ -169,6 +171,7 @@ func (p formerPaths) readSSHD(file, dir string, match []string, depth int) (sett
 	if former, ok := p[file]; ok {
 		text = kit.FormerContent(former)
 	}
+	isForAll := false
 	for line := range strings.Lines(string(text)) {
 		line, _, _ = strings.Cut(line, "#")
 		words := strings.FieldsFunc(line, func(c rune) bool { return strings.ContainsRune(" \t\r\n=\"", c) })
@@ -177,15 +180,15 @@ func (p formerPaths) readSSHD(file, dir string, match []string, depth int) (sett
 		}
 		switch key := strings.ToLower(words[0]); {
 		case key == "match" && strings.EqualFold(words[1], "all"):
-			match = nil
+			match, isForAll = nil, true
 		case key == "match":
-			match = words[1:]
+			match, isForAll = words[1:], false
 		case key == "include" && depth < deepest:
 			for _, included := range p.listIncluded(words[1:], dir) {
 				settings = append(settings, p.readSSHD(included, dir, match, depth+1)...)
 			}
 		default:
-			settings = append(settings, sshdSetting{key, words[1:], match})
+			settings = append(settings, sshdSetting{key, words[1:], match, words[0], file, isForAll})
 		}
 	}
 	return settings

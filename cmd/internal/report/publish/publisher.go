@@ -157,7 +157,7 @@ func (p *Publisher) outputWriter(m *model.Manifest) func(n int, line []byte) {
 
 func (p *Publisher) finished(n int, result *model.Result) {
 	r := p.reportResource(n, result)
-	if p.times[n].FromMS > 0 { // a skipped resource was not started
+	if p.times[n].FromMS > 0 && !result.IsAmended { // a skipped resource was not started
 		p.times[n].ToMS = max(time.Since(p.since).Milliseconds(), p.times[n].FromMS)
 	}
 	if p.published[n] { // it has run again after a removal
@@ -167,6 +167,9 @@ func (p *Publisher) finished(n int, result *model.Result) {
 	p.pipeline.finished(n, r)
 	p.published[n] = true
 	p.writeEvent(render.Event{Type: render.EventResourceFinished, Resource: r})
+	if result.IsAmended {
+		return
+	}
 	p.printProgress(r)
 	if p.text != nil {
 		p.text.Add(n, r)

@@ -100,7 +100,7 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 	w.recallObjects(ctx)
 	w.recallDaemons()
 	opts := w.opts.Options
-	opts.Act, opts.Watch = w.act, w.follow(ctx, opts.Watch)
+	opts.Act, opts.Watch, opts.Outcomes = w.act, w.follow(ctx, opts.Watch), &model.Outcomes{}
 	plan := &model.Plan{Manifest: w.Manifest, Whole: w.Whole, Memory: w.opts.Memory, Run: w.opts.RunID, Done: w.Done, Later: w.ListLater()}
 	w.Decisions, err = engine.Run(ctx, plan, opts)
 	if err == nil && opts.FailFast && ctx.Err() == nil {
@@ -113,6 +113,7 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 	}
 	if err == nil {
 		w.lookAgain(ctx)
+		w.review(opts.Outcomes)
 	}
 	return w.mergePurges(), cmp.Or(stop, err)
 }

@@ -1,0 +1,122 @@
+package passwd
+
+import (
+	"fmt"
+	"net"
+	"net/netip"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
+)
+
+// ListSSHDAddresses returns the addresses whose port the configuration of sshd in dir names. That of a host name has only its port.
+func ListSSHDAddresses(dir string) (list []netip.AddrPort) {
+	values := map[string][]string{}
+	for _, s := range readSSHD(dir+"/sshd_config", dir) {
+		values[s.key] = append(values[s.key], s.words[0])
+	}
+	if values["listenaddress"] == nil {
+		values["listenaddress"] = []string{"::"}
+	}
+	for _, value := range values["listenaddress"] {
+		host, ports := strings.Trim(value, "[]"), values["port"]
+		if name, port, err := net.SplitHostPort(value); err == nil {
+			host, ports = name, []string{port}
+		}
+		address, _ := netip.ParseAddr(host)
+		for _, port := range ports {
+			if number, err := strconv.ParseUint(port, 10, 16); err == nil {
+				list = append(list, netip.AddrPortFrom(address, uint16(number)))
+			}
+		}
+	}
+	return list
+}
+
+// accumulates matches the keywords of which sshd takes every line.
+var accumulates = model.Pattern(`^(port|listenaddress|hostkey|hostcertificate|acceptenv|(allow|deny)(users|groups))$`)
+
+// synonyms has the former words of sshd, each with the present one.
+var synonyms = strings.NewReplacer("challengeresponseauthentication", "kbdinteractiveauthentication", "without-password", "prohibit-password")
+
+// subject returns what a setting decides, and value how.
+func (s sshdSetting) subject() string {
+	if s.key == "subsystem" {
+		return s.key + " " + s.words[0]
+	}
+	return synonyms.Replace(s.key)
+}
+
+func (s sshdSetting) value() string {
+	return synonyms.Replace(strings.ToLower(strings.Join(s.words, " ")))
+}
+
+// foreseeSSHD returns the files of sshd in dir that a plan changes, and nil when it does not know one.
+func foreseeSSHD(dir string, ahead *model.Foresight) formerPaths {
+	left := formerPaths{}
+	for _, o := range ahead.ListBelow(dir) {
+		switch {
+		case o.Unknown && model.FindGrantor(o.Name) != "":
+			return nil
+		case o.Absent:
+			left[o.Name] = model.Description{}
+		case o.Content != nil && model.FindGrantor(o.Name) != "":
+			content, _ := o.Content() // its resource reports the error
+			left[o.Name] = kit.DescribeContent(content)
+		}
+	}
+	return left
+}
+
+// FindOverrides names the settings of a file of sshd that have no effect, each with the file that wins. With a
+// text, only the settings in that part of the file count. ahead is what a plan will leave, and nil after an apply.
+// isLost reports whether the socket of sshd ignores a port.
+func FindOverrides(file string, text *string, ahead *model.Foresight, isLost func(port string) bool) (findings []string) {
+	dir := strings.TrimSuffix(path.Dir(file), "/sshd_config.d")
+	left := foreseeSSHD(dir, ahead)
+	if left == nil {
+		return nil
+	}
+	all := left.readSSHD(dir+"/sshd_config", dir, nil, 0)
+	own := all
+	if text != nil {
+		own = formerPaths{file: kit.DescribeContent(*text)}.readSSHD(file, dir, nil, 0)
+	}
+	for _, s := range own {
+		winner := findWinner(all, s)
+		switch {
+		case s.file != file:
+		case s.key == "port" && ahead == nil && isLost(s.words[0]):
+			findings = append(findings, fmt.Sprintf("nothing listens on port %s: sshd takes its ports from ssh.socket, which follows only a refresh of the service, and only on Ubuntu", s.words[0]))
+		case winner != "" && (winner != file || text != nil):
+			findings = append(findings, fmt.Sprintf("sshd ignores this %s, because it first reads another value in %s: change it there, or set it earlier", s.name, winner))
+		}
+	}
+	return slices.Compact(findings)
+}
+
+// findWinner returns the file with the value that overrides a setting in each place where its file has it, else "".
+// A Match block is an exception that is meant, so it competes only with blocks of the same criteria.
+func findWinner(all []sshdSetting, own sshdSetting) (file string) {
+	for _, s := range all {
+		if s.file != own.file || s.key != own.key || s.value() != own.value() || accumulates().MatchString(s.key) {
+			continue
+		}
+		competes := func(o sshdSetting) bool {
+			return o.subject() == s.subject() && strings.EqualFold(strings.Join(o.match, " "), strings.Join(s.match, " "))
+		}
+		at := slices.IndexFunc(all, func(o sshdSetting) bool { return competes(o) && o.isForAll })
+		if at < 0 {
+			at = slices.IndexFunc(all, competes)
+		}
+		if all[at].value() == s.value() {
+			return ""
+		}
+		file = all[at].file
+	}
+	return file
+}

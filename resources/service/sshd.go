@@ -1,0 +1,238 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"net/netip"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/units"
+)
+
+// Behind a socket, sshd listens on what systemd hands to it. Ubuntu has a generator that copies Port into
+// the socket at each daemon-reload. systemd then closes the former addresses, which only a running sshd
+// keeps open, and opens the new ones when the socket is restarted. Debian has no generator.
+
+// SSHD is the ssh server as functions. With the zero value it is a service like any other.
+type SSHD struct {
+	// Former and Present return the addresses whose port its configuration names, before the run and now.
+	Former, Present func() []netip.AddrPort
+	// Test returns why sshd refuses its configuration.
+	Test func(context.Context) error
+	// Listeners returns the TCP addresses on which anything listens, and for each whether a process holds it.
+	Listeners func(pid int) map[netip.AddrPort]bool
+}
+
+// isSSHD reports whether a unit is the service or the socket of sshd.
+func isSSHD(unit string) bool {
+	return slices.Contains([]string{"ssh.service", "ssh.socket", "sshd.service", "sshd.socket"}, unit)
+}
+
+// prepare has the addresses read before the run changes them, and makes sshd wait for the drop-ins of its socket.
+func (s SSHD) prepare(b *model.Body, unit string) {
+	if s.Former != nil && isSSHD(unit) {
+		s.Former()
+		b.ReadTree(administratorDir + strings.TrimSuffix(unit, path.Ext(unit)) + ".socket.d")
+	}
+}
+
+// findSocket returns the name of the socket of sshd for that socket and for its service, else "".
+func (s SSHD) findSocket(u units.Unit) string {
+	socket := strings.TrimSuffix(u.ID, path.Ext(u.ID)) + ".socket"
+	if s.Present == nil || !isSSHD(u.ID) || u.ID != socket && !slices.Contains(strings.Fields(u.Triggers), socket) {
+		return ""
+	}
+	return socket
+}
+
+// isBehindSocket reports whether a refresh of the unit concerns a socket of sshd that is meant to stay.
+func (s *service) isBehindSocket(u units.Unit) bool {
+	socket := s.machine.SSHD.findSocket(u)
+	declared, isDeclared := s.machine.declared.Load(socket)
+	return socket != "" && s.ensure != "stopped" && (!isDeclared || declared.(*service).ensure != "stopped")
+}
+
+// subtractPorts returns the addresses whose port none of the others has.
+func subtractPorts(list, others []netip.AddrPort) (rest []netip.AddrPort) {
+	for _, a := range list {
+		if !slices.ContainsFunc(others, func(other netip.AddrPort) bool { return other.Port() == a.Port() }) {
+			rest = append(rest, a)
+		}
+	}
+	return rest
+}
+
+// gate is sshd together with its socket.
+type gate struct {
+	SSHD
+	service, socket units.Unit
+	listen          []netip.AddrPort // of the socket
+}
+
+// readGate returns nil when sshd does not take its ports from the socket.
+func (r *run) readGate(ctx context.Context, socket string) (*gate, error) {
+	list, err := r.manager.Show(ctx, showTimeout, strings.TrimSuffix(socket, ".socket")+".service", socket)
+	if err != nil {
+		return nil, err
+	}
+	g := &gate{SSHD: r.service.machine.SSHD, service: list[0], socket: list[1]}
+	for word := range strings.FieldsSeq(g.socket.Listen) {
+		if address, err := netip.ParseAddrPort(word); err == nil {
+			g.listen = append(g.listen, address)
+		}
+	}
+	if g.findSocket(g.service) == "" || !g.socket.IsRunning() && (g.socket.Active != "failed" || g.service.IsRunning()) {
+		g = nil
+	}
+	return g, nil
+}
+
+// followPorts is the first part of a refresh of sshd. It reports whether it has restarted the socket and sshd.
+// It refuses what it can foresee while the former addresses are still open.
+func (r *run) followPorts(ctx context.Context) (hasMoved bool, err error) {
+	u, err := r.look(ctx)
+	if err != nil || !r.service.isBehindSocket(u) {
+		return false, err
+	}
+	socket := r.service.machine.SSHD.findSocket(u)
+	g, err := r.readGate(ctx, socket)
+	if g == nil {
+		return false, err
+	}
+	r.isBehindSocket = true
+	added, removed := r.service.compareSSHD()
+	err = g.refuseTaken(added)
+	if g.service.IsRunning() {
+		err = cmp.Or(g.Test(ctx), err)
+	} else if err != nil { // the next daemon-reload would close the former addresses
+		r.changed = true
+		_ = r.changeState(ctx, step{verb: "start", unit: g.service.ID}, 0) // the refusal says more
+	}
+	if err != nil {
+		return false, err
+	}
+	if err = r.load(ctx, time.Time{}); err != nil {
+		return false, err
+	}
+	if g, err = r.readGate(ctx, socket); g == nil {
+		return false, err
+	}
+	if err = cmp.Or(g.refuseIgnored(added, removed), g.refuseTaken(g.listen)); err != nil || g.isCurrent() && u.ID != socket {
+		return false, err
+	}
+	return true, r.restartGate(ctx, g)
+}
+
+// compareSSHD returns the addresses whose ports this run has added to the configuration, and removed from it.
+// Of an owed refresh it is not known what has changed, so all ports count. An undo takes what it finds.
+func (s *service) compareSSHD() (added, removed []netip.AddrPort) {
+	present := s.machine.SSHD.Present()
+	if s.isLeftover || present == nil {
+		return nil, nil
+	}
+	if s.isOwed.Load() {
+		return present, nil
+	}
+	former := s.machine.SSHD.Former()
+	if former == nil { // to write the default is no change
+		return subtractPorts(present, []netip.AddrPort{netip.AddrPortFrom(netip.Addr{}, 22)}), nil
+	}
+	return subtractPorts(present, former), subtractPorts(former, present)
+}
+
+// refuseIgnored returns an error when the socket has not followed the configuration.
+func (g *gate) refuseIgnored(added, removed []netip.AddrPort) error {
+	wrong := slices.Concat(subtractPorts(added, g.listen), subtractPorts(removed, subtractPorts(removed, g.listen)))
+	if len(wrong) == 0 {
+		return nil
+	}
+	return fmt.Errorf("the change of port %d has no effect: sshd takes its ports from %s, which has %s; set ListenStream in /etc/systemd/system/%[2]s.d/listen.conf, or stop and disable the socket",
+		wrong[0].Port(), g.socket.ID, g.describe())
+}
+
+func (g *gate) describe() string { return strings.ReplaceAll(g.socket.Listen, " (Stream)", "") }
+
+// refuseTaken returns an error when another program listens on one of the addresses.
+func (g *gate) refuseTaken(wanted []netip.AddrPort) error {
+	foreign := g.Listeners(cmp.Or(g.service.PID, 1)) // systemd also holds the addresses of other sockets
+	count := len(foreign)
+	maps.DeleteFunc(foreign, func(a netip.AddrPort, isHeld bool) bool {
+		return isHeld && (g.service.PID != 0 || slices.Contains(g.listen, a))
+	})
+	if len(foreign) == count { // nothing is lost, or the holders cannot be read
+		return nil
+	}
+	for other := range foreign {
+		if overlaps(wanted, other) {
+			return fmt.Errorf("another program listens on port %d, so %s was not restarted: choose a free port", other.Port(), g.socket.ID)
+		}
+	}
+	return nil
+}
+
+func overlaps(list []netip.AddrPort, other netip.AddrPort) bool {
+	return slices.ContainsFunc(list, func(a netip.AddrPort) bool {
+		return a.Port() == other.Port() && (a == other || a.Addr().IsUnspecified() || other.Addr().IsUnspecified())
+	})
+}
+
+// isCurrent reports whether the socket has opened all of its addresses, and sshd holds no other. After a reload,
+// Debian's sshd opens those of its configuration itself; someone may log in there, so they may stay.
+func (g *gate) isCurrent() bool {
+	present := g.Present()
+	for a, isHeld := range g.Listeners(g.service.PID) {
+		if isHeld && !slices.Contains(g.listen, a) && !overlaps(present, a) {
+			return false
+		}
+	}
+	ofManager := g.Listeners(1)
+	return !slices.ContainsFunc(g.listen, func(a netip.AddrPort) bool { return !ofManager[a] })
+}
+
+// restartGate restarts the socket, and sshd if it ran. It is not interrupted with the run, because nothing listens meanwhile.
+func (r *run) restartGate(ctx context.Context, g *gate) error {
+	whole := context.WithoutCancel(ctx)
+	do := func(verb string, u units.Unit) error {
+		_, err := r.manager.Do(whole, r.stage, showTimeout, verb, u.ID)
+		return err
+	}
+	r.changed = true
+	defer r.service.machine.query.forget()
+	_, _ = do("reset-failed", g.socket), do("reset-failed", g.service) // the start reports a limit that is left
+	// Ubuntu's sshd requires the socket, and is restarted with it in one step. Elsewhere the socket
+	// only stops, because systemd refuses to start it while its service runs.
+	err := do("restart", g.socket)
+	if err != nil {
+		err = cmp.Or(do("stop", g.service), do("start", g.socket))
+	}
+	if g.service.IsRunning() || err != nil { // without its socket, sshd opens the ports itself
+		err = cmp.Or(err, do("start", g.service))
+	}
+	if err != nil {
+		return fmt.Errorf("restart %s: %w", g.socket.ID, err)
+	}
+	r.notes = append(r.notes, fmt.Sprintf("restarted %s, which listens on %s", g.socket.ID, g.describe()))
+	if g.service.IsRunning() || r.unit == g.socket.ID {
+		return r.watch(ctx, "restart", 0)
+	}
+	return nil
+}
+
+// recoverReload starts an sshd that a reload has ended. Debian's closes the addresses of its socket, and cannot open them again.
+func (r *run) recoverReload(ctx context.Context, verb string, failure error) error {
+	if failure == nil || verb != "reload" || !r.isBehindSocket {
+		return failure
+	}
+	u, err := r.look(ctx)
+	if err != nil || u.Active != "failed" {
+		return failure
+	}
+	r.notes = append(r.notes, "a reload ends this sshd behind its socket, so settle has started it again; refresh: restart avoids that")
+	return r.changeState(ctx, step{verb: "start", unit: u.ID}, 0)
+}

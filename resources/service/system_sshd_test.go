@@ -1,0 +1,66 @@
+//go:build linux
+
+package service_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/testdata/machine"
+)
+
+// generator does what Ubuntu's sshd-socket-generator does with Port.
+const generator = `mkdir -p /etc/systemd/system-generators; cd /etc/systemd/system-generators
+cat >sshd <<'G'
+#!/bin/sh
+mkdir -p "$1/ssh.socket.d"
+printf '[Socket]\nListenStream=\nListenStream=127.0.0.1:%s\n' "$(sed -n 's/^Port //p' /etc/ssh/sshd_config)" >"$1/ssh.socket.d/addresses.conf"
+G
+chmod 755 sshd`
+
+func TestSSHDBehindItsSocket(t *testing.T) {
+	t.Parallel()
+	h := &host{Machine: machine.StartOffline(t), t: t}
+	h.Download(t, "openssh-server")
+	h.Shell(t, `DEBIAN_FRONTEND=noninteractive apt-get -qq -y -o Dpkg::Options::=--force-unsafe-io --no-install-recommends install openssh-server
+cd /etc/systemd/system; mkdir ssh.socket.d
+printf '[Socket]\nListenStream=\nListenStream=127.0.0.1:22\n' >ssh.socket.d/00-loopback.conf
+printf '[Socket]\nListenStream=127.0.0.1:8099\n' >other.socket; printf '[Service]\nExecStart=/bin/true\n' >other.service
+printf 'ListenAddress 127.0.0.1\nPort 22\n' >/etc/ssh/sshd_config
+systemctl -q disable --now ssh.service; systemctl -q enable --now ssh.socket; systemctl start other.socket ssh.service`)
+
+	const reloads, idles = "refresh: reload, steady: 0", "ensure: any, steady: 0"
+	h.changeSSHD("apply", "Port 2222", reloads, 1, "22", "the change of port 2222 has no effect")
+	h.changeSSHD("apply", "Port 2222", reloads, 1, "22", "nothing listens on port 2222")
+	h.changeSSHD("apply", "Port  22", "refresh: reload", 0, "22", "reloaded") // Debian's sshd ends on it
+	h.expect("ssh", "ActiveState", "active")
+
+	h.Shell(t, generator+"; sed -i 's/^Port.*/Port 22/' /etc/ssh/sshd_config")
+	h.changeSSHD("apply", "Port 2222", reloads, 0, "2222", "restarted ssh.socket")
+	h.changeSSHD("undo --yes", "Port 2222", reloads, 0, "22", "restarted ssh.socket")
+
+	h.sh("systemctl -q add-requires ssh.service ssh.socket; systemctl stop ssh.service") // as Ubuntu boots
+	h.changeSSHD("apply", "Port 2200", idles, 0, "2200", "restarted ssh.socket")
+	h.changeSSHD("undo --yes", "Port 2200", idles, 0, "22", "restarted ssh.socket")
+	h.expect("ssh", "ActiveState", "inactive")
+	h.changeSSHD("apply", "Port 8099", idles, 1, "22", "another program listens on port 8099")
+	h.sh("systemctl daemon-reload")
+	h.changeSSHD("apply", "Port x", reloads, 1, "22", "sshd refuses its configuration")
+	h.changeSSHD("apply", "Port 2222", reloads, 0, "2222", "restarted ssh.socket")
+}
+
+// changeSSHD runs settle with a line for Port, and compares its answer and the ports that listen afterwards.
+func (h *host) changeSSHD(command, line, service string, code int, ports, text string) {
+	h.t.Helper()
+	out, got := h.manifest(command, fmt.Sprintf(`name: sshd
+undo: manual
+resources:
+  - line: [port: {path: /etc/ssh/sshd_config, line: %s, match: '^Port ', notify: service#ssh}]
+  - service: [ssh: {%s}]
+`, line, service))
+	listen := h.sh(`ss -Hltn | sed -n 's/.* 127.0.0.1:\([0-9]*\) .*/\1/p' | grep -vx 8099 || true`)
+	if got != code || listen != ports || !strings.Contains(out, text) {
+		h.t.Fatalf("%s with %s exits %d and leaves the ports %q, want %d, %q and %q:\n%s", command, line, got, listen, code, ports, text, out)
+	}
+}
