@@ -76,12 +76,12 @@ func (s *server) resetApp() error {
 	return s.shell("systemctl start sysinit.target && DEBIAN_FRONTEND=noninteractive " + install + needs + " && sh /share/prepare.sh")
 }
 
-// shareRelease gives the machine the last release, and the manifest in an edition which that reads.
+// shareRelease gives the machine the last release, and the manifest in an edition and with the types which that reads.
 func (s *server) shareRelease() error {
 	if _, err := s.addRelease([]program{{name: settled, argv: []string{"settle"}}}); err != nil {
 		return err
 	}
-	return s.shell("sed 's/^edition: 3/edition: 2/' /share/settle.yaml >/share/released.yaml")
+	return s.shell("sed 's/^edition: 3/edition: 2/; /rhel.yaml/d' /share/settle.yaml >/share/released.yaml")
 }
 
 // convergeApp makes sure that the tool has set up its server, and has done all of the work.
