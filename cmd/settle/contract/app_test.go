@@ -20,6 +20,7 @@ func TestTheApplicationExample(t *testing.T) {
 	files := map[string]string{}
 	for name, path := range map[string]string{
 		"example.yaml": "manifests/examples/app/settle.yaml", "settings.json.j2": "manifests/examples/app/settings.json.j2",
+		"debian.yaml": "manifests/examples/app/debian.yaml", "rhel.yaml": "manifests/examples/app/rhel.yaml",
 		"prepare.sh": "testdata/app/prepare.sh",
 	} {
 		text, err := os.ReadFile("../../../" + path)
@@ -28,7 +29,7 @@ func TestTheApplicationExample(t *testing.T) {
 		}
 		files[name] = string(text)
 	}
-	if guard := regexp.MustCompile(`\b(exec|onlyif|unless|creates):`).FindString(files["example.yaml"]); guard != "" {
+	if guard := regexp.MustCompile(`\b(exec|onlyif|unless|creates):`).FindString(files["example.yaml"] + files["debian.yaml"]); guard != "" {
 		t.Errorf("the example has %s", guard)
 	}
 	files["page"] = `timeout 60 sh -c "until curl -sf --cacert /etc/ssl/certs/shop.crt --resolve $1:443:127.0.0.1 https://$1/; do sleep 0.1; done"`

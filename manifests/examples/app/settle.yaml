@@ -1,5 +1,5 @@
-# A Python application on a Debian server: its code from git, its packages in a virtual
-# environment, PostgreSQL, nginx with a certificate, a nightly job and the firewall. It changes
+# A Python application on a server with Debian, Ubuntu or RHEL: its code from git, its packages in a
+# virtual environment, PostgreSQL, nginx with a certificate, a nightly job and the firewall. It changes
 # the machine, so name your own repository, and check the port of ssh, before you apply it:
 #
 #   SETTLE_VAR_database_password=… settle apply
@@ -12,23 +12,22 @@ vars:
   domain: shop.example.org
   ports: [22, 80, 443]
   database_password: {type: string, secret: true, required: true}
+include: # the packages, the firewall, and var.tls
+  - {file: debian.yaml, when: host.family == "debian"}
+  - {file: rhel.yaml, when: host.family == "rhel"}
 facts:
   secret_key: {file: /etc/shop/key, generate: 48}
 # The page goes through nginx, and reads from the database. A run that breaks it takes itself back.
 checks:
   page:
-    command: curl -fsS --max-time 10 --cacert /etc/ssl/certs/shop.crt --resolve ${var.domain}:443:127.0.0.1 https://${var.domain}/
+    command: curl -fsS --max-time 10 --cacert ${var.tls}/certs/shop.crt --resolve ${var.domain}:443:127.0.0.1 https://${var.domain}/
     tries: 10
     try_sleep: 500ms
 resources:
-  - package:
-      - tools: {package: [git, python3-venv, openssl, cron, ufw, curl], recommends: false}
-      - postgresql: {recommends: false}
-      - nginx: {recommends: false}
   - user:
       - shop: {system: true}
   - service:
-      - postgresql: {require: package#postgresql}
+      - postgresql: {enable: true, refresh: reload}
   - postgres_role:
       - shop: {password: "${var.database_password}"}
   - postgres_database:
@@ -38,7 +37,7 @@ resources:
   - pip:
       - /srv/shop-venv: {requirements: /srv/shop/requirements.txt, user: shop}
   - certificate:
-      - shop: {names: ["${var.domain}"], require: package#tools}
+      - shop: {names: ["${var.domain}"], path: "${var.tls}/certs/shop.crt", key: "${var.tls}/private/shop.key", require: package#tools}
   - file:
       - settings:
           path: /etc/shop/settings.json
@@ -68,8 +67,8 @@ resources:
             server {
               listen 443 ssl;
               server_name ${var.domain};
-              ssl_certificate /etc/ssl/certs/shop.crt;
-              ssl_certificate_key /etc/ssl/private/shop.key;
+              ssl_certificate ${var.tls}/certs/shop.crt;
+              ssl_certificate_key ${var.tls}/private/shop.key;
               location / { proxy_pass http://127.0.0.1:8000; }
             }
   - service:
@@ -83,7 +82,3 @@ resources:
           subscribe: [file#site, certificate#shop]
   - cron:
       - cleanup: {schedule: "30 2 * * *", user: shop, command: /srv/shop-venv/bin/python -B /srv/shop/app.py cleanup, require: package#tools}
-  - ufw_rule:
-      - port-${each.value}: {for_each: "${var.ports}", port: "${each.value}", protocol: tcp, require: package#tools}
-  - ufw:
-      - firewall: {incoming: deny}
