@@ -54,7 +54,7 @@ var propertySynonyms = newSynonyms(map[string]string{
 	"state": "ensure", "text": "content", "body": "content", "user": "owner", "link_to": "target", "overwrite": "replace", "recursive": "recurse", "verify": "validate", "check_cmd": "validate",
 	"source": "url", "url": "source", "uri": "url", "source_hash": "checksum", "sha256": "checksum", "sha256sum": "checksum", "digest": "checksum", "extract_path": "extract_parent", "extract_to": "extract_parent",
 	"version": "ensure", "pin": "hold", "pinned": "hold", "lock": "hold", "locked": "hold", "allow_downgrade": "downgrade", "install_recommends": "recommends",
-	"update_cache": "update", "cache_valid_time": "update",
+	"update_cache": "update", "cache_valid_time": "update", "enablerepo": "repositories",
 	"mask": "masked", "restart": "refresh", "reload": "refresh",
 	"strip_components": "strip", "url_username": "username", "url_password": "password",
 })
