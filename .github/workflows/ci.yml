@@ -26,6 +26,41 @@ jobs:
         run: sudo env "PATH=$PATH" .packaging/test
       - name: settle applies its own example, and says so here
         run: go run ./cmd/settle apply --ci github manifests/examples/hello.yaml
+  system: # each part ruins its machine
+    runs-on: ${{ matrix.image && 'ubuntu-24.04' || matrix.system }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [ubuntu-24.04, rocky-9, rocky-10, fedora]
+        part: [cases, examples]
+        include:
+          - {system: rocky-9, image: "quay.io/rockylinux/rockylinux:9"}
+          - {system: rocky-10, image: "quay.io/rockylinux/rockylinux:10"}
+          - {system: fedora, image: "registry.fedoraproject.org/fedora:latest"}
+    env:
+      IMAGE: ${{ matrix.image }}
+      PART: ${{ matrix.part }}
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with: {persist-credentials: false}
+      - uses: actions/setup-go@d35c59abb061a4a6fb18e82ac0862c26744d6ab5 # v5.5.0
+        with: {go-version: stable}
+      - run: CGO_ENABLED=0 go build -o "$RUNNER_TEMP/" ./cmd/settle && sudo install "$RUNNER_TEMP/settle" /usr/local/bin/
+      - name: on the runner
+        if: ${{ !matrix.image }}
+        run: | # the runner's image has servers of its own
+          sudo apt-get purge -qy 'mysql-*' 'postgresql*' 'nginx*'
+          sudo rm -rf /var/lib/mysql /etc/mysql
+          sudo .ci/system --disposable "$PART"
+      - name: in a container with systemd
+        if: ${{ matrix.image }}
+        run: |
+          printf 'FROM %s\nRUN dnf -y install systemd dbus-broker gawk findutils util-linux\n' "$IMAGE" | sudo podman build -t system -
+          sudo podman run -d --name system --privileged --systemd=always \
+            -v "$PWD:/src:ro" -v /usr/local/bin/settle:/usr/bin/settle:ro system /sbin/init
+          timeout 120 sh -c 'until sudo podman exec system systemctl is-system-running | grep -E "running|degraded"; do sleep 1; done'
+          sudo podman exec system /src/.ci/system --disposable "$PART"
   macos:
     runs-on: macos-15
     timeout-minutes: 15

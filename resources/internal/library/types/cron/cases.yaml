@@ -17,7 +17,7 @@
   secret: hunter2-of-the-job
   waives: {edit: it reads no file of the project}
   verify: |
-    rm -f /run/crond.reboot out/*; systemctl reset-failed; systemctl restart cron
+    rm -f /run/crond.reboot /run/cron.reboot out/*; systemctl reset-failed; systemctl restart cron
     timeout 60 sh -c 'until test -s out/percent -a -s out/backslashes; do sleep 0.05; done'
     test "$(cat out/percent)" = 'it'\''s "50%" $HOME \ #| padded||5|a\b|daemon|'
     test "$(cat out/backslashes)" = 'a\\b\%c'
