@@ -99,13 +99,16 @@ func (h *Hosts) Close(runs []render.HostRun) error {
 	if p.Output == "json" {
 		p.print(p.pipeline.EscapeJSON(render.HostsJSON(runs)))
 	}
-	p.pipeline.end(titled, p.Output == "text", p.print)
+	p.pipeline.end(titled, func() []byte { return render.HostsMarkdown(runs) }, p.Output == "text", p.print)
 	return errors.Join(all...)
 }
 
 func renderHosts(file File, runs []render.HostRun) []byte {
 	if file.Format == "json" {
 		return render.HostsJSON(runs)
+	}
+	if file.Format == "markdown" {
+		return render.HostsMarkdown(runs)
 	}
 	format, _ := render.FindFormat(file.Format) // UnmarshalText has checked it
 	o := render.Options{ByHost: true}

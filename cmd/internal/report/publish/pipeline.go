@@ -111,7 +111,7 @@ func (p *Pipeline) EscapeJSON(doc []byte) []byte {
 // end is called when all manifests have been run. Annotations follow a report in
 // text form on standard output. With other formats they go to standard error, and so
 // they do after a fence: the runner reads the two streams in any order, and may still be inside it.
-func (p *Pipeline) end(reports []model.Report, asText bool, print func([]byte)) {
+func (p *Pipeline) end(reports []model.Report, summary func() []byte, asText bool, print func([]byte)) {
 	if p.system != "github" {
 		return
 	}
@@ -121,7 +121,7 @@ func (p *Pipeline) end(reports []model.Report, asText bool, print func([]byte)) 
 	} else {
 		p.annotate(reports, p.console.WriteCommand)
 	}
-	if err := appendTo(summaryVariable, render.Markdown(reports, render.Options{})); err != nil {
+	if err := appendTo(summaryVariable, summary()); err != nil {
 		p.console.PrintError(err.Error()) // only people read it, so the run ends as before
 	}
 }

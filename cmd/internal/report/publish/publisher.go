@@ -312,7 +312,7 @@ func (p *Publisher) Close() {
 	if p.Output == "json" {
 		p.print(p.pipeline.EscapeJSON(render.JSON(all, render.Options{})))
 	}
-	p.pipeline.end(all, p.Output == "text", p.print)
+	p.pipeline.end(all, func() []byte { return render.Markdown(all, render.Options{}) }, p.Output == "text", p.print)
 }
 
 func (p *Publisher) allReports() []model.Report {

@@ -58,7 +58,8 @@ func HostReports(runs []HostRun, format string) []model.Report {
 }
 
 // HostsText returns the reports of hosts for people: each distinct change once, under the hosts
-// that have it; then warnings and failures in the same way; then a line for each host.
+// that have it; then warnings and failures in the same way; then a line for each host, and one for
+// the converged hosts together.
 func HostsText(runs []HostRun, o Options) []byte {
 	t := hostsText{textReport: textReport{Options: o}}
 	for i := range runs {
@@ -117,9 +118,8 @@ func groupByHosts[T any](runs []HostRun, list func(*HostRun) []T) []alike[T] {
 }
 
 func (t *hostsText) heading(hosts []string) {
-	const listed = 5 // for more, a count says enough when they are all
 	text := escape.Text(strings.Join(hosts, ", "))
-	if len(hosts) == t.hosts && t.hosts > listed {
+	if len(hosts) == t.hosts && t.hosts > hostsListed {
 		text = fmt.Sprintf("all %d hosts", t.hosts)
 	}
 	t.line("%s", t.paint("1", columns.Wrap(text+":", 0, 2, t.Columns)))
@@ -207,6 +207,11 @@ func (t *hostsText) listFailures(r *HostRun) []string {
 }
 
 func (t *hostsText) summaries() {
+	converged, others := splitConverged(t.runs)
+	if len(converged) > 1 && !t.Verbose {
+		t.runs = others
+		t.line("%s", t.paint(bold+green, columns.Wrap(escape.Text(convergedLine(converged)), 0, 2, t.Columns)))
+	}
 	width := 0
 	for i := range t.runs {
 		width = max(width, columns.Cells(escape.Text(t.runs[i].Host))+3)

@@ -53,6 +53,7 @@ func TestChecksAndUndoAsText(t *testing.T) {
 	golden(t, "undone.txt", Text(undoReports(), Options{}))
 	golden(t, "undone-quiet.txt", Text(undoReports(), Options{Quiet: true}))
 	golden(t, "undone-hosts.txt", HostsText(runs, Options{Verbose: true}))
+	golden(t, "undone-hosts.md", HostsMarkdown(runs))
 	golden(t, "undone-history.txt", History(past, 0))
 	golden(t, "undone-github.txt", Annotations(undoReports(), func(file string) string { return file }))
 }

@@ -1,0 +1,180 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// HostsMarkdown returns the reports of hosts as one comment: the result of each host, then each
+// distinct failure, change and warning once, below the hosts that have it.
+func HostsMarkdown(runs []HostRun) []byte {
+	titled := HostReports(runs, "markdown")
+	if len(runs) < 2 {
+		return Markdown(titled, Options{})
+	}
+	m := markdownReport{left: markdownLimit - len(cutNotice(1<<32))}
+	converged, others := splitConverged(runs)
+	m.block("<!-- settle:"+markerText(&titled[0])+" -->\n### "+hostsHeadline(runs, len(converged))+"\n\n"+code(runs[0].Manifest)+"\n\n", 0)
+	half := m.left / 2 // reserved for the changes: the lines of many hosts must not use all the room
+	for _, group := range groupByHosts(others, func(r *HostRun) []string { return []string{hostResult(&r.Report)} }) {
+		m.block("- "+hostNames(group.hosts, len(runs))+": "+group.items[0]+"\n", half)
+	}
+	if len(converged) > 0 {
+		m.block("- ✅ "+code(convergedLine(converged))+"\n", 0)
+	}
+	m.block("\n", 0)
+	for _, list := range []func(*HostRun) []markdownPart{listFailureParts, listChangeParts, listWarningParts} {
+		for _, group := range groupByHosts(runs, list) {
+			m.parts(hostNames(group.hosts, len(runs)), group.items)
+		}
+	}
+	if m.cut > 0 {
+		m.b.WriteString(cutNotice(m.cut))
+	}
+	return []byte(m.b.String())
+}
+
+// hostsHeadline returns the overall result, the manifest's name and the counts of hosts.
+func hostsHeadline(runs []HostRun, converged int) string {
+	emblem, mode, name := "✅", "plan", ""
+	for i := range runs {
+		if outcomeColor(&runs[i].Report) == red {
+			emblem = "❌"
+		}
+		if runs[i].Mode != "plan" { // a host with nothing to confirm reports its plan
+			mode = runs[i].Mode
+		}
+		name = cmp.Or(name, runs[i].Name)
+	}
+	text := fmt.Sprintf("%s settle %s %s: %d hosts", emblem, mode, code(cmp.Or(name, runs[0].Manifest)), len(runs))
+	if converged > 0 {
+		text += fmt.Sprintf(", %d with nothing to do", converged)
+	}
+	return text
+}
+
+// hostResult sums a host up, without the time in which hosts differ.
+func hostResult(r *model.Report) string {
+	parts := []string{"✅"}
+	if outcomeColor(r) == red {
+		parts[0] = "❌"
+	}
+	switch {
+	case len(r.Resources) > 0 && r.Mode != "plan":
+		parts = append(parts, applyCounts(r)+owedText(r)+checkCounts(r))
+	case len(r.Resources) > 0 || r.Error == "":
+		parts = append(parts, summaryLine(r))
+	}
+	return strings.TrimSpace(strings.Join(append(parts, code(r.Error)), " "))
+}
+
+func hostNames(hosts []string, total int) string {
+	if len(hosts) == total && total > hostsListed {
+		return fmt.Sprintf("all %d hosts", total)
+	}
+	return code(strings.Join(hosts, ", "))
+}
+
+// markdownPart is a block of its own, or a row of a table. With both, the row stands in for a block that does not fit.
+type markdownPart struct{ block, row string }
+
+// parts adds what some hosts have in common.
+func (m *markdownReport) parts(hosts string, parts []markdownPart) {
+	if !m.block("#### "+hosts+"\n\n", 0) {
+		m.cut += len(parts) // so that no part stands below other hosts
+		return
+	}
+	var rows []string
+	for _, p := range parts {
+		isShown := p.block != "" && m.block(p.block, markdownLimit/4)
+		if !isShown && p.row != "" {
+			rows = append(rows, p.row)
+		}
+	}
+	title := ""
+	if len(rows) > maxOpenRows {
+		title = model.CountNoun(len(rows), "resource")
+	}
+	m.table(title, rows)
+}
+
+func listFailureParts(r *HostRun) (parts []markdownPart) {
+	for _, p := range r.Problems {
+		parts = append(parts, markdownPart{block: "- " + code(p.String()) + "\n\n"})
+	}
+	for _, o := range listUnresolved(&r.Report) {
+		parts = append(parts, markdownPart{failureDetailsBlock(&r.Report, o), markdownRow(resourceRow(&r.Report, o, Options{}))})
+	}
+	undo := markdownReport{left: markdownLimit}
+	undo.undo(&r.Report, 0)
+	steps := markdownRows(undoRows(&r.Report, Options{}))
+	undo.table(model.CountNoun(len(steps), "step")+" of the undo", steps)
+	if undo.b.Len() > 0 {
+		parts = append(parts, markdownPart{block: undo.b.String()})
+	}
+	return parts
+}
+
+func listChangeParts(r *HostRun) (parts []markdownPart) {
+	for _, o := range r.Resources {
+		o.Attempts = 0
+		if !isListed(&o, Options{}) || isUnresolved(&o) || o.RootCause != "" || o.Status == model.NotReached {
+			continue
+		}
+		p := markdownPart{row: markdownRow(resourceRow(&r.Report, &o, Options{}))}
+		if o.Diff != "" {
+			p.block = diffBlock(&r.Report, &o)
+		}
+		parts = append(parts, p)
+	}
+	for _, row := range markdownRows(checkRows(&r.Report, false)) {
+		parts = append(parts, markdownPart{row: row})
+	}
+	return parts
+}
+
+func listWarningParts(r *HostRun) (parts []markdownPart) {
+	for _, w := range allWarnings(&r.Report) {
+		parts = append(parts, markdownPart{block: "- ⚠️ " + code(w.String()) + "\n\n"})
+	}
+	return parts
+}
+
+// hostsListed is how many hosts are named where a count says enough.
+const hostsListed = 5
+
+// splitConverged separates the hosts on which every resource was as declared.
+func splitConverged(runs []HostRun) (converged, others []HostRun) {
+	for i := range runs {
+		r := &runs[i].Report
+		if r.ExitCode == 0 && r.Undo == nil && outcomeColor(r) == green && r.Summary.Count[model.Stable] == r.Summary.Total {
+			converged = append(converged, runs[i])
+		} else {
+			others = append(others, runs[i])
+		}
+	}
+	return converged, others
+}
+
+// convergedLine sums converged hosts up.
+func convergedLine(runs []HostRun) string {
+	names, totals := make([]string, len(runs)), make([]int, len(runs))
+	for i := range runs {
+		names[i], totals[i] = runs[i].Host, runs[i].Summary.Total
+	}
+	who, what, count := strings.Join(names, ", "), "0 changed", fmt.Sprint(slices.Min(totals))
+	if len(runs) > hostsListed {
+		who = fmt.Sprintf("%d hosts", len(runs))
+	}
+	if runs[0].Mode == "plan" {
+		what = "nothing to do"
+	}
+	if slices.Min(totals) < slices.Max(totals) {
+		count += fmt.Sprint(" to ", slices.Max(totals))
+	}
+	return fmt.Sprintf("%s: %s, %s unchanged", who, what, count)
+}
