@@ -25,6 +25,11 @@ inputs:
   args:
     description: more flags, separated by spaces, such as --report html=settle.html
     default: ""
+  plan:
+    description: >-
+      the file of a saved plan. The command plan writes it, and apply does exactly that or exits 69. Over ssh it is one
+      file for all hosts
+    default: ""
   state-key:
     description: >-
       keep the state of applies in the cache under this name, also after a failure. For runners that are discarded after
@@ -126,6 +131,7 @@ runs:
         COMMAND: ${{ inputs.command }}
         MANIFEST: ${{ inputs.manifest }}
         ARGS: ${{ inputs.args }}
+        PLAN: ${{ inputs.plan }}
         STATE_KEY: ${{ inputs.state-key }}
         OLDER: ${{ steps.older.outputs.cache-matched-key }}
       run: |
@@ -136,7 +142,8 @@ runs:
         if [ -n "$STATE_KEY" ]; then # GitHub removes a cache that is not used for a week
           export SETTLE_STATE_DIR=$PWD/.settle-state SETTLE_ON_MISSING_STATE=${SETTLE_ON_MISSING_STATE:-refresh}
         fi
-        settle "$COMMAND" $ARGS $MANIFEST
+        if [ "$COMMAND" = plan ]; then saved=--out; else saved=--plan; fi
+        settle "$COMMAND" ${PLAN:+"$saved=$PLAN"} $ARGS $MANIFEST
     - if: always() && steps.state.outputs.key != '' && inputs.command == 'apply'
       uses: actions/cache/save@5a3ec84eff668545956fd18022155c47e93e2684 # v4.2.3
       with:

@@ -1,15 +1,12 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
-	"github.com/settle-cm/settle/cmd/internal/run"
-	"github.com/settle-cm/settle/cmd/internal/run/state"
 )
 
 type applyCommand struct {
@@ -29,7 +26,13 @@ type applyCommand struct {
 
 // Validate refuses flags that exclude each other. kong calls it.
 func (c *applyCommand) Validate() error {
-	if err := errors.Join(c.manifestArgs.Validate(), c.runFlags.Validate(), c.selectFlags.Validate(), c.Remote.Check(c.Manifests, c.StateDir, c.Plan), c.checkFiles(append(defaultToSettleYAML(c.Manifests), slices.Concat(c.files(), []string{c.Plan}, c.Remote.Hosts)...)), c.checkOutsideState(c.StateDir)); err != nil {
+	var ofHosts error
+	if c.Plan == "" { // a plan may name the manifest and the hosts
+		ofHosts = c.checkRemote(c.Manifests)
+	} else {
+		ofHosts = c.checkFiles(slices.Concat(defaultToSettleYAML(c.Manifests), c.files(), []string{c.Plan}))
+	}
+	if err := errors.Join(c.manifestArgs.Validate(), c.runFlags.Validate(), c.selectFlags.Validate(), ofHosts, c.checkOutsideState(c.StateDir)); err != nil {
 		return err
 	}
 	if err := c.Label.Check(); err != nil {
@@ -60,17 +63,11 @@ func (c *applyCommand) run(a *app) []exit.Ending {
 		j.Login, j.Earlier = a.guest.Login(), a.guest.Earlier
 	}
 	paths := c.Manifests
+	if a.guest != nil && a.guest.Saved != nil {
+		return a.applyForOperator(j, paths)
+	}
 	if c.Plan != "" {
-		saved, refused := state.ReadPlan(c.Plan, version)
-		if refused != nil {
-			l := &run.Loaded{Report: newReport(j.Mode, c.Plan)}
-			l.Refuse(refused)
-			return a.runManifests(context.Background(), j, []*run.Loaded{l})
-		}
-		j.HoldToSaved(saved)
-		if len(paths) == 0 {
-			paths = []string{state.FindManifest(saved)}
-		}
+		return c.runSaved(a, j)
 	}
 	if c.Confirm && (!a.canAsk || a.Quiet) {
 		return a.printRefusal(exit.Refuse(exit.Usage, "--confirm shows a plan and asks, so it needs a terminal for standard input and standard error, and excludes --quiet"))

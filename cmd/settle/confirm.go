@@ -11,9 +11,8 @@ import (
 // it holds the job to that plan and returns true. Else it writes the plan to the files of
 // --report, and the endings say how it went.
 func (a *app) confirm(j *job, paths []string) ([]exit.Ending, bool) {
-	plan := *j
-	plan.Mode, plan.KeepPlan, plan.DetailedExitcode, plan.report.Report = "plan", true, false, nil
-	endings := a.walk(&plan, paths)
+	plan := j.asPlan()
+	endings := a.walk(plan, paths)
 	report := endings[0].Report
 	isDue := report.Pending() > 0 || a.guest != nil && (a.guest.IsDrained() || a.guest.Earlier != nil)
 	if plan.HasPlan() && report.ExitCode == exit.OK && isDue && a.askToApply(report) {
@@ -22,6 +21,13 @@ func (a *app) confirm(j *job, paths []string) ([]exit.Ending, bool) {
 	}
 	a.writeReports(j.report.Report, &endings[0])
 	return endings, false
+}
+
+// asPlan returns the plan that comes before an apply.
+func (j *job) asPlan() *job {
+	plan := *j
+	plan.Mode, plan.KeepPlan, plan.DetailedExitcode, plan.report.Report = "plan", true, false, nil
+	return &plan
 }
 
 // askToApply asks whether to apply a plan that was just shown.

@@ -22,7 +22,7 @@ type planCommand struct {
 
 // Validate refuses flags that exclude each other. kong calls it.
 func (c *planCommand) Validate() error {
-	if err := errors.Join(c.manifestArgs.Validate(), c.runFlags.Validate(), c.selectFlags.Validate(), c.Remote.Check(c.Manifests, c.StateDir, c.Out), c.checkFiles(append(defaultToSettleYAML(c.Manifests), append(c.files(), c.Remote.Hosts...)...), c.Out), c.checkOutsideState(c.StateDir, c.Out)); err != nil {
+	if err := errors.Join(c.manifestArgs.Validate(), c.runFlags.Validate(), c.selectFlags.Validate(), c.Remote.Check(c.Manifests, c.StateDir), c.checkFiles(append(defaultToSettleYAML(c.Manifests), append(c.files(), c.Remote.Hosts...)...), c.Out), c.checkOutsideState(c.StateDir, c.Out)); err != nil {
 		return err
 	}
 	switch {
@@ -49,6 +49,9 @@ func (c *planCommand) run(a *app) []exit.Ending {
 	j.SkipGuards, j.AskHelpers, j.Out = c.NoGuards, c.AskHelpers, c.Out
 	if c.Remote.IsRemote() {
 		return a.runRemote(j, &c.Remote, c.Manifests, false)
+	}
+	if a.guest != nil && a.guest.Saved != nil {
+		return a.planForOperator(j, c.Manifests)
 	}
 	return a.walk(j, c.Manifests)
 }

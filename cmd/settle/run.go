@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/run"
 )
@@ -16,6 +17,9 @@ type job struct {
 	report  reportFlags
 	values  valueFlags
 	timeout time.Duration // of each manifest
+
+	hostsPlan  *operator.Plan // of --plan, if it is one over ssh
+	unreadPlan *exit.Refusal  // why the file of --plan is none
 }
 
 func newJob(mode string, report reportFlags, f runFlags, s selectFlags, values valueFlags) *job {

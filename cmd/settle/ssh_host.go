@@ -92,7 +92,7 @@ func (a *app) serve() error {
 		c.Output, c.CI, values = "jsonl", "none", c.valueFlags
 	case *applyCommand:
 		c.Output, c.CI, values, g.Wait = "jsonl", "none", c.valueFlags, time.Duration(c.LockTimeout)
-		g.Applies = !c.Confirm
+		g.Applies = !c.Confirm && g.Saved == nil
 	case *undoCommand:
 		c.Output = "jsonl"
 	default:

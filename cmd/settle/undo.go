@@ -99,7 +99,7 @@ func (c *undoCommand) runRemote(a *app) []exit.Ending {
 		mode = "plan"
 	}
 	flags := &operator.Flags{Targets: c.Remote, Rollout: c.Rollout}
-	if err := flags.Check([]string{path}, c.StateDir, ""); err != nil {
+	if err := flags.Check([]string{path}, c.StateDir); err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
 	}
 	if !flags.IsRemote() {

@@ -29,7 +29,7 @@ func (m *memory) takeState(l *Loaded, together []string, adopt bool) *exit.Refus
 	path := manifestPath(l)
 	if m.locked == nil && !adopt {
 		if conflict, refused := DescribeNameConflict(l, &m.Memory, together); refused {
-			l.warn("apply will refuse: "+conflict, "")
+			l.warn(willRefuse+conflict, "")
 		} else if conflict != "" {
 			l.warn(conflict, "")
 		}

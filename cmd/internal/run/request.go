@@ -37,6 +37,10 @@ type Request struct {
 	KeepPlan     bool   // keep the plan for HoldToShown
 	PlanFile     string // the file of the saved plan that apply is held to
 
+	// Terms are what else a saved plan over ssh is bound to, by the name that a refusal gives them.
+	// PlannedTerms are their keyed sums, which a plan sets and an apply compares.
+	Terms, PlannedTerms map[string]string
+
 	Undo  model.UndoMode // "" for that of the manifest
 	Again bool
 	Older bool
@@ -111,7 +115,7 @@ func (j *Request) checkPermission(l *Loaded) {
 		user := r.Spec.About().User
 		switch {
 		case user == "", r.Off != "":
-		case j.Mode == "plan":
+		case j.Mode == "plan" && !j.isRehearsal():
 			l.Report.Warnings = append(l.Report.Warnings, model.Problem{
 				Pos: r.Pos, ID: r.ID(), Property: "user", Advice: model.Advice{Message: fmt.Sprintf("apply has to be root to run it as %s", user)},
 			})

@@ -134,6 +134,8 @@ func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 		Watch: r.state.recordProgress(shown, r.supervisor.watchRefreshes(r.show.Watch(shown, r.done))), Now: time.Now,
 	}}
 	switch {
+	case r.isRehearsal():
+		opts.Act = r.rehearse
 	case r.Mode == "plan":
 		opts.Act = engine.Preview
 	case r.saved != nil && r.saved.Removal == "":
@@ -199,6 +201,9 @@ func (r *run) report(ctx context.Context) {
 		r.end.Refused = exit.RefuseForbiddenGuards(r.results, report.Resources)
 	}
 	r.reportGate()
+	if r.isRehearsal() && r.end.Refused == nil && r.end.Cause == nil && r.err == nil {
+		r.end.Refused = r.checkRehearsal()
+	}
 	if differs, ok := errors.AsType[*engine.ErrDiffers](r.err); ok {
 		cause := differs.Error()
 		if planned := r.saved.Dir; planned != r.l.Source.Dir {

@@ -3,7 +3,6 @@ package run
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 
@@ -80,6 +79,9 @@ func (j *Request) checkSavedPlan(l *Loaded, known *memory) *exit.Refusal {
 	if j.saved.Key != "" && j.saved.Key != sum(model.SavedSchema) {
 		return state.RefuseOtherState(j.PlanFile, j.saved.StateDir, l.Report.State.Dir)
 	}
+	if what := j.describeOtherTerms(sum); what != "" {
+		return j.refuseStale(what)
+	}
 	place := known.place
 	if j.saved.LastChange != "" && j.saved.LastChange == known.lastChange { // the runs since then had nothing to do
 		place = j.saved.Position
@@ -113,7 +115,7 @@ func (j *Request) refuseStale(cause string) *exit.Refusal {
 	if j.PlanFile == "" { // --confirm has shown it
 		return exit.Refuse(exit.Stale, "the plan that was shown no longer holds: %s; run settle apply --confirm again to see a new one", cause)
 	}
-	return exit.Refuse(exit.Stale, "the plan %s no longer holds: %s; make a new one with settle plan --out", j.PlanFile, cause)
+	return state.RefuseStale(j.PlanFile, cause)
 }
 
 // sumFiles returns the sums of the files that a manifest was read from.
@@ -148,10 +150,6 @@ func (r *run) savePlan() error {
 	if !j.savesPlan() {
 		return nil
 	}
-	// For root the rename would succeed and replace a device such as /dev/null.
-	if info, err := os.Stat(j.Out); j.Out != "" && err == nil && !info.Mode().IsRegular() {
-		return fmt.Errorf("save plan %s: it is not a regular file: name another one", j.Out)
-	}
 	sum := j.sum(true)
 	if sum == nil {
 		return fmt.Errorf("save plan %s: the state directory cannot hold the key of its sums; name another one with --state-dir", j.Out)
@@ -160,7 +158,7 @@ func (r *run) savePlan() error {
 	saved.Dir, saved.Refresh, saved.OnMissingState = l.Source.Dir, j.Refresh, j.OnMissingState
 	saved.Prune, saved.LastChange, saved.Undo, saved.Again = j.Prune, known.lastChange, j.Undo, j.Again
 	saved.StateDir, saved.Key = l.Report.State.Dir, sum(model.SavedSchema)
-	saved.Facts = l.facts.Sum(sum)
+	saved.Facts, j.PlannedTerms = l.facts.Sum(sum), j.sumTerms(sum)
 	source.SumHeld(saved.Decisions, l.Manifest, sum)
 	saved.Removal = orderOf[j.PruneNow]
 	saved.Version, saved.Created, saved.Sources = l.Report.Version, l.Report.Started, r.sources

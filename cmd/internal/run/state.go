@@ -23,6 +23,7 @@ type memory struct {
 	place  string           // the position in the journal at the start of the run
 	keep   int
 	lost   bool // the journal is gone, and reports of its runs are there
+	isBusy bool // a plan has found an apply that is running
 	asked  int  // refreshes that --refresh added to Owed
 
 	lastChange string // as in model.SavedPlan
@@ -76,16 +77,17 @@ func (j *Request) readPlanState(l *Loaded, store journal.Store, show Progress) (
 	l.Report.State.Found = snap.Found
 	m := &memory{Journal: engine.NoJournal{}, Memory: snap.Memory(), place: snap.Position(), lastChange: snap.LastChange(), lost: snap.Lost}
 	if err := store.FindUntrusted(); err != nil {
-		l.warn("apply will refuse: "+err.Error(), "")
+		l.warn(willRefuse+err.Error(), "")
 	}
 	if snap.Active != nil {
+		m.isBusy = true
 		show.Inform(l.Report.Manifest + ": an apply is running: it may change what is left to do")
 	}
 	for _, message := range store.OtherUsers(os.Getenv, os.Geteuid()) {
 		l.warn(message, "")
 	}
 	if pause, err := store.Paused(time.Now()); err == nil && pause != nil {
-		l.warn("apply will refuse: "+pause.Error(), "")
+		l.warn(willRefuse+pause.Error(), "")
 	}
 	return m, nil
 }

@@ -94,7 +94,7 @@ func (r *run) compareValues() *exit.Refusal {
 	case r.l.Whole.Edition < 3:
 		r.note(message, advice)
 	case r.Mode == "plan":
-		r.l.warn("apply will refuse: "+message, advice)
+		r.l.warn(willRefuse+message, advice)
 	default:
 		return exit.Refuse(exit.Usage, "%s: %s; %s", r.l.Report.Manifest, message, advice)
 	}
@@ -132,7 +132,7 @@ func (r *run) compareCommit(project model.Checkout, hasCommit func(string) model
 	case max(r.l.Whole.Edition, v.Edition) < 3:
 		r.note("this checkout lacks "+applied, "edition 3 stops such an apply")
 	case r.Mode == "plan":
-		r.l.warn("apply will refuse: this checkout lacks "+applied, advice)
+		r.l.warn(willRefuse+"this checkout lacks "+applied, advice)
 	default:
 		return exit.Refuse(exit.Stale, "%s: this checkout lacks %s: %s", r.l.Report.Manifest, applied, advice)
 	}

@@ -205,3 +205,34 @@ func testGitHubPipeline(t *testing.T, p *pipelineRun, stateKey string) {
 		}
 	}
 }
+
+// The plan of a pull request is applied after the merge, from a new checkout.
+func TestGitHubPipelineForHosts(t *testing.T) {
+	var flow githubFlow
+	decode(t, block(t, "pipelines.md", "# .github/workflows/hosts.yml"), &flow)
+	p := newPipelineRun(t)
+	standIn, err := filepath.Abs(filepath.Join(top, "testdata", "ssh", "standin"))
+	p.must(err)
+	p.env = []string{"SETTLE_SSH=" + standIn, "WORK=" + p.dir}
+	p.put("bin/gh", "#!/bin/sh\ncase $* in *'--commit c0ffee'*) echo 1;; 'run download 1 --name plan') cp ../plan.json .;; *) exit 1;; esac\n", 0o700)
+	play := func(job, content string, vars map[string]string) {
+		p.job(vars)
+		if p.holds(flow.Jobs["plan"].If) == p.holds(flow.Jobs["apply"].If) || !p.holds(flow.Jobs[job].If) {
+			t.Fatalf("%v does not run the job %s alone", vars, job)
+		}
+		p.put("checkout/hosts", "web1\nweb2\n", 0o600)
+		p.put("checkout/settle.yaml", `{name: site, hosts: hosts, resources: [file: [a: {path: "${env.HOME}/a", content: `+content+`}]]}`, 0o600)
+		p.steps(flow.Jobs[job].Steps)
+	}
+	play("plan", "reviewed", map[string]string{"github.event.action": "opened"})
+	p.put("plan.json", p.text("checkout/plan.json"), 0o600)
+	merged := map[string]string{"github.event.action": "closed", "github.event.pull_request.merged": "true", "github.event.pull_request.head.sha": "c0ffee"}
+	play("apply", "other", merged)
+	if !strings.Contains(p.text("summary"), "settle.yaml changed") || !p.failed || p.text("hosts/web1/a") != "" {
+		t.Fatalf("another manifest was not refused:\n%s", &p.log)
+	}
+	play("apply", "reviewed", merged)
+	if p.failed || p.text("hosts/web2/a") != "reviewed" {
+		t.Fatalf("the plan was not applied:\n%s", &p.log)
+	}
+}

@@ -15,12 +15,28 @@ func (b box) testCluster(t *testing.T) {
 	b.Shell(t, "chmod -R a+rX /share/cluster; for u in lb1 web1 web2; do useradd -m -p '*' $u; done")
 	const enter = "export SETTLE_SSH='ssh -F /home/op/accounts'; cd /share/cluster; "
 	b.expect(t, fmt.Sprintf(`printf 'Host %%s\n  User %%s\n' lb1 lb1 web1 web1 web2 web2 >accounts; printf 'Host *\n  Port %d\n' | cat - .ssh/config >>accounts`, b.port), 0)
-	b.expect(t, enter+"settle apply", 0, `^web1 +4 changed.*\nweb2 +4 changed.*\nlb1 +4 changed`)
+	b.rollOutSavedPlan(t)
 	b.expect(t, enter+"settle run --limit web -- ls cluster", 0, `\Aweb1, web2:\nmotd\nnginx$`)
 	b.expect(t, "settle run --ssh admin@h,root@h --sudo -- id -un", 0, `\Aadmin@h, root@h:\nroot$`)
 	b.expect(t, enter+"settle apply --strict --detailed-exitcode", 0)
 	b.Shell(t, `cd /home; test "$(grep -c -e 'server web1 web1:8080 ' -e 'server web2 web2:8081 ' lb1/cluster/haproxy/haproxy.cfg)" = 2
 		grep 'listen 8081' web2/cluster/nginx/conf.d/shop.conf; grep 'web1 (shop, web), one of 3' web1/cluster/motd; test ! -e web1/cluster/haproxy`)
+}
+
+// rollOutSavedPlan plans the example in one checkout, and applies it from another. A check fails on the canary at first.
+func (b box) rollOutSavedPlan(t *testing.T) {
+	t.Helper()
+	const plan = "export SETTLE_SSH='ssh -F /home/op/accounts'; cd request; settle plan --out ../plan.json"
+	const apply = "export SETTLE_SSH='ssh -F /home/op/accounts'; cd merged; settle apply --plan ../plan.json"
+	b.expect(t, `cp -r /share/cluster request
+		echo 'checks: {shop: {command: test ! -e cluster/nginx/conf.d/shop.conf -o ! -e broken, cwd: "${env.HOME}", patience: 0}}' >>request/settle.yaml
+		cp -r request merged; `+plan, 0, `^web1 +2 to create`)
+	b.Shell(t, "touch /home/web1/broken")
+	b.expect(t, apply, 1, `^web1 .*1 check failed, undone`, `^web2 +not started: the run was undone on web1`, `^lb1 +not started`, `hosts#after: it has not run`)
+	b.Shell(t, "cd /home; rm web1/broken; test ! -e web1/cluster/motd -a ! -e web2/cluster -a ! -e lb1/cluster")
+	b.expect(t, apply, 69, `^web1 .*no longer holds`, `^web2 +not started`)
+	b.expect(t, plan+" --again", 0)
+	b.expect(t, apply, 0, `^web1 +4 changed.*\nweb2 +4 changed.*\nlb1 +4 changed`)
 }
 
 // testOtherUser runs commands as another user in the manifest's directory, which is root's alone.
@@ -72,17 +88,22 @@ func (b box) testReboot(t *testing.T, web2 box) {
 	t.Helper()
 	web2.Shell(t, "systemctl add-wants test.target ssh.service systemd-user-sessions.service")
 	b.expect(t, "mkdir boot; cat >boot/settle.yaml <<'E'\n"+rebooting+"E", 0)
-	booted := make(chan struct{})
-	go func() {
-		defer close(booted)
-		web2.BootAgain(t)
-	}()
-	b.expect(t, "settle apply --ssh web2,web1 --sudo --batch 1 --reboot-timeout 3m boot/settle.yaml", 0, `waiting for the reboot of exec#reboot`, `^web2 +3 changed`, `^web1 +2 changed`)
-	if t.Failed() {
-		web2.Run(t, "systemctl", "reboot")
+	reboot := func(script string, code int, patterns ...string) {
+		booted := make(chan struct{})
+		go func() {
+			defer close(booted)
+			web2.BootAgain(t)
+		}()
+		b.expect(t, script, code, patterns...)
+		if t.Failed() {
+			web2.Run(t, "systemctl", "reboot")
+		}
+		<-booted
 	}
-	<-booted
+	reboot("settle apply --ssh web2,web1 --sudo --batch 1 --reboot-timeout 3m boot/settle.yaml", 0, `waiting for the reboot of exec#reboot`, `^web2 +3 changed`, `^web1 +2 changed`)
 	web2.Shell(t, `cd /root; test "$(wc -l <before)" = 1; cmp after /proc/sys/kernel/random/boot_id; ! cmp -s before after`)
 	b.expect(t, "settle history --ssh web2 --sudo boot/settle.yaml", 0, `exit 0 +3 changed.*, with the part before the reboot\n.* rebooted`)
+	const saved = "settle plan -q --ssh web2 --sudo --out boot.json boot/settle.yaml; settle apply --plan boot.json --reboot-timeout 3m"
+	reboot(saved, 0, `^web2 +3 changed`)
 	b.expect(t, `sed -i 's/systemctl reboot/"true"/' boot/settle.yaml; settle apply --ssh web2 --sudo --reboot-timeout 1s boot/settle.yaml`, 1, `the host has not rebooted within 1s`)
 }

@@ -40,6 +40,7 @@ type Partner struct {
 	Login   func(wire.LoginQuestion) *wire.Verdict // nil is no answer
 	Reboot  func(wire.Reboot)
 	Output  func(wire.Output)
+	Plan    func(*wire.Plan)
 	Event   func(render.Event)
 	Log     func(line string)
 	Notes   model.Problems // of the operator, for the report
@@ -188,6 +189,8 @@ func (s *Session) answer(m *wire.Message, size int, with Partner) {
 		with.Reboot(*m.Reboot)
 	case m.Drained != nil:
 		with.Drained(*m.Drained)
+	case m.Plan != nil && with.Plan != nil:
+		with.Plan(m.Plan)
 	case m.Output != nil:
 		with.Output(*m.Output)
 	case s.progress > maxProgress:

@@ -23,8 +23,8 @@ type Flags struct {
 	AllowRelative bool    `help:"Accept managed paths that are relative to the manifest."`
 }
 
-// Check finds out where the command runs, and refuses flags that make no sense together. saved is the file of --plan or --out.
-func (f *Flags) Check(paths []string, stateDir, saved string) error {
+// Check finds out where the command runs, and refuses flags that make no sense together.
+func (f *Flags) Check(paths []string, stateDir string) error {
 	if err := f.Resolve(paths...); err != nil {
 		return err
 	}
@@ -34,7 +34,7 @@ func (f *Flags) Check(paths []string, stateDir, saved string) error {
 	case len(paths) > 0 && f.SSH != nil && isHostName(paths[len(paths)-1]):
 		return fmt.Errorf("%s is not a file: separate the hosts of --ssh by commas", paths[len(paths)-1])
 	}
-	return f.checkValues(paths, stateDir, saved)
+	return f.checkValues(paths, stateDir)
 }
 
 func (f *Flags) checkLocal() error {
@@ -49,14 +49,10 @@ func (f *Flags) checkLocal() error {
 	return nil
 }
 
-func (f *Flags) checkValues(paths []string, stateDir, saved string) error {
+func (f *Flags) checkValues(paths []string, stateDir string) error {
 	switch {
 	case len(paths) > 1 || slices.Contains(paths, "-"):
 		return errors.New("the hosts get the directory of one manifest: name one file, and include the others in it")
-	case saved != "" && f.isOfManifest:
-		return errors.New("a saved plan is of one machine, and the manifest names hosts: use settle apply --confirm, or give --local")
-	case saved != "":
-		return errors.New("a saved plan is of one machine: over ssh, use settle apply --confirm")
 	case stateDir != "" && !filepath.IsAbs(stateDir):
 		return errors.New("--state-dir is a directory on the hosts: write an absolute path")
 	}

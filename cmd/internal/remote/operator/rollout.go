@@ -140,6 +140,7 @@ func (c *Command) arrangeHosts(ctx context.Context) (inventory, *exit.Refusal) {
 		inv.rollout = site.Rollout{}
 	}
 	c.batches, refused = c.Flags.arrange(&inv)
+	c.pace = c.batches
 	if c.Publish.Mode == "plan" && c.Flags.Batch == nil { // it changes nothing, and is to show all hosts
 		c.batches = drive.Batches{}
 	}

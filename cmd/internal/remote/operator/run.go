@@ -37,6 +37,9 @@ type Command struct {
 	Cargo      cargo.Options
 	Refused    *exit.Refusal // why the files of the command line cannot be read; may be nil
 
+	PlanFile string // of --out or --plan
+	Plan     *Plan  // that an apply follows
+
 	In      io.Reader
 	CanAsk  bool // a person can read a question and answer it
 	Publish publish.Options
@@ -46,6 +49,7 @@ type Command struct {
 	names   []string // of the selected hosts
 	batches drive.Batches
 	hooks   drive.Hooks
+	pace    drive.Batches // of the apply, also in a plan
 }
 
 // Run runs the command. The first signal ends the context.
@@ -110,13 +114,16 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 		}
 	}
 	c.noteVaults(inv.selected)
-	if refused = cmp.Or(refused, c.Refused, c.checkRelayed(len(c.names))); refused != nil || c.NoManifest {
+	if refused = cmp.Or(c.compareHosts(refused), c.Refused, c.checkRelayed(len(c.names))); refused != nil || c.NoManifest {
 		return inv.selected, nil, refused
 	}
 	c.Cargo.AllowRelative, c.Cargo.Sources, c.Cargo.IsLenient = c.Flags.AllowRelative, c.Flags.Hosts, c.Cargo.IsLenient || c.Format != ""
 	c.Cargo.Private = slices.Concat(c.Cargo.Private, inv.files, inv.Files)
 	for _, file := range c.Publish.Files { // they tell of all hosts
 		c.Cargo.Private = append(c.Cargo.Private, file.Path)
+	}
+	if c.PlanFile != "" {
+		c.Cargo.Private = append(c.Cargo.Private, c.PlanFile)
 	}
 	load, refused := cargo.Open(ctx, c.Cargo, inv.Inventory, inv.selected)
 	if refused == nil {
@@ -178,7 +185,8 @@ func (c *Command) refuseAll(e exit.Ending) exit.Ending {
 }
 
 func (c *Command) end(show *publish.Hosts, outcomes []render.HostRun, e exit.Ending) exit.Ending {
-	if e.Unwritten = show.Close(outcomes); e.Unwritten != nil {
+	e.Unwritten = errors.Join(e.Unwritten, show.Close(outcomes))
+	if e.Unwritten != nil {
 		c.Publish.Err.PrintError(e.Unwritten.Error())
 		if e.Refused.Code == exit.Pending { // it says that all went well
 			e.Refused = nil
@@ -189,12 +197,19 @@ func (c *Command) end(show *publish.Hosts, outcomes []render.HostRun, e exit.End
 
 func (c *Command) drive(ctx context.Context, run *drive.Run) exit.Ending {
 	defer c.passSignals(ctx, run)()
-	batches := c.batches
-	if c.Confirm {
-		c.planAndAsk(ctx, run, batches)
-	} else {
+	var parts []plannedHost
+	if c.PlanFile != "" {
+		parts = c.attachPlans(run)
+	}
+	var stale *exit.Refusal
+	switch {
+	case c.Plan != nil:
+		stale = c.applyPlan(ctx, run)
+	case c.Confirm:
+		c.planAndAsk(ctx, run, c.batches)
+	default:
 		run.Show = c.newShow(c.Publish.Files)
-		run.Start(ctx, batches)
+		run.Start(ctx, c.batches)
 		run.Show.PrintText(run.Outcomes)
 	}
 	run.Close()
@@ -205,7 +220,10 @@ func (c *Command) drive(ctx context.Context, run *drive.Run) exit.Ending {
 		}
 	}
 	e := drive.Ending(run.Outcomes)
-	e.Cause = context.Cause(ctx)
+	e.Refused, e.Cause = cmp.Or(stale, e.Refused), context.Cause(ctx)
+	if parts != nil && c.Plan == nil && e.Cause == nil {
+		e.Unwritten = c.savePlan(parts, run.Outcomes)
+	}
 	return c.end(run.Show, run.Outcomes, e)
 }
 

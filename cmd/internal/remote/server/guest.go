@@ -182,6 +182,9 @@ func (g *Guest) Confirm(plan *model.Report) bool {
 	return answer.Confirm
 }
 
+// SendPlan sends a plan for the operator to save.
+func (g *Guest) SendPlan(plan *wire.Plan) { g.link.Send(wire.Message{Plan: plan}) }
+
 // Finish sends the report. It frees the site first, because the connection may hang.
 func (g *Guest) Finish(report *model.Report) {
 	var kept []string

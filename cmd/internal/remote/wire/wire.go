@@ -66,6 +66,21 @@ type Request struct {
 
 	AllowRelative bool `json:"allow_relative"`
 	HasHooks      bool `json:"has_hooks"` // the host announces its first change
+
+	Saved *Saved `json:"saved,omitempty"` // with --out and --plan
+}
+
+// Saved is the part of a saved plan that belongs to one host.
+type Saved struct {
+	File  string            `json:"file"`
+	Terms map[string]string `json:"terms"` // see run.Request
+	Plan  *Plan             `json:"plan"`  // nil asks for Message.Plan
+}
+
+// Plan is the saved plan of a host, with the keyed sums of its terms.
+type Plan struct {
+	Saved *model.SavedPlan  `json:"saved"`
+	Terms map[string]string `json:"terms"`
 }
 
 // Site describes the directory of a manifest.
@@ -95,6 +110,7 @@ type Message struct {
 	Question  *Question      `json:"question,omitempty"`
 	Reboot    *Reboot        `json:"reboot,omitempty"`
 	Login     *LoginQuestion `json:"login,omitempty"`
+	Plan      *Plan          `json:"plan,omitempty"`
 	Beat      bool           `json:"beat,omitempty"`
 	Output    *Output        `json:"output,omitempty"`
 	Event     *render.Event  `json:"event,omitempty"`

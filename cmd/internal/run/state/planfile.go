@@ -20,21 +20,27 @@ import (
 // the largest manifest. A file that never ends reaches it, or is no JSON at once.
 const maxSavedPlan = 1 << 30
 
-// ReadPlan reads a plan that plan --out has saved. version is that of this program.
-func ReadPlan(path, version string) (*model.SavedPlan, *exit.Refusal) {
+// ReadPlan returns the JSON of a file that plan --out has saved, and nil for a file with something else.
+func ReadPlan(path string) ([]byte, *exit.Refusal) {
 	f, err := os.Open(path)
-	var saved model.SavedPlan
+	var text json.RawMessage
 	if err == nil {
 		defer f.Close()
 		d := json.NewDecoder(io.LimitReader(f, maxSavedPlan))
-		if err = d.Decode(&saved); err == nil && d.More() {
-			saved.Schema = "" // something follows: another program wrote it
+		if err = d.Decode(&text); err == nil && d.More() {
+			text = nil // something follows: another program wrote it
 		}
 	}
 	if _, ok := errors.AsType[*fs.PathError](err); ok {
 		return nil, exit.Refuse(exit.Unreadable, "read plan %s: %w", path, source.ExplainError(err, ": make it with settle plan --out"))
 	}
-	if err != nil || saved.Schema != model.SavedSchema {
+	return text, nil
+}
+
+// DecodePlan decodes the plan of one machine. version is that of this program.
+func DecodePlan(path string, text []byte, version string) (*model.SavedPlan, *exit.Refusal) {
+	var saved model.SavedPlan
+	if json.Unmarshal(text, &saved) != nil || saved.Schema != model.SavedSchema {
 		return nil, exit.Refuse(exit.Stale, "read plan %s: it is not a plan that this version of settle has saved: make a new one with settle plan --out", path)
 	}
 	if saved.Files == nil { // the first release wrote the same schema, with sums that have no key
@@ -53,7 +59,11 @@ func FindManifest(saved *model.SavedPlan) string {
 }
 
 // WritePlan replaces an older plan whole. Only the user may read the file.
-func WritePlan(path string, saved *model.SavedPlan) error {
+func WritePlan[P any](path string, saved *P) error {
+	// For root the rename would succeed and replace a device such as /dev/null.
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
+		return fmt.Errorf("save plan %s: it is not a regular file: name another one", path)
+	}
 	text, err := json.MarshalIndent(saved, "", "  ")
 	if err != nil {
 		return fmt.Errorf("save plan %s: %w", path, err)
@@ -83,4 +93,9 @@ func RefuseOtherState(file, planned, now string) *exit.Refusal {
 		cause = "it was made with another state in " + now + ": on another machine, or before that directory was lost"
 	}
 	return exit.Refuse(exit.Stale, "the plan %s no longer holds: %s; plan and apply need the same state directory", file, cause)
+}
+
+// RefuseStale refuses the plan in a file that no longer holds, and says how to get a new one.
+func RefuseStale(file, cause string) *exit.Refusal {
+	return exit.Refuse(exit.Stale, "the plan %s no longer holds: %s; make a new one with settle plan --out", file, cause)
 }

@@ -1,0 +1,141 @@
+package operator
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/client"
+	"github.com/settle-cm/settle/cmd/internal/remote/drive"
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/report/publish"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/model"
+)
+
+// compareHosts refuses a selection that has other hosts than the plan. refused is what the selection itself has met.
+func (c *Command) compareHosts(refused *exit.Refusal) *exit.Refusal {
+	if c.Plan == nil {
+		return refused
+	}
+	if refused != nil {
+		if strings.HasPrefix(refused.Err.Error(), "--limit") && slices.Equal(c.Flags.Limit, c.Plan.Flags.Limit) { // it named hosts for the plan
+			return state.RefuseStale(c.PlanFile, refused.Err.Error())
+		}
+		return refused
+	}
+	var planned, causes []string
+	for _, h := range c.Plan.Hosts {
+		planned = append(planned, h.Host)
+	}
+	if missing := subtract(planned, c.names); len(missing) > 0 {
+		causes = append(causes, "it has "+model.ListPaths(missing)+", which this run leaves out")
+	}
+	if added := subtract(c.names, planned); len(added) > 0 {
+		causes = append(causes, "it lacks "+model.ListPaths(added))
+	}
+	if causes == nil {
+		return nil
+	}
+	return state.RefuseStale(c.PlanFile, strings.Join(causes, "; "))
+}
+
+func subtract(names, others []string) []string {
+	others = slices.Sorted(slices.Values(others))
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		_, found := slices.BinarySearch(others, name)
+		return found
+	})
+}
+
+// listTerms returns what only the operator knows of the run of a host. The file of the ssh key and
+// the options of ssh differ between operators, and the key of the state tells machines apart.
+func (c *Command) listTerms(run *drive.Run, n int) map[string]string {
+	h, b := &run.Hosts[n], &c.pace
+	return map[string]string{
+		"login":   fmt.Sprintf("%q %q %q %q %t", h.User, h.Address, h.Port, h.Next, run.Dialer.UsesSudo(h.Login)),
+		"rollout": fmt.Sprint(n, b.Stages[h.ID], b.Sizes, b.MaxFailures, b.StopsAtUnreachable),
+
+		"command before": c.hooks.Before.Command,
+		"command after":  c.hooks.After.Command,
+	}
+}
+
+// attachPlans has each host follow its part of the plan, or else send one. It returns the parts by host.
+func (c *Command) attachPlans(run *drive.Run) []plannedHost {
+	parts, numbers := make([]plannedHost, len(c.names)), map[string]int{}
+	for n, name := range c.names {
+		parts[n].Host, numbers[name] = name, n
+	}
+	for i := 0; c.Plan != nil && i < len(c.Plan.Hosts); i++ {
+		parts[numbers[c.Plan.Hosts[i].Host]] = c.Plan.Hosts[i]
+	}
+	prepare := run.Prepare
+	run.Prepare = func(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error) {
+		request, partner, err := prepare(ctx, h, s)
+		if err != nil {
+			return nil, partner, err
+		}
+		part := &parts[numbers[h.Name]]
+		request.Saved = &wire.Saved{File: c.PlanFile, Terms: c.listTerms(run, numbers[h.Name])}
+		if c.Plan != nil {
+			request.Saved.Plan = &wire.Plan{Saved: part.Plan, Terms: part.Terms}
+			request.Site.Name, request.Site.Origin = part.Site, part.Origin
+		} else {
+			part.Site, part.Origin = request.Site.Name, request.Site.Origin
+			partner.Plan = func(plan *wire.Plan) { part.Plan, part.Terms = plan.Saved, plan.Terms }
+		}
+		return request, partner, nil
+	}
+	return parts
+}
+
+// savePlan writes the file, if every host has sent a plan.
+func (c *Command) savePlan(parts []plannedHost, outcomes []render.HostRun) error {
+	var lacking []string
+	for n := range parts {
+		if parts[n].Plan == nil || outcomes[n].Error != "" {
+			lacking = append(lacking, parts[n].Host)
+		}
+	}
+	if len(lacking) > 0 { // their exit codes say why
+		c.Publish.Err.PrintError(fmt.Sprintf("%s is not saved: there is no plan for %s; --limit leaves hosts out", c.PlanFile, model.ListPaths(lacking)))
+		return nil
+	}
+	blank := c.Blank()
+	return state.WritePlan(c.PlanFile, &Plan{Schema: planSchema, Version: blank.Version, Created: blank.Started, Manifest: c.Cargo.Path, Flags: c.Flags.save(), Hosts: parts})
+}
+
+// applyPlan has all hosts compare themselves with their plans. If every plan holds, they apply
+// on the same connections. It returns why none of them has begun.
+func (c *Command) applyPlan(ctx context.Context, run *drive.Run) *exit.Refusal {
+	show, unheard := c.newShow(c.Publish.Files), c.Publish
+	unheard.Files, unheard.Output, unheard.CI = nil, "text", "none" // the events are those of the apply alone
+	run.Show = publish.NewHosts(unheard, c.names)
+	run.Start(ctx, drive.Batches{})
+	run.Show = show
+	waiting := run.Waiting()
+	if len(waiting) == len(run.Hosts) {
+		run.Confirm(ctx, c.batches)
+		show.PrintText(run.Outcomes)
+		return nil
+	}
+	refused := exit.Refuse(exit.Stale, "no host was changed: the plan %s cannot be applied to %s", c.PlanFile, model.CountNoun(len(run.Hosts)-len(waiting), "host"))
+	cause := cmp.Or(context.Cause(ctx), errors.New("the plan cannot be applied to another host"))
+	for _, n := range waiting {
+		run.Outcomes[n] = render.HostRun{Report: c.Blank()}
+		run.Outcomes[n].Host, run.Outcomes[n].ExitCode, run.Outcomes[n].Error = c.names[n], exit.Stale, "not started: "+cause.Error()
+	}
+	for n := range run.Outcomes {
+		show.Report(n, run.Outcomes[n])
+	}
+	show.PrintText(run.Outcomes)
+	c.Publish.Err.PrintError(refused.Err.Error())
+	return refused
+}

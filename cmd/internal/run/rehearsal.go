@@ -1,0 +1,125 @@
+package run
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// A rehearsal is a plan that is held to a saved plan. It finds what the apply would refuse at the
+// turn of a resource, so a run over ssh can stop before its first host changes.
+
+// willRefuse begins the warnings of a plan about what keeps an apply from starting.
+const willRefuse = "apply will refuse: "
+
+// Plan returns the plan that a request with KeepPlan has made, nil without a complete one.
+func (j *Request) Plan() *model.SavedPlan { return j.made }
+
+// HoldToRest makes a plan the rehearsal of what a reboot has left of a saved plan. The state and
+// the facts have moved since that was compared, so only its decisions count.
+func (j *Request) HoldToRest(saved *model.SavedPlan) {
+	j.HoldToSaved(saved)
+	j.saved, j.Refresh = nil, nil // the journal has these refreshes now
+	j.Prune, j.PruneNow = saved.Prune, saved.Removal == orderOf[true]
+}
+
+func (j *Request) isRehearsal() bool { return j.Mode == "plan" && j.planned != nil }
+
+// sumTerms returns the keyed sums of Terms.
+func (j *Request) sumTerms(sum model.KeyedSum) map[string]string {
+	sums := map[string]string{}
+	for name, text := range j.Terms {
+		sums[name] = sum(text)
+	}
+	return sums
+}
+
+// describeOtherTerms says which of the terms of the saved plan have changed, "" when none has.
+func (j *Request) describeOtherTerms(sum model.KeyedSum) string {
+	var changed []string
+	for _, name := range slices.Sorted(maps.Keys(j.PlannedTerms)) {
+		if sum(j.Terms[name]) != j.PlannedTerms[name] {
+			changed = append(changed, "its "+name+" changed")
+		}
+	}
+	return strings.Join(changed, "; ")
+}
+
+// rehearse is the act of a rehearsal. Like the apply, it leaves optional work that the plan has not shown.
+func (r *run) rehearse(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+	o, rest := engine.Preview(ctx, t)
+	if o.Change.Optional && r.planned[t.ID].Status == model.Stable {
+		return model.Result{ID: o.ID, Status: model.Stable}, nil
+	}
+	return o, rest
+}
+
+// checkRehearsal refuses a saved plan that the apply would not carry out as it is.
+func (r *run) checkRehearsal() *exit.Refusal {
+	for _, w := range r.l.Report.Warnings {
+		if strings.HasPrefix(w.Message, willRefuse) {
+			return exit.Refuse(exit.Stale, "%s", w.String())
+		}
+	}
+	if r.state.isBusy && r.LockTimeout == 0 {
+		return exit.Refuse(exit.Stale, "another apply is running: try again later, or give --lock-timeout")
+	}
+	sum, isRest := r.sum(false), r.saved == nil
+	now := model.SavePlan(r.l.Manifest, nil, "", r.Selection, r.last.Decisions, sum)
+	for i, d := range now.Decisions {
+		what := describeDifference(r.planned[d.ID], d, isRest)
+		if what == "" {
+			continue
+		}
+		if isRest {
+			what = "after the reboot " + what
+		}
+		return r.refuseStale(strings.TrimSuffix(d.ID+": "+what+": "+r.l.Redactor.Redact(r.last.Decisions[i].Reason), ": "))
+	}
+	current := now.DecisionsByID()
+	for _, id := range slices.Sorted(maps.Keys(r.planned)) {
+		if _, isThere := current[id]; !isThere && !isRest && r.planned[id].Status == model.WouldRun {
+			return r.refuseStale(id + ": the plan would change it, and this run would not")
+		}
+	}
+	return nil
+}
+
+// describeDifference says how a decision departs from the saved one, "" when that allows it.
+// After a reboot, less work is no difference.
+func describeDifference(was, now model.SavedDecision, isRest bool) string {
+	switch {
+	case !isDue(was.Status) && isDue(now.Status):
+		return "it would change, which the plan did not show"
+	case !isDue(now.Status) && (isRest || was.Status == model.MayRun || was.Status == now.Status):
+		return ""
+	case now.Status == model.Stable && isDue(was.Status):
+		return "the plan would change it, and now it is unchanged"
+	case !isDue(now.Status):
+		return "the plan has decided it otherwise"
+	case was.Edited && now.Diff != "":
+		return "its file was changed after the plan was made"
+	case !was.AllowsInputs(now.Inputs):
+		return "its inputs changed since the plan was made"
+	case !allowsChange(was, now):
+		return "it would make another change than the plan showed"
+	}
+	return ""
+}
+
+func isDue(s model.Status) bool {
+	return s == model.WouldRun || s == model.WouldRefresh || s == model.MayRun
+}
+
+// allowsChange compares two decisions of a resource that is due in both.
+func allowsChange(was, now model.SavedDecision) bool {
+	if len(was.Steps) > 0 {
+		return !slices.ContainsFunc(now.Steps, func(step string) bool { return !slices.Contains(was.Steps, step) })
+	}
+	return was.Status == model.MayRun || was.Diff == now.Diff
+}

@@ -1,0 +1,110 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
+)
+
+// runSaved applies the file of --plan, which says whether it is for this machine or for hosts.
+func (c *applyCommand) runSaved(a *app, j *job) []exit.Ending {
+	text, refused := state.ReadPlan(c.Plan)
+	j.hostsPlan = operator.DecodePlan(text)
+	if j.hostsPlan != nil {
+		return c.runSavedOnHosts(a, j)
+	}
+	if err := c.checkRemote(c.Manifests); err != nil {
+		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
+	}
+	paths := c.Manifests
+	if refused == nil {
+		paths, refused = c.holdToLocal(j, text)
+	}
+	switch {
+	case c.Remote.IsRemote():
+		j.unreadPlan = refused
+		return a.runRemote(j, &c.Remote, paths, false)
+	case refused != nil:
+		l := &run.Loaded{Report: newReport(j.Mode, c.Plan)}
+		l.Refuse(refused)
+		return a.runManifests(context.Background(), j, []*run.Loaded{l})
+	}
+	return a.walk(j, paths)
+}
+
+// holdToLocal holds a job to the plan of one machine, and returns its manifest.
+func (c *applyCommand) holdToLocal(j *job, text []byte) ([]string, *exit.Refusal) {
+	saved, refused := state.DecodePlan(c.Plan, text, version)
+	switch {
+	case refused != nil:
+		return c.Manifests, refused
+	case c.Remote.IsRemote():
+		return c.Manifests, exit.Refuse(exit.Usage, "the plan %s is of one machine, and this run is for hosts: give --local, or make the plan for the hosts", c.Plan)
+	}
+	j.HoldToSaved(saved)
+	if len(c.Manifests) == 0 {
+		return []string{state.FindManifest(saved)}, nil
+	}
+	return c.Manifests, nil
+}
+
+func (c *applyCommand) runSavedOnHosts(a *app, j *job) []exit.Ending {
+	paths := c.Manifests
+	if len(paths) == 0 {
+		paths = []string{j.hostsPlan.Manifest}
+	}
+	if err := c.Remote.TakeFrom(j.hostsPlan); err != nil {
+		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
+	}
+	err := c.checkRemote(paths)
+	if !c.Remote.IsRemote() {
+		return a.printRefusal(state.RefuseStale(c.Plan, "it is for the hosts of "+paths[0]+", which is not there or names none"))
+	}
+	if err != nil {
+		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
+	}
+	return a.runRemote(j, &c.Remote, paths, false)
+}
+
+// checkRemote finds out where the apply runs, and keeps its reports from replacing the files that it reads.
+func (c *applyCommand) checkRemote(paths []string) error {
+	err := c.Remote.Check(paths, c.StateDir)
+	return errors.Join(err, c.checkFiles(slices.Concat(defaultToSettleYAML(paths), c.files(), []string{c.Plan}, c.Remote.Hosts)))
+}
+
+// planForOperator sends a plan that the operator saves.
+func (a *app) planForOperator(j *job, paths []string) []exit.Ending {
+	j.KeepPlan, j.Terms = true, a.guest.Saved.Terms
+	endings := a.walk(j, paths)
+	if j.HasPlan() {
+		a.guest.SendPlan(&wire.Plan{Saved: j.Plan(), Terms: j.PlannedTerms})
+	}
+	return endings
+}
+
+// applyForOperator rehearses the operator's saved plan, and applies it when it holds on all hosts.
+func (a *app) applyForOperator(j *job, paths []string) []exit.Ending {
+	saved, isRest := a.guest.Saved, a.guest.Earlier != nil
+	j.PlanFile, j.Terms = saved.File, saved.Terms
+	if isRest {
+		j.HoldToRest(saved.Plan.Saved)
+	} else {
+		j.HoldToSaved(saved.Plan.Saved)
+		j.PlannedTerms = saved.Plan.Terms
+	}
+	plan := j.asPlan()
+	endings := a.walk(plan, paths)
+	if !plan.HasPlan() || !a.askToApply(endings[0].Report) {
+		return endings
+	}
+	if isRest {
+		j.HoldToShown(&plan.Request)
+	}
+	return a.walk(j, paths)
+}
