@@ -29,6 +29,7 @@ func TestSyntaxIsThatOfAnsible(t *testing.T) {
 		"[DEFAULT]\nremote_user = ana\n[defaults]":           "ana",
 		"[default]\nremote_user = ana":                       "",
 		"remote_user = ana":                                  "ansible.cfg:1:1: this line comes before the first section",
+		"# a\r[defaults]\r":                                  "ansible.cfg:1:1: a line ends with a carriage return",
 		"[defaults]\nremote_user":                            "ansible.cfg:2:1: this line is neither a section nor a setting",
 		"[defaults]\na=1\nA=2":                               "ansible.cfg:3:1: a is already set in line 2",
 		"[defaults]\nhash_behaviour=merge # x":               "ansible.cfg:2:1: hash_behaviour: want replace or merge",

@@ -25,9 +25,9 @@ func parse(path, text string) (map[[2]string]Setting, error) {
 		indent := strings.Index(raw, line)
 		pos := model.Pos{File: path, Line: i + 1, Column: indent + 1}
 		switch section, end := header().FindStringSubmatch(line), strings.IndexAny(line, "=:"); {
-		case line == "":
-		case strings.Contains(line, "\r"):
+		case strings.Contains(strings.TrimSpace(raw), "\r"):
 			return nil, refuse(pos, "a line ends with a carriage return alone", "save the file with the line ends of Unix")
+		case line == "":
 		case at[1] != "" && indent > keyIndent:
 			s := settings[at]
 			s.Text = strings.TrimSpace(s.Text + "\n" + line)
