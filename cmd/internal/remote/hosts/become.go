@@ -9,28 +9,43 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// LeaveOutLocal returns the hosts that have no local connection, and notes the others. If all have one, they stay, and FindLogins stops them.
-func (inv *Inventory) LeaveOutLocal(selected []Host) []Host {
+// foreign matches the connections to Windows and to network devices, on which settle does not run.
+var foreign = model.Pattern(`(^|\.)(winrm|psrp|network_cli|netconf|httpapi)$`)
+
+// LeaveOut returns the hosts without those that have a local or, in edition 3, a foreign connection, which it notes.
+// If no other host is left, they stay, and FindLogins stops them.
+func (inv *Inventory) LeaveOut(selected []Host) []Host {
 	if !inv.IsAnsible || inv.options.Edition < 2 {
 		return selected
 	}
 	r := inv.NewReader()
 	r.env = os.LookupEnv
 	var others []Host
-	var names []string
-	var at model.Pos
+	var kinds []string
+	names, at := map[string][]string{}, map[string]model.Pos{}
 	for i := range selected {
 		l := loginReader{Reader: r, host: &selected[i]}
-		if kind, pos := l.text("ansible_connection"); strings.TrimPrefix(kind, "ansible.builtin.") == "local" {
-			names, at = append(names, selected[i].Name), pos
-		} else {
+		kind, pos := l.text("ansible_connection")
+		kind = strings.TrimPrefix(kind, "ansible.builtin.")
+		if kind != "local" && (inv.options.Edition < ansiblecfg.Edition || !foreign().MatchString(kind)) {
 			others = append(others, selected[i])
+			continue
 		}
+		if names[kind] == nil {
+			kinds, at[kind] = append(kinds, kind), pos
+		}
+		names[kind] = append(names[kind], selected[i].Name)
 	}
-	if len(names) == 0 || len(others) == 0 {
+	if len(others) == 0 {
 		return selected
 	}
-	inv.note(at, "left out, because the connection is local: "+strings.Join(names, ", "), "use --local for this machine")
+	for _, kind := range kinds {
+		suggestion := "settle reaches hosts with ssh"
+		if kind == "local" {
+			suggestion = "use --local for this machine"
+		}
+		inv.note(at[kind], "left out, because the connection is "+kind+": "+strings.Join(names[kind], ", "), suggestion)
+	}
 	return others
 }
 

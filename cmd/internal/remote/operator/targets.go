@@ -167,7 +167,7 @@ func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reade
 		inv.selected = nil
 		return inv, refused
 	}
-	inv.selected = inv.LeaveOutLocal(inv.selected)
+	inv.selected = inv.LeaveOut(inv.selected)
 	inv.FindLogins(inv.selected)
 	inv.FindSudo(inv.selected, t.Sudo, t.AskSudo)
 	inv.NoteConfig(inv.selected)
