@@ -56,7 +56,7 @@ func (p *peers) withhold(h *hosts.Host, name string) string {
 	}
 	for _, l := range slices.Backward(h.Layers) {
 		switch {
-		case l.Has(name):
+		case l.Has(name) && h.MergedBy == "":
 			return ""
 		case !l.IsEncrypted() && (l.IsAnsible || !l.IsVault()):
 		case slices.Contains(p.listEncrypted(l.Path), name):

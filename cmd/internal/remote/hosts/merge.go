@@ -38,7 +38,7 @@ func (h *Host) findMerged(name string) (*Variable, *Layer) {
 	}
 	merged := Variable{Name: name, Pos: v.Pos, key: v.key}
 	for _, part := range slices.Backward(h.findParts(name)) {
-		merged.node = parse.MergeMaps(merged.node, part.node)
+		merged.node, merged.isSecret = parse.MergeMaps(merged.node, part.node), merged.isSecret || part.isSecret
 	}
 	return &merged, layer
 }
