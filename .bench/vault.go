@@ -12,8 +12,11 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"math"
+	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync"
 )
 
 const (
@@ -57,10 +60,12 @@ func vaultValues(isInline bool) func(*lab, int) ([]program, error) {
 					return nil, err
 				}
 			}
-			list = append(list, program{name: side[0], want: "host50", argv: []string{
+			argv := []string{
 				"/usr/bin/env", "SETTLE_SSH=sh -c sh", "SETTLE_STATE_DIR=" + l.dir + "/" + kind + "-state",
 				l.settle, "plan", "--vault-password-file", filepath.Join(filepath.Dir(file), "password"), file,
-			}})
+			}
+			upload := sync.OnceValue(exec.Command(argv[0], append(slices.Clone(argv[1:]), "--limit", "host1")...).Run) // the hosts share the program
+			list = append(list, program{name: side[0], want: "host50", argv: argv, prepare: upload})
 		}
 		return list, nil
 	}

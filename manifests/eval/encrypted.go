@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"gopkg.in/yaml.v3"
 
@@ -39,6 +40,13 @@ func (e *Env) openValue(name string, f *parse.File, n *yaml.Node) (text string, 
 	advice := model.AdviceOf(err)
 	advice.Message = "decrypt " + name + ": " + advice.Message
 	return "", &advice, false
+}
+
+// addSecret has a text redacted, unless it only stands for a secret. The many lines of a vault would make the redactor slow.
+func (e *Env) addSecret(text string) {
+	if !strings.HasPrefix(text, "$") || text != outside.Withheld && !outside.IsVault([]byte(text)) {
+		e.secrets.Add(text)
+	}
 }
 
 // readEncrypted is openValue for the variable that is being evaluated. Its mistake does not count in a resource that is off.

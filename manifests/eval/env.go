@@ -259,10 +259,10 @@ func (e *Env) gatherFacts(f Frame, n *yaml.Node) bool {
 }
 
 // hide redacts the texts and numbers of a value.
-func (e *Env) hide(v any) { derived.Hide(v, e.secrets.Add) }
+func (e *Env) hide(v any) { derived.Hide(v, e.addSecret) }
 
 // hideDefault redacts the default of a secret before its expressions are evaluated.
-func (e *Env) hideDefault(v any) { derived.HideDefault(v, e.secrets.Add) }
+func (e *Env) hideDefault(v any) { derived.HideDefault(v, e.addSecret) }
 
 // isUnknown is asked before a fact or the environment is read. It reports whether they are those
 // of another machine. From then on, loading goes as it does without an encrypted file.
