@@ -31,27 +31,33 @@ printf 'ListenAddress 127.0.0.1\nPort 22\n' >/etc/ssh/sshd_config
 systemctl -q disable --now ssh.service; systemctl -q enable --now ssh.socket; systemctl start other.socket ssh.service`)
 
 	const reloads, idles = "refresh: reload, steady: 0", "ensure: any, steady: 0"
-	h.changeSSHD("apply", "Port 2222", reloads, 1, "22", "the change of port 2222 has no effect")
-	h.changeSSHD("apply", "Port 2222", reloads, 1, "22", "nothing listens on port 2222")
-	h.changeSSHD("apply", "Port  22", "refresh: reload", 0, "22", "reloaded") // Debian's sshd ends on it
+	h.changeSSHD("apply", "Port 2222", reloads, outcome{1, "22", "the change of port 2222 has no effect"})
+	h.changeSSHD("apply", "Port 2222", reloads, outcome{1, "22", "nothing listens on port 2222"})
+	h.changeSSHD("apply", "Port  22", "refresh: reload", outcome{0, "22", "reloaded"}) // Debian's sshd ends on it
 	h.expect("ssh", "ActiveState", "active")
 
 	h.Shell(t, generator+"; sed -i 's/^Port.*/Port 22/' /etc/ssh/sshd_config")
-	h.changeSSHD("apply", "Port 2222", reloads, 0, "2222", "restarted ssh.socket")
-	h.changeSSHD("undo --yes", "Port 2222", reloads, 0, "22", "restarted ssh.socket")
+	h.changeSSHD("apply", "Port 2222", reloads, outcome{0, "2222", "restarted ssh.socket"})
+	h.changeSSHD("undo --yes", "Port 2222", reloads, outcome{0, "22", "restarted ssh.socket"})
 
 	h.sh("systemctl -q add-requires ssh.service ssh.socket; systemctl stop ssh.service") // as Ubuntu boots
-	h.changeSSHD("apply", "Port 2200", idles, 0, "2200", "restarted ssh.socket")
-	h.changeSSHD("undo --yes", "Port 2200", idles, 0, "22", "restarted ssh.socket")
+	h.changeSSHD("apply", "Port 2200", idles, outcome{0, "2200", "restarted ssh.socket"})
+	h.changeSSHD("undo --yes", "Port 2200", idles, outcome{0, "22", "restarted ssh.socket"})
 	h.expect("ssh", "ActiveState", "inactive")
-	h.changeSSHD("apply", "Port 8099", idles, 1, "22", "another program listens on port 8099")
+	h.changeSSHD("apply", "Port 8099", idles, outcome{1, "22", "another program listens on port 8099"})
 	h.sh("systemctl daemon-reload")
-	h.changeSSHD("apply", "Port x", reloads, 1, "22", "sshd refuses its configuration")
-	h.changeSSHD("apply", "Port 2222", reloads, 0, "2222", "restarted ssh.socket")
+	h.changeSSHD("apply", "Port x", reloads, outcome{1, "22", "sshd refuses its configuration"})
+	h.changeSSHD("apply", "Port 2222", reloads, outcome{0, "2222", "restarted ssh.socket"})
+}
+
+// outcome is what a run has to leave.
+type outcome struct {
+	code        int
+	ports, text string
 }
 
 // changeSSHD runs settle with a line for Port, and compares its answer and the ports that listen afterwards.
-func (h *host) changeSSHD(command, line, service string, code int, ports, text string) {
+func (h *host) changeSSHD(command, line, service string, want outcome) {
 	h.t.Helper()
 	out, got := h.manifest(command, fmt.Sprintf(`name: sshd
 undo: manual
@@ -60,7 +66,7 @@ resources:
   - service: [ssh: {%s}]
 `, line, service))
 	listen := h.sh(`ss -Hltn | sed -n 's/.* 127.0.0.1:\([0-9]*\) .*/\1/p' | grep -vx 8099 || true`)
-	if got != code || listen != ports || !strings.Contains(out, text) {
-		h.t.Fatalf("%s with %s exits %d and leaves the ports %q, want %d, %q and %q:\n%s", command, line, got, listen, code, ports, text, out)
+	if got != want.code || listen != want.ports || !strings.Contains(out, want.text) {
+		h.t.Fatalf("%s with %s exits %d and leaves the ports %q, want %+v:\n%s", command, line, got, listen, want, out)
 	}
 }
