@@ -8,12 +8,11 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/providers/system"
 	"github.com/settle-cm/settle/providers/systemd"
+	"github.com/settle-cm/settle/resources/internal/kit"
 	"github.com/settle-cm/settle/resources/internal/passwd"
 	"github.com/settle-cm/settle/resources/service"
 )
@@ -22,20 +21,13 @@ import (
 var formerAddresses sync.Map
 
 // sshServer joins the service type to the configuration of sshd.
-func sshServer(run string, command func(argv []string, extra ...string) model.Command) service.SSHD {
+func sshServer(run string, env *kit.Env) service.SSHD {
 	present := func() []netip.AddrPort { return passwd.ListSSHDAddresses("/etc/ssh") }
 	former := func() []netip.AddrPort {
 		read, _ := formerAddresses.LoadOrStore(run, sync.OnceValue(present))
 		return read.(func() []netip.AddrPort)()
 	}
-	test := func(ctx context.Context) error {
-		c := command([]string{"/usr/sbin/sshd", "-t"})
-		c.Timeout = time.Minute
-		if exit, _ := proc.Run(ctx, c); exit.Code > 0 && exit.Output != "" { // without an answer, the unit's own test decides
-			return fmt.Errorf("sshd refuses its configuration: %s", strings.Join(strings.Fields(exit.Output), " "))
-		}
-		return nil
-	}
+	test := func(ctx context.Context) error { return passwd.CheckSSHD(ctx, env) }
 	return service.SSHD{Former: former, Present: present, Test: test, Listeners: system.ListListeners}
 }
 

@@ -17,7 +17,7 @@ func (s *supervisor) addAdmins(order *undo.Order, answers []verdict.Answer) {
 	}
 	admins := answers[at].Admins
 	for _, lost := range admins.Lost {
-		if !lost.IsClosed {
+		if !lost.IsClosed || !s.recorder.Record().HasChangedAccount(lost.Name) {
 			order.Lost = append(order.Lost, lost.Name)
 		}
 		if admins.HasSuccessor {

@@ -5,10 +5,12 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
+	"github.com/settle-cm/settle/cmd/internal/run/sshd"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
@@ -137,6 +139,10 @@ func (r *run) undoByItself(ctx context.Context, record *undo.Record, order undo.
 		steps = list
 		return engine.Watch{}
 	})
+	isCommand := func(s model.Stayed) bool { return strings.HasPrefix(s.ID, "exec#") }
+	if slices.Contains(order.Worse, model.CheckAdmin) && slices.ContainsFunc(r.l.Report.Undo.Stayed, isCommand) {
+		_ = sshd.Reload() // the command may have had it read the wrong files; the machine may have another server
+	}
 	for n := range results {
 		r.l.Report.Undo.Resources = append(r.l.Report.Undo.Resources, model.NewResourceReport(&steps[n], &results[n], redactor.RedactPaths))
 	}

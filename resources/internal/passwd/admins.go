@@ -9,11 +9,14 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // Access is the rules of sshd and sudo at one moment.
 type Access struct {
 	*Table
+	Refusal error // why sshd would not start
+
 	db         *Database
 	settings   []sshdSetting
 	sudo, doas []string          // the words of their rules
@@ -34,7 +37,18 @@ func (db *Database) ReadAccess(ctx context.Context) *Access {
 	if err != nil || t.ShadowErr != nil {
 		return nil
 	}
-	return &Access{t, db, settings, listSudoWords(), listRuleWords("/etc/doas.conf"), map[string]string{}}
+	return &Access{t, CheckSSHD(ctx, db.env), db, settings, listSudoWords(), listRuleWords("/etc/doas.conf"), map[string]string{}}
+}
+
+// CheckSSHD returns why sshd refuses its configuration. Its directory in /run may be missing while it is stopped, which it checks last.
+func CheckSSHD(ctx context.Context, env *kit.Env) error {
+	test := env.System([]string{"/usr/sbin/sshd", "-t"})
+	test.Timeout = queryLimit
+	exit, _ := env.Run(ctx, test) // without an answer, nothing is known to be wrong
+	if exit.Code <= 0 || exit.Output == "" || strings.Contains(exit.Output, "privilege separation directory") {
+		return nil
+	}
+	return errors.New("sshd refuses its configuration: " + strings.Join(strings.Fields(exit.Output), " "))
 }
 
 // directorySource matches a source of users other than files. RHEL names sss also where it is not set up.
@@ -51,6 +65,7 @@ type Login struct {
 	SSHD
 	TakesKeys, TakesPasswords bool
 	HasOtherKeys              bool // of an authority or a program
+	NeedsPassword             bool // beside a key
 }
 
 // JudgeLogin returns the settings of sshd for a user.
@@ -63,15 +78,23 @@ func (a *Access) JudgeLogin(u *User, groups []string) Login {
 	if u.UID == 0 && is(root, "", "no", "forced-commands-only") {
 		l.Excludes = "PermitRootLogin"
 	}
+	if is("forcecommand", "", "internal-sftp") || !l.unknown["chrootdirectory"] && !is("chrootdirectory", "none", "none") {
+		l.Excludes = "ForceCommand or ChrootDirectory"
+	}
+	needs := func(method string) bool {
+		const key = "authenticationmethods"
+		return !l.unknown[key] && l.values[key] != nil && !slices.ContainsFunc(l.values[key], func(list string) bool { return !strings.Contains(list, method) })
+	}
+	l.NeedsPassword = needs("password")
 	asksPAM := !is("usepam", "no", "no") && !is("kbdinteractiveauthentication", "", "no") && !is("challengeresponseauthentication", "", "no")
-	l.TakesPasswords = (asksPAM || !is("passwordauthentication", "", "no")) && !is("authenticationmethods", "", "publickey") &&
+	l.TakesPasswords = (asksPAM || !is("passwordauthentication", "", "no")) && !needs("publickey") &&
 		(u.UID != 0 || !is(root, "prohibit-password", "prohibit-password", "without-password"))
 	l.TakesKeys, l.HasOtherKeys = !is("pubkeyauthentication", "", "no"), l.Varies || !is("trustedusercakeys", "none", "none")
 	return l
 }
 
-// rootRule matches a rule in the output of sudo --list that gives root's shell.
-var rootRule = model.Pattern(`\(([^():]*, )?(ALL|root|#0)\b[^()]*\)[^()]*[ /](ALL|su|sh|bash)(,| |$)`)
+// rootRule matches a rule in the output of sudo --list that gives root's shell. "su - postgres" does not.
+var rootRule = model.Pattern(`\(([^():]*, )?(ALL|root|#0)\b[^()]*\)[^()]*[ /](ALL|su|sh|bash)( -l?| \*)?( root)?(,| \(|$)`)
 
 // JudgeSudo returns why a user cannot become root through sudo or doas. It asks sudo once for all users that the rules name alike.
 func (a *Access) JudgeSudo(ctx context.Context, u *User, groups []string, hasPassword bool) error {

@@ -43,26 +43,36 @@ func readAdmins(ctx context.Context, env *kit.Env, db *passwd.Database) (admins 
 // judgeLogin returns why sshd refuses the user, and whether the account itself is closed.
 func (c *comparison) judgeLogin(access *passwd.Access) (isClosed bool, _ error) {
 	u := &c.have
-	if refusesLogin(u.Shell) || c.isExpired() || isShutOut(*u, isHash(u.Password)) {
+	if c.isClosedByEntry() {
 		return true, errors.New("the account of " + u.Name + " is closed")
 	}
 	sshd := access.JudgeLogin(u, c.listGroups())
 	keys := c.readShellKeys(sshd.KeyFilesOf(u.Name, u.Home, u.UID))
 	hasKey, hasPassword := len(keys) > 0 || sshd.HasOtherKeys, isHash(u.Password) && sshd.TakesPasswords
 	_, shellErr := os.Stat(cmp.Or(u.Shell, "/bin/sh"))
+	// The configuration may name other files than those with the keys.
+	isClosed = !hasKey && !hasPassword && c.readShellKeys([]string{path.Join(u.Home, keyDirectory, keyFile)}) == nil
 	switch {
+	case access.Refusal != nil:
+		return isClosed, access.Refusal
 	case sshd.Excludes != "":
-		return !hasKey && !hasPassword, fmt.Errorf("%s in sshd_config keeps %s out", sshd.Excludes, u.Name)
+		return isClosed, fmt.Errorf("%s in sshd_config keeps %s out", sshd.Excludes, u.Name)
 	case !hasKey && !hasPassword:
-		return true, errors.New("sshd finds no key of " + u.Name + ", and takes no password")
+		return isClosed, errors.New("sshd finds no key of " + u.Name + ", and takes no password")
 	case shellErr != nil:
 		return false, fmt.Errorf("%s, the shell of %s, is missing", u.Shell, u.Name)
+	case sshd.NeedsPassword && !isHash(u.Password):
+		return false, errors.New("AuthenticationMethods in sshd_config demands a password, and " + u.Name + " has none")
 	case hasPassword:
 		return false, nil
 	case !sshd.TakesKeys:
 		return false, errors.New("PubkeyAuthentication in sshd_config keeps " + u.Name + " out")
 	}
 	return false, c.judgeKeyFiles(keys, sshd)
+}
+
+func (c *comparison) isClosedByEntry() bool {
+	return refusesLogin(c.have.Shell) || c.isExpired() || isShutOut(c.have, isHash(c.have.Password))
 }
 
 // readShellKeys returns the files with a key that gives a shell. A cloud's key for root only prints which user to take.

@@ -50,9 +50,13 @@ func (m box) testLastAdmin(t *testing.T) {
 		{"a new group that is mistyped", []string{"[old]", "[new]", "%old", "%nwe"}, 1, []string{back}, "ula"},
 		{"a list that has lost the admins", []string{"Users ula val wim", "Users wim"}, 1, []string{back, "AllowUsers in sshd_config"}, "ula val"},
 		{"no keys", []string{`wim\n`, `wim\nPubkeyAuthentication no\n`}, 1, []string{back, "PubkeyAuthentication"}, "ula val"},
+		{"a leaver and another file of keys", []string{ula, lockUla, `wim\n`, `wim\nAuthorizedKeysFile keys\n`}, 1, []string{back, "!access again"}, "val"},
+		{"an unknown keyword", []string{`wim\n`, `wim\nAllowGroup old\n`}, 1, []string{back, "sshd refuses its configuration"}, "ula val"},
+		{"only sftp", []string{`wim\n`, `wim\nForceCommand internal-sftp\n`}, 1, []string{back, "ForceCommand"}, "ula val"},
+		{"a second factor", []string{`wim\n`, `wim\nAuthenticationMethods publickey,password\n`}, 1, []string{back}, "ula val"},
 		{"open homes", []string{"0750", "0777"}, 1, []string{back, "others may write to /home/ula"}, "ula val"},
 		{"a password that no one has", []string{"NOPASSWD: ", ""}, 1, []string{back, "for a password"}, "ula val"},
-		{"one command", []string{"D: ALL", "D: /bin/true"}, 1, []string{back}, "ula val"},
+		{"one command", []string{"D: ALL", "D: /usr/bin/su - postgres"}, 1, []string{back}, "ula val"},
 		{"all leave", []string{ula, lockUla, val, lockVal}, 1, []string{back, "gives ula access again"}, "ula"},
 		{"a handover", []string{ula, lockUla, val, lockVal, "# none", wimsRule}, 0, []string{"!settle/admin"}, "wim"},
 		{
@@ -70,4 +74,15 @@ func (m box) testLastAdmin(t *testing.T) {
 			}
 		})
 	}
+
+	// What has left no admin is held, until an edit may have given it the missing rule.
+	const apply = "settle apply --state-dir /tmp/admins /share/admins.yaml"
+	m.Write(t, "admins.yaml", team)
+	m.settle(t, apply+" --again", 0)
+	handover := strings.Replace(team, "Users ula val wim", "Users wim", 1)
+	m.Write(t, "admins.yaml", handover)
+	m.settle(t, apply, 1, back)
+	m.settle(t, apply, 1, "would repeat")
+	m.Write(t, "admins.yaml", strings.Replace(handover, "# none", wimsRule, 1))
+	m.settle(t, apply, 0)
 }

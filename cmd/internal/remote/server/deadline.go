@@ -14,6 +14,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/run/sshd"
 	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/providers/replace"
 )
@@ -67,27 +68,17 @@ func (p place) arm(w wire.Watched) error {
 	if err != nil {
 		return err
 	}
-	return systemctl("start", p.unit()+".timer")
+	return sshd.Systemctl("start", p.unit()+".timer")
 }
 
 // disarm removes the timer. A timer that stays finds no deadline, and tries this again.
 func (p place) disarm() {
 	_ = os.Remove(p.file("deadline"))
-	_ = systemctl("stop", p.unit()+".timer")
+	_ = sshd.Systemctl("stop", p.unit()+".timer")
 	service, timer, link := p.unitFiles()
 	for _, path := range []string{link, timer, service} {
 		_ = os.Remove(path)
 	}
-}
-
-func systemctl(args ...string) error {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute) //nolint:forbidigo // it also cleans up after a signal
-	defer cancel()
-	out, err := exec.CommandContext(ctx, "systemctl", args...).CombinedOutput()
-	if err != nil {
-		return fmt.Errorf("systemctl %s: %w: %s", args[0], err, strings.TrimSpace(string(out)))
-	}
-	return nil
 }
 
 // lock keeps the timer and a new login apart, until the process ends or calls release.
@@ -125,7 +116,7 @@ func EnforceDeadline(dir string) error {
 			return nil
 		}
 		if d.Boot != proc.BootID() || wasUndone(d.Watched) {
-			_ = reloadSSHD() // the host may have another server
+			_ = sshd.Reload() // the host may have another server
 		}
 	default:
 		return nil
@@ -138,31 +129,6 @@ func EnforceDeadline(dir string) error {
 func wasUndone(w wire.Watched) bool {
 	report, _ := findReport(w)
 	return report != nil && report.Undo != nil
-}
-
-// reloadSSHD is for after an undo. A command or a boot may have had sshd read the files of the run,
-// and an undo repeats neither. An sshd that these files have kept from starting is started.
-// Behind a socket, the ports follow the files only when systemd has loaded its units and restarted that socket.
-func reloadSSHD() (err error) {
-	if systemctl("is-active", "ssh.socket") == nil || systemctl("is-failed", "ssh.socket") == nil {
-		_ = systemctl("daemon-reload") // whatever fails, the starts are tried
-		_ = systemctl("stop", "ssh.socket", "ssh.service")
-		_ = systemctl("reset-failed", "ssh.socket", "ssh.service")
-		_ = systemctl("start", "ssh.socket")
-		return systemctl("start", "ssh.service")
-	}
-	for _, unit := range []string{"ssh.service", "sshd.service"} {
-		verb := "try-reload-or-restart"
-		if systemctl("is-failed", unit) == nil {
-			_ = systemctl("reset-failed", unit) // the start reports a limit that is left
-			verb = "start"
-		}
-		err = systemctl(verb, unit)
-		if err == nil {
-			break
-		}
-	}
-	return err
 }
 
 func undoLost(w wire.Watched) error {

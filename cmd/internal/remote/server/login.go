@@ -14,6 +14,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/sshd"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/model"
 )
@@ -134,7 +135,7 @@ func (l *Login) Confirm(ctx context.Context, q run.LoginQuery) error {
 	if err == nil || ctx.Err() != nil || !l.isLost || !l.isArmed {
 		return err
 	}
-	if reloadSSHD() != nil {
+	if sshd.Reload() != nil {
 		return err
 	}
 	l.notes = append(l.notes, "no new login came after the undo, so settle has reloaded sshd")

@@ -61,6 +61,11 @@ func (c *choice) findReplaced(changes map[*item]regrant, leavers map[*item]strin
 	return ""
 }
 
+// HasChangedAccount reports whether the run has changed the account or the keys of a user.
+func (r *Record) HasChangedAccount(user string) bool {
+	return slices.ContainsFunc(r.items, func(it *item) bool { return it.Account == user && !it.isUnchanged() })
+}
+
 func (c *choice) isChanged(n int) bool { return !c.items[n].isUnchanged() && len(c.owners[n]) > 0 }
 
 // chooseLogin returns the lost admin from whom the run has taken the least. The others may be leavers.

@@ -1,0 +1,46 @@
+// Package sshd brings the ssh server back after the undo of a lock-out, outside of any resource.
+package sshd
+
+import (
+	"context"
+	"fmt"
+	"os/exec"
+	"strings"
+	"time"
+)
+
+// Reload is for after an undo. A command or a boot may have had sshd read the files of the run,
+// and an undo repeats neither. An sshd that these files have kept from starting is started.
+// Behind a socket, the ports follow the files only when systemd has loaded its units and restarted that socket.
+func Reload() (err error) {
+	if Systemctl("is-active", "ssh.socket") == nil || Systemctl("is-failed", "ssh.socket") == nil {
+		_ = Systemctl("daemon-reload") // whatever fails, the starts are tried
+		_ = Systemctl("stop", "ssh.socket", "ssh.service")
+		_ = Systemctl("reset-failed", "ssh.socket", "ssh.service")
+		_ = Systemctl("start", "ssh.socket")
+		return Systemctl("start", "ssh.service")
+	}
+	for _, unit := range []string{"ssh.service", "sshd.service"} {
+		verb := "try-reload-or-restart"
+		if Systemctl("is-failed", unit) == nil {
+			_ = Systemctl("reset-failed", unit) // the start reports a limit that is left
+			verb = "start"
+		}
+		err = Systemctl(verb, unit)
+		if err == nil {
+			break
+		}
+	}
+	return err
+}
+
+// Systemctl runs that program.
+func Systemctl(args ...string) error {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute) //nolint:forbidigo // it also cleans up after a signal
+	defer cancel()
+	out, err := exec.CommandContext(ctx, "systemctl", args...).CombinedOutput()
+	if err != nil {
+		return fmt.Errorf("systemctl %s: %w: %s", args[0], err, strings.TrimSpace(string(out)))
+	}
+	return nil
+}
