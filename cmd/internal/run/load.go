@@ -93,7 +93,9 @@ func Load(ctx context.Context, path string, o LoadOptions) *Loaded {
 		return o.RefuseUnreadable(path, err)
 	}
 	if refused := o.SupplyHosts(src, &o.Inputs); refused != nil {
-		return o.Refuse(path, refused)
+		l := o.Refuse(path, refused)
+		l.Source = src // in a directory, it may be the file of hosts of another manifest
+		return l
 	}
 	o.Include, o.Follow, o.List, o.Peek = src.Include, src.Follow, src.List, src.Peek
 	if o.Named || slices.Contains([]string{"validate", "list", "graph", "owed", "forget"}, o.Mode) {
