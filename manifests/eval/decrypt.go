@@ -15,6 +15,19 @@ func (e *Env) DecryptSource(f Frame, path model.Value) (string, bool) {
 	return e.files.DecryptSource(f.Subject, f.File, f.Dir, path)
 }
 
+// noteVault reports a template that is a vault, whose ciphertext would go into the file.
+func (e *Env) noteVault(f Frame, t *template) {
+	if !outside.IsVault([]byte(t.text)) {
+		return
+	}
+	p := f.Problem(model.Pos{File: t.file.Path, Line: 1, Column: 1}, "the template is encrypted with ansible-vault", "decrypt it and move its secrets into variables, or use source with decrypt: true")
+	if e.editionOf(f) < 3 {
+		e.sink.Note(p)
+		return
+	}
+	e.sink.Refuse(p)
+}
+
 // DecryptsVault reports whether the source of a resource without a decrypt of its own is a vault that the defaults decrypt.
 // It notes a vault that is copied as it is, because Ansible would decrypt it.
 func (e *Env) DecryptsVault(f Frame, path model.Value, isDefault bool) bool {

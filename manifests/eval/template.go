@@ -79,6 +79,7 @@ func (e *Env) fillTemplate(f Frame, t *template, found *Found) (string, bool) {
 		e.refuse(f, place.At(p.At), p.Message, p.Suggestion)
 	}
 	e.noteJinja(f, t)
+	e.noteVault(f, t)
 	e.warnShortForm(f, t.text, place.At)
 	e.warnDoubleBraces(f, t.text, place.At)
 	e.noteCode(f, t.text, place.At)

@@ -1,6 +1,7 @@
 package file
 
 import (
+	"io"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -16,5 +17,21 @@ func (f *file) decodeDecrypt(b *model.Body) {
 	case !b.Has("decrypt") && strings.HasSuffix(f.source, ".age") && !f.recurse:
 		b.Warn("source", "the file is copied as it is, encrypted", "set decrypt: true for its clear text, or decrypt: false to keep it encrypted")
 		b.Warnings[len(b.Warnings)-1].Note = true
+	}
+}
+
+// noteVault notes a vault in a tree, because Ansible would copy its clear text. The loader notes a single file.
+func (f *file) noteVault(s *summary, c *comparison) {
+	const header = "$ANSIBLE_VAULT;"
+	if !f.recurse || c.source == "" || !c.showsContent {
+		return
+	}
+	r, _, err := c.open(&f.w.Disk)
+	if err != nil {
+		return // the copy reports it
+	}
+	defer r.Close()
+	if start, _ := io.ReadAll(io.LimitReader(r, int64(len(header)))); string(start) == header {
+		s.notes = append(s.notes, c.path+" is copied as it is, encrypted with ansible-vault; for its clear text, give it a resource of its own with decrypt: true")
 	}
 }

@@ -28,7 +28,7 @@ const maxPassword = 1 << 20
 // Locked is the error for a vault that no password opens.
 type Locked struct {
 	Err      error
-	HasTried bool // there was a password, or a program for it has failed
+	HasTried bool // there was a password, or its file or program has failed
 }
 
 // Error returns the message of the advice.
@@ -219,7 +219,8 @@ func (p *Passwords) try(data []byte) ([]byte, error) {
 				return text, err
 			}
 		}
-		locked.HasTried = locked.HasTried || !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, errNotAsked)
+		isSpared := errors.Is(err, errNotAsked) || errors.Is(err, fs.ErrNotExist) && p.isQuiet.Load() // validate needs no password
+		locked.HasTried = locked.HasTried || !isSpared
 		tried = append(tried, fmt.Sprintf("%s (%v)", s, err))
 	}
 	locked.Err = explain(e.id, tried, len(unread) > 0)

@@ -124,7 +124,17 @@ func (c *scanner) judge(below string, d fs.DirEntry) (Fate, error) {
 	if !d.Type().IsRegular() || c.SendsKeys {
 		return Sent, nil
 	}
-	if kind, err := bundle.ReadKeyKind(c.path(name)); kind != "" || err != nil {
+	return c.judgeSecret(name)
+}
+
+// passwordFile matches the usual names for the password of a vault. A run does not know the file that its
+// program reads, or that only other runs are given.
+var passwordFile = model.Pattern(`(?i)vault[._-]?(pass|pw|key)`)
+
+// judgeSecret finds private keys and passwords among regular files.
+func (c *scanner) judgeSecret(name string) (Fate, error) {
+	kind, err := bundle.ReadKeyKind(c.path(name))
+	if kind != "" || err != nil || c.Edition >= 3 && passwordFile().MatchString(path.Base(name)) {
 		return Key, err
 	}
 	return Sent, nil

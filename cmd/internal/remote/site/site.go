@@ -29,7 +29,7 @@ const (
 
 	Outside   // it is not in the directory
 	Linked    // a link that leads out of the directory
-	Key       // a private key
+	Key       // a private key, or a password that the manifest may name
 	Values    // group_vars, host_vars or an inventory
 	Untracked // git ignores it, in edition 2
 )
@@ -45,7 +45,7 @@ func (f Fate) Explain() string {
 		Ignored:   bundle.IgnoreFile + " names it",
 		Outside:   "it is outside of the manifest's directory",
 		Linked:    "it is a link that leads out of the directory",
-		Key:       "it holds a private key",
+		Key:       "it holds a private key or a password",
 		Values:    "it belongs to an inventory",
 		Untracked: "git ignores it",
 	}[f]
