@@ -81,6 +81,9 @@ func (l *Layer) read() {
 		l.openVault()
 	default:
 		l.variables, l.err = ListVariables(l.Path, l.text)
+		for i := 0; l.IsAnsible && i < len(l.variables); i++ { // JSON has no tags
+			restoreTags(l.variables[i].node)
+		}
 	}
 }
 
