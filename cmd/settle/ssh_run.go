@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
 )
@@ -47,7 +48,7 @@ func (c *runCommand) split(args []string) (manifest, text string, err error) {
 	case len(words) == 1:
 		text = words[0]
 	default:
-		text = operator.QuoteWords(words)
+		text = client.QuoteWords(words)
 	}
 	return strings.Join(c.Words[:before], ""), text, nil
 }

@@ -100,8 +100,18 @@ func dial(ctx context.Context, command string, args []string) (*conn, error) {
 	context.AfterFunc(ctx, func() { _ = out.Close() }) // a child of the command may hold the other end
 	c.lines = bufio.NewScanner(out)
 	c.lines.Buffer(nil, maxLine)
+	c.lines.Split(splitLines)
 	go c.write(in)
 	return c, nil
+}
+
+// splitLines is bufio.ScanLines that keeps a carriage return, which may be output of settle run.
+func splitLines(data []byte, atEOF bool) (advance int, line []byte, err error) {
+	advance, line, err = bufio.ScanLines(data, atEOF)
+	if advance > 0 {
+		line = bytes.TrimSuffix(data[:advance], []byte("\n"))
+	}
+	return advance, line, err
 }
 
 // write is apart from reading, so that neither end can block the other.
@@ -130,10 +140,11 @@ func (c *conn) send(data []byte) {
 // next returns what follows the mark in the next line that has one, or io.EOF.
 func (c *conn) next() ([]byte, error) {
 	for c.lines.Scan() {
-		if _, text, ok := bytes.Cut(c.lines.Bytes(), []byte(wire.Mark)); ok { // sudo puts words before its prompt
+		line := bytes.TrimSuffix(c.lines.Bytes(), []byte("\r"))
+		if _, text, ok := bytes.Cut(line, []byte(wire.Mark)); ok { // sudo puts words before its prompt
 			return text, nil
 		}
-		_, _ = c.noise.Write(append(c.lines.Bytes()[:len(c.lines.Bytes()):len(c.lines.Bytes())], '\n'))
+		_, _ = c.noise.Write(append(line[:len(line):len(line)], '\n'))
 		if c.noisy += len(c.lines.Bytes()) + 1; c.noisy > maxNoise {
 			return nil, fmt.Errorf("the host sends more than %d MiB of text that is not from settle", maxNoise>>20)
 		}

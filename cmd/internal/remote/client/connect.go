@@ -201,7 +201,7 @@ func (d *Dialer) script(login hosts.Login) string {
 	if sudo != "" {
 		sudo = `[ "$(id -u)" = 0 ] || set -- ` + sudo + ` "$@"; `
 	}
-	return `{ printf '\n` + wire.Mark + `connected\n'; set -- sh -c ` + shellquote.Join(append([]string{strings.Join(lines, "")}, d.executes...)...) + "; " + sudo + `exec "$@" 2>&1; }` + "\n"
+	return `{ printf '\n` + wire.Mark + `connected\n'; set -- sh -c ` + QuoteWords(append([]string{strings.Join(lines, "")}, d.executes...)) + "; " + sudo + `exec "$@" 2>&1; }` + "\n"
 }
 
 // awaitSystem answers sudo, and returns the words with which the script describes the host.

@@ -7,6 +7,7 @@ import (
 	_ "embed" // execute.sh
 	"io"
 	"strconv"
+	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
@@ -23,6 +24,16 @@ type Executed struct {
 	Exit      *int   `json:"exit"`   // nil when the connection broke
 	Output    string `json:"output"` // standard output and standard error
 	Truncated bool   `json:"output_truncated"`
+}
+
+// QuoteWords returns the shell text for a program with its arguments. It quotes every word:
+// shellquote leaves #x, a=b and if bare, which sh reads as a comment, an assignment and a keyword.
+func QuoteWords(words []string) string {
+	quoted := make([]string, len(words))
+	for i, word := range words {
+		quoted[i] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+	}
+	return strings.Join(quoted, " ")
 }
 
 // Shell is a login that waits to run one command, without settle.
@@ -56,7 +67,7 @@ func (s *Shell) Execute() (e Executed, err error) {
 			if !e.Truncated {
 				out = bytes.TrimSuffix(out, []byte("\n")) // the script has added it
 			}
-			status, err := strconv.Atoi(string(code))
+			status, err := strconv.Atoi(string(bytes.TrimSpace(code)))
 			e.Output, e.Exit = string(out), &status
 			return e, err
 		}

@@ -6,17 +6,12 @@ import (
 	"context"
 	"strings"
 
-	"github.com/kballard/go-shellquote"
-
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/drive"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 )
-
-// QuoteWords returns the shell text for a program with its arguments.
-func QuoteWords(words []string) string { return shellquote.Join(words...) }
 
 // execute runs the command of settle run, and prints what it has printed on the hosts.
 func (c *Command) execute(ctx context.Context, run *drive.Run) exit.Ending {
@@ -60,7 +55,7 @@ func describeExecuted(outcomes []render.HostRun, results []*client.Executed, onl
 		}
 		text := []byte(escape.Text(strings.TrimSpace(strings.Join(hosts[distinct[i]], ", ")+": "+s.failure)) + "\n")
 		for line := range strings.Lines(s.output) {
-			text = append(append(text, escape.Line(strings.TrimSuffix(line, "\n"))...), '\n')
+			text = append(append(text, escape.Line(strings.TrimRight(line, "\r\n"))...), '\n')
 		}
 		if blocks[i] = text; s.isTruncated {
 			blocks[i] = append(text, "(the rest of the output is cut)\n"...)
