@@ -119,7 +119,7 @@ func (c *undoCommand) walk(a *app, mode string, q run.UndoRequest) []exit.Ending
 	const grace = 10 * time.Second
 	j := &run.Request{Mode: mode, StateDir: c.StateDir, LockTimeout: time.Duration(c.LockTimeout), Grace: grace}
 	if a.guest != nil {
-		j.Gate = a.guest.OpenGate(len(c.Only) == 0)
+		j.Gate = a.guest.OpenGate(false) // an undo asks no checks, and may go back to a run that failed too
 	}
 	l := &run.Loaded{Report: newReport(mode, c.Name), Manifest: &model.Manifest{Identity: c.Name}}
 	if c.Name == "" {

@@ -19,6 +19,7 @@ import (
 type Hook struct {
 	Name, Command string
 	Pos           model.Pos
+	IsOmitted     bool // the manifest has one, and an empty flag leaves it out
 }
 
 // Hooks run before the first change of a host, and when that host has ended well.
@@ -115,7 +116,8 @@ func (r *Run) concludeHooks(ctx context.Context, n int, o *render.HostRun) {
 	case s == nil || s.reboot.Boot != "":
 		r.holdAfter(d, o, "the reboot is still to come")
 	case d.earlier != nil && !d.earlier.IsWhole:
-		r.holdAfter(d, o, "an earlier run has not ended well, and this one has only a part of the resources")
+		r.holdAfter(d, o, "an earlier run has not ended well, and this one does not check all resources")
+	case r.Hooks.After.IsOmitted: // it stays owed
 	default:
 		after = r.runHook(context.WithoutCancel(ctx), n, r.Hooks.After) // Ctrl-C must not leave a sound host drained
 		if !haveSucceeded(after) {
@@ -131,7 +133,7 @@ func (r *Run) holdAfter(d *drain, o *render.HostRun, why string) {
 	d.stays = true
 	if h := r.Hooks.After; h.Command != "" {
 		o.Warnings = append(o.Warnings, model.Problem{Pos: h.Pos, ID: render.HookType + "#" + h.Name, Advice: model.Advice{
-			Message: "it has not run, because " + why, Suggestion: "the next apply or undo that ends well runs it",
+			Message: "it has not run, because " + why, Suggestion: "the next apply of all resources that ends well runs it",
 		}})
 	}
 }
@@ -149,6 +151,8 @@ func (r *Run) planHooks(n int, o *render.HostRun) {
 		}
 	}
 	switch earlier := r.drains[n].earlier; {
+	case willFail(&o.Report):
+		after = nil
 	case earlier == nil:
 	case earlier.IsWhole:
 		after = r.Hooks.After.describe(model.WouldRun, hookPlace+"; owed by an earlier run")
@@ -159,6 +163,11 @@ func (r *Run) planHooks(n int, o *render.HostRun) {
 		r.Show.Event(n, render.Event{Type: render.EventResourceFinished, Resource: &hook})
 	}
 	r.addHooks(o, before, after)
+}
+
+// willFail reports whether a plan shows that its apply cannot end well.
+func willFail(plan *model.Report) bool {
+	return plan.ExitCode != exit.OK && plan.ExitCode != exit.Pending || plan.Held != nil
 }
 
 func (r *Run) addHooks(o *render.HostRun, before, after []model.ResourceReport) {

@@ -38,7 +38,7 @@ type Rollout struct {
 func (c *Command) newHooks(r site.Rollout) drive.Hooks {
 	choose := func(name, text string, flag *string) drive.Hook {
 		if flag != nil {
-			return drive.Hook{Name: name, Command: *flag, Pos: model.Pos{File: "--" + name}}
+			return drive.Hook{Name: name, Command: *flag, Pos: model.Pos{File: "--" + name}, IsOmitted: *flag == "" && text != ""}
 		}
 		return drive.Hook{Name: name, Command: text, Pos: r.Places[name]}
 	}

@@ -26,7 +26,7 @@ func (g *Guest) IsDrained() bool {
 }
 
 // OpenGate tells the operator of an earlier run that has left the host drained, and returns the
-// run.Request.Gate of this one, or nil. isWhole says that the run has all resources.
+// run.Request.Gate of this one, or nil. isWhole says that the run checks all resources.
 func (g *Guest) OpenGate(isWhole bool) func(context.Context) bool {
 	if !g.HasHooks {
 		return nil

@@ -125,7 +125,7 @@ type Message struct {
 
 // Drained says that an earlier run has not got as far as the operator's command after.
 type Drained struct {
-	IsWhole bool `json:"whole"` // this run has all resources, so its end tells whether the host is sound
+	IsWhole bool `json:"whole"` // this run checks all resources, so its end tells whether the host is sound
 }
 
 // Machine holds the facts and the environment of a host.
