@@ -97,9 +97,10 @@ const (
 	BySource // another resource makes the file that this one reads
 	ByInputs // another resource makes one of its inputs
 	ByObject // another resource owns or provides an object that it needs, such as its user
+	ByType   // the key before of a type with a program; pruning keeps the object until this resource has run
 )
 
-var edgeKinds = [...]string{"require", "subscribe", "before", "notify", "parent", "source", "inputs", "object"}
+var edgeKinds = [...]string{"require", "subscribe", "before", "notify", "parent", "source", "inputs", "object", "object"}
 
 // String returns the property that made the edge, or "parent" for a directory.
 func (k EdgeKind) String() string { return edgeKinds[k] }

@@ -36,12 +36,16 @@ func (k *linker) order() {
 	for _, in := range k.all {
 		for _, text := range in.after {
 			for _, other := range o.findAll(in, text, true) {
-				o.orderPair(in.side(), other)
+				o.orderPair(in.side(), other, model.ByObject)
 			}
+		}
+		by := model.ByObject
+		if in.program != nil && !in.isAbsent && in.Base.Edition >= 3 {
+			by = model.ByType
 		}
 		for _, text := range in.before {
 			for _, other := range o.findAll(in, text, false) {
-				o.orderPair(other, in.side())
+				o.orderPair(other, in.side(), by)
 			}
 		}
 	}
@@ -94,7 +98,7 @@ func (o *orderer) appendOwners(found []side, object model.Object) []side {
 }
 
 // orderPair lets one side wait for the other. A side that is removed goes last.
-func (o *orderer) orderPair(waiting, first side) {
+func (o *orderer) orderPair(waiting, first side, by model.EdgeKind) {
 	if waiting.instance == first.instance || !o.sink.Spend(model.Pos{}, budget.References, len(waiting.members)*len(first.members)) {
 		return
 	}
@@ -104,7 +108,7 @@ func (o *orderer) orderPair(waiting, first side) {
 	for _, w := range waiting.members {
 		for _, f := range first.members {
 			if !first.has(w) && !waiting.has(f) && w.Off == "" && f.Off == "" {
-				o.wish(w, f, model.ByObject)
+				o.wish(w, f, by)
 			}
 		}
 	}

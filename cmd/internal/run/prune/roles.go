@@ -30,7 +30,7 @@ func listDependents(m *model.Manifest) map[string][]string {
 		}
 		id := r.ID()
 		for _, e := range r.Upstream {
-			if on := &m.Resources[e.On]; !e.Refresh && len(on.Objects) > 0 {
+			if on := &m.Resources[e.On]; !e.Refresh && e.By != model.ByType && len(on.Objects) > 0 {
 				dependents[on.ID()] = append(dependents[on.ID()], id)
 			}
 		}

@@ -74,6 +74,9 @@ func (t *neighbours) addReader(n int, r *model.Resource) {
 		t.inputs = append(t.inputs, n)
 	}
 	for _, e := range r.Upstream {
+		if e.By == model.ByType {
+			continue
+		}
 		on, back := &t.Selected.Resources[e.On], model.Edge{On: n, Refresh: e.Refresh}
 		t.readers[e.On] = append(t.readers[e.On], back)
 		name := prune.FindOwnPath(on)
