@@ -15,14 +15,14 @@ import (
 // readSigns is model.Type.ReadSigns. A manager that does not answer gives no sign: that
 // says nothing about its services.
 func (m *machine) readSigns(ctx context.Context) (signs []model.Sign) {
-	ids, names := map[string][]string{}, map[string][]string{} // by manager
+	services, names := map[string][]*service{}, map[string][]string{} // by manager
 	for unit, value := range m.declared.Range {
 		s := value.(*service)
-		if unit != s.unit || s.ensure != "running" {
+		if unit != s.unit || s.ensure != "running" && (s.ensure != "any" || !isSSHD(s.unit)) {
 			continue
 		}
 		if chosen, d, err := s.manager(); err == nil {
-			ids[chosen.Name], names[chosen.Name] = append(ids[chosen.Name], s.ref.String()), append(names[chosen.Name], d.unit)
+			services[chosen.Name], names[chosen.Name] = append(services[chosen.Name], s), append(names[chosen.Name], d.unit)
 		}
 	}
 	for _, manager := range m.Managers {
@@ -31,13 +31,33 @@ func (m *machine) readSigns(ctx context.Context) (signs []model.Sign) {
 		}
 		list, _ := manager.Show(ctx, showTimeout, names[manager.Name]...)
 		for i, u := range list {
-			if !u.IsOneshot {
-				signs = append(signs, model.Sign{ID: ids[manager.Name][i], Err: explainDown(u), IsYoung: !u.IsRunning() || u.Up < loopTime})
+			if sign, hasSign := services[manager.Name][i].readSign(ctx, manager, u); hasSign {
+				signs = append(signs, sign)
 			}
 		}
 	}
 	slices.SortFunc(signs, func(a, b model.Sign) int { return cmp.Compare(a.ID, b.ID) })
 	return signs
+}
+
+// readSign judges sshd together with its socket: while that listens, logins work although sshd is idle.
+func (s *service) readSign(ctx context.Context, m Manager, u units.Unit) (_ model.Sign, hasSign bool) {
+	sign := model.Sign{ID: s.ref.String(), Err: explainDown(u), IsYoung: !u.IsRunning() || u.Up < loopTime}
+	var sockets []units.Unit
+	if s.isBehindSocket(u) {
+		sockets, _ = m.Show(ctx, showTimeout, s.machine.SSHD.findSocket(u))
+	}
+	for _, socket := range sockets {
+		if socket.IsRunning() {
+			sign.IsYoung = false
+			return sign, true
+		}
+		if socket.Active == "failed" && !u.IsRunning() {
+			sign.Err = fmt.Errorf("%s has failed, so nothing listens", socket.ID)
+			return sign, true
+		}
+	}
+	return sign, s.ensure == "running" && !u.IsOneshot
 }
 
 // explainDown returns why a unit does not do its job, nil when it does.

@@ -106,11 +106,12 @@ func (r *run) followPorts(ctx context.Context) (hasMoved bool, err error) {
 		return false, err
 	}
 	r.isBehindSocket = true
+	if err = g.Test(ctx); err != nil {
+		return false, err
+	}
 	added, removed := r.service.compareSSHD()
 	err = g.refuseTaken(added)
-	if g.service.IsRunning() {
-		err = cmp.Or(g.Test(ctx), err)
-	} else if err != nil { // the next daemon-reload would close the former addresses
+	if err != nil && !g.service.IsRunning() { // the next daemon-reload would close the former addresses
 		r.changed = true
 		_ = r.changeState(ctx, step{verb: "start", unit: g.service.ID}, 0) // the refusal says more
 	}

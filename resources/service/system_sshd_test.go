@@ -10,12 +10,13 @@ import (
 	"github.com/settle-cm/settle/testdata/machine"
 )
 
-// generator does what Ubuntu's sshd-socket-generator does with Port.
+// generator does what Ubuntu's sshd-socket-generator does with Port. It gives port 2201 an address that the machine lacks.
 const generator = `mkdir -p /etc/systemd/system-generators; cd /etc/systemd/system-generators
 cat >sshd <<'G'
 #!/bin/sh
 mkdir -p "$1/ssh.socket.d"
 printf '[Socket]\nListenStream=\nListenStream=127.0.0.1:%s\n' "$(sed -n 's/^Port //p' /etc/ssh/sshd_config)" >"$1/ssh.socket.d/addresses.conf"
+sed -i 's/127.0.0.1:2201/192.0.2.1:2201/' "$1/ssh.socket.d/addresses.conf"
 G
 chmod 755 sshd`
 
@@ -44,6 +45,9 @@ systemctl -q disable --now ssh.service; systemctl -q enable --now ssh.socket; sy
 	h.changeSSHD("apply", "Port 2200", idles, outcome{0, "2200", "restarted ssh.socket"})
 	h.changeSSHD("undo --yes", "Port 2200", idles, outcome{0, "22", "restarted ssh.socket"})
 	h.expect("ssh", "ActiveState", "inactive")
+	h.changeSSHD("apply --undo auto", "Port 2201", idles, outcome{1, "22", "ssh.socket has failed"})
+	h.changeSSHD("apply", "Port x", idles, outcome{1, "22", "sshd refuses its configuration"})
+	h.changeSSHD("undo --yes", "Port x", idles, outcome{0, "22", "undone"})
 	h.changeSSHD("apply", "Port 8099", idles, outcome{1, "22", "another program listens on port 8099"})
 	h.sh("systemctl daemon-reload")
 	h.changeSSHD("apply", "Port x", reloads, outcome{1, "22", "sshd refuses its configuration"})
