@@ -70,34 +70,62 @@ type Login struct {
 
 // JudgeLogin returns the settings of sshd for a user.
 func (a *Access) JudgeLogin(u *User, groups []string) Login {
-	l := Login{SSHD: judgeSSHD(a.settings, u.Name, groups)}
-	is := func(key, byDefault string, values ...string) bool {
-		return !l.unknown[key] && slices.Contains(values, cmp.Or(strings.ToLower(strings.Join(l.values[key], " ")), byDefault))
-	}
 	const root = "permitrootlogin"
-	if u.UID == 0 && is(root, "", "no", "forced-commands-only") {
+	l := Login{SSHD: judgeSSHD(a.settings, u.Name, groups)}
+	switch {
+	case u.UID == 0 && l.is(root, "", "no", "forced-commands-only"):
 		l.Excludes = "PermitRootLogin"
+	case strings.Contains(l.value("forcecommand"), "sftp"):
+		l.Excludes = "ForceCommand"
+	case !slices.Contains([]string{"", "none"}, l.value("chrootdirectory")):
+		l.Excludes = "ChrootDirectory"
 	}
-	if is("forcecommand", "", "internal-sftp") || !l.unknown["chrootdirectory"] && !is("chrootdirectory", "none", "none") {
-		l.Excludes = "ForceCommand or ChrootDirectory"
-	}
-	needs := func(method string) bool {
-		const key = "authenticationmethods"
-		return !l.unknown[key] && l.values[key] != nil && !slices.ContainsFunc(l.values[key], func(list string) bool { return !strings.Contains(list, method) })
-	}
-	l.NeedsPassword = needs("password")
-	asksPAM := !is("usepam", "no", "no") && !is("kbdinteractiveauthentication", "", "no") && !is("challengeresponseauthentication", "", "no")
-	l.TakesPasswords = (asksPAM || !is("passwordauthentication", "", "no")) && !needs("publickey") &&
-		(u.UID != 0 || !is(root, "prohibit-password", "prohibit-password", "without-password"))
-	l.TakesKeys, l.HasOtherKeys = !is("pubkeyauthentication", "", "no"), l.Varies || !is("trustedusercakeys", "none", "none")
+	asksPAM := !l.is("usepam", "no", "no") && !l.is("kbdinteractiveauthentication", "", "no") && !l.is("challengeresponseauthentication", "", "no")
+	l.TakesPasswords = (asksPAM || !l.is("passwordauthentication", "", "no")) && !l.needs("publickey") &&
+		(u.UID != 0 || !l.is(root, "prohibit-password", "prohibit-password", "without-password"))
+	l.TakesKeys, l.HasOtherKeys = !l.is("pubkeyauthentication", "", "no"), l.Varies || !l.is("trustedusercakeys", "none", "none")
+	l.NeedsPassword = l.needs("password")
 	return l
 }
 
-// rootRule matches a rule in the output of sudo --list that gives root's shell. "su - postgres" does not.
-var rootRule = model.Pattern(`\(([^():]*, )?(ALL|root|#0)\b[^()]*\)[^()]*[ /](ALL|su|sh|bash)( -l?| \*)?( root)?(,| \(|$)`)
+// value returns a setting in lower case, and "" when it is not set or depends on the client.
+func (l *Login) value(key string) string {
+	if l.unknown[key] {
+		return ""
+	}
+	return strings.ToLower(strings.Join(l.values[key], " "))
+}
+
+// is reports whether a setting has one of the values for every client.
+func (l *Login) is(key, byDefault string, values ...string) bool {
+	return !l.unknown[key] && slices.Contains(values, cmp.Or(l.value(key), byDefault))
+}
+
+// needs reports whether each list of AuthenticationMethods has a method.
+func (l *Login) needs(method string) bool {
+	lists := strings.Fields(l.value("authenticationmethods"))
+	return len(lists) > 0 && !slices.ContainsFunc(lists, func(list string) bool { return !strings.Contains(list, method) })
+}
+
+// TakesType reports whether PubkeyAcceptedAlgorithms has a signature for a type of key.
+func (l *Login) TakesType(keyType string) bool {
+	list := cmp.Or(l.value("pubkeyacceptedalgorithms"), l.value("pubkeyacceptedkeytypes"), "*")
+	signatures := []string{keyType}
+	if keyType == "ssh-rsa" {
+		signatures = append(signatures, "rsa-sha2-256", "rsa-sha2-512")
+	}
+	removed, removes := strings.CutPrefix(list, "-")
+	return strings.ContainsAny(list[:1], "+^") || slices.ContainsFunc(signatures, func(s string) bool { return matchesAny(strings.Split(removed, ","), s) != removes })
+}
+
+// rootRule matches a rule in the output of sudo --list that gives root's shell. "su - postgres" does not. sudo-rs expands no alias of users.
+var rootRule = model.Pattern(`\(([^():]*, )?([A-Z][A-Z0-9_]*|root|#0)\b[^()]*\)[^()]*[ /](ALL|su|sh|bash)( -l?| \*)?( root)?(,| \(|$)`)
+
+// asksForRoot matches the words of sudoers that make sudo ask everyone for root's password.
+var asksForRoot = model.Pattern(`\bDefaults (rootpw|targetpw)\b`)
 
 // JudgeSudo returns why a user cannot become root through sudo or doas. It asks sudo once for all users that the rules name alike.
-func (a *Access) JudgeSudo(ctx context.Context, u *User, groups []string, hasPassword bool) error {
+func (a *Access) JudgeSudo(ctx context.Context, u *User, groups []string, hasPassword func(*User) bool) error {
 	names := []string{u.Name, "#" + FormatID(u.UID)}
 	for _, group := range groups {
 		names = append(names, "%"+group, ":"+group)
@@ -105,7 +133,7 @@ func (a *Access) JudgeSudo(ctx context.Context, u *User, groups []string, hasPas
 	if slices.ContainsFunc(names, func(name string) bool { return slices.Contains(a.doas, name) }) {
 		return nil
 	}
-	key := strings.Join(slices.DeleteFunc(names, func(name string) bool { return !slices.Contains(a.sudo, name) }), " ")
+	key := strings.Join(slices.DeleteFunc(names, func(name string) bool { return !slices.Contains(a.sudo, name) && !slices.Contains(a.sudo, "!"+name) }), " ")
 	listing, isKnown := a.listings[key]
 	if !isKnown && HasSudo() {
 		exit, _ := a.db.listSudo(ctx, u.Name) // a sudo that fails makes no one root
@@ -115,7 +143,12 @@ func (a *Access) JudgeSudo(ctx context.Context, u *User, groups []string, hasPas
 	switch {
 	case !rootRule().MatchString(listing):
 		return errors.New("sudo does not let " + u.Name + " become root")
-	case !hasPassword && parseGrant(listing) == GrantWithPassword:
+	case asksForRoot().MatchString(strings.Join(a.sudo, " ")):
+		root := a.User("root")
+		if root != nil && !hasPassword(root) && !strings.Contains(listing, "NOPASSWD:") {
+			return errors.New("sudo asks " + u.Name + " for the password of root, which has none that works")
+		}
+	case !hasPassword(u) && parseGrant(listing) == GrantWithPassword:
 		return errors.New("sudo asks " + u.Name + " for a password, and the account has none that works")
 	}
 	return nil

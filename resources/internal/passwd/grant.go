@@ -141,11 +141,15 @@ func listSudoWords() []string {
 	return listRuleWords(append(files, "/etc/sudoers")...)
 }
 
-// listRuleWords returns the words in files of sudo or doas.
+// ruleComment matches a comment. #1000 is a uid.
+var ruleComment = model.Pattern(`(?m)#([^\d\n].*)?$`)
+
+// listRuleWords returns the words of the rules in files of sudo or doas.
 func listRuleWords(files ...string) (words []string) {
 	for _, file := range files {
 		text, _ := os.ReadFile(file) // sudo cannot read it either
-		words = append(words, strings.FieldsFunc(string(text), func(r rune) bool { return strings.ContainsRune(" \t\n,=\"!", r) })...)
+		text = ruleComment().ReplaceAll(text, nil)
+		words = append(words, strings.FieldsFunc(string(text), func(r rune) bool { return strings.ContainsRune(" \t\n,=\"", r) })...)
 	}
 	return words
 }

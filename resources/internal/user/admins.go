@@ -30,7 +30,7 @@ func readAdmins(ctx context.Context, env *kit.Env, db *passwd.Database) (admins 
 		admin.IsClosed, admin.Err = c.judgeLogin(access)
 		someoneLogsIn = someoneLogsIn || admin.Err == nil
 		if admin.Err == nil && u.UID != 0 {
-			admin.Err = access.JudgeSudo(ctx, u, c.listGroups(), isHash(u.Password))
+			admin.Err = access.JudgeSudo(ctx, u, c.listGroups(), func(u *passwd.User) bool { return isHash(u.Password) })
 		}
 		admins = append(admins, admin)
 	}
@@ -47,28 +47,33 @@ func (c *comparison) judgeLogin(access *passwd.Access) (isClosed bool, _ error) 
 		return true, errors.New("the account of " + u.Name + " is closed")
 	}
 	sshd := access.JudgeLogin(u, c.listGroups())
-	keys := c.readShellKeys(sshd.KeyFilesOf(u.Name, u.Home, u.UID))
+	keys := c.readShellKeys(sshd.KeyFilesOf(u.Name, u.Home, u.UID), &sshd)
+	// The configuration may name other files or types than those of the keys.
+	isClosed = keys == nil && !sshd.HasOtherKeys && (!isHash(u.Password) || !sshd.TakesPasswords) &&
+		c.readShellKeys([]string{path.Join(u.Home, keyDirectory, keyFile)}, &passwd.Login{}) == nil
+	return isClosed, cmp.Or(access.Refusal, c.explainRefusal(sshd, keys))
+}
+
+// explainRefusal returns why the settings of sshd keep the user out, who has keys in some files.
+func (c *comparison) explainRefusal(sshd passwd.Login, keys []kit.File) error {
+	u := &c.have
 	hasKey, hasPassword := len(keys) > 0 || sshd.HasOtherKeys, isHash(u.Password) && sshd.TakesPasswords
 	_, shellErr := os.Stat(cmp.Or(u.Shell, "/bin/sh"))
-	// The configuration may name other files than those with the keys.
-	isClosed = !hasKey && !hasPassword && c.readShellKeys([]string{path.Join(u.Home, keyDirectory, keyFile)}) == nil
 	switch {
-	case access.Refusal != nil:
-		return isClosed, access.Refusal
 	case sshd.Excludes != "":
-		return isClosed, fmt.Errorf("%s in sshd_config keeps %s out", sshd.Excludes, u.Name)
+		return fmt.Errorf("%s in sshd_config keeps %s out", sshd.Excludes, u.Name)
 	case !hasKey && !hasPassword:
-		return isClosed, errors.New("sshd finds no key of " + u.Name + ", and takes no password")
+		return errors.New("sshd takes no key and no password of " + u.Name)
 	case shellErr != nil:
-		return false, fmt.Errorf("%s, the shell of %s, is missing", u.Shell, u.Name)
+		return fmt.Errorf("%s, the shell of %s, is missing", u.Shell, u.Name)
 	case sshd.NeedsPassword && !isHash(u.Password):
-		return false, errors.New("AuthenticationMethods in sshd_config demands a password, and " + u.Name + " has none")
+		return errors.New("AuthenticationMethods in sshd_config demands a password, and " + u.Name + " has none")
 	case hasPassword:
-		return false, nil
+		return nil
 	case !sshd.TakesKeys:
-		return false, errors.New("PubkeyAuthentication in sshd_config keeps " + u.Name + " out")
+		return errors.New("PubkeyAuthentication in sshd_config keeps " + u.Name + " out")
 	}
-	return false, c.judgeKeyFiles(keys, sshd)
+	return c.judgeKeyFiles(keys, sshd)
 }
 
 func (c *comparison) isClosedByEntry() bool {
@@ -76,10 +81,14 @@ func (c *comparison) isClosedByEntry() bool {
 }
 
 // readShellKeys returns the files with a key that gives a shell. A cloud's key for root only prints which user to take.
-func (c *comparison) readShellKeys(paths []string) (files []kit.File) {
+func (c *comparison) readShellKeys(paths []string, sshd *passwd.Login) (files []kit.File) {
+	givesShell := func(line string) bool {
+		keyType, _, _ := strings.Cut(sshkeys.KeyOf(line), " ")
+		return sshkeys.Check(line) == nil && !strings.Contains(line, `command="`) && sshd.TakesType(keyType)
+	}
 	for _, at := range paths {
 		f, _ := c.env.ReadFile(nil, at) // sshd may not read it either
-		if slices.ContainsFunc(sshkeys.Lines(f.Text), func(line string) bool { return sshkeys.Check(line) == nil && !strings.Contains(line, `command="`) }) {
+		if slices.ContainsFunc(sshkeys.Lines(f.Text), givesShell) {
 			files = append(files, f)
 		}
 	}

@@ -35,6 +35,8 @@ func (m box) testLastAdmin(t *testing.T) {
 		// admins prints who has a rule and an open account.
 		admins = `for u in ula val wim; do sudo -l -U $u /bin/sh >/dev/null && ! getent shadow $u | grep -q ':1:$' && printf '%s ' $u; done; echo .`
 	)
+	handover := []string{"Users ula val wim", "Users wim", "# none", wimsRule}
+	m.Shell(t, "usermod -p '*' root")
 	defer m.Shell(t, "rm /etc/sudoers.d/team /etc/ssh/sshd_config.d/team.conf")
 	for _, c := range []struct {
 		name   string
@@ -52,17 +54,17 @@ func (m box) testLastAdmin(t *testing.T) {
 		{"no keys", []string{`wim\n`, `wim\nPubkeyAuthentication no\n`}, 1, []string{back, "PubkeyAuthentication"}, "ula val"},
 		{"a leaver and another file of keys", []string{ula, lockUla, `wim\n`, `wim\nAuthorizedKeysFile keys\n`}, 1, []string{back, "!access again"}, "val"},
 		{"an unknown keyword", []string{`wim\n`, `wim\nAllowGroup old\n`}, 1, []string{back, "sshd refuses its configuration"}, "ula val"},
-		{"only sftp", []string{`wim\n`, `wim\nForceCommand internal-sftp\n`}, 1, []string{back, "ForceCommand"}, "ula val"},
+		{"only sftp", []string{`wim\n`, `wim\nForceCommand internal-sftp -u 2\n`}, 1, []string{back, "ForceCommand"}, "ula val"},
+		{"another type of key", []string{`wim\n`, `wim\nPubkeyAcceptedAlgorithms rsa-sha2-512\n`}, 1, []string{back, "takes no key"}, "ula val"},
+		{"a type that no one has", []string{`wim\n`, `wim\nPubkeyAcceptedAlgorithms -ecdsa*\n`}, 0, []string{"!settle/admin"}, "ula val"},
+		{"the password of root", []string{"NOPASSWD: ALL", `ALL\nDefaults rootpw`}, 1, []string{back, "the password of root"}, "ula val"},
 		{"a second factor", []string{`wim\n`, `wim\nAuthenticationMethods publickey,password\n`}, 1, []string{back}, "ula val"},
 		{"open homes", []string{"0750", "0777"}, 1, []string{back, "others may write to /home/ula"}, "ula val"},
 		{"a password that no one has", []string{"NOPASSWD: ", ""}, 1, []string{back, "for a password"}, "ula val"},
 		{"one command", []string{"D: ALL", "D: /usr/bin/su - postgres"}, 1, []string{back}, "ula val"},
 		{"all leave", []string{ula, lockUla, val, lockVal}, 1, []string{back, "gives ula access again"}, "ula"},
 		{"a handover", []string{ula, lockUla, val, lockVal, "# none", wimsRule}, 0, []string{"!settle/admin"}, "wim"},
-		{
-			"a handover by the list, and another mistake", []string{"Users ula val wim", "Users wim", "# none", wimsRule, "content: good", "content: bad"},
-			1, []string{"may have replaced ula", "!settle/admin"}, "ula val wim",
-		},
+		{"a handover by the list, and another mistake", append(handover, "content: good", "content: bad"), 1, []string{"may have replaced ula", "!settle/admin"}, "ula val wim"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			path := m.Write(t, "admins.yaml", strings.ReplaceAll(team, "ssh_keys", "locked: false, ssh_keys"))
@@ -79,10 +81,9 @@ func (m box) testLastAdmin(t *testing.T) {
 	const apply = "settle apply --state-dir /tmp/admins /share/admins.yaml"
 	m.Write(t, "admins.yaml", team)
 	m.settle(t, apply+" --again", 0)
-	handover := strings.Replace(team, "Users ula val wim", "Users wim", 1)
-	m.Write(t, "admins.yaml", handover)
+	m.Write(t, "admins.yaml", strings.NewReplacer(handover[:2]...).Replace(team))
 	m.settle(t, apply, 1, back)
 	m.settle(t, apply, 1, "would repeat")
-	m.Write(t, "admins.yaml", strings.Replace(handover, "# none", wimsRule, 1))
+	m.Write(t, "admins.yaml", strings.NewReplacer(handover...).Replace(team))
 	m.settle(t, apply, 0)
 }
