@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"crypto/aes"
 	"crypto/cipher"
 	"crypto/hmac"
@@ -53,7 +54,10 @@ func vaultValues(isInline bool) func(*lab, int) ([]program, error) {
 		for i, side := range [][2]string{{settled, encrypted}, {inClear, plain.String()}} {
 			var file string
 			for _, input := range [][2]string{
-				{"hosts.ini", "[all]\nhost[1:50]\n"}, {"group_vars/all.yml", side[1]}, {"password", vaultPassword}, {"keys.j2", template.String()},
+				{"hosts.ini", "[all]\nhost[1:50]\n"},
+				{"group_vars/all.yml", side[1]},
+				{"password", vaultPassword},
+				{"keys.j2", template.String()},
 				{"settle.yaml", "edition: 3\nhosts: hosts.ini\nvars:\n" + declared.String() + "resources: [file: [/tmp/settle-bench-keys: {jinja: keys.j2, mode: \"0600\"}]]\n"},
 			} {
 				if file, err = l.write("settle", fmt.Sprint(kind, i), n, input[0], input[1]); err != nil {
@@ -64,7 +68,7 @@ func vaultValues(isInline bool) func(*lab, int) ([]program, error) {
 				"/usr/bin/env", "SETTLE_SSH=sh -c sh", "SETTLE_STATE_DIR=" + l.dir + "/" + kind + "-state",
 				l.settle, "plan", "--vault-password-file", filepath.Join(filepath.Dir(file), "password"), file,
 			}
-			upload := sync.OnceValue(exec.Command(argv[0], append(slices.Clone(argv[1:]), "--limit", "host1")...).Run) // the hosts share the program
+			upload := sync.OnceValue(exec.CommandContext(context.Background(), argv[0], append(slices.Clone(argv[1:]), "--limit", "host1")...).Run) //nolint:forbidigo // it ends by itself; the hosts share the program
 			list = append(list, program{name: side[0], want: "host50", argv: argv, prepare: upload})
 		}
 		return list, nil

@@ -161,7 +161,7 @@ func (a *answers) ask(kind string, entries []disk.Entry) error {
 }
 
 func runProgram(args []string) (words []string, err error) {
-	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute)
+	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Minute) //nolint:forbidigo // the functions of the disk have no context
 	defer cancel()
 	var complaint strings.Builder
 	cmd := exec.CommandContext(ctx, FindProgram(), args...) //nolint:gosec // the paths are absolute, so none is a flag

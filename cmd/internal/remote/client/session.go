@@ -193,6 +193,14 @@ func (s *Session) answer(m *wire.Message, size int, with Partner) {
 		with.Plan(m.Plan)
 	case m.Output != nil:
 		with.Output(*m.Output)
+	default:
+		s.showProgress(m, size, with)
+	}
+	s.progress += size
+}
+
+func (s *Session) showProgress(m *wire.Message, size int, with Partner) {
+	switch {
 	case s.progress > maxProgress:
 	case s.progress+size > maxProgress:
 		with.Log(fmt.Sprintf("more than %d MiB of progress: the rest is not shown", maxProgress>>20))
@@ -201,7 +209,6 @@ func (s *Session) answer(m *wire.Message, size int, with Partner) {
 	case m.Log != "":
 		with.Log(m.Log)
 	}
-	s.progress += size
 }
 
 // Signal sends a signal to the run on the host. Before the run has begun it ends the connection.

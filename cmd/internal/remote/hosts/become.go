@@ -65,14 +65,20 @@ func (inv *Inventory) FindSudo(selected []Host, isSudo, isAsked bool) {
 		if isSudo || isAsked && (h.Sudo != "false" || !isNew) {
 			h.Sudo = "true"
 		}
-		at := slices.IndexFunc(passwordNames, func(name string) bool { return h.findPos(name).File != "" })
-		switch {
-		case h.Stopped != nil || !inv.IsAnsible || h.Sudo != "true" && h.Next == "":
-		case isNew:
-			inv.readPassword(loginReader{Reader: r, host: h}, isAsked)
-		case at >= 0 && !isAsked && h.User != "root":
-			inv.note(h.findPos(passwordNames[at]), "settle reads "+passwordNames[at]+" only since edition 3", "write edition: 3, or give --ask-sudo")
-		}
+		inv.findPassword(loginReader{Reader: r, host: h}, isAsked)
+	}
+}
+
+// findPassword reads the password for sudo in edition 3. Before, it says that there is one.
+func (inv *Inventory) findPassword(l loginReader, isAsked bool) {
+	h := l.host
+	at := slices.IndexFunc(passwordNames, func(name string) bool { return h.findPos(name).File != "" })
+	switch {
+	case h.Stopped != nil || !inv.IsAnsible || h.Sudo != "true" && h.Next == "":
+	case inv.options.Edition >= ansiblecfg.Edition:
+		inv.readPassword(l, isAsked)
+	case at >= 0 && !isAsked && h.User != "root":
+		inv.note(h.findPos(passwordNames[at]), "settle reads "+passwordNames[at]+" only since edition 3", "write edition: 3, or give --ask-sudo")
 	}
 }
 

@@ -13,6 +13,12 @@ import (
 // and an undo repeats neither. An sshd that these files have kept from starting is started.
 // Behind a socket, the ports follow the files only when systemd has loaded its units and restarted that socket.
 func Reload() (err error) {
+	if Systemctl("is-active", "ssh.service", "sshd.service") == nil {
+		err = execute("/usr/sbin/sshd", "-t") // an sshd that runs is the only one left if its files are still wrong
+	}
+	if err != nil {
+		return err
+	}
 	if Systemctl("is-active", "ssh.socket") == nil || Systemctl("is-failed", "ssh.socket") == nil {
 		_ = Systemctl("daemon-reload") // whatever fails, the starts are tried
 		_ = Systemctl("stop", "ssh.socket", "ssh.service")
@@ -35,12 +41,14 @@ func Reload() (err error) {
 }
 
 // Systemctl runs that program.
-func Systemctl(args ...string) error {
+func Systemctl(args ...string) error { return execute("systemctl", args...) }
+
+func execute(program string, args ...string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute) //nolint:forbidigo // it also cleans up after a signal
 	defer cancel()
-	out, err := exec.CommandContext(ctx, "systemctl", args...).CombinedOutput()
+	out, err := exec.CommandContext(ctx, program, args...).CombinedOutput()
 	if err != nil {
-		return fmt.Errorf("systemctl %s: %w: %s", args[0], err, strings.TrimSpace(string(out)))
+		return fmt.Errorf("%s %s: %w: %s", program, args[0], err, strings.TrimSpace(string(out)))
 	}
 	return nil
 }

@@ -72,13 +72,7 @@ func newChoice(ctx context.Context, r *Record, o Order, reversers map[string]mod
 		}
 	}
 	c.pins, c.followers = r.findPins(steps), c.listFollowers()
-	if o.IsAutomatic {
-		changes, gained := c.compareGrants(ctx)
-		if o.Login == "" && o.IsLockOut() {
-			c.Login = c.chooseLogin(changes)
-		}
-		c.leavers = c.findLeavers(changes, gained)
-	}
+	c.judgeAccess(ctx)
 	for _, s := range steps {
 		switch lasting := r.findLasting(s); {
 		case !o.names(s):

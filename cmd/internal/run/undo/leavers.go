@@ -11,6 +11,18 @@ import (
 // regrant is how the grants of a file have changed. To add a denial takes access, and to drop one gives it.
 type regrant struct{ taken, given []model.Grant }
 
+// judgeAccess decides whose access an automatic undo returns, and whose it leaves.
+func (c *choice) judgeAccess(ctx context.Context) {
+	if !c.IsAutomatic {
+		return
+	}
+	changes, gained := c.compareGrants(ctx)
+	if c.Login == "" && c.IsLockOut() {
+		c.Login = c.chooseLogin(changes)
+	}
+	c.leavers = c.findLeavers(changes, gained)
+}
+
 // findLeavers returns for the items in which only users have changed who the leavers are. Such an item cannot have
 // closed another login. Whoever has gained a grant is no leaver: the undo takes that one away, as after a rename.
 func (c *choice) findLeavers(changes map[*item]regrant, gained map[model.Grant]bool) map[*item]string {
