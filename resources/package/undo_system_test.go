@@ -20,4 +20,10 @@ func (h *host) testUndo() {
 	h.exits(0, "and was 0.9", "undo --yes", "mta: {ensure: absent}")
 	h.exits(1, "1 held", "apply --undo manual", "mta: {ensure: absent}")
 	h.exits(0, "1 changed", "apply --undo manual --again", "mta: {ensure: absent}")
+
+	// Its dependency stays, so the next install is a smaller transaction.
+	h.Shell(h.t, "apt-get -qy purge app lib 2>&1")
+	h.exits(0, "1 changed", "apply --undo manual", "app: {}")
+	h.exits(0, "package#app", "undo --yes", "app: {}")
+	h.exits(1, "1 held", "apply --undo manual", "app: {}")
 }

@@ -28,10 +28,10 @@ type Hold struct {
 
 func (u *Undo) newHold(back map[int]bool, results []model.Result) *Hold {
 	c := u.choice
-	inexact := map[int]bool{} // a new user leaves a home, and a package that has come back in another version says so in a note
+	inexact := map[int]bool{} // a new user leaves a home, a new package its dependencies, and one that is back in another version has a note
 	for n, node := range u.nodes {
 		it := c.items[node.item]
-		inexact[node.item] = it.Kind == model.ObjectUser && it.Former.IsAbsent || it.Kind == model.ObjectPackage && len(results[n].Notes) > 0
+		inexact[node.item] = it.Kind == model.ObjectUser && it.Former.IsAbsent || it.Kind == model.ObjectPackage && (it.Former.IsAbsent || len(results[n].Notes) > 0)
 	}
 	h := &Hold{Run: c.Run(), Record: filepath.Base(c.dir), Hash: c.hash, Changes: map[string]string{}, Removals: map[string]bool{}, Undone: map[string]string{}}
 	h.LeftNoAdmin = slices.Contains(c.Worse, model.CheckAdmin)
