@@ -99,7 +99,9 @@ func (p *Passwords) newSources(ctx context.Context, o Options, ids []string, isG
 			switch mayAsk := isGiven || !p.isQuiet.Load(); {
 			case !s.isPrompt():
 				password, err = s.readFile(ctx, mayAsk)
-			case isGiven || mayAsk && o.CanAsk:
+			case mayAsk && !isGiven && !o.CanAsk:
+				err = errors.New("there is no terminal")
+			case mayAsk:
 				password, err = o.Ask(strings.Replace("vault password ("+s.id+"): ", " ("+defaultID+")", "", 1))
 				password = trim(password)
 			default:
@@ -161,7 +163,8 @@ func (p *Passwords) StopAsking() { p.isQuiet.Store(true) }
 // AreGiven reports whether a flag has given a password.
 func (p *Passwords) AreGiven() bool { return len(p.given) > 0 }
 
-// Files returns the files of all passwords, also of those that do not count in this edition.
+// Files returns the files of all passwords, also of those that do not count in this edition. The others
+// include the files that a program for a password names.
 func (p *Passwords) Files() (given, others []string) {
 	used, unread := p.all()
 	for i, s := range slices.Concat(used, unread) {
@@ -172,8 +175,30 @@ func (p *Passwords) Files() (given, others []string) {
 		default:
 			others = append(others, s.path)
 		}
+		others = append(others, s.listNamedFiles()...)
 	}
 	return given, others
+}
+
+var (
+	relativePath = model.Pattern(`[\w.-]+(/[\w.-]+)*`)
+	isYAML       = model.Pattern(`\.ya?ml$`) // a comment may name the manifest or a vault
+)
+
+// listNamedFiles returns the files beside a script that its text names. One of them may hold the password.
+func (s *source) listNamedFiles() (files []string) {
+	info, err := os.Stat(s.path)
+	if err != nil || !info.Mode().IsRegular() || info.Mode()&0o111 == 0 || info.Size() > maxPassword {
+		return nil
+	}
+	text, _ := os.ReadFile(s.path) // its run reports the error
+	for _, word := range relativePath().FindAllString(string(text), -1) {
+		file := filepath.Join(filepath.Dir(s.path), word)
+		if named, err := os.Stat(file); err == nil && named.Mode().IsRegular() && !isYAML().MatchString(word) {
+			files = append(files, file)
+		}
+	}
+	return files
 }
 
 // Decrypt returns the clear text of a vault, which the caller must not change. An error that is not *Locked means that the vault is damaged.
@@ -219,7 +244,7 @@ func (p *Passwords) try(data []byte) ([]byte, error) {
 				return text, err
 			}
 		}
-		isSpared := errors.Is(err, errNotAsked) || errors.Is(err, fs.ErrNotExist) && p.isQuiet.Load() // validate needs no password
+		isSpared := p.isQuiet.Load() && (errors.Is(err, errNotAsked) || errors.Is(err, fs.ErrNotExist)) // validate needs no password
 		locked.HasTried = locked.HasTried || !isSpared
 		tried = append(tried, fmt.Sprintf("%s (%v)", s, err))
 	}

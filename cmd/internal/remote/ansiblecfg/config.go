@@ -45,8 +45,8 @@ func IsConfig(path string) bool {
 	return strings.HasSuffix(filepath.Base(path), "ansible.cfg")
 }
 
-// Find reads the ansible.cfg that is among the sources of hosts, or else the first beside the manifest, beside a source
-// or in it. The Config is never nil. Every error is model.Problems.
+// Find reads the ansible.cfg that is among the sources of hosts, or else the first beside the manifest, beside a source,
+// in it, or in the nearest directory that holds both. The Config is never nil. Every error is model.Problems.
 func Find(manifest string, sources []string) (*Config, error) {
 	if at := slices.IndexFunc(sources, IsConfig); at >= 0 {
 		return Read(sources[at])
@@ -56,6 +56,9 @@ func Find(manifest string, sources []string) (*Config, error) {
 		if source != "-" {
 			dirs = append(dirs, source, filepath.Dir(filepath.Clean(source)))
 		}
+	}
+	if len(sources) > 0 && sources[0] != "-" {
+		dirs = append(dirs, findCommonDirectory(filepath.Dir(manifest), sources[0]))
 	}
 	for _, dir := range dirs {
 		path := filepath.Join(dir, "ansible.cfg")
@@ -68,6 +71,15 @@ func Find(manifest string, sources []string) (*Config, error) {
 		return Read(path)
 	}
 	return &Config{}, nil
+}
+
+// findCommonDirectory returns the directory, or the nearest above it, that holds a path.
+func findCommonDirectory(dir, path string) string {
+	wanted, _ := filepath.Abs(path) // without a working directory nothing is found
+	for at, _ := filepath.Abs(dir); at != filepath.Dir(at) && !strings.HasPrefix(wanted, at+string(filepath.Separator)); at = filepath.Dir(at) {
+		dir = filepath.Join(dir, "..")
+	}
+	return dir
 }
 
 // loginKeys has the section and the key of each setting of a login, and its variable. Later rows win.
