@@ -19,6 +19,7 @@ type Access struct {
 
 	db         *Database
 	settings   []sshdSetting
+	sudoers    string
 	sudo, doas []string          // the words of their rules
 	listings   map[string]string // of sudo --list, by the words that name a user
 }
@@ -37,7 +38,11 @@ func (db *Database) ReadAccess(ctx context.Context) *Access {
 	if err != nil || t.ShadowErr != nil {
 		return nil
 	}
-	return &Access{t, CheckSSHD(ctx, db.env), db, settings, listSudoWords(), listRuleWords("/etc/doas.conf"), map[string]string{}}
+	sudoers := readSudoers()
+	return &Access{
+		Table: t, Refusal: CheckSSHD(ctx, db.env), db: db, settings: settings, sudoers: sudoers,
+		sudo: splitRules(sudoers), doas: splitRules(readRules("/etc/doas.conf")), listings: map[string]string{},
+	}
 }
 
 // CheckSSHD returns why sshd refuses its configuration. Its directory in /run may be missing while it is stopped, which it checks last.
@@ -118,11 +123,17 @@ func (l *Login) TakesType(keyType string) bool {
 	return strings.ContainsAny(list[:1], "+^") || slices.ContainsFunc(signatures, func(s string) bool { return matchesAny(strings.Split(removed, ","), s) != removes })
 }
 
-// rootRule matches a rule in the output of sudo --list that gives root's shell. "su - postgres" does not. sudo-rs expands no alias of users.
-var rootRule = model.Pattern(`\(([^():]*, )?([A-Z][A-Z0-9_]*|root|#0)\b[^()]*\)[^()]*[ /](ALL|su|sh|bash)( -l?| \*)?( root)?(,| \(|$)`)
+// rootRule matches a rule in the output of sudo --list that gives root's shell. "su - postgres" does not.
+var rootRule = model.Pattern(`\(([^():]*, )?(ALL|root|#0)\b[^()]*\)[^()]*[ /](ALL|su|sh|bash)( -l?| \*)?( root)?(,| \(|$)`)
 
-// asksForRoot matches the words of sudoers that make sudo ask everyone for root's password.
-var asksForRoot = model.Pattern(`\bDefaults (rootpw|targetpw)\b`)
+// aliasOfRoot matches an alias of target users that includes root. sudo-rs does not expand it in its list.
+var aliasOfRoot = model.Pattern(`(?m)^\s*Runas_Alias\s+(\w+)\s*=(.*[ ,])?(root|ALL)\b`)
+
+// asksForRoot matches the setting that makes sudo ask for root's password, and sparesRoot an exception to it.
+var (
+	asksForRoot = model.Pattern(`(?m)^\s*Defaults\s(.*[ \t,])?(rootpw|targetpw)\b`)
+	sparesRoot  = model.Pattern(`!(rootpw|targetpw)\b`)
+)
 
 // JudgeSudo returns why a user cannot become root through sudo or doas. It asks sudo once for all users that the rules name alike.
 func (a *Access) JudgeSudo(ctx context.Context, u *User, groups []string, hasPassword func(*User) bool) error {
@@ -138,12 +149,15 @@ func (a *Access) JudgeSudo(ctx context.Context, u *User, groups []string, hasPas
 	if !isKnown && HasSudo() {
 		exit, _ := a.db.listSudo(ctx, u.Name) // a sudo that fails makes no one root
 		listing = strings.Join(strings.Fields(string(exit.Reply)), " ")
+		for _, alias := range aliasOfRoot().FindAllStringSubmatch(a.sudoers, -1) {
+			listing = strings.NewReplacer("("+alias[1]+")", "(root)", "("+alias[1]+" ", "(root ").Replace(listing)
+		}
 		a.listings[key] = listing
 	}
 	switch {
 	case !rootRule().MatchString(listing):
 		return errors.New("sudo does not let " + u.Name + " become root")
-	case asksForRoot().MatchString(strings.Join(a.sudo, " ")):
+	case asksForRoot().MatchString(a.sudoers) && !sparesRoot().MatchString(a.sudoers):
 		root := a.User("root")
 		if root != nil && !hasPassword(root) && !strings.Contains(listing, "NOPASSWD:") {
 			return errors.New("sudo asks " + u.Name + " for the password of root, which has none that works")

@@ -134,22 +134,26 @@ func (db *Database) askForCommand(ctx context.Context, name string) error {
 }
 
 // IsInSudoers reports whether a rule of sudo may name a group.
-func IsInSudoers(group string) bool { return slices.Contains(listSudoWords(), "%"+group) }
+func IsInSudoers(group string) bool { return slices.Contains(splitRules(readSudoers()), "%"+group) }
 
-func listSudoWords() []string {
+func readSudoers() string {
 	files, _ := filepath.Glob("/etc/sudoers.d/*") // the pattern is valid
-	return listRuleWords(append(files, "/etc/sudoers")...)
+	return readRules(append(files, "/etc/sudoers")...)
 }
 
 // ruleComment matches a comment. #1000 is a uid.
 var ruleComment = model.Pattern(`(?m)#([^\d\n].*)?$`)
 
-// listRuleWords returns the words of the rules in files of sudo or doas.
-func listRuleWords(files ...string) (words []string) {
+// readRules returns the text of files of sudo or doas, without comments.
+func readRules(files ...string) string {
+	var all []byte
 	for _, file := range files {
 		text, _ := os.ReadFile(file) // sudo cannot read it either
-		text = ruleComment().ReplaceAll(text, nil)
-		words = append(words, strings.FieldsFunc(string(text), func(r rune) bool { return strings.ContainsRune(" \t\n,=\"", r) })...)
+		all = append(append(all, text...), '\n')
 	}
-	return words
+	return ruleComment().ReplaceAllString(string(all), "")
+}
+
+func splitRules(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" \t\n,=\"", r) })
 }
