@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -127,13 +128,25 @@ func (l *Login) TakesType(keyType string) bool {
 var rootRule = model.Pattern(`\(([^():]*, )?(ALL|root|#0)\b[^()]*\)[^()]*[ /](ALL|su|sh|bash)( -l?| \*)?( root)?(,| \(|$)`)
 
 // aliasOfRoot matches an alias of target users that includes root. sudo-rs does not expand it in its list.
-var aliasOfRoot = model.Pattern(`(?m)^\s*Runas_Alias\s+(\w+)\s*=(.*[ ,])?(root|ALL)\b`)
+var aliasOfRoot = model.Pattern(`(?m)^\s*Runas_Alias\s+(\w+)\s*=(?:.*[ ,])?(?:root|ALL)\b[^!\n]*$`)
 
-// asksForRoot matches the setting that makes sudo ask for root's password, and sparesRoot an exception to it.
-var (
-	asksForRoot = model.Pattern(`(?m)^\s*Defaults\s(.*[ \t,])?(rootpw|targetpw)\b`)
-	sparesRoot  = model.Pattern(`!(rootpw|targetpw)\b`)
-)
+// defaults matches a line of settings for all users, or for those that it lists.
+var defaults = model.Pattern(`(?m)^\s*Defaults(?::\s*((?:[^\s,]+\s*,\s*)*[^\s,]+))?[ \t]+(.*)`)
+
+// asksForRoot reports whether sudo asks a user with some names for the password of root. The last setting counts.
+func (a *Access) asksForRoot(names []string) bool {
+	isOn := map[string]bool{}
+	for _, line := range defaults().FindAllStringSubmatch(a.sudoers, -1) {
+		applies := line[1] == "" || slices.ContainsFunc(splitRules(line[1]), func(name string) bool { return slices.Contains(names, name) })
+		for _, word := range splitRules(line[2]) {
+			flag, isOff := strings.CutPrefix(word, "!")
+			if applies {
+				isOn[flag] = !isOff
+			}
+		}
+	}
+	return isOn["rootpw"] || isOn["targetpw"]
+}
 
 // JudgeSudo returns why a user cannot become root through sudo or doas. It asks sudo once for all users that the rules name alike.
 func (a *Access) JudgeSudo(ctx context.Context, u *User, groups []string, hasPassword func(*User) bool) error {
@@ -144,20 +157,20 @@ func (a *Access) JudgeSudo(ctx context.Context, u *User, groups []string, hasPas
 	if slices.ContainsFunc(names, func(name string) bool { return slices.Contains(a.doas, name) }) {
 		return nil
 	}
-	key := strings.Join(slices.DeleteFunc(names, func(name string) bool { return !slices.Contains(a.sudo, name) && !slices.Contains(a.sudo, "!"+name) }), " ")
+	key := strings.Join(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !slices.Contains(a.sudo, name) && !slices.Contains(a.sudo, "!"+name) }), " ")
 	listing, isKnown := a.listings[key]
 	if !isKnown && HasSudo() {
 		exit, _ := a.db.listSudo(ctx, u.Name) // a sudo that fails makes no one root
 		listing = strings.Join(strings.Fields(string(exit.Reply)), " ")
 		for _, alias := range aliasOfRoot().FindAllStringSubmatch(a.sudoers, -1) {
-			listing = strings.NewReplacer("("+alias[1]+")", "(root)", "("+alias[1]+" ", "(root ").Replace(listing)
+			listing = regexp.MustCompile(`\b`+alias[1]+`\b`).ReplaceAllString(listing, "root")
 		}
 		a.listings[key] = listing
 	}
 	switch {
 	case !rootRule().MatchString(listing):
 		return errors.New("sudo does not let " + u.Name + " become root")
-	case asksForRoot().MatchString(a.sudoers) && !sparesRoot().MatchString(a.sudoers):
+	case a.asksForRoot(names):
 		root := a.User("root")
 		if root != nil && !hasPassword(root) && !strings.Contains(listing, "NOPASSWD:") {
 			return errors.New("sudo asks " + u.Name + " for the password of root, which has none that works")

@@ -57,7 +57,7 @@ func (m box) testLastAdmin(t *testing.T) {
 		{"only sftp", []string{`wim\n`, `wim\nForceCommand internal-sftp -u 2\n`}, 1, []string{back, "ForceCommand"}, "ula val"},
 		{"another type of key", []string{`wim\n`, `wim\nPubkeyAcceptedAlgorithms rsa-sha2-512\n`}, 1, []string{back, "takes no key"}, "ula val"},
 		{"a type that no one has", []string{`wim\n`, `wim\nPubkeyAcceptedAlgorithms -ecdsa*\n`}, 0, []string{"!settle/admin"}, "ula val"},
-		{"the password of root", []string{"NOPASSWD: ALL", `ALL\nDefaults env_reset,rootpw`}, 1, []string{back, "the password of root"}, "ula val"},
+		{"the password of root", []string{"NOPASSWD: ALL", `ALL\nDefaults env_reset,rootpw\nDefaults:%new !rootpw`}, 1, []string{back, "the password of root"}, "ula val"},
 		{"a second factor", []string{`wim\n`, `wim\nAuthenticationMethods publickey,password\n`}, 1, []string{back}, "ula val"},
 		{"open homes", []string{"0750", "0777"}, 1, []string{back, "others may write to /home/ula"}, "ula val"},
 		{"a password that no one has", []string{"NOPASSWD: ", ""}, 1, []string{back, "for a password"}, "ula val"},

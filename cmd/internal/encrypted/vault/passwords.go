@@ -185,20 +185,22 @@ var (
 	isYAML       = model.Pattern(`\.ya?ml$`) // a comment may name the manifest or a vault
 )
 
-// listNamedFiles returns the files beside a script that its text names. One of them may hold the password.
+// listNamedFiles returns the files that the text of a script may name. One of them may hold the password.
 func (s *source) listNamedFiles() (files []string) {
 	info, err := os.Stat(s.path)
 	if err != nil || !info.Mode().IsRegular() || info.Mode()&0o111 == 0 || info.Size() > maxPassword {
 		return nil
 	}
 	text, _ := os.ReadFile(s.path) // its run reports the error
+	dir := filepath.Dir(s.path)
 	for _, word := range relativePath().FindAllString(string(text), -1) {
-		file := filepath.Join(filepath.Dir(s.path), word)
-		if named, err := os.Stat(file); err == nil && named.Mode().IsRegular() && !isYAML().MatchString(word) {
-			files = append(files, file)
-		}
+		_, rest, _ := strings.Cut(word, "/") // the first part may be a variable
+		files = append(files, word, "/"+word, filepath.Join(dir, word), filepath.Join(dir, rest), filepath.Join(dir, filepath.Base(word)))
 	}
-	return files
+	return slices.DeleteFunc(files, func(file string) bool {
+		named, err := os.Stat(file)
+		return err != nil || !named.Mode().IsRegular() || isYAML().MatchString(file)
+	})
 }
 
 // Decrypt returns the clear text of a vault, which the caller must not change. An error that is not *Locked means that the vault is damaged.
