@@ -68,7 +68,7 @@ func vaultValues(isInline bool) func(*lab, int) ([]program, error) {
 				"/usr/bin/env", "SETTLE_SSH=sh -c sh", "SETTLE_STATE_DIR=" + l.dir + "/" + kind + "-state",
 				l.settle, "plan", "--vault-password-file", filepath.Join(filepath.Dir(file), "password"), file,
 			}
-			upload := sync.OnceValue(exec.CommandContext(context.Background(), argv[0], append(slices.Clone(argv[1:]), "--limit", "host1")...).Run) //nolint:forbidigo // it ends by itself; the hosts share the program
+			upload := sync.OnceValue(exec.CommandContext(context.Background(), argv[0], append(slices.Clone(argv[1:]), "--limit", "host1")...).Run) // the hosts share the program
 			list = append(list, program{name: side[0], want: "host50", argv: argv, prepare: upload})
 		}
 		return list, nil

@@ -39,6 +39,7 @@ func essenceOf(m *model.Manifest) essence {
 		r.Spec, r.Pos, r.Values, r.Objects, r.OffObjects, r.Settings = nil, model.Pos{}, nil, nil, nil, nil
 		// The directory of an included file is rendered as a cwd, which counts as used.
 		r.Footprint.Uses = slices.DeleteFunc(slices.Clone(r.Footprint.Uses), func(path string) bool { return path == about.Cwd })
+		r.Footprint.Review = nil // functions are never equal
 		r.Footprint.Reads = slices.Clone(r.Footprint.Reads)
 		for i := range r.Footprint.Reads {
 			r.Footprint.Reads[i].Match = nil // functions are never equal; Pattern says the same

@@ -137,10 +137,12 @@ var defaults = model.Pattern(`(?m)^\s*Defaults(?::\s*((?:[^\s,]+\s*,\s*)*[^\s,]+
 func (a *Access) asksForRoot(names []string) bool {
 	isOn := map[string]bool{}
 	for _, line := range defaults().FindAllStringSubmatch(a.sudoers, -1) {
-		applies := line[1] == "" || slices.ContainsFunc(splitRules(line[1]), func(name string) bool { return slices.Contains(names, name) })
+		users := splitRules(line[1])
+		applies := line[1] == "" || slices.ContainsFunc(users, func(name string) bool { return slices.Contains(names, name) })
+		mayApply := slices.ContainsFunc(users, func(name string) bool { return name == strings.ToUpper(name) }) // ALL, or an alias
 		for _, word := range splitRules(line[2]) {
 			flag, isOff := strings.CutPrefix(word, "!")
-			if applies {
+			if applies || mayApply && isOff {
 				isOn[flag] = !isOff
 			}
 		}

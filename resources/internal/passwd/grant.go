@@ -138,7 +138,7 @@ func IsInSudoers(group string) bool { return slices.Contains(splitRules(readSudo
 
 func readSudoers() string {
 	files, _ := filepath.Glob("/etc/sudoers.d/*") // the pattern is valid
-	return readRules(append(files, "/etc/sudoers")...)
+	return readRules(append([]string{"/etc/sudoers"}, files...)...)
 }
 
 // ruleComment matches a comment. #1000 is a uid.

@@ -192,8 +192,9 @@ func (s *source) listNamedFiles() (files []string) {
 		return nil
 	}
 	text, _ := os.ReadFile(s.path) // its run reports the error
+	_, body, _ := strings.Cut(string(text), "\n") // the first line names the interpreter
 	dir := filepath.Dir(s.path)
-	for _, word := range relativePath().FindAllString(string(text), -1) {
+	for _, word := range relativePath().FindAllString(body, -1) {
 		_, rest, _ := strings.Cut(word, "/") // the first part may be a variable
 		files = append(files, word, "/"+word, filepath.Join(dir, word), filepath.Join(dir, rest), filepath.Join(dir, filepath.Base(word)))
 	}
