@@ -191,7 +191,7 @@ func (s *source) listNamedFiles() (files []string) {
 	if err != nil || !info.Mode().IsRegular() || info.Mode()&0o111 == 0 || info.Size() > maxPassword {
 		return nil
 	}
-	text, _ := os.ReadFile(s.path) // its run reports the error
+	text, _ := os.ReadFile(s.path)                // its run reports the error
 	_, body, _ := strings.Cut(string(text), "\n") // the first line names the interpreter
 	dir := filepath.Dir(s.path)
 	for _, word := range relativePath().FindAllString(body, -1) {
