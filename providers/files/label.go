@@ -171,7 +171,7 @@ func listMissingParents(path string) (list []string) {
 
 // labelParents makes up for ByPolicy, which NewStaging has not known.
 func (s *Staging) labelParents(n Placement) error {
-	for _, dir := range s.parents {
+	for _, dir := range *s.parents {
 		want, err := selinux.FindDrift(disk.Entry{Path: Real(dir), Kind: disk.Directory}, readLabel(dir), "")
 		if n.ByPolicy && want != "" {
 			err = relabel(dir, disk.Labelling{Type: want})

@@ -32,8 +32,8 @@ type Staging struct {
 	temp string
 	made *newEntry
 
-	parents []string // that were made for it, where SELinux is on
-	owner   *uint32  // that Place gives the tree: links of this user may be written through
+	parents *[]string // that were made for it, where SELinux is on; a pointer keeps the type comparable
+	owner   *uint32   // that Place gives the tree: links of this user may be written through
 }
 
 // Placement says how a staged tree takes its place.
@@ -52,7 +52,7 @@ func NewStaging(path string, purge bool) (*Staging, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Staging{p: p, base: base, name: base, parents: parents}
+	s := &Staging{p: p, base: base, name: base, parents: &parents}
 	if err := s.choosePlace(path, purge); err != nil {
 		s.p.close()
 		return nil, err
