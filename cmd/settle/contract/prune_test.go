@@ -85,10 +85,10 @@ func formatResources(resources []declaration) string {
 }
 
 // randomResources declares some of a few paths under changing names. Each of them refreshes a
-// command that reads all files, as a server reads its configuration. Some paths lead through a link,
+// command that reads all files but the hidden ones of a killed run, as a server reads its configuration. Some paths lead through a link,
 // and some have changing kinds.
 func randomResources(random *rand.Rand) []declaration {
-	resources := []declaration{{"exec", "reload", `command: 'grep -r "" root >loaded', provider: shell, refreshonly: true`}}
+	resources := []declaration{{"exec", "reload", `command: 'grep -r --exclude=".*.settle-new" "" root >loaded', provider: shell, refreshonly: true`}}
 	entries := [][2]string{
 		{"a", "ensure: directory"},
 		{"a/b", "ensure: directory"},
