@@ -103,6 +103,7 @@ type Result struct {
 	Types              []model.Type // those that were given, and the folders that the manifest uses
 	Incomplete         bool         // some values were not known: see MaySkip and Foreign
 	SecretNames        []string     // of its secret variables, also when the manifest is invalid
+	VariableNames      []string     // that an inventory can set: its own, and those of its roles
 	Matched            []string     // the absolute paths of the files that a for_each has listed by a pattern
 
 	Encrypted []outside.Encrypted // the encrypted variables in its files of values; see Inputs.ListsEncrypted
@@ -118,6 +119,7 @@ func Read(src Source, types []model.Type) Result {
 	r := Result{Name: cmp.Or(l.manifest.Name, l.sources.name), Incomplete: l.env != nil && l.env.IsLocked()}
 	if r.Types = slices.Concat(types, l.folders); l.env != nil {
 		r.SecretNames, r.Matched, r.Encrypted = l.env.SecretNames(), l.env.MatchedFiles(), l.env.ListEncrypted()
+		r.VariableNames = l.env.SettableNames()
 	}
 	if r.Problems, r.Warnings = l.finish(); len(r.Problems) == 0 {
 		r.Manifest, r.Facts = l.manifest, l.facts

@@ -46,6 +46,9 @@ type role struct {
 // RoleNames returns the names among the defaults of roles in the types that were declared.
 func (e *Env) RoleNames() []string { return e.roleNames }
 
+// SettableNames returns the names of the manifest's variables, and RoleNames.
+func (e *Env) SettableNames() []string { return append(slices.Clip(e.vars.names), e.roleNames...) }
+
 // Use notes the types whose instances a type declares.
 func (d *Declared) Use(others []*Declared) { d.values.Uses = listValues(others) }
 

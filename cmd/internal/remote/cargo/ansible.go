@@ -1,9 +1,11 @@
 package cargo
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/entry"
@@ -38,7 +40,7 @@ func (c *Cargo) WarnOfInventory(isSudo bool) model.Problems {
 		return warnings
 	}
 	warnings = append(warnings, c.WarnOfVaults()...)
-	declared, isSaid := manifests.Variables(c.inspector.src), c.findGiven()
+	declared, isSaid := manifests.Variables(c.inspector.src), c.findGiven(c.inspector.environ)
 	for _, l := range layers {
 		for _, v := range l.Variables() {
 			if isSaid[v.Name] {
@@ -62,6 +64,21 @@ func (c *Cargo) WarnOfVaults() (warnings model.Problems) {
 		}
 	}
 	return warnings
+}
+
+// StopForVaults stops each host on which a default or a lower value might take the place of one in a vault that stays closed.
+func (c *Cargo) StopForVaults() {
+	given := c.findGiven(nil) // the inventory wins over the environment
+	for i := 0; c.site.Edition >= 3 && i < len(c.selected); i++ {
+		h := &c.selected[i]
+		if h.Stopped != nil {
+			continue
+		}
+		closed, names := h.ListReplaceable(c.checked[h.Name].VariableNames, c.inspector.isUsed, c.inspector.peers.listEncrypted)
+		if names = slices.DeleteFunc(names, func(name string) bool { return given[name] }); len(names) > 0 {
+			h.Stopped = &vault.Locked{Err: fmt.Errorf("%s: it may hold %s, but %s", closed.Path, model.ListPaths(names), model.AdviceOf(closed.Locked()))}
+		}
+	}
 }
 
 var (
@@ -110,12 +127,12 @@ func (c *Cargo) noteNearMiss(v hosts.Variable, declared []string) model.Problem 
 }
 
 // findGiven returns the variables that have a value from the operator, which would win anyway.
-func (c *Cargo) findGiven() map[string]bool {
+func (c *Cargo) findGiven(environ []string) map[string]bool {
 	given := map[string]bool{}
 	for _, v := range c.Inputs.Vars {
 		given[v.Key] = true
 	}
-	for _, pair := range c.inspector.environ {
+	for _, pair := range environ {
 		name, _, _ := strings.Cut(strings.TrimPrefix(pair, "SETTLE_VAR_"), "=")
 		given[name] = true
 	}

@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
@@ -83,7 +84,10 @@ func (r *Run) startAll(ctx context.Context, b Batches, do step) {
 		all[n] = n
 	}
 	r.each(ctx, all, b, func(ctx context.Context, n int) (client.Result, error) {
-		if err := r.Hosts[n].Stopped; err != nil {
+		switch err := r.Hosts[n].Stopped; {
+		case encrypted.IsLocked(err):
+			return client.Result{}, &client.Error{Stage: client.Stopped, Message: "not started: " + err.Error()}
+		case err != nil:
 			return client.Result{}, &client.Error{Stage: client.Stopped, Message: "no login: " + err.Error()}
 		}
 		return do(ctx, n)

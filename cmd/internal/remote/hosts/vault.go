@@ -52,6 +52,41 @@ func (l *loginReader) checkVaults() {
 	}
 }
 
+// ListReplaceable returns the last vault of a host that stays closed, and the variables whose values it might replace: those
+// that are declared or used, and that no later file sets. listEncrypted returns the names in an .age file.
+func (h *Host) ListReplaceable(declared []string, isUsed func(name string) bool, listEncrypted func(path string) []string) (closed *Layer, names []string) {
+	isSettled := map[string]bool{}
+	for _, l := range h.Layers {
+		switch {
+		case l.IsAnsible && l.Locked() != nil:
+			closed, isSettled = l, map[string]bool{}
+		case closed == nil:
+		case l.IsEncrypted():
+			for _, name := range listEncrypted(l.Path) {
+				isSettled[name] = true
+			}
+		default:
+			for _, v := range l.Variables() {
+				isSettled[v.Name] = !hasNode(v.node, hasFallback) && (h.MergedBy == "" || parse.Target(v.node).Kind != yaml.MappingNode)
+			}
+		}
+	}
+	if closed == nil {
+		return nil, nil
+	}
+	names = slices.Clone(declared)
+	for v := range h.findUsed(isUsed) {
+		names = append(names, v.Name)
+	}
+	slices.Sort(names)
+	return closed, slices.DeleteFunc(slices.Compact(names), func(name string) bool { return isSettled[name] })
+}
+
+var fallbackWord = model.Pattern(`\|\s*(default|d)\b|\b(un)?defined\b`)
+
+// hasFallback reports whether a node is Jinja that goes on without a variable.
+func hasFallback(n *yaml.Node) bool { return isTemplate(n) && fallbackWord().MatchString(n.Value) }
+
 // NoteLocked returns the note on a vault that stays closed.
 func (l *Layer) NoteLocked() model.Problem {
 	p := model.Problem{Pos: model.Pos{File: l.Path}, Note: true, Advice: model.AdviceOf(l.Locked())}

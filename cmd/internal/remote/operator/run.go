@@ -140,6 +140,7 @@ func (c *Command) check(ctx context.Context, load *cargo.Cargo) (model.Problems,
 	}
 	if refused == nil && !c.Cargo.IsLenient {
 		problems, refused = c.warn(load.FindDoubles(), true)
+		load.StopForVaults()
 	}
 	if refused == nil && (!c.Cargo.IsLenient || c.Publish.Mode == "render") {
 		problems, refused = c.warn(append(load.WarnOfInventory(c.Flags.isSudo()), load.NoteEdition()...), c.Cargo.Strict)
