@@ -123,6 +123,7 @@ type UndoReport struct {
 	Resources []ResourceReport `json:"resources,omitempty"`
 	Stayed    []Stayed         `json:"stayed,omitempty"`
 	Secrets   []string         `json:"secrets,omitempty"` // ids of the resources whose former secret is in force again
+	Rollout   time.Time        `json:"rollout,omitzero"`  // when the apply over ssh began that the run was part of
 }
 
 // IsUndone reports whether the run has taken itself back.

@@ -46,7 +46,8 @@ type Request struct {
 	Older bool
 	Login Login // nil unless the run has come over ssh
 
-	Earlier *Earlier // nil unless the apply goes on after a reboot
+	Earlier *Earlier  // nil unless the apply goes on after a reboot
+	Rollout time.Time // when the operator began the apply over ssh; its hosts share it
 
 	// Gate is asked before each change, from any goroutine, and reports whether the machine may change. It may be nil.
 	Gate func(context.Context) bool

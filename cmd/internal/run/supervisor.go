@@ -102,7 +102,7 @@ func (s *supervisor) openRecords(ctx context.Context) error {
 		return records.Close(open)
 	}
 	s.recorder = &undo.Recorder{
-		Store: records, Run: s.l.Report.Run, Creations: s.state.Creations, Start: func() map[string]bool { return s.judge.Before() },
+		Store: records, Run: s.l.Report.Run, Rollout: s.Rollout, Creations: s.state.Creations, Start: func() map[string]bool { return s.judge.Before() },
 		Reversers: sync.OnceValue(func() map[string]model.Reverser { return s.newReversers(s.l.Redactor) }),
 		Current:   func() (*model.Manifest, []string) { return s.l.Whole, s.l.Secrets },
 		Redact:    func(text string) string { return s.l.Redactor.Redact(text) },

@@ -23,7 +23,8 @@ type Record struct {
 	Secrets []string
 	Verdict Verdict
 
-	hash      string // of the manifest of the last run
+	hash      string    // of the manifest of the last run
+	rollout   time.Time // of the last run
 	steps     []*step
 	items     []*item
 	edges     map[string][]string // what each resource of steps waits for, and so on upstream
@@ -147,6 +148,8 @@ type start struct {
 	Run    string          `json:"run"`
 	Hash   string          `json:"hash"`
 	Before map[string]bool `json:"before"`
+
+	Rollout time.Time `json:"rollout,omitzero"`
 }
 
 // creations are the records of an object before the run.
@@ -209,6 +212,7 @@ func (r *Record) replay(e *entry) {
 	switch {
 	case e.Start != nil:
 		r.Runs, r.hash, r.Before = append(r.Runs, e.Start.Run), e.Start.Hash, e.Start.Before
+		r.rollout = e.Start.Rollout
 	case e.Step != nil:
 		r.replayStep(e.Step)
 	case e.End != nil:

@@ -17,6 +17,7 @@ import (
 type Recorder struct {
 	Store     Store
 	Run       string
+	Rollout   time.Time // see run.Request
 	Reversers func() map[string]model.Reverser
 	Creations []*model.Creation // before the run
 	// Start returns what passed before the first change.
@@ -129,7 +130,7 @@ func (c *Recorder) begin() (err error) {
 	}
 	c.index()
 	whole, _ := c.Current()
-	err = c.record.add(&entry{Start: &start{Run: c.Run, Hash: whole.Hash, Before: c.Start()}}, false)
+	err = c.record.add(&entry{Start: &start{Run: c.Run, Hash: whole.Hash, Before: c.Start(), Rollout: c.Rollout}}, false)
 	c.hasBegun = err == nil
 	return err
 }

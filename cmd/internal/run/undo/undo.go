@@ -152,7 +152,7 @@ func (u *Undo) listBack(results []model.Result) map[int]bool {
 // Report returns what the undo has left, without its steps.
 func (u *Undo) Report(results []model.Result, redact func(string) string) *model.UndoReport {
 	c, back := u.choice, u.listBack(results)
-	report := &model.UndoReport{Run: c.Run(), Worse: c.Worse, Stayed: slices.Clone(c.stayed)}
+	report := &model.UndoReport{Run: c.Run(), Worse: c.Worse, Stayed: slices.Clone(c.stayed), Rollout: c.rollout}
 	for n, node := range u.nodes {
 		it, o := c.items[node.item], &results[n]
 		stayed := model.Stayed{ID: it.ID, Object: it.Object, Reason: o.Keep}
