@@ -10,20 +10,21 @@ import (
 	"strings"
 )
 
-// findListAbove returns the next list of recipients above a directory, or "". It looks no higher than the project,
-// because others may write to a directory such as /tmp.
-func findListAbove(dir string) (path string, levels int) {
+// findListAbove returns the next list of recipients above a directory, or "", and a digest of the places of both in the project.
+// It looks no higher than the project, because others may write to a directory such as /tmp.
+func findListAbove(dir string) (path, place string) {
 	abs, err := filepath.Abs(dir)
 	if err != nil {
-		return "", 0
+		return "", ""
 	}
-	for level := range findProject(abs) {
+	depth, names := findProject(abs), strings.Split(abs, string(filepath.Separator))
+	for level := range depth {
 		abs, dir = filepath.Dir(abs), filepath.Join(dir, "..")
 		if _, err := os.Lstat(filepath.Join(abs, recipientsName)); err == nil {
-			return filepath.Join(dir, recipientsName), level + 1
+			return filepath.Join(dir, recipientsName), digestLines(append(names[len(names)-depth:], strconv.Itoa(level)))
 		}
 	}
-	return "", 0
+	return "", ""
 }
 
 // findProject returns how many directories the top of the project is above a directory. That top is the one of the
@@ -46,8 +47,8 @@ func findProject(dir string) (levels int) {
 	return max(slices.Index(dirs, working), slices.IndexFunc(dirs, has("settle.yaml")), 0)
 }
 
-// serves reports whether a list above a file is that of the file: the file is new, was saved with this list, or has exactly
-// its keys. Another file may be meant for fewer people.
+// serves reports whether a list above a file is that of the file: the file is new, was saved here with this list, or has
+// exactly its keys. Another file may be meant for fewer people.
 func (r Recipients) serves(file string) bool {
 	data, err := os.ReadFile(file)
 	if err != nil {
@@ -55,7 +56,7 @@ func (r Recipients) serves(file string) bool {
 	}
 	was := readHeader(data)
 	if was.digest != "" {
-		return was.digest == r.digest() || was.levels == strconv.Itoa(r.levels)
+		return was.digest == r.digest() || was.place == r.place
 	}
 	isAnonymous := func(key string) bool { return !strings.HasPrefix(key, "ssh-") }
 	return len(was.keys) > 0 && !slices.ContainsFunc(was.keys, isAnonymous) && !r.IsStale(data)

@@ -38,7 +38,7 @@ func Encrypt(text []byte, to Recipients) ([]byte, error) {
 	armored := armor.NewWriter(&out)
 	list := slices.Clone(to.list)
 	if len(list) > 0 {
-		list[0] = marked{list[0], to.digest(), to.levels}
+		list[0] = marked{list[0], to.digest(), to.place}
 	}
 	w, err := age.Encrypt(armored, list...)
 	if err != nil {

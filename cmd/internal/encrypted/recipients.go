@@ -29,7 +29,7 @@ type Recipients struct {
 	list []age.Recipient
 	keys []string // the same as text, without options and comments
 
-	levels int // how many directories the list is above the file
+	place string // as findListAbove returns it; "" for a list beside the file
 }
 
 // Count returns the number of keys.
@@ -46,9 +46,9 @@ func ReadRecipients(file string) (Recipients, error) {
 		return readList(path)
 	}
 	advice := model.NewAdvice(fmt.Sprintf("there is neither %s nor %s", own, shared), "list the public keys there, one a line: cat ~/.ssh/id_ed25519.pub >>"+shared)
-	if path, levels := findListAbove(filepath.Dir(file)); path != "" {
+	if path, place := findListAbove(filepath.Dir(file)); path != "" {
 		r, err := readList(path)
-		if r.levels = levels; err != nil || r.serves(file) {
+		if r.place = place; err != nil || r.serves(file) {
 			return r, err
 		}
 		advice = model.NewAdvice("it is encrypted for other keys than those in "+path, "list its keys in "+own+", or copy that list there to encrypt it for these")

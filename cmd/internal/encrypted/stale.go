@@ -6,7 +6,6 @@ import (
 	"encoding/base64"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 
 	"filippo.io/age"
@@ -16,12 +15,16 @@ import (
 
 // listStanza is the type of a stanza with a digest of all recipients. The stanza of an age key does not
 // name the key, so without it a header cannot tell that one such key has replaced another. age skips it.
-// A second argument says how many directories the list is above the file.
+// A second argument is Recipients.place, so that a copy of the file does not follow the list above another directory.
 const listStanza = "settle-recipients"
 
 // digest returns a digest of the keys, whatever their order and their comments are.
 func (r Recipients) digest() string {
-	sum := sha256.Sum256([]byte(strings.Join(slices.Compact(slices.Sorted(slices.Values(r.keys))), "\n")))
+	return digestLines(slices.Compact(slices.Sorted(slices.Values(r.keys))))
+}
+
+func digestLines(lines []string) string {
+	sum := sha256.Sum256([]byte(strings.Join(lines, "\n")))
 	return base64.RawStdEncoding.EncodeToString(sum[:16])
 }
 
@@ -29,7 +32,7 @@ func (r Recipients) digest() string {
 type marked struct {
 	age.Recipient
 	digest string
-	levels int
+	place  string
 }
 
 // WrapWithLabels implements age.RecipientWithLabels.
@@ -40,8 +43,8 @@ func (m marked) WrapWithLabels(fileKey []byte) (stanzas []*age.Stanza, labels []
 		stanzas, err = m.Wrap(fileKey)
 	}
 	mark := &age.Stanza{Type: listStanza, Args: []string{m.digest}}
-	if m.levels > 0 {
-		mark.Args = append(mark.Args, strconv.Itoa(m.levels))
+	if m.place != "" {
+		mark.Args = append(mark.Args, m.place)
 	}
 	return append(stanzas, mark), labels, err
 }
@@ -49,7 +52,7 @@ func (m marked) WrapWithLabels(fileKey []byte) (stanzas []*age.Stanza, labels []
 // header is an age.Identity that opens nothing, and keeps the stanzas that it is shown.
 type header struct {
 	digest string   // of the listStanza, "" without one
-	levels string   // the same
+	place  string   // the same
 	keys   []string // for each recipient its type, and for an ssh key its fingerprint; sorted
 }
 
@@ -59,7 +62,7 @@ func (h *header) Unwrap(stanzas []*age.Stanza) ([]byte, error) {
 		switch {
 		case len(s.Args) == 0, strings.HasSuffix(s.Type, "-grease"): // rage adds random stanzas
 		case s.Type == listStanza:
-			h.digest, h.levels = s.Args[0], strings.Join(s.Args[1:], " ")
+			h.digest, h.place = s.Args[0], strings.Join(s.Args[1:], " ")
 		case !strings.HasPrefix(s.Type, "ssh-"):
 			h.keys = append(h.keys, s.Type)
 		case !slices.Contains(h.keys, s.Type+" "+s.Args[0]):
