@@ -44,7 +44,7 @@ func (a *app) walk(j *job, paths []string) []exit.Ending {
 	}
 	j.Prepare(ctx, all)
 	if a.guest != nil {
-		j.Gate = a.guest.OpenGate(j.Selection.SelectsAll())
+		j.Gate, j.Rollout = a.guest.OpenGate(j.Selection.SelectsAll()), a.guest.Rollout
 	}
 	return a.runManifests(ctx, j, all)
 }

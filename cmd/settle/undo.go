@@ -108,7 +108,7 @@ func (c *undoCommand) runRemote(a *app) []exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), time.Minute)
 	defer stop()
 	remote := a.newRemote(ctx, "undo", path, flags, valueFlags{vaultFlags: c.vaultFlags})
-	remote.Confirm, remote.Cargo.IsLenient = !c.Yes && !c.DryRun, true
+	remote.Confirm, remote.Cargo.IsLenient, remote.UndoesLast = !c.Yes && !c.DryRun, true, c.Run == ""
 	remote.Publish = a.publishOptions(mode, reportFlags{Output: c.Output, CI: "none"})
 	remote.Blank = func() model.Report { return newReport(mode, path) }
 	return []exit.Ending{remote.Run(ctx)}

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
@@ -57,6 +58,7 @@ type Cargo struct {
 	inventory *hosts.Inventory
 	selected  []hosts.Host
 	checkout  checkout.Dir
+	began     time.Time
 }
 
 // Open reads the manifest and the values of some hosts, and lists the manifest's directory.
@@ -95,7 +97,10 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 		return nil, exit.Refuse(exit.Invalid, "%s: %s", o.Path, fate.Explain())
 	}
 	keys := encrypted.NewKeys(encrypted.Options{Files: o.Identities, Ask: true, Vault: o.Vault})
-	return &Cargo{Options: o, inspector: i, site: i.site, keys: keys, checked: map[string]*inspection{}, inventory: inv, selected: selected, checkout: checkout.Read(ctx, i.src.Dir)}, nil
+	return &Cargo{
+		Options: o, inspector: i, site: i.site, keys: keys, checked: map[string]*inspection{}, inventory: inv, selected: selected,
+		checkout: checkout.Read(ctx, i.src.Dir), began: time.Now().UTC(),
+	}, nil
 }
 
 // hasHome reports whether a directory is or contains the operator's home directory, and has no
@@ -181,7 +186,7 @@ func (c *Cargo) Supply(in *manifests.Inputs) {
 func (c *Cargo) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error) {
 	request := &wire.Request{
 		Args: c.Args, Words: c.Words, Environ: c.inspector.environ, VarFiles: c.inspector.varFiles(h), FactFiles: c.Inputs.FactFiles,
-		Inventory: c.inspector.peers.describe(h), AllowRelative: c.AllowRelative || c.IsLenient, Checkout: c.checkout.Checkout,
+		Inventory: c.inspector.peers.describe(h), AllowRelative: c.AllowRelative || c.IsLenient, Checkout: c.checkout.Checkout, Rollout: c.began,
 	}
 	found := c.checked[h.Name]
 	name, mayNeedMore := c.site.Name(found.Name), c.inspector.mayNeedMore(found)

@@ -34,6 +34,7 @@ type Command struct {
 	Format     string // of the output of a command that is no plan and no apply; "" for those two
 	NoManifest bool   // the command is about all manifests of a host
 	Shell      string // the text of settle run
+	UndoesLast bool   // the command is an undo that names no run
 	Cargo      cargo.Options
 	Refused    *exit.Refusal // why the files of the command line cannot be read; may be nil
 
@@ -89,6 +90,9 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 	}
 	if c.Format != "" {
 		return c.relay(ctx, run)
+	}
+	if refused = c.keepLastRollout(ctx, run); refused != nil {
+		return c.refuseAll(exit.Ending{Refused: refused, Report: &report, Cause: context.Cause(ctx)})
 	}
 	return c.drive(ctx, run)
 }
@@ -167,7 +171,14 @@ func (c *Command) newShow(files []publish.File) *publish.Hosts {
 	return publish.NewHosts(o, c.names)
 }
 
-// refuseAll ends a run before any connection. People read the reason once, and programs find
+// newUnheardShow returns a publisher that shows only progress, for the plans that come before a change.
+func (c *Command) newUnheardShow() *publish.Hosts {
+	o := c.Publish
+	o.Files, o.Output, o.CI = nil, "text", "none"
+	return publish.NewHosts(o, c.names)
+}
+
+// refuseAll ends a run before any change. People read the reason once, and programs find
 // it in the entry of each host. When the hosts are not known, there is one entry without a name.
 func (c *Command) refuseAll(e exit.Ending) exit.Ending {
 	e.Finish()

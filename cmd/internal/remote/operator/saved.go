@@ -13,7 +13,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/drive"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
-	"github.com/settle-cm/settle/cmd/internal/report/publish"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/model"
@@ -115,9 +114,8 @@ func (c *Command) savePlan(parts []plannedHost, outcomes []render.HostRun) error
 // applyPlan has all hosts compare themselves with their plans. If every plan holds, they apply
 // on the same connections. It returns why none of them has begun.
 func (c *Command) applyPlan(ctx context.Context, run *drive.Run) *exit.Refusal {
-	show, unheard := c.newShow(c.Publish.Files), c.Publish
-	unheard.Files, unheard.Output, unheard.CI = nil, "text", "none" // the events are those of the apply alone
-	run.Show = publish.NewHosts(unheard, c.names)
+	show := c.newShow(c.Publish.Files)
+	run.Show = c.newUnheardShow()
 	run.Start(ctx, drive.Batches{})
 	run.Show = show
 	waiting := run.Waiting()

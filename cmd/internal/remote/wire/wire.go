@@ -63,6 +63,7 @@ type Request struct {
 
 	Beat     Beat           `json:"beat"`
 	Checkout model.Checkout `json:"checkout"`
+	Rollout  time.Time      `json:"rollout"` // see run.Request
 
 	AllowRelative bool `json:"allow_relative"`
 	HasHooks      bool `json:"has_hooks"` // the host announces its first change
