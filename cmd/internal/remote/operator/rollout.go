@@ -131,6 +131,7 @@ func (c *Command) arrangeHosts(ctx context.Context) (inventory, *exit.Refusal) {
 	if refused != nil {
 		return inv, refused
 	}
+	c.Publish.JoinsConverged = inv.edition >= 3
 	if c.Cargo.Args[0] == "undo" {
 		slices.Reverse(inv.rollout.Order)
 	}

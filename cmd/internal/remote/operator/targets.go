@@ -132,13 +132,15 @@ type inventory struct {
 	*hosts.Inventory
 	selected []hosts.Host
 	rollout  site.Rollout
+	edition  int      // of the manifest
 	files    []string // that list them
 }
 
 // readHosts returns the hosts that the flags name, with the logins of those that they select.
 func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reader) (inv inventory, refused *exit.Refusal) {
 	head := site.ReadHead(peek(manifest))
-	if inv.rollout = head.Rollout; len(inv.rollout.Problems) > 0 {
+	inv.rollout, inv.edition = head.Rollout, head.Edition
+	if len(inv.rollout.Problems) > 0 {
 		return inv, exit.Refuse(exit.Invalid, "%w", inv.rollout.Problems)
 	}
 	var err error

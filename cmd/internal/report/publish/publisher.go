@@ -32,6 +32,8 @@ type Options struct {
 	Color   bool // of standard output
 	Titled  bool // several manifests: write the name of each above its report
 	Columns int  // the width of standard output; 0 when it is no terminal
+
+	JoinsConverged bool // as in render.Options
 }
 
 // Run is the run of one manifest. Manifest is nil when it was refused.
@@ -273,7 +275,7 @@ func (p *Publisher) separateReports() {
 
 func (p *Publisher) textOptions() render.Options {
 	return render.Options{
-		Verbose: p.Verbose, Quiet: p.Quiet, Color: p.Color, Titled: p.Titled,
+		Verbose: p.Verbose, Quiet: p.Quiet, Color: p.Color, Titled: p.Titled, JoinsConverged: p.JoinsConverged,
 		Excerpts: p.Columns > 0, Columns: p.Columns, ASCII: terminal.IsASCII(os.Getenv),
 	}
 }

@@ -58,8 +58,8 @@ func HostReports(runs []HostRun, format string) []model.Report {
 }
 
 // HostsText returns the reports of hosts for people: each distinct change once, under the hosts
-// that have it; then warnings and failures in the same way; then a line for each host, and one for
-// the converged hosts together.
+// that have it; then warnings and failures in the same way; then a line for each host, and with
+// JoinsConverged one for the converged hosts together.
 func HostsText(runs []HostRun, o Options) []byte {
 	t := hostsText{textReport: textReport{Options: o}}
 	for i := range runs {
@@ -208,7 +208,7 @@ func (t *hostsText) listFailures(r *HostRun) []string {
 
 func (t *hostsText) summaries() {
 	converged, others := splitConverged(t.runs)
-	if len(converged) > 1 && !t.Verbose {
+	if len(converged) > 1 && t.JoinsConverged && !t.Verbose {
 		t.runs = others
 		t.line("%s", t.paint(bold+green, columns.Wrap(escape.Text(convergedLine(converged)), 0, 2, t.Columns)))
 	}

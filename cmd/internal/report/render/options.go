@@ -11,7 +11,8 @@ type Options struct {
 	Columns  int  // the width of the reader's terminal, to wrap long lines; 0 without one
 	ASCII    bool // the reader's terminal does not show UTF-8: use symbols of ASCII
 
-	ByHost bool // the reports are those of several hosts: metrics get a label for them
+	ByHost         bool // the reports are those of several hosts: metrics get a label for them
+	JoinsConverged bool // converged hosts share a line of the text
 
 	Graphs   []Graph  // by report; may be missing
 	Families []Family // additional metrics, of resource types that count something
