@@ -42,6 +42,8 @@ type Subject struct {
 	HasSecret bool `json:"has_secret,omitempty"`
 	// IsGate says that a change of it can close a login.
 	IsGate bool `json:"is_gate,omitempty"`
+	// IsForAnother says that the change does the work of another resource. When that one has reported it, the subject is its own.
+	IsForAnother bool `json:"is_for_another,omitempty"`
 }
 
 // ObjectCommand is the kind of the subject of a command, whose name is the id of its resource. With the part

@@ -115,6 +115,7 @@ func (c *checking) reverseShared(v *view, changes []packages.Change) {
 
 // reverseServed adds the packages of the other resources whose work a transaction may do.
 func (c *checking) reverseServed(v *view) {
+	own := len(c.d.Reversal.Subjects)
 	for _, o := range c.r.machine.resources {
 		isServed := slices.Contains(c.d.Shared.For, o.ref.String())
 		if !isServed && (!o.removes() || v.isFinal() || !transacts(v.needs)) {
@@ -126,6 +127,9 @@ func (c *checking) reverseServed(v *view) {
 				c.addSubject(n.name, model.Whole)
 			}
 		}
+	}
+	for i := own; i < len(c.d.Reversal.Subjects); i++ {
+		c.d.Reversal.Subjects[i].IsForAnother = true
 	}
 }
 

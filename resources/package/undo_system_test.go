@@ -26,4 +26,13 @@ func (h *host) testUndo() {
 	h.exits(0, "1 changed", "apply --undo manual", "app: {}")
 	h.exits(0, "package#app", "undo --yes", "app: {}")
 	h.exits(1, "1 held", "apply --undo manual", "app: {}")
+
+	// One transaction installs both.
+	h.Shell(h.t, "apt-get -qy purge mta tool 2>&1")
+	h.exits(0, "2 changed", "apply --undo manual --again", "mta: {}", "tool: {}")
+	h.exits(0, "1 changed", "undo --yes --only package#mta", "mta: {}", "tool: {}")
+	h.expect("mta", "")
+	h.expect("tool", "2:0.5-1 ii")
+	h.exits(0, "package#tool", "undo --yes", "mta: {}", "tool: {}")
+	h.expect("tool", "2:0.5-1 rc")
 }

@@ -221,6 +221,7 @@ func (r *Record) replay(e *entry) {
 		for n, sum := range e.End.Own {
 			r.items[n].own = sum
 		}
+		r.handOver(s)
 	case e.Seal != nil:
 		r.replaySeal(e.Seal)
 	case e.Undo != nil:
@@ -242,6 +243,22 @@ func (r *Record) replayStep(s *step) {
 	}
 	for _, n := range s.Secret {
 		r.items[n].HasSecret = true
+	}
+}
+
+// handOver gives a step that has ended the items which an earlier one has changed for it.
+func (r *Record) handOver(s *step) {
+	for _, n := range s.Items {
+		it := r.items[n]
+		if !it.IsForAnother || it.ID == s.ID || s.outcome != outcomeChanged {
+			continue
+		}
+		for _, earlier := range r.steps {
+			if earlier.ID == it.ID {
+				earlier.Items = slices.DeleteFunc(earlier.Items, func(other int) bool { return other == n })
+			}
+		}
+		it.ID, it.IsForAnother = s.ID, false
 	}
 }
 
