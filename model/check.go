@@ -23,9 +23,10 @@ type Check struct {
 // Sign is what a type knows about the health of the machine without being told: whether a
 // service runs, or whether the caller may use sudo.
 type Sign struct {
-	ID      string // of the service, which is all that it covers; or that of a check, which covers the run
+	ID      string // of the resource, which is all that it covers; or that of a check, which covers the run
 	Err     error  // nil when it passes
 	IsYoung bool   // it has passed for too short a time to count as having passed
+	IsFinal bool   // its failure does not pass by itself, so it is not asked again
 	Account string // the user who is locked out when it fails
 }
 

@@ -3,9 +3,9 @@ package resources
 import (
 	"context"
 	"fmt"
+	"maps"
 	"net/netip"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 
@@ -31,16 +31,44 @@ func sshServer(run string, env *kit.Env) service.SSHD {
 	return service.SSHD{Former: former, Present: present, Test: test, Listeners: system.ListListeners}
 }
 
-// isLostToSocket reports whether sshd starts by its socket, and nothing listens on a port.
-func isLostToSocket(port string) bool {
-	number, err := strconv.Atoi(port)
-	return err == nil && systemd.IsBooted() && systemd.HasLink("sockets.target.wants/ssh.socket") && !system.ListPorts()[fmt.Sprintf("tcp/%04X", number)]
+// sshdPart is a resource that declares a file of sshd, or a text in one.
+type sshdPart struct {
+	file string
+	text *string
 }
 
-// watchSSHD returns a type whose resources tell which of their settings of sshd another file overrides.
-// It also has the addresses of sshd read before one of them acts.
+// findLostPort returns an error for the first Port of the part on which nothing listens because sshd starts by its socket.
+// It passes over those of some addresses.
+func (p sshdPart) findLostPort(known []netip.AddrPort) error {
+	if !strings.HasPrefix(p.file, "/etc/ssh/") || !systemd.IsBooted() || !systemd.HasLink("sockets.target.wants/ssh.socket") {
+		return nil
+	}
+	for _, port := range passwd.ListOwnPorts(p.file, p.text) {
+		isKnown := slices.ContainsFunc(known, func(a netip.AddrPort) bool { return a.Port() == port })
+		if !isKnown && !system.ListPorts()[fmt.Sprintf("tcp/%04X", port)] {
+			return fmt.Errorf("nothing listens on port %d: sshd takes its ports from ssh.socket, which follows Port only on Ubuntu, and only when the file notifies service#ssh", port)
+		}
+	}
+	return nil
+}
+
+// review is model.Footprint.Review.
+func (p sshdPart) review(ahead *model.Foresight) []string {
+	findings := passwd.FindOverrides(p.file, p.text, ahead)
+	if ahead != nil {
+		return findings
+	}
+	if err := p.findLostPort(nil); err != nil {
+		findings = append(findings, err.Error())
+	}
+	return findings
+}
+
+// watchSSHD returns a type whose resources tell which of their settings of sshd have no effect. A new port
+// without one is a sign: on Ubuntu, the next daemon-reload would close the former port and open none.
+// It also has the addresses of sshd read before one of the resources acts.
 func watchSSHD(t model.Type, sshd service.SSHD) model.Type {
-	decode := t.Decode
+	decode, parts := t.Decode, map[string]sshdPart{} // by id
 	t.Decode = func(b *model.Body) model.Spec {
 		spec := decode(b)
 		at := slices.IndexFunc(b.Objects, func(c model.Claim) bool {
@@ -50,16 +78,27 @@ func watchSSHD(t model.Type, sshd service.SSHD) model.Type {
 			return spec
 		}
 		sshd.Former()
-		var text *string
+		p := sshdPart{file: b.Objects[at].Name}
 		if property, isPart := map[string]string{"line": "line", "block": "content"}[t.Name]; isPart {
-			text = new(b.Text(property))
+			p.text = new(b.Text(property))
 		}
-		file := b.Objects[at].Name
-		isLost := func(port string) bool { return strings.HasPrefix(file, "/etc/ssh/") && isLostToSocket(port) }
 		if b.Text("ensure") != "absent" {
-			b.Footprint.Review = func(ahead *model.Foresight) []string { return passwd.FindOverrides(file, text, ahead, isLost) }
+			b.Footprint.Review, parts[b.Ref.String()] = p.review, p
 		}
 		return spec
+	}
+	if t.ReadSigns != nil { // services and users own no file of sshd
+		return t
+	}
+	t.ReadSigns = func(context.Context) (signs []model.Sign) {
+		for _, id := range slices.Sorted(maps.Keys(parts)) {
+			former := sshd.Former()
+			if former == nil {
+				former = []netip.AddrPort{service.DefaultSSHD}
+			}
+			signs = append(signs, model.Sign{ID: id, Err: parts[id].findLostPort(former), IsFinal: true})
+		}
+		return signs
 	}
 	return t
 }

@@ -34,6 +34,7 @@ var TypeKeys = []model.Property{
 	{Name: "prune", Kind: model.Bool},
 	{Name: "refresh", Kind: model.Bool},
 	{Name: "undo", Kind: model.Bool},
+	{Name: "lockout", Kind: model.Bool},
 }
 
 // UnknownTypeKey describes an unknown key of a type.yaml.

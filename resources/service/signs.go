@@ -53,7 +53,7 @@ func (s *service) readSign(ctx context.Context, m Manager, u units.Unit) (_ mode
 			return sign, true
 		}
 		if socket.Active == "failed" && !u.IsRunning() {
-			sign.Err = fmt.Errorf("%s has failed, so nothing listens", socket.ID)
+			sign.Err, sign.IsFinal = fmt.Errorf("%s has failed, so nothing listens", socket.ID), true
 			return sign, true
 		}
 	}

@@ -29,6 +29,9 @@ type SSHD struct {
 	Listeners func(pid int) map[netip.AddrPort]bool
 }
 
+// DefaultSSHD is the address of an sshd whose configuration names no port.
+var DefaultSSHD = netip.AddrPortFrom(netip.Addr{}, 22)
+
 // isSSHD reports whether a unit is the service or the socket of sshd.
 func isSSHD(unit string) bool {
 	return slices.Contains([]string{"ssh.service", "ssh.socket", "sshd.service", "sshd.socket"}, unit)
@@ -142,7 +145,7 @@ func (s *service) compareSSHD() (added, removed []netip.AddrPort) {
 	}
 	former := s.machine.SSHD.Former()
 	if former == nil { // to write the default is no change
-		return subtractPorts(present, []netip.AddrPort{netip.AddrPortFrom(netip.Addr{}, 22)}), nil
+		return subtractPorts(present, []netip.AddrPort{DefaultSSHD}), nil
 	}
 	return subtractPorts(present, former), subtractPorts(former, present)
 }

@@ -45,6 +45,8 @@ systemctl -q disable --now ssh.service; systemctl -q enable --now ssh.socket; sy
 	h.changeSSHD("apply", "Port 2200", idles, outcome{0, "2200", "restarted ssh.socket"})
 	h.changeSSHD("undo --yes", "Port 2200", idles, outcome{0, "22", "restarted ssh.socket"})
 	h.expect("ssh", "ActiveState", "inactive")
+	h.changeSSHD("apply --undo auto", "Port 2202", "", outcome{1, "22", "nothing listens on port 2202"})
+	h.sh("grep -x 'Port 22' /etc/ssh/sshd_config")
 	h.changeSSHD("apply --undo auto", "Port 2201", idles, outcome{1, "22", "ssh.socket has failed"})
 	h.changeSSHD("apply", "Port x", idles, outcome{1, "22", "sshd refuses its configuration"})
 	h.changeSSHD("undo --yes", "Port x", idles, outcome{0, "22", "undone"})
@@ -61,14 +63,19 @@ type outcome struct {
 }
 
 // changeSSHD runs settle with a line for Port, and compares its answer and the ports that listen afterwards.
+// Without properties for the service, the line does not notify it.
 func (h *host) changeSSHD(command, line, service string, want outcome) {
 	h.t.Helper()
+	notify := "[service#ssh]"
+	if service == "" {
+		notify, service = "[]", "ensure: any"
+	}
 	out, got := h.manifest(command, fmt.Sprintf(`name: sshd
 undo: manual
 resources:
-  - line: [port: {path: /etc/ssh/sshd_config, line: %s, match: '^Port ', notify: service#ssh}]
+  - line: [port: {path: /etc/ssh/sshd_config, line: %s, match: '^Port ', notify: %s}]
   - service: [ssh: {%s}]
-`, line, service))
+`, line, notify, service))
 	listen := h.sh(`ss -Hltn | sed -n 's/.* 127.0.0.1:\([0-9]*\) .*/\1/p' | grep -vx 8099 || true`)
 	if got != want.code || listen != want.ports || !strings.Contains(out, want.text) {
 		h.t.Fatalf("%s with %s exits %d and leaves the ports %q, want %+v:\n%s", command, line, got, listen, want, out)

@@ -34,7 +34,7 @@ func (db *Database) ReadSigns(ctx context.Context) []model.Sign {
 	if err == nil && findClient() != "" {
 		err = db.askSSHD(ctx, name)
 	}
-	return []model.Sign{{ID: model.CheckSudo, Account: name, Err: err}}
+	return []model.Sign{{ID: model.CheckSudo, Account: name, Err: err, IsFinal: true}}
 }
 
 // findClient returns the address from which the caller has logged in over ssh, or "". It also asks the

@@ -74,29 +74,41 @@ func foreseeSSHD(dir string, ahead *model.Foresight) formerPaths {
 
 // FindOverrides names the settings of a file of sshd that have no effect, each with the file that wins. With a
 // text, only the settings in that part of the file count. ahead is what a plan will leave, and nil after an apply.
-// isLost reports whether the socket of sshd ignores a port.
-func FindOverrides(file string, text *string, ahead *model.Foresight, isLost func(port string) bool) (findings []string) {
+func FindOverrides(file string, text *string, ahead *model.Foresight) (findings []string) {
 	dir := strings.TrimSuffix(path.Dir(file), "/sshd_config.d")
 	left := foreseeSSHD(dir, ahead)
 	if left == nil {
 		return nil
 	}
 	all := left.readSSHD(dir+"/sshd_config", dir, nil, 0)
-	own := all
-	if text != nil {
-		own = formerPaths{file: kit.DescribeContent(*text)}.readSSHD(file, dir, nil, 0)
-	}
-	for _, s := range own {
+	for _, s := range selectOwn(all, file, text) {
 		winner := findWinner(all, s)
-		switch {
-		case s.file != file:
-		case s.key == "port" && ahead == nil && isLost(s.words[0]):
-			findings = append(findings, fmt.Sprintf("nothing listens on port %s: sshd takes its ports from ssh.socket, which follows only a refresh of the service, and only on Ubuntu", s.words[0]))
-		case winner != "" && (winner != file || text != nil):
+		if winner != "" && (winner != file || text != nil) {
 			findings = append(findings, fmt.Sprintf("sshd ignores this %s, because it first reads another value in %s: change it there, or set it earlier", s.name, winner))
 		}
 	}
 	return slices.Compact(findings)
+}
+
+// ListOwnPorts returns the values of Port that sshd reads in a file now. With a text, only those that it has too.
+func ListOwnPorts(file string, text *string) (ports []uint16) {
+	all := readSSHD("/etc/ssh/sshd_config", "/etc/ssh")
+	for _, s := range selectOwn(all, file, text) {
+		isWritten := slices.ContainsFunc(all, func(o sshdSetting) bool { return o.file == file && o.key == s.key && o.value() == s.value() })
+		number, err := strconv.ParseUint(s.words[0], 10, 16)
+		if s.key == "port" && isWritten && err == nil {
+			ports = append(ports, uint16(number))
+		}
+	}
+	return ports
+}
+
+// selectOwn returns the settings of a file, or those of a text that is a part of it.
+func selectOwn(all []sshdSetting, file string, text *string) []sshdSetting {
+	if text != nil {
+		all = formerPaths{file: kit.DescribeContent(*text)}.readSSHD(file, path.Dir(file), nil, 0)
+	}
+	return slices.DeleteFunc(slices.Clone(all), func(s sshdSetting) bool { return s.file != file })
 }
 
 // findWinner returns the file with the value that overrides a setting in each place where its file has it, else "".

@@ -6,7 +6,9 @@ package programs
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strconv"
@@ -43,9 +45,10 @@ type kind struct {
 	*program.Type
 	turn sync.Mutex // the system's programs often lock, and fail instead of waiting
 
-	declared sync.Map    // by each @object of a present resource: that *resource
-	created  sync.Map    // has each @object of the leftovers that settle has created
-	needing  []*resource // the declared resources that need programs
+	declared sync.Map             // by each @object of a present resource: that *resource
+	created  sync.Map             // has each @object of the leftovers that settle has created
+	needing  []*resource          // the declared resources that need programs
+	watched  map[string]*resource // by id: the declared resources whose get may print @lockout
 	ahead    ahead
 
 	naming sync.Once
@@ -54,13 +57,27 @@ type kind struct {
 
 // Build is a program.Builder, without the guards.
 func (r *Runner) Build(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
-	k := &kind{Runner: r, Type: t}
+	k := &kind{Runner: r, Type: t, watched: map[string]*resource{}}
 	return model.Type{
 		Name:   t.Name,
 		Decode: func(b *model.Body) model.Spec { return k.decode(b, instance(b)) },
 		Remove: k.remove,
 		Usage:  model.Usage{Needs: k.listPrograms},
+
+		ReadLockOut: k.readLockOut,
 	}
+}
+
+// readLockOut is model.Type.ReadLockOut.
+func (k *kind) readLockOut(ctx context.Context) error {
+	for _, id := range slices.Sorted(maps.Keys(k.watched)) {
+		r := k.watched[id]
+		have, _ := r.get(ctx, model.Ask{}) // without an answer, nothing is known to be wrong
+		if len(have[saysLockOut]) > 0 {
+			return errors.New(r.join(have[saysLockOut]))
+		}
+	}
+	return nil
 }
 
 // resource is one object as declared.
@@ -98,6 +115,9 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 	b.Secrets = append(b.Secrets, r.listSecretValues()...)
 	r.object = r.identify()
 	r.claim(b)
+	if k.LocksOut && !r.Absent && !b.Off {
+		k.watched[r.id] = r
+	}
 	if k.Undo && k.Refresh && !r.Absent {
 		b.Footprint.Refresh = &model.Subject{Object: r.object, Part: model.PartRefresh, Reverser: Reverser, Detail: r.encode("")}
 	}

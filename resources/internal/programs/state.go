@@ -32,11 +32,12 @@ const (
 	saysFormer  = "@former"
 	saysLasting = "@lasting"
 	saysGate    = "@gate"
+	saysLockOut = "@lockout" // it is a note too
 )
 
 var sayings = []string{
 	saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysNote, saysObject, saysWaits, saysLoses, saysDiff, saysFound, saysLeaves,
-	saysFormer, saysLasting, saysGate,
+	saysFormer, saysLasting, saysGate, saysLockOut,
 }
 
 // state is the answer of get: by name, the items of a list or of a saying, or else one text.
@@ -65,6 +66,7 @@ func parseState(output []byte, properties []program.Property) (s state, err erro
 			return nil, err
 		}
 	}
+	s[saysNote] = append(s[saysNote], s[saysLockOut]...)
 	s[saysWaits] = toSet(s[saysWaits])
 	if len(s[saysRefuse]) == 0 {
 		for _, object := range s[saysWaits] {

@@ -21,11 +21,11 @@ type Admins struct {
 }
 
 // askAdmins returns the sign that an admin is left. A new login tells more, so a run over ssh has none.
-func (j *Judge) askAdmins(ctx context.Context, read func(context.Context) []model.Admin) []Answer {
-	if read == nil || !j.Undoes || j.HasLogin() {
+func (j *Judge) askAdmins(ctx context.Context, types []model.Type) []Answer {
+	if !j.Undoes || j.HasLogin() {
 		return nil
 	}
-	users := read(ctx)
+	users := readAdmins(ctx, types)
 	if users == nil {
 		return nil
 	}
@@ -40,6 +40,24 @@ func (j *Judge) askAdmins(ctx context.Context, read func(context.Context) []mode
 		a.Err = errors.New("no admin can log in and become root any more: " + lost[max(open, 0)].Err.Error())
 	}
 	return []Answer{a}
+}
+
+// readAdmins returns the users of the machine, or nil. What locks everybody out is the reason of each.
+func readAdmins(ctx context.Context, types []model.Type) (users []model.Admin) {
+	at := slices.IndexFunc(types, func(t model.Type) bool { return t.ReadAdmins != nil })
+	if at >= 0 {
+		users = types[at].ReadAdmins(ctx)
+	}
+	for _, t := range types {
+		if t.ReadLockOut == nil || users == nil {
+			continue
+		}
+		err := t.ReadLockOut(ctx)
+		for i := 0; err != nil && i < len(users); i++ {
+			users[i].Err, users[i].HasSu = err, false
+		}
+	}
+	return users
 }
 
 func (j *Judge) compareAdmins(users []model.Admin) (admins Admins) {

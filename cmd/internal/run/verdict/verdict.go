@@ -128,18 +128,16 @@ func (j *Judge) readSigns(ctx context.Context) (answers []Answer) {
 		}
 		for _, s := range t.ReadSigns(ctx) {
 			a := Answer{Check: model.Check{ID: s.ID, Patience: model.DefaultPatience, Undoes: true}, Err: s.Err, IsAsked: ctx.Err() == nil, IsSign: true, IsYoung: s.IsYoung, Account: s.Account}
-			if t.LocksOut {
-				a.Patience = 0 // no one is going to let the user back in
-			} else {
+			if s.IsFinal {
+				a.Patience = 0
+			}
+			if !t.LocksOut {
 				a.Covers = []string{s.ID}
 			}
 			answers = append(answers, a)
 		}
 	}
-	for _, t := range types {
-		answers = append(answers, j.askAdmins(ctx, t.ReadAdmins)...)
-	}
-	return answers
+	return append(answers, j.askAdmins(ctx, types)...)
 }
 
 // Ask returns the answers as the machine is now. It keeps asking what has become worse, for as long as its patience lasts.

@@ -11,6 +11,7 @@ vars:
   ensure: {enum: [present]}
 program: firewalld.sh
 undo: true
+lockout: true
 refresh: true
 files: [../shared/firewalld.sh, ../shared/zones.py, ../shared/admission.py, ../shared/reload.py, ../shared/sshd.py, ../shared/system.py]
 run_as: root

@@ -125,4 +125,4 @@ def note_lockout(layer: Layer) -> None:
             return
     if ports:
         closed = " and ".join(str(port) for port, _ in ports)
-        print(f"@note=sshd listens only on port {closed}, which the firewall closes: declare a firewalld_rule that allows it, or set force: true")
+        print(f"@lockout=sshd listens only on port {closed}, which the firewall closes: declare a firewalld_rule that allows it, or set force: true")

@@ -42,7 +42,7 @@ def note_lockout(state: tuple) -> None:
         closed.update(port for _, port in listening)
     if closed:
         ports = " and ".join(map(str, sorted(closed)))
-        print(f"@note=sshd listens only on port {ports}, which the firewall closes: declare a ufw_rule that allows it, or set force: true")
+        print(f"@lockout=sshd listens only on port {ports}, which the firewall closes: declare a ufw_rule that allows it, or set force: true")
 
 
 def refuse_lockout(before: tuple, after: tuple) -> None:

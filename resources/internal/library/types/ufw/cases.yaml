@@ -69,6 +69,13 @@
         settle plan | tr -s ' \n' ' ' | grep 'sshd listens only on port 2200'
         settle apply
       stable: true
+    - do: | # a timer's run that moves sshd behind the firewall goes back
+        ssh-keygen -q -t ed25519 -N "" -f key; install -D -m 600 key.pub /root/.ssh/authorized_keys2
+        cp settle.yaml good.yaml; sed -i 's/Port 2222/Port 2200/' settle.yaml
+        settle apply --undo auto | tr -s ' \n' ' ' | grep 'which the firewall closes.*check:settle/admin passes again'
+        mv good.yaml settle.yaml; rm /root/.ssh/authorized_keys2
+        ss -Hltn | grep ':2222 '
+      stable: true
     - {resources: "  []", do: "rm /etc/ssh/sshd_config.d/port.conf; systemctl stop ssh; settle forget 'file#/etc/ssh/sshd_config.d/port.conf'", stable: true}
 
 - name: two firewalls
