@@ -6,6 +6,7 @@
   setup: |
     systemctl start dbus ssh; systemctl disable --now firewalld
     rm -f /etc/firewalld/zones/*
+    sed -i '/^NftablesTableOwner=/s/yes/no/' /etc/firewalld/firewalld.conf # a flush spares a table that has an owner
   resources: |
     - firewalld: [firewall: {default_zone: block}]
     - firewalld_rule: [ssh: {service: ssh, zone: block}]

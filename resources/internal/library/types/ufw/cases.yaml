@@ -63,7 +63,7 @@
     - do: | # sshd moves behind the firewall after the turn of ufw, and the rule does not
         cp settle.yaml good.yaml
         echo "- exec: [move: {command: sh move, require: ufw#firewall}]" >>settle.yaml
-        echo 'echo Port 2200 >/etc/ssh/sshd_config.d/port.conf; systemctl restart ssh' >move
+        echo 'echo Port 2200 >/etc/ssh/sshd_config.d/port.conf; systemctl daemon-reload; systemctl try-restart ssh.socket; systemctl restart ssh' >move
         settle apply | tr -s ' \n' ' ' | grep 'sshd listens only on port 2200, which the firewall closes'
         mv good.yaml settle.yaml
         settle plan | tr -s ' \n' ' ' | grep 'sshd listens only on port 2200'
