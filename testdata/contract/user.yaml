@@ -19,7 +19,9 @@
   secret: EEXGAjibyFMeVKZQ.hqu21bZxtPAcDsUycKljM8jLB3WNLnS6rQvoVxQYYXX132xHBSnvrJvxwgAJs3leXs5p/
   verify: test "$(stat -c %U:%G /home/una/app/notes)" = una:crew && grep -q a@test /home/una/.ssh/authorized_keys
   drift: gpasswd --delete una crew
-  pruned: test -z "$(getent passwd una svc; getent group una crew)" && id former && getent group svc && test -e /home/una/.profile
+  pruned: | # before edition 3 a user that settle has found stays in crew, and so crew stays
+    test -z "$(getent passwd una svc)$(getent group una)"
+    getent group crew | grep ':former$'; getent group svc; test -e /home/una/.bashrc
   then:
     - {do: "sed -i 's/system: true/system: true, comment: worker/' settle.yaml", shows: [worker], verify: getent passwd svc | grep worker}
   waives: {edit: it reads no file of the project}
@@ -28,11 +30,20 @@
   packages: openssh-client
   shares: users
   resources: |
-    - user: [ida: {password_min_days: 1, password_warn_days: 14, ssh_key_pair: ed25519}]
+    - user: [ida: {password_inactive_days: 1, password_warn_days: 14, ssh_key_pair: ed25519}]
   shows: ["+private key /home/ida/.ssh/id_ed25519", "password_warn_days 14"]
   secret: b3BlbnNzaC1rZXktdjE # the start of every private key
-  verify: getent shadow ida | grep ':1:[0-9]*:14:' && ssh-keygen -yf /home/ida/.ssh/id_ed25519 | cmp - /home/ida/.ssh/id_ed25519.pub
+  verify: getent shadow ida | grep ':14:1:' && ssh-keygen -yf /home/ida/.ssh/id_ed25519 | cmp - /home/ida/.ssh/id_ed25519.pub
   drift: chage -W 7 ida && rm /home/ida/.ssh/id_ed25519.pub
+  then:
+    - do: | # shadow 4.20 has no minimum age
+        echo '- user: [ida: {password_min_days: 2}]' >minimum.yaml
+        if chage --help | grep -e --mindays; then
+          settle apply --no-state minimum.yaml; getent shadow ida | cut -d: -f4 | grep -x 2
+        else
+          settle apply --no-state minimum.yaml | tr -s ' \n' ' ' | grep 'chage has no --mindays'
+        fi
+      stable: true
   pruned: test -z "$(getent passwd ida)" && test -s /home/ida/.ssh/id_ed25519
 
 - name: a user that was made by hand

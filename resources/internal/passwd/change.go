@@ -30,6 +30,8 @@ type Change struct {
 	list func(user string) string // the output of sudo --list; "" after a failure
 
 	askSudo func(user string) error
+	// ReadHelp returns what a program prints for --help, or "" if it cannot run.
+	ReadHelp func(program string) string
 }
 
 // IsBlind reports whether the check may not ask programs such as sudo.
@@ -85,6 +87,12 @@ func (s *Spec) compare(ctx context.Context, ask model.Ask) (*kit.Change, error) 
 		return string(exit.Reply)
 	}
 	c.askSudo = func(user string) error { return s.DB.askSudo(ctx, user) }
+	c.ReadHelp = func(program string) string {
+		cmd := s.DB.env.System([]string{program, "--help"})
+		cmd.Reply, cmd.Timeout = model.MaxReply, queryLimit
+		exit, _ := s.DB.env.Run(ctx, cmd) // a missing program fails the change later
+		return string(exit.Reply)
+	}
 	t, err := s.DB.Read(ctx, ask, s.Names)
 	if err == nil {
 		err = s.Decide(t, ask.Ahead, c)

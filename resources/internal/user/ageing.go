@@ -2,6 +2,7 @@ package user
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -50,10 +51,12 @@ func (c *comparison) compareAgeing(isRenewed bool) {
 	was := c.have
 	var flags []string
 	for i, field := range ageingFields {
-		if days := c.ageing[i]; days != nil && (*days != was.Ageing[i] || c.Action == model.ActionCreate) {
-			c.Differs(field.property, strconv.Itoa(was.Ageing[i]), strconv.Itoa(*days))
-			c.have.Ageing[i], flags = *days, append(flags, field.flag, strconv.Itoa(*days))
+		days := c.ageing[i]
+		if !c.setsDays(i) {
+			continue
 		}
+		c.Differs(field.property, strconv.Itoa(was.Ageing[i]), strconv.Itoa(*days))
+		c.have.Ageing[i], flags = *days, append(flags, field.flag, strconv.Itoa(*days))
 	}
 	if isRenewed {
 		c.have.PasswordSet = int(today())
@@ -73,6 +76,31 @@ func (c *comparison) compareAgeing(isRenewed bool) {
 	if c.changes("password_max_days") || c.changes("password_inactive_days") {
 		c.warnOfAgeing()
 	}
+}
+
+// setsDays reports whether chage has to set a field of the ageing. A field that it cannot set is an obstacle.
+func (c *comparison) setsDays(field int) bool {
+	days := c.ageing[field]
+	if days == nil {
+		return false
+	}
+	differs := *days != c.have.Ageing[field]
+	if !differs && c.Action != model.ActionCreate { // useradd fills the fields from login.defs
+		return false
+	}
+	if field != passwd.MinDays || !c.lacksMinDays() {
+		return true
+	}
+	if differs {
+		c.Obstacles = append(c.Obstacles, errors.New("cannot set password_min_days: this system's chage has no --mindays, as in shadow 4.20; remove the property for this system"))
+	}
+	return differs
+}
+
+// lacksMinDays reports whether chage is known to have no flag for the minimum age.
+func (c *comparison) lacksMinDays() bool {
+	help := c.ReadHelp("chage")
+	return strings.Contains(help, "--maxdays") && !strings.Contains(help, "--mindays")
 }
 
 // judgeRemovedPassword treats a password that goes while its maximum age stays as a new maximum without a password.

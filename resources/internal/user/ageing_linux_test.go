@@ -49,6 +49,18 @@ func (m box) testAgeing(t *testing.T) {
 			name: "the mark for no password", code: 2, before: "useradd -m marked", manifest: withKey("marked", ""),
 			shows: []string{"mark for no password ! → *", "!locked true"},
 		},
+		{
+			name: "a chage without a minimum", code: 1, manifest: `- user: [{late: {password_min_days: 1}}]`, shows: []string{"chage has no --mindays"},
+			before: `mv /usr/bin/chage /usr/bin/chage.real
+				echo '#!/bin/sh
+				case $* in *--mindays*) exit 2 ;; --help) chage.real --help | grep -v mindays ;; *) exec chage.real "$@" ;; esac' >/usr/bin/chage
+				chmod +x /usr/bin/chage`,
+		},
+		{
+			name: "no minimum needs no flag", code: 2, manifest: `- user: [{late: {password_min_days: -1, password_warn_days: 9}}]`,
+			before: "cp /etc/login.defs /root; sed -i /^PASS_MIN_DAYS/d /etc/login.defs",
+			after:  `mv /usr/bin/chage.real /usr/bin/chage; mv /root/login.defs /etc; is "$(field shadow late 4,6)" :9`,
+		},
 	})
 	m.Shell(t, old)
 	for properties, warning := range map[string]string{

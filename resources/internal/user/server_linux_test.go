@@ -95,7 +95,7 @@ func (m box) testServer(t *testing.T) {
 	s.run(t, "apply --prune", 2, "1 changed")
 	s.login(t, "ben", "ben", false)
 	s.login(t, "ana", "new", true)
-	m.Shell(t, `[ -z "$(getent passwd ben; getent group ben)" ]; [ -d /home/ben ]`)
+	m.Shell(t, `[ -z "$(getent passwd ben)$(getent group ben)" ]; [ -d /home/ben ]`)
 
 	m.walk(t, []step{
 		{name: "lock", code: 2, manifest: `- user: [{ana: {locked: true}}]`},
