@@ -79,7 +79,7 @@
         - pip: [tools: {system: true, python: /usr/bin/python3, packages: [three], options: [--no-index, -f, "@DIR@/wheels"]}]
       do: touch "$(/usr/bin/python3 -c 'import sysconfig; print(sysconfig.get_path("stdlib"))')/EXTERNALLY-MANAGED"
       refused: externally managed
-    - {do: rm /usr/lib/python3*/EXTERNALLY-MANAGED, shows: [three is missing], verify: /usr/bin/python3 -c 'import three'}
+    - {do: rm -f /usr/lib*/python3*/EXTERNALLY-MANAGED, shows: [three is missing], verify: /usr/bin/python3 -c 'import three'}
 
 - name: one environment twice
   resources: |
