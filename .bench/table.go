@@ -166,6 +166,7 @@ var bars = []bar{
 	}, 10, false},
 	addedByVault("vault"),
 	addedByVault("vault-inline"),
+	addedByVault("vault-few"),
 	against("ssh", settled, "ansible", 0.05),
 	against("converged", settled, inGo, 2),
 	{"converged: 10,000, times 1,000", func(rs results) float64 {

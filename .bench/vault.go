@@ -37,14 +37,17 @@ func encryptVault(text, indent string) string {
 	return fmt.Sprintf("%s$ANSIBLE_VAULT;1.1;AES256\n%[1]s%x\n", indent, fmt.Sprintf("%x\n%x\n%x", salt, mac.Sum(nil), data))
 }
 
-// vaultValues is a plan for 50 hosts with n values from a vault, beside the same with secrets in clear text. A shell stands in for ssh.
-func vaultValues(isInline bool) func(*lab, int) ([]program, error) {
+// vaultValues is a plan for 50 hosts with n values from a vault, of which they read some, beside the same with secrets in clear
+// text. A shell stands in for ssh.
+func vaultValues(isInline bool, read int) func(*lab, int) ([]program, error) {
 	return func(l *lab, n int) (list []program, err error) {
 		var plain, inline, declared, template strings.Builder
 		for i := range n {
 			fmt.Fprintf(&plain, "key%d: value-%[1]d-of-the-vault\n", i)
 			fmt.Fprintf(&inline, "key%d: !vault |\n%s", i, encryptVault(fmt.Sprintf("value-%d-of-the-vault", i), "  "))
 			fmt.Fprintf(&declared, "  key%d: {secret: true, required: true}\n", i)
+		}
+		for i := range read {
 			fmt.Fprintf(&template, "{{ key%d }}\n", i)
 		}
 		kind, encrypted := "vault", encryptVault(plain.String(), "")
@@ -60,7 +63,7 @@ func vaultValues(isInline bool) func(*lab, int) ([]program, error) {
 				{"keys.j2", template.String()},
 				{"settle.yaml", "edition: 3\nhosts: hosts.ini\nvars:\n" + declared.String() + "resources: [file: [/tmp/settle-bench-keys: {jinja: keys.j2, mode: \"0600\"}]]\n"},
 			} {
-				if file, err = l.write("settle", fmt.Sprint(kind, i), n, input[0], input[1]); err != nil {
+				if file, err = l.write("settle", fmt.Sprint(kind, read, i), n, input[0], input[1]); err != nil {
 					return nil, err
 				}
 			}
@@ -76,11 +79,11 @@ func vaultValues(isInline bool) func(*lab, int) ([]program, error) {
 }
 
 func addedByVault(name string) bar {
-	return bar{name + ": seconds more than in clear text", func(rs results) float64 {
+	return bar{name + ": seconds of CPU more than in clear text", func(rs results) float64 {
 		encrypted, plain := rs.find(name, 200, settled), rs.find(name, 200, inClear)
 		if encrypted == nil || plain == nil {
 			return math.NaN()
 		}
-		return encrypted.median(wall) - plain.median(wall)
+		return encrypted.median(cpu) - plain.median(cpu)
 	}, 0.3, false}
 }

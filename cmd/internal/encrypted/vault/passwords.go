@@ -213,18 +213,22 @@ func (p *Passwords) Decrypt(data []byte) ([]byte, error) {
 	return open.(func() ([]byte, error))()
 }
 
+// HasTried reports whether Decrypt has been called for a vault.
+func (p *Passwords) HasTried(data []byte) bool {
+	_, isKnown := p.opened.Load(string(data))
+	return isKnown
+}
+
 // Prepare opens some vaults on all processors. Each has a salt of its own, and takes milliseconds.
 func (p *Passwords) Prepare(vaults []string) {
 	var all sync.WaitGroup
 	turns := make(chan struct{}, runtime.GOMAXPROCS(0))
 	for _, text := range vaults {
-		if _, isKnown := p.opened.Load(text); !isKnown {
-			turns <- struct{}{}
-			all.Go(func() {
-				_, _ = p.Decrypt([]byte(text)) // its use reports the error
-				<-turns
-			})
-		}
+		turns <- struct{}{}
+		all.Go(func() {
+			_, _ = p.Decrypt([]byte(text)) // its use reports the error
+			<-turns
+		})
 	}
 	all.Wait()
 }

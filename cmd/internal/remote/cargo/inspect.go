@@ -3,6 +3,7 @@ package cargo
 import (
 	"bytes"
 	"context"
+	"errors"
 	"os"
 	"slices"
 	"strings"
@@ -67,7 +68,6 @@ func (i *inspector) varFiles(h *hosts.Host) []manifests.ValueFile {
 		if v.Text == nil {
 			v.Text = i.readValues(v.Path)
 		}
-		i.vault.Prepare(v.Vaults)
 		files = append(files, manifests.ValueFile{Path: v.Path, Bytes: v.Text, Ansible: v.IsAnsible, Shared: true})
 	}
 	return append(files, i.given.VarFiles...)
@@ -113,12 +113,25 @@ func (i *inspector) learn(found *inspection) (isNew bool) {
 
 // inspect loads the manifest with the values of a host. Without a machine, what depends on its
 // facts and its environment stays unknown. It loads again when that has shown which values the
-// manifest uses, or which of them are secret.
+// manifest uses, or which of them are secret. The first load that reads closed vaults only lists
+// them, so that they are opened side by side.
 func (i *inspector) inspect(ctx context.Context, h *hosts.Host, machine *wire.Machine, keys *encrypted.Keys) (*inspection, error) {
-	for {
-		found, err := i.inspectOnce(ctx, h, machine, keys.Decrypt)
+	for hasListed := false; ; {
+		var closed []string
+		found, err := i.inspectOnce(ctx, h, machine, func(data []byte) ([]byte, error) {
+			if hasListed || !vault.Is(data) || i.vault.HasTried(data) {
+				return keys.Decrypt(data)
+			}
+			closed = append(closed, string(data))
+			return nil, &vault.Locked{Err: errors.New("it is not opened yet")}
+		})
 		if err != nil {
 			return nil, err
+		}
+		if closed != nil {
+			i.vault.Prepare(closed)
+			hasListed = true
+			continue
 		}
 		hasSecrets := i.peers.setSecrets(found.SecretNames) && len(found.answers) > 0
 		if !i.learn(found) && !hasSecrets {

@@ -12,7 +12,6 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests"
-	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -42,7 +41,6 @@ type Values struct {
 	Path      string
 	Text      []byte // a YAML map, at the places that it has in Path; nil for all of the file Path
 	IsAnsible bool
-	Vaults    []string // the !vault values in Text
 }
 
 var identifier = model.Pattern(`[A-Za-z_]\w*`)
@@ -66,21 +64,12 @@ func (h *Host) ListValues(isUsed func(name string) bool) (list []Values) {
 					}
 				}
 				if len(m.Content) > 0 {
-					list = append(list, Values{path, cutOut(m), l.IsAnsible, listVaults(m)})
+					list = append(list, Values{path, cutOut(m), l.IsAnsible})
 				}
 			}
 		}
 	}
 	return list
-}
-
-func listVaults(n *yaml.Node) (texts []string) {
-	for _, inline := range outside.ListCiphertexts(n) {
-		if outside.IsVaultValue(inline) {
-			texts = append(texts, inline.Value)
-		}
-	}
-	return texts
 }
 
 func (h *Host) findUsed(isUsed func(name string) bool) map[*Variable]bool {
