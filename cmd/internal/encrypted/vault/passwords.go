@@ -29,6 +29,7 @@ const maxPassword = 1 << 20
 type Locked struct {
 	Err      error
 	HasTried bool // there was a password, or its file or program has failed
+	IsSpared bool // a password is named, and the command goes without it
 }
 
 // Error returns the message of the advice.
@@ -66,7 +67,8 @@ type source struct {
 	read     func() (string, error)
 }
 
-var errNotAsked = errors.New("not asked by this command")
+// ErrNotAsked stands for a password that StopAsking has spared.
+var ErrNotAsked = errors.New("not asked by this command")
 
 // New returns the passwords. It reads those of the flags at once, and reports the first that it cannot read.
 func New(ctx context.Context, o Options) (*Passwords, error) {
@@ -105,7 +107,7 @@ func (p *Passwords) newSources(ctx context.Context, o Options, ids []string, isG
 				password, err = o.Ask(strings.Replace("vault password ("+s.id+"): ", " ("+defaultID+")", "", 1))
 				password = trim(password)
 			default:
-				err = errNotAsked
+				err = ErrNotAsked
 			}
 			if err == nil && password == "" {
 				err = errors.New("the password is empty")
@@ -142,7 +144,7 @@ func (s *source) readFile(ctx context.Context, mayRun bool) (string, error) {
 		return trim(string(data)), model.WithoutPath(err)
 	}
 	if !mayRun {
-		return "", errNotAsked
+		return "", ErrNotAsked
 	}
 	program, _ := filepath.Abs(s.path) // it was opened from the working directory
 	cmd := exec.CommandContext(ctx, program)
@@ -251,8 +253,8 @@ func (p *Passwords) try(data []byte) ([]byte, error) {
 				return text, err
 			}
 		}
-		isSpared := p.isQuiet.Load() && (errors.Is(err, errNotAsked) || errors.Is(err, fs.ErrNotExist)) // validate needs no password
-		locked.HasTried = locked.HasTried || !isSpared
+		isSpared := p.isQuiet.Load() && (errors.Is(err, ErrNotAsked) || errors.Is(err, fs.ErrNotExist)) // validate needs no password
+		locked.HasTried, locked.IsSpared = locked.HasTried || !isSpared, locked.IsSpared || isSpared
 		tried = append(tried, fmt.Sprintf("%s (%v)", s, err))
 	}
 	locked.Err = explain(e.id, tried, len(unread) > 0)

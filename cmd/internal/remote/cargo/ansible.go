@@ -57,7 +57,7 @@ func (c *Cargo) WarnOfInventory(isSudo bool) model.Problems {
 // WarnOfVaults returns a warning for each vault of the inventory that stays closed.
 func (c *Cargo) WarnOfVaults() (warnings model.Problems) {
 	for _, l := range c.listAnsibleLayers() {
-		if l.Locked() != nil {
+		if l.Locked() != nil && (c.site.Edition < 2 || !l.IsSpared()) {
 			p := l.NoteLocked()
 			p.Note = c.site.Edition < 2
 			warnings = append(warnings, p)

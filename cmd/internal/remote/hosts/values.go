@@ -51,7 +51,7 @@ func (h *Host) ListValues(isUsed func(name string) bool) (list []Values) {
 	used := h.findUsed(isUsed)
 	for _, l := range h.Layers {
 		switch {
-		case l.IsAnsible && (isUsed == nil || l.Locked() != nil):
+		case l.IsAnsible && (isUsed == nil || l.Locked() != nil && !l.IsSpared()):
 		case l.IsEncrypted(), l.IsVault(), l.IsFile && !l.IsAnsible:
 			list = append(list, Values{Path: l.Path, IsAnsible: l.IsAnsible})
 		default:

@@ -19,6 +19,12 @@ func (l *Layer) IsVault() bool { return l.load().isVault }
 // Locked returns why the variables of a vault are not known, or nil.
 func (l *Layer) Locked() error { return l.load().locked }
 
+// IsSpared reports whether a vault stays closed only because the command goes without its password. A load then notes it.
+func (l *Layer) IsSpared() bool {
+	locked, ok := errors.AsType[*vault.Locked](l.Locked())
+	return ok && locked.IsSpared
+}
+
 // openVault reads the variables of a vault. No error quotes its text.
 func (l *Layer) openVault() {
 	l.isVault, l.locked = true, errors.New("it is encrypted with ansible-vault")

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
@@ -50,7 +51,8 @@ func OpenPreview(ctx context.Context, head site.Head, o cargo.Options) (p Previe
 	p.Warnings = p.WarnOfInventory(false)
 	for _, h := range inv.selected {
 		if h.Stopped != nil {
-			p.Warnings = append(p.Warnings, model.Problem{Pos: h.Pos, Advice: model.Advice{Message: h.Name + " has no login: " + h.Stopped.Error()}})
+			isSpared := strings.Contains(h.Stopped.Error(), vault.ErrNotAsked.Error()) // a login passes on only the text of an error
+			p.Warnings = append(p.Warnings, model.Problem{Pos: h.Pos, Note: isSpared, Advice: model.Advice{Message: h.Name + " has no login: " + h.Stopped.Error()}})
 		}
 	}
 	return p, refused
