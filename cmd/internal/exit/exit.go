@@ -26,6 +26,9 @@ const (
 	Denied     = 77
 )
 
+// IsSuccess reports whether an exit code says that all went well, with or without --detailed-exitcode.
+func IsSuccess(code int) bool { return code == OK || code == Pending }
+
 // Refusal is the reason why a manifest was not run, or not to its end, with its exit
 // code.
 type Refusal struct {

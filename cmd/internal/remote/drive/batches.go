@@ -79,7 +79,7 @@ func (r *Run) countFailures(batch []int, b Batches) {
 // stopAfter keeps all further hosts from starting, if the outcome of a host calls for that.
 func (r *Run) stopAfter(n int) {
 	switch o := &r.Outcomes[n]; {
-	case o.Undo != nil && len(o.Undo.Worse) > 0:
+	case o.IsUndone():
 		r.stop(errors.New("the run was undone on " + o.Host))
 	case o.Connection == render.Unreachable && r.stopsAtUnreachable:
 		r.stop(errors.New(o.Host + " is unreachable"))

@@ -111,7 +111,7 @@ func (r *Run) concludeHooks(ctx context.Context, n int, o *render.HostRun) {
 	switch s := r.session(n); {
 	case !d.isBegun && d.earlier == nil:
 		return
-	case o.ExitCode != exit.OK && o.ExitCode != exit.Pending:
+	case !exit.IsSuccess(o.ExitCode):
 		r.holdAfter(d, o, "the host has not ended well")
 	case s == nil || s.reboot.Boot != "":
 		r.holdAfter(d, o, "the reboot is still to come")
@@ -151,7 +151,7 @@ func (r *Run) planHooks(n int, o *render.HostRun) {
 		}
 	}
 	switch earlier := r.drains[n].earlier; {
-	case willFail(&o.Report):
+	case !exit.IsSuccess(o.ExitCode) || o.Held != nil: // the apply cannot end well
 		after = nil
 	case earlier == nil:
 	case earlier.IsWhole:
@@ -163,11 +163,6 @@ func (r *Run) planHooks(n int, o *render.HostRun) {
 		r.Show.Event(n, render.Event{Type: render.EventResourceFinished, Resource: &hook})
 	}
 	r.addHooks(o, before, after)
-}
-
-// willFail reports whether a plan shows that its apply cannot end well.
-func willFail(plan *model.Report) bool {
-	return plan.ExitCode != exit.OK && plan.ExitCode != exit.Pending || plan.Held != nil
 }
 
 func (r *Run) addHooks(o *render.HostRun, before, after []model.ResourceReport) {

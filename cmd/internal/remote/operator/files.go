@@ -22,16 +22,12 @@ type hostFiles struct {
 
 	options   hosts.Options
 	files     []hosts.File
-	paths     []string // of these files
-	badConfig error    // why the ansible.cfg cannot be read, which matters only for an inventory of Ansible
+	badConfig error // why the ansible.cfg cannot be read, which matters only for an inventory of Ansible
 }
 
 func (in *hostFiles) read(ctx context.Context, manifest string) *exit.Refusal {
 	config, err := ansiblecfg.Find(manifest, in.Hosts)
-	in.options.Config = *config
-	if in.options.Edition >= ansiblecfg.Edition {
-		in.badConfig = err
-	}
+	in.options.Config, in.badConfig = *config, err
 	by := "--hosts"
 	if in.isOfManifest {
 		by = "hosts:"
@@ -47,20 +43,23 @@ func (in *hostFiles) read(ctx context.Context, manifest string) *exit.Refusal {
 			return refused
 		}
 	}
+	if in.options.Edition < ansiblecfg.Edition {
+		in.badConfig = nil
+	}
 	in.options.VarsDirs = append(in.options.VarsDirs, filepath.Dir(manifest))
 	return nil
 }
 
 // readConfigured reads the inventory that an ansible.cfg names.
 func (in *hostFiles) readConfigured(ctx context.Context, by, path string) *exit.Refusal {
-	config, err := ansiblecfg.Read(path)
+	config := &in.options.Config // of the first such file
 	switch _, missing := os.Stat(path); {
-	case missing != nil:
-		return exit.Refuse(exit.Unreadable, "%s %w", by, err)
-	case err != nil:
-		return exit.Refuse(exit.Invalid, "%w", err)
-	case path != in.options.Config.Path:
-		return exit.Refuse(exit.Usage, "%s %s: %s is named too: name only one", by, path, in.options.Config.Path)
+	case in.badConfig != nil && missing != nil:
+		return exit.Refuse(exit.Unreadable, "%s %w", by, in.badConfig)
+	case in.badConfig != nil:
+		return exit.Refuse(exit.Invalid, "%w", in.badConfig)
+	case path != config.Path:
+		return exit.Refuse(exit.Usage, "%s %s: %s is named too: name only one", by, path, config.Path)
 	case len(config.Inventory) == 0:
 		return exit.Refuse(exit.Invalid, "%s %s: the file has no inventory under [defaults]: name the inventory in its place", by, path)
 	}
@@ -104,7 +103,7 @@ func (in *hostFiles) readSource(ctx context.Context, by, named string, followsCo
 		if err != nil {
 			return exit.Refuse(exit.Unreadable, "%s %s: %w", by, path, err)
 		}
-		in.files, in.paths = append(in.files, file), append(in.paths, path)
+		in.files = append(in.files, file)
 	}
 	in.options.VarsDirs = append(in.options.VarsDirs, dir)
 	return nil

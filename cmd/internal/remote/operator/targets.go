@@ -150,7 +150,9 @@ func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reade
 		if refused := in.read(ctx, manifest); refused != nil {
 			return inv, refused
 		}
-		inv.files = in.paths
+		for _, file := range in.files {
+			inv.files = append(inv.files, file.Path)
+		}
 		inv.Inventory, err = hosts.Read(in.options, in.files...)
 		if err == nil && inv.IsAnsible {
 			err = in.badConfig

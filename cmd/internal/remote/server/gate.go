@@ -50,7 +50,7 @@ func (g *Guest) OpenGate(isWhole bool) func(context.Context) bool {
 
 // awaitRelease waits for the operator's command after. Without an answer it stays owed.
 func (g *Guest) awaitRelease(report *model.Report) {
-	if report.Mode == "plan" || report.ExitCode != exit.OK && report.ExitCode != exit.Pending || !g.IsDrained() {
+	if report.Mode == "plan" || !exit.IsSuccess(report.ExitCode) || !g.IsDrained() {
 		return
 	}
 	if order, _ := g.link.current.Load().receive(g.signals); order.Release {
