@@ -2,6 +2,7 @@ package walk
 
 import (
 	"context"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -101,13 +102,27 @@ func (r *removal) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 		d.Reason = r.explain(ask)
 		d.Causes = append(d.Causes, model.Cause{Kind: model.CauseRemoved, Object: r.Of.Object})
 		d.Notes = slices.Concat(d.Notes, r.Notes)
-		for i := 0; len(d.Leaves) > 0 && i < len(r.Spellings); i++ {
-			left := d.Leaves[0]
-			left.Name = r.Spellings[i]
-			d.Leaves = append(d.Leaves, left)
-		}
+		d.Leaves = append(d.Leaves, r.respell(d.Leaves)...)
 	}
 	return d, err
+}
+
+// respell returns the outcomes of a path, and of the remains of a killed run beside it, under their other names.
+func (r *removal) respell(leaves []model.Outcome) (others []model.Outcome) {
+	for _, spelling := range r.Spellings {
+		for i, left := range leaves {
+			switch {
+			case i == 0:
+				left.Name = spelling
+			case filepath.Dir(left.Name) == filepath.Dir(leaves[0].Name):
+				left.Name = filepath.Join(filepath.Dir(spelling), filepath.Base(left.Name))
+			default:
+				continue
+			}
+			others = append(others, left)
+		}
+	}
+	return others
 }
 
 // explain returns why a removal acts. A plan lists it last, and so also says which resource it precedes.
