@@ -101,6 +101,7 @@ func (c *checking) reverseShared(v *view, changes []packages.Change) {
 	if !c.ask.NeedsReversal {
 		return
 	}
+	own := len(c.d.Reversal.Subjects)
 	for _, change := range changes {
 		switch {
 		case change.Old == "" || change.Old == halfWay(change.New):
@@ -111,11 +112,13 @@ func (c *checking) reverseShared(v *view, changes []packages.Change) {
 		}
 	}
 	c.reverseServed(v)
+	for i := own; i < len(c.d.Reversal.Subjects); i++ {
+		c.d.Reversal.Subjects[i].IsForAnother = true
+	}
 }
 
 // reverseServed adds the packages of the other resources whose work a transaction may do.
 func (c *checking) reverseServed(v *view) {
-	own := len(c.d.Reversal.Subjects)
 	for _, o := range c.r.machine.resources {
 		isServed := slices.Contains(c.d.Shared.For, o.ref.String())
 		if !isServed && (!o.removes() || v.isFinal() || !transacts(v.needs)) {
@@ -127,9 +130,6 @@ func (c *checking) reverseServed(v *view) {
 				c.addSubject(n.name, model.Whole)
 			}
 		}
-	}
-	for i := own; i < len(c.d.Reversal.Subjects); i++ {
-		c.d.Reversal.Subjects[i].IsForAnother = true
 	}
 }
 

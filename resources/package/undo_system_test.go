@@ -35,4 +35,10 @@ func (h *host) testUndo() {
 	h.expect("tool", "2:0.5-1 ii")
 	h.exits(0, "package#tool", "undo --yes", "mta: {}", "tool: {}")
 	h.expect("tool", "2:0.5-1 rc")
+
+	// One transaction removes both.
+	h.Shell(h.t, "apt-get -qy install mta tool 2>&1")
+	h.exits(0, "2 changed", "apply --undo manual --again", "mta: {ensure: absent}", "tool: {ensure: absent}")
+	h.exits(0, "package#mta", "undo --yes --only package#mta", "mta: {}", "tool: {}")
+	h.expect("tool", "2:0.5-1 rc")
 }
