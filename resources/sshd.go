@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -29,6 +30,17 @@ func sshServer(run string, env *kit.Env) service.SSHD {
 	}
 	test := func(ctx context.Context) error { return passwd.CheckSSHD(ctx, env) }
 	return service.SSHD{Former: former, Present: present, Test: test, Listeners: system.ListListeners}
+}
+
+// ListFirewalls returns the types of the library whose firewall is installed.
+func ListFirewalls() (types []string) {
+	for _, name := range []string{"ufw", "firewalld"} {
+		_, err := os.Stat("/usr/sbin/" + name)
+		if err == nil {
+			types = append(types, name)
+		}
+	}
+	return types
 }
 
 // sshdPart is a resource that declares a file of sshd, or a text in one.

@@ -48,6 +48,7 @@ func (r *run) supervise(ctx context.Context) error {
 	opts := verdict.Options{
 		Current: func() (*model.Manifest, []model.Type) { return cmp.Or(s.withFacts, l.Whole), l.types }, Skips: s.skips, IsPlan: r.Mode == "plan",
 		MayUndo: s.mayUndo, HasLogin: func() bool { return s.login.isProven }, Inform: r.show.Inform,
+		AddFirewalls: func(types []model.Type) []model.Type { return addFirewalls(l.Source, types) },
 	}
 	var err error
 	if s.store.Dir == "" {

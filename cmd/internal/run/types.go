@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/run/source"
@@ -42,6 +43,17 @@ func ReadTypes(ctx context.Context, path string) ([]model.Type, model.Problems, 
 	src.Folders = foldersOf(table)
 	types, problems := manifests.ReadTypes(src, table.Types)
 	return types, problems, nil
+}
+
+// addFirewalls returns the types of a manifest, and those of the firewalls on this machine that it does not use.
+func addFirewalls(src manifests.Source, types []model.Type) []model.Type {
+	src.Bytes = nil // of a large manifest, nothing is needed
+	for _, name := range resources.ListFirewalls() {
+		if !slices.ContainsFunc(types, func(t model.Type) bool { return t.Name == name }) {
+			types, _ = manifests.ReadTypes(src, types, name) // an invalid folder says nothing
+		}
+	}
+	return types
 }
 
 // addRecordedTypes returns the types of a manifest, and those that it no longer uses but that have

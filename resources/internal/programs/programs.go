@@ -70,9 +70,13 @@ func (r *Runner) Build(t *program.Type, instance func(*model.Body) program.Insta
 
 // readLockOut is model.Type.ReadLockOut.
 func (k *kind) readLockOut(ctx context.Context) error {
-	for _, id := range slices.Sorted(maps.Keys(k.watched)) {
-		r := k.watched[id]
-		have, _ := r.get(ctx, model.Ask{}) // without an answer, nothing is known to be wrong
+	watched := k.watched
+	if len(watched) == 0 && k.LocksOut { // the object may be there all the same
+		watched = map[string]*resource{"": {kind: k}}
+	}
+	for _, id := range slices.Sorted(maps.Keys(watched)) {
+		r := watched[id]
+		have, _ := r.get(ctx, model.Ask{IsSecondLook: true}) // without an answer, nothing is known to be wrong
 		if len(have[saysLockOut]) > 0 {
 			return errors.New(r.join(have[saysLockOut]))
 		}

@@ -25,7 +25,7 @@ func (j *Judge) askAdmins(ctx context.Context, types []model.Type) []Answer {
 	if !j.Undoes || j.HasLogin() {
 		return nil
 	}
-	users := readAdmins(ctx, types)
+	users := readAdmins(ctx, j.AddFirewalls(types))
 	if users == nil {
 		return nil
 	}

@@ -26,6 +26,8 @@ type Options struct {
 	// HasLogin reports whether a new login tells of a lock-out. It may be that of another user.
 	HasLogin func() bool
 	Inform   func(message string)
+	// AddFirewalls adds the types that can lock the admins out although the manifest does not use them. Only Undoes needs it.
+	AddFirewalls func([]model.Type) []model.Type
 }
 
 // Judge is the judge of one run.

@@ -30,7 +30,7 @@ def guard(reloads: str) -> None:
         check_reload(reloads)
     if RUNS and (not running or ZONE not in (None, running.default)):
         refuse_lockout(running, with_zone(IS_RUNNING and not reloads))
-    elif RUNS:
+    elif running and prop("enabled") != "false":  # settle also asks a firewall that is not declared
         note_lockout(running)
     if BOOTS and running and (not boots or ZONE not in (None, stored.default)):
         refuse_lockout(stored if boots else None, with_zone(False), " at the next boot")

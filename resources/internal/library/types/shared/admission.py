@@ -6,7 +6,7 @@ from functools import lru_cache
 from ipaddress import ip_network
 
 from firewall.core.io.service import service_reader
-from sshd import Client, find_listeners, find_sshd
+from sshd import Client, find_lockout, find_sshd
 from system import prop, read, refuse
 from zones import IS_RUNNING, Layer, read_file
 
@@ -119,10 +119,6 @@ def note_lockout(layer: Layer) -> None:
     """Says that the firewall closes every port of sshd, which may have moved since the rules were checked."""
     if prop("force") == "true":
         return
-    for find in find_listeners, find_sshd:  # the second one is slow, and mostly not needed
-        ports = list_ports(find())
-        if any(is_open(layer, versions, port, None) for port, versions in ports):
-            return
-    if ports:
-        closed = " and ".join(str(port) for port, _ in ports)
-        print(f"@lockout=sshd listens only on port {closed}, which the firewall closes: declare a firewalld_rule that allows it, or set force: true")
+    lockout = find_lockout(lambda listening: not any(is_open(layer, versions, port, None) for port, versions in list_ports(listening)))
+    if lockout:
+        print(f"@lockout={lockout}: declare a firewalld_rule that allows it, or set force: true on firewalld")

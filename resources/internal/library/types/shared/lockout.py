@@ -2,7 +2,7 @@
 import os
 
 from firewall import Rule, covers_name
-from sshd import Client, find_listeners, find_socket_units, find_sshd
+from sshd import Client, find_lockout, find_sshd
 from system import prop
 
 
@@ -31,18 +31,16 @@ def judge(state: tuple, port: int, trial: list) -> tuple:
 
 def note_lockout(state: tuple) -> None:
     """Says that the firewall closes every port of sshd, which may have moved since the rules were checked."""
-    closed = set()
-    for find in find_listeners, find_socket_units:  # the second one is slow, and mostly not needed
-        try:
-            listening = {(version, port) for version, port in find() if version in state[0]}
-        except OSError:  # a note is not worth a failure
-            return
-        if any(judge(state, port, [(version, None)])[0] for version, port in listening):
-            return
-        closed.update(port for _, port in listening)
-    if closed:
-        ports = " and ".join(map(str, sorted(closed)))
-        print(f"@lockout=sshd listens only on port {ports}, which the firewall closes: declare a ufw_rule that allows it, or set force: true")
+    def is_closed(listening: set) -> bool:
+        filtered = [(version, port) for version, port in listening if version in state[0]]
+        return bool(filtered) and not any(judge(state, port, [(version, None)])[0] for version, port in filtered)
+
+    try:
+        lockout = find_lockout(is_closed)
+    except OSError:  # a note is not worth a failure
+        return
+    if lockout:
+        print(f"@lockout={lockout}: declare a ufw_rule that allows it, or set force: true on ufw")
 
 
 def refuse_lockout(before: tuple, after: tuple) -> None:

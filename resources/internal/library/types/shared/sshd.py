@@ -1,5 +1,6 @@
 """Finds where sshd listens, and the connection over which the run came."""
 import os
+from collections.abc import Callable
 from ipaddress import ip_address
 
 from system import read, run
@@ -33,6 +34,28 @@ def find_socket_units() -> set:
         ports = [line.split()[0].rpartition(":")[2] for line in shown if line.startswith("Listen=") and "ActiveState=active" in shown]
         found.update((version, int(port)) for port in ports if port.isdigit() for version in (4, 6))
     return found
+
+
+def find_configured() -> set:
+    """Returns where sshd listens after its next start, unless a socket decides that. Only a run with changes takes that time."""
+    if "SETTLE_SECOND_LOOK" not in os.environ:
+        return set()
+    succeeded, output = run("sshd", "-T")
+    addresses = [line.split()[1] for line in output.splitlines() if succeeded and line.startswith("listenaddress ")]
+    return {(6 if address.startswith("[") else 4, int(address.rpartition(":")[2])) for address in addresses}
+
+
+def find_lockout(is_closed: "Callable[[set], bool]") -> str:
+    """Returns on which ports sshd listens, now or after its next start, if a firewall closes them all."""
+    listening, when = find_listeners(), "listens"
+    if not listening or is_closed(listening):
+        listening |= find_socket_units()  # it is slow, and mostly not needed
+    if listening and not is_closed(listening):
+        listening, when = find_configured(), "will listen after its next start"
+        if listening and is_closed(listening) and find_socket_units():
+            return ""
+    ports = " and ".join(map(str, sorted({port for _, port in listening})))
+    return f"sshd {when} only on port {ports}, which the firewall closes" if listening and is_closed(listening) else ""
 
 
 class Client:
