@@ -165,8 +165,7 @@ func (p *Passwords) StopAsking() { p.isQuiet.Store(true) }
 // AreGiven reports whether a flag has given a password.
 func (p *Passwords) AreGiven() bool { return len(p.given) > 0 }
 
-// Files returns the files of all passwords, also of those that do not count in this edition. The others
-// include the files that a program for a password names.
+// Files returns the files of all passwords, also of those that do not count in this edition.
 func (p *Passwords) Files() (given, others []string) {
 	used, unread := p.all()
 	for i, s := range slices.Concat(used, unread) {
@@ -177,9 +176,19 @@ func (p *Passwords) Files() (given, others []string) {
 		default:
 			others = append(others, s.path)
 		}
-		others = append(others, s.listNamedFiles()...)
 	}
 	return given, others
+}
+
+// ListSuspects returns the files that the scripts for passwords name. Without isAll, only those of flags count.
+func (p *Passwords) ListSuspects(isAll bool) (files []string) {
+	used, unread := p.all()
+	for i, s := range slices.Concat(used, unread) {
+		if isAll || i < len(p.given) {
+			files = append(files, s.listNamedFiles()...)
+		}
+	}
+	return files
 }
 
 var (

@@ -90,6 +90,7 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 	head := site.ReadHead(i.src)
 	given, passwords := o.Vault.Files()
 	kept := site.Options{Head: head, Private: slices.Concat(o.Private, head.Hosts, given), Passwords: passwords, ReadInventory: readInventory(i.src.Dir)}
+	kept.Suspects = o.Vault.ListSuspects(head.Edition >= 3)
 	if i.site, err = site.Open(ctx, i.src.Dir, kept); err != nil {
 		return nil, exit.Refuse(exit.Invalid, "pack %s: %w; name what the hosts do not need in .settleignore there", i.src.Dir, err)
 	}

@@ -23,6 +23,7 @@ func ListRelease(ctx context.Context, o Options, variants [][]string) (listing b
 	}
 	kept := site.Options{Head: site.ReadHead(src), SendsKeys: true}
 	_, kept.Passwords = o.Vault.Files()
+	kept.Suspects = o.Vault.ListSuspects(kept.Edition >= 3)
 	if kept.Private = kept.Hosts; kept.Edition >= 2 {
 		kept.ReadInventory = readInventory(src.Dir)
 	}

@@ -121,7 +121,7 @@ func (c *scanner) judge(below string, d fs.DirEntry) (Fate, error) {
 			return fate, nil
 		}
 	}
-	if !d.Type().IsRegular() || c.SendsKeys {
+	if !d.Type().IsRegular() {
 		return Sent, nil
 	}
 	return c.judgeSecret(name)
@@ -129,10 +129,16 @@ func (c *scanner) judge(below string, d fs.DirEntry) (Fate, error) {
 
 // passwordFile matches the usual names for the password of a vault. A run does not know the file that its
 // program reads, or that only other runs are given.
-var passwordFile = model.Pattern(`(?i)vault[._-]?(pass|pw|key)`)
+var passwordFile = model.Pattern(`(?i)vault[._-]?(pass(word|wd|phrase)?|pwd?|key)(file)?(\d|[._-]|$)`)
 
 // judgeSecret finds private keys and passwords among regular files.
 func (c *scanner) judgeSecret(name string) (Fate, error) {
+	if c.isAmong(name, c.suspects) {
+		return Key, nil
+	}
+	if c.SendsKeys {
+		return Sent, nil
+	}
 	kind, err := bundle.ReadKeyKind(c.path(name))
 	if kind != "" || err != nil || c.Edition >= 3 && passwordFile().MatchString(path.Base(name)) {
 		return Key, err

@@ -57,6 +57,7 @@ type Options struct {
 	Private []string // files that no host gets, under whatever name
 	// Passwords are the files of vaults' passwords. Before edition 3 a host gets one that the manifest names itself.
 	Passwords []string
+	Suspects  []string // files that may hold a password; a host gets one that the manifest names, also by a directory
 	// ReadInventory reports whether a file lists hosts, and returns its files of values. isLikely says that the
 	// name or the place of the file suggests so. Without the function, inventories and their values travel.
 	ReadInventory func(path string, isLikely bool) (values []string, ok bool)
@@ -71,6 +72,7 @@ type Site struct {
 	real         string // Dir without links
 	private      []fs.FileInfo
 	passwords    []fs.FileInfo
+	suspects     []fs.FileInfo
 	privateDirs  []string // in which these are
 	patterns     bundle.Patterns
 	common       *listing               // what all hosts get
@@ -93,11 +95,7 @@ func Open(ctx context.Context, dir string, o Options) (s *Site, err error) {
 			s.privateDirs = append(s.privateDirs, parent)
 		}
 	}
-	for _, file := range o.Passwords {
-		if info, err := os.Stat(file); err == nil {
-			s.passwords = append(s.passwords, info)
-		}
-	}
+	s.passwords, s.suspects = statAll(o.Passwords), statAll(o.Suspects)
 	if s.real, err = filepath.EvalSymlinks(dir); err != nil {
 		return nil, err
 	}
@@ -110,6 +108,16 @@ func Open(ctx context.Context, dir string, o Options) (s *Site, err error) {
 	s.archive = sync.OnceValues(func() ([]byte, error) { return s.writeTar(s.common.entries) })
 	s.pruningTypes = sync.OnceValue(s.listPruningTypes)
 	return s, nil
+}
+
+// statAll leaves out the files that are missing.
+func statAll(files []string) (list []fs.FileInfo) {
+	for _, file := range files {
+		if info, err := os.Stat(file); err == nil {
+			list = append(list, info)
+		}
+	}
+	return list
 }
 
 func (s *Site) path(name string) string { return filepath.Join(s.Dir, name) }
