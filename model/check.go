@@ -23,7 +23,7 @@ type Check struct {
 // Sign is what a type knows about the health of the machine without being told: whether a
 // service runs, or whether the caller may use sudo.
 type Sign struct {
-	ID      string // of the resource, which is all that it covers; or that of a check, which covers the run
+	ID      string // of the service, which is all that it covers; or that of a check, which covers the run
 	Err     error  // nil when it passes
 	IsYoung bool   // it has passed for too short a time to count as having passed
 	IsFinal bool   // its failure does not pass by itself, so it is not asked again
@@ -43,6 +43,8 @@ const (
 	CheckAdmin = CheckPrefix + "settle/admin"
 	CheckSudo  = CheckPrefix + "settle/sudo"
 	CheckLogin = CheckPrefix + "settle/login"
+	// CheckSocket tells of a lock-out to come: Ubuntu's next daemon-reload closes the former port of sshd, and opens none.
+	CheckSocket = CheckPrefix + "settle/socket"
 )
 
 // CheckStatus is the answer of a check.

@@ -3,11 +3,10 @@ package resources
 import (
 	"context"
 	"fmt"
-	"maps"
 	"net/netip"
 	"os"
+	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/settle-cm/settle/model"
@@ -29,7 +28,8 @@ func sshServer(run string, env *kit.Env) service.SSHD {
 		return read.(func() []netip.AddrPort)()
 	}
 	test := func(ctx context.Context) error { return passwd.CheckSSHD(ctx, env) }
-	return service.SSHD{Former: former, Present: present, Test: test, Listeners: system.ListListeners}
+	findLost := func() error { return findLostPort(listNewPorts(former(), present())) }
+	return service.SSHD{Former: former, Present: present, Test: test, Listeners: system.ListListeners, FindLost: findLost}
 }
 
 // ListFirewalls returns the types of the library whose firewall is installed.
@@ -43,44 +43,40 @@ func ListFirewalls() (types []string) {
 	return types
 }
 
-// sshdPart is a resource that declares a file of sshd, or a text in one.
-type sshdPart struct {
-	file string
-	text *string
-}
-
-// findLostPort returns an error for the first Port of the part on which nothing listens because sshd starts by its socket.
-// It passes over those of some addresses.
-func (p sshdPart) findLostPort(known []netip.AddrPort) error {
-	if !strings.HasPrefix(p.file, "/etc/ssh/") || !systemd.IsBooted() || !systemd.HasLink("sockets.target.wants/ssh.socket") {
-		return nil
-	}
-	for _, port := range passwd.ListOwnPorts(p.file, p.text) {
-		isKnown := slices.ContainsFunc(known, func(a netip.AddrPort) bool { return a.Port() == port })
-		if !isKnown && !system.ListPorts()[fmt.Sprintf("tcp/%04X", port)] {
-			return fmt.Errorf("nothing listens on port %d: sshd takes its ports from ssh.socket, which follows Port only on Ubuntu, and only when the file notifies service#ssh", port)
+// findLostPort returns an error for the first of some ports on which nothing listens, if sshd starts by its socket.
+func findLostPort(ports []uint16) error {
+	for _, port := range ports {
+		if startsBySocket() && !system.ListPorts()[fmt.Sprintf("tcp/%04X", port)] {
+			return fmt.Errorf("nothing listens on port %d: sshd takes its ports from ssh.socket, which follows Port only on Ubuntu, and only at a refresh: let the file notify service#ssh", port)
 		}
 	}
 	return nil
 }
 
-// review is model.Footprint.Review.
-func (p sshdPart) review(ahead *model.Foresight) []string {
-	findings := passwd.FindOverrides(p.file, p.text, ahead)
-	if ahead != nil {
-		return findings
-	}
-	if err := p.findLostPort(nil); err != nil {
-		findings = append(findings, err.Error())
-	}
-	return findings
+func startsBySocket() bool {
+	return systemd.IsBooted() && systemd.HasLink("sockets.target.wants/ssh.socket")
 }
 
-// watchSSHD returns a type whose resources tell which of their settings of sshd have no effect. A new port
-// without one is a sign: on Ubuntu, the next daemon-reload would close the former port and open none.
-// It also has the addresses of sshd read before one of the resources acts.
+// listNewPorts returns the ports to which a change of its configuration moves sshd. The default counts
+// only with a generator for the socket, because elsewhere a Port that goes has had no effect either.
+func listNewPorts(former, present []netip.AddrPort) (ports []uint16) {
+	generators, _ := filepath.Glob("/*/systemd/system-generators/sshd*") // the pattern is valid
+	if former == nil {
+		former = []netip.AddrPort{service.DefaultSSHD}
+	}
+	if present == nil && generators != nil {
+		present = []netip.AddrPort{service.DefaultSSHD}
+	}
+	for _, a := range service.SubtractPorts(present, former) {
+		ports = append(ports, a.Port())
+	}
+	return ports
+}
+
+// watchSSHD returns a type whose resources tell which of their settings of sshd have no effect.
+// It also has the addresses of sshd read before one of them acts.
 func watchSSHD(t model.Type, sshd service.SSHD) model.Type {
-	decode, parts := t.Decode, map[string]sshdPart{} // by id
+	decode := t.Decode
 	t.Decode = func(b *model.Body) model.Spec {
 		spec := decode(b)
 		at := slices.IndexFunc(b.Objects, func(c model.Claim) bool {
@@ -90,27 +86,27 @@ func watchSSHD(t model.Type, sshd service.SSHD) model.Type {
 			return spec
 		}
 		sshd.Former()
-		p := sshdPart{file: b.Objects[at].Name}
+		var text *string
 		if property, isPart := map[string]string{"line": "line", "block": "content"}[t.Name]; isPart {
-			p.text = new(b.Text(property))
+			text = new(b.Text(property))
 		}
+		file := b.Objects[at].Name
 		if b.Text("ensure") != "absent" {
-			b.Footprint.Review, parts[b.Ref.String()] = p.review, p
+			b.Footprint.Review = func(ahead *model.Foresight) []string { return reviewSSHD(file, text, ahead) }
 		}
 		return spec
 	}
-	if t.ReadSigns != nil { // services and users own no file of sshd
-		return t
-	}
-	t.ReadSigns = func(context.Context) (signs []model.Sign) {
-		for _, id := range slices.Sorted(maps.Keys(parts)) {
-			former := sshd.Former()
-			if former == nil {
-				former = []netip.AddrPort{service.DefaultSSHD}
-			}
-			signs = append(signs, model.Sign{ID: id, Err: parts[id].findLostPort(former), IsFinal: true})
-		}
-		return signs
-	}
 	return t
+}
+
+// reviewSSHD is model.Footprint.Review for a file of sshd, or for a text in it.
+func reviewSSHD(file string, text *string, ahead *model.Foresight) []string {
+	findings := passwd.FindOverrides(file, text, ahead)
+	if ahead != nil || !startsBySocket() {
+		return findings
+	}
+	if err := findLostPort(passwd.ListOwnPorts(file, text)); err != nil {
+		findings = append(findings, err.Error())
+	}
+	return findings
 }

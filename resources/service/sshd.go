@@ -27,6 +27,8 @@ type SSHD struct {
 	Test func(context.Context) error
 	// Listeners returns the TCP addresses on which anything listens, and for each whether a process holds it.
 	Listeners func(pid int) map[netip.AddrPort]bool
+	// FindLost returns an error when the run has configured a port that the socket has not opened.
+	FindLost func() error
 }
 
 // DefaultSSHD is the address of an sshd whose configuration names no port.
@@ -61,8 +63,8 @@ func (s *service) isBehindSocket(u units.Unit) bool {
 	return socket != "" && s.ensure != "stopped" && (!isDeclared || declared.(*service).ensure != "stopped")
 }
 
-// subtractPorts returns the addresses whose port none of the others has.
-func subtractPorts(list, others []netip.AddrPort) (rest []netip.AddrPort) {
+// SubtractPorts returns the addresses whose port none of the others has.
+func SubtractPorts(list, others []netip.AddrPort) (rest []netip.AddrPort) {
 	for _, a := range list {
 		if !slices.ContainsFunc(others, func(other netip.AddrPort) bool { return other.Port() == a.Port() }) {
 			rest = append(rest, a)
@@ -145,14 +147,14 @@ func (s *service) compareSSHD() (added, removed []netip.AddrPort) {
 	}
 	former := s.machine.SSHD.Former()
 	if former == nil { // to write the default is no change
-		return subtractPorts(present, []netip.AddrPort{DefaultSSHD}), nil
+		return SubtractPorts(present, []netip.AddrPort{DefaultSSHD}), nil
 	}
-	return subtractPorts(present, former), subtractPorts(former, present)
+	return SubtractPorts(present, former), SubtractPorts(former, present)
 }
 
 // refuseIgnored returns an error when the socket has not followed the configuration.
 func (g *gate) refuseIgnored(added, removed []netip.AddrPort) error {
-	wrong := slices.Concat(subtractPorts(added, g.listen), subtractPorts(removed, subtractPorts(removed, g.listen)))
+	wrong := slices.Concat(SubtractPorts(added, g.listen), SubtractPorts(removed, SubtractPorts(removed, g.listen)))
 	if len(wrong) == 0 {
 		return nil
 	}

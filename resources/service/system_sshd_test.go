@@ -15,7 +15,7 @@ const generator = `mkdir -p /etc/systemd/system-generators; cd /etc/systemd/syst
 cat >sshd <<'G'
 #!/bin/sh
 mkdir -p "$1/ssh.socket.d"
-printf '[Socket]\nListenStream=\nListenStream=127.0.0.1:%s\n' "$(sed -n 's/^Port //p' /etc/ssh/sshd_config)" >"$1/ssh.socket.d/addresses.conf"
+printf '[Socket]\nListenStream=\nListenStream=127.0.0.1:%s\n' "$(sed -n 's/^Port //p' /etc/ssh/sshd_config | grep . || echo 22)" >"$1/ssh.socket.d/addresses.conf"
 sed -i 's/127.0.0.1:2201/192.0.2.1:2201/' "$1/ssh.socket.d/addresses.conf"
 G
 chmod 755 sshd`
@@ -47,6 +47,11 @@ systemctl -q disable --now ssh.service; systemctl -q enable --now ssh.socket; sy
 	h.expect("ssh", "ActiveState", "inactive")
 	h.changeSSHD("apply --undo auto", "Port 2202", "", outcome{1, "22", "nothing listens on port 2202"})
 	h.sh("grep -x 'Port 22' /etc/ssh/sshd_config")
+	h.changeSSHD("apply --undo auto --only line#port", "Port 2203", idles, outcome{0, "22", " owed"})
+	h.changeSSHD("apply --undo auto", "Port 2203", idles, outcome{0, "2203", "restarted ssh.socket"})
+	h.changeSSHD("apply --undo auto", "PrintMotd no", "", outcome{1, "2203", "nothing listens on port 22:"})
+	h.changeSSHD("apply", "Port 22", idles, outcome{0, "22", "restarted ssh.socket"})
+	h.sh("systemctl stop ssh.service")
 	h.changeSSHD("apply --undo auto", "Port 2201", idles, outcome{1, "22", "ssh.socket has failed"})
 	h.changeSSHD("apply", "Port x", idles, outcome{1, "22", "sshd refuses its configuration"})
 	h.changeSSHD("undo --yes", "Port x", idles, outcome{0, "22", "undone"})
@@ -63,18 +68,19 @@ type outcome struct {
 }
 
 // changeSSHD runs settle with a line for Port, and compares its answer and the ports that listen afterwards.
-// Without properties for the service, the line does not notify it.
+// Without properties for the service, a command that cannot be undone has systemd load its units in place of a refresh.
 func (h *host) changeSSHD(command, line, service string, want outcome) {
 	h.t.Helper()
-	notify := "[service#ssh]"
+	notify := "service#ssh"
 	if service == "" {
-		notify, service = "[]", "ensure: any"
+		notify, service = "exec#load", "ensure: any"
 	}
 	out, got := h.manifest(command, fmt.Sprintf(`name: sshd
 undo: manual
 resources:
   - line: [port: {path: /etc/ssh/sshd_config, line: %s, match: '^Port ', notify: %s}]
   - service: [ssh: {%s}]
+  - exec: [load: {command: systemctl daemon-reload, refreshonly: true}]
 `, line, notify, service))
 	listen := h.sh(`ss -Hltn | sed -n 's/.* 127.0.0.1:\([0-9]*\) .*/\1/p' | grep -vx 8099 || true`)
 	if got != want.code || listen != want.ports || !strings.Contains(out, want.text) {

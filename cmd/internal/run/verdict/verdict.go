@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -133,7 +134,7 @@ func (j *Judge) readSigns(ctx context.Context) (answers []Answer) {
 			if s.IsFinal {
 				a.Patience = 0
 			}
-			if !t.LocksOut {
+			if !strings.HasPrefix(s.ID, model.CheckPrefix) {
 				a.Covers = []string{s.ID}
 			}
 			answers = append(answers, a)
@@ -212,6 +213,9 @@ func (j *Judge) FindObjection(ctx context.Context) string {
 	}
 	j.mu.Unlock()
 	for _, a := range j.Ask(ctx) {
+		if a.ID == model.CheckSocket { // the refresh of sshd may follow the removals
+			continue
+		}
 		_, hasPassed := j.last[a.ID]
 		if j.IsWorse(a) && (j.Undoes || !a.IsSign) || !a.IsSign && a.IsAsked && a.Err != nil && !hasPassed {
 			return a.ID
