@@ -22,9 +22,6 @@ import (
 	"github.com/settle-cm/settle/resources"
 )
 
-// NoRunLeft is part of the error of an undo that finds no record.
-const NoRunLeft = "no run is left to undo"
-
 // UndoRequest is what settle undo asks for.
 type UndoRequest struct {
 	undo.Order
@@ -122,7 +119,7 @@ func findRecord(records undo.Store, l *Loaded, q *UndoRequest) (*undo.Record, *e
 	case q.Login != "" && (!isMeant || record.Verdict != undo.VerdictNone): // the run has had its verdict
 		return nil, nil
 	case record == nil:
-		return nil, exit.Refuse(exit.Failed, "%s: "+NoRunLeft+" in %s: runs are recorded with edition: 3 or undo: manual, and kept for 30 days", l.Report.Manifest, l.Report.State.Dir)
+		return nil, exit.Refuse(exit.Failed, "%s: no run is left to undo in %s: runs are recorded with edition: 3 or undo: manual, and kept for 30 days", l.Report.Manifest, l.Report.State.Dir)
 	case !isMeant:
 		return nil, exit.Refuse(exit.Stale, "%s: the run to undo is %s, and not %s; settle undo --dry-run shows its plan", l.Report.Manifest, record.Run(), q.Run)
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
-	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -24,10 +23,11 @@ func (c *Command) keepLastRollout(ctx context.Context, r *drive.Run) *exit.Refus
 	plans := c.planUndo(ctx, r)
 	var last time.Time
 	for n, o := range plans {
+		hasNoRun := o.ExitCode == exit.Failed && o.State.Dir != "" // a state that cannot be read has another code
 		switch {
 		case o.Undo != nil && o.Undo.Rollout.After(last):
 			last = o.Undo.Rollout
-		case o.Undo == nil && !strings.Contains(o.Error, run.NoRunLeft): // it may be the canary
+		case o.Undo == nil && !hasNoRun: // it may be the canary
 			return exit.Refuse(max(o.ExitCode, exit.Failed), "no host was changed: settle cannot tell which rollout was the last without %s: %s; --limit '!%s' leaves it out", o.Host, o.Error, r.Hosts[n].ID)
 		}
 	}
