@@ -30,6 +30,9 @@ type Sign struct {
 	Account string // the user who is locked out when it fails
 }
 
+// LockOut says how an object keeps everybody from logging in: now, or after the next start of sshd. Both may be nil.
+type LockOut struct{ Now, Later error }
+
 // Admin says whether a user can log in over ssh and become root.
 type Admin struct {
 	Name     string
@@ -43,8 +46,8 @@ const (
 	CheckAdmin = CheckPrefix + "settle/admin"
 	CheckSudo  = CheckPrefix + "settle/sudo"
 	CheckLogin = CheckPrefix + "settle/login"
-	// CheckSocket tells of a lock-out to come: Ubuntu's next daemon-reload closes the former port of sshd, and opens none.
-	CheckSocket = CheckPrefix + "settle/socket"
+	// CheckPort tells of a lock-out to come: the run has given sshd a port that its socket has not opened, or that a firewall closes.
+	CheckPort = CheckPrefix + "settle/port"
 )
 
 // CheckStatus is the answer of a check.

@@ -217,8 +217,8 @@ type Type struct {
 	LocksOut  bool // its signs tell of a lock-out, so also a run that undoes nothing reads them
 	// ReadAdmins judges each user of the machine, or returns nil when the admins cannot be known. May be nil.
 	ReadAdmins func(context.Context) []Admin
-	// ReadLockOut returns how an object of the type keeps everybody from logging in, as a firewall can. May be nil.
-	ReadLockOut func(context.Context) error
+	// ReadLockOut reads whether an object of the type closes ssh, as a firewall can. May be nil.
+	ReadLockOut func(context.Context) LockOut
 }
 
 // Spec is the declaration of one resource. Every type implements it; Keeper is optional.

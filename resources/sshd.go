@@ -32,13 +32,16 @@ func sshServer(run string, env *kit.Env) service.SSHD {
 	return service.SSHD{Former: former, Present: present, Test: test, Listeners: system.ListListeners, FindLost: findLost}
 }
 
-// ListFirewalls returns the types of the library whose firewall is installed.
+var ufwIsOn = model.Pattern(`(?im)^ENABLED=\W*yes`)
+
+// ListFirewalls returns the types of the library whose firewall may be on. Ubuntu installs ufw, and leaves it off.
 func ListFirewalls() (types []string) {
-	for _, name := range []string{"ufw", "firewalld"} {
-		_, err := os.Stat("/usr/sbin/" + name)
-		if err == nil {
-			types = append(types, name)
-		}
+	settings, _ := os.ReadFile("/etc/ufw/ufw.conf") // without it, ufw is off
+	if ufwIsOn().Match(settings) {
+		types = append(types, "ufw")
+	}
+	if _, err := os.Stat("/usr/sbin/firewalld"); err == nil {
+		types = append(types, "firewalld")
 	}
 	return types
 }

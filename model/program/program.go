@@ -20,13 +20,13 @@ type Type struct {
 	Properties []Property `json:"properties"` // in the order of the folder, without name and ensure
 	// Identity lists the properties that name the object, usually just "name". Without any the
 	// type has one object, and its name is compared like a property.
-	Identity []string `json:"identity"`
-	Prune    bool     `json:"prune"`     // pruning removes the objects that settle has created
-	Refresh  bool     `json:"refresh"`   // a refresh calls the program
-	Undo     bool     `json:"undo"`      // what get prints can bring an object back
-	LocksOut bool     `json:"-"`         // get may print @lockout
-	MapLines bool     `json:"map_lines"` // maps: lines
-	Edition  int      `json:"edition"`   // of the manifest that uses the type; 0 counts as 1
+	Identity     []string `json:"identity"`
+	Prune        bool     `json:"prune"`     // pruning removes the objects that settle has created
+	Refresh      bool     `json:"refresh"`   // a refresh calls the program
+	Undo         bool     `json:"undo"`      // what get prints can bring an object back
+	TellsLockOut bool     `json:"-"`         // get may print @lockout
+	MapLines     bool     `json:"map_lines"` // maps: lines
+	Edition      int      `json:"edition"`   // of the manifest that uses the type; 0 counts as 1
 	// Packages are those that the type comes after. One of them may create the user of the program.
 	Packages []string `json:"packages"`
 	// Defaults evaluates the manifest's defaults for the type. It is nil without any, and not for concurrent use.

@@ -37,7 +37,7 @@ func (m *machine) readSigns(ctx context.Context) (signs []model.Sign) {
 		}
 	}
 	if m.SSHD.FindLost != nil {
-		signs = append(signs, model.Sign{ID: model.CheckSocket, Err: m.SSHD.FindLost(), IsFinal: true})
+		signs = append(signs, model.Sign{ID: model.CheckPort, Err: m.SSHD.FindLost(), IsFinal: true})
 	}
 	slices.SortFunc(signs, func(a, b model.Sign) int { return cmp.Compare(a.ID, b.ID) })
 	return signs

@@ -16,7 +16,7 @@ import (
 // conclude asks the checks after the last change, and undoes the run if it has made the machine worse.
 func (s *supervisor) conclude(ctx context.Context) error {
 	s.readFactsOfChecks(ctx)
-	answers := s.excuseSocket(s.addFailedRefreshes(s.judge.Ask(ctx)))
+	answers := s.excusePort(s.addFailedRefreshes(s.judge.Ask(ctx)))
 	if lost := s.confirmLogin(ctx); lost != nil {
 		login := model.Check{ID: model.CheckLogin, Undoes: true}
 		answers = append(answers, verdict.Answer{Check: login, Err: lost, IsAsked: ctx.Err() == nil, IsSign: true, Account: s.Login.User()})
@@ -103,11 +103,11 @@ func (s *supervisor) addFailedRefreshes(answers []verdict.Answer) []verdict.Answ
 	return answers
 }
 
-// excuseSocket leaves the socket of sshd out while a service waits for its refresh, which may be that of sshd.
-func (s *supervisor) excuseSocket(answers []verdict.Answer) []verdict.Answer {
+// excusePort leaves the port of sshd out while a service waits for its refresh, which may be that of sshd.
+func (s *supervisor) excusePort(answers []verdict.Answer) []verdict.Answer {
 	isService := func(id string) bool { return strings.HasPrefix(id, "service#") }
 	return slices.DeleteFunc(answers, func(a verdict.Answer) bool {
-		return a.ID == model.CheckSocket && s.needsVerdict() && slices.ContainsFunc(s.listPostponed(), isService)
+		return a.ID == model.CheckPort && s.needsVerdict() && slices.ContainsFunc(s.listPostponed(), isService)
 	})
 }
 

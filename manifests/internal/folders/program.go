@@ -29,7 +29,7 @@ func (r reader) readProgram() {
 	}
 	t := &program.Type{Name: f.Name, File: path.Clean(name.Text), Identity: f.Identity, Prune: r.values["prune"].Bool, Refresh: r.values["refresh"].Bool}
 	t.Edition, t.MapLines, t.Undo = r.Edition, r.values["maps"].Text == "lines", r.values["undo"].Bool
-	t.LocksOut = r.values["lockout"].Bool
+	t.TellsLockOut = r.values["lockout"].Bool
 	if !f.IsShipped {
 		t.Dir = f.Dir
 	}

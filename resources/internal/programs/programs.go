@@ -69,19 +69,22 @@ func (r *Runner) Build(t *program.Type, instance func(*model.Body) program.Insta
 }
 
 // readLockOut is model.Type.ReadLockOut.
-func (k *kind) readLockOut(ctx context.Context) error {
+func (k *kind) readLockOut(ctx context.Context) (found model.LockOut) {
 	watched := k.watched
-	if len(watched) == 0 && k.LocksOut { // the object may be there all the same
+	if len(watched) == 0 && k.TellsLockOut { // the object may be there all the same
 		watched = map[string]*resource{"": {kind: k}}
 	}
 	for _, id := range slices.Sorted(maps.Keys(watched)) {
 		r := watched[id]
 		have, _ := r.get(ctx, model.Ask{IsSecondLook: true}) // without an answer, nothing is known to be wrong
 		if len(have[saysLockOut]) > 0 {
-			return errors.New(r.join(have[saysLockOut]))
+			found.Now = errors.New(r.join(have[saysLockOut]))
+		}
+		if len(have[saysLockOutLater]) > 0 {
+			found.Later = errors.New(r.join(have[saysLockOutLater]))
 		}
 	}
-	return nil
+	return found
 }
 
 // resource is one object as declared.
@@ -119,7 +122,7 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 	b.Secrets = append(b.Secrets, r.listSecretValues()...)
 	r.object = r.identify()
 	r.claim(b)
-	if k.LocksOut && !r.Absent && !b.Off {
+	if k.TellsLockOut && !r.Absent && !b.Off {
 		k.watched[r.id] = r
 	}
 	if k.Undo && k.Refresh && !r.Absent {

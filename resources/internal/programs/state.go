@@ -32,12 +32,15 @@ const (
 	saysFormer  = "@former"
 	saysLasting = "@lasting"
 	saysGate    = "@gate"
-	saysLockOut = "@lockout" // it is a note too
+
+	// These are notes too.
+	saysLockOut      = "@lockout"
+	saysLockOutLater = "@lockout_later"
 )
 
 var sayings = []string{
 	saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysNote, saysObject, saysWaits, saysLoses, saysDiff, saysFound, saysLeaves,
-	saysFormer, saysLasting, saysGate, saysLockOut,
+	saysFormer, saysLasting, saysGate, saysLockOut, saysLockOutLater,
 }
 
 // state is the answer of get: by name, the items of a list or of a saying, or else one text.
@@ -66,7 +69,7 @@ func parseState(output []byte, properties []program.Property) (s state, err erro
 			return nil, err
 		}
 	}
-	s[saysNote] = append(s[saysNote], s[saysLockOut]...)
+	s[saysNote] = slices.Concat(s[saysNote], s[saysLockOut], s[saysLockOutLater])
 	s[saysWaits] = toSet(s[saysWaits])
 	if len(s[saysRefuse]) == 0 {
 		for _, object := range s[saysWaits] {

@@ -29,8 +29,8 @@ type Order struct {
 // IsLockOut reports whether the run has locked out its caller, or every admin.
 func (o *Order) IsLockOut() bool { return o.Login != "" || slices.Contains(o.Worse, model.CheckAdmin) }
 
-// IsOfSocket reports whether the run has left the socket of sshd behind its files.
-func (o *Order) IsOfSocket() bool { return slices.Contains(o.Worse, model.CheckSocket) }
+// IsOfPort reports whether the run has given sshd a port on which no one will reach it.
+func (o *Order) IsOfPort() bool { return slices.Contains(o.Worse, model.CheckPort) }
 
 // names reports whether the order is about a step. A removal belongs to the resources that have waited for it.
 func (o *Order) names(s *step) bool {
@@ -189,7 +189,7 @@ func (c *choice) explainAutomatic(it *item) string {
 // findPin returns the id of the change that pins an item, or "". Nothing keeps a locked out admin out.
 func (c *choice) findPin(n int) (pin string) {
 	it := c.items[n]
-	if c.Force || (c.Login != "" || c.IsOfSocket()) && it.IsGate && it.Kind != model.ObjectCommand {
+	if c.Force || (c.Login != "" || c.IsOfPort()) && it.IsGate && it.Kind != model.ObjectCommand {
 		return ""
 	}
 	for _, s := range c.owners[n] {

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -20,14 +21,35 @@ type Admins struct {
 	HasSuccessor bool // one of Now is new
 }
 
+// askAccess adds to the signs what the firewalls say, and whether an admin is left.
+func (j *Judge) askAccess(ctx context.Context, types []model.Type, signs []Answer) []Answer {
+	var lockOut model.LockOut
+	for _, t := range j.AddFirewalls(types) {
+		if t.ReadLockOut != nil {
+			found := t.ReadLockOut(ctx)
+			lockOut.Now, lockOut.Later = cmp.Or(lockOut.Now, found.Now), cmp.Or(lockOut.Later, found.Later)
+		}
+	}
+	if at := slices.IndexFunc(signs, func(a Answer) bool { return a.ID == model.CheckPort }); at >= 0 {
+		signs[at].Err = cmp.Or(signs[at].Err, lockOut.Later)
+	}
+	for _, t := range types {
+		signs = append(signs, j.askAdmins(ctx, t.ReadAdmins, lockOut.Now)...)
+	}
+	return signs
+}
+
 // askAdmins returns the sign that an admin is left. A new login tells more, so a run over ssh has none.
-func (j *Judge) askAdmins(ctx context.Context, types []model.Type) []Answer {
-	if !j.Undoes || j.HasLogin() {
+func (j *Judge) askAdmins(ctx context.Context, read func(context.Context) []model.Admin, lockOut error) []Answer {
+	if read == nil || j.HasLogin() {
 		return nil
 	}
-	users := readAdmins(ctx, j.AddFirewalls(types))
+	users := read(ctx)
 	if users == nil {
 		return nil
+	}
+	for i := 0; lockOut != nil && i < len(users); i++ {
+		users[i].Err, users[i].HasSu = lockOut, false
 	}
 	a := Answer{Check: model.Check{ID: model.CheckAdmin, Undoes: true}, IsAsked: ctx.Err() == nil, IsSign: true, Admins: j.compareAdmins(users)}
 	lost := a.Admins.Lost
@@ -40,24 +62,6 @@ func (j *Judge) askAdmins(ctx context.Context, types []model.Type) []Answer {
 		a.Err = errors.New("no admin can log in and become root any more: " + lost[max(open, 0)].Err.Error())
 	}
 	return []Answer{a}
-}
-
-// readAdmins returns the users of the machine, or nil. What locks everybody out is the reason of each.
-func readAdmins(ctx context.Context, types []model.Type) (users []model.Admin) {
-	at := slices.IndexFunc(types, func(t model.Type) bool { return t.ReadAdmins != nil })
-	if at >= 0 {
-		users = types[at].ReadAdmins(ctx)
-	}
-	for _, t := range types {
-		if t.ReadLockOut == nil || users == nil {
-			continue
-		}
-		err := t.ReadLockOut(ctx)
-		for i := 0; err != nil && i < len(users); i++ {
-			users[i].Err, users[i].HasSu = err, false
-		}
-	}
-	return users
 }
 
 func (j *Judge) compareAdmins(users []model.Admin) (admins Admins) {

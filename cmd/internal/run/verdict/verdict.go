@@ -140,7 +140,10 @@ func (j *Judge) readSigns(ctx context.Context) (answers []Answer) {
 			answers = append(answers, a)
 		}
 	}
-	return append(answers, j.askAdmins(ctx, types)...)
+	if !j.Undoes {
+		return answers
+	}
+	return j.askAccess(ctx, types, answers)
 }
 
 // Ask returns the answers as the machine is now. It keeps asking what has become worse, for as long as its patience lasts.
@@ -213,7 +216,7 @@ func (j *Judge) FindObjection(ctx context.Context) string {
 	}
 	j.mu.Unlock()
 	for _, a := range j.Ask(ctx) {
-		if a.ID == model.CheckSocket { // the refresh of sshd may follow the removals
+		if a.ID == model.CheckPort { // the refresh of sshd may follow the removals
 			continue
 		}
 		_, hasPassed := j.last[a.ID]

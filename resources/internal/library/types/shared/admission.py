@@ -121,4 +121,4 @@ def note_lockout(layer: Layer) -> None:
         return
     lockout = find_lockout(lambda listening: not any(is_open(layer, versions, port, None) for port, versions in list_ports(listening)))
     if lockout:
-        print(f"@lockout={lockout}: declare a firewalld_rule that allows it, or set force: true on firewalld")
+        print(f"{lockout}: declare a firewalld_rule that allows it, or set force: true on firewalld")

@@ -40,7 +40,7 @@ def note_lockout(state: tuple) -> None:
     except OSError:  # a note is not worth a failure
         return
     if lockout:
-        print(f"@lockout={lockout}: declare a ufw_rule that allows it, or set force: true on ufw")
+        print(f"{lockout}: declare a ufw_rule that allows it, or set force: true on ufw")
 
 
 def refuse_lockout(before: tuple, after: tuple) -> None:

@@ -46,16 +46,16 @@ def find_configured() -> set:
 
 
 def find_lockout(is_closed: "Callable[[set], bool]") -> str:
-    """Returns on which ports sshd listens, now or after its next start, if a firewall closes them all."""
-    listening, when = find_listeners(), "listens"
+    """Returns the start of a line for settle if a firewall closes all ports of sshd, now or after its next start."""
+    listening, start = find_listeners(), "@lockout=sshd listens"
     if not listening or is_closed(listening):
         listening |= find_socket_units()  # it is slow, and mostly not needed
     if listening and not is_closed(listening):
-        listening, when = find_configured(), "will listen after its next start"
+        listening, start = find_configured(), "@lockout_later=after its next start, sshd listens"
         if listening and is_closed(listening) and find_socket_units():
             return ""
     ports = " and ".join(map(str, sorted({port for _, port in listening})))
-    return f"sshd {when} only on port {ports}, which the firewall closes" if listening and is_closed(listening) else ""
+    return f"{start} only on port {ports}, which the firewall closes" if listening and is_closed(listening) else ""
 
 
 class Client:
