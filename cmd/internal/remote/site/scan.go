@@ -1,6 +1,7 @@
 package site
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io/fs"
@@ -113,6 +114,8 @@ func (c *scanner) judge(below string, d fs.DirEntry) (Fate, error) {
 		return fate, nil
 	case d.Type() == fs.ModeSymlink && c.leadsOut(below):
 		return Linked, nil
+	case c.isNamed && c.isSuspect(name) && isOneLine(c.path(name)): // its directory does not name a password
+		return Key, nil
 	case c.isNamed:
 		return Sent, nil
 	}
@@ -127,20 +130,36 @@ func (c *scanner) judge(below string, d fs.DirEntry) (Fate, error) {
 	return c.judgeSecret(name)
 }
 
-// passwordFile matches the usual names for the password of a vault. A run does not know the file that its
-// program reads, or that only other runs are given.
-var passwordFile = model.Pattern(`(?i)vault[._-]?(pass(word|wd|phrase)?|pwd?|key)(file)?(\d|[._-]|$)`)
+// passwordFile matches the usual names for the password of a vault. A run does not know one that only other runs are given.
+var passwordFile = model.Pattern(`(?i)vault[._-]?(pass|pw|key([^s]|$))`)
+
+// isSuspect reports whether an entry may hold the password of a vault.
+func (c *scanner) isSuspect(name string) bool {
+	return c.isAmong(name, c.suspects) || c.Edition >= 3 && passwordFile().MatchString(path.Base(name))
+}
+
+// isOneLine reports whether a file has the form of a password.
+func isOneLine(file string) bool {
+	const longest = 8192
+	info, err := os.Stat(file)
+	if err != nil || !info.Mode().IsRegular() || info.Size() > longest {
+		return false
+	}
+	text, _ := os.ReadFile(file) // packing reports the error
+	text = bytes.TrimSpace(text)
+	return len(text) > 0 && !bytes.Contains(text, []byte("\n"))
+}
 
 // judgeSecret finds private keys and passwords among regular files.
 func (c *scanner) judgeSecret(name string) (Fate, error) {
-	if c.isAmong(name, c.suspects) {
+	if c.isSuspect(name) {
 		return Key, nil
 	}
 	if c.SendsKeys {
 		return Sent, nil
 	}
 	kind, err := bundle.ReadKeyKind(c.path(name))
-	if kind != "" || err != nil || c.Edition >= 3 && passwordFile().MatchString(path.Base(name)) {
+	if kind != "" || err != nil {
 		return Key, err
 	}
 	return Sent, nil

@@ -57,7 +57,7 @@ type Options struct {
 	Private []string // files that no host gets, under whatever name
 	// Passwords are the files of vaults' passwords. Before edition 3 a host gets one that the manifest names itself.
 	Passwords []string
-	Suspects  []string // files that may hold a password; a host gets one that the manifest names, also by a directory
+	Suspects  []string // files that may hold a password; see scanner.judge
 	// ReadInventory reports whether a file lists hosts, and returns its files of values. isLikely says that the
 	// name or the place of the file suggests so. Without the function, inventories and their values travel.
 	ReadInventory func(path string, isLikely bool) (values []string, ok bool)
