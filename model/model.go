@@ -259,6 +259,8 @@ type About struct {
 	Inputs []string
 	// Sources are the paths of Inputs whose content the resource copies. A saved plan is bound to them.
 	Sources []string
+	// Decrypted has the digest of the clear text of each encrypted source, by its path. A saved plan is bound to it too.
+	Decrypted map[string]string
 	// Independent is set when Check asks Ask.Ahead for everything that it reads, and
 	// Decision.Leaves is everything that acting changes. A plan is then certain of an
 	// independent resource after other independent ones.

@@ -116,7 +116,7 @@ func (s *SavedPlan) DescribeChanges(m *Manifest, files PlannedFiles, position st
 		changes = append(changes, fmt.Sprintf("it was made for %q, this is %q", s.Identity, m.Identity))
 	}
 	if s.Position != position {
-		changes = append(changes, "settle apply or settle forget ran after the plan was saved")
+		changes = append(changes, "settle apply, settle undo or settle forget ran after the plan was saved")
 	}
 	if !s.Selection.equal(selection) {
 		changes = append(changes, "it was made for another selection")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/cli/secretfiles"
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 )
 
@@ -35,10 +36,13 @@ Examples:
 
 // Validate refuses a name under which settle would not decrypt the file. kong calls it.
 func (c *secretEditCommand) Validate() error {
-	if c.File != "" && !strings.HasSuffix(c.File, encrypted.Extension) {
-		return fmt.Errorf("the name of an encrypted file ends in %s: write %s", encrypted.Extension, c.File+encrypted.Extension)
+	switch {
+	case c.File == "" || strings.HasSuffix(c.File, encrypted.Extension):
+		return nil
+	case vault.IsFile(c.File):
+		return fmt.Errorf("settle only reads a vault: run ansible-vault edit %s", c.File)
 	}
-	return nil
+	return fmt.Errorf("the name of an encrypted file ends in %s: write %s", encrypted.Extension, c.File+encrypted.Extension)
 }
 
 func (c *secretEditCommand) run(a *app) []exit.Ending {

@@ -1,6 +1,8 @@
 package file
 
 import (
+	"crypto/sha256"
+	"fmt"
 	"io"
 	"strings"
 
@@ -13,6 +15,7 @@ func (f *file) decodeDecrypt(b *model.Body) {
 	case v.Bool && !v.Default && (!b.Has("source") || f.download != nil || f.recurse):
 		b.Refuse("decrypt", "decrypt is for a source that is one encrypted file of this machine", "set source to a file such as tls.key.age")
 	case len(v.Items) == 1 && f.source != "":
+		f.decrypted = map[string]string{f.source: fmt.Sprintf("%x", sha256.Sum256([]byte(v.Items[0].Text)))}
 		f.content, f.source = &v.Items[0].Text, ""
 	case !b.Has("decrypt") && strings.HasSuffix(f.source, ".age") && !f.recurse:
 		b.Warn("source", "the file is copied as it is, encrypted", "set decrypt: true for its clear text, or decrypt: false to keep it encrypted")

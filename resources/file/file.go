@@ -108,6 +108,7 @@ type file struct {
 	kind       disk.Kind
 	content    *string           // nil: not declared
 	source     string            // absolute; "": not declared
+	decrypted  map[string]string // as in model.About
 	download   *download.Request // of a source URL; nil: not declared
 	recurse    bool
 	target     string
@@ -154,7 +155,7 @@ func (f *file) About() model.About {
 	case f.source != "":
 		sources = []string{f.source}
 	}
-	return model.About{Independent: f.isIndependent(), Inputs: append(f.validator.Inputs(), sources...), Sources: sources}
+	return model.About{Independent: f.isIndependent(), Inputs: append(f.validator.Inputs(), sources...), Sources: sources, Decrypted: f.decrypted}
 }
 
 // isIndependent reports whether a plan can foresee the resource, and what it does to others. A

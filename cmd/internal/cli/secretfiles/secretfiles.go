@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
@@ -37,6 +38,9 @@ func (e *Editor) Edit(ctx context.Context, path string) exit.Ending {
 	f, err := e.Keys.Open(path, true)
 	if err != nil {
 		return e.refuse(ctx, exit.Unreadable, path, err)
+	}
+	if hidden := strings.TrimSuffix(path, encrypted.Extension); f.Text == nil && vault.IsFile(hidden) {
+		e.Err.Warn("settle reads this file in place of the vault " + hidden + ": put all of its values here, which ansible-vault view shows")
 	}
 	for before := f.Text; ; {
 		if f.Text, err = encrypted.Edit(ctx, f.Path, f.Text); err != nil {

@@ -10,6 +10,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
+	"os"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -26,6 +27,16 @@ const (
 
 // Is reports whether ansible-vault has encrypted some bytes.
 func Is(data []byte) bool { return bytes.HasPrefix(bytes.TrimLeft(data, leading), []byte(header)) }
+
+// IsFile reports whether a regular file is a vault.
+func IsFile(path string) bool {
+	info, err := os.Stat(path)
+	if err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	data, _ := os.ReadFile(path) // one that cannot be read is none
+	return Is(data)
+}
 
 // envelope is a vault in the format 1.1, or in 1.2, which adds the id.
 type envelope struct {

@@ -21,6 +21,9 @@ func (c *Command) keepLastRollout(ctx context.Context, r *drive.Run) *exit.Refus
 		return nil
 	}
 	plans := c.planUndo(ctx, r)
+	if !slices.ContainsFunc(plans, func(o render.HostRun) bool { return o.State.Dir != "" }) { // to leave one out would not help
+		return exit.Refuse(max(plans[0].ExitCode, exit.Failed), "no host was changed: %s: %s", plans[0].Host, plans[0].Error)
+	}
 	var last time.Time
 	for n, o := range plans {
 		hasNoRun := o.ExitCode == exit.Failed && o.State.Dir != "" // a state that cannot be read has another code

@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -19,19 +21,21 @@ type Copied struct {
 	ID   string // of the resource
 	Name string // for a saved plan, which may be applied in another checkout
 	path string // ends with a slash for a tree
+	sum  string // of the clear text of an encrypted file
 }
 
 // ListCopied returns the sources of the resources of a manifest.
 func ListCopied(m *model.Manifest, redact func(string) string) (list []Copied) {
 	for i := range m.Resources {
 		r := &m.Resources[i]
-		for _, path := range r.Spec.About().Sources {
+		about := r.Spec.About()
+		for _, path := range slices.AppendSeq(slices.Clip(about.Sources), maps.Keys(about.Decrypted)) {
 			name := filepath.Clean(path)
 			if short, err := filepath.Rel(m.Dir, path); err == nil && filepath.IsLocal(short) {
 				name = short
 			}
 			if r.Off == "" {
-				list = append(list, Copied{r.ID(), redact(name), path})
+				list = append(list, Copied{r.ID(), redact(name), path, about.Decrypted[path]})
 			}
 		}
 	}
@@ -43,7 +47,10 @@ func ListCopied(m *model.Manifest, redact func(string) string) (list []Copied) {
 func SumCopied(list []Copied, sum model.KeyedSum) model.PlannedFiles {
 	sums := model.PlannedFiles{}
 	for _, c := range list {
-		if h := sha256.New(); sums[c.Name] == "" && hashSource(h, c.path) == nil {
+		h := sha256.New()
+		if c.sum != "" {
+			sums[c.Name] = sum(c.sum)
+		} else if sums[c.Name] == "" && hashSource(h, c.path) == nil {
 			sums[c.Name] = sum(hex.EncodeToString(h.Sum(nil)))
 		}
 	}
