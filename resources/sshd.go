@@ -50,7 +50,7 @@ func ListFirewalls() (types []string) {
 func findLostPort(ports []uint16) error {
 	for _, port := range ports {
 		if startsBySocket() && !system.ListPorts()[fmt.Sprintf("tcp/%04X", port)] {
-			return fmt.Errorf("nothing listens on port %d: sshd takes its ports from ssh.socket, which follows Port only on Ubuntu, and only at a refresh: let the file notify service#ssh", port)
+			return fmt.Errorf("nothing listens on port %d: sshd takes its ports from ssh.socket, which follows Port only on Ubuntu, and only when service#ssh is refreshed, as by notify", port)
 		}
 	}
 	return nil

@@ -48,6 +48,7 @@ systemctl -q disable --now ssh.service; systemctl -q enable --now ssh.socket; sy
 	h.changeSSHD("apply --undo auto", "Port 2202", "", outcome{1, "22", "nothing listens on port 2202"})
 	h.sh("grep -x 'Port 22' /etc/ssh/sshd_config")
 	h.changeSSHD("apply --undo auto --only line#port", "Port 2203", idles, outcome{0, "22", " owed"})
+	h.sh("systemctl daemon-reload; ss -Hltn | grep ':22 '")
 	h.changeSSHD("apply --undo auto", "Port 2203", idles, outcome{0, "2203", "restarted ssh.socket"})
 	h.changeSSHD("apply --undo auto", "PrintMotd no", "", outcome{1, "2203", "nothing listens on port 22:"})
 	h.changeSSHD("apply", "Port 22", idles, outcome{0, "22", "restarted ssh.socket"})

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
@@ -16,7 +15,7 @@ import (
 // conclude asks the checks after the last change, and undoes the run if it has made the machine worse.
 func (s *supervisor) conclude(ctx context.Context) error {
 	s.readFactsOfChecks(ctx)
-	answers := s.excusePort(s.addFailedRefreshes(s.judge.Ask(ctx)))
+	answers := s.addFailedRefreshes(s.askWithPort(ctx))
 	if lost := s.confirmLogin(ctx); lost != nil {
 		login := model.Check{ID: model.CheckLogin, Undoes: true}
 		answers = append(answers, verdict.Answer{Check: login, Err: lost, IsAsked: ctx.Err() == nil, IsSign: true, Account: s.Login.User()})
@@ -101,14 +100,6 @@ func (s *supervisor) addFailedRefreshes(answers []verdict.Answer) []verdict.Answ
 		}
 	}
 	return answers
-}
-
-// excusePort leaves the port of sshd out while a service waits for its refresh, which may be that of sshd.
-func (s *supervisor) excusePort(answers []verdict.Answer) []verdict.Answer {
-	isService := func(id string) bool { return strings.HasPrefix(id, "service#") }
-	return slices.DeleteFunc(answers, func(a verdict.Answer) bool {
-		return a.ID == model.CheckPort && s.needsVerdict() && slices.ContainsFunc(s.listPostponed(), isService)
-	})
 }
 
 // watchRefreshes extends a watch so that it notes the refreshes that have failed or were refused.

@@ -1,4 +1,4 @@
-// Package sshd brings the ssh server back after the undo of a lock-out, outside of any resource.
+// Package sshd brings the ssh server back after the undo of a lock-out, and keeps it listening, outside of any resource.
 package sshd
 
 import (
@@ -38,6 +38,14 @@ func Reload() (err error) {
 		}
 	}
 	return err
+}
+
+// Wake starts an sshd that waits behind its socket, as a connection does, and reports whether it has.
+func Wake() bool {
+	if Systemctl("is-active", "ssh.socket") != nil || Systemctl("is-active", "ssh.service") == nil {
+		return false
+	}
+	return Systemctl("start", "ssh.service") == nil
 }
 
 // Systemctl runs that program.
