@@ -30,7 +30,7 @@ func (c *Cargo) listAnsibleLayers() (layers []*hosts.Layer) {
 // WarnOfInventory returns a warning for each variable of an Ansible inventory that would have
 // mattered, and that settle does not read. Most of them are notes, which do not fail --strict.
 func (c *Cargo) WarnOfInventory(isSudo bool) model.Problems {
-	warnings, layers := slices.Clone(c.inventory.Notes), c.listAnsibleLayers()
+	warnings, layers := slices.Concat(c.inventory.Notes, c.noteStale()), c.listAnsibleLayers()
 	if c.site.HasHosts && c.Sources == nil {
 		warnings = append(warnings, model.Problem{Pos: model.Pos{File: c.Path}, Advice: model.Advice{
 			Message: "with --ssh, the hosts have none of the groups and values that hosts in the manifest gives them", Suggestion: "select them with --limit",

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
@@ -28,6 +29,19 @@ func (c *Cargo) NoteEdition() (notes model.Problems) {
 		note("the hosts do not get other inventories and their values: "+listNames(names), "name them in "+bundle.IgnoreFile+", with ! in front if the hosts need them")
 	}
 	return notes
+}
+
+// noteStale returns a note for each encrypted file of the selected hosts that other keys open than its list of recipients has.
+func (c *Cargo) noteStale() model.Problems {
+	var paths []string
+	for i := range c.selected {
+		for _, l := range c.selected[i].Layers {
+			if l.IsEncrypted() {
+				paths = append(paths, l.Path)
+			}
+		}
+	}
+	return encrypted.NoteStale(paths)
 }
 
 // isOwnValues reports whether an entry is a directory of values that has never been sent.
