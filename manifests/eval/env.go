@@ -60,6 +60,8 @@ type Env struct {
 
 	locked  bool // an encrypted file was not opened
 	foreign bool // the facts and the environment are those of another machine
+
+	lacksUndeclared bool // a file that was not opened may hold values that the manifest does not declare
 }
 
 // caches hold the work that many resources share.

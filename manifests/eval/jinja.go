@@ -89,6 +89,10 @@ func (j *jinjaValues) Undeclared(name string, isInValue bool) (any, bool) {
 	return j.read(v)
 }
 
+func (j *jinjaValues) MayBeEncrypted(name string, isInValue bool) bool {
+	return j.env.lacksUndeclared && !j.Declares(name) && (isInValue || roleOf(j.frame.Scope) != nil)
+}
+
 // read returns the value of a variable. The template renders a deferred one itself, so that it sees the values under with.
 func (j *jinjaValues) read(v *variable) (any, bool) {
 	if d := v.deferred(); d != nil && !v.isTyped && v.enum == nil && (!v.deep || v.given.value != nil) {
@@ -147,6 +151,9 @@ func (j *jinjaValues) Suggest(name string, more []string) string {
 	}
 	if j.env.undeclared[name] != nil {
 		return "the inventory has it: declare it under vars"
+	}
+	if inv := j.env.givenInventory(); j.env.edition >= 2 && inv != nil && len(inv.ClosedVaults) > 0 { // a default would replace a secret
+		return "it may be in " + model.ListPaths(inv.ClosedVaults) + ": give the password of ansible-vault"
 	}
 	return entry.DidYouMean(j.env.suggest(name, slices.Concat(more, j.env.vars.namesIn(j.frame.Scope))))
 }

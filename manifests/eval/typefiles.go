@@ -165,4 +165,6 @@ type factValues struct{ *jinjaValues }
 
 func (factValues) Undeclared(string, bool) (any, bool) { return nil, true }
 
+func (factValues) MayBeEncrypted(string, bool) bool { return false }
+
 func (factValues) Suggest(string, []string) string { return onlyFacts }

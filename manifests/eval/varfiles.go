@@ -85,7 +85,7 @@ func (e *Env) parseValues(file outside.File, abs string) (outside.Parsed, bool) 
 		ciphertext = file.Bytes
 	}
 	if file.IsSecret() && !file.Secret && !file.Decrypt(abs, e.files.Decrypt, e.files.MaySkip, e.sink) {
-		e.locked = true
+		e.locked, e.lacksUndeclared = true, e.lacksUndeclared || file.Ansible || file.Shared
 		return outside.Parsed{File: &parse.File{Path: file.Path}}, false
 	}
 	f, ok := outside.ParseHidden(file, e.sink)

@@ -14,6 +14,8 @@ type Inventory struct {
 	Values func(name string, hosts []string) []HostValue
 	// Env reads the environment for a value that is rendered for a login. It is nil for all other uses.
 	Env func(name string) (text string, isSet bool)
+
+	ClosedVaults []string // the files of this host that no password has opened
 }
 
 // Group is a group with the hosts in it and in its children.

@@ -195,6 +195,7 @@ func (r *rendering) undefinedBy(d *Deferred, n *yaml.Node, failure *jinja.Error)
 	hint := fmt.Sprintf("%s (%s) has no value: %s", d.Name, d.File.Pos(n), failure.Message)
 	if failure.Undefined != "" {
 		failure.Suggestion = r.suggest(failure.Undefined)
+		r.unknown = r.unknown || r.Values.MayBeEncrypted(failure.Undefined, true)
 	}
 	if failure.Suggestion != "" {
 		hint += "; " + failure.Suggestion

@@ -53,6 +53,8 @@ type Values interface {
 	Evaluate(n *yaml.Node) (v any, ok bool)      // a scalar with expressions
 	HasExpression(text string) bool
 	Declares(name string) bool
+	// MayBeEncrypted reports whether Undeclared might find a name in a file that was not opened.
+	MayBeEncrypted(name string, isInValue bool) bool
 	Suggest(name string, more []string) string // for a name that is undefined
 }
 
@@ -113,6 +115,9 @@ func (r *rendering) run() (out Output) {
 
 // finish returns the output of a rendering without its text. failure may be nil.
 func (r *rendering) finish(failure *jinja.Error) Output {
+	if failure != nil && failure.Undefined != "" && r.Values.MayBeEncrypted(failure.Undefined, false) {
+		r.unknown = true
+	}
 	out := Output{OK: failure == nil && !r.unknown && r.mistakes == nil, Missing: r.mistakes, Secrets: r.tracker.Derived, Sensitive: r.tracker.Short}
 	switch {
 	case failure == nil:

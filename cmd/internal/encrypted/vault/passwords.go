@@ -28,8 +28,8 @@ const maxPassword = 1 << 20
 // Locked is the error for a vault that no password opens.
 type Locked struct {
 	Err      error
-	HasTried bool // there was a password, or its file or program has failed
-	IsSpared bool // a password is named, and the command goes without it
+	HasTried bool // there was a password, or its file or program has failed; and none was spared
+	IsSpared bool // the command goes without a password that might open it
 }
 
 // Error returns the message of the advice.
@@ -54,11 +54,12 @@ type Options struct {
 
 // Passwords open vaults. Each password is read when a vault first needs it, and each vault is opened once.
 type Passwords struct {
-	given   []*source
-	all     func() (used, unread []*source)
-	isQuiet atomic.Bool
-	opened  sync.Map // func() ([]byte, error), by the ciphertext
-	reading sync.Mutex
+	given     []*source
+	all       func() (used, unread []*source)
+	isQuiet   atomic.Bool
+	needsNone atomic.Bool
+	opened    sync.Map // func() ([]byte, error), by the ciphertext
+	reading   sync.Mutex
 }
 
 // source is a place with a password.
@@ -67,8 +68,8 @@ type source struct {
 	read     func() (string, error)
 }
 
-// ErrNotAsked stands for a password that StopAsking has spared.
-var ErrNotAsked = errors.New("not asked by this command")
+// errNotAsked stands for a password that StopAsking has spared.
+var errNotAsked = errors.New("not asked by this command")
 
 // New returns the passwords. It reads those of the flags at once, and reports the first that it cannot read.
 func New(ctx context.Context, o Options) (*Passwords, error) {
@@ -107,7 +108,7 @@ func (p *Passwords) newSources(ctx context.Context, o Options, ids []string, isG
 				password, err = o.Ask(strings.Replace("vault password ("+s.id+"): ", " ("+defaultID+")", "", 1))
 				password = trim(password)
 			default:
-				err = ErrNotAsked
+				err = errNotAsked
 			}
 			if err == nil && password == "" {
 				err = errors.New("the password is empty")
@@ -144,7 +145,7 @@ func (s *source) readFile(ctx context.Context, mayRun bool) (string, error) {
 		return trim(string(data)), model.WithoutPath(err)
 	}
 	if !mayRun {
-		return "", ErrNotAsked
+		return "", errNotAsked
 	}
 	program, _ := filepath.Abs(s.path) // it was opened from the working directory
 	cmd := exec.CommandContext(ctx, program)
@@ -161,6 +162,9 @@ func (s *source) readFile(ctx context.Context, mayRun bool) (string, error) {
 
 // StopAsking makes the prompts and the programs that no flag has named count as missing.
 func (p *Passwords) StopAsking() { p.isQuiet.Store(true) }
+
+// SpareUnnamed makes a vault count as spared also when no password is named at all.
+func (p *Passwords) SpareUnnamed() { p.needsNone.Store(true) }
 
 // AreGiven reports whether a flag has given a password.
 func (p *Passwords) AreGiven() bool { return len(p.given) > 0 }
@@ -250,7 +254,7 @@ func (p *Passwords) try(data []byte) ([]byte, error) {
 	sources, unread := p.all()
 	others := slices.DeleteFunc(slices.Clone(sources), func(s *source) bool { return s.id == e.id })
 	var tried []string
-	locked := &Locked{}
+	locked := &Locked{IsSpared: len(sources) == 0 && p.needsNone.Load()}
 	for _, s := range append(slices.DeleteFunc(slices.Clone(sources), func(s *source) bool { return s.id != e.id }), others...) {
 		password, err := s.read()
 		if err == nil && damage != nil {
@@ -262,10 +266,11 @@ func (p *Passwords) try(data []byte) ([]byte, error) {
 				return text, err
 			}
 		}
-		isSpared := p.isQuiet.Load() && (errors.Is(err, ErrNotAsked) || errors.Is(err, fs.ErrNotExist)) // validate needs no password
-		locked.HasTried, locked.IsSpared = locked.HasTried || !isSpared, locked.IsSpared || isSpared
+		isSpared := p.isQuiet.Load() && (errors.Is(err, errNotAsked) || errors.Is(err, fs.ErrNotExist)) // validate needs no password
+		locked.IsSpared = locked.IsSpared || isSpared
 		tried = append(tried, fmt.Sprintf("%s (%v)", s, err))
 	}
+	locked.HasTried = len(tried) > 0 && !locked.IsSpared
 	locked.Err = explain(e.id, tried, len(unread) > 0)
 	return nil, locked
 }

@@ -131,7 +131,7 @@ func (c *Cargo) Check(ctx context.Context) (model.Problems, *exit.Refusal) {
 	shared := map[string]*inspection{}
 	for i := range c.selected {
 		h := &c.selected[i]
-		if h.Stopped != nil {
+		if h.Stopped != nil && !h.IsSpared {
 			continue
 		}
 		key := func() string { return digestFiles(c.inspector.varFiles(h)) }

@@ -90,6 +90,11 @@ func (p *peers) describe(h *hosts.Host) wire.Inventory {
 	for i := 0; p.isListed && i < len(p.inventory.Groups); i++ {
 		inv.GroupNames = append(inv.GroupNames, p.inventory.Groups[i].Name)
 	}
+	for _, l := range h.Layers {
+		if l.Locked() != nil && !l.IsSpared() {
+			inv.ClosedVaults = append(inv.ClosedVaults, l.Path)
+		}
+	}
 	if p.isListed && h.Port != "" {
 		inv.Names = append(inv.Names, "ansible_port", "ansible_ssh_port")
 	}

@@ -23,6 +23,7 @@ type Host struct {
 	Layers   []*Layer // later ones win
 	MergedBy string   // the ansible.cfg by which its maps are merged; "" if a map replaces another
 	Stopped  error    // why it is not to be reached
+	IsSpared bool     // it is stopped only because the command goes without the password of a vault
 
 	bare    string   // Name without user and port
 	secrets []string // the parts of its login that come from a vault

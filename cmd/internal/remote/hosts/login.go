@@ -21,6 +21,9 @@ import (
 func (inv *Inventory) FindLogins(selected []Host) {
 	r := inv.NewReader()
 	for i := 0; inv.IsAnsible && i < len(selected); i++ {
+		if r.hasSpared { // that says nothing about the next host
+			r = inv.NewReader()
+		}
 		l := loginReader{Reader: r, host: &selected[i]}
 		r.env = l.readEnv
 		l.checkVaults()
@@ -62,6 +65,7 @@ func (l *loginReader) text(names ...string) (text string, pos model.Pos) {
 		switch value := l.read(l.inv.byID[l.host.ID], name); {
 		case value.Problem != "":
 			l.err = errors.New(value.Problem)
+			l.host.IsSpared = l.hasSpared || slices.ContainsFunc(l.host.Layers, (*Layer).IsSpared)
 		case yaml.Unmarshal([]byte(value.YAML), &document) != nil || document.Content[0].Kind != yaml.ScalarNode:
 			l.err = refuse(v.Pos, name+" is not a string", "")
 		case !parse.IsNull(document.Content[0]):

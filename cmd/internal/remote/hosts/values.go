@@ -108,6 +108,7 @@ type Reader struct {
 
 	secretReads int                // counts the reads of values that come from a vault
 	isSecret    map[[2]string]bool // as known
+	hasSpared   bool               // a !vault value has stayed closed, because the command goes without its password
 
 	// Only a login may depend on the environment, because the hosts can ask for other values. So it has a reader of its own.
 	env    func(name string) (text string, isSet bool)

@@ -20,8 +20,10 @@ func (l *Layer) IsVault() bool { return l.load().isVault }
 func (l *Layer) Locked() error { return l.load().locked }
 
 // IsSpared reports whether a vault stays closed only because the command goes without its password. A load then notes it.
-func (l *Layer) IsSpared() bool {
-	locked, ok := errors.AsType[*vault.Locked](l.Locked())
+func (l *Layer) IsSpared() bool { return isSpared(l.Locked()) }
+
+func isSpared(err error) bool {
+	locked, ok := errors.AsType[*vault.Locked](err)
 	return ok && locked.IsSpared
 }
 
@@ -135,6 +137,7 @@ func (r *Reader) openValues(n *yaml.Node) (*yaml.Node, error) {
 	opened := *parse.Target(n)
 	if outside.IsVaultValue(&opened) && r.inv.options.Vault != nil {
 		text, err := r.inv.options.Vault.Decrypt([]byte(opened.Value))
+		r.hasSpared = r.hasSpared || isSpared(err)
 		return &yaml.Node{Kind: yaml.ScalarNode, Tag: parse.UnsafeTag, Style: yaml.TaggedStyle, Value: string(text)}, err
 	}
 	opened.Content = slices.Clone(opened.Content)

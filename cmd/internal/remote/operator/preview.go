@@ -5,7 +5,6 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
@@ -24,6 +23,9 @@ type Preview struct {
 func OpenPreview(ctx context.Context, head site.Head, o cargo.Options) (p Preview, refused *exit.Refusal) {
 	t := Targets{Hosts: append([]string{}, head.Hosts...), isOfManifest: true, runsNothing: true, vault: o.Vault}
 	o.Vault.StopAsking()
+	if head.Edition >= 3 { // in earlier editions a run goes on without the values of such a vault
+		o.Vault.SpareUnnamed()
+	}
 	if len(t.Hosts)+len(head.Rollout.Problems) == 0 {
 		return p, nil // loading reports the key
 	}
@@ -51,8 +53,7 @@ func OpenPreview(ctx context.Context, head site.Head, o cargo.Options) (p Previe
 	p.Warnings = p.WarnOfInventory(false)
 	for _, h := range inv.selected {
 		if h.Stopped != nil {
-			isSpared := strings.Contains(h.Stopped.Error(), vault.ErrNotAsked.Error()) // a login passes on only the text of an error
-			p.Warnings = append(p.Warnings, model.Problem{Pos: h.Pos, Note: isSpared, Advice: model.Advice{Message: h.Name + " has no login: " + h.Stopped.Error()}})
+			p.Warnings = append(p.Warnings, model.Problem{Pos: h.Pos, Note: h.IsSpared, Advice: model.Advice{Message: h.Name + " has no login: " + h.Stopped.Error()}})
 		}
 	}
 	return p, refused

@@ -14,6 +14,8 @@ type Inventory struct {
 	IsListed   bool     `json:"listed"`      // a file lists the hosts, and not --ssh
 	GroupNames []string `json:"group_names"` // of all groups
 	Answers    []Answer `json:"answers"`     // to the questions that the operator has foreseen
+
+	ClosedVaults []string `json:"closed_vaults,omitempty"` // its files that no password has opened
 }
 
 // Question asks for a variable of some hosts, or without a name for the groups. With Commit it asks whether the checkout has that.
@@ -48,7 +50,7 @@ func (inv Inventory) Open(ask func(Question) Answer) *manifests.Inventory {
 		learn(a)
 	}
 	return &manifests.Inventory{
-		Name: inv.Name, Names: inv.Names, IsListed: inv.IsListed, GroupNames: inv.GroupNames,
+		Name: inv.Name, Names: inv.Names, IsListed: inv.IsListed, GroupNames: inv.GroupNames, ClosedVaults: inv.ClosedVaults,
 		Groups: func() []manifests.InventoryGroup {
 			if groups == nil {
 				learn(ask(Question{}))
