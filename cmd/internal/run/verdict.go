@@ -146,7 +146,7 @@ func (s *supervisor) decide(answers []verdict.Answer) (*undo.Order, undo.Verdict
 		scope := s.listScope(a.Covers)
 		isUnfinished := slices.ContainsFunc(postponed, func(id string) bool { return scope == nil || slices.Contains(scope, id) })
 		switch {
-		case a.IsOfAccess():
+		case a.IsOfAccess() || a.ID == model.CheckPort:
 			order.Login = cmp.Or(a.Account, order.Login)
 		case isUnfinished || !s.Selection.SelectsAll():
 			left = undo.VerdictPostponed

@@ -19,7 +19,7 @@ func Reload() (err error) {
 	if err != nil {
 		return err
 	}
-	if Systemctl("is-active", "ssh.socket") == nil || Systemctl("is-failed", "ssh.socket") == nil {
+	if HasSocket() {
 		_ = Systemctl("daemon-reload") // whatever fails, the starts are tried
 		_ = Systemctl("stop", "ssh.socket", "ssh.service")
 		_ = Systemctl("reset-failed", "ssh.socket", "ssh.service")
@@ -38,6 +38,11 @@ func Reload() (err error) {
 		}
 	}
 	return err
+}
+
+// HasSocket reports whether sshd starts by its socket, which may have failed.
+func HasSocket() bool {
+	return Systemctl("is-active", "ssh.socket") == nil || Systemctl("is-failed", "ssh.socket") == nil
 }
 
 // Wake starts an sshd that waits behind its socket, as a connection does, and reports whether it has.

@@ -22,8 +22,8 @@ type Hold struct {
 	Removals map[string]bool   `json:"removals,omitempty"` // by id: whether the resource had left the manifest
 	// Undone has the sums of the changes as they were made. Where Changes has "", only a match says something.
 	Undone map[string]string `json:"undone,omitempty"`
-	// LeftNoAdmin lets any edit of the manifest lift it: a missing account, rule or notify has no edge to what was undone.
-	LeftNoAdmin bool `json:"left_no_admin,omitempty"`
+	// IsOfLockOut lets any edit of the manifest lift it: a missing account, rule or notify has no edge to what was undone.
+	IsOfLockOut bool `json:"is_of_lock_out,omitempty"`
 }
 
 func (u *Undo) newHold(back map[int]bool, results []model.Result) *Hold {
@@ -34,7 +34,7 @@ func (u *Undo) newHold(back map[int]bool, results []model.Result) *Hold {
 		inexact[node.item] = it.Kind == model.ObjectUser && it.Former.IsAbsent || it.Kind == model.ObjectPackage && (it.Former.IsAbsent || len(results[n].Notes) > 0)
 	}
 	h := &Hold{Run: c.Run(), Record: filepath.Base(c.dir), Hash: c.hash, Changes: map[string]string{}, Removals: map[string]bool{}, Undone: map[string]string{}}
-	h.LeftNoAdmin = slices.Contains(c.Worse, model.CheckAdmin) || c.IsOfPort()
+	h.IsOfLockOut = slices.Contains(c.Worse, model.CheckAdmin) || c.IsOfPort()
 	for _, s := range c.listSteps() {
 		returned, stay := c.countBack(s, back)
 		_, isRepeated := h.Changes[s.ID]
@@ -123,7 +123,7 @@ func (h *Hold) Select(whole *model.Manifest) *model.Manifest {
 // IsLifted reports whether the manifest asks for something else than what was undone. planned has the plan of
 // m, the result of Select. isComplete says that no resource waits for a fact.
 func (h *Hold) IsLifted(whole, m *model.Manifest, planned []model.Result, isComplete bool) bool {
-	if h.LeftNoAdmin && whole.Hash != h.Hash {
+	if h.IsOfLockOut && whole.Hash != h.Hash {
 		return true
 	}
 	declared := map[string]bool{}

@@ -56,7 +56,7 @@ func (c *choice) feedsWorse(n int) bool {
 // A rule that the run has added may then be the only way in, as after a rename of the admins' group. That does not
 // count after a lock-out, or when the former rules let an admin back in from whom the run has taken nothing else.
 func (c *choice) findReplaced(changes map[*item]regrant, leavers map[*item]string) string {
-	if c.Login != "" || slices.ContainsFunc(c.Lost, func(admin string) bool { return c.countLosses(admin, changes) == 0 }) {
+	if c.Login != "" || c.IsOfPort() || slices.ContainsFunc(c.Lost, func(admin string) bool { return c.countLosses(admin, changes) == 0 }) {
 		return ""
 	}
 	for n, it := range c.items {

@@ -30,8 +30,8 @@ func (j *Judge) askAccess(ctx context.Context, types []model.Type, signs []Answe
 			lockOut.Now, lockOut.Later = cmp.Or(lockOut.Now, found.Now), cmp.Or(lockOut.Later, found.Later)
 		}
 	}
-	if at := slices.IndexFunc(signs, func(a Answer) bool { return a.ID == model.CheckPort }); at >= 0 {
-		signs[at].Err = cmp.Or(signs[at].Err, lockOut.Later)
+	if at := slices.IndexFunc(signs, func(a Answer) bool { return a.ID == model.CheckPort }); at >= 0 && lockOut.Later != nil {
+		signs[at].Err, signs[at].IsOfFirewall = lockOut.Later, true
 	}
 	for _, t := range types {
 		signs = append(signs, j.askAdmins(ctx, t.ReadAdmins, lockOut.Now)...)

@@ -52,6 +52,8 @@ type Answer struct {
 	Account  string // as in model.Sign
 	Admins   Admins // only for model.CheckAdmin
 	Duration time.Duration
+
+	IsOfFirewall bool // only for model.CheckPort: Err is that of a firewall
 }
 
 // IsOfAccess reports whether a failure is a lock-out.

@@ -41,8 +41,14 @@ def find_configured() -> set:
     if "SETTLE_SECOND_LOOK" not in os.environ:
         return set()
     succeeded, output = run("sshd", "-T")
-    addresses = [line.split()[1] for line in output.splitlines() if succeeded and line.startswith("listenaddress ")]
+    addresses = [line.split()[1] for line in output.lower().splitlines() if succeeded and line.startswith("listenaddress ")]  # newer versions print capitals
     return {(6 if address.startswith("[") else 4, int(address.rpartition(":")[2])) for address in addresses}
+
+
+def moves_socket(configured: set) -> bool:
+    """Ubuntu's generator copies the ports into the socket, unless they are the default."""
+    from glob import glob
+    return any(port != 22 for _, port in configured) and bool(glob("/*/systemd/system-generators/sshd*"))
 
 
 def find_lockout(is_closed: "Callable[[set], bool]") -> str:
@@ -52,7 +58,7 @@ def find_lockout(is_closed: "Callable[[set], bool]") -> str:
         listening |= find_socket_units()  # it is slow, and mostly not needed
     if listening and not is_closed(listening):
         listening, start = find_configured(), "@lockout_later=after its next start, sshd listens"
-        if listening and is_closed(listening) and find_socket_units():
+        if listening and is_closed(listening) and not moves_socket(listening) and find_socket_units():
             return ""
     ports = " and ".join(map(str, sorted({port for _, port in listening})))
     return f"{start} only on port {ports}, which the firewall closes" if listening and is_closed(listening) else ""
