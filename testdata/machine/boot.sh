@@ -31,6 +31,7 @@ mount -t tmpfs tmpfs "$root/tmp"
 mount -t cgroup2 cgroup2 "$root/sys/fs/cgroup"
 mkdir -p "$root/etc/systemd/system" "$root/old" "$root/share"
 rm -f "$root/usr/sbin/policy-rc.d"
+rm -rf "${root:?}"/var/lib/settle* # the root of the host may have used settle
 rm -f "$root/etc/apt/apt.conf.d/docker-clean" # it drops apt's cache, which takes a second to make again
 ln -sf /dev/null "$root/etc/systemd/system/tmp.mount"
 # The first service pulls in sysinit.target. These units of it would change the kernel, the
