@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"os"
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/cli/secretfiles"
@@ -40,6 +41,9 @@ func (c *secretEditCommand) Validate() error {
 	case c.File == "" || strings.HasSuffix(c.File, encrypted.Extension):
 		return nil
 	case vault.IsFile(c.File):
+		if _, err := os.Stat(c.File + encrypted.Extension); err == nil {
+			return fmt.Errorf("settle reads %[1]s in place of this vault: write %[1]s", c.File+encrypted.Extension)
+		}
 		return fmt.Errorf("settle only reads a vault: run ansible-vault edit %s", c.File)
 	}
 	return fmt.Errorf("the name of an encrypted file ends in %s: write %s", encrypted.Extension, c.File+encrypted.Extension)
