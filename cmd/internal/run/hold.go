@@ -23,7 +23,7 @@ type holding struct {
 // findHold reads the hold, and plans its resources to see whether it is lifted.
 func (s *supervisor) findHold(ctx context.Context) {
 	hold := undo.DecodeHold(s.store.ReadHold())
-	if hold == nil || s.Again && s.Selection.SelectsAll() {
+	if hold == nil || !hold.HoldsFor(s.Selection) || s.Again && s.Selection.SelectsAll() {
 		return
 	}
 	if s.Again {

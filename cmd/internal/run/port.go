@@ -33,6 +33,11 @@ func (s *supervisor) askWithPort(ctx context.Context) []verdict.Answer {
 	return slices.DeleteFunc(answers, lags)
 }
 
+// maySocketFollow reports whether sshd has a socket, and whether the firewall admits a port that its files have now.
+func (r *run) maySocketFollow(ctx context.Context) bool {
+	return sshd.HasSocket() && verdict.ReadLockOut(ctx, addFirewalls(r.l.Source, r.l.types)).Later == nil
+}
+
 func isUnitOfSSHD(c model.Claim) bool {
 	name, _, _ := strings.Cut(c.Name, ".")
 	return c.Kind == model.ObjectUnit && (name == "ssh" || name == "sshd")

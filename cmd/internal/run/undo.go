@@ -140,7 +140,7 @@ func (r *run) undoByItself(ctx context.Context, record *undo.Record, order undo.
 		return engine.Watch{}
 	})
 	isCommand := func(s model.Stayed) bool { return strings.HasPrefix(s.ID, "exec#") }
-	if order.IsOfPort() && sshd.HasSocket() || slices.Contains(order.Worse, model.CheckAdmin) && slices.ContainsFunc(r.l.Report.Undo.Stayed, isCommand) {
+	if order.IsOfPort() && r.maySocketFollow(ctx) || slices.Contains(order.Worse, model.CheckAdmin) && slices.ContainsFunc(r.l.Report.Undo.Stayed, isCommand) {
 		_ = sshd.Reload() // a command or a daemon-reload may have read the wrong files; the machine may have another server
 	}
 	for n := range results {
@@ -170,9 +170,6 @@ func (r *run) walkUndo(ctx context.Context, record *undo.Record, order undo.Orde
 	}
 	store := journal.Store{Dir: r.l.Report.State.Dir, Identity: r.l.Manifest.Identity}
 	err = u.Finish(undo.Locate(store), locked, results, func(hold *undo.Hold) error {
-		if order.IsAutomatic && len(r.Selection.Only) > 0 { // with the rest of the manifest, the change may be right
-			return nil
-		}
 		hold.Extend(r.listWaitingRemovals())
 		return locked.SaveHold(undo.DecodeHold(store.ReadHold()).Add(hold).Encode())
 	})

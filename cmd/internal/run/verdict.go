@@ -56,7 +56,7 @@ func (s *supervisor) undoRest(ctx context.Context, worse []string, lost verdict.
 		ID: lost.ID, Status: model.CheckFailed, Before: model.CheckPassed,
 		Reason: "a part of the undo has taken the access: " + s.l.Redactor.RedactPaths(lost.Err.Error()),
 	})
-	first, order := report.Undo, undo.Order{IsAutomatic: true, Worse: append(slices.Clone(worse), lost.ID), Login: lost.Account}
+	first, order := report.Undo, undo.Order{IsAutomatic: true, Worse: append(slices.Clone(worse), lost.ID), Login: lost.Account, Selection: s.Selection}
 	s.addAdmins(&order, answers)
 	err := s.undoByItself(ctx, s.recorder.Record(), order)
 	report.Undo.Resources = slices.Concat(first.Resources, report.Undo.Resources)
@@ -134,7 +134,7 @@ func (s *supervisor) findResult(id string) *model.Result {
 
 // decide returns the order of an automatic undo. Without one it returns how the run leaves its record.
 func (s *supervisor) decide(answers []verdict.Answer) (*undo.Order, undo.Verdict) {
-	order, left := undo.Order{IsAutomatic: true, Only: []string{}}, undo.VerdictGiven
+	order, left := undo.Order{IsAutomatic: true, Only: []string{}, Selection: s.Selection}, undo.VerdictGiven
 	postponed := s.listPostponed()
 	if len(postponed) > 0 {
 		left = undo.VerdictPostponed

@@ -22,6 +22,8 @@ type Order struct {
 	Lost []string `json:"lost,omitempty"`
 	// Replaced are the admins who have lost their access in a run that has made a new one.
 	Replaced []string `json:"replaced,omitempty"`
+	// Selection is that of the run which an automatic undo takes back.
+	Selection model.Selection `json:"selection,omitzero"`
 	// OnlyRefreshes repeats the refreshes that have failed in the last undo, and nothing else.
 	OnlyRefreshes bool `json:"only_refreshes,omitempty"`
 }

@@ -24,6 +24,14 @@ type Hold struct {
 	Undone map[string]string `json:"undone,omitempty"`
 	// IsOfLockOut lets any edit of the manifest lift it: a missing account, rule or notify has no edge to what was undone.
 	IsOfLockOut bool `json:"is_of_lock_out,omitempty"`
+	// Selection is that of a run of some resources. It holds only for these: with others, the change may be right.
+	Selection model.Selection `json:"selection,omitzero"`
+}
+
+// HoldsFor reports whether the hold is for a run with a selection.
+func (h *Hold) HoldsFor(s model.Selection) bool {
+	own := h.Selection
+	return own.SelectsAll() || slices.Equal(own.Only, s.Only) && slices.Equal(own.Tags, s.Tags) && slices.Equal(own.SkipTags, s.SkipTags)
 }
 
 func (u *Undo) newHold(back map[int]bool, results []model.Result) *Hold {
@@ -34,7 +42,7 @@ func (u *Undo) newHold(back map[int]bool, results []model.Result) *Hold {
 		inexact[node.item] = it.Kind == model.ObjectUser && it.Former.IsAbsent || it.Kind == model.ObjectPackage && (it.Former.IsAbsent || len(results[n].Notes) > 0)
 	}
 	h := &Hold{Run: c.Run(), Record: filepath.Base(c.dir), Hash: c.hash, Changes: map[string]string{}, Removals: map[string]bool{}, Undone: map[string]string{}}
-	h.IsOfLockOut = slices.Contains(c.Worse, model.CheckAdmin) || c.IsOfPort()
+	h.IsOfLockOut, h.Selection = slices.Contains(c.Worse, model.CheckAdmin) || c.IsOfPort(), c.Selection
 	for _, s := range c.listSteps() {
 		returned, stay := c.countBack(s, back)
 		_, isRepeated := h.Changes[s.ID]
@@ -87,6 +95,9 @@ func (h *Hold) Add(further *Hold) *Hold {
 		further.Changes[id] = ""
 	}
 	maps.Copy(further.Removals, h.Removals)
+	if h.Selection.SelectsAll() {
+		further.Selection = h.Selection
+	}
 	return further
 }
 

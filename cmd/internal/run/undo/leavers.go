@@ -40,7 +40,8 @@ func (c *choice) findLeavers(changes map[*item]regrant, gained map[model.Grant]b
 	}
 	replaced := c.findReplaced(changes, leavers)
 	for n, it := range c.items {
-		if replaced != "" && slices.ContainsFunc(changes[it].given, admits) && !c.feedsWorse(n) {
+		mayHavePort := c.IsOfPort() && model.FindGrantor(it.Name) == "sshd"
+		if replaced != "" && slices.ContainsFunc(changes[it].given, admits) && !c.feedsWorse(n) && !mayHavePort {
 			leavers[it] = "those who may have replaced " + replaced
 		}
 	}
@@ -56,7 +57,7 @@ func (c *choice) feedsWorse(n int) bool {
 // A rule that the run has added may then be the only way in, as after a rename of the admins' group. That does not
 // count after a lock-out, or when the former rules let an admin back in from whom the run has taken nothing else.
 func (c *choice) findReplaced(changes map[*item]regrant, leavers map[*item]string) string {
-	if c.Login != "" || c.IsOfPort() || slices.ContainsFunc(c.Lost, func(admin string) bool { return c.countLosses(admin, changes) == 0 }) {
+	if c.Login != "" || slices.ContainsFunc(c.Lost, func(admin string) bool { return c.countLosses(admin, changes) == 0 }) {
 		return ""
 	}
 	for n, it := range c.items {

@@ -21,15 +21,20 @@ type Admins struct {
 	HasSuccessor bool // one of Now is new
 }
 
-// askAccess adds to the signs what the firewalls say, and whether an admin is left.
-func (j *Judge) askAccess(ctx context.Context, types []model.Type, signs []Answer) []Answer {
-	var lockOut model.LockOut
-	for _, t := range j.AddFirewalls(types) {
+// ReadLockOut returns what the firewalls among some types say.
+func ReadLockOut(ctx context.Context, types []model.Type) (lockOut model.LockOut) {
+	for _, t := range types {
 		if t.ReadLockOut != nil {
 			found := t.ReadLockOut(ctx)
 			lockOut.Now, lockOut.Later = cmp.Or(lockOut.Now, found.Now), cmp.Or(lockOut.Later, found.Later)
 		}
 	}
+	return lockOut
+}
+
+// askAccess adds to the signs what the firewalls say, and whether an admin is left.
+func (j *Judge) askAccess(ctx context.Context, types []model.Type, signs []Answer) []Answer {
+	lockOut := ReadLockOut(ctx, j.AddFirewalls(types))
 	if at := slices.IndexFunc(signs, func(a Answer) bool { return a.ID == model.CheckPort }); at >= 0 && lockOut.Later != nil {
 		signs[at].Err, signs[at].IsOfFirewall = lockOut.Later, true
 	}

@@ -76,6 +76,7 @@
         mv good.yaml settle.yaml; ss -Hltn | grep ':2222 '
         echo '- file: [/etc/ssh/sshd_config.d/port.conf: {content: "Port 2200"}]' >bare.yaml # no firewall, and no refresh
         settle apply --undo auto --only file#/etc/ssh/sshd_config.d/port.conf bare.yaml | grep 'passes again'
+        settle apply --undo auto --only file#/etc/ssh/sshd_config.d/port.conf bare.yaml | grep 'would repeat'
         settle apply --undo auto bare.yaml | tr -s ' \n' ' ' | grep 'port 2200.*check:settle/port passes again'
         rm /root/.ssh/authorized_keys2
       stable: true
