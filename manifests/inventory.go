@@ -25,6 +25,9 @@ func SingleInventory(name string, groups []string) *Inventory {
 	return inv
 }
 
+// InventoryUndefined is the error of RenderInventoryValue for a name that no variable has.
+type InventoryUndefined = inventory.Undefined
+
 // RenderInventoryValue returns a variable of an Ansible inventory as YAML, with its {{ … }} rendered.
 func RenderInventoryValue(n *yaml.Node, inv *Inventory) (string, error) {
 	return inventory.Render(n, inv)

@@ -125,13 +125,20 @@ func convert(n *yaml.Node, text func(*yaml.Node) py.Value) py.Value {
 	}
 }
 
+// Undefined is the error of Render for a name that no variable has.
+type Undefined struct{ error }
+
 // Render returns a variable of an Ansible inventory with its {{ … }} rendered. The names in them are
 // variables of the same host.
 func Render(n *yaml.Node, inv *Inventory) (rendered string, err error) {
+	isMissing := false
 	defer func() {
 		p := recover()
 		if failure, ok := p.(*py.Error); ok {
 			err = describe(failure.Message, failure.Suggestion)
+			if isMissing {
+				err = Undefined{err}
+			}
 		} else if p != nil {
 			panic(p)
 		}
@@ -159,6 +166,7 @@ func Render(n *yaml.Node, inv *Inventory) (rendered string, err error) {
 			failure.Suggestion = suggestPlain
 		}
 		if failure != nil {
+			isMissing = failure.IsMissing
 			panic(&py.Error{Message: failure.Message, Suggestion: failure.Suggestion})
 		}
 		return v

@@ -270,6 +270,9 @@ func (p *Passwords) try(data []byte) ([]byte, error) {
 		locked.IsSpared = locked.IsSpared || isSpared
 		tried = append(tried, fmt.Sprintf("%s (%v)", s, err))
 	}
+	if locked.IsSpared && damage != nil { // no password would open it
+		return nil, damage
+	}
 	locked.HasTried = len(tried) > 0 && !locked.IsSpared
 	locked.Err = explain(e.id, tried, len(unread) > 0)
 	return nil, locked

@@ -65,7 +65,7 @@ func (l *loginReader) text(names ...string) (text string, pos model.Pos) {
 		switch value := l.read(l.inv.byID[l.host.ID], name); {
 		case value.Problem != "":
 			l.err = errors.New(value.Problem)
-			l.host.IsSpared = l.hasSpared || slices.ContainsFunc(l.host.Layers, (*Layer).IsSpared)
+			l.host.IsSpared = l.hasSpared
 		case yaml.Unmarshal([]byte(value.YAML), &document) != nil || document.Content[0].Kind != yaml.ScalarNode:
 			l.err = refuse(v.Pos, name+" is not a string", "")
 		case !parse.IsNull(document.Content[0]):

@@ -3,6 +3,7 @@ package hosts
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -108,7 +109,7 @@ type Reader struct {
 
 	secretReads int                // counts the reads of values that come from a vault
 	isSecret    map[[2]string]bool // as known
-	hasSpared   bool               // a !vault value has stayed closed, because the command goes without its password
+	hasSpared   bool               // a value lacks a vault that has stayed closed, because the command goes without its password
 
 	// Only a login may depend on the environment, because the hosts can ask for other values. So it has a reader of its own.
 	env    func(name string) (text string, isSet bool)
@@ -206,6 +207,7 @@ func (r *Reader) readVariable(h *Host, name string) manifests.InventoryValue {
 	}
 	text, err := manifests.RenderInventoryValue(n, &manifests.Inventory{Name: h.ID, Values: r.Values, Env: r.env, Groups: func() []manifests.InventoryGroup { return r.inv.Groups }})
 	if err != nil {
+		r.hasSpared = r.hasSpared || errors.As(err, new(manifests.InventoryUndefined)) && slices.ContainsFunc(h.Layers, (*Layer).IsSpared)
 		return manifests.InventoryValue{Problem: fmt.Sprintf("%s of %s (%s:%d): %v", name, h.ID, v.Pos.File, v.Pos.Line, err)}
 	}
 	return manifests.InventoryValue{YAML: text}
