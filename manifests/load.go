@@ -82,7 +82,7 @@ type Inputs struct {
 	// Foreign is for a manifest that another machine will run. What depends on facts or on ${env.…}
 	// is left out without a problem, and the manifest must not be planned or applied.
 	Foreign bool
-	// ListsEncrypted asks for Result.Encrypted.
+	// ListsEncrypted asks for Result.Encrypted. Manifest.Hash then has what Jinja makes, and not the variables that it reads.
 	ListsEncrypted bool
 
 	// Inventory returns the hosts among which the manifest runs, or nil for a machine on its own. It may be nil.

@@ -122,10 +122,22 @@ func (e *Env) noteEncrypted(f outside.Parsed, data []byte) {
 		if data != nil {
 			e.reads.encrypted = append(e.reads.encrypted, encryptedValue{outside.Encrypted{Name: key.Value, Data: data}, n})
 		}
-		for _, inline := range outside.ListCiphertexts(n) {
-			if outside.IsVaultValue(inline) && inline.Value != outside.Withheld {
-				e.reads.encrypted = append(e.reads.encrypted, encryptedValue{outside.Encrypted{Name: key.Value, Data: []byte(inline.Value), IsInline: true}, n})
-			}
+		visitVaultValues(n, nil, func(text string, keys []string) {
+			e.reads.encrypted = append(e.reads.encrypted, encryptedValue{outside.Encrypted{Name: key.Value, Data: []byte(text), IsInline: true, Keys: keys}, n})
+		})
+	}
+}
+
+// visitVaultValues calls a function for each !vault value in a node, with the keys that lead to it.
+func visitVaultValues(n *yaml.Node, keys []string, visit func(text string, keys []string)) {
+	if n = parse.Target(n); outside.IsVaultValue(n) && n.Value != outside.Withheld {
+		visit(n.Value, keys)
+	}
+	for i, child := range n.Content {
+		if n.Kind == yaml.MappingNode && i%2 == 1 {
+			visitVaultValues(child, append(slices.Clip(keys), n.Content[i-1].Value), visit)
+		} else {
+			visitVaultValues(child, keys, visit)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package eval
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"gopkg.in/yaml.v3"
 
@@ -117,7 +118,12 @@ func (j *jinjaValues) Use(d *templates.Deferred, result any) bool {
 }
 
 func (j *jinjaValues) put(name string, v any) bool {
-	return j.env.put(j.frame, j.at, value.Part{Text: "${var." + name + "}", Expr: &value.Expr{Root: "var", Path: []string{name}}}, v, &j.found)
+	part := value.Part{Text: "${var." + name + "}", Expr: &value.Expr{Root: "var", Path: []string{name}}}
+	if j.env.reads.isOn { // see Inputs.ListsEncrypted
+		_, ok := j.env.use(j.frame, j.at, part, v, &j.found)
+		return ok
+	}
+	return j.env.put(j.frame, j.at, part, v, &j.found)
 }
 
 func (j *jinjaValues) Facts() (all, given value.Map, ok bool) {
@@ -152,10 +158,11 @@ func (j *jinjaValues) Suggest(name string, more []string) string {
 	if j.env.undeclared[name] != nil {
 		return "the inventory has it: declare it under vars"
 	}
+	near := entry.DidYouMean(j.env.suggest(name, slices.Concat(more, j.env.vars.namesIn(j.frame.Scope))))
 	if inv := j.env.givenInventory(); j.env.edition >= 2 && inv != nil && len(inv.ClosedVaults) > 0 { // a default would replace a secret
-		return "it may be in " + model.ListPaths(inv.ClosedVaults) + ": give the password of ansible-vault"
+		return strings.TrimSuffix("it may be in "+model.ListPaths(inv.ClosedVaults)+": give the password of ansible-vault; or "+near, "; or ")
 	}
-	return entry.DidYouMean(j.env.suggest(name, slices.Concat(more, j.env.vars.namesIn(j.frame.Scope))))
+	return near
 }
 
 // readRoleValue returns a value of a file of Ansible, nil if it is undefined.

@@ -173,6 +173,15 @@ func (e *Env) refuseInText(f Frame, n *yaml.Node, x *value.Expr, v any) {
 // put notes that a value goes into a node: for the hash, for reports, and against
 // the budget. It returns false after reporting that the budget is exhausted.
 func (e *Env) put(f Frame, n *yaml.Node, p value.Part, v any, found *Found) bool {
+	text, ok := e.use(f, n, p, v, found)
+	if ok {
+		e.valueHash.Add(p.Text, text)
+	}
+	return ok
+}
+
+// use is put without the hash.
+func (e *Env) use(f Frame, n *yaml.Node, p value.Part, v any, found *Found) (text string, ok bool) {
 	text, isText := value.Text(v)
 	if !isText {
 		e.sink.Budget.Spend(budget.Steps, 10*value.Weigh(v))
@@ -180,11 +189,10 @@ func (e *Env) put(f Frame, n *yaml.Node, p value.Part, v any, found *Found) bool
 	}
 	const copies = 3 // it is hashed, joined to its text, and checked
 	if !e.sink.Spend(f.File.Pos(n), budget.TextBytes, copies*len(text)) {
-		return false
+		return "", false
 	}
-	e.valueHash.Add(p.Text, text)
 	found.Uses = append(found.Uses, model.ValueUse{Expression: p.Text, Value: value.Show(v), From: e.originOf(f, p.Expr), Pos: f.File.Pos(n)})
-	return true
+	return text, true
 }
 
 // originOf returns the levels, the include or the option that gave an expression its value,

@@ -85,9 +85,10 @@ var sopsKey = model.Pattern(`^sops($|_(mac|version|lastmodified|\w+_(suffix|rege
 
 // Encrypted is a variable in a file of values that is encrypted, alone or with all of its file.
 type Encrypted struct {
-	Name     string // or WholeFile
-	Data     []byte // the ciphertext
-	IsInline bool   // Data is a !vault value, and not the file
+	Name     string   // or WholeFile
+	Data     []byte   // the ciphertext
+	IsInline bool     // Data is a !vault value, and not the file
+	Keys     []string // of the maps in the variable that hold such a value
 	Use      Use
 }
 

@@ -167,8 +167,12 @@ func (c *Cargo) check(ctx context.Context, h *hosts.Host) (*inspection, *exit.Re
 	if err != nil {
 		return nil, exit.Refuse(exit.Invalid, "load %s: %w", c.Path, err)
 	}
-	if _, err := c.site.Pack(ctx, found.Needs, c.site.Name(found.Name)); err != nil {
+	pack, err := c.site.Pack(ctx, found.Needs, c.site.Name(found.Name))
+	if err != nil {
 		return nil, exit.Refuse(exit.Invalid, "pack %s: %w", c.site.Dir, err)
+	}
+	if c.site.Edition >= 3 {
+		found.Unsent = append(found.Unsent, c.findMissedCopies(found, pack)...)
 	}
 	if found.Manifest != nil && !found.Incomplete && !found.NeedsHost && !c.IsLenient {
 		return found, c.CheckSelection(found.Manifest)

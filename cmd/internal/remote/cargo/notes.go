@@ -87,12 +87,28 @@ func (c *Cargo) noteHeld(found *inspection, pack *site.Pack) (notes model.Proble
 	}
 	for _, fate := range slices.Sorted(maps.Keys(missed)) {
 		advice := model.Advice{Message: listNames(missed[fate]) + ": " + fate.Explain(), Suggestion: "name it under inputs if the command needs it, or else in " + bundle.IgnoreFile}
-		if fate == site.Private {
+		if fate.IsNeverSent() {
 			advice.Suggestion = "move it out of the directory that is copied"
 		}
 		notes = append(notes, model.Problem{Pos: by[fate].Pos, ID: by[fate].ID(), Note: true, Advice: advice})
 	}
-	return notes
+	return append(notes, c.findMissedCopies(found, pack)...)
+}
+
+// findMissedCopies returns a problem for each file of a copied directory that stays behind as a password. That may
+// be a wrong guess, and the copy would then lack the file, or purge it. Before edition 3 it is a note.
+func (c *Cargo) findMissedCopies(found *inspection, pack *site.Pack) (problems model.Problems) {
+	for _, r := range c.listReaders(found.Manifest) {
+		for _, name := range slices.Sorted(maps.Keys(pack.Held)) {
+			if r.isCopied && pack.Held[name] == site.Key && site.IsBelow(name, r.dir) {
+				problems = append(problems, model.Problem{Pos: r.Pos, ID: r.ID(), Note: c.site.Edition < 3, Advice: model.Advice{
+					Message:    name + ": the hosts do not get this file, because it may hold the password of a vault",
+					Suggestion: "if it does, name it in " + bundle.IgnoreFile + "; otherwise copy it with a resource of its own too",
+				}})
+			}
+		}
+	}
+	return problems
 }
 
 // reader is a resource that may read any file below a directory.
@@ -107,7 +123,7 @@ func (r reader) misses(name string, fate site.Fate) bool {
 		return false
 	}
 	if r.isCopied {
-		return fate == site.Private
+		return fate == site.Private || fate == site.Password
 	}
 	return fate == site.Key || fate == site.Untracked || fate == site.Linked
 }

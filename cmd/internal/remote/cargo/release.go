@@ -42,7 +42,7 @@ func ListRelease(ctx context.Context, o Options, variants [][]string) (listing b
 	for _, e := range entries {
 		listing.Entries = append(listing.Entries, bundle.Listed(e))
 	}
-	for _, fate := range []site.Fate{site.Linked, site.Untracked} {
+	for _, fate := range []site.Fate{site.Linked, site.Key, site.Untracked} {
 		if names := slices.DeleteFunc(s.Held(fate), func(name string) bool { return held[name] != fate }); len(names) > 0 {
 			listing.Warnings = append(listing.Warnings, fmt.Sprintf("%s: %s: name it in %s", listNames(names), fate.Explain(), bundle.IgnoreFile))
 		}

@@ -59,7 +59,8 @@ func (s *share) decrypt(data []byte) ([]byte, error) {
 }
 
 // newShare returns the files that a load has opened, with only some of their variables.
-func newShare(found *inspection, keys *encrypted.Keys, gets func(outside.Encrypted) bool) *share {
+// The entries of maps whose keys are foreign have the text outside.Withheld.
+func newShare(found *inspection, keys *encrypted.Keys, gets func(outside.Encrypted) bool, isForeign func(key string) bool) *share {
 	s, names := &share{files: map[string]openedFile{}, values: map[string]wire.Clear{}}, map[string]map[string]bool{}
 	inline := map[string]bool{}
 	var last []byte
@@ -70,6 +71,12 @@ func newShare(found *inspection, keys *encrypted.Keys, gets func(outside.Encrypt
 		}
 		inline[digest] = v.IsInline
 		if !gets(v) {
+			continue
+		}
+		if v.IsInline && slices.ContainsFunc(v.Keys, isForeign) {
+			if _, has := s.values[digest]; !has { // an alias may have it under another key
+				s.values[digest] = wire.Clear{Text: []byte(outside.Withheld)}
+			}
 			continue
 		}
 		if v.IsInline {
@@ -87,7 +94,7 @@ func newShare(found *inspection, keys *encrypted.Keys, gets func(outside.Encrypt
 			continue
 		}
 		if file.err == nil && !names[digest][outside.WholeFile] {
-			file.text, file.err = hosts.Withhold(file.text, names[digest])
+			file.text, file.err = hosts.Withhold(file.text, names[digest], isForeign)
 		}
 		s.files[digest] = file
 	}
@@ -101,21 +108,46 @@ func (c *Cargo) findShare(ctx context.Context, h *hosts.Host, machine *wire.Mach
 		isNamed := c.findNamed(h, found, pack)
 		return newShare(found, c.keys, func(v outside.Encrypted) bool {
 			return v.Use > outside.Unread || v.Use == outside.Unread && !passwordName().MatchString(v.Name) && isNamed(v.Name)
-		})
+		}, isNoKey)
 	}
 	found.sharing.Do(func() {
-		found.share = newShare(found, c.keys, func(v outside.Encrypted) bool { return v.Use == outside.Read })
-		if found.Manifest == nil || !slices.ContainsFunc(found.Encrypted, func(v outside.Encrypted) bool { return v.Use == outside.ReadWhileOff }) {
+		load := func(s *share) *model.Manifest {
+			again, err := c.inspector.inspectOnce(ctx, h, machine, s.decrypt)
+			if err != nil {
+				return nil
+			}
+			return again.Manifest
+		}
+		least := outside.Read
+		gets := func(v outside.Encrypted) bool { return v.Use >= least }
+		if found.share = newShare(found, c.keys, gets, isNoKey); found.Manifest == nil {
 			return
 		}
 		// A resource that is off may still matter, as when another one requires an item of its for_each.
-		again, err := c.inspector.inspectOnce(ctx, h, machine, found.share.decrypt)
-		if err != nil || again.Manifest == nil || !slices.Equal(listOn(again.Manifest), listOn(found.Manifest)) {
-			found.share = newShare(found, c.keys, func(v outside.Encrypted) bool { return v.Use > outside.Unread })
+		if slices.ContainsFunc(found.Encrypted, func(v outside.Encrypted) bool { return v.Use == outside.ReadWhileOff }) {
+			if m := load(found.share); m == nil || !slices.Equal(listOn(m), listOn(found.Manifest)) {
+				least = outside.ReadWhileOff
+				found.share = newShare(found, c.keys, gets, isNoKey)
+			}
+		}
+		// The entries of other hosts stay here if the manifest is the same without them.
+		hasForeign := false
+		narrow := newShare(found, c.keys, gets, func(key string) bool {
+			isForeign := c.inventory.IsForeign(h, key)
+			hasForeign = hasForeign || isForeign
+			return isForeign
+		})
+		if !hasForeign {
+			return
+		}
+		if with, without := load(found.share), load(narrow); with != nil && without != nil && with.Hash == without.Hash {
+			found.share = narrow
 		}
 	})
 	return found.share
 }
+
+func isNoKey(string) bool { return false }
 
 // mayDiffer reports whether a load has lacked something that the host has, or whether the host loads again under a new name.
 func (f *inspection) mayDiffer() bool {

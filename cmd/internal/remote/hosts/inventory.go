@@ -23,6 +23,14 @@ type Inventory struct {
 	byID    map[string]*Host
 }
 
+// IsForeign reports whether a name is that of another host, or of a group without this one.
+func (inv *Inventory) IsForeign(h *Host, name string) bool {
+	if name == h.ID || slices.Contains(h.Groups, name) {
+		return false
+	}
+	return inv.byID[name] != nil || slices.ContainsFunc(inv.Groups, func(g manifests.InventoryGroup) bool { return g.Name == name })
+}
+
 // The groups that need no definition.
 const (
 	groupAll       = "all"

@@ -135,7 +135,7 @@ var passwordFile = model.Pattern(`(?i)vault[._-]?(pass|pw|key([^s]|$))`)
 
 // isSuspect reports whether an entry may hold the password of a vault.
 func (c *scanner) isSuspect(name string) bool {
-	return c.isAmong(name, c.suspects) || c.Edition >= 3 && passwordFile().MatchString(path.Base(name))
+	return c.isAmong(name, c.suspects) || c.Edition >= 3 && passwordFile().MatchString(path.Base(name)) && path.Ext(name) != ".pub"
 }
 
 // isOneLine reports whether a file has the form of a password.
