@@ -45,6 +45,12 @@ systemctl -q disable --now ssh.service; systemctl -q enable --now ssh.socket; sy
 	h.changeSSHD("apply", "Port 2200", idles, outcome{0, "2200", "restarted ssh.socket"})
 	h.changeSSHD("undo --yes", "Port 2200", idles, outcome{0, "22", "restarted ssh.socket"})
 	h.expect("ssh", "ActiveState", "inactive")
+	const runtime = "name: runtime\nundo: manual\nresources: [file: [/run/sshd: {ensure: directory}]]\n"
+	h.manifest("apply", runtime)
+	if out, code := h.manifest("undo --yes", runtime); code != 0 || !strings.Contains(out, "sshd takes no login without it") {
+		t.Errorf("the undo of /run/sshd exits %d:\n%s", code, out)
+	}
+	h.sh("rmdir /run/sshd")
 	h.changeSSHD("apply --undo auto", "Port 2202", "", outcome{1, "22", "nothing listens on port 2202"})
 	h.sh("grep -x 'Port 22' /etc/ssh/sshd_config")
 	h.changeSSHD("apply --undo auto --only line#port", "Port 2203", idles, outcome{0, "22", " owed"})

@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
@@ -199,8 +200,11 @@ func (r *removal) read() (digest, text string, err error) {
 	return digest, string(head), err
 }
 
-// findEntries returns why a directory is not empty after the earlier removals, or "".
+// findEntries returns why a directory is not empty after the earlier removals, or is in use although it is. Otherwise it returns "".
 func (r *removal) findEntries(ahead *model.Foresight) (keep string, err error) {
+	if strings.TrimPrefix(r.Name, "/var") == "/run/sshd" {
+		return "sshd takes no login without it", nil
+	}
 	if obstacle := r.env.Disk.Obstacle(r.Name); errors.Is(obstacle, disk.ErrMountPoint) {
 		return "it is a mount point, or has one in it", nil
 	}
