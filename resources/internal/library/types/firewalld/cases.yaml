@@ -34,6 +34,12 @@
   resources: "- firewalld: [firewall: {default_zone: public}]"
   verify: systemctl is-active firewalld
   then:
+    - do: | # a port whose rule is not permanent goes back
+        firewall-cmd --add-port=2200/tcp
+        echo '- file: [/etc/ssh/sshd_config.d/port.conf: {content: "Port 2200"}]' >bare.yaml
+        settle apply --undo auto bare.yaml | tr -s ' \n' ' ' | grep 'closes after a reload or a boot.*check:settle/port passes again'
+        firewall-cmd --remove-port=2200/tcp
+      stable: true
     - {resources: "- firewalld: [firewall: {enabled: false}]", verify: "! systemctl is-active firewalld && ! systemctl is-enabled firewalld"}
     - {resources: "- firewalld: [firewall: {default_zone: drop}]", refused: this would close port 22 of sshd}
 

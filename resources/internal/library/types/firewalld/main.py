@@ -31,7 +31,7 @@ def guard(reloads: str) -> None:
     if RUNS and (not running or ZONE not in (None, running.default)):
         refuse_lockout(running, with_zone(IS_RUNNING and not reloads))
     elif running and prop("enabled") != "false":  # settle also asks a firewall that is not declared
-        note_lockout(running)
+        note_lockout(running, stored)
     if BOOTS and running and (not boots or ZONE not in (None, stored.default)):
         refuse_lockout(stored if boots else None, with_zone(False), " at the next boot")
 

@@ -115,10 +115,13 @@ def refuse_lockout(before: "Layer | None", after: Layer, when: str = "") -> None
                 refuse(f"this would close port {port} of sshd{whom}{when}: declare a firewalld_rule that allows it in the zone {zone}, or set force: true")
 
 
-def note_lockout(layer: Layer) -> None:
+def note_lockout(running: Layer, stored: Layer) -> None:
     """Says that the firewall closes every port of sshd, which may have moved since the rules were checked."""
+    def find(layer: Layer, when: str = "") -> str:
+        return find_lockout(lambda listening: not any(is_open(layer, versions, port, None) for port, versions in list_ports(listening)), when)
+
     if prop("force") == "true":
         return
-    lockout = find_lockout(lambda listening: not any(is_open(layer, versions, port, None) for port, versions in list_ports(listening)))
+    lockout = find(running) or find(stored, " after a reload or a boot")
     if lockout:
         print(f"{lockout}: declare a firewalld_rule that allows it, or set force: true on firewalld")

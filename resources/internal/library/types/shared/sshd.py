@@ -51,9 +51,9 @@ def moves_socket(configured: set) -> bool:
     return any(port != 22 for _, port in configured) and bool(glob("/*/systemd/system-generators/sshd*"))
 
 
-def find_lockout(is_closed: "Callable[[set], bool]") -> str:
-    """Returns the start of a line for settle if a firewall closes all ports of sshd, now or after its next start."""
-    listening, start = find_listeners(), "@lockout=sshd listens"
+def find_lockout(is_closed: "Callable[[set], bool]", when: str = "") -> str:
+    """Returns the start of a line for settle if a firewall closes all ports of sshd, now or after its next start. when is for rules that hold later."""
+    listening, start = find_listeners(), "@lockout_later=sshd listens" if when else "@lockout=sshd listens"
     if not listening or is_closed(listening):
         listening |= find_socket_units()  # it is slow, and mostly not needed
     if listening and not is_closed(listening):
@@ -61,7 +61,7 @@ def find_lockout(is_closed: "Callable[[set], bool]") -> str:
         if listening and is_closed(listening) and not moves_socket(listening) and find_socket_units():
             return ""
     ports = " and ".join(map(str, sorted({port for _, port in listening})))
-    return f"{start} only on port {ports}, which the firewall closes" if listening and is_closed(listening) else ""
+    return f"{start} only on port {ports}, which the firewall closes{when}" if listening and is_closed(listening) else ""
 
 
 class Client:

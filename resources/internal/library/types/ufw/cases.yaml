@@ -78,7 +78,10 @@
         settle apply --undo auto --only file#/etc/ssh/sshd_config.d/port.conf bare.yaml | grep 'passes again'
         settle apply --undo auto --only file#/etc/ssh/sshd_config.d/port.conf bare.yaml | grep 'would repeat'
         settle apply --undo auto bare.yaml | tr -s ' \n' ' ' | grep 'port 2200.*check:settle/port passes again'
-        rm /root/.ssh/authorized_keys2
+        useradd -p '*' -s /bin/sh leaver; mkdir /srv/sudoers.d # the rule of a successor stays
+        printf '%s\n' '- user: [leaver: {locked: true}]' '- file: [/srv/sudoers.d/next: {content: "next ALL=(ALL) ALL"}]' >>bare.yaml
+        settle apply --undo auto bare.yaml | tr -s ' \n' ' ' | grep 'check:settle/port passes again.*may have replaced leaver'
+        userdel leaver; rm -r /root/.ssh/authorized_keys2 /srv/sudoers.d
       stable: true
     - {resources: "  []", do: "rm /etc/ssh/sshd_config.d/port.conf; systemctl stop ssh; settle forget 'file#/etc/ssh/sshd_config.d/port.conf'", stable: true}
 
