@@ -9,6 +9,8 @@ mkdir -p "$work/fs"
 # The caller has mounted it for a machine that outlasts a reboot.
 lasts=
 if mountpoint -q "$work/fs"; then lasts=yes; else mount -t tmpfs none "$work/fs"; fi
+first=yes
+if [ -d "$work/fs/upper" ]; then first=; fi
 mkdir -p "$work/fs/upper" "$work/fs/work" "$work/fs/root"
 mount -t overlay none -o "lowerdir=/,upperdir=$work/fs/upper,workdir=$work/fs/work" "$work/fs/root"
 root=$work/fs/root
@@ -31,7 +33,7 @@ mount -t tmpfs tmpfs "$root/tmp"
 mount -t cgroup2 cgroup2 "$root/sys/fs/cgroup"
 mkdir -p "$root/etc/systemd/system" "$root/old" "$root/share"
 rm -f "$root/usr/sbin/policy-rc.d"
-rm -rf "${root:?}"/var/lib/settle* # the root of the host may have used settle
+if [ -n "$first" ]; then rm -rf "${root:?}"/var/lib/settle*; fi # the root of the host may have used settle
 rm -f "$root/etc/apt/apt.conf.d/docker-clean" # it drops apt's cache, which takes a second to make again
 ln -sf /dev/null "$root/etc/systemd/system/tmp.mount"
 # The first service pulls in sysinit.target. These units of it would change the kernel, the
