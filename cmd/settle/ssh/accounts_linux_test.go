@@ -73,8 +73,8 @@ func (b box) testHostKeys(t *testing.T) {
 		75, `IDENTIFICATION HAS CHANGED`, `^ann@h +unreachable: Host key verification failed`)
 	// On a terminal ssh asks once, and the second host finds the answer.
 	b.expect(t, waitFor+`export NO_COLOR=1 SETTLE_SSH='ssh -o UserKnownHostsFile=~/new'
-		{ waitfor 'grep -qs yes/no screen'; echo yes; waitfor 'grep -q "bob@h: nothing" screen'; } | script -qefc 'settle plan --ssh ann@h,bob@h app/settle.yaml' screen`,
-		0, `^ann@h, bob@h: nothing to do`)
+		{ waitfor 'grep -qs yes/no screen'; echo yes; waitfor 'grep -q "bob@h  *nothing" screen'; } | script -qefc 'settle plan --ssh ann@h,bob@h app/settle.yaml' screen`,
+		0, `^ann@h +nothing to do`, `^bob@h +nothing to do`)
 }
 
 func (b box) testCut(t *testing.T) {

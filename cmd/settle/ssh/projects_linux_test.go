@@ -62,8 +62,8 @@ func (b box) testJumpHost(t *testing.T) {
 	b.expect(t, waitFor+`printf '#!/bin/sh\necho >>questions; echo sesame\n' >ask; chmod +x ask; cp key locked; ssh-keygen -q -p -N sesame -f locked
 		{ printf 'Host far\n  ProxyJump ann@h\n'; sed 's/key$/locked/' .ssh/config; } >jump
 		export SSH_ASKPASS=~/ask SSH_ASKPASS_REQUIRE=force NO_COLOR=1 SETTLE_SSH='ssh -F jump'
-		waitfor 'grep -qs "bob@far: nothing" far' | script -qefc 'settle plan --ssh ann@far,bob@far app/settle.yaml' far; echo; echo "$(wc -l <questions) questions"`,
-		0, `^ann@far, bob@far: nothing to do`, `^4 questions`)
+		waitfor 'grep -qs "bob@far  *nothing" far' | script -qefc 'settle plan --ssh ann@far,bob@far app/settle.yaml' far; echo; echo "$(wc -l <questions) questions"`,
+		0, `^ann@far +nothing to do`, `^bob@far +nothing to do`, `^4 questions`)
 }
 
 // testControlMaster types Ctrl-C, at which the client of a master would end.
@@ -89,6 +89,7 @@ func (b box) testReboot(t *testing.T, web2 box) {
 	web2.Shell(t, "systemctl add-wants test.target ssh.service systemd-user-sessions.service")
 	b.expect(t, "mkdir boot; cat >boot/settle.yaml <<'E'\n"+rebooting+"E", 0)
 	reboot := func(script string, code int, patterns ...string) {
+		rebootByHand := web2.Command(t.Context(), "systemctl", "reboot") // BootAgain changes web2
 		booted := make(chan struct{})
 		go func() {
 			defer close(booted)
@@ -96,7 +97,7 @@ func (b box) testReboot(t *testing.T, web2 box) {
 		}()
 		b.expect(t, script, code, patterns...)
 		if t.Failed() {
-			web2.Run(t, "systemctl", "reboot")
+			_ = rebootByHand.Run() // it fails if that boot has ended already
 		}
 		<-booted
 	}
