@@ -51,6 +51,7 @@ func (l *loaded) chooseCopies(c conditional) choice {
 		return choice{isFailed: true}
 	}
 	var forAll includeCopy
+	unread := l.env.MarkReads()
 	items, ok := decode.ListItems(l.env, frame.In("for_each"), c.forEach, func() bool {
 		if c.by.off == "" && eval.UsesItem(c.when) {
 			return false
@@ -61,13 +62,16 @@ func (l *loaded) chooseCopies(c conditional) choice {
 	if forAll.waits != nil {
 		items = []eval.Item{eval.NewWaitingItem(forAll.waits)}
 	}
-	made := choice{isFailed: !ok}
+	made, read := choice{isFailed: !ok}, l.env.MarkReads()
 	for i := range items {
 		one, ok := decide(&items[i])
 		if !ok {
 			return choice{isFailed: true}
 		}
 		made.copies = append(made.copies, one)
+	}
+	if len(items) > 0 && made.copies[0].off != "" && (c.by.off != "" || !eval.UsesItem(c.when)) {
+		l.env.TurnReadsOff(unread, read)
 	}
 	return made
 }

@@ -55,7 +55,7 @@ func (d *decoder) decodeChecks(f file, prefix string) {
 
 // decodeCheck decodes the check in the body as a resource is decoded, and adds it unless it is off.
 func (d *decoder) decodeCheck(frame eval.Frame, item outline.Item, r *resource) {
-	body, since := &d.body, d.sink.Mark()
+	body, since, unread := &d.body, d.sink.Mark(), d.env.MarkReads()
 	d.readProperties(frame, item, body, r)
 	d.env.DropUnset(body.Values)
 	if r.off != "" {
@@ -64,7 +64,7 @@ func (d *decoder) decodeCheck(frame eval.Frame, item outline.Item, r *resource) 
 	if !d.admit(item.Type, body, r.found.Uses) {
 		return
 	}
-	d.decide(frame, body, r)
+	d.decide(frame, body, r, unread)
 	spec := d.runType(frame, item.Type, body, r)
 	d.addSecrets(item.Type, body)
 	d.sink.EditSince(since, func(p *model.Problem) {

@@ -56,7 +56,7 @@ func (d *decoder) newFile(s Section) file {
 
 // decodeSection decodes the resources of one section.
 func (d *decoder) decodeSection(s Section) {
-	f := d.newFile(s)
+	f, unread := d.newFile(s), d.env.MarkReads()
 	f.defaults = d.readFileDefaults(f, s.Defaults)
 	d.decodeFacts(f)
 	if !s.Scope.IsClosed() { // see ReadChecks
@@ -64,6 +64,9 @@ func (d *decoder) decodeSection(s Section) {
 	}
 	first := len(d.out.IDs)
 	d.decodeFile(f, s.Section)
+	if s.Off != "" {
+		d.env.TurnReadsOff(unread, d.env.MarkReads())
+	}
 	for _, ref := range s.Applied {
 		d.applied = entry.Put(d.applied, ref, append(d.applied[ref], d.out.IDs[first:]...))
 	}

@@ -21,12 +21,18 @@ func (d *decoder) listItems(f *file, item outline.Item, n *yaml.Node, defs *defa
 	id := model.Ref{Type: item.Type.Name, Name: item.Name.Value}.String()
 	frame := eval.Frame{File: f.File, Dir: f.base.Dir, Scope: f.scope, Item: f.scope.ItemIn(f.File), Subject: entry.Subject{ID: id, Property: "for_each"}}
 	var unread []string // the facts that its when waits for
+	first := d.env.MarkReads()
 	items, after, ok := evaluateItems(d.env, frame, n, func() (isOff bool) {
 		if f.off == "" {
 			isOff, unread = d.isOffForAll(frame, item, defs)
 		}
 		return f.off != "" || isOff || unread != nil
 	}, d.sink)
+	if last := d.env.MarkReads(); last > first && len(items) > 0 && f.off == "" {
+		if isOff, _ := d.isOffForAll(frame, item, defs); isOff {
+			d.env.TurnReadsOff(first, last)
+		}
+	}
 	f.after = after
 	if unread = slices.Concat(f.waits, unread); len(unread) > 0 && len(items) == 0 {
 		return []eval.Item{eval.NewWaitingItem(unread)}, true

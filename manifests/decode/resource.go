@@ -42,11 +42,7 @@ func (d *decoder) decodeResource(f file, item outline.Item, r resource, defs *de
 		d.turnOff(body)
 	}
 	if d.admit(v, body, r.found.Uses) {
-		read := d.env.MarkReads()
-		d.decide(frame, body, &r)
-		if r.off != "" {
-			d.env.TurnReadsOff(unread, read)
-		}
+		d.decide(frame, body, &r, unread)
 		if r.settings = d.env.AddCondition(f.settings, f.scope, body.Text("when")); d.hold != nil {
 			d.hold(frame, item, r)
 		} else {
@@ -58,12 +54,16 @@ func (d *decoder) decodeResource(f file, item outline.Item, r resource, defs *de
 	}
 }
 
-// decide evaluates the conditions of a resource.
-func (d *decoder) decide(frame eval.Frame, body *model.Body, r *resource) {
+// decide evaluates the conditions of a resource. unread marks the reads before its properties.
+func (d *decoder) decide(frame eval.Frame, body *model.Body, r *resource, unread int) {
+	read := d.env.MarkReads()
 	off, found := d.env.SkipReason(frame, body.Values, r.wrong)
 	r.found.Add(found)
 	if r.off = cmp.Or(r.off, off); r.off == "" && len(r.deciding) == 0 {
 		r.deciding = found.ListUnreadFacts()
+	}
+	if r.off != "" {
+		d.env.TurnReadsOff(unread, read)
 	}
 }
 
