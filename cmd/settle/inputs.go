@@ -8,6 +8,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
@@ -58,7 +59,7 @@ func (a *app) inputs(ctx context.Context, f valueFlags, paths ...string) run.Val
 		return in
 	}
 	for _, path := range f.VarFile {
-		in.VarFiles = append(in.VarFiles, a.valueFile(ctx, &in, "--var-file", path))
+		in.VarFiles = append(in.VarFiles, a.valueFile(ctx, &in, "--var-file", hosts.PreferAge(path)))
 	}
 	for _, path := range f.FactsFile {
 		in.FactFiles = append(in.FactFiles, a.valueFile(ctx, &in, "--facts-file", path))

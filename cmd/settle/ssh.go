@@ -35,7 +35,7 @@ func (a *app) newRemote(ctx context.Context, mode, path string, f *operator.Flag
 		Flags: f, Refused: in.Refused, In: a.in, CanAsk: a.canAsk, Signals: &a.signals, Blank: func() model.Report { return newReport(mode, path) },
 		Cargo: cargo.Options{
 			Path: path, Args: passFlags(a.commands(), mode, a.args), Inputs: in.Inputs, Identities: values.Identity, Vault: in.Vault,
-			Private: values.files(), Loader: newLoader(),
+			Private: append(values.files(), in.Files...), Loader: newLoader(),
 		},
 	}
 }

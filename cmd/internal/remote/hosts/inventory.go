@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/manifests"
@@ -21,14 +22,15 @@ type Inventory struct {
 
 	options Options
 	byID    map[string]*Host
+	isShort map[string]bool // has the first label of each id
 }
 
-// IsForeign reports whether a name is that of another host, or of a group without this one.
+// IsForeign reports whether a name is that of another host, also without its domain, or of a group without this one.
 func (inv *Inventory) IsForeign(h *Host, name string) bool {
-	if name == h.ID || slices.Contains(h.Groups, name) {
+	if name == h.ID || strings.HasPrefix(h.ID, name+".") || slices.Contains(h.Groups, name) {
 		return false
 	}
-	return inv.byID[name] != nil || slices.ContainsFunc(inv.Groups, func(g manifests.InventoryGroup) bool { return g.Name == name })
+	return inv.byID[name] != nil || inv.isShort[name] || slices.ContainsFunc(inv.Groups, func(g manifests.InventoryGroup) bool { return g.Name == name })
 }
 
 // The groups that need no definition.
@@ -165,10 +167,11 @@ func (b *builder) finish() (*Inventory, error) {
 	if b.found.IsAnsible {
 		dirs = openVarsDirs(b.found.options.VarsDirs, b.found.options.Vault)
 	}
-	b.found.Hosts, b.found.byID = make([]Host, len(b.hosts)), make(map[string]*Host, len(b.hosts))
+	b.found.Hosts, b.found.byID, b.found.isShort = make([]Host, len(b.hosts)), make(map[string]*Host, len(b.hosts)), map[string]bool{}
 	for i, n := range b.hosts {
 		b.found.Hosts[i] = b.resolve(n, dirs)
-		b.found.byID[n.id] = &b.found.Hosts[i]
+		short, _, _ := strings.Cut(n.id, ".")
+		b.found.byID[n.id], b.found.isShort[short] = &b.found.Hosts[i], true
 	}
 	return b.found, nil
 }

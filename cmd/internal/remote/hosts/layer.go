@@ -94,6 +94,15 @@ func (l *Layer) isReplaced() bool {
 	return err == nil
 }
 
+// PreferAge returns FILE.age if it lies beside a file of values that another tool has encrypted, and otherwise that file.
+func PreferAge(path string) string {
+	l := &Layer{Path: path, IsFile: true}
+	if l.isReplaced() && outside.IsOfOtherTool(l.load().text) {
+		return path + outside.EncryptedExtension
+	}
+	return path
+}
+
 // ListVariables returns the variables in a file of values. As in Ansible, it may have tags and repeat a key.
 func ListVariables(path string, data []byte) (found []Variable, err error) {
 	sink := entry.NewSink(path)

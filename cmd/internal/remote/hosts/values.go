@@ -195,6 +195,9 @@ func (r *Reader) readVariable(h *Host, name string) manifests.InventoryValue {
 		return manifests.InventoryValue{Problem: err.Error()}
 	}
 	v, layer := h.findMerged(name)
+	if closed := r.findClosedAbove(h, name, layer); closed != nil {
+		return manifests.InventoryValue{Problem: fmt.Sprintf("%s of %s may be in %s, but %s", name, h.ID, closed.Path, model.AdviceOf(closed.Locked()))}
+	}
 	if v == nil {
 		return r.readLogin(h, name)
 	}

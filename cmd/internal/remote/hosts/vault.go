@@ -3,6 +3,7 @@ package hosts
 import (
 	"errors"
 	"slices"
+	"strings"
 
 	"gopkg.in/yaml.v3"
 
@@ -88,6 +89,20 @@ func (h *Host) ListReplaceable(declared []string, isUsed func(name string) bool,
 	}
 	slices.Sort(names)
 	return closed, slices.DeleteFunc(slices.Compact(names), func(name string) bool { return isSettled[name] })
+}
+
+// findClosedAbove returns a closed vault that might replace the value which a manifest of edition 3 reads from a layer of a
+// host, or nil. Of Ansible's own variables only the address counts, because their rare spellings are asked for first.
+func (r *Reader) findClosedAbove(h *Host, name string, winner *Layer) *Layer {
+	if r.Withhold == nil || r.inv.options.Edition < 3 || strings.HasPrefix(name, "ansible_") && name != "ansible_host" {
+		return nil
+	}
+	for _, l := range h.Layers[slices.Index(h.Layers, winner)+1:] {
+		if l.IsAnsible && l.Locked() != nil && !l.IsSpared() {
+			return l
+		}
+	}
+	return nil
 }
 
 var fallbackWord = model.Pattern(`\|\s*(default|d)\b|\b(un)?defined\b`)

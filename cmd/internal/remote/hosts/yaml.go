@@ -166,9 +166,12 @@ func (r yamlReader) readFiles(n *yaml.Node, into *node) error {
 		if !filepath.IsAbs(path) {
 			path = filepath.Join(filepath.Dir(r.file.Path), path)
 		}
-		into.values = append(into.values, &Layer{Path: path, IsFile: true})
-		if !slices.Contains(r.found.Files, path) {
-			r.found.Files = append(r.found.Files, path)
+		read := PreferAge(path)
+		into.values = append(into.values, &Layer{Path: read, IsFile: true})
+		for _, file := range []string{path, read} {
+			if !slices.Contains(r.found.Files, file) {
+				r.found.Files = append(r.found.Files, file)
+			}
 		}
 	}
 	return nil
