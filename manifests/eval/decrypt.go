@@ -1,6 +1,9 @@
 package eval
 
 import (
+	"strings"
+	"unicode/utf8"
+
 	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
@@ -12,7 +15,26 @@ func (e *Env) MayLackKeys() bool { return e.files.MaySkip != nil }
 // DecryptSource returns the clear text of the encrypted file that a resource copies. It returns
 // false after reporting why it cannot; without a key that is only a note where MayLackKeys holds.
 func (e *Env) DecryptSource(f Frame, path model.Value) (string, bool) {
-	return e.files.DecryptSource(f.Subject, f.File, f.Dir, path)
+	text, ok := e.files.DecryptSource(f.Subject, f.File, f.Dir, path)
+	if e.edition >= 3 {
+		e.hideLines(text)
+	}
+	return text, ok
+}
+
+// hideLines has the lines of a decrypted file redacted, because programs quote them in their errors.
+// Short lines and the frames of PEM also stand in files without a secret.
+func (e *Env) hideLines(text string) {
+	const largest, shortest = 64 << 10, 16
+	if len(text) > largest || !utf8.ValidString(text) {
+		return
+	}
+	for line := range strings.Lines(text) {
+		line = strings.TrimSpace(line)
+		if len(line) >= shortest && !strings.HasPrefix(line, "-----") {
+			e.addSecret(line)
+		}
+	}
 }
 
 // noteVault reports a template that is a vault, whose ciphertext would go into the file.
@@ -29,7 +51,7 @@ func (e *Env) noteVault(f Frame, t *template) {
 }
 
 // DecryptsVault reports whether the source of a resource without a decrypt of its own is a vault that the defaults decrypt.
-// It notes a vault that is copied as it is, because Ansible would decrypt it.
+// It reports a vault that would be copied as it is, because Ansible would decrypt it.
 func (e *Env) DecryptsVault(f Frame, path model.Value, isDefault bool) bool {
 	abs, _ := templates.Locate(f.File, f.Dir, path.Text)
 	if e.files.Peek == nil || !outside.IsVault(e.files.Peek(abs)) {
@@ -38,6 +60,11 @@ func (e *Env) DecryptsVault(f Frame, path model.Value, isDefault bool) bool {
 	if isDefault && e.edition >= 3 {
 		return true
 	}
-	e.sink.Note(f.Problem(path.Pos, "the file is copied as it is, encrypted with ansible-vault", "set decrypt: true for its clear text, or decrypt: false to keep it encrypted"))
+	const suggestion = "set decrypt: true for its clear text, or decrypt: false to keep it encrypted"
+	if e.edition >= 3 {
+		e.sink.Refuse(f.Problem(path.Pos, "the file is encrypted with ansible-vault", suggestion))
+	} else {
+		e.sink.Note(f.Problem(path.Pos, "the file is copied as it is, encrypted with ansible-vault", suggestion))
+	}
 	return false
 }

@@ -145,7 +145,7 @@ func (f *file) decodeSource(b *model.Body) {
 var propertiesOf = map[disk.Kind][]string{
 	disk.Regular:   {"content", "template", "jinja", "with", "source", "decrypt", "checksum", "recurse", "owner", "group", "mode", "setype", "replace", "write", "parents", "backup", "validate", "force"},
 	disk.Missing:   {"backup", "force"},
-	disk.Directory: {"source", "recurse", "owner", "group", "mode", "setype", "replace", "parents", "backup", "force"},
+	disk.Directory: {"source", "decrypt", "recurse", "owner", "group", "mode", "setype", "replace", "parents", "backup", "force"},
 	disk.Link:      {"target", "owner", "group", "setype", "replace", "parents", "backup", "force"},
 }
 

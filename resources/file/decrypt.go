@@ -2,15 +2,18 @@ package file
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
 )
 
 // decodeDecrypt makes the clear text of an encrypted source the content. The loader has decrypted it.
 func (f *file) decodeDecrypt(b *model.Body) {
+	f.keepsVaults = b.Has("decrypt") && !b.Bool("decrypt")
 	switch v := b.Values["decrypt"]; {
 	case v.Bool && !v.Default && (!b.Has("source") || f.download != nil || f.recurse):
 		b.Refuse("decrypt", "decrypt is for a source that is one encrypted file of this machine", "set source to a file such as tls.key.age")
@@ -23,18 +26,25 @@ func (f *file) decodeDecrypt(b *model.Body) {
 	}
 }
 
-// noteVault notes a vault in a tree, because Ansible would copy its clear text. The loader notes a single file.
-func (f *file) noteVault(s *summary, c *comparison) {
-	const header = "$ANSIBLE_VAULT;"
-	if !f.recurse || c.source == "" || !c.showsContent {
-		return
+// checkVault reports a vault in a tree, because Ansible would copy its clear text. The loader reports a single file.
+func (f *file) checkVault(s *summary, c *comparison) error {
+	const advice = "; for its clear text, move it out of the directory, and give it a resource of its own with decrypt: true"
+	if !f.recurse || f.keepsVaults || c.source == "" || !c.showsContent || !f.copiesVault(c) {
+		return nil
 	}
+	if f.base.Edition >= 3 {
+		return errors.New("the source of " + c.path + " is encrypted with ansible-vault" + advice + "; decrypt: false copies it as it is")
+	}
+	s.notes = append(s.notes, c.path+" is copied as it is, encrypted with ansible-vault"+advice)
+	return nil
+}
+
+func (f *file) copiesVault(c *comparison) bool {
 	r, _, err := c.open(&f.w.Disk)
 	if err != nil {
-		return // the copy reports it
+		return false // the copy reports it
 	}
 	defer r.Close()
-	if start, _ := io.ReadAll(io.LimitReader(r, int64(len(header)))); string(start) == header {
-		s.notes = append(s.notes, c.path+" is copied as it is, encrypted with ansible-vault; for its clear text, give it a resource of its own with decrypt: true")
-	}
+	start, _ := io.ReadAll(io.LimitReader(r, int64(len(kit.VaultHeader))))
+	return string(start) == kit.VaultHeader
 }

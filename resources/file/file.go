@@ -126,7 +126,10 @@ type file struct {
 	spared     []string // the patterns of spare
 	timeout    time.Duration
 	sensitive  bool
-	ownsTree   bool // recurse_owner
+
+	keepsVaults bool // decrypt: false
+
+	ownsTree bool // recurse_owner
 
 	setsTreeMode bool // recurse_mode
 }

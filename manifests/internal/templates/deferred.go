@@ -139,7 +139,8 @@ func (r *rendering) render(d *Deferred) *result {
 			return rendered{py.Str(text)}, true
 		}
 		if hasForeignTag(n) {
-			fail(n, model.Advice{Message: d.Name + ": the tag " + n.Tag + " is not supported", Suggestion: "write the value without it"})
+			// The tag may be a password, so it is not quoted.
+			fail(n, model.Advice{Message: d.Name + ": the ! before the value makes a tag, which is not supported", Suggestion: "put the value in quotes, or write it without the tag"})
 		}
 		if got.forJinja != nil || !jinja.IsTemplate(n.Value) {
 			return nil, false

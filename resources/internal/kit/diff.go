@@ -44,7 +44,7 @@ func (d Differ) Unified(from, to, before, after string) string {
 	var b strings.Builder
 	b.WriteString(header)
 	shown, omitted := 0, 0
-	removed := removedLine(after, d.Redact, d.HeldSecret)
+	removed := removedLine(after, d.Redact, d.HeldSecret || mayReplaceSecret(before, after))
 	for line := range strings.Lines(text) {
 		isHunk := strings.HasPrefix(line, "@@ ")
 		if isHunk {
@@ -68,6 +68,14 @@ func (d Differ) Unified(from, to, before, after string) string {
 		fmt.Fprintf(&b, "… %d more lines\n", omitted)
 	}
 	return b.String()
+}
+
+// VaultHeader begins a file that ansible-vault has encrypted.
+const VaultHeader = "$ANSIBLE_VAULT;"
+
+// mayReplaceSecret reports whether a former text is a private key, or may be the clear text of the new one.
+func mayReplaceSecret(before, after string) bool {
+	return strings.Contains(before, "PRIVATE KEY-----") || strings.HasPrefix(after, VaultHeader) || strings.HasPrefix(after, "-----BEGIN AGE ENCRYPTED FILE-----")
 }
 
 // isBinary reports whether a content is unfit to be shown as text.
