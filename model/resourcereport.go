@@ -91,7 +91,7 @@ func NewResourceReport(r *Resource, result *Result, redact func(string) string) 
 		report.redactAll()
 	}
 	if redact != nil {
-		report.redactSecrets(redact)
+		report.Redact(redact)
 	}
 	return report
 }
@@ -108,7 +108,8 @@ func (r *ResourceReport) redactAll() {
 	}
 }
 
-func (r *ResourceReport) redactSecrets(redact func(string) string) {
+// Redact hides secrets in its texts.
+func (r *ResourceReport) Redact(redact func(string) string) {
 	for _, text := range []*string{&r.Description, &r.Reason, &r.Command, &r.Cwd, &r.Output, &r.Diff} {
 		*text = redact(*text)
 	}

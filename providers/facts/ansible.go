@@ -13,6 +13,12 @@ import (
 	"strings"
 )
 
+// ListForAnsible returns the names for which ForAnsible may have a value.
+func ListForAnsible() []string {
+	return strings.Fields(`fqdn local machine_id service_mgr python python_version distribution_version distribution_minor_version
+		processor_count processor_cores processor_threads_per_core processor_vcpus virtualization_type virtualization_role`)
+}
+
 // ForAnsible returns a fact by its name in Ansible, as a string or an int, where Ansible's value
 // does not follow from those of Host. It returns nil for any other name, and when the machine does not say.
 // The fact python is a map[string]string of executable and version. The fact local is an error, or a

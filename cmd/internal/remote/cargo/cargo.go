@@ -15,6 +15,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
@@ -55,6 +56,7 @@ type Cargo struct {
 	site      *site.Site
 	keys      *encrypted.Keys
 	checked   map[string]*inspection // by host
+	inspected sync.Map               // by host: the *inspection with its facts, if one was needed
 	inventory *hosts.Inventory
 	selected  []hosts.Host
 	checkout  checkout.Dir
@@ -89,7 +91,7 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 	}
 	head := site.ReadHead(i.src)
 	given, passwords := o.Vault.Files()
-	kept := site.Options{Head: head, Private: slices.Concat(o.Private, head.Hosts, given), Passwords: passwords, ReadInventory: readInventory(i.src.Dir)}
+	kept := site.Options{Head: head, Private: slices.Concat(o.Private, listHostFiles(head), given), Passwords: passwords, ReadInventory: readInventory(i.src.Dir)}
 	kept.Suspects = o.Vault.ListSuspects(head.Edition >= 3)
 	if i.site, err = site.Open(ctx, i.src.Dir, kept); err != nil {
 		return nil, exit.Refuse(exit.Invalid, "pack %s: %w; name what the hosts do not need in .settleignore there", i.src.Dir, err)
@@ -102,6 +104,23 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 		Options: o, inspector: i, site: i.site, keys: keys, checked: map[string]*inspection{}, inventory: inv, selected: selected,
 		checkout: checkout.Read(ctx, i.src.Dir), began: time.Now().UTC(),
 	}, nil
+}
+
+// listHostFiles returns the files under the key hosts, and those of the inventory of an ansible.cfg among them.
+// They stay behind also when the flags name other hosts.
+func listHostFiles(head site.Head) []string {
+	files := slices.Clone(head.Hosts)
+	for _, path := range head.Hosts {
+		if !ansiblecfg.IsConfig(path) {
+			continue
+		}
+		config, _ := ansiblecfg.Read(path) // reading the hosts reports a mistake
+		for _, named := range config.Inventory {
+			inside, _ := hosts.ListDirectory(named, *config) // none for a file
+			files = append(append(files, named), inside...)
+		}
+	}
+	return files
 }
 
 // hasHome reports whether a directory is or contains the operator's home directory, and has no
@@ -198,11 +217,15 @@ func (c *Cargo) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (
 	pack, err := c.site.Pack(ctx, found.Needs, name)
 	var machine wire.Machine
 	if err == nil && (mayNeedMore || found.needsMachine() && mayAsk(request, pack)) {
-		machine, err = s.Describe()
+		machine, err = s.Describe(listAnsibleFacts(request, pack)...)
 	}
 	inspect := sync.OnceValues(func() (*inspection, error) {
 		defer c.Terminal()() // a key may ask for its passphrase
-		return c.inspector.inspect(ctx, h, &machine, c.keys)
+		withFacts, err := c.inspector.inspect(ctx, h, &machine, c.keys)
+		if err == nil {
+			c.inspected.Store(h.Name, withFacts)
+		}
+		return withFacts, err
 	})
 	if err == nil && mayNeedMore {
 		if found, err = inspect(); err == nil {
@@ -223,7 +246,11 @@ func (c *Cargo) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (
 		}
 		return c.inspector.peers.answerHost(q, request, pack, found.NeedsHost)
 	}
-	return request, client.Partner{Site: pack.Data, Notes: c.noteHeld(found, pack), Answer: answer, Decrypt: c.offerSecrets(ctx, h, &machine, inspect, pack)}, nil
+	notes := c.noteHeld(found, pack)
+	return request, client.Partner{
+		Site: pack.Data, Answer: answer, Decrypt: c.offerSecrets(ctx, h, &machine, inspect, pack, &notes),
+		Notes: func() model.Problems { return notes }, Redact: func(text string) string { return c.Redact(h, text) },
+	}, nil
 }
 
 // Locate returns the path by which the operator knows a file of the manifest's directory.

@@ -18,6 +18,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/source"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/secret"
 )
 
 // inspector loads a manifest on this machine as a host will load it.
@@ -44,9 +45,13 @@ type inspection struct {
 	answers  []wire.Answer         // to its questions about the inventory
 	isOwn    bool                  // it has looked at the inventory, so it holds for this host alone
 
-	hasOwnFact bool // a template has got a fact of this machine in place of the host's
-	sharing    sync.Once
-	share      *share
+	hostname  string // of the host; "" unless the load has read its facts
+	lacksFact bool   // a template has read a fact for which the host was not asked
+
+	sharing   sync.Once
+	whole     *wholeShare
+	redacting sync.Once
+	redactor  *secret.Redactor
 }
 
 type openedFile struct {
@@ -158,20 +163,14 @@ func (i *inspector) inspectOnce(ctx context.Context, h *hosts.Host, machine *wir
 		return nil, err
 	}
 	in := i.given
-	in.VarFiles, in.Host, in.Foreign, src.Environ = i.varFiles(h), nil, machine == nil, i.environ
+	in.VarFiles, in.Host, in.AnsibleFact, in.Foreign, src.Environ = i.varFiles(h), nil, nil, machine == nil, i.environ
 	if machine != nil { // it cannot choose values, and with them the levels of other hosts
 		own := slices.DeleteFunc(slices.Clone(machine.Environ), isValue)
-		in.FactFiles = append([]manifests.ValueFile{{Path: "facts", Bytes: machine.Facts}}, in.FactFiles...)
+		found.giveFacts(&in, machine)
 		src.Environ = append(own, i.environ...)
 	}
 	in.Include, in.Follow, in.List, in.Peek = src.Include, src.Follow, src.List, src.Peek
 	in.Inventory, in.ListsEncrypted = i.inventory(h, found), true
-	if own := in.AnsibleFact; own != nil {
-		in.AnsibleFact = func(name string) any {
-			found.hasOwnFact = true
-			return own(name)
-		}
-	}
 	in.MaySkip = encrypted.IsLocked
 	in.Decrypt = func(_ string, data []byte) ([]byte, error) {
 		text, err := decrypt(data)

@@ -1,7 +1,6 @@
 package cargo
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -114,9 +113,7 @@ func (p *peers) answer(q wire.Question) wire.Answer {
 
 // answerHost is answer for a question that a host has sent. It gets only what its files name.
 func (p *peers) answerHost(q wire.Question, r *wire.Request, pack *site.Pack, needsHost bool) wire.Answer {
-	mentions := func(text string) bool {
-		return needsHost || pack.Mentions(text) || slices.ContainsFunc(r.VarFiles, func(f manifests.ValueFile) bool { return bytes.Contains(f.Bytes, []byte(text)) })
-	}
+	mentions := func(text string) bool { return needsHost || isMentioned(text, r, pack) }
 	isOwn := slices.Equal(q.Hosts, []string{r.Inventory.Name})
 	isAboutHost := q.Name == "" || q.Name == manifests.InventoryAddress || q.Name == "group_names" || strings.HasPrefix(q.Name, "inventory_hostname") || loginName().MatchString(q.Name)
 	if (isOwn || slices.ContainsFunc([]string{"inventory", "groups", "hostvars"}, mentions)) && (isAboutHost || mentions(q.Name)) {

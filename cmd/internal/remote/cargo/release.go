@@ -24,7 +24,8 @@ func ListRelease(ctx context.Context, o Options, variants [][]string) (listing b
 	kept := site.Options{Head: site.ReadHead(src), SendsKeys: true}
 	_, kept.Passwords = o.Vault.Files()
 	kept.Suspects = o.Vault.ListSuspects(kept.Edition >= 3)
-	if kept.Private = kept.Hosts; kept.Edition >= 2 {
+	kept.Private = listHostFiles(kept.Head)
+	if kept.Edition >= 2 {
 		kept.ReadInventory = readInventory(src.Dir)
 	}
 	s, err := site.Open(ctx, src.Dir, kept)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"sync"
 
@@ -17,12 +18,14 @@ import (
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/secret"
 )
 
 // share is the clear text that one host may ask for, by the digest of the ciphertext.
 type share struct {
 	files  map[string]openedFile
 	values map[string]wire.Clear // those with !vault
+	spare  []string              // what the host gets although no use of it is known
 }
 
 var errNotShared = errors.New("the operator opens only files in the manifest's directory, and only those of this host")
@@ -105,54 +108,90 @@ func newShare(found *inspection, keys *encrypted.Keys, gets func(outside.Encrypt
 // If the host may load the manifest in another way than this machine has, it gets those that its files name.
 func (c *Cargo) findShare(ctx context.Context, h *hosts.Host, machine *wire.Machine, found *inspection, pack *site.Pack) *share {
 	if found.mayDiffer() {
-		isNamed := c.findNamed(h, found, pack)
-		return newShare(found, c.keys, func(v outside.Encrypted) bool {
-			return v.Use > outside.Unread || v.Use == outside.Unread && !passwordName().MatchString(v.Name) && isNamed(v.Name)
-		}, isNoKey)
+		return c.findNamedShare(h, found, pack)
 	}
-	found.sharing.Do(func() {
-		load := func(s *share) *model.Manifest {
-			again, err := c.inspector.inspectOnce(ctx, h, machine, s.decrypt)
-			if err != nil {
-				return nil
-			}
-			return again.Manifest
+	load := func(s *share) *model.Manifest {
+		again, err := c.inspector.inspectOnce(ctx, h, machine, s.decrypt)
+		if err != nil {
+			return nil
 		}
-		least := outside.Read
-		gets := func(v outside.Encrypted) bool { return v.Use >= least }
-		if found.share = newShare(found, c.keys, gets, isNoKey); found.Manifest == nil {
-			return
-		}
-		// A resource that is off may still matter, as when another one requires an item of its for_each.
-		if slices.ContainsFunc(found.Encrypted, func(v outside.Encrypted) bool { return v.Use == outside.ReadWhileOff }) {
-			if m := load(found.share); m == nil || !slices.Equal(listOn(m), listOn(found.Manifest)) {
-				least = outside.ReadWhileOff
-				found.share = newShare(found, c.keys, gets, isNoKey)
-			}
-		}
-		// The entries of other hosts stay here if the manifest is the same without them.
-		hasForeign := false
-		narrow := newShare(found, c.keys, gets, func(key string) bool {
-			isForeign := c.inventory.IsForeign(h, key)
-			hasForeign = hasForeign || isForeign
-			return isForeign
-		})
-		if !hasForeign {
-			return
-		}
-		if with, without := load(found.share), load(narrow); with != nil && without != nil && with.Hash == without.Hash {
-			found.share = narrow
-		}
-	})
-	return found.share
+		return again.Manifest
+	}
+	found.sharing.Do(func() { found.whole = c.findWhole(found, load) })
+	whole, isForeign := found.whole, func(key string) bool { return c.inventory.IsForeign(h, key) }
+	if found.Manifest == nil || !slices.ContainsFunc(whole.mapKeys, isForeign) {
+		return whole.share
+	}
+	// The entries of other hosts stay here if the manifest is the same without them.
+	narrow := newShare(found, c.keys, whole.gets, isForeign)
+	with, without := load(whole.share), load(narrow)
+	if with != nil && without != nil && with.Hash == without.Hash && slices.Equal(listOn(with), listOn(without)) {
+		return narrow
+	}
+	return whole.share
 }
 
-func isNoKey(string) bool { return false }
+// wholeShare is a share whose maps have all their entries. Hosts with equal values have it in common.
+type wholeShare struct {
+	*share
+	least   outside.Use // of its values
+	mapKeys []string
+}
 
-// mayDiffer reports whether a load has lacked something that the host has, or whether the host loads again under a new name.
-func (f *inspection) mayDiffer() bool {
-	return f.Incomplete || f.NeedsHost || f.hasOwnFact ||
-		f.Manifest != nil && slices.ContainsFunc(f.Manifest.Resources, func(r model.Resource) bool { return r.Type == "hostname" && r.Off == "" })
+func (w *wholeShare) gets(v outside.Encrypted) bool { return v.Use >= w.least }
+
+func (c *Cargo) findWhole(found *inspection, load func(*share) *model.Manifest) *wholeShare {
+	w := &wholeShare{least: outside.Read}
+	noteKey := func(key string) (isForeign bool) {
+		w.mapKeys = append(w.mapKeys, key)
+		return false
+	}
+	w.share = newShare(found, c.keys, w.gets, noteKey)
+	if found.Manifest == nil || !slices.ContainsFunc(found.Encrypted, func(v outside.Encrypted) bool { return v.Use == outside.ReadWhileOff }) {
+		return w
+	}
+	// A resource that is off may still matter, as when another one requires an item of its for_each.
+	m := load(w.share)
+	if m == nil || !slices.Equal(listOn(m), listOn(found.Manifest)) {
+		w.least = outside.ReadWhileOff
+		w.share = newShare(found, c.keys, w.gets, noteKey)
+	}
+	return w
+}
+
+// Redact hides the secrets of a host in a text that it has sent. The host cannot hide those that it has not got.
+func (c *Cargo) Redact(h *hosts.Host, text string) string {
+	found := c.checked[h.Name]
+	if withFacts, ok := c.inspected.Load(h.Name); ok {
+		found = withFacts.(*inspection)
+	}
+	if found == nil || found.Manifest == nil || len(found.opened) == 0 {
+		return text
+	}
+	found.redacting.Do(func() { found.redactor, _ = secret.New(found.Manifest.SecretValues) }) // the host warns of those that are too short
+	return found.redactor.Redact(text)
+}
+
+// findNamedShare returns the share of a host whose reads cannot be foreseen.
+func (c *Cargo) findNamedShare(h *hosts.Host, found *inspection, pack *site.Pack) *share {
+	var spare []string
+	isNamed := c.findNamed(h, found, pack)
+	gets := func(v outside.Encrypted) bool {
+		isSent := v.Use > outside.Unread || v.Use == outside.Unread && !passwordName().MatchString(v.Name) && isNamed(v.Name)
+		if isSent && v.Use != outside.Read {
+			spare = append(spare, v.Name)
+		}
+		return isSent
+	}
+	s := newShare(found, c.keys, gets, func(key string) (isForeign bool) {
+		if c.inventory.IsForeign(h, key) {
+			spare = append(spare, "the entries of other hosts")
+		}
+		return false
+	})
+	slices.Sort(spare)
+	s.spare = slices.Compact(spare)
+	return s
 }
 
 func listOn(m *model.Manifest) (ids []string) {
@@ -187,8 +226,8 @@ func (f *inspection) listJinja() (code [][]byte) {
 	return code
 }
 
-// offerSecrets returns the function that answers a host which cannot decrypt something.
-func (c *Cargo) offerSecrets(ctx context.Context, h *hosts.Host, machine *wire.Machine, inspect func() (*inspection, error), pack *site.Pack) func(digest string) wire.Clear {
+// offerSecrets returns the function that answers a host which cannot decrypt something. That may add to notes.
+func (c *Cargo) offerSecrets(ctx context.Context, h *hosts.Host, machine *wire.Machine, inspect func() (*inspection, error), pack *site.Pack, notes *model.Problems) func(digest string) wire.Clear {
 	find := sync.OnceValues(func() (*share, error) {
 		found, err := c.checked[h.Name], error(nil)
 		if found.needsMachine() {
@@ -198,7 +237,14 @@ func (c *Cargo) offerSecrets(ctx context.Context, h *hosts.Host, machine *wire.M
 			return nil, err
 		}
 		defer c.Terminal()() // loads take turns, and a password may be asked for
-		return c.findShare(ctx, h, machine, found, pack), nil
+		s := c.findShare(ctx, h, machine, found, pack)
+		if len(s.spare) > 0 && c.site.Edition >= 3 {
+			*notes = append(*notes, model.Problem{Pos: model.Pos{File: filepath.Base(c.Path)}, Note: true, Advice: model.Advice{
+				Message:    "the host gets secrets that it may not use, because the manifest depends on what only the host knows, such as a declared fact: " + model.ListPaths(s.spare),
+				Suggestion: "to keep a secret from it, put that into the file of another group or host",
+			}})
+		}
+		return s, nil
 	})
 	return func(digest string) wire.Clear {
 		s, err := find()

@@ -36,6 +36,7 @@ type Session struct {
 type Partner struct {
 	Site    func() []byte                  // returns the tar.gz of the manifest's directory
 	Decrypt func(digest string) wire.Clear // returns the clear text of a file, if the host may have it
+	Redact  func(text string) string       // may be nil
 	Answer  func(wire.Question) wire.Answer
 	Login   func(wire.LoginQuestion) *wire.Verdict // nil is no answer
 	Reboot  func(wire.Reboot)
@@ -43,7 +44,7 @@ type Partner struct {
 	Plan    func(*wire.Plan)
 	Event   func(render.Event)
 	Log     func(line string)
-	Notes   model.Problems // of the operator, for the report
+	Notes   func() model.Problems // of the operator, for the report; may be nil
 
 	WillChange func() bool // reports whether the host may begin to change
 	Drained    func(wire.Drained)
@@ -108,9 +109,9 @@ func countItems(line []byte) int {
 	return max(n, 0)
 }
 
-// Describe returns the facts and the environment of the host.
-func (s *Session) Describe() (wire.Machine, error) {
-	s.order(wire.Order{Describe: true})
+// Describe returns the facts and the environment of the host, with some facts for Jinja.
+func (s *Session) Describe(ansible ...string) (wire.Machine, error) {
+	s.order(wire.Order{Describe: true, Ansible: ansible})
 	m, _, err := s.receive()
 	if err == nil && m.Machine == nil {
 		err = errors.New("the host sends something else")
@@ -142,6 +143,9 @@ func (s *Session) follow(with Partner) (Result, error) {
 	var times []model.Times
 	for total := 0; ; {
 		m, size, err := s.receive()
+		if with.Redact != nil {
+			m.Redact(with.Redact)
+		}
 		if m.Event == nil && m.Log == "" && !m.Beat {
 			if total += size; total > maxReport {
 				err = fmt.Errorf("the report of the host is larger than %d MiB", maxReport>>20)
@@ -154,7 +158,10 @@ func (s *Session) follow(with Partner) (Result, error) {
 		case err != nil:
 			return Result{}, s.conn.explain(err, "run settle", Broken)
 		case m.Report != nil:
-			m.Report.Resources, m.Report.Times, m.Report.Warnings = resources, times, append(m.Report.Warnings, with.Notes...)
+			m.Report.Resources, m.Report.Times = resources, times
+			if with.Notes != nil {
+				m.Report.Warnings = append(m.Report.Warnings, with.Notes()...)
+			}
 			if m.Report.Undo != nil {
 				m.Report.Undo.Resources = undone
 			}

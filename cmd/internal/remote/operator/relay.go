@@ -8,10 +8,12 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
 	"github.com/settle-cm/settle/cmd/internal/remote/drive"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/model"
 )
 
 // relayed is the JSON for one host of a command that is no plan and no apply.
@@ -22,8 +24,8 @@ type relayed struct {
 	Result   json.RawMessage `json:"result"` // what the command prints on one machine; null for nothing
 }
 
-// relay runs a command that is no plan and no apply, and prints what it has printed on each host.
-func (c *Command) relay(ctx context.Context, run *drive.Run) exit.Ending {
+// relay runs a command that is no plan and no apply, and prints what it has printed on each host. load may be nil.
+func (c *Command) relay(ctx context.Context, run *drive.Run, load *cargo.Cargo) exit.Ending {
 	defer c.passSignals(ctx, run)()
 	run.Show = c.newShow(nil)
 	run.Start(ctx, drive.Batches{})
@@ -31,6 +33,9 @@ func (c *Command) relay(ctx context.Context, run *drive.Run) exit.Ending {
 	results := make([]relayed, len(run.Outcomes))
 	for n, o := range run.Outcomes {
 		said := run.Outputs[n]
+		if load != nil && c.Publish.Mode == "show" {
+			said.Out = redactStored(said.Out, c.Format, func(text string) string { return load.Redact(&run.Hosts[n], text) })
+		}
 		if said.Err == "" && o.ExitCode != exit.OK {
 			said.Err = o.Error
 		}
@@ -50,6 +55,21 @@ func (c *Command) relay(ctx context.Context, run *drive.Run) exit.Ending {
 	e := drive.Ending(run.Outcomes)
 	e.Cause = context.Cause(ctx)
 	return e
+}
+
+var jsonString = model.Pattern(`"([^"\\]|\\.)*":?`)
+
+// redactStored hides secrets in a report that a host has stored. JSON keeps its keys and its numbers.
+func redactStored(report, format string, redact func(string) string) string {
+	if format != "json" {
+		return redact(report)
+	}
+	return jsonString().ReplaceAllStringFunc(report, func(quoted string) string {
+		if strings.HasSuffix(quoted, ":") {
+			return quoted
+		}
+		return redact(quoted)
+	})
 }
 
 // printOutput prints the standard output of a host, below its name if there are others.

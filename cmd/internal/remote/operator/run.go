@@ -89,7 +89,7 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 		return c.execute(ctx, run)
 	}
 	if c.Format != "" {
-		return c.relay(ctx, run)
+		return c.relay(ctx, run, load)
 	}
 	if refused = c.keepLastRollout(ctx, run); refused != nil {
 		return c.refuseAll(exit.Ending{Refused: refused, Report: &report, Cause: context.Cause(ctx)})
@@ -118,6 +118,9 @@ func (c *Command) prepare(ctx context.Context, report *model.Report) ([]hosts.Ho
 		}
 	}
 	c.noteVaults(inv.selected)
+	if refused == nil && c.Shell != "" {
+		_, _ = c.warn(inv.Notes, false) // notes refuse nothing
+	}
 	if refused = cmp.Or(c.compareHosts(refused), c.Refused, c.checkRelayed(len(c.names))); refused != nil || c.NoManifest {
 		return inv.selected, nil, refused
 	}

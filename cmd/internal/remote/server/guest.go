@@ -17,6 +17,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/facts"
 )
 
 // Guest is a command that runs here for an operator on another machine.
@@ -40,12 +41,16 @@ type Guest struct {
 
 // Accept waits for the request of the operator. The working directory is the one that settle has
 // on this host. There is no guest for a login that only asks after an earlier run.
-func Accept(ctx context.Context, link *Link, facts func() (map[string]any, error), boot string) (*Guest, error) {
+func Accept(ctx context.Context, link *Link, gather func() (map[string]any, error), boot string) (*Guest, error) {
 	order, err := link.Receive()
 	for err == nil && order.Describe {
-		found, _ := facts()            // the run reports the error, if it needs them
+		found, _ := gather()           // the run reports the error, if it needs them
 		text, _ := json.Marshal(found) // they are strings, numbers, lists and maps
-		order, err = link.Ask(wire.Message{Machine: &wire.Machine{Facts: text, Environ: os.Environ(), Boot: boot}})
+		machine := &wire.Machine{Facts: text, Ansible: map[string]wire.AnsibleFact{}, Environ: os.Environ(), Boot: boot}
+		for _, name := range order.Ansible {
+			machine.Ansible[name] = wire.NewAnsibleFact(facts.ForAnsible(ctx, name))
+		}
+		order, err = link.Ask(wire.Message{Machine: machine})
 	}
 	if order.Rejoin != nil {
 		return nil, rejoin(link, *order.Rejoin)

@@ -9,7 +9,6 @@ package wire
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
@@ -32,6 +31,7 @@ var Limits = bundle.Limits{Packed: 257 << 20, Unpacked: 256 << 20, Entries: 20_0
 // Order is one line from the operator. One of its fields is set.
 type Order struct {
 	Describe bool     `json:"describe,omitempty"` // answered by Message.Machine
+	Ansible  []string `json:"ansible,omitempty"`  // beside Describe: the facts for Jinja to gather too
 	Request  *Request `json:"request,omitempty"`
 	Clear    *Clear   `json:"clear,omitempty"`   // answers Message.Decrypt
 	Answer   *Answer  `json:"answer,omitempty"`  // answers Message.Question
@@ -124,16 +124,28 @@ type Message struct {
 	Drained    *Drained `json:"drained,omitempty"`
 }
 
+// Redact hides secrets in the progress and in the report.
+func (m *Message) Redact(redact func(string) string) {
+	switch {
+	case m.Log != "":
+		m.Log = redact(m.Log)
+	case m.Resource != nil:
+		m.Resource.Report.Redact(redact)
+	case m.Report != nil:
+		for i := range m.Report.Checks {
+			m.Report.Checks[i].Reason = redact(m.Report.Checks[i].Reason)
+		}
+	case m.Event == nil:
+	case m.Event.Line != nil:
+		*m.Event.Line = redact(*m.Event.Line)
+	case m.Event.Resource != nil:
+		m.Event.Resource.Redact(redact)
+	}
+}
+
 // Drained says that an earlier run has not got as far as the operator's command after.
 type Drained struct {
 	IsWhole bool `json:"whole"` // this run checks all resources, so its end tells whether the host is sound
-}
-
-// Machine holds the facts and the environment of a host.
-type Machine struct {
-	Facts   json.RawMessage `json:"facts"`
-	Environ []string        `json:"environ"`
-	Boot    string          `json:"boot"` // the id of its boot
 }
 
 // Reboot announces the reboot of a host. The zero value takes that back.
