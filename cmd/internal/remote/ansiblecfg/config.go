@@ -57,8 +57,10 @@ func Find(manifest string, sources []string) (*Config, error) {
 			dirs = append(dirs, source, filepath.Dir(filepath.Clean(source)))
 		}
 	}
-	if len(sources) > 0 && sources[0] != "-" {
-		dirs = append(dirs, findCommonDirectory(filepath.Dir(manifest), sources[0]))
+	for _, source := range sources {
+		if source != "-" {
+			dirs = append(dirs, findCommonDirectory(filepath.Dir(manifest), source))
+		}
 	}
 	for _, dir := range dirs {
 		path := filepath.Join(dir, "ansible.cfg")

@@ -22,12 +22,10 @@ type hostFiles struct {
 
 	options   hosts.Options
 	files     []hosts.File
-	badConfig error // why the ansible.cfg cannot be read, which matters only for an inventory of Ansible
+	badConfig error // why the ansible.cfg cannot be read
 }
 
 func (in *hostFiles) read(ctx context.Context, manifest string) *exit.Refusal {
-	config, err := ansiblecfg.Find(manifest, in.Hosts)
-	in.options.Config, in.badConfig = *config, err
 	by := "--hosts"
 	if in.isOfManifest {
 		by = "hosts:"
@@ -42,9 +40,6 @@ func (in *hostFiles) read(ctx context.Context, manifest string) *exit.Refusal {
 		if refused != nil {
 			return refused
 		}
-	}
-	if in.options.Edition < ansiblecfg.Edition {
-		in.badConfig = nil
 	}
 	in.options.VarsDirs = append(in.options.VarsDirs, filepath.Dir(manifest))
 	return nil
@@ -63,9 +58,27 @@ func (in *hostFiles) readConfigured(ctx context.Context, by, path string) *exit.
 	case len(config.Inventory) == 0:
 		return exit.Refuse(exit.Invalid, "%s %s: the file has no inventory under [defaults]: name the inventory in its place", by, path)
 	}
+	if in.isOfManifest && !in.runsNothing {
+		if refused := refuseOtherHosts(config); refused != nil {
+			return refused
+		}
+	}
 	for _, named := range config.Inventory {
 		if refused := in.readSource(ctx, path+": inventory", named, true); refused != nil {
 			return refused
+		}
+	}
+	return nil
+}
+
+// refuseOtherHosts refuses a run whose environment sends Ansible to other hosts, such as those for staging.
+func refuseOtherHosts(config *ansiblecfg.Config) *exit.Refusal {
+	for _, pair := range [][2]string{{"ANSIBLE_INVENTORY", config.Inventory[0]}, {"ANSIBLE_CONFIG", config.Path}} {
+		name, named := pair[0], os.Getenv(pair[0])
+		theirs, _ := os.Stat(named) // a missing file is no same file
+		ours, _ := os.Stat(pair[1])
+		if named != "" && !os.SameFile(theirs, ours) {
+			return exit.Refuse(exit.Usage, "%s names %s, but settle would take the hosts of %s: choose with --hosts, or unset the variable", name, named, config.Path)
 		}
 	}
 	return nil

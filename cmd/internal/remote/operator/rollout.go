@@ -121,6 +121,11 @@ func (p *Pace) arrange(inv *inventory) (b drive.Batches, refused *exit.Refusal) 
 	case err != nil:
 		return b, inv.refuseKey("order", err)
 	}
+	if inv.isReversed {
+		for id := range stages {
+			stages[id] = -stages[id]
+		}
+	}
 	slices.SortStableFunc(inv.selected, func(a, b hosts.Host) int { return stages[a.ID] - stages[b.ID] })
 	return drive.Batches{Stages: stages, Sizes: r.Batch, MaxFailures: *cmp.Or(p.MaxFailures, new(0)), StopsAtUnreachable: r.Unreachable == "stop"}, nil
 }
@@ -132,9 +137,7 @@ func (c *Command) arrangeHosts(ctx context.Context) (inventory, *exit.Refusal) {
 		return inv, refused
 	}
 	c.Publish.JoinsConverged = inv.edition >= 3
-	if c.Cargo.Args[0] == "undo" {
-		slices.Reverse(inv.rollout.Order)
-	}
+	inv.isReversed = c.Cargo.Args[0] == "undo" && c.Flags.Order == nil
 	if c.Format == "" {
 		c.hooks = c.newHooks(inv.rollout)
 	} else { // the rollout is for changes

@@ -13,6 +13,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
@@ -78,6 +79,16 @@ func peek(path string) manifests.Source {
 	return src
 }
 
+// peekHead returns the head of a manifest. Without a manifest, all settings count of an ansible.cfg among the sources of hosts.
+func peekHead(manifest string, sources []string) site.Head {
+	src := peek(manifest)
+	head := site.ReadHead(src)
+	if src.Bytes == nil && slices.ContainsFunc(sources, ansiblecfg.IsConfig) {
+		head.Edition = ansiblecfg.Edition
+	}
+	return head
+}
+
 // Resolve takes the hosts from the manifests, unless the flags say where to run, and refuses flags that make no sense together.
 func (t *Targets) Resolve(paths ...string) error {
 	if t.Local && t.IsRemote() {
@@ -134,19 +145,22 @@ type inventory struct {
 	rollout  site.Rollout
 	edition  int      // of the manifest
 	files    []string // that list them
+
+	isReversed bool // the last group of the order goes first
 }
 
 // readHosts returns the hosts that the flags name, with the logins of those that they select.
 func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reader) (inv inventory, refused *exit.Refusal) {
-	head := site.ReadHead(peek(manifest))
+	head := peekHead(manifest, t.Hosts)
 	inv.rollout, inv.edition = head.Rollout, head.Edition
 	if len(inv.rollout.Problems) > 0 {
 		return inv, exit.Refuse(exit.Invalid, "%w", inv.rollout.Problems)
 	}
+	config, badConfig := ansiblecfg.Find(manifest, slices.Concat(t.Hosts, head.Hosts))
 	var err error
 	inv.Inventory, err = hosts.FromNames("--ssh", t.SSH)
 	if t.Hosts != nil {
-		in := hostFiles{Targets: t, stdin: stdin, options: hosts.Options{Edition: head.Edition, Vault: t.vault}}
+		in := hostFiles{Targets: t, stdin: stdin, options: hosts.Options{Edition: head.Edition, Vault: t.vault, Config: *config}, badConfig: badConfig}
 		if refused := in.read(ctx, manifest); refused != nil {
 			return inv, refused
 		}
@@ -154,12 +168,12 @@ func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reade
 			inv.files = append(inv.files, file.Path)
 		}
 		inv.Inventory, err = hosts.Read(in.options, in.files...)
-		if err == nil && inv.IsAnsible {
-			err = in.badConfig
-		}
 		if err != nil && !errors.As(err, new(*hosts.NameError)) {
 			return inv, exit.Refuse(exit.Invalid, "%w", err)
 		}
+	}
+	if badConfig != nil && head.Edition >= ansiblecfg.Edition { // also without an inventory, it may name a password that must not travel
+		return inv, exit.Refuse(exit.Invalid, "%w", badConfig)
 	}
 	if err == nil && len(t.SSH) == 1 && isHostsFile(t.SSH[0]) {
 		err = fmt.Errorf("--ssh: %s is a file: write --hosts %[1]s, or name the hosts", t.SSH[0])

@@ -8,16 +8,12 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
-	"github.com/settle-cm/settle/cmd/internal/remote/site"
 )
 
 // FindVaultPasswords returns the passwords that the environment and ansible.cfg name. sources are the files of --hosts.
 func FindVaultPasswords(manifest string, sources []string) (d vault.Defaults) {
-	head := site.ReadHead(peek(manifest))
-	if len(sources) == 0 {
-		sources = head.Hosts
-	}
-	config, _ := ansiblecfg.Find(manifest, sources) // reading the hosts reports a mistake
+	head := peekHead(manifest, sources)
+	config, _ := ansiblecfg.Find(manifest, slices.Concat(sources, head.Hosts)) // reading the hosts reports a mistake
 	ids, file := config.VaultIdentities, config.VaultPasswordFile
 	if config.AskVaultPass {
 		ids = append(slices.Clip(ids), vault.Prompt)
