@@ -8,11 +8,16 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/cmd/internal/run/sshd"
 	"github.com/settle-cm/settle/model"
 )
 
 // adminPrefix and a name are the key of an admin in Judge.before.
 const adminPrefix = model.CheckAdmin + "/"
+
+// reachableKey is set in Judge.before when sshd listened on a port that no firewall closed, and no admin was known,
+// as with a directory service. The check of the port then tells of a firewall in place of the check of the admins.
+const reachableKey = model.CheckPort + "/reachable"
 
 // Admins is how the users who can log in and become root have changed since before the run.
 type Admins struct {
@@ -34,14 +39,30 @@ func ReadLockOut(ctx context.Context, types []model.Type) (lockOut model.LockOut
 
 // askAccess adds to the signs what the firewalls say, and whether an admin is left.
 func (j *Judge) askAccess(ctx context.Context, types []model.Type, signs []Answer) []Answer {
-	lockOut := ReadLockOut(ctx, j.AddFirewalls(types))
-	if at := slices.IndexFunc(signs, func(a Answer) bool { return a.ID == model.CheckPort }); at >= 0 && lockOut.Later != nil {
-		signs[at].Err, signs[at].IsOfFirewall = lockOut.Later, true
+	firewalls := j.AddFirewalls(types)
+	lockOut := ReadLockOut(ctx, firewalls)
+	closure := lockOut.Later
+	if j.before[reachableKey] && !j.HasLogin() {
+		closure = cmp.Or(lockOut.Now, closure)
+	}
+	at := slices.IndexFunc(signs, func(a Answer) bool { return a.ID == model.CheckPort })
+	if at >= 0 && closure != nil {
+		signs[at].Err, signs[at].IsOfFirewall = closure, true
+	} else if at >= 0 && lockOut.Now == nil {
+		signs[at].isAdmitted = slices.ContainsFunc(firewalls, func(t model.Type) bool { return t.ReadLockOut != nil })
 	}
 	for _, t := range types {
 		signs = append(signs, j.askAdmins(ctx, t.ReadAdmins, lockOut.Now)...)
 	}
 	return signs
+}
+
+// noteReachable sets reachableKey. An sshd that the run first starts behind a firewall has taken no one's login.
+func (j *Judge) noteReachable() {
+	if j.HasLogin() || j.before[model.CheckAdmin] || !slices.ContainsFunc(j.answers, func(a Answer) bool { return a.isAdmitted }) {
+		return
+	}
+	j.before[reachableKey] = sshd.Systemctl("is-active", "ssh.service", "ssh.socket", "sshd.service", "sshd.socket") == nil
 }
 
 // askAdmins returns the sign that an admin is left. A new login tells more, so a run over ssh has none.

@@ -54,6 +54,7 @@ type Answer struct {
 	Duration time.Duration
 
 	IsOfFirewall bool // only for model.CheckPort: Err is that of a firewall
+	isAdmitted   bool // only for model.CheckPort: there may be a firewall, and none closes ssh
 }
 
 // IsOfAccess reports whether a failure is a lock-out.
@@ -97,6 +98,7 @@ func (j *Judge) askBefore(ctx context.Context) {
 			j.before[adminPrefix+name] = true
 		}
 	}
+	j.noteReachable()
 }
 
 // Before returns what passed before the first change, by id.

@@ -83,6 +83,14 @@
         settle apply --undo auto bare.yaml | tr -s ' \n' ' ' | grep 'check:settle/port passes again.*may have replaced leaver'
         userdel leaver; rm -r /root/.ssh/authorized_keys2 /srv/sudoers.d
       stable: true
+    - do: | # so it does with a directory service, unless sshd has not run before
+        install -D /dev/null /etc/sssd/sssd.conf
+        printf '%s\n' '- file: [/etc/ssh/sshd_config.d/port.conf: {content: "Port 2201", notify: service#ssh}]' '- service: [ssh: {}]' >sssd.yaml
+        settle apply --undo auto sssd.yaml | tr -s ' \n' ' ' | grep 'only on port 2201.*check:settle/port passes again'
+        systemctl stop ssh.socket ssh
+        settle apply --undo auto --again sssd.yaml
+        rm /etc/sssd/sssd.conf; settle apply
+      stable: true
     - {resources: "  []", do: "rm /etc/ssh/sshd_config.d/port.conf; systemctl stop ssh; settle forget 'file#/etc/ssh/sshd_config.d/port.conf'", stable: true}
 
 - name: two firewalls
