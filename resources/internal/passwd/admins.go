@@ -27,11 +27,13 @@ type Access struct {
 
 // ReadAccess returns nil where the local files do not tell who the admins are: without root, without sshd, or with a directory service.
 func (db *Database) ReadAccess(ctx context.Context) *Access {
-	if !db.env.Root {
+	if !db.env.Root || hasDirectoryService() {
 		return nil
 	}
-	settings := readSSHD("/etc/ssh/sshd_config", "/etc/ssh")
-	if len(settings) == 0 || hasDirectoryService() {
+	const config = "/etc/ssh/sshd_config"
+	refusal := CheckSSHD(ctx, db.env)
+	_, err := os.Stat(config)
+	if err != nil && refusal == nil { // there is no sshd, or it has its files elsewhere
 		return nil
 	}
 	db.forget()
@@ -41,7 +43,7 @@ func (db *Database) ReadAccess(ctx context.Context) *Access {
 	}
 	sudoers := readSudoers()
 	return &Access{
-		Table: t, Refusal: CheckSSHD(ctx, db.env), db: db, settings: settings, sudoers: sudoers,
+		Table: t, Refusal: refusal, db: db, settings: readSSHD(config, "/etc/ssh"), sudoers: sudoers,
 		sudo: splitRules(sudoers), doas: splitRules(readRules("/etc/doas.conf")), listings: map[string]string{},
 	}
 }

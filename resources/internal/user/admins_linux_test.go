@@ -54,6 +54,7 @@ func (m box) testLastAdmin(t *testing.T) {
 		{"no keys", []string{`wim\n`, `wim\nPubkeyAuthentication no\n`}, 1, []string{back, "PubkeyAuthentication"}, "ula val"},
 		{"a leaver and another file of keys", []string{ula, lockUla, `wim\n`, `wim\nAuthorizedKeysFile keys\n`}, 1, []string{back, "!access again"}, "val"},
 		{"an unknown keyword", []string{`wim\n`, `wim\nAllowGroup old\n`}, 1, []string{back, "sshd refuses its configuration"}, "ula val"},
+		{"no sshd_config", []string{"- file:", "- file:\n    - /etc/ssh/sshd_config: {ensure: absent}"}, 1, []string{back, "sshd refuses its configuration"}, "ula val"},
 		{"only sftp", []string{`wim\n`, `wim\nForceCommand internal-sftp -u 2\n`}, 1, []string{back, "ForceCommand"}, "ula val"},
 		{"another type of key", []string{`wim\n`, `wim\nPubkeyAcceptedAlgorithms rsa-sha2-512\n`}, 1, []string{back, "takes no key"}, "ula val"},
 		{"a type that no one has", []string{`wim\n`, `wim\nPubkeyAcceptedAlgorithms -ecdsa*\n`}, 0, []string{"!settle/admin"}, "ula val"},
