@@ -74,6 +74,7 @@ type Login struct {
 	TakesKeys, TakesPasswords bool
 	HasOtherKeys              bool // of an authority or a program
 	NeedsPassword             bool // beside a key
+	SkipsPAM                  bool // sshd then refuses an account whose password is locked, also with a key
 }
 
 // JudgeLogin returns the settings of sshd for a user.
@@ -88,7 +89,8 @@ func (a *Access) JudgeLogin(u *User, groups []string) Login {
 	case !slices.Contains([]string{"", "none"}, l.value("chrootdirectory")):
 		l.Excludes = "ChrootDirectory"
 	}
-	asksPAM := !l.is("usepam", "no", "no") && !l.is("kbdinteractiveauthentication", "", "no") && !l.is("challengeresponseauthentication", "", "no")
+	l.SkipsPAM = l.is("usepam", "no", "no")
+	asksPAM := !l.SkipsPAM && !l.is("kbdinteractiveauthentication", "", "no") && !l.is("challengeresponseauthentication", "", "no")
 	l.TakesPasswords = (asksPAM || !l.is("passwordauthentication", "", "no")) && !l.needs("publickey") &&
 		(u.UID != 0 || !l.is(root, "prohibit-password", "prohibit-password", "without-password"))
 	l.TakesKeys, l.HasOtherKeys = !l.is("pubkeyauthentication", "", "no"), l.Varies || !l.is("trustedusercakeys", "none", "none")

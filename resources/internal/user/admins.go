@@ -64,6 +64,8 @@ func (c *comparison) explainRefusal(sshd passwd.Login, keys []kit.File) error {
 		return fmt.Errorf("%s in sshd_config keeps %s out", sshd.Excludes, u.Name)
 	case !hasKey && !hasPassword:
 		return errors.New("sshd takes no key and no password of " + u.Name)
+	case sshd.SkipsPAM && strings.HasPrefix(u.Password, "!"):
+		return errors.New("without UsePAM yes in sshd_config, sshd takes no key of " + u.Name + ", whose password is locked")
 	case shellErr != nil:
 		return fmt.Errorf("%s, the shell of %s, is missing", u.Shell, u.Name)
 	case sshd.NeedsPassword && !isHash(u.Password):

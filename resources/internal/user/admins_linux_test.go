@@ -89,4 +89,10 @@ func (m box) testLastAdmin(t *testing.T) {
 	m.settle(t, apply, 1, "would repeat")
 	m.Write(t, "admins.yaml", strings.NewReplacer(handover...).Replace(team))
 	m.settle(t, apply, 0)
+
+	// useradd and cloud-init lock the password of an account with keys, and an empty file switches PAM off.
+	m.Shell(t, `cp /etc/ssh/sshd_config /etc/shadow /root; sed -i '1i UsePAM yes' /etc/ssh/sshd_config; sed -i 's/:/:!/' /etc/shadow`)
+	defer m.Shell(t, "cp /root/sshd_config /etc/ssh; cp /root/shadow /etc")
+	empty := m.Write(t, "empty.yaml", `- file: [/etc/ssh/sshd_config: {content: ""}]`)
+	m.settle(t, "settle apply --undo auto --state-dir /tmp/admins "+empty, 1, back, "without UsePAM yes")
 }
