@@ -24,8 +24,6 @@ type run struct {
 	linkless bool      // enable succeeded and made no link
 	traces   []model.Trace
 	notes    []string
-
-	isBehindSocket bool // the unit is sshd, and its socket listens
 }
 
 func newRun(m Manager, d declaration, s *service, stage model.Stage) *run {

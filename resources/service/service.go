@@ -226,7 +226,6 @@ func (s *service) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 		return model.Effect{}, err
 	}
 	verb, failure := r.reach(ctx, before, refreshed)
-	failure = r.recoverReload(ctx, verb, failure)
 	if !r.linked.IsZero() {
 		failure = cmp.Or(failure, r.load(ctx, r.linked))
 	}

@@ -110,7 +110,6 @@ func (r *run) followPorts(ctx context.Context) (hasMoved bool, err error) {
 	if g == nil {
 		return false, err
 	}
-	r.isBehindSocket = true
 	if err = g.Test(ctx); err != nil {
 		return false, err
 	}
@@ -129,8 +128,13 @@ func (r *run) followPorts(ctx context.Context) (hasMoved bool, err error) {
 	if g, err = r.readGate(ctx, socket); g == nil {
 		return false, err
 	}
-	if err = cmp.Or(g.refuseIgnored(added, removed), g.refuseTaken(g.listen)); err != nil || g.isCurrent() && u.ID != socket {
+	err = cmp.Or(g.refuseIgnored(added, removed), g.refuseTaken(g.listen))
+	if err != nil {
 		return false, err
+	}
+	if g.isCurrent() && u.ID != socket {
+		r.avoidReload(g)
+		return false, nil
 	}
 	return true, r.restartGate(ctx, g)
 }
@@ -230,15 +234,15 @@ func (r *run) restartGate(ctx context.Context, g *gate) error {
 	return nil
 }
 
-// recoverReload starts an sshd that a reload has ended. Debian's closes the addresses of its socket, and cannot open them again.
-func (r *run) recoverReload(ctx context.Context, verb string, failure error) error {
-	if failure == nil || verb != "reload" || !r.isBehindSocket {
-		return failure
+// avoidReload has sshd restarted while it depends on its socket. At a reload, Debian's closes the addresses of the
+// socket, and then ends or opens those of its configuration. One that has done so before keeps them only by a reload.
+func (r *run) avoidReload(g *gate) {
+	held := g.Listeners(g.service.PID)
+	usesSocket := slices.ContainsFunc(g.listen, func(a netip.AddrPort) bool { return held[a] })
+	if usesSocket && strings.HasPrefix(r.refresh, "reload") {
+		r.notes = append(r.notes, "restarted sshd, because a reload can close the addresses of "+g.socket.ID)
 	}
-	u, err := r.look(ctx)
-	if err != nil || u.Active != "failed" {
-		return failure
+	if usesSocket || !g.service.IsRunning() { // a connection may start it at any moment
+		r.refresh = "restart"
 	}
-	r.notes = append(r.notes, "a reload ends this sshd behind its socket, so settle has started it again; refresh: restart avoids that")
-	return r.changeState(ctx, step{verb: "start", unit: u.ID}, 0)
 }

@@ -34,7 +34,7 @@ systemctl -q disable --now ssh.service; systemctl -q enable --now ssh.socket; sy
 	const reloads, idles = "refresh: reload, steady: 0", "ensure: any, steady: 0"
 	h.changeSSHD("apply", "Port 2222", reloads, outcome{1, "22", "the change of port 2222 has no effect"})
 	h.changeSSHD("apply", "Port 2222", reloads, outcome{1, "22", "nothing listens on port 2222"})
-	h.changeSSHD("apply", "Port  22", "refresh: reload", outcome{0, "22", "reloaded"}) // Debian's sshd ends on it
+	h.changeSSHD("apply", "Port  22", reloads, outcome{0, "22", "restarted sshd"}) // a reload would end Debian's
 	h.expect("ssh", "ActiveState", "active")
 
 	h.Shell(t, generator+"; sed -i 's/^Port.*/Port 22/' /etc/ssh/sshd_config")
