@@ -20,7 +20,8 @@ func services(run string, command func(argv []string, extra ...string) model.Com
 		Managers: []service.Manager{
 			{
 				Name: "systemd", IsInstalled: func() bool { return system.IsInstalled("systemctl") }, IsBooted: systemd.IsBooted,
-				Show: sd.Show, ShowWithSockets: sd.ShowWithSockets, ReadFileStates: sd.ReadFileStates, Do: sd.Do, Log: sd.Log, FindFailedDependency: sd.FindFailedDependency,
+				Show: sd.Show, ShowWithSockets: sd.ShowWithSockets, ShowSockets: sd.ShowSockets,
+				ReadFileStates: sd.ReadFileStates, Do: sd.Do, Log: sd.Log, FindFailedDependency: sd.FindFailedDependency,
 				Names: systemd.Names, AskedLinks: systemd.AskedLinks, HasLink: systemd.HasLink, ListNeeds: sd.ListNeeds, ShowsMany: true,
 			},
 			{

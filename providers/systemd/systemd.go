@@ -127,6 +127,12 @@ func (m Manager) FindFailedDependency(ctx context.Context, timeout time.Duration
 	return ""
 }
 
+// ShowSockets returns the socket units that are not inactive.
+func (m Manager) ShowSockets(ctx context.Context, timeout time.Duration) ([]units.Unit, error) {
+	text, err := m.show(ctx, timeout, properties, "*.socket")
+	return Parse(text, m.Clock()), err
+}
+
 // Parse reads the output of systemctl show. now is the time of the monotonic clock.
 func Parse(output string, now time.Duration) []units.Unit {
 	var list []units.Unit

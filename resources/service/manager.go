@@ -22,6 +22,8 @@ type Manager struct {
 	Show func(ctx context.Context, timeout time.Duration, names ...string) ([]units.Unit, error)
 	// ShowWithSockets is Show, and also fills Unit.Sockets. It is nil for a manager without sockets.
 	ShowWithSockets func(ctx context.Context, timeout time.Duration, names ...string) ([]units.Unit, error)
+	// ShowSockets returns the socket units that are not inactive. It is nil for a manager without sockets.
+	ShowSockets func(ctx context.Context, timeout time.Duration) ([]units.Unit, error)
 	// ReadFileStates reads from the disk whether units start at boot or are masked. It is
 	// nil where Show does that itself, and not from the memory of the manager.
 	ReadFileStates func(ctx context.Context, timeout time.Duration, list []*units.Unit) error

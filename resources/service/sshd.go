@@ -78,6 +78,7 @@ type gate struct {
 	SSHD
 	service, socket units.Unit
 	listen          []netip.AddrPort // of the socket
+	others          []netip.AddrPort // of the other sockets of systemd
 }
 
 // readGate returns nil when sshd does not take its ports from the socket.
@@ -86,16 +87,30 @@ func (r *run) readGate(ctx context.Context, socket string) (*gate, error) {
 	if err != nil {
 		return nil, err
 	}
-	g := &gate{SSHD: r.service.machine.SSHD, service: list[0], socket: list[1]}
-	for word := range strings.FieldsSeq(g.socket.Listen) {
-		if address, err := netip.ParseAddrPort(word); err == nil {
-			g.listen = append(g.listen, address)
+	g := &gate{SSHD: r.service.machine.SSHD, service: list[0], socket: list[1], listen: listAddresses(list[1])}
+	if g.findSocket(g.service) == "" || !g.socket.IsRunning() && (g.socket.Active != "failed" || g.service.IsRunning()) {
+		return nil, nil
+	}
+	sockets, err := r.manager.ShowSockets(ctx, showTimeout)
+	if err != nil {
+		return nil, err
+	}
+	for _, other := range sockets {
+		if other.ID != g.socket.ID && other.IsRunning() {
+			g.others = append(g.others, listAddresses(other)...)
 		}
 	}
-	if g.findSocket(g.service) == "" || !g.socket.IsRunning() && (g.socket.Active != "failed" || g.service.IsRunning()) {
-		g = nil
-	}
 	return g, nil
+}
+
+func listAddresses(socket units.Unit) (list []netip.AddrPort) {
+	for word := range strings.FieldsSeq(socket.Listen) {
+		address, err := netip.ParseAddrPort(word)
+		if err == nil {
+			list = append(list, address)
+		}
+	}
+	return list
 }
 
 // followPorts is the first part of a refresh of sshd. It reports whether it has restarted the socket and sshd.
@@ -170,10 +185,10 @@ func (g *gate) describe() string { return strings.ReplaceAll(g.socket.Listen, " 
 
 // refuseTaken returns an error when another program listens on one of the addresses.
 func (g *gate) refuseTaken(wanted []netip.AddrPort) error {
-	foreign := g.Listeners(cmp.Or(g.service.PID, 1)) // systemd also holds the addresses of other sockets
+	foreign, ofManager := g.Listeners(g.service.PID), g.Listeners(1)
 	count := len(foreign)
 	maps.DeleteFunc(foreign, func(a netip.AddrPort, isHeld bool) bool {
-		return isHeld && (g.service.PID != 0 || slices.Contains(g.listen, a))
+		return isHeld || ofManager[a] && slices.Contains(g.listen, a) && !slices.Contains(g.others, a)
 	})
 	if len(foreign) == count { // nothing is lost, or the holders cannot be read
 		return nil
@@ -197,7 +212,8 @@ func overlaps(list []netip.AddrPort, other netip.AddrPort) bool {
 func (g *gate) isCurrent() bool {
 	present := g.Present()
 	for a, isHeld := range g.Listeners(g.service.PID) {
-		if isHeld && !slices.Contains(g.listen, a) && !overlaps(present, a) {
+		isConfigured := overlaps(present, a) || present == nil && a.Port() == DefaultSSHD.Port()
+		if isHeld && !slices.Contains(g.listen, a) && !isConfigured {
 			return false
 		}
 	}

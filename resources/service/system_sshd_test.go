@@ -36,6 +36,9 @@ systemctl -q disable --now ssh.service; systemctl -q enable --now ssh.socket; sy
 	h.changeSSHD("apply", "Port 2222", reloads, outcome{1, "22", "nothing listens on port 2222"})
 	h.changeSSHD("apply", "Port  22", reloads, outcome{0, "22", "restarted sshd"}) // a reload would end Debian's
 	h.expect("ssh", "ActiveState", "active")
+	// After this reload, systemd alone holds the port of the socket.
+	h.sh(`sed -i 's/^Port.*/Port 2222/' /etc/ssh/sshd_config; systemctl reload ssh; timeout 60 sh -c 'until ss -Hltn | grep :2222; do :; done'`)
+	h.changeSSHD("apply", "Port 22", reloads, outcome{0, "22", "restarted ssh.socket"})
 
 	h.Shell(t, generator+"; sed -i 's/^Port.*/Port 22/' /etc/ssh/sshd_config")
 	h.changeSSHD("apply", "Port 2222", reloads, outcome{0, "2222", "restarted ssh.socket"})
