@@ -11,7 +11,6 @@ import (
 	"path"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/settle-cm/settle/model"
@@ -59,7 +58,6 @@ type service struct {
 	declaration
 	machine *machine
 	ref     model.Ref
-	isOwed  atomic.Bool // at its last check, an earlier run owed it a refresh
 }
 
 // declare makes the resource the owner of its unit. A resource that is off declares nothing.
@@ -144,7 +142,6 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	refreshed := ask.Refresh == model.Yes && s.onRefresh == model.RefreshRuns
 	in := situation{refreshed: refreshed, linkless: ask.LastState == noLink, links: s.readLinks(m, u, ask.LastState)}
 	w, err := d.decide(u, in)
-	s.isOwed.Store(len(ask.Owed) > 0)
 	if refreshed && !w.isDue() && s.isBehindSocket(u) { // the socket listens while sshd is stopped
 		w.addMaybe("follow", u.ID, "its socket may have new ports")
 	}

@@ -128,12 +128,13 @@ func (r *run) followPorts(ctx context.Context) (hasMoved bool, err error) {
 	if err = g.Test(ctx); err != nil {
 		return false, err
 	}
+	if !g.service.IsRunning() && g.refuseTaken(g.Present()) != nil { // the next daemon-reload may close the former addresses
+		r.changed = true
+		_, _ = r.do(ctx, step{verb: "start", unit: g.service.ID}) // a refusal says more
+		r.service.machine.query.forget()
+	}
 	added, removed := r.service.compareSSHD()
 	err = g.refuseTaken(added)
-	if err != nil && !g.service.IsRunning() { // the next daemon-reload would close the former addresses
-		r.changed = true
-		_ = r.changeState(ctx, step{verb: "start", unit: g.service.ID}, 0) // the refusal says more
-	}
 	if err != nil {
 		return false, err
 	}
@@ -155,14 +156,11 @@ func (r *run) followPorts(ctx context.Context) (hasMoved bool, err error) {
 }
 
 // compareSSHD returns the addresses whose ports this run has added to the configuration, and removed from it.
-// Of an owed refresh it is not known what has changed, so all ports count. An undo takes what it finds.
+// A port that was there before may differ from the socket on purpose. An undo takes what it finds.
 func (s *service) compareSSHD() (added, removed []netip.AddrPort) {
 	present := s.machine.SSHD.Present()
 	if s.isLeftover || present == nil {
 		return nil, nil
-	}
-	if s.isOwed.Load() {
-		return present, nil
 	}
 	former := s.machine.SSHD.Former()
 	if former == nil { // to write the default is no change

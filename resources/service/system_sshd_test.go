@@ -33,8 +33,8 @@ systemctl -q disable --now ssh.service; systemctl -q enable --now ssh.socket; sy
 
 	const reloads, idles = "refresh: reload, steady: 0", "ensure: any, steady: 0"
 	h.changeSSHD("apply", "Port 2222", reloads, outcome{1, "22", "the change of port 2222 has no effect"})
-	h.changeSSHD("apply", "Port 2222", reloads, outcome{1, "22", "nothing listens on port 2222"})
-	h.changeSSHD("apply", "Port  22", reloads, outcome{0, "22", "restarted sshd"}) // a reload would end Debian's
+	h.changeSSHD("apply", "Port 2222", reloads, outcome{0, "22", "nothing listens on port 2222"}) // the owed refresh changes no port
+	h.changeSSHD("apply", "Port  22", reloads, outcome{0, "22", "restarted sshd"})                // a reload would end Debian's
 	h.expect("ssh", "ActiveState", "active")
 	// After this reload, systemd alone holds the port of the socket.
 	h.sh(`sed -i 's/^Port.*/Port 2222/' /etc/ssh/sshd_config; systemctl reload ssh; timeout 60 sh -c 'until ss -Hltn | grep :2222; do :; done'`)
@@ -66,7 +66,8 @@ systemctl -q disable --now ssh.service; systemctl -q enable --now ssh.socket; sy
 	h.changeSSHD("apply", "Port x", idles, outcome{1, "22", "sshd refuses its configuration"})
 	h.changeSSHD("undo --yes", "Port x", idles, outcome{0, "22", "undone"})
 	h.changeSSHD("apply", "Port 8099", idles, outcome{1, "22", "another program listens on port 8099"})
-	h.sh("systemctl daemon-reload")
+	h.sh("systemctl stop ssh.service")
+	h.changeSSHD("apply", "Port 8099", idles, outcome{1, "22", "another program listens on port 8099"}) // owed, and with a daemon-reload
 	h.changeSSHD("apply", "Port x", reloads, outcome{1, "22", "sshd refuses its configuration"})
 	h.changeSSHD("apply", "Port 2222", reloads, outcome{0, "2222", "restarted ssh.socket"})
 }
