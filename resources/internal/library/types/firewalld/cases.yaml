@@ -40,6 +40,15 @@
         settle apply --undo auto bare.yaml | tr -s ' \n' ' ' | grep 'closes after a reload or a boot.*check:settle/port passes again'
         firewall-cmd --remove-port=2200/tcp
       stable: true
+    - do: | # a rule can leave the file of a zone, unless it is that of ssh
+        printf '%s\n' '- file: [/etc/firewalld/zones/public.xml: {source: zone.xml, notify: firewalld#f}]' '- firewalld: [f: {}]' >zone.yaml
+        firewall-cmd --add-service=http; firewall-cmd --permanent --add-service=http
+        echo '<zone/>' >zone.xml
+        settle apply --no-state zone.yaml | tr -s ' \n' ' ' | grep 'would close port 22 of sshd with the reload'
+        cp /usr/lib/firewalld/zones/public.xml zone.xml
+        settle apply --no-state zone.yaml | tr -s ' \n' ' ' | grep 'has dropped .*http in the zone public'
+        firewall-cmd --list-services | grep -vw http
+      stable: true
     - {resources: "- firewalld: [firewall: {enabled: false}]", verify: "! systemctl is-active firewalld && ! systemctl is-enabled firewalld"}
     - {resources: "- firewalld: [firewall: {default_zone: drop}]", refused: this would close port 22 of sshd}
 

@@ -1,6 +1,6 @@
 """The type firewalld: the daemon and the default zone. An undo passes as boot whether the unit was enabled."""
 from admission import note_lockout, refuse_lockout
-from reload import check_reload, reload
+from reload import check_reload, reload, reload_on_request
 from system import prop, refuse, require
 from zones import IS_RUNNING, Layer, call, check_name, check_state, find_flush, read_unit, serve
 
@@ -75,7 +75,7 @@ def change() -> None:
 
 def refresh() -> None:
     if running:
-        reload("it has to read its files again")
+        reload_on_request()
 
 
 serve({"get": get, "set": change, "refresh": refresh})

@@ -1,7 +1,7 @@
 description: |
   the firewall firewalld, with its default zone. It starts after the declared rules, and only while ssh stays open
 
-  A refresh reloads it, as after a change of a file in /etc/firewalld. The refresh fails if the reload would drop a rule that is not permanent.
+  A refresh reloads it, as after a change of a file in /etc/firewalld. That drops the rules that are not permanent, and a note names them.
 example: |
   - firewall: {default_zone: public}
 vars:

@@ -1,4 +1,4 @@
-"""Reloads firewalld, unless that drops something that another program or an admin has added only to the running configuration."""
+"""Reloads firewalld, and finds what that drops: what another program or an admin has added only to the running configuration."""
 from typing import Iterator
 
 from admission import refuse_lockout
@@ -42,12 +42,27 @@ def list_losses(running: Layer, stored: Layer) -> Iterator[str]:
 def check_reload(why: str) -> None:
     running, stored = Layer(True), Layer(False)
     for loss in list_losses(running, stored):
-        refuse(f"{why}, and a reload would drop {loss}, which is not permanent: run firewall-cmd --runtime-to-permanent to keep it, or firewall-cmd --reload to drop it")
+        refuse(f"{why}, and a reload would drop {loss}, which is not permanent: make it permanent to keep it, or run firewall-cmd --reload to drop it")
     refuse_lockout(running, stored, " with the reload")
 
 
 def reload(why: str) -> None:
     check_reload(why)
+    load_files()
+
+
+def reload_on_request() -> None:
+    """Only names the losses: a rule that has left a file looks like one that was never permanent."""
+    running, stored = Layer(True), Layer(False)
+    refuse_lockout(running, stored, " with the reload")
+    losses = list(list_losses(running, stored))
+    load_files()
+    if losses:
+        more = f" and {len(losses) - 5} more" if len(losses) > 5 else ""
+        print(f"@note=the reload has dropped what the files lack: {', '.join(losses[:5])}{more}")
+
+
+def load_files() -> None:
     if find_flush():  # a reload fails on the missing table
         require("systemctl", "restart", "firewalld.service")
         require("firewall-cmd", "--state")
