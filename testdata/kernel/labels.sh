@@ -72,6 +72,12 @@ try_keys() {
   applies "user: [labels2: {home: $top/home, ssh_keys: ['$(cat key.pub)']}]" "file: [$top/home/.ssh/: {setype: ssh_home_t}]"
   has ssh_home_t $top/home/.ssh $top/home/.ssh/authorized_keys
   keeps
+  rm $top/home/.ssh/authorized_keys
+  export SETTLE_STATE_DIR="$work/state-keys-by-hand"
+  applies "user: [labels2: {home: $top/home, ssh_keys: ['$(cat key.pub)']}]"
+  says 'declare a selinux_context'
+  has ssh_home_t $top/home/.ssh $top/home/.ssh/authorized_keys
+  keeps
   userdel -rf labels 2>/dev/null
   userdel -f labels2 2>/dev/null
 }

@@ -23,7 +23,7 @@ const (
 // The path has no link on its way. See disk.Labelling for byPolicy.
 func ChooseType(e disk.Entry, above string, byPolicy bool) (string, error) {
 	label, err := policy.find(e)
-	if label == "" || byPolicy && !policy.isCustomizable(above) {
+	if label == "" || byPolicy && !isKept(filepath.Dir(e.Path), above) {
 		return disk.TypeOf(label), err
 	}
 	usual, err := policy.find(disk.Entry{Path: filepath.Dir(e.Path), Kind: disk.Directory})
@@ -38,7 +38,7 @@ func ChooseType(e disk.Entry, above string, byPolicy bool) (string, error) {
 func FindDrift(e disk.Entry, label, declared string) (want string, err error) {
 	if want = declared; want == "" {
 		usual, err := policy.find(e)
-		if usual == "" || policy.isCustomizable(label) {
+		if usual == "" || isKept(e.Path, label) {
 			return "", err
 		}
 		want = disk.TypeOf(usual)
@@ -51,6 +51,12 @@ func FindDrift(e disk.Entry, label, declared string) (want string, err error) {
 		return "", nil
 	}
 	return want, nil
+}
+
+// isKept reports whether the label of a path stays although the policy has another. In a home that the
+// policy does not know, sshd reads the keys only with the type that someone has set by hand.
+func isKept(path, label string) bool {
+	return policy.isCustomizable(label) || disk.TypeOf(label) == "ssh_home_t" && strings.Contains(path+"/", "/.ssh/")
 }
 
 // takesLabels reports whether a table of mounts has a path on a file system that stores labels, and is writable.

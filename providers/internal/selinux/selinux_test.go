@@ -19,3 +19,20 @@ tmpfs /mnt tmpfs rw,context="system_u:object_r:tmp_t:s0:c1,c2" 0 0
 		}
 	}
 }
+
+func TestKeysKeepTheTypeThatSSHDReads(t *testing.T) {
+	for _, c := range []struct {
+		path, setype string
+		want         bool
+	}{
+		{"/data/ana/.ssh", "ssh_home_t", true},
+		{"/data/ana/.ssh/authorized_keys", "ssh_home_t", true},
+		{"/data/ana/.ssh", "user_home_t", false},
+		{"/data/ana/.sshrc", "ssh_home_t", false},
+	} {
+		got := isKept(c.path, "system_u:object_r:"+c.setype+":s0")
+		if got != c.want {
+			t.Errorf("%s with %s: %v; want %v", c.path, c.setype, got, c.want)
+		}
+	}
+}

@@ -187,6 +187,7 @@ func (c *comparison) compareKeys(directory string, s keyState) {
 	file, before := path.Join(directory, keyFile), len(c.Causes)
 	c.compareAttributes(directory, s.directory, directoryMode)
 	c.compareAttributes(file, s.file, fileMode)
+	c.noteLabelByHand(directory, s.directory)
 	gone, added := sshkeys.Without(s.lines, c.keys), sshkeys.Without(c.keys, s.lines)
 	if len(gone)+len(added) > 0 {
 		cause := model.Cause{Kind: model.CauseDiffers, Object: c.Account, Property: "ssh_keys"}

@@ -42,6 +42,19 @@ func (u *user) findDrift(at string, found disk.State) (string, error) {
 	return u.env.Disk.FindDrift(at, found, declared)
 }
 
+// noteLabelByHand tells of a directory of keys that has the type for sshd against the policy. That is no drift.
+func (c *comparison) noteLabelByHand(at string, found disk.State) {
+	const forSSHD = "ssh_home_t"
+	if disk.TypeOf(found.Label) != forSSHD || !c.labelling.ByPolicy || c.findSetype(at) != "" {
+		return
+	}
+	found.Label = ""                                // an entry without a label lacks the type of the policy
+	usual, _ := c.env.Disk.FindDrift(at, found, "") // compareAttributes reports the error
+	if usual != "" && usual != forSSHD {
+		c.Notes = append(c.Notes, at+" keeps the type "+forSSHD+", but restorecon would set "+usual+": declare a selinux_context for it")
+	}
+}
+
 // relabelDirectory ends the drift of the directory of the keys.
 func (u *user) relabelDirectory(at string, found disk.State, effect *model.Effect) error {
 	want, err := u.findDrift(at, found)
