@@ -52,6 +52,12 @@
         rules 'c: {port: 80}' plan | grep ' 1 to remove'; rules 'c: {port: 22}' plan | grep ' 2 to remove'
         ufw allow OpenSSH; rules 'c: {port: 80, ensure: absent}' apply
       stable: true
+    - do: | # a timer keeps a rule that was kept for an admin, until an admin does without it
+        from() { echo "{edition: 3, undo: never, prune: true, resources: [ufw_rule: [a: {port: 22, from: $1}]]}" >from.yaml; SSH_CONNECTION=$2 settle apply from.yaml; }
+        from 192.0.2.1 ''; ufw delete allow OpenSSH
+        from 10.1.1.1 '192.0.2.1 5000 192.0.2.2 22'; from 10.1.1.1 '' | tr -s ' \n' ' ' | grep 'of sshd for 192.0.2.1'
+        from 10.1.1.1 '10.1.1.1 5000 192.0.2.2 22' | grep removed; ufw allow OpenSSH
+      stable: true
     - resources: | # the firewall waits for sshd, although it is written first
         - ufw: [firewall: {incoming: deny}]
         - ufw_rule: [ssh: {port: 2222, protocol: tcp}]
