@@ -31,7 +31,7 @@ func (c *comparison) warnOfAccess(home string) {
 		return
 	}
 	if sshd.Excludes != "" { // a later resource may add the user
-		c.Notes = append(c.Notes, fmt.Sprintf("no key opens the account while %s in sshd_config keeps %s out", sshd.Excludes, c.name))
+		c.Notes = append(c.Notes, fmt.Sprintf("no key opens the account while %s in sshd_config keeps %s out, unless this run changes that", sshd.Excludes, c.name))
 	}
 	if slices.Contains(files, own) {
 		if fault := c.findFaultOfHome(home, sshd); fault != "" {
