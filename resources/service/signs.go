@@ -45,7 +45,8 @@ func (m *machine) readSigns(ctx context.Context) (signs []model.Sign) {
 
 // readSign judges sshd together with its socket: while that listens, logins work although sshd is idle.
 func (s *service) readSign(ctx context.Context, m Manager, u units.Unit) (_ model.Sign, hasSign bool) {
-	sign := model.Sign{ID: s.ref.String(), Err: explainDown(u), IsYoung: !u.IsRunning() || u.Up < loopTime}
+	isYoung := !u.IsRunning() || u.Up < loopTime && !isSSHD(s.unit) // the undo of the last try may just have started sshd
+	sign := model.Sign{ID: s.ref.String(), Err: explainDown(u), IsYoung: isYoung}
 	var sockets []units.Unit
 	if s.isBehindSocket(u) {
 		sockets, _ = m.Show(ctx, showTimeout, s.machine.SSHD.findSocket(u))

@@ -33,9 +33,28 @@ func (s *supervisor) askWithPort(ctx context.Context) []verdict.Answer {
 	return slices.DeleteFunc(answers, lags)
 }
 
-// maySocketFollow reports whether sshd has a socket, and whether the firewall admits a port that its files have now.
-func (r *run) maySocketFollow(ctx context.Context) bool {
-	return sshd.HasSocket() && verdict.ReadLockOut(ctx, addFirewalls(r.l.Source, r.l.types)).Later == nil
+// foreseeLockOut returns the failed sign of the admins, if a run over ssh has left files that lock them out once sshd reads them.
+func (s *supervisor) foreseeLockOut(ctx context.Context) []verdict.Answer {
+	if !s.login.isProven || !s.needsVerdict() {
+		return nil
+	}
+	var services []string
+	for i := range s.l.Whole.Resources {
+		r := &s.l.Whole.Resources[i]
+		if r.Type == "service" && slices.ContainsFunc(r.Objects, isUnitOfSSHD) {
+			services = append(services, r.ID())
+		}
+	}
+	if !s.recorder.Record().ConfiguresSSHDAfter(services) {
+		return nil
+	}
+	return slices.DeleteFunc(s.judge.ForeseeAdmins(ctx), func(a verdict.Answer) bool { return !s.judge.IsWorse(a) })
+}
+
+// mayFollowFiles reports whether sshd is to take the ports of its files: it is out of reach, or it has a socket and the firewall admits them.
+func (r *run) mayFollowFiles(ctx context.Context) bool {
+	lockOut := verdict.ReadLockOut(ctx, addFirewalls(r.l.Source, r.l.types))
+	return lockOut.Now != nil || sshd.HasSocket() && lockOut.Later == nil
 }
 
 func isUnitOfSSHD(c model.Claim) bool {

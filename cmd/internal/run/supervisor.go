@@ -196,7 +196,7 @@ func (s *supervisor) BeforeReboot(ctx context.Context) (string, error) {
 	if id := s.askForObjection(ctx); id != "" {
 		return id, nil
 	}
-	answers := s.addFailedRefreshes(s.judge.Ask(ctx))
+	answers := append(s.addFailedRefreshes(s.judge.Ask(ctx)), s.foreseeLockOut(ctx)...)
 	if at := slices.IndexFunc(answers, s.judge.IsWorse); at >= 0 && s.judge.Undoes {
 		return answers[at].ID, nil
 	}

@@ -140,7 +140,7 @@ func (r *run) undoByItself(ctx context.Context, record *undo.Record, order undo.
 		return engine.Watch{}
 	})
 	isCommand := func(s model.Stayed) bool { return strings.HasPrefix(s.ID, "exec#") }
-	if order.IsOfPort() && r.maySocketFollow(ctx) || slices.Contains(order.Worse, model.CheckAdmin) && slices.ContainsFunc(r.l.Report.Undo.Stayed, isCommand) {
+	if order.IsOfPort() && r.mayFollowFiles(ctx) || slices.Contains(order.Worse, model.CheckAdmin) && slices.ContainsFunc(r.l.Report.Undo.Stayed, isCommand) {
 		_ = sshd.Reload() // a command or a daemon-reload may have read the wrong files; the machine may have another server
 	}
 	for n := range results {

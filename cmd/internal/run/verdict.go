@@ -20,6 +20,8 @@ func (s *supervisor) conclude(ctx context.Context) error {
 		login := model.Check{ID: model.CheckLogin, Undoes: true}
 		answers = append(answers, verdict.Answer{Check: login, Err: lost, IsAsked: ctx.Err() == nil, IsSign: true, Account: s.Login.User()})
 		s.judge.Before()[model.CheckLogin] = true
+	} else {
+		answers = append(answers, s.foreseeLockOut(ctx)...)
 	}
 	s.reportAnswers(answers)
 	if s.Mode == "plan" && s.mode != model.UndoNever {
@@ -218,6 +220,9 @@ func (s *supervisor) askAfterUndo(ctx context.Context) (answers []verdict.Answer
 		lost := s.Login.Confirm(ctx, q)
 		answers = []verdict.Answer{{Check: model.Check{ID: model.CheckLogin}, Err: lost, IsAsked: ctx.Err() == nil, Account: s.Login.User()}}
 		s.judge.Before()[model.CheckLogin] = true
+	}
+	if undone := s.l.Report.Undo; undone != nil && slices.Contains(undone.Worse, model.CheckAdmin) {
+		answers = append(answers, s.judge.ForeseeAdmins(ctx)...)
 	}
 	return append(answers, s.judge.AskAgain(ctx)...)
 }

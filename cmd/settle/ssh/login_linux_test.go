@@ -18,6 +18,9 @@ const (
 	noRoot     = "  - file: [sshd: {path: /etc/ssh/sshd_config.d/root.conf, content: \"PermitRootLogin no\\n\"}]\n" + reloadSSHD
 	harmless   = "  - file: [/etc/harmless: {content: a}]\n"
 
+	unreadUsers = "  - file: [/etc/ssh/sshd_config.d/users.conf: {content: AllowUsers amdin}]\n"
+	groupGrant  = "  - file: [/etc/sudoers.d/admin: {content: \"%crew ALL=(ALL) NOPASSWD: ALL\\n\"}]\n"
+
 	failsCheck = "  - file: [/etc/bad: {content: a}]\nchecks: {good: {command: test ! -e /etc/bad, patience: 10ms}}\n"
 	opensPort  = "  - exec: [open: {command: iptables -D INPUT -p tcp --dport 2222 -j REJECT, undo: iptables -I INPUT -p tcp --dport 2222 -j REJECT}]\n"
 	closesPort = "  - exec: [close: {command: iptables -I INPUT -p tcp --dport 22 --syn -j REJECT}]\n"
@@ -72,6 +75,8 @@ func TestLoginAfterARun(t *testing.T) {
 		{"port", wrongPort, hasty, 1, []string{`Connection refused.*--next-login`, undone}},
 		{"users", wrongUsers, apply + " --ssh admin@h --batch 1 --max-failures 1", 1, []string{`Permission denied`, undone, `^admin@h +not started: the run was undone on h`}},
 		{"shared", lostKey, "SETTLE_SSH='ssh -oControlMaster=auto -oControlPath=~/master' " + apply, 1, []string{`Permission denied`, undone}},
+		{"unread", unreadUsers, apply, 1, []string{`AllowUsers in sshd_config keeps`, `undone.*admin passes again`}},
+		{"completed", groupGrant, apply + "; echo '  - group: [crew: {}]\n  - user: [admin: {groups: [crew]}]' >>settle.yaml; " + apply, 0, []string{undone, `^h +3 changed`}},
 		{"grant", lostGrant, apply, 1, []string{undone}},
 		{"command", byCommand, hasty, 1, []string{`has reloaded sshd`, `login passes again`}},
 		{"next-grant", noRoot + lostGrant, "settle apply --ssh root@h --next-login admin@", 1, []string{`the next login needs sudo`, undone}},

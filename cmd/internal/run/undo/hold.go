@@ -42,7 +42,7 @@ func (u *Undo) newHold(back map[int]bool, results []model.Result) *Hold {
 		inexact[node.item] = it.Kind == model.ObjectUser && it.Former.IsAbsent || it.Kind == model.ObjectPackage && (it.Former.IsAbsent || len(results[n].Notes) > 0)
 	}
 	h := &Hold{Run: c.Run(), Record: filepath.Base(c.dir), Hash: c.hash, Changes: map[string]string{}, Removals: map[string]bool{}, Undone: map[string]string{}}
-	h.IsOfLockOut, h.Selection = slices.Contains(c.Worse, model.CheckAdmin) || c.IsOfPort(), c.Selection
+	h.IsOfLockOut, h.Selection = c.IsAutomatic && c.IsLockOut() || c.IsOfPort(), c.Selection
 	for _, s := range c.listSteps() {
 		returned, stay := c.countBack(s, back)
 		_, isRepeated := h.Changes[s.ID]

@@ -246,6 +246,20 @@ func (r *Record) replayStep(s *step) {
 	}
 }
 
+// ConfiguresSSHDAfter reports whether a file of sshd has changed after the last change of some services.
+func (r *Record) ConfiguresSSHDAfter(services []string) (isUnread bool) {
+	isOfSSHD := func(n int) bool { return model.FindGrantor(r.items[n].Name) == "sshd" }
+	for _, s := range r.steps {
+		switch {
+		case s.outcome != outcomeNothing && slices.ContainsFunc(s.Items, isOfSSHD):
+			isUnread = true
+		case s.outcome == outcomeChanged && slices.Contains(services, s.ID):
+			isUnread = false
+		}
+	}
+	return isUnread
+}
+
 // handOver gives a step that has ended the items which an earlier one has changed for it.
 func (r *Record) handOver(s *step) {
 	for _, n := range s.Items {

@@ -51,10 +51,18 @@ func (j *Judge) askAccess(ctx context.Context, types []model.Type, signs []Answe
 	} else if at >= 0 && lockOut.Now == nil {
 		signs[at].isAdmitted = slices.ContainsFunc(firewalls, func(t model.Type) bool { return t.ReadLockOut != nil })
 	}
-	for _, t := range types {
-		signs = append(signs, j.askAdmins(ctx, t.ReadAdmins, lockOut.Now)...)
+	if j.HasLogin() { // it tells more
+		return signs
 	}
-	return signs
+	return append(signs, j.askAdmins(ctx, lockOut.Now)...)
+}
+
+// ForeseeAdmins returns the sign of the admins for a run over ssh. A login says nothing of files that sshd has not read yet.
+func (j *Judge) ForeseeAdmins(ctx context.Context) []Answer {
+	if !j.Undoes || !j.HasLogin() {
+		return nil
+	}
+	return j.askAdmins(ctx, nil)
 }
 
 // noteReachable sets reachableKey. An sshd that the run first starts behind a firewall has taken no one's login.
@@ -65,12 +73,15 @@ func (j *Judge) noteReachable() {
 	j.before[reachableKey] = sshd.Systemctl("is-active", "ssh.service", "ssh.socket", "sshd.service", "sshd.socket") == nil
 }
 
-// askAdmins returns the sign that an admin is left. A new login tells more, so a run over ssh has none.
-func (j *Judge) askAdmins(ctx context.Context, read func(context.Context) []model.Admin, lockOut error) []Answer {
-	if read == nil || j.HasLogin() {
-		return nil
+// askAdmins returns the sign that an admin is left.
+func (j *Judge) askAdmins(ctx context.Context, lockOut error) []Answer {
+	var users []model.Admin
+	_, types := j.Current()
+	for _, t := range types {
+		if t.ReadAdmins != nil {
+			users = t.ReadAdmins(ctx)
+		}
 	}
-	users := read(ctx)
 	if users == nil {
 		return nil
 	}

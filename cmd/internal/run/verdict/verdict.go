@@ -92,7 +92,7 @@ func (j *Judge) askBefore(ctx context.Context) {
 	}
 	j.before = map[string]bool{}
 	j.answers, j.isFresh = slices.Concat(j.askChecks(ctx, func(id string) bool { return j.last[id] }), j.readSigns(ctx)), true
-	for _, a := range j.answers {
+	for _, a := range slices.Concat(j.answers, j.ForeseeAdmins(ctx)) {
 		j.before[a.ID] = a.IsAsked && a.Err == nil && !a.IsYoung || !a.IsAsked && j.last[a.ID]
 		for _, name := range a.Admins.Now {
 			j.before[adminPrefix+name] = true
