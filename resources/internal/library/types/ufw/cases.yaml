@@ -56,7 +56,7 @@
         from() { echo "{edition: 3, undo: never, prune: true, resources: [ufw_rule: [a: {port: 22, from: $1}]]}" >from.yaml; SSH_CONNECTION=$2 settle apply from.yaml; }
         from 192.0.2.1 ''; ufw delete allow OpenSSH
         from 10.1.1.1 '192.0.2.1 5000 192.0.2.2 22'; from 10.1.1.1 '' | tr -s ' \n' ' ' | grep 'of sshd for 192.0.2.1'
-        from 10.1.1.1 '10.1.1.1 5000 192.0.2.2 22' | grep removed; ufw allow OpenSSH
+        from 10.1.1.1 '10.1.1.1 5000 192.0.2.2 22' | grep removed; ufw allow OpenSSH; ufw delete allow from 10.1.1.1 to any port 22
       stable: true
     - resources: | # the firewall waits for sshd, although it is written first
         - ufw: [firewall: {incoming: deny}]
