@@ -38,9 +38,15 @@ func (p *Records) mayDecide(w *model.Problem, c *model.Creation) bool {
 	case "vars", "vars_from", "hierarchy", "overrides", "overrides_from", "include", "for_each":
 		return true
 	case "when", "name", "path":
-		return w.ID == c.ID || w.Property == "when" && !p.ids()[w.ID] // that of an include
+		return w.ID == c.ID || p.haveOneCause(w, c.ID) || w.Property == "when" && !p.ids()[w.ID] // that of an include
 	}
 	return false
+}
+
+// haveOneCause reports whether a resource is off by the condition of a warning. Of the items of a loop, only the first gets that.
+func (p *Records) haveOneCause(w *model.Problem, id string) bool {
+	warned, own := p.off()[w.ID], p.off()[id]
+	return w.Property == "when" && warned != nil && own != nil && own.Off == warned.Off
 }
 
 // compareFiles notes which files have values or resources, and which of the last apply have lost them.

@@ -62,6 +62,7 @@ type Records struct {
 	all *owners        // see listAll
 
 	declared func() map[string]*model.Resource // those of Whole that are on
+	off      func() map[string]*model.Resource // the others
 
 	unrecorded func() map[string]bool // see listUnrecordedKinds
 	stamps     stamps
@@ -101,10 +102,10 @@ func Review(opts Options) *Records {
 	p.dependents = sync.OnceValue(func() map[string][]string { return listDependents(p.Whole) })
 	p.restarts = sync.OnceValue(func() map[string][]string { return listRestarts(p.Whole) })
 	p.Creations = make([]*model.Creation, 0, len(opts.Creations))
-	off := sync.OnceValue(func() map[string]*model.Resource { return p.index(true) })
+	p.off = sync.OnceValue(func() map[string]*model.Resource { return p.index(true) })
 	p.declared = sync.OnceValue(func() map[string]*model.Resource { return p.index(false) })
 	for _, c := range opts.Creations {
-		next := p.review(c, off)
+		next := p.review(c)
 		if !isSame(next, c) {
 			p.Changed = append(p.Changed, next)
 		}
@@ -118,9 +119,9 @@ func Review(opts Options) *Records {
 	p.Changed = append(p.Changed, p.recordKept()...)
 	p.compareFiles()
 	for _, l := range p.Leftovers {
-		l.Doubt = p.findDoubt(l.Creation, off()[l.ID])
+		l.Doubt = p.findDoubt(l.Creation, p.off()[l.ID])
 		l.Kept = p.findObjection(l)
-		if r := off()[l.ID]; r != nil {
+		if r := p.off()[l.ID]; r != nil {
 			l.Off = r.Off
 		}
 		l.Spec = p.makeRemoval(l.Creation, p.Prune && l.Kept == "")
@@ -133,13 +134,13 @@ func Review(opts Options) *Records {
 }
 
 // review returns the current form of a record, and notes it when it has no owner.
-func (p *Records) review(c *model.Creation, off func() map[string]*model.Resource) *model.Creation {
+func (p *Records) review(c *model.Creation) *model.Creation {
 	switch h, owned := p.findOwner(c); {
 	case c.Keep:
 		return p.reviewKept(c, h, owned)
 	case owned:
 		return p.reviewOwned(c, h)
-	case c.IsBaseline(), off()[c.ID] != nil && off()[c.ID].Keep:
+	case c.IsBaseline(), p.off()[c.ID] != nil && p.off()[c.ID].Keep:
 		return Dropped(c)
 	case isAdopted(c):
 		return p.reviewAdopted(c)
