@@ -7,6 +7,7 @@ import (
 	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/secret"
 )
 
 // MayLackKeys reports whether loading goes on without the key of an encrypted file: nothing is going to be applied.
@@ -22,19 +23,36 @@ func (e *Env) DecryptSource(f Frame, path model.Value) (string, bool) {
 	return text, ok
 }
 
-// hideLines has the lines of a decrypted file redacted, because programs quote them in their errors.
-// Short lines and the frames of PEM also stand in files without a secret.
+var (
+	assignment = model.Pattern(`^(?:export +)?"?([\w.-]+)"?\s*(?:=|: )\s*["']?([^=].*?)["']?,?$`)
+	secretName = model.Pattern(`(?i)pass|pw|secret|token|key|salt|auth|credential|hook`)
+	systemPath = model.Pattern(`^/(etc|home|opt|root|run|srv|usr|var)/`)
+)
+
+// hideLines has the secrets in a decrypted file redacted, because programs quote them in their errors.
 func (e *Env) hideLines(text string) {
-	const largest, shortest = 64 << 10, 16
+	const largest = 64 << 10
 	if len(text) > largest || !utf8.ValidString(text) {
 		return
 	}
 	for line := range strings.Lines(text) {
-		line = strings.TrimSpace(line)
-		if len(line) >= shortest && !strings.HasPrefix(line, "-----") {
-			e.addSecret(line)
+		for _, found := range findSecrets(strings.TrimSpace(line)) {
+			e.addSecret(found)
 		}
 	}
+}
+
+// findSecrets returns the parts of such a line that are unlikely to stand elsewhere, as the name of a host or a path would.
+func findSecrets(line string) []string {
+	const shortestLine, shortestPassword = 16, 6
+	m := assignment().FindStringSubmatch(line)
+	switch {
+	case m == nil && len(line) >= shortestLine && !strings.HasPrefix(line, "-----") && line[0] != '#':
+		return []string{line}
+	case m != nil && secretName().MatchString(m[1]) && len(m[2]) >= shortestPassword && !systemPath().MatchString(m[2]):
+		return []string{m[2]}
+	}
+	return secret.ListCredentials(line)
 }
 
 // noteVault reports a template that is a vault, whose ciphertext would go into the file.
