@@ -14,6 +14,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
+const wasNotSent = " was not sent to this host, because the operator's machine has found no use of it"
+
 // openValue returns the clear text of an encrypted value of a variable, which is secret from then on. Without
 // the text and without a mistake, the value is unknown.
 func (e *Env) openValue(name string, f *parse.File, n *yaml.Node) (text string, mistake *model.Advice, ok bool) {
@@ -22,7 +24,7 @@ func (e *Env) openValue(name string, f *parse.File, n *yaml.Node) (text string, 
 	case outside.IsSopsValue(n):
 		return "", new(outside.ExplainSops(name, f.Path)), false
 	case n.Value == outside.Withheld:
-		return "", &model.Advice{Message: name + " was not sent to this host, because the operator's machine has found no use of it"}, false
+		return "", &model.Advice{Message: name + wasNotSent}, false
 	case !outside.IsVault([]byte(n.Value)):
 		err = model.NewAdvice("the value after !vault does not begin with $ANSIBLE_VAULT", "paste all that ansible-vault encrypt_string prints")
 	case e.files.Decrypt != nil:

@@ -9,6 +9,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/internal/ccmeval"
 	"github.com/settle-cm/settle/manifests/internal/expressions"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
@@ -171,7 +172,7 @@ func (e *Env) refuseInText(f Frame, n *yaml.Node, x *value.Expr, v any) {
 }
 
 // put notes that a value goes into a node: for the hash, for reports, and against
-// the budget. It returns false after reporting that the budget is exhausted.
+// the budget. It returns false after reporting that the budget is exhausted, or that the value is withheld.
 func (e *Env) put(f Frame, n *yaml.Node, p value.Part, v any, found *Found) bool {
 	text, ok := e.use(f, n, p, v, found)
 	if ok {
@@ -183,6 +184,10 @@ func (e *Env) put(f Frame, n *yaml.Node, p value.Part, v any, found *Found) bool
 // use is put without the hash.
 func (e *Env) use(f Frame, n *yaml.Node, p value.Part, v any, found *Found) (text string, ok bool) {
 	text, isText := value.Text(v)
+	if text == outside.Withheld {
+		found.Missing = append(found.Missing, f.Problem(f.File.Pos(n), p.Text+wasNotSent, ""))
+		return "", false
+	}
 	if !isText {
 		e.sink.Budget.Spend(budget.Steps, 10*value.Weigh(v))
 		text = value.JSON(v)

@@ -249,7 +249,7 @@ func (c *Cargo) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (
 	notes := c.noteHeld(found, pack)
 	return request, client.Partner{
 		Site: pack.Data, Answer: answer, Decrypt: c.offerSecrets(ctx, h, &machine, inspect, pack, &notes),
-		Notes: func() model.Problems { return notes }, Redact: func(text string) string { return c.Redact(h, text) },
+		Notes: func() model.Problems { return notes }, Redact: func(m *wire.Message) { m.Redact(c.Redactor(h, m.QuotesHost()).Redact) },
 	}, nil
 }
 

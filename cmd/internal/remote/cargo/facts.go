@@ -2,15 +2,17 @@ package cargo
 
 import (
 	"bytes"
+	"context"
 	"slices"
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/manifests"
-	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/providers/facts"
 )
 
@@ -38,10 +40,16 @@ func listAnsibleFacts(r *wire.Request, pack *site.Pack) []string {
 func (f *inspection) giveFacts(in *manifests.Inputs, machine *wire.Machine) {
 	in.Host = func() (all map[string]any, err error) {
 		err = yaml.Unmarshal(machine.Facts, &all) // encoding/json would turn integers into floats
+		if err == nil && machine.NewName != "" {
+			all["hostname"], all["fqdn"] = machine.NewName, machine.NewName
+		}
 		f.hostname, _ = all["hostname"].(string)
 		return all, err
 	}
 	in.AnsibleFact = func(name string) any {
+		if name == "fqdn" && machine.NewName != "" {
+			return machine.NewName
+		}
 		fact, isKnown := machine.Ansible[name]
 		f.lacksFact = f.lacksFact || !isKnown && slices.Contains(facts.ListForAnsible(), name)
 		return fact.Answer()
@@ -50,8 +58,36 @@ func (f *inspection) giveFacts(in *manifests.Inputs, machine *wire.Machine) {
 
 // mayDiffer reports whether a load has lacked something that the host has, or whether the host loads again under a new name.
 func (f *inspection) mayDiffer() bool {
-	renames := func(r model.Resource) bool {
-		return r.Type == "hostname" && r.Off == "" && schedule.RunsProgram(&r) && r.Name != f.hostname
+	return f.Incomplete || f.NeedsHost || f.lacksFact || f.findNewName() != ""
+}
+
+// findNewName returns the name under which the host loads the manifest again, or "".
+func (f *inspection) findNewName() string {
+	if f.hostname == "" || f.Manifest == nil || f.Manifest.Edition < 3 {
+		return ""
 	}
-	return f.Incomplete || f.NeedsHost || f.lacksFact || f.hostname != "" && f.Manifest != nil && slices.ContainsFunc(f.Manifest.Resources, renames)
+	for i := range f.Manifest.Resources {
+		r := &f.Manifest.Resources[i]
+		if r.Type == "hostname" && schedule.RunsProgram(r) && r.Name != f.hostname {
+			return r.Name
+		}
+	}
+	return ""
+}
+
+// followRename returns the load under the new name of a host, if that uses the same encrypted values. Otherwise it returns its arguments.
+func (c *Cargo) followRename(ctx context.Context, h *hosts.Host, found *inspection, machine *wire.Machine) (*inspection, *wire.Machine) {
+	renamed := *machine
+	renamed.NewName = found.findNewName()
+	if renamed.NewName == "" {
+		return found, machine
+	}
+	next, err := c.inspector.inspect(ctx, h, &renamed, c.keys)
+	isSame := func(a, b outside.Encrypted) bool {
+		return a.Name == b.Name && a.Use == b.Use && bytes.Equal(a.Data, b.Data)
+	}
+	if err != nil || !slices.EqualFunc(found.Encrypted, next.Encrypted, isSame) {
+		return found, machine
+	}
+	return next, &renamed
 }

@@ -18,7 +18,6 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/source"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/secret"
 )
 
 // inspector loads a manifest on this machine as a host will load it.
@@ -50,8 +49,7 @@ type inspection struct {
 
 	sharing   sync.Once
 	whole     *wholeShare
-	redacting sync.Once
-	redactor  *secret.Redactor
+	redactors sync.Map // see Cargo.Redactor
 }
 
 type openedFile struct {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
@@ -18,7 +19,6 @@ import (
 	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/model/secret"
 )
 
 // share is the clear text that one host may ask for, by the digest of the ciphertext.
@@ -61,10 +61,10 @@ func (s *share) decrypt(data []byte) ([]byte, error) {
 	return answer.Text, nil
 }
 
-// newShare returns the files that a load has opened, with only some of their variables.
+// newShare returns the files that a load has opened, with only the variables that have a filter.
 // The entries of maps whose keys are foreign have the text outside.Withheld.
-func newShare(found *inspection, keys *encrypted.Keys, gets func(outside.Encrypted) bool, isForeign func(key string) bool) *share {
-	s, names := &share{files: map[string]openedFile{}, values: map[string]wire.Clear{}}, map[string]map[string]bool{}
+func newShare(found *inspection, keys *encrypted.Keys, filterOf func(outside.Encrypted) hosts.Filter, isForeign func(key string) bool) *share {
+	s, names := &share{files: map[string]openedFile{}, values: map[string]wire.Clear{}}, map[string]map[string]hosts.Filter{}
 	inline := map[string]bool{}
 	var last []byte
 	var digest string
@@ -73,30 +73,24 @@ func newShare(found *inspection, keys *encrypted.Keys, gets func(outside.Encrypt
 			last, digest = v.Data, wire.Digest(v.Data)
 		}
 		inline[digest] = v.IsInline
-		if !gets(v) {
-			continue
-		}
-		if v.IsInline && slices.ContainsFunc(v.Keys, isForeign) {
-			if _, has := s.values[digest]; !has { // an alias may have it under another key
-				s.values[digest] = wire.Clear{Text: []byte(outside.Withheld)}
-			}
+		gets := filterOf(v)
+		if gets == nil {
 			continue
 		}
 		if v.IsInline {
-			text, err := keys.Decrypt(v.Data)
-			s.values[digest] = openedFile{text: text, err: err}.clear()
+			s.addValue(digest, v, keys, gets, isForeign)
 			continue
 		}
 		if names[digest] == nil {
-			names[digest] = map[string]bool{}
+			names[digest] = map[string]hosts.Filter{}
 		}
-		names[digest][v.Name] = true
+		names[digest][v.Name] = gets
 	}
 	for digest, file := range found.opened {
 		if inline[digest] {
 			continue
 		}
-		if file.err == nil && !names[digest][outside.WholeFile] {
+		if file.err == nil && names[digest][outside.WholeFile] == nil {
 			file.text, file.err = hosts.Withhold(file.text, names[digest], isForeign)
 		}
 		s.files[digest] = file
@@ -104,9 +98,21 @@ func newShare(found *inspection, keys *encrypted.Keys, gets func(outside.Encrypt
 	return s
 }
 
+// addValue adds a !vault value, or outside.Withheld in its place.
+func (s *share) addValue(digest string, v outside.Encrypted, keys *encrypted.Keys, gets hosts.Filter, isForeign func(key string) bool) {
+	text, err := keys.Decrypt(v.Data)
+	_, isKnown := s.values[digest] // an alias may have it under another key
+	if !slices.ContainsFunc(v.Keys, isForeign) && gets(string(text)) {
+		s.values[digest] = openedFile{text: text, err: err}.clear()
+	} else if !isKnown {
+		s.values[digest] = wire.Clear{Text: []byte(outside.Withheld)}
+	}
+}
+
 // findShare decides which encrypted values a host gets: those that the resources read which are on there.
 // If the host may load the manifest in another way than this machine has, it gets those that its files name.
 func (c *Cargo) findShare(ctx context.Context, h *hosts.Host, machine *wire.Machine, found *inspection, pack *site.Pack) *share {
+	found, machine = c.followRename(ctx, h, found, machine)
 	if found.mayDiffer() {
 		return c.findNamedShare(h, found, pack)
 	}
@@ -123,9 +129,9 @@ func (c *Cargo) findShare(ctx context.Context, h *hosts.Host, machine *wire.Mach
 		return whole.share
 	}
 	// The entries of other hosts stay here if the manifest is the same without them.
-	narrow := newShare(found, c.keys, whole.gets, isForeign)
+	narrow := newShare(found, c.keys, whole.filterOf, isForeign)
 	with, without := load(whole.share), load(narrow)
-	if with != nil && without != nil && with.Hash == without.Hash && slices.Equal(listOn(with), listOn(without)) {
+	if with != nil && without != nil && with.Hash == without.Hash && listResources(with) == listResources(without) {
 		return narrow
 	}
 	return whole.share
@@ -134,56 +140,63 @@ func (c *Cargo) findShare(ctx context.Context, h *hosts.Host, machine *wire.Mach
 // wholeShare is a share whose maps have all their entries. Hosts with equal values have it in common.
 type wholeShare struct {
 	*share
-	least   outside.Use // of its values
-	mapKeys []string
+	whileOff hosts.Filter // for the values that only resources read which are off; nil for none of them
+	mapKeys  []string
 }
 
-func (w *wholeShare) gets(v outside.Encrypted) bool { return v.Use >= w.least }
+func everything(string) bool { return true }
 
+func (w *wholeShare) filterOf(v outside.Encrypted) hosts.Filter {
+	switch v.Use {
+	case outside.Read:
+		return everything
+	case outside.ReadWhileOff:
+		return w.whileOff
+	default:
+		return nil
+	}
+}
+
+// findWhole returns the smallest share with which the host has the same resources. Those of a loop that is off still
+// count for references, selections and pruning, so the host may need the texts that their names are made of.
 func (c *Cargo) findWhole(found *inspection, load func(*share) *model.Manifest) *wholeShare {
-	w := &wholeShare{least: outside.Read}
+	w := &wholeShare{}
 	noteKey := func(key string) (isForeign bool) {
 		w.mapKeys = append(w.mapKeys, key)
 		return false
 	}
-	w.share = newShare(found, c.keys, w.gets, noteKey)
+	w.share = newShare(found, c.keys, w.filterOf, noteKey)
 	if found.Manifest == nil || !slices.ContainsFunc(found.Encrypted, func(v outside.Encrypted) bool { return v.Use == outside.ReadWhileOff }) {
 		return w
 	}
-	// A resource that is off may still matter, as when another one requires an item of its for_each.
-	m := load(w.share)
-	if m == nil || !slices.Equal(listOn(m), listOn(found.Manifest)) {
-		w.least = outside.ReadWhileOff
-		w.share = newShare(found, c.keys, w.gets, noteKey)
+	names := listResources(found.Manifest)
+	isInName := func(text string) bool { return strings.Contains(names, text) }
+	for _, wider := range []hosts.Filter{isInName, everything} {
+		m := load(w.share)
+		if m != nil && listResources(m) == names {
+			break
+		}
+		w.whileOff = wider
+		w.share = newShare(found, c.keys, w.filterOf, noteKey)
 	}
 	return w
-}
-
-// Redact hides the secrets of a host in a text that it has sent. The host cannot hide those that it has not got.
-func (c *Cargo) Redact(h *hosts.Host, text string) string {
-	found := c.checked[h.Name]
-	if withFacts, ok := c.inspected.Load(h.Name); ok {
-		found = withFacts.(*inspection)
-	}
-	if found == nil || found.Manifest == nil || len(found.opened) == 0 {
-		return text
-	}
-	found.redacting.Do(func() { found.redactor, _ = secret.New(found.Manifest.SecretValues) }) // the host warns of those that are too short
-	return found.redactor.Redact(text)
 }
 
 // findNamedShare returns the share of a host whose reads cannot be foreseen.
 func (c *Cargo) findNamedShare(h *hosts.Host, found *inspection, pack *site.Pack) *share {
 	var spare []string
 	isNamed := c.findNamed(h, found, pack)
-	gets := func(v outside.Encrypted) bool {
+	filterOf := func(v outside.Encrypted) hosts.Filter {
 		isSent := v.Use > outside.Unread || v.Use == outside.Unread && !passwordName().MatchString(v.Name) && isNamed(v.Name)
-		if isSent && v.Use != outside.Read {
+		if !isSent {
+			return nil
+		}
+		if v.Use != outside.Read {
 			spare = append(spare, v.Name)
 		}
-		return isSent
+		return everything
 	}
-	s := newShare(found, c.keys, gets, func(key string) (isForeign bool) {
+	s := newShare(found, c.keys, filterOf, func(key string) (isForeign bool) {
 		if c.inventory.IsForeign(h, key) {
 			spare = append(spare, "the entries of other hosts")
 		}
@@ -194,13 +207,13 @@ func (c *Cargo) findNamedShare(h *hosts.Host, found *inspection, pack *site.Pack
 	return s
 }
 
-func listOn(m *model.Manifest) (ids []string) {
+// listResources returns a line for each resource, with its id and whether it is on.
+func listResources(m *model.Manifest) string {
+	var lines strings.Builder
 	for i := range m.Resources {
-		if m.Resources[i].Off == "" {
-			ids = append(ids, m.Resources[i].ID())
-		}
+		fmt.Fprintln(&lines, m.Resources[i].ID(), m.Resources[i].Off == "")
 	}
-	return ids
+	return lines.String()
 }
 
 // findNamed returns a function that reports whether a host may come across the name of a variable.
@@ -240,7 +253,7 @@ func (c *Cargo) offerSecrets(ctx context.Context, h *hosts.Host, machine *wire.M
 		s := c.findShare(ctx, h, machine, found, pack)
 		if len(s.spare) > 0 && c.site.Edition >= 3 {
 			*notes = append(*notes, model.Problem{Pos: model.Pos{File: filepath.Base(c.Path)}, Note: true, Advice: model.Advice{
-				Message:    "the host gets secrets that it may not use, because the manifest depends on what only the host knows, such as a declared fact: " + model.ListPaths(s.spare),
+				Message:    "the host gets secrets that it may not use, because the manifest depends on what only the host knows, such as a declared fact or a new hostname: " + model.ListPaths(s.spare),
 				Suggestion: "to keep a secret from it, put that into the file of another group or host",
 			}})
 		}

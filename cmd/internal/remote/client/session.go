@@ -36,7 +36,7 @@ type Session struct {
 type Partner struct {
 	Site    func() []byte                  // returns the tar.gz of the manifest's directory
 	Decrypt func(digest string) wire.Clear // returns the clear text of a file, if the host may have it
-	Redact  func(text string) string       // may be nil
+	Redact  func(*wire.Message)            // may be nil
 	Answer  func(wire.Question) wire.Answer
 	Login   func(wire.LoginQuestion) *wire.Verdict // nil is no answer
 	Reboot  func(wire.Reboot)
@@ -144,7 +144,7 @@ func (s *Session) follow(with Partner) (Result, error) {
 	for total := 0; ; {
 		m, size, err := s.receive()
 		if with.Redact != nil {
-			m.Redact(with.Redact)
+			with.Redact(&m)
 		}
 		if m.Event == nil && m.Log == "" && !m.Beat {
 			if total += size; total > maxReport {

@@ -1,9 +1,7 @@
 package hosts
 
 import (
-	"errors"
 	"os"
-	"slices"
 	"strings"
 	"sync"
 
@@ -120,38 +118,6 @@ func ListVariables(path string, data []byte) (found []Variable, err error) {
 		return nil, refuse(f.Pos(f.Root), "a file of values is a map", "write NAME: VALUE")
 	}
 	return listPairs(f, f.Root), nil
-}
-
-// Withhold returns a decrypted file of values without its comments, and with the values of only some variables.
-// The others keep their names, so that the host reports the same mistakes, and reading one of them is an error.
-// The entries of maps whose keys are foreign get the text outside.Withheld.
-func Withhold(text []byte, isKept map[string]bool, isForeign func(key string) bool) ([]byte, error) {
-	variables, err := ListVariables("", text)
-	if err != nil { // it may quote a secret
-		return nil, errors.New("the decrypted text is not a valid map of values")
-	}
-	m := &yaml.Node{Kind: yaml.MappingNode}
-	for _, v := range variables {
-		n := v.node
-		if !isKept[v.Name] && !parse.IsNull(n) {
-			n = &yaml.Node{Kind: yaml.ScalarNode, Tag: parse.VaultTag, Style: yaml.TaggedStyle, Value: outside.Withheld}
-		}
-		m.Content = append(m.Content, v.key, withholdEntries(n, isForeign))
-	}
-	return cutOut(m), nil
-}
-
-// withholdEntries returns a copy, because aliases share their node.
-func withholdEntries(n *yaml.Node, isForeign func(key string) bool) *yaml.Node {
-	own := *parse.Target(n)
-	own.Content = slices.Clone(own.Content)
-	for i, child := range own.Content {
-		if own.Kind == yaml.MappingNode && i%2 == 1 && isForeign(own.Content[i-1].Value) {
-			child = &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Style: yaml.DoubleQuotedStyle, Value: outside.Withheld}
-		}
-		own.Content[i] = withholdEntries(child, isForeign)
-	}
-	return &own
 }
 
 func listPairs(f *parse.File, n *yaml.Node) (found []Variable) {

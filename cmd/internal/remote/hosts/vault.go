@@ -165,6 +165,20 @@ func (r *Reader) openValues(n *yaml.Node) (*yaml.Node, error) {
 	return &opened, nil
 }
 
+// ListVaultValues returns the ciphertext of each !vault value of a host.
+func (h *Host) ListVaultValues() (texts []string) {
+	for _, l := range h.Layers {
+		for _, v := range l.Variables() {
+			for _, n := range outside.ListCiphertexts(v.node) {
+				if outside.IsVaultValue(n) {
+					texts = append(texts, n.Value)
+				}
+			}
+		}
+	}
+	return texts
+}
+
 // Redact hides the parts of the login of a host that come from a vault.
 func (h *Host) Redact(text string) string {
 	if len(h.secrets) == 0 {

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
@@ -73,7 +74,7 @@ func (in *hostFiles) readConfigured(ctx context.Context, by, path string) *exit.
 
 // refuseOtherHosts refuses a run whose environment sends Ansible to other hosts, such as those for staging.
 func refuseOtherHosts(config *ansiblecfg.Config) *exit.Refusal {
-	for _, pair := range [][2]string{{"ANSIBLE_INVENTORY", config.Inventory[0]}, {"ANSIBLE_CONFIG", config.Path}} {
+	for _, pair := range [][2]string{{"ANSIBLE_INVENTORY", strings.Join(config.Inventory, ",")}, {"ANSIBLE_CONFIG", config.Path}} {
 		name, named := pair[0], os.Getenv(pair[0])
 		theirs, _ := os.Stat(named) // a missing file is no same file
 		ours, _ := os.Stat(pair[1])

@@ -34,7 +34,7 @@ func (c *Command) relay(ctx context.Context, run *drive.Run, load *cargo.Cargo) 
 	for n, o := range run.Outcomes {
 		said := run.Outputs[n]
 		if load != nil && c.Publish.Mode == "show" {
-			said.Out = redactStored(said.Out, c.Format, func(text string) string { return load.Redact(&run.Hosts[n], text) })
+			said.Out = redactStored(said.Out, c.Format, load.Redactor(&run.Hosts[n], true).Redact)
 		}
 		if said.Err == "" && o.ExitCode != exit.OK {
 			said.Err = o.Error
@@ -57,18 +57,16 @@ func (c *Command) relay(ctx context.Context, run *drive.Run, load *cargo.Cargo) 
 	return e
 }
 
-var jsonString = model.Pattern(`"([^"\\]|\\.)*":?`)
+var quotingField = model.Pattern(`"(diff|output|reason|from|message)":\s*"([^"\\]|\\.)*"`)
 
-// redactStored hides secrets in a report that a host has stored. JSON keeps its keys and its numbers.
+// redactStored hides secrets in a report that a host has stored. In JSON, it changes only the texts that may quote the host.
 func redactStored(report, format string, redact func(string) string) string {
 	if format != "json" {
 		return redact(report)
 	}
-	return jsonString().ReplaceAllStringFunc(report, func(quoted string) string {
-		if strings.HasSuffix(quoted, ":") {
-			return quoted
-		}
-		return redact(quoted)
+	return quotingField().ReplaceAllStringFunc(report, func(field string) string {
+		key, text, _ := strings.Cut(field, ":")
+		return key + ":" + redact(text)
 	})
 }
 

@@ -8,6 +8,8 @@ type Machine struct {
 	Ansible map[string]AnsibleFact `json:"ansible"` // those that the order has named
 	Environ []string               `json:"environ"`
 	Boot    string                 `json:"boot"` // the id of its boot
+
+	NewName string `json:"-"` // set by the operator, to foresee the facts after a change of the hostname
 }
 
 // AnsibleFact is an answer of facts.ForAnsible, in a form that keeps its type. At most one field is set.

@@ -9,6 +9,7 @@ package wire
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"slices"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
@@ -122,6 +123,22 @@ type Message struct {
 
 	WillChange bool     `json:"will_change,omitempty"` // the run waits before its first change
 	Drained    *Drained `json:"drained,omitempty"`
+}
+
+// QuotesHost reports whether a message may have output of a command, or former lines of a file.
+func (m *Message) QuotesHost() bool {
+	quotes := func(r *model.ResourceReport) bool {
+		return r != nil && (r.Output != "" || r.Status == model.Failed || r.Diff != "" && r.Action != model.ActionCreate)
+	}
+	switch {
+	case m.Resource != nil:
+		return quotes(&m.Resource.Report)
+	case m.Event != nil:
+		return m.Event.Line != nil || quotes(m.Event.Resource)
+	case m.Report != nil:
+		return slices.ContainsFunc(m.Report.Checks, func(c model.CheckReport) bool { return c.Reason != "" })
+	}
+	return m.Log != ""
 }
 
 // Redact hides secrets in the progress and in the report.
