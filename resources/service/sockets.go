@@ -28,7 +28,7 @@ func (s *service) tellOfSockets(m Manager, u units.Unit, notes, warnings *[]stri
 		// A socket that knows the service by an alias loses it with disable.
 		losesIt := s.isDisabled() && u.File == "enabled" && slices.Contains(m.AskedLinks(u.ID), strings.TrimSuffix(socket, ".socket")+".service")
 		if _, isDeclared := s.machine.declared.Load(socket); !isDeclared && !losesIt {
-			*notes = append(*notes, fmt.Sprintf("%s starts %s on demand: declare that socket too, with ensure: stopped and enable: false, or as it should stay", socket, u.ID))
+			*notes = append(*notes, fmt.Sprintf("%s starts %s on demand: declare that socket too and require it, with ensure: stopped and enable: false, or as it should stay", socket, u.ID))
 		}
 	}
 }

@@ -40,6 +40,14 @@
         settle apply --undo auto bare.yaml | tr -s ' \n' ' ' | grep 'closes after a reload or a boot.*check:settle/port passes again'
         firewall-cmd --remove-port=2200/tcp
       stable: true
+    - do: | # so does one that is open only in a zone without an interface, or only to others than the caller
+        ip link add uplink type veth peer name far; ip address add 192.0.2.2/24 dev uplink; ip link set uplink up
+        firewall-cmd --zone=work --add-interface=uplink; firewall-cmd --add-port=2200/tcp
+        settle apply --undo auto --again bare.yaml | tr -s ' \n' ' ' | grep 'closes: .* in the zone work.*check:settle/port passes again'
+        firewall-cmd --zone=trusted --add-source=10.9.0.5
+        SSH_CONNECTION='192.0.2.1 5000 192.0.2.2 22' settle apply --undo auto --again bare.yaml | tr -s ' \n' ' ' | grep 'closes for 192.0.2.1: .*passes again'
+        firewall-cmd --zone=work --remove-interface=uplink; ip link delete uplink; firewall-cmd --reload
+      stable: true
     - do: | # a rule can leave the file of a zone, unless it is that of ssh
         printf '%s\n' '- file: [/etc/firewalld/zones/public.xml: {source: zone.xml, notify: firewalld#f}]' '- firewalld: [f: {}]' >zone.yaml
         firewall-cmd --add-service=http; firewall-cmd --permanent --add-service=http

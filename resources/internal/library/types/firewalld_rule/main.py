@@ -127,7 +127,8 @@ def get() -> None:
             check_name("service", name)
     sides = list_sides()
     report_state(sides)
-    note_unused(sides[-1].layer)
+    if IS_PRESENT:
+        note_unused(sides[-1].layer)
     reloads = find_need_to_reload(sides)
     if reloads:
         from reload import check_reload

@@ -1,12 +1,11 @@
 """Foresees whether a change of firewalld closes ssh. It reads the zones, and neither policies nor direct rules."""
-import os
 import re
 import socket
 from functools import lru_cache
 from ipaddress import ip_network
 
 from firewall.core.io.service import service_reader
-from sshd import Client, find_lockout, find_sshd
+from sshd import Client, find_client, find_lockout, find_sshd
 from system import prop, read, refuse
 from zones import IS_RUNNING, Layer, read_file
 
@@ -59,10 +58,11 @@ def admits(settings: dict, version: int, port: int, client: "Client | None") -> 
 
 
 def list_uplinks() -> list:
-    """Returns the interfaces with a default route. The bridge of a container engine lets no admin in."""
-    four = [row[0] for row in map(str.split, read("/proc/net/route").splitlines()) if row[1] == row[7] == "00000000"]
+    """Returns the interfaces with a default route, or else with any. The bridge of a container engine lets no admin in."""
+    routes = [line.split() for line in read("/proc/net/route").splitlines()[1:]]
+    four = [row[0] for row in routes if row[1] == row[7] == "00000000"]
     six = [row[9] for row in map(str.split, read("/proc/net/ipv6_route").splitlines()) if row[1] == "00" and row[9] != "lo"]
-    return four + six or [""]
+    return four + six or [row[0] for row in routes if not row[0].startswith(("docker", "br-", "podman", "virbr"))] or [""]
 
 
 @lru_cache(maxsize=None)
@@ -102,10 +102,8 @@ def refuse_lockout(before: "Layer | None", after: Layer, when: str = "") -> None
     """Refuses a change that closes ssh. None stands for a firewall that is off."""
     if prop("force") == "true":
         return
-    listening, client = find_sshd(), None
-    connection = os.environ.get("SSH_CONNECTION", "").split()
-    if len(connection) == 4:
-        client = Client(connection)
+    listening, client = find_sshd(), find_client()
+    if client:
         listening = listening or {(client.address.version, client.port)}  # another server, such as dropbear
     for port, versions in list_ports(listening):
         trials = [(versions, None)] + ([([client.address.version], client)] if client and client.address.version in versions else [])
@@ -118,10 +116,10 @@ def refuse_lockout(before: "Layer | None", after: Layer, when: str = "") -> None
 def note_lockout(running: Layer, stored: Layer) -> None:
     """Says that the firewall closes every port of sshd, which may have moved since the rules were checked."""
     def find(layer: Layer, when: str = "") -> str:
-        return find_lockout(lambda listening: not any(is_open(layer, versions, port, None) for port, versions in list_ports(listening)), when)
+        return find_lockout(lambda listening, client: not any(is_open(layer, versions, port, client) for port, versions in list_ports(listening)), when)
 
     if prop("force") == "true":
         return
     lockout = find(running) or find(stored, " after a reload or a boot")
     if lockout:
-        print(f"{lockout}: declare a firewalld_rule that allows it, or set force: true on firewalld")
+        print(f"{lockout}: declare a firewalld_rule that allows it in the zone {list_zones(running, 4, find_client())[-1]}, or set force: true on firewalld")

@@ -1,8 +1,6 @@
 """Foresees whether a change of the firewall closes ssh."""
-import os
-
 from firewall import Rule, covers_name
-from sshd import Client, find_lockout, find_sshd
+from sshd import Client, find_client, find_lockout, find_sshd
 from system import prop
 
 
@@ -31,9 +29,9 @@ def judge(state: tuple, port: int, trial: list) -> tuple:
 
 def note_lockout(state: tuple) -> None:
     """Says that the firewall closes every port of sshd, which may have moved since the rules were checked."""
-    def is_closed(listening: set) -> bool:
+    def is_closed(listening: set, client: "Client | None") -> bool:
         filtered = [(version, port) for version, port in listening if version in state[0]]
-        return bool(filtered) and not any(judge(state, port, [(version, None)])[0] for version, port in filtered)
+        return bool(filtered) and not any(judge(state, port, [(version, client)])[0] for version, port in filtered)
 
     try:
         lockout = find_lockout(is_closed)
@@ -47,10 +45,8 @@ def refuse_lockout(before: tuple, after: tuple) -> None:
     """Refuses a change that closes ssh. Each state is the rules by version of IP, and the policy."""
     if prop("force") == "true":
         return
-    listening, client, notes = find_sshd(), None, []
-    connection = os.environ.get("SSH_CONNECTION", "").split()
-    if len(connection) == 4:
-        client = Client(connection)
+    listening, client, notes = find_sshd(), find_client(), []
+    if client:
         listening = listening or {(client.address.version, client.port)}  # another server, such as dropbear
     for port in sorted({port for _, port in listening}):
         versions = [version for version, other in listening if other == port and version in after[0]]

@@ -51,8 +51,23 @@ def moves_socket(configured: set) -> bool:
     return any(port != 22 for _, port in configured) and bool(glob("/*/systemd/system-generators/sshd*"))
 
 
-def find_lockout(is_closed: "Callable[[set], bool]", when: str = "") -> str:
+def find_client(ports_to_skip: tuple = ()) -> "Client | None":
+    connection = os.environ.get("SSH_CONNECTION", "").split()
+    return Client(connection) if len(connection) == 4 and int(connection[3]) not in ports_to_skip else None
+
+
+def find_displaced(listening: set) -> "Client | None":
+    """Returns the client of the run if sshd has left its port. While it has not, the refusals guard that client."""
+    client = find_client(tuple(port for _, port in listening))
+    return client if client and not client.address.is_loopback and any(version == client.address.version for version, _ in listening) else None
+
+
+def find_lockout(closes: "Callable[[set, Client | None], bool]", when: str = "") -> str:
     """Returns the start of a line for settle if a firewall closes all ports of sshd, now or after its next start. when is for rules that hold later."""
+    def is_closed(listening: set) -> bool:
+        client = find_displaced(listening)
+        return closes({(version, port) for version, port in listening if not client or version == client.address.version}, client)
+
     listening, start = find_listeners(), "@lockout_later=sshd listens" if when else "@lockout=sshd listens"
     if not listening or is_closed(listening):
         listening |= find_socket_units()  # it is slow, and mostly not needed
@@ -60,8 +75,11 @@ def find_lockout(is_closed: "Callable[[set], bool]", when: str = "") -> str:
         listening, start = find_configured(), "@lockout_later=after its next start, sshd listens"
         if listening and is_closed(listening) and not moves_socket(listening) and find_socket_units():
             return ""
+    if not listening or not is_closed(listening):
+        return ""
+    whom = "" if closes(listening, None) else f" for {find_displaced(listening).address}"
     ports = " and ".join(map(str, sorted({port for _, port in listening})))
-    return f"{start} only on port {ports}, which the firewall closes{when}" if listening and is_closed(listening) else ""
+    return f"{start} only on port {ports}, which the firewall closes{whom}{when}"
 
 
 class Client:

@@ -84,6 +84,9 @@
         settle apply --undo auto --only file#/etc/ssh/sshd_config.d/port.conf bare.yaml | grep 'passes again'
         settle apply --undo auto --only file#/etc/ssh/sshd_config.d/port.conf bare.yaml | grep 'would repeat'
         settle apply --undo auto bare.yaml | tr -s ' \n' ' ' | grep 'port 2200.*check:settle/port passes again'
+        ufw allow from 10.9.0.5 # that does not help the caller
+        SSH_CONNECTION='192.0.2.1 5000 192.0.2.2 2222' settle apply --undo auto --again bare.yaml | tr -s ' \n' ' ' | grep 'closes for 192.0.2.1.*passes again'
+        ufw delete allow from 10.9.0.5
         useradd -p '*' -s /bin/sh leaver; mkdir /srv/sudoers.d # the rule of a successor stays
         printf '%s\n' '- user: [leaver: {locked: true}]' '- file: [/srv/sudoers.d/next: {content: "next ALL=(ALL) ALL"}]' >>bare.yaml
         settle apply --undo auto bare.yaml | tr -s ' \n' ' ' | grep 'check:settle/port passes again.*may have replaced leaver'
