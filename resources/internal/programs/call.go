@@ -51,7 +51,7 @@ func (r *resource) get(ctx context.Context, ask model.Ask) (state, error) {
 	if ask.IsSecondLook {
 		cmd.Env = append(cmd.Env, "SETTLE_SECOND_LOOK=1")
 	}
-	cmd.Env = slices.Concat(cmd.Env, r.tellAhead(ask), r.recallConnection())
+	cmd.Env = append(cmd.Env, r.tellAhead(ask)...)
 	cmd.Reply, cmd.Timeout = getBytes, cmp.Or(r.timeout, getTimeout)
 	exit, err := r.env.Run(ctx, cmd)
 	if err = r.explainExit(verbGet, exit, err); err != nil {
@@ -61,7 +61,7 @@ func (r *resource) get(ctx context.Context, ask model.Ask) (state, error) {
 	if err != nil {
 		return nil, r.fault(verbGet, err)
 	}
-	return have, r.rememberRefusal(ask, have[saysRefuse])
+	return have, nil
 }
 
 // act calls the program with a verb that changes the machine.
@@ -219,7 +219,7 @@ func (r *Runner) inherit() (env []string) {
 	if socket := r.getenv("SSH_AUTH_SOCK"); socket != "" {
 		env = append(env, "SSH_AUTH_SOCK="+socket)
 	}
-	if connection := r.connection(); connection != "" {
+	if connection := cmp.Or(r.getenv("SSH_CONNECTION"), findConnection()); connection != "" {
 		env = append(env, "SSH_CONNECTION="+connection)
 	}
 	return env

@@ -56,6 +56,8 @@
         cp /usr/lib/firewalld/zones/public.xml zone.xml
         settle apply --no-state zone.yaml | tr -s ' \n' ' ' | grep 'has dropped .*http in the zone public'
         firewall-cmd --list-services | grep -vw http
+        sed -i 's/"ssh"/"shh"/' zone.xml
+        settle apply --undo auto zone.yaml | tr -s ' \n' ' ' | grep 'there is no service "shh".*check:settle/port passes again'
       stable: true
     - {resources: "- firewalld: [firewall: {enabled: false}]", verify: "! systemctl is-active firewalld && ! systemctl is-enabled firewalld"}
     - {resources: "- firewalld: [firewall: {default_zone: drop}]", refused: this would close port 22 of sshd}

@@ -1,8 +1,10 @@
 """The type firewalld: the daemon and the default zone. An undo passes as boot whether the unit was enabled."""
+import os
+
 from admission import note_lockout, refuse_lockout
 from reload import check_reload, reload, reload_on_request
 from system import prop, refuse, require
-from zones import IS_RUNNING, Layer, call, check_name, check_state, find_flush, read_unit, serve
+from zones import IS_RUNNING, Layer, call, check_name, check_state, find_damage, find_flush, read_unit, serve
 
 RUNS, ZONE = prop("enabled") == "true", prop("default_zone")
 BOOTS = (prop("boot") or prop("enabled")) == "true"
@@ -36,8 +38,16 @@ def guard(reloads: str) -> None:
         refuse_lockout(stored if boots else None, with_zone(False), " at the next boot")
 
 
+def note_damage() -> None:
+    damage = find_damage()
+    if damage:
+        print("@lockout_later=firewalld would start without its rules: " + damage)
+
+
 def get() -> None:
     print(f"ensure=present\n@same=name\n@gate=\nenabled={str(IS_RUNNING).lower()}\ndefault_zone={stored.default}\n@former=boot={str(boots).lower()}")
+    if running and "SETTLE_SECOND_LOOK" in os.environ and prop("force") != "true":
+        note_damage()
     if ZONE:
         check_name("zone", ZONE)
     if RUNS:

@@ -1,11 +1,12 @@
 """Foresees whether a change of firewalld closes ssh. It reads the zones, and neither policies nor direct rules."""
+import os
 import re
 import socket
-from functools import lru_cache
+from functools import lru_cache, partial
 from ipaddress import ip_network
 
 from firewall.core.io.service import service_reader
-from sshd import Client, find_client, find_lockout, find_sshd
+from sshd import Client, find_client, find_lockout, find_lost_login, find_sshd
 from system import prop, read, refuse
 from zones import IS_RUNNING, Layer, read_file
 
@@ -94,6 +95,14 @@ def is_open(layer: "Layer | None", versions: list, port: int, client: "Client | 
     return layer is None or any(admits(layer[name], version, port, client) for version in versions for name in list_zones(layer, version, client))
 
 
+def may_admit(layer: "Layer | None", port: int, client: Client) -> bool:
+    """An ipset may have any address."""
+    version = client.address.version
+    if is_open(layer, [version], port, client):
+        return True
+    return any("ipset" in str(layer[name]) and admits(layer[name], version, port, None) for name in layer.names)
+
+
 def list_ports(listening: set) -> list:
     return [(port, [version for version, other in listening if other == port]) for port in sorted({port for _, port in listening})]
 
@@ -102,24 +111,28 @@ def refuse_lockout(before: "Layer | None", after: Layer, when: str = "") -> None
     """Refuses a change that closes ssh. None stands for a firewall that is off."""
     if prop("force") == "true":
         return
-    listening, client = find_sshd(), find_client()
-    if client:
-        listening = listening or {(client.address.version, client.port)}  # another server, such as dropbear
+    listening, own = find_sshd(), find_client()
+    if own:
+        listening = listening or {(own.address.version, own.port)}  # another server, such as dropbear
     for port, versions in list_ports(listening):
+        client = own or find_lost_login(partial(may_admit, before, port), partial(may_admit, after, port))
         trials = [(versions, None)] + ([([client.address.version], client)] if client and client.address.version in versions else [])
         for some, who in trials:
             if is_open(before, some, port, who) and not is_open(after, some, port, who):
-                whom, zone = f" for {who.address}" if who else "", list_zones(after, some[0], who)[-1]
+                whom, zone = f" for {who.address}" if who else "", list_zones(after, some[0], client)[-1]
                 refuse(f"this would close port {port} of sshd{whom}{when}: declare a firewalld_rule that allows it in the zone {zone}, or set force: true")
 
 
 def note_lockout(running: Layer, stored: Layer) -> None:
     """Says that the firewall closes every port of sshd, which may have moved since the rules were checked."""
-    def find(layer: Layer, when: str = "") -> str:
-        return find_lockout(lambda listening, client: not any(is_open(layer, versions, port, client) for port, versions in list_ports(listening)), when)
+    def closes(layer: Layer, listening: set, client: "Client | None") -> bool:
+        ports = list_ports(listening)
+        return bool(ports) and not any(may_admit(layer, port, client) if client else is_open(layer, versions, port, None) for port, versions in ports)
 
     if prop("force") == "true":
         return
-    lockout = find(running) or find(stored, " after a reload or a boot")
+    is_final = "SETTLE_SECOND_LOOK" in os.environ
+    now, later = find_lockout(partial(closes, running)), find_lockout(partial(closes, stored), " after a reload or a boot")
+    lockout = now if now and (later or is_final) else later  # a refresh may be about to load the files
     if lockout:
         print(f"{lockout}: declare a firewalld_rule that allows it in the zone {list_zones(running, 4, find_client())[-1]}, or set force: true on firewalld")

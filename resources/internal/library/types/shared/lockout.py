@@ -1,6 +1,8 @@
 """Foresees whether a change of the firewall closes ssh."""
+from functools import partial
+
 from firewall import Rule, covers_name
-from sshd import Client, find_client, find_lockout, find_sshd
+from sshd import Client, find_client, find_lockout, find_lost_login, find_sshd
 from system import prop
 
 
@@ -27,6 +29,10 @@ def judge(state: tuple, port: int, trial: list) -> tuple:
     return any(is_open), [rule for rule, opens in zip(deciders, is_open) if rule and opens == any(is_open)]
 
 
+def admits(state: tuple, port: int, client: Client) -> bool:
+    return client.address.version not in state[0] or judge(state, port, [(client.address.version, client)])[0]
+
+
 def note_lockout(state: tuple) -> None:
     """Says that the firewall closes every port of sshd, which may have moved since the rules were checked."""
     def is_closed(listening: set, client: "Client | None") -> bool:
@@ -45,11 +51,12 @@ def refuse_lockout(before: tuple, after: tuple) -> None:
     """Refuses a change that closes ssh. Each state is the rules by version of IP, and the policy."""
     if prop("force") == "true":
         return
-    listening, client, notes = find_sshd(), find_client(), []
-    if client:
-        listening = listening or {(client.address.version, client.port)}  # another server, such as dropbear
+    listening, own, notes = find_sshd(), find_client(), []
+    if own:
+        listening = listening or {(own.address.version, own.port)}  # another server, such as dropbear
     for port in sorted({port for _, port in listening}):
         versions = [version for version, other in listening if other == port and version in after[0]]
+        client = own or find_lost_login(partial(admits, before, port), partial(admits, after, port))
         trials = [[(version, None) for version in versions], [(version, client) for version in versions if client and client.address.version == version]]
         for trial, whom in zip(trials, ("", f" for {client and client.address}")):
             (was, former), (stays, rules) = judge(before, port, trial), judge(after, port, trial)

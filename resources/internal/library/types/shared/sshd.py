@@ -1,9 +1,12 @@
 """Finds where sshd listens, and the connection over which the run came."""
 import os
 from collections.abc import Callable
+from functools import lru_cache
 from ipaddress import ip_address
 
 from system import read, run
+
+ANYBODY = "198.51.100.254"  # an address for documentation, which no rule names
 
 
 def find_sshd() -> set:
@@ -51,22 +54,46 @@ def moves_socket(configured: set) -> bool:
     return any(port != 22 for _, port in configured) and bool(glob("/*/systemd/system-generators/sshd*"))
 
 
-def find_client(ports_to_skip: tuple = ()) -> "Client | None":
-    connection = os.environ.get("SSH_CONNECTION", "").split()
-    return Client(connection) if len(connection) == 4 and int(connection[3]) not in ports_to_skip else None
+def find_client() -> "Client | None":
+    words = os.environ.get("SSH_CONNECTION", "").split()
+    return Client(words[0], words[2], int(words[3])) if len(words) == 4 else None
 
 
-def find_displaced(listening: set) -> "Client | None":
-    """Returns the client of the run if sshd has left its port. While it has not, the refusals guard that client."""
-    client = find_client(tuple(port for _, port in listening))
-    return client if client and not client.address.is_loopback and any(version == client.address.version for version, _ in listening) else None
+@lru_cache(maxsize=None)
+def list_logins() -> list:
+    """Returns the clients of the last logins in the journal, the newest first."""
+    output = run("timeout", "5", "journalctl", "-qr", "-n20", "-ocat", "--since=-30d", "--grep=^Accepted ", "-tsshd", "-tsshd-session", "_UID=0")[1]
+    rows = [line.split() for line in output.splitlines() if line.startswith("Accepted ")]
+    clients = [Client(address) for address in dict.fromkeys(row[5] for row in rows if len(row) > 6 and row[4] == "from" and row[5] != "UNKNOWN")]
+    return [client for client in clients if client.is_filtered()]
+
+
+def find_excluded(admits: "Callable[[Client], bool]") -> "Client | None":
+    """Returns the client of the run if a firewall keeps it out. A run without one goes by the last logins, of which one is enough."""
+    own = find_client()
+    if own:
+        return own if own.is_filtered() and not admits(own) else None
+    if admits(Client(ANYBODY)):  # that spares the journal
+        return None
+    return None if any(map(admits, list_logins())) else next(iter(list_logins()), None)
+
+
+def find_lost_login(admitted: "Callable[[Client], bool]", admits: "Callable[[Client], bool]") -> "Client | None":
+    """Returns one of the last logins that a change keeps out, if it admits none of them. Only edition 3 asks."""
+    if int(os.environ["SETTLE_EDITION"]) < 3 or not find_excluded(admits):
+        return None
+    return next(filter(admitted, list_logins()), None)
 
 
 def find_lockout(closes: "Callable[[set, Client | None], bool]", when: str = "") -> str:
     """Returns the start of a line for settle if a firewall closes all ports of sshd, now or after its next start. when is for rules that hold later."""
+    def find_whom(listening: set) -> "Client | None":
+        if "SETTLE_SECOND_LOOK" not in os.environ:  # only a run with changes takes that time
+            return None
+        return find_excluded(lambda client: not closes({pair for pair in listening if pair[0] == client.address.version}, client))
+
     def is_closed(listening: set) -> bool:
-        client = find_displaced(listening)
-        return closes({(version, port) for version, port in listening if not client or version == client.address.version}, client)
+        return closes(listening, None) or find_whom(listening) is not None
 
     listening, start = find_listeners(), "@lockout_later=sshd listens" if when else "@lockout=sshd listens"
     if not listening or is_closed(listening):
@@ -77,16 +104,21 @@ def find_lockout(closes: "Callable[[set, Client | None], bool]", when: str = "")
             return ""
     if not listening or not is_closed(listening):
         return ""
-    whom = "" if closes(listening, None) else f" for {find_displaced(listening).address}"
+    whom = "" if closes(listening, None) else f" for {find_whom(listening).address}"
     ports = " and ".join(map(str, sorted({port for _, port in listening})))
     return f"{start} only on port {ports}, which the firewall closes{whom}{when}"
 
 
 class Client:
-    """The connection over which the run came."""
+    """A connection to sshd. Of an earlier one, only the address of the client is known."""
 
-    def __init__(self, words: list) -> None:
-        self.address, self.server = (ip_address(word.partition("%")[0]) for word in words[::2])
-        self.port = int(words[3])
-        route = run("ip", "route", "get", str(self.address))[1].split()
-        self.interface = words[0].partition("%")[2] or (route[route.index("dev") + 1] if "dev" in route else "")
+    def __init__(self, address: str, server: str = "", port: int = 0) -> None:
+        host, _, scope = address.partition("%")
+        words = run("ip", "route", "get", host)[1].split()
+        route = dict(zip(words, words[1:]))
+        self.address, self.server = ip_address(host), ip_address(server.partition("%")[0] or route.get("src", host))
+        self.port, self.interface = port, scope or route.get("dev", "")
+
+    def is_filtered(self) -> bool:
+        """Tailscale admits its packets before any other rule."""
+        return not self.address.is_loopback and self.interface not in ("lo", "tailscale0")

@@ -68,6 +68,19 @@ def read_file(kind: str, name: str, reader: Callable) -> dict:
         return refuse(f"cannot read {directory}/{name}.xml: {error}")
 
 
+def find_damage() -> str:
+    """Returns a mistake in the file of a zone. With one, firewalld starts with its stock rules."""
+    services = list_files("service")
+    for name, directory in sorted(list_files("zone").items()):
+        try:
+            unknown = [service for service in zone_reader(name + ".xml", directory).services if service not in services]
+        except FirewallError as error:
+            return f"{directory}/{name}.xml: {error}"
+        if unknown:
+            return f'{directory}/{name}.xml: there is no service "{unknown[0]}"'
+    return ""
+
+
 class Layer:
     """The permanent or the running configuration. It reads a zone when it is first asked for it."""
 

@@ -52,11 +52,14 @@
         rules 'c: {port: 80}' plan | grep ' 1 to remove'; rules 'c: {port: 22}' plan | grep ' 2 to remove'
         ufw allow OpenSSH; rules 'c: {port: 80, ensure: absent}' apply
       stable: true
-    - do: | # a timer keeps a rule that was kept for an admin, until an admin does without it
-        from() { echo "{edition: 3, undo: never, prune: true, resources: [ufw_rule: [a: {port: 22, from: $1}]]}" >from.yaml; SSH_CONNECTION=$2 settle apply from.yaml; }
-        from 192.0.2.1 ''; ufw delete allow OpenSSH
-        from 10.1.1.1 '192.0.2.1 5000 192.0.2.2 22'; from 10.1.1.1 '' | tr -s ' \n' ' ' | grep 'of sshd for 192.0.2.1'
-        from 10.1.1.1 '10.1.1.1 5000 192.0.2.2 22' | grep removed; ufw allow OpenSSH; ufw delete allow from 10.1.1.1 to any port 22
+    - do: | # a timer keeps the rule that the last logins need
+        from() { echo "{edition: 3, undo: never, prune: true, resources: [ufw_rule: [a: {port: 22, from: $1}]]}" >from.yaml; settle apply from.yaml; }
+        log_in() { logger -t sshd "Accepted publickey for ana from $1 port 5000 ssh2"; journalctl --sync; }
+        from 192.0.2.1; ufw delete allow OpenSSH
+        log_in 192.0.2.1; from 10.1.1.1 | tr -s ' \n' ' ' | grep 'of sshd for 192.0.2.1'
+        log_in 10.1.1.1; from 10.1.1.1 | grep removed
+        ufw allow OpenSSH; ufw delete allow from 10.1.1.1 to any port 22
+        journalctl --rotate; rm -f /*/log/journal/*/*@*
       stable: true
     - resources: | # the firewall waits for sshd, although it is written first
         - ufw: [firewall: {incoming: deny}]
@@ -86,10 +89,11 @@
         settle apply --undo auto bare.yaml | tr -s ' \n' ' ' | grep 'port 2200.*check:settle/port passes again'
         ufw allow from 10.9.0.5 # that does not help the caller
         SSH_CONNECTION='192.0.2.1 5000 192.0.2.2 2222' settle apply --undo auto --again bare.yaml | tr -s ' \n' ' ' | grep 'closes for 192.0.2.1.*passes again'
+        SSH_CONNECTION='10.9.0.5 5000 192.0.2.2 2222' settle apply --undo auto --again bare.yaml; settle undo --yes bare.yaml
         ufw delete allow from 10.9.0.5
         useradd -p '*' -s /bin/sh leaver; mkdir /srv/sudoers.d # the rule of a successor stays
         printf '%s\n' '- user: [leaver: {locked: true}]' '- file: [/srv/sudoers.d/next: {content: "next ALL=(ALL) ALL"}]' >>bare.yaml
-        settle apply --undo auto bare.yaml | tr -s ' \n' ' ' | grep 'check:settle/port passes again.*may have replaced leaver'
+        settle apply --undo auto --again bare.yaml | tr -s ' \n' ' ' | grep 'check:settle/port passes again.*may have replaced leaver'
         userdel leaver; rm -r /root/.ssh/authorized_keys2 /srv/sudoers.d
       stable: true
     - do: | # so it does with a directory service, unless sshd has not run before
