@@ -51,9 +51,9 @@ func (l *loaded) chooseCopies(c conditional) choice {
 		return choice{isFailed: true}
 	}
 	var forAll includeCopy
-	unread := l.env.MarkReads()
+	unread, dependsOnItem := l.env.MarkReads(), c.by.off == "" && eval.UsesItem(c.when)
 	items, ok := decode.ListItems(l.env, frame.In("for_each"), c.forEach, func() bool {
-		if c.by.off == "" && eval.UsesItem(c.when) {
+		if dependsOnItem {
 			return false
 		}
 		forAll, _ = decide(nil)
@@ -70,7 +70,7 @@ func (l *loaded) chooseCopies(c conditional) choice {
 		}
 		made.copies = append(made.copies, one)
 	}
-	if len(items) > 0 && made.copies[0].off != "" && (c.by.off != "" || !eval.UsesItem(c.when)) {
+	if !dependsOnItem && slices.ContainsFunc(made.copies, func(one includeCopy) bool { return one.off != "" }) {
 		l.env.TurnReadsOff(unread, read)
 	}
 	return made

@@ -23,9 +23,11 @@ func (e *Env) DecryptSource(f Frame, path model.Value) (string, bool) {
 	return text, ok
 }
 
+const shortestLine, shortestPassword = 16, 6
+
 var (
-	assignment = model.Pattern(`^(?:export +)?"?([\w.-]+)"?\s*(?:=|: )\s*["']?([^=].*?)["']?,?$`)
-	secretName = model.Pattern(`(?i)pass|pw|secret|token|key|salt|auth|credential|hook`)
+	assignment = model.Pattern(`^(?:export +)?"?([\w.-]+)"?\s*(?:=|: )\s*["']?([^=].*?)["']?,?(\s+#.*)?$`)
+	secretName = model.Pattern(`(?i)pass|pw|psk|dsn|secret|token|key|salt|auth|credential|hook`)
 	systemPath = model.Pattern(`^/(etc|home|opt|root|run|srv|usr|var)/`)
 )
 
@@ -35,24 +37,27 @@ func (e *Env) hideLines(text string) {
 	if len(text) > largest || !utf8.ValidString(text) {
 		return
 	}
+	shortest := shortestLine
+	if !strings.Contains(strings.TrimSpace(text), "\n") {
+		shortest = shortestPassword
+	}
 	for line := range strings.Lines(text) {
-		for _, found := range findSecrets(strings.TrimSpace(line)) {
+		for _, found := range findSecrets(strings.TrimSpace(line), shortest) {
 			e.addSecret(found)
 		}
 	}
 }
 
 // findSecrets returns the parts of such a line that are unlikely to stand elsewhere, as the name of a host or a path would.
-func findSecrets(line string) []string {
-	const shortestLine, shortestPassword = 16, 6
-	m := assignment().FindStringSubmatch(line)
+func findSecrets(line string, shortest int) []string {
+	m, found := assignment().FindStringSubmatch(line), secret.ListCredentials(line)
 	switch {
-	case m == nil && len(line) >= shortestLine && !strings.HasPrefix(line, "-----") && line[0] != '#':
-		return []string{line}
-	case m != nil && secretName().MatchString(m[1]) && len(m[2]) >= shortestPassword && !systemPath().MatchString(m[2]):
-		return []string{m[2]}
+	case m == nil && len(line) >= shortest && !strings.HasPrefix(line, "-----") && (line[0] != '#' || secretName().MatchString(line)):
+		return append(found, line)
+	case m != nil && (secretName().MatchString(m[1]) || strings.Contains(m[2], "=") && secretName().MatchString(m[2])) && len(m[2]) >= shortestPassword && !systemPath().MatchString(m[2]):
+		return append(found, m[2])
 	}
-	return secret.ListCredentials(line)
+	return found
 }
 
 // noteVault reports a template that is a vault, whose ciphertext would go into the file.

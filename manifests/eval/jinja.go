@@ -119,11 +119,11 @@ func (j *jinjaValues) Use(d *templates.Deferred, result any) bool {
 
 func (j *jinjaValues) put(name string, v any) bool {
 	part := value.Part{Text: "${var." + name + "}", Expr: &value.Expr{Root: "var", Path: []string{name}}}
-	if j.env.reads.isOn { // see Inputs.ListsEncrypted
-		_, ok := j.env.use(j.frame, j.at, part, v, &j.found)
-		return ok
+	text, ok := j.env.use(j.frame, j.at, part, v, &j.found) // a withheld text may pass into the list of a loop that is off
+	if ok && !j.env.reads.isOn {                            // see Inputs.ListsEncrypted
+		j.env.valueHash.Add(part.Text, text)
 	}
-	return j.env.put(j.frame, j.at, part, v, &j.found)
+	return ok
 }
 
 func (j *jinjaValues) Facts() (all, given value.Map, ok bool) {

@@ -175,6 +175,10 @@ func (e *Env) refuseInText(f Frame, n *yaml.Node, x *value.Expr, v any) {
 // the budget. It returns false after reporting that the budget is exhausted, or that the value is withheld.
 func (e *Env) put(f Frame, n *yaml.Node, p value.Part, v any, found *Found) bool {
 	text, ok := e.use(f, n, p, v, found)
+	if text == outside.Withheld {
+		found.Missing = append(found.Missing, f.Problem(f.File.Pos(n), p.Text+wasNotSent, ""))
+		return false
+	}
 	if ok {
 		e.valueHash.Add(p.Text, text)
 	}
@@ -184,10 +188,6 @@ func (e *Env) put(f Frame, n *yaml.Node, p value.Part, v any, found *Found) bool
 // use is put without the hash.
 func (e *Env) use(f Frame, n *yaml.Node, p value.Part, v any, found *Found) (text string, ok bool) {
 	text, isText := value.Text(v)
-	if text == outside.Withheld {
-		found.Missing = append(found.Missing, f.Problem(f.File.Pos(n), p.Text+wasNotSent, ""))
-		return "", false
-	}
 	if !isText {
 		e.sink.Budget.Spend(budget.Steps, 10*value.Weigh(v))
 		text = value.JSON(v)

@@ -246,10 +246,11 @@ func (c *Cargo) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (
 		}
 		return c.inspector.peers.answerHost(q, request, pack, found.NeedsHost)
 	}
-	notes := c.noteHeld(found, pack)
+	decrypt, noteSecrets := c.offerSecrets(ctx, h, &machine, inspect, pack)
 	return request, client.Partner{
-		Site: pack.Data, Answer: answer, Decrypt: c.offerSecrets(ctx, h, &machine, inspect, pack, &notes),
-		Notes: func() model.Problems { return notes }, Redact: func(m *wire.Message) { m.Redact(c.Redactor(h, m.QuotesHost()).Redact) },
+		Site: pack.Data, Answer: answer, Decrypt: decrypt,
+		Notes:  func() model.Problems { return append(c.noteHeld(found, pack), noteSecrets()...) },
+		Redact: func(m *wire.Message) { m.Redact(c.Redactor(h, m.QuotesHost()).Redact) },
 	}, nil
 }
 

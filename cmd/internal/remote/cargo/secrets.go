@@ -26,6 +26,7 @@ type share struct {
 	files  map[string]openedFile
 	values map[string]wire.Clear // those with !vault
 	spare  []string              // what the host gets although no use of it is known
+	cause  string                // of that
 }
 
 var errNotShared = errors.New("the operator opens only files in the manifest's directory, and only those of this host")
@@ -132,6 +133,7 @@ func (c *Cargo) findShare(ctx context.Context, h *hosts.Host, machine *wire.Mach
 	narrow := newShare(found, c.keys, whole.filterOf, isForeign)
 	with, without := load(whole.share), load(narrow)
 	if with != nil && without != nil && with.Hash == without.Hash && listResources(with) == listResources(without) {
+		narrow.spare, narrow.cause = whole.spare, whole.cause
 		return narrow
 	}
 	return whole.share
@@ -174,10 +176,15 @@ func (c *Cargo) findWhole(found *inspection, load func(*share) *model.Manifest) 
 	for _, wider := range []hosts.Filter{isInName, everything} {
 		m := load(w.share)
 		if m != nil && listResources(m) == names {
-			break
+			return w
 		}
 		w.whileOff = wider
 		w.share = newShare(found, c.keys, w.filterOf, noteKey)
+	}
+	for _, v := range found.Encrypted {
+		if v.Use == outside.ReadWhileOff {
+			w.spare, w.cause = append(w.spare, v.Name), "its resources that are off do not load without them"
+		}
 	}
 	return w
 }
@@ -202,8 +209,7 @@ func (c *Cargo) findNamedShare(h *hosts.Host, found *inspection, pack *site.Pack
 		}
 		return false
 	})
-	slices.Sort(spare)
-	s.spare = slices.Compact(spare)
+	s.spare, s.cause = spare, "the manifest depends on what only the host knows, such as a declared fact"
 	return s
 }
 
@@ -239,8 +245,9 @@ func (f *inspection) listJinja() (code [][]byte) {
 	return code
 }
 
-// offerSecrets returns the function that answers a host which cannot decrypt something. That may add to notes.
-func (c *Cargo) offerSecrets(ctx context.Context, h *hosts.Host, machine *wire.Machine, inspect func() (*inspection, error), pack *site.Pack, notes *model.Problems) func(digest string) wire.Clear {
+// offerSecrets returns the functions that answer a host which cannot decrypt something, and that return the notes on that.
+func (c *Cargo) offerSecrets(ctx context.Context, h *hosts.Host, machine *wire.Machine, inspect func() (*inspection, error), pack *site.Pack) (func(digest string) wire.Clear, func() model.Problems) {
+	var notes model.Problems
 	find := sync.OnceValues(func() (*share, error) {
 		found, err := c.checked[h.Name], error(nil)
 		if found.needsMachine() {
@@ -252,20 +259,21 @@ func (c *Cargo) offerSecrets(ctx context.Context, h *hosts.Host, machine *wire.M
 		defer c.Terminal()() // loads take turns, and a password may be asked for
 		s := c.findShare(ctx, h, machine, found, pack)
 		if len(s.spare) > 0 && c.site.Edition >= 3 {
-			*notes = append(*notes, model.Problem{Pos: model.Pos{File: filepath.Base(c.Path)}, Note: true, Advice: model.Advice{
-				Message:    "the host gets secrets that it may not use, because the manifest depends on what only the host knows, such as a declared fact or a new hostname: " + model.ListPaths(s.spare),
+			notes = append(notes, model.Problem{Pos: model.Pos{File: filepath.Base(c.Path)}, Note: true, Advice: model.Advice{
+				Message:    "the host gets secrets that it may not use, because " + s.cause + ": " + model.ListPaths(slices.Compact(slices.Sorted(slices.Values(s.spare)))),
 				Suggestion: "to keep a secret from it, put that into the file of another group or host",
 			}})
 		}
 		return s, nil
 	})
-	return func(digest string) wire.Clear {
+	answer := func(digest string) wire.Clear {
 		s, err := find()
 		if err != nil {
 			return wire.Clear{Error: err.Error()}
 		}
 		return s.answer(digest)
 	}
+	return answer, func() model.Problems { return notes }
 }
 
 // needsMachine reports whether a load without the facts of a host, and without a passphrase, has left something open.

@@ -50,6 +50,16 @@ type Partner struct {
 	Drained    func(wire.Drained)
 }
 
+// revise adds to a message what only the operator knows.
+func (p *Partner) revise(m *wire.Message) {
+	if p.Redact != nil {
+		p.Redact(m)
+	}
+	if p.Notes != nil && m.Report != nil {
+		m.Report.Warnings = append(m.Report.Warnings, p.Notes()...)
+	}
+}
+
 // Result is the report of a host.
 type Result struct {
 	Report model.Report
@@ -143,9 +153,7 @@ func (s *Session) follow(with Partner) (Result, error) {
 	var times []model.Times
 	for total := 0; ; {
 		m, size, err := s.receive()
-		if with.Redact != nil {
-			with.Redact(&m)
-		}
+		with.revise(&m)
 		if m.Event == nil && m.Log == "" && !m.Beat {
 			if total += size; total > maxReport {
 				err = fmt.Errorf("the report of the host is larger than %d MiB", maxReport>>20)
@@ -159,9 +167,6 @@ func (s *Session) follow(with Partner) (Result, error) {
 			return Result{}, s.conn.explain(err, "run settle", Broken)
 		case m.Report != nil:
 			m.Report.Resources, m.Report.Times = resources, times
-			if with.Notes != nil {
-				m.Report.Warnings = append(m.Report.Warnings, with.Notes()...)
-			}
 			if m.Report.Undo != nil {
 				m.Report.Undo.Resources = undone
 			}

@@ -2,6 +2,7 @@ package prune
 
 import (
 	"bytes"
+	"cmp"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -45,8 +46,8 @@ func (p *Records) mayDecide(w *model.Problem, c *model.Creation) bool {
 
 // haveOneCause reports whether a resource is off by the condition of a warning. Of the items of a loop, only the first gets that.
 func (p *Records) haveOneCause(w *model.Problem, id string) bool {
-	warned, own := p.off()[w.ID], p.off()[id]
-	return w.Property == "when" && warned != nil && own != nil && own.Off == warned.Off
+	warned, own := cmp.Or(p.off()[w.ID], p.declared()[w.ID]), p.off()[id]
+	return w.Property == "when" && warned != nil && own != nil && (own.Off == warned.Off || own.Pos == warned.Pos)
 }
 
 // compareFiles notes which files have values or resources, and which of the last apply have lost them.
