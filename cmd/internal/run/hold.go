@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"maps"
+	"os"
 	"slices"
 	"sync"
 	"time"
@@ -33,12 +34,22 @@ func (s *supervisor) findHold(ctx context.Context) {
 	m := hold.Select(s.l.Whole)
 	opts := engine.Options{Act: previewHeld(hold, s.l.Whole.Hash != hold.Hash), SkipGuards: s.SkipGuards, Journal: engine.NoJournal{}, Now: time.Now}
 	planned, _ := engine.Run(ctx, &model.Plan{Manifest: m, Whole: s.l.Whole, Memory: s.state.Memory}, opts) // only a journal or a saved plan makes an error
-	if !hold.IsLifted(s.l.Whole, m, planned, len(s.l.facts.Unread) == 0) {
+	if !hold.IsLifted(s.l.Whole, m, planned, len(s.l.facts.Unread) == 0, s.findSight()) {
 		s.hold = hold
 	}
 	if len(planned) > 0 { // types keep what they have foreseen
 		_ = s.loadAgain(ctx) // it was valid a moment ago, and stays as it is otherwise
 	}
+}
+
+func (r *run) findSight() undo.Sight {
+	switch {
+	case !r.Rollout.IsZero(): // a plan over ssh has no Login
+		return undo.SeesLogin
+	case os.Getenv("SUDO_USER")+os.Getenv("SSH_CONNECTION") != "":
+		return undo.SeesCaller
+	}
+	return undo.SeesFiles
 }
 
 // repeatRefreshes gives the refreshes that have failed in the undo of the hold. Their subscribers are skipped while it lasts.

@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -33,7 +34,7 @@ func (s *supervisor) askWithPort(ctx context.Context) []verdict.Answer {
 	return slices.DeleteFunc(answers, lags)
 }
 
-// foreseeLockOut returns the failed sign of the admins, if a run over ssh has left files that lock them out once sshd reads them.
+// foreseeLockOut returns the failed sign of the admins, if a run over ssh has left files that lock them or its caller out once sshd reads them.
 func (s *supervisor) foreseeLockOut(ctx context.Context) []verdict.Answer {
 	if !s.login.isProven || !s.needsVerdict() {
 		return nil
@@ -41,14 +42,23 @@ func (s *supervisor) foreseeLockOut(ctx context.Context) []verdict.Answer {
 	var services []string
 	for i := range s.l.Whole.Resources {
 		r := &s.l.Whole.Resources[i]
-		if r.Type == "service" && slices.ContainsFunc(r.Objects, isUnitOfSSHD) {
+		_, isRefreshed := s.refreshed.Load(r.ID())
+		if isRefreshed && slices.ContainsFunc(r.Objects, isUnitOfSSHD) {
 			services = append(services, r.ID())
 		}
 	}
 	if !s.recorder.Record().ConfiguresSSHDAfter(services) {
 		return nil
 	}
-	return slices.DeleteFunc(s.judge.ForeseeAdmins(ctx), func(a verdict.Answer) bool { return !s.judge.IsWorse(a) })
+	answers := s.judge.ForeseeAdmins(ctx)
+	for i := range answers {
+		a := &answers[i]
+		at := slices.IndexFunc(a.Admins.Lost, func(u model.Admin) bool { return u.Name == s.Login.User() })
+		if at >= 0 && !s.Login.HasMoved() {
+			a.Account, a.Err = s.Login.User(), fmt.Errorf("once sshd has read its files: %w", a.Admins.Lost[at].Err)
+		}
+	}
+	return slices.DeleteFunc(answers, func(a verdict.Answer) bool { return !s.judge.IsWorse(a) })
 }
 
 // mayFollowFiles reports whether sshd is to take the ports of its files: it is out of reach, or it has a socket and the firewall admits them.

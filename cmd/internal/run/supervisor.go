@@ -28,6 +28,7 @@ type supervisor struct {
 	holding
 
 	failedRefreshes sync.Map // the error of each, by id
+	refreshed       sync.Map // has the ids of the resources that have taken a refresh
 }
 
 // loginState is what a run knows of Request.Login.
@@ -196,12 +197,15 @@ func (s *supervisor) BeforeReboot(ctx context.Context) (string, error) {
 	if id := s.askForObjection(ctx); id != "" {
 		return id, nil
 	}
-	answers := append(s.addFailedRefreshes(s.judge.Ask(ctx)), s.foreseeLockOut(ctx)...)
+	answers := s.addFailedRefreshes(s.judge.Ask(ctx))
 	if at := slices.IndexFunc(answers, s.judge.IsWorse); at >= 0 && s.judge.Undoes {
 		return answers[at].ID, nil
 	}
 	if s.confirmLogin(ctx) != nil {
 		return model.CheckLogin, nil //nolint:nilerr // the verdict reports a lost login
+	}
+	if len(s.foreseeLockOut(ctx)) > 0 {
+		return model.CheckAdmin, nil
 	}
 	return "", s.recorder.Seal(ctx, undo.VerdictGiven, false)
 }

@@ -58,7 +58,7 @@ func (s *supervisor) undoRest(ctx context.Context, worse []string, lost verdict.
 		ID: lost.ID, Status: model.CheckFailed, Before: model.CheckPassed,
 		Reason: "a part of the undo has taken the access: " + s.l.Redactor.RedactPaths(lost.Err.Error()),
 	})
-	first, order := report.Undo, undo.Order{IsAutomatic: true, Worse: append(slices.Clone(worse), lost.ID), Login: lost.Account, Selection: s.Selection}
+	first, order := report.Undo, undo.Order{IsAutomatic: true, Worse: append(slices.Clone(worse), lost.ID), Login: lost.Account, Selection: s.Selection, Sight: s.findSight()}
 	s.addAdmins(&order, answers)
 	err := s.undoByItself(ctx, s.recorder.Record(), order)
 	report.Undo.Resources = slices.Concat(first.Resources, report.Undo.Resources)
@@ -116,6 +116,9 @@ func (s *supervisor) watchRefreshes(w engine.Watch) engine.Watch {
 		} else {
 			s.failedRefreshes.Delete(o.ID)
 		}
+		if o.Status == model.Changed && model.HasCause(o.Causes, model.CauseRefresh) {
+			s.refreshed.Store(o.ID, true)
+		}
 		finished(n, o)
 	}
 	return w
@@ -136,7 +139,7 @@ func (s *supervisor) findResult(id string) *model.Result {
 
 // decide returns the order of an automatic undo. Without one it returns how the run leaves its record.
 func (s *supervisor) decide(answers []verdict.Answer) (*undo.Order, undo.Verdict) {
-	order, left := undo.Order{IsAutomatic: true, Only: []string{}, Selection: s.Selection}, undo.VerdictGiven
+	order, left := undo.Order{IsAutomatic: true, Only: []string{}, Selection: s.Selection, Sight: s.findSight()}, undo.VerdictGiven
 	postponed := s.listPostponed()
 	if len(postponed) > 0 {
 		left = undo.VerdictPostponed

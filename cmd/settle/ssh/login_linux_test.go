@@ -18,8 +18,9 @@ const (
 	noRoot     = "  - file: [sshd: {path: /etc/ssh/sshd_config.d/root.conf, content: \"PermitRootLogin no\\n\"}]\n" + reloadSSHD
 	harmless   = "  - file: [/etc/harmless: {content: a}]\n"
 
-	unreadUsers = "  - file: [/etc/ssh/sshd_config.d/users.conf: {content: AllowUsers amdin}]\n"
-	groupGrant  = "  - file: [/etc/sudoers.d/admin: {content: \"%crew ALL=(ALL) NOPASSWD: ALL\\n\"}]\n"
+	unreadUsers   = "  - file: [/etc/ssh/sshd_config.d/users.conf: {content: AllowUsers amdin root}]\n"
+	unreadAddress = "  - file: [/etc/ssh/sshd_config.d/z.conf: {content: ListenAddress 192.0.2.9}]\n"
+	groupGrant    = "  - file: [/etc/sudoers.d/admin: {content: \"%crew ALL=(ALL) NOPASSWD: ALL\\n\"}]\n"
 
 	failsCheck = "  - file: [/etc/bad: {content: a}]\nchecks: {good: {command: test ! -e /etc/bad, patience: 10ms}}\n"
 	opensPort  = "  - exec: [open: {command: iptables -D INPUT -p tcp --dport 2222 -j REJECT, undo: iptables -I INPUT -p tcp --dport 2222 -j REJECT}]\n"
@@ -76,7 +77,8 @@ func TestLoginAfterARun(t *testing.T) {
 		{"users", wrongUsers, apply + " --ssh admin@h --batch 1 --max-failures 1", 1, []string{`Permission denied`, undone, `^admin@h +not started: the run was undone on h`}},
 		{"shared", lostKey, "SETTLE_SSH='ssh -oControlMaster=auto -oControlPath=~/master' " + apply, 1, []string{`Permission denied`, undone}},
 		{"unread", unreadUsers, apply, 1, []string{`AllowUsers in sshd_config keeps`, `undone.*admin passes again`}},
-		{"completed", groupGrant, apply + "; echo '  - group: [crew: {}]\n  - user: [admin: {groups: [crew]}]' >>settle.yaml; " + apply, 0, []string{undone, `^h +3 changed`}},
+		{"address", unreadAddress, apply, 1, []string{`no address of this machine`, undone}},
+		{"completed", groupGrant, apply + "; echo '  - group: [crew: {}]\n  - user: [admin: {groups: [crew]}]' >>settle.yaml; settle plan --ssh h --sudo; " + apply, 0, []string{undone, `sudoers.d/admin +would change`, `^h +3 changed`}},
 		{"grant", lostGrant, apply, 1, []string{undone}},
 		{"command", byCommand, hasty, 1, []string{`has reloaded sshd`, `login passes again`}},
 		{"next-grant", noRoot + lostGrant, "settle apply --ssh root@h --next-login admin@", 1, []string{`the next login needs sudo`, undone}},
@@ -95,6 +97,9 @@ func TestLoginAfterARun(t *testing.T) {
 			return
 		}
 	}
+	t.Run("a timer keeps the hold after another edit", func(t *testing.T) {
+		b.Shell(t, `cd /var/lib/settle-ssh/sites/unread; echo '  - file: [/etc/other: {content: a}]' >>settle.yaml; /share/settle apply | grep 'would repeat'`)
+	})
 	t.Run("moved, and undone for a check", func(t *testing.T) {
 		const move = hasty + " --next-login :2222"
 		b.Shell(t, "iptables -I INPUT -p tcp --dport 2222 -j REJECT")

@@ -41,9 +41,9 @@ func (db *Database) ReadAccess(ctx context.Context) *Access {
 	if err != nil || t.ShadowErr != nil {
 		return nil
 	}
-	sudoers := readSudoers()
+	sudoers, settings := readSudoers(), readSSHD(config, "/etc/ssh")
 	return &Access{
-		Table: t, Refusal: refusal, db: db, settings: readSSHD(config, "/etc/ssh"), sudoers: sudoers,
+		Table: t, Refusal: cmp.Or(refusal, checkListenAddresses(settings)), db: db, settings: settings, sudoers: sudoers,
 		sudo: splitRules(sudoers), doas: splitRules(readRules("/etc/doas.conf")), listings: map[string]string{},
 	}
 }

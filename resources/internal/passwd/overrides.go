@@ -37,6 +37,27 @@ func ListSSHDAddresses(dir string) (list []netip.AddrPort) {
 	return list
 }
 
+// checkListenAddresses returns an error when sshd is to listen only on addresses that the machine lacks. sshd -t accepts that.
+func checkListenAddresses(settings []sshdSetting) (lacking error) {
+	for _, s := range settings {
+		if s.key != "listenaddress" {
+			continue
+		}
+		host, _, err := net.SplitHostPort(s.words[0])
+		if err != nil {
+			host = strings.Trim(s.words[0], "[]")
+		}
+		address := net.ParseIP(host) // nil for a name
+		own, err := net.InterfaceAddrs()
+		isOwn := func(a net.Addr) bool { return strings.HasPrefix(a.String(), address.String()+"/") }
+		if err != nil || !address.IsGlobalUnicast() || slices.ContainsFunc(own, isOwn) {
+			return nil
+		}
+		lacking = fmt.Errorf("ListenAddress %s in sshd_config is no address of this machine", host)
+	}
+	return lacking
+}
+
 // accumulates matches the keywords of which sshd takes every line.
 var accumulates = model.Pattern(`^(port|listenaddress|hostkey|hostcertificate|acceptenv|(allow|deny)(users|groups))$`)
 

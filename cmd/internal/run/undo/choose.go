@@ -24,6 +24,7 @@ type Order struct {
 	Replaced []string `json:"replaced,omitempty"`
 	// Selection is that of the run which an automatic undo takes back.
 	Selection model.Selection `json:"selection,omitzero"`
+	Sight     Sight           `json:"sight,omitempty"` // of that run
 	// OnlyRefreshes repeats the refreshes that have failed in the last undo, and nothing else.
 	OnlyRefreshes bool `json:"only_refreshes,omitempty"`
 }

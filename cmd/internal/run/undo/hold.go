@@ -23,10 +23,21 @@ type Hold struct {
 	// Undone has the sums of the changes as they were made. Where Changes has "", only a match says something.
 	Undone map[string]string `json:"undone,omitempty"`
 	// IsOfLockOut lets any edit of the manifest lift it: a missing account, rule or notify has no edge to what was undone.
-	IsOfLockOut bool `json:"is_of_lock_out,omitempty"`
+	IsOfLockOut bool  `json:"is_of_lock_out,omitempty"`
+	Sight       Sight `json:"sight,omitempty"` // that a run needs for this; with less, it might not notice the lock-out
 	// Selection is that of a run of some resources. It holds only for these: with others, the change may be right.
 	Selection model.Selection `json:"selection,omitzero"`
 }
+
+// Sight says how much of a lock-out a run can notice.
+type Sight int
+
+// The sights, from the least.
+const (
+	SeesFiles  Sight = iota // as a timer does
+	SeesCaller              // it knows who runs it, or from where
+	SeesLogin               // it tries a new one
+)
 
 // HoldsFor reports whether the hold is for a run with a selection.
 func (h *Hold) HoldsFor(s model.Selection) bool {
@@ -42,7 +53,7 @@ func (u *Undo) newHold(back map[int]bool, results []model.Result) *Hold {
 		inexact[node.item] = it.Kind == model.ObjectUser && it.Former.IsAbsent || it.Kind == model.ObjectPackage && (it.Former.IsAbsent || len(results[n].Notes) > 0)
 	}
 	h := &Hold{Run: c.Run(), Record: filepath.Base(c.dir), Hash: c.hash, Changes: map[string]string{}, Removals: map[string]bool{}, Undone: map[string]string{}}
-	h.IsOfLockOut, h.Selection = c.IsAutomatic && c.IsLockOut() || c.IsOfPort(), c.Selection
+	h.IsOfLockOut, h.Selection, h.Sight = c.IsLockOut() || c.IsOfPort(), c.Selection, c.Sight
 	for _, s := range c.listSteps() {
 		returned, stay := c.countBack(s, back)
 		_, isRepeated := h.Changes[s.ID]
@@ -133,8 +144,8 @@ func (h *Hold) Select(whole *model.Manifest) *model.Manifest {
 
 // IsLifted reports whether the manifest asks for something else than what was undone. planned has the plan of
 // m, the result of Select. isComplete says that no resource waits for a fact.
-func (h *Hold) IsLifted(whole, m *model.Manifest, planned []model.Result, isComplete bool) bool {
-	if h.IsOfLockOut && whole.Hash != h.Hash {
+func (h *Hold) IsLifted(whole, m *model.Manifest, planned []model.Result, isComplete bool, sight Sight) bool {
+	if h.IsOfLockOut && sight >= h.Sight && whole.Hash != h.Hash {
 		return true
 	}
 	declared := map[string]bool{}
