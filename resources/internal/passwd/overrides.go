@@ -47,10 +47,10 @@ func checkListenAddresses(settings []sshdSetting) (lacking error) {
 		if err != nil {
 			host = strings.Trim(s.words[0], "[]")
 		}
-		address := net.ParseIP(host) // nil for a name
-		own, err := net.InterfaceAddrs()
+		address := net.ParseIP(host)   // nil for a name
+		own, _ := net.InterfaceAddrs() // without them, nothing is known to be wrong
 		isOwn := func(a net.Addr) bool { return strings.HasPrefix(a.String(), address.String()+"/") }
-		if err != nil || !address.IsGlobalUnicast() || slices.ContainsFunc(own, isOwn) {
+		if own == nil || !address.IsGlobalUnicast() || slices.ContainsFunc(own, isOwn) {
 			return nil
 		}
 		lacking = fmt.Errorf("ListenAddress %s in sshd_config is no address of this machine", host)

@@ -6,8 +6,6 @@ from ipaddress import ip_address
 
 from system import read, run
 
-ANYBODY = "198.51.100.254"  # an address for documentation, which no rule names
-
 
 def find_sshd() -> set:
     """Returns the versions of IP and the ports on which sshd listens, itself or through systemd."""
@@ -60,22 +58,27 @@ def find_client() -> "Client | None":
 
 
 @lru_cache(maxsize=None)
+def may_use_sudo(user: str) -> bool:
+    return user != "root" and run("sudo", "-n", "-l", "-U", user, "/bin/sh")[0]
+
+
+@lru_cache(maxsize=None)
 def list_logins() -> list:
-    """Returns the clients of the last logins in the journal, the newest first."""
-    output = run("timeout", "5", "journalctl", "-qr", "-n20", "-ocat", "--since=-30d", "--grep=^Accepted ", "-tsshd", "-tsshd-session", "_UID=0")[1]
+    """Returns the clients of the admins' last logins in the journal, the newest first. Beside other admins, root may be a backup."""
+    output = run("timeout", "3", "journalctl", "-qr", "-n1000", "-ocat", "--since=-30d", "--grep=^Accepted ", "-tsshd", "-tsshd-session", "_UID=0")[1]
     rows = [line.split() for line in output.splitlines() if line.startswith("Accepted ")]
-    clients = [Client(address) for address in dict.fromkeys(row[5] for row in rows if len(row) > 6 and row[4] == "from" and row[5] != "UNKNOWN")]
-    return [client for client in clients if client.is_filtered()]
+    logins = [(row[3], row[5]) for row in rows if len(row) > 6 and row[4] == "from" and row[5] != "UNKNOWN"]
+    addresses = [address for user, address in logins if may_use_sudo(user)] or [address for user, address in logins if user == "root"]
+    return [client for client in map(Client, dict.fromkeys(addresses[:20])) if not client.is_local()]
 
 
 def find_excluded(admits: "Callable[[Client], bool]") -> "Client | None":
     """Returns the client of the run if a firewall keeps it out. A run without one goes by the last logins, of which one is enough."""
     own = find_client()
-    if own:
-        return own if own.is_filtered() and not admits(own) else None
-    if admits(Client(ANYBODY)):  # that spares the journal
-        return None
-    return None if any(map(admits, list_logins())) else next(iter(list_logins()), None)
+    clients = [own] if own else list_logins()
+    # Tailscale admits its packets before any other rule.
+    is_admitted = any(client.is_local() or client.interface == "tailscale0" or admits(client) for client in clients)
+    return clients[0] if clients and not is_admitted else None
 
 
 def find_lost_login(admitted: "Callable[[Client], bool]", admits: "Callable[[Client], bool]") -> "Client | None":
@@ -119,6 +122,5 @@ class Client:
         self.address, self.server = ip_address(host), ip_address(server.partition("%")[0] or route.get("src", host))
         self.port, self.interface = port, scope or route.get("dev", "")
 
-    def is_filtered(self) -> bool:
-        """Tailscale admits its packets before any other rule."""
-        return not self.address.is_loopback and self.interface not in ("lo", "tailscale0")
+    def is_local(self) -> bool:
+        return self.address.is_loopback or self.interface == "lo"

@@ -1,5 +1,6 @@
 """Reads the permanent configuration of firewalld from its files, and the running one over D-Bus. Both are faster than firewall-cmd."""
 import os
+import re
 import sys
 from typing import Callable
 
@@ -73,9 +74,11 @@ def find_damage() -> str:
     services = list_files("service")
     for name, directory in sorted(list_files("zone").items()):
         try:
-            unknown = [service for service in zone_reader(name + ".xml", directory).services if service not in services]
+            zone = zone_reader(name + ".xml", directory).export_config_dict()
         except FirewallError as error:
             return f"{directory}/{name}.xml: {error}"
+        named = zone.get("services", []) + re.findall(r' service name="([^"]*)"', " ".join(zone.get("rules_str", [])))
+        unknown = [service for service in named if service not in services]
         if unknown:
             return f'{directory}/{name}.xml: there is no service "{unknown[0]}"'
     return ""
