@@ -26,7 +26,7 @@ func (e *Env) DecryptSource(f Frame, path model.Value) (string, bool) {
 const shortestLine, shortestPassword = 16, 6
 
 var (
-	assignment = model.Pattern(`^(?:export +)?"?([\w.-]+)"?\s*(?:=|: )\s*["']?([^=].*?)["']?,?(\s+#.*)?$`)
+	assignment = model.Pattern(`^(?:export +)?"?([\w.-]+)"?\s*(?:=|: )\s*(?:"((?:[^"\\]|\\.)*)"|'([^']*)'|([^=].*?)),?(\s+#.*)?$`)
 	secretName = model.Pattern(`(?i)pass|pw|psk|dsn|secret|token|key|salt|auth|credential|hook`)
 	systemPath = model.Pattern(`^/(etc|home|opt|root|run|srv|usr|var)/`)
 )
@@ -51,11 +51,18 @@ func (e *Env) hideLines(text string) {
 // findSecrets returns the parts of such a line that are unlikely to stand elsewhere, as the name of a host or a path would.
 func findSecrets(line string, shortest int) []string {
 	m, found := assignment().FindStringSubmatch(line), secret.ListCredentials(line)
-	switch {
-	case m == nil && len(line) >= shortest && !strings.HasPrefix(line, "-----") && (line[0] != '#' || secretName().MatchString(line)):
-		return append(found, line)
-	case m != nil && (secretName().MatchString(m[1]) || strings.Contains(m[2], "=") && secretName().MatchString(m[2])) && len(m[2]) >= shortestPassword && !systemPath().MatchString(m[2]):
-		return append(found, m[2])
+	if m == nil {
+		if len(line) >= shortest && !strings.HasPrefix(line, "-----") && (line[0] != '#' || secretName().MatchString(line)) {
+			return append(found, line)
+		}
+		return found
+	}
+	name, text, comment := m[1], m[2]+m[3]+m[4], m[5]
+	isSecret := secretName().MatchString(name) || strings.Contains(text, "=") && secretName().MatchString(text)
+	for _, part := range []string{text, text + comment} { // not every format has comments
+		if isSecret && len(part) >= shortestPassword && !systemPath().MatchString(part) {
+			found = append(found, part)
+		}
 	}
 	return found
 }

@@ -171,7 +171,7 @@ func (r *rendering) enter(d *Deferred, got *result) (leave func()) {
 
 func (r *rendering) renderString(d *Deferred, n *yaml.Node) (py.Value, *jinja.Error) {
 	if m := singleName().FindStringSubmatch(n.Value); m != nil {
-		v := r.lookup(m[1])
+		v := r.peek(m[1])
 		if _, isNumber := py.Number(v); (isNumber || py.Is[py.None](v)) && !r.wasDeferred {
 			return v, nil
 		}
@@ -181,6 +181,18 @@ func (r *rendering) renderString(d *Deferred, n *yaml.Node) (py.Value, *jinja.Er
 	}
 	noFile := func(string) (*jinja.File, error) { return nil, errors.New("a value cannot read a file") }
 	return d.parsed[n].Evaluate(jinja.Context{Lookup: r.lookup, Open: noFile, Secrets: r.tracker, Budget: r.Sink.Budget})
+}
+
+// peek is lookup outside of a template. It leaves a mistake to the template, which gives it a place.
+func (r *rendering) peek(name string) py.Value {
+	defer func() {
+		switch p := recover().(type) {
+		case nil, *py.Error:
+		default:
+			panic(p)
+		}
+	}()
+	return r.lookup(name)
 }
 
 // undefinedBy returns the value of a variable whose Jinja uses something undefined: as in Ansible, the
@@ -234,5 +246,5 @@ func (s *Set) DescribeCircle(name string) model.Advice {
 }
 
 func (s *Set) start(res Resource) *rendering {
-	return &rendering{Resource: res, set: s, tracker: &secrets.Tracker{Known: res.Secrets}}
+	return &rendering{Resource: res, set: s, tracker: &secrets.Tracker{Known: res.Secrets, SparesClear: res.Edition >= 3}}
 }

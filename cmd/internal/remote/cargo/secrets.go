@@ -183,7 +183,7 @@ func (c *Cargo) findWhole(found *inspection, load func(*share) *model.Manifest) 
 	}
 	for _, v := range found.Encrypted {
 		if v.Use == outside.ReadWhileOff {
-			w.spare, w.cause = append(w.spare, v.Name), "its resources that are off do not load without them"
+			w.spare, w.cause = append(w.spare, v.Name), "its resources that are off need some of them to load"
 		}
 	}
 	return w

@@ -96,7 +96,7 @@ func (b *builder) readYAML(f *parse.File, sink *entry.Sink, call func(args ...st
 		return r.readListing(call)
 	case isSafe && plugin != nil && plugin.Kind == yaml.ScalarNode && !parse.IsNull(plugin):
 		return refuse(f.Pos(plugin), "this is a dynamic inventory for a plugin of Ansible, which settle cannot load",
-			"name an executable file in the same directory, with the lines #!/bin/sh and ANSIBLE_VARS_ENABLED=, exec ansible-inventory -i "+f.Path+" --list; that variable keeps vaults out of the output")
+			"name an executable file in the same directory, with the lines #!/bin/sh and ANSIBLE_VARS_ENABLED=, exec ansible-inventory -i "+f.Path+" --list --export; that variable keeps vaults out of the output")
 	case b.isAnsible: // its variables may have tags, such as !vault
 		return r.readAnsibleGroups(f.Root, nil)
 	case sink.Count() > 0:

@@ -14,6 +14,8 @@ import (
 // Tracker follows the secrets of one rendering. The nil Tracker has none.
 type Tracker struct {
 	Known func() []string // returns the secrets of the manifest; later calls may append to them
+	// SparesClear keeps the keys and the clear texts of a literal from becoming secrets.
+	SparesClear bool
 
 	Derived []string // the secrets that the template has made
 	Short   bool     // it has made one that is too short to be redacted
@@ -43,6 +45,24 @@ func (t *Tracker) Follow(result, input py.Value, a py.Args) {
 			t.add(text)
 		}
 	}
+}
+
+// ListClear returns the texts in the value of a literal that it also has outside of its secrets.
+func (t *Tracker) ListClear(v py.Value, literal string) (texts []py.Value) {
+	if t == nil || !t.SparesClear || !t.update() {
+		return nil
+	}
+	redactor, _ := secret.New(slices.DeleteFunc(slices.Clone(t.lines), func(line string) bool { return !strings.Contains(literal, line) }))
+	if redactor == nil {
+		return nil
+	}
+	rest := redactor.Redact(literal)
+	for _, text := range py.Scalars(v) {
+		if strings.Contains(rest, text) {
+			texts = append(texts, py.Str(text))
+		}
+	}
+	return texts
 }
 
 // update takes over the secrets that have become known, and reports whether there are any.
