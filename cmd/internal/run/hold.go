@@ -27,14 +27,18 @@ func (s *supervisor) findHold(ctx context.Context) {
 	if hold == nil || !hold.HoldsFor(s.Selection) || s.Again && s.Selection.SelectsAll() {
 		return
 	}
+	selected := s.l.Manifest.ListIDs()
 	if s.Again {
-		selected := s.l.Manifest.ListIDs()
 		maps.DeleteFunc(hold.Changes, func(id, _ string) bool { return selected[id] })
 	}
 	m := hold.Select(s.l.Whole)
 	opts := engine.Options{Act: previewHeld(hold, s.l.Whole.Hash != hold.Hash), SkipGuards: s.SkipGuards, Journal: engine.NoJournal{}, Now: time.Now}
 	planned, _ := engine.Run(ctx, &model.Plan{Manifest: m, Whole: s.l.Whole, Memory: s.state.Memory}, opts) // only a journal or a saved plan makes an error
-	if !hold.IsLifted(s.l.Whole, m, planned, len(s.l.facts.Unread) == 0, s.findSight()) {
+	sight := s.findSight()
+	if !s.Selection.SelectsAll() && !slices.ContainsFunc(hold.ListChanged(), func(id string) bool { return selected[id] }) {
+		sight = undo.SeesFiles // it would end the hold without trying the change
+	}
+	if !hold.IsLifted(s.l.Whole, m, planned, len(s.l.facts.Unread) == 0, sight) {
 		s.hold = hold
 	}
 	if len(planned) > 0 { // types keep what they have foreseen

@@ -34,7 +34,7 @@ func (s *supervisor) askWithPort(ctx context.Context) []verdict.Answer {
 	return slices.DeleteFunc(answers, lags)
 }
 
-// foreseeLockOut returns the failed sign of the admins, if a run over ssh has left files that lock them or its caller out once sshd reads them.
+// foreseeLockOut returns the failed signs of the admins, if a run over ssh has left files that lock them or its caller out once sshd reads them.
 func (s *supervisor) foreseeLockOut(ctx context.Context) []verdict.Answer {
 	if !s.login.isProven || !s.needsVerdict() {
 		return nil
@@ -55,10 +55,10 @@ func (s *supervisor) foreseeLockOut(ctx context.Context) []verdict.Answer {
 		a := &answers[i]
 		at := slices.IndexFunc(a.Admins.Lost, func(u model.Admin) bool { return u.Name == s.Login.User() })
 		if at >= 0 && !s.Login.HasMoved() {
-			a.Account, a.Err = s.Login.User(), fmt.Errorf("once sshd has read its files: %w", a.Admins.Lost[at].Err)
+			a.Account, a.Err = s.Login.User(), fmt.Errorf("once sshd has read its files: %w; if the run is meant to move the login, give --next-login and --again", a.Admins.Lost[at].Err)
 		}
 	}
-	return slices.DeleteFunc(answers, func(a verdict.Answer) bool { return !s.judge.IsWorse(a) })
+	return slices.DeleteFunc(answers, func(a verdict.Answer) bool { return !s.judge.IsWorse(a) || a.Account != "" && s.Login.HasMoved() })
 }
 
 // mayFollowFiles reports whether sshd is to take the ports of its files: it is out of reach, or it has a socket and the firewall admits them.

@@ -204,8 +204,9 @@ func (s *supervisor) BeforeReboot(ctx context.Context) (string, error) {
 	if s.confirmLogin(ctx) != nil {
 		return model.CheckLogin, nil //nolint:nilerr // the verdict reports a lost login
 	}
-	if len(s.foreseeLockOut(ctx)) > 0 {
-		return model.CheckAdmin, nil
+	foreseen := s.foreseeLockOut(ctx)
+	if len(foreseen) > 0 {
+		return foreseen[0].ID, nil
 	}
 	return "", s.recorder.Seal(ctx, undo.VerdictGiven, false)
 }

@@ -224,7 +224,8 @@ func (s *supervisor) askAfterUndo(ctx context.Context) (answers []verdict.Answer
 		answers = []verdict.Answer{{Check: model.Check{ID: model.CheckLogin}, Err: lost, IsAsked: ctx.Err() == nil, Account: s.Login.User()}}
 		s.judge.Before()[model.CheckLogin] = true
 	}
-	if undone := s.l.Report.Undo; undone != nil && slices.Contains(undone.Worse, model.CheckAdmin) {
+	isForeseen := func(id string) bool { return id == model.CheckAdmin || id == model.CheckSudo }
+	if s.l.Report.Undo != nil && slices.ContainsFunc(s.l.Report.Undo.Worse, isForeseen) {
 		answers = append(answers, s.judge.ForeseeAdmins(ctx)...)
 	}
 	return append(answers, s.judge.AskAgain(ctx)...)

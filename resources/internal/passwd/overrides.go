@@ -47,7 +47,10 @@ func checkListenAddresses(settings []sshdSetting) (lacking error) {
 		if err != nil {
 			host = strings.Trim(s.words[0], "[]")
 		}
-		address := net.ParseIP(host)   // nil for a name
+		address := net.ParseIP(host) // nil for a name
+		if address.IsLoopback() {    // it lets no admin in, but may be all that is meant
+			continue
+		}
 		own, _ := net.InterfaceAddrs() // without them, nothing is known to be wrong
 		isOwn := func(a net.Addr) bool { return strings.HasPrefix(a.String(), address.String()+"/") }
 		if own == nil || !address.IsGlobalUnicast() || slices.ContainsFunc(own, isOwn) {

@@ -145,9 +145,21 @@ func (h *Hold) Select(whole *model.Manifest) *model.Manifest {
 // IsLifted reports whether the manifest asks for something else than what was undone. planned has the plan of
 // m, the result of Select. isComplete says that no resource waits for a fact.
 func (h *Hold) IsLifted(whole, m *model.Manifest, planned []model.Result, isComplete bool, sight Sight) bool {
-	if h.IsOfLockOut && sight >= h.Sight && whole.Hash != h.Hash {
-		return true
+	wouldAct := func(o model.Result) bool {
+		_, isHeld := h.Changes[o.ID]
+		return isHeld && (o.Status == model.WouldRun || o.Status == model.MayRun && o.Change.DiffSum != "")
 	}
+	switch {
+	case h.IsOfLockOut && sight >= h.Sight && whole.Hash != h.Hash:
+		return true
+	case h.IsOfLockOut && sight < h.Sight && slices.ContainsFunc(planned, wouldAct): // it cannot tell a correction from the same mistake
+		return false
+	}
+	return h.isEdited(whole, m, planned, isComplete)
+}
+
+// isEdited reports whether an edit concerns the held change.
+func (h *Hold) isEdited(whole, m *model.Manifest, planned []model.Result, isComplete bool) bool {
 	declared := map[string]bool{}
 	for i := range whole.Resources {
 		r := &whole.Resources[i]

@@ -57,12 +57,12 @@ func (j *Judge) askAccess(ctx context.Context, types []model.Type, signs []Answe
 	return append(signs, j.askAdmins(ctx, lockOut.Now)...)
 }
 
-// ForeseeAdmins returns the sign of the admins for a run over ssh. A login says nothing of files that sshd has not read yet.
+// ForeseeAdmins returns the signs of the admins and of the caller for a run over ssh. A login says nothing of files that sshd has not read yet.
 func (j *Judge) ForeseeAdmins(ctx context.Context) []Answer {
 	if !j.Undoes || !j.HasLogin() {
 		return nil
 	}
-	return j.askAdmins(ctx, nil)
+	return append(j.askAdmins(ctx, nil), j.readSignsOf(ctx, func(t model.Type) bool { return t.LocksOut })...)
 }
 
 // noteReachable sets reachableKey. An sshd that the run first starts behind a firewall has taken no one's login.

@@ -127,10 +127,19 @@ func (a *Answer) ask(ctx context.Context) {
 }
 
 // readSigns reads the signs. A run that does not undo reads only those of a lock-out.
-func (j *Judge) readSigns(ctx context.Context) (answers []Answer) {
+func (j *Judge) readSigns(ctx context.Context) []Answer {
+	answers := j.readSignsOf(ctx, func(t model.Type) bool { return t.LocksOut && !j.HasLogin() || !t.LocksOut && j.Undoes })
+	if !j.Undoes {
+		return answers
+	}
+	_, types := j.Current()
+	return j.askAccess(ctx, types, answers)
+}
+
+func (j *Judge) readSignsOf(ctx context.Context, isAsked func(model.Type) bool) (answers []Answer) {
 	_, types := j.Current()
 	for _, t := range types {
-		if t.ReadSigns == nil || !j.Undoes && !t.LocksOut || t.LocksOut && j.HasLogin() {
+		if t.ReadSigns == nil || !isAsked(t) {
 			continue
 		}
 		for _, s := range t.ReadSigns(ctx) {
@@ -144,10 +153,7 @@ func (j *Judge) readSigns(ctx context.Context) (answers []Answer) {
 			answers = append(answers, a)
 		}
 	}
-	if !j.Undoes {
-		return answers
-	}
-	return j.askAccess(ctx, types, answers)
+	return answers
 }
 
 // Ask returns the answers as the machine is now. It keeps asking what has become worse, for as long as its patience lasts.
