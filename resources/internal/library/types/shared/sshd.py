@@ -59,17 +59,29 @@ def find_client() -> "Client | None":
 
 @lru_cache(maxsize=None)
 def may_use_sudo(user: str) -> bool:
-    return user != "root" and run("sudo", "-n", "-l", "-U", user, "/bin/sh")[0]
+    return user != "root" and any(run("sudo", "-n", "-l", "-U", user, *command.split())[0] for command in ("sh", "bash", "su", "su -"))
+
+
+def read_logins(skipped: set) -> list:
+    """Returns the users and addresses of the last logins, but for some users. Of a large journal it reads only the end."""
+    pattern = r"^Accepted \S+ for " + "".join(rf"(?!\Q{user}\E )" for user in skipped)
+    query = "journalctl", "-qr", "-n20", "-ocat", "--since=-30d", "--grep=" + pattern, "-tsshd", "-tsshd-session", "_UID=0"
+    rows = [line.split() for line in run("timeout", "2", "stdbuf", "-oL", *query)[1].splitlines() if line.startswith("Accepted ")]
+    return [(row[3], row[5]) for row in rows if len(row) > 6 and row[4] == "from" and row[5] != "UNKNOWN"]
 
 
 @lru_cache(maxsize=None)
 def list_logins() -> list:
-    """Returns the clients of the admins' last logins in the journal, the newest first. Beside other admins, root may be a backup."""
-    output = run("timeout", "3", "journalctl", "-qr", "-n1000", "-ocat", "--since=-30d", "--grep=^Accepted ", "-tsshd", "-tsshd-session", "_UID=0")[1]
-    rows = [line.split() for line in output.splitlines() if line.startswith("Accepted ")]
-    logins = [(row[3], row[5]) for row in rows if len(row) > 6 and row[4] == "from" and row[5] != "UNKNOWN"]
-    addresses = [address for user, address in logins if may_use_sudo(user)] or [address for user, address in logins if user == "root"]
-    return [client for client in map(Client, dict.fromkeys(addresses[:20])) if not client.is_local()]
+    """Returns the clients of the admins' last logins, the newest first. Beside other admins, root may be a backup."""
+    others, found = [], []
+    for _ in range(5):  # the logins of a monitor hide those before them
+        logins = read_logins({user for user, _ in others})
+        found = [address for user, address in logins if may_use_sudo(user)]
+        others += logins
+        if found or len(logins) < 20:
+            break
+    found = found or [address for user, address in others if user == "root"] or [address for _, address in others]
+    return [client for client in map(Client, dict.fromkeys(found)) if not client.is_local()]
 
 
 def find_excluded(admits: "Callable[[Client], bool]") -> "Client | None":
@@ -93,7 +105,7 @@ def find_lockout(closes: "Callable[[set, Client | None], bool]", when: str = "")
     def find_whom(listening: set) -> "Client | None":
         if "SETTLE_SECOND_LOOK" not in os.environ:  # only a run with changes takes that time
             return None
-        return find_excluded(lambda client: not closes({pair for pair in listening if pair[0] == client.address.version}, client))
+        return find_excluded(lambda client: not closes({(client.address.version, port) for _, port in listening}, client))  # [::] may serve both
 
     def is_closed(listening: set) -> bool:
         return closes(listening, None) or find_whom(listening) is not None
