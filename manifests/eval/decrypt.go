@@ -57,7 +57,7 @@ func findSecrets(line string, shortest int) []string {
 		}
 		return found
 	}
-	name, text, comment := m[1], m[2]+m[3]+m[4], m[5]
+	name, text, comment := m[1], m[2]+m[3]+strings.Trim(m[4], `"'`), m[5]
 	isSecret := secretName().MatchString(name) || strings.Contains(text, "=") && secretName().MatchString(text)
 	for _, part := range []string{text, text + comment} { // not every format has comments
 		if isSecret && len(part) >= shortestPassword && !systemPath().MatchString(part) {

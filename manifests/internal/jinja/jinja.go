@@ -220,7 +220,7 @@ func (f *File) Evaluate(c Context) (v py.Value, failure *Error) {
 		if r.writes == 1 && py.HasTag(r.last, py.Kept) && py.String(r.last) == text {
 			v = r.last
 		} else if v = formats.ReadLiteral(text); v != nil {
-			r.derive(v, py.Str(text), py.Args{List: r.Secrets.ListClear(v, text)})
+			r.derive(v, py.Str(text), py.Args{List: r.Secrets.ListSpared(v, r.last, text)})
 			return
 		}
 		if breaks := f.missingBreaks(r); breaks != "" || v == nil {

@@ -47,14 +47,18 @@ func (t *Tracker) Follow(result, input py.Value, a py.Args) {
 	}
 }
 
-// ListClear returns the texts in the value of a literal that it also has outside of its secrets.
-func (t *Tracker) ListClear(v py.Value, literal string) (texts []py.Value) {
+// ListSpared returns what reading a literal has not derived from a secret: the value that was last written into it,
+// whose secrets are known, and the texts of the result that the literal has outside of its secrets. written may be nil.
+func (t *Tracker) ListSpared(v, written py.Value, literal string) (texts []py.Value) {
 	if t == nil || !t.SparesClear || !t.update() {
 		return nil
 	}
 	redactor, _ := secret.New(slices.DeleteFunc(slices.Clone(t.lines), func(line string) bool { return !strings.Contains(literal, line) }))
 	if redactor == nil {
 		return nil
+	}
+	if written != nil {
+		texts = append(texts, written)
 	}
 	rest := redactor.Redact(literal)
 	for _, text := range py.Scalars(v) {
