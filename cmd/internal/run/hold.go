@@ -24,20 +24,22 @@ type holding struct {
 // findHold reads the hold, and plans its resources to see whether it is lifted.
 func (s *supervisor) findHold(ctx context.Context) {
 	hold := undo.DecodeHold(s.store.ReadHold())
-	if hold == nil || !hold.HoldsFor(s.Selection) || s.Again && s.Selection.SelectsAll() {
+	if hold == nil || s.Again && s.Selection.SelectsAll() {
 		return
 	}
-	selected := s.l.Manifest.ListIDs()
+	selected, declared, sight := s.l.Manifest.ListIDs(), s.l.Whole.ListIDs(), s.findSight()
+	if slices.ContainsFunc(hold.ListChanged(), func(id string) bool { return declared[id] && !selected[id] }) {
+		sight = undo.SeesFiles // it would end the hold without trying all of the change
+	}
+	if !hold.HoldsFor(s.Selection) && !hold.Escapes(sight) {
+		return
+	}
 	if s.Again {
 		maps.DeleteFunc(hold.Changes, func(id, _ string) bool { return selected[id] })
 	}
 	m := hold.Select(s.l.Whole)
 	opts := engine.Options{Act: previewHeld(hold, s.l.Whole.Hash != hold.Hash), SkipGuards: s.SkipGuards, Journal: engine.NoJournal{}, Now: time.Now}
 	planned, _ := engine.Run(ctx, &model.Plan{Manifest: m, Whole: s.l.Whole, Memory: s.state.Memory}, opts) // only a journal or a saved plan makes an error
-	sight := s.findSight()
-	if !s.Selection.SelectsAll() && !slices.ContainsFunc(hold.ListChanged(), func(id string) bool { return selected[id] }) {
-		sight = undo.SeesFiles // it would end the hold without trying the change
-	}
 	if !hold.IsLifted(s.l.Whole, m, planned, len(s.l.facts.Unread) == 0, sight) {
 		s.hold = hold
 	}
@@ -54,6 +56,13 @@ func (r *run) findSight() undo.Sight {
 		return undo.SeesCaller
 	}
 	return undo.SeesFiles
+}
+
+// noteSight says what ends a hold that this run cannot end.
+func (s *supervisor) noteSight() {
+	if s.hold != nil && s.hold.Escapes(s.findSight()) {
+		s.note("run "+s.hold.Run+" had locked its caller out, which this run might not notice", "apply the correction in the same way as that run, over ssh or through sudo")
+	}
 }
 
 // repeatRefreshes gives the refreshes that have failed in the undo of the hold. Their subscribers are skipped while it lasts.

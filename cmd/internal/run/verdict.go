@@ -27,6 +27,7 @@ func (s *supervisor) conclude(ctx context.Context) error {
 	if s.Mode == "plan" && s.mode != model.UndoNever {
 		s.l.Report.Warnings = append(s.l.Report.Warnings, undo.NoteLasting(s.last.Manifest.Resources, s.last.Decisions, s.l.Redactor.Redact)...)
 	}
+	s.noteSight()
 	err := s.reportHold()
 	if !s.needsVerdict() {
 		return err

@@ -77,7 +77,7 @@ func TestLoginAfterARun(t *testing.T) {
 		{"port", wrongPort, hasty, 1, []string{`Connection refused.*--next-login`, undone}},
 		{"users", wrongUsers, apply + " --ssh admin@h --batch 1 --max-failures 1", 1, []string{`Permission denied`, undone, `^admin@h +not started: the run was undone on h`}},
 		{"shared", lostKey, "SETTLE_SSH='ssh -oControlMaster=auto -oControlPath=~/master' " + apply, 1, []string{`Permission denied`, undone}},
-		{"unread", unreadUsers, apply, 1, []string{`AllowUsers in sshd_config keeps`, `undone.*admin passes again`}},
+		{"unread", unreadUsers, apply + " --only file#/etc/ssh/sshd_config.d/users.conf", 1, []string{`AllowUsers in sshd_config keeps`, `undone.*admin passes again`}},
 		{"client", strings.Replace(unreadUsers, "amdin", "admin@192.0.2.9", 1), apply, 1, []string{`admin cannot log in again`, `undone.*sudo passes again`}},
 		{"address", unreadAddress, apply, 1, []string{`no address of this machine`, undone}},
 		{"completed", groupGrant, apply + "; echo '  - group: [crew: {}]\n  - user: [admin: {groups: [crew]}]' >>settle.yaml; settle plan --ssh h --sudo; " + apply, 0, []string{undone, `sudoers.d/admin +would change`, `^h +3 changed`}},
@@ -101,7 +101,7 @@ func TestLoginAfterARun(t *testing.T) {
 	}
 	t.Run("a timer keeps the hold after another edit", func(t *testing.T) {
 		b.expect(t, "cd unread; echo '  - file: [/etc/other: {content: a}]' >>settle.yaml; "+apply+" --only file#/etc/other", 0)
-		b.Shell(t, `cd /var/lib/settle-ssh/sites/unread; sed -i 's/amdin/& joiner/' settle.yaml; /share/settle apply | grep 'would repeat'`)
+		b.Shell(t, `cd /var/lib/settle-ssh/sites/unread; sed -i 's/amdin/& joiner/' settle.yaml; /share/settle apply | grep 'had locked its caller out'`)
 	})
 	t.Run("moved, and undone for a check", func(t *testing.T) {
 		const move = hasty + " --next-login :2222"

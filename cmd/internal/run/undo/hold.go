@@ -39,6 +39,9 @@ const (
 	SeesLogin               // it tries a new one
 )
 
+// Escapes reports whether a run might not notice the lock-out that was undone.
+func (h *Hold) Escapes(sight Sight) bool { return h.IsOfLockOut && sight < h.Sight }
+
 // HoldsFor reports whether the hold is for a run with a selection.
 func (h *Hold) HoldsFor(s model.Selection) bool {
 	own := h.Selection
@@ -106,6 +109,9 @@ func (h *Hold) Add(further *Hold) *Hold {
 		further.Changes[id] = ""
 	}
 	maps.Copy(further.Removals, h.Removals)
+	if h.Escapes(SeesFiles) {
+		further.IsOfLockOut, further.Sight = true, max(h.Sight, further.Sight)
+	}
 	if h.Selection.SelectsAll() {
 		further.Selection = h.Selection
 	}
@@ -152,7 +158,7 @@ func (h *Hold) IsLifted(whole, m *model.Manifest, planned []model.Result, isComp
 	switch {
 	case h.IsOfLockOut && sight >= h.Sight && whole.Hash != h.Hash:
 		return true
-	case h.IsOfLockOut && sight < h.Sight && slices.ContainsFunc(planned, wouldAct): // it cannot tell a correction from the same mistake
+	case h.Escapes(sight) && slices.ContainsFunc(planned, wouldAct): // it cannot tell a correction from the same mistake
 		return false
 	}
 	return h.isEdited(whole, m, planned, isComplete)
