@@ -16,6 +16,7 @@ import (
 
 // holding keeps a run from repeating what was undone.
 type holding struct {
+	lifted   *undo.Hold // for this run; nil without one
 	hold     *undo.Hold // nil without one, or when it is lifted
 	skipping sync.Mutex
 	held     []string // the resources of hold that the run has skipped
@@ -27,10 +28,8 @@ func (s *supervisor) findHold(ctx context.Context) {
 	if hold == nil || s.Again && s.Selection.SelectsAll() {
 		return
 	}
-	selected, declared, sight := s.l.Manifest.ListIDs(), s.l.Whole.ListIDs(), s.findSight()
-	if slices.ContainsFunc(hold.ListChanged(), func(id string) bool { return declared[id] && !selected[id] }) {
-		sight = undo.SeesFiles // it would end the hold without trying all of the change
-	}
+	selected, sight := s.l.Manifest.ListIDs(), s.findSight()
+	s.lifted = hold
 	if !hold.HoldsFor(s.Selection) && !hold.Escapes(sight) {
 		return
 	}
@@ -41,7 +40,7 @@ func (s *supervisor) findHold(ctx context.Context) {
 	opts := engine.Options{Act: previewHeld(hold, s.l.Whole.Hash != hold.Hash), SkipGuards: s.SkipGuards, Journal: engine.NoJournal{}, Now: time.Now}
 	planned, _ := engine.Run(ctx, &model.Plan{Manifest: m, Whole: s.l.Whole, Memory: s.state.Memory}, opts) // only a journal or a saved plan makes an error
 	if !hold.IsLifted(s.l.Whole, m, planned, len(s.l.facts.Unread) == 0, sight) {
-		s.hold = hold
+		s.hold, s.lifted = hold, nil
 	}
 	if len(planned) > 0 { // types keep what they have foreseen
 		_ = s.loadAgain(ctx) // it was valid a moment ago, and stays as it is otherwise
@@ -58,10 +57,21 @@ func (r *run) findSight() undo.Sight {
 	return undo.SeesFiles
 }
 
+// hasTried reports whether the run has come to all that a hold is about.
+func (s *supervisor) hasTried(hold *undo.Hold) bool {
+	declared := s.l.Whole.ListIDs()
+	isMissed := func(id string) bool {
+		o := s.findResult(id)
+		return declared[id] && (o == nil || o.Blocks())
+	}
+	missesRemovals := !s.Selection.SelectsAll() || len(s.listWaitingRemovals()) > 0
+	return !slices.ContainsFunc(hold.ListChanged(), isMissed) && (len(hold.Removals) == 0 || !missesRemovals)
+}
+
 // noteSight says what ends a hold that this run cannot end.
 func (s *supervisor) noteSight() {
 	if s.hold != nil && s.hold.Escapes(s.findSight()) {
-		s.note("run "+s.hold.Run+" had locked its caller out, which this run might not notice", "apply the correction in the same way as that run, over ssh or through sudo")
+		s.note("an undone run had locked its caller out, which this run might not notice", "apply the correction in the same way as that run, from your own machine if it came from there")
 	}
 }
 
@@ -148,6 +158,8 @@ func (s *supervisor) reportHold() error {
 	}
 	switch {
 	case s.state.locked == nil, s.l.Report.Undo != nil:
+		return nil
+	case s.lifted != nil && s.lifted.Escapes(undo.SeesFiles) && !s.hasTried(s.lifted): // it stays for the runs that see less
 		return nil
 	case s.hold == nil:
 		return s.state.locked.SaveHold(nil)

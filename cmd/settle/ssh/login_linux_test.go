@@ -101,7 +101,8 @@ func TestLoginAfterARun(t *testing.T) {
 	}
 	t.Run("a timer keeps the hold after another edit", func(t *testing.T) {
 		b.expect(t, "cd unread; echo '  - file: [/etc/other: {content: a}]' >>settle.yaml; "+apply+" --only file#/etc/other", 0)
-		b.Shell(t, `cd /var/lib/settle-ssh/sites/unread; sed -i 's/amdin/& joiner/' settle.yaml; /share/settle apply | grep 'had locked its caller out'`)
+		b.Shell(t, `cd /var/lib/settle-ssh/sites/unread; sed -i 's/amdin/& joiner/' settle.yaml; /share/settle apply | grep 'had locked its caller out'
+			test ! -e /etc/ssh/sshd_config.d/users.conf`)
 	})
 	t.Run("moved, and undone for a check", func(t *testing.T) {
 		const move = hasty + " --next-login :2222"

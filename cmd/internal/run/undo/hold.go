@@ -158,10 +158,21 @@ func (h *Hold) IsLifted(whole, m *model.Manifest, planned []model.Result, isComp
 	switch {
 	case h.IsOfLockOut && sight >= h.Sight && whole.Hash != h.Hash:
 		return true
-	case h.Escapes(sight) && slices.ContainsFunc(planned, wouldAct): // it cannot tell a correction from the same mistake
+	case h.Escapes(sight) && (slices.ContainsFunc(planned, wouldAct) || h.wouldRemove(whole)): // it cannot tell a correction from the same mistake
 		return false
 	}
 	return h.isEdited(whole, m, planned, isComplete)
+}
+
+// wouldRemove reports whether a resource that had left the manifest is still gone.
+func (h *Hold) wouldRemove(whole *model.Manifest) bool {
+	declared := whole.ListIDs()
+	for id, hasLeft := range h.Removals {
+		if hasLeft && !declared[id] {
+			return true
+		}
+	}
+	return false
 }
 
 // isEdited reports whether an edit concerns the held change.
