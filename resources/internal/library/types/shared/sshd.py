@@ -52,6 +52,7 @@ def moves_socket(configured: set) -> bool:
     return any(port != 22 for _, port in configured) and bool(glob("/*/systemd/system-generators/sshd*"))
 
 
+@lru_cache(maxsize=None)
 def find_client() -> "Client | None":
     words = os.environ.get("SSH_CONNECTION", "").split()
     return Client(words[0], words[2], int(words[3])) if len(words) == 4 else None
