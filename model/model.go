@@ -219,6 +219,8 @@ type Type struct {
 	ReadAdmins func(context.Context) []Admin
 	// ReadLockOut reads whether an object of the type closes ssh, as a firewall can. May be nil.
 	ReadLockOut func(context.Context) LockOut
+	// List returns the objects on the machine that no package has made. It changes nothing. May be nil.
+	List func(context.Context, ListAsk) (Listing, error)
 }
 
 // Spec is the declaration of one resource. Every type implements it; Keeper is optional.
