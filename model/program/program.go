@@ -4,6 +4,7 @@ package program
 
 import (
 	"io/fs"
+	"regexp"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
@@ -31,6 +32,25 @@ type Type struct {
 	Packages []string `json:"packages"`
 	// Defaults evaluates the manifest's defaults for the type. It is nil without any, and not for concurrent use.
 	Defaults func() value.Map `json:"-"`
+	// Lister is nil unless the program knows the verb list.
+	Lister *Lister `json:"-"`
+}
+
+// Lister is what the verb list needs of a folder. There is no instance, so it has nothing that takes an expression.
+type Lister struct {
+	RunAs    string          // "" for the user of settle
+	Programs []string        // without one of them, the machine has no objects
+	Rules    map[string]Rule // by property, the name included
+}
+
+// Rule says which values a property takes, and which one it has by default.
+type Rule struct {
+	Default    any  // nil for none, and for an expression
+	IsName     bool // its default is the name
+	IsComputed bool // its default is another expression
+	IsRequired bool
+	Choices    []string
+	Pattern    *regexp.Regexp // nil for none
 }
 
 // Property is one property of a Type.

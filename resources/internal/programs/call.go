@@ -26,6 +26,7 @@ const (
 	verbSet     = "set"
 	verbRemove  = "remove"
 	verbRefresh = "refresh"
+	verbList    = "list"
 )
 
 // The limits of get. Its time is that of a guard.

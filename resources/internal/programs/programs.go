@@ -34,6 +34,8 @@ type Runner struct {
 	env     *kit.Env
 	environ []string // settle's own
 	kinds   sync.Map // for undo: each *kind by the name of its copy
+
+	evaluating sync.Mutex // types list at the same time, and their Defaults share one evaluator
 }
 
 // New returns the runner of a run.
@@ -49,6 +51,7 @@ type kind struct {
 	created  sync.Map             // has each @object of the leftovers that settle has created
 	needing  []*resource          // the declared resources that need programs
 	watched  map[string]*resource // by id: the declared resources whose get may print @lockout
+	decoded  map[string]*resource // by id: the declared resources of a type that lists
 	ahead    ahead
 
 	naming sync.Once
@@ -57,8 +60,8 @@ type kind struct {
 
 // Build is a program.Builder, without the guards.
 func (r *Runner) Build(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
-	k := &kind{Runner: r, Type: t, watched: map[string]*resource{}}
-	return model.Type{
+	k := &kind{Runner: r, Type: t, watched: map[string]*resource{}, decoded: map[string]*resource{}}
+	built := model.Type{
 		Name:   t.Name,
 		Decode: func(b *model.Body) model.Spec { return k.decode(b, instance(b)) },
 		Remove: k.remove,
@@ -66,6 +69,10 @@ func (r *Runner) Build(t *program.Type, instance func(*model.Body) program.Insta
 
 		ReadLockOut: k.readLockOut,
 	}
+	if t.Lister != nil {
+		built.List = k.list
+	}
+	return built
 }
 
 // readLockOut is model.Type.ReadLockOut.
@@ -124,6 +131,9 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 	r.claim(b)
 	if k.TellsLockOut && !r.Absent && !b.Off {
 		k.watched[r.id] = r
+	}
+	if k.Lister != nil && !b.Off {
+		k.decoded[r.id] = r
 	}
 	if k.Undo && k.Refresh && !r.Absent {
 		b.Footprint.Refresh = &model.Subject{Object: r.object, Part: model.PartRefresh, Reverser: Reverser, Detail: r.encode("")}
