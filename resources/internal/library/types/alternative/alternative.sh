@@ -2,6 +2,7 @@
 # The object is the manual choice: it is absent while the name is in automatic mode.
 # shellcheck disable=SC2154 # settle sets SETTLE_PROP_*
 set -eu
+[ "$1" != list ] || exec sh "${0%/*}/list.sh"
 name=$SETTLE_PROP_name path=${SETTLE_PROP_path-}
 command -v update-alternatives >/dev/null || { echo "update-alternatives is missing: install the package dpkg or alternatives" >&2 && exit 1; }
 

@@ -11,6 +11,8 @@ check:
   - {that: 'var.priority == nil || var.link != nil', message: "priority needs link: a package sets the priorities of its own programs"}
 program: alternative.sh
 undo: true
+list: true
+files: [../shared/listing.sh]
 run_as: root
 prune: true
 after: [package, "${var.path}"]

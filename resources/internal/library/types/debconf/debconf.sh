@@ -2,6 +2,7 @@
 # get reads debconf's files, because its programs take a lock even to read.
 # shellcheck disable=SC2154 # settle sets SETTLE_PROP_*
 set -eu
+[ "$1" != list ] || exec sh "${0%/*}/list.sh"
 database=/var/cache/debconf
 command -v debconf-set-selections >/dev/null || { echo "debconf-set-selections is missing: install the package debconf" >&2 && exit 1; }
 

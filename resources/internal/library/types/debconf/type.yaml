@@ -13,5 +13,7 @@ check:
   - {that: 'var.kind != "boolean" || lower(var.value ?? "") in ["true", "false", "yes", "no"]', message: "the value of a boolean is true or false"}
 program: debconf.sh
 undo: true
+list: true
+files: [../shared/listing.sh]
 run_as: root
 before: ["package#${var.package}"]

@@ -1,6 +1,7 @@
 #!/bin/sh
 # shellcheck disable=SC2154,SC2034,SC1090 # settle sets SETTLE_PROP_*, and the parts share the variables
 set -eu
+[ "$1" != list ] || exec sh "${0%/*}/list.sh"
 parts='owner.sh remote.sh local.sh'
 [ "$0" = sh ] || for part in $parts; do . "${0%/*}/$part"; done
 

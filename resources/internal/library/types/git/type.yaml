@@ -71,9 +71,10 @@ check:
     message: host_key accepts no other key, so remove accept_host_key
 after: [package#git, 'user#${var.user ?? "root"}', "${var.url ?? var.path}"]
 needs: {users: '${var.user ?? ""}', paths: '${var.key_file ?? ""}', programs: git}
-files: [../shared/owner.sh]
+files: [../shared/owner.sh, ../shared/listing.sh]
 program: git.sh
 undo: true
+list: true
 run_as: '${(var.user ?? "") == "" ? "" : "root"}'
 identity: [path]
 owns: ["${var.path}"]

@@ -108,7 +108,31 @@ make_default() {
   fi
 }
 
+# list_locale NAME: a default in a file with other settings stays with that file.
+list_locale() {
+  name=$1 SETTLE_PROP_name=$1 default='' package=''
+  installed=$(locale -a | find_entry -)
+  [ -n "$installed" ] || { note "$name is configured, but not generated: run locale-gen" && return; }
+  if [ -n "$lang" ] && is_default; then default=true; fi
+  is_built_in || package=$(first_installed locales locales-all)
+  emit "$name" "default=$default" "@packages=$package" "@aliases=$installed$nl${installed%.utf8}.UTF-8$nl${installed%.utf8}.utf-8"
+}
+
+list_all() {
+  # shellcheck source=../shared/listing.sh
+  . "${0%/*}/listing.sh"
+  lang='' names=''
+  emit '' "@paths=$list"
+  if ! grep -qsvE '^ *(#|LANG=|$)' $settings; then
+    emit '' "@paths=$settings$nl$([ ! -L $settings ] || readlink -m $settings)"
+    ! is_new "$(readlink -m $settings)" || lang=$(read_default)
+  fi
+  ! is_new $list || names=$(awk '/^ *[A-Za-z]/ { print $1 }' $list)
+  for each in $(printf '%s\n' "$names" "$lang" | awk "$same"' !seen[key($1)]++'); do list_locale "$each"; done
+}
+
 case $1 in
+list) list_all ;;
 get) if [ "$SETTLE_PROP_ensure" = absent ]; then get_absent; else get; fi ;;
 set)
   generate

@@ -1,6 +1,7 @@
 #!/bin/sh
 # shellcheck disable=SC2154 # settle sets SETTLE_PROP_*
 set -eu
+[ "$1" != list ] || exec sh "${0%/*}/list.sh"
 # shellcheck source=../shared/mysql.sh
 . "${0%/*}/mysql.sh"
 

@@ -16,5 +16,6 @@ vars:
 after: [package#mariadb-server, package#default-mysql-server, package#mysql-server, service#mariadb, service#mysql, service#mysqld]
 program: database.sh
 undo: true
-files: [../shared/mysql.sh]
+list: true
+files: [../shared/mysql.sh, ../shared/listing.sh, ../shared/mysql-list.sh]
 run_as: root

@@ -1,4 +1,5 @@
 # Reads SHOW GRANTS. The verb get prints the grants for settle, and set the statements that make them as declared.
+# The verb list prints them as a manifest declares them.
 # Roles, proxies, and grants on columns and routines are left alone.
 
 function quote(name) {
@@ -23,6 +24,12 @@ function to_like(name, done, i, c) {
 function from_like(name, done, i, c) {
   for (i = 1; (c = substr(name, i, 1)) != ""; i++) done = done (c == "%" ? "*" : c == "_" ? "?" : c == "\\" ? substr(name, ++i, 1) : c)
   return done
+}
+
+# spell returns a name of the server as a declaration has it: in backquotes, unless it is a plain word.
+function spell(name, is_like, plain) {
+  plain = is_like ? from_like(name) : name
+  return plain ~ /^[A-Za-z0-9_-]+$/ ? plain : quote(name)
 }
 
 # mask returns a text of the same length, with x for each character of a name in backquotes.
@@ -98,11 +105,13 @@ mask($0) ~ /^GRANT [A-Z_, ()x]+ ON [*x]+\.[*x]+ TO / {
   sub(/^, |, $/, "", privileges)
   add(have, privileges, database, table)
   sub(/^ALL PRIVILEGES/, "ALL", privileges)
+  if (verb == "list" && privileges !~ /^(USAGE)?$/) print tolower(privileges) " on " spell(database, is_pattern(database, table)) "." spell(table, 0)
   if (is_pattern(database, table)) database = from_like(database)
   if (privileges !~ /^(USAGE)?$/) shown = shown "grants=" tolower(privileges) " on " database "." table "\n"
 }
 
 END {
+  if (verb == "list") exit
   for (i = split(ENVIRON["SETTLE_PROP_grants"], items, "\n"); i > 0; i--) declare(items[i])
   for (key in have) if (key ~ /^ALL PRIVILEGES/ && lists_all(substr(key, 19))) want[key]
   for (key in have) if (!(key in want)) revoke = revoke "REVOKE " key " FROM " ENVIRON["ACCOUNT"] ";\n"

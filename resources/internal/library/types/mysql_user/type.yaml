@@ -36,6 +36,7 @@ after:
   [package#mariadb-server, package#default-mysql-server, package#mysql-server, service#mariadb, service#mysql, service#mysqld, mysql_database]
 program: user.sh
 undo: true
-files: [../shared/mysql.sh]
+list: true
+files: [../shared/mysql.sh, ../shared/listing.sh, ../shared/mysql-list.sh]
 run_as: root
 identity: [user, host]

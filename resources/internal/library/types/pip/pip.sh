@@ -1,6 +1,7 @@
 #!/bin/sh
 # shellcheck disable=SC2154,SC2034,SC1090 # settle sets SETTLE_PROP_*, and the parts share the variables
 set -eu
+[ "$1" != list ] || exec sh "${0%/*}/list.sh"
 parts='owner.sh record.sh'
 if [ "$0" != sh ]; then
   for part in $parts; do . "${0%/*}/$part"; done
@@ -13,6 +14,9 @@ record=$path/settle-installed.txt interpreter=$path/bin/python
 [ "$system" != true ] || interpreter=$python record=${HOME:-/root}/.cache/settle/pip-$(printf %s "$path $python" | cksum | tr ' ' -)
 if [ "$system" = true ] || is_edition_3; then umask 022; fi # here, because root creates the directory of a user
 [ -z "${SETTLE_PROP_index_url-}" ] || export PIP_INDEX_URL="$SETTLE_PROP_index_url"
+
+# pip reads the pip.conf of an environment, so that file may be there first.
+is_empty() { [ ! -e "$path" ] || case $(ls -A "$path") in '' | pip.conf) ;; *) false ;; esac }
 
 # ask QUESTION runs ask.py. It fails with a Python older than 3.8, and with a pip whose parser it does not know.
 ask() { "$interpreter" -B /dev/fd/3 "$1" 2>/dev/null; }

@@ -53,9 +53,10 @@ check:
     message: name packages or requirements to install
 after: [package#python3, package#python3-venv, '${var.system ? "package#python3-pip" : ""}', '${var.requirements ?? (var.system ? "" : var.virtualenv)}', 'user#${var.user ?? "root"}']
 needs: {users: '${var.user ?? ""}', paths: '${var.requirements ?? ""}', programs: "${var.python}"}
-files: [../shared/owner.sh]
+files: [../shared/owner.sh, ../shared/listing.sh]
 program: pip.sh
 undo: true
+list: true
 run_as: '${(var.user ?? "") == "" ? "" : "root"}'
 identity: [virtualenv]
 owns: ['${var.virtualenv matches "^/" ? var.virtualenv : ""}']

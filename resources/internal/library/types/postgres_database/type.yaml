@@ -51,6 +51,7 @@ after:
   - '${var.locale != nil ? ["locale"] : []}'
 program: database.sh
 undo: true
-files: [../shared/postgres.sh]
+list: true
+files: [../shared/postgres.sh, ../shared/listing.sh, ../shared/postgres-list.sh]
 run_as: postgres
 identity: [name, port]

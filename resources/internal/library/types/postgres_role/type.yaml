@@ -31,6 +31,7 @@ check:
 after: [package#postgresql, package#postgresql-server, service#postgresql, '${map(var.member_of ?? [], {"postgres_role#" + #})}']
 program: role.sh
 undo: true
-files: [../shared/postgres.sh]
+list: true
+files: [../shared/postgres.sh, ../shared/listing.sh, ../shared/postgres-list.sh]
 run_as: postgres
 identity: [name, port]

@@ -19,6 +19,11 @@ def ufw(*words: str) -> None:
         sys.exit(output.split("\nUsage:")[0].strip())
 
 
+def is_new(*paths: str) -> bool:
+    """Returns for the verb list whether one of the files has changed since the image was made."""
+    return any(os.path.exists(path) and os.stat(path).st_ctime >= int(os.environ["SETTLE_SINCE"]) for path in paths)
+
+
 def read_settings() -> dict:
     lines = (read("/etc/default/ufw") + "\n" + read("/etc/ufw/ufw.conf")).splitlines()
     return {key: value.strip("\"' ") for key, _, value in (line.partition("=") for line in lines)}
@@ -53,6 +58,7 @@ class Rule:
         self.action, _, self.log = action.rpartition(":")[2].partition("_")
         self.allows = self.action in ("allow", "limit")
         self.app = "" if app == "-" else app.replace("%20", " ")
+        self.has_source_app = source_app != "-"
         self.to, self.source = ip_network(to, strict=False), ip_network(source, strict=False)
         self.ports, self.source_ports = read_ranges(self.port), read_ranges(self.source_port)
         names = dict(side.partition("_")[::2] for side in way.split("!"))

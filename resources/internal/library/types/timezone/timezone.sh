@@ -2,6 +2,7 @@
 # The link /etc/localtime is the setting. systemd watches it, so timedatectl is not needed.
 # shellcheck disable=SC2154 # settle sets SETTLE_PROP_*
 set -eu
+[ "$1" != list ] || exec sh "${0%/*}/list.sh"
 zone=$SETTLE_PROP_name zones=/usr/share/zoneinfo
 
 get() {

@@ -11,6 +11,7 @@ vars:
   ensure: {enum: [present]}
 program: ufw.sh
 undo: true
+list: true
 lockout: true
 files: [../shared/ufw.sh, ../shared/firewall.py, ../shared/lockout.py, ../shared/sshd.py, ../shared/system.py]
 run_as: root

@@ -47,6 +47,7 @@ check:
   - {that: 'var.interface == nil || var.direction == "routed" || !(var.interface contains " ")', message: "two interfaces need direction: routed"}
 program: ufw.sh
 undo: true
+list: true
 files: [../shared/ufw.sh, ../shared/firewall.py, ../shared/lockout.py, ../shared/sshd.py, ../shared/system.py]
 run_as: root
 needs: {programs: ufw}
