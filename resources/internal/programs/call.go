@@ -122,6 +122,9 @@ func (r *resource) command(verb string, changed []string) (model.Command, error)
 	properties := append(value.Map{{Key: propertyEnsure, Value: r.ensure()}}, r.Values...)
 	env := append(r.inherit(), "PATH="+strings.Join(search, ":"), "HOME="+home, "USER="+login.Name, "LOGNAME="+login.Name,
 		"SETTLE_PROP_name="+r.Name, "SETTLE_CHANGED="+strings.Join(changed, "\n"), "SETTLE_EDITION="+strconv.Itoa(max(1, r.Edition)))
+	if r.isPruned {
+		env = append(env, "SETTLE_PRUNING=1")
+	}
 	if len(r.spared) > 0 {
 		env = append(env, "SETTLE_SPARE="+strings.Join(r.spared, "\n"))
 	}

@@ -109,6 +109,7 @@ type resource struct {
 	hasFound    bool     // its program has printed @found
 	foreign     []string // those of its @object that were there before settle created the others
 	spared      []string // in pruning: the foreign ones, and those that declared resources have too
+	isPruned    bool     // it has left the manifest
 	heldSecrets []string // properties whose value had a secret after the last run
 
 	formerSecrets *secret.Redactor // in an undo or a removal: the values of secret properties that the run has not declared

@@ -2,11 +2,12 @@
 import os
 import re
 import socket
+from collections.abc import Iterator
 from functools import lru_cache, partial
 from ipaddress import ip_network
 
 from firewall.core.io.service import service_reader
-from sshd import Client, find_client, find_lockout, find_lost_login, find_sshd
+from sshd import Client, doubt_pruning, find_client, find_lockout, find_lost_login, find_sshd
 from system import prop, read, refuse
 from zones import IS_RUNNING, Layer, read_file
 
@@ -107,6 +108,16 @@ def list_ports(listening: set) -> list:
     return [(port, [version for version, other in listening if other == port]) for port in sorted({port for _, port in listening})]
 
 
+def list_sources(layer: "Layer | None", versions: list) -> "Iterator[tuple]":
+    """Yields the networks that the zones tell apart, on each interface, for doubt_pruning."""
+    zones = [layer[name] for name in layer.names] if layer is not None else []
+    texts = ["0.0.0.0/0", "::/0"] + [source for zone in zones for source in zone.get("sources", [])]
+    texts += [rule["source"] for zone in zones for rule in map(RICH.fullmatch, zone.get("rules_str", [])) if rule and rule["source"]]
+    networks = [ip_network(text, strict=False) for text in dict.fromkeys(texts) if contains(text, ip_network(0)[0]) is not None]
+    for interface in dict.fromkeys(list_uplinks() + [name for zone in zones for name in zone.get("interfaces", [])]):
+        yield from ((network, str(network[0]), interface or "any") for network in networks if network.version in versions)
+
+
 def refuse_lockout(before: "Layer | None", after: Layer, when: str = "") -> None:
     """Refuses a change that closes ssh. None stands for a firewall that is off."""
     if prop("force") == "true":
@@ -121,6 +132,9 @@ def refuse_lockout(before: "Layer | None", after: Layer, when: str = "") -> None
             if is_open(before, some, port, who) and not is_open(after, some, port, who):
                 whom, zone = f" for {who.address}" if who else "", list_zones(after, some[0], client)[-1]
                 refuse(f"this would close port {port} of sshd{whom}{when}: declare a firewalld_rule that allows it in the zone {zone}, or set force: true")
+        doubt = doubt_pruning(port, list_sources(before, versions), partial(may_admit, before, port), partial(may_admit, after, port))
+        if doubt:
+            refuse(doubt)
 
 
 def note_lockout(running: Layer, stored: Layer) -> None:

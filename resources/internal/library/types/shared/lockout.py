@@ -2,7 +2,7 @@
 from functools import partial
 
 from firewall import Rule, covers_name
-from sshd import Client, find_client, find_lockout, find_lost_login, find_sshd
+from sshd import Client, doubt_pruning, find_client, find_lockout, find_lost_login, find_sshd
 from system import prop
 
 
@@ -66,5 +66,10 @@ def refuse_lockout(before: tuple, after: tuple) -> None:
                 return
             if was and rules and prop("ensure") == "absent" and former != rules:
                 notes.append(f'@note=port {port} of sshd then stays open through "{rules[0]}"; the last rule that allows it is never removed without force')
+        sources = [(rule.source, str(rule.to[0]), rule.interfaces[0] or "any") for version in versions for rule in before[0][version] if rule not in after[0][version]]
+        doubt = doubt_pruning(port, sources, partial(admits, before, port), partial(admits, after, port))
+        if doubt:
+            print("@refuse=" + doubt)
+            return
     for note in notes:
         print(note)

@@ -1,6 +1,7 @@
 """Finds where sshd listens, and the connection over which the run came."""
 import os
-from collections.abc import Callable
+import pwd
+from collections.abc import Callable, Iterable
 from functools import lru_cache
 from ipaddress import ip_address
 
@@ -72,8 +73,8 @@ def read_logins(skipped: set) -> list:
 
 
 @lru_cache(maxsize=None)
-def list_logins() -> list:
-    """Returns the clients of the admins' last logins, the newest first. Beside other admins, root may be a backup."""
+def search_logins() -> tuple:
+    """Returns the addresses of the last logins, the newest first: those of users with sudo, of root, and of anybody."""
     others, found = [], []
     for _ in range(5):  # the logins of a monitor hide those before them
         logins = read_logins({user for user, _ in others})
@@ -81,8 +82,22 @@ def list_logins() -> list:
         others += logins
         if found or len(logins) < 20:
             break
-    found = found or [address for user, address in others if user == "root"] or [address for _, address in others]
+    return found, [address for user, address in others if user == "root"], [address for _, address in others]
+
+
+@lru_cache(maxsize=None)
+def list_logins() -> list:
+    """Returns the clients of the admins' last logins. Beside other admins, root may be a backup."""
+    found = next(filter(None, search_logins()), [])
     return [client for client in map(Client, dict.fromkeys(found)) if not client.is_local()]
+
+
+@lru_cache(maxsize=None)
+def knows_admin() -> bool:
+    """Returns whether list_logins is more than a guess. After a vacuum, a backup or a monitor is the first to log in."""
+    of_sudo, of_root, _ = search_logins()
+    people = (user.pw_name for user in pwd.getpwall() if user.pw_shell.endswith("sh"))
+    return bool(list_logins() and (of_sudo or of_root and not any(map(may_use_sudo, people))))
 
 
 def find_excluded(admits: "Callable[[Client], bool]") -> "Client | None":
@@ -99,6 +114,18 @@ def find_lost_login(admitted: "Callable[[Client], bool]", admits: "Callable[[Cli
     if int(os.environ["SETTLE_EDITION"]) < 3 or not find_excluded(admits):
         return None
     return next(filter(admitted, list_logins()), None)
+
+
+def doubt_pruning(port: int, sources: "Iterable[tuple]", admitted: "Callable[[Client], bool]", admits: "Callable[[Client], bool]") -> str:
+    """Returns why a rule stays that the admins may need, as after a typo in its successor. A source is a network, a server and an interface."""
+    if int(os.environ["SETTLE_EDITION"]) < 3 or "SETTLE_PRUNING" not in os.environ or find_client():
+        return ""
+    for network, server, interface in sources:
+        ends = [Client(f"{end}%{interface}", server) for end in {network[0], network[-1]}]
+        if any(admitted(end) and not admits(end) for end in ends) and (not knows_admin() or find_excluded(admits)):
+            return (f"this would close port {port} of sshd for {network}, and no admin is known to log in by another rule: "
+                    "log in once, apply over ssh, or declare the rule with ensure: absent")
+    return ""
 
 
 def find_lockout(closes: "Callable[[set, Client | None], bool]", when: str = "") -> str:
@@ -130,7 +157,7 @@ class Client:
 
     def __init__(self, address: str, server: str = "", port: int = 0) -> None:
         host, _, scope = address.partition("%")
-        words = run("ip", "route", "get", host)[1].split()
+        words = [] if server and scope else run("ip", "route", "get", host)[1].split()
         route = dict(zip(words, words[1:]))
         self.address, self.server = ip_address(host), ip_address(server.partition("%")[0] or route.get("src", host))
         self.port, self.interface = port, scope or route.get("dev", "")
