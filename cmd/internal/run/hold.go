@@ -1,6 +1,7 @@
 package run
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"os"
@@ -18,6 +19,8 @@ import (
 type holding struct {
 	lifted   *undo.Hold // for this run; nil without one
 	hold     *undo.Hold // nil without one, or when it is lifted
+	unseen   *undo.Hold // one of both, if this run might not notice its lock-out
+	repeats  sync.Map   // has the ids of the due removals that the hold concerns
 	skipping sync.Mutex
 	held     []string // the resources of hold that the run has skipped
 }
@@ -36,10 +39,16 @@ func (s *supervisor) findHold(ctx context.Context) {
 	if s.Again {
 		maps.DeleteFunc(hold.Changes, func(id, _ string) bool { return selected[id] })
 	}
-	m := hold.Select(s.l.Whole)
+	var owners, renamed []string
+	if hold.Escapes(sight) && !s.Again {
+		s.unseen = hold
+		owners, renamed = hold.ListHeirs(s.l.Whole)
+	}
+	m := hold.Select(s.l.Whole, slices.Concat(owners, renamed))
 	opts := engine.Options{Act: previewHeld(hold, s.l.Whole.Hash != hold.Hash), SkipGuards: s.SkipGuards, Journal: engine.NoJournal{}, Now: time.Now}
 	planned, _ := engine.Run(ctx, &model.Plan{Manifest: m, Whole: s.l.Whole, Memory: s.state.Memory}, opts) // only a journal or a saved plan makes an error
-	if !hold.IsLifted(s.l.Whole, m, planned, len(s.l.facts.Unread) == 0, sight) {
+	// With less sight, it cannot tell a correction from the same mistake.
+	if s.unseen != nil && hold.HoldRepeats(planned, renamed) || !hold.IsLifted(s.l.Whole, m, planned, len(s.l.facts.Unread) == 0, sight) {
 		s.hold, s.lifted = hold, nil
 	}
 	if len(planned) > 0 { // types keep what they have foreseen
@@ -61,16 +70,22 @@ func (r *run) findSight() undo.Sight {
 func (s *supervisor) hasTried(hold *undo.Hold) bool {
 	declared := s.l.Whole.ListIDs()
 	isMissed := func(id string) bool {
+		if !declared[id] { // its object may be left to prune
+			return !s.Selection.SelectsAll()
+		}
 		o := s.findResult(id)
-		return declared[id] && (o == nil || o.Blocks())
+		return o == nil || o.Blocks()
 	}
-	missesRemovals := !s.Selection.SelectsAll() || len(s.listWaitingRemovals()) > 0
-	return !slices.ContainsFunc(hold.ListChanged(), isMissed) && (len(hold.Removals) == 0 || !missesRemovals)
+	isLeft := func(o model.Result) bool {
+		_, isRepeat := s.repeats.Load(o.ID)
+		return o.Blocks() && (isRepeat || hold.Concerns(&o))
+	}
+	return !slices.ContainsFunc(hold.ListChanged(), isMissed) && !slices.ContainsFunc(s.results, isLeft) && (len(hold.Removals) == 0 || s.Selection.SelectsAll())
 }
 
 // noteSight says what ends a hold that this run cannot end.
 func (s *supervisor) noteSight() {
-	if s.hold != nil && s.hold.Escapes(s.findSight()) {
+	if s.unseen != nil && len(s.held) > 0 {
 		s.note("an undone run had locked its caller out, which this run might not notice", "apply the correction in the same way as that run, from your own machine if it came from there")
 	}
 }
@@ -121,20 +136,20 @@ func previewHeld(hold *undo.Hold, isEdited bool) func(context.Context, engine.Ta
 
 // Hold returns why a resource is skipped. No removal acts, because a skipped resource may be its successor.
 func (s *supervisor) Hold(r *model.Resource) string {
-	if s.hold == nil {
+	if s.hold == nil && s.unseen == nil {
 		return ""
 	}
-	id := r.ID()
-	_, isHeld := s.hold.Changes[id]
+	id, changes := r.ID(), cmp.Or(s.hold, &undo.Hold{}).Changes
+	_, isHeld := changes[id]
 	if r.Removal {
-		_, isHeld = s.hold.Removals[id]
+		isHeld = s.WasUndone(id)
 	}
 	s.skipping.Lock()
 	defer s.skipping.Unlock()
 	switch {
 	case isHeld && !slices.Contains(s.held, id):
 		s.held = append(s.held, id)
-	case !isHeld && r.Removal && (len(s.hold.Changes) > 0 || len(s.held) > 0 && schedule.Purges(r)): // a purge follows the removals in its directory
+	case !isHeld && r.Removal && (len(changes) > 0 || len(s.held) > 0 && schedule.Purges(r)): // a purge follows the removals in its directory
 		return "nothing is removed while an undone change is skipped"
 	case !isHeld:
 		return ""
@@ -142,24 +157,30 @@ func (s *supervisor) Hold(r *model.Resource) string {
 	return "it would repeat a change that was undone"
 }
 
-// WasUndone reports whether the hold has a removal.
-func (s *supervisor) WasUndone(id string) bool {
-	if s.hold == nil {
-		return false
+// NoteRemoval remembers whether the hold concerns a due removal. Only its check names its objects.
+func (s *supervisor) NoteRemoval(checked *model.Result) {
+	hold := cmp.Or(s.hold, s.lifted)
+	if hold != nil && hold.Concerns(checked) {
+		s.repeats.Store(checked.ID, true)
 	}
-	_, isHeld := s.hold.Removals[id]
-	return isHeld
+}
+
+// WasUndone reports whether a removal is held.
+func (s *supervisor) WasUndone(id string) bool {
+	_, isHeld := cmp.Or(s.hold, s.unseen, &undo.Hold{}).Removals[id]
+	_, isRepeat := s.repeats.Load(id)
+	return isHeld || isRepeat && s.unseen != nil
 }
 
 // reportHold reports the skipped resources. A whole apply without any ends the hold.
 func (s *supervisor) reportHold() error {
 	if len(s.held) > 0 {
-		s.l.Report.Held = &model.Held{Run: s.hold.Run, Resources: s.held}
+		s.l.Report.Held = &model.Held{Run: cmp.Or(s.hold, s.unseen).Run, Resources: s.held}
 	}
 	switch {
 	case s.state.locked == nil, s.l.Report.Undo != nil:
 		return nil
-	case s.lifted != nil && s.lifted.Escapes(undo.SeesFiles) && !s.hasTried(s.lifted): // it stays for the runs that see less
+	case s.lifted != nil && s.lifted.Escapes(undo.SeesFiles) && (len(s.held) > 0 || !s.hasTried(s.lifted)): // it stays for the runs that see less
 		return nil
 	case s.hold == nil:
 		return s.state.locked.SaveHold(nil)

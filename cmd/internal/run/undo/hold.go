@@ -25,6 +25,8 @@ type Hold struct {
 	// IsOfLockOut lets any edit of the manifest lift it: a missing account, rule or notify has no edge to what was undone.
 	IsOfLockOut bool  `json:"is_of_lock_out,omitempty"`
 	Sight       Sight `json:"sight,omitempty"` // that a run needs for this; with less, it might not notice the lock-out
+	// Gates are the undone objects that can close a login. A run with less sight changes them under no id.
+	Gates []model.Object `json:"gates,omitempty"`
 	// Selection is that of a run of some resources. It holds only for these: with others, the change may be right.
 	Selection model.Selection `json:"selection,omitzero"`
 }
@@ -57,6 +59,7 @@ func (u *Undo) newHold(back map[int]bool, results []model.Result) *Hold {
 	}
 	h := &Hold{Run: c.Run(), Record: filepath.Base(c.dir), Hash: c.hash, Changes: map[string]string{}, Removals: map[string]bool{}, Undone: map[string]string{}}
 	h.IsOfLockOut, h.Selection, h.Sight = c.IsLockOut() || c.IsOfPort(), c.Selection, c.Sight
+	h.Gates = c.listGates(back)
 	for _, s := range c.listSteps() {
 		returned, stay := c.countBack(s, back)
 		_, isRepeated := h.Changes[s.ID]
@@ -72,6 +75,15 @@ func (u *Undo) newHold(back map[int]bool, results []model.Result) *Hold {
 		}
 	}
 	return h
+}
+
+func (r *Record) listGates(back map[int]bool) (gates []model.Object) {
+	for n, it := range r.items {
+		if back[n] && it.IsGate && !it.isRefresh() {
+			gates = append(gates, it.Object)
+		}
+	}
+	return gates
 }
 
 // DecodeHold returns the hold of Encode, or nil.
@@ -109,6 +121,7 @@ func (h *Hold) Add(further *Hold) *Hold {
 		further.Changes[id] = ""
 	}
 	maps.Copy(further.Removals, h.Removals)
+	further.Gates = append(slices.DeleteFunc(further.Gates, h.hasGate), h.Gates...)
 	if h.Escapes(SeesFiles) {
 		further.IsOfLockOut, further.Sight = true, max(h.Sight, further.Sight)
 	}
@@ -128,10 +141,10 @@ func (h *Hold) Extend(waiting []string) {
 // ListChanged returns the ids of the declared resources.
 func (h *Hold) ListChanged() []string { return slices.Sorted(maps.Keys(h.Changes)) }
 
-// Select returns the held resources with all that is upstream of them. After an edit it adds what is downstream,
+// Select returns the held resources and some others, with all that is upstream of them. After an edit it adds what is downstream,
 // and upstream of that: a change there may complete the one that was undone, as the application's copy of a password does.
-func (h *Hold) Select(whole *model.Manifest) *model.Manifest {
-	ids := h.ListChanged()
+func (h *Hold) Select(whole *model.Manifest, others []string) *model.Manifest {
+	ids := append(h.ListChanged(), others...)
 	if len(ids) == 0 {
 		return &model.Manifest{}
 	}
@@ -151,28 +164,57 @@ func (h *Hold) Select(whole *model.Manifest) *model.Manifest {
 // IsLifted reports whether the manifest asks for something else than what was undone. planned has the plan of
 // m, the result of Select. isComplete says that no resource waits for a fact.
 func (h *Hold) IsLifted(whole, m *model.Manifest, planned []model.Result, isComplete bool, sight Sight) bool {
-	wouldAct := func(o model.Result) bool {
-		_, isHeld := h.Changes[o.ID]
-		return isHeld && (o.Status == model.WouldRun || o.Status == model.MayRun && o.Change.DiffSum != "")
-	}
-	switch {
-	case h.IsOfLockOut && sight >= h.Sight && whole.Hash != h.Hash:
-		return true
-	case h.Escapes(sight) && (slices.ContainsFunc(planned, wouldAct) || h.wouldRemove(whole)): // it cannot tell a correction from the same mistake
-		return false
-	}
-	return h.isEdited(whole, m, planned, isComplete)
+	return h.IsOfLockOut && sight >= h.Sight && whole.Hash != h.Hash || h.isEdited(whole, m, planned, isComplete)
 }
 
-// wouldRemove reports whether a resource that had left the manifest is still gone.
-func (h *Hold) wouldRemove(whole *model.Manifest) bool {
-	declared := whole.ListIDs()
-	for id, hasLeft := range h.Removals {
-		if hasLeft && !declared[id] {
-			return true
+func (h *Hold) hasGate(o model.Object) bool { return slices.Contains(h.Gates, o) }
+
+// Concerns reports whether a checked change or removal is held, or has a held object under another id.
+func (h *Hold) Concerns(o *model.Result) bool {
+	_, isChange := h.Changes[o.ID]
+	_, isRemoval := h.Removals[o.ID]
+	return isChange || isRemoval || o.Reversal != nil && slices.ContainsFunc(o.Reversal.Subjects, func(s model.Subject) bool {
+		return s.Part != model.PartRefresh && h.hasGate(s.Object)
+	})
+}
+
+// ListHeirs returns the resources that have a held object, and those that may have a held file of sudo or sshd under a new path.
+func (h *Hold) ListHeirs(whole *model.Manifest) (owners, renamed []string) {
+	owned, byGrantor := map[model.Object]bool{}, map[string][]string{}
+	for i := range whole.Resources {
+		r := &whole.Resources[i]
+		for _, c := range r.Objects {
+			switch grantor := model.FindGrantor(c.Name); {
+			case r.Off != "" || !c.IsExclusive():
+			case h.hasGate(c.Object):
+				owners, owned[c.Object] = append(owners, r.ID()), c.Role == model.RoleOwns
+			case grantor != "":
+				byGrantor[grantor] = append(byGrantor[grantor], r.ID())
+			}
 		}
 	}
-	return false
+	for _, o := range h.Gates {
+		if !owned[o] && len(h.Changes) > 0 { // no new file repeats a removal
+			renamed = append(renamed, byGrantor[model.FindGrantor(o.Name)]...)
+		}
+	}
+	return owners, renamed
+}
+
+// HoldRepeats holds the planned changes that it concerns, and reports whether there are any. renamed is from ListHeirs.
+func (h *Hold) HoldRepeats(planned []model.Result, renamed []string) (found bool) {
+	if h.Changes == nil {
+		h.Changes = map[string]string{}
+	}
+	for n := range planned {
+		o := &planned[n]
+		acts := o.Status == model.WouldRun || o.Status == model.MayRun && o.Change.DiffSum != ""
+		if acts && (h.Concerns(o) || o.Action == model.ActionCreate && slices.Contains(renamed, o.ID)) {
+			sum := h.Changes[o.ID]
+			h.Changes[o.ID], found = sum, true
+		}
+	}
+	return found
 }
 
 // isEdited reports whether an edit concerns the held change.

@@ -27,6 +27,7 @@ func (w *Walk) hold(ctx context.Context, t *engine.Task, o *model.Result, hasWor
 	if !hasWork && !o.Pending && o.Stop == nil || w.isReplaced(r) {
 		return false
 	}
+	w.opts.Supervisor.NoteRemoval(o)
 	if w.holdOverLimit(ctx, t.Ask, o) {
 		return true
 	}

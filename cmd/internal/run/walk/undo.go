@@ -16,6 +16,8 @@ type Supervisor interface {
 	BeforeChange(ctx context.Context, r *model.Resource, checked *model.Result)
 	// Hold returns why a resource must not act, as the end of a sentence, or "".
 	Hold(r *model.Resource) string
+	// NoteRemoval is called for a due removal, before Hold and WasUndone.
+	NoteRemoval(checked *model.Result)
 	// WasUndone reports whether the removal with an id would repeat what was undone.
 	WasUndone(id string) bool
 	// FindObjection returns the id of a check that keeps a late removal from acting, or "". The answer
