@@ -99,7 +99,7 @@ func findExclusion(values map[string][]string, user string, groups []string) str
 // listOfAddresses matches patterns of addresses. It matches no host name, and no negation.
 var listOfAddresses = model.Pattern(`^(([\d.*?/]+|[\da-f]*:[\da-f:.*?/]*)(,|$))+$`)
 
-// resolveHosts decides the patterns USER@ADDRESS of AllowUsers and DenyUsers for a client, in place.
+// resolveHosts decides the patterns USER@ADDRESS of AllowUsers and DenyUsers for a client.
 func resolveHosts(settings []sshdSetting, client string) []sshdSetting {
 	address, err := netip.ParseAddr(client)
 	if err != nil || address.Zone() != "" {
@@ -110,7 +110,10 @@ func resolveHosts(settings []sshdSetting, client string) []sshdSetting {
 		exact, _ := netip.ParseAddr(pattern)
 		return exact == address || network.Contains(address) || matchesAny([]string{pattern}, client)
 	}
-	for _, s := range settings {
+	settings = slices.Clone(settings)
+	for n := range settings {
+		s := &settings[n]
+		s.words = slices.Clone(s.words)
 		for i := 0; (s.key == "allowusers" || s.key == "denyusers") && i < len(s.words); i++ {
 			switch user, hosts, _ := strings.Cut(s.words[i], "@"); {
 			case !listOfAddresses().MatchString(hosts):

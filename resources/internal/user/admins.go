@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path"
 	"slices"
@@ -23,21 +24,49 @@ func readAdmins(ctx context.Context, env *kit.Env, db *passwd.Database) (admins 
 	if access == nil {
 		return nil
 	}
-	someoneLogsIn := false
+	logins := map[string][]string{} // the groups of each user who can log in
 	for _, u := range access.Users() {
 		c := &comparison{user: &user{env: env, db: db, name: u.Name}, Change: &passwd.Change{}, table: access.Table, have: *u, isAsFound: true}
 		admin := model.Admin{Name: u.Name, HasSu: u.UID == 0 && isHash(u.Password)}
 		admin.IsClosed, admin.Err = c.judgeLogin(access)
-		someoneLogsIn = someoneLogsIn || admin.Err == nil
+		if admin.Err == nil {
+			logins[u.Name] = c.listGroups()
+		}
 		if admin.Err == nil && u.UID != 0 {
 			admin.Err = access.JudgeSudo(ctx, u, c.listGroups(), func(u *passwd.User) bool { return isHash(u.Password) })
 		}
 		admins = append(admins, admin)
 	}
+	judgeClients(ctx, access, admins, logins)
 	for i := range admins {
-		admins[i].HasSu = admins[i].HasSu && someoneLogsIn
+		admins[i].HasSu = admins[i].HasSu && len(logins) > 0
 	}
 	return admins
+}
+
+// judgeClients fails all admins when sshd admits none from where they have logged in, and takes those whom it refuses out of logins.
+// One admin is not judged alone, because the journal may lack that admin's address.
+func judgeClients(ctx context.Context, access *passwd.Access, admins []model.Admin, logins map[string][]string) {
+	var names []string
+	for _, a := range admins {
+		if a.Err == nil {
+			names = append(names, a.Name)
+		}
+	}
+	// Beside other admins, root may be a backup.
+	clients := access.ListClients(ctx, slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "root" }))
+	if len(clients) == 0 && slices.Contains(names, "root") {
+		clients = access.ListClients(ctx, []string{"root"})
+	}
+	isAdmitted := func(name string) bool { return access.AdmitsFrom(name, logins[name], clients) }
+	if len(clients) == 0 || slices.ContainsFunc(names, isAdmitted) {
+		return
+	}
+	maps.DeleteFunc(logins, func(name string, _ []string) bool { return !isAdmitted(name) })
+	err := fmt.Errorf("AllowUsers or DenyUsers in sshd_config refuses the addresses of their last logins, such as %s; admit one until an admin has logged in from the new address", clients[0])
+	for i := range admins {
+		admins[i].Err = cmp.Or(admins[i].Err, err)
+	}
 }
 
 // judgeLogin returns why sshd refuses the user, and whether the account itself is closed.

@@ -36,7 +36,8 @@ func (m box) testLastAdmin(t *testing.T) {
 		admins = `for u in ula val wim; do sudo -l -U $u /bin/sh >/dev/null && ! getent shadow $u | grep -q ':1:$' && printf '%s ' $u; done; echo .`
 	)
 	handover := []string{"Users ula val wim", "Users wim", "# none", wimsRule}
-	m.Shell(t, "usermod -p '*' root")
+	m.Shell(t, `usermod -p '*' root; journalctl --rotate; rm -f /*/log/journal/*/*@*
+		for login in 'val from 192.0.2.1' 'wim from 192.0.2.9'; do logger -t sshd "Accepted publickey for $login port 5000 ssh2"; done; journalctl --sync`)
 	defer m.Shell(t, "rm /etc/sudoers.d/team /etc/ssh/sshd_config.d/team.conf")
 	for _, c := range []struct {
 		name   string
@@ -51,6 +52,8 @@ func (m box) testLastAdmin(t *testing.T) {
 		{"a demotion and a mistyped group", []string{ula, "ula: {groups: [], ", "%old", "%odl"}, 1, []string{back}, "val"},
 		{"a new group that is mistyped", []string{"[old]", "[new]", "%old", "%nwe"}, 1, []string{back}, "ula"},
 		{"a list that has lost the admins", []string{"Users ula val wim", "Users wim"}, 1, []string{back, "AllowUsers in sshd_config"}, "ula val"},
+		{"a mistyped address", []string{"ula val wim", "*@192.0.2.9"}, 1, []string{back, "192.0.2.1;"}, "ula val"},
+		{"the address of one admin", []string{"ula val wim", "ula@10.0.0.1 val@192.0.2.0/24"}, 0, []string{"!settle/admin"}, "ula val"},
 		{"no keys", []string{`wim\n`, `wim\nPubkeyAuthentication no\n`}, 1, []string{back, "PubkeyAuthentication"}, "ula val"},
 		{"a leaver and another file of keys", []string{ula, lockUla, `wim\n`, `wim\nAuthorizedKeysFile keys\n`}, 1, []string{back, "!access again"}, "val"},
 		{"an unknown keyword", []string{`wim\n`, `wim\nAllowGroup old\n`}, 1, []string{back, "sshd refuses its configuration"}, "ula val"},
