@@ -16,6 +16,8 @@ type Login interface {
 	Confirm(ctx context.Context, q LoginQuery) error
 	// HasMoved reports whether another login than that of the run has confirmed it.
 	HasMoved() bool
+	// NextUser returns the account of that other login, or "".
+	NextUser() string
 }
 
 // LoginQuery names the run that a new login has to confirm.

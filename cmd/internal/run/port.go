@@ -50,15 +50,33 @@ func (s *supervisor) foreseeLockOut(ctx context.Context) []verdict.Answer {
 	if !s.recorder.Record().ConfiguresSSHDAfter(services) {
 		return nil
 	}
-	answers := s.judge.ForeseeAdmins(ctx)
+	answers := slices.DeleteFunc(s.judge.ForeseeAdmins(ctx), func(a verdict.Answer) bool { return a.Account != "" && s.Login.HasMoved() })
 	for i := range answers {
 		a := &answers[i]
-		at := slices.IndexFunc(a.Admins.Lost, func(u model.Admin) bool { return u.Name == s.Login.User() })
-		if at >= 0 && !s.Login.HasMoved() {
-			a.Account, a.Err = s.Login.User(), fmt.Errorf("once sshd has read its files: %w; if the run is meant to move the login, give --next-login and --again", a.Admins.Lost[at].Err)
+		err := s.foreseeLogin(a.Admins)
+		if err != nil {
+			a.Account, a.Err = s.Login.User(), fmt.Errorf("once sshd has read its files: %w", err)
 		}
 	}
-	return slices.DeleteFunc(answers, func(a verdict.Answer) bool { return !s.judge.IsWorse(a) || a.Account != "" && s.Login.HasMoved() })
+	return slices.DeleteFunc(answers, func(a verdict.Answer) bool { return !s.judge.IsWorse(a) })
+}
+
+// foreseeLogin returns why the login that has confirmed the run will fail. The next user may have been no admin before.
+func (s *supervisor) foreseeLogin(admins verdict.Admins) error {
+	for _, u := range admins.Lost {
+		switch {
+		case u.Name == s.Login.NextUser():
+			return u.Err
+		case !s.Login.HasMoved() && u.Name == s.Login.User():
+			return fmt.Errorf("%w; if the run is meant to move the login, give --next-login and --again", u.Err)
+		}
+	}
+	for _, u := range admins.Users {
+		if u.Name == s.Login.NextUser() && u.Excludes != "" {
+			return fmt.Errorf("%s in sshd_config keeps %s out", u.Excludes, u.Name)
+		}
+	}
+	return nil
 }
 
 // mayFollowFiles reports whether sshd is to take the ports of its files: it is out of reach, or it has a socket and the firewall admits them.

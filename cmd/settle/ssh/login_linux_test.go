@@ -84,6 +84,7 @@ func TestLoginAfterARun(t *testing.T) {
 		{"grant", lostGrant, apply, 1, []string{undone}},
 		{"command", byCommand, hasty, 1, []string{`has reloaded sshd`, `login passes again`}},
 		{"next-grant", noRoot + lostGrant, "settle apply --ssh root@h --next-login admin@", 1, []string{`the next login needs sudo`, undone}},
+		{"next-unread", strings.Replace(unreadUsers, "amdin", "admin@192.0.2.9", 1), "settle apply --ssh root@h --next-login admin@", 1, []string{`keeps admin out`, undone}},
 		{"cut", cutOff, hasty, 0, []string{`logging in anew`, `^h +1 changed`}},
 		{"cut-port", cutOff + wrongPort, hasty, 1, []string{`no new login came`, undone}},
 		{"cut-key", cutOff + lostKey, hasty, 1, []string{`a new login is refused`, `undone.*login passes again`}},

@@ -20,6 +20,7 @@ type Access struct {
 
 	db         *Database
 	settings   []sshdSetting
+	client     string // see findClient
 	sudoers    string
 	sudo, doas []string          // the words of their rules
 	listings   map[string]string // of sudo --list, by the words that name a user
@@ -43,7 +44,7 @@ func (db *Database) ReadAccess(ctx context.Context) *Access {
 	}
 	sudoers, settings := readSudoers(), readSSHD(config, "/etc/ssh")
 	return &Access{
-		Table: t, Refusal: cmp.Or(refusal, checkListenAddresses(settings)), db: db, settings: settings, sudoers: sudoers,
+		Table: t, Refusal: cmp.Or(refusal, checkListenAddresses(settings)), db: db, settings: settings, sudoers: sudoers, client: findClient(),
 		sudo: splitRules(sudoers), doas: splitRules(readRules("/etc/doas.conf")), listings: map[string]string{},
 	}
 }

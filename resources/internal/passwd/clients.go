@@ -24,7 +24,7 @@ func (a *Access) ListClients(ctx context.Context, users []string) []string {
 	cmd := a.db.env.System(append(strings.Fields("timeout 2 stdbuf -oL journalctl -qr -n20 -ocat --since=-30d -tsshd -tsshd-session _UID=0"), pattern))
 	cmd.Reply, cmd.Timeout = model.MaxReply, queryLimit
 	exit, _ := a.db.env.Run(ctx, cmd) // without a journal, no login is known
-	clients := strings.Fields(findClient())
+	clients := strings.Fields(a.client)
 	for _, login := range acceptedLogin().FindAllSubmatch(exit.Reply, -1) {
 		clients = append(clients, string(login[1]))
 	}
@@ -36,4 +36,10 @@ func (a *Access) AdmitsFrom(user string, groups, clients []string) bool {
 	return slices.ContainsFunc(clients, func(client string) bool {
 		return judgeSSHD(resolveHosts(a.settings, client), user, groups).Excludes == ""
 	})
+}
+
+// FindExclusion returns the setting of sshd that keeps a user out who comes from the address of the caller, or "".
+func (a *Access) FindExclusion(u *User, groups []string) string {
+	resolved := Access{settings: resolveHosts(a.settings, a.client)}
+	return resolved.JudgeLogin(u, groups).Excludes
 }

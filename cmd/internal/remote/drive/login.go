@@ -100,9 +100,17 @@ func (r *Run) confirm(ctx context.Context, n int, q wire.LoginQuestion) wire.Ver
 		}
 	}
 	if failure == nil {
-		return wire.Verdict{HasMoved: w.moves()}
+		return r.describeMove(ctx, w)
 	}
 	return wire.Verdict{Error: strings.TrimSuffix(failure.Message, ".") + r.advise(w, failure)}
+}
+
+// describeMove returns the verdict on a next login that works. The configuration of ssh may choose its user.
+func (r *Run) describeMove(ctx context.Context, w *watch) wire.Verdict {
+	if !w.moves() {
+		return wire.Verdict{}
+	}
+	return wire.Verdict{HasMoved: true, User: r.Dialer.ReadConfig(ctx, w.next())["user"]}
 }
 
 // advise returns the next step after a failed login, as the end of its message.

@@ -31,6 +31,7 @@ type Login struct {
 	isAsking bool // Confirm has had no answer
 	isLost   bool // the run has closed the login
 	hasMoved bool
+	nextUser string
 
 	arming  sync.Mutex
 	isArmed bool
@@ -47,6 +48,9 @@ func (l *Login) User() string {
 
 // HasMoved reports whether the next login has confirmed the run.
 func (l *Login) HasMoved() bool { return l.hasMoved }
+
+// NextUser returns the account of that login, or "".
+func (l *Login) NextUser() string { return l.nextUser }
 
 func (l *Login) place() place { return placeOf(l.home, l.watched.Run) }
 
@@ -69,7 +73,9 @@ func (l *Login) Prove(ctx context.Context, q run.LoginQuery) (err error) {
 }
 
 func (l *Login) take(v *wire.Verdict) error {
-	l.hasMoved = l.hasMoved || v != nil && v.HasMoved
+	if v != nil && v.HasMoved {
+		l.hasMoved, l.nextUser = true, v.User
+	}
 	switch {
 	case v == nil:
 	case v.Error != "":

@@ -45,4 +45,5 @@ type Verdict struct {
 	Error    string `json:"error"` // why no new login is possible
 	Note     string `json:"note"`  // for the report
 	HasMoved bool   `json:"moved"` // the login that works is not that of the run
+	User     string `json:"user"`  // of that login, if it has moved
 }

@@ -22,6 +22,7 @@ const reachableKey = model.CheckPort + "/reachable"
 // Admins is how the users who can log in and become root have changed since before the run.
 type Admins struct {
 	Now          []string
+	Users        []model.Admin // all, also those who are no admins
 	Lost         []model.Admin
 	HasSuccessor bool // one of Now is new
 }
@@ -102,6 +103,7 @@ func (j *Judge) askAdmins(ctx context.Context, lockOut error) []Answer {
 }
 
 func (j *Judge) compareAdmins(users []model.Admin) (admins Admins) {
+	admins.Users = users
 	exists := map[string]bool{}
 	for _, u := range users {
 		exists[u.Name] = true
