@@ -345,7 +345,9 @@ type Decision struct {
 	Traces []Trace   // what acting will create or change; they are recorded before Run
 	Keep   string    // of a step of Type.Remove: why the object has to stay
 	Binds  string    // the changes that Diff leaves out; a saved plan compares both
-	Lacks  []Object  // the programs that it needs and does not find; a plan names them in a note
+	// FormerDiff is Diff as 0.3 showed it, with the lines of a key, or "". Only its sum is used, for the saved plans of 0.3.
+	FormerDiff string
+	Lacks      []Object // the programs that it needs and does not find; a plan names them in a note
 
 	Optional bool // a saved plan that found it unchanged leaves this work to the next run
 	Quiet    bool // acting refreshes no subscriber

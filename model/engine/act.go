@@ -82,6 +82,9 @@ func check(ctx context.Context, t *Task) (model.Result, model.Decision, error) {
 	if d.Diff != "" || d.Binds != "" {
 		o.Change.DiffSum = fmt.Sprintf("%x", sha256.Sum256([]byte(d.Diff+d.Binds)))
 	}
+	if d.FormerDiff != "" {
+		o.Change.FormerSum = fmt.Sprintf("%x", sha256.Sum256([]byte(d.FormerDiff+d.Binds)))
+	}
 	if slices.ContainsFunc(d.Leaves, func(left model.Outcome) bool { return left.Private }) {
 		o.Diff = model.WithoutContext(d.Diff) // after the sum: a plan does not always foresee the mode
 	}

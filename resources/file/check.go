@@ -76,6 +76,9 @@ func (f *file) Check(ctx context.Context, ask model.Ask) (model.Decision, error)
 	}
 	d.Act, d.Action, d.Reason, d.Reversal = true, s.action, s.reason(), reversal
 	d.Warnings, d.Obstacles, d.Diff = s.warnings, s.obstacles, s.losses.diff()+s.diff.String()
+	if s.unhidden != nil {
+		d.FormerDiff = strings.NewReplacer(s.unhidden...).Replace(d.Diff)
+	}
 	d.Causes, d.Leaves, d.Notes = append(s.causes.found, s.initial...), s.leaves, s.notes
 	if ask.Preview && s.action == model.ActionCreate {
 		d.Obstacles = f.addMissingDirectory(ask, d.Obstacles)
@@ -118,6 +121,7 @@ type summary struct {
 	leaves    []model.Outcome
 	losses    losses
 	diff      strings.Builder
+	unhidden  []string // pairs of a part of diff, and what model.Decision.FormerDiff has in its place
 }
 
 // summarize adds one differing path.
@@ -171,7 +175,7 @@ func (f *file) summarize(s *summary, c *comparison) error {
 		fmt.Fprintf(&s.diff, "--- %s\n+++ %s\n%s\n", c.path, c.path, kit.Hidden)
 		return nil
 	}
-	diff, err := f.diff(c, heldSecret(s.lastState))
+	diff, err := f.diff(s, c)
 	s.diff.WriteString(diff)
 	if f.recurse && c.isPrivate() { // a tree has no outcome for each file
 		s.leaves = []model.Outcome{{Object: model.PathObject(f.path), Unknown: true, Private: true}}
@@ -259,7 +263,7 @@ func (f *file) obstacles(c *comparison) []error {
 
 // diff returns how the content at a path would change. It returns "" when one
 // side is a directory or a link: the reason says everything then.
-func (f *file) diff(c *comparison, heldSecret bool) (string, error) {
+func (f *file) diff(s *summary, c *comparison) (string, error) {
 	from, to := c.path, c.path
 	var before, after string
 	var err error
@@ -290,7 +294,11 @@ func (f *file) diff(c *comparison, heldSecret bool) (string, error) {
 	if max(len(before), len(after)) > kit.DiffBytes {
 		return fmt.Sprintf("--- %s\n+++ %s\ntoo large to be shown line by line\n", from, to), nil
 	}
-	return kit.Differ{Redact: f.w.Redact, HeldSecret: heldSecret}.Unified(from, to, before, after), nil
+	shown, former := kit.Differ{Redact: f.w.Redact, HeldSecret: heldSecret(s.lastState)}.UnifiedTwice(from, to, before, after)
+	if former != shown {
+		s.unhidden = append(s.unhidden, shown, former)
+	}
+	return shown, nil
 }
 
 // currentText returns the content of the file that is there, as far as a diff shows it.
