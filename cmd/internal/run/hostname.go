@@ -20,7 +20,7 @@ func (l *Loaded) decodeWithHostname(ctx context.Context) {
 	if l.Refused != nil || !usesFacts {
 		return
 	}
-	r := findHostname(l.Whole)
+	r := schedule.FindHostname(l.Whole)
 	present, _ := os.Hostname() // a machine without a name has an empty one
 	if r == nil || r.Name == present {
 		return
@@ -40,19 +40,8 @@ func (l *Loaded) decodeWithHostname(ctx context.Context) {
 	}
 }
 
-// findHostname returns the resource that names the machine, or nil.
-func findHostname(m *model.Manifest) *model.Resource {
-	for i := range m.Resources {
-		r := &m.Resources[i]
-		if r.Type == "hostname" && schedule.RunsProgram(r) {
-			return r
-		}
-	}
-	return nil
-}
-
 // hasHostname reports whether a manifest gives the machine a name. It may do so only for as long as that has another one.
 func hasHostname(m *model.Manifest, name string) bool {
-	r := findHostname(m)
+	r := schedule.FindHostname(m)
 	return r != nil && r.Name == name
 }

@@ -23,10 +23,7 @@ func ListSSHDAddresses(dir string) (list []netip.AddrPort) {
 		values["listenaddress"] = []string{"::"}
 	}
 	for _, value := range values["listenaddress"] {
-		host, ports := strings.Trim(value, "[]"), values["port"]
-		if name, port, err := net.SplitHostPort(value); err == nil {
-			host, ports = name, []string{port}
-		}
+		host, ports := splitListenAddress(value, values["port"])
 		address, _ := netip.ParseAddr(host)
 		for _, port := range ports {
 			if number, err := strconv.ParseUint(port, 10, 16); err == nil {
@@ -37,16 +34,22 @@ func ListSSHDAddresses(dir string) (list []netip.AddrPort) {
 	return list
 }
 
+// splitListenAddress returns the host of a ListenAddress, with its own port or else the general ones.
+func splitListenAddress(value string, general []string) (host string, ports []string) {
+	host, port, err := net.SplitHostPort(value)
+	if err != nil {
+		return strings.Trim(value, "[]"), general
+	}
+	return host, []string{port}
+}
+
 // checkListenAddresses returns an error when sshd is to listen only on addresses that the machine lacks. sshd -t accepts that.
 func checkListenAddresses(settings []sshdSetting) (lacking error) {
 	for _, s := range settings {
 		if s.key != "listenaddress" {
 			continue
 		}
-		host, _, err := net.SplitHostPort(s.words[0])
-		if err != nil {
-			host = strings.Trim(s.words[0], "[]")
-		}
+		host, _ := splitListenAddress(s.words[0], nil)
 		address := net.ParseIP(host) // nil for a name
 		if address.IsLoopback() {    // it lets no admin in, but may be all that is meant
 			continue

@@ -66,13 +66,11 @@ func (f *inspection) findNewName() string {
 	if f.hostname == "" || f.Manifest == nil || f.Manifest.Edition < 3 {
 		return ""
 	}
-	for i := range f.Manifest.Resources {
-		r := &f.Manifest.Resources[i]
-		if r.Type == "hostname" && schedule.RunsProgram(r) && r.Name != f.hostname {
-			return r.Name
-		}
+	r := schedule.FindHostname(f.Manifest)
+	if r == nil || r.Name == f.hostname {
+		return ""
 	}
-	return ""
+	return r.Name
 }
 
 // followRename returns the load under the new name of a host, if that uses the same encrypted values. Otherwise it returns its arguments.
