@@ -1,6 +1,7 @@
 package resources
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"net/netip"
@@ -29,7 +30,13 @@ func sshServer(run string, env *kit.Env) service.SSHD {
 	}
 	test := func(ctx context.Context) error { return passwd.CheckSSHD(ctx, env) }
 	findLost := func() error { return findLostPort(listNewPorts(former(), present())) }
-	return service.SSHD{Former: former, Present: present, Test: test, Listeners: system.ListListeners, FindLost: findLost}
+	return service.SSHD{Former: former, Present: present, Test: test, Listeners: system.ListListeners, FindLost: findLost, KeepsSocket: isSSHDOfUbuntu}
+}
+
+// isSSHDOfUbuntu goes by the version in the program, because Ubuntu's patch for the socket also reaches its derivatives.
+func isSSHDOfUbuntu() bool {
+	program, _ := os.ReadFile("/usr/sbin/sshd") // any other is restarted, which is safe
+	return bytes.Contains(program, []byte(" Ubuntu-"))
 }
 
 var ufwIsOn = model.Pattern(`(?im)^ENABLED=\W*yes`)

@@ -22,6 +22,7 @@ type declaration struct {
 	timeout   time.Duration
 	needsEdge bool // a plan does not count on an earlier package that the service does not require
 	warns     bool // of a socket that would start it; earlier editions have a note
+	mayReload bool // an sshd behind its socket, where that has worked before edition 3
 
 	isLeftover bool // no resource declares the unit any more
 }
@@ -38,7 +39,7 @@ func decode(b *model.Body) declaration {
 	d := declaration{
 		unit: decodeUnit(b), ensure: b.Text("ensure"), refresh: b.Text("refresh"),
 		steady: defaultSteady, provider: b.Text("provider"), timeout: b.Duration("timeout"),
-		enable: b.OptionalBool("enable"), masked: b.OptionalBool("masked"), needsEdge: b.Edition < 2, warns: b.Edition >= 3,
+		enable: b.OptionalBool("enable"), masked: b.OptionalBool("masked"), needsEdge: b.Edition < 2, warns: b.Edition >= 3, mayReload: b.Edition < 3,
 	}
 	if d.ensure == "" {
 		d.ensure = "running"

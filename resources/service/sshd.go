@@ -29,6 +29,8 @@ type SSHD struct {
 	Listeners func(pid int) map[netip.AddrPort]bool
 	// FindLost returns an error when the run has configured a port that the socket has not opened.
 	FindLost func() error
+	// KeepsSocket reports whether sshd keeps the addresses of its socket at a reload.
+	KeepsSocket func() bool
 }
 
 // DefaultSSHD is the address of an sshd whose configuration names no port.
@@ -251,6 +253,9 @@ func (r *run) restartGate(ctx context.Context, g *gate) error {
 // avoidReload has sshd restarted while it depends on its socket. At a reload, Debian's closes the addresses of the
 // socket, and then ends or opens those of its configuration. One that has done so before keeps them only by a reload.
 func (r *run) avoidReload(g *gate) {
+	if r.mayReload && g.service.IsRunning() && g.KeepsSocket() {
+		return
+	}
 	held := g.Listeners(g.service.PID)
 	usesSocket := slices.ContainsFunc(g.listen, func(a netip.AddrPort) bool { return held[a] })
 	if usesSocket && strings.HasPrefix(r.refresh, "reload") {

@@ -36,6 +36,11 @@ systemctl -q disable --now ssh.service; systemctl -q enable --now ssh.socket; sy
 	h.changeSSHD("apply", "Port 2222", reloads, outcome{0, "22", "nothing listens on port 2222"}) // the owed refresh changes no port
 	h.changeSSHD("apply", "Port  22", reloads, outcome{0, "22", "restarted sshd"})                // a reload would end Debian's
 	h.expect("ssh", "ActiveState", "active")
+	// This stands in for Ubuntu's sshd, which survives a reload.
+	h.sh(`sed -i.debian 's/ Debian-/ Ubuntu-/g' /usr/sbin/sshd; cd /etc/systemd/system; mkdir ssh.service.d
+printf '[Service]\nExecReload=\nExecReload=/bin/touch /run/reloaded\n' >ssh.service.d/reload.conf`)
+	h.changeSSHD("apply", "Port 22", reloads, outcome{0, "22", "reloaded"})
+	h.sh("rm -r /run/reloaded /etc/systemd/system/ssh.service.d; mv /usr/sbin/sshd.debian /usr/sbin/sshd; systemctl daemon-reload")
 	// After this reload, systemd alone holds the port of the socket.
 	h.sh(`sed -i 's/^Port.*/Port 2222/' /etc/ssh/sshd_config; systemctl reload ssh; timeout 60 sh -c 'until ss -Hltn | grep :2222; do :; done'`)
 	h.changeSSHD("apply", "Port 22", reloads, outcome{0, "22", "restarted ssh.socket"})
