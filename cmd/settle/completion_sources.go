@@ -27,6 +27,7 @@ func completionSources(a *app) map[string]complete.Source {
 		"TYPE-NAME":     offerFolders,
 		"N":             offerKind(complete.KindWords), // only the user knows these
 		"TIME":          offerKind(complete.KindWords),
+		"DATE":          offerKind(complete.KindWords),
 		"COMMAND":       offerKind(complete.KindWords),
 		"TEXT":          offerKind(complete.KindWords),
 		"NAME":          offerKind(complete.KindWords),

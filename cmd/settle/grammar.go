@@ -22,6 +22,7 @@ type grammar struct {
 	Resume  resumeCommand  `cmd:"" group:"state" help:"Resume a paused manifest."`
 
 	Init     initCommand     `cmd:"" group:"write" help:"Create a starter settle.yaml and its schema for editors."`
+	Capture  captureCommand  `cmd:"" group:"write" help:"List what was made by hand beside the manifest, and write it down."`
 	Validate validateCommand `cmd:"" group:"write" help:"Report every problem in a manifest. Runs nothing."`
 	Render   renderCommand   `cmd:"" group:"write" help:"Print a manifest with all expressions evaluated."`
 	Explain  explainCommand  `cmd:"" group:"write" help:"Describe a resource type or a property."`

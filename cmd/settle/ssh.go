@@ -65,6 +65,11 @@ func (a *app) relay(f hostFlags, r relayed) []exit.Ending {
 	if !f.Remote.IsRemote() {
 		return nil
 	}
+	return []exit.Ending{a.runRelayed(f, r, func(*operator.Command) {})}
+}
+
+// runRelayed is relay for hosts that are known. adjust sees the command before it runs.
+func (a *app) runRelayed(f hostFlags, r relayed, adjust func(*operator.Command)) exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), time.Minute)
 	defer stop()
 	c := a.newRemote(ctx, r.mode, cmp.Or(r.manifest, source.DefaultManifest), &operator.Flags{Targets: f.Remote}, r.values)
@@ -75,7 +80,8 @@ func (a *app) relay(f hostFlags, r relayed) []exit.Ending {
 			c.Cargo.Args = append(c.Cargo.Args, flag)
 		}
 	}
-	return []exit.Ending{c.Run(ctx)}
+	adjust(c)
+	return c.Run(ctx)
 }
 
 // ownFlags stay on this machine, with those of the groups ssh and general. The contents

@@ -52,6 +52,7 @@ type Ending struct {
 	Refused   *Refusal
 	Unwritten error // a report could not be written
 	Detailed  bool  // --detailed-exitcode
+	IsPending bool  // the same flag, of a command without a report that has found something
 	Denied    bool  // every failed resource needs rights that settle does not have
 	Report    *model.Report
 	Began     time.Time // of the run; zero for commands that run nothing
@@ -137,7 +138,7 @@ func deferred(e *Ending) int { return when(e.count(model.Deferred) > 0, Later) }
 
 func pending(e *Ending) int {
 	if !e.Detailed || e.Report == nil {
-		return 0
+		return when(e.IsPending, Pending)
 	}
 	return when(e.count(model.Changed)+e.Report.Pending() > 0 || e.Report.Held != nil || len(e.Report.Withheld) > 0, Pending)
 }

@@ -2,6 +2,7 @@ package edit
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -83,6 +84,17 @@ func (e *Editor) decodeLine(b *model.Body) model.Spec {
 		b.Needs(model.TextObject(p.resolved, l.Text))
 	}
 	return p.claim(b, key)
+}
+
+// IsAbout reports whether the resource that claims a part of a file finds a line there.
+func IsAbout(part, line string) bool {
+	_, key, _ := strings.Cut(part, "\n")
+	pattern, hasMatch := strings.CutPrefix(key, "~")
+	if !hasMatch {
+		return key == "="+line
+	}
+	matches, _ := regexp.MatchString(pattern, line) // the loader has compiled it
+	return matches
 }
 
 // refuseLine refuses the first combination of properties that could not converge.

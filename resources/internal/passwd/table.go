@@ -213,6 +213,9 @@ func (t *Table) GroupName(gid uint32) string {
 	return FormatID(gid)
 }
 
+// Groups returns the local groups. The caller must not change the list.
+func (t *Table) Groups() []*Group { return t.groups.all }
+
 // Users returns the local users. The caller must not change the list.
 func (t *Table) Users() []*User { return t.users.all }
 

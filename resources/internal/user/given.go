@@ -18,7 +18,8 @@ import (
 
 const memberOf = " in "
 
-func membership(name, group string) model.Object {
+// Membership returns the object that a user claims for one of its groups.
+func Membership(name, group string) model.Object {
 	return model.Object{Kind: model.ObjectMembership, Name: name + memberOf + group}
 }
 
@@ -28,7 +29,7 @@ func keysOf(name string) model.Object { return model.Object{Kind: model.ObjectKe
 func (u *user) claimAccess(b *model.Body, property string) {
 	b.Owns(property, keysOf(u.name), model.Whole)
 	for _, group := range slices.Compact(slices.Sorted(slices.Values(u.groups))) {
-		b.Owns("groups", membership(u.name, group), model.Whole)
+		b.Owns("groups", Membership(u.name, group), model.Whole)
 	}
 	if u.onlyGroups && !b.Off {
 		u.db.ExactGroups.Store(u.name, true)
@@ -39,7 +40,7 @@ func (u *user) claimAccess(b *model.Body, property string) {
 func (c *comparison) noteMemberships(have []string) {
 	for _, name := range c.groups {
 		if g, _ := c.findGroup(name); (g == nil || !slices.Contains(have, g.Name)) && !c.isPrimary(name, g) {
-			c.given = append(c.given, model.Trace{Object: membership(c.name, name), How: model.TraceCreated})
+			c.given = append(c.given, model.Trace{Object: Membership(c.name, name), How: model.TraceCreated})
 		}
 	}
 }
@@ -103,7 +104,7 @@ func (c *comparison) leaveGroup(name string) {
 		return
 	}
 	for _, spelling := range []string{g.Name, passwd.FormatID(g.GID)} {
-		if c.Owner != nil && c.Owner(membership(c.name, spelling)) != "" {
+		if c.Owner != nil && c.Owner(Membership(c.name, spelling)) != "" {
 			return
 		}
 	}
@@ -115,7 +116,7 @@ func (c *comparison) leaveGroup(name string) {
 	c.onlyGroups, c.groups = true, rest
 	c.Differs("groups", strings.Join(have, ","), strings.Join(c.groups, ","))
 	c.changeMemberships(have, c.groups)
-	c.Leaves = append(c.Leaves, model.Outcome{Object: membership(c.name, name), Absent: true})
+	c.Leaves = append(c.Leaves, model.Outcome{Object: Membership(c.name, name), Absent: true})
 }
 
 // revokeKeys takes the keys of some proofs out of the user's file.

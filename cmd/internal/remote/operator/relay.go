@@ -43,13 +43,16 @@ func (c *Command) relay(ctx context.Context, run *drive.Run, load *cargo.Cargo) 
 			c.Publish.Err.PrintOutput(c.Publish.Err.LinePrefix(o.Host), []byte(strings.TrimSuffix(line, "\n")))
 		}
 		results[n] = relayed{Host: o.Host, ExitCode: o.ExitCode, Error: o.Error}
-		if c.Format != "json" {
+		switch {
+		case c.Receive != nil:
+			c.Receive(o.Host, said.Out)
+		case c.Format != "json":
 			c.printOutput(o.Host, said, len(results) > 1)
-		} else if json.Valid([]byte(said.Out)) {
+		case json.Valid([]byte(said.Out)):
 			results[n].Result = []byte(said.Out)
 		}
 	}
-	if c.Format == "json" {
+	if c.Format == "json" && c.Receive == nil {
 		c.print(escape.Invisible(render.Document(map[string][]relayed{"hosts": results})))
 	}
 	e := drive.Ending(run.Outcomes)
@@ -88,6 +91,9 @@ func (c *Command) printOutput(host string, said wire.Output, hasOthers bool) {
 
 // checkRelayed refuses a format whose documents cannot follow each other.
 func (c *Command) checkRelayed(hosts int) *exit.Refusal {
+	if hosts > 1 && c.Receive != nil {
+		return exit.Refuse(exit.Usage, "settle %s writes one host at a time: select it with --limit", c.Publish.Mode)
+	}
 	if hosts < 2 || c.Format == "" || strings.Contains(" text json yaml markdown ", " "+c.Format+" ") {
 		return nil
 	}

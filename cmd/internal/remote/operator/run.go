@@ -38,6 +38,9 @@ type Command struct {
 	Cargo      cargo.Options
 	Refused    *exit.Refusal // why the files of the command line cannot be read; may be nil
 
+	// Receive gets the output of the one host, which is then not printed. It may be nil.
+	Receive func(host, out string)
+
 	PlanFile string // of --out or --plan
 	Plan     *Plan  // that an apply follows
 
@@ -62,15 +65,17 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 	report := c.Blank()
 	selected, load, refused := c.prepare(ctx, &report)
 	dialer := &client.Dialer{Command: os.Getenv("SETTLE_SSH"), Alone: len(selected) == 1, Beat: readBeat()}
-	if refused == nil && c.Flags.AskSudo {
+	if refused == nil && c.Flags.AskSudo && c.Flags.password == nil {
 		password, err := c.Publish.Err.AskPassword(ctx, c.In, "password for sudo on the hosts: ")
-		if dialer.Password = &password; err != nil {
+		c.Flags.password = &password
+		if err != nil {
 			refused = exit.Refuse(exit.Usage, "--ask-sudo: read the password from standard input: %w", err)
 		}
 	}
 	if refused != nil {
 		return c.refuseAll(exit.Ending{Refused: refused, Report: &report})
 	}
+	dialer.Password = c.Flags.password
 	dialer.Programs = client.NewPrograms(c.Publish.Version, os.Getenv(client.DistVariable))
 	run := &drive.Run{Hosts: selected, Dialer: dialer, Hooks: c.hooks, Prepare: c.prepareBare, Blank: c.Blank, Locate: func(file string) string { return file }}
 	run.RebootTimeout, _ = c.Flags.rebootTimeout() // Check has seen it

@@ -34,6 +34,7 @@ type Targets struct {
 	isOfManifest bool // its key has set Hosts
 	runsNothing  bool // not even an inventory that is a program
 	vault        *vault.Passwords
+	password     *string // of --ask-sudo, once it was asked for
 }
 
 // The variables by which the agent of a fleet tells settle the name of its machine, and its groups with commas between them.

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"os/user"
+	"path/filepath"
 	"strings"
 
 	"github.com/settle-cm/settle/model"
@@ -60,4 +61,12 @@ func (c *Dir) Has(ctx context.Context, commit string) model.Certainty {
 		return model.Maybe
 	}
 	return model.No
+}
+
+// IsCommitted reports whether the last commit has a file as it is.
+func IsCommitted(ctx context.Context, file string) bool {
+	c, name := Dir{dir: filepath.Dir(file)}, "./"+filepath.Base(file)
+	committed, err := c.git(ctx, "rev-parse", "HEAD:"+name)
+	present, _ := c.git(ctx, "hash-object", name) // after an error the two differ
+	return err == nil && committed == present
 }

@@ -1,0 +1,104 @@
+package capture
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
+	"github.com/settle-cm/settle/cmd/internal/run/checkout"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+)
+
+// isSource reports whether a file that a host names may be replaced: it is in a directory files, or a resource copies it.
+func (w *writer) isSource(name string) bool {
+	switch {
+	case !filepath.IsLocal(name) || name != filepath.Clean(name):
+		return false
+	case !w.IsRemote || strings.Contains("/"+name, "/files/"):
+		return true
+	}
+	return w.Loaded != nil && slices.ContainsFunc(w.Loaded.Resources, func(r model.Resource) bool {
+		return r.Type == "file" && r.Spec != nil && disk.IsWithin(filepath.Join(w.Loaded.Dir, name), strings.Join(r.Spec.About().Sources, ""))
+	})
+}
+
+// takeBack replaces the source of a declared file by the content on the machine.
+func (w *writer) takeBack(ctx context.Context, edit model.HandEdit) error {
+	if edit.Source == "" { // the survey has refused it
+		return nil
+	}
+	if !w.isSource(edit.Source) {
+		return fmt.Errorf("the host names %q as its source, which is not below files/: copy the file by hand", edit.Source)
+	}
+	name := w.path(edit.Source)
+	former, err := os.ReadFile(name)
+	if err != nil {
+		return err
+	}
+	data, err := w.encodeEdit(edit, former)
+	if err != nil {
+		return err
+	}
+	if bytes.Equal(data, former) {
+		w.Notes = append(w.Notes, name+" equals "+edit.Path+" already")
+		return nil
+	}
+	reason, err := w.keepFormer(ctx, edit.Source, former)
+	if err == nil {
+		err = overwrite(name, data)
+	}
+	if err != nil {
+		return err
+	}
+	if w.IsOfSite {
+		reason += "; each host that has this resource gets the edit"
+	}
+	w.Replaced = append(w.Replaced, model.Remark{ID: name, Reason: reason})
+	if !edit.IsEncrypted {
+		w.Clear = append(w.Clear, name)
+	}
+	return nil
+}
+
+// encodeEdit returns the new bytes of a source, and the former ones if its text is the same.
+func (w *writer) encodeEdit(edit model.HandEdit, former []byte) ([]byte, error) {
+	name := w.path(edit.Source)
+	switch {
+	case vault.Is(former):
+		return nil, errors.New("its source is a vault: make the edit with ansible-vault edit " + name)
+	case !edit.IsEncrypted && edit.Secret != "" && !w.isPlain(edit.Path):
+		return nil, fmt.Errorf("%s, and %s is not encrypted: encrypt that file and write decrypt: true, or give --plain %s", edit.Secret, name, edit.Path)
+	case !edit.IsEncrypted:
+		return edit.Bytes, nil
+	}
+	text, err := w.Keys.Decrypt(former)
+	if err == nil && bytes.Equal(text, edit.Bytes) {
+		return former, nil
+	}
+	to, err := encrypted.ReadRecipients(name)
+	if err != nil {
+		return nil, err
+	}
+	return encrypted.Encrypt(edit.Bytes, to)
+}
+
+// keepFormer copies a source that git does not have, and says where its text is. It may hold an edit that was never applied.
+func (w *writer) keepFormer(ctx context.Context, source string, former []byte) (string, error) {
+	if checkout.IsCommitted(ctx, w.path(source)) {
+		return "git has the former text", nil
+	}
+	kept := findFree("captured/replaced/"+source+".former", "-", w.has)
+	err := w.create(kept, nil)
+	if err == nil { // the source may be private
+		err = errors.Join(w.root.Chmod(kept, 0o600), overwrite(w.path(kept), former))
+	}
+	return "the former text is in " + w.path(kept), err
+}

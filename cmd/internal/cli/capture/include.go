@@ -1,0 +1,139 @@
+package capture
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"iter"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// include starts the manifest, or adds one item to its includes. A manifest that no longer loads gets its text back.
+func (w *writer) include(names []string) error {
+	if w.IsOfSite {
+		for i, name := range names {
+			names[i] = fmt.Sprintf("{file: %s, when: '%s'}", name, strings.ReplaceAll("inventory.name == "+strconv.Quote(w.Host), "'", "''"))
+		}
+	}
+	if w.IsNew() {
+		text := fmt.Sprintf("edition: 3\nname: %sinclude: # in the order that a new machine needs\n  - %s\n",
+			encode(newScalar(cmp.Or(toName(w.Host, "-"), "server"))), strings.Join(names, "\n  - "))
+		return w.create(filepath.Base(w.Manifest), []byte(text))
+	}
+	former, err := os.ReadFile(w.Manifest)
+	if err != nil {
+		return err
+	}
+	text, ok := addInclude(string(former), names[0])
+	if !ok {
+		return fmt.Errorf("%s has no place for an include: write it as a map in YAML and UTF-8, with one item on each line under include", w.Manifest)
+	}
+	wasValid := w.Validate() == nil
+	err = overwrite(w.Manifest, []byte(text))
+	if err != nil || !wasValid {
+		return err
+	}
+	err = w.Validate()
+	if err != nil {
+		return errors.Join(fmt.Errorf("the manifest would not load: %w; leave that resource out with --ignore", err), overwrite(w.Manifest, former))
+	}
+	return nil
+}
+
+// outline is a manifest as far as an added include may change it.
+type outline struct {
+	key, under *yaml.Node // of include; nil without
+	items      []string
+	rest       string
+}
+
+func readOutline(text string) (o outline, ok bool) {
+	var doc yaml.Node
+	if yaml.Unmarshal([]byte(text), &doc) != nil || len(doc.Content) != 1 || doc.Content[0].Kind != yaml.MappingNode {
+		return o, false
+	}
+	for pair := range slices.Chunk(doc.Content[0].Content, 2) {
+		if pair[0].Value != "include" {
+			o.rest += flatten(pair[0]) + flatten(pair[1])
+			continue
+		}
+		o.key, o.under = pair[0], pair[1]
+		items := []*yaml.Node{o.under}
+		if o.under.Kind == yaml.SequenceNode {
+			items = o.under.Content
+		}
+		for _, item := range items {
+			o.items = append(o.items, flatten(item))
+		}
+	}
+	return o, true
+}
+
+func flatten(n *yaml.Node) string {
+	var b strings.Builder
+	for _, under := range n.Content {
+		b.WriteString(flatten(under))
+	}
+	return strconv.Quote(n.Value) + "(" + b.String() + ")"
+}
+
+// addInclude returns a manifest with one more item under include. It only inserts text, and takes the first
+// place where the parser then finds that item and no other change.
+func addInclude(text, item string) (string, bool) {
+	before, ok := readOutline(text)
+	if !ok {
+		return "", false
+	}
+	added, _ := readOutline("include: " + item)
+	for candidate := range proposeIncludes(text, item, before) {
+		after, _ := readOutline(candidate)
+		if after.rest == before.rest && slices.Equal(after.items, slices.Concat(before.items, added.items)) {
+			return candidate, true
+		}
+	}
+	return "", false
+}
+
+var (
+	flowEnd     = model.Pattern(`^(.*?)(,?\s*\]\s*(#.*\s*)?)$`)
+	singleValue = model.Pattern(`^(.*?include:\s+)(.*?)((\s+#.*)?\s*)$`)
+)
+
+func proposeIncludes(text, item string, o outline) iter.Seq[string] {
+	ending := "\n"
+	if strings.Contains(text, "\r\n") {
+		ending = "\r\n"
+	}
+	lines, quoted := slices.Collect(strings.Lines(text)), strings.ReplaceAll(item, "$", "$$")
+	return func(yield func(string) bool) {
+		for i, line := range lines {
+			var changed []string
+			switch {
+			case o.key == nil && strings.HasPrefix(line, "resources:"):
+				changed = []string{"include:" + ending + "  - " + item + ending + line}
+			case o.key == nil && i == len(lines)-1:
+				changed = []string{strings.TrimSuffix(line, ending) + ending + "include:" + ending + "  - " + item + ending}
+			case o.key == nil || i+1 < o.key.Line:
+			case o.under.Kind != yaml.SequenceNode:
+				changed = []string{singleValue().ReplaceAllString(line, "${1}[${2}, "+quoted+"]${3}")}
+			case o.under.Style == yaml.FlowStyle:
+				changed = []string{flowEnd().ReplaceAllString(line, "${1}, "+quoted+"${2}"), flowEnd().ReplaceAllString(line, "${1}"+quoted+"${2}")}
+			default:
+				changed = []string{strings.TrimSuffix(line, ending) + ending + strings.Repeat(" ", o.under.Column-1) + "- " + item + ending}
+			}
+			for _, other := range changed {
+				if other != line && !yield(strings.Join(lines[:i], "")+other+strings.Join(lines[i+1:], "")) {
+					return
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,184 @@
+package capture
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// resource is a draft with the edges as a person writes them.
+type resource struct {
+	model.Draft
+	subscribe []string
+}
+
+// turnEdges lets the new services subscribe to their files. A file notifies only what the manifest has already.
+func turnEdges(drafts []model.Draft) []resource {
+	all, index := make([]resource, len(drafts)), map[string]int{}
+	for i, d := range drafts {
+		all[i].Draft, index[d.String()] = d, i
+	}
+	for i, d := range drafts {
+		all[i].Notify = nil
+		for _, id := range d.Notify {
+			at, isNew := index[id]
+			if isNew {
+				all[at].subscribe = append(all[at].subscribe, d.String())
+			} else {
+				all[i].Notify = append(all[i].Notify, id)
+			}
+		}
+	}
+	return slices.DeleteFunc(all, func(r resource) bool { return r.For == "" && r.subscribe == nil })
+}
+
+// width is the number of characters up to which a map or a list stands on one line.
+const width = 100
+
+func newScalar(text string) *yaml.Node {
+	n := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: text}
+	if slices.Contains([]string{"y", "n", "yes", "no", "on", "off"}, strings.ToLower(text)) {
+		n.Style = yaml.DoubleQuotedStyle
+	}
+	return n
+}
+
+// newText returns a text of the machine, in which nothing is an expression.
+func newText(text string) *yaml.Node { return newScalar(value.Rendered(3).Escape(text)) }
+
+func newMap(content ...*yaml.Node) *yaml.Node {
+	return &yaml.Node{Kind: yaml.MappingNode, Content: content}
+}
+
+func put(m *yaml.Node, key string, v *yaml.Node) { m.Content = append(m.Content, newScalar(key), v) }
+
+func newTrue() *yaml.Node { return &yaml.Node{Kind: yaml.ScalarNode, Value: "true"} }
+
+func measure(n *yaml.Node) int {
+	size := len(n.Value) + 2
+	for _, under := range n.Content {
+		size += measure(under)
+	}
+	return size
+}
+
+// fold puts a short map or list on one line.
+func fold(n *yaml.Node, used int) *yaml.Node {
+	n.Style = 0
+	if used+measure(n) <= width {
+		n.Style = yaml.FlowStyle
+	}
+	return n
+}
+
+// fromJSON returns a value as YAML, with each string made by text.
+func fromJSON(data json.RawMessage, text func(string) *yaml.Node) (*yaml.Node, error) {
+	var doc yaml.Node
+	if yaml.Unmarshal(data, &doc) != nil || len(doc.Content) != 1 {
+		return nil, errors.New("its value cannot be written as YAML") // the parser may quote a secret
+	}
+	var restyle func(n *yaml.Node) *yaml.Node
+	restyle = func(n *yaml.Node) *yaml.Node {
+		for i, under := range n.Content {
+			n.Content[i] = restyle(under)
+		}
+		if n.Tag == "!!str" {
+			return text(n.Value)
+		}
+		return fold(n, 0)
+	}
+	return restyle(doc.Content[0]), nil
+}
+
+func encode(n *yaml.Node) []byte {
+	var b bytes.Buffer
+	e := yaml.NewEncoder(&b)
+	e.SetIndent(2)
+	_ = e.Encode(n) // the nodes are valid, and a buffer takes every write
+	return b.Bytes()
+}
+
+// addSubject writes one file of resources. Its secret values have a file of their own, so no later capture has to decrypt one.
+func (w *writer) addSubject(name string, resources []resource) error {
+	secrets, sections := newMap(), &yaml.Node{Kind: yaml.SequenceNode}
+	var section *yaml.Node
+	for i, r := range resources {
+		properties, err := w.describe(r, secrets)
+		if err != nil {
+			return fmt.Errorf("%s: %w", r.Ref, err)
+		}
+		if i == 0 || r.Type != resources[i-1].Type {
+			section = &yaml.Node{Kind: yaml.SequenceNode}
+			sections.Content = append(sections.Content, newMap(newScalar(r.Type), section))
+		}
+		section.Content = append(section.Content, newMap(newText(r.Name), fold(properties, len(r.Name))))
+	}
+	top := newMap()
+	if secrets.Content != nil {
+		variables, file := newMap(), "secrets/"+name+".yaml.age"
+		for pair := range slices.Chunk(secrets.Content, 2) {
+			put(variables, pair[0].Value, fold(newMap(newScalar("secret"), newTrue(), newScalar("required"), newTrue()), 0))
+		}
+		put(top, "vars", variables)
+		put(top, "vars_from", newScalar("../"+file))
+		err := w.createEncrypted(file, encode(secrets), model.CountNoun(len(secrets.Content)/2, "value"))
+		if err != nil {
+			return err
+		}
+	}
+	put(top, "resources", sections)
+	w.Manifests = append(w.Manifests, w.path("captured/"+name+".yaml"))
+	return w.create("captured/"+name+".yaml", encode(top))
+}
+
+// describe returns the properties of a resource. It writes its source, and adds its secret values to a map.
+func (w *writer) describe(r resource, secrets *yaml.Node) (*yaml.Node, error) {
+	properties := newMap()
+	if r.Content != nil {
+		source, err := w.addSource(r.Draft)
+		if err != nil {
+			return nil, err
+		}
+		put(properties, "source", newText("../"+source))
+		if r.Content.Secret != "" {
+			put(properties, "decrypt", newTrue())
+		}
+	}
+	for _, s := range r.Settings {
+		v, err := fromJSON(s.Value, newText)
+		if err != nil {
+			return nil, err
+		}
+		if s.IsSecret {
+			name := findFree(toName(r.String()+" "+s.Key, "_"), "_", func(name string) bool { return slices.Contains(w.Variables, name) })
+			v, _ = fromJSON(s.Value, newScalar) // a file of values has no expressions
+			put(secrets, name, v)
+			w.Variables, v = append(w.Variables, name), newScalar("${var."+name+"}")
+		}
+		put(properties, s.Key, v)
+	}
+	putEdges(properties, "require", r.Require)
+	putEdges(properties, "subscribe", r.subscribe)
+	putEdges(properties, "notify", r.Notify)
+	return properties, nil
+}
+
+func putEdges(properties *yaml.Node, key string, ids []string) {
+	list := &yaml.Node{Kind: yaml.SequenceNode}
+	for _, id := range ids {
+		list.Content = append(list.Content, newText(id))
+	}
+	if len(ids) == 1 {
+		put(properties, key, list.Content[0])
+	} else if len(ids) > 1 {
+		put(properties, key, fold(list, len(key)))
+	}
+}

@@ -1,0 +1,47 @@
+package encrypted
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"filippo.io/age"
+	"golang.org/x/crypto/ssh"
+)
+
+// ListPublic returns a list of recipients for the private keys, and the files of those keys. It asks for no passphrase.
+func (k *Keys) ListPublic(withHostKey bool) (list string, keyFiles []string) {
+	for _, path := range listKeyFiles(k.options.Files) {
+		public, isOfHost := readPublic(path), strings.HasPrefix(path, "/etc/ssh/")
+		if public == "" || isOfHost && (!withHostKey || keyFiles != nil) {
+			continue
+		}
+		list, keyFiles = list+public+"\n", append(keyFiles, path)
+	}
+	return list, keyFiles
+}
+
+// readPublic returns the public half of a key, or "". A .pub beside it may belong to another key.
+func readPublic(path string) string {
+	identities := (&key{path: path}).read()
+	if len(identities) == 0 {
+		return ""
+	}
+	own, isAge := identities[0].(*age.X25519Identity)
+	if isAge {
+		return own.Recipient().String()
+	}
+	data, _ := os.ReadFile(path) // it was read a moment ago
+	signer, err := ssh.ParsePrivateKey(data)
+	locked, isLocked := errors.AsType[*ssh.PassphraseMissingError](err)
+	switch {
+	case isLocked:
+		data = ssh.MarshalAuthorizedKey(locked.PublicKey)
+	case err == nil:
+		data = ssh.MarshalAuthorizedKey(signer.PublicKey())
+	default:
+		return ""
+	}
+	return strings.TrimSpace(string(data)) + " " + filepath.Base(path)
+}

@@ -1,0 +1,30 @@
+package run
+
+import (
+	"context"
+	"slices"
+
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources"
+)
+
+// Survey finds what an admin has made on this machine beside a manifest of Prepare.
+func (j *Request) Survey(ctx context.Context, l *Loaded, ask model.SurveyAsk) (model.Capture, error) {
+	// The types that have decoded the manifest know its objects. The others list too.
+	unused, problems := manifests.ReadTypes(ShareBudget(l.Source, j.World()))
+	ask.Manifest, ask.Secrets, ask.Types = l.Whole, l.Secrets, slices.Clone(l.types)
+	for _, t := range unused {
+		if !slices.ContainsFunc(l.types, func(used model.Type) bool { return used.Name == t.Name }) {
+			ask.Types = append(ask.Types, t)
+		}
+	}
+	c, err := resources.Survey(ctx, j.World(), ask)
+	for _, p := range problems {
+		c.Gaps = append(c.Gaps, model.Remark{ID: p.Pos.String(), Reason: "the type lists nothing: " + p.Advice.String()})
+	}
+	if l.IsIncomplete {
+		c.Gaps = append(c.Gaps, model.Remark{ID: l.Report.Manifest, Reason: "some resources wait for a fact that only an apply can read, so their objects may be listed"})
+	}
+	return c, err
+}

@@ -1,0 +1,221 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/cli/capture"
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/model"
+)
+
+type captureCommand struct {
+	Words    []string `arg:"" optional:"" name:"path" sep:"none" help:"Write these into the project: absolute paths, and references such as user#eve."`
+	All      bool     `help:"Write all that is listed. Without a manifest, start a project."`
+	Ignore   []string `sep:"none" placeholder:"PATH" help:"Never list this path or reference again; * stands for any text. Repeatable."`
+	Plain    []string `sep:"none" placeholder:"PATH" help:"Write this file in clear text, although it looks secret. Repeatable."`
+	Since    date     `placeholder:"DATE" help:"What is older came with the image: 2025-03-02, or 2025-03-02T10:00:00Z. Default: the first boot."`
+	Manifest string   `placeholder:"FILE" help:"The manifest of the project. Default: settle.yaml."`
+	Output   string   `short:"o" enum:"text,json" default:"text" placeholder:"FORMAT" help:"Output format: text or json."`
+
+	DetailedExitcode bool `help:"Exit 2 when the list has something that is not covered."`
+	stateFlags
+	valueFlags
+	hostFlags
+}
+
+// Help is shown by settle capture --help.
+func (*captureCommand) Help() string {
+	return `Lists the packages, files, accounts, units and other objects that an admin has made, and that the manifest does not cover. It changes nothing on the machine, and needs root there. What it writes is a draft: read it before a commit.
+
+Examples:
+
+    settle capture                          list; -v adds what was set aside, and why
+    settle capture --all --ssh web1 --sudo  write a project for another machine
+    settle capture user#eve /etc/motd       write these two
+    settle capture /etc/nginx/nginx.conf    take a hand edit back into its source
+    settle capture --ignore '/opt/old*'
+
+Exits 1 when something that was asked for is not written.`
+}
+
+// date is a day or a moment, in UTC unless it has a zone.
+type date struct{ at time.Time }
+
+// UnmarshalText parses the value of a flag.
+func (d *date) UnmarshalText(text []byte) error {
+	for _, layout := range []string{time.RFC3339, time.DateOnly, time.DateTime, "2006-01-02T15:04:05", "2006-01-02 15:04", "2006-01-02 15:04 UTC"} {
+		at, err := time.Parse(layout, string(text))
+		if err == nil && at.Before(time.Now()) {
+			d.at = at
+			return nil
+		}
+	}
+	return fmt.Errorf("%q is no date in the past: write it as 2025-03-02, or as 2025-03-02T10:00:00Z", text)
+}
+
+func (c *captureCommand) writes() bool { return c.All || len(c.Words) > 0 }
+
+// readAsk refuses flags that exclude each other.
+func (c *captureCommand) readAsk() (model.SurveyAsk, error) {
+	ask := model.SurveyAsk{Since: c.Since.at, All: c.All, Ignore: c.Ignore}
+	for _, word := range c.Words {
+		ref, err := capture.ParseRef(word)
+		if err != nil {
+			return ask, err
+		}
+		ask.Refs = append(ask.Refs, ref)
+	}
+	switch {
+	case c.All && len(c.Words) > 0:
+		return ask, errors.New("--all and references exclude each other: give one of them")
+	case c.Manifest == "-":
+		return ask, errors.New("--manifest: a project is a directory, so name a file")
+	case c.Plain != nil && !c.writes():
+		return ask, errors.New("--plain is about what is written: add --all, or name the file again")
+	case slices.ContainsFunc(c.Ignore, func(pattern string) bool { return strings.Trim(pattern, "/ ") == "" || strings.Contains(pattern, "\n") }):
+		return ask, errors.New("--ignore takes one path or reference")
+	}
+	return ask, nil
+}
+
+func (c *captureCommand) run(a *app) []exit.Ending {
+	if a.guest != nil && a.guest.Site.Manifest != "" { // it follows the words
+		c.Words, c.Manifest = c.Words[:len(c.Words)-1], a.guest.Site.Manifest
+	}
+	ask, err := c.readAsk()
+	if err != nil {
+		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
+	}
+	if a.guest != nil {
+		return c.list(a, ask)
+	}
+	p := &capture.Project{Manifest: cmp.Or(c.Manifest, source.DefaultManifest), Keys: c.keys(), Plain: c.Plain}
+	refused := c.open(a, p)
+	if refused != nil {
+		return a.printRefusal(refused)
+	}
+	if c.Ignore != nil && !c.All {
+		return nil
+	}
+	ask.Ignore, err = p.ReadIgnored()
+	switch {
+	case err != nil:
+		return a.printRefusal(&exit.Refusal{Code: exit.Unreadable, Err: err})
+	case c.writes():
+		return c.write(a, p, ask)
+	case c.Remote.IsRemote():
+		return []exit.Ending{c.askHosts(a, ask, func(*operator.Command) {})}
+	}
+	return c.list(a, ask)
+}
+
+// open finds the manifest and its hosts, and adds the patterns of --ignore. c.Manifest is then "" for a new project.
+func (c *captureCommand) open(a *app, p *capture.Project) *exit.Refusal {
+	err := c.Remote.Resolve(p.Manifest)
+	switch {
+	case err != nil:
+		return &exit.Refusal{Code: exit.Usage, Err: err}
+	case c.Ignore != nil && len(c.Words) > 0:
+		return exit.Refuse(exit.Usage, "--ignore takes one pattern, and %q follows it: quote a *, or repeat the flag", c.Words[0])
+	case !p.IsNew():
+		c.Manifest = p.Manifest
+	case c.writes():
+		c.Manifest = ""
+	}
+	if c.Ignore == nil {
+		return nil
+	}
+	name, err := p.Ignore(c.Ignore)
+	if err != nil {
+		return &exit.Refusal{Code: exit.Unwritten, Err: err}
+	}
+	a.err.Info(name + " has " + strings.Join(c.Ignore, ", "))
+	return nil
+}
+
+// survey looks at this machine. It returns nil after printing why it cannot.
+func (c *captureCommand) survey(a *app, ask model.SurveyAsk) (*model.Capture, []exit.Ending) {
+	switch {
+	case runtime.GOOS != "linux":
+		return nil, a.printRefusal(exit.Refuse(exit.Usage, "settle capture reads only Linux: name a server with --ssh"))
+	case os.Geteuid() != 0:
+		return nil, a.printRefusal(exit.Refuse(exit.Denied, "settle capture needs root, because a partial list would look complete: use sudo, or --sudo over ssh"))
+	}
+	ctx, stop := a.signals.Watch(context.Background(), 0)
+	defer stop()
+	j, l := &run.Request{Mode: "plan", StateDir: c.StateDir}, &run.Loaded{}
+	if c.Manifest != "" {
+		l = a.load(ctx, c.Manifest, j.LoadOptions(a.inputs(ctx, c.valueFlags, c.Manifest)))
+		j.Prepare(ctx, []*run.Loaded{l})
+	}
+	if l.Refused != nil {
+		return nil, []exit.Ending{a.reportRefusal(l, c.Output)}
+	}
+	found, err := j.Survey(ctx, l, ask)
+	if err != nil {
+		return nil, a.printRefusal(&exit.Refusal{Code: exit.Failed, Err: err})
+	}
+	return &found, nil
+}
+
+// list prints the survey of this machine. For an operator who writes, it prints the whole capture.
+func (c *captureCommand) list(a *app, ask model.SurveyAsk) []exit.Ending {
+	found, endings := c.survey(a, ask)
+	if found == nil {
+		return endings
+	}
+	uncovered := capture.CountUncovered(&found.Survey)
+	switch {
+	case c.writes():
+		a.print(render.Document(found))
+		return nil
+	case c.Output == "json":
+		a.printCapture(captureReport{Survey: found.Survey})
+	case !a.Quiet || uncovered > 0:
+		a.print([]byte(capture.DescribeSurvey(&found.Survey, a.Verbose)))
+	}
+	return []exit.Ending{{IsPending: c.DetailedExitcode && uncovered > 0}}
+}
+
+// captureReport is the JSON of settle capture.
+type captureReport struct {
+	Schema string `json:"schema"`
+	model.Survey
+	Written *capture.Written `json:"written,omitempty"`
+	Plan    json.RawMessage  `json:"plan,omitempty"`
+}
+
+func (a *app) printCapture(r captureReport) {
+	r.Schema = "settle.capture/v1"
+	if !a.Verbose {
+		r.SetAside = nil
+	}
+	a.print(escape.Invisible(render.Document(r)))
+}
+
+// askHosts has the hosts do the survey. The patterns to ignore go as flags, because a new project sends no files.
+func (c *captureCommand) askHosts(a *app, ask model.SurveyAsk, adjust func(*operator.Command)) exit.Ending {
+	return a.runRelayed(c.hostFlags, relayed{
+		mode: "capture", manifest: c.Manifest, noManifest: c.Manifest == "", words: c.Words, format: c.Output, values: c.valueFlags,
+	}, func(remote *operator.Command) {
+		remote.Cargo.Args = slices.DeleteFunc(remote.Cargo.Args, func(arg string) bool { return strings.HasPrefix(arg, "--manifest=") })
+		for _, pattern := range ask.Ignore {
+			remote.Cargo.Args = append(remote.Cargo.Args, "--ignore="+pattern)
+		}
+		adjust(remote)
+	})
+}

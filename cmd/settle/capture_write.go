@@ -1,0 +1,113 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/cli/capture"
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/report/terminal"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
+)
+
+// fetch returns the capture of this machine or of one host, or nil after printing why there is none.
+func (c *captureCommand) fetch(a *app, p *capture.Project, ask model.SurveyAsk) (found *model.Capture, endings []exit.Ending) {
+	if !c.Remote.IsRemote() {
+		p.Host, _ = os.Hostname() // it only names the project
+		return c.survey(a, ask)
+	}
+	var flags *operator.Flags
+	var answer string
+	e := c.askHosts(a, ask, func(remote *operator.Command) {
+		flags, remote.Receive = remote.Flags, func(host, out string) { p.Host, answer = host, out }
+	})
+	c.Remote, p.IsRemote = flags.Targets, true // the plan asks for no password again
+	if exit.Code(e) != exit.OK || c.Remote.ListHosts {
+		return nil, []exit.Ending{e}
+	}
+	if json.Unmarshal([]byte(answer), &found) != nil {
+		return nil, a.printRefusal(exit.Refuse(exit.Failed, "%s: the answer of the host is cut off: capture fewer files at a time", p.Host))
+	}
+	return found, nil
+}
+
+// readProject tells the writer what the manifest has.
+func (c *captureCommand) readProject(a *app, p *capture.Project) {
+	load := func() *run.Loaded { return a.loadAlone(p.Manifest, run.LoadOptions{Mode: "validate"}, c.valueFlags) }
+	p.IsOfSite = c.Remote.Hosts != nil
+	if !p.IsNew() {
+		l := load()
+		_, hasHosts := operator.ReadHosts(l.Source)
+		p.Loaded, p.Variables, p.IsOfSite = l.Whole, manifests.Variables(l.Source), p.IsOfSite || hasHosts
+	}
+	p.Validate = func() error {
+		problems := load().Report.Problems
+		if len(problems) > 0 {
+			return errors.New(strings.TrimSpace(problems[0].ID + " " + problems[0].Message))
+		}
+		return nil
+	}
+}
+
+// write puts a capture into the project, and plans what it has written.
+func (c *captureCommand) write(a *app, p *capture.Project, ask model.SurveyAsk) []exit.Ending {
+	found, endings := c.fetch(a, p, ask)
+	if found == nil {
+		return endings
+	}
+	c.readProject(a, p)
+	ctx, stop := a.signals.Watch(context.Background(), time.Minute) // a signal leaves no half of a project
+	written, err := p.Write(ctx, found)
+	stop()
+	if err != nil {
+		return a.printRefusal(&exit.Refusal{Code: exit.Unwritten, Err: err})
+	}
+	if c.Output == "text" && !a.Quiet {
+		a.print([]byte(capture.DescribeWritten(&found.Survey, &written, a.Verbose)))
+	}
+	ids := slices.Clone(written.Resources)
+	for _, edit := range found.Edits {
+		if edit.Source == "" { // its plan shows the difference
+			ids = append(ids, edit.ID)
+		}
+	}
+	out, planned := a.out, &bytes.Buffer{}
+	if c.Output == "json" {
+		a.out = terminal.NewStream(planned)
+	}
+	if len(ids) > 0 {
+		endings = c.plan(a, p.Manifest, ids)
+	}
+	a.out.Flush()
+	a.out = out
+	if c.Output == "json" {
+		a.printCapture(captureReport{Survey: found.Survey, Written: &written, Plan: planned.Bytes()})
+	}
+	for _, r := range written.LeftOut {
+		endings = append(endings, a.printRefusal(exit.Refuse(exit.Failed, "%s is not written: %s", r.ID, r.Reason))...)
+	}
+	return endings
+}
+
+// plan runs settle plan for some resources, with the flags that both commands have.
+func (c *captureCommand) plan(a *app, manifest string, ids []string) []exit.Ending {
+	plan := &planCommand{valueFlags: c.valueFlags, Remote: operator.Flags{Targets: c.Remote}}
+	plan.Manifests, plan.Output, plan.CI, plan.StateDir = []string{manifest}, c.Output, "none", c.StateDir
+	a.args = slices.DeleteFunc(passFlags(a.commands(), "capture", a.args), func(arg string) bool { return arg == "--detailed-exitcode" })
+	if c.Manifest != "" {
+		plan.Only = ids
+	}
+	for _, id := range plan.Only {
+		a.args = append(a.args, "--only="+id)
+	}
+	return plan.run(a)
+}

@@ -1,0 +1,111 @@
+package model
+
+import (
+	"encoding/json"
+	"time"
+)
+
+// SurveyAsk says what settle capture wants to know of a machine.
+type SurveyAsk struct {
+	Since    time.Time // what is older came with the image; zero for the first boot
+	Manifest *Manifest // nil without a project
+	Types    []Type
+	Secrets  []string // the values of the manifest's secrets
+	Ignore   []string // references and paths, in which * stands for any text
+	// All and Refs choose what is declared. Without them the survey only lists.
+	All  bool
+	Refs []Ref
+}
+
+// Survey is what an admin has made on a machine, without what the manifest covers.
+type Survey struct {
+	Since    time.Time `json:"since,omitzero"`
+	Findings []Finding `json:"findings"`
+	Data     []Remark  `json:"data"`
+	Identity []Remark  `json:"identity"`
+	Gaps     []Remark  `json:"gaps"` // what could not be judged
+	// SetAside has the ids of what is no finding.
+	SetAside map[SurveyRule][]string `json:"set_aside,omitempty"`
+}
+
+// Remark says something about a path, a reference or a type.
+type Remark struct {
+	ID     string `json:"id"`
+	Reason string `json:"reason"`
+}
+
+// Finding is one thing that the manifest does not cover. It holds no content.
+type Finding struct {
+	ID     string      `json:"id"`
+	Kind   FindingKind `json:"kind"`
+	Reason string      `json:"reason"`
+	Notes  []string    `json:"notes,omitempty"` // what its declaration lacks
+}
+
+// FindingKind says what the admin has done.
+type FindingKind string
+
+// The kinds of findings.
+const (
+	FoundNew     FindingKind = "new"
+	FoundChanged FindingKind = "changed"
+	FoundRemoved FindingKind = "removed"
+	FoundUnsure  FindingKind = "unsure"
+)
+
+// SurveyRule is the reason why something is set aside.
+type SurveyRule string
+
+// The rules. AsideImage and AsideDpkg go by dates, so they are guesses.
+const (
+	AsideChecksum SurveyRule = "checksum"
+	AsideType     SurveyRule = "type"
+	AsideDerived  SurveyRule = "derived"
+	AsideCopy     SurveyRule = "copy"
+	AsideImage    SurveyRule = "image"
+	AsideDpkg     SurveyRule = "dpkg"
+	AsidePackage  SurveyRule = "package"
+	AsideDeclared SurveyRule = "declared"
+	AsideIgnored  SurveyRule = "ignored"
+)
+
+// Capture is a survey with what has to be written. It holds secrets in clear text, so it is never printed or stored.
+type Capture struct {
+	Survey
+	Drafts  []Draft // in the order in which a new machine needs them
+	Edits   []HandEdit
+	Refused []Remark // what was asked for, and cannot be written
+}
+
+// Draft is a resource that a capture writes.
+type Draft struct {
+	Ref
+	For      string // the id of its finding; "" for a service or a command that only follows files
+	Subject  string // names its file
+	Settings []Setting
+	Content  *Content // of source
+	Require  []string
+	Notify   []string
+}
+
+// Setting is a property of a Draft.
+type Setting struct {
+	Key      string
+	Value    json.RawMessage
+	IsSecret bool
+}
+
+// Content is the content of a captured file.
+type Content struct {
+	Bytes  []byte
+	Secret string // why it counts as secret, or ""
+}
+
+// HandEdit is the present content of a file that a resource declares.
+type HandEdit struct {
+	ID, Path string
+	// Source is relative to the manifest. It is "" when the edit cannot go there, and Capture.Refused says why.
+	Source      string
+	IsEncrypted bool
+	Content
+}

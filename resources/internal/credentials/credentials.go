@@ -1,0 +1,135 @@
+// Package credentials guesses which files and lines hold a secret. It prefers a false alarm to a miss, and cannot be complete.
+package credentials
+
+import (
+	"path"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/settle-cm/settle/model"
+)
+
+const (
+	keyword = `(?:pass(?:wor[dt]|wd|phrase)?|pwd?|secret|token|psk|salt|credentials?|community6?|masterauth|[a-z][_-]?key)`
+	quoted  = `(?:"([^"\n]+)"|'([^'\n]+)'|([^\s"',;<>]+))`
+)
+
+var (
+	secretName = model.Pattern(`(?i)passw|secret|credential|token|shadow|htdigest|pgpass|netrc|userlist|(^|[._-])(env|key|pass|pw|psk|creds?|p12|pfx|jks|keytab|users)$|^\.env|^id_[a-z0-9]+$`)
+	privateKey = model.Pattern(`PRIVATE KEY|AGE-SECRET-KEY-|OpenVPN Static key`)
+	hash       = model.Pattern(`\$(1|2[abxy]?|5|6|7|y|apr1|argon2\w*|pbkdf2[\w-]*)\$[\w./$=,+]{12}|\{(S?SHA\d*|S?MD5|PLAIN|CRYPT)\}\S|SCRAM-SHA-256\$`)
+
+	// Each group of these is a value.
+	certain = model.Pattern(`://[^\s/:@]*:([^\s/@]+)@|\b(?:mysql|mariadb)[\w-]*\b.* -p` + quoted + `|\b(?:sshpass -p|redis-cli\b.* -a|mosquitto_\w+\b.* -P|ldap\w+\b.* -w) ?` + quoted +
+		`|(?: -u| --user|\bauth)[ =]["']?[\w.@-]+[:,%]([^\s"']+)|\ballow [\w.-]+:["']?([^\s"':]*[g-zG-Z][^\s"']*)|(?i:identified by|bearer) ` + quoted +
+		`|(?:new PDO|mysqli(?:_connect)?) ?\([^,\n]+,[^,\n]+, *` + quoted + `|\.login\([^,\n]+, *` + quoted + `|:([^\s"']+)["']? *\| *(?:sudo )?chpasswd`)
+	assigned = model.Pattern(`(?i)` + keyword + `(?:["']?\]?[ \t]*(?:=>|:=|=|:)|["'],|>)[ \t]*` + quoted)
+	spaced   = model.Pattern(`(?i)` + keyword + `[ \t]+` + quoted)
+
+	// harmless matches a switch, a small number, an address, a path or a variable.
+	harmless = model.Pattern(`(?i)^(yes|no|on|off|true|false|none|null|required|requisite|optional|sufficient|files|compat|all|localhost|[=:{(\[*-]|-?\d{1,5}[a-z]{0,2}|` +
+		`\d+(\.\d+){3}([/:]\d+)?|-?::1?|(\w+:)?(~|\./|/|//)[\w./:$@{}%*-]*|\$[{(].*|\$[a-z_]+|\$\d|\[success=.*)$`)
+	public    = model.Pattern(`(?s)-----BEGIN (CERTIFICATE|PGP PUBLIC|PUBLIC|DH PARAM).*?-----END|\b(ssh|ecdsa)-[\w-]+ AAAA\S+|sha\d+[:-]\S+`)
+	longWord  = model.Pattern(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[A-Za-z0-9+]{12,}`)
+	isComment = model.Pattern(`^\s*(#|;|//|\*|/\*)`)
+)
+
+// Finder remembers the secrets that it has seen, and finds them again where no keyword tells.
+type Finder struct{ values []string }
+
+// Add remembers values. A short one or a plain word would be found everywhere.
+func (f *Finder) Add(values ...string) {
+	for _, v := range values {
+		isWord := !strings.ContainsFunc(v, func(r rune) bool { return !unicode.IsLetter(r) })
+		if len(v) >= 6 && (!isWord || len(v) >= 12) && !slices.Contains(f.values, v) {
+			f.values = append(f.values, v)
+		}
+	}
+}
+
+// Learn remembers the secrets in a file.
+func (f *Finder) Learn(name, text string) {
+	if strings.Contains(text, "\x00") {
+		return
+	}
+	f.Add(listValues(text)...)
+	if !HasSecretName(name) || privateKey().MatchString(text) {
+		return
+	}
+	for line := range strings.Lines(text) { // as in .pgpass, the password ends the line
+		line = strings.TrimSpace(line)
+		last := line[strings.LastIndexAny(line, ": \t")+1:]
+		if !isComment().MatchString(line) && !strings.Contains(line, "=") && !harmless().MatchString(last) {
+			f.Add(last)
+		}
+	}
+}
+
+// HasSecretName reports whether the name of a file suggests a secret.
+func HasSecretName(name string) bool {
+	return secretName().MatchString(path.Base(name)) && path.Dir(name) != "/etc/pam.d"
+}
+
+// Judge returns why a text counts as secret, or "".
+func (f *Finder) Judge(text string) string {
+	switch {
+	case slices.ContainsFunc(f.values, func(v string) bool { return strings.Contains(text, v) }):
+		return "it has a password"
+	case privateKey().MatchString(text):
+		return "it has a private key"
+	case strings.Contains(text, "\x00"):
+		return ""
+	case hash().MatchString(text):
+		return "it has the hash of a password"
+	case listValues(text) != nil:
+		return "it has a password"
+	case slices.ContainsFunc(longWord().FindAllString(public().ReplaceAllString(text, ""), -1), looksRandom):
+		return "it has a word that looks random"
+	}
+	return ""
+}
+
+// HasLogin reports whether a text has a URL with a password or a token.
+func HasLogin(text string) bool { return login().MatchString(text) }
+
+var login = model.Pattern(`https?://[^\s/@]+@|://[^\s/:@]*:[^\s/@]+@|[?&]\w*(token|key|secret)=`)
+
+// IsPlainSetting reports whether all words of a line after the first are switches, small numbers, addresses or paths.
+func IsPlainSetting(line string) bool {
+	words := strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(" \t=\"',;", r) })
+	return len(words) > 1 && !slices.ContainsFunc(words[1:], func(word string) bool { return !harmless().MatchString(word) })
+}
+
+func listValues(text string) (values []string) {
+	for line := range strings.Lines(text) {
+		line = strings.NewReplacer("NOPASSWD", "", "proxy_pass", "", "fastcgi_pass", "", "uwsgi_pass", "").Replace(line)
+		matches := append(certain().FindAllStringSubmatch(line, -1), assigned().FindAllStringSubmatch(line, -1)...)
+		for _, match := range spaced().FindAllStringSubmatch(line, -1) {
+			isProse := isComment().MatchString(line) && !strings.ContainsAny(match[0], "0123456789")
+			if !isProse {
+				matches = append(matches, match)
+			}
+		}
+		for _, match := range matches {
+			v := strings.Join(match[1:], "")
+			if !harmless().MatchString(v) {
+				values = append(values, v)
+			}
+		}
+	}
+	return values
+}
+
+// looksRandom reports whether a word changes between digits, small and capital letters more often than names do.
+func looksRandom(word string) bool {
+	class := func(c byte) byte { return c >> 5 }
+	changes := 0
+	for i := 1; i < len(word); i++ {
+		isCapitalised := class(word[i-1]) == class('A') && class(word[i]) == class('a')
+		if class(word[i-1]) != class(word[i]) && !isCapitalised {
+			changes++
+		}
+	}
+	return changes >= min(max(5, len(word)/4), 9)
+}

@@ -1,0 +1,59 @@
+package dpkg
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+var (
+	accountCommand = model.Pattern(`\b(adduser|addgroup|useradd|groupadd|usermod|gpasswd)\b.*`)
+	assignment     = model.Pattern(`(?i)\w*(user|group|name|own|grp)\w*(=|:[-=])["']?([a-z_][\w-]*)`)
+	accountComment = model.Pattern(`(?m)^\s*#.*|(--gecos|--comment|-c)[ =]+("[^"]*"|'[^']*')`)
+)
+
+// Accounts has a set of names for each script or rule by which a package makes accounts.
+type Accounts [][]string
+
+// Has reports whether one set has all of the names.
+func (a Accounts) Has(names ...string) bool {
+	return slices.ContainsFunc(a, func(set []string) bool {
+		return !slices.ContainsFunc(names, func(name string) bool { return !slices.Contains(set, name) })
+	})
+}
+
+// ReadAccounts returns the names that the base system, sysusers and the scripts of packages give to accounts.
+func (db *Database) ReadAccounts() (all Accounts) {
+	for line := range strings.Lines(db.read("/usr/share/base-passwd/passwd.master") + db.read("/usr/share/base-passwd/group.master")) {
+		all = append(all, strings.Split(line, ":")[:1])
+	}
+	rules, _ := filepath.Glob("/usr/lib/sysusers.d/*.conf") // the pattern is valid
+	for _, file := range rules {
+		for line := range strings.Lines(db.read(file)) {
+			words := strings.Fields(line)
+			if len(words) > 1 && words[0][0] != '#' {
+				all = append(all, words[1:min(3, len(words))])
+			}
+		}
+	}
+	for _, p := range db.Packages {
+		all = append(all, listAccountWords(p.Name, p.scripts()))
+	}
+	return all
+}
+
+// listAccountWords returns the words of a script that may name an account which it makes.
+func listAccountWords(name, script string) []string {
+	if !slices.ContainsFunc([]string{"adduser", "addgroup", "useradd", "groupadd"}, func(word string) bool { return strings.Contains(script, word) }) {
+		return nil
+	}
+	script = accountComment().ReplaceAllString(strings.ReplaceAll(script, "\\\n", " "), "")
+	commands := strings.Join(accountCommand().FindAllString(script, -1), " ")
+	words := strings.FieldsFunc(commands, func(r rune) bool { return strings.ContainsRune(" \t\"';,", r) })
+	for _, match := range assignment().FindAllStringSubmatch(script, -1) {
+		words = append(words, match[3])
+	}
+	return append(words, name)
+}

@@ -1,0 +1,229 @@
+// Package dpkg reads what dpkg, ucf and apt have recorded: which files and accounts the packages have made, and when.
+// It reads their files, because their programs would take a process for each question.
+package dpkg
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+)
+
+const (
+	statusFile = "/var/lib/dpkg/status"
+	infoDir    = "/var/lib/dpkg/info/"
+)
+
+// Package is a package that is installed, or whose configuration is left.
+type Package struct {
+	Name, Source, Version, Arch string
+
+	IsInstalled, IsHeld bool
+	IsBasic             bool     // every system has it
+	Brings              []string // what it depends on or recommends
+	Services            []string // the units of this kind that it ships
+
+	info    string   // the start of the paths of its files in infoDir
+	topics  []string // the names of its entries in /etc
+	scripts func() string
+	sums    func() map[string]string
+}
+
+// Conffile is the record of a configuration file.
+type Conffile struct {
+	Package    *Package // nil if ucf does not name one
+	Sum        string   // MD5
+	IsExpected bool     // the installed package has put it there
+}
+
+// Database is the records of a machine. The zero value is a machine without dpkg.
+type Database struct {
+	Packages  []*Package // by name
+	Conffiles map[string]Conffile
+	Unread    map[string]error // by path
+
+	byName  map[string]*Package
+	holders map[string][]*Package
+	shipped map[string]string // see FindCopy
+	history
+}
+
+// Read reads the database and the logs.
+func Read() *Database {
+	db := &Database{Conffiles: map[string]Conffile{}, Unread: map[string]error{}, byName: map[string]*Package{}, holders: map[string][]*Package{}}
+	for stanza := range strings.SplitSeq(db.read(statusFile), "\n\n") {
+		db.addPackage(parseFields(stanza))
+	}
+	db.readUCF()
+	db.readLogs()
+	return db
+}
+
+// read returns the text of a file, and "" for a missing one.
+func (db *Database) read(name string) string {
+	data, err := os.ReadFile(name)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		db.Unread[name] = err
+	}
+	return string(data)
+}
+
+func parseFields(stanza string) map[string]string {
+	fields, last := map[string]string{}, ""
+	for line := range strings.Lines(stanza) {
+		key, text, _ := strings.Cut(line, ":")
+		switch {
+		case line[0] != ' ':
+			fields[key], last = strings.TrimSpace(text), key
+		case last == "Conffiles":
+			fields[last] += line
+		}
+	}
+	return fields
+}
+
+// listNames returns the names in a list such as "a (>= 1, automatic), b:any | c".
+func listNames(list string) (names []string) {
+	for _, item := range strings.FieldsFunc(list, func(r rune) bool { return r == ',' || r == '|' }) {
+		item = strings.TrimSpace(item) + " "
+		name := item[:strings.IndexAny(item, " :")]
+		if name != "" && !strings.HasSuffix(name, ")") {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+func (db *Database) addPackage(fields map[string]string) {
+	status := strings.Fields(fields["Status"])
+	if len(status) != 3 || status[2] == "not-installed" {
+		return
+	}
+	p := &Package{
+		Name: fields["Package"], Version: fields["Version"], Arch: fields["Architecture"], info: infoDir + fields["Package"],
+		IsInstalled: status[2] != "config-files", IsHeld: status[0] == "hold",
+		IsBasic: fields["Essential"] == "yes" || fields["Priority"] == "required" || fields["Priority"] == "important",
+		Brings:  listNames(fields["Pre-Depends"] + "," + fields["Depends"] + "," + fields["Recommends"]),
+	}
+	p.Source, _, _ = strings.Cut(strings.TrimSpace(fields["Source"]+" "+p.Name), " ")
+	if fields["Multi-Arch"] == "same" {
+		p.info += ":" + p.Arch
+	}
+	p.scripts = sync.OnceValue(func() string { return db.read(p.info+".preinst") + db.read(p.info+".postinst") })
+	p.sums = sync.OnceValue(func() map[string]string { return db.readSums(p.info + ".md5sums") })
+	if db.byName[p.Name] == nil { // another architecture has the same configuration
+		db.Packages, db.byName[p.Name] = append(db.Packages, p), p
+	}
+	for line := range strings.Lines(fields["Conffiles"]) {
+		words := strings.Fields(line)
+		if len(words) > 1 && !db.Conffiles[words[0]].IsExpected {
+			db.Conffiles[words[0]] = Conffile{Package: p, Sum: words[1], IsExpected: status[2] == "installed" && len(words) == 2}
+		}
+	}
+	db.readList(p)
+}
+
+// bulk has most files of the packages, and none that a survey asks for.
+var bulk = []string{"/usr/share/doc/", "/usr/share/man/", "/usr/share/locale/", "/usr/share/icons/", "/usr/include/", "/usr/src/", "/usr/lib/modules/"}
+
+func (db *Database) readList(p *Package) {
+	for name := range strings.SplitSeq(db.read(p.info+".list"), "\n") {
+		name = mergeUsr(name)
+		if slices.ContainsFunc(bulk, func(dir string) bool { return strings.HasPrefix(name, dir) }) {
+			continue
+		}
+		db.holders[name] = append(db.holders[name], p)
+		dir, base := path.Split(name)
+		switch {
+		case dir == "/etc/":
+			p.topics = append(p.topics, base)
+		case dir == "/usr/lib/systemd/system/" && strings.HasSuffix(base, ".service") && !strings.Contains(base, "@"):
+			p.Services = append(p.Services, base)
+		}
+	}
+}
+
+// mergeUsr returns the real path of a file that a package lists behind one of the links to /usr.
+func mergeUsr(name string) string {
+	if strings.HasPrefix(name, "/lib/") || strings.HasPrefix(name, "/bin/") || strings.HasPrefix(name, "/sbin/") {
+		return "/usr" + name
+	}
+	return name
+}
+
+// readSums reads a file in the format of md5sum.
+func (db *Database) readSums(file string) map[string]string {
+	sums := map[string]string{}
+	for line := range strings.Lines(db.read(file)) {
+		sum, name, _ := strings.Cut(line, " ")
+		sums[mergeUsr(path.Join("/", strings.TrimSpace(name)))] = sum
+	}
+	return sums
+}
+
+func (db *Database) readUCF() {
+	owners := map[string]*Package{}
+	for line := range strings.Lines(db.read("/var/lib/ucf/registry")) {
+		name, file, _ := strings.Cut(line, " ")
+		owners[strings.TrimSpace(file)] = db.byName[name]
+	}
+	for name, sum := range db.readSums("/var/lib/ucf/hashfile") {
+		db.Conffiles[name] = Conffile{Package: owners[name], Sum: sum}
+	}
+}
+
+// Installed returns the installed package of a name, or nil.
+func (db *Database) Installed(name string) *Package {
+	p := db.byName[name]
+	if p == nil || !p.IsInstalled {
+		return nil
+	}
+	return p
+}
+
+// Holders returns the packages that ship a path.
+func (db *Database) Holders(name string) []*Package { return db.holders[mergeUsr(name)] }
+
+// FindSum returns the recorded MD5 of a file, or "".
+func (db *Database) FindSum(name string) string {
+	sum, holders := db.Conffiles[name].Sum, db.Holders(name)
+	if sum != "" || holders == nil {
+		return sum
+	}
+	return holders[0].sums()[mergeUsr(name)]
+}
+
+// FindOwner returns the installed package that a path in /etc configures, or nil.
+func (db *Database) FindOwner(name string) *Package {
+	p := db.Conffiles[name].Package
+	if p != nil {
+		return db.Installed(p.Name)
+	}
+	topic, _, _ := strings.Cut(findTopic(name), ".")
+	isNamed := func(p *Package) bool { return strings.HasPrefix(topic, p.Name) || p.Name == topic+"-common" }
+	for at := name; strings.HasPrefix(at, "/etc/"); at = path.Dir(at) {
+		holders := db.holders[at]
+		named := slices.IndexFunc(holders, isNamed)
+		switch {
+		case holders == nil:
+		case named >= 0:
+			return db.Installed(holders[named].Name)
+		case !slices.ContainsFunc(holders, func(p *Package) bool { return p.Source != holders[0].Source }):
+			return db.Installed(holders[len(holders)-1].Name) // the server sorts after the client
+		}
+	}
+	return db.Installed(topic)
+}
+
+// findTopic returns the name of the entry in /etc that a path belongs to. In a directory that all packages
+// share, and outside of /etc, it is the name of the file.
+func findTopic(name string) string {
+	topic, _, _ := strings.Cut(strings.TrimPrefix(name, "/etc/"), "/")
+	if topic == "" || topic == "default" {
+		return path.Base(name)
+	}
+	return topic
+}

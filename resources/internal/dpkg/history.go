@@ -1,0 +1,233 @@
+package dpkg
+
+import (
+	"compress/gzip"
+	"io"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/providers/files"
+)
+
+// LogFile is dpkg's log.
+const LogFile = "/var/log/dpkg.log"
+
+// history is what the logs of dpkg and apt tell.
+type history struct {
+	LogBegins time.Time // zero without a log
+	Commands  []Command // the oldest first
+
+	runs      []span
+	steps     map[int64][]*Package // by the second in which dpkg worked on them
+	installed map[string]time.Time // when a package came last that was not there before
+	removed   map[string]time.Time
+	unlogged  map[*Package][]time.Time // see wasUnpackedBefore
+	lastWrite time.Time                // of the database
+}
+
+// span has the first and the last second of a run.
+type span struct{ from, to time.Time }
+
+// Command is one entry of apt's history.
+type Command struct{ Words, Installs, Removes []string }
+
+// event is a line of dpkg's log.
+type event struct {
+	at         time.Time
+	verb, name string
+}
+
+// readRotated returns the text of a log and of its rotated files, the oldest first.
+func (db *Database) readRotated(log string) string {
+	names, _ := filepath.Glob(log + "*") // the pattern is valid
+	var texts []string
+	for _, name := range names {
+		text := db.read(name)
+		if strings.HasSuffix(name, ".gz") {
+			data, err := gunzip(text)
+			if err != nil {
+				db.Unread[name] = err
+			}
+			text = string(data)
+		}
+		texts = append(texts, text)
+	}
+	slices.Sort(texts) // each begins with its date
+	return strings.Join(texts, "\n")
+}
+
+func gunzip(text string) ([]byte, error) {
+	r, err := gzip.NewReader(strings.NewReader(text))
+	if err != nil {
+		return nil, err
+	}
+	return io.ReadAll(r)
+}
+
+func (db *Database) readLogs() {
+	db.steps, db.installed, db.removed = map[int64][]*Package{}, map[string]time.Time{}, map[string]time.Time{}
+	events := parseLog(db.readRotated(LogFile))
+	status, _ := files.ReadDates(statusFile) // without it there is no package
+	db.lastWrite = status.Modified
+	correctZones(events, db.lastWrite, func(name string) time.Time { return db.byName[name].unpacked() })
+	for _, e := range events {
+		db.addEvent(e)
+	}
+	for stanza := range strings.SplitSeq(db.readRotated("/var/log/apt/history.log"), "\n\n") {
+		f := parseFields(stanza)
+		db.Commands = append(db.Commands, Command{strings.Fields(f["Commandline"]), listNames(f["Install"]), listNames(f["Remove"] + "," + f["Purge"])})
+	}
+}
+
+func parseLog(text string) (events []event) {
+	for line := range strings.Lines(text) {
+		words := strings.Fields(line)
+		if len(words) < 5 {
+			continue
+		}
+		at, err := time.Parse(time.DateTime, words[0]+" "+words[1])
+		if err != nil {
+			continue
+		}
+		e := event{at, words[2], words[3]}
+		if e.verb == "status" {
+			e.name = words[4]
+		}
+		e.name, _, _ = strings.Cut(e.name, ":")
+		events = append(events, e)
+	}
+	return events
+}
+
+// correctZones turns the local times of the log into true ones. The zone may have changed since, so it
+// is taken from the files that dpkg wrote at the same time. A run without such a file has the zone of the run before it.
+func correctZones(events []event, lastWrite time.Time, unpacked func(name string) time.Time) {
+	offsets, seen := map[int]time.Duration{}, map[string]bool{} // by the first event of a run
+	var offset time.Duration
+	isKnown := false
+	learn := func(logged, written time.Time) {
+		apart := written.Sub(logged)
+		rounded := apart.Round(15 * time.Minute)
+		if apart.Abs() < 15*time.Hour && (apart-rounded).Abs() < time.Minute {
+			offset, isKnown = rounded, true
+		}
+	}
+	for i, e := range slices.Backward(events) {
+		switch {
+		case i == len(events)-1:
+			_, east := e.at.Local().Zone()
+			offset = -time.Duration(east) * time.Second
+			learn(e.at, lastWrite)
+		case (e.verb == "install" || e.verb == "upgrade") && !seen[e.name]:
+			seen[e.name] = true
+			learn(e.at, unpacked(e.name))
+		case e.verb == "startup" && isKnown:
+			offsets[i], isKnown = offset, false
+		}
+	}
+	for i := range events {
+		own, ok := offsets[i]
+		if ok {
+			offset = own
+		}
+		events[i].at = events[i].at.Add(offset)
+	}
+}
+
+func (db *Database) addEvent(e event) {
+	if db.runs == nil {
+		db.LogBegins = e.at
+	}
+	if e.verb == "startup" || db.runs == nil {
+		db.runs = append(db.runs, span{from: e.at})
+	}
+	db.runs[len(db.runs)-1].to = e.at
+	switch e.verb {
+	case "install":
+		db.installed[e.name] = e.at
+	case "remove":
+		db.removed[e.name] = e.at
+	}
+	p, second := db.byName[e.name], e.at.Unix()
+	if p != nil && !slices.Contains(db.steps[second], p) {
+		db.steps[second] = append(db.steps[second], p)
+	}
+}
+
+// unpacked returns when the present version was unpacked. p may be nil.
+func (p *Package) unpacked() time.Time {
+	if p == nil {
+		return time.Time{}
+	}
+	list, _ := files.ReadDates(p.info + ".list")
+	return list.Modified
+}
+
+// born returns when the package came, by a directory that outlasts upgrades.
+func (p *Package) born() time.Time {
+	doc, err := files.ReadDates("/usr/share/doc/" + p.Name)
+	if err != nil {
+		return p.unpacked()
+	}
+	return doc.Made()
+}
+
+// IsLogged reports whether the log reaches back to a time.
+func (db *Database) IsLogged(t time.Time) bool { return db.runs != nil && !t.Before(db.LogBegins) }
+
+// IsInstalledSince reports whether a package came after a time.
+func (db *Database) IsInstalledSince(name string, since time.Time) bool {
+	at, isLogged := db.installed[name]
+	if isLogged || db.IsLogged(since) || db.byName[name] == nil {
+		return !at.Before(since.Truncate(time.Second))
+	}
+	at = db.byName[name].born()
+	return at.After(since) && !db.IsLogged(at)
+}
+
+// IsRemovedSince reports whether the log has the removal of a package after a time.
+func (db *Database) IsRemovedSince(name string, since time.Time) bool {
+	return db.Installed(name) == nil && !db.removed[name].Before(since.Truncate(time.Second))
+}
+
+// WasWriting reports whether a package has probably written a path at a time. The log has whole seconds, and a script
+// of the admin may share the first and the last with dpkg. In these, the path has to do with a package of that moment.
+func (db *Database) WasWriting(name string, t time.Time) bool {
+	second := t.Truncate(time.Second)
+	switch {
+	case t.After(db.lastWrite):
+		return false
+	case !db.IsLogged(t):
+		return db.wasUnpackedBefore(name, t)
+	case slices.ContainsFunc(db.runs, func(r span) bool { return second.After(r.from) && second.Before(r.to) }):
+		return true
+	}
+	return slices.ContainsFunc(db.steps[t.Unix()], func(p *Package) bool { return db.mayWrite(p, name) })
+}
+
+// configuring is how long after its unpacking a package is taken to write files, where no log tells.
+const configuring = time.Minute
+
+func (db *Database) wasUnpackedBefore(name string, t time.Time) bool {
+	if db.unlogged == nil {
+		db.unlogged = map[*Package][]time.Time{}
+		for _, p := range db.Packages {
+			db.unlogged[p] = []time.Time{p.born(), p.unpacked()}
+		}
+	}
+	isNear := func(at time.Time) bool { return t.Sub(at) > -time.Second && t.Sub(at) < configuring }
+	return slices.ContainsFunc(db.Packages, func(p *Package) bool { return slices.ContainsFunc(db.unlogged[p], isNear) && db.mayWrite(p, name) })
+}
+
+// mayWrite reports whether a package ships a path or names it in a script, or whether the path is in its own part of /etc.
+func (db *Database) mayWrite(p *Package, name string) bool {
+	topic, base := findTopic(name), path.Base(name)
+	if slices.Contains(db.Holders(name), p) || strings.Contains(p.scripts(), name) || strings.Contains(base, ".") && strings.Contains(p.scripts(), base) {
+		return true
+	}
+	isShared := strings.Contains(topic, ".") || slices.Contains([]string{"apt", "systemd", "ssl", "security"}, topic)
+	return !isShared && (slices.Contains(p.topics, topic) || strings.Contains(p.Name, topic) || strings.Contains(p.scripts(), "/etc/"+topic))
+}

@@ -1,0 +1,204 @@
+package survey
+
+import (
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/dpkg"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+	"github.com/settle-cm/settle/resources/internal/sshkeys"
+	"github.com/settle-cm/settle/resources/internal/user"
+)
+
+// firstID is the id of the first person.
+const firstID = 1000
+
+func toDay(t time.Time) int { return int(t.Unix() / (24 * 60 * 60)) }
+
+func keyFile(u *passwd.User) string { return resolve(path.Join(u.Home, ".ssh/authorized_keys")) }
+
+func (s *survey) isNewAccount(o model.Object) bool {
+	return s.byObject[o] != nil && s.byObject[o].Kind == model.FoundNew
+}
+
+// findAccounts finds the users and groups that no package has made, and what the admin has given to the others.
+func (s *survey) findAccounts() {
+	packaged, users := s.db.ReadAccounts(), s.accounts.Users()
+	lastOld := s.findLastOldUser()
+	s.findGroups(packaged, users[:lastOld+1])
+	for i, u := range users {
+		isPackaged := passwd.IsSystemUID(u.UID) && packaged.Has(u.Name)
+		switch {
+		case s.cover.owners[model.UserObject(u.Name)] != nil:
+			s.findGiven(u, packaged, model.AsideDeclared)
+		case isPackaged:
+			s.findGiven(u, packaged, model.AsidePackage)
+		case i <= lastOld:
+			s.findGiven(u, packaged, model.AsideImage)
+		default:
+			s.addUser(u)
+		}
+	}
+}
+
+// findLastOldUser returns the index of the last user who surely came with the image. An account has no date,
+// but its home has one, and new accounts are added at the end.
+func (s *survey) findLastOldUser() int {
+	isUntouched := !dates("/etc/passwd").Written().After(s.Since)
+	for i, u := range slices.Backward(s.accounts.Users()) {
+		home := dates(u.Home)
+		if isUntouched || u.UID != 0 && home.UID == u.UID && !home.Made().After(s.Since) {
+			return i
+		}
+	}
+	return -1
+}
+
+func (s *survey) findGroups(packaged dpkg.Accounts, old []*passwd.User) {
+	isOld := !dates("/etc/group").Written().After(s.Since)
+	for _, g := range slices.Backward(s.accounts.Groups()) {
+		u := s.accounts.User(g.Name)
+		isOwn := u != nil && u.GID == g.GID
+		isOld = isOld || isOwn && slices.Contains(old, u)
+		switch {
+		case passwd.IsSystemUID(g.GID) && packaged.Has(g.Name):
+			s.setAside("group#"+g.Name, model.AsidePackage)
+		case isOld:
+			s.setAside("group#"+g.Name, model.AsideImage)
+		case !isOwn || isChosenID(g.GID):
+			s.addGroup(g)
+		}
+	}
+}
+
+// isChosenID reports whether a person has chosen an id. One that the system chose may be taken on a new machine.
+func isChosenID(id uint32) bool { return id >= firstID+500 }
+
+func (s *survey) addGroup(g *passwd.Group) {
+	f := s.add(model.GroupObject(g.Name), model.Ref{Type: "group", Name: g.Name}, model.FoundNew, "new group")
+	f.subject = "accounts"
+	setID(f, "gid", g.GID)
+}
+
+func setID(f *finding, key string, id uint32) {
+	if id < firstID {
+		set(f, "system", true)
+	} else if isChosenID(id) {
+		set(f, key, id)
+	}
+}
+
+func (s *survey) addUser(u *passwd.User) {
+	f := s.add(model.UserObject(u.Name), model.Ref{Type: "user", Name: u.Name}, model.FoundNew, "new account")
+	group, home := s.accounts.GroupName(u.GID), dates(u.Home)
+	f.subject, f.needs = "accounts", []model.Object{model.GroupObject(group)}
+	if u.UID == 0 && u.Name != "root" {
+		f.Reason, f.obstacle = "new account with the uid of root", "a second account with the uid 0 cannot be declared"
+	}
+	setID(f, "uid", u.UID)
+	if group != u.Name || isChosenID(u.GID) {
+		set(f, "group", group)
+	}
+	setUnless(f, "comment", u.Comment, "")
+	setUnless(f, "shell", u.Shell, "")
+	setUnless(f, "home", u.Home, "/home/"+u.Name)
+	hasHome := home.Kind == disk.Directory && home.UID == u.UID && !isForType(u.Home)
+	if hasHome == (u.UID < firstID) {
+		set(f, "create_home", hasHome)
+	}
+	if hasHome && disk.IsWithin(u.Home, "/var/lib") && countEntries(u.Home, 1) > 0 {
+		s.visited[u.Home] = true
+		s.addData(u.Home, "it is the home of a service")
+	}
+	setGroups(f, s.accounts.Memberships(u.Name))
+	set(f, "only_groups", true)
+	setPassword(f, u)
+	s.setKeys(f, u)
+}
+
+func setGroups(f *finding, groups []string) {
+	set(f, "groups", append([]string{}, groups...))
+	for _, name := range groups {
+		f.needs = append(f.needs, model.GroupObject(name), model.UserObject(name))
+	}
+	if len(groups) > 0 {
+		f.Reason += ", in " + strings.Join(groups, ", ")
+	}
+}
+
+// setPassword declares the hash and the lock. A locked password alone still lets a key in, and locked: true would not.
+func setPassword(f *finding, u *passwd.User) {
+	isExpired := u.Expires != passwd.Never && u.Expires <= toDay(time.Now())
+	switch {
+	case isExpired:
+		f.Reason += ", locked"
+		set(f, "locked", true)
+	case strings.HasPrefix(u.Password, "$"):
+		set(f, "password", u.Password).IsSecret = true
+	case strings.Contains(u.Password, "$") && exists(keyFile(u)):
+		f.Notes = append(f.Notes, "its password is locked, but its keys still log in: write locked: true for a leaver")
+	case strings.Contains(u.Password, "$"):
+		f.Notes = append(f.Notes, "its password is locked, and is not declared")
+	}
+	if u.Expires != passwd.Never && !isExpired {
+		f.Notes = append(f.Notes, "its date of expiry is not declared")
+	}
+	days := u.Ageing[passwd.MaxDays]
+	if days > 0 && days < 99999 {
+		set(f, "password_max_days", days)
+	}
+}
+
+// setKeys declares the keys of a user. A file with other lines, or of another owner, remains a file.
+func (s *survey) setKeys(f *finding, u *passwd.User) {
+	name := keyFile(u)
+	if dates(name).Kind != disk.Regular || dates(name).UID != u.UID || s.cover.hasPath(name) {
+		return
+	}
+	keys := sshkeys.Lines(string(s.read(name)))
+	if keys != nil && !slices.ContainsFunc(keys, func(key string) bool { return !isText(key) || sshkeys.Check(key) != nil }) {
+		s.visited[name] = true
+		f.Reason += ", " + model.CountNoun(len(keys), "key")
+		set(f, "ssh_keys", keys)
+	}
+}
+
+// findGiven finds the groups, keys and password that the admin has given to an account that a rule sets aside.
+func (s *survey) findGiven(u *passwd.User, packaged dpkg.Accounts, rule model.SurveyRule) {
+	object, keys := model.UserObject(u.Name), keyFile(u)
+	owner := s.cover.owners[object]
+	groups := slices.DeleteFunc(slices.Clone(s.accounts.Memberships(u.Name)), func(group string) bool {
+		return packaged.Has(u.Name, group) || s.cover.owners[user.Membership(u.Name, group)] != nil || !dates("/etc/group").Written().After(s.Since)
+	})
+	hasKeys := dates(keys).Size > 0 && dates(keys).UID == u.UID && s.isByHand(keys, dates(keys).Written()) && !s.cover.hasPath(keys)
+	hasPassword := owner == nil && s.hasNewPassword(u)
+	switch {
+	case len(groups) == 0 && !hasKeys && !hasPassword:
+		s.setAside("user#"+u.Name, rule)
+		return
+	case rule == model.AsideImage: // another image may lack it
+		s.addUser(u)
+		return
+	}
+	f := s.add(object, model.Ref{Type: "user", Name: u.Name}, model.FoundChanged, "account of the system")
+	f.subject = "accounts"
+	if owner != nil {
+		f.Reason, f.isPart, f.obstacle = "beyond its declaration", true, "add its groups or ssh_keys to "+locate(owner)
+	}
+	if len(groups) > 0 {
+		setGroups(f, groups)
+	}
+	if hasPassword {
+		f.Reason += ", with a password"
+		setPassword(f, u)
+	}
+	s.setKeys(f, u)
+}
+
+func (s *survey) hasNewPassword(u *passwd.User) bool {
+	return strings.HasPrefix(u.Password, "$") && u.PasswordSet >= toDay(s.Since) && dates("/etc/shadow").Written().After(s.Since)
+}

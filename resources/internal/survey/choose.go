@@ -1,0 +1,127 @@
+package survey
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// choose marks the findings that are asked for, with all that they need.
+func (s *survey) choose() {
+	for _, f := range s.all {
+		if !f.follows && s.isAskedFor(f.ID) {
+			s.take(f)
+		}
+	}
+	s.checkRefs()
+	slices.SortStableFunc(s.all, func(a, b *finding) int {
+		if a.file != nil && b.file != nil {
+			return strings.Compare(a.file.path, b.file.path)
+		}
+		return cmp.Compare(a.rank(), b.rank())
+	})
+}
+
+// typeOrder is the order of the list, and within a file. Other types stand in the place of "".
+var typeOrder = []string{"debconf", "package", "group", "user", "git", "pip", "file", "line", "postgres_role", "", "exec", "service", "ufw_rule", "ufw"}
+
+func findRank(order []string, name string) int {
+	if !slices.Contains(order, name) {
+		name = ""
+	}
+	return slices.Index(order, name)
+}
+
+func (f *finding) rank() int {
+	typeName, _, _ := strings.Cut(f.ID, "#")
+	if f.Kind == model.FoundUnsure {
+		return len(typeOrder)
+	}
+	return findRank(typeOrder, typeName)
+}
+
+func (s *survey) take(f *finding) {
+	if f.isAside || f.isChosen {
+		return
+	}
+	f.isChosen = true
+	for _, o := range slices.Concat(f.needs, f.requires, f.notifies) {
+		if o.Kind == model.ObjectPackage && s.byObject[o] == nil && s.cover.owners[o] == nil && !s.cover.ignores("package#"+o.Name) {
+			s.addPackage(o.Name, model.FoundNew, "the image had it, and "+f.ID+" needs it")
+		}
+		other := s.byObject[o]
+		if other != nil && !other.isPart {
+			other.subject = cmp.Or(other.subject, f.subject)
+			s.take(other)
+		}
+	}
+}
+
+// declareChosen completes the declarations, and puts them in order.
+func (s *survey) declareChosen(ctx context.Context) {
+	s.learnSecrets()
+	var chosen []*finding
+	for _, f := range s.all {
+		if f.isChosen && f.file != nil {
+			s.declareFile(ctx, f)
+		}
+		switch {
+		case !f.isChosen:
+		case f.obstacle == "":
+			chosen = append(chosen, f)
+		case f.Kind != model.FoundUnsure:
+			s.refuse(f.ID, f.obstacle)
+		}
+	}
+	slices.SortStableFunc(chosen, compareSubjects)
+	for _, f := range chosen {
+		for _, d := range f.drafts {
+			d.Subject, d.Require, d.Notify = f.subject, s.listIDs(f.requires), s.listIDs(f.notifies)
+			if !f.follows {
+				d.For = f.ID
+			}
+			s.Drafts = append(s.Drafts, d)
+		}
+	}
+}
+
+func compareSubjects(a, b *finding) int {
+	place := func(f *finding) int {
+		if f.subject == "packages" && f.file != nil { // the sources go before the packages
+			return -1
+		}
+		return findRank(subjects, f.subject)
+	}
+	return cmp.Or(cmp.Compare(place(a), place(b)), strings.Compare(a.subject, b.subject))
+}
+
+// learnSecrets reads all files, also those that are not written: a password in one may stand without a keyword in another.
+func (s *survey) learnSecrets() {
+	s.secrets.Add(s.ask.Secrets...)
+	for _, f := range s.all {
+		if f.file != nil {
+			s.secrets.Learn(f.file.path, string(f.file.content))
+		}
+	}
+	for i := range s.Edits {
+		s.judgeEdit(&s.Edits[i])
+	}
+}
+
+// listIDs returns the resources that declare some objects, in the manifest or in this capture.
+func (s *survey) listIDs(objects []model.Object) (ids []string) {
+	for _, o := range objects {
+		r, f := s.cover.findResource(o), s.byObject[o]
+		switch {
+		case r != nil:
+			ids = append(ids, r.ID())
+		case f != nil && f.isChosen && f.obstacle == "":
+			ids = append(ids, f.drafts[0].String())
+		}
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}

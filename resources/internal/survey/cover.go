@@ -1,0 +1,187 @@
+package survey
+
+import (
+	"context"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/model/units"
+)
+
+// cover is what the project says of the machine.
+type cover struct {
+	owners  map[model.Object]*model.Resource // of a path: the resource that decides its content
+	present map[string]*model.Resource       // the paths that a resource makes, whatever they hold
+	pieces  map[string][]string              // by path: the parts that line and block own
+	texts   map[model.Object]bool
+	trees   map[string]*model.Resource // the directories that a resource fills
+	own     []string                   // the project and settle itself
+	ignored *regexp.Regexp
+}
+
+// objectCommand is the kind of a command that follows files.
+const objectCommand = "exec"
+
+func newCover(ask model.SurveyAsk) cover {
+	c := cover{
+		owners: map[model.Object]*model.Resource{}, present: map[string]*model.Resource{}, trees: map[string]*model.Resource{},
+		pieces: map[string][]string{}, texts: map[model.Object]bool{}, ignored: compilePatterns(ask.Ignore...),
+	}
+	self, _ := os.Executable() // without it, settle is one more large file
+	c.own = []string{self}
+	if ask.Manifest == nil {
+		return c
+	}
+	dir := ask.Manifest.Dir
+	c.own = append(c.own, path.Join(dir, path.Base(ask.Manifest.Path)), dir+"/captured", dir+"/files", dir+"/secrets", dir+"/.recipients")
+	if path.Dir(dir) != "/" && path.Dir(dir) != "/home" && !slices.Contains(roots, dir) {
+		c.own = append(c.own, dir)
+	}
+	for i := range ask.Manifest.Resources {
+		r := &ask.Manifest.Resources[i]
+		if r.Off == "" {
+			c.addResource(r)
+		}
+	}
+	return c
+}
+
+// compilePatterns returns an expression for the references and paths, and for all that is below them.
+func compilePatterns(patterns ...string) *regexp.Regexp {
+	quoted := []string{`\z.`} // it matches nothing
+	for _, p := range patterns {
+		p = strings.ToValidUTF8(strings.TrimSuffix(strings.TrimPrefix(p, "file#"), "/"), "*")
+		quoted = append(quoted, strings.ReplaceAll(regexp.QuoteMeta(p), `\*`, ".*"))
+	}
+	return regexp.MustCompile(`(?s)^(?:` + strings.Join(quoted, "|") + `)(?:/|$)`)
+}
+
+func (c *cover) ignores(id string) bool {
+	return c.ignored.MatchString(strings.TrimPrefix(id, "file#"))
+}
+
+func (c *cover) addResource(r *model.Resource) {
+	if r.Type == objectCommand {
+		c.owners[model.Object{Kind: objectCommand, Name: r.Name}] = r
+	}
+	for _, claim := range r.Objects {
+		switch {
+		case claim.Kind == model.ObjectText:
+			c.texts[claim.Object] = true
+		case claim.Role == model.RoleNeeds:
+		case claim.Kind == model.ObjectPath:
+			c.addPath(r, claim)
+		case claim.Kind == model.ObjectUnit:
+			c.owners[model.UnitObject(units.FullName(claim.Name))] = r
+		default:
+			c.owners[claim.Object] = r
+		}
+	}
+}
+
+func (c *cover) addPath(r *model.Resource, claim model.Claim) {
+	name := resolve(claim.Name)
+	if model.IsPiece(claim.Part) {
+		c.pieces[name] = append(c.pieces[name], claim.Part)
+		return
+	}
+	c.present[name] = r
+	if claim.IsExclusive() && model.Overlap(claim.Part, model.PartContent) {
+		c.owners[model.PathObject(name)] = r
+	}
+	isCopied := r.Type == "file" && strings.HasSuffix(findSource(r), "/")
+	isFilled := r.Type != "file" && r.Type != "mount" && claim.IsExclusive() && !slices.Contains(roots, name) && path.Dir(name) != "/"
+	if isCopied || isFilled {
+		c.trees[name] = r
+	}
+}
+
+// findSource returns the file that a resource copies, or its directory with a slash, or "".
+func findSource(r *model.Resource) string { return strings.Join(r.Spec.About().Sources, "") }
+
+// findOwner returns the resource that decides the content of a path, or nil, and the file of the project that has the content.
+func (c *cover) findOwner(name string) (r *model.Resource, source string) {
+	r = c.owners[model.PathObject(name)]
+	if r != nil {
+		return r, findSource(r)
+	}
+	for dir := path.Dir(name); dir != "/"; dir = path.Dir(dir) {
+		r = c.trees[dir]
+		switch {
+		case r == nil:
+		case r.Type != "file":
+			return r, ""
+		case exists(findSource(r) + name[len(dir):]):
+			return r, path.Clean(findSource(r) + name[len(dir):])
+		}
+	}
+	return nil, ""
+}
+
+// findResource returns the resource that declares an object, or nil.
+func (c *cover) findResource(o model.Object) *model.Resource {
+	if o.Kind == model.ObjectPath && c.present[o.Name] != nil {
+		return c.present[o.Name]
+	}
+	return c.owners[o]
+}
+
+// hasRemarked reports whether the manifest knows the path of a remark.
+func (c *cover) hasRemarked(r model.Remark) bool {
+	if !path.IsAbs(r.ID) {
+		return false
+	}
+	owner, _ := c.findOwner(r.ID)
+	return owner != nil || c.hasPath(r.ID)
+}
+
+func (c *cover) hasPath(name string) bool { return c.present[name] != nil || c.pieces[name] != nil }
+
+func (c *cover) isOwn(name string) bool {
+	return slices.ContainsFunc(c.own, func(dir string) bool { return disk.IsWithin(name, dir) })
+}
+
+// subtract sets aside what the project declares or ignores.
+func (s *survey) subtract(ctx context.Context) {
+	for _, f := range s.all {
+		switch {
+		case f.isAside:
+		case s.cover.ignores(f.ID) && !s.isNamed(f.ID):
+			s.drop(f, model.AsideIgnored)
+		case f.file != nil && s.coversFile(ctx, f), f.file == nil && !f.isPart && s.cover.findResource(f.object) != nil:
+			s.drop(f, model.AsideDeclared)
+		}
+	}
+}
+
+func (s *survey) drop(f *finding, rule model.SurveyRule) {
+	f.isAside = true
+	if !f.follows {
+		s.setAside(strings.TrimPrefix(f.ID, "file#"), rule)
+	}
+}
+
+// coversFile reports whether the manifest says all that is to be said of a file.
+func (s *survey) coversFile(ctx context.Context, f *finding) bool {
+	name := f.file.path
+	owner, _ := s.cover.findOwner(name)
+	maker := s.cover.present[name]
+	switch {
+	case owner != nil, maker != nil && len(f.file.content) == 0:
+		return true
+	case s.cover.pieces[name] != nil && f.file.content != nil:
+		return s.coversLines(ctx, f)
+	case maker != nil && (maker.Type != "file" || maker.Footprint.Leaf): // as with replace: false
+		return true
+	case maker != nil:
+		f.Reason, f.obstacle = "only its owner or mode is declared", "give a source to "+locate(maker)
+	}
+	return false
+}
+
+func locate(r *model.Resource) string { return r.ID() + " at " + r.Pos.String() }

@@ -1,0 +1,227 @@
+package survey
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/dpkg"
+)
+
+var namedPath = model.Pattern(`(?:^|[\s="':(<>,])-?(/[\w.@+-]+(?:/[\w.@+-]+)*)`)
+
+// listNamed returns the paths that a link leads to, or that a text names outside of its comments.
+func (f *file) listNamed() (names []string) {
+	switch {
+	case path.IsAbs(f.target):
+		return []string{path.Clean(f.target)}
+	case f.target != "":
+		return []string{path.Join(path.Dir(f.path), f.target)}
+	case bytes.IndexByte(f.content, 0) >= 0:
+		return nil
+	}
+	for line := range strings.Lines(string(f.content)) {
+		line = strings.TrimSpace(line)
+		if !strings.Contains(line, "/") || line[0] == '#' || line[0] == ';' {
+			continue
+		}
+		for _, match := range namedPath().FindAllStringSubmatch(line, -1) {
+			names = append(names, path.Clean(match[1]))
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// isRead reports whether the system takes paths from a file: it is configuration, a job or a script. What a web
+// application may have written must not lead the survey to other files.
+func (f *file) isRead() bool {
+	return disk.IsWithin(f.path, "/etc") || path.Dir(f.path) == crontabDir || findUnit(f.path) != "" || f.Mode&0o100 != 0 && !disk.IsWithin(f.path, "/var/www")
+}
+
+// followPaths looks at the paths that the files found so far name, and at the directories above them.
+func (s *survey) followPaths(ctx context.Context) {
+	for i := 0; i < len(s.all) && !s.Since.IsZero(); i++ {
+		f := s.all[i].file
+		if f == nil || !f.isRead() {
+			continue
+		}
+		f.named = f.listNamed()
+		for _, name := range f.named {
+			s.follow(ctx, f, resolve(name))
+		}
+	}
+}
+
+func (s *survey) follow(ctx context.Context, from *file, name string) {
+	isWalked := func(dir string) bool { return disk.IsWithin(name, dir) }
+	if notFollowed().MatchString(name) || slices.ContainsFunc(s.trees, isWalked) {
+		return
+	}
+	for _, o := range slices.Backward(append([]model.Object{model.PathObject(name)}, listParents(name)...)) {
+		f := &file{Dated: dates(o.Name), path: o.Name}
+		switch {
+		case s.visited[f.path] || s.db.Holders(f.path) != nil || s.cover.isOwn(f.path):
+		case f.Kind != disk.Directory:
+			if f.isConfiguration() {
+				s.visit(ctx, f.path)
+			}
+		case s.isImplied(f):
+		case isForType(f.path), from.has("WorkingDirectory="+f.path) && !disk.IsWithin(f.path, "/var"):
+			s.visit(ctx, f.path)
+			return
+		case s.isNewDirectory(f) && !from.has("Directory="+path.Base(f.path)): // systemd makes a StateDirectory
+			s.visited[f.path] = true
+			s.addDataDirectory(f, from.path+" names it")
+		}
+	}
+}
+
+func (f *file) has(line string) bool { return bytes.Contains(f.content, []byte(line+"\n")) }
+
+var configurationName = model.Pattern(`(\.(sh|py|pl|rb|php|js|conf|cnf|cfg|ini|ya?ml|toml|env|pem|crt|key|zone)|/\.[^/]+)$|^/usr/`)
+
+// isConfiguration reports whether a file outside of the usual places is a program or a setting, and not what a job writes.
+func (f *file) isConfiguration() bool {
+	return f.Mode&0o100 != 0 || configurationName().MatchString(f.path)
+}
+
+// connectFiles gives each file its package, its subject, and the services and commands that follow it.
+func (s *survey) connectFiles() {
+	found := slices.DeleteFunc(slices.Clone(s.all), func(f *finding) bool { return f.file == nil || f.isAside })
+	for _, f := range found {
+		s.connect(f)
+	}
+	for _, f := range found {
+		s.connectNamed(f)
+	}
+	for _, f := range found {
+		if disk.IsWithin(f.file.path, "/etc") {
+			f.subject = cmp.Or(f.subject, "system")
+		}
+		f.subject = cmp.Or(f.subject, "apps")
+	}
+}
+
+func nameSubject(p *dpkg.Package, wanted []model.Object) string {
+	if wanted == nil {
+		return "system"
+	}
+	return stem(p.Name)
+}
+
+var aptSource = patterns(`/etc/apt /usr/share/keyrings`)
+
+func (s *survey) connect(f *finding) {
+	name := f.file.path
+	unit, p := findUnit(name), s.db.FindOwner(name)
+	switch {
+	case unit != "":
+		s.notify(f, unit)
+		f.subject = "apps"
+		for _, o := range f.notifies {
+			f.subject, s.byObject[o].needs = s.byObject[o].subject, append(s.byObject[o].needs, f.object)
+		}
+		return
+	case aptSource().MatchString(name) && s.db.Conffiles[name].Sum == "":
+		f.subject = "packages"
+		return
+	case path.Dir(name) == crontabDir:
+		p = s.db.Installed("cron")
+	case disk.IsWithin(name, "/etc/ssl"):
+		return // it belongs to the service that names it
+	}
+	s.notifyCommand(f)
+	if p == nil {
+		return
+	}
+	f.requires = s.wantPackage(p)
+	f.subject = nameSubject(p, f.requires)
+	for _, service := range s.listServices(p, name) {
+		s.notify(f, service)
+	}
+}
+
+// unwatched are read anew at each use, or by a daemon that must not restart.
+var unwatched = patterns(crontabDir + ` /etc/cron* /etc/pam.d /etc/logrotate.d /etc/apt /etc/network /etc/dbus-1 /etc/cloud /etc/ssh/ssh_config* /etc/ufw/applications.d`)
+
+// listServices returns the enabled services that read a file of a package: its own, or else those of the same source.
+func (s *survey) listServices(p *dpkg.Package, name string) (services []string) {
+	switch {
+	case unwatched().MatchString(name):
+		return nil
+	case p.Source == "systemd":
+		daemon, _, _ := strings.Cut(strings.TrimPrefix(name, "/etc/systemd/"), ".")
+		if slices.Contains([]string{"journald", "timesyncd", "resolved"}, daemon) {
+			return []string{"systemd-" + daemon + ".service"}
+		}
+		return nil
+	}
+	for _, other := range s.db.Packages {
+		if other == p || p.Services == nil && other.Source == p.Source {
+			services = append(services, other.Services...)
+		}
+	}
+	return slices.DeleteFunc(services, func(unit string) bool {
+		return glob(unitDir+"/*.wants/"+unit, unitDir+"/*.wants/"+strings.TrimSuffix(unit, ".service")+".socket") == nil
+	})
+}
+
+// notifyCommand adds the command that makes the system use a file. The database of a map would hold its passwords in clear text.
+func (s *survey) notifyCommand(f *finding) {
+	name := f.file.path
+	var argv []string
+	switch {
+	case name == "/etc/aliases" && exists(name+".db"):
+		argv = []string{"newaliases"}
+	case disk.IsWithin(name, "/etc/postfix") && exists(name+".db"):
+		argv = []string{"postmap", name}
+	case strings.HasPrefix(name, "/etc/sysctl.") && f.file.content != nil:
+		argv = []string{"systemctl", "try-restart", "systemd-sysctl"}
+	case disk.IsWithin(name, "/usr/local/share/ca-certificates"):
+		argv = []string{"update-ca-certificates"}
+	case strings.HasPrefix(name, "/etc/default/grub") && exists("/boot/grub/grub.cfg"):
+		argv = []string{"update-grub"}
+	default:
+		return
+	}
+	o := model.Object{Kind: objectCommand, Name: s.env.Join(argv)}
+	command := s.add(o, model.Ref{Type: o.Kind, Name: o.Name}, model.FoundNew, "")
+	command.follows, f.notifies = true, append(f.notifies, o)
+	set(command, "refreshonly", true)
+	set(command, "undo", "again")
+}
+
+// connectNamed lets the services of a file follow what the file names. They only wait for a directory.
+func (s *survey) connectNamed(f *finding) {
+	services := slices.DeleteFunc(slices.Clone(f.notifies), func(o model.Object) bool { return o.Kind != model.ObjectUnit })
+	for _, name := range f.file.named {
+		other := s.findNearest(name)
+		switch {
+		case other == nil || other == f:
+		case other.file != nil && other.file.Kind == disk.Directory, other.file == nil && findUnit(f.file.path) == "":
+			for _, o := range services {
+				s.byObject[o].requires = append(s.byObject[o].requires, other.object)
+			}
+		default:
+			other.subject = cmp.Or(other.subject, f.subject)
+			other.notifies = append(other.notifies, services...)
+		}
+	}
+}
+
+// findNearest returns the finding that makes a path or a directory above it, or nil.
+func (s *survey) findNearest(name string) *finding {
+	for ; name != "/"; name = path.Dir(name) {
+		f := cmp.Or(s.speakers[name+"/"], s.byObject[model.PathObject(name)])
+		if f != nil {
+			return f
+		}
+	}
+	return nil
+}

@@ -1,0 +1,231 @@
+package survey
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/accounts"
+	"github.com/settle-cm/settle/resources/internal/credentials"
+	"github.com/settle-cm/settle/resources/internal/dpkg"
+)
+
+func (f *file) owner() string { return accounts.UserName(f.UID) }
+func (f *file) group() string { return accounts.GroupName(f.GID) }
+
+// read returns the content of a file, and nil after a gap. A link that a user has put in its place is not followed.
+func (s *survey) read(name string) []byte {
+	r, err := s.env.Disk.Open(name)
+	if err != nil {
+		s.addUnread(name, err)
+		return nil
+	}
+	defer r.Close()
+	content, err := io.ReadAll(io.LimitReader(r, maxNamedBytes))
+	if err != nil {
+		s.addUnread(name, err)
+		return nil
+	}
+	return content
+}
+
+// dateRule returns the rule for an entry that was not written by hand.
+func (s *survey) dateRule(f *file) model.SurveyRule {
+	if f.Written().After(s.Since) {
+		return model.AsideDpkg
+	}
+	return model.AsideImage
+}
+
+func (s *survey) isWrittenByHand(f *file) bool {
+	if f.Born.IsZero() {
+		return s.isByHand(f.path, f.Changed)
+	}
+	return s.isByHand(f.path, f.Written()) || s.isByHand(f.path, f.Born)
+}
+
+// judgeFile adds a file or a link as a finding or a remark, or returns the rule that sets it aside.
+func (s *survey) judgeFile(f *file) model.SurveyRule {
+	_, isConffile := s.db.Conffiles[f.path]
+	isTouched := s.isWrittenByHand(f) || s.isByHand(f.path, f.Changed)
+	switch {
+	case identity().MatchString(f.path), personalKey().MatchString(f.path):
+		if !isTouched || neverCopied().MatchString(f.path) {
+			return model.AsideDerived
+		}
+		s.Identity = append(s.Identity, model.Remark{ID: f.path, Reason: "it belongs to this machine alone"})
+	case f.Kind == disk.Regular && (isConffile || strings.HasPrefix(f.path, pamPrefix)):
+		return s.judgeRecorded(f)
+	case isTouched:
+		return s.judgeTouched(f)
+	case s.db.Holders(f.path) != nil:
+		return model.AsidePackage
+	default:
+		return s.dateRule(f)
+	}
+	return ""
+}
+
+func (s *survey) judgeTouched(f *file) model.SurveyRule {
+	switch {
+	case f.Kind == disk.Link:
+		s.addFile(f, model.FoundNew, "link to "+f.target)
+	case f.Size > maxFileBytes:
+		s.addData(f.path, "it is larger than 1 MiB")
+	case s.db.FindSum(f.path) != "":
+		return s.judgeRecorded(f)
+	case dataFile().MatchString(f.path) && !disk.IsWithin(f.path, "/etc"):
+		s.addData(f.path, "its name suggests data")
+	default:
+		f.content = s.read(f.path)
+		if s.isCopy(f) {
+			return model.AsideCopy
+		}
+		if f.content != nil {
+			s.addFile(f, model.FoundNew, "no package has it")
+		}
+	}
+	return ""
+}
+
+// isCopy reports whether a file equals a template. Where the log tells that no package has copied it, the admin has.
+func (s *survey) isCopy(f *file) bool {
+	skeleton, err := os.ReadFile("/etc/skel/" + path.Base(f.path))
+	if err == nil && path.Dir(f.path) != "/etc/skel" && bytes.Equal(skeleton, f.content) {
+		return true
+	}
+	return len(f.content) > 0 && !s.db.IsLogged(f.Written()) && s.db.FindCopy(dpkg.Sum(f.content)) != ""
+}
+
+const pamPrefix = "/etc/pam.d/common-"
+
+// judgeRecorded compares a file with what its package has recorded.
+func (s *survey) judgeRecorded(f *file) model.SurveyRule {
+	content := s.read(f.path)
+	isSame := dpkg.Sum(content) == s.db.FindSum(f.path)
+	kind, isPAM := strings.CutPrefix(f.path, pamPrefix)
+	if isPAM && !isSame {
+		isSame = s.db.IsGeneratedPAM(kind, string(content)) && !s.isSurelyByHand(f, f.Written())
+	}
+	isDisabled := bytes.HasPrefix(content, []byte("#!")) && f.Mode&0o100 == 0
+	switch {
+	case content == nil:
+	case isSame && s.isSurelyByHand(f, f.Changed) && (!f.hasUsualRights() || isDisabled):
+		s.addFile(f, model.FoundChanged, "its owner or mode was changed")
+	case isSame:
+		return model.AsideChecksum
+	case !f.Changed.After(s.Since):
+		return model.AsideImage
+	default:
+		f.content = content
+		s.addFile(f, model.FoundChanged, "differs from its package")
+	}
+	return ""
+}
+
+// isSurelyByHand is isByHand for a weak sign. Without a log, a long install must not count as an edit.
+func (s *survey) isSurelyByHand(f *file, t time.Time) bool {
+	return s.isByHand(f.path, t) && (s.db.IsLogged(t) || !f.Born.IsZero() && t.Sub(f.Born) > time.Hour)
+}
+
+func (s *survey) addFile(f *file, kind model.FindingKind, reason string) {
+	found := s.add(model.PathObject(f.path), model.Ref{Type: "file", Name: f.path}, kind, reason)
+	found.file, found.needs = f, listParents(f.path)
+	if f.UID != 0 {
+		found.needs = append(found.needs, model.UserObject(f.owner()))
+	}
+	if f.GID != 0 {
+		found.needs = append(found.needs, model.GroupObject(f.group()), model.UserObject(f.group()))
+	}
+}
+
+func listParents(name string) (dirs []model.Object) {
+	for dir := path.Dir(name); dir != "/"; dir = path.Dir(dir) {
+		dirs = append(dirs, model.PathObject(dir))
+	}
+	return dirs
+}
+
+// declareFile gives the finding of an entry its properties.
+func (s *survey) declareFile(ctx context.Context, found *finding) {
+	f := found.file
+	switch {
+	case f.Kind == disk.Missing:
+		set(found, "ensure", "absent")
+		return
+	case f.Kind == disk.Link:
+		set(found, "ensure", "link")
+		set(found, "target", f.target)
+	case f.Kind == disk.Directory:
+		set(found, "ensure", "directory")
+	case f.content == nil:
+	case s.declareLines(ctx, found):
+		if f.hasUsualRights() || s.cover.present[f.path] != nil {
+			return
+		}
+		found.drafts = append(found.drafts, model.Draft{Ref: model.Ref{Type: "file", Name: f.path}})
+	default:
+		found.drafts[0].Content = &model.Content{Bytes: f.content, Secret: s.explainSecret(f)}
+		setValidator(found)
+	}
+	s.declareRights(found)
+}
+
+func setValidator(found *finding) {
+	if model.FindGrantor(found.file.path) == "sudo" {
+		set(found, "validate", "/usr/sbin/visudo -cf %")
+	}
+}
+
+func (s *survey) declareRights(found *finding) {
+	f := found.file
+	if f.Kind != disk.Link {
+		setUnless(found, "owner", f.owner(), "root")
+		setUnless(found, "group", f.group(), "root")
+		set(found, "mode", fmt.Sprintf("%04o", f.Mode)) // else that of the source would count, which git does not keep
+	}
+	dir := path.Dir(f.path)
+	holders := s.db.Holders(dir)
+	isThere := s.byObject[model.PathObject(dir)] != nil || holders != nil && (holders[0].IsBasic || found.requires != nil)
+	if found.Kind == model.FoundNew && !isThere && dates(dir).UID == 0 && path.Dir(dir) != "/" && dir != unitDir && path.Dir(dir) != "/usr/local" {
+		set(found, "parents", true)
+	}
+	for name := range s.env.Disk.Attributes(f.path) {
+		if strings.HasPrefix(name, "system.posix_acl") || name == "security.capability" {
+			found.Notes = []string{"its ACL or capabilities are not declared"}
+		}
+	}
+}
+
+// explainSecret returns why a whole file counts as secret, or "".
+func (s *survey) explainSecret(f *file) string {
+	switch {
+	case len(f.content) == 0:
+		return ""
+	case credentials.HasSecretName(f.path):
+		return "its name suggests a secret"
+	case isPrivate(f.path):
+		return "not everyone may read it"
+	}
+	return s.secrets.Judge(string(f.content))
+}
+
+func isPrivate(name string) bool {
+	isHidden := dates(name).Mode&0o004 == 0
+	for _, dir := range listParents(name) {
+		isHidden = isHidden || dates(dir.Name).Mode&0o001 == 0
+	}
+	return isHidden && !alwaysPrivate().MatchString(name)
+}
+
+// isSecretLine reports whether a line of a file counts as secret.
+func (s *survey) isSecretLine(name, line string) bool {
+	return credentials.HasSecretName(name) || isPrivate(name) && !credentials.IsPlainSetting(line) || s.secrets.Judge(line) != ""
+}

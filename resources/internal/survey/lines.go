@@ -1,0 +1,139 @@
+package survey
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/edit"
+	"github.com/settle-cm/settle/resources/internal/textedit"
+)
+
+// maxLines is the number of edits above which the whole file reads better.
+const maxLines = 6
+
+// declareLines declares an edited file by its lines, and reports whether it could.
+func (s *survey) declareLines(ctx context.Context, found *finding) bool {
+	f, limit := found.file, maxLines
+	if found.isPart { // the whole file would conflict with its declared lines
+		limit = 100
+	}
+	original, ok := s.db.FindOriginal(ctx, f.path)
+	var lines []textedit.Derived
+	if ok {
+		lines = textedit.Derive(original, string(f.content), limit)
+	}
+	lines = slices.DeleteFunc(lines, func(l textedit.Derived) bool {
+		return s.cover.hasLine(f.path, l.Text) || s.cover.hasLine(f.path, l.Former)
+	})
+	if len(lines) == 0 {
+		return false
+	}
+	found.drafts, found.obstacle = nil, ""
+	for _, l := range lines {
+		s.declareLine(found, l)
+	}
+	return true
+}
+
+func (s *survey) declareLine(found *finding, l textedit.Derived) {
+	name := found.file.path
+	isSecret := !l.Absent && s.isSecretLine(name, l.Text)
+	key := textedit.FindKey(l.Former)
+	if key == "" && !isSecret {
+		key = textedit.FindKey(l.Text)
+	}
+	ref := model.Ref{Type: "line", Name: strings.TrimSpace(name + " " + key)}
+	stem := ref.Name
+	for n := 2; s.isTaken(ref) || slices.ContainsFunc(found.drafts, func(d model.Draft) bool { return d.Ref == ref }); n++ {
+		ref.Name = fmt.Sprint(stem, " ", n)
+	}
+	found.drafts = append(found.drafts, model.Draft{Ref: ref})
+	set(found, "path", name)
+	set(found, "line", l.Text).IsSecret = isSecret
+	if l.Absent {
+		set(found, "ensure", "absent")
+	}
+	for i, pattern := range []*regexp.Regexp{l.Match, l.After, l.Before} {
+		if pattern != nil {
+			set(found, []string{"match", "insert_after", "insert_before"}[i], pattern.String())
+		}
+	}
+	setValidator(found)
+}
+
+// isTaken reports whether a resource of the manifest has a name.
+func (s *survey) isTaken(ref model.Ref) bool {
+	return s.ask.Manifest != nil && slices.ContainsFunc(s.ask.Manifest.Resources, func(r model.Resource) bool { return r.Ref == ref && r.Off == "" })
+}
+
+// hasLine reports whether a resource writes, replaces or removes a line of a file.
+func (c *cover) hasLine(name, line string) bool {
+	return line != "" && (c.texts[model.TextObject(name, line)] || slices.ContainsFunc(c.pieces[name], func(part string) bool { return edit.IsAbout(part, line) }))
+}
+
+// coversLines reports whether the lines and blocks of the manifest explain all settings in which a file differs from its original.
+func (s *survey) coversLines(ctx context.Context, found *finding) bool {
+	name := found.file.path
+	original, isKnown := s.db.FindOriginal(ctx, name)
+	before, after := textedit.Locate(original), textedit.Locate(string(found.file.content))
+	count := max(s.countUnexplained(name, before, after), s.countUnexplained(name, after, before))
+	if count > 0 && !isKnown {
+		s.addGap(name, "only some of its lines are declared, and there is no original to compare the others with")
+		return true
+	}
+	found.isPart, found.Reason = true, model.CountNoun(count, "line")+" beside the declared ones"
+	found.obstacle = "its other lines cannot be declared one by one: take its lines and blocks out of the manifest, and capture it again"
+	return count == 0
+}
+
+func (s *survey) countUnexplained(name string, lines, others map[string][]string) (count int) {
+	for line := range lines {
+		_, isHeader := textedit.SectionOf(line)
+		isSetting := !isHeader && !strings.ContainsAny((strings.TrimSpace(line) + "#")[:1], "#;")
+		if isSetting && others[line] == nil && !s.cover.hasLine(name, line) {
+			count++
+		}
+	}
+	return count
+}
+
+// findHostLines offers the lines of /etc/hosts that are about other machines.
+func (s *survey) findHostLines() {
+	const hosts = "/etc/hosts"
+	owner, _ := s.cover.findOwner(hosts)
+	if owner != nil || s.isNamed(hosts) || !s.isByHand(hosts, dates(hosts).Written()) {
+		return
+	}
+	text := string(s.read(hosts))
+	outsideBlocks := textedit.Locate(text)
+	for line := range strings.SplitSeq(text, "\n") {
+		words := strings.Fields(line)
+		if !namesOtherHost(words) || !isText(line) || outsideBlocks[line] == nil || s.cover.hasLine(hosts, line) {
+			continue
+		}
+		ref := model.Ref{Type: "line", Name: hosts + " " + words[0] + " " + words[1]}
+		f := s.add(model.Object{Kind: ref.Type, Name: ref.Name}, ref, model.FoundUnsure, "the image may have had it")
+		f.subject = "system"
+		set(f, "path", hosts)
+		set(f, "line", line)
+	}
+}
+
+func namesOtherHost(words []string) bool {
+	if len(words) < 2 {
+		return false
+	}
+	_, err := netip.ParseAddr(words[0])
+	own, _ := os.Hostname() // without a name, its line is offered too
+	own, _, _ = strings.Cut(own, ".")
+	return err == nil && words[0] != "127.0.1.1" && !slices.ContainsFunc(words[1:], func(name string) bool {
+		short, _, _ := strings.Cut(name, ".")
+		return short == own || short == "localhost" || strings.HasPrefix(name, "ip6-")
+	})
+}

@@ -1,0 +1,162 @@
+package survey
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/model/units"
+)
+
+// isNamed reports whether a reference of the command line has exactly this id or path.
+func (s *survey) isNamed(id string) bool {
+	return slices.ContainsFunc(s.ask.Refs, func(ref model.Ref) bool { return id == ref.String() || ref.Type == "file" && id == ref.Name })
+}
+
+// includes reports whether a reference asks for an id, a path or a type. A path includes all that is below it.
+func includes(ref model.Ref, id string) bool {
+	name := id
+	if !strings.HasPrefix(id, "/") {
+		_, name, _ = strings.Cut(id, "#")
+	}
+	return id == ref.String() || id == ref.Type || ref.Type == "file" && disk.IsWithin(name, ref.Name)
+}
+
+func (s *survey) isAskedFor(id string) bool {
+	return s.ask.Refs == nil || slices.ContainsFunc(s.ask.Refs, func(ref model.Ref) bool { return includes(ref, id) })
+}
+
+// spellRefs returns the references as the findings have them.
+func (c *cover) spellRefs(refs []model.Ref) (spelled []model.Ref) {
+	for _, ref := range refs {
+		for name, r := range c.present {
+			if ref.Type == "file" && r.Ref == ref {
+				ref.Name = name
+			}
+		}
+		switch ref.Type {
+		case "file":
+			ref.Name = resolve(filepath.Clean(ref.Name))
+		case "service":
+			ref.Name = strings.TrimSuffix(ref.Name, ".service")
+		}
+		if !slices.Contains(spelled, ref) {
+			spelled = append(spelled, ref)
+		}
+	}
+	return spelled
+}
+
+const askedFor = "asked for"
+
+// lookAtRefs adds the objects that the references name, also those that a rule has set aside.
+func (s *survey) lookAtRefs(ctx context.Context) {
+	for _, ref := range s.ask.Refs {
+		switch {
+		case ref.Type == "file" && filepath.IsAbs(ref.Name):
+			s.lookAtPath(ctx, ref.Name)
+		case slices.ContainsFunc(s.all, func(f *finding) bool { return f.ID == ref.String() }):
+		case ref.Type == "user" && s.accounts.User(ref.Name) != nil:
+			s.addUser(s.accounts.User(ref.Name))
+		case ref.Type == "group" && s.accounts.Group(ref.Name) != nil:
+			s.addGroup(s.accounts.Group(ref.Name))
+		case ref.Type == "package" && s.isInstalled(ctx, ref.Name):
+			s.addPackage(ref.Name, model.FoundNew, askedFor)
+		case ref.Type == "service":
+			s.addUnit(units.FullName(ref.Name), model.FoundNew, askedFor)
+		case filepath.IsAbs(ref.Name) && isForType(ref.Name):
+			s.visit(ctx, ref.Name)
+		}
+	}
+}
+
+func (s *survey) isInstalled(ctx context.Context, name string) bool {
+	if s.db.Installed(name) != nil {
+		return true
+	}
+	exit, err := s.env.Run(ctx, s.env.System([]string{"rpm", "--query", "--", name}))
+	return err == nil && exit.Code == 0 && exit.Signal == ""
+}
+
+func (s *survey) lookAtPath(ctx context.Context, name string) {
+	f, id := s.look(name), "file#"+name
+	owner, source := s.cover.findOwner(name)
+	switch {
+	case f == nil:
+	case neverCopied().MatchString(name) || f.Kind == disk.Special || name == "/":
+		s.refuse(id, "it belongs to this machine alone")
+	case f.Kind == disk.Directory:
+		s.visit(ctx, name)
+	case f.Size > maxNamedBytes:
+		s.refuse(id, "it is larger than 8 MiB: declare it with a URL as its source")
+	case f.Kind == disk.Link:
+		s.addFile(f, model.FoundNew, "link to "+f.target)
+	case owner != nil && owner.Type == "file":
+		s.addEdit(name, owner, source)
+	case s.byObject[model.PathObject(name)] == nil:
+		s.visited[name], f.content = true, s.read(name)
+		if f.content != nil {
+			s.addFile(f, model.FoundNew, askedFor)
+		}
+		isIt := func(r model.Remark) bool { return r.ID == name }
+		s.Data, s.Identity = slices.DeleteFunc(s.Data, isIt), slices.DeleteFunc(s.Identity, isIt)
+	}
+}
+
+// addEdit takes the present content of a declared file for its source.
+func (s *survey) addEdit(name string, owner *model.Resource, source string) {
+	edit := model.HandEdit{ID: owner.ID(), Path: name, IsEncrypted: owner.Spec.About().Decrypted[source] != ""}
+	relative, _ := filepath.Rel(s.ask.Manifest.Dir, source) // after an error it is not local
+	other := slices.IndexFunc(s.ask.Manifest.Resources, func(r model.Resource) bool {
+		return r.Ref != owner.Ref && r.Spec != nil && disk.IsWithin(source, findSource(&r))
+	})
+	place := ": make the edit by hand, for " + locate(owner)
+	switch {
+	case source == "":
+		s.refuse("file#"+name, "its content is a text, a template or a download"+place)
+	case !filepath.IsLocal(relative):
+		s.refuse("file#"+name, "its source is outside of the manifest's directory"+place)
+	case other >= 0:
+		s.refuse("file#"+name, s.ask.Manifest.Resources[other].ID()+" has the same source"+place)
+	default:
+		edit.Source, edit.Bytes = relative, s.read(name)
+		if edit.Bytes == nil {
+			return
+		}
+	}
+	s.Edits = append(s.Edits, edit)
+}
+
+// judgeEdit looks for a secret in the lines that a source in clear text would gain.
+func (s *survey) judgeEdit(edit *model.HandEdit) {
+	former, _ := os.ReadFile(filepath.Join(s.ask.Manifest.Dir, edit.Source)) // without it, each line is new
+	var added strings.Builder
+	for line := range strings.Lines(string(edit.Bytes)) {
+		if !strings.Contains(string(former), line) {
+			added.WriteString(line)
+		}
+	}
+	edit.Secret = s.explainSecret(&file{path: edit.Path, content: []byte(added.String())})
+}
+
+// checkRefs refuses the references that have led to nothing.
+func (s *survey) checkRefs() {
+	for _, ref := range s.ask.Refs {
+		id := ref.String()
+		switch {
+		case slices.ContainsFunc(s.all, func(f *finding) bool { return f.isChosen && includes(ref, f.ID) }):
+		case slices.ContainsFunc(s.Edits, func(e model.HandEdit) bool { return e.Path == ref.Name }):
+		case slices.ContainsFunc(s.Refused, func(r model.Remark) bool { return r.ID == id }):
+		case slices.ContainsFunc(s.SetAside[model.AsideDeclared], func(aside string) bool { return includes(ref, aside) }):
+			s.refuse(id, "the manifest declares it already: settle plan shows what differs")
+		case ref.Type == "file" && filepath.IsAbs(ref.Name) && exists(ref.Name):
+			s.refuse(id, "nothing in it can be captured as the admin's: name its files, or give an earlier date with --since")
+		default:
+			s.refuse(id, "it is not found on the machine: settle capture lists the names")
+		}
+	}
+}

@@ -1,0 +1,101 @@
+package survey
+
+import (
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+)
+
+func glob(patterns ...string) (all []string) {
+	for _, pattern := range patterns {
+		names, _ := filepath.Glob(pattern) // ours are valid
+		all = append(all, names...)
+	}
+	return all
+}
+
+// findRemovals finds the entries that a package makes, and that are gone.
+func (s *survey) findRemovals() {
+	explained := map[string]bool{}
+	for _, name := range s.listExpected() {
+		dir := path.Dir(name)
+		for !exists(dir) {
+			dir = path.Dir(dir)
+		}
+		if !exists(name) && dates(dir).Modified.After(s.Since) && s.wasThere(name) {
+			s.addFile(&file{path: name}, model.FoundRemoved, "its package makes it")
+			explained[dir] = true
+		}
+	}
+	for _, dir := range slices.Sorted(maps.Keys(s.visited)) {
+		isDropIns := strings.HasSuffix(dir, ".d") || strings.HasSuffix(dir, "-enabled")
+		if isDropIns && !explained[dir] && !derived().MatchString(dir) && s.hasLostEntry(dir) {
+			f := s.add(model.Object{Kind: "entries", Name: dir}, model.Ref{Type: "file", Name: dir}, model.FoundUnsure, "something may have been removed here")
+			f.obstacle = "declare what is gone with ensure: absent"
+		}
+	}
+}
+
+// wasThere reports whether a missing entry was probably there at the first boot or later: its package is newer, or its directory was changed by hand.
+func (s *survey) wasThere(name string) bool {
+	p, dir := s.db.FindOwner(name), path.Dir(name)
+	return p != nil && (s.db.IsInstalledSince(p.Name, s.Since) || s.isByHand(dir, dates(dir).Modified))
+}
+
+var phpPriority = model.Pattern(`priority=(\d+)`)
+
+// listExpected returns the configuration files of dpkg, and the links that nginx, Apache and PHP make when they are installed.
+func (s *survey) listExpected() []string {
+	names := []string{}
+	for name, c := range s.db.Conffiles {
+		if c.IsExpected {
+			names = append(names, name)
+		}
+	}
+	for link, target := range map[string]string{
+		"/etc/nginx/sites-enabled/default":            "/etc/nginx/sites-available/default",
+		"/etc/apache2/sites-enabled/000-default.conf": "/etc/apache2/sites-available/000-default.conf",
+	} {
+		if s.db.Conffiles[target].IsExpected {
+			names = append(names, link)
+		}
+	}
+	for kind, dir := range map[string]string{"module": "mods", "conf": "conf"} {
+		for _, marker := range glob("/var/lib/apache2/"+kind+"/disabled_by_admin/*", "/var/lib/apache2/"+kind+"/enabled_by_maint/*") {
+			stem := "/etc/apache2/" + dir + "-available/" + path.Base(marker)
+			for _, target := range glob(stem+".conf", stem+".load") {
+				names = append(names, strings.Replace(target, "-available/", "-enabled/", 1))
+			}
+		}
+	}
+	for _, marker := range glob("/var/lib/php/modules/*/*/disabled_by_admin/*") {
+		words := strings.Split(marker, "/")
+		dir, module := "/etc/php/"+words[5], words[8]+".ini"
+		text, _ := os.ReadFile(dir + "/mods-available/" + module) // without the module there is no link
+		for _, match := range phpPriority().FindAllStringSubmatch(string(text), 1) {
+			names = append(names, path.Join(dir, words[6], "conf.d", match[1]+"-"+module))
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// hasLostEntry reports whether a package's directory was last changed by hand, at a time that none of its entries explains.
+func (s *survey) hasLostEntry(dir string) bool {
+	d := dates(dir)
+	if d.Kind != disk.Directory || s.db.Holders(dir) == nil || !s.db.IsLogged(d.Modified) || !s.isByHand(dir, d.Modified) {
+		return false
+	}
+	const editing = 10 * time.Minute // an editor removes its own files when it ends
+	return !slices.ContainsFunc(glob(dir+"/*"), func(name string) bool {
+		changed := dates(name).Changed
+		return d.Modified.Sub(changed) < time.Second || d.Modified.Sub(changed) < editing && s.isByHand(name, changed)
+	})
+}

@@ -1,0 +1,116 @@
+package survey
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/credentials"
+)
+
+// typeSubjects has the subjects of the library's types, by the first word of their names. Other types are "apps".
+var typeSubjects = map[string]string{
+	"debconf": "packages", "timezone": "system", "locale": "system", "alternative": "system",
+	"postgres": "databases", "mysql": "databases", "ufw": "firewall",
+}
+
+// askTypes adds the objects that the types list, and sets aside the files that they speak for.
+func (s *survey) askTypes(ctx context.Context) {
+	types := slices.DeleteFunc(slices.Clone(s.ask.Types), func(t model.Type) bool { return t.List == nil })
+	slices.SortFunc(types, func(a, b model.Type) int { return strings.Compare(a.Name, b.Name) })
+	listings, errs := make([]model.Listing, len(types)), make([]error, len(types))
+	var all sync.WaitGroup
+	for i, t := range types {
+		all.Go(func() { listings[i], errs[i] = t.List(ctx, model.ListAsk{Since: s.Since, Dirs: s.trees}) })
+	}
+	all.Wait()
+	s.speakers = map[string]*finding{}
+	var needed []string
+	for i, t := range types {
+		if errs[i] != nil {
+			s.addGap(t.Name, errs[i].Error())
+		}
+		needed = append(needed, s.addListing(t.Name, listings[i])...)
+	}
+	for i := 0; i < len(s.trees); i++ { // a walk may find more
+		if s.speakers[s.trees[i]+"/"] == nil {
+			s.walkDirectory(ctx, &file{Dated: dates(s.trees[i]), path: s.trees[i]})
+		}
+	}
+	for _, name := range needed {
+		s.visit(ctx, name)
+	}
+	s.dropSpoken(needed)
+}
+
+func (s *survey) dropSpoken(needed []string) {
+	spoken := compilePatterns(slices.Collect(maps.Keys(s.speakers))...)
+	for _, f := range s.all {
+		if f.file == nil || !spoken.MatchString(f.file.path) || slices.Contains(needed, f.file.path) {
+			continue
+		}
+		if f.file.content == nil || !s.isNamed(f.ID) {
+			s.drop(f, model.AsideType)
+		}
+	}
+}
+
+// addListing returns the files that the objects need.
+func (s *survey) addListing(typeName string, listing model.Listing) (needed []string) {
+	for _, note := range listing.Notes {
+		s.addGap(typeName, note)
+	}
+	for _, name := range listing.Paths {
+		s.speakers[name] = nil
+	}
+	for _, o := range listing.Objects {
+		f := s.addListed(typeName, o)
+		for _, name := range o.Paths {
+			s.speakers[name] = f
+			f.needs = append(f.needs, listParents(name)...)
+		}
+		for _, name := range o.Files {
+			if compilePatterns(o.Paths...).MatchString(name) { // settle writes it after the object
+				f.needs = append(f.needs, model.PathObject(name))
+			} else {
+				f.requires = append(f.requires, model.PathObject(name))
+			}
+		}
+		needed = append(needed, o.Files...)
+	}
+	return needed
+}
+
+func (s *survey) addListed(typeName string, o model.Listed) *finding {
+	f := s.add(o.Object, model.Ref{Type: typeName, Name: o.Name}, model.FoundNew, "")
+	family, _, _ := strings.Cut(typeName, "_")
+	f.subject, f.Notes = typeSubjects[family], o.Notes
+	if f.subject == "" {
+		f.subject = "apps"
+	}
+	for _, name := range o.Packages {
+		f.needs = append(f.needs, s.wantPackage(s.db.Installed(name))...)
+	}
+	properties := json.NewDecoder(bytes.NewReader(o.Properties)) // a map would lose their order
+	_, err := properties.Token()
+	for err == nil && properties.More() {
+		key, _ := properties.Token() // Decode returns the error again
+		setting := model.Setting{}
+		setting.Key, _ = key.(string)
+		err = properties.Decode(&setting.Value)
+		setting.IsSecret = slices.Contains(o.Secrets, setting.Key) || credentials.HasLogin(string(setting.Value))
+		f.drafts[0].Settings = append(f.drafts[0].Settings, setting)
+	}
+	if o.HasData && !o.IsDeclared {
+		s.addData(f.ID, "its declaration does not bring back what it holds")
+	}
+	if o.IsDeclared {
+		s.drop(f, model.AsideDeclared)
+	}
+	return f
+}

@@ -1,0 +1,152 @@
+package survey
+
+import (
+	"context"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/model/units"
+	"github.com/settle-cm/settle/providers/system"
+	"github.com/settle-cm/settle/providers/systemd"
+	"github.com/settle-cm/settle/resources/internal/dpkg"
+)
+
+// enabledDir is where Debian records the links that packages have made for their units.
+const enabledDir = "/var/lib/systemd/deb-systemd-helper-enabled"
+
+// isUnitSwitch reports whether an entry is a link that systemctl makes to enable or to mask a unit.
+func isUnitSwitch(f *file) bool {
+	isLinkedUnit := path.Dir(f.path) == unitDir && path.Base(f.target) == path.Base(f.path)
+	return f.Kind == disk.Link && disk.IsWithin(f.path, unitDir) && units.Suffix(f.path) != "" && !isLinkedUnit
+}
+
+// findUnit returns the unit that a file defines or amends, or "".
+func findUnit(name string) string {
+	dir, unit := path.Split(name)
+	if strings.HasSuffix(dir, ".d/") {
+		dir, unit = path.Split(strings.TrimSuffix(dir, ".d/"))
+	}
+	if !strings.HasSuffix(dir, "/systemd/system/") || units.Suffix(unit) == "" {
+		return ""
+	}
+	return unit
+}
+
+// findUnitOwner returns the package that ships a unit, or nil.
+func (s *survey) findUnitOwner(unit string) *dpkg.Package {
+	for _, name := range []string{unit, units.Template(unit)} {
+		holders := s.db.Holders("/usr/lib/systemd/system/" + name)
+		if holders != nil {
+			return s.db.Installed(holders[0].Name)
+		}
+	}
+	return nil
+}
+
+// findSwitchedUnits finds the units that are enabled, disabled or masked against Debian's record.
+func (s *survey) findSwitchedUnits() {
+	for _, record := range glob(enabledDir + "/*.wants/*") {
+		link, unit := unitDir+strings.TrimPrefix(record, enabledDir), path.Base(record)
+		dir := path.Dir(link)
+		if !exists(dir) {
+			dir = unitDir
+		}
+		if !exists(link) && s.findUnitOwner(unit) != nil && dates(dir).Modified.After(s.Since) {
+			s.addUnit(unit, model.FoundChanged, "disabled by hand")
+		}
+	}
+	for _, link := range glob(unitDir+"/*.wants/*", unitDir+"/*.requires/*", unitDir+"/*") {
+		f := s.look(link)
+		switch {
+		case f == nil || !isUnitSwitch(f) || !s.isWrittenByHand(f) || derived().MatchString(link):
+		case f.target == "/dev/null":
+			s.addUnit(path.Base(link), model.FoundChanged, "masked by hand")
+		case path.Dir(link) != unitDir && !exists(enabledDir+strings.TrimPrefix(link, unitDir)):
+			s.addUnit(path.Base(link), model.FoundNew, "enabled by hand")
+		}
+	}
+}
+
+func (s *survey) addUnit(unit string, kind model.FindingKind, reason string) *finding {
+	f := s.add(model.UnitObject(unit), model.Ref{Type: "service", Name: strings.TrimSuffix(unit, ".service")}, kind, reason)
+	f.subject = "apps"
+	p := s.findUnitOwner(unit)
+	if p != nil {
+		f.requires = s.wantPackage(p)
+		f.subject = nameSubject(p, f.requires)
+	}
+	return f
+}
+
+// notify lets a file refresh a unit, or the enabled instances of a template. readUnits takes that back unless the unit runs.
+func (s *survey) notify(f *finding, unit string) {
+	prefix, suffix, isTemplate := strings.Cut(unit, "@.")
+	if isTemplate {
+		for _, link := range glob(unitDir + "/*.wants/" + prefix + "@?*." + suffix) {
+			s.notify(f, path.Base(link))
+		}
+		return
+	}
+	o := model.UnitObject(unit)
+	if s.byObject[o] == nil {
+		s.addUnit(unit, model.FoundChanged, "").follows = true
+	}
+	f.notifies = append(f.notifies, o)
+}
+
+// readUnits asks systemd about all units at once, and declares each as it is.
+func (s *survey) readUnits(ctx context.Context) {
+	var names []string
+	for _, f := range s.all {
+		if f.object.Kind == model.ObjectUnit && !strings.Contains(f.object.Name, "@.") {
+			names = append(names, f.object.Name)
+		}
+	}
+	states := map[string]units.Unit{}
+	for _, u := range s.showUnits(ctx, names) {
+		states[u.Name] = u
+	}
+	for _, f := range s.all {
+		u := states[f.object.Name]
+		if f.object.Kind == model.ObjectUnit {
+			f.isAside = !declareUnit(f, u)
+		}
+		f.notifies = slices.DeleteFunc(f.notifies, func(o model.Object) bool { return o.Kind == model.ObjectUnit && !states[o.Name].IsRunning() })
+	}
+}
+
+func (s *survey) showUnits(ctx context.Context, names []string) []units.Unit {
+	if names == nil {
+		return nil
+	}
+	manager := systemd.Manager{Run: s.env.Run, Command: s.env.System, Clock: system.Clock}
+	list, err := manager.Show(ctx, time.Minute, names...)
+	if err != nil {
+		s.addGap("service", err.Error())
+	}
+	return list
+}
+
+// declareUnit reports whether there is such a unit.
+func declareUnit(f *finding, u units.Unit) bool {
+	switch {
+	case u.Load == "" || u.Load == "not-found" || u.ID != u.Name && f.follows:
+		return false
+	case u.IsRunning() && !u.Transient && !u.IsMasked() && (u.File == "enabled" || !u.IsTriggered):
+	case u.IsRunning() || u.IsTriggered || u.File == "enabled":
+		set(f, "ensure", "any")
+	default:
+		set(f, "ensure", "stopped")
+	}
+	switch {
+	case u.IsMasked():
+		set(f, "masked", true)
+	case u.File == "enabled" || u.File == "disabled":
+		set(f, "enable", u.File == "enabled")
+	}
+	return true
+}
