@@ -10,7 +10,7 @@ import (
 
 var (
 	accountCommand = model.Pattern(`\b(adduser|addgroup|useradd|groupadd|usermod|gpasswd)\b.*`)
-	assignment     = model.Pattern(`(?i)\w*(user|group|name|own|grp)\w*(=|:[-=])["']?([a-z_][\w-]*)`)
+	assignment     = model.Pattern(`(?i)\w*(user|group|name|own|grp)\w*(=|:[-=])["']?(?:\$\{\w+:-)?([a-z_][\w-]*)`)
 	accountComment = model.Pattern(`(?m)^\s*#.*|(--gecos|--comment|-c)[ =]+("[^"]*"|'[^']*')`)
 )
 

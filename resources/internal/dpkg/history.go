@@ -21,7 +21,7 @@ type history struct {
 	Commands  []Command // the oldest first
 
 	runs      []span
-	steps     map[int64][]*Package // by the second in which dpkg worked on them
+	steps     map[int64][]*Package // by the second in which dpkg worked on them; nil for one that is gone
 	installed map[string]time.Time // when a package came last that was not there before
 	removed   map[string]time.Time
 	unlogged  map[*Package][]time.Time // see wasUnpackedBefore
@@ -85,7 +85,7 @@ func (db *Database) readLogs() {
 func parseLog(text string) (events []event) {
 	for line := range strings.Lines(text) {
 		words := strings.Fields(line)
-		if len(words) < 5 {
+		if len(words) < 5 || words[3] == "triggers-pending" { // that line may come before the start of its run
 			continue
 		}
 		at, err := time.Parse(time.DateTime, words[0]+" "+words[1])
@@ -152,7 +152,7 @@ func (db *Database) addEvent(e event) {
 		db.removed[e.name] = e.at
 	}
 	p, second := db.byName[e.name], e.at.Unix()
-	if p != nil && !slices.Contains(db.steps[second], p) {
+	if !slices.Contains(db.steps[second], p) {
 		db.steps[second] = append(db.steps[second], p)
 	}
 }
@@ -224,6 +224,9 @@ func (db *Database) wasUnpackedBefore(name string, t time.Time) bool {
 
 // mayWrite reports whether a package ships a path or names it in a script, or whether the path is in its own part of /etc.
 func (db *Database) mayWrite(p *Package, name string) bool {
+	if p == nil {
+		return name == "/etc/shells"
+	}
 	topic, base := findTopic(name), path.Base(name)
 	if slices.Contains(db.Holders(name), p) || strings.Contains(p.scripts(), name) || strings.Contains(base, ".") && strings.Contains(p.scripts(), base) {
 		return true

@@ -110,7 +110,7 @@ func (s *survey) addUser(u *passwd.User) {
 	if hasHome == (u.UID < firstID) {
 		set(f, "create_home", hasHome)
 	}
-	if hasHome && disk.IsWithin(u.Home, "/var/lib") && countEntries(u.Home, 1) > 0 {
+	if hasHome && disk.IsWithin(u.Home, "/var") && !disk.IsWithin(u.Home, "/var/www") && countEntries(u.Home, 1) > 0 {
 		s.visited[u.Home] = true
 		s.addData(u.Home, "it is the home of a service")
 	}

@@ -12,7 +12,7 @@ import (
 // choose marks the findings that are asked for, with all that they need.
 func (s *survey) choose() {
 	for _, f := range s.all {
-		if !f.follows && s.isAskedFor(f.ID) {
+		if !f.isUnlisted && s.isAskedFor(f.ID) {
 			s.take(f)
 		}
 	}
@@ -26,7 +26,7 @@ func (s *survey) choose() {
 }
 
 // typeOrder is the order of the list, and within a file. Other types stand in the place of "".
-var typeOrder = []string{"debconf", "package", "group", "user", "git", "pip", "file", "line", "postgres_role", "", "exec", "service", "ufw_rule", "ufw"}
+var typeOrder = []string{"debconf", "package", "group", "user", "git", "pip", "file", "line", "postgres_role", "postgres_database", "", "exec", "service", "ufw_rule", "ufw"}
 
 func findRank(order []string, name string) int {
 	if !slices.Contains(order, name) {
@@ -80,7 +80,7 @@ func (s *survey) declareChosen(ctx context.Context) {
 	for _, f := range chosen {
 		for _, d := range f.drafts {
 			d.Subject, d.Require, d.Notify = f.subject, s.listIDs(f.requires), s.listIDs(f.notifies)
-			if !f.follows {
+			if !f.isUnlisted || f.file != nil {
 				d.For = f.ID
 			}
 			s.Drafts = append(s.Drafts, d)

@@ -161,7 +161,7 @@ func (s *survey) subtract(ctx context.Context) {
 
 func (s *survey) drop(f *finding, rule model.SurveyRule) {
 	f.isAside = true
-	if !f.follows {
+	if !f.isUnlisted {
 		s.setAside(strings.TrimPrefix(f.ID, "file#"), rule)
 	}
 }

@@ -75,7 +75,8 @@ func (s *survey) follow(ctx context.Context, from *file, name string) {
 		case isForType(f.path), from.has("WorkingDirectory="+f.path) && !disk.IsWithin(f.path, "/var"):
 			s.visit(ctx, f.path)
 			return
-		case s.isNewDirectory(f) && !from.has("Directory="+path.Base(f.path)): // systemd makes a StateDirectory
+		case s.cover.hasPath(from.path), from.has("Directory=" + path.Base(f.path)): // systemd makes a StateDirectory
+		case s.isNewDirectory(f):
 			s.visited[f.path] = true
 			s.addDataDirectory(f, from.path+" names it")
 		}
@@ -84,7 +85,7 @@ func (s *survey) follow(ctx context.Context, from *file, name string) {
 
 func (f *file) has(line string) bool { return bytes.Contains(f.content, []byte(line+"\n")) }
 
-var configurationName = model.Pattern(`(\.(sh|py|pl|rb|php|js|conf|cnf|cfg|ini|ya?ml|toml|env|pem|crt|key|zone)|/\.[^/]+)$|^/usr/`)
+var configurationName = model.Pattern(`(\.(sh|py|pl|rb|php|js|conf|cnf|cfg|ini|ya?ml|toml|env|pem|crt|key|zone)|/(db)?\.[^/]+)$|^/usr/`)
 
 // isConfiguration reports whether a file outside of the usual places is a program or a setting, and not what a job writes.
 func (f *file) isConfiguration() bool {
@@ -119,7 +120,7 @@ var aptSource = patterns(`/etc/apt /usr/share/keyrings`)
 
 func (s *survey) connect(f *finding) {
 	name := f.file.path
-	unit, p := findUnit(name), s.db.FindOwner(name)
+	unit, p := findUnit(name), s.findPackage(name)
 	switch {
 	case unit != "":
 		s.notify(f, unit)
@@ -131,8 +132,6 @@ func (s *survey) connect(f *finding) {
 	case aptSource().MatchString(name) && s.db.Conffiles[name].Sum == "":
 		f.subject = "packages"
 		return
-	case path.Dir(name) == crontabDir:
-		p = s.db.Installed("cron")
 	case disk.IsWithin(name, "/etc/ssl"):
 		return // it belongs to the service that names it
 	}
@@ -148,7 +147,7 @@ func (s *survey) connect(f *finding) {
 }
 
 // unwatched are read anew at each use, or by a daemon that must not restart.
-var unwatched = patterns(crontabDir + ` /etc/cron* /etc/pam.d /etc/logrotate.d /etc/apt /etc/network /etc/dbus-1 /etc/cloud /etc/ssh/ssh_config* /etc/ufw/applications.d`)
+var unwatched = patterns(`/var /etc/cron* /etc/pam.d /etc/logrotate.d /etc/apt /etc/network /etc/dbus-1 /etc/cloud /etc/ssh/ssh_config* /etc/ufw/applications.d`)
 
 // listServices returns the enabled services that read a file of a package: its own, or else those of the same source.
 func (s *survey) listServices(p *dpkg.Package, name string) (services []string) {
@@ -192,7 +191,7 @@ func (s *survey) notifyCommand(f *finding) {
 	}
 	o := model.Object{Kind: objectCommand, Name: s.env.Join(argv)}
 	command := s.add(o, model.Ref{Type: o.Kind, Name: o.Name}, model.FoundNew, "")
-	command.follows, f.notifies = true, append(f.notifies, o)
+	command.isUnlisted, f.notifies = true, append(f.notifies, o)
 	set(command, "refreshonly", true)
 	set(command, "undo", "again")
 }
@@ -205,6 +204,7 @@ func (s *survey) connectNamed(f *finding) {
 		switch {
 		case other == nil || other == f:
 		case other.file != nil && other.file.Kind == disk.Directory, other.file == nil && findUnit(f.file.path) == "":
+			f.needs = append(f.needs, other.object)
 			for _, o := range services {
 				s.byObject[o].requires = append(s.byObject[o].requires, other.object)
 			}

@@ -135,7 +135,7 @@ func (s *survey) isSurelyByHand(f *file, t time.Time) bool {
 	return s.isByHand(f.path, t) && (s.db.IsLogged(t) || !f.Born.IsZero() && t.Sub(f.Born) > time.Hour)
 }
 
-func (s *survey) addFile(f *file, kind model.FindingKind, reason string) {
+func (s *survey) addFile(f *file, kind model.FindingKind, reason string) *finding {
 	found := s.add(model.PathObject(f.path), model.Ref{Type: "file", Name: f.path}, kind, reason)
 	found.file, found.needs = f, listParents(f.path)
 	if f.UID != 0 {
@@ -144,6 +144,7 @@ func (s *survey) addFile(f *file, kind model.FindingKind, reason string) {
 	if f.GID != 0 {
 		found.needs = append(found.needs, model.GroupObject(f.group()), model.UserObject(f.group()))
 	}
+	return found
 }
 
 func listParents(name string) (dirs []model.Object) {

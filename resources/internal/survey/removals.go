@@ -11,6 +11,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/resources/internal/dpkg"
 )
 
 func glob(patterns ...string) (all []string) {
@@ -45,8 +46,22 @@ func (s *survey) findRemovals() {
 
 // wasThere reports whether a missing entry was probably there at the first boot or later: its package is newer, or its directory was changed by hand.
 func (s *survey) wasThere(name string) bool {
-	p, dir := s.db.FindOwner(name), path.Dir(name)
+	p, dir := s.findPackage(name), path.Dir(name)
 	return p != nil && (s.db.IsInstalledSince(p.Name, s.Since) || s.isByHand(dir, dates(dir).Modified))
+}
+
+// apachePage would hide an index.php on a new machine.
+const apachePage = "/var/www/html/index.html"
+
+// findPackage returns the package that has to be there before a file, or nil.
+func (s *survey) findPackage(name string) *dpkg.Package {
+	switch {
+	case name == apachePage:
+		return s.db.Installed("apache2")
+	case path.Dir(name) == crontabDir:
+		return s.db.Installed("cron")
+	}
+	return s.db.FindOwner(name)
 }
 
 var phpPriority = model.Pattern(`priority=(\d+)`)
@@ -60,6 +75,7 @@ func (s *survey) listExpected() []string {
 		}
 	}
 	for link, target := range map[string]string{
+		apachePage:                                    "/etc/apache2/apache2.conf",
 		"/etc/nginx/sites-enabled/default":            "/etc/nginx/sites-available/default",
 		"/etc/apache2/sites-enabled/000-default.conf": "/etc/apache2/sites-available/000-default.conf",
 	} {

@@ -50,10 +50,10 @@ type finding struct {
 	requires []model.Object // the same, with an edge
 	notifies []model.Object
 
-	follows  bool // it is no finding, and is written only for a file that notifies it
-	isPart   bool // a resource declares the rest of its object
-	isAside  bool
-	isChosen bool
+	isUnlisted bool // it is written only for a file: as its directory, or as what it notifies
+	isPart     bool // a resource declares the rest of its object
+	isAside    bool
+	isChosen   bool
 }
 
 // The subjects that are no package, in the order in which a new machine needs them. The packages stand in the place of "".
@@ -187,7 +187,7 @@ func (s *survey) report() {
 	}
 	s.Findings = []model.Finding{}
 	for _, f := range s.all {
-		if f.isChosen && !f.follows {
+		if f.isChosen && !f.isUnlisted {
 			s.Findings = append(s.Findings, f.Finding)
 		}
 	}

@@ -93,7 +93,7 @@ func (s *survey) notify(f *finding, unit string) {
 	}
 	o := model.UnitObject(unit)
 	if s.byObject[o] == nil {
-		s.addUnit(unit, model.FoundChanged, "").follows = true
+		s.addUnit(unit, model.FoundChanged, "").isUnlisted = true
 	}
 	f.notifies = append(f.notifies, o)
 }
@@ -134,7 +134,7 @@ func (s *survey) showUnits(ctx context.Context, names []string) []units.Unit {
 // declareUnit reports whether there is such a unit.
 func declareUnit(f *finding, u units.Unit) bool {
 	switch {
-	case u.Load == "" || u.Load == "not-found" || u.ID != u.Name && f.follows:
+	case u.Load == "" || u.Load == "not-found" || u.ID != u.Name && f.isUnlisted:
 		return false
 	case u.IsRunning() && !u.Transient && !u.IsMasked() && (u.File == "enabled" || !u.IsTriggered):
 	case u.IsRunning() || u.IsTriggered || u.File == "enabled":

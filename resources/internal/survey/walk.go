@@ -195,7 +195,7 @@ func (s *survey) walkDirectory(ctx context.Context, f *file) {
 	case s.isImplied(f):
 	case s.isNewDirectory(f) && countOthers() == others:
 		if !f.hasUsualRights() || !hasFindings {
-			s.addFile(f, model.FoundNew, "new directory")
+			s.addFile(f, model.FoundNew, "new directory").isUnlisted = hasFindings
 		}
 	case s.hasNewRights(f):
 		s.addFile(f, model.FoundChanged, "its owner or mode was changed")
@@ -205,7 +205,7 @@ func (s *survey) walkDirectory(ctx context.Context, f *file) {
 // isImplied reports whether another resource makes a directory as it is.
 func (s *survey) isImplied(f *file) bool {
 	u := s.accounts.UserOf(f.UID)
-	isHome := u != nil && (u.Home == f.path && path.Dir(f.path) == "/home" || u.Home+"/.ssh" == f.path && exists(f.path+"/authorized_keys"))
+	isHome := u != nil && (u.Home == f.path && !disk.IsWithin(f.path, "/srv") && !disk.IsWithin(f.path, "/opt") && !disk.IsWithin(f.path, "/var/www") || u.Home+"/.ssh" == f.path && exists(f.path+"/authorized_keys"))
 	return isHome || f.path == "/root/.ssh" || path.Dir(f.path) == unitDir
 }
 
@@ -256,6 +256,8 @@ func (s *survey) explainData(f *file) string {
 		limit = maxEntries
 	case dataDir().MatchString(path.Base(f.path)):
 		return "its name suggests data"
+	case exists(f.path+"/config") && exists(f.path+"/data") && f.Mode == 0o700:
+		return "it looks like a store of backups"
 	case isShared(f):
 		return "a service or a group writes it"
 	}
