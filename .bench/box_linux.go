@@ -19,7 +19,7 @@ func machineCases() []benchCase {
 	return slices.Concat(
 		serverCases(),
 		appCases(),
-		[]benchCase{{"packages", "packages that are installed: nothing to do", []int{1000}, installed}},
+		[]benchCase{captureCase(), {"packages", "packages that are installed: nothing to do", []int{1000}, installed}},
 		transactionCases(),
 		sshCases(),
 		partCases(),

@@ -136,8 +136,13 @@ func against(name, program, base string, limit float64) bar {
 
 // most is a bar for one figure of settle at the largest size.
 func most(name, what string, of func(sample) float64, limit float64) bar {
+	return mostAt(0, name, what, of, limit)
+}
+
+// mostAt is most for one size.
+func mostAt(n int, name, what string, of func(sample) float64, limit float64) bar {
 	return bar{name + ": " + what, func(rs results) float64 {
-		if r := rs.find(name, 0, settled); r != nil {
+		if r := rs.find(name, n, settled); r != nil {
 			return r.median(of)
 		}
 		return math.NaN()
@@ -152,6 +157,11 @@ var bars = []bar{
 	against("app-converged", settled, withMitogen, 0.1),
 	against("app-converged", settled, released, 1.05),
 	most("app-converged", "seconds", wall, 1),
+	mostAt(1, "capture", "seconds", wall, 3),
+	mostAt(1, "capture", "MB", rss, 150),
+	{"capture: ten times the files, times once", func(rs results) float64 {
+		return ratio(rs.find("capture", 10, settled), rs.find("capture", 1, settled), wall)
+	}, 12, false},
 	against("programs", settled, inGo, 1.3),
 	against("server-first", settled, byScript, 1.5),
 	against("server-converged", settled, "puppet", 0.01),

@@ -2,6 +2,8 @@ package model
 
 import (
 	"encoding/json"
+	"maps"
+	"slices"
 	"time"
 )
 
@@ -108,4 +110,17 @@ type HandEdit struct {
 	Source      string
 	IsEncrypted bool
 	Content
+}
+
+// FindSource returns the one file that a resource copies or decrypts, or its directory with a slash, or "".
+func (r *Resource) FindSource() string {
+	if r.Spec == nil {
+		return ""
+	}
+	about := r.Spec.About()
+	sources := slices.AppendSeq(slices.Clone(about.Sources), maps.Keys(about.Decrypted))
+	if len(sources) != 1 {
+		return ""
+	}
+	return sources[0]
 }

@@ -40,6 +40,7 @@ func TestTheApplicationExample(t *testing.T) {
 	p.Verify = `sh page shop.example.org | grep -x 'shop 1, theme 1, key of 48, role shop'; ufw status | grep ^80/tcp`
 	p.ApplyAsPlanned([]string{typetest.AnyID}, nil)
 	p.CheckConverged()
+	p.checkCapture("git#/srv/shop", "pip#/srv/shop-venv", "postgres_role#shop", "postgres_database#shop", "ufw_rule#443/tcp", "ufw#firewall")
 
 	for _, step := range []struct{ do, shows, changes, verify string }{
 		{

@@ -87,6 +87,7 @@ Host *
 E`, web1.knownHost(t), web2.knownHost(t), web2.port, closed, web1.port), 0)
 	t.Run("page", web1.testPage)
 	t.Run("accounts", web1.testAccounts)
+	t.Run("capture", web1.testCapture)
 	t.Run("cluster", web1.testCluster)
 	t.Run("other user", web1.testOtherUser)
 	t.Run("sudoers", web1.testSudoers)

@@ -94,21 +94,18 @@ func (c *cover) addPath(r *model.Resource, claim model.Claim) {
 	if claim.IsExclusive() && model.Overlap(claim.Part, model.PartContent) {
 		c.owners[model.PathObject(name)] = r
 	}
-	isCopied := r.Type == "file" && strings.HasSuffix(findSource(r), "/")
+	isCopied := r.Type == "file" && strings.HasSuffix(r.FindSource(), "/")
 	isFilled := r.Type != "file" && r.Type != "mount" && claim.IsExclusive() && !slices.Contains(roots, name) && path.Dir(name) != "/"
 	if isCopied || isFilled {
 		c.trees[name] = r
 	}
 }
 
-// findSource returns the file that a resource copies, or its directory with a slash, or "".
-func findSource(r *model.Resource) string { return strings.Join(r.Spec.About().Sources, "") }
-
 // findOwner returns the resource that decides the content of a path, or nil, and the file of the project that has the content.
 func (c *cover) findOwner(name string) (r *model.Resource, source string) {
 	r = c.owners[model.PathObject(name)]
 	if r != nil {
-		return r, findSource(r)
+		return r, r.FindSource()
 	}
 	for dir := path.Dir(name); dir != "/"; dir = path.Dir(dir) {
 		r = c.trees[dir]
@@ -116,8 +113,8 @@ func (c *cover) findOwner(name string) (r *model.Resource, source string) {
 		case r == nil:
 		case r.Type != "file":
 			return r, ""
-		case exists(findSource(r) + name[len(dir):]):
-			return r, path.Clean(findSource(r) + name[len(dir):])
+		case exists(r.FindSource() + name[len(dir):]):
+			return r, path.Clean(r.FindSource() + name[len(dir):])
 		}
 	}
 	return nil, ""

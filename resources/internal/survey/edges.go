@@ -113,7 +113,7 @@ func nameSubject(p *dpkg.Package, wanted []model.Object) string {
 	if wanted == nil {
 		return "system"
 	}
-	return stem(p.Name)
+	return strings.TrimPrefix(stem(p.Name), "lib")
 }
 
 var aptSource = patterns(`/etc/apt /usr/share/keyrings`)
@@ -154,6 +154,8 @@ func (s *survey) listServices(p *dpkg.Package, name string) (services []string) 
 	switch {
 	case unwatched().MatchString(name):
 		return nil
+	case strings.HasPrefix(p.Name, "libapache2-"):
+		return []string{"apache2.service"}
 	case p.Source == "systemd":
 		daemon, _, _ := strings.Cut(strings.TrimPrefix(name, "/etc/systemd/"), ".")
 		if slices.Contains([]string{"journald", "timesyncd", "resolved"}, daemon) {

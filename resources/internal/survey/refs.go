@@ -112,7 +112,7 @@ func (s *survey) addEdit(name string, owner *model.Resource, source string) {
 	edit := model.HandEdit{ID: owner.ID(), Path: name, IsEncrypted: owner.Spec.About().Decrypted[source] != ""}
 	relative, _ := filepath.Rel(s.ask.Manifest.Dir, source) // after an error it is not local
 	other := slices.IndexFunc(s.ask.Manifest.Resources, func(r model.Resource) bool {
-		return r.Ref != owner.Ref && r.Spec != nil && disk.IsWithin(source, findSource(&r))
+		return r.Ref != owner.Ref && disk.IsWithin(source, r.FindSource())
 	})
 	place := ": make the edit by hand, for " + locate(owner)
 	switch {

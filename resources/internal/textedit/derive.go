@@ -28,7 +28,7 @@ func FindKey(line string) string {
 
 // Derive returns at most limit declarations that make one text of another, byte for byte, and then change nothing. Otherwise it returns nil.
 func Derive(original, edited string, limit int) (all []Derived) {
-	if !utf8.ValidString(original+edited) || strings.ContainsAny(original+edited, "\r\x00\ufeff") {
+	if !utf8.ValidString(original + edited) {
 		return nil
 	}
 	have, want := strings.Split(original, "\n"), strings.Split(edited, "\n")
@@ -98,7 +98,7 @@ func (d *Derived) quotes(original string) bool {
 }
 
 func (d *Derived) makes(before, after string) bool {
-	if strings.TrimSpace(d.Text) == "" || HasMarker(d.Text) {
+	if strings.TrimSpace(d.Text) == "" || HasMarker(d.Text) || strings.ContainsAny(d.Text, "\r\x00\ufeff") {
 		return false
 	}
 	r, err := d.Apply(before)

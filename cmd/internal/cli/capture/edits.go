@@ -26,7 +26,7 @@ func (w *writer) isSource(name string) bool {
 		return true
 	}
 	return w.Loaded != nil && slices.ContainsFunc(w.Loaded.Resources, func(r model.Resource) bool {
-		return r.Type == "file" && r.Spec != nil && disk.IsWithin(filepath.Join(w.Loaded.Dir, name), strings.Join(r.Spec.About().Sources, ""))
+		return r.Type == "file" && disk.IsWithin(filepath.Join(w.Loaded.Dir, name), r.FindSource())
 	})
 }
 

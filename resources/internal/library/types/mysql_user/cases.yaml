@@ -35,6 +35,11 @@
       verify: |
         create() { MYSQL_PWD=hunter2-of-my-app mariadb -u app -e "CREATE DATABASE IF NOT EXISTS \`$1\`"; }
         create 'a_5%\b' && create log_1 && ! create 'ax5%\b' && ! create 'a_50\b' && ! create logs && ! create ax5
+    - do: | # a capture declares it as it is
+        cd "$(mktemp -d)"; ssh-keygen -q -t ed25519 -N '' -f key
+        settle capture --identity key 'mysql_user#app' 'mysql_database#stats' | grep '^nothing to do'
+        grep 'grants: .*log_' captured/databases.yaml && test -s secrets/databases.yaml.age
+      stable: true
     - resources: |
         - mysql_user:
             - app: {grants: ['all on `stats`.* with grant option', 'replication client, replica monitor on *.*']}

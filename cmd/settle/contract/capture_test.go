@@ -1,0 +1,125 @@
+//go:build linux
+
+package contract_test
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/testdata/machine"
+)
+
+// captured is a machine with the image of testdata/capture, and a project in /share/site.
+type captured struct {
+	*machine.Machine
+	t *testing.T
+}
+
+func startCaptured(t *testing.T) captured {
+	t.Helper()
+	m := captured{machine.StartOffline(t), t}
+	err := os.CopyFS(m.Share, os.DirFS("../../../testdata/capture"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	m.Shell(t, "mkdir /share/site; sh /share/image.sh")
+	return m
+}
+
+// expect runs a script in the project, which has to end with a code and to print no secret.
+func (m captured) expect(script string, code int, patterns ...string) string {
+	m.t.Helper()
+	out, got := m.Run(m.t, "sh", "-ec", "cd /share/site; export PATH=/share:$PATH SETTLE_IDENTITY=/share/site/key\n"+script)
+	if got != code || strings.Contains(out, "hunter2") {
+		m.t.Fatalf("%s\nexits %d, want %d and no secret:\n%s", script, got, code, out)
+	}
+	for _, pattern := range patterns {
+		if !regexp.MustCompile("(?m)" + pattern).MatchString(out) {
+			m.t.Errorf("%s\nprints no %s:\n%s", script, pattern, out)
+		}
+	}
+	return out
+}
+
+const madeByHand = `new debconf#relay/name
+new package#relay
+new group#ops
+changed user#relayd
+new user#eve
+new user#leaver
+new file#/etc/relay/conf.d/a ${var.b}: #c
+removed file#/etc/relay/conf.d/default
+changed file#/etc/relay/other.conf
+changed file#/etc/relay/relay.conf
+new file#/etc/systemd/system/job.service
+new file#/opt/job/run
+new file#/opt/job/uploads
+new file#/var/backups/job
+new alternative#pager
+new locale#C.UTF-8
+new timezone#Asia/Tokyo
+new service#job
+changed service#suspend.target
+`
+
+const describeServer = `find /etc/relay /opt/job/run -type f ! -name '*.bak' -exec md5sum {} + | sort; stat -c '%U %a' /etc/relay/other.conf /opt/job /opt/job/*
+	grep -E '^(eve|leaver):' /etc/shadow | cut -d: -f8; grep ^eve /etc/shadow | cut -d: -f2 | md5sum; id -nG eve relayd
+	systemctl is-active job; systemctl is-enabled job suspend.target; readlink -f /etc/localtime /usr/bin/pager; debconf-show relay`
+
+// A server that was built by hand becomes a project, which builds it again, and then follows further edits.
+func TestCapture(t *testing.T) {
+	t.Parallel()
+	m, twin := startCaptured(t), startCaptured(t)
+	m.expect("settle capture --detailed-exitcode", 0, `\Asince .*\n0 not covered, 0 unsure`)
+	m.expect("install /share/settle /tmp; cd /tmp; runuser -u nobody ./settle capture", 77, "needs root")
+	m.Shell(t, "sh /share/by-hand.sh")
+	got := m.expect(`settle capture -o json | jq -r '.findings[] | .kind + " " + .id'; ls -A`, 0)
+	if got != madeByHand {
+		t.Errorf("got\n%swant\n%s", got, madeByHand)
+	}
+	m.expect("settle capture /opt/job/run --manifest /tmp/keyless.yaml", 1, "file#/opt/job/run is not written: it has a secret")
+	m.expect("ssh-keygen -q -t ed25519 -N '' -f key; settle capture --all; cat captured/relay.yaml; ! grep -r -e hunter2 -e picture .", 0,
+		"^nothing to do", "line: port 26", `subscribe:\n(.*\n)* +- line#/etc/relay/relay.conf port`, "^  /opt/job/uploads ")
+	m.expect("settle capture", 0, `\Asince .*\n0 not covered, 0 unsure`)
+
+	err := os.CopyFS(twin.Share+"/site", os.DirFS(m.Share+"/site"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	twin.expect("settle apply --strict; settle capture --detailed-exitcode", 0)
+	twin.expect(describeServer, 0, regexp.QuoteMeta(m.expect(describeServer, 0)))
+	m.checkLaterEdits()
+	twin.checkGaps()
+}
+
+func (m captured) checkLaterEdits() {
+	m.expect("echo 'limit 5' >>/etc/relay/relay.conf; usermod -aG adm relayd; settle capture -v --detailed-exitcode", 2,
+		"^~ file#/etc/relay/relay.conf +1 line", "^~ user#relayd .*in adm", "generated +set aside: written while dpkg ran", "^2 not covered")
+	m.expect("settle capture --all --ignore 'user#rel*'; cat captured/2*.yaml", 0, "wrote 1 resource", "line: limit 5", "notify: service#relay")
+	m.expect("echo '# more' >>/opt/job/run; settle capture /opt/job/run; settle plan --only file#/opt/job/run; ! grep -r hunter2 .", 0,
+		"run.age +the former text is in captured/replaced", "nothing to do")
+	m.expect("echo 'Environment=TOKEN=hunter2' >>/etc/systemd/system/job.service; settle capture /etc/systemd/system/job.service", 1, "is not encrypted")
+	m.expect(`echo 'resources: [file: [/etc/motd: {content: "ours\n"}]]' >>settle.yaml; echo theirs >/etc/motd; settle capture /etc/motd /etc/shadow user#nobody2`, 1,
+		"-theirs", `by hand, for file#/etc/motd at settle.yaml:\d+`, "shadow is not written", "nobody2 is not written")
+}
+
+func (m captured) checkGaps() {
+	m.expect(`touch "$(printf '/etc/caf\351')"; mkdir /srv/many; (cd /srv/many; seq 300 | xargs touch); rm /var/log/dpkg.log*
+		echo x >/etc/unread; chmod 0 /etc/unread; cd /; setpriv --bounding-set -dac_override,-dac_read_search settle capture`, 0,
+		`/etc/caf.+xe9 +its name`, "/srv/many +it has more than 200", "dpkg.log +it is missing", "/etc/unread +it cannot be read", `^\+ package#relay`)
+	m.expect("rm /etc/debian_version; cd /tmp; settle capture group#ops /etc/relay/generated; settle capture", 1, "2 unchanged", "only on Debian and Ubuntu")
+}
+
+// checkCapture captures a machine into an empty directory. The objects have to be among the findings, and to be unchanged in the plan.
+func (p *place) checkCapture(ids ...string) {
+	p.t.Helper()
+	out, _ := p.run(`cd "$(mktemp -d)"; ssh-keygen -q -t ed25519 -N '' -f key
+		/share/settle capture --identity key -o json ` + strings.Join(ids, " ") + ` | jq -r '.plan.resources[] | .id + " " + .status'; grep -r hunter2 .`)
+	for _, id := range ids {
+		if !strings.Contains(out, id+" unchanged\n") || strings.Contains(out, "hunter2") {
+			p.t.Errorf("%s is not captured as it is, or a secret shows:\n%s", id, out)
+		}
+	}
+}

@@ -1,0 +1,53 @@
+package credentials
+
+import (
+	"strings"
+	"testing"
+)
+
+const secretLines = `DB_PASSWORD=horse
+define( 'DB_PASSWORD', 'horse' );
+$cfg['password'] = "two words";
+requirepass horse
+# password: horse
+<password>horse</password>
+url = postgresql://shop:horse@db/shop
+mysqldump -udump -phorse shop
+curl -u office:horse https://example.org
+stats auth admin:horse
+$link = mysqli_connect("db", "shop", "horse");
+office:$apr1$abcdefgh$abcdefghijkl
+-----BEGIN OPENSSH PRIVATE KEY-----
+curl https://example.org/ping/Hs82kdLq0PzmX4vT7yNe`
+
+const plainLines = `PasswordAuthentication no
+bob ALL=(root) NOPASSWD: ALL
+ssl_certificate_key /etc/ssl/private/shop.key;
+proxy_pass http://127.0.0.1:8000;
+password = ${DB_PASSWORD}
+# the password is asked for
+smtp_sasl_password_maps = hash:/etc/postfix/sasl_passwd
+KbdInteractiveAuthentication no
+ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIG9/zld9jOt2a414PVXl1tLKMFPu0Br22tcx6VytiRBX ana`
+
+func TestJudge(t *testing.T) {
+	for lines, isSecret := range map[string]bool{secretLines: true, plainLines: false} {
+		for line := range strings.Lines(lines) {
+			reason := new(Finder).Judge(line)
+			if (reason != "") != isSecret {
+				t.Errorf("%q: got %q", line, reason)
+			}
+		}
+	}
+}
+
+func TestAPasswordIsFoundAgain(t *testing.T) {
+	var f Finder
+	f.Learn("/root/.pgpass", "db:5432:shop:shop:blue-horse\n")
+	f.Learn("/etc/app.conf", "token = red-horse\nname = old-horse\n")
+	for word, isSecret := range map[string]bool{"blue-horse": true, "red-horse": true, "old-horse": false} {
+		if (f.Judge("login shop "+word) != "") != isSecret {
+			t.Errorf("%s: want secret = %v", word, isSecret)
+		}
+	}
+}
