@@ -11,6 +11,8 @@ import (
 type SurveyAsk struct {
 	Since    time.Time // what is older came with the image; zero for the first boot
 	Manifest *Manifest // nil without a project
+	Dir      string    // of the project, if that is on this machine or is about to be
+	Memory   Memory    // of the manifest
 	Types    []Type
 	Secrets  []string // the values of the manifest's secrets
 	Ignore   []string // references and paths, in which * stands for any text
@@ -68,6 +70,7 @@ const (
 	AsideDpkg     SurveyRule = "dpkg"
 	AsidePackage  SurveyRule = "package"
 	AsideDeclared SurveyRule = "declared"
+	AsideDeparted SurveyRule = "departed"
 	AsideIgnored  SurveyRule = "ignored"
 )
 

@@ -86,8 +86,8 @@ func (c *captureCommand) readAsk() (model.SurveyAsk, error) {
 		return ask, errors.New("--manifest: a project is a directory, so name a file")
 	case c.Plain != nil && !c.writes():
 		return ask, errors.New("--plain is about what is written: add --all, or name the file again")
-	case slices.ContainsFunc(c.Ignore, func(pattern string) bool { return strings.Trim(pattern, "/ ") == "" || strings.Contains(pattern, "\n") }):
-		return ask, errors.New("--ignore takes one path or reference")
+	case slices.ContainsFunc(c.Ignore, func(pattern string) bool { return !capture.IsPattern(pattern) }):
+		return ask, errors.New("--ignore takes an absolute path, or a reference such as user#eve")
 	}
 	return ask, nil
 }
@@ -185,7 +185,7 @@ func (c *captureCommand) list(a *app, ask model.SurveyAsk) []exit.Ending {
 		return nil
 	case c.Output == "json":
 		a.printCapture(captureReport{Survey: found.Survey})
-	case !a.Quiet || uncovered > 0:
+	case !a.Quiet || uncovered > 0 || len(found.Gaps) > 0:
 		a.print([]byte(capture.DescribeSurvey(&found.Survey, a.Verbose)))
 	}
 	return []exit.Ending{{IsPending: c.DetailedExitcode && uncovered > 0}}

@@ -23,6 +23,7 @@ import (
 func (c *captureCommand) fetch(a *app, p *capture.Project, ask model.SurveyAsk) (found *model.Capture, endings []exit.Ending) {
 	if !c.Remote.IsRemote() {
 		p.Host, _ = os.Hostname() // it only names the project
+		ask.Dir = p.FindDir()
 		return c.survey(a, ask)
 	}
 	var flags *operator.Flags
@@ -46,8 +47,7 @@ func (c *captureCommand) readProject(a *app, p *capture.Project) {
 	p.IsOfSite = c.Remote.Hosts != nil
 	if !p.IsNew() {
 		l := load()
-		_, hasHosts := operator.ReadHosts(l.Source)
-		p.Loaded, p.Variables, p.IsOfSite = l.Whole, manifests.Variables(l.Source), p.IsOfSite || hasHosts
+		p.Loaded, p.Variables = l.Whole, manifests.Variables(l.Source)
 	}
 	p.Validate = func() error {
 		problems := load().Report.Problems
@@ -60,6 +60,10 @@ func (c *captureCommand) readProject(a *app, p *capture.Project) {
 
 // write puts a capture into the project, and plans what it has written.
 func (c *captureCommand) write(a *app, p *capture.Project, ask model.SurveyAsk) []exit.Ending {
+	var own operator.Targets
+	if c.Remote.Hosts == nil && own.Resolve(p.Manifest) == nil && own.IsRemote() {
+		return a.printRefusal(exit.Refuse(exit.Usage, "%s names hosts, and what is written is for one of them: select it with --limit, without --ssh and --local", p.Manifest))
+	}
 	found, endings := c.fetch(a, p, ask)
 	if found == nil {
 		return endings
@@ -76,7 +80,7 @@ func (c *captureCommand) write(a *app, p *capture.Project, ask model.SurveyAsk) 
 	}
 	ids := slices.Clone(written.Resources)
 	for _, edit := range found.Edits {
-		if edit.Source == "" { // its plan shows the difference
+		if edit.Source == "" && edit.Secret == "" { // its plan shows the difference
 			ids = append(ids, edit.ID)
 		}
 	}

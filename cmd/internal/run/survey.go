@@ -19,6 +19,10 @@ func (j *Request) Survey(ctx context.Context, l *Loaded, ask model.SurveyAsk) (m
 			ask.Types = append(ask.Types, t)
 		}
 	}
+	if l.Whole != nil {
+		ask.Dir = l.Whole.Dir
+		ask.Memory, _ = j.peekState(l) // without the state, more is listed
+	}
 	c, err := resources.Survey(ctx, j.World(), ask)
 	for _, p := range problems {
 		c.Gaps = append(c.Gaps, model.Remark{ID: p.Pos.String(), Reason: "the type lists nothing: " + p.Advice.String()})

@@ -91,6 +91,7 @@ func TestCapture(t *testing.T) {
 	twin.expect("settle apply --strict; settle capture --detailed-exitcode", 0)
 	twin.expect(describeServer, 0, regexp.QuoteMeta(m.expect(describeServer, 0)))
 	m.checkLaterEdits()
+	twin.checkPendingChanges()
 	twin.checkGaps()
 }
 
@@ -105,11 +106,20 @@ func (m captured) checkLaterEdits() {
 		"-theirs", `by hand, for file#/etc/motd at settle.yaml:\d+`, "shadow is not written", "nobody2 is not written")
 }
 
+// checkPendingChanges changes the project without an apply. A capture must not take that back.
+func (m captured) checkPendingChanges() {
+	m.expect("sed -i 's/- leaver:/- successor:/' captured/accounts.yaml; settle capture -v", 0, "user#leaver +set aside: .* has left the manifest")
+	m.expect(`unit=/etc/systemd/system/job.service; echo '# ours' >>files$unit; echo '# theirs' >>$unit
+		sed -i 's/^password .*/secret hunter2/' /etc/relay/relay.conf; settle capture $unit /etc/relay/relay.conf`, 1,
+		"its source has a change that is not applied yet", "a declared line was changed")
+	m.expect("mkdir /srv/site; cp .recipients /srv/site; cd /srv/site; settle capture /srv", 1, "/srv/site +it is the directory of the project")
+}
+
 func (m captured) checkGaps() {
 	m.expect(`touch "$(printf '/etc/caf\351')"; mkdir /srv/many; (cd /srv/many; seq 300 | xargs touch); rm /var/log/dpkg.log*
 		echo x >/etc/unread; chmod 0 /etc/unread; cd /; setpriv --bounding-set -dac_override,-dac_read_search settle capture`, 0,
 		`/etc/caf.+xe9 +its name`, "/srv/many +it has more than 200", "dpkg.log +it is missing", "/etc/unread +it cannot be read", `^\+ package#relay`)
-	m.expect("rm /etc/debian_version; cd /tmp; settle capture group#ops /etc/relay/generated; settle capture", 1, "2 unchanged", "only on Debian and Ubuntu")
+	m.expect("rm /etc/debian_version; cd /tmp; settle capture group#ops /etc/relay/generated; settle capture", 1, "nothing to do", "only on Debian and Ubuntu")
 }
 
 // checkCapture captures a machine into an empty directory. The objects have to be among the findings, and to be unchanged in the plan.

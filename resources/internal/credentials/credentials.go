@@ -11,27 +11,36 @@ import (
 )
 
 const (
-	keyword = `(?:pass(?:wor[dt]|wd|phrase)?|pwd?|secret|token|psk|salt|credentials?|community6?|masterauth|[a-z][_-]?key)`
+	keyword = `(?:pass(?:wor[dt]|wd|phrase)?|pwd?|secret|token|psk|salt|credentials?|community6?|masterauth|key)`
 	quoted  = `(?:"([^"\n]+)"|'([^'\n]+)'|([^\s"',;<>]+))`
 )
 
 var (
-	secretName = model.Pattern(`(?i)passw|secret|credential|token|shadow|htdigest|pgpass|netrc|userlist|(^|[._-])(env|key|pass|pw|psk|creds?|p12|pfx|jks|keytab|users)$|^\.env|^id_[a-z0-9]+$`)
+	secretName = model.Pattern(`(?i)passw|secret|credential|token|shadow|htdigest|pgpass|netrc|userlist|(^|[._-])(env|key|pass|pw|psk|creds?|auth|auth.txt|p12|pfx|jks|keytab|users)$|^\.env|^id_[a-z0-9]+$`)
 	privateKey = model.Pattern(`PRIVATE KEY|AGE-SECRET-KEY-|OpenVPN Static key`)
 	hash       = model.Pattern(`\$(1|2[abxy]?|5|6|7|y|apr1|argon2\w*|pbkdf2[\w-]*)\$[\w./$=,+]{12}|\{(S?SHA\d*|S?MD5|PLAIN|CRYPT)\}\S|SCRAM-SHA-256\$`)
 
 	// Each group of these is a value.
-	certain = model.Pattern(`://[^\s/:@]*:([^\s/@]+)@|\b(?:mysql|mariadb)[\w-]*\b.* -p` + quoted + `|\b(?:sshpass -p|redis-cli\b.* -a|mosquitto_\w+\b.* -P|ldap\w+\b.* -w) ?` + quoted +
-		`|(?: -u| --user|\bauth)[ =]["']?[\w.@-]+[:,%]([^\s"']+)|\ballow [\w.-]+:["']?([^\s"':]*[g-zG-Z][^\s"']*)|(?i:identified by|bearer) ` + quoted +
-		`|(?:new PDO|mysqli(?:_connect)?) ?\([^,\n]+,[^,\n]+, *` + quoted + `|\.login\([^,\n]+, *` + quoted + `|:([^\s"']+)["']? *\| *(?:sudo )?chpasswd`)
-	assigned = model.Pattern(`(?i)` + keyword + `(?:["']?\]?[ \t]*(?:=>|:=|=|:)|["'],|>)[ \t]*` + quoted)
-	spaced   = model.Pattern(`(?i)` + keyword + `[ \t]+` + quoted)
+	certain = model.Pattern(`://[^\s/:@]*:([^\s/@]+)@|\b(?i:mysql|mariadb|7z|(?:un)?rar\b).* -p` + quoted +
+		`|\b(?:(?:sshpass|mongo\w*|login)\b.* -p|redis-cli\b.* -a|(?:\w+_[ps]ub|ipmitool|sqlcmd|(?:un)?zip)\b.* -P|ldap\w+\b.* -w|openssl\b.* -k\b) ?` + quoted +
+		`|(?: -[uU]|\buser|\bauth)[ =]["']?[\w.@-]+[:,%]([^\s"']+)|\ballow [\w.-]+:["']?([^\s"':]*[g-zG-Z][^\s"']*)|(?i:identified by|bearer) ` + quoted +
+		`|(?:new PDO|mysqli?(?:_p?connect)?) ?\([^,\n]+,[^,\n]+, *` + quoted + `|\.login\([^,\n]+, *` + quoted + `|:([^\s"']+)["']? *\| *(?:sudo )?chpasswd` +
+		`|:([^\s:@"']+)@(?:tcp|unix)\(|\bauth ?= ?\([^,]+, *` + quoted + `|^(?:createUser|com2sec6?|MONITOR \S+@\S+) +\S+ +\S+ +` + quoted + `|^user .* >(\S+)`)
+	assigned = model.Pattern(`(?i)(?:` + keyword + `\d*|_auth|"auth|(?:passw(?:or)?d|\bpass|secret|token)_\w+)` +
+		`(?:["']?\]?[ \t]*(?:=>|:=|=|:-|:)|["'],|["']?>|["'] +value=)[ \t]*(?:["']?\$\{\w+:?[-=])?` + quoted)
+	spaced = model.Pattern(`(?i)` + keyword + `[ \t]+` + quoted)
 
 	// harmless matches a switch, a small number, an address, a path or a variable.
 	harmless = model.Pattern(`(?i)^(yes|no|on|off|true|false|none|null|required|requisite|optional|sufficient|files|compat|all|localhost|[=:{(\[*-]|-?\d{1,5}[a-z]{0,2}|` +
 		`\d+(\.\d+){3}([/:]\d+)?|-?::1?|(\w+:)?(~|\./|/|//)[\w./:$@{}%*-]*|\$[{(].*|\$[a-z_]+|\$\d|\[success=.*)$`)
-	public    = model.Pattern(`(?s)-----BEGIN (CERTIFICATE|PGP PUBLIC|PUBLIC|DH PARAM).*?-----END|\b(ssh|ecdsa)-[\w-]+ AAAA\S+|sha\d+[:-]\S+`)
-	longWord  = model.Pattern(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[A-Za-z0-9+]{12,}`)
+	public   = model.Pattern(`(?s)-----BEGIN (CERTIFICATE|PGP PUBLIC|PUBLIC|DH PARAM).*?-----END|\b(ssh|ecdsa)-[\w-]+ AAAA\S+|sha\d+[:-]\S+`)
+	longWord = model.Pattern(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[A-Za-z0-9+]{12,}`)
+	// continued matches the line break within a command, a call or a value of YAML.
+	continued = model.Pattern(`(?:\\|([(,]|(?i:password|secret|token):)(?: *[|>]-?)?)\r?\n[ \t]*`)
+	// chosen matches a password as people choose them: a word with a number.
+	chosen    = model.Pattern(`^[\w!#$&*+?-]*([A-Z][a-z]{3,}[!#_-]?\d|[A-Z][a-z]*\d[a-z]{3}|[a-z]{5}[!#]?\d\d)[\w!#$&*+?-]*$`)
+	technical = model.Pattern(`(?i)chacha|curve|nistp|prime|ffdhe|sntrup|mlkem|group\d|base\d|sha-?\d|apache|latin|python|server|^[$-]`)
+	notSecret = model.Pattern(`NOPASSWD|(proxy|fastcgi|uwsgi)_pass|password_(encryption|cost)`)
 	isComment = model.Pattern(`^\s*(#|;|//|\*|/\*)`)
 )
 
@@ -84,10 +93,17 @@ func (f *Finder) Judge(text string) string {
 		return "it has the hash of a password"
 	case listValues(text) != nil:
 		return "it has a password"
-	case slices.ContainsFunc(longWord().FindAllString(public().ReplaceAllString(text, ""), -1), looksRandom):
-		return "it has a word that looks random"
+	}
+	text = public().ReplaceAllString(text, "")
+	words := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" \t\r\n\"'`=:%,;@(){}<>", r) })
+	if slices.ContainsFunc(longWord().FindAllString(text, -1), looksRandom) || slices.ContainsFunc(words, looksChosen) {
+		return "it has a word that looks like a password"
 	}
 	return ""
+}
+
+func looksChosen(word string) bool {
+	return len(word) >= 8 && chosen().MatchString(word) && !technical().MatchString(word)
 }
 
 // HasLogin reports whether a text has a URL with a password or a token.
@@ -102,8 +118,7 @@ func IsPlainSetting(line string) bool {
 }
 
 func listValues(text string) (values []string) {
-	for line := range strings.Lines(text) {
-		line = strings.NewReplacer("NOPASSWD", "", "proxy_pass", "", "fastcgi_pass", "", "uwsgi_pass", "").Replace(line)
+	for line := range strings.Lines(continued().ReplaceAllString(notSecret().ReplaceAllString(text, ""), "$1 ")) {
 		matches := append(certain().FindAllStringSubmatch(line, -1), assigned().FindAllStringSubmatch(line, -1)...)
 		for _, match := range spaced().FindAllStringSubmatch(line, -1) {
 			isProse := isComment().MatchString(line) && !strings.ContainsAny(match[0], "0123456789")
@@ -113,7 +128,7 @@ func listValues(text string) (values []string) {
 		}
 		for _, match := range matches {
 			v := strings.Join(match[1:], "")
-			if !harmless().MatchString(v) {
+			if !harmless().MatchString(v) || looksChosen(v[1:]) {
 				values = append(values, v)
 			}
 		}

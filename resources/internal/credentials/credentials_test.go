@@ -9,6 +9,14 @@ const secretLines = `DB_PASSWORD=horse
 define( 'DB_PASSWORD', 'horse' );
 $cfg['password'] = "two words";
 requirepass horse
+PASSWORD_DB="horse"
+: ${DB_PASSWORD:-horse}
+$MYSQLDUMP -phorse
+<add name="password" value="horse"/>
+dsn = shop:horse@tcp(db)/shop
+smbclient -U shop%horse
+createUser monitor SHA horse
+frobnicate shop Sommer23x
 # password: horse
 <password>horse</password>
 url = postgresql://shop:horse@db/shop
@@ -27,6 +35,9 @@ proxy_pass http://127.0.0.1:8000;
 password = ${DB_PASSWORD}
 # the password is asked for
 smtp_sasl_password_maps = hash:/etc/postfix/sasl_passwd
+X11Forwarding no
+mkdir -p backups
+Ciphers chacha20-poly1305@openssh.com
 KbdInteractiveAuthentication no
 ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIG9/zld9jOt2a414PVXl1tLKMFPu0Br22tcx6VytiRBX ana`
 

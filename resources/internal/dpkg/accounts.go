@@ -40,6 +40,9 @@ func (db *Database) ReadAccounts() (all Accounts) {
 	}
 	for _, p := range db.Packages {
 		all = append(all, listAccountWords(p.Name, p.scripts()))
+		if !p.IsInstalled { // its scripts are gone, and its account is not
+			all = append(all, []string{p.Name, p.Source})
+		}
 	}
 	return all
 }

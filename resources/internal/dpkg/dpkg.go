@@ -24,7 +24,7 @@ type Package struct {
 	IsInstalled, IsHeld bool
 	IsBasic             bool     // every system has it
 	Brings              []string // what it depends on or recommends
-	Services            []string // the units of this kind that it ships
+	Services            []string // the units of this kind that it ships, or else those of its init scripts
 
 	info    string   // the start of the paths of its files in infoDir
 	topics  []string // the names of its entries in /etc
@@ -130,6 +130,7 @@ func (db *Database) addPackage(fields map[string]string) {
 var bulk = []string{"/usr/share/doc/", "/usr/share/man/", "/usr/share/locale/", "/usr/share/icons/", "/usr/include/", "/usr/src/", "/usr/lib/modules/"}
 
 func (db *Database) readList(p *Package) {
+	var scripts []string
 	for name := range strings.SplitSeq(db.read(p.info+".list"), "\n") {
 		name = mergeUsr(name)
 		if slices.ContainsFunc(bulk, func(dir string) bool { return strings.HasPrefix(name, dir) }) {
@@ -142,7 +143,12 @@ func (db *Database) readList(p *Package) {
 			p.topics = append(p.topics, base)
 		case dir == "/usr/lib/systemd/system/" && strings.HasSuffix(base, ".service") && !strings.Contains(base, "@"):
 			p.Services = append(p.Services, base)
+		case dir == "/etc/init.d/":
+			scripts = append(scripts, base+".service")
 		}
+	}
+	if p.Services == nil {
+		p.Services = scripts
 	}
 }
 

@@ -1,6 +1,7 @@
 package dpkg
 
 import (
+	"cmp"
 	"compress/gzip"
 	"io"
 	"path"
@@ -72,7 +73,12 @@ func (db *Database) readLogs() {
 	events := parseLog(db.readRotated(LogFile))
 	status, _ := files.ReadDates(statusFile) // without it there is no package
 	db.lastWrite = status.Modified
-	correctZones(events, db.lastWrite, func(name string) time.Time { return db.byName[name].unpacked() })
+	correctZones(events, db.lastWrite, func(e event) time.Time {
+		if e.verb == "install" && db.byName[e.name] != nil {
+			return db.byName[e.name].born()
+		}
+		return db.byName[e.name].unpacked()
+	})
 	for _, e := range events {
 		db.addEvent(e)
 	}
@@ -102,39 +108,42 @@ func parseLog(text string) (events []event) {
 	return events
 }
 
-// correctZones turns the local times of the log into true ones. The zone may have changed since, so it
-// is taken from the files that dpkg wrote at the same time. A run without such a file has the zone of the run before it.
-func correctZones(events []event, lastWrite time.Time, unpacked func(name string) time.Time) {
-	offsets, seen := map[int]time.Duration{}, map[string]bool{} // by the first event of a run
-	var offset time.Duration
-	isKnown := false
-	learn := func(logged, written time.Time) {
-		apart := written.Sub(logged)
-		rounded := apart.Round(15 * time.Minute)
-		if apart.Abs() < 15*time.Hour && (apart-rounded).Abs() < time.Minute {
-			offset, isKnown = rounded, true
-		}
-	}
-	for i, e := range slices.Backward(events) {
+// correctZones turns the local times of the log into true ones. The zone may have changed since, so it is taken from the
+// files that dpkg wrote at the same time. A run without such a file has the zone of the run before it.
+func correctZones(events []event, lastWrite time.Time, unpacked func(event) time.Time) {
+	zones, run := map[int]*time.Location{}, 0 // by the first event of a run
+	for i, e := range events {
 		switch {
+		case e.verb == "startup":
+			run = i
 		case i == len(events)-1:
-			_, east := e.at.Local().Zone()
-			offset = -time.Duration(east) * time.Second
-			learn(e.at, lastWrite)
-		case (e.verb == "install" || e.verb == "upgrade") && !seen[e.name]:
-			seen[e.name] = true
-			learn(e.at, unpacked(e.name))
-		case e.verb == "startup" && isKnown:
-			offsets[i], isKnown = offset, false
+			zones[run] = cmp.Or(findZone(e.at, lastWrite), zones[run])
+		case e.verb == "install" || e.verb == "upgrade":
+			zones[run] = cmp.Or(zones[run], findZone(e.at, unpacked(e)))
 		}
 	}
+	zone := time.Local
 	for i := range events {
-		own, ok := offsets[i]
-		if ok {
-			offset = own
-		}
-		events[i].at = events[i].at.Add(offset)
+		zone = cmp.Or(zones[i], zone)
+		events[i].at = readIn(zone, events[i].at)
 	}
+}
+
+// readIn returns the moment at which the clocks of a zone showed a logged time.
+func readIn(zone *time.Location, t time.Time) time.Time {
+	return time.Date(t.Year(), t.Month(), t.Day(), t.Hour(), t.Minute(), t.Second(), 0, zone)
+}
+
+// findZone returns the zone in which a logged time is that of a file, or nil. The present zone also knows summer time.
+func findZone(logged, written time.Time) *time.Location {
+	const unpacking = 5 * time.Second
+	east := logged.Sub(written).Round(15 * time.Minute)
+	for _, zone := range []*time.Location{time.Local, time.FixedZone("", int(east.Seconds()))} {
+		if east.Abs() < 15*time.Hour && readIn(zone, logged).Sub(written).Abs() < unpacking {
+			return zone
+		}
+	}
+	return nil
 }
 
 func (db *Database) addEvent(e event) {
@@ -208,6 +217,15 @@ func (db *Database) WasWriting(name string, t time.Time) bool {
 	return slices.ContainsFunc(db.steps[t.Unix()], func(p *Package) bool { return db.mayWrite(p, name) })
 }
 
+// IsDoubtful reports whether neither the log nor a script tells that a package has written a file at a time.
+func (db *Database) IsDoubtful(name string, t time.Time) bool {
+	p := db.FindOwner(name)
+	isNamed := func(other *Package) bool {
+		return strings.Contains(other.scripts(), name) || other == p && strings.Contains(p.scripts(), "/"+path.Base(name))
+	}
+	return !db.IsLogged(t) && !slices.ContainsFunc(db.Packages, isNamed)
+}
+
 // configuring is how long after its unpacking a package is taken to write files, where no log tells.
 const configuring = time.Minute
 
@@ -231,6 +249,6 @@ func (db *Database) mayWrite(p *Package, name string) bool {
 	if slices.Contains(db.Holders(name), p) || strings.Contains(p.scripts(), name) || strings.Contains(base, ".") && strings.Contains(p.scripts(), base) {
 		return true
 	}
-	isShared := strings.Contains(topic, ".") || slices.Contains([]string{"apt", "systemd", "ssl", "security"}, topic)
+	isShared := !strings.HasPrefix(name, "/etc/") && topic != p.Name || strings.Contains(topic, ".") || slices.Contains([]string{"apt", "systemd", "ssl", "security"}, topic)
 	return !isShared && (slices.Contains(p.topics, topic) || strings.Contains(p.Name, topic) || strings.Contains(p.scripts(), "/etc/"+topic))
 }

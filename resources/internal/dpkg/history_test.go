@@ -23,7 +23,7 @@ func TestWasWriting(t *testing.T) {
 	db := &Database{byName: map[string]*Package{"nginx": {Name: "nginx", scripts: func() string { return "" }}}}
 	db.history = history{steps: map[int64][]*Package{}, installed: map[string]time.Time{}, removed: map[string]time.Time{}, lastWrite: at("10:30:04.5")}
 	events := parseLog(log)
-	correctZones(events, db.lastWrite, func(string) time.Time { return at("10:00:02") })
+	correctZones(events, db.lastWrite, func(event) time.Time { return at("10:00:02") })
 	for _, e := range events {
 		db.addEvent(e)
 	}

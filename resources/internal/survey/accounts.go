@@ -37,7 +37,7 @@ func (s *survey) findAccounts() {
 			s.findGiven(u, packaged, model.AsideDeclared)
 		case isPackaged:
 			s.findGiven(u, packaged, model.AsidePackage)
-		case i <= lastOld:
+		case i <= lastOld && !dates(u.Home).Born.After(s.Since):
 			s.findGiven(u, packaged, model.AsideImage)
 		default:
 			s.addUser(u)
@@ -51,7 +51,8 @@ func (s *survey) findLastOldUser() int {
 	isUntouched := !dates("/etc/passwd").Written().After(s.Since)
 	for i, u := range slices.Backward(s.accounts.Users()) {
 		home := dates(u.Home)
-		if isUntouched || u.UID != 0 && home.UID == u.UID && !home.Made().After(s.Since) {
+		isUsual := u.Home == "/home/"+u.Name || path.Dir(u.Home) == "/var/lib" // another directory may be older than its user
+		if isUntouched || isUsual && home.UID == u.UID && !home.Made().After(s.Since) {
 			return i
 		}
 	}
@@ -94,7 +95,7 @@ func setID(f *finding, key string, id uint32) {
 
 func (s *survey) addUser(u *passwd.User) {
 	f := s.add(model.UserObject(u.Name), model.Ref{Type: "user", Name: u.Name}, model.FoundNew, "new account")
-	group, home := s.accounts.GroupName(u.GID), dates(u.Home)
+	group := s.accounts.GroupName(u.GID)
 	f.subject, f.needs = "accounts", []model.Object{model.GroupObject(group)}
 	if u.UID == 0 && u.Name != "root" {
 		f.Reason, f.obstacle = "new account with the uid of root", "a second account with the uid 0 cannot be declared"
@@ -105,19 +106,39 @@ func (s *survey) addUser(u *passwd.User) {
 	}
 	setUnless(f, "comment", u.Comment, "")
 	setUnless(f, "shell", u.Shell, "")
-	setUnless(f, "home", u.Home, "/home/"+u.Name)
-	hasHome := home.Kind == disk.Directory && home.UID == u.UID && !isForType(u.Home)
-	if hasHome == (u.UID < firstID) {
-		set(f, "create_home", hasHome)
-	}
-	if hasHome && disk.IsWithin(u.Home, "/var") && !disk.IsWithin(u.Home, "/var/www") && countEntries(u.Home, 1) > 0 {
-		s.visited[u.Home] = true
-		s.addData(u.Home, "it is the home of a service")
-	}
+	s.setHome(f, u)
 	setGroups(f, s.accounts.Memberships(u.Name))
 	set(f, "only_groups", true)
 	setPassword(f, u)
 	s.setKeys(f, u)
+}
+
+// setHome declares the home, and its directory if useradd would make that in another way.
+func (s *survey) setHome(f *finding, u *passwd.User) {
+	setUnless(f, "home", u.Home, "/home/"+u.Name)
+	home := &file{Dated: dates(u.Home), path: resolve(u.Home)}
+	isDirectory := home.Kind == disk.Directory && path.IsAbs(u.Home) && !isForType(u.Home)
+	isOwn := isDirectory && home.UID == u.UID
+	if isOwn == (u.UID < firstID) {
+		set(f, "create_home", isOwn)
+	}
+	if !isDirectory || isWalked(home.path) || s.db.Holders(home.path) != nil || notFollowed().MatchString(home.path) {
+		return
+	}
+	s.visited[home.path] = true
+	if !isOwn || home.GID != u.GID || home.Mode != passwd.ReadDefaults().HomeMode {
+		s.addFile(home, model.FoundChanged, "").isUnlisted = true
+		f.needs = append(f.needs, model.PathObject(home.path))
+	}
+	if !hasPersonalHome(u) && countEntries(u.Home, 1) > 0 {
+		s.addData(u.Home, "it is the home of a service")
+	}
+}
+
+func hasPersonalHome(u *passwd.User) bool { return u.Home == "/root" || disk.IsWithin(u.Home, "/home") }
+
+func isExpired(u *passwd.User) bool {
+	return u.Expires != passwd.Never && u.Expires <= toDay(time.Now())
 }
 
 func setGroups(f *finding, groups []string) {
@@ -132,9 +153,8 @@ func setGroups(f *finding, groups []string) {
 
 // setPassword declares the hash and the lock. A locked password alone still lets a key in, and locked: true would not.
 func setPassword(f *finding, u *passwd.User) {
-	isExpired := u.Expires != passwd.Never && u.Expires <= toDay(time.Now())
 	switch {
-	case isExpired:
+	case isExpired(u):
 		f.Reason += ", locked"
 		set(f, "locked", true)
 	case strings.HasPrefix(u.Password, "$"):
@@ -144,7 +164,7 @@ func setPassword(f *finding, u *passwd.User) {
 	case strings.Contains(u.Password, "$"):
 		f.Notes = append(f.Notes, "its password is locked, and is not declared")
 	}
-	if u.Expires != passwd.Never && !isExpired {
+	if u.Expires != passwd.Never && !isExpired(u) {
 		f.Notes = append(f.Notes, "its date of expiry is not declared")
 	}
 	days := u.Ageing[passwd.MaxDays]
@@ -156,7 +176,7 @@ func setPassword(f *finding, u *passwd.User) {
 // setKeys declares the keys of a user. A file with other lines, or of another owner, remains a file.
 func (s *survey) setKeys(f *finding, u *passwd.User) {
 	name := keyFile(u)
-	if dates(name).Kind != disk.Regular || dates(name).UID != u.UID || s.cover.hasPath(name) {
+	if dates(name).Kind != disk.Regular || dates(name).UID != u.UID || s.cover.hasPath(name) || s.cover.departed[model.PathObject(name)] {
 		return
 	}
 	keys := sshkeys.Lines(string(s.read(name)))
@@ -169,15 +189,15 @@ func (s *survey) setKeys(f *finding, u *passwd.User) {
 
 // findGiven finds the groups, keys and password that the admin has given to an account that a rule sets aside.
 func (s *survey) findGiven(u *passwd.User, packaged dpkg.Accounts, rule model.SurveyRule) {
-	object, keys := model.UserObject(u.Name), keyFile(u)
+	object := model.UserObject(u.Name)
 	owner := s.cover.owners[object]
 	groups := slices.DeleteFunc(slices.Clone(s.accounts.Memberships(u.Name)), func(group string) bool {
-		return packaged.Has(u.Name, group) || s.cover.owners[user.Membership(u.Name, group)] != nil || !dates("/etc/group").Written().After(s.Since)
+		membership := user.Membership(u.Name, group)
+		return packaged.Has(u.Name, group) || s.cover.owners[membership] != nil || s.cover.departed[membership] || !dates("/etc/group").Written().After(s.Since)
 	})
-	hasKeys := dates(keys).Size > 0 && dates(keys).UID == u.UID && s.isByHand(keys, dates(keys).Written()) && !s.cover.hasPath(keys)
 	hasPassword := owner == nil && s.hasNewPassword(u)
 	switch {
-	case len(groups) == 0 && !hasKeys && !hasPassword:
+	case !s.hasNewKeys(u) && len(groups) == 0 && !hasPassword:
 		s.setAside("user#"+u.Name, rule)
 		return
 	case rule == model.AsideImage: // another image may lack it
@@ -199,6 +219,17 @@ func (s *survey) findGiven(u *passwd.User, packaged dpkg.Accounts, rule model.Su
 	s.setKeys(f, u)
 }
 
+func (s *survey) hasNewKeys(u *passwd.User) bool {
+	name := keyFile(u)
+	if s.cover.departed[model.Object{Kind: model.ObjectKeys, Name: u.Name}] {
+		s.cover.departed[model.PathObject(name)] = true
+		return false
+	}
+	return dates(name).Size > 0 && dates(name).UID == u.UID && s.isByHand(name, dates(name).Written()) && !s.cover.hasPath(name)
+}
+
+// hasNewPassword also counts the lock of a person's account.
 func (s *survey) hasNewPassword(u *passwd.User) bool {
-	return strings.HasPrefix(u.Password, "$") && u.PasswordSet >= toDay(s.Since) && dates("/etc/shadow").Written().After(s.Since)
+	isNew := strings.HasPrefix(u.Password, "$") && u.PasswordSet >= toDay(s.Since)
+	return (isNew || isExpired(u) && !passwd.IsSystemUID(u.UID)) && dates("/etc/shadow").Written().After(s.Since)
 }

@@ -37,7 +37,7 @@ func findRank(order []string, name string) int {
 
 func (f *finding) rank() int {
 	typeName, _, _ := strings.Cut(f.ID, "#")
-	if f.Kind == model.FoundUnsure {
+	if f.Kind == model.FoundUnsure && f.file == nil {
 		return len(typeOrder)
 	}
 	return findRank(typeOrder, typeName)
@@ -72,7 +72,7 @@ func (s *survey) declareChosen(ctx context.Context) {
 		case !f.isChosen:
 		case f.obstacle == "":
 			chosen = append(chosen, f)
-		case f.Kind != model.FoundUnsure:
+		case f.object.Kind != lostEntries:
 			s.refuse(f.ID, f.obstacle)
 		}
 	}

@@ -11,44 +11,63 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/units"
+	"github.com/settle-cm/settle/resources/internal/dpkg"
 )
 
 // cover is what the project says of the machine.
 type cover struct {
-	owners  map[model.Object]*model.Resource // of a path: the resource that decides its content
-	present map[string]*model.Resource       // the paths that a resource makes, whatever they hold
-	pieces  map[string][]string              // by path: the parts that line and block own
-	texts   map[model.Object]bool
-	trees   map[string]*model.Resource // the directories that a resource fills
-	own     []string                   // the project and settle itself
-	ignored *regexp.Regexp
+	owners   map[model.Object]*model.Resource      // of a path: the resource that decides its content
+	present  map[string]*model.Resource            // the paths that a resource makes, whatever they hold
+	pieces   map[string][]string                   // by path: the parts that line and block own
+	lines    map[string]map[string]*model.Resource // by path and text
+	departed map[model.Object]bool                 // settle has created them for resources that are gone
+	trees    map[string]*model.Resource            // the directories that a resource fills
+	own      []string                              // the project and settle itself
+	ignored  *regexp.Regexp
 }
 
 // objectCommand is the kind of a command that follows files.
 const objectCommand = "exec"
 
-func newCover(ask model.SurveyAsk) cover {
+func newCover(ask model.SurveyAsk, db *dpkg.Database) cover {
 	c := cover{
 		owners: map[model.Object]*model.Resource{}, present: map[string]*model.Resource{}, trees: map[string]*model.Resource{},
-		pieces: map[string][]string{}, texts: map[model.Object]bool{}, ignored: compilePatterns(ask.Ignore...),
+		pieces: map[string][]string{}, lines: map[string]map[string]*model.Resource{},
+		departed: map[model.Object]bool{}, ignored: compilePatterns(ask.Ignore...),
 	}
 	self, _ := os.Executable() // without it, settle is one more large file
 	c.own = []string{self}
+	if ask.Dir != "" {
+		c.addProject(ask.Dir, db)
+	}
 	if ask.Manifest == nil {
 		return c
 	}
-	dir := ask.Manifest.Dir
-	c.own = append(c.own, path.Join(dir, path.Base(ask.Manifest.Path)), dir+"/captured", dir+"/files", dir+"/secrets", dir+"/.recipients")
-	if path.Dir(dir) != "/" && path.Dir(dir) != "/home" && !slices.Contains(roots, dir) {
-		c.own = append(c.own, dir)
-	}
+	c.own = append(c.own, path.Join(ask.Dir, path.Base(ask.Manifest.Path)))
+	declared := map[string]bool{}
 	for i := range ask.Manifest.Resources {
 		r := &ask.Manifest.Resources[i]
 		if r.Off == "" {
 			c.addResource(r)
+			declared[r.ID()] = true
+		}
+	}
+	for _, made := range ask.Memory.Creations {
+		hasLeft := !declared[made.ID] || c.findResource(made.Object) == nil && c.pieces[made.Name] == nil
+		if hasLeft && !made.Keep && (!made.Found || made.Kind == model.ObjectKeys) {
+			c.departed[made.Object] = true
 		}
 	}
 	return c
+}
+
+// addProject takes the whole directory for the project's, unless it is a home or one of the system.
+func (c *cover) addProject(dir string, db *dpkg.Database) {
+	c.own = append(c.own, dir+"/captured", dir+"/files", dir+"/secrets", dir+"/.recipients")
+	isOfSystem := slices.Contains(roots, dir) || db.Holders(dir) != nil && dir != "/etc/settle"
+	if path.Dir(dir) != "/home" && dir != "/" && !isOfSystem {
+		c.own = append(c.own, dir)
+	}
 }
 
 // compilePatterns returns an expression for the references and paths, and for all that is below them.
@@ -72,7 +91,11 @@ func (c *cover) addResource(r *model.Resource) {
 	for _, claim := range r.Objects {
 		switch {
 		case claim.Kind == model.ObjectText:
-			c.texts[claim.Object] = true
+			name, text, _ := strings.Cut(claim.Name, "\x00")
+			if c.lines[name] == nil {
+				c.lines[name] = map[string]*model.Resource{}
+			}
+			c.lines[name][text] = r
 		case claim.Role == model.RoleNeeds:
 		case claim.Kind == model.ObjectPath:
 			c.addPath(r, claim)
@@ -152,6 +175,8 @@ func (s *survey) subtract(ctx context.Context) {
 			s.drop(f, model.AsideIgnored)
 		case f.file != nil && s.coversFile(ctx, f), f.file == nil && !f.isPart && s.cover.findResource(f.object) != nil:
 			s.drop(f, model.AsideDeclared)
+		case s.cover.departed[f.object] && !s.isNamed(f.ID):
+			s.drop(f, model.AsideDeparted)
 		}
 	}
 }
@@ -169,6 +194,8 @@ func (s *survey) coversFile(ctx context.Context, f *finding) bool {
 	owner, _ := s.cover.findOwner(name)
 	maker := s.cover.present[name]
 	switch {
+	case owner != nil && owner.Type != "file" && maker == nil && s.cover.pieces[name] == nil: // a checkout or an archive has the tree
+		return !f.isBeside && !s.isNamed(f.ID)
 	case owner != nil, maker != nil && len(f.file.content) == 0:
 		return true
 	case s.cover.pieces[name] != nil && f.file.content != nil:

@@ -41,7 +41,8 @@ func (f *file) listNamed() (names []string) {
 // isRead reports whether the system takes paths from a file: it is configuration, a job or a script. What a web
 // application may have written must not lead the survey to other files.
 func (f *file) isRead() bool {
-	return disk.IsWithin(f.path, "/etc") || path.Dir(f.path) == crontabDir || findUnit(f.path) != "" || f.Mode&0o100 != 0 && !disk.IsWithin(f.path, "/var/www")
+	return disk.IsWithin(f.path, "/etc") || path.Dir(f.path) == crontabDir || findUnit(f.path) != "" ||
+		f.Mode&0o100 != 0 && (f.UID == 0 || !disk.IsWithin(f.path, "/var/www"))
 }
 
 // followPaths looks at the paths that the files found so far name, and at the directories above them.
@@ -59,8 +60,8 @@ func (s *survey) followPaths(ctx context.Context) {
 }
 
 func (s *survey) follow(ctx context.Context, from *file, name string) {
-	isWalked := func(dir string) bool { return disk.IsWithin(name, dir) }
-	if notFollowed().MatchString(name) || slices.ContainsFunc(s.trees, isWalked) {
+	isAbove := func(dir string) bool { return disk.IsWithin(name, dir) }
+	if notFollowed().MatchString(name) || slices.ContainsFunc(s.trees, isAbove) {
 		return
 	}
 	for _, o := range slices.Backward(append([]model.Object{model.PathObject(name)}, listParents(name)...)) {
@@ -94,6 +95,11 @@ func (f *file) isConfiguration() bool {
 
 // connectFiles gives each file its package, its subject, and the services and commands that follow it.
 func (s *survey) connectFiles() {
+	for _, f := range s.all {
+		if f.file != nil && !f.isAside && f.file.Kind != disk.Missing {
+			s.addParents(f.file.path)
+		}
+	}
 	found := slices.DeleteFunc(slices.Clone(s.all), func(f *finding) bool { return f.file == nil || f.isAside })
 	for _, f := range found {
 		s.connect(f)
@@ -169,7 +175,8 @@ func (s *survey) listServices(p *dpkg.Package, name string) (services []string) 
 		}
 	}
 	return slices.DeleteFunc(services, func(unit string) bool {
-		return glob(unitDir+"/*.wants/"+unit, unitDir+"/*.wants/"+strings.TrimSuffix(unit, ".service")+".socket") == nil
+		short := strings.TrimSuffix(unit, ".service")
+		return glob(unitDir+"/*.wants/"+unit, unitDir+"/*.wants/"+short+".socket", "/etc/rc2.d/S??"+short) == nil
 	})
 }
 
@@ -182,8 +189,8 @@ func (s *survey) notifyCommand(f *finding) {
 		argv = []string{"newaliases"}
 	case disk.IsWithin(name, "/etc/postfix") && exists(name+".db"):
 		argv = []string{"postmap", name}
-	case strings.HasPrefix(name, "/etc/sysctl.") && f.file.content != nil:
-		argv = []string{"systemctl", "try-restart", "systemd-sysctl"}
+	case strings.HasPrefix(name, "/etc/sysctl.") && path.Ext(name) == ".conf" && f.file.content != nil:
+		argv = []string{"sysctl", "--ignore", "--load=" + name}
 	case disk.IsWithin(name, "/usr/local/share/ca-certificates"):
 		argv = []string{"update-ca-certificates"}
 	case strings.HasPrefix(name, "/etc/default/grub") && exists("/boot/grub/grub.cfg"):

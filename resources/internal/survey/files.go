@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -57,23 +58,28 @@ func (s *survey) judgeFile(f *file) model.SurveyRule {
 	isTouched := s.isWrittenByHand(f) || s.isByHand(f.path, f.Changed)
 	switch {
 	case identity().MatchString(f.path), personalKey().MatchString(f.path):
-		if !isTouched || neverCopied().MatchString(f.path) {
-			return model.AsideDerived
-		}
-		s.Identity = append(s.Identity, model.Remark{ID: f.path, Reason: "it belongs to this machine alone"})
+		return s.judgeIdentity(f, isTouched)
 	case f.Kind == disk.Regular && (isConffile || strings.HasPrefix(f.path, pamPrefix)):
 		return s.judgeRecorded(f)
 	case isTouched:
-		return s.judgeTouched(f)
+		return s.judgeTouched(f, model.FoundNew, "no package has it")
 	case s.db.Holders(f.path) != nil:
 		return model.AsidePackage
-	default:
-		return s.dateRule(f)
+	case f.Kind == disk.Regular && f.Size > 0 && f.Written().After(s.Since) && s.db.IsDoubtful(f.path, f.Written()):
+		return s.judgeTouched(f, model.FoundUnsure, "a package may have written it")
 	}
+	return s.dateRule(f)
+}
+
+func (s *survey) judgeIdentity(f *file, isTouched bool) model.SurveyRule {
+	if !isTouched || neverCopied().MatchString(f.path) {
+		return model.AsideDerived
+	}
+	s.Identity = append(s.Identity, model.Remark{ID: f.path, Reason: "it belongs to this machine alone"})
 	return ""
 }
 
-func (s *survey) judgeTouched(f *file) model.SurveyRule {
+func (s *survey) judgeTouched(f *file, kind model.FindingKind, reason string) model.SurveyRule {
 	switch {
 	case f.Kind == disk.Link:
 		s.addFile(f, model.FoundNew, "link to "+f.target)
@@ -89,7 +95,7 @@ func (s *survey) judgeTouched(f *file) model.SurveyRule {
 			return model.AsideCopy
 		}
 		if f.content != nil {
-			s.addFile(f, model.FoundNew, "no package has it")
+			s.addFile(f, kind, reason)
 		}
 	}
 	return ""
@@ -192,15 +198,30 @@ func (s *survey) declareRights(found *finding) {
 		setUnless(found, "group", f.group(), "root")
 		set(found, "mode", fmt.Sprintf("%04o", f.Mode)) // else that of the source would count, which git does not keep
 	}
-	dir := path.Dir(f.path)
-	holders := s.db.Holders(dir)
-	isThere := s.byObject[model.PathObject(dir)] != nil || holders != nil && (holders[0].IsBasic || found.requires != nil)
-	if found.Kind == model.FoundNew && !isThere && dates(dir).UID == 0 && path.Dir(dir) != "/" && dir != unitDir && path.Dir(dir) != "/usr/local" {
+	if found.Kind != model.FoundChanged && s.mayLackDirectory(found) {
 		set(found, "parents", true)
 	}
 	for name := range s.env.Disk.Attributes(f.path) {
 		if strings.HasPrefix(name, "system.posix_acl") || name == "security.capability" {
 			found.Notes = []string{"its ACL or capabilities are not declared"}
+		}
+	}
+}
+
+// mayLackDirectory reports whether neither a new machine nor another resource is sure to have the directory of a file.
+func (s *survey) mayLackDirectory(found *finding) bool {
+	dir := path.Dir(found.file.path)
+	holders := s.db.Holders(dir)
+	isMade := s.byObject[model.PathObject(dir)] != nil || s.speakers[dir+"/"] != nil || holders != nil && (holders[0].IsBasic || found.requires != nil)
+	return !isMade && dir != unitDir && !slices.Contains([]string{"/", "/usr/local", "/home"}, path.Dir(dir))
+}
+
+// addParents declares the directories above a file that no walk has reached, and that parents: true would not make as they are.
+func (s *survey) addParents(name string) {
+	for _, o := range listParents(name) {
+		dir := &file{Dated: dates(o.Name), path: o.Name}
+		if s.byObject[o] == nil && !s.visited[dir.path] && !dir.hasUsualRights() && s.isNewDirectory(dir) && !s.isImplied(dir) && path.Dir(dir.path) != "/" {
+			s.addFile(dir, model.FoundNew, "").isUnlisted = true
 		}
 	}
 }

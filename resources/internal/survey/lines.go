@@ -1,8 +1,10 @@
 package survey
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"net/netip"
 	"os"
 	"regexp"
@@ -10,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/credentials"
 	"github.com/settle-cm/settle/resources/internal/edit"
 	"github.com/settle-cm/settle/resources/internal/textedit"
 )
@@ -29,9 +32,9 @@ func (s *survey) declareLines(ctx context.Context, found *finding) bool {
 		lines = textedit.Derive(original, string(f.content), limit)
 	}
 	lines = slices.DeleteFunc(lines, func(l textedit.Derived) bool {
-		return s.cover.hasLine(f.path, l.Text) || s.cover.hasLine(f.path, l.Former)
+		return s.cover.lines[f.path][l.Text] != nil || s.cover.hasLine(f.path, l.Former)
 	})
-	if len(lines) == 0 {
+	if len(lines) == 0 || s.explainLostLine(f.path, string(f.content)) != "" {
 		return false
 	}
 	found.drafts, found.obstacle = nil, ""
@@ -41,12 +44,18 @@ func (s *survey) declareLines(ctx context.Context, found *finding) bool {
 	return true
 }
 
+// settingName matches a line whose first word is no secret, even if the rest is.
+var settingName = model.Pattern(`^\s*%?[A-Za-z_.-]{2,30}[ \t=]`)
+
 func (s *survey) declareLine(found *finding, l textedit.Derived) {
 	name := found.file.path
 	isSecret := !l.Absent && s.isSecretLine(name, l.Text)
 	key := textedit.FindKey(l.Former)
-	if key == "" && !isSecret {
+	if key == "" && (!isSecret || settingName().MatchString(l.Text) && !credentials.HasSecretName(name)) {
 		key = textedit.FindKey(l.Text)
+	}
+	if key == "" && l.Former == "" {
+		l.Match = nil
 	}
 	ref := model.Ref{Type: "line", Name: strings.TrimSpace(name + " " + key)}
 	stem := ref.Name
@@ -74,7 +83,7 @@ func (s *survey) isTaken(ref model.Ref) bool {
 
 // hasLine reports whether a resource writes, replaces or removes a line of a file.
 func (c *cover) hasLine(name, line string) bool {
-	return line != "" && (c.texts[model.TextObject(name, line)] || slices.ContainsFunc(c.pieces[name], func(part string) bool { return edit.IsAbout(part, line) }))
+	return line != "" && (c.lines[name][line] != nil || slices.ContainsFunc(c.pieces[name], func(part string) bool { return edit.IsAbout(part, line) }))
 }
 
 // coversLines reports whether the lines and blocks of the manifest explain all settings in which a file differs from its original.
@@ -88,8 +97,20 @@ func (s *survey) coversLines(ctx context.Context, found *finding) bool {
 		return true
 	}
 	found.isPart, found.Reason = true, model.CountNoun(count, "line")+" beside the declared ones"
-	found.obstacle = "its other lines cannot be declared one by one: take its lines and blocks out of the manifest, and capture it again"
+	found.obstacle = cmp.Or(s.explainLostLine(name, string(found.file.content)),
+		"its other lines cannot be declared one by one: take its lines and blocks out of the manifest, and capture it again")
 	return count == 0
+}
+
+// explainLostLine names a declared line that a file lacks, or returns "". A new line may be its edit, and an apply would then write both.
+func (s *survey) explainLostLine(name, text string) string {
+	present := textedit.Locate(text)
+	for _, line := range slices.Sorted(maps.Keys(s.cover.lines[name])) {
+		if present[line] == nil {
+			return "a declared line was changed or is not applied yet: first correct or apply " + locate(s.cover.lines[name][line])
+		}
+	}
+	return ""
 }
 
 func (s *survey) countUnexplained(name string, lines, others map[string][]string) (count int) {
@@ -107,7 +128,7 @@ func (s *survey) countUnexplained(name string, lines, others map[string][]string
 func (s *survey) findHostLines() {
 	const hosts = "/etc/hosts"
 	owner, _ := s.cover.findOwner(hosts)
-	if owner != nil || s.isNamed(hosts) || !s.isByHand(hosts, dates(hosts).Written()) {
+	if owner != nil || s.isNamed(hosts) || s.cover.departed[model.PathObject(hosts)] || !s.isByHand(hosts, dates(hosts).Written()) {
 		return
 	}
 	text := string(s.read(hosts))
@@ -119,7 +140,7 @@ func (s *survey) findHostLines() {
 		}
 		ref := model.Ref{Type: "line", Name: hosts + " " + words[0] + " " + words[1]}
 		f := s.add(model.Object{Kind: ref.Type, Name: ref.Name}, ref, model.FoundUnsure, "the image may have had it")
-		f.subject = "system"
+		f.subject, f.obstacle = "system", s.explainLostLine(hosts, text)
 		set(f, "path", hosts)
 		set(f, "line", line)
 	}

@@ -19,8 +19,8 @@ var roots = []string{
 	"/usr/lib/systemd/system", "/usr/share/keyrings", "/srv", "/opt", "/var/www", crontabDir,
 }
 
-// homeDirs are walked in each home, beside its dot files and scripts.
-var homeDirs = []string{".ssh", ".aws", ".config/rclone", ".config/systemd", "bin", "scripts"}
+// inHomes are looked at in each home, beside its dot files and scripts.
+var inHomes = []string{".ssh", ".aws", ".config/rclone", ".config/systemd", "bin", "scripts", "*compose.y*ml", "[^.]*/*compose.y*ml"}
 
 func patterns(words string) func() *regexp.Regexp {
 	return sync.OnceValue(func() *regexp.Regexp { return compilePatterns(strings.Fields(words)...) })
@@ -33,14 +33,15 @@ var (
 	identity    = patterns(`/etc/machine-id /etc/machine-info /etc/hostname /etc/hosts /etc/resolv.conf /etc/fstab /etc/crypttab /etc/mdadm/mdadm.conf
 		/etc/ssh/ssh_host_* /etc/network/interfaces* /etc/netplan/* /etc/systemd/network/* /etc/NetworkManager/system-connections/*
 		/etc/iscsi/initiatorname.iscsi /etc/udev/rules.d/70-persistent-* /etc/docker/key.json /etc/settle/*key* /etc/settle-fleet/*`)
-	personalKey = model.Pattern(`/\.ssh/id_[^/]*$`)
-	derived     = patterns(`/etc/rc0.d /etc/rc1.d /etc/rc2.d /etc/rc3.d /etc/rc4.d /etc/rc5.d /etc/rc6.d /etc/rcS.d /etc/.* /etc/mtab /etc/adjtime
+	personalKey = model.Pattern(`/\.ssh/(id_[^/]*|known_hosts)$`)
+	derived     = patterns(`/etc/rc0.d /etc/rc1.d /etc/rc2.d /etc/rc3.d /etc/rc4.d /etc/rc5.d /etc/rc6.d /etc/rcS.d /etc/mtab /etc/adjtime
+		/etc/.git* /etc/.etckeeper /etc/.java /etc/.updated /etc/.pwd.lock
 		/etc/ld.so.cache /etc/mailcap /etc/aliases.db /etc/postfix/*.db /etc/security/opasswd /etc/udev/hwdb.bin /etc/console-setup/cached_*
 		/etc/lvm/archive /etc/lvm/backup /etc/apparmor.d/cache /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/java /etc/ssl/*/ssl-cert-snakeoil.*
-		/etc/ufw/*.rules.2* /etc/apt/apt.conf.d/01autoremove-kernels /etc/*cloud-init* /etc/systemd/*/snap.* /etc/systemd/*/snap-* /etc/udev/rules.d/70-snap.*
+		/etc/ufw/*.rules.2* /etc/apt/apt.conf.d/01autoremove-kernels /etc/apt/*cloud-init* /etc/systemd/*/snap.* /etc/systemd/*/snap-* /etc/udev/rules.d/70-snap.*
 		/etc/mysql/debian.cnf /opt/containerd`)
-	derivedName = model.Pattern(`(~|^(passwd|g?shadow|group|sub[ug]id)-|[.-](bak|old|orig|original|save|sw[op]|pyc|lock|pid|distUpgrade|dpkg-\w+|ucf-\w+)|\.(backup|dist)|\.(bak|old|orig|backup)[._-]?\d[\d._-]*|\.20\d\d-?\d\d-?\d\d)$|` +
-		`^(__pycache__|lost\+found|known_hosts|\.settle-.*|\..*(history|hst|hsts)|\.(viminfo|rnd|Xauthority|selected_editor|sudo_as_admin_successful|motd_shown|zcompdump.*|cloud-locale-test.skip))$`)
+	derivedName = model.Pattern(`(~|^(passwd|g?shadow|group|sub[ug]id)-|\.(bak|backup|old|orig|original|dist|save|sw[op]|pyc|pid|distUpgrade|dpkg-\w+|ucf-\w+)|\.(bak|old|orig|backup)[._-]?\d[\d._-]*|\.20\d\d-?\d\d-?\d\d)$|` +
+		`^(__pycache__|lost\+found|\.settle-.*|\..*(history|hst|hsts)|\.(viminfo|rnd|Xauthority|selected_editor|sudo_as_admin_successful|motd_shown|zcompdump.*|cloud-locale-test.skip))$`)
 
 	// A program renews these, so a copy would bring back an expired certificate.
 	renewed  = patterns(`/etc/letsencrypt/live /etc/letsencrypt/archive /etc/letsencrypt/accounts /etc/letsencrypt/keys /etc/letsencrypt/csr`)
@@ -49,6 +50,8 @@ var (
 
 	// A path that a file names is not followed to these.
 	notFollowed = patterns(`/proc /sys /dev /run /tmp /var/tmp /boot /snap /usr/share/doc /usr/include /usr/src /usr/lib/modules /var/lib/settle`)
+	// No package lists these, but each system has them.
+	ofLocal = patterns(`/mnt /media /usr/local/lib /usr/local/share`)
 	// Their programs ask for a private mode, which says nothing of a secret.
-	alwaysPrivate = patterns(crontabDir + ` /etc/sudoers /etc/sudoers.d */.bashrc */.bash_aliases */.profile */.vimrc */.ssh/config */pg_hba.conf`)
+	alwaysPrivate = patterns(`/etc/sudoers /etc/sudoers.d */.vimrc */.ssh/config */pg_hba.conf`)
 )

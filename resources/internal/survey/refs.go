@@ -2,6 +2,7 @@ package survey
 
 import (
 	"context"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -91,12 +92,15 @@ func (s *survey) lookAtPath(ctx context.Context, name string) {
 		s.refuse(id, "it belongs to this machine alone")
 	case f.Kind == disk.Directory:
 		s.visit(ctx, name)
+		if slices.ContainsFunc(slices.Collect(maps.Keys(s.cover.present)), func(declared string) bool { return disk.IsWithin(declared, name) }) {
+			s.addGap(name, "to take back the edit of a declared file in it, name that file")
+		}
 	case f.Size > maxNamedBytes:
 		s.refuse(id, "it is larger than 8 MiB: declare it with a URL as its source")
 	case f.Kind == disk.Link:
 		s.addFile(f, model.FoundNew, "link to "+f.target)
 	case owner != nil && owner.Type == "file":
-		s.addEdit(name, owner, source)
+		s.addEdit(ctx, name, owner, source)
 	case s.byObject[model.PathObject(name)] == nil:
 		s.visited[name], f.content = true, s.read(name)
 		if f.content != nil {
@@ -108,7 +112,7 @@ func (s *survey) lookAtPath(ctx context.Context, name string) {
 }
 
 // addEdit takes the present content of a declared file for its source.
-func (s *survey) addEdit(name string, owner *model.Resource, source string) {
+func (s *survey) addEdit(ctx context.Context, name string, owner *model.Resource, source string) {
 	edit := model.HandEdit{ID: owner.ID(), Path: name, IsEncrypted: owner.Spec.About().Decrypted[source] != ""}
 	relative, _ := filepath.Rel(s.ask.Manifest.Dir, source) // after an error it is not local
 	other := slices.IndexFunc(s.ask.Manifest.Resources, func(r model.Resource) bool {
@@ -122,17 +126,31 @@ func (s *survey) addEdit(name string, owner *model.Resource, source string) {
 		s.refuse("file#"+name, "its source is outside of the manifest's directory"+place)
 	case other >= 0:
 		s.refuse("file#"+name, s.ask.Manifest.Resources[other].ID()+" has the same source"+place)
+	case s.isAhead(ctx, owner):
+		s.refuse("file#"+name, "its source has a change that is not applied yet, which this would drop"+place)
 	default:
-		edit.Source, edit.Bytes = relative, s.read(name)
-		if edit.Bytes == nil {
-			return
-		}
+		edit.Source = relative
 	}
-	s.Edits = append(s.Edits, edit)
+	edit.Bytes = s.read(name)
+	if edit.Bytes != nil {
+		s.Edits = append(s.Edits, edit)
+	}
+}
+
+// isAhead reports whether the source of a file is known to have changed since the last apply.
+func (s *survey) isAhead(ctx context.Context, r *model.Resource) bool {
+	d, _ := r.Spec.Check(ctx, model.Ask{ID: r.ID(), LastState: s.ask.Memory.LastStateOf(r), SkipGuards: true}) // after an error nothing is known
+	return slices.ContainsFunc(d.Causes, func(c model.Cause) bool {
+		return c.Kind == model.CauseSourceChanged || c.Kind == model.CauseManifestChanged && c.Property == "content"
+	})
 }
 
 // judgeEdit looks for a secret in the lines that a source in clear text would gain.
 func (s *survey) judgeEdit(edit *model.HandEdit) {
+	if edit.Source == "" { // its diff would show the whole edit
+		edit.Content = model.Content{Secret: s.explainSecret(&file{path: edit.Path, content: edit.Bytes})}
+		return
+	}
 	former, _ := os.ReadFile(filepath.Join(s.ask.Manifest.Dir, edit.Source)) // without it, each line is new
 	var added strings.Builder
 	for line := range strings.Lines(string(edit.Bytes)) {
@@ -140,7 +158,7 @@ func (s *survey) judgeEdit(edit *model.HandEdit) {
 			added.WriteString(line)
 		}
 	}
-	edit.Secret = s.explainSecret(&file{path: edit.Path, content: []byte(added.String())})
+	edit.Secret = s.secrets.Judge(added.String())
 }
 
 // checkRefs refuses the references that have led to nothing.
@@ -153,6 +171,8 @@ func (s *survey) checkRefs() {
 		case slices.ContainsFunc(s.Refused, func(r model.Remark) bool { return r.ID == id }):
 		case slices.ContainsFunc(s.SetAside[model.AsideDeclared], func(aside string) bool { return includes(ref, aside) }):
 			s.refuse(id, "the manifest declares it already: settle plan shows what differs")
+		case slices.ContainsFunc(s.Gaps, func(r model.Remark) bool { return r.ID == ref.Type || r.ID == ref.Name }):
+			s.refuse(id, "it could not be judged")
 		case ref.Type == "file" && filepath.IsAbs(ref.Name) && exists(ref.Name):
 			s.refuse(id, "nothing in it can be captured as the admin's: name its files, or give an earlier date with --since")
 		default:

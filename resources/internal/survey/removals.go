@@ -30,15 +30,27 @@ func (s *survey) findRemovals() {
 		for !exists(dir) {
 			dir = path.Dir(dir)
 		}
-		if !exists(name) && dates(dir).Modified.After(s.Since) && s.wasThere(name) {
+		switch {
+		case exists(name) || !dates(dir).Modified.After(s.Since):
+			continue
+		case s.wasThere(name):
 			s.addFile(&file{path: name}, model.FoundRemoved, "its package makes it")
-			explained[dir] = true
+		default:
+			s.addFile(&file{path: name}, model.FoundUnsure, "it is gone, but the image may have lacked it")
 		}
+		explained[dir] = true
 	}
+	s.findLostEntries(explained)
+}
+
+// lostEntries is the kind of a finding that has nothing to write.
+const lostEntries = "entries"
+
+func (s *survey) findLostEntries(explained map[string]bool) {
 	for _, dir := range slices.Sorted(maps.Keys(s.visited)) {
 		isDropIns := strings.HasSuffix(dir, ".d") || strings.HasSuffix(dir, "-enabled")
 		if isDropIns && !explained[dir] && !derived().MatchString(dir) && s.hasLostEntry(dir) {
-			f := s.add(model.Object{Kind: "entries", Name: dir}, model.Ref{Type: "file", Name: dir}, model.FoundUnsure, "something may have been removed here")
+			f := s.add(model.Object{Kind: lostEntries, Name: dir}, model.Ref{Type: "file", Name: dir}, model.FoundUnsure, "something may have been removed here")
 			f.obstacle = "declare what is gone with ensure: absent"
 		}
 	}

@@ -52,6 +52,7 @@ type finding struct {
 
 	isUnlisted bool // it is written only for a file: as its directory, or as what it notifies
 	isPart     bool // a resource declares the rest of its object
+	isBeside   bool // it lies in the tree of another object, which does not bring it back
 	isAside    bool
 	isChosen   bool
 }
@@ -61,7 +62,8 @@ var subjects = []string{"packages", "accounts", "system", "", "databases", "apps
 
 // Run surveys the machine.
 func Run(ctx context.Context, env *kit.Env, ask model.SurveyAsk) (model.Capture, error) {
-	s := &survey{ask: ask, env: env, db: dpkg.Read(), cover: newCover(ask), byObject: map[model.Object]*finding{}, visited: map[string]bool{}}
+	s := &survey{ask: ask, env: env, db: dpkg.Read(), byObject: map[model.Object]*finding{}, visited: map[string]bool{}}
+	s.cover = newCover(ask, s.db)
 	s.SetAside, s.ask.Refs = map[model.SurveyRule][]string{}, s.cover.spellRefs(ask.Refs)
 	var err error
 	s.accounts, _, err = passwd.New(env).Inspect(ctx)
@@ -80,6 +82,7 @@ func Run(ctx context.Context, env *kit.Env, ask model.SurveyAsk) (model.Capture,
 	s.lookAtRefs(ctx)
 	s.followPaths(ctx)
 	s.askTypes(ctx)
+	s.nameUnvisited()
 	s.connectFiles()
 	s.readUnits(ctx)
 	s.subtract(ctx)

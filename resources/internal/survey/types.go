@@ -37,9 +37,11 @@ func (s *survey) askTypes(ctx context.Context) {
 		}
 		needed = append(needed, s.addListing(t.Name, listings[i])...)
 	}
-	for i := 0; i < len(s.trees); i++ { // a walk may find more
-		if s.speakers[s.trees[i]+"/"] == nil {
-			s.walkDirectory(ctx, &file{Dated: dates(s.trees[i]), path: s.trees[i]})
+	for len(s.trees) > 0 { // a walk may find more
+		dir := s.trees[0]
+		s.trees = s.trees[1:]
+		if s.speakers[dir+"/"] == nil {
+			s.walkDirectory(ctx, &file{Dated: dates(dir), path: dir})
 		}
 	}
 	for _, name := range needed {
@@ -51,10 +53,11 @@ func (s *survey) askTypes(ctx context.Context) {
 func (s *survey) dropSpoken(needed []string) {
 	spoken := compilePatterns(slices.Collect(maps.Keys(s.speakers))...)
 	for _, f := range s.all {
-		if f.file == nil || !spoken.MatchString(f.file.path) || slices.Contains(needed, f.file.path) {
-			continue
-		}
-		if f.file.content == nil || !s.isNamed(f.ID) {
+		switch {
+		case f.file == nil || !spoken.MatchString(f.file.path):
+		case slices.Contains(needed, f.file.path):
+			f.isBeside = true
+		case f.file.content == nil || !s.isNamed(f.ID):
 			s.drop(f, model.AsideType)
 		}
 	}
@@ -108,6 +111,9 @@ func (s *survey) addListed(typeName string, o model.Listed) *finding {
 	}
 	if o.HasData && !o.IsDeclared {
 		s.addData(f.ID, "its declaration does not bring back what it holds")
+	}
+	if o.IsDeclared && o.HasData && len(o.Paths) > 0 {
+		s.addData(f.ID, strings.Join(o.Notes, "; "))
 	}
 	if o.IsDeclared {
 		s.drop(f, model.AsideDeclared)

@@ -18,6 +18,8 @@ import (
 // enabledDir is where Debian records the links that packages have made for their units.
 const enabledDir = "/var/lib/systemd/deb-systemd-helper-enabled"
 
+const shippedDir = "/usr/lib/systemd/system/"
+
 // isUnitSwitch reports whether an entry is a link that systemctl makes to enable or to mask a unit.
 func isUnitSwitch(f *file) bool {
 	isLinkedUnit := path.Dir(f.path) == unitDir && path.Base(f.target) == path.Base(f.path)
@@ -38,8 +40,8 @@ func findUnit(name string) string {
 
 // findUnitOwner returns the package that ships a unit, or nil.
 func (s *survey) findUnitOwner(unit string) *dpkg.Package {
-	for _, name := range []string{unit, units.Template(unit)} {
-		holders := s.db.Holders("/usr/lib/systemd/system/" + name)
+	for _, name := range []string{shippedDir + unit, shippedDir + units.Template(unit), "/etc/init.d/" + strings.TrimSuffix(unit, ".service")} {
+		holders := s.db.Holders(name)
 		if holders != nil {
 			return s.db.Installed(holders[0].Name)
 		}
@@ -47,8 +49,13 @@ func (s *survey) findUnitOwner(unit string) *dpkg.Package {
 	return nil
 }
 
-// findSwitchedUnits finds the units that are enabled, disabled or masked against Debian's record.
-func (s *survey) findSwitchedUnits() {
+func (s *survey) findDisabledUnits() {
+	for _, link := range glob("/etc/rc2.d/K??*") {
+		unit := path.Base(link)[3:] + ".service"
+		if !exists(shippedDir+unit) && s.isByHand(link, dates(link).Changed) {
+			s.addUnit(unit, model.FoundChanged, "disabled by hand")
+		}
+	}
 	for _, record := range glob(enabledDir + "/*.wants/*") {
 		link, unit := unitDir+strings.TrimPrefix(record, enabledDir), path.Base(record)
 		dir := path.Dir(link)
@@ -59,6 +66,11 @@ func (s *survey) findSwitchedUnits() {
 			s.addUnit(unit, model.FoundChanged, "disabled by hand")
 		}
 	}
+}
+
+// findSwitchedUnits finds the units that are enabled, disabled or masked against Debian's record.
+func (s *survey) findSwitchedUnits() {
+	s.findDisabledUnits()
 	for _, link := range glob(unitDir+"/*.wants/*", unitDir+"/*.requires/*", unitDir+"/*") {
 		f := s.look(link)
 		switch {
@@ -125,6 +137,15 @@ func (s *survey) showUnits(ctx context.Context, names []string) []units.Unit {
 	}
 	manager := systemd.Manager{Run: s.env.Run, Command: s.env.System, Clock: system.Clock}
 	list, err := manager.Show(ctx, time.Minute, names...)
+	var scripts []*units.Unit
+	for i := range list {
+		if list[i].File == "generated" || !systemd.IsBooted() {
+			scripts = append(scripts, &list[i])
+		}
+	}
+	if err == nil && scripts != nil {
+		err = manager.ReadFileStates(ctx, time.Minute, scripts)
+	}
 	if err != nil {
 		s.addGap("service", err.Error())
 	}
@@ -133,20 +154,23 @@ func (s *survey) showUnits(ctx context.Context, names []string) []units.Unit {
 
 // declareUnit reports whether there is such a unit.
 func declareUnit(f *finding, u units.Unit) bool {
-	switch {
-	case u.Load == "" || u.Load == "not-found" || u.ID != u.Name && f.isUnlisted:
-		return false
-	case u.IsRunning() && !u.Transient && !u.IsMasked() && (u.File == "enabled" || !u.IsTriggered):
-	case u.IsRunning() || u.IsTriggered || u.File == "enabled":
-		set(f, "ensure", "any")
-	default:
-		set(f, "ensure", "stopped")
-	}
+	setUnless(f, "ensure", chooseEnsure(u), "running")
 	switch {
 	case u.IsMasked():
 		set(f, "masked", true)
 	case u.File == "enabled" || u.File == "disabled":
 		set(f, "enable", u.File == "enabled")
 	}
-	return true
+	return u.Load != "" && u.Load != "not-found" && (u.ID == u.Name || !f.isUnlisted)
+}
+
+// chooseEnsure leaves it open for a unit that a socket or a timer starts, or that has ended by itself.
+func chooseEnsure(u units.Unit) string {
+	switch {
+	case u.IsRunning() && !u.Transient && !u.IsMasked() && (u.File == "enabled" || !u.IsTriggered):
+		return "running"
+	case u.IsRunning() || u.IsTriggered || u.File == "enabled":
+		return "any"
+	}
+	return "stopped"
 }

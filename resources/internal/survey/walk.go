@@ -12,14 +12,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 	"unicode"
 	"unicode/utf8"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/providers/files"
-	"github.com/settle-cm/settle/resources/internal/passwd"
 )
 
 const (
@@ -57,17 +55,44 @@ func (s *survey) findFiles(ctx context.Context) {
 			s.walkEntries(ctx, target)
 		}
 	}
-	for _, u := range s.accounts.Users() {
-		if u.UID != 0 && passwd.IsSystemUID(u.UID) || u.Home == "/" {
-			continue
-		}
-		for _, e := range s.list(u.Home) {
+	for _, home := range s.listHomes() {
+		for _, e := range s.list(home) {
 			if !e.IsDir() && (e.Name()[0] == '.' || path.Ext(e.Name()) == ".sh") {
-				s.visit(ctx, resolve(path.Join(u.Home, e.Name())))
+				s.visit(ctx, path.Join(home, e.Name()))
 			}
 		}
-		for _, name := range homeDirs {
-			s.visit(ctx, resolve(path.Join(u.Home, name)))
+		for _, pattern := range inHomes {
+			for _, name := range glob(path.Join(home, pattern)) {
+				s.visit(ctx, resolve(name))
+			}
+		}
+	}
+}
+
+func (s *survey) listHomes() (homes []string) {
+	for _, u := range s.accounts.Users() {
+		home, err := filepath.EvalSymlinks(u.Home)
+		if err == nil && hasPersonalHome(u) && !slices.Contains(homes, home) {
+			homes = append(homes, home)
+		}
+	}
+	return homes
+}
+
+// isWalked reports whether a path is in one of the roots.
+func isWalked(name string) bool {
+	return slices.ContainsFunc(roots, func(root string) bool { return disk.IsWithin(name, root) })
+}
+
+// nameUnvisited names the new directories at the top of the places that the survey does not walk.
+func (s *survey) nameUnvisited() {
+	for _, dir := range append([]string{"/", "/usr/local"}, s.listHomes()...) {
+		for _, name := range glob(path.Join(dir, "[^.]*")) {
+			f := &file{Dated: dates(name), path: name}
+			isKnown := s.visited[name] || s.cover.isOwn(name) || notFollowed().MatchString(name) || ofLocal().MatchString(name)
+			if f.Kind == disk.Directory && !isKnown && !s.Since.IsZero() && s.isNewDirectory(f) && countEntries(name, 1) > 0 {
+				s.addData(name, "the survey does not look there")
+			}
 		}
 	}
 }
@@ -152,6 +177,9 @@ func (s *survey) visit(ctx context.Context, name string) {
 func (s *survey) judgeName(f *file) model.SurveyRule {
 	switch {
 	case s.cover.isOwn(f.path):
+		if f.path == s.ask.Dir && s.ask.Manifest == nil {
+			s.addGap(f.path, "it is the directory of the project")
+		}
 		return model.AsideDeclared
 	case ofOtherType().MatchString(f.path), strings.HasPrefix(f.target, "/etc/alternatives/"), isUnitSwitch(f):
 		return model.AsideType
@@ -160,131 +188,4 @@ func (s *survey) judgeName(f *file) model.SurveyRule {
 		return model.AsideDerived
 	}
 	return ""
-}
-
-// isForType reports whether a directory is a checkout or a virtual environment. Configuration is often kept in git, too.
-func isForType(dir string) bool {
-	return exists(dir+"/pyvenv.cfg") || exists(dir+"/.git") && !disk.IsWithin(dir, "/etc")
-}
-
-func (s *survey) visitDirectory(ctx context.Context, f *file) {
-	if !isForType(f.path) {
-		s.walkDirectory(ctx, f)
-		return
-	}
-	s.trees = append(s.trees, f.path)
-	for _, e := range s.list(f.path) {
-		inner := path.Join(f.path, e.Name())
-		if e.IsDir() && exists(inner+"/pyvenv.cfg") {
-			s.visit(ctx, inner)
-		}
-	}
-}
-
-func (s *survey) walkDirectory(ctx context.Context, f *file) {
-	reason := s.explainData(f)
-	if reason != "" {
-		s.addDataDirectory(f, reason)
-		return
-	}
-	countOthers := func() int { return len(s.SetAside[model.AsideImage]) + len(s.SetAside[model.AsideDpkg]) }
-	found, others := len(s.all)+len(s.trees), countOthers()
-	s.walkEntries(ctx, f.path)
-	hasFindings := len(s.all)+len(s.trees) > found
-	switch {
-	case s.isImplied(f):
-	case s.isNewDirectory(f) && countOthers() == others:
-		if !f.hasUsualRights() || !hasFindings {
-			s.addFile(f, model.FoundNew, "new directory").isUnlisted = hasFindings
-		}
-	case s.hasNewRights(f):
-		s.addFile(f, model.FoundChanged, "its owner or mode was changed")
-	}
-}
-
-// isImplied reports whether another resource makes a directory as it is.
-func (s *survey) isImplied(f *file) bool {
-	u := s.accounts.UserOf(f.UID)
-	isHome := u != nil && (u.Home == f.path && !disk.IsWithin(f.path, "/srv") && !disk.IsWithin(f.path, "/opt") && !disk.IsWithin(f.path, "/var/www") || u.Home+"/.ssh" == f.path && exists(f.path+"/authorized_keys"))
-	return isHome || f.path == "/root/.ssh" || path.Dir(f.path) == unitDir
-}
-
-func (s *survey) isNewDirectory(f *file) bool {
-	return s.db.Holders(f.path) == nil && s.isByHand(f.path, f.Made()) && f.Modified.After(s.Since)
-}
-
-func (f *file) hasUsualRights() bool {
-	return f.UID == 0 && f.GID == 0 && (f.Mode == 0o755 || f.Mode == 0o644)
-}
-
-// hasNewRights reports whether the owner or the mode of a directory is the admin's. Each new entry hides the time of a chown.
-func (s *survey) hasNewRights(f *file) bool {
-	if f.hasUsualRights() || !s.isByHand(f.path, f.Changed) {
-		return false
-	}
-	const moment = time.Second / 10
-	isCopiedUp := func(entry string) bool { return f.Changed.Sub(dates(entry).Born).Abs() < moment } // an overlay then touches the directory
-	isLast := f.Changed.Sub(f.Written()) > moment && !slices.ContainsFunc(glob(f.path+"/*"), isCopiedUp)
-	return isLast || disk.IsWithin(f.path, "/var/www") || s.isNewAccount(model.UserObject(f.owner())) || s.isNewAccount(model.GroupObject(f.group()))
-}
-
-// addDataDirectory declares a directory without what is in it.
-func (s *survey) addDataDirectory(f *file, reason string) {
-	if !s.isByHand(f.path, f.Changed) {
-		s.setAside(f.path, s.dateRule(f))
-		return
-	}
-	if countEntries(f.path, 1) > 0 {
-		s.addData(f.path, reason)
-	}
-	if s.isNewDirectory(f) && !s.isImplied(f) && !disk.IsWithin(f.path, "/etc") && path.Base(f.path) != ".git" {
-		s.addFile(f, model.FoundNew, "new directory, without its content")
-	}
-}
-
-// explainData returns why a directory holds data, or "".
-func (s *survey) explainData(f *file) string {
-	limit := maxTreeFiles
-	switch {
-	case s.db.Holders(f.path) != nil && f.path != "/var/www/html":
-		return ""
-	case s.isNamed(f.path):
-		limit = maxEntries
-	case renewed().MatchString(f.path), path.Base(f.path) == ".git":
-		return "a program writes it"
-	case disk.IsWithin(f.path, "/etc"):
-		limit = maxEntries
-	case dataDir().MatchString(path.Base(f.path)):
-		return "its name suggests data"
-	case exists(f.path+"/config") && exists(f.path+"/data") && f.Mode == 0o700:
-		return "it looks like a store of backups"
-	case isShared(f):
-		return "a service or a group writes it"
-	}
-	if countEntries(f.path, limit) > limit {
-		return fmt.Sprintf("it has more than %d entries", limit)
-	}
-	return ""
-}
-
-// isShared reports whether a directory is made for others to write: a share, or the one part of an application that its service owns.
-func isShared(f *file) bool {
-	if f.Mode&0o002 != 0 || f.Mode&0o020 != 0 && f.UID != f.GID && !disk.IsWithin(f.path, "/var/www") {
-		return true
-	}
-	dir := path.Dir(f.path)
-	return f.UID != 0 && passwd.IsSystemUID(f.UID) && dates(dir).UID != f.UID && !slices.Contains(roots, dir) && dir != "/var/www/html" && dir != "/srv/www"
-}
-
-// countEntries counts a tree until it exceeds a limit, without the directories that are not copied anyway.
-func countEntries(dir string, limit int) int {
-	entries, _ := readDir(dir, limit) // the walk reports the error
-	count := len(entries)
-	for _, e := range entries {
-		inner := path.Join(dir, e.Name())
-		if count <= limit && e.IsDir() && e.Name() != ".git" && !dataDir().MatchString(e.Name()) && !isForType(inner) {
-			count += countEntries(inner, limit-count)
-		}
-	}
-	return count
 }

@@ -9,13 +9,14 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Derived is the declaration of a line that someone has edited. Its patterns quote only the original, which holds no secret.
+// Derived is the declaration of a line that someone has edited. Its patterns quote only the original,
+// which holds no secret, except for the Match of an added line.
 type Derived struct {
 	Line
 	Former string // the line that it replaces or removes
 }
 
-var settingKey = model.Pattern(`^[#;/\s]*([A-Za-z_$][\w.:-]*\w)[\s=:]`)
+var settingKey = model.Pattern(`^[#;/\s]*([\w$%][\w.:-]*\w)[\s=:]`)
 
 // FindKey returns the name of the setting in a line, which may be commented out, or "".
 func FindKey(line string) string {
@@ -78,7 +79,7 @@ func proposeEdit(have, want []string, at, gone, added int) (next []string, candi
 				candidates = append(candidates, Derived{Line: Line{Text: want[at], Place: place}})
 			}
 		}
-		return slices.Concat(have[:at], want[at:at+1], have[at:]), candidates
+		return slices.Concat(have[:at], want[at:at+1], have[at:]), append(withKeys(candidates), candidates...)
 	}
 	key, patterns := FindKey(have[at]), []*regexp.Regexp{}
 	if key != "" && key == FindKey(want[at]) {
@@ -90,6 +91,17 @@ func proposeEdit(have, want []string, at, gone, added int) (next []string, candi
 		candidates = append(candidates, Derived{Line{Text: want[at], Match: match}, have[at]})
 	}
 	return slices.Concat(have[:at], want[at:at+1], have[at+1:]), candidates
+}
+
+// withKeys returns added lines with a match for their setting, so that another value replaces them.
+func withKeys(added []Derived) (keyed []Derived) {
+	for _, d := range added {
+		d.Match = regexp.MustCompile(`^\s*` + regexp.QuoteMeta(FindKey(d.Text)) + `[\s=:]`)
+		if FindKey(d.Text) != "" && d.Match.MatchString(d.Text) {
+			keyed = append(keyed, d)
+		}
+	}
+	return keyed
 }
 
 // quotes reports whether the line before the new one is the original's. The other patterns always are.

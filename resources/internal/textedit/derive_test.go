@@ -13,6 +13,7 @@ func TestDerive(t *testing.T) {
 	for _, c := range []struct{ from, to, want string }{
 		{"#Port 22", "Port 23", `Port 23 ^[#;]?Port[\s=:] <nil> false;`},
 		{"User b", "User c", `User c ^User b$ <nil> false;`},
+		{"User b\n", "User b\nAllow a\n", `Allow a ^\s*Allow[\s=:] <nil> false;`},
 		{"User a\n", "", `User a <nil> <nil> true;`},
 		{"User b\n", "User b\nx\ny\n", `x <nil> <nil> false;y <nil> <nil> false;`},
 		{"User a\n", "User a\nsecret\ny\n", `secret <nil> ^User a$ false;y <nil> <nil> false;`},

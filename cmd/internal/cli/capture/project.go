@@ -47,6 +47,12 @@ func exists(name string) bool {
 // IsNew reports whether there is no manifest yet.
 func (p *Project) IsNew() bool { return !exists(p.Manifest) }
 
+// FindDir returns the real path of the project.
+func (p *Project) FindDir() string {
+	dir, _, _ := look(p.path(".")) // Write reports the error
+	return dir
+}
+
 // ParseRef reads a reference or an absolute path.
 func ParseRef(word string) (model.Ref, error) {
 	ref, ok := model.ParseRef(word)
@@ -75,14 +81,24 @@ func (p *Project) ReadIgnored() (patterns []string, err error) {
 		if strings.Contains(line, "\x00") || line != strings.ToValidUTF8(line, "") {
 			return nil, fmt.Errorf("%s:%d: it is not UTF-8: save the file in that encoding", name, i+1)
 		}
-		if line != "" {
-			patterns = append(patterns, line)
+		if line == "" {
+			continue
 		}
+		if !IsPattern(line) {
+			return nil, fmt.Errorf("%s:%d: %q matches nothing: write an absolute path or a reference, without quotes", name, i+1, line)
+		}
+		patterns = append(patterns, line)
 	}
 	return patterns, nil
 }
 
-var trailingComment = model.Pattern(`^\s*#.*|\s#\s.*`)
+var (
+	trailingComment = model.Pattern(`(^|\s)#.*`)
+	ignorable       = model.Pattern(`^(/[^/\n].*|\*.+|[a-z0-9_*]+(#.+)?)$`)
+)
+
+// IsPattern reports whether a text can match a path, a reference, or the type that a gap names.
+func IsPattern(text string) bool { return ignorable().MatchString(text) }
 
 // Ignore adds patterns to captured/ignore, and returns the path of that file.
 func (p *Project) Ignore(patterns []string) (string, error) {

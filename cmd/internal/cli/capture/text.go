@@ -24,6 +24,7 @@ var rules = []struct {
 	{model.AsideImage, "came with the image"},
 	{model.AsideDpkg, "written while dpkg ran"},
 	{model.AsideDeclared, "the project has it"},
+	{model.AsideDeparted, "settle has made it, and it has left the manifest"},
 	{model.AsideIgnored, "in " + ignoreFile},
 }
 

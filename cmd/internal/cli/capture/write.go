@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 )
@@ -66,6 +67,10 @@ func (p *Project) Write(ctx context.Context, c *model.Capture) (Written, error) 
 	}
 	if len(w.Manifests) == 0 {
 		return w.Written, nil
+	}
+	ignored := checkout.ListIgnored(ctx, w.path("."), w.created)
+	if len(ignored) > 0 {
+		w.Notes = append(w.Notes, "git ignores "+model.ListPaths(ignored)+", which the project needs: add them with git add --force")
 	}
 	return w.Written, p.appendTo("captured/NOTES.md", notesHead, describeNotes(p.Host, &c.Survey, w.LeftOut))
 }
@@ -182,7 +187,7 @@ func (w *writer) secure(drafts []model.Draft) ([]model.Draft, error) {
 	for _, d := range drafts {
 		if hasSecret(d) && !leftOut[d.For] {
 			leftOut[d.For] = true
-			w.LeftOut = append(w.LeftOut, model.Remark{ID: d.For, Reason: "it has a secret: put your public key into " + w.path(".recipients") + ", and capture again"})
+			w.LeftOut = append(w.LeftOut, model.Remark{ID: d.For, Reason: "it has a secret, and no usable key was found: put your public key into " + w.path(".recipients") + ", and capture again"})
 		}
 	}
 	drafts = slices.DeleteFunc(drafts, func(d model.Draft) bool { return leftOut[d.For] })

@@ -36,16 +36,11 @@ func (c *Command) relay(ctx context.Context, run *drive.Run, load *cargo.Cargo) 
 		if load != nil && c.Publish.Mode == "show" {
 			said.Out = redactStored(said.Out, c.Format, load.Redactor(&run.Hosts[n], true).Redact)
 		}
-		if said.Err == "" && o.ExitCode != exit.OK {
-			said.Err = o.Error
-		}
-		for line := range strings.Lines(said.Err) {
-			c.Publish.Err.PrintOutput(c.Publish.Err.LinePrefix(o.Host), []byte(strings.TrimSuffix(line, "\n")))
-		}
+		c.printMessages(&o, said.Err)
 		results[n] = relayed{Host: o.Host, ExitCode: o.ExitCode, Error: o.Error}
 		switch {
 		case c.Receive != nil:
-			c.Receive(o.Host, said.Out)
+			c.Receive(run.Hosts[n].ID, said.Out)
 		case c.Format != "json":
 			c.printOutput(o.Host, said, len(results) > 1)
 		case json.Valid([]byte(said.Out)):
@@ -98,4 +93,20 @@ func (c *Command) checkRelayed(hosts int) *exit.Refusal {
 		return nil
 	}
 	return &exit.Refusal{Code: exit.Usage, Err: errors.New("-o " + c.Format + " is for one host: select it with --limit")}
+}
+
+// printMessages prints the standard error of a host, or else why it has failed. -q hides no failure.
+func (c *Command) printMessages(o *render.HostRun, text string) {
+	hasFailed := !exit.IsSuccess(o.ExitCode)
+	if text == "" && hasFailed {
+		text = o.Error
+	}
+	for line := range strings.Lines(text) {
+		line = strings.TrimSuffix(line, "\n")
+		if hasFailed && c.Publish.Quiet {
+			c.Publish.Err.PrintError(o.Host + ": " + strings.TrimPrefix(line, "settle: "))
+		} else {
+			c.Publish.Err.PrintOutput(c.Publish.Err.LinePrefix(o.Host), []byte(line))
+		}
+	}
 }

@@ -70,3 +70,9 @@ func IsCommitted(ctx context.Context, file string) bool {
 	present, _ := c.git(ctx, "hash-object", name) // after an error the two differ
 	return err == nil && committed == present
 }
+
+// ListIgnored returns those of some files in a directory that git would not add.
+func ListIgnored(ctx context.Context, dir string, names []string) []string {
+	out, _ := (&Dir{dir: dir}).git(ctx, append([]string{"check-ignore", "--"}, names...)...) // it also fails when there is none
+	return strings.FieldsFunc(out, func(r rune) bool { return r == '\n' })
+}

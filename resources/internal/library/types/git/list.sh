@@ -48,15 +48,18 @@ split_url() {
   esac
 }
 
-# name_files STATES WORDS names some files of the status, .env first. Environments and checkouts are objects of their own.
+# The untracked files that are captured with their checkout.
+settings='(^|/)([.]env([.][a-z]+)?|[a-z_-]*(config|settings)[a-z_.-]*[.](php|py|json|ya?ml|toml|ini))$'
+
+# name_files STATES WORDS names some files of the status. Settings, environments and checkouts are objects of their own.
 name_files() {
-  printf '%s\n' "$status" | top=$path awk -v states="$1" -v words="$2" '
+  printf '%s\n' "$status" | top=$path awk -v states="$1" -v words="$2" -v settings="$settings" '
     BEGIN { for (i = split(ENVIRON["SETTLE_DIRS"], dirs, "\n"); i > 0; i--) own[dirs[i] "/"] }
     { name = substr($0, 4) }
     $0 !~ states || name ~ /__pycache__\/|\.pyc$/ || (ENVIRON["top"] "/" name) in own { next }
-    name ~ /(^|\/)\.env/ { first = first ", " name; next }
+    /^[?!]/ && name ~ settings { next }
     ++n <= 5 { rest = rest ", " name }
-    END { if (first rest != "") print words ": " substr(first rest, 3) (n > 5 ? " and " (n - 5) " more" : "") }'
+    END { if (rest != "") print words ": " substr(rest, 3) (n > 5 ? " and " (n - 5) " more" : "") }'
 }
 
 list_checkout() {
@@ -72,10 +75,11 @@ END
   split_url
   status=$(here status --porcelain --no-renames --ignored --untracked-files=normal) || notes="$notes${nl}git status fails, so its local files are not known"
   untracked=$(name_files '^[?!]' 'not in git')
+  files=$(printf '%s\n' "$status" | top=$path awk -v settings="$settings" '/^[?!]/ && substr($0, 4) ~ settings { print ENVIRON["top"] "/" substr($0, 4) }')
   [ ! -e "$path/.git/shallow" ] || depth=1
   [ "$uid" != 0 ] || user=''
   emit "$path" "url=$url" "ref=$ref" "user=$user" "update=$update" "depth=$depth" "username=$username" "password=$password" \
-    "@paths=$path/" @packages=git "@data=${untracked:+true}" "@notes=$untracked$nl$(name_files '^[^?!]' 'changed, and not committed')$notes"
+    "@paths=$path/" "@files=$files" @packages=git "@data=${untracked:+true}" "@notes=$untracked$nl$(name_files '^[^?!]' 'changed, and not committed')$notes"
 }
 
 self=$(id -u)

@@ -38,7 +38,7 @@
     - do: | # a capture declares it as it is
         cd "$(mktemp -d)"; ssh-keygen -q -t ed25519 -N '' -f key
         settle capture --identity key 'mysql_user#app' 'mysql_database#stats' | grep '^nothing to do'
-        grep 'grants: .*log_' captured/databases.yaml && test -s secrets/databases.yaml.age
+        grep 'all on .*log' captured/databases.yaml && test -s secrets/databases.yaml.age
       stable: true
     - resources: |
         - mysql_user:
