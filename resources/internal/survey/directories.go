@@ -67,7 +67,7 @@ func (s *survey) isImplied(f *file) bool {
 }
 
 func (s *survey) isNewDirectory(f *file) bool {
-	return s.db.Holders(f.path) == nil && s.isByHand(f.path, f.Made()) && f.Modified.After(s.Since)
+	return s.db.Holders(f.path) == nil && !slices.Contains(standardDirs, f.path) && s.isByHand(f.path, f.Made()) && f.Modified.After(s.Since)
 }
 
 func (f *file) hasUsualRights() bool {

@@ -19,6 +19,9 @@ var roots = []string{
 	"/usr/lib/systemd/system", "/usr/share/keyrings", "/srv", "/opt", "/var/www", crontabDir,
 }
 
+// standardDirs are on each system, although no package lists them.
+var standardDirs = []string{"/mnt", "/media", "/usr/local", "/usr/local/lib", "/usr/local/share"}
+
 // inHomes are looked at in each home, beside its dot files and scripts.
 var inHomes = []string{".ssh", ".aws", ".config/rclone", ".config/systemd", "bin", "scripts", "*compose.y*ml", "[^.]*/*compose.y*ml"}
 
@@ -50,8 +53,6 @@ var (
 
 	// A path that a file names is not followed to these.
 	notFollowed = patterns(`/proc /sys /dev /run /tmp /var/tmp /boot /snap /usr/share/doc /usr/include /usr/src /usr/lib/modules /var/lib/settle`)
-	// No package lists these, but each system has them.
-	ofLocal = patterns(`/mnt /media /usr/local/lib /usr/local/share`)
 	// Their programs ask for a private mode, which says nothing of a secret.
 	alwaysPrivate = patterns(`/etc/sudoers /etc/sudoers.d */.vimrc */.ssh/config */pg_hba.conf`)
 )

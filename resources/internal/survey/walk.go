@@ -89,7 +89,7 @@ func (s *survey) nameUnvisited() {
 	for _, dir := range append([]string{"/", "/usr/local"}, s.listHomes()...) {
 		for _, name := range glob(path.Join(dir, "[^.]*")) {
 			f := &file{Dated: dates(name), path: name}
-			isKnown := s.visited[name] || s.cover.isOwn(name) || notFollowed().MatchString(name) || ofLocal().MatchString(name)
+			isKnown := s.visited[name] || s.cover.isOwn(name) || notFollowed().MatchString(name)
 			if f.Kind == disk.Directory && !isKnown && !s.Since.IsZero() && s.isNewDirectory(f) && countEntries(name, 1) > 0 {
 				s.addData(name, "the survey does not look there")
 			}
