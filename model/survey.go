@@ -112,6 +112,8 @@ type HandEdit struct {
 	// Source is relative to the manifest. It is "" when the edit cannot go there, and Capture.Refused says why.
 	Source      string
 	IsEncrypted bool
+	MayBeAhead  bool      // the source may have a change that no apply has brought to the machine
+	Written     time.Time // of the file on the machine
 	Content
 }
 

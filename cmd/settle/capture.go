@@ -87,7 +87,7 @@ func (c *captureCommand) readAsk() (model.SurveyAsk, error) {
 	case c.Plain != nil && !c.writes():
 		return ask, errors.New("--plain is about what is written: add --all, or name the file again")
 	case slices.ContainsFunc(c.Ignore, func(pattern string) bool { return !capture.IsPattern(pattern) }):
-		return ask, errors.New("--ignore takes an absolute path, or a reference such as user#eve")
+		return ask, errors.New("--ignore takes an absolute path, or a reference such as user#eve; write * for a # after a blank")
 	}
 	return ask, nil
 }

@@ -96,12 +96,12 @@ func TestCapture(t *testing.T) {
 }
 
 func (m captured) checkLaterEdits() {
-	m.expect("echo 'limit 5' >>/etc/relay/relay.conf; usermod -aG adm relayd; settle capture -v --detailed-exitcode", 2,
+	m.expect("echo 'port 27' >>/etc/relay/relay.conf; usermod -aG adm relayd; settle capture -v --detailed-exitcode", 2,
 		"^~ file#/etc/relay/relay.conf +1 line", "^~ user#relayd .*in adm", "generated +set aside: written while dpkg ran", "^2 not covered")
-	m.expect("settle capture --all --ignore 'user#rel*'; cat captured/2*.yaml", 0, "wrote 1 resource", "line: limit 5", "notify: service#relay")
+	m.expect("settle capture --all --ignore 'user#rel*'; cat captured/2*.yaml", 0, "wrote 1 resource", "line: port 27", "notify: service#relay")
 	m.expect("echo '# more' >>/opt/job/run; settle capture /opt/job/run; settle plan --only file#/opt/job/run; ! grep -r hunter2 .", 0,
 		"run.age +the former text is in captured/replaced", "nothing to do")
-	m.expect("echo 'Environment=TOKEN=hunter2' >>/etc/systemd/system/job.service; settle capture /etc/systemd/system/job.service", 1, "is not encrypted")
+	m.expect("unit=/etc/systemd/system/job.service; chmod 600 $unit; echo '# hunter2' >>$unit; settle capture $unit", 1, "is not encrypted")
 	m.expect(`echo 'resources: [file: [/etc/motd: {content: "ours\n"}]]' >>settle.yaml; echo theirs >/etc/motd; settle capture /etc/motd /etc/shadow user#nobody2`, 1,
 		"-theirs", `by hand, for file#/etc/motd at settle.yaml:\d+`, "shadow is not written", "nobody2 is not written")
 }
@@ -109,9 +109,10 @@ func (m captured) checkLaterEdits() {
 // checkPendingChanges changes the project without an apply. A capture must not take that back.
 func (m captured) checkPendingChanges() {
 	m.expect("sed -i 's/- leaver:/- successor:/' captured/accounts.yaml; settle capture -v", 0, "user#leaver +set aside: .* has left the manifest")
-	m.expect(`unit=/etc/systemd/system/job.service; echo '# ours' >>files$unit; echo '# theirs' >>$unit
+	m.expect(`unit=/etc/systemd/system/job.service; echo '# ours' >>files$unit
 		sed -i 's/^password .*/secret hunter2/' /etc/relay/relay.conf; settle capture $unit /etc/relay/relay.conf`, 1,
-		"its source has a change that is not applied yet", "a declared line was changed")
+		"is newer than the file on the machine", "a declared line was changed")
+	m.expect("touch /etc/systemd/system/job.service; settle capture /etc/systemd/system/job.service", 0, "had changed since settle wrote")
 	m.expect("mkdir /srv/site; cp .recipients /srv/site; cd /srv/site; settle capture /srv", 1, "/srv/site +it is the directory of the project")
 }
 
@@ -128,7 +129,7 @@ func (p *place) checkCapture(ids ...string) {
 	out, _ := p.run(`cd "$(mktemp -d)"; ssh-keygen -q -t ed25519 -N '' -f key
 		/share/settle capture --identity key -o json ` + strings.Join(ids, " ") + ` | jq -r '.plan.resources[] | .id + " " + .status'; grep -r hunter2 .`)
 	for _, id := range ids {
-		if !strings.Contains(out, id+" unchanged\n") || strings.Contains(out, "hunter2") {
+		if !strings.Contains(out, id+" stable\n") || strings.Contains(out, "hunter2") {
 			p.t.Errorf("%s is not captured as it is, or a secret shows:\n%s", id, out)
 		}
 	}

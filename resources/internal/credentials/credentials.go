@@ -23,9 +23,10 @@ var (
 	// Each group of these is a value.
 	certain = model.Pattern(`://[^\s/:@]*:([^\s/@]+)@|\b(?i:mysql|mariadb|7z|(?:un)?rar\b).* -p` + quoted +
 		`|\b(?:(?:sshpass|mongo\w*|login)\b.* -p|redis-cli\b.* -a|(?:\w+_[ps]ub|ipmitool|sqlcmd|(?:un)?zip)\b.* -P|ldap\w+\b.* -w|openssl\b.* -k\b) ?` + quoted +
-		`|(?: -[uU]|\buser|\bauth)[ =]["']?[\w.@-]+[:,%]([^\s"']+)|\ballow [\w.-]+:["']?([^\s"':]*[g-zG-Z][^\s"']*)|(?i:identified by|bearer) ` + quoted +
+		`|(?: -[uU] ?|\buser[ =]|\bauth[ =])["']?[\w.@-]+[:,%]([^\s"']+)|\ballow [\w.-]+:["']?([^\s"':]*[g-zG-Z][^\s"']*)|(?i:identified by|bearer) ` + quoted +
 		`|(?:new PDO|mysqli?(?:_p?connect)?) ?\([^,\n]+,[^,\n]+, *` + quoted + `|\.login\([^,\n]+, *` + quoted + `|:([^\s"']+)["']? *\| *(?:sudo )?chpasswd` +
-		`|:([^\s:@"']+)@(?:tcp|unix)\(|\bauth ?= ?\([^,]+, *` + quoted + `|^(?:createUser|com2sec6?|MONITOR \S+@\S+) +\S+ +\S+ +` + quoted + `|^user .* >(\S+)`)
+		`|:([^\s:@"']+)@(?:tcp|unix)\(|\bauth ?= ?\([^,]+, *` + quoted + `|^(?:createUser|com2sec6?|MONITOR \S+@\S+) +\S+ +\S+ +` + quoted + `|^user .* >(\S+)` +
+		`|(?i:basic_?auth) +\S+ +` + quoted + `| \w+:([^\s:@/]+)@[\w.-]+:\d|echo (?:-n )?` + quoted + ` *\|.*(?:-pass|sudo -S)`)
 	assigned = model.Pattern(`(?i)(?:` + keyword + `\d*|_auth|"auth|(?:passw(?:or)?d|\bpass|secret|token)_\w+)` +
 		`(?:["']?\]?[ \t]*(?:=>|:=|=|:-|:)|["'],|["']?>|["'] +value=)[ \t]*(?:["']?\$\{\w+:?[-=])?` + quoted)
 	spaced = model.Pattern(`(?i)` + keyword + `[ \t]+` + quoted)
@@ -38,7 +39,9 @@ var (
 	// continued matches the line break within a command, a call or a value of YAML.
 	continued = model.Pattern(`(?:\\|([(,]|(?i:password|secret|token):)(?: *[|>]-?)?)\r?\n[ \t]*`)
 	// chosen matches a password as people choose them: a word with a number.
-	chosen    = model.Pattern(`^[\w!#$&*+?-]*([A-Z][a-z]{3,}[!#_-]?\d|[A-Z][a-z]*\d[a-z]{3}|[a-z]{5}[!#]?\d\d)[\w!#$&*+?-]*$`)
+	chosen = model.Pattern(`^[\w!#$&*+?-]*([A-Z][a-z]{3,}[!#_-]?\d|[A-Z][a-z]*\d[a-z][a-zA-Z]{2}|[a-z]{5}[!#]?\d\d)[\w!#$&*+?-]*$`)
+	// literal matches a password that would pass for a number or a variable.
+	literal   = model.Pattern(`(?i)^pass(word)? *= *(["']?\d{4}|'\$\w)`)
 	technical = model.Pattern(`(?i)chacha|curve|nistp|prime|ffdhe|sntrup|mlkem|group\d|base\d|sha-?\d|apache|latin|python|server|^[$-]`)
 	notSecret = model.Pattern(`NOPASSWD|(proxy|fastcgi|uwsgi)_pass|password_(encryption|cost)`)
 	isComment = model.Pattern(`^\s*(#|;|//|\*|/\*)`)
@@ -118,7 +121,8 @@ func IsPlainSetting(line string) bool {
 }
 
 func listValues(text string) (values []string) {
-	for line := range strings.Lines(continued().ReplaceAllString(notSecret().ReplaceAllString(text, ""), "$1 ")) {
+	text = notSecret().ReplaceAllString(text, "")
+	for line := range strings.Lines(text + "\n" + continued().ReplaceAllString(text, "$1 ")) {
 		matches := append(certain().FindAllStringSubmatch(line, -1), assigned().FindAllStringSubmatch(line, -1)...)
 		for _, match := range spaced().FindAllStringSubmatch(line, -1) {
 			isProse := isComment().MatchString(line) && !strings.ContainsAny(match[0], "0123456789")
@@ -128,7 +132,7 @@ func listValues(text string) (values []string) {
 		}
 		for _, match := range matches {
 			v := strings.Join(match[1:], "")
-			if !harmless().MatchString(v) || looksChosen(v[1:]) {
+			if !harmless().MatchString(v) || looksChosen(v[1:]) || literal().MatchString(match[0]) {
 				values = append(values, v)
 			}
 		}

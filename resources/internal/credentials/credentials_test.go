@@ -9,6 +9,9 @@ const secretLines = `DB_PASSWORD=horse
 define( 'DB_PASSWORD', 'horse' );
 $cfg['password'] = "two words";
 requirepass horse
+BasicAuth shop horse
+curl -ushop:horse
+DB_PASS=12345
 PASSWORD_DB="horse"
 : ${DB_PASSWORD:-horse}
 $MYSQLDUMP -phorse
@@ -48,6 +51,14 @@ func TestJudge(t *testing.T) {
 			if (reason != "") != isSecret {
 				t.Errorf("%q: got %q", line, reason)
 			}
+		}
+	}
+}
+
+func TestJudgeAcrossLines(t *testing.T) {
+	for _, text := range []string{"mysqldump \\\n  -phorse\n", "# for cron,\npassword horse\n"} {
+		if new(Finder).Judge(text) == "" {
+			t.Errorf("%q counts as plain", text)
 		}
 	}
 }

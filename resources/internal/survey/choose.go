@@ -68,6 +68,9 @@ func (s *survey) declareChosen(ctx context.Context) {
 		if f.isChosen && f.file != nil {
 			s.declareFile(ctx, f)
 		}
+		if !f.isUnlisted {
+			f.obstacle = cmp.Or(f.obstacle, s.explainLeft(f, f.object))
+		}
 		switch {
 		case !f.isChosen:
 		case f.obstacle == "":

@@ -21,6 +21,7 @@ type cover struct {
 	pieces   map[string][]string                   // by path: the parts that line and block own
 	lines    map[string]map[string]*model.Resource // by path and text
 	departed map[model.Object]bool                 // settle has created them for resources that are gone
+	left     map[model.Object]string               // the id of such a resource, by an object that it had in part, or had found
 	trees    map[string]*model.Resource            // the directories that a resource fills
 	own      []string                              // the project and settle itself
 	ignored  *regexp.Regexp
@@ -33,7 +34,7 @@ func newCover(ask model.SurveyAsk, db *dpkg.Database) cover {
 	c := cover{
 		owners: map[model.Object]*model.Resource{}, present: map[string]*model.Resource{}, trees: map[string]*model.Resource{},
 		pieces: map[string][]string{}, lines: map[string]map[string]*model.Resource{},
-		departed: map[model.Object]bool{}, ignored: compilePatterns(ask.Ignore...),
+		departed: map[model.Object]bool{}, left: map[model.Object]string{}, ignored: compilePatterns(ask.Ignore...),
 	}
 	self, _ := os.Executable() // without it, settle is one more large file
 	c.own = []string{self}
@@ -53,12 +54,29 @@ func newCover(ask model.SurveyAsk, db *dpkg.Database) cover {
 		}
 	}
 	for _, made := range ask.Memory.Creations {
-		hasLeft := !declared[made.ID] || c.findResource(made.Object) == nil && c.pieces[made.Name] == nil
-		if hasLeft && !made.Keep && (!made.Found || made.Kind == model.ObjectKeys) {
-			c.departed[made.Object] = true
+		if !declared[made.ID] || c.findResource(made.Object) == nil && c.pieces[made.Name] == nil {
+			c.addLeftover(made)
 		}
 	}
 	return c
+}
+
+func (c *cover) addLeftover(made *model.Creation) {
+	switch {
+	case made.Keep || made.IsBaseline():
+	case model.IsPiece(made.Part) || made.Found && made.Kind != model.ObjectKeys: // more may be there than settle has made
+		c.left[made.Object] = made.ID
+	default:
+		c.departed[made.Object] = true
+	}
+}
+
+// explainLeft returns why a finding is written only when it is named, or "".
+func (s *survey) explainLeft(f *finding, o model.Object) string {
+	if s.cover.left[o] == "" || s.isNamed(f.ID) {
+		return ""
+	}
+	return s.cover.left[o] + " has left the manifest, and is still there: remove that, or name " + f.ID + " to write it all the same"
 }
 
 // addProject takes the whole directory for the project's, unless it is a home or one of the system.

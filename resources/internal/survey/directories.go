@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/settle-cm/settle/model"
@@ -126,7 +127,7 @@ func (s *survey) explainData(f *file) string {
 
 // isShared reports whether a directory is made for others to write: a share, or the one part of an application that its service owns.
 func isShared(f *file) bool {
-	if glob(f.path+"/index.*") != nil {
+	if glob(f.path+"/index.php", f.path+"/index.htm*") != nil && strings.Contains(f.path, "/www/") {
 		return false
 	}
 	if f.Mode&0o002 != 0 || f.Mode&0o020 != 0 && f.owner() != f.group() && !disk.IsWithin(f.path, "/var/www") {

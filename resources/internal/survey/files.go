@@ -221,7 +221,8 @@ func (s *survey) addParents(name string) {
 	for _, o := range listParents(name) {
 		dir := &file{Dated: dates(o.Name), path: o.Name}
 		if s.byObject[o] == nil && !s.visited[dir.path] && !dir.hasUsualRights() && s.isNewDirectory(dir) && !s.isImplied(dir) && path.Dir(dir.path) != "/" {
-			s.addFile(dir, model.FoundNew, "").isUnlisted = true
+			found := s.addFile(dir, model.FoundNew, "")
+			found.isUnlisted, found.isBeside = true, true
 		}
 	}
 }

@@ -73,6 +73,9 @@ func (s *survey) declareLine(found *finding, l textedit.Derived) {
 			set(found, []string{"match", "insert_after", "insert_before"}[i], pattern.String())
 		}
 	}
+	if l.Match != nil && !strings.HasSuffix(l.Match.String(), "$") { // a setting may be repeated later
+		set(found, "multiple", "first")
+	}
 	setValidator(found)
 }
 
@@ -86,12 +89,23 @@ func (c *cover) hasLine(name, line string) bool {
 	return line != "" && (c.lines[name][line] != nil || slices.ContainsFunc(c.pieces[name], func(part string) bool { return edit.IsAbout(part, line) }))
 }
 
+// hasAdded reports whether a resource writes a new line of a file, or would replace it. One whose own line is there has done its work.
+func (c *cover) hasAdded(name, line string, present map[string][]string) bool {
+	return c.lines[name][line] != nil || slices.ContainsFunc(c.pieces[name], func(part string) bool {
+		isDone := func(declared string) bool { return present[declared] != nil && edit.IsAbout(part, declared) }
+		return edit.IsAbout(part, line) && !slices.ContainsFunc(slices.Collect(maps.Keys(c.lines[name])), isDone)
+	})
+}
+
 // coversLines reports whether the lines and blocks of the manifest explain all settings in which a file differs from its original.
 func (s *survey) coversLines(ctx context.Context, found *finding) bool {
 	name := found.file.path
 	original, isKnown := s.db.FindOriginal(ctx, name)
 	before, after := textedit.Locate(original), textedit.Locate(string(found.file.content))
-	count := max(s.countUnexplained(name, before, after), s.countUnexplained(name, after, before))
+	count := max(
+		countUnexplained(before, after, func(line string) bool { return s.cover.hasLine(name, line) }),
+		countUnexplained(after, before, func(line string) bool { return s.cover.hasAdded(name, line, after) }),
+	)
 	if count > 0 && !isKnown {
 		s.addGap(name, "only some of its lines are declared, and there is no original to compare the others with")
 		return true
@@ -113,11 +127,11 @@ func (s *survey) explainLostLine(name, text string) string {
 	return ""
 }
 
-func (s *survey) countUnexplained(name string, lines, others map[string][]string) (count int) {
+func countUnexplained(lines, others map[string][]string, isDeclared func(string) bool) (count int) {
 	for line := range lines {
 		_, isHeader := textedit.SectionOf(line)
 		isSetting := !isHeader && !strings.ContainsAny((strings.TrimSpace(line) + "#")[:1], "#;")
-		if isSetting && others[line] == nil && !s.cover.hasLine(name, line) {
+		if isSetting && others[line] == nil && !isDeclared(line) {
 			count++
 		}
 	}
@@ -128,7 +142,7 @@ func (s *survey) countUnexplained(name string, lines, others map[string][]string
 func (s *survey) findHostLines() {
 	const hosts = "/etc/hosts"
 	owner, _ := s.cover.findOwner(hosts)
-	if owner != nil || s.isNamed(hosts) || s.cover.departed[model.PathObject(hosts)] || !s.isByHand(hosts, dates(hosts).Written()) {
+	if owner != nil || s.isNamed(hosts) || !s.isByHand(hosts, dates(hosts).Written()) {
 		return
 	}
 	text := string(s.read(hosts))
@@ -140,7 +154,7 @@ func (s *survey) findHostLines() {
 		}
 		ref := model.Ref{Type: "line", Name: hosts + " " + words[0] + " " + words[1]}
 		f := s.add(model.Object{Kind: ref.Type, Name: ref.Name}, ref, model.FoundUnsure, "the image may have had it")
-		f.subject, f.obstacle = "system", s.explainLostLine(hosts, text)
+		f.subject, f.obstacle = "system", cmp.Or(s.explainLostLine(hosts, text), s.explainLeft(f, model.PathObject(hosts)))
 		set(f, "path", hosts)
 		set(f, "line", line)
 	}

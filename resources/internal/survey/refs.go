@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
 	"github.com/settle-cm/settle/model/units"
+	"github.com/settle-cm/settle/resources/internal/credentials"
 )
 
 // isNamed reports whether a reference of the command line has exactly this id or path.
@@ -126,10 +127,8 @@ func (s *survey) addEdit(ctx context.Context, name string, owner *model.Resource
 		s.refuse("file#"+name, "its source is outside of the manifest's directory"+place)
 	case other >= 0:
 		s.refuse("file#"+name, s.ask.Manifest.Resources[other].ID()+" has the same source"+place)
-	case s.isAhead(ctx, owner):
-		s.refuse("file#"+name, "its source has a change that is not applied yet, which this would drop"+place)
 	default:
-		edit.Source = relative
+		edit.Source, edit.Written, edit.MayBeAhead = relative, dates(name).Written(), s.mayBeAhead(ctx, owner)
 	}
 	edit.Bytes = s.read(name)
 	if edit.Bytes != nil {
@@ -137,8 +136,8 @@ func (s *survey) addEdit(ctx context.Context, name string, owner *model.Resource
 	}
 }
 
-// isAhead reports whether the source of a file is known to have changed since the last apply.
-func (s *survey) isAhead(ctx context.Context, r *model.Resource) bool {
+// mayBeAhead reports whether the source of a file has changed since settle wrote the file. An earlier capture may have done that.
+func (s *survey) mayBeAhead(ctx context.Context, r *model.Resource) bool {
 	d, _ := r.Spec.Check(ctx, model.Ask{ID: r.ID(), LastState: s.ask.Memory.LastStateOf(r), SkipGuards: true}) // after an error nothing is known
 	return slices.ContainsFunc(d.Causes, func(c model.Cause) bool {
 		return c.Kind == model.CauseSourceChanged || c.Kind == model.CauseManifestChanged && c.Property == "content"
@@ -153,12 +152,17 @@ func (s *survey) judgeEdit(edit *model.HandEdit) {
 	}
 	former, _ := os.ReadFile(filepath.Join(s.ask.Manifest.Dir, edit.Source)) // without it, each line is new
 	var added strings.Builder
+	isPlain := true
 	for line := range strings.Lines(string(edit.Bytes)) {
 		if !strings.Contains(string(former), line) {
 			added.WriteString(line)
+			isPlain = isPlain && credentials.IsPlainSetting(strings.TrimSpace(line))
 		}
 	}
 	edit.Secret = s.secrets.Judge(added.String())
+	if !isPlain { // its name and its mode count too
+		edit.Secret = s.explainSecret(&file{path: edit.Path, content: []byte(added.String())})
+	}
 }
 
 // checkRefs refuses the references that have led to nothing.
@@ -176,7 +180,7 @@ func (s *survey) checkRefs() {
 		case ref.Type == "file" && filepath.IsAbs(ref.Name) && exists(ref.Name):
 			s.refuse(id, "nothing in it can be captured as the admin's: name its files, or give an earlier date with --since")
 		default:
-			s.refuse(id, "it is not found on the machine: settle capture lists the names")
+			s.refuse(id, "it is not found on the machine: check its type and name")
 		}
 	}
 }

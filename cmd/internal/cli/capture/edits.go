@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
@@ -51,13 +52,33 @@ func (w *writer) takeBack(ctx context.Context, edit model.HandEdit) error {
 		w.Notes = append(w.Notes, name+" equals "+edit.Path+" already")
 		return nil
 	}
-	reason, err := w.keepFormer(ctx, edit.Source, former)
+	return w.replaceSource(ctx, edit, former, data)
+}
+
+// replaceSource refuses a source that is newer than the edit: the difference may be a change of the project, such as a revoked grant.
+func (w *writer) replaceSource(ctx context.Context, edit model.HandEdit, former, data []byte) error {
+	name := w.path(edit.Source)
+	info, err := os.Stat(name)
+	if err != nil {
+		return err
+	}
+	committed, reason := checkout.FindCommitTime(ctx, name), "git has the former text"
+	if info.ModTime().After(edit.Written) && (committed.IsZero() || committed.Add(time.Second).After(edit.Written)) { // a clone has new files
+		return fmt.Errorf("%s is newer than the file on the machine, and its change would be lost: apply it, or touch %s to drop it", name, edit.Path)
+	}
+	if committed.IsZero() {
+		reason, err = w.keepFormer(edit.Source, former)
+	}
 	if err == nil {
 		err = overwrite(name, data)
 	}
 	if err != nil {
 		return err
 	}
+	if edit.MayBeAhead {
+		w.Notes = append(w.Notes, name+" had changed since settle wrote "+edit.Path+". Unless a capture did that, the change is gone: compare it with the former text")
+	}
+	reason += "; a change of it that was not applied is gone"
 	if w.IsOfSite {
 		reason += "; each host that has this resource gets the edit"
 	}
@@ -91,10 +112,7 @@ func (w *writer) encodeEdit(edit model.HandEdit, former []byte) ([]byte, error) 
 }
 
 // keepFormer copies a source that git does not have, and says where its text is. It may hold an edit that was never applied.
-func (w *writer) keepFormer(ctx context.Context, source string, former []byte) (string, error) {
-	if checkout.IsCommitted(ctx, w.path(source)) {
-		return "git has the former text", nil
-	}
+func (w *writer) keepFormer(source string, former []byte) (string, error) {
 	kept := findFree("captured/replaced/"+source+".former", "-", w.has)
 	err := w.create(kept, nil)
 	if err == nil { // the source may be private

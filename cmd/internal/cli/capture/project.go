@@ -98,7 +98,9 @@ var (
 )
 
 // IsPattern reports whether a text can match a path, a reference, or the type that a gap names.
-func IsPattern(text string) bool { return ignorable().MatchString(text) }
+func IsPattern(text string) bool {
+	return ignorable().MatchString(text) && !trailingComment().MatchString(text)
+}
 
 // Ignore adds patterns to captured/ignore, and returns the path of that file.
 func (p *Project) Ignore(patterns []string) (string, error) {

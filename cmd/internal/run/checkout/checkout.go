@@ -9,6 +9,7 @@ import (
 	"os/user"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -63,12 +64,16 @@ func (c *Dir) Has(ctx context.Context, commit string) model.Certainty {
 	return model.No
 }
 
-// IsCommitted reports whether the last commit has a file as it is.
-func IsCommitted(ctx context.Context, file string) bool {
+// FindCommitTime returns when a file was committed as it is, or zero.
+func FindCommitTime(ctx context.Context, file string) (at time.Time) {
 	c, name := Dir{dir: filepath.Dir(file)}, "./"+filepath.Base(file)
 	committed, err := c.git(ctx, "rev-parse", "HEAD:"+name)
 	present, _ := c.git(ctx, "hash-object", name) // after an error the two differ
-	return err == nil && committed == present
+	if err == nil && committed == present {
+		text, _ := c.git(ctx, "log", "-1", "--format=%cI", "--", name)
+		at, _ = time.Parse(time.RFC3339, text) // zero after either error
+	}
+	return at
 }
 
 // ListIgnored returns those of some files in a directory that git would not add.
