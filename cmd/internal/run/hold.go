@@ -17,12 +17,14 @@ import (
 
 // holding keeps a run from repeating what was undone.
 type holding struct {
-	lifted   *undo.Hold // for this run; nil without one
-	hold     *undo.Hold // nil without one, or when it is lifted
-	unseen   *undo.Hold // one of both, if this run might not notice its lock-out
-	repeats  sync.Map   // has the ids of the due removals that the hold concerns
-	skipping sync.Mutex
-	held     []string // the resources of hold that the run has skipped
+	lifted    *undo.Hold // for this run; nil without one
+	hold      *undo.Hold // nil without one, or when it is lifted
+	unseen    *undo.Hold // one of both, if this run might not notice its lock-out
+	repeats   sync.Map   // has the ids of the due removals that the hold concerns
+	leavers   sync.Map   // has the ids of the due removals that take access, and so pass unseen
+	holdsSudo bool       // a file of sudo is not written, and may be the successor of another
+	skipping  sync.Mutex
+	held      []string // the resources of hold that the run has skipped
 }
 
 // findHold reads the hold, and plans its resources to see whether it is lifted.
@@ -39,16 +41,16 @@ func (s *supervisor) findHold(ctx context.Context) {
 	if s.Again {
 		maps.DeleteFunc(hold.Changes, func(id, _ string) bool { return selected[id] })
 	}
-	var owners, renamed []string
+	var owners []string
 	if hold.Escapes(sight) && !s.Again {
 		s.unseen = hold
-		owners, renamed = hold.ListHeirs(s.l.Whole)
+		owners = hold.ListOwners(s.l.Whole)
 	}
-	m := hold.Select(s.l.Whole, slices.Concat(owners, renamed))
+	m := hold.Select(s.l.Whole, owners)
 	opts := engine.Options{Act: previewHeld(hold, s.l.Whole.Hash != hold.Hash), SkipGuards: s.SkipGuards, Journal: engine.NoJournal{}, Now: time.Now}
 	planned, _ := engine.Run(ctx, &model.Plan{Manifest: m, Whole: s.l.Whole, Memory: s.state.Memory}, opts) // only a journal or a saved plan makes an error
 	// With less sight, it cannot tell a correction from the same mistake.
-	if s.unseen != nil && hold.HoldRepeats(planned, renamed) || !hold.IsLifted(s.l.Whole, m, planned, len(s.l.facts.Unread) == 0, sight) {
+	if s.unseen != nil && s.holdUnseen(ctx, planned) || !hold.IsLifted(s.l.Whole, m, planned, len(s.l.facts.Unread) == 0, sight) {
 		s.hold, s.lifted = hold, nil
 	}
 	if len(planned) > 0 { // types keep what they have foreseen
@@ -86,7 +88,7 @@ func (s *supervisor) hasTried(hold *undo.Hold) bool {
 // noteSight says what ends a hold that this run cannot end.
 func (s *supervisor) noteSight() {
 	if s.unseen != nil && len(s.held) > 0 {
-		s.note("an undone run had locked its caller out, which this run might not notice", "apply the correction in the same way as that run, from your own machine if it came from there")
+		s.note("an undone run had locked its caller out, which this run might not notice, so it also leaves the files of sshd and sudo", "apply the correction in the same way as that run, from your own machine if it came from there")
 	}
 }
 
@@ -144,6 +146,9 @@ func (s *supervisor) Hold(r *model.Resource) string {
 	if r.Removal {
 		isHeld = s.WasUndone(id)
 	}
+	if _, isLeaver := s.leavers.Load(id); isLeaver {
+		return ""
+	}
 	s.skipping.Lock()
 	defer s.skipping.Unlock()
 	switch {
@@ -157,14 +162,6 @@ func (s *supervisor) Hold(r *model.Resource) string {
 	return "it would repeat a change that was undone"
 }
 
-// NoteRemoval remembers whether the hold concerns a due removal. Only its check names its objects.
-func (s *supervisor) NoteRemoval(checked *model.Result) {
-	hold := cmp.Or(s.hold, s.lifted)
-	if hold != nil && hold.Concerns(checked) {
-		s.repeats.Store(checked.ID, true)
-	}
-}
-
 // WasUndone reports whether a removal is held.
 func (s *supervisor) WasUndone(id string) bool {
 	_, isHeld := cmp.Or(s.hold, s.unseen, &undo.Hold{}).Removals[id]
@@ -172,13 +169,13 @@ func (s *supervisor) WasUndone(id string) bool {
 	return isHeld || isRepeat && s.unseen != nil
 }
 
-// reportHold reports the skipped resources. A whole apply without any ends the hold.
+// reportHold reports the skipped resources. A whole apply without any ends the hold, unless it sees less.
 func (s *supervisor) reportHold() error {
 	if len(s.held) > 0 {
 		s.l.Report.Held = &model.Held{Run: cmp.Or(s.hold, s.unseen).Run, Resources: s.held}
 	}
 	switch {
-	case s.state.locked == nil, s.l.Report.Undo != nil:
+	case s.state.locked == nil, s.l.Report.Undo != nil, s.unseen != nil:
 		return nil
 	case s.lifted != nil && s.lifted.Escapes(undo.SeesFiles) && (len(s.held) > 0 || !s.hasTried(s.lifted)): // it stays for the runs that see less
 		return nil

@@ -178,43 +178,18 @@ func (h *Hold) Concerns(o *model.Result) bool {
 	})
 }
 
-// ListHeirs returns the resources that have a held object, and those that may have a held file of sudo or sshd under a new path.
-func (h *Hold) ListHeirs(whole *model.Manifest) (owners, renamed []string) {
-	owned, byGrantor := map[model.Object]bool{}, map[string][]string{}
+// ListOwners returns the resources that have a held object, or a file of sudo or sshd.
+func (h *Hold) ListOwners(whole *model.Manifest) (ids []string) {
+	isHeld := func(c model.Claim) bool {
+		return c.IsExclusive() && (h.hasGate(c.Object) || model.FindGrantor(c.Name) != "")
+	}
 	for i := range whole.Resources {
 		r := &whole.Resources[i]
-		for _, c := range r.Objects {
-			switch grantor := model.FindGrantor(c.Name); {
-			case r.Off != "" || !c.IsExclusive():
-			case h.hasGate(c.Object):
-				owners, owned[c.Object] = append(owners, r.ID()), c.Role == model.RoleOwns
-			case grantor != "":
-				byGrantor[grantor] = append(byGrantor[grantor], r.ID())
-			}
+		if r.Off == "" && slices.ContainsFunc(r.Objects, isHeld) {
+			ids = append(ids, r.ID())
 		}
 	}
-	for _, o := range h.Gates {
-		if !owned[o] && len(h.Changes) > 0 { // no new file repeats a removal
-			renamed = append(renamed, byGrantor[model.FindGrantor(o.Name)]...)
-		}
-	}
-	return owners, renamed
-}
-
-// HoldRepeats holds the planned changes that it concerns, and reports whether there are any. renamed is from ListHeirs.
-func (h *Hold) HoldRepeats(planned []model.Result, renamed []string) (found bool) {
-	if h.Changes == nil {
-		h.Changes = map[string]string{}
-	}
-	for n := range planned {
-		o := &planned[n]
-		acts := o.Status == model.WouldRun || o.Status == model.MayRun && o.Change.DiffSum != ""
-		if acts && (h.Concerns(o) || o.Action == model.ActionCreate && slices.Contains(renamed, o.ID)) {
-			sum := h.Changes[o.ID]
-			h.Changes[o.ID], found = sum, true
-		}
-	}
-	return found
+	return ids
 }
 
 // isEdited reports whether an edit concerns the held change.

@@ -27,7 +27,7 @@ func (w *Walk) hold(ctx context.Context, t *engine.Task, o *model.Result, hasWor
 	if !hasWork && !o.Pending && o.Stop == nil || w.isReplaced(r) {
 		return false
 	}
-	w.opts.Supervisor.NoteRemoval(o)
+	w.opts.Supervisor.NoteRemoval(ctx, r.findObject(), o)
 	if w.holdOverLimit(ctx, t.Ask, o) {
 		return true
 	}
@@ -35,6 +35,14 @@ func (w *Walk) hold(ctx context.Context, t *engine.Task, o *model.Result, hasWor
 		return w.holdAccess(ctx, t, r, o)
 	}
 	return w.holdForTrouble(ctx, t, r, o)
+}
+
+// findObject returns what has left the manifest. A purge has no such object.
+func (r *removal) findObject() model.Object {
+	if r.Of == nil {
+		return model.Object{}
+	}
+	return r.Of.Object
 }
 
 func (w *Walk) holdForTrouble(ctx context.Context, t *engine.Task, r *removal, o *model.Result) bool {
@@ -123,7 +131,7 @@ func isFailure(r *model.Resource, o *model.Result) bool {
 func (w *Walk) listFailures() []failure {
 	w.ended.Lock()
 	defer w.ended.Unlock()
-	return slices.Clone(w.failures)
+	return slices.DeleteFunc(slices.Clone(w.failures), func(f failure) bool { return w.opts.Supervisor.AwaitsSight(cmp.Or(f.RootCause, f.ID)) })
 }
 
 // findFailure returns the id of the first failure that keeps a removal from acting, or "".

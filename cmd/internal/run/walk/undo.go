@@ -17,7 +17,9 @@ type Supervisor interface {
 	// Hold returns why a resource must not act, as the end of a sentence, or "".
 	Hold(r *model.Resource) string
 	// NoteRemoval is called for a due removal, before Hold and WasUndone.
-	NoteRemoval(checked *model.Result)
+	NoteRemoval(ctx context.Context, left model.Object, checked *model.Result)
+	// AwaitsSight reports whether a resource is held until a person applies. A leaver must not wait that long.
+	AwaitsSight(id string) bool
 	// WasUndone reports whether the removal with an id would repeat what was undone.
 	WasUndone(id string) bool
 	// FindObjection returns the id of a check that keeps a late removal from acting, or "". The answer
