@@ -1,6 +1,9 @@
 package model
 
-import "time"
+import (
+	"context"
+	"time"
+)
 
 // CheckPrefix begins the id of a check. Checks are no resources, and a type may be named check.
 const CheckPrefix = "check:"
@@ -31,7 +34,22 @@ type Sign struct {
 }
 
 // LockOut says how an object keeps everybody from logging in: now, or after the next start of sshd. Both may be nil.
-type LockOut struct{ Now, Later error }
+type LockOut struct {
+	Now, Later error
+	Reached    []string // from where sshd can be reached, in the words of the type
+}
+
+// Reach says from where sshd admits a user.
+type Reach interface {
+	// ListSources returns the patterns of addresses that it tells apart. Those that it refuses begin with "!".
+	ListSources() []string
+	// Keeps reports whether it admits all that an earlier result of ListSources did.
+	Keeps(former []string) bool
+	// Admits reports whether it admits an address, or all of a pattern.
+	Admits(source string) bool
+	// ListClients returns the addresses of the caller and of the user's last logins.
+	ListClients(context.Context) []string
+}
 
 // Admin says whether a user can log in over ssh and become root.
 type Admin struct {
@@ -39,6 +57,7 @@ type Admin struct {
 	Err      error  // nil when it can
 	IsClosed bool   // the account has expired, or has no shell, key or password for it
 	Excludes string // the setting of sshd that keeps it out, from the address of the caller if there is one
+	Reach    Reach  // nil when it cannot log in
 	HasSu    bool   // it is root, and another user can log in and give its password to su
 }
 

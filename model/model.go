@@ -217,8 +217,8 @@ type Type struct {
 	LocksOut  bool // its signs tell of a lock-out, so also a run that undoes nothing reads them
 	// ReadAdmins judges each user of the machine, or returns nil when the admins cannot be known. May be nil.
 	ReadAdmins func(context.Context) []Admin
-	// ReadLockOut reads whether an object of the type closes ssh, as a firewall can. May be nil.
-	ReadLockOut func(context.Context) LockOut
+	// ReadLockOut reads whether an object of the type closes ssh, as a firewall can. reached is from before the run. May be nil.
+	ReadLockOut func(ctx context.Context, reached []string) LockOut
 	// List returns the objects on the machine that no package has made. It changes nothing. May be nil.
 	List func(context.Context, ListAsk) (Listing, error)
 }
@@ -304,6 +304,8 @@ type Ask struct {
 	IsRepeated bool
 	// IsSecondLook is set in the check after the last change of an apply. Nothing acts on its decision.
 	IsSecondLook bool
+	// Reached is LockOut.Reached from before the run, for Type.ReadLockOut.
+	Reached []string
 	// Proof returns the newest proof of an object that settle has created, else "". May be nil.
 	Proof func(Object) string
 	// NeedsReversal is set when a decision to act has to have Decision.Reversal.

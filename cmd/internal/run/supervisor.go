@@ -63,6 +63,7 @@ func (r *run) supervise(ctx context.Context) error {
 		opts.Inherited = inherited.Before
 	}
 	opts.Undoes = s.mode == model.UndoAuto && s.recorder != nil
+	opts.FollowsLockOut = cmp.Or(s.hold, s.lifted, &undo.Hold{}).IsOfLockOut
 	s.judge = verdict.New(opts)
 	return err
 }

@@ -86,3 +86,27 @@ func TestTheListsOfUsersDependOnTheClient(t *testing.T) {
 		}
 	}
 }
+
+func TestAUserKeepsTheFormerAddresses(t *testing.T) {
+	read := func(text string) *reach {
+		words := strings.Fields(text)
+		return &reach{Access: &Access{settings: []sshdSetting{{key: words[0] + "users", words: words[1:]}}}, user: "ana", keys: []string{"*"}}
+	}
+	for change, want := range map[string]bool{
+		"allow ana > allow ana@10.*":                false,
+		"allow ana > allow ana@10.0.0.x":            false,
+		"allow ana > deny *@10.0.0.1":               false,
+		"allow ana@10.0.0.0/8 > allow ana@10.0.*":   false,
+		"allow ana@10.0.0.1,::1 > allow ana@::1":    false,
+		"allow ana@10.0.0.* > allow *@10.0.0.0/24":  true,
+		"allow ana@10.0.0.0/24 > allow ana":         true,
+		"allow ana@a.example > allow ana@*.example": true,
+		"allow ana@*,!10.* > deny ana@10.0.0.1":     true,
+		"allow ana ben > allow ana ben@10.0.0.1":    true,
+	} {
+		before, after, _ := strings.Cut(change, ">")
+		if read(after).Keeps(read(before).ListSources()) != want {
+			t.Errorf("%s: want %v", change, want)
+		}
+	}
+}

@@ -105,19 +105,19 @@ func resolveHosts(settings []sshdSetting, client string) []sshdSetting {
 	if err != nil || address.Zone() != "" {
 		return settings
 	}
-	matches := func(pattern string) bool {
-		network, _ := netip.ParsePrefix(pattern) // an invalid one contains nothing
-		exact, _ := netip.ParseAddr(pattern)
-		return exact == address || network.Contains(address) || matchesAny([]string{pattern}, client)
-	}
+	return resolveSource(settings, client, func(list string) bool { return !listOfAddresses().MatchString(list) })
+}
+
+// resolveSource is resolveHosts for an address or a pattern. It leaves the lists that are unknown.
+func resolveSource(settings []sshdSetting, source string, isUnknown func(list string) bool) []sshdSetting {
 	settings = slices.Clone(settings)
 	for n := range settings {
 		s := &settings[n]
 		s.words = slices.Clone(s.words)
 		for i := 0; (s.key == "allowusers" || s.key == "denyusers") && i < len(s.words); i++ {
 			switch user, hosts, _ := strings.Cut(s.words[i], "@"); {
-			case !listOfAddresses().MatchString(hosts):
-			case slices.ContainsFunc(strings.Split(hosts, ","), matches):
+			case hosts == "" || isUnknown(hosts):
+			case covers(hosts, source):
 				s.words[i] = user
 			default:
 				s.words[i] = ""

@@ -52,6 +52,10 @@ func (r *resource) get(ctx context.Context, ask model.Ask) (state, error) {
 	if ask.IsSecondLook {
 		cmd.Env = append(cmd.Env, "SETTLE_SECOND_LOOK=1")
 	}
+	if len(ask.Reached) > 0 {
+		const most = 500 // the kernel limits the size of a variable
+		cmd.Env = append(cmd.Env, "SETTLE_REACHED="+strings.Join(ask.Reached[:min(most, len(ask.Reached))], "\n"))
+	}
 	cmd.Env = append(cmd.Env, r.tellAhead(ask)...)
 	cmd.Reply, cmd.Timeout = getBytes, cmp.Or(r.timeout, getTimeout)
 	exit, err := r.env.Run(ctx, cmd)
@@ -122,8 +126,8 @@ func (r *resource) command(verb string, changed []string) (model.Command, error)
 	properties := append(value.Map{{Key: propertyEnsure, Value: r.ensure()}}, r.Values...)
 	env := append(r.inherit(), "PATH="+strings.Join(search, ":"), "HOME="+home, "USER="+login.Name, "LOGNAME="+login.Name,
 		"SETTLE_PROP_name="+r.Name, "SETTLE_CHANGED="+strings.Join(changed, "\n"), "SETTLE_EDITION="+strconv.Itoa(max(1, r.Edition)))
-	if r.isPruned {
-		env = append(env, "SETTLE_PRUNING=1")
+	if r.isOfUndo {
+		env = append(env, "SETTLE_UNDOING=1")
 	}
 	if len(r.spared) > 0 {
 		env = append(env, "SETTLE_SPARE="+strings.Join(r.spared, "\n"))

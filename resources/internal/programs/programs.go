@@ -76,14 +76,15 @@ func (r *Runner) Build(t *program.Type, instance func(*model.Body) program.Insta
 }
 
 // readLockOut is model.Type.ReadLockOut.
-func (k *kind) readLockOut(ctx context.Context) (found model.LockOut) {
+func (k *kind) readLockOut(ctx context.Context, reached []string) (found model.LockOut) {
 	watched := k.watched
 	if len(watched) == 0 && k.TellsLockOut { // the object may be there all the same
 		watched = map[string]*resource{"": {kind: k}}
 	}
 	for _, id := range slices.Sorted(maps.Keys(watched)) {
 		r := watched[id]
-		have, _ := r.get(ctx, model.Ask{IsSecondLook: true}) // without an answer, nothing is known to be wrong
+		have, _ := r.get(ctx, model.Ask{IsSecondLook: true, Reached: reached}) // without an answer, nothing is known to be wrong
+		found.Reached = append(found.Reached, have[saysReached]...)
 		if len(have[saysLockOut]) > 0 {
 			found.Now = errors.New(r.join(have[saysLockOut]))
 		}
@@ -109,7 +110,7 @@ type resource struct {
 	hasFound    bool     // its program has printed @found
 	foreign     []string // those of its @object that were there before settle created the others
 	spared      []string // in pruning: the foreign ones, and those that declared resources have too
-	isPruned    bool     // it has left the manifest
+	isOfUndo    bool     // it comes from the record of an undo
 	heldSecrets []string // properties whose value had a secret after the last run
 
 	formerSecrets *secret.Redactor // in an undo or a removal: the values of secret properties that the run has not declared

@@ -77,7 +77,7 @@ func (k *kind) remove(left model.Leftover) model.Spec {
 		return nil
 	}
 	r := &resource{
-		kind: k, object: left.Object, sensitive: stored.Sensitive, isPruned: true,
+		kind: k, object: left.Object, sensitive: stored.Sensitive,
 		Instance: program.Instance{Name: stored.Name, Absent: true, Values: values, RunAs: stored.RunAs, Owns: stored.Owns, Inherited: stored.Inherited},
 	}
 	if k.Defaults != nil && k.Prune && !left.Found {

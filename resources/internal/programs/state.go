@@ -36,11 +36,12 @@ const (
 	// These are notes too.
 	saysLockOut      = "@lockout"
 	saysLockOutLater = "@lockout_later"
+	saysReached      = "@reached"
 )
 
 var sayings = []string{
 	saysSame, saysDiffers, saysDrift, saysRefuse, saysWarning, saysNote, saysObject, saysWaits, saysLoses, saysDiff, saysFound, saysLeaves,
-	saysFormer, saysLasting, saysGate, saysLockOut, saysLockOutLater,
+	saysFormer, saysLasting, saysGate, saysLockOut, saysLockOutLater, saysReached,
 }
 
 // state is the answer of get: by name, the items of a list or of a saying, or else one text.

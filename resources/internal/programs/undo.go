@@ -132,7 +132,7 @@ func (r *Runner) decodeCall(text []byte, object model.Object, dir string) (res *
 	k, err := r.openKind(c.Folder, dir)
 	values, _ := readValues(c.Values) // encode has written them
 	return &resource{
-		kind: k, object: object, timeout: time.Duration(c.Timeout), sensitive: c.Sensitive, spared: c.Spared, heldSecrets: c.Held,
+		kind: k, object: object, timeout: time.Duration(c.Timeout), sensitive: c.Sensitive, spared: c.Spared, heldSecrets: c.Held, isOfUndo: true,
 		Instance: program.Instance{Name: c.Name, Absent: c.Absent, Values: values, RunAs: c.RunAs, Owns: c.Owns},
 	}, c.Proof, err
 }

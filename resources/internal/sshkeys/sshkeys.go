@@ -49,6 +49,17 @@ func KeyOf(line string) string {
 	return strings.Join(words[:min(2, len(words))], " ")
 }
 
+// FindSources returns the list of the option from= of a line, or "*".
+func FindSources(line string) string {
+	options, _ := cutOptions(line)
+	_, rest, found := strings.Cut(","+strings.ToLower(options), `,from="`)
+	if !found {
+		return "*"
+	}
+	list, _, _ := strings.Cut(rest, `"`)
+	return list
+}
+
 // Check returns why a declared line is not one key. sshd would take a second key for the comment
 // of the first.
 func Check(line string) error {

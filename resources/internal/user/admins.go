@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path"
 	"slices"
@@ -24,50 +23,42 @@ func readAdmins(ctx context.Context, env *kit.Env, db *passwd.Database) (admins 
 	if access == nil {
 		return nil
 	}
-	logins := map[string][]string{} // the groups of each user who can log in
+	hasLogin := false
 	for _, u := range access.Users() {
 		c := &comparison{user: &user{env: env, db: db, name: u.Name}, Change: &passwd.Change{}, table: access.Table, have: *u, isAsFound: true}
 		admin := model.Admin{Name: u.Name, HasSu: u.UID == 0 && isHash(u.Password)}
 		admin.IsClosed, admin.Err = c.judgeLogin(access)
 		admin.Excludes = access.FindExclusion(u, c.listGroups())
 		if admin.Err == nil {
-			logins[u.Name] = c.listGroups()
+			admin.Reach, hasLogin = c.findReach(access), true
 		}
 		if admin.Err == nil && u.UID != 0 {
 			admin.Err = access.JudgeSudo(ctx, u, c.listGroups(), func(u *passwd.User) bool { return isHash(u.Password) })
 		}
 		admins = append(admins, admin)
 	}
-	judgeClients(ctx, access, admins, logins)
 	for i := range admins {
-		admins[i].HasSu = admins[i].HasSu && len(logins) > 0
+		admins[i].HasSu = admins[i].HasSu && hasLogin
 	}
 	return admins
 }
 
-// judgeClients fails all admins when sshd admits none from where they have logged in, and takes those whom it refuses out of logins.
-// One admin is not judged alone, because the journal may lack that admin's address.
-func judgeClients(ctx context.Context, access *passwd.Access, admins []model.Admin, logins map[string][]string) {
-	var names []string
-	for _, a := range admins {
-		if a.Err == nil {
-			names = append(names, a.Name)
+// findReach returns from where a user can log in.
+func (c *comparison) findReach(access *passwd.Access) model.Reach {
+	u := &c.have
+	sshd := access.JudgeLogin(u, c.listGroups())
+	var lists []string
+	if sshd.HasOtherKeys || isHash(u.Password) && sshd.TakesPasswords {
+		lists = []string{"*"}
+	}
+	for _, f := range c.readShellKeys(sshd.KeyFilesOf(u.Name, u.Home, u.UID), &sshd) {
+		for _, line := range sshkeys.Lines(f.Text) {
+			if givesShell(line, &sshd) {
+				lists = append(lists, sshkeys.FindSources(line))
+			}
 		}
 	}
-	// Beside other admins, root may be a backup.
-	clients := access.ListClients(ctx, slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == "root" }))
-	if len(clients) == 0 && slices.Contains(names, "root") {
-		clients = access.ListClients(ctx, []string{"root"})
-	}
-	isAdmitted := func(name string) bool { return access.AdmitsFrom(name, logins[name], clients) }
-	if len(clients) == 0 || slices.ContainsFunc(names, isAdmitted) {
-		return
-	}
-	maps.DeleteFunc(logins, func(name string, _ []string) bool { return !isAdmitted(name) })
-	err := fmt.Errorf("AllowUsers or DenyUsers in sshd_config refuses the addresses of their last logins, such as %s; admit one until an admin has logged in from the new address", clients[0])
-	for i := range admins {
-		admins[i].Err = cmp.Or(admins[i].Err, err)
-	}
+	return access.NewReach(u.Name, c.listGroups(), lists)
 }
 
 // judgeLogin returns why sshd refuses the user, and whether the account itself is closed.
@@ -114,17 +105,18 @@ func (c *comparison) isClosedByEntry() bool {
 
 // readShellKeys returns the files with a key that gives a shell. A cloud's key for root only prints which user to take.
 func (c *comparison) readShellKeys(paths []string, sshd *passwd.Login) (files []kit.File) {
-	givesShell := func(line string) bool {
-		keyType, _, _ := strings.Cut(sshkeys.KeyOf(line), " ")
-		return sshkeys.Check(line) == nil && !strings.Contains(line, `command="`) && sshd.TakesType(keyType)
-	}
 	for _, at := range paths {
 		f, _ := c.env.ReadFile(nil, at) // sshd may not read it either
-		if slices.ContainsFunc(sshkeys.Lines(f.Text), givesShell) {
+		if slices.ContainsFunc(sshkeys.Lines(f.Text), func(line string) bool { return givesShell(line, sshd) }) {
 			files = append(files, f)
 		}
 	}
 	return files
+}
+
+func givesShell(line string, sshd *passwd.Login) bool {
+	keyType, _, _ := strings.Cut(sshkeys.KeyOf(line), " ")
+	return sshkeys.Check(line) == nil && !strings.Contains(line, `command="`) && sshd.TakesType(keyType)
 }
 
 // judgeKeyFiles returns why sshd takes none of the files, because of their owners and modes.

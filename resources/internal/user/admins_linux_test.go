@@ -52,7 +52,8 @@ func (m box) testLastAdmin(t *testing.T) {
 		{"a demotion and a mistyped group", []string{ula, "ula: {groups: [], ", "%old", "%odl"}, 1, []string{back}, "val"},
 		{"a new group that is mistyped", []string{"[old]", "[new]", "%old", "%nwe"}, 1, []string{back}, "ula"},
 		{"a list that has lost the admins", []string{"Users ula val wim", "Users wim"}, 1, []string{back, "AllowUsers in sshd_config"}, "ula val"},
-		{"a mistyped address", []string{"ula val wim", "*@192.0.2.9"}, 1, []string{back, "192.0.2.1;"}, "ula val"},
+		{"the addresses of others", []string{"ula val wim", "ula@192.0.2.1 val@192.0.2.9"}, 1, []string{back, "fewer addresses"}, "ula val"},
+		{"a key for one address, and no login", []string{val, lockVal, "['", `['from="192.0.2.1" `}, 1, []string{back, "fewer addresses"}, "ula"},
 		{"the address of one admin", []string{"ula val wim", "ula@10.0.0.1 val@192.0.2.0/24"}, 0, []string{"!settle/admin"}, "ula val"},
 		{"no keys", []string{`wim\n`, `wim\nPubkeyAuthentication no\n`}, 1, []string{back, "PubkeyAuthentication"}, "ula val"},
 		{"a leaver and another file of keys", []string{ula, lockUla, `wim\n`, `wim\nAuthorizedKeysFile keys\n`}, 1, []string{back, "!access again"}, "val"},
@@ -87,6 +88,11 @@ func (m box) testLastAdmin(t *testing.T) {
 	const apply = "settle apply --state-dir /tmp/admins /share/admins.yaml"
 	m.Write(t, "admins.yaml", team)
 	m.settle(t, apply+" --again", 0)
+	// The undo leaves the mistake in the keys of one admin, who must not count after the next edit.
+	for _, edit := range []string{"", "# edited\n"} {
+		m.Write(t, "admins.yaml", strings.ReplaceAll(team, "['", `['from="10.0.0.1" `)+edit)
+		m.settle(t, apply, 1, back)
+	}
 	m.Write(t, "admins.yaml", strings.NewReplacer(handover[:2]...).Replace(team))
 	m.settle(t, apply, 1, back)
 	m.settle(t, apply, 1, "would repeat")

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/run/sshd"
 	"github.com/settle-cm/settle/model"
@@ -27,11 +25,12 @@ type Admins struct {
 	HasSuccessor bool // one of Now is new
 }
 
-// ReadLockOut returns what the firewalls among some types say.
-func ReadLockOut(ctx context.Context, types []model.Type) (lockOut model.LockOut) {
+// ReadLockOut returns what the firewalls among some types say. reached is from an earlier answer.
+func ReadLockOut(ctx context.Context, types []model.Type, reached ...string) (lockOut model.LockOut) {
 	for _, t := range types {
 		if t.ReadLockOut != nil {
-			found := t.ReadLockOut(ctx)
+			found := t.ReadLockOut(ctx, reached)
+			lockOut.Reached = append(lockOut.Reached, found.Reached...)
 			lockOut.Now, lockOut.Later = cmp.Or(lockOut.Now, found.Now), cmp.Or(lockOut.Later, found.Later)
 		}
 	}
@@ -41,7 +40,11 @@ func ReadLockOut(ctx context.Context, types []model.Type) (lockOut model.LockOut
 // askAccess adds to the signs what the firewalls say, and whether an admin is left.
 func (j *Judge) askAccess(ctx context.Context, types []model.Type, signs []Answer) []Answer {
 	firewalls := j.AddFirewalls(types)
-	lockOut := ReadLockOut(ctx, firewalls)
+	lockOut := ReadLockOut(ctx, firewalls, j.recall(reachedPrefix)...)
+	m, _ := j.Current()
+	if m.Edition >= 3 {
+		j.reached = lockOut.Reached
+	}
 	closure := lockOut.Later
 	if j.before[reachableKey] && !j.HasLogin() {
 		closure = cmp.Or(lockOut.Now, closure)
@@ -89,6 +92,7 @@ func (j *Judge) askAdmins(ctx context.Context, lockOut error) []Answer {
 	for i := 0; lockOut != nil && i < len(users); i++ {
 		users[i].Err, users[i].HasSu = lockOut, false
 	}
+	j.judgeReach(ctx, users)
 	a := Answer{Check: model.Check{ID: model.CheckAdmin, Undoes: true}, IsAsked: ctx.Err() == nil, IsSign: true, Admins: j.compareAdmins(users)}
 	lost := a.Admins.Lost
 	switch {
@@ -110,13 +114,13 @@ func (j *Judge) compareAdmins(users []model.Admin) (admins Admins) {
 		switch was := j.before[adminPrefix+u.Name]; {
 		case u.Err == nil:
 			admins.Now, admins.HasSuccessor = append(admins.Now, u.Name), admins.HasSuccessor || !was
+		case errors.Is(u.Err, errNarrowed) && j.keepsSources(u): // an undo has nothing to return to this one
 		case was:
 			admins.Lost = append(admins.Lost, u)
 		}
 	}
-	for _, id := range slices.Sorted(maps.Keys(j.before)) {
-		name, isAdmin := strings.CutPrefix(id, adminPrefix)
-		if isAdmin && !exists[name] {
+	for _, name := range j.recall(adminPrefix) {
+		if !exists[name] {
 			admins.Lost = append(admins.Lost, model.Admin{Name: name, IsClosed: true, Err: errors.New("the account of " + name + " is gone")})
 		}
 	}

@@ -22,6 +22,8 @@ type Options struct {
 	IsPlan    bool
 	Last      []byte          // of Encode, from the last run
 	Inherited map[string]bool // what passed before an earlier run that has had no verdict; may be nil
+	// FollowsLockOut is set while an undone lock-out has its hold.
+	FollowsLockOut bool
 	// MayUndo reports whether an undo of some resources would do anything. Only then is patience worth its time.
 	MayUndo func(covers []string) bool
 	// HasLogin reports whether a new login tells of a lock-out. It may be that of another user.
@@ -38,6 +40,7 @@ type Judge struct {
 	last     map[string]bool // of the checks that have ever passed: whether they passed last time
 	before   map[string]bool // nil before the first change
 	answers  []Answer
+	reached  []string // of the last model.LockOut
 	isUndone bool
 	isFresh  bool // nothing has acted since the answers
 }
@@ -94,10 +97,14 @@ func (j *Judge) askBefore(ctx context.Context) {
 	j.answers, j.isFresh = slices.Concat(j.askChecks(ctx, func(id string) bool { return j.last[id] }), j.readSigns(ctx)), true
 	for _, a := range slices.Concat(j.answers, j.ForeseeAdmins(ctx)) {
 		j.before[a.ID] = a.IsAsked && a.Err == nil && !a.IsYoung || !a.IsAsked && j.last[a.ID]
-		for _, name := range a.Admins.Now {
-			j.before[adminPrefix+name] = true
+		j.remember(adminPrefix, a.Admins.Now)
+		for _, u := range a.Admins.Users {
+			if u.Err == nil {
+				j.remember(sourcePrefix+u.Name+" ", u.Reach.ListSources())
+			}
 		}
 	}
+	j.remember(reachedPrefix, j.reached)
 	j.noteReachable()
 }
 

@@ -7,8 +7,8 @@ from functools import lru_cache, partial
 from ipaddress import ip_network
 
 from firewall.core.io.service import service_reader
-from sshd import Client, doubt_pruning, find_client, find_lockout, find_lost_login, find_sshd
-from system import prop, read, refuse
+from sshd import ADVICE, EVERYBODY, Client, doubt_narrowing, find_client, find_lockout, find_lost_login, find_sshd, list_probes, tell_reached
+from system import prop, read, refuse, run
 from zones import IS_RUNNING, Layer, read_file
 
 RICH = re.compile(
@@ -108,14 +108,25 @@ def list_ports(listening: set) -> list:
     return [(port, [version for version, other in listening if other == port]) for port in sorted({port for _, port in listening})]
 
 
-def list_sources(layer: "Layer | None", versions: list) -> "Iterator[tuple]":
-    """Yields the networks that the zones tell apart, on each interface, for doubt_pruning."""
-    zones = [layer[name] for name in layer.names] if layer is not None else []
-    texts = ["0.0.0.0/0", "::/0"] + [source for zone in zones for source in zone.get("sources", [])]
+def probe_zones(*layers: "Layer | None") -> "Iterator[Client]":
+    """Yields the clients that the zones tell apart."""
+    zones = [layer[name] for layer in layers if layer is not None for name in layer.names]
+    texts = [source for zone in zones for source in zone.get("sources", [])]
     texts += [rule["source"] for zone in zones for rule in map(RICH.fullmatch, zone.get("rules_str", [])) if rule and rule["source"]]
-    networks = [ip_network(text, strict=False) for text in dict.fromkeys(texts) if contains(text, ip_network(0)[0]) is not None]
-    for interface in dict.fromkeys(list_uplinks() + [name for zone in zones for name in zone.get("interfaces", [])]):
-        yield from ((network, str(network[0]), interface or "any") for network in networks if network.version in versions)
+    networks = {ip_network(text, strict=False) for text in texts if contains(text, ip_network(0)[0]) is not None}
+    interfaces = list_uplinks() + [name for zone in zones for name in zone.get("interfaces", [])]
+    yield from list_probes(networks, [(str(network[0]), interface) for network in EVERYBODY.values() for interface in interfaces])
+
+
+def was_active() -> bool:
+    """Returns whether the daemon ran when this run began. The stock rule for ssh goes only after its first start."""
+    began = int(read(f"/proc/{os.getppid()}/stat").rpartition(")")[2].split()[19]) / os.sysconf("SC_CLK_TCK")
+
+    def is_recent(event: str) -> bool:
+        since = run("systemctl", "show", "--value", f"--property={event}TimestampMonotonic", "firewalld.service")[1].strip()
+        return since.isdigit() and int(since) / 1e6 >= began
+
+    return IS_RUNNING and (not is_recent("InactiveExit") or is_recent("ActiveExit"))
 
 
 def refuse_lockout(before: "Layer | None", after: Layer, when: str = "") -> None:
@@ -131,10 +142,15 @@ def refuse_lockout(before: "Layer | None", after: Layer, when: str = "") -> None
         for some, who in trials:
             if is_open(before, some, port, who) and not is_open(after, some, port, who):
                 whom, zone = f" for {who.address}" if who else "", list_zones(after, some[0], client)[-1]
-                refuse(f"this would close port {port} of sshd{whom}{when}: declare a firewalld_rule that allows it in the zone {zone}, or set force: true")
-        doubt = doubt_pruning(port, list_sources(before, versions), partial(may_admit, before, port), partial(may_admit, after, port))
-        if doubt:
-            refuse(doubt)
+                advice = ADVICE if who and not own and before is not None else "or set force: true"
+                refuse(f"this would close port {port} of sshd{whom}{when}: declare a firewalld_rule that allows it in the zone {zone}, {advice}")
+
+    def reaches(layer: "Layer | None", client: Client) -> bool:
+        return any(may_admit(layer, port, client) for version, port in listening if version == client.address.version)
+
+    doubt = doubt_narrowing(probe_zones(before, after), partial(reaches, before), partial(reaches, after), lambda: before is not None and was_active())
+    if doubt:
+        refuse(doubt)
 
 
 def note_lockout(running: Layer, stored: Layer) -> None:
@@ -145,6 +161,7 @@ def note_lockout(running: Layer, stored: Layer) -> None:
 
     if prop("force") == "true":
         return
+    tell_reached(probe_zones(running), lambda port, client: may_admit(running, port, client) and may_admit(stored, port, client))
     is_final = "SETTLE_SECOND_LOOK" in os.environ
     now, later = find_lockout(partial(closes, running)), find_lockout(partial(closes, stored), " after a reload or a boot")
     lockout = now if now and (later or is_final) else later  # a refresh may be about to load the files

@@ -1,8 +1,9 @@
 """Foresees whether a change of the firewall closes ssh."""
+from collections.abc import Iterator
 from functools import partial
 
 from firewall import Rule, covers_name
-from sshd import Client, doubt_pruning, find_client, find_lockout, find_lost_login, find_sshd
+from sshd import ADVICE, EVERYBODY, Client, doubt_narrowing, find_client, find_lockout, find_lost_login, find_sshd, list_probes, tell_reached
 from system import prop
 
 
@@ -33,6 +34,13 @@ def admits(state: tuple, port: int, client: Client) -> bool:
     return client.address.version not in state[0] or judge(state, port, [(client.address.version, client)])[0]
 
 
+def probe_rules(rules: list, changed: "list | None" = None) -> "Iterator[Client]":
+    """Yields the clients that some rules tell apart. A blocklist can be long, so those that no changed rule meets are left out."""
+    rules = [rule for rule in rules if rule.direction == "in" and rule.interfaces[0] != "lo"]
+    paths = [(str(network[0]), "") for network in EVERYBODY.values()] + [(str(rule.to[0]), rule.interfaces[0]) for rule in rules]
+    yield from list_probes({rule.source for rule in rules}, paths, lambda network: not changed or any(network.overlaps(rule.source) for rule in changed))
+
+
 def note_lockout(state: tuple) -> None:
     """Says that the firewall closes every port of sshd, which may have moved since the rules were checked."""
     def is_closed(listening: set, client: "Client | None") -> bool:
@@ -41,13 +49,24 @@ def note_lockout(state: tuple) -> None:
 
     try:
         lockout = find_lockout(is_closed)
+        tell_reached(probe_rules([rule for rules in state[0].values() for rule in rules if rule.allows]), partial(admits, state))
     except OSError:  # a note is not worth a failure
         return
     if lockout:
         print(f"{lockout}: declare a ufw_rule that allows it, or set force: true on ufw")
 
 
-def refuse_lockout(before: tuple, after: tuple) -> None:
+def doubt_change(before: tuple, after: tuple, listening: set, is_active: bool) -> str:
+    def reaches(state: tuple, client: Client) -> bool:
+        return any(admits(state, port, client) for version, port in listening if version == client.address.version and version in state[0])
+
+    former, rules = ({rule.text: rule for version in state[0] for rule in state[0][version]} for state in (before, after))
+    both = {**former, **rules}
+    changed = [both[key] for key in former.keys() ^ rules.keys()]
+    return doubt_narrowing(probe_rules(list(both.values()), changed), partial(reaches, before), partial(reaches, after), lambda: is_active)
+
+
+def refuse_lockout(before: tuple, after: tuple, is_active: bool = True) -> None:
     """Refuses a change that closes ssh. Each state is the rules by version of IP, and the policy."""
     if prop("force") == "true":
         return
@@ -62,14 +81,11 @@ def refuse_lockout(before: tuple, after: tuple) -> None:
             (was, former), (stays, rules) = judge(before, port, trial), judge(after, port, trial)
             if was and not stays:
                 advice = f'it must lie wholly inside "{rules[0]}", with the same port and protocol' if rules else "none does so yet"
-                print(f"@refuse=this would close port {port} of sshd{whom}: declare a ufw_rule that allows it ({advice}), or set force: true")
+                advice = ADVICE if whom and not own and is_active and not rules else f"declare a ufw_rule that allows it ({advice}), or set force: true"
+                print(f"@refuse=this would close port {port} of sshd{whom}: {advice}")
                 return
             if was and rules and prop("ensure") == "absent" and former != rules:
                 notes.append(f'@note=port {port} of sshd then stays open through "{rules[0]}"; the last rule that allows it is never removed without force')
-        sources = [(rule.source, str(rule.to[0]), rule.interfaces[0] or "any") for version in versions for rule in before[0][version] if rule not in after[0][version]]
-        doubt = doubt_pruning(port, sources, partial(admits, before, port), partial(admits, after, port))
-        if doubt:
-            print("@refuse=" + doubt)
-            return
-    for note in notes:
-        print(note)
+    doubt = doubt_change(before, after, listening, is_active)
+    for line in ["@refuse=" + doubt] if doubt else notes:
+        print(line)

@@ -1,11 +1,15 @@
 """Finds where sshd listens, and the connection over which the run came."""
 import os
 import pwd
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from functools import lru_cache
-from ipaddress import ip_address
+from ipaddress import ip_address, ip_network
 
 from system import read, run
+
+EVERYBODY = {4: ip_network("0.0.0.0/0"), 6: ip_network("::/0")}
+SMALL = {4: 16, 6: 32}  # the prefix of the largest network that is ordinary to block
+ADVICE = "log in once by the new rule, apply over ssh, or set force: true"
 
 
 def find_sshd() -> set:
@@ -38,6 +42,7 @@ def find_socket_units() -> set:
     return found
 
 
+@lru_cache(maxsize=None)
 def find_configured() -> set:
     """Returns where sshd listens after its next start, unless a socket decides that. Only a run with changes takes that time."""
     if "SETTLE_SECOND_LOOK" not in os.environ:
@@ -116,16 +121,80 @@ def find_lost_login(admitted: "Callable[[Client], bool]", admits: "Callable[[Cli
     return next(filter(admitted, list_logins()), None)
 
 
-def doubt_pruning(port: int, sources: "Iterable[tuple]", admitted: "Callable[[Client], bool]", admits: "Callable[[Client], bool]") -> str:
-    """Returns why a rule stays that the admins may need, as after a typo in its successor. A source is a network, a server and an interface."""
-    if int(os.environ["SETTLE_EDITION"]) < 3 or "SETTLE_PRUNING" not in os.environ or find_client():
+def list_probes(networks: set, paths: "Iterable[tuple]", matters: Callable = bool) -> "Iterator[Client]":
+    """Yields a client for each network, outside of the smaller ones, on each path. A path is an address of the server and an interface."""
+    for server, interface in sorted(set(paths)):
+        version = ip_address(server).version
+        own = sorted({EVERYBODY[version]} | {network for network in networks if network.version == version and not network.is_loopback})
+        for at, network in enumerate(own):
+            free = int(network[0])
+            for inner in own[at + 1:]:
+                if int(inner[0]) > free:
+                    break
+                free = max(free, int(inner[-1]) + 1)
+            if free <= int(network[-1]) and matters(network):
+                yield Client(f"{type(network[0])(free)}%{interface or 'any'}", server, network=network)
+
+
+def is_blind(admits: "Callable[[Client], bool]") -> bool:
+    """Returns whether nothing shows that an admin gets through."""
+    return not find_client() and (not knows_admin() or find_excluded(admits) is not None)
+
+
+@lru_cache(maxsize=None)
+def list_own_addresses() -> list:
+    words = run("ip", "-o", "address")[1].split()
+    return [ip_address(word.partition("/")[0]) for key, word in zip(words, words[1:]) if key in ("inet", "inet6")]
+
+
+def doubt_narrowing(probes: "Iterable[Client]", reached: Callable, reaches: Callable, was_active: Callable) -> str:
+    """Returns why a change is refused after which a source no longer reaches sshd. A new firewall gets a note, since a new machine has no login."""
+    if int(os.environ["SETTLE_EDITION"]) < 3 or "SETTLE_UNDOING" in os.environ or find_client():
         return ""
-    for network, server, interface in sources:
-        ends = [Client(f"{end}%{interface}", server) for end in {network[0], network[-1]}]
-        if any(admitted(end) and not admits(end) for end in ends) and (not knows_admin() or find_excluded(admits)):
-            return (f"this would close port {port} of sshd for {network}, and no admin is known to log in by another rule: "
-                    "log in once, apply over ssh, or declare the rule with ensure: absent")
+    kept, lost = [], []
+    for probe in probes:
+        if reaches(probe):
+            kept.append(probe)
+        elif reached(probe):
+            lost.append(probe)
+
+    def is_ordinary(network: object) -> bool:
+        is_open = any(probe.network == EVERYBODY[network.version] for probe in kept)
+        return is_open and network.prefixlen >= SMALL[network.version] and not any(address in network for address in list_own_addresses())
+
+    lost = [probe for probe in lost if not is_ordinary(probe.network)]
+    if not lost or not is_blind(reaches):
+        return ""
+    if was_active():
+        return f"this would close sshd for {lost[0].network}, and no admin is known to log in by another rule: {ADVICE}"
+    sources = dict.fromkeys(str(probe.network) if probe.network.prefixlen else f"{probe.network} on {probe.interface} interface" for probe in kept)
+    note_once(f"sshd is then open only to {', '.join(sources)}, and no admin is known to log in from there: try a login")
     return ""
+
+
+@lru_cache(maxsize=None)
+def note_once(text: str) -> None:
+    print("@note=" + text)
+
+
+def tell_reached(probes: "Iterable[Client]", admits: "Callable[[int, Client], bool]") -> None:
+    """Tells settle who reaches sshd. No single change of a firewall sees that sshd has moved."""
+    if "SETTLE_SECOND_LOOK" not in os.environ or "SETTLE_REACHED" in os.environ or find_client():
+        return
+    listening = find_listeners() or find_socket_units()
+    for probe in probes if listening else []:
+        for port in {port for _, port in listening} & {port for version, port in find_configured() if version == probe.address.version}:
+            if admits(port, probe):
+                print(f"@reached={port} {probe.address}%{probe.interface} {probe.server} {probe.network}")
+
+
+def find_left_behind(ports: set, admits: "Callable[[Client], bool]") -> "Client | None":
+    """Returns a client of tell_reached who cannot follow sshd to its new ports."""
+    for port, address, server, network in map(str.split, os.environ.get("SETTLE_REACHED", "").splitlines()):
+        client = Client(address, server, network=network)
+        if int(port) not in ports and not admits(client) and is_blind(admits):
+            return client
+    return None
 
 
 def find_lockout(closes: "Callable[[set, Client | None], bool]", when: str = "") -> str:
@@ -133,7 +202,12 @@ def find_lockout(closes: "Callable[[set, Client | None], bool]", when: str = "")
     def find_whom(listening: set) -> "Client | None":
         if "SETTLE_SECOND_LOOK" not in os.environ:  # only a run with changes takes that time
             return None
-        return find_excluded(lambda client: not closes({(client.address.version, port) for _, port in listening}, client))  # [::] may serve both
+        ports = {port for _, port in listening}
+
+        def admits(client: Client) -> bool:
+            return not closes({(client.address.version, port) for port in ports}, client)  # [::] may serve both
+
+        return find_excluded(admits) or find_left_behind(ports, admits)
 
     def is_closed(listening: set) -> bool:
         return closes(listening, None) or find_whom(listening) is not None
@@ -147,7 +221,7 @@ def find_lockout(closes: "Callable[[set, Client | None], bool]", when: str = "")
             return ""
     if not listening or not is_closed(listening):
         return ""
-    whom = "" if closes(listening, None) else f" for {find_whom(listening).address}"
+    whom = "" if closes(listening, None) else f" for {find_whom(listening).network}"
     ports = " and ".join(map(str, sorted({port for _, port in listening})))
     return f"{start} only on port {ports}, which the firewall closes{whom}{when}"
 
@@ -155,12 +229,13 @@ def find_lockout(closes: "Callable[[set, Client | None], bool]", when: str = "")
 class Client:
     """A connection to sshd. Of an earlier one, only the address of the client is known."""
 
-    def __init__(self, address: str, server: str = "", port: int = 0) -> None:
+    def __init__(self, address: str, server: str = "", port: int = 0, network: object = None) -> None:
         host, _, scope = address.partition("%")
         words = [] if server and scope else run("ip", "route", "get", host)[1].split()
         route = dict(zip(words, words[1:]))
         self.address, self.server = ip_address(host), ip_address(server.partition("%")[0] or route.get("src", host))
         self.port, self.interface = port, scope or route.get("dev", "")
+        self.network = network or self.address  # for which it stands
 
     def is_local(self) -> bool:
         return self.address.is_loopback or self.interface == "lo"

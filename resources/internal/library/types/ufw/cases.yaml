@@ -57,7 +57,8 @@
         log_in() { logger -t sshd "Accepted publickey for ${2:-root} from $1 port 5000 ssh2"; journalctl --sync; }
         from 192.0.2.1; ufw delete allow OpenSSH
         log_in 10.1.1.1 nobody; from 10.1.1.1 | tr -s ' \n' ' ' | grep 'for 192.0.2.1/32, and no admin is known'
-        log_in 192.0.2.1; log_in 10.1.1.1 nobody; from 10.1.1.1 | tr -s ' \n' ' ' | grep 'of sshd for 192.0.2.1'
+        from '192.0.2.1, ensure: absent' | tr -s ' \n' ' ' | grep 'failed .*for 192.0.2.1/32, and no admin is known'
+        log_in 192.0.2.1; log_in 10.1.1.1 nobody; from 10.1.1.1 | tr -s ' \n' ' ' | grep 'of sshd for 192.0.2.1: log in once'
         log_in 10.1.1.1; from 10.1.1.1 | grep removed
         ufw allow OpenSSH; ufw delete allow from 10.1.1.1 to any port 22
         from '[10.1.1.1, 192.0.2.1], protocol: tcp, action: deny' | tr -s ' \n' ' ' | grep 'of sshd for 10.1.1.1'

@@ -73,7 +73,7 @@ def get() -> None:
         note_lockout((rules, current["incoming"]))
     if changed or not filters:
         before = (rules, current["incoming"]) if filters else ({version: [] for version in rules}, "allow")
-        refuse_lockout(before, (rules, prop("incoming") or current["incoming"]))
+        refuse_lockout(before, (rules, prop("incoming") or current["incoming"]), filters)
 
 
 def attach() -> None:
