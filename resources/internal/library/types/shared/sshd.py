@@ -1,6 +1,7 @@
 """Finds where sshd listens, and the connection over which the run came."""
 import os
 import pwd
+import re
 from collections.abc import Callable, Iterable, Iterator
 from functools import lru_cache
 from ipaddress import ip_address, ip_network
@@ -190,7 +191,7 @@ def tell_reached(probes: "Iterable[Client]", admits: "Callable[[int, Client], bo
 
 def find_left_behind(ports: set, admits: "Callable[[Client], bool]") -> "Client | None":
     """Returns a client of tell_reached who cannot follow sshd to its new ports."""
-    for port, address, server, network in map(str.split, os.environ.get("SETTLE_REACHED", "").splitlines()):
+    for port, address, server, network in re.findall(r"(?m)^(\d+) (\S+%\S+) (\S+) (\S+)$", os.environ.get("SETTLE_REACHED", "")):  # other types have other words
         client = Client(address, server, network=network)
         if int(port) not in ports and not admits(client) and is_blind(admits):
             return client
