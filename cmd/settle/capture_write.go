@@ -75,7 +75,11 @@ func (c *captureCommand) write(a *app, p *capture.Project, ask model.SurveyAsk) 
 	if err != nil {
 		return a.printRefusal(&exit.Refusal{Code: exit.Unwritten, Err: err})
 	}
-	if c.Output == "text" && !a.Quiet {
+	switch {
+	case c.Output == "json":
+	case a.Quiet:
+		a.print([]byte(capture.DescribeNotes(&written)))
+	default:
 		a.print([]byte(capture.DescribeWritten(&found.Survey, &written, a.Verbose)))
 	}
 	ids := slices.Clone(written.Resources)

@@ -96,9 +96,10 @@ func TestCapture(t *testing.T) {
 }
 
 func (m captured) checkLaterEdits() {
-	m.expect("echo 'port 27' >>/etc/relay/relay.conf; usermod -aG adm relayd; settle capture -v --detailed-exitcode", 2,
+	m.expect("echo 'limit 5' >>/etc/relay/relay.conf; usermod -aG adm relayd; settle capture -v --detailed-exitcode", 2,
 		"^~ file#/etc/relay/relay.conf +1 line", "^~ user#relayd .*in adm", "generated +set aside: written while dpkg ran", "^2 not covered")
-	m.expect("settle capture --all --ignore 'user#rel*'; cat captured/2*.yaml", 0, "wrote 1 resource", "line: port 27", "notify: service#relay")
+	m.expect("settle capture --all --ignore 'user#rel*'; cat captured/2*.yaml", 0, "wrote 1 resource", "line: limit 5", "notify: service#relay")
+	m.expect("printf 'allow a\\nallow b\\n' | tee -a /etc/relay/relay.conf; settle capture /etc/relay/relay.conf", 1, "cannot be declared one by one")
 	m.expect("echo '# more' >>/opt/job/run; settle capture /opt/job/run; settle plan --only file#/opt/job/run; ! grep -r hunter2 .", 0,
 		"run.age +the former text is in captured/replaced", "nothing to do")
 	m.expect("unit=/etc/systemd/system/job.service; chmod 600 $unit; echo '# hunter2' >>$unit; settle capture $unit", 1, "is not encrypted")
@@ -112,7 +113,7 @@ func (m captured) checkPendingChanges() {
 	m.expect(`unit=/etc/systemd/system/job.service; echo '# ours' >>files$unit
 		sed -i 's/^password .*/secret hunter2/' /etc/relay/relay.conf; settle capture $unit /etc/relay/relay.conf`, 1,
 		"is newer than the file on the machine", "a declared line was changed")
-	m.expect("touch /etc/systemd/system/job.service; settle capture /etc/systemd/system/job.service", 0, "had changed since settle wrote")
+	m.expect("touch /etc/systemd/system/job.service; settle capture -q /etc/systemd/system/job.service", 0, "had changed since settle wrote")
 	m.expect("mkdir /srv/site; cp .recipients /srv/site; cd /srv/site; settle capture /srv", 1, "/srv/site +it is the directory of the project")
 }
 

@@ -180,15 +180,11 @@ func (s *survey) declareFile(ctx context.Context, found *finding) {
 		found.drafts = append(found.drafts, model.Draft{Ref: model.Ref{Type: "file", Name: f.path}})
 	default:
 		found.drafts[0].Content = &model.Content{Bytes: f.content, Secret: s.explainSecret(f)}
-		setValidator(found)
+		if model.FindGrantor(f.path) == "sudo" {
+			set(found, "validate", "/usr/sbin/visudo -cf %")
+		}
 	}
 	s.declareRights(found)
-}
-
-func setValidator(found *finding) {
-	if model.FindGrantor(found.file.path) == "sudo" {
-		set(found, "validate", "/usr/sbin/visudo -cf %")
-	}
 }
 
 func (s *survey) declareRights(found *finding) {

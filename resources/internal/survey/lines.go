@@ -28,13 +28,14 @@ func (s *survey) declareLines(ctx context.Context, found *finding) bool {
 	}
 	original, ok := s.db.FindOriginal(ctx, f.path)
 	var lines []textedit.Derived
-	if ok {
+	if ok && !dependsOnOrder(f) {
 		lines = textedit.Derive(original, string(f.content), limit)
 	}
 	lines = slices.DeleteFunc(lines, func(l textedit.Derived) bool {
 		return s.cover.lines[f.path][l.Text] != nil || s.cover.hasLine(f.path, l.Former)
 	})
-	if len(lines) == 0 || s.explainLostLine(f.path, string(f.content)) != "" {
+	isUnfit := func(l textedit.Derived) bool { return !s.standsAlone(f.path, l) }
+	if len(lines) == 0 || slices.ContainsFunc(lines, isUnfit) || s.explainLostLine(f.path, string(f.content)) != "" {
 		return false
 	}
 	found.drafts, found.obstacle = nil, ""
@@ -44,18 +45,38 @@ func (s *survey) declareLines(ctx context.Context, found *finding) bool {
 	return true
 }
 
+var matchBlock = model.Pattern(`(?im)^[ \t]*Match\s`)
+
+// dependsOnOrder reports whether the place of a line decides who has access.
+func dependsOnOrder(f *file) bool {
+	return model.FindGrantor(f.path) == "sudo" || model.FindGrantor(f.path) == "sshd" && matchBlock().Match(f.content)
+}
+
+// standsAlone reports whether a line makes a good resource. Without a match for its setting, another value would leave the former one in force.
+func (s *survey) standsAlone(name string, l textedit.Derived) bool {
+	switch {
+	case l.Absent || isComment(l.Text):
+		return true
+	case l.Former == "" && s.isSecretLine(name, l.Text): // its match quotes its first word
+		return l.IsKeyed && settingName().MatchString(l.Text) && !credentials.HasSecretName(name)
+	}
+	return l.IsKeyed
+}
+
+// isComment also counts an empty line.
+func isComment(line string) bool {
+	return strings.ContainsAny((strings.TrimSpace(line) + "#")[:1], "#;")
+}
+
 // settingName matches a line whose first word is no secret, even if the rest is.
-var settingName = model.Pattern(`^\s*%?[A-Za-z_.-]{2,30}[ \t=]`)
+var settingName = model.Pattern(`^\s*[A-Za-z_.-]{2,30}[ \t=]`)
 
 func (s *survey) declareLine(found *finding, l textedit.Derived) {
 	name := found.file.path
 	isSecret := !l.Absent && s.isSecretLine(name, l.Text)
 	key := textedit.FindKey(l.Former)
-	if key == "" && (!isSecret || settingName().MatchString(l.Text) && !credentials.HasSecretName(name)) {
+	if l.IsKeyed {
 		key = textedit.FindKey(l.Text)
-	}
-	if key == "" && l.Former == "" {
-		l.Match = nil
 	}
 	ref := model.Ref{Type: "line", Name: strings.TrimSpace(name + " " + key)}
 	stem := ref.Name
@@ -73,10 +94,6 @@ func (s *survey) declareLine(found *finding, l textedit.Derived) {
 			set(found, []string{"match", "insert_after", "insert_before"}[i], pattern.String())
 		}
 	}
-	if l.Match != nil && !strings.HasSuffix(l.Match.String(), "$") { // a setting may be repeated later
-		set(found, "multiple", "first")
-	}
-	setValidator(found)
 }
 
 // isTaken reports whether a resource of the manifest has a name.
@@ -130,8 +147,7 @@ func (s *survey) explainLostLine(name, text string) string {
 func countUnexplained(lines, others map[string][]string, isDeclared func(string) bool) (count int) {
 	for line := range lines {
 		_, isHeader := textedit.SectionOf(line)
-		isSetting := !isHeader && !strings.ContainsAny((strings.TrimSpace(line) + "#")[:1], "#;")
-		if isSetting && others[line] == nil && !isDeclared(line) {
+		if !isHeader && !isComment(line) && others[line] == nil && !isDeclared(line) {
 			count++
 		}
 	}

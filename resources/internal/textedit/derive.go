@@ -13,10 +13,11 @@ import (
 // which holds no secret, except for the Match of an added line.
 type Derived struct {
 	Line
-	Former string // the line that it replaces or removes
+	Former  string // the line that it replaces or removes
+	IsKeyed bool   // Match finds its setting with any value, and no other line
 }
 
-var settingKey = model.Pattern(`^[#;/\s]*([\w$%][\w.:-]*\w)[\s=:]`)
+var settingKey = model.Pattern(`^[#;/\s]*([A-Za-z_$][\w.:-]*\w)[\s=:]`)
 
 // FindKey returns the name of the setting in a line, which may be commented out, or "".
 func FindKey(line string) string {
@@ -71,7 +72,7 @@ func matchWhole(line string) *regexp.Regexp {
 func proposeEdit(have, want []string, at, gone, added int) (next []string, candidates []Derived) {
 	switch {
 	case added == 0:
-		return slices.Concat(have[:at], have[at+1:]), []Derived{{Line{Text: have[at], Absent: true}, have[at]}}
+		return slices.Concat(have[:at], have[at+1:]), []Derived{{Line: Line{Text: have[at], Absent: true}, Former: have[at]}}
 	case gone == 0:
 		candidates = []Derived{{Line: Line{Text: want[at]}}}
 		if at > 0 && at < len(have) {
@@ -87,8 +88,8 @@ func proposeEdit(have, want []string, at, gone, added int) (next []string, candi
 			patterns = append(patterns, regexp.MustCompile(start+regexp.QuoteMeta(key)+`[\s=:]`))
 		}
 	}
-	for _, match := range append(patterns, matchWhole(have[at])) {
-		candidates = append(candidates, Derived{Line{Text: want[at], Match: match}, have[at]})
+	for i, match := range append(patterns, matchWhole(have[at])) {
+		candidates = append(candidates, Derived{Line{Text: want[at], Match: match}, have[at], i < len(patterns)})
 	}
 	return slices.Concat(have[:at], want[at:at+1], have[at+1:]), candidates
 }
@@ -96,7 +97,7 @@ func proposeEdit(have, want []string, at, gone, added int) (next []string, candi
 // withKeys returns added lines with a match for their setting, so that another value replaces them.
 func withKeys(added []Derived) (keyed []Derived) {
 	for _, d := range added {
-		d.Match = regexp.MustCompile(`^\s*` + regexp.QuoteMeta(FindKey(d.Text)) + `[\s=:]`)
+		d.IsKeyed, d.Match = true, regexp.MustCompile(`^\s*`+regexp.QuoteMeta(FindKey(d.Text))+`[\s=:]`)
 		if FindKey(d.Text) != "" && d.Match.MatchString(d.Text) {
 			keyed = append(keyed, d)
 		}

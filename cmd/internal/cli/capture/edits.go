@@ -64,7 +64,7 @@ func (w *writer) replaceSource(ctx context.Context, edit model.HandEdit, former,
 	}
 	committed, reason := checkout.FindCommitTime(ctx, name), "git has the former text"
 	if info.ModTime().After(edit.Written) && (committed.IsZero() || committed.Add(time.Second).After(edit.Written)) { // a clone has new files
-		return fmt.Errorf("%s is newer than the file on the machine, and its change would be lost: apply it, or touch %s to drop it", name, edit.Path)
+		return fmt.Errorf("%s is newer than the file on the machine, so it may have a change of its own: compare them, then touch %s and capture again. An apply would drop the hand edit", name, edit.Path)
 	}
 	if committed.IsZero() {
 		reason, err = w.keepFormer(edit.Source, former)
@@ -78,7 +78,6 @@ func (w *writer) replaceSource(ctx context.Context, edit model.HandEdit, former,
 	if edit.MayBeAhead {
 		w.Notes = append(w.Notes, name+" had changed since settle wrote "+edit.Path+". Unless a capture did that, the change is gone: compare it with the former text")
 	}
-	reason += "; a change of it that was not applied is gone"
 	if w.IsOfSite {
 		reason += "; each host that has this resource gets the edit"
 	}

@@ -95,9 +95,7 @@ func DescribeWritten(s *model.Survey, w *Written, isVerbose bool) string {
 	for _, name := range readable {
 		t.add("  " + name)
 	}
-	for _, note := range w.Notes {
-		t.add("note: " + note)
-	}
+	t.WriteString(DescribeNotes(w))
 	if len(w.Resources) > 0 {
 		t.add("wrote " + model.CountNoun(len(w.Resources), "resource") + ". It is a draft: its plan checks only what was found")
 	} else if len(w.Replaced) == 0 {
@@ -106,9 +104,18 @@ func DescribeWritten(s *model.Survey, w *Written, isVerbose bool) string {
 	return t.String()
 }
 
+// DescribeNotes returns the part of DescribeWritten that -q does not hide.
+func DescribeNotes(w *Written) string {
+	var t text
+	for _, note := range w.Notes {
+		t.add("note: " + note)
+	}
+	return t.String()
+}
+
 const notesHead = "# What this project does not bring back\n"
 
-func describeNotes(host string, s *model.Survey, leftOut []model.Remark) string {
+func describeOmissions(host string, s *model.Survey, leftOut []model.Remark) string {
 	var doubts []model.Remark
 	for _, f := range s.Findings {
 		if f.Kind == model.FoundUnsure {

@@ -72,7 +72,7 @@ func (p *Project) Write(ctx context.Context, c *model.Capture) (Written, error) 
 	if len(ignored) > 0 {
 		w.Notes = append(w.Notes, "git ignores "+model.ListPaths(ignored)+", which the project needs: add them with git add --force")
 	}
-	return w.Written, p.appendTo("captured/NOTES.md", notesHead, describeNotes(p.Host, &c.Survey, w.LeftOut))
+	return w.Written, p.appendTo("captured/NOTES.md", notesHead, describeOmissions(p.Host, &c.Survey, w.LeftOut))
 }
 
 var notInName = model.Pattern(`[^a-z0-9]+`)
