@@ -76,7 +76,7 @@ func (s *survey) explainLeft(f *finding, o model.Object) string {
 	if s.cover.left[o] == "" || s.isNamed(f.ID) {
 		return ""
 	}
-	return s.cover.left[o] + " has left the manifest, and is still there: remove that, or name " + f.ID + " to write it all the same"
+	return s.cover.left[o] + " has left the manifest, and is still there: to keep it, run " + s.env.Join([]string{"settle", "capture", f.ID})
 }
 
 // addProject takes the whole directory for the project's, unless it is a home or one of the system.

@@ -34,7 +34,10 @@ func (s *survey) declareLines(ctx context.Context, found *finding) bool {
 	lines = slices.DeleteFunc(lines, func(l textedit.Derived) bool {
 		return s.cover.lines[f.path][l.Text] != nil || s.cover.hasLine(f.path, l.Former)
 	})
-	isUnfit := func(l textedit.Derived) bool { return !s.standsAlone(f.path, l) }
+	isUnfit := func(l textedit.Derived) bool {
+		isSuccessor := func(other textedit.Derived) bool { return other.IsKeyed && other.Match.MatchString(l.Former) }
+		return !s.standsAlone(f.path, l) || !l.IsKeyed && slices.ContainsFunc(lines, isSuccessor) // two resources would have one setting
+	}
 	if len(lines) == 0 || slices.ContainsFunc(lines, isUnfit) || s.explainLostLine(f.path, string(f.content)) != "" {
 		return false
 	}
@@ -89,6 +92,9 @@ func (s *survey) declareLine(found *finding, l textedit.Derived) {
 	if l.Absent {
 		set(found, "ensure", "absent")
 	}
+	if l.IsKeyed && l.Place == (textedit.Place{}) && model.FindGrantor(name) == "sshd" {
+		l.Before = regexp.MustCompile(`^\s*Match\s`) // a block that is added later reaches to the end
+	}
 	for i, pattern := range []*regexp.Regexp{l.Match, l.After, l.Before} {
 		if pattern != nil {
 			set(found, []string{"match", "insert_after", "insert_before"}[i], pattern.String())
@@ -129,7 +135,7 @@ func (s *survey) coversLines(ctx context.Context, found *finding) bool {
 	}
 	found.isPart, found.Reason = true, model.CountNoun(count, "line")+" beside the declared ones"
 	found.obstacle = cmp.Or(s.explainLostLine(name, string(found.file.content)),
-		"its other lines cannot be declared one by one: take its lines and blocks out of the manifest, and capture it again")
+		"its other lines cannot be declared one by one: take its lines and blocks out of the manifest, also from subscribe, and run "+s.env.Join([]string{"settle", "capture", name}))
 	return count == 0
 }
 
