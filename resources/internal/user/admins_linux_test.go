@@ -54,6 +54,7 @@ func (m box) testLastAdmin(t *testing.T) {
 		{"a list that has lost the admins", []string{"Users ula val wim", "Users wim"}, 1, []string{back, "AllowUsers in sshd_config"}, "ula val"},
 		{"the addresses of others", []string{"ula val wim", "ula@192.0.2.1 val@192.0.2.9"}, 1, []string{back, "fewer addresses"}, "ula val"},
 		{"a key for one address, and no login", []string{val, lockVal, "['", `['from="192.0.2.1" `}, 1, []string{back, "fewer addresses"}, "ula"},
+		{"a leaver's address, and no login", []string{val, lockVal, `wim\n`, `wim\nDenyUsers *@192.0.2.1\n`}, 0, []string{"!settle/admin"}, "ula"},
 		{"the address of one admin", []string{"ula val wim", "ula@10.0.0.1 val@192.0.2.0/24"}, 0, []string{"!settle/admin"}, "ula val"},
 		{"no keys", []string{`wim\n`, `wim\nPubkeyAuthentication no\n`}, 1, []string{back, "PubkeyAuthentication"}, "ula val"},
 		{"a leaver and another file of keys", []string{ula, lockUla, `wim\n`, `wim\nAuthorizedKeysFile keys\n`}, 1, []string{back, "!access again"}, "val"},

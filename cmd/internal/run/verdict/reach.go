@@ -17,7 +17,7 @@ const (
 )
 
 var errNarrowed = errors.New("AllowUsers, DenyUsers or from= of a key admits them from fewer addresses, and none is known to log in from these; " +
-	"add the new address and log in from it, or apply over ssh")
+	"add the new address and log in from it, or apply over ssh with --again")
 
 // recall returns the rest of each key of Judge.before with a prefix.
 func (j *Judge) recall(prefix string) (found []string) {
@@ -69,8 +69,17 @@ func (j *Judge) isWithinReach(ctx context.Context, admins []model.Admin) bool {
 	if j.FollowsLockOut { // its undo has returned the keys of only one admin, so the others have kept the mistake
 		known = append(known, "*")
 	}
+	if len(known) == 0 {
+		return slices.ContainsFunc(admins, j.keepsOneSource)
+	}
 	// An address that no admin uses may be an earlier mistake.
-	return slices.ContainsFunc(keepers, func(u model.Admin) bool { return len(known) == 0 || slices.ContainsFunc(known, u.Reach.Admits) })
+	return slices.ContainsFunc(keepers, func(u model.Admin) bool { return slices.ContainsFunc(known, u.Reach.Admits) })
+}
+
+// keepsOneSource reports whether an admin is new or has one of the former addresses, as in a first run or after a leaver's has gone.
+func (j *Judge) keepsOneSource(u model.Admin) bool {
+	isKept := func(source string) bool { return !strings.HasPrefix(source, "!") && u.Reach.Admits(source) }
+	return !j.before[adminPrefix+u.Name] || slices.ContainsFunc(j.recall(sourcePrefix+u.Name+" "), isKept)
 }
 
 // keepsSources reports whether an admin has all former addresses. A new one needs those of any former admin.

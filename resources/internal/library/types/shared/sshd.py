@@ -10,7 +10,7 @@ from system import read, run
 
 EVERYBODY = {4: ip_network("0.0.0.0/0"), 6: ip_network("::/0")}
 SMALL = {4: 16, 6: 32}  # the prefix of the largest network that is ordinary to block
-ADVICE = "log in once by the new rule, apply over ssh, or set force: true"
+ADVICE = "log in once from an address that stays, apply over ssh, or declare the change with force: true (a former rule: with ensure: absent)"
 
 
 def find_sshd() -> set:
