@@ -93,7 +93,7 @@ func (s *survey) declareLine(found *finding, l textedit.Derived) {
 		set(found, "ensure", "absent")
 	}
 	if l.IsKeyed && l.Place == (textedit.Place{}) && model.FindGrantor(name) == "sshd" {
-		l.Before = regexp.MustCompile(`^\s*Match\s`) // a block that is added later reaches to the end
+		l.Before = regexp.MustCompile(`(?i)^\s*Match\s`) // a block that is added later reaches to the end
 	}
 	for i, pattern := range []*regexp.Regexp{l.Match, l.After, l.Before} {
 		if pattern != nil {
