@@ -69,17 +69,18 @@ func (j *Judge) isWithinReach(ctx context.Context, admins []model.Admin) bool {
 	if j.FollowsLockOut { // its undo has returned the keys of only one admin, so the others have kept the mistake
 		known = append(known, "*")
 	}
-	if len(known) == 0 {
-		return slices.ContainsFunc(admins, j.keepsOneSource)
+	if len(known) == 0 { // in a first run, all admins may be new
+		return len(keepers) > 0 || !slices.ContainsFunc(admins, isNarrowed) || slices.ContainsFunc(admins, j.keepsOneSource)
 	}
 	// An address that no admin uses may be an earlier mistake.
 	return slices.ContainsFunc(keepers, func(u model.Admin) bool { return slices.ContainsFunc(known, u.Reach.Admits) })
 }
 
-// keepsOneSource reports whether an admin is new or has one of the former addresses, as in a first run or after a leaver's has gone.
+// keepsOneSource reports whether an admin has a former address and no new one, as after a leaver's has gone. A new one may be a typo.
 func (j *Judge) keepsOneSource(u model.Admin) bool {
-	isKept := func(source string) bool { return !strings.HasPrefix(source, "!") && u.Reach.Admits(source) }
-	return !j.before[adminPrefix+u.Name] || slices.ContainsFunc(j.recall(sourcePrefix+u.Name+" "), isKept)
+	former := j.recall(sourcePrefix + u.Name + " ")
+	admitted := slices.DeleteFunc(u.Reach.ListSources(), func(source string) bool { return strings.HasPrefix(source, "!") })
+	return len(admitted) > 0 && !slices.ContainsFunc(admitted, func(source string) bool { return !slices.Contains(former, source) })
 }
 
 // keepsSources reports whether an admin has all former addresses. A new one needs those of any former admin.
