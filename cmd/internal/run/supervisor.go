@@ -64,6 +64,7 @@ func (r *run) supervise(ctx context.Context) error {
 	}
 	opts.Undoes = s.mode == model.UndoAuto && s.recorder != nil
 	opts.FollowsLockOut = cmp.Or(s.hold, s.lifted, &undo.Hold{}).IsOfLockOut
+	opts.IsLeaver = s.isLeaver
 	s.judge = verdict.New(opts)
 	return err
 }

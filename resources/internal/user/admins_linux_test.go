@@ -52,8 +52,8 @@ func (m box) testLastAdmin(t *testing.T) {
 		{"a demotion and a mistyped group", []string{ula, "ula: {groups: [], ", "%old", "%odl"}, 1, []string{back}, "val"},
 		{"a new group that is mistyped", []string{"[old]", "[new]", "%old", "%nwe"}, 1, []string{back}, "ula"},
 		{"a list that has lost the admins", []string{"Users ula val wim", "Users wim"}, 1, []string{back, "AllowUsers in sshd_config"}, "ula val"},
-		{"the addresses of others", []string{"ula val wim", "ula@192.0.2.1 val@192.0.2.9"}, 1, []string{back, "fewer addresses"}, "ula val"},
-		{"a key for one address, and no login", []string{val, lockVal, "['", `['from="192.0.2.1" `}, 1, []string{back, "fewer addresses"}, "ula"},
+		{"the addresses of others", []string{"ula val wim", "ula@192.0.2.1 val@192.0.2.9"}, 1, []string{back, "a known login"}, "ula val"},
+		{"a key for one address, and no login", []string{val, lockVal, "['", `['from="192.0.2.1" `}, 1, []string{back, "a known login"}, "ula"},
 		{"a leaver's address, and no login", []string{val, lockVal, `wim\n`, `wim\nDenyUsers *@192.0.2.1\n`}, 0, []string{"!settle/admin"}, "ula"},
 		{"the address of one admin", []string{"ula val wim", "ula@10.0.0.1 val@192.0.2.0/24"}, 0, []string{"!settle/admin"}, "ula val"},
 		{"no keys", []string{`wim\n`, `wim\nPubkeyAuthentication no\n`}, 1, []string{back, "PubkeyAuthentication"}, "ula val"},
@@ -85,6 +85,8 @@ func (m box) testLastAdmin(t *testing.T) {
 		})
 	}
 
+	m.testAddresses(t)
+
 	// What has left no admin is held, until an edit may have given it the missing rule.
 	const apply = "settle apply --state-dir /tmp/admins /share/admins.yaml"
 	m.Write(t, "admins.yaml", team)
@@ -105,4 +107,27 @@ func (m box) testLastAdmin(t *testing.T) {
 	defer m.Shell(t, "cp /root/sshd_config /etc/ssh; cp /root/shadow /etc")
 	empty := m.Write(t, "empty.yaml", `- file: [/etc/ssh/sshd_config: {content: ""}]`)
 	m.settle(t, "settle apply --undo auto --state-dir /tmp/admins "+empty, 1, back, "without UsePAM yes")
+}
+
+// testAddresses begins with admins who are bound to addresses. Of these, only val has logged in, from 192.0.2.1.
+func (m box) testAddresses(t *testing.T) {
+	for _, c := range []struct {
+		name, before, after, leaver string
+		code                        int
+	}{
+		{"the only right address leaves", "ula val@10.0.0.1", "val@10.0.0.1", "ula", 1},
+		{"a wrong address leaves", "ula val@10.0.0.1", "ula", "val", 0},
+		{"only the leaver has logged in", "*@10.0.0.1 *@192.0.2.1", "*@10.0.0.1", "val", 0},
+		{"one address is kept, and one replaced", "*@10.0.0.1 *@192.0.2.1", "*@10.0.0.1 *@129.0.2.1", "val", 1},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			const apply = "settle apply --prune --state-dir /tmp/addresses /share/addresses.yaml"
+			m.Write(t, "addresses.yaml", strings.Replace(team, "ula val wim", c.before, 1))
+			m.settle(t, "rm -rf /tmp/addresses; userdel -r ula; userdel -r val; "+apply+" --undo never", 0)
+			m.Write(t, "addresses.yaml", strings.NewReplacer("ula val wim", c.after, "- "+c.leaver+":", "#").Replace(team))
+			m.settle(t, apply, c.code)
+			m.Shell(t, "grep -xF 'AllowUsers "+[]string{c.after, c.before}[c.code]+"' /etc/ssh/sshd_config.d/team.conf")
+			m.settle(t, "id "+c.leaver, 1-c.code)
+		})
+	}
 }

@@ -17,6 +17,8 @@ const adminPrefix = model.CheckAdmin + "/"
 // as with a directory service. The check of the port then tells of a firewall in place of the check of the admins.
 const reachableKey = model.CheckPort + "/reachable"
 
+const noAdminLeft = "no admin can log in and become root any more: "
+
 // Admins is how the users who can log in and become root have changed since before the run.
 type Admins struct {
 	Now          []string
@@ -99,9 +101,11 @@ func (j *Judge) askAdmins(ctx context.Context, lockOut error) []Answer {
 	case len(a.Admins.Now) > 0, len(lost) == 1 && lost[0].HasSu:
 	case len(lost) == 0:
 		a.Err = errors.New("no admin is known")
+	case slices.ContainsFunc(users, func(u model.Admin) bool { return errors.Is(u.Err, errNarrowed) }):
+		a.Err = errors.New(noAdminLeft + errNarrowed.Error())
 	default:
 		open := slices.IndexFunc(lost, func(u model.Admin) bool { return !u.IsClosed }) // a leaver is not the mistake
-		a.Err = errors.New("no admin can log in and become root any more: " + lost[max(open, 0)].Err.Error())
+		a.Err = errors.New(noAdminLeft + lost[max(open, 0)].Err.Error())
 	}
 	return []Answer{a}
 }

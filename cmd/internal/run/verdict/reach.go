@@ -16,7 +16,7 @@ const (
 	reachedPrefix = model.CheckPort + " from "  // then one of LockOut.Reached
 )
 
-var errNarrowed = errors.New("AllowUsers, DenyUsers or from= of a key admits them from fewer addresses, and none is known to log in from these; " +
+var errNarrowed = errors.New("AllowUsers, DenyUsers or from= of a key admits no remaining admin from the address of a known login; " +
 	"add the new address and log in from it, or apply over ssh with --again")
 
 // recall returns the rest of each key of Judge.before with a prefix.
@@ -36,7 +36,7 @@ func (j *Judge) remember(prefix string, texts []string) {
 	}
 }
 
-// judgeReach fails all admins when the run has narrowed from where they can log in, and none is known to get through.
+// judgeReach fails all admins when the run has taken an address or an admin away, and none is known to get through.
 func (j *Judge) judgeReach(ctx context.Context, users []model.Admin) {
 	admins := slices.DeleteFunc(slices.Clone(users), func(u model.Admin) bool { return u.Err != nil })
 	if !j.before[model.CheckAdmin] || j.isWithinReach(ctx, admins) {
@@ -51,20 +51,15 @@ func (j *Judge) judgeReach(ctx context.Context, users []model.Admin) {
 func (j *Judge) isWithinReach(ctx context.Context, admins []model.Admin) bool {
 	keepers := slices.DeleteFunc(slices.Clone(admins), func(u model.Admin) bool { return !j.keepsSources(u) })
 	isNarrowed := func(u model.Admin) bool { return j.before[adminPrefix+u.Name] && !j.keepsSources(u) }
-	if len(admins) == 0 || len(keepers) > 0 && !slices.ContainsFunc(admins, isNarrowed) {
+	hasLost := func(name string) bool { // the one who goes may have had the only right address
+		return !slices.ContainsFunc(keepers, func(u model.Admin) bool { return u.Name == name })
+	}
+	if len(admins) == 0 || !slices.ContainsFunc(j.recall(adminPrefix), hasLost) {
 		return true
 	}
-	var known []string
-	root := slices.IndexFunc(admins, func(u model.Admin) bool { return u.Name == "root" })
-	for _, u := range slices.Concat(admins[root+1:], admins[:root+1]) { // root comes last
-		own := known
-		if u.Name != "root" || len(known) == 0 { // beside other admins, root may be a backup
-			own = u.Reach.ListClients(ctx)
-		}
-		if slices.ContainsFunc(own, u.Reach.Admits) {
-			return true
-		}
-		known = append(known, own...)
+	known, isAdmitted := j.tryLogins(ctx, admins)
+	if isAdmitted {
+		return true
 	}
 	if j.FollowsLockOut { // its undo has returned the keys of only one admin, so the others have kept the mistake
 		known = append(known, "*")
@@ -74,6 +69,24 @@ func (j *Judge) isWithinReach(ctx context.Context, admins []model.Admin) bool {
 	}
 	// An address that no admin uses may be an earlier mistake.
 	return slices.ContainsFunc(keepers, func(u model.Admin) bool { return slices.ContainsFunc(known, u.Reach.Admits) })
+}
+
+// tryLogins reports whether an admin is admitted from the address of an own login. If none is, it returns the addresses of those who stay.
+func (j *Judge) tryLogins(ctx context.Context, admins []model.Admin) (known []string, isAdmitted bool) {
+	root := slices.IndexFunc(admins, func(u model.Admin) bool { return u.Name == "root" })
+	for _, u := range slices.Concat(admins[root+1:], admins[:root+1]) { // root comes last
+		own := known
+		if u.Name != "root" || len(known) == 0 { // beside other admins, root may be a backup
+			own = u.Reach.ListClients(ctx)
+		}
+		if slices.ContainsFunc(own, u.Reach.Admits) {
+			return nil, true
+		}
+		if !j.IsLeaver(u.Name) {
+			known = append(known, own...)
+		}
+	}
+	return known, false
 }
 
 // keepsOneSource reports whether an admin has a former address and no new one, as after a leaver's has gone. A new one may be a typo.

@@ -24,6 +24,8 @@ type Options struct {
 	Inherited map[string]bool // what passed before an earlier run that has had no verdict; may be nil
 	// FollowsLockOut is set while an undone lock-out has its hold.
 	FollowsLockOut bool
+	// IsLeaver reports whether a user has left the manifest. The checks are asked before the account is pruned.
+	IsLeaver func(name string) bool
 	// MayUndo reports whether an undo of some resources would do anything. Only then is patience worth its time.
 	MayUndo func(covers []string) bool
 	// HasLogin reports whether a new login tells of a lock-out. It may be that of another user.
