@@ -84,13 +84,34 @@ func TestIndexListsEveryPageOnce(t *testing.T) {
 	for _, name := range slices.Concat(listPart(t, "Start"), listPart(t, "Guides"), listPart(t, "Reference")) {
 		listed[name]++
 	}
+	for _, name := range listPart(t, "Choria") { // it also leads to sections of the reference
+		listed[name] = max(listed[name], 1)
+	}
 	names, err := fs.Glob(os.DirFS(top), "cmd/*/docs/*.md")
 	if err != nil || len(names) == 0 {
 		t.Fatalf("%d pages, %v", len(names), err)
 	}
+	topics := map[string]bool{}
 	for _, name := range names {
+		if topics[path.Base(name)] {
+			t.Errorf("%s has the name of another page, so settle help and the packages would lose one", name)
+		}
+		topics[path.Base(name)] = true
 		if name != index && name != moved && listed[name] != 1 {
 			t.Errorf("the index lists %s %d times", name, listed[name])
+		}
+	}
+}
+
+func TestIndexListsEveryExample(t *testing.T) {
+	listed := slices.Concat(listPart(t, "Examples"), listPart(t, "Choria"))
+	names, err := fs.Glob(os.DirFS(top), "manifests/examples/[^.]*")
+	if err != nil || len(names) == 0 {
+		t.Fatalf("%d examples, %v", len(names), err)
+	}
+	for _, name := range names {
+		if !slices.Contains(listed, name) && !slices.Contains(listed, name+".yaml") && path.Base(name) != "work" { // the examples write there
+			t.Errorf("the index lacks %s", name)
 		}
 	}
 }

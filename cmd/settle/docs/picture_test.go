@@ -16,10 +16,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/settle-cm/settle/cmd/internal/settletest"
+	"github.com/settle-cm/settle/testdata/loopback"
 	"github.com/settle-cm/settle/testdata/machine"
 )
 
-// A picture shows a real run of the commands in its block, in the colours that settle prints, beside
+// A picture shows a real run of the commands in its block, in the colours that settle prints, with
 // the manifest in the block before it.
 func TestPicturesShowTheirBlocks(t *testing.T) {
 	t.Parallel()
@@ -35,7 +36,7 @@ func TestPicturesShowTheirBlocks(t *testing.T) {
 				continue
 			}
 			drawn++
-			want := drawPicture(t, blocks[i-1].text, runOnWebServer(t, blocks[i-1].text, blocks[i].text))
+			want := drawPicture(t, runOnWebServer(t, blocks[i-1].text, blocks[i].text))
 			got, err := os.ReadFile(file)
 			if *settletest.Update && normalise(string(got)) != normalise(string(want)) {
 				got, err = want, os.WriteFile(file, want, 0o644)
@@ -57,7 +58,7 @@ const (
 	columnWidth     = 8.4 // of a character, in pixels
 	lineHeight      = 19
 	margin          = 16
-	terminalColumns = 70
+	terminalColumns = 90
 )
 
 // installNginx starts nginx without a site: the machine shares its ports with the host.
@@ -73,6 +74,7 @@ func runOnWebServer(t *testing.T, manifest, script string) string {
 		t.Fatalf("copy settle: %v: %s", err, out)
 	}
 	m.RequirePackages(t, "nginx")
+	manifest = strings.ReplaceAll(manifest, "localhost:8080", fmt.Sprintf("127.0.0.1:%d", loopback.Port(t)))
 	m.Shell(t, installNginx+" && cp "+m.Write(t, "settle.yaml", manifest)+" /root")
 	var transcript strings.Builder
 	for line := range strings.Lines(script) { // without the log, which a terminal does not show
@@ -93,18 +95,6 @@ func countColumns(line string) int {
 	return utf8.RuneCountInString(colourCode.ReplaceAllString(line, ""))
 }
 
-// listManifest returns the lines of a manifest below its name, with grey comments.
-func listManifest(text string) []string {
-	lines := []string{paint("1;35", "settle.yaml"), ""}
-	for line := range strings.SplitSeq(strings.TrimRight(text, "\n"), "\n") {
-		if strings.HasPrefix(strings.TrimSpace(line), "#") {
-			line = paint("2", line)
-		}
-		lines = append(lines, line)
-	}
-	return lines
-}
-
 // listTerminal returns the lines of a transcript. A typed comment becomes a caption, and the
 // last column of a long row goes below it, as on a terminal.
 func listTerminal(text string) (lines []string) {
@@ -120,30 +110,24 @@ func listTerminal(text string) (lines []string) {
 	return lines[slices.IndexFunc(lines, func(line string) bool { return line != "" }):]
 }
 
-// drawPicture returns an SVG of a manifest, and of a terminal that shows a transcript.
-func drawPicture(t *testing.T, manifest, console string) []byte {
+// drawPicture returns an SVG of a terminal that shows a transcript.
+func drawPicture(t *testing.T, console string) []byte {
 	t.Helper()
-	var panes bytes.Buffer
-	width, height := 0, 0
-	for _, lines := range [][]string{listManifest(manifest), listTerminal(console)} {
-		if width > 0 {
-			fmt.Fprintf(&panes, "<rect x=\"%d\" width=\"1\" height=\"100%%\" fill=\"#484f58\"/>\n", width)
+	var pane bytes.Buffer
+	lines, columns := listTerminal(console), terminalColumns
+	for i, line := range lines {
+		if columns = max(columns, countColumns(line)); line != "" {
+			fmt.Fprintf(&pane, "<text x=\"%d\" y=\"%d\">%s</text>\n", margin, margin+(i+1)*lineHeight-5, drawLine(t, line))
 		}
-		columns := 0
-		for i, line := range lines {
-			if columns = max(columns, countColumns(line)); line != "" {
-				fmt.Fprintf(&panes, "<text x=\"%d\" y=\"%d\">%s</text>\n", width+margin, margin+(i+1)*lineHeight-5, drawLine(t, line))
-			}
-		}
-		width, height = width+int(float64(columns)*columnWidth)+2*margin, max(height, len(lines)*lineHeight+2*margin)
 	}
+	width, height := int(float64(columns)*columnWidth)+2*margin, len(lines)*lineHeight+2*margin
 	return fmt.Appendf(nil, `<svg xmlns="http://www.w3.org/2000/svg" width="%[1]d" height="%[2]d" viewBox="0 0 %[1]d %[2]d" role="img">
-<title>a manifest, and settle in a terminal</title>
+<title>settle in a terminal</title>
 <rect width="100%%" height="100%%" rx="8" fill="#0d1117"/>
 <g font-family="ui-monospace, SFMono-Regular, Menlo, Consolas, 'DejaVu Sans Mono', monospace" font-size="14" fill="#c9d1d9" xml:space="preserve">
 %[3]s</g>
 </svg>
-`, width, height, &panes)
+`, width, height, &pane)
 }
 
 // drawLine returns a line as SVG text, with a tspan for each coloured part.
