@@ -11,7 +11,7 @@ import (
 )
 
 // seeMigrating is the suggestion for a file of another tool.
-const seeMigrating = `the page "Migrating from" (migrating.md) shows the same as a manifest of settle`
+const seeMigrating = `for the same as a manifest of settle, see settle help migrating`
 
 // refuseOtherFormat refuses a file of another format with one problem, in place of one for
 // each of its keys. It returns false for a file that may be a manifest.

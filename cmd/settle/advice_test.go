@@ -11,7 +11,7 @@ import (
 func TestWrongCommandLinesSayWhatToWrite(t *testing.T) {
 	for _, row := range []struct{ line, want string }{
 		{"converge", `unknown command converge; did you mean "settle apply"?`},
-		{"help check", `unknown command check; did you mean "settle plan"?`},
+		{"check --help", `unknown command check; did you mean "settle plan"?`},
 		{"site.yaml", `unknown command site.yaml; did you mean "settle apply site.yaml"?`},
 		{"sub/site.yml --only x#y", `unknown command sub/site.yml; did you mean "settle apply sub/site.yml"?`},
 		{"aply", `unknown command aply; did you mean "apply"?`},
@@ -42,7 +42,7 @@ func TestWrongCommandLinesSayWhatToWrite(t *testing.T) {
 		{"plan --parallel x", `--parallel: want an integer, got "x"`},
 		{"completion", `SHELL is missing. The shell: bash, zsh or fish`},
 	} {
-		_, _, err := parseArgs(cmdline.TranslateWords(strings.Fields(row.line)), io.Discard)
+		_, _, err := parseArgs(strings.Fields(row.line), io.Discard)
 		if err == nil || err.Error() != row.want {
 			t.Errorf("settle %s: %v\nwant %s", row.line, err, row.want)
 		}

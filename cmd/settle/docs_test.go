@@ -106,7 +106,7 @@ func TestDocsNameWhatIsThere(t *testing.T) {
 		}
 		for _, code := range docCode.FindAllStringSubmatch(docFence.ReplaceAllString(text, ""), -1) {
 			if c := command.FindStringSubmatch(code[1]); c != nil {
-				if n++; !commands[c[1]] && c[1] != "help" {
+				if n++; !commands[c[1]] {
 					t.Errorf("%s: there is no command in %q", name, code[1])
 				}
 			} else if !strings.HasPrefix(code[1], "--") || name == comingFrom {

@@ -32,6 +32,7 @@ type grammar struct {
 
 	Helper helperCommands `cmd:"" group:"helpers" help:"Write and test helpers for the provision type."`
 
+	Help       helpCommand       `cmd:"" group:"program" help:"List, show and search the pages of the manual."`
 	Completion completionCommand `cmd:"" group:"program" help:"Print the completion script for bash, zsh or fish."`
 	Man        manCommand        `cmd:"" group:"program" help:"Print the manual page."`
 	Version    versionCommand    `cmd:"" group:"program" help:"Print the version."`

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/alecthomas/kong"
 )
@@ -16,8 +18,8 @@ To begin, run settle init.`
 
 // about is the description in the manual page.
 var about = []string{
-	`A manifest lists resources: idempotent commands, files, packages, services, and servers whose configuration comes from a helper program. settle applies them from top to bottom, and each after the resources that it depends on. A resource that subscribes to others is refreshed when one of them changes.`,
-	`settle plan shows what settle apply would do. It follows the same rules and runs only guards. settle apply does the work once and exits. An owed refresh survives failures, interrupts and kills.`,
+	`A manifest lists resources, such as packages, users, files, services and commands; settle explain lists all types. settle applies them from top to bottom, and each after the resources that it depends on. A resource that subscribes to others is refreshed when one of them changes.`,
+	`settle plan shows what settle apply would do. It follows the same rules and changes nothing, but runs guards, checks and other commands that read the machine. settle apply does the work once and exits. An owed refresh survives failures, interrupts and kills.`,
 	`Standard output holds only the result, in the format of --output. Progress, warnings and errors go to standard error.`,
 }
 
@@ -40,11 +42,16 @@ func describeHelpFlag(k *kong.Kong) error {
 	return nil
 }
 
-// printHelp prints the help of a command, or of settle with all exit codes.
+// printHelp prints the help of a command with its page, or of settle with all exit codes.
 func printHelp(options kong.HelpOptions, ctx *kong.Context) error {
-	if err := kong.DefaultHelpPrinter(options, ctx); err != nil || ctx.Selected() != nil {
+	if err := kong.DefaultHelpPrinter(options, ctx); err != nil {
 		return err
 	}
-	_, err := fmt.Fprintln(ctx.Stdout, "\nExit codes:"+formatColumns(exitCodes))
+	end := "Exit codes:" + formatColumns(exitCodes)
+	if ctx.Selected() != nil {
+		name, _, _ := strings.Cut(ctx.Selected().Path(), " ")
+		end = "More: settle help " + cmp.Or(commandTopics[name], "reference")
+	}
+	_, err := fmt.Fprintln(ctx.Stdout, "\n"+end)
 	return err
 }

@@ -37,7 +37,7 @@ var rooms = map[string][]string{
 	"cmd/internal/report": {"model", "providers", "cmd/internal/exit"},
 	"cmd/internal/remote": {"model", "providers", "manifests", "cmd/internal/exit", "cmd/internal/encrypted", "cmd/internal/signals", "cmd/internal/run", "cmd/internal/report"},
 	"cmd/internal/cli":    {"model", "providers", "manifests", "resources", "cmd/internal"},
-	"cmd/settle":          {"model", "providers", "manifests", "resources", "cmd/internal"},
+	"cmd/settle":          {"model", "providers", "manifests", "resources", "cmd/internal", "cmd/settle-fleet/docs"},
 
 	// the second program knows settle from outside only
 	"cmd/settle-fleet": {"model", "providers", "cmd/internal/signals/abort", "cmd/internal/remote/bundle", "cmd/internal/report/escape"},

@@ -1,8 +1,7 @@
 // Settle brings one machine into the state that a YAML manifest declares.
 //
 // This package is the command line: it parses flags, reads manifests, connects the
-// packages below it, and reports results to people and programs. It is the only
-// package that knows an exit code.
+// packages below it, and reports results to people and programs.
 package main
 
 import (
@@ -47,7 +46,7 @@ func runProgram(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	// With a handler, writing to a closed pipe is an error and does not end settle.
 	// Commands still get the default. Ignoring the signal would change it for them.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
-	args = cmdline.TranslateWords(args)
+	args = cmdline.TranslateWords(args, listCommandNames)
 	endNow := make(chan struct{})
 	stdout, stderr = terminal.NewWriters(stdout, stderr, endNow)
 	var help strings.Builder
@@ -76,6 +75,7 @@ func runProgram(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	default:
 		endings = a.runCommand(args, c)
 		resources.RemoveCopies()
+		a.nameTopic(endings)
 	}
 	a.err.Flush()
 	a.err.StatusArea.Show()
@@ -167,4 +167,4 @@ const firstSteps = `settle brings this machine into the state that a manifest de
   settle explain   list the resource types and their properties
   settle plan      show what apply would do, without changing anything
   settle apply     do it
-  settle --help    all commands, flags and exit codes`
+  settle help      all commands, and the manual`

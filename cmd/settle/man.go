@@ -29,6 +29,6 @@ func manTexts(b release.Build) manpage.Texts {
 	return manpage.Texts{
 		Version: "settle " + b.Version, Date: date, Purpose: purpose, Description: about,
 		ExitStatus: exitCodes, Environment: environmentVariables, Files: knownFiles,
-		SeeAlso: "settle explain describes the manifest; settle schema prints the same for editors.",
+		SeeAlso: "settle help lists the pages of the manual. settle explain describes the manifest; settle schema prints the same for editors.",
 	}
 }

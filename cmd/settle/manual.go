@@ -13,7 +13,7 @@ import (
 // exitCodes are all exit codes that settle has of its own.
 var exitCodes = []manpage.Entry{
 	{Name: "0", Meaning: "the machine is as declared, with or without changes"},
-	{Name: "1", Meaning: "a resource failed, and the failure was not ignored"},
+	{Name: "1", Meaning: "a resource failed and that was not ignored, a check failed, or a change was undone or held"},
 	{Name: "2", Meaning: "with --detailed-exitcode: apply changed something, or plan found something to do"},
 	{Name: "64", Meaning: "wrong usage"},
 	{Name: "65", Meaning: "the manifest is invalid"},
@@ -38,6 +38,8 @@ var environmentVariables = []manpage.Entry{
 	{Name: "ANSIBLE_VAULT_PASSWORD_FILE", Meaning: "a file with a password of ansible-vault, or a program that prints it"},
 	{Name: "ANSIBLE_VAULT_IDENTITY_LIST", Meaning: "further such files as ID@FILE, separated by commas"},
 	{Name: "EDITOR", Meaning: "the editor of settle secret edit; default: VISUAL, else vi"},
+	{Name: "PAGER", Meaning: "the pager of settle help on a terminal; default: less; empty: none"},
+	{Name: "LESS", Meaning: "the options of less, before which settle help puts -FRX"},
 	{Name: "XDG_RUNTIME_DIR", Meaning: "where settle secret edit keeps the clear text while the editor runs; default: /dev/shm"},
 	{Name: "NO_COLOR", Meaning: "not empty: no colour"},
 	{Name: "CLICOLOR_FORCE", Meaning: "neither empty nor 0: colour also without a terminal"},

@@ -34,7 +34,7 @@ func (a *app) openVault(ctx context.Context, f vaultFlags, paths []string) (*vau
 	}
 	passwords, err := vault.New(ctx, o)
 	if err != nil {
-		return passwords, exit.Refuse(exit.Unreadable, "%w", err)
+		return passwords, exit.Refuse(exit.Unreadable, "%w", err).See("secrets#ansible-vault")
 	}
 	return passwords, nil
 }

@@ -32,8 +32,9 @@ func IsSuccess(code int) bool { return code == OK || code == Pending }
 // Refusal is the reason why a manifest was not run, or not to its end, with its exit
 // code.
 type Refusal struct {
-	Code int
-	Err  error
+	Code  int
+	Err   error
+	Topic string // of settle help; may be empty
 }
 
 func (r *Refusal) Error() string { return r.Err.Error() }
@@ -41,7 +42,7 @@ func (r *Refusal) Unwrap() error { return r.Err }
 
 // Refuse returns a refusal with an exit code and a formatted reason.
 func Refuse(code int, format string, args ...any) *Refusal {
-	return &Refusal{code, fmt.Errorf(format, args...)}
+	return &Refusal{Code: code, Err: fmt.Errorf(format, args...)}
 }
 
 // Ending is how a command ended for one manifest. The exit code is derived from it

@@ -32,5 +32,5 @@ func OfHosts(codes []int, unreached bool) Ending {
 	case slices.Contains(codes, Pending):
 		code = Pending
 	}
-	return Ending{Refused: &Refusal{code, errors.New("the reports of the hosts say why")}}
+	return Ending{Refused: &Refusal{Code: code, Err: errors.New("the reports of the hosts say why")}}
 }

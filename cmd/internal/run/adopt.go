@@ -40,7 +40,7 @@ func (m *memory) takeState(l *Loaded, together []string, adopt bool) *exit.Refus
 	switch conflict, refused := DescribeNameConflict(l, &m.Memory, together); {
 	case conflict == "" || adopt:
 	case refused:
-		return exit.Refuse(exit.Unwritten, "%s: %s", l.Report.Manifest, conflict)
+		return exit.Refuse(exit.Unwritten, "%s: %s", l.Report.Manifest, conflict).See("state-reference#two-manifests-with-one-name")
 	default:
 		l.warn(conflict, "")
 	}

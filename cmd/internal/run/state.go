@@ -98,7 +98,7 @@ func lockState(ctx context.Context, j *Request, l *Loaded, store journal.Store, 
 	switch {
 	case errors.As(err, new(*journal.Held)): // err names the other process, but not the manifest
 		reportOwed(store, l)
-		return nil, exit.Refuse(exit.Later, "%s: %w%s", l.Report.Manifest, err, state.SuggestLockTimeout(j.LockTimeout))
+		return nil, exit.Refuse(exit.Later, "%s: %w%s", l.Report.Manifest, err, state.SuggestLockTimeout(j.LockTimeout)).See("state")
 	case ctx.Err() != nil && err != nil: // a signal or --run-timeout ended the wait
 		return nil, &exit.Refusal{Code: exit.Later, Err: err}
 	case err != nil:
@@ -122,7 +122,7 @@ func checkPaused(store journal.Store, l *Loaded) *exit.Refusal {
 	pause, err := store.Paused(time.Now())
 	if err == nil && pause != nil {
 		l.Report.Causes = []model.Cause{{Kind: model.CausePaused}}
-		return exit.Refuse(exit.Later, "%s: %w", l.Report.Manifest, pause)
+		return exit.Refuse(exit.Later, "%s: %w", l.Report.Manifest, pause).See("state")
 	}
 	return state.Refuse(err)
 }
@@ -181,7 +181,7 @@ func (j *Request) handleMissingState(l *Loaded, m *memory, show Progress) *exit.
 	}
 	switch action {
 	case "fail":
-		return exit.Refuse(exit.Unwritten, "%s: no state of earlier runs in %s (on_missing_state: fail): bring it back, or apply once with --on-missing-state refresh", l.Report.Manifest, l.Report.State.Dir)
+		return exit.Refuse(exit.Unwritten, "%s: no state of earlier runs in %s (on_missing_state: fail): bring it back, or apply once with --on-missing-state refresh", l.Report.Manifest, l.Report.State.Dir).See("state")
 	case "refresh":
 		m.Memory = model.Replay(owed)
 		return state.Refuse(m.Append(owed, false))

@@ -134,7 +134,7 @@ func (r *run) compareCommit(project model.Checkout, hasCommit func(string) model
 	case r.Mode == "plan":
 		r.l.warn(willRefuse+"this checkout lacks "+applied, advice)
 	default:
-		return exit.Refuse(exit.Stale, "%s: this checkout lacks %s: %s", r.l.Report.Manifest, applied, advice)
+		return exit.Refuse(exit.Stale, "%s: this checkout lacks %s: %s", r.l.Report.Manifest, applied, advice).See("removing-reference#whose-machine-it-is")
 	}
 	return nil
 }

@@ -1,14 +1,21 @@
 package cmdline
 
-import "github.com/alecthomas/kong"
+import (
+	"slices"
+	"strings"
+
+	"github.com/alecthomas/kong"
+)
 
 // TranslateWords replaces two habits from other programs: `--version` becomes
 // `version`, and `help apply` becomes `apply --help`.
-func TranslateWords(args []string) []string {
+func TranslateWords(args []string, listCommands func() []string) []string {
+	isCommand := func(word string) bool { return slices.Contains(listCommands(), word) }
+	isSearch := func(word string) bool { return strings.HasPrefix(word, "--search") }
 	switch {
 	case len(args) == 1 && args[0] == "--version":
 		return []string{"version"}
-	case len(args) > 0 && args[0] == "help":
+	case len(args) > 0 && args[0] == "help" && slices.ContainsFunc(args[1:], isCommand) && !slices.ContainsFunc(args, isSearch):
 		return append(args[1:len(args):len(args)], "--help")
 	}
 	return args

@@ -11,7 +11,7 @@ import (
 
 // answer returns the values that may stand at the cursor.
 func (c *Completer) answer(r request) Answer {
-	asksHelp := len(r.before) > 0 && r.before[0] == "help"
+	asksHelp := len(r.before) > 1 && r.before[0] == "help" && cmdline.FindCommand(c.Root, r.before[1]) != nil
 	if asksHelp {
 		r.before = r.before[1:]
 	}

@@ -106,5 +106,12 @@ func Ending(outcomes []render.HostRun) exit.Ending {
 	for i := range outcomes {
 		codes[i], unreached = outcomes[i].ExitCode, unreached || outcomes[i].Connection != ""
 	}
-	return exit.OfHosts(codes, unreached)
+	e := exit.OfHosts(codes, unreached)
+	for i := range outcomes {
+		e.Refused.See(exit.TopicOf(&outcomes[i].Report))
+	}
+	if unreached {
+		e.Refused.See("ssh")
+	}
+	return e
 }

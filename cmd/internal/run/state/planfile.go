@@ -41,10 +41,10 @@ func ReadPlan(path string) ([]byte, *exit.Refusal) {
 func DecodePlan(path string, text []byte, version string) (*model.SavedPlan, *exit.Refusal) {
 	var saved model.SavedPlan
 	if json.Unmarshal(text, &saved) != nil || saved.Schema != model.SavedSchema {
-		return nil, exit.Refuse(exit.Stale, "read plan %s: it is not a plan that this version of settle has saved: make a new one with settle plan --out", path)
+		return nil, exit.Refuse(exit.Stale, "read plan %s: it is not a plan that this version of settle has saved: make a new one with settle plan --out", path).See("reference#saved-plans")
 	}
 	if saved.Files == nil { // the first release wrote the same schema, with sums that have no key
-		return nil, exit.Refuse(exit.Stale, "read plan %s: an earlier release of settle saved it, and version %s cannot compare it with the manifest: make a new one with settle plan --out", path, version)
+		return nil, exit.Refuse(exit.Stale, "read plan %s: an earlier release of settle saved it, and version %s cannot compare it with the manifest: make a new one with settle plan --out", path, version).See("reference#saved-plans")
 	}
 	return &saved, nil
 }
@@ -92,10 +92,10 @@ func RefuseOtherState(file, planned, now string) *exit.Refusal {
 	if planned == now {
 		cause = "it was made with another state in " + now + ": on another machine, or before that directory was lost"
 	}
-	return exit.Refuse(exit.Stale, "the plan %s no longer holds: %s; plan and apply need the same state directory", file, cause)
+	return exit.Refuse(exit.Stale, "the plan %s no longer holds: %s; plan and apply need the same state directory", file, cause).See("reference#saved-plans")
 }
 
 // RefuseStale refuses the plan in a file that no longer holds, and says how to get a new one.
 func RefuseStale(file, cause string) *exit.Refusal {
-	return exit.Refuse(exit.Stale, "the plan %s no longer holds: %s; make a new one with settle plan --out", file, cause)
+	return exit.Refuse(exit.Stale, "the plan %s no longer holds: %s; make a new one with settle plan --out", file, cause).See("reference#saved-plans")
 }

@@ -37,9 +37,9 @@ func Refuse(err error) *exit.Refusal {
 		return nil
 	}
 	if _, ok := errors.AsType[*journal.Held](err); ok {
-		return &exit.Refusal{Code: exit.Later, Err: err}
+		return &exit.Refusal{Code: exit.Later, Err: err, Topic: "state"}
 	}
-	return &exit.Refusal{Code: exit.Unwritten, Err: err}
+	return &exit.Refusal{Code: exit.Unwritten, Err: err, Topic: "state"}
 }
 
 // DescribeLostJournal returns the warning about a journal that is gone while reports of

@@ -1,0 +1,170 @@
+// Package manual finds, lists and searches the pages of the manual, and lays them out for a terminal.
+package manual
+
+import (
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/report/columns"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/spelling"
+)
+
+// Manual is the pages, and how they are shown.
+type Manual struct {
+	Folders  []fs.FS // no two have a page of the same name
+	Commands []string
+	Columns  int
+	Color    bool
+}
+
+// Topic is a page that the index lists.
+type Topic struct{ Name, Group, Summary string }
+
+// guideSuffix ends the topic of a page that has the name of a command.
+const guideSuffix = "-guide"
+
+// read returns the text of a topic's page, or "".
+func (m *Manual) read(topic string) string {
+	for _, folder := range m.Folders {
+		text, err := fs.ReadFile(folder, strings.TrimSuffix(topic, guideSuffix)+".md")
+		if err == nil {
+			return string(text)
+		}
+	}
+	return ""
+}
+
+// findTopic returns the topic that a link leads to, or "" for a file that is no page.
+func (m *Manual) findTopic(file string) string {
+	name, isPage := strings.CutSuffix(path.Base(file), ".md")
+	switch {
+	case !isPage || strings.HasPrefix(file, toTop) || m.read(name) == "":
+		return ""
+	case slices.Contains(m.Commands, name):
+		return name + guideSuffix
+	}
+	return name
+}
+
+// ListTopics returns the topics in the order of the index.
+func (m *Manual) ListTopics() (topics []Topic) {
+	for _, b := range parse(m.read("README")) {
+		for i := 1; i < len(b.rows); i++ {
+			group := b.section
+			if b.rows[0][0] != "page" {
+				group += " " + b.rows[0][0]
+			}
+			to := linkOrCode().FindStringSubmatch(b.rows[i][0])
+			if to != nil && m.findTopic(to[2]) != "" {
+				topics = append(topics, Topic{m.findTopic(to[2]), group, b.rows[i][1]})
+			}
+		}
+	}
+	return topics
+}
+
+// Index returns the topics as a text.
+func (m *Manual) Index() string {
+	var text strings.Builder
+	topics, width := m.ListTopics(), 0
+	for _, t := range topics {
+		width = max(width, len(t.Name))
+	}
+	for i, t := range topics {
+		if i == 0 || t.Group != topics[i-1].Group {
+			text.WriteString("\n" + t.Group + ":\n")
+		}
+		text.WriteString(m.hang(fmt.Sprintf("  %-*s  ", width, t.Name), t.Summary))
+	}
+	return text.String()
+}
+
+// Show returns a page, or one section for TOPIC#SECTION. A type without a page has its section of the properties.
+func (m *Manual) Show(topic string) (string, error) {
+	name, section, _ := strings.Cut(strings.ToLower(topic), "#")
+	name = strings.TrimSuffix(name, ".md")
+	blocks := parse(m.read(name))
+	switch {
+	case len(blocks) == 0:
+		blocks = selectSection(parse(m.read("properties")), name)
+	case section != "":
+		blocks = selectSection(blocks, section)
+		if len(blocks) == 0 {
+			return "", fmt.Errorf("the page has no section %q; settle help %s shows all of it", section, m.findTopic(name+".md"))
+		}
+	}
+	if len(blocks) == 0 {
+		return "", m.refuse(topic)
+	}
+	return m.layOut(blocks), nil
+}
+
+func (m *Manual) refuse(topic string) error {
+	names := slices.Clone(m.Commands)
+	for _, t := range m.ListTopics() {
+		names = append(names, t.Name)
+	}
+	suggestion := "settle help lists them, and settle help --search WORD finds a word"
+	if near := spelling.Suggest(topic, names); near != "" {
+		suggestion = fmt.Sprintf("did you mean %q?", near)
+	}
+	return fmt.Errorf("no command or topic %q; %s", topic, suggestion)
+}
+
+// selectSection returns the blocks from a heading up to the next one of its level.
+func selectSection(blocks []block, anchor string) []block {
+	first := slices.IndexFunc(blocks, func(b block) bool { return b.level > 0 && anchorOf(b.section) == anchor })
+	if first < 0 {
+		return nil
+	}
+	end := first + 1
+	for end < len(blocks) && (blocks[end].level == 0 || blocks[end].level > blocks[first].level) {
+		end++
+	}
+	return blocks[first:end]
+}
+
+var notInAnchor = model.Pattern(`[^\p{L}\p{N} _-]`)
+
+func anchorOf(heading string) string {
+	return strings.ReplaceAll(notInAnchor().ReplaceAllString(strings.ToLower(heading), ""), " ", "-")
+}
+
+// Search lists the sections that have a text in any case, each with its first occurrence.
+func (m *Manual) Search(wanted string) string {
+	var found strings.Builder
+	for _, t := range m.ListTopics() {
+		place, isListed := t.Name, false
+		for _, b := range parse(m.read(t.Name)) {
+			if b.level > 1 {
+				place, isListed = t.Name+"#"+anchorOf(b.section), false
+			}
+			excerpt := findExcerpt(b.listTexts(), wanted)
+			if excerpt != "" && !isListed {
+				found.WriteString(m.embolden(place) + "\n    " + columns.Shorten(excerpt, m.Columns-4) + "\n")
+				isListed = true
+			}
+		}
+	}
+	return found.String()
+}
+
+// findExcerpt returns the first text that has the wanted one, from a few words before that.
+func findExcerpt(texts []string, wanted string) string {
+	const wordsBefore = 4
+	for _, text := range texts {
+		words := strings.Fields(text)
+		before, _, ok := strings.Cut(strings.ToLower(strings.Join(words, " ")), strings.ToLower(wanted))
+		switch first := strings.Count(before, " ") - wordsBefore; {
+		case ok && first > 0:
+			return "… " + strings.Join(words[first:], " ")
+		case ok:
+			return strings.Join(words, " ")
+		}
+	}
+	return ""
+}

@@ -1,0 +1,42 @@
+package exit
+
+import (
+	"cmp"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// See gives a refusal its topic of settle help, unless it is nil or has one.
+func (r *Refusal) See(topic string) *Refusal {
+	if r != nil {
+		r.Topic = cmp.Or(r.Topic, topic)
+	}
+	return r
+}
+
+// FindTopic returns the topic of settle help for the first failure that has one. own is that of the command.
+func FindTopic(endings []Ending, own string) string {
+	for i := range endings {
+		e := &endings[i]
+		topic := cmp.Or(cmp.Or(e.Refused, &Refusal{}).Topic, TopicOf(e.Report), own)
+		if topic != "" && !IsSuccess(Code(*e)) && signalled(e) == 0 && e.Bug == nil {
+			return topic
+		}
+	}
+	return ""
+}
+
+// TopicOf returns the topic for the failure that a report shows, or "". The report may be nil.
+func TopicOf(r *model.Report) string {
+	switch {
+	case r == nil:
+		return ""
+	case r.Held != nil || r.Undo != nil:
+		return "undo-guide"
+	case r.CountFailedChecks() > 0:
+		return "checks"
+	case len(r.Problems) > 0 || r.ExitCode == Denied:
+		return "troubleshooting"
+	}
+	return ""
+}

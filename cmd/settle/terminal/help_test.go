@@ -1,0 +1,16 @@
+package terminal
+
+import "testing"
+
+func TestHelpOnATerminal(t *testing.T) {
+	t.Parallel()
+	x := startTerminal(t, 80, t.TempDir())
+	for _, step := range []struct{ typed, shown string }{
+		{`PAGER='sed "s/^/paged /;q"' settle help concepts`, "paged # Concepts"},
+		{`PAGER=missing settle help --search TrustedUserCAKeys`, "undo-reference#the-last-admin"},
+		{`echo '- fiel: []' | settle validate -`, "More: settle help troubleshooting"},
+	} {
+		x.types(step.typed)
+		x.sees(step.shown)
+	}
+}

@@ -1,0 +1,112 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"embed"
+	"io/fs"
+	"reflect"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/cli/complete"
+	"github.com/settle-cm/settle/cmd/internal/cli/manual"
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	fleet "github.com/settle-cm/settle/cmd/settle-fleet/docs"
+)
+
+//go:embed docs/*.md
+var pageFiles embed.FS
+
+// commandTopics has the page of each command that has one of its own. Its help and its errors name that.
+var commandTopics = map[string]string{
+	"undo": "undo-guide", "capture": "capture-guide", "run": "ssh", "secret": "secrets", "type": "writing-a-type", "helper": "helpers",
+	"restore": "removing", "owed": "state", "forget": "state", "pause": "state", "resume": "state", "history": "state", "show": "state",
+}
+
+type helpCommand struct {
+	Search string   `placeholder:"WORD" help:"List the sections of the manual that have this word or phrase."`
+	Topic  []string `arg:"" optional:"" help:"A command, a page, or PAGE#SECTION. Default: list the commands and the pages."`
+}
+
+// Help is shown by settle help --help.
+func (*helpCommand) Help() string {
+	return `Examples:
+
+    settle help ten-minutes             a page
+    settle help reference#exit-codes    one of its sections
+    settle help --search sudoers        where the manual has a word`
+}
+
+func (c *helpCommand) run(a *app) []exit.Ending {
+	text, refused := c.find(a.openManual())
+	if refused != nil {
+		return a.printRefusal(refused)
+	}
+	if a.columns == 0 || !a.runPager(text) {
+		a.print([]byte(text))
+	}
+	return nil
+}
+
+func (c *helpCommand) find(m *manual.Manual) (string, *exit.Refusal) {
+	switch {
+	case c.Search != "":
+		phrase := strings.Join(append([]string{c.Search}, c.Topic...), " ")
+		found := m.Search(phrase)
+		if found == "" {
+			return "", exit.Refuse(exit.Failed, "no page has %q; try a part of it", phrase)
+		}
+		return found, nil
+	case len(c.Topic) == 0:
+		var commands strings.Builder
+		_, _, _ = parseArgs([]string{"--help"}, &commands) // its error says that help was requested
+		return commands.String() + "\nsettle help TOPIC shows a page of the manual, and --search WORD finds a word.\n" + m.Index(), nil
+	}
+	page, err := m.Show(strings.Join(c.Topic, "-"))
+	if err != nil {
+		return "", &exit.Refusal{Code: exit.Usage, Err: err}
+	}
+	return page, nil
+}
+
+func (a *app) runPager(text string) bool {
+	ctx, stop := a.signals.Watch(context.Background(), time.Hour)
+	defer stop()
+	return manual.RunPager(ctx, text)
+}
+
+func (a *app) openManual() *manual.Manual {
+	own, _ := fs.Sub(pageFiles, "docs") // only an invalid name fails
+	return &manual.Manual{Folders: []fs.FS{own, fleet.Pages}, Commands: listCommandNames(), Columns: min(max(cmp.Or(a.columns, 80), 40), 100), Color: a.color}
+}
+
+// listCommandNames is quicker than building the grammar.
+func listCommandNames() (names []string) {
+	for field := range reflect.TypeFor[grammar]().Fields() {
+		if _, isCommand := field.Tag.Lookup("cmd"); isCommand {
+			names = append(names, strings.ToLower(field.Name))
+		}
+	}
+	return names
+}
+
+func (a *app) offerTopics(*complete.CommandLine, string) complete.Answer {
+	answer := complete.OfferWords(listCommandNames()...)
+	for _, t := range a.openManual().ListTopics() {
+		answer.Offers = append(answer.Offers, complete.Offer{Value: t.Name, About: t.Summary})
+	}
+	return answer
+}
+
+// nameTopic ends a failed command with the page that explains it. After a report it does so only
+// on a terminal, because a script may take the last line for the summary.
+func (a *app) nameTopic(endings []exit.Ending) {
+	if a.Quiet || wantsOutput(a.args, "json") || wantsOutput(a.args, "jsonl") || a.out.HasOutput() && !a.err.Terminal {
+		return
+	}
+	if topic := exit.FindTopic(endings, commandTopics[a.args[0]]); topic != "" {
+		a.out.Flush()
+		a.err.PrintText("More: settle help " + topic)
+	}
+}

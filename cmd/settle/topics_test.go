@@ -1,0 +1,71 @@
+package main
+
+import (
+	"go/ast"
+	"go/types"
+	"maps"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// The layout loses no word and changes no example, leaves no markup, and names only topics that exist.
+func TestHelpShowsEachPageWhole(t *testing.T) {
+	m := (&app{}).openManual()
+	hidden, word := regexp.MustCompile(`(?s)<!--.*?-->|\]\(\S+\)`), regexp.MustCompile(`\w+`)
+	markup, named := regexp.MustCompile("(?m)^<!--|^```|\\.md(#\\S+)?\\)|^\\|---"), regexp.MustCompile(`\[help\s+(\S+?)\]`)
+	topics := map[string]bool{}
+	for name, page := range docPages(t) {
+		if !strings.Contains(name, "/docs/") || path.Base(name) == "README.md" {
+			continue
+		}
+		shown, err := m.Show(path.Base(name))
+		if err != nil || markup.MatchString(shown) {
+			t.Errorf("%s: error %v, markup %q", name, err, markup.FindString(shown))
+		}
+		parts := word.FindAllString(hidden.ReplaceAllString(docFence.ReplaceAllString(page, ""), " "), -1)
+		for _, example := range docFence.FindAllString(page, -1) {
+			_, code, _ := strings.Cut(strings.TrimSuffix(example, "```"), "\n")
+			parts = append(parts, code)
+		}
+		if lost := slices.DeleteFunc(parts, func(part string) bool { return strings.Contains(shown, part) }); len(lost) > 0 {
+			t.Errorf("%s has lost %q", name, lost)
+		}
+		for _, found := range named.FindAllStringSubmatch(shown, -1) {
+			topics[found[1]] = true
+		}
+	}
+	checkTopics(t, slices.Collect(maps.Keys(topics)))
+}
+
+func TestErrorsNameTopicsThatExist(t *testing.T) {
+	var topics []string
+	walkCode(t, "..", func(_ string, file *ast.File) {
+		for node := range ast.Preorder(file) {
+			call, ok := node.(*ast.CallExpr)
+			if !ok || !strings.HasSuffix(types.ExprString(call.Fun), ".See") {
+				continue
+			}
+			if text, isText := call.Args[0].(*ast.BasicLit); isText {
+				topics = append(topics, strings.Trim(text.Value, `"`))
+			}
+		}
+	})
+	checkTopics(t, topics)
+	checkTopics(t, slices.Collect(maps.Values(commandTopics)))
+}
+
+func checkTopics(t *testing.T, topics []string) {
+	t.Helper()
+	if len(topics) == 0 {
+		t.Fatal("no topic was found")
+	}
+	m := (&app{}).openManual()
+	for _, topic := range topics {
+		if _, err := m.Show(topic); err != nil || slices.Contains(m.Commands, topic) {
+			t.Errorf("settle help %s shows no page: %v", topic, err)
+		}
+	}
+}
