@@ -30,7 +30,7 @@ func TestPagesOnAServer(t *testing.T) {
 		}
 		t.Run(path.Base(name), func(t *testing.T) {
 			t.Parallel()
-			m := machine.Start(t)
+			m := startServer(t, &blocks[0])
 			if out, err := exec.Command("sh", "-c", `cp "$(command -v settle)" "$0"`, m.Share).CombinedOutput(); err != nil { // TestMain has built it
 				t.Fatalf("copy settle: %v: %s", err, out)
 			}
@@ -40,6 +40,23 @@ func TestPagesOnAServer(t *testing.T) {
 			}
 		})
 	}
+}
+
+// startServer boots the machine of a page. With the mark "offline" on the first block, the machine
+// has the packages of that mark and a network of its own, so a daemon may listen on its usual port.
+func startServer(t *testing.T, first *docBlock) *machine.Machine {
+	t.Helper()
+	packages, isOffline := first.mark("offline")
+	if !isOffline {
+		return machine.Start(t)
+	}
+	m, err := machine.BootOffline() // StartOffline would build settle again
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(m.Stop)
+	m.Install(t, packages)
+	return m
 }
 
 // tryOnServer saves a file, applies a manifest twice, or runs commands.
