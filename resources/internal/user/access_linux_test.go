@@ -13,6 +13,7 @@ func (m box) testAccess(t *testing.T) {
 	for _, c := range []struct{ before, manifest, shows string }{
 		{"", withKey("kim", ""), silent},
 		{"cd /home/kim/.ssh; echo '" + keyB + "' >authorized_keys2", withKey("kim", ""), "also accepts the keys in /home/kim/.ssh/authorized_keys2"},
+		{"", withKey("kim", ""), "also accepts the keys in /home/kim/.ssh/authorized_keys2"}, // the first run has left them
 		{"echo AuthorizedKeysFile .ssh/authorized_keys >/etc/ssh/sshd_config.d/keys.conf", withKey("kim", ""), silent},
 		{"echo AuthorizedKeysFile /etc/keys/%u >/etc/ssh/sshd_config.d/keys.conf", withKey("kim", ""), "sshd does not read"},
 		{"", withKey("kim", "") + "- file: [{/etc/keys/kim: {content: '" + keyA + "', parents: true}}]", silent},
