@@ -91,6 +91,7 @@ func TestCapture(t *testing.T) {
 	twin.expect("settle apply --strict; settle capture --detailed-exitcode", 0)
 	twin.expect(describeServer, 0, regexp.QuoteMeta(m.expect(describeServer, 0)))
 	m.checkLaterEdits()
+	m.checkDeletedResource()
 	twin.checkPendingChanges()
 	twin.checkGaps()
 }
@@ -105,6 +106,13 @@ func (m captured) checkLaterEdits() {
 	m.expect("unit=/etc/systemd/system/job.service; chmod 600 $unit; echo '# hunter2' >>$unit; settle capture $unit", 1, "is not encrypted")
 	m.expect(`echo 'resources: [file: [/etc/motd: {content: "ours\n"}]]' >>settle.yaml; echo theirs >/etc/motd; settle capture /etc/motd /etc/shadow user#nobody2`, 1,
 		"-theirs", `by hand, for file#/etc/motd at settle.yaml:\d+`, "shadow is not written", "nobody2 is not written")
+}
+
+// checkDeletedResource takes a captured resource out of a project. Pruning leaves its object, and a capture lists it again.
+func (m captured) checkDeletedResource() {
+	m.expect(`mkdir /tmp/other; cd /tmp/other; groupadd auditors; settle capture -q group#auditors; settle apply -q --adopt
+		sed -i s/auditors/successors/ captured/accounts.yaml; settle apply --prune; settle capture`, 0,
+		`^\+ group#successors +created`, `^\+ group#auditors `)
 }
 
 // checkPendingChanges changes the project without an apply. A capture must not take that back.
