@@ -98,9 +98,12 @@ func (m box) testLeavers(t *testing.T) {
 	m.Shell(t, "sed -i /ole/d /share/leavers.yaml; echo AllowGroups staff >/etc/ssh/sshd_config.d/ole.conf")
 	m.settle(t, "SUDO_USER=ole settle plan"+flags, 0, "ole out of sudo", "ole out of staff")
 	m.Shell(t, "rm /etc/ssh/sshd_config.d/ole.conf")
+	m.settle(t, "sed -i 's/edition: 3/edition: 2/' /share/leavers.yaml; settle apply"+flags, 0, "only edition 3 prunes that")
+	m.settle(t, "id -nG ole; cat /home/ole/.ssh/authorized_keys", 0, "sudo", "b@test")
 	apply("- line: [{key: {path: /home/ole/.ssh/authorized_keys, line: '"+keyB+"'}}]\n", 0, "line#key has taken over", "user#ole (in sudo)")
 	m.settle(t, "cat /home/ole/.ssh/authorized_keys", 0, "b@test")
 	apply(failure, 1)
 	apply("", 0)
 	m.settle(t, "id -nG ole; cat /home/ole/.ssh/authorized_keys", 0, "adm", "a@test", "!sudo", "!b@test")
+	m.settle(t, "getent shadow ole | cut -d: -f8 | sed 's/.*/<&>/'", 0, "<>")
 }
