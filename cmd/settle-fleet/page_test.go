@@ -61,7 +61,7 @@ func looksLike(shown, got string) bool {
 // Only the ports of the servers are other ones.
 func TestPageFleet(t *testing.T) {
 	t.Parallel()
-	typePage(t, "fleet.md", 20, "rollouts.md")
+	typePage(t, "fleet.md", 20, "fleet-rollouts.md")
 }
 
 // typePage runs the commands of a page and of the pages that continue it, which have at least so many.
