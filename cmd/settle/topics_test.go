@@ -15,7 +15,7 @@ import (
 func TestHelpShowsEachPageWhole(t *testing.T) {
 	m := (&app{}).openManual()
 	hidden, word := regexp.MustCompile(`(?s)<!--.*?-->|\]\(\S+\)`), regexp.MustCompile(`\w+`)
-	markup, named := regexp.MustCompile("(?m)^<!--|^```|\\.md(#\\S+)?\\)|^\\|---"), regexp.MustCompile(`\[help\s+(\S+?)\]`)
+	markup, named := regexp.MustCompile("(?m)^<!--|^```|\\]\\(\\S+\\.md|^\\|---"), regexp.MustCompile(`\[help\s+(\S+?)\]`)
 	topics := map[string]bool{}
 	for name, page := range docPages(t) {
 		if !strings.Contains(name, "/docs/") || path.Base(name) == "README.md" {

@@ -13,7 +13,7 @@ var CheckProperties = slices.Concat([]model.Property{
 	{Name: "try_sleep", Kind: model.Duration, Default: "1s", Meaning: "pause between attempts", Example: "5s"},
 	{Name: "when", Kind: model.Condition, Meaning: "a condition that says which machines the check is for", Example: `host.family == "debian"`},
 	{Name: "covers", Kind: model.Refs, Default: "the run, or the instance", Meaning: "what goes back when the check has become worse, with what that requires or subscribes to", Example: "service#nginx"},
-	{Name: "undo", Kind: model.Bool, Default: "true", Meaning: "with false, the check only fails the run. Use that for a check of another host", Example: "false"},
+	{Name: "undo", Kind: model.Bool, Default: "true", Meaning: "with false, the check undoes nothing; it still fails the run and holds removals back. Use that for a check of another host", Example: "false"},
 	{Name: "patience", Kind: model.Duration, Default: "30s", Meaning: "how long settle keeps asking a check that has become worse, before it undoes", Example: "2m"},
 	{Name: "sensitive", Kind: model.Bool, Default: "false", Meaning: "show neither the command nor its output", Example: "true"},
 	{Name: "returns", Kind: model.Codes, Default: "[0]", Meaning: "exit codes with which the check passes", Example: "[0, 1]"},

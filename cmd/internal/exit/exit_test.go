@@ -22,9 +22,9 @@ func TestExitCode(t *testing.T) {
 	var (
 		interrupted = Ending{Cause: &proc.Signalled{Signal: syscall.SIGINT}, Report: reported(false, model.Interrupted, model.Failed)}
 		limit       = Ending{Cause: errors.New("the run took longer than 1s"), Report: reported(false, model.Interrupted)}
-		locked      = Ending{Refused: &Refusal{Later, errors.New("locked")}}
-		invalid     = Ending{Refused: &Refusal{Invalid, errors.New("invalid")}}
-		denied      = Ending{Refused: &Refusal{Denied, errors.New("denied")}}
+		locked      = Ending{Refused: &Refusal{Code: Later, Err: errors.New("locked")}}
+		invalid     = Ending{Refused: &Refusal{Code: Invalid, Err: errors.New("invalid")}}
+		denied      = Ending{Refused: &Refusal{Code: Denied, Err: errors.New("denied")}}
 		lost        = Ending{Unwritten: errors.New("disk full")}
 		fails       = Ending{Report: reported(false, model.Changed, model.Failed), Detailed: true}
 		lacksRights = Ending{Report: reported(false, model.Failed, model.Skipped), Denied: true}

@@ -24,11 +24,17 @@ type Manual struct {
 // Topic is a page that the index lists.
 type Topic struct{ Name, Group, Summary string }
 
+// index is the topic of the page that lists the others.
+const index = "index"
+
 // guideSuffix ends the topic of a page that has the name of a command.
 const guideSuffix = "-guide"
 
 // read returns the text of a topic's page, or "".
 func (m *Manual) read(topic string) string {
+	if topic == index {
+		topic = "README"
+	}
 	for _, folder := range m.Folders {
 		text, err := fs.ReadFile(folder, strings.TrimSuffix(topic, guideSuffix)+".md")
 		if err == nil {
@@ -44,6 +50,8 @@ func (m *Manual) findTopic(file string) string {
 	switch {
 	case !isPage || strings.HasPrefix(file, toTop) || m.read(name) == "":
 		return ""
+	case name == "README":
+		return index
 	case slices.Contains(m.Commands, name):
 		return name + guideSuffix
 	}
@@ -52,7 +60,7 @@ func (m *Manual) findTopic(file string) string {
 
 // ListTopics returns the topics in the order of the index.
 func (m *Manual) ListTopics() (topics []Topic) {
-	for _, b := range parse(m.read("README")) {
+	for _, b := range parse(m.read(index)) {
 		for i := 1; i < len(b.rows); i++ {
 			group := b.section
 			if b.rows[0][0] != "page" {
