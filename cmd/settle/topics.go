@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
 	"github.com/settle-cm/settle/cmd/internal/cli/complete"
 	"github.com/settle-cm/settle/cmd/internal/cli/manual"
 	"github.com/settle-cm/settle/cmd/internal/exit"
@@ -25,7 +26,7 @@ var commandTopics = map[string]string{
 }
 
 type helpCommand struct {
-	Search string   `placeholder:"WORD" help:"List the sections of the manual that have this word or phrase."`
+	Search string   `placeholder:"WORD" help:"List the sections of the manual that have these words."`
 	Topic  []string `arg:"" optional:"" help:"A command, a page, or PAGE#SECTION. Default: list the commands and the pages."`
 }
 
@@ -52,10 +53,10 @@ func (c *helpCommand) run(a *app) []exit.Ending {
 func (c *helpCommand) find(m *manual.Manual) (string, *exit.Refusal) {
 	switch {
 	case c.Search != "":
-		phrase := strings.Join(append([]string{c.Search}, c.Topic...), " ")
-		found := m.Search(phrase)
+		words := strings.Join(append([]string{c.Search}, c.Topic...), " ")
+		found := m.Search(words)
 		if found == "" {
-			return "", exit.Refuse(exit.Failed, "no page has %q; try a part of it", phrase)
+			return "", exit.Refuse(exit.Failed, "no page has %q; try fewer or shorter words", words)
 		}
 		return found, nil
 	case len(c.Topic) == 0:
@@ -105,7 +106,7 @@ func (a *app) nameTopic(endings []exit.Ending) {
 	if a.Quiet || wantsOutput(a.args, "json") || wantsOutput(a.args, "jsonl") || a.out.HasOutput() && !a.err.Terminal {
 		return
 	}
-	if topic := exit.FindTopic(endings, commandTopics[a.args[0]]); topic != "" {
+	if topic := exit.FindTopic(endings, commandTopics[a.args[max(cmdline.FindFirstWord(a.args), 0)]]); topic != "" {
 		a.out.Flush()
 		a.err.PrintText("More: settle help " + topic)
 	}

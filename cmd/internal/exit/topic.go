@@ -2,6 +2,8 @@ package exit
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -35,7 +37,9 @@ func TopicOf(r *model.Report) string {
 		return "undo-guide"
 	case r.CountFailedChecks() > 0:
 		return "checks"
-	case len(r.Problems) > 0 || r.ExitCode == Denied:
+	case slices.ContainsFunc(r.Problems, func(p model.Problem) bool { return strings.HasSuffix(p.File, ".age") }):
+		return "secrets"
+	case len(r.Problems) > 0, r.ExitCode == Denied, r.Summary.Count[model.Failed] > 0 && r.Manifest != "":
 		return "troubleshooting"
 	}
 	return ""

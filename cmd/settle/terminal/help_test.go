@@ -9,6 +9,8 @@ func TestHelpOnATerminal(t *testing.T) {
 		{`PAGER='sed "s/^/paged /;q"' settle help concepts`, "paged # Concepts"},
 		{`PAGER=missing settle help --search TrustedUserCAKeys`, "undo-reference#the-last-admin"},
 		{`echo '- fiel: []' | settle validate -`, "More: settle help troubleshooting"},
+		{`clear; echo '{checks: {a: {command: "false", patience: 0}}, resources: []}' >m.yaml; settle apply m.yaml`, "More: settle help checks"},
+		{`clear; SETTLE_SSH=false settle apply m.yaml --ssh web1`, "More: settle help ssh"},
 	} {
 		x.types(step.typed)
 		x.sees(step.shown)

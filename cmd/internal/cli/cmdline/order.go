@@ -10,15 +10,28 @@ import (
 // TranslateWords replaces two habits from other programs: `--version` becomes
 // `version`, and `help apply` becomes `apply --help`.
 func TranslateWords(args []string, listCommands func() []string) []string {
-	isCommand := func(word string) bool { return slices.Contains(listCommands(), word) }
-	isSearch := func(word string) bool { return strings.HasPrefix(word, "--search") }
+	at := FindFirstWord(args)
 	switch {
 	case len(args) == 1 && args[0] == "--version":
 		return []string{"version"}
-	case len(args) > 0 && args[0] == "help" && slices.ContainsFunc(args[1:], isCommand) && !slices.ContainsFunc(args, isSearch):
-		return append(args[1:len(args):len(args)], "--help")
+	case at < 0 || args[at] != "help" || slices.ContainsFunc(args, func(word string) bool { return strings.HasPrefix(word, "--search") }):
+		return args
+	}
+	rest := slices.Concat(args[:at], args[at+1:], []string{"--help"})
+	if next := FindFirstWord(rest); next >= 0 && slices.Contains(listCommands(), rest[next]) {
+		return rest
 	}
 	return args
+}
+
+// FindFirstWord returns the index of the first word that is no flag of every command, or -1.
+func FindFirstWord(args []string) int {
+	for i, arg := range args {
+		if !strings.HasPrefix(arg, "-") && (i == 0 || args[i-1] != "--color") {
+			return i
+		}
+	}
+	return -1
 }
 
 // MoveFlagsForward puts the flags of a command line before its arguments,

@@ -2,13 +2,15 @@
 package manual
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"io/fs"
 	"path"
 	"slices"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/report/columns"
+	"github.com/settle-cm/settle/cmd/internal/cli/cmdline"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/spelling"
 )
@@ -116,11 +118,25 @@ func (m *Manual) refuse(topic string) error {
 	for _, t := range m.ListTopics() {
 		names = append(names, t.Name)
 	}
-	suggestion := "settle help lists them, and settle help --search WORD finds a word"
-	if near := spelling.Suggest(topic, names); near != "" {
-		suggestion = fmt.Sprintf("did you mean %q?", near)
+	words := strings.ReplaceAll(topic, "-", " ")
+	for _, b := range parse(m.read("properties")) {
+		if b.level > 1 {
+			names = append(names, anchorOf(b.section))
+		}
 	}
-	return fmt.Errorf("no command or topic %q; %s", topic, suggestion)
+	advice := []string{fmt.Sprintf("no command or topic %q", topic)}
+	if near := cmp.Or(cmdline.CommandReplacements[topic], spelling.Suggest(topic, names)); near != "" {
+		advice[0] += fmt.Sprintf("; did you mean %q?", near)
+	}
+	hits := m.listHits(words)
+	for _, h := range hits[:min(len(hits), 3)] {
+		advice = append(advice, "see settle help "+h.place)
+	}
+	next := "settle help lists the topics"
+	if len(hits) > 0 {
+		next = "settle help --search " + words + " lists all places"
+	}
+	return errors.New(strings.Join(append(advice, next), "\n"))
 }
 
 // selectSection returns the blocks from a heading up to the next one of its level.
@@ -140,39 +156,4 @@ var notInAnchor = model.Pattern(`[^\p{L}\p{N} _-]`)
 
 func anchorOf(heading string) string {
 	return strings.ReplaceAll(notInAnchor().ReplaceAllString(strings.ToLower(heading), ""), " ", "-")
-}
-
-// Search lists the sections that have a text in any case, each with its first occurrence.
-func (m *Manual) Search(wanted string) string {
-	var found strings.Builder
-	for _, t := range m.ListTopics() {
-		place, isListed := t.Name, false
-		for _, b := range parse(m.read(t.Name)) {
-			if b.level > 1 {
-				place, isListed = t.Name+"#"+anchorOf(b.section), false
-			}
-			excerpt := findExcerpt(b.listTexts(), wanted)
-			if excerpt != "" && !isListed {
-				found.WriteString(m.embolden(place) + "\n    " + columns.Shorten(excerpt, m.Columns-4) + "\n")
-				isListed = true
-			}
-		}
-	}
-	return found.String()
-}
-
-// findExcerpt returns the first text that has the wanted one, from a few words before that.
-func findExcerpt(texts []string, wanted string) string {
-	const wordsBefore = 4
-	for _, text := range texts {
-		words := strings.Fields(text)
-		before, _, ok := strings.Cut(strings.ToLower(strings.Join(words, " ")), strings.ToLower(wanted))
-		switch first := strings.Count(before, " ") - wordsBefore; {
-		case ok && first > 0:
-			return "… " + strings.Join(words[first:], " ")
-		case ok:
-			return strings.Join(words, " ")
-		}
-	}
-	return ""
 }

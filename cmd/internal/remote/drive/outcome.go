@@ -108,10 +108,17 @@ func Ending(outcomes []render.HostRun) exit.Ending {
 	}
 	e := exit.OfHosts(codes, unreached)
 	for i := range outcomes {
-		e.Refused.See(exit.TopicOf(&outcomes[i].Report))
+		o := &outcomes[i]
+		switch {
+		case exit.IsSuccess(o.ExitCode):
+		case o.Connection != "" || o.ExitCode == exit.Denied:
+			e.Refused.See("ssh")
+		case o.Error != "" && o.ExitCode == exit.Later && o.State.Dir != "":
+			e.Refused.See("state")
+		default:
+			e.Refused.See(exit.TopicOf(&o.Report))
+		}
 	}
-	if unreached {
-		e.Refused.See("ssh")
-	}
+	e.Refused.See("ssh")
 	return e
 }

@@ -17,7 +17,7 @@ const (
 )
 
 var errNarrowed = errors.New("AllowUsers, DenyUsers or from= of a key admits no remaining admin from the address of a known login; " +
-	"add the new address and log in from it, or apply over ssh with --again")
+	"if the addresses are right, apply with --again: over ssh, or after a login from one of them")
 
 // recall returns the rest of each key of Judge.before with a prefix.
 func (j *Judge) recall(prefix string) (found []string) {
