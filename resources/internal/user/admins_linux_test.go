@@ -85,7 +85,7 @@ func (m box) testLastAdmin(t *testing.T) {
 		})
 	}
 
-	m.testAddresses(t)
+	t.Run("addresses", m.testAddresses)
 
 	// What has left no admin is held, until an edit may have given it the missing rule.
 	const apply = "settle apply --state-dir /tmp/admins /share/admins.yaml"

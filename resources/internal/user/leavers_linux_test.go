@@ -34,6 +34,13 @@ func (m box) testLeavers(t *testing.T) {
 	apply(failure+"fail_fast: true\n", 1, "user#lea (login)")
 	m.settle(t, expiry+"; id -nG lea", 0, "<2>", "!sudo")
 
+	const home = "- file: [{/home/lea: {ensure: directory, owner: lea}}]\n"
+	apply(lea+home+leasFile, 0)
+	apply(home+leasFile, 0, "can log in until", "!(login)")
+	apply(home, 0, "user#lea (login)", "file#/home/lea still needs it")
+	m.settle(t, expiry, 0, "<2>")
+	m.settle(t, "sed -i 's/prune: true/prune: {max: 1}/; /motd/d' /share/leavers.yaml; settle apply"+flags, 0, "removed", "!(login)")
+
 	// The rule for a successor is not reached, or is undone, or has failed for long.
 	rule := func(group string) string {
 		return "- file: [{/etc/sudoers.d/next: {content: \"%" + group + " ALL=(ALL) ALL\\n\", validate: visudo -cf %s}}]\n"

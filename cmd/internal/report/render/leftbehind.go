@@ -31,6 +31,9 @@ func leftBehindNotes(r *model.Report) (notes []model.Problem) {
 		if reason != "" {
 			advice = model.Advice{Message: "left behind and kept: " + model.ListPaths(names) + ": " + reason, Suggestion: "settle forget " + ref + " keeps it for good, and ends this note"}
 		}
+		if reason != "" && slices.ContainsFunc(list, func(l model.LeftBehind) bool { return l.Object.Kind == model.ObjectUser }) {
+			advice.Suggestion += "; a leaver whose account has not expired can log in until you declare it with locked: true or ensure: absent"
+		}
 		if key.Moved { // a resource that is in use and forgotten would act again
 			advice.Suggestion = "remove it when nothing uses it any more, or give its resource keep: true"
 		}

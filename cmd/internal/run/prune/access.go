@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
 )
 
 // IsAccess reports whether a record is of a membership or of the keys that settle has given to an account.
@@ -27,9 +28,18 @@ func (p *Records) reviewAccess() {
 	p.Leftovers = slices.DeleteFunc(p.Leftovers, func(l *Leftover) bool { return l.GoesWithAccount && (!p.Prune || l.Kept != "") })
 }
 
-// MakeClosing returns the step that ends the logins of an account that pruning removes, or nil.
+// staysForHome reports whether a needed object is an account, and all that needs it is a path in its home. findUser has listed the claims.
+func (p *Records) staysForHome(l *Leftover) bool {
+	isInHome := func(c model.Claim) bool {
+		return c.Kind == model.ObjectPath && c.Role != model.RoleNeeds && disk.IsWithin(c.Name, "/home/"+l.Name)
+	}
+	isOtherUse := func(h holder) bool { return h.resource == nil || !slices.ContainsFunc(h.resource.Objects, isInHome) }
+	return l.Kind == model.ObjectUser && !slices.ContainsFunc(p.all.byObject[l.Object], isOtherUse)
+}
+
+// MakeClosing returns the step that ends the logins of an account that pruning removes or keeps for its home, or nil.
 func (p *Records) MakeClosing(l *Leftover) model.Spec {
-	if p.Whole.Edition < 3 || !p.Prune || l.Kind != model.ObjectUser || l.Kept != "" {
+	if p.Whole.Edition < 3 || !p.Prune || l.Kind != model.ObjectUser || l.Kept != "" && !l.StaysForHome {
 		return nil
 	}
 	typ := p.findType(l.ID)

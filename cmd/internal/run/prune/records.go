@@ -85,6 +85,7 @@ type Leftover struct {
 	Off   string     // why its resource is off, if the manifest still has that
 
 	GoesWithAccount bool // it is a membership of an account that goes too
+	StaysForHome    bool // it is an account that only declared files in its home need
 	HasInvalidType  bool // Kept has the problem of its type
 	HasMoved        bool // it was found, and its resource now has another place
 	IsInTheWay      bool // a declared resource needs its path for an entry of another kind
@@ -301,6 +302,7 @@ func (p *Records) findObjection(l *Leftover) string {
 	case h.IsExclusive() && h.resource == nil:
 		return "it belongs to " + h.String()
 	default:
+		l.StaysForHome = p.staysForHome(l)
 		return h.String() + " still needs it"
 	}
 }

@@ -13,7 +13,7 @@ type leaver struct {
 	closing model.Spec
 }
 
-// listLeavers returns the accounts that this pass removes, or that only a fact without a value keeps.
+// listLeavers returns the accounts that this pass removes, or that only their home or a fact without a value keeps.
 func (s *Schedule) listLeavers() (list []leaver) {
 	records := s.Records
 	if s.Prune && s.findVeto() == "" && s.findVetoOfFact() != "" {

@@ -1,6 +1,7 @@
 package walk
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -86,7 +87,7 @@ func (r *removal) checkClosing(ctx context.Context, ask model.Ask) (model.Decisi
 func (w *Walk) explainClosing(l *prune.Leftover) string {
 	scheduled := w.RemovalOf(l)
 	if scheduled == nil {
-		return "its removal waits for a fact"
+		return cmp.Or(l.Kept, "its removal waits for a fact")
 	}
 	r, o := w.removalAt(scheduled.Index), w.resultOf(scheduled.Index)
 	switch {

@@ -26,7 +26,7 @@ func (w *Walk) isOverLimit(ctx context.Context, ask model.Ask) bool {
 		}
 		due := map[model.CreationKey]bool{}
 		for _, r := range w.removals {
-			if !w.counts(r) || !r.Closes && !w.isDue(ctx, ask, r) {
+			if !w.counts(r) || !w.isDue(ctx, ask, r) {
 				continue
 			}
 			key := r.Of.Key()
@@ -55,7 +55,11 @@ func (w *Walk) counts(r *removal) bool {
 
 // isDue reports whether a removal is going to act. One that fails now may act after the others, as that of a daemon's account does.
 func (w *Walk) isDue(ctx context.Context, ask model.Ask, r *removal) bool {
-	d, err := r.Check(ctx, r.askEarly(ask))
+	check, early := r.Check, r.askEarly(ask)
+	if r.Closes { // its own Check asks for the limit
+		check, early.Departure = r.Spec.Check, &model.Departure{}
+	}
+	d, err := check(ctx, early)
 	return d.Act || err != nil
 }
 
