@@ -47,6 +47,7 @@ func (m *machine) readSigns(ctx context.Context) (signs []model.Sign) {
 func (s *service) readSign(ctx context.Context, m Manager, u units.Unit) (_ model.Sign, hasSign bool) {
 	isYoung := !u.IsRunning() || u.Up < loopTime && !isSSHD(s.unit) // the undo of the last try may just have started sshd
 	sign := model.Sign{ID: s.ref.String(), Err: explainDown(u), IsYoung: isYoung}
+	sign.IsFinal = u.Sub == "failed" && !u.IsTriggered // systemd has given up, so waiting only prolongs the outage
 	var sockets []units.Unit
 	if s.isBehindSocket(u) {
 		sockets, _ = m.Show(ctx, showTimeout, s.machine.SSHD.findSocket(u))

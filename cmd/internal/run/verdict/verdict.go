@@ -3,6 +3,7 @@
 package verdict
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -185,6 +186,7 @@ func (j *Judge) wait(ctx context.Context) {
 	began := time.Now()
 	for round := 0; j.Undoes; round++ {
 		worse := slices.DeleteFunc(slices.Clone(j.answers), func(a Answer) bool { return !j.IsWorse(a) || !a.Undoes || !j.isUndone && !j.MayUndo(a.Covers) })
+		slices.SortStableFunc(worse, func(a, b Answer) int { return cmp.Compare(b.Patience, a.Patience) })
 		waits := slices.IndexFunc(worse, func(a Answer) bool { return time.Since(began) < a.Patience })
 		if waits < 0 {
 			return
