@@ -55,7 +55,7 @@ func (e *Editor) Edit(ctx context.Context, path string) exit.Ending {
 			return exit.Ending{}
 		case len(bytes.TrimSpace(f.Text)) == 0: // as git does with a message: it is the way to give up, or the disk was full
 			return e.refuse(ctx, exit.Invalid, f.Path, model.NewAdvice("the editor left no text, so nothing was changed", "write {} for a file without values"))
-		case e.IsRaw || !holdsValues(f) || e.checkValues(f):
+		case e.IsRaw || !holdsValues(f, before) || e.checkValues(f):
 			return e.save(ctx, f)
 		case !e.askAgain(ctx):
 			return e.refuse(ctx, exit.Invalid, f.Path, model.NewAdvice("nothing was changed", "--raw saves a file that holds no values"))
@@ -91,18 +91,26 @@ func (e *Editor) Rekey(ctx context.Context, paths []string) []exit.Ending {
 	return endings
 }
 
-// holdsValues reports whether a file is meant to hold values: it is not named like tls.key.age, and is no PEM file.
-func holdsValues(f *encrypted.File) bool {
+// holdsValues reports whether a file is meant to hold values. Without an extension, as in crontab.age, its former text tells.
+func holdsValues(f *encrypted.File, before []byte) bool {
 	extension := filepath.Ext(strings.TrimSuffix(f.Path, encrypted.Extension))
-	return slices.Contains([]string{".yaml", ".yml", ".json", ".env"}, extension) || extension == "" && !bytes.HasPrefix(f.Text, []byte("-----BEGIN "))
+	if extension != "" {
+		return slices.Contains([]string{".yaml", ".yml", ".json", ".env"}, extension)
+	}
+	return !bytes.HasPrefix(f.Text, []byte("-----BEGIN ")) && (len(before) == 0 || parseValues(f.Path, before).Count() == 0)
+}
+
+func parseValues(path string, text []byte) *entry.Sink {
+	sink := entry.NewSink(path)
+	if parsed, ok := outside.Parse(outside.File{Path: path, Bytes: text}, sink); ok {
+		parsed.RefuseNullSecrets(sink)
+	}
+	return sink
 }
 
 // checkValues prints the mistakes in the text of a file of values, and reports whether it has none.
 func (e *Editor) checkValues(f *encrypted.File) bool {
-	sink := entry.NewSink(f.Path)
-	if parsed, ok := outside.Parse(outside.File{Path: f.Path, Bytes: f.Text}, sink); ok {
-		parsed.RefuseNullSecrets(sink)
-	}
+	sink := parseValues(f.Path, f.Text)
 	for _, p := range sink.Problems() {
 		if !e.CanAsk { // the message may quote a value, and a log would keep it
 			p.Advice = model.Advice{Message: "not a valid map of values", Suggestion: "write NAME: VALUE, with the value in single quotes"}
