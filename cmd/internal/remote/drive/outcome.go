@@ -1,6 +1,7 @@
 package drive
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -106,19 +107,23 @@ func Ending(outcomes []render.HostRun) exit.Ending {
 	for i := range outcomes {
 		codes[i], unreached = outcomes[i].ExitCode, unreached || outcomes[i].Connection != ""
 	}
-	e := exit.OfHosts(codes, unreached)
+	e, topic := exit.OfHosts(codes, unreached), ""
 	for i := range outcomes {
-		o := &outcomes[i]
-		switch {
-		case exit.IsSuccess(o.ExitCode):
-		case o.Connection != "" || o.ExitCode == exit.Denied:
-			e.Refused.See("ssh")
-		case o.Error != "" && o.ExitCode == exit.Later && o.State.Dir != "":
-			e.Refused.See("state")
-		default:
-			e.Refused.See(exit.TopicOf(&o.Report))
-		}
+		topic = cmp.Or(topic, findTopic(&outcomes[i]))
 	}
-	e.Refused.See("ssh")
+	e.Refused.Topic = cmp.Or(topic, "ssh")
 	return e
+}
+
+// findTopic returns the topic of settle help for the failure of a host, or "".
+func findTopic(o *render.HostRun) string {
+	switch {
+	case exit.IsSuccess(o.ExitCode):
+		return ""
+	case o.Connection != "" || o.ExitCode == exit.Denied:
+		return "ssh"
+	case o.Error != "" && o.ExitCode == exit.Later && o.State.Dir != "":
+		return "state"
+	}
+	return exit.TopicOf(&o.Report)
 }

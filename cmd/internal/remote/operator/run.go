@@ -190,7 +190,7 @@ func (c *Command) newUnheardShow() *publish.Hosts {
 // it in the entry of each host. When the hosts are not known, there is one entry without a name.
 func (c *Command) refuseAll(e exit.Ending) exit.Ending {
 	e.Finish()
-	e.Refused.See(cmp.Or(exit.TopicOf(e.Report), "ssh"))
+	e.Refused = e.Refused.See(cmp.Or(exit.TopicOf(e.Report), "ssh"))
 	if len(c.names) == 0 {
 		c.names = []string{""}
 	}
