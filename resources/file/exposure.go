@@ -23,7 +23,7 @@ func (f *file) noteExposure(c *comparison) []string {
 	if *mode&readByOthers == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf(`its content has a secret, and mode %04o lets everyone read the new file; set mode: "0600"`, *mode)}
+	return []string{fmt.Sprintf(`its content has a secret, and mode %04o lets everyone read the new file; set mode: "%04o", and as owner the user who reads it`, *mode, *mode&0o700)}
 }
 
 // umask returns that of this process. The system call cannot read it without changing it for all threads.
