@@ -120,4 +120,15 @@ resources:
 	h.await("test $(ps -o etimes= -p $(systemctl show --value -p MainPID elder)) -gt 10")
 	h.says("apply", manifest, 1, "the reboot waits, because service#elder fails", "service#elder passes again")
 	h.sh("grep -q good /root/elder; test ! -e /root/rebooted")
+
+	// No one starts a failed unit again, so its undo does not wait.
+	out, code := h.manifest("apply", `edition: 3
+name: elder-fails
+resources:
+  - file: [broken: {path: /etc/systemd/system/elder.service.d/x.conf, parents: true, content: "[Service]\nExecStartPre=/bin/false\n"}]
+  - service: [elder: {steady: 0, subscribe: file#broken}]
+`)
+	if code != 1 || !strings.Contains(out, "service#elder passes again") || strings.Contains(out, "asking again") {
+		h.t.Errorf("exit %d:\n%s", code, out)
+	}
 }
