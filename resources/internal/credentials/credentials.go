@@ -33,7 +33,7 @@ var (
 
 	// harmless matches a switch, a small number, an address, a path or a variable.
 	harmless = model.Pattern(`(?i)^(yes|no|on|off|true|false|none|null|required|requisite|optional|sufficient|files|compat|all|localhost|[=:{(\[*-]|-?\d{1,5}[a-z]{0,2}|` +
-		`\d+(\.\d+){3}([/:]\d+)?|-?::1?|(\w+:)?(~|\./|/|//)[\w./:$@{}%*-]*|\$[{(].*|\$[a-z_]+|\$\d|os\.environ\[|\[success=.*)$`)
+		`\d+(\.\d+){3}([/:]\d+)?|-?::1?|(\w+:)?(~|\./|/|//)[\w./:$@{}%*-]*|\$[{(].*|\$[a-z_]+|\$\d|\[success=.*)$`)
 	public   = model.Pattern(`(?s)-----BEGIN (CERTIFICATE|PGP PUBLIC|PUBLIC|DH PARAM).*?-----END|\b(ssh|ecdsa)-[\w-]+ AAAA\S+|sha\d+[:-]\S+`)
 	longWord = model.Pattern(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|[A-Za-z0-9+]{12,}`)
 	// continued matches the line break within a command, a call or a value of YAML.

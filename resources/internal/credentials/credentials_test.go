@@ -36,7 +36,6 @@ bob ALL=(root) NOPASSWD: ALL
 ssl_certificate_key /etc/ssl/private/shop.key;
 proxy_pass http://127.0.0.1:8000;
 password = ${DB_PASSWORD}
-connect(password=os.environ['DB_PASSWORD'])
 # the password is asked for
 smtp_sasl_password_maps = hash:/etc/postfix/sasl_passwd
 X11Forwarding no

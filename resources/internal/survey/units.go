@@ -129,23 +129,7 @@ func (s *survey) readUnits(ctx context.Context) {
 		}
 		f.notifies = slices.DeleteFunc(f.notifies, func(o model.Object) bool { return o.Kind == model.ObjectUnit && !states[o.Name].IsRunning() })
 	}
-	s.chooseReloads()
 }
-
-// chooseReloads reloads the servers that test their configuration first, and go on serving after a typo.
-func (s *survey) chooseReloads() {
-	for _, unit := range []string{"nginx.service", "apache2.service", "haproxy.service"} {
-		o := model.UnitObject(unit)
-		needsRestart := func(f *finding) bool {
-			return slices.Contains(f.notifies, o) && (findUnit(f.object.Name) != "" || readAtStart().MatchString(f.object.Name))
-		}
-		if s.byObject[o] != nil && !slices.ContainsFunc(s.all, needsRestart) {
-			set(s.byObject[o], "refresh", "reload")
-		}
-	}
-}
-
-var readAtStart = patterns(`/etc/default /etc/apache2/envvars /etc/apache2/mods-*/mpm_*`)
 
 func (s *survey) showUnits(ctx context.Context, names []string) []units.Unit {
 	if names == nil {
