@@ -37,6 +37,7 @@ func (m box) testLeavers(t *testing.T) {
 	const home = "- file: [{/home/lea: {ensure: directory, owner: lea}}]\n"
 	apply(lea+home+leasFile, 0)
 	apply(home+leasFile, 0, "can log in until", "!(login)")
+	m.settle(t, "sed -i 's/prune: true/prune: {max: 0}/; /lea.conf/d' /share/leavers.yaml; settle apply"+flags, 1, "user#lea (login) failed", "max: 0")
 	apply(home, 0, "user#lea (login)", "file#/home/lea still needs it")
 	m.settle(t, expiry, 0, "<2>")
 	m.settle(t, "sed -i 's/prune: true/prune: {max: 1}/; /motd/d' /share/leavers.yaml; settle apply"+flags, 0, "removed", "!(login)")

@@ -1,8 +1,8 @@
 package walk
 
 import (
-	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
@@ -67,6 +67,9 @@ func (r *removal) checkClosing(ctx context.Context, ask model.Ask) (model.Decisi
 		return d, err
 	}
 	if r.walk.isOverLimit(ctx, ask) {
+		if r.Of.StaysForHome { // it has no removal that would fail the run
+			return model.Decision{}, errors.New("the account stays open: " + r.walk.excess)
+		}
 		return model.Decision{Warnings: []string{"the account stays open: " + r.walk.excess}}, nil
 	}
 	id := r.walk.findAccessFailure()
@@ -86,8 +89,11 @@ func (r *removal) checkClosing(ctx context.Context, ask model.Ask) (model.Decisi
 // explainClosing returns why the account of a leftover is still there and has to be closed, or "".
 func (w *Walk) explainClosing(l *prune.Leftover) string {
 	scheduled := w.RemovalOf(l)
-	if scheduled == nil {
-		return cmp.Or(l.Kept, "its removal waits for a fact")
+	switch {
+	case l.StaysForHome:
+		return "it has left the manifest, and stays only for its home"
+	case scheduled == nil:
+		return "its removal waits for a fact"
 	}
 	r, o := w.removalAt(scheduled.Index), w.resultOf(scheduled.Index)
 	switch {
