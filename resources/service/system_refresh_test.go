@@ -124,11 +124,12 @@ resources:
 	// No one starts a failed unit again, so its undo does not wait.
 	out, code := h.manifest("apply", `edition: 3
 name: elder-fails
+checks: {up: systemctl is-active elder}
 resources:
   - file: [broken: {path: /etc/systemd/system/elder.service.d/x.conf, parents: true, content: "[Service]\nExecStartPre=/bin/false\n"}]
   - service: [elder: {steady: 0, subscribe: file#broken}]
 `)
-	if code != 1 || !strings.Contains(out, "service#elder passes again") || strings.Contains(out, "asking again") {
+	if code != 1 || !strings.Contains(out, "undone: file#broken") || strings.Contains(out, "asking again") {
 		h.t.Errorf("exit %d:\n%s", code, out)
 	}
 }

@@ -187,7 +187,9 @@ func (j *Judge) wait(ctx context.Context) {
 	for round := 0; j.Undoes; round++ {
 		worse := slices.DeleteFunc(slices.Clone(j.answers), func(a Answer) bool { return !j.IsWorse(a) || !a.Undoes || !j.isUndone && !j.MayUndo(a.Covers) })
 		slices.SortStableFunc(worse, func(a, b Answer) int { return cmp.Compare(b.Patience, a.Patience) })
-		waits := slices.IndexFunc(worse, func(a Answer) bool { return time.Since(began) < a.Patience })
+		waits := slices.IndexFunc(worse, func(a Answer) bool {
+			return time.Since(began) < a.Patience && (j.isUndone || !slices.ContainsFunc(worse, a.coversFailed))
+		})
 		if waits < 0 {
 			return
 		}
@@ -199,6 +201,12 @@ func (j *Judge) wait(ctx context.Context) {
 		}
 		j.askWorse(ctx)
 	}
+}
+
+// coversFailed reports whether a check covers the service of another answer, and that has failed for good.
+func (a *Answer) coversFailed(other Answer) bool {
+	hasFailed := other.IsSign && other.Covers != nil && other.Patience == 0
+	return hasFailed && !a.IsSign && (a.Covers == nil || slices.Contains(a.Covers, other.ID))
 }
 
 func (j *Judge) askWorse(ctx context.Context) {
