@@ -26,7 +26,7 @@ var commandTopics = map[string]string{
 }
 
 type helpCommand struct {
-	Search string   `placeholder:"WORD" help:"List the sections of the manual that have these words."`
+	Search string   `placeholder:"WORD" help:"List the sections of the manual that have these words in one paragraph."`
 	Topic  []string `arg:"" optional:"" help:"A command, a page, or PAGE#SECTION. Default: list the commands and the pages."`
 }
 
@@ -56,7 +56,7 @@ func (c *helpCommand) find(m *manual.Manual) (string, *exit.Refusal) {
 		words := strings.Join(append([]string{c.Search}, c.Topic...), " ")
 		found := m.Search(words)
 		if found == "" {
-			return "", exit.Refuse(exit.Failed, "no page has %q; try fewer or shorter words", words)
+			return "", exit.Refuse(exit.Failed, "no paragraph has %q; try fewer or shorter words", words)
 		}
 		return found, nil
 	case len(c.Topic) == 0:
