@@ -121,15 +121,18 @@ resources:
 	h.says("apply", manifest, 1, "the reboot waits, because service#elder fails", "service#elder passes again")
 	h.sh("grep -q good /root/elder; test ! -e /root/rebooted")
 
-	// No one starts a failed unit again, so its undo does not wait.
+	// No one starts a failed unit again, so only the check of something else has patience.
 	out, code := h.manifest("apply", `edition: 3
 name: elder-fails
-checks: {up: systemctl is-active elder}
+checks:
+  up: systemctl is-active elder
+  slow: {command: "sh -c 'test ! -e /root/slow || ! mkdir /root/slow.asked'", covers: file#/root/slow, patience: 20s}
 resources:
+  - file: [/root/slow]
   - file: [broken: {path: /etc/systemd/system/elder.service.d/x.conf, parents: true, content: "[Service]\nExecStartPre=/bin/false\n"}]
   - service: [elder: {steady: 0, subscribe: file#broken}]
 `)
-	if code != 1 || !strings.Contains(out, "undone: file#broken") || strings.Contains(out, "asking again") {
+	if code != 1 || !strings.Contains(out, "service#elder passes again") || !strings.Contains(out, "asking again for 20s") {
 		h.t.Errorf("exit %d:\n%s", code, out)
 	}
 }

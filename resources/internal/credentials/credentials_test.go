@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-const secretLines = `DB_PASSWORD=horse
+const secretLines = `password = os.environ['X'] or 'correct-horse'
+DB_PASSWORD=horse
 define( 'DB_PASSWORD', 'horse' );
 $cfg['password'] = "two words";
 requirepass horse
