@@ -69,8 +69,12 @@ func (m *Manual) ListTopics() (topics []Topic) {
 				group += " " + b.rows[0][0]
 			}
 			to := linkOrCode().FindStringSubmatch(b.rows[i][0])
-			if to != nil && m.findTopic(to[2]) != "" {
-				topics = append(topics, Topic{m.findTopic(to[2]), group, b.rows[i][1]})
+			if to == nil {
+				continue
+			}
+			name := m.findTopic(to[2])
+			if name != "" {
+				topics = append(topics, Topic{name, group, b.rows[i][1]})
 			}
 		}
 	}

@@ -103,14 +103,12 @@ func (r *Run) locateAll(problems []model.Problem) {
 
 // Ending returns how the command has ended, by the outcomes of all hosts.
 func Ending(outcomes []render.HostRun) exit.Ending {
-	codes, unreached := make([]int, len(outcomes)), false
+	codes, unreached, topic := make([]int, len(outcomes)), false, ""
 	for i := range outcomes {
 		codes[i], unreached = outcomes[i].ExitCode, unreached || outcomes[i].Connection != ""
-	}
-	e, topic := exit.OfHosts(codes, unreached), ""
-	for i := range outcomes {
 		topic = cmp.Or(topic, findTopic(&outcomes[i]))
 	}
+	e := exit.OfHosts(codes, unreached)
 	e.Refused.Topic = cmp.Or(topic, "ssh")
 	return e
 }
