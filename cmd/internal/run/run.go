@@ -149,7 +149,7 @@ func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 	opts.Facts = &r.l.facts
 	opts.Supervisor, opts.Recorder, opts.NeedsReversal = r.supervisor, r.supervisor.recorder, r.supervisor.mode != model.UndoNever
 	opts.HasSavedPlan, opts.BackupDir, opts.Replay = r.saved != nil, r.backupDir(), r.state.replay
-	opts.Again, opts.PassGate = r.Again, r.passGate
+	opts.Planned, opts.Again, opts.PassGate = r.planned, r.Again, r.passGate
 	r.last = walk.New(s, opts)
 	r.results, r.err = r.last.Run(ctx, r.err)
 }

@@ -19,6 +19,17 @@ func (m box) testLeavers(t *testing.T) {
 		m.Write(t, "leavers.yaml", "edition: 3\nname: leavers\nprune: true\nresources:\n- file: [{/srv/motd: {content: x}}]\n"+resources)
 		m.settle(t, "settle apply"+flags, code, texts...)
 	}
+	// An account that stays is closed by a saved plan only if that has shown it.
+	reopenAfterPlan := func(name string) {
+		t.Helper()
+		const save, follow = "settle plan --out /tmp/leavers.plan" + flags, "settle apply --plan /tmp/leavers.plan" + flags
+		m.settle(t, save, 0, "!(login)")
+		m.settle(t, follow, 0)
+		m.settle(t, save+"; usermod -e 30000 "+name+"; "+follow, 69, name+" (login)", "the plan said it is unchanged")
+		m.settle(t, "getent shadow "+name, 0, ":30000:")
+		m.settle(t, save+"; "+follow, 0, name+" (login)")
+		m.settle(t, "getent shadow "+name, 0, ":2:")
+	}
 	apply(lea+leasFile, 0)
 	m.Shell(t, "usermod -e 30000 -aG staff lea")
 	apply("- user: [{lea: {groups: [adm]}}]\n"+leasFile, 0, "user#lea (in sudo)")
@@ -40,6 +51,7 @@ func (m box) testLeavers(t *testing.T) {
 	m.settle(t, "sed -i 's/prune: true/prune: {max: 0}/; /lea.conf/d' /share/leavers.yaml; settle apply"+flags, 1, "user#lea (login) failed", "max: 0")
 	apply(home, 0, "user#lea (login)", "file#/home/lea still needs it")
 	m.settle(t, expiry, 0, "<2>")
+	reopenAfterPlan("lea")
 	m.settle(t, "sed -i 's/prune: true/prune: {max: 1}/; /motd/d' /share/leavers.yaml; settle apply"+flags, 0, "removed", "!(login)")
 
 	// The rule for a successor is not reached, or is undone, or has failed for long.
@@ -97,6 +109,7 @@ func (m box) testLeavers(t *testing.T) {
 	apply("- user: [{acme: {system: true}}]\n- file: [{/srv/acme: {ensure: directory, owner: acme}}]\n", 0)
 	m.Shell(t, "touch /srv/acme/orders")
 	apply("", 0, "user#acme (login)", "it owns /srv/acme")
+	reopenAfterPlan("acme")
 	m.Shell(t, "rm /srv/acme/orders")
 	apply("", 0)
 	m.settle(t, "id acme", 1)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
+	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 )
@@ -84,6 +85,16 @@ func (r *removal) checkClosing(ctx context.Context, ask model.Ask) (model.Decisi
 	}
 	d.Reason = "expired, because " + why
 	return d, nil
+}
+
+// isPlannedToStay reports whether a saved plan neither closes nor removes the account of a closing.
+func (w *Walk) isPlannedToStay(closing *schedule.Removal) bool {
+	isStable := func(r *schedule.Removal) bool {
+		planned, isPlanned := w.opts.Planned[w.Manifest.Resources[r.Index].ID()]
+		return isPlanned && planned.Status == model.Stable
+	}
+	own := w.RemovalOf(closing.Of)
+	return isStable(closing) && (closing.Of.StaysForHome || own != nil && isStable(own))
 }
 
 // explainClosing returns why the account of a leftover is still there and has to be closed, or "".

@@ -45,9 +45,9 @@ func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Res
 	return o, (&turn{Walk: w, Task: t, checked: o, rest: rest}).work
 }
 
-// chooseAct returns the first half of a turn. A saved plan that has the removal of an account also covers its closing.
+// chooseAct returns the first half of a turn. A saved plan cannot foresee whether a closing has to act, so it binds only that of an account that it leaves alone.
 func (w *Walk) chooseAct(n int) func(context.Context, engine.Task) (model.Result, engine.Rest) {
-	if r := w.RemovalAt(n); r != nil && r.Closes && !w.IsPlan {
+	if r := w.RemovalAt(n); r != nil && r.Closes && !w.IsPlan && !w.isPlannedToStay(r) {
 		return engine.Apply
 	}
 	return w.opts.Act

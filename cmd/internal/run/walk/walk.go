@@ -24,6 +24,7 @@ type Options struct {
 	RunID          string
 	Strict         bool // a warning fails its resource
 	HasSavedPlan   bool
+	Planned        map[string]model.SavedDecision // the decisions of that plan
 	BackupDir      string
 	Replay         func() model.Memory // returns the state as it is by now
 	Guards         *facts.Guards       // nil for a manifest without facts
