@@ -28,7 +28,7 @@ func Type(db *passwd.Database) model.Type {
 	return model.Type{
 		Name:       "group",
 		Meaning:    "a local group; its members are declared at each user",
-		More:       "Users and files that name the group wait for it without require. A group of a directory service is never changed, and no local group of its name is created.",
+		More:       "Users and files that name the group wait for it without require. A group of a directory service is never changed, and no local group of its name is created while the directory answers.",
 		Example:    "- admins: {}\n- shop: {system: true, gid: 950}",
 		Properties: properties,
 		Decode:     func(b *model.Body) model.Spec { return decode(db, b) },
