@@ -9,6 +9,8 @@ import (
 func (m box) testLeavers(t *testing.T) {
 	const (
 		flags    = " --state-dir /tmp/leavers /share/leavers.yaml"
+		save     = "settle plan --out /tmp/leavers.plan" + flags
+		follow   = "settle apply --plan /tmp/leavers.plan" + flags
 		lea      = "- user: [{lea: {groups: [adm, sudo]}}]\n"
 		leasFile = "- file: [{/srv/lea.conf: {content: x, owner: lea}}]\n"
 		failure  = "- exec: [{backup: {command: 'false', undo: skip}}]\n"
@@ -22,10 +24,8 @@ func (m box) testLeavers(t *testing.T) {
 	// An account that stays is closed by a saved plan only if that has shown it.
 	reopenAfterPlan := func(name string) {
 		t.Helper()
-		const save, follow = "settle plan --out /tmp/leavers.plan" + flags, "settle apply --plan /tmp/leavers.plan" + flags
-		m.settle(t, save, 0, "!(login)")
-		m.settle(t, follow, 0)
-		m.settle(t, save+"; usermod -e 30000 "+name+"; "+follow, 69, name+" (login)", "the plan said it is unchanged")
+		m.settle(t, save+"; "+follow, 0, "!(login)")
+		m.settle(t, save+"; usermod -e 30000 "+name+"; "+follow, 1, name+" (login) failed", "the plan did not show its expiry")
 		m.settle(t, "getent shadow "+name, 0, ":30000:")
 		m.settle(t, save+"; "+follow, 0, name+" (login)")
 		m.settle(t, "getent shadow "+name, 0, ":2:")
@@ -52,6 +52,11 @@ func (m box) testLeavers(t *testing.T) {
 	apply(home, 0, "user#lea (login)", "file#/home/lea still needs it")
 	m.settle(t, expiry, 0, "<2>")
 	reopenAfterPlan("lea")
+	apply(home+"- user: [{zed: {}}]\n", 0)
+	m.settle(t, "sed -i /zed/d /share/leavers.yaml; "+save, 0, "user#zed", "!(login)")
+	m.settle(t, "usermod -e 30000 lea; systemd-run --unit zed --uid zed -p Type=exec sleep 1000; "+follow, 1, "user#lea (login) failed")
+	m.settle(t, "systemctl stop zed; getent shadow zed", 0, ":2:")
+	apply(home, 0)
 	m.settle(t, "sed -i 's/prune: true/prune: {max: 1}/; /motd/d' /share/leavers.yaml; settle apply"+flags, 0, "removed", "!(login)")
 
 	// The rule for a successor is not reached, or is undone, or has failed for long.

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
-	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 )
@@ -83,18 +82,24 @@ func (r *removal) checkClosing(ctx context.Context, ask model.Ask) (model.Decisi
 	if r.walk.opts.Supervisor.WasUndone(ask.ID) { // Hold has the run report it, and keep the hold
 		return model.Decision{Warnings: []string{"the account stays open: " + r.walk.opts.Supervisor.Hold(&r.resource)}}, nil
 	}
+	if !ask.Preview && r.isUnplannedClosing() {
+		return model.Decision{}, errors.New("the account stays open: the plan did not show its expiry; make a new plan")
+	}
 	d.Reason = "expired, because " + why
 	return d, nil
 }
 
-// isPlannedToStay reports whether a saved plan neither closes nor removes the account of a closing.
-func (w *Walk) isPlannedToStay(closing *schedule.Removal) bool {
-	isStable := func(r *schedule.Removal) bool {
-		planned, isPlanned := w.opts.Planned[w.Manifest.Resources[r.Index].ID()]
-		return isPlanned && planned.Status == model.Stable
+// isUnplannedClosing reports whether the run follows a saved plan that has shown neither this closing nor the removal of its account.
+func (r *removal) isUnplannedClosing() bool {
+	isShown := func(id string) bool {
+		planned, isPlanned := r.walk.opts.Planned[id]
+		return isPlanned && planned.Status != model.Stable
 	}
-	own := w.RemovalOf(closing.Of)
-	return isStable(closing) && (closing.Of.StaysForHome || own != nil && isStable(own))
+	account := r.Of.ID // the plan may have a removal that now waits for a fact
+	if own := r.walk.RemovalOf(r.Of); own != nil {
+		account = r.walk.removalAt(own.Index).resource.ID()
+	}
+	return r.walk.opts.HasSavedPlan && !isShown(r.resource.ID()) && !isShown(account)
 }
 
 // explainClosing returns why the account of a leftover is still there and has to be closed, or "".

@@ -45,9 +45,9 @@ func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Res
 	return o, (&turn{Walk: w, Task: t, checked: o, rest: rest}).work
 }
 
-// chooseAct returns the first half of a turn. A saved plan cannot foresee whether a closing has to act, so it binds only that of an account that it leaves alone.
+// chooseAct returns the first half of a turn. A closing compares itself with a saved plan: a refusal by the engine would stop the other closings.
 func (w *Walk) chooseAct(n int) func(context.Context, engine.Task) (model.Result, engine.Rest) {
-	if r := w.RemovalAt(n); r != nil && r.Closes && !w.IsPlan && !w.isPlannedToStay(r) {
+	if r := w.RemovalAt(n); r != nil && r.Closes && !w.IsPlan {
 		return engine.Apply
 	}
 	return w.opts.Act
