@@ -45,6 +45,11 @@ func (m box) testLeavers(t *testing.T) {
 	apply(failure+"fail_fast: true\n", 1, "user#lea (login)")
 	m.settle(t, expiry+"; id -nG lea", 0, "<2>", "!sudo")
 
+	// A check holds back the removal that a saved plan has shown.
+	apply(lea+"checks: {motd: {command: grep -q x /srv/motd, patience: 0}}\n", 0)
+	m.settle(t, "sed -i '/user:/d; s/content: x/content: z/' /share/leavers.yaml; "+save+"; "+follow, 1, "check:motd passes again")
+	m.settle(t, expiry+"; id -nG lea", 0, "<2>", "!sudo")
+
 	const home = "- file: [{/home/lea: {ensure: directory, owner: lea}}]\n"
 	apply(lea+home+leasFile, 0)
 	apply(home+leasFile, 0, "can log in until", "!(login)")

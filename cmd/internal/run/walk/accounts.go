@@ -89,19 +89,6 @@ func (r *removal) checkClosing(ctx context.Context, ask model.Ask) (model.Decisi
 	return d, nil
 }
 
-// isUnplannedClosing reports whether the run follows a saved plan that has shown neither this closing nor the removal of its account.
-func (r *removal) isUnplannedClosing() bool {
-	isShown := func(id string) bool {
-		planned, isPlanned := r.walk.opts.Planned[id]
-		return isPlanned && planned.Status != model.Stable
-	}
-	account := r.Of.ID // the plan may have a removal that now waits for a fact
-	if own := r.walk.RemovalOf(r.Of); own != nil {
-		account = r.walk.removalAt(own.Index).resource.ID()
-	}
-	return r.walk.opts.HasSavedPlan && !isShown(r.resource.ID()) && !isShown(account)
-}
-
 // explainClosing returns why the account of a leftover is still there and has to be closed, or "".
 func (w *Walk) explainClosing(l *prune.Leftover) string {
 	scheduled := w.RemovalOf(l)

@@ -45,14 +45,6 @@ func (w *Walk) act(ctx context.Context, t engine.Task) (model.Result, engine.Res
 	return o, (&turn{Walk: w, Task: t, checked: o, rest: rest}).work
 }
 
-// chooseAct returns the first half of a turn. A closing compares itself with a saved plan: a refusal by the engine would stop the other closings.
-func (w *Walk) chooseAct(n int) func(context.Context, engine.Task) (model.Result, engine.Rest) {
-	if r := w.RemovalAt(n); r != nil && r.Closes && !w.IsPlan {
-		return engine.Apply
-	}
-	return w.opts.Act
-}
-
 // turn is a node that has to act.
 type turn struct {
 	*Walk
