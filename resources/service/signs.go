@@ -62,7 +62,8 @@ func (s *service) readSign(ctx context.Context, m Manager, u units.Unit) (_ mode
 			return sign, true
 		}
 	}
-	return sign, s.ensure == "running" && !u.IsOneshot
+	isOneshot := u.IsOneshot && u.Load == "loaded" // systemd also gives that type to a unit that has lost its ExecStart
+	return sign, s.ensure == "running" && !isOneshot
 }
 
 // explainDown returns why a unit does not do its job, nil when it does.

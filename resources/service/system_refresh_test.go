@@ -121,6 +121,13 @@ resources:
 	h.says("apply", manifest, 1, "the reboot waits, because service#elder fails", "service#elder passes again")
 	h.sh("grep -q good /root/elder; test ! -e /root/rebooted")
 
+	h.says("apply", `edition: 3
+name: elder-typo
+resources:
+  - file: [typo: {path: /etc/systemd/system/elder.service, content: "[Service]\nExecstart=/bin/sleep infinity\n"}]
+  - service: [elder: {refresh: reload, steady: 0, subscribe: file#typo}]
+`, 1, "bad-setting", "service#elder passes again")
+
 	// No one starts a failed unit again, so only the check of something else has patience.
 	out, code := h.manifest("apply", `edition: 3
 name: elder-fails
