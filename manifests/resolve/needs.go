@@ -111,3 +111,24 @@ func (s suppliers) listEdges(n int) (edges [][2]int) {
 	slices.SortFunc(edges, func(a, b [2]int) int { return slices.Compare(a[:], b[:]) })
 	return slices.Compact(edges)
 }
+
+// noteAbsentOwners reports a resource that removes the owner of declared paths. The apply that removes it succeeds, so only the next one would tell.
+func noteAbsentOwners(in entry.Entries, sink *entry.Sink) {
+	for n, removed := range claims(in) {
+		if removed.Role != model.RoleRemoves || removed.Kind != model.ObjectUser || in.Resources[n].Off != "" {
+			continue
+		}
+		needs := func(c model.Claim) bool { return c.Role == model.RoleNeeds && c.Object == removed.Object }
+		var ids []string
+		for _, p := range in.Occupied {
+			r := &in.Resources[p.Resource]
+			if r.Off == "" && slices.ContainsFunc(r.Objects, needs) {
+				ids = append(ids, in.IDs[p.Resource])
+			}
+		}
+		if len(ids) > 0 {
+			message := "it removes the owner of " + model.ListPaths(slices.Compact(ids)) + ", which may then fail"
+			sink.Note(entry.Subject{ID: in.IDs[n]}.Problem(in.Resources[n].Pos, message, "delete each such resource, or name another owner"))
+		}
+	}
+}

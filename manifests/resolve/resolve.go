@@ -36,6 +36,7 @@ func Resolve(in entry.Entries, opts Options, sink *entry.Sink) Result {
 	resolveCovers(&in, names, opts, sink)
 	addGenerated(in)
 	addNeeds(in, sink)
+	noteAbsentOwners(in, sink)
 	addParents(in, sink)
 	addWishes(in, in.Wishes, sink)
 	addSubscribers(in, sink)

@@ -29,7 +29,7 @@ func (c *comparison) delete(keepGroup bool) error {
 		if c.isClosed {
 			return err
 		}
-		return fmt.Errorf("%w; the account stays open until then, unless you declare it with locked: true", err)
+		return fmt.Errorf("%w; the account stays open until then, unless you declare it as present, with locked: true", err)
 	}
 	if !c.removeHome {
 		c.Run("userdel", c.name)
