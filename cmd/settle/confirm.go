@@ -19,6 +19,10 @@ func (a *app) confirm(j *job, paths []string) ([]exit.Ending, bool) {
 		j.HoldToShown(&plan.Request)
 		return nil, true
 	}
+	if report.ExitCode == exit.Failed && a.guest == nil {
+		a.out.Flush()
+		a.err.PrintText("nothing applied, because the plan has a failure")
+	}
 	a.writeReports(j.report.Report, &endings[0])
 	return endings, false
 }

@@ -254,6 +254,9 @@ func (c *Command) planAndAsk(ctx context.Context, run *drive.Run, batches drive.
 	run.Show = c.newShow(nil)
 	run.Start(ctx, drive.Batches{})
 	run.Show.PrintText(run.Outcomes)
+	if slices.ContainsFunc(run.Outcomes, func(o render.HostRun) bool { return o.ExitCode == exit.Failed }) {
+		c.Publish.Err.PrintText("nothing is applied to a host whose plan has a failure")
+	}
 	waiting := run.Waiting()
 	if len(waiting) == 0 || ctx.Err() != nil || !c.Publish.Err.AskToApply(ctx, c.In, "apply to "+model.CountNoun(len(waiting), "host")+"?") {
 		waiting = nil
