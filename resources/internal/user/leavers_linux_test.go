@@ -50,6 +50,15 @@ func (m box) testLeavers(t *testing.T) {
 	m.settle(t, "sed -i '/user:/d; s/content: x/content: z/' /share/leavers.yaml; "+save+"; "+follow, 1, "check:motd passes again")
 	m.settle(t, expiry+"; id -nG lea", 0, "<2>", "!sudo")
 
+	// So does a fact that fails only in the apply.
+	for _, leaver := range []string{"", "- user: [{lea: {when: false}}]\n"} {
+		apply(lea, 0)
+		m.Write(t, "leavers.yaml", "edition: 3\nname: leavers\nprune: true\nfacts: {v: {command: 'false', require: exec#e}}\nresources:\n"+
+			"- exec: [{e: {command: 'true', undo: skip}}]\n- file: [{/srv/motd: {content: '${host.v}'}}]\n"+leaver)
+		m.settle(t, save, 0, "would remove", "!(login)")
+		m.settle(t, follow, 1, "expired, because its removal waits for a fact")
+	}
+
 	const home = "- file: [{/home/lea: {ensure: directory, owner: lea}}]\n"
 	apply(lea+home+leasFile, 0)
 	apply(home+leasFile, 0, "can log in until", "!(login)")

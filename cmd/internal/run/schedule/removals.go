@@ -193,6 +193,14 @@ func (s *Schedule) ListReported() []model.Resource {
 	return s.Manifest.Resources[:len(s.Selected.Resources)+len(s.removalOf)+s.closings]
 }
 
+// ListRemovalIDs returns the id of the removal of a leftover or, if this pass has none, those that it may have in another.
+func (s *Schedule) ListRemovalIDs(l *prune.Leftover) []string {
+	if r := s.RemovalOf(l); r != nil {
+		return []string{s.Manifest.Resources[r.Index].ID()}
+	}
+	return []string{l.ID, nameRemoval(l.ID, describeDetail(l), map[string]bool{l.ID: true}).String()}
+}
+
 // describeDetail returns the word that tells the removal of a leftover from its former resource.
 func describeDetail(l *prune.Leftover) string {
 	ref, _ := model.ParseRef(l.ID)

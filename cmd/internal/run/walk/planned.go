@@ -27,11 +27,8 @@ func (r *removal) goesWithShownAccount() bool {
 
 // isUnplannedClosing reports whether the run follows a saved plan that has shown neither this closing nor the removal of its account.
 func (r *removal) isUnplannedClosing() bool {
-	w, account := r.walk, r.Of.ID // the plan may have a removal that now waits for a fact
-	if own := w.RemovalOf(r.Of); own != nil {
-		account = w.removalAt(own.Index).resource.ID()
-	}
-	return w.opts.HasSavedPlan && !w.wasShown(r.resource.ID()) && !w.wasShown(account)
+	w := r.walk
+	return w.opts.HasSavedPlan && !w.wasShown(r.resource.ID()) && !slices.ContainsFunc(w.ListRemovalIDs(r.Of), w.wasShown)
 }
 
 func (w *Walk) wasShown(id string) bool {
