@@ -44,8 +44,8 @@ func TestHelpShowsEachPageWhole(t *testing.T) {
 func readManual(t *testing.T) map[string]string {
 	t.Helper()
 	names, err := filepath.Glob(filepath.Join(top, "cmd", "*", "docs", "*.md"))
-	if err != nil {
-		t.Fatal(err)
+	if err != nil || len(names) == 0 {
+		t.Fatalf("%d pages, %v", len(names), err)
 	}
 	pages := map[string]string{}
 	for _, name := range names {

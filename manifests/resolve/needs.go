@@ -127,7 +127,7 @@ func noteAbsentOwners(in entry.Entries, sink *entry.Sink) {
 			}
 		}
 		if len(ids) > 0 {
-			message := "it removes the owner of " + model.ListPaths(slices.Compact(ids)) + ", which may then fail"
+			message := "it removes the owner of " + model.ListPaths(ids) + ", which may then fail"
 			sink.Note(entry.Subject{ID: in.IDs[n]}.Problem(in.Resources[n].Pos, message, "delete each such resource, or name another owner"))
 		}
 	}
