@@ -16,6 +16,9 @@ func (s *supervisor) addAdmins(order *undo.Order, answers []verdict.Answer) {
 		return
 	}
 	admins := answers[at].Admins
+	if order.IsLockOut() {
+		admins.Lost = admins.Missed
+	}
 	for _, lost := range admins.Lost {
 		if !lost.IsClosed || !s.recorder.Record().HasChangedAccount(lost.Name) {
 			order.Lost = append(order.Lost, lost.Name)

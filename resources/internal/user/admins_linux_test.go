@@ -86,6 +86,7 @@ func (m box) testLastAdmin(t *testing.T) {
 	}
 
 	t.Run("addresses", m.testAddresses)
+	t.Run("a leaver with a rule, and a closed admin", m.testLeaverWithRule)
 
 	// What has left no admin is held, until an edit may have given it the missing rule.
 	const apply = "settle apply --state-dir /tmp/admins /share/admins.yaml"
@@ -130,4 +131,15 @@ func (m box) testAddresses(t *testing.T) {
 			m.settle(t, "id "+c.leaver, 1-c.code)
 		})
 	}
+}
+
+// testLeaverWithRule deletes ula with her file of sudoers, and takes the key of the other admin. Her account is still open when the run is judged.
+func (m box) testLeaverWithRule(t *testing.T) {
+	const apply = "settle apply --prune --state-dir /tmp/rule /share/rule.yaml"
+	before := strings.Replace(team, "ula: {groups: [old]", "ula: {groups: []", 1)
+	m.Write(t, "rule.yaml", before+`    - /etc/sudoers.d/ula: {content: "ula ALL=(ALL) NOPASSWD: ALL\n"}`)
+	m.settle(t, "userdel -r ula; userdel -r val; rm -rf /home/ula /home/val; "+apply+" --undo never", 0)
+	m.Write(t, "rule.yaml", strings.NewReplacer("- ula:", "#", "'"+keyB+"'", "").Replace(before))
+	m.settle(t, apply, 1, "gives val access again", "check:settle/admin passes again", "!does not let ula")
+	m.Shell(t, "grep b@test /home/val/.ssh/authorized_keys && test ! -e /etc/sudoers.d/ula")
 }

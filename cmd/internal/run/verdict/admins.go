@@ -24,7 +24,8 @@ type Admins struct {
 	Now          []string
 	Users        []model.Admin // all, also those who are no admins
 	Lost         []model.Admin
-	HasSuccessor bool // one of Now is new
+	Missed       []model.Admin // those of Lost whom an undo may let in again: who has left the manifest counts only if all have
+	HasSuccessor bool          // one of Now is new
 }
 
 // ReadLockOut returns what the firewalls among some types say. reached is from an earlier answer.
@@ -104,8 +105,8 @@ func (j *Judge) askAdmins(ctx context.Context, lockOut error) []Answer {
 	case slices.ContainsFunc(users, func(u model.Admin) bool { return errors.Is(u.Err, errNarrowed) }):
 		a.Err = errors.New(noAdminLeft + errNarrowed.Error())
 	default:
-		open := slices.IndexFunc(lost, func(u model.Admin) bool { return !u.IsClosed }) // a leaver is not the mistake
-		a.Err = errors.New(noAdminLeft + lost[max(open, 0)].Err.Error())
+		open := slices.IndexFunc(a.Admins.Missed, func(u model.Admin) bool { return !u.IsClosed }) // a leaver is not the mistake
+		a.Err = errors.New(noAdminLeft + a.Admins.Missed[max(open, 0)].Err.Error())
 	}
 	return []Answer{a}
 }
@@ -127,6 +128,10 @@ func (j *Judge) compareAdmins(users []model.Admin) (admins Admins) {
 		if !exists[name] {
 			admins.Lost = append(admins.Lost, model.Admin{Name: name, IsClosed: true, Err: errors.New("the account of " + name + " is gone")})
 		}
+	}
+	admins.Missed = slices.DeleteFunc(slices.Clone(admins.Lost), func(u model.Admin) bool { return j.IsLeaver(u.Name) })
+	if len(admins.Missed) == 0 {
+		admins.Missed = admins.Lost
 	}
 	return admins
 }
