@@ -29,6 +29,21 @@ func (s *supervisor) addAdmins(order *undo.Order, answers []verdict.Answer) {
 	}
 	if order.Lost == nil && order.Login == "" && order.IsLockOut() {
 		order.Login = admins.Lost[0].Name
-		warnOfLoss(s.l, s.show, "no other admin is left, so the undo gives "+order.Login+" access again", "let another admin in first, or apply with --again --undo manual")
+		warnOfLoss(s.l, s.show, "no other admin is meant to stay, so the undo gives "+order.Login+" access again", "let another admin in first, or apply with --again --undo manual")
 	}
+}
+
+// listPassedOver returns the leavers whose accounts are still open, if an undo has preferred another admin and has left none.
+func (s *supervisor) listPassedOver(answers []verdict.Answer) (names []string) {
+	at := slices.IndexFunc(answers, func(a verdict.Answer) bool { return a.ID == model.CheckAdmin && a.Account == "" && s.judge.IsWorse(a) })
+	if at < 0 {
+		return nil
+	}
+	admins := answers[at].Admins
+	for _, lost := range admins.Lost {
+		if !lost.IsClosed && !slices.ContainsFunc(admins.Missed, func(u model.Admin) bool { return u.Name == lost.Name }) {
+			names = append(names, lost.Name)
+		}
+	}
+	return names
 }

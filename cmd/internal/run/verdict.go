@@ -48,6 +48,12 @@ func (s *supervisor) conclude(ctx context.Context) error {
 		err = errors.Join(err, s.undoRest(ctx, order.Worse, answers[at], answers))
 		answers = s.askAfterUndo(ctx)
 	}
+	if leavers := s.listPassedOver(answers); leavers != nil {
+		warnOfLoss(s.l, s.show, "no remaining admin could return, so the undo falls back on a leaver: "+model.ListPaths(leavers), "let another admin in first")
+		last := undo.Order{IsAutomatic: true, Worse: s.l.Report.Undo.Worse, Lost: leavers, Selection: s.Selection, Sight: s.findSight()}
+		err = errors.Join(err, s.undoMore(ctx, last))
+		answers = s.askAfterUndo(ctx)
+	}
 	s.reportAfterUndo(answers)
 	return err
 }
@@ -59,8 +65,14 @@ func (s *supervisor) undoRest(ctx context.Context, worse []string, lost verdict.
 		ID: lost.ID, Status: model.CheckFailed, Before: model.CheckPassed,
 		Reason: "a part of the undo has taken the access: " + s.l.Redactor.RedactPaths(lost.Err.Error()),
 	})
-	first, order := report.Undo, undo.Order{IsAutomatic: true, Worse: append(slices.Clone(worse), lost.ID), Login: lost.Account, Selection: s.Selection, Sight: s.findSight()}
+	order := undo.Order{IsAutomatic: true, Worse: append(slices.Clone(worse), lost.ID), Login: lost.Account, Selection: s.Selection, Sight: s.findSight()}
 	s.addAdmins(&order, answers)
+	return s.undoMore(ctx, order)
+}
+
+// undoMore follows another order, and adds it to the report of the first undo.
+func (s *supervisor) undoMore(ctx context.Context, order undo.Order) error {
+	report, first := &s.l.Report, s.l.Report.Undo
 	err := s.undoByItself(ctx, s.recorder.Record(), order)
 	report.Undo.Resources = slices.Concat(first.Resources, report.Undo.Resources)
 	report.Undo.Secrets = slices.Compact(slices.Sorted(slices.Values(slices.Concat(first.Secrets, report.Undo.Secrets))))

@@ -136,10 +136,18 @@ func (m box) testAddresses(t *testing.T) {
 // testLeaverWithRule deletes ula with her file of sudoers, and takes the key of the other admin. Her account is still open when the run is judged.
 func (m box) testLeaverWithRule(t *testing.T) {
 	const apply = "settle apply --prune --state-dir /tmp/rule /share/rule.yaml"
+	const rule = `    - /etc/sudoers.d/ula: {content: "ula ALL=(ALL) NOPASSWD: ALL\n"}`
 	before := strings.Replace(team, "ula: {groups: [old]", "ula: {groups: []", 1)
-	m.Write(t, "rule.yaml", before+`    - /etc/sudoers.d/ula: {content: "ula ALL=(ALL) NOPASSWD: ALL\n"}`)
+	m.Write(t, "rule.yaml", before+rule)
 	m.settle(t, "userdel -r ula; userdel -r val; rm -rf /home/ula /home/val; "+apply+" --undo never", 0)
 	m.Write(t, "rule.yaml", strings.NewReplacer("- ula:", "#", "'"+keyB+"'", "").Replace(before))
 	m.settle(t, apply, 1, "gives val access again", "check:settle/admin passes again", "!does not let ula")
 	m.Shell(t, "grep b@test /home/val/.ssh/authorized_keys && test ! -e /etc/sudoers.d/ula")
+
+	// The leaver returns when the other admin cannot.
+	m.Write(t, "rule.yaml", before+rule)
+	m.settle(t, apply+" --again", 0)
+	m.Write(t, "rule.yaml", strings.NewReplacer("- ula:", "#", "'"+keyB+"']", "], undo: false").Replace(before))
+	m.settle(t, apply, 1, "falls back on a leaver: ula", "check:settle/admin passes again")
+	m.Shell(t, "rm /etc/sudoers.d/ula")
 }

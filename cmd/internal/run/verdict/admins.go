@@ -24,7 +24,7 @@ type Admins struct {
 	Now          []string
 	Users        []model.Admin // all, also those who are no admins
 	Lost         []model.Admin
-	Missed       []model.Admin // those of Lost whom an undo may let in again: who has left the manifest counts only if all have
+	Missed       []model.Admin // Lost without the leavers, or all of Lost when only leavers are lost
 	HasSuccessor bool          // one of Now is new
 }
 
