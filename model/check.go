@@ -53,12 +53,13 @@ type Reach interface {
 
 // Admin says whether a user can log in over ssh and become root.
 type Admin struct {
-	Name     string
-	Err      error  // nil when it can
-	IsClosed bool   // the account has expired, or has no shell, key or password for it
-	Excludes string // the setting of sshd that keeps it out, from the address of the caller if there is one
-	Reach    Reach  // nil when it cannot log in
-	HasSu    bool   // it is root, and another user can log in and give its password to su
+	Name      string
+	Err       error  // nil when it can
+	IsClosed  bool   // the account has expired, or has no shell, key or password for it
+	IsExpired bool   // as by locked: true
+	Excludes  string // the setting of sshd that keeps it out, from the address of the caller if there is one
+	Reach     Reach  // nil when it cannot log in
+	HasSu     bool   // it is root, and another user can log in and give its password to su
 }
 
 // The ids of the checks that settle has itself.

@@ -28,7 +28,8 @@ func (s *supervisor) addAdmins(order *undo.Order, answers []verdict.Answer) {
 		}
 	}
 	if order.Lost == nil && order.Login == "" && order.IsLockOut() {
-		order.Login = admins.Lost[0].Name
+		unlocked := slices.IndexFunc(admins.Lost, func(u model.Admin) bool { return !u.IsExpired }) // a lock is seldom a slip
+		order.Login = admins.Lost[max(unlocked, 0)].Name
 		warnOfLoss(s.l, s.show, "no other admin is meant to stay, so the undo gives "+order.Login+" access again", "let another admin in first, or apply with --again --undo manual")
 	}
 }

@@ -26,7 +26,7 @@ func readAdmins(ctx context.Context, env *kit.Env, db *passwd.Database) (admins 
 	hasLogin := false
 	for _, u := range access.Users() {
 		c := &comparison{user: &user{env: env, db: db, name: u.Name}, Change: &passwd.Change{}, table: access.Table, have: *u, isAsFound: true}
-		admin := model.Admin{Name: u.Name, HasSu: u.UID == 0 && isHash(u.Password)}
+		admin := model.Admin{Name: u.Name, IsExpired: c.isExpired(), HasSu: u.UID == 0 && isHash(u.Password)}
 		admin.IsClosed, admin.Err = c.judgeLogin(access)
 		admin.Excludes = access.FindExclusion(u, c.listGroups())
 		if admin.Err == nil {

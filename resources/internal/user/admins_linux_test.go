@@ -71,6 +71,7 @@ func (m box) testLastAdmin(t *testing.T) {
 		{"another target", []string{"%old ALL=(ALL)", `Runas_Alias WEB = daemon\n%old ALL=(WEB)`}, 1, []string{back}, "ula val"},
 		{"an alias of root", []string{"%old ALL=(ALL)", `Runas_Alias SU = root\n%old ALL=(SU)`}, 0, []string{"!settle/admin"}, "ula val"},
 		{"all leave", []string{ula, lockUla, val, lockVal}, 1, []string{back, "gives ula access again"}, "ula"},
+		{"a leaver and a lost key", []string{ula, lockUla, "'" + keyB + "'", ""}, 1, []string{back, "gives val access again"}, "val"},
 		{"a handover", []string{ula, lockUla, val, lockVal, "# none", wimsRule}, 0, []string{"!settle/admin"}, "wim"},
 		{"a handover by the list, and another mistake", append(handover, "content: good", "content: bad"), 1, []string{"may have replaced ula", "!settle/admin"}, "ula val wim"},
 	} {
