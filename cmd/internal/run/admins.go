@@ -28,23 +28,29 @@ func (s *supervisor) addAdmins(order *undo.Order, answers []verdict.Answer) {
 		}
 	}
 	if order.Lost == nil && order.Login == "" && order.IsLockOut() {
-		unlocked := slices.IndexFunc(admins.Lost, func(u model.Admin) bool { return !u.IsExpired }) // a lock is seldom a slip
-		order.Login = admins.Lost[max(unlocked, 0)].Name
+		order.Login = verdict.FindMistaken(admins.Lost).Name
 		warnOfLoss(s.l, s.show, "no other admin is meant to stay, so the undo gives "+order.Login+" access again", "let another admin in first, or apply with --again --undo manual")
 	}
 }
 
-// listPassedOver returns the leavers whose accounts are still open, if an undo has preferred another admin and has left none.
-func (s *supervisor) listPassedOver(answers []verdict.Answer) (names []string) {
+// findFallback returns whom to let in after an undo that has left no admin, or "". Another remaining admin is tried only while
+// the last choice is still closed. After these comes one leaver whose account is open.
+func (s *supervisor) findFallback(answers []verdict.Answer, tried []string) string {
 	at := slices.IndexFunc(answers, func(a verdict.Answer) bool { return a.ID == model.CheckAdmin && a.Account == "" && s.judge.IsWorse(a) })
 	if at < 0 {
-		return nil
+		return ""
 	}
 	admins := answers[at].Admins
-	for _, lost := range admins.Lost {
-		if !lost.IsClosed && !slices.ContainsFunc(admins.Missed, func(u model.Admin) bool { return u.Name == lost.Name }) {
-			names = append(names, lost.Name)
-		}
+	isStillClosed := slices.ContainsFunc(admins.Missed, func(u model.Admin) bool { return u.Name == tried[len(tried)-1] && u.IsClosed })
+	others := slices.DeleteFunc(slices.Clone(admins.Missed), func(u model.Admin) bool { return slices.Contains(tried, u.Name) })
+	if isStillClosed && len(others) > 0 {
+		return verdict.FindMistaken(others).Name
 	}
-	return names
+	leaver := slices.IndexFunc(admins.Lost, func(lost model.Admin) bool {
+		return !lost.IsClosed && !slices.ContainsFunc(admins.Missed, func(u model.Admin) bool { return u.Name == lost.Name })
+	})
+	if leaver < 0 || slices.Contains(tried, admins.Lost[leaver].Name) {
+		return ""
+	}
+	return admins.Lost[leaver].Name
 }

@@ -48,11 +48,12 @@ func (s *supervisor) conclude(ctx context.Context) error {
 		err = errors.Join(err, s.undoRest(ctx, order.Worse, answers[at], answers))
 		answers = s.askAfterUndo(ctx)
 	}
-	if leavers := s.listPassedOver(answers); leavers != nil {
-		warnOfLoss(s.l, s.show, "no remaining admin could return, so the undo falls back on a leaver: "+model.ListPaths(leavers), "let another admin in first")
-		last := undo.Order{IsAutomatic: true, Worse: s.l.Report.Undo.Worse, Lost: leavers, Selection: s.Selection, Sight: s.findSight()}
-		err = errors.Join(err, s.undoMore(ctx, last))
-		answers = s.askAfterUndo(ctx)
+	tried := []string{order.Login}
+	for name := s.findFallback(answers, tried); name != ""; name = s.findFallback(answers, tried) {
+		warnOfLoss(s.l, s.show, "the undo has left no admin, so it tries to give "+name+" access again", "let another admin in first")
+		next := undo.Order{IsAutomatic: true, Worse: s.l.Report.Undo.Worse, Login: name, Selection: s.Selection, Sight: s.findSight()}
+		err = errors.Join(err, s.undoMore(ctx, next))
+		answers, tried = s.askAfterUndo(ctx), append(tried, name)
 	}
 	s.reportAfterUndo(answers)
 	return err

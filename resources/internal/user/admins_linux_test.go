@@ -72,6 +72,7 @@ func (m box) testLastAdmin(t *testing.T) {
 		{"an alias of root", []string{"%old ALL=(ALL)", `Runas_Alias SU = root\n%old ALL=(SU)`}, 0, []string{"!settle/admin"}, "ula val"},
 		{"all leave", []string{ula, lockUla, val, lockVal}, 1, []string{back, "gives ula access again"}, "ula"},
 		{"a leaver and a lost key", []string{ula, lockUla, "'" + keyB + "'", ""}, 1, []string{back, "gives val access again"}, "val"},
+		{"a leaver and a key that is lost for good", []string{ula, lockUla, "'" + keyB + "']", "], undo: false"}, 1, []string{back, "tries to give ula"}, "ula val"},
 		{"a handover", []string{ula, lockUla, val, lockVal, "# none", wimsRule}, 0, []string{"!settle/admin"}, "wim"},
 		{"a handover by the list, and another mistake", append(handover, "content: good", "content: bad"), 1, []string{"may have replaced ula", "!settle/admin"}, "ula val wim"},
 	} {
@@ -149,6 +150,6 @@ func (m box) testLeaverWithRule(t *testing.T) {
 	m.Write(t, "rule.yaml", before+rule)
 	m.settle(t, apply+" --again", 0)
 	m.Write(t, "rule.yaml", strings.NewReplacer("- ula:", "#", "'"+keyB+"']", "], undo: false").Replace(before))
-	m.settle(t, apply, 1, "falls back on a leaver: ula", "check:settle/admin passes again")
+	m.settle(t, apply, 1, "tries to give ula access again", "check:settle/admin passes again")
 	m.Shell(t, "rm /etc/sudoers.d/ula")
 }

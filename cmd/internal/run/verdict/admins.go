@@ -105,10 +105,18 @@ func (j *Judge) askAdmins(ctx context.Context, lockOut error) []Answer {
 	case slices.ContainsFunc(users, func(u model.Admin) bool { return errors.Is(u.Err, errNarrowed) }):
 		a.Err = errors.New(noAdminLeft + errNarrowed.Error())
 	default:
-		open := slices.IndexFunc(a.Admins.Missed, func(u model.Admin) bool { return !u.IsClosed }) // a leaver is not the mistake
-		a.Err = errors.New(noAdminLeft + a.Admins.Missed[max(open, 0)].Err.Error())
+		a.Err = errors.New(noAdminLeft + FindMistaken(a.Admins.Missed).Err.Error())
 	}
 	return []Answer{a}
+}
+
+// FindMistaken returns the one of some lost admins who is least likely to be a leaver: with an open account, or else with one that is not locked.
+func FindMistaken(lost []model.Admin) model.Admin {
+	at := slices.IndexFunc(lost, func(u model.Admin) bool { return !u.IsClosed })
+	if at < 0 {
+		at = slices.IndexFunc(lost, func(u model.Admin) bool { return !u.IsExpired })
+	}
+	return lost[max(at, 0)]
 }
 
 func (j *Judge) compareAdmins(users []model.Admin) (admins Admins) {
