@@ -20,7 +20,13 @@ import (
 // docPages returns the pages that people read, by their path from the top.
 func docPages(t *testing.T) map[string]string {
 	t.Helper()
-	names, err := filepath.Glob(filepath.Join(top, "cmd", "settle", "docs", "*.md"))
+	return readPagesOf(t, "settle")
+}
+
+// readPagesOf is docPages for the programs that match a pattern.
+func readPagesOf(t *testing.T, programs string) map[string]string {
+	t.Helper()
+	names, err := filepath.Glob(filepath.Join(top, "cmd", programs, "docs", "*.md"))
 	if err != nil || len(names) < 6 {
 		t.Fatalf("%d pages, %v", len(names), err)
 	}

@@ -6,8 +6,7 @@ import (
 	"go/ast"
 	"go/types"
 	"maps"
-	"os"
-	"path/filepath"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,8 +19,11 @@ func TestHelpShowsEachPageWhole(t *testing.T) {
 	hidden, word := regexp.MustCompile(`(?s)<!--.*?-->|\]\(\S+\)`), regexp.MustCompile(`\w+`)
 	markup, named := regexp.MustCompile("(?m)^<!--|^```|\\]\\(\\S+\\.md|^\\|---"), regexp.MustCompile(`\[help\s+(\S+?)\]`)
 	topics := map[string]bool{}
-	for name, page := range readManual(t) {
-		shown, err := m.Show(name)
+	for name, page := range readPagesOf(t, "*") {
+		if !strings.Contains(name, "/docs/") || path.Base(name) == "README.md" {
+			continue
+		}
+		shown, err := m.Show(path.Base(name))
 		if err != nil || markup.MatchString(shown) {
 			t.Errorf("%s: error %v, markup %q", name, err, markup.FindString(shown))
 		}
@@ -38,25 +40,6 @@ func TestHelpShowsEachPageWhole(t *testing.T) {
 		}
 	}
 	checkTopics(t, slices.Collect(maps.Keys(topics)))
-}
-
-// readManual returns the pages of both programs by the names of their files, without the index.
-func readManual(t *testing.T) map[string]string {
-	t.Helper()
-	names, err := filepath.Glob(filepath.Join(top, "cmd", "*", "docs", "*.md"))
-	if err != nil || len(names) == 0 {
-		t.Fatalf("%d pages, %v", len(names), err)
-	}
-	pages := map[string]string{}
-	for _, name := range names {
-		text, err := os.ReadFile(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		pages[filepath.Base(name)] = string(text)
-	}
-	delete(pages, "README.md")
-	return pages
 }
 
 func TestErrorsNameTopicsThatExist(t *testing.T) {
