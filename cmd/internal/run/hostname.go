@@ -25,7 +25,7 @@ func (l *Loaded) decodeWithHostname(ctx context.Context) {
 	if r == nil || r.Name == present {
 		return
 	}
-	if l.Whole.Edition >= 3 && !r.Spec.About().Guarded && !r.IgnoreFailure {
+	if model.UsesNewHostname.In(l.Whole.Edition) && !r.Spec.About().Guarded && !r.IgnoreFailure {
 		next := *l
 		next.Source.Host, next.Source.AnsibleFact = machine.Rename(ctx, r.Name, host, ansible)
 		next.decode(ctx)

@@ -190,7 +190,7 @@ func (r *run) report(ctx context.Context) {
 	report.Summary = model.Summarize(r.Mode == "plan", report.Resources, 0)
 	report.Summary.SetOwed(r.state.owed())
 	report.MarkOwed(r.state.owed())
-	if r.l.Whole.Edition >= 3 {
+	if model.ReportsWithheldRefreshes.In(r.l.Whole.Edition) {
 		report.Withheld = report.ListWithheld()
 	}
 	if ctx.Err() != nil && (exit.StoppedShort(r.results) || r.supervisor.needsVerdict()) {

@@ -23,7 +23,7 @@ func (r *run) describe() schedule.Input {
 		opts.SameName = ""
 	}
 	opts.Types, opts.Invalid = addRecordedTypes(l.Source, l.types, opts.Creations)
-	if l.Whole.Edition >= 3 {
+	if model.ComparesFacts.In(l.Whole.Edition) {
 		opts.Facts = l.facts.Sum(opts.Sum)
 	}
 	opts.Others = func() [][]byte { return r.listOtherClaims(l, opts.Sum) }

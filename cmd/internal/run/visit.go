@@ -91,7 +91,7 @@ func (r *run) compareValues() *exit.Refusal {
 	message, advice := "over ssh, the inventory gives this host values that this run lacks: "+model.ListPaths(lacking), "give them with --var-file"
 	switch {
 	case len(lacking) == 0 || in.Inventory != nil && in.Inventory() != nil:
-	case r.l.Whole.Edition < 3:
+	case !model.RefusesMissingHostValues.In(r.l.Whole.Edition):
 		r.note(message, advice)
 	case r.Mode == "plan":
 		r.l.warn(willRefuse+message, advice)
@@ -104,7 +104,7 @@ func (r *run) compareValues() *exit.Refusal {
 // takeCommit makes the commit of an admitted run the last one. A part of an older commit leaves the rest of the newer one in place.
 func (r *run) takeCommit(project model.Checkout) {
 	v, file := &r.visit, project.Prefix+filepath.Base(manifestPath(r.l))
-	v.isSameProject = r.l.Whole.Edition >= 3 && project.Commit != "" && v.File == file && v.Path == r.state.Manifest && v.isDescendant
+	v.isSameProject = model.JoinsCheckouts.In(r.l.Whole.Edition) && project.Commit != "" && v.File == file && v.Path == r.state.Manifest && v.isDescendant
 	if project.Commit == "" || r.Older && !r.Selection.SelectsAll() {
 		return
 	}
@@ -129,7 +129,7 @@ func (r *run) compareCommit(project model.Checkout, hasCommit func(string) model
 		v.isDescendant = true
 	case has == model.Maybe:
 		r.note("settle cannot tell whether this project has "+applied, cmp.Or(project.Doubt, "git gave no answer"))
-	case max(r.l.Whole.Edition, v.Edition) < 3:
+	case !model.RefusesOlderCheckouts.In(max(r.l.Whole.Edition, v.Edition)):
 		r.note("this checkout lacks "+applied, "edition 3 stops such an apply")
 	case r.Mode == "plan":
 		r.l.warn(willRefuse+"this checkout lacks "+applied, advice)
@@ -146,7 +146,7 @@ func (r *run) compareName(name string) {
 	switch {
 	case at < 0 || r.Adopt:
 		v.Names = []string{name}
-	case r.l.Whole.Edition < 3:
+	case !model.GuardsHostIdentity.In(r.l.Whole.Edition):
 		r.note("this host is "+name+" now, and was last applied as "+v.Names[at], "in edition 3 it removes nothing until --adopt")
 		v.Names = []string{name}
 	default:

@@ -18,7 +18,7 @@ func (p *Records) reviewAccess() {
 	goes := map[string]bool{}
 	for _, l := range p.Leftovers {
 		goes[l.ID] = goes[l.ID] || l.Kind == model.ObjectUser && l.Kept == ""
-		if IsAccess(l.Creation) && p.Whole.Edition < 3 {
+		if IsAccess(l.Creation) && !model.PrunesAccess.In(p.Whole.Edition) {
 			l.Kept, l.HasMoved = "only edition 3 prunes that", p.declared()[l.ID] != nil
 		}
 	}
@@ -39,7 +39,7 @@ func (p *Records) staysForHome(l *Leftover) bool {
 
 // MakeClosing returns the step that ends the logins of an account that pruning removes or keeps for its home, or nil.
 func (p *Records) MakeClosing(l *Leftover) model.Spec {
-	if p.Whole.Edition < 3 || !p.Prune || l.Kind != model.ObjectUser || l.Kept != "" && !l.StaysForHome {
+	if !model.ExpiresLeavers.In(p.Whole.Edition) || !p.Prune || l.Kind != model.ObjectUser || l.Kept != "" && !l.StaysForHome {
 		return nil
 	}
 	typ := p.findType(l.ID)

@@ -118,7 +118,7 @@ func (p *Records) EncodeHistory(results []model.Result, waiting map[string]int64
 
 // lacksEdit returns history.Edited for a failing resource. isNew says that it has first failed in this run, after an edit.
 func (p *Records) lacksEdit(id string, o *model.Result, isNew bool) bool {
-	return p.Whole.Edition >= 3 && (isNew || p.history.Edited[id] || o.Change.DiffSum != "")
+	return model.WaitsForFailedEdits.In(p.Whole.Edition) && (isNew || p.history.Edited[id] || o.Change.DiffSum != "")
 }
 
 func isResultOf(o *model.Result, r *model.Resource) bool {
@@ -147,14 +147,14 @@ func (p *Records) FailsSince(r *model.Resource) (since int64, fails bool) {
 // FailsToApplyEdit reports whether a resource has failed since an edit of the manifest, or with a change of content to make.
 // It is false before edition 3.
 func (p *Records) FailsToApplyEdit(r *model.Resource) bool {
-	return p.Whole.Edition >= 3 && p.history.Edited[p.Redact(r.ID())]
+	return model.WaitsForFailedEdits.In(p.Whole.Edition) && p.history.Edited[p.Redact(r.ID())]
 }
 
 // IsRepeated reports whether the last apply had this manifest with these values. It is false before edition 3.
 func (p *Records) IsRepeated() bool { return p.history.Hash != "" && p.history.Hash == p.sumManifest() }
 
 func (p *Records) sumManifest() string {
-	if p.Whole.Edition < 3 || !p.Prune {
+	if !model.SparesDaemonsInRepeatedRuns.In(p.Whole.Edition) || !p.Prune {
 		return ""
 	}
 	return shorten(p.Sum(p.Whole.Hash))

@@ -64,7 +64,7 @@ func (s *Schedule) GuardHolds(n int, isRefreshed bool, r *Removal, hasDaemon fun
 	}
 	stopped := &s.Manifest.Resources[n]
 	if own := prune.FindOwnPath(stopped); own != "" {
-		return s.Whole.Edition >= 3 && r.Of.ID == stopped.ID() && !s.Exists(own) && !slices.Contains(r.Replacements, n)
+		return model.KeepsFormerPaths.In(s.Whole.Edition) && r.Of.ID == stopped.ID() && !s.Exists(own) && !slices.Contains(r.Replacements, n)
 	}
 	since, ok := s.StoppedSince(stopped, isRefreshed)
 	isAwaited := func(on *Removal) bool { return on.Of != nil && on.Of.Left <= since }

@@ -27,7 +27,7 @@ func (s *Schedule) findTwin(l *prune.Leftover) int {
 // KeepsForTwin reports whether the object of a removal stays when its twin finds its own present. Before
 // edition 3 it does so only when no two objects are thinkable.
 func (s *Schedule) KeepsForTwin(r *Removal) bool {
-	return s.Whole.Edition >= 3 || slices.ContainsFunc(s.Manifest.Resources[r.Twin].Objects, func(c model.Claim) bool {
+	return model.KeepsForTwins.In(s.Whole.Edition) || slices.ContainsFunc(s.Manifest.Resources[r.Twin].Objects, func(c model.Claim) bool {
 		return c.Kind == r.Of.Kind && dropSlashes(c.Name) == dropSlashes(r.Of.Name)
 	})
 }

@@ -45,7 +45,7 @@ func (j *Judge) askAccess(ctx context.Context, types []model.Type, signs []Answe
 	firewalls := j.AddFirewalls(types)
 	lockOut := ReadLockOut(ctx, firewalls, j.recall(reachedPrefix)...)
 	m, _ := j.Current()
-	if m.Edition >= 3 {
+	if model.ComparesSSHSources.In(m.Edition) {
 		j.reached = lockOut.Reached
 	}
 	closure := lockOut.Later

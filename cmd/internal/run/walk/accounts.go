@@ -23,7 +23,7 @@ func (w *Walk) describeDeparture(ctx context.Context, ask model.Ask, r *removal)
 			}
 		}
 	}
-	if w.Whole.Edition >= 3 && len(r.Replacements) == 0 { // else a declared account takes the id, with all that has it
+	if model.ExpiresLeavers.In(w.Whole.Edition) && len(r.Replacements) == 0 { // else a declared account takes the id, with all that has it
 		d.Remains = w.listRemains(ctx, ask)
 	}
 	return d

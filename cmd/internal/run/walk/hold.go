@@ -81,7 +81,7 @@ func (w *Walk) findHolder(ctx context.Context, ask model.Ask, r *removal) (id, v
 // findSkippedEdit returns the id of the failure that keeps a resource of a removal's type from changing the content
 // of its path, or "". The content may be what the departing object had. It is "" before edition 3.
 func (w *Walk) findSkippedEdit(ctx context.Context, r *removal) string {
-	if w.Whole.Edition < 3 || r.Of == nil || r.Of.Kind != model.ObjectPath {
+	if !model.WaitsForFailedEdits.In(w.Whole.Edition) || r.Of == nil || r.Of.Kind != model.ObjectPath {
 		return ""
 	}
 	for _, f := range w.listFailures() {

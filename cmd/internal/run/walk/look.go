@@ -87,7 +87,7 @@ func (w *Walk) lookAt(ctx context.Context, n int) bool {
 		return len(added) > 0
 	case isUnready: // as while its server restarts
 		o.Notes = append(o.Notes, "it could not be checked at the end of the run: "+finding)
-	case w.Whole.Edition < 3:
+	case !model.FailsOnSecondLook.In(w.Whole.Edition):
 		o.Notes = append(o.Notes, "at the end of the run it is no longer as declared: "+finding)
 	default:
 		o.Status, o.Ignored = model.Failed, w.Manifest.Resources[n].IgnoreFailure

@@ -155,7 +155,7 @@ func (r *removal) spareTwin(ctx context.Context, ask model.Ask, d *model.Decisio
 	doubt := twin.ID() + " finds an object that settle has not created, which may be this one in another spelling"
 	switch {
 	case !d.KnowsSpellings && slices.ContainsFunc(found.Traces, func(t model.Trace) bool { return t.Kind == r.Of.Kind && t.How == model.TraceFound }):
-	case r.walk.Whole.Edition >= 3 && model.HasCause(found.Causes, model.CauseGuard) && len(found.Traces) == 0:
+	case model.KeepsForTwins.In(r.walk.Whole.Edition) && model.HasCause(found.Causes, model.CauseGuard) && len(found.Traces) == 0:
 		doubt = twin.ID() + " is stopped by its guard, and may declare this object in another spelling"
 	default:
 		return

@@ -20,7 +20,7 @@ func (w *Walk) review(left *model.Outcomes) {
 		switch {
 		case len(findings) == 0:
 			continue
-		case w.Whole.Edition < 3:
+		case !model.WarnsOfReviews.In(w.Whole.Edition):
 			o.Notes = slices.Concat(o.Notes, findings)
 		default:
 			o.Warnings = slices.Concat(o.Warnings, findings)
