@@ -1,9 +1,7 @@
 package run
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -18,7 +16,6 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/providers/journal"
-	"github.com/settle-cm/settle/providers/proc"
 	"github.com/settle-cm/settle/resources"
 )
 
@@ -151,29 +148,13 @@ func (r *run) undoByItself(ctx context.Context, record *undo.Record, order undo.
 
 // walkUndo has the engine walk the undo of a record, and sets Report.Undo.
 func (r *run) walkUndo(ctx context.Context, record *undo.Record, order undo.Order, redactor *secret.Redactor, watch func([]model.Resource) engine.Watch) ([]model.Result, error) {
-	opts := engine.Options{Act: engine.Preview, Journal: r.state, Boot: proc.BootID(), FindStray: proc.FindStray, Now: time.Now}
-	locked, known := r.state.locked, r.state.Memory
-	if locked != nil {
-		opts.Act, opts.RemembersState, known = engine.Apply, true, locked.Memory()
-	}
-	u := undo.New(ctx, record, order, r.newReversers(redactor), known)
-	var unrecorded error
-	if locked != nil {
-		unrecorded = u.Begin()
-	}
-	u.Build()
-	opts.Watch = watch(u.Manifest.Resources)
-	results, err := u.Walk(ctx, r.l.Report.Run, opts)
-	r.l.Report.Undo = u.Report(results, redactor.RedactPaths)
-	if locked == nil || err != nil || exit.StoppedShort(results) {
-		return results, errors.Join(unrecorded, err)
-	}
-	store := journal.Store{Dir: r.l.Report.State.Dir, Identity: r.l.Manifest.Identity}
-	err = u.Finish(undo.Locate(store), locked, results, func(hold *undo.Hold) error {
-		hold.Extend(r.listWaitingRemovals())
-		return locked.SaveHold(undo.DecodeHold(store.ReadHold()).Add(hold).Encode())
+	result, err := undo.Run(ctx, record, order, undo.Options{
+		RunID: r.l.Report.Run, State: journal.Store{Dir: r.l.Report.State.Dir, Identity: r.l.Manifest.Identity},
+		Journal: r.state.locked, Memory: r.state.Memory, Reversers: r.newReversers(redactor), Redact: redactor.RedactPaths,
+		Watch: watch, WaitingRemovals: r.listWaitingRemovals(),
 	})
-	return results, cmp.Or(unrecorded, err)
+	r.l.Report.Undo = result.Report
+	return result.Results, err
 }
 
 // newReversers returns reversers that have read nothing of the machine yet.
