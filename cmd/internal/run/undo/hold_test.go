@@ -1,0 +1,207 @@
+package undo_test
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/model"
+)
+
+// endings each undo a run, and ask whether the plan of the next apply ends the hold.
+var endings = []struct {
+	name     string
+	undone   []change
+	order    undo.Order
+	next     []change                // the manifest of the next apply; nil for that of the undone run
+	isEdited bool                    // its files or values differ
+	statuses map[string]model.Status // of its plan, where that is not WouldRun
+	waits    bool                    // one of its resources waits for a fact
+	sight    undo.Sight
+	want     bool
+}{
+	{name: "a timer would repeat the change", undone: []change{conf, motd}},
+	{name: "an edit has corrected the file", undone: []change{conf}, next: []change{corrected}, isEdited: true, want: true},
+	{name: "the correction has come through a source", undone: []change{conf}, next: []change{corrected}, want: true},
+	{name: "the correction of one resource frees all", undone: []change{conf, motd}, next: []change{corrected, motd}, isEdited: true, want: true},
+	{name: "the commit was reverted", undone: []change{conf}, isEdited: true, statuses: map[string]model.Status{"path#conf": model.Stable}, want: true},
+	{name: "someone has made the change by hand", undone: []change{conf}, statuses: map[string]model.Status{"path#conf": model.Stable}, want: true},
+	{name: "the resource has left the manifest", undone: []change{conf}, next: []change{motd}, isEdited: true, want: true},
+	{name: "a resource that waits for a fact may be the held one", undone: []change{conf}, next: []change{motd}, waits: true},
+	{name: "an edit of an unconnected file is no correction", undone: []change{conf}, next: []change{conf, motd}, isEdited: true},
+	{
+		name: "an edit has added the application's copy of a password", undone: []change{conf}, isEdited: true, want: true,
+		next: []change{conf, {id: "path#copy", from: "old", to: "new", requires: "path#conf"}},
+	},
+	{
+		name: "drift in a connected file is no correction", undone: []change{conf},
+		next: []change{conf, {id: "path#copy", from: "old", to: "new", requires: "path#conf"}},
+	},
+	{
+		name: "a connected command that always runs is no correction", undone: []change{conf}, isEdited: true,
+		next: []change{conf, {id: "exec#backup", requires: "path#conf"}},
+	},
+	{
+		name: "a plan that cannot tell keeps the hold", undone: []change{conf}, next: []change{corrected},
+		statuses: map[string]model.Status{"path#conf": model.MayRun},
+	},
+	{
+		name: "after an edit, a likely correction is enough", undone: []change{conf}, next: []change{corrected}, isEdited: true,
+		statuses: map[string]model.Status{"path#conf": model.MayRun}, want: true,
+	},
+
+	// A new user leaves a home, so the next plan differs although the manifest does not.
+	{name: "another diff of an object that is not back exactly says nothing", undone: []change{newUser}, next: []change{userWithHome}},
+	{name: "after an edit it does", undone: []change{newUser}, next: []change{userWithHome}, isEdited: true, want: true},
+	{name: "unless the plan shows the very change that was undone", undone: []change{newUser}, isEdited: true},
+	{
+		name: "such an object that needs nothing leaves the others held", undone: []change{conf, newUser},
+		statuses: map[string]model.Status{"user#app": model.Stable},
+	},
+	{name: "so does one that only an older run has declared", undone: []change{conf, newUser}, next: []change{conf}},
+
+	{name: "an undone removal stays held after an edit", undone: []change{removal}, next: []change{motd}, isEdited: true},
+	{name: "until its resource is declared again", undone: []change{removal}, next: []change{conf}, isEdited: true, want: true},
+
+	{
+		name: "after a lock-out, any edit may add the missing key", undone: []change{conf}, order: lockOut,
+		next: []change{conf, motd}, isEdited: true, sight: undo.SeesLogin, want: true,
+	},
+	{name: "without an edit, a lock-out stays held", undone: []change{conf}, order: lockOut, sight: undo.SeesLogin},
+	{
+		name: "a timer would not notice the lock-out again", undone: []change{conf}, order: lockOut,
+		next: []change{conf, motd}, isEdited: true, sight: undo.SeesFiles,
+	},
+}
+
+var (
+	corrected    = change{id: "path#conf", from: "old", to: "right"}
+	removal      = change{id: "path#conf", from: "old", isRemoval: true}
+	newUser      = change{id: "user#app", to: "there"}
+	userWithHome = change{id: "user#app", from: "only a home", to: "there"}
+	lockOut      = undo.Order{IsAutomatic: true, Login: "ann", Sight: undo.SeesLogin}
+)
+
+// plan returns the result of each resource of a part of the manifest of some changes.
+func plan(part *model.Manifest, changes []change, statuses map[string]model.Status) (results []model.Result) {
+	for i := range part.Resources {
+		id := part.Resources[i].ID()
+		o := changes[slices.IndexFunc(changes, func(c change) bool { return c.id == id })].check()
+		o.Status = cmp.Or(statuses[id], o.Status)
+		results = append(results, o)
+	}
+	return results
+}
+
+func TestWhenAHoldEnds(t *testing.T) {
+	for _, c := range endings {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			m := newMachine(t)
+			m.apply(c.undone...)
+			m.undo(c.order)
+			hold, changes, hash := m.readHold(), c.next, "first"
+			if changes == nil {
+				changes = c.undone
+			}
+			if c.isEdited {
+				hash = "second"
+			}
+			whole := declare(hash, changes)
+			part := hold.Select(whole, nil)
+			isLifted := hold.IsLifted(whole, part, plan(part, changes, c.statuses), !c.waits, c.sight)
+			expect(t, "the hold ends", isLifted, c.want)
+		})
+	}
+}
+
+func TestAGoalTellsACorrectionFromAWriteToTheObject(t *testing.T) {
+	for goal, want := range map[string]bool{"same": false, "other": true} {
+		m := newMachine(t)
+		whole, checked := declare("first", []change{conf}), conf.check()
+		checked.Reversal.Goal = "same"
+		recorder := m.newRecorder(m.nameRun(0), whole)
+		_, err := recorder.Intend(t.Context(), whole, 0, &checked)
+		m.must(err)
+		m.values["path#conf"] = "new"
+		m.end(recorder, undo.VerdictGiven)
+		m.undo(automatic)
+
+		planned := corrected.check()
+		planned.Reversal.Goal = goal
+		isLifted := m.readHold().IsLifted(whole, whole, []model.Result{planned}, true, undo.SeesFiles)
+		expect(t, "another diff with the "+goal+" goal ends the hold", isLifted, want)
+	}
+}
+
+func listHeld(h *undo.Hold) string {
+	if h == nil {
+		return ""
+	}
+	return strings.Join(slices.Concat(h.ListChanged(), slices.Sorted(maps.Keys(h.Removals))), " ")
+}
+
+func TestWhatAHoldHas(t *testing.T) {
+	for _, c := range []struct {
+		name    string
+		runs    [][]change // each is undone, the last one first
+		waiting []string
+		want    string
+	}{
+		{name: "what has gone back, but not its refreshes", runs: [][]change{{conf, web}}, want: "path#conf"},
+		{name: "not what has stayed", runs: [][]change{{schema, migrate, motd}}, want: "path#motd"},
+		{name: "nothing, when nothing has gone back", runs: [][]change{{schema, migrate}}},
+		{name: "the changes of several undone runs", runs: [][]change{{motd}, {removal}}, want: "path#motd path#conf"},
+		{
+			name: "the removals that have left the manifest together with an undone one", runs: [][]change{{removal}},
+			waiting: []string{"user#app"}, want: "path#conf user#app",
+		},
+		{name: "no waiting removal of a run that has removed nothing", runs: [][]change{{motd}}, waiting: []string{"user#app"}, want: "path#motd"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			m := newMachine(t)
+			var newest string
+			for _, changes := range c.runs {
+				newest = m.apply(changes...)
+			}
+			for range c.runs {
+				opts := m.newOptions()
+				opts.WaitingRemovals = c.waiting
+				_, err := undo.Run(t.Context(), m.findNext(false), undo.Order{}, opts)
+				m.must(err)
+			}
+			hold := m.readHold()
+			expect(t, "the held ids", listHeld(hold), c.want)
+			if hold != nil {
+				expect(t, "the run that it names", hold.Run, newest)
+			}
+		})
+	}
+}
+
+func TestTheHoldOfSomeResourcesIsOnlyForThose(t *testing.T) {
+	m := newMachine(t)
+	m.apply(conf)
+	tagged := model.Selection{Tags: []string{"ssh"}}
+	m.undo(undo.Order{IsAutomatic: true, Selection: tagged})
+	expect(t, "it holds for the same selection", m.readHold().HoldsFor(tagged), true)
+	expect(t, "it holds for the whole manifest", m.readHold().HoldsFor(model.Selection{}), false)
+}
+
+func TestTheHoldOfALockOutFollowsItsObjects(t *testing.T) {
+	m := newMachine(t)
+	m.apply(change{id: "path#pam", from: "old", to: "new", isGate: true}, motd)
+	m.undo(lockOut)
+	m.apply(conf)
+	m.undo(automatic) // a later undo must not make it an ordinary hold
+	hold := m.readHold()
+	expect(t, "a timer might miss the lock-out", hold.Escapes(undo.SeesFiles), true)
+	expect(t, "a run over ssh might miss it", hold.Escapes(undo.SeesLogin), false)
+	for object, want := range map[string]bool{"path#pam": true, "path#motd": false} {
+		renamed := (&change{id: "path#renamed", object: object, to: "new"}).check()
+		expect(t, "it concerns "+object+" under another id", hold.Concerns(&renamed), want)
+	}
+}

@@ -1,0 +1,337 @@
+package undo_test
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/journal"
+)
+
+// change is a resource of a test. The type in its id is the kind of its object, which has the name of the resource:
+// path#conf changes the path conf.
+type change struct {
+	id       string
+	from, to string // the values of its object; with "" that is absent. Without both, the resource has no object
+	object   string // the id of another resource, whose object it changes
+	part     string
+
+	requires, subscribes string // ids, separated by spaces
+
+	lasting    string // what of it cannot be undone
+	isIdle     bool   // it does not act
+	isRemoval  bool
+	stays      bool // undo: false
+	refreshes  bool // it is a service, or a command with undo: again
+	isRefresh  bool // its whole change is that refresh
+	isGate     bool
+	hasSecret  bool
+	forAnother string // the id of a resource whose object it changes too, as a package does with its dependency
+	account    string
+	outcome    model.Status // Changed, unless it is given
+}
+
+func (c *change) subject() model.Subject {
+	ref, _ := model.ParseRef(cmp.Or(c.object, c.id))
+	return model.Subject{
+		Object: model.Object{Kind: ref.Type, Name: ref.Name}, Part: c.part, Reverser: "table",
+		Account: c.account, IsGate: c.isGate, HasSecret: c.hasSecret,
+	}
+}
+
+func (c *change) hasObject() bool { return c.from+c.to != "" }
+
+// machine is a table of objects and their values, with the state of one manifest.
+type machine struct {
+	t       *testing.T
+	values  map[string]string // by the id of the object, as in path#conf
+	state   journal.Store
+	journal *journal.Journal
+	runs    int
+	secrets []string
+
+	fails, keeps string // the ids of the objects whose return fails, or is refused to protect data
+	onReturn     func()
+	returns      map[string]model.Return // the last of each object
+}
+
+func newMachine(t *testing.T) *machine {
+	t.Helper()
+	m := &machine{t: t, values: map[string]string{}, returns: map[string]model.Return{}}
+	m.state = journal.Store{Dir: t.TempDir(), Identity: "shop"}
+	var err error
+	m.journal, err = m.state.Lock(t.Context(), 0, journal.Holder{})
+	m.must(err)
+	t.Cleanup(func() { m.must(m.journal.Close()) })
+	return m
+}
+
+func (m *machine) must(err error) {
+	m.t.Helper()
+	if err != nil {
+		m.t.Fatal(err)
+	}
+}
+
+func (m *machine) store() undo.Store { return undo.Locate(m.state) }
+
+func nameObject(o model.Object) string { return o.Kind + "#" + o.Name }
+
+// Values of objects that the reverser cannot deal with.
+const (
+	huge       = "huge"
+	unreadable = "unreadable"
+)
+
+func (m *machine) reversers() map[string]model.Reverser {
+	describe := func(_ context.Context, s model.Subject, _ string) (model.Description, error) {
+		switch value := m.values[nameObject(s.Object)]; {
+		case s.Part == model.PartRefresh:
+			return model.Description{}, nil
+		case value == unreadable:
+			return model.Description{}, errors.New("no answer")
+		case value == huge:
+			return model.Description{Lasting: "it is too large"}, nil
+		default:
+			return model.Description{IsAbsent: value == "", State: []byte(value), Sum: "=" + value}, nil
+		}
+	}
+	return map[string]model.Reverser{"table": {Describe: describe, Return: func(r model.Return) model.Spec {
+		m.returns[nameObject(r.Object)] = r
+		return &restorer{m, r}
+	}}}
+}
+
+// restorer is the step that gives an object of the table its former value.
+type restorer struct {
+	machine *machine
+	what    model.Return
+}
+
+func (*restorer) About() model.About { return model.About{} }
+
+func (r *restorer) Check(_ context.Context, ask model.Ask) (model.Decision, error) {
+	name := nameObject(r.what.Object)
+	switch {
+	case r.what.Part == model.PartRefresh:
+		return model.Decision{Act: ask.Refresh != model.No, Reason: "refreshed"}, nil
+	case name == r.machine.keeps:
+		return model.Decision{Keep: "it holds data"}, nil
+	}
+	return model.Decision{Act: r.machine.values[name] != string(r.what.Former.State)}, nil
+}
+
+func (r *restorer) Run(context.Context, model.Stage) (model.Effect, error) {
+	m, name := r.machine, nameObject(r.what.Object)
+	if m.onReturn != nil {
+		m.onReturn()
+	}
+	if name == m.fails {
+		return model.Effect{Began: true}, errors.New("it fails")
+	}
+	if r.what.Part != model.PartRefresh {
+		m.values[name] = string(r.what.Former.State)
+	}
+	return model.Effect{Began: true}, nil
+}
+
+// declared is the Spec of a resource of a test, which the engine never walks.
+type declared struct{ model.Spec }
+
+func (declared) About() model.About { return model.About{} }
+
+// declare returns the manifest of some changes. A resource comes after those that it names.
+func declare(hash string, changes []change) *model.Manifest {
+	m := &model.Manifest{Hash: hash}
+	for n, c := range changes {
+		ref, _ := model.ParseRef(c.id)
+		r := model.Resource{Ref: ref, Spec: declared{}, Stays: c.stays, Removal: c.isRemoval}
+		if c.isRemoval {
+			r.Off = "it is not declared"
+		}
+		if c.hasObject() {
+			r.Objects = []model.Claim{{Object: c.subject().Object}}
+		}
+		if c.refreshes {
+			r.Footprint.Refresh = &model.Subject{Object: c.subject().Object, Part: model.PartRefresh, Reverser: "table"}
+		}
+		for on := range m.Resources {
+			subscribes := slices.Contains(strings.Fields(c.subscribes), changes[on].id)
+			if subscribes {
+				m.Resources[on].Subscribers = append(m.Resources[on].Subscribers, c.id)
+			}
+			if subscribes || slices.Contains(strings.Fields(c.requires), changes[on].id) {
+				r.Upstream = append(r.Upstream, model.Edge{On: on, Refresh: subscribes})
+			}
+		}
+		m.Resources, m.Order = append(m.Resources, r), append(m.Order, n)
+	}
+	return m
+}
+
+// check returns the result of a change before it acts.
+func (c *change) check() model.Result {
+	o := model.Result{ID: c.id, Status: model.WouldRun, Pending: true, Change: model.Change{DiffSum: c.from + ">" + c.to}}
+	o.Reversal = &model.Reversal{Lasting: c.lasting}
+	switch s := c.subject(); {
+	case c.isRefresh:
+		s.Part = model.PartRefresh
+		o.Reversal.Subjects = []model.Subject{s}
+	case c.hasObject():
+		o.Reversal.Subjects = []model.Subject{s}
+		o.Traces = []model.Trace{{Object: s.Object}}
+	}
+	if c.forAnother != "" {
+		s := (&change{id: c.forAnother}).subject()
+		s.IsForAnother = true
+		o.Reversal.Subjects = append(o.Reversal.Subjects, s)
+	}
+	return o
+}
+
+func (m *machine) nameRun(age time.Duration) string {
+	m.runs++
+	return fmt.Sprintf("%s-%d", time.Now().Add(-age).UTC().Format("20060102T150405Z"), m.runs)
+}
+
+// newRecorder returns the recorder of a run of a manifest, which has inherited the open record.
+func (m *machine) newRecorder(run string, manifest *model.Manifest) *undo.Recorder {
+	m.t.Helper()
+	hide := func(text string) string {
+		for _, secret := range m.secrets {
+			text = strings.ReplaceAll(text, secret, "***")
+		}
+		return text
+	}
+	recorder := &undo.Recorder{
+		Store: m.store(), Run: run, Reversers: m.reversers, Creations: m.journal.Memory().Creations, Redact: hide,
+		Start:   func() map[string]bool { return map[string]bool{"check:site": true} },
+		Current: func() (*model.Manifest, []string) { return manifest, m.secrets },
+	}
+	open, err := m.store().FindOpen()
+	m.must(err)
+	m.must(recorder.Inherit(open))
+	return recorder
+}
+
+// act makes and records some changes. An object that the table lacks first gets its former value.
+func (m *machine) act(run string, changes ...change) *undo.Recorder {
+	m.t.Helper()
+	for _, c := range changes {
+		name := nameObject(c.subject().Object)
+		if _, isKnown := m.values[name]; !isKnown && c.hasObject() {
+			m.values[name] = c.from
+		}
+	}
+	ctx, manifest := m.t.Context(), declare("first", changes)
+	recorder := m.newRecorder(run, manifest)
+	for n, c := range changes {
+		if c.isIdle {
+			continue
+		}
+		o := c.check()
+		pending, err := recorder.Intend(ctx, manifest, n, &o)
+		m.must(err)
+		o.Status, o.Began = cmp.Or(c.outcome, model.Changed), c.outcome != model.Stable
+		if c.hasObject() && o.Began {
+			m.values[nameObject(c.subject().Object)] = c.to
+		}
+		if c.forAnother != "" {
+			m.values[c.forAnother] = "brought along"
+		}
+		m.must(recorder.Conclude(ctx, pending, &o, len(o.Traces)))
+	}
+	return recorder
+}
+
+// apply is a whole run that gets its verdict, and returns its id.
+func (m *machine) apply(changes ...change) string {
+	m.t.Helper()
+	run := m.nameRun(0)
+	m.end(m.act(run, changes...), undo.VerdictGiven)
+	return run
+}
+
+func (m *machine) end(recorder *undo.Recorder, verdict undo.Verdict) {
+	m.t.Helper()
+	m.must(recorder.Seal(m.t.Context(), verdict, false))
+	m.must(recorder.Close())
+}
+
+func (m *machine) findNext(force bool) *undo.Record {
+	m.t.Helper()
+	record, err := m.store().FindNext(force)
+	m.must(err)
+	return record
+}
+
+func (m *machine) newOptions() undo.Options {
+	return undo.Options{
+		RunID: m.nameRun(0), State: m.state, Journal: m.journal, Reversers: m.reversers(),
+		Redact: func(text string) string { return text },
+	}
+}
+
+// undo takes back the run that settle undo would.
+func (m *machine) undo(order undo.Order) undo.Result {
+	m.t.Helper()
+	record := m.findNext(order.Force)
+	if record == nil {
+		m.t.Fatal("no run is left to undo")
+	}
+	result, err := undo.Run(m.t.Context(), record, order, m.newOptions())
+	m.must(err)
+	return result
+}
+
+func (m *machine) readHold() *undo.Hold { return undo.DecodeHold(m.state.ReadHold()) }
+
+// tell returns the steps that have acted, in their order, and then what has stayed.
+func tell(result undo.Result) string {
+	var parts []string
+	for n, o := range result.Results {
+		switch {
+		case o.Status == model.Failed:
+			parts = append(parts, o.ID+" fails")
+		case o.Status != model.Changed && !o.Pending:
+		case result.Steps[n].Removal:
+			parts = append(parts, o.ID)
+		default:
+			parts = append(parts, "refresh "+o.ID)
+		}
+	}
+	for _, s := range result.Report.Stayed {
+		part := s.ID + " stays: " + s.Reason
+		if s.NeedsForce {
+			part += " (force)"
+		}
+		parts = append(parts, part)
+	}
+	return strings.Join(parts, "; ")
+}
+
+// listValues returns the objects of the table that exist, with their values.
+func (m *machine) listValues() string {
+	var list []string
+	for _, name := range slices.Sorted(maps.Keys(m.values)) {
+		if m.values[name] != "" {
+			list = append(list, name+"="+m.values[name])
+		}
+	}
+	return strings.Join(list, " ")
+}
+
+func expect[T comparable](t *testing.T, what string, got, want T) {
+	t.Helper()
+	if got != want {
+		t.Errorf("%s:\n got: %v\nwant: %v", what, got, want)
+	}
+}

@@ -1,0 +1,256 @@
+package verdict_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/run/verdict"
+	"github.com/settle-cm/settle/model"
+)
+
+// script has the answers of a check or a service, one for each question: + passes, - fails, y passes and is young,
+// and ! has failed for good. The last answer stays.
+type script struct {
+	answers string
+	asked   int
+}
+
+func (s *script) next() model.Sign {
+	answer := s.answers[min(s.asked, len(s.answers)-1)]
+	s.asked++
+	sign := model.Sign{IsYoung: answer == 'y', IsFinal: answer == '!'}
+	if answer == '-' || answer == '!' {
+		sign.Err = errors.New("it is down")
+	}
+	return sign
+}
+
+// reader is the command of a check.
+type reader struct {
+	model.FactReader
+	script *script
+}
+
+func (r reader) Read(context.Context) model.Reading { return model.Reading{Err: r.script.next().Err} }
+
+// scene is a machine with one check, check:site, and one sign.
+type scene struct {
+	site, sign string // their scripts; "" for none
+	signID     string // service#web, unless it is given
+	check      model.Check
+	last       string // what the last run has saved
+	inherited  map[string]bool
+
+	isManual, isPlan, hasLogin bool
+	isSkipped                  bool // the run does not ask the check
+	waitsForFact               bool
+	onlyFails                  bool // the check has undo: false
+	hasNothingToUndo           bool
+}
+
+// trial is the judge of a scene, with what it has asked and said.
+type trial struct {
+	judge      *verdict.Judge
+	site, sign script
+	said       []string
+}
+
+const patience = 5 * time.Second
+
+func (s scene) begin() *trial {
+	tr := &trial{site: script{answers: s.site}, sign: script{answers: s.sign}}
+	m := &model.Manifest{}
+	if s.site != "" {
+		c := s.check
+		c.ID, c.Tries, c.Patience, c.Undoes = "check:site", max(c.Tries, 1), patience, !s.onlyFails
+		if !s.waitsForFact {
+			c.Spec = reader{script: &tr.site}
+		}
+		m.Checks = []model.Check{c}
+	}
+	var types []model.Type
+	if s.sign != "" {
+		types = []model.Type{{LocksOut: s.signID == model.CheckSudo, ReadSigns: func(context.Context) []model.Sign {
+			sign := tr.sign.next()
+			sign.ID = "service#web"
+			if s.signID != "" {
+				sign.ID = s.signID
+			}
+			return []model.Sign{sign}
+		}}}
+	}
+	tr.judge = verdict.New(verdict.Options{
+		Undoes: !s.isManual, IsPlan: s.isPlan, Last: []byte(s.last), Inherited: s.inherited,
+		Current:  func() (*model.Manifest, []model.Type) { return m, types },
+		Skips:    func(model.Check) bool { return s.isSkipped },
+		MayUndo:  func([]string) bool { return !s.hasNothingToUndo },
+		HasLogin: func() bool { return s.hasLogin },
+		Inform:   func(message string) { tr.said = append(tr.said, message) },
+
+		AddFirewalls: func(types []model.Type) []model.Type { return types },
+	})
+	return tr
+}
+
+// tell returns each answer, and how often it was asked for.
+func (tr *trial) tell(answers []verdict.Answer) string {
+	var parts []string
+	for _, a := range answers {
+		status, asked := string(a.Status()), tr.site.asked
+		if tr.judge.IsWorse(a) {
+			status = "worse"
+		}
+		if a.IsSign {
+			asked = tr.sign.asked
+		}
+		parts = append(parts, fmt.Sprintf("%s %s after %d", a.ID, status, asked))
+	}
+	return strings.Join(parts, "; ")
+}
+
+func expect[T comparable](t *testing.T, what string, got, want T) {
+	t.Helper()
+	if got != want {
+		t.Errorf("%s:\n got: %v\nwant: %v", what, got, want)
+	}
+}
+
+const (
+	passedLast = `{"check:site":true}`
+	failedLast = `{"check:site":false}`
+)
+
+// judgements each make one change, and ask for the answers after it. With patience, a question is repeated each second.
+var judgements = []struct {
+	name string
+	scene
+	want string
+}{
+	{"a change that does no harm", scene{site: "+"}, "check:site passed after 2"},
+	{"a change that breaks the site", scene{site: "+-"}, "check:site worse after 7"},
+	{"a site that needs some seconds to come up", scene{site: "+--+"}, "check:site passed after 4"},
+	{"a site that was down before is not worse, and gets no patience", scene{site: "-"}, "check:site failed after 2"},
+	{"without undo: auto, patience is of no use", scene{site: "+-", isManual: true}, "check:site worse after 2"},
+	{"nor for a check with undo: false", scene{site: "+-", onlyFails: true}, "check:site worse after 2"},
+	{"nor when nothing that the check covers has changed", scene{site: "+-", hasNothingToUndo: true}, "check:site worse after 2"},
+
+	{"a new check fails at once before the first run", scene{site: "--+", check: model.Check{Tries: 3}}, "check:site passed after 3"},
+	{
+		"a check that passed last time gets its tries before the run too",
+		scene{site: "-+-", check: model.Check{Tries: 2}, last: passedLast, isManual: true}, "check:site worse after 4",
+	},
+	{"a check that --only leaves out is not asked", scene{site: "-", isSkipped: true}, "check:site not_asked after 0"},
+	{"nor is one that waits for a fact", scene{site: "-", waitsForFact: true}, "check:site not_asked after 0"},
+	{
+		"the run after a killed one goes by what passed before that",
+		scene{site: "-", inherited: map[string]bool{"check:site": true}, isManual: true}, "check:site worse after 1",
+	},
+
+	{"a service that the change has brought down", scene{sign: "+-"}, "service#web worse after 32"},
+	{"a service that had only just started has not proven itself", scene{sign: "y-"}, "service#web failed after 2"},
+	{"a service that has failed for good is not waited for", scene{sign: "+!"}, "service#web worse after 2"},
+	{"nor is a check that covers it", scene{site: "+-", sign: "+!"}, "check:site worse after 2; service#web worse after 2"},
+	{
+		"a check of something else still has its patience",
+		scene{site: "+-+", sign: "+!", check: model.Check{Covers: []string{"service#db"}}}, "check:site passed after 3; service#web worse after 3",
+	},
+	{"without undo: auto, services are not read", scene{sign: "+-", isManual: true}, ""},
+	{"the loss of sudo is worth a note in any run", scene{sign: "+-", signID: model.CheckSudo, isManual: true}, "check:settle/sudo worse after 2"},
+	{"a real login takes the place of that sign", scene{sign: "+-", signID: model.CheckSudo, hasLogin: true}, ""},
+}
+
+func TestWhatIsWorse(t *testing.T) {
+	for _, c := range judgements {
+		t.Run(c.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				tr := c.begin()
+				tr.judge.Begin(t.Context())
+				tr.judge.Begin(t.Context()) // a second change asks nothing
+				expect(t, "the answers", tr.tell(tr.judge.Ask(t.Context())), c.want)
+				expect(t, "the answers without a further change", tr.tell(tr.judge.Ask(t.Context())), c.want)
+			})
+		})
+	}
+}
+
+func TestARunWithoutAChangeAsksOnlyTheChecks(t *testing.T) {
+	tr := scene{site: "-", sign: "-", last: passedLast}.begin()
+	expect(t, "the answers", tr.tell(tr.judge.Ask(t.Context())), "check:site failed after 1")
+}
+
+func TestTheAnswersAfterAnUndo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		tr := scene{site: "+--+", sign: "+!!+"}.begin()
+		tr.judge.Begin(t.Context())
+		tr.judge.Ask(t.Context())
+		// The undo has started the service, so its failure no longer ends the patience of the check.
+		expect(t, "the answers", tr.tell(tr.judge.AskAgain(t.Context())), "check:site passed after 4; service#web passed after 4")
+		expect(t, "what was said", len(tr.said), 0)
+	})
+}
+
+func TestASignalEndsThePatience(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		tr := scene{site: "+-"}.begin()
+		ctx, cancel := context.WithTimeout(t.Context(), 1500*time.Millisecond)
+		defer cancel()
+		tr.judge.Begin(ctx)
+		expect(t, "the answers", tr.tell(tr.judge.Ask(ctx)), "check:site worse after 3")
+		expect(t, "what was said", strings.Join(tr.said, "\n"), "check:site passed before this run, and fails now: asking again for 5s")
+	})
+}
+
+func TestWhatKeepsALateRemovalWaiting(t *testing.T) {
+	for _, c := range []struct {
+		name string
+		scene
+		want string
+	}{
+		{"a check that passes does not", scene{site: "+"}, ""},
+		{"a check that the run has broken does", scene{site: "+-"}, "check:site"},
+		{"also without undo: auto", scene{site: "+-", isManual: true}, "check:site"},
+		{"a check that has never passed does: the successor may not work yet", scene{site: "-"}, "check:site"},
+		{"an old failure does not: the removal may be its repair", scene{site: "-", last: failedLast}, ""},
+		{"a service that the run has broken does", scene{sign: "+!"}, "service#web"},
+		{"a service that was down before does not", scene{sign: "!"}, ""},
+		{"lost sudo does not without undo: auto", scene{sign: "+!", signID: model.CheckSudo, isManual: true}, ""},
+		{"the port of sshd does not: its refresh may follow the removals", scene{sign: "+!", signID: model.CheckPort}, ""},
+		{"a plan knows only that a check has never passed", scene{site: "-", isPlan: true}, "check:site"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				tr := c.begin()
+				if !c.isPlan {
+					tr.judge.Begin(t.Context())
+				}
+				expect(t, "the objection", tr.judge.FindObjection(t.Context()), c.want)
+			})
+		})
+	}
+}
+
+func TestWhatTheNextRunLearns(t *testing.T) {
+	for _, c := range []struct {
+		name string
+		scene
+		want string
+	}{
+		{"that a check has passed, but nothing of a service", scene{site: "+", sign: "+"}, passedLast},
+		{"nothing of a check that has never passed", scene{site: "-"}, ""},
+		{"that a check has passed once, if only before the change", scene{site: "+-", isManual: true}, failedLast},
+		{"the former answer of a check that was not asked", scene{site: "-", last: passedLast, isSkipped: true}, passedLast},
+		{"nothing of a check that has left the manifest", scene{last: passedLast}, ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			tr := c.begin()
+			tr.judge.Begin(t.Context())
+			tr.judge.Ask(t.Context())
+			expect(t, "the saved text", string(tr.judge.Encode()), c.want)
+		})
+	}
+}
