@@ -129,7 +129,7 @@ func (r *run) admit(ctx context.Context) *exit.Refusal {
 func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 	shown := s.ListReported()
 	opts := walk.Options{Memory: r.state.Memory, RunID: r.l.Report.Run, Strict: r.Strict && r.Mode == "apply", Options: engine.Options{
-		Act: engine.Apply, Jobs: parallelism(r.Request, s.Manifest), FailFast: s.FailFast && r.Mode == "apply", SkipGuards: r.SkipGuards,
+		Act: engine.Apply, Jobs: parallelism(r.Request, s.Manifest), FailFast: s.Input.FailFast && r.Mode == "apply", SkipGuards: r.SkipGuards,
 		Probe: r.AskHelpers, Journal: r.state, RemembersState: r.state.locked != nil, Boot: proc.BootID(), FindStray: proc.FindStray,
 		Watch: r.state.recordProgress(shown, r.supervisor.watchRefreshes(r.show.Watch(shown, r.done))), Now: time.Now,
 	}}
@@ -165,7 +165,7 @@ func (r *run) goesOn(ctx context.Context, s *schedule.Schedule) bool {
 	for n, o := range r.results {
 		switch {
 		case s.Nodes[n].Later.Why != "":
-		case o.Status == model.NotReached, s.FailFast && o.Status == model.Failed && !o.Ignored:
+		case o.Status == model.NotReached, s.Input.FailFast && o.Status == model.Failed && !o.Ignored:
 			return false
 		default:
 			r.done[o.ID] = o

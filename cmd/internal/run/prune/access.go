@@ -17,15 +17,16 @@ func IsAccess(c *model.Creation) bool {
 func (p *Records) reviewAccess() {
 	goes := map[string]bool{}
 	for _, l := range p.Leftovers {
-		goes[l.ID] = goes[l.ID] || l.Kind == model.ObjectUser && l.Kept == ""
-		if IsAccess(l.Creation) && !model.PrunesAccess.In(p.Whole.Edition) {
-			l.Kept, l.HasMoved = "only edition 3 prunes that", p.declared()[l.ID] != nil
+		goes[l.ID] = goes[l.ID] || l.Kind == model.ObjectUser && !l.Stay.IsSet()
+		if IsAccess(l.Creation) && !model.PrunesAccess.In(p.Options.Whole.Edition) {
+			l.Stay = Stay{Why: EarlyEdition, Text: "only edition 3 prunes that"}
+			l.HasMoved = p.declared()[l.ID] != nil
 		}
 	}
 	for _, l := range p.Leftovers {
 		l.GoesWithAccount = IsAccess(l.Creation) && goes[l.ID]
 	}
-	p.Leftovers = slices.DeleteFunc(p.Leftovers, func(l *Leftover) bool { return l.GoesWithAccount && (!p.Prune || l.Kept != "") })
+	p.Leftovers = slices.DeleteFunc(p.Leftovers, func(l *Leftover) bool { return l.GoesWithAccount && (!p.Options.Prune || l.Stay.IsSet()) })
 }
 
 // staysForHome reports whether a needed object is an account, and all that needs it is a path in its home. findUser has listed the claims.
@@ -39,7 +40,7 @@ func (p *Records) staysForHome(l *Leftover) bool {
 
 // MakeClosing returns the step that ends the logins of an account that pruning removes or keeps for its home, or nil.
 func (p *Records) MakeClosing(l *Leftover) model.Spec {
-	if !model.ExpiresLeavers.In(p.Whole.Edition) || !p.Prune || l.Kind != model.ObjectUser || l.Kept != "" && !l.StaysForHome {
+	if !model.ExpiresLeavers.In(p.Options.Whole.Edition) || !p.Options.Prune || l.Kind != model.ObjectUser || l.Stay.IsSet() && l.Stay.Why != NeededForHome {
 		return nil
 	}
 	typ := p.findType(l.ID)

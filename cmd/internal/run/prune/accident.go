@@ -15,22 +15,22 @@ import (
 // An object may lose its owner by an accident that settle can see: a value that it warns of, a file
 // that has lost its content, or another project that has the same name.
 
-// findAccident returns why an object may have left by accident, or "".
-func (p *Records) findAccident(c *model.Creation) string {
-	if p.Confirmed {
-		return ""
+// findAccident returns why an object may have left by accident.
+func (p *Records) findAccident(c *model.Creation) Stay {
+	if p.Options.Confirmed {
+		return Stay{}
 	}
 	for _, name := range slices.Sorted(maps.Keys(p.history.Emptied)) {
 		if c.Left <= p.history.Emptied[name] {
-			return name + " is now empty or missing; --prune confirms that"
+			return Stay{Why: EmptiedFile, Text: name + " is now empty or missing; --prune confirms that"}
 		}
 	}
-	for _, w := range p.Warnings {
+	for _, w := range p.Options.Warnings {
 		if !w.Note && p.mayDecide(&w, c) {
-			return "the warning at " + w.Pos.String() + " may be why it has left; --prune confirms the removal"
+			return Stay{Why: Warned, ID: w.ID, Text: "the warning at " + w.Pos.String() + " may be why it has left; --prune confirms the removal"}
 		}
 	}
-	return ""
+	return Stay{}
 }
 
 // mayDecide reports whether a warning is about something that decides whether the manifest has an object.
@@ -53,9 +53,9 @@ func (p *Records) haveOneCause(w *model.Problem, id string) bool {
 // compareFiles notes which files have values or resources, and which of the last apply have lost them.
 func (p *Records) compareFiles() {
 	var files []string
-	for name, text := range p.Files {
-		if short, err := filepath.Rel(p.Whole.Dir, name); err == nil && isYAML(name) && hasContent(text) {
-			files = append(files, p.Redact(short))
+	for name, text := range p.Options.Files {
+		if short, err := filepath.Rel(p.Options.Whole.Dir, name); err == nil && isYAML(name) && hasContent(text) {
+			files = append(files, p.Options.Redact(short))
 		}
 	}
 	slices.Sort(files)
@@ -64,10 +64,10 @@ func (p *Records) compareFiles() {
 		emptied = map[string]int64{}
 	}
 	for _, name := range p.history.Files {
-		emptied[name] = p.Now
+		emptied[name] = p.Options.Now
 	}
 	maps.DeleteFunc(emptied, func(name string, since int64) bool {
-		return p.Confirmed && p.Veto == "" || !p.isEmptied(filepath.Join(p.Whole.Dir, name)) ||
+		return p.Options.Confirmed && !p.Options.Veto.IsSet() || !p.isEmptied(filepath.Join(p.Options.Whole.Dir, name)) ||
 			!slices.ContainsFunc(p.Leftovers, func(l *Leftover) bool { return l.Left <= since })
 	})
 	p.history.Files, p.history.Emptied = files, emptied
@@ -76,10 +76,10 @@ func (p *Records) compareFiles() {
 // isEmptied reports whether the manifest has read a file and found nothing, or would read it as a
 // level if it were there.
 func (p *Records) isEmptied(name string) bool {
-	if text, ok := p.Files[name]; ok {
+	if text, ok := p.Options.Files[name]; ok {
 		return !hasContent(text)
 	}
-	return !p.Exists(name) && slices.ContainsFunc(p.Levels, func(dir string) bool { return disk.IsWithin(name, dir) })
+	return !p.Options.Exists(name) && slices.ContainsFunc(p.Options.Levels, func(dir string) bool { return disk.IsWithin(name, dir) })
 }
 
 func isYAML(name string) bool {
@@ -112,14 +112,14 @@ func findOrigin(c *model.Creation) string {
 func (p *Records) listCheckouts(creations []*model.Creation) map[string]bool {
 	owned, all := map[string]int{}, map[string]int{}
 	for _, c := range creations {
-		if c.Part != model.PartParent && !c.Keep && p.Whole.Name != "" {
+		if c.Part != model.PartParent && !c.Keep && p.Options.Whole.Name != "" {
 			all[findOrigin(c)]++
 			if _, isOwned := p.findOwner(c); isOwned {
 				owned[findOrigin(c)]++
 			}
 		}
 	}
-	hasNew := slices.ContainsFunc(p.Whole.Resources, func(r model.Resource) bool { return r.Off == "" && !p.HasSucceeded(&r) })
+	hasNew := slices.ContainsFunc(p.Options.Whole.Resources, func(r model.Resource) bool { return r.Off == "" && !p.HasSucceeded(&r) })
 	checkouts := map[string]bool{}
 	for origin, n := range owned {
 		checkouts[origin] = 2*n > all[origin] || !hasNew

@@ -16,16 +16,16 @@ type stamps func() map[string]string
 const originSetting = "origin"
 
 func (p *Records) listStamps() map[string]string {
-	all := make(map[string]string, len(p.Whole.Settings))
-	for name, value := range p.Whole.Settings {
+	all := make(map[string]string, len(p.Options.Whole.Settings))
+	for name, value := range p.Options.Whole.Settings {
 		stamp := name + "="
-		all[name] = stamp + shorten(p.Sum(stamp+value))
+		all[name] = stamp + shorten(p.Options.Sum(stamp+value))
 	}
-	for name, sum := range p.Facts {
+	for name, sum := range p.Options.Facts {
 		all[name] = name + "=" + shorten(sum)
 	}
-	if p.Origin != "" {
-		all[originSetting] = originSetting + "=" + shorten(p.Origin)
+	if p.Options.Origin != "" {
+		all[originSetting] = originSetting + "=" + shorten(p.Options.Origin)
 	}
 	return all
 }
@@ -34,10 +34,10 @@ func (p *Records) listStamps() map[string]string {
 func (p *Records) hasMovedFact(c *model.Creation, off *model.Resource) bool {
 	hasMoved := func(setting string) bool {
 		name, _, _ := strings.Cut(setting, "=")
-		if _, isUsed := p.Whole.Settings[name]; isOwnFact(name) && !isUsed && p.Facts[name] == "" {
+		if _, isUsed := p.Options.Whole.Settings[name]; isOwnFact(name) && !isUsed && p.Options.Facts[name] == "" {
 			return !p.isReadElsewhere(setting)
 		}
-		return isOwnFact(name) && (p.Facts[name] == "" || !slices.Contains(c.Settings, p.stamps()[name]))
+		return isOwnFact(name) && (p.Options.Facts[name] == "" || !slices.Contains(c.Settings, p.stamps()[name]))
 	}
 	return slices.ContainsFunc(c.Settings, hasMoved) || off != nil && slices.ContainsFunc(off.Settings, hasMoved)
 }
@@ -48,7 +48,7 @@ var instanceInFact = model.Pattern(`#.*/`)
 // isReadElsewhere reports whether another instance of a type has the value of a fact that a departed one had.
 func (p *Records) isReadElsewhere(recorded string) bool {
 	want := instanceInFact().ReplaceAllString(recorded, "#/")
-	for name := range p.Facts {
+	for name := range p.Options.Facts {
 		if instanceInFact().ReplaceAllString(p.stamps()[name], "#/") == want {
 			return true
 		}
@@ -67,33 +67,31 @@ func (p *Records) dependsOnEnv(off *model.Resource, recorded []string) bool {
 	})
 }
 
-const doubtOfFact = "it depends on a fact that the manifest reads from the machine"
-
-// findDoubt returns why an object may lack its owner only in this run, or "". off is its resource
+// findDoubt returns why an object may lack its owner only in this run. off is its resource
 // when the manifest still has that.
-func (p *Records) findDoubt(c *model.Creation, off *model.Resource) string {
+func (p *Records) findDoubt(c *model.Creation, off *model.Resource) Stay {
 	switch {
 	case p.hasMovedFact(c, off):
-		return doubtOfFact
-	case p.Veto != "":
-		return p.Veto
+		return Stay{Why: MovedFact, Text: "it depends on a fact that the manifest reads from the machine"}
+	case p.Options.Veto.IsSet():
+		return p.Options.Veto
 	case c.Rival != "":
-		return "the state was applied from " + c.Rival + ", which has the same name; --adopt takes it over"
+		return Stay{Why: RivalManifest, Text: "the state was applied from " + c.Rival + ", which has the same name; --adopt takes it over"}
 	case off != nil && p.dependsOnEnv(off, c.Settings):
-		return "its when reads the environment, which may differ in the next run"
+		return Stay{Why: ReadsEnv, Text: "its when reads the environment, which may differ in the next run"}
 	}
 	for _, recorded := range c.Settings {
 		name, _, _ := strings.Cut(recorded, "=")
 		switch now, matters := p.stamps()[name]; {
 		case !matters || now == recorded:
-		case name == originSetting && p.Whole.Name != "":
-			return "it was applied from another project of the same name; give each its own name, or --adopt takes it over"
+		case name == originSetting && p.Options.Whole.Name != "":
+			return Stay{Why: OtherOrigin, Text: "it was applied from another project of the same name; give each its own name, or --adopt takes it over"}
 		case name == originSetting:
-			return "it was applied from another directory of the same name, and the manifest has no name; --adopt takes it over"
+			return Stay{Why: OtherOrigin, Text: "it was applied from another directory of the same name, and the manifest has no name; --adopt takes it over"}
 		case strings.HasPrefix(name, "env."):
-			return "it was applied with another value of " + name
+			return Stay{Why: OtherSetting, Text: "it was applied with another value of " + name}
 		default:
-			return "it was applied with a value for " + name + ", and this run gives none"
+			return Stay{Why: OtherSetting, Text: "it was applied with a value for " + name + ", and this run gives none"}
 		}
 	}
 	return p.findAccident(c)
@@ -117,17 +115,17 @@ func (p *Records) listSpared() map[string]string {
 		}
 	}
 	for _, l := range p.Leftovers {
-		if l.Doubt != "" {
+		if l.IsInDoubt {
 			spare(l.Object, l.ID)
 		}
 	}
 	for _, c := range p.Creations {
-		if c.Keep || isOwnedCopy(c) && !p.Confirmed {
+		if c.Keep || isOwnedCopy(c) && !p.Options.Confirmed {
 			spare(c.Object, c.ID)
 		}
 	}
-	for i := range p.Whole.Resources {
-		r := &p.Whole.Resources[i]
+	for i := range p.Options.Whole.Resources {
+		r := &p.Options.Whole.Resources[i]
 		for _, c := range r.OffObjects {
 			if r.Keep || p.dependsOnEnv(r, nil) || slices.ContainsFunc(r.Settings, isOwnFact) {
 				spare(c.Object, r.ID())
@@ -140,8 +138,8 @@ func (p *Records) listSpared() map[string]string {
 // listAboveKept returns the directories above the paths of the resources that have keep.
 func (p *Records) listAboveKept() map[string]bool {
 	dirs := map[string]bool{}
-	for i := range p.Whole.Resources {
-		r := &p.Whole.Resources[i]
+	for i := range p.Options.Whole.Resources {
+		r := &p.Options.Whole.Resources[i]
 		for _, c := range r.Objects {
 			for dir := path.Dir(c.Name); r.Keep && c.Kind == model.ObjectPath && len(dir) > 1; dir = path.Dir(dir) {
 				dirs[dir] = true
@@ -157,10 +155,10 @@ func (p *Records) listAboveKept() map[string]bool {
 func (p *Records) recordKept() (added []*model.Creation) {
 	var known map[model.Object]bool
 	purges := sync.OnceValue(func() bool {
-		return slices.ContainsFunc(p.Whole.Resources, func(r model.Resource) bool { return r.Footprint.Purge != nil })
+		return slices.ContainsFunc(p.Options.Whole.Resources, func(r model.Resource) bool { return r.Footprint.Purge != nil })
 	})
-	for i := range p.Whole.Resources {
-		r := &p.Whole.Resources[i]
+	for i := range p.Options.Whole.Resources {
+		r := &p.Options.Whole.Resources[i]
 		for j := 0; r.Keep && (r.Footprint.Directory || purges()) && j < len(r.Objects); j++ {
 			if known == nil {
 				known = map[model.Object]bool{}
@@ -168,7 +166,7 @@ func (p *Records) recordKept() (added []*model.Creation) {
 					known[c.Object] = known[c.Object] || c.Keep
 				}
 			}
-			if c := &r.Objects[j]; c.Kind == model.ObjectPath && c.IsExclusive() && !model.IsPiece(c.Part) && !known[c.Object] && p.Redact(c.Name) == c.Name {
+			if c := &r.Objects[j]; c.Kind == model.ObjectPath && c.IsExclusive() && !model.IsPiece(c.Part) && !known[c.Object] && p.Options.Redact(c.Name) == c.Name {
 				known[c.Object], added = true, append(added, &model.Creation{ID: r.ID(), Object: c.Object, Found: true, Keep: true})
 			}
 		}
@@ -180,7 +178,7 @@ func (p *Records) recordKept() (added []*model.Creation) {
 // reviewKept drops such a record when its resource has lost keep or has moved, or when the path
 // is gone.
 func (p *Records) reviewKept(c *model.Creation, h holder, owned bool) *model.Creation {
-	if owned && h.resource.Keep && h.resource.ID() == c.ID || !owned && p.declared()[c.ID] == nil && p.Exists(c.Name) {
+	if owned && h.resource.Keep && h.resource.ID() == c.ID || !owned && p.declared()[c.ID] == nil && p.Options.Exists(c.Name) {
 		return c
 	}
 	return Dropped(c)

@@ -79,7 +79,7 @@ func (p *Records) ListDepartedCommands() (ids []string) {
 // EncodeHistory returns Options.Last for the next run. results are in the order of the manifest, and lack the
 // resources that were not selected. waiting has PurgeWaitsSince by id; nil keeps what is recorded.
 func (p *Records) EncodeHistory(results []model.Result, waiting map[string]int64) []byte {
-	s, m, redact := p.history, p.Whole, p.Redact
+	s, m, redact := p.history, p.Options.Whole, p.Options.Redact
 	next := *s
 	if waiting != nil {
 		next.Waiting = waiting
@@ -106,9 +106,9 @@ func (p *Records) EncodeHistory(results []model.Result, waiting map[string]int64
 		case fails:
 			next.Failing[id] = since
 		case o.Status == model.Failed:
-			next.Failing[id] = p.Now
+			next.Failing[id] = p.Options.Now
 		}
-		if since, fails := next.Failing[id]; fails && p.lacksEdit(id, o, since == p.Now && next.Hash != s.Hash) {
+		if since, fails := next.Failing[id]; fails && p.lacksEdit(id, o, since == p.Options.Now && next.Hash != s.Hash) {
 			next.Edited[id] = true
 		}
 	}
@@ -118,7 +118,7 @@ func (p *Records) EncodeHistory(results []model.Result, waiting map[string]int64
 
 // lacksEdit returns history.Edited for a failing resource. isNew says that it has first failed in this run, after an edit.
 func (p *Records) lacksEdit(id string, o *model.Result, isNew bool) bool {
-	return model.WaitsForFailedEdits.In(p.Whole.Edition) && (isNew || p.history.Edited[id] || o.Change.DiffSum != "")
+	return model.WaitsForFailedEdits.In(p.Options.Whole.Edition) && (isNew || p.history.Edited[id] || o.Change.DiffSum != "")
 }
 
 func isResultOf(o *model.Result, r *model.Resource) bool {
@@ -140,30 +140,32 @@ func (s *history) chooseMark(r *model.Resource, o *model.Result, redact func(str
 
 // FailsSince returns since when a resource has failed in every apply, in Unix nanoseconds.
 func (p *Records) FailsSince(r *model.Resource) (since int64, fails bool) {
-	since, fails = p.history.Failing[p.Redact(r.ID())]
+	since, fails = p.history.Failing[p.Options.Redact(r.ID())]
 	return since, fails
 }
 
 // FailsToApplyEdit reports whether a resource has failed since an edit of the manifest, or with a change of content to make.
 // It is false before edition 3.
 func (p *Records) FailsToApplyEdit(r *model.Resource) bool {
-	return model.WaitsForFailedEdits.In(p.Whole.Edition) && p.history.Edited[p.Redact(r.ID())]
+	return model.WaitsForFailedEdits.In(p.Options.Whole.Edition) && p.history.Edited[p.Options.Redact(r.ID())]
 }
 
 // IsRepeated reports whether the last apply had this manifest with these values. It is false before edition 3.
 func (p *Records) IsRepeated() bool { return p.history.Hash != "" && p.history.Hash == p.sumManifest() }
 
 func (p *Records) sumManifest() string {
-	if !model.SparesDaemonsInRepeatedRuns.In(p.Whole.Edition) || !p.Prune {
+	if !model.SparesDaemonsInRepeatedRuns.In(p.Options.Whole.Edition) || !p.Options.Prune {
 		return ""
 	}
-	return shorten(p.Sum(p.Whole.Hash))
+	return shorten(p.Options.Sum(p.Options.Whole.Hash))
 }
 
 // PurgeWaitsSince returns since when the purge of a directory has waited for a failure, or 0.
 func (p *Records) PurgeWaitsSince(dir *model.Resource) int64 {
-	return p.history.Waiting[p.Redact(dir.ID())]
+	return p.history.Waiting[p.Options.Redact(dir.ID())]
 }
 
 // HasSucceeded reports whether a resource has succeeded in an earlier apply.
-func (p *Records) HasSucceeded(r *model.Resource) bool { return p.history.findMark(r, p.Redact) != 0 }
+func (p *Records) HasSucceeded(r *model.Resource) bool {
+	return p.history.findMark(r, p.Options.Redact) != 0
+}

@@ -17,7 +17,7 @@ const maxProofs = 8
 type Ledger struct {
 	journal engine.Journal
 	walked  *model.Manifest // in which the edges of the resources lead
-	*Records
+	review  *Records
 	// OnDrop is told of each record that is dropped, before the journal is.
 	OnDrop func(*model.Creation)
 
@@ -27,7 +27,7 @@ type Ledger struct {
 
 // Open writes the changed records to a journal, and returns the ledger for a walk of a manifest.
 func (p *Records) Open(j engine.Journal, walked *model.Manifest) (*Ledger, error) {
-	return &Ledger{journal: j, walked: walked, Records: p}, appendRecords(j, p.Changed)
+	return &Ledger{journal: j, walked: walked, review: p}, appendRecords(j, p.Changed)
 }
 
 // Intent holds the records that were replaced for the time in which a resource acts.
@@ -100,8 +100,8 @@ func (l *Ledger) write(change func() []*model.Creation) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.records == nil {
-		l.records = make(map[model.CreationKey]*model.Creation, len(l.Creations))
-		for _, c := range l.Creations {
+		l.records = make(map[model.CreationKey]*model.Creation, len(l.review.Creations))
+		for _, c := range l.review.Creations {
 			l.records[c.Key()] = c
 		}
 	}
@@ -168,7 +168,7 @@ func (l *Ledger) confirm(r *model.Resource, traces []model.Trace) (changed []*mo
 			continue
 		}
 		changed = l.put(changed, next)
-		if former, ok := l.respelled[next.Key()]; ok && former != next.Key() {
+		if former, ok := l.review.respelled[next.Key()]; ok && former != next.Key() {
 			changed = l.put(changed, &model.Creation{Object: former.Object, Part: former.Part})
 		}
 	}
@@ -186,7 +186,7 @@ func (l *Ledger) restore(former []*model.Creation) (changed []*model.Creation) {
 func (l *Ledger) describe(r *model.Resource, trace model.Trace) model.Creation {
 	c := model.Creation{Object: trace.Object, Part: trace.Part, Found: trace.How == model.TraceFound}
 	if !r.Removal { // whose part is a stored one
-		c.Part = storedPart(c.Part, l.Sum)
+		c.Part = storedPart(c.Part, l.review.Options.Sum)
 	}
 	if trace.Proof != "" {
 		c.Proofs = []string{trace.Proof}
@@ -209,12 +209,12 @@ func (l *Ledger) follow(r *model.Resource, trace model.Trace) (next, last *model
 		return Dropped(&c), last
 	case trace.How == model.TraceChanged && last == nil, last != nil && (c.Found && !last.Found || last.IsBaseline()):
 		return nil, last
-	case l.Redact(c.Name) != c.Name: // the state holds no secret
+	case l.review.Options.Redact(c.Name) != c.Name: // the state holds no secret
 		return nil, last
 	case trace.How == model.TraceChanged:
 		c.Found = last.Found
 	}
-	return l.ownedBy(c, r, l.walked), last
+	return l.review.ownedBy(c, r, l.walked), last
 }
 
 // findRecipient returns the resource that gets the record of a trace: the one that has acted, or for an
@@ -234,7 +234,7 @@ func (l *Ledger) findRecipient(acted *model.Resource, trace model.Trace) *model.
 
 // isRespelled reports whether settle has created an object that has a record only under another path.
 func (l *Ledger) isRespelled(key model.CreationKey) bool {
-	former := l.records[l.respelled[key]]
+	former := l.records[l.review.respelled[key]]
 	return l.records[key] == nil && former != nil && !former.Found
 }
 

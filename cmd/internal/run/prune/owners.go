@@ -21,6 +21,14 @@ func (h holder) String() string {
 	return "the manifest " + h.manifest
 }
 
+// id returns the id of the resource, or "" for a claim of another manifest.
+func (h holder) id() string {
+	if h.resource == nil {
+		return ""
+	}
+	return h.resource.ID()
+}
+
 // editsOnly reports whether the claim is of a piece, and the record of a whole content. That
 // content has then left the manifest, although its file is still needed.
 func (h holder) editsOnly(c *model.Creation) bool {

@@ -8,14 +8,14 @@ import (
 
 // Resolve returns a path without the links that lead to its directory.
 func (p *Records) Resolve(name string) string {
-	return path.Join(p.Real(path.Dir(name)), path.Base(name))
+	return path.Join(p.Options.Real(path.Dir(name)), path.Base(name))
 }
 
 // Locate is Resolve with a cache, for one goroutine.
 func (p *Records) Locate(name string) string {
 	dir := path.Dir(name)
 	if p.dirs[dir] == "" {
-		p.dirs[dir] = p.Real(dir)
+		p.dirs[dir] = p.Options.Real(dir)
 		if p.dirs[dir] != dir {
 			p.linked[dir] = p.dirs[dir]
 		}

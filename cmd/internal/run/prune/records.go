@@ -36,7 +36,7 @@ type Options struct {
 
 	Prune     bool
 	Confirmed bool   // by --prune, which overrides a warning and an empty file
-	Veto      string // why this run removes nothing; "" without a reason
+	Veto      Stay   // why this run removes nothing
 	Path      string // of the manifest file
 	SameName  string // another manifest file of the same name, from which the state was last applied
 	// Origin tells apart the directories from which this state is applied over ssh. It is a digest
@@ -45,9 +45,10 @@ type Options struct {
 	Adopt  bool // the objects of other manifests of the same name belong to this one from now on
 }
 
-// Records are the creation records, compared with the manifest. Options.Creations has their current form.
+// Records are the creation records, compared with the manifest.
 type Records struct {
-	Options
+	Options   Options
+	Creations []*model.Creation // the current form of Options.Creations
 	Leftovers []*Leftover
 	Changed   []*model.Creation // the records that the journal lacks
 
@@ -79,14 +80,12 @@ type Records struct {
 // Leftover is the record of an object that has left the manifest.
 type Leftover struct {
 	*model.Creation
-	Doubt string     // why this run cannot tell that it has left the manifest
-	Kept  string     // why it stays whatever the machine says
-	Spec  model.Spec // of its type; nil when that removes nothing
-	Off   string     // why its resource is off, if the manifest still has that
+	Stay Stay       // why it stays whatever the machine says
+	Spec model.Spec // of its type; nil when that removes nothing
+	Off  string     // why its resource is off, if the manifest still has that
 
 	GoesWithAccount bool // it is a membership of an account that goes too
-	StaysForHome    bool // it is an account that only declared files in its home need
-	HasInvalidType  bool // Kept has the problem of its type
+	IsInDoubt       bool // this run cannot tell that it has left; a purge then spares it, also if Stay is not set
 	HasMoved        bool // it was found, and its resource now has another place
 	IsInTheWay      bool // a declared resource needs its path for an entry of another kind
 }
@@ -95,13 +94,13 @@ type Leftover struct {
 func Review(opts Options) *Records {
 	p := &Records{Options: opts, dirs: map[string]string{}, linked: map[string]string{}, history: readHistory(opts.Last, opts.Creations)}
 	p.respelled = map[model.CreationKey]model.CreationKey{}
-	p.own = sync.OnceValue(func() *owners { return newOwners(p.Whole, p.Sum) })
+	p.own = sync.OnceValue(func() *owners { return newOwners(p.Options.Whole, p.Options.Sum) })
 	p.stamps, p.spared = sync.OnceValue(p.listStamps), sync.OnceValue(p.listSpared)
-	p.aboveKept, p.ids = sync.OnceValue(p.listAboveKept), sync.OnceValue(p.Whole.ListIDs)
+	p.aboveKept, p.ids = sync.OnceValue(p.listAboveKept), sync.OnceValue(p.Options.Whole.ListIDs)
 	p.checkouts = sync.OnceValue(func() map[string]bool { return p.listCheckouts(opts.Creations) })
-	p.unrecorded = sync.OnceValue(func() map[string]bool { return listUnrecordedKinds(p.Whole, opts.Creations) })
-	p.dependents = sync.OnceValue(func() map[string][]string { return listDependents(p.Whole) })
-	p.restarts = sync.OnceValue(func() map[string][]string { return listRestarts(p.Whole) })
+	p.unrecorded = sync.OnceValue(func() map[string]bool { return listUnrecordedKinds(p.Options.Whole, opts.Creations) })
+	p.dependents = sync.OnceValue(func() map[string][]string { return listDependents(p.Options.Whole) })
+	p.restarts = sync.OnceValue(func() map[string][]string { return listRestarts(p.Options.Whole) })
 	p.Creations = make([]*model.Creation, 0, len(opts.Creations))
 	p.off = sync.OnceValue(func() map[string]*model.Resource { return p.index(true) })
 	p.declared = sync.OnceValue(func() map[string]*model.Resource { return p.index(false) })
@@ -120,14 +119,15 @@ func Review(opts Options) *Records {
 	p.Changed = append(p.Changed, p.recordKept()...)
 	p.compareFiles()
 	for _, l := range p.Leftovers {
-		l.Doubt = p.findDoubt(l.Creation, p.off()[l.ID])
-		l.Kept = p.findObjection(l)
+		doubt := p.findDoubt(l.Creation, p.off()[l.ID])
+		l.IsInDoubt = doubt.IsSet()
+		l.Stay = p.findObjection(l, doubt)
 		if r := p.off()[l.ID]; r != nil {
 			l.Off = r.Off
 		}
-		l.Spec = p.makeRemoval(l.Creation, p.Prune && l.Kept == "")
-		if l.Spec == nil && l.Kept == "" {
-			l.Kept = p.explainNoRemoval(l)
+		l.Spec = p.makeRemoval(l.Creation, p.Options.Prune && !l.Stay.IsSet())
+		if l.Spec == nil && !l.Stay.IsSet() {
+			l.Stay = p.explainNoRemoval(l)
 		}
 	}
 	p.reviewAccess()
@@ -152,12 +152,12 @@ func (p *Records) review(c *model.Creation) *model.Creation {
 // reviewOwned gives a record the details of the resource that claims its object.
 func (p *Records) reviewOwned(c *model.Creation, h holder) *model.Creation {
 	switch ref, _ := model.ParseRef(c.ID); {
-	case p.Prune && h.needsOtherKind(c):
+	case p.Options.Prune && h.needsOtherKind(c):
 		return p.leave(c, &Leftover{IsInTheWay: true})
 	case h.resource.Keep || h.resource.Type != ref.Type && model.IsPiece(c.Part):
 		return Dropped(c) // a piece ends with the content that replaces it
 	case h.resource.Type == ref.Type:
-		next := p.ownedBy(*c, h.resource, p.Whole)
+		next := p.ownedBy(*c, h.resource, p.Options.Whole)
 		next.Part = h.choosePart(c)
 		return next
 	}
@@ -193,14 +193,14 @@ func (p *Records) reviewUnowned(c *model.Creation) *model.Creation {
 // leave notes a record as left behind, and returns its current form.
 func (p *Records) leave(c *model.Creation, l *Leftover) *model.Creation {
 	next := *c
-	next.Left = cmp.Or(c.Left, p.Now)
+	next.Left = cmp.Or(c.Left, p.Options.Now)
 	if next.Rival == "" {
-		next.Rival = p.SameName
+		next.Rival = p.Options.SameName
 	}
-	if p.Adopt || next.Rival == p.Path {
+	if p.Options.Adopt || next.Rival == p.Options.Path {
 		next.Rival = ""
 	}
-	if origin := findOrigin(c); origin != "" && origin != p.stamps()[originSetting] && (p.Adopt || p.checkouts()[origin]) {
+	if origin := findOrigin(c); origin != "" && origin != p.stamps()[originSetting] && (p.Options.Adopt || p.checkouts()[origin]) {
 		next.Settings = slices.DeleteFunc(slices.Clone(next.Settings), func(s string) bool { return s == origin })
 	}
 	l.Creation = &next
@@ -220,7 +220,7 @@ func (p *Records) findOwner(c *model.Creation) (holder, bool) {
 		return h, true
 	}
 	for _, tree := range p.own().trees {
-		if rest, below := strings.CutPrefix(resolved, p.Real(tree)+"/"); below && !disk.IsWithin(c.Name, tree) {
+		if rest, below := strings.CutPrefix(resolved, p.Options.Real(tree)+"/"); below && !disk.IsWithin(c.Name, tree) {
 			respelled := *c
 			respelled.Name = path.Join(tree, rest)
 			if h, ok = p.own().find(&respelled); ok {
@@ -235,8 +235,8 @@ func (p *Records) findOwner(c *model.Creation) (holder, bool) {
 // index returns the resources whose when is false, or all others, by id and by alias.
 func (p *Records) index(off bool) map[string]*model.Resource {
 	byID := map[string]*model.Resource{}
-	for i := range p.Whole.Resources {
-		if r := &p.Whole.Resources[i]; (r.Off != "") == off {
+	for i := range p.Options.Whole.Resources {
+		if r := &p.Options.Whole.Resources[i]; (r.Off != "") == off {
 			byID[r.ID()], byID[r.AliasID()] = r, r
 		}
 	}
@@ -246,11 +246,11 @@ func (p *Records) index(off bool) map[string]*model.Resource {
 // findType returns the type of the resource with an id, or nil.
 func (p *Records) findType(id string) *model.Type {
 	ref, _ := model.ParseRef(id)
-	at := slices.IndexFunc(p.Types, func(t model.Type) bool { return t.Name == ref.Type })
+	at := slices.IndexFunc(p.Options.Types, func(t model.Type) bool { return t.Name == ref.Type })
 	if at < 0 {
 		return nil
 	}
-	return &p.Types[at]
+	return &p.Options.Types[at]
 }
 
 func (p *Records) makeRemoval(c *model.Creation, isStep bool) model.Spec {
@@ -259,51 +259,51 @@ func (p *Records) makeRemoval(c *model.Creation, isStep bool) model.Spec {
 		return nil
 	}
 	left := leftoverOf(c)
-	left.IsStep, left.Edition = isStep, p.Whole.Edition
+	left.IsStep, left.Edition = isStep, p.Options.Whole.Edition
 	return typ.Remove(left)
 }
 
-func (p *Records) explainNoRemoval(l *Leftover) string {
+func (p *Records) explainNoRemoval(l *Leftover) Stay {
 	ref, _ := model.ParseRef(l.ID)
 	switch {
 	case p.findType(l.ID) != nil:
-		return "its type removes nothing"
-	case p.Invalid[ref.Type] != "":
-		l.HasInvalidType = true
-		return "its type is invalid: " + p.Invalid[ref.Type]
+		return Stay{Why: TypeRemovesNothing, Text: "its type removes nothing"}
+	case p.Options.Invalid[ref.Type] != "":
+		return Stay{Why: InvalidType, Text: "its type is invalid: " + p.Options.Invalid[ref.Type]}
 	}
-	return "the folder of its type, types/" + ref.Type + ", is gone"
+	return Stay{Why: MissingType, Text: "the folder of its type, types/" + ref.Type + ", is gone"}
 }
 
 func leftoverOf(c *model.Creation) model.Leftover {
 	return model.Leftover{ID: c.ID, Object: c.Object, Part: c.Part, Proofs: c.Proofs, Backup: c.Backup, Found: c.Found}
 }
 
-// findObjection returns why an object stays although it has no owner, or "".
-func (p *Records) findObjection(l *Leftover) string {
+// findObjection returns why an object stays although it has no owner.
+func (p *Records) findObjection(l *Leftover, doubt Stay) Stay {
 	switch {
 	case l.Found && l.Kind == model.ObjectPath:
-		return "programs may keep their data among unpacked files"
+		return Stay{Why: Unpacked, Text: "programs may keep their data among unpacked files"}
 	case l.Found:
-		return "settle did not create it, or not all of it"
+		return Stay{Why: NotCreated, Text: "settle did not create it, or not all of it"}
 	case l.Restored:
-		return "settle restore has put it back"
-	case !p.Prune && l.Doubt != doubtOfFact && l.Rival == "": // --prune does not end these doubts
-		return ""
-	case l.Doubt != "":
-		return l.Doubt
+		return Stay{Why: Restored, Text: "settle restore has put it back"}
+	case !p.Options.Prune && doubt.Why != MovedFact && l.Rival == "": // --prune does not end these doubts
+		return Stay{}
+	case doubt.IsSet():
+		return doubt
 	}
 	switch h, ok := p.findUser(l.Key()); {
 	case !ok, l.IsInTheWay && h.resource != nil:
-		return ""
+		return Stay{}
 	case p.isInTheWay(l.Creation, h):
 		l.IsInTheWay = true
-		return ""
+		return Stay{}
 	case h.IsExclusive() && h.resource == nil:
-		return "it belongs to " + h.String()
+		return Stay{Why: OtherManifest, Text: "it belongs to " + h.String()}
+	case p.staysForHome(l):
+		return Stay{Why: NeededForHome, ID: h.id(), Text: h.String() + " still needs it"}
 	default:
-		l.StaysForHome = p.staysForHome(l)
-		return h.String() + " still needs it"
+		return Stay{Why: Needed, ID: h.id(), Text: h.String() + " still needs it"}
 	}
 }
 
@@ -314,7 +314,7 @@ func (p *Records) isInTheWay(c *model.Creation, h holder) bool {
 		return false
 	}
 	name := p.Resolve(c.Name)
-	if p.Real(name) != name {
+	if p.Options.Real(name) != name {
 		return h.resource != nil && h.resource.Footprint.Parents && h.IsExclusive() && strings.HasPrefix(h.Name, c.Name+"/")
 	}
 	return strings.HasPrefix(p.Resolve(h.Name), name+"/")
@@ -338,23 +338,23 @@ func (p *Records) findUser(key model.CreationKey) (holder, bool) {
 
 // listAll returns the claims of all manifests, and the sources of this one.
 func (p *Records) listAll() *owners {
-	all := newOwners(p.Whole, p.Sum)
-	for i := range p.Whole.Resources {
-		r := &p.Whole.Resources[i]
+	all := newOwners(p.Options.Whole, p.Options.Sum)
+	for i := range p.Options.Whole.Resources {
+		r := &p.Options.Whole.Resources[i]
 		for _, source := range r.Spec.About().Sources {
 			if r.Off == "" {
 				all.add(holder{Claim: &model.Claim{Object: model.PathObject(path.Clean(source)), Role: model.RoleNeeds}, resource: r})
 			}
 		}
 	}
-	for _, text := range p.Others() {
+	for _, text := range p.Options.Others() {
 		all.addList(text)
 	}
 	dirs := map[string]string{}
 	all.addRealPaths(func(name string) string {
 		dir := path.Dir(name)
 		if dirs[dir] == "" {
-			dirs[dir] = p.Real(dir)
+			dirs[dir] = p.Options.Real(dir)
 		}
 		return path.Join(dirs[dir], path.Base(name))
 	})
@@ -363,7 +363,7 @@ func (p *Records) listAll() *owners {
 
 // NameOwner is Ask.Owner for the resources of a type, which knows the entries of its own trees.
 func (p *Records) NameOwner(o model.Object, typ string) string {
-	o.Name = storedName(o, p.Sum)
+	o.Name = storedName(o, p.Options.Sum)
 	if h, ok := p.findUser(model.CreationKey{Object: o}); ok {
 		return h.String()
 	}
@@ -373,7 +373,7 @@ func (p *Records) NameOwner(o model.Object, typ string) string {
 	if id := p.spared()[p.Resolve(o.Name)]; id != "" {
 		return id
 	}
-	for _, dir := range []string{path.Dir(o.Name), p.Real(path.Dir(o.Name))} {
+	for _, dir := range []string{path.Dir(o.Name), p.Options.Real(path.Dir(o.Name))} {
 		for ; len(dir) > 1; dir = path.Dir(dir) {
 			for _, h := range p.all.byObject[model.PathObject(dir)] {
 				if h.Role == model.RoleFills && (h.resource == nil || h.resource.Type != typ) {

@@ -17,13 +17,13 @@ func IsStopped(o *model.Result) bool {
 // StoppedSince reports whether a service does not stand while onlyif stops it, and since when that is so. It is
 // new, or is refused a refresh. Before edition 3, only on_refresh: check makes a guard a test of the configuration.
 func (p *Records) StoppedSince(r *model.Resource, isRefreshed bool) (since int64, ok bool) {
-	if r.Off != "" || r.IgnoreFailure || !OwnsKind(r, model.ObjectUnit) || r.OnRefresh != model.RefreshChecks && !model.KeepsDaemonsForGuards.In(p.Whole.Edition) {
+	if r.Off != "" || r.IgnoreFailure || !OwnsKind(r, model.ObjectUnit) || r.OnRefresh != model.RefreshChecks && !model.KeepsDaemonsForGuards.In(p.Options.Whole.Edition) {
 		return 0, false
 	}
-	if since, ok = p.history.Stopped[p.Redact(r.ID())]; ok {
+	if since, ok = p.history.Stopped[p.Options.Redact(r.ID())]; ok {
 		return since, true
 	}
-	return p.Now, isRefreshed || !p.HasSucceeded(r)
+	return p.Options.Now, isRefreshed || !p.HasSucceeded(r)
 }
 
 // followStopped returns the entry of history.Stopped after a result.

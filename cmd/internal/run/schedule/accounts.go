@@ -16,8 +16,8 @@ type leaver struct {
 // listLeavers returns the accounts that this pass removes, or that only their home or a fact without a value keeps.
 func (s *Schedule) listLeavers() (list []leaver) {
 	records := s.Records
-	if s.Prune && s.findVeto() == "" && s.findVetoOfFact() != "" {
-		opts := s.Review
+	if s.Records.Options.Prune && !s.findVeto().IsSet() && s.findVetoOfFact().IsSet() {
+		opts := s.Input.Review
 		opts.Creations, _ = s.splitCreations()
 		records = prune.Review(opts)
 	}
@@ -32,9 +32,9 @@ func (s *Schedule) listLeavers() (list []leaver) {
 // access matches the objects of sudo and sshd, as Object.String has them.
 var access = model.Pattern(`^(/etc/(sudoers|ssh/|pam\.d/)|unit sshd?([.@]|$)|package (sudo|openssh))|/\.ssh(/|$)`)
 
-// HoldsClosing reports whether the declared resource n keeps a leaver's account open when it fails: the
+// DelaysClosing reports whether the declared resource n keeps a leaver's account open when it fails: the
 // leaver may then be the only one who can log in and repair it.
-func (s *Schedule) HoldsClosing(n int) bool {
+func (s *Schedule) DelaysClosing(n int) bool {
 	r := &s.Manifest.Resources[n]
 	return r.Type == model.ObjectUser || r.Type == model.ObjectGroup || slices.ContainsFunc(r.Objects, func(c model.Claim) bool {
 		return c.Role != model.RoleNeeds && access().MatchString(c.String())

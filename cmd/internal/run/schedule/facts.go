@@ -18,16 +18,16 @@ func listAwaited(r *model.Resource) []string {
 
 // findFirstWaiting returns the place in the order at which an apply has to read a fact, or -1.
 func (s *Schedule) findFirstWaiting() int {
-	if s.IsPlan || len(s.Unread) == 0 {
+	if s.Input.IsPlan || len(s.Input.Unread) == 0 {
 		return -1
 	}
-	return slices.IndexFunc(s.Selected.Order, func(n int) bool { return len(listAwaited(&s.Selected.Resources[n])) > 0 })
+	return slices.IndexFunc(s.Input.Selected.Order, func(n int) bool { return len(listAwaited(&s.Input.Selected.Resources[n])) > 0 })
 }
 
 // postpone ends the pass before the resource at a place in the order, which waits for a fact. The
 // resources that this one depends on are never left to a later pass.
 func (s *Schedule) postpone(first int) {
-	m := s.Selected
+	m := s.Input.Selected
 	fact := listAwaited(&m.Resources[m.Order[first]])[0]
 	subscribed := s.postponeRemovals(Reason{NeedsAllPaths, fact})
 	var inOrder Reason
@@ -58,7 +58,7 @@ func (s *Schedule) postpone(first int) {
 		}
 	}
 	for n := range m.Resources {
-		if _, isDone := s.Done[m.Resources[n].ID()]; isDone {
+		if _, isDone := s.Input.Done[m.Resources[n].ID()]; isDone {
 			s.Nodes[n].Later = Reason{}
 		}
 	}
@@ -69,14 +69,14 @@ func (s *Schedule) postpone(first int) {
 // each with the resource that has left.
 func (s *Schedule) postponeRemovals(why Reason) map[string]string {
 	subscribed := map[string]string{}
-	for _, l := range s.Leftovers {
-		if !s.Review.Prune || l.Doubt != "" {
+	for _, l := range s.Records.Leftovers {
+		if !s.Input.Review.Prune || l.IsInDoubt {
 			continue
 		}
 		for _, id := range l.Subscribers {
 			subscribed[id] = l.ID
 		}
-		if ref, _ := model.ParseRef(l.ID); l.Kept == "" {
+		if ref, _ := model.ParseRef(l.ID); !l.Stay.IsSet() {
 			s.Nodes = append(s.Nodes, Node{KindRemoval, ref, why})
 		}
 	}
@@ -89,12 +89,12 @@ func (s *Schedule) postponeRemovals(why Reason) map[string]string {
 // addFacts adds the facts that resources wait for. A required resource that is not selected counts as done.
 func (s *Schedule) addFacts() {
 	used, later := map[string]bool{}, s.ListLater()
-	for n := range s.Selected.Resources {
-		for _, id := range listAwaited(&s.Selected.Resources[n]) {
+	for n := range s.Input.Selected.Resources {
+		for _, id := range listAwaited(&s.Input.Selected.Resources[n]) {
 			used[id] = true
 		}
 	}
-	for _, fact := range s.Unread {
+	for _, fact := range s.Input.Unread {
 		node := Node{Kind: KindFact}
 		node.Ref, _ = model.ParseRef(fact.ID)
 		if at := slices.IndexFunc(fact.After, func(id string) bool { return later[id] }); at >= 0 {
@@ -114,36 +114,36 @@ func findFailedFact(unread []model.Fact) *model.Fact {
 }
 
 func (s *Schedule) areFactsOnlyBlocked() bool {
-	return !slices.ContainsFunc(s.Unread, func(fact model.Fact) bool { return fact.Err != nil && !s.Blocked[fact.ID] })
+	return !slices.ContainsFunc(s.Input.Unread, func(fact model.Fact) bool { return fact.Err != nil && !s.Input.Blocked[fact.ID] })
 }
 
 // MayDeclareMore reports whether a resource that waits for a fact may turn out to declare an entry of a purge.
-func (s *Schedule) MayDeclareMore() bool { return len(s.Unread) > 0 && s.failedFact == nil }
+func (s *Schedule) MayDeclareMore() bool { return len(s.Input.Unread) > 0 && s.failedFact == nil }
 
 // MayDeclareAgain reports whether a resource that waits for a fact may turn out to have the object of a removal.
 func (s *Schedule) MayDeclareAgain(r *Removal) bool {
-	return s.MayDeclareMore() && slices.ContainsFunc(s.Selected.Resources, func(declared model.Resource) bool {
+	return s.MayDeclareMore() && slices.ContainsFunc(s.Input.Selected.Resources, func(declared model.Resource) bool {
 		return declared.Type == s.Nodes[r.Index].Type && len(listAwaited(&declared)) > 0 && !slices.ContainsFunc(declared.Objects, func(c model.Claim) bool { return c.IsExclusive() })
 	})
 }
 
 // splitCreations returns the records that pruning may judge, and those of resources that still wait for a fact.
 func (s *Schedule) splitCreations() (judged, waiting []*model.Creation) {
-	if len(s.Unread)+len(s.Waited) == 0 {
-		return s.Review.Creations, nil
+	if len(s.Input.Unread)+len(s.Input.Waited) == 0 {
+		return s.Input.Review.Creations, nil
 	}
-	m := s.Review.Whole
+	m := s.Input.Review.Whole
 	waits := make(map[string]bool, len(m.Resources)) // has every declared id
 	for i := range m.Resources {
 		_, waits[m.Resources[i].ID()] = m.Resources[i].Spec.(*model.Waiting)
 	}
-	for _, c := range s.Review.Creations {
+	for _, c := range s.Input.Review.Creations {
 		isWaiting, isDeclared := waits[c.ID]
 		hasFact := slices.ContainsFunc(c.Settings, func(name string) bool { return strings.HasPrefix(name, model.FactSetting) })
 		switch {
-		case isWaiting, !isDeclared && hasFact && len(s.Unread) > 0:
+		case isWaiting, !isDeclared && hasFact && len(s.Input.Unread) > 0:
 			waiting = append(waiting, c)
-		case s.Waited[c.ID] && !hasFact: // the plan of this run could not show its removal
+		case s.Input.Waited[c.ID] && !hasFact: // the plan of this run could not show its removal
 			marked := *c
 			marked.Settings = append(slices.Clip(c.Settings), model.FactSetting)
 			judged = append(judged, &marked)
@@ -157,16 +157,16 @@ func (s *Schedule) splitCreations() (judged, waiting []*model.Creation) {
 // listWaitingPaths returns the generated files and the paths of waiting records, each with the id of its owner.
 func (s *Schedule) listWaitingPaths(waiting []*model.Creation) map[string]string {
 	spared := map[string]string{}
-	for id, paths := range s.LastStates {
+	for id, paths := range s.Input.LastStates {
 		if strings.HasPrefix(id, model.FactType+"#") {
 			for name := range strings.SplitSeq(paths, "\n") {
-				spared[s.Real(name)] = id
+				spared[s.Records.Options.Real(name)] = id
 			}
 		}
 	}
 	for _, c := range waiting {
 		if c.Kind == model.ObjectPath {
-			spared[s.Real(c.Name)] = c.ID
+			spared[s.Records.Options.Real(c.Name)] = c.ID
 		}
 	}
 	return spared
@@ -176,7 +176,7 @@ func (s *Schedule) listWaitingPaths(waiting []*model.Creation) map[string]string
 // owner for every entry.
 func (s *Schedule) FindOwner(o model.Object, typ string, isPurge bool) (id string) {
 	if o.Kind == model.ObjectPath && len(s.spared) > 0 {
-		dir := s.Real(o.Name)
+		dir := s.Records.Options.Real(o.Name)
 		for name, owner := range s.spared {
 			if disk.IsWithin(name, dir) && (id == "" || owner < id) {
 				id = owner
@@ -189,5 +189,5 @@ func (s *Schedule) FindOwner(o model.Object, typ string, isPurge bool) (id strin
 	case isPurge && s.failedFact != nil:
 		return s.failedFact.ID
 	}
-	return s.NameOwner(o, typ)
+	return s.Records.NameOwner(o, typ)
 }

@@ -8,10 +8,10 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// Holds reports whether the declared resource n keeps a removal from acting, when it has failed or was
+// Delays reports whether the declared resource n keeps a removal from acting, when it has failed or was
 // skipped. A skip, and a failure that began before the object left, do so only if the removal needs the resource.
-func (s *Schedule) Holds(n int, isSkipped bool, r *Removal) bool {
-	holdsCovered := slices.ContainsFunc(r.Covered, func(on *Removal) bool { return s.Holds(n, isSkipped, on) })
+func (s *Schedule) Delays(n int, isSkipped bool, r *Removal) bool {
+	holdsCovered := slices.ContainsFunc(r.Covered, func(on *Removal) bool { return s.Delays(n, isSkipped, on) })
 	return s.needs(r, n) || !isSkipped && !s.isOlder(n, r) || holdsCovered
 }
 
@@ -24,10 +24,10 @@ func (s *Schedule) needs(r *Removal, n int) bool {
 	if declared(r.Of) || slices.ContainsFunc(r.covers, declared) || slices.Contains(r.Replacements, n) {
 		return true
 	}
-	if (needed.Type == resources[r.Index].Type || slices.Contains(r.Successors, n)) && !s.HasSucceeded(needed) {
+	if (needed.Type == resources[r.Index].Type || slices.Contains(r.Successors, n)) && !s.Records.HasSucceeded(needed) {
 		return true
 	}
-	if needed.Type == resources[r.Index].Type && s.FailsToApplyEdit(needed) {
+	if needed.Type == resources[r.Index].Type && s.Records.FailsToApplyEdit(needed) {
 		return true
 	}
 	return slices.ContainsFunc(r.Replacements, func(replacement int) bool {
@@ -37,11 +37,11 @@ func (s *Schedule) needs(r *Removal, n int) bool {
 
 // isOlder reports whether a resource has failed since before the object of a removal left.
 func (s *Schedule) isOlder(n int, r *Removal) bool {
-	since, fails := s.FailsSince(&s.Manifest.Resources[n])
+	since, fails := s.Records.FailsSince(&s.Manifest.Resources[n])
 	if r.Of != nil {
 		return fails && since < r.Of.Left
 	}
-	return fails && since < cmp.Or(s.PurgeWaitsSince(&s.Manifest.Resources[r.Dir]), s.Now)
+	return fails && since < cmp.Or(s.Records.PurgeWaitsSince(&s.Manifest.Resources[r.Dir]), s.Records.Options.Now)
 }
 
 // mayPrecede reports whether the failure of a resource holds back neither a removal nor those before it.
@@ -50,23 +50,23 @@ func (s *Schedule) mayPrecede(r *Removal, n int) bool {
 	return s.isOlder(n, r) && !s.needs(r, n) && !slices.ContainsFunc(r.Before, isHeld) && !slices.ContainsFunc(r.Covered, isHeld)
 }
 
-// ListPurgesHeldBy returns the purges that a failure of the resource n would hold.
-func (s *Schedule) ListPurgesHeldBy(n int) []*Removal {
-	return slices.DeleteFunc(slices.Clone(s.Removals), func(r *Removal) bool { return r.Of != nil || !s.Holds(n, false, r) })
+// ListPurgesDelayedBy returns the purges that a failure of the resource n would hold.
+func (s *Schedule) ListPurgesDelayedBy(n int) []*Removal {
+	return slices.DeleteFunc(slices.Clone(s.Removals), func(r *Removal) bool { return r.Of != nil || !s.Delays(n, false, r) })
 }
 
-// GuardHolds reports whether the declared resource n keeps a removal from acting, when its onlyif stops it. A service
+// GuardDelays reports whether the declared resource n keeps a removal from acting, when its onlyif stops it. A service
 // does so for what has left together with a daemon, unless its guard has failed before: it may be false for good.
 // In edition 3, a resource that has yet to make its new path does so for its former path.
-func (s *Schedule) GuardHolds(n int, isRefreshed bool, r *Removal, hasDaemon func(*Removal) bool) bool {
+func (s *Schedule) GuardDelays(n int, isRefreshed bool, r *Removal, hasDaemon func(*Removal) bool) bool {
 	if r.Of == nil {
-		return slices.ContainsFunc(r.Covered, func(on *Removal) bool { return s.GuardHolds(n, isRefreshed, on, hasDaemon) })
+		return slices.ContainsFunc(r.Covered, func(on *Removal) bool { return s.GuardDelays(n, isRefreshed, on, hasDaemon) })
 	}
 	stopped := &s.Manifest.Resources[n]
 	if own := prune.FindOwnPath(stopped); own != "" {
-		return model.KeepsFormerPaths.In(s.Whole.Edition) && r.Of.ID == stopped.ID() && !s.Exists(own) && !slices.Contains(r.Replacements, n)
+		return model.KeepsFormerPaths.In(s.Records.Options.Whole.Edition) && r.Of.ID == stopped.ID() && !s.Records.Options.Exists(own) && !slices.Contains(r.Replacements, n)
 	}
-	since, ok := s.StoppedSince(stopped, isRefreshed)
+	since, ok := s.Records.StoppedSince(stopped, isRefreshed)
 	isAwaited := func(on *Removal) bool { return on.Of != nil && on.Of.Left <= since }
 	return ok && isAwaited(r) && slices.ContainsFunc(s.Removals, func(on *Removal) bool { return isAwaited(on) && hasDaemon(on) })
 }

@@ -29,13 +29,13 @@ func (s *Schedule) findNeighbours() *neighbours {
 		Schedule: s, byID: map[string]int{}, byClaim: map[model.Object][]int{}, byUse: map[string][]int{}, byAfter: map[string][]int{},
 		readers: map[int][]model.Edge{}, readersOf: map[string][]model.Edge{}, departing: map[string]bool{},
 	}
-	for _, l := range s.Leftovers {
+	for _, l := range s.Records.Leftovers {
 		if l.Kind == model.ObjectUnit {
 			t.departing[l.ID] = true
 		}
 	}
-	for n := range s.Selected.Resources {
-		r := &s.Selected.Resources[n]
+	for n := range s.Input.Selected.Resources {
+		r := &s.Input.Selected.Resources[n]
 		if r.Off != "" {
 			continue
 		}
@@ -53,7 +53,7 @@ func (t *neighbours) addClaims(n int, r *model.Resource) {
 		o := c.Object
 		switch o.Kind {
 		case model.ObjectPath:
-			o.Name = t.Locate(o.Name)
+			o.Name = t.Records.Locate(o.Name)
 		case model.ObjectPackage, repositoryKind:
 			o.Name = "" // any of them may replace any other
 		}
@@ -65,7 +65,7 @@ func (t *neighbours) addClaims(n int, r *model.Resource) {
 		t.byAfter[dir] = append(t.byAfter[dir], n)
 	}
 	for _, name := range r.Footprint.Uses {
-		t.byUse[t.Locate(name)] = append(t.byUse[t.Locate(name)], n)
+		t.byUse[t.Records.Locate(name)] = append(t.byUse[t.Records.Locate(name)], n)
 	}
 }
 
@@ -77,15 +77,15 @@ func (t *neighbours) addReader(n int, r *model.Resource) {
 		if e.By == model.ByType {
 			continue
 		}
-		on, back := &t.Selected.Resources[e.On], model.Edge{On: n, Refresh: e.Refresh}
+		on, back := &t.Input.Selected.Resources[e.On], model.Edge{On: n, Refresh: e.Refresh}
 		t.readers[e.On] = append(t.readers[e.On], back)
 		name := prune.FindOwnPath(on)
 		if name == "" {
 			continue
 		}
-		dir := path.Dir(t.Locate(name))
+		dir := path.Dir(t.Records.Locate(name))
 		if on.Footprint.Directory {
-			dir = t.Real(name)
+			dir = t.Records.Options.Real(name)
 		}
 		if list := t.readersOf[dir]; len(list) == 0 || list[len(list)-1] != back {
 			t.readersOf[dir] = append(list, back)
@@ -123,7 +123,7 @@ func (t *neighbours) listSubscribers(l *prune.Leftover) (list []int, notes []str
 		ref, _ := model.ParseRef(id)
 		known := len(list)
 		for _, e := range t.listReadersBeside(l) {
-			if r := &t.Selected.Resources[e.On]; e.Refresh && t.mayReplace(r, ref) && !slices.Contains(l.Subscribers, r.ID()) {
+			if r := &t.Input.Selected.Resources[e.On]; e.Refresh && t.mayReplace(r, ref) && !slices.Contains(l.Subscribers, r.ID()) {
 				list = append(list, e.On)
 			}
 		}
@@ -138,7 +138,7 @@ func (t *neighbours) listSubscribers(l *prune.Leftover) (list []int, notes []str
 // it has the same name in another instance. A service whose unit leaves has not been renamed.
 func (t *neighbours) mayReplace(r *model.Resource, former model.Ref) bool {
 	isSibling := strings.Contains(former.Name, "#") && path.Base(former.Name) == path.Base(r.Name)
-	return r.Type == former.Type && !t.departing[former.String()] && (isSibling || !t.HasSucceeded(r))
+	return r.Type == former.Type && !t.departing[former.String()] && (isSibling || !t.Records.HasSucceeded(r))
 }
 
 // listReadersBeside returns the readers that depend on the directory of a leftover or on a file there.
@@ -146,7 +146,7 @@ func (t *neighbours) listReadersBeside(l *prune.Leftover) []model.Edge {
 	if l.Kind != model.ObjectPath {
 		return nil
 	}
-	return t.readersOf[path.Dir(t.Locate(l.Name))]
+	return t.readersOf[path.Dir(t.Records.Locate(l.Name))]
 }
 
 // listReaders returns the commands and services that must not find a leftover beside its successor.
@@ -175,7 +175,7 @@ func (t *neighbours) listReaders(l *prune.Leftover, isOfService bool) (list []in
 		list = append(list, t.listConsumers(l.Name, false)...)
 	}
 	if rank(l.Creation) >= rankUser { // a service that moves to another account gives up the former one only when it restarts
-		return slices.DeleteFunc(list, func(n int) bool { return prune.OwnsKind(&t.Selected.Resources[n], model.ObjectUnit) })
+		return slices.DeleteFunc(list, func(n int) bool { return prune.OwnsKind(&t.Input.Selected.Resources[n], model.ObjectUnit) })
 	}
 	return list
 }
@@ -189,7 +189,7 @@ func (t *neighbours) listConsumers(name string, below bool) []int {
 		return read.By == model.ByInputs && (disk.IsWithin(name, read.Path) || below && disk.IsWithin(read.Path, name))
 	}
 	return slices.DeleteFunc(slices.Clone(t.inputs), func(n int) bool {
-		return !slices.ContainsFunc(t.Selected.Resources[n].Footprint.Reads, matches)
+		return !slices.ContainsFunc(t.Input.Selected.Resources[n].Footprint.Reads, matches)
 	})
 }
 
@@ -201,13 +201,13 @@ func (t *neighbours) listReplacements(l *prune.Leftover) (list []int) {
 		}
 		return list
 	}
-	name := t.Locate(l.Name)
+	name := t.Records.Locate(l.Name)
 	if l.IsInTheWay {
-		list = append(t.listBelow(t.Real(l.Name)), t.byClaim[model.PathObject(name)]...)
+		list = append(t.listBelow(t.Records.Options.Real(l.Name)), t.byClaim[model.PathObject(name)]...)
 	}
 	for dir := path.Dir(name); len(dir) > 1; dir = path.Dir(dir) {
 		for _, n := range t.byClaim[model.PathObject(dir)] {
-			if t.Selected.Resources[n].Footprint.Leaf {
+			if t.Input.Selected.Resources[n].Footprint.Leaf {
 				list = append(list, n)
 			}
 		}
@@ -232,9 +232,9 @@ func listIDs(l *prune.Leftover) (ids []model.Object) {
 
 // listEditors returns the new or changed resources that edit the file of a departing piece.
 func (t *neighbours) listEditors(l *prune.Leftover) []int {
-	return slices.DeleteFunc(slices.Clone(t.byClaim[model.PathObject(t.Locate(l.Name))]), func(n int) bool {
-		r := &t.Selected.Resources[n]
-		return r.ID() != l.ID && t.HasSucceeded(r)
+	return slices.DeleteFunc(slices.Clone(t.byClaim[model.PathObject(t.Records.Locate(l.Name))]), func(n int) bool {
+		r := &t.Input.Selected.Resources[n]
+		return r.ID() != l.ID && t.Records.HasSucceeded(r)
 	})
 }
 

@@ -32,7 +32,7 @@ func (s *Schedule) place() {
 	for at, n := range m.Order {
 		r := &m.Resources[n]
 		t.position[n], r.Upstream, r.Restarts = at, slices.Clip(r.Upstream), maps.Clone(r.Restarts) // Selected shares them
-		if _, fails := s.FailsSince(r); fails && s.FailFast && r.Off == "" {
+		if _, fails := s.Records.FailsSince(r); fails && s.Input.FailFast && r.Off == "" {
 			failing = append(failing, n)
 		}
 	}
@@ -49,7 +49,7 @@ func (s *Schedule) place() {
 		}
 		for _, n := range failing { // such a failure ends every run, and would hold the removal back for good
 			if s.mayPrecede(r, n) {
-				t.precede(r, n, NotHeldBy)
+				t.precede(r, n, NotDelayedBy)
 			}
 		}
 	}
@@ -77,7 +77,7 @@ func (t *placing) placeLeftover(r *Removal) {
 		t.precede(r, n, Disturbs)
 	}
 	switch {
-	case !t.PruneNow:
+	case !t.Input.PruneNow:
 		t.after[r.Index] = slices.DeleteFunc(slices.Clone(r.Successors), func(n int) bool { return slices.Contains(r.Replacements, n) })
 	case rank(l.Creation) < rankUser: // the resources may first have to stop using an account
 		t.advance(r, -1, Reason{Why: ByFlag})
@@ -101,10 +101,10 @@ func (t *placing) followsUnit(r *Removal) bool {
 // placePurge also gives a purge the subscribers of the leftovers in its directory. Their removals go first.
 func (t *placing) placePurge(r *Removal) {
 	name := prune.FindOwnPath(&t.Manifest.Resources[r.Dir])
-	dir := t.Real(name)
+	dir := t.Records.Options.Real(name)
 	r.Successors = t.listBelow(dir)
-	for _, l := range t.Leftovers {
-		if l.Kind == model.ObjectPath && l.Doubt == "" && strings.HasPrefix(t.Locate(l.Name), dir+"/") {
+	for _, l := range t.Records.Leftovers {
+		if l.Kind == model.ObjectPath && !l.IsInDoubt && strings.HasPrefix(t.Records.Locate(l.Name), dir+"/") {
 			r.covers = append(r.covers, l)
 		}
 	}
@@ -126,7 +126,7 @@ func (t *placing) placePurge(r *Removal) {
 			t.connect(r, []int{n}, Refreshes)
 		}
 	}
-	if t.PruneNow {
+	if t.Input.PruneNow {
 		t.position[r.Index], r.Early = t.position[r.Dir]+1, Reason{Why: ByFlag}
 	} else {
 		t.after[r.Index] = append(t.after[r.Index], r.Successors...)
@@ -168,8 +168,8 @@ func (t *placing) noteRestart(r *Removal, subscriber *model.Resource) {
 
 // ListRestarted returns the ids of the subscribers that a removal restarts, and that have no restart_on any more.
 func (s *Schedule) ListRestarted(r *Removal) (ids []string) {
-	for n := 0; len(s.Manifest.Resources[r.Index].Subscribers) > 0 && n < len(s.Selected.Resources); n++ {
-		if subscriber := &s.Manifest.Resources[n]; s.Selected.Resources[n].Restarts == nil && subscriber.Restarts[s.Nodes[r.Index].String()] {
+	for n := 0; len(s.Manifest.Resources[r.Index].Subscribers) > 0 && n < len(s.Input.Selected.Resources); n++ {
+		if subscriber := &s.Manifest.Resources[n]; s.Input.Selected.Resources[n].Restarts == nil && subscriber.Restarts[s.Nodes[r.Index].String()] {
 			ids = append(ids, subscriber.ID())
 		}
 	}

@@ -40,10 +40,10 @@ type Removal struct {
 
 // RemovalAt returns the removal with an index, or nil for a declared resource.
 func (s *Schedule) RemovalAt(n int) *Removal {
-	if n < len(s.Selected.Resources) {
+	if n < len(s.Input.Selected.Resources) {
 		return nil
 	}
-	return s.Removals[n-len(s.Selected.Resources)]
+	return s.Removals[n-len(s.Input.Selected.Resources)]
 }
 
 // RemovalOf returns the removal of a leftover, or nil when this pass has none.
@@ -89,14 +89,14 @@ func rank(c *model.Creation) int {
 // listRemovable returns the leftovers that get a removal, by rank, and the youngest first.
 func (s *Schedule) listRemovable() []*prune.Leftover {
 	var byRank [rankGroup + 1][]*prune.Leftover
-	for _, l := range slices.Backward(s.Leftovers) {
-		if s.Prune && l.Kept == "" {
+	for _, l := range slices.Backward(s.Records.Leftovers) {
+		if s.Records.Options.Prune && !l.Stay.IsSet() {
 			at := rank(l.Creation)
 			byRank[at] = append(byRank[at], l)
 		}
 	}
 	slices.SortStableFunc(byRank[rankDirectory], func(a, b *prune.Leftover) int {
-		return cmp.Compare(strings.Count(s.Locate(b.Name), "/"), strings.Count(s.Locate(a.Name), "/"))
+		return cmp.Compare(strings.Count(s.Records.Locate(b.Name), "/"), strings.Count(s.Records.Locate(a.Name), "/"))
 	})
 	return slices.Concat(byRank[:]...)
 }
@@ -123,8 +123,8 @@ func RunsProgram(r *model.Resource) bool {
 
 // listPurged returns the directories that have a purge.
 func (s *Schedule) listPurged() (dirs []int) {
-	for n := range s.Selected.Resources {
-		if Purges(&s.Selected.Resources[n]) {
+	for n := range s.Input.Selected.Resources {
+		if Purges(&s.Input.Selected.Resources[n]) {
 			dirs = append(dirs, n)
 		}
 	}
@@ -137,7 +137,7 @@ func (s *Schedule) addRemovals() {
 	if len(list)+len(leavers)+len(dirs) == 0 {
 		return
 	}
-	m, taken := new(*s.Selected), s.Selected.ListIDs()
+	m, taken := new(*s.Input.Selected), s.Input.Selected.ListIDs()
 	m.Resources = slices.Grow(slices.Clip(m.Resources), len(list)+len(dirs))
 	s.Manifest, s.removalOf = m, map[*prune.Leftover]*Removal{}
 	add := func(kind Kind, r *Removal, resource model.Resource) {
@@ -156,7 +156,7 @@ func (s *Schedule) addRemovals() {
 		s.closings++
 	}
 	for _, n := range dirs {
-		dir := &s.Selected.Resources[n]
+		dir := &s.Input.Selected.Resources[n]
 		add(KindPurge, &Removal{Dir: n}, model.Resource{
 			Ref: nameRemoval(dir.ID(), "purge", taken), Spec: dir.Footprint.Purge, Footprint: model.Footprint{Purge: dir.Footprint.Purge},
 			Upstream: []model.Edge{{On: n, By: model.ByObject}}, Subscribers: slices.Clone(dir.Subscribers),
@@ -171,7 +171,7 @@ func (s *Schedule) addRemovals() {
 	s.place()
 	for i, l := range list {
 		if l.Kind == model.ObjectPath {
-			s.Removals[i].Spellings = s.ListSpellings(l.Name)
+			s.Removals[i].Spellings = s.Records.ListSpellings(l.Name)
 		}
 	}
 }
@@ -182,7 +182,7 @@ func (s *Schedule) locateAll(list []*prune.Leftover) []model.Creation {
 	for i, l := range list {
 		located[i] = *l.Creation
 		if l.Kind == model.ObjectPath {
-			located[i].Name = s.Locate(l.Name)
+			located[i].Name = s.Records.Locate(l.Name)
 		}
 	}
 	return located
@@ -190,7 +190,7 @@ func (s *Schedule) locateAll(list []*prune.Leftover) []model.Creation {
 
 // ListReported returns the resources of Manifest that a report has. A purge is a part of its directory there.
 func (s *Schedule) ListReported() []model.Resource {
-	return s.Manifest.Resources[:len(s.Selected.Resources)+len(s.removalOf)+s.closings]
+	return s.Manifest.Resources[:len(s.Input.Selected.Resources)+len(s.removalOf)+s.closings]
 }
 
 // ListRemovalIDs returns the id of the removal of a leftover or, if this pass has none, those that it may have in another.

@@ -34,8 +34,8 @@ type Input struct {
 
 // Schedule is one pass of a run.
 type Schedule struct {
-	Input
-	*prune.Records
+	Input   Input
+	Records *prune.Records
 
 	// Manifest is what the engine walks: Selected, followed by the removals, the closings and then the purges of this pass.
 	Manifest *model.Manifest
@@ -90,12 +90,12 @@ const (
 
 // Why a removal goes before a declared resource.
 const (
-	Refreshes  Why = "refreshes"
-	ReplacedBy Why = "is replaced by"
-	ReadBy     Why = "is read by"
-	Disturbs   Why = "disturbs"
-	NotHeldBy  Why = "is not held by" // an old failure that would end the run
-	ByFlag     Why = "--prune-now"
+	Refreshes    Why = "refreshes"
+	ReplacedBy   Why = "is replaced by"
+	ReadBy       Why = "is read by"
+	Disturbs     Why = "disturbs"
+	NotDelayedBy Why = "is not delayed by" // an old failure that would end the run
+	ByFlag       Why = "--prune-now"
 )
 
 // New returns the schedule of the next pass.
@@ -122,36 +122,36 @@ func New(in Input) *Schedule {
 	return s
 }
 
-// findVeto returns why a run cannot tell which objects have left the manifest, or "".
-func (s *Schedule) findVeto() string {
+// findVeto returns why a run cannot tell which objects have left the manifest.
+func (s *Schedule) findVeto() prune.Stay {
 	switch {
-	case s.IsPartial:
-		return "a run with --only, --tags or --skip-tags removes nothing"
-	case s.ReplacesFact:
-		return "a run that replaces a fact removes nothing"
-	case s.OtherName != "":
-		return "this host has been applied as " + s.OtherName + " too; --adopt gives it its present name"
-	case len(s.Review.Whole.Resources) == 0 && !s.Review.Confirmed:
-		return "the manifest has no resources; --prune confirms that"
+	case s.Input.IsPartial:
+		return prune.Stay{Why: prune.PartialRun, Text: "a run with --only, --tags or --skip-tags removes nothing"}
+	case s.Input.ReplacesFact:
+		return prune.Stay{Why: prune.ReplacedFact, Text: "a run that replaces a fact removes nothing"}
+	case s.Input.OtherName != "":
+		return prune.Stay{Why: prune.OtherHostName, Text: "this host has been applied as " + s.Input.OtherName + " too; --adopt gives it its present name"}
+	case len(s.Input.Review.Whole.Resources) == 0 && !s.Input.Review.Confirmed:
+		return prune.Stay{Why: prune.NoResources, Text: "the manifest has no resources; --prune confirms that"}
 	}
-	return ""
+	return prune.Stay{}
 }
 
 // findVetoOfFact is findVeto for a fact that has no value.
-func (s *Schedule) findVetoOfFact() string {
+func (s *Schedule) findVetoOfFact() prune.Stay {
 	switch {
 	case s.failedFact != nil && !s.areFactsOnlyBlocked():
-		return "a run that cannot read " + s.failedFact.Name + " removes nothing"
-	case s.failedFact != nil && !s.PruneNow: // a leftover may hold the port of the failed resource
-		return "a failed resource keeps " + s.failedFact.Name + " from being read; --prune-now removes without waiting"
+		return prune.Stay{Why: prune.UnreadFact, ID: s.failedFact.ID, Text: "a run that cannot read " + s.failedFact.Name + " removes nothing"}
+	case s.failedFact != nil && !s.Input.PruneNow: // a leftover may hold the port of the failed resource
+		return prune.Stay{Why: prune.BlockedFact, ID: s.failedFact.ID, Text: "a failed resource keeps " + s.failedFact.Name + " from being read; --prune-now removes without waiting"}
 	}
-	return ""
+	return prune.Stay{}
 }
 
 // ListLater returns the ids of the resources that are left to a later pass.
 func (s *Schedule) ListLater() map[string]bool {
 	later := map[string]bool{}
-	for n := 0; !s.IsLast && n < len(s.Selected.Resources); n++ {
+	for n := 0; !s.IsLast && n < len(s.Input.Selected.Resources); n++ {
 		if node := &s.Nodes[n]; node.Later.Why != "" {
 			later[node.String()] = true
 		}

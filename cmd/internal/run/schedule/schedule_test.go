@@ -57,7 +57,7 @@ var questions = []struct {
 	{name: "a leaver, and an old failure", before: "ann backup", failing: "exec#backup", now: "backup", want: "exec#backup; user#ann"},
 	{
 		name: "a leaver, and an old failure that ends the run", before: "ann backup", failing: "exec#backup", now: "backup", flags: schedule.Input{FailFast: true},
-		want: "user#ann (is not held by exec#backup); exec#backup",
+		want: "user#ann (is not delayed by exec#backup); exec#backup",
 	},
 	{name: "a leaver whose uid is needed", before: "ann", now: "backup bob", want: "exec#backup; user#ann (is replaced by user#bob); user#bob; exec#backup holds user#ann; user#bob holds user#ann; user#bob holds user#ann (login)"},
 	{
@@ -229,11 +229,11 @@ func describeHolds(s *schedule.Schedule, n int, stopped string) (list []string) 
 	node := s.Nodes[n]
 	for _, r := range s.Removals {
 		switch {
-		case node.Kind != schedule.KindResource || s.PruneNow:
-		case r.Closes && !s.HoldsClosing(n):
-		case r.Closes, node.String() != stopped && s.Holds(n, false, r):
+		case node.Kind != schedule.KindResource || s.Input.PruneNow:
+		case r.Closes && !s.DelaysClosing(n):
+		case r.Closes, node.String() != stopped && s.Delays(n, false, r):
 			list = append(list, fmt.Sprintf("%s holds %s", node, s.Nodes[r.Index]))
-		case node.String() == stopped && s.GuardHolds(n, false, r, isUnit):
+		case node.String() == stopped && s.GuardDelays(n, false, r, isUnit):
 			list = append(list, fmt.Sprintf("%s stalls %s", node, s.Nodes[r.Index]))
 		}
 		if node.Kind == schedule.KindResource && s.Manifest.Resources[n].Restarts[s.Nodes[r.Index].String()] {
@@ -265,9 +265,9 @@ func describe(s *schedule.Schedule, stopped string) string {
 	for _, id := range s.ListReadyFacts() {
 		others = append(others, "read "+id)
 	}
-	for _, l := range s.Leftovers {
-		if l.Kept != "" {
-			others = append(others, l.ID+" stays: "+l.Kept)
+	for _, l := range s.Records.Leftovers {
+		if l.Stay.IsSet() {
+			others = append(others, l.ID+" stays: "+l.Stay.Text)
 		}
 	}
 	return strings.Join(append(walked, others...), "; ")

@@ -15,19 +15,19 @@ func (s *Schedule) findTwin(l *prune.Leftover) int {
 	if !HasProgram(l) {
 		return -1
 	}
-	return slices.IndexFunc(s.Selected.Resources, func(r model.Resource) bool {
+	return slices.IndexFunc(s.Input.Selected.Resources, func(r model.Resource) bool {
 		at := slices.IndexFunc(r.Objects, func(c model.Claim) bool { return c.Kind == l.Kind && c.Role == model.RoleOwns })
 		if at < 0 || r.ID() != l.ID && r.AliasID() != l.ID && !strings.EqualFold(dropSlashes(r.Objects[at].Name), dropSlashes(l.Name)) {
 			return false
 		}
-		return !slices.ContainsFunc(s.Creations, func(c *model.Creation) bool { return c.Object == r.Objects[at].Object && !c.Found })
+		return !slices.ContainsFunc(s.Records.Creations, func(c *model.Creation) bool { return c.Object == r.Objects[at].Object && !c.Found })
 	})
 }
 
 // KeepsForTwin reports whether the object of a removal stays when its twin finds its own present. Before
 // edition 3 it does so only when no two objects are thinkable.
 func (s *Schedule) KeepsForTwin(r *Removal) bool {
-	return model.KeepsForTwins.In(s.Whole.Edition) || slices.ContainsFunc(s.Manifest.Resources[r.Twin].Objects, func(c model.Claim) bool {
+	return model.KeepsForTwins.In(s.Records.Options.Whole.Edition) || slices.ContainsFunc(s.Manifest.Resources[r.Twin].Objects, func(c model.Claim) bool {
 		return c.Kind == r.Of.Kind && dropSlashes(c.Name) == dropSlashes(r.Of.Name)
 	})
 }

@@ -23,7 +23,7 @@ func (w *Walk) describeDeparture(ctx context.Context, ask model.Ask, r *removal)
 			}
 		}
 	}
-	if model.ExpiresLeavers.In(w.Whole.Edition) && len(r.Replacements) == 0 { // else a declared account takes the id, with all that has it
+	if model.ExpiresLeavers.In(w.Records.Options.Whole.Edition) && len(r.Replacements) == 0 { // else a declared account takes the id, with all that has it
 		d.Remains = w.listRemains(ctx, ask)
 	}
 	return d
@@ -31,7 +31,7 @@ func (w *Walk) describeDeparture(ctx context.Context, ask model.Ask, r *removal)
 
 // listRemains returns the paths of the objects that have left the manifest, and stay.
 func (w *Walk) listRemains(ctx context.Context, ask model.Ask) (paths []string) {
-	for _, l := range w.Leftovers {
+	for _, l := range w.Records.Leftovers {
 		var own []string
 		if l.Kind == model.ObjectPath && !model.IsPiece(l.Part) {
 			own = []string{l.Name}
@@ -42,8 +42,8 @@ func (w *Walk) listRemains(ctx context.Context, ask model.Ask) (paths []string) 
 			paths = append(paths, own...)
 		}
 	}
-	declared := w.Whole.ListIDs()
-	for _, c := range w.Creations {
+	declared := w.Records.Options.Whole.ListIDs()
+	for _, c := range w.Records.Creations {
 		if c.Keep && !declared[c.ID] {
 			paths = append(paths, c.Name)
 		}
@@ -67,7 +67,7 @@ func (r *removal) checkClosing(ctx context.Context, ask model.Ask) (model.Decisi
 		return d, err
 	}
 	if r.walk.isOverLimit(ctx, ask) {
-		if r.Of.StaysForHome { // it has no removal that would fail the run
+		if r.Of.Stay.Why == prune.NeededForHome { // it has no removal that would fail the run
 			return model.Decision{}, errors.New("the account stays open: " + r.walk.excess)
 		}
 		return model.Decision{Warnings: []string{"the account stays open: " + r.walk.excess}}, nil
@@ -93,7 +93,7 @@ func (r *removal) checkClosing(ctx context.Context, ask model.Ask) (model.Decisi
 func (w *Walk) explainClosing(l *prune.Leftover) string {
 	scheduled := w.RemovalOf(l)
 	switch {
-	case l.StaysForHome:
+	case l.Stay.Why == prune.NeededForHome:
 		return "it has left the manifest, and stays only for its home"
 	case scheduled == nil:
 		return "its removal waits for a fact"
@@ -113,13 +113,13 @@ func (w *Walk) explainClosing(l *prune.Leftover) string {
 
 // holdAccess is holdForTrouble for a removal that takes a group or keys from a person. That waits only for what a closing waits for.
 func (w *Walk) holdAccess(ctx context.Context, t *engine.Task, r *removal, o *model.Result) bool {
-	if id := w.findAccessFailure(); id != "" && !w.PruneNow { // also for one that is older than the removal
+	if id := w.findAccessFailure(); id != "" && !w.Input.PruneNow { // also for one that is older than the removal
 		if !w.holdForTrouble(ctx, t, r, o) {
 			*o = r.wait(id, "has not succeeded")
 		}
 		return true
 	}
-	mayLockOut := w.hasChangedAccess() || !w.IsPlan && isLockOut(w.opts.Supervisor.FindObjection(ctx, o))
+	mayLockOut := w.hasChangedAccess() || !w.Input.IsPlan && isLockOut(w.opts.Supervisor.FindObjection(ctx, o))
 	return w.opts.Supervisor.WasUndone(o.ID) && w.holdUndone(r, o) || mayLockOut && w.holdForChecks(ctx, r, o)
 }
 
@@ -128,9 +128,9 @@ func isLockOut(check string) bool { return check == model.CheckSudo || check == 
 // hasChangedAccess reports whether the run has changed sudo, sshd or PAM. An automatic undo would bring back their former
 // rules, but not the accounts and memberships that these name.
 func (w *Walk) hasChangedAccess() bool {
-	for n := range w.Selected.Resources {
-		isAccount := slices.Contains([]string{model.ObjectUser, model.ObjectGroup}, w.Selected.Resources[n].Type)
-		if !isAccount && w.isChanged(n) && w.HoldsClosing(n) {
+	for n := range w.Input.Selected.Resources {
+		isAccount := slices.Contains([]string{model.ObjectUser, model.ObjectGroup}, w.Input.Selected.Resources[n].Type)
+		if !isAccount && w.isChanged(n) && w.DelaysClosing(n) {
 			return true
 		}
 	}
@@ -170,18 +170,18 @@ func (w *Walk) closeAfterStop(ctx context.Context, plan model.Plan, opts engine.
 // findAccessFailure returns the id of what may keep the other admins out, or "".
 func (w *Walk) findAccessFailure() string {
 	for _, f := range w.listFailures() {
-		if (!f.Pending || willFail(f.Result)) && w.HoldsClosing(f.index) {
+		if (!f.Pending || willFail(f.Result)) && w.DelaysClosing(f.index) {
 			return f.ID
 		}
 	}
-	for n := range w.Selected.Resources {
-		if w.isCutShort && w.HoldsClosing(n) && w.isStillDue(n) {
-			return w.Selected.Resources[n].ID()
+	for n := range w.Input.Selected.Resources {
+		if w.isCutShort && w.DelaysClosing(n) && w.isStillDue(n) {
+			return w.Input.Selected.Resources[n].ID()
 		}
 	}
 	for _, r := range w.removals {
-		n := slices.IndexFunc(w.Selected.Resources, func(declared model.Resource) bool { return r.waits != "" && declared.ID() == r.waits })
-		if isLockOut(r.waits) || n >= 0 && w.HoldsClosing(n) {
+		n := slices.IndexFunc(w.Input.Selected.Resources, func(declared model.Resource) bool { return r.waits != "" && declared.ID() == r.waits })
+		if isLockOut(r.waits) || n >= 0 && w.DelaysClosing(n) {
 			return r.waits
 		}
 	}

@@ -19,7 +19,7 @@ type daemons struct {
 // recallDaemons takes over the units that a killed run has left stopped.
 func (w *Walk) recallDaemons() {
 	w.suspended = w.opts.Memory.Suspended
-	if len(w.suspended) > 0 && !w.IsPlan {
+	if len(w.suspended) > 0 && !w.Input.IsPlan {
 		w.suspended = w.opts.Replay().Suspended // an earlier pass may have started them
 	}
 	w.suspended = slices.Clone(w.suspended)
@@ -42,17 +42,17 @@ func (w *Walk) findRemoval(u model.Suspension) *removal {
 
 // findUsage returns the functions of the type that stops and starts units.
 func (w *Walk) findUsage() (model.Usage, bool) {
-	at := slices.IndexFunc(w.Types, func(t model.Type) bool { return t.Usage.Halt != nil })
+	at := slices.IndexFunc(w.Records.Options.Types, func(t model.Type) bool { return t.Usage.Halt != nil })
 	if at < 0 {
 		return model.Usage{}, false
 	}
-	return w.Types[at].Usage, true
+	return w.Records.Options.Types[at].Usage, true
 }
 
 // mayNeedPorts reports whether a checked resource installs a package, or starts or refreshes a service. A package
 // that a declared service follows tries first: the old daemon then serves until the new one is configured.
 func (w *Walk) mayNeedPorts(t *engine.Task, o *model.Result) (mayNeed, triesFirst bool) {
-	if len(w.removals) == 0 || w.PruneNow || t.Resource.Removal || o.Fails != model.No || w.repeatsFailure(t.Resource) {
+	if len(w.removals) == 0 || w.Input.PruneNow || t.Resource.Removal || o.Fails != model.No || w.repeatsFailure(t.Resource) {
 		return false, false
 	}
 	has := func(how model.TraceKind, kind string) bool {
@@ -74,11 +74,11 @@ func (w *Walk) mayNeedPorts(t *engine.Task, o *model.Result) (mayNeed, triesFirs
 // repeatsFailure reports whether a resource has failed in the last apply, and nothing has changed for it since: neither
 // the manifest nor an object in this run. The departing daemons were stopped for it then, in vain.
 func (w *Walk) repeatsFailure(r *model.Resource) bool {
-	if _, fails := w.FailsSince(r); !fails || w.opts.Again || !w.IsRepeated() {
+	if _, fails := w.Records.FailsSince(r); !fails || w.opts.Again || !w.Records.IsRepeated() {
 		return false
 	}
-	for n := range w.Selected.Resources {
-		if o := w.resultOf(n); o != nil && (o.Status == model.Changed || o.Status == model.WouldRun) && len(w.Selected.Resources[n].Objects) > 0 {
+	for n := range w.Input.Selected.Resources {
+		if o := w.resultOf(n); o != nil && (o.Status == model.Changed || o.Status == model.WouldRun) && len(w.Input.Selected.Resources[n].Objects) > 0 {
 			return false
 		}
 	}
@@ -210,7 +210,7 @@ func (w *Walk) resumeUnit(ctx context.Context, u model.Suspension, force bool, r
 		return
 	}
 	left := "an earlier run has left " + u.Unit + " stopped for its successor"
-	if w.IsPlan {
+	if w.Input.IsPlan {
 		report.Notes = append(report.Notes, left+"; the apply starts it again unless that has taken its place")
 		return
 	}

@@ -16,15 +16,15 @@ import (
 // objects that are gone by other means.
 func (w *Walk) Finish(ctx context.Context, results []model.Result) (list []model.LeftBehind, err error) {
 	w.noteCommands()
-	if len(w.Leftovers) > 0 {
+	if len(w.Records.Leftovers) > 0 {
 		remaining, gone := w.listRemaining(ctx, results)
 		list, err = w.describe(remaining), w.ledger.Put(gone...)
 	}
 	for _, r := range w.removals {
 		if r.Of == nil && r.waits != "" {
 			dir := &w.Manifest.Resources[r.Dir]
-			entries := model.Object{Kind: model.PartEntries, Name: w.Redact(prune.FindOwnPath(dir))}
-			list = append(list, model.LeftBehind{ID: w.Redact(dir.ID()), Object: entries, WaitsFor: w.Redact(r.waits)})
+			entries := model.Object{Kind: model.PartEntries, Name: w.Records.Options.Redact(prune.FindOwnPath(dir))}
+			list = append(list, model.LeftBehind{ID: w.Records.Options.Redact(dir.ID()), Object: entries, WaitsFor: w.Records.Options.Redact(r.waits)})
 		}
 	}
 	return list, err
@@ -42,8 +42,8 @@ type remainder struct {
 func (w *Walk) listRemaining(ctx context.Context, results []model.Result) (remaining []remainder, gone []*model.Creation) {
 	purged := w.listPurged(results)
 	hasChanged := slices.ContainsFunc(results, func(o model.Result) bool { return o.Status == model.Changed })
-	for _, l := range w.Leftovers {
-		left, mayBeGone := remainder{Leftover: l, kept: l.Kept}, true
+	for _, l := range w.Records.Leftovers {
+		left, mayBeGone := remainder{Leftover: l, kept: l.Stay.Text}, true
 		if r := w.RemovalOf(l); r != nil {
 			o := &results[r.Index]
 			if waits := w.removalAt(r.Index).waits; waits != "" {
@@ -92,9 +92,9 @@ func (w *Walk) describe(remaining []remainder) (list []model.LeftBehind) {
 	}
 	listed := map[model.LeftBehind]bool{}
 	for _, l := range remaining {
-		item := model.LeftBehind{ID: l.ID, Object: model.Object{Kind: l.Kind, Name: w.Redact(l.Name)}, Moved: l.HasMoved, WaitsFor: w.Redact(l.waitsFor)}
+		item := model.LeftBehind{ID: l.ID, Object: model.Object{Kind: l.Kind, Name: w.Records.Options.Redact(l.Name)}, Moved: l.HasMoved, WaitsFor: w.Records.Options.Redact(l.waitsFor)}
 		if l.waitsFor == "" {
-			item.Kept, item.InvalidType = w.Redact(l.kept), l.HasInvalidType
+			item.Kept, item.InvalidType = w.Records.Options.Redact(l.kept), l.Stay.Why == prune.InvalidType
 		}
 		if !listed[item] && (l.Part != model.PartParent || !implied[[2]string{l.ID, l.Name}]) {
 			list, listed[item] = append(list, item), true
@@ -118,24 +118,24 @@ func (w *Walk) findAwaited(scheduled *schedule.Removal) string {
 
 // noteCommands says which commands have left the manifest. Pruning cannot undo them.
 func (w *Walk) noteCommands() {
-	if !w.Prune || w.Veto != "" {
+	if !w.Records.Options.Prune || w.Records.Options.Veto.IsSet() {
 		return
 	}
-	if ids := w.ListDepartedCommands(); len(ids) > 0 {
+	if ids := w.Records.ListDepartedCommands(); len(ids) > 0 {
 		w.noteRun("no longer in the manifest: "+model.ListPaths(ids), "settle does not undo a command, so its effect stays")
 	}
 }
 
 // History returns prune.Options.Last for the next run, or nil when this manifest needs none.
 func (w *Walk) History(results []model.Result) []byte {
-	if !w.Prune && len(w.Last) == 0 && !prune.HasObjects(w.Selected) {
+	if !w.Records.Options.Prune && len(w.Records.Options.Last) == 0 && !prune.HasObjects(w.Input.Selected) {
 		return nil
 	}
 	var waiting map[string]int64
-	if len(w.Selected.Resources) == len(w.Whole.Resources) {
+	if len(w.Input.Selected.Resources) == len(w.Records.Options.Whole.Resources) {
 		waiting = w.listWaitingPurges()
 	}
-	return w.EncodeHistory(results[:len(w.Selected.Resources)], waiting)
+	return w.Records.EncodeHistory(results[:len(w.Input.Selected.Resources)], waiting)
 }
 
 // listWaitingPurges returns since when each purge waits, by the id of its directory.
@@ -146,8 +146,8 @@ func (w *Walk) listWaitingPurges() map[string]int64 {
 			continue
 		}
 		dir, o := &w.Manifest.Resources[r.Dir], w.resultOf(r.Index)
-		if since := w.PurgeWaitsSince(dir); r.waits != "" || since != 0 && (o == nil || o.Blocks()) {
-			waiting[w.Redact(dir.ID())] = cmp.Or(since, w.Now)
+		if since := w.Records.PurgeWaitsSince(dir); r.waits != "" || since != 0 && (o == nil || o.Blocks()) {
+			waiting[w.Records.Options.Redact(dir.ID())] = cmp.Or(since, w.Records.Options.Now)
 		}
 	}
 	return waiting

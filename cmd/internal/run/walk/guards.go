@@ -37,7 +37,7 @@ func (w *Walk) askGuards(ctx context.Context, isRemoval bool) {
 		return
 	}
 	w.watched = nil
-	for n := range w.Selected.Resources {
+	for n := range w.Input.Selected.Resources {
 		if w.mayBecomeDue(n) && model.HasCause(w.checkAgain(ctx, n).Causes, model.CauseGuard) {
 			w.watched = append(w.watched, n)
 		}
@@ -77,7 +77,7 @@ func (w *Walk) walkAgain(ctx context.Context) error {
 	if len(w.removals) == 0 || w.hasStopped(ctx) {
 		return nil
 	}
-	if w.IsPlan {
+	if w.Input.IsPlan {
 		w.announceGuards()
 		return nil
 	}
@@ -130,7 +130,7 @@ func (w *Walk) repeat(ctx context.Context) error {
 		}
 		return o, rest
 	}
-	results, err := engine.Run(ctx, &model.Plan{Manifest: w.Manifest, Whole: w.Whole, Memory: w.opts.Replay(), Run: w.opts.RunID, Done: done}, opts)
+	results, err := engine.Run(ctx, &model.Plan{Manifest: w.Manifest, Whole: w.Records.Options.Whole, Memory: w.opts.Replay(), Run: w.opts.RunID, Done: done}, opts)
 	for n := range results {
 		if results[n].Status == model.NotReached && !w.Decisions[n].Acted {
 			finish(n, &results[n])
@@ -181,7 +181,7 @@ func (w *Walk) announceGuards() {
 
 // listIDs returns the ids of the chosen resources.
 func (w *Walk) listIDs(isChosen func(n int) bool) (ids []string) {
-	for n := range w.Selected.Resources {
+	for n := range w.Input.Selected.Resources {
 		if isChosen(n) {
 			ids = append(ids, w.Nodes[n].String())
 		}

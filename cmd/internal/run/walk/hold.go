@@ -46,7 +46,7 @@ func (r *removal) findObject() model.Object {
 }
 
 func (w *Walk) holdForTrouble(ctx context.Context, t *engine.Task, r *removal, o *model.Result) bool {
-	return w.holdUndone(r, o) || !w.PruneNow && w.holdForFailures(ctx, t, r, o) || w.holdForChecks(ctx, r, o)
+	return w.holdUndone(r, o) || !w.Input.PruneNow && w.holdForFailures(ctx, t, r, o) || w.holdForChecks(ctx, r, o)
 }
 
 func (w *Walk) holdForFailures(ctx context.Context, t *engine.Task, r *removal, o *model.Result) bool {
@@ -81,7 +81,7 @@ func (w *Walk) findHolder(ctx context.Context, ask model.Ask, r *removal) (id, v
 // findSkippedEdit returns the id of the failure that keeps a resource of a removal's type from changing the content
 // of its path, or "". The content may be what the departing object had. It is "" before edition 3.
 func (w *Walk) findSkippedEdit(ctx context.Context, r *removal) string {
-	if !model.WaitsForFailedEdits.In(w.Whole.Edition) || r.Of == nil || r.Of.Kind != model.ObjectPath {
+	if !model.WaitsForFailedEdits.In(w.Records.Options.Whole.Edition) || r.Of == nil || r.Of.Kind != model.ObjectPath {
 		return ""
 	}
 	for _, f := range w.listFailures() {
@@ -138,7 +138,7 @@ func (w *Walk) listFailures() []failure {
 func (w *Walk) findFailure(r *removal, failures []failure, fails func(*model.Result) bool) string {
 	for _, f := range failures {
 		isSkipped := !f.Pending && !hasFailed(f.Result)
-		if (isSkipped || fails(f.Result)) && w.Holds(f.index, isSkipped, r.Removal) {
+		if (isSkipped || fails(f.Result)) && w.Delays(f.index, isSkipped, r.Removal) {
 			return cmp.Or(f.RootCause, f.ID)
 		}
 	}
@@ -166,7 +166,7 @@ func (w *Walk) lookAhead(ctx context.Context, skipGuards bool) (failures []failu
 			w.prepare(ctx, &t)
 			return engine.Preview(ctx, t)
 		}
-		plan := &model.Plan{Manifest: w.Manifest, Whole: w.Whole, Memory: w.opts.Memory, Done: w.listEnded()}
+		plan := &model.Plan{Manifest: w.Manifest, Whole: w.Records.Options.Whole, Memory: w.opts.Memory, Done: w.listEnded()}
 		opts := engine.Options{Act: preview, SkipGuards: skipGuards, Journal: engine.NoJournal{}, Now: time.Now}
 		w.foreseen, _ = engine.Run(ctx, plan, opts) // only a journal or a saved plan makes an error
 	}
@@ -183,7 +183,7 @@ func (w *Walk) listEnded() map[string]model.Result {
 	w.ended.Lock()
 	defer w.ended.Unlock()
 	done := map[string]model.Result{}
-	for id, o := range w.Done { // the walk may not have passed it yet
+	for id, o := range w.Input.Done { // the walk may not have passed it yet
 		if o.Status == model.Stable || o.Status == model.Changed {
 			done[id] = model.Result{ID: id, Status: model.Stable, Acted: o.Acted}
 		}

@@ -20,8 +20,8 @@ type limit struct {
 // isOverLimit reports whether the run has more removals than its manifest allows. The first call comes before any has acted.
 func (w *Walk) isOverLimit(ctx context.Context, ask model.Ask) bool {
 	w.counting.Do(func() {
-		most := w.Whole.MaxRemovals
-		if most == nil || w.Confirmed || len(w.removals) <= *most {
+		most := w.Records.Options.Whole.MaxRemovals
+		if most == nil || w.Records.Options.Confirmed || len(w.removals) <= *most {
 			return
 		}
 		due := map[model.CreationKey]bool{}

@@ -31,16 +31,16 @@ func (t *turn) countChange() {
 // recallObjects checks the programs of earlier passes whose type has a leftover. The manifest was loaded
 // again since then, and the type has to know which objects are declared before it removes one.
 func (w *Walk) recallObjects(ctx context.Context) {
-	if !w.IsLast || len(w.Done) == 0 || w.opts.SkipGuards {
+	if !w.IsLast || len(w.Input.Done) == 0 || w.opts.SkipGuards {
 		return
 	}
 	isLeft := map[string]bool{}
-	for _, l := range w.Leftovers {
+	for _, l := range w.Records.Leftovers {
 		isLeft[l.Kind] = true
 	}
-	for n := range w.Selected.Resources {
+	for n := range w.Input.Selected.Resources {
 		r := &w.Manifest.Resources[n]
-		o, isEarlier := w.Done[r.ID()]
+		o, isEarlier := w.Input.Done[r.ID()]
 		if ctx.Err() == nil && isEarlier && !o.Blocks() && isLeft[program.KindOf(r.Type)] && schedule.RunsProgram(r) {
 			_, _ = r.Spec.Check(ctx, w.newTask(ctx, n, &o).Ask) // the second look reports a difference
 		}
@@ -49,16 +49,16 @@ func (w *Walk) recallObjects(ctx context.Context) {
 
 // lookAgain checks the resources with a program after which something has acted.
 func (w *Walk) lookAgain(ctx context.Context) {
-	if w.IsPlan || !w.IsLast {
+	if w.Input.IsPlan || !w.IsLast {
 		return
 	}
 	hasActedEarlier := false
-	for _, o := range w.Done {
+	for _, o := range w.Input.Done {
 		hasActedEarlier = hasActedEarlier || o.Acted
 	}
-	for n := range w.Selected.Resources {
+	for n := range w.Input.Selected.Resources {
 		r, o := &w.Manifest.Resources[n], &w.Decisions[n]
-		_, isEarlier := w.Done[o.ID]
+		_, isEarlier := w.Input.Done[o.ID]
 		isStale := w.seen[n] < w.changes.Load() || isEarlier && hasActedEarlier
 		isRight := (o.Status == model.Stable || o.Status == model.Changed) && !model.HasCause(o.Causes, model.CauseGuard)
 		if ctx.Err() == nil && isStale && isRight && schedule.RunsProgram(r) && w.lookAt(ctx, n) {
@@ -87,7 +87,7 @@ func (w *Walk) lookAt(ctx context.Context, n int) bool {
 		return len(added) > 0
 	case isUnready: // as while its server restarts
 		o.Notes = append(o.Notes, "it could not be checked at the end of the run: "+finding)
-	case !model.FailsOnSecondLook.In(w.Whole.Edition):
+	case !model.FailsOnSecondLook.In(w.Records.Options.Whole.Edition):
 		o.Notes = append(o.Notes, "at the end of the run it is no longer as declared: "+finding)
 	default:
 		o.Status, o.Ignored = model.Failed, w.Manifest.Resources[n].IgnoreFailure

@@ -12,7 +12,7 @@ import (
 // chooseAct returns the first half of a turn. A closing compares itself with a saved plan: a refusal by the engine would stop the other closings.
 func (w *Walk) chooseAct(n int) engine.Act {
 	r := w.removalAt(n)
-	if r != nil && !w.IsPlan && (r.Closes || r.goesWithShownAccount()) {
+	if r != nil && !w.Input.IsPlan && (r.Closes || r.goesWithShownAccount()) {
 		return engine.Apply
 	}
 	return w.opts.Act

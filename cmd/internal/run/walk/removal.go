@@ -44,10 +44,10 @@ func newRemoval(w *Walk, scheduled *schedule.Removal) *removal {
 
 // removalAt returns the removal with an index, or nil for a declared resource.
 func (w *Walk) removalAt(n int) *removal {
-	if n < len(w.Selected.Resources) {
+	if n < len(w.Input.Selected.Resources) {
 		return nil
 	}
-	return w.removals[n-len(w.Selected.Resources)]
+	return w.removals[n-len(w.Input.Selected.Resources)]
 }
 
 // wait returns the result of a removal that waits for a failure.
@@ -155,7 +155,7 @@ func (r *removal) spareTwin(ctx context.Context, ask model.Ask, d *model.Decisio
 	doubt := twin.ID() + " finds an object that settle has not created, which may be this one in another spelling"
 	switch {
 	case !d.KnowsSpellings && slices.ContainsFunc(found.Traces, func(t model.Trace) bool { return t.Kind == r.Of.Kind && t.How == model.TraceFound }):
-	case model.KeepsForTwins.In(r.walk.Whole.Edition) && model.HasCause(found.Causes, model.CauseGuard) && len(found.Traces) == 0:
+	case model.KeepsForTwins.In(r.walk.Records.Options.Whole.Edition) && model.HasCause(found.Causes, model.CauseGuard) && len(found.Traces) == 0:
 		doubt = twin.ID() + " is stopped by its guard, and may declare this object in another spelling"
 	default:
 		return
@@ -201,7 +201,7 @@ func (r *removal) Run(ctx context.Context, stage model.Stage) (model.Effect, err
 // replacement has the place by now.
 func (w *Walk) putBack(ctx context.Context, failed int, o *model.Result) {
 	lacksPlace := o.Status == model.Failed || o.Status == model.Interrupted || o.Stop != nil && o.Status != model.Changed
-	if len(w.removals) == 0 || w.PruneNow || !lacksPlace {
+	if len(w.removals) == 0 || w.Input.PruneNow || !lacksPlace {
 		return
 	}
 	w.stopping.Lock()
@@ -239,5 +239,5 @@ func (w *Walk) undoRemoval(ctx context.Context, r *removal) error {
 
 // backUpRecord lets settle restore put a record back together with its file.
 func (w *Walk) backUpRecord(c *model.Creation) {
-	_ = backup.SaveRecord(w.opts.BackupDir, w.Whole.Identity, c) // without it the file comes back as someone else's
+	_ = backup.SaveRecord(w.opts.BackupDir, w.Records.Options.Whole.Identity, c) // without it the file comes back as someone else's
 }

@@ -48,7 +48,7 @@ func (t *turn) listSuspects() (list []*removal) {
 	if t.ledger == nil || t.Resource.Removal || t.result.Status != model.Failed || t.result.Ignored || t.result.Stop != nil {
 		return nil
 	}
-	for _, purge := range t.ListPurgesHeldBy(t.Index) {
+	for _, purge := range t.ListPurgesDelayedBy(t.Index) {
 		if r := t.removalAt(purge.Index); r.early == nil && t.mayObjectTo(purge) {
 			list = append(list, r)
 		}
@@ -102,7 +102,7 @@ func (t *turn) mayGoEarly(r *removal) bool {
 		}
 		successor := &t.Manifest.Resources[n]
 		_, err := os.Lstat(prune.FindOwnPath(successor)) // it may have succeeded at another path
-		return err != nil || !t.HasSucceeded(successor)
+		return err != nil || !t.Records.HasSucceeded(successor)
 	}
 	lacksSuccessor := func(r *schedule.Removal) bool { return slices.ContainsFunc(r.Successors, isMissing) }
 	return r.early == nil && t.opts.Supervisor.Hold(&r.resource) == "" && t.resultOf(r.Index) == nil && !lacksSuccessor(r.Removal) && !slices.ContainsFunc(r.Covered, lacksSuccessor) &&

@@ -11,7 +11,7 @@ func (w *Walk) review(left *model.Outcomes) {
 	if !w.IsLast {
 		return
 	}
-	for n := range w.Selected.Resources {
+	for n := range w.Input.Selected.Resources {
 		r, o := &w.Manifest.Resources[n], &w.Decisions[n]
 		if r.Footprint.Review == nil || o.Blocks() || o.Status == model.Failed || model.HasCause(o.Causes, model.CauseGuard) {
 			continue
@@ -20,7 +20,7 @@ func (w *Walk) review(left *model.Outcomes) {
 		switch {
 		case len(findings) == 0:
 			continue
-		case !model.WarnsOfReviews.In(w.Whole.Edition):
+		case !model.WarnsOfReviews.In(w.Records.Options.Whole.Edition):
 			o.Notes = slices.Concat(o.Notes, findings)
 		default:
 			o.Warnings = slices.Concat(o.Warnings, findings)

@@ -23,7 +23,7 @@ func (w *Walk) findStopped(ctx context.Context, ask model.Ask, r *removal, isSto
 	hasDaemon := func(on *schedule.Removal) bool { return w.hasDaemon(ctx, ask, w.removalAt(on.Index)) }
 	for _, n := range guarded {
 		o := w.resultOf(n)
-		if isStopped(o) && w.GuardHolds(n, len(o.RefreshedBy) > 0 || model.HasCause(o.Causes, model.CauseOwed), r.Removal, hasDaemon) {
+		if isStopped(o) && w.GuardDelays(n, len(o.RefreshedBy) > 0 || model.HasCause(o.Causes, model.CauseOwed), r.Removal, hasDaemon) {
 			return o.ID
 		}
 	}

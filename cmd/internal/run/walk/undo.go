@@ -52,12 +52,12 @@ func (w *Walk) holdUndone(r *removal, o *model.Result) bool {
 
 // holdForChecks reports whether a due removal has to wait for a check. It then replaces the result.
 func (w *Walk) holdForChecks(ctx context.Context, r *removal, o *model.Result) bool {
-	if r.IsFollowed || w.PruneNow {
+	if r.IsFollowed || w.Input.PruneNow {
 		return false
 	}
 	switch id := w.opts.Supervisor.FindObjection(ctx, o); {
 	case id == "":
-	case !w.IsPlan:
+	case !w.Input.IsPlan:
 		*o = r.wait(id, "fails")
 		return true
 	case o.Status == model.WouldRun:

@@ -82,7 +82,7 @@ func (w *Walk) findUsers(ctx context.Context, ask model.Ask, l *prune.Leftover) 
 		err = w.findHolders(ctx, u)
 		id = u.holders[l.Object]
 	case l.Kind == model.ObjectPath:
-		if id = u.objects[model.PathObject(w.Resolve(l.Name))]; id == "" {
+		if id = u.objects[model.PathObject(w.Records.Resolve(l.Name))]; id == "" {
 			holders, err = w.findPackages(ctx, l)
 		}
 	}
@@ -98,7 +98,7 @@ func (w *Walk) spareUsed(ctx context.Context, ask model.Ask) func(model.Object) 
 		w.using.Lock()
 		defer w.using.Unlock()
 		u, _ := w.listUses(ctx, ask) // a service reports the error itself
-		return u.objects[model.PathObject(w.Resolve(o.Name))]
+		return u.objects[model.PathObject(w.Records.Resolve(o.Name))]
 	}
 }
 
@@ -114,8 +114,8 @@ func (w *Walk) listUses(ctx context.Context, ask model.Ask) (u *uses, err error)
 	w.known, w.knownAt, w.owning = nil, ended, nil
 	u = &uses{objects: map[model.Object]string{}}
 	done := w.listSucceeded()
-	for i := range w.Whole.Resources {
-		r := &w.Whole.Resources[i]
+	for i := range w.Records.Options.Whole.Resources {
+		r := &w.Records.Options.Whole.Resources[i]
 		for j := 0; r.Off == "" && j < len(r.Footprint.Uses); j++ {
 			w.addUse(u, model.PathObject(r.Footprint.Uses[j]), r.ID())
 		}
@@ -123,7 +123,7 @@ func (w *Walk) listUses(ctx context.Context, ask model.Ask) (u *uses, err error)
 			w.addUse(u, model.PathObject(prune.FindOwnPath(r)), r.ID())
 		}
 	}
-	for _, typ := range w.Types {
+	for _, typ := range w.Records.Options.Types {
 		if typ.Usage.Needs == nil || ask.SkipGuards {
 			continue
 		}
@@ -159,7 +159,7 @@ func (w *Walk) addUse(u *uses, o model.Object, id string) {
 		u.objects[o] = id
 		return
 	}
-	for _, name := range slices.Compact([]string{o.Name, w.Resolve(o.Name), w.Real(o.Name)}) {
+	for _, name := range slices.Compact([]string{o.Name, w.Records.Resolve(o.Name), w.Records.Options.Real(o.Name)}) {
 		u.paths = append(u.paths, name)
 		for ; len(name) > 1 && u.objects[model.PathObject(name)] == ""; name = path.Dir(name) {
 			u.objects[model.PathObject(name)] = id
@@ -201,7 +201,7 @@ func (w *Walk) findPackages(ctx context.Context, l *prune.Leftover) (list []mode
 
 func (w *Walk) askHolders(ctx context.Context, paths []string) (map[string][]model.Object, error) {
 	all := map[string][]model.Object{}
-	for _, typ := range w.Types {
+	for _, typ := range w.Records.Options.Types {
 		if typ.Usage.Holders == nil || len(paths) == 0 {
 			continue
 		}

@@ -76,7 +76,7 @@ type Walk struct {
 func New(s *schedule.Schedule, opts Options) *Walk {
 	w := &Walk{Schedule: s, opts: opts, owners: map[string]func(model.Object) string{}}
 	w.due, w.seen = map[int]bool{}, make([]int64, len(s.Manifest.Resources))
-	for _, typ := range s.Types {
+	for _, typ := range s.Records.Options.Types {
 		w.owners[typ.Name] = func(o model.Object) string { return s.FindOwner(o, typ.Name, false) }
 	}
 	for _, r := range s.Removals {
@@ -90,7 +90,7 @@ func New(s *schedule.Schedule, opts Options) *Walk {
 // the state, it reaches no further resource.
 func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err error) {
 	if w.opts.RemembersState && stop == nil {
-		w.ledger, stop = w.Open(w.opts.Journal, w.Manifest)
+		w.ledger, stop = w.Records.Open(w.opts.Journal, w.Manifest)
 		w.ledger.OnDrop = w.backUpRecord
 	}
 	if stop != nil {
@@ -102,7 +102,7 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 	w.recallDaemons()
 	opts := w.opts.Options
 	opts.Act, opts.Watch, opts.Outcomes = w.act, w.follow(ctx, opts.Watch), &model.Outcomes{}
-	plan := &model.Plan{Manifest: w.Manifest, Whole: w.Whole, Memory: w.opts.Memory, Run: w.opts.RunID, Done: w.Done, Later: w.ListLater()}
+	plan := &model.Plan{Manifest: w.Manifest, Whole: w.Records.Options.Whole, Memory: w.opts.Memory, Run: w.opts.RunID, Done: w.Input.Done, Later: w.ListLater()}
 	w.Decisions, err = engine.Run(ctx, plan, opts)
 	if err == nil && opts.FailFast && ctx.Err() == nil {
 		err = w.closeAfterStop(ctx, *plan, opts)
@@ -122,7 +122,7 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 // follow returns a watch that notes the results. It shows a directory and its purge as one
 // resource, which ends with the purge.
 func (w *Walk) follow(ctx context.Context, shown engine.Watch) engine.Watch {
-	if len(w.Nodes) == len(w.Selected.Resources) {
+	if len(w.Nodes) == len(w.Input.Selected.Resources) {
 		return shown
 	}
 	watch := engine.Watch{Output: shown.Output}
