@@ -32,15 +32,23 @@ func TestWhatAReleaseCreatedIsPruned(t *testing.T) {
 	})
 }
 
+// installStandIn returns the command for a settle whose ssh reaches the directories in hosts.
+func (s site) installStandIn() string {
+	s.Helper()
+	standin, err := filepath.Abs(filepath.Join(top, "testdata", "ssh"))
+	if err != nil {
+		s.Fatal(err)
+	}
+	s.run(0, "mkdir tools && cp -r '"+standin+"/bin' tools && cp '"+standin+"/standin' tools/ssh")
+	return "WORK=/mnt PATH=/mnt/tools:$PATH settle"
+}
+
 func TestAHostKeepsItsDirectory(t *testing.T) {
 	eachPruningRelease(t, func(s site) {
-		standin, err := filepath.Abs(filepath.Join(top, "testdata", "ssh"))
-		if err != nil {
-			s.Fatal(err)
-		}
-		s.run(0, "mkdir tools && cp -r '"+standin+"/bin' tools && cp '"+standin+"/standin' tools/ssh && echo new >hosted/README")
+		settle := s.installStandIn()
+		s.run(0, "echo new >hosted/README")
 		for _, command := range []string{"plan", "apply", "apply"} {
-			s.run(0, "WORK=/mnt PATH=/mnt/tools:$PATH settle "+command+" --detailed-exitcode --allow-relative --ssh web1 hosted/settle.yaml")
+			s.run(0, settle+" "+command+" --detailed-exitcode --allow-relative --ssh web1 hosted/settle.yaml")
 		}
 		s.wantOutput("cat hosted.log hosts/web1/state-ssh/sites/hosted/key", "made\nkey\n")
 	})

@@ -1,0 +1,81 @@
+//go:build linux
+
+package upgrade
+
+import (
+	"strings"
+	"testing"
+)
+
+// eachReleaseWithUndo is eachRelease for the releases since 0.4, which also save plans over ssh.
+func eachReleaseWithUndo(t *testing.T, test func(s site)) {
+	t.Helper()
+	eachRelease(t, func(s site) {
+		if !s.has("undoable") {
+			s.Skip("this release has no undo")
+		}
+		test(s)
+	})
+}
+
+func TestAMachineWithUndoRecordsStaysConverged(t *testing.T) {
+	eachReleaseWithUndo(t, func(s site) {
+		s.run(0, "settle apply --strict --detailed-exitcode undoable/settle.yaml")
+		s.wantOutput("cat undoable.log", "stage 1\nstage 2\n")
+	})
+}
+
+func TestTheRunsOfAReleaseAreUndone(t *testing.T) {
+	eachReleaseWithUndo(t, func(s site) {
+		s.run(0, "settle undo --yes undoable/settle.yaml")
+		s.wantOutput("cd undoable; ls . parts", ".:\napp.conf\ncurrent\nforeign.conf\nlarge\nparts\nsettle.yaml\n\nparts:\n1.conf\n")
+		s.wantOutput("cd undoable; stat -c %a app.conf; cat app.conf foreign.conf", "640\nstage 1\nkept=1\nstage=1\n")
+		s.wantOutput("cd undoable; readlink current; grep -cx line large", "parts/1.conf\n20000\n")
+		s.wantOutput("cat undoable.log", "stage 1\nstage 2\nstage 1\n")
+
+		s.run(0, "settle undo --yes undoable/settle.yaml")
+		s.wantOutput("cd undoable; ls; cat foreign.conf", "foreign.conf\nlarge\nsettle.yaml\nkept=1\nstage=0\n")
+	})
+}
+
+func TestAHoldOfAReleaseStillHolds(t *testing.T) {
+	eachReleaseWithUndo(t, func(s site) {
+		if out := s.run(1, "settle apply held/settle.yaml --var port=443"); !strings.Contains(out, "held: file#conf") {
+			s.Errorf("the undone change is not held:\n%s", out)
+		}
+		s.wantOutput("cat held.log", "listen 8080\nlisten 443\nlisten 8080\n")
+	})
+}
+
+func TestACorrectionEndsAHoldOfARelease(t *testing.T) {
+	eachReleaseWithUndo(t, func(s site) {
+		s.run(2, "settle apply --strict --detailed-exitcode held/settle.yaml --var port=8081")
+		s.wantOutput("cat held/live.conf", "listen 8081\n")
+	})
+}
+
+func TestAKilledRunOfAReleaseGetsItsVerdict(t *testing.T) {
+	eachReleaseWithUndo(t, func(s site) {
+		s.wantOutput("cat unjudged/app.conf", "listen 443\n")
+		s.run(1, "settle apply unjudged/settle.yaml --var port=443")
+		s.wantOutput("cat unjudged/app.conf", "listen 8080\n")
+	})
+}
+
+func TestASavedPlanForHostsIsApplied(t *testing.T) {
+	eachReleaseWithUndo(t, func(s site) {
+		settle := s.installStandIn()
+		s.run(2, settle+" apply --strict --detailed-exitcode --plan planned-host.json")
+		s.wantOutput("cat planned-host.log; ls -d planned-host.[cf]*", "stage 1\nstage 2\nplanned-host.conf\n")
+	})
+}
+
+func TestASavedPlanForHostsStillBindsItsFile(t *testing.T) {
+	eachReleaseWithUndo(t, func(s site) {
+		settle := s.installStandIn()
+		out := s.run(69, "echo edited >planned-host.conf && "+settle+" apply --plan planned-host.json")
+		if !strings.Contains(out, "file#conf") || !s.has("planned-host.first") {
+			s.Errorf("it is refused for another cause, or too late:\n%s", out)
+		}
+	})
+}
