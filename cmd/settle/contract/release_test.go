@@ -36,35 +36,7 @@ type acceptedKind struct {
 }
 
 // acceptedKinds lists the repairs since the last release. A release empties it.
-var acceptedKinds = []acceptedKind{
-	{"a check passes after a removal that waited for it", func(d difference) bool {
-		return d.treeSays("it failed until settle removed") && d.release["apply exit"] == "1"
-	}},
-	{"a removal makes a guarded resource due", func(d difference) bool { return d.treeSays("a removal has changed the answer of its guard") }},
-	{"the advice of a stale plan names the resources of earlier passes", func(d difference) bool {
-		return d.treeSays("add require if it depends on") && slices.Equal(d.listKeys(), []string{"apply.error"})
-	}},
-	{"a purge that waits has its path also when it waits for a fact", func(d difference) bool {
-		isNamed := func(key string) bool { return strings.HasSuffix(key, ".object.name") && d.release[key] == `""` }
-		return !slices.ContainsFunc(d.listKeys(), func(key string) bool { return !isNamed(key) })
-	}},
-	{"a removal waits for a failure that follows a command of an earlier pass", func(d difference) bool {
-		const foreseen = "file#copied would fail"
-		releaseForesees := slices.ContainsFunc(slices.Collect(maps.Values(d.release)), func(value string) bool { return strings.Contains(value, foreseen) })
-		return d.treeSays(foreseen) && !releaseForesees && strings.Contains(d.release["apply order"], "exec#probe changed") && d.release["apply exit"] == "1"
-	}},
-	{"notes on checks and guards that are asked again", func(d difference) bool {
-		notes := regexp.MustCompile(`^(plan|apply)\.(resources\[.*\]\.)?warnings|\.attempts$|^apply\.left_behind`)
-		return (d.treeSays("has put that back") || d.treeSays("asks the guards of") || d.treeSays("a removal has made") ||
-			d.treeSays("was read before it acted")) &&
-			!slices.ContainsFunc(d.listKeys(), func(key string) bool { return !notes.MatchString(key) })
-	}},
-}
-
-// treeSays reports whether a report of this tree has a text.
-func (d difference) treeSays(text string) bool {
-	return slices.ContainsFunc(slices.Collect(maps.Values(d.tree)), func(value string) bool { return strings.Contains(value, text) })
-}
+var acceptedKinds []acceptedKind
 
 // sequence is what happens to one machine. Scripts run in the directory of the manifest.
 type sequence struct {
@@ -74,12 +46,13 @@ type sequence struct {
 	Steps []step
 }
 
-// step plans and applies a manifest.
+// step plans and applies a manifest, or an undo.
 type step struct {
 	Before   string // script
 	Manifest string
 	Flags    string // of the plan and the apply
 	Saved    bool   // the apply takes a saved plan
+	Undo     bool   // settle undo --dry-run stands for the plan, and settle undo for the apply
 	Release  string // what the release does on both machines: "save" the plan, or the whole "step"
 }
 
@@ -142,7 +115,9 @@ func TestPruningIsThatOfTheRelease(t *testing.T) {
 			t.Parallel()
 			s := randomSequence(rand.New(rand.NewPCG(uint64(seed), 41)))
 			for i, d := range compareSequence(t, s) {
-				count("steps in which the release exits " + d.release["apply exit"])
+				for _, situation := range d.listSituations() {
+					count(situation)
+				}
 				if len(d.listKeys()) == 0 {
 					continue
 				}
@@ -161,9 +136,28 @@ func TestPruningIsThatOfTheRelease(t *testing.T) {
 	}
 }
 
+// listSituations says what the release has met in a step. The counts show what the sequences cover.
+func (d difference) listSituations() []string {
+	situations := []string{"steps in which the release exits " + d.release["apply exit"]}
+	for key, situation := range map[string]string{
+		"apply.undo.worse":  "steps with an automatic undo",
+		"apply.undo.stayed": "steps in which an undo leaves something",
+		"apply.held.run":    "steps that meet a hold",
+	} {
+		if d.release[key] != "" {
+			situations = append(situations, situation)
+		}
+	}
+	if d.Undo && d.release["apply.undo.run"] != "" {
+		situations = append(situations, "steps in which settle undo takes a run back")
+	}
+	return situations
+}
+
 func formatSteps(steps []step) (text string) {
 	for i, s := range steps {
-		text += fmt.Sprintf("# step %d: flags %q, saved %t, release %q, before: %s\n%s\n", i+1, s.Flags, s.Saved, s.Release, s.Before, s.Manifest)
+		text += fmt.Sprintf("# step %d: undo %t, flags %q, saved %t, release %q, before: %s\n%s\n",
+			i+1, s.Undo, s.Flags, s.Saved, s.Release, s.Before, s.Manifest)
 	}
 	return text
 }
@@ -206,26 +200,20 @@ func (o *observer) takeStep(number int, s step) outcome {
 	o.number, o.outcome = number, outcome{}
 	o.script(s.Before)
 	o.write("settle.yaml", s.Manifest)
-	program, flags := o.Command, strings.Fields(s.Flags)
+	program := o.Command
 	if s.Release == "step" {
 		program = *release
 	}
-	if s.Saved {
-		flags = append(flags, "--out", "plan.json")
+	var order []string
+	if s.Undo {
+		order = o.takeBack(program, s)
+	} else {
+		order = o.planAndApply(program, s)
 	}
-	o.observe(program, "plan", flags)
-	if s.Saved && s.Release == "save" && program != *release {
-		o.start(*release, "plan", flags)
-	}
-	if s.Saved { // the plan has the selection, and how to prune
-		flags = slices.DeleteFunc(strings.Fields(s.Flags), regexp.MustCompile(`^--(only|tags|skip-tags|prune|refresh)`).MatchString)
-		flags = append(flags, "--plan", "plan.json")
-	}
-	order := o.observe(program, "apply", flags)
 	if !s.isParallel() {
 		o.note("apply order", strings.Join(order, ", "))
 	}
-	for _, name := range []string{"settle.yaml", "plan.json", "report.json"} {
+	for _, name := range []string{"settle.yaml", "plan.json"} {
 		if err := os.RemoveAll(filepath.Join(o.Dir, name)); err != nil {
 			o.t.Fatal(err)
 		}
@@ -234,34 +222,65 @@ func (o *observer) takeStep(number int, s step) outcome {
 		isBackup := strings.HasPrefix(path, "state/.backup/") && !strings.HasSuffix(path, "/.settle-index")
 		if path != o.Dir && (!strings.HasPrefix(path, "state") || isBackup) {
 			mode, content, _ := strings.Cut(entry, " ")
+			if strings.HasSuffix(path, "/.settle-records") {
+				content = keyedOrTimed.ReplaceAllString(content, "$1$2")
+			}
 			o.note("file "+path, fmt.Sprintf("%s %q", mode, content))
 		}
 	}
 	return o.outcome
 }
 
-// start runs a command of settle to its end, and returns its events and its exit code.
-func (o *observer) start(program, command string, flags []string) (events []byte, code int) {
-	cmd := exec.CommandContext(o.t.Context(), program, command, "--detailed-exitcode", "--state-dir", "state", "-o", "jsonl", "--report", "json=report.json")
-	cmd.Args, cmd.Dir = append(cmd.Args, flags...), o.Dir
-	err := os.RemoveAll(filepath.Join(o.Dir, "report.json"))
-	if err == nil {
-		events, err = cmd.Output()
+// keyedOrTimed matches the values of a creation record that depend on the key of the state, or on the clock.
+var keyedOrTimed = regexp.MustCompile(`("proofs":)\[[^]]*\]|("left":)\d+`)
+
+// planAndApply returns the order of the apply.
+func (o *observer) planAndApply(program string, s step) []string {
+	plan := slices.Concat([]string{"plan", "--detailed-exitcode"}, strings.Fields(s.Flags))
+	apply := slices.Concat([]string{"apply", "--detailed-exitcode"}, strings.Fields(s.Flags))
+	if s.Saved { // the plan has the selection, and how to prune
+		plan = append(plan, "--out", "plan.json")
+		apply = slices.DeleteFunc(apply, regexp.MustCompile(`^--(only|tags|skip-tags|prune|refresh)`).MatchString)
+		apply = append(apply, "--plan", "plan.json")
 	}
+	o.observe("plan", program, plan)
+	if s.Saved && s.Release == "save" && program != *release {
+		o.start(*release, plan)
+	}
+	return o.observe("apply", program, apply)
+}
+
+// takeBack returns the order of the undo.
+func (o *observer) takeBack(program string, s step) []string {
+	o.observe("plan", program, slices.Concat([]string{"undo", "--dry-run"}, strings.Fields(s.Flags)))
+	return o.observe("apply", program, slices.Concat([]string{"undo", "--yes"}, strings.Fields(s.Flags)))
+}
+
+// start runs a command of settle to its end, and returns its events and its exit code, or -1 after a kill.
+func (o *observer) start(program string, arguments []string) (events []byte, code int) {
+	cmd := exec.CommandContext(o.t.Context(), program, arguments...)
+	cmd.Args = append(cmd.Args, "--state-dir", "state", "-o", "jsonl")
+	cmd.Dir = o.Dir
+	events, err := cmd.Output()
 	if cmd.ProcessState == nil {
 		o.t.Fatal(err)
+	}
+	if !cmd.ProcessState.Exited() {
+		o.awaitKilled()
 	}
 	return events, cmd.ProcessState.ExitCode()
 }
 
-// observe notes the exit code and the report of a command, and returns the resources that have
-// acted or failed, in that order.
-func (o *observer) observe(program, command string, flags []string) (order []string) {
-	events, code := o.start(program, command, flags)
-	o.note(command+" exit", fmt.Sprint(code))
+// observe notes the exit code and the report of a command under a name, and returns the resources
+// that have acted or failed, in that order.
+func (o *observer) observe(name, program string, arguments []string) (order []string) {
+	events, code := o.start(program, arguments)
+	o.note(name+" exit", fmt.Sprint(code))
+	var report map[string]any
 	for line := range bytes.Lines(events) {
 		var event struct {
 			Run      string
+			Report   map[string]any
 			Resource struct {
 				ID       string
 				Status   model.Status
@@ -274,22 +293,20 @@ func (o *observer) observe(program, command string, flags []string) (order []str
 		if event.Run != "" {
 			o.runs[event.Run] = fmt.Sprint("RUN", o.number)
 		}
+		if event.Report != nil {
+			report = event.Report
+		}
 		if r := event.Resource; r.Attempts > 0 || r.Status == model.Changed || r.Status == model.Failed {
 			order = append(order, r.ID+" "+r.Status.String())
 		}
 	}
-	text, err := os.ReadFile(filepath.Join(o.Dir, "report.json"))
-	if errors.Is(err, os.ErrNotExist) { // wrong flags leave no report
-		return order
-	}
-	var report map[string]any
-	if err := errors.Join(err, json.Unmarshal(text, &report)); err != nil {
-		o.t.Fatal(err)
+	if code < 0 { // a kill may cut the events short, and leaves no report
+		return nil
 	}
 	for _, key := range []string{"version", "run", "started"} {
 		delete(report, key)
 	}
-	o.noteJSON(command, report)
+	o.noteJSON(name, report)
 	return order
 }
 

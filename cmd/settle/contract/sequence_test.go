@@ -83,7 +83,7 @@ var topics = []topic{
 
 // flagType is a type with a program, whose objects are the files in root/flags.
 var flagType = map[string]string{
-	"types/flag/type.yaml": "description: a flag\nvars: {value: {type: string}}\nprogram: program.sh\nprune: true\n",
+	"types/flag/type.yaml": "description: a flag\nvars: {value: {type: string}}\nprogram: program.sh\nprune: true\nundo: true\n",
 	"types/flag/program.sh": `file=@DIR@/root/flags/$SETTLE_PROP_name
 case $1 in
 get) if test -e "$file"; then echo ensure=present; cat "$file"; else echo ensure=absent; fi ;;
@@ -109,12 +109,18 @@ func (d dice) oneIn(n int) bool { return d.IntN(n) == 0 }
 
 func (d dice) pick(texts ...string) string { return texts[d.IntN(len(texts))] }
 
+const sequenceSetup = foreignFiles + "\nmkdir ran root/sites root/enabled root/keys root/flags; echo text0 >FACT"
+
 // randomSequence returns a few steps. Its topics last, so that failures and owed refreshes grow old.
+// Half of the sequences are about undo.
 func randomSequence(random *rand.Rand) sequence {
 	d := dice{random}
-	s := sequence{Files: flagType, Setup: foreignFiles + "\nmkdir ran root/sites root/enabled root/keys root/flags; echo text0 >FACT"}
+	if d.oneIn(2) {
+		return d.chooseUndoSequence()
+	}
+	s := sequence{Files: flagType, Setup: sequenceSetup}
 	chosen := slices.DeleteFunc(slices.Clone(topics), func(topic) bool { return !d.oneIn(5) })
-	head := "name: random\n" + d.pick("", "edition: 2\n") + d.pick("", "prune: true\n", "prune: true\n") + "defaults: {exec: {provider: shell}}\n"
+	head := "name: random\n" + d.pick("", "edition: 2\n", "edition: 3\n") + d.pick("", "prune: true\n", "prune: true\n") + "defaults: {exec: {provider: shell}}\n"
 	var resources []declaration
 	var facts string
 	for i, steps := 0, 2+d.IntN(2); i < steps; i++ {

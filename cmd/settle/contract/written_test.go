@@ -16,7 +16,7 @@ import (
 )
 
 // releasedEditions are those that the last release knows.
-var releasedEditions = []int{1, 2}
+var releasedEditions = []int{1, 2, 3}
 
 // The written sequences have the outcomes of the release, except for the lines in .ci/corrected.
 func TestWrittenSequencesEndAsWithTheRelease(t *testing.T) {
