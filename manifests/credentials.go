@@ -12,7 +12,7 @@ import (
 // leaves out those that also name something: a secret there is a warning, and its object gets no record.
 func (l *loaded) listCredentials() []string {
 	all := slices.Clone(l.env.Credentials())
-	if l.manifest.Edition >= 3 || len(all) == 0 {
+	if model.HidesURLCredentials.In(l.manifest.Edition) || len(all) == 0 {
 		for _, credentials := range l.env.Credentials() {
 			all = append(all, secret.ListTokens(credentials)...)
 		}

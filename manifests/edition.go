@@ -10,14 +10,17 @@ import (
 	"github.com/settle-cm/settle/manifests/parse"
 )
 
-// newestEdition is the last edition that this release knows.
-const newestEdition = 3
+// The editions that this release knows. model.EditionRule names their differences.
+const (
+	firstEdition  = 1
+	newestEdition = 3
+)
 
 // readEdition sets the edition of a file before anything else is read: its own for a manifest, and
 // otherwise that of the file that includes it. A file of an unknown edition is not read any further,
 // because its other keys would only cause misleading problems.
 func (g *gatherer) readEdition(f *file) {
-	f.Edition = 1
+	f.Edition = firstEdition
 	if f.by != nil {
 		f.Edition = f.by.Edition
 	}
@@ -27,7 +30,7 @@ func (g *gatherer) readEdition(f *file) {
 	}
 	edition, err := strconv.Atoi(n.Value)
 	switch {
-	case n.Kind != yaml.ScalarNode || err != nil || edition < 1:
+	case n.Kind != yaml.ScalarNode || err != nil || edition < firstEdition:
 		f.Refuse(g.sink, n, "edition: want a number, got "+parse.Describe(n), fmt.Sprintf("write edition: %d", newestEdition))
 	case edition > newestEdition:
 		f.Refuse(g.sink, n, fmt.Sprintf("this settle knows no edition after %d, and the file has edition %d", newestEdition, edition), "upgrade settle")
@@ -57,8 +60,8 @@ func readTypeEdition(f *parse.File, ofManifest int, sink *entry.Sink) bool {
 	switch {
 	case !ok:
 		f.Root = nil
-	case own == 1 && parse.Lookup(f.Root, "edition") != nil:
-		f.Edition = 1
+	case own == firstEdition && parse.Lookup(f.Root, "edition") != nil:
+		f.Edition = firstEdition
 	}
 	return ok
 }

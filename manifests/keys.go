@@ -202,7 +202,7 @@ func (k keys) apply(m *model.Manifest) {
 	m.Undo = model.UndoMode(k.values["undo"].Text)
 	switch {
 	case m.Undo != "":
-	case m.Edition >= 3:
+	case model.UndoesByDefault.In(m.Edition):
 		m.Undo = model.UndoAuto
 	default:
 		m.Undo = model.UndoNever

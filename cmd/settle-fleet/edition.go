@@ -11,10 +11,12 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// lastEdition is the last key of readsEdition.
-const lastEdition = 3
+const (
+	firstEdition = 1 // every settle reads it
+	lastEdition  = 3 // the last key of readsEdition
+)
 
-// readsEdition has the oldest settle that knows an edition. Every settle reads edition 1.
+// readsEdition has the oldest settle that knows an edition.
 var readsEdition = map[int]string{2: ">=0.3", 3: ">=0.4"}
 
 // requireSettle raises the oldest settle that may apply a release to a minimum.

@@ -233,7 +233,7 @@ func (c *publishCommand) packInto(ctx context.Context, a *app, target store, r *
 	if packed.Encrypted {
 		requireSettle(r, readsEncrypted) // an older machine would pass over these files, and apply the defaults
 	}
-	if packed.Edition > 1 {
+	if packed.Edition > firstEdition {
 		edition := min(packed.Edition, lastEdition) // the settle that has checked it may be newer than this program
 		requireSettle(r, readsEdition[edition])
 		err = refuseOlderMachines(ctx, target, c.Name, edition)

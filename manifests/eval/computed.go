@@ -9,6 +9,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/expressions"
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
 	"github.com/settle-cm/settle/model/condition"
 	"github.com/settle-cm/settle/model/value"
@@ -32,7 +33,7 @@ func (e *Env) compute(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, 
 	wrong, _ := errors.AsType[*condition.Error](err)
 	for ; wrong != nil; wrong = wrong.Next {
 		p := f.Problem(f.File.Pos(n), value.Short(x.Text)+": "+asExpression.Replace(wrong.Message), asExpression.Replace(wrong.Suggestion))
-		if !wrong.OfValues && !value.Rendered(1).Has(x.Text) && e.editionOf(f) > 1 { // it may be code of another language
+		if !wrong.OfValues && !value.Rendered(1).Has(x.Text) && model.ComputesAnyOperand.In(e.editionOf(f)) { // it may be code of another language
 			p.Suggestion = strings.Replace(strings.TrimPrefix(p.Suggestion+"; write $${ to keep the text", "; "), "?; w", "? W", 1)
 		}
 		switch {
@@ -48,7 +49,8 @@ func (e *Env) compute(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, 
 
 // spellResult returns the value of an expression with its spelling.
 func (e *Env) spellResult(f Frame, n *yaml.Node, x *value.Expr, v any) any {
-	r := expressions.Result{Expr: x, Pos: f.File.Pos(n), MarksWords: e.editionOf(f) < 2, Sorts: e.sorting[x.Code], Inputs: func() (inputs []any) {
+	marksWords := !model.KeepsComputedWords.In(e.editionOf(f))
+	r := expressions.Result{Expr: x, Pos: f.File.Pos(n), MarksWords: marksWords, Sorts: e.sorting[x.Code], Inputs: func() (inputs []any) {
 		for _, p := range x.Paths {
 			var whole any
 			if variable := e.vars.find(f.Scope, p.Path[0]); p.Root == "var" && variable != nil {

@@ -17,7 +17,7 @@ func (e *Env) MayLackKeys() bool { return e.files.MaySkip != nil }
 // false after reporting why it cannot; without a key that is only a note where MayLackKeys holds.
 func (e *Env) DecryptSource(f Frame, path model.Value) (string, bool) {
 	text, ok := e.files.DecryptSource(f.Subject, f.File, f.Dir, path)
-	if e.edition >= 3 {
+	if model.HidesDecryptedLines.In(e.edition) {
 		e.hideLines(text)
 	}
 	return text, ok
@@ -73,7 +73,7 @@ func (e *Env) noteVault(f Frame, t *template) {
 		return
 	}
 	p := f.Problem(model.Pos{File: t.file.Path, Line: 1, Column: 1}, "the template is encrypted with ansible-vault", "decrypt it and move its secrets into variables, or use source with decrypt: true")
-	if e.editionOf(f) < 3 {
+	if !model.RefusesEncryptedCopies.In(e.editionOf(f)) {
 		e.sink.Note(p)
 		return
 	}
@@ -87,11 +87,11 @@ func (e *Env) DecryptsVault(f Frame, path model.Value, isDefault bool) bool {
 	if e.files.Peek == nil || !outside.IsVault(e.files.Peek(abs)) {
 		return false
 	}
-	if isDefault && e.edition >= 3 {
+	if isDefault && model.DecryptsByDefaults.In(e.edition) {
 		return true
 	}
 	const suggestion = "set decrypt: true for its clear text, or decrypt: false to keep it encrypted"
-	if e.edition >= 3 {
+	if model.RefusesEncryptedCopies.In(e.edition) {
 		e.sink.Refuse(f.Problem(path.Pos, "the file is encrypted with ansible-vault", suggestion))
 	} else {
 		e.sink.Note(f.Problem(path.Pos, "the file is copied as it is, encrypted with ansible-vault", suggestion))

@@ -106,7 +106,7 @@ func (e *Env) editionOf(f Frame) int { return cmp.Or(f.File.Edition, e.edition) 
 // EditionOfResources returns model.Base.Edition for the resources of a file. From edition 3 on the
 // manifest decides, also inside a type whose file is read in edition 1.
 func (e *Env) EditionOfResources(f *parse.File) int {
-	if e.edition >= 3 {
+	if model.ImposesEditionOnTypes.In(e.edition) {
 		return e.edition
 	}
 	return f.Edition

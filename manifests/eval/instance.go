@@ -57,7 +57,7 @@ func (e *Env) Declare(s Source, vars *yaml.Node) *Declared {
 		switch {
 		case v.deferred() != nil: // each scope gets a copy when it reads the variable
 		case v.hasCiphertext(): // it is decrypted when it is used
-		case v.from != nil && e.edition >= 3: // the other variable may need what is not known yet
+		case v.from != nil && model.RolesSeePlay.In(e.edition): // the other variable may need what is not known yet
 		case v.given.value == nil && v.hasExpression():
 			e.followDefault(v, nil)
 			d.varying = append(d.varying, v)

@@ -43,7 +43,7 @@ func (e *Env) openInventory(f Frame, n *yaml.Node) *inventory.Inventory {
 
 // selectInventory returns the part of the inventory that a path may lead to. A mistake without a message was reported.
 func (e *Env) selectInventory(f Frame, n *yaml.Node, path []string) (value.Map, *model.Advice) {
-	if e.editionOf(f) < 2 {
+	if !model.ShowsInventory.In(e.editionOf(f)) {
 		return nil, &model.Advice{Message: "the inventory is known from edition 2 on", Suggestion: "write edition: 2; $${inventory. is the text itself"}
 	}
 	inv := e.openInventory(f, n)
@@ -84,7 +84,7 @@ func (e *Env) warnOfGroups(f Frame, pos model.Pos, code string) {
 		}
 		suggestion := cmp.Or(entry.DidYouMean(spelling.Suggest(group, inv.GroupNames)), "correct the name, or add the group to the inventory, also without hosts")
 		p := f.Problem(pos, "the inventory has no group "+parse.Quote(group), suggestion)
-		p.Note = e.edition < 3
+		p.Note = !model.WarnsOfUnknownGroups.In(e.edition)
 		e.sink.Warn(p)
 	}
 }

@@ -18,7 +18,7 @@ var callOfFiles = model.Pattern(`^\$\{(?s:.*[^\w.])?files\(`)
 func (e *Env) EvaluateItems(f Frame, n *yaml.Node) (any, Found, bool) {
 	var x *value.Expr
 	if text := strings.TrimSpace(parse.Target(n).Value); strings.Contains(text, "files(") && callOfFiles().MatchString(text) && !e.ccm {
-		x = value.ScanWhole(text, e.edition >= 3)
+		x = value.ScanWhole(text, model.ReadsOutputs.In(e.edition))
 	}
 	if x == nil {
 		return e.Evaluate(f, n)

@@ -77,7 +77,7 @@ func (j *jinjaValues) Undeclared(name string, isInValue bool) (any, bool) {
 		return nil, true
 	}
 	v := j.env.findForRole(j.frame.Scope, name)
-	if !isInValue && j.env.edition < 3 && !r.hasDefaults {
+	if !isInValue && !model.RolesSeePlay.In(j.env.edition) && !r.hasDefaults {
 		v = nil
 	}
 	if r != nil {
@@ -159,7 +159,7 @@ func (j *jinjaValues) Suggest(name string, more []string) string {
 		return "the inventory has it: declare it under vars"
 	}
 	near := entry.DidYouMean(j.env.suggest(name, slices.Concat(more, j.env.vars.namesIn(j.frame.Scope))))
-	if inv := j.env.givenInventory(); j.env.edition >= 2 && inv != nil && len(inv.ClosedVaults) > 0 { // a default would replace a secret
+	if inv := j.env.givenInventory(); model.ReadsInventoryValues.In(j.env.edition) && inv != nil && len(inv.ClosedVaults) > 0 { // a default would replace a secret
 		return strings.TrimSuffix("it may be in "+model.ListPaths(inv.ClosedVaults)+": give the password of ansible-vault; or "+near, "; or ")
 	}
 	return near

@@ -45,8 +45,8 @@ func (e *Env) names(f Frame) expressions.Names {
 
 // syntax returns the syntax of a text at a frame.
 func (e *Env) syntax(f Frame, text string) value.Syntax {
-	if e.editionOf(f) > 1 {
-		return value.Syntax{AnyOperand: true, Outputs: e.editionOf(f) > 2}
+	if model.ComputesAnyOperand.In(e.editionOf(f)) {
+		return value.Syntax{AnyOperand: true, Outputs: model.ReadsOutputs.In(e.editionOf(f))}
 	}
 	if !strings.Contains(text, "(") { // most texts have no call, and need no names
 		return value.Syntax{}
@@ -61,7 +61,7 @@ func (e *Env) hasExpression(f Frame, text string) bool {
 
 // noteCode notes code in a text that stays as it is. at returns the node at an offset of the text.
 func (e *Env) noteCode(f Frame, text string, at func(offset int) *yaml.Node) {
-	if e.ccm || e.partial || e.editionOf(f) > 1 {
+	if e.ccm || e.partial || model.ComputesAnyOperand.In(e.editionOf(f)) {
 		return
 	}
 	if start, advice := expressions.FindLookalike(text, func() expressions.Names { return e.names(f) }); start >= 0 {

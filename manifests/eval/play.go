@@ -63,7 +63,7 @@ func listValues(types []*Declared) (list []*play.Role[*variable]) {
 func (e *Env) JoinRoles(types []*Declared, byName map[string]*Declared) {
 	switch {
 	case len(e.roleList) == 0:
-	case e.edition < 3:
+	case !model.RolesSeePlay.In(e.edition):
 		play.Join(listValues(types), nil)
 	default:
 		e.joined, e.typesByName = types, byName
@@ -121,7 +121,7 @@ func (e *Env) findInPlay(r *role, name string) (v *variable, owner *play.Role[*v
 
 // findForRole returns the variable that Jinja in a scope reads under a name which the scope does not declare, nil for none.
 func (e *Env) findForRole(s *Scope, name string) *variable {
-	if r := roleOf(s); r != nil && e.edition >= 3 {
+	if r := roleOf(s); r != nil && model.RolesSeePlay.In(e.edition) {
 		v, _ := e.findInPlay(r, name)
 		return v
 	}
@@ -132,10 +132,10 @@ func (e *Env) findForRole(s *Scope, name string) *variable {
 func (e *Env) inherit(r *role) {
 	for _, v := range r.open {
 		from, owner := e.findInPlay(r, v.name)
-		if e.edition < 3 {
+		if !model.RolesSeePlay.In(e.edition) {
 			from, owner = e.findPassed(v.name), nil
 		}
-		if from != nil && owner != r.Role && (v.isOfRole || e.edition >= 3) {
+		if from != nil && owner != r.Role && (v.isOfRole || model.RolesSeePlay.In(e.edition)) {
 			v.known, v.isNull, v.value = false, false, nil // Declare may have evaluated its own value
 			e.take(v, from)
 		}
@@ -148,7 +148,7 @@ func (e *Env) take(v, from *variable) {
 	if g.value == nil {
 		g = given{value: value.Null{}, by: from.origin(), at: from.pos, node: &yaml.Node{}, deferred: from.deferred(), from: from}
 	}
-	if g.by == "default" && e.edition >= 3 {
+	if g.by == "default" && model.RolesSeePlay.In(e.edition) {
 		g.by = from.pos.File
 	}
 	v.secret, v.isSetting = v.secret || from.secret, from.isSetting
@@ -183,7 +183,7 @@ func (e *Env) noteValue(r *role, name string, seen *variable) {
 	e.noteWithheld(r, name, seen)
 	switch _, _, rank := r.Find(name); {
 	case v == nil || v.wrong:
-	case e.edition < 3:
+	case !model.RolesSeePlay.In(e.edition):
 		if v.written() != seen.written() {
 			e.note(cmp.Or(v.at, v.pos), fmt.Sprintf("the role %s does not get this value of %s, unlike in Ansible", r.name, name),
 				"write edition: 3, or give the value to the instance")
@@ -225,7 +225,7 @@ func (e *Env) NoteRoles() {
 	for _, name := range slices.Sorted(maps.Keys(e.undeclared)) {
 		e.noteMisspelled(e.undeclared[name])
 	}
-	for i := 0; e.edition >= 3 && !e.locked && i < len(e.vars.list); i++ {
+	for i := 0; model.RolesSeePlay.In(e.edition) && !e.locked && i < len(e.vars.list); i++ {
 		e.noteMisspelled(e.vars.list[i])
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/settings"
 	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
 )
 
@@ -45,7 +46,7 @@ func (e *Env) followSetting(s *Scope, root, name string) []string {
 		if fact == nil {
 			return nil
 		}
-		if e.edition >= 3 { // its value is recorded, and each instance has its own
+		if model.ComparesFacts.In(e.edition) { // its value is recorded, and each instance has its own
 			_, first, _ = strings.Cut(fact.id, "#")
 		}
 		e.settings.values = entry.Put(e.settings.values, "host."+first, "")
@@ -70,7 +71,7 @@ func (e *Env) followSetting(s *Scope, root, name string) []string {
 			return e.listSettingsOf(v)
 		}
 	}
-	if roleOf(s) != nil && e.edition >= 3 {
+	if roleOf(s) != nil && model.RolesSeePlay.In(e.edition) {
 		if v := e.findForRole(s, name); v != nil {
 			return e.listSettingsOf(v.seenFrom(s))
 		}
@@ -96,7 +97,7 @@ func (e *Env) listSettingsOf(v *variable) []string {
 			names = settings.Unite(names, e.followSetting(nil, "inventory", name))
 		}
 	}
-	if v.from != nil && e.edition >= 3 {
+	if v.from != nil && model.RolesSeePlay.In(e.edition) {
 		names = settings.Unite(names, e.listSettingsOf(v.from))
 	}
 	if v.given.value == nil {

@@ -24,7 +24,7 @@ func (e *Env) noteJinja(f Frame, t *template) {
 	}
 	place, tag := expressions.Placer{Text: t.text}, map[byte]string{'%': "{% … %}", '{': "{{ … }}"}[t.text[m[0]+1]]
 	p := f.Problem(t.file.Pos(place.At(m[0])), "template does not evaluate "+tag+", so it goes into the file", "write jinja: in place of template: for a Jinja template")
-	if e.editionOf(f) < 2 {
+	if !model.RefusesStrayTemplateCode.In(e.editionOf(f)) {
 		e.sink.Note(p)
 		return
 	}

@@ -24,7 +24,7 @@ func (e *Env) readFilesOfType(s Source, d *Declared) *role {
 		return nil
 	}
 	folder := varsfrom.Folder{Reader: e.reader(newFrame(s.File, "vars_from")), Dir: s.Dir, Edition: e.edition, ReadFile: e.files.Read, List: e.files.List}
-	if e.edition < 3 {
+	if !model.RanksRoleVars.In(e.edition) {
 		folder.ReadFile, folder.List = e.peekFile, nil // a file that only a note needs must not become one of the manifest
 	}
 	folder.Evaluate = func(path *yaml.Node, isAnsible bool) (string, bool) { return e.evaluatePath(s, path, isAnsible) }
@@ -37,7 +37,7 @@ func (e *Env) readFilesOfType(s Source, d *Declared) *role {
 			if file, abs, ok := e.files.ReadValues(s.File, s.Dir, f.Path); ok {
 				e.giveFile(file, abs, true, outside.Inputs{})
 			}
-		case f.IsImplied && e.edition < 3: // only for the notes
+		case f.IsImplied && !model.RanksRoleVars.In(e.edition): // only for the notes
 			d.export(f.Rank, folder.Peek(f.Path.Text), false)
 		default:
 			parsed, isSecret := e.declareRoleFile(s, s.File, f.Path)
@@ -99,7 +99,7 @@ func (e *Env) openRole(r *role, own []*variable) {
 	for _, v := range own {
 		r.hasDefaults = r.hasDefaults || v.isOfRole
 		isOpen := v.isOfRole || v.written() == ""
-		if v.isOfRole || isOpen && e.edition >= 3 && v.name != "name" {
+		if v.isOfRole || isOpen && model.RolesSeePlay.In(e.edition) && v.name != "name" {
 			e.roleNames = append(e.roleNames, v.name)
 		}
 		if isOpen && v.name != "name" && v.name != "ensure" {

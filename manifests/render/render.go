@@ -86,7 +86,7 @@ func YAML(in Input, sink *entry.Sink) []byte {
 	}
 	if in.CCM {
 		escapeForCCM(top)
-	} else if edition := in.Keys["edition"].Int; edition > 1 {
+	} else if edition := in.Keys["edition"].Int; model.ComputesAnyOperand.In(edition) {
 		escapeForEdition(top, edition, false)
 	}
 	var b bytes.Buffer

@@ -65,7 +65,11 @@ func EscapeContent(text string) string {
 
 // Rendered returns the syntax of a manifest without variables and loops, such as one that settle has rendered.
 func Rendered(edition int) Syntax {
-	return Syntax{IsOurs: needsNoManifest, AnyOperand: edition > 1, Outputs: edition > 2}
+	return Syntax{
+		IsOurs:     needsNoManifest,
+		AnyOperand: model.ComputesAnyOperand.In(edition),
+		Outputs:    model.ReadsOutputs.In(edition),
+	}
 }
 
 func keep(plain string) string { return plain }

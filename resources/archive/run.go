@@ -176,7 +176,7 @@ func (t *attempt) fetchToPath(ctx context.Context) error {
 	var failed error // of the transfer: worth another attempt
 	done, _, err := t.Disk.Put(t.path, disk.NewFile{
 		Kind: disk.Regular, Mode: &mode, UID: t.view.uid, GID: t.view.gid, Parents: true, Was: &t.view.kept,
-		Labelling: disk.Labelling{ByPolicy: t.base.Edition >= 3},
+		Labelling: disk.Labelling{ByPolicy: model.LabelsByPolicy.In(t.base.Edition)},
 		Content: func(w io.Writer) error {
 			failed = t.get(ctx, w)
 			return failed
@@ -262,7 +262,8 @@ func (t *attempt) unpackTo(ctx context.Context, open func(context.Context, *os.R
 	}
 	purged := t.findPurged(done.Names)
 	uid, gid := t.findTreeOwner(&t.view)
-	began, err := staging.Place(ctx, Placement{Purge: t.purge, UID: uid, GID: gid, ByPolicy: t.base.Edition >= 3})
+	byPolicy := model.LabelsByPolicy.In(t.base.Edition)
+	began, err := staging.Place(ctx, Placement{Purge: t.purge, UID: uid, GID: gid, ByPolicy: byPolicy})
 	t.effect.Began = t.effect.Began || began
 	if err != nil {
 		return err

@@ -104,7 +104,7 @@ func (g *guarded) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 func (g *guarded) holdRefresh(d *model.Decision) {
 	switch {
 	case !slices.Contains(d.Causes, model.Cause{Kind: model.CauseGuard, Property: "onlyif"}):
-	case g.guards.base.Edition >= 2:
+	case model.OwesGuardedRefreshes.In(g.guards.base.Edition):
 		d.Causes = append(d.Causes, model.Cause{Kind: model.CauseOwed})
 		d.Warnings = append(d.Warnings, d.Reason+": the refresh stays owed until the guard passes")
 	default:

@@ -32,7 +32,7 @@ func (f *file) checkVault(s *summary, c *comparison) error {
 	if !f.recurse || f.keepsVaults || c.source == "" || !c.showsContent || !f.copiesVault(c) {
 		return nil
 	}
-	if f.base.Edition >= 3 {
+	if model.RefusesEncryptedCopies.In(f.base.Edition) {
 		return errors.New("the source of " + c.path + " is encrypted with ansible-vault" + advice + "; decrypt: false copies it as it is")
 	}
 	s.notes = append(s.notes, c.path+" is copied as it is, encrypted with ansible-vault"+advice)

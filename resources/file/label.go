@@ -29,7 +29,7 @@ func (f *file) compareLabel(c *comparison) (err error) {
 	switch declared := f.findSetype(c.path); {
 	case c.have.Kind != c.kind:
 		c.setype = declared
-	case declared != "" || f.base.Edition >= 3:
+	case declared != "" || model.LabelsByPolicy.In(f.base.Edition):
 		c.setype, err = f.w.Disk.FindDrift(c.path, c.have, declared)
 		if c.setype != "" {
 			c.addChange(propLabel, cmp.Or(disk.TypeOf(c.have.Label), "none"), c.setype)
@@ -58,7 +58,7 @@ func (w *world) listLabelled() (list []disk.Entry) {
 		f := declared.(*file)
 		_ = f.visit(nil, func(p desired) error { // Check reports the errors
 			have, err := f.look(&p)
-			if err == nil && p.kind != disk.Missing && (f.base.Edition >= 3 || have.Kind != p.kind) {
+			if err == nil && p.kind != disk.Missing && (model.LabelsByPolicy.In(f.base.Edition) || have.Kind != p.kind) {
 				list = append(list, disk.Entry{Path: filepath.Join(w.Disk.Real(filepath.Dir(p.path)), filepath.Base(p.path)), Kind: p.kind})
 			}
 			return nil

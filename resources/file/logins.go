@@ -28,7 +28,7 @@ func (f *file) warnOfLogins(ctx context.Context, s *summary, c *comparison) {
 	next.Mode = *cmp.Or(c.mode, &next.Mode)
 	switch text := f.judgeLogins(ctx, c.path, c.owner, c.group, next); {
 	case text == "", !isNew && f.judgeLogins(ctx, c.path, "", "", c.have) != "":
-	case f.base.Edition >= 3:
+	case model.WarnsOfEndedLogins.In(f.base.Edition):
 		s.warnings = append(s.warnings, text)
 	default:
 		s.notes = append(s.notes, text)
@@ -80,7 +80,7 @@ func (t *treeAttribute) warnOfLogins(ctx context.Context, d *model.Decision, cha
 		return
 	}
 	list := &d.Notes
-	if t.dir.base.Edition >= 3 {
+	if model.WarnsOfEndedLogins.In(t.dir.base.Edition) {
 		list = &d.Warnings
 	}
 	rules, _ := filepath.Glob("/etc/sudoers.d/*") // the pattern is valid

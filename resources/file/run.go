@@ -93,7 +93,7 @@ func (f *file) remove(c *comparison) (done bool, err error) {
 func (f *file) replace(ctx context.Context, c *comparison, stage model.Stage, effect *model.Effect) error {
 	n := c.newFile(f.inPlace)
 	n.Force, n.Parents = f.force, f.parents
-	n.Labelling = disk.Labelling{Type: c.setype, ByPolicy: f.base.Edition >= 3}
+	n.Labelling = disk.Labelling{Type: c.setype, ByPolicy: model.LabelsByPolicy.In(f.base.Edition)}
 	switch {
 	case c.showsContent && c.download != nil:
 		n.Content = f.downloadTo(ctx, stage, effect)

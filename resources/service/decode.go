@@ -39,7 +39,9 @@ func decode(b *model.Body) declaration {
 	d := declaration{
 		unit: decodeUnit(b), ensure: b.Text("ensure"), refresh: b.Text("refresh"),
 		steady: defaultSteady, provider: b.Text("provider"), timeout: b.Duration("timeout"),
-		enable: b.OptionalBool("enable"), masked: b.OptionalBool("masked"), needsEdge: b.Edition < 2, warns: b.Edition >= 3, mayReload: b.Edition < 3,
+		enable: b.OptionalBool("enable"), masked: b.OptionalBool("masked"),
+		needsEdge: !model.ForeseesUnits.In(b.Edition), warns: model.WarnsOfSockets.In(b.Edition),
+		mayReload: !model.RestartsSSHDBehindSocket.In(b.Edition),
 	}
 	if d.ensure == "" {
 		d.ensure = "running"

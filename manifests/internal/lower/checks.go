@@ -11,7 +11,7 @@ import (
 // readChecks reads the checks of an instance. It has none where they could fail on a machine
 // that is as declared: when it is absent, or when a guard may keep it from being applied.
 func (l *lowering) readChecks(in *instance, section decode.Section) {
-	if in.isAbsent || in.isGuarded() || in.folder.IsShipped && in.Base.Edition < 3 {
+	if in.isAbsent || in.isGuarded() || in.folder.IsShipped && !model.AsksShippedChecks.In(in.Base.Edition) {
 		return
 	}
 	if in.folder.IsShipped {

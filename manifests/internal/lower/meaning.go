@@ -106,7 +106,7 @@ func (l *lowering) addDemand(first, r *resource, p *model.Property) {
 		return
 	}
 	demanded := model.Value{Pos: silent.Pos, Text: p.Default, Bool: p.Default == "true", Default: true}
-	if r.Base.Edition >= 3 {
+	if model.EnforcesDemands.In(r.Base.Edition) {
 		silent.Set(p.Name, demanded)
 		return
 	}
@@ -180,7 +180,7 @@ func (l *lowering) checkDemand(in *instance, u *use, name string) {
 	}
 	message := "the value at " + l.placeOf(g) + " is not the default, which " + l.describePlace(silent.Pos, silent.Declaration, silent.in) + " asks for"
 	problem := entry.Subject{ID: u.id, Property: name}.Problem(u.Pos, message, suggestSameValue)
-	if u.Base.Edition >= 3 {
+	if model.EnforcesDemands.In(u.Base.Edition) {
 		l.sink.Refuse(problem)
 		return
 	}

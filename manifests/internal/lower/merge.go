@@ -210,7 +210,7 @@ func (l *lowering) describeConflict(first, r *resource, property string, ours, t
 // suggestFor returns the way out of a conflict. To leave a property out is none if that demands its default.
 func suggestFor(p *model.Property, edition int) string {
 	switch {
-	case !p.Demand || edition < 3:
+	case !p.Demand || !model.EnforcesDemands.In(edition):
 		return suggestAgreement
 	case p.Neutral == "":
 		return suggestSameValue

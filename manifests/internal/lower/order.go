@@ -40,7 +40,7 @@ func (k *linker) order() {
 			}
 		}
 		by := model.ByObject
-		if in.program != nil && !in.isAbsent && in.Base.Edition >= 3 {
+		if in.program != nil && !in.isAbsent && model.PrunesAfterDependents.In(in.Base.Edition) {
 			by = model.ByType
 		}
 		for _, text := range in.before {

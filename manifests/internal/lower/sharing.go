@@ -63,8 +63,11 @@ func (k *linker) noteWait(w wait, first *resource, isLocal bool) {
 // do not pass their failure on: they are shared, so they may run for another instance.
 func (k *linker) passRequirementsOn() {
 	for _, c := range k.unsure {
+		if !model.SeparatesSharingInstances.In(c.first.instance.Base.Edition) {
+			continue
+		}
 		seen := map[*instance]bool{nil: true}
-		for open := []*instance{c.first.instance}; c.first.instance.Base.Edition >= 3 && len(open) > 0; open = open[1:] {
+		for open := []*instance{c.first.instance}; len(open) > 0; open = open[1:] {
 			if seen[open[0]] {
 				continue
 			}
@@ -119,7 +122,7 @@ func (k *linker) share() {
 		in := k.findUnequal(r)
 		switch {
 		case in == nil:
-		case r.Base.Edition >= 3:
+		case model.SeparatesSharingInstances.In(r.Base.Edition):
 			s := k.describeSharing(r)
 			s.Own = slices.Concat(s.Own, byItems[r], k.listRequiredByItems(r.added, r.ways))
 			k.out.Resources[r.index].Sharing = s

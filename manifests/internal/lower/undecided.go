@@ -57,7 +57,7 @@ func (l *lowering) awaitConditionOfUse(in *instance, u *use) {
 
 // await makes what is shared wait for the facts of a declaration that sets a property at a place.
 func (l *lowering) await(shared, undecided *decode.Declaration, property string, pos model.Pos, isJoined bool) {
-	if undecided.Base.Edition >= 3 || isJoined {
+	if model.SharedResourcesAwaitFacts.In(undecided.Base.Edition) || isJoined {
 		shared.Found.Add(eval.Found{Missing: ownfacts.Unread(undecided.ListWaits()...)})
 		return
 	}

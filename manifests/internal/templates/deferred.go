@@ -246,5 +246,6 @@ func (s *Set) DescribeCircle(name string) model.Advice {
 }
 
 func (s *Set) start(res Resource) *rendering {
-	return &rendering{Resource: res, set: s, tracker: &secrets.Tracker{Known: res.Secrets, SparesClear: res.Edition >= 3}}
+	tracker := &secrets.Tracker{Known: res.Secrets, SparesClear: model.SparesClearTexts.In(res.Edition)}
+	return &rendering{Resource: res, set: s, tracker: tracker}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/internal/inventory"
 	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/value"
 )
 
@@ -18,10 +19,10 @@ func (s *Set) NameMachine(all, given value.Map) string {
 // lookupInventory returns the value of a name that the manifest does not declare, and whether the inventory decides it.
 // A variable that the inventory sets never falls back to a default: that would be another file than Ansible's.
 func (r *rendering) lookupInventory(name string) (v py.Value, isDecided bool) {
-	if r.Edition < 2 && !inventory.IsUserOrPort(name) || r.Values.Declares(name) {
+	if !model.ShowsInventory.In(r.Edition) && !inventory.IsUserOrPort(name) || r.Values.Declares(name) {
 		return nil, false
 	}
-	if inventory.Defines(name) && r.Edition >= 2 {
+	if inventory.Defines(name) && model.ShowsInventory.In(r.Edition) {
 		inv := r.Values.Inventory(true)
 		if r.unknown = r.unknown || inv == nil; inv == nil {
 			return nil, true
@@ -32,7 +33,7 @@ func (r *rendering) lookupInventory(name string) (v py.Value, isDecided bool) {
 	switch {
 	case inv == nil || !slices.Contains(inv.Names, name):
 		return nil, false
-	case r.Edition >= 2:
+	case model.ReadsInventoryValues.In(r.Edition):
 		panic(py.Errorf("the inventory sets %s, and the manifest does not declare it", name).Suggest("declare it under vars"))
 	case r.login == refuseLogin || r.reads != nil: // other renderings share the result of a deferred value
 		panic(py.Errorf("the inventory sets %s, and edition 1 does not read it", name).Suggest("write edition: 2 to get the value of the inventory, or give " + name + " under with"))

@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/internal/jinja"
 	"github.com/settle-cm/settle/manifests/parse"
+	"github.com/settle-cm/settle/model"
 )
 
 // search is a name that a template includes.
@@ -36,7 +37,7 @@ func (r *rendering) open(name string) (*jinja.File, error) {
 func (r *rendering) choose(name string) string {
 	own := filepath.Dir(r.Path.Text)
 	ofAnsible, _ := r.find(name, append(listRoleDirs(own), "templates", ".", filepath.Join(own, "templates"), own))
-	if r.Edition > 1 {
+	if model.IncludesAsAnsible.In(r.Edition) {
 		return ofAnsible
 	}
 	path, exists := r.find(name, []string{own, "templates", "."})

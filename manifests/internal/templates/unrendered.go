@@ -30,7 +30,7 @@ func (r *rendering) checkBraces(name, text string) {
 	}
 	p := r.Problem(r.Path.Pos, "the value of "+name+" holds Jinja, which stays as it is",
 		"read a role's defaults with vars_from: {file: FILE, ansible: true}, write ${var.NAME} under vars, or keep the text with !unsafe before it")
-	if isCertain && r.Edition > 1 {
+	if isCertain && model.RefusesStrayTemplateCode.In(r.Edition) {
 		r.mistakes = append(r.mistakes, p)
 	} else {
 		r.Sink.Note(p)
@@ -70,7 +70,7 @@ func (r *rendering) checkExpressions(path, text string) {
 		pos := model.Pos{File: path, Line: 1 + strings.Count(before, "\n"), Column: 1 + utf8.RuneCountInString(before[strings.LastIndexByte(before, '\n')+1:])}
 		p := r.Problem(pos, "${"+name+"} is no expression in a Jinja template, and stays as it is",
 			"write {{ "+strings.TrimPrefix(name, "var.")+" }}, or keep the text between {% raw %} and {% endraw %}")
-		if r.Edition > 1 {
+		if model.RefusesStrayTemplateCode.In(r.Edition) {
 			r.Sink.Refuse(p)
 		} else {
 			r.Sink.Note(p)

@@ -51,7 +51,7 @@ func (f Folder) Choose(n *yaml.Node) (files []File, ok bool) {
 		file := File{Path: e.Path, IsAnsible: e.IsAnsible, Rank: play.RankOf(e.Path.Text)}
 		switch {
 		case !e.IsChoice() && !hasFact(e.Path.Text, e.IsAnsible):
-		case f.Edition < 3:
+		case !model.ChoosesValuesByFact.In(f.Edition):
 			f.Refuse(e.Path.Pos, "a type chooses a file of values only in edition 3", "write edition: 3 in the manifest")
 			file.Path, ok = model.Value{}, false
 		default:
@@ -73,7 +73,7 @@ func (f Folder) order(file File) int {
 	switch {
 	case !file.IsAnsible:
 		return int(play.Included) + 1
-	case f.Edition < 3:
+	case !model.RanksRoleVars.In(f.Edition):
 		return 0
 	}
 	return int(file.Rank)

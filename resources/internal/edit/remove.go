@@ -137,7 +137,7 @@ func (e *Editor) remove(noun string, left model.Leftover) model.Spec {
 		r.marks += marks
 	}
 	r.undo.Section, r.writer.InPlace = strings.Contains(r.marks, madeSection), strings.Contains(r.marks, wasInPlace)
-	if left.Edition >= 3 {
+	if model.ValidatesPrunedEdits.In(left.Edition) {
 		e.findValidator(r, validator)
 	}
 	r.undo.IsOurs = func(section, text string) bool {

@@ -35,7 +35,7 @@ type generated struct {
 
 func (o *Options) decodeGenerated(b *model.Body, path string) model.Spec {
 	g := &generated{Options: o, path: path, length: b.Values["generate"].Int, owner: b.Text("owner"), group: b.Text("group")}
-	g.labelling = disk.Labelling{ByPolicy: b.Edition >= 3}
+	g.labelling = disk.Labelling{ByPolicy: model.LabelsByPolicy.In(b.Edition)}
 	g.mode = cmp.Or(o.Mode(b), new(uint32(0o600)))
 	if g.length < minLength || g.length > maxLength {
 		b.Refuse("generate", fmt.Sprintf("a generated value has %d to %d characters, not %d", minLength, maxLength, g.length), "32 is usual")

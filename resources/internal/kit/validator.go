@@ -82,7 +82,7 @@ type storedValidator struct {
 // Store returns the validator as letters, digits, - and _. It returns "" before edition 3, and for one with a secret.
 func (v Validator) Store() string {
 	words := strings.Join(v.Words, " ")
-	if words == "" || v.base.Edition < 3 || v.sensitive || v.env.Redact.Redact(words) != words {
+	if words == "" || !model.ValidatesPrunedEdits.In(v.base.Edition) || v.sensitive || v.env.Redact.Redact(words) != words {
 		return ""
 	}
 	text, _ := json.Marshal(storedValidator{v.Words, v.base.Dir}) // it has only texts

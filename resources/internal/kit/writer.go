@@ -36,7 +36,7 @@ func (e *Env) DecodeWriter(b *model.Body) Writer {
 
 // ChooseLabelling returns how the new entries of a resource get their SELinux labels.
 func ChooseLabelling(base model.Base) disk.Labelling {
-	return disk.Labelling{ByPolicy: base.Edition >= 3}
+	return disk.Labelling{ByPolicy: model.LabelsByPolicy.In(base.Edition)}
 }
 
 // Obstacles returns the reasons why a change of a file would fail now, for Decision.Obstacles.

@@ -113,7 +113,7 @@ func (r *resource) showDiff(c *change, lines []string) {
 // findContradiction returns an error if an earlier resource wants one of the @object otherwise. The two
 // would undo each other in every run. Before edition 3 that counts only in a shipped type, when this one would act on it.
 func (r *resource) findContradiction(c *change, have state) error {
-	if r.Absent || r.Edition < 3 && r.Dir != "" {
+	if r.Absent || !model.RefusesContradictions.In(r.Edition) && r.Dir != "" {
 		return nil
 	}
 	for _, object := range have[saysObject] {
@@ -124,7 +124,7 @@ func (r *resource) findContradiction(c *change, have state) error {
 		for _, p := range r.Properties {
 			mine, isMine := r.Values.At(p.Name)
 			theirs, isTheirs := other.Values.At(p.Name)
-			counts := isMine && isTheirs && r.isCompared(p) && (r.Edition >= 3 || slices.Contains(c.changed, p.Name))
+			counts := isMine && isTheirs && r.isCompared(p) && (model.RefusesContradictions.In(r.Edition) || slices.Contains(c.changed, p.Name))
 			if counts && !slices.Equal(toItems(mine, p), toItems(theirs, p)) {
 				return fmt.Errorf("%s#%s declares %q too, with another %s: declare it in only one of them", r.Type.Name, other.Name, object, p.Name)
 			}

@@ -45,7 +45,7 @@ func (r *resource) showLosses(c *change, have state) error {
 	case obstacle == "":
 		c.losses = lost
 		c.Notes = append(c.Notes, "the change destroys "+names+"; settle makes a backup first")
-	case r.Edition < 3:
+	case !model.RefusesUnsavedLosses.In(r.Edition):
 		c.Notes = append(c.Notes, fmt.Sprintf("the change destroys %s without a backup: %s; edition 3 refuses it", names, obstacle))
 	default:
 		return fmt.Errorf("refusing to destroy %s without a backup: %s; move or delete it first", names, obstacle)

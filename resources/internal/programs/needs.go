@@ -42,7 +42,7 @@ func (r *resource) addFootprint(b *model.Body) {
 			b.Footprint.Uses = append(b.Footprint.Uses, o.Name)
 		}
 	}
-	b.Footprint.KeepsOrder = r.Dir == "" && r.Edition < 3 // a release has run the shipped types in the written order
+	b.Footprint.KeepsOrder = r.Dir == "" && !model.OrdersByShippedNeeds.In(r.Edition) // a release has run the shipped types in the written order
 	if !b.Off && !r.Absent && slices.ContainsFunc(r.Needs, func(o model.Object) bool { return o.Kind == model.ObjectProgram }) {
 		r.needing = append(r.needing, r)
 	}

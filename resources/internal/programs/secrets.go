@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/secret"
 	"github.com/settle-cm/settle/model/value"
 )
@@ -35,7 +36,9 @@ func (r *resource) hasOtherSecret(v any) bool {
 
 // recordsCredentials reports whether records keep the credentials of URLs. Before edition 3, the
 // program of a project may rely on them to remove its object.
-func (k *kind) recordsCredentials() bool { return k.Dir != "" && k.Prune && k.Edition < 3 }
+func (k *kind) recordsCredentials() bool {
+	return k.Dir != "" && k.Prune && !model.HidesURLCredentials.In(k.Edition)
+}
 
 // hasCredentials reports whether a property that is recorded has a URL with credentials.
 func (r *resource) hasCredentials() bool {

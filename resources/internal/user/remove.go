@@ -144,7 +144,7 @@ func prune(env *kit.Env, db *passwd.Database, left model.Leftover) func(*passwd.
 				change.Keep, change.Closes = "it owns "+owned+", which stays", true
 				return nil
 			}
-			c.isClosed = left.Edition >= 3 && !passwd.IsSystemUID(have.UID)
+			c.isClosed = model.ExpiresLeavers.In(left.Edition) && !passwd.IsSystemUID(have.UID)
 			change.Prepare = func() error { return passwd.NoteLeaver(env, have) }
 			for _, group := range t.Memberships(have.Name) {
 				change.Traces = append(change.Traces, model.Trace{Object: Membership(u.name, group), How: model.TraceGone})

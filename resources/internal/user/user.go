@@ -44,7 +44,7 @@ func decode(env *kit.Env, db *passwd.Database, b *model.Body) model.Spec {
 		absent: b.Text("ensure") == "absent", system: b.Bool("system"), removeHome: b.Bool("remove_home"),
 		onlyGroups: b.Bool("only_groups") && b.Has("groups"), keyPair: b.Text("ssh_key_pair"), ageing: decodeAgeing(b),
 	}
-	u.isStrict = b.Edition >= 3 || u.ageing != ageing{}
+	u.isStrict = model.RefusesLockOuts.In(b.Edition) || u.ageing != ageing{}
 	u.labelling = kit.ChooseLabelling(b.Base)
 	if b.Has("comment") {
 		u.comment = new(strings.TrimSuffix(b.Text("comment"), "\n"))

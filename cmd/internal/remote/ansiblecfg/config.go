@@ -14,7 +14,7 @@ import (
 )
 
 // Edition is the first in which the settings count for a manifest.
-const Edition = 3
+const Edition = int(model.ReadsAnsibleConfig)
 
 // Setting is the value of a key. The zero value stands for a key that is not set.
 type Setting struct {

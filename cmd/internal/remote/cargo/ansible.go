@@ -19,7 +19,7 @@ func (c *Cargo) listAnsibleLayers() (layers []*hosts.Layer) {
 	for i := range c.selected {
 		for _, l := range c.selected[i].Layers {
 			isGiven := slices.ContainsFunc(c.Inputs.VarFiles, func(f manifests.ValueFile) bool { return strings.TrimPrefix(f.Path, "./") == l.Path })
-			if l.IsAnsible && !seen[l] && !isGiven && (c.site.Edition >= 2 || !c.isNamedFile(l.Path)) {
+			if l.IsAnsible && !seen[l] && !isGiven && (model.ReadsInventoryValues.In(c.site.Edition) || !c.isNamedFile(l.Path)) {
 				seen[l], layers = true, append(layers, l)
 			}
 		}
@@ -57,9 +57,9 @@ func (c *Cargo) WarnOfInventory(isSudo bool) model.Problems {
 // WarnOfVaults returns a warning for each vault of the inventory that stays closed.
 func (c *Cargo) WarnOfVaults() (warnings model.Problems) {
 	for _, l := range c.listAnsibleLayers() {
-		if l.Locked() != nil && (c.site.Edition < 2 || !l.IsSpared()) {
+		if l.Locked() != nil && (!model.ReadsInventoryValues.In(c.site.Edition) || !l.IsSpared()) {
 			p := l.NoteLocked()
-			p.Note = c.site.Edition < 2
+			p.Note = !model.ReadsInventoryValues.In(c.site.Edition)
 			warnings = append(warnings, p)
 		}
 	}
@@ -68,8 +68,11 @@ func (c *Cargo) WarnOfVaults() (warnings model.Problems) {
 
 // StopForVaults stops each host on which a default or a lower value might take the place of one in a vault that stays closed.
 func (c *Cargo) StopForVaults() {
+	if !model.StopsForClosedVaults.In(c.site.Edition) {
+		return
+	}
 	given := c.findGiven(nil) // the inventory wins over the environment
-	for i := 0; c.site.Edition >= 3 && i < len(c.selected); i++ {
+	for i := range c.selected {
 		h := &c.selected[i]
 		if h.Stopped != nil {
 			continue
@@ -97,7 +100,7 @@ func (c *Cargo) warnOfVariable(l *hosts.Layer, v hosts.Variable, declared []stri
 		return model.Problem{}
 	case v.Name == "ansible_password" || v.Name == "ansible_ssh_pass" || v.Name == "ansible_ssh_password":
 		p.Suggestion = "ssh asks on a terminal, or use a key"
-	case c.site.Edition >= 2:
+	case model.ReadsInventoryValues.In(c.site.Edition):
 		return c.noteNearMiss(v, declared)
 	case isDeclared:
 		p.Note, p.Suggestion = false, "write edition: 2, or give it with --var"

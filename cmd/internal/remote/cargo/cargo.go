@@ -92,7 +92,7 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 	head := site.ReadHead(i.src)
 	given, passwords := o.Vault.Files()
 	kept := site.Options{Head: head, Private: slices.Concat(o.Private, listHostFiles(head), given), Passwords: passwords, ReadInventory: readInventory(i.src.Dir)}
-	kept.Suspects = o.Vault.ListSuspects(head.Edition >= 3)
+	kept.Suspects = o.Vault.ListSuspects(model.KeepsPasswordFilesBehind.In(head.Edition))
 	if i.site, err = site.Open(ctx, i.src.Dir, kept); err != nil {
 		return nil, exit.Refuse(exit.Invalid, "pack %s: %w; name what the hosts do not need in .settleignore there", i.src.Dir, err)
 	}
@@ -190,7 +190,7 @@ func (c *Cargo) check(ctx context.Context, h *hosts.Host) (*inspection, *exit.Re
 	if err != nil {
 		return nil, exit.Refuse(exit.Invalid, "pack %s: %w", c.site.Dir, err)
 	}
-	if c.site.Edition >= 3 {
+	if model.KeepsPasswordFilesBehind.In(c.site.Edition) {
 		found.Unsent = append(found.Unsent, c.findMissedCopies(found, pack)...)
 	}
 	if found.Manifest != nil && !found.Incomplete && !found.NeedsHost && !c.IsLenient {

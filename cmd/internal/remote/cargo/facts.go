@@ -13,6 +13,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/facts"
 )
 
@@ -63,7 +64,7 @@ func (f *inspection) mayDiffer() bool {
 
 // findNewName returns the name under which the host loads the manifest again, or "".
 func (f *inspection) findNewName() string {
-	if f.hostname == "" || f.Manifest == nil || f.Manifest.Edition < 3 {
+	if f.hostname == "" || f.Manifest == nil || !model.UsesNewHostname.In(f.Manifest.Edition) {
 		return ""
 	}
 	r := schedule.FindHostname(f.Manifest)

@@ -60,7 +60,7 @@ type openedFile struct {
 // varFiles returns the files of values of a host. Those of the command line come last, and win.
 func (i *inspector) varFiles(h *hosts.Host) []manifests.ValueFile {
 	isUsed := i.isUsed
-	if i.site.Edition < 2 {
+	if !model.ReadsInventoryValues.In(i.site.Edition) {
 		isUsed = nil
 	}
 	var files []manifests.ValueFile
@@ -95,7 +95,7 @@ func (i *inspector) isUsed(name string) bool {
 
 // learn notes the words of the files that a load has read, and reports whether some are new.
 func (i *inspector) learn(found *inspection) (isNew bool) {
-	if i.site.Edition < 2 || !i.peers.inventory.IsAnsible {
+	if !model.ReadsInventoryValues.In(i.site.Edition) || !i.peers.inventory.IsAnsible {
 		return false
 	}
 	i.mu.Lock()

@@ -25,7 +25,7 @@ func (c *Cargo) NoteEdition() (notes model.Problems) {
 		note("the hosts get files that git ignores: "+listNames(names), "name them in "+bundle.IgnoreFile+", or write edition: 2")
 	}
 	names := slices.DeleteFunc(c.site.Held(site.Values), func(name string) bool { return c.isOwnValues(name) || c.isNamedFile(filepath.Join(c.site.Dir, name)) })
-	if len(names) > 0 && c.site.Edition < 2 {
+	if len(names) > 0 && !model.KeepsIgnoredFilesBehind.In(c.site.Edition) {
 		note("the hosts do not get other inventories and their values: "+listNames(names), "name them in "+bundle.IgnoreFile+", with ! in front if the hosts need them")
 	}
 	return notes
@@ -101,7 +101,8 @@ func (c *Cargo) findMissedCopies(found *inspection, pack *site.Pack) (problems m
 	for _, r := range c.listReaders(found.Manifest) {
 		for _, name := range slices.Sorted(maps.Keys(pack.Held)) {
 			if r.isCopied && pack.Held[name] == site.Key && site.IsBelow(name, r.dir) {
-				problems = append(problems, model.Problem{Pos: r.Pos, ID: r.ID(), Note: c.site.Edition < 3, Advice: model.Advice{
+				isNote := !model.KeepsPasswordFilesBehind.In(c.site.Edition)
+				problems = append(problems, model.Problem{Pos: r.Pos, ID: r.ID(), Note: isNote, Advice: model.Advice{
 					Message:    name + ": the hosts do not get this file, because it may hold the password of a vault",
 					Suggestion: "if it does, name it in " + bundle.IgnoreFile + "; otherwise copy it with a resource of its own too",
 				}})
@@ -196,7 +197,8 @@ func (c *Cargo) FindDoubles() (problems model.Problems) {
 		case other == "":
 			first[login] = h.Name
 		default:
-			problems = append(problems, model.Problem{Pos: h.Pos, Note: c.site.Edition < 3, Advice: model.Advice{
+			isNote := !model.GuardsHostIdentity.In(c.site.Edition)
+			problems = append(problems, model.Problem{Pos: h.Pos, Note: isNote, Advice: model.Advice{
 				Message:    h.Name + " and " + other + " have the same address, port and user, so each would prune the objects of the other",
 				Suggestion: "correct the address, or keep one name and put it into the groups of both",
 			}})

@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
 )
 
 // ListRelease returns the files that a release of a fleet needs: those of the manifest with each of
@@ -23,9 +24,9 @@ func ListRelease(ctx context.Context, o Options, variants [][]string) (listing b
 	}
 	kept := site.Options{Head: site.ReadHead(src), SendsKeys: true}
 	_, kept.Passwords = o.Vault.Files()
-	kept.Suspects = o.Vault.ListSuspects(kept.Edition >= 3)
+	kept.Suspects = o.Vault.ListSuspects(model.KeepsPasswordFilesBehind.In(kept.Edition))
 	kept.Private = listHostFiles(kept.Head)
-	if kept.Edition >= 2 {
+	if model.KeepsIgnoredFilesBehind.In(kept.Edition) {
 		kept.ReadInventory = readInventory(src.Dir)
 	}
 	s, err := site.Open(ctx, src.Dir, kept)

@@ -258,7 +258,7 @@ func (c *Cargo) offerSecrets(ctx context.Context, h *hosts.Host, machine *wire.M
 		}
 		defer c.Terminal()() // loads take turns, and a password may be asked for
 		s := c.findShare(ctx, h, machine, found, pack)
-		if len(s.spare) > 0 && c.site.Edition >= 3 {
+		if len(s.spare) > 0 && model.NotesSpareSecrets.In(c.site.Edition) {
 			notes = append(notes, model.Problem{Pos: model.Pos{File: filepath.Base(c.Path)}, Note: true, Advice: model.Advice{
 				Message:    "the host gets secrets that it may not use, because " + s.cause + ": " + model.ListPaths(slices.Compact(slices.Sorted(slices.Values(s.spare)))),
 				Suggestion: "to keep a secret from it, put that into the file of another group or host",

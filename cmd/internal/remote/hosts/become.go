@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -15,7 +14,7 @@ var foreign = model.Pattern(`(^|\.)(winrm|psrp|network_cli|netconf|httpapi)$`)
 // LeaveOut returns the hosts without those that have a local or, in edition 3, a foreign connection, which it notes.
 // If no other host is left, they stay, and FindLogins stops them.
 func (inv *Inventory) LeaveOut(selected []Host) []Host {
-	if !inv.IsAnsible || inv.options.Edition < 2 {
+	if !inv.IsAnsible || !model.ReadsInventoryValues.In(inv.options.Edition) {
 		return selected
 	}
 	r := inv.NewReader()
@@ -27,7 +26,7 @@ func (inv *Inventory) LeaveOut(selected []Host) []Host {
 		l := loginReader{Reader: r, host: &selected[i]}
 		kind, pos := l.text("ansible_connection")
 		kind = strings.TrimPrefix(kind, "ansible.builtin.")
-		if kind != "local" && (inv.options.Edition < ansiblecfg.Edition || !foreign().MatchString(kind)) {
+		if kind != "local" && (!model.LeavesOutForeignHosts.In(inv.options.Edition) || !foreign().MatchString(kind)) {
 			others = append(others, selected[i])
 			continue
 		}
@@ -56,13 +55,13 @@ var passwordNames = []string{"ansible_sudo_pass", "ansible_become_pass", "ansibl
 func (inv *Inventory) FindSudo(selected []Host, isSudo, isAsked bool) {
 	r := inv.NewReader()
 	r.env = os.LookupEnv
-	isNew := inv.options.Edition >= ansiblecfg.Edition
+	keepsSudoOff := model.KeepsSudoOff.In(inv.options.Edition)
 	for i := range selected {
 		h := &selected[i]
-		if h.Sudo == "false" && isAsked && !isSudo && !isNew {
+		if h.Sudo == "false" && isAsked && !isSudo && !keepsSudoOff {
 			inv.note(h.Pos, "--ask-sudo runs settle as root on "+h.Name+", although the inventory turns sudo off there", "write edition: 3")
 		}
-		if isSudo || isAsked && (h.Sudo != "false" || !isNew) {
+		if isSudo || isAsked && (h.Sudo != "false" || !keepsSudoOff) {
 			h.Sudo = "true"
 		}
 		inv.findPassword(loginReader{Reader: r, host: h}, isAsked)
@@ -75,7 +74,7 @@ func (inv *Inventory) findPassword(l loginReader, isAsked bool) {
 	at := slices.IndexFunc(passwordNames, func(name string) bool { return h.findPos(name).File != "" })
 	switch {
 	case h.Stopped != nil || !inv.IsAnsible || h.Sudo != "true" && h.Next == "":
-	case inv.options.Edition >= ansiblecfg.Edition:
+	case model.ReadsBecomePassword.In(inv.options.Edition):
 		inv.readPassword(l, isAsked)
 	case at >= 0 && !isAsked && h.User != "root":
 		inv.note(h.findPos(passwordNames[at]), "settle reads "+passwordNames[at]+" only since edition 3", "write edition: 3, or give --ask-sudo")

@@ -15,7 +15,7 @@ import (
 // setting returns what ansible.cfg gives a host that has none of some variables.
 func (inv *Inventory) setting(names ...string) (s ansiblecfg.Setting) {
 	for _, name := range names {
-		if inv.IsAnsible && inv.options.Edition >= ansiblecfg.Edition {
+		if inv.IsAnsible && model.ReadsAnsibleConfig.In(inv.options.Edition) {
 			s = cmp.Or(s, inv.options.Config.Login[name])
 		}
 	}
@@ -52,7 +52,7 @@ func (inv *Inventory) NoteConfig(selected []Host) {
 	for _, s := range c.Unread {
 		inv.note(s.Pos, "settle does not read "+s.Key, "compare the hosts and their values with those of ansible-inventory --list")
 	}
-	if inv.options.Edition >= ansiblecfg.Edition {
+	if model.ReadsAnsibleConfig.In(inv.options.Edition) {
 		return
 	}
 	var missed []ansiblecfg.Setting

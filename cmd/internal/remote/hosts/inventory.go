@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
@@ -216,7 +215,7 @@ func (b *builder) mergeSpellings() {
 			return false
 		}
 		same := spelled[n.name][0]
-		if b.found.options.Edition < 2 && (!b.found.IsAnsible || same.named.User != "") {
+		if !model.JoinsHostSpellings.In(b.found.options.Edition) && (!b.found.IsAnsible || same.named.User != "") {
 			b.found.Notes = append(b.found.Notes, model.Problem{Pos: same.pos, Note: true, Advice: model.Advice{
 				Message: fmt.Sprintf("%s and %s are two hosts, each with its own groups and values", same.name, n.name), Suggestion: "write the name in one way, or write edition: 2",
 			}})
@@ -264,7 +263,7 @@ func (n *node) listHosts() []string {
 // resolve returns a host with its layers of values, in the order of Ansible's precedence.
 func (b *builder) resolve(n *node, dirs []varsDir) Host {
 	h := Host{Name: n.name, ID: n.id, Pos: n.pos, bare: n.named.Address}
-	if o := &b.found.options; b.found.IsAnsible && o.Edition >= ansiblecfg.Edition {
+	if o := &b.found.options; b.found.IsAnsible && model.ReadsAnsibleConfig.In(o.Edition) {
 		h.MergedBy = o.Config.Merge.Pos.File
 	}
 	groups := n.listAbove(nil)

@@ -153,7 +153,7 @@ func (inv *Inventory) match(pattern string) ([]string, error) {
 
 // checkOneReading refuses, in edition 1, positions that settle 0.2 read as the names of other hosts.
 func (inv *Inventory) checkOneReading(ids, m []string) error {
-	if inv.options.Edition >= 2 || strings.HasPrefix(m[2], "-") || m[2]+m[4] == "" {
+	if model.LimitsByPosition.In(inv.options.Edition) || strings.HasPrefix(m[2], "-") || m[2]+m[4] == "" {
 		return nil
 	}
 	named, _, _ := inv.enumerate(m[0]) // a malformed range has named nothing

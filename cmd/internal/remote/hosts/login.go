@@ -95,7 +95,7 @@ func (l *loginReader) readAll() {
 		}
 	}
 	l.host.KeyFile, _ = l.text("ansible_ssh_private_key_file", "ansible_private_key_file")
-	if l.inv.options.Edition < 2 {
+	if !model.ReadsInventoryValues.In(l.inv.options.Edition) {
 		return
 	}
 	l.checkConnection()

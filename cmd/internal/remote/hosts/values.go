@@ -234,7 +234,7 @@ func (r *Reader) readLogin(h *Host, name string) manifests.InventoryValue {
 // findDamage returns why a file of a host cannot be read, if it may set a variable.
 func (inv *Inventory) findDamage(h *Host, name string) error {
 	for _, l := range h.Layers {
-		if l.load().err != nil && l.IsAnsible && (inv.options.Edition >= 2 || strings.Contains(string(l.text), name)) {
+		if l.load().err != nil && l.IsAnsible && (model.ReadsInventoryValues.In(inv.options.Edition) || strings.Contains(string(l.text), name)) {
 			return l.err
 		}
 	}

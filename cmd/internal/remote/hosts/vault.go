@@ -54,7 +54,7 @@ func (l *loginReader) checkVaults() {
 	for _, layer := range l.host.Layers {
 		err := layer.Locked()
 		locked, isLocked := errors.AsType[*vault.Locked](err)
-		if err != nil && layer.vault != nil && (!isLocked || locked.HasTried) && (o.Edition >= 3 || o.Vault.AreGiven()) {
+		if err != nil && layer.vault != nil && (!isLocked || locked.HasTried) && (model.StopsForClosedVaults.In(o.Edition) || o.Vault.AreGiven()) {
 			advice := model.AdviceOf(err)
 			l.fail(model.Pos{File: layer.Path}, advice.Message, advice.Suggestion)
 		}
@@ -94,7 +94,10 @@ func (h *Host) ListReplaceable(declared []string, isUsed func(name string) bool,
 // findClosedAbove returns a closed vault that might replace the value which a manifest of edition 3 reads from a layer of a
 // host, or nil. Of Ansible's own variables only the address counts, because their rare spellings are asked for first.
 func (r *Reader) findClosedAbove(h *Host, name string, winner *Layer) *Layer {
-	if r.Withhold == nil || r.inv.options.Edition < 3 || strings.HasPrefix(name, "ansible_") && name != "ansible_host" {
+	if r.Withhold == nil || !model.StopsForClosedVaults.In(r.inv.options.Edition) {
+		return nil
+	}
+	if strings.HasPrefix(name, "ansible_") && name != "ansible_host" {
 		return nil
 	}
 	for _, l := range h.Layers[slices.Index(h.Layers, winner)+1:] {

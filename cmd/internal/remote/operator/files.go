@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/model"
 )
 
 var errNotRun = errors.New("this command runs no program, so it loads the manifest without the hosts and their values")
@@ -36,7 +37,7 @@ func (in *hostFiles) read(ctx context.Context, manifest string) *exit.Refusal {
 		if ansiblecfg.IsConfig(named) {
 			refused = in.readConfigured(ctx, by, named)
 		} else {
-			refused = in.readSource(ctx, by, named, in.options.Edition >= ansiblecfg.Edition)
+			refused = in.readSource(ctx, by, named, model.ReadsAnsibleConfig.In(in.options.Edition))
 		}
 		if refused != nil {
 			return refused

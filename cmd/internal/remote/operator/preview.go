@@ -23,7 +23,7 @@ type Preview struct {
 func OpenPreview(ctx context.Context, head site.Head, o cargo.Options) (p Preview, refused *exit.Refusal) {
 	t := Targets{Hosts: append([]string{}, head.Hosts...), isOfManifest: true, runsNothing: true, vault: o.Vault}
 	o.Vault.StopAsking()
-	if head.Edition >= 3 { // in earlier editions a run goes on without the values of such a vault
+	if model.StopsForClosedVaults.In(head.Edition) { // in earlier editions a run goes on without the values of such a vault
 		o.Vault.SpareUnnamed()
 	}
 	if len(t.Hosts)+len(head.Rollout.Problems) == 0 {

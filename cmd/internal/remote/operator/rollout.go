@@ -136,7 +136,7 @@ func (c *Command) arrangeHosts(ctx context.Context) (inventory, *exit.Refusal) {
 	if refused != nil {
 		return inv, refused
 	}
-	c.Publish.JoinsConverged = inv.edition >= 3
+	c.Publish.JoinsConverged = model.JoinsConvergedHosts.In(inv.edition)
 	inv.isReversed = c.Cargo.Args[0] == "undo" && c.Flags.Order == nil
 	if c.Format == "" {
 		c.hooks = c.newHooks(inv.rollout)

@@ -173,7 +173,8 @@ func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reade
 			return inv, exit.Refuse(exit.Invalid, "%w", err)
 		}
 	}
-	if badConfig != nil && head.Edition >= ansiblecfg.Edition { // also without an inventory, it may name a password that must not travel
+	// Also without an inventory, ansible.cfg may name a password that must not travel.
+	if badConfig != nil && model.ReadsAnsibleConfig.In(head.Edition) {
 		return inv, exit.Refuse(exit.Invalid, "%w", badConfig)
 	}
 	if err == nil && len(t.SSH) == 1 && isHostsFile(t.SSH[0]) {

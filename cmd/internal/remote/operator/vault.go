@@ -8,6 +8,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/model"
 )
 
 // FindVaultPasswords returns the passwords that the environment and ansible.cfg name. sources are the files of --hosts.
@@ -29,7 +30,7 @@ func FindVaultPasswords(manifest string, sources []string) (d vault.Defaults) {
 			d.IDs = append(d.IDs, id)
 		}
 	}
-	if head.Edition < ansiblecfg.Edition {
+	if !model.ReadsAnsibleConfig.In(head.Edition) {
 		d.Unread = ids
 	} else {
 		d.IDs = append(d.IDs, ids...)

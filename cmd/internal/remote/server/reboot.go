@@ -20,9 +20,9 @@ func (g *Guest) HasRun(id string) bool {
 // no later resource starts on a machine that is going down.
 func (g *Guest) WatchReboot(id string, edition int) (ended func(ctx context.Context, isComing bool) error) {
 	g.login.disarm() // the login has been confirmed, and the operator goes on after the boot
-	g.link.Send(wire.Message{Reboot: &wire.Reboot{ID: id, Boot: g.boot, IsHeld: edition >= 2}})
+	g.link.Send(wire.Message{Reboot: &wire.Reboot{ID: id, Boot: g.boot, IsHeld: model.AwaitsReboots.In(edition)}})
 	return func(ctx context.Context, isComing bool) (err error) {
-		if isComing && edition >= 2 && g.RebootTimeout > 0 {
+		if isComing && model.AwaitsReboots.In(edition) && g.RebootTimeout > 0 {
 			select {
 			case <-ctx.Done():
 			case <-time.After(g.RebootTimeout):

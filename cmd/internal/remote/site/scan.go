@@ -135,7 +135,13 @@ var passwordFile = model.Pattern(`(?i)vault[._-]?(pass|pw|key([^s]|$))`)
 
 // isSuspect reports whether an entry may hold the password of a vault.
 func (c *scanner) isSuspect(name string) bool {
-	return c.isAmong(name, c.suspects) || c.Edition >= 3 && passwordFile().MatchString(path.Base(name)) && path.Ext(name) != ".pub"
+	if c.isAmong(name, c.suspects) {
+		return true
+	}
+	if !model.KeepsPasswordFilesBehind.In(c.Edition) {
+		return false
+	}
+	return passwordFile().MatchString(path.Base(name)) && path.Ext(name) != ".pub"
 }
 
 // isOneLine reports whether a file has the form of a password.
@@ -172,7 +178,7 @@ func (c *scanner) judgeUnnamed(below string, d fs.DirEntry) Fate {
 	case c.ReadInventory != nil && (isValues(d.Name()) || d.Type().IsRegular() && c.isInventory(name)):
 		return Values
 	case c.isInGit(below, d.IsDir()):
-	case c.Edition >= 2:
+	case model.KeepsIgnoredFilesBehind.In(c.Edition):
 		return Untracked
 	case !slices.ContainsFunc(c.untracked, func(dir string) bool { return IsBelow(name, dir) }):
 		c.untracked = append(c.untracked, name)

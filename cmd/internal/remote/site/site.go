@@ -15,6 +15,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/model"
 )
 
 // Fate says whether hosts get a file.
@@ -138,7 +139,7 @@ func (s *Site) findSecretFate(name string) Fate {
 		return Private
 	case !s.isAmong(name, s.passwords):
 		return Sent
-	case s.Edition < 3:
+	case !model.KeepsPasswordFilesBehind.In(s.Edition):
 		return Key
 	}
 	return Password

@@ -19,6 +19,9 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
+// editionBeyondTypes is the first edition that a settle with types may lack: each one reads 1 and 2.
+const editionBeyondTypes = 3
+
 // OwnKey is a file with which the operator signs or connects.
 type OwnKey struct{ Path, Role string }
 
@@ -97,8 +100,8 @@ func (c *checker) checkSecrets(manifest string) {
 		if !slices.Contains([]string{".yaml", ".yml", ".json"}, path.Ext(name)) || yaml.Unmarshal(readSmall(c.paths[name], maxYAML), &top) != nil {
 			continue
 		}
-		edition, _ := strconv.Atoi(top["edition"].Value)                        // settle reports any other value
-		if name == manifest || path.Base(name) == "type.yaml" && edition == 3 { // every settle that has types reads 1 and 2
+		edition, _ := strconv.Atoi(top["edition"].Value) // settle reports any other value
+		if name == manifest || path.Base(name) == "type.yaml" && edition == editionBeyondTypes {
 			c.Edition = max(c.Edition, edition)
 		}
 		if name != manifest && top["resources"].Kind == 0 && top["vars"].Kind == 0 {
