@@ -45,7 +45,7 @@ func essenceOf(m *model.Manifest) essence {
 			r.Footprint.Reads[i].Match = nil // functions are never equal; Pattern says the same
 		}
 		if r.Off != "" {
-			r.Off = "off"
+			r.Off, r.OffBy = "off", model.OffCause{}
 		}
 		if len(r.Upstream) == 0 {
 			r.Upstream = nil

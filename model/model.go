@@ -130,6 +130,7 @@ type Resource struct {
 	// selected. That resource may still owe it a refresh later.
 	HasUnselectedPublisher bool
 	Off                    string     // why it is not for this machine (its when is false), else ""
+	OffBy                  OffCause   // the same as data
 	Values                 []ValueUse // the values that were inserted into its properties
 	Objects                []Claim    // what it owns, provides and needs; none when it is off
 	OffObjects             []Claim    // the same when it is off, as far as its type tells

@@ -106,14 +106,10 @@ func (e *Env) Decide(f Frame, n *yaml.Node) (off string, ok bool) {
 	}
 	holds, found, ok := e.evaluateCondition(f, v)
 	if e.finish(f, found); ok && !holds {
-		off = describeSkip(f.Property, v)
+		off = e.turnOff(f.Property, v)
 	}
 	e.valueHash.Add("include", off)
 	return off, ok
-}
-
-func describeSkip(property string, v model.Value) string {
-	return fmt.Sprintf("skipped (%s): %s", property, strings.Join(strings.Fields(v.Text), " "))
 }
 
 // SkipReason evaluates the conditions among the properties of a resource. It
@@ -129,7 +125,7 @@ func (e *Env) SkipReason(f Frame, values map[string]model.Value, wrong map[strin
 		holds, more, ok := e.evaluateCondition(f.In(property), v)
 		found.Add(more)
 		if (ok && holds != want || !ok && e.locked && more.ListUnreadFacts() == nil) && reason == "" {
-			reason = describeSkip(property, v)
+			reason = e.turnOff(property, v)
 		}
 	}
 	when, hasWhen := values["when"]

@@ -75,6 +75,8 @@ type caches struct {
 	matched    *glob.Matcher            // nil before the first call of files
 	templates  map[string]*template     // by absolute path
 	rooms      map[string][]model.Value // memory for the references of a resource, by property
+
+	offCauses map[string]model.OffCause // see OffCause
 }
 
 // IsCCM reports whether the manifest is a CCM manifest.
