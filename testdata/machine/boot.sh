@@ -61,5 +61,7 @@ cd "$root"
 pivot_root . old
 umount -l /old || true
 mount --make-rshared /
+# The clock and the modules of the kernel are the host's. Machine.command drops the same capabilities.
 exec env -i container=settle PATH=/usr/sbin:/usr/bin:/sbin:/bin \
+  setpriv --bounding-set -sys_time,-sys_module --inh-caps -sys_time,-sys_module \
   /lib/systemd/systemd --system --unit=test.target --show-status=no

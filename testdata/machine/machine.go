@@ -63,7 +63,7 @@ func Require(t testing.TB) {
 	case os.Geteuid() != 0:
 		t.Skip("boots a machine: needs root")
 	}
-	for _, program := range []string{"unshare", "nsenter", "/lib/systemd/systemd"} {
+	for _, program := range []string{"unshare", "nsenter", "setpriv", "/lib/systemd/systemd"} {
 		if _, err := exec.LookPath(program); err != nil {
 			t.Skipf("boots a machine: %s is not installed (packages util-linux, systemd)", program)
 		}
@@ -225,9 +225,13 @@ func (m *Machine) await() error {
 	return fmt.Errorf("systemd did not start within %s", bootLimit)
 }
 
+// dropCapabilities keeps a command from setting the clock and loading modules: both are the host's.
+// A command enters the machine from outside, so it does not inherit what boot.sh has dropped.
+var dropCapabilities = strings.Fields("setpriv --bounding-set -sys_time,-sys_module --inh-caps -sys_time,-sys_module --")
+
 func (m *Machine) command(ctx context.Context, argv ...string) *exec.Cmd {
 	enter := []string{"-t", strconv.Itoa(m.pid), "-m", "-p", "-u", "-i", "-C", "-r", "-w", "--"}
-	c := exec.CommandContext(ctx, "nsenter", slices.Concat(strings.Fields(m.net), enter, argv)...)
+	c := exec.CommandContext(ctx, "nsenter", slices.Concat(strings.Fields(m.net), enter, dropCapabilities, argv)...)
 	c.WaitDelay = time.Second
 	c.Env = []string{"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "LC_ALL=C.UTF-8"}
 	return c
