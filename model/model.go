@@ -283,7 +283,7 @@ type Ask struct {
 	Unfinished  string        // the run that left creates unfinished, "" without one
 	LastState   string        // Effect.LastState of its last run, "" when it is unknown
 	SkipGuards  bool          // start no process: guards are not read
-	Acted       int           // resources of other types that have acted in this run; one query answers for all resources of a type until it grows
+	Acted       int           // resources of other types that have acted in this run; one query answers for all resources of a type until Moment is later
 	Probe       bool          // also start programs that predict the changes
 
 	RemembersState bool // as in Stage
@@ -305,6 +305,10 @@ type Ask struct {
 	IsRepeated bool
 	// IsSecondLook is set in the check after the last change of an apply. Nothing acts on its decision.
 	IsSecondLook bool
+	// IsAside is set when a resource is asked out of its turn. Acted is not known then: see Moment.
+	IsAside bool
+	// IsAfterWalks is set when a resource is asked after everything that acts in the walks of a run.
+	IsAfterWalks bool
 	// Reached is LockOut.Reached from before the run, for Type.ReadLockOut.
 	Reached []string
 	// Proof returns the newest proof of an object that settle has created, else "". May be nil.

@@ -66,7 +66,7 @@ const ObjectText = "text"
 // Usage holds the optional functions by which a type tells pruning what the machine uses.
 type Usage struct {
 	// Needs returns the objects that the declared resources of the type need according to the
-	// machine, each with the id of such a resource. acted is Ask.Acted.
+	// machine, each with the id of such a resource. acted is Ask.Acted, which is 0 in a check out of turn.
 	Needs func(ctx context.Context, acted int) (map[Object]string, error)
 	// Holders returns the objects of the type, such as packages, that contain the paths.
 	Holders func(ctx context.Context, paths []string) (map[string][]Object, error)

@@ -97,7 +97,7 @@ func (c *checking) describe(v *view, needs []need) {
 // look returns the view of the resource. While another package manager blocks the queries, it
 // returns what the database alone says: Run waits, and tells the user so.
 func (c *checking) look(ctx context.Context) (view, error) {
-	table, err := c.db.read(ctx, c.ask.Acted)
+	table, err := c.db.read(ctx, c.ask.Moment())
 	if err != nil {
 		return view{}, err
 	}
@@ -128,7 +128,7 @@ func (c *checking) look(ctx context.Context) (view, error) {
 
 // moment returns what the walk knows.
 func (c *checking) moment() moment {
-	return moment{c.ask.Acted, c.db.expectsSources.Load() || slices.ContainsFunc(c.m.Sources, c.willChange)}
+	return moment{c.ask.Moment(), c.db.expectsSources.Load() || slices.ContainsFunc(c.m.Sources, c.willChange)}
 }
 
 // willChange reports whether an earlier resource of a plan changes a file, or one in a directory.

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/packages"
 )
 
@@ -21,8 +22,8 @@ type database struct {
 	wider sync.Map // ids of repositories → *database that has them enabled
 
 	mu         sync.Mutex
-	stamp      string // of table
-	acted      int    // how many resources had acted when the files were last looked at
+	stamp      string       // of table
+	seenAt     model.Moment // when the files were last looked at
 	table      packages.Table
 	hasGroups  bool   // table has them
 	indexStamp string // of offers
@@ -43,21 +44,21 @@ type common struct {
 	announced      atomic.Bool // a check has found an update due that the manifest does not ask for
 }
 
-// unknown stands for a number of resources that is not known.
-const unknown = -1
+// unknown is the moment of a read outside of the turn of a resource.
+var unknown = model.Ask{IsAside: true}.Moment()
 
-// read returns the installed packages. acted is how many resources have acted in this
-// run: while it is the same, not even the files of the database are looked at.
-func (d *database) read(ctx context.Context, acted int) (packages.Table, error) {
+// read returns the installed packages. While the moment of the run is the same, not even the
+// files of the database are looked at.
+func (d *database) read(ctx context.Context, now model.Moment) (packages.Table, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if !d.hasGroups && d.wantsGroups.Load() && d.manager.Groups != nil {
 		d.table, d.hasGroups = nil, true
 	}
-	if d.table != nil && acted != unknown && acted == d.acted {
+	if d.table != nil && now.IsKnown() && now == d.seenAt {
 		return d.table, nil
 	}
-	d.acted, d.marksSeen = acted, false
+	d.seenAt, d.marksSeen = now, false
 	stamp := d.manager.Stamp()
 	if d.table != nil && stamp != "" && stamp+d.stampGroups() == d.stamp {
 		return d.table, nil

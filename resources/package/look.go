@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/packages"
 )
 
@@ -29,16 +30,16 @@ func (v *view) isFinal() bool { return v.isClear() && v.index.stale == current }
 
 // moment is what the walk knows when a resource looks.
 type moment struct {
-	acted         int  // as in model.Ask, or unknown
-	sourcesChange bool // a resource upstream is going to change them
+	inRun         model.Moment // or unknown
+	sourcesChange bool         // a resource upstream is going to change them
 }
 
 // acting is the moment of a resource that runs.
-var acting = moment{acted: unknown}
+var acting = moment{inRun: unknown}
 
 // look reads the database and, as far as they matter, the offers of the index.
 func (r *resource) look(ctx context.Context, db *database, at moment) (view, error) {
-	table, err := db.read(ctx, at.acted)
+	table, err := db.read(ctx, at.inRun)
 	if err != nil {
 		return view{}, err
 	}

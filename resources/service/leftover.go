@@ -79,13 +79,13 @@ func (l leftover) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	if d.Action = model.ActionRemove; l.ensure == "stopped" {
 		d.Stops = []model.Object{model.UnitObject(l.unit)}
 	}
-	u, err := l.machine.query.look(ctx, m, &l.declaration, ask.Acted)
+	u, err := l.machine.query.look(ctx, m, &l.declaration, ask.Moment())
 	for _, value := range l.machine.declared.Range {
 		other := value.(*service)
 		if other.provider != "" && other.provider != m.Name {
 			continue
 		}
-		if known, err := l.machine.query.look(ctx, m, &other.declaration, ask.Acted); err == nil && known.ID == u.ID {
+		if known, err := l.machine.query.look(ctx, m, &other.declaration, ask.Moment()); err == nil && known.ID == u.ID {
 			return model.Decision{Keep: other.ref.String() + " declares it as " + other.unit}, nil
 		}
 	}

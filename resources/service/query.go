@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/units"
 )
 
@@ -15,7 +16,7 @@ type query struct {
 	declared []asked
 	answer   map[string]units.Unit // by unit; what is known since the last change
 	ahead    int                   // how many units the next question is about
-	acted    int                   // the latest Ask.Acted
+	moment   model.Moment          // the latest
 	changed  time.Time             // when anything but a service may have changed files
 	loaded   time.Time             // when the manager began to load all files the last time
 	began    time.Time             // of the run
@@ -45,13 +46,13 @@ func (q *query) add(d *declaration) {
 	q.declared = append(q.declared, d.asked())
 }
 
-// look returns the state of a declared unit. acted is Ask.Acted: when it has grown, all
+// look returns the state of a declared unit. At a later moment of the run, all
 // answers are out of date, and so are the files that the manager has loaded.
-func (q *query) look(ctx context.Context, m Manager, d *declaration, acted int) (units.Unit, error) {
+func (q *query) look(ctx context.Context, m Manager, d *declaration, now model.Moment) (units.Unit, error) {
 	q.mu.Lock() // while it waits for the answer, the others wait for the same one
 	defer q.mu.Unlock()
-	if q.answer == nil || acted > q.acted {
-		q.answer, q.ahead, q.acted, q.changed = map[string]units.Unit{}, len(q.declared), acted, time.Now()
+	if q.answer == nil || now.IsAfter(q.moment) {
+		q.answer, q.ahead, q.moment, q.changed = map[string]units.Unit{}, len(q.declared), now, time.Now()
 	}
 	return q.ask(ctx, m, d)
 }

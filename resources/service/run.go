@@ -45,7 +45,7 @@ func (r *run) load(ctx context.Context, since time.Time) error {
 
 // look returns the state of the unit since the last step that a service took.
 func (r *run) look(ctx context.Context) (units.Unit, error) {
-	return r.service.machine.query.look(ctx, r.manager, &r.service.declaration, 0)
+	return r.service.machine.query.look(ctx, r.manager, &r.service.declaration, model.Moment{})
 }
 
 // do takes one step within the time that is left.

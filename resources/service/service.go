@@ -129,7 +129,7 @@ func (s *service) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	if err != nil {
 		return model.Decision{}, err
 	}
-	u, err := s.machine.query.look(ctx, m, &s.declaration, ask.Acted)
+	u, err := s.machine.query.look(ctx, m, &s.declaration, ask.Moment())
 	if err != nil {
 		return model.Decision{}, err
 	}

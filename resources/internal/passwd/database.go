@@ -41,11 +41,11 @@ type Database struct {
 	reserved map[model.Object]bool // the uids and gids that the manifest declares
 	table    *Table
 	versions [len(files)]fs.FileInfo
-	acted    int // Ask.Acted of the answers of the directory service
+	askedAt  model.Moment // of the answers of the directory service
 
 	directories map[string]Directory // that file resources declare, by path
 	sshd        *[]sshdSetting
-	sshdActed   int // Ask.Acted when sshd was read
+	sshdReadAt  model.Moment // when sshd was read
 
 	departing sync.Map // the proofs of the accounts that an undo removes
 	returning sync.Map // the former groups of the users that an undo brings back
@@ -155,8 +155,9 @@ func (db *Database) Read(ctx context.Context, ask model.Ask, names Names) (*Tabl
 		return nil, err
 	}
 	t := *db.table
-	if ask.Acted > db.acted { // the machine may have joined a directory
-		db.acted, t.remoteUsers, t.remoteGroups = ask.Acted, nil, nil
+	if ask.Moment().IsAfter(db.askedAt) { // the machine may have joined a directory
+		db.askedAt = ask.Moment()
+		t.remoteUsers, t.remoteGroups = nil, nil
 	}
 	isLocalUser := func(name string) bool { return t.users.byName[name] != nil }
 	isLocalGroup := func(name string) bool { return t.localGroup(name) != nil }

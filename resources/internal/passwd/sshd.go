@@ -40,8 +40,9 @@ type sshdSetting struct {
 func (c *Change) SSHD(user string, groups []string) SSHD {
 	c.db.mutex.Lock()
 	defer c.db.mutex.Unlock()
-	if c.db.sshd == nil || c.ask.Acted > c.db.sshdActed {
-		c.db.sshd, c.db.sshdActed = new(readSSHD("/etc/ssh/sshd_config", "/etc/ssh")), c.ask.Acted
+	if c.db.sshd == nil || c.ask.Moment().IsAfter(c.db.sshdReadAt) {
+		c.db.sshd = new(readSSHD("/etc/ssh/sshd_config", "/etc/ssh"))
+		c.db.sshdReadAt = c.ask.Moment()
 	}
 	return judgeSSHD(*c.db.sshd, user, groups)
 }

@@ -27,7 +27,7 @@ func (r *resource) leave(c *change, ask model.Ask, have state) {
 	r.ahead.mutex.Lock()
 	defer r.ahead.mutex.Unlock()
 	r.ahead.due = slices.DeleteFunc(r.ahead.due, func(l leaving) bool { return l.object == r.object })
-	isItsTurn := ask.Preview && ask.Acted >= 0 // pruning also asks ahead of the turn
+	isItsTurn := ask.Preview && !ask.IsAside // pruning also asks ahead of the turn
 	if isItsTurn && c.Action != model.NoAction && c.Keep == "" && len(have[saysLeaves]) > 0 {
 		r.ahead.due = append(r.ahead.due, leaving{r.object, have[saysLeaves]})
 	}

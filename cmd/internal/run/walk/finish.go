@@ -3,7 +3,6 @@ package walk
 import (
 	"cmp"
 	"context"
-	"math"
 	"path"
 	"slices"
 
@@ -73,7 +72,7 @@ func (w *Walk) checkGone(ctx context.Context, l *remainder) bool {
 	if l.Spec == nil || ctx.Err() != nil {
 		return false
 	}
-	d, err := l.Spec.Check(ctx, model.Ask{ID: l.ID, SkipGuards: w.opts.SkipGuards, Acted: math.MaxInt}) // after everything that has acted
+	d, err := l.Spec.Check(ctx, model.Ask{ID: l.ID, SkipGuards: w.opts.SkipGuards, IsAfterWalks: true})
 	if err == nil && l.kept == "" && schedule.HasProgram(l.Leftover) {
 		l.kept = d.Keep // --prune would not help
 	}

@@ -65,8 +65,7 @@ func (w *Walk) checkAgain(ctx context.Context, n int) model.Decision {
 // newTask returns the task for another check of a resource that has ended with a result.
 func (w *Walk) newTask(ctx context.Context, n int, o *model.Result) engine.Task {
 	r := &w.Manifest.Resources[n]
-	// Acted -1 leaves the caches of the type as they are.
-	t := engine.Task{Resource: r, Index: n, Ask: model.Ask{ID: o.ID, Acted: -1, LastState: cmp.Or(o.LastState, w.opts.Memory.LastStateOf(r))}}
+	t := engine.Task{Resource: r, Index: n, Ask: model.Ask{ID: o.ID, IsAside: true, LastState: cmp.Or(o.LastState, w.opts.Memory.LastStateOf(r))}}
 	w.prepare(ctx, &t)
 	return t
 }
@@ -123,7 +122,7 @@ func (w *Walk) repeat(ctx context.Context) error {
 	}
 	opts.Jobs, opts.Watch = 1, engine.Watch{Output: shown.Output, Finished: finish}
 	opts.Act = func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
-		t.Ask.IsRepeated, t.Ask.Acted = true, t.Ask.Acted+len(w.Nodes) // more than the caches of the types have seen
+		t.Ask.IsRepeated = true
 		o, rest := w.act(ctx, t)
 		if rest != nil {
 			shown.Started(t.Index)

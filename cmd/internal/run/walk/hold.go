@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
@@ -90,7 +89,7 @@ func (w *Walk) findSkippedEdit(ctx context.Context, r *removal) string {
 			continue
 		}
 		hasDiff, _ := w.skippedEdits.LoadOrStore(f.index, sync.OnceValue(func() bool {
-			d, err := skipped.Spec.Check(ctx, model.Ask{ID: f.ID, SkipGuards: true, Acted: -1, Preview: true})
+			d, err := skipped.Spec.Check(ctx, model.Ask{ID: f.ID, SkipGuards: true, IsAside: true, Preview: true})
 			return err == nil && d.Act && d.Diff != "" && len(d.Unread) == 0
 		}))
 		if hasDiff.(func() bool)() {
@@ -167,8 +166,7 @@ func (w *Walk) lookAhead(ctx context.Context, skipGuards bool) (failures []failu
 			return engine.Preview(ctx, t)
 		}
 		plan := &model.Plan{Manifest: w.Manifest, Whole: w.Records.Options.Whole, Memory: w.opts.Memory, Done: w.listEnded()}
-		opts := engine.Options{Act: preview, SkipGuards: skipGuards, Journal: engine.NoJournal{}, Now: time.Now}
-		w.foreseen, _ = engine.Run(ctx, plan, opts) // only a journal or a saved plan makes an error
+		w.foreseen = Foresee(ctx, plan, engine.Options{Act: preview, SkipGuards: skipGuards})
 	}
 	for n := range w.foreseen {
 		if o := &w.foreseen[n]; o.Status != model.Skipped && isFailure(&w.Manifest.Resources[n], o) && w.resultOf(n) == nil {

@@ -150,7 +150,7 @@ func (r *removal) spareTwin(ctx context.Context, ask model.Ask, d *model.Decisio
 	if o := r.walk.resultOf(r.Twin); o != nil {
 		found.Traces, found.Causes = o.Traces, o.Causes
 	} else {
-		found, _ = twin.Spec.Check(ctx, model.Ask{ID: twin.ID(), SkipGuards: ask.SkipGuards, Acted: -1}) // it reports the error itself
+		found, _ = twin.Spec.Check(ctx, model.Ask{ID: twin.ID(), SkipGuards: ask.SkipGuards, IsAside: true}) // it reports the error itself
 	}
 	doubt := twin.ID() + " finds an object that settle has not created, which may be this one in another spelling"
 	switch {
@@ -169,8 +169,7 @@ func (r *removal) spareTwin(ctx context.Context, ask model.Ask, d *model.Decisio
 
 // askEarly returns the ask for a check of a removal before its turn, for another resource with this ask.
 func (r *removal) askEarly(ask model.Ask) model.Ask {
-	// Acted counts by type, and -1 leaves the caches of the removal's type as they are.
-	return model.Ask{ID: r.resource.ID(), SkipGuards: ask.SkipGuards, Acted: -1, Owner: ask.Owner, Preview: true, NeedsReversal: r.walk.opts.NeedsReversal}
+	return model.Ask{ID: r.resource.ID(), SkipGuards: ask.SkipGuards, IsAside: true, Owner: ask.Owner, Preview: true, NeedsReversal: r.walk.opts.NeedsReversal}
 }
 
 // predict returns the decision of a removal before its turn, for another resource with this ask.

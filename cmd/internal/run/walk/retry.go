@@ -128,7 +128,7 @@ func (w *Walk) hasEndedWell(n int) bool {
 func (t *turn) purgeEarly(ctx context.Context, r *removal) bool {
 	early := &turn{Walk: t.Walk, Task: t.Task, stage: model.Stage{RemembersState: true}}
 	early.Resource, early.Index, early.ID, early.Stray = &r.resource, r.Index, r.resource.ID(), nil
-	early.Ask = model.Ask{ID: early.ID, Acted: -1, RemembersState: true}
+	early.Ask = model.Ask{ID: early.ID, IsAside: true, RemembersState: true}
 	t.prepare(ctx, &early.Task)
 	early.checked, early.rest = t.opts.Act(ctx, early.Task)
 	if early.rest == nil || !backup.CanPutBack(t.opts.BackupDir, listRemoved(&early.checked)) {
