@@ -375,6 +375,8 @@ type SharedWork struct {
 	For   []string // ids of resources that are due, and whose work this one may do: their subscribers are owed a refresh
 	// Traces are the Decision.Traces of these resources, by id.
 	Traces map[string][]Trace
+	// Removes has the objects that the steps take away, such as a package that the new one replaces.
+	Removes []Object
 	// AlwaysKnown is set when a plan never lacks the steps. A saved plan without any has then shown another change.
 	AlwaysKnown bool
 }

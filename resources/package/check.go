@@ -84,6 +84,7 @@ func (c *checking) decide(ctx context.Context) error {
 	// A saved plan is not bound to the answers of an index that settle updates of its own accord.
 	if c.r.removes() || !c.db.announce(v.index.stale == sourcesChanged || v.index.stale == olderThanADay) {
 		d.Shared.Steps = c.r.listBound(t.changes)
+		d.Shared.Removes = listRemoved(t.changes)
 	}
 	return nil
 }

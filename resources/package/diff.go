@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/packages"
 )
 
@@ -20,6 +21,16 @@ func listSteps(changes []packages.Change) []string {
 		}
 	}
 	return steps
+}
+
+// listRemoved returns the packages that some changes remove.
+func listRemoved(changes []packages.Change) (removed []model.Object) {
+	for _, c := range changes {
+		if c.Old != "" && c.New == "" {
+			removed = append(removed, model.PackageObject(c.Name))
+		}
+	}
+	return removed
 }
 
 // halfWay returns the former version of a change that finishes an installation.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
@@ -150,10 +149,9 @@ func (w *Walk) isReplaced(r *removal) bool {
 	if r.Of == nil || r.Of.Kind != model.ObjectPackage {
 		return false
 	}
-	removes := func(change string) bool { return strings.HasPrefix(change, "- "+r.Of.Name+" ") }
 	return slices.ContainsFunc(r.Successors, func(n int) bool {
 		o := w.resultOf(n)
-		return o != nil && !o.Blocks() && o.Change.Shared != nil && slices.ContainsFunc(o.Change.Shared.Steps, removes)
+		return o != nil && !o.Blocks() && o.Change.Shared != nil && slices.Contains(o.Change.Shared.Removes, r.Of.Object)
 	})
 }
 

@@ -248,7 +248,7 @@ func TestAPlanIsUnsureOfARemoval(t *testing.T) {
 
 func TestAPackageThatItsSuccessorReplacesDoesNotWait(t *testing.T) {
 	replacing := func(name string) declared {
-		shared := &model.SharedWork{Steps: []string{"- " + name + " 1.0"}}
+		shared := &model.SharedWork{Removes: []model.Object{model.PackageObject(name)}}
 		return declared{id: "package#postfix", isDue: true, says: model.Decision{Shared: shared}}
 	}
 	broken := declared{id: "file#new", checkError: errors.New("its source is missing")}
