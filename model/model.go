@@ -253,6 +253,8 @@ type About struct {
 	Guarded    bool   // it is not a command, and has onlyif or unless
 	Joins      bool   // its Check asks for Ask.Peers
 	KeepsState bool   // its last state stays true while it acts, so a killed run does not lose it
+	// Unconditional is set for a command without onlyif, unless, creates and inputs: nothing tells it that its work is done.
+	Unconditional bool
 	// MinGrace is how long it may take to end after a signal, also when --grace is shorter.
 	MinGrace time.Duration
 	// Inputs are absolute paths of files and programs that decide what the resource

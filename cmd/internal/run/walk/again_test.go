@@ -67,6 +67,47 @@ func TestTheSecondWalk(t *testing.T) {
 	}})
 }
 
+func TestWhichCommandsRunInBothWalks(t *testing.T) {
+	old := []departed{oldFile}
+	conf := declared{id: "file#conf", path: "/etc/app.conf", isDue: true}
+	check(t, []situation{{
+		name:     "a deployment without a guard runs once, before or after the guarded command",
+		declared: []declared{{id: "exec#fetch"}, assemble, {id: "exec#deploy", requires: "exec#assemble"}}, departed: old,
+		acts: "exec#fetch; exec#deploy; remove file#old; exec#assemble", says: []string{"exec#deploy changed"},
+	}, {
+		name:     "its subscriber is refreshed once",
+		declared: []declared{assemble, {id: "exec#deploy"}, {id: "exec#reload", subscribes: "exec#deploy"}}, departed: old,
+		acts: "exec#deploy; exec#reload; remove file#old; exec#assemble",
+	}, {
+		name: "a subscriber runs again for a new refresh",
+		declared: []declared{
+			assemble,
+			{id: "file#list", path: "/etc/list", isDue: true, dueAfter: "exec#assemble"},
+			{id: "exec#reload", subscribes: "file#list"},
+		},
+		departed: old, acts: "file#list; exec#reload; remove file#old; exec#assemble; file#list; exec#reload",
+	}, {
+		name: "a subscriber whose failure is ignored is not tried again for the same refresh",
+		declared: []declared{
+			conf, {id: "exec#reload", subscribes: "file#conf", fails: true, edit: ignoreFailure}, assemble,
+		},
+		departed: old, acts: "file#conf; exec#reload fails; remove file#old; exec#assemble",
+		says: []string{"exec#reload failed"},
+	}, {
+		name:     "a guard that passes again lets its command run again",
+		declared: []declared{assemble, {id: "exec#sync", isAllowed: true}}, departed: old,
+		acts: "exec#sync; remove file#old; exec#assemble; exec#sync",
+	}, {
+		name:     "so does the guard of its instance",
+		declared: []declared{assemble, {id: "exec#sync", about: model.About{Guarded: true}}}, departed: old,
+		acts: "exec#sync; remove file#old; exec#assemble; exec#sync",
+	}, {
+		name:     "a test of the configuration also judges the rebuilt file",
+		declared: []declared{assemble, {id: "exec#test", about: model.About{Check: true}}}, departed: old,
+		acts: "exec#test; remove file#old; exec#assemble; exec#test",
+	}})
+}
+
 func TestTheSecondLook(t *testing.T) {
 	flush := declared{id: "exec#flush"}
 	undone := declared{id: "rule#ssh", dueAfter: "exec#flush", says: model.Decision{Reason: "it is missing"}}

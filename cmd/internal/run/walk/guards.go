@@ -70,8 +70,8 @@ func (w *Walk) newTask(ctx context.Context, n int, o *model.Result) engine.Task 
 	return t
 }
 
-// walkAgain does what the next apply would, if a removal has made a resource due. A part of the manifest would not do:
-// a command may need an earlier one, and a later resource may have to mend its result.
+// walkAgain goes through the manifest once more, if a removal has made a resource due. A part of the manifest would
+// not do: a later resource may have to mend the result of that resource.
 func (w *Walk) walkAgain(ctx context.Context) error {
 	if len(w.removals) == 0 || w.hasStopped(ctx) {
 		return nil
@@ -123,6 +123,9 @@ func (w *Walk) repeat(ctx context.Context) error {
 	opts.Jobs, opts.Watch = 1, engine.Watch{Output: shown.Output, Finished: finish}
 	opts.Act = func(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 		t.Ask.IsRepeated = true
+		if w.hasRunOnce(&t) {
+			return model.Result{ID: t.ID, Status: model.Stable}, nil
+		}
 		o, rest := w.act(ctx, t)
 		if rest != nil {
 			shown.Started(t.Index)
@@ -136,6 +139,23 @@ func (w *Walk) repeat(ctx context.Context) error {
 		}
 	}
 	return err
+}
+
+// hasRunOnce reports whether the second walk skips a command: it has run in the first walk, has no guard, and gets no
+// new refresh. Such a command may do harm when it runs twice, as a deployment does that keeps the former release.
+func (w *Walk) hasRunOnce(t *engine.Task) bool {
+	first, about := &w.Decisions[t.Index], t.Resource.Spec.About()
+	switch {
+	case !first.Acted, !about.Unconditional:
+		return false
+	case about.Guarded: // by its instance
+		return false
+	case about.Check: // it changes nothing, and has to judge what the second walk has changed
+		return false
+	case first.Status == model.Failed: // the failure is ignored, and what is owed is the refresh of the first walk
+		return len(t.Ask.RefreshedBy) == 0
+	}
+	return t.Ask.Refresh != model.Yes
 }
 
 // hasStopped reports whether the walk was ended by a signal, an error or fail_fast.

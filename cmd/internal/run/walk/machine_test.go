@@ -72,7 +72,11 @@ type declared struct {
 	m *machine
 }
 
-func (d *declared) About() model.About { return d.about }
+func (d *declared) About() model.About {
+	about := d.about
+	about.Unconditional = strings.HasPrefix(d.id, "exec#") && !d.hasGuard() && !about.Creates
+	return about
+}
 
 func (d *declared) hasGuard() bool { return d.isStopped || d.isAllowed || d.stoppedWhile != "" }
 
