@@ -49,8 +49,8 @@ type removal struct {
 	model.Leftover
 }
 
-// verdict is the state of the path, and what follows from it.
-type verdict struct {
+// finding is the state of the path, and what follows from it.
+type finding struct {
 	disk.State
 	keep      string
 	text      string // of a file that is small enough for a diff
@@ -96,6 +96,7 @@ func (r *removal) Run(context.Context, model.Stage) (effect model.Effect, err er
 	if err == nil && v.Kind != disk.Missing && (r.Backup || !v.hasSecret) {
 		err = r.env.BackUp(r.Name, &effect)
 	}
+	was := r.remember(&v)
 	if now, _ := r.env.Disk.Look(r.Name); err == nil && (now.Inode != v.Inode || now.Changed != v.Changed) {
 		err = fmt.Errorf("remove %s: %w", r.Name, disk.ErrChangedMeanwhile)
 	}
@@ -110,24 +111,15 @@ func (r *removal) Run(context.Context, model.Stage) (effect model.Effect, err er
 	default:
 		effect.Began, err = r.env.Disk.Remove(r.Name, false)
 	}
-	effect.Undo = func(context.Context) error { return r.putBack(&v) }
+	effect.Undo = func(context.Context) error { return r.putBack(was) }
 	return effect, err
 }
 
-// putBack creates the removed entry again. A large file comes from the backup.
-func (r *removal) putBack(v *verdict) error {
-	now, err := r.env.Disk.Look(r.Name)
-	switch {
-	case err != nil || v.Kind == disk.Missing:
-		return err
-	case now.Kind != disk.Missing:
-		return errors.New("something else has its path")
-	}
-	n := disk.NewFile{Kind: v.Kind, Target: v.Target, UID: &v.UID, GID: &v.GID, Was: &now, Labelling: disk.Labelling{Former: v.Label}}
-	if v.Kind != disk.Link {
-		n.Mode = &v.Mode
-	}
-	n.Content = func(w io.Writer) error {
+// remember returns the entry that is about to go. A small content stays in memory, so that a secret needs no
+// backup. A large file comes from the backup.
+func (r *removal) remember(v *finding) disk.Former {
+	was := r.env.Disk.Remember(r.Name, v.State)
+	was.Content = func(w io.Writer) error {
 		if int64(len(v.text)) == v.Size {
 			_, err := io.WriteString(w, v.text)
 			return err
@@ -140,14 +132,26 @@ func (r *removal) putBack(v *verdict) error {
 		_, err = io.Copy(w, saved)
 		return err
 	}
-	_, _, err = r.env.Disk.Put(r.Name, n)
+	return was
+}
+
+// putBack creates the removed entry again, unless its path is taken.
+func (r *removal) putBack(was disk.Former) error {
+	now, err := r.env.Disk.Look(r.Name)
+	switch {
+	case err != nil || was.Kind == disk.Missing:
+		return err
+	case now.Kind != disk.Missing:
+		return errors.New("something else has its path")
+	}
+	_, _, err = r.env.Disk.PutBack(r.Name, was, now) // it is back also without an attribute that only root may set
 	return err
 }
 
-func (r *removal) judge(ahead *model.Foresight) (v verdict, err error) {
+func (r *removal) judge(ahead *model.Foresight) (v finding, err error) {
 	outcome, _ := ahead.Of(r.Object)
 	if v.State, err = r.env.Disk.Look(r.Name); err != nil || outcome.Absent {
-		return verdict{}, err
+		return finding{}, err
 	}
 	switch {
 	case v.Kind == disk.Missing:
@@ -170,7 +174,7 @@ func (r *removal) judge(ahead *model.Foresight) (v verdict, err error) {
 const wasChanged = "it was changed since settle wrote it"
 
 // judgeFile compares the content of a file, or the content that earlier removals will leave.
-func (r *removal) judgeFile(v *verdict, foreseen func() (string, error)) (err error) {
+func (r *removal) judgeFile(v *finding, foreseen func() (string, error)) (err error) {
 	var digest string
 	if foreseen != nil {
 		v.text, err = foreseen()

@@ -244,21 +244,21 @@ func (r *pathReturn) put(have disk.State, effect *model.Effect) error {
 		}
 	}
 	want := r.give(r.Name, r.was.rights, have, effect)
-	n := disk.NewFile{
-		Kind: r.was.Kind, Target: string(r.was.Target), Content: r.writeContent, Attributes: r.was.Attributes,
-		Mode: &want.Mode, UID: &want.UID, GID: &want.GID, Was: &have, Force: r.was.Kind == disk.Directory,
-		Labelling: disk.Labelling{Former: r.was.Label},
-	}
-	n.InPlace = n.Kind == disk.Regular && r.Detail == WrittenInPlace
-	if n.InPlace { // a damaged copy must show before the first byte is written
+	was := want.describe(r.was.Kind)
+	was.Target = string(r.was.Target)
+	was.Content = r.writeContent
+	was.Attributes = r.was.Attributes
+	was.InPlace = was.Kind == disk.Regular && r.Detail == WrittenInPlace
+	if was.InPlace { // a damaged copy must show before the first byte is written
 		if err := r.writeContent(io.Discard); err != nil {
 			return err
 		}
 	}
-	done, lost, err := r.env.Disk.Put(r.Name, n)
-	if !done && n.Kind == disk.Regular && have.Kind == disk.Regular && errors.Is(err, disk.ErrMountPoint) {
-		n.InPlace = true
-		done, lost, err = r.env.Disk.Put(r.Name, n)
+	done, lost, err := r.env.Disk.PutBack(r.Name, was, have)
+	areFiles := was.Kind == disk.Regular && have.Kind == disk.Regular
+	if !done && areFiles && errors.Is(err, disk.ErrMountPoint) {
+		was.InPlace = true
+		done, lost, err = r.env.Disk.PutBack(r.Name, was, have)
 	}
 	effect.Began = effect.Began || done
 	for _, attribute := range lost {
@@ -277,7 +277,7 @@ func (r *pathReturn) putDirectory(dir string, above []rights, effect *model.Effe
 		return err
 	}
 	want := r.give(dir, above[0], have, effect)
-	_, _, err = r.env.Disk.Put(dir, disk.NewFile{Kind: disk.Directory, Mode: &want.Mode, UID: &want.UID, GID: &want.GID, Labelling: disk.Labelling{Former: want.Label}})
+	_, _, err = r.env.Disk.PutBack(dir, want.describe(disk.Directory), have)
 	return err
 }
 
@@ -317,6 +317,11 @@ func (r *pathReturn) give(path string, was rights, have disk.State, effect *mode
 		return ""
 	}
 	return now
+}
+
+// describe returns an entry with these rights.
+func (r rights) describe(kind disk.Kind) disk.Former {
+	return disk.Former{Kind: kind, Mode: &r.Mode, UID: &r.UID, GID: &r.GID, Label: r.Label}
 }
 
 // resolve returns the rights for today's accounts, and whether these are as they were. An id that has another holder

@@ -103,63 +103,72 @@ func put(item *Item, opts Options) (Status, error) {
 	if err != nil {
 		return Failed, err
 	}
-	n, err := describe(item, filepath.Join(opts.Dir, item.Path))
+	was, err := describe(item, filepath.Join(opts.Dir, item.Path))
+	noteCaller(item)
 	switch {
 	case err != nil:
 		return Failed, err
 	case have.Kind == disk.Missing:
-	case isThere(item, &have, &n):
+	case isThere(item, &have, &was):
 		return Unchanged, nil
 	case !opts.Force:
 		return Exists, nil
 	case have.Kind == disk.Directory:
 		return Failed, errors.New("a directory is in its place: move it away first")
 	default:
-		n.Force, err = true, files.Backup(item.Path, opts.Aside)
+		err = files.Backup(item.Path, opts.Aside)
 	}
 	if err == nil {
-		n.Was = &have
-		_, _, err = files.Put(item.Path, n)
+		_, _, err = new(files.Disk()).PutBack(item.Path, was, have)
 	}
 	return Restored, err
 }
 
-// describe returns the entry that a copy stands for. Without attributes a file stays private.
-func describe(item *Item, saved string) (n disk.NewFile, err error) {
-	n.Kind = item.Kind
+// describe returns the entry that a copy stands for. A backup has no extended attributes but the label.
+func describe(item *Item, saved string) (was disk.Former, err error) {
+	was.Kind = item.Kind
 	if a := item.Attributes; a != nil {
-		n.Labelling.Former = a.Label
-		if n.Mode = &a.Mode; files.MayGive(&a.UID, &a.GID) == nil {
-			n.UID, n.GID = &a.UID, &a.GID
-		} else if !item.IsAbove {
-			item.Attributes = &files.Attributes{Mode: a.Mode, UID: uint32(os.Geteuid()), GID: uint32(os.Getegid()), Modified: a.Modified}
+		was.Label = a.Label
+		was.Mode = &a.Mode
+		if files.MayGive(&a.UID, &a.GID) == nil {
+			was.UID, was.GID = &a.UID, &a.GID
 		}
 	}
 	switch item.Kind {
 	case disk.Link:
-		n.Mode = nil
-		n.Target, err = os.Readlink(saved)
+		was.Target, err = os.Readlink(saved)
 	case disk.Directory:
-		if n.Mode != nil {
-			n.Mode = new(uint32(0o700)) // see finish
+		if was.Mode != nil {
+			was.Mode = new(uint32(0o700)) // see finish
 		}
 	default:
-		n.Bits = 0o600
-		n.Content = func(w io.Writer) error {
-			from, err := files.Open(saved)
-			if err != nil {
-				return err
-			}
-			defer from.Close()
-			_, err = io.Copy(w, from)
-			return err
-		}
+		was.Content = func(w io.Writer) error { return copyFile(w, saved) }
 	}
-	return n, err
+	return was, err
+}
+
+// noteCaller makes an item name the caller as its owner, when the caller may not give it to the former one.
+func noteCaller(item *Item) {
+	a := item.Attributes
+	if a == nil || item.IsAbove || files.MayGive(&a.UID, &a.GID) == nil {
+		return
+	}
+	uid, gid := uint32(os.Geteuid()), uint32(os.Getegid())
+	item.Attributes = &files.Attributes{Mode: a.Mode, UID: uid, GID: gid, Modified: a.Modified}
+}
+
+func copyFile(to io.Writer, path string) error {
+	from, err := files.Open(path)
+	if err != nil {
+		return err
+	}
+	defer from.Close()
+	_, err = io.Copy(to, from)
+	return err
 }
 
 // isThere reports whether a path has the content of an item. A link may lead to a directory.
-func isThere(item *Item, have *disk.State, n *disk.NewFile) bool {
+func isThere(item *Item, have *disk.State, was *disk.Former) bool {
 	switch {
 	case item.Kind == disk.Directory:
 		info, err := os.Stat(item.Path)
@@ -167,7 +176,7 @@ func isThere(item *Item, have *disk.State, n *disk.NewFile) bool {
 	case item.Kind != have.Kind:
 		return false
 	case item.Kind == disk.Link:
-		return have.Target == n.Target
+		return have.Target == was.Target
 	case have.Size != item.Size:
 		return false
 	}
@@ -176,7 +185,7 @@ func isThere(item *Item, have *disk.State, n *disk.NewFile) bool {
 		return false
 	}
 	defer file.Close()
-	return n.Content(comparer{file}) == nil
+	return was.Content(comparer{file}) == nil
 }
 
 // comparer fails when it is given other bytes than its reader has.
