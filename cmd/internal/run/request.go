@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run/supervisor"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/resources"
@@ -44,7 +45,7 @@ type Request struct {
 	Undo  model.UndoMode // "" for that of the manifest
 	Again bool
 	Older bool
-	Login Login // nil unless the run has come over ssh
+	Login supervisor.Login // nil unless the run has come over ssh
 
 	Earlier *Earlier  // nil unless the apply goes on after a reboot
 	Rollout time.Time // when the operator began the apply over ssh; its hosts share it

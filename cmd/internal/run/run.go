@@ -12,6 +12,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/cmd/internal/run/supervisor"
 	"github.com/settle-cm/settle/cmd/internal/run/walk"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
@@ -45,7 +46,7 @@ type run struct {
 
 	sources    model.PlannedFiles      // for a saved plan
 	done       map[string]model.Result // of earlier passes, by id
-	supervisor *supervisor
+	supervisor *supervisor.Supervisor
 	visit      visit
 	last       *walk.Walk
 	results    []model.Result // of the last walk, with those of done
@@ -60,7 +61,8 @@ func (j *Request) Run(ctx context.Context, l *Loaded, show Progress) exit.Ending
 		r.end.Finish()
 		return r.end
 	}
-	r.err = r.supervise(ctx)
+	r.supervisor = r.newSupervisor()
+	r.err = r.supervisor.Start(ctx) // it may finish the undo of an earlier run
 	for {
 		s := schedule.New(r.describe())
 		r.walk(ctx, s)
@@ -69,6 +71,8 @@ func (j *Request) Run(ctx context.Context, l *Loaded, show Progress) exit.Ending
 		}
 		r.readFacts(ctx, s.ListReadyFacts())
 	}
+	r.collect(ctx)
+	r.judgeAndUndo(ctx)
 	r.report(ctx)
 	r.addEarlier()
 	r.record()
@@ -110,7 +114,7 @@ func (r *run) admit(ctx context.Context) *exit.Refusal {
 	if refused := r.checkSavedPlan(r.l, r.state); refused != nil {
 		return refused
 	}
-	if r.saved != nil && r.findUnfinished() != nil {
+	if r.saved != nil && r.hasUnfinishedUndo() {
 		return r.refuseStale("an undo was stopped, and settle undo has to finish it")
 	}
 	if refused := r.admitVisit(ctx); refused != nil {
@@ -131,7 +135,7 @@ func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 	opts := walk.Options{Memory: r.state.Memory, RunID: r.l.Report.Run, Strict: r.Strict && r.Mode == "apply", Options: engine.Options{
 		Act: engine.Apply, Jobs: parallelism(r.Request, s.Manifest), FailFast: s.Input.FailFast && r.Mode == "apply", SkipGuards: r.SkipGuards,
 		Probe: r.AskHelpers, Journal: r.state, RemembersState: r.state.locked != nil, Boot: proc.BootID(), FindStray: proc.FindStray,
-		Watch: r.state.recordProgress(shown, r.supervisor.watchRefreshes(r.show.Watch(shown, r.done))), Now: time.Now,
+		Watch: r.state.recordProgress(shown, r.supervisor.WatchRefreshes(r.show.Watch(shown, r.done))), Now: time.Now,
 	}}
 	switch {
 	case r.isRehearsal():
@@ -147,7 +151,7 @@ func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 		opts.Guards = r.l.options.guards
 	}
 	opts.Facts = &r.l.facts
-	opts.Supervisor, opts.Recorder, opts.NeedsReversal = r.supervisor, r.supervisor.recorder, r.supervisor.mode != model.UndoNever
+	opts.Supervisor, opts.Recorder, opts.NeedsReversal = r.supervisor, r.supervisor.Recorder(), r.supervisor.NeedsReversal()
 	opts.HasSavedPlan, opts.BackupDir, opts.Replay = r.saved != nil, r.backupDir(), r.state.replay
 	opts.Planned, opts.Again, opts.PassGate = r.planned, r.Again, r.passGate
 	r.last = walk.New(s, opts)
@@ -174,8 +178,8 @@ func (r *run) goesOn(ctx context.Context, s *schedule.Schedule) bool {
 	return true
 }
 
-// report completes the report, and notes how the walk has ended.
-func (r *run) report(ctx context.Context) {
+// collect adds the results of the last walk to the report, and what that has left behind.
+func (r *run) collect(ctx context.Context) {
 	report := &r.l.Report
 	r.show.Inform(r.l.Manifest.PostMessage)
 	report.Resources, report.Times = r.show.ReportResources(r.results), r.show.Times()
@@ -183,7 +187,11 @@ func (r *run) report(ctx context.Context) {
 	report.LeftBehind, err = r.last.Finish(ctx, r.results)
 	r.err = cmp.Or(r.err, err)
 	report.Warnings = append(report.Warnings, r.last.Notes...)
-	r.err = cmp.Or(r.err, r.supervisor.conclude(ctx))
+}
+
+// report completes the report, and notes how the run has ended.
+func (r *run) report(ctx context.Context) {
+	report := &r.l.Report
 	if r.state.locked != nil {
 		report.Backup, _ = backup.Measure(r.backupDir())
 	}
@@ -193,7 +201,7 @@ func (r *run) report(ctx context.Context) {
 	if model.ReportsWithheldRefreshes.In(r.l.Whole.Edition) {
 		report.Withheld = report.ListWithheld()
 	}
-	if ctx.Err() != nil && (exit.StoppedShort(r.results) || r.supervisor.needsVerdict()) {
+	if ctx.Err() != nil && (exit.StoppedShort(r.results) || r.supervisor.NeedsVerdict()) {
 		r.end.Cause = context.Cause(ctx)
 	}
 	r.end.Denied = exit.AllDenied(r.results)
@@ -217,11 +225,21 @@ func (r *run) report(ctx context.Context) {
 func (r *run) record() {
 	err := r.err
 	if r.Mode == "apply" {
-		err = errors.Join(cmp.Or(err, r.saveHistory()), r.l.count(r.results[:len(r.l.Manifest.Resources)]), r.state.saveInputs(r.l), r.saveOtherName(), r.supervisor.close())
+		err = r.saveState()
 	} else if err == nil && r.end.Cause == nil && r.end.Refused == nil {
 		err = r.savePlan()
 	}
 	r.end.Unwritten = err
 	r.end.Finish()
 	r.state.close(&r.end)
+}
+
+// saveState saves all that it can of what an apply leaves for later runs. Its error includes that of the run.
+func (r *run) saveState() error {
+	history := r.saveHistory()
+	tally := r.l.count(r.results[:len(r.l.Manifest.Resources)])
+	inputs := r.state.saveInputs(r.l)
+	name := r.saveOtherName()
+	records := r.supervisor.Close()
+	return errors.Join(cmp.Or(r.err, history), tally, inputs, name, records)
 }

@@ -2,13 +2,11 @@ package run
 
 import (
 	"context"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
-	"github.com/settle-cm/settle/cmd/internal/run/sshd"
+	"github.com/settle-cm/settle/cmd/internal/run/logins"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
@@ -33,9 +31,11 @@ func (j *Request) RunUndo(ctx context.Context, l *Loaded, show Progress, q UndoR
 		record, l.Refused = r.openRecord(ctx, &q)
 	}
 	if record != nil && r.passGate(ctx) != nil {
-		record, l.Refused, r.end.Unwritten = nil, &exit.Refusal{Code: exit.Failed, Err: ErrBarred}, r.state.abandon()
+		record, l.Refused = nil, &exit.Refusal{Code: exit.Failed, Err: ErrBarred}
+		r.end.Unwritten = r.state.abandon()
 	}
-	if r.end.Refused = l.Refused; record == nil {
+	r.end.Refused = l.Refused
+	if record == nil {
 		r.end.Finish()
 		return r.end
 	}
@@ -43,7 +43,14 @@ func (j *Request) RunUndo(ctx context.Context, l *Loaded, show Progress, q UndoR
 	l.Secrets = record.Secrets
 	l.Redactor, _ = secret.New(l.Secrets)
 	noteLockOut := r.watchAccess(ctx)
-	results, err := r.walkUndo(ctx, record, q.Order, l.Redactor, func(steps []model.Resource) engine.Watch { return show.Watch(steps, nil) })
+	undone, err := undo.Run(ctx, record, q.Order, undo.Options{
+		RunID: l.Report.Run, State: journal.Store{Dir: l.Report.State.Dir, Identity: l.Manifest.Identity},
+		Journal: r.state.locked, Memory: r.state.Memory,
+		Reversers: r.newReversers(l.Redactor), Leavers: logins.New(logins.Options{}), Redact: l.Redactor.RedactPaths,
+		Watch: func(steps []model.Resource) engine.Watch { return show.Watch(steps, nil) },
+	})
+	results := undone.Results
+	l.Report.Undo = undone.Report
 	noteLockOut()
 	l.Report.Resources, l.Report.Times = show.ReportResources(results), show.Times()
 	l.Report.Summary = model.Summarize(r.Mode == "plan", l.Report.Resources, 0)
@@ -66,12 +73,15 @@ func (r *run) watchAccess(ctx context.Context) (warn func()) {
 		return func() {}
 	}
 	m, types := &model.Manifest{}, resources.Types(r.World())
-	judge := verdict.New(verdict.Options{Current: func() (*model.Manifest, []model.Type) { return m, types }, HasLogin: func() bool { return false }})
+	judge := verdict.New(verdict.Options{
+		Current:  func() (*model.Manifest, []model.Type) { return m, types },
+		HasLogin: func() bool { return false },
+	})
 	judge.Begin(ctx)
 	return func() {
 		for _, a := range judge.Ask(ctx) {
 			if judge.IsWorse(a) {
-				warnOfLoss(r.l, r.show, describeLockOut(a), "repair that before you log out")
+				warnOfLoss(r.l, r.show, a.DescribeLockOut(), "repair that before you log out")
 			}
 		}
 	}
@@ -110,7 +120,8 @@ func (r *run) openRecord(ctx context.Context, q *UndoRequest) (*undo.Record, *ex
 
 func findRecord(records undo.Store, l *Loaded, q *UndoRequest) (*undo.Record, *exit.Refusal) {
 	record, err := records.FindNext(q.Force)
-	switch isMeant := record != nil && (q.Run == "" || record.Run() == q.Run); {
+	isMeant := record != nil && (q.Run == "" || record.Run() == q.Run)
+	switch {
 	case err != nil:
 		return nil, state.Refuse(err)
 	case q.Login != "" && (!isMeant || record.Verdict != undo.VerdictNone): // the run has had its verdict
@@ -126,35 +137,6 @@ func findRecord(records undo.Store, l *Loaded, q *UndoRequest) (*undo.Record, *e
 		}
 	}
 	return record, nil
-}
-
-// undoByItself takes a record back within an apply, whose report gets the steps.
-func (r *run) undoByItself(ctx context.Context, record *undo.Record, order undo.Order) error {
-	redactor, _ := secret.New(slices.Concat(record.Secrets, r.l.Secrets))
-	var steps []model.Resource
-	results, err := r.walkUndo(ctx, record, order, redactor, func(list []model.Resource) engine.Watch {
-		steps = list
-		return engine.Watch{}
-	})
-	isCommand := func(s model.Stayed) bool { return strings.HasPrefix(s.ID, "exec#") }
-	if order.IsOfPort() && r.mayFollowFiles(ctx) || slices.Contains(order.Worse, model.CheckAdmin) && slices.ContainsFunc(r.l.Report.Undo.Stayed, isCommand) {
-		_ = sshd.Reload() // a command or a daemon-reload may have read the wrong files; the machine may have another server
-	}
-	for n := range results {
-		r.l.Report.Undo.Resources = append(r.l.Report.Undo.Resources, model.NewResourceReport(&steps[n], &results[n], redactor.RedactPaths))
-	}
-	return err
-}
-
-// walkUndo has the engine walk the undo of a record, and sets Report.Undo.
-func (r *run) walkUndo(ctx context.Context, record *undo.Record, order undo.Order, redactor *secret.Redactor, watch func([]model.Resource) engine.Watch) ([]model.Result, error) {
-	result, err := undo.Run(ctx, record, order, undo.Options{
-		RunID: r.l.Report.Run, State: journal.Store{Dir: r.l.Report.State.Dir, Identity: r.l.Manifest.Identity},
-		Journal: r.state.locked, Memory: r.state.Memory, Reversers: r.newReversers(redactor), Redact: redactor.RedactPaths,
-		Watch: watch, WaitingRemovals: r.listWaitingRemovals(),
-	})
-	r.l.Report.Undo = result.Report
-	return result.Results, err
 }
 
 // newReversers returns reversers that have read nothing of the machine yet.

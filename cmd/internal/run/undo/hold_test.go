@@ -112,8 +112,8 @@ func TestWhenAHoldEnds(t *testing.T) {
 			}
 			whole := declare(hash, changes)
 			part := hold.Select(whole, nil)
-			isLifted := hold.IsLifted(whole, part, plan(part, changes, c.statuses), !c.waits, c.sight)
-			expect(t, "the hold ends", isLifted, c.want)
+			outlook := undo.Outlook{Whole: whole, Part: part, Planned: plan(part, changes, c.statuses), IsComplete: !c.waits, Sight: c.sight}
+			expect(t, "the hold ends", hold.IsLifted(outlook), c.want)
 		})
 	}
 }
@@ -132,7 +132,7 @@ func TestAGoalTellsACorrectionFromAWriteToTheObject(t *testing.T) {
 
 		planned := corrected.check()
 		planned.Reversal.Goal = goal
-		isLifted := m.readHold().IsLifted(whole, whole, []model.Result{planned}, true, undo.SeesFiles)
+		isLifted := m.readHold().IsLifted(undo.Outlook{Whole: whole, Part: whole, Planned: []model.Result{planned}})
 		expect(t, "another diff with the "+goal+" goal ends the hold", isLifted, want)
 	}
 }

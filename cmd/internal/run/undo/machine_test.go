@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/run/logins"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
@@ -275,7 +276,7 @@ func (m *machine) findNext(force bool) *undo.Record {
 
 func (m *machine) newOptions() undo.Options {
 	return undo.Options{
-		RunID: m.nameRun(0), State: m.state, Journal: m.journal, Reversers: m.reversers(),
+		RunID: m.nameRun(0), State: m.state, Journal: m.journal, Reversers: m.reversers(), Leavers: logins.New(logins.Options{}),
 		Redact: func(text string) string { return text },
 	}
 }

@@ -13,8 +13,8 @@ func NoteLasting(resources []model.Resource, results []model.Result, redact func
 	ids := map[string][]string{}
 	for n := range results {
 		r, o := &resources[n], &results[n]
-		reason := explainLasting(r, o)
-		if !o.Pending || reason == "" || o.Reversal == nil && o.Status == model.MayRun || !IsRecorded(r) {
+		reason := foreseeLasting(r, o)
+		if reason == "" {
 			continue
 		}
 		if ids[reason] == nil {
@@ -32,5 +32,17 @@ func NoteLasting(resources []model.Resource, results []model.Result, redact func
 		reasons[i] = model.ListPaths(ids[reason]) + " (" + reason + ")"
 	}
 	message := "an undo cannot take back " + strings.Join(reasons, "; ")
-	return []model.Problem{{Advice: model.Advice{Message: redact(message), Suggestion: redact(strings.Join(advice, "; "))}, Note: true}}
+	note := model.Advice{Message: redact(message), Suggestion: redact(strings.Join(advice, "; "))}
+	return []model.Problem{{Advice: note, Note: true}}
+}
+
+// foreseeLasting returns what of a planned change could not be undone, or "".
+func foreseeLasting(r *model.Resource, planned *model.Result) string {
+	if !planned.Pending || !IsRecorded(r) {
+		return ""
+	}
+	if planned.Reversal == nil && planned.Status == model.MayRun { // its check has not come far enough to tell
+		return ""
+	}
+	return explainLasting(r, planned)
 }

@@ -1,20 +1,12 @@
-// Package undo records the objects that a run changes as they were, and has the engine bring them back.
-// A Recorder writes a Record, Undo walks it, and a Hold keeps later runs from repeating what was undone.
 package undo
 
 import (
-	"cmp"
 	"context"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/settle-cm/settle/model"
-	"github.com/settle-cm/settle/providers/files"
 )
-
-// format is the first entry of a record.
-const format = "settle.undo/v1"
 
 // Record is what one run has changed, together with the runs that it has passed its record to.
 type Record struct {
@@ -31,20 +23,21 @@ type Record struct {
 	creations map[model.Object][]*model.Creation
 	sealed    map[model.Object][]*item // those whose sum after a run is known
 
-	begun     *Order // an undo that has not ended
-	attempts  int    // of that undo
-	tried     []int  // the items that it has chosen
-	ended     *Order // the last undo that has
+	begun    *Order // an undo that has not ended
+	attempts int    // of that undo
+	tried    []int  // the items that it has chosen
+
+	ended     *Order // the last undo that has ended
 	endedAt   time.Time
-	owed      []int // the refreshes that have failed in it
-	hasFailed bool  // any of its steps has
+	owed      []int // the refreshes that have failed in that undo
+	hasFailed bool  // any of its steps has failed
 
 	laterPins map[string]string // as of findPins, from the later runs that settle undo has passed
 
-	log
+	log log
 }
 
-// Verdict says how a run has left its record.
+// Verdict says whether the run of a record has been judged.
 type Verdict string
 
 // The verdicts. A record without VerdictGiven passes to the next run.
@@ -103,12 +96,22 @@ func (it *item) isContent() bool { return it.Kind == model.ObjectPath && it.Part
 
 func (it *item) isRefresh() bool { return it.Part == model.PartRefresh }
 
-// hadSecretFile reports whether the return of the item may put a former secret into a file.
-func (it *item) hadSecretFile() bool {
-	return it.HasSecret && it.Kind == model.ObjectPath && !it.Former.IsAbsent
+// canReturn reports whether an undo has something to bring back, and the description for it.
+func (it *item) canReturn() bool {
+	if it.isRefresh() || it.isBack || it.isUnchanged() {
+		return false
+	}
+	return it.Former.Lasting == ""
 }
 
-// mayShowSecret reports whether the item's step needs the secrets of the run. The output of a program may hold any of them.
+// hadSecret reports whether the return of the item may put a former secret in force.
+func (it *item) hadSecret() bool {
+	return it.HasSecret && !it.Former.IsAbsent && it.Kind != model.ObjectCommand
+}
+
+func (it *item) hadSecretFile() bool { return it.hadSecret() && it.Kind == model.ObjectPath }
+
+// mayShowSecret reports whether the item's step needs the secrets of the run. A program may print any of them.
 func (it *item) mayShowSecret(redact func(string) string) bool {
 	if it.Kind != model.ObjectPath {
 		return it.Kind != model.ObjectUser && it.Kind != model.ObjectGroup
@@ -118,182 +121,13 @@ func (it *item) mayShowSecret(redact func(string) string) bool {
 }
 
 // readSum returns the sum of the object as it is now.
-func (r *Record) readSum(ctx context.Context, it *item, reversers map[string]model.Reverser) (string, error) {
+func (it *item) readSum(ctx context.Context, reversers map[string]model.Reverser) (string, error) {
 	now, err := reversers[it.Reverser].Describe(ctx, it.Subject, "")
 	return now.Sum, err
 }
 
 // isUnchanged reports whether the run is known to have left the object as it was.
 func (it *item) isUnchanged() bool { return it.after != "" && it.after == it.Former.Sum }
-
-// entry is one line of a record. Only new keys may be added.
-type entry struct {
-	Format    string              `json:"format,omitempty"`
-	Start     *start              `json:"start,omitempty"`
-	Items     []*item             `json:"items,omitempty"`
-	Edges     map[string][]string `json:"edges,omitempty"`
-	Creations []creations         `json:"creations,omitempty"`
-	Step      *step               `json:"step,omitempty"`
-	Secrets   []string            `json:"secrets,omitempty"`
-	Mixed     []int               `json:"mixed,omitempty"` // see item.isMixed
-	End       *end                `json:"end,omitempty"`
-	Seal      *seal               `json:"seal,omitempty"`
-	Undo      *Order              `json:"undo,omitempty"`
-	Chosen    []int               `json:"chosen,omitempty"` // the items of that undo
-	Undone    *undone             `json:"undone,omitempty"`
-}
-
-// start is written by each run before its first change.
-type start struct {
-	Run    string          `json:"run"`
-	Hash   string          `json:"hash"`
-	Before map[string]bool `json:"before"`
-
-	Rollout time.Time `json:"rollout,omitzero"`
-}
-
-// creations are the records of an object before the run.
-type creations struct {
-	Object model.Object      `json:"object"`
-	List   []*model.Creation `json:"list,omitempty"`
-}
-
-// resolver names a path without the links on its way, as a subject does. A run moves a record of creation to
-// the name that its manifest uses. The resolver remembers the directories.
-type resolver map[string]string
-
-func (r resolver) resolve(o model.Object) model.Object {
-	if o.Kind != model.ObjectPath {
-		return o
-	}
-	dir := filepath.Dir(o.Name)
-	if r[dir] == "" {
-		r[dir] = files.Real(dir)
-	}
-	return model.PathObject(filepath.Join(r[dir], filepath.Base(o.Name)))
-}
-
-type end struct {
-	Step    int            `json:"step"`
-	Outcome outcome        `json:"outcome"`
-	Objects []model.Object `json:"objects,omitempty"` // more than the step had
-	Own     map[int]string `json:"own,omitempty"`     // see item.own
-}
-
-type seal struct {
-	After     map[int]string `json:"after,omitempty"`
-	Verdict   Verdict        `json:"verdict,omitempty"`
-	AsksAgain bool           `json:"asks_again,omitempty"` // nothing was worse, so Before says nothing that a new answer would not
-}
-
-type undone struct {
-	Items []int     `json:"items,omitempty"`
-	Owed  []int     `json:"owed,omitempty"`
-	At    time.Time `json:"at"`
-
-	HasFailed bool `json:"failed,omitempty"` // a step has
-}
-
-// replay adds an entry to the record in memory.
-func (r *Record) replay(e *entry) {
-	for _, it := range e.Items {
-		it.Name = cmp.Or(string(it.RawName), it.Name)
-	}
-	r.items, r.Secrets = append(r.items, e.Items...), append(r.Secrets, e.Secrets...)
-	for id, upstream := range e.Edges {
-		r.edges[id] = append(r.edges[id], upstream...)
-	}
-	for _, c := range e.Creations {
-		r.creations[c.Object] = c.List
-	}
-	for _, n := range e.Mixed {
-		r.items[n].isMixed = true
-	}
-	switch {
-	case e.Start != nil:
-		r.Runs, r.hash, r.Before = append(r.Runs, e.Start.Run), e.Start.Hash, e.Start.Before
-		r.rollout = e.Start.Rollout
-	case e.Step != nil:
-		r.replayStep(e.Step)
-	case e.End != nil:
-		s := r.steps[e.End.Step]
-		s.outcome, s.Objects = e.End.Outcome, append(s.Objects, e.End.Objects...)
-		for n, sum := range e.End.Own {
-			r.items[n].own = sum
-		}
-		r.handOver(s)
-	case e.Seal != nil:
-		r.replaySeal(e.Seal)
-	case e.Undo != nil:
-		r.begun, r.attempts, r.tried = e.Undo, r.attempts+1, append(r.tried, e.Chosen...)
-	case e.Undone != nil:
-		r.begun, r.ended, r.attempts, r.Verdict = nil, r.begun, 0, VerdictGiven
-		r.endedAt, r.tried, r.owed, r.hasFailed = e.Undone.At, nil, e.Undone.Owed, e.Undone.HasFailed
-		for _, n := range e.Undone.Items {
-			r.items[n].isBack = true
-		}
-	}
-}
-
-func (r *Record) replayStep(s *step) {
-	r.steps, r.Verdict = append(r.steps, s), VerdictNone
-	for _, n := range s.Items {
-		r.unseal(r.items[n].Object)
-		r.items[n].own = ""
-	}
-	for _, n := range s.Secret {
-		r.items[n].HasSecret = true
-	}
-}
-
-// ConfiguresSSHDAfter reports whether a file of sshd has changed after the last change of some services.
-func (r *Record) ConfiguresSSHDAfter(services []string) (isUnread bool) {
-	isOfSSHD := func(n int) bool { return model.FindGrantor(r.items[n].Name) == "sshd" }
-	for _, s := range r.steps {
-		switch {
-		case s.outcome != outcomeNothing && slices.ContainsFunc(s.Items, isOfSSHD):
-			isUnread = true
-		case s.outcome == outcomeChanged && slices.Contains(services, s.ID):
-			isUnread = false
-		}
-	}
-	return isUnread
-}
-
-// handOver gives a step that has ended the items which an earlier one has changed for it.
-func (r *Record) handOver(s *step) {
-	for _, n := range s.Items {
-		it := r.items[n]
-		if !it.IsForAnother || it.ID == s.ID || s.outcome != outcomeChanged {
-			continue
-		}
-		for _, earlier := range r.steps {
-			if earlier.ID == it.ID {
-				earlier.Items = slices.DeleteFunc(earlier.Items, func(other int) bool { return other == n })
-			}
-		}
-		it.ID, it.IsForAnother = s.ID, false
-	}
-}
-
-func (r *Record) replaySeal(s *seal) {
-	for n, sum := range s.After {
-		it := r.items[n]
-		it.after, r.sealed[it.Object] = sum, append(r.sealed[it.Object], it)
-	}
-	if s.AsksAgain {
-		r.Before = nil
-	}
-	r.Verdict = s.Verdict
-}
-
-// unseal forgets how an earlier run has left an object. The change of one part shows in the sums of the others.
-func (r *Record) unseal(o model.Object) {
-	for _, it := range r.sealed[o] {
-		it.after = ""
-	}
-	delete(r.sealed, o)
-}
 
 // Run returns the id of the last run that has added to the record.
 func (r *Record) Run() string { return r.Runs[len(r.Runs)-1] }
@@ -305,33 +139,3 @@ func (r *Record) listSteps() []*step {
 
 // HasChanged reports whether a step may have changed something. A nil record has none.
 func (r *Record) HasChanged() bool { return r != nil && len(r.listSteps()) > 0 }
-
-// MayCloseLogin reports whether a step has changed something that can close a login.
-func (r *Record) MayCloseLogin() bool {
-	return slices.ContainsFunc(r.listSteps(), func(s *step) bool {
-		return s.Lasting != "" || slices.ContainsFunc(s.Items, func(n int) bool { return r.items[n].IsGate })
-	})
-}
-
-// hasWork reports whether an undo could still bring something back.
-func (r *Record) hasWork() bool {
-	return slices.ContainsFunc(r.listSteps(), func(s *step) bool {
-		return !s.Stays && slices.ContainsFunc(s.Items, func(n int) bool {
-			it := r.items[n]
-			return !it.isBack && !it.isRefresh() && !it.isUnchanged() && it.Former.Lasting == "" && (it.Former.Sum != "" || s.outcome != outcomeFailed)
-		})
-	})
-}
-
-// isUndone reports whether settle undo goes on to the run before. After a failure it does so only when --force has failed too.
-func (r *Record) isUndone() bool {
-	if r.hasFailed && !r.ended.Force {
-		return false
-	}
-	return r.ended != nil && r.begun == nil && (!r.ended.IsAutomatic && r.ended.Only == nil || !r.hasLeftSomething())
-}
-
-// hasLeftSomething reports whether a change has stayed without undo: false.
-func (r *Record) hasLeftSomething() bool {
-	return r.hasWork() || slices.ContainsFunc(r.listSteps(), func(s *step) bool { return !s.Stays && r.findLasting(s) != "" })
-}

@@ -49,11 +49,18 @@ func (c *Recorder) Inherit(open *Record) error {
 	if open == nil {
 		return nil
 	}
-	if open.Verdict == VerdictGiven || open.begun != nil || !open.HasChanged() || model.AgeOfRun(open.Runs[0], time.Now()) > maxWait {
-		return c.Store.close(open)
+	if !open.awaitsVerdict() {
+		return c.Store.Close(open)
 	}
 	c.record = open
 	return nil
+}
+
+func (r *Record) awaitsVerdict() bool {
+	if r.Verdict == VerdictGiven || r.begun != nil || !r.HasChanged() {
+		return false
+	}
+	return model.AgeOfRun(r.Runs[0], time.Now()) <= maxWait
 }
 
 // Record returns the record so far, or nil.
@@ -73,8 +80,7 @@ type Pending struct {
 // Intend describes what a checked resource is about to change, and returns when that is on the disk. The resource
 // is number n of walked, and left is the object of a removal. After an error it must not act.
 func (c *Recorder) Intend(ctx context.Context, walked *model.Manifest, n int, checked *model.Result, left ...model.Object) (Pending, error) {
-	r := &walked.Resources[n]
-	if c == nil || !IsRecorded(r) {
+	if c == nil || !IsRecorded(&walked.Resources[n]) {
 		return Pending{}, nil
 	}
 	c.mu.Lock()
@@ -82,26 +88,31 @@ func (c *Recorder) Intend(ctx context.Context, walked *model.Manifest, n int, ch
 	if err := c.begin(); err != nil {
 		return Pending{}, err
 	}
-	whole, secrets := c.Current()
-	e := &entry{Step: c.newStep(whole, r, checked), Edges: map[string][]string{}}
-	known := len(c.record.items)
-	err := c.describeAll(ctx, e, r, checked)
-	if slices.ContainsFunc(e.Items, func(it *item) bool { return it.mayShowSecret(c.Redact) }) { // else the state stays free of present secrets
-		e.Secrets = slices.DeleteFunc(slices.Clone(secrets), func(s string) bool { return slices.Contains(c.record.Secrets, s) })
-	}
-	if err == nil {
-		c.link(e, walked, n)
-		noteRestarts(e.Items, walked)
-		e.Step.Followers = listFollowers(walked, n)
-		e.Step.Objects = c.noteObjects(e, left, checked.Traces)
-		// A step without an object matters only for what it pins.
-		err = c.record.add(e, len(e.Items) > 0 || known > 0)
-	}
-	if err != nil {
+	if err := c.addStep(ctx, walked, n, checked, left); err != nil {
 		c.index()
 		return Pending{}, err
 	}
 	return Pending{len(c.record.steps) - 1, true}, nil
+}
+
+func (c *Recorder) addStep(ctx context.Context, walked *model.Manifest, n int, checked *model.Result, left []model.Object) error {
+	r := &walked.Resources[n]
+	whole, secrets := c.Current()
+	e := &entry{Step: c.newStep(whole, r, checked), Edges: map[string][]string{}}
+	if err := c.describeAll(ctx, e, r, checked); err != nil {
+		return err
+	}
+	// As far as it can, the state stays free of present secrets.
+	if slices.ContainsFunc(e.Items, func(it *item) bool { return it.mayShowSecret(c.Redact) }) {
+		isRecorded := func(secret string) bool { return slices.Contains(c.record.Secrets, secret) }
+		e.Secrets = slices.DeleteFunc(slices.Clone(secrets), isRecorded)
+	}
+	c.link(e, walked, n)
+	noteRestarts(e.Items, walked)
+	e.Step.Followers = listFollowers(walked, n)
+	e.Step.Objects = c.noteObjects(e, left, checked.Traces)
+	// In a record without an object, a step has nothing to pin, and need not wait for the disk.
+	return c.record.add(e, len(e.Items)+len(c.record.items) > 0)
 }
 
 // IsRecorded reports whether a resource that acts gets a step. A reboot comes after the verdict.
@@ -111,7 +122,7 @@ func IsRecorded(r *model.Resource) bool {
 }
 
 // begin creates the record, or adds this run to the one that it has inherited.
-func (c *Recorder) begin() (err error) {
+func (c *Recorder) begin() error {
 	if c.hasBegun {
 		return nil
 	}
@@ -130,7 +141,7 @@ func (c *Recorder) begin() (err error) {
 	}
 	c.index()
 	whole, _ := c.Current()
-	err = c.record.add(&entry{Start: &start{Run: c.Run, Hash: whole.Hash, Before: c.Start(), Rollout: c.Rollout}}, false)
+	err := c.record.add(&entry{Start: &start{Run: c.Run, Hash: whole.Hash, Before: c.Start(), Rollout: c.Rollout}}, false)
 	c.hasBegun = err == nil
 	return err
 }
@@ -145,7 +156,8 @@ func (c *Recorder) index() {
 
 func (c *Recorder) newStep(whole *model.Manifest, r *model.Resource, checked *model.Result) *step {
 	if c.indexed != whole {
-		c.indexed, c.byID = whole, make(map[string]*model.Resource, len(whole.Resources))
+		c.indexed = whole
+		c.byID = make(map[string]*model.Resource, len(whole.Resources))
 		for i := range whole.Resources {
 			if declared := &whole.Resources[i]; declared.Off == "" {
 				c.byID[declared.ID()] = declared
@@ -153,8 +165,9 @@ func (c *Recorder) newStep(whole *model.Manifest, r *model.Resource, checked *mo
 		}
 	}
 	return &step{
-		ID: r.ID(), Pos: r.Pos, Instances: r.Instances, Subscribers: r.Subscribers, Lasting: explainLasting(r, checked), Sum: sumChange(r, checked),
-		Stays: r.Stays, IsSensitive: r.Sensitive, Removes: r.Removal || checked.Action == model.ActionRemove, IsRemoval: r.Removal, HasLeft: c.byID[r.ID()] == nil,
+		ID: r.ID(), Pos: r.Pos, Instances: r.Instances, Subscribers: r.Subscribers,
+		Lasting: explainLasting(r, checked), Sum: sumChange(r, checked), Stays: r.Stays, IsSensitive: r.Sensitive,
+		Removes: r.Removal || checked.Action == model.ActionRemove, IsRemoval: r.Removal, HasLeft: c.byID[r.ID()] == nil,
 	}
 }
 
@@ -174,7 +187,8 @@ func sumChange(r *model.Resource, checked *model.Result) string {
 	if checked.Status == statusWatched {
 		return ""
 	}
-	return fmt.Sprintf("%x%s", sha256.Sum256([]byte(checked.Change.DiffSum+"\x00"+r.Spec.About().Command)), cmp.Or(checked.Reversal, &model.Reversal{}).Goal)
+	sum := sha256.Sum256([]byte(checked.Change.DiffSum + "\x00" + r.Spec.About().Command))
+	return fmt.Sprintf("%x%s", sum, cmp.Or(checked.Reversal, &model.Reversal{}).Goal)
 }
 
 // describeAll adds the subjects of a step to its entry, and the refreshes that may follow from it.
@@ -205,7 +219,7 @@ func (c *Recorder) describeAll(ctx context.Context, e *entry, r *model.Resource,
 func (c *Recorder) describe(ctx context.Context, e *entry, r *model.Resource, s model.Subject) (int, error) {
 	key := itemKey{s.Object, s.Part}
 	if n, ok := c.described[key]; ok {
-		if n < len(c.record.items) && c.record.items[n].isContent() && c.readSum(ctx, n) != c.record.items[n].own {
+		if n < len(c.record.items) && c.isMixed(ctx, n) { // else the entry itself has it
 			e.Mixed = append(e.Mixed, n)
 		}
 		return n, nil
@@ -216,17 +230,24 @@ func (c *Recorder) describe(ctx context.Context, e *entry, r *model.Resource, s 
 		it.RawName = []byte(s.Name)
 	}
 	var err error
-	it.Former, err = c.Reversers()[s.Reverser].Describe(ctx, s, c.record.dir)
+	it.Former, err = c.Reversers()[s.Reverser].Describe(ctx, s, c.record.log.dir)
 	if err != nil {
 		return 0, fmt.Errorf("record %s for undo: %w", s.Object, err)
 	}
-	c.described[key], e.Items = len(c.record.items)+len(e.Items), append(e.Items, it)
+	c.described[key] = len(c.record.items) + len(e.Items)
+	e.Items = append(e.Items, it)
 	return c.described[key], nil
+}
+
+// isMixed reports whether something else has written to a file since its last step.
+func (c *Recorder) isMixed(ctx context.Context, n int) bool {
+	it := c.record.items[n]
+	return it.isContent() && c.readSum(ctx, n) != it.own
 }
 
 // readSum returns the sum of an item as it is now, or "". An undo then treats the object as foreign.
 func (c *Recorder) readSum(ctx context.Context, n int) string {
-	sum, err := c.record.readSum(context.WithoutCancel(ctx), c.record.items[n], c.Reversers())
+	sum, err := c.record.items[n].readSum(context.WithoutCancel(ctx), c.Reversers())
 	if err != nil {
 		return ""
 	}
@@ -244,16 +265,21 @@ func (c *Recorder) link(e *entry, walked *model.Manifest, n int) {
 		c.linked[id] = true
 		for _, edge := range r.Upstream {
 			if on := &walked.Resources[edge.On]; !on.Removal {
-				e.Edges[id], open = append(e.Edges[id], on.ID()), append(open, edge.On)
+				e.Edges[id] = append(e.Edges[id], on.ID())
+				open = append(open, edge.On)
 			}
 		}
 	}
 }
 
-// noteRestarts tells the refreshes among some items which publishers restart. Only the walked manifest knows that of a removal.
+// noteRestarts tells the refreshes among some items which publishers restart. Only the walked manifest
+// knows that of a removal.
 func noteRestarts(items []*item, walked *model.Manifest) {
 	for _, it := range items {
-		for i := 0; it.isRefresh() && i < len(walked.Resources); i++ {
+		if !it.isRefresh() {
+			continue
+		}
+		for i := range walked.Resources {
 			if r := &walked.Resources[i]; r.Restarts != nil && r.ID() == it.ID {
 				it.Restarts = r.Restarts
 			}
@@ -261,9 +287,14 @@ func noteRestarts(items []*item, walked *model.Manifest) {
 	}
 }
 
+// listFollowers returns step.Followers.
 func listFollowers(walked *model.Manifest, n int) (ids []string) {
-	for i := 0; walked.Resources[n].Removal && i < len(walked.Resources); i++ {
-		if r := &walked.Resources[i]; !r.Removal && slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return e.On == n }) {
+	if !walked.Resources[n].Removal {
+		return nil
+	}
+	isOnRemoval := func(e model.Edge) bool { return e.On == n }
+	for i := range walked.Resources {
+		if r := &walked.Resources[i]; !r.Removal && slices.ContainsFunc(r.Upstream, isOnRemoval) {
 			ids = append(ids, r.ID())
 		}
 	}
@@ -272,7 +303,8 @@ func listFollowers(walked *model.Manifest, n int) (ids []string) {
 
 // noteObjects returns some objects with those of some traces, and adds their former records of creation to an entry.
 func (c *Recorder) noteObjects(e *entry, objects []model.Object, traces []model.Trace) []model.Object {
-	objects, names := slices.Clone(objects), resolver{}
+	objects = slices.Clone(objects)
+	names := resolver{}
 	for _, t := range traces {
 		objects = append(objects, t.Object)
 	}
@@ -338,16 +370,16 @@ func (c *Recorder) Seal(ctx context.Context, verdict Verdict, asksAgain bool) er
 	return err
 }
 
-// Close closes a record that has its verdict.
+// Close closes a record that has its verdict. Any other stays open for the next run.
 func (c *Recorder) Close() error {
-	if c == nil {
+	r := c.Record()
+	if r == nil {
 		return nil
 	}
-	var err error
-	if r := c.record; r != nil && (r.Verdict == VerdictGiven && r.begun == nil || !r.HasChanged()) {
-		err = c.Store.close(r)
-	} else if r != nil {
-		r.release()
+	isOver := r.Verdict == VerdictGiven && r.begun == nil
+	if isOver || !r.HasChanged() {
+		return c.Store.Close(r)
 	}
-	return err
+	r.log.release()
+	return nil
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -56,7 +55,8 @@ func (s Store) list() ([]string, error) {
 	return names, err
 }
 
-// nameRecord returns the name of a new record. Its number orders the runs of one second, and survives a clock that is set back.
+// nameRecord returns the name of a new record. Its number orders the runs of one second, and survives a
+// clock that is set back.
 func (s Store) nameRecord(run string) string {
 	last := 0
 	if names, _ := s.list(); len(names) > 0 { // creating the record reports an error
@@ -75,7 +75,7 @@ func (s Store) newRecord(name string) *Record {
 // read returns a record. It ends before a line that a kill or a power loss has torn: nothing has relied on that.
 func (s Store) read(name string) (*Record, error) {
 	r := s.newRecord(name)
-	text, err := os.ReadFile(filepath.Join(r.dir, "log"))
+	text, err := os.ReadFile(filepath.Join(r.log.dir, "log"))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("read the record for undo: %w", err)
 	}
@@ -84,11 +84,12 @@ func (s Store) read(name string) (*Record, error) {
 		if !bytes.HasSuffix(line, []byte("\n")) || json.Unmarshal(line, &e) != nil {
 			break
 		}
-		if r.size == 0 && e.Format != format {
-			return nil, fmt.Errorf("read the record for undo: %s has the format %q, which this settle does not know", r.dir, e.Format)
+		if r.log.size == 0 && e.Format != format {
+			const unknown = "read the record for undo: %s has the format %q, which this settle does not know"
+			return nil, fmt.Errorf(unknown, r.log.dir, e.Format)
 		}
 		r.replay(&e)
-		r.size += int64(len(line))
+		r.log.size += int64(len(line))
 	}
 	return r, nil
 }
@@ -96,13 +97,17 @@ func (s Store) read(name string) (*Record, error) {
 // create makes the directory of a new record.
 func (s Store) create(run string) (*Record, error) {
 	r := s.newRecord(s.nameRecord(run))
-	if err := os.MkdirAll(r.dir, 0o700); err != nil {
+	if err := os.MkdirAll(r.log.dir, 0o700); err != nil {
 		return nil, err
 	}
 	err := errors.Unwrap(r.add(&entry{Format: format}, false)) // the caller says which record
-	if err := errors.Join(err, replace.SyncDir(r.dir), replace.SyncDir(string(s)), replace.SyncDir(filepath.Dir(string(s)))); err != nil {
-		r.release()
-		_ = os.RemoveAll(r.dir) // each resource tries again, and empty records would displace the others
+	for _, dir := range []string{r.log.dir, string(s), filepath.Dir(string(s))} {
+		unsynced := replace.SyncDir(dir)
+		err = errors.Join(err, unsynced)
+	}
+	if err != nil {
+		r.log.release()
+		_ = os.RemoveAll(r.log.dir) // each resource tries again, and empty records would displace the others
 		return nil, err
 	}
 	return r, nil
@@ -111,21 +116,32 @@ func (s Store) create(run string) (*Record, error) {
 // add appends an entry. After an error the record is as it was.
 func (r *Record) add(e *entry, isDurable bool) error {
 	line, err := json.Marshal(e)
-	if err == nil && r.file == nil {
-		err = r.openFile()
-	}
 	if err == nil {
-		_, err = r.file.WriteAt(append(line, '\n'), r.size)
-	}
-	if err == nil && isDurable {
-		err = r.file.Sync()
+		err = r.log.write(append(line, '\n'), isDurable)
 	}
 	if err != nil {
-		r.release() // the next entry cuts off what was written
-		return fmt.Errorf("write the record for undo in %s: %w", filepath.Dir(r.dir), model.WithoutPath(err))
+		r.log.release() // the next entry cuts off what was written
+		return fmt.Errorf("write the record for undo in %s: %w", filepath.Dir(r.log.dir), model.WithoutPath(err))
 	}
-	r.size += int64(len(line)) + 1
 	r.replay(e)
+	return nil
+}
+
+func (l *log) write(line []byte, isDurable bool) error {
+	if l.file == nil {
+		if err := l.openFile(); err != nil {
+			return err
+		}
+	}
+	if _, err := l.file.WriteAt(line, l.size); err != nil {
+		return err
+	}
+	if isDurable {
+		if err := l.file.Sync(); err != nil {
+			return err
+		}
+	}
+	l.size += int64(len(line))
 	return nil
 }
 
@@ -160,44 +176,39 @@ func (l *log) setOpen(isOpen bool) error {
 	return replace.SyncDir(filepath.Dir(to))
 }
 
-// Close ends the work on the record that FindOpen has returned, whatever it lacks.
-func (s Store) Close(open *Record) error {
-	if open == nil {
+// Close ends the work on a record, whatever it lacks. The record may be nil.
+func (s Store) Close(r *Record) error {
+	if r == nil {
 		return nil
 	}
-	return s.close(open)
-}
-
-// close ends the work on a record that has its verdict. Of the runs in a row that left nothing to bring
-// back, only the last is kept: a command on a timer would displace all other records.
-func (s Store) close(r *Record) error {
-	r.release()
+	r.log.release()
 	if !r.HasChanged() {
-		return os.RemoveAll(r.dir)
+		return os.RemoveAll(r.log.dir)
 	}
-	if err := r.setOpen(false); err != nil || r.ended != nil || r.hasWork() {
+	if err := r.log.setOpen(false); err != nil {
 		return err
 	}
+	if !r.onlyPins() {
+		return nil
+	}
+	return s.dropPredecessor(r)
+}
+
+// onlyPins reports whether a record has never had anything to bring back.
+func (r *Record) onlyPins() bool { return r.ended == nil && !r.hasWork() }
+
+// dropPredecessor removes the record before the newest one, unless that tells more. Of the runs in a row that
+// left nothing to bring back, only the last is kept: a command on a timer would displace all other records.
+func (s Store) dropPredecessor(newest *Record) error {
 	names, err := s.list()
 	if err != nil || len(names) < 2 {
 		return err
 	}
 	before, err := s.read(names[1])
-	if err == nil && before.ended == nil && !before.hasWork() && r.coversPins(before) {
-		return os.RemoveAll(before.dir)
+	if err == nil && before.onlyPins() && newest.coversPins(before) {
+		return os.RemoveAll(before.log.dir)
 	}
 	return nil
-}
-
-// coversPins reports whether the record pins all that another one does.
-func (r *Record) coversPins(other *Record) bool {
-	own := r.findPins(r.listSteps())
-	for id, pin := range other.findPins(other.listSteps()) {
-		if own[id] == "" && id != pin {
-			return false
-		}
-	}
-	return true
 }
 
 // Expire removes the records that are too many or too old.
@@ -206,7 +217,8 @@ func (s Store) Expire() error {
 	for n, name := range names {
 		_, run, _ := strings.Cut(name, "_")
 		if n >= maxRecords || model.AgeOfRun(run, time.Now()) > maxAge {
-			err = errors.Join(err, os.RemoveAll(filepath.Join(string(s), name)))
+			unremoved := os.RemoveAll(filepath.Join(string(s), name))
+			err = errors.Join(err, unremoved)
 		}
 	}
 	return err
@@ -220,52 +232,4 @@ func (s Store) FindOpen() (*Record, error) {
 		return nil, err
 	}
 	return s.read(names[at])
-}
-
-// FindOwing returns the record of a hold if its undo still owes a refresh, with the order that gives it. Else it returns nil.
-func (s Store) FindOwing(h *Hold, owed []model.OwedRefresh) (*Record, Order) {
-	if h == nil || len(owed) == 0 {
-		return nil, Order{}
-	}
-	r, err := s.read(strings.TrimSuffix(h.Record, openSuffix))
-	isOwed := func(n int) bool {
-		return slices.ContainsFunc(owed, func(o model.OwedRefresh) bool { return o.ID == r.items[n].ID })
-	}
-	if err != nil || !slices.ContainsFunc(r.owed, isOwed) { // settle undo reports the error
-		return nil, Order{}
-	}
-	order := *r.ended
-	order.OnlyRefreshes, order.Worse = true, nil
-	return r, order
-}
-
-// FindNext returns the record that settle undo takes back, or nil. With force that is the one which was undone
-// last, if something of it has stayed.
-func (s Store) FindNext(force bool) (*Record, error) {
-	names, err := s.list()
-	var last *Record
-	pins := map[string]string{}
-	for _, name := range names {
-		r, err := s.read(name)
-		switch {
-		case err != nil:
-			return nil, err
-		case !r.HasChanged():
-			continue
-		case !r.isUndone():
-			r.laterPins = pins
-			return chooseNext(last, r, force), nil
-		case last == nil || r.endedAt.After(last.endedAt):
-			last, r.laterPins = r, maps.Clone(pins)
-		}
-		maps.Copy(pins, r.findPins(r.listSteps()))
-	}
-	return chooseNext(last, nil, force), err
-}
-
-func chooseNext(last, next *Record, force bool) *Record {
-	if force && last != nil && (last.hasLeftSomething() || len(last.owed) > 0) {
-		return last
-	}
-	return next
 }

@@ -9,7 +9,10 @@ import (
 // WatchUnits records the declared units that do not run, before a package is installed. Its scripts may start and
 // enable them, and the service then finds nothing to do. Each gets a step, so it goes back with its service.
 func (c *Recorder) WatchUnits(ctx context.Context, walked *model.Manifest) error {
-	for n := 0; c != nil && n < len(walked.Resources); n++ {
+	if c == nil {
+		return nil
+	}
+	for n := range walked.Resources {
 		r := &walked.Resources[n]
 		if r.Footprint.Switches == nil {
 			continue

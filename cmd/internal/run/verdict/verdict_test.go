@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/run/logins"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
 )
@@ -84,15 +86,15 @@ func (s scene) begin() *trial {
 			return []model.Sign{sign}
 		}}}
 	}
+	current := func() (*model.Manifest, []model.Type) { return m, types }
+	hasLogin := func() bool { return s.hasLogin }
+	access := logins.New(logins.Options{Current: current, HasLogin: hasLogin, AddFirewalls: slices.Clone[[]model.Type]})
 	tr.judge = verdict.New(verdict.Options{
 		Undoes: !s.isManual, IsPlan: s.isPlan, Last: []byte(s.last), Inherited: s.inherited,
-		Current:  func() (*model.Manifest, []model.Type) { return m, types },
-		Skips:    func(model.Check) bool { return s.isSkipped },
-		MayUndo:  func([]string) bool { return !s.hasNothingToUndo },
-		HasLogin: func() bool { return s.hasLogin },
-		Inform:   func(message string) { tr.said = append(tr.said, message) },
-
-		AddFirewalls: func(types []model.Type) []model.Type { return types },
+		Current: current, HasLogin: hasLogin, Access: access,
+		Skips:   func(model.Check) bool { return s.isSkipped },
+		MayUndo: func([]string) bool { return !s.hasNothingToUndo },
+		Inform:  func(message string) { tr.said = append(tr.said, message) },
 	})
 	return tr
 }

@@ -1,0 +1,107 @@
+package logins
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/run/verdict"
+	"github.com/settle-cm/settle/model"
+)
+
+const noAdminLeft = "no admin can log in and become root any more: "
+
+// ForeseeAdmins leaves the firewalls out: a real login has just passed them.
+func (g *guesser) ForeseeAdmins(ctx context.Context, before verdict.Before) []verdict.Answer {
+	return g.askAdmins(ctx, past(before), nil)
+}
+
+// askAdmins returns the sign that an admin is left, or nothing when the admins cannot be known.
+// closure is why a firewall keeps everybody out, or nil.
+func (g *guesser) askAdmins(ctx context.Context, p past, closure error) []verdict.Answer {
+	users := g.readUsers(ctx)
+	if users == nil {
+		return nil
+	}
+	if closure != nil {
+		for i := range users {
+			users[i].Err = closure
+			users[i].HasSu = false
+		}
+	}
+	if p.hadAdmin() && !g.isWithinReach(ctx, p, users) {
+		putOutOfReach(users)
+	}
+	admins := g.compareAdmins(p, users)
+	a := verdict.NewSign(ctx, model.Sign{ID: model.CheckAdmin, Err: explainNoAdmin(admins), IsFinal: true})
+	a.Admins = admins
+	return []verdict.Answer{a}
+}
+
+func (g *guesser) readUsers(ctx context.Context) (users []model.Admin) {
+	_, types := g.opts.Current()
+	for _, t := range types {
+		if t.ReadAdmins != nil {
+			users = t.ReadAdmins(ctx)
+		}
+	}
+	return users
+}
+
+// explainNoAdmin returns nil while an admin is left.
+func explainNoAdmin(admins verdict.Admins) error {
+	switch lost := admins.Lost; {
+	case len(admins.Now) > 0:
+		return nil
+	case len(lost) == 1 && lost[0].HasSu: // root has given up its login, and another user can log in
+		return nil
+	case len(lost) == 0:
+		return errors.New("no admin is known")
+	case slices.ContainsFunc(admins.Users, isOutOfReach):
+		return errors.New(noAdminLeft + errOutOfReach.Error())
+	}
+	return errors.New(noAdminLeft + findMistaken(admins.Missed).Err.Error())
+}
+
+// findMistaken returns the one of some lost admins who is least likely to be a leaver: with an open account, or
+// else with one that is not locked.
+func findMistaken(lost []model.Admin) model.Admin {
+	at := slices.IndexFunc(lost, func(u model.Admin) bool { return !u.IsClosed })
+	if at < 0 {
+		at = slices.IndexFunc(lost, func(u model.Admin) bool { return !u.IsExpired })
+	}
+	return lost[max(at, 0)]
+}
+
+func (g *guesser) compareAdmins(p past, users []model.Admin) verdict.Admins {
+	admins := verdict.Admins{Users: users}
+	for _, u := range users {
+		switch {
+		case u.Err == nil:
+			admins.Now = append(admins.Now, u.Name)
+		case isOutOfReach(u) && p.keepsSources(u): // an undo has nothing to return to this one
+		case p.wasAdmin(u.Name):
+			admins.Lost = append(admins.Lost, u)
+		}
+	}
+	for _, name := range p.listAdmins() {
+		if !hasName(users, name) {
+			gone := errors.New("the account of " + name + " is gone")
+			admins.Lost = append(admins.Lost, model.Admin{Name: name, IsClosed: true, Err: gone})
+		}
+	}
+	admins.HasSuccessor = slices.ContainsFunc(admins.Now, func(name string) bool { return !p.wasAdmin(name) })
+	admins.Missed = filter(admins.Lost, func(u model.Admin) bool { return !g.isLeaver(u.Name) })
+	if len(admins.Missed) == 0 {
+		admins.Missed = admins.Lost
+	}
+	return admins
+}
+
+func hasName(users []model.Admin, name string) bool {
+	return slices.ContainsFunc(users, func(u model.Admin) bool { return u.Name == name })
+}
+
+func filter(users []model.Admin, isKept func(model.Admin) bool) []model.Admin {
+	return slices.DeleteFunc(slices.Clone(users), func(u model.Admin) bool { return !isKept(u) })
+}

@@ -1,0 +1,76 @@
+package supervisor
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/cmd/internal/run/verdict"
+	"github.com/settle-cm/settle/model"
+)
+
+// reportAnswers adds the checks to the report, and the signs that have become worse.
+func (s *Supervisor) reportAnswers(answers []verdict.Answer) {
+	for _, note := range s.login.notes {
+		s.note(note, "")
+	}
+	for _, a := range answers {
+		switch {
+		case !a.IsSign:
+			s.reportCheck(a)
+		case !s.judge.IsWorse(a):
+		case !s.undoes(): // such a run reads only the signs of a lock-out
+			s.note(a.DescribeLockOut(), "repair that before you log out; with undo: auto, settle takes such a run back")
+		case s.NeedsVerdict():
+			s.reportCheck(a)
+		}
+	}
+}
+
+func (s *Supervisor) reportCheck(a verdict.Answer) {
+	c := model.CheckReport{ID: a.ID, Pos: a.Pos, Status: a.Status(), DurationMS: a.Duration.Milliseconds()}
+	if c.Status == model.CheckFailed {
+		c.Reason = s.opts.Project().Redactor.RedactPaths(a.Err.Error())
+	}
+	switch passed, wasAsked := s.judge.Before()[a.ID]; {
+	case passed:
+		c.Before = model.CheckPassed
+	case wasAsked:
+		c.Before = model.CheckFailed
+	}
+	s.opts.Report.Checks = append(s.opts.Report.Checks, c)
+}
+
+func (s *Supervisor) reportAfterUndo(answers []verdict.Answer) {
+	for i := range s.opts.Report.Checks {
+		c := &s.opts.Report.Checks[i]
+		if at := slices.IndexFunc(answers, func(a verdict.Answer) bool { return a.ID == c.ID }); at >= 0 {
+			c.AfterUndo = answers[at].Status()
+		}
+	}
+}
+
+// reportLasting tells a plan which of its changes could not be undone.
+func (s *Supervisor) reportLasting() {
+	if s.opts.IsPlan && s.NeedsReversal() {
+		notes := undo.NoteLasting(s.walked.Manifest.Resources, s.walked.Decisions, s.opts.Project().Redactor.Redact)
+		s.opts.Report.Warnings = append(s.opts.Report.Warnings, notes...)
+	}
+}
+
+func (s *Supervisor) note(message, suggestion string) {
+	advice := model.Advice{Message: s.opts.Project().Redactor.Redact(message), Suggestion: suggestion}
+	s.opts.Report.Warnings = append(s.opts.Report.Warnings, model.Problem{Advice: advice, Note: true})
+}
+
+func (s *Supervisor) warn(message, suggestion string) model.Problem {
+	report := s.opts.Report
+	warning := model.Problem{Pos: model.Pos{File: report.Manifest}, Advice: model.Advice{Message: message, Suggestion: suggestion}}
+	report.Warnings = append(report.Warnings, warning)
+	return warning
+}
+
+// insist adds a warning that is printed with --quiet too.
+func (s *Supervisor) insist(message, suggestion string) {
+	warning := s.warn(message, suggestion)
+	s.opts.Insist(warning)
+}

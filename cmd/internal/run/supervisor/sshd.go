@@ -1,0 +1,113 @@
+package supervisor
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/run/logins"
+	"github.com/settle-cm/settle/cmd/internal/run/sshd"
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/cmd/internal/run/verdict"
+	"github.com/settle-cm/settle/model"
+)
+
+// sshd reads its files only at a refresh. Until then, neither its port nor a new login tells what these files will do.
+
+// askWithPort returns the answers after a run. While sshd waits for its refresh, its socket need not
+// have followed the port yet, and sshd has to keep the former one open.
+func (s *Supervisor) askWithPort(ctx context.Context) []verdict.Answer {
+	answers := s.judge.Ask(ctx)
+	lags := func(a verdict.Answer) bool { return a.ID == model.CheckPort && !a.IsOfFirewall && s.judge.IsWorse(a) }
+	if !slices.ContainsFunc(answers, lags) || !s.NeedsVerdict() {
+		return answers
+	}
+	postponed := s.listPostponed()
+	if len(s.listSSHD(func(id string) bool { return slices.Contains(postponed, id) })) == 0 {
+		return answers
+	}
+	hasWoken := sshd.Wake()
+	if hasWoken {
+		s.note("settle has started sshd, because its socket alone stops listening at a daemon-reload; "+
+			"if there has been one, sshd has its new port now", "")
+		s.judge.Expire()
+		answers = s.judge.Ask(ctx)
+	}
+	return slices.DeleteFunc(answers, lags)
+}
+
+// listSSHD returns the ids of the chosen resources that have a unit of sshd.
+func (s *Supervisor) listSSHD(isChosen func(id string) bool) (ids []string) {
+	whole := s.opts.Project().Whole
+	for i := range whole.Resources {
+		r := &whole.Resources[i]
+		if slices.ContainsFunc(r.Objects, isUnitOfSSHD) && isChosen(r.ID()) {
+			ids = append(ids, r.ID())
+		}
+	}
+	return ids
+}
+
+func isUnitOfSSHD(c model.Claim) bool {
+	name, _, _ := strings.Cut(c.Name, ".")
+	return c.Kind == model.ObjectUnit && (name == "ssh" || name == "sshd")
+}
+
+// foreseeLockOut returns the failed signs of the admins, if a run over ssh has left files that lock them or its
+// caller out once sshd reads them.
+func (s *Supervisor) foreseeLockOut(ctx context.Context) []verdict.Answer {
+	if !s.hasLogin() || !s.NeedsVerdict() {
+		return nil
+	}
+	if !s.recorder.Record().ConfiguresSSHDAfter(s.listSSHD(s.refreshes.isTaken)) {
+		return nil
+	}
+	isOfFormerLogin := func(a verdict.Answer) bool { return a.Account != "" && s.opts.Login.HasMoved() }
+	answers := slices.DeleteFunc(s.judge.ForeseeAdmins(ctx), isOfFormerLogin)
+	for i := range answers {
+		a := &answers[i]
+		if err := foreseeLogin(s.opts.Login, a.Admins); err != nil {
+			a.Account = s.opts.Login.User()
+			a.Err = fmt.Errorf("once sshd has read its files: %w", err)
+		}
+	}
+	return s.listWorse(answers)
+}
+
+// foreseeLogin returns why the login that has confirmed the run will fail. The next user may have been no admin before.
+func foreseeLogin(login Login, admins verdict.Admins) error {
+	for _, u := range admins.Lost {
+		switch {
+		case u.Name == login.NextUser():
+			return u.Err
+		case !login.HasMoved() && u.Name == login.User():
+			return fmt.Errorf("%w; if the run is meant to move the login, give --next-login and --again", u.Err)
+		}
+	}
+	for _, u := range admins.Users {
+		if u.Name == login.NextUser() && u.Excludes != "" {
+			return fmt.Errorf("%s in sshd_config keeps %s out", u.Excludes, u.Name)
+		}
+	}
+	return nil
+}
+
+// mayHaveReadWrongFiles reports whether sshd needs a reload after an undo. A command or a daemon-reload may
+// have had it read the files of the run, and an undo repeats neither.
+func (s *Supervisor) mayHaveReadWrongFiles(ctx context.Context, order undo.Order, stayed []model.Stayed) bool {
+	if order.IsOfPort() && s.mayFollowFiles(ctx) {
+		return true
+	}
+	isCommand := func(s model.Stayed) bool { return strings.HasPrefix(s.ID, "exec#") }
+	return slices.Contains(order.Worse, model.CheckAdmin) && slices.ContainsFunc(stayed, isCommand)
+}
+
+// mayFollowFiles reports whether sshd is to take the ports of its files.
+func (s *Supervisor) mayFollowFiles(ctx context.Context) bool {
+	lockOut := logins.ReadLockOut(ctx, s.opts.AddFirewalls(s.opts.Project().Types))
+	if lockOut.Now != nil { // it is out of reach on its present ports
+		return true
+	}
+	return sshd.HasSocket() && lockOut.Later == nil
+}

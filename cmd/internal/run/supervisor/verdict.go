@@ -1,0 +1,167 @@
+package supervisor
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/cmd/internal/run/verdict"
+	"github.com/settle-cm/settle/model"
+)
+
+// Walked is what the last pass of a run has done.
+type Walked struct {
+	Manifest  *model.Manifest // the selected resources, and then the removals
+	Decisions []model.Result  // one for each resource of Manifest
+	Results   []model.Result  // the same as a report has them: a purge is a part of its directory
+	// WithFacts is the whole manifest with the facts that only its checks have waited for. It may be nil.
+	WithFacts *model.Manifest
+}
+
+// JudgeAndUndo asks the checks after the last change, and undoes the run if it has made the machine worse.
+func (s *Supervisor) JudgeAndUndo(ctx context.Context, walked Walked) error {
+	s.walked = walked
+	answers := s.askAtEnd(ctx)
+	s.reportAnswers(answers)
+	s.reportLasting()
+	s.reportHold()
+	unsaved := s.saveHold()
+	err := s.giveVerdict(ctx, answers)
+	return errors.Join(unsaved, err)
+}
+
+// askAtEnd returns the answers of the checks, the services and the login.
+func (s *Supervisor) askAtEnd(ctx context.Context) []verdict.Answer {
+	if s.walked.WithFacts != nil {
+		s.judge.Expire()
+	}
+	answers := s.refreshes.addFailures(s.askWithPort(ctx))
+	if lost := s.confirmLogin(ctx); lost != nil {
+		return append(answers, s.answerLogin(ctx, lost))
+	}
+	return append(answers, s.foreseeLockOut(ctx)...)
+}
+
+// NeedsVerdict reports whether this run has changed something, or an earlier one that was stopped.
+func (s *Supervisor) NeedsVerdict() bool {
+	r := s.recorder.Record()
+	return r.HasChanged() && r.Verdict == undo.VerdictNone
+}
+
+// giveVerdict lets the recorded changes stand, leaves them to a later run, or undoes them.
+func (s *Supervisor) giveVerdict(ctx context.Context, answers []verdict.Answer) error {
+	if !s.NeedsVerdict() {
+		return nil
+	}
+	if ctx.Err() != nil { // the next run judges this one
+		return s.recorder.Seal(ctx, undo.VerdictNone, false)
+	}
+	worse, postponed := s.listWorse(answers), s.listPostponed()
+	var causes []verdict.Answer
+	outcome := undo.VerdictGiven
+	if len(postponed) > 0 {
+		outcome = undo.VerdictPostponed
+	}
+	for _, a := range worse {
+		switch s.weigh(a, postponed) {
+		case causesUndo:
+			causes = append(causes, a)
+		case postponesVerdict:
+			outcome = undo.VerdictPostponed
+		case onlyFails:
+		}
+	}
+	if len(causes) == 0 {
+		return s.recorder.Seal(ctx, outcome, len(worse) == 0)
+	}
+	return s.undoRun(ctx, s.newOrder(causes), answers)
+}
+
+func (s *Supervisor) listWorse(answers []verdict.Answer) []verdict.Answer {
+	return slices.DeleteFunc(slices.Clone(answers), func(a verdict.Answer) bool { return !s.judge.IsWorse(a) })
+}
+
+// weight is what follows from an answer that is worse.
+type weight int
+
+const (
+	onlyFails        weight = iota // the changes stay
+	postponesVerdict               // the next run that changes something is judged together with this one
+	causesUndo
+)
+
+// weigh decides what follows from an answer that is worse. postponed is the result of listPostponed.
+func (s *Supervisor) weigh(a verdict.Answer, postponed []string) weight {
+	switch {
+	case !s.undoes() || !a.Undoes:
+		return onlyFails
+	case a.IsOfAccess() || a.ID == model.CheckPort: // after a lock-out there may be no next run
+		return causesUndo
+	case !s.opts.Selection.SelectsAll(): // a part of the manifest need not work without the rest
+		return postponesVerdict
+	case s.awaitsRefresh(a, postponed): // the change is not complete yet
+		return postponesVerdict
+	case !s.mayUndo(a.Covers): // nothing that it covers has changed
+		return onlyFails
+	}
+	return causesUndo
+}
+
+func (s *Supervisor) awaitsRefresh(a verdict.Answer, postponed []string) bool {
+	scope := s.listScope(a.Covers)
+	return slices.ContainsFunc(postponed, func(id string) bool { return scope == nil || slices.Contains(scope, id) })
+}
+
+// mayUndo reports whether the run would take something back for a check that covers some resources.
+func (s *Supervisor) mayUndo(covers []string) bool {
+	if !s.NeedsVerdict() || !s.opts.Selection.SelectsAll() {
+		return false
+	}
+	return s.recorder.Record().Concerns(undo.Order{Only: s.listScope(covers), IsAutomatic: true})
+}
+
+// listScope returns some resources with all that they require or subscribe to. nil stands for the run.
+func (s *Supervisor) listScope(covers []string) []string {
+	if s.hold.isInForce { // the run may have done the other half of a held change
+		return nil
+	}
+	if len(covers) == 0 {
+		return covers
+	}
+	upstream := model.Selection{Only: covers}.Select(s.opts.Project().Whole)
+	return slices.AppendSeq(slices.Clone(covers), maps.Keys(upstream.ListIDs()))
+}
+
+// newOrder returns the order that takes back what some answers cover.
+func (s *Supervisor) newOrder(causes []verdict.Answer) undo.Order {
+	order := s.newOrderForRun(nil, "")
+	only, coversRun := []string{}, false
+	for _, a := range causes {
+		order.Worse = append(order.Worse, a.ID)
+		order.Login = cmp.Or(a.Account, order.Login)
+		scope := s.listScope(a.Covers)
+		only = append(only, scope...)
+		coversRun = coversRun || scope == nil
+	}
+	if !coversRun {
+		order.Only = only
+	}
+	return order
+}
+
+// newOrderForRun returns the order that takes back the whole run. login is the account that is locked out, or "".
+func (s *Supervisor) newOrderForRun(worse []string, login string) undo.Order {
+	return undo.Order{IsAutomatic: true, Worse: worse, Login: login, Selection: s.opts.Selection, Sight: s.guesses.Sight()}
+}
+
+// findResult returns the result of a declared resource, or nil when it is not part of the run.
+func (s *Supervisor) findResult(id string) *model.Result {
+	declared := s.walked.Results[:len(s.opts.Project().Selected.Resources)]
+	if at := slices.IndexFunc(declared, func(o model.Result) bool { return o.ID == id }); at >= 0 {
+		return &declared[at]
+	}
+	return nil
+}

@@ -1,0 +1,185 @@
+package undo
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// format is the first entry of a record.
+const format = "settle.undo/v1"
+
+// entry is one line of a record. Only new keys may be added.
+type entry struct {
+	Format    string              `json:"format,omitempty"`
+	Start     *start              `json:"start,omitempty"`
+	Items     []*item             `json:"items,omitempty"`
+	Edges     map[string][]string `json:"edges,omitempty"`
+	Creations []creations         `json:"creations,omitempty"`
+	Step      *step               `json:"step,omitempty"`
+	Secrets   []string            `json:"secrets,omitempty"`
+	Mixed     []int               `json:"mixed,omitempty"` // see item.isMixed
+	End       *end                `json:"end,omitempty"`
+	Seal      *seal               `json:"seal,omitempty"`
+	Undo      *Order              `json:"undo,omitempty"`
+	Chosen    []int               `json:"chosen,omitempty"` // the items of that undo
+	Undone    *undone             `json:"undone,omitempty"`
+}
+
+// start is written by each run before its first change.
+type start struct {
+	Run    string          `json:"run"`
+	Hash   string          `json:"hash"`
+	Before map[string]bool `json:"before"`
+
+	Rollout time.Time `json:"rollout,omitzero"`
+}
+
+// creations are the records of an object before the run.
+type creations struct {
+	Object model.Object      `json:"object"`
+	List   []*model.Creation `json:"list,omitempty"`
+}
+
+// end is written after a step.
+type end struct {
+	Step    int            `json:"step"`
+	Outcome outcome        `json:"outcome"`
+	Objects []model.Object `json:"objects,omitempty"` // more than the step had
+	Own     map[int]string `json:"own,omitempty"`     // see item.own
+}
+
+// seal is written when a run ends, and before its undo.
+type seal struct {
+	After   map[int]string `json:"after,omitempty"`
+	Verdict Verdict        `json:"verdict,omitempty"`
+	// AsksAgain says that nothing was worse, so Before says nothing that a new answer would not.
+	AsksAgain bool `json:"asks_again,omitempty"`
+}
+
+// undone is written after an undo.
+type undone struct {
+	Items []int     `json:"items,omitempty"`
+	Owed  []int     `json:"owed,omitempty"`
+	At    time.Time `json:"at"`
+
+	HasFailed bool `json:"failed,omitempty"` // a step has
+}
+
+// replay adds an entry to the record in memory.
+func (r *Record) replay(e *entry) {
+	for _, it := range e.Items {
+		it.Name = cmp.Or(string(it.RawName), it.Name)
+	}
+	r.items = append(r.items, e.Items...)
+	r.Secrets = append(r.Secrets, e.Secrets...)
+	for id, upstream := range e.Edges {
+		r.edges[id] = append(r.edges[id], upstream...)
+	}
+	for _, c := range e.Creations {
+		r.creations[c.Object] = c.List
+	}
+	for _, n := range e.Mixed {
+		r.items[n].isMixed = true
+	}
+	switch {
+	case e.Start != nil:
+		r.replayStart(e.Start)
+	case e.Step != nil:
+		r.replayStep(e.Step)
+	case e.End != nil:
+		r.replayEnd(e.End)
+	case e.Seal != nil:
+		r.replaySeal(e.Seal)
+	case e.Undo != nil:
+		r.begun = e.Undo
+		r.attempts++
+		r.tried = append(r.tried, e.Chosen...)
+	case e.Undone != nil:
+		r.replayUndone(e.Undone)
+	}
+}
+
+func (r *Record) replayStart(s *start) {
+	r.Runs = append(r.Runs, s.Run)
+	r.Before = s.Before
+	r.hash = s.Hash
+	r.rollout = s.Rollout
+}
+
+func (r *Record) replayStep(s *step) {
+	r.steps = append(r.steps, s)
+	r.Verdict = VerdictNone
+	for _, n := range s.Items {
+		r.unseal(r.items[n].Object)
+		r.items[n].own = ""
+	}
+	for _, n := range s.Secret {
+		r.items[n].HasSecret = true
+	}
+}
+
+func (r *Record) replayEnd(e *end) {
+	s := r.steps[e.Step]
+	s.outcome = e.Outcome
+	s.Objects = append(s.Objects, e.Objects...)
+	for n, sum := range e.Own {
+		r.items[n].own = sum
+	}
+	if s.outcome == outcomeChanged {
+		r.handOver(s)
+	}
+}
+
+// handOver gives a step that has ended the items which an earlier one has changed for it.
+func (r *Record) handOver(s *step) {
+	for _, n := range s.Items {
+		it := r.items[n]
+		if !it.IsForAnother || it.ID == s.ID {
+			continue
+		}
+		for _, earlier := range r.steps {
+			if earlier.ID == it.ID {
+				earlier.Items = slices.DeleteFunc(earlier.Items, func(other int) bool { return other == n })
+			}
+		}
+		it.ID = s.ID
+		it.IsForAnother = false
+	}
+}
+
+func (r *Record) replaySeal(s *seal) {
+	for n, sum := range s.After {
+		it := r.items[n]
+		it.after = sum
+		r.sealed[it.Object] = append(r.sealed[it.Object], it)
+	}
+	if s.AsksAgain {
+		r.Before = nil
+	}
+	r.Verdict = s.Verdict
+}
+
+// unseal forgets how an earlier run has left an object. The change of one part shows in the sums of the others.
+func (r *Record) unseal(o model.Object) {
+	for _, it := range r.sealed[o] {
+		it.after = ""
+	}
+	delete(r.sealed, o)
+}
+
+func (r *Record) replayUndone(u *undone) {
+	r.Verdict = VerdictGiven
+	r.ended = r.begun
+	r.endedAt = u.At
+	r.owed = u.Owed
+	r.hasFailed = u.HasFailed
+	r.begun = nil
+	r.attempts = 0
+	r.tried = nil
+	for _, n := range u.Items {
+		r.items[n].isBack = true
+	}
+}

@@ -1,0 +1,165 @@
+package undo
+
+import (
+	"crypto/sha256"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Outlook is what a later run knows before it applies.
+type Outlook struct {
+	Whole      *model.Manifest
+	Part       *model.Manifest // the result of Hold.Select
+	Planned    []model.Result  // the plan of Part
+	IsComplete bool            // no resource waits for a fact
+	Sight      Sight
+}
+
+// IsLifted reports whether the manifest asks for something else than what was undone. That ends the hold.
+// So does apply --again, for which the supervisor does not ask.
+//
+// On its way it brings Changes up to date, for a hold that lasts.
+func (h *Hold) IsLifted(o Outlook) bool {
+	if h.mayMendLockOut(o) || h.declaresRemovedAgain(o) {
+		return true
+	}
+	h.dropOlder(o)
+	if h.lacksResource(o) {
+		return true
+	}
+	for n := range o.Planned {
+		r, planned := &o.Part.Resources[n], &o.Planned[n]
+		if h.isOtherHalf(o, r, planned) || h.followChange(o, r, planned) {
+			return true
+		}
+	}
+	return false
+}
+
+// isEdited reports whether the files or values of a manifest differ from those of the undone run.
+func (h *Hold) isEdited(whole *model.Manifest) bool { return whole.Hash != h.Hash }
+
+// mayMendLockOut lets any edit end the hold of a lock-out: a missing account, rule or notify has no edge to
+// what was undone. The run has to be able to notice the same lock-out again.
+func (h *Hold) mayMendLockOut(o Outlook) bool {
+	return h.IsOfLockOut && !h.Escapes(o.Sight) && h.isEdited(o.Whole)
+}
+
+// declaresRemovedAgain reports whether an edit has brought back a resource whose removal was undone.
+func (h *Hold) declaresRemovedAgain(o Outlook) bool {
+	isBack := func(r model.Resource) bool { return r.Off == "" && h.Removals[r.ID()] }
+	return h.isEdited(o.Whole) && slices.ContainsFunc(o.Whole.Resources, isBack)
+}
+
+// dropOlder forgets the resources that only an older one of several undone runs had.
+func (h *Hold) dropOlder(o Outlook) {
+	if h.isEdited(o.Whole) {
+		return
+	}
+	for _, id := range h.listUndeclared(o) {
+		if h.Changes[id] == "" {
+			delete(h.Changes, id)
+		}
+	}
+}
+
+// lacksResource reports whether a held resource has left the manifest, or is off.
+func (h *Hold) lacksResource(o Outlook) bool { return len(h.listUndeclared(o)) > 0 }
+
+func (h *Hold) listUndeclared(o Outlook) []string {
+	if !o.IsComplete { // a resource that waits for a fact may get the id
+		return nil
+	}
+	declared := map[string]bool{}
+	for i := range o.Whole.Resources {
+		r := &o.Whole.Resources[i]
+		declared[r.ID()] = r.Off == ""
+	}
+	return slices.DeleteFunc(h.ListChanged(), func(id string) bool { return declared[id] })
+}
+
+// isOtherHalf reports whether an edit changes an object that is connected with a held one. That may complete
+// the undone change, as the application's copy of a password does.
+func (h *Hold) isOtherHalf(o Outlook, r *model.Resource, planned *model.Result) bool {
+	if h.HasChange(planned.ID) || !h.isEdited(o.Whole) {
+		return false
+	}
+	return len(r.Objects) > 0 && planned.Status == model.WouldRun
+}
+
+// followChange reports whether a held resource would make another change, or none. Otherwise it notes what
+// the plan tells of the held change.
+func (h *Hold) followChange(o Outlook, r *model.Resource, planned *model.Result) (isCorrected bool) {
+	id := planned.ID
+	if !h.HasChange(id) {
+		return false
+	}
+	held, undone, isEdited := h.Changes[id], h.Undone[id], h.isEdited(o.Whole)
+	isCertain := planned.Status == model.WouldRun || planned.Status == model.WouldRefresh
+	switch {
+	case isCertain && undone != "" && isSameChange(sumChange(r, planned), undone):
+		h.Changes[id] = undone
+		return false
+	case planned.Status == model.Stable && isEdited:
+		return true
+	case planned.Status == model.Stable && (held == "" || len(r.Objects) == 0): // a command has nothing to follow
+		delete(h.Changes, id)
+		return false
+	case planned.Status == model.Stable: // someone has made the change by hand
+		return true
+	case held == "" && isEdited: // without a sum, each edit may be the correction
+		return true
+	case held == "" && isCertain: // the manifest is that of the undone run, so this is its change
+		h.Changes[id] = sumChange(r, planned)
+		return false
+	}
+	// A doubt that is wrong repeats the change only once for each edit of the manifest.
+	isLikely := isEdited && planned.Status == model.MayRun && planned.Change.DiffSum != ""
+	return (isCertain || isLikely) && !isSameChange(sumChange(r, planned), held)
+}
+
+// isSameChange compares two results of sumChange. A plan may not know the goal. Where both have it, the goal
+// decides: the diff also changes when someone writes to the object.
+func isSameChange(a, b string) bool {
+	const goalAt = 2 * sha256.Size
+	if len(a) > goalAt && len(b) > goalAt {
+		return a[goalAt:] == b[goalAt:]
+	}
+	return strings.HasPrefix(a, b) || strings.HasPrefix(b, a)
+}
+
+// Select returns the part of a manifest whose plan tells whether the hold ends: the held resources and some
+// others, with all that is upstream of them. After an edit it adds what is downstream, and upstream of that.
+func (h *Hold) Select(whole *model.Manifest, others []string) *model.Manifest {
+	ids := append(h.ListChanged(), others...)
+	if len(ids) == 0 {
+		return &model.Manifest{}
+	}
+	if h.isEdited(whole) {
+		ids = append(ids, h.listDownstream(whole)...)
+	}
+	return model.Selection{Only: ids}.Select(whole)
+}
+
+func (h *Hold) listDownstream(whole *model.Manifest) (ids []string) {
+	follows := make([]bool, len(whole.Resources))
+	for _, n := range whole.Order {
+		r := &whole.Resources[n]
+		follows[n] = h.HasChange(r.ID()) || slices.ContainsFunc(r.Upstream, func(e model.Edge) bool { return follows[e.On] })
+		if follows[n] {
+			ids = append(ids, r.ID())
+		}
+	}
+	return ids
+}
+
+// IsWorthPlanning reports whether the plan of a resource of Select can end the hold: it is held, it refreshes a held
+// one, or it may be the other half. A command that always runs would leave each answer open, and keep the hold for good.
+func (h *Hold) IsWorthPlanning(whole *model.Manifest, r *model.Resource) bool {
+	if h.HasChange(r.ID()) || slices.ContainsFunc(r.Subscribers, h.HasChange) {
+		return true
+	}
+	return h.isEdited(whole) && len(r.Objects) > 0
+}

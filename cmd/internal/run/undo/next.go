@@ -1,0 +1,96 @@
+package undo
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// FindNext returns the record that settle undo takes back, or nil: the newest that is not undone. With force it
+// is the one which was undone last, if something of it has stayed.
+func (s Store) FindNext(force bool) (*Record, error) {
+	names, err := s.list()
+	if err != nil {
+		return nil, err
+	}
+	var last, next *Record
+	pins := map[string]string{} // of the later runs
+	for _, name := range names {
+		r, err := s.read(name)
+		if err != nil {
+			return nil, err
+		}
+		if !r.HasChanged() {
+			continue
+		}
+		if !r.isUndone() {
+			r.laterPins = pins
+			next = r
+			break
+		}
+		if last == nil || r.endedAt.After(last.endedAt) {
+			r.laterPins = maps.Clone(pins)
+			last = r
+		}
+		maps.Copy(pins, r.findPins())
+	}
+	if force && last != nil && last.hasWorkForForce() {
+		return last, nil
+	}
+	return next, nil
+}
+
+// isUndone reports whether settle undo goes on to the run before.
+func (r *Record) isUndone() bool {
+	switch {
+	case r.ended == nil || r.begun != nil:
+		return false
+	case r.hasFailed && !r.ended.Force: // it is tried again until --force has failed too
+		return false
+	case !r.ended.IsAutomatic && r.ended.Only == nil: // the same order would leave the same
+		return true
+	}
+	return !r.hasLeftSomething()
+}
+
+func (r *Record) hasWorkForForce() bool { return r.hasLeftSomething() || len(r.owed) > 0 }
+
+// hasLeftSomething reports whether a change has stayed without undo: false.
+func (r *Record) hasLeftSomething() bool {
+	return r.hasWork() || slices.ContainsFunc(r.listSteps(), r.isPinning)
+}
+
+// hasWork reports whether an undo could still bring something back.
+func (r *Record) hasWork() bool {
+	return slices.ContainsFunc(r.listSteps(), func(s *step) bool {
+		return !s.Stays && slices.ContainsFunc(s.Items, func(n int) bool { return isWork(s, r.items[n]) })
+	})
+}
+
+func isWork(s *step, it *item) bool {
+	if s.outcome == outcomeFailed && it.Former.Sum == "" { // a command that fails in each run would displace other records
+		return false
+	}
+	return it.canReturn()
+}
+
+// FindOwing returns the record of a hold if its undo still owes a refresh, with the order that gives it.
+// Else it returns nil.
+func (s Store) FindOwing(h *Hold, owed []model.OwedRefresh) (*Record, Order) {
+	if h == nil || len(owed) == 0 {
+		return nil, Order{}
+	}
+	r, err := s.read(strings.TrimSuffix(h.Record, openSuffix))
+	isOwed := func(n int) bool {
+		return slices.ContainsFunc(owed, func(o model.OwedRefresh) bool { return o.ID == r.items[n].ID })
+	}
+	if err != nil || !slices.ContainsFunc(r.owed, isOwed) { // settle undo reports the error
+		return nil, Order{}
+	}
+	order := *r.ended
+	order.OnlyRefreshes = true
+	order.Worse = nil
+	return r, order
+}

@@ -1,0 +1,63 @@
+package undo
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// reword returns the result of a step as a report has it.
+func (a *attempt) reword(n int, o model.Result) model.Result {
+	o.Ignored = false
+	it := a.record.items[a.nodes[n].item]
+	isDue := o.Pending || o.Status == model.Changed
+	switch {
+	case o.Keep != "":
+		o.Reason = "kept: " + o.Keep
+	case isDue && it.Former.IsAbsent && it.Kind != model.ObjectUnit:
+		o.Reason = "the run created it"
+	}
+	if needsObjectName(a.manifest.Resources[n].Ref, it) {
+		o.Reason = strings.TrimSuffix(it.String()+": "+o.Reason, ": ")
+	}
+	return o
+}
+
+// needsObjectName reports whether the id of a step fails to say which file or account it is about.
+func needsObjectName(ref model.Ref, it *item) bool {
+	switch it.Kind {
+	case model.ObjectPath:
+		return ref.Name != it.Name
+	case model.ObjectUser, model.ObjectGroup:
+		return ref != model.Ref{Type: it.Kind, Name: it.Name}
+	}
+	return false
+}
+
+// report returns what the undo has left, without its steps.
+func (a *attempt) report() *model.UndoReport {
+	report := &model.UndoReport{
+		Run: a.record.Run(), Worse: a.choice.order.Worse, Stayed: slices.Clone(a.choice.stayed), Rollout: a.record.rollout,
+	}
+	for n, node := range a.nodes {
+		it, o := a.record.items[node.item], &a.results[n]
+		if a.isBack[node.item] {
+			if it.hadSecret() && o.Status != model.Stable {
+				report.Secrets = append(report.Secrets, it.ID)
+			}
+			continue
+		}
+		stayed := model.Stayed{ID: it.ID, Object: it.Object, Reason: o.Keep}
+		if o.Keep != "" && !slices.Contains(report.Stayed, stayed) {
+			report.Stayed = append(report.Stayed, stayed)
+		}
+	}
+	for i := range report.Stayed {
+		s := &report.Stayed[i]
+		s.Object.Name = a.opts.Redact(s.Object.Name)
+		s.Reason = a.opts.Redact(s.Reason)
+	}
+	report.Secrets = slices.Compact(slices.Sorted(slices.Values(report.Secrets)))
+	return report
+}

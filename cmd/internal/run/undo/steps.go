@@ -1,0 +1,101 @@
+package undo
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// newManifest returns the manifest that the engine walks: a resource for each node, under the id of the
+// resource whose change it takes back. creations are the present records.
+func (c *choice) newManifest(nodes []node, creations []*model.Creation) *model.Manifest {
+	m := &model.Manifest{Parallel: 1}
+	proofs, paths := listProofs(creations), c.listFormerPaths()
+	for n, node := range nodes {
+		it := c.record.items[node.item]
+		ref, _ := model.ParseRef(it.ID)
+		// A failure blocks no other step. A removal takes no refresh, and runs alone.
+		r := model.Resource{Ref: ref, Tries: 1, IgnoreFailure: true, Removal: !it.isRefresh(), Sensitive: it.HasSecret}
+		if owners := c.owners[node.item]; len(owners) > 0 {
+			r.Pos, r.Instances = owners[0].Pos, owners[0].Instances
+		}
+		r.Spec = c.reversers[it.Reverser].Return(model.Return{
+			ID: it.ID, Subject: it.Subject, Former: it.Former, Dir: c.record.log.dir, Paths: paths,
+			Proofs:    proofs[model.CreationKey{Object: it.Object, Part: it.Part}],
+			IsForeign: c.foreign[node.item], IsMixed: it.isMixed, IsAutomatic: c.order.IsAutomatic, IsForced: c.order.Force,
+		})
+		m.Resources = append(m.Resources, r)
+		m.Order = append(m.Order, n)
+	}
+	c.linkRefreshes(m, nodes)
+	c.hideFormerSecrets(m, nodes)
+	return m
+}
+
+func listProofs(creations []*model.Creation) map[model.CreationKey][]string {
+	proofs, names := map[model.CreationKey][]string{}, resolver{}
+	for _, creation := range creations {
+		key := model.CreationKey{Object: names.resolve(creation.Object), Part: creation.Key().Part}
+		proofs[key] = creation.Proofs
+	}
+	return proofs
+}
+
+func (c *choice) listFormerPaths() map[string]model.Description {
+	paths := map[string]model.Description{}
+	for _, n := range c.chosen {
+		if it := c.record.items[n]; it.isContent() {
+			paths[it.Name] = it.Former
+		}
+	}
+	return paths
+}
+
+// linkRefreshes has each refresh subscribe to the earlier steps that cause it.
+func (c *choice) linkRefreshes(m *model.Manifest, nodes []node) {
+	takesRefresh := c.listRefreshable(nodes)
+	publishers := map[string][]model.Edge{}
+	for n, node := range nodes {
+		r, it := &m.Resources[n], c.record.items[node.item]
+		if it.isRefresh() {
+			r.Upstream = slices.Clone(publishers[it.ID])
+			r.Restarts = it.Restarts
+		}
+		r.Subscribers = slices.DeleteFunc(c.listSubscribers(node.item), func(id string) bool { return !takesRefresh[id] })
+		for _, id := range r.Subscribers {
+			publishers[id] = append(publishers[id], model.Edge{On: n, Refresh: true, By: model.BySubscribe})
+		}
+	}
+}
+
+// listRefreshable returns the ids of the resources that get their refresh from this undo, or from the next apply.
+func (c *choice) listRefreshable(nodes []node) map[string]bool {
+	ids := map[string]bool{}
+	for _, node := range nodes {
+		if it := c.record.items[node.item]; it.isRefresh() {
+			ids[it.ID] = true
+		}
+	}
+	for _, s := range c.record.listSteps() {
+		if s.Lasting != "" && !s.IsRemoval {
+			ids[s.ID] = true
+		}
+	}
+	return ids
+}
+
+// hideFormerSecrets hides the output of the services and refreshes that follow the return of a secret file.
+// The value of a former secret is not known, so nothing else could hide it.
+func (c *choice) hideFormerSecrets(m *model.Manifest, nodes []node) {
+	isSecretBack := slices.ContainsFunc(c.record.items, func(it *item) bool { return it.isBack && it.hadSecretFile() })
+	for n, node := range nodes {
+		it := c.record.items[node.item]
+		mayPrint := it.Kind == model.ObjectUnit || it.isRefresh()
+		if isSecretBack && mayPrint {
+			m.Resources[n].Sensitive = true
+		}
+		if it.hadSecretFile() {
+			isSecretBack = true
+		}
+	}
+}

@@ -1,0 +1,36 @@
+package verdict
+
+import (
+	"context"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Access guesses whether an admin can still log in. Package logins has the guesses. Only a run with undo: auto asks.
+type Access interface {
+	// AddSigns returns the signs of the types, with what the firewalls say and whether an admin is left.
+	AddSigns(ctx context.Context, before Before, signs []Answer) []Answer
+	// ForeseeAdmins returns the sign that an admin is left once sshd has read its files, or nothing.
+	ForeseeAdmins(ctx context.Context, before Before) []Answer
+	// Remember adds to before what it needs of the answers from before the first change.
+	Remember(before Before, answers []Answer)
+}
+
+// Admins is how the users who can log in and become root have changed since before the run.
+type Admins struct {
+	Now          []string
+	Users        []model.Admin // all, also those who are no admins
+	Lost         []model.Admin
+	Missed       []model.Admin // Lost without the leavers, or all of Lost when only leavers are lost
+	HasSuccessor bool          // one of Now is new
+}
+
+// ForeseeAdmins returns the signs of the admins and of the caller for a run over ssh. A login says nothing of
+// files that sshd has not read yet.
+func (j *Judge) ForeseeAdmins(ctx context.Context) []Answer {
+	if !j.opts.Undoes || !j.opts.HasLogin() {
+		return nil
+	}
+	admins := j.opts.Access.ForeseeAdmins(ctx, j.before)
+	return append(admins, j.readSignsOf(ctx, func(t model.Type) bool { return t.LocksOut })...)
+}
