@@ -107,25 +107,3 @@ func (r *ResourceReport) redactAll() {
 		r.Guards[i].Command = redacted
 	}
 }
-
-// Redact hides secrets in its texts.
-func (r *ResourceReport) Redact(redact func(string) string) {
-	for _, text := range []*string{&r.Description, &r.Reason, &r.Command, &r.Cwd, &r.Output, &r.Diff} {
-		*text = redact(*text)
-	}
-	for i := range r.Guards {
-		r.Guards[i].Command = redact(r.Guards[i].Command)
-	}
-	for i := range r.Warnings {
-		r.Warnings[i].Message = redact(r.Warnings[i].Message)
-	}
-	for i := range r.Causes {
-		c := &r.Causes[i]
-		c.Object.Name, c.From, c.To = redact(c.Object.Name), redact(c.From), redact(c.To)
-	}
-	r.Values = slices.Clone(r.Values) // they belong to the resource
-	for i := range r.Values {
-		v := &r.Values[i]
-		v.Expression, v.Value = redact(v.Expression), redact(v.Value) // a default is written in the expression
-	}
-}

@@ -77,7 +77,7 @@ func (a *app) runManifests(ctx context.Context, j *job, all []*run.Loaded) []exi
 		limited, stop := a.signals.Limit(ctx, j.timeout, j.Grace)
 		endings[i] = j.Run(limited, l, publish.Progress{Publisher: show, Current: func() publish.Run { return published(l) }})
 		stop()
-		show.End()
+		show.End(l.Redactor.Redact)
 		if blocker == nil && (l.Report.IsUndone() || j.FailFast && (l.Report.ExitCode == exit.Failed || l.Refused != nil)) {
 			blocker = l
 		}

@@ -134,7 +134,7 @@ func (c *undoCommand) walk(a *app, mode string, q run.UndoRequest) []exit.Ending
 	current.Redact = func(text string) string { return l.Redactor.RedactPaths(text) } // the record has the secrets
 	show.Begin(current)
 	endings := []exit.Ending{j.RunUndo(ctx, l, publish.Progress{Publisher: show}, q)}
-	show.End()
+	show.End(l.Redactor.Redact)
 	a.closeReports(show, nil, endings)
 	return endings
 }

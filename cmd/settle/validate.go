@@ -64,7 +64,7 @@ func (c *validateCommand) run(a *app) []exit.Ending {
 		e := exit.Ending{Refused: l.Refused, Report: &l.Report, Began: time.Now()}
 		show.Begin(published(l))
 		e.Finish()
-		show.End()
+		show.End(l.Redactor.Redact)
 		endings = append(endings, e)
 	}
 	a.closeReports(show, all, endings)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
+	"github.com/settle-cm/settle/cmd/internal/remote/client"
 	"github.com/settle-cm/settle/cmd/internal/remote/drive"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
@@ -55,17 +56,18 @@ func (c *Command) relay(ctx context.Context, run *drive.Run, load *cargo.Cargo) 
 	return e
 }
 
-var quotingField = model.Pattern(`"(diff|output|reason|from|message)":\s*"([^"\\]|\\.)*"`)
-
-// redactStored hides secrets in a report that a host has stored. In JSON, it changes only the texts that may quote the host.
-func redactStored(report, format string, redact func(string) string) string {
+// redactStored hides secrets in a report that a host has stored and printed. JSON is redacted as a report, so that
+// its keys and ids stay whole. The other formats cannot be read back, and are redacted as text.
+func redactStored(printed, format string, redact func(string) string) string {
 	if format != "json" {
-		return redact(report)
+		return redact(printed)
 	}
-	return quotingField().ReplaceAllStringFunc(report, func(field string) string {
-		key, text, _ := strings.Cut(field, ":")
-		return key + ":" + redact(text)
-	})
+	report := client.DecodeReport([]byte(printed))
+	if report == nil {
+		return redact(printed)
+	}
+	report.Redact(redact)
+	return string(render.JSON([]model.Report{*report}, render.Options{}))
 }
 
 // printOutput prints the standard output of a host, below its name if there are others.

@@ -149,14 +149,14 @@ func (m *Message) Redact(redact func(string) string) {
 	case m.Resource != nil:
 		m.Resource.Report.Redact(redact)
 	case m.Report != nil:
-		for i := range m.Report.Checks {
-			m.Report.Checks[i].Reason = redact(m.Report.Checks[i].Reason)
-		}
+		m.Report.Redact(redact)
 	case m.Event == nil:
 	case m.Event.Line != nil:
 		*m.Event.Line = redact(*m.Event.Line)
 	case m.Event.Resource != nil:
 		m.Event.Resource.Redact(redact)
+	case m.Event.Report != nil:
+		m.Event.Report.Redact(redact)
 	}
 }
 

@@ -235,10 +235,14 @@ func (p *Publisher) Interrupted(by os.Signal, grace time.Duration) func() {
 	})
 }
 
-// End publishes the report of the run, which is complete.
-func (p *Publisher) End() {
+// End publishes the report of the run, which is complete. redact hides the secrets that are known by now.
+func (p *Publisher) End(redact func(string) string) {
 	p.progress.End()
 	r := p.run.Report
+	resources := r.Resources // reportResource has redacted each of them
+	r.Resources = nil
+	r.Redact(redact)
+	r.Resources = resources
 	for i := range r.Resources { // a walk that was stopped did not come to all of them
 		if i >= len(p.published) || !p.published[i] {
 			p.writeEvent(render.Event{Type: render.EventResourceFinished, Resource: &r.Resources[i]})
