@@ -9,15 +9,15 @@ import (
 
 // leaver is an account that has left the manifest, with the step that ends its logins.
 type leaver struct {
-	*prune.Leftover
+	account *prune.Leftover
 	closing model.Spec
 }
 
 // listLeavers returns the accounts that this pass removes, or that only their home or a fact without a value keeps.
 func (s *Schedule) listLeavers() (list []leaver) {
 	records := s.Records
-	if s.Records.Options.Prune && !s.findVeto().IsSet() && s.findVetoOfFact().IsSet() {
-		opts := s.Input.Review
+	if records.Options.Prune && isOfFact(records.Options.Veto) {
+		opts := s.Input.Review // without the veto
 		opts.Creations, _ = s.splitCreations()
 		records = prune.Review(opts)
 	}
@@ -36,7 +36,10 @@ var access = model.Pattern(`^(/etc/(sudoers|ssh/|pam\.d/)|unit sshd?([.@]|$)|pac
 // leaver may then be the only one who can log in and repair it.
 func (s *Schedule) DelaysClosing(n int) bool {
 	r := &s.Manifest.Resources[n]
-	return r.Type == model.ObjectUser || r.Type == model.ObjectGroup || slices.ContainsFunc(r.Objects, func(c model.Claim) bool {
+	if r.Type == model.ObjectUser || r.Type == model.ObjectGroup {
+		return true
+	}
+	return slices.ContainsFunc(r.Objects, func(c model.Claim) bool {
 		return c.Role != model.RoleNeeds && access().MatchString(c.String())
 	})
 }

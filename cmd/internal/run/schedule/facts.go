@@ -21,7 +21,8 @@ func (s *Schedule) findFirstWaiting() int {
 	if s.Input.IsPlan || len(s.Input.Unread) == 0 {
 		return -1
 	}
-	return slices.IndexFunc(s.Input.Selected.Order, func(n int) bool { return len(listAwaited(&s.Input.Selected.Resources[n])) > 0 })
+	m := s.Input.Selected
+	return slices.IndexFunc(m.Order, func(n int) bool { return len(listAwaited(&m.Resources[n])) > 0 })
 }
 
 // postpone ends the pass before the resource at a place in the order, which waits for a fact. The
@@ -33,8 +34,9 @@ func (s *Schedule) postpone(first int) {
 	var inOrder Reason
 	for _, n := range m.Order {
 		r, later := &m.Resources[n], &s.Nodes[n].Later
+		awaited := listAwaited(r)
 		upstream := slices.IndexFunc(r.Upstream, func(e model.Edge) bool { return s.Nodes[e.On].Later.Why != "" })
-		switch awaited := listAwaited(r); {
+		switch {
 		case len(awaited) > 0:
 			*later = Reason{UsesFact, awaited[0]}
 		case Purges(r):
@@ -50,6 +52,14 @@ func (s *Schedule) postpone(first int) {
 			inOrder = Reason{Follows, r.ID()}
 		}
 	}
+	s.keepInPass(first)
+	s.addFacts()
+}
+
+// keepInPass takes back the postponement of the resources that have ended, and of those that this pass
+// depends on up to a place in the order.
+func (s *Schedule) keepInPass(first int) {
+	m := s.Input.Selected
 	for at, n := range slices.Backward(m.Order[:first+1]) {
 		if at == first || s.Nodes[n].Later.Why == "" {
 			for _, e := range m.Resources[n].Upstream {
@@ -62,7 +72,6 @@ func (s *Schedule) postpone(first int) {
 			s.Nodes[n].Later = Reason{}
 		}
 	}
-	s.addFacts()
 }
 
 // postponeRemovals adds the removals and purges as nodes of a later pass. It returns the former subscribers,
@@ -76,7 +85,8 @@ func (s *Schedule) postponeRemovals(why Reason) map[string]string {
 		for _, id := range l.Subscribers {
 			subscribed[id] = l.ID
 		}
-		if ref, _ := model.ParseRef(l.ID); !l.Stay.IsSet() {
+		if !l.Stay.IsSet() {
+			ref, _ := model.ParseRef(l.ID)
 			s.Nodes = append(s.Nodes, Node{KindRemoval, ref, why})
 		}
 	}
@@ -88,21 +98,23 @@ func (s *Schedule) postponeRemovals(why Reason) map[string]string {
 
 // addFacts adds the facts that resources wait for. A required resource that is not selected counts as done.
 func (s *Schedule) addFacts() {
-	used, later := map[string]bool{}, s.ListLater()
+	used := map[string]bool{}
 	for n := range s.Input.Selected.Resources {
 		for _, id := range listAwaited(&s.Input.Selected.Resources[n]) {
 			used[id] = true
 		}
 	}
+	later := s.ListLater()
 	for _, fact := range s.Input.Unread {
+		if !used[fact.ID] {
+			continue
+		}
 		node := Node{Kind: KindFact}
 		node.Ref, _ = model.ParseRef(fact.ID)
 		if at := slices.IndexFunc(fact.After, func(id string) bool { return later[id] }); at >= 0 {
 			node.Later = Reason{DependsOn, fact.After[at]}
 		}
-		if used[fact.ID] {
-			s.Nodes = append(s.Nodes, node)
-		}
+		s.Nodes = append(s.Nodes, node)
 	}
 }
 
@@ -113,8 +125,14 @@ func findFailedFact(unread []model.Fact) *model.Fact {
 	return nil
 }
 
+// areFactsOnlyBlocked reports whether each failed fact has failed only because of a resource that it requires.
 func (s *Schedule) areFactsOnlyBlocked() bool {
-	return !slices.ContainsFunc(s.Input.Unread, func(fact model.Fact) bool { return fact.Err != nil && !s.Input.Blocked[fact.ID] })
+	for _, fact := range s.Input.Unread {
+		if fact.Err != nil && !s.Input.Blocked[fact.ID] {
+			return false
+		}
+	}
+	return true
 }
 
 // MayDeclareMore reports whether a resource that waits for a fact may turn out to declare an entry of a purge.
@@ -122,9 +140,18 @@ func (s *Schedule) MayDeclareMore() bool { return len(s.Input.Unread) > 0 && s.f
 
 // MayDeclareAgain reports whether a resource that waits for a fact may turn out to have the object of a removal.
 func (s *Schedule) MayDeclareAgain(r *Removal) bool {
-	return s.MayDeclareMore() && slices.ContainsFunc(s.Input.Selected.Resources, func(declared model.Resource) bool {
-		return declared.Type == s.Nodes[r.Index].Type && len(listAwaited(&declared)) > 0 && !slices.ContainsFunc(declared.Objects, func(c model.Claim) bool { return c.IsExclusive() })
+	if !s.MayDeclareMore() {
+		return false
+	}
+	return slices.ContainsFunc(s.Input.Selected.Resources, func(declared model.Resource) bool {
+		return declared.Type == s.Nodes[r.Index].Type && awaitsObject(&declared)
 	})
+}
+
+// awaitsObject reports whether a fact has yet to decide which object a resource owns.
+func awaitsObject(r *model.Resource) bool {
+	isExclusive := func(c model.Claim) bool { return c.IsExclusive() }
+	return len(listAwaited(r)) > 0 && !slices.ContainsFunc(r.Objects, isExclusive)
 }
 
 // splitCreations returns the records that pruning may judge, and those of resources that still wait for a fact.
@@ -137,11 +164,13 @@ func (s *Schedule) splitCreations() (judged, waiting []*model.Creation) {
 	for i := range m.Resources {
 		_, waits[m.Resources[i].ID()] = m.Resources[i].Spec.(*model.Waiting)
 	}
+	isFact := func(setting string) bool { return strings.HasPrefix(setting, model.FactSetting) }
 	for _, c := range s.Input.Review.Creations {
 		isWaiting, isDeclared := waits[c.ID]
-		hasFact := slices.ContainsFunc(c.Settings, func(name string) bool { return strings.HasPrefix(name, model.FactSetting) })
+		hasFact := slices.ContainsFunc(c.Settings, isFact)
+		mayReturn := !isDeclared && hasFact && len(s.Input.Unread) > 0 // when the facts are read
 		switch {
-		case isWaiting, !isDeclared && hasFact && len(s.Input.Unread) > 0:
+		case isWaiting, mayReturn:
 			waiting = append(waiting, c)
 		case s.Input.Waited[c.ID] && !hasFact: // the plan of this run could not show its removal
 			marked := *c
@@ -174,20 +203,27 @@ func (s *Schedule) listWaitingPaths(waiting []*model.Creation) map[string]string
 
 // FindOwner answers model.Ask.Owner for a resource of a type. After a fact has failed, a purge finds an
 // owner for every entry.
-func (s *Schedule) FindOwner(o model.Object, typ string, isPurge bool) (id string) {
-	if o.Kind == model.ObjectPath && len(s.spared) > 0 {
-		dir := s.Records.Options.Real(o.Name)
-		for name, owner := range s.spared {
-			if disk.IsWithin(name, dir) && (id == "" || owner < id) {
-				id = owner
-			}
-		}
-	}
-	switch {
-	case id != "":
+func (s *Schedule) FindOwner(o model.Object, typ string, isPurge bool) string {
+	if id := s.findWaitingOwner(o); id != "" {
 		return id
-	case isPurge && s.failedFact != nil:
+	}
+	if isPurge && s.failedFact != nil {
 		return s.failedFact.ID
 	}
 	return s.Records.NameOwner(o, typ)
+}
+
+// findWaitingOwner returns the owner of a path of listWaitingPaths that is an object or lies below it, or "".
+// Of several owners it returns the first by id.
+func (s *Schedule) findWaitingOwner(o model.Object) (id string) {
+	if o.Kind != model.ObjectPath || len(s.spared) == 0 {
+		return ""
+	}
+	dir := s.Records.Options.Real(o.Name)
+	for name, owner := range s.spared {
+		if disk.IsWithin(name, dir) && (id == "" || owner < id) {
+			id = owner
+		}
+	}
+	return id
 }

@@ -13,7 +13,9 @@ import (
 // neighbours finds the declared resources that have to do with a removal. All numbers are indexes
 // of resources.
 type neighbours struct {
-	*Schedule
+	resources []model.Resource // the selected ones
+	records   *prune.Records
+
 	byID      map[string]int
 	byClaim   map[model.Object][]int  // the owners and providers; paths also without links
 	byUse     map[string][]int        // by a path of Footprint.Uses
@@ -26,20 +28,28 @@ type neighbours struct {
 
 func (s *Schedule) findNeighbours() *neighbours {
 	t := &neighbours{
-		Schedule: s, byID: map[string]int{}, byClaim: map[model.Object][]int{}, byUse: map[string][]int{}, byAfter: map[string][]int{},
-		readers: map[int][]model.Edge{}, readersOf: map[string][]model.Edge{}, departing: map[string]bool{},
+		resources: s.Input.Selected.Resources,
+		records:   s.Records,
+		byID:      map[string]int{},
+		byClaim:   map[model.Object][]int{},
+		byUse:     map[string][]int{},
+		readers:   map[int][]model.Edge{},
+		readersOf: map[string][]model.Edge{},
+		byAfter:   map[string][]int{},
+		departing: map[string]bool{},
 	}
 	for _, l := range s.Records.Leftovers {
 		if l.Kind == model.ObjectUnit {
 			t.departing[l.ID] = true
 		}
 	}
-	for n := range s.Input.Selected.Resources {
-		r := &s.Input.Selected.Resources[n]
+	for n := range t.resources {
+		r := &t.resources[n]
 		if r.Off != "" {
 			continue
 		}
-		t.byID[r.ID()], t.byID[r.AliasID()] = n, n
+		t.byID[r.ID()] = n
+		t.byID[r.AliasID()] = n
 		t.addClaims(n, r)
 		if prune.IsReader(r) {
 			t.addReader(n, r)
@@ -53,19 +63,20 @@ func (t *neighbours) addClaims(n int, r *model.Resource) {
 		o := c.Object
 		switch o.Kind {
 		case model.ObjectPath:
-			o.Name = t.Records.Locate(o.Name)
+			o.Name = t.records.Locate(o.Name)
 		case model.ObjectPackage, repositoryKind:
 			o.Name = "" // any of them may replace any other
 		}
-		if list := t.byClaim[o]; c.Role != model.RoleNeeds && (len(list) == 0 || list[len(list)-1] != n) {
-			t.byClaim[o] = append(list, n)
+		if c.Role != model.RoleNeeds {
+			t.byClaim[o] = appendUnlessLast(t.byClaim[o], n)
 		}
 	}
 	for _, dir := range r.Footprint.After {
 		t.byAfter[dir] = append(t.byAfter[dir], n)
 	}
 	for _, name := range r.Footprint.Uses {
-		t.byUse[t.Records.Locate(name)] = append(t.byUse[t.Records.Locate(name)], n)
+		located := t.records.Locate(name)
+		t.byUse[located] = append(t.byUse[located], n)
 	}
 }
 
@@ -77,20 +88,27 @@ func (t *neighbours) addReader(n int, r *model.Resource) {
 		if e.By == model.ByType {
 			continue
 		}
-		on, back := &t.Input.Selected.Resources[e.On], model.Edge{On: n, Refresh: e.Refresh}
+		on := &t.resources[e.On]
+		back := model.Edge{On: n, Refresh: e.Refresh}
 		t.readers[e.On] = append(t.readers[e.On], back)
 		name := prune.FindOwnPath(on)
 		if name == "" {
 			continue
 		}
-		dir := path.Dir(t.Records.Locate(name))
+		dir := path.Dir(t.records.Locate(name))
 		if on.Footprint.Directory {
-			dir = t.Records.Options.Real(name)
+			dir = t.records.Options.Real(name)
 		}
-		if list := t.readersOf[dir]; len(list) == 0 || list[len(list)-1] != back {
-			t.readersOf[dir] = append(list, back)
-		}
+		t.readersOf[dir] = appendUnlessLast(t.readersOf[dir], back)
 	}
+}
+
+// appendUnlessLast keeps a resource with several claims or edges from appearing several times in a row.
+func appendUnlessLast[T comparable](list []T, v T) []T {
+	if len(list) > 0 && list[len(list)-1] == v {
+		return list
+	}
+	return append(list, v)
 }
 
 // listBelow returns the resources that own or use a path below a directory.
@@ -123,7 +141,8 @@ func (t *neighbours) listSubscribers(l *prune.Leftover) (list []int, notes []str
 		ref, _ := model.ParseRef(id)
 		known := len(list)
 		for _, e := range t.listReadersBeside(l) {
-			if r := &t.Input.Selected.Resources[e.On]; e.Refresh && t.mayReplace(r, ref) && !slices.Contains(l.Subscribers, r.ID()) {
+			r := &t.resources[e.On]
+			if e.Refresh && t.mayReplace(r, ref) && !slices.Contains(l.Subscribers, r.ID()) {
 				list = append(list, e.On)
 			}
 		}
@@ -137,8 +156,11 @@ func (t *neighbours) listSubscribers(l *prune.Leftover) (list []int, notes []str
 // mayReplace reports whether a resource may do the work of a subscriber that has left: it is new, or
 // it has the same name in another instance. A service whose unit leaves has not been renamed.
 func (t *neighbours) mayReplace(r *model.Resource, former model.Ref) bool {
+	if r.Type != former.Type || t.departing[former.String()] {
+		return false
+	}
 	isSibling := strings.Contains(former.Name, "#") && path.Base(former.Name) == path.Base(r.Name)
-	return r.Type == former.Type && !t.departing[former.String()] && (isSibling || !t.Records.HasSucceeded(r))
+	return isSibling || !t.records.HasSucceeded(r)
 }
 
 // listReadersBeside returns the readers that depend on the directory of a leftover or on a file there.
@@ -146,7 +168,7 @@ func (t *neighbours) listReadersBeside(l *prune.Leftover) []model.Edge {
 	if l.Kind != model.ObjectPath {
 		return nil
 	}
-	return t.readersOf[path.Dir(t.Records.Locate(l.Name))]
+	return t.readersOf[path.Dir(t.records.Locate(l.Name))]
 }
 
 // listReaders returns the commands and services that must not find a leftover beside its successor.
@@ -174,8 +196,9 @@ func (t *neighbours) listReaders(l *prune.Leftover, isOfService bool) (list []in
 	if l.Kind == model.ObjectPath {
 		list = append(list, t.listConsumers(l.Name, false)...)
 	}
-	if rank(l.Creation) >= rankUser { // a service that moves to another account gives up the former one only when it restarts
-		return slices.DeleteFunc(list, func(n int) bool { return prune.OwnsKind(&t.Input.Selected.Resources[n], model.ObjectUnit) })
+	// A service that moves to another account gives up the former one only when it restarts.
+	if rank(l.Creation) >= rankUser {
+		return slices.DeleteFunc(list, func(n int) bool { return prune.OwnsKind(&t.resources[n], model.ObjectUnit) })
 	}
 	return list
 }
@@ -186,10 +209,13 @@ func (t *neighbours) listConsumers(name string, below bool) []int {
 		if read.Match != nil {
 			return read.Match(name, below)
 		}
-		return read.By == model.ByInputs && (disk.IsWithin(name, read.Path) || below && disk.IsWithin(read.Path, name))
+		if read.By != model.ByInputs {
+			return false
+		}
+		return disk.IsWithin(name, read.Path) || (below && disk.IsWithin(read.Path, name))
 	}
 	return slices.DeleteFunc(slices.Clone(t.inputs), func(n int) bool {
-		return !slices.ContainsFunc(t.Input.Selected.Resources[n].Footprint.Reads, matches)
+		return !slices.ContainsFunc(t.resources[n].Footprint.Reads, matches)
 	})
 }
 
@@ -201,13 +227,13 @@ func (t *neighbours) listReplacements(l *prune.Leftover) (list []int) {
 		}
 		return list
 	}
-	name := t.Records.Locate(l.Name)
+	name := t.records.Locate(l.Name)
 	if l.IsInTheWay {
-		list = append(t.listBelow(t.Records.Options.Real(l.Name)), t.byClaim[model.PathObject(name)]...)
+		list = append(t.listBelow(t.records.Options.Real(l.Name)), t.byClaim[model.PathObject(name)]...)
 	}
 	for dir := path.Dir(name); len(dir) > 1; dir = path.Dir(dir) {
 		for _, n := range t.byClaim[model.PathObject(dir)] {
-			if t.Input.Selected.Resources[n].Footprint.Leaf {
+			if t.resources[n].Footprint.Leaf {
 				list = append(list, n)
 			}
 		}
@@ -215,7 +241,7 @@ func (t *neighbours) listReplacements(l *prune.Leftover) (list []int) {
 	return list
 }
 
-// listIDs returns the ids that an account holds. Its proof begins with the id, and a comma follows
+// listIDs returns the ids that an account has. Its proof begins with the id, and a comma follows
 // when a user has a group of its own.
 func listIDs(l *prune.Leftover) (ids []model.Object) {
 	for _, proof := range l.Proofs {
@@ -223,7 +249,7 @@ func listIDs(l *prune.Leftover) (ids []model.Object) {
 		if l.Kind == model.ObjectUser {
 			ids = append(ids, model.Object{Kind: "uid", Name: id})
 		}
-		if l.Kind == model.ObjectGroup || l.Kind == model.ObjectUser && hasGroup {
+		if l.Kind == model.ObjectGroup || (l.Kind == model.ObjectUser && hasGroup) {
 			ids = append(ids, model.Object{Kind: "gid", Name: id})
 		}
 	}
@@ -232,9 +258,9 @@ func listIDs(l *prune.Leftover) (ids []model.Object) {
 
 // listEditors returns the new or changed resources that edit the file of a departing piece.
 func (t *neighbours) listEditors(l *prune.Leftover) []int {
-	return slices.DeleteFunc(slices.Clone(t.byClaim[model.PathObject(t.Records.Locate(l.Name))]), func(n int) bool {
-		r := &t.Input.Selected.Resources[n]
-		return r.ID() != l.ID && t.Records.HasSucceeded(r)
+	return slices.DeleteFunc(slices.Clone(t.byClaim[model.PathObject(t.records.Locate(l.Name))]), func(n int) bool {
+		r := &t.resources[n]
+		return r.ID() != l.ID && t.records.HasSucceeded(r)
 	})
 }
 
@@ -244,7 +270,10 @@ func (t *neighbours) listFollowers(l *prune.Leftover) (list []int) {
 	if l.Kind == repositoryKind {
 		return t.byClaim[model.Object{Kind: model.ObjectPackage}]
 	}
-	for dir := l.Name; l.Kind == model.ObjectPath && len(dir) > 1; dir = path.Dir(dir) {
+	if l.Kind != model.ObjectPath {
+		return nil
+	}
+	for dir := l.Name; len(dir) > 1; dir = path.Dir(dir) {
 		list = append(list, t.byAfter[dir]...)
 	}
 	return list

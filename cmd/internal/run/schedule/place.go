@@ -14,24 +14,40 @@ import (
 // placing gives the removals their places in the order of a manifest. A removal runs after all declared
 // resources, or just before the first one that needs its object gone. The engine runs it alone.
 type placing struct {
-	*neighbours
-	position []int             // of each resource in the declared order; of a removal: that of the first resource that follows it
+	schedule *Schedule
+	manifest *model.Manifest // of the schedule
+	near     *neighbours
+
+	// position has the place of each resource in the declared order. A removal has that of the first
+	// resource that follows it.
+	position []int
 	after    [][]int           // the resources that should go before each one, without passing on a failure
-	edged    map[[2]int]bool   // a resource with a removal that it waits for
+	edged    map[wait]bool     // the edges of connect, each with whether it refreshes
 	ofUnit   map[*Removal]bool // the answers of followsUnit
 }
+
+// wait is a declared resource with a removal that it waits for.
+type wait struct{ follower, removal int }
 
 // place adds the edges of the removals to the manifest, and sets its order.
 func (s *Schedule) place() {
 	m := s.Manifest
 	t := &placing{
-		neighbours: s.findNeighbours(), edged: map[[2]int]bool{}, ofUnit: map[*Removal]bool{},
-		position: make([]int, len(m.Resources)), after: make([][]int, len(m.Resources)),
+		schedule: s,
+		manifest: m,
+		near:     s.findNeighbours(),
+		position: make([]int, len(m.Resources)),
+		after:    make([][]int, len(m.Resources)),
+		edged:    map[wait]bool{},
+		ofUnit:   map[*Removal]bool{},
 	}
 	var failing []int
 	for at, n := range m.Order {
 		r := &m.Resources[n]
-		t.position[n], r.Upstream, r.Restarts = at, slices.Clip(r.Upstream), maps.Clone(r.Restarts) // Selected shares them
+		t.position[n] = at
+		// Input.Selected shares these two, and must not change.
+		r.Upstream = slices.Clip(r.Upstream)
+		r.Restarts = maps.Clone(r.Restarts)
 		if _, fails := s.Records.FailsSince(r); fails && s.Input.FailFast && r.Off == "" {
 			failing = append(failing, n)
 		}
@@ -47,7 +63,7 @@ func (s *Schedule) place() {
 		default:
 			t.placePurge(r)
 		}
-		for _, n := range failing { // such a failure ends every run, and would hold the removal back for good
+		for _, n := range failing { // such a failure ends every run, and would delay the removal for good
 			if s.mayPrecede(r, n) {
 				t.precede(r, n, NotDelayedBy)
 			}
@@ -61,15 +77,17 @@ func (s *Schedule) place() {
 
 func (t *placing) placeLeftover(r *Removal) {
 	l := r.Of
-	subscribers, notes := t.listSubscribers(l)
-	r.Notes, r.Replacements, r.Successors = notes, t.listReplacements(l), t.listSuccessors(l)
+	subscribers, notes := t.near.listSubscribers(l)
+	r.Notes = notes
+	r.Replacements = t.near.listReplacements(l)
+	r.Successors = t.near.listSuccessors(l)
 	t.connect(r, subscribers, Refreshes)
 	t.connect(r, r.Replacements, ReplacedBy)
-	t.connect(r, t.listReaders(l, t.followsUnit(r)), ReadBy)
-	followers := t.listFollowers(l)
+	t.connect(r, t.near.listReaders(l, t.followsUnit(r)), ReadBy)
+	followers := t.near.listFollowers(l)
 	r.isSource = len(followers) > 0
 	if rank(l.Creation) == rankPiece {
-		r.Replacements = append(r.Replacements, t.listEditors(l)...)
+		r.Replacements = append(r.Replacements, t.near.listEditors(l)...)
 		followers = slices.Concat(followers, r.Replacements)
 	}
 	for _, n := range followers {
@@ -77,15 +95,20 @@ func (t *placing) placeLeftover(r *Removal) {
 		t.precede(r, n, Disturbs)
 	}
 	switch {
-	case !t.Input.PruneNow:
-		t.after[r.Index] = slices.DeleteFunc(slices.Clone(r.Successors), func(n int) bool { return slices.Contains(r.Replacements, n) })
+	case !t.schedule.Input.PruneNow:
+		t.after[r.Index] = without(r.Successors, r.Replacements)
 	case rank(l.Creation) < rankUser: // the resources may first have to stop using an account
 		t.advance(r, -1, Reason{Why: ByFlag})
 	}
 }
 
+// without returns a copy of a list that lacks the unwanted nodes.
+func without(list, unwanted []int) []int {
+	return slices.DeleteFunc(slices.Clone(list), func(n int) bool { return slices.Contains(unwanted, n) })
+}
+
 func (t *placing) placeClosing(r *Removal) {
-	if own := t.RemovalOf(r.Of); own != nil {
+	if own := t.schedule.RemovalOf(r.Of); own != nil {
 		t.after[r.Index] = []int{own.Index}
 	}
 }
@@ -93,41 +116,45 @@ func (t *placing) placeClosing(r *Removal) {
 // followsUnit reports whether a removal has to wait for the removal of a unit.
 func (t *placing) followsUnit(r *Removal) bool {
 	if _, ok := t.ofUnit[r]; !ok {
-		t.ofUnit[r] = slices.ContainsFunc(r.Before, func(on *Removal) bool { return on.Of.Kind == model.ObjectUnit || t.followsUnit(on) })
+		t.ofUnit[r] = slices.ContainsFunc(r.Before, func(on *Removal) bool {
+			return on.Of.Kind == model.ObjectUnit || t.followsUnit(on)
+		})
 	}
 	return t.ofUnit[r]
 }
 
 // placePurge also gives a purge the subscribers of the leftovers in its directory. Their removals go first.
 func (t *placing) placePurge(r *Removal) {
-	name := prune.FindOwnPath(&t.Manifest.Resources[r.Dir])
-	dir := t.Records.Options.Real(name)
-	r.Successors = t.listBelow(dir)
-	for _, l := range t.Records.Leftovers {
-		if l.Kind == model.ObjectPath && !l.IsInDoubt && strings.HasPrefix(t.Records.Locate(l.Name), dir+"/") {
+	records := t.schedule.Records
+	name := prune.FindOwnPath(&t.manifest.Resources[r.Dir])
+	dir := records.Options.Real(name)
+	r.Successors = t.near.listBelow(dir)
+	for _, l := range records.Leftovers {
+		if l.Kind == model.ObjectPath && !l.IsInDoubt && strings.HasPrefix(records.Locate(l.Name), dir+"/") {
 			r.covers = append(r.covers, l)
 		}
 	}
 	for _, l := range r.covers {
-		subscribers, _ := t.listSubscribers(l)
+		subscribers, _ := t.near.listSubscribers(l)
 		t.connect(r, subscribers, Refreshes)
-		if own := t.RemovalOf(l); own != nil {
+		if own := t.schedule.RemovalOf(l); own != nil {
 			r.Covered = append(r.Covered, own)
 		}
 	}
-	for _, e := range slices.Concat(t.readers[r.Dir], t.readersOf[dir]) {
+	for _, e := range slices.Concat(t.near.readers[r.Dir], t.near.readersOf[dir]) {
 		if _, isSuccessor := slices.BinarySearch(r.Successors, e.On); !isSuccessor {
 			t.connect(r, []int{e.On}, ReadBy)
 		}
 	}
-	t.connect(r, t.listConsumers(name, true), ReadBy)
-	for _, id := range t.Manifest.Resources[r.Dir].Subscribers {
-		if n, ok := t.byID[id]; ok {
+	t.connect(r, t.near.listConsumers(name, true), ReadBy)
+	for _, id := range t.manifest.Resources[r.Dir].Subscribers {
+		if n, ok := t.near.byID[id]; ok {
 			t.connect(r, []int{n}, Refreshes)
 		}
 	}
-	if t.Input.PruneNow {
-		t.position[r.Index], r.Early = t.position[r.Dir]+1, Reason{Why: ByFlag}
+	if t.schedule.Input.PruneNow {
+		t.position[r.Index] = t.position[r.Dir] + 1
+		r.Early = Reason{Why: ByFlag}
 	} else {
 		t.after[r.Index] = append(t.after[r.Index], r.Successors...)
 	}
@@ -135,16 +162,18 @@ func (t *placing) placePurge(r *Removal) {
 
 // connect makes declared resources wait for a removal.
 func (t *placing) connect(r *Removal, list []int, why Why) {
-	own, refreshes := &t.Manifest.Resources[r.Index], why == Refreshes
+	own := &t.manifest.Resources[r.Index]
+	refreshes := why == Refreshes
 	for _, n := range list {
-		follower, key := &t.Manifest.Resources[n], [2]int{n, r.Index}
-		if refreshed, ok := t.edged[key]; ok && (refreshed || !refreshes) {
+		follower := &t.manifest.Resources[n]
+		key := wait{follower: n, removal: r.Index}
+		if refreshed, ok := t.edged[key]; ok && (refreshed || !refreshes) { // the edge would add nothing
 			continue
 		}
 		t.edged[key] = refreshes
 		edge := model.Edge{On: r.Index, By: model.ByObject}
 		if refreshes {
-			edge.Refresh, edge.By = true, model.BySubscribe
+			edge = model.Edge{On: r.Index, By: model.BySubscribe, Refresh: true}
 			t.noteRestart(r, follower)
 			if !slices.Contains(own.Subscribers, follower.ID()) {
 				own.Subscribers = append(own.Subscribers, follower.ID())
@@ -155,21 +184,27 @@ func (t *placing) connect(r *Removal, list []int, why Why) {
 	}
 }
 
-// noteRestart tells a subscriber which kind of refresh a removal delivers. The object may have been the last in its restart_on.
+// noteRestart tells a subscriber which kind of refresh a removal delivers. The object may have been
+// the last in its restart_on.
 func (t *placing) noteRestart(r *Removal, subscriber *model.Resource) {
 	restarts := t.restarts(r, subscriber)
 	if restarts && subscriber.Restarts == nil {
 		subscriber.Restarts = map[string]bool{}
 	}
 	if subscriber.Restarts != nil {
-		subscriber.Restarts[t.Manifest.Resources[r.Index].ID()] = restarts
+		subscriber.Restarts[t.manifest.Resources[r.Index].ID()] = restarts
 	}
 }
 
 // ListRestarted returns the ids of the subscribers that a removal restarts, and that have no restart_on any more.
 func (s *Schedule) ListRestarted(r *Removal) (ids []string) {
-	for n := 0; len(s.Manifest.Resources[r.Index].Subscribers) > 0 && n < len(s.Input.Selected.Resources); n++ {
-		if subscriber := &s.Manifest.Resources[n]; s.Input.Selected.Resources[n].Restarts == nil && subscriber.Restarts[s.Nodes[r.Index].String()] {
+	if len(s.Manifest.Resources[r.Index].Subscribers) == 0 {
+		return nil
+	}
+	id := s.Nodes[r.Index].String()
+	for n := range s.Input.Selected.Resources {
+		subscriber := &s.Manifest.Resources[n]
+		if s.Input.Selected.Resources[n].Restarts == nil && subscriber.Restarts[id] {
 			ids = append(ids, subscriber.ID())
 		}
 	}
@@ -182,18 +217,19 @@ func (t *placing) restarts(r *Removal, subscriber *model.Resource) bool {
 	if r.Of != nil {
 		return had(r.Of)
 	}
-	return subscriber.Restarts[t.Manifest.Resources[r.Dir].ID()] || slices.ContainsFunc(r.covers, had)
+	return subscriber.Restarts[t.manifest.Resources[r.Dir].ID()] || slices.ContainsFunc(r.covers, had)
 }
 
 // precede moves a removal before a declared resource.
 func (t *placing) precede(r *Removal, n int, why Why) {
-	t.advance(r, t.position[n], Reason{why, t.Nodes[n].String()})
+	t.advance(r, t.position[n], Reason{why, t.schedule.Nodes[n].String()})
 }
 
 // advance moves a removal before the resource at a position, unless it is earlier already.
 func (t *placing) advance(r *Removal, position int, why Reason) {
 	if position < t.position[r.Index] {
-		t.position[r.Index], r.Early = position, why
+		t.position[r.Index] = position
+		r.Early = why
 	}
 }
 
@@ -201,13 +237,14 @@ func (t *placing) advance(r *Removal, position int, why Reason) {
 // source of packages takes no package along, because that package would go before its successor.
 func (t *placing) followPrerequisites(r *Removal) {
 	if r.isSource {
-		r.Before = slices.DeleteFunc(r.Before, func(on *Removal) bool { return t.position[on.Index] > t.position[r.Index] })
+		isLater := func(on *Removal) bool { return t.position[on.Index] > t.position[r.Index] }
+		r.Before = slices.DeleteFunc(r.Before, isLater)
 	}
 	for _, on := range r.Covered {
 		t.after[r.Index] = append(t.after[r.Index], on.Index)
 		t.pull(on, r, nil)
 	}
-	own := &t.Manifest.Resources[r.Index]
+	own := &t.manifest.Resources[r.Index]
 	for _, on := range r.Before {
 		own.Upstream = append(own.Upstream, model.Edge{On: on.Index, By: model.ByObject})
 		t.pull(on, r, r.Replacements)
@@ -216,7 +253,7 @@ func (t *placing) followPrerequisites(r *Removal) {
 
 // pull advances a removal and its prerequisites to the position of another one, whose replacements become theirs too.
 func (t *placing) pull(r, by *Removal, replacements []int) {
-	replacements = slices.DeleteFunc(slices.Clone(replacements), func(n int) bool { return slices.Contains(r.Replacements, n) })
+	replacements = without(replacements, r.Replacements)
 	if t.position[by.Index] >= t.position[r.Index] && len(replacements) == 0 {
 		return
 	}
@@ -227,29 +264,15 @@ func (t *placing) pull(r, by *Removal, replacements []int) {
 	}
 }
 
-// sort sets the order. A purge may have got a follower that precedes its directory: that edge is
-// dropped, and a refresh stays owed. Of after, it ignores the entries that would close a loop.
+// sort sets the order.
 func (t *placing) sort() {
 	upstream := t.listUpstream()
-	component, _ := graph.Components(upstream)
-	for key := range t.edged {
-		if r := &t.Manifest.Resources[key[0]]; component[key[0]] == component[key[1]] {
-			r.Upstream = slices.DeleteFunc(r.Upstream, func(e model.Edge) bool { return e.On == key[1] })
-			upstream[key[0]] = slices.DeleteFunc(upstream[key[0]], func(on int) bool { return on == key[1] })
-		}
-	}
-	all := make([][]int, len(upstream))
-	for n := range all {
-		all[n] = append(slices.Clip(upstream[n]), t.after[n]...)
-	}
-	component, _ = graph.Components(all)
-	for n, list := range t.after {
-		upstream[n] = append(upstream[n], slices.DeleteFunc(list, func(on int) bool { return component[on] == component[n] })...)
-	}
-	t.Manifest.Order = t.orderByPosition(upstream)
+	t.dropLoopingEdges(upstream)
+	t.addAfter(upstream)
+	t.manifest.Order = t.orderByPosition(upstream)
 	isFollowed := false
-	for _, n := range slices.Backward(t.Manifest.Order) {
-		if r := t.RemovalAt(n); r != nil {
+	for _, n := range slices.Backward(t.manifest.Order) {
+		if r := t.schedule.RemovalAt(n); r != nil {
 			r.IsFollowed = isFollowed
 		} else {
 			isFollowed = true
@@ -257,10 +280,40 @@ func (t *placing) sort() {
 	}
 }
 
+// dropLoopingEdges drops the edges of connect that are part of a loop, from the manifest and from upstream.
+// A purge may have got a follower that precedes its directory. The refresh of that follower stays owed.
+func (t *placing) dropLoopingEdges(upstream [][]int) {
+	component, _ := graph.Components(upstream)
+	for w := range t.edged {
+		if component[w.follower] != component[w.removal] {
+			continue
+		}
+		r := &t.manifest.Resources[w.follower]
+		r.Upstream = slices.DeleteFunc(r.Upstream, func(e model.Edge) bool { return e.On == w.removal })
+		upstream[w.follower] = slices.DeleteFunc(upstream[w.follower], func(on int) bool { return on == w.removal })
+	}
+}
+
+// addAfter adds the entries of after to upstream, except those that would close a loop.
+func (t *placing) addAfter(upstream [][]int) {
+	all := make([][]int, len(upstream))
+	for n := range all {
+		all[n] = append(slices.Clip(upstream[n]), t.after[n]...)
+	}
+	component, _ := graph.Components(all)
+	for n, list := range t.after {
+		for _, on := range list {
+			if component[on] != component[n] {
+				upstream[n] = append(upstream[n], on)
+			}
+		}
+	}
+}
+
 func (t *placing) listUpstream() [][]int {
-	upstream := make([][]int, len(t.Manifest.Resources))
+	upstream := make([][]int, len(t.manifest.Resources))
 	for n := range upstream {
-		for _, e := range t.Manifest.Resources[n].Upstream {
+		for _, e := range t.manifest.Resources[n].Upstream {
 			upstream[n] = append(upstream[n], e.On)
 		}
 	}
@@ -270,10 +323,10 @@ func (t *placing) listUpstream() [][]int {
 // orderByPosition returns an order in which the lowest position goes first among those that could.
 func (t *placing) orderByPosition(upstream [][]int) []int {
 	sorted := make([]int, 0, len(upstream))
-	for _, r := range t.Removals { // before the resource of the same position
+	for _, r := range t.schedule.Removals { // before the resource of the same position
 		sorted = append(sorted, r.Index)
 	}
-	sorted = append(sorted, t.Manifest.Order...)
+	sorted = append(sorted, t.manifest.Order...)
 	slices.SortStableFunc(sorted, func(a, b int) int { return cmp.Compare(t.position[a], t.position[b]) })
 	number, numbered := make([]int, len(sorted)), make([][]int, len(sorted))
 	for at, n := range sorted {

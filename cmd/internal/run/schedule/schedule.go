@@ -3,12 +3,10 @@
 //
 // An apply has several passes when a fact has to wait for a resource (facts.go). Only the last
 // pass removes (removals.go). A removal runs as late as it can (place.go), and not after a failure
-// that concerns it (failures.go).
+// that concerns it (failures.go). Some runs remove nothing at all (veto.go).
 package schedule
 
 import (
-	"cmp"
-
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/model"
 )
@@ -37,7 +35,8 @@ type Schedule struct {
 	Input   Input
 	Records *prune.Records
 
-	// Manifest is what the engine walks: Selected, followed by the removals, the closings and then the purges of this pass.
+	// Manifest is what the engine walks: Input.Selected, followed by the removals, the closings and then
+	// the purges of this pass.
 	Manifest *model.Manifest
 	// Nodes has those of Manifest at the same indexes. They are followed by the removals and purges of a later
 	// pass, and by the facts that resources wait for.
@@ -104,9 +103,11 @@ func New(in Input) *Schedule {
 	first := s.findFirstWaiting()
 	s.IsLast = first < 0
 
-	opts := in.Review
 	judged, waiting := s.splitCreations()
-	opts.Creations, opts.Veto, opts.Prune = judged, cmp.Or(s.findVeto(), s.findVetoOfFact()), opts.Prune && s.IsLast
+	opts := in.Review
+	opts.Creations = judged
+	opts.Veto = s.findVeto()
+	opts.Prune = opts.Prune && s.IsLast
 	s.Records = prune.Review(opts)
 	s.spared = s.listWaitingPaths(waiting)
 
@@ -122,36 +123,13 @@ func New(in Input) *Schedule {
 	return s
 }
 
-// findVeto returns why a run cannot tell which objects have left the manifest.
-func (s *Schedule) findVeto() prune.Stay {
-	switch {
-	case s.Input.IsPartial:
-		return prune.Stay{Why: prune.PartialRun, Text: "a run with --only, --tags or --skip-tags removes nothing"}
-	case s.Input.ReplacesFact:
-		return prune.Stay{Why: prune.ReplacedFact, Text: "a run that replaces a fact removes nothing"}
-	case s.Input.OtherName != "":
-		return prune.Stay{Why: prune.OtherHostName, Text: "this host has been applied as " + s.Input.OtherName + " too; --adopt gives it its present name"}
-	case len(s.Input.Review.Whole.Resources) == 0 && !s.Input.Review.Confirmed:
-		return prune.Stay{Why: prune.NoResources, Text: "the manifest has no resources; --prune confirms that"}
-	}
-	return prune.Stay{}
-}
-
-// findVetoOfFact is findVeto for a fact that has no value.
-func (s *Schedule) findVetoOfFact() prune.Stay {
-	switch {
-	case s.failedFact != nil && !s.areFactsOnlyBlocked():
-		return prune.Stay{Why: prune.UnreadFact, ID: s.failedFact.ID, Text: "a run that cannot read " + s.failedFact.Name + " removes nothing"}
-	case s.failedFact != nil && !s.Input.PruneNow: // a leftover may hold the port of the failed resource
-		return prune.Stay{Why: prune.BlockedFact, ID: s.failedFact.ID, Text: "a failed resource keeps " + s.failedFact.Name + " from being read; --prune-now removes without waiting"}
-	}
-	return prune.Stay{}
-}
-
 // ListLater returns the ids of the resources that are left to a later pass.
 func (s *Schedule) ListLater() map[string]bool {
 	later := map[string]bool{}
-	for n := 0; !s.IsLast && n < len(s.Input.Selected.Resources); n++ {
+	if s.IsLast {
+		return later
+	}
+	for n := range s.Input.Selected.Resources {
 		if node := &s.Nodes[n]; node.Later.Why != "" {
 			later[node.String()] = true
 		}

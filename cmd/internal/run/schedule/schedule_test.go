@@ -53,13 +53,13 @@ var questions = []struct {
 	flags                      schedule.Input
 	want                       string
 }{
-	{name: "a leaver goes last", before: "ann backup", now: "backup", want: "exec#backup; user#ann; exec#backup holds user#ann"},
+	{name: "a leaver goes last", before: "ann backup", now: "backup", want: "exec#backup; user#ann; exec#backup delays user#ann"},
 	{name: "a leaver, and an old failure", before: "ann backup", failing: "exec#backup", now: "backup", want: "exec#backup; user#ann"},
 	{
 		name: "a leaver, and an old failure that ends the run", before: "ann backup", failing: "exec#backup", now: "backup", flags: schedule.Input{FailFast: true},
 		want: "user#ann (is not delayed by exec#backup); exec#backup",
 	},
-	{name: "a leaver whose uid is needed", before: "ann", now: "backup bob", want: "exec#backup; user#ann (is replaced by user#bob); user#bob; exec#backup holds user#ann; user#bob holds user#ann; user#bob holds user#ann (login)"},
+	{name: "a leaver whose uid is needed", before: "ann", now: "backup bob", want: "exec#backup; user#ann (is replaced by user#bob); user#bob; exec#backup delays user#ann; user#bob delays user#ann; user#bob delays user#ann (login)"},
 	{
 		name: "a leaver, and a fact that waits", before: "ann", now: "unpack late backup",
 		want: "exec#unpack; file#late uses fact#v; exec#backup follows file#late; user#ann needs the paths that depend on fact#v; read fact#v",
@@ -85,20 +85,20 @@ var questions = []struct {
 		want: "exec#unpack; exec#reload subscribed to file#old; file#late uses fact#v; file#old needs the paths that depend on fact#v; read fact#v",
 	},
 	{
-		name: "a successor that has never succeeded holds, however long it has failed", before: "old reload new", failing: "file#new", now: "new",
-		want: "file#new; file#old; file#new holds file#old",
+		name: "a successor that has never succeeded delays, however long it has failed", before: "old reload new", failing: "file#new", now: "new",
+		want: "file#new; file#old; file#new delays file#old",
 	},
 	{
-		name: "a new service that its guard stops holds a daemon, and what leaves with it", before: "apache ann", now: "nginx", stopped: "service#nginx",
+		name: "a new service that its guard stops delays a daemon, and what leaves with it", before: "apache ann", now: "nginx", stopped: "service#nginx",
 		want: "service#nginx; service#apache; user#ann; service#nginx stalls service#apache; service#nginx stalls user#ann",
 	},
-	{name: "without a daemon, it holds nothing", before: "ann", now: "nginx", stopped: "service#nginx", want: "service#nginx; user#ann"},
+	{name: "without a daemon, it delays nothing", before: "ann", now: "nginx", stopped: "service#nginx", want: "service#nginx; user#ann"},
 	{name: "a guard that is false for good", before: "apache nginx", now: "nginx", stopped: "service#nginx", want: "service#nginx; service#apache"},
 	{name: "a moved file that its guard stops", before: "old reload ann", now: "moved", stopped: "file#old", want: "file#old; file#old (former); user#ann; file#old stalls file#old (former)"},
 	{name: "--prune-now", before: "old reload", failing: "exec#reload", now: "backup", flags: schedule.Input{PruneNow: true}, want: "file#old (--prune-now); exec#backup"},
 	{
 		name: "a purge goes before a reader of its directory", now: "conf new test",
-		want: "file#conf; file#new; file#conf (purge) (is read by exec#test); exec#test; file#conf holds file#conf (purge); file#new holds file#conf (purge); exec#test holds file#conf (purge)",
+		want: "file#conf; file#new; file#conf (purge) (is read by exec#test); exec#test; file#conf delays file#conf (purge); file#new delays file#conf (purge); exec#test delays file#conf (purge)",
 	},
 	{
 		name: "a purge ends a pass, but not for what the fact requires", now: "conf backup unpack late",
@@ -106,19 +106,32 @@ var questions = []struct {
 	},
 	{
 		name: "a leaver, and a failure of sudo", before: "ann", now: "sudo backup",
-		want: "file#sudo; exec#backup; user#ann; file#sudo holds user#ann; file#sudo holds user#ann (login); exec#backup holds user#ann",
+		want: "file#sudo; exec#backup; user#ann; file#sudo delays user#ann; file#sudo delays user#ann (login); exec#backup delays user#ann",
 	},
-	{name: "a membership that settle has added", before: "admin", now: "ann", want: "user#ann; user#ann (in sudo); user#ann holds user#ann (in sudo)"},
-	{name: "a membership follows its account", before: "admin", now: "web", want: "service#web; user#ann; user#ann (in sudo); service#web holds user#ann; service#web holds user#ann (in sudo)"},
-	{name: "a service leaves its account first", before: "ann as-ann", now: "web", want: "service#web; user#ann; service#web holds user#ann"},
+	{name: "a membership that settle has added", before: "admin", now: "ann", want: "user#ann; user#ann (in sudo); user#ann delays user#ann (in sudo)"},
+	{name: "a membership follows its account", before: "admin", now: "web", want: "service#web; user#ann; user#ann (in sudo); service#web delays user#ann; service#web delays user#ann (in sudo)"},
+	{name: "a service leaves its account first", before: "ann as-ann", now: "web", want: "service#web; user#ann; service#web delays user#ann"},
 	{
 		name: "a host under another name", before: "ann", now: "backup", flags: schedule.Input{OtherName: "db1"},
 		want: "exec#backup; user#ann stays: this host has been applied as db1 too; --adopt gives it its present name",
 	},
-	{name: "an edit that was never applied holds its type", before: "old reload new", edit: "old reload edited", failing: "file#new", now: "edited", want: "file#new; file#old; file#new holds file#old"},
+	{
+		name: "a leaver, and a replaced fact", before: "ann", now: "backup", flags: schedule.Input{ReplacesFact: true},
+		want: "exec#backup; user#ann stays: a run that replaces a fact removes nothing",
+	},
+	{name: "a manifest that was saved empty", before: "ann", want: "user#ann stays: the manifest has no resources; --prune confirms that"},
+	{
+		name: "a selection closes no account, also when a fact fails", before: "ann", now: "unpack late", factError: true, flags: schedule.Input{IsPartial: true},
+		want: "exec#unpack; file#late; user#ann stays: a run with --only, --tags or --skip-tags removes nothing",
+	},
+	{
+		name: "--prune-now frees what the requirement of a fact needs", before: "ann", now: "unpack late", factError: true,
+		flags: schedule.Input{Blocked: map[string]bool{"fact#v": true}, PruneNow: true}, want: "exec#unpack; file#late; user#ann",
+	},
+	{name: "an edit that was never applied delays its type", before: "old reload new", edit: "old reload edited", failing: "file#new", now: "edited", want: "file#new; file#old; file#new delays file#old"},
 	{name: "an old failure without an edit does not", before: "old reload new", edit: "old reload new", failing: "file#new", now: "new", want: "file#new; file#old"},
-	{name: "the last file of restart_on", before: "option tuned", now: "web", want: "file#option (refreshes service#web); service#web; service#web holds file#option; file#option restarts service#web"},
-	{name: "a fact that has kept its value", before: "unpack pool", fact: [2]string{"8.2", "8.2"}, now: "unpack", want: "exec#unpack; file#pool; exec#unpack holds file#pool"},
+	{name: "the last file of restart_on", before: "option tuned", now: "web", want: "file#option (refreshes service#web); service#web; service#web delays file#option; file#option restarts service#web"},
+	{name: "a fact that has kept its value", before: "unpack pool", fact: [2]string{"8.2", "8.2"}, now: "unpack", want: "exec#unpack; file#pool; exec#unpack delays file#pool"},
 	{
 		name: "a fact that has moved", before: "unpack pool", fact: [2]string{"8.2", "8.3"}, now: "unpack",
 		want: "exec#unpack; file#pool stays: it depends on a fact that the manifest reads from the machine",
@@ -223,8 +236,8 @@ func listTraces(r *model.Resource) (traces []model.Trace) {
 	return traces
 }
 
-// describeHolds says which removals a resource holds when it fails, or which it stalls if it is the stopped one.
-func describeHolds(s *schedule.Schedule, n int, stopped string) (list []string) {
+// describeDelays says which removals a resource delays when it fails, or which it stalls if it is the stopped one.
+func describeDelays(s *schedule.Schedule, n int, stopped string) (list []string) {
 	isUnit := func(r *schedule.Removal) bool { return r.Of.Kind == model.ObjectUnit }
 	node := s.Nodes[n]
 	for _, r := range s.Removals {
@@ -232,7 +245,7 @@ func describeHolds(s *schedule.Schedule, n int, stopped string) (list []string) 
 		case node.Kind != schedule.KindResource || s.Input.PruneNow:
 		case r.Closes && !s.DelaysClosing(n):
 		case r.Closes, node.String() != stopped && s.Delays(n, false, r):
-			list = append(list, fmt.Sprintf("%s holds %s", node, s.Nodes[r.Index]))
+			list = append(list, fmt.Sprintf("%s delays %s", node, s.Nodes[r.Index]))
 		case node.String() == stopped && s.GuardDelays(n, false, r, isUnit):
 			list = append(list, fmt.Sprintf("%s stalls %s", node, s.Nodes[r.Index]))
 		}
@@ -260,7 +273,7 @@ func describe(s *schedule.Schedule, stopped string) string {
 		if node.Later.Why != "" {
 			others = append(others, fmt.Sprintf("%s %s %s", node, node.Later.Why, node.Later.ID))
 		}
-		others = append(others, describeHolds(s, n, stopped)...)
+		others = append(others, describeDelays(s, n, stopped)...)
 	}
 	for _, id := range s.ListReadyFacts() {
 		others = append(others, "read "+id)

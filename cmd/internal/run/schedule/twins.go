@@ -9,25 +9,41 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// findTwin returns the declared resource whose object may be that of a leftover in another spelling, or -1. Settle has not
-// created that object, and its resource has the id of the leftover, or a name that differs only in case and in slashes.
+// findTwin returns the declared resource whose object may be that of a leftover in another spelling, or -1.
 func (s *Schedule) findTwin(l *prune.Leftover) int {
 	if !HasProgram(l) {
 		return -1
 	}
-	return slices.IndexFunc(s.Input.Selected.Resources, func(r model.Resource) bool {
-		at := slices.IndexFunc(r.Objects, func(c model.Claim) bool { return c.Kind == l.Kind && c.Role == model.RoleOwns })
-		if at < 0 || r.ID() != l.ID && r.AliasID() != l.ID && !strings.EqualFold(dropSlashes(r.Objects[at].Name), dropSlashes(l.Name)) {
-			return false
+	for n := range s.Input.Selected.Resources {
+		if s.isTwin(&s.Input.Selected.Resources[n], l) {
+			return n
 		}
-		return !slices.ContainsFunc(s.Records.Creations, func(c *model.Creation) bool { return c.Object == r.Objects[at].Object && !c.Found })
-	})
+	}
+	return -1
+}
+
+// isTwin reports whether a resource owns an object of the kind of a leftover that settle has not created. The resource
+// also has the id of the leftover, or the two names differ only in case and in slashes.
+func (s *Schedule) isTwin(r *model.Resource, l *prune.Leftover) bool {
+	at := slices.IndexFunc(r.Objects, func(c model.Claim) bool { return c.Kind == l.Kind && c.Role == model.RoleOwns })
+	if at < 0 {
+		return false
+	}
+	object := r.Objects[at].Object
+	if !hasID(r, l.ID) && !strings.EqualFold(dropSlashes(object.Name), dropSlashes(l.Name)) {
+		return false
+	}
+	isCreated := func(c *model.Creation) bool { return c.Object == object && !c.Found }
+	return !slices.ContainsFunc(s.Records.Creations, isCreated)
 }
 
 // KeepsForTwin reports whether the object of a removal stays when its twin finds its own present. Before
 // edition 3 it does so only when no two objects are thinkable.
 func (s *Schedule) KeepsForTwin(r *Removal) bool {
-	return model.KeepsForTwins.In(s.Records.Options.Whole.Edition) || slices.ContainsFunc(s.Manifest.Resources[r.Twin].Objects, func(c model.Claim) bool {
+	if model.KeepsForTwins.In(s.Records.Options.Whole.Edition) {
+		return true
+	}
+	return slices.ContainsFunc(s.Manifest.Resources[r.Twin].Objects, func(c model.Claim) bool {
 		return c.Kind == r.Of.Kind && dropSlashes(c.Name) == dropSlashes(r.Of.Name)
 	})
 }

@@ -1,0 +1,74 @@
+package schedule
+
+import "github.com/settle-cm/settle/cmd/internal/run/prune"
+
+// A vetoRule returns why a run cannot tell which objects have left the manifest, or the zero Stay.
+type vetoRule func(*Schedule) prune.Stay
+
+// vetoRules keep all objects. The first rule that applies gives prune.Options.Veto, which has its place
+// among the other reasons in prune/stay.go.
+var vetoRules = []vetoRule{
+	(*Schedule).findSelection,     // --only, --tags or --skip-tags
+	(*Schedule).findReplacedFact,  // --fact or --facts-file
+	(*Schedule).findOtherName,     // the host has been applied under another name
+	(*Schedule).findEmptyManifest, // the manifest has no resources
+	(*Schedule).findFactFailure,   // a fact has no value; it is last, because it alone lets leavers be closed
+}
+
+func (s *Schedule) findVeto() prune.Stay {
+	for _, rule := range vetoRules {
+		if veto := rule(s); veto.IsSet() {
+			return veto
+		}
+	}
+	return prune.Stay{}
+}
+
+func (s *Schedule) findSelection() prune.Stay {
+	if !s.Input.IsPartial {
+		return prune.Stay{}
+	}
+	return prune.Stay{Why: prune.PartialRun, Text: "a run with --only, --tags or --skip-tags removes nothing"}
+}
+
+func (s *Schedule) findReplacedFact() prune.Stay {
+	if !s.Input.ReplacesFact {
+		return prune.Stay{}
+	}
+	return prune.Stay{Why: prune.ReplacedFact, Text: "a run that replaces a fact removes nothing"}
+}
+
+func (s *Schedule) findOtherName() prune.Stay {
+	if s.Input.OtherName == "" {
+		return prune.Stay{}
+	}
+	text := "this host has been applied as " + s.Input.OtherName + " too; --adopt gives it its present name"
+	return prune.Stay{Why: prune.OtherHostName, Text: text}
+}
+
+func (s *Schedule) findEmptyManifest() prune.Stay {
+	if len(s.Input.Review.Whole.Resources) > 0 || s.Input.Review.Confirmed {
+		return prune.Stay{}
+	}
+	return prune.Stay{Why: prune.NoResources, Text: "the manifest has no resources; --prune confirms that"}
+}
+
+func (s *Schedule) findFactFailure() prune.Stay {
+	fact := s.failedFact
+	switch {
+	case fact == nil:
+		return prune.Stay{}
+	case !s.areFactsOnlyBlocked():
+		text := "a run that cannot read " + fact.Name + " removes nothing"
+		return prune.Stay{Why: prune.UnreadFact, ID: fact.ID, Text: text}
+	case s.Input.PruneNow: // a leftover may occupy the port of the failed resource
+		return prune.Stay{}
+	}
+	text := "a failed resource keeps " + fact.Name + " from being read; --prune-now removes without waiting"
+	return prune.Stay{Why: prune.BlockedFact, ID: fact.ID, Text: text}
+}
+
+// isOfFact reports whether a veto is one of findFactFailure.
+func isOfFact(veto prune.Stay) bool {
+	return veto.Why == prune.UnreadFact || veto.Why == prune.BlockedFact
+}
