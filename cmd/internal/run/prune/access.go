@@ -12,35 +12,57 @@ func IsAccess(c *model.Creation) bool {
 	return c.Kind == model.ObjectMembership || c.Kind == model.ObjectKeys
 }
 
-// reviewAccess notes the memberships that go with their account. Without a removal of their own they need no
-// word. Before edition 3 the others are only named.
+// isUnprunedAccess reports whether a leftover is access in an edition that only names it.
+func (p *Records) isUnprunedAccess(l *Leftover) bool {
+	return IsAccess(l.Creation) && !model.PrunesAccess.In(p.Options.Whole.Edition)
+}
+
+// reviewAccess notes the memberships and keys that go with their account. Without a removal of their own they need
+// no word, and are no leftovers.
 func (p *Records) reviewAccess() {
 	goes := map[string]bool{}
 	for _, l := range p.Leftovers {
-		goes[l.ID] = goes[l.ID] || l.Kind == model.ObjectUser && !l.Stay.IsSet()
-		if IsAccess(l.Creation) && !model.PrunesAccess.In(p.Options.Whole.Edition) {
-			l.Stay = Stay{Why: EarlyEdition, Text: "only edition 3 prunes that"}
-			l.HasMoved = p.declared()[l.ID] != nil
+		if l.Kind == model.ObjectUser && !l.Stay.IsSet() {
+			goes[l.ID] = true
 		}
 	}
 	for _, l := range p.Leftovers {
 		l.GoesWithAccount = IsAccess(l.Creation) && goes[l.ID]
+		if p.isUnprunedAccess(l) {
+			l.HasMoved = p.declared()[l.ID] != nil
+		}
 	}
-	p.Leftovers = slices.DeleteFunc(p.Leftovers, func(l *Leftover) bool { return l.GoesWithAccount && (!p.Options.Prune || l.Stay.IsSet()) })
+	p.Leftovers = slices.DeleteFunc(p.Leftovers, func(l *Leftover) bool {
+		return l.GoesWithAccount && (!p.Options.Prune || l.Stay.IsSet())
+	})
 }
 
-// staysForHome reports whether a needed object is an account, and all that needs it is a path in its home. findUser has listed the claims.
-func (p *Records) staysForHome(l *Leftover) bool {
+// isNeededOnlyForHome reports whether a needed object is an account, and all that needs it is a path in its home.
+// findUser has listed the claims.
+func (p *Records) isNeededOnlyForHome(l *Leftover) bool {
+	if l.Kind != model.ObjectUser {
+		return false
+	}
 	isInHome := func(c model.Claim) bool {
 		return c.Kind == model.ObjectPath && c.Role != model.RoleNeeds && disk.IsWithin(c.Name, "/home/"+l.Name)
 	}
-	isOtherUse := func(h holder) bool { return h.resource == nil || !slices.ContainsFunc(h.resource.Objects, isInHome) }
-	return l.Kind == model.ObjectUser && !slices.ContainsFunc(p.all.byObject[l.Object], isOtherUse)
+	for _, user := range p.all.byObject[l.Object] {
+		if user.resource == nil || !slices.ContainsFunc(user.resource.Objects, isInHome) {
+			return false
+		}
+	}
+	return true
 }
 
 // MakeClosing returns the step that ends the logins of an account that pruning removes or keeps for its home, or nil.
 func (p *Records) MakeClosing(l *Leftover) model.Spec {
-	if !model.ExpiresLeavers.In(p.Options.Whole.Edition) || !p.Options.Prune || l.Kind != model.ObjectUser || l.Stay.IsSet() && l.Stay.Why != NeededForHome {
+	if !p.Options.Prune || !model.ExpiresLeavers.In(p.Options.Whole.Edition) {
+		return nil
+	}
+	if l.Kind != model.ObjectUser {
+		return nil
+	}
+	if l.Stay.IsSet() && l.Stay.Why != NeededForHome {
 		return nil
 	}
 	typ := p.findType(l.ID)

@@ -7,8 +7,7 @@ import (
 
 // isAdopted reports whether a record is of an object that the program of a type has found.
 func isAdopted(c *model.Creation) bool {
-	ref, _ := model.ParseRef(c.ID)
-	return c.Found && c.Kind == program.KindOf(ref.Type) && c.Kind != model.ObjectUser
+	return c.Found && c.Kind == program.KindOf(typeName(c.ID)) && c.Kind != model.ObjectUser
 }
 
 // reviewAdopted leaves an adopted object behind if its resource seems to have another identity by now, as
@@ -28,13 +27,17 @@ func (p *Records) reviewAdopted(c *model.Creation) *model.Creation {
 
 // listUnrecordedKinds returns the kinds of the declared objects that have no record.
 func listUnrecordedKinds(m *model.Manifest, creations []*model.Creation) map[string]bool {
-	recorded, kinds := map[model.Object]bool{}, map[string]bool{}
+	recorded := map[model.Object]bool{}
 	for _, c := range creations {
 		recorded[c.Object] = true
 	}
+	kinds := map[string]bool{}
 	for i := range m.Resources {
-		for _, c := range m.Resources[i].Objects {
-			kinds[c.Kind] = kinds[c.Kind] || c.Role == model.RoleOwns && !recorded[c.Object] && !m.Resources[i].Keep
+		r := &m.Resources[i]
+		for _, c := range r.Objects {
+			if c.Role == model.RoleOwns && !recorded[c.Object] && !r.Keep {
+				kinds[c.Kind] = true
+			}
 		}
 	}
 	return kinds

@@ -10,7 +10,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// history holds what the applies of a manifest have left for the next pruning. The reports cannot
+// history is what the applies of a manifest have left for the next pruning. The reports cannot
 // tell it, because a converged run has none. Its text is one line of JSON, and then the id of each
 // resource that has ever succeeded, after a mark and before a zero byte.
 type history struct {
@@ -32,30 +32,38 @@ const (
 	markCommand   = 'c' // a command with a guard or creates, which leaves something on the machine
 )
 
-// readHistory reads the text of an earlier apply. Without one, the resources that have created
-// something, and their subscribers, count as having succeeded.
+// readHistory reads the text of an earlier apply. A damaged text counts as none.
 func readHistory(text []byte, creations []*model.Creation) *history {
 	s := &history{}
 	head, ids, _ := bytes.Cut(text, []byte{'\n'})
-	if len(text) > 0 && json.Unmarshal(head, s) != nil {
-		s, text = &history{}, nil
+	var presumed []*model.Creation
+	if len(text) == 0 {
+		presumed = creations
+	} else if err := json.Unmarshal(head, s); err != nil {
+		s = &history{}
+		presumed = creations
 	}
 	s.ids = ids
-	s.marks = sync.OnceValue(func() map[string]byte {
-		marks := map[string]byte{}
-		for i := 0; len(text) == 0 && i < len(creations); i++ {
-			for _, id := range slices.Concat(creations[i].Subscribers, []string{creations[i].ID}) {
-				marks[id] = markSucceeded
-			}
-		}
-		for entry := range strings.SplitSeq(string(ids), "\x00") {
-			if entry != "" {
-				marks[entry[1:]] = entry[0]
-			}
-		}
-		return marks
-	})
+	s.marks = sync.OnceValue(func() map[string]byte { return listMarks(ids, presumed) })
 	return s
+}
+
+// listMarks returns history.marks. A state without a history has only its records to go by: the resources
+// of presumed, and their subscribers, count as having succeeded.
+func listMarks(ids []byte, presumed []*model.Creation) map[string]byte {
+	marks := map[string]byte{}
+	for _, c := range presumed {
+		marks[c.ID] = markSucceeded
+		for _, id := range c.Subscribers {
+			marks[id] = markSucceeded
+		}
+	}
+	for entry := range strings.SplitSeq(string(ids), "\x00") {
+		if entry != "" {
+			marks[entry[1:]] = entry[0]
+		}
+	}
+	return marks
 }
 
 // findMark returns the mark of a resource, or 0 if it has never succeeded.
@@ -69,7 +77,9 @@ func (p *Records) ListDepartedCommands() (ids []string) {
 		if len(entry) == 0 || entry[0] != markCommand {
 			continue
 		}
-		if id := string(entry[1:]); p.declared()[id] == nil && !strings.Contains(id, "***") {
+		id := string(entry[1:])
+		isRedacted := strings.Contains(id, "***") // it may be declared under its real id
+		if p.declared()[id] == nil && !isRedacted {
 			ids = append(ids, id)
 		}
 	}
@@ -79,63 +89,107 @@ func (p *Records) ListDepartedCommands() (ids []string) {
 // EncodeHistory returns Options.Last for the next run. results are in the order of the manifest, and lack the
 // resources that were not selected. waiting has PurgeWaitsSince by id; nil keeps what is recorded.
 func (p *Records) EncodeHistory(results []model.Result, waiting map[string]int64) []byte {
-	s, m, redact := p.history, p.Options.Whole, p.Options.Redact
-	next := *s
-	if waiting != nil {
-		next.Waiting = waiting
+	next := history{
+		Failing: map[string]int64{},
+		Stopped: map[string]int64{},
+		Waiting: waiting,
+		Emptied: p.history.Emptied,
+		Edited:  map[string]bool{},
+		Hash:    p.sumManifest(),
+		Files:   p.history.Files,
 	}
-	next.Failing, next.Stopped, next.Edited, next.Hash = map[string]int64{}, map[string]int64{}, map[string]bool{}, p.sumManifest()
-	ids := make([]byte, 0, 32*len(m.Resources))
+	if waiting == nil {
+		next.Waiting = p.history.Waiting
+	}
+	m := p.Options.Whole
+	next.ids = make([]byte, 0, 32*len(m.Resources))
 	unselected := &model.Result{}
 	for i := range m.Resources {
-		r, o := &m.Resources[i], unselected
+		r := &m.Resources[i]
 		if len(results) > 0 && isResultOf(&results[0], r) {
-			o, results = &results[0], results[1:]
+			p.addResult(&next, r, &results[0])
+			results = results[1:]
 		} else {
-			o.ID = r.ID()
-		}
-		id := redact(o.ID)
-		if mark := s.chooseMark(r, o, redact); mark != 0 {
-			ids = append(append(append(ids, mark), id...), 0)
-		}
-		if since, ok := p.followStopped(r, o, id); ok {
-			next.Stopped[id] = since
-		}
-		switch since, fails := s.Failing[id]; {
-		case o.Status == model.Stable || o.Status == model.Changed:
-		case fails:
-			next.Failing[id] = since
-		case o.Status == model.Failed:
-			next.Failing[id] = p.Options.Now
-		}
-		if since, fails := next.Failing[id]; fails && p.lacksEdit(id, o, since == p.Options.Now && next.Hash != s.Hash) {
-			next.Edited[id] = true
+			unselected.ID = r.ID()
+			p.addResult(&next, r, unselected)
 		}
 	}
 	head, _ := json.Marshal(next) // strings and numbers only
-	return append(append(head, '\n'), ids...)
+	return slices.Concat(head, []byte{'\n'}, next.ids)
 }
 
-// lacksEdit returns history.Edited for a failing resource. isNew says that it has first failed in this run, after an edit.
-func (p *Records) lacksEdit(id string, o *model.Result, isNew bool) bool {
-	return model.WaitsForFailedEdits.In(p.Options.Whole.Edition) && (isNew || p.history.Edited[id] || o.Change.DiffSum != "")
+// addResult adds to the next history what is known of a resource after its result.
+func (p *Records) addResult(next *history, r *model.Resource, o *model.Result) {
+	id := p.Options.Redact(o.ID)
+	if mark := p.chooseMark(r, o); mark != 0 {
+		next.ids = append(next.ids, mark)
+		next.ids = append(next.ids, id...)
+		next.ids = append(next.ids, 0)
+	}
+	if since, isStopped := p.followStopped(r, o, id); isStopped {
+		next.Stopped[id] = since
+	}
+	since, fails := p.followFailing(o, id)
+	if !fails {
+		return
+	}
+	next.Failing[id] = since
+	followsEdit := since == p.Options.Now && next.Hash != p.history.Hash
+	if p.lacksEdit(id, o, followsEdit) {
+		next.Edited[id] = true
+	}
 }
+
+// followFailing returns the entry of history.Failing after a result. Only a success ends a failure.
+func (p *Records) followFailing(o *model.Result, id string) (since int64, fails bool) {
+	if isSuccess(o) {
+		return 0, false
+	}
+	if since, fails = p.history.Failing[id]; fails {
+		return since, true
+	}
+	return p.Options.Now, o.Status == model.Failed
+}
+
+// lacksEdit returns history.Edited for a failing resource. followsEdit says that it has first failed in this run,
+// after an edit.
+func (p *Records) lacksEdit(id string, o *model.Result, followsEdit bool) bool {
+	if !model.WaitsForFailedEdits.In(p.Options.Whole.Edition) {
+		return false
+	}
+	return followsEdit || p.history.Edited[id] || o.Change.DiffSum != ""
+}
+
+// chooseMark returns the mark of a resource after a result, or 0 for none.
+func (p *Records) chooseMark(r *model.Resource, o *model.Result) byte {
+	switch {
+	case r.Off != "":
+		return 0
+	case !isSuccess(o):
+		return p.history.findMark(r, p.Options.Redact)
+	case isLastingCommand(r, o):
+		return markCommand
+	}
+	return markSucceeded
+}
+
+// isLastingCommand reports whether a resource is a command that leaves something on the machine, and
+// whose departure is worth a note.
+func isLastingCommand(r *model.Resource, o *model.Result) bool {
+	if r.Type != CommandType || r.Keep {
+		return false
+	}
+	if len(o.Guards) == 0 && !r.Spec.About().Creates { // it runs in every apply
+		return false
+	}
+	return !r.Spec.About().Check
+}
+
+func isSuccess(o *model.Result) bool { return o.Status == model.Stable || o.Status == model.Changed }
 
 func isResultOf(o *model.Result, r *model.Resource) bool {
 	ref, _ := model.ParseRef(o.ID)
 	return ref == r.Ref
-}
-
-func (s *history) chooseMark(r *model.Resource, o *model.Result, redact func(string) string) byte {
-	switch {
-	case r.Off != "":
-		return 0
-	case o.Status != model.Stable && o.Status != model.Changed:
-		return s.findMark(r, redact)
-	case r.Type == CommandType && (len(o.Guards) > 0 || r.Spec.About().Creates) && !r.Spec.About().Check && !r.Keep:
-		return markCommand
-	}
-	return markSucceeded
 }
 
 // FailsSince returns since when a resource has failed in every apply, in Unix nanoseconds.
@@ -144,8 +198,8 @@ func (p *Records) FailsSince(r *model.Resource) (since int64, fails bool) {
 	return since, fails
 }
 
-// FailsToApplyEdit reports whether a resource has failed since an edit of the manifest, or with a change of content to make.
-// It is false before edition 3.
+// FailsToApplyEdit reports whether a resource has failed since an edit of the manifest, or with a change of
+// content to make. It is false before edition 3.
 func (p *Records) FailsToApplyEdit(r *model.Resource) bool {
 	return model.WaitsForFailedEdits.In(p.Options.Whole.Edition) && p.history.Edited[p.Options.Redact(r.ID())]
 }

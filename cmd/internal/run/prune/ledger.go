@@ -27,20 +27,24 @@ type Ledger struct {
 
 // Open writes the changed records to a journal, and returns the ledger for a walk of a manifest.
 func (p *Records) Open(j engine.Journal, walked *model.Manifest) (*Ledger, error) {
-	return &Ledger{journal: j, walked: walked, review: p}, appendRecords(j, p.Changed)
+	err := appendRecords(j, p.Changed)
+	return &Ledger{journal: j, walked: walked, review: p}, err
 }
 
-// Intent holds the records that were replaced for the time in which a resource acts.
+// Intent has the records that were replaced for the time in which a resource acts.
 type Intent struct {
 	resource *model.Resource
 	traces   int // of its check
 	former   []*model.Creation
-	others   map[string][]*model.Creation // by id, of the resources whose work it may do too
+	others   recordsByID // of the resources whose work it may do too
 }
+
+// isUnrecorded reports whether a resource can have no traces.
+func isUnrecorded(r *model.Resource) bool { return len(r.Objects) == 0 && !r.Removal }
 
 // Confirm records the traces of a resource that need not act.
 func (l *Ledger) Confirm(r *model.Resource, traces []model.Trace) error {
-	if len(r.Objects) == 0 && !r.Removal {
+	if isUnrecorded(r) {
 		return nil
 	}
 	return l.write(func() []*model.Creation { return l.confirm(r, traces) })
@@ -48,15 +52,15 @@ func (l *Ledger) Confirm(r *model.Resource, traces []model.Trace) error {
 
 // Intend records what a checked resource is about to create.
 func (l *Ledger) Intend(r *model.Resource, checked *model.Result) (Intent, error) {
-	if len(r.Objects) == 0 && !r.Removal {
+	if isUnrecorded(r) {
 		return Intent{}, nil
 	}
 	in := Intent{resource: r, traces: len(checked.Traces)}
-	err := l.write(func() (intended []*model.Creation) {
-		joint, others := l.intendForOthers(checked.Change.Shared)
-		intended, in.former = l.intend(r, checked.Traces)
-		in.others = others
-		return append(intended, joint...)
+	err := l.write(func() []*model.Creation {
+		var joint, own []*model.Creation
+		joint, in.others = l.intendForOthers(checked.Change.Shared)
+		own, in.former = l.intend(r, checked.Traces)
+		return append(own, joint...)
 	})
 	return in, err
 }
@@ -75,7 +79,8 @@ func (l *Ledger) Conclude(in Intent, o *model.Result) error {
 		default:
 			changed = l.restore(in.former)
 		}
-		return append(changed, l.restoreUnserved(in.others, o.Served)...)
+		unserved := l.restoreUnserved(in.others, o.Served)
+		return append(changed, unserved...)
 	})
 }
 
@@ -99,13 +104,20 @@ func (l *Ledger) write(change func() []*model.Creation) error {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.records == nil {
-		l.records = make(map[model.CreationKey]*model.Creation, len(l.review.Creations))
-		for _, c := range l.review.Creations {
-			l.records[c.Key()] = c
-		}
+	l.load()
+	changed := change()
+	return appendRecords(l.journal, changed)
+}
+
+// load makes records on first use. The caller has the lock.
+func (l *Ledger) load() {
+	if l.records != nil {
+		return
 	}
-	return appendRecords(l.journal, change())
+	l.records = make(map[model.CreationKey]*model.Creation, len(l.review.Creations))
+	for _, c := range l.review.Creations {
+		l.records[c.Key()] = c
+	}
 }
 
 // IsDropped reports whether a resource of this run has dropped a record.
@@ -119,14 +131,18 @@ func (l *Ledger) IsDropped(key model.CreationKey) bool {
 }
 
 // FindProof is a model.Ask.Proof.
-func (l *Ledger) FindProof(o model.Object) (proof string) {
-	_ = l.write(func() []*model.Creation { // which cannot fail without records to append
-		if c := l.records[model.CreationKey{Object: o}]; c != nil && !c.Found && len(c.Proofs) > 0 {
-			proof = c.Proofs[len(c.Proofs)-1]
-		}
-		return nil
-	})
-	return proof
+func (l *Ledger) FindProof(o model.Object) string {
+	if l == nil {
+		return ""
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.load()
+	c := l.records[model.CreationKey{Object: o}]
+	if c == nil || c.Found || len(c.Proofs) == 0 {
+		return ""
+	}
+	return c.Proofs[len(c.Proofs)-1]
 }
 
 func appendRecords(j engine.Journal, creations []*model.Creation) error {
@@ -145,17 +161,19 @@ func appendRecords(j engine.Journal, creations []*model.Creation) error {
 func (l *Ledger) intend(r *model.Resource, traces []model.Trace) (intended, former []*model.Creation) {
 	for _, trace := range traces {
 		next, last := l.follow(r, trace)
-		if next == nil || next.ID == "" {
+		if next == nil || isDrop(next) {
 			continue
 		}
-		if last != nil && last.Found == next.Found { // also for a creation: a block counts as created when it is replaced
+		// Also a creation keeps the former proofs: a block counts as created when it is replaced.
+		if last != nil && last.Found == next.Found {
 			kept := slices.DeleteFunc(slices.Clone(last.Proofs), func(proof string) bool { return proof == trace.Proof })
 			next.Proofs = append(kept[max(0, len(kept)-maxProofs):], next.Proofs...)
 		}
 		if last == nil {
 			last = Dropped(next)
 		}
-		intended, former = l.put(intended, next), append(former, last)
+		intended = l.put(intended, next)
+		former = append(former, last)
 	}
 	return intended, former
 }
@@ -182,69 +200,16 @@ func (l *Ledger) restore(former []*model.Creation) (changed []*model.Creation) {
 	return changed
 }
 
-// describe returns the object of a trace as a record has it.
-func (l *Ledger) describe(r *model.Resource, trace model.Trace) model.Creation {
-	c := model.Creation{Object: trace.Object, Part: trace.Part, Found: trace.How == model.TraceFound}
-	if !r.Removal { // whose part is a stored one
-		c.Part = storedPart(c.Part, l.review.Options.Sum)
-	}
-	if trace.Proof != "" {
-		c.Proofs = []string{trace.Proof}
-	}
-	return c
-}
-
-// follow returns the record after a trace, nil when it changes none, and the record before it.
-func (l *Ledger) follow(r *model.Resource, trace model.Trace) (next, last *model.Creation) {
-	c := l.describe(r, trace)
-	last = l.records[c.Key()]
-	r = l.findRecipient(r, trace)
-	if trace.How == model.TraceChanged && l.isRespelled(c.Key()) {
-		trace.How = model.TraceCreated
-	}
-	switch {
-	case last != nil && last.Keep, r.Keep && trace.How != model.TraceGone:
-		return nil, last
-	case trace.How == model.TraceGone:
-		return Dropped(&c), last
-	case trace.How == model.TraceChanged && last == nil, last != nil && (c.Found && !last.Found || last.IsBaseline()):
-		return nil, last
-	case l.review.Options.Redact(c.Name) != c.Name: // the state holds no secret
-		return nil, last
-	case trace.How == model.TraceChanged:
-		c.Found = last.Found
-	}
-	return l.review.ownedBy(c, r, l.walked), last
-}
-
-// findRecipient returns the resource that gets the record of a trace: the one that has acted, or for an
-// object that a removal hands over, the one that declares it.
-func (l *Ledger) findRecipient(acted *model.Resource, trace model.Trace) *model.Resource {
-	if !acted.Removal || trace.How != model.TraceCreated {
-		return acted
-	}
-	for i := range l.walked.Resources {
-		r := &l.walked.Resources[i]
-		if slices.ContainsFunc(r.Objects, func(c model.Claim) bool { return c.Object == trace.Object && c.Role == model.RoleOwns }) {
-			return r
-		}
-	}
-	return acted
-}
-
-// isRespelled reports whether settle has created an object that has a record only under another path.
-func (l *Ledger) isRespelled(key model.CreationKey) bool {
-	former := l.records[l.review.respelled[key]]
-	return l.records[key] == nil && former != nil && !former.Found
-}
-
 // put makes a record the current one, and adds it to a list unless that changes nothing.
 func (l *Ledger) put(changed []*model.Creation, c *model.Creation) []*model.Creation {
 	key := c.Key()
-	switch last := l.records[key]; {
-	case c.ID == "" && last == nil, last != nil && isSame(c, last):
+	last := l.records[key]
+	switch {
+	case last == nil && isDrop(c):
 		return changed
-	case c.ID == "":
+	case last != nil && isSame(c, last):
+		return changed
+	case isDrop(c):
 		delete(l.records, key)
 		if l.OnDrop != nil {
 			l.OnDrop(last)
@@ -255,59 +220,35 @@ func (l *Ledger) put(changed []*model.Creation, c *model.Creation) []*model.Crea
 	return append(changed, c)
 }
 
-// Dropped returns the record that drops another one.
-func Dropped(c *model.Creation) *model.Creation {
-	return &model.Creation{Object: c.Object, Part: c.Part}
-}
-
-// ownedBy returns a record with the details of its resource, which its removal needs later.
-func (p *Records) ownedBy(c model.Creation, r *model.Resource, m *model.Manifest) *model.Creation {
-	c.ID, c.Backup, c.Subscribers, c.Instances, c.After, c.Rival = r.ID(), r.Backup, r.Subscribers, r.Instances, nil, ""
-	c.Settings, c.Dependents, c.Restarts, c.Left = nil, p.dependents()[c.ID], p.restarts()[c.ID], 0
-	c.Restored = false
-	for _, name := range r.Settings {
-		c.Settings = append(c.Settings, p.stamps()[name])
-	}
-	if origin, ok := p.stamps()[originSetting]; ok {
-		c.Settings = append(c.Settings, origin)
-	}
-	for _, e := range r.Upstream {
-		if on := &m.Resources[e.On]; len(on.Objects) > 0 {
-			c.After = append(c.After, on.ID())
-		}
-	}
-	return &c
-}
-
-func isSame(a, b *model.Creation) bool {
-	return a.ID == b.ID && a.Part == b.Part && a.Found == b.Found && a.Backup == b.Backup && a.Rival == b.Rival &&
-		slices.Equal(a.Proofs, b.Proofs) && slices.Equal(a.Subscribers, b.Subscribers) && slices.Equal(a.After, b.After) &&
-		slices.Equal(a.Settings, b.Settings) && slices.Equal(a.Dependents, b.Dependents) &&
-		slices.Equal(a.Restarts, b.Restarts) && slices.Equal(a.Instances, b.Instances) && a.Left == b.Left && a.Restored == b.Restored
-}
+// recordsByID are records by the id of their resource.
+type recordsByID map[string][]*model.Creation
 
 // intendForOthers returns the records of the resources whose work another one is about to do. The run may end
 // before their turn, and a later one would find their objects without a record.
-func (l *Ledger) intendForOthers(shared *model.SharedWork) (intended []*model.Creation, former map[string][]*model.Creation) {
+func (l *Ledger) intendForOthers(shared *model.SharedWork) (intended []*model.Creation, former recordsByID) {
 	if shared == nil || len(shared.Traces) == 0 {
 		return nil, nil
 	}
-	former = map[string][]*model.Creation{}
+	former = recordsByID{}
 	for i := range l.walked.Resources {
 		r := &l.walked.Resources[i]
-		if traces := shared.Traces[r.ID()]; len(traces) > 0 && !r.Keep && !r.Removal {
-			next, replaced := l.intend(r, traces)
-			intended, former[r.ID()] = append(intended, next...), replaced
+		traces := shared.Traces[r.ID()]
+		if len(traces) == 0 || r.Keep || r.Removal {
+			continue
 		}
+		next, replaced := l.intend(r, traces)
+		intended = append(intended, next...)
+		former[r.ID()] = replaced
 	}
 	return intended, former
 }
 
 // restoreUnserved takes back the records of intendForOthers for the resources whose work was not done.
-func (l *Ledger) restoreUnserved(former map[string][]*model.Creation, served []string) (changed []*model.Creation) {
+func (l *Ledger) restoreUnserved(former recordsByID, served []string) (changed []*model.Creation) {
 	for _, id := range slices.Sorted(maps.Keys(former)) {
 		if !slices.Contains(served, id) {
-			changed = append(changed, l.restore(former[id])...)
+			restored := l.restore(former[id])
+			changed = append(changed, restored...)
 		}
 	}
 	return changed

@@ -11,13 +11,23 @@ import (
 
 // IsStopped reports whether onlyif has kept a resource from acting.
 func IsStopped(o *model.Result) bool {
-	return o.Status == model.Stable && slices.Contains(o.Causes, model.Cause{Kind: model.CauseGuard, Property: "onlyif"})
+	byOnlyif := model.Cause{Kind: model.CauseGuard, Property: "onlyif"}
+	return o.Status == model.Stable && slices.Contains(o.Causes, byOnlyif)
+}
+
+// isTestedByGuard reports whether a resource is a service that has to stand, and whose onlyif counts as a test
+// of its configuration. Before edition 3, only on_refresh: check makes a guard such a test.
+func (p *Records) isTestedByGuard(r *model.Resource) bool {
+	if r.Off != "" || r.IgnoreFailure || !OwnsKind(r, model.ObjectUnit) {
+		return false
+	}
+	return r.OnRefresh == model.RefreshChecks || model.KeepsDaemonsForGuards.In(p.Options.Whole.Edition)
 }
 
 // StoppedSince reports whether a service does not stand while onlyif stops it, and since when that is so. It is
-// new, or is refused a refresh. Before edition 3, only on_refresh: check makes a guard a test of the configuration.
+// new, or is refused a refresh.
 func (p *Records) StoppedSince(r *model.Resource, isRefreshed bool) (since int64, ok bool) {
-	if r.Off != "" || r.IgnoreFailure || !OwnsKind(r, model.ObjectUnit) || r.OnRefresh != model.RefreshChecks && !model.KeepsDaemonsForGuards.In(p.Options.Whole.Edition) {
+	if !p.isTestedByGuard(r) {
 		return 0, false
 	}
 	if since, ok = p.history.Stopped[p.Options.Redact(r.ID())]; ok {
@@ -31,7 +41,7 @@ func (p *Records) followStopped(r *model.Resource, o *model.Result, id string) (
 	switch {
 	case IsStopped(o):
 		return p.StoppedSince(r, model.HasCause(o.Causes, model.CauseOwed))
-	case o.Status == model.Stable || o.Status == model.Changed:
+	case isSuccess(o):
 		return 0, false
 	}
 	since, ok = p.history.Stopped[id]

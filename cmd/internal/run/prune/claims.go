@@ -1,0 +1,68 @@
+package prune
+
+import (
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// listHeader begins the list of a manifest's claims. A zero byte ends each field after it: the
+// name of the manifest, and then the role with the kind, the part and the name of each claim.
+const listHeader = "settle objects 1\x00"
+
+// ListClaims returns the claims of a manifest as the state keeps them for other manifests. It
+// returns nil without claims.
+func ListClaims(m *model.Manifest, sum model.KeyedSum, redact func(string) string) (text []byte) {
+	for i := range m.Resources {
+		for _, c := range m.Resources[i].Objects {
+			if text == nil {
+				text = make([]byte, 0, 128*(len(m.Resources)-i))
+				text = append(text, listHeader+m.Identity+"\x00"...)
+			}
+			text = append(text, '0'+byte(c.Role))
+			for _, field := range [...]string{c.Kind, storedPart(c.Part, sum), redact(storedName(c.Object, sum))} {
+				text = append(text, field...)
+				text = append(text, 0)
+			}
+		}
+	}
+	return text
+}
+
+// addList adds the claims in a text of ListClaims. It stops where the text is damaged.
+func (t *owners) addList(text []byte) {
+	list, ok := strings.CutPrefix(string(text), listHeader)
+	if !ok {
+		return
+	}
+	fields := strings.Split(list, "\x00")
+	manifest := fields[0]
+	for rest := fields[1:]; len(rest) >= 3; rest = rest[3:] {
+		roleAndKind, part, name := rest[0], rest[1], rest[2]
+		if roleAndKind == "" {
+			return
+		}
+		object := model.Object{Kind: roleAndKind[1:], Name: name}
+		claim := &model.Claim{Object: object, Part: part, Role: model.Role(roleAndKind[0] - '0')}
+		t.add(claimant{Claim: claim, manifest: manifest})
+	}
+}
+
+// storedPart returns a part as the state has it. The key of a piece may be content.
+func storedPart(part string, sum model.KeyedSum) string {
+	if !model.IsPiece(part) {
+		return part
+	}
+	return model.Piece(shorten(sum(part)))
+}
+
+// storedName returns the name of an object as the list of claims has it.
+func storedName(o model.Object, sum model.KeyedSum) string {
+	if o.Kind != model.ObjectText {
+		return o.Name
+	}
+	return shorten(sum(o.Name))
+}
+
+// shorten returns as much of a digest as a record needs.
+func shorten(digest string) string { return digest[:24] }

@@ -1,0 +1,75 @@
+package prune
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Dropped returns the record that drops another one.
+func Dropped(c *model.Creation) *model.Creation {
+	return &model.Creation{Object: c.Object, Part: c.Part}
+}
+
+// isDrop reports whether a record is a result of Dropped.
+func isDrop(c *model.Creation) bool { return c.ID == "" }
+
+// hasSecret reports whether a name must stay out of the state.
+func (p *Records) hasSecret(name string) bool { return p.Options.Redact(name) != name }
+
+// ownedBy returns a record with the details of its resource, which its removal needs later. The edges
+// of the resource lead into m.
+func (p *Records) ownedBy(c model.Creation, r *model.Resource, m *model.Manifest) *model.Creation {
+	c.ID = r.ID()
+	c.Backup = r.Backup
+	c.Subscribers = r.Subscribers
+	c.Instances = r.Instances
+	c.Dependents = p.dependents()[c.ID]
+	c.Restarts = p.restarts()[c.ID]
+	c.Settings = p.listStampsOf(r)
+	c.After = listUpstream(r, m)
+
+	// Only an object without an owner has these.
+	c.Left = 0
+	c.Rival = ""
+	c.Restored = false
+	return &c
+}
+
+// listStampsOf returns Creation.Settings for the objects of a resource.
+func (p *Records) listStampsOf(r *model.Resource) (stamps []string) {
+	for _, name := range r.Settings {
+		stamps = append(stamps, p.stamps()[name])
+	}
+	if origin, ok := p.stamps()[originSetting]; ok {
+		stamps = append(stamps, origin)
+	}
+	return stamps
+}
+
+// listUpstream returns the ids of the resources with objects on which a resource depends.
+func listUpstream(r *model.Resource, m *model.Manifest) (ids []string) {
+	for _, e := range r.Upstream {
+		if on := &m.Resources[e.On]; len(on.Objects) > 0 {
+			ids = append(ids, on.ID())
+		}
+	}
+	return ids
+}
+
+// isSame reports whether two records of one object say the same.
+func isSame(a, b *model.Creation) bool {
+	switch {
+	case a.ID != b.ID, a.Part != b.Part, a.Found != b.Found, a.Backup != b.Backup:
+		return false
+	case a.Left != b.Left, a.Rival != b.Rival, a.Restored != b.Restored:
+		return false
+	case !slices.Equal(a.Proofs, b.Proofs), !slices.Equal(a.Settings, b.Settings):
+		return false
+	case !slices.Equal(a.After, b.After), !slices.Equal(a.Instances, b.Instances):
+		return false
+	case !slices.Equal(a.Subscribers, b.Subscribers), !slices.Equal(a.Restarts, b.Restarts):
+		return false
+	}
+	return slices.Equal(a.Dependents, b.Dependents)
+}

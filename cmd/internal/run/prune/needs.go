@@ -1,0 +1,91 @@
+package prune
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// findNeed keeps an object that a resource or another manifest still needs. A resource may instead need the
+// place of the object: then the leftover is marked as in the way, and goes.
+func (p *Records) findNeed(l *Leftover) Stay {
+	if !p.Options.Prune {
+		return Stay{}
+	}
+	user, isUsed := p.findUser(l.Key())
+	switch {
+	case !isUsed:
+		return Stay{}
+	case l.IsInTheWay && user.resource != nil:
+		return Stay{}
+	case p.isInTheWay(l.Creation, user):
+		l.IsInTheWay = true
+		return Stay{}
+	case user.IsExclusive() && user.resource == nil:
+		return Stay{Why: OtherManifest, Text: "it belongs to " + user.String()}
+	}
+	stay := Stay{Why: Needed, ID: user.id(), Text: user.String() + " still needs it"}
+	if p.isNeededOnlyForHome(l) {
+		stay.Why = NeededForHome
+	}
+	return stay
+}
+
+// isInTheWay reports whether a claim is of a path below a former file. A former link is of use to
+// such a path, unless the resource would create the directory.
+func (p *Records) isInTheWay(c *model.Creation, user claimant) bool {
+	if c.Kind != model.ObjectPath || slices.Contains(c.Proofs, model.ProofOfDirectory) {
+		return false
+	}
+	name := p.Resolve(c.Name)
+	if isLink := p.Options.Real(name) != name; isLink {
+		return user.makesParents() && strings.HasPrefix(user.Name, c.Name+"/")
+	}
+	return strings.HasPrefix(p.Resolve(user.Name), name+"/")
+}
+
+// findUser returns a claim that needs an object: of this manifest or another one, and under any
+// of the object's paths.
+func (p *Records) findUser(key model.CreationKey) (claimant, bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.all == nil {
+		p.all = p.listAllClaims()
+	}
+	user, ok := p.all.findUser(key)
+	if ok || key.Kind != model.ObjectPath {
+		return user, ok
+	}
+	key.Name = p.Resolve(key.Name)
+	return p.all.findUser(key)
+}
+
+// listAllClaims returns the claims of all manifests, and the sources of this one.
+func (p *Records) listAllClaims() *owners {
+	m := p.Options.Whole
+	all := newOwners(m, p.Options.Sum)
+	for i := range m.Resources {
+		r := &m.Resources[i]
+		if r.Off != "" {
+			continue
+		}
+		for _, source := range r.Spec.About().Sources {
+			need := &model.Claim{Object: model.PathObject(path.Clean(source)), Role: model.RoleNeeds}
+			all.add(claimant{Claim: need, resource: r})
+		}
+	}
+	for _, text := range p.Options.Others() {
+		all.addList(text)
+	}
+	dirs := map[string]string{}
+	all.addRealPaths(func(name string) string {
+		dir := path.Dir(name)
+		if dirs[dir] == "" {
+			dirs[dir] = p.Options.Real(dir)
+		}
+		return path.Join(dirs[dir], path.Base(name))
+	})
+	return all
+}

@@ -1,0 +1,134 @@
+package prune
+
+import (
+	"cmp"
+	"path"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/disk"
+)
+
+// review returns the current form of a record, and notes it when it has no owner.
+func (p *Records) review(c *model.Creation) *model.Creation {
+	owner, isOwned := p.findOwner(c)
+	switch {
+	case c.Keep:
+		return p.reviewKept(c, owner, isOwned)
+	case isOwned:
+		return p.reviewOwned(c, owner)
+	case c.IsBaseline(), p.isOffWithKeep(c.ID):
+		return Dropped(c)
+	case isAdopted(c):
+		return p.reviewAdopted(c)
+	}
+	return p.reviewUnowned(c)
+}
+
+// reviewOwned gives a record the details of the resource that claims its object.
+func (p *Records) reviewOwned(c *model.Creation, owner claimant) *model.Creation {
+	ref, _ := model.ParseRef(c.ID)
+	switch {
+	case p.Options.Prune && owner.needsOtherKind(c):
+		return p.leave(c, &Leftover{IsInTheWay: true})
+	case owner.resource.Keep:
+		return Dropped(c)
+	case owner.isOfType(ref.Type):
+		next := p.ownedBy(*c, owner.resource, p.Options.Whole)
+		next.Part = owner.choosePart(c)
+		return next
+	case model.IsPiece(c.Part): // a piece ends with the content that replaces it
+		return Dropped(c)
+	}
+	// The record keeps its resource, because only the type that has made the proofs can read them.
+	next := *c
+	next.Left = 0
+	next.Restored = false
+	return &next
+}
+
+// reviewUnowned notes a record as left behind, unless it is of a parent that is still in use.
+func (p *Records) reviewUnowned(c *model.Creation) *model.Creation {
+	if c.Part == model.PartParent {
+		if p.aboveKept()[c.Name] {
+			return Dropped(c)
+		}
+		if _, isInUse := p.own().findBelow(c.Name); isInUse {
+			return withoutRestored(c)
+		}
+	}
+	var mover *model.Resource
+	if c.Found && c.Kind == model.ObjectPath {
+		mover = p.declared()[c.ID]
+	}
+	if mover != nil && mover.Keep {
+		return Dropped(c)
+	}
+	return p.leave(c, &Leftover{HasMoved: mover != nil})
+}
+
+func withoutRestored(c *model.Creation) *model.Creation {
+	if !c.Restored {
+		return c
+	}
+	next := *c
+	next.Restored = false
+	return &next
+}
+
+// leave notes a record as left behind, and returns its current form.
+func (p *Records) leave(c *model.Creation, l *Leftover) *model.Creation {
+	next := *c
+	next.Left = cmp.Or(c.Left, p.Options.Now)
+	next.Rival = p.chooseRival(c)
+	next.Settings = p.withoutOwnOrigin(c)
+	l.Creation = &next
+	p.Leftovers = append(p.Leftovers, l)
+	return &next
+}
+
+// findOwner returns the claim that keeps a creation in the manifest, also by another path to it.
+func (p *Records) findOwner(c *model.Creation) (claimant, bool) {
+	owner, ok := p.own().find(c)
+	if ok || c.Kind != model.ObjectPath {
+		return owner, ok
+	}
+	resolved := p.Resolve(c.Name)
+	if owner, ok := p.findOwnerByLink(c, resolved); ok {
+		return owner, true
+	}
+	return p.findTreeByLink(c, resolved)
+}
+
+// findOwnerByLink returns a claim that owns the path of a record under another name, and notes that name.
+func (p *Records) findOwnerByLink(c *model.Creation, resolved string) (claimant, bool) {
+	user, ok := p.findUser(c.Key())
+	if !ok || user.resource == nil {
+		return claimant{}, false
+	}
+	if !user.IsExclusive() || user.editsOnly(c) {
+		return claimant{}, false
+	}
+	if p.Resolve(user.Name) != resolved { // the claim is of a path below it
+		return claimant{}, false
+	}
+	p.respelled[model.CreationKey{Object: user.Object, Part: c.Key().Part}] = c.Key()
+	return user, true
+}
+
+// findTreeByLink returns a tree that has the path of a record as a copy under another name, and notes that name.
+func (p *Records) findTreeByLink(c *model.Creation, resolved string) (claimant, bool) {
+	for _, tree := range p.own().trees {
+		rest, isBelow := strings.CutPrefix(resolved, p.Options.Real(tree)+"/")
+		if !isBelow || disk.IsWithin(c.Name, tree) {
+			continue
+		}
+		respelled := *c
+		respelled.Name = path.Join(tree, rest)
+		if owner, ok := p.own().find(&respelled); ok {
+			p.respelled[respelled.Key()] = c.Key()
+			return owner, true
+		}
+	}
+	return claimant{}, false
+}

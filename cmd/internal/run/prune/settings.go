@@ -1,0 +1,120 @@
+package prune
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// A setting is a value from outside the manifest that decides whether an object is declared: a given variable, a
+// variable of the environment or a declared fact. A record has a stamp of each of its settings: NAME=DIGEST.
+
+func nameOf(stamp string) string {
+	name, _, _ := strings.Cut(stamp, "=")
+	return name
+}
+
+func isOwnFact(setting string) bool { return strings.HasPrefix(setting, model.FactSetting) }
+
+func isEnv(setting string) bool { return strings.HasPrefix(setting, "env.") }
+
+// listStamps returns the stamps of this run, by the name of their setting.
+func (p *Records) listStamps() map[string]string {
+	all := make(map[string]string, len(p.Options.Whole.Settings))
+	for name, value := range p.Options.Whole.Settings {
+		stamp := name + "="
+		all[name] = stamp + shorten(p.Options.Sum(stamp+value))
+	}
+	for name, sum := range p.Options.Facts {
+		all[name] = name + "=" + shorten(sum)
+	}
+	if p.Options.Origin != "" {
+		all[originSetting] = originSetting + "=" + shorten(p.Options.Origin)
+	}
+	return all
+}
+
+// findMovedFact keeps an object that depends on a declared fact, unless the fact is known to have its recorded value.
+func (p *Records) findMovedFact(l *Leftover) Stay {
+	settings := l.Settings
+	if off := p.off()[l.ID]; off != nil {
+		settings = slices.Concat(settings, off.Settings)
+	}
+	for _, setting := range settings {
+		if p.isMovedFact(setting, l.Settings) {
+			return Stay{Why: MovedFact, Text: "it depends on a fact that the manifest reads from the machine"}
+		}
+	}
+	return Stay{}
+}
+
+// isMovedFact reports whether a stamp or a name is of a fact that may differ from the recorded stamps.
+func (p *Records) isMovedFact(setting string, recorded []string) bool {
+	name := nameOf(setting)
+	if !isOwnFact(name) {
+		return false
+	}
+	if p.Options.Facts[name] != "" {
+		return !slices.Contains(recorded, p.stamps()[name])
+	}
+	if _, isUsed := p.Options.Whole.Settings[name]; isUsed { // the run does not know its value
+		return true
+	}
+	return !p.isReadElsewhere(setting)
+}
+
+// instanceInFact matches the name of the instance in the stamp of its fact: host.pool#shop/php=DIGEST.
+var instanceInFact = model.Pattern(`#.*/`)
+
+// isReadElsewhere reports whether another instance of a type has the value of a fact that a departed one had.
+func (p *Records) isReadElsewhere(recorded string) bool {
+	want := instanceInFact().ReplaceAllString(recorded, "#/")
+	for name := range p.Options.Facts {
+		if instanceInFact().ReplaceAllString(p.stamps()[name], "#/") == want {
+			return true
+		}
+	}
+	return false
+}
+
+func (p *Records) findEnvCondition(l *Leftover) Stay {
+	off := p.off()[l.ID]
+	if off == nil || !p.dependsOnEnv(off, l.Settings) {
+		return Stay{}
+	}
+	return Stay{Why: ReadsEnv, Text: "its when reads the environment, which may differ in the next run"}
+}
+
+// dependsOnEnv reports whether a resource may be off because of the environment. Of its settings, those
+// that still have their recorded stamp do not count.
+func (p *Records) dependsOnEnv(off *model.Resource, recorded []string) bool {
+	if off.OffBy.NamesEnv {
+		return true
+	}
+	return slices.ContainsFunc(off.Settings, func(name string) bool {
+		return isEnv(name) && !slices.Contains(recorded, p.stamps()[name])
+	})
+}
+
+// findOtherSetting keeps an object for its first setting that has another stamp in this run. A setting that
+// the manifest does not read any more protects nothing.
+func (p *Records) findOtherSetting(l *Leftover) Stay {
+	for _, recorded := range l.Settings {
+		name := nameOf(recorded)
+		if now, isRead := p.stamps()[name]; isRead && now != recorded {
+			return p.explainOtherSetting(name)
+		}
+	}
+	return Stay{}
+}
+
+func (p *Records) explainOtherSetting(name string) Stay {
+	switch {
+	case name == originSetting:
+		return p.explainOtherOrigin()
+	case isEnv(name):
+		return Stay{Why: OtherSetting, Text: "it was applied with another value of " + name}
+	}
+	return Stay{Why: OtherSetting, Text: "it was applied with a value for " + name + ", and this run gives none"}
+}

@@ -1,0 +1,60 @@
+package prune
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// typeName returns the name of the type in the id of a resource.
+func typeName(id string) string {
+	ref, _ := model.ParseRef(id)
+	return ref.Type
+}
+
+// findType returns the type of the resource with an id, or nil.
+func (p *Records) findType(id string) *model.Type {
+	name := typeName(id)
+	at := slices.IndexFunc(p.Options.Types, func(t model.Type) bool { return t.Name == name })
+	if at < 0 {
+		return nil
+	}
+	return &p.Options.Types[at]
+}
+
+// makeRemoval returns Leftover.Spec. A leftover that stays gets one too, which tells whether its object is gone.
+func (p *Records) makeRemoval(l *Leftover) model.Spec {
+	typ := p.findType(l.ID)
+	if typ == nil || typ.Remove == nil {
+		return nil
+	}
+	left := leftoverOf(l.Creation)
+	left.IsStep = p.Options.Prune && !l.Stay.IsSet()
+	left.Edition = p.Options.Whole.Edition
+	return typ.Remove(left)
+}
+
+// leftoverOf returns a record as a type sees it.
+func leftoverOf(c *model.Creation) model.Leftover {
+	return model.Leftover{ID: c.ID, Object: c.Object, Part: c.Part, Proofs: c.Proofs, Backup: c.Backup, Found: c.Found}
+}
+
+func (p *Records) findPassiveType(l *Leftover) Stay {
+	if p.findType(l.ID) == nil {
+		return Stay{}
+	}
+	return Stay{Why: TypeRemovesNothing, Text: "its type removes nothing"}
+}
+
+func (p *Records) findInvalidType(l *Leftover) Stay {
+	problem := p.Options.Invalid[typeName(l.ID)]
+	if problem == "" {
+		return Stay{}
+	}
+	return Stay{Why: InvalidType, Text: "its type is invalid: " + problem}
+}
+
+// findMissingType always applies, so that no leftover without a Spec gets a removal.
+func (p *Records) findMissingType(l *Leftover) Stay {
+	return Stay{Why: MissingType, Text: "the folder of its type, types/" + typeName(l.ID) + ", is gone"}
+}
