@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/settle-cm/settle/cmd/internal/run/sshd"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
 )
@@ -70,5 +69,5 @@ func (g *guesser) rememberFirewall(p past) {
 		return
 	}
 	// An sshd that the run first starts behind a firewall has taken no one's login.
-	p[reachableKey] = sshd.Systemctl("is-active", "ssh.service", "ssh.socket", "sshd.service", "sshd.socket") == nil
+	p[reachableKey] = g.opts.RunsSSHD()
 }

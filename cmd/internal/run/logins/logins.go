@@ -49,6 +49,7 @@ type Options struct {
 	// AddFirewalls adds the types that can lock the admins out although the manifest does not use them.
 	AddFirewalls func([]model.Type) []model.Type
 	HasAccount   func(name string) bool
+	RunsSSHD     func() bool
 
 	IsOverSSH bool
 	// HasLogin reports whether a new login tells of a lock-out.

@@ -40,6 +40,11 @@ func Reload() (err error) {
 	return err
 }
 
+// IsActive reports whether sshd runs, or its socket listens.
+func IsActive() bool {
+	return Systemctl("is-active", "ssh.service", "ssh.socket", "sshd.service", "sshd.socket") == nil
+}
+
 // HasSocket reports whether sshd starts by its socket, which may have failed.
 func HasSocket() bool {
 	return Systemctl("is-active", "ssh.socket") == nil || Systemctl("is-failed", "ssh.socket") == nil

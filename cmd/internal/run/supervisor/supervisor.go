@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/run/logins"
+	"github.com/settle-cm/settle/cmd/internal/run/sshd"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
@@ -78,7 +79,7 @@ func New(opts Options) *Supervisor {
 			return p.Whole, p.Types
 		},
 		Creations: func() []*model.Creation { return opts.Memory.Creations },
-		Reversers: s.newReversers, AddFirewalls: opts.AddFirewalls, HasAccount: logins.HasAccount,
+		Reversers: s.newReversers, AddFirewalls: opts.AddFirewalls, HasAccount: logins.HasAccount, RunsSSHD: sshd.IsActive,
 		IsOverSSH: !opts.Rollout.IsZero(), HasLogin: s.hasLogin, FollowsLockOut: s.hold.isOfLockOut,
 	})
 	return s

@@ -1,0 +1,120 @@
+package logins_test
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/cmd/internal/run/logins"
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/model"
+)
+
+const pam = "/etc/pam.d/sshd"
+
+// newHold returns the hold of a lock-out by file#pam.
+func newHold(sight undo.Sight) *undo.Hold {
+	return &undo.Hold{IsOfLockOut: true, Sight: sight, Changes: map[string]string{"file#pam": ""}, Gates: []model.Object{model.PathObject(pam)}}
+}
+
+func TestWhichRunMightNotNoticeALockOut(t *testing.T) {
+	for _, c := range []struct {
+		name      string
+		undone    undo.Sight
+		sudoUser  string
+		isOverSSH bool
+		want      bool
+	}{
+		{name: "a timer after a timer", undone: undo.SeesFiles},
+		{name: "a timer after a person", undone: undo.SeesCaller, want: true},
+		{name: "a person after a person", undone: undo.SeesCaller, sudoUser: "ann"},
+		{name: "a local run after one over ssh", undone: undo.SeesLogin, sudoUser: "ann", want: true},
+		{name: "a run over ssh after one over ssh", undone: undo.SeesLogin, isOverSSH: true},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Setenv("SSH_CONNECTION", "")
+			t.Setenv("SUDO_USER", c.sudoUser)
+			unseen := (&machine{isOverSSH: c.isOverSSH}).newGuesses().FindUnseen(newHold(c.undone))
+			expect(t, "it sees less", unseen != nil, c.want)
+		})
+	}
+}
+
+func plan(id, path string, action model.Action) model.Result {
+	o := model.Result{ID: id, Status: model.WouldRun, Action: action}
+	o.Reversal = &model.Reversal{Subjects: []model.Subject{{Object: model.PathObject(path)}}}
+	return o
+}
+
+func withStatus(o model.Result, status model.Status) model.Result {
+	o.Status = status
+	return o
+}
+
+// newUnseen returns the hold for a timer, on a machine with the admin ann and the leaver ben.
+func newUnseen() *logins.Unseen {
+	m := &machine{users: "ann; ben", leavers: "ben", grants: map[string][]model.Grant{}}
+	for name, rule := range map[string]string{"ann": "ann ALL", "ben": "ben ALL", "ops": "%ops ALL"} {
+		m.grants["/etc/sudoers.d/"+name] = parseGrants(sudoers, rule)
+	}
+	return m.newGuesses().FindUnseen(newHold(undo.SeesLogin))
+}
+
+func TestWhatARunThatSeesLessSkips(t *testing.T) {
+	undone, newRules := plan("file#pam", pam, model.ActionChange), plan("file#sudo", sudoers, model.ActionCreate)
+	remove := func(name string) model.Result {
+		return plan("file#"+name, "/etc/sudoers.d/"+name, model.ActionRemove)
+	}
+	for _, c := range []struct {
+		name    string
+		planned []model.Result
+		want    string
+	}{
+		{"the undone file, also after a correction", []model.Result{undone}, "file#pam"},
+		{"the same file under another id", []model.Result{plan("line#pam", pam, model.ActionChange)}, "line#pam"},
+		{"any file of sshd or sudo", []model.Result{plan("file#sshd", sshd, model.ActionChange), newRules}, "file#sshd file#sudo"},
+		{"no other file", []model.Result{plan("file#motd", "/etc/motd", model.ActionChange)}, ""},
+		{"nothing after a revert", []model.Result{withStatus(undone, model.Stable)}, ""},
+		{"an undone file that may become due, beside one that is", []model.Result{withStatus(undone, model.MayRun), newRules}, "file#pam file#sudo"},
+		{"not the removal of one user's rules", []model.Result{remove("ann")}, ""},
+		{"unless a skipped file may be their successor", []model.Result{remove("ann"), remove("ben"), newRules}, "file#ann file#sudo"},
+		{"the removal of a group's rules", []model.Result{remove("ops")}, "file#ops"},
+		{"the removal of rules that cannot be read", []model.Result{remove("other")}, "file#other"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			held := newUnseen().ListHeld(t.Context(), c.planned)
+			expect(t, "the held resources", strings.Join(slices.Sorted(maps.Keys(held)), " "), c.want)
+		})
+	}
+}
+
+func TestWhatARunThatSeesLessPrunes(t *testing.T) {
+	membership := func(name string) model.Object { return model.Object{Kind: model.ObjectMembership, Name: name} }
+	for _, c := range []struct {
+		name         string
+		left         model.Object
+		skipsChanges bool
+		want         logins.Removal
+	}{
+		{"a leaver's account goes", model.UserObject("ben"), true, logins.LeaversRemoval},
+		{"so does his own file of sudoers", model.PathObject("/etc/sudoers.d/ben"), true, logins.LeaversRemoval},
+		{"a file of sshd stays", model.PathObject("/etc/ssh/sshd_config.d/port.conf"), false, logins.RepeatsRemoval},
+		{"a membership of a renamed group stays while the new rule is skipped", membership("ann in ben"), true, logins.RepeatsRemoval},
+		{"it goes when nothing is skipped", membership("ann in ben"), false, logins.OtherRemoval},
+		{"any other file has the rules of each hold", model.PathObject("/etc/motd"), true, logins.OtherRemoval},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			checked := plan("removal#it", c.left.Name, model.ActionRemove)
+			expect(t, "the kind of removal", newUnseen().JudgeRemoval(t.Context(), c.left, &checked, c.skipsChanges), c.want)
+		})
+	}
+}
+
+func TestWhichResourcesARunThatSeesLessPlans(t *testing.T) {
+	whole := &model.Manifest{}
+	for _, path := range []string{pam, sudoers, "/etc/motd"} {
+		whole.Resources = append(whole.Resources, model.Resource{Ref: model.Ref{Type: "file", Name: path}, Objects: []model.Claim{{Object: model.PathObject(path)}}})
+	}
+	expect(t, "the owners", strings.Join(newUnseen().ListOwners(whole), " "), "file#"+pam+" file#"+sudoers)
+}

@@ -1,0 +1,144 @@
+package supervisor_test
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/supervisor"
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// declarations are the parts of the manifests of the tests. $V stands for the value of a word such as conf=bad.
+var declarations = map[string]string{
+	"conf":    "file: [conf: {path: conf, content: $V}]",
+	"motd":    "file: [motd: {path: motd, content: $V}]",
+	"copy":    "file: [copy: {path: copy, content: $V, require: file#conf}]",
+	"extra":   "file: [extra: {path: extra, content: $V}]",
+	"keys":    "file: [keys: {path: keys, content: $V}]",
+	"fail":    "exec: [fail: {command: 'false', undo: skip}]",
+	"reload":  "exec: [reload: {command: cp conf live, refreshonly: true, subscribe: file#conf, undo: again}]",
+	"blocked": "exec: [reload: {command: cp conf live, refreshonly: true, subscribe: file#conf, require: exec#fail, undo: again}]",
+	"migrate": "exec: [migrate: {command: 'true', refreshonly: true, subscribe: file#conf}]",
+}
+
+// checks are the checks of these manifests.
+var checks = map[string]string{
+	"site":      "site: {command: grep -q good conf, patience: 0}",
+	"covered":   "site: {command: grep -q good conf, patience: 0, covers: file#conf}",
+	"elsewhere": "site: {command: grep -q good conf, patience: 0, covers: file#motd}",
+	"alarm":     "site: {command: grep -q good conf, patience: 0, undo: false}",
+	"needs":     "site: {command: test -e extra, patience: 0}",
+}
+
+// site is a directory with a manifest and its state.
+type site struct {
+	t   *testing.T
+	dir string
+}
+
+// apply runs a manifest of some words, which may also be flags, and tells what has come of it.
+func (s site) apply(words string) string {
+	s.t.Helper()
+	request := &run.Request{Mode: "apply", StateDir: filepath.Join(s.dir, "state"), Keep: 1}
+	resources, declared := "resources:\n  - file: []\n", "checks:\n"
+	for word := range strings.FieldsSeq(words) {
+		switch name, value, _ := strings.Cut(word, "="); {
+		case declarations[name] != "":
+			resources += "  - " + strings.ReplaceAll(declarations[name], "$V", value) + "\n"
+		case checks[name] != "":
+			declared += "  " + strings.ReplaceAll(checks[name], "$V", value) + "\n"
+		default:
+			s.setFlag(request, name, value)
+		}
+	}
+	path := filepath.Join(s.dir, "settle.yaml")
+	if err := os.WriteFile(path, []byte("edition: 3\nname: site\nprune: true\n"+declared+resources), 0o600); err != nil {
+		s.t.Fatal(err)
+	}
+	opts := request.LoadOptions(run.Values{})
+	opts.SupplyHosts = func(manifests.Source, *manifests.Inputs) *exit.Refusal { return nil }
+	l := run.Load(s.t.Context(), path, opts)
+	request.Prepare(s.t.Context(), []*run.Loaded{l})
+	if end := request.Run(s.t.Context(), l, silence{}); end.Refused != nil || end.Unwritten != nil {
+		s.t.Fatal(end.Refused, end.Unwritten, l.Report.Problems)
+	}
+	return s.tell(&l.Report)
+}
+
+func (s site) setFlag(request *run.Request, name, value string) {
+	s.t.Helper()
+	switch name {
+	case "--again":
+		request.Again = true
+	case "--only":
+		request.Selection.Only = []string{value}
+	case "--undo":
+		request.Undo = model.UndoMode(value)
+	case "--plan":
+		request.Mode = "plan"
+	case "--ssh":
+		request.Login = login{filepath.Join(s.dir, "keys")}
+	default:
+		s.t.Fatalf("no declaration, check or flag is named %q", name)
+	}
+}
+
+// tell returns the files of the site with their content, and what the report says of checks, undo and hold.
+func (s site) tell(report *model.Report) string {
+	var parts []string
+	for _, name := range []string{"conf", "copy", "extra", "keys", "motd"} {
+		if text, err := os.ReadFile(filepath.Join(s.dir, name)); err == nil {
+			parts = append(parts, name+"="+string(text))
+		}
+	}
+	told := strings.Join(parts, " ")
+	for _, c := range report.Checks {
+		if c.Status == model.CheckFailed {
+			told += "; " + c.ID + " fails"
+		}
+	}
+	if report.IsUndone() {
+		told += "; undone for " + strings.Join(report.Undo.Worse, ", ")
+	}
+	if report.Held != nil {
+		told += "; held " + strings.Join(slices.Sorted(slices.Values(report.Held.Resources)), ", ")
+	}
+	return told
+}
+
+// silence shows nothing of a run.
+type silence struct{}
+
+func (silence) Watch([]model.Resource, map[string]model.Result) engine.Watch {
+	return engine.Watch{Started: func(int) {}, Finished: func(int, *model.Result) {}}
+}
+func (silence) ReportResources([]model.Result) []model.ResourceReport { return nil }
+func (silence) Times() []model.Times                                  { return nil }
+func (silence) Inform(string)                                         {}
+func (silence) Insist(model.Problem)                                  {}
+
+// login stands in for ssh. It succeeds while a file has the key of ann.
+type login struct{ keys string }
+
+func (l login) Prove(ctx context.Context, q supervisor.LoginQuery) error { return l.Confirm(ctx, q) }
+
+func (l login) Confirm(context.Context, supervisor.LoginQuery) error {
+	if text, _ := os.ReadFile(l.keys); string(text) != "ann" {
+		return errors.New("permission denied")
+	}
+	return nil
+}
+
+func (login) Guard(context.Context) error { return nil }
+func (login) User() string                { return "ann" }
+func (login) NextUser() string            { return "" }
+func (login) HasMoved() bool              { return false }

@@ -1,0 +1,87 @@
+package supervisor_test
+
+import (
+	"strings"
+	"testing"
+)
+
+// story applies some manifests in turn, and asks what has come of the last one.
+type story struct {
+	name    string
+	applies string // separated by " | "
+	want    string
+}
+
+func tellStories(t *testing.T, stories []story) {
+	t.Helper()
+	for _, c := range stories {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			s, got := site{t, t.TempDir()}, ""
+			for words := range strings.SplitSeq(c.applies, " | ") {
+				got = s.apply(words)
+				t.Log(words, "->", got)
+			}
+			if got != c.want {
+				t.Errorf("\n got: %s\nwant: %s", got, c.want)
+			}
+		})
+	}
+}
+
+const (
+	fails  = "; check:site fails"
+	undone = fails + "; undone for check:site"
+)
+
+func TestWhichRunIsUndone(t *testing.T) {
+	tellStories(t, []story{
+		{"a run that breaks a check goes back whole", "site conf=good motd=a | site conf=bad motd=b", "conf=good motd=a" + undone},
+		{"covers limits that to its resources", "covered conf=good motd=a | covered conf=bad motd=b", "conf=good motd=b" + undone},
+		{"nothing that the check covers has changed", "elsewhere conf=good motd=a | elsewhere conf=bad motd=a", "conf=bad motd=a" + fails},
+		{"a first run keeps its work", "site conf=bad", "conf=bad" + fails},
+		{"so does a repair in several steps", "site conf=bad | site conf=worse", "conf=worse" + fails},
+		{"a check with undo: false only fails the run", "alarm conf=good | alarm conf=bad", "conf=bad" + fails},
+		{"so does each check with undo: manual", "site conf=good | site conf=bad --undo=manual", "conf=bad" + fails},
+		{"a failed resource alone undoes nothing", "site conf=good motd=a | site conf=good motd=b fail", "conf=good motd=b"},
+		{"a removal that breaks a check comes back", "needs extra=a motd=a | needs motd=a", "extra=a motd=a" + undone},
+		{"a removal waits for a check that is worse", "covered conf=good extra=a | covered conf=bad", "conf=good extra=a" + undone},
+
+		{"a part of the manifest need not work without the rest", "site conf=good motd=a | site conf=bad motd=b --only=file#conf", "conf=bad motd=a" + fails},
+		{
+			"the next whole run is judged together with that part",
+			"site conf=good motd=a | site conf=bad motd=b --only=file#conf | site conf=bad motd=b", "conf=good motd=a" + undone,
+		},
+		{"a change whose refresh was skipped is not complete", "site conf=good reload | site conf=bad fail blocked", "conf=bad" + fails},
+		{"it is judged with that refresh", "site conf=good reload | site conf=bad fail blocked | site conf=bad reload", "conf=good" + undone},
+
+		{
+			"a lost login takes the run back", "keys=ann motd=a | keys=typo motd=b --ssh",
+			"keys=ann motd=a; check:settle/login fails; undone for check:settle/login",
+		},
+		{
+			"also a part of the manifest, after which there may be no next run", "keys=ann | keys=typo --ssh --only=file#keys",
+			"keys=ann; check:settle/login fails; undone for check:settle/login",
+		},
+		{"a login that failed before the run tells nothing", "keys=ben | keys=eve --ssh", "keys=eve"},
+	})
+}
+
+func TestWhatAHoldSkips(t *testing.T) {
+	const mistake = "site conf=good extra=a | site conf=bad extra=a | "
+	const removal = "needs extra=a motd=a | needs motd=a | "
+	const held = "; held file#conf"
+	tellStories(t, []story{
+		{"a timer does not repeat the change", mistake + "site conf=bad extra=a", "conf=good extra=a" + held},
+		{"a plan says so", mistake + "site conf=bad extra=a --plan", "conf=good extra=a" + held},
+		{"the rest of the manifest is applied", mistake + "site conf=bad extra=b", "conf=good extra=b" + held},
+		{"nothing is removed, because the held file may be its successor", mistake + "site conf=bad", "conf=good extra=a" + held},
+		{"a correction ends the hold", mistake + "site conf=good2", "conf=good2"},
+		{"so does an edit of a connected file", mistake + "site conf=bad extra=a copy=a", "conf=good extra=a" + undone},
+		{"--again tries once more", mistake + "site conf=bad extra=a --again", "conf=good extra=a" + undone},
+		{"after a revert, the same mistake is tried anew", mistake + "site conf=good | site conf=bad", "conf=good" + undone},
+		{"a plan ends no hold", mistake + "site conf=good2 extra=a --plan | site conf=bad extra=a", "conf=good extra=a" + held},
+		{"an undone removal is held", removal + "needs motd=b", "extra=a motd=b; held file#extra"},
+		{"until its resource is back", removal + "needs extra=a motd=a | needs motd=a", "extra=a motd=a" + undone},
+	})
+}
