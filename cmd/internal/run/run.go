@@ -132,20 +132,20 @@ func (r *run) admit(ctx context.Context) *exit.Refusal {
 // walk lets the engine walk a schedule.
 func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
 	shown := s.ListReported()
-	opts := walk.Options{Memory: r.state.Memory, RunID: r.l.Report.Run, Strict: r.Strict && r.Mode == "apply", Options: engine.Options{
+	opts := walk.Options{Memory: r.state.Memory, RunID: r.l.Report.Run, Strict: r.Strict && r.Mode == "apply", Engine: engine.Options{
 		Act: engine.Apply, Jobs: parallelism(r.Request, s.Manifest), FailFast: s.Input.FailFast && r.Mode == "apply", SkipGuards: r.SkipGuards,
 		Probe: r.AskHelpers, Journal: r.state, RemembersState: r.state.locked != nil, Boot: proc.BootID(), FindStray: proc.FindStray,
 		Watch: r.state.recordProgress(shown, r.supervisor.WatchRefreshes(r.show.Watch(shown, r.done))), Now: time.Now,
 	}}
 	switch {
 	case r.isRehearsal():
-		opts.Act = r.rehearse
+		opts.Engine.Act = r.rehearse
 	case r.Mode == "plan":
-		opts.Act = engine.Preview
+		opts.Engine.Act = engine.Preview
 	case r.saved != nil && r.saved.Removal == "":
-		opts.Act = holdToJointPurges(s, r.planned, r.sum(false))
+		opts.Engine.Act = holdToJointPurges(s, r.planned, r.sum(false))
 	case r.saved != nil:
-		opts.Act = engine.Hold(r.planned, r.sum(false))
+		opts.Engine.Act = engine.Hold(r.planned, r.sum(false))
 	}
 	if len(r.l.facts.Readings)+len(r.l.facts.Unread) > 0 {
 		opts.Guards = r.l.options.guards

@@ -31,7 +31,7 @@ func (r *run) newSupervisor() *supervisor.Supervisor {
 
 // judgeAndUndo has the supervisor give its verdict on the changes. That takes back a run which has made the machine worse.
 func (r *run) judgeAndUndo(ctx context.Context) {
-	walked := supervisor.Walked{Manifest: r.last.Manifest, Decisions: r.last.Decisions, Results: r.results}
+	walked := supervisor.Walked{Manifest: r.last.Schedule.Manifest, Decisions: r.last.Decisions, Results: r.results}
 	walked.WithFacts = r.readFactsOfChecks(ctx)
 	err := r.supervisor.JudgeAndUndo(ctx, walked)
 	r.err = cmp.Or(r.err, err)

@@ -10,100 +10,54 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// describeDeparture returns model.Ask.Departure for a removal, or nil unless that is of a user.
-func (w *Walk) describeDeparture(ctx context.Context, ask model.Ask, r *removal) *model.Departure {
-	if r.Of.Kind != model.ObjectUser {
-		return nil
-	}
-	d := &model.Departure{}
-	for _, other := range w.removals {
-		if o := w.resultOf(other.Index); o != nil && o.Pending {
-			for _, unit := range other.stops {
-				d.Stops = append(d.Stops, unit.Name)
-			}
-		}
-	}
-	if model.ExpiresLeavers.In(w.Records.Options.Whole.Edition) && len(r.Replacements) == 0 { // else a declared account takes the id, with all that has it
-		d.Remains = w.listRemains(ctx, ask)
-	}
-	return d
-}
+// A leaver must not log in while the removal of the account waits. So the schedule has a closing for each such account,
+// which expires it. The account stays open only where the leaver may be the last admin, or nobody has agreed.
 
-// listRemains returns the paths of the objects that have left the manifest, and stay.
-func (w *Walk) listRemains(ctx context.Context, ask model.Ask) (paths []string) {
-	for _, l := range w.Records.Leftovers {
-		var own []string
-		if l.Kind == model.ObjectPath && !model.IsPiece(l.Part) {
-			own = []string{l.Name}
-		} else if l.Spec != nil {
-			own = l.Spec.About().Paths
-		}
-		if len(own) > 0 && !w.isLeaving(ctx, ask, l.Object) {
-			paths = append(paths, own...)
-		}
-	}
-	declared := w.Records.Options.Whole.ListIDs()
-	for _, c := range w.Records.Creations {
-		if c.Keep && !declared[c.ID] {
-			paths = append(paths, c.Name)
-		}
-	}
-	return paths
-}
+const staysOpen = "the account stays open"
 
-// checkClosing is the Check of a step that ends the logins of a leaver. It acts only if the account is still there by mistake or for its files.
+// checkClosing is the Check of a closing.
 func (r *removal) checkClosing(ctx context.Context, ask model.Ask) (model.Decision, error) {
-	why := r.walk.explainClosing(r.Of)
+	why := r.explainClosing()
 	if why == "" {
 		return model.Decision{Reason: "nothing to close"}, nil
 	}
 	ask.Departure = &model.Departure{}
-	if own := r.walk.RemovalOf(r.Of); own != nil && r.walk.removalAt(own.Index).closes {
+	if own := r.walk.removalOf(r.left); own != nil && own.endsLogins {
 		ask.Departure.Remains = r.walk.listRemains(ctx, ask)
 	}
-	d, err := r.Spec.Check(ctx, ask)
+	d, err := r.ofType.Check(ctx, ask)
 	d.Traces = nil
 	if err != nil || !d.Act {
 		return d, err
 	}
-	if r.walk.isOverLimit(ctx, ask) {
-		if r.Of.Stay.Why == prune.NeededForHome { // it has no removal that would fail the run
-			return model.Decision{}, errors.New("the account stays open: " + r.walk.excess)
-		}
-		return model.Decision{Warnings: []string{"the account stays open: " + r.walk.excess}}, nil
+	warning, err := r.findReasonToStayOpen(ctx, ask)
+	if err != nil {
+		return model.Decision{}, err
 	}
-	id := r.walk.findAccessFailure()
-	if id == "" && !ask.Preview && r.walk.hasChangedAccess() {
-		id = r.walk.opts.Supervisor.FindObjection(ctx, &model.Result{})
-	}
-	if id != "" {
-		return model.Decision{Warnings: []string{"the account stays open, because " + id + " has not succeeded"}}, nil
-	}
-	if r.walk.opts.Supervisor.WasUndone(ask.ID) { // Hold has the run report it, and keep the hold
-		return model.Decision{Warnings: []string{"the account stays open: " + r.walk.opts.Supervisor.Hold(&r.resource)}}, nil
-	}
-	if !ask.Preview && r.isUnplannedClosing() {
-		return model.Decision{}, errors.New("the account stays open: the plan did not show its expiry; make a new plan")
+	if warning != "" {
+		return model.Decision{Warnings: []string{warning}}, nil
 	}
 	d.Reason = "expired, because " + why
 	return d, nil
 }
 
-// explainClosing returns why the account of a leftover is still there and has to be closed, or "".
-func (w *Walk) explainClosing(l *prune.Leftover) string {
-	scheduled := w.RemovalOf(l)
+// explainClosing returns why the account is still there and has to be closed, or "".
+func (r *removal) explainClosing() string {
+	w := r.walk
+	own := w.removalOf(r.left)
 	switch {
-	case l.Stay.Why == prune.NeededForHome:
+	case r.left.Stay.Why == prune.NeededForHome:
 		return "it has left the manifest, and stays only for its home"
-	case scheduled == nil:
+	case own == nil:
 		return "its removal waits for a fact"
 	}
-	r, o := w.removalAt(scheduled.Index), w.resultOf(scheduled.Index)
+	o := own.result()
 	switch {
-	case w.excess != "" || w.opts.Supervisor.WasUndone(r.resource.ID()):
+	case w.limit.excess != "", w.opts.Supervisor.WasUndone(own.resource.ID()): // the departure may be a mistake
+		return ""
 	case o == nil:
 		return "the run has stopped before its removal"
-	case r.closes:
+	case own.endsLogins: // its type keeps it, as for its files
 		return o.Keep
 	case o.Status == model.Failed || o.Status == model.Skipped:
 		return "its removal has to wait"
@@ -111,26 +65,82 @@ func (w *Walk) explainClosing(l *prune.Leftover) string {
 	return ""
 }
 
-// holdAccess is holdForTrouble for a removal that takes a group or keys from a person. That waits only for what a closing waits for.
-func (w *Walk) holdAccess(ctx context.Context, t *engine.Task, r *removal, o *model.Result) bool {
-	if id := w.findAccessFailure(); id != "" && !w.Input.PruneNow { // also for one that is older than the removal
-		if !w.holdForTrouble(ctx, t, r, o) {
-			*o = r.wait(id, "has not succeeded")
+// findReasonToStayOpen returns why a due closing must not act: as a warning, or as an error when
+// nothing else fails the run.
+func (r *removal) findReasonToStayOpen(ctx context.Context, ask model.Ask) (warning string, err error) {
+	w := r.walk
+	if w.isOverLimit(ctx, ask) {
+		text := staysOpen + ": " + w.limit.excess
+		if r.left.Stay.Why == prune.NeededForHome { // it has no removal that would fail the run
+			return "", errors.New(text)
 		}
+		return text, nil
+	}
+	if id := w.findLockOutRisk(ctx, ask); id != "" {
+		return staysOpen + ", because " + id + " has not succeeded", nil
+	}
+	if w.opts.Supervisor.WasUndone(ask.ID) { // Hold has the run report it, and keep the hold
+		return staysOpen + ": " + w.opts.Supervisor.Hold(&r.resource), nil
+	}
+	if !ask.Preview && r.isUnplannedClosing() {
+		return "", errors.New(staysOpen + ": the plan did not show its expiry; make a new plan")
+	}
+	return "", nil
+}
+
+// findLockOutRisk returns the id of a failure of access, or of a check that fails after a change of access, or "".
+func (w *Walk) findLockOutRisk(ctx context.Context, ask model.Ask) string {
+	if id := w.findAccessFailure(); id != "" {
+		return id
+	}
+	if ask.Preview || !w.hasChangedAccess() {
+		return ""
+	}
+	return w.opts.Supervisor.FindObjection(ctx, &model.Result{})
+}
+
+// findAccessFailure returns the id of what may keep the other admins out, or "".
+func (w *Walk) findAccessFailure() string {
+	for _, f := range w.listFailures() {
+		isCertain := !f.result.Pending || willFail(f.result)
+		if isCertain && w.Schedule.DelaysClosing(f.index) {
+			return f.result.ID
+		}
+	}
+	for n := range w.declared {
+		if w.isCutShort && w.Schedule.DelaysClosing(n) && w.isStillDue(n) {
+			return w.declared[n].ID()
+		}
+	}
+	for _, r := range w.removals {
+		if w.decidesAccess(r.waiting.ID) {
+			return r.waiting.ID
+		}
+	}
+	return ""
+}
+
+// decidesAccess reports whether an id is that of a check or a declared resource on which the admins depend.
+func (w *Walk) decidesAccess(id string) bool {
+	if id == "" {
+		return false
+	}
+	if isLockOut(id) {
 		return true
 	}
-	mayLockOut := w.hasChangedAccess() || !w.Input.IsPlan && isLockOut(w.opts.Supervisor.FindObjection(ctx, o))
-	return w.opts.Supervisor.WasUndone(o.ID) && w.holdUndone(r, o) || mayLockOut && w.holdForChecks(ctx, r, o)
+	n := slices.IndexFunc(w.declared, func(r model.Resource) bool { return r.ID() == id })
+	return n >= 0 && w.Schedule.DelaysClosing(n)
 }
 
 func isLockOut(check string) bool { return check == model.CheckSudo || check == model.CheckAdmin }
 
-// hasChangedAccess reports whether the run has changed sudo, sshd or PAM. An automatic undo would bring back their former
-// rules, but not the accounts and memberships that these name.
+// hasChangedAccess reports whether the run has changed sudo, sshd or PAM. An automatic undo would bring back their
+// former rules, but not the accounts and memberships that these name.
 func (w *Walk) hasChangedAccess() bool {
-	for n := range w.Input.Selected.Resources {
-		isAccount := slices.Contains([]string{model.ObjectUser, model.ObjectGroup}, w.Input.Selected.Resources[n].Type)
-		if !isAccount && w.isChanged(n) && w.DelaysClosing(n) {
+	for n := range w.declared {
+		typ := w.declared[n].Type
+		isAccount := typ == model.ObjectUser || typ == model.ObjectGroup
+		if !isAccount && w.isChanged(n) && w.Schedule.DelaysClosing(n) {
 			return true
 		}
 	}
@@ -144,52 +154,96 @@ func (w *Walk) isChanged(n int) bool {
 }
 
 // closeAfterStop walks the closings, and the removals of memberships and keys, that fail_fast has not reached.
-func (w *Walk) closeAfterStop(ctx context.Context, plan model.Plan, opts engine.Options) error {
-	var closings []int
-	plan.Done, plan.Later = nil, map[string]bool{}
+func (w *Walk) closeAfterStop(ctx context.Context, opts engine.Options) error {
+	var unreached []int
+	plan := w.makePlan(w.opts.Memory, nil)
+	plan.Later = map[string]bool{}
 	for n := range w.Decisions {
-		r := w.RemovalAt(n)
-		if r != nil && r.Of != nil && (r.Closes || prune.IsAccess(r.Of.Creation)) && w.Decisions[n].Status == model.NotReached {
-			closings = append(closings, n)
+		if w.endsAccess(n) && w.Decisions[n].Status == model.NotReached {
+			unreached = append(unreached, n)
 		} else {
 			plan.Later[w.Decisions[n].ID] = true
 		}
 	}
-	if len(closings) == 0 {
+	if len(unreached) == 0 {
 		return nil
 	}
-	w.lookAhead(ctx, opts.SkipGuards)
-	w.isCutShort, opts.FailFast = true, false
-	results, err := engine.Run(ctx, &plan, opts)
-	for _, n := range closings {
+	w.foreseeRest(ctx, opts.SkipGuards) // for isStillDue
+	w.isCutShort = true
+	opts.FailFast = false
+	results, err := engine.Run(ctx, plan, opts)
+	for _, n := range unreached {
 		w.Decisions[n] = results[n]
 	}
 	return err
 }
 
-// findAccessFailure returns the id of what may keep the other admins out, or "".
-func (w *Walk) findAccessFailure() string {
-	for _, f := range w.listFailures() {
-		if (!f.Pending || willFail(f.Result)) && w.DelaysClosing(f.index) {
-			return f.ID
-		}
+// endsAccess reports whether a node is a closing, or removes a membership or keys.
+func (w *Walk) endsAccess(n int) bool {
+	r := w.removalAt(n)
+	if r == nil || r.isPurge() {
+		return false
 	}
-	for n := range w.Input.Selected.Resources {
-		if w.isCutShort && w.DelaysClosing(n) && w.isStillDue(n) {
-			return w.Input.Selected.Resources[n].ID()
-		}
-	}
-	for _, r := range w.removals {
-		n := slices.IndexFunc(w.Input.Selected.Resources, func(declared model.Resource) bool { return r.waits != "" && declared.ID() == r.waits })
-		if isLockOut(r.waits) || n >= 0 && w.DelaysClosing(n) {
-			return r.waits
-		}
-	}
-	return ""
+	return r.isClosing() || prune.IsAccess(r.left.Creation)
 }
 
 // isStillDue reports whether fail_fast has stopped before a resource that has a change or a refresh to make.
 func (w *Walk) isStillDue(n int) bool {
-	follows := slices.ContainsFunc(w.Manifest.Resources[n].Upstream, func(e model.Edge) bool { return e.Refresh && w.isChanged(e.On) })
-	return w.resultOf(n) == nil && (follows || w.foreseen[n].Pending || w.foreseen[n].Blocks())
+	if w.resultOf(n) != nil {
+		return false
+	}
+	refreshes := func(e model.Edge) bool { return e.Refresh && w.isChanged(e.On) }
+	return slices.ContainsFunc(w.node(n).Upstream, refreshes) || w.foreseen[n].Pending || w.foreseen[n].Blocks()
+}
+
+// describeDeparture returns model.Ask.Departure for the removal of a user, and nil for another removal.
+func (r *removal) describeDeparture(ctx context.Context, ask model.Ask) *model.Departure {
+	if r.left.Kind != model.ObjectUser {
+		return nil
+	}
+	w := r.walk
+	d := &model.Departure{}
+	for _, other := range w.removals {
+		if o := other.result(); o != nil && o.Pending {
+			for _, unit := range other.stops {
+				d.Stops = append(d.Stops, unit.Name)
+			}
+		}
+	}
+	isReplaced := len(r.scheduled.Replacements) > 0 // a declared account takes the id, with all files that have it
+	if model.ExpiresLeavers.In(w.whole.Edition) && !isReplaced {
+		d.Remains = w.listRemains(ctx, ask)
+	}
+	return d
+}
+
+// listRemains returns the paths of the objects that have left the manifest, and stay.
+func (w *Walk) listRemains(ctx context.Context, ask model.Ask) (paths []string) {
+	for _, l := range w.records.Leftovers {
+		own := listPaths(l)
+		if len(own) == 0 {
+			continue
+		}
+		if !w.isLeaving(ctx, ask, l.Object) {
+			paths = append(paths, own...)
+		}
+	}
+	declared := w.whole.ListIDs()
+	for _, c := range w.records.Creations {
+		if c.Keep && !declared[c.ID] {
+			paths = append(paths, c.Name)
+		}
+	}
+	return paths
+}
+
+// listPaths returns where the object of a leftover lies.
+func listPaths(l *prune.Leftover) []string {
+	switch {
+	case l.Kind == model.ObjectPath && !model.IsPiece(l.Part):
+		return []string{l.Name}
+	case l.Spec != nil:
+		return l.Spec.About().Paths
+	}
+	return nil
 }

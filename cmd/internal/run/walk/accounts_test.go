@@ -95,7 +95,11 @@ func TestTheAccountOfALeaverIsClosed(t *testing.T) {
 	}, {
 		name:     "it stays open when a saved plan has not shown it, and the run goes on",
 		declared: []declared{dotfile}, departed: []departed{leaver}, savedPlan: []string{},
-		says: []string{"user#ann (login) failed: the account stays open: the plan did not show"}, omits: []string{"stop:"},
+		says: []string{
+			"user#ann (login) failed: the account stays open: the plan did not show",
+		}, omits: []string{
+			"stop:",
+		},
 	}, {
 		name:     "before edition 3 no account is closed",
 		declared: []declared{failing}, departed: []departed{leaver}, edition: 2, acts: "exec#backup fails",

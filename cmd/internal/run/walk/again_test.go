@@ -16,7 +16,9 @@ func TestTheSecondWalk(t *testing.T) {
 		name:     "a removal changes the answer of a guard",
 		declared: []declared{assemble}, departed: old,
 		acts: "remove file#old; exec#assemble",
-		says: []string{"exec#assemble changed", "note: a removal has changed the answer of its guard", "file#old changed"},
+		says: []string{
+			"exec#assemble changed", "note: a removal has changed the answer of its guard", "file#old changed",
+		},
 	}, {
 		name:     "a purge changes the answer of a guard",
 		declared: []declared{purging, {id: "exec#assemble", stoppedWhile: stray}}, files: []string{stray},
@@ -76,8 +78,9 @@ func TestWhichCommandsRunInBothWalks(t *testing.T) {
 		acts: "exec#fetch; exec#deploy; remove file#old; exec#assemble", says: []string{"exec#deploy changed"},
 	}, {
 		name:     "its subscriber is refreshed once",
-		declared: []declared{assemble, {id: "exec#deploy"}, {id: "exec#reload", subscribes: "exec#deploy"}}, departed: old,
-		acts: "exec#deploy; exec#reload; remove file#old; exec#assemble",
+		declared: []declared{assemble, {id: "exec#deploy"}, {id: "exec#reload", subscribes: "exec#deploy"}},
+		departed: old,
+		acts:     "exec#deploy; exec#reload; remove file#old; exec#assemble",
 	}, {
 		name: "a subscriber runs again for a new refresh",
 		declared: []declared{
@@ -124,9 +127,11 @@ func TestTheSecondLook(t *testing.T) {
 		declared: []declared{{id: "file#motd", dueAfter: "exec#flush"}, flush},
 		acts:     "exec#flush", says: []string{"file#motd stable"},
 	}, {
-		name:     "a program has checked its own change",
-		declared: []declared{{id: "rule#ssh", isDue: true, checkError: errors.New("asked again"), errorAfter: "rule#ssh"}},
-		acts:     "rule#ssh", says: []string{"rule#ssh changed"},
+		name: "a program has checked its own change",
+		declared: []declared{
+			{id: "rule#ssh", isDue: true, checkError: errors.New("asked again"), errorAfter: "rule#ssh"},
+		},
+		acts: "rule#ssh", says: []string{"rule#ssh changed"},
 	}, {
 		name: "a resource that its guard has stopped promises nothing",
 		declared: []declared{
@@ -136,7 +141,8 @@ func TestTheSecondLook(t *testing.T) {
 	}, {
 		name: "the server of a program is restarting",
 		declared: []declared{
-			{id: "rule#db", checkError: model.UnreadyError{Err: errors.New("no connection")}, errorAfter: "exec#flush"}, flush,
+			{id: "rule#db", checkError: model.UnreadyError{Err: errors.New("no connection")}, errorAfter: "exec#flush"},
+			flush,
 		},
 		acts: "exec#flush",
 		says: []string{"rule#db stable", "note: it could not be checked at the end of the run: no connection"},
@@ -154,7 +160,8 @@ func TestTheEndOfATurn(t *testing.T) {
 		declared: []declared{overridden}, says: []string{"file#port stable", "warning: a drop-in overrides it"},
 	}, {
 		name:     "--strict fails that setting",
-		declared: []declared{overridden}, strict: true, says: []string{"file#port failed: a drop-in overrides it (--strict)"},
+		declared: []declared{overridden},
+		strict:   true, says: []string{"file#port failed: a drop-in overrides it (--strict)"},
 	}, {
 		name:     "before edition 3 it is a note, which passes --strict",
 		declared: []declared{overridden}, strict: true, edition: 2,

@@ -20,59 +20,79 @@ type looks struct {
 	seen    []int64      // by node: how many of them it has seen
 }
 
-// countChange is called after a node has acted. A program checks its own change.
-func (t *turn) countChange() {
-	if t.result.Status != model.Stable {
-		t.changes.Add(1)
-		t.seen[t.Index]++
+// noteCheck is called before a node is checked.
+func (l *looks) noteCheck(n int) { l.seen[n] = l.changes.Load() }
+
+// noteResult is called after a node has acted. A program checks its own change.
+func (l *looks) noteResult(n int, o *model.Result) {
+	if o.Status != model.Stable {
+		l.changes.Add(1)
+		l.seen[n]++
 	}
 }
+
+// hasMissedChange reports whether another node has acted since the check of a node.
+func (l *looks) hasMissedChange(n int) bool { return l.seen[n] < l.changes.Load() }
 
 // recallObjects checks the programs of earlier passes whose type has a leftover. The manifest was loaded
 // again since then, and the type has to know which objects are declared before it removes one.
 func (w *Walk) recallObjects(ctx context.Context) {
-	if !w.IsLast || len(w.Input.Done) == 0 || w.opts.SkipGuards {
+	earlier := w.Schedule.Input.Done
+	if !w.Schedule.IsLast || len(earlier) == 0 || w.opts.Engine.SkipGuards {
 		return
 	}
 	isLeft := map[string]bool{}
-	for _, l := range w.Records.Leftovers {
+	for _, l := range w.records.Leftovers {
 		isLeft[l.Kind] = true
 	}
-	for n := range w.Input.Selected.Resources {
-		r := &w.Manifest.Resources[n]
-		o, isEarlier := w.Input.Done[r.ID()]
-		if ctx.Err() == nil && isEarlier && !o.Blocks() && isLeft[program.KindOf(r.Type)] && schedule.RunsProgram(r) {
-			_, _ = r.Spec.Check(ctx, w.newTask(ctx, n, &o).Ask) // the second look reports a difference
+	for n := range w.declared {
+		r := w.node(n)
+		o, isEarlier := earlier[r.ID()]
+		if ctx.Err() != nil || !isEarlier || o.Blocks() {
+			continue
+		}
+		if isLeft[program.KindOf(r.Type)] && schedule.RunsProgram(r) {
+			_, _ = w.probeDeclared(ctx, n, w.askAfter(n, &o)) // the second look reports a difference
 		}
 	}
 }
 
 // lookAgain checks the resources with a program after which something has acted.
 func (w *Walk) lookAgain(ctx context.Context) {
-	if w.Input.IsPlan || !w.IsLast {
+	if w.isPlan || !w.Schedule.IsLast {
 		return
 	}
+	earlier := w.Schedule.Input.Done
 	hasActedEarlier := false
-	for _, o := range w.Input.Done {
+	for _, o := range earlier {
 		hasActedEarlier = hasActedEarlier || o.Acted
 	}
-	for n := range w.Input.Selected.Resources {
-		r, o := &w.Manifest.Resources[n], &w.Decisions[n]
-		_, isEarlier := w.Input.Done[o.ID]
-		isStale := w.seen[n] < w.changes.Load() || isEarlier && hasActedEarlier
-		isRight := (o.Status == model.Stable || o.Status == model.Changed) && !model.HasCause(o.Causes, model.CauseGuard)
-		if ctx.Err() == nil && isStale && isRight && schedule.RunsProgram(r) && w.lookAt(ctx, n) {
-			w.opts.Watch.Finished(n, o)
+	for n := range w.declared {
+		o := &w.Decisions[n]
+		_, isEarlier := earlier[o.ID]
+		isStale := w.looks.hasMissedChange(n) || (isEarlier && hasActedEarlier)
+		if ctx.Err() != nil || !isStale || !w.hasProgramSucceeded(n) {
+			continue
+		}
+		if w.lookAt(ctx, n) {
+			w.opts.Engine.Watch.Finished(n, o)
 		}
 	}
 }
 
+// hasProgramSucceeded reports whether a resource has a program that has found or left its object as declared.
+func (w *Walk) hasProgramSucceeded(n int) bool {
+	o := &w.Decisions[n]
+	return hasSucceeded(o) && !isStoppedByGuard(o) && schedule.RunsProgram(w.node(n))
+}
+
 // lookAt checks one resource again, and reports whether that has changed its result.
 func (w *Walk) lookAt(ctx context.Context, n int) bool {
+	const differs = "at the end of the run it is no longer as declared: "
 	o := &w.Decisions[n]
-	t := w.newTask(ctx, n, o)
-	t.Ask.IsSecondLook = true
-	d, err := t.Resource.Spec.Check(ctx, t.Ask)
+	ask := w.askAfter(n, o)
+	ask.IsSecondLook = true
+	d, err := w.probeDeclared(ctx, n, ask)
 	finding := d.Reason
 	if err != nil {
 		finding = err.Error()
@@ -87,11 +107,13 @@ func (w *Walk) lookAt(ctx context.Context, n int) bool {
 		return len(added) > 0
 	case isUnready: // as while its server restarts
 		o.Notes = append(o.Notes, "it could not be checked at the end of the run: "+finding)
-	case !model.FailsOnSecondLook.In(w.Records.Options.Whole.Edition):
-		o.Notes = append(o.Notes, "at the end of the run it is no longer as declared: "+finding)
+	case !model.FailsOnSecondLook.In(w.whole.Edition):
+		o.Notes = append(o.Notes, differs+finding)
 	default:
-		o.Status, o.Ignored = model.Failed, w.Manifest.Resources[n].IgnoreFailure
-		o.Reason, o.Causes = "at the end of the run it is no longer as declared: "+finding, nil
+		o.Status = model.Failed
+		o.Ignored = w.node(n).IgnoreFailure
+		o.Reason = differs + finding
+		o.Causes = nil
 	}
 	return true
 }

@@ -120,8 +120,10 @@ func TestAFailedCheckIsAskedAgainAfterThePurge(t *testing.T) {
 	}, {
 		name:     "a departed file of the directory has a secret, and gets no backup",
 		declared: []declared{purging, test}, files: files,
-		departed: []departed{{id: "file#conf/stray", says: model.Decision{Prospects: model.Prospects{LacksBackup: true}}}},
-		acts:     "exec#test fails",
+		departed: []departed{
+			{id: "file#conf/stray", says: model.Decision{Prospects: model.Prospects{LacksBackup: true}}},
+		},
+		acts: "exec#test fails",
 	}, {
 		name:     "a run without a state has no backup to put back",
 		declared: []declared{purging, test}, files: files, hasNoState: true, acts: "exec#test fails",

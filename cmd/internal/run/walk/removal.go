@@ -6,110 +6,167 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/cmd/internal/run/prune"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/model"
 )
 
-// removal is a removal of the schedule, with what the walk has learned of it. For a leftover it is
-// also the Spec, which keeps an object that is in use and drops the record.
+// removal is a removal, a closing or a purge of the schedule, with what the walk has learned of it. Except for
+// a purge it is also the Spec of its node: it asks the step of the type, and adds the rules and the record.
 type removal struct {
-	model.Spec
-	*schedule.Removal
-	walk     *Walk
-	resource model.Resource
+	walk      *Walk
+	scheduled *schedule.Removal
+	left      *prune.Leftover // nil for a purge
+	ofType    model.Spec
+	resource  model.Resource // its node
 
-	inUse      string                      // why the object is still in use, as its check has found
-	waits      string                      // the id of the failure that has put it off
-	isAsked    bool                        // see findDaemons
-	stopped    *model.Decision             // its decision before its unit was stopped for a successor
-	wasStopped bool                        // a killed run has stopped its unit for a successor
-	endsDaemon *bool                       // see hasDaemon
-	predicted  *model.Decision             // see isLeaving
-	early      *model.Result               // see retryAfterPurges
-	stops      []model.Object              // of its last decision, as in model.Prospects
-	closes     bool                        // the same
-	undo       func(context.Context) error // as in model.Effect
+	kept    prune.Stay // why its last check has kept the object
+	waiting prune.Stay // the failure or check that has put it off
+
+	stops      []model.Object // Prospects.Stops of its last check
+	endsLogins bool           // Prospects.Closes of its last check
+
+	daemon    daemon
+	predicted *model.Decision             // see isLeaving
+	early     *model.Result               // see retryAfterPurges
+	undo      func(context.Context) error // as in model.Effect
 }
 
 func newRemoval(w *Walk, scheduled *schedule.Removal) *removal {
-	r := &removal{Removal: scheduled, walk: w, resource: w.Manifest.Resources[scheduled.Index]}
-	r.Spec = r.resource.Spec
-	if r.Of != nil {
+	node := w.node(scheduled.Index)
+	r := &removal{walk: w, scheduled: scheduled, left: scheduled.Of, ofType: node.Spec, resource: *node}
+	if !r.isPurge() {
 		r.resource.Spec = r
 	}
 	return r
 }
 
-// removalAt returns the removal with an index, or nil for a declared resource.
+// removalAt returns the removal of a node, or nil for a declared resource.
 func (w *Walk) removalAt(n int) *removal {
-	if n < len(w.Input.Selected.Resources) {
+	if n < len(w.declared) {
 		return nil
 	}
-	return w.removals[n-len(w.Input.Selected.Resources)]
+	return w.removals[n-len(w.declared)]
 }
 
-// wait returns the result of a removal that waits for a failure.
-func (r *removal) wait(id, verb string) model.Result {
-	r.waits = id
-	return model.Result{ID: r.resource.ID(), Status: model.Skipped, RootCause: id, Reason: "its removal waits, because " + id + " " + verb}
+// removalOf returns the removal of a leftover, or nil when this pass has none.
+func (w *Walk) removalOf(l *prune.Leftover) *removal {
+	scheduled := w.Schedule.RemovalOf(l)
+	if scheduled == nil {
+		return nil
+	}
+	return w.removalAt(scheduled.Index)
 }
 
-// gone returns the traces of a finished removal, with those of the type's that hand something over.
-func (r *removal) gone(ofType ...model.Trace) (traces []model.Trace) {
+func (r *removal) isPurge() bool { return r.left == nil }
+
+func (r *removal) isClosing() bool { return r.scheduled.Closes }
+
+// object returns what has left the manifest. A purge has no such object.
+func (r *removal) object() model.Object {
+	if r.isPurge() {
+		return model.Object{}
+	}
+	return r.left.Object
+}
+
+// result returns nil before the removal has ended.
+func (r *removal) result() *model.Result { return r.walk.resultOf(r.scheduled.Index) }
+
+// wait notes why the removal waits, and returns its result.
+func (r *removal) wait(stay prune.Stay) model.Result {
+	r.waiting = stay
+	return model.Result{ID: r.resource.ID(), Status: model.Skipped, RootCause: stay.ID, Reason: stay.Text}
+}
+
+// About returns the facts of the type's step.
+func (r *removal) About() model.About { return r.ofType.About() }
+
+// Check asks the type whether the object is there, and the rules of stay.go whether it is kept.
+func (r *removal) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
+	switch {
+	case r.isClosing():
+		return r.checkClosing(ctx, ask)
+	case r.daemon.beforeStop != nil:
+		return *r.daemon.beforeStop, nil
+	case r.walk.ledger.IsDropped(r.left.Key()):
+		return model.Decision{Reason: "another resource has taken it over", Traces: r.traceGone(nil)}, nil
+	}
+	ask.Departure = r.describeDeparture(ctx, ask)
+	d, err := r.ofType.Check(ctx, ask)
+	r.stops = d.Stops
+	r.endsLogins = d.Closes
+	if r.daemon.isLeftStopped && isGone(&d) { // the record has to stay while the unit may come back
+		d.Act = true
+		d.Action = model.ActionRemove
+	}
+	traces := d.Traces
+	d.Traces = nil
+	d.LastState = ""
+
+	r.kept = prune.Stay{} // a rule may ask another removal, which must not see the former answer
+	checked := checkedRemoval{removal: r, ask: ask, decision: &d, err: err}
+	r.kept = checked.findStay(ctx)
+	d.Keep = r.kept.Text
+	switch {
+	case checked.err != nil:
+		return d, checked.err
+	case r.kept.IsSet():
+		return model.Decision{Keep: d.Keep, Reason: "kept: " + d.Keep, Warnings: d.Warnings, Notes: d.Notes}, nil
+	case isGone(&d):
+		d.Reason = "is gone already"
+		d.Traces = r.traceGone(traces)
+	case d.Act:
+		d.Reason = r.explain(ask)
+		d.Causes = append(d.Causes, model.Cause{Kind: model.CauseRemoved, Object: r.left.Object})
+		d.Notes = slices.Concat(d.Notes, r.scheduled.Notes)
+		d.Leaves = append(d.Leaves, r.respell(d.Leaves)...)
+	}
+	return d, nil
+}
+
+// isGone reports whether the step of a type has found nothing to remove.
+func isGone(d *model.Decision) bool { return !d.Act && d.Keep == "" && len(d.Unread) == 0 }
+
+// Run removes the object.
+func (r *removal) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
+	effect, err := r.ofType.Run(ctx, stage)
+	if r.isClosing() { // the record stays as it is
+		return effect, err
+	}
+	if r.daemon.beforeStop != nil || r.daemon.isLeftStopped { // the stop was a part of the removal
+		effect.Began = true
+		effect.Unchanged = false
+	}
+	traces := effect.Traces
+	effect.Traces = nil
+	effect.LastState = ""
+	if err == nil && !effect.Unchanged {
+		effect.Traces = r.traceGone(traces)
+		effect.Reason = ""
+		r.undo = effect.Undo
+	}
+	return effect, err
+}
+
+// traceGone returns the traces of a finished removal, which drop its record. Of the type's traces it keeps
+// what is handed over to another object, and the memberships that have ended.
+func (r *removal) traceGone(ofType []model.Trace) (traces []model.Trace) {
 	for _, t := range ofType {
-		if t.How == model.TracePassed {
+		switch {
+		case t.How == model.TracePassed:
 			t.How = model.TraceCreated
 			traces = append(traces, t)
-		} else if t.How == model.TraceGone && t.Kind == model.ObjectMembership {
+		case t.How == model.TraceGone && t.Kind == model.ObjectMembership:
 			traces = append(traces, t)
 		}
 	}
-	return append(traces, model.Trace{Object: r.Of.Object, Part: r.Of.Part, How: model.TraceGone})
-}
-
-// Check asks the type whether the object is there, and whether it may go.
-func (r *removal) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
-	switch {
-	case r.Closes:
-		return r.checkClosing(ctx, ask)
-	case r.stopped != nil:
-		return *r.stopped, nil
-	case r.walk.ledger.IsDropped(r.Of.Key()):
-		return model.Decision{Reason: "another resource has taken it over", Traces: r.gone()}, nil
-	}
-	ask.Departure = r.walk.describeDeparture(ctx, ask, r)
-	d, err := r.Spec.Check(ctx, ask)
-	r.stops, r.closes = d.Stops, d.Closes
-	r.spareTwin(ctx, ask, &d)
-	if r.wasStopped && isGone(&d) { // the record has to stay while the unit may come back
-		d.Act, d.Action = true, model.ActionRemove
-	}
-	traces := d.Traces
-	d.Traces, d.LastState, r.inUse = nil, "", ""
-	if err == nil && d.Act && d.Keep == "" {
-		r.inUse, err = r.walk.findUse(ctx, ask, r)
-		d.Keep = r.inUse
-	}
-	switch {
-	case err != nil:
-	case d.Keep != "":
-		d = model.Decision{Keep: d.Keep, Reason: "kept: " + d.Keep, Warnings: d.Warnings, Notes: d.Notes}
-	case isGone(&d):
-		d.Reason, d.Traces = "is gone already", r.gone(traces...)
-	case d.Act:
-		d.Reason = r.explain(ask)
-		d.Causes = append(d.Causes, model.Cause{Kind: model.CauseRemoved, Object: r.Of.Object})
-		d.Notes = slices.Concat(d.Notes, r.Notes)
-		d.Leaves = append(d.Leaves, r.respell(d.Leaves)...)
-	}
-	return d, err
+	return append(traces, model.Trace{Object: r.left.Object, Part: r.left.Part, How: model.TraceGone})
 }
 
 // respell returns the outcomes of a path, and of the remains of a killed run beside it, under their other names.
 func (r *removal) respell(leaves []model.Outcome) (others []model.Outcome) {
-	for _, spelling := range r.Spellings {
+	for _, spelling := range r.scheduled.Spellings {
 		for i, left := range leaves {
 			switch {
 			case i == 0:
@@ -128,115 +185,56 @@ func (r *removal) respell(leaves []model.Outcome) (others []model.Outcome) {
 // explain returns why a removal acts. A plan lists it last, and so also says which resource it precedes.
 func (r *removal) explain(ask model.Ask) string {
 	reason := "no longer in the manifest"
-	if _, condition, ok := strings.Cut(r.Of.Off, ": "); ok {
+	if _, condition, ok := strings.Cut(r.left.Off, ": "); ok {
 		reason = "its condition no longer holds: " + condition
 	}
-	if !strings.Contains(ask.ID, r.Of.Name) && !prune.IsAccess(r.Of.Creation) {
-		reason = r.Of.String() + ": " + reason
+	isNamed := strings.Contains(ask.ID, r.left.Name) || prune.IsAccess(r.left.Creation)
+	if !isNamed {
+		reason = r.left.String() + ": " + reason
 	}
-	if ask.Preview && r.Early.ID != "" {
-		reason += "; goes before " + r.Early.ID
+	if ask.Preview && r.scheduled.Early.ID != "" {
+		reason += "; goes before " + r.scheduled.Early.ID
 	}
 	return reason
 }
 
-// spareTwin keeps the object if a declared resource finds one present that may be the same, or has not looked.
-func (r *removal) spareTwin(ctx context.Context, ask model.Ask, d *model.Decision) {
-	if r.Twin < 0 || !d.Act || d.KnowsSpellings && !r.walk.Manifest.Resources[r.Twin].Spec.About().Guarded {
-		return
+// askTwin returns why the twin of a removal may have its object, as the end of a sentence, or "". A type that
+// knows the spellings keeps such an object itself, unless a guard has kept the twin from looking.
+func (r *removal) askTwin(ctx context.Context, ask model.Ask, knowsSpellings bool) string {
+	w := r.walk
+	twin := w.node(r.scheduled.Twin)
+	if knowsSpellings && !twin.Spec.About().Guarded {
+		return ""
 	}
-	twin := &r.walk.Manifest.Resources[r.Twin]
 	var found model.Decision
-	if o := r.walk.resultOf(r.Twin); o != nil {
-		found.Traces, found.Causes = o.Traces, o.Causes
+	if o := w.resultOf(r.scheduled.Twin); o != nil {
+		found = model.Decision{Traces: o.Traces, Causes: o.Causes}
 	} else {
-		found, _ = twin.Spec.Check(ctx, model.Ask{ID: twin.ID(), SkipGuards: ask.SkipGuards, IsAside: true}) // it reports the error itself
+		found, _ = probe(ctx, twin.Spec, model.Ask{ID: twin.ID(), SkipGuards: ask.SkipGuards}) // its turn has the error
 	}
-	doubt := twin.ID() + " finds an object that settle has not created, which may be this one in another spelling"
-	switch {
-	case !d.KnowsSpellings && slices.ContainsFunc(found.Traces, func(t model.Trace) bool { return t.Kind == r.Of.Kind && t.How == model.TraceFound }):
-	case model.KeepsForTwins.In(r.walk.Records.Options.Whole.Edition) && model.HasCause(found.Causes, model.CauseGuard) && len(found.Traces) == 0:
-		doubt = twin.ID() + " is stopped by its guard, and may declare this object in another spelling"
-	default:
-		return
+	isForeign := func(t model.Trace) bool { return t.Kind == r.left.Kind && t.How == model.TraceFound }
+	if !knowsSpellings && slices.ContainsFunc(found.Traces, isForeign) {
+		return "finds an object that settle has not created, which may be this one in another spelling"
 	}
-	if r.walk.KeepsForTwin(r.Removal) {
-		d.Keep = doubt
-	} else {
-		d.Notes = append(d.Notes, doubt+"; edition 3 keeps it")
+	hasNotLooked := model.HasCause(found.Causes, model.CauseGuard) && len(found.Traces) == 0
+	if hasNotLooked && model.KeepsForTwins.In(w.whole.Edition) {
+		return "is stopped by its guard, and may declare this object in another spelling"
 	}
+	return ""
 }
 
-// askEarly returns the ask for a check of a removal before its turn, for another resource with this ask.
-func (r *removal) askEarly(ask model.Ask) model.Ask {
-	return model.Ask{ID: r.resource.ID(), SkipGuards: ask.SkipGuards, IsAside: true, Owner: ask.Owner, Preview: true, NeedsReversal: r.walk.opts.NeedsReversal}
-}
-
-// predict returns the decision of a removal before its turn, for another resource with this ask.
-func (r *removal) predict(ctx context.Context, ask model.Ask) model.Decision {
-	d, err := r.Check(ctx, r.askEarly(ask))
-	d.Act = d.Act && err == nil // the removal reports the error
-	return d
-}
-
-// Run removes the object.
-func (r *removal) Run(ctx context.Context, stage model.Stage) (model.Effect, error) {
-	effect, err := r.Spec.Run(ctx, stage)
-	if r.Closes { // the record stays as it is
-		return effect, err
+// isLeaving reports whether a removal of this run removes an object.
+func (w *Walk) isLeaving(ctx context.Context, ask model.Ask, o model.Object) bool {
+	at := slices.IndexFunc(w.removals, func(r *removal) bool { return !r.isPurge() && r.left.Object == o })
+	if at < 0 {
+		return false
 	}
-	if r.stopped != nil || r.wasStopped {
-		effect.Began, effect.Unchanged = true, false
+	r := w.removals[at]
+	if result := r.result(); result != nil {
+		return result.Keep == ""
 	}
-	traces := effect.Traces
-	effect.Traces, effect.LastState = nil, ""
-	if err == nil && !effect.Unchanged {
-		effect.Traces, effect.Reason, r.undo = r.gone(traces...), "", effect.Undo
+	if r.predicted == nil {
+		r.predicted = new(r.predict(ctx, ask))
 	}
-	return effect, err
-}
-
-// putBack brings back the objects that were removed for a resource which has failed, unless another
-// replacement has the place by now.
-func (w *Walk) putBack(ctx context.Context, failed int, o *model.Result) {
-	lacksPlace := o.Status == model.Failed || o.Status == model.Interrupted || o.Stop != nil && o.Status != model.Changed
-	if len(w.removals) == 0 || w.Input.PruneNow || !lacksPlace {
-		return
-	}
-	w.stopping.Lock()
-	defer w.stopping.Unlock()
-	hasActed := func(n int) bool { done := w.resultOf(n); return done != nil && done.Status == model.Changed }
-	var back []string
-	for _, n := range slices.Backward(w.Manifest.Order) {
-		r := w.removalAt(n)
-		if r == nil || r.undo == nil || !slices.Contains(r.Replacements, failed) || slices.ContainsFunc(r.Replacements, hasActed) {
-			continue
-		}
-		if err := w.undoRemoval(ctx, r); err != nil {
-			o.Warn(r.Of.String() + " was removed to make room, and is not back: " + err.Error())
-		} else {
-			r.waits, back = o.ID, append(back, r.Of.String())
-		}
-	}
-	if len(back) > 0 {
-		o.Notes = append(o.Notes, model.ListPaths(back)+" had to make room, and settle has put it back")
-	}
-}
-
-// undoRemoval brings back the object of a leftover with its record, if it was removed.
-func (w *Walk) undoRemoval(ctx context.Context, r *removal) error {
-	undo := r.undo
-	if undo == nil {
-		return nil
-	}
-	r.undo = nil
-	if err := undo(context.WithoutCancel(ctx)); err != nil {
-		return err
-	}
-	return w.ledger.Put(r.Of.Creation)
-}
-
-// backUpRecord lets settle restore put a record back together with its file.
-func (w *Walk) backUpRecord(c *model.Creation) {
-	_ = backup.SaveRecord(w.opts.BackupDir, w.Records.Options.Whole.Identity, c) // without it the file comes back as someone else's
+	return r.predicted.Keep == ""
 }

@@ -8,25 +8,25 @@ import (
 
 // review asks the resources whose effect depends on what the whole run leaves. left has the outcomes of a plan.
 func (w *Walk) review(left *model.Outcomes) {
-	if !w.IsLast {
+	if !w.Schedule.IsLast {
 		return
 	}
-	for n := range w.Input.Selected.Resources {
-		r, o := &w.Manifest.Resources[n], &w.Decisions[n]
-		if r.Footprint.Review == nil || o.Blocks() || o.Status == model.Failed || model.HasCause(o.Causes, model.CauseGuard) {
+	for n := range w.declared {
+		r, o := w.node(n), &w.Decisions[n]
+		if r.Footprint.Review == nil || !isAsDeclared(o) {
 			continue
 		}
 		findings := r.Footprint.Review(left.Foresight())
-		switch {
-		case len(findings) == 0:
+		if len(findings) == 0 {
 			continue
-		case !model.WarnsOfReviews.In(w.Records.Options.Whole.Edition):
-			o.Notes = slices.Concat(o.Notes, findings)
-		default:
+		}
+		if model.WarnsOfReviews.In(w.whole.Edition) {
 			o.Warnings = slices.Concat(o.Warnings, findings)
 			w.failOnWarnings(r, o)
+		} else {
+			o.Notes = slices.Concat(o.Notes, findings)
 		}
-		o.IsAmended = o.Status != model.Failed
-		w.opts.Watch.Finished(n, o)
+		o.IsAmended = !hasFailed(o)
+		w.opts.Engine.Watch.Finished(n, o)
 	}
 }

@@ -285,7 +285,7 @@ func (s situation) makeOptions(m *machine, journal *tape) walk.Options {
 		}
 		walking.Act = engine.Hold(opts.Planned, func(text string) string { return text })
 	}
-	opts.Options = walking
+	opts.Engine = walking
 	return opts
 }
 

@@ -176,8 +176,10 @@ func TestARemovalWaits(t *testing.T) {
 		declared: []declared{{id: "service#web"}, broken}, departed: []departed{early},
 		says: []string{"its removal waits, because file#new would fail", "file#new failed: its source is missing"},
 	}, {
-		name:     "the resource that would fail is skipped for the removal, and shows its own error",
-		declared: []declared{{id: "service#web", checkError: errors.New("no such unit"), about: model.About{Independent: true}}},
+		name: "the resource that would fail is skipped for the removal, and shows its own error",
+		declared: []declared{
+			{id: "service#web", checkError: errors.New("no such unit"), about: model.About{Independent: true}},
+		},
 		departed: []departed{early},
 		says:     []string{"service#web failed: no such unit", "left /srv/old: waits for service#web"},
 	}, {
@@ -289,9 +291,11 @@ func TestTheLimitOfRemovals(t *testing.T) {
 		departed: []departed{{id: "file#dir", edit: part(model.PartParent)}, {id: "file#dir/old"}},
 		max:      new(1), acts: "remove file#dir/old; remove file#dir",
 	}, {
-		name:     "a service that is stopped and disabled counts once",
-		departed: []departed{{id: "service#apache", edit: part("running")}, {id: "service#apache", edit: part("enabled")}},
-		max:      new(1), acts: "remove service#apache",
+		name: "a service that is stopped and disabled counts once",
+		departed: []departed{
+			{id: "service#apache", edit: part("running")}, {id: "service#apache", edit: part("enabled")},
+		},
+		max: new(1), acts: "remove service#apache",
 	}, {
 		name:     "an account counts once with its memberships and its closing",
 		departed: []departed{leaver, membership}, max: new(1), acts: "remove user#ann; remove ann in sudo",

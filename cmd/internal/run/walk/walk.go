@@ -1,12 +1,9 @@
-// Package walk has the engine walk a schedule. The steps that it takes before and after each resource
-// acts are listed in steps.go.
 package walk
 
 import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/run/facts"
@@ -19,78 +16,93 @@ import (
 
 // Options are what a walk needs beside its schedule.
 type Options struct {
-	engine.Options // its Watch is told of the resources of Schedule.ListReported
-	Memory         model.Memory
-	RunID          string
-	Strict         bool // a warning fails its resource
-	HasSavedPlan   bool
-	Planned        map[string]model.SavedDecision // the decisions of that plan
-	BackupDir      string
-	Replay         func() model.Memory // returns the state as it is by now
-	Guards         *facts.Guards       // nil for a manifest without facts
-	Facts          *facts.Facts
-	Supervisor     Supervisor
-	Recorder       *undo.Recorder
-	NeedsReversal  bool // as in model.Ask
-	Again          bool // --again
+	Engine        engine.Options // its Watch is told of the resources of Schedule.ListReported
+	Memory        model.Memory
+	RunID         string
+	Strict        bool // a warning fails its resource
+	HasSavedPlan  bool
+	Planned       map[string]model.SavedDecision // the decisions of that plan
+	BackupDir     string
+	Replay        func() model.Memory // returns the state as it is by now
+	Guards        *facts.Guards       // nil for a manifest without facts
+	Facts         *facts.Facts
+	Supervisor    Supervisor
+	Recorder      *undo.Recorder
+	NeedsReversal bool // as in model.Ask
+	Again         bool // --again
 
 	// PassGate is called before a node begins to change something. An error stops the walk. It may be nil.
 	PassGate func(context.Context) error
 }
 
-// Walk is one pass of a run.
+// Walk is one pass of a run. Its nodes are numbered as the resources of Schedule.Manifest.
 type Walk struct {
-	*schedule.Schedule
+	// Schedule is what is walked.
+	Schedule *schedule.Schedule
 	// Decisions are the results as a saved plan binds them: a purge apart from its directory.
 	Decisions []model.Result
 	// Notes are for the report.
 	Notes model.Problems
 
-	opts     Options
-	ledger   *prune.Ledger // nil for a run that records nothing
-	removals []*removal
+	opts Options
+
+	// These are parts of Schedule.
+	records  *prune.Records
+	whole    *model.Manifest  // with the resources that are not selected
+	declared []model.Resource // the selected resources, which are the first nodes
+	isPlan   bool
+	pruneNow bool
+
+	ledger   *prune.Ledger                        // nil for a run that records nothing
+	removals []*removal                           // the nodes after the declared ones
 	owners   map[string]func(model.Object) string // Ask.Owner by type
 
-	ended    sync.Mutex // over the next four; follow fills them
-	results  []*model.Result
-	failures []failure
-	guarded  []int // see noteGuarded
-	count    int   // of the declared resources that have ended
+	working   sync.RWMutex // read by each node that checks or acts; see waitUntilAlone
+	outOfTurn sync.Mutex   // locked while a node stops, starts or puts back the object of another node
 
-	watching  sync.Once // see watchUnits
-	unwatched error
+	progress progress
+	handover handover
+	guards   guardAnswers
+	looks    looks
+	uses     useCache
+	limit    limit
+	units    unitWatch
 
-	skippedEdits sync.Map // see findSkippedEdit
-
-	isCutShort bool           // see closeAfterStop
-	foreseen   []model.Result // see lookAhead
-	working    sync.RWMutex   // read by each node that checks or acts; see waitUntilAlone
-	daemons
-	answers
-	looks
-	useCache
-	limit
+	skippedEdits sync.Map       // see hasEdit
+	foreseen     []model.Result // see foreseeRest
+	isCutShort   bool           // see closeAfterStop
 }
 
 // New returns the walk of a schedule.
 func New(s *schedule.Schedule, opts Options) *Walk {
-	w := &Walk{Schedule: s, opts: opts, owners: map[string]func(model.Object) string{}}
-	w.due, w.seen = map[int]bool{}, make([]int64, len(s.Manifest.Resources))
+	w := &Walk{
+		Schedule: s,
+		opts:     opts,
+		records:  s.Records,
+		whole:    s.Records.Options.Whole,
+		declared: s.Input.Selected.Resources,
+		isPlan:   s.Input.IsPlan,
+		pruneNow: s.Input.PruneNow,
+		owners:   map[string]func(model.Object) string{},
+	}
+	w.progress.results = make([]*model.Result, len(s.Manifest.Resources))
+	w.looks.seen = make([]int64, len(s.Manifest.Resources))
+	w.guards.due = map[int]bool{}
+	w.handover.walk = w
 	for _, typ := range s.Records.Options.Types {
 		w.owners[typ.Name] = func(o model.Object) string { return s.FindOwner(o, typ.Name, false) }
 	}
 	for _, r := range s.Removals {
 		w.removals = append(w.removals, newRemoval(w, r))
 	}
-	w.results = make([]*model.Result, len(s.Manifest.Resources))
 	return w
 }
 
 // Run walks the schedule, and returns a result for each resource of ListReported. With stop, an error of
 // the state, it reaches no further resource.
 func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err error) {
-	if w.opts.RemembersState && stop == nil {
-		w.ledger, stop = w.Records.Open(w.opts.Journal, w.Manifest)
+	if w.opts.Engine.RemembersState && stop == nil {
+		w.ledger, stop = w.records.Open(w.opts.Engine.Journal, w.Schedule.Manifest)
 		w.ledger.OnDrop = w.backUpRecord
 	}
 	if stop != nil {
@@ -99,16 +111,21 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 		ctx = stopped
 	}
 	w.recallObjects(ctx)
-	w.recallDaemons()
-	opts := w.opts.Options
-	opts.Act, opts.Watch, opts.Outcomes = w.act, w.follow(ctx, opts.Watch), &model.Outcomes{}
-	plan := &model.Plan{Manifest: w.Manifest, Whole: w.Records.Options.Whole, Memory: w.opts.Memory, Run: w.opts.RunID, Done: w.Input.Done, Later: w.ListLater()}
+	w.handover.recall()
+
+	opts := w.opts.Engine
+	opts.Act = w.act
+	opts.Watch = w.follow(ctx, opts.Watch)
+	opts.Outcomes = &model.Outcomes{}
+	plan := w.makePlan(w.opts.Memory, w.Schedule.Input.Done)
+	plan.Later = w.Schedule.ListLater()
 	w.Decisions, err = engine.Run(ctx, plan, opts)
 	if err == nil && opts.FailFast && ctx.Err() == nil {
-		err = w.closeAfterStop(ctx, *plan, opts)
+		err = w.closeAfterStop(ctx, opts)
 	}
-	w.resumeRemaining(ctx)
-	w.reportEarly()
+
+	w.handover.finish(ctx)
+	w.reportEarlyPurges()
 	if err == nil {
 		err = w.walkAgain(ctx)
 	}
@@ -119,113 +136,17 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 	return w.mergePurges(), cmp.Or(stop, err)
 }
 
-// follow returns a watch that notes the results. It shows a directory and its purge as one
-// resource, which ends with the purge.
-func (w *Walk) follow(ctx context.Context, shown engine.Watch) engine.Watch {
-	if len(w.Nodes) == len(w.Input.Selected.Resources) {
-		return shown
-	}
-	watch := engine.Watch{Output: shown.Output}
-	hasPurge := func(n int) bool {
-		return w.Nodes[n].Kind == schedule.KindResource && schedule.Purges(&w.Manifest.Resources[n])
-	}
-	watch.Started = func(n int) {
-		if w.Nodes[n].Kind == schedule.KindPurge {
-			shown.Started(w.RemovalAt(n).Dir)
-		} else if !hasPurge(n) {
-			shown.Started(n)
-		}
-	}
-	watch.Finished = func(n int, o *model.Result) {
-		w.revealFailure(n, o)
-		w.note(n, o)
-		switch {
-		case w.Nodes[n].Kind == schedule.KindPurge:
-			dir := w.RemovalAt(n).Dir
-			shown.Finished(dir, new(mergePurge(*w.resultOf(dir), o)))
-		case !hasPurge(n):
-			shown.Finished(n, o)
-		}
-	}
-	// A result of an earlier pass counts from its place in the order on. The resource may have failed
-	// only because a removal before that place had to wait for a fact.
-	watch.Passed = func(n int, o *model.Result) {
-		w.putBack(ctx, n, o)
-		w.note(n, o)
-		if w.IsLast && hasPurge(n) && !o.Blocks() {
-			w.listEntries(ctx, n)
-		}
-	}
-	return watch
+// makePlan returns the nodes for the engine, which passes over those that have a result in done.
+func (w *Walk) makePlan(memory model.Memory, done map[string]model.Result) *model.Plan {
+	return &model.Plan{Manifest: w.Schedule.Manifest, Whole: w.whole, Memory: memory, Run: w.opts.RunID, Done: done}
 }
 
-// listEntries has a directory of an earlier pass list the entries for its purge. The manifest was loaded again since then.
-func (w *Walk) listEntries(ctx context.Context, dir int) {
-	t := engine.Task{Resource: &w.Manifest.Resources[dir], Index: dir, Ask: model.Ask{ID: w.Nodes[dir].String()}}
-	w.prepare(ctx, &t)
-	_, _ = t.Resource.Spec.Check(ctx, t.Ask) // after an error the purge has no entries
-}
+// node returns the node with a number, with the edges that the schedule has added.
+func (w *Walk) node(n int) *model.Resource { return &w.Schedule.Manifest.Resources[n] }
 
-func (w *Walk) note(n int, o *model.Result) {
-	w.ended.Lock()
-	defer w.ended.Unlock()
-	w.results[n] = o
-	w.noteGuarded(n, o)
-	if w.Nodes[n].Kind == schedule.KindResource {
-		w.count++
-	}
-	if isFailure(&w.Manifest.Resources[n], o) {
-		at, _ := slices.BinarySearchFunc(w.failures, n, func(f failure, n int) int { return cmp.Compare(f.index, n) })
-		w.failures = slices.Insert(w.failures, at, failure{n, o})
-	}
-}
+func (w *Walk) kindOf(n int) schedule.Kind { return w.Schedule.Nodes[n].Kind }
 
-// resultOf returns the result of a node, or nil before it has ended.
-func (w *Walk) resultOf(n int) *model.Result {
-	w.ended.Lock()
-	defer w.ended.Unlock()
-	return w.results[n]
-}
-
-// mergePurges returns the decisions with each purge in the result of its directory.
-func (w *Walk) mergePurges() []model.Result {
-	reported := len(w.ListReported())
-	if reported == len(w.Decisions) {
-		return w.Decisions
-	}
-	results := slices.Clone(w.Decisions[:reported])
-	for n := reported; n < len(w.Decisions); n++ {
-		dir := w.RemovalAt(n).Dir
-		results[dir] = mergePurge(results[dir], &w.Decisions[n])
-		if w.resultOf(dir) != nil && w.resultOf(n) == nil { // the walk has stopped between them
-			w.opts.Watch.Finished(dir, &results[dir])
-		}
-	}
-	return results
-}
-
-// mergePurge returns the result of a directory together with that of its purge.
-func mergePurge(dir model.Result, purge *model.Result) model.Result {
-	dir.Warnings, dir.Notes = slices.Concat(dir.Warnings, purge.Warnings), slices.Concat(dir.Notes, purge.Notes)
-	isStable := dir.Status == model.Stable
-	switch {
-	case dir.Blocks() || dir.Status == model.Failed || purge.Status == model.Stable || purge.Status == model.MayRun && !purge.Pending:
-		return dir
-	case purge.Status == model.Skipped || purge.Status == model.NotReached:
-		if isStable && purge.Status == model.Skipped {
-			dir.Status, dir.Reason, dir.RootCause = purge.Status, purge.Reason, purge.RootCause
-		}
-		return dir
-	}
-	merged := *purge
-	merged.ID, merged.Warnings, merged.Notes, merged.Guards = dir.ID, dir.Warnings, dir.Notes, dir.Guards
-	if isStable {
-		return merged
-	}
-	merged.Causes, merged.Diff, merged.Output = slices.Concat(dir.Causes, purge.Causes), dir.Diff+purge.Diff, dir.Output+purge.Output
-	merged.Duration += dir.Duration
-	if !purge.Blocks() && purge.Status != model.Failed {
-		merged.Status, merged.Reason = dir.Status, dir.Reason+"; "+purge.Reason
-	}
-	return merged
+func (w *Walk) noteRun(message, suggestion string) {
+	advice := model.Advice{Message: message, Suggestion: suggestion}
+	w.Notes = append(w.Notes, model.Problem{Advice: advice, Note: true})
 }

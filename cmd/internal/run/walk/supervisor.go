@@ -1,9 +1,8 @@
 package walk
 
 import (
-	"cmp"
 	"context"
-	"slices"
+	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
@@ -40,97 +39,87 @@ func (w *Walk) skipHeld(t *engine.Task) *model.Result {
 	return nil
 }
 
-// holdUndone reports whether a due removal has to wait, because a change was undone. It then replaces the result.
-func (w *Walk) holdUndone(r *removal, o *model.Result) bool {
-	why := w.opts.Supervisor.Hold(&r.resource)
-	if why != "" {
-		*o = model.Result{ID: o.ID, Status: model.Skipped, Reason: why}
-		o.Keep = why
-	}
-	return why != ""
-}
-
-// holdForChecks reports whether a due removal has to wait for a check. It then replaces the result.
-func (w *Walk) holdForChecks(ctx context.Context, r *removal, o *model.Result) bool {
-	if r.IsFollowed || w.Input.PruneNow {
-		return false
-	}
-	switch id := w.opts.Supervisor.FindObjection(ctx, o); {
-	case id == "":
-	case !w.Input.IsPlan:
-		*o = r.wait(id, "fails")
-		return true
-	case o.Status == model.WouldRun:
-		o.Status, o.Refreshes, o.Reason = model.MayRun, model.Maybe, "will be removed if "+id+" passes"
-	}
-	return false
-}
-
-// holdReboot reports whether a due reboot has to wait, because the run has made the machine worse. It then replaces the result.
-func (w *Walk) holdReboot(ctx context.Context, t *engine.Task, o *model.Result) bool {
+// putOffReboot returns the result of a due reboot that has to wait, because the run has made the machine worse, or nil.
+func (w *Walk) putOffReboot(ctx context.Context, t *engine.Task) *model.Result {
 	if !t.Resource.Spec.About().Reboots {
-		return false
+		return nil
 	}
-	defer w.waitUntilAlone()()
+	end := w.waitUntilAlone()
+	defer end()
 	id, err := w.opts.Supervisor.BeforeReboot(ctx)
-	if id != "" || err != nil {
-		*o = model.Result{ID: t.ID, Status: model.Skipped, RootCause: id, Reason: "the reboot waits, because " + id + " fails", Stop: err}
+	switch {
+	case err != nil:
+		return &model.Result{ID: t.ID, Status: model.NotReached, RootCause: id, Stop: err}
+	case id != "":
+		reason := "the reboot waits, because " + id + " fails"
+		return &model.Result{ID: t.ID, Status: model.Skipped, RootCause: id, Reason: reason}
 	}
-	if err != nil {
-		o.Status, o.Reason = model.NotReached, ""
-	}
-	return id != "" || err != nil
+	return nil
 }
 
 // superviseChange tells the supervisor of a node that is about to change something.
 func (t *turn) superviseChange(ctx context.Context) {
-	if undo.IsRecorded(t.Resource) {
-		t.opts.Supervisor.BeforeChange(ctx, t.Resource, &t.checked)
+	if undo.IsRecorded(t.task.Resource) {
+		t.walk.opts.Supervisor.BeforeChange(ctx, t.task.Resource, &t.checked)
 	}
 }
 
 // describeChange records what the node is about to change. After an error it has failed without having begun.
 func (t *turn) describeChange(ctx context.Context) (undo.Pending, bool) {
+	w := t.walk
 	var left []model.Object
-	if r := t.removalAt(t.Index); r != nil && r.Of != nil {
-		left = append(left, r.Of.Object)
+	if r := w.removalAt(t.task.Index); r != nil && !r.isPurge() {
+		left = append(left, r.left.Object)
 	}
 	var step undo.Pending
 	err := t.watchUnits(ctx)
 	if err == nil {
-		step, err = t.opts.Recorder.Intend(ctx, t.Manifest, t.Index, &t.checked, left...)
+		step, err = w.opts.Recorder.Intend(ctx, w.Schedule.Manifest, t.task.Index, &t.checked, left...)
 	}
 	if err != nil {
-		t.result = model.Result{ID: t.ID, Status: model.Failed, Ignored: t.Resource.IgnoreFailure, Acted: true}
-		t.result.Reason, t.result.LastState = err.Error()+"; --undo never applies without a record", t.Ask.LastState
+		t.result = model.Result{ID: t.task.ID, Status: model.Failed, Ignored: t.task.Resource.IgnoreFailure, Acted: true}
+		t.result.Reason = err.Error() + "; --undo never applies without a record"
+		t.result.LastState = t.task.Ask.LastState
 	}
 	return step, err == nil
 }
 
+// unitWatch is the answer of Recorder.WatchUnits, which a pass asks once.
+type unitWatch struct {
+	once sync.Once
+	err  error
+}
+
 // watchUnits records the declared units before the first package that a pass installs.
 func (t *turn) watchUnits(ctx context.Context) error {
-	isNew := func(trace model.Trace) bool {
-		return trace.How == model.TraceCreated && trace.Kind == model.ObjectPackage
-	}
-	if !slices.ContainsFunc(t.checked.Traces, isNew) {
+	if !hasTrace(&t.checked, model.TraceCreated, model.ObjectPackage) {
 		return nil
 	}
-	t.watching.Do(func() { t.unwatched = t.opts.Recorder.WatchUnits(ctx, t.Manifest) })
-	return t.unwatched
+	w := t.walk
+	w.units.once.Do(func() { w.units.err = w.opts.Recorder.WatchUnits(ctx, w.Schedule.Manifest) })
+	return w.units.err
 }
 
 // describeStops records the units of a removal before they are stopped for a successor. The removal may never follow.
 func (w *Walk) describeStops(ctx context.Context, r *removal, d *model.Decision) error {
 	stop := model.Result{Status: model.Changed}
-	stop.Reversal = &model.Reversal{}
-	for _, s := range cmp.Or(d.Reversal, stop.Reversal).Subjects {
-		if s.Kind == model.ObjectUnit {
-			stop.Reversal.Subjects = append(stop.Reversal.Subjects, s)
-		}
-	}
-	step, err := w.opts.Recorder.Intend(ctx, w.Manifest, r.Index, &stop)
+	stop.Reversal = &model.Reversal{Subjects: listUnits(d.Reversal)}
+	step, err := w.opts.Recorder.Intend(ctx, w.Schedule.Manifest, r.scheduled.Index, &stop)
 	if err != nil {
 		return err
 	}
 	return w.opts.Recorder.Conclude(ctx, step, &stop, 0)
+}
+
+// listUnits returns the units among the subjects of a reversal, which may be nil.
+func listUnits(r *model.Reversal) (units []model.Subject) {
+	if r == nil {
+		return nil
+	}
+	for _, s := range r.Subjects {
+		if s.Kind == model.ObjectUnit {
+			units = append(units, s)
+		}
+	}
+	return units
 }

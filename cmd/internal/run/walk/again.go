@@ -1,0 +1,217 @@
+package walk
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/settle-cm/settle/cmd/internal/run/schedule"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// A guard may read what a later removal takes away, such as the files from which its command builds a list. So the
+// walk asks the guards before and after its removals, and goes through the manifest again if an answer has changed.
+
+// guardAnswers are what the guards of ended resources have said around the removals. Numbers are nodes.
+type guardAnswers struct {
+	mu         sync.Mutex
+	isRemoving bool         // the last node to act was a removal
+	stopped    []int        // by their guards, before the present removals
+	due        map[int]bool // a removal has made them due
+}
+
+// askGuards is called before a node acts, and after the last one. It asks where removals begin or end.
+func (w *Walk) askGuards(ctx context.Context, isRemoval bool) {
+	g := &w.guards
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.isRemoving == isRemoval {
+		return
+	}
+	g.isRemoving = isRemoval
+	if isRemoval {
+		g.stopped = w.listStopped(ctx)
+		return
+	}
+	for _, n := range g.stopped {
+		if !g.due[n] {
+			g.due[n] = w.checkAgain(ctx, n).Act
+		}
+	}
+}
+
+// listStopped returns the ended resources that their guards stop now.
+func (w *Walk) listStopped(ctx context.Context) (stopped []int) {
+	for n := range w.declared {
+		if !w.mayBecomeDue(n) {
+			continue
+		}
+		if model.HasCause(w.checkAgain(ctx, n).Causes, model.CauseGuard) {
+			stopped = append(stopped, n)
+		}
+	}
+	return stopped
+}
+
+// mayBecomeDue reports whether a resource has ended as its guards have decided: it was stopped, or is a command
+// that they let run.
+func (w *Walk) mayBecomeDue(n int) bool {
+	r, o := w.node(n), w.resultOf(n)
+	if o == nil || len(o.Guards) == 0 {
+		return false
+	}
+	if o.Blocks() || o.Ignored || schedule.Purges(r) {
+		return false
+	}
+	return isStoppedByGuard(o) || len(r.Objects) == 0
+}
+
+// checkAgain returns the decision of a resource that has ended. After an error it is neither stopped nor due.
+func (w *Walk) checkAgain(ctx context.Context, n int) model.Decision {
+	d, err := w.probeDeclared(ctx, n, w.askAfter(n, w.resultOf(n)))
+	if err != nil {
+		return model.Decision{}
+	}
+	return d
+}
+
+// walkAgain goes through the manifest once more, if a removal has made a resource due. A part of the manifest would
+// not do: a later resource may have to mend the result of that resource.
+func (w *Walk) walkAgain(ctx context.Context) error {
+	if len(w.removals) == 0 || w.hasStopped(ctx) {
+		return nil
+	}
+	if w.isPlan {
+		w.announceGuards()
+		return nil
+	}
+	w.askGuards(ctx, false)
+	due := w.listIDs(func(n int) bool { return w.guards.due[n] })
+	if len(due) == 0 {
+		return nil
+	}
+	madeDue := "a removal has made " + model.ListPaths(due) + " due, "
+	if slices.ContainsFunc(w.progress.results, (*model.Result).Blocks) {
+		w.noteRun(madeDue+"which the next apply runs", "")
+		return nil
+	}
+	if w.opts.HasSavedPlan {
+		w.noteRun(madeDue+"which the plan did not show", "apply once more")
+		return nil
+	}
+	if fact := w.opts.Facts.FindUnsteady(ctx); fact != "" { // the manifest was loaded with its former value
+		w.noteRun(madeDue+"and "+fact+" has to be read again for that", "apply once more")
+		return nil
+	}
+	return w.repeat(ctx)
+}
+
+// hasStopped reports whether the walk was ended by a signal, an error or fail_fast.
+func (w *Walk) hasStopped(ctx context.Context) bool {
+	if ctx.Err() != nil || slices.Contains(w.progress.results, nil) {
+		return true
+	}
+	endsRun := func(o *model.Result) bool { return hasFailed(o) && !o.Ignored }
+	return w.opts.Engine.FailFast && slices.ContainsFunc(w.progress.results, endsRun)
+}
+
+// repeat walks the declared resources and the purges a second time. What has left the manifest is dealt with.
+func (w *Walk) repeat(ctx context.Context) error {
+	done := w.listEnded()
+	for n := range w.declared {
+		delete(done, w.declared[n].ID())
+	}
+	for _, r := range w.removals {
+		if r.isPurge() {
+			delete(done, r.resource.ID())
+		}
+		r.early = nil
+	}
+
+	second := &secondWalk{walk: w, shown: w.follow(ctx, w.opts.Engine.Watch), isMerged: map[int]bool{}}
+	opts := w.opts.Engine
+	opts.Jobs = 1
+	opts.Act = second.act
+	opts.Watch = engine.Watch{Output: second.shown.Output, Finished: second.finish}
+	results, err := engine.Run(ctx, w.makePlan(w.opts.Replay(), done), opts)
+	for n := range results {
+		if results[n].Status == model.NotReached && !w.Decisions[n].Acted {
+			second.finish(n, &results[n])
+		}
+	}
+	return err
+}
+
+// secondWalk shows only the nodes that act in it, or do not succeed.
+type secondWalk struct {
+	walk     *Walk
+	shown    engine.Watch
+	isMerged map[int]bool // by node: its decision has a result of this walk
+}
+
+func (s *secondWalk) act(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
+	if s.skipsCommand(&t) {
+		return model.Result{ID: t.ID, Status: model.Stable}, nil
+	}
+	t.Ask.IsRepeated = true
+	o, rest := s.walk.act(ctx, t)
+	if rest != nil {
+		s.shown.Started(t.Index)
+	}
+	return o, rest
+}
+
+// skipsCommand reports whether a node is a command that has run in the first walk, has no guard, and gets no new
+// refresh. Such a command may do harm when it runs twice, as a deployment does that keeps the former release.
+func (s *secondWalk) skipsCommand(t *engine.Task) bool {
+	first, about := &s.walk.Decisions[t.Index], t.Resource.Spec.About()
+	switch {
+	case !first.Acted, !about.Unconditional:
+		return false
+	case about.Guarded: // by its instance
+		return false
+	case about.Check: // it changes nothing, and has to judge what the second walk has changed
+		return false
+	case hasFailed(first): // the failure is ignored, and what is owed is the refresh of the first walk
+		return len(t.Ask.RefreshedBy) == 0
+	}
+	return t.Ask.Refresh != model.Yes
+}
+
+func (s *secondWalk) finish(n int, o *model.Result) {
+	w := s.walk
+	s.isMerged[n] = w.mergeSecondResult(n, o)
+	r := w.removalAt(n)
+	endsMergedDir := r != nil && s.isMerged[r.scheduled.Dir] // a directory is shown with its purge
+	if s.isMerged[n] || endsMergedDir {
+		s.shown.Finished(n, &w.Decisions[n])
+	}
+}
+
+// announceGuards tells a plan which guards the apply asks again.
+func (w *Walk) announceGuards() {
+	precedesRemoval := map[int]bool{}
+	isRemovalAhead := false
+	for _, n := range slices.Backward(w.Schedule.Manifest.Order) {
+		if w.node(n).Removal && w.resultOf(n).Pending {
+			isRemovalAhead = true
+		}
+		precedesRemoval[n] = isRemovalAhead
+	}
+	ids := w.listIDs(func(n int) bool { return precedesRemoval[n] && w.mayBecomeDue(n) })
+	if len(ids) > 0 {
+		w.noteRun("after its removals, the apply asks the guards of "+model.ListPaths(ids)+" again",
+			"if one is due then, it goes through the manifest once more")
+	}
+}
+
+// listIDs returns the ids of the chosen resources.
+func (w *Walk) listIDs(isChosen func(n int) bool) (ids []string) {
+	for n := range w.declared {
+		if isChosen(n) {
+			ids = append(ids, w.declared[n].ID())
+		}
+	}
+	return ids
+}

@@ -1,0 +1,101 @@
+package walk
+
+import (
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/run/schedule"
+	"github.com/settle-cm/settle/model"
+)
+
+// The report has one result for each resource. So the result of a purge is merged into that of its directory,
+// and the result of a second walk into that of the first.
+
+// mergePurges returns the decisions with each purge in the result of its directory.
+func (w *Walk) mergePurges() []model.Result {
+	reported := len(w.Schedule.ListReported())
+	if reported == len(w.Decisions) {
+		return w.Decisions
+	}
+	results := slices.Clone(w.Decisions[:reported])
+	for n := reported; n < len(w.Decisions); n++ {
+		dir := w.Schedule.RemovalAt(n).Dir
+		results[dir] = mergePurge(results[dir], &w.Decisions[n])
+		if w.resultOf(dir) != nil && w.resultOf(n) == nil { // the walk has stopped between them
+			w.opts.Engine.Watch.Finished(dir, &results[dir])
+		}
+	}
+	return results
+}
+
+// mergePurge returns the result of a directory together with that of its purge.
+func mergePurge(dir model.Result, purge *model.Result) model.Result {
+	dir.Warnings = slices.Concat(dir.Warnings, purge.Warnings)
+	dir.Notes = slices.Concat(dir.Notes, purge.Notes)
+	switch {
+	case dir.Blocks() || hasFailed(&dir):
+		return dir
+	case purge.Status == model.Skipped && dir.Status == model.Stable:
+		dir.Status = model.Skipped
+		dir.Reason = purge.Reason
+		dir.RootCause = purge.RootCause
+		return dir
+	case isIdle(purge):
+		return dir
+	}
+	merged := *purge
+	merged.ID = dir.ID
+	merged.Warnings = dir.Warnings
+	merged.Notes = dir.Notes
+	merged.Guards = dir.Guards
+	if dir.Status == model.Stable {
+		return merged
+	}
+	merged.Causes = slices.Concat(dir.Causes, purge.Causes)
+	merged.Diff = dir.Diff + purge.Diff
+	merged.Output = dir.Output + purge.Output
+	merged.Duration += dir.Duration
+	if !purge.Blocks() && !hasFailed(purge) {
+		merged.Status = dir.Status
+		merged.Reason = dir.Reason + "; " + purge.Reason
+	}
+	return merged
+}
+
+// isIdle reports whether a purge has done nothing, or in a plan has nothing to do.
+func isIdle(purge *model.Result) bool {
+	switch purge.Status {
+	case model.Stable, model.Skipped, model.NotReached:
+		return true
+	case model.MayRun:
+		return !purge.Pending
+	}
+	return false
+}
+
+// mergeSecondResult merges the result of the second walk into the decision of a node that has acted in that walk,
+// or has not succeeded. It reports whether the decision has changed.
+func (w *Walk) mergeSecondResult(n int, second *model.Result) bool {
+	first := w.Decisions[n]
+	if second.Status == model.Stable && !second.Acted {
+		return false
+	}
+	if second.Status == model.Skipped && first.Acted {
+		return false
+	}
+	merged := *second
+	merged.Attempts += first.Attempts
+	merged.Duration += first.Duration
+	merged.Diff = first.Diff + second.Diff
+	merged.Output = first.Output + second.Output
+	if w.kindOf(n) == schedule.KindPurge {
+		merged.Causes = slices.Concat(first.Causes, second.Causes)
+	}
+	if merged.Status == model.Stable && first.Status == model.Changed {
+		merged.Status = model.Changed
+	}
+	if w.guards.due[n] {
+		merged.Notes = append(merged.Notes, "a removal has changed the answer of its guard")
+	}
+	w.Decisions[n] = merged
+	return true
+}

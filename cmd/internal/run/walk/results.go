@@ -1,0 +1,161 @@
+package walk
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/settle-cm/settle/cmd/internal/run/prune"
+	"github.com/settle-cm/settle/cmd/internal/run/schedule"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/engine"
+)
+
+// progress has the results of the nodes that have ended. It stays empty in a walk of declared resources alone.
+type progress struct {
+	mu       sync.Mutex
+	results  []*model.Result // by node
+	failures []failure       // in the order of the nodes
+	guarded  []int           // the declared resources that their onlyif stops, or may stop
+	declared int             // how many declared resources have ended
+}
+
+// follow returns a watch that notes the results. It shows a directory and its purge as one
+// resource, which ends with the purge.
+func (w *Walk) follow(ctx context.Context, shown engine.Watch) engine.Watch {
+	if len(w.Schedule.Nodes) == len(w.declared) {
+		return shown
+	}
+	watch := engine.Watch{Output: shown.Output}
+	watch.Started = func(n int) {
+		switch {
+		case w.kindOf(n) == schedule.KindPurge:
+			shown.Started(w.Schedule.RemovalAt(n).Dir)
+		case !w.hasPurge(n):
+			shown.Started(n)
+		}
+	}
+	watch.Finished = func(n int, o *model.Result) {
+		w.revealFailure(n, o)
+		w.noteResult(n, o)
+		switch {
+		case w.kindOf(n) == schedule.KindPurge:
+			dir := w.Schedule.RemovalAt(n).Dir
+			shown.Finished(dir, new(mergePurge(*w.resultOf(dir), o)))
+		case !w.hasPurge(n):
+			shown.Finished(n, o)
+		}
+	}
+	// A result of an earlier pass counts from its place in the order on. The resource may have failed
+	// only because a removal before that place had to wait for a fact.
+	watch.Passed = func(n int, o *model.Result) {
+		w.putBack(ctx, n, o)
+		w.noteResult(n, o)
+		if w.Schedule.IsLast && w.hasPurge(n) && !o.Blocks() {
+			w.listEntries(ctx, n)
+		}
+	}
+	return watch
+}
+
+// hasPurge reports whether a node is a directory with a purge.
+func (w *Walk) hasPurge(n int) bool {
+	return w.kindOf(n) == schedule.KindResource && schedule.Purges(w.node(n))
+}
+
+// listEntries has a directory of an earlier pass list the entries for its purge. The manifest was loaded again
+// since that pass.
+func (w *Walk) listEntries(ctx context.Context, dir int) {
+	_, _ = w.probeDeclared(ctx, dir, model.Ask{ID: w.node(dir).ID()}) // after an error the purge has no entries
+}
+
+func (w *Walk) noteResult(n int, o *model.Result) {
+	p := &w.progress
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.results[n] = o
+	if w.kindOf(n) == schedule.KindResource {
+		p.declared++
+		if prune.IsStopped(o) || mayBeStopped(o) {
+			p.guarded = append(p.guarded, n)
+		}
+	}
+	if isFailure(w.node(n), o) {
+		at, _ := slices.BinarySearchFunc(p.failures, n, func(f failure, n int) int { return cmp.Compare(f.index, n) })
+		p.failures = slices.Insert(p.failures, at, failure{n, o})
+	}
+}
+
+// resultOf returns the result of a node, or nil before it has ended.
+func (w *Walk) resultOf(n int) *model.Result {
+	w.progress.mu.Lock()
+	defer w.progress.mu.Unlock()
+	return w.progress.results[n]
+}
+
+// hasStatus reports whether a node has ended with one of some statuses.
+func (w *Walk) hasStatus(n int, statuses ...model.Status) bool {
+	o := w.resultOf(n)
+	return o != nil && slices.Contains(statuses, o.Status)
+}
+
+// hasEndedWell reports whether a node has ended, and lets the nodes run that depend on it.
+func (w *Walk) hasEndedWell(n int) bool {
+	o := w.resultOf(n)
+	return o != nil && !o.Blocks()
+}
+
+func (p *progress) countDeclared() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.declared
+}
+
+func (p *progress) listGuarded() []int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.Sorted(slices.Values(p.guarded))
+}
+
+// listSucceeded returns the ids of the resources that are as declared by now, or in a plan will be.
+func (p *progress) listSucceeded() map[string]bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	ids := map[string]bool{}
+	for _, o := range p.results {
+		if o != nil && isAsDeclared(o) {
+			ids[o.ID] = true
+		}
+	}
+	return ids
+}
+
+// listEnded returns Plan.Done for a further walk of the nodes. Their refreshes belong to this walk, and are left out.
+func (w *Walk) listEnded() map[string]model.Result {
+	w.progress.mu.Lock()
+	defer w.progress.mu.Unlock()
+	done := map[string]model.Result{}
+	for id, o := range w.Schedule.Input.Done { // the walk may not have passed it yet
+		if hasSucceeded(&o) {
+			done[id] = model.Result{ID: id, Status: model.Stable, Acted: o.Acted}
+		}
+	}
+	for _, o := range w.progress.results {
+		switch {
+		case o == nil || o.Pending:
+		case o.Blocks():
+			done[o.ID] = model.Result{ID: o.ID, Status: model.Skipped, Acted: o.Acted}
+		default:
+			done[o.ID] = model.Result{ID: o.ID, Status: model.Stable, Acted: o.Acted}
+		}
+	}
+	return done
+}
+
+func hasSucceeded(o *model.Result) bool { return o.Status == model.Stable || o.Status == model.Changed }
+
+func isStoppedByGuard(o *model.Result) bool { return model.HasCause(o.Causes, model.CauseGuard) }
+
+// isAsDeclared reports whether a result leaves the objects of its resource as declared, or in a plan will.
+func isAsDeclared(o *model.Result) bool { return !o.Blocks() && !hasFailed(o) && !isStoppedByGuard(o) }
