@@ -80,6 +80,15 @@ func TestHistoryOfFailures(t *testing.T) {
 	}
 }
 
+func TestHistoryOfASelection(t *testing.T) {
+	a, b := file("a", "/srv/a"), resource("exec#b")
+	onlyB := []model.Result{{ID: "exec#b", Status: model.Changed, Guards: []model.GuardResult{{}}}}
+	last := prune.Review(options(declared{a, b}, nil, withoutPrune)).EncodeHistory(onlyB, nil)
+	if want := "{}\ncexec#b\x00"; string(last) != want {
+		t.Errorf("got %q, want %q", last, want)
+	}
+}
+
 func TestWhoHasSucceeded(t *testing.T) {
 	reload, secret := resource("exec#reload"), resource("exec#s3cret")
 	renamed := with(resource("exec#new"), func(r *model.Resource) { r.Alias = "reload" })
@@ -119,6 +128,7 @@ func TestHistoryOfStoppedServices(t *testing.T) {
 		{name: "it has never started since", r: web, applies: "stopped stopped", want: 1},
 		{name: "a failure between two stops", r: web, applies: "stopped fails", want: 1},
 		{name: "it has started at last", r: web, applies: "stopped ok"},
+		{name: "its guard has passed, and it was running already", r: web, applies: "stopped stable"},
 		{name: "a running service whose guard is false", r: web, applies: "ok stopped"},
 		{name: "a running service is refused a refresh", r: web, applies: "ok", isRefreshed: true, want: now},
 		{name: "that refresh is still owed", r: web, applies: "ok owed", want: 2},

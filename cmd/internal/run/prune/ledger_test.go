@@ -78,6 +78,10 @@ func TestLedgerFollowsATrace(t *testing.T) {
 		{name: "a change does not make a found object settle's", declared: same, recorded: recorded{found(old)}, trace: changed, want: "file#old /srv/old found [new]"},
 		{name: "an account is found", declared: declared{user("ann")}, trace: trace(model.TraceFound, model.UserObject("ann"), ""), want: "user#ann user ann found"},
 		{name: "the next run finds what settle has created", declared: same, recorded: recorded{old}, trace: trace(model.TraceFound, old.Object, "")},
+		{
+			name: "an archive is unpacked again", declared: same, recorded: recorded{found(old)},
+			trace: trace(model.TraceFound, old.Object, "new"), want: "file#old /srv/old found [new]",
+		},
 		{name: "a found object is lost, and created anew", declared: same, recorded: recorded{found(old)}, trace: created, want: "file#old /srv/old [new]"},
 		{
 			name: "starting a unit that ran before settle is a repair", declared: declared{service("a")},
@@ -101,7 +105,7 @@ func TestLedgerFollowsATrace(t *testing.T) {
 			trace: model.Trace{Object: at("/srv/a"), Part: storedPiece("key"), How: model.TraceGone}, want: "drop /srv/a piece",
 		},
 		{
-			name: "a removal hands a port over to the rule that declares it", declared: declared{removal("rule#both"), resource("exec#a", needs(port("80"))), rule("web", "80")},
+			name: "a removal hands a port over to the rule that declares it", declared: declared{removal("rule#both"), resource("exec#a", needs(port("80"))), rule("ssh", "22"), rule("web", "80")},
 			trace: trace(model.TraceCreated, port("80"), ""), want: "rule#web rule 80",
 		},
 		{
@@ -152,6 +156,7 @@ func TestLedgerRecordsAnIntentFirst(t *testing.T) {
 			name: "after a kill the file has its former content or its new one", recorded: recorded{old}, checked: rewrites, ended: result(model.Changed, rewrites),
 			before: "file#old /srv/old [digest new]", after: "file#old /srv/old [new]",
 		},
+		{name: "a change of someone else's file needs no record", checked: rewrites, ended: result(model.Changed, rewrites)},
 		{name: "a creation fails before it begins", checked: creates, ended: result(model.Failed, creates), before: "file#old /srv/old [new]", after: "drop /srv/old"},
 		{
 			name: "validate refuses a new content", recorded: recorded{old}, checked: rewrites, ended: result(model.Failed, rewrites),
@@ -195,7 +200,7 @@ func TestLedgerRecordsAnIntentFirst(t *testing.T) {
 }
 
 func TestLedgerTellsOfADropBeforeTheJournal(t *testing.T) {
-	ledger, journal := open(t, options(nil, recorded{old}))
+	ledger, journal := open(t, options(nil, recorded{old, madeUser("ann")}))
 	var told string
 	ledger.OnDrop = func(c *model.Creation) { told = describe(c) + journal.take() }
 	if ledger.IsDropped(old.Key()) {
@@ -206,6 +211,9 @@ func TestLedgerTellsOfADropBeforeTheJournal(t *testing.T) {
 	}
 	if told != "file#old /srv/old left at 100" || !ledger.IsDropped(old.Key()) {
 		t.Errorf("told %q, and dropped is %t", told, ledger.IsDropped(old.Key()))
+	}
+	if ledger.IsDropped(model.CreationKey{Object: model.UserObject("ann")}) {
+		t.Error("another record is dropped too")
 	}
 }
 

@@ -135,6 +135,11 @@ func TestReviewOfCopiesAndLines(t *testing.T) {
 	const copyLeaves = "file#tree /srv/t/sub/a copy left at 100"
 	testReviews(t, []reviewCase{
 		{name: "the source still has the copy", declared: declared{tree("file#tree", "/srv/t", "/srv/t/sub/a")}, recorded: recorded{copied}},
+		{
+			name: "a tree is a directory, and its copy is not in its way", recorded: recorded{copied},
+			declared: declared{with(tree("file#tree", "/srv/t", "/srv/t/sub/a"), func(r *model.Resource) { r.Footprint.Directory = true })},
+		},
+		{name: "the directory of a tree is no copy", declared: declared{tree("file#tree", "/srv/t")}, recorded: recorded{madeDirectory("tree", "/srv/t")}},
 		{name: "the source has lost the copy", declared: declared{tree("file#tree", "/srv/t")}, recorded: recorded{copied}, writes: copyLeaves, left: "/srv/t/sub/a"},
 		{
 			name: "a tree of another type has the path", declared: declared{tree("archive#a", "/srv/t", "/srv/t/sub/a")}, recorded: recorded{copied},
@@ -201,15 +206,28 @@ func TestReviewOfOtherKinds(t *testing.T) {
 	annAndSudo := recorded{leftAt(madeUser("ann"), 50), leftAt(membership("ann"), 50)}
 	const wideLeaves = "rule#ssh rule 22 found left at 100"
 	testReviews(t, []reviewCase{
+		{
+			name: "another type takes a rule over", declared: declared{resource("database#a", owns(port("22")))},
+			recorded: recorded{leftAt(made("rule#ssh", port("22")), 50)}, writes: "rule#ssh rule 22",
+		},
+		{
+			name: "a found account is not said to move when its resource gets another one", declared: declared{resource("user#ann", owns(model.UserObject("anna")))},
+			recorded: recorded{leftAt(found(madeUser("ann")), 50)}, left: "user ann",
+		},
 		{name: "a unit that ran before settle is never left behind", recorded: recorded{found(made("service#a", model.UnitObject("a")))}, writes: "drop unit a"},
 		{name: "an adopted rule has left, and is not worth a word", recorded: recorded{wide}, writes: "drop rule 22"},
 		{name: "an adopted rule was narrowed", declared: declared{rule("ssh", "22 from lan")}, recorded: recorded{wide}, writes: wideLeaves, left: "rule 22 has moved"},
 		{name: "an adopted rule may be narrowed and renamed", declared: declared{rule("lan", "22 from lan")}, recorded: recorded{wide}, writes: wideLeaves, left: "rule 22"},
 		{name: "the other rules are known, so none is its heir", declared: declared{rule("web", "80")}, recorded: recorded{wide, made("rule#web", port("80"))}, writes: "drop rule 22"},
 		{name: "a rule with keep never has a record, so it is no heir", declared: declared{kept(rule("web", "80"))}, recorded: recorded{wide}, writes: "drop rule 22"},
+		{name: "a resource that only needs a rule is no heir", declared: declared{resource("exec#a", needs(port("80")))}, recorded: recorded{wide}, writes: "drop rule 22"},
 		{name: "an adopted rule was narrowed with keep", declared: declared{kept(rule("ssh", "22 from lan"))}, recorded: recorded{wide}, writes: "drop rule 22"},
 		{name: "an adopted rule waits for a fact", declared: declared{resource("rule#ssh")}, recorded: recorded{wide}},
 		{name: "a membership goes with its account", recorded: annAndSudo, left: "user ann; group membership ann sudo goes with its account"},
+		{
+			name: "a user has lost a group, and keeps the account", declared: declared{user("ann")},
+			recorded: annAndSudo[1:], left: "group membership ann sudo",
+		},
 		{name: "without a removal, such a membership needs no word", recorded: annAndSudo, run: changes{withoutPrune}, left: "user ann"},
 		{name: "before edition 3 it has no removal either", recorded: annAndSudo, run: changes{edition2}, left: "user ann"},
 		{name: "the account stays, so its membership is named", recorded: annAndSudo, run: changes{partial}, left: "user ann; group membership ann sudo"},

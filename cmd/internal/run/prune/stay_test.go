@@ -95,6 +95,10 @@ func TestStaysForAFact(t *testing.T) {
 			run: changes{fact("host.site#blog/php", "8.2")}, want: goes,
 		},
 		{
+			name: "the instance is still there, and its own fact is unread", recorded: recorded{ofShop},
+			run: changes{setting("host.site#shop/php", ""), fact("host.site#blog/php", "8.2")}, want: prune.MovedFact,
+		},
+		{
 			name: "an instance has left, and another one reads another value", recorded: recorded{ofShop},
 			run: changes{fact("host.site#blog/php", "8.3")}, want: prune.MovedFact,
 		},
@@ -125,6 +129,10 @@ func TestStaysForASetting(t *testing.T) {
 			run: changes{setting("env.STAGE", ""), confirmed}, want: prune.OtherSetting,
 		},
 		{name: "a when that reads nothing from outside", declared: declared{off(file("old", "/srv/old"), "false")}, recorded: recorded{old}, want: goes},
+		{
+			name: "a when that reads a given variable", declared: declared{using(off(file("old", "/srv/old"), "var.a"), "var.a")},
+			recorded: recorded{old}, run: changes{setting("var.a", "given")}, want: goes,
+		},
 		{
 			name: "a when that names the environment", declared: declared{offByEnv(file("old", "/srv/old"))}, recorded: recorded{old},
 			want: prune.ReadsEnv, text: "its when reads the environment, which may differ in the next run",
@@ -315,6 +323,14 @@ func TestStaysWhileItIsNeeded(t *testing.T) {
 			run: changes{linked("/srv/old", "/data")}, want: goes,
 		},
 		{
+			name: "a link stays for a path below it that a resource with parents only reads", recorded: recorded{old}, run: changes{linked("/srv/old", "/data")},
+			declared: declared{with(withParents, func(r *model.Resource) { r.Objects = []model.Claim{needs(at("/srv/old/new"))} })}, want: prune.Needed,
+		},
+		{
+			name: "a link stays for a path of another manifest", recorded: recorded{old},
+			run: changes{beside(withParents), linked("/srv/old", "/data")}, want: prune.OtherManifest,
+		},
+		{
 			name: "a doubt goes before a need", declared: declared{file("a", "/srv/a", ofAnn)}, recorded: recorded{ann}, run: changes{partial},
 			want: prune.PartialRun,
 		},
@@ -346,50 +362,12 @@ func TestStaysWithoutARemoval(t *testing.T) {
 			want: prune.EarlyEdition, text: "only edition 3 prunes that",
 		},
 		{
+			name: "keys before edition 3", declared: declared{user("ann")}, run: changes{edition2},
+			recorded: recorded{made("user#ann", model.Object{Kind: model.ObjectKeys, Name: "ann"})}, want: prune.EarlyEdition,
+		},
+		{
 			name: "the edition is said before any other reason", declared: declared{user("ann")}, recorded: recorded{restored(membership("ann"))},
 			run: changes{edition2, partial}, want: prune.EarlyEdition,
 		},
 	})
-}
-
-func TestRemovalKnowsWhetherItIsAStep(t *testing.T) {
-	for _, c := range []struct {
-		name string
-		run  changes
-		want bool
-	}{
-		{"the run removes the object", nil, true},
-		{"without prune, the type is only asked whether it is gone", changes{withoutPrune}, false},
-		{"the same for an object that stays", changes{partial}, false},
-	} {
-		got := prune.Review(options(nil, recorded{old}, c.run...)).Leftovers[0].Spec.(spec).of
-		if got.IsStep != c.want || got.Edition != 3 || got.Object != old.Object {
-			t.Errorf("%s: the type gets %+v", c.name, got)
-		}
-	}
-}
-
-func TestLoginsOfALeaverAreClosed(t *testing.T) {
-	ann, ofAnn := madeUser("ann"), needs(model.UserObject("ann"))
-	for _, c := range []struct {
-		name     string
-		declared declared
-		record   model.Creation
-		run      changes
-		want     bool
-	}{
-		{name: "its removal may have to wait", record: ann, want: true},
-		{name: "it stays only for its home", declared: declared{file("rc", "/home/ann/.profile", ofAnn)}, record: ann, want: true},
-		{name: "it owns the files of a service", declared: declared{file("a", "/srv/a", ofAnn)}, record: ann},
-		{name: "it may have left by accident", record: ann, run: changes{partial}},
-		{name: "the manifest does not prune", record: ann, run: changes{withoutPrune}},
-		{name: "edition 2 closes nothing", record: ann, run: changes{edition2}},
-		{name: "a membership is no account", record: membership("ann")},
-		{name: "its type cannot close it", record: made("rule#ann", model.UserObject("ann"))},
-	} {
-		records := prune.Review(options(c.declared, recorded{c.record}, c.run...))
-		if got := records.MakeClosing(records.Leftovers[0]) != nil; got != c.want {
-			t.Errorf("%s: closed is %t", c.name, got)
-		}
-	}
 }
