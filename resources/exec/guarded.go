@@ -86,7 +86,7 @@ func (g *guarded) Keeps(left model.Leftover) bool {
 func (g *guarded) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	allowed, err := g.guards.Check(ctx, ask)
 	if err == nil && g.isService && ask.Refresh == model.Yes && !ask.Early {
-		g.holdRefresh(&allowed)
+		g.keepRefreshOwed(&allowed)
 	}
 	if err != nil || !allowed.Act {
 		return allowed, err
@@ -99,9 +99,9 @@ func (g *guarded) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	return d, err
 }
 
-// holdRefresh keeps the refresh of a service whose onlyif fails: the service still runs with its
+// keepRefreshOwed keeps the refresh of a service whose onlyif fails: the service still runs with its
 // former configuration.
-func (g *guarded) holdRefresh(d *model.Decision) {
+func (g *guarded) keepRefreshOwed(d *model.Decision) {
 	switch {
 	case !slices.Contains(d.Causes, model.Cause{Kind: model.CauseGuard, Property: "onlyif"}):
 	case model.OwesGuardedRefreshes.In(g.guards.base.Edition):

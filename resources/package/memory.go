@@ -11,11 +11,11 @@ import (
 type memory struct {
 	Marks  string            `json:"marks,omitempty"`  // sum of the marks when the packages were last seen to be manual
 	Suites map[string]string `json:"suites,omitempty"` // by NAME/SUITE, the version that satisfied it
-	Source heldPackage       `json:"source,omitzero"`
+	Source sourcePackage     `json:"source,omitzero"`
 }
 
-// heldPackage is the package in the file that has a checksum.
-type heldPackage struct {
+// sourcePackage is the package in the file that has a checksum.
+type sourcePackage struct {
 	Checksum string `json:"checksum"`
 	Name     string `json:"name"`
 	Arch     string `json:"arch"`
@@ -31,7 +31,7 @@ func parseMemory(lastState string) (m memory) {
 
 // String returns the last state, "" when there is nothing to remember.
 func (m memory) String() string {
-	if m.Marks == "" && len(m.Suites) == 0 && m.Source == (heldPackage{}) {
+	if m.Marks == "" && len(m.Suites) == 0 && m.Source == (sourcePackage{}) {
 		return ""
 	}
 	text, _ := json.Marshal(m) // strings only

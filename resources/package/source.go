@@ -73,24 +73,24 @@ func (s *source) String() string {
 
 // identify returns the package that the source holds. file is the source on this machine, ""
 // while it is not downloaded: then only the memory can know, and the name may be "".
-func (s *source) identify(ctx context.Context, m Manager, file string, known heldPackage) (heldPackage, error) {
+func (s *source) identify(ctx context.Context, m Manager, file string, known sourcePackage) (sourcePackage, error) {
 	sum := s.download.Checksum.String()
 	switch {
 	case file == "" && known.Checksum == sum:
 		return known, nil
 	case file == "":
-		return heldPackage{}, nil
+		return sourcePackage{}, nil
 	case !strings.HasSuffix(file, m.Suffix):
-		return heldPackage{}, fmt.Errorf("read %s: %s installs %s files", s, m.Name, m.Suffix)
+		return sourcePackage{}, fmt.Errorf("read %s: %s installs %s files", s, m.Name, m.Suffix)
 	}
 	if _, err := os.Stat(file); err != nil {
-		return heldPackage{}, fmt.Errorf("read %s: %w", s, model.WithoutPath(err))
+		return sourcePackage{}, fmt.Errorf("read %s: %w", s, model.WithoutPath(err))
 	}
 	p, err := m.Inspect(ctx, file)
 	if err != nil {
-		return heldPackage{}, fmt.Errorf("read %s: %w", s, err)
+		return sourcePackage{}, fmt.Errorf("read %s: %w", s, err)
 	}
-	return heldPackage{sum, p.Name, p.Arch, p.Version}, nil
+	return sourcePackage{sum, p.Name, p.Arch, p.Version}, nil
 }
 
 // fetch downloads the source to a new directory, which the caller removes.

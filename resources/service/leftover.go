@@ -142,15 +142,15 @@ func (m *machine) halt(ctx context.Context, unit string, record func(ports []str
 	if err != nil || !runs {
 		return err
 	}
-	held := m.Ports()
+	ports := m.Ports()
 	if err := record(nil); err != nil {
 		return err
 	}
 	err = r.changeState(ctx, step{verb: "stop", unit: r.unit}, 0)
 	for port := range m.Ports() {
-		delete(held, port)
+		delete(ports, port)
 	}
-	return cmp.Or(err, record(slices.Sorted(maps.Keys(held))))
+	return cmp.Or(err, record(slices.Sorted(maps.Keys(ports))))
 }
 
 // resume is model.Usage.Resume. The manifest may have changed since the unit was stopped.

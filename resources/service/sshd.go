@@ -187,8 +187,8 @@ func (g *gate) describe() string { return strings.ReplaceAll(g.socket.Listen, " 
 func (g *gate) refuseTaken(wanted []netip.AddrPort) error {
 	foreign, ofManager := g.Listeners(g.service.PID), g.Listeners(1)
 	count := len(foreign)
-	maps.DeleteFunc(foreign, func(a netip.AddrPort, isHeld bool) bool {
-		return isHeld || ofManager[a] && slices.Contains(g.listen, a) && !slices.Contains(g.others, a)
+	maps.DeleteFunc(foreign, func(a netip.AddrPort, isOfService bool) bool {
+		return isOfService || ofManager[a] && slices.Contains(g.listen, a) && !slices.Contains(g.others, a)
 	})
 	if len(foreign) == count { // nothing is lost, or the holders cannot be read
 		return nil
@@ -211,9 +211,9 @@ func overlaps(list []netip.AddrPort, other netip.AddrPort) bool {
 // Debian's sshd opens those of its configuration itself; someone may log in there, so they may stay.
 func (g *gate) isCurrent() bool {
 	present := g.Present()
-	for a, isHeld := range g.Listeners(g.service.PID) {
+	for a, isOfService := range g.Listeners(g.service.PID) {
 		isConfigured := overlaps(present, a) || present == nil && a.Port() == DefaultSSHD.Port()
-		if isHeld && !slices.Contains(g.listen, a) && !isConfigured {
+		if isOfService && !slices.Contains(g.listen, a) && !isConfigured {
 			return false
 		}
 	}
@@ -256,8 +256,8 @@ func (r *run) avoidReload(g *gate) {
 	if r.mayReload && g.service.IsRunning() && g.KeepsSocket() {
 		return
 	}
-	held := g.Listeners(g.service.PID)
-	usesSocket := slices.ContainsFunc(g.listen, func(a netip.AddrPort) bool { return held[a] })
+	ports := g.Listeners(g.service.PID)
+	usesSocket := slices.ContainsFunc(g.listen, func(a netip.AddrPort) bool { return ports[a] })
 	if usesSocket && strings.HasPrefix(r.refresh, "reload") {
 		r.notes = append(r.notes, "restarted sshd, because a reload can close the addresses of "+g.socket.ID)
 	}

@@ -253,7 +253,7 @@ func (p *piece) decideChange(ask model.Ask, f kit.File, r textedit.Result) model
 	secrecy := p.findSecrecy()
 	f.Private = f.Private || secrecy.isClosed
 	d := describe(p.ref.Type, f, r)
-	hidden := p.sensitive || strings.Contains(ask.LastState, hadSecret) && !p.holdsSecret()
+	hidden := p.sensitive || strings.Contains(ask.LastState, hadSecret) && !p.containsSecret()
 	d.Diff = p.editor.diff(f, r.Text, hidden, secrecy.hasSecret)
 	d.Obstacles, d.Reversal = p.writer.Obstacles(ask.Ahead, f), p.writer.Reversal(ask, f, hidden || secrecy.hasSecret)
 	if d.Reversal != nil {
@@ -275,7 +275,7 @@ func (p *piece) await() (model.Decision, error) {
 	file := model.PathObject(p.path)
 	d := model.Decision{Act: true, Action: model.ActionCreate, Diff: kit.Hidden, Reversal: &model.Reversal{}} // only a plan waits
 	d.Causes = []model.Cause{{Kind: model.CauseMissing, Object: file, Property: p.ref.Type}}
-	if !p.holdsSecret() {
+	if !p.containsSecret() {
 		d.Diff = "+" + strings.ReplaceAll(strings.TrimSuffix(p.text, "\n"), "\n", "\n+") + "\n"
 	}
 	return d, model.AwaitedError{Object: file}
@@ -316,7 +316,7 @@ func describe(noun string, f kit.File, r textedit.Result) model.Decision {
 
 func (p *piece) isReplacement() bool { return p.line != nil && p.line.Replace != nil }
 
-func (p *piece) holdsSecret() bool {
+func (p *piece) containsSecret() bool {
 	return p.sensitive || p.editor.env.Redact.Redact(p.text) != p.text
 }
 

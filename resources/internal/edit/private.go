@@ -17,7 +17,7 @@ type secrecy struct {
 func (p *piece) findSecrecy() secrecy {
 	found, ok := p.editor.secrecy.Load(p.resolved)
 	if !ok {
-		found = secrecy{slices.ContainsFunc(p.editor.pieces[p.resolved], (*piece).holdsSecret), p.isInClosedDirectory()}
+		found = secrecy{slices.ContainsFunc(p.editor.pieces[p.resolved], (*piece).containsSecret), p.isInClosedDirectory()}
 		p.editor.secrecy.Store(p.resolved, found)
 	}
 	return found.(secrecy)

@@ -29,7 +29,7 @@ func (p *piece) listMarks(r textedit.Result, last string) (marks string) {
 	if (r.NewSection || isOurs) && !strings.Contains(marks, madeSection) {
 		marks += madeSection
 	}
-	if p.holdsSecret() {
+	if p.containsSecret() {
 		marks += hadSecret
 	}
 	if p.writer.InPlace {
@@ -75,7 +75,7 @@ func (p *piece) renew(d *model.Decision, ask model.Ask) {
 		return
 	}
 	marks := ask.LastState
-	if p.holdsSecret() && !strings.Contains(marks, hadSecret) {
+	if p.containsSecret() && !strings.Contains(marks, hadSecret) {
 		marks += hadSecret
 		d.LastState = marks
 	}

@@ -96,8 +96,8 @@ func isBinary(content string) bool { return strings.IndexByte(content, 0) >= 0 }
 // was rotated is no longer known, and may have been anywhere. So while either text holds
 // a secret, a removed line shows only what the new text shows as well: a whole line, or
 // the beginning of a line up to its secret.
-func removedLine(after string, redact model.Redactor, heldSecret bool) func(line string) string {
-	if !heldSecret && redact.Redact(after) == after {
+func removedLine(after string, redact model.Redactor, hadSecret bool) func(line string) string {
+	if !hadSecret && redact.Redact(after) == after {
 		return func(line string) string { return line }
 	}
 	kept, fronts := map[string]bool{}, []string{}

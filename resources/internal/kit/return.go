@@ -327,12 +327,12 @@ func (r rights) describe(kind disk.Kind) disk.Former {
 // resolve returns the rights for today's accounts, and whether these are as they were. An id that has another holder
 // is replaced. So is a free one, when isLast says that its account does not return: the next account would get it.
 func (r rights) resolve(have disk.State, isLast bool) (now rights, isSettled bool) {
-	pick := func(id uint32, account model.Object, holderOf func(uint32) string, isPresent bool) (uint32, bool) {
+	pick := func(id uint32, account model.Object, nameOf func(uint32) string, isPresent bool) (uint32, bool) {
 		number := fmt.Sprint(id)
-		if id == 0 || holderOf(id) == account.Name || account.Name == number && isPresent {
+		if id == 0 || nameOf(id) == account.Name || account.Name == number && isPresent {
 			return id, true
 		}
-		if holderOf(id) == number && !isLast {
+		if nameOf(id) == number && !isLast {
 			return id, false
 		}
 		if account.Name == number { // it had no name

@@ -45,7 +45,7 @@ func (r *resource) compare(ctx context.Context, ask model.Ask) (*kit.Change, err
 // compareObject asks get, and compares its answer.
 func (r *resource) compareObject(ctx context.Context, ask model.Ask) (*kit.Change, error) {
 	have, err := r.get(ctx, ask)
-	r.heldSecrets = strings.Fields(ask.LastState)
+	r.onceSecret = strings.Fields(ask.LastState)
 	plansObject := ask.Preview && !r.Absent
 	if _, isUnready := errors.AsType[model.UnreadyError](err); isUnready && plansObject {
 		return r.showDeclared(), err
@@ -148,7 +148,7 @@ func (r *resource) prepare(c *change, ask model.Ask) {
 			err = r.converge(ctx, stage, effect, c)
 		}
 		if effect.LastState = c.LastState; err != nil { // the former secrets may still be there
-			effect.LastState = strings.Join(toSet(append(strings.Fields(c.LastState), r.heldSecrets...)), " ")
+			effect.LastState = strings.Join(toSet(append(strings.Fields(c.LastState), r.onceSecret...)), " ")
 		} else if refreshes {
 			err = r.act(ctx, stage, effect, verbRefresh, c)
 		}
@@ -232,7 +232,7 @@ func (r *resource) showDifference(c *change, p program.Property, current, want [
 	isShort := func(text string) bool { return len(text) <= shortValue && !strings.Contains(text, "\n") }
 	switch {
 	case c.Action == model.ActionCreate && (to == "" || to == "{}"):
-	case p.Secret, r.hasOtherSecret(declared), slices.Contains(r.heldSecrets, p.Name): // the former value may hold a former secret
+	case p.Secret, r.hasOtherSecret(declared), slices.Contains(r.onceSecret, p.Name): // the former value may hold a former secret
 		c.Differs(p.Name, "", "")
 	case current == nil && c.Action != model.ActionCreate && p.Type != value.List: // the program has judged it
 		c.Differs(p.Name, "", "")

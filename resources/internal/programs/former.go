@@ -29,7 +29,7 @@ type call struct {
 	Timeout   int64           `json:"timeout_ns,omitempty"`
 	Sensitive bool            `json:"sensitive,omitempty"`
 	Spared    []string        `json:"spared,omitempty"`
-	Held      []string        `json:"held,omitempty"`  // resource.heldSecrets
+	Held      []string        `json:"held,omitempty"`  // resource.onceSecret
 	Proof     string          `json:"proof,omitempty"` // the record of its creation before the run
 }
 
@@ -37,7 +37,7 @@ type call struct {
 func (r *resource) encode(proof string) string {
 	text, _ := json.Marshal(call{ // it has no value that JSON lacks
 		Folder: r.folderName(), Name: r.Name, Absent: r.Absent, Values: json.RawMessage(value.JSON(r.Values)), RunAs: r.RunAs,
-		Owns: r.Owns, Timeout: int64(r.timeout), Sensitive: r.sensitive, Spared: r.spared, Held: r.heldSecrets, Proof: proof,
+		Owns: r.Owns, Timeout: int64(r.timeout), Sensitive: r.sensitive, Spared: r.spared, Held: r.onceSecret, Proof: proof,
 	})
 	return string(text)
 }
@@ -75,14 +75,14 @@ func (r *resource) reverse(c *change, have state, ask model.Ask) *model.Reversal
 // replacesSecret reports whether a change ends one of the former values that is a secret.
 func (r *resource) replacesSecret(c *change, former []value.Entry) bool {
 	return slices.ContainsFunc(former, func(e value.Entry) bool {
-		isSecret := findProperty(r.Properties, e.Key).Secret || slices.Contains(r.heldSecrets, e.Key)
+		isSecret := findProperty(r.Properties, e.Key).Secret || slices.Contains(r.onceSecret, e.Key)
 		return isSecret && toText(e.Value) != "" && (r.Absent || slices.Contains(c.changed, e.Key))
 	})
 }
 
 // findFormer returns the resource that declares the object as get has found it, and why that would not bring it back.
 func (r *resource) findFormer(have state, proof string) (former *resource, lasting string) {
-	former = &resource{kind: r.kind, Instance: r.Instance, timeout: r.timeout, sensitive: r.sensitive, heldSecrets: r.heldSecrets, spared: r.spared}
+	former = &resource{kind: r.kind, Instance: r.Instance, timeout: r.timeout, sensitive: r.sensitive, onceSecret: r.onceSecret, spared: r.spared}
 	former.Absent, former.Values = !have.isPresent(), slices.Clone(r.Values)
 	if former.Absent {
 		former.spared = have[saysFound]
@@ -220,5 +220,5 @@ func (r *resource) recall(p program.Property, proof string) bool {
 	}
 	declared, _ := r.Values.At(p.Name)
 	r.unset(p.Name)
-	return !p.Secret && !slices.Contains(r.heldSecrets, p.Name) && !r.hasSecret(declared)
+	return !p.Secret && !slices.Contains(r.onceSecret, p.Name) && !r.hasSecret(declared)
 }

@@ -104,14 +104,14 @@ type resource struct {
 	sensitive bool
 	id        string // "" for an object that has left the manifest
 
-	failed      bool     // an attempt of this run has begun to set it, and did not finish
-	wasSet      bool     // its program has been called to change it
-	objects     []string // its @object
-	hasFound    bool     // its program has printed @found
-	foreign     []string // those of its @object that were there before settle created the others
-	spared      []string // in pruning: the foreign ones, and those that declared resources have too
-	isOfUndo    bool     // it comes from the record of an undo
-	heldSecrets []string // properties whose value had a secret after the last run
+	failed     bool     // an attempt of this run has begun to set it, and did not finish
+	wasSet     bool     // its program has been called to change it
+	objects    []string // its @object
+	hasFound   bool     // its program has printed @found
+	foreign    []string // those of its @object that were there before settle created the others
+	spared     []string // in pruning: the foreign ones, and those that declared resources have too
+	isOfUndo   bool     // it comes from the record of an undo
+	onceSecret []string // properties whose value had a secret after the last run
 
 	formerSecrets *secret.Redactor // in an undo or a removal: the values of secret properties that the run has not declared
 }

@@ -132,7 +132,7 @@ func (r *Runner) decodeCall(text []byte, object model.Object, dir string) (res *
 	k, err := r.openKind(c.Folder, dir)
 	values, _ := readValues(c.Values) // encode has written them
 	return &resource{
-		kind: k, object: object, timeout: time.Duration(c.Timeout), sensitive: c.Sensitive, spared: c.Spared, heldSecrets: c.Held, isOfUndo: true,
+		kind: k, object: object, timeout: time.Duration(c.Timeout), sensitive: c.Sensitive, spared: c.Spared, onceSecret: c.Held, isOfUndo: true,
 		Instance: program.Instance{Name: c.Name, Absent: c.Absent, Values: values, RunAs: c.RunAs, Owns: c.Owns},
 	}, c.Proof, err
 }
@@ -197,7 +197,7 @@ func (r *resource) compareFormer(ctx context.Context, ask model.Ask) (*kit.Chang
 	if len(have[saysRefuse]) > 0 {
 		return &kit.Change{Decision: model.Decision{Keep: r.join(have[saysRefuse])}}, nil
 	}
-	r.heldSecrets = toSet(append(strings.Fields(ask.LastState), r.heldSecrets...))
+	r.onceSecret = toSet(append(strings.Fields(ask.LastState), r.onceSecret...))
 	c, err := r.findChange(have)
 	if err != nil {
 		return nil, err
@@ -209,7 +209,7 @@ func (r *resource) compareFormer(ctx context.Context, ask model.Ask) (*kit.Chang
 	if c.lost != "" {
 		return &kit.Change{Decision: model.Decision{Keep: "its return " + c.lost}}, nil
 	}
-	c.LastState, c.Traces = strings.Join(r.heldSecrets, " "), nil
+	c.LastState, c.Traces = strings.Join(r.onceSecret, " "), nil
 	return &c.Change, nil
 }
 

@@ -37,7 +37,7 @@ func (c *comparison) warnOfAccess(home string) {
 		if fault := c.findFaultOfHome(home, sshd); fault != "" {
 			c.warn(fault)
 		}
-	} else if !sshd.Varies && !slices.ContainsFunc(files, c.holdsKeys) {
+	} else if !sshd.Varies && !slices.ContainsFunc(files, c.containsKeys) {
 		c.warn(fmt.Sprintf("sshd does not read %s: its AuthorizedKeysFile is %s; declare the keys there with file", own, strings.Join(sshd.KeyFiles, " ")))
 	}
 	c.warnOfExpiry()
@@ -61,8 +61,8 @@ func (c *comparison) listGroups() []string {
 	return slices.Concat([]string{c.primaryGroup()}, c.groups, c.table.Memberships(c.name))
 }
 
-// holdsKeys reports whether a file has all declared keys, or a resource that may put them there.
-func (c *comparison) holdsKeys(file string) bool {
+// containsKeys reports whether a file has all declared keys, or a resource that may put them there.
+func (c *comparison) containsKeys(file string) bool {
 	f, _ := c.env.ReadFile(nil, file) // sshd may not read it either
 	return c.isDeclaredFile(file) || len(sshkeys.Without(c.keys, sshkeys.Lines(f.Text))) == 0
 }
