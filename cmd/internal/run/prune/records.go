@@ -75,8 +75,7 @@ type Leftover struct {
 	*model.Creation
 	Stay  Stay           // why it stays whatever the machine says
 	Spec  model.Spec     // of its type; nil when that removes nothing
-	Off   string         // why its resource is off, if the manifest still has that
-	OffBy model.OffCause // the same as data
+	OffBy model.OffCause // why its resource is off, if the manifest still has that
 
 	GoesWithAccount bool // it is a membership of an account that goes too
 	IsInDoubt       bool // this run cannot tell that it has left; a purge then spares it, also if Stay is not set
@@ -98,7 +97,7 @@ func Review(opts Options) *Records {
 	p.compareFiles()
 	for _, l := range p.Leftovers {
 		if r := p.off()[l.ID]; r != nil {
-			l.Off, l.OffBy = r.Off, r.OffBy
+			l.OffBy = r.OffBy
 		}
 		p.decideStay(l)
 	}

@@ -185,8 +185,8 @@ func (r *removal) respell(leaves []model.Outcome) (others []model.Outcome) {
 // explain returns why a removal acts. A plan lists it last, and so also says which resource it precedes.
 func (r *removal) explain(ask model.Ask) string {
 	reason := "no longer in the manifest"
-	if _, condition, ok := strings.Cut(r.left.Off, ": "); ok {
-		reason = "its condition no longer holds: " + condition
+	if r.left.OffBy.Property != "" {
+		reason = "its condition no longer holds: " + r.left.OffBy.Condition
 	}
 	isNamed := strings.Contains(ask.ID, r.left.Name) || prune.IsAccess(r.left.Creation)
 	if !isNamed {

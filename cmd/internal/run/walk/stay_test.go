@@ -19,6 +19,14 @@ func TestARemovalActs(t *testing.T) {
 		acts: "exec#backup fails",
 		says: []string{"file#gone stable: is gone already"}, omits: []string{"record", "left"},
 	}, {
+		name: "a resource that is switched off names its condition",
+		declared: []declared{{id: "file#old", edit: func(r *model.Resource) {
+			r.Off, r.Objects = "skipped (when): var.on", nil
+			r.OffBy = model.OffCause{Property: "when", Condition: "var.on"}
+		}}},
+		departed: []departed{oldFile},
+		acts:     "remove file#old", says: []string{"its condition no longer holds: var.on"},
+	}, {
 		name:     "a removal that fails keeps its record for the next run",
 		departed: []departed{{id: "file#old", fails: true}},
 		says:     []string{"left /srv/old: this run could not remove it", "record /srv/old"},
@@ -83,8 +91,9 @@ func TestAnObjectStays(t *testing.T) {
 		acts: "remove file#old; remove package#tool",
 	}, {
 		name:     "a file stays when its package has left, but is kept",
-		departed: []departed{oldFile, {id: "package#tool", says: edited}}, packages: map[string]string{"/srv/old": "tool"},
-		says: []string{"left /srv/old: it belongs to the package tool now"},
+		departed: []departed{oldFile, {id: "package#tool", says: edited}},
+		packages: map[string]string{"/srv/old": "tool"},
+		says:     []string{"left /srv/old: it belongs to the package tool now"},
 	}, {
 		name:     "a saved plan has shown the removal of a file that is in use by now",
 		declared: []declared{script}, departed: []departed{oldFile}, savedPlan: []string{"exec#job", "file#old"},
