@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/cmd/internal/run/walk"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 )
@@ -30,8 +31,7 @@ func (j *Request) lookAhead(ctx context.Context, l *Loaded) {
 		var planned []model.Result
 		if len(required) > 0 {
 			plan := &model.Plan{Manifest: model.Selection{Only: required}.Select(l.Whole), Memory: memory}
-			opts := engine.Options{Act: preview, Jobs: l.Whole.Parallel, SkipGuards: j.SkipGuards, Journal: engine.NoJournal{}, Now: time.Now}
-			planned, _ = engine.Run(ctx, plan, opts) // only a journal or a saved plan makes an error
+			planned = walk.Foresee(ctx, plan, engine.Options{Act: preview, Jobs: l.Whole.Parallel, SkipGuards: j.SkipGuards})
 		}
 		goesOn = l.facts.ReadSettled(ctx, readable, planned)
 		if goesOn || len(required) > 0 { // after a plan alone too: types keep what they have foreseen
@@ -64,7 +64,9 @@ func (r *run) readFacts(ctx context.Context, ready []string) {
 	} else if err := r.loadAgain(ctx); err != nil {
 		l.facts.Abandon(l.Whole, err)
 	}
-	r.err = errors.Join(r.state.followFacts(l, true), r.saveClaims())
+	unfollowed := r.state.followFacts(l, true)
+	unsaved := r.saveClaims()
+	r.err = errors.Join(unfollowed, unsaved)
 }
 
 // loadAgain replaces the manifest by one with the facts that the run has read, if that one is valid.

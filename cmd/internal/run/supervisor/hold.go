@@ -5,11 +5,11 @@ import (
 	"maps"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/run/logins"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/cmd/internal/run/walk"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/engine"
 )
@@ -86,8 +86,8 @@ func (s *Supervisor) planHeld(ctx context.Context) undo.Outlook {
 		return engine.Preview(ctx, t)
 	}
 	part := stored.Select(project.Whole, owners)
-	opts := engine.Options{Act: preview, SkipGuards: s.opts.SkipGuards, Journal: engine.NoJournal{}, Now: time.Now}
-	planned, _ := engine.Run(ctx, &model.Plan{Manifest: part, Whole: project.Whole, Memory: *s.opts.Memory}, opts) // only a journal or a saved plan makes an error
+	plan := &model.Plan{Manifest: part, Whole: project.Whole, Memory: *s.opts.Memory}
+	planned := walk.Foresee(ctx, plan, engine.Options{Act: preview, SkipGuards: s.opts.SkipGuards})
 	return undo.Outlook{Whole: project.Whole, Part: part, Planned: planned, IsComplete: project.IsComplete, Sight: s.guesses.Sight()}
 }
 
