@@ -24,7 +24,7 @@ func (c *applyCommand) runSaved(a *app, j *job) []exit.Ending {
 	}
 	paths := c.Manifests
 	if refused == nil {
-		paths, refused = c.holdToLocal(j, text)
+		paths, refused = c.followLocalPlan(j, text)
 	}
 	switch {
 	case c.Remote.IsRemote():
@@ -38,8 +38,8 @@ func (c *applyCommand) runSaved(a *app, j *job) []exit.Ending {
 	return a.walk(j, paths)
 }
 
-// holdToLocal holds a job to the plan of one machine, and returns its manifest.
-func (c *applyCommand) holdToLocal(j *job, text []byte) ([]string, *exit.Refusal) {
+// followLocalPlan has a job follow the plan of one machine, and returns its manifest.
+func (c *applyCommand) followLocalPlan(j *job, text []byte) ([]string, *exit.Refusal) {
 	saved, refused := state.DecodePlan(c.Plan, text, version)
 	switch {
 	case refused != nil:

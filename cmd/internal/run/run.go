@@ -108,9 +108,10 @@ func (r *run) open(ctx context.Context) bool {
 	return true
 }
 
-// admit holds the request against the open state, and records what has to be there before anything acts.
+// admit compares the request with the open state, and records what has to be there before anything acts.
 func (r *run) admit(ctx context.Context) *exit.Refusal {
-	r.began, r.Prune = time.Now(), r.Prune || r.PruneNow
+	r.began = time.Now()
+	r.Prune = r.Prune || r.PruneNow
 	if refused := r.checkSavedPlan(r.l, r.state); refused != nil {
 		return refused
 	}
@@ -131,31 +132,42 @@ func (r *run) admit(ctx context.Context) *exit.Refusal {
 
 // walk lets the engine walk a schedule.
 func (r *run) walk(ctx context.Context, s *schedule.Schedule) {
-	shown := s.ListReported()
-	opts := walk.Options{Memory: r.state.Memory, RunID: r.l.Report.Run, Strict: r.Strict && r.Mode == "apply", Engine: engine.Options{
-		Act: engine.Apply, Jobs: parallelism(r.Request, s.Manifest), FailFast: s.Input.FailFast && r.Mode == "apply", SkipGuards: r.SkipGuards,
-		Probe: r.AskHelpers, Journal: r.state, RemembersState: r.state.locked != nil, Boot: proc.BootID(), FindStray: proc.FindStray,
-		Watch: r.state.recordProgress(shown, r.supervisor.WatchRefreshes(r.show.Watch(shown, r.done))), Now: time.Now,
-	}}
-	switch {
-	case r.isRehearsal():
-		opts.Engine.Act = r.rehearse
-	case r.Mode == "plan":
-		opts.Engine.Act = engine.Preview
-	case r.saved != nil && r.saved.Removal == "":
-		opts.Engine.Act = holdToJointPurges(s, r.planned, r.sum(false))
-	case r.saved != nil:
-		opts.Engine.Act = engine.Hold(r.planned, r.sum(false))
+	opts := walk.Options{
+		Engine: r.newEngineOptions(s), Memory: r.state.Memory, Replay: r.state.replay, Facts: &r.l.facts,
+		RunID: r.l.Report.Run, BackupDir: r.backupDir(), Strict: r.Strict && r.Mode == "apply", Again: r.Again,
+		HasSavedPlan: r.saved != nil, Planned: r.planned, PassGate: r.passGate,
+		Supervisor: r.supervisor, Recorder: r.supervisor.Recorder(), NeedsReversal: r.supervisor.NeedsReversal(),
 	}
 	if len(r.l.facts.Readings)+len(r.l.facts.Unread) > 0 {
 		opts.Guards = r.l.options.guards
 	}
-	opts.Facts = &r.l.facts
-	opts.Supervisor, opts.Recorder, opts.NeedsReversal = r.supervisor, r.supervisor.Recorder(), r.supervisor.NeedsReversal()
-	opts.HasSavedPlan, opts.BackupDir, opts.Replay = r.saved != nil, r.backupDir(), r.state.replay
-	opts.Planned, opts.Again, opts.PassGate = r.planned, r.Again, r.passGate
 	r.last = walk.New(s, opts)
 	r.results, r.err = r.last.Run(ctx, r.err)
+}
+
+func (r *run) newEngineOptions(s *schedule.Schedule) engine.Options {
+	shown := s.ListReported()
+	watch := r.supervisor.WatchRefreshes(r.show.Watch(shown, r.done))
+	return engine.Options{
+		Act: r.chooseAct(s), Jobs: parallelism(r.Request, s.Manifest), FailFast: s.Input.FailFast && r.Mode == "apply",
+		SkipGuards: r.SkipGuards, Probe: r.AskHelpers, Journal: r.state, RemembersState: r.state.locked != nil,
+		Boot: proc.BootID(), FindStray: proc.FindStray, Watch: r.state.recordProgress(shown, watch), Now: time.Now,
+	}
+}
+
+// chooseAct returns how the engine treats each resource.
+func (r *run) chooseAct(s *schedule.Schedule) engine.Act {
+	switch {
+	case r.isRehearsal():
+		return r.rehearse
+	case r.Mode == "plan":
+		return engine.Preview
+	case r.saved == nil:
+		return engine.Apply
+	case r.saved.Removal == "":
+		return followJointPurges(s, r.planned, r.sum(false))
+	}
+	return engine.Hold(r.planned, r.sum(false))
 }
 
 func (r *run) backupDir() string { return journal.BackupDir(r.l.Report.State.Dir, r.l.Report.Run) }
@@ -169,7 +181,9 @@ func (r *run) goesOn(ctx context.Context, s *schedule.Schedule) bool {
 	for n, o := range r.results {
 		switch {
 		case s.Nodes[n].Later.Why != "":
-		case o.Status == model.NotReached, s.Input.FailFast && o.Status == model.Failed && !o.Ignored:
+		case o.Status == model.NotReached:
+			return false
+		case s.Input.FailFast && o.Status == model.Failed && !o.Ignored:
 			return false
 		default:
 			r.done[o.ID] = o
@@ -209,7 +223,7 @@ func (r *run) report(ctx context.Context) {
 		r.end.Refused = exit.RefuseForbiddenGuards(r.results, report.Resources)
 	}
 	r.reportGate()
-	if r.isRehearsal() && r.end.Refused == nil && r.end.Cause == nil && r.err == nil {
+	if r.isRehearsal() && r.isComplete() {
 		r.end.Refused = r.checkRehearsal()
 	}
 	if differs, ok := errors.AsType[*engine.ErrDiffers](r.err); ok {
@@ -221,12 +235,15 @@ func (r *run) report(ctx context.Context) {
 	}
 }
 
+// isComplete reports whether no error, signal or refusal has ended the run.
+func (r *run) isComplete() bool { return r.err == nil && r.end.Cause == nil && r.end.Refused == nil }
+
 // record saves a complete plan, or what an apply leaves for later runs, and closes the state.
 func (r *run) record() {
 	err := r.err
 	if r.Mode == "apply" {
 		err = r.saveState()
-	} else if err == nil && r.end.Cause == nil && r.end.Refused == nil {
+	} else if r.isComplete() {
 		err = r.savePlan()
 	}
 	r.end.Unwritten = err

@@ -15,7 +15,7 @@ import (
 // HoldToSaved makes an apply follow a plan from a file. Refreshes and a selection of the request stay
 // as they are: checkSavedPlan refuses those that differ from the plan.
 func (j *Request) HoldToSaved(saved *model.SavedPlan) {
-	j.holdTo(saved)
+	j.followPlan(saved)
 	if len(j.Refresh) == 0 {
 		j.Refresh = saved.Refresh
 	}
@@ -31,13 +31,13 @@ func (j *Request) HasPlan() bool { return j.made != nil }
 
 // HoldToShown makes an apply follow the plan that another request has kept.
 func (j *Request) HoldToShown(plan *Request) {
-	j.holdTo(plan.made)
+	j.followPlan(plan.made)
 	j.readings = plan.loaded[0].facts.Readings
 	j.Selection.Only, j.Refresh = plan.Selection.Only, plan.Refresh
 }
 
-// holdTo makes an apply follow a saved plan.
-func (j *Request) holdTo(saved *model.SavedPlan) {
+// followPlan makes an apply follow a saved plan.
+func (j *Request) followPlan(saved *model.SavedPlan) {
 	j.saved, j.planned = saved, saved.DecisionsByID()
 }
 

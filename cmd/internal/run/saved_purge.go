@@ -11,9 +11,9 @@ import (
 	"github.com/settle-cm/settle/model/engine"
 )
 
-// holdToJointPurges is engine.Hold for a saved plan of 0.2, which has one decision and one diff for a
+// followJointPurges is engine.Hold for a saved plan of 0.2, which has one decision and one diff for a
 // directory and its purge. It compares both at the turn of the directory; the purge then finds no more entries.
-func holdToJointPurges(s *schedule.Schedule, planned map[string]model.SavedDecision, sum model.KeyedSum) engine.Act {
+func followJointPurges(s *schedule.Schedule, planned map[string]model.SavedDecision, sum model.KeyedSum) engine.Act {
 	apart := maps.Clone(planned)
 	for _, r := range s.Removals {
 		if r.Of != nil {

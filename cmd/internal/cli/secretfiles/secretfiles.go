@@ -55,7 +55,7 @@ func (e *Editor) Edit(ctx context.Context, path string) exit.Ending {
 			return exit.Ending{}
 		case len(bytes.TrimSpace(f.Text)) == 0: // as git does with a message: it is the way to give up, or the disk was full
 			return e.refuse(ctx, exit.Invalid, f.Path, model.NewAdvice("the editor left no text, so nothing was changed", "write {} for a file without values"))
-		case e.IsRaw || !holdsValues(f, before) || e.checkValues(f):
+		case e.IsRaw || !isForValues(f, before) || e.checkValues(f):
 			return e.save(ctx, f)
 		case !e.askAgain(ctx):
 			return e.refuse(ctx, exit.Invalid, f.Path, model.NewAdvice("nothing was changed", "--raw saves a file that holds no values"))
@@ -91,8 +91,8 @@ func (e *Editor) Rekey(ctx context.Context, paths []string) []exit.Ending {
 	return endings
 }
 
-// holdsValues reports whether a file is meant to hold values. Without an extension, as in crontab.age, its former text tells.
-func holdsValues(f *encrypted.File, before []byte) bool {
+// isForValues reports whether a file is meant to hold values. Without an extension, as in crontab.age, its former text tells.
+func isForValues(f *encrypted.File, before []byte) bool {
 	extension := filepath.Ext(strings.TrimSuffix(f.Path, encrypted.Extension))
 	if extension != "" {
 		return slices.Contains([]string{".yaml", ".yml", ".json", ".env"}, extension)

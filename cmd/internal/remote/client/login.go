@@ -107,8 +107,8 @@ func (s *Session) Rejoin(w wire.Watched, with Partner) (Result, error) {
 
 func (s *Session) judge(q wire.LoginQuestion, with Partner) {
 	s.startBeat()
-	if verdict := with.Login(q); verdict != nil {
-		s.order(wire.Order{Verdict: verdict})
+	if answer := with.Login(q); answer != nil {
+		s.order(wire.Order{Login: answer})
 	}
 }
 

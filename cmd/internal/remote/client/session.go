@@ -38,7 +38,7 @@ type Partner struct {
 	Decrypt func(digest string) wire.Clear // returns the clear text of a file, if the host may have it
 	Redact  func(*wire.Message)            // may be nil
 	Answer  func(wire.Question) wire.Answer
-	Login   func(wire.LoginQuestion) *wire.Verdict // nil is no answer
+	Login   func(wire.LoginQuestion) *wire.LoginAnswer // nil is no answer
 	Reboot  func(wire.Reboot)
 	Output  func(wire.Output)
 	Plan    func(*wire.Plan)

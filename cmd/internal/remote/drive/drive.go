@@ -201,7 +201,7 @@ func (r *Run) run(ctx context.Context, n int, opened *client.Session, earlier *r
 		}
 		r.Show.Event(n, r.adoptEvent(e))
 	}
-	partner.Login = func(q wire.LoginQuestion) *wire.Verdict { return r.judge(ctx, n, q) }
+	partner.Login = func(q wire.LoginQuestion) *wire.LoginAnswer { return r.judge(ctx, n, q) }
 	request.Beat = r.Dialer.Beat
 	partner.Reboot = func(announced wire.Reboot) { s.reboot = announced }
 	partner.Output = func(o wire.Output) {

@@ -112,11 +112,11 @@ func (r *Run) concludeHooks(ctx context.Context, n int, o *render.HostRun) {
 	case !d.isBegun && d.earlier == nil:
 		return
 	case !exit.IsSuccess(o.ExitCode):
-		r.holdAfter(d, o, "the host has not ended well")
+		r.skipAfter(d, o, "the host has not ended well")
 	case s == nil || s.reboot.Boot != "":
-		r.holdAfter(d, o, "the reboot is still to come")
+		r.skipAfter(d, o, "the reboot is still to come")
 	case d.earlier != nil && !d.earlier.IsWhole:
-		r.holdAfter(d, o, "an earlier run has not ended well, and this one does not check all resources")
+		r.skipAfter(d, o, "an earlier run has not ended well, and this one does not check all resources")
 	case r.Hooks.After.IsOmitted: // it stays owed
 	default:
 		after = r.runHook(context.WithoutCancel(ctx), n, r.Hooks.After) // Ctrl-C must not leave a sound host drained
@@ -129,7 +129,7 @@ func (r *Run) concludeHooks(ctx context.Context, n int, o *render.HostRun) {
 	r.addHooks(o, d.ran, after)
 }
 
-func (r *Run) holdAfter(d *drain, o *render.HostRun, why string) {
+func (r *Run) skipAfter(d *drain, o *render.HostRun, why string) {
 	d.stays = true
 	if h := r.Hooks.After; h.Command != "" {
 		o.Warnings = append(o.Warnings, model.Problem{Pos: h.Pos, ID: render.HookType + "#" + h.Name, Advice: model.Advice{

@@ -42,8 +42,8 @@ func (w *watch) move(first hosts.Login) {
 	w.logins = append(w.logins[:1], w.asOwner(w.config.Move(first)))
 }
 
-// judge answers the question of a host whether a new login is possible. After a signal it has no verdict.
-func (r *Run) judge(ctx context.Context, n int, q wire.LoginQuestion) *wire.Verdict {
+// judge answers the question of a host whether a new login is possible. After a signal it gives no answer.
+func (r *Run) judge(ctx context.Context, n int, q wire.LoginQuestion) *wire.LoginAnswer {
 	s, first := r.session(n), r.Hosts[n].Login
 	if s.watch == nil {
 		s.watch = &watch{Watched: q.Watched, config: r.Dialer.ReadConfig(ctx, first), logins: []hosts.Login{first}, confirmed: first}
@@ -51,7 +51,7 @@ func (r *Run) judge(ctx context.Context, n int, q wire.LoginQuestion) *wire.Verd
 			s.watch.move(first)
 		}
 	}
-	var v wire.Verdict
+	var v wire.LoginAnswer
 	var failure *client.Error
 	switch w := s.watch; {
 	case q.IsBefore && w.config.MayShare():
@@ -75,23 +75,23 @@ func (r *Run) judge(ctx context.Context, n int, q wire.LoginQuestion) *wire.Verd
 }
 
 // confirm tries the next login after the changes of a run.
-func (r *Run) confirm(ctx context.Context, n int, q wire.LoginQuestion) wire.Verdict {
+func (r *Run) confirm(ctx context.Context, n int, q wire.LoginQuestion) wire.LoginAnswer {
 	w, beat := r.session(n).watch, r.Dialer.Beat
 	if q.MayClose {
 		pause(ctx, beat.Pause()/2) // sshd may not have left its old port yet
 	}
 	failure := r.probe(ctx, n, beat.Silence(), w.next())
 	if failure != nil && len(w.logins) > 1 && r.probe(ctx, n, 0, w.logins[0]) == nil {
-		return wire.Verdict{Note: "the next login fails, and the present one still works: " + failure.Message}
+		return wire.LoginAnswer{Note: "the next login fails, and the present one still works: " + failure.Message}
 	}
 	for failure != nil && r.Ask != nil {
 		answer, err := r.Ask(ctx, fmt.Sprintf("%s: a new login fails: %s\nType undo, keep, retry, or another login as [USER@][HOST][:PORT] [undo] ", r.Hosts[n].Name, failure.Message))
 		other := w.logins[0]
 		switch other.Next = strings.TrimSpace(answer); {
 		case err != nil || slices.Contains([]string{"", "u", "undo"}, other.Next):
-			return wire.Verdict{Error: failure.Message}
+			return wire.LoginAnswer{Error: failure.Message}
 		case slices.Contains([]string{"k", "keep"}, other.Next):
-			return wire.Verdict{Note: "the run was kept, although a new login fails: " + failure.Message}
+			return wire.LoginAnswer{Note: "the run was kept, although a new login fails: " + failure.Message}
 		case other.Next == "r" || other.Next == "retry":
 			failure = r.probe(ctx, n, 0, w.next())
 		case hosts.CheckNext(model.Pos{}, other.Next) == nil:
@@ -102,15 +102,15 @@ func (r *Run) confirm(ctx context.Context, n int, q wire.LoginQuestion) wire.Ver
 	if failure == nil {
 		return r.describeMove(ctx, w)
 	}
-	return wire.Verdict{Error: strings.TrimSuffix(failure.Message, ".") + r.advise(w, failure)}
+	return wire.LoginAnswer{Error: strings.TrimSuffix(failure.Message, ".") + r.advise(w, failure)}
 }
 
-// describeMove returns the verdict on a next login that works. The configuration of ssh may choose its user.
-func (r *Run) describeMove(ctx context.Context, w *watch) wire.Verdict {
+// describeMove returns the answer for a next login that works. The configuration of ssh may choose its user.
+func (r *Run) describeMove(ctx context.Context, w *watch) wire.LoginAnswer {
 	if !w.moves() {
-		return wire.Verdict{}
+		return wire.LoginAnswer{}
 	}
-	return wire.Verdict{HasMoved: true, User: r.Dialer.ReadConfig(ctx, w.next())["user"]}
+	return wire.LoginAnswer{HasMoved: true, User: r.Dialer.ReadConfig(ctx, w.next())["user"]}
 }
 
 // advise returns the next step after a failed login, as the end of its message.

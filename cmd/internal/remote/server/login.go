@@ -66,13 +66,13 @@ func (l *Login) Prove(ctx context.Context, q supervisor.LoginQuery) (err error) 
 	go l.link.current.Load().beat(w.Beat)
 	go l.accept()
 	answer, _ := l.link.ask(ctx, wire.Message{Login: &wire.LoginQuestion{Watched: *w, IsBefore: true}})
-	if err := l.take(answer.Verdict); err != nil { // without an operator the check is needed most
+	if err := l.take(answer.Login); err != nil { // without an operator the check is needed most
 		return fmt.Errorf("the login is not checked after this run, because a new one fails already: %w", err)
 	}
 	return nil
 }
 
-func (l *Login) take(v *wire.Verdict) error {
+func (l *Login) take(v *wire.LoginAnswer) error {
 	if v != nil && v.HasMoved {
 		l.hasMoved, l.nextUser = true, v.User
 	}
@@ -133,7 +133,7 @@ func (l *Login) disarm() {
 
 // Confirm asks for a new login. If an undo has not brought a lost one back, it reloads sshd and asks again.
 func (l *Login) Confirm(ctx context.Context, q supervisor.LoginQuery) error {
-	err := l.awaitVerdict(ctx, q)
+	err := l.awaitAnswer(ctx, q)
 	if !q.IsUndone {
 		l.isLost = err != nil
 		return err
@@ -145,11 +145,11 @@ func (l *Login) Confirm(ctx context.Context, q supervisor.LoginQuery) error {
 		return err
 	}
 	l.notes = append(l.notes, "no new login came after the undo, so settle has reloaded sshd")
-	return l.awaitVerdict(ctx, q)
+	return l.awaitAnswer(ctx, q)
 }
 
-// awaitVerdict waits for the operator as long as a connection lives, and for a limited time without one.
-func (l *Login) awaitVerdict(ctx context.Context, q supervisor.LoginQuery) error {
+// awaitAnswer waits for the operator as long as a connection lives, and for a limited time without one.
+func (l *Login) awaitAnswer(ctx context.Context, q supervisor.LoginQuery) error {
 	wait := l.watched.Beat.Wait()
 	if q.IsUndone { // nothing depends on the answer
 		wait = l.watched.Beat.Silence()
@@ -157,9 +157,9 @@ func (l *Login) awaitVerdict(ctx context.Context, q supervisor.LoginQuery) error
 	l.isAsking = !q.IsUndone
 	for {
 		answer, _ := l.link.ask(ctx, wire.Message{Login: &wire.LoginQuestion{Watched: l.watched, MayClose: q.MayClose, IsUndone: q.IsUndone}})
-		if answer.Verdict != nil {
+		if answer.Login != nil {
 			l.isAsking = false
-			return l.take(answer.Verdict)
+			return l.take(answer.Login)
 		}
 		if l.isArmed && !q.IsUndone {
 			_ = l.place().store(deadline{l.watched, time.Now().Add(wait)}) // else the timer sets a later one
@@ -173,7 +173,7 @@ func (l *Login) awaitVerdict(ctx context.Context, q supervisor.LoginQuery) error
 		}
 		l.isAsking = false
 		if !q.MayClose && !q.IsUndone {
-			return l.take(&wire.Verdict{Note: "no new login has confirmed the run, which stays: it has changed nothing that can close a login"})
+			return l.take(&wire.LoginAnswer{Note: "no new login has confirmed the run, which stays: it has changed nothing that can close a login"})
 		}
 		return fmt.Errorf("the connection was lost, and no new login came within %s", wait)
 	}

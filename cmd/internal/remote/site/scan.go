@@ -58,12 +58,12 @@ func (s *Site) scan(ctx context.Context, top string, isNamed bool) (*listing, er
 		c.isInGit = askGit(ctx, root)
 	}
 	err = fs.WalkDir(root.FS(), ".", c.visit)
-	c.holdValues()
+	c.keepValues()
 	return &c.listing, err
 }
 
-// holdValues keeps the files of values with their inventory, which the walk may have met after them.
-func (c *scanner) holdValues() {
+// keepValues keeps the files of values with their inventory, which the walk may have met after them.
+func (c *scanner) keepValues() {
 	c.entries = slices.DeleteFunc(c.entries, func(e bundle.Entry) bool {
 		below, _ := within(c.top, e.Name)
 		if !e.Type.IsRegular() || !slices.Contains(c.values, c.path(e.Name)) || c.patterns.Keep(below, false) {

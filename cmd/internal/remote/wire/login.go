@@ -40,8 +40,8 @@ type LoginQuestion struct {
 	IsUndone bool `json:"undone"`
 }
 
-// Verdict answers a LoginQuestion.
-type Verdict struct {
+// LoginAnswer answers a LoginQuestion.
+type LoginAnswer struct {
 	Error    string `json:"error"` // why no new login is possible
 	Note     string `json:"note"`  // for the report
 	HasMoved bool   `json:"moved"` // the login that works is not that of the run

@@ -31,18 +31,18 @@ var Limits = bundle.Limits{Packed: 257 << 20, Unpacked: 256 << 20, Entries: 20_0
 
 // Order is one line from the operator. One of its fields is set.
 type Order struct {
-	Describe bool     `json:"describe,omitempty"` // answered by Message.Machine
-	Ansible  []string `json:"ansible,omitempty"`  // beside Describe: the facts for Jinja to gather too
-	Request  *Request `json:"request,omitempty"`
-	Clear    *Clear   `json:"clear,omitempty"`   // answers Message.Decrypt
-	Answer   *Answer  `json:"answer,omitempty"`  // answers Message.Question
-	Confirm  bool     `json:"confirm,omitempty"` // answers Message.Asks; the end of the input is no
-	Proceed  bool     `json:"proceed,omitempty"` // answers Message.WillChange; any other order is no
-	Release  bool     `json:"release,omitempty"` // after the report: the command after has succeeded
-	Signal   int      `json:"signal,omitempty"`
-	Beat     bool     `json:"beat,omitempty"`
-	Verdict  *Verdict `json:"verdict,omitempty"` // answers Message.Login
-	Rejoin   *Watched `json:"rejoin,omitempty"`  // in place of a Request: this login takes over from one that is lost
+	Describe bool         `json:"describe,omitempty"` // answered by Message.Machine
+	Ansible  []string     `json:"ansible,omitempty"`  // beside Describe: the facts for Jinja to gather too
+	Request  *Request     `json:"request,omitempty"`
+	Clear    *Clear       `json:"clear,omitempty"`   // answers Message.Decrypt
+	Answer   *Answer      `json:"answer,omitempty"`  // answers Message.Question
+	Confirm  bool         `json:"confirm,omitempty"` // answers Message.Asks; the end of the input is no
+	Proceed  bool         `json:"proceed,omitempty"` // answers Message.WillChange; any other order is no
+	Release  bool         `json:"release,omitempty"` // after the report: the command after has succeeded
+	Signal   int          `json:"signal,omitempty"`
+	Beat     bool         `json:"beat,omitempty"`
+	Login    *LoginAnswer `json:"verdict,omitempty"` // answers Message.Login
+	Rejoin   *Watched     `json:"rejoin,omitempty"`  // in place of a Request: this login takes over from one that is lost
 
 	// SiteSize answers Message.WantsSite. So many bytes of a tar.gz follow the line.
 	SiteSize int    `json:"site_size,omitempty"`

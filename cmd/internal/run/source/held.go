@@ -13,7 +13,7 @@ import (
 // SumHeld binds the decisions that may run to what their files hold now. A plan cannot bind
 // their diffs, because an earlier resource of the run may change these files.
 func SumHeld(decisions []model.SavedDecision, m *model.Manifest, sum model.KeyedSum) {
-	mayRun, sums := map[string]*model.SavedDecision{}, heldSums{}
+	mayRun, sums := map[string]*model.SavedDecision{}, pathSums{}
 	for i := range decisions {
 		if d := &decisions[i]; d.Status == model.MayRun {
 			mayRun[d.ID] = d
@@ -29,7 +29,7 @@ func SumHeld(decisions []model.SavedDecision, m *model.Manifest, sum model.Keyed
 // MarkEdited marks the decisions whose files no longer hold what SumHeld has found. It has to
 // be called before any resource acts.
 func MarkEdited(decisions map[string]model.SavedDecision, m *model.Manifest, sum model.KeyedSum) {
-	sums := heldSums{}
+	sums := pathSums{}
 	for i := range m.Resources {
 		if d := decisions[m.Resources[i].ID()]; d.Held != "" {
 			now := sums.of(&m.Resources[i], sum)
@@ -39,11 +39,11 @@ func MarkEdited(decisions map[string]model.SavedDecision, m *model.Manifest, sum
 	}
 }
 
-// heldSums keeps the sum of each path, because many resources may edit one file.
-type heldSums map[string]string
+// pathSums keeps the sum of each path, because many resources may edit one file.
+type pathSums map[string]string
 
 // of returns the keyed sum of the files whose content a resource decides, "" without such files.
-func (s heldSums) of(r *model.Resource, sum model.KeyedSum) string {
+func (s pathSums) of(r *model.Resource, sum model.KeyedSum) string {
 	var all strings.Builder
 	_, waits := r.Spec.(*model.Waiting) // it claims no content before that is known
 	summed := ""
@@ -72,7 +72,7 @@ func (s heldSums) of(r *model.Resource, sum model.KeyedSum) string {
 }
 
 // addCopies adds the files below a directory that a copy of a tree would replace.
-func (s heldSums) addCopies(all *strings.Builder, tree, dir string) {
+func (s pathSums) addCopies(all *strings.Builder, tree, dir string) {
 	_ = filepath.WalkDir(tree, func(path string, d fs.DirEntry, err error) error { // the run may create the tree
 		if err == nil && d.Type().IsRegular() {
 			all.WriteString(s.ofFile(filepath.Join(dir, strings.TrimPrefix(path, tree))))
@@ -91,7 +91,7 @@ func addEntries(all *strings.Builder, dir string) {
 	})
 }
 
-func (s heldSums) ofFile(path string) string {
+func (s pathSums) ofFile(path string) string {
 	if s[path] == "" {
 		h := sha256.New()
 		_ = hashFile(h, path) // a path without a regular file has the sum of no bytes
