@@ -1,4 +1,10 @@
 // Package run is one run of a manifest, from the request to the report. Request.Run has its stages in order.
+// The packages below it decide:
+//
+//	prune       which objects have left the manifest, and which of them stay
+//	schedule    what waits for what
+//	walk        what happens at the turn of a resource or a removal
+//	supervisor  whether the run is undone, and what a hold skips; it uses verdict, undo and logins
 package run
 
 import (
@@ -231,7 +237,8 @@ func (r *run) report(ctx context.Context) {
 		if planned := r.saved.Dir; planned != r.l.Source.Dir {
 			cause += fmt.Sprintf(" (planned in %s, applied in %s)", planned, r.l.Source.Dir)
 		}
-		r.end.Refused, r.err = r.refuseStale(cause), nil
+		r.end.Refused = r.refuseStale(cause)
+		r.err = nil
 	}
 }
 

@@ -15,26 +15,12 @@ type firewall struct {
 	admitsPort bool     // there may be a firewall, and none closes the port of sshd
 }
 
-// ReadLockOut returns what the firewalls among some types say. reached is from an earlier answer.
-func ReadLockOut(ctx context.Context, types []model.Type, reached ...string) (lockOut model.LockOut) {
-	for _, t := range types {
-		if t.ReadLockOut == nil {
-			continue
-		}
-		found := t.ReadLockOut(ctx, reached)
-		lockOut.Reached = append(lockOut.Reached, found.Reached...)
-		lockOut.Now = cmp.Or(lockOut.Now, found.Now)
-		lockOut.Later = cmp.Or(lockOut.Later, found.Later)
-	}
-	return lockOut
-}
-
 // AddSigns fails the sign of sshd's port when a firewall closes that port, and adds whether an admin is left.
 func (g *guesser) AddSigns(ctx context.Context, before verdict.Before, signs []verdict.Answer) []verdict.Answer {
 	p := past(before)
 	whole, types := g.opts.Current()
 	types = g.opts.AddFirewalls(types)
-	lockOut := ReadLockOut(ctx, types, p.list(reachedPrefix)...)
+	lockOut := verdict.ReadLockOut(ctx, types, p.list(reachedPrefix)...)
 	g.firewall = firewall{}
 	if model.ComparesSSHSources.In(whole.Edition) {
 		g.firewall.reached = lockOut.Reached

@@ -25,9 +25,9 @@ func (g *guesser) Sight() undo.Sight {
 // correction from the same mistake. So it changes no undone object under any id, and no file of sshd or sudo.
 // It still takes a leaver's access.
 type Unseen struct {
-	guesser    *guesser
-	hold       *undo.Hold
-	writesSudo bool // a file of sudo is not written, and may be the successor of another
+	guesser       *guesser
+	hold          *undo.Hold
+	skipsSudoFile bool // ListHeld has found one, which may be the successor of another
 }
 
 // FindUnseen compares the sight of the run with that of the undone one.
@@ -53,9 +53,9 @@ func (u *Unseen) ListOwners(whole *model.Manifest) (ids []string) {
 }
 
 // ListHeld returns the changes to hold, as undo.Hold.Changes, from a plan that includes ListOwners. It returns nil
-// when no such change is due.
+// when no such change is due. It has to be called before JudgeRemoval.
 func (u *Unseen) ListHeld(ctx context.Context, planned []model.Result) map[string]string {
-	u.writesSudo = slices.ContainsFunc(planned, func(o model.Result) bool {
+	u.skipsSudoFile = slices.ContainsFunc(planned, func(o model.Result) bool {
 		return wouldAct(&o) && o.Action != model.ActionRemove && len(listFilesOf("sudo", &o)) > 0
 	})
 	changes, isAnyDue := map[string]string{}, false
@@ -109,7 +109,7 @@ func (u *Unseen) mayBeNeeded(ctx context.Context, file model.Subject) bool {
 		if !g.IsPersonal() {
 			return true
 		}
-		return u.writesSudo && !u.guesser.isLeaver(g.User)
+		return u.skipsSudoFile && !u.guesser.isLeaver(g.User)
 	})
 }
 

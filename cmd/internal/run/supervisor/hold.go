@@ -24,8 +24,14 @@ type holdState struct {
 	unseen    *logins.Unseen // nil unless this run might not notice its lock-out; it also holds when that is lifted
 
 	mu       sync.Mutex
-	removals map[string]logins.Removal // the due ones, by id
-	skipped  []string                  // the ids of the held resources and removals that the walk has come to
+	removals map[dueRemoval]bool
+	skipped  []string // the ids of the held resources and removals that the walk has come to
+}
+
+// dueRemoval is what NoteRemoval has found. A purge is noted in each walk.
+type dueRemoval struct {
+	id   string
+	kind logins.Removal
 }
 
 func (h *holdState) isOfLockOut() bool { return h.stored != nil && h.stored.IsOfLockOut }
@@ -38,7 +44,7 @@ func (s *Supervisor) findHold(ctx context.Context) {
 		return
 	}
 	s.hold.stored = stored
-	s.hold.removals = map[string]logins.Removal{}
+	s.hold.removals = map[dueRemoval]bool{}
 	unseen := s.guesses.FindUnseen(stored)
 	if unseen == nil && !stored.HoldsFor(s.opts.Selection) {
 		return
@@ -54,7 +60,8 @@ func (s *Supervisor) findHold(ctx context.Context) {
 		stored.Changes = changes
 		s.hold.isInForce = true
 	} else {
-		s.hold.isInForce = !stored.IsLifted(outlook)
+		isLifted := stored.Review(outlook)
+		s.hold.isInForce = !isLifted
 	}
 	if len(outlook.Planned) > 0 {
 		s.opts.Reload(ctx)
@@ -103,14 +110,14 @@ func (s *Supervisor) NoteRemoval(ctx context.Context, left model.Object, checked
 	if kind != logins.OtherRemoval {
 		h.mu.Lock()
 		defer h.mu.Unlock()
-		h.removals[checked.ID] = kind
+		h.removals[dueRemoval{checked.ID, kind}] = true
 	}
 }
 
-func (h *holdState) findRemoval(id string) logins.Removal {
+func (h *holdState) isNoted(id string, kind logins.Removal) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return h.removals[id]
+	return h.removals[dueRemoval{id, kind}]
 }
 
 // Hold returns why a resource or a removal is skipped, or "".
@@ -120,7 +127,7 @@ func (s *Supervisor) Hold(r *model.Resource) string {
 		return ""
 	}
 	switch id := r.ID(); {
-	case h.findRemoval(id) == logins.LeaversRemoval:
+	case h.isNoted(id, logins.LeaversRemoval):
 		return ""
 	case s.isHeld(r):
 		h.noteSkipped(id)
@@ -160,7 +167,7 @@ func (h *holdState) delaysRemoval(r *model.Resource) bool {
 func (s *Supervisor) WasUndone(id string) bool {
 	h := &s.hold
 	if h.unseen != nil {
-		return h.stored.HasRemoval(id) || h.findRemoval(id) == logins.RepeatsRemoval
+		return h.stored.HasRemoval(id) || h.isNoted(id, logins.RepeatsRemoval)
 	}
 	return h.isInForce && h.stored.HasRemoval(id)
 }
@@ -179,7 +186,7 @@ func (s *Supervisor) reportHold() {
 	}
 	s.opts.Report.Held = &model.Held{Run: h.stored.Run, Resources: h.skipped}
 	if h.unseen != nil {
-		s.note("an undone run had locked its caller out, which this run might not notice, so it also leaves the files of sshd and sudo",
+		s.opts.Note("an undone run had locked its caller out, which this run might not notice, so it also leaves the files of sshd and sudo",
 			"apply the correction in the same way as that run, from your own machine if it came from there")
 	}
 }
@@ -230,7 +237,7 @@ func (s *Supervisor) hasMissedRemoval() bool {
 		return true
 	}
 	return slices.ContainsFunc(s.walked.Results, func(o model.Result) bool {
-		return o.Blocks() && (h.findRemoval(o.ID) == logins.RepeatsRemoval || h.stored.Concerns(&o))
+		return o.Blocks() && (h.isNoted(o.ID, logins.RepeatsRemoval) || h.stored.Concerns(&o))
 	})
 }
 

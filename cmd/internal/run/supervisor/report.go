@@ -11,7 +11,7 @@ import (
 // reportAnswers adds the checks to the report, and the signs that have become worse.
 func (s *Supervisor) reportAnswers(answers []verdict.Answer) {
 	for _, note := range s.login.notes {
-		s.note(note, "")
+		s.opts.Note(note, "")
 	}
 	for _, a := range answers {
 		switch {
@@ -19,7 +19,7 @@ func (s *Supervisor) reportAnswers(answers []verdict.Answer) {
 			s.reportCheck(a)
 		case !s.judge.IsWorse(a):
 		case !s.undoes(): // such a run reads only the signs of a lock-out
-			s.note(a.DescribeLockOut(), "repair that before you log out; with undo: auto, settle takes such a run back")
+			s.opts.Note(a.DescribeLockOut(), "repair that before you log out; with undo: auto, settle takes such a run back")
 		case s.NeedsVerdict():
 			s.reportCheck(a)
 		}
@@ -55,22 +55,4 @@ func (s *Supervisor) reportLasting() {
 		notes := undo.NoteLasting(s.walked.Manifest.Resources, s.walked.Decisions, s.opts.Project().Redactor.Redact)
 		s.opts.Report.Warnings = append(s.opts.Report.Warnings, notes...)
 	}
-}
-
-func (s *Supervisor) note(message, suggestion string) {
-	advice := model.Advice{Message: s.opts.Project().Redactor.Redact(message), Suggestion: suggestion}
-	s.opts.Report.Warnings = append(s.opts.Report.Warnings, model.Problem{Advice: advice, Note: true})
-}
-
-func (s *Supervisor) warn(message, suggestion string) model.Problem {
-	report := s.opts.Report
-	warning := model.Problem{Pos: model.Pos{File: report.Manifest}, Advice: model.Advice{Message: message, Suggestion: suggestion}}
-	report.Warnings = append(report.Warnings, warning)
-	return warning
-}
-
-// insist adds a warning that is printed with --quiet too.
-func (s *Supervisor) insist(message, suggestion string) {
-	warning := s.warn(message, suggestion)
-	s.opts.Insist(warning)
 }

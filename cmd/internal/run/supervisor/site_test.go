@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run"
@@ -27,7 +28,7 @@ var declarations = map[string]string{
 	"fail":    "exec: [fail: {command: 'false', undo: skip}]",
 	"reload":  "exec: [reload: {command: cp conf live, refreshonly: true, subscribe: file#conf, undo: again}]",
 	"blocked": "exec: [reload: {command: cp conf live, refreshonly: true, subscribe: file#conf, require: exec#fail, undo: again}]",
-	"migrate": "exec: [migrate: {command: 'true', refreshonly: true, subscribe: file#conf}]",
+	"late":    "file: [keys: {path: keys, content: $V, require: exec#fail}]",
 }
 
 // checks are the checks of these manifests.
@@ -86,7 +87,8 @@ func (s site) setFlag(request *run.Request, name, value string) {
 	case "--plan":
 		request.Mode = "plan"
 	case "--ssh":
-		request.Login = login{filepath.Join(s.dir, "keys")}
+		request.Login = login{s.dir}
+		request.Rollout = time.Now()
 	default:
 		s.t.Fatalf("no declaration, check or flag is named %q", name)
 	}
@@ -126,13 +128,16 @@ func (silence) Times() []model.Times                                  { return n
 func (silence) Inform(string)                                         {}
 func (silence) Insist(model.Problem)                                  {}
 
-// login stands in for ssh. It succeeds while a file has the key of ann.
-type login struct{ keys string }
+// login stands in for ssh. It succeeds while the file keys has the key of ann, or the one that conf names.
+type login struct{ dir string }
 
 func (l login) Prove(ctx context.Context, q supervisor.LoginQuery) error { return l.Confirm(ctx, q) }
 
 func (l login) Confirm(context.Context, supervisor.LoginQuery) error {
-	if text, _ := os.ReadFile(l.keys); string(text) != "ann" {
+	keys, _ := os.ReadFile(filepath.Join(l.dir, "keys"))
+	conf, err := os.ReadFile(filepath.Join(l.dir, "conf"))
+	isNamed := err == nil && string(keys) == string(conf)
+	if string(keys) != "ann" && !isNamed {
 		return errors.New("permission denied")
 	}
 	return nil

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/settle-cm/settle/cmd/internal/run/logins"
 	"github.com/settle-cm/settle/cmd/internal/run/sshd"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
@@ -29,7 +28,7 @@ func (s *Supervisor) askWithPort(ctx context.Context) []verdict.Answer {
 	}
 	hasWoken := sshd.Wake()
 	if hasWoken {
-		s.note("settle has started sshd, because its socket alone stops listening at a daemon-reload; "+
+		s.opts.Note("settle has started sshd, because its socket alone stops listening at a daemon-reload; "+
 			"if there has been one, sshd has its new port now", "")
 		s.judge.Expire()
 		answers = s.judge.Ask(ctx)
@@ -105,7 +104,7 @@ func (s *Supervisor) mayHaveReadWrongFiles(ctx context.Context, order undo.Order
 
 // mayFollowFiles reports whether sshd is to take the ports of its files.
 func (s *Supervisor) mayFollowFiles(ctx context.Context) bool {
-	lockOut := logins.ReadLockOut(ctx, s.opts.AddFirewalls(s.opts.Project().Types))
+	lockOut := verdict.ReadLockOut(ctx, s.opts.AddFirewalls(s.opts.Project().Types))
 	if lockOut.Now != nil { // it is out of reach on its present ports
 		return true
 	}

@@ -29,7 +29,7 @@ type Options struct {
 	State   journal.Store    // its Dir is "" for a run without state
 	Journal *journal.Journal // nil for a plan, and without state
 	Memory  *model.Memory    // of the run; an undo before the walk brings it up to date
-	Report  *model.Report    // gets the checks, the undo, the hold and notes
+	Report  *model.Report    // gets the checks, the undo and the hold
 
 	Project func() Project
 	// Reload loads the manifest again. Its types then forget what they have foreseen in a plan.
@@ -39,9 +39,10 @@ type Options struct {
 	AddFirewalls func([]model.Type) []model.Type // as in logins.Options
 	// PassGate returns an error unless the run may change the machine.
 	PassGate func(context.Context) error
-	// Inform prints a message that is no part of the report. Insist prints a warning of the report, also with --quiet.
+	// Inform prints a message that is no part of the report.
 	Inform func(message string)
-	Insist func(warning model.Problem)
+	// Note and Warn add to the report. Insist adds a warning that is printed with --quiet too.
+	Note, Warn, Insist func(message, suggestion string)
 }
 
 // Project is the manifest of a run as it is loaded by now. That changes from pass to pass.
@@ -103,14 +104,14 @@ func (s *Supervisor) Start(ctx context.Context) error {
 func (s *Supervisor) openRecord(ctx context.Context) error {
 	records := undo.Locate(s.opts.State)
 	open, err := records.FindOpen()
-	if s.opts.Journal == nil { // the apply reports an error
+	if s.opts.Journal == nil { // a plan leaves err to the apply
 		if open.Unfinished() != nil {
-			s.warn("the apply first continues the undo of run "+open.Run()+", which this plan does not show", "settle undo finishes it")
+			s.opts.Warn("the apply first continues the undo of run "+open.Run()+", which this plan does not show", "settle undo finishes it")
 		}
 		return nil
 	}
 	if err != nil { // it must not block the apply that repairs the machine
-		s.note(err.Error(), "")
+		s.opts.Note(err.Error(), "")
 	}
 	if open.Unfinished() != nil {
 		if err := s.continueUndo(ctx, open); err != nil {

@@ -63,6 +63,10 @@ func TestWhichRunIsUndone(t *testing.T) {
 			"also a part of the manifest, after which there may be no next run", "keys=ann | keys=typo --ssh --only=file#keys",
 			"keys=ann; check:settle/login fails; undone for check:settle/login",
 		},
+		{
+			"the undo of a part takes the login, so the rest goes back too", "covered conf=good keys=good | covered conf=bad keys=bad --ssh",
+			"conf=good keys=good" + fails + "; check:settle/login fails; undone for check:site, check:settle/login",
+		},
 		{"a login that failed before the run tells nothing", "keys=ben | keys=eve --ssh", "keys=eve"},
 	})
 }
@@ -83,5 +87,17 @@ func TestWhatAHoldSkips(t *testing.T) {
 		{"a plan ends no hold", mistake + "site conf=good2 extra=a --plan | site conf=bad extra=a", "conf=good extra=a" + held},
 		{"an undone removal is held", removal + "needs motd=b", "extra=a motd=b; held file#extra"},
 		{"until its resource is back", removal + "needs extra=a motd=a | needs motd=a", "extra=a motd=a" + undone},
+	})
+}
+
+func TestTheHoldOfALockOut(t *testing.T) {
+	const lockOut = "keys=ann motd=a | keys=typo motd=a --ssh | "
+	const held = "; held file#keys"
+	tellStories(t, []story{
+		{"a timer cannot tell a correction from the same mistake", lockOut + "keys=typo2 motd=b", "keys=ann motd=b" + held},
+		{"a revert is quiet", lockOut + "keys=ann motd=a", "keys=ann motd=a"},
+		{"and ends no hold", lockOut + "keys=ann motd=a | keys=typo motd=a", "keys=ann motd=a" + held},
+		{"a run over ssh ends it", lockOut + "keys=ann motd=a --ssh | keys=eve motd=a", "keys=eve motd=a"},
+		{"unless it has not come to the file", lockOut + "fail late=typo2 motd=a --ssh | keys=eve motd=a", "keys=ann motd=a" + held},
 	})
 }

@@ -32,7 +32,7 @@ func (s *Supervisor) undoRun(ctx context.Context, order undo.Order, answers []ve
 		if name == "" {
 			break
 		}
-		s.insist("the undo has left no admin, so it tries to give "+name+" access again", "let another admin in first")
+		s.opts.Insist("the undo has left no admin, so it tries to give "+name+" access again", "let another admin in first")
 		err = s.undoMore(ctx, s.newOrderForRun(s.opts.Report.Undo.Worse, name))
 		errs = append(errs, err)
 		answers = s.askAfterUndo(ctx)
@@ -45,7 +45,7 @@ func (s *Supervisor) undoRun(ctx context.Context, order undo.Order, answers []ve
 func (s *Supervisor) nameLostAdmins(order *undo.Order, answers []verdict.Answer) {
 	isLastResort := s.guesses.NameLost(order, answers, s.recorder.Record().HasChangedAccount)
 	if isLastResort {
-		s.insist("no other admin is meant to stay, so the undo gives "+order.Login+" access again",
+		s.opts.Insist("no other admin is meant to stay, so the undo gives "+order.Login+" access again",
 			"let another admin in first, or apply with --again --undo manual")
 	}
 }
@@ -116,7 +116,7 @@ func (s *Supervisor) repeatRefreshes(ctx context.Context) error {
 		return nil
 	}
 	if s.opts.Journal == nil {
-		s.note("the apply first repeats the refreshes that have failed in the undo of run "+record.Run()+
+		s.opts.Note("the apply first repeats the refreshes that have failed in the undo of run "+record.Run()+
 			", which this plan does not show", "settle owed lists them")
 		return nil
 	}

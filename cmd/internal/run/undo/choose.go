@@ -11,6 +11,8 @@ import (
 
 // An undo takes back each object that a step of its order has changed, unless one of these rules
 // says why the object stays. The first rule that applies gives the reason in the report.
+// No rule is asked for an object without a description, such as a file that was too large (noteLasting).
+// And the step of a chosen object may still keep it at its turn, where it would destroy data (model.Reverser).
 var stayRules = []func(*choice, *candidate) *model.Stayed{
 	(*choice).keepByRequest,
 	(*choice).keepUnknownKind,

@@ -235,6 +235,21 @@ func TestWhatAnUndoTakesBack(t *testing.T) {
 	}
 }
 
+func TestANewDirectoryIsTriedAgainAfterItsPackage(t *testing.T) {
+	m := newMachine(t)
+	m.apply(change{id: "path#dir", to: "1"}, change{id: "package#app", to: "1"})
+	m.keeps = "path#dir" // it has the files of the package
+	m.onReturn = func() { m.keeps = "" }
+	expect(t, "the undo", tell(m.undo(undo.Order{})), "package#app; path#dir")
+}
+
+func TestOfTwoDescriptionsOfAPathTheOlderWins(t *testing.T) {
+	m := newMachine(t)
+	m.apply(change{id: "path#mode", object: "path#conf", part: model.PartAttributes, from: "first", to: "second"}, change{id: "path#conf", to: "third"})
+	m.undo(undo.Order{})
+	expect(t, "the machine", m.listValues(), "path#conf=first")
+}
+
 func TestAStepThatFailsOrKeepsItsObjectBlocksNoOther(t *testing.T) {
 	m := newMachine(t)
 	m.apply(conf, motd, change{id: "path#data", to: "1"})

@@ -61,6 +61,14 @@ var endings = []struct {
 		name: "such an object that needs nothing leaves the others held", undone: []change{conf, newUser},
 		statuses: map[string]model.Status{"user#app": model.Stable},
 	},
+	{
+		name: "the commit that has added such an object was reverted", undone: []change{newUser}, isEdited: true,
+		statuses: map[string]model.Status{"user#app": model.Stable}, want: true,
+	},
+	{
+		name: "a command that has nothing to do leaves the others held too", next: []change{conf, {id: "command#link"}},
+		undone: []change{conf, {id: "command#link", from: "a", to: "b"}}, statuses: map[string]model.Status{"command#link": model.Stable},
+	},
 	{name: "so does one that only an older run has declared", undone: []change{conf, newUser}, next: []change{conf}},
 
 	{name: "an undone removal stays held after an edit", undone: []change{removal}, next: []change{motd}, isEdited: true},
@@ -113,7 +121,41 @@ func TestWhenAHoldEnds(t *testing.T) {
 			whole := declare(hash, changes)
 			part := hold.Select(whole, nil)
 			outlook := undo.Outlook{Whole: whole, Part: part, Planned: plan(part, changes, c.statuses), IsComplete: !c.waits, Sight: c.sight}
-			expect(t, "the hold ends", hold.IsLifted(outlook), c.want)
+			expect(t, "the hold ends", hold.Review(outlook), c.want)
+		})
+	}
+}
+
+func TestWhenAHoldHasToLearnTheChangeAnew(t *testing.T) {
+	for _, c := range []struct {
+		name          string
+		stopped, last []change // two runs of one record
+		notes         bool
+		want          bool
+	}{
+		{name: "a file that is back has the same change again", last: []change{conf}},
+		{name: "of two runs, the first may have changed what the second found", stopped: []change{motd}, last: []change{conf}, want: true},
+		{name: "a resource has acted twice in one run", last: []change{conf, {id: "path#conf", from: "new", to: "newer"}}, want: true},
+		{name: "a removal has made room for it", last: []change{{id: "path#dir", from: "1", isRemoval: true}, conf}, want: true},
+		{name: "a new package leaves its dependencies", last: []change{{id: "path#conf", object: "package#vim", to: "1"}}, want: true},
+		{name: "a removed package is back as it was", last: []change{{id: "path#conf", object: "package#vim", from: "1"}}},
+		{name: "or in another version", last: []change{{id: "path#conf", object: "package#vim", from: "1"}}, notes: true, want: true},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			m := newMachine(t)
+			m.end(m.act(m.nameRun(0), c.stopped...), undo.VerdictNone)
+			m.apply(c.last...)
+			m.notes = c.notes
+			m.undo(undo.Order{})
+			hold := m.readHold()
+			expect(t, "the sum of the change is unknown", hold.Changes["path#conf"] == "", c.want)
+
+			changes := slices.DeleteFunc(slices.Concat(c.stopped, c.last), func(c change) bool { return c.id != "path#conf" })[:1]
+			changes[0].from = "another diff"
+			whole := declare("first", changes)
+			isLifted := hold.Review(undo.Outlook{Whole: whole, Part: whole, Planned: plan(whole, changes, nil)})
+			expect(t, "another diff of the same manifest ends the hold", isLifted, !c.want)
+			expect(t, "the sum is known afterwards", hold.Changes["path#conf"] != "", true)
 		})
 	}
 }
@@ -132,7 +174,7 @@ func TestAGoalTellsACorrectionFromAWriteToTheObject(t *testing.T) {
 
 		planned := corrected.check()
 		planned.Reversal.Goal = goal
-		isLifted := m.readHold().IsLifted(undo.Outlook{Whole: whole, Part: whole, Planned: []model.Result{planned}})
+		isLifted := m.readHold().Review(undo.Outlook{Whole: whole, Part: whole, Planned: []model.Result{planned}})
 		expect(t, "another diff with the "+goal+" goal ends the hold", isLifted, want)
 	}
 }

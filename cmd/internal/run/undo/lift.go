@@ -17,11 +17,10 @@ type Outlook struct {
 	Sight      Sight
 }
 
-// IsLifted reports whether the manifest asks for something else than what was undone. That ends the hold.
-// So does apply --again, for which the supervisor does not ask.
-//
-// On its way it brings Changes up to date, for a hold that lasts.
-func (h *Hold) IsLifted(o Outlook) bool {
+// Review brings Changes up to date with a later manifest, and reports whether that lifts the hold: the manifest asks
+// for something else than what was undone. apply --again lifts it too, or with a selection the selected changes.
+// After the run, saveHold in ../supervisor/hold.go deletes a lifted hold, unless that of a lock-out is still needed.
+func (h *Hold) Review(o Outlook) (isLifted bool) {
 	if h.mayMendLockOut(o) || h.declaresRemovedAgain(o) {
 		return true
 	}
@@ -31,7 +30,11 @@ func (h *Hold) IsLifted(o Outlook) bool {
 	}
 	for n := range o.Planned {
 		r, planned := &o.Part.Resources[n], &o.Planned[n]
-		if h.isOtherHalf(o, r, planned) || h.followChange(o, r, planned) {
+		if h.isOtherHalf(o, r, planned) {
+			return true
+		}
+		isCorrected := h.followChange(o, r, planned)
+		if isCorrected {
 			return true
 		}
 	}

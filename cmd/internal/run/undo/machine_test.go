@@ -60,6 +60,7 @@ type machine struct {
 	secrets []string
 
 	fails, keeps string // the ids of the objects whose return fails, or is refused to protect data
+	notes        bool   // each return has a note
 	onReturn     func()
 	returns      map[string]model.Return // the last of each object
 }
@@ -97,6 +98,8 @@ func (m *machine) reversers() map[string]model.Reverser {
 		switch value := m.values[nameObject(s.Object)]; {
 		case s.Part == model.PartRefresh:
 			return model.Description{}, nil
+		case s.Kind == model.ObjectCommand: // it has no sum
+			return model.Description{State: []byte(value)}, nil
 		case value == unreadable:
 			return model.Description{}, errors.New("no answer")
 		case value == huge:
@@ -140,6 +143,9 @@ func (r *restorer) Run(context.Context, model.Stage) (model.Effect, error) {
 	}
 	if r.what.Part != model.PartRefresh {
 		m.values[name] = string(r.what.Former.State)
+	}
+	if m.notes {
+		return model.Effect{Began: true, Notes: []string{"it is not quite the same"}}, nil
 	}
 	return model.Effect{Began: true}, nil
 }

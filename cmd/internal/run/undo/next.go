@@ -79,7 +79,7 @@ func isWork(s *step, it *item) bool {
 // FindOwing returns the record of a hold if its undo still owes a refresh, with the order that gives it.
 // Else it returns nil.
 func (s Store) FindOwing(h *Hold, owed []model.OwedRefresh) (*Record, Order) {
-	if h == nil || len(owed) == 0 {
+	if len(owed) == 0 {
 		return nil, Order{}
 	}
 	r, err := s.read(strings.TrimSuffix(h.Record, openSuffix))

@@ -219,7 +219,8 @@ func (c *Recorder) describeAll(ctx context.Context, e *entry, r *model.Resource,
 func (c *Recorder) describe(ctx context.Context, e *entry, r *model.Resource, s model.Subject) (int, error) {
 	key := itemKey{s.Object, s.Part}
 	if n, ok := c.described[key]; ok {
-		if n < len(c.record.items) && c.isMixed(ctx, n) { // else the entry itself has it
+		isOfEarlierStep := n < len(c.record.items)
+		if isOfEarlierStep && c.isMixed(ctx, n) {
 			e.Mixed = append(e.Mixed, n)
 		}
 		return n, nil

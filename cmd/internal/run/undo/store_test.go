@@ -26,7 +26,6 @@ var histories = []struct {
 	{name: "the newest run comes first", runs: [][]change{{conf}, {motd}}, want: 2},
 	{name: "a second undo goes on to the run before", runs: [][]change{{conf}, {motd}}, undone: []undo.Order{{}}, want: 1},
 	{name: "after the oldest run nothing is left", runs: [][]change{{conf}}, undone: []undo.Order{{}}},
-	{name: "a run in which nothing has changed has no record", runs: [][]change{{conf}, {{id: "exec#probe", outcome: model.Stable}}}, want: 1},
 	{
 		name: "after --only, the rest of the same run is next", runs: [][]change{{schema}, {conf, motd}},
 		undone: []undo.Order{{Only: []string{"conf"}}}, want: 2,
@@ -106,6 +105,7 @@ func (m *machine) listRecords() []string {
 }
 
 func TestWhichRecordsAreKept(t *testing.T) {
+	failing := change{id: "command#sync", from: "a", to: "b", outcome: model.Failed}
 	timer := change{id: "exec#backup", lasting: "it is a command"}
 	for _, c := range []struct {
 		name string
@@ -118,6 +118,8 @@ func TestWhichRecordsAreKept(t *testing.T) {
 			name: "a record stays for the pins that the next one lacks", want: 2,
 			runs: [][]change{{{id: "path#schema", isIdle: true}, migrate}, {timer}},
 		},
+		{name: "nor does one with an undo that fails each time", runs: [][]change{{conf}, {failing}, {failing}, {failing}}, want: 2},
+		{name: "a run in which nothing has changed has none", runs: [][]change{{conf}, {{id: "exec#probe", outcome: model.Stable}}}, want: 1},
 		{name: "the twenty newest stay", runs: listEdits(22), want: 20},
 		{name: "none stays for more than thirty days", runs: [][]change{{conf}}, age: 31 * 24 * time.Hour},
 	} {

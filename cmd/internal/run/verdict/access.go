@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/settle-cm/settle/model"
@@ -23,6 +24,20 @@ type Admins struct {
 	Lost         []model.Admin
 	Missed       []model.Admin // Lost without the leavers, or all of Lost when only leavers are lost
 	HasSuccessor bool          // one of Now is new
+}
+
+// ReadLockOut returns what the firewalls among some types say. reached is from an earlier answer.
+func ReadLockOut(ctx context.Context, types []model.Type, reached ...string) (lockOut model.LockOut) {
+	for _, t := range types {
+		if t.ReadLockOut == nil {
+			continue
+		}
+		found := t.ReadLockOut(ctx, reached)
+		lockOut.Reached = append(lockOut.Reached, found.Reached...)
+		lockOut.Now = cmp.Or(lockOut.Now, found.Now)
+		lockOut.Later = cmp.Or(lockOut.Later, found.Later)
+	}
+	return lockOut
 }
 
 // ForeseeAdmins returns the signs of the admins and of the caller for a run over ssh. A login says nothing of

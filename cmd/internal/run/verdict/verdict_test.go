@@ -222,17 +222,23 @@ func TestWhatKeepsALateRemovalWaiting(t *testing.T) {
 		{"a service that was down before does not", scene{sign: "!"}, ""},
 		{"lost sudo does not without undo: auto", scene{sign: "+!", signID: model.CheckSudo, isManual: true}, ""},
 		{"the port of sshd does not: its refresh may follow the removals", scene{sign: "+!", signID: model.CheckPort}, ""},
-		{"a plan knows only that a check has never passed", scene{site: "-", isPlan: true}, "check:site"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				tr := c.begin()
-				if !c.isPlan {
-					tr.judge.Begin(t.Context())
-				}
+				tr.judge.Begin(t.Context())
 				expect(t, "the objection", tr.judge.FindObjection(t.Context()), c.want)
 			})
 		})
+	}
+}
+
+func TestARemovalThatIsTheFirstChange(t *testing.T) {
+	// An apply reads what passes before it. A plan knows only that a check has never passed.
+	for isPlan, want := range map[bool]int{false: 1, true: 0} {
+		tr := scene{site: "-", sign: "+", isPlan: isPlan}.begin()
+		expect(t, "the objection", tr.judge.FindObjection(t.Context()), "check:site")
+		expect(t, "how often the service is read", tr.sign.asked, want)
 	}
 }
 
