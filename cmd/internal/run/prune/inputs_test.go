@@ -287,7 +287,7 @@ func originStamp(dir string) string   { return "origin=" + sum(dir)[:24] }
 
 // describe returns a record in a few words.
 func describe(c *model.Creation) string {
-	words := []string{c.ID, c.Object.String()}
+	words := []string{c.ID, c.String()}
 	if c.ID == "" {
 		words[0] = "drop"
 	}

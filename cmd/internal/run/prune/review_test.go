@@ -20,7 +20,7 @@ type reviewCase struct {
 }
 
 func describeLeftover(l *prune.Leftover) string {
-	text := l.Object.String()
+	text := l.String()
 	if l.HasMoved {
 		text += " has moved"
 	}
