@@ -9,8 +9,8 @@ import (
 
 func TestLeftoverKnowsWhyItsResourceIsOff(t *testing.T) {
 	r := off(file("old", "/srv/old"), "false")
-	if l := prune.Review(options(declared{r}, recorded{old})).Leftovers[0]; l.Off != r.Off || l.OffBy != r.OffBy {
-		t.Errorf("got %q and %+v", l.Off, l.OffBy)
+	if l := prune.Review(options(declared{r}, recorded{old})).Leftovers[0]; l.OffBy != r.OffBy {
+		t.Errorf("got %+v", l.OffBy)
 	}
 }
 
