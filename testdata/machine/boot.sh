@@ -35,6 +35,8 @@ mkdir -p "$root/etc/systemd/system" "$root/old" "$root/share"
 rm -f "$root/usr/sbin/policy-rc.d"
 if [ -n "$first" ]; then rm -rf "${root:?}"/var/lib/settle*; fi # the root of the host may have used settle
 rm -f "$root/etc/apt/apt.conf.d/docker-clean" # it drops apt's cache, which takes a second to make again
+# These would renew the index of manual pages, and the catalogues of a desktop, after each use of apt.
+rm -f "$root/var/lib/man-db/auto-update" "$root/etc/apt/apt.conf.d/20packagekit" "$root/etc/apt/apt.conf.d/50appstream"
 ln -sf /dev/null "$root/etc/systemd/system/tmp.mount"
 # The first service pulls in sysinit.target. These units of it would change the kernel, the
 # clock and /dev, which the machine shares with its host.

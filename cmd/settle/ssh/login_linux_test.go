@@ -35,7 +35,7 @@ const (
 func startWalled(t *testing.T) box {
 	t.Helper()
 	b := box{Machine: machine.StartOffline(t)}
-	b.Shell(t, `printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d; rm -f /var/lib/man-db/auto-update`)
+	b.Shell(t, `printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d`)
 	b.Install(t, "openssh-server openssh-client sudo ufw iptables")
 	b.Shell(t, `echo "127.0.1.1 $(hostname)" >>/etc/hosts
 		useradd -m op; useradd -m -p '*' admin; echo 'admin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/admin; chmod 440 /etc/sudoers.d/admin

@@ -25,7 +25,7 @@ type box struct {
 func startSSHD(t *testing.T, m *machine.Machine, publicKey string) box {
 	t.Helper()
 	m.RequirePackages(t, "openssh-server sudo cron")
-	m.Shell(t, `printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d; rm -f /var/lib/man-db/auto-update
+	m.Shell(t, `printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d
 		DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends openssh-server sudo cron
 		echo "127.0.1.1 $(hostname)" >>/etc/hosts
 		useradd -m -p '*' admin; echo 'admin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/test`)
