@@ -64,21 +64,7 @@ func (w *world) configure(setting string) {
 
 func TestInitKeepsTheCopiesAndLimitsOfACluster(t *testing.T) {
 	t.Parallel()
-	w := newEmptyWorld(t)
-	w.write("machines.conf", "users: []\n")
-	accounts := w.ok("permissions", "--accounts", "--operator", w.operator)
-	program, _ := natsServer() // newEmptyWorld has found it
-	routes := []int{freePort(t), freePort(t), freePort(t)}
-	var servers []*process
-	for i, port := range []int{w.port, -1, -1} {
-		w.write(fmt.Sprint(i, ".conf"), fmt.Sprintf(`server_name: n%d
-listen: "127.0.0.1:%d"
-authorization {timeout: 60}
-jetstream {store_dir: "store%[1]d"}
-cluster {name: c, listen: "127.0.0.1:%[3]d", routes: ["nats://127.0.0.1:%d", "nats://127.0.0.1:%d", "nats://127.0.0.1:%d"]}
-%s`, i, port, routes[i], routes[0], routes[1], routes[2], accounts))
-		servers = append(servers, w.spawn(program, "-c", fmt.Sprint(i, ".conf")))
-	}
+	w, servers := newCluster(t)
 	initSays := func(want string, flags ...string) {
 		w.until(func() bool { // a cluster needs a moment for its elections
 			out, code := w.try(append([]string{"init"}, flags...)...)
@@ -110,6 +96,51 @@ cluster {name: c, listen: "127.0.0.1:%[3]d", routes: ["nats://127.0.0.1:%d", "na
 	servers[1].end(syscall.SIGKILL)
 	servers[2].end(syscall.SIGKILL)
 	w.untilRefused("init", exitUnwritten, "most of the servers that hold a copy must be up")
+}
+
+// A server that holds a copy describes a stream without a leader as if all were well. With two
+// copies on three servers, chance decides whether the last server holds one. With three it does.
+func TestInitRefusesAStreamWithoutALeader(t *testing.T) {
+	t.Parallel()
+	w, servers := newCluster(t)
+	w.until(func() bool {
+		_, code := w.try("init")
+		return code == 0
+	})
+	admin := w.admin()
+	servers[1].end(syscall.SIGKILL)
+	servers[2].end(syscall.SIGKILL)
+	for _, name := range []string{"KV_settle_demo_want", "KV_settle_demo_status", "OBJ_settle_demo_bundles", "settle_demo_runs"} {
+		w.until(func() bool {
+			stream, err := admin.Stream(t.Context(), name)
+			return err == nil && stream.CachedInfo().Cluster.Leader == ""
+		})
+	}
+	const reason = "most of the servers that hold a copy must be up"
+	if out, code := w.try("init"); code != exitUnwritten || !strings.Contains(out, reason) {
+		t.Errorf("init exits %d:\n%s", code, out)
+	}
+}
+
+// newCluster starts three servers. The operator connects to the first.
+func newCluster(t *testing.T) (*world, []*process) {
+	t.Helper()
+	w := newEmptyWorld(t)
+	w.write("machines.conf", "users: []\n")
+	accounts := w.ok("permissions", "--accounts", "--operator", w.operator)
+	program, _ := natsServer() // newEmptyWorld has found it
+	routes := []int{freePort(t), freePort(t), freePort(t)}
+	var servers []*process
+	for i, port := range []int{w.port, -1, -1} {
+		w.write(fmt.Sprint(i, ".conf"), fmt.Sprintf(`server_name: n%d
+listen: "127.0.0.1:%d"
+authorization {timeout: 60}
+jetstream {store_dir: "store%[1]d"}
+cluster {name: c, listen: "127.0.0.1:%[3]d", routes: ["nats://127.0.0.1:%d", "nats://127.0.0.1:%d", "nats://127.0.0.1:%d"]}
+%s`, i, port, routes[i], routes[0], routes[1], routes[2], accounts))
+		servers = append(servers, w.spawn(program, "-c", fmt.Sprint(i, ".conf")))
+	}
+	return w, servers
 }
 
 // untilRefused repeats a command until it fails for a reason: the servers of a cluster learn of a change one by one.
