@@ -15,6 +15,9 @@ import (
 // Wherever the budget runs out, the work that is left undone causes no second problem, and
 // no incomplete manifest is accepted.
 func TestBudgetRunsOutAnywhere(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long")
+	}
 	t.Parallel()
 	const whole = 256 << 20 // TextBytes
 	for _, text := range []string{`

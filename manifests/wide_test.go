@@ -27,6 +27,9 @@ func wide(n int, writtenOut bool) string {
 }
 
 func TestAMillionEdgesLoad(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long")
+	}
 	t.Parallel()
 	loadWide(t, wide(1000, false)) // CI runs the benchmark once, which loads the other form
 }

@@ -16,6 +16,8 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/settle-cm/settle/testdata/executable"
 )
 
 var update = flag.Bool("update", false, "rewrite what scripts expect")
@@ -44,12 +46,11 @@ func testMain(m *testing.M) int {
 	defer os.RemoveAll(dir)
 	// As in a release: the race detector makes a start five times as slow, and an end by a second. It
 	// watches the commands of operators and the simulated machines, which run in this process.
-	build := exec.Command("go", "build", "-buildvcs=false", "-o", dir, "../settle", ".")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")
-	out, err := build.CombinedOutput()
-	if err != nil {
-		fmt.Fprintf(os.Stderr, "build settle and settle-fleet: %v\n%s", err, out)
-		return 1
+	for _, program := range []string{"cmd/settle", "cmd/settle-fleet"} {
+		if err := executable.Build(dir, program); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			return 1
+		}
 	}
 	settleDir = dir
 	err = errors.Join(os.Setenv("SETTLE_FLEET", "demo"), os.Setenv("SETTLE_STATE_DIR", filepath.Join(dir, "state")),

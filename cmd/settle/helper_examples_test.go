@@ -17,6 +17,9 @@ import (
 // Every example of a helper passes `settle helper test`, and provisions the server
 // once: the same reply changes nothing.
 func TestExampleHelpers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes long")
+	}
 	preferRealPython(t)
 	for name, interpreter := range map[string]string{"helper.sh": "sh", "helper.py": "python3", "helper.rb": "ruby"} {
 		t.Run(name, func(t *testing.T) {

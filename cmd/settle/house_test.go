@@ -31,7 +31,7 @@ var rooms = map[string][]string{
 	"cmd/internal/exit":       {"model", "providers"},
 	"cmd/internal/signals":    {"providers"},
 	"cmd/internal/encrypted":  {"model", "providers"},
-	"cmd/internal/settletest": {},
+	"cmd/internal/settletest": {"testdata/executable"},
 
 	"cmd/internal/run":    {"model", "providers", "manifests", "resources", "cmd/internal/exit", "cmd/internal/encrypted"},
 	"cmd/internal/report": {"model", "providers", "cmd/internal/exit"},

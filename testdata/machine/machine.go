@@ -22,6 +22,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/settle-cm/settle/testdata/executable"
 )
 
 // Variable is the environment variable that turns system tests on.
@@ -29,9 +31,6 @@ const Variable = "SETTLE_SYSTEM_TESTS"
 
 // isOn is read at the start, because some tests clear the variables of settle.
 var isOn = os.Getenv(Variable) == "1"
-
-// environ too: with the HOME that a test has set, go would have no cache.
-var environ = slices.Clip(os.Environ())
 
 const (
 	bootLimit    = 60 * time.Second // for systemd to come up
@@ -104,7 +103,7 @@ func (m *Machine) addSettle(t testing.TB) *Machine {
 	t.Helper()
 	program, err := buildSettle()
 	if err == nil {
-		err = os.WriteFile(filepath.Join(m.Share, "settle"), program, 0o755)
+		err = executable.Write(filepath.Join(m.Share, "settle"), program, 0o755)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -119,13 +118,10 @@ var buildSettle = sync.OnceValues(func() ([]byte, error) {
 		return nil, fmt.Errorf("build settle: %w", err)
 	}
 	defer os.RemoveAll(dir)
-	program := filepath.Join(dir, "settle")
-	build := exec.Command("go", "build", "-buildvcs=false", "-o", program, "github.com/settle-cm/settle/cmd/settle")
-	build.Env = append(environ, "CGO_ENABLED=0") // as in a release
-	if out, err := build.CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("build settle: %w\n%s", err, out)
+	if err := executable.Build(dir, "cmd/settle"); err != nil {
+		return nil, err
 	}
-	return os.ReadFile(program)
+	return os.ReadFile(filepath.Join(dir, "settle"))
 })
 
 // Boot boots a machine for a program that is not a test. The caller has to call Stop.
@@ -279,8 +275,17 @@ func (m *Machine) RequirePackages(t testing.TB, names string) {
 // test when they cannot be downloaded.
 func (m *Machine) Install(t testing.TB, names string) {
 	t.Helper()
+	if m.hasPackages(t, names) { // apt takes a second to find that out
+		return
+	}
 	m.Download(t, names)
 	m.Shell(t, "DEBIAN_FRONTEND=noninteractive "+aptInstall+"--no-download "+names)
+}
+
+func (m *Machine) hasPackages(t testing.TB, names string) bool {
+	t.Helper()
+	states, _ := m.Run(t, "sh", "-c", "dpkg-query -W -f='${Status},' "+names)
+	return states == strings.Repeat("install ok installed,", len(strings.Fields(names)))
 }
 
 const aptInstall = "apt-get -qy -o Dpkg::Options::=--force-unsafe-io --no-install-recommends --no-upgrade install "

@@ -3,19 +3,18 @@
 package settletest
 
 import (
-	"context"
 	"errors"
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
-	"time"
+
+	"github.com/settle-cm/settle/testdata/executable"
 )
 
 // Update is the flag -update: tests that compare a text with a file rewrite the file.
@@ -25,36 +24,38 @@ var Update = flag.Bool("update", false, "rewrite the expected texts")
 // ends at once. By default it sleeps for a second before it exits with 0.
 const NoSleepAtExit = "atexit_sleep_ms=0"
 
-// buildLimit bounds the build of settle: a busy machine takes a minute or two.
-const buildLimit = 8 * time.Minute
-
 // Main is the TestMain of a package that runs settle. It builds the program once,
-// puts it first on PATH, runs the tests of m and exits. top is the path of the
-// repository, seen from the package.
-func Main(m *testing.M, top string) { main(m, top, "bin") }
+// puts it first on PATH, runs the tests of m and exits.
+func Main(m *testing.M) { main(m, "bin") }
 
 // MainWithRaceDetector does the same, with the race detector in the program when
 // the tests are built with it. The program then takes three times as long.
-func MainWithRaceDetector(m *testing.M, top string) { main(m, top, raceFolder) }
+func MainWithRaceDetector(m *testing.M) { main(m, raceFolder) }
 
 // MainWithBoth builds both programs. RaceDir returns the folder of the one with the race
 // detector.
-func MainWithBoth(m *testing.M, top string) { main(m, top, "bin", raceFolder) }
-
-// MainUnlessShort is Main for a package whose tests are all too slow for go test -short.
-func MainUnlessShort(m *testing.M, top string) {
-	if flag.Parse(); !testing.Short() {
-		Main(m, top)
-	}
-}
+func MainWithBoth(m *testing.M) { main(m, "bin", raceFolder) }
 
 // MainWithFleet is Main with settle-fleet beside settle.
-func MainWithFleet(m *testing.M, top string) {
-	programs = append(programs, "./cmd/settle-fleet")
-	Main(m, top)
+func MainWithFleet(m *testing.M) {
+	programs = append(programs, "cmd/settle-fleet")
+	Main(m)
 }
 
-var programs = []string{"./cmd/settle"}
+var programs = []string{"cmd/settle"}
+
+// UnlessShort is the TestMain of a package whose tests are all too slow for go test -short.
+// Without that flag it calls main, such as Main.
+func UnlessShort(m *testing.M, main func(*testing.M)) {
+	flag.Parse()
+	if !testing.Short() {
+		main(m)
+		return
+	}
+	// go test keeps the result only of a program that has called Run.
+	_ = flag.Set("test.run", "^$") // the flag exists
+	m.Run()
+}
 
 // RaceDir returns the folder of the program with the race detector. It is the folder
 // of the plain program when the tests are built without the detector.
@@ -62,7 +63,7 @@ func RaceDir() string { return raceDir }
 
 var raceDir string
 
-func main(m *testing.M, top string, folders ...string) {
+func main(m *testing.M, folders ...string) {
 	flag.Parse()
 	// go test cannot see the sources of the program that is built here, and would repeat an old
 	// result after they changed. Without this log it keeps no result.
@@ -74,10 +75,10 @@ func main(m *testing.M, top string, folders ...string) {
 	if !parallel {
 		_ = flag.Set("test.parallel", strconv.Itoa(3*runtime.GOMAXPROCS(0))) // the flag exists
 	}
-	os.Exit(mainCode(m, top, folders))
+	os.Exit(mainCode(m, folders))
 }
 
-func mainCode(m *testing.M, top string, folders []string) int {
+func mainCode(m *testing.M, folders []string) int {
 	dir, err := tempDir()
 	if err != nil {
 		fmt.Fprintf(os.Stderr, "make a directory for the tests: %v\n", err)
@@ -85,7 +86,7 @@ func mainCode(m *testing.M, top string, folders []string) int {
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // a directory below TMPDIR
 	for _, folder := range slices.Compact(folders) {
-		err = errors.Join(err, build(top, filepath.Join(dir, folder), folder == "race"))
+		err = errors.Join(err, build(filepath.Join(dir, folder), folder == "race"))
 	}
 	raceDir = filepath.Join(dir, raceFolder)
 	if err := errors.Join(err, isolate(dir, folders[0])); err != nil {
@@ -165,24 +166,21 @@ done
 `
 
 // build makes the folder dir with the program and waitfor in it.
-func build(top, dir string, race bool) error {
+func build(dir string, race bool) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
 	}
 	if err := os.WriteFile(filepath.Join(dir, "waitfor"), []byte(waitfor), 0o755); err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), buildLimit)
-	defer cancel()
-	args := []string{"build", "-buildvcs=false", "-o", dir + string(filepath.Separator)}
-	cgo := "CGO_ENABLED=0" // as in a release
+	buildProgram := executable.Build
 	if race {
-		args, cgo = append(args, "-race"), "CGO_ENABLED=1"
+		buildProgram = executable.BuildWithRaceDetector
 	}
-	cmd := exec.CommandContext(ctx, "go", append(args, programs...)...)
-	cmd.Dir, cmd.Env = top, append(os.Environ(), cgo)
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("%w\n%s", err, out)
+	for _, program := range programs {
+		if err := buildProgram(dir, program); err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -22,7 +22,7 @@ import (
 
 func TestMain(m *testing.M) {
 	proc.Main()
-	settletest.Main(m, "../../..")
+	settletest.UnlessShort(m, settletest.Main)
 }
 
 // readCases returns the cases of all files, by the name of the file without its suffix.

@@ -102,9 +102,6 @@ func (r *releases) versions(name string) map[string]int {
 // exchanges and merges. A reader never meets half of an exchanged tree, and one more
 // run ends in the declared state.
 func TestKilledArchiveIsFinishedByTheNextRun(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes long")
-	}
 	t.Parallel()
 	r := &releases{T: t, dir: t.TempDir()}
 	archives := [][]byte{r.pack(0), r.pack(1)}

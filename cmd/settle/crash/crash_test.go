@@ -16,7 +16,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/settletest"
 )
 
-func TestMain(m *testing.M) { settletest.MainWithRaceDetector(m, "../../..") }
+func TestMain(m *testing.M) { settletest.UnlessShort(m, settletest.MainWithRaceDetector) }
 
 // crashTime is how long the proof looks for a lost refresh. A long one:
 //
@@ -38,9 +38,6 @@ var firstSeed = flag.Uint64("seed", 1, "with which random manifest TestNothingIs
 // until it succeeds. The commands keep a log of what really happened; that, not the
 // report of settle, is what the promise is held against.
 func TestNothingIsLost(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes long")
-	}
 	t.Parallel()
 	tally := tally{until: time.Now().Add(*crashTime)}
 	trials := []func(*trial){(*trial).atEachWrite, (*trial).atRandomInstants, (*trial).besideOrphans}

@@ -89,9 +89,6 @@ func (e *edited) written(version, n int, deadline time.Time) {
 // Killed at whatever instant, settle takes nothing of what it wrote itself for
 // somebody else's doing; and knows all again after a run that comes to its end.
 func TestAKilledRunBlamesNobody(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes long")
-	}
 	t.Parallel()
 	e := &edited{t, t.TempDir()}
 	if err := os.Mkdir(filepath.Join(e.dir, "src"), 0o755); err != nil {

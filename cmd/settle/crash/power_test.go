@@ -210,7 +210,7 @@ func (w *world) losePower(d *disk) {
 // The first apply of this seed is killed when it has made the state directory and not yet
 // synced its name. The next one has to do that.
 func TestPowerLossAfterAKillAtTheFirstSync(t *testing.T) {
-	if testing.Short() || !hasStrace() {
+	if !hasStrace() {
 		t.Skip("needs strace")
 	}
 	t.Parallel()

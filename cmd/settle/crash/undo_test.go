@@ -139,8 +139,8 @@ var mishaps = map[string]func(s *shop, hit func(arguments string)){
 
 // Whichever write of a run or of an undo is the last, or finds the disk full, nothing is lost.
 func TestUndoSurvives(t *testing.T) {
-	if testing.Short() || !hasStrace() {
-		t.Skip("takes long, and needs strace")
+	if !hasStrace() {
+		t.Skip("needs strace")
 	}
 	t.Parallel()
 	const kill = "signal=KILL:when=%d"

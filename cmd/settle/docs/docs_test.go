@@ -16,7 +16,7 @@ import (
 
 const top = "../../.." // of the repository, seen from here
 
-func TestMain(m *testing.M) { settletest.MainUnlessShort(m, top) }
+func TestMain(m *testing.M) { settletest.UnlessShort(m, settletest.Main) }
 
 // pages returns the text of each page by its path, seen from the repository's top.
 func pages(t *testing.T) map[string]string {

@@ -23,7 +23,7 @@ import (
 	"github.com/settle-cm/settle/testdata/executable"
 )
 
-func TestMain(m *testing.M) { settletest.MainUnlessShort(m, "../../..") }
+func TestMain(m *testing.M) { settletest.UnlessShort(m, settletest.Main) }
 
 // hostilePlaces puts a value wherever a value may stand. What it is there is
 // written to a file of out.

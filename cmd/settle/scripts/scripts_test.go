@@ -27,7 +27,7 @@ const top = "../../.." // of the repository, seen from here
 // scriptLimit bounds one script: the longest take a few seconds on an idle machine.
 const scriptLimit = 4 * time.Minute
 
-func TestMain(m *testing.M) { settletest.MainWithBoth(m, top) }
+func TestMain(m *testing.M) { settletest.MainWithBoth(m) }
 
 // TestScripts runs every script in testdata/script. Each holds one promise.
 // Beside the commands of testscript there are these:
@@ -92,8 +92,9 @@ func TestScripts(t *testing.T) {
 var concurrent = regexp.MustCompile(`/script-(signals|process|logging|output_(closed|while|words)|reports|report_interrupted|provision|helper|ci_gitlab|manifest_thousand|` +
 	`ssh_signals|plan_cut|graph_failure|state_(lock|lost|still|stray|interrupted|pause_owed|full))`)
 
-// quick matches the scripts that go test -short runs.
-var quick = regexp.MustCompile(`/script-(cli|edit|file|include|jinja|plan|prune|typed|values)`)
+// quick matches the scripts that go test -short runs: one for each large subject, and those of undo.
+var quick = regexp.MustCompile(`/script-(cli_first_steps|edit|facts_passes|file_drift|file_purge|include|jinja|plan_shows_all|` +
+	`prune_(accidents|keeps|room|waits)|saved_plan|ssh_run|types_instances|undo(_\w+)?|values_sources)$`)
 
 // limit kills the processes of a script when it takes too long, and those that
 // are left at its end: each has the script's WORK in its environment.

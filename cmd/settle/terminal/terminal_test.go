@@ -14,7 +14,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/settletest"
 )
 
-func TestMain(m *testing.M) { settletest.MainUnlessShort(m, "../../..") }
+func TestMain(m *testing.M) { settletest.UnlessShort(m, settletest.Main) }
 
 // terminalLimit bounds the life of a terminal, so that no tmux server outlives a test
 // that was killed.

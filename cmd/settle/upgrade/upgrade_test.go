@@ -21,7 +21,7 @@ import (
 
 const top = "../../.." // of the repository, seen from here
 
-func TestMain(m *testing.M) { settletest.MainWithFleet(m, top) }
+func TestMain(m *testing.M) { settletest.UnlessShort(m, settletest.MainWithFleet) }
 
 // site is a directory that a release left behind. Programs see it as /mnt, as the release did.
 type site struct {

@@ -1,0 +1,40 @@
+package executable
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"slices"
+	"time"
+)
+
+// buildLimit bounds one build: a busy machine takes a minute or two.
+const buildLimit = 8 * time.Minute
+
+// environ is read at the start: with the HOME that a test has set, go would have no cache.
+var environ = os.Environ()
+
+// Build puts a program of this module, such as "cmd/settle", into a directory. It is built without cgo, as in a release.
+func Build(dir, program string) error { return build(dir, program, "CGO_ENABLED=0") }
+
+// BuildWithRaceDetector is Build for a program with the race detector.
+func BuildWithRaceDetector(dir, program string) error {
+	return build(dir, program, "CGO_ENABLED=1", "-race")
+}
+
+// build lets go run copy the program instead of starting it. Unlike go build, go run keeps a linked
+// program in the cache, so the test packages share one link.
+func build(dir, program, cgo string, flags ...string) error {
+	ctx, cancel := context.WithTimeout(context.Background(), buildLimit)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "go", "run", "-buildvcs=false", "-exec", `sh -c 'cp "$0" "$BUILT"'`)
+	cmd.Args = slices.Concat(cmd.Args, flags, []string{"github.com/settle-cm/settle/" + program})
+	cmd.Env = slices.Concat(environ, []string{cgo, "BUILT=" + filepath.Join(dir, path.Base(program))})
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("build %s: %w\n%s", program, err, out)
+	}
+	return nil
+}
