@@ -24,6 +24,7 @@ import (
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/bus"
 	"github.com/settle-cm/settle/cmd/settle-fleet/internal/release"
 	"github.com/settle-cm/settle/testdata/loopback"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 // natsServer returns the program nats-server: of NATS_SERVER, of PATH, or built
@@ -45,6 +46,23 @@ var natsServer = sync.OnceValues(func() (string, error) {
 	}
 	return strings.TrimSpace(string(out)), nil
 })
+
+// requireServer returns the program nats-server. Only the long tier starts it, or builds it.
+func requireServer(t *testing.T) string {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("it starts a NATS server")
+	}
+	tier.RequireLong(t, "it starts a NATS server")
+	program, err := natsServer()
+	if err != nil {
+		if os.Getenv("SETTLE_FLEET_NEEDS_NATS") != "" {
+			t.Fatal(err)
+		}
+		t.Skip("no nats-server: set NATS_SERVER, or install it: ", err)
+	}
+	return program
+}
 
 var oneAccount = flag.Bool("one-account", false, "give the server one account, to measure the price of two; tests of permissions fail")
 
@@ -85,15 +103,7 @@ func newWorld(t *testing.T, jetstream string, machines ...string) *world {
 // newEmptyWorld makes the keys of a fleet that has no server yet.
 func newEmptyWorld(t *testing.T) *world {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("it starts a NATS server")
-	}
-	if _, err := natsServer(); err != nil {
-		if os.Getenv("SETTLE_FLEET_NEEDS_NATS") != "" {
-			t.Fatal(err)
-		}
-		t.Skip("no nats-server: set NATS_SERVER, or install it: ", err)
-	}
+	requireServer(t)
 	if _, err := exec.LookPath("ssh-keygen"); err != nil {
 		t.Skip("ssh-keygen is not installed (Debian package openssh-client)")
 	}

@@ -67,16 +67,7 @@ func TestPageFleet(t *testing.T) {
 // typePage runs the commands of a page and of the pages that continue it, which have at least so many.
 func typePage(t *testing.T, name string, least int, sequels ...string) {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("it starts a NATS server")
-	}
-	server, err := natsServer()
-	if err != nil {
-		if os.Getenv("SETTLE_FLEET_NEEDS_NATS") != "" {
-			t.Fatal(err)
-		}
-		t.Skip("no nats-server: ", err)
-	}
+	server := requireServer(t)
 	text, err := os.ReadFile(filepath.Join("docs", name))
 	if err != nil {
 		t.Fatal(err)

@@ -21,16 +21,10 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/cli/typetest"
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
-var sequences = flag.Int("sequences", 150, "how many random sequences of manifests are applied")
-
-func countSequences() int {
-	if testing.Short() {
-		return min(*sequences, 10)
-	}
-	return *sequences
-}
+var sequences = flag.Int("sequences", tier.Choose(20, 150), "how many random sequences of manifests are applied")
 
 // foreignFiles makes the files that no manifest creates, and two sources of the tree.
 const foreignFiles = `mkdir -p root/etc/empty text0/sub text1; ln -s root alias; echo a >root/foreign; echo b >root/etc/foreign
@@ -43,7 +37,7 @@ func TestPruningEndsAsAFreshApply(t *testing.T) {
 	if *release != "" {
 		t.Skip("-release compares the sequences with another program instead")
 	}
-	for seed := range countSequences() {
+	for seed := range *sequences {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(uint64(seed), 40))

@@ -110,7 +110,7 @@ func TestPruningIsThatOfTheRelease(t *testing.T) {
 			fmt.Printf("%6d %s\n", counts[what], what)
 		}
 	})
-	for seed := range countSequences() {
+	for seed := range *sequences {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			s := randomSequence(rand.New(rand.NewPCG(uint64(seed), 41)))

@@ -23,9 +23,11 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/providers/journal"
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
-var histories = flag.Int("histories", 24, "how many random sequences of manifests are undone; one for every twelve has accounts and units")
+var histories = flag.Int("histories", tier.Choose(4, 24),
+	"how many random sequences of manifests are undone; one for every twelve has accounts and units")
 
 // historySetup adds files that a manifest may overwrite, or only give another mode.
 const historySetup = foreignFiles + `
@@ -34,11 +36,7 @@ seq 20000 >root/large; echo m >root/private; chmod 600 root/private; grep -r "" 
 // Random edits of a manifest are applied, with failures and kills, and then undone one after the other. Each
 // time the machine is as it was before that edit, except for what the report lists.
 func TestUndoEndsAsTheEarlierMachine(t *testing.T) {
-	count := *histories
-	if testing.Short() {
-		count = min(count, 4)
-	}
-	for seed := range count {
+	for seed := range *histories {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			newHistory(newPlace(t, typetest.Case{Setup: historySetup}), seed).editAndUndo()
