@@ -57,6 +57,8 @@ type Ending struct {
 	Denied    bool  // every failed resource needs rights that settle does not have
 	Report    *model.Report
 	Began     time.Time // of the run; zero for commands that run nothing
+
+	Redact func(string) string // hides the secrets in the error of the report; may be nil
 }
 
 // Finish writes the error, the exit code and the duration into the report. No
@@ -69,6 +71,9 @@ func (e *Ending) Finish() {
 		}
 	}
 	e.Report.Error, e.Report.ExitCode = strings.Join(messages, "; "), Code(*e)
+	if e.Redact != nil {
+		e.Report.Error = e.Redact(e.Report.Error)
+	}
 	if !e.Began.IsZero() {
 		e.Report.DurationMS = time.Since(e.Began).Milliseconds()
 	}

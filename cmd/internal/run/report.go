@@ -31,6 +31,9 @@ func NewID(now time.Time) string {
 	return now.Format("20060102T150405Z") + "-" + string(tail)
 }
 
+// redact hides the secrets that are known by now.
+func (r *run) redact(text string) string { return r.l.Redactor.Redact(text) }
+
 // note adds a note about the run to its report.
 func (r *run) note(message, suggestion string) {
 	r.l.Report.Warnings = append(r.l.Report.Warnings, model.Problem{Advice: model.Advice{Message: r.l.Redactor.Redact(message), Suggestion: suggestion}, Note: true})

@@ -63,6 +63,7 @@ type run struct {
 // leaves, and returns how it ended. The report is complete then.
 func (j *Request) Run(ctx context.Context, l *Loaded, show Progress) exit.Ending {
 	r := &run{Request: j, l: l, show: show, end: exit.Ending{Detailed: j.DetailedExitcode, Report: &l.Report, Began: time.Now()}}
+	r.end.Redact = r.redact
 	if !r.open(ctx) {
 		r.end.Finish()
 		return r.end

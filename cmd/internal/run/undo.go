@@ -26,6 +26,7 @@ type UndoRequest struct {
 // RunUndo takes back one run of a manifest of which only the name is loaded, or plans that.
 func (j *Request) RunUndo(ctx context.Context, l *Loaded, show Progress, q UndoRequest) exit.Ending {
 	r := &run{Request: j, l: l, show: show, end: exit.Ending{Report: &l.Report, Began: time.Now()}}
+	r.end.Redact = r.redact
 	var record *undo.Record
 	if l.Refused == nil {
 		record, l.Refused = r.openRecord(ctx, &q)
