@@ -30,7 +30,7 @@ func (a Ask) Moment() Moment {
 	return Moment{phaseFirstWalk, a.Acted}
 }
 
-// IsKnown reports whether the moment has a place in the run. That of Ask.IsAside has none.
+// IsKnown reports whether the moment has a place in the run. That of Ask.IsAside has none, unless it is after the walks.
 func (m Moment) IsKnown() bool { return m.phase != phaseAside }
 
 // IsAfter reports whether resources of other types may have acted between another moment and this one.

@@ -32,7 +32,7 @@ const (
 	markCommand   = 'c' // a command with a guard or creates, which leaves something on the machine
 )
 
-// readHistory reads the text of an earlier apply. A damaged text counts as none.
+// readHistory reads the text of an earlier apply. A damaged first line is ignored.
 func readHistory(text []byte, creations []*model.Creation) *history {
 	s := &history{}
 	head, ids, _ := bytes.Cut(text, []byte{'\n'})

@@ -102,7 +102,7 @@ func TestWhoHasSucceeded(t *testing.T) {
 	}{
 		{"without a history, a resource that has created something", file("old", "/srv/old"), notifies, after(""), true},
 		{"without a history, its subscriber", reload, notifies, after(""), true},
-		{"a damaged history counts as none", reload, notifies, after("{"), true},
+		{"a damaged first line is ignored", reload, notifies, after("{"), true},
 		{"with a history, the records do not count", reload, notifies, after("{}\n"), false},
 		{"a renamed resource has its former name as alias", renamed, nil, applyAll(reload, "ok"), true},
 		{"a resource that was off is new when it is turned on", reload, nil, applyAll(off(reload, "false"), "stable"), false},

@@ -6,6 +6,7 @@ import "github.com/settle-cm/settle/model"
 type stayRule func(*Records, *Leftover) Stay
 
 // The three tables decide before the walk why an object stays. The first rule that applies gives the reason.
+// Only in editions 1 and 2 does one reason override them all: these prune no membership and no keys.
 // An object that none keeps gets a removal, and package walk may still keep it at its turn.
 
 // stayRules are asked for each leftover.

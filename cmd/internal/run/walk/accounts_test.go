@@ -141,7 +141,7 @@ func TestAPersonLosesAGroup(t *testing.T) {
 		declared: []declared{ann, oldFailure}, departed: []departed{membership},
 		acts: "file#admins fails", says: []string{"its removal waits, because file#admins has not succeeded"},
 	}, {
-		name:     "--prune-now does not wait for that rule",
+		name:     "--prune-now does not wait for an account that has failed",
 		declared: []declared{ann, {id: "user#bob", checkError: errors.New("no such group")}},
 		departed: []departed{membership}, pruneNow: true, acts: "remove ann in sudo",
 	}, {

@@ -97,6 +97,14 @@ func TestWhichCommandsRunInBothWalks(t *testing.T) {
 		departed: old, acts: "file#conf; exec#reload fails; remove file#old; exec#assemble",
 		says: []string{"exec#reload failed"},
 	}, {
+		name: "but for a new one",
+		declared: []declared{
+			assemble,
+			{id: "file#list", path: "/etc/list", isDue: true, dueAfter: "exec#assemble"},
+			{id: "exec#reload", subscribes: "file#list", fails: true, edit: ignoreFailure},
+		},
+		departed: old, acts: "file#list; exec#reload fails; remove file#old; exec#assemble; file#list; exec#reload fails",
+	}, {
 		name:     "a guard that passes again lets its command run again",
 		declared: []declared{assemble, {id: "exec#sync", isAllowed: true}}, departed: old,
 		acts: "exec#sync; remove file#old; exec#assemble; exec#sync",

@@ -37,5 +37,5 @@
 //	What do the supervisor and the record for an undo learn?         supervisor.go
 //	How do results reach the report?                                 results.go, merge.go, finish.go
 //
-// The tests are tables of situations, with one row for each special case.
+// The tests are tables of situations. Those with facts and several passes need a whole run, and are in testdata/script.
 package walk

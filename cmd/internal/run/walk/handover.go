@@ -13,7 +13,7 @@ import (
 // the successor may need its port. So the daemon is stopped before, and started again unless its removal follows.
 //
 // The walk calls recall at its start and finish at its end. A turn calls before, stopForRetry and after; in a plan,
-// announce. Walk.outOfTurn guards suspended, and the daemon of each removal.
+// announce. These calls hold Walk.outOfTurn. A removal runs alone, so at its turn it reads its daemon without that lock.
 type handover struct {
 	walk      *Walk
 	suspended []model.Suspension // the stopped units, also those of a killed run

@@ -12,7 +12,8 @@ import (
 // Some decisions need the answer of a resource before or after its turn. probe asks one resource, and
 // Foresee asks several in their order.
 
-// probe checks a resource out of its turn. Nothing acts on the decision.
+// probe checks a resource out of its turn. It changes nothing, but a caller may act on the decision:
+// the handover stops the units that it names, and a purge takes the entries that its directory lists.
 func probe(ctx context.Context, spec model.Spec, ask model.Ask) (model.Decision, error) {
 	ask.IsAside = true
 	return spec.Check(ctx, ask)

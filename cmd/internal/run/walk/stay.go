@@ -9,7 +9,7 @@ import (
 )
 
 // This file decides at the turn of a removal whether its object stays. prune/stay.go has the reasons that are known
-// before the walk; an object with one of those gets no removal. Two tables are asked here, each from top to bottom:
+// before the walk; an object with one of those gets no removal. There are two stages, whose tables are asked from top to bottom:
 //
 //  1. The rules of listKeepRules keep an object for what the machine says. The removal is then unchanged.
 //  2. For a removal that is still due, limitRules and then waitRules or accessRules put it off for what has
@@ -151,14 +151,16 @@ func findUser(ctx context.Context, c *checkedRemoval) prune.Stay {
 	if !c.isDue() || model.IsPiece(left.Part) || left.IsInTheWay {
 		return prune.Stay{}
 	}
-	var id string
-	id, c.packages, c.err = c.removal.walk.findUsers(ctx, c.ask, left)
+	id, packages, err := c.removal.walk.findUsers(ctx, c.ask, left)
+	c.packages = packages
+	c.err = err
 	if id == "" {
 		return prune.Stay{}
 	}
 	return prune.Stay{Why: usedByResource, ID: id, Text: id + " still needs it"}
 }
 
+// findOwningPackage judges the packages that findUser has found, so it follows that rule.
 func findOwningPackage(ctx context.Context, c *checkedRemoval) prune.Stay {
 	for _, o := range c.packages {
 		if !c.removal.walk.isLeaving(ctx, c.ask, o) {

@@ -16,7 +16,7 @@ type waitRule struct {
 	find findWait
 	// then changes the result of the removal, and reports whether the removal is put off.
 	then            func(*dueRemoval, prune.Stay) bool
-	despitePruneNow bool // --prune-now waits for no other rule
+	despitePruneNow bool // the rule also applies with --prune-now
 }
 
 // findWait returns why a removal waits, or no reason.
