@@ -79,6 +79,7 @@ func (l *loaded) decodeAll(sections []decode.Section, opts decode.Options, round
 	c.JoinRoles(listPlay(sections))
 	defer l.env.NoteRoles()
 	l.typeFiles, l.isIncomplete, opts.Types = c.Parsed, l.isIncomplete || c.Partial, l.types
+	l.manifest.Library = c.SumLibrary()
 	declared := map[string][]string{}
 	for _, folder := range c.Used {
 		l.folders, declared[folder.Name] = append(l.folders, *folder.Vocabulary.Type), nil

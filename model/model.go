@@ -70,6 +70,8 @@ type Manifest struct {
 	Settings map[string]string
 	// Refreshed has the ids of the resources that the refresh of an instance reaches, by the id of the instance.
 	Refreshed map[string][]string
+	// Library has a sum of the files of each shipped type that the manifest uses, by name. Hash covers them too.
+	Library map[string]string
 
 	MaxRemovals *int // the key max under prune; nil without
 

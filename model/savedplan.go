@@ -2,6 +2,7 @@ package model
 
 import (
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -37,6 +38,9 @@ type SavedPlan struct {
 	Sources PlannedFiles `json:"sources,omitempty"` // keyed sums of About.Sources, by path as in Files
 
 	Facts PlannedFiles `json:"facts,omitempty"` // keyed sums of the declared facts that were read, by name
+
+	// Library has the keyed sums of Manifest.Library. It is nil only in the plans of releases before 0.5.
+	Library map[string]string `json:"library,omitzero"`
 
 	LastChange string `json:"last_change,omitempty"` // see LastChange; where it is the same, Position may differ
 	StateDir   string `json:"state_dir,omitempty"`
@@ -74,6 +78,10 @@ func (k KeyedSum) of(text string) string {
 // SavePlan returns a saved plan with the results of a preview.
 func SavePlan(m *Manifest, files PlannedFiles, position string, selection Selection, results []Result, sum KeyedSum) SavedPlan {
 	s := SavedPlan{Schema: SavedSchema, Manifest: m.Path, Hash: sum(m.Hash), Files: files, Identity: m.Identity, Position: position, Selection: selection}
+	s.Library = map[string]string{}
+	for name, files := range m.Library {
+		s.Library[name] = sum(files)
+	}
 	for i := range results {
 		change := results[i].Change
 		d := SavedDecision{ID: results[i].ID, Status: results[i].Status, Diff: sum.of(change.DiffSum), Inputs: change.InputSum}
@@ -108,6 +116,8 @@ func (s *SavedPlan) DescribeChanges(m *Manifest, files PlannedFiles, position st
 				}
 			}
 			changes = append(changes, ListPaths(changed)+" changed")
+		} else if library := s.describeLibrary(m, sum); library != "" {
+			changes = append(changes, library)
 		} else {
 			changes = append(changes, "its values are not those that were planned: give the same --var, --var-file, --fact, --facts-file and environment")
 		}
@@ -122,6 +132,23 @@ func (s *SavedPlan) DescribeChanges(m *Manifest, files PlannedFiles, position st
 		changes = append(changes, "it was made for another selection")
 	}
 	return strings.Join(changes, "; ")
+}
+
+// describeLibrary says which shipped types of a manifest were not the same for the settle that saved the plan.
+// It returns "" when all were.
+func (s *SavedPlan) describeLibrary(m *Manifest, sum KeyedSum) string {
+	names, has := slices.Sorted(maps.Keys(m.Library)), "may have"
+	if s.Library != nil {
+		has = "has"
+		names = slices.DeleteFunc(names, func(name string) bool {
+			planned, wasUsed := s.Library[name] // other values may have included other types
+			return !wasUsed || planned == sum(m.Library[name])
+		})
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("it was saved by settle %s, whose library %s another definition of %s", s.Version, has, ListPaths(names))
 }
 
 // changed returns the files that are new, gone or different now.

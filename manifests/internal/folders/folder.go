@@ -10,6 +10,7 @@ import (
 
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
+	"github.com/settle-cm/settle/manifests/internal/inserted"
 	"github.com/settle-cm/settle/manifests/outline"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
@@ -43,6 +44,8 @@ type Folder struct {
 	Runner   *schema.Vocabulary // of the resource that runs the program; nil without one
 	Program  *program.Type      // nil without a program
 	Decoding program.Instance   // the instance that Runner decodes next
+
+	files inserted.Hash // of a shipped type
 }
 
 // Check is a condition that every instance has to meet.
@@ -55,12 +58,30 @@ type reader struct {
 	values map[string]model.Value // of the keys without expressions
 }
 
+// bind binds saved plans to a file of a type.
+func (c *Catalog) bind(folder *Folder, texts ...string) {
+	c.Env.Bind(texts...)
+	if folder.IsShipped {
+		folder.files.Add(texts...)
+	}
+}
+
+// SumLibrary returns model.Manifest.Library, once all types are read.
+func (c *Catalog) SumLibrary() (sums map[string]string) {
+	for _, folder := range c.Used {
+		if folder.IsShipped {
+			sums = entry.Put(sums, folder.Name, folder.files.Sum(""))
+		}
+	}
+	return sums
+}
+
 // read reads the definition of a type, and the types that it uses. It returns false after reporting its mistakes.
 func (c *Catalog) read(folder *Folder, show string, data []byte) bool {
 	before := c.Sink.Count()
 	f := parse.Parse(show, data, c.Sink)
 	folder.File, c.Parsed = f, append(c.Parsed, f)
-	c.Env.Bind("type", folder.Name, string(data))
+	c.bind(folder, "type", folder.Name, string(data))
 	if !c.admit(f) {
 		c.refuseEmpty(f, before)
 		return false

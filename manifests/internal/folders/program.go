@@ -83,7 +83,7 @@ func (r reader) readShared(t *program.Type) fstest.MapFS {
 		default:
 			files[name] = &fstest.MapFile{Data: data, Mode: 0o755}
 			t.Shared = append(t.Shared, abs)
-			r.Env.Bind(name, string(data))
+			r.bind(r.folder, name, string(data))
 		}
 	}
 	return files
@@ -111,7 +111,7 @@ func (r reader) readFiles(t *program.Type, files fstest.MapFS) error {
 			return fmt.Errorf("read %q: %w", name, err)
 		}
 		files[name] = &fstest.MapFile{Data: data, Mode: 0o755}
-		r.Env.Bind(name, string(data))
+		r.bind(r.folder, name, string(data))
 	}
 	t.Files = files
 	return nil
