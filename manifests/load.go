@@ -104,9 +104,13 @@ type Result struct {
 	Incomplete         bool         // some values were not known: see MaySkip and Foreign
 	SecretNames        []string     // of its secret variables, also when the manifest is invalid
 	VariableNames      []string     // that an inventory can set: its own, and those of its roles
+	GivenNames         []string     // of its variables that vars_from, the environment or the command line may have set
 	Matched            []string     // the absolute paths of the files that a for_each has listed by a pattern
 
 	Encrypted []outside.Encrypted // the encrypted variables in its files of values; see Inputs.ListsEncrypted
+	// Displaced are the notes among Warnings on vaults of the inventory that replace a different value. A host
+	// that has not got both values cannot make them.
+	Displaced model.Problems
 
 	// Facts are the declared facts that the manifest needs and has no value for. The resources that use them have
 	// a model.Waiting as their Spec. The loader reads no fact: its caller does, and loads again with Source.Readings.
@@ -120,6 +124,8 @@ func Read(src Source, types []model.Type) Result {
 	if r.Types = slices.Concat(types, l.folders); l.env != nil {
 		r.SecretNames, r.Matched, r.Encrypted = l.env.SecretNames(), l.env.MatchedFiles(), l.env.ListEncrypted()
 		r.VariableNames = l.env.SettableNames()
+		r.GivenNames = l.env.GivenNames()
+		r.Displaced = l.displaced
 	}
 	if r.Problems, r.Warnings = l.finish(); len(r.Problems) == 0 {
 		r.Manifest, r.Facts = l.manifest, l.facts
@@ -199,6 +205,8 @@ type loaded struct {
 	sink     *entry.Sink
 	facts    []model.Fact // as in Result
 
+	displaced model.Problems // as in Result
+
 	types     schema.Types  // with the folders that were read
 	folders   []model.Type  // these alone
 	typeFiles []*parse.File // their files
@@ -267,6 +275,7 @@ func loadRound(src Source, types schema.Types, keepBodies bool, rounds *outputs.
 	l.warnAboutEmpty(sections)
 	l.entries = l.decodeAll(sections, opts, rounds)
 	m.Settings, m.Refreshed = l.env.Settings(), l.entries.Refreshed
+	l.displaced = l.env.NoteDisplaced()
 	l.addHashAndSecrets()
 	if !l.admitSecrets() {
 		return l

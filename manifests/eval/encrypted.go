@@ -33,6 +33,7 @@ func (e *Env) openValue(name string, f *parse.File, n *yaml.Node) (text string, 
 	switch {
 	case err == nil:
 		e.hide(string(data))
+		e.displaced.keepOpened(n.Value, string(data))
 		return string(data), nil, true
 	case e.files.MaySkip != nil && e.files.MaySkip(err):
 		e.locked = true

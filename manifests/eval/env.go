@@ -47,6 +47,7 @@ type Env struct {
 	credentials entry.Secrets // see Credentials
 
 	reads     reads
+	displaced displaced
 	hidden    derived.Known
 	dataFiles []*parse.File // files of levels, and templates
 	jinja     templates.Set

@@ -52,6 +52,7 @@ func New(in outside.Inputs, files []Source, partial bool, sink *entry.Sink) *Env
 	e.declareRoles(slices.Concat(on, off), main)
 	e.keepSecrets()
 	unread := !e.giveVarsFrom(on, in)
+	e.displaced.isVarsFromLocked = e.locked
 	unread = e.giveAll(in) || unread
 	e.unread = unread
 	if len(files) > 0 {

@@ -53,6 +53,7 @@ func (e *Env) listVarsFrom(files []Source, ofAnsible bool) iter.Seq2[Source, mod
 // It returns false when the file cannot be read.
 func (e *Env) giveFile(file outside.File, abs string, isNamed bool, in outside.Inputs) bool {
 	f, ok := e.parseValues(file, abs)
+	isVault := outside.IsVault(file.Bytes)
 	for key, n := range f.Pairs() {
 		v := e.vars.byName[key.Value]
 		if v == nil && (file.Ansible || file.Shared && e.vars.explainGiven(key.Value) == "") {
@@ -64,6 +65,12 @@ func (e *Env) giveFile(file outside.File, abs string, isNamed bool, in outside.I
 		if isOfInventory && e.ignoresInventory(v, f.File, n) {
 			continue
 		}
+		if isOfInventory {
+			if e.skipsSops(v, f.File, key, n) {
+				continue
+			}
+			e.keepDisplaced(v)
+		}
 		v.secret = v.secret || file.IsSecret()
 		if !file.Ansible && !file.IsSecret() {
 			e.files.NoteUnevaluated(f.File, n, func(name string) bool { return e.vars.byName[name] != nil })
@@ -71,6 +78,7 @@ func (e *Env) giveFile(file outside.File, abs string, isNamed bool, in outside.I
 		n = e.replaceOrMerge(v, f.File, n)
 		e.give(v, given{value: e.jinja.Words.Add(outside.Written(f.File, n)), by: f.Path, at: f.Pos(n), node: n, givenIn: f.File, deferred: templates.NewDeferred(v.name, f.File, n)})
 		v.isSetting, v.isOfInventory, v.isOfAnsible = !isNamed, isOfInventory, file.Ansible
+		v.isInVault = isVault
 		if !file.Ansible && outside.ListCiphertexts(n) != nil {
 			v.encryptedIn = f.File
 		}

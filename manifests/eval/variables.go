@@ -86,6 +86,7 @@ type given struct {
 	encryptedIn *parse.File // of a value without Jinja that holds ciphertext
 
 	isOfInventory, isOfAnsible bool
+	isInVault                  bool // ansible-vault has encrypted all of its file
 }
 
 // followState is how far a default has been searched for mistakes.

@@ -102,6 +102,8 @@ func (c *Cargo) warnOfVariable(l *hosts.Layer, v hosts.Variable, declared []stri
 		p.Suggestion = "ssh asks on a terminal, or use a key"
 	case model.ReadsInventoryValues.In(c.site.Edition):
 		return c.noteNearMiss(v, declared)
+	case v.HasSops() && c.isGivenElsewhere(v.Name): // no edition would take this value
+		return model.Problem{}
 	case isDeclared:
 		p.Note, p.Suggestion = false, "write edition: 2, or give it with --var"
 	case v.Name == "ansible_become" && v.IsTrue() && !isSudo:
@@ -112,6 +114,16 @@ func (c *Cargo) warnOfVariable(l *hosts.Layer, v hosts.Variable, declared []stri
 		return c.noteNearMiss(v, declared)
 	}
 	return p
+}
+
+// isGivenElsewhere reports whether a variable has a value on every host that is neither a default nor the inventory's.
+func (c *Cargo) isGivenElsewhere(name string) bool {
+	for _, found := range c.checked {
+		if found != nil && !slices.Contains(found.GivenNames, name) {
+			return false
+		}
+	}
+	return true
 }
 
 // noteNearMiss notes a variable that stays behind, and is one letter away from one that no host has.

@@ -251,7 +251,17 @@ func (c *Cargo) Prepare(ctx context.Context, h *hosts.Host, s *client.Session) (
 		Site: pack.Data, Answer: answer, Decrypt: decrypt,
 		Notes:  func() model.Problems { return append(c.noteHeld(found, pack), noteSecrets()...) },
 		Redact: func(m *wire.Message) { m.Redact(c.Redactor(h, m.QuotesHost()).Redact) },
+
+		CommonNotes: func() model.Problems { return c.findInspection(h).Displaced },
 	}, nil
+}
+
+// findInspection returns the most complete load for a host, or nil.
+func (c *Cargo) findInspection(h *hosts.Host) *inspection {
+	if withFacts, ok := c.inspected.Load(h.Name); ok {
+		return withFacts.(*inspection)
+	}
+	return c.checked[h.Name]
 }
 
 // Locate returns the path by which the operator knows a file of the manifest's directory.

@@ -10,10 +10,7 @@ import (
 // Redactor returns what hides the secrets of a host in the texts that it sends: the host cannot hide those that it has not got.
 // With isThorough it also opens the !vault values that nothing reads, which takes milliseconds for each.
 func (c *Cargo) Redactor(h *hosts.Host, isThorough bool) *secret.Redactor {
-	found := c.checked[h.Name]
-	if withFacts, ok := c.inspected.Load(h.Name); ok {
-		found = withFacts.(*inspection)
-	}
+	found := c.findInspection(h)
 	if found == nil {
 		return nil
 	}

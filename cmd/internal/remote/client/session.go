@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"syscall"
 
@@ -45,6 +46,8 @@ type Partner struct {
 	Event   func(render.Event)
 	Log     func(line string)
 	Notes   func() model.Problems // of the operator, for the report; may be nil
+	// CommonNotes are further notes of the operator, which the host may have made too. It may be nil.
+	CommonNotes func() model.Problems
 
 	WillChange func() bool // reports whether the host may begin to change
 	Drained    func(wire.Drained)
@@ -58,6 +61,18 @@ func (p *Partner) revise(m *wire.Message) {
 	if p.Notes != nil && m.Report != nil {
 		m.Report.Warnings = append(m.Report.Warnings, p.Notes()...)
 	}
+	if p.CommonNotes != nil && m.Report != nil {
+		m.Report.Warnings = append(m.Report.Warnings, dropKnown(p.CommonNotes(), m.Report.Warnings)...)
+	}
+}
+
+// dropKnown returns the notes that a host has not made. Its messages differ, because it knows files by other paths.
+func dropKnown(notes, ofHost model.Problems) model.Problems {
+	return slices.DeleteFunc(slices.Clone(notes), func(note model.Problem) bool {
+		return slices.ContainsFunc(ofHost, func(known model.Problem) bool {
+			return known.File == note.File && known.Line == note.Line && known.Suggestion == note.Suggestion
+		})
+	})
 }
 
 // Result is the report of a host.

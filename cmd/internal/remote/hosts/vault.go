@@ -17,6 +17,11 @@ import (
 // IsVault reports whether the layer is a file that ansible-vault has encrypted, and that no .age file replaces.
 func (l *Layer) IsVault() bool { return l.load().isVault }
 
+// HasSops reports whether sops has encrypted the value of the variable, or a part of it.
+func (v *Variable) HasSops() bool {
+	return slices.ContainsFunc(outside.ListCiphertexts(v.node), outside.IsSopsValue)
+}
+
 // Locked returns why the variables of a vault are not known, or nil.
 func (l *Layer) Locked() error { return l.load().locked }
 
@@ -138,7 +143,7 @@ func (r *Reader) reveal(h *Host, v *Variable) (*yaml.Node, error) {
 	ciphertexts := outside.ListCiphertexts(v.node)
 	isInVault := slices.ContainsFunc(h.findParts(v.Name), func(part *Variable) bool { return part.isSecret })
 	switch {
-	case slices.ContainsFunc(ciphertexts, outside.IsSopsValue):
+	case v.HasSops():
 		advice := outside.ExplainSops("it", v.Pos.File)
 		return nil, model.NewAdvice(advice.Message, advice.Suggestion)
 	case !isInVault && ciphertexts == nil:
