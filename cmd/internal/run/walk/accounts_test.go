@@ -150,6 +150,11 @@ func TestAPersonLosesAGroup(t *testing.T) {
 		supervisor: answers{failingCheck: "check:site"},
 		acts:       "file#admins", says: []string{"its removal waits, because check:site fails"},
 	}, {
+		name:     "a plan says that it depends on that check",
+		declared: []declared{ann, {id: "file#admins", path: newSudoRule.path, isDue: true, about: independent}},
+		departed: []departed{membership}, supervisor: answers{failingCheck: "check:site"}, isPlan: true,
+		says: []string{"user#ann (in sudo) may_run: will be removed if check:site passes"},
+	}, {
 		name:     "not when no admin is left",
 		declared: []declared{ann}, departed: []departed{membership}, supervisor: answers{failingCheck: model.CheckAdmin},
 		says: []string{"its removal waits, because " + model.CheckAdmin + " fails"},

@@ -56,6 +56,11 @@ func TestTheSecondWalk(t *testing.T) {
 		departed: old, acts: "exec#backup fails; remove file#old",
 		says: []string{"run: a removal has made exec#assemble due, which the next apply runs"},
 	}, {
+		name:     "fail_fast ends the run before the guards are asked again",
+		declared: []declared{assemble, {id: "service#web", fails: true}},
+		departed: []departed{{id: "file#old", subscriber: "service#web"}}, failFast: true,
+		acts: "remove file#old; service#web fails", omits: []string{"run:"},
+	}, {
 		name:     "a saved plan has not shown the command",
 		declared: []declared{assemble}, departed: old, savedPlan: []string{"file#old"},
 		acts: "remove file#old", says: []string{"run: a removal has made exec#assemble due, which the plan did not show"},

@@ -66,6 +66,13 @@ func TestADepartingDaemonGivesUpItsPort(t *testing.T) {
 		declared: []declared{nginx}, departed: apache, isPlan: true,
 		says: []string{"service#nginx note: stops unit apache first, which has left the manifest"},
 	}, {
+		name:     "a plan announces no stop for a package without a daemon",
+		declared: []declared{nginx}, departed: []departed{{id: "package#tool"}}, isPlan: true, omits: []string{"note:"},
+	}, {
+		name:     "the failure of a file says nothing of daemons",
+		declared: []declared{{id: "file#conf", isDue: true, fails: true, hasFailed: true}}, departed: apache,
+		acts: "file#conf fails; remove service#apache", omits: []string{"note:"},
+	}, {
 		name:     "after a killed run the stopped unit does not count as removed",
 		declared: []declared{failing}, departed: apache, suspended: "service#apache",
 		acts: "exec#backup fails; start apache",

@@ -111,6 +111,13 @@ func TestAFailedCheckIsAskedAgainAfterThePurge(t *testing.T) {
 		declared: []declared{purging, test, {id: "file#conf/new", isDue: true}}, files: files,
 		acts: "exec#test fails; file#conf/new",
 	}, {
+		name:     "the new file of the directory is written",
+		declared: []declared{purging, {id: "file#conf/new", isDue: true}, test}, files: files,
+		acts: "file#conf/new; exec#test fails; purge stray; exec#test",
+	}, {
+		name:     "the stray file has a second name, which its copy would lack",
+		declared: []declared{purging, test}, files: files, hardLink: "/srv/second", acts: "exec#test fails",
+	}, {
 		name:     "the directory has not had its turn",
 		declared: []declared{test, purging}, files: files, acts: "exec#test fails",
 	}, {

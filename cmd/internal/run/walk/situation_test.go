@@ -27,6 +27,7 @@ type situation struct {
 	declared []declared // without any, the manifest has one unchanged file
 	departed []departed
 	files    []string // exist before the walk
+	hardLink string   // another name of the first file
 
 	edition     int // the default is 3
 	max         *int
@@ -112,6 +113,11 @@ func (s situation) makeMachine(t *testing.T) *machine {
 			t.Fatal(err)
 		}
 		if err := os.WriteFile(m.locate(name), []byte("old"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if s.hardLink != "" {
+		if err := os.Link(m.locate(s.files[0]), m.locate(s.hardLink)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -334,12 +340,13 @@ func describeState(memory model.Memory) (text string) {
 
 // Parts of rows that several tables use.
 var (
-	oldFile    = departed{id: "file#old"}
-	leaver     = departed{id: "user#ann"}
-	failing    = declared{id: "exec#backup", fails: true}
-	stopsOld   = model.Decision{Prospects: model.Prospects{Stops: []model.Object{model.UnitObject("apache")}}}
-	oldDaemon  = departed{id: "service#apache", says: stopsOld}
-	isGoneFile = departed{id: "file#gone", isGone: true}
+	oldFile     = departed{id: "file#old"}
+	leaver      = departed{id: "user#ann"}
+	failing     = declared{id: "exec#backup", fails: true}
+	stopsOld    = model.Decision{Prospects: model.Prospects{Stops: []model.Object{model.UnitObject("apache")}}}
+	oldDaemon   = departed{id: "service#apache", says: stopsOld}
+	independent = model.About{Independent: true}
+	isGoneFile  = departed{id: "file#gone", isGone: true}
 )
 
 func ignoreFailure(r *model.Resource) { r.IgnoreFailure = true }

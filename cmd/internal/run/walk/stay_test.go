@@ -176,6 +176,13 @@ func TestARemovalWaits(t *testing.T) {
 		declared: []declared{oldFailure, skippedEdit}, departed: []departed{oldFile}, edition: 2,
 		acts: "exec#backup fails; remove file#old",
 	}, {
+		name: "a skipped change of another type cannot take over the content",
+		declared: []declared{
+			oldFailure,
+			{id: "package#tool", requires: "exec#backup", hasSucceeded: true, isDue: true, says: skippedEdit.says},
+		},
+		departed: []departed{oldFile}, acts: "exec#backup fails; remove file#old",
+	}, {
 		name:     "a skipped file that has nothing to change does not count",
 		declared: []declared{oldFailure, {id: "file#all", requires: "exec#backup", hasSucceeded: true}},
 		departed: []departed{oldFile},
@@ -187,10 +194,16 @@ func TestARemovalWaits(t *testing.T) {
 	}, {
 		name: "the resource that would fail is skipped for the removal, and shows its own error",
 		declared: []declared{
-			{id: "service#web", checkError: errors.New("no such unit"), about: model.About{Independent: true}},
+			{id: "service#web", checkError: errors.New("no such unit"), about: independent},
 		},
 		departed: []departed{early},
 		says:     []string{"service#web failed: no such unit", "left /srv/old: waits for service#web"},
+	}, {
+		name: "that resource is only known to meet an obstacle, which it shows",
+		declared: []declared{{id: "service#web", about: independent, says: model.Decision{
+			Obstacles: []error{errors.New("its unit is masked")},
+		}}},
+		departed: []departed{early}, says: []string{"service#web failed: its unit is masked"},
 	}, {
 		name:     "the removal of a directory waits with the removal of its file",
 		declared: []declared{failing},
@@ -236,7 +249,6 @@ func TestARemovalWaits(t *testing.T) {
 
 func TestAPlanIsUnsureOfARemoval(t *testing.T) {
 	mayFail := model.Decision{Prospects: model.Prospects{MayFail: true}}
-	independent := model.About{Independent: true}
 	check(t, []situation{{
 		name:     "the index may lack the new package",
 		declared: []declared{{id: "package#new", isDue: true, says: mayFail, about: independent}},
@@ -250,6 +262,19 @@ func TestAPlanIsUnsureOfARemoval(t *testing.T) {
 		},
 		departed: []departed{oldDaemon}, isPlan: true,
 		says: []string{"will be removed, unless service#nginx is stopped by its onlyif"},
+	}, {
+		name: "of several doubts the plan names the first",
+		declared: []declared{
+			{id: "package#new", isDue: true, says: mayFail, about: independent},
+			{id: "service#nginx", requires: "package#new", isStopped: true, about: independent},
+		},
+		departed: []departed{oldDaemon}, supervisor: answers{failingCheck: "check:site"}, isPlan: true,
+		says: []string{"service#apache may_run: will be removed, unless package#new fails"},
+	}, {
+		name:     "a file that goes before its service does not depend on the checks",
+		declared: []declared{{id: "service#web"}}, departed: []departed{{id: "file#old", subscriber: "service#web"}},
+		supervisor: answers{failingCheck: "check:site"}, isPlan: true,
+		says: []string{"file#old would_run"},
 	}, {
 		name:     "a check fails before the changes that may mend it",
 		departed: []departed{oldFile}, supervisor: answers{failingCheck: "check:site"}, isPlan: true,
