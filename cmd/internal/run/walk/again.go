@@ -152,6 +152,7 @@ type secondWalk struct {
 
 func (s *secondWalk) act(ctx context.Context, t engine.Task) (model.Result, engine.Rest) {
 	if s.skipsCommand(&t) {
+		s.noteSkipped(&t)
 		return model.Result{ID: t.ID, Status: model.Stable}, nil
 	}
 	t.Ask.IsRepeated = true
@@ -177,6 +178,17 @@ func (s *secondWalk) skipsCommand(t *engine.Task) bool {
 		return len(t.Ask.RefreshedBy) == 0
 	}
 	return t.Ask.Refresh != model.Yes
+}
+
+// noteSkipped names a skipped command that may have had to follow another resource, as a start follows a stop.
+func (s *secondWalk) noteSkipped(t *engine.Task) {
+	for _, e := range t.Resource.Upstream {
+		if on := &s.walk.Decisions[e.On]; s.isMerged[e.On] && on.Status == model.Changed {
+			s.walk.noteRun(on.ID+" has acted after a removal, and "+t.ID+", which requires it, has not run a second time",
+				"apply once more if it has to; with subscribe it follows each change")
+			return
+		}
+	}
 }
 
 func (s *secondWalk) finish(n int, o *model.Result) {

@@ -82,6 +82,10 @@ func TestWhichCommandsRunInBothWalks(t *testing.T) {
 		declared: []declared{{id: "exec#fetch"}, assemble, {id: "exec#deploy", requires: "exec#assemble"}}, departed: old,
 		acts: "exec#fetch; exec#deploy; remove file#old; exec#assemble", says: []string{"exec#deploy changed"},
 	}, {
+		name:     "a note names it when it requires what has acted again, as a start requires a stop",
+		declared: []declared{assemble, {id: "exec#start", requires: "exec#assemble"}}, departed: old,
+		acts: "exec#start; remove file#old; exec#assemble", says: []string{"exec#start, which requires it, has not run a second time"},
+	}, {
 		name:     "its subscriber is refreshed once",
 		declared: []declared{assemble, {id: "exec#deploy"}, {id: "exec#reload", subscribes: "exec#deploy"}},
 		departed: old,
