@@ -116,10 +116,8 @@ func (s *SavedPlan) DescribeChanges(m *Manifest, files PlannedFiles, position st
 				}
 			}
 			changes = append(changes, ListPaths(changed)+" changed")
-		} else if library := s.describeLibrary(m, sum); library != "" {
-			changes = append(changes, library)
 		} else {
-			changes = append(changes, "its values are not those that were planned: give the same --var, --var-file, --fact, --facts-file and environment")
+			changes = append(changes, s.describeOtherHash(m, sum))
 		}
 	}
 	if s.Identity != m.Identity {
@@ -134,21 +132,22 @@ func (s *SavedPlan) DescribeChanges(m *Manifest, files PlannedFiles, position st
 	return strings.Join(changes, "; ")
 }
 
-// describeLibrary says which shipped types of a manifest were not the same for the settle that saved the plan.
-// It returns "" when all were.
-func (s *SavedPlan) describeLibrary(m *Manifest, sum KeyedSum) string {
-	names, has := slices.Sorted(maps.Keys(m.Library)), "may have"
-	if s.Library != nil {
-		has = "has"
-		names = slices.DeleteFunc(names, func(name string) bool {
-			planned, wasUsed := s.Library[name] // other values may have included other types
-			return !wasUsed || planned == sum(m.Library[name])
-		})
+// describeOtherHash says why a manifest whose files are as planned has another hash: by its values, or by the library.
+func (s *SavedPlan) describeOtherHash(m *Manifest, sum KeyedSum) string {
+	const values = "its values are not those that were planned: give the same --var, --var-file, --fact, --facts-file and environment"
+	library := "it was saved by settle " + s.Version + ", whose library "
+	names := slices.Sorted(maps.Keys(m.Library))
+	if s.Library == nil && len(names) > 0 { // a plan of 0.4 or earlier does not tell which of both
+		return library + "may have another definition of " + ListPaths(names) + "; or " + values
 	}
+	names = slices.DeleteFunc(names, func(name string) bool {
+		planned, wasUsed := s.Library[name] // other values may have included other types
+		return !wasUsed || planned == sum(m.Library[name])
+	})
 	if len(names) == 0 {
-		return ""
+		return values
 	}
-	return fmt.Sprintf("it was saved by settle %s, whose library %s another definition of %s", s.Version, has, ListPaths(names))
+	return library + "has another definition of " + ListPaths(names)
 }
 
 // changed returns the files that are new, gone or different now.

@@ -63,7 +63,7 @@ func (e *Env) skipsSops(v *variable, f *parse.File, key, n *yaml.Node) bool {
 	if source == "" {
 		return e.displaced.isVarsFromLocked && v.given.value == nil // a load with the key decides
 	}
-	message := fmt.Sprintf("%s comes from %s, because settle does not read this value of sops", v.name, source)
+	message := fmt.Sprintf("settle does not read this value of sops, and %s gives %s too", source, v.name)
 	e.note(f.Pos(key), message, removeOutdated)
 	return true
 }
