@@ -137,7 +137,7 @@ func (m *Machine) Online() *Machine {
 	return &online
 }
 
-// Stop ends a machine of Boot.
+// Stop ends a machine of Boot, or one of a test before that test ends.
 func (m *Machine) Stop() { m.stop() }
 
 // Command returns a command that runs in the machine.
@@ -320,6 +320,8 @@ func (m *Machine) stop() {
 	if m.holder != nil && m.holder.Process != nil {
 		_ = m.holder.Wait() // it was killed, or could not boot
 	}
+	m.pid = 0 // another process may have that number at the next call
+	m.holder = nil
 	m.removeGroups()
 	_ = syscall.Unmount(filepath.Join(m.dir, "fs"), syscall.MNT_DETACH) // only a machine that can reboot has it mounted
 	_ = os.RemoveAll(m.dir)

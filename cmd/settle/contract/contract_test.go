@@ -67,16 +67,17 @@ func TestContract(parent *testing.T) {
 			}
 		}
 	}
-	longestFirst := func(a, b []func()) int { return cmp.Compare(len(b), len(a)) }
+	longestFirst := func(a, b string) int { return cmp.Compare(len(byMachine[b]), len(byMachine[a])) }
 	var machines sync.WaitGroup
 	room := make(chan struct{}, machinesAtOnce)
-	for _, cases := range slices.SortedFunc(maps.Values(byMachine), longestFirst) {
+	for _, name := range slices.SortedFunc(maps.Keys(byMachine), longestFirst) {
 		room <- struct{}{}
 		machines.Go(func() {
 			defer func() { <-room }()
-			for _, run := range cases {
+			for _, run := range byMachine[name] {
 				run()
 			}
+			stopShared(name)
 		})
 	}
 	machines.Wait()

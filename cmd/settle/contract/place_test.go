@@ -54,6 +54,14 @@ func (p *place) enterDir(dir string) {
 // after the other.
 var shared sync.Map
 
+// stopShared ends a shared machine after its last case. Its daemons would take time from the other cases.
+func stopShared(name string) {
+	found, _ := shared.LoadAndDelete(name)
+	if m, ok := found.(*machine.Machine); ok {
+		m.Stop()
+	}
+}
+
 // lasting is a test whose cleanups wait for the end of its parent.
 type lasting struct {
 	*testing.T
