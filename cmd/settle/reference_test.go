@@ -188,6 +188,7 @@ func TestEveryEnvironmentVariableIsInTheReference(t *testing.T) {
 		listed[word], listed[strings.TrimSuffix(word, "NAME")] = true, true // of those that end with any name the program knows the beginning
 	}
 	read := 0
+	variable := regexp.MustCompile(`^(SETTLE|GITHUB|GITLAB|XDG|CLICOLOR|NO)_[A-Z_]+$|^(CI|TERM|GOGC)$`)
 	for _, dir := range []string{"cmd/settle", "cmd/internal", "model", "manifests", "resources", "providers"} {
 		walkCode(t, filepath.Join(top, dir), func(name string, file *ast.File) {
 			ast.Inspect(file, func(n ast.Node) bool {
@@ -196,7 +197,7 @@ func TestEveryEnvironmentVariableIsInTheReference(t *testing.T) {
 					return true
 				}
 				text, _ := strconv.Unquote(lit.Value) // the parser has accepted it
-				if !regexp.MustCompile(`^(SETTLE|GITHUB|GITLAB|XDG|CLICOLOR|NO)_[A-Z_]+$|^(CI|TERM|GOGC)$`).MatchString(text) {
+				if !variable.MatchString(text) {
 					return true
 				}
 				read++

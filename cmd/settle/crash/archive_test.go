@@ -18,11 +18,14 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
 const archiveFiles = 120 // of each release
 
-var archiveKills = flag.Int("archive-kills", 12, "how often TestKilledArchiveIsFinishedByTheNextRun kills settle")
+var archiveKills = flag.Int("archive-kills", tier.Choose(4, 12),
+	"how often TestKilledArchiveIsFinishedByTheNextRun kills settle")
 
 // releases serves archives by version, slowly enough to be killed in between.
 type releases struct {

@@ -10,9 +10,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/settle-cm/settle/testdata/tier"
 )
 
-var undoStride = flag.Int("undo-stride", 12, "the distance between the system calls at which a run or an undo is hit; 1 tries all")
+var undoStride = flag.Int("undo-stride", tier.Choose(36, 12),
+	"the distance between the system calls at which a run or an undo is hit; 1 tries all")
 
 // shopManifest replaces a small and a large file, edits one, renames one with its directory, and reloads.
 // The check fails with the version "broken".
