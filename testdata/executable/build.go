@@ -28,7 +28,7 @@ func BuildWithRaceDetector(dir, program string) error {
 // build lets go run copy the program instead of starting it. Unlike go build, go run keeps a linked
 // program in the cache, so the test packages share one link.
 func build(dir, program, cgo string, flags ...string) error {
-	ctx, cancel := context.WithTimeout(context.Background(), buildLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), buildLimit) //nolint:forbidigo // TestMain has no context
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "go", "run", "-buildvcs=false", "-exec", `sh -c 'cp "$0" "$BUILT"'`)
 	cmd.Args = slices.Concat(cmd.Args, flags, []string{"github.com/settle-cm/settle/" + program})
