@@ -11,7 +11,7 @@ const CheckPrefix = "check:"
 // DefaultPatience is how long settle keeps asking what has become worse, before it undoes.
 const DefaultPatience = 30 * time.Second
 
-// Check is a command that says whether the machine does its job.
+// Check is a command, or a request for a URL, that says whether the machine does its job.
 type Check struct {
 	ID string // check:NAME; in a type the name begins with the id of the instance
 	Pos
@@ -21,6 +21,17 @@ type Check struct {
 	Patience time.Duration
 	Covers   []string // ids of the resources that go back when it has become worse; nil for all
 	Undoes   bool     // false: it only fails the run
+
+	Passes      int  // how many good answers in a row it needs; 0 counts as 1
+	HasPatience bool // Patience is written out, so it also applies to a check that has not passed before the run
+	// Sum is a digest of all its properties with their values. It is "" while the check waits for a fact.
+	Sum string
+}
+
+// StorableCheck is the Spec of a check that a later run can ask without this manifest.
+type StorableCheck interface {
+	// Form returns all that the check asks, and how. It is equal for equal questions, and may hold secrets.
+	Form() []byte
 }
 
 // Sign is what a type knows about the health of the machine without being told: whether a
@@ -90,6 +101,9 @@ type CheckReport struct {
 	Before     CheckStatus `json:"before,omitempty"`     // the run's first change
 	AfterUndo  CheckStatus `json:"after_undo,omitempty"` // only after an automatic undo
 	DurationMS int64       `json:"duration_ms"`
+	// IsEdited says that the check fails in its new form before the run too. Before and AfterUndo are
+	// then the answers of its former form.
+	IsEdited bool `json:"edited,omitempty"`
 }
 
 // CountFailedChecks returns how many checks of the report have failed.

@@ -77,6 +77,7 @@ type Manifest struct {
 
 	Undo   UndoMode // the key undo, else the default of the edition
 	Checks []Check  // of the manifest and of its instances, without those whose when is false
+	Again  int      // the key again; a higher number ends the hold of a change that a check has undone
 }
 
 // Edge is a dependency of a resource on another one that goes first.
@@ -122,6 +123,7 @@ type Resource struct {
 	Keep          bool     // settle never removes its objects
 	Backup        bool     // it has backup: true
 	Stays         bool     // it has undo: false
+	Pins          []string // ids of the resources whose changes an undo leaves once it has run
 	Removal       bool     // it is not declared: it removes an object that has left the manifest
 	Upstream      []Edge   // in the order of the file: require, subscribe, then edges written at the other end
 	Subscribers   []string // ids of the resources that it refreshes and that are not off, selected or not

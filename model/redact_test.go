@@ -29,7 +29,7 @@ var clearFields = map[string][]string{
 		"Declaration.ID", "Declaration.Type", "Declaration.Name", "Declaration.Alias", "Declaration.Tags",
 		"Declaration.Instances", "ResourceReport.RefreshedBy", "ResourceReport.RootCause", "Problem.ID",
 		"LeftBehind.ID", "CheckReport.ID", "Stayed.ID", "UndoReport.Worse", "UndoReport.Secrets", "Held.Resources",
-		"Report.Withheld",
+		"Report.Withheld", "UndoReport.Broken", "Held.Worse",
 	},
 	"it says where the manifest, the host or the state is": {
 		"Report.Manifest", "Report.Name", "Report.Host", "Pos.File", "State.Dir", "Backup.Dir",

@@ -121,6 +121,8 @@ type Return struct {
 type UndoReport struct {
 	Run   string   `json:"run"`
 	Worse []string `json:"worse,omitempty"` // ids of the checks and services that made settle undo it by itself
+	// Broken are the ids of those that the undo of a part of the run has made fail, so that the rest has gone back too.
+	Broken []string `json:"broken,omitempty"`
 	// Resources are the steps of an automatic undo. Those of settle undo are the resources of the report.
 	Resources []ResourceReport `json:"resources,omitempty"`
 	Stayed    []Stayed         `json:"stayed,omitempty"`
@@ -144,6 +146,10 @@ type Stayed struct {
 type Held struct {
 	Run       string   `json:"run"` // that was undone
 	Resources []string `json:"resources"`
+	// Worse are the ids of the checks and services for which that run was undone. It is empty after
+	// settle undo and after a lock-out.
+	Worse []string `json:"worse,omitempty"`
+	Again int      `json:"again,omitempty"` // with Worse: the value of the key again that would end the hold
 }
 
 // AgeOfRun returns how long ago a run began, by the time in its id. An id without one is very old.

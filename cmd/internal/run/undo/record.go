@@ -58,7 +58,8 @@ type step struct {
 	Secret      []int          `json:"secret,omitempty"`  // those of Items in which it replaces a secret
 	Objects     []model.Object `json:"objects,omitempty"` // whose records of creation it may change; see resolver
 	Lasting     string         `json:"lasting,omitempty"`
-	Sum         string         `json:"sum,omitempty"` // see sumChange
+	Pins        []string       `json:"pins,omitempty"` // as in model.Resource
+	Sum         string         `json:"sum,omitempty"`  // see sumChange
 	Stays       bool           `json:"stays,omitempty"`
 	IsSensitive bool           `json:"sensitive,omitempty"`
 	Removes     bool           `json:"removes,omitempty"`

@@ -165,7 +165,7 @@ func (c *Recorder) newStep(whole *model.Manifest, r *model.Resource, checked *mo
 		}
 	}
 	return &step{
-		ID: r.ID(), Pos: r.Pos, Instances: r.Instances, Subscribers: r.Subscribers,
+		ID: r.ID(), Pos: r.Pos, Instances: r.Instances, Subscribers: r.Subscribers, Pins: r.Pins,
 		Lasting: explainLasting(r, checked), Sum: sumChange(r, checked), Stays: r.Stays, IsSensitive: r.Sensitive,
 		Removes: r.Removal || checked.Action == model.ActionRemove, IsRemoval: r.Removal, HasLeft: c.byID[r.ID()] == nil,
 	}
