@@ -107,3 +107,50 @@ func TestChecksOfAnotherMachineMayLackItsValues(t *testing.T) {
 		t.Errorf("got %+v", r)
 	}
 }
+
+func loadCheck(t *testing.T, text string) model.Check {
+	t.Helper()
+	m, problems, _ := manifests.Load(checkedProject(text))
+	if m == nil {
+		t.Fatal(problems)
+	}
+	return m.Checks[0]
+}
+
+func TestACheckKnowsItsPassesAndAWrittenPatience(t *testing.T) {
+	t.Parallel()
+	if c := loadCheck(t, "checks: {a: probe}"); c.Passes != 1 || c.HasPatience {
+		t.Errorf("by default: %+v", c)
+	}
+	if c := loadCheck(t, "checks: {a: {command: probe, passes: 100, patience: 30s}}"); c.Passes != 100 || !c.HasPatience {
+		t.Errorf("written out: %+v", c)
+	}
+	if m, _, _ := manifests.Load(checkedProject("checks: {a: {command: probe, passes: 101}}")); m != nil {
+		t.Error("101 passes are accepted")
+	}
+}
+
+func TestTheSumOfACheckFollowsItsValues(t *testing.T) {
+	t.Parallel()
+	for _, row := range []struct {
+		situation, before, after string
+		isEdited                 bool
+	}{
+		{"it moves, and gets the long form", "checks: {a: probe}", "\nchecks:\n  a:\n    command: |\n      probe\n", false},
+		{
+			"its properties are written otherwise", "checks: {a: {command: probe, timeout: 60s, environment: {A: b, C: d}}}",
+			"checks: {a: {environment: [C=d, A=b], timeout: 1m, command: 'probe'}}", false,
+		},
+		{"its command changes", "checks: {a: probe}", "checks: {a: probe x}", true},
+		{"it gets more time", "checks: {a: probe}", "checks: {a: {command: probe, patience: 2m}}", true},
+		{"a variable changes", "vars: {x: a}\nchecks: {a: 'probe ${var.x}'}", "vars: {x: b}\nchecks: {a: 'probe ${var.x}'}", true},
+		{
+			"a variable among its words changes", "vars: {x: a}\nchecks: {a: [probe, '${var.x}']}",
+			"vars: {x: b}\nchecks: {a: [probe, '${var.x}']}", true,
+		},
+	} {
+		if isEdited := loadCheck(t, row.before).Sum != loadCheck(t, row.after).Sum; isEdited != row.isEdited {
+			t.Errorf("%s: the sums differ: %v", row.situation, isEdited)
+		}
+	}
+}

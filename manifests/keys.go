@@ -71,6 +71,9 @@ func readKeys(f *file, mainPath string, env *eval.Env, types schema.Types, sink 
 		}
 	}
 	r.checkSecrets(k)
+	if again := k.values["again"]; again.Int < 0 {
+		sink.Refuse(entry.Subject{Property: "again"}.Problem(again.Pos, "the number cannot be negative", "write 0 or more"))
+	}
 	return k
 }
 
@@ -207,6 +210,7 @@ func (k keys) apply(m *model.Manifest) {
 	default:
 		m.Undo = model.UndoNever
 	}
+	m.Again = k.values["again"].Int
 	m.Description = k.values["description"].Text
 	m.Parallel = max(1, k.values["parallel"].Int)
 	m.Prune = k.values["prune"].Bool

@@ -60,8 +60,10 @@ type Table struct {
 	Types   []model.Type    // those that are written in Go
 	Program program.Builder // makes those that have a program
 	Library fs.FS           // the folders of the types that settle ships
-	// Fact decodes a fact that a manifest declares.
+	// Fact decodes a fact or a check that a manifest declares.
 	Fact func(*model.Body) model.Spec
+	// RestoreCheck makes a check from the Form of a model.StorableCheck, without its manifest.
+	RestoreCheck func(form []byte) (model.FactReader, error)
 	// Guards decodes onlyif and unless of an instance.
 	Guards func(*model.Body) func(context.Context, model.Ask) (model.Decision, error)
 	// Reversers describe objects and bring them back, by the name in model.Subject.
@@ -136,6 +138,13 @@ func NewTable(w World) Table {
 	}
 	runner := programs.New(pinned.export(env), w.Environ)
 	ownFacts := &fact.Options{Disk: env.Disk, StateDir: w.StateDir, Query: exec.Queries(commands), Mode: file.DecodeMode}
+	checks := exec.Checks(commands)
+	decodeReader := func(b *model.Body) model.Spec {
+		if b.Type == model.CheckType {
+			return checks.Decode(b)
+		}
+		return ownFacts.Decode(b)
+	}
 	reversers := map[string]model.Reverser{}
 	reversers[kit.PathReverserName] = accounts.GuardGates(env.PathReverser())
 	reversers[exec.ReverserName] = exec.Reverser(commands)
@@ -144,7 +153,7 @@ func NewTable(w World) Table {
 	reversers[model.ObjectUser], reversers[model.ObjectGroup] = user.Reverser(env, accounts), group.Reverser(accounts)
 	reversers[user.FirstKeys] = user.FirstKeysReverser(accounts, env.PathReverser())
 	reversers[programs.Reverser] = runner.NewReverser()
-	return Table{Types: types, Reversers: reversers, Fact: ownFacts.Decode, Library: library.Types(), Guards: exec.InstanceGuards(commands), Program: func(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
+	return Table{Types: types, Reversers: reversers, Fact: decodeReader, RestoreCheck: checks.Restore, Library: library.Types(), Guards: exec.InstanceGuards(commands), Program: func(t *program.Type, instance func(*model.Body) program.Instance) model.Type {
 		return exec.WithGuards(runner.Build(t, instance), commands)
 	}}
 }

@@ -1,6 +1,7 @@
 package decode
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -14,6 +15,8 @@ import (
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/budget"
 )
+
+const maxPasses = 100
 
 // ReadChecks adds the checks of an instance to the entries, and returns them there.
 func (s Stages) ReadChecks(section Section, instance string) []entry.Check {
@@ -83,6 +86,7 @@ func (d *decoder) decodeCheck(frame eval.Frame, item outline.Item, r *resource) 
 		d.env.WantFacts(awaited)
 	} else {
 		c.Spec, _ = spec.(model.FactReader)
+		c.Sum = sumCheck(item.Type, body)
 	}
 	if d.KeepBodies {
 		c.Body = new(keepBody(body))
@@ -95,8 +99,9 @@ func newCheck(id string, body *model.Body) entry.Check {
 	c := entry.Check{References: slices.Clone(body.Each("covers")), HasCovers: body.Has("covers"), Check: model.Check{
 		ID: id, Pos: body.Pos, Tries: max(1, body.Values["tries"].Int), TrySleep: trySleep(body),
 		Patience: model.DefaultPatience, Undoes: body.Bool("undo") || !body.Has("undo"),
+		Passes: max(1, body.Values["passes"].Int), HasPatience: body.Has("patience"),
 	}}
-	if body.Has("patience") {
+	if c.HasPatience {
 		c.Patience = body.Duration("patience")
 	}
 	return c
@@ -124,6 +129,9 @@ func (d *decoder) addCheck(c entry.Check) {
 
 // decodeCommandOfCheck lets the program decode the command, as that of a fact.
 func (d *decoder) decodeCommandOfCheck(b *model.Body) model.Spec {
+	if b.Values["passes"].Int > maxPasses {
+		b.Refuse("passes", fmt.Sprintf("a check is asked at most %d times in a row", maxPasses), "write a smaller number")
+	}
 	if !b.Has("command") {
 		b.Refuse("", "a check needs a command", "write command: and one that exits 0 when all is well")
 		return nil

@@ -191,6 +191,9 @@ func (d *decoder) add(v *schema.Vocabulary, body *model.Body, id, off string, sp
 	if body.Has(entry.RestartOn) && v.ByName[entry.RestartOn].Kind == model.Refs {
 		d.addReferences(body, n, model.BySubscribe, entry.RestartOn)
 	}
+	if body.Has(entry.Pins) && v.ByName[entry.Pins].Kind == model.Refs {
+		d.out.Pins = append(d.out.Pins, entry.Pinning{From: n, References: slices.Clone(body.Each(entry.Pins))})
+	}
 	body.Footprint.Reads = body.Reads
 	d.out.Resources = append(d.out.Resources, model.Resource{
 		Ref: body.Ref, Pos: body.Pos,

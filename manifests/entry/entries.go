@@ -9,6 +9,9 @@ var LinkProperties = [...]string{"require", "subscribe", "before", "notify"}
 // RestartOn is the property by which a service subscribes to resources that restart it.
 const RestartOn = "restart_on"
 
+// Pins is the property by which a command names the resources that an undo leaves once it has run.
+const Pins = "pins"
+
 // Entries are the decoded resources of a manifest, before the references between
 // them are resolved. Lists that most resources have no part in are kept beside
 // them: a manifest may have a hundred thousand resources.
@@ -37,6 +40,7 @@ type Entries struct {
 	HasHiddenEdges bool              // resources that are omitted, or wait for a fact, may have further edges
 
 	Checks []Check
+	Pins   []Pinning
 
 	Refreshed map[string][]string // as in model.Manifest
 	IsLowered bool                // instances or merged declarations have changed the references
@@ -51,6 +55,12 @@ type Check struct {
 	HasCovers   bool          // else it covers the run
 	IsUndecided bool          // an unread fact decides whether it exists
 	Body        *model.Body   // kept for rendering only
+}
+
+// Pinning is the property pins of a command, whose references are not resolved yet.
+type Pinning struct {
+	From       int // index of the command
+	References []model.Value
 }
 
 // Section is where the resources of an included file begin.

@@ -18,28 +18,41 @@ func resolveCovers(in *entry.Entries, names *names, opts Options, sink *entry.Si
 		if !c.HasCovers {
 			continue
 		}
-		var covered []int
-		for _, ref := range c.References {
-			found := names.findCovered(c.ID, ref, opts, sink)
-			if !sink.Spend(ref.Pos, budget.References, len(found)) {
-				return
-			}
-			covered = append(covered, found...)
-		}
-		slices.Sort(covered)
-		c.Covers = []string{}
-		for _, n := range slices.Compact(covered) {
-			if in.Resources[n].Type != model.FactType {
-				c.Covers = append(c.Covers, in.IDs[n])
-			}
-		}
+		c.Covers = names.listIDs(entry.Subject{ID: c.ID, Property: "covers"}, c.References, opts, sink)
 		c.Undoes = c.Undoes && len(c.Covers) > 0
 	}
 }
 
-// findCovered returns the resources that a reference of a check names. It reports one that can name none.
-func (x *names) findCovered(check string, v model.Value, opts Options, sink *entry.Sink) []int {
-	subject := entry.Subject{ID: check, Property: "covers"}
+// resolvePins turns the property pins of each command into the ids of resources.
+func resolvePins(in *entry.Entries, names *names, opts Options, sink *entry.Sink) {
+	for _, p := range in.Pins {
+		subject := entry.Subject{ID: in.IDs[p.From], Property: entry.Pins}
+		in.Resources[p.From].Pins = names.listIDs(subject, p.References, opts, sink)
+	}
+}
+
+// listIDs returns the resources that references without an edge name, in the order of the manifest. It is not nil.
+func (x *names) listIDs(subject entry.Subject, references []model.Value, opts Options, sink *entry.Sink) []string {
+	ids := []string{}
+	var named []int
+	for _, ref := range references {
+		found := x.findAll(subject, ref, opts, sink)
+		if !sink.Spend(ref.Pos, budget.References, len(found)) {
+			return ids
+		}
+		named = append(named, found...)
+	}
+	slices.Sort(named)
+	for _, n := range slices.Compact(named) {
+		if x.in.Resources[n].Type != model.FactType {
+			ids = append(ids, x.in.IDs[n])
+		}
+	}
+	return ids
+}
+
+// findAll returns the resources that a reference or a pattern names. It reports one that can name none.
+func (x *names) findAll(subject entry.Subject, v model.Value, opts Options, sink *entry.Sink) []int {
 	ref, ok := model.ParseRef(v.Text)
 	if !ok {
 		suggestion := cmp.Or(entry.DidYouMean(x.suggestType(v.Text, opts.Types)), "write TYPE#NAME, such as service#nginx")

@@ -34,6 +34,7 @@ func Resolve(in entry.Entries, opts Options, sink *entry.Sink) Result {
 	patterns.Expand(&in, names.has, sink)
 	cycles := addEdges(in, names, opts, sink)
 	resolveCovers(&in, names, opts, sink)
+	resolvePins(&in, names, opts, sink)
 	addGenerated(in)
 	addNeeds(in, sink)
 	noteAbsentOwners(in, sink)

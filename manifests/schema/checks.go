@@ -11,6 +11,7 @@ var CheckProperties = slices.Concat([]model.Property{
 	{Name: "command", Kind: model.CommandLine, Meaning: "a command that changes nothing, and exits 0 when all is well", Example: "curl -fsS http://localhost/health"},
 	{Name: "tries", Kind: model.Count, Default: "1", Meaning: "number of attempts before the check counts as failed", Example: "3"},
 	{Name: "try_sleep", Kind: model.Duration, Default: "1s", Meaning: "pause between attempts", Example: "5s"},
+	{Name: "passes", Kind: model.Count, Default: "1", Meaning: "how many good answers in a row the check needs, at most 100", Example: "5"},
 	{Name: "when", Kind: model.Condition, Meaning: "a condition that says which machines the check is for", Example: `host.family == "debian"`},
 	{Name: "covers", Kind: model.Refs, Default: "the run, or the instance", Meaning: "what goes back when the check has become worse, with what that requires or subscribes to", Example: "service#nginx"},
 	{Name: "undo", Kind: model.Bool, Default: "true", Meaning: "with false, the check undoes nothing; it still fails the run and holds removals back. Use that for a check of another host", Example: "false"},

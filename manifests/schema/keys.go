@@ -25,6 +25,8 @@ A map has the paths under file, and describes the rollout with limit, order, bat
 	{Name: "prune", Kind: model.Bool, Default: "false", Meaning: "remove what settle has created for resources that have left the manifest; with {max: N}, a run that has more removals makes none", Example: "true"},
 	{Name: "undo", Kind: model.Choice, Choices: []string{"auto", "manual", "never"}, Default: "auto in edition 3, else never", Meaning: "auto records each change, and undoes a run that makes the machine worse; manual only records, for settle undo; never does neither",
 		More: `Worse means that something passed before the run and fails after it: a check, a service, sudo or the login. --undo overrides the key for one run. undo: false on a resource keeps its change.`, Example: "manual"},
+	{Name: "again", Kind: model.Int, Default: "0", Meaning: "raise this number to try a change once more that a check or a service has undone",
+		More: `settle holds back a change that it has undone. The hold ends when this number is higher than at the time of the undo, so one commit does on all machines what --again does on one. It does not end a hold after settle undo or after a lock-out.`, Example: "1"},
 	{Name: "fail_fast", Kind: model.Bool, Default: "false", Meaning: "start no further resource after the first failure", Example: "true"},
 	{Name: "clean_env", Kind: model.Bool, Default: "false", Meaning: "give commands only PATH, HOME, USER, LOGNAME, SHELL and LANG, instead of settle's environment", Example: "true"},
 	{Name: "secrets", Kind: model.Lines, Meaning: "names of environment variables whose values are redacted in all output",

@@ -61,6 +61,7 @@ func (w *world) decode(b *model.Body) model.Spec {
 	c.inputs = inputs{Inputs: w.Inputs, ref: b.Ref, cwd: c.cwd}
 	c.inputs.decode(b, c.guards.Creates)
 	c.decodeUndo(b)
+	c.checkPins(b)
 	b.Footprint.Uses = c.listUses(b)
 	c.warnOfMistakes(b)
 	return c

@@ -72,6 +72,11 @@ again repeats the resource's own command after something that it subscribes to h
 
 Without undo, a command that has run keeps what it requires or subscribes to, and what depends on it, from being undone.`,
 		Example: "again"},
+	{Name: "pins", Kind: model.Refs, Meaning: "resources whose changes an undo leaves in place once the command has run",
+		More: `settle cannot recognise a migration. Name the code that the migrated database needs, so that an undo does not bring back older code.
+
+A reference may be a pattern or an instance. pins changes no order: write require or subscribe as well.`,
+		Example: "git#/srv/app"},
 	{Name: "logoutput", Kind: model.Choice, Choices: []string{"true", "on_failure", "false"}, Default: "on_failure", Meaning: "true shows output while the command runs; on_failure shows the end of the output when the command failed; false shows none", Example: "true"},
 	{Name: "user", Kind: model.Line, Default: "the user who runs settle", Meaning: "run as this user, with that user's home and groups and a clean environment; another user needs root", Example: "deploy"},
 	{Name: "group", Kind: model.Line, Default: "the user's group", Meaning: "run with this group", Example: "www-data"},

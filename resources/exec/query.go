@@ -17,22 +17,24 @@ import (
 func Queries(opts Options) func(b *model.Body) func(context.Context) model.Reading {
 	w := &world{Options: opts}
 	return func(b *model.Body) func(context.Context) model.Reading {
-		c := &command{
-			w: w, base: b.Base, timeout: cmp.Or(b.Duration("timeout"), guardTimeout), returns: []int{0},
-			user: b.Text("user"), shell: b.Text("provider") == "shell" || b.Has("shell"), sensitive: b.Bool("secret") || b.Bool("sensitive"),
-		}
-		c.decodeCommand(b)
-		c.decodeSurroundings(b)
-		c.decodeCodes(b)
-		c.warnOfMistakes(b)
-		b.RefuseGroupIn("user")
-		b.NeedsAccount("user", "")
-		reply := model.MaxReply
-		if b.Type == model.CheckType { // a check has no value, and may print its reason to either stream
-			reply = 0
-		}
-		return func(ctx context.Context) model.Reading { return c.query(ctx, reply) }
+		c := w.decodeQuery(b)
+		return func(ctx context.Context) model.Reading { return c.query(ctx, model.MaxReply) }
 	}
+}
+
+// decodeQuery decodes the command of a fact or a check.
+func (w *world) decodeQuery(b *model.Body) *command {
+	c := &command{
+		w: w, base: b.Base, timeout: cmp.Or(b.Duration("timeout"), guardTimeout), returns: []int{0},
+		user: b.Text("user"), shell: b.Text("provider") == "shell" || b.Has("shell"), sensitive: b.Bool("secret") || b.Bool("sensitive"),
+	}
+	c.decodeCommand(b)
+	c.decodeSurroundings(b)
+	c.decodeCodes(b)
+	c.warnOfMistakes(b)
+	b.RefuseGroupIn("user")
+	b.NeedsAccount("user", "")
+	return c
 }
 
 // notFound is the exit code of a shell for a program that does not exist.

@@ -55,6 +55,15 @@ func (c *command) decodeUndo(b *model.Body) {
 	}
 }
 
+// checkPins refuses pins on a command that no undo learns of. A default may be meant for other commands.
+func (c *command) checkPins(b *model.Body) {
+	pins, ok := b.Values["pins"]
+	if ok && !pins.Default && c.About().Check {
+		b.Refuse("pins", "a command that always counts as unchanged is not recorded, so it cannot pin anything",
+			"drop pins, or drop unchanged if the command changes something")
+	}
+}
+
 // Check decides by creates and guards, and says how the command is undone.
 func (c *command) Check(ctx context.Context, ask model.Ask) (model.Decision, error) {
 	d, err := c.decide(ctx, ask)

@@ -41,25 +41,33 @@ func (in *instance) isGuarded() bool {
 	return !slices.ContainsFunc(in.uses, func(u *use) bool { return u.guard == nil && (u.in == nil || !u.in.isGuarded()) })
 }
 
-// replaceCovered replaces the instances and the merged declarations that checks cover by their resources.
-func (k *linker) replaceCovered() {
+// replaceCoversAndPins replaces the instances and the merged declarations in covers and pins by their resources.
+func (k *linker) replaceCoversAndPins() {
 	for i := range k.out.Checks {
 		c := &k.out.Checks[i]
-		var references []model.Value
-		for _, ref := range c.References {
-			sides := k.find(ref.Text)
-			if len(sides) == 0 {
-				references = append(references, ref)
+		c.References = k.listMembers(c.References)
+	}
+	for i := range k.out.Pins {
+		p := &k.out.Pins[i]
+		p.References = k.listMembers(p.References)
+	}
+}
+
+// listMembers returns references to single resources. It keeps a reference that names nothing so far.
+func (k *linker) listMembers(references []model.Value) (members []model.Value) {
+	for _, ref := range references {
+		sides := k.find(ref.Text)
+		if len(sides) == 0 {
+			members = append(members, ref)
+		}
+		for _, s := range sides {
+			if !k.sink.Spend(ref.Pos, budget.References, len(s.members)) {
+				return nil
 			}
-			for _, s := range sides {
-				if !k.sink.Spend(ref.Pos, budget.References, len(s.members)) {
-					return
-				}
-				for _, r := range s.members {
-					references = append(references, model.Value{Pos: ref.Pos, Text: k.out.IDs[r.index]})
-				}
+			for _, r := range s.members {
+				members = append(members, model.Value{Pos: ref.Pos, Text: k.out.IDs[r.index]})
 			}
 		}
-		c.References = references
 	}
+	return members
 }

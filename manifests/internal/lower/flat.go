@@ -12,6 +12,7 @@ import (
 // references are the edges that instances have led to. An instance with a program stays an
 // instance, which makes its private resources again.
 func Flatten(in *entry.Entries) []model.Body {
+	flattenPins(in)
 	if !in.IsLowered {
 		return in.Bodies
 	}
@@ -47,4 +48,31 @@ func Flatten(in *entry.Entries) []model.Body {
 		bodies = append(bodies, body)
 	}
 	return bodies
+}
+
+// flattenPins gives each command the ids of the resources that it pins, as far as these are rendered.
+func flattenPins(in *entry.Entries) {
+	if len(in.Pins) == 0 {
+		return
+	}
+	bodies := make(map[string]*model.Body, len(in.Bodies))
+	for i := range in.Bodies {
+		bodies[in.Bodies[i].Ref.String()] = &in.Bodies[i]
+	}
+	for _, p := range in.Pins {
+		command := bodies[in.IDs[p.From]]
+		if command == nil {
+			continue
+		}
+		pins := model.Value{Shape: model.List, Default: command.Values[entry.Pins].Default}
+		for _, id := range in.Resources[p.From].Pins {
+			if bodies[id] != nil {
+				pins.Items = append(pins.Items, model.Value{Text: id, Quoted: true})
+			}
+		}
+		delete(command.Values, entry.Pins)
+		if len(pins.Items) > 0 {
+			command.Values[entry.Pins] = pins
+		}
+	}
 }

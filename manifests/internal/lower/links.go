@@ -71,7 +71,7 @@ func (l *lowering) link() {
 			k.linkUse(u)
 		}
 	}
-	k.replaceCovered()
+	k.replaceCoversAndPins()
 	k.passRequirementsOn()
 	k.order()
 	k.share()

@@ -1,0 +1,48 @@
+package exec
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/check"
+)
+
+// Checks returns the functions that decode and restore the command of a check.
+func Checks(opts Options) check.Options {
+	w := &world{Options: opts}
+	return check.Options{DecodeCommand: w.decodeCheck, RestoreCommand: w.restoreCheck}
+}
+
+func (w *world) decodeCheck(b *model.Body) (check.Ask, check.Command) {
+	c := w.decodeQuery(b)
+	form := check.Command{Argv: c.argv, User: c.user, Returns: c.returns, Timeout: c.timeout, CleanEnv: c.base.CleanEnv}
+	if c.cwd != "" {
+		form.Cwd = c.settled(c.cwd)
+	}
+	for _, p := range c.env {
+		form.Environment = append(form.Environment, p.key+"="+p.value)
+	}
+	for _, p := range c.text.placeholders {
+		if !slices.ContainsFunc(c.argv, func(word string) bool { return strings.Contains(word, p.Text) }) {
+			form.Quoted = append(form.Quoted, p.Text)
+		}
+	}
+	return c.askCheck, form
+}
+
+func (w *world) restoreCheck(form check.Command) check.Ask {
+	c := &command{
+		w: w, argv: form.Argv, cwd: form.Cwd, user: form.User, returns: form.Returns, timeout: form.Timeout,
+		base: model.Base{Dir: "/", CleanEnv: form.CleanEnv},
+	}
+	for _, variable := range form.Environment {
+		key, value, _ := strings.Cut(variable, "=")
+		c.env = append(c.env, pair{key, value})
+	}
+	return c.askCheck
+}
+
+// askCheck asks for no reply: a check has no value, and may print its reason to either stream.
+func (c *command) askCheck(ctx context.Context) model.Reading { return c.query(ctx, 0) }

@@ -1,0 +1,48 @@
+package check
+
+import (
+	"slices"
+	"strconv"
+	"time"
+)
+
+// Command is the command of a check, with all that it needs without the manifest.
+type Command struct {
+	Argv        []string
+	Environment []string // KEY=VALUE
+	Cwd         string   // "" for the home of User
+	User        string
+	Returns     []int
+	Timeout     time.Duration
+	CleanEnv    bool
+	// Quoted are the values that Argv has only in the quotes of a shell, where a redactor would miss a secret.
+	Quoted []string
+}
+
+func (c *Command) listFields() fields {
+	return fields{
+		"argv":        c.Argv,
+		"environment": slices.Sorted(slices.Values(c.Environment)),
+		"cwd":         {c.Cwd},
+		"user":        {c.User},
+		"returns":     formatSet(c.Returns),
+		"timeout":     {c.Timeout.String()},
+		"clean_env":   {strconv.FormatBool(c.CleanEnv)},
+		"quoted":      c.Quoted,
+	}
+}
+
+func readCommand(f fields) (Command, error) {
+	returns, err := f.numbers("returns")
+	if err != nil {
+		return Command{}, err
+	}
+	timeout, err := time.ParseDuration(f.text("timeout"))
+	if err != nil || len(f["argv"]) == 0 {
+		return Command{}, errUnreadable
+	}
+	return Command{
+		Argv: f["argv"], Environment: f["environment"], Cwd: f.text("cwd"), User: f.text("user"),
+		Returns: returns, Timeout: timeout, CleanEnv: f.text("clean_env") == "true",
+	}, nil
+}
