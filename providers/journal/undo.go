@@ -17,3 +17,12 @@ func (s Store) ReadChecks() []byte {
 	text, _ := readFile(s.file("checks")) // without it, each check counts as new
 	return text
 }
+
+// SaveCheckForms saves the form in which each check has last passed. An empty text removes the file.
+func (j *Journal) SaveCheckForms(text []byte) error { return j.saveChanged("check-forms", text) }
+
+// ReadCheckForms returns the text of SaveCheckForms, or nil.
+func (s Store) ReadCheckForms() []byte {
+	text, _ := readFile(s.file("check-forms")) // without it, an edited check counts as new
+	return text
+}

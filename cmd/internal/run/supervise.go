@@ -25,6 +25,7 @@ func (r *run) newSupervisor() *supervisor.Supervisor {
 				Secrets: l.Secrets, Redactor: l.Redactor, IsComplete: len(l.facts.Unread) == 0,
 			}
 		},
+		RestoreCheck: func(form []byte) (model.FactReader, error) { return r.newTable(l.Redactor).RestoreCheck(form) },
 		Reload:       func(ctx context.Context) { _ = r.loadAgain(ctx) }, // it was valid a moment ago, and stays as it is otherwise
 		AddFirewalls: func(types []model.Type) []model.Type { return addFirewalls(l.Source, types) },
 	})

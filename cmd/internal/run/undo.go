@@ -142,7 +142,11 @@ func findRecord(records undo.Store, l *Loaded, q *UndoRequest) (*undo.Record, *e
 
 // newReversers returns reversers that have read nothing of the machine yet.
 func (r *run) newReversers(redactor *secret.Redactor) map[string]model.Reverser {
+	return r.newTable(redactor).Reversers
+}
+
+func (r *run) newTable(redactor *secret.Redactor) resources.Table {
 	w := r.World()
 	w.Run, w.Redact = r.l.Report.Run, redactor.Stream
-	return resources.NewTable(w).Reversers
+	return resources.NewTable(w)
 }

@@ -34,6 +34,8 @@ func styleOfCheck(s model.CheckStatus) style {
 func checkReason(c *model.CheckReport) string {
 	before := ""
 	switch {
+	case c.IsEdited && c.Status == model.CheckFailed:
+		before = "passed before this run in its former form"
 	case c.Before == model.CheckPassed && c.Status == model.CheckFailed:
 		before = "passed before this run"
 	case c.Before == model.CheckFailed && c.Status == model.CheckFailed:
@@ -61,7 +63,8 @@ func countChecks(r *model.Report, s model.CheckStatus) (n int) {
 // checkCounts returns the end of a summary: the counts of the checks, and what an undo has done or holds.
 func checkCounts(r *model.Report) (text string) {
 	for _, s := range checkStatuses {
-		if n := countChecks(r, s); n > 0 {
+		isOutdated := s == model.CheckPassed && r.IsUndone()
+		if n := countChecks(r, s); n > 0 && !isOutdated {
 			text += ", " + model.CountNoun(n, "check") + " " + styleOfCheck(s).Word
 		}
 	}
@@ -70,6 +73,9 @@ func checkCounts(r *model.Report) (text string) {
 	}
 	if r.Held != nil {
 		text += ", " + countHeld(len(r.Held.Resources))
+	}
+	if r.IsUndone() {
+		text += phraseEnd + describeChecksNow(r)
 	}
 	return text
 }

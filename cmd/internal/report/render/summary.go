@@ -18,6 +18,8 @@ func summaryLine(r *model.Report) string {
 		return "valid: no resources"
 	case r.Mode == "validate":
 		return "valid: " + model.CountNoun(r.Summary.Total, "resource")
+	case r.Summary.Total == 0 && r.Undo != nil:
+		return "nothing changed" + owedText(r) + checkCounts(r)
 	case r.Summary.Total == 0:
 		return "no resources" + owedText(r) + checkCounts(r)
 	case r.Mode == "plan":

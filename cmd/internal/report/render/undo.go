@@ -89,14 +89,19 @@ func undoRows(r *model.Report, opts Options) (rows []row) {
 // undoLines returns the result of an undo, what it has left, and what the run has held because of an earlier one.
 func undoLines(r *model.Report) (lines []string) {
 	if u := r.Undo; u != nil {
-		lines = append([]string{undoResult(r)}, listStayed(r)...)
+		lines = append(lines, undoResult(r))
+		if len(u.Broken) > 0 {
+			lines = append(lines, "the rest of the run went back too, because "+model.ListPaths(u.Broken)+" failed after the first part of the undo")
+		}
+		lines = append(lines, listStayed(r)...)
 		if len(u.Secrets) > 0 {
 			verb := map[bool]string{false: "are", true: "would be"}[r.Mode == "plan"]
 			lines = append(lines, "former secrets "+verb+" in force again: "+strings.Join(u.Secrets, ", "))
 		}
+		lines = append(lines, listWaysOn(r)...)
 	}
 	if h := r.Held; h != nil {
-		lines = append(lines, "held: "+model.ListPaths(h.Resources)+" would repeat the undone run "+h.Run+"; correct the manifest, or use apply --again")
+		lines = append(lines, describeHold(h))
 	}
 	for i := range lines {
 		lines[i] = escape.Text(lines[i])
@@ -104,9 +109,76 @@ func undoLines(r *model.Report) (lines []string) {
 	return lines
 }
 
+// describeHold says what a run has skipped, and how that ends.
+func describeHold(h *model.Held) string {
+	held := "held: " + model.ListPaths(h.Resources) + " would repeat the undone run " + h.Run
+	if len(h.Worse) == 0 {
+		return held + "; correct the manifest, or use apply --again"
+	}
+	corrected := "the change"
+	if slices.ContainsFunc(h.Worse, func(id string) bool { return strings.HasPrefix(id, model.CheckPrefix) }) {
+		corrected = "the change or the check"
+	}
+	return fmt.Sprintf("%s, which made %s fail; correct %s, or try once more with again: %d in the manifest or with apply --again",
+		held, model.ListPaths(h.Worse), corrected, h.Again)
+}
+
+// listWaysOn says what can be done when an undo has not been enough.
+func listWaysOn(r *model.Report) (lines []string) {
+	var pinned []string
+	for _, s := range r.Undo.Stayed {
+		if s.NeedsForce && !slices.Contains(pinned, s.ID) {
+			pinned = append(pinned, s.ID)
+		}
+	}
+	failing := listFailingAfterUndo(r, model.CheckPassed, model.CheckFailed)
+	isMended := r.IsUndone() && len(failing) == 0
+	if len(pinned) > 0 && !isMended {
+		lines = append(lines, "next: settle undo --force also takes back "+model.ListPaths(pinned))
+	}
+	if broken := listFailingAfterUndo(r, model.CheckPassed); len(broken) > 0 {
+		lines = append(lines, "next: apply --again --undo manual brings the run back, with which "+model.ListPaths(broken)+" passed")
+	}
+	return lines
+}
+
+// listFailingAfterUndo returns the ids of the checks that fail after an undo, and had one of some statuses before it.
+func listFailingAfterUndo(r *model.Report, statuses ...model.CheckStatus) (ids []string) {
+	for i := range r.Checks {
+		c := &r.Checks[i]
+		if c.AfterUndo == model.CheckFailed && slices.Contains(statuses, c.Status) && !slices.Contains(ids, c.ID) {
+			ids = append(ids, c.ID)
+		}
+	}
+	return ids
+}
+
+// describeChecksNow says how the checks stand after an automatic undo.
+func describeChecksNow(r *model.Report) string {
+	if failing := listFailingAfterUndo(r, model.CheckPassed, model.CheckFailed); len(failing) > 0 {
+		return "failing now: " + escape.Text(model.ListPaths(failing))
+	}
+	isUnknown := func(c model.CheckReport) bool {
+		return c.Status == model.CheckFailed && c.AfterUndo != model.CheckPassed
+	}
+	if len(r.Checks) == 0 || slices.ContainsFunc(r.Checks, isUnknown) {
+		return "not asked again"
+	}
+	return "no check fails now"
+}
+
+// hasUndoneNothing reports whether settle undo has no step, or would have none.
+func hasUndoneNothing(r *model.Report) bool {
+	return r.Undo != nil && !r.IsUndone() && len(listSteps(r)) == 0
+}
+
 func undoResult(r *model.Report) string {
 	switch {
 	case r.IsUndone():
+	case hasUndoneNothing(r) && r.Mode == "plan":
+		return "would undo nothing of run " + r.Undo.Run
+	case hasUndoneNothing(r):
+		return "nothing was undone of run " + r.Undo.Run
 	case r.Mode == "plan":
 		return "would undo: run " + r.Undo.Run
 	default:
@@ -118,6 +190,8 @@ func undoResult(r *model.Report) string {
 		c := &r.Checks[i]
 		failed := c.Status == model.CheckFailed
 		switch {
+		case c.AfterUndo == model.CheckPassed && failed && c.IsEdited:
+			phrases = append(phrases, c.ID+" passes again in its former form")
 		case c.AfterUndo == model.CheckPassed && failed:
 			phrases = append(phrases, c.ID+" passes again")
 		case c.AfterUndo == model.CheckFailed && failed:

@@ -102,3 +102,45 @@ func TestAnUndoIsToldByItsOwnSteps(t *testing.T) {
 		}
 	}
 }
+
+func TestAReportSaysWhatFailsNowAndWhatToDo(t *testing.T) {
+	const earlier = "20260101T030405Z-aaaaaa"
+	steps := []model.ResourceReport{outcome("file#conf", 4, model.Changed, "content differs")}
+	pinned := []model.Stayed{{ID: "file#code", Reason: "it is pinned", NeedsForce: true}}
+	undone := func(undo model.UndoReport, checks ...model.CheckReport) model.Report {
+		r := report("apply", 1, steps)
+		undo.Run, undo.Worse, undo.Resources = r.Run, []string{"check:site"}, steps
+		r.Undo, r.Checks = &undo, checks
+		return r
+	}
+	site := func(after model.CheckStatus) model.CheckReport {
+		return model.CheckReport{ID: "check:site", Status: model.CheckFailed, Before: model.CheckPassed, AfterUndo: after}
+	}
+	edited := site(model.CheckPassed)
+	edited.IsEdited = true
+	broken := model.CheckReport{ID: "service#web", Status: model.CheckPassed, Before: model.CheckPassed, AfterUndo: model.CheckFailed}
+	nothing, held := report("apply", 1, nil), report("apply", 1, nil)
+	nothing.Undo = &model.UndoReport{Run: earlier, Stayed: pinned}
+	held.Held = &model.Held{Run: earlier, Resources: []string{"file#conf"}, Worse: []string{"check:site"}, Again: 3}
+
+	for _, c := range []struct {
+		name         string
+		report       model.Report
+		want, unsaid string
+	}{
+		{"the undo has helped", undone(model.UndoReport{Stayed: pinned}, site(model.CheckPassed)), "; no check fails now\n", "next:"},
+		{"it has not", undone(model.UndoReport{}, site(model.CheckFailed)), "undone; failing now: check:site\n", "--force"},
+		{"it was stopped", undone(model.UndoReport{}, site(model.CheckUnasked)), "; not asked again\n", "now"},
+		{"a pin is in its way", undone(model.UndoReport{Stayed: pinned}, site(model.CheckFailed)), "next: settle undo --force also takes back file#code\n", "--again"},
+		{"it has broken a service", undone(model.UndoReport{}, site(model.CheckPassed), broken), "next: apply --again --undo manual brings the run back, with which service#web passed", "1 check passed"},
+		{"the rest has followed", undone(model.UndoReport{Broken: []string{"check:db"}}, site(model.CheckPassed)), "went back too, because check:db failed", "next:"},
+		{"the check was edited", undone(model.UndoReport{}, edited), "check:site passes again in its former form", "failing"},
+		{"settle undo has done nothing", nothing, "nothing was undone of run " + earlier + "\nstays: file#code: it is pinned\nnext: settle undo --force", "no resources"},
+		{"a check has caused a hold", held, "which made check:site fail; correct the change or the check, or try once more with again: 3 in", "next:"},
+	} {
+		got := string(Text([]model.Report{c.report}, Options{}))
+		if !strings.Contains(got, c.want) || strings.Contains(got, c.unsaid) {
+			t.Errorf("%s: want %q and no %q in\n%s", c.name, c.want, c.unsaid, got)
+		}
+	}
+}

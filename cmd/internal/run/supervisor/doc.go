@@ -13,7 +13,7 @@
 // The answers to these questions are in one file each:
 //
 //	Which answers cause an undo, and of which resources?     verdict.go
-//	What follows an undo that has left no admin?             undo.go
+//	What follows an undo that has made something worse?      undo.go
 //	What does a hold skip, and when is it deleted?           hold.go; ../undo/lift.go says when it is lifted
 //	When does a removal or a reboot wait for the checks?     objection.go
 //	When is the login of a run over ssh tried?               login.go and sshd.go

@@ -185,6 +185,10 @@ func (s *Supervisor) reportHold() {
 		return
 	}
 	s.opts.Report.Held = &model.Held{Run: h.stored.Run, Resources: h.skipped}
+	if cause := h.stored.Cause; cause != nil {
+		s.opts.Report.Held.Worse = cause.Worse
+		s.opts.Report.Held.Again = cause.Again + 1
+	}
 	if h.unseen != nil {
 		s.opts.Note("an undone run had locked its caller out, which this run might not notice, so it also leaves the files of sshd and sudo",
 			"apply the correction in the same way as that run, from your own machine if it came from there")

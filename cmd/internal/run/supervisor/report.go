@@ -31,8 +31,16 @@ func (s *Supervisor) reportCheck(a verdict.Answer) {
 	if c.Status == model.CheckFailed {
 		c.Reason = s.opts.Project().Redactor.RedactPaths(a.Err.Error())
 	}
+	switch a.Former {
+	case model.CheckPassed:
+		c.Reason += "; its former form still passes"
+	case model.CheckFailed:
+		c.Reason += "; its former form fails too"
+	case model.CheckUnasked:
+	}
+	c.IsEdited = s.judge.IsEdited(a.ID)
 	switch passed, wasAsked := s.judge.Before()[a.ID]; {
-	case passed:
+	case passed || c.IsEdited:
 		c.Before = model.CheckPassed
 	case wasAsked:
 		c.Before = model.CheckFailed
@@ -40,10 +48,29 @@ func (s *Supervisor) reportCheck(a verdict.Answer) {
 	s.opts.Report.Checks = append(s.opts.Report.Checks, c)
 }
 
+func (s *Supervisor) reportLockOutByUndo(lost verdict.Answer) {
+	s.opts.Report.Checks = append(s.opts.Report.Checks, model.CheckReport{
+		ID: lost.ID, Status: model.CheckFailed, Before: model.CheckPassed,
+		Reason: "a part of the undo has taken the access: " + s.opts.Project().Redactor.RedactPaths(lost.Err.Error()),
+	})
+}
+
+// reportAfterUndo adds the last answers to the checks of the report, and the services that the undo has left down.
 func (s *Supervisor) reportAfterUndo(answers []verdict.Answer) {
-	for i := range s.opts.Report.Checks {
-		c := &s.opts.Report.Checks[i]
-		if at := slices.IndexFunc(answers, func(a verdict.Answer) bool { return a.ID == c.ID }); at >= 0 {
+	report := s.opts.Report
+	for _, a := range s.listWorse(answers) {
+		if !slices.ContainsFunc(report.Checks, func(c model.CheckReport) bool { return c.ID == a.ID }) {
+			report.Checks = append(report.Checks, model.CheckReport{ID: a.ID, Status: model.CheckPassed, Before: model.CheckPassed})
+		}
+	}
+	for i := range report.Checks {
+		c := &report.Checks[i]
+		at := slices.IndexFunc(answers, func(a verdict.Answer) bool { return a.ID == c.ID })
+		switch {
+		case at < 0:
+		case answers[at].Former == model.CheckPassed: // the former release is back
+			c.AfterUndo = model.CheckPassed
+		default:
 			c.AfterUndo = answers[at].Status()
 		}
 	}

@@ -29,6 +29,8 @@ var declarations = map[string]string{
 	"reload":  "exec: [reload: {command: cp conf live, refreshonly: true, subscribe: file#conf, undo: again}]",
 	"blocked": "exec: [reload: {command: cp conf live, refreshonly: true, subscribe: file#conf, require: exec#fail, undo: again}]",
 	"late":    "file: [keys: {path: keys, content: $V, require: exec#fail}]",
+	"seed":    "exec: [seed: {command: 'true', refreshonly: true, subscribe: file#motd, undo: skip, pins: [file#conf]}]",
+	"mkdir":   "exec: [mkdir: {command: 'true', before: file#conf, undo: skip}]",
 }
 
 // checks are the checks of these manifests.
@@ -38,6 +40,9 @@ var checks = map[string]string{
 	"elsewhere": "site: {command: grep -q good conf, patience: 0, covers: file#motd}",
 	"alarm":     "site: {command: grep -q good conf, patience: 0, undo: false}",
 	"needs":     "site: {command: test -e extra, patience: 0}",
+	"wants":     "site: {command: grep -q $V conf, patience: 0}",
+	"same":      "same: {command: cmp conf extra, patience: 0}",
+	"alike":     "same: {command: cmp conf extra, patience: 0, undo: false}",
 }
 
 // site is a directory with a manifest and its state.
@@ -57,6 +62,8 @@ func (s site) apply(words string) string {
 			resources += "  - " + strings.ReplaceAll(declarations[name], "$V", value) + "\n"
 		case checks[name] != "":
 			declared += "  " + strings.ReplaceAll(checks[name], "$V", value) + "\n"
+		case name == "again":
+			declared = "again: " + value + "\n" + declared
 		default:
 			s.setFlag(request, name, value)
 		}
@@ -110,6 +117,14 @@ func (s site) tell(report *model.Report) string {
 	}
 	if report.IsUndone() {
 		told += "; undone for " + strings.Join(report.Undo.Worse, ", ")
+		for _, id := range report.Undo.Broken {
+			told += "; the rest for " + id
+		}
+	}
+	for _, c := range report.Checks {
+		if c.AfterUndo == model.CheckFailed {
+			told += "; " + c.ID + " fails now"
+		}
 	}
 	if report.Held != nil {
 		told += "; held " + strings.Join(slices.Sorted(slices.Values(report.Held.Resources)), ", ")

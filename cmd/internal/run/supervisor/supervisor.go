@@ -36,7 +36,8 @@ type Options struct {
 	Reload func(context.Context)
 	// NewReversers returns reversers that have read nothing of the machine yet.
 	NewReversers func(*secret.Redactor) map[string]model.Reverser
-	AddFirewalls func([]model.Type) []model.Type // as in logins.Options
+	RestoreCheck func(form []byte) (model.FactReader, error) // see model.StorableCheck
+	AddFirewalls func([]model.Type) []model.Type             // as in logins.Options
 	// PassGate returns an error unless the run may change the machine.
 	PassGate func(context.Context) error
 	// Inform prints a message that is no part of the report.
@@ -142,16 +143,20 @@ func (s *Supervisor) newReversers() map[string]model.Reverser {
 func (s *Supervisor) newJudge(last []byte) *verdict.Judge {
 	opts := verdict.Options{
 		Current: func() (*model.Manifest, []model.Type) {
-			p := s.opts.Project()
-			return cmp.Or(s.walked.WithFacts, p.Whole), p.Types
+			return s.findWhole(), s.opts.Project().Types
 		},
 		IsPlan: s.opts.IsPlan, Last: last, Skips: s.skips, HasLogin: s.hasLogin,
-		Undoes: s.undoes(), Access: s.guesses, MayUndo: s.mayUndo, Inform: s.opts.Inform,
+		Undoes: s.undoes(), Access: s.guesses, MayUndo: s.mayUndo, FindFormer: s.findFormer, Inform: s.opts.Inform,
 	}
 	if inherited := s.recorder.Record(); inherited != nil {
 		opts.Inherited = inherited.Before
 	}
 	return verdict.New(opts)
+}
+
+// findWhole returns the whole manifest, with all facts that have been read.
+func (s *Supervisor) findWhole() *model.Manifest {
+	return cmp.Or(s.walked.WithFacts, s.opts.Project().Whole)
 }
 
 // skips reports whether a check is not asked: with --no-guards, or when the run has none of the resources that it covers.
@@ -191,5 +196,6 @@ func (s *Supervisor) Close() error {
 	unclosed := s.recorder.Close()
 	unexpired := undo.Locate(s.opts.State).Expire()
 	unsaved := s.opts.Journal.SaveChecks(s.judge.Encode())
-	return errors.Join(unclosed, unexpired, unsaved)
+	unsavedForms := s.saveForms()
+	return errors.Join(unclosed, unexpired, unsaved, unsavedForms)
 }

@@ -71,6 +71,39 @@ func TestWhichRunIsUndone(t *testing.T) {
 	})
 }
 
+func TestAnUndoIsJudgedToo(t *testing.T) {
+	tellStories(t, []story{
+		{
+			"a part that breaks another check takes the rest along", "covered same conf=good extra=good motd=a | covered same conf=bad extra=bad motd=b",
+			"conf=good extra=good motd=a" + undone + "; the rest for check:same",
+		},
+		{
+			"a check with undo: false takes nothing along", "covered alike conf=good extra=good | covered alike conf=bad extra=bad",
+			"conf=good extra=bad" + undone + "; check:same fails now",
+		},
+		{
+			"nor does one that failed before the run, which the rest would not mend", "covered same conf=good extra=a | covered same conf=bad extra=bad",
+			"conf=good extra=bad" + undone + "; check:same fails now",
+		},
+		{
+			"all that has gone back is held", "covered same conf=good extra=good | covered same conf=bad extra=bad | covered same conf=bad extra=bad",
+			"conf=good extra=good; held file#conf, file#extra",
+		},
+		{"a command keeps what it pins", "site conf=good motd=a seed | site conf=bad motd=b seed", "conf=bad motd=a" + undone + "; check:site fails now"},
+	})
+}
+
+func TestAnEditedCheck(t *testing.T) {
+	const first = "wants=one conf=one | "
+	tellStories(t, []story{
+		{"a release changes its check, and works", first + "wants=two conf=two", "conf=two"},
+		{"the same release has a bug", first + "wants=two conf=bug", "conf=one" + undone},
+		{"its repair has another one", first + "wants=two conf=bug | wants=two conf=bugs", "conf=one" + undone},
+		{"a typo in the check undoes nothing", first + "wants=typo conf=one.1", "conf=one.1" + fails},
+		{"the form that has passed last is the former one", first + "wants=two conf=two | wants=six conf=one", "conf=two" + undone},
+	})
+}
+
 func TestWhatAHoldSkips(t *testing.T) {
 	const mistake = "site conf=good extra=a | site conf=bad extra=a | "
 	const removal = "needs extra=a motd=a | needs motd=a | "
@@ -82,6 +115,11 @@ func TestWhatAHoldSkips(t *testing.T) {
 		{"nothing is removed, because the held file may be its successor", mistake + "site conf=bad", "conf=good extra=a" + held},
 		{"a correction ends the hold", mistake + "site conf=good2", "conf=good2"},
 		{"so does an edit of a connected file", mistake + "site conf=bad extra=a copy=a", "conf=good extra=a" + undone},
+		{"so does an edit of the check", mistake + "wants=bad conf=bad extra=a", "conf=bad extra=a"},
+		{"a new command with an edge earns one more try", mistake + "site conf=bad extra=a mkdir", "conf=good extra=a" + undone},
+		{"and no more", mistake + "site conf=bad extra=a mkdir | site conf=bad extra=a mkdir", "conf=good extra=a" + held},
+		{"so does a higher again", mistake + "site conf=bad extra=a again=1", "conf=good extra=a" + undone},
+		{"once", mistake + "site conf=bad extra=a again=1 | site conf=bad extra=a again=1", "conf=good extra=a" + held},
 		{"--again tries once more", mistake + "site conf=bad extra=a --again", "conf=good extra=a" + undone},
 		{"after a revert, the same mistake is tried anew", mistake + "site conf=good | site conf=bad", "conf=good" + undone},
 		{"a plan ends no hold", mistake + "site conf=good2 extra=a --plan | site conf=bad extra=a", "conf=good extra=a" + held},

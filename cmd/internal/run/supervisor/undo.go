@@ -12,34 +12,63 @@ import (
 	"github.com/settle-cm/settle/model/secret"
 )
 
-// undoRun takes back what an order names, and more as long as that leaves no admin. answers are those after the run.
-func (s *Supervisor) undoRun(ctx context.Context, order undo.Order, answers []verdict.Answer) error {
-	s.nameLostAdmins(&order, answers)
+// undoRun takes back what an order names. The undo is judged too, and more goes back as long as it has made
+// something worse. atEnd are the answers at the end of the run.
+func (s *Supervisor) undoRun(ctx context.Context, order undo.Order, atEnd []verdict.Answer) error {
+	s.nameLostAdmins(&order, atEnd)
 	order.HasMoved = order.Login == "" && s.hasLogin() && s.opts.Login.HasMoved()
 	unsealed := s.recorder.Seal(ctx, undo.VerdictNone, false)
 	err := s.takeBack(ctx, s.recorder.Record(), order)
 	errs := []error{unsealed, err}
-	answers = s.askAfterUndo(ctx)
-
-	if lost := s.findLockOut(answers); lost != nil && !order.IsLockOut() {
-		err = s.undoRest(ctx, order.Worse, *lost, answers)
+	answers := s.askAfterUndo(ctx)
+	follow := func(further undo.Order) {
+		err := s.undoMore(ctx, further)
 		errs = append(errs, err)
 		answers = s.askAfterUndo(ctx)
 	}
 
+	// What has stayed may have needed what has gone back.
+	if broken := s.listBroken(atEnd, answers); len(broken) > 0 && order.Only != nil {
+		rest := order
+		rest.Only = nil
+		follow(rest)
+		s.opts.Report.Undo.Broken = broken
+	}
+	if lost := s.findLockOut(answers); lost != nil && !order.IsLockOut() {
+		s.reportLockOutByUndo(*lost)
+		rest := s.newOrderForRun(append(slices.Clone(order.Worse), lost.ID), lost.Account)
+		s.nameLostAdmins(&rest, answers)
+		follow(rest)
+	}
 	for tried := []string{order.Login}; ; {
 		name := s.guesses.FindFallback(s.listWorse(answers), tried)
 		if name == "" {
 			break
 		}
 		s.opts.Insist("the undo has left no admin, so it tries to give "+name+" access again", "let another admin in first")
-		err = s.undoMore(ctx, s.newOrderForRun(s.opts.Report.Undo.Worse, name))
-		errs = append(errs, err)
-		answers = s.askAfterUndo(ctx)
+		follow(s.newOrderForRun(s.opts.Report.Undo.Worse, name))
 		tried = append(tried, name)
 	}
 	s.reportAfterUndo(answers)
 	return errors.Join(errs...)
+}
+
+// listBroken returns the ids of the checks and services that were not worse at the end of the run, and are after
+// its undo. It returns none after a lock-out, whose order takes back more.
+func (s *Supervisor) listBroken(atEnd, afterUndo []verdict.Answer) (ids []string) {
+	if s.findLockOut(afterUndo) != nil {
+		return nil
+	}
+	wasWorse := map[string]bool{}
+	for _, a := range s.listWorse(atEnd) {
+		wasWorse[a.ID] = true
+	}
+	for _, a := range s.listWorse(afterUndo) {
+		if a.Undoes && !wasWorse[a.ID] {
+			ids = append(ids, a.ID)
+		}
+	}
+	return ids
 }
 
 func (s *Supervisor) nameLostAdmins(order *undo.Order, answers []verdict.Answer) {
@@ -60,22 +89,12 @@ func (s *Supervisor) findLockOut(answers []verdict.Answer) *verdict.Answer {
 	return nil
 }
 
-// undoRest takes back the rest of a run whose undo has locked the admins out: what has stayed needed what has gone back.
-func (s *Supervisor) undoRest(ctx context.Context, worse []string, lost verdict.Answer, answers []verdict.Answer) error {
-	s.opts.Report.Checks = append(s.opts.Report.Checks, model.CheckReport{
-		ID: lost.ID, Status: model.CheckFailed, Before: model.CheckPassed,
-		Reason: "a part of the undo has taken the access: " + s.opts.Project().Redactor.RedactPaths(lost.Err.Error()),
-	})
-	order := s.newOrderForRun(append(slices.Clone(worse), lost.ID), lost.Account)
-	s.nameLostAdmins(&order, answers)
-	return s.undoMore(ctx, order)
-}
-
 // undoMore follows another order, and adds it to the report of the first undo.
 func (s *Supervisor) undoMore(ctx context.Context, order undo.Order) error {
 	first := s.opts.Report.Undo
 	err := s.takeBack(ctx, s.recorder.Record(), order)
 	both := s.opts.Report.Undo
+	both.Broken = first.Broken
 	both.Resources = slices.Concat(first.Resources, both.Resources)
 	both.Secrets = slices.Compact(slices.Sorted(slices.Values(slices.Concat(first.Secrets, both.Secrets))))
 	return err
@@ -129,7 +148,7 @@ func (s *Supervisor) repeatRefreshes(ctx context.Context) error {
 func (s *Supervisor) takeBack(ctx context.Context, record *undo.Record, order undo.Order) error {
 	redactor, _ := secret.New(slices.Concat(record.Secrets, s.opts.Project().Secrets))
 	result, err := undo.Run(ctx, record, order, undo.Options{
-		RunID: s.opts.Report.Run, State: s.opts.State, Journal: s.opts.Journal, Leavers: s.guesses,
+		RunID: s.opts.Report.Run, State: s.opts.State, Journal: s.opts.Journal, Leavers: s.guesses, Whole: s.findWhole(),
 		Reversers: s.opts.NewReversers(redactor), Redact: redactor.RedactPaths, WaitingRemovals: s.listWaitingRemovals(),
 	})
 	if s.mayHaveReadWrongFiles(ctx, order, result.Report.Stayed) {

@@ -200,6 +200,8 @@ func (c *choice) keepPinned(cand *candidate) *model.Stayed {
 	switch pin := c.findPin(cand); {
 	case pin == "":
 		return nil
+	case pin != id && c.record.namesPin(pin, cand.owners):
+		stayed.Reason = pin + " has run, and pins it"
 	case pin != id:
 		stayed.Reason = "it belongs with " + pin + ", which cannot be undone"
 	case c.record.laterPins[id] != "":

@@ -12,6 +12,7 @@ import (
 var (
 	conf    = change{id: "path#conf", from: "old", to: "new"}
 	motd    = change{id: "path#motd", from: "old", to: "new"}
+	code    = change{id: "path#code", from: "1", to: "2"}
 	schema  = change{id: "path#schema", from: "old", to: "new"}
 	migrate = change{id: "exec#migrate", subscribes: "path#schema", lasting: "it is a command"}
 	web     = change{id: "unit#web", subscribes: "path#conf", refreshes: true, isRefresh: true}
@@ -112,6 +113,16 @@ var choices = []struct {
 		changes: []change{migrate, {id: "unit#apache", from: "runs", isRemoval: true}, {id: "unit#nginx", to: "runs", requires: "exec#migrate"}},
 		want:    migrateStays + "; " + pinned("unit#apache") + "; " + pinned("unit#nginx"),
 	},
+	{
+		name:    "a migration names the code that needs its schema, and no edge leads there",
+		changes: []change{code, motd, {id: "exec#migrate", lasting: "it is a command", pins: "path#code"}},
+		want:    "path#motd; " + migrateStays + "; path#code stays: exec#migrate has run, and pins it (force)",
+	},
+	{
+		name: "pins keep only what they name, whatever the undo of the command is", want: "path#conf; path#code stays: exec#seed has run, and pins it (force)",
+		changes: []change{conf, {id: "path#code", from: "1", to: "2", requires: "path#conf"}, {id: "exec#seed", pins: "path#code"}},
+	},
+	{name: "a command that has not run pins nothing", changes: []change{code, {id: "exec#seed", pins: "path#code", isIdle: true}}, want: "path#code"},
 
 	// What has happened since the run.
 	{

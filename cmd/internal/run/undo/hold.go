@@ -21,6 +21,7 @@ type Hold struct {
 	Removals map[string]bool   `json:"removals,omitempty"` // by id: whether the resource had left the manifest
 	// Undone has the sums of the changes as they were made. Where Changes has "", only a match says something.
 	Undone map[string]string `json:"undone,omitempty"`
+	Cause  *Cause            `json:"cause,omitempty"`
 
 	IsOfLockOut bool  `json:"is_of_lock_out,omitempty"`
 	Sight       Sight `json:"sight,omitempty"` // that a run needs to notice this lock-out
@@ -46,7 +47,8 @@ func (a *attempt) newHold() *Hold {
 	h := &Hold{
 		Run: a.record.Run(), Record: filepath.Base(a.record.log.dir), Hash: a.record.hash,
 		Changes: map[string]string{}, Removals: map[string]bool{}, Undone: map[string]string{},
-		IsOfLockOut: order.IsLockOut() || order.IsOfPort(), Sight: order.Sight, Gates: a.listGates(), Selection: order.Selection,
+		IsOfLockOut: order.endsLockOut(), Sight: order.Sight, Gates: a.listGates(), Selection: order.Selection,
+		Cause: newCause(order, a.opts.Whole),
 	}
 	inexact := a.listInexact()
 	for _, s := range a.record.listSteps() {
@@ -114,6 +116,11 @@ func (h *Hold) add(further *Hold) *Hold {
 			further.Undone[id] = sum
 		}
 	}
+	if further.isEmpty() && !further.IsOfLockOut { // it has only repeated refreshes, or left all
+		further.Cause = h.Cause
+	} else {
+		further.Cause = h.Cause.join(further.Cause)
+	}
 	if isNewer {
 		further.Run, further.Record, further.Hash = h.Run, h.Record, h.Hash
 	}
@@ -143,12 +150,14 @@ func DecodeHold(text []byte) *Hold {
 
 // Encode returns nil for a hold of nothing.
 func (h *Hold) Encode() []byte {
-	if h == nil || len(h.Changes)+len(h.Removals) == 0 {
+	if h == nil || h.isEmpty() {
 		return nil
 	}
 	text, _ := json.Marshal(h) // it has only texts and booleans
 	return text
 }
+
+func (h *Hold) isEmpty() bool { return len(h.Changes)+len(h.Removals) == 0 }
 
 // ListChanged returns the ids of the declared resources.
 func (h *Hold) ListChanged() []string { return slices.Sorted(maps.Keys(h.Changes)) }

@@ -24,6 +24,9 @@ func (h *Hold) Review(o Outlook) (isLifted bool) {
 	if h.mayMendLockOut(o) || h.declaresRemovedAgain(o) {
 		return true
 	}
+	if h.Cause != nil && h.mayHaveLostCause(o.Whole) {
+		return true
+	}
 	h.dropOlder(o)
 	if h.lacksResource(o) {
 		return true
@@ -54,6 +57,39 @@ func (h *Hold) mayMendLockOut(o Outlook) bool {
 func (h *Hold) declaresRemovedAgain(o Outlook) bool {
 	isBack := func(r model.Resource) bool { return r.Off == "" && h.Removals[r.ID()] }
 	return h.isEdited(o.Whole) && slices.ContainsFunc(o.Whole.Resources, isBack)
+}
+
+// mayHaveLostCause reports whether the reason for which a check or a service has undone a run may be gone.
+func (h *Hold) mayHaveLostCause(whole *model.Manifest) bool {
+	return whole.Again > h.Cause.Again || h.hasEditedCheck(whole) || h.hasNewNeighbour(whole)
+}
+
+// hasEditedCheck reports whether a check that has caused the undo has been edited, turned off or deleted.
+func (h *Hold) hasEditedCheck(whole *model.Manifest) bool {
+	for id, sum := range h.Cause.Checks {
+		at := slices.IndexFunc(whole.Checks, func(c model.Check) bool { return c.ID == id })
+		if at < 0 {
+			return true
+		}
+		now := whole.Checks[at].Sum
+		if isKnown := now != "" && sum != ""; isKnown && now != sum { // it may wait for a fact
+			return true
+		}
+	}
+	return false
+}
+
+// hasNewNeighbour reports whether an edit has connected another resource with the held ones, such as a
+// directory that a release has lacked.
+func (h *Hold) hasNewNeighbour(whole *model.Manifest) bool {
+	if !h.isEdited(whole) {
+		return false
+	}
+	known := map[string]bool{}
+	for _, id := range h.Cause.Connected {
+		known[id] = true
+	}
+	return slices.ContainsFunc(h.listConnected(whole), func(id string) bool { return !known[id] })
 }
 
 // dropOlder forgets the resources that only an older one of several undone runs had.
@@ -114,6 +150,8 @@ func (h *Hold) followChange(o Outlook, r *model.Resource, planned *model.Result)
 		return true
 	case held == "" && isEdited: // without a sum, each edit may be the correction
 		return true
+	case held == "" && isCertain && h.hasEditedSource(r, planned):
+		return true
 	case held == "" && isCertain: // the manifest is that of the undone run, so this is its change
 		h.Changes[id] = sumChange(r, planned)
 		return false
@@ -123,12 +161,21 @@ func (h *Hold) followChange(o Outlook, r *model.Resource, planned *model.Result)
 	return (isCertain || isLikely) && !isSameChange(sumChange(r, planned), held)
 }
 
+// hasEditedSource reports whether a resource has another goal than in the undone run, although the manifest is the same.
+func (h *Hold) hasEditedSource(r *model.Resource, planned *model.Result) bool {
+	now, undone := findGoal(sumChange(r, planned)), findGoal(h.Undone[planned.ID])
+	areKnown := now != "" && undone != ""
+	return h.Cause != nil && areKnown && now != undone
+}
+
+// findGoal returns the model.Reversal.Goal in a result of sumChange, or "".
+func findGoal(sum string) string { return sum[min(len(sum), 2*sha256.Size):] }
+
 // isSameChange compares two results of sumChange. A plan may not know the goal. Where both have it, the goal
 // decides: the diff also changes when someone writes to the object.
 func isSameChange(a, b string) bool {
-	const goalAt = 2 * sha256.Size
-	if len(a) > goalAt && len(b) > goalAt {
-		return a[goalAt:] == b[goalAt:]
+	if findGoal(a) != "" && findGoal(b) != "" {
+		return findGoal(a) == findGoal(b)
 	}
 	return strings.HasPrefix(a, b) || strings.HasPrefix(b, a)
 }

@@ -25,7 +25,7 @@ type change struct {
 	object   string // the id of another resource, whose object it changes
 	part     string
 
-	requires, subscribes string // ids, separated by spaces
+	requires, subscribes, pins string // ids, separated by spaces
 
 	lasting    string // what of it cannot be undone
 	isIdle     bool   // it does not act
@@ -160,7 +160,7 @@ func declare(hash string, changes []change) *model.Manifest {
 	m := &model.Manifest{Hash: hash}
 	for n, c := range changes {
 		ref, _ := model.ParseRef(c.id)
-		r := model.Resource{Ref: ref, Spec: declared{}, Stays: c.stays, Removal: c.isRemoval}
+		r := model.Resource{Ref: ref, Spec: declared{}, Stays: c.stays, Removal: c.isRemoval, Pins: strings.Fields(c.pins)}
 		if c.isRemoval {
 			r.Off = "it is not declared"
 		}

@@ -34,6 +34,9 @@ func (o *Order) IsLockOut() bool { return o.Login != "" || slices.Contains(o.Wor
 // IsOfPort reports whether the run has given sshd a port on which no one will reach it.
 func (o *Order) IsOfPort() bool { return slices.Contains(o.Worse, model.CheckPort) }
 
+// endsLockOut reports whether the undo has to let somebody in again, now or at the next start of sshd.
+func (o *Order) endsLockOut() bool { return o.IsLockOut() || o.IsOfPort() }
+
 // names reports whether the order is about a step.
 func (o *Order) names(s *step) bool {
 	_, name, _ := strings.Cut(s.ID, "#")

@@ -3,11 +3,13 @@ package undo
 import (
 	"cmp"
 	"maps"
+	"slices"
 
 	"github.com/settle-cm/settle/model"
 )
 
 // A change that cannot be undone pins its own resource, and all that is upstream or downstream of that.
+// A command that has run also pins the resources that it names in pins, and no others for them.
 
 // findLasting returns what of a step cannot be undone, or "".
 func (r *Record) findLasting(s *step) string {
@@ -39,6 +41,11 @@ func (r *Record) findPins() map[string]string {
 	maps.Copy(pins, r.laterPins)
 	spreadPins(pins, pinning, r.edges)
 	spreadPins(pins, pinning, downstream)
+	for _, s := range r.listSteps() {
+		for _, id := range s.Pins {
+			pins[id] = cmp.Or(pins[id], s.ID)
+		}
+	}
 	return pins
 }
 
@@ -69,6 +76,13 @@ func (c *choice) findPin(cand *candidate) string {
 		return c.findPinOfNewUnit() // the former daemon must not run beside a successor that stays
 	}
 	return ""
+}
+
+// namesPin reports whether a command of the record has one of some steps in its pins.
+func (r *Record) namesPin(command string, pinned []*step) bool {
+	return slices.ContainsFunc(r.listSteps(), func(s *step) bool {
+		return s.ID == command && slices.ContainsFunc(pinned, func(p *step) bool { return slices.Contains(s.Pins, p.ID) })
+	})
 }
 
 // findPinOfNewUnit returns the id of a change that pins a unit which the run has started or enabled, or "".

@@ -23,6 +23,7 @@ type Options struct {
 	Reversers map[string]model.Reverser
 	Leavers   LeaverFinder // only an automatic undo asks it
 	Redact    func(string) string
+	Whole     *model.Manifest // of the apply that the undo is part of; nil for settle undo
 	// Watch is called with the steps before the first one runs. It may be nil.
 	Watch func(steps []model.Resource) engine.Watch
 	// WaitingRemovals are the ids of the removals that the undone run has skipped.
@@ -122,6 +123,9 @@ func (a *attempt) newWatch() engine.Watch {
 func (a *attempt) finish() error {
 	unrestored := a.opts.Journal.Append(a.restoreCreations(), true)
 	hold := DecodeHold(a.opts.State.ReadHold()).add(a.newHold())
+	if hold.Cause != nil && a.opts.Whole != nil {
+		hold.Cause.Connected = hold.listConnected(a.opts.Whole)
+	}
 	unsaved := a.opts.Journal.SaveHold(hold.Encode())
 	if err := errors.Join(unrestored, unsaved); err != nil {
 		return err

@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"time"
 
@@ -18,8 +19,9 @@ type Answer struct {
 	Account  string // as in model.Sign
 	Duration time.Duration
 
-	Admins       Admins // only for model.CheckAdmin
-	IsOfFirewall bool   // only for model.CheckPort: Err is that of a firewall
+	Former       model.CheckStatus // the answer of the former form of an edited check that fails
+	Admins       Admins            // only for model.CheckAdmin
+	IsOfFirewall bool              // only for model.CheckPort: Err is that of a firewall
 }
 
 // NewSign returns the answer of a sign that was just read.
@@ -37,10 +39,15 @@ func NewSign(ctx context.Context, s model.Sign) Answer {
 	return a
 }
 
-// ask runs the command of a check.
+// ask asks a check until it has as many good answers in a row as it needs, or a bad one.
 func (a *Answer) ask(ctx context.Context) {
 	began := time.Now()
 	a.Err = a.Spec.Read(ctx).Err
+	for good := 1; a.Err == nil && good < a.Passes; good++ {
+		if err := a.Spec.Read(ctx).Err; err != nil {
+			a.Err = fmt.Errorf("after %s: %w", model.CountNoun(good, "good answer"), err)
+		}
+	}
 	a.IsAsked = ctx.Err() == nil
 	a.Duration += time.Since(began)
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/settle-cm/settle/model"
 )
 
 // try asks a check until it passes, at most as often as its tries allow.
@@ -21,47 +23,67 @@ func (a *Answer) try(ctx context.Context) {
 	}
 }
 
-// wait asks again each second while an answer is worse and has patience left.
-func (j *Judge) wait(ctx context.Context) {
-	if !j.opts.Undoes {
-		return
-	}
-	began := time.Now()
+// wait asks again each second while a failed answer has patience left.
+func (j *Judge) wait(ctx context.Context, matters func(Answer) bool) {
 	for round := 0; ; round++ {
-		awaited := j.findAwaited(time.Since(began))
-		if awaited == nil {
+		awaited := j.findAwaited(matters)
+		if awaited == nil || ctx.Err() != nil {
 			return
 		}
 		if round == 0 && !j.isUndone {
-			j.opts.Inform(awaited.ID + " passed before this run, and fails now: asking again for " + awaited.Patience.String())
+			j.announce(awaited)
 		}
 		if err := pause(ctx, min(time.Second, awaited.Patience)); err != nil {
 			return
 		}
-		j.askWorse(ctx)
+		j.askFailed(ctx)
 	}
 }
 
+func (j *Judge) announce(a *Answer) {
+	state := " fails"
+	if j.IsWorse(*a) {
+		state = " passed before this run, and fails now"
+	}
+	j.opts.Inform(a.ID + state + ": asking again for " + a.Patience.String())
+}
+
 // findAwaited returns the most patient answer that may still pass in time, or nil.
-func (j *Judge) findAwaited(waited time.Duration) *Answer {
-	decisive := slices.DeleteFunc(slices.Clone(j.answers), func(a Answer) bool { return !j.isDecisive(a) })
-	slices.SortStableFunc(decisive, func(a, b Answer) int { return cmp.Compare(b.Patience, a.Patience) })
-	for i := range decisive {
-		a := &decisive[i]
-		isHopeless := !j.isUndone && slices.ContainsFunc(decisive, a.coversFailed)
-		if waited < a.Patience && !isHopeless {
+func (j *Judge) findAwaited(matters func(Answer) bool) *Answer {
+	var patient []Answer
+	for _, a := range j.answers {
+		isAskedFor := j.hasOwnPatience(a) && matters(a)
+		if isAskedFor || j.isDecisive(a) {
+			patient = append(patient, a)
+		}
+	}
+	slices.SortStableFunc(patient, func(a, b Answer) int { return cmp.Compare(b.Patience, a.Patience) })
+	for i := range patient {
+		a := &patient[i]
+		isHopeless := !j.isUndone && slices.ContainsFunc(patient, a.coversFailed)
+		if time.Since(j.askedAt) < a.Patience && !isHopeless {
 			return a
 		}
 	}
 	return nil
 }
 
-// isDecisive reports whether an answer would cause an undo, or tells that the undo has not helped.
+// isDecisive reports whether an answer would cause an undo, or tells that the undo has not helped. Each such
+// answer has its patience.
 func (j *Judge) isDecisive(a Answer) bool {
-	if !j.IsWorse(a) || !a.Undoes {
+	if !j.opts.Undoes || !a.Undoes || !j.IsWorse(a) {
 		return false
 	}
 	return j.isUndone || j.opts.MayUndo(a.Covers)
+}
+
+// hasOwnPatience reports whether a check with a patience that is written out fails after a change. That may
+// be a first start or a repair, which needs its time too.
+func (j *Judge) hasOwnPatience(a Answer) bool {
+	if !j.hasActed || j.isUndone {
+		return false
+	}
+	return a.HasPatience && a.Patience > 0 && a.Status() == model.CheckFailed
 }
 
 // coversFailed reports whether a check covers the service of another answer, and that has failed for good.
@@ -73,13 +95,15 @@ func (a *Answer) coversFailed(other Answer) bool {
 	return a.Covers == nil || slices.Contains(a.Covers, other.ID)
 }
 
-func (j *Judge) askWorse(ctx context.Context) {
+// askFailed asks again for what is worse, or has a patience of its own.
+func (j *Judge) askFailed(ctx context.Context) {
 	signs := sync.OnceValue(func() []Answer { return j.readSigns(ctx) })
 	for i := range j.answers {
 		switch a := &j.answers[i]; {
-		case !j.IsWorse(*a):
+		case !j.IsWorse(*a) && !j.hasOwnPatience(*a):
 		case !a.IsSign:
 			a.ask(ctx)
+			j.askFormerForm(ctx, a)
 		default:
 			if at := slices.IndexFunc(signs(), func(s Answer) bool { return s.ID == a.ID }); at >= 0 {
 				*a = signs()[at]

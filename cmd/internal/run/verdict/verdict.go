@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/settle-cm/settle/model"
 )
@@ -22,13 +23,15 @@ type Options struct {
 	Skips func(model.Check) bool
 	// HasLogin reports whether a new login tells of a lock-out. It may be that of another user.
 	HasLogin func() bool
+	Inform   func(message string)
 
 	// Undoes says that the run has undo: auto. Only then does the judge need the other fields.
 	Undoes bool
 	Access Access
 	// MayUndo reports whether an undo of some resources would do anything. Only then is patience worth its time.
 	MayUndo func(covers []string) bool
-	Inform  func(message string)
+	// FindFormer returns the form in which a check has last passed, or nil unless the check has been edited since.
+	FindFormer func(model.Check) model.FactReader
 }
 
 // Judge is the judge of one run.
@@ -39,7 +42,9 @@ type Judge struct {
 	mu       sync.Mutex
 	before   Before // nil before the first change
 	answers  []Answer
-	isFresh  bool // nothing has acted since the answers
+	askedAt  time.Time // when the patience of the answers began
+	isFresh  bool      // nothing has acted since the answers
+	hasActed bool
 	isUndone bool
 }
 
@@ -56,6 +61,7 @@ func (j *Judge) Begin(ctx context.Context) {
 	defer j.mu.Unlock()
 	j.askBefore(ctx)
 	j.isFresh = false
+	j.hasActed = true
 }
 
 func (j *Judge) askBefore(ctx context.Context) {
@@ -73,6 +79,7 @@ func (j *Judge) askBefore(ctx context.Context) {
 	}
 	if j.opts.Undoes {
 		j.opts.Access.Remember(j.before, all)
+		j.askFormerForms(ctx)
 	}
 }
 
@@ -87,22 +94,29 @@ func (j *Judge) countsAsPassed(a Answer) bool {
 func (j *Judge) Before() Before { return j.before }
 
 // IsWorse reports whether something passed before the run's first change, and fails now.
-func (j *Judge) IsWorse(a Answer) bool { return a.Status() == model.CheckFailed && j.before[a.ID] }
+func (j *Judge) IsWorse(a Answer) bool {
+	return a.Status() == model.CheckFailed && (j.before[a.ID] || a.Former == model.CheckFailed)
+}
 
-// Ask returns the answers as the machine is now. It keeps asking what has become worse, for as long as its
-// patience lasts. A run without a change reads no signs.
+// Ask returns the answers as the machine is now. It keeps asking for those that have patience (patience.go).
+// A run without a change reads no signs.
 func (j *Judge) Ask(ctx context.Context) []Answer {
+	return j.ask(ctx, func(Answer) bool { return true })
+}
+
+// ask is Ask for a caller to whom only some of the answers matter that are not worse.
+func (j *Judge) ask(ctx context.Context, matters func(Answer) bool) []Answer {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	if j.isFresh {
-		return slices.Clone(j.answers)
+	if !j.isFresh {
+		j.answers = j.askChecks(ctx, func(string) bool { return true })
+		if j.before != nil {
+			j.answers = append(j.answers, j.readSigns(ctx)...)
+		}
+		j.askedAt = time.Now()
+		j.isFresh = true
 	}
-	j.answers = j.askChecks(ctx, func(string) bool { return true })
-	j.isFresh = true
-	if j.before != nil {
-		j.answers = append(j.answers, j.readSigns(ctx)...)
-		j.wait(ctx)
-	}
+	j.wait(ctx, matters)
 	return slices.Clone(j.answers)
 }
 
@@ -128,6 +142,7 @@ func (j *Judge) askChecks(ctx context.Context, getsTries func(id string) bool) (
 		default:
 			a.ask(ctx)
 		}
+		j.askFormerForm(ctx, &a)
 		answers = append(answers, a)
 	}
 	return answers
@@ -167,7 +182,7 @@ func (j *Judge) FindObjection(ctx context.Context) string {
 		j.askBefore(ctx)
 		j.mu.Unlock()
 	}
-	answers := j.Ask(ctx)
+	answers := j.ask(ctx, j.objects) // the removal may be the repair of any other check
 	if at := slices.IndexFunc(answers, j.objects); at >= 0 {
 		return answers[at].ID
 	}
@@ -186,6 +201,9 @@ func (j *Judge) objects(a Answer) bool {
 	isUnproven := a.Status() == model.CheckFailed && !hasEverPassed // the successor may not work yet
 	return j.IsWorse(a) || isUnproven
 }
+
+// ListLastAnswers returns the answers that the judge has been given last, without asking.
+func (j *Judge) ListLastAnswers() []Answer { return j.answers }
 
 // Encode returns Options.Last for the next run, or nil.
 func (j *Judge) Encode() []byte {

@@ -43,6 +43,7 @@ func (r reader) Read(context.Context) model.Reading { return model.Reading{Err: 
 // scene is a machine with one check, check:site, and one sign.
 type scene struct {
 	site, sign string // their scripts; "" for none
+	former     string // the script of the former form of the check, if that has been edited
 	signID     string // service#web, unless it is given
 	check      model.Check
 	last       string // what the last run has saved
@@ -57,15 +58,15 @@ type scene struct {
 
 // trial is the judge of a scene, with what it has asked and said.
 type trial struct {
-	judge      *verdict.Judge
-	site, sign script
-	said       []string
+	judge              *verdict.Judge
+	site, sign, former script
+	said               []string
 }
 
 const patience = 5 * time.Second
 
 func (s scene) begin() *trial {
-	tr := &trial{site: script{answers: s.site}, sign: script{answers: s.sign}}
+	tr := &trial{site: script{answers: s.site}, sign: script{answers: s.sign}, former: script{answers: s.former}}
 	m := &model.Manifest{}
 	if s.site != "" {
 		c := s.check
@@ -92,7 +93,13 @@ func (s scene) begin() *trial {
 	tr.judge = verdict.New(verdict.Options{
 		Undoes: !s.isManual, IsPlan: s.isPlan, Last: []byte(s.last), Inherited: s.inherited,
 		Current: current, HasLogin: hasLogin, Access: access,
-		Skips:   func(model.Check) bool { return s.isSkipped },
+		Skips: func(model.Check) bool { return s.isSkipped },
+		FindFormer: func(model.Check) model.FactReader {
+			if s.former == "" {
+				return nil
+			}
+			return reader{script: &tr.former}
+		},
 		MayUndo: func([]string) bool { return !s.hasNothingToUndo },
 		Inform:  func(message string) { tr.said = append(tr.said, message) },
 	})
@@ -127,6 +134,8 @@ const (
 	failedLast = `{"check:site":false}`
 )
 
+var written = model.Check{HasPatience: true}
+
 // judgements each make one change, and ask for the answers after it. With patience, a question is repeated each second.
 var judgements = []struct {
 	name string
@@ -152,6 +161,17 @@ var judgements = []struct {
 		"the run after a killed one goes by what passed before that",
 		scene{site: "-", inherited: map[string]bool{"check:site": true}, isManual: true}, "check:site worse after 1",
 	},
+
+	{"one of two backends is wrong", scene{site: "+++-", check: model.Check{Passes: 2}, isManual: true}, "check:site worse after 4"},
+	{"a lucky answer does not end the patience", scene{site: "++-+-++", check: model.Check{Passes: 2}}, "check:site passed after 7"},
+
+	{"a patience that is written out waits for a first start", scene{site: "---+", check: written}, "check:site passed after 4"},
+	{"also without undo: auto", scene{site: "-", check: written, isManual: true}, "check:site failed after 7"},
+
+	{"a release renames the page of its check, and has a bug", scene{site: "-", former: "+-"}, "check:site worse after 7"},
+	{"the same release without the bug, which needs a second", scene{site: "--+", former: "+-"}, "check:site passed after 3"},
+	{"a typo in a check undoes nothing while its former form passes", scene{site: "-", former: "+"}, "check:site failed after 2"},
+	{"a site that was down in both forms is not worse", scene{site: "-", former: "-"}, "check:site failed after 2"},
 
 	{"a service that the change has brought down", scene{sign: "+-"}, "service#web worse after 32"},
 	{"a service that had only just started has not proven itself", scene{sign: "y-"}, "service#web failed after 2"},
@@ -181,8 +201,19 @@ func TestWhatIsWorse(t *testing.T) {
 }
 
 func TestARunWithoutAChangeAsksOnlyTheChecks(t *testing.T) {
-	tr := scene{site: "-", sign: "-", last: passedLast}.begin()
+	tr := scene{site: "-", sign: "-", last: passedLast, check: written}.begin()
 	expect(t, "the answers", tr.tell(tr.judge.Ask(t.Context())), "check:site failed after 1")
+}
+
+func TestAWrittenPatienceDelaysNoRemovalThatMayBeTheRepair(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		tr := scene{site: "---+", check: written, last: failedLast}.begin()
+		tr.judge.Begin(t.Context())
+		expect(t, "the objection", tr.judge.FindObjection(t.Context()), "")
+		expect(t, "the questions until then", tr.site.asked, 2)
+		expect(t, "the answers at the end", tr.tell(tr.judge.Ask(t.Context())), "check:site passed after 4")
+		expect(t, "what was said", strings.Join(tr.said, "\n"), "check:site fails: asking again for 5s")
+	})
 }
 
 func TestTheAnswersAfterAnUndo(t *testing.T) {

@@ -1,0 +1,61 @@
+package undo
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// Cause is why checks or services have undone a run, as far as a later manifest can take that reason away.
+// The holds of settle undo and of a lock-out have none.
+type Cause struct {
+	Worse  []string          `json:"worse"`
+	Checks map[string]string `json:"checks,omitempty"` // the sums of the checks among them, by id
+	Again  int               `json:"again,omitempty"`  // of the manifest
+	// Connected are the ids of the resources that edges connect with the held ones.
+	Connected []string `json:"connected,omitempty"`
+}
+
+// newCause returns the cause of an undo within an apply, or nil.
+func newCause(order *Order, whole *model.Manifest) *Cause {
+	if whole == nil || len(order.Worse) == 0 || order.endsLockOut() {
+		return nil
+	}
+	c := &Cause{Worse: order.Worse, Checks: map[string]string{}, Again: whole.Again}
+	for _, check := range whole.Checks {
+		if slices.Contains(order.Worse, check.ID) {
+			c.Checks[check.ID] = check.Sum
+		}
+	}
+	return c
+}
+
+// join returns the cause of the hold of two undos. It is nil unless both have one: the stricter rules win.
+func (c *Cause) join(further *Cause) *Cause {
+	if c == nil || further == nil {
+		return nil
+	}
+	joined := &Cause{Checks: map[string]string{}, Again: max(c.Again, further.Again)}
+	joined.Worse = slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.Worse, further.Worse))))
+	maps.Copy(joined.Checks, c.Checks)
+	maps.Copy(joined.Checks, further.Checks)
+	return joined
+}
+
+// listConnected returns the ids of the held resources, of all that is downstream of them, and of all that is
+// upstream of both. It leaves out those that are off or wait for a fact.
+func (h *Hold) listConnected(whole *model.Manifest) (ids []string) {
+	downstream := h.listDownstream(whole)
+	if len(downstream) == 0 {
+		return nil
+	}
+	part := model.Selection{Only: downstream}.Select(whole)
+	for i := range part.Resources {
+		r := &part.Resources[i]
+		if _, waits := r.Spec.(*model.Waiting); !waits && r.Off == "" {
+			ids = append(ids, r.ID())
+		}
+	}
+	return ids
+}
