@@ -2,8 +2,10 @@ package programs
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -60,8 +62,8 @@ func (r *resource) reverse(c *change, have state, ask model.Ask) *model.Reversal
 	if lasting == "" && c.Action == model.ActionChange && len(c.changed) == 0 && len(have[saysFormer]) == 0 {
 		lasting = "it repairs a state that no property describes"
 	}
-	if lasting != "" {
-		return &model.Reversal{Lasting: lasting}
+	if lasting != "" { // the plan that ends a hold has no proof, but needs the goal
+		return &model.Reversal{Lasting: lasting, Goal: r.sumGoal(c, have)}
 	}
 	s := model.Subject{Object: r.object, Reverser: Reverser, Detail: r.encode(proof), IsGate: len(have[saysGate]) > 0}
 	s.Account = cmp.Or(have[saysGate]...)
@@ -69,7 +71,18 @@ func (r *resource) reverse(c *change, have state, ask model.Ask) *model.Reversal
 	if c.lost != "" {
 		return &model.Reversal{Subjects: []model.Subject{s}, Lasting: "it " + c.lost, Advice: "settle restore brings back the files that a change loses"}
 	}
-	return &model.Reversal{Subjects: []model.Subject{s}}
+	return &model.Reversal{Subjects: []model.Subject{s}, Goal: r.sumGoal(c, have)}
+}
+
+// sumGoal returns Reversal.Goal for a change that does not show the declared values, because get cannot print them.
+// A correction of such a value would look like the change that was undone.
+func (r *resource) sumGoal(c *change, have state) string {
+	_, recalled := splitFormer(have[saysFormer])
+	isPlainCreation := c.Action == model.ActionCreate && len(have[saysDrift]) == 0 // a drift may name a newer commit
+	if len(recalled) == 0 && !isPlainCreation {
+		return ""
+	}
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(r.ensure()+sortJSON(value.JSON(r.Values)))))
 }
 
 // replacesSecret reports whether a change ends one of the former values that is a secret.
