@@ -35,6 +35,7 @@ var TypeKeys = []model.Property{
 	{Name: "refresh", Kind: model.Bool},
 	{Name: "undo", Kind: model.Bool},
 	{Name: "lockout", Kind: model.Bool},
+	{Name: "health", Kind: model.Bool},
 	{Name: "list", Kind: model.Bool},
 }
 

@@ -26,6 +26,7 @@ type Type struct {
 	Refresh      bool     `json:"refresh"`   // a refresh calls the program
 	Undo         bool     `json:"undo"`      // what get prints can bring an object back
 	TellsLockOut bool     `json:"-"`         // get may print @lockout
+	TellsHealth  bool     `json:"-"`         // the program knows the verb health
 	MapLines     bool     `json:"map_lines"` // maps: lines
 	Edition      int      `json:"edition"`   // of the manifest that uses the type; 0 counts as 1
 	// Packages are those that the type comes after. One of them may create the user of the program.

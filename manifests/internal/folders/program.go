@@ -20,7 +20,7 @@ func (r reader) readProgram() {
 	f := r.folder
 	name, ok := r.values["program"]
 	if !ok {
-		for _, key := range []string{"files", "maps", "needs", "run_as", "owns", "prune", "refresh", "undo", "lockout", "list"} {
+		for _, key := range []string{"files", "maps", "needs", "run_as", "owns", "prune", "refresh", "undo", "lockout", "health", "list"} {
 			if v, ok := r.values[key]; ok {
 				r.shape(key).Refuse(v.Pos, "it is about the program, and the type has none", "add program, or leave "+key+" out")
 			}
@@ -30,6 +30,7 @@ func (r reader) readProgram() {
 	t := &program.Type{Name: f.Name, File: path.Clean(name.Text), Identity: f.Identity, Prune: r.values["prune"].Bool, Refresh: r.values["refresh"].Bool}
 	t.Edition, t.MapLines, t.Undo = r.Edition, r.values["maps"].Text == "lines", r.values["undo"].Bool
 	t.TellsLockOut, t.Lister = r.values["lockout"].Bool, r.readLister()
+	t.TellsHealth = r.values["health"].Bool
 	if !f.IsShipped {
 		t.Dir = f.Dir
 	}
@@ -53,6 +54,7 @@ func (r reader) readProgram() {
 	built := r.Program(t, func(*model.Body) program.Instance { return f.Decoding })
 	f.Vocabulary.Remove, f.Vocabulary.Verbs, f.Vocabulary.Usage, f.Vocabulary.Refreshed = built.Remove, built.Verbs, built.Usage, t.Refresh
 	f.Vocabulary.ReadLockOut, f.Vocabulary.List = built.ReadLockOut, built.List
+	f.Vocabulary.ReadSigns = built.ReadSigns
 	runner := *f.Vocabulary.Type
 	runner.Decode = built.Decode
 	f.Runner = schema.NewVocabulary(&runner)

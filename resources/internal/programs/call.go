@@ -27,6 +27,7 @@ const (
 	verbRemove  = "remove"
 	verbRefresh = "refresh"
 	verbList    = "list"
+	verbHealth  = "health"
 )
 
 // The limits of get. Its time is that of a guard.
@@ -51,6 +52,9 @@ func (r *resource) get(ctx context.Context, ask model.Ask) (state, error) {
 	}
 	if ask.IsSecondLook {
 		cmd.Env = append(cmd.Env, "SETTLE_SECOND_LOOK=1")
+	}
+	if watches.find(r.object).excusesRestarts {
+		cmd.Env = append(cmd.Env, "SETTLE_WATCHED=1")
 	}
 	if len(ask.Reached) > 0 {
 		const most = 500 // the kernel limits the size of a variable

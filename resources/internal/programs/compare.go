@@ -144,6 +144,7 @@ func (r *resource) prepare(c *change, ask model.Ask) {
 		c.Read = []string{verbGet} // a resource upstream may change anything that the program reads
 	}
 	c.Make = func(ctx context.Context, stage model.Stage, effect *model.Effect) (err error) {
+		watches.beginChange(r.object, c.Action)
 		if sets {
 			err = r.converge(ctx, stage, effect, c)
 		}
@@ -151,6 +152,9 @@ func (r *resource) prepare(c *change, ask model.Ask) {
 			effect.LastState = strings.Join(toSet(append(strings.Fields(c.LastState), r.onceSecret...)), " ")
 		} else if refreshes {
 			err = r.act(ctx, stage, effect, verbRefresh, c)
+		}
+		if err == nil && r.TellsHealth {
+			watches.endChange(r.object)
 		}
 		return err
 	}

@@ -51,6 +51,7 @@ type kind struct {
 	created  sync.Map             // has each @object of the leftovers that settle has created
 	needing  []*resource          // the declared resources that need programs
 	watched  map[string]*resource // by id: the declared resources whose get may print @lockout
+	judged   map[string]*resource // by id: the declared resources whose program answers for their health
 	decoded  map[string]*resource // by id: the declared resources of a type that lists
 	ahead    ahead
 
@@ -71,6 +72,10 @@ func (r *Runner) Build(t *program.Type, instance func(*model.Body) program.Insta
 	}
 	if t.Lister != nil {
 		built.List = k.list
+	}
+	if t.TellsHealth {
+		k.judged = map[string]*resource{}
+		built.ReadSigns = k.readSigns
 	}
 	return built
 }
@@ -133,6 +138,9 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 	r.claim(b)
 	if k.TellsLockOut && !r.Absent && !b.Off {
 		k.watched[r.id] = r
+	}
+	if k.TellsHealth && !r.Absent && !b.Off {
+		k.judged[r.id] = r
 	}
 	if k.Lister != nil && !b.Off {
 		k.decoded[r.id] = r

@@ -3,6 +3,7 @@ package supervisor
 import (
 	"slices"
 
+	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/cmd/internal/run/verdict"
 	"github.com/settle-cm/settle/model"
@@ -18,10 +19,26 @@ func (s *Supervisor) reportAnswers(answers []verdict.Answer) {
 		case !a.IsSign:
 			s.reportCheck(a)
 		case !s.judge.IsWorse(a):
+			s.noteBadStart(a)
 		case !s.undoes(): // such a run reads only the signs of a lock-out
 			s.opts.Note(a.DescribeLockOut(), "repair that before you log out; with undo: auto, settle takes such a run back")
 		case s.NeedsVerdict():
 			s.reportCheck(a)
+		}
+	}
+}
+
+// noteBadStart tells of an object that its program has changed, and that is down without being worse.
+// A service needs no such note: it fails by its property steady.
+func (s *Supervisor) noteBadStart(a verdict.Answer) {
+	if a.Status() != model.CheckFailed {
+		return
+	}
+	for n := range s.opts.Project().Selected.Resources {
+		r := &s.walked.Manifest.Resources[n]
+		if r.ID() == a.ID && schedule.RunsProgram(r) && s.walked.Results[n].Status == model.Changed {
+			s.opts.Note(a.ID+" does not stay up: "+a.Err.Error(),
+				"see its logs; nothing is undone, because it did not run steadily before")
 		}
 	}
 }

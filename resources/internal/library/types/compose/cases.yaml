@@ -30,6 +30,13 @@
   verify: docker ps --format '{{.Names}}' | grep -x wiki-web-1
   drift: docker stop wiki-web-1
   then:
+    - do: | # web runs when it is first looked at, but has been restarted; its second end is final, which spares the patience
+        until docker ps --filter name=wiki-web-1 | grep -E 'Up ([0-9]{2} seconds|.*minute)'; do sleep 0.5; done
+        cp project.yaml saved; sed -i "s/command: .*trap.*/command: [sh, -c, 'sleep 3; exit 1']\n    restart: on-failure:1/" project.yaml
+        settle apply --undo auto >output 2>&1 && exit 1
+        tr -s ' \n' ' ' <output | grep 'wiki-web-1 has exited with 1 .* compose#wiki passes again' || { cat output; exit 1; }
+        mv saved project.yaml
+      stable: true
     - do: "sed -i 's/content: one/content: two/' settle.yaml; docker inspect -f '{{.State.StartedAt}}' wiki-web-1 wiki-job-1 >started"
       verify: test "$(docker inspect -f '{{.State.StartedAt}}' wiki-web-1 wiki-job-1 | grep -cxFf started)" = 1
     - do: touch image/new; tar -C image -c . | docker import - box:1
@@ -74,6 +81,7 @@
     systemctl stop docker-registry; systemd-run --unit registry docker-registry serve "$PWD/registry.yml"
     mkdir -p image/bin image/tmp; cp /bin/busybox image/bin/sh; ln -s sh image/bin/sleep; tar -C image -c . | docker import - 127.0.0.1:5001/box
     docker push 127.0.0.1:5001/box
+    sed -i '1i undo: manual' settle.yaml # spares each step the watch
   by_hand: /usr/local/sbin/docker-compose -p shop -f hand.yaml up --detach --wait; docker exec shop-db-1 sh -c 'echo kept >/data/row'
   resources: |
     - compose:

@@ -24,6 +24,7 @@ find_compose() {
 
 # The file - is standard input. It has the services of the manifest, in which $$ is a dollar.
 enter() {
+  [ -z "${inline+set}" ] || return 0 # a second call would lose the services
   find_compose
   cd "${SETTLE_PROP_directory-/}" 2>/dev/null || fail "there is no directory $SETTLE_PROP_directory"
   files=${SETTLE_PROP_files-} inline=
@@ -43,6 +44,7 @@ compose() { printf %s "$inline" | $program --ansi never --project-name "$project
 list_containers() { docker ps --quiet --filter "label=$label.project=$project" --filter "label=$label.oneoff=False" "$@"; }
 
 . "${0%/*}/containers.sh"
+. "${0%/*}/health.sh"
 . "${0%/*}/images.sh"
 . "${0%/*}/volumes.sh"
 
@@ -84,12 +86,14 @@ up() {
 
 case $1 in
 get) get ;;
+health) report_health ;;
 set)
   enter
   [ "${SETTLE_PROP_pull-}" != true ] || pull_images
   revive
   unnamed=$(note_unnamed_volumes)
   up
+  restart_ended
   note_left_volumes "$unnamed"
   await_health
   ;;
@@ -99,6 +103,7 @@ refresh)
   [ "$SETTLE_PROP_build:${SETTLE_PROP_wait-false}" = false:false ] || enter
   [ "$SETTLE_PROP_build" = false ] || up
   list_containers | grep -xF "$before" | xargs -r docker restart
+  restart_ended
   await_health
   ;;
 remove)

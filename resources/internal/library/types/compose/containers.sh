@@ -8,17 +8,26 @@ is_active() { compose config --services | grep -qxF "$1"; }
 describe() {
   xargs -r docker inspect --format '{{.Name}} {{index .Config.Labels "com.docker.compose.service"}}
     {{- ""}} {{.State.Status}}:{{with index .State "Health"}}{{.Status}}{{end}}
-    {{- ""}} {{.State.ExitCode}}:{{len .HostConfig.PortBindings}}:{{.HostConfig.RestartPolicy.Name}} {{.HostnamePath}}' | sort
+    {{- ""}} {{.State.ExitCode}}:{{len .HostConfig.PortBindings}}:{{.HostConfig.RestartPolicy.Name}}
+    {{- ""}} {{.RestartCount}} {{.HostnamePath}}' | sort
 }
 
-# A job has ended by itself with 0, and has neither a port nor a policy that would restart it.
+# is_job STATE END PLACE: a job has ended by itself with 0, and has neither a port nor a policy that would restart it.
+is_job() {
+  case $1:$2 in
+  exited:*:0:0: | exited:*:0:0:no | exited:*:0:0:on-failure) ! grep -qs '"HasBeenManuallyStopped":true' "${3%/*}/config.v2.json" ;;
+  *) return 1 ;;
+  esac
+}
+
 report_states() {
-  echo "$1" | describe | while read -r container service state end place; do
+  echo "$1" | describe | while read -r container service state end _ place; do
+    if is_job "$state" "$end" "$place"; then continue; fi
     case ${SETTLE_PROP_wait-false}:$state:$end in
     true:running:starting:* | true:running:unhealthy:*) state=${state#*:} ;;
     false:running:unhealthy:*) echo "@note=${container#/} is unhealthy; with wait: true, settle restarts it" && continue ;;
     *:running:*) continue ;;
-    *:exited:*:0:0: | *:exited:*:0:0:no | *:exited:*:0:0:on-failure) grep -qs '"HasBeenManuallyStopped":true' "${place%/*}/config.v2.json" || continue ;;
+    *:restarting:*) [ -z "${SETTLE_WATCHED-}" ] || continue ;; # it may wait for its database
     esac
     if is_active "$service"; then printf '%s\n' "@drift=${container#/} is ${state%:*}" '@lasting=it revives a container'; fi
   done

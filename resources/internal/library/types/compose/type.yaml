@@ -36,5 +36,6 @@ program: compose.sh
 undo: true
 prune: true
 refresh: true
+health: true
 needs: {programs: docker, paths: "${var.directory ?? nil}"}
 after: [service#docker, "${var.directory}"]
