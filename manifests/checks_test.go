@@ -154,3 +154,58 @@ func TestTheSumOfACheckFollowsItsValues(t *testing.T) {
 		}
 	}
 }
+
+func TestMistakesInACheckOfAURLAreRefused(t *testing.T) {
+	t.Parallel()
+	const url = "url: 'http://localhost/', "
+	for properties, want := range map[string]string{
+		"url: localhost:8080":               "url: it is no URL of a web server",
+		"url: 'http://localhost:80800/'":    "url: the port is out of range",
+		"url: 'https:///health'":            "url: the host is missing",
+		url + "command: probe":              "url: a check has command or url, not both",
+		url + "user: ana":                   "user: user is for a check with command",
+		"command: probe, status: 200":       "status: status is for a check with url",
+		url + "status: 2xx":                 "status: want an HTTP status",
+		url + "status: [200, 20]":           "status: want an HTTP status",
+		url + "status: {a: 1}":              "status: want an HTTP status",
+		url + "status: []":                  "status: the list is empty",
+		url + "contains: ''":                "contains: the text is empty",
+		url + "address: 'http://127.0.0.1'": "address: want an IP address or a name",
+		url + "address: 8080":               "address: want an IP address or a name",
+		url + "header: {'a b': c}":          `header: "a b" is no name of a header`,
+		url + `header: {A: "b\nC: d"}`:      "header: the value of A has a line break",
+		url + "header: {Host: a, host: b}":  "header: host is given twice",
+		url + "headers: {A: b}":             `did you mean "header"?`,
+		"url: 'https://a/', ca: ~/shop.crt": "ca: ",
+	} {
+		_, problems, _ := manifests.Load(checkedProject("checks: {a: {" + properties + "}}"))
+		if len(problems) != 1 {
+			t.Errorf("%s: got %v", properties, problems)
+			continue
+		}
+		if p := problems[0]; p.Column == 0 || !strings.Contains(p.Property+": "+p.Message+p.Suggestion, want) {
+			t.Errorf("%s: got %+v, want %s", properties, p, want)
+		}
+	}
+}
+
+func TestACheckOfAURLIsRenderedWithoutItsSecrets(t *testing.T) {
+	t.Parallel()
+	src, types := project("include: web/checks.yaml", map[string]string{"web/checks.yaml": `checks:
+  bare: http://localhost/?a=1&b=2
+  site: {url: "https://ana:horse@shop/", address: "::1", ca: ca.pem, status: [200], header: {Host: blog, X-Api-Key: staple}}`}, nil)
+	src.DecodeFact = resources.NewTable(resources.World{}).Fact
+	text, problems, _ := manifests.Render(src, types)
+	for _, want := range []string{`url: "http://localhost/?a=1&b=2"`, "/web/ca.pem", "Host: blog"} {
+		if !strings.Contains(string(text), want) {
+			t.Errorf("%s is missing: %v\n%s", want, problems, text)
+		}
+	}
+	if strings.Contains(string(text), "horse") || strings.Contains(string(text), "staple") {
+		t.Errorf("a secret is shown:\n%s", text)
+	}
+	src.Bytes = []byte(strings.ReplaceAll(string(text), "${redacted.***}", "x"))
+	if m, problems, _ := manifests.Load(src, types); m == nil {
+		t.Errorf("%v\n%s", problems, text)
+	}
+}

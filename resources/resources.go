@@ -139,6 +139,7 @@ func NewTable(w World) Table {
 	runner := programs.New(pinned.export(env), w.Environ)
 	ownFacts := &fact.Options{Disk: env.Disk, StateDir: w.StateDir, Query: exec.Queries(commands), Mode: file.DecodeMode}
 	checks := exec.Checks(commands)
+	checks.Probe = (&fetch.Client{Open: files.OpenSource}).Probe
 	decodeReader := func(b *model.Body) model.Spec {
 		if b.Type == model.CheckType {
 			return checks.Decode(b)

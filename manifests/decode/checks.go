@@ -32,10 +32,10 @@ func (d *decoder) decodeChecks(f file, prefix string) {
 		return
 	}
 	if declared.Kind != yaml.MappingNode {
-		f.Refuse(d.sink, declared, "want a map of names under checks, got "+parse.Describe(declared), "write each on a line of its own: NAME: COMMAND")
+		f.Refuse(d.sink, declared, "want a map of names under checks, got "+parse.Describe(declared), "write each on a line of its own: NAME: COMMAND, or NAME: URL")
 		return
 	}
-	v := schema.NewCheckVocabulary(d.decodeCommandOfCheck)
+	v := schema.NewCheckVocabulary(d.decodeQuestion)
 	for key, under := range parse.Pairs(declared) {
 		frame := eval.Frame{File: f.File, Dir: f.base.Dir, Scope: f.scope, Item: f.scope.ItemIn(f.File), MayBeOff: f.off != ""}
 		name, found, ok := d.env.ReadName(frame.In("checks"), key, false)
@@ -45,22 +45,28 @@ func (d *decoder) decodeChecks(f file, prefix string) {
 		if !ok || !d.sink.Spend(f.Pos(key), budget.Resources, 1) {
 			continue
 		}
-		if under.Kind != yaml.MappingNode {
+		isBare := under.Kind != yaml.MappingNode
+		if isBare {
 			command := &yaml.Node{Kind: yaml.ScalarNode, Value: "command", Line: key.Line, Column: key.Column}
 			under = &yaml.Node{Kind: yaml.MappingNode, Content: []*yaml.Node{command, under}}
 		}
 		body := d.resetBody(model.Ref{Type: v.Name, Name: name.Text}, name.Pos, f.base)
 		frame.Ref, frame.MayBeOff, frame.ID = &body.Ref, false, model.CheckPrefix+prefix+name.Text
 		r := resource{found: found, off: f.off, waiting: waiting{deciding: f.waits}}
-		d.decodeCheck(frame, outline.Item{Type: v, Properties: under}, &r)
+		d.decodeCheck(frame, outline.Item{Type: v, Properties: under}, &r, isBare)
 	}
 }
 
 // decodeCheck decodes the check in the body as a resource is decoded, and adds it unless it is off.
-func (d *decoder) decodeCheck(frame eval.Frame, item outline.Item, r *resource) {
+// isBare says that the check is written as its command or its URL alone.
+func (d *decoder) decodeCheck(frame eval.Frame, item outline.Item, r *resource, isBare bool) {
 	body, since, unread := &d.body, d.sink.Mark(), d.env.MarkReads()
 	d.readProperties(frame, item, body, r)
 	d.env.DropUnset(body.Values)
+	if url, ok := takeForURL(body.Values["command"]); ok && isBare {
+		delete(body.Values, "command")
+		body.Values["url"] = url
+	}
 	if r.off != "" {
 		delete(body.Values, "when")
 	}
@@ -127,14 +133,40 @@ func (d *decoder) addCheck(c entry.Check) {
 	}
 }
 
-// decodeCommandOfCheck lets the program decode the command, as that of a fact.
-func (d *decoder) decodeCommandOfCheck(b *model.Body) model.Spec {
+// takeForURL returns a command line as a URL, with its values. It returns false for a line that begins otherwise.
+func takeForURL(command model.Value) (model.Value, bool) {
+	text := model.Fill(command.Text, command.Placeholders.Each(), func(p model.Placeholder) string { return p.Text })
+	return model.Value{Pos: command.Pos, Text: strings.TrimSpace(text), Quoted: true}, webURL().MatchString(text)
+}
+
+var webURL = model.Pattern(`^(?i)https?://`)
+
+// decodeQuestion refuses properties that do not go together, and lets the program decode the command or the URL.
+func (d *decoder) decodeQuestion(b *model.Body) model.Spec {
 	if b.Values["passes"].Int > maxPasses {
 		b.Refuse("passes", fmt.Sprintf("a check is asked at most %d times in a row", maxPasses), "write a smaller number")
 	}
-	if !b.Has("command") {
-		b.Refuse("", "a check needs a command", "write command: and one that exits 0 when all is well")
-		return nil
+	switch {
+	case b.Has("command") && b.Has("url"):
+		b.Refuse("url", "a check has command or url, not both", "drop one of them, or write two checks")
+	case b.Has("command"):
+		refuseProperties(b, schema.PropertiesOfURLChecks, "url")
+	case b.Has("url"):
+		refuseProperties(b, schema.PropertiesOfCommandChecks, "command")
+	default:
+		b.Refuse("", "a check needs a command or a url", "write url:, or command: with one that exits 0 when all is well")
+	}
+	if _, isURL := takeForURL(b.Values["command"]); isURL {
+		b.Warn("command", "a URL is no program, so the check always fails", "write url: in place of command:")
 	}
 	return d.decodeReader(b)
+}
+
+// refuseProperties refuses the properties of the other kind of check.
+func refuseProperties(b *model.Body, properties []string, kind string) {
+	for _, property := range properties {
+		if b.Has(property) {
+			b.Refuse(property, property+" is for a check with "+kind, "drop it")
+		}
+	}
 }

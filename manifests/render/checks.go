@@ -34,7 +34,8 @@ func renderChecks(in Input) *yaml.Node {
 		} else if c.HasCovers {
 			body.Values["undo"] = model.Value{Text: "false"}
 		}
-		if body.Dir != in.Dir && !body.Has("cwd") && !body.Has("user") {
+		startsBesideItsFile := body.Has("command") && !body.Has("cwd") && !body.Has("user")
+		if body.Dir != in.Dir && startsBesideItsFile {
 			body.Values["cwd"] = model.Value{Text: body.Dir, Quoted: true}
 		}
 		name := textNode(escape(strings.TrimPrefix(c.ID, model.CheckPrefix)), true)

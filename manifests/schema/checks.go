@@ -8,19 +8,32 @@ import (
 
 // CheckProperties are the keys of a check under checks.
 var CheckProperties = slices.Concat([]model.Property{
-	{Name: "command", Kind: model.CommandLine, Meaning: "a command that changes nothing, and exits 0 when all is well", Example: "curl -fsS http://localhost/health"},
+	{Name: "command", Kind: model.CommandLine, Meaning: "a command that changes nothing, and exits 0 when all is well", Example: "pg_isready -q"},
+	{Name: "url", Kind: model.Line, Meaning: "in place of command: a URL that settle requests, following redirects", Example: "http://localhost/health"},
+	{Name: "status", Kind: model.AnyValue, Default: "any 2xx", Meaning: "the HTTP status with which the check passes, or a list of them; a listed redirect is not followed", Example: "[200, 401]"},
+	{Name: "contains", Kind: model.Text, Meaning: "a text that the first MiB of the answer must contain", Example: "Welcome"},
+	{Name: "header", Kind: model.TextMap, Meaning: "headers of the request; they do not follow a redirect to another host", Example: "{Accept: application/json}"},
+	{Name: "ca", Kind: model.Line, Path: true, Default: "the authorities of the machine", Meaning: "a PEM file with the certificates to trust", Example: "/etc/ssl/certs/shop.crt"},
+	{Name: "address", Kind: model.Line, Meaning: "connect to this IP address or name, with an optional port, whatever host the URL or a redirect names", Example: "127.0.0.1"},
+	{Name: "timeout", Kind: model.Duration, Default: "10s for a URL, 5m for a command", Meaning: "limit for one answer", Example: "30s"},
 	{Name: "tries", Kind: model.Count, Default: "1", Meaning: "number of attempts before the check counts as failed", Example: "3"},
 	{Name: "try_sleep", Kind: model.Duration, Default: "1s", Meaning: "pause between attempts", Example: "5s"},
 	{Name: "passes", Kind: model.Count, Default: "1", Meaning: "how many good answers in a row the check needs, at most 100", Example: "5"},
 	{Name: "when", Kind: model.Condition, Meaning: "a condition that says which machines the check is for", Example: `host.family == "debian"`},
 	{Name: "covers", Kind: model.Refs, Default: "the run, or the instance", Meaning: "what goes back when the check has become worse, with what that requires or subscribes to", Example: "service#nginx"},
 	{Name: "undo", Kind: model.Bool, Default: "true", Meaning: "with false, the check undoes nothing; it still fails the run and holds removals back. Use that for a check of another host", Example: "false"},
-	{Name: "patience", Kind: model.Duration, Default: "30s", Meaning: "how long settle keeps asking a check that has become worse, before it undoes", Example: "2m"},
-	{Name: "sensitive", Kind: model.Bool, Default: "false", Meaning: "show neither the command nor its output", Example: "true"},
+	{Name: "patience", Kind: model.Duration, Default: "30s", Meaning: "how long settle keeps asking a check that has become worse, before it undoes; if written out, after each run with a change", Example: "2m"},
+	{Name: "sensitive", Kind: model.Bool, Default: "false", Meaning: "show neither the command, its output nor the URL", Example: "true"},
 	{Name: "returns", Kind: model.Codes, Default: "[0]", Meaning: "exit codes with which the check passes", Example: "[0, 1]"},
 }, slices.DeleteFunc(slices.Clone(FactProperties), func(p model.Property) bool {
-	return !slices.Contains([]string{"user", "timeout", "provider", "shell", "cwd", "environment"}, p.Name)
+	return !slices.Contains([]string{"user", "provider", "shell", "cwd", "environment"}, p.Name)
 }))
+
+// The properties that only one kind of check has.
+var (
+	PropertiesOfURLChecks     = []string{"status", "contains", "header", "ca", "address"}
+	PropertiesOfCommandChecks = []string{"returns", "user", "provider", "shell", "cwd", "environment"}
+)
 
 // NewCheckVocabulary returns the vocabulary of checks. It has the name of their key, which explain knows.
 func NewCheckVocabulary(decode func(*model.Body) model.Spec) *Vocabulary {
@@ -29,6 +42,21 @@ func NewCheckVocabulary(decode func(*model.Body) model.Spec) *Vocabulary {
 
 // describeChecks returns the schema of the key checks.
 func describeChecks() object {
-	check := list(describeKind(&CheckProperties[0]), closed(describeKeys(CheckProperties), "required", list("command")))
+	without := func(other string, its []string) object {
+		properties := describeKeys(CheckProperties)
+		for _, name := range append([]string{other}, its...) {
+			delete(properties, name)
+		}
+		return properties
+	}
+	ofURL := without("command", PropertiesOfCommandChecks)
+	status := orExpression(object{"type": "integer", "minimum": 200, "maximum": 599})
+	ofURL["status"] = withText(object{"anyOf": list(status, object{"type": "array", "items": status, "minItems": 1})},
+		Find(CheckProperties, "status").Meaning)
+	check := list(
+		describeKind(&CheckProperties[0]),
+		closed(without("url", PropertiesOfURLChecks), "required", list("command")),
+		closed(ofURL, "required", list("url")),
+	)
 	return object{"type": list("object", "null"), "additionalProperties": object{"anyOf": check}}
 }

@@ -9,10 +9,10 @@ import (
 	"github.com/settle-cm/settle/resources/internal/check"
 )
 
-// Checks returns the functions that decode and restore the command of a check.
+// Checks returns the options of checks, without the function that asks a URL.
 func Checks(opts Options) check.Options {
 	w := &world{Options: opts}
-	return check.Options{DecodeCommand: w.decodeCheck, RestoreCommand: w.restoreCheck}
+	return check.Options{DecodeCommand: w.decodeCheck, RestoreCommand: w.restoreCheck, Settled: (&command{w: w}).settled}
 }
 
 func (w *world) decodeCheck(b *model.Body) (check.Ask, check.Command) {

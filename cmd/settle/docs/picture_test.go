@@ -74,14 +74,15 @@ func runOnWebServer(t *testing.T, manifest, script string) string {
 		t.Fatalf("copy settle: %v: %s", err, out)
 	}
 	m.RequirePackages(t, "nginx")
-	manifest = strings.ReplaceAll(manifest, "localhost:8080", fmt.Sprintf("127.0.0.1:%d", loopback.Port(t)))
+	address := fmt.Sprintf("127.0.0.1:%d", loopback.Port(t))
+	manifest = strings.ReplaceAll(manifest, "localhost:8080", address)
 	m.Shell(t, installNginx+" && cp "+m.Write(t, "settle.yaml", manifest)+" /root")
 	var transcript strings.Builder
 	for line := range strings.Lines(script) { // without the log, which a terminal does not show
 		output, _ := m.Run(t, "sh", "-c", "cd /root; export PATH=/share:$PATH LC_ALL=C.UTF-8 TERM=xterm CLICOLOR_FORCE=1; exec 2>/dev/null; "+line)
 		transcript.WriteString("$ " + line + output)
 	}
-	return transcript.String()
+	return strings.ReplaceAll(transcript.String(), address, "localhost:8080")
 }
 
 // palette maps the colour codes of a terminal to the colours of a dark theme.

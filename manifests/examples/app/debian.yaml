@@ -3,7 +3,7 @@ vars:
   tls: /etc/ssl
 resources:
   - package:
-      - tools: {package: [git, python3-venv, openssl, cron, ufw, curl], recommends: false}
+      - tools: {package: [git, python3-venv, openssl, cron, ufw], recommends: false}
       - postgresql: {recommends: false, before: service#postgresql}
       - nginx: {recommends: false}
   - ufw_rule:

@@ -20,7 +20,9 @@ facts:
 # The page goes through nginx, and reads from the database. A run that breaks it takes itself back.
 checks:
   page:
-    command: curl -fsS --max-time 10 --cacert ${var.tls}/certs/shop.crt --resolve ${var.domain}:443:127.0.0.1 https://${var.domain}/
+    url: https://${var.domain}/
+    address: 127.0.0.1
+    ca: ${var.tls}/certs/shop.crt
     tries: 10
     try_sleep: 500ms
 resources:

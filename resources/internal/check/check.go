@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/fetch"
 )
 
 // Ask asks a check once. The check passes with a Reading without an error.
@@ -15,14 +16,21 @@ type Ask = func(context.Context) model.Reading
 type Options struct {
 	DecodeCommand  func(*model.Body) (Ask, Command)
 	RestoreCommand func(Command) Ask
+	Probe          func(context.Context, fetch.Probe) error
+	Settled        func(path string) string // returns a path of the project as it is in every run
 }
 
 // Decode returns the Spec of a check. The loader has checked that its properties go together.
 func (o *Options) Decode(b *model.Body) model.Spec {
-	ask, command := o.DecodeCommand(b)
-	s := &spec{ask: ask}
-	if !b.Bool("sensitive") {
-		s.form = command.listFields().encode()
+	var s *spec
+	if b.Has("command") {
+		ask, command := o.DecodeCommand(b)
+		s = &spec{ask: ask, form: command.listFields().encode()}
+	} else {
+		s = o.decodeURL(b)
+	}
+	if b.Bool("sensitive") {
+		s.form = nil
 	}
 	return s
 }
@@ -35,6 +43,13 @@ func (o *Options) Restore(form []byte) (model.FactReader, error) {
 	if err != nil {
 		return nil, err
 	}
+	if f.text("url") != "" {
+		probe, err := readProbe(f)
+		if err != nil {
+			return nil, err
+		}
+		return &spec{ask: o.newProbe(probe, false), form: form}, nil
+	}
 	command, err := readCommand(f)
 	if err != nil {
 		return nil, err
@@ -44,8 +59,9 @@ func (o *Options) Restore(form []byte) (model.FactReader, error) {
 
 // spec is a check. It is no resource, so no run calls Check or Run.
 type spec struct {
-	ask  Ask
-	form []byte
+	ask    Ask
+	form   []byte
+	inputs []string // as in model.About
 }
 
 func (s *spec) Read(ctx context.Context) model.Reading { return s.ask(ctx) }
@@ -53,7 +69,7 @@ func (s *spec) Read(ctx context.Context) model.Reading { return s.ask(ctx) }
 // Form implements model.StorableCheck. It is nil for a sensitive check.
 func (s *spec) Form() []byte { return s.form }
 
-func (*spec) About() model.About { return model.About{Guarded: true} }
+func (s *spec) About() model.About { return model.About{Guarded: true, Inputs: s.inputs} }
 
 func (*spec) Check(context.Context, model.Ask) (model.Decision, error) { return model.Decision{}, nil }
 

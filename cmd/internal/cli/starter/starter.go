@@ -37,6 +37,10 @@ name: %s
 # depend on the failed one.
 fail_fast: true
 
+# A check says whether the machine does its job. settle takes back a run that breaks it.
+# checks:
+#   site: http://localhost/health
+
 resources:
   # settle writes this file when it is missing or differs.
   - file:

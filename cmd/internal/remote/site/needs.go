@@ -159,20 +159,31 @@ func (i *inspector) findInputs(inputs []model.ReadPath) {
 			i.Named = append(i.Named, matches...)
 		}
 	}
-	for n := 0; i.Manifest != nil && n < len(i.Manifest.Resources); n++ {
-		r := &i.Manifest.Resources[n]
-		if r.Off != "" {
+	if i.Manifest == nil {
+		return
+	}
+	for n := range i.Manifest.Resources {
+		if r := &i.Manifest.Resources[n]; r.Off == "" {
+			i.addInputsOf(r.Spec, r.ID(), r.Pos)
+		}
+	}
+	for _, c := range i.Manifest.Checks {
+		if c.Spec != nil {
+			i.addInputsOf(c.Spec, c.ID, c.Pos)
+		}
+	}
+}
+
+// addInputsOf adds the files of the project that a resource or a check reads.
+func (i *inspector) addInputsOf(spec model.Spec, id string, pos model.Pos) {
+	for _, path := range spec.About().Inputs {
+		path, isLocal := Local(path)
+		if !isLocal {
 			continue
 		}
-		for _, path := range r.Spec.About().Inputs {
-			path, isLocal := Local(path)
-			if !isLocal {
-				continue
-			}
-			i.Named = append(i.Named, path)
-			if name, fate := i.Find(path); fate.IsNeverSent() {
-				i.Unsent = append(i.Unsent, model.Problem{Pos: r.Pos, ID: r.ID(), Advice: model.Advice{Message: name + ": " + fate.Explain()}})
-			}
+		i.Named = append(i.Named, path)
+		if name, fate := i.Find(path); fate.IsNeverSent() {
+			i.Unsent = append(i.Unsent, model.Problem{Pos: pos, ID: id, Advice: model.Advice{Message: name + ": " + fate.Explain()}})
 		}
 	}
 }
