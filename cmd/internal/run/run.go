@@ -35,6 +35,8 @@ type Progress interface {
 	// ReportResources and Times return the parts of the report that the watch has collected.
 	ReportResources(results []model.Result) []model.ResourceReport
 	Times() []model.Times
+	// Await shows that the run waits for a check, until the returned function is called.
+	Await(check string) (done func())
 	// Inform prints a message that is no part of the report.
 	Inform(message string)
 	// Insist prints a warning of the report also when the report is not shown.

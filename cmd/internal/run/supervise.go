@@ -17,7 +17,7 @@ func (r *run) newSupervisor() *supervisor.Supervisor {
 		Mode: cmp.Or(r.Undo, l.Whole.Undo, model.UndoNever), Selection: r.Selection, Rollout: r.Rollout, Login: r.Login,
 		IsPlan: r.Mode == "plan", HasSavedPlan: r.saved != nil, SkipGuards: r.SkipGuards, Again: r.Again,
 		State: l.locateState(), Journal: r.state.locked, Memory: &r.state.Memory, Report: &l.Report,
-		NewReversers: r.newReversers, PassGate: r.passGate, Inform: r.show.Inform,
+		NewReversers: r.newReversers, PassGate: r.passGate, Inform: r.show.Inform, Await: r.show.Await,
 		Note: r.note, Warn: l.warn, Insist: func(message, suggestion string) { warnOfLoss(l, r.show, message, suggestion) },
 		Project: func() supervisor.Project {
 			return supervisor.Project{

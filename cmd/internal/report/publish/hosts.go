@@ -1,6 +1,8 @@
 package publish
 
 import (
+	"slices"
+
 	"errors"
 	"fmt"
 	"os"
@@ -14,12 +16,13 @@ import (
 type Hosts struct {
 	p       *Publisher
 	names   []string
-	isHeard []bool // by host: its events are published as they come
+	isHeard []bool   // by host: its events are published as they come
+	lines   []string // by host: its text in the progress, without a check
 }
 
 // NewHosts returns a publisher for some hosts, and publishes the first event.
 func NewHosts(o Options, names []string) *Hosts {
-	return &Hosts{p: New(o), names: names, isHeard: make([]bool, len(names))}
+	return &Hosts{p: New(o), names: names, isHeard: make([]bool, len(names)), lines: slices.Clone(names)}
 }
 
 // Begin starts to show the progress of so many hosts.
@@ -44,7 +47,12 @@ func (h *Hosts) Event(n int, e render.Event) {
 	case e.Type == render.EventRunStarted:
 		h.isHeard[n] = true
 	case e.Type == render.EventResourceStarted:
+		h.lines[n] = host + " " + e.ID
+		h.p.progress.Rename(n, h.lines[n])
+	case e.Type == render.EventCheckStarted:
 		h.p.progress.Rename(n, host+" "+e.ID)
+	case e.Type == render.EventCheckFinished:
+		h.p.progress.Rename(n, h.lines[n])
 	case e.Type == render.EventOutput && e.Line != nil:
 		h.p.progress.HadOutput(n)
 		h.p.Err.PrintOutput(h.p.Err.LinePrefix(host+" "+e.ID), []byte(*e.Line))

@@ -70,6 +70,17 @@ func (p *Publisher) continueWalk(m *model.Manifest, before pass, done map[string
 	}
 }
 
+// Await shows that the run waits for a check, until the returned function is called.
+func (p Progress) Await(check string) (done func()) {
+	check = p.run.Redact(check)
+	hide := p.progress.Await(check)
+	p.writeEvent(render.Event{Type: render.EventCheckStarted, ID: check})
+	return func() {
+		hide()
+		p.writeEvent(render.Event{Type: render.EventCheckFinished, ID: check})
+	}
+}
+
 // Inform prints a message, unless it is empty.
 func (p Progress) Inform(message string) {
 	if message != "" {

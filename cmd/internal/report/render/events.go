@@ -24,7 +24,7 @@ type Event struct {
 	Mode     string                `json:"mode,omitempty"`    // run_started
 	Manifest string                `json:"manifest,omitempty"`
 	Name     string                `json:"name,omitempty"`
-	ID       string                `json:"id,omitempty"`   // resource_started, output
+	ID       string                `json:"id,omitempty"`   // resource_started, output, check_started, check_finished
 	Line     *string               `json:"line,omitempty"` // output
 	Resource *model.ResourceReport `json:"resource,omitempty"`
 	Report   *model.Report         `json:"report,omitempty"` // run_finished, without its resources
@@ -38,6 +38,12 @@ const (
 	EventOutput           = "output"
 	EventResourceFinished = "resource_finished"
 	EventRunFinished      = "run_finished"
+)
+
+// The events around each question to a check. They may come at any time of a run.
+const (
+	EventCheckStarted  = "check_started"
+	EventCheckFinished = "check_finished"
 )
 
 // reportHead is a report without its resources, which were sent one by one.

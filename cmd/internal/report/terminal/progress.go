@@ -31,6 +31,7 @@ type Progress struct {
 
 	mu      sync.Mutex
 	running []runningResource // in the order of their start
+	checks  []runningResource // see Await
 	done    int
 	failed  int
 	total   int
@@ -184,9 +185,10 @@ func (p *Progress) silentLines(now time.Time) []string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var lines []string
-	for i := range p.running {
-		r := &p.running[i]
-		if p.hadOutput[r.n].Swap(false) {
+	awaited := p.listAwaited()
+	for i := range awaited {
+		r := &awaited[i]
+		if r.n != noResource && p.hadOutput[r.n].Swap(false) {
 			r.silence = now
 		}
 		if silent := now.Sub(r.silence); silent >= silentTime {
@@ -211,21 +213,22 @@ func (p *Progress) statusLines(now time.Time, width, rows int) []string {
 	if p.failed > 0 {
 		count += fmt.Sprintf(", %d failed", p.failed)
 	}
-	switch len(p.running) {
+	awaited := p.listAwaited()
+	switch len(awaited) {
 	case 0:
 		return nil
 	case 1:
 		if p.failed > 0 {
 			count += "; running" // "1 failed exec#a" would blame the running resource
 		}
-		return []string{p.running[0].line(count+" ", now, width)}
+		return []string{awaited[0].line(count+" ", now, width)}
 	}
 	lines := []string{columns.Shorten(count, width)}
-	shown := min(len(p.running), max(min(rows/3, maxRows)-2, 1))
-	for i := range p.running[:shown] {
-		lines = append(lines, p.running[i].line("  ", now, width))
+	shown := min(len(awaited), max(min(rows/3, maxRows)-2, 1))
+	for i := range awaited[:shown] {
+		lines = append(lines, awaited[i].line("  ", now, width))
 	}
-	if more := len(p.running) - shown; more > 0 {
+	if more := len(awaited) - shown; more > 0 {
 		lines = append(lines, columns.Shorten(fmt.Sprintf("  and %d more", more), width))
 	}
 	return lines

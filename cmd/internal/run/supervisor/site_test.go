@@ -140,6 +140,7 @@ func (silence) Watch([]model.Resource, map[string]model.Result) engine.Watch {
 }
 func (silence) ReportResources([]model.Result) []model.ResourceReport { return nil }
 func (silence) Times() []model.Times                                  { return nil }
+func (silence) Await(string) func()                                   { return func() {} }
 func (silence) Inform(string)                                         {}
 func (silence) Insist(model.Problem)                                  {}
 

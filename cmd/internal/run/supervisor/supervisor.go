@@ -40,6 +40,8 @@ type Options struct {
 	AddFirewalls func([]model.Type) []model.Type             // as in logins.Options
 	// PassGate returns an error unless the run may change the machine.
 	PassGate func(context.Context) error
+	// Await shows that the run waits for a check, until the returned function is called.
+	Await func(check string) (done func())
 	// Inform prints a message that is no part of the report.
 	Inform func(message string)
 	// Note and Warn add to the report. Insist adds a warning that is printed with --quiet too.
@@ -142,6 +144,7 @@ func (s *Supervisor) newReversers() map[string]model.Reverser {
 
 func (s *Supervisor) newJudge(last []byte) *verdict.Judge {
 	opts := verdict.Options{
+		Await: s.opts.Await,
 		Current: func() (*model.Manifest, []model.Type) {
 			return s.findWhole(), s.opts.Project().Types
 		},

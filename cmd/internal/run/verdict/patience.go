@@ -102,7 +102,7 @@ func (j *Judge) askFailed(ctx context.Context) {
 		switch a := &j.answers[i]; {
 		case !j.IsWorse(*a) && !j.hasOwnPatience(*a):
 		case !a.IsSign:
-			a.ask(ctx)
+			j.await(a.ID, func() { a.ask(ctx) })
 			j.askFormerForm(ctx, a)
 		default:
 			if at := slices.IndexFunc(signs(), func(s Answer) bool { return s.ID == a.ID }); at >= 0 {

@@ -24,6 +24,8 @@ type Options struct {
 	// HasLogin reports whether a new login tells of a lock-out. It may be that of another user.
 	HasLogin func() bool
 	Inform   func(message string)
+	// Await shows that the run waits for a check, until the returned function is called. It may be nil.
+	Await func(check string) (done func())
 
 	// Undoes says that the run has undo: auto. Only then does the judge need the other fields.
 	Undoes bool
@@ -138,9 +140,9 @@ func (j *Judge) askChecks(ctx context.Context, getsTries func(id string) bool) (
 		switch {
 		case c.Spec == nil || j.opts.Skips(c):
 		case getsTries(c.ID):
-			a.try(ctx)
+			j.await(c.ID, func() { a.try(ctx) })
 		default:
-			a.ask(ctx)
+			j.await(c.ID, func() { a.ask(ctx) })
 		}
 		j.askFormerForm(ctx, &a)
 		answers = append(answers, a)

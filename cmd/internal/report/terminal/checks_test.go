@@ -1,0 +1,27 @@
+package terminal
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestTheProgressNamesTheCheckThatAResourceWaitsFor(t *testing.T) {
+	p := NewProgress(NewConsole(&bytes.Buffer{}, Options{Color: "never"}))
+	p.Begin(2)
+	p.End() // from here on the test is the clock
+	p.Started(0, "file#site")
+	describe := func() string {
+		later := time.Now().Add(time.Minute)
+		return strings.Join(append(p.statusLines(later, 80, 24), p.silentLines(later)...), "\n")
+	}
+	done := p.Await("check:site")
+	if got := describe(); strings.Count(got, "check:site") != 2 || strings.Contains(got, "file#site") {
+		t.Errorf("while the check runs:\n%s", got)
+	}
+	done()
+	if got := describe(); strings.Count(got, "file#site") != 2 || strings.Contains(got, "check:site") {
+		t.Errorf("after the check:\n%s", got)
+	}
+}
