@@ -8,14 +8,17 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/run"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/download"
 	"github.com/settle-cm/settle/providers/journal"
 )
 
 type forgetCommand struct {
-	What     string `arg:"" optional:"" name:"ref" help:"The resource, as type#name or type#alias. With --all: the manifest."`
+	What     string `arg:"" optional:"" name:"ref" help:"The resource, as type#name or type#alias. With --all or --undo: the manifest."`
 	Manifest string `arg:"" optional:"" help:"The manifest. Default: settle.yaml."`
 	All      bool   `help:"Drop the state of all resources of the manifest."`
+	Undo     bool   `help:"Drop the records for undo of the manifest."`
 	valueFlags
 	lockFlags
 	hostFlags
@@ -27,17 +30,22 @@ func (*forgetCommand) Help() string {
 
 An instance stands for its resources, except those that another instance of the manifest shares.
 
+With --undo, it drops the records of all runs and frees their space: no earlier run can be undone, and a killed undo is not continued. A change that was undone stays held.
+
 Examples:
 
     settle forget exec#reload             in settle.yaml
     settle forget exec#reload site.yaml
-    settle forget --all site.yaml`
+    settle forget --all site.yaml
+    settle forget --undo site.yaml`
 }
 
-// Validate requires a resource or --all. kong calls it.
+// Validate requires a resource, --all or --undo. kong calls it.
 func (c *forgetCommand) Validate() error {
 	switch {
-	case !c.All && c.What == "":
+	case c.Undo && c.Manifest != "":
+		return errors.New("--undo takes a manifest and no resource")
+	case !c.All && !c.Undo && c.What == "":
 		return errors.New("missing argument: name a resource, or give --all")
 	case c.All && c.Manifest != "":
 		return errors.New("--all takes a manifest and no resource")
@@ -47,7 +55,7 @@ func (c *forgetCommand) Validate() error {
 
 func (c *forgetCommand) run(a *app) []exit.Ending {
 	path, ref := c.Manifest, c.What
-	if c.All {
+	if c.All || c.Undo {
 		path, ref = c.What, ""
 	}
 	if endings := a.relay(c.hostFlags, relayed{mode: "forget", manifest: path, values: c.valueFlags, words: slices.DeleteFunc([]string{ref}, func(word string) bool { return word == "" })}); endings != nil {
@@ -57,12 +65,17 @@ func (c *forgetCommand) run(a *app) []exit.Ending {
 	if o.end.Refused != nil {
 		return []exit.Ending{o.end}
 	}
-	if _, ok := model.ParseRef(ref); !ok && !c.All {
+	if _, ok := model.ParseRef(ref); !ok && ref != "" {
 		return a.refuseState(o, exit.Refuse(exit.Usage, "%s: %q is not a reference; write type#name", o.Report.Manifest, ref))
 	}
 	return a.change(o, c.LockTimeout, func(j *journal.Journal) error {
 		memory := j.Memory()
 		a.warnOfNameConflict(o, &memory)
+		if c.Undo {
+			if err := a.forgetRecords(undo.Locate(o.store)); err != nil || !c.All {
+				return err
+			}
+		}
 		records, known := state.Forget(ref, o.Manifest, memory)
 		dropped := state.ListForgotten(memory, records)
 		if c.All {
@@ -83,4 +96,18 @@ func (c *forgetCommand) run(a *app) []exit.Ending {
 		}
 		return nil
 	})
+}
+
+// forgetRecords drops the records for undo, and says how much space they took.
+func (a *app) forgetRecords(records undo.Store) error {
+	count, size, err := records.Drop()
+	switch {
+	case err != nil:
+		return err
+	case count == 0:
+		a.say("no records for undo to forget")
+	default:
+		a.say("dropped " + model.CountNoun(count, "record") + " for undo, " + download.Size(size))
+	}
+	return nil
 }

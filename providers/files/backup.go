@@ -32,9 +32,17 @@ func Backup(path, dir string) error {
 	if err := errors.Join(p.backUp(base, dir, path, &index), appendIndex(dir, index.text)); err != nil {
 		return fmt.Errorf("back up %s: %w", path, err)
 	}
+	if err := syncAbove(to, dir); err != nil {
+		return fmt.Errorf("back up %s: %w", path, err)
+	}
+	return nil
+}
+
+// syncAbove syncs the directories above a copy, up to the one that holds the backup dir.
+func syncAbove(to, dir string) error {
 	for at := filepath.Dir(to); len(at) >= len(filepath.Dir(dir)); at = filepath.Dir(at) {
 		if err := syncDirectory(at); err != nil {
-			return fmt.Errorf("back up %s: sync directory %s: %w", path, at, err)
+			return fmt.Errorf("sync directory %s: %w", at, err)
 		}
 	}
 	return nil

@@ -54,6 +54,20 @@ func Look(path string) (disk.State, error) {
 	return found, nil
 }
 
+// ReadRights returns the mode, owner, group and label of an entry that exists, by a path without links.
+// It is cheaper than Look.
+func ReadRights(path string) (disk.State, error) {
+	var st unix.Stat_t
+	if err := unix.Lstat(path, &st); err != nil {
+		return Look(path) // the path may be too long for one call
+	}
+	found := disk.State{Mode: uint32(st.Mode) & permissions, UID: st.Uid, GID: st.Gid}
+	if selinux.IsOn() {
+		found.Label = readLabel(path)
+	}
+	return found, nil
+}
+
 // Open opens the regular file at a path for reading.
 func Open(path string) (io.ReadCloser, error) {
 	p, base, err := openParent(path)

@@ -22,6 +22,12 @@ func Look(path string) (disk.State, error) {
 	return disk.State{}, unsupported("look at", path)
 }
 
+// ReadRights returns the mode, owner and group of an entry.
+func ReadRights(path string) (disk.State, error) { return Look(path) }
+
+// ReadFreeSpace does not know the free space.
+func ReadFreeSpace(string) (bytes int64, isKnown bool) { return 0, false }
+
 // Follow returns the path that a link leads to.
 func Follow(path string) (string, uint32, error) { return "", 0, unsupported("follow", path) }
 

@@ -161,7 +161,14 @@ func (p *purge) Run(ctx context.Context, _ model.Stage) (effect model.Effect, er
 			return effect, context.Cause(ctx)
 		}
 		var done bool
-		if err = env.BackUp(p.entries[i], &effect); err == nil {
+		if done, err = env.MoveToBackup(p.entries[i], &effect); done {
+			effect.Unchanged = false
+			continue
+		}
+		if err == nil {
+			err = env.BackUp(p.entries[i], &effect)
+		}
+		if err == nil {
 			done, err = env.Disk.Remove(p.entries[i], p.of.dir.force)
 		} else if have, lookErr := env.Disk.Look(p.entries[i]); lookErr == nil && have.Kind == disk.Missing {
 			err = nil // an earlier attempt or another program has removed it

@@ -34,6 +34,9 @@ func (f *file) addSubjects(r *model.Reversal, c *comparison, lastState string) {
 		f.w.env.AddParents(r, c.path)
 	}
 	f.w.env.AddLoss(r, s, c.have)
+	if c.remove && c.path == f.path {
+		kit.MarkRemoved(r)
+	}
 }
 
 // onlyCreates reports whether no resource decides the content of a file once it exists.
@@ -93,5 +96,6 @@ func (s *search) listSubjects() *model.Reversal {
 		have, _ := s.w.Disk.Look(path) // Describe reports the error
 		s.w.env.AddLoss(r, kit.PathSubject(path), have)
 	}
+	kit.MarkRemoved(r)
 	return r
 }

@@ -54,6 +54,11 @@ func (f *file) change(ctx context.Context, c *comparison, stage model.Stage, eff
 			return err
 		}
 	}
+	if f.backup && c.remove {
+		if done, err := f.w.env.MoveToBackup(c.path, effect); done || err != nil {
+			return err
+		}
+	}
 	if f.backup && c.showsContent && c.have.Kind != disk.Missing {
 		if err := f.w.env.BackUp(c.path, effect); err != nil {
 			return err

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
+	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/resources/internal/accounts"
 )
 
@@ -45,7 +45,8 @@ type entry struct {
 	Kind       disk.Kind         `json:"kind"`
 	Target     []byte            `json:"target,omitempty"` // it need not be UTF-8
 	Digest     string            `json:"digest,omitempty"`
-	Copy       string            `json:"copy,omitempty"` // the name of the file that holds a large content
+	Copy       string            `json:"copy,omitempty"`     // the name of the file that holds a large content
+	IsOriginal bool              `json:"original,omitempty"` // Copy is the removed file itself
 	Attributes map[string][]byte `json:"attributes"`
 	Above      []rights          `json:"above,omitempty"` // its directories, the nearest first: a package may take them along
 }
@@ -79,7 +80,7 @@ func (e *Env) describePath(_ context.Context, s model.Subject, dir string) (d mo
 	case have.Size > maxKeptBytes:
 		d.Lasting = fmt.Sprintf("it was larger than %d MiB", maxKeptBytes>>20)
 	default:
-		d.Lasting, err = e.keepContent(s.Name, have.Size, dir, &was, &content)
+		d.Lasting, err = e.keepContent(s, have.Size, dir, &was, &content)
 	}
 	if d.Lasting != "" { // it never returns, so its version may stand for its content
 		was.Digest = fmt.Sprint(have.Inode, have.Changed)
@@ -94,7 +95,7 @@ func (e *Env) describePath(_ context.Context, s model.Subject, dir string) (d mo
 	}
 	was.rights, was.Attributes = readRights(have), e.Disk.Attributes(s.Name)
 	for at := filepath.Dir(s.Name); at != filepath.Dir(at); at = filepath.Dir(at) {
-		above, err := e.Disk.Look(at)
+		above, err := files.ReadRights(at)
 		if err != nil {
 			return d, err
 		}
@@ -106,9 +107,8 @@ func (e *Env) describePath(_ context.Context, s model.Subject, dir string) (d mo
 }
 
 // keepContent notes the digest of a file. With a dir, it puts the content into small, or into a file there.
-// That is never a link: write: in_place would change it.
-func (e *Env) keepContent(path string, size int64, dir string, was *entry, small io.Writer) (lasting string, err error) {
-	from, err := e.Disk.Open(path)
+func (e *Env) keepContent(s model.Subject, size int64, dir string, was *entry, small io.Writer) (lasting string, err error) {
+	from, err := e.Disk.Open(s.Name)
 	if err != nil {
 		return "settle could not read it", nil // one may remove a file without the right to read it
 	}
@@ -120,17 +120,7 @@ func (e *Env) keepContent(path string, size int64, dir string, was *entry, small
 		was.Digest, err = Digest(io.TeeReader(from, small))
 		return "", err
 	}
-	to, err := os.CreateTemp(dir, "content-")
-	if err != nil {
-		return "", err
-	}
-	was.Copy = filepath.Base(to.Name())
-	was.Digest, err = Digest(io.TeeReader(from, to))
-	if err := errors.Join(err, to.Sync(), to.Close(), syncDirectory(dir)); err != nil {
-		_ = os.Remove(to.Name()) // the disk may be full
-		return "", fmt.Errorf("keep a copy of %s: %w", path, err)
-	}
-	return "", nil
+	return "", keepLarge(s, from, dir, was)
 }
 
 func syncDirectory(path string) error {

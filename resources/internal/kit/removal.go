@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/settle-cm/settle/model"
 	"github.com/settle-cm/settle/model/disk"
@@ -33,10 +34,17 @@ func (e *Env) ProveFile(path, digest string, hasSecret bool) string {
 // ProveLink returns the proof of a link for RemovePath.
 func (e *Env) ProveLink(path, target string) string { return e.Sum("link", path, target) }
 
+type digestBuffer [32 << 10]byte
+
+// digestBuffers spares a record three new buffers for each small file.
+var digestBuffers = sync.Pool{New: func() any { return new(digestBuffer) }}
+
 // Digest returns the SHA-256 of a content in hex.
 func Digest(r io.Reader) (string, error) {
 	h := sha256.New()
-	_, err := io.Copy(h, r)
+	buffer, _ := digestBuffers.Get().(*digestBuffer)
+	defer digestBuffers.Put(buffer)
+	_, err := io.CopyBuffer(h, struct{ io.Reader }{r}, buffer[:]) // the WriteTo of a file would make its own buffer
 	return hex.EncodeToString(h.Sum(nil)), err
 }
 
@@ -70,6 +78,7 @@ func (r *removal) Check(_ context.Context, ask model.Ask) (model.Decision, error
 		s := PathSubject(r.Name)
 		s.HasSecret, d.Reversal = v.hasSecret, &model.Reversal{}
 		r.env.AddLoss(d.Reversal, s, disk.State{Size: v.Size}) // a directory is empty by then
+		MarkRemoved(d.Reversal)
 	}
 	d.LacksBackup = v.hasSecret && !r.Backup
 	if v.Remains != "" {
@@ -93,11 +102,18 @@ func (r *removal) Run(context.Context, model.Stage) (effect model.Effect, err er
 	if v.Remains != "" {
 		err = r.env.Disk.Sweep(r.Name)
 	}
-	if err == nil && v.Kind != disk.Missing && (r.Backup || !v.hasSecret) {
+	was := r.remember(&v)
+	effect.Undo = func(context.Context) error { return r.putBack(was) }
+	needsBackup := v.Kind != disk.Missing && (r.Backup || !v.hasSecret)
+	if err == nil && needsBackup && r.isAsJudged(&v) {
+		if done, err := r.env.MoveToBackup(r.Name, &effect); done || err != nil {
+			return effect, err
+		}
+	}
+	if err == nil && needsBackup {
 		err = r.env.BackUp(r.Name, &effect)
 	}
-	was := r.remember(&v)
-	if now, _ := r.env.Disk.Look(r.Name); err == nil && (now.Inode != v.Inode || now.Changed != v.Changed) {
+	if err == nil && !r.isAsJudged(&v) {
 		err = fmt.Errorf("remove %s: %w", r.Name, disk.ErrChangedMeanwhile)
 	}
 	switch {
@@ -111,8 +127,12 @@ func (r *removal) Run(context.Context, model.Stage) (effect model.Effect, err er
 	default:
 		effect.Began, err = r.env.Disk.Remove(r.Name, false)
 	}
-	effect.Undo = func(context.Context) error { return r.putBack(was) }
 	return effect, err
+}
+
+func (r *removal) isAsJudged(v *finding) bool {
+	now, _ := r.env.Disk.Look(r.Name)
+	return now.Inode == v.Inode && now.Changed == v.Changed
 }
 
 // remember returns the entry that is about to go. A small content stays in memory, so that a secret needs no

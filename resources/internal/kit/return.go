@@ -244,6 +244,13 @@ func (r *pathReturn) put(have disk.State, effect *model.Effect) error {
 		}
 	}
 	want := r.give(r.Name, r.was.rights, have, effect)
+	if r.was.IsOriginal && have.Kind == disk.Missing {
+		done, err := r.linkBack(want)
+		effect.Began = effect.Began || done
+		if done || err != nil {
+			return err
+		}
+	}
 	was := want.describe(r.was.Kind)
 	was.Target = string(r.was.Target)
 	was.Content = r.writeContent

@@ -40,6 +40,7 @@ func PathSubject(path string) model.Subject {
 const (
 	WrittenInPlace = "in_place" // its content returns in place too
 	HoldsData      = "data"     // settle only creates the file, and it stays when a program has written to it
+	Removed        = "removed"  // the change only removes it
 )
 
 // The most that an undo keeps of one file or one removed tree.

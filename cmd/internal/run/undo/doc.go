@@ -20,5 +20,7 @@
 //	What does a hold have?                                     hold.go
 //	When does a hold end?                                      lift.go
 //	Which run does settle undo take next?                      next.go
+//	What does an undo hide, without the secrets of its run?    secrets.go
+//	Which records go when the disk is nearly full?             space.go
 //	What does the format settle.undo/v1 have?                  entry.go
 package undo

@@ -13,19 +13,20 @@ const format = "settle.undo/v1"
 
 // entry is one line of a record. Only new keys may be added.
 type entry struct {
-	Format    string              `json:"format,omitempty"`
-	Start     *start              `json:"start,omitempty"`
-	Items     []*item             `json:"items,omitempty"`
-	Edges     map[string][]string `json:"edges,omitempty"`
-	Creations []creations         `json:"creations,omitempty"`
-	Step      *step               `json:"step,omitempty"`
-	Secrets   []string            `json:"secrets,omitempty"`
-	Mixed     []int               `json:"mixed,omitempty"` // see item.isMixed
-	End       *end                `json:"end,omitempty"`
-	Seal      *seal               `json:"seal,omitempty"`
-	Undo      *Order              `json:"undo,omitempty"`
-	Chosen    []int               `json:"chosen,omitempty"` // the items of that undo
-	Undone    *undone             `json:"undone,omitempty"`
+	Format       string              `json:"format,omitempty"`
+	Start        *start              `json:"start,omitempty"`
+	Items        []*item             `json:"items,omitempty"`
+	Edges        map[string][]string `json:"edges,omitempty"`
+	Creations    []creations         `json:"creations,omitempty"`
+	Step         *step               `json:"step,omitempty"`
+	Secrets      []string            `json:"secrets,omitempty"`
+	OmitsSecrets bool                `json:"omits_secrets,omitempty"` // see Record.lacksSecrets
+	Mixed        []int               `json:"mixed,omitempty"`         // see item.isMixed
+	End          *end                `json:"end,omitempty"`
+	Seal         *seal               `json:"seal,omitempty"`
+	Undo         *Order              `json:"undo,omitempty"`
+	Chosen       []int               `json:"chosen,omitempty"` // the items of that undo
+	Undone       *undone             `json:"undone,omitempty"`
 }
 
 // start is written by each run before its first change.
@@ -117,7 +118,12 @@ func (r *Record) replayStep(s *step) {
 		r.items[n].own = ""
 	}
 	for _, n := range s.Secret {
-		r.items[n].HasSecret = true
+		if !slices.Contains(s.Hidden, n) {
+			r.items[n].HasSecret = true
+		}
+	}
+	for _, n := range s.Hidden {
+		r.items[n].isHidden = true
 	}
 }
 

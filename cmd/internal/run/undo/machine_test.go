@@ -59,6 +59,9 @@ type machine struct {
 	runs    int
 	secrets []string
 
+	readFree func() int64 // the free space of the disk; nil if that is not known
+	told     []string     // the notes of the resources that have acted
+
 	fails, keeps string // the ids of the objects whose return fails, or is refused to protect data
 	notes        bool   // each return has a note
 	onReturn     func()
@@ -187,6 +190,7 @@ func declare(hash string, changes []change) *model.Manifest {
 // check returns the result of a change before it acts.
 func (c *change) check() model.Result {
 	o := model.Result{ID: c.id, Status: model.WouldRun, Pending: true, Change: model.Change{DiffSum: c.from + ">" + c.to}}
+	o.Diff = "--- a\n+++ b\n@@ -1 +1 @@\n-" + c.from + "\n+" + c.to + "\n"
 	o.Reversal = &model.Reversal{Lasting: c.lasting}
 	switch s := c.subject(); {
 	case c.isRefresh:
@@ -222,6 +226,14 @@ func (m *machine) newRecorder(run string, manifest *model.Manifest) *undo.Record
 		Store: m.store(), Run: run, Reversers: m.reversers, Creations: m.journal.Memory().Creations, Redact: hide,
 		Start:   func() map[string]bool { return map[string]bool{"check:site": true} },
 		Current: func() (*model.Manifest, []string) { return manifest, m.secrets },
+
+		ReadHold: m.state.ReadHold,
+		ReadFreeSpace: func(string) (int64, bool) {
+			if m.readFree == nil {
+				return 0, false
+			}
+			return m.readFree(), true
+		},
 	}
 	open, err := m.store().FindOpen()
 	m.must(err)
@@ -255,6 +267,7 @@ func (m *machine) act(run string, changes ...change) *undo.Recorder {
 			m.values[c.forAnother] = "brought along"
 		}
 		m.must(recorder.Conclude(ctx, pending, &o, len(o.Traces)))
+		m.told = append(m.told, o.Notes...)
 	}
 	return recorder
 }

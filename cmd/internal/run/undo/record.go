@@ -12,7 +12,7 @@ import (
 type Record struct {
 	Runs    []string
 	Before  map[string]bool // what passed before the first change, by id; nil when the next run has to ask
-	Secrets []string
+	Secrets []string        // those that its names and commands spell out; a record of 0.4 has all of its run
 	Verdict Verdict
 
 	hash      string    // of the manifest of the last run
@@ -31,6 +31,8 @@ type Record struct {
 	endedAt   time.Time
 	owed      []int // the refreshes that have failed in that undo
 	hasFailed bool  // any of its steps has failed
+
+	lacksSecrets bool // another process has written it, and had secrets that an undo may show
 
 	laterPins map[string]string // as of findPins, from the later runs that settle undo has passed
 
@@ -55,7 +57,8 @@ type step struct {
 	Subscribers []string       `json:"subscribers,omitempty"`
 	Followers   []string       `json:"followers,omitempty"` // of a removal: the declared resources that have waited for it
 	Items       []int          `json:"items,omitempty"`
-	Secret      []int          `json:"secret,omitempty"`  // those of Items in which it replaces a secret
+	Secret      []int          `json:"secret,omitempty"`  // the items in which it replaces a secret, and most of Hidden
+	Hidden      []int          `json:"hidden,omitempty"`  // the items that may show a secret, although it replaces none
 	Objects     []model.Object `json:"objects,omitempty"` // whose records of creation it may change; see resolver
 	Lasting     string         `json:"lasting,omitempty"`
 	Pins        []string       `json:"pins,omitempty"` // as in model.Resource
@@ -86,10 +89,11 @@ type item struct {
 	Former   model.Description `json:"former"`
 	Restarts map[string]bool   `json:"restarts,omitempty"` // as in model.Resource
 
-	after   string // its sum after the run; "" when that is not known
-	own     string // of a file: its sum after its last step
-	isMixed bool   // something else than its steps has changed the file too
-	isBack  bool
+	after    string // its sum after the run; "" when that is not known
+	own      string // of a file: its sum after its last step
+	isMixed  bool   // something else than its steps has changed the file too
+	isBack   bool
+	isHidden bool // see step.Hidden
 }
 
 // isContent reports whether the return of the item may overwrite what someone else has written.
@@ -111,15 +115,6 @@ func (it *item) hadSecret() bool {
 }
 
 func (it *item) hadSecretFile() bool { return it.hadSecret() && it.Kind == model.ObjectPath }
-
-// mayShowSecret reports whether the item's step needs the secrets of the run. A program may print any of them.
-func (it *item) mayShowSecret(redact func(string) string) bool {
-	if it.Kind != model.ObjectPath {
-		return it.Kind != model.ObjectUser && it.Kind != model.ObjectGroup
-	}
-	text := it.Name + "\n" + string(it.Former.State)
-	return redact(text) != text
-}
 
 // readSum returns the sum of the object as it is now.
 func (it *item) readSum(ctx context.Context, reversers map[string]model.Reverser) (string, error) {

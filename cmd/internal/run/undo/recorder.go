@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 	"unicode/utf8"
@@ -23,8 +24,10 @@ type Recorder struct {
 	// Start returns what passed before the first change.
 	Start func() map[string]bool
 	// Current returns the whole manifest and its secrets, which change from pass to pass.
-	Current func() (whole *model.Manifest, secrets []string)
-	Redact  func(string) string // hides these secrets
+	Current       func() (whole *model.Manifest, secrets []string)
+	Redact        func(string) string // hides these secrets
+	ReadHold      func() []byte
+	ReadFreeSpace func(dir string) (bytes int64, isKnown bool)
 
 	mu        sync.Mutex
 	record    *Record // nil before the first step, unless an earlier run has passed its own
@@ -34,6 +37,8 @@ type Recorder struct {
 	former    map[model.Object][]*model.Creation
 	indexed   *model.Manifest
 	byID      map[string]*model.Resource // of indexed
+	spares    []spare
+	notes     []string // for the next resource that ends
 }
 
 type itemKey struct {
@@ -86,13 +91,23 @@ func (c *Recorder) Intend(ctx context.Context, walked *model.Manifest, n int, ch
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if err := c.begin(); err != nil {
-		return Pending{}, err
+		return Pending{}, c.addNotes(err)
 	}
 	if err := c.addStep(ctx, walked, n, checked, left); err != nil {
 		c.index()
-		return Pending{}, err
+		return Pending{}, c.addNotes(err)
 	}
+	c.makeRoom() // the change itself needs space too
 	return Pending{len(c.record.steps) - 1, true}, nil
+}
+
+// addNotes adds the notes to the error of a resource that does not act.
+func (c *Recorder) addNotes(err error) error {
+	for _, note := range c.notes {
+		err = fmt.Errorf("%w; %s", err, note)
+	}
+	c.notes = nil
+	return err
 }
 
 func (c *Recorder) addStep(ctx context.Context, walked *model.Manifest, n int, checked *model.Result, left []model.Object) error {
@@ -102,11 +117,7 @@ func (c *Recorder) addStep(ctx context.Context, walked *model.Manifest, n int, c
 	if err := c.describeAll(ctx, e, r, checked); err != nil {
 		return err
 	}
-	// As far as it can, the state stays free of present secrets.
-	if slices.ContainsFunc(e.Items, func(it *item) bool { return it.mayShowSecret(c.Redact) }) {
-		isRecorded := func(secret string) bool { return slices.Contains(c.record.Secrets, secret) }
-		e.Secrets = slices.DeleteFunc(slices.Clone(secrets), isRecorded)
-	}
+	c.noteSecrets(e, r, checked, secrets)
 	c.link(e, walked, n)
 	noteRestarts(e.Items, walked)
 	e.Step.Followers = listFollowers(walked, n)
@@ -126,8 +137,11 @@ func (c *Recorder) begin() error {
 	if c.hasBegun {
 		return nil
 	}
+	held := strings.TrimSuffix(cmp.Or(DecodeHold(c.ReadHold()), &Hold{}).Record, openSuffix)
+	c.spares = c.Store.listSpares(held)
+	c.makeRoom()
 	if c.record == nil {
-		created, err := c.Store.create(c.Run)
+		created, err := c.Store.create(c.Run, held)
 		if err != nil {
 			return fmt.Errorf("create the record for undo in %s: %w", c.Store, model.WithoutPath(err))
 		}
@@ -222,6 +236,12 @@ func (c *Recorder) describe(ctx context.Context, e *entry, r *model.Resource, s 
 		isOfEarlierStep := n < len(c.record.items)
 		if isOfEarlierStep && c.isMixed(ctx, n) {
 			e.Mixed = append(e.Mixed, n)
+		}
+		if e.Step.Removes {
+			return n, nil
+		}
+		if err := c.record.detach(c.findItem(e, n)); err != nil {
+			return 0, fmt.Errorf("record %s for undo: %w", s.Object, err)
 		}
 		return n, nil
 	}
@@ -338,6 +358,13 @@ func (c *Recorder) Conclude(ctx context.Context, p Pending, o *model.Result, tra
 		if n, ok := c.described[itemKey{c.record.items[part].Object, model.Whole}]; ok && c.record.items[n].isContent() {
 			e.End.Own[n] = c.readSum(ctx, n)
 		}
+	}
+	if o.Status == model.Changed {
+		c.noteLargeCopy(c.record.steps[p.step])
+	}
+	if o.ID != "" { // else no report shows the result
+		o.Notes = append(o.Notes, c.notes...)
+		c.notes = nil
 	}
 	return c.record.add(e, false)
 }

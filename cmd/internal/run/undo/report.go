@@ -11,6 +11,9 @@ import (
 func (a *attempt) reword(n int, o model.Result) model.Result {
 	o.Ignored = false
 	it := a.record.items[a.nodes[n].item]
+	if a.choice.hides(a.nodes[n].item) {
+		o = hideResult(it, o)
+	}
 	isDue := o.Pending || o.Status == model.Changed
 	switch {
 	case o.Keep != "":

@@ -15,12 +15,17 @@ func (c *choice) newManifest(nodes []node, creations []*model.Creation) *model.M
 		it := c.record.items[node.item]
 		ref, _ := model.ParseRef(it.ID)
 		// A failure blocks no other step. A removal takes no refresh, and runs alone.
-		r := model.Resource{Ref: ref, Tries: 1, IgnoreFailure: true, Removal: !it.isRefresh(), Sensitive: it.HasSecret}
+		r := model.Resource{Ref: ref, Tries: 1, IgnoreFailure: true, Removal: !it.isRefresh()}
+		r.Sensitive = it.HasSecret || c.hides(node.item)
+		subject := it.Subject
+		if it.runsProgram() {
+			subject.HasSecret = r.Sensitive
+		}
 		if owners := c.owners[node.item]; len(owners) > 0 {
 			r.Pos, r.Instances = owners[0].Pos, owners[0].Instances
 		}
 		r.Spec = c.reversers[it.Reverser].Return(model.Return{
-			ID: it.ID, Subject: it.Subject, Former: it.Former, Dir: c.record.log.dir, Paths: paths,
+			ID: it.ID, Subject: subject, Former: it.Former, Dir: c.record.log.dir, Paths: paths,
 			Proofs:    proofs[model.CreationKey{Object: it.Object, Part: it.Part}],
 			IsForeign: c.foreign[node.item], IsMixed: it.isMixed, IsAutomatic: c.order.IsAutomatic, IsForced: c.order.Force,
 		})

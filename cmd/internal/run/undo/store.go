@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/files"
 	"github.com/settle-cm/settle/providers/journal"
 	"github.com/settle-cm/settle/providers/replace"
 )
@@ -37,9 +38,10 @@ func Locate(state journal.Store) Store { return Store(filepath.Join(state.Path()
 
 // log is the file of a record.
 type log struct {
-	dir  string
-	size int64    // of its whole lines
-	file *os.File // nil until the first entry is added
+	dir    string
+	size   int64    // of its whole lines
+	padded int64    // its size with the zeros of pad
+	file   *os.File // nil until the first entry is added
 }
 
 // list returns the names of the records, the newest first.
@@ -56,12 +58,13 @@ func (s Store) list() ([]string, error) {
 }
 
 // nameRecord returns the name of a new record. Its number orders the runs of one second, and survives a
-// clock that is set back.
-func (s Store) nameRecord(run string) string {
-	last := 0
+// clock that is set back. It also comes after held, the record of the hold, which may be gone.
+func (s Store) nameRecord(run, held string) string {
+	newest, last := held, 0
 	if names, _ := s.list(); len(names) > 0 { // creating the record reports an error
-		_, _ = fmt.Sscanf(names[0], "%d_", &last) // a foreign name counts as 0
+		newest = max(newest, names[0])
 	}
+	_, _ = fmt.Sscanf(newest, "%d_", &last) // a foreign name counts as 0
 	return fmt.Sprintf("%08d_%s%s", last+1, run, openSuffix)
 }
 
@@ -89,14 +92,15 @@ func (s Store) read(name string) (*Record, error) {
 			return nil, fmt.Errorf(unknown, r.log.dir, e.Format)
 		}
 		r.replay(&e)
+		r.lacksSecrets = r.lacksSecrets || e.OmitsSecrets
 		r.log.size += int64(len(line))
 	}
 	return r, nil
 }
 
 // create makes the directory of a new record.
-func (s Store) create(run string) (*Record, error) {
-	r := s.newRecord(s.nameRecord(run))
+func (s Store) create(run, held string) (*Record, error) {
+	r := s.newRecord(s.nameRecord(run, held))
 	if err := os.MkdirAll(r.log.dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -137,12 +141,28 @@ func (l *log) write(line []byte, isDurable bool) error {
 		return err
 	}
 	if isDurable {
-		if err := l.file.Sync(); err != nil {
+		l.pad(l.size + int64(len(line)))
+		if err := files.SyncData(l.file); err != nil {
 			return err
 		}
 	}
 	l.size += int64(len(line))
 	return nil
+}
+
+// padding is how many zeros follow the lines of a long log while it is written.
+const padding = 64 << 10
+
+// pad makes the file longer than its lines, which end at end. The next syncs then write one block each, and
+// no new size. After a kill, a reader takes the zeros for a torn line.
+func (l *log) pad(end int64) {
+	if end <= max(l.padded, padding/4) { // a short log has too few syncs to gain
+		return
+	}
+	l.padded = end + padding
+	if _, err := l.file.WriteAt(make([]byte, padding), end); err != nil {
+		_ = l.file.Truncate(end) // the journal needs the last free blocks more
+	}
 }
 
 func (l *log) openFile() (err error) {
@@ -155,6 +175,10 @@ func (l *log) openFile() (err error) {
 
 func (l *log) release() {
 	if l.file != nil {
+		if l.padded > 0 {
+			_ = l.file.Truncate(l.size) // zeros that stay do no harm
+			l.padded = 0
+		}
 		_ = l.file.Close() // what matters was synced
 		l.file = nil
 	}
@@ -184,6 +208,9 @@ func (s Store) Close(r *Record) error {
 	r.log.release()
 	if !r.HasChanged() {
 		return os.RemoveAll(r.log.dir)
+	}
+	if err := r.dropLinks(); err != nil {
+		return err
 	}
 	if err := r.log.setOpen(false); err != nil {
 		return err
@@ -217,7 +244,7 @@ func (s Store) Expire() error {
 	for n, name := range names {
 		_, run, _ := strings.Cut(name, "_")
 		if n >= maxRecords || model.AgeOfRun(run, time.Now()) > maxAge {
-			unremoved := os.RemoveAll(filepath.Join(string(s), name))
+			unremoved := s.remove(name)
 			err = errors.Join(err, unremoved)
 		}
 	}

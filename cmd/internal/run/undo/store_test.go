@@ -206,26 +206,6 @@ func TestARefreshThatHasFailedInAnUndoIsGivenLater(t *testing.T) {
 	expect(t, "a refresh is still owed", record != nil, false)
 }
 
-func TestWhenARecordHasTheSecretsOfItsRun(t *testing.T) {
-	for _, c := range []struct {
-		name   string
-		change change
-		want   bool
-	}{
-		{name: "the return of a plain file prints nothing", change: conf},
-		{name: "nor does that of an account", change: change{id: "user#ann", from: "1"}},
-		{name: "a former content that has the secret may be shown", change: change{id: "path#conf", from: "pw=s3cret"}, want: true},
-		{name: "a program may print any secret", change: change{id: "role#app", from: "1"}, want: true},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			m := newMachine(t)
-			m.secrets = []string{"s3cret"}
-			m.apply(c.change)
-			expect(t, "the record has the secret", slices.Contains(m.findNext(false).Secrets, "s3cret"), c.want)
-		})
-	}
-}
-
 func TestAnObjectThatCannotBeDescribedMustNotChange(t *testing.T) {
 	m := newMachine(t)
 	m.values["path#conf"] = unreadable

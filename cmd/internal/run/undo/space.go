@@ -1,0 +1,180 @@
+package undo
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/download"
+	"github.com/settle-cm/settle/providers/files"
+	"github.com/settle-cm/settle/providers/replace"
+)
+
+// largeCopy is the size in bytes from which the report names what a step has kept.
+const largeCopy = 10 << 20
+
+// spare is an earlier record that may go to make room.
+type spare struct {
+	name string
+	size int64
+}
+
+// listSpares returns the records that neither a hold, a verdict nor an unfinished undo needs, the oldest first.
+func (s Store) listSpares(held string) (spares []spare) {
+	names, _ := s.list() // creating the record reports an error
+	for _, name := range slices.Backward(names) {
+		if name != held && !strings.HasSuffix(name, openSuffix) {
+			spares = append(spares, spare{name, s.measure(name)})
+		}
+	}
+	return spares
+}
+
+func (s Store) measure(name string) (size int64) {
+	entries, _ := os.ReadDir(filepath.Join(string(s), name)) // what cannot be read counts as empty
+	for _, e := range entries {
+		if info, err := e.Info(); err == nil {
+			size += info.Size()
+		}
+	}
+	return size
+}
+
+func sumSizes(spares []spare) (size int64) {
+	for _, s := range spares {
+		size += s.size
+	}
+	return size
+}
+
+// makeRoom removes the oldest records while the older ones take more space than the disk has free.
+// So small records stay on a disk that others have filled: their removal would not help.
+func (c *Recorder) makeRoom() {
+	if !c.isCrowded(c.spares) {
+		return
+	}
+	var gone []spare
+	for older := c.listOlder(); c.isCrowded(older); older = older[1:] {
+		if c.Store.remove(older[0].name) != nil { // Expire reports a record that cannot be removed
+			break
+		}
+		gone = append(gone, older[0])
+	}
+	c.spares = c.spares[len(gone):]
+	if len(gone) > 0 {
+		const note = "the disk of the state is nearly full, so settle has removed the oldest records for undo: %s, %s"
+		c.notes = append(c.notes, fmt.Sprintf(note, model.CountNoun(len(gone), "run"), download.Size(sumSizes(gone))))
+	}
+}
+
+func (c *Recorder) isCrowded(records []spare) bool {
+	if len(records) == 0 {
+		return false
+	}
+	free, isKnown := c.ReadFreeSpace(string(c.Store))
+	return isKnown && sumSizes(records) > free
+}
+
+// listOlder returns the spares before the newest record that has something to bring back.
+func (c *Recorder) listOlder() []spare {
+	if c.record != nil && c.record.hasWork() {
+		return c.spares
+	}
+	for n, s := range slices.Backward(c.spares) {
+		if r, err := c.Store.read(s.name); err == nil && r.hasWork() {
+			return c.spares[:n]
+		}
+	}
+	return c.spares[:len(c.spares)-1]
+}
+
+// noteLargeCopy tells of the files that a step has put into the record, if they are large.
+func (c *Recorder) noteLargeCopy(s *step) {
+	var size int64
+	var paths []string
+	for _, n := range s.Items {
+		it := c.record.items[n]
+		if !it.isContent() || it.ID != s.ID {
+			continue
+		}
+		if info, err := os.Lstat(c.record.nameCopy(it)); err == nil {
+			size += info.Size()
+			paths = append(paths, it.Name)
+		}
+	}
+	if size >= largeCopy {
+		const note = "the record for undo keeps %s of %s; settle forget --undo drops the records"
+		c.notes = append(c.notes, fmt.Sprintf(note, download.Size(size), model.ListPaths(paths)))
+	}
+}
+
+func (r *Record) nameCopy(it *item) string { return files.NameCopy(r.log.dir, it.Name) }
+
+// isLinked reports whether the copy of an item is a second name of the file in its place. That is so between
+// the description and the removal, after a removal that has not happened, and after the return of the file.
+func (r *Record) isLinked(it *item) bool {
+	return it.isContent() && it.Detail != "" && files.AreLinked(r.nameCopy(it), it.Name)
+}
+
+// dropLinks takes the files that are in their places out of a record that is closed.
+func (r *Record) dropLinks() error {
+	for _, it := range r.items {
+		if !r.isLinked(it) {
+			continue
+		}
+		if err := os.Remove(r.nameCopy(it)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// detach replaces the link to a file that is still in its place by a copy, before a step may write into it.
+func (r *Record) detach(it *item) error {
+	if !r.isLinked(it) {
+		return nil
+	}
+	from, err := os.Open(r.nameCopy(it))
+	if err != nil {
+		return err
+	}
+	defer from.Close()
+	to, err := os.CreateTemp(r.log.dir, "new-")
+	if err != nil {
+		return err
+	}
+	defer to.Close()
+	defer os.Remove(to.Name()) //nolint:errcheck // it is gone after the rename
+	if _, err := to.ReadFrom(from); err != nil {
+		return err
+	}
+	if err := to.Sync(); err != nil {
+		return err
+	}
+	if err := os.Rename(to.Name(), from.Name()); err != nil {
+		return err
+	}
+	return replace.SyncDir(r.log.dir)
+}
+
+// remove removes a record. Its log goes first, so that a kill leaves no record that lacks a copy.
+func (s Store) remove(name string) error {
+	dir := filepath.Join(string(s), name)
+	_ = os.Remove(filepath.Join(dir, "log")) // RemoveAll reports the error
+	return os.RemoveAll(dir)
+}
+
+// Drop removes all records, also an open one, and returns their number and their size in bytes.
+func (s Store) Drop() (count int, size int64, err error) {
+	names, err := s.list()
+	for _, name := range slices.Backward(names) {
+		size += s.measure(name)
+		if err := s.remove(name); err != nil {
+			return 0, 0, err
+		}
+	}
+	return len(names), size, err
+}

@@ -1,0 +1,14 @@
+//go:build linux || darwin
+
+package files
+
+import "golang.org/x/sys/unix"
+
+// ReadFreeSpace returns how many bytes any user may still write to the file system of a path, if that tells.
+func ReadFreeSpace(path string) (bytes int64, isKnown bool) {
+	var st unix.Statfs_t
+	if unix.Statfs(path, &st) != nil || st.Blocks == 0 {
+		return 0, false
+	}
+	return int64(st.Bavail) * int64(st.Bsize), true //nolint:gosec,unconvert // no disk has 2^63 bytes; the types differ by system
+}
