@@ -31,7 +31,10 @@ func TestAProbeOfThisMachineIgnoresTheProxy(t *testing.T) {
 	_, port := splitAddress(server.Listener.Addr().String())
 	proxy := newProxy(t, "")
 	for _, row := range []struct{ situation, url, address, want string }{
-		{"another host, for which Go asks no name server", "http://blocked.onion/", "", "got status 403 from http://blocked.onion/ through the proxy"},
+		{
+			"another host, for which Go asks no name server",
+			"http://blocked.onion/", "", "got status 403 from http://blocked.onion/ through the proxy",
+		},
 		{"an address", "http://blocked.test/", "127.0.0.1:" + port, "got <nil>"},
 		{"a name of loopback that net/http does not know", "http://LOCALHOST:" + port, "", "got <nil>"},
 	} {
