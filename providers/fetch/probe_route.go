@@ -50,15 +50,25 @@ func (v *visit) dial(ctx context.Context, network, target string) (net.Conn, err
 // route returns where a connection to HOST:PORT goes. The port of the address stands for that of the first URL,
 // so a redirect from http to https does not arrive at the port for http.
 func (v *visit) route(target string) string {
-	if v.probe.Address == "" {
+	name, port := splitAddress(target)
+	switch {
+	case v.probe.Address == "" && v.isNamedInHeader(name):
+		return net.JoinHostPort(v.first.Hostname(), port)
+	case v.probe.Address == "":
 		return target
 	}
-	_, port := splitAddress(target)
 	host, otherPort := splitAddress(v.probe.Address)
 	if port == portOf(v.first) {
 		port = cmp.Or(otherPort, port)
 	}
 	return net.JoinHostPort(host, port)
+}
+
+// isNamedInHeader reports whether the header Host says that the server of the first URL has a name. A redirect to that
+// name stays with that server: DNS may lead to another machine, which would answer for this one.
+func (v *visit) isNamedInHeader(name string) bool {
+	host, _ := splitAddress(v.probe.Header.Get("Host"))
+	return host != "" && strings.EqualFold(host, name)
 }
 
 func portOf(u *url.URL) string {
@@ -71,6 +81,9 @@ func portOf(u *url.URL) string {
 // findProxy returns the proxy of the environment, unless the request is meant for this machine or for the address.
 func (v *visit) findProxy(request *http.Request) (*url.URL, error) {
 	if v.probe.Address != "" {
+		return nil, nil
+	}
+	if v.isNamedInHeader(request.URL.Hostname()) && isLoopback(request.Context(), v.first.Hostname()) {
 		return nil, nil
 	}
 	proxy, err := http.ProxyFromEnvironment(request)

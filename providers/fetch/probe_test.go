@@ -47,3 +47,23 @@ func TestAProbeOfThisMachineIgnoresTheProxy(t *testing.T) {
 		}
 	}
 }
+
+func TestARedirectToTheNameInHostStaysWithTheServer(t *testing.T) {
+	t.Parallel()
+	const name = "shop.onion" // Go asks no name server for it
+	var port string
+	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/" {
+			http.Redirect(w, r, "http://"+name+":"+port+"/health", http.StatusFound)
+			return
+		}
+		_, _ = io.WriteString(w, "this machine") // the client notices
+	}))
+	_, port = splitAddress(server.Listener.Addr().String())
+	server.Start()
+	t.Cleanup(server.Close)
+	p := Probe{URL: server.URL, Header: http.Header{"Host": {name}}, Contains: "this machine", Timeout: time.Minute}
+	if err := (&Client{}).Probe(t.Context(), p); err != nil {
+		t.Error(err)
+	}
+}
