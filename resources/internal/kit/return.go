@@ -299,7 +299,8 @@ func (r *pathReturn) writeContent(to io.Writer) error {
 		from = file
 	}
 	digest, err := Digest(io.TeeReader(from, to))
-	if err == nil && digest != r.was.Digest {
+	// The file itself is no copy: a program may have appended to it before its removal.
+	if err == nil && digest != r.was.Digest && !r.was.IsOriginal {
 		return errors.New("the copy of its former content is damaged")
 	}
 	return err

@@ -63,10 +63,10 @@ func (r *Record) hasLeftSomething() bool {
 }
 
 // hasWork reports whether an undo could still bring something back.
-func (r *Record) hasWork() bool {
-	return slices.ContainsFunc(r.listSteps(), func(s *step) bool {
-		return !s.Stays && slices.ContainsFunc(s.Items, func(n int) bool { return isWork(s, r.items[n]) })
-	})
+func (r *Record) hasWork() bool { return slices.ContainsFunc(r.listSteps(), r.hasWorkOf) }
+
+func (r *Record) hasWorkOf(s *step) bool {
+	return !s.Stays && slices.ContainsFunc(s.Items, func(n int) bool { return isWork(s, r.items[n]) })
 }
 
 func isWork(s *step, it *item) bool {

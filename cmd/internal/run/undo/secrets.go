@@ -30,6 +30,7 @@ func (c *Recorder) noteSecrets(e *entry, r *model.Resource, checked *model.Resul
 	for _, n := range e.Step.Items {
 		if it := c.findItem(e, n); c.mayWriteSecret(it, r, checked) {
 			e.Step.hide(n, it)
+			e.OmitsSecrets = e.OmitsSecrets || it.Kind != model.ObjectPath // as in the comment of an account
 		}
 	}
 }

@@ -80,7 +80,7 @@ func (c *Recorder) isCrowded(records []spare) bool {
 
 // listOlder returns the spares before the newest record that has something to bring back.
 func (c *Recorder) listOlder() []spare {
-	if c.record != nil && c.record.hasWork() {
+	if c.record != nil && c.record.hasEndedWork() {
 		return c.spares
 	}
 	for n, s := range slices.Backward(c.spares) {
@@ -89,6 +89,11 @@ func (c *Recorder) listOlder() []spare {
 		}
 	}
 	return c.spares[:len(c.spares)-1]
+}
+
+// hasEndedWork is hasWork without the step that is about to act. That may yet fail, and leave the record empty.
+func (r *Record) hasEndedWork() bool {
+	return slices.ContainsFunc(r.listSteps(), func(s *step) bool { return s.outcome != "" && r.hasWorkOf(s) })
 }
 
 // noteLargeCopy tells of the files that a step has put into the record, if they are large.
