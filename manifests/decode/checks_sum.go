@@ -9,18 +9,48 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/settle-cm/settle/manifests/schema"
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/outline"
+	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
 )
 
 // sumCheck returns model.Check.Sum for a body that its type has decoded.
-func sumCheck(v *schema.Vocabulary, body *model.Body) string {
+func sumCheck(item outline.Item, body *model.Body, uses []model.ValueUse) string {
 	var all []byte
-	for _, name := range slices.Sorted(maps.Keys(body.Values)) {
-		all = fmt.Appendf(all, "%s %q\n", name, spellValue(v.ByName[name].Kind, body.Values[name]))
+	if slices.ContainsFunc(uses, mayChangeByItself) {
+		all = spellWritten(item.Properties, uses)
+	} else {
+		for _, name := range slices.Sorted(maps.Keys(body.Values)) {
+			all = fmt.Appendf(all, "%s %q\n", name, spellValue(item.Type.ByName[name].Kind, body.Values[name]))
+		}
 	}
 	sum := sha256.Sum256(all)
 	return hex.EncodeToString(sum[:])
+}
+
+var readsMachine = model.Pattern(`\b(host|env)\.`)
+
+// mayChangeByItself reports whether a value is a secret, a fact or of the environment. A token that is new in
+// each run must not look like an edit of its check: that would end a hold each time.
+func mayChangeByItself(use model.ValueUse) bool {
+	return strings.Contains(use.Value, "***") || readsMachine().MatchString(use.Expression)
+}
+
+// spellWritten returns the texts of a check with its expressions, and the values that only an edit changes.
+func spellWritten(n *yaml.Node, uses []model.ValueUse) (text []byte) {
+	for open := []*yaml.Node{n}; len(open) > 0; open = open[1:] {
+		node := parse.Target(open[0])
+		text = fmt.Appendf(text, "%q %d\n", node.Value, len(node.Content))
+		open = append(open, node.Content...)
+	}
+	for _, use := range uses {
+		if !mayChangeByItself(use) {
+			text = fmt.Appendf(text, "%q %q\n", use.Expression, use.Value)
+		}
+	}
+	return text
 }
 
 // spellValue returns the texts of a value. They do not depend on how YAML writes the value.

@@ -1,11 +1,10 @@
 package publish
 
 import (
-	"slices"
-
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 
 	"github.com/settle-cm/settle/cmd/internal/report/render"
 	"github.com/settle-cm/settle/providers/replace"

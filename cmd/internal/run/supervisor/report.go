@@ -38,7 +38,7 @@ func (s *Supervisor) noteBadStart(a verdict.Answer) {
 		r := &s.walked.Manifest.Resources[n]
 		if r.ID() == a.ID && schedule.RunsProgram(r) && s.walked.Results[n].Status == model.Changed {
 			s.opts.Note(a.ID+" does not stay up: "+a.Err.Error(),
-				"see its logs; nothing is undone, because it did not run steadily before")
+				"see its logs; that causes no undo, because it did not run steadily before")
 		}
 	}
 }

@@ -31,8 +31,11 @@ func (s *Supervisor) undoRun(ctx context.Context, order undo.Order, atEnd []verd
 	if broken := s.listBroken(atEnd, answers); len(broken) > 0 && order.Only != nil {
 		rest := order
 		rest.Only = nil
+		steps := len(s.opts.Report.Undo.Resources)
 		follow(rest)
-		s.opts.Report.Undo.Broken = broken
+		if report := s.opts.Report.Undo; len(report.Resources) > steps { // else all of the rest is pinned
+			report.Broken = broken
+		}
 	}
 	if lost := s.findLockOut(answers); lost != nil && !order.IsLockOut() {
 		s.reportLockOutByUndo(*lost)

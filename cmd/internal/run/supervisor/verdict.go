@@ -26,6 +26,9 @@ func (s *Supervisor) JudgeAndUndo(ctx context.Context, walked Walked) error {
 	s.walked = walked
 	answers := s.askAtEnd(ctx)
 	s.reportAnswers(answers)
+	if s.opts.Report.IsUndone() { // the run has continued an undo before its walk
+		s.reportAfterUndo(answers)
+	}
 	s.reportLasting()
 	s.reportHold()
 	unsaved := s.saveHold()

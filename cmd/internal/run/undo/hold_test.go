@@ -166,6 +166,7 @@ var causes = []struct {
 	order undo.Order // bySite, unless it is given
 	added []change
 	edit  func(*model.Manifest)
+	waits bool // a fact is unread
 	want  bool
 }{
 	{name: "an edit elsewhere does not", added: []change{motd}},
@@ -173,6 +174,7 @@ var causes = []struct {
 	{name: "so does a when that turns the check off", edit: func(m *model.Manifest) { m.Checks = m.Checks[1:] }, want: true},
 	{name: "an edit of another check does not", edit: func(m *model.Manifest) { m.Checks[1].Sum = "patient" }},
 	{name: "nor does a check that waits for a fact", edit: func(m *model.Manifest) { m.Checks[0].Sum = "" }},
+	{name: "or whose name waits for one", edit: func(m *model.Manifest) { m.Checks = m.Checks[1:] }, waits: true},
 	{name: "a new command with an edge to the file does", added: []change{{id: "exec#mkdir", requires: "path#conf"}}, want: true},
 	{name: "a higher again does", edit: func(m *model.Manifest) { m.Again++ }, want: true},
 	{name: "a lower one does not", edit: func(m *model.Manifest) { m.Again-- }},
@@ -217,7 +219,7 @@ func TestAHoldEndsWhenItsCauseMayBeGone(t *testing.T) {
 				c.edit(whole)
 			}
 			part := hold.Select(whole, nil)
-			outlook := undo.Outlook{Whole: whole, Part: part, Planned: plan(part, changes, nil), IsComplete: true}
+			outlook := undo.Outlook{Whole: whole, Part: part, Planned: plan(part, changes, nil), IsComplete: !c.waits}
 			expect(t, "the hold ends", hold.Review(outlook), c.want)
 		})
 	}

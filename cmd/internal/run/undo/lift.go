@@ -24,7 +24,7 @@ func (h *Hold) Review(o Outlook) (isLifted bool) {
 	if h.mayMendLockOut(o) || h.declaresRemovedAgain(o) {
 		return true
 	}
-	if h.Cause != nil && h.mayHaveLostCause(o.Whole) {
+	if h.Cause != nil && h.mayHaveLostCause(o) {
 		return true
 	}
 	h.dropOlder(o)
@@ -60,19 +60,21 @@ func (h *Hold) declaresRemovedAgain(o Outlook) bool {
 }
 
 // mayHaveLostCause reports whether the reason for which a check or a service has undone a run may be gone.
-func (h *Hold) mayHaveLostCause(whole *model.Manifest) bool {
-	return whole.Again > h.Cause.Again || h.hasEditedCheck(whole) || h.hasNewNeighbour(whole)
+func (h *Hold) mayHaveLostCause(o Outlook) bool {
+	return o.Whole.Again > h.Cause.Again || h.hasEditedCheck(o) || h.hasNewNeighbour(o.Whole)
 }
 
 // hasEditedCheck reports whether a check that has caused the undo has been edited, turned off or deleted.
-func (h *Hold) hasEditedCheck(whole *model.Manifest) bool {
+func (h *Hold) hasEditedCheck(o Outlook) bool {
+	sums := map[string]string{}
+	for _, c := range o.Whole.Checks {
+		sums[c.ID] = c.Sum
+	}
 	for id, sum := range h.Cause.Checks {
-		at := slices.IndexFunc(whole.Checks, func(c model.Check) bool { return c.ID == id })
-		if at < 0 {
+		switch now, isDeclared := sums[id]; {
+		case !isDeclared && o.IsComplete: // else a fact may yet give a check this name
 			return true
-		}
-		now := whole.Checks[at].Sum
-		if isKnown := now != "" && sum != ""; isKnown && now != sum { // it may wait for a fact
+		case now != "" && sum != "" && now != sum: // a check that waits for a fact has no sum
 			return true
 		}
 	}

@@ -18,7 +18,7 @@ func (j *Judge) askFormerForms(ctx context.Context) {
 		if a.IsSign || a.Status() != model.CheckFailed {
 			continue
 		}
-		if former := j.opts.FindFormer(a.Check); former != nil && j.passes(ctx, a.ID, former) {
+		if former := j.opts.FindFormer(a.Check); former != nil && j.passes(ctx, a.Check, former) {
 			j.before[formerPrefix+a.ID] = true
 		}
 	}
@@ -38,7 +38,7 @@ func (j *Judge) askFormerForm(ctx context.Context, a *Answer) {
 		return
 	}
 	a.Former = model.CheckPassed
-	if !j.passes(ctx, a.ID, former) {
+	if !j.passes(ctx, a.Check, former) {
 		a.Former = model.CheckFailed
 	}
 }

@@ -50,12 +50,9 @@ func (j *Judge) announce(a *Answer) {
 
 // findAwaited returns the most patient answer that may still pass in time, or nil.
 func (j *Judge) findAwaited(matters func(Answer) bool) *Answer {
-	var patient []Answer
-	for _, a := range j.answers {
-		isAskedFor := j.hasOwnPatience(a) && matters(a)
-		if isAskedFor || j.isDecisive(a) {
-			patient = append(patient, a)
-		}
+	patient := j.listAnswers(j.isDecisive)
+	if len(patient) == 0 { // no other check may delay an undo
+		patient = j.listAnswers(func(a Answer) bool { return j.hasOwnPatience(a) && matters(a) })
 	}
 	slices.SortStableFunc(patient, func(a, b Answer) int { return cmp.Compare(b.Patience, a.Patience) })
 	for i := range patient {
@@ -66,6 +63,10 @@ func (j *Judge) findAwaited(matters func(Answer) bool) *Answer {
 		}
 	}
 	return nil
+}
+
+func (j *Judge) listAnswers(isListed func(Answer) bool) []Answer {
+	return slices.DeleteFunc(slices.Clone(j.answers), func(a Answer) bool { return !isListed(a) })
 }
 
 // isDecisive reports whether an answer would cause an undo, or tells that the undo has not helped. Each such

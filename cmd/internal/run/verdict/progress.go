@@ -14,8 +14,10 @@ func (j *Judge) await(id string, ask func()) {
 	ask()
 }
 
-// passes asks the former form of a check once.
-func (j *Judge) passes(ctx context.Context, id string, form model.FactReader) (passes bool) {
-	j.await(id, func() { passes = form.Read(ctx).Err == nil })
-	return passes
+// passes asks the former form of a check, for as many good answers as the check needs.
+func (j *Judge) passes(ctx context.Context, c model.Check, form model.FactReader) bool {
+	c.Spec = form
+	former := Answer{Check: c}
+	j.await(c.ID, func() { former.ask(ctx) })
+	return former.Err == nil
 }

@@ -166,11 +166,16 @@ var judgements = []struct {
 	{"a lucky answer does not end the patience", scene{site: "++-+-++", check: model.Check{Passes: 2}}, "check:site passed after 7"},
 
 	{"a patience that is written out waits for a first start", scene{site: "---+", check: written}, "check:site passed after 4"},
-	{"also without undo: auto", scene{site: "-", check: written, isManual: true}, "check:site failed after 7"},
+	{
+		"it does not delay the undo of a service that has failed", scene{site: "-", sign: "+!", check: model.Check{HasPatience: true, Covers: []string{"file#a"}}},
+		"check:site failed after 2; service#web worse after 2",
+	},
+	{"it also applies without undo: auto", scene{site: "-", check: written, isManual: true}, "check:site failed after 7"},
 
 	{"a release renames the page of its check, and has a bug", scene{site: "-", former: "+-"}, "check:site worse after 7"},
 	{"the same release without the bug, which needs a second", scene{site: "--+", former: "+-"}, "check:site passed after 3"},
 	{"a typo in a check undoes nothing while its former form passes", scene{site: "-", former: "+"}, "check:site failed after 2"},
+	{"the former form needs as many good answers", scene{site: "-", former: "+++-", check: model.Check{Passes: 2}, hasNothingToUndo: true}, "check:site worse after 2"},
 	{"a site that was down in both forms is not worse", scene{site: "-", former: "-"}, "check:site failed after 2"},
 
 	{"a service that the change has brought down", scene{sign: "+-"}, "service#web worse after 32"},

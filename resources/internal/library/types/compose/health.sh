@@ -35,5 +35,12 @@ report_health() {
 # Docker may wait a minute before it restarts one.
 restart_ended() {
   [ -n "${SETTLE_UNDOING-}" ] || return 0
-  list_unsteady "$(list_containers --all)" | awk '$2 == "exited" || $2 == "restarting" { print $1 }' | xargs -r docker restart
+  list_unsteady "$(list_containers --all)" | while read -r container status _; do
+    case $status in exited | restarting) was_stopped_by_hand "$container" || echo "$container" ;; esac
+  done | xargs -r docker restart
+}
+
+was_stopped_by_hand() {
+  place=$(docker inspect --format '{{.HostnamePath}}' "$1" </dev/null)
+  grep -qs '"HasBeenManuallyStopped":true' "${place%/*}/config.v2.json"
 }
