@@ -23,6 +23,8 @@ type Ledger struct {
 
 	mu      sync.Mutex
 	records map[model.CreationKey]*model.Creation // made of Creations on first use
+	// confirmed has the records that were confirmed since another resource last offered to do their work.
+	confirmed map[model.CreationKey]bool
 }
 
 // Open writes the changed records to a journal, and returns the ledger for a walk of a manifest.
@@ -114,6 +116,7 @@ func (l *Ledger) load() {
 	if l.records != nil {
 		return
 	}
+	l.confirmed = map[model.CreationKey]bool{}
 	l.records = make(map[model.CreationKey]*model.Creation, len(l.review.Creations))
 	for _, c := range l.review.Creations {
 		l.records[c.Key()] = c
@@ -186,6 +189,7 @@ func (l *Ledger) confirm(r *model.Resource, traces []model.Trace) (changed []*mo
 			continue
 		}
 		changed = l.put(changed, next)
+		l.confirmed[next.Key()] = true
 		if former, ok := l.review.respelled[next.Key()]; ok && former != next.Key() {
 			changed = l.put(changed, &model.Creation{Object: former.Object, Part: former.Part})
 		}
@@ -239,15 +243,20 @@ func (l *Ledger) intendForOthers(shared *model.SharedWork) (intended []*model.Cr
 		next, replaced := l.intend(r, traces)
 		intended = append(intended, next...)
 		former[r.ID()] = replaced
+		for _, c := range replaced {
+			delete(l.confirmed, c.Key())
+		}
 	}
 	return intended, former
 }
 
 // restoreUnserved takes back the records of intendForOthers for the resources whose work was not done.
+// A record stays when its own resource has done the work meanwhile, as it may with --parallel.
 func (l *Ledger) restoreUnserved(former recordsByID, served []string) (changed []*model.Creation) {
+	isConfirmed := func(c *model.Creation) bool { return l.confirmed[c.Key()] }
 	for _, id := range slices.Sorted(maps.Keys(former)) {
 		if !slices.Contains(served, id) {
-			restored := l.restore(former[id])
+			restored := l.restore(slices.DeleteFunc(former[id], isConfirmed))
 			changed = append(changed, restored...)
 		}
 	}

@@ -199,6 +199,33 @@ func TestLedgerRecordsAnIntentFirst(t *testing.T) {
 	}
 }
 
+// With --parallel, each of two packages may offer to install the other. The second one does, and ends first.
+func TestLedgerKeepsWhatAnUnservedResourceHasCreatedItself(t *testing.T) {
+	resources := declared{file("a", "/srv/a"), file("b", "/srv/b")}
+	ofA := traces{trace(model.TraceCreated, at("/srv/a"), "")}
+	ofB := traces{trace(model.TraceCreated, at("/srv/b"), "")}
+	ledger, journal := open(t, options(resources, nil))
+	checked := result(model.WouldRun, ofA)
+	checked.Change.Shared = &model.SharedWork{Traces: map[string]traces{"file#b": ofB}}
+	first, err := ledger.Intend(&resources[0], checked)
+	if err != nil {
+		t.Fatal(err)
+	}
+	second, err := ledger.Intend(&resources[1], result(model.WouldRun, ofB))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := ledger.Conclude(second, result(model.Changed, ofB)); err != nil {
+		t.Fatal(err)
+	}
+	if err := ledger.Conclude(first, result(model.Changed, ofA)); err != nil {
+		t.Fatal(err)
+	}
+	if got, want := journal.take(), "file#a /srv/a; file#b /srv/b"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestLedgerTellsOfADropBeforeTheJournal(t *testing.T) {
 	ledger, journal := open(t, options(nil, recorded{old, madeUser("ann")}))
 	var told string
