@@ -359,14 +359,16 @@ func (c *Recorder) Conclude(ctx context.Context, p Pending, o *model.Result, tra
 			e.End.Own[n] = c.readSum(ctx, n)
 		}
 	}
+	err := c.record.add(e, false)
 	if o.Status == model.Changed {
+		c.makeRoom() // this record may now take the place of the newest one
 		c.noteLargeCopy(c.record.steps[p.step])
 	}
 	if o.ID != "" { // else no report shows the result
 		o.Notes = append(o.Notes, c.notes...)
 		c.notes = nil
 	}
-	return c.record.add(e, false)
+	return err
 }
 
 // Seal records how the run has left its objects, and its verdict. With asksAgain, a later run of the record asks

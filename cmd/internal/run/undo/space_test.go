@@ -66,6 +66,8 @@ func TestTheNewestRecordStaysOnAFullDisk(t *testing.T) {
 	m.readFree = func() int64 { return 0 }
 	m.apply(change{id: "exec#backup", lasting: "it is a command"})
 	expect(t, "after a run with nothing to bring back", m.listNumbers(), "2 3")
+	m.apply(change{id: "path#download", from: "old", to: "new", outcome: model.Stable})
+	expect(t, "after a change that has not happened", m.listNumbers(), "2 3")
 	m.apply(motd)
 	expect(t, "after another change", m.listNumbers(), "4")
 }
