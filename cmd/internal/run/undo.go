@@ -2,6 +2,7 @@ package run
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
@@ -53,6 +54,7 @@ func (j *Request) RunUndo(ctx context.Context, l *Loaded, show Progress, q UndoR
 	results := undone.Results
 	l.Report.Undo = undone.Report
 	noteLockOut()
+	r.noteUnaskedChecks(results)
 	l.Report.Resources, l.Report.Times = show.ReportResources(results), show.Times()
 	l.Report.Summary = model.Summarize(r.Mode == "plan", l.Report.Resources, 0)
 	l.Report.Summary.SetOwed(r.state.owed())
@@ -66,6 +68,15 @@ func (j *Request) RunUndo(ctx context.Context, l *Loaded, show Progress, q UndoR
 	r.end.Finish()
 	r.state.close(&r.end)
 	return r.end
+}
+
+// noteUnaskedChecks says that nothing has judged what settle undo has changed. It has not loaded the checks.
+func (r *run) noteUnaskedChecks(results []model.Result) {
+	hasChanged := slices.ContainsFunc(results, func(o model.Result) bool { return o.Status == model.Changed })
+	store := journal.Store{Dir: r.l.Report.State.Dir, Identity: r.l.Manifest.Identity}
+	if hasChanged && store.ReadChecks() != nil {
+		r.note("settle undo asks no checks", "settle plan does, and apply --again brings the run back")
+	}
 }
 
 // watchAccess returns a function that warns if the caller has lost sudo since this call.

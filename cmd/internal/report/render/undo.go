@@ -131,22 +131,32 @@ func listWaysOn(r *model.Report) (lines []string) {
 			pinned = append(pinned, s.ID)
 		}
 	}
-	failing := listFailingAfterUndo(r, model.CheckPassed, model.CheckFailed)
-	isMended := r.IsUndone() && len(failing) == 0
+	worse := listFailingAfterUndo(r, func(c *model.CheckReport) bool { return c.Before == model.CheckPassed })
+	broken := listFailingAfterUndo(r, isBrokenByUndo)
+	isMended := r.IsUndone() && len(worse) == 0
 	if len(pinned) > 0 && !isMended {
 		lines = append(lines, "next: settle undo --force also takes back "+model.ListPaths(pinned))
 	}
-	if broken := listFailingAfterUndo(r, model.CheckPassed); len(broken) > 0 {
-		lines = append(lines, "next: apply --again --undo manual brings the run back, with which "+model.ListPaths(broken)+" passed")
+	if len(broken) > 0 {
+		lines = append(lines, "next: correct the manifest and apply; apply --again --undo manual brings the run back as it was, with "+
+			model.ListPaths(broken)+" passing and "+model.ListPaths(r.Undo.Worse)+" failing")
+	}
+	if len(worse) > 0 && len(lines) == 0 {
+		lines = append(lines, "next: "+model.ListPaths(worse)+" may need more time, or has a cause that the undo has left; settle plan asks again")
 	}
 	return lines
 }
 
-// listFailingAfterUndo returns the ids of the checks that fail after an undo, and had one of some statuses before it.
-func listFailingAfterUndo(r *model.Report, statuses ...model.CheckStatus) (ids []string) {
+// isBrokenByUndo reports whether a check that fails after an undo had passed before the run and at its end.
+func isBrokenByUndo(c *model.CheckReport) bool {
+	return c.Before == model.CheckPassed && c.Status == model.CheckPassed
+}
+
+// listFailingAfterUndo returns the ids of the chosen checks that fail after an undo.
+func listFailingAfterUndo(r *model.Report, isChosen func(*model.CheckReport) bool) (ids []string) {
 	for i := range r.Checks {
 		c := &r.Checks[i]
-		if c.AfterUndo == model.CheckFailed && slices.Contains(statuses, c.Status) && !slices.Contains(ids, c.ID) {
+		if c.AfterUndo == model.CheckFailed && isChosen(c) && !slices.Contains(ids, c.ID) {
 			ids = append(ids, c.ID)
 		}
 	}
@@ -155,7 +165,7 @@ func listFailingAfterUndo(r *model.Report, statuses ...model.CheckStatus) (ids [
 
 // describeChecksNow says how the checks stand after an automatic undo.
 func describeChecksNow(r *model.Report) string {
-	if failing := listFailingAfterUndo(r, model.CheckPassed, model.CheckFailed); len(failing) > 0 {
+	if failing := listFailingAfterUndo(r, func(*model.CheckReport) bool { return true }); len(failing) > 0 {
 		return "failing now: " + escape.Text(model.ListPaths(failing))
 	}
 	isUnknown := func(c model.CheckReport) bool {
@@ -196,6 +206,8 @@ func undoResult(r *model.Report) string {
 			phrases = append(phrases, c.ID+" passes again")
 		case c.AfterUndo == model.CheckFailed && failed:
 			phrases = append(phrases, c.ID+" still fails")
+		case c.AfterUndo == model.CheckFailed && c.Before == model.CheckFailed:
+			phrases = append(phrases, c.ID+" fails as before the run")
 		case c.AfterUndo == model.CheckFailed:
 			phrases = append(phrases, c.ID+" fails since the undo")
 		case slices.Contains(r.Undo.Worse, c.ID):

@@ -119,6 +119,7 @@ func TestAReportSaysWhatFailsNowAndWhatToDo(t *testing.T) {
 	edited := site(model.CheckPassed)
 	edited.IsEdited = true
 	broken := model.CheckReport{ID: "service#web", Status: model.CheckPassed, Before: model.CheckPassed, AfterUndo: model.CheckFailed}
+	rotated := model.CheckReport{ID: "check:db", Status: model.CheckPassed, Before: model.CheckFailed, AfterUndo: model.CheckFailed}
 	nothing, held := report("apply", 1, nil), report("apply", 1, nil)
 	nothing.Undo = &model.UndoReport{Run: earlier, Stayed: pinned}
 	held.Held = &model.Held{Run: earlier, Resources: []string{"file#conf"}, Worse: []string{"check:site"}, Again: 3}
@@ -130,9 +131,11 @@ func TestAReportSaysWhatFailsNowAndWhatToDo(t *testing.T) {
 	}{
 		{"the undo has helped", undone(model.UndoReport{Stayed: pinned}, site(model.CheckPassed)), "; no check fails now\n", "next:"},
 		{"it has not", undone(model.UndoReport{}, site(model.CheckFailed)), "undone; failing now: check:site\n", "--force"},
+		{"and nothing is pinned", undone(model.UndoReport{}, site(model.CheckFailed)), "next: check:site may need more time", "--again"},
+		{"a check needs a password of the run", undone(model.UndoReport{}, site(model.CheckPassed), rotated), "check:db fails as before the run", "next:"},
 		{"it was stopped", undone(model.UndoReport{}, site(model.CheckUnasked)), "; not asked again\n", "now"},
 		{"a pin is in its way", undone(model.UndoReport{Stayed: pinned}, site(model.CheckFailed)), "next: settle undo --force also takes back file#code\n", "--again"},
-		{"it has broken a service", undone(model.UndoReport{}, site(model.CheckPassed), broken), "next: apply --again --undo manual brings the run back, with which service#web passed", "1 check passed"},
+		{"it has broken a service", undone(model.UndoReport{}, site(model.CheckPassed), broken), "as it was, with service#web passing and check:site failing", "1 check passed"},
 		{"the rest has followed", undone(model.UndoReport{Broken: []string{"check:db"}}, site(model.CheckPassed)), "went back too, because check:db failed", "next:"},
 		{"the check was edited", undone(model.UndoReport{}, edited), "check:site passes again in its former form", "failing"},
 		{"settle undo has done nothing", nothing, "nothing was undone of run " + earlier + "\nstays: file#code: it is pinned\nnext: settle undo --force", "no resources"},

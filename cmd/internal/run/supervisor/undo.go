@@ -33,7 +33,8 @@ func (s *Supervisor) undoRun(ctx context.Context, order undo.Order, atEnd []verd
 		rest.Only = nil
 		steps := len(s.opts.Report.Undo.Resources)
 		follow(rest)
-		if report := s.opts.Report.Undo; len(report.Resources) > steps { // else all of the rest is pinned
+		hasActed := func(step model.ResourceReport) bool { return step.Status != model.Stable }
+		if report := s.opts.Report.Undo; slices.ContainsFunc(report.Resources[steps:], hasActed) { // else the rest is pinned
 			report.Broken = broken
 		}
 	}

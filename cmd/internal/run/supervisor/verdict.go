@@ -74,6 +74,10 @@ func (s *Supervisor) giveVerdict(ctx context.Context, answers []verdict.Answer) 
 			causes = append(causes, a)
 		case postponesVerdict:
 			outcome = undo.VerdictPostponed
+			s.opts.Note(a.ID+" is worse, and causes no undo yet, because the run has left out a resource or a refresh",
+				"the next apply that changes something is judged together with this one; settle undo --dry-run shows the way back")
+		case coversNoChange:
+			s.opts.Note(a.ID+" is worse, and causes no undo, because the run has changed nothing that it covers", "settle undo takes the run back")
 		case onlyFails:
 		}
 	}
@@ -92,6 +96,7 @@ type weight int
 
 const (
 	onlyFails        weight = iota // the changes stay
+	coversNoChange                 // the same, because an undo of what it covers would do nothing
 	postponesVerdict               // the next run that changes something is judged together with this one
 	causesUndo
 )
@@ -107,8 +112,8 @@ func (s *Supervisor) weigh(a verdict.Answer, postponed []string) weight {
 		return postponesVerdict
 	case s.awaitsRefresh(a, postponed): // the change is not complete yet
 		return postponesVerdict
-	case !s.mayUndo(a.Covers): // nothing that it covers has changed
-		return onlyFails
+	case !s.mayUndo(a.Covers):
+		return coversNoChange
 	}
 	return causesUndo
 }

@@ -122,7 +122,7 @@ func hideResult(it *item, o model.Result) model.Result {
 	o.Causes = slices.Clone(o.Causes)
 	hasValues := false
 	for i := range o.Causes {
-		if cause := &o.Causes[i]; cause.Kind != model.CauseUnwanted && cause.Property != "mode" {
+		if cause := &o.Causes[i]; mayHaveSecretValue(it, cause) {
 			hasValues = hasValues || cause.From+cause.To != ""
 			cause.From, cause.To = "", ""
 		}
@@ -152,6 +152,11 @@ func hideResult(it *item, o model.Result) model.Result {
 		o.Keep = before + ": " + hidden
 	}
 	return o
+}
+
+// mayHaveSecretValue is false for the values that settle words itself: the kind of an entry, a mode, and the state of a unit.
+func mayHaveSecretValue(it *item, cause *model.Cause) bool {
+	return it.Kind != model.ObjectUnit && cause.Kind != model.CauseUnwanted && cause.Property != "mode"
 }
 
 func hideAll(texts []string) []string {
