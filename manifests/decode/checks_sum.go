@@ -17,10 +17,11 @@ import (
 )
 
 // sumCheck returns model.Check.Sum for a body that its type has decoded.
-func sumCheck(item outline.Item, body *model.Body, uses []model.ValueUse) string {
+func sumCheck(item outline.Item, body *model.Body, uses []model.ValueUse, secrets []string) string {
+	steady := slices.DeleteFunc(slices.Clone(uses), func(use model.ValueUse) bool { return mayChangeByItself(use, secrets) })
 	var all []byte
-	if slices.ContainsFunc(uses, mayChangeByItself) {
-		all = spellWritten(item.Properties, uses)
+	if len(steady) < len(uses) {
+		all = spellWritten(item.Properties, steady)
 	} else {
 		for _, name := range slices.Sorted(maps.Keys(body.Values)) {
 			all = fmt.Appendf(all, "%s %q\n", name, spellValue(item.Type.ByName[name].Kind, body.Values[name]))
@@ -34,11 +35,13 @@ var readsMachine = model.Pattern(`\b(host|env)\.`)
 
 // mayChangeByItself reports whether a value is a secret, a fact or of the environment. A token that is new in
 // each run must not look like an edit of its check: that would end a hold each time.
-func mayChangeByItself(use model.ValueUse) bool {
-	return strings.Contains(use.Value, "***") || readsMachine().MatchString(use.Expression)
+func mayChangeByItself(use model.ValueUse, secrets []string) bool {
+	isInValue := func(secret string) bool { return strings.Contains(use.Value, secret) }
+	isCut := strings.HasSuffix(use.Value, "…") // it may be the beginning of a long token
+	return isCut || slices.ContainsFunc(secrets, isInValue) || readsMachine().MatchString(use.Expression)
 }
 
-// spellWritten returns the texts of a check with its expressions, and the values that only an edit changes.
+// spellWritten returns the texts of a check with its expressions, and the values of some of these.
 func spellWritten(n *yaml.Node, uses []model.ValueUse) (text []byte) {
 	for open := []*yaml.Node{n}; len(open) > 0; open = open[1:] {
 		node := parse.Target(open[0])
@@ -46,9 +49,7 @@ func spellWritten(n *yaml.Node, uses []model.ValueUse) (text []byte) {
 		open = append(open, node.Content...)
 	}
 	for _, use := range uses {
-		if !mayChangeByItself(use) {
-			text = fmt.Appendf(text, "%q %q\n", use.Expression, use.Value)
-		}
+		text = fmt.Appendf(text, "%q %q\n", use.Expression, use.Value)
 	}
 	return text
 }
