@@ -78,7 +78,7 @@ small() { mkdir -pm 700 state state/full $1; mount -t tmpfs -o size=2m,mode=700 
 `
 
 var fullDisks = map[string]string{
-	"no room for a record": `small state/full/undo; settle apply; settle apply --var text=new
+	"no room for a record": `small state/full/undo; settle apply --undo never; settle apply --var text=new
 		fails head -c 3M /dev/zero >state/full/undo/0; fails settle apply --var text=newer; fails grep newer f?
 		rm -f state/full/undo/0; settle undo --yes; fails grep -v old f?`,
 	"a run fills the disk": `small state; settle apply; touch fills

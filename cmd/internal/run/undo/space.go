@@ -26,8 +26,11 @@ type spare struct {
 func (s Store) listSpares(held string) (spares []spare) {
 	names, _ := s.list() // creating the record reports an error
 	for _, name := range slices.Backward(names) {
-		if name != held && !strings.HasSuffix(name, openSuffix) {
-			spares = append(spares, spare{name, s.measure(name)})
+		if name == held || strings.HasSuffix(name, openSuffix) {
+			continue
+		}
+		if size := s.measure(name); size > 0 { // a stray file is no record
+			spares = append(spares, spare{name, size})
 		}
 	}
 	return spares
