@@ -130,7 +130,7 @@ func TestACheckKnowsItsPassesAndAWrittenPatience(t *testing.T) {
 	}
 }
 
-func TestTheSumOfACheckFollowsItsValues(t *testing.T) {
+func TestTheSumOfACheckFollowsItsText(t *testing.T) {
 	t.Parallel()
 	for _, row := range []struct {
 		situation, before, after string
@@ -139,14 +139,14 @@ func TestTheSumOfACheckFollowsItsValues(t *testing.T) {
 		{"it moves, and gets the long form", "checks: {a: probe}", "\nchecks:\n  a:\n    command: |\n      probe\n", false},
 		{
 			"its properties are written otherwise", "checks: {a: {command: probe, timeout: 60s, environment: {A: b, C: d}}}",
-			"checks: {a: {environment: [C=d, A=b], timeout: 1m, command: 'probe'}}", false,
+			"checks: {a: {environment: {C: d, A: b}, timeout: '60s', command: 'probe'}}", false,
 		},
 		{"its command changes", "checks: {a: probe}", "checks: {a: probe x}", true},
 		{"it gets more time", "checks: {a: probe}", "checks: {a: {command: probe, patience: 2m}}", true},
-		{"a variable changes", "vars: {x: a}\nchecks: {a: 'probe ${var.x}'}", "vars: {x: b}\nchecks: {a: 'probe ${var.x}'}", true},
+		{"a value in its command changes, as a token does", "vars: {x: a}\nchecks: {a: 'probe ${var.x}'}", "vars: {x: b}\nchecks: {a: 'probe ${var.x}'}", false},
 		{
-			"a variable among its words changes", "vars: {x: a}\nchecks: {a: [probe, '${var.x}']}",
-			"vars: {x: b}\nchecks: {a: [probe, '${var.x}']}", true,
+			"a variable gives it more time", "vars: {x: 1s}\nchecks: {a: {command: probe, patience: '${var.x}'}}",
+			"vars: {x: 2s}\nchecks: {a: {command: probe, patience: '${var.x}'}}", true,
 		},
 	} {
 		if isEdited := loadCheck(t, row.before).Sum != loadCheck(t, row.after).Sum; isEdited != row.isEdited {

@@ -24,8 +24,7 @@ type Check struct {
 
 	Passes      int  // how many good answers in a row it needs; 0 counts as 1
 	HasPatience bool // Patience is written out, so it also applies to a check that has not passed before the run
-	// Sum is a digest of all its properties, without the values of facts, secrets and the environment.
-	// It is "" while the check waits for a fact.
+	// Sum is a digest of the check as it is written, and of its patience, tries and passes. It is "" while it waits for a fact.
 	Sum string
 }
 

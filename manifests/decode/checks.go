@@ -92,7 +92,7 @@ func (d *decoder) decodeCheck(frame eval.Frame, item outline.Item, r *resource, 
 		d.env.WantFacts(awaited)
 	} else {
 		c.Spec, _ = spec.(model.FactReader)
-		c.Sum = sumCheck(item, body, r.found.Uses, d.env.SecretValues(nil))
+		c.Sum = sumCheck(item.Properties, &c.Check)
 	}
 	if d.KeepBodies {
 		c.Body = new(keepBody(body))
