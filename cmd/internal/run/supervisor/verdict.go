@@ -63,28 +63,26 @@ func (s *Supervisor) giveVerdict(ctx context.Context, answers []verdict.Answer) 
 		return s.recorder.Seal(ctx, undo.VerdictNone, false)
 	}
 	worse, postponed := s.listWorse(answers), s.listPostponed()
-	var causes []verdict.Answer
+	weighed := map[weight][]verdict.Answer{}
+	for _, a := range worse {
+		w := s.weigh(a, postponed)
+		weighed[w] = append(weighed[w], a)
+	}
+	if causes := weighed[causesUndo]; len(causes) > 0 {
+		return s.undoRun(ctx, s.newOrder(causes), answers)
+	}
+	for _, a := range weighed[postponesVerdict] {
+		s.opts.Note(a.ID+" is worse, and causes no undo yet, because the run has left out a resource or a refresh",
+			"the next apply that changes something is judged together with this one; settle undo --dry-run shows the way back")
+	}
+	for _, a := range weighed[coversNoChange] {
+		s.opts.Note(a.ID+" is worse, and causes no undo, because the run has changed nothing that it covers", "settle undo takes the run back")
+	}
 	outcome := undo.VerdictGiven
-	if len(postponed) > 0 {
+	if len(postponed)+len(weighed[postponesVerdict]) > 0 {
 		outcome = undo.VerdictPostponed
 	}
-	for _, a := range worse {
-		switch s.weigh(a, postponed) {
-		case causesUndo:
-			causes = append(causes, a)
-		case postponesVerdict:
-			outcome = undo.VerdictPostponed
-			s.opts.Note(a.ID+" is worse, and causes no undo yet, because the run has left out a resource or a refresh",
-				"the next apply that changes something is judged together with this one; settle undo --dry-run shows the way back")
-		case coversNoChange:
-			s.opts.Note(a.ID+" is worse, and causes no undo, because the run has changed nothing that it covers", "settle undo takes the run back")
-		case onlyFails:
-		}
-	}
-	if len(causes) == 0 {
-		return s.recorder.Seal(ctx, outcome, len(worse) == 0)
-	}
-	return s.undoRun(ctx, s.newOrder(causes), answers)
+	return s.recorder.Seal(ctx, outcome, len(worse) == 0)
 }
 
 func (s *Supervisor) listWorse(answers []verdict.Answer) []verdict.Answer {
