@@ -83,8 +83,9 @@ func (v *visit) findProxy(request *http.Request) (*url.URL, error) {
 	if v.probe.Address != "" {
 		return nil, nil
 	}
-	if v.isNamedInHeader(request.URL.Hostname()) && isLoopback(request.Context(), v.first.Hostname()) {
-		return nil, nil
+	if v.isNamedInHeader(request.URL.Hostname()) { // it takes the way of the first request
+		request = request.Clone(request.Context())
+		request.URL.Host = v.first.Host
 	}
 	proxy, err := http.ProxyFromEnvironment(request)
 	if proxy == nil || isLoopback(request.Context(), request.URL.Hostname()) {
