@@ -5,7 +5,7 @@ import (
 	"encoding/pem"
 	"fmt"
 	"io"
-	"log"
+	"log" //nolint:depguard // it silences the test server
 	"net/http"
 	"net/http/httptest"
 	"os"

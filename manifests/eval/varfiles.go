@@ -3,6 +3,8 @@ package eval
 import (
 	"iter"
 
+	"gopkg.in/yaml.v3"
+
 	"github.com/settle-cm/settle/manifests/internal/project"
 	"github.com/settle-cm/settle/manifests/internal/templates"
 	"github.com/settle-cm/settle/manifests/outside"
@@ -62,13 +64,10 @@ func (e *Env) giveFile(file outside.File, abs string, isNamed bool, in outside.I
 			continue
 		}
 		isOfInventory := file.Shared || file.Ansible
-		if isOfInventory && e.ignoresInventory(v, f.File, n) {
+		if isOfInventory && e.passesOver(v, f.File, key, n) {
 			continue
 		}
 		if isOfInventory {
-			if e.skipsSops(v, f.File, key, n) {
-				continue
-			}
 			e.keepDisplaced(v)
 		}
 		v.secret = v.secret || file.IsSecret()
@@ -79,11 +78,21 @@ func (e *Env) giveFile(file outside.File, abs string, isNamed bool, in outside.I
 		e.give(v, given{value: e.jinja.Words.Add(outside.Written(f.File, n)), by: f.Path, at: f.Pos(n), node: n, givenIn: f.File, deferred: templates.NewDeferred(v.name, f.File, n)})
 		v.isSetting, v.isOfInventory, v.isOfAnsible = !isNamed, isOfInventory, file.Ansible
 		v.isInVault = isVault
-		if !file.Ansible && outside.ListCiphertexts(n) != nil {
+		if hasOwnCiphertext(file, n) {
 			v.encryptedIn = f.File
 		}
 	}
 	return ok
+}
+
+// passesOver reports whether a variable goes without a value of the inventory.
+func (e *Env) passesOver(v *variable, f *parse.File, key, n *yaml.Node) bool {
+	return e.ignoresInventory(v, f, n) || e.skipsSops(v, f, key, n)
+}
+
+// hasOwnCiphertext reports whether a value is encrypted in a file that is not of Ansible.
+func hasOwnCiphertext(file outside.File, n *yaml.Node) bool {
+	return !file.Ansible && outside.ListCiphertexts(n) != nil
 }
 
 // parseValues parses a file of values, which may be encrypted. It returns false after reporting why it cannot.

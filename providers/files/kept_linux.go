@@ -20,7 +20,7 @@ func (p *parent) isAlone(base string, names int) (st unix.Stat_t, ok bool) {
 	if err != nil {
 		return st, false
 	}
-	defer unix.Close(fd) //nolint:errcheck // nothing was written; it ends the lease
+	defer unix.Close(fd) // nothing was written; it ends the lease
 	if unix.Fstat(fd, &st) != nil || kind(&st) != disk.Regular || int(st.Nlink) != names {
 		return st, false
 	}
@@ -64,7 +64,7 @@ func LinkBack(from, path string) (done bool, err error) {
 	}
 	defer p.close()
 	if unix.Linkat(unix.AT_FDCWD, from, p.fd, base, 0) != nil {
-		return false, nil //nolint:nilerr // the caller writes a copy, or reports why it cannot
+		return false, nil // the caller writes a copy, or reports why it cannot
 	}
 	return true, p.sync()
 }
@@ -93,7 +93,7 @@ func MoveToBackup(path, dir string, names int) (done bool, err error) {
 		return false, fmt.Errorf("back up %s: %w", path, err)
 	}
 	if unix.Renameat(p.fd, base, unix.AT_FDCWD, to) != nil {
-		return false, nil //nolint:nilerr // as between two file systems: the caller copies it
+		return false, nil // as between two file systems: the caller copies it
 	}
 	unsynced := syncDirectory(filepath.Dir(to))
 	return true, errors.Join(unsynced, p.sync())

@@ -116,16 +116,8 @@ func (r *removal) Run(context.Context, model.Stage) (effect model.Effect, err er
 	if err == nil && !r.isAsJudged(&v) {
 		err = fmt.Errorf("remove %s: %w", r.Name, disk.ErrChangedMeanwhile)
 	}
-	switch {
-	case err != nil, v.Kind == disk.Missing:
-	case v.Kind == disk.Directory:
-		err = os.Remove(r.Name) // only an empty one
-		effect.Began = err == nil
-		if os.IsPermission(err) {
-			err = model.NotPermitted(err)
-		}
-	default:
-		effect.Began, err = r.env.Disk.Remove(r.Name, false)
+	if err == nil && v.Kind != disk.Missing {
+		effect.Began, err = r.unlink(v.Kind == disk.Directory)
 	}
 	return effect, err
 }
@@ -246,4 +238,16 @@ func (r *removal) findEntries(ahead *model.Foresight) (keep string, err error) {
 		err = model.NotPermitted(err)
 	}
 	return keep, err
+}
+
+// unlink removes the entry, and reports whether it has. A directory has to be empty.
+func (r *removal) unlink(isDirectory bool) (bool, error) {
+	if !isDirectory {
+		return r.env.Disk.Remove(r.Name, false)
+	}
+	err := os.Remove(r.Name)
+	if os.IsPermission(err) {
+		return false, model.NotPermitted(err)
+	}
+	return err == nil, err
 }

@@ -251,6 +251,11 @@ func (r *pathReturn) put(have disk.State, effect *model.Effect) error {
 			return err
 		}
 	}
+	return r.write(want, have, effect)
+}
+
+// write makes the entry anew from its description.
+func (r *pathReturn) write(want rights, have disk.State, effect *model.Effect) error {
 	was := want.describe(r.was.Kind)
 	was.Target = string(r.was.Target)
 	was.Content = r.writeContent

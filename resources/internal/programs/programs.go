@@ -136,10 +136,11 @@ func (k *kind) decode(b *model.Body, in program.Instance) model.Spec {
 	b.Secrets = append(b.Secrets, r.listSecretValues()...)
 	r.object = r.identify()
 	r.claim(b)
-	if k.TellsLockOut && !r.Absent && !b.Off {
+	isPresent := !r.Absent && !b.Off
+	if k.TellsLockOut && isPresent {
 		k.watched[r.id] = r
 	}
-	if k.TellsHealth && !r.Absent && !b.Off {
+	if k.TellsHealth && isPresent {
 		k.judged[r.id] = r
 	}
 	if k.Lister != nil && !b.Off {

@@ -98,7 +98,7 @@ func (c *Cargo) warnOfVariable(l *hosts.Layer, v hosts.Variable, declared []stri
 	switch isDeclared := slices.Contains(declared, v.Name); {
 	case loginName().MatchString(v.Name) && !isDeclared:
 		return model.Problem{}
-	case v.Name == "ansible_password" || v.Name == "ansible_ssh_pass" || v.Name == "ansible_ssh_password":
+	case slices.Contains([]string{"ansible_password", "ansible_ssh_pass", "ansible_ssh_password"}, v.Name):
 		p.Suggestion = "ssh asks on a terminal, or use a key"
 	case model.ReadsInventoryValues.In(c.site.Edition):
 		return c.noteNearMiss(v, declared)

@@ -197,24 +197,31 @@ func undoResult(r *model.Report) string {
 	ids, _ := listUndone(r)
 	phrases := []string{"undone: " + cmp.Or(model.ListPaths(ids), "nothing")}
 	for i := range r.Checks {
-		c := &r.Checks[i]
-		failed := c.Status == model.CheckFailed
-		switch {
-		case c.AfterUndo == model.CheckPassed && failed && c.IsEdited:
-			phrases = append(phrases, c.ID+" passes again in its former form")
-		case c.AfterUndo == model.CheckPassed && failed:
-			phrases = append(phrases, c.ID+" passes again")
-		case c.AfterUndo == model.CheckFailed && failed:
-			phrases = append(phrases, c.ID+" still fails")
-		case c.AfterUndo == model.CheckFailed && c.Before == model.CheckFailed:
-			phrases = append(phrases, c.ID+" fails as before the run")
-		case c.AfterUndo == model.CheckFailed:
-			phrases = append(phrases, c.ID+" fails since the undo")
-		case slices.Contains(r.Undo.Worse, c.ID):
-			phrases = append(phrases, c.ID+" was not asked again")
+		if phrase := describeAfterUndo(r, &r.Checks[i]); phrase != "" {
+			phrases = append(phrases, r.Checks[i].ID+" "+phrase)
 		}
 	}
 	return strings.Join(phrases, phraseEnd)
+}
+
+// describeAfterUndo says what an undo has made of a check, or "".
+func describeAfterUndo(r *model.Report, c *model.CheckReport) string {
+	failed := c.Status == model.CheckFailed
+	switch {
+	case c.AfterUndo == model.CheckPassed && failed && c.IsEdited:
+		return "passes again in its former form"
+	case c.AfterUndo == model.CheckPassed && failed:
+		return "passes again"
+	case c.AfterUndo == model.CheckFailed && failed:
+		return "still fails"
+	case c.AfterUndo == model.CheckFailed && c.Before == model.CheckFailed:
+		return "fails as before the run"
+	case c.AfterUndo == model.CheckFailed:
+		return "fails since the undo"
+	case slices.Contains(r.Undo.Worse, c.ID):
+		return "was not asked again"
+	}
+	return ""
 }
 
 // listStayed returns a line for each reason for which changes stay. It names all of them: no other list has them.

@@ -30,7 +30,7 @@ type Guesses interface {
 
 	// NameLost tells the order for an undo of a record which admins have lost their access. isLastResort says that
 	// it has set Order.Login to an account which the run has closed, and which may be that of a leaver.
-	NameLost(order *undo.Order, answers []verdict.Answer, isAccountChanged func(user string) bool) (isLastResort bool)
+	NameLost(order *undo.Order, answers []verdict.Answer, isAccountChanged func(name string) bool) (isLastResort bool)
 	// FindFallback returns whom to let in after an undo that has left no admin, or "". tried has the former
 	// choices in their order, at least one.
 	FindFallback(worse []verdict.Answer, tried []string) string

@@ -190,7 +190,11 @@ var choices = []struct {
 	{
 		name: "a new unit stops while its files are there, and a new package goes after its predecessor is back",
 		changes: []change{
-			{id: "package#nginx", to: "1"}, {id: "role#app", from: "old", to: "new"}, conf, {id: "path#unit", to: "1"}, {id: "unit#nginx", to: "runs"},
+			{id: "package#nginx", to: "1"},
+			{id: "role#app", from: "old", to: "new"},
+			conf,
+			{id: "path#unit", to: "1"},
+			{id: "unit#nginx", to: "runs"},
 			{id: "package#apache", from: "1", isRemoval: true},
 		},
 		want: "unit#nginx; path#unit; path#conf; package#apache; role#app; package#nginx",
@@ -219,7 +223,8 @@ var choices = []struct {
 	{
 		name: "a refresh passes on to the next subscriber", want: "path#conf; refresh command#build; refresh unit#web",
 		changes: []change{
-			conf, {id: "command#build", subscribes: "path#conf", refreshes: true, isRefresh: true},
+			conf,
+			{id: "command#build", subscribes: "path#conf", refreshes: true, isRefresh: true},
 			{id: "unit#web", subscribes: "command#build", refreshes: true, isRefresh: true},
 		},
 	},

@@ -133,34 +133,48 @@ func (h *Hold) isOtherHalf(o Outlook, r *model.Resource, planned *model.Result) 
 // followChange reports whether a held resource would make another change, or none. Otherwise it notes what
 // the plan tells of the held change.
 func (h *Hold) followChange(o Outlook, r *model.Resource, planned *model.Result) (isCorrected bool) {
-	id := planned.ID
-	if !h.HasChange(id) {
-		return false
-	}
-	held, undone, isEdited := h.Changes[id], h.Undone[id], h.isEdited(o.Whole)
-	isCertain := planned.Status == model.WouldRun || planned.Status == model.WouldRefresh
+	id, isEdited := planned.ID, h.isEdited(o.Whole)
 	switch {
-	case isCertain && undone != "" && isSameChange(sumChange(r, planned), undone):
-		h.Changes[id] = undone
+	case !h.HasChange(id):
 		return false
-	case planned.Status == model.Stable && isEdited:
-		return true
-	case planned.Status == model.Stable && (held == "" || len(r.Objects) == 0): // a command has nothing to follow
-		delete(h.Changes, id)
+	case planned.Status == model.Stable:
+		return h.followStable(r, isEdited)
+	case planned.Status == model.WouldRun || planned.Status == model.WouldRefresh:
+		return h.followDue(r, planned, isEdited)
+	case !isEdited:
 		return false
-	case planned.Status == model.Stable: // someone has made the change by hand
+	case h.Changes[id] == "": // without a sum, each edit may be the correction
 		return true
-	case held == "" && isEdited: // without a sum, each edit may be the correction
-		return true
-	case held == "" && isCertain && h.hasEditedSource(r, planned):
-		return true
-	case held == "" && isCertain: // the manifest is that of the undone run, so this is its change
-		h.Changes[id] = sumChange(r, planned)
-		return false
 	}
 	// A doubt that is wrong repeats the change only once for each edit of the manifest.
-	isLikely := isEdited && planned.Status == model.MayRun && planned.Change.DiffSum != ""
-	return (isCertain || isLikely) && !isSameChange(sumChange(r, planned), held)
+	isLikely := planned.Status == model.MayRun && planned.Change.DiffSum != ""
+	return isLikely && !isSameChange(sumChange(r, planned), h.Changes[id])
+}
+
+// followStable is followChange for a resource that has nothing to do.
+func (h *Hold) followStable(r *model.Resource, isEdited bool) (isCorrected bool) {
+	tellsNothing := h.Changes[r.ID()] == "" || len(r.Objects) == 0 // its object is not back exactly, or it is a command
+	if tellsNothing && !isEdited {
+		delete(h.Changes, r.ID())
+		return false
+	}
+	return true // the commit was reverted, or someone has made the change by hand
+}
+
+// followDue is followChange for a resource that is certain to act.
+func (h *Hold) followDue(r *model.Resource, planned *model.Result, isEdited bool) (isCorrected bool) {
+	id, now := planned.ID, sumChange(r, planned)
+	switch held, undone := h.Changes[id], h.Undone[id]; {
+	case undone != "" && isSameChange(now, undone):
+		h.Changes[id] = undone
+		return false
+	case held != "":
+		return !isSameChange(now, held)
+	case isEdited || h.hasEditedSource(r, planned): // without a sum, each edit may be the correction
+		return true
+	}
+	h.Changes[id] = now // the manifest is that of the undone run, so this is its change
+	return false
 }
 
 // hasEditedSource reports whether a resource has another goal than in the undone run, although the manifest is the same.

@@ -13,7 +13,10 @@ import (
 // other one hides whole what may show them. The names and commands in a record are there anyway, and a secret
 // that they spell out is listed, so that they can be shown.
 
-const hidden = "***"
+const (
+	hidden  = "***"
+	details = "details are hidden, because they may show a secret"
+)
 
 // noteSecrets adds to the entry of a step what a later undo needs to show none of the secrets of the run.
 func (c *Recorder) noteSecrets(e *entry, r *model.Resource, checked *model.Result, secrets []string) {
@@ -118,15 +121,7 @@ func (c *choice) hides(n int) bool {
 // hideResult takes out of the result of a step what a program has printed, and the values of the object.
 // The step is sensitive, so its report has no command, output or diff.
 func hideResult(it *item, o model.Result) model.Result {
-	const details = "details are hidden, because they may show a secret"
-	o.Causes = slices.Clone(o.Causes)
-	hasValues := false
-	for i := range o.Causes {
-		if cause := &o.Causes[i]; mayHaveSecretValue(it, cause) {
-			hasValues = hasValues || cause.From+cause.To != ""
-			cause.From, cause.To = "", ""
-		}
-	}
+	hasValues := hideValues(it, &o)
 	isWordedBySettle := slices.Contains([]string{"path", "exec", "service", "package"}, it.Reverser)
 	switch {
 	case o.Status == model.Failed && it.Kind == model.ObjectPath: // its errors have only the path
@@ -145,13 +140,30 @@ func hideResult(it *item, o model.Result) model.Result {
 	if it.runsProgram() {
 		o.Warnings = hideAll(o.Warnings)
 	}
-	switch before, _, hasList := strings.Cut(o.Keep, ": "); {
-	case o.Keep != "" && it.runsProgram() && !isWordedBySettle:
-		o.Keep = details
-	case hasList && it.Kind == model.ObjectPath: // the entries of a directory
-		o.Keep = before + ": " + hidden
-	}
+	o.Keep = hideKeep(it, o.Keep, isWordedBySettle)
 	return o
+}
+
+// hideValues takes the values out of the causes of a result, and reports whether there were any.
+func hideValues(it *item, o *model.Result) (hasValues bool) {
+	o.Causes = slices.Clone(o.Causes)
+	for i := range o.Causes {
+		if cause := &o.Causes[i]; mayHaveSecretValue(it, cause) {
+			hasValues = hasValues || cause.From+cause.To != ""
+			cause.From, cause.To = "", ""
+		}
+	}
+	return hasValues
+}
+
+func hideKeep(it *item, keep string, isWordedBySettle bool) string {
+	switch before, _, hasList := strings.Cut(keep, ": "); {
+	case keep != "" && it.runsProgram() && !isWordedBySettle:
+		return details
+	case hasList && it.Kind == model.ObjectPath: // the entries of a directory
+		return before + ": " + hidden
+	}
+	return keep
 }
 
 // mayHaveSecretValue is false for the values that settle words itself: the kind of an entry, a mode, and the state of a unit.

@@ -155,7 +155,7 @@ func (r *Record) detach(it *item) error {
 		return err
 	}
 	defer to.Close()
-	defer os.Remove(to.Name()) //nolint:errcheck // it is gone after the rename
+	defer os.Remove(to.Name()) // it is gone after the rename
 	if _, err := to.ReadFrom(from); err != nil {
 		return err
 	}

@@ -153,13 +153,15 @@ var judgements = []struct {
 	{"a new check fails at once before the first run", scene{site: "--+", check: model.Check{Tries: 3}}, "check:site passed after 3"},
 	{
 		"a check that passed last time gets its tries before the run too",
-		scene{site: "-+-", check: model.Check{Tries: 2}, last: passedLast, isManual: true}, "check:site worse after 4",
+		scene{site: "-+-", check: model.Check{Tries: 2}, last: passedLast, isManual: true},
+		"check:site worse after 4",
 	},
 	{"a check that --only leaves out is not asked", scene{site: "-", isSkipped: true}, "check:site not_asked after 0"},
 	{"nor is one that waits for a fact", scene{site: "-", waitsForFact: true}, "check:site not_asked after 0"},
 	{
 		"the run after a killed one goes by what passed before that",
-		scene{site: "-", inherited: map[string]bool{"check:site": true}, isManual: true}, "check:site worse after 1",
+		scene{site: "-", inherited: map[string]bool{"check:site": true}, isManual: true},
+		"check:site worse after 1",
 	},
 
 	{"one of two backends is wrong", scene{site: "+++-", check: model.Check{Passes: 2}, isManual: true}, "check:site worse after 4"},
@@ -167,7 +169,8 @@ var judgements = []struct {
 
 	{"a patience that is written out waits for a first start", scene{site: "---+", check: written}, "check:site passed after 4"},
 	{
-		"it does not delay the undo of a service that has failed", scene{site: "-", sign: "+!", check: model.Check{HasPatience: true, Covers: []string{"file#a"}}},
+		"it does not delay the undo of a service that has failed",
+		scene{site: "-", sign: "+!", check: model.Check{HasPatience: true, Covers: []string{"file#a"}}},
 		"check:site failed after 2; service#web worse after 2",
 	},
 	{"it also applies without undo: auto", scene{site: "-", check: written, isManual: true}, "check:site failed after 7"},
@@ -184,7 +187,8 @@ var judgements = []struct {
 	{"nor is a check that covers it", scene{site: "+-", sign: "+!"}, "check:site worse after 2; service#web worse after 2"},
 	{
 		"a check of something else still has its patience",
-		scene{site: "+-+", sign: "+!", check: model.Check{Covers: []string{"service#db"}}}, "check:site passed after 3; service#web worse after 3",
+		scene{site: "+-+", sign: "+!", check: model.Check{Covers: []string{"service#db"}}},
+		"check:site passed after 3; service#web worse after 3",
 	},
 	{"without undo: auto, services are not read", scene{sign: "+-", isManual: true}, ""},
 	{"the loss of sudo is worth a note in any run", scene{sign: "+-", signID: model.CheckSudo, isManual: true}, "check:settle/sudo worse after 2"},
