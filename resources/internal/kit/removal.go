@@ -104,14 +104,12 @@ func (r *removal) Run(context.Context, model.Stage) (effect model.Effect, err er
 	}
 	was := r.remember(&v)
 	effect.Undo = func(context.Context) error { return r.putBack(was) }
-	needsBackup := v.Kind != disk.Missing && (r.Backup || !v.hasSecret)
-	if err == nil && needsBackup && r.isAsJudged(&v) {
-		if done, err := r.env.MoveToBackup(r.Name, &effect); done || err != nil {
+	if err == nil && v.Kind != disk.Missing {
+		var isMoved bool
+		isMoved, err = r.backUp(&v, &effect)
+		if isMoved {
 			return effect, err
 		}
-	}
-	if err == nil && needsBackup {
-		err = r.env.BackUp(r.Name, &effect)
 	}
 	if err == nil && !r.isAsJudged(&v) {
 		err = fmt.Errorf("remove %s: %w", r.Name, disk.ErrChangedMeanwhile)
@@ -238,6 +236,20 @@ func (r *removal) findEntries(ahead *model.Foresight) (keep string, err error) {
 		err = model.NotPermitted(err)
 	}
 	return keep, err
+}
+
+// backUp keeps the entry in the backup, unless it has a secret. isMoved says that this has removed it too.
+func (r *removal) backUp(v *finding, effect *model.Effect) (isMoved bool, err error) {
+	if v.hasSecret && !r.Backup {
+		return false, nil
+	}
+	if r.isAsJudged(v) {
+		isMoved, err = r.env.MoveToBackup(r.Name, effect)
+	}
+	if isMoved || err != nil {
+		return isMoved, err
+	}
+	return false, r.env.BackUp(r.Name, effect)
 }
 
 // unlink removes the entry, and reports whether it has. A directory has to be empty.
