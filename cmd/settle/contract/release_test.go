@@ -232,7 +232,7 @@ func (o *observer) takeStep(number int, s step) outcome {
 }
 
 // keyedOrTimed matches the values of a creation record that depend on the key of the state, or on the clock.
-var keyedOrTimed = regexp.MustCompile(`("proofs":)\[[^]]*\]|("left":)\d+`)
+var keyedOrTimed = regexp.MustCompile(`("proofs":|"settings":)\[[^]]*\]|("left":)\d+`)
 
 // planAndApply returns the order of the apply.
 func (o *observer) planAndApply(program string, s step) []string {
