@@ -26,6 +26,7 @@ func (s *Supervisor) JudgeAndUndo(ctx context.Context, walked Walked) error {
 	s.walked = walked
 	answers := s.askAtEnd(ctx)
 	s.reportAnswers(answers)
+	s.noteSudoers(ctx, answers)
 	if s.opts.Report.IsUndone() { // the run has continued an undo before its walk
 		s.reportAfterUndo(answers)
 	}

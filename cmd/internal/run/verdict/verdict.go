@@ -161,6 +161,7 @@ func (j *Judge) readSigns(ctx context.Context) []Answer {
 	if !j.opts.Undoes {
 		return signs
 	}
+	signs = append(signs, j.readSudoers(ctx)...)
 	return j.opts.Access.AddSigns(ctx, j.before, signs)
 }
 

@@ -1,0 +1,41 @@
+package effect_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/testdata/machine"
+)
+
+func TestEffect(t *testing.T) {
+	const packages = "sudo"
+	h := host{machine.StartOffline(t)}
+	h.Download(t, packages)
+	h.Shell(t, "DEBIAN_FRONTEND=noninteractive apt-get -qq -y -o Dpkg::Options::=--force-unsafe-io --no-install-recommends install "+packages)
+	t.Run("sudoers", h.testSudoers)
+}
+
+type host struct{ *machine.Machine }
+
+// declare writes the manifest.
+func (h host) declare(t *testing.T, head string, resources ...string) {
+	t.Helper()
+	h.Write(t, "settle.yaml", head+"\nname: effect\nresources:\n- "+strings.Join(resources, "\n- ")+"\n")
+}
+
+// expect runs a command line beside the manifest. Its output has to contain each text, and none that begins with "!".
+// Each test has a state of its own.
+func (h host) expect(t *testing.T, line string, code int, texts ...string) string {
+	t.Helper()
+	out, got := h.Run(t, "env", "SETTLE_STATE_DIR=/var/lib/"+t.Name(), "sh", "-c", "cd /share; PATH=/share:$PATH; "+line)
+	if got != code {
+		t.Fatalf("%s: exit %d, want %d:\n%s", line, got, code, out)
+	}
+	for _, text := range texts {
+		if text, isUnwanted := strings.CutPrefix(text, "!"); strings.Contains(out, text) == isUnwanted {
+			t.Errorf("%s: contains %q is %t:\n%s", line, text, isUnwanted, out)
+		}
+	}
+	t.Logf("$ %s\n%s", line, out)
+	return out
+}
