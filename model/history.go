@@ -24,6 +24,7 @@ type RunRecord struct {
 	Outcome     RunOutcome        `json:"outcome,omitzero"`
 	ContinuedBy string            `json:"continued_by,omitempty"` // the run after the reboot that has ended this one
 	Running     bool              `json:"-"`                      // it has not ended yet; if false and without an exit code, it was killed
+	RunOrigin
 }
 
 // DescribeUser names a user, and the admin who has become that user with sudo: "ana as root".
@@ -50,7 +51,7 @@ func History(records []Record, running string) []RunRecord {
 		if record.Kind != RecordRun && record.Kind != RecordDone {
 			continue
 		}
-		run := RunRecord{Run: record.Run, Started: record.Time, DurationMS: record.Took, User: record.User, Admin: record.Admin, Mode: "apply", ExitCode: record.Exit, Labels: record.Labels, Outcome: record.Outcome}
+		run := RunRecord{Run: record.Run, Started: record.Time, DurationMS: record.Took, User: record.User, Admin: record.Admin, Mode: "apply", ExitCode: record.Exit, Labels: record.Labels, Outcome: record.Outcome, RunOrigin: record.RunOrigin}
 		if record.Summary != nil {
 			run.Summary = *record.Summary
 		}
@@ -108,6 +109,9 @@ func Compact(records []Record, boot string) []Record {
 	}
 	last, _ := findLastChange(records)
 	kept[last] = true
+	if whole := LastWhole(records, ""); whole != nil {
+		kept[whole.Run] = true
+	}
 	ended := map[string]bool{}
 	for _, record := range slices.Backward(records) {
 		if !kept[record.Run] || record.Kind != RecordRun && record.Kind != RecordDone || ended[record.Run] {

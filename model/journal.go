@@ -80,6 +80,7 @@ type Record struct {
 	Keep        int               `json:"keep,omitempty"`    // number of runs of each sort that the history keeps; 0 is DefaultKeep
 	Planned     bool              `json:"planned,omitempty"` // the run has applied a saved plan
 	Outcome     RunOutcome        `json:"outcome,omitzero"`
+	RunOrigin
 }
 
 // ByHand takes the place of the publisher in a refresh that a user has asked for.

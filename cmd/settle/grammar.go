@@ -10,6 +10,7 @@ type grammar struct {
 	Undo  undoCommand  `cmd:"" group:"run" help:"Take back the last run that has changed something."`
 	Run   runCommand   `cmd:"" group:"run" help:"Run one command on the hosts, over ssh."`
 
+	Status  statusCommand  `cmd:"" group:"look" help:"Show how the last apply has ended on each host."`
 	List    listCommand    `cmd:"" group:"look" help:"List the resources of a manifest."`
 	Graph   graphCommand   `cmd:"" group:"look" help:"Print the dependency graph of a manifest."`
 	History historyCommand `cmd:"" group:"look" help:"List the runs of a manifest."`

@@ -32,7 +32,7 @@ type historyCommand struct {
 	manifestArg
 	valueFlags
 	stateFlags
-	Since  string `placeholder:"RUN" help:"List only the runs after this one."`
+	Since  string `placeholder:"RUN" help:"List only the runs after this one, or since a time, such as 12h or 2026-01-02."`
 	Output string `short:"o" enum:"text,json,html" default:"text" placeholder:"FORMAT" help:"Output format: text, json or html."`
 	hostFlags
 }
@@ -45,6 +45,7 @@ Examples:
 
     settle history
     settle history --since 20260102T030405Z-k3pd7q   runs after this one
+    settle history --since 12h                       the runs of the night
     settle history -o html site.yaml > runs.html     trends and the report of each run
     settle history -o json site.yaml | jq -r '.runs[0].run'`
 }
@@ -58,7 +59,7 @@ func (c *historyCommand) run(a *app) []exit.Ending {
 	if snap == nil {
 		return []exit.Ending{o.end}
 	}
-	runs, err := snap.RunsAfter(c.Since)
+	runs, refused, err := selectRuns(snap, o.store.ReadRefused(), c.Since)
 	if err != nil {
 		return a.refuseState(o, exit.Refuse(exit.Usage, "%s: %w", o.Report.Manifest, err))
 	}
@@ -69,11 +70,15 @@ func (c *historyCommand) run(a *app) []exit.Ending {
 		if err != nil {
 			return a.refuseState(o, state.Refuse(err))
 		}
-		a.print(render.HistoryPage(cmp.Or(o.Report.Name, o.Report.Manifest), o.Report.Manifest, past))
+		a.print(render.HistoryPage(cmp.Or(o.Report.Name, o.Report.Manifest), o.Report.Manifest, render.AddRefused(past, refused)))
 	case c.Output == "json":
-		a.print(render.Document(map[string][]model.RunRecord{"runs": append([]model.RunRecord{}, runs...)}))
+		slices.Reverse(refused)
+		a.print(render.Document(struct {
+			Runs    []model.RunRecord  `json:"runs"`
+			Refused []model.RefusedRun `json:"refused,omitempty"`
+		}{append([]model.RunRecord{}, runs...), refused}))
 	default:
-		a.print(render.History(runs, a.columns))
+		a.print(render.History(runs, a.columns, refused...))
 	}
 	return []exit.Ending{o.end}
 }

@@ -83,7 +83,7 @@ func (a *app) refuseState(o *manifestState, r *exit.Refusal) []exit.Ending {
 // warnOfNameConflict warns, before a result, that the state belongs to another manifest with the
 // same name.
 func (a *app) warnOfNameConflict(o *manifestState, m *model.Memory) {
-	if other, _ := run.DescribeNameConflict(o.Loaded, m, nil); other != "" {
+	if other, _ := run.DescribeNameConflict(o.Loaded, m, nil); other != "" && !run.IsOtherCheckout(context.Background(), o.Loaded, m) {
 		a.err.Warn(other)
 	}
 }

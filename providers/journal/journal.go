@@ -12,6 +12,7 @@
 //	<state>/<identity, escaped>/objects
 //	<state>/<identity, escaped>/paused
 //	<state>/<identity, escaped>/runs/<run>.json
+//	<state>/<identity, escaped>/refused/…       runs that ended before their first resource; written without the lock
 //	<state>/.paused                             for every identity
 //	<state>/.key                                of every identity, the key of sums, so that a text cannot be guessed from its sum
 //	<state>/.backup/<run>/…                     files that the run has replaced, kept as long as its report
@@ -49,6 +50,7 @@ type Holder struct {
 	Admin   string            `json:"admin,omitempty"`   // the user behind sudo
 	Running []string          `json:"running,omitempty"` // ids of the resources that run
 	Labels  map[string]string `json:"labels,omitempty"`  // of the run
+	model.RunOrigin
 }
 
 // Snapshot is the state of an identity as it was when it was read.
@@ -130,7 +132,7 @@ func (p *Snapshot) missingRecords(h *Holder) []model.Record {
 }
 
 func (h *Holder) runRecord() model.Record {
-	return model.Record{Kind: model.RecordRun, Run: h.Run, Time: h.Since, User: h.User, Admin: h.Admin, PID: h.PID, Labels: h.Labels}
+	return model.Record{Kind: model.RecordRun, Run: h.Run, Time: h.Since, User: h.User, Admin: h.Admin, PID: h.PID, Labels: h.Labels, RunOrigin: h.RunOrigin}
 }
 
 // Memory returns the replayed state of the journal.

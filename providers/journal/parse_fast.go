@@ -51,6 +51,8 @@ func (s *scanner) readField(key string, record *model.Record) (ok bool) {
 		}
 	case "missing":
 		record.Missing, ok = true, s.skipText("true")
+	case "partial":
+		record.IsPartial, ok = true, s.skipText("true")
 	case "time":
 		var text string
 		text, ok = s.readString()
@@ -88,6 +90,12 @@ func textField(key string, record *model.Record) *string {
 		return &record.Path
 	case "boot":
 		return &record.Boot
+	case "timer":
+		return &record.Timer
+	case "operator":
+		return &record.Operator
+	case "commit":
+		return &record.Commit
 	}
 	return nil
 }

@@ -80,7 +80,7 @@ func (s Store) prepareDir() error {
 // Directories end with a slash.
 var (
 	sharedEntries = []string{".key", ".paused", ".backup/", ".provision/"}
-	ownEntries    = []string{"journal", "lock", "paused", "inputs", "objects", "runs/"}
+	ownEntries    = []string{"journal", "lock", "paused", "inputs", "objects", "runs/", "refused/"}
 )
 
 // FindUntrusted returns why Lock would not trust the state, or nil. It changes nothing.

@@ -68,6 +68,7 @@ func (j *Request) Run(ctx context.Context, l *Loaded, show Progress) exit.Ending
 	r.end.Redact = r.redact
 	if !r.open(ctx) {
 		r.end.Finish()
+		r.recordRefusal(ctx)
 		return r.end
 	}
 	r.supervisor = r.newSupervisor()

@@ -92,9 +92,11 @@ func (j *Request) readPlanState(l *Loaded, store journal.Store, show Progress) (
 	return m, nil
 }
 
-// lockState locks the state for an apply, and reads it.
-func lockState(ctx context.Context, j *Request, l *Loaded, store journal.Store, obeysPause bool) (*memory, *exit.Refusal) {
-	locked, err := store.Lock(ctx, j.LockTimeout, state.DescribeProcess(l.Report.Run, l.Report.Started, j.Labels))
+// lockState locks the state and reads it, for an apply or for settle undo. A pause does not stop an undo.
+func lockState(ctx context.Context, j *Request, l *Loaded, store journal.Store, isApply bool) (*memory, *exit.Refusal) {
+	me := j.describeRun(ctx, l)
+	me.IsPartial = me.IsPartial || !isApply
+	locked, err := store.Lock(ctx, j.LockTimeout, me)
 	switch {
 	case errors.As(err, new(*journal.Held)): // err names the other process, but not the manifest
 		reportOwed(store, l)
@@ -105,7 +107,7 @@ func lockState(ctx context.Context, j *Request, l *Loaded, store journal.Store, 
 		return nil, state.Refuse(err)
 	}
 	var refused *exit.Refusal
-	if obeysPause { // under the lock, so that no pause can begin in between
+	if isApply { // under the lock, so that no pause can begin in between
 		refused = checkPaused(store, l)
 	}
 	if refused != nil {
@@ -229,7 +231,7 @@ func (j *Request) RecordLateError(ctx context.Context, l *Loaded, e exit.Ending)
 	if err != nil {
 		return
 	}
-	if locked, err := store.Lock(ctx, 0, state.DescribeProcess(l.Report.Run, l.Report.Started, j.Labels)); err == nil {
+	if locked, err := store.Lock(ctx, 0, j.describeRun(ctx, l)); err == nil {
 		m := &memory{locked: locked, keep: j.Keep}
 		m.close(&e)
 	}

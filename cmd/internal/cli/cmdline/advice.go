@@ -19,7 +19,7 @@ var CommandReplacements = map[string]string{
 	"up": "apply", "converge": "apply", "deploy": "apply", "agent": "apply", "exec": "apply", "execute": "apply",
 	"check": "plan", "diff": "plan", "noop": "plan", "dry-run": "plan", "preview": "plan", "test": "plan",
 	"lint": "validate", "syntax": "validate", "verify": "validate",
-	"log": "history", "logs": "history", "runs": "history", "status": "owed", "pending": "owed", "debts": "owed",
+	"log": "history", "logs": "history", "runs": "history", "pending": "owed", "debts": "owed",
 	"new": "init", "create": "init", "ls": "list", "doc": "explain", "docs": "explain", "describe": "explain",
 	"clear": "forget", "reset": "forget", "disable": "pause", "enable": "resume", "unpause": "resume",
 }

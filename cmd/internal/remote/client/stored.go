@@ -9,15 +9,18 @@ import (
 // DecodeReport returns the report that a host has printed as JSON. It returns nil for any other text,
 // and for a report that is too large, or that could not be printed again.
 func DecodeReport(text []byte) *model.Report {
-	if len(text)+itemSize*countItems(text) > maxReport {
-		return nil
-	}
 	var report model.Report
-	if err := json.Unmarshal(text, &report); err != nil || report.Schema != model.ReportSchema {
-		return nil
-	}
-	if _, err := json.Marshal(&report); err != nil { // more time zones can be read than written
+	if !Decode(text, &report) || report.Schema != model.ReportSchema {
 		return nil
 	}
 	return &report
+}
+
+// Decode reads the JSON that a host has printed, and reports whether it is valid, within the limit, and can be printed again.
+func Decode[T any](text []byte, into *T) bool {
+	if len(text)+itemSize*countItems(text) > maxReport || json.Unmarshal(text, into) != nil {
+		return false
+	}
+	_, err := json.Marshal(into) // more time zones can be read than written
+	return err == nil
 }

@@ -31,6 +31,10 @@ func (c *Command) relay(ctx context.Context, run *drive.Run, load *cargo.Cargo) 
 	run.Show = c.newShow(nil)
 	run.Start(ctx, drive.Batches{})
 	run.Close()
+	if c.Collect != nil {
+		c.collect(run, load)
+		return exit.Ending{Cause: context.Cause(ctx)}
+	}
 	results := make([]relayed, len(run.Outcomes))
 	for n, o := range run.Outcomes {
 		said := run.Outputs[n]
@@ -88,6 +92,9 @@ func (c *Command) printOutput(host string, said wire.Output, hasOthers bool) {
 
 // checkRelayed refuses a format whose documents cannot follow each other.
 func (c *Command) checkRelayed(hosts int) *exit.Refusal {
+	if c.Collect != nil {
+		return nil
+	}
 	if hosts > 1 && c.Receive != nil {
 		return exit.Refuse(exit.Usage, "settle %s writes one host at a time: select it with --limit", c.Publish.Mode)
 	}

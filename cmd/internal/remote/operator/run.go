@@ -40,6 +40,8 @@ type Command struct {
 
 	// Receive gets the output of the one host, which is then not printed. It may be nil.
 	Receive func(host, out string)
+	// Collect gets the output of each host, for a command that prints one result for all of them. It may be nil.
+	Collect Collector
 
 	PlanFile string // of --out or --plan
 	Plan     *Plan  // that an apply follows

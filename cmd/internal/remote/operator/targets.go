@@ -32,6 +32,7 @@ type Targets struct {
 	AskSudo   bool     `help:"Like --sudo, and ask once for the password."`
 
 	isOfManifest bool // its key has set Hosts
+	mayBeBroken  bool // see AllowBroken
 	runsNothing  bool // not even an inventory that is a program
 	vault        *vault.Passwords
 	password     *string // of --ask-sudo, once it was asked for
@@ -82,7 +83,10 @@ func peek(path string) manifests.Source {
 
 // peekHead returns the head of a manifest. Without a manifest, all settings count of an ansible.cfg among the sources of hosts.
 func peekHead(manifest string, sources []string) site.Head {
-	src := peek(manifest)
+	return readHead(peek(manifest), sources)
+}
+
+func readHead(src manifests.Source, sources []string) site.Head {
 	head := site.ReadHead(src)
 	if src.Bytes == nil && slices.ContainsFunc(sources, ansiblecfg.IsConfig) {
 		head.Edition = ansiblecfg.Edition
@@ -99,7 +103,7 @@ func (t *Targets) Resolve(paths ...string) error {
 		paths = []string{source.DefaultManifest}
 	}
 	for i := 0; i < len(paths) && !t.Local && !t.IsRemote(); i++ {
-		if head, ok := ReadHosts(peek(paths[i])); ok {
+		if head, ok := ReadHosts(t.peek(paths[i])); ok {
 			if t.Hosts, t.isOfManifest = head.Hosts, true; len(t.Hosts) == 0 {
 				return explainNoFile(paths[i], head)
 			}
@@ -152,7 +156,7 @@ type inventory struct {
 
 // readHosts returns the hosts that the flags name, with the logins of those that they select.
 func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reader) (inv inventory, refused *exit.Refusal) {
-	head := peekHead(manifest, t.Hosts)
+	head := readHead(t.peek(manifest), t.Hosts)
 	inv.rollout, inv.edition = head.Rollout, head.Edition
 	if len(inv.rollout.Problems) > 0 {
 		return inv, exit.Refuse(exit.Invalid, "%w", inv.rollout.Problems)

@@ -14,7 +14,11 @@ import (
 
 // drainedFile exists from the operator's command before until its command after has succeeded. It is
 // on the host, so that a colleague's apply finds it too.
-func (g *Guest) drainedFile() string { return filepath.Join(g.login.home, "drained", g.Site.Name) }
+func (g *Guest) drainedFile() string { return g.drainedFileOf(g.Site.Name) }
+
+func (g *Guest) drainedFileOf(name string) string {
+	return filepath.Join(g.login.home, "drained", name)
+}
 
 // IsDrained reports whether the operator's command after is owed to this host.
 func (g *Guest) IsDrained() bool {

@@ -12,21 +12,38 @@ import (
 )
 
 // History returns a list of runs for people, in the order given. It wraps the lines at
-// the columns of a terminal, and not at all with 0.
-func History(runs []model.RunRecord, columns int) []byte {
+// the columns of a terminal, and not at all with 0. refused is as for AddRefused.
+func History(records []model.RunRecord, columns int, refused ...model.RefusedRun) []byte {
+	runs := make([]PastRun, len(records))
+	for i := range records {
+		runs[i].RunRecord = records[i]
+	}
+	runs = AddRefused(runs, refused)
 	if len(runs) == 0 {
 		return []byte("no runs yet\n")
 	}
 	var rows [][]string
 	for i := range runs {
-		p := &runs[i]
-		row := []string{p.Run, p.Started.UTC().Format(time.DateTime), model.DescribeUser(p.User, p.Admin), endOfRun(p)}
-		if p.ExitCode != nil {
+		p := &runs[i].RunRecord
+		row := []string{p.Run, p.Started.UTC().Format(time.DateTime), describeRunUser(p), endOfRun(p)}
+		if runs[i].Refusal != "" {
+			row[0] = "(not started)" // settle show does not know its id
+			row = append(row, runs[i].Refusal)
+		} else if p.ExitCode != nil {
 			row = append(row, applySummary(&model.Report{Summary: p.Summary, DurationMS: p.DurationMS})+outcomeText(p.Outcome))
 		}
 		rows = append(rows, row)
 	}
 	return wrapLines(AlignColumns(rows), columns)
+}
+
+// describeRunUser names the user of a run, and the timer or the person behind that user.
+func describeRunUser(r *model.RunRecord) string {
+	isSharedLogin := r.User == "root" && r.Admin == ""
+	if starter := nameStarter(r); starter != r.User && (r.Timer != "" || isSharedLogin) {
+		return model.DescribeUser(r.User, starter)
+	}
+	return model.DescribeUser(r.User, r.Admin)
 }
 
 // outcomeText returns the end of the summary of a run in the history.
@@ -66,7 +83,7 @@ func endOfRun(p *model.RunRecord) string {
 func RunHeader(p *model.RunRecord) []byte {
 	line := "run " + p.Run + " of " + p.Started.UTC().Format(time.DateTime)
 	if p.User != "" {
-		line += " by " + model.DescribeUser(p.User, p.Admin)
+		line += " by " + describeRunUser(p)
 	}
 	return []byte(escape.Text(line+": "+endOfRun(p)) + "\n")
 }

@@ -16,6 +16,9 @@ import (
 //go:embed assets/report.css
 var pageCSS string
 
+//go:embed assets/status.css
+var statusCSS string
+
 //go:embed assets/report.js
 var pageJS string
 
@@ -37,6 +40,7 @@ type page struct {
 	CSS     template.CSS
 	JS      template.JS
 	Index   *pageIndex // of a history
+	Site    *pageSite  // of settle status
 	Runs    []pageRun
 	Drawing template.HTML // a graph without a run
 	Name    string        // of the manifest of that graph
@@ -71,6 +75,9 @@ func renderGraphPage(g Graph) []byte {
 
 func (p *page) bytes() []byte {
 	css := pageCSS + graphCSS
+	if p.Site != nil {
+		css += statusCSS
+	}
 	p.CSS, p.JS = template.CSS(css), template.JS(pageJS) //nolint:gosec // our own files
 	p.Policy = "default-src 'none'; style-src " + hashOf(css) + "; script-src " + hashOf(pageJS) + "; base-uri 'none'; form-action 'none'"
 	var b bytes.Buffer

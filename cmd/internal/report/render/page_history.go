@@ -14,7 +14,8 @@ import (
 // PastRun is one run of a history.
 type PastRun struct {
 	model.RunRecord
-	Report *model.Report // nil when only the record is left
+	Report  *model.Report // nil when only the record is left
+	Refusal string        // why the run has ended before its first resource; "" for other runs
 }
 
 // pageIndex is the list of runs on the page of a history.
@@ -40,6 +41,12 @@ const maxIndexResources = 20_000
 func HistoryPage(name, manifest string, runs []PastRun) []byte {
 	index := &pageIndex{Heading: escape.Text(name), Manifest: escape.Text(manifest)}
 	p := page{Title: index.Heading + ": settle history", Index: index}
+	p.Runs = index.addRuns(name, runs, 0, maxIndexResources)
+	return p.bytes()
+}
+
+// addRuns lists runs, and returns their reports, which the page numbers from first on. They show at most room resources.
+func (index *pageIndex) addRuns(name string, runs []PastRun, first, room int) (reports []pageRun) {
 	resources := 0
 	for i := range runs {
 		r := &runs[i]
@@ -48,26 +55,28 @@ func HistoryPage(name, manifest string, runs []PastRun) []byte {
 			resources += len(r.Report.Resources)
 		}
 		var run pageRun
-		if r.Report != nil && resources <= maxIndexResources {
-			run = newPageRun(r.Report, nil, i)
+		if r.Report != nil && resources <= room {
+			run = newPageRun(r.Report, nil, first+i)
 		} else {
-			run = newSummaryRun(name, r, i)
+			run = newSummaryRun(name, r, first+i)
 		}
 		row.Href = "#" + run.Key
-		p.Runs, index.Rows = append(p.Runs, run), append(index.Rows, row)
+		reports, index.Rows = append(reports, run), append(index.Rows, row)
 	}
 	if len(runs) > 1 {
 		index.Trends = drawTrends(runs, index.Rows)
 	}
-	return p.bytes()
+	return reports
 }
 
 // newSummaryRun returns report n of a page from the record of a run alone, and says why
 // it lists no resources.
 func newSummaryRun(name string, r *PastRun, n int) pageRun {
 	p := newPageRun(&model.Report{Mode: "apply", Name: name, Summary: r.Summary, DurationMS: r.DurationMS}, nil, n)
-	p.Facts = []fact{{"run", escape.Text(r.Run)}, {"started", r.Started.UTC().Format(time.RFC3339)}, {"user", escape.Text(model.DescribeUser(r.User, r.Admin))}, {"result", endOfRun(&r.RunRecord)}}
+	p.Facts = []fact{{"run", escape.Text(r.Run)}, {"started", r.Started.UTC().Format(time.RFC3339)}, {"user", escape.Text(describeRunUser(&r.RunRecord))}, {"result", endOfRun(&r.RunRecord)}}
 	switch {
+	case r.Refusal != "":
+		p.Line, p.Note = escape.Text(r.Refusal), "The run ended before its first resource, and changed nothing."
 	case r.Running:
 		p.Verdict, p.Tone, p.Line = "running", "still", "The run has not ended yet."
 	case r.ExitCode == nil:
@@ -96,7 +105,7 @@ func newIndexRow(r *model.RunRecord) indexRow {
 	}
 	return indexRow{
 		style: statusStyle(status), Run: r.Run, Started: r.Started.UTC().Format(time.DateTime), Took: Duration(r.DurationMS),
-		User: escape.Text(model.DescribeUser(r.User, r.Admin)), End: endOfRun(r) + escape.Text(outcomeText(r.Outcome)), Changed: n[model.Changed], Failed: n[model.Failed], Total: r.Summary.Total,
+		User: escape.Text(describeRunUser(r)), End: endOfRun(r) + escape.Text(outcomeText(r.Outcome)), Changed: n[model.Changed], Failed: n[model.Failed], Total: r.Summary.Total,
 	}
 }
 

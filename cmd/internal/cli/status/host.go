@@ -1,0 +1,206 @@
+// Package status is the work of settle status. Read derives the line of one host from its state, and a Site
+// collects the lines of all hosts. Nothing here loads a resource, takes the lock, or writes.
+package status
+
+import (
+	"context"
+	"maps"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run/undo"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/journal"
+)
+
+// rebootFlag is the file by which the packages of Debian and Ubuntu ask for a reboot.
+const rebootFlag = "/run/reboot-required"
+
+// Options say what Read cannot find in the state.
+type Options struct {
+	Now            time.Time
+	IsOutOfService bool // the command after of a rollout is owed
+	WithRuns       bool // add the history with its reports, for the page
+}
+
+// past is what the state has of earlier runs.
+type past struct {
+	snap    *journal.Snapshot
+	runs    []model.RunRecord  // oldest first
+	refused []model.RefusedRun // oldest first
+}
+
+// Read returns the status of this machine for one manifest, without the name of the host.
+func Read(ctx context.Context, store journal.Store, o Options) render.HostStatus {
+	snap, err := store.Read()
+	if err != nil {
+		return newUnknown(err.Error())
+	}
+	if snap.Lost {
+		return newUnknown("the journal in " + store.Dir + " is empty or gone")
+	}
+	h := render.HostStatus{Time: o.Now, IsOutOfService: o.IsOutOfService}
+	if h.Pause, err = store.Paused(o.Now); err != nil {
+		return newUnknown(err.Error())
+	}
+	p := past{snap: snap, runs: snap.Runs(), refused: store.ReadRefused()}
+	p.addLastApply(&h)
+	p.addLaterRun(&h)
+	addHold(&h, undo.DecodeHold(store.ReadHold()))
+	addDueWork(&h, snap.Memory())
+	h.Repaired = p.listRepaired(o.Now.Add(-24 * time.Hour))
+	h.Timer = p.judgeTimer(ctx, store.Identity)
+	h.ExitCode = chooseExitCode(&h)
+	if o.WithRuns {
+		h.Runs = p.listRuns()
+	}
+	return h
+}
+
+func newUnknown(reason string) render.HostStatus {
+	return render.HostStatus{State: render.HostUnknown, ExitCode: exit.Failed, Error: reason}
+}
+
+// addLastApply sets the state by the last apply without a selection.
+func (p *past) addLastApply(h *render.HostStatus) {
+	h.Last = p.snap.LastWhole()
+	if refused := p.findRefusedAfter(h.Last); refused != nil {
+		h.State, h.Last, h.IsRefused = render.HostFailed, &refused.RunRecord, true
+		h.Error, h.Problem = refused.Error, refused.Problem
+		return
+	}
+	h.State = judgeRun(h.Last)
+	if report := p.readReport(h.Last); report != nil {
+		addReport(h, report)
+	}
+}
+
+func judgeRun(run *model.RunRecord) render.HostState {
+	switch {
+	case run == nil:
+		return render.HostNew
+	case run.ExitCode == nil:
+		return render.HostFailed
+	case exit.IsSuccess(*run.ExitCode):
+		return render.HostOK
+	case *run.ExitCode == exit.Later:
+		return render.HostDeferred
+	}
+	return render.HostFailed
+}
+
+// findRefusedAfter returns the newest whole apply that was refused after a run, which may be nil. One that
+// has met a lock or a pause says nothing about the host.
+func (p *past) findRefusedAfter(last *model.RunRecord) *model.RefusedRun {
+	id := ""
+	if last != nil {
+		id = last.Run
+	}
+	for _, r := range slices.Backward(p.refused) {
+		if r.Follows == id && r.IsWhole() && *r.ExitCode != exit.Later {
+			return &r
+		}
+	}
+	return nil
+}
+
+// readReport returns the stored report of a run, or nil. A converged run has none. The run may be nil.
+func (p *past) readReport(run *model.RunRecord) *model.Report {
+	if run == nil || run.Converged() {
+		return nil
+	}
+	_, report, _ := p.snap.Report(run.Run) // the journal has the result, and a report adds only details
+	return report
+}
+
+// addReport adds what only the report of the last apply has.
+func addReport(h *render.HostStatus, report *model.Report) {
+	h.Error = report.Error
+	for i := range report.Resources {
+		if r := &report.Resources[i]; r.Status == model.Failed && !r.Ignored {
+			h.Failed = append(h.Failed, r.ID)
+		}
+	}
+	for _, check := range report.Checks {
+		if check.Status == model.CheckFailed && check.AfterUndo != model.CheckPassed {
+			h.Failed = append(h.Failed, check.ID)
+		}
+	}
+}
+
+// addLaterRun adds the newest run, if that is still running or had a selection. The hold tells of an undo.
+func (p *past) addLaterRun(h *render.HostStatus) {
+	if len(p.runs) == 0 {
+		return
+	}
+	switch newest := &p.runs[len(p.runs)-1]; {
+	case newest.Running:
+		h.Running = newest
+	case newest.IsPartial && newest.Outcome.UndoOf == "":
+		h.Partial = newest
+	}
+}
+
+// addHold adds what an undo has taken back. The host is held if the next whole apply would skip that.
+func addHold(h *render.HostStatus, hold *undo.Hold) {
+	if hold == nil {
+		return
+	}
+	h.Held = &model.Held{Run: hold.Run, Resources: append(hold.ListChanged(), slices.Sorted(maps.Keys(hold.Removals))...)}
+	if hold.Cause != nil {
+		h.Held.Worse = hold.Cause.Worse
+	}
+	if hold.IsOfLockOut {
+		h.Held.Worse = []string{model.CheckLogin}
+	}
+	if hold.HoldsFor(model.Selection{}) && !h.IsRefused {
+		h.State = render.HostHeld
+	}
+}
+
+func addDueWork(h *render.HostStatus, memory model.Memory) {
+	for _, owed := range memory.Owed {
+		h.Owed = append(h.Owed, owed.ID)
+	}
+	slices.Sort(h.Owed)
+	h.Owed = slices.Compact(h.Owed)
+	_, err := os.Stat(rebootFlag)
+	h.NeedsReboot = err == nil || len(memory.Reboots) > 0
+}
+
+// chooseExitCode returns 1 for a host that needs a person, and 75 for one on which an apply has to wait.
+func chooseExitCode(h *render.HostStatus) int {
+	switch {
+	case h.State == render.HostFailed, h.State == render.HostHeld:
+		return exit.Failed
+	case h.Running != nil:
+		return exit.Later
+	case h.State == render.HostNew, h.IsOutOfService:
+		return exit.Failed
+	case h.State == render.HostDeferred, h.Pause != nil:
+		return exit.Later
+	}
+	return exit.OK
+}
+
+// maxResources bounds the reports that one host sends for the page. Older runs have only their summary.
+const maxResources = 20_000
+
+// listRuns returns the history with its reports, newest run first.
+func (p *past) listRuns() (runs []render.PastRun) {
+	resources := 0
+	for _, record := range slices.Backward(p.runs) {
+		run := render.PastRun{RunRecord: record}
+		if resources < maxResources {
+			run.Report = p.readReport(&record)
+		}
+		if run.Report != nil {
+			resources += len(run.Report.Resources)
+		}
+		runs = append(runs, run)
+	}
+	return render.AddRefused(runs, p.refused)
+}

@@ -1,0 +1,72 @@
+package render
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/model"
+)
+
+// pageSite is the table of hosts on the page of settle status.
+type pageSite struct {
+	Heading, Line string
+	Counts        []stateCount
+	Hosts         []pageHost
+}
+
+// stateCount says how many hosts are in one state.
+type stateCount struct{ Tone, Text string }
+
+// pageHost is a row of that table, and the runs to which it leads.
+type pageHost struct {
+	statusLine
+	Key, Tone string
+	LastHref  string // of the report of the last apply, "" without one
+	Index     pageIndex
+	Runs      []pageRun
+}
+
+// StatusPage returns the hosts of a site as one page. Each host leads to its runs, and each run to its report.
+func StatusPage(name string, now time.Time, hosts []HostStatus) []byte {
+	site := &pageSite{
+		Heading: escape.Text(name), Counts: countStates(hosts),
+		Line: model.CountNoun(len(hosts), "host") + ", asked at " + now.UTC().Format(time.DateTime) + " UTC",
+	}
+	first := 0
+	for i := range hosts {
+		h := &hosts[i]
+		host := pageHost{statusLine: newStatusLine(h), Key: fmt.Sprintf("h%d", i), Tone: styleState(h.State).tone}
+		host.Runs = host.Index.addRuns(name, h.Runs, first, maxIndexResources/len(hosts))
+		first += len(h.Runs)
+		for n := range host.Runs {
+			host.Runs[n].Heading = host.Host
+		}
+		if at := slices.IndexFunc(h.Runs, func(r PastRun) bool { return h.Last != nil && r.Run == h.Last.Run }); at >= 0 {
+			host.LastHref = host.Index.Rows[at].Href
+		}
+		site.Hosts = append(site.Hosts, host)
+	}
+	title := []string{site.Heading + ": settle status"}
+	for _, count := range site.Counts {
+		title = append(title, count.Text)
+	}
+	p := page{Title: strings.Join(title, ", "), Site: site}
+	return p.bytes()
+}
+
+// countStates counts the hosts by state, the worst state first.
+func countStates(hosts []HostStatus) (counts []stateCount) {
+	byState := map[HostState]int{}
+	for i := range hosts {
+		byState[hosts[i].State]++
+	}
+	for _, state := range []HostState{HostFailed, HostHeld, HostUnknown, HostUnreachable, HostNew, HostDeferred, HostOK} {
+		if n := byState[state]; n > 0 {
+			counts = append(counts, stateCount{styleState(state).tone, fmt.Sprintf("%d %s", n, state)})
+		}
+	}
+	return counts
+}

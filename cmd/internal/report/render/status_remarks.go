@@ -1,0 +1,126 @@
+package render
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/model"
+)
+
+// remarks end the line of a host, in this order. Each returns "" when it has nothing to say.
+var remarks = []func(*HostStatus) string{
+	remarkOnFailure, remarkOnHold, remarkOnPartial, remarkOnRunning, remarkOnPause,
+	remarkOnService, remarkOnOwed, remarkOnReboot, remarkOnTimer, remarkOnRepairs,
+}
+
+func remarkOnFailure(h *HostStatus) string {
+	switch {
+	case h.Problem != nil, h.Error != "":
+		return describeRefusal(h.Error, h.Problem)
+	case len(h.Failed) > 0:
+		return listSome(h.Failed) + " failed"
+	case h.State != HostFailed || h.Last == nil:
+		return ""
+	case h.Last.ExitCode == nil:
+		return "the apply was killed"
+	}
+	return "the apply ended with " + endOfRun(h.Last)
+}
+
+func describeRefusal(message string, problem *model.Pos) string {
+	if problem != nil {
+		return "the manifest does not load: " + problem.String()
+	}
+	return message
+}
+
+func remarkOnHold(h *HostStatus) string {
+	if h.Held == nil {
+		return ""
+	}
+	text := listSome(h.Held.Resources) + " were undone"
+	if len(h.Held.Resources) == 1 {
+		text = h.Held.Resources[0] + " was undone"
+	}
+	if len(h.Held.Worse) > 0 {
+		text += ": " + listSome(h.Held.Worse) + " failed"
+	}
+	return text
+}
+
+func remarkOnPartial(h *HostStatus) string {
+	p := h.Partial
+	if p == nil {
+		return ""
+	}
+	text := nameStarter(p) + " applied a part " + describeAge(h.Time.Sub(p.Ended()))
+	if p.ExitCode == nil || !exit.IsSuccess(*p.ExitCode) {
+		text += " (" + endOfRun(p) + ")"
+	}
+	return text
+}
+
+func remarkOnRunning(h *HostStatus) string {
+	if h.Running == nil {
+		return ""
+	}
+	return fmt.Sprintf("an apply is running (%s, started %s)", nameStarter(h.Running), describeAge(h.Time.Sub(h.Running.Started)))
+}
+
+func remarkOnPause(h *HostStatus) string {
+	if h.Pause == nil {
+		return ""
+	}
+	text := "paused by " + model.DescribeUser(h.Pause.By, h.Pause.Admin)
+	if !h.Pause.Until.IsZero() {
+		text += " until " + h.Pause.Until.UTC().Format(time.DateOnly+" 15:04 UTC")
+	}
+	if h.Pause.Reason != "" {
+		text += ": " + h.Pause.Reason
+	}
+	return text
+}
+
+func remarkOnService(h *HostStatus) string { return textIf(h.IsOutOfService, "out of service") }
+
+func remarkOnOwed(h *HostStatus) string {
+	return textIf(len(h.Owed) > 0, "a refresh is owed to "+listSome(h.Owed))
+}
+
+func remarkOnReboot(h *HostStatus) string { return textIf(h.NeedsReboot, "a reboot is due") }
+
+func remarkOnTimer(h *HostStatus) string {
+	if h.Timer == nil {
+		return ""
+	}
+	switch h.Timer.State {
+	case TimerFailed:
+		return h.Timer.Service + " has failed"
+	case TimerStopped:
+		return h.Timer.Unit + " is enabled, but stopped"
+	case TimerSilent:
+		return h.Timer.Unit + " is silent: it was due, and no apply has followed"
+	}
+	return ""
+}
+
+func remarkOnRepairs(h *HostStatus) string {
+	return textIf(len(h.Repaired) > 0, fmt.Sprintf("%d repaired since yesterday", len(h.Repaired)))
+}
+
+func textIf(holds bool, text string) string {
+	if holds {
+		return text
+	}
+	return ""
+}
+
+// listSome names one or two ids, and counts a longer list: the line of a host is short.
+func listSome(ids []string) string {
+	if len(ids) > 2 {
+		return fmt.Sprintf("%s and %d more", ids[0], len(ids)-1)
+	}
+	return strings.Join(ids, " and ")
+}

@@ -1,0 +1,88 @@
+package run
+
+import (
+	"context"
+	"encoding/json"
+	"path/filepath"
+
+	"github.com/settle-cm/settle/cmd/internal/run/checkout"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/cmd/internal/run/timer"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/providers/journal"
+)
+
+// describeRun returns this process as the holder of the lock, with what the history keeps of its origin.
+func (j *Request) describeRun(ctx context.Context, l *Loaded) journal.Holder {
+	h := state.DescribeProcess(l.Report.Run, l.Report.Started, j.Labels)
+	project := l.findCheckout(ctx)
+	h.Commit, h.IsPartial = project.Commit, !j.Selection.SelectsAll()
+	if l.options.Guest == nil {
+		h.Timer = timer.FindOwn()
+	} else {
+		h.Operator = project.By
+	}
+	return h
+}
+
+// findCheckout returns the checkout of the operator, or the one in which the manifest lies.
+func (l *Loaded) findCheckout(ctx context.Context) (project model.Checkout) {
+	switch {
+	case l.options.Guest != nil:
+		_, project = l.options.Guest.Visitor()
+	case l.Source.Identity != "" && checkout.MayBeInGit(l.Source.Dir):
+		project = checkout.Read(ctx, l.Source.Dir).Checkout
+	}
+	return project
+}
+
+// FindIdentity returns the identity of the state, also for a manifest that does not load, or "".
+func (l *Loaded) FindIdentity() string {
+	switch {
+	case l.Whole != nil:
+		return l.Whole.Identity
+	case l.Report.Name != "":
+		return l.Report.Name
+	}
+	if name, hasKey := source.ReadPlainName(l.Source.Bytes); hasKey {
+		return name
+	}
+	return l.Source.Identity
+}
+
+// recordRefusal stores an apply that has ended before its first resource, for settle status. The run has its
+// error already, so one of storing it is not reported.
+func (r *run) recordRefusal(ctx context.Context) {
+	if r.Mode != "apply" || r.NoState {
+		return
+	}
+	store, err := state.Locate(r.StateDir, r.l.FindIdentity())
+	if err != nil || store.Identity == "" {
+		return
+	}
+	report, h := &r.l.Report, r.describeRun(ctx, r.l)
+	isByHand := h.Timer == "" && h.Operator == ""
+	if isByHand && !store.Exists() { // a first attempt with a typing error leaves nothing behind
+		return
+	}
+	refused := model.RefusedRun{Error: report.Error, RunRecord: model.RunRecord{
+		Run: h.Run, Started: h.Since, DurationMS: report.DurationMS, User: h.User, Admin: h.Admin,
+		Mode: r.Mode, ExitCode: &report.ExitCode, RunOrigin: h.RunOrigin,
+	}}
+	if len(report.Problems) > 0 {
+		refused.Problem = &report.Problems[0].Pos
+	}
+	_ = store.SaveRefused(refused)
+}
+
+// IsOtherCheckout reports whether the state was last applied from another checkout of the same manifest, such as
+// that of a timer. An apply compares their commits too. A command that only reads may be behind.
+func IsOtherCheckout(ctx context.Context, l *Loaded, m *model.Memory) bool {
+	var v visit
+	if json.Unmarshal(l.locateState().ReadVisit(), &v) != nil || !model.JoinsCheckouts.In(v.Edition) {
+		return false
+	}
+	project := l.findCheckout(ctx)
+	return project.Commit != "" && v.Path == m.Manifest && v.File == project.Prefix+filepath.Base(manifestPath(l))
+}

@@ -1,0 +1,113 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/settle-cm/settle/cmd/internal/cli/status"
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/model"
+)
+
+type statusCommand struct {
+	manifestArg
+	valueFlags
+	stateFlags
+	Name   string `placeholder:"NAME" help:"The name of the manifest, on a machine that does not have its file."`
+	Output string `short:"o" enum:"text,json,html" default:"text" placeholder:"FORMAT" help:"Output format: text, json or html."`
+	hostFlags
+}
+
+// Help is shown by settle status --help.
+func (*statusCommand) Help() string {
+	return `Shows how the last apply without a selection has ended on each host, when, by whom and from which commit, and what needs attention. It reads only the state, so it runs no guard, and works while the resources of the manifest are broken. Without hosts it shows this machine.
+
+Examples:
+
+    settle status
+    settle status --limit web
+    settle status -o html > site.html   one page, with the runs of each host
+    settle status -o json | jq -r '.hosts[] | select(.state != "ok") | .host'
+
+Exits 1 when a host has failed, is held, is out of service or has never been applied, and else 75 when a host is unreachable, paused or busy.`
+}
+
+func (c *statusCommand) run(a *app) []exit.Ending {
+	path := cmp.Or(c.Manifest, source.DefaultManifest)
+	c.Remote.AllowBroken()
+	if err := c.Remote.Resolve(path); err != nil {
+		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
+	}
+	ask := c.askMachine
+	if c.Remote.IsRemote() {
+		ask = c.askHosts
+	}
+	site, end := ask(a, path)
+	switch {
+	case len(site.Hosts) == 0 || end.Cause != nil:
+		return []exit.Ending{end}
+	case a.guest != nil: // the operator chooses the format and the exit code
+		a.print(render.Document(site.Hosts[0]))
+		return nil
+	}
+	site.CompareCommits(context.Background(), filepath.Dir(path))
+	switch c.Output {
+	case "json":
+		a.print(escape.Invisible(render.Document(site)))
+	case "html":
+		a.print(render.StatusPage(cmp.Or(c.Name, operator.PeekName(path), path), time.Now(), site.Hosts))
+	default:
+		a.print(render.StatusText(site.Hosts, render.Options{Quiet: a.Quiet, Color: a.color, Columns: a.columns}))
+	}
+	return []exit.Ending{site.Ending()}
+}
+
+// askHosts collects the status of each host. A name is all that a host needs. The manifest is loaded and sent only
+// if its name depends on the host, or to know the secrets that the reports on the page must not show.
+func (c *statusCommand) askHosts(a *app, path string) (site status.Site, end exit.Ending) {
+	name := cmp.Or(c.Name, operator.PeekName(path))
+	_, missing := os.Stat(path)
+	needsManifest := name == "" || c.Output == "html" && missing == nil
+	r := relayed{mode: "status", manifest: path, values: c.valueFlags, format: c.Output, noManifest: !needsManifest}
+	end = a.runRelayed(c.hostFlags, r, func(remote *operator.Command) {
+		remote.Collect = site.Receive
+		remote.Cargo.Args = append(remote.Cargo.Args, "--name="+name)
+	})
+	return site, end
+}
+
+// askMachine reads the status of this machine. The site has no host after a refusal.
+func (c *statusCommand) askMachine(a *app, path string) (status.Site, exit.Ending) {
+	l, identity := &run.Loaded{Report: newReport("status", path)}, c.Name
+	if identity == "" {
+		l = a.loadAlone(path, run.LoadOptions{Mode: "status", Named: true}, c.valueFlags)
+		identity = l.FindIdentity()
+	}
+	hasBrokenHosts := !c.Remote.Local && len(bytes.TrimSpace(source.KeepKeys(l.Source.Bytes, "hosts"))) > 0
+	if identity != "" && !hasBrokenHosts {
+		l.Manifest, l.Refused = &model.Manifest{Identity: identity}, nil
+	}
+	o := a.open(l, c.Output, c.StateDir)
+	if o.end.Refused != nil {
+		return status.Site{}, o.end
+	}
+	h := status.Read(context.Background(), o.store, status.Options{
+		Now: l.Report.Started, WithRuns: c.Output == "html", IsOutOfService: a.guest != nil && a.guest.IsOutOfService(c.Name),
+	})
+	h.Host = l.Report.Host
+	if h.State == render.HostNew { // perhaps only sudo is missing
+		for _, message := range o.store.OtherUsers(os.Getenv, os.Geteuid()) {
+			a.err.Warn(message)
+		}
+	}
+	return status.Site{Hosts: []render.HostStatus{h}}, o.end
+}

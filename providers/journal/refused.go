@@ -1,0 +1,91 @@
+package journal
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// keptRefusals is how many refused runs are kept of each sort. So the runs of a long pause displace no failure.
+const keptRefusals = 20
+
+// Exists reports whether the identity has a directory in the state.
+func (s Store) Exists() bool {
+	_, err := os.Stat(s.Path())
+	return err == nil
+}
+
+// LastWhole returns the last apply of all resources that is not running, or nil.
+func (p *Snapshot) LastWhole() *model.RunRecord { return model.LastWhole(p.records, p.activeRun()) }
+
+// SaveRefused stores a run that has ended before its first resource. Such a run may not have the lock, so each
+// has a file of its own. A number in front of the name gives their order.
+func (s Store) SaveRefused(run model.RefusedRun) error {
+	if err := s.prepare(); err != nil {
+		return err
+	}
+	dir := s.file("refused")
+	if err := makeDir(dir); err != nil {
+		return s.explain("save state", dir, err)
+	}
+	if snap, err := s.Read(); err == nil { // a damaged journal may be the cause of the refusal
+		if last := model.LastWhole(snap.records, run.Run); last != nil {
+			run.Follows = last.Run
+		}
+	}
+	text, err := json.Marshal(run)
+	if err != nil {
+		return fmt.Errorf("encode run: %w", err)
+	}
+	names, number, sort := s.listRefused(), 0, nameSort(&run)
+	if len(names) > 0 {
+		_, _ = fmt.Sscanf(names[len(names)-1], "%d_", &number) // listRefused has checked the form
+	}
+	path := filepath.Join(dir, fmt.Sprintf("%08d_%s%s", number+1, run.Run, sort))
+	if err := replaceFile(path, text); err != nil {
+		return s.explain("save state", path, err)
+	}
+	names = slices.DeleteFunc(names, func(name string) bool { return !strings.HasSuffix(name, sort) })
+	for _, name := range names[:max(0, len(names)+1-keptRefusals)] {
+		err = errors.Join(err, os.Remove(filepath.Join(dir, name)))
+	}
+	return err
+}
+
+// nameSort returns the end of the file name that the refused runs of one sort share.
+func nameSort(run *model.RefusedRun) string {
+	if run.IsPartial {
+		return ".partial.json"
+	}
+	return fmt.Sprintf(".%d.json", *run.ExitCode)
+}
+
+var refusedName = model.Pattern(`^\d{8}_.+\.json$`)
+
+func (s Store) listRefused() (names []string) {
+	entries, _ := os.ReadDir(s.file("refused")) // most manifests have none
+	for _, entry := range entries {
+		if refusedName().MatchString(entry.Name()) {
+			names = append(names, entry.Name())
+		}
+	}
+	return names
+}
+
+// ReadRefused returns the runs of SaveRefused, oldest first. It leaves out a file that is damaged.
+func (s Store) ReadRefused() (runs []model.RefusedRun) {
+	for _, name := range s.listRefused() {
+		var run model.RefusedRun
+		text, _ := readFile(filepath.Join(s.file("refused"), name)) // another run may have removed it
+		if json.Unmarshal(text, &run) == nil && run.ExitCode != nil {
+			runs = append(runs, run)
+		}
+	}
+	return runs
+}
