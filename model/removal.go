@@ -38,6 +38,9 @@ type Footprint struct {
 	// Review returns why the resource has no effect on the machine as the whole run leaves it. In a plan, ahead has
 	// the outcomes of all resources. Each finding is a note, and a warning from edition 3 on. May be nil.
 	Review func(ahead *Foresight) []string
+	// Advise is like Review, but may start programs, and its findings are notes in every edition. An apply asks
+	// only if it has changed a resource with this function. May be nil.
+	Advise func(ctx context.Context, ahead *Foresight) []string
 }
 
 // Prospects are the parts of a Decision that only pruning reads.
@@ -48,6 +51,8 @@ type Prospects struct {
 	Closes      bool     // of a step that keeps an account: its logins have to end; of one for a membership or keys: they are a person's
 	// KnowsSpellings is set by a step that keeps its object itself when another spelling declares it.
 	KnowsSpellings bool
+	// KeepsGate is set by a step that refuses to remove an object whose change can close a login.
+	KeepsGate bool
 }
 
 // Departure is what the removal of an account has to know of the other removals of its run.

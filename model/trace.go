@@ -142,4 +142,8 @@ type LeftBehind struct {
 	InvalidType bool `json:"invalid_type,omitempty"`
 	// WaitsFor is the id of the resource whose failure has put off the removal.
 	WaitsFor string `json:"waits_for,omitempty"`
+	// IsGate says that its type has refused a removal that can close a login, as that of a firewall rule.
+	IsGate bool `json:"gate,omitempty"`
+	// IsNew says that this apply is the first to keep such an object.
+	IsNew bool `json:"new,omitempty"`
 }

@@ -268,6 +268,7 @@ func (r *run) saveState() error {
 	tally := r.l.count(r.results[:len(r.l.Manifest.Resources)])
 	inputs := r.state.saveInputs(r.l)
 	name := r.saveOtherName()
+	kept := r.saveKeptGates()
 	records := r.supervisor.Close()
-	return errors.Join(cmp.Or(r.err, history), tally, inputs, name, records)
+	return errors.Join(cmp.Or(r.err, history), tally, inputs, name, kept, records)
 }

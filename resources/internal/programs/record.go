@@ -159,6 +159,7 @@ func (r *resource) compareLeftover(ctx context.Context, ask model.Ask, left mode
 		return nil, err
 	case len(have[saysRefuse]) > 0:
 		c.Keep = r.join(have[saysRefuse])
+		c.KeepsGate = len(have[saysGate]) > 0
 	default:
 		r.removeUnused(c, ask, left, have)
 		r.leave(c, ask, have)

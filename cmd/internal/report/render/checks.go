@@ -97,6 +97,9 @@ func describeAlarm(r *model.Report) string {
 
 // isQuiet reports whether --quiet leaves a report out.
 func isQuiet(r *model.Report) bool {
+	if len(listQuietNotes(r, Options{})) > 0 {
+		return false
+	}
 	return (r.ExitCode == 0 || r.ExitCode == 2) && r.Undo == nil && describeAlarm(r) == ""
 }
 

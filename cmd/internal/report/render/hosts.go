@@ -177,11 +177,12 @@ func (t *hostsText) texts(list func(*HostRun) []string, isCut bool) {
 }
 
 func (t *hostsText) listWarnings(r *HostRun) []string {
+	if t.Quiet {
+		return listQuietNotes(&r.Report, t.Options)
+	}
 	var texts []string
 	for _, w := range allWarnings(&r.Report) {
-		if !t.Quiet {
-			texts = append(texts, WarningText(w, t.Options))
-		}
+		texts = append(texts, WarningText(w, t.Options))
 	}
 	return texts
 }

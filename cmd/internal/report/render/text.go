@@ -76,6 +76,11 @@ func (t *textReport) results(r *model.Report) {
 	}
 	_, others := splitWarnings(r)
 	t.warnings(r, others)
+	if t.Quiet {
+		for _, note := range listQuietNotes(r, t.Options) {
+			t.line("%s", note)
+		}
+	}
 	t.failures(r)
 	t.undo(r)
 	summary := summaryLine(r)

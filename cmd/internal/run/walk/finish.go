@@ -36,6 +36,7 @@ type remainder struct {
 	left     *prune.Leftover
 	kept     string
 	waitsFor string
+	isGate   bool
 }
 
 // listRemaining returns the leftovers that are still there, and the records that drop those which
@@ -56,6 +57,7 @@ func (w *Walk) listRemaining(ctx context.Context, results []model.Result) (list 
 				continue
 			}
 			item.kept = w.explainLeft(o)
+			item.isGate = r.keepsGate
 			item.waitsFor = w.findAwaited(r)
 			mayBeGone = hasChanged && o.Keep != "" // a package goes when another replaces it
 		}
@@ -153,6 +155,7 @@ func (w *Walk) describe(remaining []remainder) (list []model.LeftBehind) {
 		}
 		if item.waitsFor == "" {
 			entry.Kept = redact(item.kept)
+			entry.IsGate = item.isGate
 			entry.InvalidType = l.Stay.Why == prune.InvalidType
 		}
 		if !listed[entry] {

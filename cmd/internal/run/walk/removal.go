@@ -25,6 +25,7 @@ type removal struct {
 
 	stops      []model.Object // Prospects.Stops of its last check
 	endsLogins bool           // Prospects.Closes of its last check
+	keepsGate  bool           // Prospects.KeepsGate of its last check
 
 	daemon    daemon
 	predicted *model.Decision             // see isLeaving
@@ -96,6 +97,7 @@ func (r *removal) Check(ctx context.Context, ask model.Ask) (model.Decision, err
 	d, err := r.ofType.Check(ctx, ask)
 	r.stops = d.Stops
 	r.endsLogins = d.Closes
+	r.keepsGate = d.KeepsGate
 	if r.daemon.isLeftStopped && isGone(&d) { // the record has to stay while the unit may come back
 		d.Act = true
 		d.Action = model.ActionRemove

@@ -1,0 +1,17 @@
+package render
+
+import "github.com/settle-cm/settle/model"
+
+// listQuietNotes returns the notes that --quiet prints too: those of the firewall rules that a run is the first to keep.
+func listQuietNotes(r *model.Report, o Options) (texts []string) {
+	var news model.Report
+	for _, l := range r.LeftBehind {
+		if l.IsNew {
+			news.LeftBehind = append(news.LeftBehind, l)
+		}
+	}
+	for _, note := range leftBehindNotes(&news) {
+		texts = append(texts, WarningText(note, o))
+	}
+	return texts
+}
