@@ -53,6 +53,7 @@ type World struct {
 	StateDir string         // of settle; "" without state
 	Inputs   *inputs.Memory // the input files of commands in earlier runs; nil: none are known
 	Site     exec.Site      // the manifest's directory in a run over ssh; else nil
+	Login    string         // the account of a plan over ssh that names no next login; else ""
 }
 
 // Table has the types of one run.
@@ -107,7 +108,7 @@ func NewTable(w World) Table {
 		Disk: units.watch(files.Disk()), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Run: proc.Run, System: system.Commands(child),
 		Command: commands.Commands.New, SearchPath: commands.Commands.SearchPath, LookPath: proc.LookPath, Argv: posix.Argv, Join: posix.Join,
 		Key: journal.Key(w.StateDir), Redact: w.Redact, StateDir: w.StateDir, BackupDir: journal.BackupDir(w.StateDir, w.Run), Root: os.Geteuid() == 0,
-		Setypes: &sync.Map{},
+		Setypes: &sync.Map{}, Login: w.Login,
 	}
 	accounts, editor := passwd.New(env), edit.New(env)
 	sources, pinned := &declaredSources{}, &pins{lines: map[string]bool{}}
@@ -134,7 +135,7 @@ func NewTable(w World) Table {
 		editor.BlockType(),
 	}
 	for i := range types {
-		types[i] = sources.watch(exec.WithGuards(watchSSHD(withTraits(types[i]), daemons.SSHD), commands))
+		types[i] = sources.watch(exec.WithGuards(watchSSHD(withTraits(types[i]), daemons.SSHD, sshdAdviser{env, accounts}), commands))
 	}
 	runner := programs.New(pinned.export(env), w.Environ)
 	ownFacts := &fact.Options{Disk: env.Disk, StateDir: w.StateDir, Query: exec.Queries(commands), Mode: file.DecodeMode}

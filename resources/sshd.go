@@ -85,7 +85,7 @@ func listNewPorts(former, present []netip.AddrPort) (ports []uint16) {
 
 // watchSSHD returns a type whose resources tell which of their settings of sshd have no effect.
 // It also has the addresses of sshd read before one of them acts.
-func watchSSHD(t model.Type, sshd service.SSHD) model.Type {
+func watchSSHD(t model.Type, sshd service.SSHD, adviser sshdAdviser) model.Type {
 	decode := t.Decode
 	t.Decode = func(b *model.Body) model.Spec {
 		spec := decode(b)
@@ -103,6 +103,7 @@ func watchSSHD(t model.Type, sshd service.SSHD) model.Type {
 		file := b.Objects[at].Name
 		if b.Text("ensure") != "absent" {
 			b.Footprint.Review = func(ahead *model.Foresight) []string { return reviewSSHD(file, text, ahead) }
+			adviser.watch(b, file, text)
 		}
 		return spec
 	}

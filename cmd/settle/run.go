@@ -37,6 +37,9 @@ func newJob(mode string, report reportFlags, f runFlags, s selectFlags, values v
 func (a *app) walk(j *job, paths []string) []exit.Ending {
 	ctx, stop := a.signals.Watch(context.Background(), j.Grace)
 	defer stop()
+	if a.guest != nil && !a.guest.HasNextLogin && j.Mode == "plan" {
+		j.LastingLogin = a.guest.Login().User()
+	}
 	o := j.LoadOptions(a.inputs(ctx, j.values, paths...))
 	var all []*run.Loaded
 	for _, path := range defaultToSettleYAML(paths) {

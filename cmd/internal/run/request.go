@@ -46,6 +46,8 @@ type Request struct {
 	Again bool
 	Older bool
 	Login supervisor.Login // nil unless the run has come over ssh
+	// LastingLogin is the account of a plan over ssh that names no next login. Else it is "".
+	LastingLogin string
 
 	Earlier *Earlier  // nil unless the apply goes on after a reboot
 	Rollout time.Time // when the operator began the apply over ssh; its hosts share it
@@ -64,7 +66,7 @@ type Request struct {
 
 // World returns the settings that resource types need: of this process and of the flags.
 func (j *Request) World() resources.World {
-	w := resources.World{Environ: os.Environ(), CleanEnv: j.CleanEnv, Grace: j.Grace}
+	w := resources.World{Environ: os.Environ(), CleanEnv: j.CleanEnv, Grace: j.Grace, Login: j.LastingLogin}
 	if !j.NoState {
 		w.StateDir, _ = journal.Dir(j.StateDir, os.Getenv, os.Geteuid()) // openState reports the error
 	}

@@ -43,6 +43,7 @@ type Env struct {
 	BackupDir string         // of this run; "" without state
 	Root      bool           // settle runs as root
 	Setypes   *sync.Map      // the SELinux type that a file declares for a path; may be nil
+	Login     string         // the account of a plan over ssh that names no next login; else ""
 }
 
 // programTimeout limits a validator or a system program whose resource has no timeout.

@@ -83,7 +83,7 @@ func (a *Access) JudgeLogin(u *User, groups []string) Login {
 	const root = "permitrootlogin"
 	l := Login{SSHD: judgeSSHD(a.settings, u.Name, groups)}
 	switch {
-	case u.UID == 0 && l.is(root, "", "no", "forced-commands-only"):
+	case u.UID == 0 && l.refusesRoot():
 		l.Excludes = "PermitRootLogin"
 	case strings.Contains(l.value("forcecommand"), "sftp"):
 		l.Excludes = "ForceCommand"
@@ -98,6 +98,8 @@ func (a *Access) JudgeLogin(u *User, groups []string) Login {
 	l.NeedsPassword = l.needs("password")
 	return l
 }
+
+func (l *Login) refusesRoot() bool { return l.is("permitrootlogin", "", "no", "forced-commands-only") }
 
 // value returns a setting in lower case, and "" when it is not set or depends on the client.
 func (l *Login) value(key string) string {

@@ -37,17 +37,21 @@ func (db *Database) ReadSigns(ctx context.Context) []model.Sign {
 	return []model.Sign{{ID: model.CheckSudo, Account: name, Err: err, IsFinal: true}}
 }
 
-// findClient returns the address from which the caller has logged in over ssh, or "". It also asks the
-// ancestors, because sudo drops the variable.
+// findClient returns the address from which the caller has logged in over ssh, or "".
 func findClient() string {
+	address, _, _ := strings.Cut(findConnection(), " ")
+	return address
+}
+
+// findConnection returns SSH_CONNECTION. It also asks the ancestors, because sudo drops the variable.
+func findConnection() string {
 	connection := os.Getenv("SSH_CONNECTION")
 	for _, a := range kit.ListAncestors() {
 		if connection == "" && a.PID != "1" {
 			connection = a.Getenv("SSH_CONNECTION")
 		}
 	}
-	address, _, _ := strings.Cut(connection, " ")
-	return address
+	return connection
 }
 
 // askSSHD returns why the lists of users and groups in the configuration of sshd keep a user out.

@@ -15,8 +15,12 @@ import (
 
 // ListSSHDAddresses returns the addresses whose port the configuration of sshd in dir names. That of a host name has only its port.
 func ListSSHDAddresses(dir string) (list []netip.AddrPort) {
+	return listAddresses(readSSHD(dir+"/sshd_config", dir))
+}
+
+func listAddresses(settings []sshdSetting) (list []netip.AddrPort) {
 	values := map[string][]string{}
-	for _, s := range readSSHD(dir+"/sshd_config", dir) {
+	for _, s := range settings {
 		values[s.key] = append(values[s.key], s.words[0])
 	}
 	if values["listenaddress"] == nil {

@@ -33,6 +33,7 @@ type sshdSetting struct {
 	words, match []string
 	name, file   string // the keyword as it is written, and where
 	isForAll     bool   // it follows Match all, so it wins over the lines outside of blocks
+	line         string // as it is written
 }
 
 // SSHD returns the settings of the ssh server for a user, and its defaults on a machine without one.
@@ -177,8 +178,8 @@ func (p formerPaths) readSSHD(file, dir string, match []string, depth int) (sett
 	}
 	isForAll := false
 	for line := range strings.Lines(string(text)) {
-		line, _, _ = strings.Cut(line, "#")
-		words := strings.FieldsFunc(line, func(c rune) bool { return strings.ContainsRune(" \t\r\n=\"", c) })
+		code, _, _ := strings.Cut(line, "#")
+		words := strings.FieldsFunc(code, func(c rune) bool { return strings.ContainsRune(" \t\r\n=\"", c) })
 		if len(words) < 2 {
 			continue
 		}
@@ -192,7 +193,7 @@ func (p formerPaths) readSSHD(file, dir string, match []string, depth int) (sett
 				settings = append(settings, p.readSSHD(included, dir, match, depth+1)...)
 			}
 		default:
-			settings = append(settings, sshdSetting{key, words[1:], match, words[0], file, isForAll})
+			settings = append(settings, sshdSetting{key, words[1:], match, words[0], file, isForAll, line})
 		}
 	}
 	return settings

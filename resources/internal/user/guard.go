@@ -100,6 +100,9 @@ func (c *comparison) protectRoot() error {
 	if action == "" || c.have.UID != 0 || !passwd.IsRootOverSSH() {
 		return nil
 	}
+	if c.env.Login == c.name {
+		c.Notes = append(c.Notes, passwd.DescribeClosedLogin("the run would "+action))
+	}
 	var others, lackPassword, mayLack, ageOut []string
 	for _, name := range c.listOtherUsers() {
 		other, ok := c.foreseeLogin(name)

@@ -203,6 +203,7 @@ func (r *Run) run(ctx context.Context, n int, opened *client.Session, earlier *r
 	}
 	partner.Login = func(q wire.LoginQuestion) *wire.LoginAnswer { return r.judge(ctx, n, q) }
 	request.Beat = r.Dialer.Beat
+	request.HasNextLogin = r.Hosts[n].Next != ""
 	partner.Reboot = func(announced wire.Reboot) { s.reboot = announced }
 	partner.Output = func(o wire.Output) {
 		r.Outputs[n] = wire.Output{Out: r.Outputs[n].Out + o.Out, Err: r.Outputs[n].Err + o.Err}

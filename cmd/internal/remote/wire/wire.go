@@ -68,6 +68,7 @@ type Request struct {
 
 	AllowRelative bool `json:"allow_relative"`
 	HasHooks      bool `json:"has_hooks"` // the host announces its first change
+	HasNextLogin  bool `json:"has_next_login"`
 
 	Saved *Saved `json:"saved,omitempty"` // with --out and --plan
 }

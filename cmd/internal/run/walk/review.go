@@ -1,6 +1,7 @@
 package walk
 
 import (
+	"context"
 	"slices"
 
 	"github.com/settle-cm/settle/model"
@@ -28,5 +29,29 @@ func (w *Walk) review(left *model.Outcomes) {
 		}
 		o.IsAmended = !hasFailed(o)
 		w.opts.Engine.Watch.Finished(n, o)
+	}
+}
+
+// advise adds the notes of Footprint.Advise. It also asks the unchanged resources, because the change of one
+// file can take the effect from another. ahead is nil after an apply.
+func (w *Walk) advise(ctx context.Context, ahead *model.Foresight) {
+	var asked []int
+	isDue := ahead != nil
+	for n := range w.declared {
+		if o := &w.Decisions[n]; w.node(n).Footprint.Advise != nil && isAsDeclared(o) {
+			asked = append(asked, n)
+			isDue = isDue || o.Status == model.Changed
+		}
+	}
+	if !w.Schedule.IsLast || !isDue {
+		return
+	}
+	for _, n := range asked {
+		if notes := w.node(n).Footprint.Advise(ctx, ahead); len(notes) > 0 {
+			o := &w.Decisions[n]
+			o.Notes = slices.Concat(o.Notes, notes)
+			o.IsAmended = true
+			w.opts.Engine.Watch.Finished(n, o)
+		}
 	}
 }

@@ -132,6 +132,7 @@ func (w *Walk) Run(ctx context.Context, stop error) (results []model.Result, err
 	if err == nil {
 		w.lookAgain(ctx)
 		w.review(opts.Outcomes)
+		w.advise(ctx, opts.Outcomes.Foresight())
 	}
 	return w.mergePurges(), cmp.Or(stop, err)
 }

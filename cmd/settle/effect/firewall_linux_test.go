@@ -1,0 +1,32 @@
+package effect_test
+
+import "testing"
+
+func (h host) testKeptRule(t *testing.T) {
+	const kept = "left behind and kept: ufw_rule#ssh"
+	allow := func(from string) {
+		h.declare(t, "edition: 3\nprune: true", "ufw_rule: [ssh: {port: 22, protocol: tcp, from: "+from+"}]", "file: [/srv/other: {content: a}]")
+	}
+	expectSilence := func(line string) {
+		t.Helper()
+		if out := h.expect(t, line, 0); out != "" {
+			t.Errorf("%s prints:\n%s", line, out)
+		}
+	}
+	allow("any")
+	h.Shell(t, "sed -i s/^IPV6=yes/IPV6=no/ /etc/default/ufw; sed -i s/^LOGLEVEL=.*/LOGLEVEL=off/ /etc/ufw/ufw.conf")
+	expectSilence("settle apply -q")
+	h.Shell(t, "ufw --force enable")
+	defer h.Shell(t, "ufw disable")
+
+	allow("203.0.113.10")
+	h.expect(t, "settle apply -q", 0, kept)
+	expectSilence("settle apply -q --only file#/srv/other")
+	expectSilence("settle apply -q")
+	h.expect(t, "settle apply -o json", 0, `"gate": true`, `!"new"`)
+
+	allow("any")
+	expectSilence("settle apply -q")
+	allow("203.0.113.10")
+	h.expect(t, "settle apply -q", 0, kept)
+}

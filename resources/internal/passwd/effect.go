@@ -1,0 +1,151 @@
+package passwd
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
+)
+
+// A setting is in effect if sshd -T prints nothing new when that line stands first in the configuration. So sshd
+// itself decides which spellings are equal, and which lists add up.
+
+const (
+	sshdDir    = "/etc/ssh"
+	sshdConfig = sshdDir + "/sshd_config"
+)
+
+// SSHDDeclaration is what one resource declares of the configuration of sshd.
+type SSHDDeclaration struct {
+	File     string
+	Text     *string // nil for the whole file
+	IsPlaced bool    // the resource names the line after which its text belongs
+}
+
+// IsOfThisMachine reports whether the file belongs to the machine's own sshd, and not to that of a chroot or an image.
+func (d SSHDDeclaration) IsOfThisMachine() bool { return strings.HasPrefix(d.File, sshdConfig) }
+
+// listGeneral returns the declared settings that are meant for all connections, as the file has them.
+func (d SSHDDeclaration) listGeneral(all []sshdSetting) (general []sshdSetting) {
+	written := selectOwn(all, d.File, nil)
+	if len(written) == 0 { // sshd does not read the file
+		written = selectOwn(readSSHD(d.File, sshdDir), d.File, nil)
+	}
+	for _, own := range selectOwn(written, d.File, d.Text) {
+		at := slices.IndexFunc(written, func(s sshdSetting) bool { return s.key == own.key && slices.Equal(s.words, own.words) })
+		if at < 0 || own.match != nil {
+			continue
+		}
+		isIndented := strings.TrimLeft(own.line, " \t") != own.line
+		mayBeForBlock := d.IsPlaced || isIndented
+		if written[at].match == nil || !mayBeForBlock {
+			general = append(general, written[at])
+		}
+	}
+	return general
+}
+
+// FindIneffective names the declared settings that sshd does not apply, apart from those of FindOverrides.
+func (d SSHDDeclaration) FindIneffective(ctx context.Context, env *kit.Env) (notes []string) {
+	all := readSSHD(sshdConfig, sshdDir)
+	general := slices.DeleteFunc(d.listGeneral(all), func(s sshdSetting) bool {
+		winner := findWinner(all, s)
+		return winner != "" && (winner != d.File || d.Text != nil)
+	})
+	if len(general) == 0 {
+		return nil
+	}
+	probe := newSSHDProbe(ctx, env)
+	if probe == nil {
+		return nil
+	}
+	var causes []string
+	names := map[string][]string{}
+	for _, s := range general {
+		cause := explainIneffective(all, s)
+		if slices.Contains(names[cause], s.name) || !probe.differsWith(ctx, s.line) {
+			continue
+		}
+		if names[cause] == nil {
+			causes = append(causes, cause)
+		}
+		names[cause] = append(names[cause], s.name)
+	}
+	for _, cause := range causes {
+		notes = append(notes, fmt.Sprintf("sshd -T does not show the declared %s: %s", model.ListPaths(names[cause]), cause))
+	}
+	return notes
+}
+
+// explainIneffective returns the likely cause and the remedy. It decides nothing.
+func explainIneffective(all []sshdSetting, s sshdSetting) string {
+	switch {
+	case !slices.ContainsFunc(all, func(read sshdSetting) bool { return read.file == s.file }):
+		return "no Include in " + sshdConfig + " matches this file; the usual one is Include " + sshdConfig + ".d/*.conf, in the first line"
+	case s.match != nil:
+		return "the text stands below Match " + strings.Join(s.match, " ") + "; move it above the first Match, or indent it if it is meant for that block"
+	}
+	return "sshd takes the first value of a keyword; remove the earlier line"
+}
+
+// sshdProbe compares variants of the configuration with the present one.
+type sshdProbe struct {
+	env     *kit.Env
+	flag    string
+	config  string
+	present []string // the lines that sshd prints for config
+}
+
+// newSSHDProbe returns nil when sshd does not print its settings.
+func newSSHDProbe(ctx context.Context, env *kit.Env) *sshdProbe {
+	config, err := os.ReadFile(sshdConfig)
+	if err != nil {
+		return nil
+	}
+	// -G of OpenSSH 9.3 prints what -T does. It needs no /run/sshd, which is missing while sshd waits behind its socket.
+	for _, flag := range []string{"-G", "-T"} {
+		p := &sshdProbe{env: env, flag: flag, config: string(config)}
+		p.present = p.listSettings(ctx, p.config)
+		if p.present != nil {
+			return p
+		}
+	}
+	return nil
+}
+
+// differsWith reports whether a line would change a setting if it stood first. A line that sshd refuses there changes none.
+func (p *sshdProbe) differsWith(ctx context.Context, line string) bool {
+	isNew := func(setting string) bool { return !slices.Contains(p.present, setting) }
+	return slices.ContainsFunc(p.listSettings(ctx, line+"\n"+p.config), isNew)
+}
+
+func (p *sshdProbe) listSettings(ctx context.Context, config string) []string {
+	cmd := p.env.System([]string{"/usr/sbin/sshd", p.flag, "-f", "/dev/stdin"}) // -o would show a secret to all users
+	cmd.Stdin, cmd.Reply, cmd.Timeout = []byte(config), model.MaxReply, queryLimit
+	exit, err := p.env.Run(ctx, cmd)
+	if err != nil || exit.Code != 0 {
+		return nil
+	}
+	return slices.Collect(strings.Lines(string(exit.Reply)))
+}
+
+// ListListenAddresses returns the declared values of ListenAddress, apart from host names. A missing port is 0.
+func (d SSHDDeclaration) ListListenAddresses() (list []netip.AddrPort) {
+	for _, s := range d.listGeneral(readSSHD(sshdConfig, sshdDir)) {
+		if s.key != "listenaddress" {
+			continue
+		}
+		host, ports := splitListenAddress(s.words[0], []string{"0"})
+		port, _ := strconv.ParseUint(ports[0], 10, 16) // the name of a service counts as missing
+		if address, err := netip.ParseAddr(host); err == nil {
+			list = append(list, netip.AddrPortFrom(address, uint16(port)))
+		}
+	}
+	return list
+}

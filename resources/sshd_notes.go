@@ -1,0 +1,64 @@
+package resources
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+)
+
+// sshdAdviser gives the notes of the resources that configure sshd.
+type sshdAdviser struct {
+	env      *kit.Env
+	accounts *passwd.Database
+}
+
+// watch sets model.Footprint.Advise for a file of sshd, or for a text in it.
+func (a sshdAdviser) watch(b *model.Body, file string, text *string) {
+	d := passwd.SSHDDeclaration{File: file, Text: text}
+	if !d.IsOfThisMachine() {
+		return
+	}
+	d.IsPlaced = text != nil && b.Text("insert_after") != ""
+	b.Footprint.Advise = func(ctx context.Context, ahead *model.Foresight) []string {
+		if ahead != nil {
+			return a.accounts.ForeseeClosedLogin(ctx, d, ahead)
+		}
+		return append(d.FindIneffective(ctx, a.env), a.compareWithSocket(ctx, d.ListListenAddresses())...)
+	}
+}
+
+// compareWithSocket names the declared addresses that ssh.socket lacks. sshd -T prints them all the same.
+func (a sshdAdviser) compareWithSocket(ctx context.Context, declared []netip.AddrPort) (notes []string) {
+	if len(declared) == 0 || !startsBySocket() {
+		return nil
+	}
+	cmd := a.env.System([]string{"systemctl", "show", "--property=Listen", "--value", "ssh.socket"})
+	cmd.Reply, cmd.Timeout = model.MaxReply, time.Minute
+	exit, _ := a.env.Run(ctx, cmd) // without an answer, nothing is known to be wrong
+	listen := strings.Fields(strings.ReplaceAll(string(exit.Reply), "(Stream)", ""))
+	for _, want := range declared {
+		if len(listen) > 0 && !slices.ContainsFunc(listen, func(have string) bool { return isSameListener(want, have) }) {
+			notes = append(notes, fmt.Sprintf("ListenAddress %s has no effect: sshd takes its addresses from ssh.socket, which has %s; "+
+				"set ListenStream in /etc/systemd/system/ssh.socket.d/listen.conf, or on Ubuntu refresh service#ssh",
+				strings.TrimSuffix(want.String(), ":0"), strings.Join(listen, ", ")))
+		}
+	}
+	return notes
+}
+
+// isSameListener compares a ListenAddress with an address of a socket. A socket on :: also serves 0.0.0.0.
+func isSameListener(want netip.AddrPort, ofSocket string) bool {
+	ofSocket, _, _ = strings.Cut(ofSocket, "%") // systemd writes the interface after the port
+	have, err := netip.ParseAddrPort(ofSocket)
+	if err != nil || want.Port() != 0 && want.Port() != have.Port() {
+		return false
+	}
+	return want.Addr().WithZone("") == have.Addr() || want.Addr().IsUnspecified() && have.Addr().IsUnspecified()
+}
