@@ -24,9 +24,12 @@ func (h host) testKeptRule(t *testing.T) {
 	expectSilence("settle apply -q --only file#/srv/other")
 	expectSilence("settle apply -q")
 	h.expect(t, "settle apply -o json", 0, `"gate": true`, `!"new"`)
+	h.expect(t, "settle status", 0, "kept against the manifest: ufw_rule#ssh", "from=any")
 
 	allow("any")
 	expectSilence("settle apply -q")
+	h.expect(t, "settle status", 0, "!kept")
 	allow("203.0.113.10")
 	h.expect(t, "settle apply -q", 0, kept)
+	h.expect(t, "settle forget ufw_rule#ssh && settle status", 0, "!kept")
 }

@@ -15,3 +15,7 @@ func listQuietNotes(r *model.Report, o Options) (texts []string) {
 	}
 	return texts
 }
+
+func remarkOnKept(h *HostStatus) string {
+	return textIf(len(h.Kept) > 0, "kept against the manifest: "+listSome(nameLeftBehind(h.Kept)))
+}

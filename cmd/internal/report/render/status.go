@@ -52,6 +52,8 @@ type HostStatus struct {
 	NeedsReboot    bool             `json:"reboot_due,omitempty"`
 	Timer          *TimerStatus     `json:"timer,omitempty"`
 
+	Kept []model.LeftBehind `json:"kept,omitempty"` // firewall rules whose removal could close ssh
+
 	Runs []PastRun `json:"runs,omitempty"` // newest first; only for the page
 }
 

@@ -12,7 +12,7 @@ import (
 // remarks end the line of a host, in this order. Each returns "" when it has nothing to say.
 var remarks = []func(*HostStatus) string{
 	remarkOnFailure, remarkOnHold, remarkOnPartial, remarkOnRunning, remarkOnPause,
-	remarkOnService, remarkOnOwed, remarkOnReboot, remarkOnTimer, remarkOnRepairs,
+	remarkOnService, remarkOnKept, remarkOnOwed, remarkOnReboot, remarkOnTimer, remarkOnRepairs,
 }
 
 func remarkOnFailure(h *HostStatus) string {
