@@ -50,6 +50,9 @@ type Source struct {
 	DecodeFact func(*model.Body) model.Spec
 	// Readings are the answers for the Result.Facts of earlier loads, by id.
 	Readings map[string]model.Reading
+	// Shared names the facts for Result.Shared. With NeedsShared, Result.Facts has the facts that their declarations wait for.
+	Shared      []string
+	NeedsShared bool
 
 	Folders Folders
 	Inputs
@@ -115,6 +118,9 @@ type Result struct {
 	// Facts are the declared facts that the manifest needs and has no value for. The resources that use them have
 	// a model.Waiting as their Spec. The loader reads no fact: its caller does, and loads again with Source.Readings.
 	Facts []model.Fact
+
+	Peers  Peers                 // also when the manifest is invalid
+	Shared map[string]SharedFact // those of Source.Shared that the manifest declares for this host
 }
 
 // Read reads a manifest of resources of the given types.
@@ -126,6 +132,8 @@ func Read(src Source, types []model.Type) Result {
 		r.VariableNames = l.env.SettableNames()
 		r.GivenNames = l.env.GivenNames()
 		r.Displaced = l.displaced
+		peers, missing := l.describePeers()
+		r.Peers, r.Shared, l.facts = peers, l.shared, append(l.facts, missing...)
 	}
 	if r.Problems, r.Warnings = l.finish(); len(r.Problems) == 0 {
 		r.Manifest, r.Facts = l.manifest, l.facts
@@ -205,7 +213,8 @@ type loaded struct {
 	sink     *entry.Sink
 	facts    []model.Fact // as in Result
 
-	displaced model.Problems // as in Result
+	displaced model.Problems        // as in Result
+	shared    map[string]SharedFact // the same
 
 	types     schema.Types  // with the folders that were read
 	folders   []model.Type  // these alone
@@ -276,6 +285,7 @@ func loadRound(src Source, types schema.Types, keepBodies bool, rounds *outputs.
 	l.entries = l.decodeAll(sections, opts, rounds)
 	m.Settings, m.Refreshed = l.env.Settings(), l.entries.Refreshed
 	l.displaced = l.env.NoteDisplaced()
+	l.bindPeers()
 	l.addHashAndSecrets()
 	if !l.admitSecrets() {
 		return l
@@ -286,6 +296,7 @@ func loadRound(src Source, types schema.Types, keepBodies bool, rounds *outputs.
 	for i := range l.entries.Checks {
 		m.Checks = append(m.Checks, l.entries.Checks[i].Check)
 	}
+	l.findShared()
 	l.takeOutFacts()
 	return l
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/operator"
 	"github.com/settle-cm/settle/cmd/internal/remote/server"
 	"github.com/settle-cm/settle/cmd/internal/report/escape"
 	"github.com/settle-cm/settle/cmd/internal/report/terminal"
@@ -35,7 +36,8 @@ type app struct {
 	commands func() *kong.Node              // the whole grammar, for man and completion
 	args     []string                       // the command line
 
-	guest *server.Guest // set when the command runs here for an operator on another machine
+	guest *server.Guest     // set when the command runs here for an operator on another machine
+	self  *operator.Targets // set with --as
 }
 
 // command is implemented by every command of the grammar.

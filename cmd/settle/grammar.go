@@ -5,10 +5,11 @@ package main
 type grammar struct {
 	General generalFlags `embed:"" group:"general"`
 
-	Plan  planCommand  `cmd:"" group:"run" help:"Show what apply would do. Runs guards and changes nothing."`
-	Apply applyCommand `cmd:"" group:"run" help:"Bring the machine into the state that a manifest declares."`
-	Undo  undoCommand  `cmd:"" group:"run" help:"Take back the last run that has changed something."`
-	Run   runCommand   `cmd:"" group:"run" help:"Run one command on the hosts, over ssh."`
+	Plan   planCommand   `cmd:"" group:"run" help:"Show what apply would do. Runs guards and changes nothing."`
+	Apply  applyCommand  `cmd:"" group:"run" help:"Bring the machine into the state that a manifest declares."`
+	Undo   undoCommand   `cmd:"" group:"run" help:"Take back the last run that has changed something."`
+	Run    runCommand    `cmd:"" group:"run" help:"Run one command on the hosts, over ssh."`
+	Gather gatherCommand `cmd:"" group:"run" help:"Write the facts that hosts read of each other into a file of the project."`
 
 	Status  statusCommand  `cmd:"" group:"look" help:"Show how the last apply has ended on each host."`
 	List    listCommand    `cmd:"" group:"look" help:"List the resources of a manifest."`

@@ -48,6 +48,7 @@ func (a *app) inputs(ctx context.Context, f valueFlags, paths ...string) run.Val
 	in.Vault, in.Refused = a.openVault(ctx, f.vaultFlags, paths)
 	keys := encrypted.NewKeys(encrypted.Options{Files: f.Identity, Ask: true, Vault: in.Vault})
 	in.Keys, in.Decrypt = keys, func(_ string, data []byte) ([]byte, error) { return keys.Decrypt(data) }
+	in.Identities = f.Identity
 	dashes := 0
 	for _, path := range slices.Concat(paths, f.files()) {
 		if path == "-" {

@@ -23,7 +23,13 @@ func (a *app) load(ctx context.Context, path string, o run.LoadOptions) *run.Loa
 	var preview operator.Preview
 	o.Version, o.Stdin = version, a.in
 	o.SupplyHosts = func(src manifests.Source, in *manifests.Inputs) (refused *exit.Refusal) {
+		if a.self != nil {
+			return a.supplySelf(ctx, src, &o, in)
+		}
 		preview, refused = a.supplyHosts(ctx, src, &o, in)
+		if refused == nil && a.guest == nil && run.NeedsPeers(o.Mode) {
+			return refuseWithoutSelf(src)
+		}
 		return refused
 	}
 	if a.guest != nil {

@@ -158,6 +158,7 @@ func (a *app) runCommand(args []string, c command) (endings []exit.Ending) {
 			a.reportWithoutCommand(args, endings)
 		}
 	}()
+	a.self = a.findSelf(c)
 	return c.run(a)
 }
 

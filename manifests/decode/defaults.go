@@ -71,6 +71,7 @@ func (d *decoder) readDefaults(f file, v *schema.Vocabulary, n *yaml.Node) *defa
 		return nil
 	}
 	defs := &defaults{values: map[string]model.Value{}}
+	mayWait := d.env.HasOwnFacts()
 	for key, under := range parse.Pairs(n) {
 		p := v.ByName[key.Value]
 		switch {
@@ -84,6 +85,9 @@ func (d *decoder) readDefaults(f file, v *schema.Vocabulary, n *yaml.Node) *defa
 		default:
 			d.readDefault(frame.In(p.Name), p, key, under, defs)
 		}
+	}
+	if !mayWait && d.env.HasOwnFacts() { // a default has missed a fact of another host
+		return d.readDefaults(f, v, n)
 	}
 	return defs
 }

@@ -6,6 +6,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/ownfacts"
 	"github.com/settle-cm/settle/manifests/outline"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
@@ -31,8 +32,24 @@ func (d *decoder) decodeFacts(f file) {
 				"write "+key.Value+": {command: …} or "+key.Value+": {file: …}")
 		default:
 			d.facts = entry.Put(d.facts, key, true)
+			d.checkShare(f, key, under)
+			d.env.OfferFact(f.scope, key.Value)
 			d.decodeNamed(f, outline.Item{Kind: outline.Resource, Type: v, Name: key, Properties: under}, nil, nil)
 		}
+	}
+}
+
+// checkShare refuses to share a secret, and a share that could differ between hosts.
+func (d *decoder) checkShare(f file, key, properties *yaml.Node) {
+	share := parse.Lookup(properties, "share")
+	subject := entry.Subject{ID: model.Ref{Type: model.FactType, Name: key.Value}.String(), Property: "share"}
+	switch {
+	case share == nil || strings.EqualFold(share.Value, "false"):
+	case !strings.EqualFold(share.Value, "true"):
+		d.refuse(subject, f.Pos(share), nil, "all hosts have to agree on whether a fact is shared", "write true or false, without an expression")
+	case ownfacts.IsSecret(properties):
+		d.refuse(subject, f.Pos(share), nil, "a secret or generated fact cannot be shared, because its value would be committed in clear text",
+			"give hosts a common secret in an encrypted file of values")
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/settle-cm/settle/manifests/entry"
 	"github.com/settle-cm/settle/manifests/eval"
 	"github.com/settle-cm/settle/manifests/outline"
+	"github.com/settle-cm/settle/manifests/outside"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/manifests/schema"
 	"github.com/settle-cm/settle/model"
@@ -76,6 +77,9 @@ func (d *decoder) wait(body *model.Body, r *resource, spec model.Spec, off strin
 	keepCertainObjects(body, r, w)
 	body.Problems, body.Warnings = nil, nil
 	for _, id := range facts {
+		if outside.IsPeerFact(id) { // nothing on this host provides it
+			continue
+		}
 		body.Values["require"] = addRequired(body.Values["require"], body.Pos, model.Value{Pos: body.Pos, Text: id})
 	}
 	d.out.HasHiddenEdges = d.out.HasHiddenEdges || w.Decides || r.wrong["notify"] || r.wrong["subscribe"]

@@ -236,9 +236,7 @@ func (e *Env) answer(f Frame, v model.Value, each map[string]any) (a answer) {
 	}
 	if err == nil {
 		a.used, a.warnings = c.used, c.Warnings()
-		if a.holds, err = c.Holds(); err != nil {
-			err = e.hidden.HideCause(c.Condition, err, &e.secrets)
-		}
+		a.holds, err = e.runCondition(f, v.Pos, c.Condition, &a.found)
 	}
 	if err != nil {
 		_ = errors.As(err, &a.wrong) // it always is one
@@ -291,9 +289,10 @@ func (e *Env) conditionNames(f Frame, pos model.Pos, found *Found) condition.Nam
 			return e.toNative(f, v), nil
 		},
 		Inventory: func(path []string) (any, *model.Advice) {
-			selected, mistake := e.selectInventory(f, at, path)
+			selected, mistake := e.selectInventory(f, at, path, found)
 			return e.toNative(f, selected), mistake
 		},
+		CheckFact: func(name string) *model.Advice { return e.checkSharedFact(f, name) },
 		Output: func(typ, name, output string) (any, *condition.Error) {
 			return e.outputInCode(f, pos, f.Scope.outputKey(typ, name, output), found)
 		},

@@ -11,6 +11,7 @@ import (
 	"github.com/settle-cm/settle/manifests/internal/inventory"
 	"github.com/settle-cm/settle/manifests/parse"
 	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/condition"
 	"github.com/settle-cm/settle/model/spelling"
 	"github.com/settle-cm/settle/model/value"
 )
@@ -21,6 +22,7 @@ type hosts struct {
 	single      *inventory.Inventory        // of a machine that was given none
 	selected    value.Map                   // by the last path that an expression has followed
 	secretNames []string                    // of the variables of types
+	peers       inventory.Peers
 }
 
 func (e *Env) givenInventory() *inventory.Inventory {
@@ -41,21 +43,33 @@ func (e *Env) openInventory(f Frame, n *yaml.Node) *inventory.Inventory {
 	return e.hosts.single
 }
 
+var noInventory = model.Advice{Message: "the inventory is known from edition 2 on", Suggestion: "write edition: 2; $${inventory. is the text itself"}
+
 // selectInventory returns the part of the inventory that a path may lead to. A mistake without a message was reported.
-func (e *Env) selectInventory(f Frame, n *yaml.Node, path []string) (value.Map, *model.Advice) {
+func (e *Env) selectInventory(f Frame, n *yaml.Node, path []string, found *Found) (value.Map, *model.Advice) {
 	if !model.ShowsInventory.In(e.editionOf(f)) {
-		return nil, &model.Advice{Message: "the inventory is known from edition 2 on", Suggestion: "write edition: 2; $${inventory. is the text itself"}
+		return nil, &noInventory
 	}
 	inv := e.openInventory(f, n)
 	if inv == nil {
 		return nil, &model.Advice{}
 	}
-	return inventory.Select(inv, path, f.File.Text.All)
+	e.Peers().ReadsGroups = e.Peers().ReadsGroups || path[0] != "name"
+	r := &peerReader{env: e, frame: f, at: n, found: found}
+	if condition.NamesFact(path) {
+		return r.selectFact(path)
+	}
+	selected, mistake := inventory.Select(inv, path, f.File.Text.All)
+	if mistake == nil && path[0] == "hosts" && len(path) < 3 {
+		whole, _ := selected[0].Value.(value.Map)
+		mistake = r.addFacts(whole)
+	}
+	return selected, mistake
 }
 
 // followInventory is follow for the root inventory. Its mistakes depend on the hosts, so a resource that is off may have them.
 func (e *Env) followInventory(f Frame, n *yaml.Node, x *value.Expr, found *Found) (any, bool) {
-	selected, mistake := e.selectInventory(f, n, x.Path)
+	selected, mistake := e.selectInventory(f, n, x.Path, found)
 	if mistake != nil && mistake.Message != "" {
 		found.Missing = append(found.Missing, f.Problem(f.File.Pos(n), x.Text+": "+mistake.Message, mistake.Suggestion))
 	}

@@ -20,8 +20,9 @@ import (
 // ownFacts are the facts that a manifest declares.
 type ownFacts struct {
 	byName   map[string]*ownFact
-	declared []string // their names
-	names    []string // the same, with those of settle
+	shared   map[string]*ownFact // by their names with those of their instances
+	declared []string            // their names
+	names    []string            // the same, with those of settle
 	values   ownfacts.Values
 	inTypes  bool     // a type declares facts
 	wanted   []string // ids of the unread facts that are used outside of resources
@@ -43,8 +44,10 @@ func IsUnreadFact(p model.Problem) bool { return ownfacts.IsUnread(p) }
 func (f *Found) ListUnreadFacts() (ids []string) { return ownfacts.ListUnread(f.Missing) }
 
 // HasOwnFacts reports whether the manifest or one of its types declares a fact. An output counts as one,
-// because a value waits for it in the same way.
-func (e *Env) HasOwnFacts() bool { return len(e.own.byName) > 0 || e.own.inTypes }
+// because a value waits for it in the same way. So does a missing fact of another host, from its first use on.
+func (e *Env) HasOwnFacts() bool {
+	return len(e.own.byName) > 0 || e.own.inTypes || e.Peers().HasMissing
+}
 
 // WantFacts notes unread facts that something other than a resource waits for.
 func (e *Env) WantFacts(ids []string) { e.own.wanted = append(e.own.wanted, ids...) }
@@ -64,6 +67,10 @@ func (e *Env) DeclaresFact(s *Scope, key *yaml.Node) bool {
 // RefuseOwnFacts refuses the unread facts in a value that is needed before any fact is read.
 func (e *Env) RefuseOwnFacts(f Frame, n *yaml.Node, found Found) {
 	for _, id := range found.ListUnreadFacts() {
+		if outside.IsPeerFact(id) {
+			e.refuse(f, n, "a fact of another host is not known yet when the "+f.Property+" is read", "use a variable")
+			continue
+		}
 		_, name, _ := strings.Cut(id, "#")
 		e.refuse(f, n, fmt.Sprintf("host.%s is declared under facts, and is not known yet when the %s is read", name, f.Property),
 			"use a variable, or a fact that settle knows itself")
@@ -72,7 +79,8 @@ func (e *Env) RefuseOwnFacts(f Frame, n *yaml.Node, found Found) {
 
 // DecideOrWait is Decide for a when that may use a fact which was not read. It returns the ids of such facts.
 func (e *Env) DecideOrWait(f Frame, n *yaml.Node) (off string, unread []string, ok bool) {
-	if e.HasOwnFacts() && !e.partial {
+	mayWait := e.HasOwnFacts()
+	if mayWait && !e.partial {
 		v, ok := e.readCondition(f, n)
 		if !ok {
 			return "", nil, false
@@ -82,6 +90,9 @@ func (e *Env) DecideOrWait(f Frame, n *yaml.Node) (off string, unread []string, 
 		}
 	}
 	off, ok = e.Decide(f, n)
+	if !mayWait && e.HasOwnFacts() { // the condition has missed a fact of another host
+		return e.DecideOrWait(f, n)
+	}
 	return off, nil, ok
 }
 
@@ -166,10 +177,7 @@ func (e *Env) RefuseUnknownGiven(ids []string) {
 func (e *Env) evaluateFact(fact *ownFact, found *Found) (any, bool) {
 	if !fact.asked {
 		fact.asked = true // first, because its default may lead back to it
-		fact.value = e.own.values.Read(fact.id, fact.key.Value, fact.node, func(n *yaml.Node) (any, bool) {
-			v, _, ok := e.Evaluate(fact.frame, n)
-			return v, ok
-		})
+		fact.value = e.readFact(fact, &e.own.values)
 		if ownfacts.IsSecret(fact.node) {
 			e.hide(fact.value)
 		}
@@ -178,6 +186,13 @@ func (e *Env) evaluateFact(fact *ownFact, found *Found) (any, bool) {
 		found.Add(Found{Missing: ownfacts.Unread(fact.id)})
 	}
 	return fact.value, fact.value != nil
+}
+
+func (e *Env) readFact(fact *ownFact, from *ownfacts.Values) any {
+	return from.Read(fact.id, fact.key.Value, fact.node, func(n *yaml.Node) (any, bool) {
+		v, _, ok := e.Evaluate(fact.frame, n)
+		return v, ok
+	})
 }
 
 // NewWaitingItem returns the item that stands for those of a for_each which waits for facts.

@@ -16,6 +16,11 @@ type Inventory struct {
 	Env func(name string) (text string, isSet bool)
 
 	ClosedVaults []string // the files of this host that no password has opened
+
+	HasGroups bool              // the groups differ from those of a machine on its own
+	FactsFile string            // holds the facts that Values returns under FactVariable; "" without a file of hosts
+	Gathered  map[string]string // the values that this file has for the host itself, as JSON
+	IsPreview bool              // this machine only stands in for the host, so Gathered wins over its facts
 }
 
 // Group is a group with the hosts in it and in its children.

@@ -26,6 +26,8 @@ type checker struct {
 	hosts     map[string]any
 	inventory map[string]any // nil while it is not in use
 	outputs   map[string]any // the same
+	facts     factCalls      // the same
+	readFact  FactReader
 	env       map[string]string
 	used      []Use
 	err       *Error  // the first mistake
@@ -402,10 +404,10 @@ func first(nodes []ast.Node) ast.Node {
 
 // listTypes returns the types of all values in use.
 func (c *checker) listTypes() types.Map {
-	return types.Map{"inventory": types.Any, value.OutputRoot: types.Any, "var": typeOf(c.vars), "host": typeOf(c.hosts), "env": types.TypeOf(c.env), "each": typeOf(c.names.Each), "self": typeOf(c.names.Self)}
+	return types.Map{"inventory": types.Any, factReader: types.Any, value.OutputRoot: types.Any, "var": typeOf(c.vars), "host": typeOf(c.hosts), "env": types.TypeOf(c.env), "each": typeOf(c.names.Each), "self": typeOf(c.names.Self)}
 }
 
 // listValues returns all values in use, by root.
 func (c *checker) listValues() map[string]any {
-	return map[string]any{"inventory": c.inventory, value.OutputRoot: c.outputs, "var": c.vars, "host": c.hosts, "env": c.env, "each": c.names.Each, "self": c.names.Self}
+	return map[string]any{"inventory": c.inventory, factReader: c.readFact, value.OutputRoot: c.outputs, "var": c.vars, "host": c.hosts, "env": c.env, "each": c.names.Each, "self": c.names.Self}
 }

@@ -146,6 +146,7 @@ func compileChecked(checker *checker, options []expr.Option) (*Condition, error)
 	if checker.unset != nil {
 		options = append(options, expr.Patch(checker.unset))
 	}
+	options = append(options, checker.facts.options(text)...)
 	options = append(options, checker.deferred.options()...)
 	if hasWord(checker.listValues()) {
 		options = append(options, wordOptions()...)

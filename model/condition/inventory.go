@@ -10,6 +10,10 @@ func (c *checker) visitInventory(path []*ast.MemberNode) {
 		c.refuse(path[0], "the inventory is not known here", "")
 		return
 	}
+	if c.names.CheckFact != nil && NamesFact(listNames(path)) {
+		c.visitFact(path[3], listNames(path)[3:])
+		return
+	}
 	part, mistake := c.names.Inventory(listNames(path))
 	if mistake != nil {
 		c.refuse(path[0].Property, mistake.Message, mistake.Suggestion)

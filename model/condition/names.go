@@ -32,6 +32,8 @@ type Names struct {
 	NoEnv func(name string) (any, *Error) // replaces Env when the environment is not known, and returns the error; may be nil
 	// Inventory returns a map with the part of the inventory that a path may lead to. A computed step is "". It may be nil.
 	Inventory func(path []string) (any, *model.Advice)
+	// CheckFact returns the mistake in naming a fact under inventory.hosts, or nil. Without it such a path goes to Inventory.
+	CheckFact func(name string) *model.Advice
 	// Output returns the value of output.TYPE.NAME.OUTPUT. It may be nil.
 	Output func(typ, name, output string) (any, *Error)
 	// Files returns the files that a pattern matches, or a mistake. Without it the code cannot call files. Cache has to be nil with it.

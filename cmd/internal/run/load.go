@@ -44,6 +44,8 @@ type Loaded struct {
 
 	options  LoadOptions
 	facts    facts.Facts
+	peers    manifests.Peers
+	shared   map[string]manifests.SharedFact
 	lookedAt string // the position of the journal at the look-ahead
 }
 
@@ -61,6 +63,8 @@ type LoadOptions struct {
 	readings    map[string]model.Reading // of declared facts, from an earlier load
 	guards      *facts.Guards            // set by Load
 	Values                               // for its expressions
+
+	Gathers []string // the facts that settle gather asks for
 
 	Stdin io.Reader
 	Guest Guest // nil unless the command runs here for an operator on another machine
@@ -107,6 +111,7 @@ func Load(ctx context.Context, path string, o LoadOptions) *Loaded {
 	o.World.Redact = func() func([]byte, bool) []byte { return l.Redactor.Stream() } // the secrets are known once the manifest is
 	o.guards = &facts.Guards{}
 	l.options, l.facts.Readings = o, o.readings
+	l.wantShared()
 	l.decodeWithHostname(ctx)
 	return l
 }
@@ -122,7 +127,7 @@ func (l *Loaded) decode(ctx context.Context) {
 	}
 	l.types, l.Source.Folders = o.types, o.folders
 	l.IsIncomplete = read.Incomplete
-	m, problems, warnings := read.Manifest, read.Problems, read.Warnings
+	m, problems, warnings := read.Manifest, l.checkPeers(&read), read.Warnings
 	if m != nil {
 		warnings = dropRefreshed(warnings, m, o.refresh)
 		warnings = append(warnings, l.makeRedactor(m, src.Environ)...)

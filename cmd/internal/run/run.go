@@ -83,6 +83,7 @@ func (j *Request) Run(ctx context.Context, l *Loaded, show Progress) exit.Ending
 	}
 	r.collect(ctx)
 	r.judgeAndUndo(ctx)
+	r.compareGathered(ctx)
 	r.report(ctx)
 	r.addEarlier()
 	r.record()

@@ -10,10 +10,11 @@ import (
 // Values are the values that the command line gives to its manifests.
 type Values struct {
 	manifests.Inputs
-	Files   []string      // that were read for them
-	Refused *exit.Refusal // set when they cannot be read
-	Keys    *encrypted.Keys
-	Vault   *vault.Passwords
+	Files      []string      // that were read for them
+	Refused    *exit.Refusal // set when they cannot be read
+	Identities []string      // of --identity
+	Keys       *encrypted.Keys
+	Vault      *vault.Passwords
 }
 
 // AllowMissingKey lets a command that changes nothing go on without the values of a file that

@@ -17,7 +17,7 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
-// visit is what a host remembers since its first apply over ssh. Only new keys may be added.
+// visit is what a host remembers since its first apply over ssh or with --as. Only new keys may be added.
 type visit struct {
 	Names   []string  `json:"names"` // in the inventory; the first is its own
 	Commit  string    `json:"commit,omitempty"`
@@ -27,6 +27,10 @@ type visit struct {
 	File    string    `json:"file,omitempty"`    // the manifest in the repository
 	Path    string    `json:"path,omitempty"`    // the manifest on this host, at the last apply with a commit
 	Values  []string  `json:"values,omitempty"`  // the names of the variables that the inventory has for the host
+
+	HasGroups  bool `json:"groups,omitempty"` // as in manifests.Inventory
+	ReadsPeers bool `json:"peers,omitempty"`  // the manifest has read facts of other hosts
+	WasTold    bool `json:"told,omitempty"`   // a run without the groups has named --as
 
 	otherName string // as in schedule.Input
 	// isSameProject says that the state was last applied from another checkout of this manifest, such as that of a timer.
@@ -42,24 +46,37 @@ func (r *run) admitVisit(ctx context.Context) *exit.Refusal {
 	_ = json.Unmarshal(r.l.locateState().ReadVisit(), &r.visit) // without it, this is the first
 	guest := r.l.options.Guest
 	if guest == nil {
-		return r.admitLocal(ctx)
+		refused := r.admitLocal(ctx)
+		if inv := r.l.inventory(); refused == nil && inv.FactsFile != "" { // with --as
+			return r.admitNamed(inv.Name)
+		}
+		return refused
 	}
 	name, project := guest.Visitor()
 	if refused := r.compareCommit(project, guest.HasCommit); refused != nil {
 		return refused
 	}
 	r.takeCommit(project)
+	return r.admitNamed(name)
+}
+
+// admitNamed records a run that has the name and the values of a host.
+func (r *run) admitNamed(name string) *exit.Refusal {
 	r.compareName(name)
+	r.rememberInventory()
 	r.visit.Values = slices.DeleteFunc(slices.Clone(r.l.Source.Inventory().Names), func(name string) bool { return strings.HasPrefix(name, "ansible_") })
 	return state.Refuse(r.saveVisit())
 }
 
-// admitLocal holds a checkout on the host itself, as that of a timer, to the commit of the applies over ssh. It has no name.
+// admitLocal holds a checkout on the host itself, as that of a timer, to the commit of the applies over ssh.
 func (r *run) admitLocal(ctx context.Context) *exit.Refusal {
 	if refused := r.compareValues(); refused != nil {
 		return refused
 	}
-	if r.visit.Commit == "" || manifestPath(r.l) == "" {
+	if refused := r.compareGroups(); refused != nil {
+		return refused
+	}
+	if r.visit.Commit == "" && r.l.inventory().FactsFile == "" || manifestPath(r.l) == "" {
 		return nil
 	}
 	dir := checkout.Read(ctx, r.l.Source.Dir)
@@ -88,7 +105,7 @@ func (r *run) compareValues() *exit.Refusal {
 		declared := manifests.Variables(*in)
 		lacking = slices.DeleteFunc(lacking, func(name string) bool { return !slices.Contains(declared, name) })
 	}
-	message, advice := "over ssh, the inventory gives this host values that this run lacks: "+model.ListPaths(lacking), "give them with --var-file"
+	message, advice := "over ssh, the inventory gives this host values that this run lacks: "+model.ListPaths(lacking), "give them with --var-file, or with --as "+r.visit.ownName()
 	switch {
 	case len(lacking) == 0 || in.Inventory != nil && in.Inventory() != nil:
 	case !model.RefusesMissingHostValues.In(r.l.Whole.Edition):
@@ -160,7 +177,7 @@ func (r *run) saveOtherName() error {
 	if r.visit.otherName == "" || r.l.Report.Summary.Count[model.Changed] == 0 {
 		return nil
 	}
-	if name, _ := r.l.options.Guest.Visitor(); !slices.Contains(r.visit.Names, name) {
+	if name := r.l.inventory().Name; !slices.Contains(r.visit.Names, name) {
 		r.visit.Names = append(r.visit.Names, name)
 	}
 	return r.saveVisit()

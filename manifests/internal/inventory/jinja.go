@@ -41,7 +41,13 @@ func isFact(name string) bool { return facts.MayHave(name) && !Defines(name) }
 // Jinja gives templates the names for which Defines is true.
 type Jinja struct {
 	*Inventory
-	Fact func(name string) py.Value // of this host; nil where facts are not known
+	Facts Facts // nil where facts are not known
+}
+
+// Facts gives hostvars the facts of the hosts.
+type Facts interface {
+	Declared(host, name string) (v py.Value, isShared bool)
+	OfAnsible(host, name string) py.Value
 }
 
 // Lookup returns the value of a name, nil for none. It panics as operations of Jinja do.
@@ -75,6 +81,11 @@ func (j Jinja) lookupFor(host, name string) py.Value {
 		return j.Lookup(name)
 	}
 	n, err := read(j.Inventory, host, name)
+	if n == nil && j.Facts != nil && !Defines(name) { // also after an error: a timer cannot open the encrypted files of other hosts
+		if v, isShared := j.Facts.Declared(host, name); isShared {
+			return v
+		}
+	}
 	switch {
 	case err != nil:
 		panic(py.Errorf("%v", err))
@@ -84,8 +95,8 @@ func (j Jinja) lookupFor(host, name string) py.Value {
 		return nil
 	case !facts.MayHave(name):
 		return facts.OfRun(name)
-	case host == j.Name && j.Fact != nil:
-		return j.Fact(name)
+	case j.Facts != nil:
+		return j.Facts.OfAnsible(host, name)
 	}
 	panic(py.Errorf("%s", describeFact(name, host)).Suggest(suggestValue))
 }

@@ -119,6 +119,8 @@ func (s *selection) listWanted(path []string, text string) (names []string) {
 		return path[2:3]
 	case path[1] == "vars":
 		s.mistake = &model.Advice{Message: "a host gets only the variables of others that the manifest names", Suggestion: "write vars.NAME"}
+	case path[1] == "facts":
+		s.mistake = &model.Advice{Message: "a host gets only the facts of others that the manifest names", Suggestion: "write facts.NAME"}
 	case path[1] == "":
 		s.isTolerant = true
 		for _, m := range namedVariable().FindAllStringSubmatch(text, -1) {
@@ -147,8 +149,8 @@ func (s *selection) readAll(name string, hosts []string) []any {
 	return values
 }
 
-const suggestValue = "put the value into the file of hosts"
+const suggestValue = "read the fact in the manifest or in a template, or put the value into the file of hosts"
 
 func describeFact(name, host string) string {
-	return fmt.Sprintf("%s is a fact of %s, and only that host knows its facts", name, host)
+	return fmt.Sprintf("%s is a fact of %s, and not a variable of the inventory", name, host)
 }

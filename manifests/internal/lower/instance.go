@@ -235,6 +235,7 @@ func (l *lowering) prepareProgram(in *instance) {
 		result, found, ok := l.env.Value(in.scope, v.Name)
 		if c.Found.Add(found); !ok {
 			c.SetWrong(v.Name)
+			made.Values = in.markUnknown(made.Values, v.Name, result)
 		}
 		if v.IsPath {
 			result = cleanPath(v.Name, result, &made)
@@ -268,6 +269,15 @@ func (l *lowering) prepareProgram(in *instance) {
 		}
 	}
 	f.Decoding = made
+}
+
+// markUnknown adds a placeholder for an unknown value that is a later part of the identity. Instances that
+// differ only there, such as firewall rules for the addresses of hosts, would otherwise seem to declare one object.
+func (in *instance) markUnknown(values value.Map, name string, known any) value.Map {
+	if known != nil || slices.Index(in.folder.Identity, name) < 1 {
+		return values
+	}
+	return append(values, value.Entry{Key: name, Value: "(that of " + in.id + ")"})
 }
 
 // cleanPath returns the value of a property of the type path in its shortest spelling. That may be the name of the instance.

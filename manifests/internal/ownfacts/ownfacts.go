@@ -49,6 +49,12 @@ func IsSecret(properties *yaml.Node) bool {
 	return secret != nil && secret.Value != "false" || parse.Lookup(properties, "generate") != nil
 }
 
+// IsShared reports whether the properties of a fact let other hosts read it.
+func IsShared(properties *yaml.Node) bool {
+	share := parse.Lookup(properties, "share")
+	return share != nil && strings.EqualFold(share.Value, "true") && !IsSecret(properties)
+}
+
 // Values are the facts that one load knows.
 type Values struct {
 	Readings map[string]model.Reading // by id

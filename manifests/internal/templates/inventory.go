@@ -27,7 +27,10 @@ func (r *rendering) lookupInventory(name string) (v py.Value, isDecided bool) {
 		if r.unknown = r.unknown || inv == nil; inv == nil {
 			return nil, true
 		}
-		return inventory.Jinja{Inventory: inv, Fact: r.fact}.Lookup(name), true
+		if name == "groups" || name == "group_names" || name == "hostvars" {
+			r.Values.NoteGroups()
+		}
+		return inventory.Jinja{Inventory: inv, Facts: hostFacts{r, inv}}.Lookup(name), true
 	}
 	inv := r.Values.Inventory(false)
 	switch {

@@ -48,6 +48,10 @@ type Values interface {
 	Open(name string, f *parse.File, n *yaml.Node) (text string, mistake *model.Advice, ok bool)
 	Facts() (all, given value.Map, ok bool)
 	Inventory(isNeeded bool) *inventory.Inventory // nil for none; one that is needed has at least this machine
+	NoteGroups()                                  // reports that the template reads the groups
+	// Shares reports whether a name is that of a shared fact. The note is for a declared fact that is not shared.
+	Shares(name string) (isShared bool, note *model.Advice)
+	PeerFact(host, name string) (v any, mistake *model.Advice, ok bool)
 	HasOwnFacts() bool
 	OwnFact(name string) (v any, isOwn, ok bool) // a fact that the manifest declares
 	Evaluate(n *yaml.Node) (v any, ok bool)      // a scalar with expressions
@@ -104,9 +108,8 @@ func (r *rendering) run() (out Output) {
 		return out
 	}
 	context := jinja.Context{Lookup: r.lookup, Open: r.open, Secrets: r.tracker, Budget: r.Sink.Budget}
-	if r.Values.HasOwnFacts() { // a plan names all facts that the template waits for
-		context.IsUnknown = func() bool { return r.unknown }
-	}
+	// A plan names all facts that the template waits for.
+	context.IsUnknown = func() bool { return r.unknown && (r.readsPeers || r.Values.HasOwnFacts()) }
 	text, failure := file.Render(context)
 	out = r.finish(failure)
 	out.Text = text
@@ -141,6 +144,7 @@ type rendering struct {
 
 	login        loginRule
 	hasReadLogin bool
+	readsPeers   bool // it has read a fact through hostvars
 
 	rendering   map[*Deferred]bool
 	reads       map[string]bool // of the deferred value that is being rendered; nil in the template itself

@@ -18,6 +18,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/remote/ansiblecfg"
 	"github.com/settle-cm/settle/cmd/internal/remote/bundle"
 	"github.com/settle-cm/settle/cmd/internal/remote/client"
+	"github.com/settle-cm/settle/cmd/internal/remote/gathered"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
@@ -90,8 +91,12 @@ func Open(ctx context.Context, o Options, inv *hosts.Inventory, selected []hosts
 		return nil, exit.Refuse(exit.Usage, "%s: the hosts would get all of %s, with your home directory: move the manifest into a directory of its own, or write a %s there", o.Path, i.src.Dir, bundle.IgnoreFile)
 	}
 	head := site.ReadHead(i.src)
+	i.peers.facts = gathered.Open(o.Sources, o.Path, head.Name)
 	given, passwords := o.Vault.Files()
 	kept := site.Options{Head: head, Private: slices.Concat(o.Private, listHostFiles(head), given), Passwords: passwords, ReadInventory: readInventory(i.src.Dir)}
+	if i.peers.facts.IsOurs {
+		kept.Private = append(kept.Private, i.peers.facts.Path)
+	}
 	kept.Suspects = o.Vault.ListSuspects(model.KeepsPasswordFilesBehind.In(head.Edition))
 	if i.site, err = site.Open(ctx, i.src.Dir, kept); err != nil {
 		return nil, exit.Refuse(exit.Invalid, "pack %s: %w; name what the hosts do not need in .settleignore there", i.src.Dir, err)
@@ -167,6 +172,9 @@ func (c *Cargo) Check(ctx context.Context) (model.Problems, *exit.Refusal) {
 		if !c.IsLenient {
 			problems = append(problems, found.listProblems(c.Strict, c.AllowRelative)...)
 		}
+	}
+	if first := c.checkFacts(); first != nil && !c.IsLenient {
+		problems = first
 	}
 	if problems = problems.Sort(); len(problems) > 0 {
 		return problems, exit.Refuse(exit.Invalid, "%s: %s", c.Path, model.CountNoun(len(problems), "problem"))

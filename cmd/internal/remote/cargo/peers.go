@@ -7,10 +7,12 @@ import (
 	"sync"
 
 	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/remote/gathered"
 	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
 	"github.com/settle-cm/settle/cmd/internal/remote/wire"
 	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/outside"
 )
 
 // peers tells each host of the others. No secret and no encrypted value is among the answers.
@@ -18,6 +20,7 @@ type peers struct {
 	inventory *hosts.Inventory
 	files     func(path string) []byte // returns a file of values
 	keys      *encrypted.Keys
+	facts     *gathered.File
 	isListed  bool // a file lists the hosts, and not --ssh
 
 	mu        sync.Mutex
@@ -85,7 +88,8 @@ func (p *peers) listEncrypted(path string) []string {
 
 // describe returns the part of the inventory that a host gets without a question.
 func (p *peers) describe(h *hosts.Host) wire.Inventory {
-	inv := wire.Inventory{Name: h.ID, Names: h.Names(), IsListed: p.isListed}
+	inv := wire.Inventory{Name: h.ID, Names: h.Names(), IsListed: p.isListed, FactsFile: p.facts.Path, Gathered: p.facts.Values[h.ID]}
+	inv.HasGroups = len(p.inventory.Hosts) > 1 || !slices.Contains(h.Groups, "ungrouped")
 	for i := 0; p.isListed && i < len(p.inventory.Groups); i++ {
 		inv.GroupNames = append(inv.GroupNames, p.inventory.Groups[i].Name)
 	}
@@ -108,6 +112,9 @@ func (p *peers) answer(q wire.Question) wire.Answer {
 	if q.Name == "" {
 		return wire.Answer{Question: q, Groups: p.inventory.Groups}
 	}
+	if name, isFact := strings.CutPrefix(q.Name, outside.FactVariable); isFact {
+		return wire.Answer{Question: q, Values: p.readFacts(name, q.Hosts)}
+	}
 	return wire.Answer{Question: q, Values: p.values(q.Name, q.Hosts)}
 }
 
@@ -116,12 +123,18 @@ func (p *peers) answerHost(q wire.Question, r *wire.Request, pack *site.Pack, ne
 	mentions := func(text string) bool { return needsHost || isMentioned(text, r, pack) }
 	isOwn := slices.Equal(q.Hosts, []string{r.Inventory.Name})
 	isAboutHost := q.Name == "" || q.Name == manifests.InventoryAddress || q.Name == "group_names" || strings.HasPrefix(q.Name, "inventory_hostname") || loginName().MatchString(q.Name)
+	isAboutHost = isAboutHost || strings.HasPrefix(q.Name, outside.FactVariable) // the file has only facts that hosts read
 	if (isOwn || slices.ContainsFunc([]string{"inventory", "groups", "hostvars"}, mentions)) && (isAboutHost || mentions(q.Name)) {
 		return p.answer(q)
+	}
+	if a := p.answer(q); strings.HasPrefix(q.Name, "ansible_") && !slices.ContainsFunc(a.Values, isSet) { // a fact with a computed name, such as that of an interface
+		return a
 	}
 	refusal := manifests.InventoryValue{Problem: "no file of the manifest names " + q.Name + ", so the hosts do not get it"}
 	return wire.Answer{Question: q, Values: slices.Repeat([]manifests.InventoryValue{refusal}, len(q.Hosts))}
 }
+
+func isSet(v manifests.InventoryValue) bool { return v != manifests.InventoryValue{} }
 
 // stopHidden stops the hosts whose login an encrypted file of Ansible's variables would change.
 func (p *peers) stopHidden(selected []hosts.Host) {

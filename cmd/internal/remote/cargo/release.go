@@ -15,6 +15,8 @@ import (
 	"github.com/settle-cm/settle/model"
 )
 
+var errNoPeers = errors.New("the manifest reads facts of other hosts, which the machines of a fleet do not get: apply it over ssh, or by timers with --as")
+
 // ListRelease returns the files that a release of a fleet needs: those of the manifest with each of
 // some lists of files of values. Edition 1 keeps back only the links that lead out of the directory.
 func ListRelease(ctx context.Context, o Options, variants [][]string) (listing bundle.Listing, err error) {
@@ -23,6 +25,9 @@ func ListRelease(ctx context.Context, o Options, variants [][]string) (listing b
 		return listing, err
 	}
 	kept := site.Options{Head: site.ReadHead(src), SendsKeys: true}
+	if CheckWithoutHosts(o.Path, kept.Head) != nil {
+		return listing, errNoPeers
+	}
 	_, kept.Passwords = o.Vault.Files()
 	kept.Suspects = o.Vault.ListSuspects(model.KeepsPasswordFilesBehind.In(kept.Edition))
 	kept.Private = listHostFiles(kept.Head)
@@ -71,6 +76,9 @@ func findNeeds(ctx context.Context, s *site.Site, o Options, variants [][]string
 		found, _, err := s.Inspect(ctx, o.Loader, src)
 		if err != nil {
 			return needs, err
+		}
+		if at := found.Peers.FirstUse; at != (model.Pos{}) {
+			return needs, fmt.Errorf("%s: %w", at, errNoPeers)
 		}
 		needs = needs.Join(found.Needs)
 		if !found.Mentions("../") && len(s.Held(site.Linked, site.Untracked, site.Values)) == 0 {

@@ -21,7 +21,7 @@ func ListDirectory(dir string, c ansiblecfg.Config) ([]string, error) {
 	if c.IgnoredEndings != nil {
 		endings = append([]string{".age"}, c.IgnoredEndings...)
 	}
-	patterns := slices.Clone(c.IgnoredPatterns)
+	patterns := append(slices.Clone(c.IgnoredPatterns), `\.facts\.yaml$`) // settle gather writes it beside an inventory
 	for _, ending := range endings {
 		patterns = append(patterns, regexp.QuoteMeta(ending)+"$")
 	}

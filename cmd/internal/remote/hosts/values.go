@@ -240,3 +240,17 @@ func (inv *Inventory) findDamage(h *Host, name string) error {
 	}
 	return nil
 }
+
+// CheckValues returns why one of Ansible's files of values for a host cannot be opened, or nil. A load reports the other files.
+func (h *Host) CheckValues(edition int) error {
+	for _, l := range h.Layers {
+		switch {
+		case !l.IsAnsible || !model.ReadsInventoryValues.In(edition):
+		case l.Locked() != nil:
+			return fmt.Errorf("%s: %s", l.Path, model.AdviceOf(l.Locked()))
+		case l.load().err != nil:
+			return l.err
+		}
+	}
+	return nil
+}

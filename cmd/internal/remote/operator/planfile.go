@@ -76,6 +76,9 @@ func (f *Flags) save() plannedFlags {
 // TakeFrom fills the flags that were not given from a plan. The hosts refuse those that make a difference.
 func (f *Flags) TakeFrom(plan *Plan) error {
 	p := &plan.Flags
+	if f.Self() != "" {
+		return errors.New("the plan is for other machines, and " + f.describeSelf() + " runs on this one: make a plan with --as")
+	}
 	if f.Local {
 		return errors.New("the plan is for other machines: leave --local out, or make a plan with --local")
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/settle-cm/settle/cmd/internal/exit"
 	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
 	"github.com/settle-cm/settle/cmd/internal/remote/site"
+	"github.com/settle-cm/settle/manifests"
 	"github.com/settle-cm/settle/model"
 )
 
@@ -17,6 +18,12 @@ type Preview struct {
 	Files    []string       // that list the hosts or hold their values
 	Problems model.Problems // that one of the hosts would have
 	Warnings model.Problems // about the files of hosts
+}
+
+// Supply gives a load on this machine the values of the first host, and its facts as far as they were gathered.
+func (p Preview) Supply(in *manifests.Inputs) {
+	p.Cargo.Supply(in)
+	in.Inventory().IsPreview = true
 }
 
 // OpenPreview checks a manifest with the values of each of its hosts.
@@ -47,9 +54,13 @@ func OpenPreview(ctx context.Context, head site.Head, o cargo.Options) (p Previe
 	if p.Cargo, refused = cargo.Open(ctx, o, inv.Inventory, inv.selected); refused != nil {
 		return p, refused
 	}
+	if f := p.Facts(); f.IsOurs && len(f.Problems) > 0 {
+		return p, exit.Refuse(exit.Invalid, "%w", f.Problems)
+	}
 	if p.Problems, refused = p.Check(ctx); len(p.Problems) > 0 {
 		refused = nil
 	}
+	p.Problems, p.Files = append(p.Problems, p.ListMissingFacts()...), append(p.Files, p.Facts().Path)
 	p.Warnings = p.WarnOfInventory(false)
 	for _, h := range inv.selected {
 		if h.Stopped != nil {

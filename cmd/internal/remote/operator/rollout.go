@@ -90,14 +90,21 @@ func (t *Targets) selectHosts(inv *inventory, manifest string) *exit.Refusal {
 	if inv.selected, err = inv.Limit(t.Limit); err != nil {
 		return exit.Refuse(exit.Usage, "--limit: %w", err)
 	}
-	if r.Limit == nil {
+	if r.Limit != nil {
+		if inv.own, err = inv.FindIDs(r.Limit); err != nil {
+			return inv.refuseKey("limit", err)
+		}
+	}
+	switch {
+	case t.Self() != "":
+		return t.selectSelf(inv)
+	case t.gathers:
+		inv.selectForGather()
+		return nil
+	case r.Limit == nil:
 		return nil
 	}
-	own, err := inv.FindIDs(r.Limit)
-	if err != nil {
-		return inv.refuseKey("limit", err)
-	}
-	inv.selected = slices.DeleteFunc(inv.selected, func(h hosts.Host) bool { return !own[h.ID] })
+	inv.selected = slices.DeleteFunc(inv.selected, func(h hosts.Host) bool { return !inv.isInLimit(&h) })
 	if len(inv.selected) == 0 {
 		return exit.Refuse(exit.Usage, "--limit: it selects no host of %s, which has limit: %s", manifest, strings.Join(r.Limit, ","))
 	}
@@ -135,6 +142,9 @@ func (c *Command) arrangeHosts(ctx context.Context) (inventory, *exit.Refusal) {
 	inv, refused := c.Flags.readHosts(ctx, c.Cargo.Path, c.In)
 	if refused != nil {
 		return inv, refused
+	}
+	if c.Gather != nil {
+		c.Gather.inventory = inv
 	}
 	c.Publish.JoinsConverged = model.JoinsConvergedHosts.In(inv.edition)
 	inv.isReversed = c.Cargo.Args[0] == "undo" && c.Flags.Order == nil

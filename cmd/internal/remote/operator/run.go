@@ -43,6 +43,8 @@ type Command struct {
 	// Collect gets the output of each host, for a command that prints one result for all of them. It may be nil.
 	Collect Collector
 
+	Gather *Gather // nil for other commands
+
 	PlanFile string // of --out or --plan
 	Plan     *Plan  // that an apply follows
 
@@ -60,7 +62,7 @@ type Command struct {
 
 // Run runs the command. The first signal ends the context.
 func (c *Command) Run(ctx context.Context) exit.Ending {
-	c.Flags.vault = c.Cargo.Vault
+	c.Flags.vault, c.Flags.gathers = c.Cargo.Vault, c.Gather != nil && !c.Flags.ListHosts
 	if c.Flags.ListHosts {
 		return c.listHosts(ctx)
 	}
@@ -91,6 +93,9 @@ func (c *Command) Run(ctx context.Context) exit.Ending {
 			defer terminal()()
 			return c.Publish.Err.Ask(ctx, c.In, question)
 		}
+	}
+	if c.Gather != nil {
+		return c.gather(ctx, run, load)
 	}
 	if c.Shell != "" {
 		return c.execute(ctx, run)

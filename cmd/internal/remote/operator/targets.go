@@ -26,6 +26,7 @@ type Targets struct {
 	SSH       []string `name:"ssh" placeholder:"HOST" help:"Run on these hosts over ssh, and not here. A host is [USER@]NAME[:PORT]. SETTLE_SSH replaces the command ssh."`
 	Hosts     []string `sep:"none" placeholder:"FILE" help:"Run on the hosts in this file or directory: one on each line, YAML with groups and values, an Ansible inventory, or an ansible.cfg. Default: hosts in the manifest. Repeatable."`
 	Local     bool     `help:"Run on this machine, although the manifest names hosts."`
+	As        *string  `placeholder:"HOST" help:"Run on this machine, with the groups and values that the file of hosts has for this host. Default: SETTLE_AS."`
 	Limit     []string `placeholder:"HOST" help:"Select these hosts and groups. * matches any text, and !NAME leaves out."`
 	ListHosts bool     `help:"Print the selected hosts with their logins, and connect to none."`
 	Sudo      bool     `help:"Run as root on the hosts, with sudo -n."`
@@ -34,6 +35,7 @@ type Targets struct {
 	isOfManifest bool // its key has set Hosts
 	mayBeBroken  bool // see AllowBroken
 	runsNothing  bool // not even an inventory that is a program
+	gathers      bool // the command is settle gather
 	vault        *vault.Passwords
 	password     *string // of --ask-sudo, once it was asked for
 }
@@ -96,6 +98,9 @@ func readHead(src manifests.Source, sources []string) site.Head {
 
 // Resolve takes the hosts from the manifests, unless the flags say where to run, and refuses flags that make no sense together.
 func (t *Targets) Resolve(paths ...string) error {
+	if t.As != nil || t.Self() != "" {
+		return t.checkSelf()
+	}
 	if t.Local && t.IsRemote() {
 		return errors.New("--local excludes --ssh and --hosts: give one of them")
 	}
@@ -139,7 +144,7 @@ func (t *Targets) check() error {
 
 // IsRemote reports whether the command is for other machines. An empty --ssh is, too: a variable
 // that a script did not set must not turn the run on this machine.
-func (t *Targets) IsRemote() bool { return t.SSH != nil || t.Hosts != nil }
+func (t *Targets) IsRemote() bool { return t.SSH != nil || t.Hosts != nil && t.Self() == "" }
 
 func (t *Targets) isSudo() bool { return t.Sudo || t.AskSudo }
 
@@ -152,7 +157,13 @@ type inventory struct {
 	files    []string // that list them
 
 	isReversed bool // the last group of the order goes first
+
+	own       map[string]bool // the ids in the manifest's limit; nil without one
+	isAsked   map[string]bool // for settle gather: the ids that --limit selects
+	outsiders []hosts.Host    // and the hosts outside of the manifest's limit
 }
+
+func (inv *inventory) isInLimit(h *hosts.Host) bool { return inv.own == nil || inv.own[h.ID] }
 
 // readHosts returns the hosts that the flags name, with the logins of those that they select.
 func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reader) (inv inventory, refused *exit.Refusal) {
@@ -195,6 +206,9 @@ func (t *Targets) readHosts(ctx context.Context, manifest string, stdin io.Reade
 	inv.FindLogins(inv.selected)
 	inv.FindSudo(inv.selected, t.Sudo, t.AskSudo)
 	inv.NoteConfig(inv.selected)
+	if t.gathers {
+		inv.setOutsidersApart()
+	}
 	return inv, nil
 }
 

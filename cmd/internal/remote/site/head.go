@@ -15,6 +15,7 @@ import (
 // Head holds the keys of a manifest that count before it is loaded. Loading reports their mistakes.
 type Head struct {
 	Edition  int
+	Name     string   // as it is written
 	HasHosts bool     // also when the key is wrong: the manifest is not meant for this machine
 	Hosts    []string // the paths under the key, from the working directory
 	Rollout  Rollout
@@ -34,6 +35,9 @@ func ReadHead(src manifests.Source) Head {
 	}
 	if n := parse.Lookup(f.Root, "edition"); n != nil {
 		head.Edition, _ = strconv.Atoi(n.Value)
+	}
+	if n := parse.Lookup(f.Root, "name"); n != nil {
+		head.Name = n.Value
 	}
 	n := parse.Lookup(f.Root, "hosts")
 	head.HasHosts, head.Types = n != nil, append(listPaths(parse.Lookup(f.Root, "types_from")), "types")

@@ -16,6 +16,11 @@ type Inventory struct {
 	Answers    []Answer `json:"answers"`     // to the questions that the operator has foreseen
 
 	ClosedVaults []string `json:"closed_vaults,omitempty"` // its files that no password has opened
+
+	// These are as in manifests.Inventory.
+	HasGroups bool              `json:"has_groups,omitempty"`
+	FactsFile string            `json:"facts_file,omitempty"`
+	Gathered  map[string]string `json:"gathered,omitempty"`
 }
 
 // Question asks for a variable of some hosts, or without a name for the groups. With Commit it asks whether the checkout has that.
@@ -51,6 +56,7 @@ func (inv Inventory) Open(ask func(Question) Answer) *manifests.Inventory {
 	}
 	return &manifests.Inventory{
 		Name: inv.Name, Names: inv.Names, IsListed: inv.IsListed, GroupNames: inv.GroupNames, ClosedVaults: inv.ClosedVaults,
+		HasGroups: inv.HasGroups, FactsFile: inv.FactsFile, Gathered: inv.Gathered,
 		Groups: func() []manifests.InventoryGroup {
 			if groups == nil {
 				learn(ask(Question{}))

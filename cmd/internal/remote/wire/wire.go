@@ -57,7 +57,8 @@ type Request struct {
 	FactFiles []manifests.ValueFile `json:"fact_files"`
 	Site      Site                  `json:"site"` // without a name for a command that takes no manifest
 	Inventory Inventory             `json:"inventory"`
-	Words     []string              `json:"words"` // the arguments before the manifest
+	Words     []string              `json:"words"`             // the arguments before the manifest
+	Gathers   []string              `json:"gathers,omitempty"` // the facts that settle gather asks for
 
 	RebootTimeout time.Duration `json:"reboot_timeout"`
 	Earlier       *run.Earlier  `json:"earlier"` // nil before a reboot

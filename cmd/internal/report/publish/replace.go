@@ -20,6 +20,9 @@ func writeReport(path string, text []byte) error {
 	return s.close(err)
 }
 
+// ReplaceFile replaces a file of the project as it would a report.
+func ReplaceFile(path string, text []byte) error { return writeReport(path, text) }
+
 // outputFile is a file that a report is written to.
 type outputFile struct {
 	*os.File

@@ -1,0 +1,96 @@
+package operator
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/spelling"
+)
+
+// AsVariable stands for --as.
+const AsVariable = "SETTLE_AS"
+
+// Self returns the name that this machine has in the inventory, and "" if the command does not say.
+func (t *Targets) Self() string {
+	switch {
+	case t.As != nil:
+		return *t.As
+	case t.runsNothing || os.Getenv(machineVariable) != "": // the command is about all hosts, or a fleet names the machine
+		return ""
+	}
+	return os.Getenv(AsVariable)
+}
+
+// describeSelf returns the flag or the variable as it was given.
+func (t *Targets) describeSelf() string {
+	if t.As != nil {
+		return "--as " + *t.As
+	}
+	return AsVariable + "=" + t.Self()
+}
+
+func (t *Targets) checkSelf() error {
+	switch {
+	case t.Self() == "":
+		return errors.New("--as is empty: name this machine as the file of hosts does")
+	case t.SSH != nil, t.Limit != nil, t.ListHosts, t.isSudo():
+		return errors.New(t.describeSelf() + " runs on this machine, so it excludes --ssh, --limit, --list-hosts, --sudo and --ask-sudo")
+	}
+	return nil
+}
+
+// selectSelf selects the host that this machine is. The name is no pattern, and no group.
+func (t *Targets) selectSelf(inv *inventory) *exit.Refusal {
+	name := t.Self()
+	at := slices.IndexFunc(inv.Hosts, func(h hosts.Host) bool { return h.ID == name || h.Name == name })
+	if at < 0 {
+		advice := cmp.Or(entry.DidYouMean(spelling.Suggest(name, inv.Groups[0].Hosts)), "it has "+model.ListPaths(inv.Groups[0].Hosts))
+		return exit.Refuse(exit.Usage, "%s: %s has no such host; %s", t.describeSelf(), strings.Join(t.Hosts, ", "), advice)
+	}
+	if !inv.isInLimit(&inv.Hosts[at]) {
+		return exit.Refuse(exit.Usage, "%s: the manifest is not for this host: it has limit: %s", t.describeSelf(), strings.Join(inv.rollout.Limit, ","))
+	}
+	inv.selected = []hosts.Host{inv.Hosts[at]}
+	return nil
+}
+
+// SupplySelf gives a load on this machine what the host of Self would get over ssh.
+func (t Targets) SupplySelf(ctx context.Context, o cargo.Options, in *manifests.Inputs) *exit.Refusal {
+	if t.vault = o.Vault; t.Hosts == nil {
+		t.Hosts, t.isOfManifest = peekHead(o.Path, nil).Hosts, true
+	}
+	if len(t.Hosts) == 0 || peek(o.Path).Bytes == nil {
+		return exit.Refuse(exit.Usage, "%s: %s needs a manifest in a file, and a file of hosts: write hosts: hosts.yaml, or give --hosts", o.Path, t.describeSelf())
+	}
+	inv, refused := t.readHosts(ctx, o.Path, strings.NewReader(""))
+	if refused != nil {
+		return refused
+	}
+	self := &inv.selected[0]
+	if err := self.CheckValues(inv.edition); err != nil {
+		return exit.Refuse(exit.Invalid, "%s: %w", t.describeSelf(), err)
+	}
+	o.Sources, o.Private, o.IsLenient = t.Hosts, slices.Concat(inv.files, inv.Files), true // the load reports the problems
+	load, refused := cargo.Open(ctx, o, inv.Inventory, inv.selected)
+	if refused != nil {
+		return refused
+	}
+	if f := load.Facts(); f.IsOurs && len(f.Problems) > 0 {
+		return exit.Refuse(exit.Invalid, "%w", f.Problems)
+	}
+	self.Stopped = nil // it needs no login
+	if _, refused = load.Check(ctx); refused == nil {
+		load.Supply(in)
+	}
+	return refused
+}

@@ -1,0 +1,194 @@
+package operator
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/cargo"
+	"github.com/settle-cm/settle/cmd/internal/remote/client"
+	"github.com/settle-cm/settle/cmd/internal/remote/drive"
+	"github.com/settle-cm/settle/cmd/internal/remote/gathered"
+	"github.com/settle-cm/settle/cmd/internal/remote/hosts"
+	"github.com/settle-cm/settle/cmd/internal/remote/wire"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/manifests"
+)
+
+// Only a host knows all that its manifest reads, and that may depend on the values of the others. So
+// settle gather goes in rounds: each host sends its facts and its reads, and is asked again if a value that
+// it reads has changed since, or if a further fact is wanted. Without a difference there is one round.
+
+// maxRounds ends a chain of values of which each leads to a further fact.
+const maxRounds = 10
+
+// Gather holds the flags of settle gather.
+type Gather struct {
+	Check bool // write nothing
+
+	inventory inventory
+}
+
+// gathering is one settle gather.
+type gathering struct {
+	*Command
+	*gathered.Survey
+	load    *cargo.Cargo
+	base    *drive.Run
+	replies map[string]*reply // the last of each host that was asked, by id
+}
+
+type reply struct {
+	run.Gathering
+	outcome render.HostRun
+	said    string // on standard error
+	isStale bool   // the host has loaded its manifest with values that have changed since
+}
+
+func (r *reply) hasLoaded() bool { return r != nil && r.Offers != nil && r.outcome.ExitCode == exit.OK }
+
+// gather asks the hosts for the facts that they read of each other, and writes the file.
+func (c *Command) gather(ctx context.Context, base *drive.Run, load *cargo.Cargo) exit.Ending {
+	file, report := load.Facts(), c.Blank()
+	switch report.Problems = file.Problems; {
+	case file.Path == "":
+		return c.refuseAll(exit.Ending{Report: &report, Refused: exit.Refuse(exit.Usage, "the file of facts is named after the file of hosts, so that cannot be a pipe: name a file")})
+	case len(file.Problems) > 0:
+		return c.refuseAll(exit.Ending{Report: &report, Refused: exit.Refuse(exit.Invalid, "%s is not valid, and stays as it is", file.Path)})
+	}
+	g := &gathering{Command: c, load: load, base: base, replies: map[string]*reply{}}
+	g.Survey = gathered.NewSurvey(file.Values, c.Gather.inventory.Groups[0].Hosts)
+	file.Values = g.Known
+	if refused := g.askInRounds(ctx); refused != nil {
+		return c.refuseAll(exit.Ending{Report: &report, Refused: refused, Cause: context.Cause(ctx)})
+	}
+	return g.conclude()
+}
+
+func (g *gathering) askInRounds(ctx context.Context) *exit.Refusal {
+	for range maxRounds {
+		g.noteReads()
+		names := g.ListNames()
+		due := g.listDue(names)
+		if len(due) == 0 {
+			return nil
+		}
+		changed := g.ask(ctx, due, names)
+		if ctx.Err() != nil {
+			return exit.Refuse(exit.Failed, "%s stays as it is: %w", g.load.Facts().Path, context.Cause(ctx))
+		}
+		if !g.markStale(changed) {
+			continue
+		}
+		if _, refused := g.load.Check(ctx); refused != nil { // it foresees the answers to the hosts
+			return refused
+		}
+	}
+	return exit.Refuse(exit.Failed, "the hosts still want further facts after %d rounds: let fewer facts decide which other facts are read", maxRounds)
+}
+
+// noteReads takes the reads of each host from its reply, and without one from the load on this machine.
+func (g *gathering) noteReads() {
+	for i := range g.base.Hosts {
+		h := &g.base.Hosts[i]
+		if r := g.replies[h.ID]; r.hasLoaded() {
+			g.SetReads(h.ID, r.Gathering)
+			continue
+		}
+		foreseen := g.load.ForeseePeers(h)
+		g.SetReads(h.ID, run.Gathering{Reads: foreseen.Reads, Missing: foreseen.Missing})
+	}
+}
+
+// listDue returns the hosts of the next round. One outside of the manifest's limit is asked only if it is read.
+func (g *gathering) listDue(names []string) (due []hosts.Host) {
+	inv, read := &g.Gather.inventory, g.ListRead()
+	for _, h := range slices.Concat(g.base.Hosts, inv.outsiders) {
+		isWanted := inv.isInLimit(&h) || read[h.ID] != nil
+		if isWanted && inv.isAsked[h.ID] && g.replies[h.ID].isDue(names) {
+			due = append(due, h)
+		}
+	}
+	return due
+}
+
+func (r *reply) isDue(names []string) bool {
+	if r == nil || r.Offers == nil { // a host that has not answered gets no second try
+		return r == nil
+	}
+	return r.isStale || slices.ContainsFunc(names, func(name string) bool { return r.Offers[name] == run.Offer{} })
+}
+
+// ask is one round. It returns the facts that have got another value.
+func (g *gathering) ask(ctx context.Context, due []hosts.Host, names []string) map[manifests.PeerFact]bool {
+	g.names = nil
+	for i := range due {
+		g.names = append(g.names, due[i].Name)
+	}
+	round := &drive.Run{Hosts: due, Dialer: g.base.Dialer, Show: g.newUnheardShow(), Blank: g.base.Blank, Locate: g.base.Locate}
+	g.base.Show = round.Show // a question hides its progress
+	round.Prepare = func(ctx context.Context, h *hosts.Host, s *client.Session) (*wire.Request, client.Partner, error) {
+		if !g.Gather.inventory.isInLimit(h) { // it gets neither files nor values
+			return &wire.Request{Args: g.Cargo.Args[:1], Gathers: names}, client.Partner{}, nil
+		}
+		request, partner, err := g.load.Prepare(ctx, h, s)
+		if err == nil {
+			request.Gathers = names
+		}
+		return request, partner, err
+	}
+	defer g.passSignals(ctx, round)()
+	round.Start(ctx, drive.Batches{})
+	round.Close()
+	changed := map[manifests.PeerFact]bool{}
+	for n := range due {
+		r := newReply(round.Outcomes[n], round.Outputs[n])
+		g.replies[due[n].ID] = r
+		for _, name := range names {
+			fact := manifests.PeerFact{Host: due[n].ID, Name: name}
+			if offer, has := r.Offers[name]; has && g.Take(fact, offer) {
+				changed[fact] = true
+			}
+		}
+	}
+	return changed
+}
+
+func newReply(o render.HostRun, output wire.Output) *reply {
+	r := &reply{outcome: o, said: output.Err}
+	if err := json.Unmarshal([]byte(output.Out), &r.Gathering); err != nil {
+		r.Gathering = run.Gathering{}
+		if o.ExitCode == exit.OK {
+			r.outcome.ExitCode, r.outcome.Error = exit.Failed, "read the answer: "+err.Error()
+		}
+	}
+	return r
+}
+
+// markStale marks the replies that rest on former values, and reports whether any host reads one of these.
+func (g *gathering) markStale(changed map[manifests.PeerFact]bool) bool {
+	isChanged := func(fact manifests.PeerFact) bool { return changed[fact] }
+	hasStale := slices.ContainsFunc(g.ListRead().List(), isChanged)
+	for _, r := range g.replies {
+		r.isStale = slices.ContainsFunc(r.Reads, isChanged)
+		hasStale = hasStale || r.isStale
+	}
+	return hasStale
+}
+
+// selectForGather selects all hosts, because those that --limit leaves out still read the facts of the others.
+func (inv *inventory) selectForGather() {
+	inv.isAsked = map[string]bool{}
+	for i := range inv.selected {
+		inv.isAsked[inv.selected[i].ID] = true
+	}
+	inv.selected = slices.Clone(inv.Hosts)
+}
+
+// setOutsidersApart takes the hosts outside of the manifest's limit out of the selected ones.
+func (inv *inventory) setOutsidersApart() {
+	inv.outsiders = slices.DeleteFunc(slices.Clone(inv.selected), func(h hosts.Host) bool { return inv.isInLimit(&h) })
+	inv.selected = slices.DeleteFunc(inv.selected, func(h hosts.Host) bool { return !inv.isInLimit(&h) })
+}

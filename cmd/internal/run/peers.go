@@ -1,0 +1,173 @@
+package run
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run/state"
+	"github.com/settle-cm/settle/manifests"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// Gathering is the answer of one host to settle gather.
+type Gathering struct {
+	Offers  map[string]Offer     `json:"offers"` // by the name of the fact
+	Reads   []manifests.PeerFact `json:"reads"`  // as in manifests.Peers
+	Missing []manifests.PeerFact `json:"missing"`
+}
+
+// Offer is the value of a fact for other hosts, or why there is none.
+type Offer struct {
+	JSON      string `json:"json"`
+	IsDefault bool   `json:"default"`
+	Problem   string `json:"problem"`
+}
+
+// Gather returns some facts of this host, and what its manifest reads of the others. It reads the
+// declared facts as they are now, and runs nothing that they require. A host whose manifest was
+// refused still gives its built-in facts: a wrong value in the file may be the cause.
+func (l *Loaded) Gather(ctx context.Context, names []string) Gathering {
+	for l.Refused == nil && ctx.Err() == nil {
+		var ids []string
+		for _, fact := range l.facts.Unread {
+			ids = append(ids, fact.ID)
+		}
+		if !l.facts.Read(ctx, ids, nil) {
+			break
+		}
+		l.decode(ctx)
+	}
+	g := Gathering{Offers: map[string]Offer{}, Reads: l.peers.Reads, Missing: l.peers.Missing}
+	for _, name := range names {
+		g.Offers[name] = l.offer(ctx, name, l.facts.Readings)
+	}
+	return g
+}
+
+// offer returns a fact of this host. It reads a declared fact unless it is among readings.
+func (l *Loaded) offer(ctx context.Context, name string, readings map[string]model.Reading) Offer {
+	var v any
+	var err error
+	fact, isDeclared := l.shared[name]
+	reading, isRead := readings[fact.ID]
+	switch {
+	case !isDeclared:
+		v, err = manifests.ReadBuiltInFact(l.Source.Inputs, name)
+	case isRead:
+		v, err = fact.Parse(reading)
+	case fact.Reader == nil:
+		err = errors.New("its declaration needs a value that is missing")
+	default:
+		reading = fact.Reader.Read(ctx)
+		v, err = fact.Parse(reading)
+	}
+	switch {
+	case err != nil:
+		return Offer{Problem: l.Redactor.Redact(err.Error())}
+	case v == nil:
+		return Offer{Problem: "the host has no such fact to share"}
+	case isDeclared && l.hasSecret(v):
+		return Offer{Problem: "its value contains a secret"}
+	}
+	return Offer{JSON: value.JSON(v), IsDefault: reading.IsMissing}
+}
+
+func (l *Loaded) hasSecret(v any) (has bool) {
+	value.EachScalar(v, func(scalar any) {
+		text, _ := value.Text(scalar)
+		has = has || l.Redactor.Redact(text) != text
+	})
+	return has
+}
+
+// inventory returns the inventory that the manifest was given, and an empty one for a machine on its own.
+func (l *Loaded) inventory() *manifests.Inventory {
+	if l.Source.Inventory == nil || l.Source.Inventory() == nil {
+		return &manifests.Inventory{}
+	}
+	return l.Source.Inventory()
+}
+
+// wantShared names the facts of this host that the command is going to offer or to compare.
+func (l *Loaded) wantShared() {
+	l.Source.Shared, l.Source.NeedsShared = l.options.Gathers, l.options.Gathers != nil
+	if !l.Source.NeedsShared {
+		l.Source.Shared = slices.Sorted(maps.Keys(l.inventory().Gathered))
+	}
+}
+
+// checkPeers returns the problems of a load, with those that its facts of other hosts give this command.
+func (l *Loaded) checkPeers(read *manifests.Result) model.Problems {
+	l.peers = read.Peers
+	if read.Manifest != nil { // else its secrets are not known
+		l.shared = read.Shared
+	}
+	lacksHosts := l.peers.FirstUse != model.Pos{} && l.inventory().FactsFile == ""
+	switch mode := l.options.Mode; {
+	case lacksHosts && NeedsPeers(mode):
+		return model.Problems{manifests.RefuseWithoutHosts(l.peers.FirstUse)} // the others may follow from it
+	case len(l.peers.Problems) > 0 && (mode == "validate" || mode == "render"):
+		return slices.Concat(read.Problems, l.peers.Problems).Sort()
+	}
+	return read.Problems
+}
+
+// NeedsPeers reports whether a command would give a wrong result without the facts of other hosts.
+func NeedsPeers(mode string) bool { return mode == "plan" || mode == "apply" || mode == "render" }
+
+// compareGathered warns of each fact of this host that other hosts know with another value. It
+// comes after the changes, which may have made a new key.
+func (r *run) compareGathered(ctx context.Context) {
+	l, inv := r.l, r.l.inventory()
+	readings := l.facts.Readings
+	if slices.ContainsFunc(r.results, func(o model.Result) bool { return o.Status == model.Changed }) {
+		readings = nil
+	}
+	for _, name := range l.Source.Shared {
+		if reader := l.shared[name].Reader; r.SkipGuards && reader != nil && reader.About().Guarded {
+			continue
+		}
+		if now := l.offer(ctx, name, readings); now.Problem == "" && now.JSON != inv.Gathered[name] {
+			message := "the fact " + name + " of " + inv.Name + " is " + value.Short(l.Redactor.Redact(now.JSON)) +
+				", but other hosts read " + value.Short(l.Redactor.Redact(inv.Gathered[name])) + " from " + inv.FactsFile
+			l.warn(message, "run settle gather")
+		}
+	}
+}
+
+// rememberInventory notes what the inventory gives this host, for a later run without it.
+func (r *run) rememberInventory() {
+	if inv := r.l.inventory(); inv.IsListed {
+		r.visit.HasGroups, r.visit.ReadsPeers = inv.HasGroups, len(r.l.peers.Reads) > 0
+	}
+}
+
+// compareGroups tells a local run without --as that it lacks the groups which earlier applies had.
+func (r *run) compareGroups() *exit.Refusal {
+	v := &r.visit
+	if !v.HasGroups || !r.l.peers.ReadsGroups || r.l.inventory().IsListed {
+		return nil
+	}
+	advice := "give --as " + r.visit.ownName() + ", or set SETTLE_AS for a timer"
+	if v.ReadsPeers {
+		return exit.Refuse(exit.Invalid, "%s: the last apply has read facts of other hosts, which this run lacks: %s", r.l.Report.Manifest, advice).See("hosts-together")
+	}
+	r.note("over ssh, the inventory gives this host groups that this run lacks", advice)
+	if v.WasTold {
+		return nil
+	}
+	r.show.Insist(r.l.Report.Warnings[len(r.l.Report.Warnings)-1])
+	v.WasTold = true
+	return state.Refuse(r.saveVisit())
+}
+
+func (v *visit) ownName() string {
+	if len(v.Names) == 0 {
+		return "NAME"
+	}
+	return v.Names[0]
+}

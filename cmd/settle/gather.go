@@ -1,0 +1,78 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/remote/operator"
+	"github.com/settle-cm/settle/cmd/internal/run"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
+)
+
+type gatherCommand struct {
+	manifestArg
+	Check  bool   `help:"Write nothing, and exit 2 if the file of facts would change."`
+	Output string `short:"o" enum:"text,json" default:"text" placeholder:"FORMAT" help:"Output format: text or json."`
+	valueFlags
+	hostFlags
+}
+
+// Help is shown by settle gather --help.
+func (*gatherCommand) Help() string {
+	return `Asks the hosts for the facts that the manifest reads of other hosts, and changes no host. The values go into a file beside the file of hosts, such as hosts.facts.yaml. Review that file, and commit it. A host that does not answer keeps its values.
+
+Examples:
+
+    settle gather                          all hosts of settle.yaml
+    settle gather --limit web3             only a new host
+    settle gather --hosts staging.yaml     writes staging.facts.yaml
+    settle gather --check                  for a pipeline
+
+Exits 0 when all hosts have answered, 1 when a host lacks a value that another host reads, 75 when a host was not reached.`
+}
+
+func (c *gatherCommand) run(a *app) []exit.Ending {
+	if a.guest != nil {
+		return []exit.Ending{c.answer(a)}
+	}
+	if err := c.findHosts(); err != nil {
+		return a.printRefusal(&exit.Refusal{Code: exit.Usage, Err: err})
+	}
+	r := relayed{mode: "gather", manifest: c.Manifest, format: c.Output, values: c.valueFlags}
+	return []exit.Ending{a.runRelayed(c.hostFlags, r, func(remote *operator.Command) { remote.Gather = &operator.Gather{Check: c.Check} })}
+}
+
+func (c *gatherCommand) findHosts() error {
+	switch err := c.Remote.Resolve(c.Manifest); {
+	case err != nil:
+		return err
+	case len(c.Fact)+len(c.FactsFile) > 0:
+		return errors.New("settle gather writes what the hosts say: leave out --fact and --facts-file")
+	case c.Remote.Self() != "" || c.Remote.Local:
+		return errors.New("settle gather asks the hosts over ssh: leave out --local and --as, and unset " + operator.AsVariable)
+	case c.Remote.Hosts == nil || c.Manifest == "-":
+		return errors.New("settle gather needs a manifest in a file, and a file of hosts: write hosts: hosts.yaml in " + cmp.Or(c.Manifest, source.DefaultManifest) + ", or give --hosts")
+	}
+	return nil
+}
+
+// answer is the part of one host. A host outside of the manifest's limit gets no manifest, and has only its built-in facts.
+func (c *gatherCommand) answer(a *app) exit.Ending {
+	ctx, stop := a.signals.Watch(context.Background(), 0)
+	defer stop()
+	o := run.LoadOptions{Mode: "gather", World: new(run.Request).World(), Values: a.inputs(ctx, c.valueFlags, c.Manifest), Gathers: a.guest.Gathers}
+	l := &run.Loaded{}
+	l.Source.Inputs = o.Inputs
+	if c.Manifest != "" {
+		l = a.load(ctx, c.Manifest, o)
+	}
+	text, _ := json.Marshal(l.Gather(ctx, o.Gathers)) // it has only strings and bools
+	a.print(text)
+	if l.Refused != nil {
+		return a.reportRefusal(l, "text")
+	}
+	return exit.Ending{}
+}

@@ -1,0 +1,49 @@
+package templates
+
+import (
+	"github.com/settle-cm/settle/manifests/internal/inventory"
+	"github.com/settle-cm/settle/manifests/internal/jinja/facts"
+	py "github.com/settle-cm/settle/manifests/internal/jinja/python"
+)
+
+// hostFacts implements inventory.Facts for one rendering.
+type hostFacts struct {
+	r   *rendering
+	inv *inventory.Inventory
+}
+
+func (h hostFacts) Declared(host, name string) (v py.Value, isShared bool) {
+	isShared, note := h.r.Values.Shares(name)
+	if note != nil {
+		h.r.Sink.Note(h.r.Problem(h.r.Path.Pos, note.Message, note.Suggestion))
+	}
+	if !isShared {
+		return nil, false
+	}
+	return h.read(host, name, converter{}.convert), true
+}
+
+func (h hostFacts) OfAnsible(host, name string) py.Value {
+	switch {
+	case inventory.IsOwnFact(h.inv, host, name):
+		h.r.readsPeers = true
+		return h.r.fact(name)
+	case name == "ansible_facts":
+		return &py.Object{What: "the set of facts of " + host, IsMap: true, Get: func(name string) py.Value { return h.OfAnsible(host, "ansible_"+name) }}
+	}
+	return h.read(host, name, func(v any) py.Value { return facts.Import(name, v) })
+}
+
+// read returns nil for a missing value. The output of the template is then of no use, whatever it makes of that.
+func (h hostFacts) read(host, name string, convert func(any) py.Value) py.Value {
+	h.r.readsPeers = true
+	v, mistake, ok := h.r.Values.PeerFact(host, name)
+	if mistake != nil {
+		panic(py.Errorf("%s", mistake.Message).Suggest(mistake.Suggestion))
+	}
+	if !ok {
+		h.r.unknown = true
+		return nil
+	}
+	return convert(v)
+}

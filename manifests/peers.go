@@ -1,0 +1,135 @@
+package manifests
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/settle-cm/settle/manifests/entry"
+	"github.com/settle-cm/settle/manifests/internal/jinja/facts"
+	"github.com/settle-cm/settle/manifests/outside"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/value"
+)
+
+// PeerFact names a fact of another host.
+type PeerFact = outside.PeerFact
+
+// Peers says what a manifest reads of other hosts.
+type Peers struct {
+	Reads    []PeerFact
+	Missing  []PeerFact     // those without a value that this host needs; they are failed facts in Result.Facts
+	Problems model.Problems // one for each of Missing, for the commands that run nothing
+
+	FirstUse    model.Pos // a place that names such a fact, also if this load has not come to it; zero for none
+	ReadsGroups bool
+}
+
+// RefuseWithoutHosts returns the problem of a manifest that reads facts of other hosts at a place, in a run without a file of hosts.
+func RefuseWithoutHosts(at model.Pos) model.Problem {
+	return entry.Subject{}.Problem(at, "the manifest reads facts of other hosts, so it needs a file of hosts",
+		"on one of the hosts give --as NAME; over ssh select hosts with --limit, not with --ssh")
+}
+
+// SharedFact is a declared fact with share: true.
+type SharedFact struct {
+	ID     string
+	Reader model.FactReader                 // nil while its declaration waits for another fact
+	Parse  func(model.Reading) (any, error) // applies its format and its default
+}
+
+// ReadBuiltInFact returns a built-in fact of this machine by its name in a PeerFact, and nil if the machine has no such fact.
+func ReadBuiltInFact(in Inputs, name string) (any, error) {
+	own := outside.Facts{Host: in.Host}
+	if err := own.Gather(); err != nil {
+		return nil, err
+	}
+	if facts.MayHave(name) {
+		return (&facts.Machine{Host: own.All, Ask: in.AnsibleFact}).Export(name), nil
+	}
+	path := strings.SplitN(name, ".", 2)
+	if v, steps := value.At(own.All, path); steps == len(path) {
+		return v, nil
+	}
+	return nil, nil
+}
+
+// findShared finds the facts that Source.Shared names, while the facts are still among the resources.
+func (l *loaded) findShared() {
+	for _, name := range l.src.Shared {
+		fact := SharedFact{ID: model.Ref{Type: model.FactType, Name: name}.String(), Parse: l.env.FindShared(name)}
+		at := slices.Index(l.entries.IDs, fact.ID)
+		if fact.Parse == nil || at < 0 {
+			continue
+		}
+		fact.Reader, _ = l.entries.Resources[at].Spec.(model.FactReader)
+		l.shared = entry.Put(l.shared, name, fact)
+		if fact.Reader == nil && l.src.NeedsShared {
+			l.env.WantFacts([]string{fact.ID})
+		}
+	}
+}
+
+// bindPeers makes the values of other hosts a part of the manifest's hash, and so of a saved plan.
+func (l *loaded) bindPeers() {
+	for _, read := range l.env.Peers().Reads {
+		l.env.Bind(read.Fact.ID(), read.JSON)
+	}
+}
+
+// describePeers returns Result.Peers, and a failed fact for each missing value that something waits for.
+func (l *loaded) describePeers() (p Peers, failed []model.Fact) {
+	found := l.env.Peers()
+	p.FirstUse, p.ReadsGroups = cmp.Or(found.FirstUse, l.findNamedFact()), found.ReadsGroups
+	var awaited map[string]bool
+	if found.HasMissing {
+		awaited = l.listAwaited()
+	}
+	for _, read := range found.Reads {
+		p.Reads = append(p.Reads, read.Fact)
+		if !awaited[read.Fact.ID()] {
+			continue
+		}
+		problem := entry.Subject{}.Problem(read.Pos, "the fact "+read.Fact.String()+" has not been gathered", "run settle gather")
+		p.Missing, p.Problems = append(p.Missing, read.Fact), append(p.Problems, problem)
+		failed = append(failed, model.Fact{ID: read.Fact.ID(), Name: read.Fact.String(), Err: errors.New(problem.Advice.String())})
+	}
+	return p, failed
+}
+
+// listAwaited returns the ids of the facts that a resource, a check or a key waits for.
+func (l *loaded) listAwaited() map[string]bool {
+	awaited := map[string]bool{}
+	add := func(ids []string) {
+		for _, id := range ids {
+			awaited[id] = true
+		}
+	}
+	add(l.env.WantedFacts())
+	for i := range l.manifest.Resources {
+		if w, waits := l.manifest.Resources[i].Spec.(*model.Waiting); waits {
+			add(w.Facts)
+		}
+	}
+	return awaited
+}
+
+var namedFact = model.Pattern(`\binventory\.hosts(\.[\w-]+|\[.+\])\??\.facts\b`)
+
+// findNamedFact searches the text, because a loop over a group evaluates nothing in a run that knows no groups.
+func (l *loaded) findNamedFact() model.Pos {
+	for _, f := range append(l.sources.parsed(), l.typeFiles...) {
+		if f.Root == nil || !strings.Contains(f.Text.All, ".facts") {
+			continue
+		}
+		for queue := []*yaml.Node{f.Root}; len(queue) > 0; queue = append(queue[1:], queue[0].Content...) {
+			if namedFact().MatchString(strings.ReplaceAll(queue[0].Value, "$${inventory", "")) {
+				return f.Pos(queue[0])
+			}
+		}
+	}
+	return model.Pos{}
+}
