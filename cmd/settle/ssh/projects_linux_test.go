@@ -7,9 +7,9 @@ import (
 	"testing"
 )
 
-// testCluster applies the example to three accounts, which stand for its hosts.
+// testCluster applies a project to three accounts, which stand for its hosts.
 func (b box) testCluster(t *testing.T) {
-	if err := os.CopyFS(filepath.Join(b.Share, "cluster"), os.DirFS("../../../manifests/examples/cluster")); err != nil {
+	if err := os.CopyFS(filepath.Join(b.Share, "cluster"), os.DirFS("testdata/rollout")); err != nil {
 		t.Fatal(err)
 	}
 	b.Shell(t, "chmod -R a+rX /share/cluster; for u in lb1 web1 web2; do useradd -m -p '*' $u; done")
@@ -23,7 +23,7 @@ func (b box) testCluster(t *testing.T) {
 		grep 'listen 8081' web2/cluster/nginx/conf.d/shop.conf; grep 'web1 (shop, web), one of 3' web1/cluster/motd; test ! -e web1/cluster/haproxy`)
 }
 
-// rollOutSavedPlan plans the example in one checkout, and applies it from another. A check fails on the canary at first.
+// rollOutSavedPlan plans the project in one checkout, and applies it from another. A check fails on the canary at first.
 func (b box) rollOutSavedPlan(t *testing.T) {
 	t.Helper()
 	const plan = "export SETTLE_SSH='ssh -F /home/op/accounts'; cd request; settle plan --out ../plan.json"

@@ -1,9 +1,5 @@
+sudo: true
 groups:
-  shop: {children: [balancers, web]}
   balancers: [lb1]
-  web:
-    hosts: [web1, web2]
-    vars: {port: 8080}
-hosts:
-  web2:
-    vars: {port: 8081}
+  web: [web1, web2]
+  db: [db1]

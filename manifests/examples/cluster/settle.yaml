@@ -1,33 +1,24 @@
-# A load balancer and two web servers. Put your own hosts into hosts.yaml, and run settle plan.
-# The files go below the home directory of the login; root: /etc and sudo: true put them in place.
+# A load balancer, two application servers and a database, on Debian or Ubuntu. It changes the hosts and
+# their firewalls, so put your own hosts into hosts.yaml, and check the port of ssh, before you apply it:
+#
+#   export SETTLE_VAR_database_password=…
+#   settle gather    # writes their addresses into hosts.facts.yaml: commit it
+#   settle apply
+#
+# Timers need the password too: put it into an encrypted file (settle help secrets).
 edition: 3
 name: cluster
+prune: true
 hosts:
   file: hosts.yaml
-  order: [web, balancers]   # a balancer learns of a server when that is ready
-  batch: [1, 25%]           # a canary first
-  unreachable: stop
-  before: sh lb.sh drain "$SETTLE_HOST"
-  after: sh lb.sh ready "$SETTLE_HOST"
-
+  order: [db, web, balancers] # the balancer learns of a server when that server is ready
+  batch: [1, 25%]             # one server migrates before the others start the new code
 vars:
-  root: ${env.HOME}/cluster
-  port: {type: int, default: 8080, description: on which a web server listens}
-
-resources:
-  # The role of all hosts is the folder types/base.
-  - base:
-      - all: {root: "${var.root}"}
-  - file:
-      - ${var.root}/haproxy/haproxy.cfg:
-          jinja: haproxy.cfg.j2
-          parents: true
-          when: '"balancers" in inventory.group_names'
-      - ${var.root}/nginx/conf.d/shop.conf:
-          parents: true
-          content: |
-            server {
-              listen ${var.port};
-              server_name ${inventory.name};
-            }
-          when: '"web" in inventory.group_names'
+  port: {type: int, default: 8080, description: on which the application listens}
+  ssh_port: 22
+  database_password: {type: string, secret: true, required: true}
+include:
+  - base.yaml
+  - {file: database.yaml, when: '"db" in inventory.group_names'}
+  - {file: application.yaml, when: '"web" in inventory.group_names'}
+  - {file: balancer.yaml, when: '"balancers" in inventory.group_names'}
