@@ -23,6 +23,7 @@ var keysOfIncluded = []string{"edition", "description", "secrets", "include", "v
 type keys struct {
 	values  map[string]model.Value
 	section decode.Section
+	access  *model.Access
 }
 
 // secrets returns the names of secrets that a file gives, as one text or a list.
@@ -71,6 +72,7 @@ func readKeys(f *file, mainPath string, env *eval.Env, types schema.Types, sink 
 		}
 	}
 	r.checkSecrets(k)
+	r.checkAccessEdition(k)
 	if again := k.values["again"]; again.Int < 0 {
 		sink.Refuse(entry.Subject{Property: "again"}.Problem(again.Pos, "the number cannot be negative", "write 0 or more"))
 	}
@@ -124,6 +126,8 @@ func (r keyReader) readKey(k *keys, key, value *yaml.Node) {
 		k.section.Defaults = value
 	case p.Name == "prune" && parse.Target(value).Kind == yaml.MappingNode:
 		r.readLimit(k, parse.Target(value))
+	case p.Name == "access":
+		r.readAccess(k, key, parse.Target(value))
 	case p.Name == "hosts" && parse.Target(value).Kind == yaml.MappingNode: // only the command that goes to the hosts reads it
 	case isReadFirst(p), p.Name == "checks": // decode reads the checks
 	default:
@@ -211,6 +215,7 @@ func (k keys) apply(m *model.Manifest) {
 		m.Undo = model.UndoNever
 	}
 	m.Again = k.values["again"].Int
+	m.Access = k.access
 	m.Description = k.values["description"].Text
 	m.Parallel = max(1, k.values["parallel"].Int)
 	m.Prune = k.values["prune"].Bool

@@ -80,6 +80,8 @@ const (
 const (
 	// RefusesLockOuts refuses a lock-out by the age of a password or after sudo su -, also without declared ageing.
 	RefusesLockOuts EditionRule = 3
+	// TestsAccess accepts the key access.
+	TestsAccess EditionRule = 3
 	// WarnsOfEndedLogins warns of a file whose new owner, group or mode ends an account's logins by key.
 	WarnsOfEndedLogins EditionRule = 3
 )

@@ -78,6 +78,7 @@ type Manifest struct {
 	Undo   UndoMode // the key undo, else the default of the edition
 	Checks []Check  // of the manifest and of its instances, without those whose when is false
 	Again  int      // the key again; a higher number ends the hold of a change that a check has undone
+	Access *Access  // nil without the key
 }
 
 // Edge is a dependency of a resource on another one that goes first.

@@ -26,6 +26,7 @@ func (r *Report) Redact(redact func(string) string) {
 	for i := range r.Checks {
 		redactTexts(redact, &r.Checks[i].Reason)
 	}
+	r.Access.Redact(redact)
 	if r.Undo != nil {
 		r.Undo.redact(redact)
 	}
@@ -43,6 +44,13 @@ func (r *ResourceReport) Redact(redact func(string) string) {
 	for i := range r.Values {
 		v := &r.Values[i]
 		redactTexts(redact, &v.Expression, &v.Value, &v.From) // a default is written in the expression
+	}
+}
+
+// Redact is the part of Report.Redact for a test of access, which settle access prints alone.
+func (rows AccessRows) Redact(redact func(string) string) {
+	for i := range rows {
+		redactTexts(redact, &rows[i].Admin, &rows[i].From, &rows[i].Reason)
 	}
 }
 

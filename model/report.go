@@ -34,6 +34,7 @@ type Report struct {
 	Backup     *Backup           `json:"backup,omitempty"`
 	Resources  []ResourceReport  `json:"resources"`
 	Checks     []CheckReport     `json:"checks,omitempty"`
+	Access     AccessRows        `json:"access,omitempty"` // of the last test of the run, so after any undo
 	Undo       *UndoReport       `json:"undo,omitempty"`
 	Held       *Held             `json:"held,omitempty"`
 	Withheld   []string          `json:"withheld,omitempty"`  // in edition 3: see ListWithheld

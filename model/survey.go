@@ -80,6 +80,7 @@ type Capture struct {
 	Drafts  []Draft // in the order in which a new machine needs them
 	Edits   []HandEdit
 	Refused []Remark // what was asked for, and cannot be written
+	Admins  []string // the users who can log in and become root
 }
 
 // Draft is a resource that a capture writes.

@@ -127,7 +127,9 @@ type UndoReport struct {
 	Resources []ResourceReport `json:"resources,omitempty"`
 	Stayed    []Stayed         `json:"stayed,omitempty"`
 	Secrets   []string         `json:"secrets,omitempty"` // ids of the resources whose former secret is in force again
-	Rollout   time.Time        `json:"rollout,omitzero"`  // when the apply over ssh began that the run was part of
+	// Readmitted are the ids of the resources whose account, keys or rules of sudo are back after a lock-out.
+	Readmitted []string  `json:"readmitted,omitempty"`
+	Rollout    time.Time `json:"rollout,omitzero"` // when the apply over ssh began that the run was part of
 }
 
 // IsUndone reports whether the run has taken itself back.

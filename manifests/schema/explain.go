@@ -58,10 +58,10 @@ func explainWord(types []model.Type, name string) string {
 		writeList(&b, CheckProperties)
 		parts = append(parts, b.String())
 	}
-	if name == "hosts" {
+	if keys := map[string][]model.Property{"hosts": HostsProperties, "access": AccessProperties}[name]; keys != nil {
 		var b strings.Builder
 		b.WriteString("Keys of the map\n\n")
-		writeList(&b, HostsProperties)
+		writeList(&b, keys)
 		parts = append(parts, b.String())
 	}
 	if p := Find(model.Common, name); p != nil {

@@ -43,6 +43,7 @@ func Schema(types []model.Type) []byte {
 	properties := describeKeys(Keys)
 	properties["facts"] = withText(describeFacts(), Find(Keys, "facts").Meaning)
 	properties["checks"] = withText(describeChecks(), Find(Keys, "checks").Meaning)
+	properties["access"] = withText(closed(describeKeys(AccessProperties), "required", list("admins")), Find(Keys, "access").Meaning)
 	limit := closed(object{"max": object{"type": list("integer", "string"), "minimum": 0, "description": "how many objects one run may remove"}})
 	properties["prune"] = withText(object{"anyOf": list(properties["prune"], limit)}, Find(Keys, "prune").Meaning)
 	properties["hosts"] = withText(object{"anyOf": list(properties["hosts"], closed(describeKeys(HostsProperties)))}, Find(Keys, "hosts").Meaning)

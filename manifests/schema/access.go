@@ -1,0 +1,13 @@
+package schema
+
+import "github.com/settle-cm/settle/model"
+
+// AccessProperties are the keys of the map under access.
+var AccessProperties = []model.Property{
+	{Name: "admins", Kind: model.Lines, Meaning: "the users who must be able to log in over ssh and become root", Example: "[ana, ben]"},
+	{
+		Name: "from", Kind: model.Lines, Default: model.DefaultAccessFrom + ", which stands for the internet",
+		Meaning: "the IP addresses from which the admins log in", Example: "[203.0.113.10]",
+	},
+	{Name: "login", Kind: model.Bool, Default: "false", Meaning: "also log in with a one-time key, which tests PAM and the shell", Example: "true"},
+}
