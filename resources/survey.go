@@ -14,7 +14,30 @@ import (
 
 // Survey finds what an admin has made on this machine beside a manifest. It needs root, and only reads.
 func Survey(ctx context.Context, w World, ask model.SurveyAsk) (model.Capture, error) {
+	found, err := survey.Run(ctx, newReadingEnv(w), ask)
+	if ask.Manifest == nil && len(found.Drafts) > 0 { // only a new manifest names them
+		found.Admins = listAdmins(ctx, ask.Types)
+	}
+	return found, err
+}
+
+func listAdmins(ctx context.Context, types []model.Type) (names []string) {
+	for _, t := range types {
+		if t.ReadAdmins == nil {
+			continue
+		}
+		for _, u := range t.ReadAdmins(ctx) {
+			if u.Err == nil {
+				names = append(names, u.Name)
+			}
+		}
+	}
+	return names
+}
+
+// newReadingEnv returns the environment for work that only asks the machine, outside of any resource.
+func newReadingEnv(w World) *kit.Env {
 	commands := newCommands(w)
 	child := func(argv []string) model.Command { return commands.New(model.Base{Dir: "/"}, argv) }
-	return survey.Run(ctx, &kit.Env{Disk: files.Disk(), Run: proc.Run, System: system.Commands(child), LookPath: proc.LookPath, Join: posix.Join, Root: true}, ask)
+	return &kit.Env{Disk: files.Disk(), Run: proc.Run, System: system.Commands(child), LookPath: proc.LookPath, Join: posix.Join, Root: true}
 }

@@ -53,7 +53,7 @@ var libraries = map[string][]string{
 	"github.com/muesli/termenv":            {"cmd/internal/report"},
 	"golang.org/x/term":                    {"cmd/internal/report", "cmd/internal/encrypted"},
 	"golang.org/x/sys":                     {"cmd/internal/report", "providers"},
-	"golang.org/x/crypto/ssh":              {"cmd/internal/encrypted"},
+	"golang.org/x/crypto/ssh":              {"cmd/internal/encrypted", "resources/internal/access"},
 	"filippo.io/age":                       {"cmd/internal/encrypted"},
 	"github.com/nats-io":                   {"cmd/settle-fleet"},
 	"gopkg.in/yaml.v3":                     {"manifests", "cmd/internal/remote", "cmd/internal/cli/typetest", "cmd/internal/cli/capture", "cmd/settle-fleet"},

@@ -21,7 +21,7 @@ func TestTheLastRuleForAllCommandsDecides(t *testing.T) {
 		head + "    (root) NOPASSWD: /usr/bin/settle\n":                GrantWithoutPassword,
 		"Defaults:\n    env_reset, targetpw\n" + head + " (ALL) ALL\n": GrantWithoutPassword,
 	} {
-		if got := parseGrant(output); got != want {
+		if got := ParseGrant(output); got != want {
 			t.Errorf("%q: got %d, want %d", output, got, want)
 		}
 	}

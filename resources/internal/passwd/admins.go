@@ -184,7 +184,7 @@ func (a *Access) JudgeSudo(ctx context.Context, u *User, groups []string, hasPas
 		if root != nil && !hasPassword(root) && !strings.Contains(listing, "NOPASSWD:") {
 			return errors.New("sudo asks " + u.Name + " for the password of root, which has none that works")
 		}
-	case !hasPassword(u) && parseGrant(listing) == GrantWithPassword:
+	case !hasPassword(u) && ParseGrant(listing) == GrantWithPassword:
 		return errors.New("sudo asks " + u.Name + " for a password, and the account has none that works")
 	}
 	return nil

@@ -54,6 +54,9 @@ func findConnection() string {
 	return connection
 }
 
+// HasClient reports whether the caller has logged in over ssh.
+func HasClient() bool { return findClient() != "" }
+
 // askSSHD returns why the lists of users and groups in the configuration of sshd keep a user out.
 func (db *Database) askSSHD(ctx context.Context, name string) error {
 	groups, err := db.listGroups(ctx, name)
@@ -109,7 +112,7 @@ func (db *Database) askSudo(ctx context.Context, name string) error {
 		return nil
 	}
 	exit, err := db.listSudo(ctx, name)
-	if parseGrant(string(exit.Reply)) == GrantWithPassword {
+	if ParseGrant(string(exit.Reply)) == GrantWithPassword {
 		return fmt.Errorf("sudo asks %s for a password, and the account has none that works", name)
 	}
 	return err

@@ -38,7 +38,7 @@ func (c *Change) FindGrant(user string) Grant {
 	if c.IsBlind() {
 		return GrantUnknown
 	}
-	return parseGrant(c.list(user))
+	return ParseGrant(c.list(user))
 }
 
 var (
@@ -48,8 +48,8 @@ var (
 	allCommands   = model.Pattern(`[ ,]ALL(,|$)`)
 )
 
-// parseGrant reads the output of sudo --list. The last rule for all commands decides.
-func parseGrant(output string) Grant {
+// ParseGrant reads the output of sudo --list. The last rule for all commands decides.
+func ParseGrant(output string) Grant {
 	defaults, rules, ok := strings.Cut(output, " may run the following commands")
 	switch {
 	case strings.Contains(output, " is not allowed to run sudo"):

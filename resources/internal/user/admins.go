@@ -103,6 +103,25 @@ func (c *comparison) isClosedByEntry() bool {
 	return refusesLogin(c.have.Shell) || c.isExpired() || isShutOut(c.have, isHash(c.have.Password))
 }
 
+// ExplainClosed returns why the entry of an account ends its logins, whatever sshd says, or "".
+func ExplainClosed(u *passwd.User) string {
+	c := comparison{have: *u}
+	switch {
+	case refusesLogin(u.Shell):
+		return "the shell is " + u.Shell
+	case u.Remote: // the directory service judges its accounts
+		return ""
+	case c.isExpired():
+		return "the account is locked or has expired"
+	case isShutOut(*u, HasPassword(u)), u.PasswordSet == 0 && !HasPassword(u):
+		return "the password has expired, and the user cannot change it"
+	}
+	return ""
+}
+
+// HasPassword reports whether a local account has a password that works.
+func HasPassword(u *passwd.User) bool { return isHash(u.Password) }
+
 // readShellKeys returns the files with a key that gives a shell. A cloud's key for root only prints which user to take.
 func (c *comparison) readShellKeys(paths []string, sshd *passwd.Login) (files []kit.File) {
 	for _, at := range paths {

@@ -1,0 +1,23 @@
+package resources
+
+import (
+	"context"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/access"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+)
+
+// TestAccess asks this machine whether each admin can log in from each address, and become root. It needs root.
+func TestAccess(ctx context.Context, w World, list *model.Access) model.AccessRows {
+	return access.Test(ctx, newReadingEnv(w), list)
+}
+
+// LacksUser reports whether neither this machine nor its directory service knows a user.
+func LacksUser(ctx context.Context, w World, name string) bool {
+	table, err := passwd.New(newReadingEnv(w)).Read(ctx, model.Ask{}, passwd.Names{Users: []string{name}})
+	return err == nil && table.User(name) == nil
+}
+
+// HasConnection reports whether settle was started from a login over ssh.
+func HasConnection() bool { return passwd.HasClient() }

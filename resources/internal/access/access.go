@@ -1,0 +1,196 @@
+package access
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"runtime"
+	"slices"
+	"sync"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/kit"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+	"github.com/settle-cm/settle/resources/internal/user"
+)
+
+// refusal is why an admin does not get in. Any other error says that the test cannot tell.
+type refusal string
+
+func (r refusal) Error() string { return string(r) }
+
+func isRefusal(err error) bool { return errors.As(err, new(refusal)) }
+
+// needAll returns the answer of conditions that all have to hold. One refusal decides, whatever else is unknown.
+func needAll(answers ...error) (answer error) {
+	for _, err := range slices.Backward(answers) {
+		if err != nil && (isRefusal(err) || !isRefusal(answer)) {
+			answer = err
+		}
+	}
+	return answer
+}
+
+// needOne tries some ways until one works. They are refused only if each of them is. There has to be a way.
+func needOne[W any](ways []W, try func(W) error) (answer error) {
+	for _, way := range ways {
+		err := try(way)
+		if err == nil {
+			return nil
+		}
+		if answer == nil || isRefusal(answer) && !isRefusal(err) {
+			answer = err
+		}
+	}
+	return answer
+}
+
+// tester is one test. It asks each question about the machine once.
+type tester struct {
+	logsIn   bool
+	accounts func() (*passwd.Table, error)
+	daemon   func() (*daemon, error)
+	firewall func() ([]ruleset, error)
+	sudo     map[string]func() (passwd.Grant, error) // by admin
+	turns    chan struct{}                           // bounds the rows that are tested at one time
+}
+
+// Test returns a row for each admin and each address, in the order of the lists.
+func Test(ctx context.Context, env *kit.Env, list *model.Access) model.AccessRows {
+	t := &tester{
+		logsIn: list.Login, turns: make(chan struct{}, 4*runtime.NumCPU()),
+		daemon:   sync.OnceValues(func() (*daemon, error) { return findDaemon(ctx) }),
+		firewall: sync.OnceValues(func() ([]ruleset, error) { return readFirewall(ctx) }),
+		accounts: sync.OnceValues(func() (*passwd.Table, error) {
+			return passwd.New(env).Read(ctx, model.Ask{}, passwd.Names{Users: list.Admins})
+		}),
+		sudo: map[string]func() (passwd.Grant, error){},
+	}
+	for _, name := range list.Admins {
+		t.sudo[name] = sync.OnceValues(func() (passwd.Grant, error) { return t.askSudo(ctx, name) })
+	}
+	addresses := list.ListAddresses()
+	rows := make(model.AccessRows, len(list.Admins)*len(addresses))
+	var all sync.WaitGroup
+	for i, from := range addresses {
+		all.Go(func() {
+			for j, err := range t.testAddress(ctx, from, list.Admins) {
+				if ctx.Err() != nil { // a program that was stopped has refused nobody
+					err = context.Cause(ctx)
+				}
+				rows[j*len(addresses)+i] = newRow(list.Admins[j], from, err)
+			}
+		})
+	}
+	all.Wait()
+	return rows
+}
+
+func newRow(admin, from string, err error) model.AccessRow {
+	row := model.AccessRow{Admin: admin, From: from, Result: model.AccessRoot}
+	switch {
+	case isRefusal(err):
+		row.Result, row.Reason = model.AccessNo, err.Error()
+	case err != nil:
+		row.Result, row.Reason = model.AccessUnknown, err.Error()
+	}
+	return row
+}
+
+// testAddress returns the answer for each admin from one address.
+func (t *tester) testAddress(ctx context.Context, from string, admins []string) []error {
+	p, unreached := t.findPath(ctx, from)
+	defer p.close()
+	answers := make([]error, len(admins))
+	var all sync.WaitGroup
+	for i, name := range admins {
+		all.Go(func() {
+			t.turns <- struct{}{}
+			defer func() { <-t.turns }()
+			answers[i] = unreached
+			if !isRefusal(unreached) {
+				answers[i] = needAll(unreached, t.testAdmin(ctx, name, p))
+			}
+		})
+	}
+	all.Wait()
+	return answers
+}
+
+// testAdmin tests what differs between the admins. A path without doors leaves sshd out.
+func (t *tester) testAdmin(ctx context.Context, name string, p path) error {
+	u, err := t.findUser(name)
+	if err != nil {
+		return err
+	}
+	if closed := user.ExplainClosed(u); closed != "" {
+		return refusal(closed)
+	}
+	grant, unprivileged := t.sudo[name]()
+	if len(p.doors) == 0 {
+		return unprivileged
+	}
+	unadmitted := needOne(p.doors, func(d door) error {
+		v := visitor{user: u, wire: p.wire, door: d, logsIn: t.logsIn, hasFreeSudo: grant == passwd.GrantWithoutPassword}
+		return v.test(ctx)
+	})
+	return needAll(unadmitted, unprivileged)
+}
+
+func (t *tester) findUser(name string) (*passwd.User, error) {
+	table, err := t.accounts()
+	switch {
+	case err != nil:
+		return nil, err
+	case table.User(name) == nil:
+		return nil, refusal("the user does not exist")
+	}
+	return table.User(name), table.ShadowErr
+}
+
+// path is how one address reaches sshd.
+type path struct {
+	wire  *wire // it has no firewall: a limit of connections must not count those of the test
+	doors []door
+}
+
+func (p path) close() {
+	if p.wire != nil {
+		p.wire.close()
+	}
+}
+
+// findPath returns the doors that the firewall leaves open to an address. If that cannot be told, it returns
+// all doors with the error. The caller closes the path, also after an error.
+func (t *tester) findPath(ctx context.Context, from string) (p path, _ error) {
+	client, err := netip.ParseAddr(from)
+	if err != nil {
+		return p, err
+	}
+	d, err := t.daemon()
+	if err != nil {
+		return p, err
+	}
+	r, err := findRoute(ctx, client)
+	if err != nil {
+		return p, err
+	}
+	doors, err := r.listDoors(d.doors)
+	if err != nil {
+		return p, err
+	}
+	if p.wire, err = newWire(ctx, r, doors); err != nil {
+		return p, err
+	}
+	if p.doors, err = t.passFirewall(ctx, r, doors); err != nil || d.nextDoors == nil {
+		return p, err
+	}
+	if doors, err = r.listDoors(d.nextDoors); err == nil {
+		_, err = t.passFirewall(ctx, r, doors)
+	}
+	if err != nil {
+		return p, fmt.Errorf("after the next start of sshd: %w", err)
+	}
+	return p, nil
+}

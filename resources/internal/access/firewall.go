@@ -1,0 +1,182 @@
+package access
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// dropPatience is the time after which a packet counts as dropped. A wire delivers it at once.
+const dropPatience = 700 * time.Millisecond
+
+// ruleset is a part of the kernel's firewall, with the command that loads it.
+type ruleset struct {
+	text   string
+	loader []string
+}
+
+// passFirewall returns an open door for each port that a copy of the firewall lets the client reach. If that
+// cannot be told, it returns all doors with the error.
+func (t *tester) passFirewall(ctx context.Context, r route, doors []door) (open []door, _ error) {
+	rules, err := t.firewall()
+	if err != nil {
+		return doors, fmt.Errorf("read the firewall: %w", err)
+	}
+	if len(rules) == 0 {
+		return doors, nil
+	}
+	w, err := newWire(ctx, r, doors)
+	if err != nil {
+		return doors, err
+	}
+	defer w.close()
+	if err = w.knock(ctx, doors[0].at, programLimit); err == nil { // so a later failure is the work of the rules
+		err = loadFirewall(ctx, w.inside, rules, r.device)
+	}
+	if err != nil {
+		return doors, fmt.Errorf("copy the firewall: %w", err)
+	}
+	var ports []string
+	for _, d := range doors {
+		ports = append(ports, strconv.Itoa(int(d.at.Port())))
+		if slices.ContainsFunc(open, func(o door) bool { return o.at.Port() == d.at.Port() }) {
+			continue
+		}
+		if err := w.knock(ctx, d.at, dropPatience); err == nil {
+			open = append(open, d)
+		}
+	}
+	if len(open) == 0 {
+		return nil, refusal("the firewall closes port " + strings.Join(slices.Compact(ports), " and "))
+	}
+	return open, nil
+}
+
+func loadFirewall(ctx context.Context, n *namespace, rules []ruleset, present string) error {
+	if lines := addDevices(rules, present); lines != nil {
+		if err := configure(ctx, n, lines); err != nil {
+			return err
+		}
+	}
+	for _, set := range rules {
+		if err := feed(ctx, n, set.text, set.loader...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addDevices returns the commands of ip that make the other devices which nft has to find.
+func addDevices(rules []ruleset, present string) (lines []string) {
+	devices, _ := net.Interfaces() // nft reports one that is missing
+	for i, device := range devices {
+		namesDevice := func(set ruleset) bool { return set.loader[0] == "nft" && strings.Contains(set.text, device.Name) }
+		if device.Name != "lo" && device.Name != present && slices.ContainsFunc(rules, namesDevice) {
+			lines = append(lines, fmt.Sprintf("link add name %s type veth peer name settle-%d", device.Name, i))
+		}
+	}
+	return lines
+}
+
+// readFirewall returns the rules of the kernel. nft cannot load all that iptables has written, so iptables
+// copies each table that it understands, and nft the others.
+func readFirewall(ctx context.Context) (rules []ruleset, _ error) {
+	copied, needsNFT := map[string]bool{}, exists("/run/firewalld/firewalld.pid")
+	for _, family := range []string{"ip", "ip6"} {
+		for _, program := range listIptables(family) {
+			out, err := run(ctx, "", program+"-save")
+			text, tables, hasOthers := cutTables(out)
+			if err != nil && !hasOthers {
+				return nil, err
+			}
+			for _, name := range tables {
+				copied[family+" "+name] = copied[family+" "+name] || strings.Contains(out, "(nf_tables)")
+			}
+			needsNFT = needsNFT || hasOthers
+			rules = append(rules, ruleset{text, []string{program + "-restore"}})
+		}
+	}
+	rules, err := addSets(ctx, rules)
+	if err != nil {
+		return nil, err
+	}
+	if needsNFT || isInstalled("nft") {
+		out, err := run(ctx, "", "nft", "list", "ruleset")
+		if err != nil {
+			return nil, err
+		}
+		rules = append(rules, ruleset{cutRuleset(out, copied), []string{"nft", "-f", "/dev/stdin"}})
+	}
+	return slices.DeleteFunc(rules, func(set ruleset) bool { return set.text == "" }), nil
+}
+
+// listIptables returns the variants of iptables that may have rules. To ask an unused legacy one would load its modules.
+func listIptables(family string) (programs []string) {
+	plain := family + "tables"
+	legacy, _ := os.ReadFile("/proc/net/" + family + "_tables_names") // it is missing without the module
+	if len(legacy) > 0 && isInstalled(plain+"-legacy-save") {
+		programs = append(programs, plain+"-legacy")
+	}
+	switch {
+	case isInstalled(plain + "-nft-save"):
+		return append(programs, plain+"-nft")
+	case programs == nil && isInstalled(plain+"-save"):
+		return []string{plain}
+	}
+	return programs
+}
+
+// addSets puts the sets of addresses before the rules that name them.
+func addSets(ctx context.Context, rules []ruleset) ([]ruleset, error) {
+	namesSet := func(set ruleset) bool {
+		return strings.Contains(set.text, "-m set ") || strings.Contains(set.text, "-j SET ")
+	}
+	if !slices.ContainsFunc(rules, namesSet) {
+		return rules, nil
+	}
+	out, err := run(ctx, "", "ipset", "save")
+	return append([]ruleset{{out, []string{"ipset", "restore"}}}, rules...), err
+}
+
+var (
+	savedTable   = model.Pattern(`(?ms)^\*(\w+)\n.*?^COMMIT\n`)
+	foreignTable = model.Pattern("(?m)^# Table `(\\w+)' .*incompatible")
+)
+
+// cutTables returns the tables in the output of iptables-save, without those that it says are for nft to read.
+func cutTables(saved string) (text string, names []string, hasOthers bool) {
+	isForeign := map[string]bool{}
+	for _, found := range foreignTable().FindAllStringSubmatch(saved, -1) {
+		isForeign[found[1]] = true
+	}
+	for _, found := range savedTable().FindAllStringSubmatch(saved, -1) {
+		if !isForeign[found[1]] {
+			text += found[0]
+			names = append(names, found[1])
+		}
+	}
+	return text, names, len(isForeign) > 0
+}
+
+// cutRuleset returns the output of nft without some tables. A table with an owner would go when nft ends.
+func cutRuleset(listed string, copied map[string]bool) string {
+	var kept strings.Builder
+	isKept := false
+	for line := range strings.Lines(listed) {
+		if head, isTable := strings.CutPrefix(line, "table "); isTable {
+			name, _, _ := strings.Cut(head, " {")
+			isKept = !copied[name]
+		}
+		if isKept && !strings.HasPrefix(line, "\tflags owner") {
+			kept.WriteString(line)
+		}
+	}
+	return kept.String()
+}

@@ -1,0 +1,81 @@
+package access
+
+import (
+	"fmt"
+	"os/exec"
+	"runtime"
+	"syscall"
+)
+
+// namespace is a thread with a namespace of its own. Sockets and processes that the thread creates lie in it.
+type namespace struct {
+	thread int
+	work   chan func()
+}
+
+// newNetwork returns an empty network namespace.
+func newNetwork() (*namespace, error) { return newNamespace(syscall.CLONE_NEWNET) }
+
+// newSilentMounts returns a mount namespace that differs from the machine's only in that syslog takes nothing.
+func newSilentMounts() (*namespace, error) {
+	n, err := newNamespace(syscall.CLONE_NEWNS)
+	if err != nil || !exists("/dev/log") {
+		return n, err
+	}
+	err = n.do(func() error {
+		if err := syscall.Mount("", "/", "", syscall.MS_SLAVE|syscall.MS_REC, ""); err != nil { // so no mount gets out
+			return err
+		}
+		return syscall.Mount("/dev/null", "/dev/log", "", syscall.MS_BIND, "")
+	})
+	if err != nil {
+		n.close()
+		return nil, fmt.Errorf("keep the test out of the logs: %w", err)
+	}
+	return n, nil
+}
+
+func newNamespace(kind int) (*namespace, error) {
+	n, made := &namespace{work: make(chan func())}, make(chan error)
+	go n.serve(kind, made)
+	if err := <-made; err != nil {
+		return nil, fmt.Errorf("this machine allows no namespaces: %w", err)
+	}
+	return n, nil
+}
+
+// serve never unlocks a thread that it has changed, so the thread ends with it.
+func (n *namespace) serve(kind int, made chan<- error) {
+	runtime.LockOSThread()
+	if syscall.Gettid() == syscall.Getpid() { // the first thread never ends, and /proc/self shows its namespaces
+		defer runtime.UnlockOSThread()
+		madeElsewhere := make(chan error)
+		go n.serve(kind, madeElsewhere)
+		made <- <-madeElsewhere
+		return
+	}
+	n.thread = syscall.Gettid()
+	err := syscall.Unshare(kind)
+	made <- err
+	if err != nil {
+		return
+	}
+	for work := range n.work {
+		work()
+	}
+}
+
+// do calls a function on the thread.
+func (n *namespace) do(work func() error) error {
+	done := make(chan error)
+	n.work <- func() { done <- work() }
+	return <-done
+}
+
+func (n *namespace) close() { close(n.work) }
+
+// isolate gives a program a session of its own, and has a cancellation end its children too.
+func isolate(cmd *exec.Cmd) {
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
+}

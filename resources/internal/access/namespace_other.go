@@ -1,0 +1,18 @@
+//go:build !linux
+
+package access
+
+import (
+	"errors"
+	"os/exec"
+)
+
+var errNoNamespaces = errors.New("only Linux has namespaces")
+
+type namespace struct{ thread int }
+
+func newNetwork() (*namespace, error)      { return nil, errNoNamespaces }
+func newSilentMounts() (*namespace, error) { return nil, errNoNamespaces }
+func (*namespace) do(func() error) error   { return errNoNamespaces }
+func (*namespace) close()                  {}
+func isolate(*exec.Cmd)                    {}

@@ -1,0 +1,97 @@
+package access
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/model"
+)
+
+// route is how the machine answers a client. The test takes the client to arrive in the same way.
+type route struct {
+	client  netip.Addr
+	device  string
+	servers []netip.Addr // the addresses of that device, the one of the route first
+	own     []netip.Addr // all addresses of the machine
+}
+
+// maxServers bounds the addresses of a device that are tried.
+const maxServers = 8
+
+func findRoute(ctx context.Context, client netip.Addr) (route, error) {
+	out, err := run(ctx, "", "ip", "-json", "route", "get", client.String())
+	if failed, ok := errors.AsType[failure](err); ok && strings.Contains(failed.said, "RTNETLINK answers") {
+		if client.String() == model.DefaultAccessFrom {
+			return route{}, errors.New("the machine has no route to the internet, so from has to name the addresses of the admins")
+		}
+		return route{}, refusal("the machine has no route to this address")
+	}
+	if err != nil {
+		return route{}, err
+	}
+	var found []struct {
+		Dev     string     `json:"dev"`
+		Prefsrc netip.Addr `json:"prefsrc"`
+	}
+	if json.Unmarshal([]byte(out), &found) != nil || len(found) == 0 || !found[0].Prefsrc.IsValid() {
+		return route{}, fmt.Errorf("ip names no source for the route: %s", firstLine(out))
+	}
+	r := route{client: client, device: found[0].Dev, servers: []netip.Addr{found[0].Prefsrc}, own: listAddresses(net.InterfaceAddrs)}
+	device, err := net.InterfaceByName(r.device)
+	if err != nil {
+		return route{}, err
+	}
+	for _, address := range listAddresses(device.Addrs) {
+		if address.Is4() == client.Is4() && address.IsGlobalUnicast() && address != r.servers[0] {
+			r.servers = append(r.servers, address)
+		}
+	}
+	r.servers = r.servers[:min(len(r.servers), maxServers)]
+	return r, nil
+}
+
+func listAddresses(read func() ([]net.Addr, error)) (addresses []netip.Addr) {
+	list, _ := read() // the address of the route remains
+	for _, a := range list {
+		if network, err := netip.ParsePrefix(a.String()); err == nil {
+			addresses = append(addresses, network.Addr())
+		}
+	}
+	return addresses
+}
+
+// listDoors returns the doors of sshd to which the client can connect, each with an address of the machine.
+func (r route) listDoors(all []door) (doors []door, _ error) {
+	var names []string
+	for _, d := range all {
+		names = append(names, d.at.String())
+		for _, server := range r.listServers(d.at.Addr()) {
+			doors = addDoor(doors, door{netip.AddrPortFrom(server, d.at.Port()), d.options})
+		}
+	}
+	if len(doors) == 0 {
+		return nil, refusal("sshd listens only on " + strings.Join(names, ", ") + ", which this address cannot reach")
+	}
+	return doors, nil
+}
+
+// listServers returns the addresses under which the client reaches a listening socket.
+func (r route) listServers(listening netip.Addr) []netip.Addr {
+	switch {
+	case listening.Is4() != r.client.Is4():
+		return nil
+	case listening.IsUnspecified():
+		return r.servers
+	case listening.IsLoopback() && r.client.IsLoopback():
+		return []netip.Addr{listening}
+	case listening.IsGlobalUnicast() && slices.Contains(r.own, listening):
+		return []netip.Addr{listening}
+	}
+	return nil
+}

@@ -1,0 +1,167 @@
+package access
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/crypto/ssh"
+
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources/internal/passwd"
+	"github.com/settle-cm/settle/resources/internal/user"
+)
+
+// settings are the words of the lines of sshd -T, by their keyword in lower case.
+type settings map[string][]string
+
+func parseSettings(text string) settings {
+	s := settings{}
+	for line := range strings.Lines(text) {
+		if words := strings.Fields(line); len(words) > 0 {
+			key := strings.ToLower(words[0])
+			s[key] = append(s[key], words[1:]...)
+		}
+	}
+	return s
+}
+
+func (s settings) get(key string) string { return strings.Join(s[key], " ") }
+
+func (s settings) isSet(key string) bool { return cmp.Or(s.get(key), "none") != "none" }
+
+func readSettings(ctx context.Context, options []string) (settings, error) {
+	out, err := run(ctx, "", append([]string{"sshd", "-T"}, options...)...)
+	if failed, ok := errors.AsType[failure](err); ok && failed.said != "" {
+		return nil, refusal("sshd refuses its configuration: " + firstLine(failed.said))
+	}
+	if err == nil && out == "" {
+		return nil, errors.New("sshd -T prints nothing, as when SELinux confines it")
+	}
+	return parseSettings(out), err
+}
+
+// visitor is one admin at one door.
+type visitor struct {
+	user        *passwd.User
+	wire        *wire
+	door        door
+	logsIn      bool
+	hasFreeSudo bool // sudo runs each command without a password
+	settings    settings
+}
+
+// test returns an error unless sshd lets the admin in.
+func (v *visitor) test(ctx context.Context) (err error) {
+	connection := fmt.Sprintf("user=%s,addr=%s,host=%[2]s,laddr=%s,lport=%d", v.user.Name, v.wire.client, v.door.at.Addr(), v.door.at.Port())
+	if v.settings, err = readSettings(ctx, append([]string{"-C", connection}, v.door.options...)); err != nil {
+		return err
+	}
+	answer := needAll(v.offerKeys(ctx), v.judgeSession())
+	if !v.logsIn || isRefusal(answer) {
+		return answer
+	}
+	return needAll(answer, v.logIn(ctx))
+}
+
+// offerKeys gives each key a connection of its own, so that MaxAuthTries does not decide.
+func (v *visitor) offerKeys(ctx context.Context) error {
+	keys, hasAuthority := v.readKeys()
+	if len(keys) > 0 && v.settings.get("pubkeyauthentication") != "no" {
+		return needOne(keys, func(key ssh.PublicKey) error { return v.offer(ctx, key) })
+	}
+	if err := v.offer(ctx, nil); err != nil {
+		return err
+	}
+	switch {
+	case v.mayUsePassword():
+		return errors.New("the user has no key that sshd takes, and the test tries no password")
+	case v.settings.get("pubkeyauthentication") == "no":
+		return refusal("sshd takes no keys (PubkeyAuthentication)")
+	case hasAuthority || v.settings.isSet("trustedusercakeys"):
+		return errors.New("the user has no key, and the test tries no certificate")
+	case v.settings.isSet("authorizedkeyscommand"):
+		return errors.New("the keys of the user come from a program (AuthorizedKeysCommand)")
+	}
+	return refusal("the user has no key for a shell in " + v.settings.get("authorizedkeysfile"))
+}
+
+func (v *visitor) mayHavePassword() bool { return v.user.Remote || user.HasPassword(v.user) }
+
+func (v *visitor) mayUsePassword() bool {
+	s := v.settings
+	if v.user.UID == 0 && s.get("permitrootlogin") != "yes" || v.needs("publickey") {
+		return false
+	}
+	return v.mayHavePassword() && (s.get("passwordauthentication") == "yes" || s.get("kbdinteractiveauthentication") == "yes")
+}
+
+// needs reports whether each list of AuthenticationMethods has a method.
+func (v *visitor) needs(method string) bool {
+	lists := v.settings["authenticationmethods"]
+	return len(lists) > 0 && !slices.ContainsFunc(lists, func(list string) bool { return !strings.Contains(list, method) })
+}
+
+// readKeys returns the keys in the user's files that have no forced command.
+func (v *visitor) readKeys() (keys []ssh.PublicKey, hasAuthority bool) {
+	forcesCommand := func(option string) bool { return strings.HasPrefix(strings.ToLower(option), "command=") }
+	for _, text := range v.readKeyFiles() {
+		for {
+			key, _, options, rest, err := ssh.ParseAuthorizedKey(text)
+			if err != nil { // no key is left
+				break
+			}
+			text = rest
+			switch {
+			case slices.Contains(options, "cert-authority"):
+				hasAuthority = true
+			case !slices.ContainsFunc(options, forcesCommand):
+				keys = append(keys, key)
+			}
+		}
+	}
+	return keys, hasAuthority
+}
+
+func (v *visitor) readKeyFiles() (texts [][]byte) {
+	const maxSize = 1 << 20
+	u := v.user
+	for _, pattern := range (passwd.SSHD{KeyFiles: v.settings["authorizedkeysfile"]}).KeyFilesOf(u.Name, u.Home, u.UID) {
+		names, _ := filepath.Glob(pattern) // sshd expands patterns since version 10
+		for _, name := range names {
+			if info, err := os.Stat(name); err == nil && info.Mode().IsRegular() && info.Size() < maxSize {
+				text, _ := os.ReadFile(name) // it then has no keys
+				texts = append(texts, text)
+			}
+		}
+	}
+	return texts
+}
+
+// judgeSession judges the settings that sshd applies only after it has seen a signature.
+func (v *visitor) judgeSession() error {
+	switch s := v.settings; {
+	case v.user.UID == 0 && slices.Contains([]string{"no", "forced-commands-only"}, s.get("permitrootlogin")):
+		return refusal("sshd refuses root (PermitRootLogin)")
+	case v.user.UID != 0 && exists("/etc/nologin"):
+		return refusal("/etc/nologin exists")
+	case v.needs("password") && !v.mayHavePassword():
+		return refusal("sshd also asks for a password, and the account has none (AuthenticationMethods)")
+	case s.get("maxsessions") == "0":
+		return refusal("sshd gives no shell (MaxSessions)")
+	case s.isSet("chrootdirectory"):
+		return refusal("sshd confines the user (ChrootDirectory)")
+	case noShell().MatchString(s.get("forcecommand")):
+		return refusal("sshd gives no shell (ForceCommand)")
+	case s.isSet("forcecommand") && !v.logsIn:
+		return errors.New("only login: true tells whether the ForceCommand of sshd gives a shell")
+	}
+	return nil
+}
+
+var noShell = model.Pattern(`^\S*\b(sftp|nologin|false|true|echo)\b`)
