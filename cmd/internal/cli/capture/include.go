@@ -24,8 +24,8 @@ func (w *writer) include(names []string) error {
 		}
 	}
 	if w.IsNew() {
-		text := fmt.Sprintf("edition: 3\nname: %sinclude: # in the order that a new machine needs\n  - %s\n",
-			encode(newScalar(cmp.Or(toName(w.Host, "-"), "server"))), strings.Join(names, "\n  - "))
+		text := fmt.Sprintf("edition: 3\nname: %s%sinclude: # in the order that a new machine needs\n  - %s\n",
+			encode(newScalar(cmp.Or(toName(w.Host, "-"), "server"))), proposeAccess(w.admins), strings.Join(names, "\n  - "))
 		return w.create(filepath.Base(w.Manifest), []byte(text))
 	}
 	former, err := os.ReadFile(w.Manifest)
@@ -136,4 +136,18 @@ func proposeIncludes(text, item string, o outline) iter.Seq[string] {
 			}
 		}
 	}
+}
+
+// proposeAccess returns the key access as a comment. Only a person knows who has to stay an admin, and from where.
+func proposeAccess(admins []string) string {
+	if len(admins) == 0 {
+		return ""
+	}
+	var names []string
+	for _, name := range admins {
+		names = append(names, strconv.Quote(name))
+	}
+	return "# These users can log in and become root. With this key, each apply tests that they still can.\n" +
+		"# If ssh is open only to some addresses, add those under from: see settle help access-guide.\n" +
+		"# access: {admins: [" + strings.Join(names, ", ") + "]}\n"
 }

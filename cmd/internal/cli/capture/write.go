@@ -36,6 +36,7 @@ type writer struct {
 	root    *os.Root // a path that a host has sent cannot leave it
 	batch   string   // names the file of a later capture
 	created []string // files and directories, in their order
+	admins  []string // as in model.Capture
 }
 
 // Write adds the drafts to the project, all or none, and then takes the hand edits back.
@@ -45,7 +46,7 @@ func (p *Project) Write(ctx context.Context, c *model.Capture) (Written, error) 
 		return Written{}, err
 	}
 	defer root.Close()
-	w := &writer{Project: p, root: root, batch: time.Now().Format(time.DateOnly), Written: Written{
+	w := &writer{Project: p, root: root, admins: c.Admins, batch: time.Now().Format(time.DateOnly), Written: Written{
 		Resources: []string{}, Manifests: []string{}, Clear: []string{}, Notes: []string{},
 		Encrypted: []model.Remark{}, Replaced: []model.Remark{}, LeftOut: append([]model.Remark{}, c.Refused...),
 	}}
