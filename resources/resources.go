@@ -54,6 +54,9 @@ type World struct {
 	Inputs   *inputs.Memory // the input files of commands in earlier runs; nil: none are known
 	Site     exec.Site      // the manifest's directory in a run over ssh; else nil
 	Login    string         // the account of a plan over ssh that names no next login; else ""
+
+	// TestsAccess reports whether the test of the key access protects this run from a lock-out. It may be nil.
+	TestsAccess func() bool
 }
 
 // Table has the types of one run.
@@ -108,7 +111,7 @@ func NewTable(w World) Table {
 		Disk: units.watch(files.Disk()), Download: (&fetch.Client{Open: files.OpenSource}).Functions(), Run: proc.Run, System: system.Commands(child),
 		Command: commands.Commands.New, SearchPath: commands.Commands.SearchPath, LookPath: proc.LookPath, Argv: posix.Argv, Join: posix.Join,
 		Key: journal.Key(w.StateDir), Redact: w.Redact, StateDir: w.StateDir, BackupDir: journal.BackupDir(w.StateDir, w.Run), Root: os.Geteuid() == 0,
-		Setypes: &sync.Map{}, Login: w.Login,
+		Setypes: &sync.Map{}, Login: w.Login, TestsAccess: w.TestsAccess,
 	}
 	accounts, editor := passwd.New(env), edit.New(env)
 	sources, pinned := &declaredSources{}, &pins{lines: map[string]bool{}}

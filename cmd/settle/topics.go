@@ -21,7 +21,7 @@ var pageFiles embed.FS
 
 // commandTopics has the page of each command that has one of its own. Its help and its errors name that.
 var commandTopics = map[string]string{
-	"undo": "undo-guide", "capture": "capture-guide", "run": "ssh", "secret": "secrets", "type": "writing-a-type", "helper": "helpers",
+	"access": "access-guide", "undo": "undo-guide", "capture": "capture-guide", "run": "ssh", "secret": "secrets", "type": "writing-a-type", "helper": "helpers",
 	"restore": "removing", "owed": "state", "forget": "state", "pause": "state", "resume": "state", "history": "state", "show": "state",
 	"status": "status-guide",
 }

@@ -7,15 +7,19 @@ vars:
   admins:
     ana: ["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIG9/zld9jOt2a414PVXl1tLKMFPu0Br22tcx6VytiRBX ana@laptop"]
     ben: ["ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIL1xcy6SudnbA2gSLttyqoKDMk+s112+iK+QrJWIHAsU ben@laptop"]
+  clients: [198.51.100.1]              # from where they log in; this address stands for the internet
   sshd:
     PasswordAuthentication: "no"
     PermitRootLogin: prohibit-password
   names:                               # by family; that of Ubuntu is debian
-    debian: {unit: ssh, cron: cron, job: apt-clean, clean: apt-get clean}
-    rhel: {unit: sshd, cron: cronie, job: dnf-clean, clean: dnf -q clean packages}
+    debian: {unit: ssh, ip: iproute2, cron: cron, job: apt-clean, clean: apt-get clean}
+    rhel: {unit: sshd, ip: iproute, cron: cronie, job: dnf-clean, clean: dnf -q clean packages}
+access:                                # a run that locks them all out takes itself back
+  admins: ${keys(var.admins)}
+  from: ${var.clients}
 resources:
   - package:
-      - base: {package: [openssh-server, sudo, "${var.names[host.family].cron}"], recommends: false}
+      - base: {package: [openssh-server, sudo, "${var.names[host.family].ip}", "${var.names[host.family].cron}"], recommends: false}
   - group:
       - admins: {}
   - user:

@@ -26,3 +26,12 @@ func (s Store) ReadCheckForms() []byte {
 	text, _ := readFile(s.file("check-forms")) // without it, an edited check counts as new
 	return text
 }
+
+// SaveAccess saves the last test of the key access. An empty text removes the file.
+func (j *Journal) SaveAccess(text []byte) error { return j.saveChanged("access", text) }
+
+// ReadAccess returns the text of SaveAccess, or nil.
+func (s Store) ReadAccess() []byte {
+	text, _ := readFile(s.file("access")) // without it, the list counts as new
+	return text
+}

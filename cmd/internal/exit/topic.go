@@ -33,6 +33,8 @@ func TopicOf(r *model.Report) string {
 	switch {
 	case r == nil:
 		return ""
+	case slices.ContainsFunc(r.Checks, func(c model.CheckReport) bool { return c.ID == model.CheckAccess && c.Status == model.CheckFailed }):
+		return "access-guide"
 	case r.Held != nil || r.Undo != nil:
 		return "undo-guide"
 	case r.CountFailedChecks() > 0:

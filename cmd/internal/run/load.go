@@ -47,6 +47,8 @@ type Loaded struct {
 	peers    manifests.Peers
 	shared   map[string]manifests.SharedFact
 	lookedAt string // the position of the journal at the look-ahead
+
+	testsAccess func() bool // as in resources.World; nil until the state is open
 }
 
 // LoadOptions say how to load a manifest.
@@ -109,6 +111,7 @@ func Load(ctx context.Context, path string, o LoadOptions) *Loaded {
 	l := &Loaded{Report: NewReport(o.Version, o.Mode, path), Source: src, Files: files, read: &inputfiles.Memory{}}
 	o.World.Run, o.World.Inputs = l.Report.Run, l.read
 	o.World.Redact = func() func([]byte, bool) []byte { return l.Redactor.Stream() } // the secrets are known once the manifest is
+	o.World.TestsAccess = func() bool { return l.testsAccess != nil && l.testsAccess() }
 	o.guards = &facts.Guards{}
 	l.options, l.facts.Readings = o, o.readings
 	l.wantShared()

@@ -4,7 +4,7 @@
 //	prune       which objects have left the manifest, and which of them stay
 //	schedule    what waits for what
 //	walk        what happens at the turn of a resource or a removal
-//	supervisor  whether the run is undone, and what a hold skips; it uses verdict, undo and logins
+//	supervisor  whether the run is undone, and what a hold skips; it uses verdict, access, undo and logins
 package run
 
 import (
@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run/access"
 	"github.com/settle-cm/settle/cmd/internal/run/backup"
 	"github.com/settle-cm/settle/cmd/internal/run/schedule"
 	"github.com/settle-cm/settle/cmd/internal/run/state"
@@ -55,6 +56,7 @@ type run struct {
 	sources    model.PlannedFiles      // for a saved plan
 	done       map[string]model.Result // of earlier passes, by id
 	supervisor *supervisor.Supervisor
+	access     access.Memory
 	visit      visit
 	last       *walk.Walk
 	results    []model.Result // of the last walk, with those of done
@@ -72,6 +74,7 @@ func (j *Request) Run(ctx context.Context, l *Loaded, show Progress) exit.Ending
 		return r.end
 	}
 	r.supervisor = r.newSupervisor()
+	l.testsAccess = r.supervisor.TestsAccess
 	r.err = r.supervisor.Start(ctx) // it may finish the undo of an earlier run
 	for {
 		s := schedule.New(r.describe())
@@ -128,6 +131,9 @@ func (r *run) admit(ctx context.Context) *exit.Refusal {
 	}
 	if r.saved != nil && r.hasUnfinishedUndo() {
 		return r.refuseStale("an undo was stopped, and settle undo has to finish it")
+	}
+	if refused := r.admitAccess(ctx); refused != nil {
+		return refused
 	}
 	if refused := r.admitVisit(ctx); refused != nil {
 		return refused

@@ -158,6 +158,6 @@ func (r *run) newReversers(redactor *secret.Redactor) map[string]model.Reverser 
 
 func (r *run) newTable(redactor *secret.Redactor) resources.Table {
 	w := r.World()
-	w.Run, w.Redact = r.l.Report.Run, redactor.Stream
+	w.Run, w.Redact, w.TestsAccess = r.l.Report.Run, redactor.Stream, r.l.testsAccess
 	return resources.NewTable(w)
 }

@@ -14,7 +14,7 @@ import (
 // The examples for a server pass as they are under --confirm, on a terminal of 80 columns.
 func TestExamplesUnderConfirm(t *testing.T) {
 	m := machine.StartOffline(t) // they listen on all addresses
-	m.Download(t, "openssh-server sudo cron nginx")
+	m.Download(t, "openssh-server sudo iproute2 cron nginx")
 	for _, example := range []struct{ path, verify string }{
 		{"server.yaml", "sshd -T | grep -x 'passwordauthentication no'"},
 		{"nginx/settle.yaml", "systemctl is-active nginx && nginx -T | grep 'listen 8080'"},

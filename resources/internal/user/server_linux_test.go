@@ -19,7 +19,7 @@ type server struct {
 // declare writes the values for the example. Each admin has the keys with these names.
 func (s server) declare(t *testing.T, admins map[string][]string) {
 	t.Helper()
-	text := fmt.Sprintf("sshd: {ListenAddress: 127.0.0.1, Port: %s, PasswordAuthentication: 'no', UsePAM: 'no'}\nadmins:\n", s.port)
+	text := fmt.Sprintf("sshd: {ListenAddress: 127.0.0.1, Port: %s, PasswordAuthentication: 'no', UsePAM: 'no'}\nclients: [127.0.0.1]\nadmins:\n", s.port)
 	for _, admin := range []string{"ana", "ben"} {
 		var lines []string
 		for _, name := range admins[admin] {

@@ -94,6 +94,9 @@ func undoLines(r *model.Report) (lines []string) {
 			lines = append(lines, "the rest of the run went back too, because "+model.ListPaths(u.Broken)+" failed after the first part of the undo")
 		}
 		lines = append(lines, listStayed(r)...)
+		if len(u.Readmitted) > 0 {
+			lines = append(lines, "former accounts, keys or rules of sudo are in force again: "+strings.Join(u.Readmitted, ", "))
+		}
 		if len(u.Secrets) > 0 {
 			verb := map[bool]string{false: "are", true: "would be"}[r.Mode == "plan"]
 			lines = append(lines, "former secrets "+verb+" in force again: "+strings.Join(u.Secrets, ", "))
@@ -131,7 +134,9 @@ func listWaysOn(r *model.Report) (lines []string) {
 			pinned = append(pinned, s.ID)
 		}
 	}
-	worse := listFailingAfterUndo(r, func(c *model.CheckReport) bool { return c.Before == model.CheckPassed })
+	worse := listFailingAfterUndo(r, func(c *model.CheckReport) bool {
+		return c.Before == model.CheckPassed && c.ID != model.CheckAccess // that has a warning of its own
+	})
 	broken := listFailingAfterUndo(r, isBrokenByUndo)
 	isMended := r.IsUndone() && len(worse) == 0
 	if len(pinned) > 0 && !isMended {
@@ -210,7 +215,7 @@ func describeAfterUndo(r *model.Report, c *model.CheckReport) string {
 	switch {
 	case c.AfterUndo == model.CheckPassed && failed && c.IsEdited:
 		return "passes again in its former form"
-	case c.AfterUndo == model.CheckPassed && failed:
+	case c.AfterUndo == model.CheckPassed && (failed || slices.Contains(r.Undo.Worse, c.ID)):
 		return "passes again"
 	case c.AfterUndo == model.CheckFailed && failed:
 		return "still fails"

@@ -19,6 +19,9 @@ func (g *guesser) ForeseeAdmins(ctx context.Context, before verdict.Before) []ve
 // askAdmins returns the sign that an admin is left, or nothing when the admins cannot be known.
 // closure is why a firewall keeps everybody out, or nil.
 func (g *guesser) askAdmins(ctx context.Context, p past, closure error) []verdict.Answer {
+	if g.isOff() {
+		return nil
+	}
 	users := g.readUsers(ctx)
 	if users == nil {
 		return nil

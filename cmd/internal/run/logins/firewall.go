@@ -51,7 +51,8 @@ func (g *guesser) findClosure(p past, lockOut model.LockOut) error {
 
 func (g *guesser) rememberFirewall(p past) {
 	p.add(reachedPrefix, g.firewall.reached)
-	if g.opts.HasLogin() || p.hadAdmin() || !g.firewall.admitsPort {
+	hasBetterSign := g.opts.HasLogin() || p.hadAdmin() || g.isOff()
+	if hasBetterSign || !g.firewall.admitsPort {
 		return
 	}
 	// An sshd that the run first starts behind a firewall has taken no one's login.

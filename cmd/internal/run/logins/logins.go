@@ -1,5 +1,5 @@
-// Package logins has all that settle guesses about logins, behind the interface [Guesses]. A manifest does not say
-// who is meant to stay an admin, or from where, and a timer has no login to try.
+// Package logins has all that settle guesses about logins, behind the interface [Guesses]. Without the key access, a manifest
+// does not say who is meant to stay an admin, or from where, and a timer has no login to try.
 //
 // Take a timer whose run removes the leaver ben, and mistypes the key of ann, the only other admin:
 //
@@ -56,6 +56,9 @@ type Options struct {
 	HasLogin func() bool
 	// FollowsLockOut reports whether an undone lock-out has its hold.
 	FollowsLockOut func() bool
+	// IsOff reports whether the test of the key access takes the place of the last admin and of the leavers. It may be nil.
+	// FindUnseen still answers: only a lock-out that this test has missed leaves such a hold.
+	IsOff func() bool
 }
 
 // New returns the guesses of one run.
@@ -65,6 +68,8 @@ type guesser struct {
 	opts     Options
 	firewall firewall
 }
+
+func (g *guesser) isOff() bool { return g.opts.IsOff != nil && g.opts.IsOff() }
 
 // HasAccount is Options.HasAccount for this machine.
 func HasAccount(name string) bool {

@@ -44,6 +44,7 @@ func (s *Supervisor) FindObjection(ctx context.Context, checked *model.Result) s
 
 func (s *Supervisor) askForObjection(ctx context.Context) string {
 	s.proveLogin(ctx)
+	s.beginAccess(ctx)
 	return s.judge.FindObjection(ctx)
 }
 
@@ -63,6 +64,9 @@ func (s *Supervisor) findObjectionToReboot(ctx context.Context) string {
 	worse := s.listWorse(s.refreshes.addFailures(s.judge.Ask(ctx)))
 	if len(worse) > 0 && s.undoes() {
 		return worse[0].ID
+	}
+	if fails := s.failsAccess(ctx); fails {
+		return model.CheckAccess
 	}
 	if lost := s.confirmLogin(ctx); lost != nil {
 		return model.CheckLogin

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/settle-cm/settle/cmd/internal/run/access"
 	"github.com/settle-cm/settle/cmd/internal/run/logins"
 	"github.com/settle-cm/settle/cmd/internal/run/sshd"
 	"github.com/settle-cm/settle/cmd/internal/run/undo"
@@ -31,6 +32,9 @@ type Options struct {
 	Journal *journal.Journal // nil for a plan, and without state
 	Memory  *model.Memory    // of the run; an undo before the walk brings it up to date
 	Report  *model.Report    // gets the checks, the undo and the hold
+
+	Access     access.Memory
+	TestAccess func(context.Context, *model.Access) model.AccessRows
 
 	Project func() Project
 	// Reload loads the manifest again. Its types then forget what they have foreseen in a plan.
@@ -65,6 +69,7 @@ type Supervisor struct {
 	judge    *verdict.Judge
 	guesses  logins.Guesses
 
+	access    accessState
 	hold      holdState
 	login     loginState
 	refreshes refreshLog
@@ -78,6 +83,7 @@ func New(opts Options) *Supervisor {
 		opts.Mode = model.UndoNever
 	}
 	s := &Supervisor{opts: opts}
+	s.readAccess()
 	s.guesses = logins.New(logins.Options{
 		Current: func() (*model.Manifest, []model.Type) {
 			p := opts.Project()
@@ -85,7 +91,7 @@ func New(opts Options) *Supervisor {
 		},
 		Creations: func() []*model.Creation { return opts.Memory.Creations },
 		Reversers: s.newReversers, AddFirewalls: opts.AddFirewalls, HasAccount: logins.HasAccount, RunsSSHD: sshd.IsActive,
-		IsOverSSH: !opts.Rollout.IsZero(), HasLogin: s.hasLogin, FollowsLockOut: s.hold.isOfLockOut,
+		IsOverSSH: !opts.Rollout.IsZero(), HasLogin: s.hasLogin, FollowsLockOut: s.hold.isOfLockOut, IsOff: s.TestsAccess,
 	})
 	return s
 }
@@ -98,6 +104,9 @@ func (s *Supervisor) Start(ctx context.Context) error {
 		return nil
 	}
 	unopened := s.openRecord(ctx)
+	if s.NeedsVerdict() { // the run has inherited changes
+		s.access.tests.Before = s.opts.Access.Before
+	}
 	s.findHold(ctx)
 	unrepeated := s.repeatRefreshes(ctx)
 	s.judge = s.newJudge(s.opts.State.ReadChecks())
@@ -122,6 +131,11 @@ func (s *Supervisor) openRecord(ctx context.Context) error {
 			return err
 		}
 		open = nil
+	}
+	if open == nil {
+		if err := s.continueLayers(ctx); err != nil {
+			return err
+		}
 	}
 	if s.opts.Mode == model.UndoNever { // a later run must not take what this one changes for the work of that record
 		return records.Close(open)
@@ -188,6 +202,8 @@ func (s *Supervisor) undoes() bool { return s.opts.Mode == model.UndoAuto && s.r
 func (s *Supervisor) BeforeChange(ctx context.Context, r *model.Resource, checked *model.Result) {
 	s.objection.noteChange(r, checked)
 	s.proveLogin(ctx)
+	s.beginAccess(ctx)
+	s.access.isFresh.Store(false)
 	s.judge.Begin(ctx)
 	s.guardLogin(ctx, checked)
 }
@@ -201,5 +217,6 @@ func (s *Supervisor) Close() error {
 	unexpired := undo.Locate(s.opts.State).Expire()
 	unsaved := s.opts.Journal.SaveChecks(s.judge.Encode())
 	unsavedForms := s.saveForms()
-	return errors.Join(unclosed, unexpired, unsaved, unsavedForms)
+	unsavedAccess := s.saveAccess()
+	return errors.Join(unclosed, unexpired, unsaved, unsavedForms, unsavedAccess)
 }

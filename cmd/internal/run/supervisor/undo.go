@@ -17,12 +17,13 @@ import (
 func (s *Supervisor) undoRun(ctx context.Context, order undo.Order, atEnd []verdict.Answer) error {
 	s.nameLostAdmins(&order, atEnd)
 	order.HasMoved = order.Login == "" && s.hasLogin() && s.opts.Login.HasMoved()
+	s.spareLogin(&order, atEnd)
 	unsealed := s.recorder.Seal(ctx, undo.VerdictNone, false)
-	err := s.takeBack(ctx, s.recorder.Record(), order)
+	err := s.followOrder(ctx, order)
 	errs := []error{unsealed, err}
 	answers := s.askAfterUndo(ctx)
 	follow := func(further undo.Order) {
-		err := s.undoMore(ctx, further)
+		err := s.followOrder(ctx, further)
 		errs = append(errs, err)
 		answers = s.askAfterUndo(ctx)
 	}
@@ -93,15 +94,29 @@ func (s *Supervisor) findLockOut(answers []verdict.Answer) *verdict.Answer {
 	return nil
 }
 
-// undoMore follows another order, and adds it to the report of the first undo.
-func (s *Supervisor) undoMore(ctx context.Context, order undo.Order) error {
-	first := s.opts.Report.Undo
+// followOrder takes back a part of this run. What has stayed may then lock the admins out.
+func (s *Supervisor) followOrder(ctx context.Context, order undo.Order) error {
+	wasLockedOut := s.access.tests.IsLockOut()
 	err := s.takeBack(ctx, s.recorder.Record(), order)
-	both := s.opts.Report.Undo
-	both.Broken = first.Broken
-	both.Resources = slices.Concat(first.Resources, both.Resources)
-	both.Secrets = slices.Compact(slices.Sorted(slices.Values(slices.Concat(first.Secrets, both.Secrets))))
-	return err
+	if isLockedOut := s.isLockedOut(ctx); wasLockedOut || !isLockedOut {
+		return err
+	}
+	more := s.undoLayers(ctx, s.recorder.Record())
+	return errors.Join(err, more)
+}
+
+// joinReports adds an earlier undo of the same run to a report.
+func joinReports(earlier, last *model.UndoReport) *model.UndoReport {
+	if earlier == nil || earlier.Run != last.Run {
+		return last
+	}
+	join := func(a, b []string) []string { return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b)))) }
+	isListed := func(id string) bool { return slices.Contains(earlier.Worse, id) }
+	last.Worse = slices.Concat(earlier.Worse, slices.DeleteFunc(slices.Clone(last.Worse), isListed))
+	last.Broken = earlier.Broken
+	last.Resources = slices.Concat(earlier.Resources, last.Resources)
+	last.Secrets, last.Readmitted = join(earlier.Secrets, last.Secrets), join(earlier.Readmitted, last.Readmitted)
+	return last
 }
 
 // askAfterUndo asks the login and the checks again.
@@ -148,7 +163,7 @@ func (s *Supervisor) repeatRefreshes(ctx context.Context) error {
 	return err
 }
 
-// takeBack runs one undo within an apply, and sets Report.Undo.
+// takeBack runs one undo within an apply, and adds it to Report.Undo.
 func (s *Supervisor) takeBack(ctx context.Context, record *undo.Record, order undo.Order) error {
 	redactor, _ := secret.New(slices.Concat(record.Secrets, s.opts.Project().Secrets))
 	result, err := undo.Run(ctx, record, order, undo.Options{
@@ -162,7 +177,8 @@ func (s *Supervisor) takeBack(ctx context.Context, record *undo.Record, order un
 		step := model.NewResourceReport(&result.Steps[n], &result.Results[n], redactor.RedactPaths)
 		result.Report.Resources = append(result.Report.Resources, step)
 	}
-	s.opts.Report.Undo = result.Report
+	s.opts.Report.Undo = joinReports(s.opts.Report.Undo, result.Report)
+	s.access.isFresh.Store(false)
 	return err
 }
 

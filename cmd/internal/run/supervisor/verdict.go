@@ -24,8 +24,11 @@ type Walked struct {
 // JudgeAndUndo asks the checks after the last change, and undoes the run if it has made the machine worse.
 func (s *Supervisor) JudgeAndUndo(ctx context.Context, walked Walked) error {
 	s.walked = walked
+	s.giveOwedRefresh(ctx)
 	answers := s.askAtEnd(ctx)
 	s.reportAnswers(answers)
+	s.judgeAccess(ctx)
+	s.notePAM()
 	s.noteSudoers(ctx, answers)
 	if s.opts.Report.IsUndone() { // the run has continued an undo before its walk
 		s.reportAfterUndo(answers)
@@ -34,6 +37,7 @@ func (s *Supervisor) JudgeAndUndo(ctx context.Context, walked Walked) error {
 	s.reportHold()
 	unsaved := s.saveHold()
 	err := s.giveVerdict(ctx, answers)
+	s.reportAccess(ctx)
 	return errors.Join(unsaved, err)
 }
 
@@ -62,6 +66,9 @@ func (s *Supervisor) giveVerdict(ctx context.Context, answers []verdict.Answer) 
 	}
 	if ctx.Err() != nil { // the next run judges this one
 		return s.recorder.Seal(ctx, undo.VerdictNone, false)
+	}
+	if s.undoes() && s.access.tests.IsLockOut() {
+		return s.undoLockOut(ctx)
 	}
 	worse, postponed := s.listWorse(answers), s.listPostponed()
 	weighed := map[weight][]verdict.Answer{}

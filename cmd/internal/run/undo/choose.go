@@ -17,9 +17,11 @@ var stayRules = []func(*choice, *candidate) *model.Stayed{
 	(*choice).keepByRequest,
 	(*choice).keepUnknownKind,
 
-	// Only an automatic undo has these four.
+	// Only an automatic undo has these six.
 	(*choice).keepNewPackageOrAccount,
 	(*choice).keepAccessOfOthers,
+	(*choice).keepLaterLayers,
+	(*choice).keepWorkingLogin,
 	(*choice).keepMovedLogin,
 	(*choice).keepLeaversOut,
 
@@ -72,7 +74,7 @@ func choose(ctx context.Context, r *Record, order Order, opts *Options) *choice 
 	}
 	c.pins = r.findPins()
 	c.followers = c.listFollowers()
-	if order.IsAutomatic {
+	if order.IsAutomatic && order.Layer == 0 {
 		c.askForLeavers(ctx, opts.Leavers)
 	}
 	for _, s := range steps {
@@ -160,10 +162,11 @@ func (c *choice) keepNewPackageOrAccount(cand *candidate) *model.Stayed {
 
 const leavesAccessOf = "an automatic undo does not change the access of "
 
-// keepAccessOfOthers keeps the account and the keys of each person but the one who was locked out.
+// keepAccessOfOthers keeps the account and the keys of each person but those who were locked out.
 func (c *choice) keepAccessOfOthers(cand *candidate) *model.Stayed {
 	account := cand.item.Account
-	if !c.order.IsAutomatic || account == "" || account == c.order.Login {
+	isLockedOut := account == c.order.Login || slices.Contains(c.order.Admins, account)
+	if !c.order.IsAutomatic || account == "" || isLockedOut {
 		return nil
 	}
 	return cand.stay(leavesAccessOf + account)
@@ -214,6 +217,9 @@ func (c *choice) keepPinned(cand *candidate) *model.Stayed {
 
 // mayEndLockOut reports whether the return of an item may let in the admin who is locked out.
 func (c *choice) mayEndLockOut(it *item) bool {
+	if c.order.Layer > 0 {
+		return true
+	}
 	isLockedOut := c.order.Login != "" || c.order.IsOfPort()
 	return isLockedOut && it.IsGate && it.Kind != model.ObjectCommand
 }

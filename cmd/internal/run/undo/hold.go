@@ -24,7 +24,8 @@ type Hold struct {
 	Cause  *Cause            `json:"cause,omitempty"`
 
 	IsOfLockOut bool  `json:"is_of_lock_out,omitempty"`
-	Sight       Sight `json:"sight,omitempty"` // that a run needs to notice this lock-out
+	IsOfAccess  bool  `json:"is_of_access,omitempty"` // the test of the key access has found that lock-out
+	Sight       Sight `json:"sight,omitempty"`        // that a run needs to notice this lock-out
 	// Gates are the undone objects that can close a login. A run with less sight changes them under no id.
 	Gates []model.Object `json:"gates,omitempty"`
 	// Selection is that of a run of some resources. It holds only for these: with others, the change may be right.
@@ -48,7 +49,7 @@ func (a *attempt) newHold() *Hold {
 		Run: a.record.Run(), Record: filepath.Base(a.record.log.dir), Hash: a.record.hash,
 		Changes: map[string]string{}, Removals: map[string]bool{}, Undone: map[string]string{},
 		IsOfLockOut: order.endsLockOut(), Sight: order.Sight, Gates: a.listGates(), Selection: order.Selection,
-		Cause: newCause(order, a.opts.Whole),
+		Cause: newCause(order, a.opts.Whole), IsOfAccess: order.Layer > 0,
 	}
 	inexact := a.listInexact()
 	for _, s := range a.record.listSteps() {
@@ -129,6 +130,9 @@ func (h *Hold) add(further *Hold) *Hold {
 	}
 	maps.Copy(further.Removals, h.Removals)
 	further.Gates = append(slices.DeleteFunc(further.Gates, h.HasGate), h.Gates...)
+	if h.IsOfAccess {
+		further.IsOfAccess = true
+	}
 	if h.Escapes(SeesFiles) {
 		further.IsOfLockOut = true
 		further.Sight = max(h.Sight, further.Sight)

@@ -50,7 +50,8 @@ func (h *Hold) isEdited(whole *model.Manifest) bool { return whole.Hash != h.Has
 // mayMendLockOut lets any edit end the hold of a lock-out: a missing account, rule or notify has no edge to
 // what was undone. The run has to be able to notice the same lock-out again.
 func (h *Hold) mayMendLockOut(o Outlook) bool {
-	return h.IsOfLockOut && !h.Escapes(o.Sight) && h.isEdited(o.Whole)
+	isOfLockOut := h.IsOfLockOut || h.IsOfAccess
+	return isOfLockOut && !h.Escapes(o.Sight) && h.isEdited(o.Whole)
 }
 
 // declaresRemovedAgain reports whether an edit has brought back a resource whose removal was undone.
@@ -181,7 +182,8 @@ func (h *Hold) followDue(r *model.Resource, planned *model.Result, isEdited bool
 func (h *Hold) hasEditedSource(r *model.Resource, planned *model.Result) bool {
 	now, undone := findGoal(sumChange(r, planned)), findGoal(h.Undone[planned.ID])
 	areKnown := now != "" && undone != ""
-	return h.Cause != nil && areKnown && now != undone
+	isJudgedAgain := h.Cause != nil || h.IsOfAccess
+	return isJudgedAgain && areKnown && now != undone
 }
 
 // findGoal returns the model.Reversal.Goal in a result of sumChange, or "".

@@ -26,6 +26,15 @@ type Order struct {
 	Sight     Sight           `json:"sight,omitempty"` // of that run
 	// OnlyRefreshes repeats the refreshes that have failed in the last undo, and nothing else.
 	OnlyRefreshes bool `json:"only_refreshes,omitempty"`
+
+	// Layer is set after a lock-out that the test of the key access has found. The accounts of Admins then go back too.
+	Layer  Layer    `json:"layer,omitempty"`
+	Admins []string `json:"admins,omitempty"`
+	// KeepsLogin says that this test has found an admin. Of sshd, PAM and sudo, only the objects of the Faulty
+	// resources then go back, and those of sshd if that has failed.
+	KeepsLogin    bool     `json:"keeps_login,omitempty"`
+	Faulty        []string `json:"faulty,omitempty"`
+	HasSSHDFailed bool     `json:"sshd_failed,omitempty"`
 }
 
 // IsLockOut reports whether the run has locked out its caller, or every admin.
@@ -35,7 +44,7 @@ func (o *Order) IsLockOut() bool { return o.Login != "" || slices.Contains(o.Wor
 func (o *Order) IsOfPort() bool { return slices.Contains(o.Worse, model.CheckPort) }
 
 // endsLockOut reports whether the undo has to let somebody in again, now or at the next start of sshd.
-func (o *Order) endsLockOut() bool { return o.IsLockOut() || o.IsOfPort() }
+func (o *Order) endsLockOut() bool { return o.IsLockOut() || o.IsOfPort() || o.Layer > 0 }
 
 // names reports whether the order is about a step.
 func (o *Order) names(s *step) bool {

@@ -49,6 +49,9 @@ func (a *attempt) report() *model.UndoReport {
 			if it.hadSecret() && o.Status != model.Stable {
 				report.Secrets = append(report.Secrets, it.ID)
 			}
+			if a.choice.order.Layer > 0 && it.readmits() && o.Status != model.Stable {
+				report.Readmitted = append(report.Readmitted, it.ID)
+			}
 			continue
 		}
 		stayed := model.Stayed{ID: it.ID, Object: it.Object, Reason: o.Keep}
@@ -62,5 +65,6 @@ func (a *attempt) report() *model.UndoReport {
 		s.Reason = a.opts.Redact(s.Reason)
 	}
 	report.Secrets = slices.Compact(slices.Sorted(slices.Values(report.Secrets)))
+	report.Readmitted = slices.Compact(slices.Sorted(slices.Values(report.Readmitted)))
 	return report
 }

@@ -1,0 +1,107 @@
+package run
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/run/access"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/resources"
+)
+
+// accessTopic is the page of the key access.
+const accessTopic = "access-guide"
+
+// TestAccess makes the test of the key access for a manifest of Prepare. It returns nil after refusing the manifest.
+func (j *Request) TestAccess(ctx context.Context, l *Loaded) model.AccessRows {
+	switch {
+	case l.Refused != nil:
+	case l.Whole.Access == nil:
+		l.Refuse(exit.Refuse(exit.Usage, "%s does not say who must get in: write access: {admins: [NAME]}", l.Report.Manifest))
+	case os.Geteuid() != 0:
+		l.Refuse(refuseUnprivileged(l.Whole.Access))
+	case l.Whole.Access.IsUnknown:
+		l.Refuse(l.refuseAccess(describeUnknown(l.Whole.Access)))
+	default:
+		return resources.TestAccess(ctx, j.World(), l.Whole.Access)
+	}
+	return nil
+}
+
+func refuseUnprivileged(list *model.Access) *exit.Refusal {
+	return exit.Refuse(exit.Denied, "%s: only root can test access: use sudo, or --sudo over ssh", list.Pos)
+}
+
+func describeUnknown(list *model.Access) model.Problem {
+	return model.Problem{Pos: list.Pos, Property: "access", Advice: model.Advice{
+		Message: "it uses a fact that is not known before the run", Suggestion: "write the value out; for a fact of another host, run settle gather",
+	}}
+}
+
+func (l *Loaded) refuseAccess(problems ...model.Problem) *exit.Refusal {
+	if len(problems) == 0 {
+		return nil
+	}
+	l.Report.Problems = problems
+	l.Report.Redact(l.Redactor.Redact)
+	return exit.Refuse(exit.Invalid, "%s: %s", l.Report.Manifest, model.CountNoun(len(problems), "problem")).See(accessTopic)
+}
+
+// admitAccess reads the last test of the key access, and refuses a list that cannot be right on this machine.
+func (r *run) admitAccess(ctx context.Context) *exit.Refusal {
+	list := r.l.Whole.Access
+	switch {
+	case list == nil:
+		return nil
+	case os.Geteuid() != 0 && (r.Mode == "apply" || r.isRehearsal()):
+		return refuseUnprivileged(list)
+	case list.IsUnknown && !r.SkipGuards:
+		return r.l.refuseAccess(describeUnknown(list))
+	}
+	if r.l.Report.State.Dir != "" {
+		r.access = access.DecodeMemory(r.l.locateState().ReadAccess())
+	}
+	return r.l.refuseAccess(append(r.listUnknownAdmins(ctx, list), r.findBlindMove(list)...)...)
+}
+
+// listUnknownAdmins looks up the new admins that no resource declares. A former admin who is gone must not stop each run.
+func (r *run) listUnknownAdmins(ctx context.Context, list *model.Access) (problems []model.Problem) {
+	for _, name := range list.Admins {
+		mayCreate := func(resource model.Resource) bool { return mayCreateUser(&resource, name) }
+		if !r.access.IsNew(name) || r.SkipGuards || slices.ContainsFunc(r.l.Whole.Resources, mayCreate) {
+			continue
+		}
+		if resources.LacksUser(ctx, r.World(), name) {
+			problems = append(problems, model.Problem{Pos: list.Places[name], Property: "access.admins", Advice: model.Advice{
+				Message: fmt.Sprintf("the user %q does not exist, and no resource creates it", name), Suggestion: "correct the name, or declare the user",
+			}})
+		}
+	}
+	return problems
+}
+
+func mayCreateUser(r *model.Resource, name string) bool {
+	if _, waits := r.Spec.(*model.Waiting); waits && len(r.Objects) == 0 { // a fact decides what it is
+		return true
+	}
+	creates := func(c model.Claim) bool {
+		return c.Object == model.UserObject(name) && (c.Role == model.RoleOwns || c.Role == model.RoleProvides)
+	}
+	return r.Off == "" && slices.ContainsFunc(r.Objects, creates)
+}
+
+// findBlindMove refuses to replace all addresses in a run without a connection. The test believes the key from, so
+// it would pass with one typo both there and in the firewall.
+func (r *run) findBlindMove(list *model.Access) []model.Problem {
+	if !r.access.Moves(list) || r.l.options.Guest != nil || resources.HasConnection() {
+		return nil
+	}
+	return []model.Problem{{Pos: list.Places[list.From[0]], Property: "access.from", Advice: model.Advice{
+		Message:    "the list keeps none of its former addresses (" + strings.Join(r.access.List.From, ", ") + "), and this run has no login that proves a new one",
+		Suggestion: "add the new address, apply, log in from there, and then drop the former one; or apply over ssh",
+	}}}
+}

@@ -1,0 +1,59 @@
+package main
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/report/escape"
+	"github.com/settle-cm/settle/cmd/internal/report/render"
+	"github.com/settle-cm/settle/cmd/internal/run"
+)
+
+type accessCommand struct {
+	manifestArg
+	valueFlags
+	stateFlags
+	Output string `short:"o" enum:"text,json" default:"text" placeholder:"FORMAT" help:"Output format: text or json."`
+	hostFlags
+}
+
+// Help is shown by settle access --help.
+func (*accessCommand) Help() string {
+	return `Prints a row for each admin and each address under the key access: root, no or unknown. It asks a copy of the firewall, a private sshd and sudo, and needs root. It exits 1 when an admin is refused and gets in from no address.
+
+Examples:
+
+    sudo settle access
+    settle access --ssh web1 --sudo -o json`
+}
+
+func (c *accessCommand) run(a *app) []exit.Ending {
+	if endings := a.relay(c.hostFlags, relayed{mode: "access", manifest: c.Manifest, values: c.valueFlags, format: c.Output}); endings != nil {
+		return endings
+	}
+	ctx, stop := a.signals.Watch(context.Background(), 0)
+	defer stop()
+	j := &run.Request{Mode: "plan", StateDir: c.StateDir}
+	l := a.load(ctx, c.Manifest, j.LoadOptions(a.inputs(ctx, c.valueFlags, c.Manifest)))
+	j.Prepare(ctx, []*run.Loaded{l})
+	rows := j.TestAccess(ctx, l)
+	if rows == nil {
+		return []exit.Ending{a.reportRefusal(l, c.Output)}
+	}
+	shutOut := slices.DeleteFunc(slices.Clone(l.Whole.Access.Admins), func(name string) bool { return !rows.ShutsOut(name) })
+	rows.Redact(l.Redactor.Redact)
+	switch {
+	case ctx.Err() != nil:
+		return []exit.Ending{{Cause: context.Cause(ctx)}}
+	case c.Output == "json":
+		a.print(escape.Invisible(render.AccessJSON(rows)))
+	case !a.Quiet || len(shutOut) > 0:
+		a.print(render.Access(rows, a.columns))
+	}
+	if len(shutOut) == 0 {
+		return nil
+	}
+	return a.printRefusal(exit.Refuse(exit.Failed, "no access for %s", l.Redactor.Redact(strings.Join(shutOut, ", "))))
+}

@@ -1,0 +1,128 @@
+package ssh
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/settle-cm/settle/testdata/machine"
+)
+
+// accessShell has the functions of these tests. The office is a network namespace inside the machine.
+const accessShell = `export PATH=/share:$PATH SETTLE_STATE_DIR=/root/state; unset SSH_CONNECTION SSH_CLIENT SUDO_USER; cd /root
+enter() {
+  ip netns exec office ssh -q -F/dev/null -i "$1.key" -oBatchMode=yes -oConnectTimeout=30 -oStrictHostKeyChecking=no \
+    -oUserKnownHostsFile=/dev/null -oKexAlgorithms=^curve25519-sha256 -p "${PORT:-22}" "$1@203.0.113.1" sudo -n id -u 2>/dev/null | grep -qx 0
+}
+listens() { timeout 60 sh -c 'until ss -Hltn | grep -q .; do :; done'; }
+reload() { systemctl reset-failed ssh; systemctl restart ssh; }
+conf() { printf '%s\n' "$@" >/etc/ssh/sshd_config.d/00.conf; reload; }
+rules() { nft "table inet t { chain c { type filter hook input priority 0; $1; }; }"; }
+`
+
+const accessSetup = `
+echo "127.0.1.1 $(hostname)" >>/etc/hosts
+ip netns add office
+ip link add wan type veth peer name uplink netns office
+ip link add lan type veth peer name lan-peer
+ip address add 203.0.113.1/24 dev wan; ip address add 2001:db8::1/64 dev wan nodad; ip link set wan up
+ip -n office address add 203.0.113.10/24 dev uplink; ip -n office link set uplink up
+for name in ana ben eve; do ssh-keygen -qN '' -t ed25519 -C '' -f $name.key; done
+systemctl start systemd-user-sessions ssh
+`
+
+func TestAccess(t *testing.T) {
+	t.Parallel()
+	m := machine.StartOffline(t)
+	m.Install(t, "openssh-server sudo iproute2 nftables iptables ufw")
+	m.Shell(t, accessShell+accessSetup)
+	t.Run("runs", func(t *testing.T) { tryRunsWithAccess(t, m) })
+	t.Run("rows", func(t *testing.T) { tryRowsOfAccess(t, m) })
+	t.Run("traces", func(t *testing.T) { tryTracesOfAccess(t, m) })
+}
+
+func expectMatch(t *testing.T, situation, out string, patterns ...string) {
+	t.Helper()
+	for _, pattern := range patterns {
+		pattern, isUnwanted := strings.CutPrefix(pattern, "NOT ")
+		if regexp.MustCompile("(?m)"+pattern).MatchString(out) == isUnwanted {
+			t.Errorf("%s: want a match of %q to be %t:\n%s", situation, pattern, !isUnwanted, out)
+		}
+	}
+}
+
+// accessRows each change the machine by hand. A real login has to agree with the row of ana, unless the row is about a later time.
+var accessRows = []struct {
+	change, want string
+	logsIn       bool
+	isAboutLater bool
+}{
+	{change: ":", want: "root"},
+	{change: ":", want: "root", logsIn: true},
+	{change: "conf 'AllowUsers ana@203.0.113.10' 'MaxAuthTries 1' 'KexAlgorithms sntrup761x25519-sha512@openssh.com'", want: "root"},
+	{change: "conf 'AllowUsers ana,ben'", want: `no: sshd refuses the user \(AllowUsers\)`},
+	{change: "conf 'Match Address 203.0.113.0/24' 'PubkeyAuthentication no'", want: "no: sshd takes no keys"},
+	{change: "conf 'ForceCommand /bin/false'", want: `no: sshd gives no shell \(ForceCommand\)`},
+	{change: "conf 'Ciphers 3des-cbc'", want: "no: sshd offers only outdated algorithms"},
+	{change: "conf 'ListenAddress 127.0.0.1'", want: "no: sshd listens only on 127.0.0.1:22"},
+	{change: "conf 'AuthorizedKeysFile none' 'TrustedUserCAKeys /root/eve.key.pub'", want: "unknown: .*certificate"},
+	{change: "echo ListenAddress 127.0.0.1 >/etc/ssh/sshd_config.d/00.conf", want: "no: after the next start of sshd", isAboutLater: true},
+	{change: "echo Prot 22 >/etc/ssh/sshd_config.d/00.conf", want: "no: sshd refuses its configuration", isAboutLater: true},
+	{change: "rm /etc/systemd/system/multi-user.target.wants/ssh.service /etc/systemd/system/sshd.service; systemctl daemon-reload", want: "no: sshd does not start at boot", isAboutLater: true},
+	{change: "systemctl stop ssh", want: "no: sshd does not listen"},
+	{change: "systemctl stop ssh; systemctl start ssh.socket", want: "root"},
+	{change: "chmod 777 ~ana", want: "no: sshd accepts no key .*bad ownership or modes"},
+	{change: `sed -i 's/^ssh-/from="192.0.2.1" &/' ~ana/.ssh/authorized_keys`, want: "no: .*not from a permitted host"},
+	{change: `sed -i 's/^ssh-/command="true" &/' ~ana/.ssh/authorized_keys`, want: "no: the user has no key for a shell"},
+	{change: "usermod -e 1 ana", want: "no: the account is locked"},
+	{change: "echo 'ana ALL=(ALL) !ALL' >/etc/sudoers.d/zz", want: "no: sudo gives the user no shell$"},
+	{change: "echo 'ana ALL=(ALL) ALL' >/etc/sudoers.d/zz", want: "no: sudo asks for a password"},
+	{change: "echo account required pam_acess.so >>/etc/pam.d/sshd", want: "no: the login is refused .*PAM", logsIn: true},
+	{change: "echo account required pam_acess.so >>/etc/pam.d/sudo", want: "no: .*sudo", logsIn: true},
+	{change: `rules 'iif lan reject; iif wan ip saddr 203.0.113.10 accept; reject'`, want: "root"},
+	{change: "rules 'ip saddr 203.0.113.11 accept; reject'", want: "no: the firewall closes port 22"},
+	{change: "rules accept; iptables -A INPUT -m recent --set -j REJECT", want: "no: the firewall closes port 22"},
+	{change: "nft 'table ip filter { chain in { type filter hook input priority 0; tcp dport { 22, 23 } reject; }; }'", want: "no: the firewall"},
+}
+
+const accessReset = `nft flush ruleset; rm -f /etc/sudoers.d/zz; tar -C / -xf saved.tar; systemctl stop ssh.socket
+systemctl show -p UnitFileState ssh | grep -q =enabled || systemctl daemon-reload; conf
+`
+
+func tryRowsOfAccess(t *testing.T, m *machine.Machine) {
+	t.Helper()
+	m.Shell(t, accessShell+`rm /etc/ssh/sshd_config.d/*; tar -C / -cf saved.tar home/ana etc/shadow etc/pam.d etc/systemd/system
+echo '{edition: 3, vars: {login: false}, access: {admins: ana, from: [203.0.113.10, "2001:db8::10"], login: "${var.login}"}}' >rows.yaml`)
+	for _, row := range accessRows {
+		test := "settle access rows.yaml"
+		if row.logsIn {
+			test += " --var login=true"
+		}
+		out, _ := m.Run(t, "sh", "-c", accessShell+accessReset+row.change+"\n"+test+"; enter ana && echo entered")
+		entered := "NOT ^entered"
+		if row.want == "root" || row.isAboutLater {
+			entered = "^entered"
+		}
+		expectMatch(t, row.change, out, `^ana +203.0.113.10 +`+row.want, entered)
+	}
+	out := m.Shell(t, accessShell+accessReset+`rules 'meta nfproto ipv4 drop'; settle access rows.yaml; echo "one address: $?"
+rules drop; settle access rows.yaml -o json || echo "none: $?"; nft flush ruleset
+setpriv --bounding-set -sys_admin settle access rows.yaml; echo "unknown: $?"`)
+	expectMatch(t, "exit codes", out, `^ana +2001:db8::10 +root`, "one address: 0", `"result": "no"`, "none: 1", "unknown: .*no namespaces", "unknown: 0")
+}
+
+// tryTracesOfAccess looks for what fail2ban would count, and for what is left when settle is killed beside a private sshd.
+func tryTracesOfAccess(t *testing.T, m *machine.Machine) {
+	t.Helper()
+	out := m.Shell(t, accessShell+`conf 'DenyUsers ana'; echo 'sshd: 203.0.113.10' >/etc/hosts.deny
+journalctl --sync; journalctl -q -n1 --cursor-file=cursor >/dev/null
+settle access rows.yaml || :
+journalctl --sync; journalctl -q --cursor-file=cursor | sed 's/^/logged: /'
+: >/etc/hosts.deny; conf 'AuthorizedKeysCommand /usr/bin/pkill -KILL -x settle' 'AuthorizedKeysCommandUser root'; chmod 777 ~ana
+look() { ip -o link | cut -d: -f2; ls -A /run /tmp; cat /proc/mounts; lsns -no NS -t net; nft list ruleset; }
+rules accept; look >before
+settle access rows.yaml || echo "killed: $?"
+timeout 60 sh -c 'while [ "$(pgrep -xc "sshd|sudo|ip|nft")" != 1 ]; do :; done'
+look | diff before -`)
+	expectMatch(t, "traces", out, `\(hosts.deny\)`, `\(DenyUsers\)`, "NOT ^logged: .*(203.0.113.10|2001:db8::10)", "killed: 137")
+}

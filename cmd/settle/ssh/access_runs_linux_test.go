@@ -1,0 +1,71 @@
+package ssh
+
+import (
+	_ "embed"
+	"testing"
+
+	"github.com/settle-cm/settle/testdata/machine"
+)
+
+//go:embed testdata/access.yaml
+var accessManifest string
+
+// accessRuns follow each other on one machine, as the runs of a timer. "in:" lists who then really gets root.
+var accessRuns = []struct {
+	situation, script string
+	want              []string
+}{
+	{"an unknown admin is refused before any change", "apply admins=anna; ls /etc/site", []string{`settle.yaml:\d+:\d+: .*"anna" does not exist`, "exit 65", "No such file"}},
+	{"a first run creates its admins", "apply", []string{"2 checks passed", "exit 0", "in: ana ben$"}},
+	{"a run without a change tests nothing", "apply", []string{"1 check passed", "exit 0"}},
+	{"a plan says that PAM is not tested", "settle plan --var-file keys.yaml --var extra=pam", []string{"not see a mistake in file#pam"}},
+	{"one lost admin fails the run, which stays", "apply allow=ana", []string{`ben from 203.0.113.10: sshd refuses`, "NOT undo", "exit 1", "in: ana$"}},
+	{"later runs only note that", "apply allow=ana site=up2; apply", []string{"^note: no access for ben", "NOT exit 1", "in: ana ben$"}},
+	{
+		"a wrong firewall goes back alone, and is held", "apply open=203.0.113.11 site=up3; cat /etc/site; apply open=203.0.113.11 site=up3",
+		[]string{"undone: file#rules, exec#load; check:settle/access passes again", "^up3", "^held: file#rules", "NOT exit 0", "in: ana ben$"},
+	},
+	{"a lock-out keeps a reboot waiting", "apply allow=nobody extra=reboot", []string{"the reboot waits, because check:settle/access", "in: ana ben$"}},
+	{"an owed refresh of sshd comes first", "settle apply --var-file keys.yaml --var allow=ben --only file#sshd", []string{"has reloaded sshd", "in: ben$"}},
+	{"sshd and the firewall move to another port", "apply port=2222; PORT=2222", []string{"exit 0", "in: ana ben$"}},
+	{
+		"an undo that closes the new port takes sshd along", "apply site=down; PORT=2222",
+		[]string{"made check:site, check:settle/access fail", "no check fails now", "in: ana ben$"},
+	},
+	{"the next run judges a killed one", "apply; echo 1 >kills; apply open=192.0.2.1; apply open=192.0.2.1", []string{"exit 137", "passes again", "in: ana ben$"}},
+	{
+		"the next run finishes all layers of a killed undo", "apply; echo 2 >kills; apply open=192.0.2.2 allow=x; apply open=192.0.2.2 allow=x",
+		[]string{"exit 137", "^held: ", "in: ana ben$"},
+	},
+	{"a timer does not replace all addresses", "apply from=203.0.113.11 open=203.0.113.11", []string{"keeps none of its former addresses", "exit 65"}},
+	{
+		"a handover to an admin who cannot get in goes back", "apply; apply admins=eve users=eve allow=eva",
+		[]string{"in force again: file#sudo, user#ana, user#ben", "these admins get in: ana, ben", "in: ana ben$"},
+	},
+	{
+		"a leaver stays out when the other admin's account returns", "apply; apply admins=ana users=ana allow=ana shell=/bin/false",
+		[]string{"in force again: file#sudo, user#ana$", "in: ana$"},
+	},
+	{
+		"a broken site gives a leaver nothing back", "apply; apply admins=ana allow=ana site=down port=22; cat /etc/site",
+		[]string{"^stays: .*leaves sshd, PAM and sudo alone", "^up", "in: ana$"},
+	},
+	{"a lock-out and a broken site both go back", "apply; apply allow=x site=down", []string{"no check fails now", "in: ana ben$"}},
+	{
+		"a timer narrows ufw without a known login", "apply ufw=any; journalctl -q --rotate --vacuum-time=1us; apply ufw=203.0.113.10; ufw status",
+		[]string{"NOT exit [^0]", "NOT ^22/tcp .*Anywhere", "in: ana ben$"},
+	},
+	{"a mistyped rule of ufw goes back", "apply ufw=203.0.113.100", []string{"the firewall closes port 22", "exit 1", "in: ana ben$"}},
+}
+
+func tryRunsWithAccess(t *testing.T, m *machine.Machine) {
+	t.Helper()
+	const apply = `apply() { systemctl reset-failed ssh; settle apply --var-file keys.yaml $(printf -- '--var %s ' extra=none "$@"); echo "exit $?"; }
+`
+	m.Shell(t, accessShell+"cp "+m.Write(t, "access.yaml", accessManifest)+` settle.yaml; echo 0 >kills
+echo "keys: {ana: $(cat ana.key.pub), ben: $(cat ben.key.pub), eve: $(cat eve.key.pub)}" >keys.yaml`)
+	for _, run := range accessRuns {
+		out, _ := m.Run(t, "sh", "-c", accessShell+apply+run.script+"\nlistens; echo in: $(for name in ana ben; do enter $name && echo $name; done)")
+		expectMatch(t, run.situation, out, run.want...)
+	}
+}
