@@ -20,6 +20,7 @@ func machineCases() []benchCase {
 		serverCases(),
 		appCases(),
 		[]benchCase{captureCase(), {"packages", "packages that are installed: nothing to do", []int{1000}, installed}},
+		accessCases(),
 		transactionCases(),
 		sshCases(),
 		partCases(),

@@ -152,6 +152,8 @@ func mostAt(n int, name, what string, of func(sample) float64, limit float64) ba
 // sshLogins is the floor of a run over ssh.
 const sshLogins = "ssh HOST true"
 
+const withoutAccess = "settle, without the key"
+
 var bars = []bar{
 	against("app-first", settled, byScript, 1.5),
 	against("app-converged", settled, withMitogen, 0.1),
@@ -162,6 +164,11 @@ var bars = []bar{
 	{"capture: ten times the files, times once", func(rs results) float64 {
 		return ratio(rs.find("capture", 10, settled), rs.find("capture", 1, settled), wall)
 	}, 12, false},
+	mostAt(2, "access", "two admins, seconds", wall, 2),
+	{"access: twenty admins, times two", func(rs results) float64 {
+		return ratio(rs.find("access", 20, settled), rs.find("access", 2, settled), wall)
+	}, 5, false},
+	against("access-converged", settled, withoutAccess, 1.03),
 	against("programs", settled, inGo, 1.3),
 	against("server-first", settled, byScript, 1.5),
 	against("server-converged", settled, "puppet", 0.01),

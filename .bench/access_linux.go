@@ -1,0 +1,72 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+)
+
+// accessCases measure the test of the key access, on a machine with sshd and ufw.
+func accessCases() []benchCase {
+	var b *box
+	declare := func(l *lab, admins int) error {
+		if b == nil {
+			b = l.newBox()
+			if err := b.bootWithFirewall(); err != nil {
+				return err
+			}
+		}
+		return b.declareAdmins(admins)
+	}
+	return []benchCase{
+		{"access", "admins from two addresses, behind ufw: settle access", []int{2, 20}, func(l *lab, n int) ([]program, error) {
+			err := declare(l, n)
+			login := "/usr/bin/ssh -F/dev/null -i/root/key -oStrictHostKeyChecking=no admin1@127.0.0.1 sudo id"
+			return []program{
+				{name: "one real login with sudo", argv: strings.Fields(login), want: "root", on: b},
+				{name: settled, argv: []string{"/share/settle", "access", "/share/with.yaml"}, want: "203.0.113.11   root", on: b},
+			}, err
+		}},
+		{"access-converged", "admins under the key access: nothing to do", []int{20}, func(l *lab, n int) ([]program, error) {
+			err := declare(l, n)
+			return []program{
+				{name: withoutAccess, argv: []string{"/share/settle", "apply", "/share/without.yaml"}, want: "0 changed", on: b},
+				{name: settled, argv: []string{"/share/settle", "apply", "/share/with.yaml"}, want: "0 changed", on: b},
+			}, err
+		}},
+	}
+}
+
+func (b *box) bootWithFirewall() error {
+	const install = "DEBIAN_FRONTEND=noninteractive apt-get -qq --no-install-recommends --no-upgrade install openssh-server sudo ufw nftables"
+	b.offline = true
+	if err := b.boot(); err != nil {
+		return err
+	}
+	download := install + " --download-only"
+	if err := build(b.machine.Online().Command(context.Background(), "sh", "-c", download+" || { apt-get -qq update && "+download+"; }"), ""); err != nil {
+		return err
+	}
+	return b.shell(install + `
+		echo "127.0.1.1 $(hostname)" >>/etc/hosts
+		ip link add wan type veth peer name far; ip address add 203.0.113.1/24 dev wan; ip link set wan up; ip link set far up
+		ufw allow 22/tcp; ufw --force enable; systemctl start systemd-user-sessions ssh
+		echo '%sudo ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/admins; ssh-keygen -qN '' -t ed25519 -f /root/key`)
+}
+
+func (b *box) declareAdmins(n int) error {
+	var names []string
+	users := "edition: 3\nresources:\n"
+	for i := 1; i <= n; i++ {
+		names = append(names, fmt.Sprint("admin", i))
+		users += fmt.Sprintf("  - user: [admin%d: {groups: [sudo], ssh_keys: [KEY]}]\n", i)
+	}
+	key := "access: {admins: [" + strings.Join(names, ", ") + "], from: [203.0.113.10, 203.0.113.11]}\n"
+	if err := errors.Join(b.write("without.yaml", users), b.write("with.yaml", users+key)); err != nil {
+		return err
+	}
+	// The accounts exist already, so that neither manifest has more records than the other.
+	return b.shell(`cd /share; sed -i "s#KEY#$(cat /root/key.pub)#" with.yaml without.yaml
+		./settle apply --no-state without.yaml; ./settle apply without.yaml; ./settle apply with.yaml`)
+}
