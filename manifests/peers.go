@@ -60,9 +60,10 @@ func ReadBuiltInFact(in Inputs, name string) (any, error) {
 // findShared finds the facts that Source.Shared names, while the facts are still among the resources.
 func (l *loaded) findShared() {
 	for _, name := range l.src.Shared {
-		fact := SharedFact{ID: model.Ref{Type: model.FactType, Name: name}.String(), Parse: l.env.FindShared(name)}
+		var fact SharedFact
+		fact.ID, fact.Parse = l.env.FindShared(name)
 		at := slices.Index(l.entries.IDs, fact.ID)
-		if fact.Parse == nil || at < 0 {
+		if at < 0 {
 			continue
 		}
 		fact.Reader, _ = l.entries.Resources[at].Spec.(model.FactReader)

@@ -192,8 +192,15 @@ func (j *jinjaValues) PeerFact(host, name string) (v any, mistake *model.Advice,
 
 func (j *jinjaValues) NoteGroups() { j.env.Peers().ReadsGroups = true }
 
-// name returns the name of a fact with that of its instance.
-func (f *ownFact) name() string { return strings.TrimPrefix(f.id, model.FactType+"#") }
+// name returns the name of a fact in an outside.PeerFact. A fact that replaces a built-in one gets a prefix:
+// a host whose manifest does not load would otherwise send the built-in value in its place.
+func (f *ownFact) name() string {
+	name := strings.TrimPrefix(f.id, model.FactType+"#")
+	if slices.Contains(outside.FactNames, name) || strings.HasPrefix(name, "ansible_") {
+		return "declared/" + name
+	}
+	return name
+}
 
 // OfferFact makes a declared fact known to FindShared, if it has share: true.
 func (e *Env) OfferFact(s *Scope, name string) {
@@ -202,13 +209,13 @@ func (e *Env) OfferFact(s *Scope, name string) {
 	}
 }
 
-// FindShared returns the function that gives the value of a shared fact for a reading. It is nil without such a fact.
-func (e *Env) FindShared(name string) func(model.Reading) (any, error) {
+// FindShared returns the id of a shared fact, and the function that gives its value for a reading. The id is "" without such a fact.
+func (e *Env) FindShared(name string) (id string, valueOf func(model.Reading) (any, error)) {
 	fact := e.own.shared[name]
 	if fact == nil {
-		return nil
+		return "", nil
 	}
-	return func(reading model.Reading) (any, error) {
+	return fact.id, func(reading model.Reading) (any, error) {
 		values := ownfacts.Values{Readings: map[string]model.Reading{fact.id: reading}, Given: &value.Map{}, Sink: e.sink}
 		v := e.readFact(fact, &values)
 		return v, values.Failure(fact.id)

@@ -10,7 +10,7 @@ import (
 const FactVariable = "@facts."
 
 // PeerFact names a fact of another host. The name is that of a built-in fact, interfaces.NAME, one of
-// Ansible's with its prefix, that of a declared fact, or TYPE#INSTANCE/NAME.
+// Ansible's with its prefix, that of a declared fact, declared/NAME, or TYPE#INSTANCE/NAME.
 type PeerFact struct {
 	Host string `json:"host"`
 	Name string `json:"name"`

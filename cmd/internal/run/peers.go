@@ -68,6 +68,8 @@ func (l *Loaded) offer(ctx context.Context, name string, readings map[string]mod
 	switch {
 	case err != nil:
 		return Offer{Problem: l.Redactor.Redact(err.Error())}
+	case v == nil && l.Refused != nil:
+		return Offer{Problem: "the manifest does not load on the host"}
 	case v == nil:
 		return Offer{Problem: "the host has no such fact to share"}
 	case isDeclared && l.hasSecret(v):

@@ -89,6 +89,7 @@ func startCluster(t *testing.T) cluster {
 		c.hosts[name] = m
 		c.setAddress(t, name, n+1)
 	}
+	c.Shell(t, `sed -i '/^DEFAULT_FORWARD_POLICY/s/DROP/ACCEPT/' /etc/default/ufw`) // the bridge passes its packets through the firewall
 	return c
 }
 

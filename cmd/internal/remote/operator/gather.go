@@ -68,8 +68,8 @@ func (c *Command) gather(ctx context.Context, base *drive.Run, load *cargo.Cargo
 }
 
 func (g *gathering) askInRounds(ctx context.Context) *exit.Refusal {
+	g.noteReads()
 	for range maxRounds {
-		g.noteReads()
 		names := g.ListNames()
 		due := g.listDue(names)
 		if len(due) == 0 {
@@ -79,12 +79,14 @@ func (g *gathering) askInRounds(ctx context.Context) *exit.Refusal {
 		if ctx.Err() != nil {
 			return exit.Refuse(exit.Failed, "%s stays as it is: %w", g.load.Facts().Path, context.Cause(ctx))
 		}
-		if !g.markStale(changed) {
-			continue
+		g.noteReads()
+		if !g.markStale(changed) && len(g.listDue(g.ListNames())) == 0 {
+			return nil
 		}
 		if _, refused := g.load.Check(ctx); refused != nil { // it foresees the answers to the hosts
 			return refused
 		}
+		g.noteReads()
 	}
 	return exit.Refuse(exit.Failed, "the hosts still want further facts after %d rounds: let fewer facts decide which other facts are read", maxRounds)
 }
