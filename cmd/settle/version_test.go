@@ -52,7 +52,7 @@ func TestABuildSaysWhatItIsOf(t *testing.T) {
 	do("git", "commit", "-q", "-m", "x")
 	commit := strings.TrimSpace(do("git", "rev-parse", "HEAD"))
 	program := filepath.Join(t.TempDir(), "settle")
-	do("go", "build", "-ldflags", "-X main.version=9.8.7", "-o", program, "./cmd/settle")
+	do("go", "build", "-ldflags", "-s -X main.version=9.8.7", "-o", program, "./cmd/settle")
 	var b release.Build
 	if err := json.Unmarshal([]byte(do(program, "version", "--json")), &b); err != nil {
 		t.Fatal(err)
