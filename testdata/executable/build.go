@@ -32,7 +32,7 @@ func build(dir, program, cgo string, flags ...string) error {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "go", "run", "-buildvcs=false", "-exec", `sh -c 'cp "$0" "$BUILT"'`)
 	cmd.Args = slices.Concat(cmd.Args, flags, []string{"github.com/settle-cm/settle/" + program})
-	cmd.Env = slices.Concat(environ, []string{cgo, "BUILT=" + filepath.Join(dir, path.Base(program))})
+	cmd.Env = slices.Concat(environ, []string{cgo, "GOGC=400", "BUILT=" + filepath.Join(dir, path.Base(program))})
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("build %s: %w\n%s", program, err, out)
 	}

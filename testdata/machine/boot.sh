@@ -37,6 +37,11 @@ if [ -n "$first" ]; then rm -rf "${root:?}"/var/lib/settle*; fi # the root of th
 rm -f "$root/etc/apt/apt.conf.d/docker-clean" # it drops apt's cache, which takes a second to make again
 # These would renew the index of manual pages, and the catalogues of a desktop, after each use of apt.
 rm -f "$root/var/lib/man-db/auto-update" "$root/etc/apt/apt.conf.d/20packagekit" "$root/etc/apt/apt.conf.d/50appstream"
+# pip, dnf and the firewalls start Python thousands of times. Each would spend a quarter of its
+# time on looking for garbage among its modules.
+for site in "$root"/etc/python3*/sitecustomize.py; do
+  if [ -n "$first" ] && [ -f "$site" ]; then echo 'import atexit, gc; gc.set_threshold(200000); atexit.register(gc.freeze)' >>"$site"; fi
+done
 ln -sf /dev/null "$root/etc/systemd/system/tmp.mount"
 # The first service pulls in sysinit.target. These units of it would change the kernel, the
 # clock and /dev, which the machine shares with its host.

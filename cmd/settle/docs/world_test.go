@@ -15,6 +15,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"gopkg.in/yaml.v3"
@@ -37,6 +38,11 @@ func (w *docWorld) bin() string { return filepath.Join(w.root, "bin") }
 // entry is in the environment of all processes of this scene, and of no other.
 func (w *docWorld) entry() string { return "BIN=" + w.bin() }
 
+// findPython asks once for all scenes: the shim of a version manager starts slowly.
+var findPython = sync.OnceValues(func() ([]byte, error) {
+	return exec.Command("python3", "-c", "import sys; print(sys.executable)").Output()
+})
+
 // newDocWorld makes the world of one scene.
 func newDocWorld(root string) (*docWorld, error) {
 	w := &docWorld{root: root}
@@ -45,7 +51,7 @@ func newDocWorld(root string) (*docWorld, error) {
 			return nil, err
 		}
 	}
-	out, err := exec.Command("python3", "-c", "import sys; print(sys.executable)").Output()
+	out, err := findPython()
 	if err != nil {
 		return w, nil // no Python here
 	}

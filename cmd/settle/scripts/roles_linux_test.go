@@ -18,13 +18,13 @@ func TestRolesExampleReachesItsBackend(t *testing.T) {
 	if out, err := exec.Command("sh", "-c", `cp "$(command -v settle)" "$0"`, m.Share).CombinedOutput(); err != nil { // TestMain has built it
 		t.Fatalf("copy settle: %v: %s", err, out)
 	}
-	m.RequirePackages(t, "nginx curl")
+	m.RequirePackages(t, "nginx")
+	m.Install(t, "curl")
 	if err := os.CopyFS(filepath.Join(m.Share, "site"), os.DirFS("../../../manifests/examples/site")); err != nil {
 		t.Fatal(err)
 	}
 	// The package must not get its own site on port 80. A reload returns before the new workers have taken over.
 	m.Shell(t, fmt.Sprintf(`mkdir -p /etc/nginx/sites-enabled && touch /etc/nginx/sites-enabled/default
-		apt-get install -qy -o Acquire::Retries=3 --no-install-recommends curl
 		cp -r /share/site /root && cd /root/site
 		/share/settle apply --strict --var port=%[1]d roles.yaml
 		/share/settle apply --detailed-exitcode --var port=%[1]d roles.yaml

@@ -32,7 +32,8 @@ func TestSitesExampleServesItsBackends(t *testing.T) {
 	if out, err := exec.Command("sh", "-c", `cp "$(command -v settle)" "$0"`, m.Share).CombinedOutput(); err != nil { // TestMain has built it
 		t.Fatalf("copy settle: %v: %s", err, out)
 	}
-	m.RequirePackages(t, "nginx openssl curl openssh-client")
+	m.RequirePackages(t, "nginx openssl")
+	m.Install(t, "curl openssh-client")
 	if err := os.CopyFS(filepath.Join(m.Share, "sites"), os.DirFS("../../../manifests/examples/sites")); err != nil {
 		t.Fatal(err)
 	}
@@ -46,7 +47,6 @@ sites:
 
 	// The package must not start its own site on port 80.
 	m.Shell(t, `printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod +x /usr/sbin/policy-rc.d
-		apt-get install -qy -o Acquire::Retries=3 --no-install-recommends curl openssh-client
 		cp -r /share/sites /root && cd /root/sites
 		rm -f /etc/ssh/ssh_host_ed25519_key && ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key
 		cp /etc/ssh/ssh_host_ed25519_key.pub .recipients`)
