@@ -35,9 +35,6 @@ type acceptedKind struct {
 	explains func(d difference) bool
 }
 
-// acceptedKinds lists the repairs since the last release. A release empties it.
-var acceptedKinds []acceptedKind
-
 // sequence is what happens to one machine. Scripts run in the directory of the manifest.
 type sequence struct {
 	Name  string
