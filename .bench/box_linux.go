@@ -23,6 +23,7 @@ func machineCases() []benchCase {
 		accessCases(),
 		transactionCases(),
 		sshCases(),
+		siteCases(),
 		partCases(),
 	)
 }

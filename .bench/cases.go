@@ -67,6 +67,7 @@ func cases(quick bool) []benchCase {
 		{"programs", "resources of a type with a program: nothing to do", []int{200}, convergedPrograms},
 		{"inventory", "hosts of an Ansible inventory, listed with their logins", []int{5000}, readInventory},
 		{"inventory-share", "hosts in the inventory, of which one renders a template that lists its group", []int{500, 5000}, shareOfHost},
+		{"site-load", "hosts in the inventory, of which one reads the address of each", []int{200, 1000, 2000}, addressesOfAll},
 		{"vault", "values in a file of ansible-vault, all used by each of 50 hosts", []int{200}, vaultValues(false, 200)},
 		{"vault-inline", "values with !vault, all used by each of 50 hosts", []int{200}, vaultValues(true, 200)},
 		{"vault-few", "values with !vault, all declared, and 10 used by each of 50 hosts", []int{200}, vaultValues(true, 10)},

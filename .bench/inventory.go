@@ -42,3 +42,33 @@ func shareOfHost(l *lab, n int) ([]program, error) {
 	argv := []string{"/usr/bin/env", "SETTLE_SSH=sh -c sh", "SETTLE_STATE_DIR=" + l.dir + "/inventory-state", l.settle, "render", "--limit", "host0", file}
 	return []program{{name: settled, argv: argv, want: "10.0."}}, nil
 }
+
+// addressesOfAll is the loading for one host that reads a gathered fact of every host. A shell stands in for ssh here too.
+func addressesOfAll(l *lab, n int) ([]program, error) {
+	var hosts, facts strings.Builder
+	address := ""
+	for i := range n {
+		address = fmt.Sprintf("10.0.%d.%d", i/250, i%250)
+		fmt.Fprintf(&hosts, "host%d\n", i)
+		fmt.Fprintf(&facts, "  host%d:\n    ipv4: %q\n", i, address)
+	}
+	const manifest = `edition: 3
+name: peers
+hosts: hosts.ini
+resources:
+  - file:
+      - /nonexistent/peers:
+          content: ${join(map(inventory.groups.web, inventory.hosts[#].facts.ipv4), " ")}
+`
+	var file string
+	for _, input := range [][2]string{
+		{"hosts.ini", "[db]\nreader\n[web]\n" + hosts.String()}, {"hosts.ini.facts.yaml", "peers:\n" + facts.String()}, {"settle.yaml", manifest},
+	} {
+		var err error
+		if file, err = l.write("settle", "site-load", n, input[0], input[1]); err != nil {
+			return nil, err
+		}
+	}
+	argv := []string{"/usr/bin/env", "SETTLE_SSH=sh -c sh", "SETTLE_STATE_DIR=" + l.dir + "/inventory-state", l.settle, "render", "--limit", "reader", file}
+	return []program{{name: settled, argv: argv, want: address}}, nil
+}

@@ -13,6 +13,8 @@ func sshCases() []benchCase {
 	return []benchCase{{"ssh", "hosts over ssh, each with 20 files, 5 lines and 2 commands: nothing to do", []int{10}, overSSH}}
 }
 
+const loginToAll = "xargs -a hosts -P 0 -I HOST ssh -F config HOST true"
+
 func overSSH(l *lab, n int) ([]program, error) {
 	b := l.newBox()
 	isReady := false
@@ -33,7 +35,7 @@ func overSSH(l *lab, n int) ([]program, error) {
 		}}
 	}
 	list := []program{
-		on(sshLogins, "", "xargs -a hosts -P 0 -I HOST ssh -F config HOST true", ""),
+		on(sshLogins, "", loginToAll, ""),
 		on(settled, "", "SETTLE_SSH='ssh -F config' /share/settle apply --hosts hosts site/settle.yaml", "0 changed, 27 unchanged"),
 	}
 	flags := fmt.Sprintf(" -f %d --ssh-common-args='-F config' -i hosts ", n)

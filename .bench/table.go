@@ -154,6 +154,13 @@ const sshLogins = "ssh HOST true"
 
 const withoutAccess = "settle, without the key"
 
+// The programs of the cases on a site.
+const (
+	withoutFacts = "settle, values written out"
+	askingStatus = "settle status"
+	gathering    = "settle gather"
+)
+
 var bars = []bar{
 	against("app-first", settled, byScript, 1.5),
 	against("app-converged", settled, withMitogen, 0.1),
@@ -180,6 +187,13 @@ var bars = []bar{
 			return math.NaN()
 		}
 		return large.median(wall) / small.median(wall)
+	}, 10, false},
+	against("site-plain", settled, released, 1.03),
+	against("site-facts", settled, withoutFacts, 1.1),
+	against("site-ask", askingStatus, sshLogins, 1.3),
+	against("site-ask", gathering, sshLogins, 1.3),
+	{"site-load: 2,000, times 200", func(rs results) float64 {
+		return ratio(rs.find("site-load", 2000, settled), rs.find("site-load", 200, settled), wall)
 	}, 10, false},
 	addedByVault("vault"),
 	addedByVault("vault-inline"),
