@@ -76,6 +76,7 @@ var propertyAdvice = []struct{ types, words, advice string }{
 	{"checks", "resolve connect_to ip", "address"},
 	{"checks", "insecure validate_certs verify", "a check always verifies the certificate: write ca: with its file"},
 	{"checks", "username password", "write them into the URL, as in https://USER:PASSWORD@HOST/"},
+	{"file", "src", "write source for a copy, or target for a link"},
 	{"group", "id", "gid"},
 	{"group", "members users addusers", "name the group under groups of each user"},
 	{"package", "deb rpm file", "source"},
@@ -170,6 +171,22 @@ var propertyAdvice = []struct{ types, words, advice string }{
 	{"line block", "owner group mode", "declare it in a file resource with the same path and without content"},
 }
 
+// hostAdvice is for the words by which Ansible says on which host a task or a play runs. They may stand at any type.
+var hostAdvice = map[string]string{
+	"run_once": "for a migration, leave it out and send one host ahead with batch: [1, 100%] under hosts; " +
+		"for a job on one host, write when: inventory.name == inventory.groups.GROUP[0]",
+	"delegate_to": `let the other host declare the resource, with when: inventory.name == "HOST" and for_each: ${inventory.groups.GROUP}; ` +
+		"for a command on your own machine, use before or after under hosts",
+	"delegate_facts": "read inventory.hosts.NAME.facts.FACT, which settle gather collects",
+	"local_action":   "for a command on your own machine, use before or after under hosts",
+	"serial":         "write batch under hosts",
+}
+
+// adviseHosts returns what to write instead of a word of hostAdvice, or "".
+func adviseHosts(word string) string {
+	return hostAdvice[strings.ReplaceAll(strings.ToLower(word), "-", "_")]
+}
+
 // adviseProperty returns what to write instead of a property of another tool, or "".
 func (v *Vocabulary) adviseProperty(word string) string {
 	word = strings.ReplaceAll(strings.ToLower(word), "-", "_")
@@ -182,5 +199,5 @@ func (v *Vocabulary) adviseProperty(word string) string {
 			return row.advice
 		}
 	}
-	return ""
+	return adviseHosts(word)
 }

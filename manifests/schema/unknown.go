@@ -24,6 +24,9 @@ func UnknownKey(word string, ccm bool, types []string) Unknown {
 	if u, ok := UnsupportedCCM(word, ""); ok {
 		return u
 	}
+	if advice := adviseHosts(word); advice != "" && !ccm {
+		return Unknown{Advice: model.Advice{Message: "unknown key " + quote(word), Suggestion: advice}}
+	}
 	table := Keys
 	if ccm {
 		table = CCMKeys
