@@ -15,6 +15,7 @@ import (
 // secretCommands maintain files of encrypted values.
 type secretCommands struct {
 	Edit  secretEditCommand  `cmd:"" help:"Create or change a file of encrypted values in your editor."`
+	Set   secretSetCommand   `cmd:"" help:"Store one value from standard input, or a random one."`
 	Rekey secretRekeyCommand `cmd:"" help:"Encrypt files again, after their recipients have changed."`
 }
 
@@ -36,17 +37,19 @@ Examples:
 }
 
 // Validate refuses a name under which settle would not decrypt the file. kong calls it.
-func (c *secretEditCommand) Validate() error {
+func (c *secretEditCommand) Validate() error { return checkEncryptedName(c.File) }
+
+func checkEncryptedName(file string) error {
 	switch {
-	case c.File == "" || strings.HasSuffix(c.File, encrypted.Extension):
+	case file == "" || strings.HasSuffix(file, encrypted.Extension):
 		return nil
-	case vault.IsFile(c.File):
-		if _, err := os.Stat(c.File + encrypted.Extension); err == nil {
-			return fmt.Errorf("settle reads %[1]s in place of this vault: write %[1]s", c.File+encrypted.Extension)
+	case vault.IsFile(file):
+		if _, err := os.Stat(file + encrypted.Extension); err == nil {
+			return fmt.Errorf("settle reads %[1]s in place of this vault: write %[1]s", file+encrypted.Extension)
 		}
-		return fmt.Errorf("settle only reads a vault: run ansible-vault edit %s", c.File)
+		return fmt.Errorf("settle only reads a vault: run ansible-vault edit %s", file)
 	}
-	return fmt.Errorf("the name of an encrypted file ends in %s: write %s", encrypted.Extension, c.File+encrypted.Extension)
+	return fmt.Errorf("the name of an encrypted file ends in %s: write %s", encrypted.Extension, file+encrypted.Extension)
 }
 
 func (c *secretEditCommand) run(a *app) []exit.Ending {

@@ -1,0 +1,130 @@
+package secretfiles
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"io"
+	"path/filepath"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/settle-cm/settle/cmd/internal/encrypted"
+	"github.com/settle-cm/settle/cmd/internal/encrypted/vault"
+	"github.com/settle-cm/settle/cmd/internal/exit"
+	"github.com/settle-cm/settle/cmd/internal/report/terminal"
+	"github.com/settle-cm/settle/cmd/internal/run/source"
+	"github.com/settle-cm/settle/model"
+	"github.com/settle-cm/settle/model/secret"
+	"github.com/settle-cm/settle/providers/replace"
+)
+
+// Setting is what settle secret set asks for.
+type Setting struct {
+	Path, Name string
+	Generate   bool // make a random value, and read none
+	Force      bool // replace a value that the file has
+}
+
+// Set stores one value in a file of encrypted values. It never prints the value.
+func (e *Editor) Set(ctx context.Context, s Setting) exit.Ending {
+	if _, refused := e.openValues(s); refused != nil { // before a person types anything
+		return e.refuse(ctx, refused.Code, s.Path, refused.Err)
+	}
+	text, err := e.obtainValue(ctx, s)
+	if err != nil {
+		return e.refuse(ctx, exit.Invalid, s.Path, err)
+	}
+	if unlock, err := replace.LockDir(filepath.Dir(s.Path)); err == nil { // some file systems have no locks
+		defer unlock()
+	}
+	v, refused := e.openValues(s) // another settle may have added a value meanwhile
+	if refused != nil {
+		return e.refuse(ctx, refused.Code, s.Path, refused.Err)
+	}
+	if v.file.Text, err = v.with(s.Name, text); err != nil {
+		return e.refuse(ctx, exit.Invalid, s.Path, err)
+	}
+	if _, short := secret.New([]string{text}); len(short) > 0 {
+		e.Err.Warn("the value has fewer than four characters, so settle cannot hide it in output")
+	}
+	return e.save(ctx, v.file)
+}
+
+// openValues opens the file of a setting, and refuses one in which the value must not be set.
+func (e *Editor) openValues(s Setting) (*values, *exit.Refusal) {
+	f, err := e.Keys.Open(s.Path, true)
+	if err != nil {
+		return nil, &exit.Refusal{Code: exit.Unreadable, Err: err}
+	}
+	if hidden := strings.TrimSuffix(s.Path, encrypted.Extension); f.Text == nil && vault.IsFile(hidden) {
+		return nil, exit.Refuse(exit.Usage, "settle would read this file in place of the vault %s; first move all of its values here with settle secret edit", hidden)
+	}
+	if !isForValues(f, nil) {
+		return nil, exit.Refuse(exit.Usage, "this is no file of values; use a name such as secrets.yaml.age, or settle secret edit for a whole file")
+	}
+	v, err := readValues(f)
+	if err != nil {
+		return nil, &exit.Refusal{Code: exit.Invalid, Err: err}
+	}
+	if _, isSet := v.byName[s.Name]; isSet && !s.Force {
+		return nil, exit.Refuse(exit.Failed, "%s has a value already; --force replaces it", s.Name)
+	}
+	return v, nil
+}
+
+func (e *Editor) obtainValue(ctx context.Context, s Setting) (string, error) {
+	if s.Generate {
+		return generatePassword(), nil
+	}
+	text, err := e.readValue(ctx, s.Name)
+	switch {
+	case err != nil:
+		return "", err
+	case strings.TrimSpace(text) == "": // as after a command that has failed before the pipe
+		return "", model.NewAdvice("standard input has no value, so nothing was changed", "pipe the value into settle, or give --generate")
+	case !utf8.ValidString(text) || strings.Contains(text, "\x00"):
+		return "", model.NewAdvice("the value is not text in UTF-8", "convert it, or encode it with base64")
+	}
+	return text, nil
+}
+
+// readValue reads standard input. A single line loses its line end, which echo and editors add. Several lines keep theirs,
+// because programs expect it after a key in PEM.
+func (e *Editor) readValue(ctx context.Context, name string) (string, error) {
+	if in, ok := e.In.(io.Writer); ok && terminal.IsTerminal(in) {
+		return e.askValue(ctx, name)
+	}
+	data, err := source.ReadFile(ctx, "-", e.In)
+	text := strings.TrimPrefix(string(data), byteOrderMark)
+	if line := strings.TrimRight(text, "\r\n"); !strings.Contains(line, "\n") {
+		return line, err
+	}
+	return text, err
+}
+
+// askValue asks twice, because the person does not see the answer.
+func (e *Editor) askValue(ctx context.Context, name string) (string, error) {
+	text, err := e.Err.AskPassword(ctx, e.In, "value of "+name+": ")
+	if err != nil || text == "" {
+		return "", err
+	}
+	again, err := e.Err.AskPassword(ctx, e.In, "the same again: ")
+	if err == nil && again != text {
+		err = errors.New("the two values differ, so nothing was changed")
+	}
+	return text, err
+}
+
+// generatePassword returns 32 random letters and digits, which need no quoting in a URL, a shell or SQL.
+func generatePassword() string {
+	const alphabet, length = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789", 32
+	var password []byte
+	for b := make([]byte, 1); len(password) < length; {
+		_, _ = rand.Read(b)            // never fails: crypto/rand ends the program instead
+		if int(b[0]) < len(alphabet) { // a remainder would favour some letters
+			password = append(password, alphabet[b[0]])
+		}
+	}
+	return string(password)
+}
