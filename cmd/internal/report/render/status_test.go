@@ -1,0 +1,86 @@
+package render
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/settle-cm/settle/model"
+)
+
+var morning = time.Date(2026, 1, 2, 8, 0, 0, 0, time.UTC)
+
+func siteOfFour() []HostStatus {
+	ran := func(ago time.Duration, code int, origin model.RunOrigin) *model.RunRecord {
+		at := morning.Add(-ago)
+		return &model.RunRecord{Run: at.Format("20060102T150405Z") + "-k3pd7q", Started: at, User: "root", ExitCode: &code, RunOrigin: origin}
+	}
+	db := ran(12*time.Minute, 0, model.RunOrigin{Timer: "settle.timer", Commit: "a1b2c3d4"})
+	held := ran(2*time.Hour, 1, model.RunOrigin{Operator: "ana@laptop", Commit: "a1b2c3d4"})
+	refused := ran(72*time.Hour, 65, model.RunOrigin{Timer: "cron", Commit: "9f8e7d6c"})
+	return []HostStatus{
+		{Host: "db1", State: HostOK, Time: morning, Last: db, Repaired: []string{"a", "b", "c"}, NeedsReboot: true, Runs: []PastRun{{RunRecord: *db}}},
+		{
+			Host: "web1", State: HostHeld, ExitCode: 1, Time: morning, Last: held,
+			Held: &model.Held{Resources: []string{"file#app"}, Worse: []string{"check:site"}},
+			Runs: []PastRun{{RunRecord: *held, Report: new(applyReport())}, {RunRecord: *ran(3*time.Hour, 0, db.RunOrigin)}},
+		},
+		{
+			Host: "web2", State: HostFailed, ExitCode: 1, Time: morning, Last: refused, Behind: 2,
+			Problem: &model.Pos{File: "settle.yaml", Line: 4, Column: 7}, Runs: []PastRun{{RunRecord: *refused, Refusal: "the manifest does not load"}},
+		},
+		{Host: "web3", State: HostUnreachable, ExitCode: 75, Error: "<img src=x>"},
+	}
+}
+
+func TestStatusHasOneLineForEachHost(t *testing.T) {
+	want := `db1   ok           12m ago  timer  a1b2c3d             a reboot is due; 3 repaired since yesterday
+web1  held         2h ago   ana    a1b2c3d             file#app was undone: check:site failed
+web2  failed       3d ago   timer  9f8e7d6 (2 behind)  the manifest does not load: settle.yaml:4:7
+web3  unreachable                                      <img src=x>
+`
+	hosts := siteOfFour()
+	if got := string(StatusText(hosts, Options{})); got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
+	}
+	hosts[3].Error = "\x1b[2J"
+	for _, width := range []int{60, 80, 90} {
+		for line := range strings.Lines(string(StatusText(hosts, Options{Columns: width}))) {
+			if len(line) > width+1 || strings.Contains(line, "\x1b") {
+				t.Errorf("with %d columns: %q", width, line)
+			}
+		}
+	}
+}
+
+func walkTheSite(t *testing.T, c *chromium) {
+	t.Helper()
+	shows := func(want string) {
+		t.Helper()
+		c.until(`[...document.querySelectorAll(".host, article")].filter((e) => e.offsetParent).map((e) => e.id).join() === "` + want + `"`)
+	}
+	c.open(StatusPage("shop", morning, siteOfFour()), ".html")
+	shows("")
+	if got := c.text(`document.querySelector(".hosts tbody tr:last-child").innerText`); !strings.Contains(got, "<img src=x>") {
+		t.Errorf("the last host is shown as %q", got)
+	}
+	c.click(`.hosts a[href="#h1"]`)
+	shows("h1")
+	c.click(`#h1 .index a`)
+	shows("h1,r1")
+	for _, scheme := range []string{"dark", "light"} {
+		c.media("screen", scheme)
+		var got struct{ Low []string }
+		if c.eval(&got, contrast); len(got.Low) > 0 {
+			t.Errorf("%s: low contrast: %q", scheme, got.Low)
+		}
+	}
+	c.eval(nil, `scrollTo(0, 0)`)
+	c.screenshot("status", 1200, 1200)
+	c.click(`.hosts a[href="#r3"]`)
+	shows("h2,r3")
+	if got := c.text(`document.querySelector("#r3").innerText`); !strings.Contains(got, "the manifest does not load") {
+		t.Errorf("the refused run is shown as %q", got)
+	}
+	c.quiet()
+}
