@@ -3,7 +3,9 @@ package run
 import (
 	"context"
 	"encoding/json"
+	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/settle-cm/settle/cmd/internal/run/checkout"
 	"github.com/settle-cm/settle/cmd/internal/run/source"
@@ -51,12 +53,21 @@ func (l *Loaded) FindIdentity() string {
 	return l.Source.Identity
 }
 
+// recoverSource reads the manifest of a run that was refused before it read that file, as for a missing --var-file.
+func (l *Loaded) recoverSource(ctx context.Context) {
+	info, err := os.Stat(l.Report.Manifest)
+	if l.Source.Bytes == nil && err == nil && info.Mode().IsRegular() {
+		l.Source, _, _ = source.ReadManifest(ctx, l.Report.Manifest, strings.NewReader("")) // without it, the run is not stored
+	}
+}
+
 // recordRefusal stores an apply that has ended before its first resource, for settle status. The run has its
 // error already, so one of storing it is not reported.
 func (r *run) recordRefusal(ctx context.Context) {
 	if r.Mode != "apply" || r.NoState {
 		return
 	}
+	r.l.recoverSource(ctx)
 	store, err := state.Locate(r.StateDir, r.l.FindIdentity())
 	if err != nil || store.Identity == "" {
 		return

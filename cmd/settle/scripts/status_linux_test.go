@@ -28,7 +28,7 @@ func TestStatusOfThePackagedTimer(t *testing.T) {
 		{"systemctl start settle.timer", `new`},
 		{"systemctl start settle.service", `new  settle.timer is silent.*`},
 		{"cp " + site + " /etc/settle/settle.yaml; systemctl start settle.service", `ok .* timer`},
-		{"systemd-run --wait /usr/bin/settle apply /etc/settle/settle.yaml", `ok .* root`}, // a service without a timer
+		{"cd /etc/systemd/system; cp settle.service other.service; systemctl start other.service", `ok .* root`}, // a service without a timer
 		{"touch /pull-fails; ! systemctl start settle.service", `ok .* root  settle.service has failed`},
 		{"rm /pull-fails; echo 'vars: [' >>/etc/settle/settle.yaml; ! systemctl start settle.service", `failed .* timer  the manifest does not load.*has failed`},
 		{"systemctl disable settle.timer; touch /run/reboot-required", `failed .*; a reboot is due`},
