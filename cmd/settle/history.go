@@ -39,7 +39,7 @@ type historyCommand struct {
 
 // Help is shown by settle history --help.
 func (*historyCommand) Help() string {
-	return `The newest run comes first. settle keeps the last 50 runs that changed something, failed or were stopped, and the last 50 runs without changes (see settle apply --keep).
+	return `The newest run comes first. settle keeps the last 50 runs that changed something, failed or were stopped, and the last 50 runs without changes (see settle apply --keep). For one page with the runs of several hosts, use settle status -o html.
 
 Examples:
 

@@ -50,6 +50,7 @@ var environmentVariables = []manpage.Entry{
 	{Name: "GITLAB_CI", Meaning: "true: write output for GitLab, unless --ci is given"},
 	{Name: "SETTLE_FLEET_MACHINE", Meaning: "the agent of a fleet sets it to the name of the machine, and SETTLE_FLEET_GROUPS to its groups; settle then ignores the key hosts"},
 	{Name: "SETTLE_AS", Meaning: "the name of this machine in the file of hosts, as --as gives it"},
+	{Name: "SETTLE_TIMER", Meaning: "marks an apply as that of a timer, for cron and other schedulers"},
 	{Name: "SETTLE_SSH", Meaning: "shell text that replaces the command ssh for --ssh and --hosts"},
 	{Name: "SETTLE_HOST", Meaning: "settle sets it for before and after of a rollout: the name of the host"},
 	{Name: "SETTLE_DIST_DIR", Meaning: "a directory with the archives of this release, for hosts of another system or architecture"},
