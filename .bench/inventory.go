@@ -3,8 +3,11 @@
 package main
 
 import (
+	"context"
 	"fmt"
+	"os/exec"
 	"strings"
+	"sync"
 )
 
 // inventoryOf returns an inventory with n hosts in 50 groups, each with an address and a value.
@@ -70,5 +73,10 @@ resources:
 		}
 	}
 	argv := []string{"/usr/bin/env", "SETTLE_SSH=sh -c sh", "SETTLE_STATE_DIR=" + l.dir + "/inventory-state", l.settle, "render", "--limit", "reader", file}
-	return []program{{name: settled, argv: argv, want: address}}, nil
+	prime := sync.OnceValue(func() error { // the first run copies the program
+		cmd := exec.CommandContext(context.Background(), argv[0], argv[1:]...)
+		cmd.Env = l.env
+		return build(cmd, l.dir)
+	})
+	return []program{{name: settled, argv: argv, want: address, prepare: prime}}, nil
 }
