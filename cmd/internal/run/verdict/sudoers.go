@@ -67,8 +67,8 @@ func listSudoersWriters(resources []model.Resource) map[string][]string {
 // visudoError matches an error with its file and line, as sudo and sudo-rs print it.
 var visudoError = model.Pattern(`(?m)^(?:visudo: )?((/[^:\n]+):\d+:.*)`)
 
-// visudoWarning matches the warnings that have the form of an error.
-var visudoWarning = model.Pattern(`referenced but not defined|: cycle in `)
+// visudoWarning matches the warnings that have the form of an error. sudo-rs skips the settings of sudo that it lacks.
+var visudoWarning = model.Pattern(`referenced but not defined|: cycle in |unknown setting`)
 
 // askVisudo checks all files that sudo reads, because they share their aliases. Without visudo it finds nothing.
 func askVisudo(ctx context.Context) (found []SudoersError) {
